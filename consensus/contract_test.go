@@ -40,7 +40,7 @@ func TestEffectsKeepWhatWasSent(t *testing.T) {
 					sent = append(sent, bytes.Clone(data))
 					clear(data)
 				case 2:
-					out.Answer(consensus.Reply{Seq: 1}, data)
+					out.Respond(consensus.Reply{Seq: 1}, data)
 					answered = append(answered, bytes.Clone(data))
 					for i := range data { // a copy was kept
 						data[i]++
@@ -78,7 +78,7 @@ func TestEffectsReuseTheirMemory(t *testing.T) {
 		for i := range 20 {
 			b := append(out.Buffer(), "a message of some length"...)
 			out.Send(consensus.Message{To: consensus.NodeID(i)}, b)
-			out.Answer(consensus.Reply{}, b[:4])
+			out.Respond(consensus.Reply{}, b[:4])
 			out.SetTimer(0, 1)
 			out.CancelTimer(1)
 			out.Fire(1, 2, 3, 4, 5, 6, 7, 8)
@@ -108,8 +108,8 @@ func TestOneStepHasOneBudget(t *testing.T) {
 	quarter := make([]byte, consensus.SentBytesMax/4-consensus.SentOverheadBytes)
 	for range 2 { // each step has the whole budget
 		fx.Reset()
-		fx.Answer(consensus.Reply{Seq: 1}, quarter)
-		fx.Answer(consensus.Reply{Seq: 2}, quarter)
+		fx.Respond(consensus.Reply{Seq: 1}, quarter)
+		fx.Respond(consensus.Reply{Seq: 2}, quarter)
 		fx.Send(consensus.Message{To: 1}, quarter)
 		fx.Resend(consensus.Message{To: 2})
 		if fx.OverBudget() {
@@ -118,7 +118,7 @@ func TestOneStepHasOneBudget(t *testing.T) {
 		fx.Send(consensus.Message{To: 3}, nil)
 		fx.Resend(consensus.Message{To: 4})
 		fx.Send(consensus.Message{To: 5}, nil)
-		fx.Answer(consensus.Reply{Seq: 3}, nil)
+		fx.Respond(consensus.Reply{Seq: 3}, nil)
 
 		copied.CopyFrom(&fx)
 		for _, e := range []*consensus.Effects{&fx, &copied} {
@@ -158,7 +158,7 @@ func TestFireAndTimers(t *testing.T) {
 	}
 }
 
-// counter is a machine whose answer has the command and the number of commands before it.
+// counter is a machine whose response has the command and the number of commands before it.
 type counter struct{ applied []string }
 
 func (c *counter) Apply(command []byte) []byte {
@@ -170,7 +170,7 @@ func (c *counter) Clone() consensus.Machine {
 }
 func (c *counter) Inspect() []consensus.Field { return nil }
 
-// Sessions apply each request at most once, however it is retried, and repeat its first answer. Clones are independent.
+// Sessions apply each request at most once, however it is retried, and repeat its first response. Clones are independent.
 func TestSessionsApplyOnce(t *testing.T) {
 	type answered struct {
 		seq    uint32
@@ -237,8 +237,8 @@ type echo struct{ consensus.Machine }
 
 func (echo) Apply(command []byte) []byte { return command }
 
-// The list of a large folder is an answer of more than 64 KiB. A snapshot that has it must stay readable.
-func TestLongAnswersAreSavedAndLoaded(t *testing.T) {
+// The list of a large folder is a response of more than 64 KiB. A snapshot that has it must stay readable.
+func TestLongResponsesAreSavedAndLoaded(t *testing.T) {
 	for _, size := range []int{1<<16 - 2, 1<<16 - 1, 1 << 16, 200_000} {
 		var s, loaded consensus.Sessions
 		request := consensus.Request{Client: consensus.Client(1), Seq: 1, Command: bytes.Repeat([]byte("x"), size)}
@@ -250,7 +250,7 @@ func TestLongAnswersAreSavedAndLoaded(t *testing.T) {
 	}
 }
 
-// Saved sessions give the same answers after loading. Other bytes are refused and change nothing.
+// Saved sessions give the same responses after loading. Other bytes are refused and change nothing.
 func TestSessionsAreSavedAndLoaded(t *testing.T) {
 	var s, other consensus.Sessions
 	m := &counter{}

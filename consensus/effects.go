@@ -106,7 +106,7 @@ func (e *Effects) CopyFrom(other *Effects) {
 // followers and clients, and a host can check its limits only after the step.
 const SentBytesMax = 8 << 20
 
-// SentOverheadBytes is what each message and each answer counts beside its data. A host needs memory even for an
+// SentOverheadBytes is what each message and each response counts beside its data. A host needs memory even for an
 // empty one.
 const SentOverheadBytes = 128
 
@@ -171,8 +171,8 @@ func (e *Effects) addMessage(m *Message, data []byte) {
 	e.sentBytes += SentOverheadBytes + len(data)
 }
 
-// Answer adds a reply to a client. It copies result. See OverBudget for its limit.
-func (e *Effects) Answer(r Reply, result []byte) {
+// Respond adds a reply to a client. It copies result. See OverBudget for its limit.
+func (e *Effects) Respond(r Reply, result []byte) {
 	if !e.OverBudget() {
 		e.addReply(r, result)
 	}

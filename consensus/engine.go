@@ -113,12 +113,12 @@ func (q *Request) Valid() bool {
 // CommandMax is the largest number of bytes of a command.
 const CommandMax = 1024
 
-// Status is the kind of answer to a request.
+// Status is the kind of response to a request.
 type Status uint8
 
-// The kinds of answers.
+// The kinds of responses.
 const (
-	StatusDone      Status = 1 // the command was applied; Reply.Result is the machine's answer
+	StatusDone      Status = 1 // the command was applied; Reply.Result is the machine's response
 	StatusNotLeader Status = 2 // ask Reply.Leader, or any other node if that is None
 	StatusBusy      Status = 3 // too many requests are waiting; try again later
 )
@@ -200,7 +200,8 @@ type Entry struct {
 	Command []byte
 }
 
-// String describes the entry: a command with its client, a configuration, "no-op", or "red" if a liar invented it.
+// String describes the entry: a command with its client, a configuration, "no-op", or "red" if a Byzantine node
+// invented it.
 func (e Entry) String() string {
 	if e.Client == None && e.Seq == SeqRed {
 		return Red

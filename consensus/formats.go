@@ -4,7 +4,7 @@ import "strings"
 
 // TextFormats lists the sentences that a machine or an engine can answer with: "there is no account {1}".
 //
-// The bytes of an answer are a part of the digest of a run, so an answer cannot have the marks of package phrase.
+// The bytes of a response are a part of the digest of a run, so a response cannot have the marks of package phrase.
 // Instead, AppendFormat writes it from a format, and Decode recovers that format and its values. The format is the
 // key of the translation.
 //

@@ -37,7 +37,7 @@ func (l Lie) String() string {
 type LieInfo struct {
 	Lie         Lie
 	Title       string // "Vote twice": at most 40 characters
-	Description string // what the liar does in this algorithm
+	Description string // what the Byzantine node does in this algorithm
 }
 
 // The World carries out these two lies itself, so they are the same in all algorithms.
@@ -103,7 +103,7 @@ func (l *Lies) With(lie Lie, audience NodeSet) *Lies {
 	return &next
 }
 
-// Red is the false value that liars put into commands and answers.
+// Red is the false value that Byzantine nodes put into commands and answers.
 const Red = "red"
 
 // Forge returns the command that a two-faced node sends instead of a client's command. It replaces the last word by
@@ -118,9 +118,9 @@ func Forge(command []byte) []byte {
 	return append(command[:start:start], word...)
 }
 
-// ByzantineInfo describes an algorithm that tolerates liars. Its nodes sign their statements. Its clients accept an
-// answer only if more than LiarsMax nodes gave it. The fields are IDs of rules. They are empty for an algorithm
-// that trusts every message.
+// ByzantineInfo describes an algorithm that tolerates Byzantine nodes. Its nodes sign their statements. Its clients
+// accept a response only if more than ByzantineMax nodes gave it. The fields are IDs of rules. They are empty for an
+// algorithm that trusts every message.
 type ByzantineInfo struct {
 	// QuorumRule demands more than two thirds of the nodes. Without it, a majority is enough.
 	QuorumRule string
@@ -146,12 +146,12 @@ const (
 	PrecommitNil
 )
 
-// IsByzantine reports whether the algorithm tolerates liars.
+// IsByzantine reports whether the algorithm tolerates Byzantine nodes.
 func (p *Protocol) IsByzantine() bool { return p.Byzantine.StatementRule != "" }
 
-// LiarsMax returns how many of n nodes may lie in an algorithm that tolerates liars: fewer than a third. Papers call
-// this number f.
-func LiarsMax(n int) int { return (n - 1) / 3 }
+// ByzantineMax returns how many of n nodes may lie in an algorithm that tolerates Byzantine nodes: fewer than a third.
+// Papers call this number f.
+func ByzantineMax(n int) int { return (n - 1) / 3 }
 
 // TwoThirds returns the smallest number that is more than two thirds of n.
 func TwoThirds(n int) int { return 2*n/3 + 1 }

@@ -8,8 +8,8 @@ import (
 // Machine is a replicated state machine. It applies the committed commands of the log and
 // is deterministic.
 type Machine interface {
-	// Apply executes one command and returns its answer, which is valid until the next call. An invalid command changes
-	// nothing, and its answer is a sentence that says why. Apply keeps no reference to the command.
+	// Apply executes one command and returns its response, which is valid until the next call. An invalid command changes
+	// nothing, and its response is a sentence that says why. Apply keeps no reference to the command.
 	Apply(command []byte) (result []byte)
 	// Clone returns an independent copy. It must be cheap, because each checkpoint of a run
 	// needs one.
@@ -29,7 +29,7 @@ type Saver interface {
 	Load(b []byte) bool
 }
 
-// AppendContents appends the contents of a machine to b. Machines with the same contents give the same answers.
+// AppendContents appends the contents of a machine to b. Machines with the same contents give the same responses.
 func AppendContents(b []byte, m Machine) []byte {
 	if s, ok := m.(Saver); ok {
 		return s.Save(b)
@@ -55,10 +55,10 @@ type MachineInfo struct {
 	Description string // what it is for, in one or two sentences
 	Commands    []CommandInfo
 	Groups      []GroupInfo
-	// Answers has the formats of the answers that are sentences. The page translates these, and no other answers. It
+	// Responses has the formats of the responses that are sentences. The page translates these, and no other answers. It
 	// translates only two placeholders: {parameter} is the name of a parameter, and {commands…} lists the commands.
-	Answers TextFormats
-	// FieldValues is like Answers, for the values of the fields that Machine.Inspect returns.
+	Responses TextFormats
+	// FieldValues is like Responses, for the values of the fields that Machine.Inspect returns.
 	FieldValues TextFormats
 	// Load holds the templates of the commands that clients send as built-in load. Each command is drawn at random, so
 	// a template that is listed twice is drawn twice as often. {a|b|c} is one of these words, {n} is the number of the

@@ -19,7 +19,7 @@ const (
 	SeqNoOp       = 0
 	SeqMembership = 1 // Entry.Command is a Membership
 	SeqJoint      = 2 // Entry.Command is a joint Membership
-	SeqRed        = 3 // a liar has invented the entry, which is shown as Red; like a no-op, it changes nothing
+	SeqRed        = 3 // a Byzantine node has invented the entry, which is shown as Red; like a no-op, it changes nothing
 )
 
 // MemberKind is the role of a node in a Membership.

@@ -12,8 +12,8 @@ const TooMuchWorkText = "A node would have to apply too many costly commands at 
 const (
 	// freeWorkPerCommand is the part of each command's work that is not counted, so ordinary commands never reach the limit.
 	freeWorkPerCommand = 16
-	// answerBytesPerWork is how many bytes of an answer count as one unit of work.
-	answerBytesPerWork = 64
+	// responseBytesPerWork is how many bytes of a response count as one unit of work.
+	responseBytesPerWork = 64
 )
 
 // WorkCounter is a Machine with commands whose work grows with its state or with their length.
@@ -43,7 +43,7 @@ func (m *meteredMachine) Apply(command []byte) []byte {
 		return nil
 	}
 	result := m.Machine.Apply(command)
-	work := len(result) / answerBytesPerWork
+	work := len(result) / responseBytesPerWork
 	if counter, ok := m.Machine.(WorkCounter); ok {
 		work += counter.TakeWork()
 	}

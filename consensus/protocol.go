@@ -60,9 +60,9 @@ type Invariant struct {
 	// NotGuaranteed is set if users expect the property, but the algorithm does not guarantee it. It can break with all
 	// rules on.
 	NotGuaranteed bool
-	// IdentifiesLiar is set for an invariant about one node's behaviour, so that a violation shows which node is
+	// IdentifiesByzantineNode is set for an invariant about one node's behaviour, so that a violation shows which node is
 	// Byzantine. The checks report such a violation only after an invariant of the whole cluster has broken.
-	IdentifiesLiar bool
+	IdentifiesByzantineNode bool
 }
 
 // MessageInfo describes a kind of message.
@@ -193,10 +193,10 @@ type Protocol struct {
 	ComparesClocks bool
 	Quorum         QuorumInfo
 
-	// Answers has the formats of the answers that the engine gives itself, without the state machine.
-	Answers TextFormats
-	// NoResultAnswer is the format in Answers that confirms a command without its result. It may be empty.
-	NoResultAnswer string
+	// Responses has the formats of the responses that the engine gives itself, without the state machine.
+	Responses TextFormats
+	// NoResultResponse is the format in Responses that confirms a command without its result. It may be empty.
+	NoResultResponse string
 	// SlotCommand is the first word of a command that asks for one slot, such as "propose 1 red". The state machine
 	// never gets such a command. SlotCommand is empty if the algorithm has none.
 	SlotCommand string
@@ -233,15 +233,15 @@ func (p *Protocol) CutSlotCommand(command string) (arguments string, ok bool) {
 	return arguments, p.SlotCommand != "" && name == p.SlotCommand
 }
 
-// LacksResult reports whether an answer confirms a command without its result, so that it cannot be checked.
-func (p *Protocol) LacksResult(answer string) bool {
-	_, ok := decodeFormat(p.NoResultAnswer, answer)
-	return ok && p.NoResultAnswer != ""
+// LacksResult reports whether a response confirms a command without its result, so that it cannot be checked.
+func (p *Protocol) LacksResult(response string) bool {
+	_, ok := decodeFormat(p.NoResultResponse, response)
+	return ok && p.NoResultResponse != ""
 }
 
-// IsExplorable reports whether package modelcheck can try every order of events. It cannot if nodes compare clocks. It
-// cannot if they tolerate liars either, because such nodes forward every message.
-func (p *Protocol) IsExplorable() bool { return !p.ComparesClocks && !p.IsByzantine() }
+// IsModelCheckable reports whether package modelcheck can try every order of events. It cannot if nodes compare clocks. It
+// cannot if they tolerate Byzantine nodes either, because such nodes forward every message.
+func (p *Protocol) IsModelCheckable() bool { return !p.ComparesClocks && !p.IsByzantine() }
 
 // Defaults returns the default value of every option.
 func (p *Protocol) Defaults() []int64 {
@@ -263,8 +263,8 @@ type Algorithm struct {
 	// InvertReply turns a positive reply into a negative one, and the reverse. It returns false if the message has no
 	// such opposite.
 	InvertReply func(Message) (Message, bool)
-	// ApplyLie returns the messages that a liar sends instead of m, or nil if the lie does not change m. It does not
-	// change the data of m. It is not called for the lies Silent and Invent, which the World implements.
+	// ApplyLie returns the messages that a Byzantine node sends instead of m, or nil if the lie does not change m. It
+	// does not change the data of m. It is not called for the lies Silent and Invent, which the World implements.
 	ApplyLie func(how Lie, m Message) []Message
 	// EncodeDisk returns the bytes of a disk that holds d. It fails if the algorithm never stores such a state.
 	EncodeDisk func(d Disk) ([]byte, error)

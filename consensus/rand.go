@@ -49,6 +49,6 @@ func Hash(b []byte) uint64 {
 	return Mix(h)
 }
 
-// FileDigest returns the number by which scripts and links name the file of an own engine (see package plugin).
+// FileDigest returns the number by which scripts and links name the file of a plugin (see package plugin).
 // It is never 0.
 func FileDigest(file []byte) uint64 { return max(Hash(file), 1) }

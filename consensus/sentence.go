@@ -76,7 +76,7 @@ func (v SentenceValues) entryText() string {
 		return v.Entry
 	case v.Peer != None:
 		return "a value of " + v.Peer.String()
-	case v.B == SeqRed: // A liar has invented the entry.
+	case v.B == SeqRed: // A Byzantine node has invented the entry.
 		return Red
 	}
 	return "a no-op"

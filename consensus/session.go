@@ -8,24 +8,24 @@ import (
 
 // Sessions apply each client's request to a Machine at most once, even if it was retried
 // (Raft, extended version, section 8; Ongaro's thesis, section 6.3). A client has one
-// request outstanding at a time, so only the number and the answer of its last request are
+// request outstanding at a time, so only the number and the response of its last request are
 // stored. The zero value is empty.
 type Sessions struct {
-	byClient        []session // ascending by client
-	sharedWithClone bool      // byClient must be copied before a write
-	longAnswerBytes int       // see sizeIfLong
+	byClient          []session // ascending by client
+	sharedWithClone   bool      // byClient must be copied before a write
+	longResponseBytes int       // see sizeIfLong
 }
 
-// session has the number and the answer of the last request of a client.
+// session has the number and the response of the last request of a client.
 type session struct {
 	client NodeID
 	seq    uint32
 	result []byte
 }
 
-// Apply applies the request to m and returns the answer. If the request was applied before,
-// it returns the same answer again, and true. If the client has sent a newer request since,
-// the answer is nil.
+// Apply applies the request to m and returns the response. If the request was applied before,
+// it returns the same response again, and true. If the client has sent a newer request since,
+// the response is nil.
 func (s *Sessions) Apply(m Machine, r Request) (result []byte, repeated bool) {
 	if r.Client == Clock {
 		// A leader proposes such a command when a deadline has passed. The machine itself ignores a repetition.
@@ -44,7 +44,7 @@ func (s *Sessions) Apply(m Machine, r Request) (result []byte, repeated bool) {
 	}
 	result = m.Apply(r.Command)
 	if string(result) != string(last.result) { // Most answers are "ok" again, and need no new copy.
-		s.longAnswerBytes += sizeIfLong(result) - sizeIfLong(last.result)
+		s.longResponseBytes += sizeIfLong(result) - sizeIfLong(last.result)
 		last.result = append([]byte(nil), result...)
 	}
 	s.unshare()
@@ -82,7 +82,7 @@ const (
 )
 
 // Save appends the sessions to b: their number (1 byte), and for each one the client (1), the number of its request
-// (4) and the answer. An answer is saved in chunks, each after its length (2). Only the last chunk is shorter than
+// (4) and the response. A response is saved in chunks, each after its length (2). Only the last chunk is shorter than
 // chunkBytesMax.
 func (s *Sessions) Save(b []byte) []byte {
 	b = append(b, byte(len(s.byClient)))
@@ -94,15 +94,15 @@ func (s *Sessions) Save(b []byte) []byte {
 	return b
 }
 
-func appendChunks(b, answer []byte) []byte {
+func appendChunks(b, response []byte) []byte {
 	for {
-		size := min(len(answer), chunkBytesMax)
+		size := min(len(response), chunkBytesMax)
 		b = binary.LittleEndian.AppendUint16(b, uint16(size))
-		b = append(b, answer[:size]...)
+		b = append(b, response[:size]...)
 		if size < chunkBytesMax {
 			return b
 		}
-		answer = answer[size:]
+		response = response[size:]
 	}
 }
 
@@ -122,7 +122,7 @@ func (s *Sessions) Load(b []byte) (rest []byte, ok bool) {
 	}
 	*s = Sessions{byClient: loaded}
 	for i := range loaded {
-		s.longAnswerBytes += sizeIfLong(loaded[i].result)
+		s.longResponseBytes += sizeIfLong(loaded[i].result)
 	}
 	return rest, true
 }
@@ -139,17 +139,17 @@ func (v *session) load(b []byte) (rest []byte, ok bool) {
 }
 
 // cutChunks reads what appendChunks wrote from the front of b.
-func cutChunks(b []byte) (answer, rest []byte, ok bool) {
+func cutChunks(b []byte) (response, rest []byte, ok bool) {
 	for len(b) >= chunkHeaderBytes {
 		size := int(binary.LittleEndian.Uint16(b))
 		b = b[chunkHeaderBytes:]
 		if len(b) < size {
 			break
 		}
-		answer = append(answer, b[:size]...)
+		response = append(response, b[:size]...)
 		b = b[size:]
 		if size < chunkBytesMax {
-			return answer, b, true
+			return response, b, true
 		}
 	}
 	return nil, nil, false
@@ -170,13 +170,13 @@ func (s *Sessions) Clone() Sessions {
 }
 
 // Bytes returns the total size of the stored answers that are longer than a command can be.
-func (s *Sessions) Bytes() int { return s.longAnswerBytes }
+func (s *Sessions) Bytes() int { return s.longResponseBytes }
 
-// sizeIfLong returns the size of an answer that is longer than CommandMax, and 0 otherwise. Short answers take little
+// sizeIfLong returns the size of a response that is longer than CommandMax, and 0 otherwise. Short answers take little
 // memory. If they counted, existing recordings would reach the memory limit of a run earlier.
-func sizeIfLong(answer []byte) int {
-	if len(answer) <= CommandMax {
+func sizeIfLong(response []byte) int {
+	if len(response) <= CommandMax {
 		return 0
 	}
-	return len(answer)
+	return len(response)
 }

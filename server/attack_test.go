@@ -45,7 +45,7 @@ func TestAttack(t *testing.T) {
 	v := attacked(t)
 	h := v.honest(t)
 	before := v.memory(t)
-	calm := h.answers(t, min(length/6, time.Minute))
+	calm := h.responses(t, min(length/6, time.Minute))
 	command := []string{os.Args[0], "-test.run", "TestAttack$", "-test.v"}
 	if judged { // Real attackers would not take the server's processors. In a short attack, other tests would starve them.
 		command = append([]string{"nice", "-n", "19"}, command...)
@@ -58,7 +58,7 @@ func TestAttack(t *testing.T) {
 		t.Fatal(err)
 	}
 	taken := v.watch()
-	busy := h.answers(t, length)
+	busy := h.responses(t, length)
 	most := v.memory(t)
 	if err := attack.Wait(); err != nil {
 		t.Errorf("the attackers: %v", err)
@@ -336,9 +336,9 @@ func (h *honest) do(t *testing.T, i int, f frame.Frame) {
 	}
 }
 
-// answers has the teacher act for a while, and now and then ask a question. It returns within which time 99 % of the actions were on
-// every tab.
-func (h *honest) answers(t *testing.T, length time.Duration) time.Duration {
+// responses has the teacher act for a while, and now and then ask a question. It returns within which time 99 % of the
+// actions were on every tab.
+func (h *honest) responses(t *testing.T, length time.Duration) time.Duration {
 	t.Helper()
 	var all []time.Duration
 	for begun, asked := time.Now(), time.Now(); time.Since(begun) < length; time.Sleep(max(110*time.Millisecond, length/3000)) {

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"runtime/debug"
 
-	"parley/server/internal/visitor"
+	"parley/server/internal/client"
 	"parley/server/relay"
 	"parley/server/site"
 )
@@ -43,14 +43,14 @@ func DefaultConfig() Config {
 	}
 }
 
-func (c *Config) siteAddress() visitor.Address {
-	return visitor.Address{Origin: c.SiteURL, TrustsProxy: c.BehindProxy}
+func (c *Config) siteAddress() client.Address {
+	return client.Address{Origin: c.SiteURL, TrustsProxy: c.BehindProxy}
 }
 
-// visitorOf returns the address of the client that sent a request.
-func (c *Config) visitorOf(r *http.Request) string {
+// clientOf returns the address of the client that sent a request.
+func (c *Config) clientOf(r *http.Request) string {
 	if c.BehindProxy {
-		return visitor.ClientByForwardedFor(r)
+		return client.ByForwardedFor(r)
 	}
-	return visitor.ClientByConnection(r)
+	return client.ByConnection(r)
 }

@@ -43,7 +43,7 @@ func defaults() *Config {
 	return &o
 }
 
-// fetch asks the server, and returns the answer with its body.
+// fetch asks the server, and returns the response with its body.
 func fetch(t *testing.T, method, url, body string) (*http.Response, string) {
 	t.Helper()
 	request, err := http.NewRequest(method, url, strings.NewReader(body))

@@ -58,7 +58,7 @@ func urlsForOtherDevices(l net.Listener) []string {
 	return slices.Concat(private, public4, public6)
 }
 
-// Bounds of a connection. A visitor has to download the largest file, about 2 MB, within writeTimeout.
+// Bounds of a connection. A client has to download the largest file, about 2 MB, within writeTimeout.
 const (
 	headerTimeout  = 5 * time.Second
 	readTimeout    = 15 * time.Second

@@ -6,7 +6,7 @@ import (
 	"log/slog"
 	"time"
 
-	"parley/server/internal/visitor"
+	"parley/server/internal/client"
 )
 
 // NewLog returns the log of the server. The format is text or json.
@@ -16,14 +16,14 @@ func NewLog(w io.Writer, format string, level slog.Level) *slog.Logger {
 	if format == "json" {
 		h = slog.NewJSONHandler(w, options)
 	}
-	return slog.New(rateLimitedLog{h, &visitor.Limit{Burst: 1000, Every: time.Second}})
+	return slog.New(rateLimitedLog{h, &client.Limit{Burst: 1000, Every: time.Second}})
 }
 
 // rateLimitedLog drops lines when there are too many, so that attackers cannot fill the disk. Each level has its own
 // rate, so a flood of warnings hides no errors. The level debug has no limit.
 type rateLimitedLog struct {
 	slog.Handler
-	limitByLevel *visitor.Limit
+	limitByLevel *client.Limit
 }
 
 // Handle writes or drops a line.

@@ -12,7 +12,7 @@ import (
 	"parley/server/site"
 )
 
-// TestRequests asks for addresses, and reads what the log and the metrics say about the answers.
+// TestRequests asks for addresses, and reads what the log and the metrics say about the responses.
 func TestRequests(t *testing.T) {
 	var logged strings.Builder
 	q := newMetricsHandler(func(io.Writer) {}, NewLog(&logged, "json", slog.LevelDebug))

@@ -11,21 +11,21 @@ import (
 
 	"github.com/felixge/httpsnoop"
 
-	"parley/server/internal/answer"
-	"parley/server/internal/visitor"
+	"parley/server/internal/client"
+	"parley/server/internal/respond"
 )
 
 // httpConnectionBytes is roughly how much memory a connection takes while its request is incomplete.
 const httpConnectionBytes = 128 << 10
 
-// httpConnectionsMax is how many connections all visitors may have together, if there is enough memory.
+// httpConnectionsMax is how many connections all clients may have together, if there is enough memory.
 const httpConnectionsMax = 5000
 
-// newPublicServer returns an HTTP server with the limits for each visitor.
+// newPublicServer returns an HTTP server with the limits for each client.
 func (c *Config) newPublicServer(h http.Handler, log *slog.Logger) *http.Server {
-	perVisitor := c.RelayLimits.ConnsPerVisitor * 3 / 2                             // a page loads over several connections, and then keeps one socket
+	perClient := c.RelayLimits.ConnsPerClient * 3 / 2                               // a page loads over several connections, and then keeps one socket
 	affordable := int(min(c.MemoryBytes/8/httpConnectionBytes, httpConnectionsMax)) // within an eighth of the memory
-	connections := &visitor.Connections{PerVisitorMax: perVisitor, TotalMax: max(affordable, 2*perVisitor), Rate: c.newRequestLimit()}
+	connections := &client.Connections{PerClientMax: perClient, TotalMax: max(affordable, 2*perClient), Rate: c.newRequestLimit()}
 	if c.LocalOnly {
 		h = c.refuseOtherHosts(h)
 	}
@@ -34,7 +34,7 @@ func (c *Config) newPublicServer(h http.Handler, log *slog.Logger) *http.Server 
 		return newServer(c.limitProxiedConnections(h, connections), log)
 	}
 	s := newServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !connections.MayKeepAlive(c.visitorOf(r)) {
+		if !connections.MayKeepAlive(c.clientOf(r)) {
 			w.Header().Set("Connection", "close")
 		}
 		h.ServeHTTP(w, r)
@@ -72,18 +72,18 @@ func (c *Config) refuseOtherHosts(next http.Handler) http.Handler {
 	})
 }
 
-// limitProxiedConnections counts a connection of the proxy against the limit of a visitor, for as long as the connection
-// carries a request of that visitor.
-func (c *Config) limitProxiedConnections(next http.Handler, connections *visitor.Connections) http.Handler {
-	return answer.Handler(func(w http.ResponseWriter, r *http.Request) error {
-		client := c.visitorOf(r)
-		if !connections.Enter(client) {
-			closeAfterAnswer(w)
-			return &answer.Refusal{
-				Status: http.StatusServiceUnavailable, Reason: visitor.TooManyConnections, RetryAfter: time.Minute,
+// limitProxiedConnections counts a connection of the proxy against the limit of a client, for as long as the connection
+// carries a request of that client.
+func (c *Config) limitProxiedConnections(next http.Handler, connections *client.Connections) http.Handler {
+	return respond.Handler(func(w http.ResponseWriter, r *http.Request) error {
+		addr := c.clientOf(r)
+		if !connections.Enter(addr) {
+			closeAfterResponse(w)
+			return &respond.Refusal{
+				Status: http.StatusServiceUnavailable, Reason: client.TooManyConnections, RetryAfter: time.Minute,
 			}
 		}
-		defer connections.Leave(client)
+		defer connections.Leave(addr)
 		next.ServeHTTP(w, r)
 		return nil
 	})
@@ -92,7 +92,7 @@ func (c *Config) limitProxiedConnections(next http.Handler, connections *visitor
 const (
 	// requestBurstSeconds sets the burst of the request rate, so that a class behind one address can open the site together.
 	requestBurstSeconds = 25
-	// requestWaitMax is the longest that a request waits for the rate of its visitor.
+	// requestWaitMax is the longest that a request waits for the rate of its client.
 	requestWaitMax = 5 * time.Second
 	// responseBytesPerRequest is how many bytes of a response count as one more request.
 	responseBytesPerRequest = 128 << 10
@@ -102,24 +102,24 @@ const (
 	addressBytesPerRequest = 512
 )
 
-func (c *Config) newRequestLimit() *visitor.Limit {
-	return &visitor.Limit{Burst: c.RequestRate * requestBurstSeconds, Every: time.Second / time.Duration(c.RequestRate)}
+func (c *Config) newRequestLimit() *client.Limit {
+	return &client.Limit{Burst: c.RequestRate * requestBurstSeconds, Every: time.Second / time.Duration(c.RequestRate)}
 }
 
-// limitRequests returns a handler that limits how often and how much each visitor fetches. A request beyond the rate
+// limitRequests returns a handler that limits how often and how much each client fetches. A request beyond the rate
 // waits, and is refused if the wait would be long.
 func (c *Config) limitRequests(next http.Handler) http.Handler {
 	rate := c.newRequestLimit()
-	return answer.Handler(func(w http.ResponseWriter, r *http.Request) error {
-		client := c.visitorOf(r)
-		if debt := rate.Spend(client, 0); debt > requestWaitMax {
+	return respond.Handler(func(w http.ResponseWriter, r *http.Request) error {
+		addr := c.clientOf(r)
+		if debt := rate.Spend(addr, 0); debt > requestWaitMax {
 			time.Sleep(time.Second) // slows down a client that retries at once
-			closeAfterAnswer(w)
-			return answer.OverGeneralLimit(debt)
+			closeAfterResponse(w)
+			return respond.OverGeneralLimit(debt)
 		}
-		time.Sleep(rate.Spend(client, 1))
+		time.Sleep(rate.Spend(addr, 1))
 		if r.ContentLength < 0 { // a body of tiny chunks costs as much as hundreds of requests, and no browser sends one
-			closeAfterAnswer(w)
+			closeAfterResponse(w)
 			http.Error(w, "Send the request again with a Content-Length.", http.StatusLengthRequired)
 			return nil
 		}
@@ -128,13 +128,14 @@ func (c *Config) limitRequests(next http.Handler) http.Handler {
 		}
 		sentBytes := httpsnoop.CaptureMetrics(next, w, r).Written
 		bodyBytes := min(r.ContentLength, readBodyBytesMax)
-		rate.Spend(client, int(sentBytes/responseBytesPerRequest+bodyBytes/bodyBytesPerRequest)+len(r.RequestURI)/addressBytesPerRequest)
+		rate.Spend(addr, int(sentBytes/responseBytesPerRequest+bodyBytes/bodyBytesPerRequest)+len(r.RequestURI)/addressBytesPerRequest)
 		return nil
 	})
 }
 
-// closeAfterAnswer makes the server close the connection after its answer. Otherwise it would read the body of the request.
-func closeAfterAnswer(w http.ResponseWriter) {
+// closeAfterResponse makes the server close the connection after its response. Otherwise it would read the body of the
+// request.
+func closeAfterResponse(w http.ResponseWriter) {
 	w.Header().Set("Connection", "close")
 	_ = http.NewResponseController(w).SetReadDeadline(time.Now())
 }

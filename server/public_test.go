@@ -17,12 +17,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	"parley/server/internal/visitor"
+	"parley/server/internal/client"
 	"parley/server/relay/bot"
 	"parley/server/site"
 )
 
-// servePublic serves a handler with the limits for visitors, and returns its URL.
+// servePublic serves a handler with the limits for clients, and returns its URL.
 func servePublic(t *testing.T, o *Config, h http.Handler) string {
 	s := httptest.NewUnstartedServer(nil)
 	s.Config = o.newPublicServer(h, slog.New(slog.DiscardHandler))
@@ -31,13 +31,13 @@ func servePublic(t *testing.T, o *Config, h http.Handler) string {
 	return s.URL
 }
 
-// fetchFrom asks a server as a proxy does for a visitor. Headers are pairs of a name and a value.
-func fetchFrom(t *testing.T, url, visitor string, headers ...string) (*http.Response, string) {
+// fetchFrom asks a server as a proxy does for a client. Headers are pairs of a name and a value.
+func fetchFrom(t *testing.T, url, client string, headers ...string) (*http.Response, string) {
 	request, _ := http.NewRequestWithContext(t.Context(), "GET", url, nil)
 	for i := 0; i < len(headers); i += 2 {
 		request.Header.Set(headers[i], headers[i+1])
 	}
-	r, err := from(visitor).Do(request)
+	r, err := from(client).Do(request)
 	if err != nil {
 		t.Error(err)
 		return &http.Response{}, ""
@@ -47,10 +47,10 @@ func fetchFrom(t *testing.T, url, visitor string, headers ...string) (*http.Resp
 	return r, string(body)
 }
 
-// Behind a proxy, a visitor has no more unfinished requests than they could have connections.
+// Behind a proxy, a client has no more unfinished requests than they could have connections.
 func TestConnectionsBehindAProxy(t *testing.T) {
 	o := defaults()
-	o.BehindProxy, o.RelayLimits.ConnsPerVisitor = true, 2
+	o.BehindProxy, o.RelayLimits.ConnsPerClient = true, 2
 	begun, end := make(chan bool), make(chan bool)
 	url := servePublic(t, o, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/slow" {
@@ -76,7 +76,7 @@ func TestConnectionsBehindAProxy(t *testing.T) {
 	}
 }
 
-// Browsers keep six connections each. Those of a lecture hall behind one router are more than a visitor may have at once.
+// Browsers keep six connections each. Those of a lecture hall behind one router are more than a client may have at once.
 func TestIdleConnectionsKeepNoClassOut(t *testing.T) {
 	url := servePublic(t, defaults(), http.NotFoundHandler())
 	for i := range 100 * 6 {
@@ -146,7 +146,7 @@ func TestAClassJoinsAtOnce(t *testing.T) {
 }
 
 // Thirty students behind one address load a page of 30 files and 3 MiB without waiting. Nobody fetches without end, whether
-// the responses are small or large, and other visitors notice nothing.
+// the responses are small or large, and other clients notice nothing.
 func TestRequestsAreLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) { // time stands still, unless a request waits
 		chunk := make([]byte, responseBytesPerRequest)
@@ -209,7 +209,7 @@ func TestOnlyRealHostsAreServed(t *testing.T) {
 	}
 }
 
-// net/http does nothing costly for a visitor that the limits would not count.
+// net/http does nothing costly for a client that the limits would not count.
 func TestNoRequestEscapesTheLimits(t *testing.T) {
 	const file = "a file"
 	url := servePublic(t, defaults(), http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -231,14 +231,14 @@ func TestNoRequestEscapesTheLimits(t *testing.T) {
 	}
 }
 
-func TestOnlyAProxyMayNameTheVisitor(t *testing.T) {
+func TestOnlyAProxyMayNameTheClient(t *testing.T) {
 	r := httptest.NewRequest("GET", "/", nil)
 	r.Header.Set("X-Forwarded-For", "203.0.113.7")
 	for _, behindProxy := range []bool{false, true} {
 		o := defaults()
 		o.BehindProxy = behindProxy
-		if named := o.visitorOf(r) == visitor.ClientByForwardedFor(r); named != behindProxy {
-			t.Errorf("behind a proxy: %t; the visitor is %s", behindProxy, o.visitorOf(r))
+		if named := o.clientOf(r) == client.ByForwardedFor(r); named != behindProxy {
+			t.Errorf("behind a proxy: %t; the visitor is %s", behindProxy, o.clientOf(r))
 		}
 		if limited := o.newPublicServer(nil, slog.Default()).ConnState != nil; limited == behindProxy {
 			t.Errorf("behind a proxy: %t; connections count for their own address: %t", behindProxy, limited)

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
+	"parley/server/internal/client"
 	"parley/server/internal/datadir"
-	"parley/server/internal/visitor"
 	"parley/server/links"
 	"parley/server/links/filestore"
 	"parley/server/relay"
@@ -113,10 +113,10 @@ func tuneRuntime(memoryBytes int64) (undo func()) {
 
 // openLinks returns the handler of short links. Without a data folder no links are stored.
 func (c *Config) openLinks(pages *site.Site, log *slog.Logger) (h *links.Handler, err error) {
-	limiter := newWorkLimiter(c.visitorOf)
+	limiter := newWorkLimiter(c.clientOf)
 	config := links.Config{
 		PlaygroundHTML: pages.File("index.html"), EmbedHTML: pages.File("embed.html"), ReadSiteFile: site.Content, Gzip: site.Gzip,
-		Address: c.siteAddress(), ClientOf: c.visitorOf, CreateLimit: &visitor.Limit{Burst: 20, Every: 30 * time.Second},
+		Address: c.siteAddress(), ClientOf: c.clientOf, CreateLimit: &client.Limit{Burst: 20, Every: 30 * time.Second},
 		LongWork: limiter.withSlots(longWorkSlots(runtime.GOMAXPROCS(0), c.MemoryBytes)), ShortWork: limiter.withSlots(1),
 		OnError: func(err error) { log.Error("a request failed", "error", err) },
 	}
@@ -133,7 +133,7 @@ func (c *Config) openRooms(
 	pages *site.Site, siteURLs func() []string, log *slog.Logger,
 ) (rooms *relay.Relay, h *roomhttp.Handler, err error) {
 	relayConfig := relay.Config{
-		Store: new(relay.Memory), Limits: c.RelayLimits, Origins: c.Origins, ClientAddress: c.visitorOf, Log: log,
+		Store: new(relay.Memory), Limits: c.RelayLimits, Origins: c.Origins, ClientAddress: c.clientOf, Log: log,
 	}
 	if c.SiteURL != "" { // behind a proxy, the host of a request may differ from the site's origin
 		relayConfig.Origins = append(relayConfig.Origins, c.SiteURL)
@@ -148,9 +148,9 @@ func (c *Config) openRooms(
 	}
 	httpConfig := roomhttp.Config{
 		Rooms: rooms, Persistent: c.DataDir != "", Page: pages.File("index.html"), Origins: relayConfig.Origins, Sites: siteURLs,
-		Address: c.siteAddress(), Client: c.visitorOf, CreateKey: c.CreateKey,
-		CreateLimit: &visitor.Limit{Burst: c.RelayLimits.RoomsPerVisitor, Every: 30 * time.Second},
-		GuessLimit:  &visitor.Limit{Burst: 100, Every: 10 * time.Second},
+		Address: c.siteAddress(), Client: c.clientOf, CreateKey: c.CreateKey,
+		CreateLimit: &client.Limit{Burst: c.RelayLimits.RoomsPerClient, Every: 30 * time.Second},
+		GuessLimit:  &client.Limit{Burst: 100, Every: 10 * time.Second},
 	}
 	h, err = roomhttp.New(httpConfig)
 	return rooms, h, err

@@ -32,7 +32,7 @@ func listen(t *testing.T) net.Listener {
 	return l
 }
 
-// When the server stops, it finishes the answer in progress and accepts no new connection.
+// When the server stops, it finishes the response in progress and accepts no new connection.
 func TestGracefulStop(t *testing.T) {
 	begun, finish := make(chan bool), make(chan bool)
 	slow := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -218,7 +218,7 @@ func TestTheConfigReachesTheRooms(t *testing.T) {
 	}
 	for _, data := range []string{"", t.TempDir()} {
 		o := defaults()
-		o.DataDir, o.SiteURL, o.Origins, o.RelayLimits.RoomsPerVisitor = data, "https://parley.example", []string{"https://friend.example"}, 2
+		o.DataDir, o.SiteURL, o.Origins, o.RelayLimits.RoomsPerClient = data, "https://parley.example", []string{"https://friend.example"}, 2
 		rooms, h, err := o.openRooms(pages, nil, slog.New(slog.DiscardHandler))
 		if err != nil {
 			t.Fatal(err)

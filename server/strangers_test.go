@@ -55,7 +55,7 @@ func (s *stranger) joins(ctx context.Context, at bot.Config) {
 	s.tell(h)
 }
 
-// sends sends a number of random frames, and reads the answers.
+// sends sends a number of random frames, and reads the responses.
 func (s *stranger) sends(ctx context.Context, frames int) {
 	if s.ws == nil {
 		return
@@ -73,7 +73,7 @@ func (s *stranger) sends(ctx context.Context, frames int) {
 			return
 		}
 		if s.random.IntN(5) == 0 {
-			s.tell(s.answer())
+			s.tell(s.respond())
 		} else {
 			s.ask(s.command())
 		}
@@ -97,8 +97,8 @@ func (s *stranger) text(most int) string {
 	return strings.Repeat(pick(s.random, "x", "x y", "语"), most)[:most/3*pick(s.random, 0, 1, 3)]
 }
 
-// answer is what a tab says about its nodes.
-func (s *stranger) answer() frame.Frame {
+// respond is what a tab says about its nodes.
+func (s *stranger) respond() frame.Frame {
 	at := frame.Place{Node: s.node(), Boot: s.number(), Seq: s.number()}
 	switch s.random.IntN(3) {
 	case 0:

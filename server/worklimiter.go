@@ -7,23 +7,23 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"parley/server/internal/visitor"
+	"parley/server/internal/client"
 	"parley/server/links"
 )
 
 // workLimiter limits the requests that need much processor time: how many run at once, and for how long those of one
-// visitor may run in a minute.
+// client may run in a minute.
 type workLimiter struct {
-	budget    visitor.Limit // of each visitor, in tokens of timePerToken
-	visitorOf func(*http.Request) string
+	budget   client.Limit // of each client, in tokens of timePerToken
+	clientOf func(*http.Request) string
 }
 
 const (
-	// workTimePerMinute is the budget of a visitor.
+	// workTimePerMinute is the budget of a client.
 	workTimePerMinute = 10 * time.Second
 	// timePerToken is the time that one token pays for.
 	timePerToken = 100 * time.Microsecond
-	// workWaitMax is how long a request waits for a slot. It outlasts the whole budget of another visitor.
+	// workWaitMax is how long a request waits for a slot. It outlasts the whole budget of another client.
 	workWaitMax = 2 * workTimePerMinute
 )
 
@@ -34,11 +34,11 @@ func longWorkSlots(processors int, memoryBytes int64) int {
 	return max(1, min(processors/2, int(min(memoryBytes/memoryPerSlot, slotsMax))))
 }
 
-// newWorkLimiter returns a limiter that identifies the sender of a request with visitorOf.
-func newWorkLimiter(visitorOf func(*http.Request) string) *workLimiter {
+// newWorkLimiter returns a limiter that identifies the sender of a request with clientOf.
+func newWorkLimiter(clientOf func(*http.Request) string) *workLimiter {
 	return &workLimiter{
-		budget:    visitor.Limit{Burst: int(workTimePerMinute / timePerToken), Every: time.Minute / workTimePerMinute * timePerToken},
-		visitorOf: visitorOf,
+		budget:   client.Limit{Burst: int(workTimePerMinute / timePerToken), Every: time.Minute / workTimePerMinute * timePerToken},
+		clientOf: clientOf,
 	}
 }
 
@@ -46,7 +46,7 @@ func newWorkLimiter(visitorOf func(*http.Request) string) *workLimiter {
 func (w *workLimiter) withSlots(n int) links.Work {
 	slots := semaphore.NewWeighted(int64(n))
 	return func(r *http.Request, f func()) (wait time.Duration) {
-		client := w.visitorOf(r)
+		client := w.clientOf(r)
 		if wait := w.budget.Take(client); wait > 0 {
 			return wait
 		}
@@ -56,7 +56,7 @@ func (w *workLimiter) withSlots(n int) links.Work {
 			return workWaitMax
 		}
 		defer slots.Release(1)
-		if wait := w.budget.Take(client); wait > 0 { // other requests of this visitor have used up the budget meanwhile
+		if wait := w.budget.Take(client); wait > 0 { // other requests of this client have used up the budget meanwhile
 			return wait
 		}
 		start := time.Now()

@@ -9,16 +9,17 @@ import (
 	"testing/synctest"
 	"time"
 
-	"parley/server/internal/visitor"
+	"parley/server/internal/client"
 )
 
 func requestFrom(address string) *http.Request { return &http.Request{RemoteAddr: address + ":1234"} }
 
-// A visitor who asks for much gets only their budget, a few requests at a time. Another visitor waits for that, and is served.
+// A client who asks for much gets only their budget, a few requests at a time. Another client waits for that, and is
+// served.
 func TestWork(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const slots = 2
-		work := newWorkLimiter(visitor.ClientByConnection).withSlots(slots)
+		work := newWorkLimiter(client.ByConnection).withSlots(slots)
 		var done, running atomic.Int32
 		var all sync.WaitGroup
 		for range 200 {
@@ -49,7 +50,7 @@ func TestWork(t *testing.T) {
 
 func TestWorkThatPanicsIsCharged(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		work := newWorkLimiter(visitor.ClientByConnection).withSlots(1)
+		work := newWorkLimiter(client.ByConnection).withSlots(1)
 		func() {
 			defer func() { _ = recover() }()
 			work(requestFrom("192.0.2.1"), func() { time.Sleep(time.Minute); panic("a bug") })

@@ -63,10 +63,10 @@ func TestForeignTextStaysText(t *testing.T) {
 	const evil = "\x1b]0;owned\x07\x1b[2J\u009b1m\u202e\r\nforged line"
 	var address string
 	site := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		answer, _ := json.Marshal(map[string]string{"error": evil + strings.Repeat("x", 1<<20)})
+		response, _ := json.Marshal(map[string]string{"error": evil + strings.Repeat("x", 1<<20)})
 		switch {
 		case strings.HasSuffix(r.URL.Path, ".json"):
-			_, _ = w.Write(answer)
+			_, _ = w.Write(response)
 		case r.URL.Path == "/away":
 			w.Header().Set("Location", "http://\x1b[2J/")
 			w.WriteHeader(http.StatusFound)

@@ -122,7 +122,7 @@ func TestRun(t *testing.T) {
 	}
 }
 
-// Refused operations and promises that are gone stand apart from the events. They change no exit status.
+// Refused operations and guarantees that are gone stand apart from the events. They change no exit status.
 func TestRunNotes(t *testing.T) {
 	const leases = "option lease-reads on\n"
 	for actions, want := range map[string]string{

@@ -18,7 +18,7 @@ func isEngineFile(name string) bool {
 	return strings.HasSuffix(name, ".wasm") || strings.ContainsAny(name, `/\`)
 }
 
-// loadEngine compiles a user's engine from a file of WebAssembly, and adds it to the registry.
+// loadEngine compiles a user's engine from a file of WebAssembly, and adds it to the catalog.
 func loadEngine(name string) (*plugin.Module, error) {
 	f, err := os.Open(name)
 	if err != nil {
@@ -44,7 +44,7 @@ func chooseEngine(s *scenario.Setup, name string) error {
 		if err != nil {
 			return err
 		}
-		s.Engine, s.File = scenario.OwnEngine, m.Digest
+		s.Engine, s.File = scenario.PluginEngine, m.Digest
 	case name != "" && name != s.Engine:
 		s.Engine, s.File = name, 0
 	}

@@ -53,14 +53,14 @@ func (o *exploreOptions) run(ctx context.Context, c *invocation) error {
 	if err != nil {
 		return wrongUsage(err)
 	}
-	explorer, err := modelcheck.New(setup, o.Bounds)
+	modelChecker, err := modelcheck.New(setup, o.Bounds)
 	if err != nil {
 		return wrongUsage(err)
 	}
-	for ctx.Err() == nil && !explorer.Done {
-		explorer.Run(1) // one state at a time, so that Ctrl-C stops it at once
+	for ctx.Err() == nil && !modelChecker.Done {
+		modelChecker.Run(1) // one state at a time, so that Ctrl-C stops it at once
 	}
-	result, text, err := summarizeExploration(explorer)
+	result, text, err := summarizeModelCheck(modelChecker)
 	if err != nil {
 		return err
 	}
@@ -73,12 +73,12 @@ func (o *exploreOptions) run(ctx context.Context, c *invocation) error {
 	return nil
 }
 
-// summarizeExploration returns the outcome of an exploration in two forms: result for the format json, and text.
-func summarizeExploration(explorer *modelcheck.Explorer) (result exploreResult, text string, err error) {
+// summarizeModelCheck returns the outcome of a model check in two forms: result for the format json, and text.
+func summarizeModelCheck(modelChecker *modelcheck.Checker) (result exploreResult, text string, err error) {
 	result = exploreResult{
-		States: explorer.StateCount, Moves: explorer.MoveCount, Depth: explorer.Depth, All: explorer.VisitedAll(),
+		States: modelChecker.StateCount, Moves: modelChecker.MoveCount, Depth: modelChecker.Depth, All: modelChecker.VisitedAll(),
 	}
-	found, err := explorer.Counterexample()
+	found, err := modelChecker.Counterexample()
 	if err != nil {
 		return result, "", err
 	}

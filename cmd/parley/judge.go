@@ -58,33 +58,33 @@ func newJudgeFlags(o *judgeOptions) *flag.FlagSet {
 
 // judgement is the output of parley judge.
 type judgement struct {
-	Trials []judgedTrial
-	Faults []judgedFault
+	Tests []judgedTest `json:"Trials"`
+	Bugs  []judgedBug  `json:"Faults"`
 }
 
-// judgedTrial is the result of one trial.
-type judgedTrial struct {
+// judgedTest is the result of one test.
+type judgedTest struct {
 	ID, Name, Description string
 	Verdict               report.Verdict
-	Why                   string `json:",omitempty"` // why the trial was skipped, or why no run reached its situation
-	Runs, Reached         int    // Reached counts the runs that got into the situation of the trial
-	Fault                 int    `json:",omitempty"` // position in judgement.Faults, from 1; 0: no fault
+	Why                   string `json:",omitempty"` // why the test was skipped, or why no run reached its situation
+	Runs, Reached         int    // Reached counts the runs that got into the situation of the test
+	Bug                   int    `json:"Fault,omitempty"` // position in judgement.Bugs, from 1; 0: no bug
 }
 
-// judgedFault is a fault of the engine, with a short run that shows it.
-type judgedFault struct {
+// judgedBug is a bug of the engine, with a short run that shows it.
+type judgedBug struct {
 	Title        string
-	Broke        string // the kind of fault, such as the ID of the broken invariant
+	Broke        string // the kind of bug, such as the ID of the broken invariant
 	Story        []storyLine
 	Output       string `json:",omitempty"` // the output of the engine's panic
 	Advice       string
 	Script, Link string
 }
 
-// storyLine is a sentence about one moment of the run that shows a fault.
+// storyLine is a sentence about one moment of the run that shows a bug.
 type storyLine struct {
 	At, Text string
-	Matters  bool `json:",omitempty"` // the line is marked as a cause of the fault
+	Matters  bool `json:",omitempty"` // the line is marked as a cause of the bug
 }
 
 func (o *judgeOptions) run(ctx context.Context, c *invocation) error {
@@ -127,11 +127,11 @@ func (o *judgeOptions) setEngineFromArgs(flags *flag.FlagSet) error {
 	return nil
 }
 
-// printJudgement prints a judgement as text or json. If it has a fault, the error has statusViolated.
+// printJudgement prints a judgement as text or json. If it has a bug, the error has statusViolated.
 func (o *judgeOptions) printJudgement(out io.Writer, result judgement) error {
 	brokenInvariant := ""
-	if len(result.Faults) > 0 {
-		brokenInvariant = result.Faults[0].Broke
+	if len(result.Bugs) > 0 {
+		brokenInvariant = result.Bugs[0].Broke
 	}
 	if o.format == "text" { // The answers and the panics of an engine can have any bytes.
 		out = terminalWriter{out}
@@ -193,70 +193,70 @@ func newProgressLine(stderr io.Writer) func(string) {
 	return func(string) {}
 }
 
-// judgementOf returns a finished report in English, with a link for each fault.
+// judgementOf returns a finished report in English, with a link for each bug.
 func (o *judgeOptions) judgementOf(r *report.Report) (judgement, error) {
-	result := judgement{Faults: []judgedFault{}}
-	for _, t := range r.Trials {
+	result := judgement{Bugs: []judgedBug{}}
+	for _, t := range r.Tests {
 		verdict, why := t.Verdict()
 		runs, reached, _ := t.Tally()
-		result.Trials = append(result.Trials, judgedTrial{
+		result.Tests = append(result.Tests, judgedTest{
 			ID: t.ID, Name: t.Name, Description: t.Description, Verdict: verdict, Why: phrase.English(why),
-			Runs: runs, Reached: reached, Fault: t.FaultNumber,
+			Runs: runs, Reached: reached, Bug: t.BugNumber,
 		})
 	}
-	for _, f := range r.Faults {
-		fault, err := o.describeFault(f)
+	for _, f := range r.Bugs {
+		bug, err := o.describeBug(f)
 		if err != nil {
 			return result, err
 		}
-		result.Faults = append(result.Faults, fault)
+		result.Bugs = append(result.Bugs, bug)
 	}
 	return result, nil
 }
 
-// describeFault returns a fault in English, with the link of its run.
-func (o *judgeOptions) describeFault(f frame.Fault) (judgedFault, error) {
+// describeBug returns a bug in English, with the link of its run.
+func (o *judgeOptions) describeBug(f frame.Bug) (judgedBug, error) {
 	script, err := f.MarkedScript(phrase.English)
 	if err != nil {
-		return judgedFault{}, err
+		return judgedBug{}, err
 	}
 	link, err := linkOf(script)
 	if err != nil {
-		return judgedFault{}, err
+		return judgedBug{}, err
 	}
 	// link[1:] drops the "#". The link opens at the first marker, if there is one.
 	address := replay.Address{Code: link[1:], Marker: min(1, len(script.Markers))}
-	fault := judgedFault{
+	bug := judgedBug{
 		Title: script.Title, Broke: f.Kind, Output: phrase.English(f.Output), Advice: phrase.English(f.Advice),
 		Script: script.String(), Link: o.siteURL + "/" + address.String(),
 	}
 	for _, line := range f.Story {
 		at := fmt.Sprintf("%.3f s", float64(line.At)/float64(consensus.Second))
-		fault.Story = append(fault.Story, storyLine{at, line.Sentence(phrase.English), line.Important})
+		bug.Story = append(bug.Story, storyLine{at, line.Sentence(phrase.English), line.Important})
 	}
-	return fault, nil
+	return bug, nil
 }
 
-// text returns the judgement for a terminal: a line for each trial, and then the faults.
+// text returns the judgement for a terminal: a line for each test, and then the bugs.
 func (j *judgement) text() string {
 	var b strings.Builder
-	for _, t := range j.Trials {
+	for _, t := range j.Tests {
 		t.print(&b)
 	}
-	for i, f := range j.Faults {
+	for i, f := range j.Bugs {
 		f.print(&b, i+1)
 	}
-	if len(j.Faults) == 0 {
+	if len(j.Bugs) == 0 {
 		return b.String() + "\nNo fault was found. That is no proof: a larger -effort tries more runs."
 	}
 	return b.String() + "\nTo watch a run, start \"parley serve\" and open its link."
 }
 
-func (t judgedTrial) print(w io.Writer) {
+func (t judgedTest) print(w io.Writer) {
 	remark := t.Why
 	switch {
-	case t.Fault > 0:
-		remark = fmt.Sprintf("see fault %d", t.Fault)
+	case t.Bug > 0:
+		remark = fmt.Sprintf("see fault %d", t.Bug)
 	case t.Verdict == report.Fails:
 		remark = "perhaps for the same reason; mend the faults below first"
 	case t.Verdict == report.Holds && t.Reached < t.Runs:
@@ -269,7 +269,7 @@ func (t judgedTrial) print(w io.Writer) {
 	fmt.Fprintf(w, "%-21s %-12s %s\n", t.Name, verdict, cmp.Or(remark, fmt.Sprintf("in %d runs", t.Runs)))
 }
 
-func (f judgedFault) print(w io.Writer, number int) {
+func (f judgedBug) print(w io.Writer, number int) {
 	fmt.Fprintf(w, "\nFault %d: %s\n\n", number, f.Title)
 	for _, line := range f.Story {
 		mark := " "

@@ -10,7 +10,7 @@ import (
 )
 
 // TestJudgePasses judges complete engines as files. Only make soak has the time for those from Go; with -short, package
-// wasmhost gives them one run of each trial.
+// wasmhost gives them one run of each test.
 func TestJudgePasses(t *testing.T) {
 	files, effort := []string{"../../examples/raft-rust/raft.wasm"}, "1"
 	if !testing.Short() {
@@ -19,18 +19,18 @@ func TestJudgePasses(t *testing.T) {
 	for i, file := range files {
 		r := parley("", "judge", "-effort", effort, "-format", "json", file)
 		var result judgement
-		if err := json.Unmarshal([]byte(r.stdout), &result); err != nil || r.status != statusOK || len(result.Trials) == 0 {
+		if err := json.Unmarshal([]byte(r.stdout), &result); err != nil || r.status != statusOK || len(result.Tests) == 0 {
 			t.Fatalf("%s: %v, %v", file, err, r)
 		}
-		for _, trial := range result.Trials {
-			if isPaxos := i == 2; trial.Verdict != report.Holds && !(isPaxos && (trial.ID == "snapshots" || strings.HasPrefix(trial.ID, "figure"))) {
-				t.Errorf("%s: %+v", file, trial)
+		for _, test := range result.Tests {
+			if isPaxos := i == 2; test.Verdict != report.Holds && !(isPaxos && (test.ID == "snapshots" || strings.HasPrefix(test.ID, "figure"))) {
+				t.Errorf("%s: %+v", file, test)
 			}
 		}
 	}
 }
 
-// TestJudgeFails prints a fault, and its link repeats it.
+// TestJudgeFails prints a bug, and its link repeats it.
 func TestJudgeFails(t *testing.T) {
 	r := parley("", "judge", "-off", "raft.vote-up-to-date", "-site", "https://parley.example")
 	if r.status != statusViolated || r.stderr != "" {

@@ -149,7 +149,7 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 	p := newPrinter(world, format)
 	out := bufio.NewWriterSize(stdout, 64<<10) // it keeps its first error until Flush
 	out.Write(p.header(s))
-	observer := runObserver{answerChecker: linearizability.NewMonitor(world)}
+	observer := runObserver{responseChecker: linearizability.NewMonitor(world)}
 	for done := false; !done; {
 		if ctx.Err() != nil {
 			return nil, fmt.Errorf("stopped at %s of %s", world.Now(), s.Duration)
@@ -178,7 +178,7 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 // runObserver collects from the events of a run what is reported at its end.
 type runObserver struct {
 	notes           runNotes
-	answerChecker   *linearizability.Monitor
+	responseChecker *linearizability.Monitor
 	violationEvents int
 }
 
@@ -187,15 +187,15 @@ func (o *runObserver) observe(e *trace.Event, eventNumber uint32) {
 		o.violationEvents++
 	}
 	o.notes.observe(e)
-	o.answerChecker.Observe(e, eventNumber)
+	o.responseChecker.Observe(e, eventNumber)
 }
 
 // verdict returns the number of violations, and an error that describes them, or nil if there are none. All wrong
-// answers to clients together count as one violation.
+// responses to clients together count as one violation.
 func (o *runObserver) verdict() (violations int, description error) {
-	if promise, event, at := o.answerChecker.Violation(); promise != nil {
+	if invariant, event, at := o.responseChecker.Violation(); invariant != nil {
 		return o.violationEvents + 1, fmt.Errorf(
-			"%s is broken: at %s, in event %d, a client got an answer that no single machine gives", promise.ID, at, event)
+			"%s is broken: at %s, in event %d, a client got an answer that no single machine gives", invariant.ID, at, event)
 	}
 	if o.violationEvents > 0 {
 		return o.violationEvents, fmt.Errorf("invariants broke %d times", o.violationEvents)
@@ -256,8 +256,8 @@ func newTextPrinter(w *sim.World) *textPrinter {
 	p.eventPrinter = trace.Printer{
 		Protocol: w.Protocol(),
 		Command:  func(client consensus.NodeID, seq uint32) string { return p.commandByRequest[requestID{client, seq}] },
-		Dial: func(d uint8, v int64) (name, text string) {
-			return scenario.Dial(d).String(), scenario.FormatDial(scenario.Dial(d), v)
+		Parameter: func(d uint8, v int64) (name, text string) {
+			return scenario.Parameter(d).String(), scenario.FormatParameter(scenario.Parameter(d), v)
 		},
 	}
 	return p

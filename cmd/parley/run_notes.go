@@ -41,7 +41,7 @@ func (n *runNotes) print(world *sim.World, out io.Writer) error {
 			fmt.Fprintf(out, "%q was refused: %s.\n", action, reason)
 		}
 	}
-	lost, err := poster.LostPromises(world, n.events)
+	lost, err := poster.LostGuarantees(world, n.events)
 	for _, sentences := range lost {
 		fmt.Fprintln(out, sentences)
 	}

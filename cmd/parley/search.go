@@ -127,11 +127,11 @@ func (o *clusterOptions) printResult(stdout io.Writer, result any, text, brokenI
 // searchOptions are the flags of parley search.
 type searchOptions struct {
 	clusterOptions
-	seed       uint64
-	timeLimit  time.Duration
-	findStalls bool
-	liars      fuzz.Liars
-	allowWipes bool
+	seed           uint64
+	timeLimit      time.Duration
+	findStalls     bool
+	byzantineNodes fuzz.ByzantineNodes
+	allowWipes     bool
 }
 
 func newSearchFlags(o *searchOptions) *flag.FlagSet {
@@ -140,7 +140,7 @@ func newSearchFlags(o *searchOptions) *flag.FlagSet {
 	f.IntVar(&o.nodes, "nodes", scenario.Defaults().Nodes, "largest number of nodes")
 	f.DurationVar(&o.timeLimit, "for", 30*time.Second, "`TIME` after which the search gives up")
 	f.BoolVar(&o.findStalls, "stalls", false, "look for runs in which nobody makes progress, not for broken promises")
-	f.IntVar(&o.liars.Count, "liars", 0, "number of nodes that lie")
+	f.IntVar(&o.byzantineNodes.Count, "liars", 0, "number of nodes that lie")
 	f.Func("lie", "`NAME` of a lie that they tell; without it they tell all, and with it at least one node lies", o.addLie)
 	f.BoolVar(&o.allowWipes, "wipes", false, "also erase disks, after which no algorithm keeps its promises")
 	f.Uint64Var(&o.seed, "seed", 1, "seed of the search")
@@ -150,8 +150,8 @@ func newSearchFlags(o *searchOptions) *flag.FlagSet {
 // addLie adds a value of -lie, and makes sure that at least one node lies.
 func (o *searchOptions) addLie(name string) error {
 	lie, err := scenario.ParseLie(name)
-	o.liars.Lies = append(o.liars.Lies, lie)
-	o.liars.Count = max(o.liars.Count, 1)
+	o.byzantineNodes.Lies = append(o.byzantineNodes.Lies, lie)
+	o.byzantineNodes.Count = max(o.byzantineNodes.Count, 1)
 	return err
 }
 
@@ -166,14 +166,14 @@ func (o *searchOptions) run(ctx context.Context, c *invocation) error {
 	if o.timeLimit == 0 {
 		return wrongUsage(errors.New("-for is more than 0"))
 	}
-	hunts, err := o.newHunts(givenFlags(c.flags))
+	campaigns, err := o.newCampaigns(givenFlags(c.flags))
 	if err != nil {
 		return wrongUsage(err)
 	}
-	if err := o.runHunts(ctx, hunts); err != nil {
+	if err := o.runCampaigns(ctx, campaigns); err != nil {
 		return err
 	}
-	result, text, err := o.summarizeHunts(hunts)
+	result, text, err := o.summarizeCampaigns(campaigns)
 	if err != nil {
 		return err
 	}
@@ -183,10 +183,11 @@ func (o *searchOptions) run(ctx context.Context, c *invocation) error {
 	return errors.New("it was stopped")
 }
 
-// summarizeHunts returns the totals of all hunts and the shortest run that they have found, for the formats json and text.
-func (o *searchOptions) summarizeHunts(hunts []*fuzz.Hunt) (result searchResult, text string, err error) {
+// summarizeCampaigns returns the totals of all campaigns and the shortest run that they have found, for the formats
+// json and text.
+func (o *searchOptions) summarizeCampaigns(campaigns []*fuzz.Campaign) (result searchResult, text string, err error) {
 	var best *fuzz.Finding
-	for _, h := range hunts {
+	for _, h := range campaigns {
 		result.Runs += h.RunCount
 		result.Events += h.EventCount
 		if h.Best != nil && (best == nil || len(h.Best.Script.Actions) < len(best.Script.Actions)) {
@@ -210,40 +211,40 @@ func (o *searchOptions) summarizeHunts(hunts []*fuzz.Hunt) (result searchResult,
 	return result, text, err
 }
 
-// newHunts returns a hunt (an independent search) for each processor, each with its own seed.
-func (o *searchOptions) newHunts(given map[string]bool) ([]*fuzz.Hunt, error) {
+// newCampaigns returns an independent campaign for each processor, each with its own seed.
+func (o *searchOptions) newCampaigns(given map[string]bool) ([]*fuzz.Campaign, error) {
 	setup, err := o.setup()
 	if err != nil {
 		return nil, err
 	}
-	newHunt := fuzz.NewHunt
+	newCampaign := fuzz.NewCampaign
 	if o.findStalls {
-		newHunt = fuzz.NewStallHunt
+		newCampaign = fuzz.NewStallCampaign
 	}
-	hunts := make([]*fuzz.Hunt, runtime.GOMAXPROCS(0))
-	for i := range hunts {
-		if hunts[i], err = newHunt(setup, o.seed+uint64(i)); err != nil {
+	campaigns := make([]*fuzz.Campaign, runtime.GOMAXPROCS(0))
+	for i := range campaigns {
+		if campaigns[i], err = newCampaign(setup, o.seed+uint64(i)); err != nil {
 			return nil, err
 		}
-		if given["liars"] && o.liars.Count == 0 {
-			hunts[i].ForbidLiars()
-		} else if err := hunts[i].SetLiars(o.liars); err != nil {
+		if given["liars"] && o.byzantineNodes.Count == 0 {
+			campaigns[i].ForbidByzantineNodes()
+		} else if err := campaigns[i].SetByzantineNodes(o.byzantineNodes); err != nil {
 			return nil, err
 		}
 		if o.allowWipes {
-			hunts[i].AllowWipes()
+			campaigns[i].AllowWipes()
 		}
 	}
-	return hunts, nil
+	return campaigns, nil
 }
 
-// runHunts runs the hunts in parallel, until one of them is done or the time is up.
-func (o *searchOptions) runHunts(ctx context.Context, hunts []*fuzz.Hunt) error {
+// runCampaigns runs the campaigns in parallel, until one of them is done or the time is up.
+func (o *searchOptions) runCampaigns(ctx context.Context, campaigns []*fuzz.Campaign) error {
 	ctx, cancel := context.WithTimeout(ctx, o.timeLimit)
 	defer cancel()
-	errs := make([]error, len(hunts))
+	errs := make([]error, len(campaigns))
 	var workers sync.WaitGroup
-	for i, h := range hunts {
+	for i, h := range campaigns {
 		workers.Go(func() {
 			for ctx.Err() == nil && errs[i] == nil && !h.Done {
 				errs[i] = h.Next()

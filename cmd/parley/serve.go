@@ -65,9 +65,9 @@ func newServeFlags(o *serveOptions) *flag.FlagSet {
 		"`NUMBER` of requests per second for one client; 128 KiB sent count as one more")
 	numberFlag(f, &o.LinkSpaceBytes, "link-space", mib, million, "`MiB` of disk for short links; one client may use a tenth")
 	numberFlag(f, &allRooms.Rooms, "rooms", 1, million, "maximum `NUMBER` of live rooms, including empty ones")
-	numberFlag(f, &allRooms.RoomsPerVisitor, "client-rooms", 1, million, "maximum `NUMBER` of rooms that one client has created")
+	numberFlag(f, &allRooms.RoomsPerClient, "client-rooms", 1, million, "maximum `NUMBER` of rooms that one client has created")
 	numberFlag(f, &allRooms.Connections, "connections", 1, million, "maximum `NUMBER` of tabs in all rooms")
-	numberFlag(f, &allRooms.ConnsPerVisitor, "client-connections", 1, million, "maximum `NUMBER` of tabs of one client in all rooms")
+	numberFlag(f, &allRooms.ConnsPerClient, "client-connections", 1, million, "maximum `NUMBER` of tabs of one client in all rooms")
 	numberFlag(f, &allRooms.EffortPerSecond, "client-events", 1, 100*million,
 		"`NUMBER` of events per second that the rooms of one client may simulate")
 	numberFlag(f, &room.Members, "room-members", 1, frame.MembersMax, "maximum `NUMBER` of members of a room")

@@ -51,8 +51,8 @@ func TestEachFlagSetsItsOwnLimit(t *testing.T) {
 		unit  int
 	}{
 		"request-rate": {&o.RequestRate, 1}, "link-space": {&o.LinkSpaceBytes, 1 << 20}, "room-members": {&room.Members, 1},
-		"rooms": {&all.Rooms, 1}, "client-rooms": {&all.RoomsPerVisitor, 1}, "client-events": {&all.EffortPerSecond, 1},
-		"connections": {&all.Connections, 1}, "client-connections": {&all.ConnsPerVisitor, 1},
+		"rooms": {&all.Rooms, 1}, "client-rooms": {&all.RoomsPerClient, 1}, "client-events": {&all.EffortPerSecond, 1},
+		"connections": {&all.Connections, 1}, "client-connections": {&all.ConnsPerClient, 1},
 	} {
 		if err := flags.Set(name, "7"); err != nil || *c.field != 7*c.unit {
 			t.Errorf("-%s 7 sets %d, %v", name, *c.field, err)

@@ -41,7 +41,7 @@ func WatchLogs(p *consensus.Protocol, nodes int) trace.Watcher { return check.Ne
 // WatchSlots returns the checker for an algorithm that decides each slot independently (Protocol.HasSlots).
 func WatchSlots(p *consensus.Protocol, nodes int) trace.Watcher { return check.NewSlots(p, nodes) }
 
-// WatchBlocks returns the checker for an algorithm that tolerates liars (Protocol.Byzantine).
+// WatchBlocks returns the checker for an algorithm that tolerates Byzantine nodes (Protocol.Byzantine).
 func WatchBlocks(p *consensus.Protocol, nodes int) trace.Watcher { return check.NewBlocks(p, nodes) }
 
 // WatchCopies returns the checker for an algorithm without consensus.
@@ -57,7 +57,7 @@ func Algorithms() []consensus.Algorithm {
 }
 
 // Algorithm returns the algorithm with the given name. For an unknown name, the error lists
-// the known ones. For scenario.OwnEngine it returns OwnAlgorithm, which cannot run; Config finds the file.
+// the known ones. For scenario.PluginEngine it returns PluginAlgorithm, which cannot run; Config finds the file.
 func Algorithm(name string) (consensus.Algorithm, error) {
 	r, err := findRow(name)
 	if err != nil {
@@ -67,8 +67,8 @@ func Algorithm(name string) (consensus.Algorithm, error) {
 }
 
 func findRow(name string) (Row, error) {
-	if name == scenario.OwnEngine {
-		return ownRow, nil
+	if name == scenario.PluginEngine {
+		return pluginRow, nil
 	}
 	var knownNames []string
 	for _, r := range rows {
@@ -84,7 +84,7 @@ func findRow(name string) (Row, error) {
 
 // Known returns the catalog of the algorithms and state machines that a script may use.
 func Known() scenario.Catalog {
-	catalog := scenario.Catalog{EncodeDisk: encodeDisk, DecodeDisk: inspectDisk, OwnProtocol: ownProtocol()}
+	catalog := scenario.Catalog{EncodeDisk: encodeDisk, DecodeDisk: inspectDisk, PluginProtocol: pluginProtocol()}
 	for _, m := range machines {
 		catalog.Machines = append(catalog.Machines, m().Info)
 	}

@@ -10,16 +10,16 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// If nodes reverse half of their answers, some run breaks a promise of Raft, and some run one of Synod. In all
+// If nodes reverse half of their responses, some run breaks a guarantee of Raft, and some run one of Synod. In all
 // algorithms the recording has the lies.
-func TestLiesAreRecordedAndBreakPromises(t *testing.T) {
+func TestLiesAreRecordedAndBreakInvariants(t *testing.T) {
 	for _, a := range catalog.Algorithms() {
 		t.Run(a.Protocol.Name, func(t *testing.T) {
 			broken, wants := false, a.Protocol.Name == "raft" || a.Protocol.Name == "synod"
 			for seed := uint64(1); seed <= 10 || wants && !broken && seed <= 400; seed++ {
 				s := scenario.Defaults()
 				s.Engine, s.Clients, s.Seed = a.Protocol.Name, 3, seed
-				s.Dials[scenario.Pace] = 10_000
+				s.Parameters[scenario.Pace] = 10_000
 				w := liesOf(t, s, consensus.SetOf(2, 3))
 				again := worldOf(t, s)
 				if err := again.Schedule(w.Actions()); err != nil {
@@ -53,8 +53,8 @@ func worldOf(t *testing.T, s scenario.Setup) *sim.World {
 	return w
 }
 
-// liesOf runs a World in which the liars reverse half of their answers to other nodes.
-func liesOf(t *testing.T, s scenario.Setup, liars consensus.NodeSet) *sim.World {
+// liesOf runs a World in which the Byzantine nodes reverse half of their responses to other nodes.
+func liesOf(t *testing.T, s scenario.Setup, byzantineNodes consensus.NodeSet) *sim.World {
 	w := worldOf(t, s)
 	if err := w.Schedule([]scenario.Action{
 		{At: consensus.Second, Kind: scenario.Partition, Groups: []consensus.NodeSet{consensus.SetOf(1, 2), consensus.SetOf(3, 4, 5)}},
@@ -67,7 +67,7 @@ func liesOf(t *testing.T, s scenario.Setup, liars consensus.NodeSet) *sim.World 
 		_, events := w.Drain()
 		var ids []uint32
 		for i := range events {
-			if e := &events[i]; e.Kind == trace.Send && liars.Has(e.Node) && e.Peer.IsNode() && e.Flags&(consensus.FlagYes|consensus.FlagNo) != 0 && r.Below(2) == 0 {
+			if e := &events[i]; e.Kind == trace.Send && byzantineNodes.Has(e.Node) && e.Peer.IsNode() && e.Flags&(consensus.FlagYes|consensus.FlagNo) != 0 && r.Below(2) == 0 {
 				ids = append(ids, e.ID)
 			}
 		}

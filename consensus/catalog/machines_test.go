@@ -12,7 +12,7 @@ import (
 	"parley/consensus/catalog"
 )
 
-// machines returns each machine of the registry.
+// machines returns each machine of the catalog.
 func machines(t testing.TB) []consensus.MachineType {
 	var all []consensus.MachineType
 	for _, info := range catalog.Known().Machines {
@@ -70,15 +70,15 @@ func TestMachinesDescribeThemselves(t *testing.T) {
 	}
 }
 
-// TestAnswersAreDecodedToTheirFormats finds a format that an earlier one hides, and a machine without the common formats.
-func TestAnswersAreDecodedToTheirFormats(t *testing.T) {
+// TestResponsesAreDecodedToTheirFormats finds a format that an earlier one hides, and a machine without the common formats.
+func TestResponsesAreDecodedToTheirFormats(t *testing.T) {
 	var lists []consensus.TextFormats
 	for _, p := range catalog.Known().Protocols {
-		lists = append(lists, p.Answers)
+		lists = append(lists, p.Responses)
 	}
 	for _, m := range machines(t) {
-		lists = append(lists, m.Info.Answers, m.Info.FieldValues)
-		if _, _, ok := m.Info.Answers.Decode(string(m.New().Apply(nil))); !ok {
+		lists = append(lists, m.Info.Responses, m.Info.FieldValues)
+		if _, _, ok := m.Info.Responses.Decode(string(m.New().Apply(nil))); !ok {
 			t.Errorf("%s: its Answers do not begin with machine.CommonAnswers", m.Info.Name)
 		}
 	}
@@ -125,7 +125,7 @@ func TestMachines(t *testing.T) {
 					mayChange = false
 				}
 				before := m.Clone().(consensus.Saver).Save(nil)
-				answer := string(m.Apply([]byte(command)))
+				response := string(m.Apply([]byte(command)))
 				after := m.(consensus.Saver).Save(nil)
 				if !slices.Equal(before, after) {
 					changes++
@@ -133,11 +133,11 @@ func TestMachines(t *testing.T) {
 						t.Fatalf("%q changed the state", command)
 					}
 				}
-				if !mayChange && of.Info.Command(command) == nil && !strings.Contains(answer, " ") || answer == "" {
-					t.Fatalf("%.40q is answered %q", command, answer)
+				if !mayChange && of.Info.Command(command) == nil && !strings.Contains(response, " ") || response == "" {
+					t.Fatalf("%.40q is answered %q", command, response)
 				}
-				if again := string(twin.Apply([]byte(command))); again != answer {
-					t.Fatalf("%q is answered %q by one replica and %q by another", command, answer, again)
+				if again := string(twin.Apply([]byte(command))); again != response {
+					t.Fatalf("%q is answered %q by one replica and %q by another", command, response, again)
 				}
 				if c, ok := m.(interface{ Check() error }); ok && c.Check() != nil {
 					t.Fatalf("after %q: %v", command, c.Check())

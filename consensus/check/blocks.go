@@ -17,8 +17,9 @@ const (
 	LockRespected  = "tendermint.lock-respected"
 )
 
-// Blocks checks an algorithm that tolerates liars (consensus.ByzantineInfo) after every event. It does not check the
-// decisions of a node that has lied or has lost its disk. Node, Peer, Term, A and B are fields of the reported event.
+// Blocks checks an algorithm that tolerates Byzantine nodes (consensus.ByzantineInfo) after every event. It does not
+// check the decisions of a node that has lied or has lost its disk. Node, Peer, Term, A and B are fields of the
+// reported event.
 //
 //   - Agreement: Node has decided a different block than Peer at height B. The block begins at index A.
 //   - Validity: Node has executed a request at index A that no client has made.
@@ -90,7 +91,7 @@ func (b *Blocks) Observe(e *trace.Event, out func(trace.Event)) {
 
 // makesFaulty reports whether the event shows that its node lies or has lost its disk.
 func makesFaulty(e *trace.Event) bool {
-	startsLying := e.Kind == trace.Liar && e.Lie() != consensus.Honest
+	startsLying := e.Kind == trace.Byzantine && e.Lie() != consensus.Honest
 	return startsLying || e.Kind == trace.Lie || e.Kind == trace.Wipe
 }
 
@@ -102,8 +103,8 @@ func (b *Blocks) checkValidity(e *trace.Event, out func(trace.Event)) {
 	}
 }
 
-// recordVote records a vote that a node has received or signed. A liar's record of its own vote does not count,
-// because the liar may have sent another vote.
+// recordVote records a vote that a node has received or signed. A Byzantine node's record of its own vote does not count,
+// because the Byzantine node may have sent another vote.
 func (b *Blocks) recordVote(e *trace.Event) {
 	statement, signer := e.Outcome(), e.Signer()
 	if statement == consensus.Proposal || signer == e.Node && b.faultyNodes.Has(signer) {

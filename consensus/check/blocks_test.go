@@ -10,7 +10,7 @@ import (
 
 // Four nodes decide blocks. A quorum is three of them.
 func TestBlocksFindsWhatIsBrokenAndWhoIsGuilty(t *testing.T) {
-	p := promising(check.LockRespected, check.OneVote, check.BlockValidity, check.BlockAgreement)
+	p := guaranteeing(check.LockRespected, check.OneVote, check.BlockValidity, check.BlockAgreement)
 	p.Rules, p.Byzantine = []consensus.Rule{{ID: "holds"}, {ID: "decides"}}, consensus.ByzantineInfo{StatementRule: "holds", DecisionRule: "decides"}
 	const red, blue, nextHeight = 7, 8, consensus.RoundsPerHeight
 	// signed returns the events in which N1 gets a statement of each signer.
@@ -27,7 +27,7 @@ func TestBlocksFindsWhatIsBrokenAndWhoIsGuilty(t *testing.T) {
 		return trace.Event{Kind: trace.Rule, Rule: 2, Node: node, Term: round, A: 5, C: value}
 	}
 	lies := func(node consensus.NodeID, lie consensus.Lie) trace.Event {
-		return trace.Event{Kind: trace.Liar, Node: node, Sub: uint8(lie)}
+		return trace.Event{Kind: trace.Byzantine, Node: node, Sub: uint8(lie)}
 	}
 	executes := func(node, client consensus.NodeID, seq uint32) trace.Event {
 		return trace.Event{Kind: trace.Apply, Node: node, Peer: client, A: 3, B: seq}

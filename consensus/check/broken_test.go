@@ -145,7 +145,7 @@ func TestEachInvariantBreaks(t *testing.T) {
 
 // A node that has noted a configuration needs a quorum of it to be elected and to commit.
 func TestQuorumsOfAConfiguration(t *testing.T) {
-	p := promising(check.QuorumInForce)
+	p := guaranteeing(check.QuorumInForce)
 	voters, joint := withSet(trace.Members, 1, 0, 1, 2, 3), withSet(trace.Members, 1, 1, 4)
 	votes := func(set ...consensus.NodeID) trace.Event { return withSet(trace.Tally, 1, 0, set...) }
 	leads, commits := story(voters, votes(1, 2), elected(1, 2), entry(1, 1, 2, 7)), note(trace.Commit, 1, 1)
@@ -168,9 +168,9 @@ func TestQuorumsOfAConfiguration(t *testing.T) {
 	})
 }
 
-// The checks also cover new nodes and own engines. Equal faults of different nodes, terms or indexes are each told.
+// The checks also cover new nodes and plugins. Equal faults of different nodes, terms or indexes are each told.
 func TestWhoIsReported(t *testing.T) {
-	p := promising(check.NoTrap, check.ElectionSafety, check.StateMachineSafety, check.LeaderCompleteness)
+	p := guaranteeing(check.NoTrap, check.ElectionSafety, check.StateMachineSafety, check.LeaderCompleteness)
 	trap := func(id consensus.NodeID) trace.Event {
 		return trace.Event{Kind: trace.Crash, Node: id, Sub: trace.CrashTrapped}
 	}
@@ -241,7 +241,7 @@ func TestReportsAreBounded(t *testing.T) {
 }
 
 // Only the invariants that a protocol lists are checked.
-func TestOnlyWhatAProtocolPromisesIsChecked(t *testing.T) {
+func TestOnlyWhatAProtocolGuaranteesIsChecked(t *testing.T) {
 	broken := story(elected(1, 2), elected(2, 2), nodeEntry(1, 1, 2, 7), nodeEntry(2, 1, 3, 8))
 	for _, c := range []struct{ promises, want string }{
 		{"", ""},

@@ -5,13 +5,13 @@
 //
 //	check.go   Checker; raft.go: the rules of Raft that it checks
 //	slots.go   Slots, for algorithms that decide each slot independently
-//	blocks.go  Blocks, for algorithms that tolerate liars
-//	copies.go  Copies, for package copying
+//	blocks.go  Blocks, for algorithms that tolerate Byzantine nodes
+//	copies.go  Copies, for package primarybackup
 //	report.go  how all of them report violations
-//	hash.go    hashes of their states, for package explore
+//	hash.go    hashes of their states, for package modelcheck
 //	vector.go  lists that are cheap to copy
 //
-// Package linearizability checks the answers to clients.
+// Package linearizability checks the responses to clients.
 package check
 
 import (

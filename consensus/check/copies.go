@@ -45,12 +45,12 @@ type Copies struct {
 
 // copyNode is the state of one node.
 type copyNode struct {
-	log                  vector[consensus.Index, request]
-	lastIndex            consensus.Index
-	isPrimary            bool
-	lastPrimary          consensus.NodeID // the primary that it followed last
-	takeoverCount        int              // how often it has become a primary
-	primaryTakeoverCount int              // the takeoverCount of lastPrimary when this node began to follow it
+	log                   vector[consensus.Index, request]
+	lastIndex             consensus.Index
+	isPrimary             bool
+	lastPrimary           consensus.NodeID // the primary that it followed last
+	promotionCount        int              // how often it has become a primary
+	primaryPromotionCount int              // the promotionCount of lastPrimary when this node began to follow it
 }
 
 // request identifies a request of a client.
@@ -63,7 +63,7 @@ type request struct {
 type requestState struct {
 	loggedBy       consensus.NodeSet // the nodes that have it in their logs
 	appliedBy      consensus.NodeSet // the nodes that have carried it out
-	isAcknowledged bool              // the client has its answer
+	isAcknowledged bool              // the client has its response
 	isTracked      bool              // it is in Copies.writesAtRisk, or was reported as lost
 }
 
@@ -77,8 +77,8 @@ func NewCopies(p *consensus.Protocol, nodeCount int) *Copies {
 
 // Observe handles the next event of the run and passes each resulting violation to out.
 func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
-	if e.Kind == trace.Answer && e.Node.IsClient() {
-		c.handleAnswer(e, out)
+	if e.Kind == trace.Response && e.Node.IsClient() {
+		c.handleResponse(e, out)
 		return
 	}
 	if e.Node == consensus.None || int(e.Node) > len(c.nodes) {
@@ -107,8 +107,8 @@ func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
 	}
 }
 
-// handleAnswer records that a write is acknowledged, and checks Durability.
-func (c *Copies) handleAnswer(e *trace.Event, out func(trace.Event)) {
+// handleResponse records that a write is acknowledged, and checks Durability.
+func (c *Copies) handleResponse(e *trace.Event, out func(trace.Event)) {
 	r := request{e.Seq(), e.Node}
 	state := c.stateOf(r)
 	if state == nil || state.loggedBy.Len() == 0 || state.isAcknowledged {
@@ -179,11 +179,11 @@ func (c *Copies) followPrimary(n *copyNode, e *trace.Event, out func(trace.Event
 	if e.Peer == consensus.None || e.Peer == e.Node || int(e.Peer) > len(c.nodes) {
 		return
 	}
-	takeovers := c.nodes[e.Peer-1].takeoverCount
-	if n.isPrimary && n.lastPrimary == e.Peer && n.primaryTakeoverCount == takeovers {
+	promotions := c.nodes[e.Peer-1].promotionCount
+	if n.isPrimary && n.lastPrimary == e.Peer && n.primaryPromotionCount == promotions {
 		c.report(NewestWins, trace.Event{Node: e.Node, Peer: e.Peer}, out)
 	}
-	n.lastPrimary, n.primaryTakeoverCount = e.Peer, takeovers
+	n.lastPrimary, n.primaryPromotionCount = e.Peer, promotions
 }
 
 // setRole handles a new role of a node, and checks One Primary.
@@ -193,7 +193,7 @@ func (c *Copies) setRole(n *copyNode, e *trace.Event, out func(trace.Event)) {
 		return
 	}
 	if isPrimary {
-		n.takeoverCount++
+		n.promotionCount++
 		if other := slices.IndexFunc(c.nodes, func(m copyNode) bool { return m.isPrimary }); other >= 0 {
 			c.report(OnePrimary, trace.Event{Node: e.Node, Peer: consensus.NodeID(other + 1)}, out)
 		}

@@ -11,14 +11,14 @@ import (
 
 // Three nodes copy the writes of C1, whose number as a node is 128. Request i is at index i.
 func TestCopiesFindsWhatIsBroken(t *testing.T) {
-	p := promising(check.AtMostOnce, check.NewestWins, check.OnePrimary, check.Durability)
+	p := guaranteeing(check.AtMostOnce, check.NewestWins, check.OnePrimary, check.Durability)
 	has := func(i uint32, nodes ...consensus.NodeID) (events []trace.Event) {
 		for _, id := range nodes {
 			events = append(events, accepted(id, i, 1, i))
 		}
 		return events
 	}
-	done := func(seq uint32) trace.Event { return trace.Event{Kind: trace.Answer, Node: c1, B: seq} }
+	done := func(seq uint32) trace.Event { return trace.Event{Kind: trace.Response, Node: c1, B: seq} }
 	follows := func(id, primary consensus.NodeID) trace.Event {
 		return trace.Event{Kind: trace.Leader, Node: id, Peer: primary}
 	}
@@ -66,7 +66,7 @@ func TestCopiesFindsWhatIsBroken(t *testing.T) {
 // The disk of a script may have request numbers that are far apart.
 func TestSparseRequestNumbersCostLittle(t *testing.T) {
 	const entries = 1300
-	c := check.NewCopies(promising(check.Durability), 1)
+	c := check.NewCopies(guaranteeing(check.Durability), 1)
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	for i := range uint32(entries) {

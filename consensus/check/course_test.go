@@ -16,8 +16,8 @@ type course struct {
 	want   string
 }
 
-// promising returns the protocol of the tests with other invariants.
-func promising(invariants ...string) *consensus.Protocol {
+// guaranteeing returns the protocol of the tests with other invariants.
+func guaranteeing(invariants ...string) *consensus.Protocol {
 	p := protocol
 	p.Invariants = nil
 	for _, id := range invariants {

@@ -35,7 +35,7 @@ func wantSums(t *testing.T, newWatcher func() summer, groups map[string][][]trac
 	}
 }
 
-// An exploration treats states with the same sum as one. So whatever decides a later report must change the sum.
+// A model check treats states with the same sum as one. So whatever decides a later report must change the sum.
 func TestTheSumOfAChecker(t *testing.T) {
 	both, gone := story(entry(1, 1, 1, 7), entry(2, 1, 1, 7)), story(note(trace.Truncate, 1, 1))
 	commits := func(id consensus.NodeID) trace.Event { return note(trace.Commit, id, 1) }

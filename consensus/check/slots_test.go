@@ -157,9 +157,9 @@ func TestSlotsBelievesDisks(t *testing.T) {
 	}
 }
 
-// slotStorm is storm for an algorithm of Paxos; some runs have quorums of other sizes.
-func slotStorm(alg consensus.Algorithm, seed uint64, off ...string) scenario.Script {
-	s := storm(seed, off...)
+// slotFaultyRun is faultyRun for an algorithm of Paxos; some runs have quorums of other sizes.
+func slotFaultyRun(alg consensus.Algorithm, seed uint64, off ...string) scenario.Script {
+	s := faultyRun(seed, off...)
 	s.Setup.Engine = alg.Protocol.Name
 	for i := range s.Actions {
 		if a := &s.Actions[i]; a.Kind == scenario.Timeout {
@@ -196,16 +196,16 @@ func slotRun(t *testing.T, alg consensus.Algorithm, s scenario.Script, w trace.W
 
 var paxi = []consensus.Algorithm{paxos.Synod(), paxos.MultiPaxos()}
 
-// A Paxos cluster keeps its invariants in storms of faults.
-func TestPaxosHoldsInStorms(t *testing.T) {
-	storms := uint64(150)
+// A Paxos cluster keeps its invariants under random faults.
+func TestPaxosHoldsUnderRandomFaults(t *testing.T) {
+	faultyRuns := uint64(150)
 	if runtime.GOARCH == "wasm" {
-		storms = 30
+		faultyRuns = 30
 	}
 	for _, alg := range paxi {
 		p, chosen := alg.Protocol, 0
-		for seed := range storms {
-			s := slotStorm(alg, seed)
+		for seed := range faultyRuns {
+			s := slotFaultyRun(alg, seed)
 			slotRun(t, alg, s, check.NewSlots(p, s.Setup.Nodes), func(e *trace.Event) {
 				switch e.Kind {
 				case trace.Violation:
@@ -218,20 +218,20 @@ func TestPaxosHoldsInStorms(t *testing.T) {
 				t.Fatalf("the script:\n%s", s)
 			}
 		}
-		if chosen < 15*int(storms) {
+		if chosen < 15*int(faultyRuns) {
 			t.Errorf("%s: only %d slots were executed in all storms: they prove little", p.Name, chosen)
 		}
 	}
 }
 
-// shy has rules whose absence a storm rarely punishes. Package paxos has a course of events
+// shy has rules whose absence a faulty run rarely punishes. Package paxos has a course of events
 // for each of them.
 var shy = map[string]bool{
 	"synod.adopt-highest": true, "synod.accept-raises-promise": true, "synod.count-one-ballot": true, "synod.count-current-promises": true,
 	"multipaxos.adopt-highest": true, "multipaxos.accept-raises-promise": true, "multipaxos.count-one-ballot": true,
 }
 
-// With a rule switched off, a storm breaks the invariant that the rule protects.
+// With a rule switched off, a faulty run breaks the invariant that the rule protects.
 func TestEachRuleOfPaxosProtectsItsInvariant(t *testing.T) {
 	for _, alg := range paxi {
 		p := alg.Protocol
@@ -242,7 +242,7 @@ func TestEachRuleOfPaxosProtectsItsInvariant(t *testing.T) {
 			const seeds = 1500
 			broken := false
 			for seed := uint64(0); seed < seeds && !broken; seed++ {
-				s := slotStorm(alg, seed, rule.ID)
+				s := slotFaultyRun(alg, seed, rule.ID)
 				if rule.ID == p.Quorum.OverlapRule {
 					s.Setup.Options = []scenario.Option{{Name: "phase1-quorum", Value: 1}, {Name: "phase2-quorum", Value: 1}}
 				}
@@ -329,7 +329,7 @@ func TestSlotsAgreesWithTheOracle(t *testing.T) {
 			if name := offs[seed%uint64(len(offs))]; name != "" {
 				off = []string{p.Name + "." + name}
 			}
-			s := slotStorm(alg, seed, off...)
+			s := slotFaultyRun(alg, seed, off...)
 			s.Duration = 3 * consensus.Second
 			var w, copied trace.Watcher = check.NewSlots(p, s.Setup.Nodes), nil
 			o := &slotOracle{

@@ -194,7 +194,7 @@ func CutWord(b []byte) (word, rest []byte) {
 }
 
 // isSeparator reports whether r separates words. All ASCII control characters are separators, so they never get
-// from a client's command into an answer.
+// from a client's command into a response.
 func isSeparator(r rune) bool { return r <= ' ' || r == asciiDelete }
 
 const asciiDelete = 0x7f

@@ -9,23 +9,23 @@
 //  2. Describe the machine in a consensus.MachineInfo: its commands, a sample load (Load), what a
 //     student writes in a live room (MemberWrites), and the groups of fields that show its state
 //     (Groups). Forms, scripts and Command.Parse read this description. Declare each sentence that
-//     it can answer with, and write it with AnswerBuffer.Reply:
-//     noAccount = info.Answers.Declare("there is no account {1}").
+//     it can answer with, and write it with ResponseBuffer.Reply:
+//     noAccount = info.Responses.Declare("there is no account {1}").
 //  3. Implement consensus.Saver, which is a consensus.Machine that can save its state. Save and
 //     Load of this package do that for a state in exported fields; a method "Check() error" can
 //     refuse a loaded state that is impossible. If a part of the state can expire,
 //     also implement consensus.Timed; see Leases. If clients get locks or leases,
 //     MachineInfo.Service describes the outside service at which they use them. A command that visits
-//     many rows counts them with AnswerBuffer.AddWork.
-//  4. Add its Type to the end of the list in registry/machines.go. The tests of package catalog then run
-//     it under faults. Package machinetest helps to test its answers.
+//     many rows counts them with ResponseBuffer.AddWork.
+//  4. Add its Type to the end of the list in catalog/machines.go. The tests of package catalog then run
+//     it under faults. Package machinetest helps to test its responses.
 //  5. Translate its sentences in web/texts/zh.txt. "go test ./web/texts" prints the lines
 //     to add.
 //
 // The files:
 //
 //	command.go  parsing of commands
-//	answer.go   writing answers, and the answers that all machines have
+//	response.go writing answers, and the responses that all machines have
 //	table.go    sorted rows that are cheap to copy
 //	save.go     saving a state, and loading it
 //	leases.go   deadlines

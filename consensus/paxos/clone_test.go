@@ -44,7 +44,7 @@ func TestClonesAreIndependent(t *testing.T) {
 	for _, alg := range algorithms {
 		steps := 0
 		for seed := uint64(1); seed <= 4; seed++ {
-			s := newStorm(t, alg, 3+int(seed%3), 3, seed)
+			s := newFaultyRun(t, alg, 3+int(seed%3), 3, seed)
 			s.loss, s.copies, s.reorder = 50_000, 50_000, 50_000
 			twins := make([]consensus.Engine, s.n+1)
 			draw := consensus.Rand(seed)
@@ -171,7 +171,7 @@ func TestRunsAreDeterministic(t *testing.T) {
 	golden := map[string]uint64{"synod": 0xb510a77897a38c0a, "multipaxos": 0x742d2e49643186c8}
 	for _, alg := range algorithms {
 		digest := func() uint64 {
-			s := newStorm(t, alg, 5, 3, 42)
+			s := newFaultyRun(t, alg, 5, 3, 42)
 			s.loss, s.copies, s.reorder = 30_000, 20_000, 30_000
 			h := uint64(0)
 			s.watch = func(id consensus.NodeID, in consensus.Input) func(*consensus.Effects) {

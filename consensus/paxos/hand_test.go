@@ -260,12 +260,12 @@ func (h *hand) deliver(from, to consensus.NodeID, kind consensus.MessageKind) {
 	h.put(m)
 }
 
-// exchange delivers a request from a node to others, and the answer of each.
-func (h *hand) exchange(from consensus.NodeID, request, answer consensus.MessageKind, to ...consensus.NodeID) {
+// exchange delivers a request from a node to others, and the response of each.
+func (h *hand) exchange(from consensus.NodeID, request, response consensus.MessageKind, to ...consensus.NodeID) {
 	h.t.Helper()
 	for _, id := range to {
 		h.deliver(from, id, request)
-		h.deliver(id, from, answer)
+		h.deliver(id, from, response)
 	}
 }
 
@@ -414,7 +414,7 @@ func (h *hand) wantReply(client int, status consensus.Status, result string) {
 	h.t.Errorf("C%d was not answered", client)
 }
 
-// journal is a machine that records its commands, and answers each with its position. So the answers show whether a
+// journal is a machine that records its commands, and answers each with its position. So the responses show whether a
 // history of unique commands is linearizable.
 type journal struct {
 	commands []string

@@ -129,7 +129,7 @@ func TestSimple3_WindowBoundsTheOpenSlots(t *testing.T) {
 
 func TestSimple2_4_NodesThatGiveWayLetOneLead(t *testing.T) {
 	contest := func(changes ...string) (served bool, ballots int) {
-		s := newStorm(t, MultiPaxos(), 5, 1, 3, changes...)
+		s := newFaultyRun(t, MultiPaxos(), 5, 1, 3, changes...)
 		s.jitter, s.disk = 0, 0
 		s.clients[0].at = 1
 		s.input(1, consensus.Input{Kind: consensus.InputTimer, Timer: ElectionTimer})
@@ -165,12 +165,12 @@ func TestComplex2_1_CommandIsPerformedInItsFirstSlotOnly(t *testing.T) {
 
 func TestComplex2_2_AcceptorAdoptsOnlyHigherBallots(t *testing.T) {
 	h := newHand(t, MultiPaxos(), 4).wants()
-	h.wantAnswer(prepareMsg(2, 4, b(2, 2), 1), KindPromise, b(2, 2))
-	h.wantAnswer(prepareMsg(3, 4, b(1, 3), 1), KindNack, b(2, 2))
-	h.wantAnswer(multiAcceptMsg(3, 4, b(1, 3), 9, 0, x), KindNack, b(2, 2)) // in whatever slot
-	h.wantAnswer(heartbeatMsg(3, 4, b(1, 3), 0), KindNack, b(2, 2))
-	h.wantAnswer(prepareMsg(2, 4, b(2, 2), 1), KindPromise, b(2, 2)) // a copy
-	h.wantAnswer(prepareMsg(3, 4, b(2, 3), 1), KindPromise, b(2, 3))
+	h.wantResponse(prepareMsg(2, 4, b(2, 2), 1), KindPromise, b(2, 2))
+	h.wantResponse(prepareMsg(3, 4, b(1, 3), 1), KindNack, b(2, 2))
+	h.wantResponse(multiAcceptMsg(3, 4, b(1, 3), 9, 0, x), KindNack, b(2, 2)) // in whatever slot
+	h.wantResponse(heartbeatMsg(3, 4, b(1, 3), 0), KindNack, b(2, 2))
+	h.wantResponse(prepareMsg(2, 4, b(2, 2), 1), KindPromise, b(2, 2)) // a copy
+	h.wantResponse(prepareMsg(3, 4, b(2, 3), 1), KindPromise, b(2, 3))
 	if got := h.state(4).Term; got != b(2, 3) {
 		t.Errorf("promised %s", ballotText(got))
 	}
@@ -178,25 +178,25 @@ func TestComplex2_2_AcceptorAdoptsOnlyHigherBallots(t *testing.T) {
 
 func TestComplex2_2_AcceptRaisesThePromise(t *testing.T) {
 	h := newHand(t, MultiPaxos(), 4).wants()
-	h.wantAnswer(multiAcceptMsg(3, 4, b(2, 3), 1, 0, x), KindAccepted, b(2, 3))
+	h.wantResponse(multiAcceptMsg(3, 4, b(2, 3), 1, 0, x), KindAccepted, b(2, 3))
 	h.wantFired(4, ruleAcceptRaises, raisesDone)
-	h.wantAnswer(multiAcceptMsg(2, 4, b(2, 2), 2, 0, y), KindNack, b(2, 3))
+	h.wantResponse(multiAcceptMsg(2, 4, b(2, 2), 2, 0, y), KindNack, b(2, 3))
 	h.crash(4)
 	h.start(4)
-	h.wantAnswer(multiAcceptMsg(2, 4, b(2, 2), 2, 0, y), KindNack, b(2, 3))
+	h.wantResponse(multiAcceptMsg(2, 4, b(2, 2), 2, 0, y), KindNack, b(2, 3))
 }
 
 func TestComplex2_2_PromiseTellsAllAcceptedFromASlotOn(t *testing.T) {
 	h := newHand(t, MultiPaxos(), 4).wants()
-	h.answer(multiAcceptMsg(1, 4, b(1, 1), 1, 0, x))
-	h.answer(multiAcceptMsg(1, 4, b(1, 1), 3, 0, y))
-	h.answer(multiAcceptMsg(2, 4, b(1, 2), 3, 0, z))
-	q := h.wantAnswer(prepareMsg(3, 4, b(2, 3), 1), KindPromise, b(2, 3))
+	h.respond(multiAcceptMsg(1, 4, b(1, 1), 1, 0, x))
+	h.respond(multiAcceptMsg(1, 4, b(1, 1), 3, 0, y))
+	h.respond(multiAcceptMsg(2, 4, b(1, 2), 3, 0, z))
+	q := h.wantResponse(prepareMsg(3, 4, b(2, 3), 1), KindPromise, b(2, 3))
 	first, second := q.nextVote(), q.nextVote()
 	if q.voteCount != 2 || first.slot != 1 || first.entry.Term != b(1, 1) || second.slot != 3 || string(second.entry.Command) != "z" || second.entry.Term != b(1, 2) {
 		t.Errorf("told of %d: %+v and %+v", q.voteCount, first, second)
 	}
-	if q = h.wantAnswer(prepareMsg(3, 4, b(2, 3), 2), KindPromise, b(2, 3)); q.voteCount != 1 {
+	if q = h.wantResponse(prepareMsg(3, 4, b(2, 3), 2), KindPromise, b(2, 3)); q.voteCount != 1 {
 		t.Errorf("told of %d from slot 2 on", q.voteCount)
 	}
 }
@@ -370,7 +370,7 @@ func TestComplex4_2_LeaderThatCannotCatchUpRunsPhase1Again(t *testing.T) {
 	h.wantChosen(100, "c100", 3, 4, 5)
 }
 
-func TestComplex4_3_StateIsWrittenBeforeAnAnswer(t *testing.T) {
+func TestComplex4_3_StateIsWrittenBeforeAResponse(t *testing.T) {
 	h := newHand(t, MultiPaxos(), 4).wants()
 	for _, m := range []consensus.Message{prepareMsg(1, 4, b(1, 1), 1), multiAcceptMsg(2, 4, b(1, 2), 1, 0, x)} {
 		out := h.step(4, consensus.Input{Kind: consensus.InputMessage, Message: m})
@@ -429,7 +429,7 @@ func TestFollowerAsksForWhatItMissed(t *testing.T) {
 	h.wantChosen(2, "b", 1, 2, 3)
 }
 
-// A question or its answer may be lost, also several times. Each heartbeat makes the follower ask again.
+// A question or its response may be lost, also several times. Each heartbeat makes the follower ask again.
 func TestFollowerAsksAgainAfterALoss(t *testing.T) {
 	for lost, deliver := range map[string]func(*hand){
 		"question": func(*hand) {},
@@ -477,11 +477,11 @@ func TestFollowerFarBehindCatchesUpInManyMessages(t *testing.T) {
 func TestAcceptorTakesNoPartTooFarAhead(t *testing.T) {
 	for _, alg := range algorithms {
 		h := newHand(t, alg, 3).wants()
-		if _, answered := h.answer(acceptMsg(1, 3, b(1, 1), AheadMax+1, x)); answered {
+		if _, answered := h.respond(acceptMsg(1, 3, b(1, 1), AheadMax+1, x)); answered {
 			t.Error("accepted in a slot that is too far ahead")
 		}
 		h.wantFired(3, ruleTooFarAhead, 0)
-		h.wantAnswer(acceptMsg(1, 3, b(1, 1), AheadMax, x), KindAccepted, b(1, 1))
+		h.wantResponse(acceptMsg(1, 3, b(1, 1), AheadMax, x), KindAccepted, b(1, 1))
 	}
 }
 
@@ -594,7 +594,7 @@ func TestALeaderGoesOnOnlyIfItIsTaughtItsOwnValue(t *testing.T) {
 func TestAnAcceptorAnswersAnotherValueForAChosenSlotWithTheDecision(t *testing.T) {
 	h := newHand(t, MultiPaxos(), 3).wants()
 	h.put(learnMsg(2, 1, x))
-	if q := h.wantAnswer(acceptMsg(3, 1, b(1, 3), 1, y), KindLearn, 0); q.voteCount != 1 || !sameValue(q.nextVote().entry, x) {
+	if q := h.wantResponse(acceptMsg(3, 1, b(1, 3), 1, y), KindLearn, 0); q.voteCount != 1 || !sameValue(q.nextVote().entry, x) {
 		t.Errorf("the answer is %+v", q)
 	}
 }
@@ -602,11 +602,11 @@ func TestAnAcceptorAnswersAnotherValueForAChosenSlotWithTheDecision(t *testing.T
 func TestMessagesWithChosenValuesAreBounded(t *testing.T) {
 	h := newHand(t, MultiPaxos(), 3).wants()
 	h.put(learnMsg(2, 1, slices.Repeat([]consensus.Entry{x}, 2*learnValuesMax)...))
-	q := h.wantAnswer(consensus.Message{From: 3, To: 1, Kind: KindAsk, Data: appendAsk(nil, 2, 0, 0b11)}, KindLearn, 0)
+	q := h.wantResponse(consensus.Message{From: 3, To: 1, Kind: KindAsk, Data: appendAsk(nil, 2, 0, 0b11)}, KindLearn, 0)
 	if first := q.nextVote().slot; q.voteCount != learnValuesMax || first != 4 {
 		t.Errorf("a node that lacks slot 4 and all after it gets %d values from slot %d on", q.voteCount, first)
 	}
-	if q := h.wantAnswer(prepareMsg(3, 1, b(10, 3), learnValuesMax), KindPromise, b(10, 3)); q.voteCount != learnValuesMax || q.commit != 2*learnValuesMax {
+	if q := h.wantResponse(prepareMsg(3, 1, b(10, 3), learnValuesMax), KindPromise, b(10, 3)); q.voteCount != learnValuesMax || q.commit != 2*learnValuesMax {
 		t.Errorf("a promise has %d values, and says that all up to %d are chosen", q.voteCount, q.commit)
 	}
 }

@@ -2,7 +2,7 @@ package paxos
 
 import "parley/consensus"
 
-// Synod returns the Synod protocol, for the registry.
+// Synod returns the Synod protocol, for the catalog.
 func Synod() consensus.Algorithm {
 	const promisePerSlot = true
 	return consensus.Algorithm{
@@ -12,7 +12,7 @@ func Synod() consensus.Algorithm {
 	}
 }
 
-// MultiPaxos returns Multi-Paxos, for the registry.
+// MultiPaxos returns Multi-Paxos, for the catalog.
 func MultiPaxos() consensus.Algorithm {
 	const promisePerSlot = false
 	return consensus.Algorithm{
@@ -47,7 +47,7 @@ var synodProtocol = consensus.Protocol{
 		ElectionOption: "phase1-quorum", DecisionOption: "phase2-quorum", AcceptorsOption: "acceptors",
 		OverlapRule: "synod.quorums-meet",
 	},
-	Answers: synodAnswers, NoResultAnswer: chosenInSlot, SlotCommand: slotCommandName,
+	Responses: synodResponses, NoResultResponse: chosenInSlot, SlotCommand: slotCommandName,
 	Rules:      synodRules,
 	Invariants: invariantTable,
 	Messages:   synodMessages,

@@ -93,7 +93,7 @@ func TestFlexible3_SizesStayAsTheyWere(t *testing.T) {
 	for _, alg := range algorithms {
 		h := newHand(t, alg, 5, "phase1-quorum=4", "phase2-quorum=2").wants()
 		want := quorums{nodes(5), 4, 2}
-		h.answer(acceptMsg(2, 1, b(1, 2), 1, x)) // so that something is on disk
+		h.respond(acceptMsg(2, 1, b(1, 2), 1, x)) // so that something is on disk
 		h.configure("phase1-quorum=3", "phase2-quorum=3")
 		h.wantFired(1, ruleQuorumsOverlap, overlapKeepsInitial)
 		if q := quorumsOf(h.engines[1]); q != want {
@@ -120,11 +120,11 @@ func TestFlexible3_SizesStayAsTheyWere(t *testing.T) {
 	}
 }
 
-func TestStormsWithFlexibleQuorums(t *testing.T) {
+func TestFaultyRunsWithFlexibleQuorums(t *testing.T) {
 	for _, alg := range algorithms {
 		for seed := uint64(1); seed <= 12; seed++ {
 			two := 1 + seed%3
-			runStorm(t, alg, 1000+seed, "phase2-quorum="+strconv.Itoa(int(two)))
+			runFaultyRun(t, alg, 1000+seed, "phase2-quorum="+strconv.Itoa(int(two)))
 		}
 	}
 }

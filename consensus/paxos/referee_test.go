@@ -12,10 +12,10 @@ type referee struct {
 	chosen map[consensus.Index]told // by slot: who knew first
 	ballot map[proposed]told        // by slot and ballot
 	wanted map[value]bool           // what clients asked for
-	broken []breach
+	broken []violation
 }
 
-type breach struct {
+type violation struct {
 	invariant string
 	node      consensus.NodeID
 	slot      consensus.Index
@@ -74,7 +74,7 @@ func (r *referee) boot(id consensus.NodeID) {
 }
 
 func (r *referee) breaks(invariant string, id consensus.NodeID, slot consensus.Index) {
-	r.broken = append(r.broken, breach{invariant, id, slot})
+	r.broken = append(r.broken, violation{invariant, id, slot})
 }
 
 // has reports whether an invariant was broken.
@@ -152,7 +152,7 @@ func (r *referee) choose(id consensus.NodeID, slot consensus.Index) {
 	}
 }
 
-func (b breach) String() string {
+func (b violation) String() string {
 	return fmt.Sprintf("%s: %v, slot %d", b.invariant, b.node, b.slot)
 }
 

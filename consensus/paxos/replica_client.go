@@ -63,8 +63,8 @@ func (r *replica) handleDuplicate(request *consensus.Request, out *consensus.Eff
 	return false
 }
 
-// answerExecutedRequest replies to the request whose command was executed, and drops older requests of the same client.
-func (r *replica) answerExecutedRequest(
+// respondToExecutedRequest replies to the request whose command was executed, and drops older requests of the same client.
+func (r *replica) respondToExecutedRequest(
 	client consensus.NodeID, seq uint32, slot consensus.Index, result []byte, out *consensus.Effects,
 ) {
 	for i := 0; i < len(r.pendingRequests); {
@@ -76,7 +76,7 @@ func (r *replica) answerExecutedRequest(
 			continue
 		}
 		if pending.seq == seq {
-			r.fire(out, ruleAnswer, answerExecuted, client, uint32(slot), seq)
+			r.fire(out, ruleRespond, respondExecuted, client, uint32(slot), seq)
 			r.reply(client, seq, consensus.StatusDone, r.id, result, out)
 		}
 		r.dropPendingRequest(i)
@@ -90,7 +90,7 @@ func (r *replica) dropPendingRequest(i int) {
 func (r *replica) reply(
 	client consensus.NodeID, seq uint32, status consensus.Status, leader consensus.NodeID, result []byte, out *consensus.Effects,
 ) {
-	out.Answer(consensus.Reply{Client: client, Seq: seq, Status: status, Leader: leader}, result)
+	out.Respond(consensus.Reply{Client: client, Seq: seq, Status: status, Leader: leader}, result)
 }
 
 // refuseIfBusy refuses a request if too many are pending or the log is full, and reports whether it did.

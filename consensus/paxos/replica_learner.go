@@ -99,7 +99,7 @@ func (r *replica) executeSlot(slot consensus.Index, out *consensus.Effects) {
 	}
 	result, repeated := r.executeOnce(slot, e, out)
 	out.NoteEntry(consensus.NoteApply, slot, &e).Sub = boolToByte(repeated)
-	r.answerExecutedRequest(e.Client, e.Seq, slot, result, out)
+	r.respondToExecutedRequest(e.Client, e.Seq, slot, result, out)
 }
 
 // executeOnce: a command can be chosen in two slots if its client sent it twice. It is

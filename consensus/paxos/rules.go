@@ -31,7 +31,7 @@ const (
 	ruleAsk
 	ruleInOrder
 	ruleExecuteOnce
-	ruleAnswer
+	ruleRespond
 	ruleRequest
 	ruleRedirect
 	ruleBusy
@@ -132,10 +132,10 @@ const ( // of ruleRetransmit
 	retransmitAccept
 )
 const (
-	learnNew       uint8 = 0 // of ruleLearn
-	answerExecuted uint8 = 0 // of ruleAnswer
-	requestTaken   uint8 = 0 // of ruleRequest
-	redirectTo     uint8 = 0 // of ruleRedirect
+	learnNew        uint8 = 0 // of ruleLearn
+	respondExecuted uint8 = 0 // of ruleRespond
+	requestTaken    uint8 = 0 // of ruleRequest
+	redirectTo      uint8 = 0 // of ruleRedirect
 )
 
 // The papers that Rule.Source cites. Each rule appends its section.
@@ -374,11 +374,11 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		},
 		DecisiveOutcomes: 1 << onceOff,
 	},
-	ruleAnswer - 1: {
+	ruleRespond - 1: {
 		ID: "answer-after-execution", Title: "Answer after execution", Source: paperSimple + "section 3; " + paperModerate + "section 2.1",
 		Description: "A node answers a client only after it has executed the client's command.",
 		Protects:    linearizability,
-		Sentences:   []string{answerExecuted: "{node} answers request {b} of {peer}: slot {a} is executed."},
+		Sentences:   []string{respondExecuted: "{node} answers request {b} of {peer}: slot {a} is executed."},
 	},
 	ruleRequest - 1: {
 		ID: "propose-command", Title: "Propose in a free slot", Source: paperSimple + "section 3; " + paperModerate + "section 2.1",

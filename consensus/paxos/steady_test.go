@@ -10,13 +10,13 @@ import (
 
 // still is a cluster without faults on a network where each message takes exactly
 // 10 ms, with disks that take no time.
-func still(t testing.TB, alg consensus.Algorithm, n, clients int, changes ...string) *storm {
+func still(t testing.TB, alg consensus.Algorithm, n, clients int, changes ...string) *faultyRun {
 	t.Helper()
-	s := newStorm(t, alg, n, 0, 1, changes...)
+	s := newFaultyRun(t, alg, n, 0, 1, changes...)
 	s.jitter, s.disk = 0, 0
 	s.runFor(consensus.Second)
 	for c := range clients {
-		s.clients = append(s.clients, stormClient{at: 1})
+		s.clients = append(s.clients, simClient{at: 1})
 		if alg.Protocol.Name == "multipaxos" {
 			s.clients[c].at = s.state(1).Leader
 		}
@@ -102,7 +102,7 @@ func TestSteadyState_SynodTakesTwoRoundTripsASlot(t *testing.T) {
 }
 
 // A new leader serves as soon as phase 1 is over, one round trip after its timeout. A client whose command waits there
-// gets its answer one round trip later.
+// gets its response one round trip later.
 func TestSteadyState_LeaderChangeTakesOneRoundTrip(t *testing.T) {
 	s := still(t, MultiPaxos(), 5, 0)
 	old := s.state(1).Leader

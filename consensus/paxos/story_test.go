@@ -168,9 +168,9 @@ func TestStory_TornWrite(t *testing.T) {
 	for _, alg := range algorithms {
 		t.Run(alg.Protocol.Name, func(t *testing.T) {
 			h := newHand(t, alg, 3).wants()
-			h.wantAnswer(acceptMsg(1, 3, b(1, 1), 1, x), KindAccepted, b(1, 1))
+			h.wantResponse(acceptMsg(1, 3, b(1, 1), 1, x), KindAccepted, b(1, 1))
 			before := len(h.disks[3])
-			h.answer(prepareMsg(2, 3, b(2, 2), 1))
+			h.respond(prepareMsg(2, 3, b(2, 2), 1))
 			for cut := before + 1; cut < len(h.disks[3]); cut++ {
 				g := prepareHand(t, alg, 3).wants()
 				g.disks[3] = append([]byte(nil), h.disks[3][:cut]...)
@@ -179,11 +179,11 @@ func TestStory_TornWrite(t *testing.T) {
 				if got := g.value(3, 1); got != "x" {
 					t.Fatalf("cut at byte %d: has %q", cut, got)
 				}
-				g.wantAnswer(prepareMsg(2, 3, b(1, 2), 1), KindPromise, b(1, 2))
+				g.wantResponse(prepareMsg(2, 3, b(1, 2), 1), KindPromise, b(1, 2))
 				g.crash(3)
 				g.start(3)
 				g.wantFired(3, ruleRestart, restartWhole)
-				g.wantAnswer(prepareMsg(1, 3, b(1, 1), 1), KindNack, b(1, 2))
+				g.wantResponse(prepareMsg(1, 3, b(1, 1), 1), KindNack, b(1, 2))
 			}
 		})
 	}
@@ -201,7 +201,7 @@ func TestStory_ProposalAfterTheDecision(t *testing.T) {
 	h.deliver(5, 2, KindPrepare)
 	h.deliver(2, 5, KindLearn)
 	h.wantReply(3, consensus.StatusDone, "slot 1: x")
-	h.wantFired(2, ruleAnswerWithDecision, 0)
+	h.wantFired(2, ruleReplyWithDecision, 0)
 	h.wantFired(5, rulePassOn, passOnLearned) // whoever it is, others may not know
 	if h.state(5).Role != SynodIdle {
 		t.Error("N5 goes on proposing")
@@ -236,7 +236,7 @@ func TestStory_ForgottenInstance(t *testing.T) {
 	h.request(1, 1, 1, "a")
 	h.run()
 	h.wantFired(2, ruleForget, 0)
-	m, ok := h.answer(acceptMsg(3, 2, b(9, 3), 1, y))
+	m, ok := h.respond(acceptMsg(3, 2, b(9, 3), 1, y))
 	q, _ := decode(m.Kind, m.Data)
 	if v := q.nextVote(); !ok || m.Kind != KindLearn || string(v.entry.Command) != "a" || !v.chosen {
 		t.Errorf("a late proposal was answered with %+v", m)

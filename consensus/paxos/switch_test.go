@@ -27,7 +27,7 @@ func (h *hand) try(from, to consensus.NodeID, kind consensus.MessageKind) {
 	}
 }
 
-// phase1 carries a proposer's prepare requests to some nodes, and their answers back.
+// phase1 carries a proposer's prepare requests to some nodes, and their responses back.
 func (h *hand) phase1(from consensus.NodeID, to ...consensus.NodeID) {
 	h.t.Helper()
 	for _, id := range to {

@@ -143,7 +143,7 @@ func (s *synod) receive(m *consensus.Message, out *consensus.Effects) {
 	case KindLearn:
 		s.handleLearn(m, &body, out)
 	case KindAsk:
-		s.answerAsk(m, &body, out)
+		s.replyToAsk(m, &body, out)
 	}
 }
 

@@ -145,7 +145,7 @@ func (s *synod) replyIfDecided(peer consensus.NodeID, slot consensus.Index, out 
 	if !s.isChosen(slot) {
 		return false
 	}
-	s.fire(out, ruleAnswerWithDecision, onlyOutcome, peer, uint32(slot))
+	s.fire(out, ruleReplyWithDecision, onlyOutcome, peer, uint32(slot))
 	v := s.log.entryAt(slot)
 	reply := consensus.Message{From: s.id, To: peer, Kind: KindLearn, Term: v.Term}
 	reply.Flags = consensus.FlagReply | consensus.FlagYes | payloadFlag(v)

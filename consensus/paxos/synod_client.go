@@ -19,10 +19,10 @@ import (
 //
 //	propose SLOT VALUE
 //
-// proposes VALUE in that slot. The answer is the value that is chosen there, which may be
+// proposes VALUE in that slot. The response is the value that is chosen there, which may be
 // another one. Such a value is not executed: the slot is an independent decision.
 
-// The formats of the answers. Do not change them: they are a part of the digest of a run.
+// The formats of the responses. Do not change them: they are a part of the digest of a run.
 const (
 	chosenInSlot    = "chosen in slot {1}"
 	slotDecision    = "slot {1}: {2…}"
@@ -31,7 +31,7 @@ const (
 	slotTooFarAhead = "slot {1} is too far ahead: the first open one is {2}"
 )
 
-var synodAnswers = consensus.TextFormats{chosenInSlot, slotDecision, slotUsage, noSuchSlot, slotTooFarAhead}
+var synodResponses = consensus.TextFormats{chosenInSlot, slotDecision, slotUsage, noSuchSlot, slotTooFarAhead}
 
 // slotCommandName is the first word of a command that asks for a slot.
 const slotCommandName = "propose"
@@ -42,7 +42,7 @@ func isSlotCommand(command []byte) bool {
 	return ok && (len(rest) == 0 || rest[0] == ' ')
 }
 
-// parseSlotCommand parses a command that asks for a slot. For an invalid command, the error is the answer to the client.
+// parseSlotCommand parses a command that asks for a slot. For an invalid command, the error is the response to the client.
 func parseSlotCommand(command []byte) (slot consensus.Index, value string, err error) {
 	const digitsMax = 10
 	number, value, _ := strings.Cut(strings.Trim(string(command[len(slotCommandName):]), " "), " ")
@@ -107,7 +107,7 @@ func (s *synod) redirectTarget() consensus.NodeID {
 	return consensus.None
 }
 
-// handleSlotRequest handles a request for one slot. If the slot is decided, the answer is the
+// handleSlotRequest handles a request for one slot. If the slot is decided, the response is the
 // decision.
 func (s *synod) handleSlotRequest(request *consensus.Request, out *consensus.Effects) {
 	slot, _, err := parseSlotCommand(request.Command)
@@ -120,7 +120,7 @@ func (s *synod) handleSlotRequest(request *consensus.Request, out *consensus.Eff
 		s.reply(request.Client, request.Seq, consensus.StatusDone, s.id, []byte(err.Error()), out)
 	case s.isChosen(slot):
 		s.fire(out, ruleSlotRequest, slotRequestDecided, request.Client, uint32(slot), request.Seq)
-		s.answerWithDecision(request.Client, request.Seq, slot, out)
+		s.replyWithDecision(request.Client, request.Seq, slot, out)
 	case s.isPending(request):
 		s.fire(out, ruleExecuteOnce, onceWaits, request.Client, request.Seq, uint32(slot))
 	default:
@@ -224,16 +224,16 @@ func (s *synod) updateRequestsForSlot(slot consensus.Index, v consensus.Entry, o
 		case pending.slot != slot: // it waits for another slot
 		case pending.hasFixedSlot:
 			s.fire(out, ruleSlotRequest, slotRequestDecided, pending.client, uint32(slot), pending.seq)
-			s.answerWithDecision(pending.client, pending.seq, slot, out)
+			s.replyWithDecision(pending.client, pending.seq, slot, out)
 			s.dropPendingRequest(i)
 			continue
 		case pending.client != v.Client || pending.seq != v.Seq:
 			pending.slot = 0 // proposePendingRequests will choose another one
 			pending.lostSlotCount = min(pending.lostSlotCount+1, lossesMax)
 		case !s.isLearner:
-			s.fire(out, ruleAnswer, answerChosen, pending.client, uint32(slot), pending.seq)
-			answer := consensus.FillFormat(chosenInSlot, strconv.Itoa(int(slot)))
-			s.reply(pending.client, pending.seq, consensus.StatusDone, s.id, []byte(answer), out)
+			s.fire(out, ruleRespond, respondChosen, pending.client, uint32(slot), pending.seq)
+			response := consensus.FillFormat(chosenInSlot, strconv.Itoa(int(slot)))
+			s.reply(pending.client, pending.seq, consensus.StatusDone, s.id, []byte(response), out)
 			s.dropPendingRequest(i)
 			continue
 		}
@@ -241,13 +241,13 @@ func (s *synod) updateRequestsForSlot(slot consensus.Index, v consensus.Entry, o
 	}
 }
 
-// answerWithDecision answers with the value that is chosen in a slot.
-func (s *synod) answerWithDecision(client consensus.NodeID, seq uint32, slot consensus.Index, out *consensus.Effects) {
-	answer := consensus.FillFormat(slotDecision, strconv.Itoa(int(slot)), valueText(s.log.entryAt(slot)))
-	s.reply(client, seq, consensus.StatusDone, s.id, []byte(answer), out)
+// replyWithDecision answers with the value that is chosen in a slot.
+func (s *synod) replyWithDecision(client consensus.NodeID, seq uint32, slot consensus.Index, out *consensus.Effects) {
+	response := consensus.FillFormat(slotDecision, strconv.Itoa(int(slot)), valueText(s.log.entryAt(slot)))
+	s.reply(client, seq, consensus.StatusDone, s.id, []byte(response), out)
 }
 
-// valueText returns the text of a value in an answer. For "propose SLOT VALUE", that is VALUE.
+// valueText returns the text of a value in a response. For "propose SLOT VALUE", that is VALUE.
 func valueText(e consensus.Entry) string {
 	if isNoop(e) {
 		return "no-op"

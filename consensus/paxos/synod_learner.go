@@ -66,7 +66,7 @@ func (s *synod) handleLearn(m *consensus.Message, body *messageBody, out *consen
 }
 
 // decide stores that a value is chosen in a slot. It ends the node's own proposal there.
-// Requests for the slot get their answer; commands that lost it get another slot.
+// Requests for the slot get their response; commands that lost it get another slot.
 func (s *synod) decide(slot consensus.Index, v consensus.Entry, out *consensus.Effects) {
 	if !s.learn(slot, v, out) {
 		return
@@ -209,9 +209,9 @@ func (s *synod) highestSeenSlot() consensus.Index {
 	return s.commit
 }
 
-// answerAsk sends a node the decisions that it missed, and stores which slots that node has
+// replyToAsk sends a node the decisions that it missed, and stores which slots that node has
 // seen.
-func (s *synod) answerAsk(m *consensus.Message, body *messageBody, out *consensus.Effects) {
+func (s *synod) replyToAsk(m *consensus.Message, body *messageBody, out *consensus.Effects) {
 	for slot := s.firstUnchosen(); slot <= min(body.highestSlot, s.commit+AheadMax); slot++ {
 		s.ensureInstance(slot).mayBeDecided = true
 	}

@@ -33,8 +33,8 @@ func nackMsg(from, to consensus.NodeID, promised consensus.Term, slot consensus.
 	return consensus.Message{From: from, To: to, Kind: KindNack, Term: promised, Data: appendNack(nil, slot, refused, phase)}
 }
 
-// answer gives a message to its receiver and returns what it sends back.
-func (h *hand) answer(m consensus.Message) (consensus.Message, bool) {
+// respond gives a message to its receiver and returns what it sends back.
+func (h *hand) respond(m consensus.Message) (consensus.Message, bool) {
 	h.t.Helper()
 	h.put(m)
 	for i, a := range h.mail {
@@ -46,9 +46,9 @@ func (h *hand) answer(m consensus.Message) (consensus.Message, bool) {
 	return consensus.Message{}, false
 }
 
-func (h *hand) wantAnswer(m consensus.Message, kind consensus.MessageKind, b consensus.Term) messageBody {
+func (h *hand) wantResponse(m consensus.Message, kind consensus.MessageKind, b consensus.Term) messageBody {
 	h.t.Helper()
-	a, ok := h.answer(m)
+	a, ok := h.respond(m)
 	if !ok || a.Kind != kind || a.Term != b {
 		h.t.Fatalf("answered with %+v, want kind %d of ballot %s", a, kind, ballotText(b))
 	}
@@ -86,7 +86,7 @@ func TestSimple2_1_NothingIsChosenUnlessProposed(t *testing.T) {
 
 func TestSimple2_2_P1_AcceptorAcceptsTheFirstProposal(t *testing.T) {
 	h := newHand(t, Synod(), 3).wants()
-	h.wantAnswer(acceptMsg(1, 2, b(1, 1), 1, x), KindAccepted, b(1, 1))
+	h.wantResponse(acceptMsg(1, 2, b(1, 1), 1, x), KindAccepted, b(1, 1))
 	if got := h.value(2, 1); got != "x" {
 		t.Errorf("N2 accepted %q", got)
 	}
@@ -105,13 +105,13 @@ func TestSimple2_2_P1a_AcceptUnlessPromisedHigher(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			h := newHand(t, Synod(), 4).wants()
-			h.wantAnswer(prepareMsg(2, 4, b(3, 2), 1), KindPromise, b(3, 2))
+			h.wantResponse(prepareMsg(2, 4, b(3, 2), 1), KindPromise, b(3, 2))
 			from := ProposerOf(c.proposed)
 			if c.accepts {
-				h.wantAnswer(acceptMsg(from, 4, c.proposed, 1, x), KindAccepted, c.proposed)
+				h.wantResponse(acceptMsg(from, 4, c.proposed, 1, x), KindAccepted, c.proposed)
 				return
 			}
-			q := h.wantAnswer(acceptMsg(from, 4, c.proposed, 1, x), KindNack, b(3, 2))
+			q := h.wantResponse(acceptMsg(from, 4, c.proposed, 1, x), KindNack, b(3, 2))
 			if q.refusedBallot != c.proposed || q.phase != 2 || h.value(4, 1) != "" {
 				t.Errorf("refused %s in phase %d, and has %q", ballotText(q.refusedBallot), q.phase, h.value(4, 1))
 			}
@@ -121,30 +121,30 @@ func TestSimple2_2_P1a_AcceptUnlessPromisedHigher(t *testing.T) {
 
 func TestSimple2_2_Phase1b_PromiseTellsTheHighestAccepted(t *testing.T) {
 	h := newHand(t, Synod(), 4).wants()
-	if q := h.wantAnswer(prepareMsg(1, 4, b(1, 1), 1), KindPromise, b(1, 1)); q.voteCount != 0 {
+	if q := h.wantResponse(prepareMsg(1, 4, b(1, 1), 1), KindPromise, b(1, 1)); q.voteCount != 0 {
 		t.Errorf("told of %d proposals, having accepted none", q.voteCount)
 	}
-	h.answer(acceptMsg(1, 4, b(1, 1), 1, x))
-	h.answer(acceptMsg(2, 4, b(1, 2), 1, y))
-	q := h.wantAnswer(prepareMsg(3, 4, b(2, 3), 1), KindPromise, b(2, 3))
+	h.respond(acceptMsg(1, 4, b(1, 1), 1, x))
+	h.respond(acceptMsg(2, 4, b(1, 2), 1, y))
+	q := h.wantResponse(prepareMsg(3, 4, b(2, 3), 1), KindPromise, b(2, 3))
 	if v := q.nextVote(); q.voteCount != 1 || v.entry.Term != b(1, 2) || string(v.entry.Command) != "y" || v.chosen {
 		t.Errorf("told of %d proposals, first %+v", q.voteCount, v)
 	}
 	// The other slots know nothing of that.
-	if q := h.wantAnswer(prepareMsg(1, 4, b(1, 1), 2), KindPromise, b(1, 1)); q.voteCount != 0 {
+	if q := h.wantResponse(prepareMsg(1, 4, b(1, 1), 2), KindPromise, b(1, 1)); q.voteCount != 0 {
 		t.Errorf("told of %d proposals of another slot", q.voteCount)
 	}
 }
 
 func TestSimple2_2_Phase1b_NoPromiseBelowAPromise(t *testing.T) {
 	h := newHand(t, Synod(), 4)
-	h.wantAnswer(prepareMsg(3, 4, b(2, 3), 1), KindPromise, b(2, 3))
-	q := h.wantAnswer(prepareMsg(2, 4, b(2, 2), 1), KindNack, b(2, 3))
+	h.wantResponse(prepareMsg(3, 4, b(2, 3), 1), KindPromise, b(2, 3))
+	q := h.wantResponse(prepareMsg(2, 4, b(2, 2), 1), KindNack, b(2, 3))
 	if q.refusedBallot != b(2, 2) || q.phase != 1 {
 		t.Errorf("refused %s in phase %d", ballotText(q.refusedBallot), q.phase)
 	}
 	// A copy of the promised one is answered again.
-	h.wantAnswer(prepareMsg(3, 4, b(2, 3), 1), KindPromise, b(2, 3))
+	h.wantResponse(prepareMsg(3, 4, b(2, 3), 1), KindPromise, b(2, 3))
 	h.wantFired(4, rulePromise, promiseAgain)
 }
 
@@ -224,7 +224,7 @@ func TestSimple2_2_P2c_TheHighestBallotAndNotTheLastToArrive(t *testing.T) {
 
 func TestSimple2_2_P2c_OwnAcceptedProposalCountsToo(t *testing.T) {
 	h := newHand(t, Synod(), 3).wants()
-	h.answer(acceptMsg(3, 1, b(4, 3), 1, y))
+	h.respond(acceptMsg(3, 1, b(4, 3), 1, y))
 	h.request(1, 4, 1, "own")
 	h.put(promiseMsg(2, 1, h.state(1).Term, 1, vote{slot: 1, entry: withBallot(x, b(3, 2))}))
 	m, _ := h.find(1, 2, KindAccept)
@@ -257,9 +257,9 @@ func TestSimple2_2_ProposerGivesWayToAHigherBallot(t *testing.T) {
 
 func TestSimple2_2_AcceptorRemembersOnlyTheHighest(t *testing.T) {
 	h := newHand(t, Synod(), 4).wants()
-	h.answer(acceptMsg(1, 4, b(1, 1), 1, x))
-	h.answer(acceptMsg(2, 4, b(1, 2), 1, y))
-	h.answer(prepareMsg(3, 4, b(2, 3), 1))
+	h.respond(acceptMsg(1, 4, b(1, 1), 1, x))
+	h.respond(acceptMsg(2, 4, b(1, 2), 1, y))
+	h.respond(prepareMsg(3, 4, b(2, 3), 1))
 	d, err := decodeDisk(h.disks[4])
 	if err != nil || len(d.Slots) != 1 {
 		t.Fatalf("the disk holds %+v, %v", d, err)
@@ -351,7 +351,7 @@ func TestSimple2_3_LearnerThatMissedADecisionAsks(t *testing.T) {
 	h.wantFired(1, ruleAsk, askAnswered)
 }
 
-func TestSimple2_3_AskingHasNoAnswerWhenThereIsNothingToTell(t *testing.T) {
+func TestSimple2_3_AskingHasNoResponseWhenThereIsNothingToTell(t *testing.T) {
 	h := newHand(t, Synod(), 3)
 	h.request(1, 1, 1, "x")
 	h.run()
@@ -379,7 +379,7 @@ func TestSimple2_3_LearnerKnowsSlotsOutOfOrder(t *testing.T) {
 
 func TestSimple2_4_BackOffEndsTheDuel(t *testing.T) {
 	duel := func(changes ...string) (decided bool, ballots int) {
-		s := newStorm(t, Synod(), 5, 0, 1, changes...)
+		s := newFaultyRun(t, Synod(), 5, 0, 1, changes...)
 		s.jitter, s.disk = 0, 0
 		for c, id := range []consensus.NodeID{1, 5} {
 			q := consensus.Request{Client: consensus.Client(c + 1), Seq: 1, Command: []byte("propose 1 " + id.String())}
@@ -418,7 +418,7 @@ func TestSimple2_4_EachBackOffIsLonger(t *testing.T) {
 	}
 }
 
-func TestSimple2_5_StateIsWrittenBeforeAnAnswer(t *testing.T) {
+func TestSimple2_5_StateIsWrittenBeforeAResponse(t *testing.T) {
 	h := newHand(t, Synod(), 4).wants()
 	for _, m := range []consensus.Message{
 		prepareMsg(1, 4, b(1, 1), 1), acceptMsg(2, 4, b(1, 2), 1, x), prepareMsg(1, 4, b(1, 1), 2),
@@ -437,12 +437,12 @@ func TestSimple2_5_StateIsWrittenBeforeAnAnswer(t *testing.T) {
 
 func TestSimple2_5_RestartedAcceptorKeepsItsPromise(t *testing.T) {
 	h := newHand(t, Synod(), 4).wants()
-	h.answer(acceptMsg(1, 4, b(1, 1), 1, x))
-	h.answer(prepareMsg(3, 4, b(2, 3), 1))
+	h.respond(acceptMsg(1, 4, b(1, 1), 1, x))
+	h.respond(prepareMsg(3, 4, b(2, 3), 1))
 	h.crash(4)
 	h.start(4)
-	h.wantAnswer(acceptMsg(2, 4, b(2, 2), 1, y), KindNack, b(2, 3))
-	q := h.wantAnswer(prepareMsg(2, 4, b(3, 2), 1), KindPromise, b(3, 2))
+	h.wantResponse(acceptMsg(2, 4, b(2, 2), 1, y), KindNack, b(2, 3))
+	q := h.wantResponse(prepareMsg(2, 4, b(3, 2), 1), KindPromise, b(3, 2))
 	if v := q.nextVote(); string(v.entry.Command) != "x" || v.entry.Term != b(1, 1) {
 		t.Errorf("after a restart it tells of %+v", v)
 	}
@@ -577,13 +577,13 @@ func TestSimple3_OpenSlotThatBlocksAClientGetsANoop(t *testing.T) {
 // N3 is the only acceptor, and decides its own commands at once. N1 is far away and too late for each slot, until it
 // skips ahead.
 func TestSimple3_SlowProposerIsServedToo(t *testing.T) {
-	s := newStorm(t, Synod(), 3, 0, 7, "acceptors=4")
-	s.clients = []stormClient{{at: 3}, {at: 1}}
+	s := newFaultyRun(t, Synod(), 3, 0, 7, "acceptors=4")
+	s.clients = []simClient{{at: 3}, {at: 1}}
 	s.latency, s.jitter = 40*ms, 0
 	s.next(0)
 	s.next(1)
 	s.runFor(20 * consensus.Second)
-	if fast, slow := s.clients[0].answer, s.clients[1].answer; fast < 20 || slow < 10 {
+	if fast, slow := s.clients[0].response, s.clients[1].response; fast < 20 || slow < 10 {
 		t.Errorf("%d commands of the fast client and %d of the slow one were served", fast, slow)
 	}
 	s.judge()

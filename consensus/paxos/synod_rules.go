@@ -6,7 +6,7 @@ import "parley/consensus"
 const (
 	ruleBackOff consensus.RuleNumber = lastSharedRule + 1 + iota
 	rulePassOn
-	ruleAnswerWithDecision
+	ruleReplyWithDecision
 	ruleFindOut
 	ruleForget
 	ruleSlotRequest
@@ -18,7 +18,7 @@ const (
 const (
 	adoptOwnValue     = adoptOff + 1
 	acceptedOwn       = acceptedAgain + 1
-	answerChosen      = answerExecuted + 1
+	respondChosen     = respondExecuted + 1
 	requestSkipsSlots = requestTaken + 1
 	fillStarts        = fillOff + 1
 )
@@ -68,7 +68,7 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleNumber][]string{
 		oneBallotCarried: "{node} still counts the {b} acceptors of its earlier ballots for slot {a}: the rule to count one ballot only is off.",
 	},
 	rulePreempted: {"{node} stops phase 2 of its ballot {b:term}: {peer} has started ballot {term}."},
-	ruleAnswer:    {"{node} answers request {b} of {peer}: it is chosen in slot {a}. {node} is not a learner and does not execute it."},
+	ruleRespond:   {"{node} answers request {b} of {peer}: it is chosen in slot {a}. {node} is not a learner and does not execute it."},
 	ruleRequest:   {"{node} chooses slot {a} for request {b} of {peer}, which has lost {c} slots to other values: this time it skips some slots."},
 	ruleFillGaps: {
 		"The promises report no value in slot {a}, so {node} proposes a no-op there.",

@@ -16,13 +16,13 @@ import (
 
 const ms = consensus.Millisecond
 
-// world runs a storm in the World, with every action that a visitor can do.
+// world runs a faulty run in the World, with every action that a visitor can do.
 func world(t testing.TB, alg consensus.Algorithm, seed uint64) *sim.World {
 	t.Helper()
 	r := consensus.Rand(seed)
 	s := scenario.Defaults()
 	s.Engine, s.Seed, s.Nodes, s.Clients = alg.Protocol.Name, r.Uint64(), 3+int(r.Below(3)), 3
-	d := &s.Dials
+	d := &s.Parameters
 	d[scenario.Jitter] = r.Below(int64(60 * ms))
 	d[scenario.LossRate], d[scenario.Copies], d[scenario.Reorder] = r.Below(80_000), r.Below(80_000), r.Below(200_000)
 	d[scenario.TornTail], d[scenario.Pace] = scenario.Million/2, 20_000
@@ -60,8 +60,8 @@ func faults(r *consensus.Rand, nodes int) []scenario.Action {
 		acts = append(acts, a)
 	}
 	acts = append(acts, scenario.Action{At: end, Kind: scenario.Heal})
-	for _, dial := range []scenario.Dial{scenario.LossRate, scenario.Copies, scenario.Reorder} {
-		acts = append(acts, scenario.Action{At: end, Kind: scenario.SetDial, Dial: dial})
+	for _, parameter := range []scenario.Parameter{scenario.LossRate, scenario.Copies, scenario.Reorder} {
+		acts = append(acts, scenario.Action{At: end, Kind: scenario.SetParameter, Parameter: parameter})
 	}
 	for id := 1; id <= nodes; id++ {
 		acts = append(acts, scenario.Action{At: end, Kind: scenario.Restart, Node: consensus.NodeID(id)})
@@ -72,7 +72,7 @@ func faults(r *consensus.Rand, nodes int) []scenario.Action {
 
 var both = []consensus.Algorithm{paxos.Synod(), paxos.MultiPaxos()}
 
-// In the World too, the answers are linearizable, all nodes agree in the end, and the state from the trace equals that
+// In the World too, the responses are linearizable, all nodes agree in the end, and the state from the trace equals that
 // of the nodes.
 func TestInTheWorldClientsSeeOneMachine(t *testing.T) {
 	for _, alg := range both {
@@ -91,7 +91,7 @@ func TestInTheWorldClientsSeeOneMachine(t *testing.T) {
 			}
 			late := 0
 			for _, o := range seen.Ops() {
-				if o.HasAnswer {
+				if o.HasResponse {
 					answered++
 				}
 			}

@@ -1,6 +1,5 @@
-// Package plugin runs an engine that a user has built, one WebAssembly file, as a consensus.Engine. The page calls
-// it an own engine. docs/engines.md is the manual for its authors, and imports.go has the functions that it can call.
-// Where that code must be told apart from the consensus.Engine that wraps it, it is called the guest.
+// Package plugin runs an engine that a user has built, one WebAssembly file, as a consensus.Engine. docs/engines.md
+// is the manual for its authors, and imports.go has the functions that it can call.
 //
 // All rules are in this package: what an engine may import, how much memory and work it may use, and what its calls
 // mean. A [Runtime] only executes code. So a run is the same with wazero (package cmd/parley/wasmhost) and in a browser.

@@ -8,7 +8,7 @@ import (
 	"parley/internal/phrase"
 )
 
-// New returns an engine for one node, which runs the guest: the module's WebAssembly code.
+// New returns an engine for one node, which runs the plugin: the module's WebAssembly code.
 // It is the function for consensus.Algorithm.New.
 func (m *Module) New(c consensus.Config) consensus.Engine {
 	t := &tape{module: m, config: c}
@@ -31,7 +31,7 @@ type tape struct {
 	steps []step
 }
 
-// step is a call into the guest, and the calls that the guest made in response.
+// step is a call into the plugin, and the calls that the plugin made in response.
 type step struct {
 	exportCall
 	importCalls []importCall
@@ -45,7 +45,7 @@ const (
 	callOverhead = 64
 )
 
-// exportCall is a call from the host to a function that the guest exports.
+// exportCall is a call from the host to a function that the plugin exports.
 type exportCall struct {
 	export   string
 	args     [5]uint32
@@ -54,7 +54,7 @@ type exportCall struct {
 	data     string
 }
 
-// exportCallFor returns the call for an input of the World. It returns false if guests get no such input.
+// exportCallFor returns the call for an input of the World. It returns false if plugins get no such input.
 func exportCallFor(in *consensus.Input, c *consensus.Config) (call exportCall, ok bool) {
 	newCall := func(export string, data []byte, args ...uint32) exportCall {
 		call := exportCall{export: export, argCount: len(args), now: in.Now, data: string(data)}
@@ -66,7 +66,7 @@ func exportCallFor(in *consensus.Input, c *consensus.Config) (call exportCall, o
 		return newCall(exportStart, in.Disk, uint32(c.ID), uint32(c.Nodes.Len()), uint32(c.Seed), uint32(len(in.Disk))), true
 	case consensus.InputMessage:
 		m := &in.Message
-		kind := uint32(m.Kind-consensus.KindEngine) + 1 // Guests count kinds from 1.
+		kind := uint32(m.Kind-consensus.KindEngine) + 1 // Plugins count kinds from 1.
 		return newCall(exportMessage, m.Data, uint32(m.From), kind, uint32(m.Term), uint32(m.Flags), uint32(len(m.Data))), true
 	case consensus.InputTimer:
 		return newCall(exportTimer, nil, uint32(in.Timer)), true
@@ -77,7 +77,7 @@ func exportCallFor(in *consensus.Input, c *consensus.Config) (call exportCall, o
 	return exportCall{}, false
 }
 
-// Step replays the next step from the tape, or runs the guest if the tape does not have it. If the step fails, out has
+// Step replays the next step from the tape, or runs the plugin if the tape does not have it. If the step fails, out has
 // only the Failure.
 func (e *engine) Step(in *consensus.Input, out *consensus.Effects) {
 	call, ok := exportCallFor(in, &e.tape.config)
@@ -122,14 +122,14 @@ func (t *tape) fork(stepCount int) *tape {
 	return &tape{module: t.module, config: t.config, steps: slices.Clip(t.steps[:stepCount])}
 }
 
-// replay repeats the recorded calls of a step on n, without running the guest.
+// replay repeats the recorded calls of a step on n, without running the plugin.
 func (s *step) replay(n *nodeState) {
 	for i := range s.importCalls {
 		n.execute(&s.importCalls[i])
 	}
 }
 
-// recordStep runs the guest for one more step, and adds the step to the tape. n is the state after the steps so far.
+// recordStep runs the plugin for one more step, and adds the step to the tape. n is the state after the steps so far.
 func (t *tape) recordStep(call exportCall, n *nodeState) {
 	s := step{exportCall: call}
 	p, err := t.acquireProcess()

@@ -26,7 +26,7 @@ type hostFunction struct {
 	runOnProcess func(p *process, args []uint32) uint32
 }
 
-// importCall is a call from the guest to a function that it imports, with the bytes that its parameters point to.
+// importCall is a call from the plugin to a function that it imports, with the bytes that its parameters point to.
 type importCall struct {
 	function *hostFunction
 	args     [6]uint32
@@ -63,12 +63,13 @@ var parleyFunctions = []*hostFunction{
 		return 0, nil
 	}},
 	// answer(client, number, address, size) answers a request.
-	{name: "answer", paramCount: 4, elementSize: 1, runOnNode: (*nodeState).answer},
-	// refuse(client, number, leader) tells a client to ask the leader, or any other node if that is 0.
+	{name: "answer", paramCount: 4, elementSize: 1, runOnNode: (*nodeState).respond},
+	// answer(client, number, leader) tells a client to ask the leader, or any other node if that is 0.
 	{name: "refuse", paramCount: 3, runOnNode: (*nodeState).refuse},
 
 	// apply(index, client, number, address, size) gives a command to the state machine of the run, and returns the size
-	// of its answer. A repeated request has no effect and gets the same answer. Client 0 marks an entry without a request.
+	// of its response. A repeated request has no effect and gets the same response. Client 0 marks an entry without a
+	// request.
 	{name: "apply", paramCount: 5, resultCount: 1, elementSize: 1, runOnNode: (*nodeState).apply},
 	// save() returns the size of a snapshot of the state machine. load(address, size) restores one.
 	{name: "save", resultCount: 1, runOnNode: (*nodeState).save},
@@ -116,7 +117,7 @@ func findHostFunction(module, name string) *hostFunction {
 	return wasiFallback
 }
 
-// nodeState is the part of a node's state that is stored outside the guest's WebAssembly memory.
+// nodeState is the part of a node's state that is stored outside the plugin's WebAssembly memory.
 type nodeState struct {
 	id          consensus.NodeID
 	nodes       consensus.NodeSet
@@ -204,13 +205,13 @@ func (n *nodeState) setTimer(c *importCall) (uint32, error) {
 	return 0, nil
 }
 
-func (n *nodeState) answer(c *importCall) (uint32, error) {
+func (n *nodeState) respond(c *importCall) (uint32, error) {
 	if len(c.data) > consensus.MessageMax {
 		return 0, longMessageError()
 	}
 	client, err := toClientID(c.args[0])
 	if err == nil {
-		n.out.Answer(consensus.Reply{Client: client, Seq: c.args[1], Status: consensus.StatusDone}, c.data)
+		n.out.Respond(consensus.Reply{Client: client, Seq: c.args[1], Status: consensus.StatusDone}, c.data)
 	}
 	return 0, err
 }
@@ -221,7 +222,7 @@ func (n *nodeState) refuse(c *importCall) (uint32, error) {
 		return 0, err
 	}
 	leader, err := n.toNodeID(c.args[2])
-	n.out.Answer(consensus.Reply{Client: client, Seq: c.args[1], Status: consensus.StatusNotLeader, Leader: leader}, nil)
+	n.out.Respond(consensus.Reply{Client: client, Seq: c.args[1], Status: consensus.StatusNotLeader, Leader: leader}, nil)
 	return 0, err
 }
 

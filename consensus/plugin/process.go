@@ -30,7 +30,7 @@ func newProcess(t *tape) (p *process, err error) {
 	return p, err
 }
 
-// runStep makes a call into the guest. It returns the calls of imports that have changed n or its effects.
+// runStep makes a call into the plugin. It returns the calls of imports that have changed n or its effects.
 func (p *process) runStep(call *exportCall, n *nodeState) ([]importCall, consensus.Failure) {
 	p.nodeState, p.now = n, call.now
 	p.recordedCalls, p.callCount, p.byteCount = nil, 0, 0
@@ -46,7 +46,7 @@ func (p *process) runStep(call *exportCall, n *nodeState) ([]importCall, consens
 	return p.recordedCalls, p.failure
 }
 
-// callExport refills the fuel, and calls a function of the guest. The error is a trap.
+// callExport refills the fuel, and calls a function of the plugin. The error is a trap.
 func (p *process) callExport(call *exportCall) error {
 	p.instance.SetFuel(StepFuel)
 	if call.export == exportStart && p.tape.module.layout.hasInitialize {

@@ -14,7 +14,7 @@ func (n *Node) handleReplicate(m *consensus.Message, body *messageBody, out *con
 	n.stepDown(m.From, out)
 	n.setTerm(out, m.Term)
 	n.lastContact = n.now
-	n.resetTakeoverTimer(out)
+	n.resetViewChangeTimer(out)
 	reply := consensus.Message{From: n.id, To: m.From, Kind: KindReplicateReply, Term: m.Term}
 	if body.index > n.matchIndex+1 {
 		n.fireRule(out, ruleReplicate, replicateGap, m.From, uint32(n.matchIndex)+1)

@@ -13,7 +13,7 @@ import (
 const (
 	diskMark record.Mark = 0xc0
 
-	recordTakeover  = 1 // the pair (takeover, 0): replaces the earlier takeover
+	recordView      = 1 // the pair (view, 0): replaces the earlier view
 	recordEntry     = 2 // the next entry
 	recordRemove    = 3 // the pair (index, 0): the entries from this index on are gone
 	recordWatermark = 4 // the pair (index, 0): the high watermark
@@ -24,7 +24,7 @@ func encodeDisk(d consensus.Disk) ([]byte, error) {
 	if d.Vote != consensus.None {
 		return nil, errors.New("this design stores no votes")
 	}
-	b := diskMark.AppendPair(nil, recordTakeover, uint32(d.Term), 0)
+	b := diskMark.AppendPair(nil, recordView, uint32(d.Term), 0)
 	for i := range d.Log {
 		if !isWellFormed(&d.Log[i]) {
 			return nil, errors.New("this design has no entries without a command")
@@ -44,7 +44,7 @@ func (n *Node) replayRecord(kind byte, payload []byte) error {
 		}
 		e.Command = slices.Clone(e.Command) // a part of the disk would keep all of it in memory
 		n.log = append(n.log, e)
-	case kind == recordTakeover && len(payload) == record.PairSize:
+	case kind == recordView && len(payload) == record.PairSize:
 		n.term = consensus.Term(binary.LittleEndian.Uint32(payload))
 	case kind == recordRemove && len(payload) == record.PairSize:
 		i := consensus.Index(binary.LittleEndian.Uint32(payload))
@@ -74,10 +74,10 @@ func (n *Node) start(disk []byte, out *consensus.Effects) {
 	n.fireRule(out, ruleRestart, outcome, consensus.None, uint32(n.lastIndex()))
 	n.truncateToWatermark(out)
 	n.applyUpTo(n.lastIndex(), out)
-	n.resetTakeoverTimer(out)
-	n.lastContact = n.now // before the crash it may have agreed to a takeover
+	n.resetViewChangeTimer(out)
+	n.lastContact = n.now // before the crash it may have agreed to a view
 	if len(disk) == 0 {
-		n.lastContact -= n.opt.takeoverTimeout // a new node may agree at once
+		n.lastContact -= n.opt.viewChangeTimeout // a new node may agree at once
 	}
 }
 

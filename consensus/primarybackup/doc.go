@@ -9,22 +9,22 @@
 // With all options on, the design is close to Raft, but it still lacks terms that
 // every node remembers, votes only for complete logs, and log matching.
 //
-// A takeover has a name: the wall clock in tenths of a second, and the node. "15.N2" is N2's
-// takeover at 1.5 s. It plays the role of Raft's term.
+// A view has a name: the wall clock in tenths of a second, and the node. "15.N2" is the view that N2
+// started at 1.5 s. It plays the role of Raft's term.
 //
 // The files:
 //
-//	copying.go   the state of a node, and Step
-//	primary.go   requests, copies and answers
-//	backup.go    what a backup does with copies
-//	takeover.go  how a backup becomes the primary, and which of two primaries stays
-//	watermark.go how Kafka truncated logs before it had leader epochs
-//	state.go     changes of the variables, the log and the state machine
-//	disk.go      the contents of the disk
-//	message.go   the bytes of messages
-//	inspect.go   the state and the messages as the page shows them
-//	lies.go      the messages of a node that lies
-//	rules.go     the table of rules
-//	protocol.go  options, invariants and the rest of the Protocol
-//	words.go     the pseudocode, and the words for the legend
+//	primarybackup.go  the state of a node, and Step
+//	primary.go        requests, copies and answers
+//	backup.go         what a backup does with copies
+//	viewchange.go     how a backup becomes the primary, and which of two primaries stays
+//	watermark.go      how Kafka truncated logs before it had leader epochs
+//	state.go          changes of the variables, the log and the state machine
+//	disk.go           the contents of the disk
+//	message.go        the bytes of messages
+//	inspect.go        the state and the messages as the page shows them
+//	lies.go           the messages of a node that lies
+//	rules.go          the table of rules
+//	protocol.go       options, invariants and the rest of the Protocol
+//	words.go          the pseudocode, and the words for the legend
 package primarybackup

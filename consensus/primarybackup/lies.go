@@ -19,8 +19,8 @@ var lieTable = []consensus.LieInfo{
 	consensus.InventInfo,
 }
 
-// claimedTakeoverOffset is what the lie ClaimTerm adds to the number of a takeover.
-const claimedTakeoverOffset = 1000
+// claimedViewOffset is what the lie ClaimTerm adds to the number of a view.
+const claimedViewOffset = 1000
 
 // falsifyMessage returns what a lying node sends instead of a message; see consensus.Algorithm.
 func falsifyMessage(lie consensus.Lie, m consensus.Message) []consensus.Message {
@@ -38,7 +38,7 @@ func falsifyMessage(lie consensus.Lie, m consensus.Message) []consensus.Message 
 	case lie == consensus.VoteAll && m.Kind == KindAskReply && m.Flags&consensus.FlagNo != 0:
 		m, _ = invertReply(m)
 	case lie == consensus.ClaimTerm && m.Kind == KindReplicate:
-		m.Term = max(m.Term, m.Term+claimedTakeoverOffset*termBase) // max keeps the term if the sum overflows
+		m.Term = max(m.Term, m.Term+claimedViewOffset*termBase) // max keeps the term if the sum overflows
 	default:
 		return nil
 	}

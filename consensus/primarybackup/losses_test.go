@@ -29,8 +29,8 @@ func run(t *testing.T, seed uint64, faults fault, options map[string]int64, off 
 	r, p := consensus.Rand(seed), primarybackup.Algorithm().Protocol
 	s := scenario.Defaults()
 	s.Engine, s.Seed, s.Nodes, s.Clients, s.RulesOff = p.Name, r.Uint64(), 3, 2, off
-	s.Dials[scenario.Pace], s.Dials[scenario.Patience] = 50_000, int64(200*ms)
-	s.Dials[scenario.LossRate], s.Dials[scenario.Copies] = r.Below(20_000), r.Below(20_000)
+	s.Parameters[scenario.Pace], s.Parameters[scenario.Patience] = 50_000, int64(200*ms)
+	s.Parameters[scenario.LossRate], s.Parameters[scenario.Copies] = r.Below(20_000), r.Below(20_000)
 	machines := catalog.Known().Machines
 	s.Machine = machines[seed%uint64(len(machines))].Name
 	w, err := catalog.Start(scenario.Script{Setup: s})
@@ -79,7 +79,7 @@ func run(t *testing.T, seed uint64, faults fault, options map[string]int64, off 
 	return broken
 }
 
-// losses are what the design does not promise, with the options that prevent it.
+// losses are what the design does not guarantee, with the options that prevent it.
 var losses = []struct {
 	name, invariant string
 	faults          fault
@@ -121,7 +121,7 @@ func TestEachLossHasItsRepair(t *testing.T) {
 	}
 }
 
-// The design keeps one promise: no request is carried out twice. For that it needs a rule.
+// The design keeps one guarantee: no request is carried out twice. For that it needs a rule.
 func TestEachRequestIsCarriedOutAtMostOnce(t *testing.T) {
 	slow := map[string]int64{"copies": 2} // clients that wait for copies lose patience
 	without := 0

@@ -5,7 +5,7 @@ import (
 	"parley/internal/wire"
 )
 
-// The kinds of messages. Their term is the takeover that they are about.
+// The kinds of messages. Their term is the view that they are about.
 const (
 	KindReplicate      = consensus.KindEngine + iota // a primary sends entries, or a heartbeat without any
 	KindReplicateReply                               // a backup has the log up to an index

@@ -10,9 +10,9 @@ import (
 	"parley/internal/record"
 )
 
-const takeoverOfN2 consensus.Term = termBase + 2
+const viewOfN2 consensus.Term = termBase + 2
 
-var command = consensus.Entry{Term: takeoverOfN2, Client: consensus.Client(1), Seq: 1, Command: []byte("set x 1")}
+var command = consensus.Entry{Term: viewOfN2, Client: consensus.Client(1), Seq: 1, Command: []byte("set x 1")}
 
 // started returns N1 of three nodes, and the effects of its start.
 func started(disk []byte) (*Node, *consensus.Effects) {
@@ -29,7 +29,7 @@ func (n *Node) take(in consensus.Input) *consensus.Effects {
 // copyOf returns the message in which N2 sends its whole log.
 func copyOf(log ...consensus.Entry) consensus.Input {
 	body := messageBody{index: 1, primaryLastIndex: consensus.Index(len(log)), entries: log}
-	return consensus.Input{Kind: consensus.InputMessage, Message: consensus.Message{From: 2, To: 1, Kind: KindReplicate, Term: takeoverOfN2, Data: body.appendTo(nil)}}
+	return consensus.Input{Kind: consensus.InputMessage, Message: consensus.Message{From: 2, To: 1, Kind: KindReplicate, Term: viewOfN2, Data: body.appendTo(nil)}}
 }
 
 func TestInvalidMessagesAreIgnored(t *testing.T) {
@@ -92,7 +92,7 @@ func TestADiskEndsAtItsFirstInvalidRecord(t *testing.T) {
 		"a removal from 0":        diskMark.AppendPair(nil, recordRemove, 0, 0),
 		"a removal after the end": diskMark.AppendPair(nil, recordRemove, 2, 0),
 		"a short entry":           short(recordEntry),
-		"a short takeover":        short(recordTakeover),
+		"a short takeover":        short(recordView),
 		"a short removal":         short(recordRemove),
 		"a short watermark":       short(recordWatermark),
 	} {
@@ -117,7 +117,7 @@ func TestALongLogIsCopiedInBatches(t *testing.T) {
 func TestACloneAndItsOriginalAppendToLogsOfTheirOwn(t *testing.T) {
 	n, _ := started(nil)
 	n.opt.writeQuorum = 2
-	n.take(consensus.Input{Kind: consensus.InputTimer, Timer: TakeoverTimer})
+	n.take(consensus.Input{Kind: consensus.InputTimer, Timer: ViewChangeTimer})
 	write := func(n *Node, seq uint32) {
 		n.take(consensus.Input{Kind: consensus.InputRequest, Request: consensus.Request{Client: command.Client, Seq: seq, Command: command.Command}})
 	}
@@ -132,7 +132,7 @@ func TestACloneAndItsOriginalAppendToLogsOfTheirOwn(t *testing.T) {
 	}
 }
 
-func TestALiarTurnsOnlyItsRefusalsIntoVotes(t *testing.T) {
+func TestAByzantineNodeTurnsOnlyItsRefusalsIntoVotes(t *testing.T) {
 	no := consensus.Message{Kind: KindAskReply, Flags: consensus.FlagReply | consensus.FlagNo, Data: new(messageBody).appendTo(nil)}
 	yes, ok := invertReply(no)
 	if !ok || yes.Flags != consensus.FlagReply|consensus.FlagYes || !reflect.DeepEqual(falsifyMessage(consensus.VoteAll, no), []consensus.Message{yes}) {

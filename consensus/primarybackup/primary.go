@@ -15,16 +15,16 @@ func (n *Node) handleRequest(request *consensus.Request, out *consensus.Effects)
 		}
 		n.fireRule(out, ruleRedirect, outcome, request.Client, request.Seq, uint32(n.leader))
 		reply.Status, reply.Leader = consensus.StatusNotLeader, n.leader
-		out.Answer(reply, nil)
+		out.Respond(reply, nil)
 	case n.machineInfo.IsRead(string(request.Command)): // The primary answers it from its own state.
 		n.fireRule(out, ruleRead, onlyOutcome, request.Client, request.Seq)
-		out.Answer(reply, out.Metered(n.machine).Apply(request.Command))
+		out.Respond(reply, out.Metered(n.machine).Apply(request.Command))
 	case !n.rulesOff.Has(ruleAtMostOnce) && n.findRequest(request) > 0:
 		n.handleDuplicate(request, out)
 	case len(n.pendingRequests) >= pendingRequestsMax || n.lastIndex() >= LogMax:
 		n.fireRule(out, ruleBusy, onlyOutcome, request.Client, request.Seq)
 		reply.Status = consensus.StatusBusy
-		out.Answer(reply, nil)
+		out.Respond(reply, nil)
 	default:
 		n.pendingRequests = append(n.pendingRequests, pendingRequest{n.lastIndex() + 1, request.Seq, request.Client})
 		n.appendAndSend(request, out)
@@ -54,7 +54,7 @@ func (n *Node) findRequest(request *consensus.Request) consensus.Index {
 	return i
 }
 
-// handleDuplicate handles a request that is in the log already. The answer still waits for enough replicas, because
+// handleDuplicate handles a request that is in the log already. The response still waits for enough replicas, because
 // an earlier primary may have written the entry without them.
 func (n *Node) handleDuplicate(request *consensus.Request, out *consensus.Effects) {
 	if i := n.findRequest(request); i > n.lastApplied || n.countReplicas(i) < n.opt.writeQuorum {
@@ -63,7 +63,7 @@ func (n *Node) handleDuplicate(request *consensus.Request, out *consensus.Effect
 	}
 	n.fireRule(out, ruleAtMostOnce, duplicateAnswered, request.Client, request.Seq)
 	result, _ := n.sessions.Apply(n.machine, *request)
-	out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusDone, Leader: n.id}, result)
+	out.Respond(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusDone, Leader: n.id}, result)
 }
 
 // sendEntries sends a backup the entries from index i on, as many as fit. A message without entries is a heartbeat.
@@ -144,12 +144,12 @@ func (n *Node) countReplicas(i consensus.Index) int {
 	return replicas
 }
 
-// answerClient sends a client the result of its request.
-func (n *Node) answerClient(pending pendingRequest, result []byte, out *consensus.Effects) {
-	outcome := answerUnreplicated
+// respondToClient sends a client the result of its request.
+func (n *Node) respondToClient(pending pendingRequest, result []byte, out *consensus.Effects) {
+	outcome := respondUnreplicated
 	if n.opt.writeQuorum > 1 {
-		outcome = answerReplicated
+		outcome = respondReplicated
 	}
-	n.fireRule(out, ruleAnswer, outcome, pending.client, uint32(pending.index), pending.seq, uint32(n.opt.writeQuorum))
-	out.Answer(consensus.Reply{Client: pending.client, Seq: pending.seq, Status: consensus.StatusDone, Leader: n.id}, result)
+	n.fireRule(out, ruleRespond, outcome, pending.client, uint32(pending.index), pending.seq, uint32(n.opt.writeQuorum))
+	out.Respond(consensus.Reply{Client: pending.client, Seq: pending.seq, Status: consensus.StatusDone, Leader: n.id}, result)
 }

@@ -2,7 +2,7 @@ package primarybackup
 
 import "parley/consensus"
 
-// Algorithm returns the algorithm of this package, for the registry.
+// Algorithm returns the algorithm of this package, for the catalog.
 func Algorithm() consensus.Algorithm {
 	return consensus.Algorithm{
 		Protocol: &protocol, New: New, Describe: Describe,
@@ -30,8 +30,8 @@ var protocol = consensus.Protocol{
 const (
 	optCopies = iota
 	optVotes
-	optCountTakeovers
-	optTakeoverTimeout
+	optCountViews
+	optViewChangeTimeout
 	optHeartbeatInterval
 	optWatermark
 	optEnd
@@ -49,11 +49,11 @@ var optionTable = [optEnd]consensus.OptionInfo{
 		Name: "votes", Label: "Nodes that agree to a takeover", Default: 1, Min: 1, Max: consensus.NodesMax,
 		Description: "So many nodes, itself included, must agree before a node takes over. 1: it asks nobody. A majority (3 of 5) prevents two primaries, but then a minority serves nobody.",
 	},
-	optCountTakeovers: {
+	optCountViews: {
 		Name: "count", Label: "Count takeovers", Unit: "on", Max: 1,
 		Description: "On: takeovers are numbered, and the highest number wins. Off: the later wall clock wins, even if it is wrong.",
 	},
-	optTakeoverTimeout: {
+	optViewChangeTimeout: {
 		Name: "takeover-timeout", Label: "Takeover timeout", Unit: "ms",
 		Default: 200 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "A backup takes over when it has heard nothing for this long, and up to half as long again.",
@@ -71,9 +71,9 @@ var optionTable = [optEnd]consensus.OptionInfo{
 
 // options are the values of the options table, by name.
 type options struct {
-	writeQuorum, votesNeeded              int
-	countsTakeovers, truncatesToWatermark bool
-	takeoverTimeout, heartbeatInterval    consensus.Duration
+	writeQuorum, votesNeeded             int
+	countsViews, truncatesToWatermark    bool
+	viewChangeTimeout, heartbeatInterval consensus.Duration
 }
 
 func readOptions(values []int64, nodeCount int) options {
@@ -81,8 +81,8 @@ func readOptions(values []int64, nodeCount int) options {
 	return options{
 		writeQuorum:          min(int(value(optCopies)), nodeCount),
 		votesNeeded:          min(int(value(optVotes)), nodeCount),
-		countsTakeovers:      value(optCountTakeovers) == 1,
-		takeoverTimeout:      consensus.Duration(value(optTakeoverTimeout)),
+		countsViews:          value(optCountViews) == 1,
+		viewChangeTimeout:    consensus.Duration(value(optViewChangeTimeout)),
 		heartbeatInterval:    consensus.Duration(value(optHeartbeatInterval)),
 		truncatesToWatermark: value(optWatermark) == 1,
 	}
@@ -139,7 +139,7 @@ var roleTable = [...]consensus.RoleInfo{
 }
 
 var timerTable = [...]consensus.TimerInfo{
-	TakeoverTimer:  {Name: "takeover timeout", DrawnAsArc: true, Description: "When it expires, the backup takes over, or asks whether it may. Each message from the primary restarts it."},
-	HeartbeatTimer: {Name: "heartbeat", Description: "When it expires, the primary sends heartbeats to all backups."},
-	DeadlineTimer:  consensus.DeadlineTimer,
+	ViewChangeTimer: {Name: "takeover timeout", DrawnAsArc: true, Description: "When it expires, the backup takes over, or asks whether it may. Each message from the primary restarts it."},
+	HeartbeatTimer:  {Name: "heartbeat", Description: "When it expires, the primary sends heartbeats to all backups."},
+	DeadlineTimer:   consensus.DeadlineTimer,
 }

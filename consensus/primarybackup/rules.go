@@ -6,9 +6,9 @@ import "parley/consensus"
 const (
 	ruleRestart consensus.RuleNumber = iota + 1
 	ruleWrite
-	ruleAnswer
+	ruleRespond
 	ruleReplicate
-	ruleTakeover
+	ruleViewChange
 	ruleElection
 	ruleLaterWins
 	ruleDiscard
@@ -30,9 +30,9 @@ const ( // of ruleRestart
 	restartEmpty uint8 = iota
 	restartWithData
 )
-const ( // of ruleAnswer
-	answerUnreplicated uint8 = iota
-	answerReplicated
+const ( // of ruleRespond
+	respondUnreplicated uint8 = iota
+	respondReplicated
 )
 const ( // of ruleReplicate
 	replicateSent uint8 = iota
@@ -40,9 +40,9 @@ const ( // of ruleReplicate
 	replicateMany
 	replicateGap
 )
-const ( // of ruleTakeover
-	takeoverFirst uint8 = iota
-	takeoverReplaces
+const ( // of ruleViewChange
+	viewChangeFirst uint8 = iota
+	viewChangeReplaces
 )
 const ( // of ruleElection
 	electionStarted uint8 = iota
@@ -97,13 +97,13 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Description: "Only the primary takes writes. It appends them to its log and sends them to all backups.",
 		Sentences:   []string{"{node} writes request {b} of {peer} at index {a} and sends it to the backups."},
 	},
-	ruleAnswer - 1: {
+	ruleRespond - 1: {
 		ID: "copying.answer", Title: "Answer before the backups have it", Source: "MySQL Reference Manual, asynchronous and semisynchronous replication",
 		Description: "The primary answers as soon as it has written itself. The option “copies” makes it wait for backups. With all of them no crash loses a write, but a single dead backup then stops all writes.",
 		Protects:    durability,
 		Sentences: []string{
-			answerUnreplicated: "{node} answers request {b} of {peer}. It does not know whether any backup has the write.",
-			answerReplicated:   "{node} answers request {b} of {peer}: {c} nodes have the write.",
+			respondUnreplicated: "{node} answers request {b} of {peer}. It does not know whether any backup has the write.",
+			respondReplicated:   "{node} answers request {b} of {peer}: {c} nodes have the write.",
 		},
 	},
 	ruleReplicate - 1: {
@@ -116,13 +116,13 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			replicateGap:  "{node} asks {peer} for everything from index {a} on.",
 		}, QuietOutcomes: 1 << replicateSent,
 	},
-	ruleTakeover - 1: {
+	ruleViewChange - 1: {
 		ID: "copying.takeover", Title: "Replace a silent primary", Source: "automatic failover, as in MySQL with an orchestrator",
 		Description: "A backup that hears nothing from the primary for a while becomes the primary. It cannot know whether the old one has crashed or is only out of reach.",
 		Protects:    onePrimary,
 		Sentences: []string{
-			takeoverFirst:    "{node} has heard no primary since it started, and becomes the primary with takeover {term}.",
-			takeoverReplaces: "{node} has heard nothing from {peer} for a while, and replaces it with takeover {term}.",
+			viewChangeFirst:    "{node} has heard no primary since it started, and becomes the primary with takeover {term}.",
+			viewChangeReplaces: "{node} has heard nothing from {peer} for a while, and replaces it with takeover {term}.",
 		},
 	},
 	ruleElection - 1: {

@@ -16,11 +16,11 @@ func (n *Node) fireRule(out *consensus.Effects, rule consensus.RuleNumber, outco
 	out.Fire(rule, outcome, peer, n.term, numbers...)
 }
 
-// setTerm makes the node follow the takeover with the term t, and writes that to the disk.
+// setTerm makes the node follow the view with the term t, and writes that to the disk.
 func (n *Node) setTerm(out *consensus.Effects, t consensus.Term) {
 	if n.term != t {
 		n.term, n.matchIndex = t, 0
-		out.Write = diskMark.AppendPair(out.Write, recordTakeover, uint32(t), 0)
+		out.Write = diskMark.AppendPair(out.Write, recordView, uint32(t), 0)
 		out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: t})
 	}
 }
@@ -62,7 +62,7 @@ func (n *Node) rebuildMachine(out *consensus.Effects) {
 }
 
 // applyNextEntry applies the next entry to the machine. It returns true if the request was applied before. Then
-// only its answer is repeated, unless the rule for that is off.
+// only its response is repeated, unless the rule for that is off.
 func (n *Node) applyNextEntry(out *consensus.Effects) (result []byte, repeated bool) {
 	e := &n.log[n.lastApplied]
 	n.lastApplied++
@@ -91,7 +91,7 @@ func (n *Node) applyUpTo(i consensus.Index, out *consensus.Effects) {
 		if len(n.pendingRequests) > 0 && n.pendingRequests[0].index == n.lastApplied {
 			pending := n.pendingRequests[0]
 			n.pendingRequests = slices.Delete(n.pendingRequests, 0, 1)
-			n.answerClient(pending, result, out)
+			n.respondToClient(pending, result, out)
 		}
 	}
 }

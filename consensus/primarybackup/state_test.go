@@ -101,7 +101,7 @@ func TestAtMost256RequestsWait(t *testing.T) {
 	c.tells("N1 is busy and refuses request 257 of C1")
 }
 
-func TestATakeoverNeedsAllItsVotes(t *testing.T) {
+func TestAViewNeedsAllItsVotes(t *testing.T) {
 	c := newCluster(t, map[string]int64{"votes": 3})
 	c.timeOut(1)
 	c.deliver(1, 2)
@@ -111,7 +111,7 @@ func TestATakeoverNeedsAllItsVotes(t *testing.T) {
 	c.shows(1, "role = primary")
 }
 
-func TestANodeThatHeardThePrimaryOrRestartedJustNowRefusesATakeover(t *testing.T) {
+func TestANodeThatHeardThePrimaryOrRestartedJustNowRefusesAView(t *testing.T) {
 	for name, justNow := range map[string]func(*cluster){
 		"heard":     func(c *cluster) { c.inFlight = c.inFlight[:1]; c.deliver(1, 2) },
 		"restarted": func(c *cluster) { c.inFlight = nil; c.restart(2) },
@@ -121,7 +121,7 @@ func TestANodeThatHeardThePrimaryOrRestartedJustNowRefusesATakeover(t *testing.T
 			c.heartbeat(1)
 			c.now += consensus.Second
 			justNow(c)
-			c.step(3, consensus.Input{Kind: consensus.InputTimer, Timer: primarybackup.TakeoverTimer})
+			c.step(3, consensus.Input{Kind: consensus.InputTimer, Timer: primarybackup.ViewChangeTimer})
 			c.deliver(2, 3)
 			c.shows(3, "role = candidate")
 		})
@@ -130,7 +130,7 @@ func TestANodeThatHeardThePrimaryOrRestartedJustNowRefusesATakeover(t *testing.T
 
 func TestAnEarlyTimerStartsNoVote(t *testing.T) {
 	c := ledByN1(t, map[string]int64{"votes": 2})
-	c.step(2, consensus.Input{Kind: consensus.InputTimer, Timer: primarybackup.TakeoverTimer})
+	c.step(2, consensus.Input{Kind: consensus.InputTimer, Timer: primarybackup.ViewChangeTimer})
 	c.shows(2, "role = backup", "primary = N1")
 }
 

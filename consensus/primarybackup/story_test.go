@@ -61,7 +61,7 @@ func (o *observer) follow(t *testing.T, out *consensus.Effects, s consensus.Stat
 	if leads && !slices.Equal(s.Progress, slices.DeleteFunc(slices.Clone(o.progress[:]), func(p consensus.Progress) bool { return p.Peer == consensus.None })) {
 		t.Fatalf("the notes say %v, but the progress is %v", o.progress, s.Progress)
 	}
-	if (o.timers[primarybackup.HeartbeatTimer] > 0) != leads || (o.timers[primarybackup.TakeoverTimer] > 0) == leads {
+	if (o.timers[primarybackup.HeartbeatTimer] > 0) != leads || (o.timers[primarybackup.ViewChangeTimer] > 0) == leads {
 		t.Fatalf("role %d has the timers %v", s.Role, o.timers)
 	}
 	switch {
@@ -161,16 +161,16 @@ func TestTheStoryOfALostWrite(t *testing.T) {
 func TestTheStoryOfAPrimaryThatLosesItsFollowers(t *testing.T) {
 	c := ledByN1(t, map[string]int64{"votes": 2})
 	c.tells("N1 has heard no primary for a while. It needs 2 nodes", "N2 has heard no primary either", "N1 takes over: 2 nodes agree")
-	c.now += 150*consensus.Millisecond - 1 // The takeover timeout is 200 ms, and the next heartbeat is 50 ms away.
+	c.now += 150*consensus.Millisecond - 1 // The view-change timeout is 200 ms, and the next heartbeat is 50 ms away.
 	c.heartbeat(1)
 	c.expectPrimaries(1)
 	c.deliver()
 	c.now++
 	c.heartbeat(1)
-	c.expire(2, primarybackup.TakeoverTimer)
+	c.expire(2, primarybackup.ViewChangeTimer)
 	c.tells("N1 stops being the primary: fewer than 2 nodes", "N2 does not ask to take over")
 	c.now += 50 * consensus.Millisecond
-	c.expire(2, primarybackup.TakeoverTimer)
+	c.expire(2, primarybackup.ViewChangeTimer)
 	c.deliver(1, 2, 3)
 	c.tells("N1 does not agree that N2 takes over", "N3 has heard no primary either", "N2 takes over")
 }
@@ -193,7 +193,7 @@ func TestANewPrimaryAnswersReadsAtOnceAndWritesInTheirTurn(t *testing.T) {
 	c.tells("N1 sends heartbeats", "N2 copies the entries 1 to 2 from N1", "N2 answers read 1 of C2")
 }
 
-func TestACandidateThatAgreesToALaterTakeoverGivesUpItsOwn(t *testing.T) {
+func TestACandidateThatAgreesToALaterViewGivesUpItsOwn(t *testing.T) {
 	c := newCluster(t, map[string]int64{"votes": 2})
 	c.timeOut(2)
 	c.deliver()
@@ -202,12 +202,12 @@ func TestACandidateThatAgreesToALaterTakeoverGivesUpItsOwn(t *testing.T) {
 	c.shows(2, "role = backup", "takeover = 20.N1")
 }
 
-func TestEachMessageOfThePrimaryRestartsTheTakeoverTimer(t *testing.T) {
+func TestEachMessageOfThePrimaryRestartsTheViewChangeTimer(t *testing.T) {
 	c := ledByN1(t, nil)
-	c.observers[2].timers[primarybackup.TakeoverTimer] = 1
+	c.observers[2].timers[primarybackup.ViewChangeTimer] = 1
 	c.heartbeat(1)
 	c.deliver(1, 2)
-	if wait := c.observers[2].timers[primarybackup.TakeoverTimer]; wait < 200*consensus.Millisecond || wait > 300*consensus.Millisecond {
+	if wait := c.observers[2].timers[primarybackup.ViewChangeTimer]; wait < 200*consensus.Millisecond || wait > 300*consensus.Millisecond {
 		t.Errorf("the backup waits %v", wait)
 	}
 }
@@ -222,7 +222,7 @@ func TestAnAnsweredCopyKeepsThePrimaryInOffice(t *testing.T) {
 	c.expectPrimaries(1)
 }
 
-func TestWhoAgreesToATakeover(t *testing.T) {
+func TestWhoAgreesToAView(t *testing.T) {
 	for name, k := range map[string]struct {
 		before func(*cluster)
 		agrees string
@@ -236,7 +236,7 @@ func TestWhoAgreesToATakeover(t *testing.T) {
 			c := newCluster(t, map[string]int64{"votes": 2})
 			k.before(c)
 			c.deliver()
-			c.expire(1, primarybackup.TakeoverTimer)
+			c.expire(1, primarybackup.ViewChangeTimer)
 			expectFields(t, primarybackup.Describe(c.deliverFirst()), "agrees = "+k.agrees)
 		})
 	}
@@ -250,7 +250,7 @@ func (c *cluster) deliverFirst() (reply consensus.Message) {
 	return c.inFlight[0]
 }
 
-func TestAVoteCountsOnlyForItsOwnTakeoverAndWhileItIsFresh(t *testing.T) {
+func TestAVoteCountsOnlyForItsOwnViewAndWhileItIsFresh(t *testing.T) {
 	c := newCluster(t, map[string]int64{"votes": 2})
 	c.timeOut(1)
 	vote := c.deliverFirst()
@@ -271,7 +271,7 @@ func TestACandidateFollowsThePrimaryThatItHearsAgain(t *testing.T) {
 	c.shows(3, "role = backup", "primary = N1", "takeover = 10.N1", "entries = 1")
 }
 
-func TestConfirmationsOfAnEarlierTakeoverDoNotCount(t *testing.T) {
+func TestConfirmationsOfAnEarlierViewDoNotCount(t *testing.T) {
 	c := ledByN1(t, map[string]int64{"copies": 2})
 	c.write(1, 1, 1)
 	confirmation := c.deliverFirst()
@@ -288,7 +288,7 @@ func TestConfirmationsOfAnEarlierTakeoverDoNotCount(t *testing.T) {
 	c.expect("C1 #1: ok")
 }
 
-func TestAPrimaryForgetsWhatBackupsHadInItsLastTakeover(t *testing.T) {
+func TestAPrimaryForgetsWhatBackupsHadInItsLastView(t *testing.T) {
 	c := ledByN1(t, nil)
 	c.write(1, 1, 1)
 	c.deliver(1, 2, 3)

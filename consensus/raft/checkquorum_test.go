@@ -27,7 +27,7 @@ func TestALeaderNeedsAMajorityInEachPeriodOfCheckQuorum(t *testing.T) {
 
 func TestANewVoterHasAWholePeriodToAnswer(t *testing.T) {
 	c := led(t, 1, values{optCheckQuorum: 1})
-	c.operate(1, opAddVoter, c.addMachine())
+	c.operate(1, opAddVoter, c.addNode())
 	c.expire(1, QuorumTimer)
 	c.wantRole(1, Leader, 1)
 	c.expire(1, QuorumTimer)

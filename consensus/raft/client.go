@@ -34,10 +34,10 @@ func (r *Raft) handleRequest(request *consensus.Request, out *consensus.Effects)
 	switch {
 	case r.transferee != consensus.None:
 		r.fire(out, ruleTransfer, transferBusy, request.Client, request.Seq, uint32(r.transferee))
-		out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusBusy, Leader: r.id}, nil)
+		out.Respond(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusBusy, Leader: r.id}, nil)
 	case len(r.pendingRequests) >= r.opt.pendingMax || r.log.lastIndex() >= LogMax:
 		r.fire(out, ruleBusy, onlyOutcome, request.Client, request.Seq, uint32(len(r.pendingRequests)))
-		out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusBusy, Leader: r.id}, nil)
+		out.Respond(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusBusy, Leader: r.id}, nil)
 	default:
 		r.propose(request, out)
 	}
@@ -50,7 +50,7 @@ func (r *Raft) redirect(client consensus.NodeID, seq uint32, out *consensus.Effe
 		outcome = redirectNoLeader
 	}
 	r.fire(out, ruleRedirect, outcome, client, seq, uint32(r.leader))
-	out.Answer(consensus.Reply{Client: client, Seq: seq, Status: consensus.StatusNotLeader, Leader: r.leader}, nil)
+	out.Respond(consensus.Reply{Client: client, Seq: seq, Status: consensus.StatusNotLeader, Leader: r.leader}, nil)
 }
 
 // handleRepeatedRequest: if the request was applied before, the server repeats the stored answer. It ignores a request
@@ -61,9 +61,9 @@ func (r *Raft) handleRepeatedRequest(request *consensus.Request, out *consensus.
 	}
 	lastSeq := r.sessions.LastSeq(request.Client)
 	if request.Seq == lastSeq {
-		r.fire(out, ruleApplyOnce, onceRepeatsAnswer, request.Client, request.Seq)
+		r.fire(out, ruleApplyOnce, onceRepeatsResponse, request.Client, request.Seq)
 		result, _ := r.sessions.Apply(r.machine, *request) // only looks up the stored answer
-		out.Answer(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusDone, Leader: r.id}, result)
+		out.Respond(consensus.Reply{Client: request.Client, Seq: request.Seq, Status: consensus.StatusDone, Leader: r.id}, result)
 		return true
 	}
 	if request.Seq < lastSeq {
@@ -90,16 +90,16 @@ func (r *Raft) propose(request *consensus.Request, out *consensus.Effects) {
 	r.advanceCommit(out)
 }
 
-// answerClient: the leader returns the result after it has applied the entry to its state machine
+// respondToClient: the leader returns the result after it has applied the entry to its state machine
 // (§5.3).
-func (r *Raft) answerClient(i consensus.Index, result []byte, out *consensus.Effects) {
+func (r *Raft) respondToClient(i consensus.Index, result []byte, out *consensus.Effects) {
 	if len(r.pendingRequests) == 0 || r.pendingRequests[0].index != i {
 		return
 	}
 	pending := r.pendingRequests[0]
 	r.pendingRequests = slices.Delete(r.pendingRequests, 0, 1)
-	r.fire(out, ruleAnswerApplied, onlyOutcome, pending.client, uint32(i), pending.seq)
-	out.Answer(consensus.Reply{Client: pending.client, Seq: pending.seq, Status: consensus.StatusDone, Leader: r.id}, result)
+	r.fire(out, ruleRespondApplied, onlyOutcome, pending.client, uint32(i), pending.seq)
+	out.Respond(consensus.Reply{Client: pending.client, Seq: pending.seq, Status: consensus.StatusDone, Leader: r.id}, result)
 }
 
 // rejectPending: a leader that steps down rejects the requests that wait, because it
@@ -108,7 +108,7 @@ func (r *Raft) answerClient(i consensus.Index, result []byte, out *consensus.Eff
 func (r *Raft) rejectPending(out *consensus.Effects) {
 	for _, pending := range r.pendingRequests {
 		r.fire(out, ruleRedirect, redirectDeposed, pending.client, pending.seq)
-		out.Answer(consensus.Reply{Client: pending.client, Seq: pending.seq, Status: consensus.StatusNotLeader}, nil)
+		out.Respond(consensus.Reply{Client: pending.client, Seq: pending.seq, Status: consensus.StatusNotLeader}, nil)
 	}
 	r.pendingRequests = r.pendingRequests[:0]
 }

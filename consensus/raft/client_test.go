@@ -30,8 +30,8 @@ func TestSection8_RedirectToTheLeader(t *testing.T) {
 	}
 }
 
-// A client gets its answer after its entry was replicated and applied at the leader, not
-// earlier. The answer is the result of the state machine (§5.3).
+// A client gets its response after its entry was replicated and applied at the leader, not
+// earlier. The response is the result of the state machine (§5.3).
 func TestSection5_3_AnswerOnApplyOnly(t *testing.T) {
 	c := running(t, 3)
 	c.elect(1)
@@ -41,7 +41,7 @@ func TestSection5_3_AnswerOnApplyOnly(t *testing.T) {
 	}
 	c.deliver(1, 2)
 	c.deliver(2, 1)
-	c.wantFired(1, ruleAnswerApplied, 0)
+	c.wantFired(1, ruleRespondApplied, 0)
 	if got := c.last(); got.Status != consensus.StatusDone || string(got.Result) != "ok" || got.Seq != 1 {
 		t.Errorf("the answer is %+v", got)
 	}
@@ -80,7 +80,7 @@ func TestSection8_RetriedRequestIsAppliedOnce(t *testing.T) {
 	c.request(1, 1, 2, "cas x 1 2")
 	c.deliver(1, 2)
 	c.deliver(1, 3)
-	c.crash(1) // the entry is on a majority, the answer was never sent
+	c.crash(1) // the entry is on a majority, the response was never sent
 	c.drop(nil)
 	c.timeout(2)
 	c.deliver(2, 3)
@@ -105,7 +105,7 @@ func TestSection8_ExecutedRequestIsAnsweredAtOnce(t *testing.T) {
 	c.request(1, 1, 1, "set x 1")
 	c.flush()
 	c.request(1, 1, 1, "set x 1")
-	c.wantFired(1, ruleApplyOnce, onceRepeatsAnswer)
+	c.wantFired(1, ruleApplyOnce, onceRepeatsResponse)
 	if got := c.last(); len(c.replies) != 2 || got.Status != consensus.StatusDone || string(got.Result) != "ok" {
 		t.Errorf("it was answered %+v", got)
 	}

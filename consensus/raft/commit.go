@@ -134,11 +134,11 @@ func (r *Raft) applyEntry(i consensus.Index, out *consensus.Effects) {
 	}
 	result, repeated := r.applyOnce(i, &e, out)
 	out.NoteEntry(consensus.NoteApply, i, &e).Sub = boolToByte(repeated)
-	r.answerClient(i, result, out)
+	r.respondToClient(i, result, out)
 }
 
 // applyOnce: a command can be in the log twice if its client sent it twice. It is applied
-// once; the second time only its answer is repeated (§8).
+// once; the second time only its response is repeated (§8).
 func (r *Raft) applyOnce(i consensus.Index, e *consensus.Entry, out *consensus.Effects) (result []byte, repeated bool) {
 	if r.rulesOff.Has(ruleApplyOnce) && r.sessions.LastSeq(e.Client) >= e.Seq {
 		r.fire(out, ruleApplyOnce, onceOff, e.Client, uint32(i), e.Seq)

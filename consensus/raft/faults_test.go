@@ -24,7 +24,7 @@ func faults(seed uint64) (s scenario.Script, calm consensus.Time) {
 	calm = 1500 * consensus.Millisecond
 	s.Setup.Seed, s.Setup.Nodes, s.Setup.Clients = r.Uint64(), 2+int(r.Below(6)), 3
 	below := func(n consensus.Duration) int64 { return r.Below(int64(n)) >> r.Below(4) }
-	d := &s.Setup.Dials
+	d := &s.Setup.Parameters
 	d[scenario.Latency] = below(15 * consensus.Millisecond)
 	d[scenario.Jitter] = below(60 * consensus.Millisecond)
 	d[scenario.LossRate] = below(scenario.Million / 3)
@@ -73,8 +73,8 @@ func faults(seed uint64) (s scenario.Script, calm consensus.Time) {
 		}
 	}
 	act(scenario.Action{At: calm, Kind: scenario.Heal})
-	for _, dial := range []scenario.Dial{scenario.Jitter, scenario.LossRate, scenario.Copies, scenario.Reorder} {
-		act(scenario.Action{At: calm, Kind: scenario.SetDial, Dial: dial})
+	for _, parameter := range []scenario.Parameter{scenario.Jitter, scenario.LossRate, scenario.Copies, scenario.Reorder} {
+		act(scenario.Action{At: calm, Kind: scenario.SetParameter, Parameter: parameter})
 	}
 	slices.SortStableFunc(s.Actions, func(a, b scenario.Action) int { return cmp.Compare(a.At, b.At) })
 	return s, calm
@@ -112,7 +112,7 @@ func TestFaults(t *testing.T) {
 				switch {
 				case e.Kind == trace.Violation:
 					fail("%s", trace.Print(e, w.Protocol(), nil))
-				case e.Kind == trace.Answer && e.T > calm:
+				case e.Kind == trace.Response && e.T > calm:
 					late++
 				}
 			}
@@ -139,8 +139,8 @@ func TestFaults(t *testing.T) {
 		}
 	}
 	t.Logf("%d runs: %d deliveries, %d losses, %d copies, %d crashes, %d torn or lost writes, %d applied, %d answers",
-		seeds, counts[trace.Deliver], counts[trace.Loss], counts[trace.Duplicate], counts[trace.Crash], counts[trace.WriteLost], counts[trace.Apply], counts[trace.Answer])
-	for kind, least := range map[trace.Kind]int{trace.Loss: 50, trace.Duplicate: 10, trace.Crash: 2, trace.Partition: 1, trace.Apply: 50, trace.Answer: 20} {
+		seeds, counts[trace.Deliver], counts[trace.Loss], counts[trace.Duplicate], counts[trace.Crash], counts[trace.WriteLost], counts[trace.Apply], counts[trace.Response])
+	for kind, least := range map[trace.Kind]int{trace.Loss: 50, trace.Duplicate: 10, trace.Crash: 2, trace.Partition: 1, trace.Apply: 50, trace.Response: 20} {
 		if uint64(counts[kind]) < seeds*uint64(least) {
 			t.Errorf("%d events of the kind %v in %d runs: they prove little", counts[kind], kind, seeds)
 		}

@@ -36,7 +36,7 @@ func TestInspectShowsTheVariablesOfEachRole(t *testing.T) {
 
 	c = installing(t)
 	c.change(values{optReadIndex: 1})
-	c.operate(1, opAddLearner, c.addMachine())
+	c.operate(1, opAddLearner, c.addNode())
 	c.request(1, 1, 1, "set x 1")
 	c.request(1, 2, 1, "get x")
 	c.request(1, 3, 1, "get x")

@@ -32,19 +32,19 @@ func (r *Raft) beginSnapshot(peer consensus.NodeID, lastEncoded *batch, out *con
 	p.becomeProbe(p.next)
 	p.snapshot = &s
 	r.fire(out, ruleInstall, installBegins, peer, uint32(p.next), uint32(s.index), uint32(len(s.data)))
-	r.sendPiece(peer, lastEncoded, out)
+	r.sendChunk(peer, lastEncoded, out)
 	return 1
 }
 
-// sendPiece sends the next piece of a snapshot. Each heartbeat repeats it until the follower has answered.
+// sendChunk sends the next chunk of a snapshot. Each heartbeat repeats it until the follower has answered.
 // lastEncoded identifies the AppendEntries whose encoding sendAppend can reuse for the next follower. Only the latest
-// message can be reused, so sending a piece clears it.
-func (r *Raft) sendPiece(peer consensus.NodeID, lastEncoded *batch, out *consensus.Effects) {
+// message can be reused, so sending a chunk clears it.
+func (r *Raft) sendChunk(peer consensus.NodeID, lastEncoded *batch, out *consensus.Effects) {
 	p := &r.progress[peer]
 	rest := p.snapshot.data[p.snapshotOffset:]
 	request := installRequest{
 		lastIncluded: p.snapshot.position, offset: p.snapshotOffset, totalSize: uint32(len(p.snapshot.data)), round: r.round,
-		data: rest[:min(len(rest), r.opt.pieceSize)],
+		data: rest[:min(len(rest), r.opt.chunkSize)],
 	}
 	r.send(out, peer, KindInstallSnapshot, consensus.FlagPayload, request.append(out.Buffer()))
 	*lastEncoded = batch{}
@@ -61,22 +61,22 @@ func (r *Raft) handleInstallReply(peer consensus.NodeID, reply *installReply, ou
 	case reply.receivedBytes == receivedAll:
 		r.advanceMatch(peer, reply.index, out)
 	case !isCurrentSnapshot || reply.receivedBytes == p.snapshotOffset || reply.receivedBytes >= uint32(len(p.snapshot.data)):
-		r.fire(out, ruleStaleReply, stalePiece, peer)
+		r.fire(out, ruleStaleReply, staleChunk, peer)
 	case reply.receivedBytes == 0: // the follower has restarted, and there may be a newer snapshot
 		p.snapshot = nil
 		r.beginSnapshot(peer, &lastEncoded, out)
 	default:
 		p.snapshotOffset = reply.receivedBytes
-		r.fire(out, ruleInstall, installNextPiece, peer, p.snapshotOffset)
-		r.sendPiece(peer, &lastEncoded, out)
+		r.fire(out, ruleInstall, installNextChunk, peer, p.snapshotOffset)
+		r.sendChunk(peer, &lastEncoded, out)
 	}
 }
 
 // The follower's side.
 
-// incomingSnapshot holds the pieces of a snapshot that a follower has received so far.
+// incomingSnapshot holds the chunks of a snapshot that a follower has received so far.
 type incomingSnapshot struct {
-	term  consensus.Term  // the term of the leader that sends the pieces
+	term  consensus.Term  // the term of the leader that sends the chunks
 	index consensus.Index // lastIncludedIndex
 	data  []byte
 }
@@ -96,7 +96,7 @@ func (r *Raft) handleInstallSnapshot(m *consensus.Message, request *installReque
 	if last.index <= r.commit || r.log.term(last.index) == last.term { // Figure 13, receiver step 6
 		r.fire(out, ruleInstall, installAlreadyHave, m.From, uint32(last.index))
 		r.followCommit(m.From, last.index, last.index, out)
-	} else if isComplete := r.storePiece(m.From, request, out); !isComplete {
+	} else if isComplete := r.storeChunk(m.From, request, out); !isComplete {
 		reply.receivedBytes = uint32(len(r.incomingSnapshot.data))
 	} else if isValid := r.installSnapshot(m.From, out); !isValid {
 		r.fire(out, ruleMalformed, onlyOutcome, m.From)
@@ -110,9 +110,9 @@ func (r *Raft) sendInstallReply(leader consensus.NodeID, reply installReply, out
 	r.send(out, leader, KindInstallSnapshotReply, replyFlags(reply.index != 0), reply.append(out.Buffer()))
 }
 
-// storePiece keeps a piece if it is the next one, and reports whether the snapshot is complete
+// storeChunk keeps a chunk if it is the next one, and reports whether the snapshot is complete
 // (Figure 13, receiver steps 2 to 4).
-func (r *Raft) storePiece(leader consensus.NodeID, request *installRequest, out *consensus.Effects) bool {
+func (r *Raft) storeChunk(leader consensus.NodeID, request *installRequest, out *consensus.Effects) bool {
 	incoming := &r.incomingSnapshot
 	if incoming.term != r.term || incoming.index != request.lastIncluded.index {
 		*incoming = incomingSnapshot{term: r.term, index: request.lastIncluded.index}
@@ -123,7 +123,7 @@ func (r *Raft) storePiece(leader consensus.NodeID, request *installRequest, out 
 	if len(incoming.data) >= int(request.totalSize) {
 		return true
 	}
-	r.fire(out, ruleInstall, installPiece, leader, uint32(len(incoming.data)), request.totalSize)
+	r.fire(out, ruleInstall, installChunk, leader, uint32(len(incoming.data)), request.totalSize)
 	return false
 }
 

@@ -8,10 +8,10 @@ import (
 	"parley/consensus"
 )
 
-// A follower has the beginning of one snapshot when the pieces of a newer one arrive. It installs exactly the newer
+// A follower has the beginning of one snapshot when the chunks of a newer one arrive. It installs exactly the newer
 // one, from the same leader or from the next.
-func TestPiecesOfTwoSnapshotsAreNotMixed(t *testing.T) {
-	const pieceSize = 16
+func TestChunksOfTwoSnapshotsAreNotMixed(t *testing.T) {
+	const chunkSize = 16
 	for _, next := range []struct {
 		leader consensus.NodeID
 		term   consensus.Term
@@ -30,18 +30,18 @@ func TestPiecesOfTwoSnapshotsAreNotMixed(t *testing.T) {
 			}
 			return c.raft(1).snapshot
 		}
-		sendPiece := func(from consensus.NodeID, term consensus.Term, s snapshot, offset int) {
-			piece := s.data[offset:min(offset+pieceSize, len(s.data))]
-			q := installRequest{lastIncluded: s.position, offset: uint32(offset), totalSize: uint32(len(s.data)), data: piece}
+		sendChunk := func(from consensus.NodeID, term consensus.Term, s snapshot, offset int) {
+			chunk := s.data[offset:min(offset+chunkSize, len(s.data))]
+			q := installRequest{lastIncluded: s.position, offset: uint32(offset), totalSize: uint32(len(s.data)), data: chunk}
 			c.message(consensus.Message{From: from, To: 3, Kind: KindInstallSnapshot, Term: term, Data: q.append(nil)})
 		}
 		older := nextSnapshot()
 		newer := nextSnapshot()
 
-		sendPiece(1, 1, older, 0)
-		c.wantFired(3, ruleInstall, installPiece)
-		for offset := 0; offset < len(newer.data); offset += pieceSize {
-			sendPiece(next.leader, next.term, newer, offset)
+		sendChunk(1, 1, older, 0)
+		c.wantFired(3, ruleInstall, installChunk)
+		for offset := 0; offset < len(newer.data); offset += chunkSize {
+			sendChunk(next.leader, next.term, newer, offset)
 		}
 		if got := c.raft(3).snapshot; !bytes.Equal(got.data, newer.data) {
 			t.Errorf("from %v, N3 has installed %q, want %q", next.leader, got.data, newer.data)
@@ -49,9 +49,10 @@ func TestPiecesOfTwoSnapshotsAreNotMixed(t *testing.T) {
 	}
 }
 
-// installing returns a cluster in which the first piece of a snapshot up to index 4 is on its way to N3. A piece has 16 bytes.
+// installing returns a cluster in which the first chunk of a snapshot up to index 4 is on its way to N3. A chunk has 16
+// bytes.
 func installing(t tester) *cluster {
-	c := led(t, 3, values{optPieceSize: 16})
+	c := led(t, 3, values{optChunkSize: 16})
 	c.crash(3)
 	c.write(3)
 	c.operate(1, opSnapshot, 1)
@@ -63,7 +64,7 @@ func installing(t tester) *cluster {
 	return c
 }
 
-func TestASnapshotArrivesDespiteLostAndRepeatedPieces(t *testing.T) {
+func TestASnapshotArrivesDespiteLostAndRepeatedChunks(t *testing.T) {
 	c := installing(t)
 	first := c.intercept(1, 3)
 	c.message(first)
@@ -124,25 +125,25 @@ func TestSnapshotsUnderWayCountAsCached(t *testing.T) {
 	}
 }
 
-// longAnswer is a state machine whose answer is too long for a snapshot.
-type longAnswer struct{ consensus.Machine }
+// longResponse is a state machine whose response is too long for a snapshot.
+type longResponse struct{ consensus.Machine }
 
-func (longAnswer) Apply([]byte) []byte { return make([]byte, snapshotAnswerBytesMax+1) }
+func (longResponse) Apply([]byte) []byte { return make([]byte, snapshotResponseBytesMax+1) }
 
-func TestNoSnapshotHoldsVeryLongAnswers(t *testing.T) {
+func TestNoSnapshotHoldsVeryLongResponses(t *testing.T) {
 	c := led(t, 3, nil)
 	c.write(1)
 	r, snapshot := c.raft(1), []consensus.Operation{{Kind: opSnapshot, Node: 1}}
 	if err := r.CheckOperations(snapshot); err != nil {
 		t.Fatal(err)
 	}
-	r.sessions.Apply(longAnswer{}, consensus.Request{Client: consensus.Client(1), Seq: 1})
+	r.sessions.Apply(longResponse{}, consensus.Request{Client: consensus.Client(1), Seq: 1})
 	if r.CheckOperations(snapshot) == nil {
 		t.Error("the leader would take the snapshot")
 	}
 }
 
-func TestAHeartbeatRepeatsThePieceForAFollowerThatLacksOnlyTheLastEntry(t *testing.T) {
+func TestAHeartbeatRepeatsTheChunkForAFollowerThatLacksOnlyTheLastEntry(t *testing.T) {
 	c := led(t, 3, nil)
 	c.crash(3)
 	c.write(1)
@@ -246,7 +247,7 @@ func TestASnapshotReplacesTheConfiguration(t *testing.T) {
 }
 
 // The snapshots of two leaders can differ although they end at the same index.
-func TestPiecesOfTwoLeadersAreNotMixed(t *testing.T) {
+func TestChunksOfTwoLeadersAreNotMixed(t *testing.T) {
 	c := running(t, 3)
 	q := installRequest{lastIncluded: position{5, 1}, totalSize: 99, data: []byte("the beginning")}
 	c.message(consensus.Message{From: 3, To: 1, Kind: KindInstallSnapshot, Term: 1, Data: q.append(nil)})

@@ -54,7 +54,7 @@ func (r *Raft) recordRoundStart() {
 	}
 }
 
-// extendLease: the lease counts from the start of the last round that a quorum has answered, not from the answers.
+// extendLease: the lease counts from the start of the last round that a quorum has answered, not from the responses.
 func (r *Raft) extendLease(out *consensus.Effects) {
 	l, confirmedRound := &r.lease, r.confirmedRound()
 	confirmedCount := 0

@@ -15,7 +15,7 @@ func (c *cluster) wantLease(want bool) {
 	c.replies = nil
 	c.request(1, 1, 1, "get x")
 	c.drop(nil)
-	if got := c.fired(1, ruleLease, leaseAnswers) && len(c.replies) == 1; got != want {
+	if got := c.fired(1, ruleLease, leaseResponds) && len(c.replies) == 1; got != want {
 		c.t.Errorf("at %v, N1 answers a read alone: %t", c.now, got)
 	}
 }

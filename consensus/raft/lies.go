@@ -46,7 +46,7 @@ var lieTable = []consensus.LieInfo{
 // claimedTermJump is the number of terms that the lie ClaimTerm adds.
 const claimedTermJump = 10
 
-// applyLie returns the messages that a liar sends instead of m, or nil if the lie does not change m.
+// applyLie returns the messages that a Byzantine node sends instead of m, or nil if the lie does not change m.
 func applyLie(kind consensus.Lie, m consensus.Message) []consensus.Message {
 	honestData := m.Data
 	refuses := m.Flags&consensus.FlagNo != 0

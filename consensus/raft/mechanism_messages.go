@@ -7,10 +7,10 @@ import (
 	"parley/consensus"
 )
 
-// installRequest is the body of an InstallSnapshot: one piece of a snapshot. Figure 13 calls it a chunk.
+// installRequest is the body of an InstallSnapshot: one chunk of a snapshot. Figure 13 calls it a chunk.
 type installRequest struct {
 	lastIncluded position // lastIncludedIndex and lastIncludedTerm
-	offset       uint32   // where the piece begins in the snapshot, in bytes
+	offset       uint32   // where the chunk begins in the snapshot, in bytes
 	totalSize    uint32   // of the whole snapshot; the paper's done is offset+len(data) == totalSize
 	round        uint32   // the leader's round of heartbeats; see read.go
 	data         []byte
@@ -32,11 +32,11 @@ func decodeInstallRequest(b []byte, term consensus.Term) (body installRequest, o
 		&body.offset, &body.totalSize, &body.round)
 	validIndex := body.lastIncluded.index >= 1 && body.lastIncluded.index <= LogMax
 	validTerm := body.lastIncluded.term >= 1 && body.lastIncluded.term <= term
-	validPiece := len(body.data) > 0 && uint64(body.offset)+uint64(len(body.data)) <= uint64(body.totalSize)
-	return body, ok && validIndex && validTerm && validPiece
+	validChunk := len(body.data) > 0 && uint64(body.offset)+uint64(len(body.data)) <= uint64(body.totalSize)
+	return body, ok && validIndex && validTerm && validChunk
 }
 
-// installReply is the body of an InstallSnapshot's answer.
+// installReply is the body of an InstallSnapshot's response.
 type installReply struct {
 	index         consensus.Index // lastIncludedIndex of the request
 	receivedBytes uint32          // how much of the snapshot the follower has, or receivedAll
@@ -55,11 +55,11 @@ func decodeInstallReply(b []byte) (reply installReply, ok bool) {
 	return reply, ok && len(b) == 0
 }
 
-// readMessage is the body of a ReadIndex and of its answer. client and seq identify the read.
+// readMessage is the body of a ReadIndex and of its response. client and seq identify the read.
 type readMessage struct {
 	client consensus.NodeID
 	seq    uint32
-	index  consensus.Index // readIndex; only in the answer
+	index  consensus.Index // readIndex; only in the response
 }
 
 func (q readMessage) append(b []byte) []byte {

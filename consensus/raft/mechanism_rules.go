@@ -82,8 +82,8 @@ const ( // of ruleVotersOnly
 )
 const ( // of ruleInstall
 	installBegins uint8 = iota
-	installNextPiece
-	installPiece
+	installNextChunk
+	installChunk
 	installDone
 	installAlreadyHave
 )
@@ -98,7 +98,7 @@ const ( // of ruleReadAfterCommit
 const ( // of ruleLease
 	leaseGained uint8 = iota
 	leaseExtended
-	leaseAnswers
+	leaseResponds
 	leaseOver
 	leaseForfeited
 )
@@ -106,7 +106,7 @@ const ( // of ruleFollowerRead
 	followerAsks uint8 = iota
 	followerIndexed
 	followerWaits
-	followerAnswers
+	followerResponds
 	followerLate
 )
 const ( // of ruleParallelWrite
@@ -270,12 +270,12 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		Description: "If the leader no longer has the next entry that a follower needs, it sends its snapshot in pieces. The follower replaces its log and its state by it.",
 		Sentences: []string{
 			installBegins:      "{node} no longer has entry {a}, which {peer} needs. It sends its snapshot up to index {b} instead: {c} bytes.",
-			installNextPiece:   "{node} sends {peer} the next piece of the snapshot, from byte {a} on.",
-			installPiece:       "{node} has {a} of the {b} bytes of the snapshot of {peer}.",
+			installNextChunk:   "{node} sends {peer} the next piece of the snapshot, from byte {a} on.",
+			installChunk:       "{node} has {a} of the {b} bytes of the snapshot of {peer}.",
 			installDone:        "{node} replaces its log and its state by the snapshot of {peer}, up to index {a}.",
 			installAlreadyHave: "{node} does not need the snapshot of {peer}: it has everything up to index {a}.",
 		},
-		QuietOutcomes: 1<<installNextPiece | 1<<installAlreadyHave,
+		QuietOutcomes: 1<<installNextChunk | 1<<installAlreadyHave,
 	},
 	ruleReadIndex - basicRulesEnd: {
 		ID: "raft.read-index", Title: "Confirm the leadership before a read", Source: thesis + "section 6.4", Option: "read-index",
@@ -303,7 +303,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		Sentences: []string{
 			leaseGained:    "{node} has a lease for {a} ms on its own clock: a majority has answered its heartbeats.",
 			leaseExtended:  "{node} extends its lease: {a} ms are left.",
-			leaseAnswers:   "{node} answers read {a} of {peer} alone, with its state at index {b}: on its own clock, its lease lasts for another {c} ms.",
+			leaseResponds:  "{node} answers read {a} of {peer} alone, with its state at index {b}: on its own clock, its lease lasts for another {c} ms.",
 			leaseOver:      "{node} has no lease any more: no majority has answered in time.",
 			leaseForfeited: "{node} gives up its lease for this term: the others will vote for {peer} without waiting.",
 		},
@@ -314,11 +314,11 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		Description: "A follower asks the leader for a confirmed commit index. It answers the read when it has applied its log up to there.",
 		Protects:    linearizability,
 		Sentences: []string{
-			followerAsks:    "{node} asks the leader {b:node} how far it must apply its log for read {a} of {peer}.",
-			followerIndexed: "{node} tells {peer} to answer its read at index {a} or later.",
-			followerWaits:   "{node} holds back read {a} of {peer}: it needs index {b}, and has applied up to {c}.",
-			followerAnswers: "{node} answers read {a} of {peer} itself, with its state at index {b}.",
-			followerLate:    "{node} ignores a late message of {peer} about a read.",
+			followerAsks:     "{node} asks the leader {b:node} how far it must apply its log for read {a} of {peer}.",
+			followerIndexed:  "{node} tells {peer} to answer its read at index {a} or later.",
+			followerWaits:    "{node} holds back read {a} of {peer}: it needs index {b}, and has applied up to {c}.",
+			followerResponds: "{node} answers read {a} of {peer} itself, with its state at index {b}.",
+			followerLate:     "{node} ignores a late message of {peer} about a read.",
 		},
 	},
 	ruleLocalRead - basicRulesEnd: {

@@ -154,7 +154,7 @@ func TestAHandoverEndsWhenTheSuccessorLosesItsVote(t *testing.T) {
 
 func TestALearnerThatNeverVotedStartsNoElection(t *testing.T) {
 	c := led(t, 1, nil)
-	c.operate(1, opAddLearner, c.addMachine())
+	c.operate(1, opAddLearner, c.addNode())
 	c.flush()
 	c.restart(2) // it no longer knows that the change is committed
 	c.timeout(2)
@@ -163,7 +163,7 @@ func TestALearnerThatNeverVotedStartsNoElection(t *testing.T) {
 	c.timeout(2)
 	c.request(2, 1, 1, "get x")
 	c.wantSaid(2, "it is not the leader and knows none")
-	c.timeout(c.addMachine())
+	c.timeout(c.addNode())
 	c.wantRole(3, Follower, 0)
 }
 

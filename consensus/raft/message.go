@@ -15,7 +15,7 @@ const (
 	KindAppendEntriesReply                                 // a follower accepted or rejected them
 	KindPreVote                                            // a server asks if it would get a vote in the message's term
 	KindPreVoteReply                                       // a grant has the term of the PreVote, a refusal the sender's own term
-	KindInstallSnapshot                                    // a leader sends a piece of its snapshot
+	KindInstallSnapshot                                    // a leader sends a chunk of its snapshot
 	KindInstallSnapshotReply                               // a follower reports how many bytes of the snapshot it has
 	KindReadIndex                                          // a follower asks which index it must apply before a read
 	KindReadIndexReply                                     // the leader names the index
@@ -58,7 +58,7 @@ func decodeVoteRequest(b []byte) (request voteRequest, ok bool) {
 	return request, request.lastIndex <= LogMax && (request.lastIndex == 0) == (request.lastTerm == 0)
 }
 
-// voteReply is the body of a RequestVote's answer.
+// voteReply is the body of a RequestVote's response.
 type voteReply struct{ granted bool }
 
 func (q voteReply) append(b []byte) []byte { return append(b, boolToByte(q.granted)) }

@@ -60,7 +60,7 @@ func TestMalformedMessagesAreRefused(t *testing.T) {
 		return encodeEntry(q.encodeHead(nil), &e)
 	}
 	head := func(q appendRequest) []byte { return q.encodeHead(nil) }
-	piece := func(index consensus.Index, term consensus.Term, offset uint32, data string) []byte {
+	chunk := func(index consensus.Index, term consensus.Term, offset uint32, data string) []byte {
 		return (&installRequest{lastIncluded: position{index, term}, offset: offset, totalSize: 4, data: []byte(data)}).append(nil)
 	}
 	client, members := consensus.Client(1), consensus.Membership{Voters: consensus.SetOf(1)}
@@ -95,12 +95,12 @@ func TestMalformedMessagesAreRefused(t *testing.T) {
 		"conflict beyond the end":      {Kind: KindAppendEntriesReply, Data: (&appendReply{prevIndex: 1, conflictIndex: LogMax + 2}).append(nil)},
 		"joint with only one half":     {Kind: KindAppendEntries, Data: entry(consensus.Entry{Term: 1, Seq: consensus.SeqJoint, Command: members.Append(nil)})},
 		"stub that is too short":       {Kind: KindAppendEntries, Data: entry(consensus.Entry{Term: 1, Seq: seqStub, Command: make([]byte, stubSize-1)})},
-		"snapshot without an index":    {Kind: KindInstallSnapshot, Data: piece(0, 1, 0, "a")},
-		"snapshot beyond the end":      {Kind: KindInstallSnapshot, Data: piece(LogMax+1, 1, 0, "a")},
-		"snapshot without a term":      {Kind: KindInstallSnapshot, Data: piece(1, 0, 0, "a")},
-		"snapshot of a later term":     {Kind: KindInstallSnapshot, Data: piece(1, 6, 0, "a")},
-		"empty piece":                  {Kind: KindInstallSnapshot, Data: piece(1, 1, 0, "")},
-		"piece beyond its snapshot":    {Kind: KindInstallSnapshot, Data: piece(1, 1, 3, "ab")},
+		"snapshot without an index":    {Kind: KindInstallSnapshot, Data: chunk(0, 1, 0, "a")},
+		"snapshot beyond the end":      {Kind: KindInstallSnapshot, Data: chunk(LogMax+1, 1, 0, "a")},
+		"snapshot without a term":      {Kind: KindInstallSnapshot, Data: chunk(1, 0, 0, "a")},
+		"snapshot of a later term":     {Kind: KindInstallSnapshot, Data: chunk(1, 6, 0, "a")},
+		"empty piece":                  {Kind: KindInstallSnapshot, Data: chunk(1, 1, 0, "")},
+		"piece beyond its snapshot":    {Kind: KindInstallSnapshot, Data: chunk(1, 1, 3, "ab")},
 		"long reply to a piece":        {Kind: KindInstallSnapshotReply, Data: append(installReply{}.append(nil), 0)},
 		"long ReadIndex":               {Kind: KindReadIndex, Data: append(readMessage{client: client}.append(nil), 0)},
 		"ReadIndex for a node":         {Kind: KindReadIndexReply, Data: readMessage{client: 2}.append(nil)},
@@ -146,7 +146,7 @@ func TestStrangersAreIgnored(t *testing.T) {
 }
 
 // A reply that confirms more entries than the leader has.
-func TestAnswerBeyondTheLogIsIgnored(t *testing.T) {
+func TestResponseBeyondTheLogIsIgnored(t *testing.T) {
 	c := running(t, 3)
 	c.elect(1)
 	c.message(consensus.Message{From: 2, To: 1, Kind: KindAppendEntriesReply, Term: 1, Data: (&appendReply{success: true, match: 99}).append(nil)})

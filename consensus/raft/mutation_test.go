@@ -133,7 +133,7 @@ var mutations = []struct {
 		c.start(1, 2, 3)
 		c.elect(1)
 		c.request(1, 1, 1, "set x 1")
-		c.request(1, 1, 1, "set x 1") // sent again: the answer took too long
+		c.request(1, 1, 1, "set x 1") // sent again: the response took too long
 		c.flush()
 		c.request(1, 2, 1, "set x 2")
 		c.flush()
@@ -175,7 +175,7 @@ func TestEachRuleProtectsItsInvariant(t *testing.T) {
 	}
 }
 
-// The library has the courses for the rules of mechanism_rules.go; package fuzz tests them.
+// The scenario library has the courses for the rules of mechanism_rules.go; package fuzz tests them.
 func TestEachProtectingSwitchHasItsCourse(t *testing.T) {
 	for _, r := range basicRules {
 		found := false

@@ -118,7 +118,7 @@ func (r *Raft) CheckOperations(operations []consensus.Operation) error {
 		return phrase.Errorf("{1} cannot do this", name)
 	case first.Kind == opSnapshot && !r.canCompact():
 		return phrase.Errorf("{1} has applied nothing since its last snapshot", name)
-	case first.Kind == opSnapshot && r.hasTooLongAnswers():
+	case first.Kind == opSnapshot && r.hasTooLongResponses():
 		return phrase.Errorf("the last answers to clients are too long for a snapshot of {1}", name)
 	case first.Kind == opForce && r.isWitness():
 		return witnessError(r.id)

@@ -21,7 +21,7 @@ const (
 	optAutoLeave
 	optSnapshotEvery
 	optTrailingEntries
-	optPieceSize
+	optChunkSize
 	optReadIndex
 	optLeaseReads
 	optLeaseDrift
@@ -137,7 +137,7 @@ var optionTable = [optCount]consensus.OptionInfo{
 		Description: "A server keeps this many entries in memory, although its snapshot contains them.",
 		Tradeoff:    "Cures: a follower that is only a little behind needs a snapshot. Costs: memory.",
 	},
-	optPieceSize: {
+	optChunkSize: {
 		Name: "snapshot-piece", Label: "Bytes per piece of a snapshot", Default: 1024, Min: 16, Max: 512 << 10, Group: groupSnapshots,
 		Source:      paper + "Figure 13",
 		Description: "One InstallSnapshot carries at most this many bytes.",
@@ -192,7 +192,7 @@ type options struct {
 	preferredLeader                        consensus.NodeID
 	alwaysJoint, autoLeave                 bool
 
-	snapshotEvery, trailingEntries, pieceSize int
+	snapshotEvery, trailingEntries, chunkSize int
 
 	readIndex, leaseReads, followerReads, localReads bool
 	leaseDriftPercent                                int
@@ -220,7 +220,7 @@ func readOptions(given []int64) options {
 		autoLeave:         on(optAutoLeave),
 		snapshotEvery:     int(value(optSnapshotEvery)),
 		trailingEntries:   int(value(optTrailingEntries)),
-		pieceSize:         int(value(optPieceSize)),
+		chunkSize:         int(value(optChunkSize)),
 		readIndex:         on(optReadIndex) || on(optLeaseReads) || on(optFollowerReads),
 		leaseReads:        on(optLeaseReads),
 		leaseDriftPercent: int(value(optLeaseDrift)),

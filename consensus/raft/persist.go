@@ -51,8 +51,8 @@ func (d *diskContents) baseIndex() consensus.Index { return snapshotOf(d.snapsho
 
 func (d *diskContents) append(b []byte) []byte {
 	b = appendStateRecord(b, d.Term, d.Vote)
-	for piece := range slices.Chunk(d.snapshot, snapshotRecordBytesMax) {
-		b = record.Close(append(diskMark.Open(b, recordSnapshot, len(piece)), piece...), len(b))
+	for chunk := range slices.Chunk(d.snapshot, snapshotRecordBytesMax) {
+		b = record.Close(append(diskMark.Open(b, recordSnapshot, len(chunk)), chunk...), len(b))
 	}
 	for i := range d.Log {
 		b = diskMark.AppendEntry(b, recordEntry, d.baseIndex()+consensus.Index(i+1), &d.Log[i])

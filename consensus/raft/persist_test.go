@@ -12,7 +12,7 @@ import (
 
 // currentTerm, votedFor and the log are on disk before any reply that depends on them
 // (Figure 2, persistent state).
-func TestFigure2_StateIsWrittenBeforeAnAnswer(t *testing.T) {
+func TestFigure2_StateIsWrittenBeforeAResponse(t *testing.T) {
 	c := running(t, 3)
 	c.timeout(1)
 	c.wantFired(1, rulePersist, persistDone)

@@ -61,7 +61,7 @@ func (r *Raft) handlePreVote(m *consensus.Message, request voteRequest, out *con
 	granted := false
 	switch {
 	case m.Term <= r.term:
-		if !r.shouldAnswerStalePreVote(m, out) {
+		if !r.shouldReplyToStalePreVote(m, out) {
 			return
 		}
 	case r.hasLiveLeader(rulePreVote, m.From, out): // refused
@@ -76,9 +76,9 @@ func (r *Raft) handlePreVote(m *consensus.Message, request voteRequest, out *con
 	out.Send(reply, voteReply{granted}.append(out.Buffer()))
 }
 
-// shouldAnswerStalePreVote: a PreVote from an older term gets a refusal with the newer term. Otherwise its sender would
+// shouldReplyToStalePreVote: a PreVote from an older term gets a refusal with the newer term. Otherwise its sender would
 // never learn that term, because the sender starts no election. The result is false only if this rule is off.
-func (r *Raft) shouldAnswerStalePreVote(m *consensus.Message, out *consensus.Effects) bool {
+func (r *Raft) shouldReplyToStalePreVote(m *consensus.Message, out *consensus.Effects) bool {
 	outcome := stalePreVoteAnswered
 	if r.rulesOff.Has(ruleStalePreVote) {
 		outcome = stalePreVoteOff

@@ -6,7 +6,7 @@ import (
 	"parley/consensus"
 )
 
-// A read need not go through the log, but its answer must include everything that was committed when it arrived (thesis
+// A read need not go through the log, but its response must include everything that was committed when it arrived (thesis
 // 6.4). So the leader must confirm that no newer leader existed at that moment. It numbers its rounds of heartbeats,
 // and followers repeat the number. The leadership is confirmed when a quorum answers a round that began after the read
 // arrived.
@@ -38,7 +38,7 @@ func (r *Raft) tryReadWithoutLog(request *consensus.Request, out *consensus.Effe
 	case !r.machineInfo.IsRead(read.command):
 		return false
 	case r.opt.localReads:
-		r.answerRead(&read, ruleLocalRead, onlyOutcome, out)
+		r.respondToRead(&read, ruleLocalRead, onlyOutcome, out)
 	case r.role == Leader:
 		r.confirmRead(read, out)
 	case r.opt.followerReads && r.leader != consensus.None:
@@ -130,7 +130,7 @@ func (r *Raft) serveAsFollower(read *pendingRead, out *consensus.Effects) bool {
 	if !read.hasReadIndex || r.applied < read.readIndex || r.isWitness() {
 		return false
 	}
-	r.answerRead(read, ruleFollowerRead, followerAnswers, out)
+	r.respondToRead(read, ruleFollowerRead, followerResponds, out)
 	return true
 }
 
@@ -146,9 +146,9 @@ func (r *Raft) serveAsLeader(read *pendingRead, out *consensus.Effects) bool {
 		reply := readMessage{client: read.client, seq: read.seq, index: r.commit}
 		r.send(out, read.follower, KindReadIndexReply, consensus.FlagReply|consensus.FlagYes, reply.append(out.Buffer()))
 	case read.round == 0:
-		r.answerRead(read, ruleLease, leaseAnswers, out)
+		r.respondToRead(read, ruleLease, leaseResponds, out)
 	default:
-		r.answerRead(read, ruleReadIndex, readAnswered, out)
+		r.respondToRead(read, ruleReadIndex, readAnswered, out)
 	}
 	return true
 }
@@ -167,11 +167,11 @@ func (r *Raft) isCommitCurrent(read *pendingRead, out *consensus.Effects) bool {
 	return false
 }
 
-// answerRead answers a read from the state machine.
-func (r *Raft) answerRead(read *pendingRead, rule consensus.RuleNumber, outcome uint8, out *consensus.Effects) {
+// respondToRead answers a read from the state machine.
+func (r *Raft) respondToRead(read *pendingRead, rule consensus.RuleNumber, outcome uint8, out *consensus.Effects) {
 	r.fire(out, rule, outcome, read.client, read.seq, uint32(r.applied), milliseconds(r.lease.expiresAt-r.now))
 	result := out.Metered(r.machine).Apply([]byte(read.command))
-	out.Answer(consensus.Reply{Client: read.client, Seq: read.seq, Status: consensus.StatusDone, Leader: r.leader}, result)
+	out.Respond(consensus.Reply{Client: read.client, Seq: read.seq, Status: consensus.StatusDone, Leader: r.leader}, result)
 }
 
 // rejectReads rejects the pending reads, because the leader that had to confirm them is gone.
@@ -179,7 +179,7 @@ func (r *Raft) rejectReads(out *consensus.Effects) {
 	for _, read := range r.pendingReads {
 		if read.follower == consensus.None {
 			r.fire(out, ruleRedirect, redirectRead, read.client, read.seq)
-			out.Answer(consensus.Reply{Client: read.client, Seq: read.seq, Status: consensus.StatusNotLeader}, nil)
+			out.Respond(consensus.Reply{Client: read.client, Seq: read.seq, Status: consensus.StatusNotLeader}, nil)
 		}
 	}
 	r.pendingReads = r.pendingReads[:0]

@@ -35,7 +35,7 @@ func TestALateReadIndexDoesNotServeTheNextRead(t *testing.T) {
 	}
 }
 
-// Reads wait side by side. Each client gets the answer to its own read, whichever servers the clients ask.
+// Reads wait side by side. Each client gets the response to its own read, whichever servers the clients ask.
 func TestReadsOfSeveralClientsWaitTogether(t *testing.T) {
 	for _, asked := range [][]consensus.NodeID{{1, 1, 1}, {2, 2, 2}, {1, 2, 3}, {2, 1, 2}} {
 		c := newCluster(t, 3)
@@ -149,7 +149,7 @@ func TestAFollowerAnswersEachReadWhenItHasAppliedItsReadIndex(t *testing.T) {
 	readIndex(3, 1)
 	c.wantSaid(2, "N2 ignores a late message of N1 about a read.")
 	c.message(consensus.Message{From: 3, To: 2, Kind: KindReadIndex, Term: 1, Data: readMessage{client: consensus.Client(2), seq: 1}.append(nil)})
-	c.wantReplies() // a question is no answer
+	c.wantReplies() // a question is no response
 	readIndex(2, 1)
 	c.wantSaid(2, "not holds back")
 	c.wantReplies("C2 #1 done no such key")

@@ -104,7 +104,7 @@ func (r *Raft) broadcastHeartbeat(out *consensus.Effects) {
 	var lastEncoded batch
 	for _, peer := range r.config().peers {
 		if p := &r.progress[peer]; p.next <= r.log.base {
-			r.sendPiece(peer, &lastEncoded, out)
+			r.sendChunk(peer, &lastEncoded, out)
 		} else {
 			r.sendAppend(peer, batch{firstIndex: p.next}, &lastEncoded, out)
 		}

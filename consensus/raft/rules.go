@@ -34,7 +34,7 @@ const (
 	ruleFollowerCommit
 	ruleApplyInOrder
 	ruleApplyOnce
-	ruleAnswerApplied
+	ruleRespondApplied
 	ruleRedirect
 	ruleBusy
 	ruleMalformed
@@ -67,7 +67,7 @@ const ( // of ruleStaleReply
 	staleDeposed
 	staleNonMember
 	stalePreVoteReply
-	stalePiece
+	staleChunk
 )
 const ( // of ruleElectionTimeout
 	electionFirst uint8 = iota
@@ -152,7 +152,7 @@ const ( // of ruleApplyInOrder
 )
 const ( // of ruleApplyOnce
 	onceSkipped uint8 = iota
-	onceRepeatsAnswer
+	onceRepeatsResponse
 	onceWaits
 	onceLate
 	onceOff
@@ -229,7 +229,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			staleDeposed:      "{node} ignores a reply from {peer}: {node} is no longer the leader.",
 			staleNonMember:    "{node} ignores a reply from {peer}, which is no longer a member.",
 			stalePreVoteReply: "{node} ignores a late reply from {peer} to its PreVote.",
-			stalePiece:        "{node} ignores a reply from {peer} about a piece of a snapshot: it says nothing new.",
+			staleChunk:        "{node} ignores a reply from {peer} about a piece of a snapshot: it says nothing new.",
 		},
 	},
 	ruleElectionTimeout - 1: {
@@ -444,15 +444,15 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		Protects:    linearizability, Switchable: true,
 		WhenOff: "A request that a client sends again after a lost answer is applied again.",
 		Sentences: []string{
-			onceSkipped:       "{node} skips index {a}: it has already applied request {b} of {peer}.",
-			onceRepeatsAnswer: "{node} has already applied request {a} of {peer} and repeats its answer.",
-			onceWaits:         "{node} already has request {a} of {peer} at index {b} and waits until it is committed.",
-			onceLate:          "{node} ignores request {a} of {peer}: {peer} has already sent a newer one.",
-			onceOff:           "{node} applies request {b} of {peer} again, at index {a}: the rule to apply a request once is off.",
+			onceSkipped:         "{node} skips index {a}: it has already applied request {b} of {peer}.",
+			onceRepeatsResponse: "{node} has already applied request {a} of {peer} and repeats its answer.",
+			onceWaits:           "{node} already has request {a} of {peer} at index {b} and waits until it is committed.",
+			onceLate:            "{node} ignores request {a} of {peer}: {peer} has already sent a newer one.",
+			onceOff:             "{node} applies request {b} of {peer} again, at index {a}: the rule to apply a request once is off.",
 		},
 		DecisiveOutcomes: 1 << onceOff,
 	},
-	ruleAnswerApplied - 1: {
+	ruleRespondApplied - 1: {
 		ID: "raft.answer-after-apply", Title: "Answer after applying", Source: paper + "section 5.3; Figure 2, Leaders",
 		Description: "The leader answers a client only after it has applied the client's entry.",
 		Protects:    linearizability,

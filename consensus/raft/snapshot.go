@@ -55,16 +55,16 @@ func (r *Raft) canCompact() bool {
 	return canSave && r.compactableIndex() > r.snapshot.index && r.applied <= r.commit
 }
 
-// snapshotAnswerBytesMax bounds the long answers that the sessions may hold when a snapshot is taken. One step copies
+// snapshotResponseBytesMax bounds the long responses that the sessions may hold when a snapshot is taken. One step copies
 // them several times.
-const snapshotAnswerBytesMax = 2 << 20
+const snapshotResponseBytesMax = 2 << 20
 
-func (r *Raft) hasTooLongAnswers() bool { return r.sessions.Bytes() > snapshotAnswerBytesMax }
+func (r *Raft) hasTooLongResponses() bool { return r.sessions.Bytes() > snapshotResponseBytesMax }
 
 // compactIfDue: each server takes snapshots by itself, when it has applied enough entries (§7). It waits longer if the
 // snapshot or the rest of the log is large, so that the work stays in proportion to what it saves (thesis 5.1.2).
 func (r *Raft) compactIfDue(out *consensus.Effects) {
-	if !r.canCompact() || r.hasTooLongAnswers() {
+	if !r.canCompact() || r.hasTooLongResponses() {
 		return
 	}
 	removable := int(r.compactableIndex() - r.snapshot.index)

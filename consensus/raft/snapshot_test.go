@@ -32,7 +32,7 @@ func TestARestartFromASnapshotKeepsStateSessionsAndMembers(t *testing.T) {
 	c.request(1, 1, 1, "set x 1")
 	c.request(1, 2, 1, "cas x 1 2")
 	c.settle(1)
-	c.operate(1, opAddLearner, c.addMachine())
+	c.operate(1, opAddLearner, c.addNode())
 	c.deliver(1, 2)
 	c.operate(2, opSnapshot, 2) // the last configuration is not in it
 	c.drop(nil)
@@ -118,7 +118,7 @@ func TestInvalidSnapshotsAreRefused(t *testing.T) {
 	}
 }
 
-// sendSnapshot gives a server a snapshot in one piece, from N2 as the leader of the snapshot's term.
+// sendSnapshot gives a server a snapshot in one chunk, from N2 as the leader of the snapshot's term.
 func (c *cluster) sendSnapshot(to consensus.NodeID, last position, data []byte) {
 	c.t.Helper()
 	q := installRequest{lastIncluded: last, totalSize: uint32(len(data)), data: data}

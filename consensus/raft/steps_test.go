@@ -56,7 +56,7 @@ func (c *cluster) write(n int) {
 }
 
 // addNode starts a server with the next number, which is no member yet.
-func (c *cluster) addMachine() consensus.NodeID {
+func (c *cluster) addNode() consensus.NodeID {
 	id := consensus.NodeID(len(c.nodes) + 1)
 	c.nodes = append(c.nodes, &node{id: id})
 	c.start(id)
@@ -66,7 +66,7 @@ func (c *cluster) addMachine() consensus.NodeID {
 // join lets N1 add a new node with one of the operations that add a member.
 func (c *cluster) join(operation uint8) {
 	c.t.Helper()
-	c.operate(1, operation, c.addMachine())
+	c.operate(1, operation, c.addNode())
 	c.settle(1)
 }
 

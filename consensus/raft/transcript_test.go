@@ -89,8 +89,8 @@ func play(t *testing.T, text string) string {
 }
 
 func printer(w *sim.World) *trace.Printer {
-	p := &trace.Printer{Protocol: w.Protocol(), Dial: func(d uint8, v int64) (name, text string) {
-		return scenario.Dial(d).String(), scenario.FormatDial(scenario.Dial(d), v)
+	p := &trace.Printer{Protocol: w.Protocol(), Parameter: func(d uint8, v int64) (name, text string) {
+		return scenario.Parameter(d).String(), scenario.FormatParameter(scenario.Parameter(d), v)
 	}}
 	for i := range w.TextCount() {
 		p.Texts = append(p.Texts, w.Text(uint32(i)))

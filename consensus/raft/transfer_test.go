@@ -117,7 +117,7 @@ func TestALeaderYieldsToTheBestServerThatCanTakeOver(t *testing.T) {
 		{"the best is a learner", func(c *cluster) { c.operate(1, opDemote, 3); c.flush() }, "N1 yields to N4"},
 		{"the best is a witness", func(c *cluster) {
 			c.change(values{optPreferredLeader: 5})
-			c.operate(1, opAddWitness, c.addMachine())
+			c.operate(1, opAddWitness, c.addNode())
 			c.flush()
 		}, "not yields"},
 		{"the leader is handing over already", func(c *cluster) { c.operate(1, opTransfer, 2) }, "not yields"},

@@ -97,8 +97,8 @@ func (w *World) prepareAction(a *scenario.Action) (performer, error) {
 	switch a.Kind {
 	case scenario.Crash, scenario.Restart, scenario.Timeout, scenario.SetClock:
 		return w.prepareNodeAction(a)
-	case scenario.Liar:
-		return w.prepareLiar(a)
+	case scenario.Byzantine:
+		return w.prepareByzantineNode(a)
 	case scenario.Request:
 		return w.prepareRequest(a)
 	case scenario.Pause, scenario.Wake:
@@ -118,11 +118,11 @@ func (w *World) prepareAction(a *scenario.Action) (performer, error) {
 		return func(cause uint32) { w.setPartition(a.Groups, cause) }, nil
 	case scenario.Drop, scenario.Copy, scenario.Hold, scenario.Lie:
 		return w.prepareMessageAction(a)
-	case scenario.SetDial:
-		if a.Dial == scenario.Service && a.Value != scenario.ServiceNone && w.service() == nil {
+	case scenario.SetParameter:
+		if a.Parameter == scenario.Service && a.Value != scenario.ServiceNone && w.service() == nil {
 			return nil, errors.New("clients of this machine write to no service")
 		}
-		return func(cause uint32) { w.setDial(a, cause) }, nil
+		return func(cause uint32) { w.setParameter(a, cause) }, nil
 	case scenario.SetOption:
 		return func(cause uint32) { w.setOption(a, cause) }, nil
 	}
@@ -390,50 +390,52 @@ func (w *World) broadcastSettings(cause uint32) {
 	}
 }
 
-// setDial sets a dial: everywhere, on one link, or for one node.
-func (w *World) setDial(a *scenario.Action, cause uint32) {
-	setOnLink := func(from, to consensus.NodeID) { w.unshareDials(&w.link(from, to).dialSetIndex)[a.Dial] = a.Value }
+// setParameter sets a parameter: everywhere, on one link, or for one node.
+func (w *World) setParameter(a *scenario.Action, cause uint32) {
+	setOnLink := func(from, to consensus.NodeID) {
+		w.unshareParameters(&w.link(from, to).parameterSetIndex)[a.Parameter] = a.Value
+	}
 	switch {
 	case a.AppliesEverywhere():
-		w.setDialEverywhere(a.Dial, a.Value)
-	case !a.SetsNodeDial():
+		w.setParameterEverywhere(a.Parameter, a.Value)
+	case !a.SetsNodeParameter():
 		setOnLink(a.Node, a.Peer)
-	case a.Dial.Info().Scope == scenario.PerNode:
-		w.unshareDials(&w.node(a.Node).dialSetIndex)[a.Dial] = a.Value
-	default: // a dial of links that is set for a node applies to both directions between it and each node
+	case a.Parameter.Info().Scope == scenario.PerNode:
+		w.unshareParameters(&w.node(a.Node).parameterSetIndex)[a.Parameter] = a.Value
+	default: // a parameter of links that is set for a node applies to both directions between it and each node
 		for i := range w.nodes {
 			setOnLink(a.Node, w.nodes[i].id)
 			setOnLink(w.nodes[i].id, a.Node)
 		}
 	}
-	e := trace.Event{Kind: trace.Dial, ID: cause, Node: a.Node, Peer: a.Peer, Sub: uint8(a.Dial)}
+	e := trace.Event{Kind: trace.Parameter, ID: cause, Node: a.Node, Peer: a.Peer, Sub: uint8(a.Parameter)}
 	e.A, e.B = trace.Halves(a.Value)
 	w.emit(e)
-	if a.Dial == scenario.Pace {
+	if a.Parameter == scenario.Pace {
 		w.restartLoad()
 	}
 }
 
-// setDialEverywhere sets a dial for all links and nodes, including those with a value of their own. LossRate and Copies
-// are reset to 0 on the links of clients. Only an action for such a link can set them there.
-func (w *World) setDialEverywhere(d scenario.Dial, v int64) {
-	for i := range w.dialSets {
-		s := &w.dialSets[i]
-		s.dials[d] = v
+// setParameterEverywhere sets a parameter for all links and nodes, including those with a value of their own. LossRate
+// and Copies are reset to 0 on the links of clients. Only an action for such a link can set them there.
+func (w *World) setParameterEverywhere(d scenario.Parameter, v int64) {
+	for i := range w.parameterSets {
+		s := &w.parameterSets[i]
+		s.parameters[d] = v
 		if s.forClients && (d == scenario.LossRate || d == scenario.Copies) {
-			s.dials[d] = 0
+			s.parameters[d] = 0
 		}
 	}
 }
 
-// unshareDials returns the dials of one link or node, so that the caller can change them. index points to the
-// dialSetIndex of that link or node. If it refers to a shared set, it is changed to refer to a new copy.
-func (w *World) unshareDials(index *uint16) *scenario.Dials {
-	if *index <= clientDialSet {
-		w.dialSets = append(w.dialSets, w.dialSets[*index])
-		*index = uint16(len(w.dialSets) - 1)
+// unshareParameters returns the parameters of one link or node, so that the caller can change them. index points to the
+// parameterSetIndex of that link or node. If it refers to a shared set, it is changed to refer to a new copy.
+func (w *World) unshareParameters(index *uint16) *scenario.Parameters {
+	if *index <= clientParameterSet {
+		w.parameterSets = append(w.parameterSets, w.parameterSets[*index])
+		*index = uint16(len(w.parameterSets) - 1)
 	}
-	return &w.dialSets[*index].dials
+	return &w.parameterSets[*index].parameters
 }
 
 // endpointID returns the node or client with that index in the network. It is the inverse of endpointIndex.

@@ -68,10 +68,10 @@ func TestImpossibleActions(t *testing.T) {
 		{scenario.Action{Kind: scenario.Partition, Groups: []consensus.NodeSet{set(1, 7)}}, "a group contains a node that does not exist; there are 3 nodes, n1 to n3"},
 		{scenario.Action{Kind: scenario.Partition, Groups: make([]consensus.NodeSet, 9)}, "a partition has 1 to 8 groups, not 9"},
 		{scenario.Action{Kind: scenario.Drop, Message: 17}, "message 17 is not in flight at 0.000 s"},
-		{scenario.Action{Kind: scenario.SetDial, Dial: 77}, "this dial does not exist"},
-		{scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: -1}, "loss can be 0% to 100%, not -0.0001%"},
-		{scenario.Action{Kind: scenario.SetDial, Dial: scenario.DiskTime, Node: 1, Peer: 2}, "disk cannot differ between links; leave the link out"},
-		{scenario.Action{Kind: scenario.SetDial, Dial: scenario.Latency, Node: 4}, "there are 3 nodes, n1 to n3"},
+		{scenario.Action{Kind: scenario.SetParameter, Parameter: 77}, "this dial does not exist"},
+		{scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.LossRate, Value: -1}, "loss can be 0% to 100%, not -0.0001%"},
+		{scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.DiskTime, Node: 1, Peer: 2}, "disk cannot differ between links; leave the link out"},
+		{scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.Latency, Node: 4}, "there are 3 nodes, n1 to n3"},
 		{scenario.Action{Kind: scenario.SetClock, Node: 1, Value: int64(61 * consensus.Second)}, "the offset of a clock can be -60s to 60s, not 61s"},
 		{scenario.Action{Kind: scenario.SetClock, Node: 1, Drift: 100_001}, "the drift of a clock can be -100000ppm to 100000ppm"},
 		{scenario.Action{Kind: scenario.SetOption, Text: "nothing"}, `Echo has no option "nothing"; it has period, spread, write, loose, answer, size, resets`},
@@ -187,8 +187,8 @@ func TestBadSetups(t *testing.T) {
 		{func(c *sim.Config) { c.Setup.Nodes = 101 }, "a run has 1 to 100 nodes, not 101"},
 		{func(c *sim.Config) { c.Setup.Clients = 33 }, "a run has 0 to 32 clients, not 33"},
 		{func(c *sim.Config) { c.Setup.Clients = -1 }, "a run has 0 to 32 clients, not -1"},
-		{func(c *sim.Config) { c.Setup.Dials[scenario.Latency] = int64(61 * consensus.Second) }, "latency can be 0s to 60s, not 61s"},
-		{func(c *sim.Config) { c.Setup.Dials[scenario.Patience] = 0 }, "patience can be 1ms to 60s, not 0s"},
+		{func(c *sim.Config) { c.Setup.Parameters[scenario.Latency] = int64(61 * consensus.Second) }, "latency can be 0s to 60s, not 61s"},
+		{func(c *sim.Config) { c.Setup.Parameters[scenario.Patience] = 0 }, "patience can be 1ms to 60s, not 0s"},
 		{func(c *sim.Config) { c.Setup.Options = []scenario.Option{option("none", 1)} }, `Echo has no option "none"; it has period, spread, write, loose, answer, size, resets`},
 		{func(c *sim.Config) { c.Setup.Options = []scenario.Option{option("write", 2)} }, "write can be on or off, not 2"},
 		{func(c *sim.Config) { c.Setup.RulesOff = []string{"echo.none"} }, `Echo has no rule "echo.none"; these can be switched off: echo.answer`},
@@ -278,11 +278,11 @@ func TestDisksTextsAndActionsAreBounded(t *testing.T) {
 		t.Error("a disk grows without bound")
 	}
 	s := quietSetup(1, 1)
-	s.Dials[scenario.Pace] = 1_000_000
+	s.Parameters[scenario.Pace] = 1_000_000
 	h = handPlayed(t, s)
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		if k.Input.Kind == consensus.InputRequest {
-			out.Answer(consensus.Reply{Client: c1, Seq: k.Input.Request.Seq, Status: consensus.StatusDone}, make([]byte, consensus.MessageMax))
+			out.Respond(consensus.Reply{Client: c1, Seq: k.Input.Request.Seq, Status: consensus.StatusDone}, make([]byte, consensus.MessageMax))
 		}
 	}
 	h.w.RunUntil(10*consensus.Second, 0)
@@ -294,7 +294,7 @@ func TestDisksTextsAndActionsAreBounded(t *testing.T) {
 // Time goes on even if an engine asks for timers of no duration.
 func TestTimeGoesOn(t *testing.T) {
 	s := quietSetup(2, 0)
-	s.Dials[scenario.Latency], s.Dials[scenario.DiskTime] = 0, 0
+	s.Parameters[scenario.Latency], s.Parameters[scenario.DiskTime] = 0, 0
 	h := handPlayed(t, s)
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		out.Write = append(out.Write, 1)
@@ -346,8 +346,8 @@ func TestActionsOnTheNextMessage(t *testing.T) {
 	}
 }
 
-// A dial of a node is for its links in both directions, until a later dial covers them.
-func TestDialsOfOneNode(t *testing.T) {
+// A parameter of a node is for its links in both directions, until a later parameter covers them.
+func TestParametersOfOneNode(t *testing.T) {
 	arrivals := func(actions ...string) []trace.Event { return only(pings(t, actions...).events, trace.Deliver)[2:] }
 	want(t, arrivals("at 1ms latency n3 50ms"), "deliver N1 20ms", "deliver N3 60ms")
 	want(t, arrivals("at 1ms latency n2 50ms", "at 1ms latency n2 > n1 1ms"), "deliver N1 11ms", "deliver N3 60ms")

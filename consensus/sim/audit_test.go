@@ -13,23 +13,23 @@ import (
 // audit reads a trace in a slow and simple way. It knows every message, timer, write and client,
 // and checks each event.
 type audit struct {
-	setup   scenario.Setup
-	now     consensus.Time
-	digest  trace.Digest
-	events  int
-	sent    uint32
-	flights map[uint32]*auditFlight
-	last    map[[2]consensus.NodeID]uint32 // last ordered message delivered on a link
-	cut     map[[2]consensus.NodeID]bool
-	groups  []consensus.NodeSet
-	nodes   map[consensus.NodeID]*auditNode
-	clients map[consensus.NodeID]*auditClient
-	dials   map[scenario.Dial]int64
-	ordered bool // no message was ever let past another by the dial Reorder
-	counts  map[trace.Kind]int
-	causes  map[trace.Cause]int
-	loose   bool // the engine writes without waiting: it is never busy
-	walled  bool // a partition was told of, perhaps not all of it
+	setup      scenario.Setup
+	now        consensus.Time
+	digest     trace.Digest
+	events     int
+	sent       uint32
+	flights    map[uint32]*auditFlight
+	last       map[[2]consensus.NodeID]uint32 // last ordered message delivered on a link
+	cut        map[[2]consensus.NodeID]bool
+	groups     []consensus.NodeSet
+	nodes      map[consensus.NodeID]*auditNode
+	clients    map[consensus.NodeID]*auditClient
+	parameters map[scenario.Parameter]int64
+	ordered    bool // no message was ever let past another by the parameter Reorder
+	counts     map[trace.Kind]int
+	causes     map[trace.Cause]int
+	loose      bool // the engine writes without waiting: it is never busy
+	walled     bool // a partition was told of, perhaps not all of it
 }
 
 type auditFlight struct {
@@ -68,7 +68,7 @@ func newAudit(s scenario.Setup) *audit {
 	a := &audit{
 		setup: s, flights: map[uint32]*auditFlight{}, last: map[[2]consensus.NodeID]uint32{},
 		cut: map[[2]consensus.NodeID]bool{}, nodes: map[consensus.NodeID]*auditNode{},
-		clients: map[consensus.NodeID]*auditClient{}, dials: map[scenario.Dial]int64{}, ordered: true,
+		clients: map[consensus.NodeID]*auditClient{}, parameters: map[scenario.Parameter]int64{}, ordered: true,
 		counts: map[trace.Kind]int{}, causes: map[trace.Cause]int{},
 	}
 	for i := 1; i <= s.Nodes; i++ {
@@ -78,9 +78,9 @@ func newAudit(s scenario.Setup) *audit {
 		a.clients[consensus.Client(i)] = &auditClient{}
 	}
 	for d := scenario.Latency; d.Info() != nil; d++ {
-		a.dials[d] = s.Dials[d]
+		a.parameters[d] = s.Parameters[d]
 	}
-	a.ordered = s.Dials[scenario.Reorder] == 0
+	a.ordered = s.Parameters[scenario.Reorder] == 0
 	return a
 }
 
@@ -146,7 +146,7 @@ func (a *audit) event(e *trace.Event) error {
 	}
 	if n := a.nodes[e.Node]; n != nil && !n.up {
 		switch e.Kind {
-		case trace.Boot, trace.Loss, trace.WriteLost, trace.Cut, trace.Heal, trace.Clock, trace.Dial, trace.Refused,
+		case trace.Boot, trace.Loss, trace.WriteLost, trace.Cut, trace.Heal, trace.Clock, trace.Parameter, trace.Refused,
 			trace.Duplicate, trace.Delay:
 		default:
 			return fmt.Errorf("%v is down", e.Node)
@@ -159,7 +159,7 @@ func (a *audit) event(e *trace.Event) error {
 		return a.timer(e)
 	case trace.Write, trace.Sync, trace.WriteLost:
 		return a.disk(e)
-	case trace.Invoke, trace.Retry, trace.Answer, trace.Refuse, trace.GiveUp:
+	case trace.Invoke, trace.Retry, trace.Response, trace.Refuse, trace.GiveUp:
 		return a.client(e)
 	}
 	return a.fault(e)
@@ -342,7 +342,7 @@ func (a *audit) disk(e *trace.Event) error {
 	if n.up || sum != e.A || e.B >= e.A {
 		return fmt.Errorf("under way were %d bytes", sum)
 	}
-	if a.dials[scenario.TornTail] == 0 && e.B != 0 {
+	if a.parameters[scenario.TornTail] == 0 && e.B != 0 {
 		return fmt.Errorf("a torn tail")
 	}
 	n.writes, n.disk = nil, n.disk+int(e.B)
@@ -375,7 +375,7 @@ func (a *audit) client(e *trace.Event) error {
 			return fmt.Errorf("client is %+v", c)
 		}
 		c.busy = false
-	case trace.Answer:
+	case trace.Response:
 		c.busy = false
 	}
 	return nil
@@ -408,10 +408,10 @@ func (a *audit) fault(e *trace.Event) error {
 		if g := e.NodeSet(); g.Len() > 0 {
 			a.groups = append(a.groups, g)
 		}
-	case trace.Dial:
-		d := scenario.Dial(e.Sub)
-		a.dials[d] = trace.Wide(e.A, e.B)
-		if d == scenario.Reorder && a.dials[d] > 0 {
+	case trace.Parameter:
+		d := scenario.Parameter(e.Sub)
+		a.parameters[d] = trace.Wide(e.A, e.B)
+		if d == scenario.Reorder && a.parameters[d] > 0 {
 			a.ordered = false
 		}
 	case trace.Pause, trace.Wake:

@@ -19,7 +19,7 @@ import (
 func loaded(clients int) scenario.Setup {
 	s := scenario.Defaults()
 	s.Clients = clients
-	s.Dials[scenario.Pace] = scenario.PaceMax
+	s.Parameters[scenario.Pace] = scenario.PaceMax
 	return s
 }
 
@@ -51,7 +51,7 @@ func BenchmarkDelivered(b *testing.B) {
 }
 
 func benchDelivered(b *testing.B, alg consensus.Algorithm, clients int, checks bool) {
-	delivered, events, answers := 0, 0, 0
+	delivered, events, responses := 0, 0, 0
 	var virtual consensus.Time
 	var before, after runtime.MemStats
 	runtime.GC()
@@ -75,8 +75,8 @@ func benchDelivered(b *testing.B, alg consensus.Algorithm, clients int, checks b
 				switch out[k].Kind {
 				case trace.Deliver:
 					delivered++
-				case trace.Answer:
-					answers++
+				case trace.Response:
+					responses++
 				case trace.Violation:
 					b.Fatalf("a violation: %+v", out[k])
 				}
@@ -88,10 +88,10 @@ func benchDelivered(b *testing.B, alg consensus.Algorithm, clients int, checks b
 	spent := processorTime() - start
 	runtime.ReadMemStats(&after)
 	b.ReportMetric(float64(delivered)/spent, "messages/cpu-s")
-	b.ReportMetric(float64(answers)/spent, "commands/cpu-s")
-	b.ReportMetric(float64(answers)*float64(consensus.Second)/float64(virtual), "commands/virtual-s")
+	b.ReportMetric(float64(responses)/spent, "commands/cpu-s")
+	b.ReportMetric(float64(responses)*float64(consensus.Second)/float64(virtual), "commands/virtual-s")
 	b.ReportMetric(float64(events)/spent, "events/cpu-s")
-	b.ReportMetric(float64(delivered)/float64(answers), "messages/command")
+	b.ReportMetric(float64(delivered)/float64(responses), "messages/command")
 	b.ReportMetric(float64(after.Mallocs-before.Mallocs)/float64(delivered), "allocs/message")
 	b.ReportMetric(0, "ns/op")
 }
@@ -109,7 +109,7 @@ func benchSeek(b *testing.B, load int64) {
 	const minutes = 10
 	s := scenario.Defaults()
 	s.Clients = 8
-	s.Dials[scenario.Pace] = load * 1000
+	s.Parameters[scenario.Pace] = load * 1000
 	h, err := sim.NewHistory(raftConfig(s, check.New(raft.Algorithm().Protocol, s.Nodes)), nil)
 	if err != nil {
 		b.Fatal(err)

@@ -11,7 +11,7 @@ const headerBytes = 66
 // useProcessor blocks a node for the time that it needs to process the messages that it has received and sent in a step.
 // The messages that it sends leave when that time is over.
 func (w *World) useProcessor(n *node, messageCount int) {
-	if perMessage := consensus.Duration(w.dialSets[n.dialSetIndex].dials[scenario.Processor]); perMessage > 0 {
+	if perMessage := consensus.Duration(w.parameterSets[n.parameterSetIndex].parameters[scenario.Processor]); perMessage > 0 {
 		doneAt := w.now + perMessage*consensus.Duration(messageCount)
 		n.processorKeySeq = w.queue.push(doneAt, refProcessor|uint32(n.id))
 		n.sendingUntil = max(n.sendingUntil, doneAt)
@@ -26,7 +26,7 @@ func (w *World) reserveBandwidth(f *flight) consensus.Time {
 	}
 	n := w.node(f.from)
 	n.sendingUntil = max(n.sendingUntil, w.now)
-	if kilobitsPerSecond := w.dialSets[n.dialSetIndex].dials[scenario.Bandwidth]; kilobitsPerSecond > 0 {
+	if kilobitsPerSecond := w.parameterSets[n.parameterSetIndex].parameters[scenario.Bandwidth]; kilobitsPerSecond > 0 {
 		bits := int64(8 * (headerBytes + len(f.data)))
 		n.sendingUntil += consensus.Duration(bits * int64(consensus.Millisecond) / kilobitsPerSecond)
 	}

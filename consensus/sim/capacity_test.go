@@ -23,7 +23,7 @@ func TestProcessorAndBandwidth(t *testing.T) {
 		{"both", int64(ms), 1000, []consensus.Time{21 * ms, 29 * ms}},
 	} {
 		s := quietSetup(2, 0)
-		s.Dials[scenario.Processor], s.Dials[scenario.Bandwidth] = c.cpu, c.bandwidth
+		s.Parameters[scenario.Processor], s.Parameters[scenario.Bandwidth] = c.cpu, c.bandwidth
 		h := handPlayed(t, s)
 		h.play = func(k *sim.Work, out *consensus.Effects) {
 			for i := 0; i < 2 && k.Node == 1; i++ {

@@ -21,7 +21,7 @@ type client struct {
 	commandTextID   uint32           // the text of that command, see World.Text
 	retries         scenario.Retries // the attempts to send that command
 	pendingCommands []pendingCommand
-	answers         []receivedAnswer // the answers to the current command, see countAnswer
+	responses       []receivedResponse // the responses to the current command, see countResponse
 
 	waitEnd consensus.Time // never: it does not wait
 	keyTime consensus.Time // the time of its key in the queue; never: it has no key
@@ -57,7 +57,7 @@ func (w *World) giveCommand(c *client, next pendingCommand) {
 	}
 	c.busy = true
 	c.commandTextID = next.textID
-	c.retries, c.answers = scenario.Retries{}, nil
+	c.retries, c.responses = scenario.Retries{}, nil
 	c.seq++
 	e := trace.Event{Kind: trace.Invoke, Node: c.id, ID: next.cause, B: c.seq, D: next.textID}
 	if next.target == consensus.Service {
@@ -95,11 +95,11 @@ func (w *World) sendCommand(c *client, to consensus.NodeID) {
 
 // waitForNextAttempt lets a client wait after an attempt or a refusal.
 func (w *World) waitForNextAttempt(c *client) {
-	patience := consensus.Duration(w.dialSets[nodeDialSet].dials[scenario.Patience])
+	patience := consensus.Duration(w.parameterSets[nodeParameterSet].parameters[scenario.Patience])
 	w.setWaitEnd(c, w.now+c.retries.Wait(patience))
 }
 
-// endClientWait ends the wait of a client. It has waited for an answer, after a refusal, or for the end of its pause.
+// endClientWait ends the wait of a client. It has waited for a response, after a refusal, or for the end of its pause.
 func (w *World) endClientWait(c *client) {
 	c.waitEnd, c.keyTime = never, never
 	if c.paused {
@@ -154,18 +154,18 @@ func (w *World) handleReply(m consensus.Message) {
 		return
 	}
 	if status == consensus.StatusDone {
-		w.handleAnswer(c, m.From, result)
+		w.handleResponse(c, m.From, result)
 	} else if m.From == c.retries.Target && !c.retries.BacksOff {
 		w.handleRefusal(c, status, leader)
 	}
 }
 
-// handleAnswer ends the command of a client, if it has got enough equal answers.
-func (w *World) handleAnswer(c *client, from consensus.NodeID, result []byte) {
-	if !w.countAnswer(c, from, result) {
+// handleResponse ends the command of a client, if it has got enough equal responses.
+func (w *World) handleResponse(c *client, from consensus.NodeID, result []byte) {
+	if !w.countResponse(c, from, result) {
 		return
 	}
-	w.emit(trace.Event{Kind: trace.Answer, Node: c.id, Peer: from, B: c.seq, D: w.addText(result)})
+	w.emit(trace.Event{Kind: trace.Response, Node: c.id, Peer: from, B: c.seq, D: w.addText(result)})
 	w.updateRights(c, from, string(result))
 	if from != consensus.Service {
 		c.leader = from
@@ -193,7 +193,7 @@ func (w *World) addText(b []byte) uint32 {
 	return w.texts.add(b)
 }
 
-// sendReply sends an answer to a client.
+// sendReply sends a response to a client.
 func (w *World) sendReply(from consensus.NodeID, r *consensus.Reply) {
 	if !w.isClient(r.Client) {
 		return // A disk of the setup can hold a request of a client that this run does not have.

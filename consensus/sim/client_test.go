@@ -13,9 +13,9 @@ import (
 
 var c1 = consensus.Client(1)
 
-// answer is a node that answers every request in the same way.
-func answer(out *consensus.Effects, r consensus.Request, status consensus.Status, leader consensus.NodeID, result string) {
-	out.Answer(consensus.Reply{Client: r.Client, Seq: r.Seq, Status: status, Leader: leader}, []byte(result))
+// respond is a node that answers every request in the same way.
+func respond(out *consensus.Effects, r consensus.Request, status consensus.Status, leader consensus.NodeID, result string) {
+	out.Respond(consensus.Reply{Client: r.Client, Seq: r.Seq, Status: status, Leader: leader}, []byte(result))
 }
 
 // request is an action: client C1 sends a command.
@@ -34,7 +34,7 @@ func story(w *sim.World, events []trace.Event) []string {
 		switch e.Kind {
 		case trace.Invoke:
 			line += " " + w.Text(e.D)
-		case trace.Answer:
+		case trace.Response:
 			line += " " + e.Peer.String() + " " + w.Text(e.D)
 		case trace.Refuse:
 			line += " " + e.Peer.String() + " " + consensus.Status(e.Sub).String() + " " + consensus.NodeID(e.A).String()
@@ -65,10 +65,10 @@ func TestAClientFindsTheLeader(t *testing.T) {
 		}
 		r := k.Input.Request
 		if k.Node == 3 {
-			answer(out, r, consensus.StatusDone, 0, "did "+string(r.Command))
+			respond(out, r, consensus.StatusDone, 0, "did "+string(r.Command))
 			return
 		}
-		answer(out, r, consensus.StatusNotLeader, 3, "")
+		respond(out, r, consensus.StatusNotLeader, 3, "")
 	}
 	h.act(request("first", 2))
 	h.until(100 * ms)
@@ -89,7 +89,7 @@ func TestAClientIsNotSentInCircles(t *testing.T) {
 	h := handPlayed(t, quietSetup(2, 1))
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		if k.Input.Kind == consensus.InputRequest {
-			answer(out, k.Input.Request, consensus.StatusNotLeader, 3-k.Node, "")
+			respond(out, k.Input.Request, consensus.StatusNotLeader, 3-k.Node, "")
 		}
 	}
 	h.act(request("x", 1))
@@ -107,11 +107,11 @@ func TestAClientWaitsAfterARefusal(t *testing.T) {
 		switch {
 		case k.Input.Kind != consensus.InputRequest:
 		case k.At < 100*ms:
-			answer(out, k.Input.Request, consensus.StatusNotLeader, 0, "")
+			respond(out, k.Input.Request, consensus.StatusNotLeader, 0, "")
 		case k.At < 200*ms:
-			answer(out, k.Input.Request, consensus.StatusBusy, 0, "")
+			respond(out, k.Input.Request, consensus.StatusBusy, 0, "")
 		default:
-			answer(out, k.Input.Request, consensus.StatusDone, 0, "ok")
+			respond(out, k.Input.Request, consensus.StatusDone, 0, "ok")
 		}
 	}
 	h.act(request("x", 3))
@@ -121,15 +121,15 @@ func TestAClientWaitsAfterARefusal(t *testing.T) {
 		"240ms retry 1 N1 after 2", "260ms answer 1 N1 ok")
 }
 
-// A client without an answer asks one node after the other, and gives up after AttemptsMax. Then
-// the result is unknown, and the client ignores a late answer.
+// A client without a response asks one node after the other, and gives up after AttemptsMax. Then
+// the result is unknown, and the client ignores a late response.
 func TestAClientGivesUp(t *testing.T) {
 	s := quietSetup(3, 1)
-	s.Dials[scenario.Patience] = int64(15 * ms)
+	s.Parameters[scenario.Patience] = int64(15 * ms)
 	h := handPlayed(t, s)
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		if k.Input.Kind == consensus.InputRequest && k.At > 290*ms {
-			answer(out, k.Input.Request, consensus.StatusDone, 0, "late")
+			respond(out, k.Input.Request, consensus.StatusDone, 0, "late")
 		}
 	}
 	h.act(request("x", 1))
@@ -147,11 +147,11 @@ func TestAClientGivesUp(t *testing.T) {
 // A client that gave up does not remember a leader.
 func TestAClientForgetsTheLeaderThatDidNotAnswer(t *testing.T) {
 	s := quietSetup(9, 1)
-	s.Dials[scenario.Patience] = int64(15 * ms)
+	s.Parameters[scenario.Patience] = int64(15 * ms)
 	h := handPlayed(t, s)
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		if k.Input.Kind == consensus.InputRequest && k.At < 11*ms {
-			answer(out, k.Input.Request, consensus.StatusDone, 0, "ok")
+			respond(out, k.Input.Request, consensus.StatusDone, 0, "ok")
 		}
 	}
 	h.act(request("x", 5))
@@ -167,13 +167,13 @@ func TestAClientForgetsTheLeaderThatDidNotAnswer(t *testing.T) {
 }
 
 // A repeated answer counts once. Unfinished operations are part of the history.
-func TestAnswersAreTakenOnce(t *testing.T) {
+func TestResponsesAreTakenOnce(t *testing.T) {
 	s := quietSetup(1, 1)
 	h := handPlayed(t, s)
-	h.act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.Copies, Value: scenario.Million, Node: 1, Peer: c1})
+	h.act(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.Copies, Value: scenario.Million, Node: 1, Peer: c1})
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		if k.Input.Kind == consensus.InputRequest && k.At < 50*ms {
-			answer(out, k.Input.Request, consensus.StatusDone, 0, "ok")
+			respond(out, k.Input.Request, consensus.StatusDone, 0, "ok")
 		}
 	}
 	h.act(request("x", 0))
@@ -188,7 +188,7 @@ func TestCommandsWaitAtABusyClient(t *testing.T) {
 	h := handPlayed(t, quietSetup(1, 1))
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		if k.Input.Kind == consensus.InputRequest {
-			answer(out, k.Input.Request, consensus.StatusDone, 0, string(k.Input.Request.Command))
+			respond(out, k.Input.Request, consensus.StatusDone, 0, string(k.Input.Request.Command))
 		}
 	}
 	for i := range sim.PendingMax + 1 {
@@ -201,11 +201,11 @@ func TestCommandsWaitAtABusyClient(t *testing.T) {
 	h.refuse(scenario.Action{Kind: scenario.Request, Node: consensus.Client(2), Text: "x"}, "there is 1 client, c1")
 	h.refuse(scenario.Action{Kind: scenario.Request, Node: 1, Text: "x"}, "only clients send requests; there is 1 client, c1")
 	h.until(2 * consensus.Second)
-	answers := only(h.events, trace.Answer)
-	if len(answers) != sim.PendingMax+1 {
-		t.Fatalf("%d answers", len(answers))
+	responses := only(h.events, trace.Response)
+	if len(responses) != sim.PendingMax+1 {
+		t.Fatalf("%d answers", len(responses))
 	}
-	for i, e := range answers {
+	for i, e := range responses {
 		if h.w.Text(e.D) != strconv.Itoa(i) || e.T != consensus.Time(i+1)*20*ms {
 			t.Fatalf("answer %d is %q at %d", i, h.w.Text(e.D), e.T)
 		}
@@ -220,24 +220,24 @@ func TestCommandsWaitAtABusyClient(t *testing.T) {
 // The load keeps its pace while a client is idle, and waits while all are busy.
 func TestTheLoad(t *testing.T) {
 	s := quietSetup(1, 2)
-	s.Dials[scenario.Pace] = 50_000 // one each 20 ms
+	s.Parameters[scenario.Pace] = 50_000 // one each 20 ms
 	h := handPlayed(t, s)
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		if k.Input.Kind == consensus.InputRequest {
-			answer(out, k.Input.Request, consensus.StatusDone, 0, "ok")
+			respond(out, k.Input.Request, consensus.StatusDone, 0, "ok")
 		}
 	}
 	h.until(consensus.Second - 1)
 	if n := len(only(h.events, trace.Invoke)); n != 49 {
 		t.Errorf("%d commands in a second at 50/s", n)
 	}
-	h.act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.Pace, Value: 1_000_000})
+	h.act(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.Pace, Value: 1_000_000})
 	at := len(h.events)
 	h.until(2 * consensus.Second)
 	if n := len(only(h.events[at:], trace.Invoke)); n != 100 {
 		t.Errorf("%d commands in a second of two clients that need 20 ms each", n)
 	}
-	h.act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.Pace, Value: 0})
+	h.act(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.Pace, Value: 0})
 	at = len(h.events)
 	h.until(3 * consensus.Second)
 	if n := len(only(h.events[at:], trace.Invoke)); n != 0 {
@@ -259,8 +259,8 @@ func TestDescribeClient(t *testing.T) {
 	h := handPlayed(t, quietSetup(1, 1))
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		if k.Input.Kind == consensus.InputRequest {
-			answer(out, k.Input.Request, consensus.StatusDone, 0, "fine")
-			answer(out, k.Input.Request, consensus.StatusNotLeader, 3, "")
+			respond(out, k.Input.Request, consensus.StatusDone, 0, "fine")
+			respond(out, k.Input.Request, consensus.StatusNotLeader, 3, "")
 		}
 	}
 	h.act(request("set a 1", 0))
@@ -316,7 +316,7 @@ func TestWhereAClientAsksNext(t *testing.T) {
 			h := handPlayed(t, quietSetup(3, 1))
 			h.play = func(k *sim.Work, out *consensus.Effects) {
 				if r, ok := c.refusals[k.Node]; ok && k.Input.Kind == consensus.InputRequest {
-					answer(out, k.Input.Request, r.status, r.leader, "")
+					respond(out, k.Input.Request, r.status, r.leader, "")
 				}
 			}
 			h.act(request("x", 1))
@@ -329,11 +329,11 @@ func TestWhereAClientAsksNext(t *testing.T) {
 // A paused client gets nothing of the load, and keeps its own commands until it wakes up.
 func TestAPausedClientSendsNothing(t *testing.T) {
 	s := quietSetup(1, 2)
-	s.Dials[scenario.Pace] = 25_000 // one each 40 ms
+	s.Parameters[scenario.Pace] = 25_000 // one each 40 ms
 	h := handPlayed(t, s)
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		if k.Input.Kind == consensus.InputRequest {
-			answer(out, k.Input.Request, consensus.StatusDone, 0, "ok")
+			respond(out, k.Input.Request, consensus.StatusDone, 0, "ok")
 		}
 	}
 	h.schedule("at 0s pause c1 90ms", "at 1ms request c1: x")
@@ -343,7 +343,7 @@ func TestAPausedClientSendsNothing(t *testing.T) {
 // Without clients there is no load.
 func TestNoLoadWithoutClients(t *testing.T) {
 	s := quietSetup(1, 0)
-	s.Dials[scenario.Pace] = 25_000
+	s.Parameters[scenario.Pace] = 25_000
 	h := handPlayed(t, s)
 	if h.until(0); !h.w.Idle() {
 		t.Error("the World waits for a load that nobody can send")
@@ -356,7 +356,7 @@ func TestNothingIsSentToUnknownReceivers(t *testing.T) {
 	h.atStart(1, func(out *consensus.Effects) {
 		ping(2, "x")(out)
 		for _, client := range []consensus.NodeID{consensus.None, consensus.Clock, consensus.Client(2)} {
-			out.Answer(consensus.Reply{Client: client}, nil)
+			out.Respond(consensus.Reply{Client: client}, nil)
 		}
 	})
 	want(t, h.until(20*ms), "boot N1 0s")

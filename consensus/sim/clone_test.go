@@ -29,8 +29,8 @@ var mischief = []string{
 func lockService(seed uint64) sim.Config {
 	s := scenario.Defaults()
 	s.Seed, s.Nodes, s.Clients, s.Machine = seed, 4, 3, "lock"
-	s.Dials[scenario.Pace], s.Dials[scenario.Patience], s.Dials[scenario.Service] = 100_000, int64(100*ms), scenario.ServiceFenced
-	s.Dials[scenario.DiskTime], s.Dials[scenario.TornTail], s.Dials[scenario.Copies] = int64(4*ms), scenario.Million/2, 50_000
+	s.Parameters[scenario.Pace], s.Parameters[scenario.Patience], s.Parameters[scenario.Service] = 100_000, int64(100*ms), scenario.ServiceFenced
+	s.Parameters[scenario.DiskTime], s.Parameters[scenario.TornTail], s.Parameters[scenario.Copies] = int64(4*ms), scenario.Million/2, 50_000
 	if seed%3 == 0 {
 		a := tendermint.Algorithm()
 		s.Engine = a.Protocol.Name

@@ -20,7 +20,7 @@ type pendingWrite struct {
 // startWrite starts the write of the node's last step. It reports whether the node has to wait for it.
 // Writes become durable in the order in which they started.
 func (w *World) startWrite(n *node, fx *consensus.Effects) (mustWait bool) {
-	durableAt := w.now + consensus.Duration(w.dialSets[n.dialSetIndex].dials[scenario.DiskTime])
+	durableAt := w.now + consensus.Duration(w.parameterSets[n.parameterSetIndex].parameters[scenario.DiskTime])
 	if k := len(n.writes); k > 0 {
 		durableAt = max(durableAt, n.writes[k-1].durableAt)
 	}
@@ -115,7 +115,7 @@ func (w *World) drawTornTail(n *node) int64 {
 		tailBytes += int64(pending.size)
 	}
 	draw := consensus.Mix(w.seeds.disk ^ uint64(n.id)<<32 ^ uint64(n.crashCount))
-	if tailBytes > 1 && hitsChance(drawFor(draw, purposeLoss), w.dialSets[n.dialSetIndex].dials[scenario.TornTail]) {
+	if tailBytes > 1 && hitsChance(drawFor(draw, purposeLoss), w.parameterSets[n.parameterSetIndex].parameters[scenario.TornTail]) {
 		return 1 + scaleBelow(drawFor(draw, purposeTailSize), tailBytes-1)
 	}
 	return 0

@@ -45,7 +45,7 @@ func TestANodeWaitsForItsDisk(t *testing.T) {
 // A disk without delay does not change the order of the trace.
 func TestADiskWithoutDelay(t *testing.T) {
 	s := quietSetup(1, 0)
-	s.Dials[scenario.DiskTime] = 0
+	s.Parameters[scenario.DiskTime] = 0
 	h := handPlayed(t, s)
 	h.atStart(1, func(out *consensus.Effects) {
 		out.Write = append(out.Write, "x"...)
@@ -84,14 +84,14 @@ func TestACrashLosesWhatIsNotDurable(t *testing.T) {
 	}
 }
 
-// With the dial torn, a crash leaves a part of the write on the disk: at least one byte, never all,
+// With the parameter torn, a crash leaves a part of the write on the disk: at least one byte, never all,
 // after the old bytes.
 func TestATornTail(t *testing.T) {
 	sizes := map[int]bool{}
 	for seed := uint64(0); seed < 60; seed++ {
 		s := quietSetup(1, 0)
 		s.Seed = seed
-		s.Dials[scenario.TornTail] = scenario.Million
+		s.Parameters[scenario.TornTail] = scenario.Million
 		s.Disks = map[consensus.NodeID][]byte{1: []byte("old")}
 		h := handPlayed(t, s)
 		h.atStart(1, func(out *consensus.Effects) { out.Write = append(out.Write, "12345"...) })
@@ -108,10 +108,10 @@ func TestATornTail(t *testing.T) {
 	}
 }
 
-// A write that replaces the disk happens completely or not at all, also with the dial torn.
+// A write that replaces the disk happens completely or not at all, also with the parameter torn.
 func TestAReplacementIsAtomic(t *testing.T) {
 	s := quietSetup(1, 0)
-	s.Dials[scenario.TornTail] = scenario.Million
+	s.Parameters[scenario.TornTail] = scenario.Million
 	s.Disks = map[consensus.NodeID][]byte{1: []byte("old")}
 	h := handPlayed(t, s)
 	h.atStart(1, func(out *consensus.Effects) { out.Write, out.Replace = append(out.Write, "new"...), true })
@@ -168,7 +168,7 @@ func TestWritesKeepTheirOrder(t *testing.T) {
 		{[3]consensus.Duration{10 * ms, 0, 20 * ms}, []string{"sync N1 10ms", "sync N1 10ms", "sync N1 24ms"}},
 	} {
 		s := quietSetup(1, 0)
-		s.Dials[scenario.DiskTime] = int64(c.diskTimes[0])
+		s.Parameters[scenario.DiskTime] = int64(c.diskTimes[0])
 		h := handPlayed(t, s)
 		n := 0
 		h.play = func(k *sim.Work, out *consensus.Effects) {
@@ -178,9 +178,9 @@ func TestWritesKeepTheirOrder(t *testing.T) {
 			}
 		}
 		h.until(ms)
-		h.act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.DiskTime, Value: int64(c.diskTimes[1])})
+		h.act(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.DiskTime, Value: int64(c.diskTimes[1])})
 		h.until(3 * ms)
-		h.act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.DiskTime, Value: int64(c.diskTimes[2])})
+		h.act(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.DiskTime, Value: int64(c.diskTimes[2])})
 		want(t, only(h.until(consensus.Second), trace.Write, trace.Sync), append([]string{"write N1 4ms"}, c.durable...)...)
 		if got := h.w.Disk(1); string(got) != "abc" {
 			t.Errorf("the disk holds %q", got)
@@ -191,7 +191,7 @@ func TestWritesKeepTheirOrder(t *testing.T) {
 // A node with too many writes in the background waits for its disk.
 func TestLooseWritesAreBounded(t *testing.T) {
 	s := quietSetup(1, 0)
-	s.Dials[scenario.DiskTime] = int64(consensus.Second)
+	s.Parameters[scenario.DiskTime] = int64(consensus.Second)
 	h := handPlayed(t, s)
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		out.Write, out.AsyncWrite = append(out.Write, 1), true
@@ -258,7 +258,7 @@ func TestAnEmptyReplacementClearsTheDisk(t *testing.T) {
 // A write after a restart has nothing to do with the write that the crash has interrupted.
 func TestAWriteAfterACrashTakesItsOwnTime(t *testing.T) {
 	s := quietSetup(2, 0)
-	s.Dials[scenario.DiskTime] = int64(10 * ms)
+	s.Parameters[scenario.DiskTime] = int64(10 * ms)
 	h := handPlayed(t, s)
 	h.atStart(1, func(out *consensus.Effects) {
 		out.Write = append(out.Write, 1)

@@ -34,7 +34,7 @@
 //
 // There is no common stream of random numbers. Each number is a hash of the seed, its purpose and
 // a count. The random numbers of the seventh message from N1 to N2 depend on nothing else.
-// So changing one dial does not shift the other random numbers, and two algorithms can be compared on
+// So changing one parameter does not shift the other random numbers, and two algorithms can be compared on
 // the same network. All calculations use integers, because processors may round floating-point
 // numbers differently.
 //
@@ -59,7 +59,7 @@
 //	step.go       one step: the next event, and the effects of an engine
 //	act.go        actions: how they are checked, recorded and carried out
 //	operations.go pauses of nodes, wiped disks, added and removed nodes, and operators
-//	lie.go        how liars change messages, and how many equal answers clients need
+//	lie.go        how Byzantine nodes change messages, and how many equal responses clients need
 //	await.go      actions that wait until their message is sent
 //	setup.go      the validation of a Config
 //	node.go       starts, inboxes, timers, and how effects are applied

@@ -27,13 +27,13 @@ const (
 )
 
 const (
-	optPeriod = iota // time between beats
-	optSpread        // at random on top of it
-	optWrite         // write each beat and each command
-	optLoose         // without waiting for the disk
-	optAnswer        // pings are answered
-	optSize          // bytes of a ping beyond its number
-	optResets        // a ping starts the watchdog again
+	optPeriod   = iota // time between beats
+	optSpread          // at random on top of it
+	optWrite           // write each beat and each command
+	optLoose           // without waiting for the disk
+	optResponse        // pings are answered
+	optSize            // bytes of a ping beyond its number
+	optResets          // a ping starts the watchdog again
 )
 
 var echoProtocol = consensus.Protocol{
@@ -144,7 +144,7 @@ func (e *echo) message(m consensus.Message, out *consensus.Effects) {
 	if e.on(optResets) {
 		out.SetTimer(1, 3*consensus.Duration(e.set.Options[optPeriod]))
 	}
-	if e.on(optAnswer) && !e.set.Off.Has(1) {
+	if e.on(optResponse) && !e.set.Off.Has(1) {
 		out.Fire(1, 0, m.From, m.Term)
 		out.Send(consensus.Message{From: e.id, To: m.From, Kind: echoPong, Flags: consensus.FlagReply | consensus.FlagYes, Term: m.Term}, append(out.Buffer(), m.Data...))
 	}
@@ -152,11 +152,11 @@ func (e *echo) message(m consensus.Message, out *consensus.Effects) {
 
 func (e *echo) request(r consensus.Request, out *consensus.Effects) {
 	if e.id != 1 {
-		out.Answer(consensus.Reply{Client: r.Client, Seq: r.Seq, Status: consensus.StatusNotLeader, Leader: 1}, nil)
+		out.Respond(consensus.Reply{Client: r.Client, Seq: r.Seq, Status: consensus.StatusNotLeader, Leader: 1}, nil)
 		return
 	}
 	e.record(r.Seq, out)
-	out.Answer(consensus.Reply{Client: r.Client, Seq: r.Seq, Status: consensus.StatusDone}, append([]byte("did "), r.Command...))
+	out.Respond(consensus.Reply{Client: r.Client, Seq: r.Seq, Status: consensus.StatusDone}, append([]byte("did "), r.Command...))
 }
 
 func (e *echo) Clone() consensus.Engine {

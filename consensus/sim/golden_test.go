@@ -20,13 +20,13 @@ const goldenFile = "testdata/golden.txt"
 // file. If a change of behaviour is intended, increase the Epoch of the World or of the engine, and
 // write the file again with -update.
 func goldens() map[string]func() (*sim.World, error) {
-	stormy := func(c sim.Config, seed uint64) func() (*sim.World, error) {
+	faulty := func(c sim.Config, seed uint64) func() (*sim.World, error) {
 		return func() (*sim.World, error) {
 			w, err := sim.New(c)
 			if err != nil {
 				return nil, err
 			}
-			if err := w.Schedule(storm(seed, c.Setup.Nodes, 8*consensus.Second)); err != nil {
+			if err := w.Schedule(faultyRun(seed, c.Setup.Nodes, 8*consensus.Second)); err != nil {
 				return nil, err
 			}
 			w.RunUntil(10*consensus.Second, 0)
@@ -37,11 +37,11 @@ func goldens() map[string]func() (*sim.World, error) {
 	for _, nodes := range []int{1, 3, 5, 9} {
 		s := scenario.Defaults()
 		s.Nodes, s.Clients, s.Seed = nodes, 3, uint64(nodes)
-		s.Dials[scenario.Pace], s.Dials[scenario.TornTail] = 20_000, scenario.Million/3
+		s.Parameters[scenario.Pace], s.Parameters[scenario.TornTail] = 20_000, scenario.Million/3
 		name := strconv.Itoa(nodes)
-		runs["raft-"+name] = stormy(raftConfig(s, nil), s.Seed)
+		runs["raft-"+name] = faulty(raftConfig(s, nil), s.Seed)
 		s.Engine = "echo"
-		runs["echo-"+name] = stormy(sim.Config{Setup: s, Algorithm: echoes, Machine: asked}, s.Seed)
+		runs["echo-"+name] = faulty(sim.Config{Setup: s, Algorithm: echoes, Machine: asked}, s.Seed)
 	}
 	return runs
 }

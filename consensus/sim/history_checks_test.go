@@ -37,7 +37,7 @@ func TestChecksAreThoseOfARerun(t *testing.T) {
 		s := scenario.Defaults()
 		s.Nodes, s.Seed = 3, rapid.Uint64Range(1, 50).Draw(t, "seed")
 		c := raftConfig(s, nil)
-		h, err := sim.NewHistory(c, storm(s.Seed, s.Nodes, consensus.Second))
+		h, err := sim.NewHistory(c, faultyRun(s.Seed, s.Nodes, consensus.Second))
 		if err != nil {
 			t.Fatalf("%v", err)
 		}

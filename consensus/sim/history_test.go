@@ -142,8 +142,8 @@ func sameNodes(t fataler, a, b *sim.World) {
 // digest.
 func TestALongRunCanBeSoughtEverywhere(t *testing.T) {
 	s := quietSetup(5, 2)
-	s.Dials[scenario.Jitter], s.Dials[scenario.Pace] = int64(10*ms), 50_000
-	s.Dials[scenario.LossRate] = 50_000
+	s.Parameters[scenario.Jitter], s.Parameters[scenario.Pace] = int64(10*ms), 50_000
+	s.Parameters[scenario.LossRate] = 50_000
 	h, err := sim.NewHistory(sim.Config{Setup: s, Algorithm: echoes, Machine: asked}, nil)
 	if err != nil {
 		t.Fatal(err)

@@ -44,7 +44,7 @@ func (f *elsewhere) carry(t *testing.T, w *sim.World, until consensus.Time) {
 // The run does not depend on where the engines are.
 func TestEnginesMayRunElsewhere(t *testing.T) {
 	s := quietSetup(5, 3)
-	s.Dials[scenario.Pace], s.Dials[scenario.LossRate], s.Dials[scenario.Copies] = 200_000, 50_000, 50_000
+	s.Parameters[scenario.Pace], s.Parameters[scenario.LossRate], s.Parameters[scenario.Copies] = 200_000, 50_000, 50_000
 	acts := []scenario.Action{
 		{At: 100 * ms, Kind: scenario.Crash, Node: 2},
 		{At: 150 * ms, Kind: scenario.SwitchOff, Text: "echo.answer"},
@@ -89,7 +89,7 @@ func TestBadEffectsAreRefused(t *testing.T) {
 		{func(e *consensus.Effects) { e.Note(consensus.Note{}) }, "N1 sends a note of an unknown kind"},
 		{func(e *consensus.Effects) { e.Note(consensus.Note{Kind: 200}) }, "N1 sends a note of an unknown kind"},
 		{func(e *consensus.Effects) {
-			e.Answer(consensus.Reply{Client: c1}, make([]byte, consensus.MessageMax+1))
+			e.Respond(consensus.Reply{Client: c1}, make([]byte, consensus.MessageMax+1))
 		}, "N1 answers with a result that is too long"},
 	} {
 		w := open(t, quietSetup(2, 1))
@@ -182,13 +182,13 @@ func TestTheLargestEffects(t *testing.T) {
 	h := handPlayed(t, quietSetup(2, 1))
 	h.atStart(1, func(out *consensus.Effects) {
 		ping(2, strings.Repeat("x", consensus.MessageMax))(out)
-		out.Answer(consensus.Reply{Client: c1}, make([]byte, consensus.MessageMax))
+		out.Respond(consensus.Reply{Client: c1}, make([]byte, consensus.MessageMax))
 	})
 	want(t, only(h.until(10*ms), trace.Deliver), "deliver N2 10ms", "deliver C1 10ms")
 }
 
-// A step in which an own engine fails has no other effects, not even later.
-func TestFailuresOfOwnEngines(t *testing.T) {
+// A step in which a plugin fails has no other effects, not even later.
+func TestFailuresOfPlugins(t *testing.T) {
 	failing := func(f consensus.Failure) *hand {
 		h := handPlayed(t, quietSetup(2, 0))
 		h.atStart(1, func(out *consensus.Effects) {

@@ -10,11 +10,11 @@ import (
 	"parley/internal/phrase"
 )
 
-// A liar runs its engine like any other node, and the World changes its messages. A changed message still has the liar
-// as its sender.
+// A Byzantine node runs its engine like any other node, and the World changes its messages. A changed message still has
+// the Byzantine node as its sender.
 
-// prepareLiar prepares to change how a node lies.
-func (w *World) prepareLiar(a *scenario.Action) (performer, error) {
+// prepareByzantineNode prepares to change how a node lies.
+func (w *World) prepareByzantineNode(a *scenario.Action) (performer, error) {
 	n, lie := w.node(a.Node), consensus.Lie(a.Value)
 	if lie != consensus.Honest && w.protocol.LieInfo(lie) == nil {
 		return nil, phrase.Errorf("the lie {1} has no meaning in {2}", lie.String(), w.protocol.Title)
@@ -27,18 +27,18 @@ func (w *World) prepareLiar(a *scenario.Action) (performer, error) {
 	}
 	return func(cause uint32) {
 		n.lies = n.lies.With(lie, audience)
-		e := trace.Event{Kind: trace.Liar, Node: n.id, ID: cause, Sub: uint8(lie)}
+		e := trace.Event{Kind: trace.Byzantine, Node: n.id, ID: cause, Sub: uint8(lie)}
 		e.SetNodeSet(audience)
 		w.emit(e)
 	}, nil
 }
 
-// honestHalf returns the higher-numbered half of the honest nodes, without the new liar. The result is empty only if
-// there is no honest node.
-func (w *World) honestHalf(liar consensus.NodeID) consensus.NodeSet {
+// honestHalf returns the higher-numbered half of the honest nodes, without the new Byzantine node. The result is empty
+// only if there is no honest node.
+func (w *World) honestHalf(byzantineNode consensus.NodeID) consensus.NodeSet {
 	var honest []consensus.NodeID
 	for i := range w.nodes {
-		if n := &w.nodes[i]; n.lies == nil && n.id != liar {
+		if n := &w.nodes[i]; n.lies == nil && n.id != byzantineNode {
 			honest = append(honest, n.id)
 		}
 	}
@@ -48,8 +48,8 @@ func (w *World) honestHalf(liar consensus.NodeID) consensus.NodeSet {
 	return consensus.SetOf(honest...)
 }
 
-// sendLie sends the messages with which a liar replaces a true message. It returns false if there are none. Then the
-// caller sends the true message.
+// sendLie sends the messages with which a Byzantine node replaces a true message. It returns false if there are none.
+// Then the caller sends the true message.
 func (w *World) sendLie(n *node, truth consensus.Message) bool {
 	lie := n.lies.To(truth.To)
 	if lie == consensus.Honest || lie == consensus.Silent || !w.isNode(truth.To) {
@@ -70,29 +70,29 @@ func (w *World) sendLie(n *node, truth consensus.Message) bool {
 	return len(replacements) > 0
 }
 
-// receivedAnswer is an answer that a client has got to its current command.
-type receivedAnswer struct {
+// receivedResponse is a response that a client has got to its current command.
+type receivedResponse struct {
 	from       consensus.NodeID
 	resultHash uint64
 }
 
-// countAnswer records an answer, and reports whether the client accepts it. If the algorithm tolerates f liars, more
-// than f nodes must have given this answer.
-func (w *World) countAnswer(c *client, from consensus.NodeID, result []byte) bool {
+// countResponse records a response, and reports whether the client accepts it. If the algorithm tolerates f Byzantine
+// nodes, more than f nodes must have given this response.
+func (w *World) countResponse(c *client, from consensus.NodeID, result []byte) bool {
 	if !w.protocol.IsByzantine() || from == consensus.Service {
 		return true
 	}
-	answer := receivedAnswer{from, consensus.Hash(result)}
-	if !slices.Contains(c.answers, answer) {
-		c.answers = append(slices.Clip(c.answers), answer) // clones share the list
+	response := receivedResponse{from, consensus.Hash(result)}
+	if !slices.Contains(c.responses, response) {
+		c.responses = append(slices.Clip(c.responses), response) // clones share the list
 	}
-	equalAnswers := 0
-	for _, other := range c.answers {
-		if other.resultHash == answer.resultHash {
-			equalAnswers++
+	equalResponses := 0
+	for _, other := range c.responses {
+		if other.resultHash == response.resultHash {
+			equalResponses++
 		}
 	}
-	return equalAnswers > consensus.LiarsMax(len(w.nodes))
+	return equalResponses > consensus.ByzantineMax(len(w.nodes))
 }
 
 // prepareInvertedReply prepares to turn the yes or no of a reply in flight into its opposite. The sender does not notice.

@@ -43,7 +43,7 @@ func lyingEchoes(s scenario.Setup) sim.Config {
 }
 
 // N1 sends x to N2, to N3 and to a machine that does not exist, and answers a client with ok.
-func TestWhatALiarSends(t *testing.T) {
+func TestWhatAByzantineNodeSends(t *testing.T) {
 	for name, c := range map[string]struct{ script, sent []string }{
 		"two-faced":        {[]string{"lie n1 two-faced"}, []string{"N2 x honest", "N3 N1 two-faced", "C1 ok honest"}},
 		"beside a liar":    {[]string{"lie n3 forget", "lie n1 two-faced"}, []string{"N2 N1 two-faced", "N3 x honest", "C1 ok honest"}},
@@ -64,7 +64,7 @@ func TestWhatALiarSends(t *testing.T) {
 					for _, to := range []consensus.NodeID{2, 3, 4} {
 						ping(to, "x")(out)
 					}
-					answer(out, consensus.Request{Client: c1}, consensus.StatusDone, 0, "ok")
+					respond(out, consensus.Request{Client: c1}, consensus.StatusDone, 0, "ok")
 				}
 			}
 			for _, line := range c.script {
@@ -116,21 +116,21 @@ func TestTheAudienceOfALie(t *testing.T) {
 	h.refuse(h.parse("at 0s lie n1 bluff"), "the lie bluff has no meaning in Echo")
 }
 
-// An action turns an answer between two nodes into its opposite. The receiver gets what the trace tells.
-func TestAnAnswerIsTurnedOnItsWay(t *testing.T) {
+// An action turns a response between two nodes into its opposite. The receiver gets what the trace tells.
+func TestAResponseIsTurnedOnItsWay(t *testing.T) {
 	h := handPlayedWith(t, lyingEchoes(quietSetup(2, 1)))
 	var got consensus.Message
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		if k.Input.Kind == consensus.InputStart && k.Node == 1 {
 			ping(2, "")(out)
 			ping(2, "yes")(out)
-			out.Answer(consensus.Reply{Client: c1}, nil)
+			out.Respond(consensus.Reply{Client: c1}, nil)
 		} else if k.Input.Kind == consensus.InputMessage {
 			got = input(&k.Input).Message
 		}
 	}
 	h.act(request("x", 1))
-	for _, id := range []uint32{1, 3, 4} { // an empty message, an answer to a client, and a request
+	for _, id := range []uint32{1, 3, 4} { // an empty message, a response to a client, and a request
 		h.refuse(scenario.Action{Kind: scenario.Lie, Message: id}, fmt.Sprintf("message %d does not say yes or no", id))
 	}
 	told := trace.Event{Kind: trace.Lie, ID: 2, Node: 1, Peer: 2, Sub: uint8(echoPong), Flags: consensus.FlagNo, Term: 7, D: uint32(consensus.Hash([]byte("no")))}
@@ -142,8 +142,8 @@ func TestAnAnswerIsTurnedOnItsWay(t *testing.T) {
 	}
 }
 
-// Among four nodes one can lie. So a client needs the same answer to the same command from two nodes.
-func TestAClientCountsEqualAnswers(t *testing.T) {
+// Among four nodes one can lie. So a client needs the same response to the same command from two nodes.
+func TestAClientCountsEqualResponses(t *testing.T) {
 	c := lyingEchoes(quietSetup(4, 1))
 	c.Algorithm.Protocol.Byzantine.StatementRule = "echo.fixed"
 	h := handPlayedWith(t, c)
@@ -162,7 +162,7 @@ func TestAClientCountsEqualAnswers(t *testing.T) {
 			out.SetTimer(0, consensus.Duration(k.Node)*10*ms)
 		} else if k.Input.Kind == consensus.InputTimer {
 			for _, r := range replies[k.Node] {
-				answer(out, consensus.Request{Client: c1, Seq: r.seq}, consensus.StatusDone, 0, r.result)
+				respond(out, consensus.Request{Client: c1, Seq: r.seq}, consensus.StatusDone, 0, r.result)
 			}
 		}
 	}

@@ -13,7 +13,7 @@ type load struct {
 	commandCount  uint32
 }
 
-// restartLoad starts, changes or ends the load after the dial Pace was set.
+// restartLoad starts, changes or ends the load after the parameter Pace was set.
 func (w *World) restartLoad() {
 	w.load.keySeq, w.load.overdue = 0, false
 	if interval := w.loadInterval(); interval > 0 && len(w.clients) > 0 && w.config.Machine.Info != nil {
@@ -25,7 +25,7 @@ func (w *World) restartLoad() {
 // loadInterval returns the time between two commands of the load, 0 if there is no load.
 func (w *World) loadInterval() consensus.Duration {
 	// Pace counts the commands in 1000 seconds.
-	if pace := w.dialSets[nodeDialSet].dials[scenario.Pace]; pace > 0 {
+	if pace := w.parameterSets[nodeParameterSet].parameters[scenario.Pace]; pace > 0 {
 		return max(1000*consensus.Second/consensus.Duration(pace), 1)
 	}
 	return 0

@@ -187,7 +187,7 @@ func (w *World) shortestLatency(nodeIndex int) consensus.Duration {
 	for from := range w.endpointCount {
 		if from != nodeIndex {
 			l := &w.links[from*w.endpointCount+nodeIndex]
-			least = min(least, consensus.Duration(w.dialSets[l.dialSetIndex].dials[scenario.Latency]))
+			least = min(least, consensus.Duration(w.parameterSets[l.parameterSetIndex].parameters[scenario.Latency]))
 		}
 	}
 	return max(least, TransitTimeMin)

@@ -122,20 +122,20 @@ func TestLookaheadAgreesWithNext(t *testing.T) {
 	for seed := uint64(1); seed <= seeds; seed++ {
 		s := scenario.Defaults()
 		s.Seed, s.Clients = seed, 3
-		s.Dials[scenario.Pace] = 50_000
-		s.Dials[scenario.TornTail] = scenario.Million / 2
+		s.Parameters[scenario.Pace] = 50_000
+		s.Parameters[scenario.TornTail] = scenario.Million / 2
 		if seed%3 == 0 { // ties: everything takes whole milliseconds
-			s.Dials[scenario.Jitter], s.Dials[scenario.DiskTime] = 0, 0
+			s.Parameters[scenario.Jitter], s.Parameters[scenario.DiskTime] = 0, 0
 		}
 		if seed%5 == 0 {
-			s.Dials[scenario.Processor], s.Dials[scenario.Bandwidth] = int64(ms/4), 1000
+			s.Parameters[scenario.Processor], s.Parameters[scenario.Bandwidth] = int64(ms/4), 1000
 		}
-		acts := append(storm(seed, s.Nodes, 5*consensus.Second),
+		acts := append(faultyRun(seed, s.Nodes, 5*consensus.Second),
 			scenario.Action{At: 5500 * ms, Kind: scenario.SwitchOff, Text: "raft.term-stale-reject"},
 			scenario.Action{At: 5500 * ms, Kind: scenario.SwitchOn, Text: "raft.term-stale-reject"})
 		if seed%2 == 0 { // writes that are confirmed, pauses, new nodes and operators
 			s.Options = []scenario.Option{{Name: "parallel-write", Value: 1}, {Name: "snapshot-every", Value: 5}}
-			s.Dials[scenario.DiskTime] = int64(seed%4) * int64(4*ms)
+			s.Parameters[scenario.DiskTime] = int64(seed%4) * int64(4*ms)
 			acts = append(acts, scenario.Action{At: 700 * ms, Kind: scenario.Add, Node: 6})
 			for at := 800 * ms; at < 5*consensus.Second; at += 330 * ms {
 				acts = append(acts,
@@ -191,7 +191,7 @@ func TestLookaheadWithLiveActions(t *testing.T) {
 	for seed := uint64(1); seed <= 10; seed++ {
 		s := scenario.Defaults()
 		s.Seed, s.Clients = seed, 2
-		s.Dials[scenario.Pace] = 50_000
+		s.Parameters[scenario.Pace] = 50_000
 		c := raftConfig(s, nil)
 		c.Host = sim.NewHost(&c)
 		w, err := sim.New(c)
@@ -200,7 +200,7 @@ func TestLookaheadWithLiveActions(t *testing.T) {
 		}
 		f, r := newSeer(), consensus.Rand(seed)
 		always, never := func() bool { return true }, func() bool { return false }
-		for _, a := range storm(seed, s.Nodes, 3*consensus.Second) {
+		for _, a := range faultyRun(seed, s.Nodes, 3*consensus.Second) {
 			f.carry(t, w, c, always, w.Now()+consensus.Time(r.Below(int64(100*ms))), 20*ms)
 			for len(f.known) > 0 {
 				last := w.Now()
@@ -224,7 +224,7 @@ func TestLookaheadWithLiveActions(t *testing.T) {
 }
 
 // In an idle cluster of five, several nodes can work at once: the heartbeats of the leader arrive
-// at the four others within the latency. Their answers reach the leader one after the other, and
+// at the four others within the latency. Their responses reach the leader one after the other, and
 // each can change what it does next.
 func TestSeveralNodesWorkAtOnce(t *testing.T) {
 	s := scenario.Defaults()

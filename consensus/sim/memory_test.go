@@ -33,12 +33,12 @@ func gluttonous(t *testing.T, seed uint64) *glutton {
 	s.Engine, s.Seed = alg.Protocol.Name, seed
 	s.Nodes = []int{1, 2, 3, 5, 9, 40}[g.r.Below(6)]
 	s.Clients = int(1 + g.r.Below(consensus.ClientsMax))
-	s.Dials[scenario.Pace] = g.r.Below(scenario.PaceMax / 10)
-	for _, d := range []scenario.Dial{scenario.Latency, scenario.Jitter, scenario.DiskTime} {
-		s.Dials[d] = []int64{0, 1, int64(10 * ms), int64(100 * ms), int64(scenario.LatencyMax)}[g.r.Below(5)]
+	s.Parameters[scenario.Pace] = g.r.Below(scenario.PaceMax / 10)
+	for _, d := range []scenario.Parameter{scenario.Latency, scenario.Jitter, scenario.DiskTime} {
+		s.Parameters[d] = []int64{0, 1, int64(10 * ms), int64(100 * ms), int64(scenario.LatencyMax)}[g.r.Below(5)]
 	}
-	for _, d := range []scenario.Dial{scenario.Copies, scenario.Reorder, scenario.TornTail} {
-		s.Dials[d] = scenario.Million / 2 * g.r.Below(3)
+	for _, d := range []scenario.Parameter{scenario.Copies, scenario.Reorder, scenario.TornTail} {
+		s.Parameters[d] = scenario.Million / 2 * g.r.Below(3)
 	}
 	for _, o := range alg.Protocol.Options {
 		if g.r.Below(4) == 0 {
@@ -88,7 +88,7 @@ func (g *glutton) eat() {
 	client := consensus.Client(int(1 + g.r.Below(int64(setup.Clients))))
 	kinds := []scenario.ActionKind{
 		scenario.Copy, scenario.Copy, scenario.Hold, scenario.Request, scenario.Request, scenario.Request, scenario.Request, scenario.Request, scenario.Pause, scenario.Wake,
-		scenario.Crash, scenario.Restart, scenario.Lie, scenario.SetDial, scenario.Timeout,
+		scenario.Crash, scenario.Restart, scenario.Lie, scenario.SetParameter, scenario.Timeout,
 	}
 	a := scenario.Action{Kind: kinds[g.r.Below(int64(len(kinds)))], Node: node}
 	times := 1
@@ -104,8 +104,8 @@ func (g *glutton) eat() {
 		a.Node, a.Value = client, int64(60*consensus.Second)
 	case scenario.Wake:
 		a.Node = client
-	case scenario.SetDial:
-		a.Node, a.Dial, a.Value = consensus.None, scenario.DiskTime, g.r.Below(2)*int64(consensus.Second)
+	case scenario.SetParameter:
+		a.Node, a.Parameter, a.Value = consensus.None, scenario.DiskTime, g.r.Below(2)*int64(consensus.Second)
 	}
 	for range times {
 		if a.Kind == scenario.Request {
@@ -181,7 +181,7 @@ func TestCopiesEndTheRun(t *testing.T) {
 	}
 	before := heap()
 	s := quietSetup(2, 0)
-	s.Dials[scenario.Latency] = int64(scenario.LatencyMax)
+	s.Parameters[scenario.Latency] = int64(scenario.LatencyMax)
 	h := handPlayed(t, s)
 	h.atStart(1, ping(2, strings.Repeat("x", consensus.MessageMax)))
 	h.until(ms)
@@ -219,7 +219,7 @@ func TestSlowDisksEndTheRun(t *testing.T) {
 		},
 	} {
 		s := quietSetup(consensus.NodesMax, 0)
-		s.Dials[scenario.DiskTime] = int64(scenario.LatencyMax)
+		s.Parameters[scenario.DiskTime] = int64(scenario.LatencyMax)
 		h := handPlayed(t, s)
 		h.play = play
 		if h.w.RunUntil(consensus.Second, 0); !h.w.HoldsTooMuch() || h.w.HeldBytes() > sim.HeldMax+4*consensus.MessageMax {
@@ -235,7 +235,7 @@ func TestArrivedMessagesTakeNoMemory(t *testing.T) {
 	}
 	before := heap()
 	s := quietSetup(2, 0)
-	s.Dials[scenario.Latency] = int64(scenario.LatencyMax)
+	s.Parameters[scenario.Latency] = int64(scenario.LatencyMax)
 	h := handPlayed(t, s)
 	h.w.Mute()
 	h.atStart(1, func(out *consensus.Effects) {
@@ -254,10 +254,10 @@ func TestArrivedMessagesTakeNoMemory(t *testing.T) {
 	runtime.KeepAlive(h)
 }
 
-// An own engine chooses its effects freely. Their lists take memory while they wait for a slow disk, and the estimates say so.
+// A plugin chooses its effects freely. Their lists take memory while they wait for a slow disk, and the estimates say so.
 func TestWaitingEffectsCountAsSpare(t *testing.T) {
 	s := quietSetup(1, 0)
-	s.Dials[scenario.DiskTime] = int64(consensus.Second)
+	s.Parameters[scenario.DiskTime] = int64(consensus.Second)
 	w := open(t, s)
 	work, _ := w.NextWork(0)
 	const changes, changeBytes = 30_000, 16
@@ -269,7 +269,7 @@ func TestWaitingEffectsCountAsSpare(t *testing.T) {
 	}
 }
 
-// Own engines choose the shapes of their effects freely, and change them in phases. Whatever remains of an earlier phase, the
+// Plugins choose the shapes of their effects freely, and change them in phases. Whatever remains of an earlier phase, the
 // World takes little more memory than it estimates.
 func TestMemoryFollowsTheEstimateWithAnyEffects(t *testing.T) {
 	if runtime.GOOS == "js" {
@@ -284,7 +284,7 @@ func TestMemoryFollowsTheEstimateWithAnyEffects(t *testing.T) {
 		random, before := consensus.Rand(seed), heap()
 		pick := func(values ...int) int { return values[random.Below(int64(len(values)))] }
 		s := quietSetup(8, 0)
-		s.Dials[scenario.Latency] = int64(pick(1, 1, 500)) * int64(ms)
+		s.Parameters[scenario.Latency] = int64(pick(1, 1, 500)) * int64(ms)
 		w := open(t, s)
 		w.Mute()
 		for phase := range 4 {

@@ -13,20 +13,21 @@ import (
 type link struct {
 	lastOrderedArrival consensus.Time // later messages may not arrive before it, unless they are reordered
 	sentCount          uint32
-	dialSetIndex       uint16 // in World.dialSets
+	parameterSetIndex  uint16 // in World.parameterSets
 	cut                bool
 }
 
-// dialSet has the values of all dials. Links and nodes share a set, until an action sets a dial for only one of them.
-type dialSet struct {
-	dials      scenario.Dials
+// parameterSet has the values of all parameters. Links and nodes share a set, until an action sets a parameter for only
+// one of them.
+type parameterSet struct {
+	parameters scenario.Parameters
 	forClients bool
 }
 
-// The indexes of the shared sets in World.dialSets.
+// The indexes of the shared sets in World.parameterSets.
 const (
-	nodeDialSet   = 0 // links between nodes, and disks; also the dials of the whole run
-	clientDialSet = 1 // links of clients
+	nodeParameterSet   = 0 // links between nodes, and disks; also the parameters of the whole run
+	clientParameterSet = 1 // links of clients
 )
 
 // flight is a message in flight. Its slot is its index in World.flights, which a later message reuses.
@@ -110,19 +111,19 @@ func hitsChance(draw uint64, perMillion int64) bool {
 	return perMillion > 0 && (draw>>32)*scenario.Million>>32 < uint64(perMillion)
 }
 
-func (w *World) initNetwork(d scenario.Dials) {
-	w.dialSets = []dialSet{{dials: d}, {dials: d, forClients: true}}
-	w.dialSets[clientDialSet].dials[scenario.LossRate] = 0
-	w.dialSets[clientDialSet].dials[scenario.Copies] = 0
+func (w *World) initNetwork(d scenario.Parameters) {
+	w.parameterSets = []parameterSet{{parameters: d}, {parameters: d, forClients: true}}
+	w.parameterSets[clientParameterSet].parameters[scenario.LossRate] = 0
+	w.parameterSets[clientParameterSet].parameters[scenario.Copies] = 0
 	w.links = w.newLinks()
 }
 
-// newLinks returns the links between all endpoints, with the dials that links have unless they get their own.
+// newLinks returns the links between all endpoints, with the parameters that links have unless they get their own.
 func (w *World) newLinks() []link {
 	links := make([]link, w.endpointCount*w.endpointCount)
 	for i := range links {
 		if i/w.endpointCount >= len(w.nodes) || i%w.endpointCount >= len(w.nodes) {
-			links[i].dialSetIndex = clientDialSet
+			links[i].parameterSetIndex = clientParameterSet
 		}
 	}
 	return links
@@ -188,10 +189,10 @@ func (w *World) sendFlight(slot, hash uint32) {
 	f := &w.flights[slot]
 	w.heldBytes += flightSize + len(f.data)
 	l := w.link(f.from, f.to)
-	dials := &w.dialSets[l.dialSetIndex].dials
+	parameters := &w.parameterSets[l.parameterSetIndex].parameters
 	base := consensus.Mix(w.seeds.network ^ uint64(f.from)<<40 ^ uint64(f.to)<<32 ^ uint64(l.sentCount))
 	l.sentCount++
-	duration, reordered := transitTime(dials, base, purposeJitter, purposeReorder, purposeDelay)
+	duration, reordered := transitTime(parameters, base, purposeJitter, purposeReorder, purposeDelay)
 	f.dueAt = w.reserveBandwidth(f) + duration
 	if !reordered {
 		f.dueAt = max(f.dueAt, l.lastOrderedArrival)
@@ -200,7 +201,7 @@ func (w *World) sendFlight(slot, hash uint32) {
 	f.lossCause = w.drawLossCause(l, f, drawFor(base, purposeLoss))
 	w.addSendEvent(f, hash)
 	w.scheduleArrival(slot)
-	if hitsChance(drawFor(base, purposeCopy), dials[scenario.Copies]) {
+	if hitsChance(drawFor(base, purposeCopy), parameters[scenario.Copies]) {
 		w.duplicateFlight(slot, base)
 	}
 	if len(w.waitingActions) > 0 {
@@ -218,14 +219,14 @@ func (w *World) addSendEvent(f *flight, hash uint32) {
 
 // transitTime returns how long a message is in flight, and whether others may overtake it. jitter, reorder and delay
 // are the purposes of its three random numbers, see drawFor.
-func transitTime(dials *scenario.Dials, base, jitter, reorder, delay uint64) (consensus.Duration, bool) {
-	duration := dials[scenario.Latency]
-	if j := dials[scenario.Jitter]; j > 0 {
+func transitTime(parameters *scenario.Parameters, base, jitter, reorder, delay uint64) (consensus.Duration, bool) {
+	duration := parameters[scenario.Latency]
+	if j := parameters[scenario.Jitter]; j > 0 {
 		duration += scaleBelow(drawFor(base, jitter), j+1)
 	}
-	reordered := hitsChance(drawFor(base, reorder), dials[scenario.Reorder])
+	reordered := hitsChance(drawFor(base, reorder), parameters[scenario.Reorder])
 	if reordered {
-		duration += 1 + scaleBelow(drawFor(base, delay), reorderDelayFactor*(dials[scenario.Latency]+dials[scenario.Jitter])+1)
+		duration += 1 + scaleBelow(drawFor(base, delay), reorderDelayFactor*(parameters[scenario.Latency]+parameters[scenario.Jitter])+1)
 	}
 	return max(consensus.Duration(duration), TransitTimeMin), reordered
 }
@@ -239,8 +240,8 @@ const reorderDelayFactor = 3
 func (w *World) duplicateFlight(slot uint32, base uint64) {
 	m := w.flights[slot].message()
 	l := w.link(m.From, m.To)
-	dials := &w.dialSets[l.dialSetIndex].dials
-	duration, _ := transitTime(dials, base, purposeCopyJitter, purposeCopyReorder, purposeCopyDelay)
+	parameters := &w.parameterSets[l.parameterSetIndex].parameters
+	duration, _ := transitTime(parameters, base, purposeCopyJitter, purposeCopyReorder, purposeCopyDelay)
 	copySlot := w.newFlight(m.From, m.To, m.Kind, m.Flags, m.Term)
 	c := &w.flights[copySlot]
 	c.setData(m.Data)
@@ -267,7 +268,7 @@ func (w *World) scheduleArrival(slot uint32) {
 // drawLossCause returns why a new message will be lost on its link, or 0 if it will arrive.
 func (w *World) drawLossCause(l *link, f *flight, draw uint64) trace.Cause {
 	cause := w.blockingCause(l, f.from, f.to)
-	if cause == 0 && hitsChance(draw, w.dialSets[l.dialSetIndex].dials[scenario.LossRate]) {
+	if cause == 0 && hitsChance(draw, w.parameterSets[l.parameterSetIndex].parameters[scenario.LossRate]) {
 		return trace.CauseLoss
 	}
 	return cause

@@ -89,11 +89,11 @@ func TestPartitionGroups(t *testing.T) {
 	want(t, h.act(scenario.Action{Kind: scenario.Heal}), "partition nobody 40ms")
 }
 
-// Partitions and the dials for losses and copies do not affect clients' messages, except if a dial
+// Partitions and the parameters for losses and copies do not affect clients' messages, except if a parameter
 // is set for their link. A cut stops them like others.
 func TestClientsLinksAreTheirOwn(t *testing.T) {
 	s := quietSetup(2, 1)
-	s.Dials[scenario.LossRate], s.Dials[scenario.Copies] = scenario.Million, scenario.Million
+	s.Parameters[scenario.LossRate], s.Parameters[scenario.Copies] = scenario.Million, scenario.Million
 	h := handPlayed(t, s)
 	h.until(0)
 	h.act(scenario.Action{Kind: scenario.Partition, Groups: []consensus.NodeSet{consensus.SetOf(1)}})
@@ -101,15 +101,15 @@ func TestClientsLinksAreTheirOwn(t *testing.T) {
 	h.act(ask)
 	want(t, only(h.until(10*ms), trace.Send, trace.Duplicate, trace.Deliver, trace.Loss), "deliver N1 10ms")
 	answering := handPlayed(t, s)
-	answering.atStart(1, func(out *consensus.Effects) { out.Answer(consensus.Reply{Client: c1}, nil) })
+	answering.atStart(1, func(out *consensus.Effects) { out.Respond(consensus.Reply{Client: c1}, nil) })
 	want(t, only(answering.until(10*ms), trace.Duplicate, trace.Deliver, trace.Loss), "deliver C1 10ms")
-	h.act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: scenario.Million, Node: consensus.Client(1), Peer: 2})
-	h.act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.Copies, Value: scenario.Million, Node: consensus.Client(1), Peer: 2})
+	h.act(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.LossRate, Value: scenario.Million, Node: consensus.Client(1), Peer: 2})
+	h.act(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.Copies, Value: scenario.Million, Node: consensus.Client(1), Peer: 2})
 	// Its patience ends at 500 ms; the next it asks is N2, and that message and its copy are lost.
 	want(t, only(h.until(520*ms), trace.Retry, trace.Duplicate, trace.Deliver, trace.Loss),
 		"retry C1 500ms", "duplicate C1 500ms", "loss N2 505ms", "loss N2 505ms")
-	h.act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: scenario.Million}) // everywhere: not for clients
-	h.act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.Copies, Value: 0})
+	h.act(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.LossRate, Value: scenario.Million}) // everywhere: not for clients
+	h.act(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.Copies, Value: 0})
 	h.act(scenario.Action{Kind: scenario.Cut, Node: consensus.Client(1), Peer: 1})
 	want(t, only(h.until(2*consensus.Second), trace.Retry, trace.Duplicate, trace.Deliver, trace.Loss),
 		"retry C1 1s", "loss N1 1.005s", "retry C1 1.5s", "deliver N2 1.51s", "retry C1 2s")
@@ -181,7 +181,7 @@ func TestMessagesAndCrashes(t *testing.T) {
 // The inbox of a busy node holds InboxMax messages and no more.
 func TestInboxIsBounded(t *testing.T) {
 	s := quietSetup(2, 0)
-	s.Dials[scenario.DiskTime] = int64(consensus.Second)
+	s.Parameters[scenario.DiskTime] = int64(consensus.Second)
 	h := handPlayed(t, s)
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		switch {
@@ -207,11 +207,11 @@ func TestInboxIsBounded(t *testing.T) {
 
 // openLoop is a cluster whose traffic does not depend on the network: every node sends pings to all
 // others, and nobody answers.
-func openLoop(dials ...int64) scenario.Setup {
+func openLoop(parameters ...int64) scenario.Setup {
 	s := quietSetup(4, 0)
 	s.Options = []scenario.Option{option("write", 0), option("answer", 0), option("resets", 0), option("period", int64(3*ms))}
-	for i := 0; i < len(dials); i += 2 {
-		s.Dials[dials[i]] = dials[i+1]
+	for i := 0; i < len(parameters); i += 2 {
+		s.Parameters[parameters[i]] = parameters[i+1]
 	}
 	return s
 }
@@ -259,9 +259,9 @@ func fates(t *testing.T, s scenario.Setup) map[[2]consensus.NodeID][]fate {
 	return out
 }
 
-// A change of one dial does not change the other random numbers. Those of a message depend only on
+// A change of one parameter does not change the other random numbers. Those of a message depend only on
 // its link, its number there, and their purpose.
-func TestADialDoesNotChangeOtherRandomNumbers(t *testing.T) {
+func TestAParameterDoesNotChangeOtherRandomNumbers(t *testing.T) {
 	const third = scenario.Million / 3
 	jitter, loss, copies, reorder := int64(scenario.Jitter), int64(scenario.LossRate), int64(scenario.Copies), int64(scenario.Reorder)
 	base := fates(t, openLoop(jitter, int64(5*ms), loss, third, copies, third))
@@ -311,8 +311,8 @@ func TestADialDoesNotChangeOtherRandomNumbers(t *testing.T) {
 	}
 }
 
-// A dial can be set for one link only, until it is set for all links.
-func TestADialOfOneLink(t *testing.T) {
+// A parameter can be set for one link only, until it is set for all links.
+func TestAParameterOfOneLink(t *testing.T) {
 	s := openLoop()
 	w := open(t, s)
 	a := newAudit(s)
@@ -342,19 +342,19 @@ func TestADialOfOneLink(t *testing.T) {
 		}
 		return links
 	}
-	act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: scenario.Million, Node: 2, Peer: 3})
-	act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.Latency, Value: int64(ms), Node: 2, Peer: 3})
-	act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: scenario.Million, Node: 1, Peer: 4})
+	act(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.LossRate, Value: scenario.Million, Node: 2, Peer: 3})
+	act(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.Latency, Value: int64(ms), Node: 2, Peer: 3})
+	act(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.LossRate, Value: scenario.Million, Node: 1, Peer: 4})
 	if got := lost(); len(got) != 2 || got[[2]consensus.NodeID{2, 3}] < 20 || got[[2]consensus.NodeID{1, 4}] < 20 {
 		t.Errorf("lost on %v", got)
 	}
-	act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: 0, Node: 1, Peer: 4})
+	act(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.LossRate, Value: 0, Node: 1, Peer: 4})
 	w.RunUntil(w.Now()+20*ms, 0)
 	a.must(t, w)
 	if got := lost(); len(got) != 1 || got[[2]consensus.NodeID{2, 3}] < 20 {
 		t.Errorf("lost on %v", got)
 	}
-	act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: 0})
+	act(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.LossRate, Value: 0})
 	w.RunUntil(w.Now()+20*ms, 0)
 	a.must(t, w)
 	if got := lost(); len(got) != 0 {
@@ -362,9 +362,9 @@ func TestADialOfOneLink(t *testing.T) {
 	}
 }
 
-// Messages are lost, copied and reordered as often as the dials say. The numbers are exact, because
+// Messages are lost, copied and reordered as often as the parameters say. The numbers are exact, because
 // the seed is fixed.
-func TestSharesOfTheDials(t *testing.T) {
+func TestSharesOfTheParameters(t *testing.T) {
 	s := openLoop(int64(scenario.Jitter), int64(8*ms), int64(scenario.LossRate), 100_000, int64(scenario.Copies), 250_000, int64(scenario.Reorder), 50_000)
 	w := open(t, s)
 	w.RunUntil(10*consensus.Second, 0)

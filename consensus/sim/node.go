@@ -12,18 +12,18 @@ import (
 
 // node is what the World knows about one node. The node's engine is not here, but in the Host.
 type node struct {
-	id           consensus.NodeID
-	up           bool
-	awaitsDisk   bool // the effects of its last step wait until its write is durable
-	inReadyList  bool
-	wiped        bool   // its disk was erased at some time
-	wakeKeySeq   uint32 // identifies the key in World.queue that ends its pause; 0: it is not paused
-	dialSetIndex uint16 // the index of its dials in World.dialSets
-	clock        clock
-	timers       [consensus.TimersMax]timer
-	inbox        []inboxItem // inputs that wait while the node is blocked, in order
-	bootCount    uint32
-	crashCount   uint32
+	id                consensus.NodeID
+	up                bool
+	awaitsDisk        bool // the effects of its last step wait until its write is durable
+	inReadyList       bool
+	wiped             bool   // its disk was erased at some time
+	wakeKeySeq        uint32 // identifies the key in World.queue that ends its pause; 0: it is not paused
+	parameterSetIndex uint16 // the index of its parameters in World.parameterSets
+	clock             clock
+	timers            [consensus.TimersMax]timer
+	inbox             []inboxItem // inputs that wait while the node is blocked, in order
+	bootCount         uint32
+	crashCount        uint32
 
 	lies *consensus.Lies // nil: it is honest
 

@@ -70,7 +70,7 @@ func TestACancelledTimerDoesNotBlockTheInbox(t *testing.T) {
 func TestAPauseDuringAWrite(t *testing.T) {
 	after := func(pause string) []trace.Event {
 		s := quietSetup(2, 0)
-		s.Dials[scenario.DiskTime] = int64(20 * ms)
+		s.Parameters[scenario.DiskTime] = int64(20 * ms)
 		h := handPlayed(t, s)
 		h.atStart(1, func(out *consensus.Effects) {
 			out.Write = append(out.Write, 1)
@@ -84,7 +84,7 @@ func TestAPauseDuringAWrite(t *testing.T) {
 }
 
 // A wiped node starts again only if it was up. A removed node never does.
-func TestWipedAndRemovedMachines(t *testing.T) {
+func TestWipedAndRemovedNodes(t *testing.T) {
 	s := quietSetup(3, 0)
 	s.Disks = map[consensus.NodeID][]byte{1: []byte("one"), 2: []byte("two"), 3: []byte("three")}
 	h := handPlayed(t, s)
@@ -111,8 +111,8 @@ func TestWipedAndRemovedMachines(t *testing.T) {
 	}
 }
 
-// A new node has the usual links. The other links keep their cuts and dials, also those of clients.
-func TestANewMachineChangesNoOtherLink(t *testing.T) {
+// A new node has the usual links. The other links keep their cuts and parameters, also those of clients.
+func TestANewNodeChangesNoOtherLink(t *testing.T) {
 	p := echoProtocol
 	p.Operations = raft.Algorithm().Protocol.Operations // Only an algorithm with operations gets new nodes.
 	h := handPlayedWith(t, sim.Config{Setup: quietSetup(2, 2), Algorithm: consensus.Algorithm{Protocol: &p}})
@@ -122,8 +122,8 @@ func TestANewMachineChangesNoOtherLink(t *testing.T) {
 		}
 		ping(1, "x")(out)
 		ping(3, "x")(out)
-		out.Answer(consensus.Reply{Client: c1}, nil)
-		out.Answer(consensus.Reply{Client: consensus.Client(2)}, nil)
+		out.Respond(consensus.Reply{Client: c1}, nil)
+		out.Respond(consensus.Reply{Client: consensus.Client(2)}, nil)
 	}
 	h.schedule("at 0s cut n2 > c1", "at 0s latency n2 > c2 20ms", "at 0s latency n2 > n1 30ms", "at 1ms add n3", "at 2ms crash n2", "at 10ms restart n2")
 	h.until(0)

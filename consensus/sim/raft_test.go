@@ -9,8 +9,8 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// storm returns random faults that a cluster should survive.
-func storm(seed uint64, nodes int, until consensus.Time) []scenario.Action {
+// faultyRun returns random faults that a cluster should survive.
+func faultyRun(seed uint64, nodes int, until consensus.Time) []scenario.Action {
 	r := consensus.Rand(seed)
 	node := func() consensus.NodeID { return consensus.NodeID(1 + r.Below(int64(nodes))) }
 	var out []scenario.Action
@@ -28,10 +28,10 @@ func storm(seed uint64, nodes int, until consensus.Time) []scenario.Action {
 			a.Groups = []consensus.NodeSet{g}
 		case scenario.Drop, scenario.Copy, scenario.Hold:
 			a.Message, a.Value = uint32(r.Below(int64(at/ms)+1)), r.Below(int64(100*ms))
-		case scenario.SetDial:
+		case scenario.SetParameter:
 			a.Node, a.Peer = 0, 0
-			a.Dial = scenario.Dial(1 + r.Below(int64(scenario.TornTail)))
-			switch a.Dial.Info().Unit {
+			a.Parameter = scenario.Parameter(1 + r.Below(int64(scenario.TornTail)))
+			switch a.Parameter.Info().Unit {
 			case scenario.UnitShare:
 				a.Value = r.Below(scenario.Million / 5)
 			default:
@@ -47,14 +47,14 @@ func storm(seed uint64, nodes int, until consensus.Time) []scenario.Action {
 
 // With random faults, every event in the trace of a Raft cluster is valid, and the run can be
 // repeated.
-func TestRaftInAStorm(t *testing.T) {
-	answers := 0
+func TestRaftUnderRandomFaults(t *testing.T) {
+	responses := 0
 	for seed := uint64(1); seed <= 20; seed++ {
 		s := scenario.Defaults()
 		s.Seed, s.Clients = seed, 3
-		s.Dials[scenario.Pace] = 30_000
-		s.Dials[scenario.TornTail] = scenario.Million / 2
-		acts := storm(seed, s.Nodes, 8*consensus.Second)
+		s.Parameters[scenario.Pace] = 30_000
+		s.Parameters[scenario.TornTail] = scenario.Million / 2
+		acts := faultyRun(seed, s.Nodes, 8*consensus.Second)
 		run := func(audited bool) (*sim.World, *audit) {
 			w, err := sim.New(raftConfig(s, nil))
 			if err != nil {
@@ -78,15 +78,15 @@ func TestRaftInAStorm(t *testing.T) {
 		if first.Digest() != again.Digest() || first.EventCount() != again.EventCount() {
 			t.Fatalf("seed %d: the run does not repeat itself", seed)
 		}
-		answers += a.counts[trace.Answer]
+		responses += a.counts[trace.Response]
 		for id := consensus.NodeID(1); id <= 5; id++ {
 			if _, up := first.Inspect(id); up != first.Up(id) {
 				t.Fatalf("seed %d: %v is up %v, its engine %v", seed, id, first.Up(id), up)
 			}
 		}
 	}
-	if answers < 1000 {
-		t.Errorf("only %d commands were answered", answers)
+	if responses < 1000 {
+		t.Errorf("only %d commands were answered", responses)
 	}
 }
 
@@ -94,7 +94,7 @@ func TestRaftInAStorm(t *testing.T) {
 func TestRaftWithoutFaults(t *testing.T) {
 	s := scenario.Defaults()
 	s.Clients = 4
-	s.Dials[scenario.Pace] = 20_000
+	s.Parameters[scenario.Pace] = 20_000
 	h, err := sim.NewHistory(raftConfig(s, nil), nil)
 	if err != nil {
 		t.Fatal(err)
@@ -109,7 +109,7 @@ func TestRaftWithoutFaults(t *testing.T) {
 		commit = max(commit, x.Commit)
 	}
 	_, events := h.Head().Drain()
-	done := len(only(events, trace.Answer))
+	done := len(only(events, trace.Response))
 	open := len(only(events, trace.Invoke)) - done
 	if leaders != 1 || done < 350 || open > 4 || int(commit) < done {
 		t.Errorf("%d leaders, %d commands done, %d not, %d entries committed", leaders, done, open, commit)

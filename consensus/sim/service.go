@@ -46,7 +46,7 @@ func (w *World) beginPause(a *scenario.Action, cause uint32) consensus.Time {
 	return until
 }
 
-// resumeClient ends the pause of a client, which then reads the answers that have arrived. A client cannot notice its
+// resumeClient ends the pause of a client, which then reads the responses that have arrived. A client cannot notice its
 // own pause. So if it had the right to write to the service, it writes now.
 func (w *World) resumeClient(c *client, cause uint32) {
 	w.emit(trace.Event{Kind: trace.Wake, Node: c.id, ID: cause})
@@ -85,7 +85,7 @@ type resource struct {
 // service returns the description of the service that clients write to, nil if there is none now.
 func (w *World) service() *consensus.ServiceInfo {
 	m := w.config.Machine.Info
-	if m == nil || m.Service.Name == "" || w.dialSets[nodeDialSet].dials[scenario.Service] == scenario.ServiceNone {
+	if m == nil || m.Service.Name == "" || w.parameterSets[nodeParameterSet].parameters[scenario.Service] == scenario.ServiceNone {
 		return nil
 	}
 	return &m.Service
@@ -102,12 +102,12 @@ func (w *World) findOrAddResource(name string) int {
 	return len(w.resources) - 1
 }
 
-// updateRights changes the rights of a client after the answer to its current command. An answer of the cluster can
+// updateRights changes the rights of a client after the response to its current command. A response of the cluster can
 // grant or end a right. A refusal of the service ends the right.
-func (w *World) updateRights(c *client, from consensus.NodeID, answer string) {
+func (w *World) updateRights(c *client, from consensus.NodeID, response string) {
 	command := string(w.texts.at(c.commandTextID))
 	if from == consensus.Service {
-		if answer != writeAccepted {
+		if response != writeAccepted {
 			w.revokeRights(c, command)
 		}
 		return
@@ -115,7 +115,7 @@ func (w *World) updateRights(c *client, from consensus.NodeID, answer string) {
 	if w.service() == nil {
 		return
 	}
-	prefix, token := w.config.Machine.Info.ServiceWriteParts(command, answer)
+	prefix, token := w.config.Machine.Info.ServiceWriteParts(command, response)
 	if prefix == "" {
 		return
 	}
@@ -142,7 +142,7 @@ func (w *World) grantRight(c *client, text string) {
 	}
 }
 
-// writeAccepted is the answer of the service to a write that it accepts.
+// writeAccepted is the response of the service to a write that it accepts.
 const writeAccepted = "ok"
 
 // serveWrite gives a write to the service outside the cluster. The service decides only by the writes that have reached it.
@@ -159,14 +159,14 @@ func (w *World) serveWrite(slot uint32) {
 		Kind: trace.Served, Node: consensus.Service, Peer: client, ID: uint32(i + 1),
 		A: parsed.Token, B: seq, C: target.highestGrantedToken, D: w.addText(write),
 	}
-	isFenced := w.dialSets[nodeDialSet].dials[scenario.Service] == scenario.ServiceFenced
+	isFenced := w.parameterSets[nodeParameterSet].parameters[scenario.Service] == scenario.ServiceFenced
 	holdsRight := parsed.Token > target.highestGrantedToken ||
 		parsed.Token == target.highestGrantedToken && parsed.Holder == target.holder
-	answer := writeAccepted
+	response := writeAccepted
 	switch {
 	case isFenced && parsed.Token < target.highestWrittenToken:
 		e.Sub = trace.ServedRefused
-		answer = consensus.FillFormat(consensus.ServiceRefusal,
+		response = consensus.FillFormat(consensus.ServiceRefusal,
 			strconv.FormatUint(uint64(parsed.Token), 10), strconv.FormatUint(uint64(target.highestWrittenToken), 10))
 	case !holdsRight:
 		e.Sub = trace.ServedStale
@@ -174,6 +174,6 @@ func (w *World) serveWrite(slot uint32) {
 	target.highestWrittenToken = max(target.highestWrittenToken, parsed.Token)
 	w.freeFlight(slot)
 	w.emit(e)
-	reply := consensus.Reply{Client: client, Seq: seq, Status: consensus.StatusDone, Result: []byte(answer)}
+	reply := consensus.Reply{Client: client, Seq: seq, Status: consensus.StatusDone, Result: []byte(response)}
 	w.sendReply(consensus.Service, &reply)
 }

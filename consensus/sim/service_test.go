@@ -11,15 +11,15 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// A paused client reads no answer, keeps its patience, and starts nothing new. Then it goes on where
+// A paused client reads no response, keeps its patience, and starts nothing new. Then it goes on where
 // it was.
 func TestAPausedClientGoesOnWhereItWas(t *testing.T) {
 	s := quietSetup(2, 1)
-	s.Dials[scenario.Patience] = int64(100 * ms)
+	s.Parameters[scenario.Patience] = int64(100 * ms)
 	h := handPlayed(t, s)
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		if k.Input.Kind == consensus.InputRequest {
-			answer(out, k.Input.Request, consensus.StatusDone, 0, "ok")
+			respond(out, k.Input.Request, consensus.StatusDone, 0, "ok")
 		}
 	}
 	pause := scenario.Action{Kind: scenario.Pause, Node: c1, Value: int64(consensus.Second)}
@@ -41,13 +41,13 @@ func TestAPausedClientGoesOnWhereItWas(t *testing.T) {
 	}
 	_, events := early.Drain()
 	wantStory(t, story(early, events), "300ms answer 1 N1 ok", "300ms invoke 2 y")
-	h.refuse(scenario.Action{Kind: scenario.SetDial, Dial: scenario.Service, Value: scenario.ServiceOpen}, "clients of this machine write to no service")
+	h.refuse(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.Service, Value: scenario.ServiceOpen}, "clients of this machine write to no service")
 }
 
-// If no answer has come when a client wakes up, its patience is over, and it asks the next node.
+// If no response has come when a client wakes up, its patience is over, and it asks the next node.
 func TestAPausedClientLosesItsPatience(t *testing.T) {
 	s := quietSetup(2, 1)
-	s.Dials[scenario.Patience] = int64(100 * ms)
+	s.Parameters[scenario.Patience] = int64(100 * ms)
 	h := handPlayed(t, s)
 	h.act(request("x", 1))
 	h.act(scenario.Action{Kind: scenario.Pause, Node: c1, Value: int64(150 * ms)})
@@ -60,7 +60,7 @@ func TestAPausedClientLosesItsPatience(t *testing.T) {
 
 // Clients write to the service while they believe to hold a lock: when they get it, and when they wake up.
 func TestWritesToTheService(t *testing.T) {
-	answers := map[string]string{
+	responses := map[string]string{
 		"lock printer a": "token 1", "lock printer b": "token 2", "lock disk a": "token 1", "lock printer ab": "token 1",
 		"lock printer c": "refused", "unlock printer a": "ok", "get printer": "token 9",
 	}
@@ -94,11 +94,11 @@ func TestWritesToTheService(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := quietSetup(2, 2)
-			s.Dials[scenario.Service] = c.service
+			s.Parameters[scenario.Service] = c.service
 			h := handPlayedWith(t, sim.Config{Setup: s, Algorithm: echoes, Machine: lock.Type()})
 			h.play = func(k *sim.Work, out *consensus.Effects) {
 				if k.Input.Kind == consensus.InputRequest {
-					answer(out, k.Input.Request, consensus.StatusDone, 0, answers[string(k.Input.Request.Command)])
+					respond(out, k.Input.Request, consensus.StatusDone, 0, responses[string(k.Input.Request.Command)])
 				}
 			}
 			h.schedule(c.script...)
@@ -120,14 +120,14 @@ func TestWritesToTheService(t *testing.T) {
 	}
 }
 
-// The answers that wait for a paused client are its own, whatever arrives for the same client in a clone.
-func TestAPausedClientGetsNoAnswerOfAClone(t *testing.T) {
+// The responses that wait for a paused client are its own, whatever arrives for the same client in a clone.
+func TestAPausedClientGetsNoResponseOfAClone(t *testing.T) {
 	h := handPlayed(t, quietSetup(2, 1))
 	inClone := false
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		switch k.Input.Kind {
 		case consensus.InputRequest:
-			answer(out, consensus.Request{Client: c1, Seq: 7}, consensus.StatusDone, 0, "for another request")
+			respond(out, consensus.Request{Client: c1, Seq: 7}, consensus.StatusDone, 0, "for another request")
 			out.SetTimer(0, 50*ms)
 		case consensus.InputTimer:
 			result := "original"
@@ -135,12 +135,12 @@ func TestAPausedClientGetsNoAnswerOfAClone(t *testing.T) {
 				result = "clone"
 				ping(2, "so that the answer has another place in memory")(out)
 			}
-			answer(out, consensus.Request{Client: c1, Seq: 1}, consensus.StatusDone, 0, result)
+			respond(out, consensus.Request{Client: c1, Seq: 1}, consensus.StatusDone, 0, result)
 		}
 	}
 	h.act(request("x", 1))
 	h.act(scenario.Action{Kind: scenario.Pause, Node: c1, Value: int64(200 * ms)})
-	h.until(30 * ms) // The first answer waits.
+	h.until(30 * ms) // The first response waits.
 	clone := h.w.Clone()
 	h.until(100 * ms)
 	inClone = true

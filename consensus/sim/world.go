@@ -58,7 +58,7 @@ type World struct {
 
 	endpointCount   int // the endpoints of the network are the nodes, then the clients, then the service
 	links           []link
-	dialSets        []dialSet
+	parameterSets   []parameterSet
 	flights         []flight
 	freeSlots       []uint32 // indexes into flights
 	sentCount       uint32   // messages sent so far
@@ -101,7 +101,7 @@ func New(config Config) (*World, error) {
 	w.heldBytes = nodeSize*setup.Nodes + linkSize*w.endpointCount*w.endpointCount
 	w.reportFunc = w.addReport
 	w.texts.add(nil) // text 0 is the empty one
-	w.initNetwork(setup.Dials)
+	w.initNetwork(setup.Parameters)
 	w.startInitialNodes()
 	for i := range w.clients {
 		w.clients[i] = client{id: consensus.Client(i + 1), waitEnd: never, keyTime: never}
@@ -158,7 +158,7 @@ func (w *World) Clone() *World {
 	}
 	clone.resources = slices.Clone(w.resources)
 	clone.links = slices.Clone(w.links)
-	clone.dialSets = slices.Clone(w.dialSets)
+	clone.parameterSets = slices.Clone(w.parameterSets)
 	clone.flights = cloneFlights(w.flights)
 	clone.freeSlots = slices.Clone(w.freeSlots)
 	clone.partitionGroups = slices.Clone(w.partitionGroups)

@@ -24,19 +24,19 @@ func open(t testing.TB, s scenario.Setup) *sim.World {
 	return w
 }
 
-// quietSetup is a cluster of echoes with simple dials: exactly 10 ms for a message, 1 ms for a
+// quietSetup is a cluster of echoes with simple parameters: exactly 10 ms for a message, 1 ms for a
 // write, no losses.
 func quietSetup(nodes, clients int) scenario.Setup {
 	s := scenario.Defaults()
 	s.Engine, s.Nodes, s.Clients = "echo", nodes, clients
-	s.Dials[scenario.Jitter] = 0
-	s.Dials[scenario.DiskTime] = int64(ms)
+	s.Parameters[scenario.Jitter] = 0
+	s.Parameters[scenario.DiskTime] = int64(ms)
 	return s
 }
 
 func option(name string, v int64) scenario.Option { return scenario.Option{Name: name, Value: v} }
 
-// drawSetup draws a setup of echoes with random dials.
+// drawSetup draws a setup of echoes with random parameters.
 func drawSetup(t *rapid.T) scenario.Setup {
 	s := scenario.Setup{
 		Engine: "echo", Machine: "none", Nodes: rapid.IntRange(1, 6).Draw(t, "nodes"), Clients: rapid.IntRange(0, 3).Draw(t, "clients"),
@@ -47,14 +47,14 @@ func drawSetup(t *rapid.T) scenario.Setup {
 	for d := scenario.Latency; d.Info() != nil; d++ {
 		switch d.Info().Unit {
 		case scenario.UnitDuration:
-			s.Dials[d] = span.Draw(t, d.String())
+			s.Parameters[d] = span.Draw(t, d.String())
 		case scenario.UnitShare:
-			s.Dials[d] = share.Draw(t, d.String())
+			s.Parameters[d] = share.Draw(t, d.String())
 		}
 	}
-	s.Dials[scenario.Processor] = 0 // the trace does not say when a processor is busy, so the audit cannot know
-	s.Dials[scenario.Patience] = rapid.Int64Range(int64(ms), int64(100*ms)).Draw(t, "patience")
-	s.Dials[scenario.Pace] = rapid.SampledFrom([]int64{0, 5_000, 100_000, scenario.PaceMax}).Draw(t, "pace")
+	s.Parameters[scenario.Processor] = 0 // the trace does not say when a processor is busy, so the audit cannot know
+	s.Parameters[scenario.Patience] = rapid.Int64Range(int64(ms), int64(100*ms)).Draw(t, "patience")
+	s.Parameters[scenario.Pace] = rapid.SampledFrom([]int64{0, 5_000, 100_000, scenario.PaceMax}).Draw(t, "pace")
 	s.Options = []scenario.Option{
 		option("period", rapid.Int64Range(int64(ms), int64(50*ms)).Draw(t, "period")),
 		option("spread", span.Draw(t, "spread")),
@@ -99,9 +99,9 @@ func drawAction(t *rapid.T, w *sim.World) scenario.Action {
 			a.Message++
 		}
 		a.Value = rapid.Int64Range(0, int64(50*ms)).Draw(t, "value")
-	case scenario.SetDial:
-		a.Dial = scenario.Dial(rapid.IntRange(1, int(scenario.Pace)).Draw(t, "dial"))
-		switch a.Dial.Info().Unit {
+	case scenario.SetParameter:
+		a.Parameter = scenario.Parameter(rapid.IntRange(1, int(scenario.Pace)).Draw(t, "dial"))
+		switch a.Parameter.Info().Unit {
 		case scenario.UnitShare:
 			a.Value = share.Draw(t, "value")
 		case scenario.UnitDuration:
@@ -197,7 +197,7 @@ func TestAnyRunIsSoundAndRepeatsItself(t *testing.T) {
 	})
 }
 
-// A clone keeps everything that is unfinished: a write, waiting commands of a client, dials.
+// A clone keeps everything that is unfinished: a write, waiting commands of a client, parameters.
 func TestACloneInTheMiddle(t *testing.T) {
 	s := quietSetup(2, 1)
 	w := open(t, s)
@@ -213,7 +213,7 @@ func TestACloneInTheMiddle(t *testing.T) {
 	}
 	clone := w.Clone()
 	w.RunUntil(40*ms+ms/2, 0)
-	if err := w.Act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: scenario.Million}); err != nil {
+	if err := w.Act(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.LossRate, Value: scenario.Million}); err != nil {
 		t.Fatal(err)
 	}
 	w.RunUntil(consensus.Second, 0)

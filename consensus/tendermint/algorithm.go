@@ -193,18 +193,18 @@ func (t *Tendermint) uponPrecommitsForBlock(out *consensus.Effects) bool {
 		out.Fire(ruleDecide, 0, v.client, r.term, uint32(len(t.commandLog)+1), v.seq, v.hash, votes)
 		certificate := r.certificate(p, KindPrecommit)
 		t.writeRecord(recordDecided, certificate, out)
-		const answerClients = true
-		t.decide(certificate, answerClients, out)
+		const respondToClients = true
+		t.decide(certificate, respondToClients, out)
 		return true
 	}
 	return false
 }
 
 // decide appends the block of a certificate to the log, and begins the next height (lines 51 to 54). It
-// answers the clients only if answerClients is set.
-func (t *Tendermint) decide(certificate []statement, answerClients bool, out *consensus.Effects) {
+// answers the clients only if respondToClients is set.
+func (t *Tendermint) decide(certificate []statement, respondToClients bool, out *consensus.Effects) {
 	t.decision = append(t.decision, certificate)
-	t.executeBlock(&certificate[0], answerClients, out)
+	t.executeBlock(&certificate[0], respondToClients, out)
 	t.height++
 	t.uncheckedTerms = allTerms
 	t.lockedValue, t.lockedRound = nilValue, noRound
@@ -218,7 +218,7 @@ func (t *Tendermint) decide(certificate []statement, answerClients bool, out *co
 // round (lines 55 and 56).
 func (t *Tendermint) uponLaterRound(out *consensus.Effects) (skipped bool) {
 	for _, r := range t.uncheckedRounds() {
-		if r.term > t.term() && r.signers().Len() > consensus.LiarsMax(len(t.nodes)) {
+		if r.term > t.term() && r.signers().Len() > consensus.ByzantineMax(len(t.nodes)) {
 			t.startRound(roundOf(r.term), out)
 			t.fireRule(out, ruleSkipRounds, 0, nilValue, uint32(r.signers().Len()))
 			skipped = true // a return here would make applyRules read all rounds again for each of them

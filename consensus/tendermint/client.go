@@ -24,12 +24,12 @@ func (t *Tendermint) broadcastCommand(e consensus.Entry, out *consensus.Effects)
 }
 
 // addToPool adds a command to the pool. The pool keeps only the latest command of each client. If the command is
-// the last one that was executed for its client, the node repeats its answer. Older commands are ignored.
+// the last one that was executed for its client, the node repeats its response. Older commands are ignored.
 func (t *Tendermint) addToPool(e consensus.Entry, out *consensus.Effects) {
 	if lastSeq := t.sessions.LastSeq(e.Client); e.Seq <= lastSeq {
 		if e.Seq == lastSeq {
 			result, _ := t.sessions.Apply(t.machine, consensus.Request{Client: e.Client, Seq: e.Seq})
-			t.answerClient(&e, result, out)
+			t.respondToClient(&e, result, out)
 		}
 		return
 	}
@@ -72,20 +72,20 @@ func isCommand(e *consensus.Entry) bool {
 }
 
 // executeBlock appends a decided block to the log, and applies its commands. The node answers the clients only if
-// answerClients is set.
-func (t *Tendermint) executeBlock(proposal *statement, answerClients bool, out *consensus.Effects) {
+// respondToClients is set.
+func (t *Tendermint) executeBlock(proposal *statement, respondToClients bool, out *consensus.Effects) {
 	t.noteBlock(proposal, out)
 	t.lastNoted.proposal = nil // The block is decided now, so no later note may truncate it.
 	out.Note(consensus.Note{Kind: consensus.NoteCommit, A: uint32(len(t.commandLog) + len(proposal.block))})
 	for _, e := range proposal.block {
 		e.Term = termOf(t.height, 0)
 		t.commandLog = append(t.commandLog, e)
-		t.applyEntry(&e, consensus.Index(len(t.commandLog)), answerClients, out)
+		t.applyEntry(&e, consensus.Index(len(t.commandLog)), respondToClients, out)
 	}
 }
 
 // applyEntry applies a decided entry. A request takes effect once, even if it is in several blocks.
-func (t *Tendermint) applyEntry(e *consensus.Entry, index consensus.Index, answerClients bool, out *consensus.Effects) {
+func (t *Tendermint) applyEntry(e *consensus.Entry, index consensus.Index, respondToClients bool, out *consensus.Effects) {
 	note := e.Note(consensus.NoteApply, index)
 	if e.Client == consensus.None {
 		out.Note(note)
@@ -97,13 +97,13 @@ func (t *Tendermint) applyEntry(e *consensus.Entry, index consensus.Index, answe
 		note.Sub = 1 // marks a repeated request; see consensus.NoteApply
 	}
 	out.Note(note)
-	if answerClients && !repeated && e.Client.IsClient() {
-		t.answerClient(e, result, out)
+	if respondToClients && !repeated && e.Client.IsClient() {
+		t.respondToClient(e, result, out)
 	}
 }
 
-// answerClient sends the result of a command. Every node does so, because one answer alone could be a lie.
-func (t *Tendermint) answerClient(e *consensus.Entry, result []byte, out *consensus.Effects) {
-	out.Fire(ruleAnswer, 0, e.Client, t.term(), 0, e.Seq)
-	out.Answer(consensus.Reply{Client: e.Client, Seq: e.Seq, Status: consensus.StatusDone, Leader: t.id}, result)
+// respondToClient sends the result of a command. Every node does so, because one response alone could be a lie.
+func (t *Tendermint) respondToClient(e *consensus.Entry, result []byte, out *consensus.Effects) {
+	out.Fire(ruleRespond, 0, e.Client, t.term(), 0, e.Seq)
+	out.Respond(consensus.Reply{Client: e.Client, Seq: e.Seq, Status: consensus.StatusDone, Leader: t.id}, result)
 }

@@ -149,7 +149,7 @@ func TestEachNodeWaitsItsTurnToEndASession(t *testing.T) {
 	n.check(len(n.pool) == 0 && len(n.last.Replies) == 0, "the commands of the clock are decided, and nobody is answered")
 }
 
-func TestAnOlderRequestGetsNoAnswer(t *testing.T) {
+func TestAnOlderRequestGetsNoResponse(t *testing.T) {
 	n := newNode(t, 4)
 	n.learns([]consensus.Entry{{Client: consensus.Client(1), Seq: 2, Command: []byte("set x 1")}})
 	n.request(1, 1)

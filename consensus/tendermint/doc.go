@@ -14,7 +14,7 @@
 //	algorithm.go   Algorithm 1, one function for each of its rules
 //	tendermint.go  the node's state, and Step, which dispatches each input
 //	statement.go   proposals and votes, and how a node stores them by round
-//	gossip.go      how statements reach all nodes, and the evidence against liars
+//	gossip.go      how statements reach all nodes, and the evidence against Byzantine nodes
 //	client.go      commands, blocks and answers
 //	persist.go     the contents of the disk
 //	message.go     the bytes of messages

@@ -9,8 +9,8 @@ import (
 
 // The paper assumes gossip: if one honest node receives a statement, all honest nodes receive it (section II-A). Here a
 // node sends its own statements to all nodes once. It also regularly sends a status, a summary of the statements that it
-// holds, to the next node in turn, which replies with the missing ones. This repairs losses, and it exposes a liar that
-// has sent different statements to different nodes.
+// holds, to the next node in turn, which replies with the missing ones. This repairs losses, and it exposes a Byzantine
+// node that has sent different statements to different nodes.
 
 const (
 	// pastHeightsKept is the number of decided heights for which a node still collects statements, as evidence.
@@ -39,8 +39,8 @@ func (t *Tendermint) acceptStatement(s statement, out *consensus.Effects) {
 	}
 }
 
-// collectEvidence keeps the first pair of contradicting statements of each liar. An honest node makes one statement of
-// each kind in a round, so two different ones prove that their signer lies.
+// collectEvidence keeps the first pair of contradicting statements of each Byzantine node. An honest node makes one
+// statement of each kind in a round, so two different ones prove that their signer lies.
 func (t *Tendermint) collectEvidence(s *statement, out *consensus.Effects) {
 	if s.signer == t.id || slices.ContainsFunc(t.evidence, func(pair [2]statement) bool { return pair[0].signer == s.signer }) {
 		return
@@ -103,9 +103,9 @@ func (t *Tendermint) nextGossipPeer() consensus.NodeID {
 	return t.nodes[(slices.Index(t.nodes, t.id)+distance)%len(t.nodes)]
 }
 
-// answerStatus replies to a status. A peer that is behind gets the decisions that it lacks, each with its precommits.
+// responseStatus replies to a status. A peer that is behind gets the decisions that it lacks, each with its precommits.
 // It also gets each round of which it may lack statements.
-func (t *Tendermint) answerStatus(peer consensus.NodeID, peerHeight int, peerSummaries []summary, out *consensus.Effects) {
+func (t *Tendermint) responseStatus(peer consensus.NodeID, peerHeight int, peerSummaries []summary, out *consensus.Effects) {
 	var body messageBody
 	bodyBytes := 0
 	add := func(statements []statement) {

@@ -150,7 +150,7 @@ func (t *Tendermint) fields() []consensus.Field {
 }
 
 // String returns a value as people read it: "nil", "red", or the beginning of its hash. "red" is the block that
-// liars make up.
+// Byzantine nodes make up.
 func (v value) String() string {
 	switch {
 	case v == nilValue:

@@ -91,7 +91,7 @@ func TestThePageCountsTheVotesThatEqualTheNodesOwn(t *testing.T) {
 	n.check(n.seen.vote == consensus.None && n.seen.commit == 1, "the decision ends the lock")
 }
 
-func TestTheInspectorShowsTheFirstTwoFacesOfEachLiar(t *testing.T) {
+func TestTheInspectorShowsTheFirstTwoFacesOfEachByzantineNode(t *testing.T) {
 	n := newNode(t, 4)
 	for _, block := range []string{"blue", "nil", "green"} {
 		n.votes(KindPrecommit, 0, block, 2, 3)

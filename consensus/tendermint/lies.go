@@ -20,8 +20,8 @@ var lieTable = []consensus.LieInfo{
 // claimedRoundsAhead is the number of rounds that the lie ClaimTerm adds.
 const claimedRoundsAhead = 3
 
-// applyLie returns the messages that a liar sends instead of m, or nil if it sends m unchanged; see consensus.Algorithm.
-// It changes only statements that the liar has signed itself.
+// applyLie returns the messages that a Byzantine node sends instead of m, or nil if it sends m unchanged; see
+// consensus.Algorithm. It changes only statements that the Byzantine node has signed itself.
 func applyLie(lieKind consensus.Lie, m consensus.Message) (replacements []consensus.Message) {
 	body, ok := decodeMessage(&m)
 	if !ok || len(body.statements) == 0 {
@@ -36,8 +36,8 @@ func applyLie(lieKind consensus.Lie, m consensus.Message) (replacements []consen
 	return replacements
 }
 
-// censorGossip removes from a gossip message the liar's true statements that would contradict its lie. It returns the
-// changed message, or nil if there is nothing to remove.
+// censorGossip removes from a gossip message the Byzantine node's true statements that would contradict its lie. It
+// returns the changed message, or nil if there is nothing to remove.
 func censorGossip(lieKind consensus.Lie, m consensus.Message, body messageBody) []consensus.Message {
 	countBefore := len(body.statements)
 	wasFalsified := func(s statement) bool { return s.signer == m.From && falsify(lieKind, s) != nil }
@@ -49,7 +49,7 @@ func censorGossip(lieKind consensus.Lie, m consensus.Message, body messageBody) 
 	return []consensus.Message{m}
 }
 
-// falsify returns the statements that a liar makes instead of s, or nil if it tells the truth.
+// falsify returns the statements that a Byzantine node makes instead of s, or nil if it tells the truth.
 func falsify(lieKind consensus.Lie, s statement) []statement {
 	red := s.withRedBlock()
 	isVote, isRed := s.kind != KindProposal, s.value == red.value
@@ -75,8 +75,8 @@ func falsify(lieKind consensus.Lie, s statement) []statement {
 	return nil
 }
 
-// withRedBlock returns the same kind of statement about "red", the block that liars make up. That block is valid, and
-// executing it changes nothing.
+// withRedBlock returns the same kind of statement about "red", the block that Byzantine nodes make up. That block is
+// valid, and executing it changes nothing.
 func (s statement) withRedBlock() statement {
 	s.setBlock([]consensus.Entry{{Seq: consensus.SeqRed, Command: []byte(consensus.Red)}})
 	s.validRound = noRound

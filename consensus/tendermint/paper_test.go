@@ -411,7 +411,7 @@ func TestTwoVotesAreEvidence(t *testing.T) {
 	n.check(len(n.evidence) == 1 && describe(n.evidence[0][0]) == "prevote 1.0 blue" && describe(n.evidence[0][1]) == "prevote 1.0 green", "it keeps both")
 }
 
-// A liar changes only what it has signed itself.
+// A Byzantine node changes only what it has signed itself.
 func TestLiesLeaveTheStatementsOfOthersAlone(t *testing.T) {
 	own := statement{kind: KindPrevote, signer: 1, term: termOf(1, 1), value: valueOf("blue")}
 	other := own

@@ -7,8 +7,8 @@ import (
 	"parley/internal/record"
 )
 
-// The paper has no restarts. A node that forgot its votes or its lock in a crash would act like a liar. So it writes
-// them to its disk before it sends anything.
+// The paper has no restarts. A node that forgot its votes or its lock in a crash would act like a Byzantine node. So it
+// writes them to its disk before it sends anything.
 
 // recordMark is in the header of each record; see package record.
 const recordMark record.Mark = 0x7e
@@ -81,8 +81,8 @@ func (t *Tendermint) replayRecord(kind byte, statements []statement, out *consen
 	case kind == recordValid && first.kind == KindProposal:
 		t.validValue, t.validRound = first.block, roundOf(first.term)
 	case kind == recordDecided && first.kind == KindProposal:
-		const answerClients = false
-		t.decide(statements, answerClients, out)
+		const respondToClients = false
+		t.decide(statements, respondToClients, out)
 	default:
 		return false
 	}

@@ -30,7 +30,7 @@ var protocol = consensus.Protocol{
 }
 
 // invariantTable lists the guarantees for honest nodes and clients. The last two invariants describe how an honest node
-// behaves. The checks use them only after agreement has broken, to identify the liar.
+// behaves. The checks use them only after agreement has broken, to identify the Byzantine node.
 var invariantTable = []consensus.Invariant{
 	{
 		ID: invariantAgreement, Name: "Agreement", Source: paperSource + "section II-C",
@@ -48,18 +48,18 @@ var invariantTable = []consensus.Invariant{
 		Violation:   "No order of the clients' requests explains the answers that they got. {node} got the first answer that does not fit.",
 	},
 	{
-		ID: invariantOneVote, Name: "One vote a round", Source: accountabilitySource, IdentifiesLiar: true,
+		ID: invariantOneVote, Name: "One vote a round", Source: accountabilitySource, IdentifiesByzantineNode: true,
 		Description: "An honest node signs one prevote and one precommit in a round.",
 		Violation:   "{node} is guilty: two votes in round {term} contradict each other, and {node} has signed both.",
 	},
 	{
-		ID: invariantLockRespected, Name: "Lock respected", Source: accountabilitySource, IdentifiesLiar: true,
+		ID: invariantLockRespected, Name: "Lock respected", Source: accountabilitySource, IdentifiesByzantineNode: true,
 		Description: "An honest node that has precommitted a block prevotes for another one only after a quorum has done so.",
 		Violation:   "{node} is guilty: it precommitted one block in round {a:term}, and prevoted for another in round {term}. The messages of all nodes together show that no quorum had freed it from its lock.",
 	},
 }
 
-// accountabilitySource is the source of the rules and invariants that identify liars.
+// accountabilitySource is the source of the rules and invariants that identify Byzantine nodes.
 const accountabilitySource = "Buchman, Tendermint: Byzantine Fault Tolerance in the Age of Blockchains, 2016"
 
 var messageTable = []consensus.MessageInfo{

@@ -35,7 +35,7 @@ var pseudocode = []consensus.CodeLine{
 	line("Gossip", "two different votes of one node in one round: keep them as evidence", 0, ruleEvidence),
 
 	line("Clients", "a request, or a deadline that has passed: pass the command on to all", 0, ruleSpreadCommand, ruleTimeThroughLog),
-	line("Clients", "a decided command: execute it once, answer the client", 0, ruleAnswer),
+	line("Clients", "a decided command: execute it once, answer the client", 0, ruleRespond),
 }
 
 // line returns a line of the pseudocode. indent is its level of indentation, from 0. The page highlights the line when one

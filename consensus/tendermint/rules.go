@@ -27,7 +27,7 @@ const (
 	ruleSignatures // a node holds a signed proposal or vote; its entry in ruleTable explains signatures
 	ruleGossip
 	ruleEvidence
-	ruleAnswer
+	ruleRespond
 	ruleMalformed
 	ruleTimeThroughLog
 	ruleEnd // one more than the last rule
@@ -239,7 +239,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			precommit: "{node} holds two different precommits for round {term}. {peer} has signed both.",
 		},
 	},
-	ruleAnswer - 1: {
+	ruleRespond - 1: {
 		ID: "tendermint.answer", Title: "All nodes answer the client",
 		Source:        "Castro and Liskov, Practical Byzantine Fault Tolerance, 1999",
 		Description:   "Each node executes a request once, and answers the client. The client believes an answer when more nodes have given it than can lie.",

@@ -57,8 +57,8 @@ func (s *statement) signatureOutcome() consensus.Statement {
 	return consensus.Precommit
 }
 
-// round contains the statements of one round that a node holds. A liar may have signed several of the same kind. All of
-// them count, because another honest node may have acted on any of them.
+// round contains the statements of one round that a node holds. A Byzantine node may have signed several of the same
+// kind. All of them count, because another honest node may have acted on any of them.
 type round struct {
 	term       consensus.Term
 	statements []statement // in the order of their arrival; only grows
@@ -152,8 +152,9 @@ func (all rounds) within(r termRange) rounds {
 	return all[from:max(from, to)]
 }
 
-// signerStatementsMax is how many statements of one signer a round holds. An honest node signs three, and a liar a few
-// more. But a node that is wiped again and again could sign thousands, and their round would not fit into a message.
+// signerStatementsMax is how many statements of one signer a round holds. An honest node signs three, and a Byzantine
+// node a few more. But a node that is wiped again and again could sign thousands, and their round would not fit into a
+// message.
 const signerStatementsMax = 16
 
 // add adds a statement, and reports whether it did. It ignores a duplicate, and statements beyond signerStatementsMax.

@@ -133,7 +133,7 @@ func (t *Tendermint) handleMessage(m *consensus.Message, out *consensus.Effects)
 	case m.Kind == KindCommand:
 		t.addToPool(body.commands[0], out)
 	case m.Kind == KindStatus:
-		t.answerStatus(m.From, heightOf(m.Term), body.summaries, out)
+		t.responseStatus(m.From, heightOf(m.Term), body.summaries, out)
 	default:
 		for _, s := range body.statements {
 			t.acceptStatement(s, out)

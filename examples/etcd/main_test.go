@@ -99,8 +99,8 @@ func (n *node) compact() {
 	}
 }
 
-// TestStorms looks for a false alarm, and for a state that Parley infers wrongly.
-func TestStorms(t *testing.T) {
+// TestRandomFaults looks for a false alarm, and for a state that Parley infers wrongly.
+func TestRandomFaults(t *testing.T) {
 	seeds := 40
 	if testing.Short() {
 		seeds = 2
@@ -108,7 +108,7 @@ func TestStorms(t *testing.T) {
 	installed, joined := false, false
 	for seed := range uint64(seeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			eachTrace(t, seed, func(c *cluster) { storm(c, seed) }, func(t *testing.T, c *cluster, run *tracetest.Run) {
+			eachTrace(t, seed, func(c *cluster) { faultyRun(c, seed) }, func(t *testing.T, c *cluster, run *tracetest.Run) {
 				compareWithDisks(t, c, run)
 				lines := slices.Collect(bytes.Lines(run.File))
 				late := tracetest.Read(t, slices.Concat(lines[len(lines)/3:]...))
@@ -139,8 +139,8 @@ func nodeByNode(lines [][]byte) (joined []byte) {
 	return joined
 }
 
-// storm mixes commands, partitions, restarts, snapshots and changes of the membership.
-func storm(c *cluster, seed uint64) {
+// faultyRun mixes commands, partitions, restarts, snapshots and changes of the membership.
+func faultyRun(c *cluster, seed uint64) {
 	random := rand.New(rand.NewPCG(seed, 0))
 	anyNode := func() *node { return c.nodes[random.IntN(len(c.nodes))] }
 	for range 150 {

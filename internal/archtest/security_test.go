@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// SECURITY.md names tests for each promise. They must exist, in the packages that it names.
-func TestPromisesHaveTests(t *testing.T) {
+// SECURITY.md names tests for each guarantee. They must exist, in the packages that it names.
+func TestGuaranteesHaveTests(t *testing.T) {
 	text, err := os.ReadFile("../../SECURITY.md")
 	if err != nil {
 		t.Fatal(err)
@@ -18,10 +18,10 @@ func TestPromisesHaveTests(t *testing.T) {
 	_, section, _ := strings.Cut(string(text), "\n| Promise | Test |\n|---|---|\n")
 	table, _, _ := strings.Cut(section, "\n\n")
 	mention := regexp.MustCompile("((?:`\\w+`,? )+)in (?:`([a-z/]+)`|the conformance suite)")
-	for _, promise := range strings.Split(table, "\n") {
-		mentions := mention.FindAllStringSubmatch(promise, -1)
+	for _, guarantee := range strings.Split(table, "\n") {
+		mentions := mention.FindAllStringSubmatch(guarantee, -1)
 		if mentions == nil {
-			t.Errorf("no test is named in %q", promise)
+			t.Errorf("no test is named in %q", guarantee)
 		}
 		for _, m := range mentions {
 			files, _ := filepath.Glob(filepath.Join("../..", cmp.Or(m[2], "server/relay/conformance"), "*.go"))

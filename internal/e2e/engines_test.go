@@ -69,7 +69,7 @@ func (p *tab) click(selector string) {
 	p.do(`document.querySelector(` + quote(selector) + `).click()`)
 }
 
-// The front page, a live room, a figure in an article, an own engine, a real trace and exported figures also work in
+// The front page, a live room, a figure in an article, a plugin, a real trace and exported figures also work in
 // the engines of Firefox and Safari.
 func TestExtendedOtherBrowsers(t *testing.T) {
 	s, exported := Serve(t), exportFigures(t)

@@ -17,12 +17,12 @@ var frameTypes = wire.Union{
 	// Between a tab and the relay.
 	&Hello{}, &Work{}, &Done{}, Forget{}, Bye{}, Probe{}, ProbeReply{}, Knocked{},
 	// Commands.
-	Open{}, OpenLink{}, Advance{}, ActLine{}, Inspect{}, Verify{}, GetLink{}, GetLibrary{}, CheckAnswers{},
-	MeasureFailover{}, TryVariants{}, Hunt{}, Explore{}, Examine{}, LoadFile{},
+	Open{}, OpenLink{}, Advance{}, ActLine{}, Inspect{}, Verify{}, GetLink{}, GetLibrary{}, CheckResponses{},
+	MeasureFailover{}, TryVariants{}, Fuzz{}, ModelCheck{}, Examine{}, LoadFile{},
 	Join{}, Leave{}, Conduct{}, Load{}, GetRun{}, Choose{},
 	// Answers.
 	Ready{}, Opened{}, Source{}, Events{}, Head{}, Acted{}, Refused{}, Failed{}, Detail{}, Wanted{}, Linked{}, Verdict{},
-	Link{}, Library{}, AnswersChecked{}, Failover{}, VariantsTried{}, Hunted{}, Explored{}, Examined{},
+	Link{}, Library{}, ResponsesChecked{}, Failover{}, VariantsTried{}, Fuzzed{}, ModelChecked{}, Examined{},
 	Joined{}, Room{}, Did{}, ConnStatus{}, Past{}, Questions{},
 }
 

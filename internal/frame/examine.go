@@ -9,17 +9,17 @@ import (
 type (
 	// Examine is one task of the judge.
 	Examine struct {
-		Engine               string // a script with the engine, its options and the rules that are off
-		Script               string // for ShortenRun: the Script of a Fault
-		Task                 ExamineTask
-		TrialIndex, RunIndex uint32 // for TryRun; both count from 0
-		Effort               uint32 // multiplies the number of runs; at least 1
+		Engine              string // a script with the engine, its options and the rules that are off
+		Script              string // for ShortenRun: the Script of a Bug
+		Task                ExamineTask
+		TestIndex, RunIndex uint32 // for TryRun; both count from 0
+		Effort              uint32 // multiplies the number of runs; at least 1
 	}
 	// Examined answers Examine.
 	Examined struct {
-		Trials     []Trial // for ListTrials
-		MissReason string  // why the run did not reach the situation of its trial; "": it did
-		Fault      Fault
+		Tests      []Test // for ListTests
+		MissReason string // why the run did not reach the situation of its test; "": it did
+		Bug        Bug
 	}
 )
 
@@ -28,22 +28,22 @@ type ExamineTask uint8
 
 // The tasks of the judge.
 const (
-	ListTrials ExamineTask = iota
-	TryRun                 // execute one run of a trial
-	ShortenRun             // shrink the run of a Fault, and explain it
+	ListTests  ExamineTask = iota
+	TryRun                 // execute one run of a test
+	ShortenRun             // shrink the run of a Bug, and explain it
 )
 
-// Trial is a group of runs that test an engine in one kind of situation.
-type Trial struct {
+// Test is a group of runs that test an engine in one kind of situation.
+type Test struct {
 	ID, Name, Description string
 	RunCount              uint32
-	SkipReason            string // why the trial has no runs; "" if it has some
+	SkipReason            string // why the test has no runs; "" if it has some
 }
 
-// Fault is a run in which an engine does something wrong. The zero value is no fault.
-type Fault struct {
-	Key    string // equal for faults that seem to have the same cause
-	Kind   string // the ID of an invariant, or of another kind of fault
+// Bug is a run in which an engine does something wrong. The zero value is no bug.
+type Bug struct {
+	Key    string // equal for bugs that seem to have the same cause
+	Kind   string // the ID of an invariant, or of another kind of bug
 	Title  string
 	Script string
 	Size   uint32 // grows with the events and actions of the run; a smaller run is easier to understand
@@ -51,7 +51,7 @@ type Fault struct {
 	// The following fields are set only after ShortenRun.
 	Story  []StoryLine // the last line describes the violation
 	Output string      // what the engine printed when it panicked, and where that was
-	Advice string      // the usual cause of such a fault
+	Advice string      // the usual cause of such a bug
 }
 
 // Unexplained is the Key of a violated invariant whose cause is unknown.
@@ -77,7 +77,7 @@ func (l *StoryLine) Sentence(translate func(string) string) string {
 
 // MarkedScript returns the script of the run, with a marker for each important line of the story. The first marker is
 // the moment to show. The error is that of scenario.Parse.
-func (f *Fault) MarkedScript(translate func(string) string) (scenario.Script, error) {
+func (f *Bug) MarkedScript(translate func(string) string) (scenario.Script, error) {
 	script, err := scenario.Parse(f.Script)
 	script.Title = translate(f.Title)
 	for _, line := range f.Story {

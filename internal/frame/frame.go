@@ -2,7 +2,7 @@
 // in one direction, events in the other. The page uses it with the engine in the Web Worker. In a live
 // room, the relay uses it with every tab, and also has the tabs run its nodes. A frame is one encoded message.
 //
-// An own engine is an engine that a user has written (package plugin). A phrase is a text that can be translated
+// A plugin is an engine that a user has written (package plugin). A phrase is a text that can be translated
 // (package phrase).
 //
 // # Where to look
@@ -43,11 +43,11 @@
 //	GetLink           Link
 //	GetLibrary        Library
 //	Verify            Verdict
-//	CheckAnswers      AnswersChecked
+//	CheckResponses      ResponsesChecked
 //	MeasureFailover   Failover
 //	TryVariants       VariantsTried
-//	Hunt              Hunted
-//	Explore           Explored
+//	Fuzz              Fuzzed
+//	ModelCheck           ModelChecked
 //	Examine           Examined
 //	LoadFile          LoadFile
 //	GetRun            Link
@@ -142,9 +142,9 @@ type (
 		Title   string
 		Markers []scenario.Marker
 	}
-	// CheckAnswers asks whether a single machine could have given the answers that clients got. ClientEvents has the events
-	// since the last CheckAnswers. If FromStart is set, it has those from the beginning of the run.
-	CheckAnswers struct {
+	// CheckResponses asks whether a single machine could have given the answers that clients got. ClientEvents has the
+	// events since the last CheckResponses. If FromStart is set, it has those from the beginning of the run.
+	CheckResponses struct {
 		Machine      string
 		FromStart    bool
 		ClientEvents []linearizability.Event
@@ -157,13 +157,13 @@ type (
 		Fault scenario.PartialFault
 		Seed  uint64
 	}
-	// Explore visits states of a small cluster with this setup, for some hundredths of a second. With an empty
+	// ModelCheck visits states of a small cluster with this setup, for some hundredths of a second. With an empty
 	// Script, it continues the last search.
-	Explore struct{ Script string }
-	// Hunt looks for a run with the setup of Script that violates an invariant. If FindStalls is set, it looks for a run
+	ModelCheck struct{ Script string }
+	// Fuzz looks for a run with the setup of Script that violates an invariant. If FindStalls is set, it looks for a run
 	// without progress instead. It searches for some hundredths of a second. With an empty Script, it continues the last
 	// search. The runs have Byzantine nodes or wiped disks if Script has them.
-	Hunt struct {
+	Fuzz struct {
 		Script     string
 		FindStalls bool
 	}
@@ -216,12 +216,12 @@ type (
 	// Refused explains why a command was not carried out, in a sentence.
 	Refused struct {
 		Why string
-		// Script is set if an Open or OpenLink failed only because the file of an own engine is missing. For a
+		// Script is set if an Open or OpenLink failed only because the file of a plugin is missing. For a
 		// recording, Until is then its end.
 		Script string
 		Until  consensus.Time
 	}
-	// LoadFile asks the worker to compile the file of an own engine, which it got from the page. The worker
+	// LoadFile asks the worker to compile the file of a plugin, which it got from the page. The worker
 	// answers with a LoadFile too.
 	LoadFile struct{ Digest uint64 }
 	// Detail answers Inspect.
@@ -256,8 +256,8 @@ type (
 		SameUntil  consensus.Time // up to this time, the run is the same
 		EventCount uint32         // number of events in the comparison
 	}
-	// AnswersChecked answers CheckAnswers with the verdict on the whole run so far.
-	AnswersChecked linearizability.Verdict
+	// ResponsesChecked answers CheckResponses with the verdict on the whole run so far.
+	ResponsesChecked linearizability.Verdict
 	// Failover answers MeasureFailover. Its durations count from the crash, and -1 means that this did not happen.
 	Failover struct {
 		Script        string // the run
@@ -265,15 +265,15 @@ type (
 		UntilElection consensus.Duration // until another node started an election or became leader
 		UntilLeader   consensus.Duration // until another node became leader
 		UntilRequest  consensus.Duration // until a client sent its request to the node that then answered
-		UntilAnswer   consensus.Duration // until that client had the answer
+		UntilResponse consensus.Duration // until that client had the answer
 	}
 	// VariantsTried answers TryVariants. At is when the fault begins.
 	VariantsTried struct {
 		At   consensus.Time
 		Runs []VariantRun
 	}
-	// Explored answers Explore.
-	Explored struct {
+	// ModelChecked answers ModelCheck.
+	ModelChecked struct {
 		StateCount uint32         // the states that were visited
 		Depth      uint32         // the largest number of events on the way to a visited state
 		Done       bool           // the search has ended
@@ -282,8 +282,8 @@ type (
 		MoveCount  uint32         // the moves in that run
 		At         consensus.Time // when that run ends
 	}
-	// Hunted answers Hunt.
-	Hunted struct {
+	// Fuzzed answers Fuzz.
+	Fuzzed struct {
 		RunCount, EventCount uint64         // number of runs that were tried, and of their events
 		RulePairCount        uint64         // number of pairs of rules that followed each other on a node
 		Done                 bool           // the search has ended

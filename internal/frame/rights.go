@@ -15,7 +15,7 @@ func (r Rights) Allows(a *scenario.Action, ownNodes consensus.NodeSet) bool {
 	switch a.Kind {
 	case scenario.Crash, scenario.Restart, scenario.Timeout, scenario.SetClock:
 		return controlsNode
-	case scenario.Cut, scenario.Heal, scenario.SetDial: // only for the member's node or its links, not for the whole cluster
+	case scenario.Cut, scenario.Heal, scenario.SetParameter: // only for the member's node or its links, not for the whole cluster
 		return controlsNode || r >= MayControlNode && ownNodes.Has(a.Peer)
 	case scenario.Pause, scenario.Wake:
 		return r >= MayRequest && a.Node.IsClient() || controlsNode

@@ -12,13 +12,13 @@ func TestEachActionNeedsItsRights(t *testing.T) {
 	for least, actions := range map[Rights][]scenario.Action{
 		MayControlNode: {
 			{Kind: scenario.Crash, Node: 2}, {Kind: scenario.Restart, Node: 2}, {Kind: scenario.Timeout, Node: 2}, {Kind: scenario.SetClock, Node: 2},
-			{Kind: scenario.Cut, Node: 2, Peer: 3}, {Kind: scenario.Heal, Node: 3, Peer: 2}, {Kind: scenario.SetDial, Node: 2},
+			{Kind: scenario.Cut, Node: 2, Peer: 3}, {Kind: scenario.Heal, Node: 3, Peer: 2}, {Kind: scenario.SetParameter, Node: 2},
 			{Kind: scenario.Pause, Node: 2}, {Kind: scenario.Wake, Node: 2},
 		},
 		MayRequest: {{Kind: scenario.Request}, {Kind: scenario.Pause, Node: consensus.Client(1)}, {Kind: scenario.Wake, Node: consensus.Client(1)}},
 		MayAct: {
 			{Kind: scenario.Crash, Node: 3}, {Kind: scenario.Timeout, Node: 3, Peer: 2}, {Kind: scenario.Cut, Node: 1, Peer: 3},
-			{Kind: scenario.Heal}, {Kind: scenario.SetDial}, {Kind: scenario.Pause, Node: 3}, {Kind: scenario.Add, Node: 2},
+			{Kind: scenario.Heal}, {Kind: scenario.SetParameter}, {Kind: scenario.Pause, Node: 3}, {Kind: scenario.Add, Node: 2},
 		},
 	} {
 		for _, a := range actions {

@@ -12,8 +12,8 @@ type Source struct {
 	Format string // "etcd"; "" in a run that has a World
 	Title  string
 	Note   string // a phrase for the visitor: the author's note, or why the file was not read to its end
-	// Foreign is set if the trace was not written by Parley.
-	Foreign bool
+	// Imported is set if the trace was not written by Parley.
+	Imported bool
 	// FromLogs is set if the trace was made from the logs of a real system. Its protocol has no rules. Some fields of its
 	// events are then indexes into the texts, and text 0 is empty:
 	//

@@ -24,7 +24,7 @@ const (
 )
 
 // Extreme returns a random valid script of about two seconds, as an attacker might write it. Its engine and actions are
-// random, and its options and dials are often at their bounds.
+// random, and its options and parameters are often at their bounds.
 func Extreme(seed uint64) string {
 	b := newBuilder(seed)
 	b.addSettings()
@@ -75,7 +75,7 @@ func (b *builder) addSettings() {
 // addDisks gives about a third of the nodes a forged disk, if the format of the engine's disk is known here.
 func (b *builder) addDisks() {
 	forgeDisk, ok := map[string]func() []byte{
-		"raft": b.raftDisk, "multipaxos": b.paxosDisk, "synod": b.paxosDisk, "copying": b.copyingDisk,
+		"raft": b.raftDisk, "multipaxos": b.paxosDisk, "synod": b.paxosDisk, "copying": b.primaryBackupDisk,
 	}[b.protocol.Name]
 	if !ok {
 		return
@@ -134,8 +134,8 @@ func (g generator) operation() string {
 
 // action returns an action of any kind, without its time. Kinds that are listed twice are more likely.
 func (g generator) action() string {
-	dial := pick(g, scenario.DialTable[1:]...) // index 0 is unused
-	value := scenario.FormatDial(dial.Dial, pick(g, dial.Min, dial.Min+1, dial.Max, dial.Default, dial.Default))
+	parameter := pick(g, scenario.ParameterTable[1:]...) // index 0 is unused
+	value := scenario.FormatParameter(parameter.Parameter, pick(g, parameter.Min, parameter.Min+1, parameter.Max, parameter.Default, parameter.Default))
 	link := g.node() + " > " + g.node()
 	message, _, _ := strings.Cut(pick(g, g.protocol.Messages...).Name, " (")
 	nextMessage := " next " + strings.ReplaceAll(message, " ", "-") + " " + link
@@ -152,7 +152,7 @@ func (g generator) action() string {
 		pick(g, "cut "+link, "partition "+g.node()+" | "+g.node()), "heal all",
 		pick(g, "drop"+nextMessage, "copy"+nextMessage, "lie"+nextMessage, "hold"+nextMessage+" 300ms"),
 		pick(g, lie, lie+" to "+g.node()),
-		dial.Name+" "+pick(g, "", g.node(), link)+" "+value, g.option(), pick(g, "on ", "off ")+g.rule(),
+		parameter.Name+" "+pick(g, "", g.node(), link)+" "+value, g.option(), pick(g, "on ", "off ")+g.rule(),
 		"clock "+g.node()+" offset "+pick(g, "-60s", "60s")+" drift "+pick(g, "-100000ppm", "100000ppm"),
 	)
 }
@@ -230,14 +230,14 @@ func (g generator) paxosDisk() []byte {
 	return disk.Encode()
 }
 
-// copyingDisk returns a forged, well-formed disk, with a random takeover and watermark.
-func (g generator) copyingDisk() []byte {
+// primaryBackupDisk returns a forged, well-formed disk, with a random takeover and watermark.
+func (g generator) primaryBackupDisk() []byte {
 	const ( // the format of the disk in package primarybackup
-		mark                                         record.Mark = 0xc0
-		recordTakeover, recordEntry, recordWatermark             = 1, 2, 4
+		mark                                     record.Mark = 0xc0
+		recordView, recordEntry, recordWatermark             = 1, 2, 4
 	)
 	number := func() uint32 { return pick[uint32](g, 0, 1, 3, math.MaxInt32, math.MaxUint32-1, math.MaxUint32) }
-	disk := mark.AppendPair(nil, recordTakeover, number(), 0)
+	disk := mark.AppendPair(nil, recordView, number(), 0)
 	for i := range consensus.Index(g.IntN(5)) {
 		e := g.entry(consensus.Term(number()))
 		disk = mark.AppendEntry(disk, recordEntry, i+1, &e)

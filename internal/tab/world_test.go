@@ -42,17 +42,17 @@ type relay struct {
 
 const runFor = 2 * consensus.Second
 
-func storm(seed uint64) scenario.Setup {
+func faultyRun(seed uint64) scenario.Setup {
 	s := scenario.Defaults()
 	s.Engine, s.Nodes, s.Seed = "raft", 3, seed
-	s.Dials[scenario.LossRate], s.Dials[scenario.Pace] = 50_000, 20_000
-	s.Dials[scenario.DiskTime] = int64(3 * consensus.Millisecond)
-	s.Dials[scenario.TornTail] = scenario.Million / 2
+	s.Parameters[scenario.LossRate], s.Parameters[scenario.Pace] = 50_000, 20_000
+	s.Parameters[scenario.DiskTime] = int64(3 * consensus.Millisecond)
+	s.Parameters[scenario.TornTail] = scenario.Million / 2
 	return s
 }
 
 func newRelay(t *testing.T, seed uint64) *relay {
-	c, err := catalog.Config(storm(seed))
+	c, err := catalog.Config(faultyRun(seed))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -245,7 +245,7 @@ func TestAWorldInTabs(t *testing.T) {
 	for seed := uint64(1); seed <= uint64(runs); seed++ {
 		r := newRelay(t, seed)
 		r.run()
-		c, err := catalog.Config(storm(seed))
+		c, err := catalog.Config(faultyRun(seed))
 		if err != nil {
 			t.Fatal(err)
 		}

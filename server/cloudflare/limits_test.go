@@ -21,11 +21,11 @@ import (
 	"parley/server/room"
 )
 
-// checkLimit lets the addresses of one IPv6 /56 try something until it is refused. Another visitor can still do it.
-func checkLimit(t *testing.T, perMinute int, isAllowed func(from visitor) bool) {
+// checkLimit lets the addresses of one IPv6 /56 try something until it is refused. Another client can still do it.
+func checkLimit(t *testing.T, perMinute int, isAllowed func(from client) bool) {
 	t.Helper()
 	begun := time.Now()
-	for n := 0; isAllowed(visitor(fmt.Sprintf("2001:db8:7:%x::1", n%256))); n++ {
+	for n := 0; isAllowed(client(fmt.Sprintf("2001:db8:7:%x::1", n%256))); n++ {
 		if time.Since(begun) > time.Minute {
 			t.Skip("this machine is too slow to reach the limit")
 		}
@@ -41,7 +41,7 @@ func checkLimit(t *testing.T, perMinute int, isAllowed func(from visitor) bool) 
 func TestExtendedNewRoomsAreLimited(t *testing.T) {
 	l := start(t)
 	t.Parallel()
-	checkLimit(t, 20, func(from visitor) bool {
+	checkLimit(t, 20, func(from client) bool {
 		r, body := ask(t, "POST", l.URL+"/rooms", "nodes 3\n", "CF-Connecting-IP", string(from))
 		if r.StatusCode != http.StatusCreated && r.StatusCode != http.StatusTooManyRequests {
 			t.Fatalf("%d %s", r.StatusCode, body)
@@ -65,17 +65,17 @@ func TestPicturesAreLimited(t *testing.T) {
 		}
 	}
 	millis := 0
-	checkLimit(t, 2, func(from visitor) bool {
+	checkLimit(t, 2, func(from client) bool {
 		millis++
 		r, _ := ask(t, "GET", fmt.Sprintf("%s%s?t=%dms", l.URL, picture, millis), "", "CF-Connecting-IP", string(from))
 		return r.StatusCode == http.StatusOK
 	})
 }
 
-// openLarge returns a room of a maker whose run takes about 11 MiB for each second of growth. Then it goes on quietly.
-func openLarge(t *testing.T, url string, maker visitor, growth consensus.Time) *class {
+// openLarge returns a room of a creator whose run takes about 11 MiB for each second of growth. Then it goes on quietly.
+func openLarge(t *testing.T, url string, creator client, growth consensus.Time) *class {
 	t.Helper()
-	c := openAs(t, url, maker, 1)
+	c := openAs(t, url, creator, 1)
 	c.do(0, frame.Conduct{Verb: frame.Release, Node: 1})
 	// Most of the memory is for messages that do not arrive.
 	const script = "nodes 3\nclients 32\npace 100000/s\nlatency 60s jitter 0ms patience 1ms\nat %v pace 0/s\n"
@@ -170,23 +170,23 @@ func TestUnreadAnswersAreBounded(t *testing.T) {
 func TestExtendedClassCallsTheAPIAtOnce(t *testing.T) {
 	l := start(t) // not in parallel: on a busy machine, the last requests would give up
 	page, school := l.URL+"/r/"+open(t, l.URL, 1).room, newcomer()
-	var pupils sync.WaitGroup
+	var students sync.WaitGroup
 	size := 60
 	if testing.Short() {
 		size = 8 // gate.mjs lets three in at once
 	}
 	for range size {
-		pupils.Go(func() {
+		students.Go(func() {
 			if r, body := ask(t, "GET", page, "", "CF-Connecting-IP", string(school)); r.StatusCode != http.StatusOK {
 				t.Errorf("a pupil gets %d %.200s", r.StatusCode, body)
 			}
 		})
 	}
-	pupils.Wait()
+	students.Wait()
 }
 
 // A stranger keeps many requests waiting. A teacher's request does not wait for all of them.
-func TestOneVisitorDoesNotBlockTheAPI(t *testing.T) {
+func TestOneClientDoesNotBlockTheAPI(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it takes many requests")
 	}
@@ -249,7 +249,7 @@ func TestCostlyMessagesAreLimited(t *testing.T) {
 }
 
 // dialRaw opens a socket to a room. Its client never answers a close frame, because it reads nothing.
-func dialRaw(t *testing.T, url, id string, from visitor) (*websocket.Conn, error) {
+func dialRaw(t *testing.T, url, id string, from client) (*websocket.Conn, error) {
 	ws, _, err := websocket.Dial(t.Context(), url+"/rooms/"+id+"/socket", &websocket.DialOptions{HTTPClient: &http.Client{Transport: from}})
 	if err == nil {
 		t.Cleanup(func() { _ = ws.CloseNow() })
@@ -290,16 +290,16 @@ func TestExtendedLongHeadsAreRefused(t *testing.T) {
 	}
 }
 
-// Two rooms of one maker play as fast as they can. Together they make no more events than the maker's rate allows.
-func TestAMakersWorldsShareOneRate(t *testing.T) {
+// Two rooms of one creator play as fast as they can. Together they make no more events than the creator's rate allows.
+func TestACreatorsWorldsShareOneRate(t *testing.T) {
 	if testing.Short() {
 		t.Skip("it plays long runs")
 	}
 	const burst, perSecond = 200_000, 50_000 // as in room/limits.go
 	l := own(t, folder)
 	t.Parallel()
-	maker := newcomer()
-	rooms := []*class{openAs(t, l.URL, maker, 1), openAs(t, l.URL, maker, 1)}
+	creator := newcomer()
+	rooms := []*class{openAs(t, l.URL, creator, 1), openAs(t, l.URL, creator, 1)}
 	for _, c := range rooms {
 		c.do(0, frame.Conduct{Verb: frame.Release, Node: 1})
 		c.do(0, frame.Load{Script: "nodes 9\nclients 0\noption heartbeat 1ms\n"})

@@ -26,8 +26,8 @@ import (
 // waitMax is a timeout that is reached only on a very busy machine.
 const waitMax = 2 * time.Minute
 
-// visitors counts those that make rooms.
-var visitors atomic.Uint32
+// clients counts those that make rooms.
+var clients atomic.Uint32
 
 // class is a room with a bot at each of its first nodes; the first bot owns it.
 type class struct {
@@ -36,30 +36,30 @@ type class struct {
 	bots []*bot.Bot
 }
 
-// visitor is a client with its own address, as the edge reports it. Each may make a few rooms a minute.
-type visitor string
+// client is a client with its own address, as the edge reports it. Each may make a few rooms a minute.
+type client string
 
 // RoundTrip adds the address to a request.
-func (v visitor) RoundTrip(r *http.Request) (*http.Response, error) {
+func (v client) RoundTrip(r *http.Request) (*http.Response, error) {
 	r = r.Clone(r.Context())
 	r.Header.Set("CF-Connecting-IP", string(v))
 	return http.DefaultTransport.RoundTrip(r)
 }
 
-// newcomer returns a visitor that has made no room yet.
-func newcomer() visitor {
-	n := visitors.Add(1)
-	return visitor(fmt.Sprintf("%d.%d.0.1", 11+n>>8, n&0xff))
+// newcomer returns a client that has made no room yet.
+func newcomer() client {
+	n := clients.Add(1)
+	return client(fmt.Sprintf("%d.%d.0.1", 11+n>>8, n&0xff))
 }
 
-// crowd makes each room as another visitor.
+// crowd makes each room as another client.
 type crowd struct{}
 
 func (crowd) RoundTrip(r *http.Request) (*http.Response, error) {
 	if r.Method == http.MethodPost {
 		return newcomer().RoundTrip(r)
 	}
-	return visitor("10.1.1.1").RoundTrip(r)
+	return client("10.1.1.1").RoundTrip(r)
 }
 
 func open(t *testing.T, url string, bots int) *class {
@@ -67,9 +67,9 @@ func open(t *testing.T, url string, bots int) *class {
 	return openAs(t, url, newcomer(), bots)
 }
 
-func openAs(t *testing.T, url string, maker visitor, bots int) *class {
+func openAs(t *testing.T, url string, creator client, bots int) *class {
 	t.Helper()
-	made, err := bot.CreateRoom(&http.Client{Transport: maker}, url, "nodes 5\nclients 2\nseed 7\n")
+	made, err := bot.CreateRoom(&http.Client{Transport: creator}, url, "nodes 5\nclients 2\nseed 7\n")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -350,7 +350,7 @@ func resident(t *testing.T, l *Local) int {
 	return n
 }
 
-// TestExtendedConnectionsAreLimited opens connections until the visitor has to wait, and then one from somewhere else.
+// TestExtendedConnectionsAreLimited opens connections until the client has to wait, and then one from somewhere else.
 func TestExtendedConnectionsAreLimited(t *testing.T) {
 	l := start(t)
 	t.Parallel()

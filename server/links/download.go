@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"parley/internal/phrase"
-	"parley/server/internal/answer"
+	"parley/server/internal/respond"
 	"parley/server/picture/offline"
 	"parley/server/picture/poster"
 )
@@ -34,13 +34,13 @@ func (h *Handler) serveDownload(w http.ResponseWriter, r *http.Request, id strin
 		return refusal
 	}
 	if err != nil {
-		return answer.Refuse(http.StatusUnprocessableEntity, phrase.Format("This run cannot be a page of its own: {1}.", err))
+		return respond.Refuse(http.StatusUnprocessableEntity, phrase.Format("This run cannot be a page of its own: {1}.", err))
 	}
 	return h.whileSending(r, len(before)+len(after), func() error {
 		// It is sent as a file, because this site's Content-Security-Policy would block its scripts.
 		w.Header().Set("Content-Disposition", `attachment; filename="`+id+`.html"`)
 		w.Header().Set("Content-Type", "application/octet-stream")
-		answer.Send(w, r, http.StatusOK, before, programs, after)
+		respond.Send(w, r, http.StatusOK, before, programs, after)
 		return nil
 	})
 }
@@ -73,7 +73,7 @@ func Figure(
 	if err != nil {
 		return figure, err
 	}
-	page, err := answer.ParsePage("the page for iframes", embed, embedSlots...)
+	page, err := respond.ParsePage("the page for iframes", embed, embedSlots...)
 	if err != nil {
 		return figure, err
 	}

@@ -33,7 +33,7 @@ func FuzzParseLook(f *testing.F) {
 	})
 }
 
-// FuzzOEmbed asks how to embed any address. Only addresses of this site get an answer, which contains exactly one
+// FuzzOEmbed asks how to embed any address. Only addresses of this site get a response, which contains exactly one
 // element.
 func FuzzOEmbed(f *testing.F) {
 	h := mounted(f, testConfig())
@@ -47,7 +47,7 @@ func FuzzOEmbed(f *testing.F) {
 		r, body := ask(h, "GET", "/oembed?url="+url.QueryEscape(address), "", "Accept", "text/html")
 		switch r.StatusCode {
 		case 200:
-			var o richAnswer
+			var o richResponse
 			if err := json.Unmarshal([]byte(body), &o); err != nil || !strings.HasPrefix(strings.ToLower(address), "https://parley.example") || strings.Count(o.HTML, "<") != 2 {
 				t.Errorf("%q can be embedded: %s", address, body)
 			}

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"parley/internal/phrase"
-	"parley/server/internal/answer"
+	"parley/server/internal/client"
 	"parley/server/internal/limit"
-	"parley/server/internal/visitor"
+	"parley/server/internal/respond"
 	"parley/server/picture/offline"
 	"parley/server/picture/poster"
 )
@@ -39,38 +39,38 @@ type Config struct {
 	// PlaygroundHTML is the main page, and EmbedHTML is the page for iframes on other sites (see page.go).
 	PlaygroundHTML, EmbedHTML []byte
 	// Address gives the public address of the site.
-	Address visitor.Address
-	// CreateLimit limits how often a visitor may create a link; nil means no limit.
-	CreateLimit visitor.Limiter
+	Address client.Address
+	// CreateLimit limits how often a client may create a link; nil means no limit.
+	CreateLimit client.Limiter
 	// LongWork is for pictures and files, which can take seconds. ShortWork is for reading a link and compressing a
 	// page. They have separate queues, so that a page never waits behind a picture.
 	LongWork, ShortWork Work
 	// OnError gets the errors that concern the operator, such as a full disk. If it is nil, they are dropped.
 	OnError func(error)
-	// ClientOf identifies the visitor who sent a request. If it is nil, the connection's address is used.
+	// ClientOf identifies the client who sent a request. If it is nil, the connection's address is used.
 	ClientOf func(*http.Request) string
-	// Gzip compresses an answer. It is nil if a proxy in front of the server does that.
+	// Gzip compresses a response. It is nil if a proxy in front of the server does that.
 	Gzip func([]byte) []byte
 }
 
 // Handler answers for short links, embeds and oEmbed. Mount adds it to a mux.
 type Handler struct {
 	config             Config
-	playgroundTemplate answer.Page
-	embedTemplate      answer.Page
-	recordingPost      answer.Post
+	playgroundTemplate respond.Page
+	embedTemplate      respond.Page
+	recordingPost      respond.Post
 	pictures           pictureCache
 	offlinePrograms    func() ([]byte, error) // returns the script that all downloads of figures share
-	bytesInFlight      limit.Usage            // of large answers that are being sent, see whileSending
+	bytesInFlight      limit.Usage            // of large responses that are being sent, see whileSending
 }
 
 // New returns a handler. The error says what is wrong with the pages.
 func New(c Config) (*Handler, error) {
 	if c.ClientOf == nil {
-		c.ClientOf = visitor.ClientByConnection
+		c.ClientOf = client.ByConnection
 	}
-	h := &Handler{config: c, recordingPost: answer.Post{
-		BytesMax: RecordingBytesMax, Throttle: visitor.ForRequests(c.CreateLimit, c.ClientOf),
+	h := &Handler{config: c, recordingPost: respond.Post{
+		BytesMax: RecordingBytesMax, Throttle: client.ForRequests(c.CreateLimit, c.ClientOf),
 		WrongMethod:   "A recording is sent to this address (POST) to get a short link.",
 		ForeignOrigin: "Short links are made from the playground's own pages, not by another site in a visitor's name.",
 		TooLarge: phrase.Format(
@@ -89,18 +89,18 @@ func New(c Config) (*Handler, error) {
 	}
 	h.offlinePrograms = sync.OnceValues((&offline.Figure{ReadSiteFile: c.ReadSiteFile, Page: c.EmbedHTML}).Programs)
 	var err error
-	if h.playgroundTemplate, err = answer.ParsePage("the playground", c.PlaygroundHTML, pageSlots...); err != nil {
+	if h.playgroundTemplate, err = respond.ParsePage("the playground", c.PlaygroundHTML, pageSlots...); err != nil {
 		return nil, err
 	}
-	h.embedTemplate, err = answer.ParsePage("the page for iframes", c.EmbedHTML, embedSlots...)
+	h.embedTemplate, err = respond.ParsePage("the page for iframes", c.EmbedHTML, embedSlots...)
 	return h, err
 }
 
 // Mount adds the handler's addresses to a mux.
 func (h *Handler) Mount(mux *http.ServeMux) {
-	for pattern, handle := range map[string]answer.Handler{
-		"/s": h.createLink, "/s/{name}": answer.ReadOnly(h.serveLink), "/embed": answer.ReadOnly(h.serveEmbed),
-		"/oembed": answer.ReadOnly(h.serveOEmbed), "/poster.svg": answer.ReadOnly(h.servePlaceholder),
+	for pattern, handle := range map[string]respond.Handler{
+		"/s": h.createLink, "/s/{name}": respond.ReadOnly(h.serveLink), "/embed": respond.ReadOnly(h.serveEmbed),
+		"/oembed": respond.ReadOnly(h.serveOEmbed), "/poster.svg": respond.ReadOnly(h.servePlaceholder),
 	} {
 		mux.Handle(pattern, handle)
 	}
@@ -110,7 +110,7 @@ func (h *Handler) Mount(mux *http.ServeMux) {
 // address.
 func (h *Handler) createLink(w http.ResponseWriter, r *http.Request) error {
 	if h.config.Store == nil {
-		return answer.Refuse(http.StatusServiceUnavailable,
+		return respond.Refuse(http.StatusServiceUnavailable,
 			"This server keeps no short links: it was started without a folder for them (-data). The full link works everywhere.")
 	}
 	text, err := h.recordingPost.Read(w, r)
@@ -122,23 +122,23 @@ func (h *Handler) createLink(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	if len(run.Link) > RecordingBytesMax {
-		return answer.Refuse(http.StatusRequestEntityTooLarge, phrase.Format(
+		return respond.Refuse(http.StatusRequestEntityTooLarge, phrase.Format(
 			"As a link, this recording has {1} characters; a short one takes at most {2}. Keep it as a file.",
 			len(run.Link), RecordingBytesMax))
 	}
 	id, err := Save(r.Context(), h.config.Store, []byte(run.Link), h.config.ClientOf(r))
 	switch {
 	case errors.Is(err, ErrFull):
-		return answer.Refuse(http.StatusInsufficientStorage,
+		return respond.Refuse(http.StatusInsufficientStorage,
 			"This server has no room for more short links. The full link works everywhere.")
 	case err != nil:
 		h.reportFailure("keep a short link", err)
-		return answer.Refuse(http.StatusInternalServerError,
+		return respond.Refuse(http.StatusInternalServerError,
 			"The server could not keep the link. That is not your fault. The full link works everywhere.")
 	}
 	address := h.config.Address.OriginOf(r) + "/s/" + id
 	w.Header().Set("Location", address)
-	answer.Send(w, r, http.StatusCreated, answer.MustJSON(struct {
+	respond.Send(w, r, http.StatusCreated, respond.MustJSON(struct {
 		ID  string `json:"id"`
 		URL string `json:"url"`
 	}{id, address}))
@@ -161,7 +161,7 @@ func (h *Handler) serveLink(w http.ResponseWriter, r *http.Request) error {
 	case err != nil:
 		return err
 	case extension != "":
-		return answer.Refuse(http.StatusNotFound, "A run can be had as a page, .svg, .png, .json or .html, and in no other form.")
+		return respond.Refuse(http.StatusNotFound, "A run can be had as a page, .svg, .png, .json or .html, and in no other form.")
 	}
 	return h.servePlayground(w, r, id, run)
 }
@@ -179,11 +179,11 @@ func (h *Handler) serveJSON(w http.ResponseWriter, r *http.Request, id string) e
 	if err != nil {
 		return err
 	}
-	answer.AllowAnyOrigin(w.Header())
-	return h.sendAnswer(w, r, answer.JSON, document, cacheControl)
+	respond.AllowAnyOrigin(w.Header())
+	return h.sendResponse(w, r, respond.JSON, document, cacheControl)
 }
 
-// reportFailure reports an error that is not the visitor's fault.
+// reportFailure reports an error that is not the client's fault.
 func (h *Handler) reportFailure(action string, err error) {
 	if h.config.OnError != nil {
 		h.config.OnError(fmt.Errorf("%s: %w", action, err))
@@ -192,17 +192,17 @@ func (h *Handler) reportFailure(action string, err error) {
 
 // busyRefusal returns the refusal for a request that has to be repeated after some time.
 func busyRefusal(wait time.Duration) error {
-	return &answer.Refusal{
+	return &respond.Refusal{
 		Status: http.StatusServiceUnavailable, RetryAfter: wait,
 		Reason: "This server is busy, or has worked much for you in the last minute. Try again a little later.",
 	}
 }
 
 // Work is a queue for processor time. A call waits for the request's turn, calls f and returns 0. Or it refuses
-// the request, and returns how long the visitor has to wait before the next try. With a nil Work, f is called at once.
+// the request, and returns how long the client has to wait before the next try. With a nil Work, f is called at once.
 type Work func(r *http.Request, f func()) (wait time.Duration)
 
-// do calls f, or returns an *answer.Refusal.
+// do calls f, or returns an *respond.Refusal.
 func (w Work) do(r *http.Request, f func()) error {
 	if w == nil {
 		f()
@@ -212,19 +212,19 @@ func (w Work) do(r *http.Request, f func()) error {
 	return nil
 }
 
-// readRun reads a recording. The error is an *answer.Refusal; for an invalid recording, it has the given status,
+// readRun reads a recording. The error is an *respond.Refusal; for an invalid recording, it has the given status,
 // and its text is format with the cause as {1}.
 func (h *Handler) readRun(r *http.Request, text string, status int, format string) (run Run, err error) {
 	if refusal := h.config.ShortWork.do(r, func() { run, err = h.config.Read(text) }); refusal != nil {
 		return Run{}, refusal
 	}
 	if err != nil {
-		return Run{}, answer.Refuse(status, phrase.Format(format, err))
+		return Run{}, respond.Refuse(status, phrase.Format(format, err))
 	}
 	return run, nil
 }
 
-// findRun returns the run of a short link. The error is an *answer.Refusal.
+// findRun returns the run of a short link. The error is an *respond.Refusal.
 func (h *Handler) findRun(r *http.Request, id string) (found Run, err error) {
 	if run, ok := h.config.FindScenario(id); ok {
 		return run, nil
@@ -239,7 +239,7 @@ const workTimeMax = 5 * time.Second
 
 // workOnRun waits for a turn in the queue, and calls f with the run of a short link. It parses the recording only in
 // that turn, because a parsed run can take megabytes, and many requests may be waiting in the queue.
-// The error is an *answer.Refusal.
+// The error is an *respond.Refusal.
 func (h *Handler) workOnRun(work Work, r *http.Request, id string, f func(context.Context, Run)) error {
 	callWithTimeout := func(run Run) {
 		ctx, cancel := context.WithTimeout(r.Context(), workTimeMax)
@@ -256,7 +256,7 @@ func (h *Handler) workOnRun(work Work, r *http.Request, id string, f func(contex
 	refusal := work.do(r, func() {
 		run, readErr := h.config.Read(string(content))
 		if readErr != nil {
-			err = answer.Refuse(http.StatusInternalServerError,
+			err = respond.Refuse(http.StatusInternalServerError,
 				phrase.Format("This version of Parley cannot read the recording of this link: {1}.", readErr))
 			return
 		}
@@ -265,28 +265,28 @@ func (h *Handler) workOnRun(work Work, r *http.Request, id string, f func(contex
 	return cmp.Or(refusal, err)
 }
 
-// loadRecording returns what is stored for a short link. The error is an *answer.Refusal.
+// loadRecording returns what is stored for a short link. The error is an *respond.Refusal.
 func (h *Handler) loadRecording(r *http.Request, id string) ([]byte, error) {
 	if !isID(id) {
-		return nil, answer.Refuse(http.StatusNotFound, phrase.Format(
+		return nil, respond.Refuse(http.StatusNotFound, phrase.Format(
 			"This is not a short link: it needs at least {1} letters, digits, - and _ after /s/. It may have been cut off.",
 			idLengthMin))
 	}
 	if h.config.Store == nil {
-		return nil, answer.Refuse(http.StatusNotFound, "This server keeps no short links.")
+		return nil, respond.Refuse(http.StatusNotFound, "This server keeps no short links.")
 	}
 	content, err := h.config.Store.Get(r.Context(), id)
 	switch {
 	case errors.Is(err, ErrNotFound):
-		return nil, answer.Refuse(http.StatusNotFound,
+		return nil, respond.Refuse(http.StatusNotFound,
 			"There is no run under this short link here. It may have been mistyped, or made on another server.")
 	case err != nil:
 		h.reportFailure("look up a short link", err)
-		return nil, answer.Refuse(http.StatusInternalServerError,
+		return nil, respond.Refuse(http.StatusInternalServerError,
 			"The server could not look the link up. That is not your fault. Try again.")
 	case !MatchesID(id, content):
 		h.reportFailure("look up a short link", phrase.Errorf("the file has another recording under {1}", id))
-		return nil, answer.Refuse(http.StatusInternalServerError, "The recording of this link is damaged, so it is not shown.")
+		return nil, respond.Refuse(http.StatusInternalServerError, "The recording of this link is damaged, so it is not shown.")
 	}
 	return content, nil
 }

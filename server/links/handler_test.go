@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/server/internal/visitor"
+	"parley/server/internal/client"
 )
 
 // TestKeepAndShow makes a link and fetches each of its forms.
@@ -158,14 +158,14 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-func TestAWrongLookIsRefusedInTheLanguageOfTheVisitor(t *testing.T) {
+func TestAWrongLookIsRefusedInTheLanguageOfTheClient(t *testing.T) {
 	_, body := ask(mounted(t, testConfig()), "GET", "/embed?theme=pink", "", "Accept", "text/html", "Accept-Language", "zh")
 	if !strings.Contains(body, "只能是以下之一") {
 		t.Errorf("the page is %s", body)
 	}
 }
 
-// TestForeignPages shows that a page elsewhere cannot make links in a visitor's name.
+// TestForeignPages shows that a page elsewhere cannot make links in a client's name.
 func TestForeignPages(t *testing.T) {
 	h := mounted(t, testConfig())
 	for header, status := range map[string]int{"cross-site": 403, "same-site": 403, "same-origin": 201, "none": 201} {
@@ -182,9 +182,9 @@ func TestForeignPages(t *testing.T) {
 func TestLimit(t *testing.T) {
 	now := time.Unix(1_000_000, 0)
 	c := testConfig()
-	limit := &visitor.Limit{Burst: 3, Every: 10 * time.Second, Now: func() time.Time { return now }}
+	limit := &client.Limit{Burst: 3, Every: 10 * time.Second, Now: func() time.Time { return now }}
 	c.CreateLimit = limit
-	c.ClientOf = visitor.ClientByForwardedFor
+	c.ClientOf = client.ByForwardedFor
 	h := mounted(t, c)
 	n := 0
 	post := func(client string) *http.Response {
@@ -220,7 +220,7 @@ func TestLimit(t *testing.T) {
 	expect("::ffff:192.0.2.1", 429)  // an IPv4 address written as IPv6
 }
 
-// A visitor who has used up their share of the processor is told when to try again.
+// A client who has used up their share of the processor is told when to try again.
 func TestBusy(t *testing.T) {
 	c := testConfig()
 	id := keepRun(t, mounted(t, c), "run one")
@@ -285,7 +285,7 @@ func TestCollision(t *testing.T) {
 // TestOrigin shows where links point when no origin was set.
 func TestOrigin(t *testing.T) {
 	c := testConfig()
-	c.Address = visitor.Address{}
+	c.Address = client.Address{}
 	h := mounted(t, c)
 	_, body := ask(h, "POST", "/s", "run one")
 	if !strings.Contains(body, `"url":"http://example.com/s/`) {

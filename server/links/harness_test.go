@@ -12,8 +12,8 @@ import (
 	"sync"
 	"testing"
 
-	"parley/server/internal/answer"
-	"parley/server/internal/visitor"
+	"parley/server/internal/client"
+	"parley/server/internal/respond"
 	"parley/server/picture/poster"
 )
 
@@ -69,7 +69,7 @@ func readTest(text string) (Run, error) {
 	return Run{
 		HasOtherEpoch: title == "of old",
 		Title:         title, Description: "Says " + title, Link: "x" + url.QueryEscape(title),
-		JSON: func() []byte { return answer.MustJSON(map[string]string{"title": title}) },
+		JSON: func() []byte { return respond.MustJSON(map[string]string{"title": title}) },
 	}, nil
 }
 
@@ -98,7 +98,7 @@ func testConfig() Config {
 		},
 		DrawCard:     func(_ context.Context, run Run, l Look) ([]byte, error) { return []byte("PNG " + run.Title + l.T), nil },
 		ReadSiteFile: func(name string) ([]byte, error) { return nil, errors.New("there is no " + name) },
-		Address:      visitor.Address{Origin: "https://parley.example"},
+		Address:      client.Address{Origin: "https://parley.example"},
 	}
 }
 

@@ -14,7 +14,7 @@
 //	run.go      the title, the description and the pictures of a recording or a scenario
 //	download.go a run as a page that needs no server
 //	look.go     the parameters of an address: the moment, the view, the theme
-//	send.go     compression, and the memory limit for answers to slow readers
+//	send.go     compression, and the memory limit for responses to slow readers
 //	cache.go    the most recently drawn pictures
 package links
 
@@ -43,8 +43,8 @@ const (
 type Store interface {
 	// Put keeps content under an ID. When it returns nil, the content survives a crash as far as the store can do that.
 	// If the ID has other content, Put returns ErrIDTaken. A full store may evict links, and returns ErrFull if it cannot
-	// make space. maker identifies the visitor, so that one visitor cannot take all the space.
-	Put(ctx context.Context, id string, content []byte, maker string) error
+	// make space. creator identifies the client, so that one client cannot take all the space.
+	Put(ctx context.Context, id string, content []byte, creator string) error
 	// Get returns the content of an ID, or ErrNotFound. The link then counts as opened. The caller
 	// may change the bytes.
 	Get(ctx context.Context, id string) ([]byte, error)
@@ -59,10 +59,10 @@ var (
 
 // Save puts content into a store and returns its ID: the beginning of its hash, long enough to differ from all other
 // IDs. The error is that of Store.Put.
-func Save(ctx context.Context, s Store, content []byte, maker string) (id string, err error) {
+func Save(ctx context.Context, s Store, content []byte, creator string) (id string, err error) {
 	hash := longestID(content)
 	for n := idLengthMin; n <= idLengthMax; n++ {
-		if err = s.Put(ctx, hash[:n], content, maker); !errors.Is(err, ErrIDTaken) {
+		if err = s.Put(ctx, hash[:n], content, creator); !errors.Is(err, ErrIDTaken) {
 			return hash[:n], err
 		}
 	}

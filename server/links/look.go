@@ -41,7 +41,7 @@ const (
 	viewBytesMax = 64
 )
 
-// ParseLook reads the parameters of an address and ignores unknown ones. The error is a whole sentence for a visitor.
+// ParseLook reads the parameters of an address and ignores unknown ones. The error is a whole sentence for a client.
 func ParseLook(q url.Values) (Look, error) {
 	var l Look
 	for _, f := range l.allFields() {

@@ -9,7 +9,7 @@ import (
 
 	"parley/consensus/sim/replay"
 	"parley/internal/phrase"
-	"parley/server/internal/answer"
+	"parley/server/internal/respond"
 	"parley/server/picture/poster"
 )
 
@@ -22,8 +22,8 @@ const (
 // oembedCacheSeconds is how long other sites may cache an oEmbed answer.
 const oembedCacheSeconds = 24 * 60 * 60
 
-// richAnswer is an oEmbed answer (oembed.com, section 2.3.4.4).
-type richAnswer struct {
+// richResponse is an oEmbed answer (oembed.com, section 2.3.4.4).
+type richResponse struct {
 	Version         string `json:"version"`
 	Type            string `json:"type"`
 	Title           string `json:"title"`
@@ -42,7 +42,7 @@ type richAnswer struct {
 func (h *Handler) serveOEmbed(w http.ResponseWriter, r *http.Request) error {
 	query := r.URL.Query()
 	if format := query.Get("format"); format != "" && format != "json" { // section 2.3.2
-		return answer.Refuse(http.StatusNotImplemented, "oEmbed is answered as JSON here (format=json).")
+		return respond.Refuse(http.StatusNotImplemented, "oEmbed is answered as JSON here (format=json).")
 	}
 	width, err := boundedSize(query, "maxwidth", embedWidth)
 	if err != nil {
@@ -59,7 +59,7 @@ func (h *Handler) serveOEmbed(w http.ResponseWriter, r *http.Request) error {
 	}
 	look, err := ParseLook(address.Query())
 	if err != nil {
-		return answer.Refuse(http.StatusNotFound, phrase.Of(err))
+		return respond.Refuse(http.StatusNotFound, phrase.Of(err))
 	}
 	embedded, err := h.embeddingOf(r, address, look)
 	if err != nil {
@@ -67,35 +67,35 @@ func (h *Handler) serveOEmbed(w http.ResponseWriter, r *http.Request) error {
 	}
 	run := embedded.run.translated(look.Lang)
 	if run.needsEngineFile() {
-		return answer.Refuse(http.StatusNotFound, phrase.Format("This run cannot be embedded: {1}.", errNoFigure))
+		return respond.Refuse(http.StatusNotFound, phrase.Format("This run cannot be embedded: {1}.", errNoFigure))
 	}
 	height := min(heightMax, poster.FigureHeight(&run.Script, look.WithScenarioView(&run).View, look.Mode == "play", width))
-	answer.AllowAnyOrigin(w.Header())
-	document := answer.MustJSON(embedded.toRichAnswer(origin, run.Title, width, height))
-	return h.sendAnswer(w, r, answer.JSON, document, "public, max-age=3600")
+	respond.AllowAnyOrigin(w.Header())
+	document := respond.MustJSON(embedded.toRichResponse(origin, run.Title, width, height))
+	return h.sendResponse(w, r, respond.JSON, document, "public, max-age=3600")
 }
 
-// boundedSize returns size, or the value of the named parameter if that is smaller. The error is an *answer.Refusal.
+// boundedSize returns size, or the value of the named parameter if that is smaller. The error is an *respond.Refusal.
 func boundedSize(query url.Values, name string, size int) (int, error) {
 	if query.Get(name) == "" {
 		return size, nil
 	}
 	bound, err := strconv.Atoi(query.Get(name))
 	if err != nil || bound < embedSizeMin {
-		return 0, answer.Refuse(http.StatusBadRequest,
+		return 0, respond.Refuse(http.StatusBadRequest,
 			phrase.Format("{1} is a number of pixels, at least {2}.", name, embedSizeMin))
 	}
 	return min(size, bound), nil
 }
 
-// parseSiteAddress parses the address to embed, which must have the site's origin. The error is an *answer.Refusal.
+// parseSiteAddress parses the address to embed, which must have the site's origin. The error is an *respond.Refusal.
 func parseSiteAddress(text, origin string) (*url.URL, error) {
 	if text == "" {
-		return nil, answer.Refuse(http.StatusBadRequest, "oEmbed needs the address to embed (url=…).")
+		return nil, respond.Refuse(http.StatusBadRequest, "oEmbed needs the address to embed (url=…).")
 	}
 	address, err := url.Parse(text)
 	if err != nil || address.Scheme+"://"+address.Host != origin || address.User != nil {
-		return nil, answer.Refuse(http.StatusNotFound, phrase.Format("The address to embed is not of this site ({1}).", origin))
+		return nil, respond.Refuse(http.StatusNotFound, phrase.Format("The address to embed is not of this site ({1}).", origin))
 	}
 	return address, nil
 }
@@ -106,11 +106,11 @@ type embedding struct {
 	pagePath, thumbnailPath string
 }
 
-// toRichAnswer returns the oEmbed answer with an iframe of this size in CSS pixels.
-func (e *embedding) toRichAnswer(origin, title string, width, height int) richAnswer {
-	iframe := answer.Tag("iframe", "src", origin+e.pagePath, "title", title,
+// toRichResponse returns the oEmbed answer with an iframe of this size in CSS pixels.
+func (e *embedding) toRichResponse(origin, title string, width, height int) richResponse {
+	iframe := respond.Tag("iframe", "src", origin+e.pagePath, "title", title,
 		"width", strconv.Itoa(width), "height", strconv.Itoa(height), "loading", "lazy", "style", "border:0;max-width:100%")
-	return richAnswer{
+	return richResponse{
 		Version: "1.0", Type: "rich", Title: title,
 		ProviderName: "Parley", ProviderURL: origin + "/", CacheAge: oembedCacheSeconds,
 		HTML: strings.TrimSpace(iframe) + "</iframe>", Width: width, Height: height,
@@ -118,7 +118,7 @@ func (e *embedding) toRichAnswer(origin, title string, width, height int) richAn
 	}
 }
 
-// embeddingOf finds the run of a short or a full link of this site. The error is an *answer.Refusal.
+// embeddingOf finds the run of a short or a full link of this site. The error is an *respond.Refusal.
 func (h *Handler) embeddingOf(r *http.Request, address *url.URL, look Look) (embedding, error) {
 	params := look.Query()
 	if id, ok := strings.CutPrefix(address.Path, "/s/"); ok {
@@ -130,7 +130,7 @@ func (h *Handler) embeddingOf(r *http.Request, address *url.URL, look Look) (emb
 	link := address.Fragment
 	isFrontPage := address.Path == "/" || address.Path == ""
 	if !isFrontPage || link == "" || strings.ContainsAny(link, " \n") {
-		return embedding{}, answer.Refuse(http.StatusNotFound, "There is no run at this address that could be embedded.")
+		return embedding{}, respond.Refuse(http.StatusNotFound, "There is no run at this address that could be embedded.")
 	}
 	run, err := h.runOfLink(r, link)
 	e := embedding{run, withQuery("/embed", params) + "#" + run.Link, "/poster.svg"}
@@ -140,7 +140,7 @@ func (h *Handler) embeddingOf(r *http.Request, address *url.URL, look Look) (emb
 	return e, err
 }
 
-// runOfLink returns the run of a full link; the error is an *answer.Refusal.
+// runOfLink returns the run of a full link; the error is an *respond.Refusal.
 func (h *Handler) runOfLink(r *http.Request, link string) (Run, error) {
 	if a, err := replay.ParseAddress(link); err == nil && a.Scenario != "" {
 		if run, ok := h.config.FindScenario(a.Scenario); ok {

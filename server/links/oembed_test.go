@@ -12,7 +12,7 @@ import (
 func TestOEmbed(t *testing.T) {
 	h := mounted(t, testConfig())
 	id := keepRun(t, h, "run one & two")
-	embed := func(address string, more string) (o richAnswer) {
+	embed := func(address string, more string) (o richResponse) {
 		t.Helper()
 		r, body := ask(h, "GET", "/oembed?url="+url.QueryEscape(address)+more, "")
 		if err := json.Unmarshal([]byte(body), &o); r.StatusCode != 200 || err != nil || o.Version != "1.0" || o.Type != "rich" || o.Title != "one & two" {

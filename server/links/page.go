@@ -8,21 +8,21 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/server/internal/answer"
+	"parley/server/internal/respond"
 	"parley/server/picture/raster"
 )
 
 var (
 	// pageSlots are the places in the playground that are filled: the title, the description,
 	// and the meta tags from which chat apps make a preview.
-	pageSlots = []answer.Slot{
+	pageSlots = []respond.Slot{
 		{Before: "<title>", After: "</title>"},
 		{Before: `<meta name="description" content="`, After: `"`},
 		{Before: ">", After: `<meta name="theme-color"`},
 	}
 	// embedSlots are the places in the page for iframes that are filled: the title, the rest of
 	// the head, the run's name, the link to the playground, the poster and its description.
-	embedSlots = []answer.Slot{
+	embedSlots = []respond.Slot{
 		{Before: "<title>", After: "</title>"},
 		{Before: `<meta name="robots" content="noindex">`},
 		{Before: `id="name">`, After: "<"},
@@ -45,12 +45,12 @@ func (h *Handler) servePlayground(w http.ResponseWriter, r *http.Request, id str
 	}
 	run = run.translated(look.Lang) // chats show the title in the language of the link
 	head := "\n" + run.previewTags(h.config.Address.OriginOf(r), id, look)
-	if run.scenarioName() == "" { // search engines must not list texts that visitors have written
+	if run.scenarioName() == "" { // search engines must not list texts that clients have written
 		head += metaTag("robots", "noindex")
 	}
 	head += run.recordingTag()
 	page := h.playgroundTemplate.Fill(html.EscapeString(run.Title)+" – Parley", html.EscapeString(run.Description), head)
-	return h.sendAnswer(w, r, answer.HTML, page, "no-cache")
+	return h.sendResponse(w, r, respond.HTML, page, "no-cache")
 }
 
 // previewTags returns the elements from which chat apps and other sites make a preview of a short link.
@@ -58,8 +58,8 @@ func (r *Run) previewTags(origin, id string, look Look) string {
 	shortLink := origin + "/s/" + id
 	address := withQuery(shortLink, look.Query())
 	oembedURL := origin + "/oembed?" + url.Values{"format": {"json"}, "url": {address}}.Encode()
-	return answer.Tag("link", "rel", "canonical", "href", shortLink) +
-		answer.Tag("link", "rel", "alternate", "type", "application/json+oembed", "title", r.Title, "href", oembedURL) +
+	return respond.Tag("link", "rel", "canonical", "href", shortLink) +
+		respond.Tag("link", "rel", "alternate", "type", "application/json+oembed", "title", r.Title, "href", oembedURL) +
 		metaTag("og:type", "website") +
 		metaTag("og:site_name", "Parley") +
 		metaTag("og:title", r.Title) +
@@ -76,9 +76,9 @@ func (r *Run) previewTags(origin, id string, look Look) string {
 // metaTag returns a meta element. Those of Open Graph (og:) have their name in the attribute "property".
 func metaTag(name, content string) string {
 	if strings.HasPrefix(name, "og:") {
-		return answer.Tag("meta", "property", name, "content", content)
+		return respond.Tag("meta", "property", name, "content", content)
 	}
-	return answer.Tag("meta", "name", name, "content", content)
+	return respond.Tag("meta", "name", name, "content", content)
 }
 
 // lessonStepPattern matches the name of a lesson with an optional step, such as leader-crash/3.
@@ -98,10 +98,10 @@ func (h *Handler) serveEmbed(w http.ResponseWriter, r *http.Request) error {
 		nameAndStep, name := lesson[0], lesson[1]
 		page := h.embedTemplate.Fill("Parley", "", "Parley", "/learn/"+nameAndStep, "/learn/"+name+".svg",
 			"A lesson on a cluster")
-		return h.sendAnswer(w, r, answer.HTML, page, "no-cache")
+		return h.sendResponse(w, r, respond.HTML, page, "no-cache")
 	}
 	if id == "" {
-		return h.sendAnswer(w, r, answer.HTML, h.embedTemplate.Fill(), "no-cache")
+		return h.sendResponse(w, r, respond.HTML, h.embedTemplate.Fill(), "no-cache")
 	}
 	run, err := h.findRun(r, id)
 	if err != nil {
@@ -111,7 +111,7 @@ func (h *Handler) serveEmbed(w http.ResponseWriter, r *http.Request) error {
 	defaults := Look{}.WithScenarioView(&run).Query().Encode()
 	playgroundURL, posterURL := withQuery("/s/"+id, look.Query()), withQuery("/s/"+id+".svg", look.Query())
 	page := run.fillEmbedPage(h.embedTemplate, defaults, playgroundURL, posterURL)
-	return h.sendAnswer(w, r, answer.HTML, page, "no-cache")
+	return h.sendResponse(w, r, respond.HTML, page, "no-cache")
 }
 
 // withQuery returns an address with parameters, if there are any.
@@ -124,7 +124,7 @@ func withQuery(address string, q url.Values) string {
 
 // fillEmbedPage returns the page for iframes with the run in it. defaultQuery has the values for parameters that the
 // page's own address lacks.
-func (r *Run) fillEmbedPage(embed answer.Page, defaultQuery, playgroundURL, posterURL string) []byte {
+func (r *Run) fillEmbedPage(embed respond.Page, defaultQuery, playgroundURL, posterURL string) []byte {
 	tags := r.recordingTag()
 	if defaultQuery != "" {
 		tags += metaTag("parley-look", defaultQuery)
@@ -136,7 +136,7 @@ func (r *Run) fillEmbedPage(embed answer.Page, defaultQuery, playgroundURL, post
 	)
 }
 
-// allowFraming lets other sites show an answer in an iframe. Only /embed allows that.
+// allowFraming lets other sites show a response in an iframe. Only /embed allows that.
 func allowFraming(h http.Header) {
 	policy := []string{"frame-ancestors *"}
 	for directive := range strings.SplitSeq(h.Get("Content-Security-Policy"), ";") {

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"parley/internal/phrase"
-	"parley/server/internal/answer"
+	"parley/server/internal/respond"
 	"parley/server/picture/poster"
 )
 
@@ -19,11 +19,11 @@ var pictureTypes = map[string]string{"svg": "image/svg+xml", "png": "image/png"}
 // perhaps because the server was busy. It is kept for a while, so that repeated requests do not repeat the work.
 const timedOutPictureLifetime = time.Minute
 
-// lookOf returns the look that a request asks for. The error is an *answer.Refusal.
+// lookOf returns the look that a request asks for. The error is an *respond.Refusal.
 func lookOf(r *http.Request) (Look, error) {
 	look, err := ParseLook(r.URL.Query())
 	if err != nil {
-		return look, answer.Refuse(http.StatusBadRequest, phrase.Of(err))
+		return look, respond.Refuse(http.StatusBadRequest, phrase.Of(err))
 	}
 	return look, nil
 }
@@ -44,7 +44,7 @@ func (h *Handler) serveRunPicture(w http.ResponseWriter, r *http.Request, id, ex
 	return h.sendPicture(w, r, extension, picture)
 }
 
-// drawPicture returns the picture of a run, and puts it into the cache under key. The error is an *answer.Refusal.
+// drawPicture returns the picture of a run, and puts it into the cache under key. The error is an *respond.Refusal.
 //
 // A class asks for the same picture at the same time. So the cache is read again after the wait for a turn, even if
 // that has failed.
@@ -79,9 +79,9 @@ func (h *Handler) drawPicture(r *http.Request, key, id, extension string, look L
 	case refusal != nil:
 		return picture, refusal
 	case errors.As(err, &lookErr):
-		return picture, answer.Refuse(http.StatusBadRequest, phrase.Format("There is no picture of this run: {1}.", err))
+		return picture, respond.Refuse(http.StatusBadRequest, phrase.Format("There is no picture of this run: {1}.", err))
 	case err != nil:
-		return picture, answer.Refuse(http.StatusUnprocessableEntity, phrase.Format("There is no picture of this run: {1}.", err))
+		return picture, respond.Refuse(http.StatusUnprocessableEntity, phrase.Format("There is no picture of this run: {1}.", err))
 	}
 	return picture, nil
 }
@@ -94,12 +94,12 @@ func (h *Handler) servePlaceholder(w http.ResponseWriter, r *http.Request) error
 // sendPicture answers with a picture that all sites may show. Browsers cache it only for a limited time, because a
 // later version of Parley may draw it differently.
 func (h *Handler) sendPicture(w http.ResponseWriter, r *http.Request, extension string, picture drawnPicture) error {
-	answer.AllowAnyOrigin(w.Header())
+	respond.AllowAnyOrigin(w.Header())
 	// A picture that is opened by itself is a document. If a bug lets a script into it, this policy stops the script.
 	w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; sandbox")
 	cacheControl := "public, max-age=86400, stale-while-revalidate=604800"
 	if !picture.expires.IsZero() {
 		cacheControl = "public, max-age=" + strconv.Itoa(int(timedOutPictureLifetime.Seconds()))
 	}
-	return h.sendAnswer(w, r, pictureTypes[extension], picture.data, cacheControl)
+	return h.sendResponse(w, r, pictureTypes[extension], picture.data, cacheControl)
 }

@@ -14,7 +14,7 @@ import (
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
-	"parley/server/internal/answer"
+	"parley/server/internal/respond"
 	"parley/server/picture/poster"
 	"parley/server/picture/raster"
 	"parley/web/texts"
@@ -45,11 +45,11 @@ func (r *Run) scenarioName() string {
 	return name
 }
 
-// needsEngineFile reports whether the run uses an own engine, which a user supplies as a WebAssembly file. The
+// needsEngineFile reports whether the run uses a plugin, which a user supplies as a WebAssembly file. The
 // server never has that file.
 func (r *Run) needsEngineFile() bool { return r.Script.Setup.File != 0 }
 
-// errNoFigure says why a run of an own engine cannot be shown on other pages.
+// errNoFigure says why a run of a plugin cannot be shown on other pages.
 var errNoFigure = errors.New("a figure cannot run an own engine, because its readers do not have the file")
 
 // translated returns the run with its title and its description in a language, if there are translations.
@@ -91,7 +91,7 @@ func FindScenario(name string) (Run, bool) {
 	return Run{
 		Title: script.Title, Description: entry.Summary, Engine: script.Setup.Engine, Link: link, Script: script,
 		JSON: func() []byte {
-			return answer.MustJSON(struct {
+			return respond.MustJSON(struct {
 				Format int    `json:"format"`
 				Title  string `json:"title"`
 				Engine string `json:"engine"`
@@ -186,7 +186,7 @@ func recordingJSON(rec *replay.Recording, title, link string) []byte {
 	for i, m := range s.Markers {
 		markers[i] = marker{int64(m.At), m.Caption}
 	}
-	return answer.MustJSON(struct {
+	return respond.MustJSON(struct {
 		Format  int      `json:"format"`
 		Title   string   `json:"title"`
 		Engine  string   `json:"engine"`

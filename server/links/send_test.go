@@ -9,10 +9,10 @@ import (
 	"testing/fstest"
 	"time"
 
-	"parley/server/internal/visitor"
+	"parley/server/internal/client"
 )
 
-// stalled is a visitor who reads nothing until the test ends.
+// stalled is a client who reads nothing until the test ends.
 type stalled struct {
 	*httptest.ResponseRecorder
 	begun chan<- int
@@ -25,10 +25,10 @@ func (s stalled) WriteHeader(status int) {
 	}
 }
 
-// Visitors who ask for large answers and do not read them hold a bounded amount of memory.
-func TestUnreadAnswersAreBounded(t *testing.T) {
+// Clients who ask for large responses and do not read them hold a bounded amount of memory.
+func TestUnreadResponsesAreBounded(t *testing.T) {
 	c := testConfig()
-	c.PlaceholderSVG, c.ClientOf = make([]byte, visitorBytesMax/2), visitor.ClientByForwardedFor
+	c.PlaceholderSVG, c.ClientOf = make([]byte, clientBytesMax/2), client.ByForwardedFor
 	h, begun, end := mounted(t, c), make(chan int), make(chan struct{})
 	var requests sync.WaitGroup
 	var got []int
@@ -74,8 +74,8 @@ func TestDownloadsShareTheirPrograms(t *testing.T) {
 }
 
 // A request for the head of a picture in the cache counts as one request, so it must not cost a hash of megabytes.
-func TestLargeAnswersAreNotHashed(t *testing.T) {
-	for size, tagged := range map[int]bool{smallAnswerBytesMax: true, 1 << 20: false} {
+func TestLargeResponsesAreNotHashed(t *testing.T) {
+	for size, tagged := range map[int]bool{smallResponseBytesMax: true, 1 << 20: false} {
 		c := testConfig()
 		c.PlaceholderSVG = make([]byte, size)
 		if r, _ := ask(mounted(t, c), "HEAD", "/poster.svg", ""); (r.Header.Get("ETag") != "") != tagged {
@@ -84,7 +84,7 @@ func TestLargeAnswersAreNotHashed(t *testing.T) {
 	}
 }
 
-// Texts are compressed for visitors who accept that, and a large one waits for its turn at the processor.
+// Texts are compressed for clients who accept that, and a large one waits for its turn at the processor.
 func TestWhatIsCompressed(t *testing.T) {
 	for _, d := range []struct {
 		path, accepts string
@@ -92,9 +92,9 @@ func TestWhatIsCompressed(t *testing.T) {
 		compressed    bool
 		turns         int
 	}{
-		{"/poster.svg", "gzip", smallAnswerBytesMax, true, 0},
-		{"/poster.svg", "gzip", smallAnswerBytesMax + 1, true, 1},
-		{"/poster.svg", "br", smallAnswerBytesMax + 1, false, 0},
+		{"/poster.svg", "gzip", smallResponseBytesMax, true, 0},
+		{"/poster.svg", "gzip", smallResponseBytesMax + 1, true, 1},
+		{"/poster.svg", "br", smallResponseBytesMax + 1, false, 0},
 		{"/s/a-story.png", "gzip", 0, false, 1}, // this turn draws it
 	} {
 		c, turns := testConfig(), 0

@@ -212,13 +212,13 @@ func serveFan() {
 	mux := http.NewServeMux()
 	store := new(Memory)
 	for n := range 100 {
-		_ = store.Write(fanRoom(n), fmt.Appendf(nil, `{"Expires":1000000000000,"Maker":%d}`, limit.VisitorOf(fanRoom(n))))
+		_ = store.Write(fanRoom(n), fmt.Appendf(nil, `{"Expires":1000000000000,"Maker":%d}`, limit.ClientOf(fanRoom(n))))
 	}
-	r, err := New(Config{Store: store, ClientAddress: func(r *http.Request) string { return "port " + r.RemoteAddr }, Log: slog.New(slog.DiscardHandler), Limits: limits(func(l *Limits) { l.ConnsPerVisitor = 1000 })})
+	r, err := New(Config{Store: store, ClientAddress: func(r *http.Request) string { return "port " + r.RemoteAddr }, Log: slog.New(slog.DiscardHandler), Limits: limits(func(l *Limits) { l.ConnsPerClient = 1000 })})
 	if err != nil {
 		panic(err)
 	}
-	r.restoreRoom = func(room.Config, string, []byte, room.RealTime) (rules, error) {
+	r.restoreRoom = func(room.Config, string, []byte, room.RealTime) (logic, error) {
 		return &fan{peers: map[room.Peer]bool{}}, nil
 	}
 	r.Mount(mux)
@@ -246,8 +246,8 @@ type fan struct {
 	outs  []room.Out
 }
 
-func (f *fan) Connect(_ room.RealTime, p room.Peer, _ room.Visitor)   { f.peers[p] = true }
-func (f *fan) Disconnect(_ room.RealTime, p room.Peer, _ room.Ending) { delete(f.peers, p) }
+func (f *fan) Connect(_ room.RealTime, p room.Peer, _ room.ClientAddress) { f.peers[p] = true }
+func (f *fan) Disconnect(_ room.RealTime, p room.Peer, _ room.Ending)     { delete(f.peers, p) }
 func (f *fan) Receive(_ room.RealTime, _ room.Peer, b []byte) {
 	b = append([]byte(nil), b...)
 	for p := range f.peers {

@@ -20,7 +20,7 @@ type conn struct {
 	ws            *websocket.Conn
 	tcp           *wire // the TCP connection below ws
 	clientAddress string
-	visitor       limit.Visitor
+	client        limit.Client
 	runner        *runner
 	peer          room.Peer // used by the runner only
 	wakeWriter    chan struct{}
@@ -48,7 +48,7 @@ func (o *outgoingMessage) size() int { return len(o.data) + outgoingOverhead }
 func newConn(r *Relay, ws *websocket.Conn, tcp *wire, address string) *conn {
 	ws.SetReadLimit(frame.TabSizeMax)
 	return &conn{
-		relay: r, ws: ws, tcp: tcp, clientAddress: address, visitor: limit.VisitorOf(address),
+		relay: r, ws: ws, tcp: tcp, clientAddress: address, client: limit.ClientOf(address),
 		wakeWriter: make(chan struct{}, 1),
 	}
 }
@@ -67,7 +67,7 @@ func (c *conn) serve() {
 	c.dropQueue()
 }
 
-// enqueue adds a message to the queue. It returns false if this queue is full, or those of the visitor or of all visitors
+// enqueue adds a message to the queue. It returns false if this queue is full, or those of the client or of all clients
 // are. A single message may exceed Limits.QueueBytes.
 func (c *conn) enqueue(o outgoingMessage) bool {
 	c.mu.Lock()
@@ -79,8 +79,8 @@ func (c *conn) enqueue(o outgoingMessage) bool {
 	case c.queuedBytes > 0 && bytes > limits.QueueBytes:
 		return false
 	case bytes <= shortQueueBytes:
-		all.Add(c.visitor, o.size())
-	case !all.TryAdd(c.visitor, o.size(), limits.AllQueueBytes/2, limits.AllQueueBytes):
+		all.Add(c.client, o.size())
+	case !all.TryAdd(c.client, o.size(), limits.AllQueueBytes/2, limits.AllQueueBytes):
 		return false
 	}
 	c.queuedBytes += o.size()
@@ -116,7 +116,7 @@ func (c *conn) abort(closure *room.Closure) {
 // release stops counting a message as queued. The caller holds c.mu.
 func (c *conn) release(o *outgoingMessage) {
 	c.queuedBytes -= o.size()
-	c.relay.usage.queuedBytes.Add(c.visitor, -o.size())
+	c.relay.usage.queuedBytes.Add(c.client, -o.size())
 }
 
 // dropQueue empties the queue of a connection that is closing. A message that is being written counts until the writer

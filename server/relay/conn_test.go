@@ -157,14 +157,14 @@ func TestAQueueShrinks(t *testing.T) {
 	}
 }
 
-// Clients that do not read fill at most half of all queues for each visitor. Tabs that keep up still get their messages.
-func TestOneVisitorTakesNotAllQueues(t *testing.T) {
+// Clients that do not read fill at most half of all queues for each client. Tabs that keep up still get their messages.
+func TestOneClientTakesNotAllQueues(t *testing.T) {
 	r := &Relay{config: Config{Limits: Limits{QueueBytes: 1 << 20, AllQueueBytes: 4 << 20}}}
-	fits := func(v limit.Visitor, size int) bool {
-		return (&conn{relay: r, visitor: v}).enqueue(outgoingMessage{data: make([]byte, size-outgoingOverhead)})
+	fits := func(v limit.Client, size int) bool {
+		return (&conn{relay: r, client: v}).enqueue(outgoingMessage{data: make([]byte, size-outgoingOverhead)})
 	}
 	var got []bool
-	for _, v := range []limit.Visitor{1, 1, 1, 2, 2, 3} {
+	for _, v := range []limit.Client{1, 1, 1, 2, 2, 3} {
 		got = append(got, fits(v, 1<<20))
 	}
 	if !slices.Equal(got, []bool{true, true, false, true, true, false}) || !fits(1, shortQueueBytes) {

@@ -1,13 +1,13 @@
 // Package relay connects the tabs of live rooms on one machine. It adds sockets, limits, a store and a clock to the
-// logic of package room ("the rules"). A visitor is a client's network address (limit.Visitor), and the maker of a room is
-// the visitor who has created it. Each resource has a cap for one visitor and a cap for all. At a cap,
+// logic of package room. A client is a network address (limit.Client), and the creator of a room is
+// the client who has created it. Each resource has a cap for one client and a cap for all. At a cap,
 // the relay refuses whoever asks for more.
 //
 // # Goroutines
 //
-// Each room that is awake has one goroutine (runner), and only that goroutine calls the rules. It takes events from
-// its connections: a connection has opened, sent something, or ended. After a few events it stores the room if the rules ask
-// for that, and only then sends frames. So a client never sees a state that is not yet stored.
+// Each room that is awake has one goroutine (runner), and only that goroutine calls the room logic. It takes events from
+// its connections: a connection has opened, sent something, or ended. After a few events it stores the room if the room
+// logic asks for that, and only then sends frames. So a client never sees a state that is not yet stored.
 //
 // Each connection has one goroutine that reads and one that writes, with a queue between the room and the writer. A
 // room never waits for a connection: a connection whose queue is full is closed. A reader waits until the room has taken
@@ -15,7 +15,7 @@
 //
 // # Sleep
 //
-// When nobody has been in a room for a minute, the relay stores it and frees its memory. The next visitor wakes it. A
+// When nobody has been in a room for a minute, the relay stores it and frees its memory. The next client wakes it. A
 // relay that was killed restores its rooms in the same way. A room that nobody has entered is only in memory.
 //
 // # Estimates and the backstop
@@ -28,7 +28,7 @@
 //	relay.go    starting and stopping
 //	rooms.go    the list of rooms: creating, finding and removing them
 //	runner.go   the goroutine of a room
-//	effort.go   how much the rooms of one maker may compute
+//	effort.go   how much the rooms of one creator may compute
 //	socket.go   how a WebSocket is admitted or refused
 //	conn.go     the goroutines of a connection
 //	wire.go     the TCP connection below a WebSocket

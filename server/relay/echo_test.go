@@ -31,7 +31,7 @@ func (e *echo) all(frame []byte) {
 	}
 }
 
-func (e *echo) Connect(_ room.RealTime, p room.Peer, _ room.Visitor) {
+func (e *echo) Connect(_ room.RealTime, p room.Peer, _ room.ClientAddress) {
 	e.peers[p], e.enter = true, 0
 	e.outs = append(e.outs, room.Out{Peer: p, Frame: append([]byte("so far "), e.record...)})
 }

@@ -8,9 +8,9 @@ import (
 	"parley/server/room"
 )
 
-// When one room has used up the effort of its maker, all rooms of that maker pause. The rooms of others do not, and
+// When one room has used up the effort of its creator, all rooms of that creator pause. The rooms of others do not, and
 // neither does the relay when it stops.
-func TestEffortIsLimitedForEachMaker(t *testing.T) {
+func TestEffortIsLimitedForEachCreator(t *testing.T) {
 	b := start(t, Config{Limits: limits(func(l *Limits) { l.CloseTimeout = time.Millisecond })})
 	busy, siblingID := b.enter(b.create(), ""), b.create()
 	sibling := b.enter(siblingID, "")
@@ -18,9 +18,9 @@ func TestEffortIsLimitedForEachMaker(t *testing.T) {
 	busy.expect("worked")
 	sibling.say("a")
 	class, _ := b.relay.Create(t.Context(), "teacher", "script")
-	pupil := b.enter(class.ID, "")
-	pupil.say("b")
-	pupil.expect("b")
+	student := b.enter(class.ID, "")
+	student.say("b")
+	student.expect("b")
 	if err := b.relay.Stop(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -29,7 +29,7 @@ func TestEffortIsLimitedForEachMaker(t *testing.T) {
 	}
 }
 
-// Each kind of work is bounded by the one rate, whether the rules count it or not.
+// Each kind of work is bounded by the one rate, whether the room logic counts it or not.
 func TestWhatCountsAsEffort(t *testing.T) {
 	for name, c := range map[string]struct {
 		perSecond int
@@ -53,8 +53,8 @@ func TestWhatCountsAsEffort(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			r := newAwakeRooms(1 << 30)
 			awake, times := r.open("192.0.2.1", 1), 0
-			awake.rules = new(echo)
-			r.spendEffort(awake.entry.Maker, r.config.Limits.effortRate().Burst)
+			awake.logic = new(echo)
+			r.spendEffort(awake.entry.Creator, r.config.Limits.effortRate().Burst)
 			for begun := time.Now(); time.Since(begun) < time.Second && times < 2*c.perSecond; times++ {
 				awake.beginSlice()
 				c.work(awake)
@@ -66,8 +66,8 @@ func TestWhatCountsAsEffort(t *testing.T) {
 	}
 }
 
-// Effort is charged afterwards. Rooms of one maker that begin at the same moment still take only one processor.
-func TestRoomsOfAMakerWorkOneAtATime(t *testing.T) {
+// Effort is charged afterwards. Rooms of one creator that begin at the same moment still take only one processor.
+func TestRoomsOfACreatorWorkOneAtATime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newAwakeRooms(1000)
 		first, second, other := r.open("192.0.2.1", 1), r.open("192.0.2.1", 1), r.open("192.0.2.2", 1)

@@ -8,23 +8,23 @@ import (
 	"parley/server/room"
 )
 
-// Limits bound the resources that visitors may use.
+// Limits bound the resources that clients may use.
 type Limits struct {
 	// Rooms is how many rooms there may be, whether somebody is in them or not.
 	Rooms int
-	// RoomsPerVisitor is how many of these rooms one visitor may have created.
-	RoomsPerVisitor int
+	// RoomsPerClient is how many of these rooms one client may have created.
+	RoomsPerClient int
 	// RoomsMemoryBytes is roughly how many bytes all rooms that are awake may take together. The rooms of one
-	// visitor may take a quarter of it.
+	// client may take a quarter of it.
 	RoomsMemoryBytes int
 	// ProgramMemoryBytes bounds the whole program, without garbage. 0 means twice RoomsMemoryBytes plus 256 MiB.
 	ProgramMemoryBytes int
-	// Connections is how many sockets may be open, and ConnsPerVisitor is how many of them one visitor may have.
-	Connections, ConnsPerVisitor int
+	// Connections is how many sockets may be open, and ConnsPerClient is how many of them one client may have.
+	Connections, ConnsPerClient int
 	// QueueBytes bounds the queue of a connection, and AllQueueBytes bounds all queues together. The queues of one
-	// visitor may take half of that.
+	// client may take half of that.
 	QueueBytes, AllQueueBytes int
-	// EffortPerSecond is how much work the rooms of one visitor may do, in the unit of room.Effort.
+	// EffortPerSecond is how much work the rooms of one client may do, in the unit of room.Effort.
 	EffortPerSecond int
 	// IdleTimeout is how long a connection may send nothing. A room that plays notices silent tabs much earlier.
 	IdleTimeout time.Duration
@@ -41,7 +41,7 @@ type Limits struct {
 // DefaultLimits returns limits for one machine on the internet.
 func DefaultLimits() Limits {
 	return Limits{
-		Rooms: 1000, RoomsPerVisitor: 100, RoomsMemoryBytes: 1 << 30, Connections: 5000, ConnsPerVisitor: 200,
+		Rooms: 1000, RoomsPerClient: 100, RoomsMemoryBytes: 1 << 30, Connections: 5000, ConnsPerClient: 200,
 		QueueBytes: 4 << 20, AllQueueBytes: 128 << 20, EffortPerSecond: 100_000,
 		IdleTimeout: 15 * time.Minute, WriteTimeout: 10 * time.Second, CloseTimeout: 5 * time.Second, SleepAfter: time.Minute,
 		Room: room.DefaultLimits(),
@@ -67,5 +67,5 @@ const connectionBytesMax = 64 << 10
 // their room are not closed because of tabs that do not.
 const shortQueueBytes = 16 << 10
 
-// joinRate is how often a visitor may open a connection. The burst lets all their tabs reload at once, as in a classroom.
-func (l *Limits) joinRate() limit.Rate { return limit.PerSecond(5, 2*l.ConnsPerVisitor) }
+// joinRate is how often a client may open a connection. The burst lets all their tabs reload at once, as in a classroom.
+func (l *Limits) joinRate() limit.Rate { return limit.PerSecond(5, 2*l.ConnsPerClient) }

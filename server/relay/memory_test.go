@@ -24,25 +24,25 @@ func newAwakeRooms(memory int) awakeRooms {
 	return awakeRooms{r}
 }
 
-func (r awakeRooms) open(maker string, memory int) *runner {
-	e := &roomEntry{id: room.NewID(), summary: summary{Maker: limit.VisitorOf(maker)}}
-	e.runner = &runner{relay: r.Relay, entry: e, workLock: r.workLockOf(e.Maker), evicted: make(chan struct{}), ended: make(chan struct{})}
+func (r awakeRooms) open(creator string, memory int) *runner {
+	e := &roomEntry{id: room.NewID(), summary: summary{Creator: limit.ClientOf(creator)}}
+	e.runner = &runner{relay: r.Relay, entry: e, workLock: r.workLockOf(e.Creator), evicted: make(chan struct{}), ended: make(chan struct{})}
 	r.addRoom(e)
 	e.runner.reportMemory(memory)
 	return e.runner
 }
 
-// The rooms of one visitor may take a quarter of the memory. The room that grows beyond a cap sleeps, and no other one.
+// The rooms of one client may take a quarter of the memory. The room that grows beyond a cap sleeps, and no other one.
 // Only a room that is too large by itself is ended.
 func TestMemoryCaps(t *testing.T) {
 	r := newAwakeRooms(1000)
-	class, pupil := r.open("192.0.2.1", 200), r.open("192.0.2.1", 50)
-	if pupil.evictionClosure != nil {
+	class, student := r.open("192.0.2.1", 200), r.open("192.0.2.1", 50)
+	if student.evictionClosure != nil {
 		t.Error("a visitor may not take a whole quarter")
 	}
-	pupil.reportMemory(51)
-	if class.reportMemory(200); class.evictionClosure != nil || pupil.evictionClosure != room.CloseNoMemory {
-		t.Errorf("above the quarter, the class is told %v and the pupil %v", class.evictionClosure, pupil.evictionClosure)
+	student.reportMemory(51)
+	if class.reportMemory(200); class.evictionClosure != nil || student.evictionClosure != room.CloseNoMemory {
+		t.Errorf("above the quarter, the class is told %v and the pupil %v", class.evictionClosure, student.evictionClosure)
 	}
 	for i := range 3 {
 		if other := r.open(fmt.Sprint("198.51.100.", i), 250); (other.evictionClosure != nil) != (i == 2) {
@@ -55,7 +55,7 @@ func TestMemoryCaps(t *testing.T) {
 }
 
 // An evicted room tells its tabs why, and comes back unless it was too large by itself.
-func TestOneVisitorTakesNotAllMemory(t *testing.T) {
+func TestOneClientTakesNotAllMemory(t *testing.T) {
 	b := start(t, Config{Limits: limits(func(l *Limits) { l.RoomsMemoryBytes = 6000 })})
 	first, second := b.create(), b.create()
 	one, two := b.enter(first, ""), b.enter(second, "")
@@ -103,7 +103,7 @@ func TestWakingRoomsCountAtOnce(t *testing.T) {
 	_ = (&Relay{config: Config{Store: store}}).writeRoom("asleep", summary{}, make([]byte, recordBytes))
 	b := start(t, Config{Store: store})
 	counted := make(chan int, 1)
-	b.relay.restoreRoom = func(room.Config, string, []byte, room.RealTime) (rules, error) {
+	b.relay.restoreRoom = func(room.Config, string, []byte, room.RealTime) (logic, error) {
 		counted <- b.relay.usage.memory.Total()
 		return nil, errors.New("the test is over")
 	}
@@ -117,12 +117,12 @@ func TestWakingRoomsCountAtOnce(t *testing.T) {
 // and end its run by using up their own memory.
 func TestWakingTakesNoRoomOver(t *testing.T) {
 	store := new(Memory)
-	_ = (&Relay{config: Config{Store: store}}).writeRoom("class", summary{Maker: limit.VisitorOf("teacher")}, []byte("abc"))
+	_ = (&Relay{config: Config{Store: store}}).writeRoom("class", summary{Creator: limit.ClientOf("teacher")}, []byte("abc"))
 	b := start(t, Config{Store: store})
 	b.dial("class", from("stranger")).expect("so far abc")
 	b.relay.mu.Lock()
 	defer b.relay.mu.Unlock()
-	if used := &b.relay.usage.memory; used.Of(limit.VisitorOf("stranger")) != 0 || used.Of(limit.VisitorOf("teacher")) == 0 {
+	if used := &b.relay.usage.memory; used.Of(limit.ClientOf("stranger")) != 0 || used.Of(limit.ClientOf("teacher")) == 0 {
 		t.Errorf("the memory is counted as %+v", used)
 	}
 }
@@ -131,8 +131,8 @@ func TestWakingTakesNoRoomOver(t *testing.T) {
 func TestARunEndsBeforeItsRoomIsTooLarge(t *testing.T) {
 	b := start(t, Config{Limits: DefaultLimits().FitToMemory(400 << 20)})
 	newRoom := b.relay.newRoom
-	b.relay.newRoom = func(c room.Config, id, script, key string, now room.RealTime) (rules, error) {
-		if most := c.Limits.MemoryBytes + frame.EffectsMax; most > b.relay.config.Limits.visitorMemoryMax() {
+	b.relay.newRoom = func(c room.Config, id, script, key string, now room.RealTime) (logic, error) {
+		if most := c.Limits.MemoryBytes + frame.EffectsMax; most > b.relay.config.Limits.clientMemoryMax() {
 			t.Errorf("a room may take %d MiB, which is more than its maker may", most>>20)
 		}
 		return newRoom(c, id, script, key, now)
@@ -155,20 +155,20 @@ func TestLimitsWithinTheMemoryOfTheProgram(t *testing.T) {
 // The last quarter of each cap is for rooms that are awake. When it is reached, or the program is low on memory, no room
 // is created or woken. Rooms that are awake can still be entered.
 func TestWhoGetsMemoryForARoom(t *testing.T) {
-	const maker = "192.0.2.1"
+	const creator = "192.0.2.1"
 	for _, c := range []struct {
 		own, others int
 		low, may    bool
 	}{{600, 1800, false, true}, {601, 0, false, false}, {0, 2401, false, false}, {0, 0, true, false}} {
 		r := newAwakeRooms(3200)
-		r.usage.memory.Add(limit.VisitorOf(maker), c.own)
-		r.usage.memory.Add(limit.VisitorOf("others"), c.others)
+		r.usage.memory.Add(limit.ClientOf(creator), c.own)
+		r.usage.memory.Add(limit.ClientOf("others"), c.others)
 		r.lowOnMemory = c.low
-		if err := r.admitRoom(limit.VisitorOf(maker)); (err == nil) != c.may {
+		if err := r.admitRoom(limit.ClientOf(creator)); (err == nil) != c.may {
 			t.Errorf("%+v: a new room gets %v", c, err)
 		}
 		r.config.Limits.Connections = 0 // so a connection that gets memory is refused for another reason
-		awake := &roomEntry{id: "awake", summary: summary{Maker: limit.VisitorOf(maker)}, runner: new(runner)}
+		awake := &roomEntry{id: "awake", summary: summary{Creator: limit.ClientOf(creator)}, runner: new(runner)}
 		r.addRoom(awake)
 		r.addRoom(&roomEntry{id: "asleep", summary: awake.summary})
 		for id, may := range map[string]bool{"awake": true, "asleep": c.may} {

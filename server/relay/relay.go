@@ -21,7 +21,7 @@ type Config struct {
 	// Origins are other sites whose pages may connect, such as "https://example.org". Pages of this site always may,
 	// and so may programs, which send no Origin.
 	Origins []string
-	// ClientAddress returns the address of the visitor who sent a request.
+	// ClientAddress returns the address of the client who sent a request.
 	ClientAddress func(*http.Request) string
 	// Log receives the events of rooms, and the reasons why connections were closed.
 	Log *slog.Logger
@@ -35,8 +35,8 @@ type Relay struct {
 	metrics    *relayMetrics
 
 	// newRoom and restoreRoom are room.New and room.Restore, except in tests.
-	newRoom     func(c room.Config, id, script, key string, now room.RealTime) (rules, error)
-	restoreRoom func(c room.Config, id string, record []byte, now room.RealTime) (rules, error)
+	newRoom     func(c room.Config, id, script, key string, now room.RealTime) (logic, error)
+	restoreRoom func(c room.Config, id string, record []byte, now room.RealTime) (logic, error)
 
 	creating        *semaphore.Weighted // rooms are created one at a time, because a script can be costly to load
 	pendingRefusals *semaphore.Weighted // refused sockets that are still in the close handshake
@@ -49,7 +49,7 @@ type Relay struct {
 	lowOnMemory bool // set by guardMemory
 }
 
-// usage counts the resources that each visitor uses. A room is charged to the visitor who has created it.
+// usage counts the resources that each client uses. A room is charged to the client who has created it.
 type usage struct {
 	joins, effort       limit.Table // see joinRate and effortRate; guarded by Relay.mu
 	connections, rooms  limit.Usage
@@ -68,10 +68,10 @@ func New(config Config) (*Relay, error) {
 		creating:        semaphore.NewWeighted(1),
 		pendingRefusals: semaphore.NewWeighted(refusedSocketsMax),
 		stopping:        make(chan struct{}),
-		newRoom: func(config room.Config, id, script, key string, now room.RealTime) (rules, error) {
+		newRoom: func(config room.Config, id, script, key string, now room.RealTime) (logic, error) {
 			return room.New(config, id, script, key, now)
 		},
-		restoreRoom: func(config room.Config, id string, record []byte, now room.RealTime) (rules, error) {
+		restoreRoom: func(config room.Config, id string, record []byte, now room.RealTime) (logic, error) {
 			return room.Restore(config, id, record, now)
 		},
 	}

@@ -12,7 +12,7 @@ import (
 	"parley/server/room/roomhttp"
 )
 
-// roomEntry is a room in the list of the relay. Relay.mu guards its fields, but id and Maker never change.
+// roomEntry is a room in the list of the relay. Relay.mu guards its fields, but id and Creator never change.
 type roomEntry struct {
 	id string
 	summary
@@ -44,22 +44,22 @@ func (r *Relay) Create(ctx context.Context, clientAddress, script string) (creat
 		return created, err
 	}
 	defer r.creating.Release(1)
-	rules, err := r.newRoom(r.roomConfig(), created.ID, script, created.Token, r.now())
+	logic, err := r.newRoom(r.roomConfig(), created.ID, script, created.Token, r.now())
 	if err != nil {
 		return created, &roomhttp.ScriptError{Err: err}
 	}
 	e := &roomEntry{
 		id:      created.ID,
-		summary: summary{About: rules.About(), Maker: limit.VisitorOf(clientAddress), Saved: r.now()},
+		summary: summary{About: logic.About(), Creator: limit.ClientOf(clientAddress), Saved: r.now()},
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if err := r.admitRoom(e.Maker); err != nil {
+	if err := r.admitRoom(e.Creator); err != nil {
 		r.config.Log.Warn("a room was not created", "client", clientAddress, "why", err)
 		return created, err
 	}
 	r.addRoom(e)
-	r.startRunner(e, rules)
+	r.startRunner(e, logic)
 	r.metrics.roomsCreated.Inc()
 	r.config.Log.Info("room created", "room", shortID(e.id), "engine", e.Engine)
 	return created, nil
@@ -74,14 +74,14 @@ func (r *Relay) newRoomID() string {
 	}
 }
 
-// admitRoom returns nil if a visitor may create a room. The caller holds r.mu.
-func (r *Relay) admitRoom(maker limit.Visitor) error {
+// admitRoom returns nil if a client may create a room. The caller holds r.mu.
+func (r *Relay) admitRoom(creator limit.Client) error {
 	switch {
 	case isClosed(r.stopping):
 		return roomhttp.ErrStopping
-	case r.usage.rooms.Of(maker) >= r.config.Limits.RoomsPerVisitor:
+	case r.usage.rooms.Of(creator) >= r.config.Limits.RoomsPerClient:
 		return roomhttp.ErrClientQuota
-	case len(r.rooms) >= r.config.Limits.Rooms || !r.hasMemoryFor(maker):
+	case len(r.rooms) >= r.config.Limits.Rooms || !r.hasMemoryFor(creator):
 		return roomhttp.ErrFull
 	}
 	return nil
@@ -90,13 +90,13 @@ func (r *Relay) admitRoom(maker limit.Visitor) error {
 // addRoom adds a room to the list. The caller holds r.mu.
 func (r *Relay) addRoom(e *roomEntry) {
 	r.rooms[e.id] = e
-	r.usage.rooms.Add(e.Maker, 1)
+	r.usage.rooms.Add(e.Creator, 1)
 }
 
 // removeRoom removes a room from the list. The caller holds r.mu, and removes the file after releasing it.
 func (r *Relay) removeRoom(e *roomEntry) {
 	delete(r.rooms, e.id)
-	r.usage.rooms.Add(e.Maker, -1)
+	r.usage.rooms.Add(e.Creator, -1)
 	r.setMemory(e, 0)
 }
 

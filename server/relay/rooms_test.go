@@ -59,9 +59,9 @@ func TestARoomThatNobodyEnters(t *testing.T) {
 	}
 }
 
-// One visitor cannot take all rooms, not even with the help of a restart. A full relay refuses, and keeps the rooms it has.
-func TestOneVisitorTakesNotAllRooms(t *testing.T) {
-	c := Config{Store: new(Memory), Limits: limits(func(l *Limits) { l.Rooms, l.RoomsPerVisitor, l.CloseTimeout = 3, 2, time.Millisecond })}
+// One client cannot take all rooms, not even with the help of a restart. A full relay refuses, and keeps the rooms it has.
+func TestOneClientTakesNotAllRooms(t *testing.T) {
+	c := Config{Store: new(Memory), Limits: limits(func(l *Limits) { l.Rooms, l.RoomsPerClient, l.CloseTimeout = 3, 2, time.Millisecond })}
 	b := start(t, c)
 	first := b.create()
 	b.enter(first, "")

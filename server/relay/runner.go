@@ -16,9 +16,9 @@ import (
 	"parley/server/room"
 )
 
-// rules holds the state and the logic of a room. It is a *room.Room, except in tests.
-type rules interface {
-	Connect(now room.RealTime, p room.Peer, from room.Visitor)
+// logic holds the state and the logic of a room. It is a *room.Room, except in tests.
+type logic interface {
+	Connect(now room.RealTime, p room.Peer, from room.ClientAddress)
 	Receive(now room.RealTime, p room.Peer, b []byte)
 	Pinged(now room.RealTime, p room.Peer, at room.RealTime)
 	Drained(now room.RealTime, p room.Peer)
@@ -42,7 +42,7 @@ type runner struct {
 	events chan connEvent // unbuffered, so each connection offers one message at most, and connections take turns
 	wake   chan struct{}  // signals that the room has lost a connection
 
-	workLock chan struct{} // full while a room of the same maker works; see effort.go
+	workLock chan struct{} // full while a room of the same creator works; see effort.go
 
 	ended   chan struct{} // closed when the room is no longer awake
 	closure *room.Closure // how its connections are closed; set before ended is closed
@@ -50,11 +50,11 @@ type runner struct {
 	// For the relay, when memory runs out.
 	evicted          chan struct{} // closed when the room has to free its memory
 	evictionClosure  *room.Closure // set before evicted is closed
-	newAllocBytes    atomic.Int64  // allocated by the program while the rules ran, since the last memory check
+	newAllocBytes    atomic.Int64  // allocated by the program while the room logic ran, since the last memory check
 	recentAllocBytes int           // a decaying sum of newAllocBytes; guarded by Relay.mu
 
 	// For the runner's goroutine only.
-	rules            rules
+	logic            logic
 	connByPeer       map[room.Peer]*conn
 	lastPeer         room.Peer // the number that the newest connection got
 	emptySince       time.Time // when the last connection ended
@@ -62,7 +62,7 @@ type runner struct {
 	wasStored        bool
 	memoryStoreBytes int    // the size of this room's record, if the store is a *Memory
 	chargedEffort    int    // rules.Effort at the last charge
-	unchargedEffort  int    // not counted by the rules, since the last charge
+	unchargedEffort  int    // not counted by the room logic, since the last charge
 	slice            *slice // nil unless the room holds workLock
 }
 
@@ -88,10 +88,10 @@ const (
 const batchEventsMax = 64
 
 // startRunner wakes a room. If rules is nil, the runner restores the room from the store. The caller holds r.mu.
-func (r *Relay) startRunner(e *roomEntry, rules rules) {
+func (r *Relay) startRunner(e *roomEntry, logic logic) {
 	e.runner = &runner{
-		relay: r, entry: e, rules: rules, connByPeer: map[room.Peer]*conn{},
-		emptySince: time.Now(), memoryStoreBytes: e.memoryBytes, workLock: r.workLockOf(e.Maker),
+		relay: r, entry: e, logic: logic, connByPeer: map[room.Peer]*conn{},
+		emptySince: time.Now(), memoryStoreBytes: e.memoryBytes, workLock: r.workLockOf(e.Creator),
 		events: make(chan connEvent), wake: make(chan struct{}, 1), ended: make(chan struct{}), evicted: make(chan struct{}),
 	}
 	r.goroutines.Go(e.runner.run)
@@ -110,7 +110,7 @@ func (r *runner) log(level slog.Level, message string, args ...any) {
 }
 
 // run runs the room until it is over, sleeps, or the relay stops. A panic is a bug, and closes the connections of this
-// room only. The next visitor restores the room from the store.
+// room only. The next client restores the room from the store.
 func (r *runner) run() {
 	defer r.finish()
 	defer r.endSlice(0) // after a panic
@@ -121,7 +121,7 @@ func (r *runner) run() {
 			r.closure = room.CloseBug
 		}
 	}()
-	if r.rules == nil {
+	if r.logic == nil {
 		r.closure = r.restore()
 	}
 	timer := time.NewTimer(0)
@@ -156,7 +156,7 @@ func (r *runner) takeEffort(total int) int {
 // holds the record, its decoded form, and the actions that it has not replayed yet.
 const restoringBytesPerRecordByte = 4
 
-// restore makes the rules from the stored room. If that fails, it returns how to close the connections.
+// restore makes the room logic from the stored room. If that fails, it returns how to close the connections.
 func (r *runner) restore() *room.Closure {
 	config := r.relay.roomConfig()
 	recordMemory := min(restoringBytesPerRecordByte*r.entry.recordBytes, config.Limits.MemoryBytes)
@@ -171,15 +171,15 @@ func (r *runner) restore() *room.Closure {
 	}
 	stored, record, err := r.relay.readRoom(r.entry.id)
 	if err == nil {
-		r.rules, err = r.relay.restoreRoom(config, r.entry.id, record, r.relay.now())
+		r.logic, err = r.relay.restoreRoom(config, r.entry.id, record, r.relay.now())
 	}
 	r.endSlice(r.takeEffort(r.chargedEffort))
 	if err != nil {
 		return r.handleRestoreError(err)
 	}
-	r.reportMemory(r.rules.Stats().MemoryBytes)
+	r.reportMemory(r.logic.Stats().MemoryBytes)
 	r.wasEntered, r.wasStored = true, true
-	r.chargedEffort = min(r.chargedEffort, r.rules.Effort())
+	r.chargedEffort = min(r.chargedEffort, r.logic.Effort())
 	r.relay.metrics.roomsRestored.Inc()
 	r.log(slog.LevelInfo, "room restored", "events", stored.Events)
 	return nil
@@ -211,7 +211,7 @@ func (r *runner) isAbandoned() bool { return r.wasEntered && len(r.connByPeer) =
 // untilNextStep returns how long the room can wait for the next event.
 func (r *runner) untilNextStep() time.Duration {
 	wait := time.Hour
-	if at, ok := r.rules.NextTickTime(); ok {
+	if at, ok := r.logic.NextTickTime(); ok {
 		wait = time.Duration(at - r.relay.now())
 	}
 	if r.isAbandoned() {
@@ -220,13 +220,13 @@ func (r *runner) untilNextStep() time.Duration {
 	return wait
 }
 
-// step passes the waiting events to the rules, stores the room and sends its frames. It returns nil if the room
+// step passes the waiting events to the room logic, stores the room and sends its frames. It returns nil if the room
 // stays awake, and otherwise how to close its connections.
 func (r *runner) step(firstEvent *connEvent) *room.Closure {
 	if r.beginSlice() {
-		r.runRules(firstEvent)
-		r.endSlice(r.takeEffort(r.rules.Effort()))
-		r.reportMemory(r.rules.Stats().MemoryBytes)
+		r.runLogic(firstEvent)
+		r.endSlice(r.takeEffort(r.logic.Effort()))
+		r.reportMemory(r.logic.Stats().MemoryBytes)
 	}
 	if isClosed(r.evicted) {
 		return r.endEvicted()
@@ -243,12 +243,12 @@ func (r *runner) endEvicted() *room.Closure {
 		return r.end()
 	}
 	if r.evictionClosure == room.CloseTooLarge {
-		r.rules.EndRun(r.relay.now())
+		r.logic.EndRun(r.relay.now())
 	}
 	if closure := r.saveAndSend(); closure != nil {
 		return closure
 	}
-	if r.rules.IsOver(r.relay.now()) {
+	if r.logic.IsOver(r.relay.now()) {
 		return r.end()
 	}
 	r.saveBeforeSleep()
@@ -265,7 +265,7 @@ func (r *runner) end() *room.Closure {
 // endOrSleepIfDue decides whether the room ends or goes to sleep, and stores it before it sleeps. Its result is that of step.
 func (r *runner) endOrSleepIfDue() *room.Closure {
 	switch {
-	case r.rules.IsOver(r.relay.now()):
+	case r.logic.IsOver(r.relay.now()):
 		return r.end()
 	case isClosed(r.relay.stopping):
 		r.saveBeforeSleep()
@@ -286,22 +286,22 @@ func (r *runner) hasSockets() bool {
 	return r.entry.connCount != 0
 }
 
-// runRules runs the rules for one time slice. It handles firstEvent, if any, then pending events, then a due tick.
-func (r *runner) runRules(firstEvent *connEvent) {
-	effortLimit, deadline := r.rules.Effort()+room.SliceEffort, r.relay.now()+room.SliceTime
+// runLogic runs the room logic for one time slice. It handles firstEvent, if any, then pending events, then a due tick.
+func (r *runner) runLogic(firstEvent *connEvent) {
+	effortLimit, deadline := r.logic.Effort()+room.SliceEffort, r.relay.now()+room.SliceTime
 	if firstEvent != nil {
 		r.handleEvent(*firstEvent)
 	}
 	for range batchEventsMax - 1 {
-		if r.rules.Effort() >= effortLimit || r.relay.now() >= deadline {
+		if r.logic.Effort() >= effortLimit || r.relay.now() >= deadline {
 			break
 		}
 		if handled := r.handlePendingEvent(); !handled {
 			break
 		}
 	}
-	if at, ok := r.rules.NextTickTime(); ok && at <= r.relay.now() {
-		r.rules.Tick(r.relay.now())
+	if at, ok := r.logic.NextTickTime(); ok && at <= r.relay.now() {
+		r.logic.Tick(r.relay.now())
 	}
 }
 
@@ -316,7 +316,7 @@ func (r *runner) handlePendingEvent() bool {
 	}
 }
 
-// handleEvent passes an event to the rules.
+// handleEvent passes an event to the room logic.
 func (r *runner) handleEvent(e connEvent) {
 	now, c := r.relay.now(), e.conn
 	r.unchargedEffort += socketEffort
@@ -326,37 +326,37 @@ func (r *runner) handleEvent(e connEvent) {
 		c.peer = r.lastPeer
 		r.connByPeer[c.peer] = c
 		r.wasEntered = true
-		r.rules.Connect(now, c.peer, c.visitor)
+		r.logic.Connect(now, c.peer, c.client)
 	case r.connByPeer[c.peer] != c: // the room has closed the connection
 	case e.kind == eventFrame:
-		r.rules.Receive(now, c.peer, e.data)
+		r.logic.Receive(now, c.peer, e.data)
 	case e.kind == eventPing:
-		r.rules.Pinged(now, c.peer, now)
+		r.logic.Pinged(now, c.peer, now)
 	case e.kind == eventWritten:
-		r.rules.Drained(now, c.peer)
+		r.logic.Drained(now, c.peer)
 	default:
 		r.disconnect(c, e.ending)
 	}
 }
 
-// disconnect removes a connection from the runner and from the rules.
+// disconnect removes a connection from the runner and from the room logic.
 func (r *runner) disconnect(c *conn, ending room.Ending) {
 	delete(r.connByPeer, c.peer)
 	r.emptySince = time.Now()
-	r.rules.Disconnect(r.relay.now(), c.peer, ending)
+	r.logic.Disconnect(r.relay.now(), c.peer, ending)
 }
 
-// saveAndSend stores the room if the rules ask for that, and then sends its frames. It returns nil if the room stays
+// saveAndSend stores the room if the room logic asks for that, and then sends its frames. It returns nil if the room stays
 // awake, and otherwise how to close its connections.
 func (r *runner) saveAndSend() *room.Closure {
 	if !r.wasEntered {
 		return nil
 	}
-	for { // delivering can disconnect a client, for which the rules make more frames
-		if err := r.save(r.rules.TakeUnsavedRecord()); err != nil {
+	for { // delivering can disconnect a client, for which the room logic makes more frames
+		if err := r.save(r.logic.TakeUnsavedRecord()); err != nil {
 			return r.handleSaveError(err)
 		}
-		outs := r.rules.TakeOuts()
+		outs := r.logic.TakeOuts()
 		if len(outs) == 0 {
 			return nil
 		}
@@ -381,11 +381,11 @@ func (r *runner) handleSaveError(err error) *room.Closure {
 		c.close(closure)
 		r.disconnect(c, room.Dropped)
 	}
-	r.rules.TakeOuts() // discards the frames
+	r.logic.TakeOuts() // discards the frames
 	return nil
 }
 
-// deliver queues a frame of the rules for its connection, and closes the connection if the rules ask for that.
+// deliver queues a frame of the room logic for its connection, and closes the connection if the room logic asks for that.
 func (r *runner) deliver(out room.Out) {
 	c := r.connByPeer[out.Peer]
 	if c == nil { // the connection has ended
@@ -416,14 +416,14 @@ func (r *runner) save(record []byte) error {
 		return nil
 	}
 	defer r.relay.metrics.storeDuration.UpdateDuration(time.Now())
-	now, stats := r.relay.now(), r.rules.Stats()
-	s := summary{About: r.rules.About(), Maker: r.entry.Maker, Events: stats.Events, Saved: now, Expires: now + stats.Retention}
+	now, stats := r.relay.now(), r.logic.Stats()
+	s := summary{About: r.logic.About(), Creator: r.entry.Creator, Events: stats.Events, Saved: now, Expires: now + stats.Retention}
 	if err := r.relay.writeRoom(r.entry.id, s, record); err != nil {
 		r.log(slog.LevelError, "a room cannot be stored", "error", err)
 		return err
 	}
 	r.wasStored = true
-	r.relay.spendEffort(r.entry.Maker, writeEffort+len(record)/storedBytesPerEffort)
+	r.relay.spendEffort(r.entry.Creator, writeEffort+len(record)/storedBytesPerEffort)
 	if _, inMemory := r.relay.config.Store.(*Memory); inMemory {
 		r.memoryStoreBytes = len(record)
 	}
@@ -437,7 +437,7 @@ func (r *runner) save(record []byte) error {
 
 // saveBeforeSleep stores the room before its memory is freed, and reports whether that succeeded.
 func (r *runner) saveBeforeSleep() bool {
-	if r.save(r.rules.Stop(r.relay.now())) != nil {
+	if r.save(r.logic.Stop(r.relay.now())) != nil {
 		return false
 	}
 	r.log(slog.LevelInfo, "room stored")
@@ -459,7 +459,7 @@ func (r *runner) finish() {
 	if removed {
 		relay.removeFile(e.id)
 	}
-	r.rules = nil // its memory is free, however long the connections take to close
+	r.logic = nil // its memory is free, however long the connections take to close
 	for _, c := range r.connByPeer {
 		c.close(r.closure)
 	}

@@ -67,7 +67,7 @@ func start(t *testing.T, c Config) *bench {
 	if b.relay, err = New(c); err != nil {
 		t.Fatal(err)
 	}
-	b.relay.newRoom = func(c room.Config, id, script, _ string, now room.RealTime) (rules, error) {
+	b.relay.newRoom = func(c room.Config, id, script, _ string, now room.RealTime) (logic, error) {
 		switch script {
 		case "bad":
 			return nil, errors.New("it is bad")
@@ -80,7 +80,7 @@ func start(t *testing.T, c Config) *bench {
 		}
 		return e, nil
 	}
-	b.relay.restoreRoom = func(c room.Config, _ string, record []byte, _ room.RealTime) (rules, error) {
+	b.relay.restoreRoom = func(c room.Config, _ string, record []byte, _ room.RealTime) (logic, error) {
 		switch string(record) {
 		case "damaged":
 			return nil, errors.New("it is damaged")

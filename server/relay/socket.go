@@ -65,15 +65,15 @@ func (r *Relay) admitConn(c *conn, id string) *room.Closure {
 	switch {
 	case isClosed(r.stopping):
 		return room.CloseRestart
-	case r.usage.connections.Of(c.visitor) >= limits.ConnsPerVisitor:
-		return room.CloseVisitorFull
-	case r.usage.joins.Take(int64(r.now()), c.visitor, limits.joinRate(), 1) > 0:
+	case r.usage.connections.Of(c.client) >= limits.ConnsPerClient:
+		return room.CloseClientFull
+	case r.usage.joins.Take(int64(r.now()), c.client, limits.joinRate(), 1) > 0:
 		return room.CloseTooOften
 	case e == nil:
 		return room.CloseNoRoom
 	case e.tooLarge:
 		return room.CloseTooLarge
-	case e.runner == nil && !r.hasMemoryFor(e.Maker):
+	case e.runner == nil && !r.hasMemoryFor(e.Creator):
 		return room.CloseNoMemory
 	case r.usage.connections.Total() >= limits.Connections:
 		return room.CloseServerFull
@@ -89,13 +89,13 @@ func (r *Relay) admitConn(c *conn, id string) *room.Closure {
 func (r *Relay) startConn(c *conn, e *roomEntry) {
 	c.runner = e.runner
 	e.connCount++
-	r.usage.connections.Add(c.visitor, 1)
+	r.usage.connections.Add(c.client, 1)
 	r.goroutines.Go(func() {
 		c.serve()
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		e.connCount--
-		r.usage.connections.Add(c.visitor, -1)
+		r.usage.connections.Add(c.client, -1)
 		notify(c.runner.wake)
 	})
 }

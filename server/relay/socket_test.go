@@ -15,7 +15,7 @@ import (
 
 // TestWhoIsNotLetIn checks the code for each reason why one does not come in.
 func TestWhoIsNotLetIn(t *testing.T) {
-	b := start(t, Config{Limits: limits(func(l *Limits) { l.Rooms, l.Connections, l.ConnsPerVisitor = 2, 3, 2 }), Origins: []string{"https://friend.example"}})
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.Rooms, l.Connections, l.ConnsPerClient = 2, 3, 2 }), Origins: []string{"https://friend.example"}})
 	id := b.create()
 	b.dial("nonsense", nil).closed(frame.CloseNoRoom, "There is no such room.")
 	b.dial(strings.Repeat("a", len(id)), nil).closed(frame.CloseNoRoom, "There is no such room.")
@@ -50,7 +50,7 @@ func TestWhoIsNotLetIn(t *testing.T) {
 
 // A class comes in at once and can reload its pages, and nobody opens connections without end. Others notice nothing.
 func TestEnteringIsLimited(t *testing.T) {
-	b := start(t, Config{Limits: limits(func(l *Limits) { l.ConnsPerVisitor = 20 })})
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.ConnsPerClient = 20 })})
 	id := b.create()
 	for range 40 {
 		b.dial("none", from("192.0.2.1")).closed(frame.CloseNoRoom, "")
@@ -61,8 +61,8 @@ func TestEnteringIsLimited(t *testing.T) {
 	b.dial(id, from("198.51.100.1")).expect("so far ")
 }
 
-func TestOneVisitorTakesNotAllSockets(t *testing.T) {
-	b := start(t, Config{Limits: limits(func(l *Limits) { l.Connections, l.ConnsPerVisitor = 3, 2 })})
+func TestOneClientTakesNotAllSockets(t *testing.T) {
+	b := start(t, Config{Limits: limits(func(l *Limits) { l.Connections, l.ConnsPerClient = 3, 2 })})
 	id := b.create()
 	b.dial(id, from("stranger")).expect("so far ")
 	b.dial(id, from("stranger")).expect("so far ")

@@ -119,7 +119,7 @@ func (f *full) Write(id string, content []byte) error {
 	return f.Memory.Write(id, content)
 }
 
-// TestAFullDisk checks that visitors are told of it, that it is logged, and that rooms go on when
+// TestAFullDisk checks that clients are told of it, that it is logged, and that rooms go on when
 // there is space again, also those that were never stored.
 func TestAFullDisk(t *testing.T) {
 	store := new(full)

@@ -14,7 +14,7 @@ import (
 // would add an action twice.
 type attachment struct {
 	state          connState
-	visitor        uint64
+	clientAddress  uint64
 	memberNumber   uint32
 	workerInstance uint64
 	lastReceivedAt RealTime
@@ -42,7 +42,7 @@ const (
 func (a *attachment) code(coder *wire.Coder) {
 	const uint64Bytes = 8
 	coder.Byte((*byte)(&a.state))
-	coder.Fixed(&a.visitor, uint64Bytes)
+	coder.Fixed(&a.clientAddress, uint64Bytes)
 	if a.state == attachedKnocking {
 		coder.Text(&a.name, frame.NameMax)
 		coder.Fixed(&a.workerInstance, uint64Bytes)
@@ -90,17 +90,17 @@ func (r *Room) Attachment(p Peer) []byte {
 
 // attachmentOf returns the present state of a connection.
 func (r *Room) attachmentOf(c *conn) attachment {
-	visitor := uint64(c.visitor)
+	clientAddress := uint64(c.clientAddress)
 	switch {
 	case c.waitingHello != nil:
-		return attachment{state: attachedSecondTab, visitor: visitor}
+		return attachment{state: attachedSecondTab, clientAddress: clientAddress}
 	case c.knock != nil:
-		return attachment{state: attachedKnocking, visitor: visitor, name: c.knock.Name, workerInstance: c.knock.Instance, deadline: c.deadline}
+		return attachment{state: attachedKnocking, clientAddress: clientAddress, name: c.knock.Name, workerInstance: c.knock.Instance, deadline: c.deadline}
 	case c.member == nil:
-		return attachment{state: attachedBeforeHello, visitor: visitor}
+		return attachment{state: attachedBeforeHello, clientAddress: clientAddress}
 	}
 	return attachment{
-		state: attachedMember, visitor: visitor, memberNumber: c.member.number, workerInstance: c.workerInstance,
+		state: attachedMember, clientAddress: clientAddress, memberNumber: c.member.number, workerInstance: c.workerInstance,
 		lastReceivedAt: c.lastReceivedAt, runNumber: r.number,
 		places:     r.placesOfTab(c),
 		eventsSent: uint32(c.eventsSent), textsSent: uint32(c.textsSent), actionsSent: uint32(c.actionsSent),
@@ -146,12 +146,12 @@ func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
 		return false
 	}
 	if a.state == attachedBeforeHello {
-		r.Connect(now, p, Visitor(a.visitor))
+		r.Connect(now, p, ClientAddress(a.clientAddress))
 		return true
 	}
 	if a.state == attachedKnocking {
 		r.addConn(&conn{
-			peer: p, visitor: Visitor(a.visitor), deadline: a.deadline, knock: &frame.Hello{Name: a.name, Instance: a.workerInstance},
+			peer: p, clientAddress: ClientAddress(a.clientAddress), deadline: a.deadline, knock: &frame.Hello{Name: a.name, Instance: a.workerInstance},
 		})
 		return true
 	}
@@ -163,7 +163,7 @@ func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
 		return false
 	}
 	c := &conn{
-		peer: p, visitor: Visitor(a.visitor), lastReceivedAt: min(a.lastReceivedAt, now),
+		peer: p, clientAddress: ClientAddress(a.clientAddress), lastReceivedAt: min(a.lastReceivedAt, now),
 		member: m, workerInstance: a.workerInstance,
 		eventsSent: events, textsSent: texts, actionsSent: actions,
 	}

@@ -180,7 +180,7 @@ func TestWhatAReattachedConnectionKeeps(t *testing.T) {
 		if err != nil || r.Reattach(l.now, 2, append(coder.Out, 0)) || r.Reattach(l.now, 1, coder.Out) != (name == "") {
 			t.Fatalf("%s: it is taken back wrongly, or %v", name, err)
 		}
-		if c := r.connByPeer[1]; c != nil && (c.visitor != ada.from || c.workerInstance != ada.instance || c.lastReceivedAt != before.lastReceivedAt || c.eventsSent != ada.log.Len() || c.actionsSent != 1) {
+		if c := r.connByPeer[1]; c != nil && (c.clientAddress != ada.from || c.workerInstance != ada.instance || c.lastReceivedAt != before.lastReceivedAt || c.eventsSent != ada.log.Len() || c.actionsSent != 1) {
 			t.Errorf("the connection %+v has become %+v", before, *c)
 		}
 	}

@@ -115,9 +115,9 @@ func shrinkPlan(plan []deed, fails func([]deed) bool) []deed {
 type school struct {
 	lessons []string
 	*lab
-	pupils []*pupil
-	done   []string
-	ends   int // lessons that were played to their end
+	students []*student
+	done     []string
+	ends     int // lessons that were played to their end
 
 	at    consensus.Time // where the World is,
 	run   uint32         // in this run,
@@ -132,8 +132,8 @@ const readingMillis = 3000
 // question of the lesson, and until the members have answered.
 const waitMax = (readingMillis+2*frame.AnswerMillisMax)*Millisecond + 2*Second
 
-// pupil is a member, or somebody who will be one. The first two are teachers.
-type pupil struct {
+// student is a member, or somebody who will be one. The first two are teachers.
+type student struct {
 	*tab
 	there bool     // the page is open: it connects again by itself
 	back  RealTime // when it does
@@ -164,21 +164,21 @@ func (s *school) play(seed uint64, plan []deed) (why string) {
 		}
 	}()
 	s.lab = newLab(s, classScript, seed)
-	if seed%3 == 0 { // as on Cloudflare, when the maker has other busy rooms
+	if seed%3 == 0 { // as on Cloudflare, when the creator has other busy rooms
 		s.c.Throttle = func(now RealTime, effort int) RealTime { return now + RealTime(effort)*Millisecond/4 }
 		s.room.config.Throttle = s.c.Throttle
 	}
 	s.lag = RealTime(s.draw.Below(3)) * 20 * Millisecond
 	for i := range 8 {
-		p := &pupil{tab: s.newTab(fmt.Sprint("P", i), ""), habit: i % 4}
+		p := &student{tab: s.newTab(fmt.Sprint("P", i), ""), habit: i % 4}
 		if i < 2 {
 			p.token = s.owner
 		}
-		s.pupils = append(s.pupils, p)
+		s.students = append(s.students, p)
 	}
-	teacher := s.pupils[0]
+	teacher := s.students[0]
 	s.opens(teacher)
-	for i, p := range s.pupils[2:6] {
+	for i, p := range s.students[2:6] {
 		s.opens(p)
 		p.conduct(frame.Claim, consensus.NodeID(i+1), 0)
 	}
@@ -197,21 +197,21 @@ func (s *school) says(format string, a ...any) {
 	s.done = append(s.done, fmt.Sprintf("%8d ms, World at %v: ", (s.now-1_000_000*Second)/Millisecond, s.room.world.Now())+fmt.Sprintf(format, a...))
 }
 
-func (s *school) opens(p *pupil) {
+func (s *school) opens(p *student) {
 	p.there, p.posed, p.due = true, 0, 0
 	p.connect()
 	s.pump()
 }
 
 // loads begins a lesson and plays it.
-func (s *school) loads(teacher *pupil, which int) {
+func (s *school) loads(teacher *student, which int) {
 	teacher.ask(frame.Load{Script: s.lessons[which%len(s.lessons)], Lesson: "lesson"})
 	teacher.conduct(frame.Play, 0, 0)
 }
 
 // do does a deed.
 func (s *school) do(d deed) {
-	p, teacher := s.pupils[d.who%len(s.pupils)], s.pupils[d.who%2]
+	p, teacher := s.students[d.who%len(s.students)], s.students[d.who%2]
 	node := consensus.NodeID(1 + d.how%6)
 	if !teacher.open && d.what%30 >= 14 {
 		s.says("%s opens the page", teacher.name)
@@ -243,7 +243,7 @@ func (s *school) do(d deed) {
 		s.says("%s sleeps: %v", p.name, !p.mute)
 		p.mute = !p.mute
 	case 11: // no teacher does
-		p = s.pupils[2+d.who%(len(s.pupils)-2)]
+		p = s.students[2+d.who%(len(s.students)-2)]
 		s.says("%s begins to lie", p.name)
 		p.lie = func(fx *consensus.Effects) { fx.SetTimer(7, consensus.Second) }
 	case 12, 13:
@@ -297,7 +297,7 @@ func (s *school) do(d deed) {
 func (s *school) restarts(end func()) {
 	shown := map[uint32]frame.Question{}
 	run := s.room.number
-	for _, p := range s.pupils {
+	for _, p := range s.students {
 		if p.open && p.run == run && p.asked.Mode >= frame.AsksAndWaits {
 			for _, q := range p.asked.List {
 				// Tabs hear a moment later that the room has closed a question.
@@ -315,7 +315,7 @@ func (s *school) restarts(end func()) {
 			s.Errorf("after a restart of the server, the room has lost the question %+v", q)
 		}
 	}
-	for _, p := range s.pupils {
+	for _, p := range s.students {
 		p.back = s.now + RealTime(s.draw.Below(3000))*Millisecond
 	}
 }
@@ -324,7 +324,7 @@ func (s *school) restarts(end func()) {
 func (s *school) passes(real RealTime) {
 	for end := s.now + real; ; {
 		s.until(max(0, min(end-s.now, Second/4)))
-		for i, p := range s.pupils {
+		for i, p := range s.students {
 			switch {
 			case p.there && !p.open && s.now >= p.back:
 				p.connect()
@@ -346,7 +346,7 @@ func (s *school) passes(real RealTime) {
 
 // asks does what a teacher's page does in a lesson: it shows a text and asks a question when the run has come to it, and says when the
 // next one comes.
-func (s *school) asks(p *pupil) {
+func (s *school) asks(p *student) {
 	if p.room.Lesson == "" || p.asked.Mode == frame.AsksNever || p.run != p.room.RunNumber || p.room.State == frame.Lobby {
 		p.posed, p.due = 0, 0
 		return
@@ -367,7 +367,7 @@ func (s *school) asks(p *pupil) {
 }
 
 // answers lets somebody answer: at once, after a while, with nonsense, or never.
-func (s *school) answers(p *pupil) {
+func (s *school) answers(p *student) {
 	for _, q := range p.asked.List {
 		if !q.Open || slices.ContainsFunc(q.Given, func(g frame.MemberAnswer) bool { return g.Member == p.joined.Member }) {
 			continue
@@ -403,7 +403,7 @@ func (s *school) moves() {
 
 // finish plays the room's run to its end.
 func (s *school) finish() {
-	teacher := s.pupils[0]
+	teacher := s.students[0]
 	teacher.mute = false
 	if !teacher.open {
 		s.opens(teacher)

@@ -39,7 +39,7 @@ var (
 	CloseLargeFrame   = &Closure{closeTooBig, "This page sent a frame that is too large. Load it again."}
 	CloseRestart      = &Closure{closeServiceRestart, "The server restarts. The page connects again by itself."}
 	CloseServerFull   = &Closure{closeTryAgainLater, "The server has as many connections as it allows. Try again later."}
-	CloseVisitorFull  = &Closure{closeTryAgainLater, "Your network has as many connections as the server allows. Close some tabs, or try again later."}
+	CloseClientFull   = &Closure{closeTryAgainLater, "Your network has as many connections as the server allows. Close some tabs, or try again later."}
 	CloseTooOften     = &Closure{closeTryAgainLater, "Your network has opened many connections in a short time. The page connects again by itself."}
 	CloseTooBusy      = &Closure{closeTryAgainLater, "Your network has asked for very much in a short time. The page connects again by itself."}
 	CloseNoMemory     = &Closure{closeTryAgainLater, "The server has no memory for another room now. Try again in a minute."}

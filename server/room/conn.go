@@ -8,7 +8,7 @@ import (
 // conn is the connection of one tab.
 type conn struct {
 	peer           Peer
-	visitor        Visitor
+	clientAddress  ClientAddress
 	deadline       RealTime     // the time limit for its Hello, its knock, or the reply of the member's first tab
 	waitingHello   *frame.Hello // its Hello, if another tab uses the same token; see secondTab
 	knock          *frame.Hello // its name and instance, while it waits at the door of a locked room

@@ -10,7 +10,7 @@ import (
 
 // Anybody who has the address of an open room can join it. A locked room lets in only its members and whoever has the
 // owner key. Other newcomers knock: their connection stays open, without the members or the run, until an owner admits
-// or refuses them. Limits.connsPerVisitor and connectionsMax bound the number of knocks.
+// or refuses them. Limits.connsPerClient and connectionsMax bound the number of knocks.
 
 // ownerPlaces is how many places a full room still has for owners, so that nobody can lock a teacher out by filling it.
 const ownerPlaces = 5

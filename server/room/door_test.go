@@ -89,7 +89,7 @@ func TestALockedRoomKeepsItsMembers(t *testing.T) {
 		t.Fatalf("the new code is %q", code)
 	}
 	l.kill()
-	for range l.c.Limits.connsPerVisitor() {
+	for range l.c.Limits.connsPerClient() {
 		if eve := l.enter("Eve", "", "192.0.2.1"); !eve.isAtDoor() {
 			t.Fatalf("a newcomer is not at the door: %d %s", eve.code, eve.why)
 		}

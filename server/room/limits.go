@@ -81,8 +81,8 @@ type Limits struct {
 // connectionsMax returns the largest number of connections, including those that have not sent Hello yet.
 func (l *Limits) connectionsMax() int { return 2 * l.Members }
 
-// connsPerVisitor returns the largest number of connections from one address. A whole lecture hall may share one.
-func (l *Limits) connsPerVisitor() int { return l.Members + l.Members/4 }
+// connsPerClient returns the largest number of connections from one address. A whole lecture hall may share one.
+func (l *Limits) connsPerClient() int { return l.Members + l.Members/4 }
 
 func (l *Limits) pingMillis() uint32 { return uint32(l.PingInterval / Millisecond) }
 

@@ -261,7 +261,7 @@ func TestExactLimits(t *testing.T) {
 	var tabs []*tab
 	for i, open := range []bool{true, true, false} {
 		x := l.newTab("Eve", "")
-		x.from = limit.VisitorOf("192.0.2.1")
+		x.from = limit.ClientOf("192.0.2.1")
 		x.connect()
 		if l.pump(); x.open != open {
 			t.Fatalf("connection %d is closed with %d", i+1, x.code)

@@ -16,7 +16,7 @@ func (l *lab) guest(name string) *tab { return l.enter(name, "", "") }
 // enter lets somebody join from an address.
 func (l *lab) enter(name, token, address string) *tab {
 	x := l.newTab(name, token)
-	x.from = limit.VisitorOf(address)
+	x.from = limit.ClientOf(address)
 	x.connect()
 	l.until(Second)
 	return x

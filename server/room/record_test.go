@@ -87,7 +87,7 @@ func TestDamagedRecords(t *testing.T) {
 	}
 }
 
-func TestARoomRefusesOwnEngines(t *testing.T) {
+func TestARoomRefusesPlugins(t *testing.T) {
 	for script, why := range map[string]string{
 		"engine own tabs\n":             "live rooms no longer run their members' own engines",
 		"engine own 0123456789abcdef\n": "a live room cannot run an own engine",
@@ -315,7 +315,7 @@ func TestRestoringIsBounded(t *testing.T) {
 
 // A node that is added gets a seat, which a member can take. It is still theirs after the server was killed, also
 // while their node is paused.
-func TestAnAddedMachineHasASeat(t *testing.T) {
+func TestAnAddedNodeHasASeat(t *testing.T) {
 	l, tabs := class(t, classScript+"at 1ms timeout n1\n", 33)
 	ada := tabs[0]
 	ada.conduct(frame.SetPace, 0, uint64(100*consensus.Millisecond))

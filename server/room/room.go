@@ -10,9 +10,9 @@ import (
 	"parley/server/internal/limit"
 )
 
-// Visitor identifies the address that a connection comes from, and is 0 if the relay does not know it. A class behind one
-// router is one visitor.
-type Visitor = limit.Visitor
+// ClientAddress identifies the address that a connection comes from, and is 0 if the relay does not know it. A class
+// behind one router is one client.
+type ClientAddress = limit.Client
 
 // Out is an instruction to the relay about one peer.
 type Out struct {
@@ -122,12 +122,12 @@ func newEmptyRoom(c Config, id string, now RealTime) *Room {
 }
 
 // Connect is called for a new connection. It panics if the peer is connected already.
-func (r *Room) Connect(now RealTime, p Peer, from Visitor) {
+func (r *Room) Connect(now RealTime, p Peer, from ClientAddress) {
 	if r.connByPeer[p] != nil {
 		panic("room: a peer was named twice")
 	}
 	r.now = now
-	c := &conn{peer: p, visitor: from, lastReceivedAt: now, deadline: now + r.config.Limits.HelloTimeout}
+	c := &conn{peer: p, clientAddress: from, lastReceivedAt: now, deadline: now + r.config.Limits.HelloTimeout}
 	r.addConn(c)
 	r.limitConns(c)
 	r.update(now)
@@ -142,9 +142,9 @@ func (r *Room) addConn(c *conn) {
 // the oldest connection that has not been let in makes way. That may be c itself.
 func (r *Room) limitConns(c *conn) {
 	isOutside := func(other *conn) bool { return other.member == nil }
-	sameAddress := slices.DeleteFunc(slices.Clone(r.conns), func(other *conn) bool { return other.visitor != c.visitor })
+	sameAddress := slices.DeleteFunc(slices.Clone(r.conns), func(other *conn) bool { return other.clientAddress != c.clientAddress })
 	switch {
-	case c.visitor != 0 && len(sameAddress) > r.config.Limits.connsPerVisitor():
+	case c.clientAddress != 0 && len(sameAddress) > r.config.Limits.connsPerClient():
 		r.closeConn(find(sameAddress, isOutside), closeTryAgainLater,
 			"there are too many connections from your network to this room: close some tabs, or try again later")
 	case len(r.conns) > r.config.Limits.connectionsMax():

@@ -91,7 +91,7 @@ func (r *Room) newRun(number uint32, script string) (*run, error) {
 	if parsed.Setup.Nodes > NodesMax {
 		return nil, phrase.Errorf("a room has at most {1} nodes, and this script has {2}", NodesMax, parsed.Setup.Nodes)
 	}
-	if parsed.Setup.Engine == scenario.OwnEngine {
+	if parsed.Setup.Engine == scenario.PluginEngine {
 		return nil, errors.New("a live room cannot run an own engine: choose one of Parley's algorithms")
 	}
 	config, err := catalog.Config(parsed.Setup)

@@ -73,7 +73,7 @@ func newLab(t tb, script string, seed uint64) *lab {
 type tab struct {
 	l        *lab
 	name     string
-	from     Visitor
+	from     ClientAddress
 	token    string
 	instance uint64
 	peer     Peer

@@ -14,7 +14,7 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 
-	"parley/server/internal/answer"
+	"parley/server/internal/respond"
 )
 
 // Part is a component of the server that registers its own routes.
@@ -46,8 +46,8 @@ func Handler(pages http.Handler, parts ...Part) http.Handler {
 }
 
 // NotFound answers a request for which there is no file.
-var NotFound = answer.ReadOnly(func(http.ResponseWriter, *http.Request) error {
-	return answer.Refuse(http.StatusNotFound,
+var NotFound = respond.ReadOnly(func(http.ResponseWriter, *http.Request) error {
+	return respond.Refuse(http.StatusNotFound,
 		"There is no page at this address. It may have been mistyped, or belong to another version of Parley.")
 })
 
@@ -61,10 +61,10 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h := w.Header()
 	var content sizedReader
 	switch {
-	case f.brotli != nil && answer.AcceptsEncoding(r, "br"):
+	case f.brotli != nil && respond.AcceptsEncoding(r, "br"):
 		h.Set("Content-Encoding", "br")
 		content = bytes.NewReader(f.brotli())
-	case f.gzip != nil && answer.AcceptsEncoding(r, "gzip"):
+	case f.gzip != nil && respond.AcceptsEncoding(r, "gzip"):
 		h.Set("Content-Encoding", "gzip")
 		content = bytes.NewReader(f.gzip())
 	case f.brotli != nil: // decompress while sending: caching all plain files would take 60 MB, and browsers do not need them
@@ -127,9 +127,9 @@ func (g gunzipReader) Seek(_ int64, whence int) (int64, error) {
 // mediaTypes are the media types of the files, by extension. Package mime would read the table of the system, which
 // differs from machine to machine.
 var mediaTypes = map[string]string{
-	".html": answer.HTML, ".css": "text/css; charset=utf-8",
+	".html": respond.HTML, ".css": "text/css; charset=utf-8",
 	".js": "text/javascript; charset=utf-8", ".txt": "text/plain; charset=utf-8",
-	".wasm": "application/wasm", ".json": answer.JSON, ".webmanifest": "application/manifest+json",
+	".wasm": "application/wasm", ".json": respond.JSON, ".webmanifest": "application/manifest+json",
 	".svg": "image/svg+xml", ".png": "image/png", ".ico": "image/x-icon", ".woff2": "font/woff2",
 }
 

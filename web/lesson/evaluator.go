@@ -191,7 +191,7 @@ func (ev *Evaluator) matchesEvent(c *clause, e *trace.Event) bool {
 	case "asked":
 		return (e.Kind == trace.Invoke || e.Kind == trace.Retry) && (c.object == "" || ev.run.Command(e.Node, e.Seq()) == c.object)
 	case "got":
-		return e.Kind == trace.Answer && (c.object == "" || ev.run.Text(e.TextID()) == c.object)
+		return e.Kind == trace.Response && (c.object == "" || ev.run.Text(e.TextID()) == c.object)
 	case "gave-up":
 		return e.Kind == trace.GiveUp
 	case "paused":
@@ -231,9 +231,9 @@ func (ev *Evaluator) clauseHolds(i int) bool {
 		return true
 	case &verbBroke, &verbOldWrite:
 		return ev.actors[i] != idSet{}
-	case &verbWriteLost, &verbWrongAnswer:
-		wrong, lost := ev.run.CountWrongAnswers(ev.stepStart.Events, ev.nextEvent)
-		happened := lost > 0 || (c.verb == &verbWrongAnswer && wrong > 0) // a lost write counts as a wrong answer
+	case &verbWriteLost, &verbWrongResponse:
+		wrong, lost := ev.run.CountWrongResponses(ev.stepStart.Events, ev.nextEvent)
+		happened := lost > 0 || (c.verb == &verbWrongResponse && wrong > 0) // a lost write counts as a wrong answer
 		return happened != c.negated
 	}
 	st := ev.run.State(ev.nextEvent)

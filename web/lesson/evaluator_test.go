@@ -181,7 +181,7 @@ at 41ms drop next accept n1 > n3
 `, 0, map[string]string{`n1 committed "set y 2"`: "65-", `n1 committed "set x 1"`: "", `n2 has "set y 2"`: "55-", `n2 has "set x 1"`: ""})
 }
 
-func TestEachBrokenPromiseHasItsOwnFact(t *testing.T) {
+func TestEachBrokenInvariantHasItsOwnFact(t *testing.T) {
 	facts := []string{
 		"an invariant broke", "an answer was wrong", "a write was lost", "an old write was taken", "an old write was refused", "no answer was wrong",
 	}

@@ -78,13 +78,13 @@ var verbVotes = verb{name: "votes"}
 
 // The verbs of clauses whose subject is neither a node nor a client.
 var (
-	verbPassed      = verb{name: "passed", isEvent: true} // "50ms passed"
-	verbBroke       = verb{name: "broke", isEvent: true}  // "raft.election-safety broke"
-	verbOldWrite    = verb{name: "served", isEvent: true} // "an old write was refused"
-	verbAllWorks    = verb{name: "works"}                 // "everything works"
-	verbLinksWork   = verb{name: "linked"}                // "all links work", "a link is cut"
-	verbWriteLost   = verb{name: "lost"}                  // "a write was lost"
-	verbWrongAnswer = verb{name: "wrong"}                 // "an answer was wrong"
+	verbPassed        = verb{name: "passed", isEvent: true} // "50ms passed"
+	verbBroke         = verb{name: "broke", isEvent: true}  // "raft.election-safety broke"
+	verbOldWrite      = verb{name: "served", isEvent: true} // "an old write was refused"
+	verbAllWorks      = verb{name: "works"}                 // "everything works"
+	verbLinksWork     = verb{name: "linked"}                // "all links work", "a link is cut"
+	verbWriteLost     = verb{name: "lost"}                  // "a write was lost"
+	verbWrongResponse = verb{name: "wrong"}                 // "an answer was wrong"
 )
 
 // errNoFact is the error for an empty fact or clause.
@@ -171,7 +171,7 @@ func (c *clause) parseFixedPhrase(words []string) bool {
 	case line == "a write was lost":
 		c.verb = &verbWriteLost
 	case line == "an answer was wrong", line == "no answer was wrong":
-		c.verb, c.negated = &verbWrongAnswer, words[0] == "no"
+		c.verb, c.negated = &verbWrongResponse, words[0] == "no"
 	case line == "an old write was taken", line == "an old write was refused":
 		c.verb, c.object = &verbOldWrite, words[len(words)-1]
 	case line == "an invariant broke":

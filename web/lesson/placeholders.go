@@ -75,7 +75,7 @@ func (v *Values) lookup(name string) (string, bool) {
 	case "messages":
 		return strconv.Itoa(countNodeMessages(v.Run, v.Run.CountEventsUntil(v.Since), eventCount)), true
 	case "answer":
-		return lastClientAnswer(v.Run, eventCount)
+		return lastClientResponse(v.Run, eventCount)
 	case "actions":
 		return strconv.Itoa(v.ActionCount), v.BestActionCount > 0
 	case "best":
@@ -101,11 +101,11 @@ func countNodeMessages(run *view.Run, first, end int) (count int) {
 	return count
 }
 
-// lastClientAnswer returns the last answer that a client got in the first eventCount events, if there is one.
-func lastClientAnswer(run *view.Run, eventCount int) (string, bool) {
+// lastClientResponse returns the last answer that a client got in the first eventCount events, if there is one.
+func lastClientResponse(run *view.Run, eventCount int) (string, bool) {
 	for i := eventCount - 1; i >= 0; i-- {
-		if e := run.Event(i); e.Kind == trace.Answer {
-			return run.TranslateAnswer(run.Text(e.TextID())), true
+		if e := run.Event(i); e.Kind == trace.Response {
+			return run.TranslateResponse(run.Text(e.TextID())), true
 		}
 	}
 	return "", false

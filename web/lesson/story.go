@@ -30,12 +30,12 @@ const (
 type Outcome struct {
 	Script      string
 	End         view.Cursor
-	Breach      view.Breach // the promise (a safety property) that breaks at the end; the zero value if none does
-	StallReason string      // why the cluster makes no progress at the end; "" if it makes progress
+	Violation   view.Violation // the invariant that breaks at the end; the zero value if none does
+	StallReason string         // why the cluster makes no progress at the end; "" if it makes progress
 }
 
-// breaksPromise reports whether a promise breaks at the end of the run.
-func (o *Outcome) breaksPromise() bool { return o.Breach.Name != "" }
+// violatesInvariant reports whether a guarantee breaks at the end of the run.
+func (o *Outcome) violatesInvariant() bool { return o.Violation.Name != "" }
 
 // topic identifies what a sentence is about, so that a story does not repeat it.
 type topic struct {
@@ -72,18 +72,18 @@ func middleSteps(run *view.Run, outcome *Outcome) []storyStep {
 	return steps
 }
 
-// appendEnding describes the stall or the broken promise at the end of a story. steps begins with the introduction.
+// appendEnding describes the stall or the broken guarantee at the end of a story. steps begins with the introduction.
 func appendEnding(steps []storyStep, run *view.Run, outcome *Outcome) []storyStep {
 	if outcome.StallReason != "" {
 		sentences := []string{run.Lang.Get("stall." + outcome.StallReason), run.Lang.Get("story.warning")}
 		return append(steps, storyStep{end: outcome.End, title: run.Lang.Get("story.stall"), sentences: sentences})
 	}
-	title := run.Lang.Get("story.broken", "name", outcome.Breach.Name)
-	text := run.Lang.Join(outcome.Breach.Text, describeConflict(run, outcome))
+	title := run.Lang.Get("story.broken", "name", outcome.Violation.Name)
+	text := run.Lang.Join(outcome.Violation.Text, describeConflict(run, outcome))
 	last := &steps[len(steps)-1]
 	if len(steps) > 1 && last.end.T == outcome.End.T && last.titleWeight != weightSkippedCheck {
-		// The promise breaks at the time of the last step, so that step also describes the breach.
-		last.addSentence(outcome.End, text, title, weightBreach)
+		// The guarantee breaks at the time of the last step, so that step also describes the violation.
+		last.addSentence(outcome.End, text, title, weightViolation)
 		return steps
 	}
 	return append(steps, storyStep{end: outcome.End, title: title, sentences: []string{text}})
@@ -117,7 +117,7 @@ func firstStep(run *view.Run, outcome *Outcome) (header string, first storyStep)
 		header = "title: " + run.Lang.Get("story.liar", "lie", title) + "\n" +
 			"about: " + lie + "\n" +
 			"learned: " + run.Lang.Get("story.liar.learned") + "\n"
-		sentences := []string{lie, run.Lang.Get("story.liar.watch", "name", outcome.Breach.Name)}
+		sentences := []string{lie, run.Lang.Get("story.liar.watch", "name", outcome.Violation.Name)}
 		return header, storyStep{title: title, sentences: sentences}
 	}
 	header = "title: " + run.Lang.Get("story.way") + "\n" +
@@ -144,8 +144,8 @@ func disabledRuleStep(lang *texts.Language, rule *view.RuleView, otherRules []st
 	switch {
 	case outcome.StallReason != "":
 		sentences = append(sentences, lang.Get("story.watch-stall"))
-	case outcome.breaksPromise():
-		sentences = append(sentences, lang.Get("story.watch", "name", outcome.Breach.Name))
+	case outcome.violatesInvariant():
+		sentences = append(sentences, lang.Get("story.watch", "name", outcome.Violation.Name))
 	}
 	if len(otherRules) > 0 {
 		sentences = append(sentences, lang.Get("story.others", "names", view.List(lang, otherRules)))
@@ -157,7 +157,7 @@ func disabledRuleStep(lang *texts.Language, rule *view.RuleView, otherRules []st
 // if no node lies.
 func firstLie(run *view.Run, outcome *Outcome) (title, sentence string) {
 	for i := range outcome.End.Events {
-		if e := run.Event(i); e.Kind == trace.Liar {
+		if e := run.Event(i); e.Kind == trace.Byzantine {
 			title, _ = run.DescribeLie(e.Lie())
 			return title, run.Sentence(i)
 		}

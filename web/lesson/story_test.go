@@ -38,17 +38,17 @@ func play(t *testing.T, text string) (run *view.Run, end view.Cursor) {
 	run = new(view.Run)
 	run.Open(w.Protocol(), w.Machine(), script.Setup)
 	must(t, run.AddEvents(0, events, 0, texts))
-	run.CheckAnswers(w.MachineType())
+	run.CheckResponses(w.MachineType())
 	return run, run.CursorAt(script.End())
 }
 
 // outline returns the title of the story of a script, and the time and the title of each step. A dot stands for each
-// sentence of a step. If no promise breaks, the story is about a stall.
+// sentence of a step. If no guarantee breaks, the story is about a stall.
 func outline(t *testing.T, script string) string {
 	run, end := play(t, script)
 	outcome := Outcome{Script: script, End: end, StallReason: "no-leader"}
-	if broken, ok := run.FirstBreach(); ok {
-		outcome = Outcome{Script: script, End: run.CursorAfter(broken.Event + 1), Breach: broken}
+	if broken, ok := run.FirstViolation(); ok {
+		outcome = Outcome{Script: script, End: run.CursorAfter(broken.Event + 1), Violation: broken}
 	}
 	files, cursors := Story(run, outcome)
 	l, _ := Parse("", files, "en")

@@ -23,7 +23,7 @@ func decisiveSkippedChecks(run *view.Run, outcome *Outcome) map[int]bool {
 			continue
 		}
 		eventTopic := topicOf(run.Event(i))
-		if earlier := lastByTopic[eventTopic]; earlier > 0 && wrongAnswerOf(run, outcome) != nil {
+		if earlier := lastByTopic[eventTopic]; earlier > 0 && wrongResponseOf(run, outcome) != nil {
 			delete(harmful, earlier) // only the last skipped check on a topic led to the wrong answer
 		}
 		harmful[i] = true
@@ -35,17 +35,17 @@ func decisiveSkippedChecks(run *view.Run, outcome *Outcome) map[int]bool {
 	return harmful
 }
 
-// wrongAnswerOf returns the wrong answer with which the run ends, or nil if it ends in another way.
-func wrongAnswerOf(run *view.Run, outcome *Outcome) *trace.Event {
-	if outcome.breaksPromise() && run.Event(outcome.Breach.Event).Kind == trace.Answer {
-		return run.Event(outcome.Breach.Event)
+// wrongResponseOf returns the wrong answer with which the run ends, or nil if it ends in another way.
+func wrongResponseOf(run *view.Run, outcome *Outcome) *trace.Event {
+	if outcome.violatesInvariant() && run.Event(outcome.Violation.Event).Kind == trace.Response {
+		return run.Event(outcome.Violation.Event)
 	}
 	return nil
 }
 
 // isHarmless reports whether the check that was skipped at an event had no effect on the outcome.
 func isHarmless(run *view.Run, outcome *Outcome, event int) bool {
-	if isWrongAnswerFromOtherNode(run, outcome, event) {
+	if isWrongResponseFromOtherNode(run, outcome, event) {
 		return true
 	}
 	if write := writeOf(run, event); write >= 0 {
@@ -54,29 +54,29 @@ func isHarmless(run *view.Run, outcome *Outcome, event int) bool {
 	return commitsOnlyOtherIndexes(run, outcome, event)
 }
 
-// isWrongAnswerFromOtherNode reports whether the rule of an event protects against the wrong answer that ends the run,
+// isWrongResponseFromOtherNode reports whether the rule of an event protects against the wrong answer that ends the run,
 // but that answer came from a different node.
-func isWrongAnswerFromOtherNode(run *view.Run, outcome *Outcome, event int) bool {
+func isWrongResponseFromOtherNode(run *view.Run, outcome *Outcome, event int) bool {
 	e := run.Event(event)
-	answer := wrongAnswerOf(run, outcome)
+	answer := wrongResponseOf(run, outcome)
 	if answer == nil || answer.Peer == e.Node {
 		return false
 	}
-	return run.RuleView(outcome.End, e.Rule).Protects == outcome.Breach.Name
+	return run.RuleView(outcome.End, e.Rule).Protects == outcome.Violation.Name
 }
 
 // commitsOnlyOtherIndexes reports whether a node commits entries at a Rule event, but not the entry at which the logs
 // contradict each other in the end. It returns false if the outcome is not about such an entry.
 func commitsOnlyOtherIndexes(run *view.Run, outcome *Outcome, event int) bool {
 	commits := occursBeforeRule(run, event, trace.Commit) || findAfterRule(run, event, trace.Commit) >= 0
-	if outcome.Breach.Index == 0 || !commits {
+	if outcome.Violation.Index == 0 || !commits {
 		return false
 	}
 	node := run.Event(event).Node
 	first, end := run.StepEvents(event)
 	commitBefore := run.State(first).Node(node).Commit
 	commitAfter := run.State(end).Node(node).Commit
-	return outcome.Breach.Index <= commitBefore || outcome.Breach.Index > commitAfter
+	return outcome.Violation.Index <= commitBefore || outcome.Violation.Index > commitAfter
 }
 
 // writeOf returns the index of the Write event that a Rule event is about, or -1. When a node writes to its disk, the
@@ -114,10 +114,10 @@ type candidate struct {
 	term consensus.Term
 }
 
-// electedCandidates returns the nodes that were elected in the term of the last leader before a promise broke. It
+// electedCandidates returns the nodes that were elected in the term of the last leader before a guarantee broke. It
 // returns nil if the run had only one leader, because then the votes explain nothing.
 func electedCandidates(run *view.Run, outcome *Outcome) map[candidate]bool {
-	if !outcome.breaksPromise() || run.Protocol.IsByzantine() {
+	if !outcome.violatesInvariant() || run.Protocol.IsByzantine() {
 		return nil
 	}
 	elected := map[candidate]bool{}
@@ -186,10 +186,10 @@ func findAfterRule(run *view.Run, event int, kind trace.Kind) int {
 }
 
 // describeConflict names the commands that two nodes have where their logs contradict each other. It returns "" if
-// the breach is not about two different commands.
+// the violation is not about two different commands.
 func describeConflict(run *view.Run, outcome *Outcome) string {
-	index, st := outcome.Breach.Index, run.State(outcome.End.Events)
-	node, peer := st.Node(outcome.Breach.Nodes[0]), st.Node(outcome.Breach.Nodes[1])
+	index, st := outcome.Violation.Index, run.State(outcome.End.Events)
+	node, peer := st.Node(outcome.Violation.Nodes[0]), st.Node(outcome.Violation.Nodes[1])
 	hasEntry := func(n *trace.Node) bool { return n != nil && n.At(index).HasEntry }
 	if index == 0 || !hasEntry(node) || !hasEntry(peer) {
 		return ""
@@ -204,8 +204,8 @@ func describeConflict(run *view.Run, outcome *Outcome) string {
 // suspectRule is a rule that is off, with the evidence that it caused the outcome.
 type suspectRule struct {
 	view.RuleView
-	lastSkipEvent   int  // the last event at which its check was skipped; -1: none
-	protectsPromise bool // the rule protects the promise that breaks; in a stall, it protects no promise
+	lastSkipEvent     int  // the last event at which its check was skipped; -1: none
+	protectsInvariant bool // the rule protects the guarantee that breaks; in a stall, it protects no guarantee
 }
 
 func (r suspectRule) wasSkipped() bool { return r.lastSkipEvent >= 0 }
@@ -220,7 +220,7 @@ func mainDisabledRule(run *view.Run, outcome *Outcome) (bestRule view.RuleView, 
 	best := slices.MaxFunc(suspects, func(a, b suspectRule) int {
 		return cmp.Or(
 			compareBools(a.wasSkipped(), b.wasSkipped()),
-			compareBools(a.protectsPromise, b.protectsPromise),
+			compareBools(a.protectsInvariant, b.protectsInvariant),
 			cmp.Compare(a.lastSkipEvent, b.lastSkipEvent),
 		)
 	})
@@ -245,7 +245,7 @@ func suspectRules(run *view.Run, outcome *Outcome) (suspects []suspectRule) {
 		if !rule.Off {
 			continue
 		}
-		suspect := suspectRule{RuleView: rule, lastSkipEvent: -1, protectsPromise: rule.Protects == outcome.Breach.Name}
+		suspect := suspectRule{RuleView: rule, lastSkipEvent: -1, protectsInvariant: rule.Protects == outcome.Violation.Name}
 		if event, ok := lastSkipByRule[rule.ID]; ok {
 			suspect.lastSkipEvent = event
 		}

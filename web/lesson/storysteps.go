@@ -52,11 +52,11 @@ func collectSteps(run *view.Run, outcome *Outcome, withAttempts bool) (steps []s
 	return steps
 }
 
-// cursorAfterLine returns the cursor after the events of a line. It is never past the event that breaks the promise.
+// cursorAfterLine returns the cursor after the events of a line. It is never past the event that breaks the guarantee.
 func cursorAfterLine(run *view.Run, outcome *Outcome, line view.Line) view.Cursor {
 	_, end := run.StepEvents(line.Event)
-	if outcome.breaksPromise() {
-		end = min(end, outcome.Breach.Event)
+	if outcome.violatesInvariant() {
+		end = min(end, outcome.Violation.Event)
 	}
 	return view.Cursor{T: line.T, Events: end}
 }
@@ -98,8 +98,8 @@ func selectLines(run *view.Run, outcome *Outcome, withAttempts bool) (selected [
 	relevantAnswers := selectAnswers(run, outcome, lines)
 	decisive, elected := decisiveSkippedChecks(run, outcome), electedCandidates(run, outcome)
 	for _, line := range lines {
-		reachesBreach := outcome.breaksPromise() && line.Event >= outcome.Breach.Event
-		if line.T <= from || reachesBreach {
+		reachesViolation := outcome.violatesInvariant() && line.Event >= outcome.Violation.Event
+		if line.T <= from || reachesViolation {
 			continue
 		}
 		title, weight := titleOf(run, line, withAttempts, decisive[line.Event])
@@ -127,7 +127,7 @@ func isAboutLogs(run *view.Run, outcome *Outcome) bool {
 	if outcome.StallReason != "" {
 		return false
 	}
-	return !outcome.breaksPromise() || run.Event(outcome.Breach.Event).Kind == trace.Violation
+	return !outcome.violatesInvariant() || run.Event(outcome.Violation.Event).Kind == trace.Violation
 }
 
 // selectAnswers returns the indexes of the Answer events that a story includes: none for a stall, the last one for a
@@ -138,7 +138,7 @@ func selectAnswers(run *view.Run, outcome *Outcome, lines []view.Line) map[int]b
 	}
 	answers := map[int]bool{}
 	for _, line := range lines {
-		if run.Event(line.Event).Kind != trace.Answer {
+		if run.Event(line.Event).Kind != trace.Response {
 			continue
 		}
 		if isAboutLogs(run, outcome) {
@@ -157,7 +157,7 @@ func storyRange(run *view.Run, outcome *Outcome) (from consensus.Time, end view.
 		return from, outcome.End
 	}
 	for i := range outcome.End.Events {
-		if e := run.Event(i); e.Kind == trace.Answer {
+		if e := run.Event(i); e.Kind == trace.Response {
 			from = e.T
 		}
 	}

@@ -19,7 +19,7 @@ const (
 	weightLeader                  // a node leads: a new step begins
 	weightLie                     // a node lies
 	weightSkippedCheck            // a node skips a check, because its rule is off
-	weightBreach                  // the promise breaks
+	weightViolation               // the guarantee breaks
 )
 
 // titleOf returns a title for a line of the feed, and its weight: 0 if a story may leave the line
@@ -96,7 +96,7 @@ func isSkippedCheck(run *view.Run, event int) bool {
 func minorTitle(run *view.Run, event int) string {
 	key := "story.adds"
 	switch {
-	case run.Event(event).Kind == trace.Answer:
+	case run.Event(event).Kind == trace.Response:
 		key = "story.answer"
 	case removesEntries(run, event):
 		key = "story.removes"

@@ -16,7 +16,7 @@
 //     send(Uint8Array)           sends a frame to the engine
 //     restart()                  replaces the engine
 //     stop()                     stops the engine
-//   parley.giveFiles(Map)      gives the files of own engines to all engines, see page/enginefiles.js
+//   parley.giveFiles(Map)      gives the files of plugins to all engines, see page/enginefiles.js
 //   parley.readDropped(read)   calls read(File) for each file that is dropped onto the page, see boot/dropped.js
 //   parley.outside             clipboard, links, rooms and files, see outside.js
 //   parley.shown(element)      replaces the page from before the program by the one that the program has rendered

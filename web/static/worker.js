@@ -3,7 +3,7 @@
 // The page sends the compiled {program}, frames as ArrayBuffers, and {files} with the files of plugins. It receives
 // frames, which the engine posts itself, and {failed, detail} when the engine is lost. failed is "load" or "stopped".
 import {startInstance} from "./shared/instance.js";
-import {guestImports, guests} from "./worker/guests.js";
+import {pluginImports, plugins} from "./worker/plugins.js";
 
 importScripts("/assets/wasm_exec.js");
 
@@ -23,7 +23,7 @@ globalThis.parleyRoom = function (tab) {
     }
 };
 
-globalThis.parleyGuests = guests;
+globalThis.parleyPlugins = plugins;
 
 onmessageerror = () => postMessage({failed: "load", detail: "the worker could not receive the program"});
 
@@ -33,7 +33,7 @@ onmessage = function (event) {
         return;
     }
     if ("files" in event.data) {
-        guests.files = event.data.files;
+        plugins.files = event.data.files;
         return;
     }
     if (loading) {
@@ -57,8 +57,8 @@ async function start(program) {
         printed = (printed + new TextDecoder().decode(bytes)).slice(-8000);
         return write(file, bytes);
     };
-    const {exports, ended} = await startInstance(program, "engine", {}, guestImports);
-    guests.start(exports);
+    const {exports, ended} = await startInstance(program, "engine", {}, pluginImports);
+    plugins.start(exports);
     loading = false;
     for (const frame of waiting.splice(0)) {
         onmessage({data: frame});

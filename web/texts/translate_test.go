@@ -60,13 +60,13 @@ func said(t *testing.T) (all []string) {
 		}
 	}
 	known := catalog.Known()
-	for _, p := range append(known.Protocols, known.OwnProtocol) {
+	for _, p := range append(known.Protocols, known.PluginProtocol) {
 		described(reflect.ValueOf(*p), add)
 	}
 	for _, m := range known.Machines {
 		described(reflect.ValueOf(*m), add)
 	}
-	for _, d := range scenario.DialTable {
+	for _, d := range scenario.ParameterTable {
 		add(d.Description)
 	}
 	for _, e := range library.All() {
@@ -145,7 +145,7 @@ var speakers = []string{
 	"consensus/lab/modelcheck", "consensus/lab/logimport", "consensus/plugin", "internal/tab", "consensus/sim/trace/journal", "consensus/lab/judge", "consensus/machine",
 	"consensus/paxos", "consensus/raft", "consensus/primarybackup", "consensus/tendermint",
 	"consensus/catalog", "consensus/sim/replay", "consensus/sim/scenario", "consensus/sim",
-	"server/internal/answer", "server/links", "server/room", "server/room/roomhttp", "server/site",
+	"server/internal/respond", "server/links", "server/room", "server/room/roomhttp", "server/site",
 	"wasm/app", "wasm/app/live", "wasm/app/runner", "wasm/tools/maker", "web/render/scene", "web/render/view",
 }
 
@@ -192,8 +192,8 @@ func spoken(t *testing.T, dir string, add func(string)) {
 			for _, s := range sentences(n, dir) {
 				switch {
 				case !prose(s):
-				case strings.Contains(name, "/machine/") && (strings.Contains(s, "{+}") || isAnswer(n)):
-					t.Errorf("%s: %q cannot be translated: declare it in the Answers or FieldValues of the machine", name, s)
+				case strings.Contains(name, "/machine/") && (strings.Contains(s, "{+}") || isResponse(n)):
+					t.Errorf("%s: %q cannot be translated: declare it in the Responses or FieldValues of the machine", name, s)
 				case !strings.Contains(s, "{+}"):
 					add(s)
 				default:
@@ -205,8 +205,8 @@ func spoken(t *testing.T, dir string, add func(string)) {
 	}
 }
 
-// isAnswer reports whether the texts in a statement or an expression of a machine become its answers.
-func isAnswer(n ast.Node) bool {
+// isResponse reports whether the texts in a statement or an expression of a machine become its answers.
+func isResponse(n ast.Node) bool {
 	call, isCall := n.(*ast.CallExpr)
 	_, isReturn := n.(*ast.ReturnStmt)
 	return isReturn || isCall && nameOf(call.Fun) == "Reply"

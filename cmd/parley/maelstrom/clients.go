@@ -17,7 +17,7 @@ import (
 // them the checker gives up on about one key in a thousand.
 const (
 	keyRequestsMax = 40 // requests that were not refused
-	keyOpenMax     = 6  // requests that wait for their answer, and writes or cas that have an unknown outcome
+	keyOpenMax     = 6  // requests that wait for their response, and writes or cas that have an unknown outcome
 )
 
 // requestsMax bounds the requests of a run.
@@ -31,7 +31,7 @@ type workload struct {
 	// currentKey gets the requests. Some reads go to previousKey, to detect writes that were lost later.
 	currentKey, previousKey *key
 	eventCount              uint32 // the number of requests and answers so far
-	isDraining              bool   // the time limit has passed; clients only wait for their last answers
+	isDraining              bool   // the time limit has passed; clients only wait for their last responses
 }
 
 // client is a simulated client. It sends all its requests to the same node, as in Maelstrom.
@@ -59,7 +59,7 @@ type operation struct {
 
 	clientID               consensus.NodeID
 	clientName, nodeName   string
-	answer                 logimport.Answer
+	response               logimport.Response
 	requestTime, endTime   time.Time
 	requestEvent, endEvent uint32 // workload.eventCount at these two times
 }
@@ -141,7 +141,7 @@ func (r *run) beginRequest(c *client, op *operation) {
 	w.eventCount++
 	op.clientID, op.clientName, op.nodeName = c.id, c.name, c.node.name
 	op.requestTime, op.requestEvent = r.wallTime(), w.eventCount
-	op.answer.Unknown = true
+	op.response.Unknown = true
 	op.key.requestCount++
 	op.key.openCount++
 	c.pendingOp = op
@@ -150,13 +150,13 @@ func (r *run) beginRequest(c *client, op *operation) {
 	r.tryEnqueue(c.node, newMessage(c.name, op.nodeName, op.body()).line)
 	r.schedule(r.Timeout, func() {
 		if c.pendingOp == op {
-			r.endRequest(c, logimport.Answer{Unknown: true})
+			r.endRequest(c, logimport.Response{Unknown: true})
 		}
 	})
 }
 
-// handleAnswer handles a message to a client, from any node or service. Late and repeated answers are ignored.
-func (r *run) handleAnswer(c *client, from string, m *message) {
+// handleResponse handles a message to a client, from any node or service. Late and repeated answers are ignored.
+func (r *run) handleResponse(c *client, from string, m *message) {
 	id, ok := wholeNumber(m.Body["in_reply_to"])
 	if !ok {
 		r.fail(from, `has sent %s the answer %s. Put the msg_id of the request into "in_reply_to"`, c.name, clip(toJSON(m.Body)))
@@ -166,26 +166,26 @@ func (r *run) handleAnswer(c *client, from string, m *message) {
 	if op == nil || id != uint64(op.number) {
 		return
 	}
-	answer := logimport.Answer{From: from}
+	response := logimport.Response{From: from}
 	code, _ := wholeNumber(m.Body["code"])
 	switch kind := m.kind(); {
 	case kind == "error" && code == codeNoKey && op.kind == "read":
-		answer.Result = kv.NoKey
+		response.Result = kv.NoKey
 	case kind == "error" && definiteErrors[code] != "":
-		answer.Refused, answer.Result = true, definiteErrors[code]
+		response.Refused, response.Result = true, definiteErrors[code]
 	case kind == "error":
-		answer.Unknown, answer.Result = true, "error "+strconv.FormatUint(code, 10)
+		response.Unknown, response.Result = true, "error "+strconv.FormatUint(code, 10)
 	case kind != op.kind+"_ok":
 		r.fail(from, `has answered a %s with %s. The type of the answer must be "%[1]s_ok" or "error"`,
 			op.kind, clip(toJSON(m.Body)))
 		return
 	case op.kind == "read":
-		answer.Result = readResult(m.Body["value"])
+		response.Result = readResult(m.Body["value"])
 	default:
-		answer.Result = kv.OK
+		response.Result = kv.OK
 		op.key.confirmedValue = op.number
 	}
-	r.endRequest(c, answer)
+	r.endRequest(c, response)
 }
 
 // readResult returns the value of a read_ok as the machine kv would answer it.
@@ -200,19 +200,19 @@ func readResult(value any) string {
 }
 
 // endRequest records the outcome of a client's pending request, and makes the client idle.
-func (r *run) endRequest(c *client, answer logimport.Answer) {
+func (r *run) endRequest(c *client, response logimport.Response) {
 	o := c.pendingOp
 	c.pendingOp = nil
 	r.workload.eventCount++
-	o.answer = answer
+	o.response = response
 	o.endTime, o.endEvent = r.wallTime(), r.workload.eventCount
-	if !answer.Unknown || o.kind == "read" {
+	if !response.Unknown || o.kind == "read" {
 		o.key.openCount--
 	}
-	if answer.Refused {
+	if response.Refused {
 		o.key.requestCount--
 	}
-	r.writeRecord(logimport.Record{Node: c.name, Answer: &answer})
+	r.writeRecord(logimport.Record{Node: c.name, Response: &response})
 	r.stopIfDrained()
 }
 

@@ -13,13 +13,13 @@ import (
 
 func TestClientsChangeTheKeyAtItsBounds(t *testing.T) {
 	for name, c := range map[string]struct {
-		answer logimport.Answer
-		counts func(*operation) bool
-		want   int // how many requests that count go to the first key; 0: it stays
+		response logimport.Response
+		counts   func(*operation) bool
+		want     int // how many requests that count go to the first key; 0: it stays
 	}{
-		"answered": {logimport.Answer{}, func(*operation) bool { return true }, keyRequestsMax},
-		"unknown":  {logimport.Answer{Unknown: true}, func(o *operation) bool { return o.kind != "read" }, keyOpenMax},
-		"refused":  {logimport.Answer{Refused: true}, func(*operation) bool { return false }, 0},
+		"answered": {logimport.Response{}, func(*operation) bool { return true }, keyRequestsMax},
+		"unknown":  {logimport.Response{Unknown: true}, func(o *operation) bool { return o.kind != "read" }, keyOpenMax},
+		"refused":  {logimport.Response{Refused: true}, func(*operation) bool { return false }, 0},
 	} {
 		r, counted := idleRun(t, 1), 0
 		for range 2 * keyRequestsMax {
@@ -29,7 +29,7 @@ func TestClientsChangeTheKeyAtItsBounds(t *testing.T) {
 			if c.counts(r.workload.clients[0].pendingOp) {
 				counted++
 			}
-			r.endRequest(r.workload.clients[0], c.answer)
+			r.endRequest(r.workload.clients[0], c.response)
 		}
 		if stays := r.workload.currentKey.number == 1; counted != c.want || stays != (c.want == 0) {
 			t.Errorf("%s: %d requests, want %d; the key stays: %t", name, counted, c.want, stays)
@@ -50,11 +50,11 @@ func TestTheBusiestWorkloadGetsAVerdict(t *testing.T) {
 		switch result, isApplied := results[o]; {
 		case o == nil:
 		case random.IntN(20) == 0:
-			r.endRequest(c, logimport.Answer{Unknown: true})
+			r.endRequest(c, logimport.Response{Unknown: true})
 		case !isApplied:
 			results[o] = string(store.Apply([]byte(o.command())))
 		default:
-			r.endRequest(c, logimport.Answer{Result: result})
+			r.endRequest(c, logimport.Response{Result: result})
 		}
 	}
 	if verdict := checkOrder(r.workload.operations); verdict.GaveUp || len(verdict.Anomalies) > 0 {
@@ -84,7 +84,7 @@ func TestACasExpectsTheLastConfirmedValue(t *testing.T) {
 				confirmed[o.key] = o.number
 			}
 		}
-		r.handleAnswer(c, "n1", parse(t, "n1", "c1", fmt.Sprintf(`{%s, "in_reply_to": %d}`, fields, o.number)))
+		r.handleResponse(c, "n1", parse(t, "n1", "c1", fmt.Sprintf(`{%s, "in_reply_to": %d}`, fields, o.number)))
 	}
 	if swaps == 0 || lateReads == 0 {
 		t.Errorf("%d cas, and %d reads of the key before", swaps, lateReads)
@@ -95,7 +95,7 @@ func TestATimeoutEndsOnlyItsOwnRequest(t *testing.T) {
 	r := idleRun(t, 1)
 	c := r.workload.clients[0]
 	r.generateRequest()
-	r.endRequest(c, logimport.Answer{})
+	r.endRequest(c, logimport.Response{})
 	firstTasks := r.tasks
 	r.tasks = nil
 	r.generateRequest()
@@ -105,12 +105,12 @@ func TestATimeoutEndsOnlyItsOwnRequest(t *testing.T) {
 		t.Fatal("the timeout of the first request has ended the second")
 	}
 	r.tasks = secondTasks
-	if r.doTasks(); c.pendingOp != nil || !r.workload.operations[1].answer.Unknown {
-		t.Errorf("after its timeout, the second request has the answer %+v", r.workload.operations[1].answer)
+	if r.doTasks(); c.pendingOp != nil || !r.workload.operations[1].response.Unknown {
+		t.Errorf("after its timeout, the second request has the answer %+v", r.workload.operations[1].response)
 	}
 }
 
-func TestARunEndsWithTheAnswerToItsLastClient(t *testing.T) {
+func TestARunEndsWithTheResponseToItsLastClient(t *testing.T) {
 	r := idleRun(t, 2)
 	for range 3 {
 		r.generateRequest()
@@ -120,7 +120,7 @@ func TestARunEndsWithTheAnswerToItsLastClient(t *testing.T) {
 	}
 	r.workload.isDraining = true
 	for i, want := range []error{nil, errRunOver} {
-		r.endRequest(r.workload.clients[i], logimport.Answer{})
+		r.endRequest(r.workload.clients[i], logimport.Response{})
 		if r.generateRequest(); context.Cause(r.ctx) != want {
 			t.Errorf("after answer %d: %v", i+1, context.Cause(r.ctx))
 		}

@@ -33,7 +33,7 @@ type network struct {
 func (r *run) route(from *node, m *message) {
 	switch c := r.clientNamed(m.Dest); {
 	case c != nil:
-		r.handleAnswer(c, from.name, m)
+		r.handleResponse(c, from.name, m)
 	case m.Dest == initClient:
 		r.handleInitReply(from, m)
 	case r.nodeNamed(m.Dest) != nil || m.Dest == linKV || m.Dest == linTSO:

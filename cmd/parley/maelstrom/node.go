@@ -85,7 +85,7 @@ func (r *run) scheduleInitTimeout(n *node, p *process) {
 	})
 }
 
-// handleInitReply handles the answer of a node to init.
+// handleInitReply handles the response of a node to init.
 func (r *run) handleInitReply(n *node, m *message) {
 	if m.kind() != "init_ok" {
 		r.fail(n.name, `has answered init with %s. The type of the answer must be "init_ok"`, clip(toJSON(m.Body)))

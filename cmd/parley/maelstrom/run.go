@@ -13,7 +13,7 @@
 //	clients.go   the workload
 //	nemesis.go   the faults
 //	raft.go      guesses the state of a node from the usual messages of Raft
-//	verdict.go   whether the answers are linearizable, in words
+//	verdict.go   whether the responses are linearizable, in words
 package maelstrom
 
 import (
@@ -45,7 +45,7 @@ type Config struct {
 	Rate float64
 	// TimeLimit is how long clients send requests. It begins when all nodes have answered init.
 	TimeLimit time.Duration
-	// Timeout is how long a client waits for an answer, and InitTimeout how long a node may take for init_ok.
+	// Timeout is how long a client waits for a response, and InitTimeout how long a node may take for init_ok.
 	Timeout, InitTimeout time.Duration
 	// Latency is the mean delay of a message between nodes, and Distribution one of Distributions.
 	Latency      time.Duration

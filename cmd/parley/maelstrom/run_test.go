@@ -69,10 +69,10 @@ func runUntil(t *testing.T, c Config, enough func(logimport.Record) bool) (strin
 	return words.String(), err
 }
 
-// afterAnswers returns a condition for runUntil.
-func afterAnswers(n int) func(logimport.Record) bool {
+// afterResponses returns a condition for runUntil.
+func afterResponses(n int) func(logimport.Record) bool {
 	return func(r logimport.Record) bool {
-		if r.Answer != nil {
+		if r.Response != nil {
 			n--
 		}
 		return n <= 0
@@ -93,7 +93,7 @@ func TestRaft(t *testing.T) {
 			var changes, writes int
 			c.OnProgress = func(string) { changes++ } // the beginning, the fault, its end, …
 			words, err := runUntil(t, c, func(r logimport.Record) bool {
-				if changes >= 3 && r.Answer != nil && r.Answer.Result == kv.OK {
+				if changes >= 3 && r.Response != nil && r.Response.Result == kv.OK {
 					writes++
 				}
 				return writes >= 3
@@ -130,7 +130,7 @@ func TestVerdictsOfPrograms(t *testing.T) {
 			c := configFor(t, program, 2)
 			c.Rate = 500
 			// The run goes on until both nodes have done a part of the work.
-			byNode, enough := map[string]int{}, afterAnswers(200)
+			byNode, enough := map[string]int{}, afterResponses(200)
 			words, err := runUntil(t, c, func(r logimport.Record) bool {
 				if r.Request != nil {
 					byNode[r.Request.To]++
@@ -144,7 +144,7 @@ func TestVerdictsOfPrograms(t *testing.T) {
 	}
 }
 
-// TestTimeLimit lets a run end by itself. Its one request gets no answer, and that is no success.
+// TestTimeLimit lets a run end by itself. Its one request gets no response, and that is no success.
 func TestTimeLimit(t *testing.T) {
 	c := configFor(t, "mute", 1)
 	c.TimeLimit, c.Timeout, c.Clients, c.Rate = 0, time.Millisecond, 1, 0.01

@@ -32,7 +32,7 @@ func (r *run) handleServiceRequest(request *message) {
 	switch c := r.clientNamed(request.Src); {
 	case err != nil: // a stored value is nested too deeply for a reply
 	case c != nil:
-		r.handleAnswer(c, request.Dest, reply)
+		r.handleResponse(c, request.Dest, reply)
 	case r.nodeNamed(request.Src) != nil:
 		r.send(logimport.Record{Node: request.Dest, Sent: traceMessage(reply)}, reply)
 	}

@@ -29,15 +29,15 @@ var (
 		"If they need long to elect a leader or to answer, raise -time-limit or -timeout")
 )
 
-// Check writes a report to w: how the requests ended, and whether the answers are linearizable. It returns nil only if
+// Check writes a report to w: how the requests ended, and whether the responses are linearizable. It returns nil only if
 // they are and a write has succeeded, because a cluster that refuses everything is linearizable too.
 func (h *History) Check(w io.Writer) error {
 	var refused, unknown, written int
 	for _, o := range h.operations {
 		switch {
-		case o.answer.Refused:
+		case o.response.Refused:
 			refused++
-		case o.answer.Unknown:
+		case o.response.Unknown:
 			unknown++
 		case o.kind != "read":
 			written++
@@ -48,7 +48,7 @@ func (h *History) Check(w io.Writer) error {
 		total, total-refused-unknown, refused, unknown)
 	switch verdict := checkOrder(h.operations); {
 	case len(verdict.Anomalies) > 0:
-		wrong := slices.IndexFunc(h.operations, func(o *operation) bool { return o.endEvent == verdict.Anomalies[0].AnswerEvent })
+		wrong := slices.IndexFunc(h.operations, func(o *operation) bool { return o.endEvent == verdict.Anomalies[0].ResponseEvent })
 		h.writeCounterexample(w, h.operations[wrong].key)
 		return ErrNotLinearizable
 	case verdict.GaveUp:
@@ -60,19 +60,19 @@ func (h *History) Check(w io.Writer) error {
 	return nil
 }
 
-// checkOrder searches for an order of the operations that explains their answers. It leaves out refused requests, because they
-// have no effect.
+// checkOrder searches for an order of the operations that explains their responses. It leaves out refused requests,
+// because they have no effect.
 func checkOrder(operations []*operation) linearizability.Verdict {
 	var history []linearizability.Event
 	for _, o := range operations {
-		if o.answer.Refused {
+		if o.response.Refused {
 			continue
 		}
 		seq := uint32(o.number)
 		history = append(history,
 			linearizability.Event{Kind: linearizability.Invoke, Client: o.clientID, Seq: seq, Index: o.requestEvent, Text: o.command()})
 		if o.endEvent != 0 { // An interrupted run leaves requests open.
-			history = append(history, o.answer.Event(o.clientID, seq, o.endEvent))
+			history = append(history, o.response.Event(o.clientID, seq, o.endEvent))
 		}
 	}
 	slices.SortFunc(history, func(a, b linearizability.Event) int { return cmp.Compare(a.Index, b.Index) })
@@ -84,7 +84,7 @@ func checkOrder(operations []*operation) linearizability.Verdict {
 
 // dependsOn reports whether the operation has seen, or expects, the value that another one writes.
 func (o *operation) dependsOn(other *operation) bool {
-	hasReadValue := o.kind == "read" && o.answer.Result == strconv.Itoa(other.number)
+	hasReadValue := o.kind == "read" && o.response.Result == strconv.Itoa(other.number)
 	return other.kind != "read" && (o.expectedValue == other.number || hasReadValue)
 }
 
@@ -122,29 +122,30 @@ func (h *History) writeCounterexample(w io.Writer, k *key) {
 	fmt.Fprintln(table, "sent\tended\tclient\tnode\trequest\tanswer")
 	for _, o := range minimal {
 		ended := formatClock(o.endTime)
-		if o.answer.Unknown {
+		if o.response.Unknown {
 			ended = ""
 		}
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n",
-			formatClock(o.requestTime), ended, o.clientName, o.nodeName, o.describe(), o.describeAnswer())
+			formatClock(o.requestTime), ended, o.clientName, o.nodeName, o.describe(), o.describeResponse())
 	}
 	table.Flush()
 	fmt.Fprintf(w, "%s\n%s\n", &lines, explainViolation(minimal))
 }
 
-// describeAnswer returns the outcome of the request. It names the sender of the answer if the request went to another node.
-func (o *operation) describeAnswer() string {
-	answer := o.answer.Result
+// describeResponse returns the outcome of the request. It names the sender of the response if the request went to
+// another node.
+func (o *operation) describeResponse() string {
+	response := o.response.Result
 	switch {
-	case o.answer.Unknown:
-		answer = "unknown: it may happen at any later time, or never"
-	case o.answer.Refused:
-		answer = "error: " + answer
+	case o.response.Unknown:
+		response = "unknown: it may happen at any later time, or never"
+	case o.response.Refused:
+		response = "error: " + response
 	}
-	if o.answer.From != "" && o.answer.From != o.nodeName {
-		answer += " (from " + o.answer.From + ")"
+	if o.response.From != "" && o.response.From != o.nodeName {
+		response += " (from " + o.response.From + ")"
 	}
-	return answer
+	return response
 }
 
 // describe returns the request in the words of the protocol.
@@ -163,11 +164,11 @@ func explainViolation(minimal []*operation) string {
 	first, last := minimal[0], minimal[len(minimal)-1]
 	switch {
 	case len(minimal) == 1:
-		return fmt.Sprintf("%s has read %s, but no client has written that to this key.", last.clientName, last.answer.Result)
-	case len(minimal) == 2 && first.answer.Refused:
+		return fmt.Sprintf("%s has read %s, but no client has written that to this key.", last.clientName, last.response.Result)
+	case len(minimal) == 2 && first.response.Refused:
 		return fmt.Sprintf("%s has read %s, although the request that writes it was refused. "+
-			"A node that cannot be sure must answer with the error 0 or 13, or not at all.", last.clientName, last.answer.Result)
-	case len(minimal) == 2 && last.answer.Result == kv.NoKey && first.precedes(last):
+			"A node that cannot be sure must answer with the error 0 or 13, or not at all.", last.clientName, last.response.Result)
+	case len(minimal) == 2 && last.response.Result == kv.NoKey && first.precedes(last):
 		return fmt.Sprintf("%s has found no value, although %s had been told before that its write was done.",
 			last.clientName, first.clientName)
 	case len(minimal) == 3 && isStaleRead(first, minimal[1], last):

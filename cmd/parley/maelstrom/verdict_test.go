@@ -20,14 +20,14 @@ func parse(t *testing.T, src, dest, body string) *message {
 }
 
 // historyOf returns the history of requests that come one after the other, for one key. A step is a type, and the
-// fields of the answer. The value of a write is the number of its step, and a cas expects 1.
+// fields of the response. The value of a write is the number of its step, and a cas expects 1.
 func historyOf(t *testing.T, steps ...string) *History {
 	r := &run{trace: json.NewEncoder(io.Discard), stop: func(err error) { t.Error(err) }}
 	k := &key{number: 1}
 	for i, step := range steps {
 		kind, fields, _ := strings.Cut(step, " ")
 		r.workload.eventCount++
-		o := &operation{number: i + 1, kind: kind, key: k, clientName: "c1", nodeName: "n1", requestEvent: r.workload.eventCount, answer: logimport.Answer{Unknown: true}}
+		o := &operation{number: i + 1, kind: kind, key: k, clientName: "c1", nodeName: "n1", requestEvent: r.workload.eventCount, response: logimport.Response{Unknown: true}}
 		if kind == "cas" {
 			o.expectedValue = 1
 		}
@@ -35,7 +35,7 @@ func historyOf(t *testing.T, steps ...string) *History {
 		if !strings.Contains(fields, "in_reply_to") {
 			fields += `, "in_reply_to": ` + toJSON(o.number)
 		}
-		r.handleAnswer(&client{pendingOp: o}, "n2", parse(t, "n2", "c1", "{"+fields+"}"))
+		r.handleResponse(&client{pendingOp: o}, "n2", parse(t, "n2", "c1", "{"+fields+"}"))
 		o.requestTime, o.endTime = time.Unix(int64(i), 0).UTC(), time.Unix(int64(i), 1e6).UTC()
 	}
 	return &r.workload.History

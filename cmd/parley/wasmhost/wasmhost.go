@@ -1,4 +1,4 @@
-// Package wasmhost runs own engines natively, with wazero. An own engine is a consensus algorithm that a user supplies
+// Package wasmhost runs plugins natively, with wazero. A plugin is a consensus algorithm that a user supplies
 // as a WebAssembly file. Package plugin has all rules for such engines.
 package wasmhost
 

@@ -45,7 +45,7 @@ func run(w *sim.World, until consensus.Time, kind trace.Kind) []trace.Event {
 	return slices.DeleteFunc(slices.Clone(events), func(e trace.Event) bool { return e.Kind != kind })
 }
 
-const storm = `clients 2
+const faultyRun = `clients 2
 pace 100/s
 loss 5%
 disk 1ms
@@ -61,29 +61,29 @@ at 1900ms restart n1
 // TestExampleEngine uses the committed Raft in Rust, which needs no compiler.
 func TestExampleEngine(t *testing.T) {
 	file := enginetest.Load(t, "../../../examples/raft-rust/raft.wasm")
-	survivesStorm(t, file)
+	survivesFaultyRun(t, file)
 	clonesGoOnAlike(t, file)
 	linksNeedTheFile(t, file)
 }
 
-// TestExtendedOurAlgorithmsAsOwnEngines builds them for wasip1.
-func TestExtendedOurAlgorithmsAsOwnEngines(t *testing.T) {
+// TestExtendedOurAlgorithmsAsPlugins builds them for wasip1.
+func TestExtendedOurAlgorithmsAsPlugins(t *testing.T) {
 	for _, c := range [][]string{{"raft", "option snapshot-every 8"}, {"multipaxos"}} {
 		t.Run(c[0], func(t *testing.T) {
 			file := enginetest.Load(t, enginetest.BuildAlgorithm(t, c[0], c[1:]...))
-			count := survivesStorm(t, file)
+			count := survivesFaultyRun(t, file)
 			if c[0] == "raft" && (count[trace.Compact] == 0 || count[trace.Tally] == 0) {
 				t.Errorf("%d snapshots and %d counts of votes were noted", count[trace.Compact], count[trace.Tally])
 			}
-			passesEachTrial(t, script(t, file, storm).Setup)
+			passesEachTest(t, script(t, file, faultyRun).Setup)
 		})
 	}
 }
 
-// survivesStorm checks that an engine stays correct under faults and that the trace agrees with its notes. It returns
+// survivesFaultyRun checks that an engine stays correct under faults and that the trace agrees with its notes. It returns
 // the number of events of each kind.
-func survivesStorm(t *testing.T, file uint64) map[trace.Kind]int {
-	w := start(t, file, storm)
+func survivesFaultyRun(t *testing.T, file uint64) map[trace.Kind]int {
+	w := start(t, file, faultyRun)
 	w.RunUntil(3*consensus.Second, 0)
 	_, events := w.Drain()
 	checker, state, count := linearizability.NewMonitor(w), trace.NewState(5, 2), map[trace.Kind]int{}
@@ -92,8 +92,8 @@ func survivesStorm(t *testing.T, file uint64) map[trace.Kind]int {
 		state.Apply(&events[i])
 		count[events[i].Kind]++
 	}
-	if broken, _, _ := checker.Violation(); broken != nil || count[trace.Violation] > 0 || count[trace.Answer] < 20 || w.Full() {
-		t.Fatalf("broken: %v; %d violations; %d answers; %s", broken, count[trace.Violation], count[trace.Answer], w.HaltReason())
+	if broken, _, _ := checker.Violation(); broken != nil || count[trace.Violation] > 0 || count[trace.Response] < 20 || w.Full() {
+		t.Fatalf("broken: %v; %d violations; %d answers; %s", broken, count[trace.Violation], count[trace.Response], w.HaltReason())
 	}
 	for id := consensus.NodeID(1); id <= 5; id++ {
 		noted, _ := w.Inspect(id)
@@ -105,19 +105,19 @@ func survivesStorm(t *testing.T, file uint64) map[trace.Kind]int {
 	return count
 }
 
-// passesEachTrial does the first run of each trial of the judge. TestJudgePasses in package main does all.
-func passesEachTrial(t *testing.T, setup scenario.Setup) {
+// passesEachTest does the first run of each trial of the judge. TestJudgePasses in package main does all.
+func passesEachTest(t *testing.T, setup scenario.Setup) {
 	j, err := judge.New(setup)
 	if err != nil {
 		t.Fatal(err)
 	}
 	list, _ := j.Do(frame.Examine{})
-	for i, trial := range list.Trials {
-		if trial.RunCount == 0 && trial.ID == "snapshots" {
+	for i, test := range list.Tests {
+		if test.RunCount == 0 && test.ID == "snapshots" {
 			continue
 		}
-		if result, err := j.Do(frame.Examine{Task: frame.TryRun, TrialIndex: uint32(i)}); err != nil || result.Fault.Key != "" || trial.RunCount == 0 {
-			t.Errorf("%+v: %+v, %v", trial, result, err)
+		if result, err := j.Do(frame.Examine{Task: frame.TryRun, TestIndex: uint32(i)}); err != nil || result.Bug.Key != "" || test.RunCount == 0 {
+			t.Errorf("%+v: %+v, %v", test, result, err)
 		}
 	}
 }
@@ -134,8 +134,8 @@ func clonesGoOnAlike(t *testing.T, file uint64) {
 		w.RunUntil(end, 0)
 		return w.Digest()
 	}
-	want := map[bool]trace.Digest{false: finish(start(t, file, storm), false), true: finish(start(t, file, storm), true)}
-	w := start(t, file, storm)
+	want := map[bool]trace.Digest{false: finish(start(t, file, faultyRun), false), true: finish(start(t, file, faultyRun), true)}
+	w := start(t, file, faultyRun)
 	w.RunUntil(middle/2, 0)
 	for i, crash := range []bool{false, false, true, true, false} {
 		if got := finish(w.Clone(), crash); got != want[crash] || want[true] == want[false] {
@@ -173,8 +173,8 @@ func TestFaultyEngine(t *testing.T) {
 		}
 		return start(t, file, lines)
 	}
-	answers := func(w *sim.World) (texts []string) {
-		for _, e := range run(w, consensus.Second, trace.Answer) {
+	responses := func(w *sim.World) (texts []string) {
+		for _, e := range run(w, consensus.Second, trace.Response) {
 			texts = append(texts, w.Text(e.D))
 		}
 		return texts
@@ -206,7 +206,7 @@ func TestFaultyEngine(t *testing.T) {
 	}
 	t.Run("time and randomness come from the run", func(t *testing.T) {
 		w := asking("1", "observe")
-		first, again, other := answers(w), answers(asking("1", "observe")), answers(asking("2", "observe"))
+		first, again, other := responses(w), responses(asking("1", "observe")), responses(asking("2", "observe"))
 		if len(first) != 1 || !slices.Equal(first, again) || !strings.HasPrefix(first[0], "1 2001-09-09T01:46:40.0") || strings.Fields(first[0])[2] == strings.Fields(other[0])[2] {
 			t.Errorf("%q, again %q, with another seed %q", first, again, other)
 		}
@@ -215,19 +215,19 @@ func TestFaultyEngine(t *testing.T) {
 		}
 	})
 	t.Run("the machine of the run", func(t *testing.T) {
-		got := answers(asking("1", "set x 1", "save", "set x 2", "get x", "load", "get x"))
+		got := responses(asking("1", "set x 1", "save", "set x 2", "get x", "load", "get x"))
 		if want := []string{"ok", "ok", "ok", "2", "ok", "1"}; !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	})
 	t.Run("a closed instance is started again", func(t *testing.T) {
 		w := asking("1", "observe", "observe")
-		for len(run(w, w.Now()+consensus.Millisecond, trace.Answer)) == 0 {
+		for len(run(w, w.Now()+consensus.Millisecond, trace.Response)) == 0 {
 		}
 		for range 100 { // Their instances push out those of w.
 			asking("1").RunUntil(0, 0)
 		}
-		if got, want := answers(w), answers(asking("1", "observe", "observe"))[1:]; !slices.Equal(got, want) {
+		if got, want := responses(w), responses(asking("1", "observe", "observe"))[1:]; !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	})
@@ -237,7 +237,7 @@ func BenchmarkRun(b *testing.B) {
 	file := enginetest.Load(b, enginetest.BuildAlgorithm(b, "raft"))
 	events := 0
 	for b.Loop() {
-		w := start(b, file, storm)
+		w := start(b, file, faultyRun)
 		w.RunUntil(3*consensus.Second, 0)
 		events += w.EventCount()
 	}

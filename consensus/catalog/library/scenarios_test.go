@@ -19,9 +19,9 @@ import (
 // with these outcomes (a part of the sentence) or a service got these writes, in that order, the invariants that break,
 // and what clients are answered, in the order of time. Nothing else may break.
 var stories = map[string]struct {
-	shows   []string
-	breaks  []string
-	answers []string // nil: not said
+	shows     []string
+	breaks    []string
+	responses []string // nil: not said
 }{
 	"raft-first-election": {shows: []string{
 		"N3 heard from no leader during its election timeout", "N4 votes for N3 in term 1", "N3 becomes the leader of term 1 with 3 of 5 votes",
@@ -48,15 +48,15 @@ var stories = map[string]struct {
 	"raft-double-vote": {shows: []string{
 		"N2 votes for N1 in term 1", "N1 becomes the leader of term 1", "N2 votes for N3 in term 1", "N3 becomes the leader of term 1"},
 		breaks: []string{"raft.election-safety"}},
-	"raft-liar": {shows: []string{"N1 commits everything up to index 2", "N5 becomes the leader of term 2"}, answers: []string{"C1 set x blue: ok", "C2 get x: red"},
+	"raft-liar": {shows: []string{"N1 commits everything up to index 2", "N5 becomes the leader of term 2"}, responses: []string{"C1 set x blue: ok", "C2 get x: red"},
 		breaks: []string{"raft.leader-completeness", "raft.log-matching", "raft.state-machine-safety"}},
 	"tendermint-first-block": {shows: []string{
 		"N1 proposes a block", "N4 decides", "no usable proposal of N2 in round 2.0", "N3 proposes a block", "precommitted it in round 2.1"}},
 	"tendermint-liar": {shows: []string{
 		"N4 prevotes for red", "N3 decides", "N3 holds two different proposals for round 1.0. N1 has signed both", "N4 decides the block with a value of C1"},
-		answers: []string{"C1 set x blue: ok", "C2 get x: blue"}},
+		responses: []string{"C1 set x blue: ok", "C2 get x: blue"}},
 	"tendermint-silent-third": {shows: []string{"precommitted it in round 1.0", "precommitted it in round 2.0"},
-		answers: []string{"C1 set x 1: ok", "C1 set x 2: ok"}},
+		responses: []string{"C1 set x 1: ok", "C1 set x 2: ok"}},
 	"tendermint-two-liars": {shows: []string{
 		"N3 decides the block with a value of C1", "N4 decides the block with red", "N1 has signed both", "N2 has signed both"},
 		breaks: []string{"tendermint.agreement", "tendermint.one-vote"}},
@@ -95,17 +95,17 @@ var stories = map[string]struct {
 		"N3 replaces its log and its state", "N3 appends entry 5"}},
 	"raft-read-index": {shows: []string{
 		"N1 holds back read 1", "N1 answers read 1 of C2", "N2 answers request 2 of C1", "N1 holds back read 2", "N1 rejects read 2"},
-		answers: []string{"C1 set x old: ok", "C2 get x: old", "C1 set x new: ok"}},
+		responses: []string{"C1 set x old: ok", "C2 get x: old", "C1 set x new: ok"}},
 	"raft-lease-drift": {shows: []string{
 		"N1 answers read 1 of C2 alone", "N2 becomes the leader of term 2", "N1 answers read 2 of C2 alone", "N1 has no lease any more"},
-		answers: []string{"C1 set x old: ok", "C2 get x: old", "C1 set x new: ok", "C2 get x: old"}},
+		responses: []string{"C1 set x old: ok", "C2 get x: old", "C1 set x new: ok", "C2 get x: old"}},
 	"raft-paused-leader": {shows: []string{
 		"N3 becomes the leader of term 2", "N1 appends request 1 of C1", "N1 receives the newer term 2 from N3, steps down", "N1 removes its entry 2"},
-		answers: []string{"C2 set x new: ok"}},
+		responses: []string{"C2 set x new: ok"}},
 	"raft-wiped-disk": {shows: []string{
 		"N1 commits everything up to index 2: 3 of 5", "N3 starts as a follower, with an empty disk", "N3 votes for N5", "N5 becomes the leader of term 2"},
-		breaks:  []string{"raft.leader-completeness", "raft.state-machine-safety"},
-		answers: []string{"C1 set x 1: ok", "C2 get x: no such key"}},
+		breaks:    []string{"raft.leader-completeness", "raft.state-machine-safety"},
+		responses: []string{"C1 set x 1: ok", "C2 get x: no such key"}},
 	"raft-lock-paused": {shows: []string{
 		"taken: write report c1 token 1", "N1 proposes to end deadline 1", "taken: write report c2 token 2", "lost: write report c1 token 1"}},
 	"raft-lock-fenced": {shows: []string{
@@ -136,44 +136,44 @@ var stories = map[string]struct {
 
 	"copying-bank-lost-transfer": {shows: []string{
 		"N2 has heard nothing from N1", "N2 answers request 1 of C2", "N2 gives way to N1: takeover 100.N1 is later", "N2 removes its entry 1"},
-		breaks:  []string{"copying.durability", "copying.newest-wins", "copying.one-primary"},
-		answers: []string{"C2 transfer alice bob 50: ok", "C1 balance bob: 100"}},
+		breaks:    []string{"copying.durability", "copying.newest-wins", "copying.one-primary"},
+		responses: []string{"C2 transfer alice bob 50: ok", "C1 balance bob: 100"}},
 	"raft-bank-same-faults": {shows: []string{
 		"N1 becomes the leader of term 1", "N2 becomes the leader of term 2", "N2 commits everything up to index 3", "N1 receives the newer term 2 from N2, steps down"},
-		answers: []string{"C2 transfer alice bob 50: ok", "C1 balance bob: 150"}},
+		responses: []string{"C2 transfer alice bob 50: ok", "C1 balance bob: 150"}},
 	"copying-cache-lost-writes": {shows: []string{
 		"N1 answers request 1 of C1", "N1 answers request 1 of C2", "N2 has heard nothing from N1", "N2 answers request 1 of C3", "N1 gives way to N2", "N1 removes its entries 1 to 2"},
-		breaks:  []string{"copying.durability", "copying.one-primary"},
-		answers: []string{"C1 SET cart shoes: ok", "C2 SET name anna: ok", "C3 SET theme dark: ok", "C3 GET cart: (nil)"}},
+		breaks:    []string{"copying.durability", "copying.one-primary"},
+		responses: []string{"C1 SET cart shoes: ok", "C2 SET name anna: ok", "C3 SET theme dark: ok", "C3 GET cart: (nil)"}},
 	"raft-cache-same-faults": {shows: []string{
 		"N1 becomes the leader of term 1", "N2 becomes the leader of term 2", "N2 answers request 1 of C1", "N1 removes its entries 2 to 3"},
-		answers: []string{"C3 SET theme dark: ok", "C1 SET cart shoes: ok", "C2 SET name anna: ok", "C3 GET cart: shoes"}},
+		responses: []string{"C3 SET theme dark: ok", "C1 SET cart shoes: ok", "C2 SET name anna: ok", "C3 GET cart: shoes"}},
 	"copying-queue-lost-message": {shows: []string{
 		"N1 answers request 1 of C1: 2 nodes have the write", "N3 has heard nothing from N1", "N2 removes its entry 1"},
-		breaks:  []string{"copying.durability"},
-		answers: []string{"C1 produce orders book: 1", "C2 fetch orders billing: there is no topic orders"}},
+		breaks:    []string{"copying.durability"},
+		responses: []string{"C1 produce orders book: 1", "C2 fetch orders billing: there is no topic orders"}},
 	"raft-queue-same-faults": {shows: []string{
 		"N1 answers request 1 of C1", "N2 does not vote for N3 in term 2: its own log ends with index 2", "N2 becomes the leader of term 3"},
-		answers: []string{"C1 produce orders book: 1", "C2 fetch orders billing: 1 book"}},
+		responses: []string{"C1 produce orders book: 1", "C2 fetch orders billing: 1 book"}},
 	"copying-files-two-leases": {shows: []string{
 		"N2 has heard nothing from N1", "N1 answers request 3 of C1", "N2 proposes to end deadline 1", "N2 answers request 2 of C2", "N1 gives way to N2", "N1 removes its entry 4"},
-		breaks:  []string{"copying.durability", "copying.one-primary"},
-		answers: []string{"C1 create /web: ok", "C2 append /web: chunk-1", "C1 lease chunk-1 s1: version 1", "C1 lease chunk-1 s1: version 1", "C2 lease chunk-1 s2: version 2"}},
+		breaks:    []string{"copying.durability", "copying.one-primary"},
+		responses: []string{"C1 create /web: ok", "C2 append /web: chunk-1", "C1 lease chunk-1 s1: version 1", "C1 lease chunk-1 s1: version 1", "C2 lease chunk-1 s2: version 2"}},
 	"copying-lock-two-holders": {shows: []string{
 		"N2 has heard nothing from N1", "N1 answers request 2 of C1", "N2 answers request 2 of C2", "N1 gives way to N2", "N1 removes its entry 3"},
-		breaks:  []string{"copying.durability", "copying.one-primary"},
-		answers: []string{"C1 session a: ok", "C2 session b: ok", "C1 lock printer a: token 1", "C1 write printer a token 1: ok", "C2 lock printer b: token 1", "C2 write printer b token 1: ok"}},
+		breaks:    []string{"copying.durability", "copying.one-primary"},
+		responses: []string{"C1 session a: ok", "C2 session b: ok", "C1 lock printer a: token 1", "C1 write printer a token 1: ok", "C2 lock printer b: token 1", "C2 write printer b token 1: ok"}},
 	"raft-lock-same-faults": {shows: []string{
 		"N1 becomes the leader of term 1", "N2 becomes the leader of term 2", "N2 answers request 2 of C2"},
-		answers: []string{"C1 session a: ok", "C2 session b: ok", "C2 lock printer b: token 1", "C2 write printer b token 1: ok", "C1 lock printer a: b holds it with token 1"}},
+		responses: []string{"C1 session a: ok", "C2 session b: ok", "C2 lock printer b: token 1", "C2 write printer b token 1: ok", "C1 lock printer a: b holds it with token 1"}},
 	"raft-files-same-faults": {shows: []string{
 		"N1 answers request 2 of C1", "N2 becomes the leader of term 2", "N2 proposes to end deadline 1", "N2 answers request 1 of the clock", "N2 answers request 2 of C2"},
-		answers: []string{"C1 create /web: ok", "C2 append /web: chunk-1", "C1 lease chunk-1 s1: version 1", "C2 lease chunk-1 s2: version 2"}},
+		responses: []string{"C1 create /web: ok", "C2 append /web: chunk-1", "C1 lease chunk-1 s1: version 1", "C2 lease chunk-1 s2: version 2"}},
 }
 
 // run runs a scenario under the eyes of the checks, and returns the sentences of its rules,
 // the invariants that broke, and what clients were answered.
-func run(t *testing.T, s scenario.Script) (told, broken, answers []string) {
+func run(t *testing.T, s scenario.Script) (told, broken, responses []string) {
 	t.Helper()
 	c, err := catalog.Config(s.Setup)
 	if err != nil {
@@ -195,8 +195,8 @@ func run(t *testing.T, s scenario.Script) (told, broken, answers []string) {
 			switch e.Kind {
 			case trace.Invoke:
 				asked[e.Node] = w.Text(e.D)
-			case trace.Answer:
-				answers = append(answers, e.Node.String()+" "+asked[e.Node]+": "+w.Text(e.D))
+			case trace.Response:
+				responses = append(responses, e.Node.String()+" "+asked[e.Node]+": "+w.Text(e.D))
 			case trace.Rule:
 				told = append(told, consensus.FillSentence(p.Rules[e.Rule-1].Sentences[e.Sub], e.SentenceValues(p)))
 			case trace.Served:
@@ -208,7 +208,7 @@ func run(t *testing.T, s scenario.Script) (told, broken, answers []string) {
 			}
 		}
 	}
-	return told, slices.Compact(slices.Sorted(slices.Values(broken))), answers
+	return told, slices.Compact(slices.Sorted(slices.Values(broken))), responses
 }
 
 // Each scenario shows what it is there for, and breaks what it says it breaks.
@@ -220,7 +220,7 @@ func TestTheStoriesAreTrue(t *testing.T) {
 			t.Errorf("%s: there is no such script, or nothing that it has to show", e.Name)
 			continue
 		}
-		sentences, broken, answers := run(t, s)
+		sentences, broken, responses := run(t, s)
 		at := 0
 		for _, want := range story.shows {
 			i := slices.IndexFunc(sentences[at:], func(s string) bool { return strings.Contains(s, want) })
@@ -233,8 +233,8 @@ func TestTheStoriesAreTrue(t *testing.T) {
 		if !slices.Equal(broken, story.breaks) {
 			t.Errorf("%s: %q broke, want %q", e.Name, broken, story.breaks)
 		}
-		if story.answers != nil && !slices.Equal(answers, story.answers) {
-			t.Errorf("%s: the answers are %q, want %q", e.Name, answers, story.answers)
+		if story.responses != nil && !slices.Equal(responses, story.responses) {
+			t.Errorf("%s: the answers are %q, want %q", e.Name, responses, story.responses)
 		}
 	}
 	if len(stories) != len(library.All()) {

@@ -15,7 +15,7 @@ import (
 func history(b *testing.B, engine, machine string) (all []event) {
 	s := scenario.Defaults()
 	s.Engine, s.Machine, s.Clients = engine, machine, 4
-	s.Dials[scenario.Pace] = 50_000
+	s.Parameters[scenario.Pace] = 50_000
 	c, err := catalog.Config(s)
 	if err != nil {
 		b.Fatal(err)

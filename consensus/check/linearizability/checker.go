@@ -1,15 +1,15 @@
-// Package linearizability checks that the answers to clients are linearizable: a single machine that carries out one
+// Package linearizability checks that the responses to clients are linearizable: a single machine that carries out one
 // command after the other could have given them (Herlihy and Wing, 1990).
 //
 // Every check takes the same route: a history of [Event] values goes into a [Checker], which has the [Verdict]. A [Filter]
 // extracts the history from a trace, and a [Monitor] joins the two for a running World. Histories of real systems are
 // built directly.
 //
-// The Checker first tries the order in which nodes applied the commands. If a single machine gives the same answers in
-// that order, the answers are right.
+// The Checker first tries the order in which nodes applied the commands. If a single machine gives the same responses in
+// that order, the responses are right.
 // Otherwise the Checker keeps all states that the single machine can be in (Lowe, "Testing for linearizability", 2017,
-// calls this just-in-time linearization). When an answer fits none of them, the Checker looks for an explanation: which
-// acknowledged commands must have been lost, or whether an answer was stale.
+// calls this just-in-time linearization). When a response fits none of them, the Checker looks for an explanation: which
+// acknowledged commands must have been lost, or whether a response was stale.
 //
 // search.go keeps the states, and this file has the explanations. Package oracle gives tests a second opinion.
 package linearizability
@@ -18,7 +18,7 @@ import "parley/consensus"
 
 // Verdict is the result of a check. A history is known to be linearizable only if both fields are zero.
 type Verdict struct {
-	// Anomalies are the answers that no single machine gives, in the order in which they were found. A later answer can
+	// Anomalies are the responses that no single machine gives, in the order in which they were found. A later answer can
 	// change the explanation of an earlier anomaly.
 	Anomalies []Anomaly
 	// GaveUp says that there were too many possible states or anomalies. Some later answers were not checked.
@@ -32,19 +32,19 @@ type Checker struct {
 	machineType    consensus.MachineType
 	hasSinglePart  bool                     // the state has no independent parts
 	parts          map[string]*part         // by name, see consensus.MachineInfo.Part
-	openByClient   map[consensus.NodeID]*op // the command whose answer the client waits for
+	openByClient   map[consensus.NodeID]*op // the command whose response the client waits for
 	latestByClient map[consensus.NodeID]*op
 	clockOpsBySeq  map[uint32]*op // the commands that a leader proposes at a deadline; their client is consensus.Clock
 	uncheckedSteps []step         // the steps since the last CheckPending
 	workSpent      int            // the cost of explanations so far, minus the refunds; see workMax
 }
 
-// Anomaly is an answer that no single machine gives. It refers to events by their Event.Index.
+// Anomaly is a response that no single machine gives. It refers to events by their Event.Index.
 type Anomaly struct {
-	AnswerEvent uint32 // the wrong answer
-	// Contradicted are the answers of acknowledged commands that explain the anomaly. If Lost is set, the answer is as if
-	// these commands had never happened. Otherwise it is stale: it shows the state before them. Without Contradicted, nothing
-	// explains the answer.
+	ResponseEvent uint32 // the wrong response
+	// Contradicted are the responses of acknowledged commands that explain the anomaly. If Lost is set, the response is
+	// as if these commands had never happened. Otherwise it is stale: it shows the state before them. Without
+	// Contradicted, nothing explains the response.
 	Contradicted []uint32
 	Lost         bool
 }
@@ -55,23 +55,24 @@ type op struct {
 	isRead        bool
 	client        consensus.NodeID
 	seq           uint32
-	hasResult     bool // may be true before CheckPending reaches the step of the answer
+	hasResult     bool // may be true before CheckPending reaches the step of the response
 	result        string
-	endEvent      uint32 // the event of its answer or refusal
+	endEvent      uint32 // the event of its response or refusal
 	clockOpEnded  bool   // it is a command of the clock, and has taken effect
-	unconstrained bool   // any result is accepted: the client got no answer, or the answer is an anomaly
+	unconstrained bool   // any result is accepted: the client got no response, or the response is an anomaly
 	assumedLost   bool   // it was acknowledged, but an explanation assumes that it never happened
 	wasRefused    bool   // its client got the reply that it will never happen
 	part          *part
 
 	wasApplied    bool   // it has taken effect in part.applyOrderMachine
-	appliedResult string // its answer in part.applyOrderMachine
+	appliedResult string // its response in part.applyOrderMachine
 }
 
 // part is an independent part of the state, such as one key. It has its own history.
 type part struct {
-	search // not used while applyOrderMachine explains the answers
-	// applyOrderMachine follows the order in which nodes applied the commands. It is nil if that order gave a wrong answer.
+	search // not used while applyOrderMachine explains the responses
+	// applyOrderMachine follows the order in which nodes applied the commands. It is nil if that order gave a wrong
+	// response.
 	applyOrderMachine consensus.Machine
 	unappliedCount    int    // commands that have not taken effect in applyOrderMachine, and still may
 	steps             []step // its history since search.baseMachine
@@ -102,12 +103,12 @@ const (
 	// anomaliesMax is the largest number of anomalies. After that, the Checker gives up.
 	anomaliesMax = 256
 	// workMax bounds the work for explanations. Each checked step refunds a little of it. Beyond the bound, anomalies
-	// get no explanation. The bound is needed in a live room, where another member's engine can give any answers and the
-	// Checker shares a thread with the visitor's own engine. The lesson about a lost payment needs about a third of it.
+	// get no explanation. The bound is needed in a live room, where another member's engine can give any responses and the
+	// Checker shares a thread with the visitor's plugin. The lesson about a lost payment needs about a third of it.
 	workMax, workRefundPerStep = 1 << 26, 1 << 12
 )
 
-// New returns a Checker of the answers of a machine.
+// New returns a Checker of the responses of a machine.
 func New(m consensus.MachineType) *Checker {
 	c := &Checker{
 		machineType: m, parts: map[string]*part{}, clockOpsBySeq: map[uint32]*op{},
@@ -127,7 +128,7 @@ func (c *Checker) Add(events ...Event) {
 			c.invoke(e.Client, e.Seq, e.Text)
 		case Apply:
 			c.apply(e.Client, e.Seq)
-		case Answer, Abandon, Refuse:
+		case Response, Abandon, Refuse:
 			c.end(e)
 		}
 	}
@@ -180,12 +181,12 @@ func (c *Checker) end(e Event) {
 		return
 	}
 	delete(c.openByClient, e.Client)
-	o.hasResult, o.unconstrained, o.wasRefused = e.Kind == Answer, e.Kind == Abandon, e.Kind == Refuse
+	o.hasResult, o.unconstrained, o.wasRefused = e.Kind == Response, e.Kind == Abandon, e.Kind == Refuse
 	o.result, o.endEvent = e.Text, e.Index
 	c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepEnd})
 }
 
-// CheckPending checks the steps since its last call. The check is faster if most requests already have their answers,
+// CheckPending checks the steps since its last call. The check is faster if most requests already have their responses,
 // so call it seldom.
 func (c *Checker) CheckPending() {
 	for _, next := range c.uncheckedSteps {
@@ -199,7 +200,7 @@ func (c *Checker) CheckPending() {
 	c.uncheckedSteps = c.uncheckedSteps[:0]
 }
 
-// checkStep follows the order in which nodes applied the commands. When that order gives a wrong answer, the search
+// checkStep follows the order in which nodes applied the commands. When that order gives a wrong response, the search
 // takes over, beginning with the whole history of the part.
 func (c *Checker) checkStep(next step) {
 	p := next.op.part
@@ -235,7 +236,7 @@ func (p *part) compactLongHistory() {
 	}
 }
 
-// searchStep passes a step to the search. If an answer fits none of the possible states, it reports an anomaly.
+// searchStep passes a step to the search. If a response fits none of the possible states, it reports an anomaly.
 func (c *Checker) searchStep(next step) {
 	p := next.op.part
 	p.steps = append(p.steps, next)
@@ -251,7 +252,7 @@ func (c *Checker) searchStep(next step) {
 }
 
 // followApplyOrder takes a step in the order in which nodes applied the commands. It returns false if that order
-// contradicts the answer that the client got.
+// contradicts the response that the client got.
 func (p *part) followApplyOrder(next step) bool {
 	o := next.op
 	if next.kind == stepBegin {
@@ -271,7 +272,7 @@ func (p *part) followApplyOrder(next step) bool {
 	return !resultMustMatch || o.appliedResult == o.result
 }
 
-// explainAnomaly reports a wrong answer with its explanation. It changes the history so that later answers can still
+// explainAnomaly reports a wrong response with its explanation. It changes the history so that later answers can still
 // be checked.
 func (c *Checker) explainAnomaly(o *op) {
 	p := o.part
@@ -293,7 +294,7 @@ func (c *Checker) explainAnomaly(o *op) {
 }
 
 // explainAsStale tries a new explanation for the last anomaly of a part: that answer was only stale, and no command was
-// lost. It keeps the explanation and returns true if all answers fit then.
+// lost. It keeps the explanation and returns true if all responses fit then.
 func (c *Checker) explainAsStale(p *part) bool {
 	if p.lastAnomalyOp == nil || len(p.lostOps) == 0 {
 		return false
@@ -310,7 +311,7 @@ func (c *Checker) explainAsStale(p *part) bool {
 	return false
 }
 
-// explainAsLost reports an anomaly and returns true if the answer is right without some acknowledged commands. It tries
+// explainAsLost reports an anomaly and returns true if the response is right without some acknowledged commands. It tries
 // groups of commands that were answered one after the other, the smallest and latest groups first.
 func (c *Checker) explainAsLost(o *op) bool {
 	p := o.part
@@ -350,7 +351,7 @@ func setLost(ops []*op, lost bool) {
 
 // reportAnomaly adds an anomaly, with the lost commands that explain it, if there are any.
 func (c *Checker) reportAnomaly(o *op, lostOps []*op) {
-	anomaly := Anomaly{AnswerEvent: o.endEvent, Lost: len(lostOps) > 0}
+	anomaly := Anomaly{ResponseEvent: o.endEvent, Lost: len(lostOps) > 0}
 	for _, w := range lostOps {
 		anomaly.Contradicted = append(anomaly.Contradicted, w.endEvent)
 	}
@@ -359,7 +360,7 @@ func (c *Checker) reportAnomaly(o *op, lostOps []*op) {
 	o.part.lostOps = lostOps
 }
 
-// replayHistory searches the history again. If all answers fit now, it replaces the search of the part and returns
+// replayHistory searches the history again. If all responses fit now, it replaces the search of the part and returns
 // true. It gives up at workMax.
 func (c *Checker) replayHistory(p *part) bool {
 	s := newSearch(p.baseMachine)

@@ -16,13 +16,13 @@ import (
 type event = linearizability.Event
 
 // server plays a random history for a Checker. Each command takes effect at some moment after its request, or never.
-// The server sometimes gives a wrong answer, and the order of Apply may be wrong too.
+// The server sometimes gives a wrong response, and the order of Apply may be wrong too.
 type server struct {
 	rand    consensus.Rand
 	checker *linearizability.Checker
 	machine kv.KV
 	ops     []oracle.Op // what clients have seen
-	open    []*command  // commands that have no answer, or may still take effect
+	open    []*command  // commands that have no response, or may still take effect
 }
 
 type command struct {
@@ -56,10 +56,10 @@ func (s *server) advance(c *command, now int) bool {
 	case draw == 0 && !o.IsClockOp:
 		c.left = true
 		s.checker.Add(event{Kind: linearizability.Abandon, Client: o.Client, Seq: o.Seq})
-		s.checker.Add(event{Kind: linearizability.Answer, Client: o.Client, Seq: o.Seq, Text: "too late"})
+		s.checker.Add(event{Kind: linearizability.Response, Client: o.Client, Seq: o.Seq, Text: "too late"})
 	case draw == 1 && !o.IsClockOp && !c.left:
 		s.checker.Add(event{Kind: linearizability.Refuse, Client: o.Client, Seq: o.Seq})
-		o.Command = "get x" // A read without an answer changes nothing, like a refused command.
+		o.Command = "get x" // A read without a response changes nothing, like a refused command.
 		return true
 	case draw < 4 && !o.IsClockOp:
 		s.checker.Add(event{Kind: linearizability.Apply, Client: o.Client, Seq: o.Seq})
@@ -72,11 +72,11 @@ func (s *server) advance(c *command, now int) bool {
 	case c.left:
 		return true
 	default:
-		if o.HasAnswer, o.Result, o.ReturnPosition = true, c.result, now; draw == 4 {
+		if o.HasResponse, o.Result, o.ReturnPosition = true, c.result, now; draw == 4 {
 			o.Result = []string{"1", "2", "ok", "no such key"}[s.rand.Below(4)]
 		}
-		s.checker.Add(event{Kind: linearizability.Answer, Client: o.Client, Seq: o.Seq - 1, Text: "for an earlier request"})
-		s.checker.Add(event{Kind: linearizability.Answer, Client: o.Client, Seq: o.Seq, Text: o.Result})
+		s.checker.Add(event{Kind: linearizability.Response, Client: o.Client, Seq: o.Seq - 1, Text: "for an earlier request"})
+		s.checker.Add(event{Kind: linearizability.Response, Client: o.Client, Seq: o.Seq, Text: o.Result})
 		return true
 	}
 	return false
@@ -122,14 +122,14 @@ func explained(history string) string {
 		command, result, answered := strings.Cut(line[2:], " > ")
 		j.Add(event{Kind: linearizability.Invoke, Client: client, Seq: seq, Text: command})
 		if answered {
-			j.Add(event{Kind: linearizability.Answer, Client: client, Seq: seq, Text: result, Index: uint32(i)})
+			j.Add(event{Kind: linearizability.Response, Client: client, Seq: seq, Text: result, Index: uint32(i)})
 		}
 		j.Add(event{Kind: linearizability.Abandon, Client: client, Seq: seq})
 		j.CheckPending()
 	}
 	var all []string
 	for _, a := range j.Anomalies {
-		text := lines[a.AnswerEvent][2:]
+		text := lines[a.ResponseEvent][2:]
 		if a.Lost {
 			text += " lost"
 		} else if len(a.Contradicted) > 0 {
@@ -188,7 +188,7 @@ func transcript(steps string, runOften bool) *linearizability.Checker {
 		case "apply":
 			j.Add(event{Kind: linearizability.Apply, Client: client, Seq: seq[client]})
 		case "answer":
-			j.Add(event{Kind: linearizability.Answer, Client: client, Seq: seq[client], Text: text, Index: uint32(i)})
+			j.Add(event{Kind: linearizability.Response, Client: client, Seq: seq[client], Text: text, Index: uint32(i)})
 		case "refuse":
 			j.Add(event{Kind: linearizability.Refuse, Client: client, Seq: seq[client], Index: uint32(i)})
 		case "leave":
@@ -202,8 +202,8 @@ func transcript(steps string, runOften bool) *linearizability.Checker {
 	return j
 }
 
-// Commands without an answer: those of the clock, refused ones, and those that a client has given up.
-func TestCommandsWithoutAnAnswer(t *testing.T) {
+// Commands without a response: those of the clock, refused ones, and those that a client has given up.
+func TestCommandsWithoutAResponse(t *testing.T) {
 	const set, one, none = "1 ask set x 1, 1 answer ok, ", "2 ask get x, 2 answer 1", "2 ask get x, 2 answer no such key"
 	for name, c := range map[string]struct {
 		steps string
@@ -222,7 +222,7 @@ func TestCommandsWithoutAnAnswer(t *testing.T) {
 		for _, runOften := range []bool{false, true} {
 			var wrong []uint32
 			for _, a := range transcript(c.steps, runOften).Anomalies {
-				wrong = append(wrong, a.AnswerEvent)
+				wrong = append(wrong, a.ResponseEvent)
 			}
 			if !slices.Equal(wrong, c.wrong) {
 				t.Errorf("%s: the wrong answers are %v, want %v", name, wrong, c.wrong)
@@ -231,15 +231,15 @@ func TestCommandsWithoutAnAnswer(t *testing.T) {
 	}
 }
 
-// Twelve writes at once have too many orders to keep. A right answer is still never called wrong.
+// Twelve writes at once have too many orders to keep. A right response is still never called wrong.
 func TestManyWritesAtOnce(t *testing.T) {
-	var asks, answers string
+	var asks, responses string
 	for i := 1; i <= 12; i++ {
 		asks += fmt.Sprintf("%d ask set x %d, ", i, i)
-		answers += fmt.Sprintf("%d answer ok, ", i)
+		responses += fmt.Sprintf("%d answer ok, ", i)
 	}
 	for _, last := range []string{"1", "6", "12"} {
-		j := transcript(asks+answers+"1 ask get x, 1 answer "+last, false)
+		j := transcript(asks+responses+"1 ask get x, 1 answer "+last, false)
 		if len(j.Anomalies) > 0 || last == "12" && j.GaveUp {
 			t.Errorf("the last write is %s: %+v, gave up: %v", last, j.Anomalies, j.GaveUp)
 		}
@@ -265,9 +265,9 @@ func TestAJudgeSaysThatItGaveUp(t *testing.T) {
 	}
 }
 
-// A stranger's engine answers correctly for long, and then gives wrong answers that nothing explains. Allocations stand for
-// the time.
-func TestWrongAnswersCostLittle(t *testing.T) {
+// A stranger's engine answers correctly for long, and then gives wrong responses that nothing explains. Allocations
+// stand for the time.
+func TestWrongResponsesCostLittle(t *testing.T) {
 	allocations := func(wrong int) float64 {
 		return testing.AllocsPerRun(1, func() {
 			j := linearizability.New(kv.Type())
@@ -277,7 +277,7 @@ func TestWrongAnswersCostLittle(t *testing.T) {
 					command, result = "get a", "never written"
 				}
 				j.Add(event{Kind: linearizability.Invoke, Client: consensus.ClientFirst, Seq: n + 1, Text: command})
-				j.Add(event{Kind: linearizability.Answer, Client: consensus.ClientFirst, Seq: n + 1, Text: result, Index: n})
+				j.Add(event{Kind: linearizability.Response, Client: consensus.ClientFirst, Seq: n + 1, Text: result, Index: n})
 			}
 			if j.CheckPending(); len(j.Anomalies) != wrong {
 				t.Errorf("%d of %d wrong answers are found", len(j.Anomalies), wrong)
@@ -299,7 +299,7 @@ func BenchmarkJudge(b *testing.B) {
 			if i%3 == 0 {
 				command = "get x"
 			}
-			j.Add(event{Kind: linearizability.Answer, Client: client, Seq: i - 3, Text: results[i%4], Index: i})
+			j.Add(event{Kind: linearizability.Response, Client: client, Seq: i - 3, Text: results[i%4], Index: i})
 			j.Add(event{Kind: linearizability.Invoke, Client: client, Seq: i + 1, Text: command})
 			results[i%4] = string(m.Apply([]byte(command)))
 		}

@@ -12,7 +12,7 @@ type Event struct {
 	Client consensus.NodeID // consensus.Clock for a command that a leader proposes at a deadline
 	Seq    uint32           // the number of the client's request
 	Index  uint32           // identifies the event in an Anomaly; usually its position in the trace
-	Text   string           // the command of an Invoke, or the result of an Answer
+	Text   string           // the command of an Invoke, or the result of a Response
 }
 
 // Kind says what happened to a request.
@@ -20,11 +20,11 @@ type Kind uint8
 
 // The kinds of events.
 const (
-	Invoke  Kind = iota // the client sent the command
-	Apply               // a node applied it: a hint at the order, and the end of a command of consensus.Clock
-	Answer              // the client got the result
-	Abandon             // the client stopped waiting; the command may take effect at any later time, or never
-	Refuse              // the client was told that the command will never take effect
+	Invoke   Kind = iota // the client sent the command
+	Apply                // a node applied it: a hint at the order, and the end of a command of consensus.Clock
+	Response             // the client got the result
+	Abandon              // the client stopped waiting; the command may take effect at any later time, or never
+	Refuse               // the client was told that the command will never take effect
 )
 
 // Filter extracts the history from a trace. The zero value is ready for the first event.
@@ -40,13 +40,13 @@ func (f *Filter) Next(e *trace.Event, index uint32, p *consensus.Protocol, text 
 	}
 	switch e.Kind {
 	case trace.Invoke:
-		// The answer to "propose 1 red" is the value chosen in that slot, which the state machine cannot predict.
+		// The response to "propose 1 red" is the value chosen in that slot, which the state machine cannot predict.
 		command := text(e.TextID())
 		_, asksForSlot := p.CutSlotCommand(command)
 		return Event{Invoke, e.Node, e.Seq(), index, command}, !asksForSlot
-	case trace.Answer:
+	case trace.Response:
 		if result := text(e.TextID()); !p.LacksResult(result) {
-			return Event{Answer, e.Node, e.Seq(), index, result}, true
+			return Event{Response, e.Node, e.Seq(), index, result}, true
 		}
 		return Event{Abandon, e.Node, e.Seq(), index, ""}, true
 	case trace.GiveUp:

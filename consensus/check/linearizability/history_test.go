@@ -11,7 +11,7 @@ import (
 
 func TestFilter(t *testing.T) {
 	const client, clock = consensus.ClientFirst, consensus.Clock
-	protocol := &consensus.Protocol{SlotCommand: "propose", NoResultAnswer: "chosen"}
+	protocol := &consensus.Protocol{SlotCommand: "propose", NoResultResponse: "chosen"}
 	texts := []string{"set x 1", "ok", "propose 1 red", "chosen"}
 	var filter linearizability.Filter
 	var got []event
@@ -21,10 +21,10 @@ func TestFilter(t *testing.T) {
 		2:  {Kind: trace.Apply, Node: 1, Peer: client, B: 1},
 		3:  {Kind: trace.Apply, Node: 2, Peer: client, B: 1},
 		4:  {Kind: trace.Apply, Node: 2}, // a no-op entry
-		5:  {Kind: trace.Answer, Node: client, Peer: 1, B: 1, D: 1},
+		5:  {Kind: trace.Response, Node: client, Peer: 1, B: 1, D: 1},
 		6:  {Kind: trace.Invoke, Node: client, Peer: consensus.Service, B: 2},
 		7:  {Kind: trace.Invoke, Node: client, B: 3, D: 2},
-		8:  {Kind: trace.Answer, Node: client, Peer: 1, B: 4, D: 3},
+		8:  {Kind: trace.Response, Node: client, Peer: 1, B: 4, D: 3},
 		9:  {Kind: trace.GiveUp, Node: client, A: 20, B: 5},
 		10: {Kind: trace.GiveUp, Node: client, B: 6},
 		11: {Kind: trace.Apply, Node: 1, Peer: clock, B: 1},
@@ -36,7 +36,7 @@ func TestFilter(t *testing.T) {
 	want := []event{
 		{Index: 0, Kind: linearizability.Invoke, Client: client, Seq: 1, Text: "set x 1"},
 		{Index: 2, Kind: linearizability.Apply, Client: client, Seq: 1},
-		{Index: 5, Kind: linearizability.Answer, Client: client, Seq: 1, Text: "ok"},
+		{Index: 5, Kind: linearizability.Response, Client: client, Seq: 1, Text: "ok"},
 		{Index: 8, Kind: linearizability.Abandon, Client: client, Seq: 4},
 		{Index: 9, Kind: linearizability.Abandon, Client: client, Seq: 5},
 		{Index: 10, Kind: linearizability.Refuse, Client: client, Seq: 6},

@@ -17,37 +17,37 @@ type World interface {
 // Monitor checks the trace of a World while it runs.
 type Monitor struct {
 	*Checker
-	filter      Filter
-	protocol    *consensus.Protocol
-	text        func(uint32) string
-	answerTimes map[uint32]consensus.Time // by Event.Index
+	filter        Filter
+	protocol      *consensus.Protocol
+	text          func(uint32) string
+	responseTimes map[uint32]consensus.Time // by Event.Index
 }
 
 // NewMonitor returns a Monitor for a World that has just begun.
 func NewMonitor(w World) *Monitor {
-	return &Monitor{Checker: New(w.MachineType()), protocol: w.Protocol(), text: w.Text, answerTimes: map[uint32]consensus.Time{}}
+	return &Monitor{Checker: New(w.MachineType()), protocol: w.Protocol(), text: w.Text, responseTimes: map[uint32]consensus.Time{}}
 }
 
 // Observe takes the next event of the trace, which is at the given index.
 func (m *Monitor) Observe(e *trace.Event, index uint32) {
 	if event, ok := m.filter.Next(e, index, m.protocol, m.text); ok {
 		m.Add(event)
-		if event.Kind == Answer {
-			m.answerTimes[index] = e.T
+		if event.Kind == Response {
+			m.responseTimes[index] = e.T
 		}
 	}
 }
 
-// Violation checks the answers so far. It returns the invariant that they violate, with the index and time of the first
-// wrong answer. The invariant is nil if no answer is wrong, or if the algorithm does not list linearizability.
+// Violation checks the responses so far. It returns the invariant that they violate, with the index and time of the first
+// wrong response. The invariant is nil if no response is wrong, or if the algorithm does not list linearizability.
 func (m *Monitor) Violation() (invariant *consensus.Invariant, index uint32, at consensus.Time) {
 	if m.CheckPending(); len(m.Anomalies) == 0 {
 		return nil, 0, 0
 	}
-	index = m.Anomalies[0].AnswerEvent
+	index = m.Anomalies[0].ResponseEvent
 	for i := range m.protocol.Invariants {
 		if invariant := &m.protocol.Invariants[i]; IsInvariant(invariant.ID) {
-			return invariant, index, m.answerTimes[index]
+			return invariant, index, m.responseTimes[index]
 		}
 	}
 	return nil, 0, 0

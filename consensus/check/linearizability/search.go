@@ -32,23 +32,24 @@ type effect struct {
 
 // state is one of the possible states of the machine.
 type state struct {
-	machine          consensus.Machine
-	hash             uint64            // the hash of its contents
-	appliedSlots     uint64            // the open commands that have taken effect in it, as a bit set
-	predictedAnswers []predictedAnswer // for those commands whose real answers are not known yet
+	machine            consensus.Machine
+	hash               uint64              // the hash of its contents
+	appliedSlots       uint64              // the open commands that have taken effect in it, as a bit set
+	predictedResponses []predictedResponse // for those commands whose real answers are not known yet
 }
 
-// predictedAnswer is the result that the open command in a slot has in one state. It is compared with the real answer later.
-type predictedAnswer struct {
+// predictedResponse is the result that the open command in a slot has in one state. It is compared with the real answer
+// later.
+type predictedResponse struct {
 	slot   int
 	result string
 }
 
 const (
-	// statesMax bounds the states that are looked at for one answer.
+	// statesMax bounds the states that are looked at for one response.
 	statesMax = 512
 	// likelyStatesMax is how many states are kept after statesMax was exceeded. The first states are the likely ones,
-	// because their commands took effect in the order of their answers.
+	// because their commands took effect in the order of their responses.
 	likelyStatesMax = 64
 	// openSlotsMax is the size of the bit sets.
 	openSlotsMax = 64
@@ -100,7 +101,7 @@ func (s *search) endOp(o *op) bool {
 	var fitting []state
 	switch {
 	case o.unconstrained:
-		s.endWithoutAnswer(o, index)
+		s.endWithoutResponse(o, index)
 		return true
 	case o.wasRefused:
 		fitting = s.statesWithoutCommand(index)
@@ -114,7 +115,7 @@ func (s *search) endOp(o *op) bool {
 		}
 	}
 	if fitting == nil {
-		s.gaveUp = s.wasPruned // The state that explains the answer may have been pruned.
+		s.gaveUp = s.wasPruned // The state that explains the response may have been pruned.
 		return s.gaveUp
 	}
 	s.freeSlot(index)
@@ -125,11 +126,11 @@ func (s *search) endOp(o *op) bool {
 	return true
 }
 
-// endWithoutAnswer ends a command whose answer does not matter. A write stays open, because it may still take effect.
-func (s *search) endWithoutAnswer(o *op, index int) {
+// endWithoutResponse ends a command whose response does not matter. A write stays open, because it may still take effect.
+func (s *search) endWithoutResponse(o *op, index int) {
 	for i := range s.possibleStates {
 		st := &s.possibleStates[i]
-		st.predictedAnswers = withoutSlot(st.predictedAnswers, index)
+		st.predictedResponses = withoutSlot(st.predictedResponses, index)
 		if o.isRead {
 			st.appliedSlots &^= 1 << index
 		}
@@ -150,7 +151,7 @@ func (s *search) statesWithoutCommand(index int) (fitting []state) {
 	return fitting
 }
 
-// statesExplaining returns the states that explain an answer. The command must have taken effect by now. Other open
+// statesExplaining returns the states that explain a response. The command must have taken effect by now. Other open
 // commands may take effect before it, unless skipOthers is set.
 func (s *search) statesExplaining(o *op, index int, skipOthers bool) (fitting []state) {
 	var tried stateSet
@@ -160,9 +161,9 @@ func (s *search) statesExplaining(o *op, index int, skipOthers bool) (fitting []
 	for i := 0; i < len(tried.states); i++ {
 		st := tried.states[i]
 		if st.hasApplied(index) {
-			if st.gaveAnswer(index, o.result) {
+			if st.gaveResponse(index, o.result) {
 				st.appliedSlots &^= 1 << index
-				st.predictedAnswers = withoutSlot(st.predictedAnswers, index)
+				st.predictedResponses = withoutSlot(st.predictedResponses, index)
 				fitting = append(fitting, st)
 			}
 			continue
@@ -215,7 +216,7 @@ func (s *search) effectOf(st *state, index int) *effect {
 }
 
 // stateAfter returns the state after an open command has taken effect. It returns false if the result differs from
-// the answer that the client got.
+// the response that the client got.
 func (s *search) stateAfter(st *state, index int) (next state, ok bool) {
 	o, e := s.openSlots[index].op, s.effectOf(st, index)
 	if o.hasResult && !o.unconstrained && e.result != o.result {
@@ -223,20 +224,20 @@ func (s *search) stateAfter(st *state, index int) (next state, ok bool) {
 	}
 	next = state{
 		machine: e.machineAfter, hash: e.hashAfter,
-		appliedSlots: st.appliedSlots | 1<<index, predictedAnswers: st.predictedAnswers,
+		appliedSlots: st.appliedSlots | 1<<index, predictedResponses: st.predictedResponses,
 	}
 	if !o.hasResult && !o.unconstrained && o.client != consensus.Clock {
-		next.predictedAnswers = append(slices.Clip(st.predictedAnswers), predictedAnswer{index, e.result})
+		next.predictedResponses = append(slices.Clip(st.predictedResponses), predictedResponse{index, e.result})
 	}
 	return next, true
 }
 
 func (st *state) hasApplied(index int) bool { return st.appliedSlots>>index&1 != 0 }
 
-// gaveAnswer reports whether a command that has taken effect got this answer in the state. If its answer was known at
+// gaveResponse reports whether a command that has taken effect got this response in the state. If its response was known at
 // that time, stateAfter has already compared it.
-func (st *state) gaveAnswer(index int, result string) bool {
-	for _, h := range st.predictedAnswers {
+func (st *state) gaveResponse(index int, result string) bool {
+	for _, h := range st.predictedResponses {
 		if h.slot == index {
 			return h.result == result
 		}
@@ -244,14 +245,14 @@ func (st *state) gaveAnswer(index int, result string) bool {
 	return true
 }
 
-// withoutSlot returns the answers without that of one slot. It does not change the list, because states share it.
-func withoutSlot(answers []predictedAnswer, index int) []predictedAnswer {
-	for i := range answers {
-		if answers[i].slot == index {
-			return append(answers[:i:i], answers[i+1:]...)
+// withoutSlot returns the responses without that of one slot. It does not change the list, because states share it.
+func withoutSlot(responses []predictedResponse, index int) []predictedResponse {
+	for i := range responses {
+		if responses[i].slot == index {
+			return append(responses[:i:i], responses[i+1:]...)
 		}
 	}
-	return answers
+	return responses
 }
 
 type stateSet struct {
@@ -278,7 +279,8 @@ func (set *stateSet) add(s *search, st state) {
 	set.states = append(set.states, st)
 }
 
-// applyFittingReads applies each open read whose answer fits the state. Applying it later would explain no more answers.
+// applyFittingReads applies each open read whose response fits the state. Applying it later would explain no more
+// responses.
 func (s *search) applyFittingReads(st *state) {
 	for i := range s.openSlots {
 		o := s.openSlots[i].op
@@ -299,12 +301,12 @@ func (s *search) keyOf(st *state) stateKey {
 		}
 	}
 	k := stateKey{consensus.Mix(st.hash ^ st.appliedSlots&^unconstrainedSlots), st.appliedSlots & unconstrainedSlots}
-	for _, h := range st.predictedAnswers {
+	for _, h := range st.predictedResponses {
 		k.hash += consensus.Mix(consensus.Hash([]byte(h.result)) + uint64(h.slot))
 	}
 	return k
 }
 
-// takesEffectAtOnce reports whether a command takes effect as soon as its answer fits, because it changes
+// takesEffectAtOnce reports whether a command takes effect as soon as its response fits, because it changes
 // nothing.
 func (o *op) takesEffectAtOnce() bool { return o.isRead && o.hasResult && !o.unconstrained }

@@ -15,23 +15,23 @@ const ms = consensus.Millisecond
 // The probabilities and times in this file are heuristics. They change how soon a bug is found, not what counts as one.
 
 // oneIn returns true with a probability of 1/n.
-func (s *Search) oneIn(n int64) bool { return s.rand.Below(n) == 0 }
+func (s *Fuzzer) oneIn(n int64) bool { return s.rand.Below(n) == 0 }
 
 // drawElement returns a random element of a list, which must not be empty.
-func drawElement[T any](s *Search, list []T) T { return list[s.rand.Below(int64(len(list)))] }
+func drawElement[T any](s *Fuzzer, list []T) T { return list[s.rand.Below(int64(len(list)))] }
 
 // drawNode returns a random node of the setup.
-func (s *Search) drawNode(run *scenario.Script) consensus.NodeID {
+func (s *Fuzzer) drawNode(run *scenario.Script) consensus.NodeID {
 	return consensus.NodeID(1 + s.rand.Below(int64(run.Setup.Nodes)))
 }
 
 // seedMax is the largest seed of a run, so that people can read and type it.
 const seedMax = 999_999
 
-func (s *Search) drawSeed() uint64 { return uint64(1 + s.rand.Below(seedMax)) }
+func (s *Fuzzer) drawSeed() uint64 { return uint64(1 + s.rand.Below(seedMax)) }
 
 // drawLink returns two different nodes.
-func (s *Search) drawLink(run *scenario.Script) (from, to consensus.NodeID) {
+func (s *Fuzzer) drawLink(run *scenario.Script) (from, to consensus.NodeID) {
 	from, to = s.drawNode(run), s.drawNode(run)
 	if from == to {
 		to = nodeAfter(run, from)
@@ -45,17 +45,17 @@ func nodeAfter(run *scenario.Script, id consensus.NodeID) consensus.NodeID {
 }
 
 // drawTime returns a time below a bound. All such times are equally frequent.
-func (s *Search) drawTime(bound consensus.Time) consensus.Time {
+func (s *Fuzzer) drawTime(bound consensus.Time) consensus.Time {
 	return consensus.Time(s.rand.Below(int64(bound)))
 }
 
 // drawSpan returns a length of time up to a bound. Each order of magnitude is about equally frequent.
-func (s *Search) drawSpan(longest consensus.Duration) consensus.Duration {
+func (s *Fuzzer) drawSpan(longest consensus.Duration) consensus.Duration {
 	return consensus.Duration(s.rand.Below(int64(longest) >> s.rand.Below(8)))
 }
 
 // drawScript returns the next run to try.
-func (s *Search) drawScript() (run scenario.Script) {
+func (s *Fuzzer) drawScript() (run scenario.Script) {
 	sources := [][]keptRun{nil, s.novelRuns, s.nearMisses, s.nearMisses} // nil: a new run instead of a mutation
 	if list := drawElement(s, sources); len(list) > 0 && !s.seeksStalls {
 		run = s.mutate(drawElement(s, list))
@@ -71,10 +71,10 @@ func (s *Search) drawScript() (run scenario.Script) {
 	return run
 }
 
-// Storm returns a run with random faults and a client load. It keeps the options of the setup, and has no membership
+// RandomFaults returns a run with random faults and a client load. It keeps the options of the setup, and has no membership
 // changes and no clock skew.
-func Storm(setup scenario.Setup, seed uint64) (scenario.Script, error) {
-	s, err := newSearch(setup, seed)
+func RandomFaults(setup scenario.Setup, seed uint64) (scenario.Script, error) {
+	s, err := newFuzzer(setup, seed)
 	if err != nil {
 		return scenario.Script{}, err
 	}
@@ -85,7 +85,7 @@ func Storm(setup scenario.Setup, seed uint64) (scenario.Script, error) {
 }
 
 // drawNewScript returns a run that is not a mutation of an earlier one.
-func (s *Search) drawNewScript() scenario.Script {
+func (s *Fuzzer) drawNewScript() scenario.Script {
 	run := scenario.Script{Setup: s.setup, Duration: consensus.Time(1+s.rand.Below(4)) * consensus.Second}
 	s.drawSetup(&run.Setup)
 	if s.oneIn(2) {
@@ -101,7 +101,7 @@ func (s *Search) drawNewScript() scenario.Script {
 	case s.needsClients && !s.oneIn(4):
 		s.addRequests(&run)
 	}
-	s.addLiars(&run)
+	s.addByzantineNodes(&run)
 	if len(s.operationKinds) > 0 && !s.seeksStalls && !s.oneIn(3) {
 		s.addOperator(&run)
 		s.startNodesLate(&run)
@@ -109,23 +109,23 @@ func (s *Search) drawNewScript() scenario.Script {
 	return run
 }
 
-// drawSetup draws the seed, the numbers of nodes and clients, the load, and some dials and options.
-func (s *Search) drawSetup(setup *scenario.Setup) {
+// drawSetup draws the seed, the numbers of nodes and clients, the load, and some parameters and options.
+func (s *Fuzzer) drawSetup(setup *scenario.Setup) {
 	setup.Seed = s.drawSeed()
 	setup.Nodes = s.drawNodeCount()
 	setup.Clients = 1 + int(s.rand.Below(4))
-	setup.Dials[scenario.Pace] = 5_000 + s.rand.Below(100_000) // 5 to 105 commands a second
-	setup.Dials[scenario.Patience] = int64(5*ms + s.drawSpan(400*ms))
-	for i := range variedDials {
+	setup.Parameters[scenario.Pace] = 5_000 + s.rand.Below(100_000) // 5 to 105 commands a second
+	setup.Parameters[scenario.Patience] = int64(5*ms + s.drawSpan(400*ms))
+	for i := range variedParameters {
 		if s.oneIn(3) {
-			s.drawDial(&setup.Dials, i)
+			s.drawParameter(&setup.Parameters, i)
 		}
 	}
 	s.drawOptions(setup)
 }
 
 // addScatteredFaults chooses some kinds of faults, and adds such faults at random times.
-func (s *Search) addScatteredFaults(run *scenario.Script) {
+func (s *Fuzzer) addScatteredFaults(run *scenario.Script) {
 	faultMask := 1 + s.rand.Below(1<<len(s.faults)-1) // bit i: this run has faults of kind i
 	for at := s.drawTime(400 * ms); at < run.Duration; at += s.drawTime(500 * ms) {
 		if i := s.rand.Below(int64(len(s.faults))); faultMask>>i&1 != 0 {
@@ -136,14 +136,14 @@ func (s *Search) addScatteredFaults(run *scenario.Script) {
 
 // addRequests replaces the built-in load by explicit requests. All clients use the same part of the state, and
 // soon repeat an unanswered request. If a request is carried out twice, later answers then reveal it.
-func (s *Search) addRequests(run *scenario.Script) {
+func (s *Fuzzer) addRequests(run *scenario.Script) {
 	machine, err := catalog.Machine(run.Setup.Machine)
 	if err != nil {
 		return
 	}
 	s.drawImpatientClients(&run.Setup)
 	if s.oneIn(2) {
-		s.loseAnswers(run)
+		s.loseResponses(run)
 	}
 	part := "" // the part of the state that the first command uses
 	gapMax := int64(5*ms) << s.rand.Below(4)
@@ -162,25 +162,25 @@ func (s *Search) addRequests(run *scenario.Script) {
 }
 
 // drawImpatientClients sets up a few clients that repeat their requests soon, and switches the built-in load off.
-func (s *Search) drawImpatientClients(setup *scenario.Setup) {
+func (s *Fuzzer) drawImpatientClients(setup *scenario.Setup) {
 	setup.Clients = 2 + int(s.rand.Below(3))
-	setup.Dials[scenario.Pace] = 0
-	setup.Dials[scenario.Patience] = int64(10*ms + s.drawSpan(80*ms))
+	setup.Parameters[scenario.Pace] = 0
+	setup.Parameters[scenario.Patience] = int64(10*ms + s.drawSpan(80*ms))
 	if s.oneIn(2) { // copies of requests arrive late
-		setup.Dials[scenario.Copies] = scenario.Million / 4
-		setup.Dials[scenario.Jitter] = int64(10*ms + s.drawSpan(100*ms))
-		setup.Dials[scenario.Reorder] = scenario.Million / 2
+		setup.Parameters[scenario.Copies] = scenario.Million / 4
+		setup.Parameters[scenario.Jitter] = int64(10*ms + s.drawSpan(100*ms))
+		setup.Parameters[scenario.Reorder] = scenario.Million / 2
 	}
 }
 
 // hideDecision replaces the faults of a run with faults that hide a decision from most nodes. Gossip is slow. The second or
 // third proposer gets no messages from the proposer before it. One node cannot send to any other while the first requests
 // are decided. If nodes forward all messages, a decision stays hidden only when all of this happens together.
-func (s *Search) hideDecision(run *scenario.Script) {
+func (s *Fuzzer) hideDecision(run *scenario.Script) {
 	run.Duration = consensus.Second
 	run.Setup.Clients = 2
-	run.Setup.Dials = scenario.Defaults().Dials
-	run.Setup.Dials[scenario.Pace] = 100_000 // 100 commands a second
+	run.Setup.Parameters = scenario.Defaults().Parameters
+	run.Setup.Parameters[scenario.Pace] = 100_000 // 100 commands a second
 	run.Setup.Options = slices.Clone(s.setup.Options)
 	s.slowDownGossip(&run.Setup)
 
@@ -198,7 +198,7 @@ func (s *Search) hideDecision(run *scenario.Script) {
 }
 
 // slowDownGossip sets each interval of the algorithm to a second, unless the setup has a value for it.
-func (s *Search) slowDownGossip(setup *scenario.Setup) {
+func (s *Fuzzer) slowDownGossip(setup *scenario.Setup) {
 	for _, o := range s.protocol.Options {
 		if strings.HasSuffix(o.Name, "-interval") && !hasOption(setup, o.Name) {
 			setup.Options = append(setup.Options, scenario.Option{Name: o.Name, Value: int64(consensus.Second)})
@@ -210,12 +210,12 @@ func hasOption(setup *scenario.Setup, name string) bool {
 	return slices.ContainsFunc(setup.Options, func(o scenario.Option) bool { return o.Name == name })
 }
 
-// loseAnswers replaces the faults of a run. Again and again, no answer reaches the first client for a while, so it repeats
-// its request. Meanwhile all nodes restart, and only their disks record that the request was carried out.
-func (s *Search) loseAnswers(run *scenario.Script) {
+// loseResponses replaces the faults of a run. Again and again, no response reaches the first client for a while, so it
+// repeats its request. Meanwhile all nodes restart, and only their disks record that the request was carried out.
+func (s *Fuzzer) loseResponses(run *scenario.Script) {
 	run.Actions = run.Actions[:0]
 	// The client must not give up before there is a new leader.
-	run.Setup.Dials[scenario.Patience] = int64(100*ms) << s.rand.Below(2)
+	run.Setup.Parameters[scenario.Patience] = int64(100*ms) << s.rand.Below(2)
 	for from := consensus.Time(300 * ms); from < run.Duration; from += 700 * ms {
 		restart := from + s.drawTime(300*ms)
 		for id := consensus.NodeID(1); int(id) <= run.Setup.Nodes; id++ {
@@ -230,7 +230,7 @@ func (s *Search) loseAnswers(run *scenario.Script) {
 
 // addStages divides a run into short stages. In each stage, another group of nodes can reach each other, and one of
 // them tries to lead. So leaders change before they have finished their work.
-func (s *Search) addStages(run *scenario.Script) {
+func (s *Fuzzer) addStages(run *scenario.Script) {
 	stageSpanMax := int64(20*ms) << s.rand.Below(5)
 	kind := s.rand.Below(int64(len(s.faults))) // The run also has faults of this one kind.
 	for at := s.drawTime(100 * ms); at < run.Duration; at += 5*ms + consensus.Time(s.rand.Below(stageSpanMax)) {
@@ -257,7 +257,7 @@ func (s *Search) addStages(run *scenario.Script) {
 }
 
 // drawOptions gives some options a random value. It prefers small values, which reveal more bugs.
-func (s *Search) drawOptions(setup *scenario.Setup) {
+func (s *Fuzzer) drawOptions(setup *scenario.Setup) {
 	p := s.protocol
 	varyOthers, varyQuorums := s.oneIn(2), s.oneIn(2)
 	overlapRuleOff := slices.Contains(setup.RulesOff, p.Quorum.OverlapRule)
@@ -288,7 +288,7 @@ func (s *Search) drawOptions(setup *scenario.Setup) {
 }
 
 // isOptionFixed reports whether drawOptions must leave an option as it is.
-func (s *Search) isOptionFixed(setup *scenario.Setup, o *consensus.OptionInfo) bool {
+func (s *Fuzzer) isOptionFixed(setup *scenario.Setup, o *consensus.OptionInfo) bool {
 	// Times vary only in Byzantine algorithms: their gossip repairs most faults before they matter, unless it is much
 	// slower than the timeouts.
 	timesVary := s.protocol.IsByzantine() && !s.seeksStalls
@@ -298,26 +298,26 @@ func (s *Search) isOptionFixed(setup *scenario.Setup, o *consensus.OptionInfo) b
 	return hasOption(setup, o.Name) || o.Name == s.protocol.Quorum.AcceptorsOption || !s.mayDrawOption(o)
 }
 
-// variedDials are the dials that some runs change, each with its largest value.
-var variedDials = [...]struct {
-	dial     scenario.Dial
-	maxValue int64
+// variedParameters are the parameters that some runs change, each with its largest value.
+var variedParameters = [...]struct {
+	parameter scenario.Parameter
+	maxValue  int64
 }{
 	{scenario.Jitter, int64(600 * ms)}, {scenario.LossRate, scenario.Million / 2}, {scenario.Copies, scenario.Million / 4},
 	{scenario.Reorder, scenario.Million}, {scenario.DiskTime, int64(40 * ms)}, {scenario.TornTail, scenario.Million},
 }
 
-// drawDial gives the dial variedDials[i] a random value.
-func (s *Search) drawDial(dials *scenario.Dials, i int) {
-	varied := &variedDials[i]
-	dials[varied.dial] = s.rand.Below(varied.maxValue >> s.rand.Below(4))
-	if varied.dial == scenario.Reorder && s.oneIn(2) {
-		dials[varied.dial] = varied.maxValue // Then any message can be late without delaying others.
+// drawParameter gives the parameter variedParameters[i] a random value.
+func (s *Fuzzer) drawParameter(parameters *scenario.Parameters, i int) {
+	varied := &variedParameters[i]
+	parameters[varied.parameter] = s.rand.Below(varied.maxValue >> s.rand.Below(4))
+	if varied.parameter == scenario.Reorder && s.oneIn(2) {
+		parameters[varied.parameter] = varied.maxValue // Then any message can be late without delaying others.
 	}
 }
 
 // mutate returns a copy of a run with another seed, or with faults that were moved, added or left out.
-func (s *Search) mutate(original keptRun) scenario.Script {
+func (s *Fuzzer) mutate(original keptRun) scenario.Script {
 	run := original.Script
 	run.Actions = slices.Clone(run.Actions)
 	run.Setup.IncludeAddedNodes(run.Actions) // faults can hit the nodes that are added
@@ -325,7 +325,7 @@ func (s *Search) mutate(original keptRun) scenario.Script {
 		run.Setup.Seed = s.drawSeed()
 	}
 	if s.oneIn(3) {
-		s.drawDial(&run.Setup.Dials, int(s.rand.Below(int64(len(variedDials)))))
+		s.drawParameter(&run.Setup.Parameters, int(s.rand.Below(int64(len(variedParameters)))))
 	}
 	for range 1 + s.rand.Below(3) {
 		s.mutateActions(&run, original.notableTimes)
@@ -335,7 +335,7 @@ func (s *Search) mutate(original keptRun) scenario.Script {
 }
 
 // mutateActions makes one change: it adds a fault, usually near one of the given times, or deletes or moves an action.
-func (s *Search) mutateActions(run *scenario.Script, times []consensus.Time) {
+func (s *Fuzzer) mutateActions(run *scenario.Script, times []consensus.Time) {
 	i := int(s.rand.Below(int64(len(run.Actions))))
 	switch {
 	case len(run.Actions) == 0 || s.oneIn(3):

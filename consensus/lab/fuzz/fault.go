@@ -7,7 +7,7 @@ import (
 
 // fault adds the actions of one kind of fault to a script. Each run has only some kinds, because a run with all of them
 // never reaches rare states (Groce et al., "Swarm testing", 2012).
-type fault func(s *Search, at consensus.Time, run *scenario.Script)
+type fault func(s *Fuzzer, at consensus.Time, run *scenario.Script)
 
 // commonFaults are the faults for all algorithms.
 var commonFaults = [...]fault{crashNode, expireTimer, partitionNodes, cutLink, slowLink, pauseNode, setClock}
@@ -19,7 +19,7 @@ var faultsWithoutClockSkew = commonFaults[:len(commonFaults)-1]
 const faultSpanMax = 800 * ms
 
 // crashNode crashes a node, and restarts it soon.
-func crashNode(s *Search, at consensus.Time, run *scenario.Script) {
+func crashNode(s *Fuzzer, at consensus.Time, run *scenario.Script) {
 	n := s.drawNode(run)
 	run.Actions = append(run.Actions,
 		scenario.Action{At: at, Kind: scenario.Crash, Node: n},
@@ -27,12 +27,12 @@ func crashNode(s *Search, at consensus.Time, run *scenario.Script) {
 }
 
 // expireTimer lets the first timer of a node expire early.
-func expireTimer(s *Search, at consensus.Time, run *scenario.Script) {
+func expireTimer(s *Fuzzer, at consensus.Time, run *scenario.Script) {
 	run.Actions = append(run.Actions, scenario.Action{At: at, Kind: scenario.Timeout, Node: s.drawNode(run)})
 }
 
 // partitionNodes cuts off one or two nodes for a while.
-func partitionNodes(s *Search, at consensus.Time, run *scenario.Script) {
+func partitionNodes(s *Fuzzer, at consensus.Time, run *scenario.Script) {
 	group := consensus.SetOf(s.drawNode(run))
 	if run.Setup.Nodes > 3 { // Among three nodes, cutting off two is the same as cutting off the third.
 		group.Add(s.drawNode(run))
@@ -43,7 +43,7 @@ func partitionNodes(s *Search, at consensus.Time, run *scenario.Script) {
 }
 
 // cutLink cuts one direction of a link for a while.
-func cutLink(s *Search, at consensus.Time, run *scenario.Script) {
+func cutLink(s *Fuzzer, at consensus.Time, run *scenario.Script) {
 	from, to := s.drawLink(run)
 	run.Actions = append(run.Actions,
 		scenario.Action{At: at, Kind: scenario.Cut, Node: from, Peer: to},
@@ -51,36 +51,36 @@ func cutLink(s *Search, at consensus.Time, run *scenario.Script) {
 }
 
 // slowLink delays the messages that one node sends to another during a short time.
-func slowLink(s *Search, at consensus.Time, run *scenario.Script) {
+func slowLink(s *Fuzzer, at consensus.Time, run *scenario.Script) {
 	latency := 50*ms + s.drawTime(faultSpanMax)
-	slow := scenario.Action{At: at, Kind: scenario.SetDial, Dial: scenario.Latency, Value: int64(latency)}
+	slow := scenario.Action{At: at, Kind: scenario.SetParameter, Parameter: scenario.Latency, Value: int64(latency)}
 	slow.Node, slow.Peer = s.drawLink(run)
 	restore := slow
 	restore.At = at + s.drawSpan(80*ms)
-	restore.Value = run.Setup.Dials[scenario.Latency]
+	restore.Value = run.Setup.Parameters[scenario.Latency]
 	run.Actions = append(run.Actions, slow, restore)
 }
 
 // pauseNode pauses the process of a node.
-func pauseNode(s *Search, at consensus.Time, run *scenario.Script) {
+func pauseNode(s *Fuzzer, at consensus.Time, run *scenario.Script) {
 	run.Actions = append(run.Actions,
 		scenario.Action{At: at, Kind: scenario.Pause, Node: s.drawNode(run), Value: int64(ms + s.drawSpan(faultSpanMax))})
 }
 
 // setClock sets the clock of a node ahead by up to a second.
-func setClock(s *Search, at consensus.Time, run *scenario.Script) {
+func setClock(s *Fuzzer, at consensus.Time, run *scenario.Script) {
 	run.Actions = append(run.Actions,
 		scenario.Action{At: at, Kind: scenario.SetClock, Node: s.drawNode(run), Value: int64(s.drawTime(consensus.Second))})
 }
 
 // wipeDisk erases the disk of a node.
-func wipeDisk(s *Search, at consensus.Time, run *scenario.Script) {
+func wipeDisk(s *Fuzzer, at consensus.Time, run *scenario.Script) {
 	run.Actions = append(run.Actions, scenario.Action{At: at, Kind: scenario.Wipe, Node: s.drawNode(run)})
 }
 
-// AllowWipes lets the search erase disks. No algorithm keeps its promises then, so the search shows how they break.
-// Call it before the first run, and after SetLiars.
-func (s *Search) AllowWipes() {
+// AllowWipes lets the fuzzer erase disks. No algorithm keeps its guarantees then, so the fuzzer shows how they break.
+// Call it before the first run, and after SetByzantineNodes.
+func (s *Fuzzer) AllowWipes() {
 	s.faults = append(s.faults, wipeDisk)
-	s.usesWalker = false // An modelcheck.Walker cannot erase disks.
+	s.usesWalker = false // A modelcheck.Walker cannot erase disks.
 }

@@ -8,13 +8,13 @@ import (
 	"parley/consensus/sim/scenario"
 )
 
-// A storm follows from its seed. It keeps the options and the members of its setup, and sets no clock.
-func TestAStormKeepsItsSetup(t *testing.T) {
+// A faulty run follows from its seed. It keeps the options and the members of its setup, and sets no clock.
+func TestRandomFaultsKeepTheirSetup(t *testing.T) {
 	setup := parse(t, "option pre-vote on\n").Setup
 	kinds := map[scenario.ActionKind]bool{}
 	for seed := range uint64(40) {
-		x, err := Storm(setup, seed)
-		if again, _ := Storm(setup, seed); err != nil || x.Validate() != nil || x.String() != again.String() || !reflect.DeepEqual(x.Setup.Options, setup.Options) {
+		x, err := RandomFaults(setup, seed)
+		if again, _ := RandomFaults(setup, seed); err != nil || x.Validate() != nil || x.String() != again.String() || !reflect.DeepEqual(x.Setup.Options, setup.Options) {
 			t.Fatalf("seed %d: %v, %v\n%s", seed, err, x.Validate(), x.String())
 		}
 		for _, a := range x.Actions {
@@ -28,14 +28,14 @@ func TestAStormKeepsItsSetup(t *testing.T) {
 
 // A search for stalls needs runs whose faults end in time, and leave a majority.
 func TestFaultsEndBeforeTheCalm(t *testing.T) {
-	h, err := newStallHunt(scenario.Defaults(), 1)
+	h, err := newStallCampaign(scenario.Defaults(), 1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for range 200 {
 		x := h.drawScript()
 		var down, removed consensus.NodeSet
-		calm, blocked, dials := x.Duration-faultFreeTime, false, map[dialKey]int64{}
+		calm, blocked, parameters := x.Duration-faultFreeTime, false, map[parameterKey]int64{}
 		for _, a := range x.Actions {
 			switch a.Kind {
 			case scenario.Crash:
@@ -46,8 +46,8 @@ func TestFaultsEndBeforeTheCalm(t *testing.T) {
 				removed.Add(a.Node)
 			case scenario.Cut, scenario.Partition, scenario.Heal:
 				blocked = a.Kind != scenario.Heal || blocked && !a.AppliesEverywhere()
-			case scenario.SetDial:
-				dials[dialKey{a.Dial, a.Node, a.Peer}] = a.Value
+			case scenario.SetParameter:
+				parameters[parameterKey{a.Parameter, a.Node, a.Peer}] = a.Value
 			case scenario.Pause:
 				a.At += consensus.Time(a.Value)
 			}
@@ -55,8 +55,8 @@ func TestFaultsEndBeforeTheCalm(t *testing.T) {
 				t.Fatalf("%v lasts beyond %d:\n%s", a, calm, x.String())
 			}
 		}
-		for place, value := range dials {
-			blocked = blocked || value != place.dial.Info().Default
+		for place, value := range parameters {
+			blocked = blocked || value != place.parameter.Info().Default
 		}
 		if down.Len() > 0 || blocked || 2*removed.Len() >= x.Setup.Nodes {
 			t.Fatalf("a fault stays:\n%s", x.String())

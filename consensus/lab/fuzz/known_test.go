@@ -18,11 +18,11 @@ var find = flag.Int("find", 0, "try so many runs for each rule, and keep shorter
 
 var seeds = flag.Uint64("seeds", 3, "with -find: search at most so often for each rule")
 
-// known is the folder of the library with the shortest run for each rule.
+// known is the folder of the scenario library with the shortest run for each rule.
 const known = "../../../content/scenarios/"
 
-// wanted returns the setups that the library has a run for, by name: each algorithm without each rule that a
-// promise needs. If only clients notice that, each machine can have a run of its own. The default machine must
+// wanted returns the setups that the scenario library has a run for, by name: each algorithm without each rule that a
+// guarantee needs. If only clients notice that, each machine can have a run of its own. The default machine must
 // have one; -find looks for the others.
 func wanted() map[string]scenario.Setup {
 	list := map[string]scenario.Setup{}
@@ -49,13 +49,13 @@ func wanted() map[string]scenario.Setup {
 	return list
 }
 
-// TestKnown plays the runs of the library: each breaks a promise without its rule, and none with it.
+// TestKnown plays the runs of the scenario library: each breaks a guarantee without its rule, and none with it.
 // With -find it looks for shorter ones.
 func TestKnown(t *testing.T) {
 	for name, setup := range wanted() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			x := shortest(t, name, setup, Liars{})
+			x := shortest(t, name, setup, ByzantineNodes{})
 			x.Setup.RulesOff = nil
 			if with, err := runScript(x, false); err != nil || with.finding != nil {
 				t.Errorf("with the rule: %+v, %v", with.finding, err)
@@ -64,9 +64,9 @@ func TestKnown(t *testing.T) {
 	}
 }
 
-// TestKnownLies plays the library's run for each lie of the algorithms that promise agreement and believe every
-// message. One liar breaks a promise. Nothing breaks without it, or with the same liar in an algorithm that tolerates
-// it. Silence breaks nothing: it is the same as lost messages.
+// TestKnownLies plays the scenario library's run for each lie of the algorithms that guarantee agreement and believe every
+// message. One Byzantine node breaks a guarantee. Nothing breaks without it, or with the same Byzantine node in an
+// algorithm that tolerates it. Silence breaks nothing: it is the same as lost messages.
 func TestKnownLies(t *testing.T) {
 	for _, a := range catalog.Algorithms() {
 		p := a.Protocol
@@ -79,9 +79,9 @@ func TestKnownLies(t *testing.T) {
 				t.Parallel()
 				setup := scenario.Defaults()
 				setup.Engine = p.Name
-				x := shortest(t, name, setup, Liars{1, []consensus.Lie{info.Lie}})
+				x := shortest(t, name, setup, ByzantineNodes{1, []consensus.Lie{info.Lie}})
 				honest, tolerant := x, x
-				honest.Actions = slices.DeleteFunc(slices.Clone(x.Actions), func(a scenario.Action) bool { return a.Kind == scenario.Liar })
+				honest.Actions = slices.DeleteFunc(slices.Clone(x.Actions), func(a scenario.Action) bool { return a.Kind == scenario.Byzantine })
 				tolerant.Setup.Engine, tolerant.Setup.Options, tolerant.Setup.Nodes = "tendermint", nil, max(4, x.Setup.Nodes)
 				tolerant.Duration += consensus.Second
 				for _, other := range []scenario.Script{honest, tolerant} {
@@ -94,9 +94,9 @@ func TestKnownLies(t *testing.T) {
 	}
 }
 
-// shortest returns the library's run with a name, and fails unless that breaks a promise. With -find it first looks for
-// a shorter one.
-func shortest(t *testing.T, name string, setup scenario.Setup, liars Liars) scenario.Script {
+// shortest returns the scenario library's run with a name, and fails unless that breaks a guarantee. With -find it
+// first looks for a shorter one.
+func shortest(t *testing.T, name string, setup scenario.Setup, byzantineNodes ByzantineNodes) scenario.Script {
 	file := known + name + ".txt"
 	text, _ := os.ReadFile(file)
 	x, err := scenario.ParseFor(string(text), catalog.Known())
@@ -109,9 +109,9 @@ func shortest(t *testing.T, name string, setup scenario.Setup, liars Liars) scen
 	for s := NewShrinker(*cmp.Or(best, &Finding{})); *find > 0 && best != nil && s.Next(); best = &s.Best {
 	}
 	for seed, runs := uint64(1), 0; runs < *find && seed <= *seeds; seed++ {
-		h, err := NewHunt(setup, seed)
+		h, err := NewCampaign(setup, seed)
 		if err == nil {
-			err = h.SetLiars(liars)
+			err = h.SetByzantineNodes(byzantineNodes)
 		}
 		for err == nil && (!h.Done && runs+h.RunCount < *find || h.IsShortening()) {
 			err = h.Next()
@@ -123,7 +123,7 @@ func shortest(t *testing.T, name string, setup scenario.Setup, liars Liars) scen
 		if h.Best != nil && (best == nil || h.Best.Size() < best.Size()) {
 			best = h.Best
 			t.Logf("%s with %d actions after %d events, in %d runs", best.Failure, len(best.Script.Actions), best.EventCount, runs)
-			if err := os.WriteFile(file, written(best.Script, liars), 0o644); err != nil {
+			if err := os.WriteFile(file, written(best.Script, byzantineNodes), 0o644); err != nil {
 				t.Error(err)
 			}
 		}
@@ -137,12 +137,12 @@ func shortest(t *testing.T, name string, setup scenario.Setup, liars Liars) scen
 	return best.Script
 }
 
-// written returns a run as the library has it: it is called like its rule or its lie, and about what happens then.
-func written(x scenario.Script, liars Liars) []byte {
+// written returns a run as the scenario library has it: it is called like its rule or its lie, and about what happens then.
+func written(x scenario.Script, byzantineNodes ByzantineNodes) []byte {
 	a, _ := catalog.Algorithm(x.Setup.Engine)
 	var about string
-	if liars.Count > 0 {
-		lie := a.Protocol.LieInfo(liars.Lies[0])
+	if byzantineNodes.Count > 0 {
+		lie := a.Protocol.LieInfo(byzantineNodes.Lies[0])
 		x.Title, about = lie.Title, lie.Description
 	} else {
 		r, _ := a.Protocol.Rule(x.Setup.RulesOff[0])

@@ -10,7 +10,7 @@ import (
 )
 
 // addOperatorRequests is a fault: an operator requests up to four random operations, such as adding a member.
-func addOperatorRequests(s *Search, at consensus.Time, run *scenario.Script) {
+func addOperatorRequests(s *Fuzzer, at consensus.Time, run *scenario.Script) {
 	for range 1 + s.rand.Below(4) {
 		a := scenario.NewOperate(s.protocol, modelcheck.DrawOperations(&s.rand, s.protocol, s.operationKinds, run.Setup.Nodes)...)
 		a.At = at
@@ -23,7 +23,7 @@ func addOperatorRequests(s *Search, at consensus.Time, run *scenario.Script) {
 }
 
 // switchMechanism is a fault: it switches a mechanism on or off during the run.
-func switchMechanism(s *Search, at consensus.Time, run *scenario.Script) {
+func switchMechanism(s *Fuzzer, at consensus.Time, run *scenario.Script) {
 	o := &s.protocol.Options[s.rand.Below(int64(len(s.protocol.Options)))]
 	if isMechanism(s.protocol, o) && s.mayDrawOption(o) {
 		run.Actions = append(run.Actions, scenario.Action{At: at, Kind: scenario.SetOption, Text: o.Name, Value: s.rand.Below(2)})
@@ -35,15 +35,15 @@ func isMechanism(p *consensus.Protocol, o *consensus.OptionInfo) bool {
 	return slices.ContainsFunc(p.Rules, func(r consensus.Rule) bool { return r.Option == o.Name })
 }
 
-// mayDrawOption reports whether the search may choose the value of an option. It never changes an option that can break an
+// mayDrawOption reports whether the fuzzer may choose the value of an option. It never changes an option that can break an
 // invariant. If rules are off or nodes lie, it does not change mechanisms either, so that a finding shows only that defect.
-func (s *Search) mayDrawOption(o *consensus.OptionInfo) bool {
-	hasKnownDefect := len(s.setup.RulesOff) > 0 || s.liars.Count != 0
+func (s *Fuzzer) mayDrawOption(o *consensus.OptionInfo) bool {
+	hasKnownDefect := len(s.setup.RulesOff) > 0 || s.byzantineNodes.Count != 0
 	return o.BreaksInvariant == "" && !(hasKnownDefect && isMechanism(s.protocol, o))
 }
 
 // addOperator lets an operator work on the cluster throughout a run. Sometimes it also shuts a node down permanently.
-func (s *Search) addOperator(run *scenario.Script) {
+func (s *Fuzzer) addOperator(run *scenario.Script) {
 	gapMax := int64(100*ms) << s.rand.Below(4)
 	for at := consensus.Time(0); at < run.Duration; at += consensus.Time(1 + s.rand.Below(gapMax)) {
 		addOperatorRequests(s, at, run)
@@ -55,7 +55,7 @@ func (s *Search) addOperator(run *scenario.Script) {
 }
 
 // startNodesLate sometimes lets a run begin with fewer nodes. Actions add the other nodes early in the run.
-func (s *Search) startNodesLate(run *scenario.Script) {
+func (s *Fuzzer) startNodesLate(run *scenario.Script) {
 	needsAllAtStart := len(s.setup.RulesOff) > 0 || len(s.setup.Disks) > 0 || run.Setup.Nodes > scenario.GrownNodesMax
 	if needsAllAtStart || s.oneIn(2) {
 		return

@@ -14,7 +14,7 @@ import (
 	"parley/consensus/sim/scenario"
 )
 
-// drawn returns the scripts of the first runs of a search as one text. It fails if one of them is invalid.
+// drawn returns the scripts of the first runs of a fuzzer as one text. It fails if one of them is invalid.
 func drawn(t *testing.T, setup scenario.Setup) string {
 	s, err := New(setup, 1)
 	if err != nil {
@@ -32,7 +32,7 @@ func drawn(t *testing.T, setup scenario.Setup) string {
 	return all.String()
 }
 
-// The search draws all that keeps the promises, and nothing else. With a rule off, it draws only what that rule needs.
+// The fuzzer draws all that keeps the guarantees, and nothing else. With a rule off, it draws only what that rule needs.
 func TestWhatIsDrawn(t *testing.T) {
 	for name, c := range map[string]struct {
 		change     func(*scenario.Setup)
@@ -64,8 +64,8 @@ func TestWhatIsDrawn(t *testing.T) {
 	}
 }
 
-// With wiped disks, each algorithm breaks a promise. Without the wipes, the same run breaks none.
-func TestWipesBreakPromises(t *testing.T) {
+// With wiped disks, each algorithm breaks a guarantee. Without the wipes, the same run breaks none.
+func TestWipesBreakInvariants(t *testing.T) {
 	for _, engine := range []string{"raft", "multipaxos", "synod"} {
 		setup := scenario.Defaults()
 		setup.Engine = engine
@@ -89,7 +89,7 @@ func TestWipesBreakPromises(t *testing.T) {
 }
 
 // The shrinker drops a node that was added, and renames those after it, also in the requests of operators.
-func TestShrinkingAddedMachines(t *testing.T) {
+func TestShrinkingAddedNodes(t *testing.T) {
 	x, err := scenario.ParseFor(`nodes 3
 clients 0
 off raft.leave-joint-after-commit
@@ -172,16 +172,16 @@ func TestAllOfRaft(t *testing.T) {
 }
 
 // searchAllOfRaft does search number n of TestAllOfRaft.
-func searchAllOfRaft(t *testing.T, n int) *Search {
+func searchAllOfRaft(t *testing.T, n int) *Fuzzer {
 	setup, machines := scenario.Defaults(), catalog.Known().Machines
 	setup.Nodes, setup.Machine = 2+n%8, machines[n/8%len(machines)].Name
 	if n%5 == 0 {
 		setup.Options = []scenario.Option{{Name: "lease-reads", Value: 1}}
 	}
-	h, err := NewHunt(setup, uint64(n))
+	h, err := NewCampaign(setup, uint64(n))
 	if err != nil {
 		t.Error(err)
-		return new(Search)
+		return new(Fuzzer)
 	}
 	runs := 1000
 	if h.usesWalker = h.usesWalker && n%9 == 0; h.usesWalker {
@@ -193,7 +193,7 @@ func searchAllOfRaft(t *testing.T, n int) *Search {
 	if err != nil || h.Best != nil {
 		t.Errorf("search %d: %v, %+v", n, err, h.Best)
 	}
-	return &h.Search
+	return &h.Fuzzer
 }
 
 // Without a node, a run loses the actions and groups that name only it. Later nodes move down, and clients stay.

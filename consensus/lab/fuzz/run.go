@@ -11,36 +11,36 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// Finding is a run that breaks a promise (an invariant of the algorithm), or that stalls.
+// Finding is a run that breaks an invariant, or that stalls.
 type Finding struct {
 	Script          scenario.Script
 	Failure         string // ID of the invariant, or the reason of a stall, such as NoLeader
 	InvariantNumber uint8  // in the protocol's list, from 1; 0 for a stall
 	At              consensus.Time
 	EventCount      int // the number of events before the failure
-	// UnrelatedPromise is true if none of the rules that are off protects the broken promise.
-	UnrelatedPromise bool
+	// UnrelatedInvariant is true if none of the rules that are off protects the broken guarantee.
+	UnrelatedInvariant bool
 }
 
 // Size estimates how hard the run is to understand, in events. A smaller run is easier.
 func (f *Finding) Size() int {
-	const actionSize, unrelatedPromiseSize = 20, 500
+	const actionSize, unrelatedInvariantSize = 20, 500
 	n := f.EventCount + actionSize*len(f.Script.Actions)
-	if f.UnrelatedPromise {
-		n += unrelatedPromiseSize
+	if f.UnrelatedInvariant {
+		n += unrelatedInvariantSize
 	}
 	return n
 }
 
 // newFinding describes a broken invariant of a script. It returns nil if the violation does not count: rules are off,
-// none of them protects the invariant, and the algorithm does not promise it.
+// none of them protects the invariant, and the algorithm does not guarantee it.
 func newFinding(script scenario.Script, p *consensus.Protocol, invariant int, at consensus.Time, events int) *Finding {
 	i := &p.Invariants[invariant]
 	f := &Finding{Script: script, Failure: i.ID, InvariantNumber: uint8(invariant + 1), At: at, EventCount: events}
-	f.UnrelatedPromise = len(script.Setup.RulesOff) > 0 && !slices.ContainsFunc(p.Rules, func(r consensus.Rule) bool {
+	f.UnrelatedInvariant = len(script.Setup.RulesOff) > 0 && !slices.ContainsFunc(p.Rules, func(r consensus.Rule) bool {
 		return r.Protects == f.Failure && slices.Contains(script.Setup.RulesOff, r.ID)
 	})
-	if f.UnrelatedPromise && i.NotGuaranteed {
+	if f.UnrelatedInvariant && i.NotGuaranteed {
 		return nil
 	}
 	return f
@@ -98,15 +98,15 @@ const nearMissesMax = 32
 const (
 	// runEventsMax is the number of events after which a run stops.
 	runEventsMax = 200_000
-	// eventsPerCheck is the number of events after which the answers of clients are checked.
+	// eventsPerCheck is the number of events after which the responses of clients are checked.
 	eventsPerCheck = 4096
 )
 
-// seekViolations is the value of seeksStalls for a run that looks for broken promises.
+// seekViolations is the value of seeksStalls for a run that looks for broken guarantees.
 const seekViolations = false
 
-// runScript runs a script until a promise is broken. If seeksStalls is set, it ignores promises, and looks only for a lack
-// of progress at the end.
+// runScript runs a script until a guarantee is broken. If seeksStalls is set, it ignores guarantees, and looks only for
+// a lack of progress at the end.
 func runScript(script scenario.Script, seeksStalls bool) (result runResult, err error) {
 	world, err := catalog.Start(script)
 	if err != nil {
@@ -125,7 +125,7 @@ func runScript(script scenario.Script, seeksStalls bool) (result runResult, err 
 	return result, nil
 }
 
-// findViolation runs the World until an invariant breaks or a client gets a wrong answer. It returns nil if no promise
+// findViolation runs the World until an invariant breaks or a client gets a wrong response. It returns nil if no guarantee
 // is broken.
 func (r *runResult) findViolation(world *sim.World, script scenario.Script) *Finding {
 	checker := linearizability.NewMonitor(world)
@@ -158,7 +158,7 @@ func (r *runResult) findViolation(world *sim.World, script scenario.Script) *Fin
 func (r *runResult) findStall(world *sim.World, script scenario.Script) *Finding {
 	protocol := world.Protocol()
 	progress := progressTracker{
-		initialNodeCount: script.Setup.Nodes, isLeader: map[consensus.NodeID]bool{}, changedDials: map[dialKey]bool{},
+		initialNodeCount: script.Setup.Nodes, isLeader: map[consensus.NodeID]bool{}, changedParameters: map[parameterKey]bool{},
 	}
 	for {
 		_, events, isLast := r.runBatch(world, script.Duration)

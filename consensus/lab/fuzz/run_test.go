@@ -12,7 +12,7 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// runScript tells which promise broke first and when. With a rule off, it ignores what the algorithm never promised.
+// runScript tells which guarantee broke first and when. With a rule off, it ignores what the algorithm never guaranteed.
 func TestWhatARunFinds(t *testing.T) {
 	const twoLeaders = "nodes 3\njitter 0s\ndisk 0s\nfor 100ms\nat 1ms timeout n1\nat 2ms timeout n2\n"
 	known := func(name string, off ...string) scenario.Script {
@@ -35,7 +35,7 @@ func TestWhatARunFinds(t *testing.T) {
 	} {
 		run, err := runScript(c.script, false)
 		f := run.finding
-		if err != nil || (f == nil) != (c.broke == "") || f != nil && (f.Failure != c.broke || f.UnrelatedPromise != c.other) {
+		if err != nil || (f == nil) != (c.broke == "") || f != nil && (f.Failure != c.broke || f.UnrelatedInvariant != c.other) {
 			t.Errorf("%s: %+v, %v", name, f, err)
 		} else if f != nil {
 			wantFoundAt(t, f)
@@ -53,7 +53,7 @@ func TestLossesAndLiesAreNoFiredRules(t *testing.T) {
 	}
 }
 
-// wantFoundAt plays a run that was found, and checks that its promise breaks at the event and the time that it tells.
+// wantFoundAt plays a run that was found, and checks that its guarantee breaks at the event and the time that it tells.
 func wantFoundAt(t *testing.T, f *Finding) {
 	t.Helper()
 	w, err := catalog.Start(f.Script)
@@ -68,8 +68,8 @@ func wantFoundAt(t *testing.T, f *Finding) {
 	}
 	e := events[f.EventCount]
 	shown := e.Kind == trace.Violation && e.Sub == f.InvariantNumber-1
-	if promise, event, at := j.Violation(); linearizability.IsInvariant(f.Failure) {
-		shown = promise != nil && promise.ID == f.Failure && int(event) == f.EventCount && at == f.At
+	if invariant, event, at := j.Violation(); linearizability.IsInvariant(f.Failure) {
+		shown = invariant != nil && invariant.ID == f.Failure && int(event) == f.EventCount && at == f.At
 	}
 	if !shown || e.T != f.At || w.Protocol().Invariants[f.InvariantNumber-1].ID != f.Failure {
 		t.Errorf("%s, number %d, is said to break at %d, but event %d is %+v", f.Failure, f.InvariantNumber, f.At, f.EventCount, e)

@@ -8,7 +8,7 @@ import (
 	"parley/consensus/sim/scenario"
 )
 
-// Shrinker makes a run shorter and simpler, as long as the same promise breaks. Make one with NewShrinker.
+// Shrinker makes a run shorter and simpler, as long as the same guarantee breaks. Make one with NewShrinker.
 type Shrinker struct {
 	Best       Finding // the shortest run so far
 	EventCount int     // of all runs that it has tried
@@ -27,7 +27,7 @@ type shrinkStep func(run *scenario.Script) bool
 // RunFunc runs a script. It returns the failure, or nil, and the number of events.
 type RunFunc func(scenario.Script) (found *Finding, events int, err error)
 
-// NewShrinker returns a Shrinker for a run that a search has found.
+// NewShrinker returns a Shrinker for a run that a fuzzer has found.
 func NewShrinker(f Finding) *Shrinker {
 	return NewShrinkerWith(f, func(run scenario.Script) (*Finding, int, error) {
 		isStall := f.InvariantNumber == 0
@@ -97,9 +97,9 @@ func (s *Shrinker) planRound() {
 	for i := range best.Setup.Options {
 		s.addStep(func(run *scenario.Script) bool { return dropOption(run, i) })
 	}
-	for d := range best.Setup.Dials {
-		s.addStep(func(run *scenario.Script) bool { return resetDial(run, scenario.Dial(d)) })
-		s.addStep(func(run *scenario.Script) bool { return roundDown(&run.Setup.Dials[d]) })
+	for d := range best.Setup.Parameters {
+		s.addStep(func(run *scenario.Script) bool { return resetParameter(run, scenario.Parameter(d)) })
+		s.addStep(func(run *scenario.Script) bool { return roundDown(&run.Setup.Parameters[d]) })
 	}
 	for i := range best.Actions {
 		s.addActionStep(i, func(run *scenario.Script) bool { return roundDown((*int64)(&run.Actions[i].At)) })
@@ -152,7 +152,7 @@ func (s *Shrinker) planFewerActions() {
 	}
 }
 
-// dropEnd drops the part of the run after the broken promise.
+// dropEnd drops the part of the run after the broken guarantee.
 func (s *Shrinker) dropEnd(run *scenario.Script) bool {
 	oldDuration, oldActionCount := run.Duration, len(run.Actions)
 	run.Duration = min(run.Duration, s.Best.At+1)
@@ -168,8 +168,8 @@ func dropClient(run *scenario.Script) bool {
 
 // halvePace halves the load, as long as more than one command a second remains.
 func halvePace(run *scenario.Script) bool {
-	run.Setup.Dials[scenario.Pace] /= 2
-	return run.Setup.Dials[scenario.Pace] > 1000 // Pace counts the commands in 1000 seconds.
+	run.Setup.Parameters[scenario.Pace] /= 2
+	return run.Setup.Parameters[scenario.Pace] > 1000 // Pace counts the commands in 1000 seconds.
 }
 
 // halveGap halves the time before action i. The later actions move with it.
@@ -193,13 +193,14 @@ func dropOption(run *scenario.Script, i int) bool {
 	return true
 }
 
-// resetDial gives a dial its default value. Pace and Patience are never reset, because the run needs their requests.
-func resetDial(run *scenario.Script, d scenario.Dial) bool {
-	defaultValue := scenario.DialTable[d].Default
-	if run.Setup.Dials[d] == defaultValue || d == scenario.Pace || d == scenario.Patience {
+// resetParameter gives a parameter its default value. Pace and Patience are never reset, because the run needs their
+// requests.
+func resetParameter(run *scenario.Script, d scenario.Parameter) bool {
+	defaultValue := scenario.ParameterTable[d].Default
+	if run.Setup.Parameters[d] == defaultValue || d == scenario.Pace || d == scenario.Patience {
 		return false
 	}
-	run.Setup.Dials[d] = defaultValue
+	run.Setup.Parameters[d] = defaultValue
 	return true
 }
 

@@ -8,9 +8,9 @@ import (
 	"parley/consensus/sim/scenario"
 )
 
-// Without these rules several promises break, and some sooner than others. A shorter run must still
+// Without these rules several guarantees break, and some sooner than others. A shorter run must still
 // break the one that was found.
-func TestShorteningKeepsTheBrokenPromise(t *testing.T) {
+func TestShorteningKeepsTheBrokenInvariant(t *testing.T) {
 	setup := scenario.Defaults()
 	setup.RulesOff = []string{"raft.vote-once", "raft.vote-up-to-date", "raft.consistency-check", "raft.commit-majority"}
 	s, err := New(setup, 1)
@@ -46,7 +46,7 @@ func TestAShrinkerKeepsOnlyWhatTheFaultNeeds(t *testing.T) {
 			return nil, 0, x.Validate()
 		case i < 0:
 			return &Finding{Script: x, Failure: "another promise"}, 1, nil
-		case !hasOption(&x.Setup, "pre-vote") || x.Setup.Dials[scenario.LossRate] == 0:
+		case !hasOption(&x.Setup, "pre-vote") || x.Setup.Parameters[scenario.LossRate] == 0:
 			return nil, 1, nil
 		}
 		return &Finding{Script: x, Failure: "made up", At: x.Actions[i].At, EventCount: 1}, 1, nil

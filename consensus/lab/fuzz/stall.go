@@ -20,7 +20,7 @@ const (
 )
 
 const (
-	// stallWaitMin is how long a client must wait without an answer before a run counts as stalled.
+	// stallWaitMin is how long a client must wait without a response before a run counts as stalled.
 	stallWaitMin = 4 * consensus.Second
 	// faultFreeTime is how long a run must be without faults at its end before it can count as stalled.
 	faultFreeTime = stallWaitMin + consensus.Second
@@ -30,24 +30,24 @@ const (
 
 // progressTracker follows the events of a run, to find out whether the cluster has stalled.
 type progressTracker struct {
-	initialNodeCount int
-	downNodes        consensus.NodeSet // the nodes that have crashed or are paused
-	removedNodeCount int               // a removed minority does not count as a fault
-	cutLinkCount     int
-	partitioned      bool
-	changedDials     map[dialKey]bool // the dials that differ from their defaults
-	lastFaultAt      consensus.Time   // the last moment at which a fault was in effect
-	clientWaiting    bool             // a client has sent a request since the last answer
-	lastAnswerAt     consensus.Time
-	waitingSince     consensus.Time // when the first unanswered request was sent
-	isLeader         map[consensus.NodeID]bool
-	leadAttempts     int // since the last answer
+	initialNodeCount  int
+	downNodes         consensus.NodeSet // the nodes that have crashed or are paused
+	removedNodeCount  int               // a removed minority does not count as a fault
+	cutLinkCount      int
+	partitioned       bool
+	changedParameters map[parameterKey]bool // the parameters that differ from their defaults
+	lastFaultAt       consensus.Time        // the last moment at which a fault was in effect
+	clientWaiting     bool                  // a client has sent a request since the last response
+	lastResponseAt    consensus.Time
+	waitingSince      consensus.Time // when the first unanswered request was sent
+	isLeader          map[consensus.NodeID]bool
+	leadAttempts      int // since the last response
 }
 
-// dialKey identifies a dial of one link, or of all links.
-type dialKey struct {
-	dial     scenario.Dial
-	from, to consensus.NodeID
+// parameterKey identifies a parameter of one link, or of all links.
+type parameterKey struct {
+	parameter scenario.Parameter
+	from, to  consensus.NodeID
 }
 
 // observe processes the next event of the run.
@@ -75,12 +75,12 @@ func (p *progressTracker) trackFaults(e *trace.Event) {
 		p.cutLinkCount--
 	case trace.Partition:
 		p.partitioned = e.Group() > 0 || e.NodeSet().Len() > 0
-	case trace.Dial:
-		defaults := scenario.Defaults().Dials
-		if key := (dialKey{scenario.Dial(e.Setting()), e.Node, e.Peer}); e.Value() == defaults[e.Setting()] {
-			delete(p.changedDials, key)
+	case trace.Parameter:
+		defaults := scenario.Defaults().Parameters
+		if key := (parameterKey{scenario.Parameter(e.Setting()), e.Node, e.Peer}); e.Value() == defaults[e.Setting()] {
+			delete(p.changedParameters, key)
 		} else {
-			p.changedDials[key] = true
+			p.changedParameters[key] = true
 		}
 	}
 }
@@ -94,10 +94,10 @@ func (p *progressTracker) trackProgress(e *trace.Event, roles []consensus.RoleIn
 		if e.Node.IsClient() && !p.clientWaiting {
 			p.clientWaiting, p.waitingSince = true, e.T
 		}
-	case trace.Answer:
+	case trace.Response:
 		p.clientWaiting = false
 		p.leadAttempts = 0
-		p.lastAnswerAt = e.T
+		p.lastResponseAt = e.T
 	case trace.Role:
 		p.isLeader[e.Node] = roles[e.Role()].IsLeader
 		if roles[e.Role()].CollectsVotes {
@@ -109,12 +109,12 @@ func (p *progressTracker) trackProgress(e *trace.Event, roles []consensus.RoleIn
 func (p *progressTracker) hasFault() bool {
 	networkFault := p.cutLinkCount > 0 || p.partitioned
 	nodeFault := p.downNodes.Len() > 0 || 2*p.removedNodeCount >= p.initialNodeCount
-	return networkFault || nodeFault || len(p.changedDials) > 0
+	return networkFault || nodeFault || len(p.changedParameters) > 0
 }
 
-// hasRecovered reports whether a client got an answer more than half a second after the last fault.
+// hasRecovered reports whether a client got a response more than half a second after the last fault.
 func (p *progressTracker) hasRecovered() bool {
-	return p.lastAnswerAt > p.lastFaultAt+consensus.Second/2
+	return p.lastResponseAt > p.lastFaultAt+consensus.Second/2
 }
 
 // stallReason returns why the cluster makes no progress at the end of a run. It returns "" if the cluster makes
@@ -136,10 +136,10 @@ func (p *progressTracker) stallReason(now consensus.Time, protocol *consensus.Pr
 	return Unanswered
 }
 
-// NewStallHunt returns a hunt for runs that make no progress, although a majority of the nodes is up and connected.
+// NewStallCampaign returns a campaign for runs that make no progress, although a majority of the nodes is up and connected.
 // Rules that are off but not needed for liveness are switched back on. It returns an error if the setup is invalid, or if
-// such a hunt cannot find anything.
-func NewStallHunt(setup scenario.Setup, seed uint64) (*Hunt, error) {
+// such a campaign cannot find anything.
+func NewStallCampaign(setup scenario.Setup, seed uint64) (*Campaign, error) {
 	a, err := catalog.Algorithm(setup.Engine)
 	if err != nil {
 		return nil, err
@@ -152,24 +152,24 @@ func NewStallHunt(setup scenario.Setup, seed uint64) (*Hunt, error) {
 	if len(requestedOff) > 0 && len(setup.RulesOff) == 0 {
 		return nil, errors.New("none of the rules that are off is needed for progress, so there is no stall to find")
 	}
-	return newStallHunt(setup, seed)
+	return newStallCampaign(setup, seed)
 }
 
-func newStallHunt(setup scenario.Setup, seed uint64) (*Hunt, error) {
-	s, err := newSearch(setup, seed)
+func newStallCampaign(setup scenario.Setup, seed uint64) (*Campaign, error) {
+	s, err := newFuzzer(setup, seed)
 	if err != nil {
 		return nil, err
 	}
 	s.seeksStalls = true
-	return &Hunt{Search: *s}, nil
+	return &Campaign{Fuzzer: *s}, nil
 }
 
 // drawFaultsThenCalm replaces the faults and the load of a run. The new faults begin in the first second, and a long
 // time without faults follows.
-func (s *Search) drawFaultsThenCalm(run *scenario.Script) {
+func (s *Fuzzer) drawFaultsThenCalm(run *scenario.Script) {
 	faultsEnd := s.drawTime(consensus.Second)
 	run.Actions = run.Actions[:0]
-	run.Setup.Dials = scenario.Defaults().Dials // progressTracker counts any other value as a fault
+	run.Setup.Parameters = scenario.Defaults().Parameters // progressTracker counts any other value as a fault
 	if !s.oneIn(4) {
 		s.addFaultsBefore(run, faultsEnd)
 	}
@@ -179,15 +179,15 @@ func (s *Search) drawFaultsThenCalm(run *scenario.Script) {
 	faultsEnd = max(faultsEnd, endOfActions(run.Actions))
 	run.Actions = append(run.Actions, scenario.Action{At: faultsEnd, Kind: scenario.Heal})
 	if s.oneIn(2) { // lose messages from the start of the run until faultsEnd
-		loss := scenario.Action{Kind: scenario.SetDial, Dial: scenario.LossRate, Value: scenario.Million / 2 >> s.rand.Below(3)}
-		run.Actions = append(run.Actions, loss, scenario.Action{At: faultsEnd, Kind: scenario.SetDial, Dial: scenario.LossRate})
+		loss := scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.LossRate, Value: scenario.Million / 2 >> s.rand.Below(3)}
+		run.Actions = append(run.Actions, loss, scenario.Action{At: faultsEnd, Kind: scenario.SetParameter, Parameter: scenario.LossRate})
 	}
 	run.Duration = faultsEnd + faultFreeTime
 	s.drawStallSetup(&run.Setup)
 }
 
 // addFaultsBefore chooses some kinds of faults, and adds such faults at random times before end.
-func (s *Search) addFaultsBefore(run *scenario.Script, end consensus.Time) {
+func (s *Fuzzer) addFaultsBefore(run *scenario.Script, end consensus.Time) {
 	kindCount := int64(len(faultsWithoutClockSkew))
 	faultMask := 1 + s.rand.Below(1<<kindCount-1) // bit i: this run has faults of kind i
 	for at := consensus.Time(0); at < end; at += consensus.Time(1 + s.rand.Below(int64(200*ms))) {
@@ -209,11 +209,11 @@ func endOfActions(actions []scenario.Action) (end consensus.Time) {
 }
 
 // drawStallSetup draws a load and timeouts with which a cluster may stall.
-func (s *Search) drawStallSetup(setup *scenario.Setup) {
+func (s *Fuzzer) drawStallSetup(setup *scenario.Setup) {
 	// The load is 20 to 160 commands a second.
-	setup.Dials[scenario.Pace] = 20_000 << s.rand.Below(4)
+	setup.Parameters[scenario.Pace] = 20_000 << s.rand.Below(4)
 	if s.oneIn(2) { // without jitter, competing nodes keep acting at the same time
-		setup.Dials[scenario.Jitter] = 0
+		setup.Parameters[scenario.Jitter] = 0
 	}
 	setup.Clients = 1 + int(s.rand.Below(6))
 	for _, o := range s.protocol.Options { // the first timeouts of a round may be too short for the network
@@ -226,7 +226,7 @@ func (s *Search) drawStallSetup(setup *scenario.Setup) {
 // removeMinority removes up to a minority of the nodes permanently. It does so in the middle of an election, which leaves
 // the remaining nodes in different states. Only algorithms whose members can change get this fault, because the quorums
 // of other algorithms may need more than a majority.
-func (s *Search) removeMinority(run *scenario.Script, at consensus.Time) {
+func (s *Fuzzer) removeMinority(run *scenario.Script, at consensus.Time) {
 	run.Actions = append(run.Actions, scenario.Action{At: at, Kind: scenario.Timeout, Node: s.drawNode(run)})
 	for range (run.Setup.Nodes - 1) / 2 {
 		run.Actions = append(run.Actions,

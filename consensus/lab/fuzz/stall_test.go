@@ -40,7 +40,7 @@ func TestStalls(t *testing.T) {
 func stalls(t *testing.T, engine string, r *consensus.Rule, why string) {
 	setup := scenario.Defaults()
 	setup.Engine, setup.RulesOff = engine, []string{r.ID}
-	h, err := newStallHunt(setup, 1)
+	h, err := newStallCampaign(setup, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -76,28 +76,28 @@ func stalls(t *testing.T, engine string, r *consensus.Rule, why string) {
 func TestStallsNeedARule(t *testing.T) {
 	setup := scenario.Defaults()
 	setup.RulesOff = []string{"raft.vote-once"}
-	if _, err := NewStallHunt(setup, 1); err == nil {
+	if _, err := NewStallCampaign(setup, 1); err == nil {
 		t.Error("it looks for a run that gets stuck without a rule for elections")
 	}
 	setup.RulesOff = append(setup.RulesOff, "raft.randomized-timeout")
-	if h, err := NewStallHunt(setup, 1); err != nil || len(h.setup.RulesOff) != 1 || len(setup.RulesOff) != 2 {
+	if h, err := NewStallCampaign(setup, 1); err != nil || len(h.setup.RulesOff) != 1 || len(setup.RulesOff) != 2 {
 		t.Errorf("with both off: %v", err)
 	}
 }
 
 // A slow link has to end with the latency that the run has. Otherwise it counts as a fault until the end, and hides a stall.
-func TestFaultsOfAStallHuntEnd(t *testing.T) {
+func TestFaultsOfAStallCampaignEnd(t *testing.T) {
 	setup := scenario.Defaults()
-	setup.Dials[scenario.Latency] *= 3
+	setup.Parameters[scenario.Latency] *= 3
 	for seed := range uint64(50) {
-		h, err := newStallHunt(setup, seed)
+		h, err := newStallCampaign(setup, seed)
 		if err != nil {
 			t.Fatal(err)
 		}
 		run := scenario.Script{Setup: setup}
 		h.drawFaultsThenCalm(&run)
 		for _, a := range run.Actions {
-			if a.Kind == scenario.SetDial && a.Dial == scenario.Latency && a.Value == setup.Dials[scenario.Latency] {
+			if a.Kind == scenario.SetParameter && a.Parameter == scenario.Latency && a.Value == setup.Parameters[scenario.Latency] {
 				t.Fatalf("%v returns to a latency that the run does not have", a)
 			}
 		}
@@ -119,7 +119,7 @@ func TestWhenARunCountsAsStuck(t *testing.T) {
 	tick := later(trace.TimerFire, 3)
 	tries := slices.Repeat(events{role(1, candidate)}, duelAttemptsMin)
 	loss := func(node consensus.NodeID, value uint32) trace.Event {
-		return trace.Event{Kind: trace.Dial, Sub: uint8(scenario.LossRate), Node: node, A: value}
+		return trace.Event{Kind: trace.Parameter, Sub: uint8(scenario.LossRate), Node: node, A: value}
 	}
 	for name, c := range map[string]struct {
 		events     events
@@ -130,7 +130,7 @@ func TestWhenARunCountsAsStuck(t *testing.T) {
 		"the clock asks":           {events{{Kind: trace.Invoke, Node: consensus.Clock}}, false, ""},
 		"four seconds":             {events{at(end-stallWaitMin, ask), at(end, ask)}, false, NoLeader},
 		"less":                     {events{at(end-stallWaitMin+1, ask)}, false, ""},
-		"an answer":                {events{ask, {Kind: trace.Answer}}, false, ""},
+		"an answer":                {events{ask, {Kind: trace.Response}}, false, ""},
 		"a leader":                 {events{ask, role(1, leader), role(2, follower)}, false, Unanswered},
 		"it has stepped down":      {events{ask, role(1, leader), role(1, follower)}, false, NoLeader},
 		"it has restarted":         {events{ask, role(1, leader), {Kind: trace.Crash, Node: 1}, {Kind: trace.Boot, Node: 1}, tick}, false, NoLeader},
@@ -148,9 +148,9 @@ func TestWhenARunCountsAsStuck(t *testing.T) {
 		"a link is lossy":          {events{ask, loss(1, 5), loss(2, 0), tick}, false, ""},
 		"a duel":                   {slices.Concat(events{ask}, tries), true, Duel},
 		"too few tries":            {slices.Concat(events{ask}, tries[1:]), true, Unanswered},
-		"an earlier duel":          {slices.Concat(tries, events{{Kind: trace.Answer}, ask}), true, Unanswered},
+		"an earlier duel":          {slices.Concat(tries, events{{Kind: trace.Response}, ask}), true, Unanswered},
 	} {
-		p := progressTracker{initialNodeCount: 4, isLeader: map[consensus.NodeID]bool{}, changedDials: map[dialKey]bool{}}
+		p := progressTracker{initialNodeCount: 4, isLeader: map[consensus.NodeID]bool{}, changedParameters: map[parameterKey]bool{}}
 		for i := range c.events {
 			p.observe(&c.events[i], []consensus.RoleInfo{{}, {CollectsVotes: true}, {IsLeader: true}})
 		}

@@ -8,8 +8,8 @@ import (
 	"parley/internal/phrase"
 )
 
-// clue is a step that breaks a rule of Raft. It is not a fault by itself, because an engine may be safe in another way. In a
-// run with a fault, the first clue is most likely its cause.
+// clue is a step that breaks a rule of Raft. It is not a bug by itself, because an engine may be safe in another way. In a
+// run with a bug, the first clue is most likely its cause.
 type clue struct {
 	id           string
 	eventIndex   int // the last event of the step
@@ -30,14 +30,14 @@ type nodeStep struct {
 	setsFlagYes      bool // see Judge.setsFlagYes
 }
 
-// firstClue returns the first clue before the fault, or nil.
+// firstClue returns the first clue before the bug, or nil.
 func (r *run) firstClue() *clue {
 	if !r.judge.isLikeRaft {
 		return nil
 	}
 	tracker := stepTracker{roles: r.judge.protocol.Roles, cluster: trace.NewState(len(r.state.Nodes), len(r.state.Clients))}
 	usesDisk := slices.ContainsFunc(r.events, func(e trace.Event) bool { return e.Kind == trace.Write })
-	for i := 0; i <= r.fault.eventIndex; i++ {
+	for i := 0; i <= r.bug.eventIndex; i++ {
 		if e := &r.events[i]; !e.Kind.IsNote() {
 			tracker.observe(e)
 			continue
@@ -343,10 +343,10 @@ type requestHistory struct {
 	firstApplyIndex     consensus.Index // the log index at which it was first applied
 }
 
-// answerClue explains a wrong answer by what the nodes have applied. It returns nil if that explains nothing.
-func (r *run) answerClue() *clue {
+// responseClue explains a wrong response by what the nodes have applied. It returns nil if that explains nothing.
+func (r *run) responseClue() *clue {
 	isApply := func(e trace.Event) bool { return e.Kind == trace.Apply }
-	if len(r.answerChecker.Anomalies) == 0 || !slices.ContainsFunc(r.events, isApply) {
+	if len(r.responseChecker.Anomalies) == 0 || !slices.ContainsFunc(r.events, isApply) {
 		return nil
 	}
 	histories := map[requestID]*requestHistory{}
@@ -357,7 +357,7 @@ func (r *run) answerClue() *clue {
 		}
 		return histories[id]
 	}
-	for i := range r.events[:r.fault.eventIndex+1] {
+	for i := range r.events[:r.bug.eventIndex+1] {
 		switch e := &r.events[i]; e.Kind {
 		case trace.Invoke:
 			historyOf(e.Node, e.Seq()).command = r.world.Text(e.TextID())
@@ -369,8 +369,8 @@ func (r *run) answerClue() *clue {
 			} else if c := r.checkRepeatedApply(i, h); c != nil {
 				return c
 			}
-		case trace.Answer:
-			if c := r.checkAnswer(i, historyOf(e.Node, e.Seq())); c != nil {
+		case trace.Response:
+			if c := r.checkResponse(i, historyOf(e.Node, e.Seq())); c != nil {
 				return c
 			}
 		}
@@ -392,17 +392,17 @@ func (r *run) checkRepeatedApply(eventIndex int, h *requestHistory) *clue {
 		advice: phrase.Format("A client repeats a request when it gets no answer. Remember the last number and answer of each client, also in snapshots (section 8).")}
 }
 
-// checkAnswer looks for an answer to a request that no node has applied.
-func (r *run) checkAnswer(eventIndex int, h *requestHistory) *clue {
+// checkResponse looks for a response to a request that no node has applied.
+func (r *run) checkResponse(eventIndex int, h *requestHistory) *clue {
 	e := &r.events[eventIndex]
-	isWrongAnswer := eventIndex == r.fault.eventIndex
+	isWrongResponse := eventIndex == r.bug.eventIndex
 	switch {
 	case h.isApplied:
-	case !r.world.Machine().IsRead(h.command), h.isLogged && isWrongAnswer:
+	case !r.world.Machine().IsRead(h.command), h.isLogged && isWrongResponse:
 		return &clue{id: "answer-without-apply", eventIndex: eventIndex,
 			text:   phrase.Format("No node has applied \"{1}\", but {2} has answered it.", h.command, e.Peer.String()),
 			advice: phrase.Format("Answer when the entry is applied, and take client and number from that entry. After a change of leader, another request can be at the same index.")}
-	case isWrongAnswer && r.judge.reportsLog:
+	case isWrongResponse && r.judge.reportsLog:
 		return &clue{id: "local-read", eventIndex: eventIndex,
 			text:   phrase.Format("{1} has answered this read from its own state, without the log.", e.Peer.String()),
 			advice: phrase.Format("A node may be behind or deposed without knowing it. Put reads into the log, or commit an entry of the term and then confirm the lead with a majority for each read (section 8).")}

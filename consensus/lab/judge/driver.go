@@ -20,34 +20,34 @@ const (
 	keysMax     = 22 // the keys are the letters from e to z
 	// hopTime is the longest time that a message takes, together with one write to a disk.
 	hopTime = 15 * ms
-	// fastPace is a value for the dial Pace: 200 requests per second.
+	// fastPace is a value for the parameter Pace: 200 requests per second.
 	fastPace = 200_000
 )
 
-// driver controls one run by acting on its events. When a step of a play fails, the driver skips the remaining steps. So
-// a play is a plain list of steps.
+// driver controls one run by acting on its events. When a step of a test case fails, the driver skips the remaining
+// steps. So a test case is a plain list of steps.
 type driver struct {
 	*run
-	setup       scenario.Setup // a play can change it before it calls start
+	setup       scenario.Setup // a test case can change it before it calls start
 	variant     int            // see choose
 	rand        consensus.Rand
 	writtenKeys []string
-	missReason  string // why the play has stopped before it reached its situation
-	doubtReason string // why a play that ran to its end may have missed its situation
+	missReason  string // why the test case has stopped before it reached its situation
+	doubtReason string // why a test case that ran to its end may have missed its situation
 	err         error
 }
 
 // newDriver returns a driver whose clients wait for a minute before they ask again.
-// So each request goes where the play sends it.
+// So each request goes where the test case sends it.
 func (j *Judge) newDriver(variant int, seed uint64) *driver {
 	d := &driver{run: &run{judge: j}, setup: j.setup, variant: variant, rand: consensus.Rand(consensus.Mix(seed))}
 	d.setup.Seed, d.setup.Clients = seed, clientCount
-	d.setup.Dials[scenario.Jitter], d.setup.Dials[scenario.Patience] = 0, int64(scenario.PatienceMax)
+	d.setup.Parameters[scenario.Jitter], d.setup.Parameters[scenario.Patience] = 0, int64(scenario.PatienceMax)
 	return d
 }
 
-// choose returns a number below n, which it takes from the variant. So the variants of a play cover all combinations of
-// its choices.
+// choose returns a number below n, which it takes from the variant. So the variants of a test case cover all
+// combinations of its choices.
 func (d *driver) choose(n int) int {
 	choice := d.variant % n
 	d.variant /= n
@@ -74,10 +74,10 @@ func (d *driver) startWithLeader(nodeCount int) {
 	d.wait(2 * hopTime)
 }
 
-// isStopped reports whether the steps of the play are skipped.
+// isStopped reports whether the steps of the test case are skipped.
 func (d *driver) isStopped() bool { return d.err != nil || d.missReason != "" || d.isOver() }
 
-// require ends the play unless a step has succeeded. why is the phrase for the report.
+// require ends the test case unless a step has succeeded. why is the phrase for the report.
 func (d *driver) require(succeeded bool, why string) {
 	if !succeeded && d.missReason == "" {
 		d.missReason = why
@@ -152,13 +152,13 @@ func (d *driver) connectOnly(nodes ...node) {
 func (d *driver) cut(from, to node) { d.act(scenario.Action{Kind: scenario.Cut, Node: from, Peer: to}) }
 func (d *driver) heal()             { d.act(scenario.Action{Kind: scenario.Heal}) }
 
-// setDial sets a dial of a link, of a node (to is None), or everywhere (both are None).
-func (d *driver) setDial(dial scenario.Dial, from, to node, value int64) {
-	d.act(scenario.Action{Kind: scenario.SetDial, Dial: dial, Node: from, Peer: to, Value: value})
+// setParameter sets a parameter of a link, of a node (to is None), or everywhere (both are None).
+func (d *driver) setParameter(parameter scenario.Parameter, from, to node, value int64) {
+	d.act(scenario.Action{Kind: scenario.SetParameter, Parameter: parameter, Node: from, Peer: to, Value: value})
 }
 
-func (d *driver) setGlobalDial(dial scenario.Dial, value int64) {
-	d.setDial(dial, consensus.None, consensus.None, value)
+func (d *driver) setGlobalParameter(parameter scenario.Parameter, value int64) {
+	d.setParameter(parameter, consensus.None, consensus.None, value)
 }
 
 // delayNextMessage delays the next message from one node to another, so that later ones overtake it.
@@ -282,7 +282,7 @@ func (d *driver) sendCommand(via node, command string) node {
 	return client
 }
 
-// isClientIdle reports whether a client waits for no answer.
+// isClientIdle reports whether a client waits for no response.
 func (d *driver) isClientIdle(client node) bool {
 	return client == consensus.None || !d.state.Client(client).HasRequest
 }
@@ -299,13 +299,13 @@ func (d *driver) submitWrite(via node) (client node) {
 // lastKey returns the key of the last write.
 func (d *driver) lastKey() string { return d.writtenKeys[len(d.writtenKeys)-1] }
 
-func (d *driver) awaitAnswer(client node) {
+func (d *driver) awaitResponse(client node) {
 	isAnswered := d.waitUntil(3*d.judge.electionTime, func() bool { return d.isClientIdle(client) })
 	d.require(isAnswered, phrase.Format("a request got no answer when the trial needed it"))
 }
 
-// writeAndWait writes a new key, and waits for the answer.
-func (d *driver) writeAndWait(via node) { d.awaitAnswer(d.submitWrite(via)) }
+// writeAndWait writes a new key, and waits for the response.
+func (d *driver) writeAndWait(via node) { d.awaitResponse(d.submitWrite(via)) }
 
 // writeUntil keeps a client writing until done returns true, and reports whether that happened in time.
 func (d *driver) writeUntil(timeout consensus.Duration, done func() bool) bool {
@@ -319,32 +319,32 @@ func (d *driver) writeUntil(timeout consensus.Duration, done func() bool) bool {
 	return false
 }
 
-// shortenPatience makes clients try another node after one election time without an answer. It affects only new requests.
+// shortenPatience makes clients try another node after one election time without a response. It affects only new requests.
 func (d *driver) shortenPatience() {
 	patience := trace.SettingChange{Setting: uint8(scenario.Patience), Value: int64(d.judge.electionTime)}
-	if !d.isStopped() && !slices.Contains(d.state.Dials, patience) {
-		d.setGlobalDial(scenario.Patience, patience.Value)
+	if !d.isStopped() && !slices.Contains(d.state.Parameters, patience) {
+		d.setGlobalParameter(scenario.Patience, patience.Value)
 	}
 }
 
 // expectProgress waits until the cluster answers a request, or has a leader if the engine cannot answer requests yet. If
-// that takes too long, the run has a fault.
+// that takes too long, the run has a bug.
 func (d *driver) expectProgress() {
 	if d.isStopped() {
 		return
 	}
-	if !d.judge.answersRequests {
+	if !d.judge.respondsToRequests {
 		d.waitUntil(2*d.stallLimit(), func() bool { return d.leaders.Len() > 0 })
 		return
 	}
-	d.expectAnswer()
+	d.expectResponse()
 }
 
-// expectAnswer sends requests until one is answered. If that takes too long, the run has a fault.
-func (d *driver) expectAnswer() {
+// expectResponse sends requests until one is answered. If that takes too long, the run has a bug.
+func (d *driver) expectResponse() {
 	d.shortenPatience()
-	answersBefore := d.answerCount
-	d.writeUntil(3*d.stallLimit(), func() bool { return d.answerCount > answersBefore })
+	responsesBefore := d.responseCount
+	d.writeUntil(3*d.stallLimit(), func() bool { return d.responseCount > responsesBefore })
 }
 
 // leader returns the node that leads the latest term, or N1 if none leads.
@@ -358,7 +358,7 @@ func (d *driver) leader() node {
 	return leader
 }
 
-// readAllKeys reads each key that was written, so that a lost write shows as a wrong answer.
+// readAllKeys reads each key that was written, so that a lost write shows as a wrong response.
 func (d *driver) readAllKeys() {
 	d.expectProgress()
 	for _, key := range d.writtenKeys[:min(len(d.writtenKeys), keysMax)] {
@@ -367,7 +367,7 @@ func (d *driver) readAllKeys() {
 	}
 }
 
-// finish ends all disturbances, also after a play that has missed its situation. Then the cluster must work, and
+// finish ends all disturbances, also after a test case that has missed its situation. Then the cluster must work, and
 // have all writes.
 func (d *driver) finish() {
 	if d.err != nil {
@@ -377,40 +377,40 @@ func (d *driver) finish() {
 	d.missReason = "" // Otherwise the following steps would be skipped.
 	d.endDisturbances()
 	d.readAllKeys()
-	d.checkAnswers()
+	d.checkResponses()
 	d.missReason = cmp.Or(missReason, d.doubtReason)
 	d.require(!d.isOver(), phrase.Format("the run had too many events"))
 }
 
-// endDisturbances heals the network, restarts all nodes, and resets the dials of the network and the disks.
+// endDisturbances heals the network, restarts all nodes, and resets the parameters of the network and the disks.
 func (d *driver) endDisturbances() {
 	d.heal()
 	d.restart(d.allNodes()...)
-	for _, change := range slices.Clone(d.state.Dials) {
-		if dial := scenario.Dial(change.Setting); d.isDisturbingDial(change) && dial != scenario.Patience {
-			d.setDial(dial, change.From, change.To, d.setup.Dials[dial])
+	for _, change := range slices.Clone(d.state.Parameters) {
+		if parameter := scenario.Parameter(change.Setting); d.isDisturbingParameter(change) && parameter != scenario.Patience {
+			d.setParameter(parameter, change.From, change.To, d.setup.Parameters[parameter])
 		}
 	}
 }
 
 // snapshotRequests is the number of requests within which an engine must make a snapshot. Otherwise the judge skips
-// the trial of snapshots.
+// the test of snapshots.
 const snapshotRequests = 300
 
 // loadUntilSnapshot lets all clients send requests until a node has a new snapshot, and reports whether it has. For an
 // engine that reports no log, a disk that shrinks by more than a quarter counts as a snapshot.
 func (d *driver) loadUntilSnapshot(n node) bool {
-	d.setGlobalDial(scenario.Pace, fastPace)
+	d.setGlobalParameter(scenario.Pace, fastPace)
 	d.nodesWithSnapshot.Remove(n)
 	const shrinkMarginBytes = 32 // A tiny disk can shrink without a snapshot.
-	answersBefore := d.answerCount
+	responsesBefore := d.responseCount
 	largestSize, hasSnapshot := 0, false
 	d.waitUntil(100*min(d.judge.electionTime, electionTimeMin), func() bool {
 		size := len(d.world.Disk(n))
 		largestSize = max(largestSize, size)
 		hasSnapshot = d.nodesWithSnapshot.Has(n) || !d.judge.reportsLog && size < largestSize*3/4-shrinkMarginBytes
-		return hasSnapshot || d.answerCount > answersBefore+snapshotRequests
+		return hasSnapshot || d.responseCount > responsesBefore+snapshotRequests
 	})
-	d.setGlobalDial(scenario.Pace, 0)
+	d.setGlobalParameter(scenario.Pace, 0)
 	return hasSnapshot
 }

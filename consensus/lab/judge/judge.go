@@ -1,24 +1,24 @@
-// Package judge puts an engine through trials: elections, replication, persistence and so on. For each fault it returns a
+// Package judge puts an engine through tests: elections, replication, persistence and so on. For each bug it returns a
 // short run, and a story of what happened in that run.
 //
 // It knows nothing about the disk or the messages of an engine. A driver watches the events of a run and acts on them: it
 // cuts links, crashes nodes, sends requests and lets timers expire. Its actions are an ordinary script, so a link repeats
 // the run.
 //
-// A fault is a mistake of the engine: a broken invariant or a lack of progress. A disturbance is what the driver does to
-// the cluster, such as a crash. A play is a list of steps that leads to a critical situation. If it misses that
-// situation, this is reported, but is no fault.
+// A bug is a mistake of the engine: a broken invariant or a lack of progress. A disturbance is what the driver does to
+// the cluster, such as a crash. A test case is a list of steps that leads to a critical situation. If it misses that
+// situation, this is reported, but is no bug.
 //
 // A [Judge] does one task at a time, and the result depends on nothing but the task. Package report hands out the
 // tasks and collects the results.
 //
-//	judge.go   the tasks, and what is measured before them
-//	trials.go  the table of trials
-//	plays.go   how the driver reaches each situation; storms.go: random disturbances
-//	driver.go  the steps that a play is made of
-//	run.go     one run, until something is wrong
-//	story.go   a fault in words
-//	clues.go   mistakes that can be seen in the notes of an engine
+//	judge.go      the tasks, and what is measured before them
+//	tests.go      the table of tests
+//	testcases.go  how the driver reaches each situation; randomfaults.go: random disturbances
+//	driver.go     the steps that a test case is made of
+//	run.go        one run, until something is wrong
+//	story.go      a bug in words
+//	clues.go      mistakes that can be seen in the notes of an engine
 package judge
 
 import (
@@ -48,14 +48,14 @@ type Judge struct {
 	allowsEarlyTimeouts bool // its invariants hold even if timers expire early
 
 	// What the engine has shown in a run without disturbances.
-	electionTime    consensus.Duration // about how long an election takes
-	answersRequests bool
-	reportsRole     bool // with a consensus.Note
-	reportsLog      bool // with a consensus.Note
-	setsFlagYes     bool // on its positive replies
-	makesSnapshots  bool
-	countsTicks     bool                  // its first timer is a periodic tick, from which it derives its timeouts
-	heartbeatKind   consensus.MessageKind // the kind of message that an idle leader sends when its timer expires
+	electionTime       consensus.Duration // about how long an election takes
+	respondsToRequests bool
+	reportsRole        bool // with a consensus.Note
+	reportsLog         bool // with a consensus.Note
+	setsFlagYes        bool // on its positive replies
+	makesSnapshots     bool
+	countsTicks        bool                  // its first timer is a periodic tick, from which it derives its timeouts
+	heartbeatKind      consensus.MessageKind // the kind of message that an idle leader sends when its timer expires
 }
 
 // New returns a judge for the engine of a setup, with its options and the rules that are off. It measures the engine
@@ -83,23 +83,23 @@ const (
 	electionTimeStep = 100 * ms // the time is rounded up to a multiple of this
 )
 
-// measureEngine watches a run without disturbances. The waits of the trials are multiples of the election time in that run.
+// measureEngine watches a run without disturbances. The waits of the tests are multiples of the election time in that run.
 func (j *Judge) measureEngine() error {
 	j.electionTime = electionTimeMax // so that nothing counts as a stall
 	const variant, seed, nodeCount = 0, 1, 3
 	d := j.newDriver(variant, seed)
-	d.setup.Dials[scenario.Patience] = int64(electionTimeMin)
+	d.setup.Parameters[scenario.Patience] = int64(electionTimeMin)
 	d.start(nodeCount)
 	if d.err != nil {
 		return d.err
 	}
 	electionTime := d.measureElectionTime()
-	j.answersRequests = d.writeUntil(10*electionTime, func() bool { return d.answerCount > 0 })
+	j.respondsToRequests = d.writeUntil(10*electionTime, func() bool { return d.responseCount > 0 })
 	d.wait(2 * electionTime)
 	expiries := j.detectFeatures(d.events)
 	const expiriesPerElectionMax = 8 // An election timer expires far less often.
 	j.countsTicks = expiries > expiriesPerElectionMax*(int(d.world.Now()/electionTime)+1)
-	j.makesSnapshots = j.answersRequests && d.loadUntilSnapshot(n1)
+	j.makesSnapshots = j.respondsToRequests && d.loadUntilSnapshot(n1)
 	j.electionTime = electionTime
 	return nil
 }
@@ -107,7 +107,7 @@ func (j *Judge) measureEngine() error {
 // measureElectionTime waits for the first leader or answer. It returns that time or the longest election timer,
 // whichever is longer.
 func (d *driver) measureElectionTime() consensus.Duration {
-	hasProgress := func() bool { return d.answerCount > 0 || d.leaders.Len() > 0 }
+	hasProgress := func() bool { return d.responseCount > 0 || d.leaders.Len() > 0 }
 	d.writeUntil(3*electionTimeMax, hasProgress)
 	timeout := electionTimeMin
 	if hasProgress() {
@@ -140,7 +140,7 @@ func (j *Judge) detectFeatures(events []trace.Event) (expiries int) {
 			firedNode = consensus.None
 			j.setsFlagYes = j.setsFlagYes || isYesReply(e)
 		case trace.Send:
-			if e.Node == firedNode && j.answersRequests {
+			if e.Node == firedNode && j.respondsToRequests {
 				j.heartbeatKind = e.MessageKind()
 			}
 		}
@@ -148,24 +148,24 @@ func (j *Judge) detectFeatures(events []trace.Event) (expiries int) {
 	return expiries
 }
 
-// Do lists the trials, plays one run of a trial, or shortens the run of a fault, depending on the task.
+// Do lists the tests, plays one run of a test, or shortens the run of a bug, depending on the task.
 func (j *Judge) Do(task frame.Examine) (frame.Examined, error) {
 	effort := int(max(task.Effort, 1))
 	switch {
-	case task.Task == frame.ListTrials:
-		return frame.Examined{Trials: j.listTrials(effort)}, nil
+	case task.Task == frame.ListTests:
+		return frame.Examined{Tests: j.listTests(effort)}, nil
 	case task.Task == frame.ShortenRun:
 		return j.shortenRun(task.Script, effort)
-	case int(task.TrialIndex) >= len(trials):
+	case int(task.TestIndex) >= len(tests):
 		return frame.Examined{}, errors.New("there is no such trial")
 	}
-	d := j.performRun(&trials[task.TrialIndex], int(task.RunIndex))
+	d := j.performRun(&tests[task.TestIndex], int(task.RunIndex))
 	if d.err != nil {
 		return frame.Examined{}, d.err
 	}
 	result := frame.Examined{MissReason: d.missReason}
-	if d.fault != nil {
-		result.Fault = d.faultSummary()
+	if d.bug != nil {
+		result.Bug = d.bugSummary()
 	}
 	return result, nil
 }
@@ -176,7 +176,7 @@ const (
 	shortenEventsMax = 400_000
 )
 
-// shortenRun makes the run of a fault short, and returns the fault with its story.
+// shortenRun makes the run of a bug short, and returns the bug with its story.
 func (j *Judge) shortenRun(text string, effort int) (frame.Examined, error) {
 	script, err := scenario.ParseFor(text, catalog.Known())
 	if err != nil {
@@ -186,20 +186,20 @@ func (j *Judge) shortenRun(text string, effort int) (frame.Examined, error) {
 	if err != nil {
 		return frame.Examined{}, err
 	}
-	if r.fault == nil {
+	if r.bug == nil {
 		return frame.Examined{}, phrase.Errorf("the run that showed a fault did not show it a second time")
 	}
 	r, err = j.replay(j.shrinkScript(r, len(script.Setup.Options), effort))
 	if err != nil {
 		return frame.Examined{}, err
 	}
-	return frame.Examined{Fault: r.faultWithStory()}, nil
+	return frame.Examined{Bug: r.bugWithStory()}, nil
 }
 
-// shrinkScript searches, within its budget, for the shortest script that has the same fault as a run. The script keeps all
+// shrinkScript searches, within its budget, for the shortest script that has the same bug as a run. The script keeps all
 // of its optionCount options, because the engine would behave differently without one of them.
 func (j *Judge) shrinkScript(faulty *run, optionCount, effort int) scenario.Script {
-	shrinker := fuzz.NewShrinkerWith(*faulty.faultForShrinker(), func(candidate scenario.Script) (*fuzz.Finding, int, error) {
+	shrinker := fuzz.NewShrinkerWith(*faulty.bugForShrinker(), func(candidate scenario.Script) (*fuzz.Finding, int, error) {
 		if len(candidate.Setup.Options) < optionCount {
 			return nil, 0, nil
 		}
@@ -207,10 +207,10 @@ func (j *Judge) shrinkScript(faulty *run, optionCount, effort int) scenario.Scri
 		if err != nil {
 			return nil, 0, err
 		}
-		return r.faultForShrinker(), len(r.events), nil
+		return r.bugForShrinker(), len(r.events), nil
 	})
 	runsLeft := shortenRunsMax * effort
-	if faulty.fault.id == faultNoLeader || faulty.fault.id == faultUnanswered { // Each such run is long.
+	if faulty.bug.id == bugNoLeader || faulty.bug.id == bugUnanswered { // Each such run is long.
 		runsLeft /= 5
 	}
 	for runsLeft > 0 && shrinker.EventCount < shortenEventsMax*effort && shrinker.Next() {
@@ -224,7 +224,7 @@ func (j *Judge) replay(script scenario.Script) (*run, error) {
 	r, err := j.newRun(script)
 	if err == nil {
 		r.advance(script.Duration, nil)
-		r.checkAnswers()
+		r.checkResponses()
 	}
 	return r, err
 }

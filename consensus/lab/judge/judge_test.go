@@ -33,7 +33,7 @@ func ours(lines string) scenario.Setup {
 	return modelcheck.WithNeededOptions(s, must(catalog.Algorithm(s.Engine)).Protocol)
 }
 
-// correctEngines returns engines that have no fault, by name.
+// correctEngines returns engines that have no bug, by name.
 func correctEngines(t *testing.T) map[string]scenario.Setup {
 	all := map[string]scenario.Setup{}
 	for _, lines := range []string{"engine multipaxos", "option snapshot-every 20; option max-entries 1", "option lease-reads on"} {
@@ -52,7 +52,7 @@ func correctEngines(t *testing.T) map[string]scenario.Setup {
 	return all
 }
 
-// TestNoFalseAlarm also checks that the plays reach their situations, and that no clue accuses a correct engine.
+// TestNoFalseAlarm also checks that the test cases reach their situations, and that no clue accuses a correct engine.
 func TestNoFalseAlarm(t *testing.T) {
 	for name, setup := range correctEngines(t) {
 		t.Run(name, func(t *testing.T) {
@@ -61,7 +61,7 @@ func TestNoFalseAlarm(t *testing.T) {
 			if testing.Short() {
 				rounds = 1
 			}
-			for i, info := range j.listTrials(rounds) {
+			for i, info := range j.listTests(rounds) {
 				if wanted := info.ID != "snapshots" || strings.Contains(name, "snapshot"); wanted != (info.SkipReason == "") {
 					t.Errorf("%s: skipped because %q", info.ID, info.SkipReason)
 				}
@@ -70,14 +70,14 @@ func TestNoFalseAlarm(t *testing.T) {
 					step = 30
 				}
 				for number := 0; number < int(info.RunCount); number += step {
-					d := j.performRun(&trials[i], number)
-					if d.fault != nil {
-						t.Fatalf("%s, run %d: %s\n%s", info.ID, number, d.fault.id, d.faultSummary().Script)
+					d := j.performRun(&tests[i], number)
+					if d.bug != nil {
+						t.Fatalf("%s, run %d: %s\n%s", info.ID, number, d.bug.id, d.bugSummary().Script)
 					}
 					if d.missReason == "" {
 						reached += step
 					}
-					d.fault = &fault{eventIndex: len(d.events) - 1}
+					d.bug = &bug{eventIndex: len(d.events) - 1}
 					if c := d.firstClue(); c != nil && name != "etcd" { // Its leader sends entries before they are on its disk.
 						t.Errorf("%s, run %d: %s", info.ID, number, phrase.English(c.text))
 					}
@@ -90,28 +90,28 @@ func TestNoFalseAlarm(t *testing.T) {
 	}
 }
 
-// firstFault returns the first fault in a trial, after shortening.
-func firstFault(t *testing.T, setup scenario.Setup, trialID string) frame.Fault {
+// firstBug returns the first bug in a test, after shortening.
+func firstBug(t *testing.T, setup scenario.Setup, testID string) frame.Bug {
 	t.Helper()
-	j, i := must(New(setup)), slices.IndexFunc(trials, func(x trial) bool { return x.id == trialID })
-	for number := range j.listTrials(1)[i].RunCount {
-		if f := must(j.Do(frame.Examine{Task: frame.TryRun, TrialIndex: uint32(i), RunIndex: number})).Fault; f.Key != "" {
-			return must(j.Do(frame.Examine{Task: frame.ShortenRun, Script: f.Script})).Fault
+	j, i := must(New(setup)), slices.IndexFunc(tests, func(x test) bool { return x.id == testID })
+	for number := range j.listTests(1)[i].RunCount {
+		if f := must(j.Do(frame.Examine{Task: frame.TryRun, TestIndex: uint32(i), RunIndex: number})).Bug; f.Key != "" {
+			return must(j.Do(frame.Examine{Task: frame.ShortenRun, Script: f.Script})).Bug
 		}
 	}
-	t.Fatalf("the trial %s has found no fault", trialID)
-	return frame.Fault{}
+	t.Fatalf("the trial %s has found no fault", testID)
+	return frame.Bug{}
 }
 
-// finding says which trial finds a mistake, what it takes for the cause, and how many actions the run has at most.
+// finding says which test finds a mistake, what it takes for the cause, and how many actions the run has at most.
 type finding struct {
-	trial, key string
-	actions    int
+	test, key string
+	actions   int
 }
 
-func (want finding) check(t *testing.T, setup scenario.Setup) frame.Fault {
+func (want finding) check(t *testing.T, setup scenario.Setup) frame.Bug {
 	t.Helper()
-	f := firstFault(t, setup, want.trial)
+	f := firstBug(t, setup, want.test)
 	if actions := len(must(scenario.Parse(f.Script)).Actions); !strings.HasPrefix(f.Key, want.key) || actions > want.actions {
 		t.Errorf("got %s with %d actions, want %+v\n%s", f.Key, actions, want, told(f))
 	}
@@ -149,7 +149,7 @@ func TestRaftWithoutARule(t *testing.T) {
 	}
 }
 
-// TestStudents finds each mistake. If the engine notes nothing, the same trial finds it, but without the cause.
+// TestStudents finds each mistake. If the engine notes nothing, the same test finds it, but without the cause.
 func TestStudents(t *testing.T) {
 	for traits, want := range map[string]finding{
 		"forgets-all":                   {"persistence", "nothing-stored", 8},
@@ -172,22 +172,22 @@ func TestStudents(t *testing.T) {
 		"reads-locally":                 {"answers", "local-read", 8},
 		"panics-at-half-record":         {"persistence", "own.no-panic", 5},
 		"panics-beyond-log":             {"replication", "own.no-panic", 8},
-		"never-goes-back":               {"replication", faultUnanswered, 15},
-		"fixed-timeout":                 {"replication", faultNoLeader, 0},
-		"ignores-heartbeats":            {"elections", faultUnstableLeader, 0},
+		"never-goes-back":               {"replication", bugUnanswered, 15},
+		"fixed-timeout":                 {"replication", bugNoLeader, 0},
+		"ignores-heartbeats":            {"elections", bugUnstableLeader, 0},
 	} {
 		t.Run(traits, func(t *testing.T) {
 			t.Parallel()
 			want.check(t, studentWith(t, traits))
-			if want.key != faultUnstableLeader && (!testing.Short() || want.trial != "replication") {
-				finding{want.trial, "", 2*want.actions + 5}.check(t, studentWith(t, traits+" silent"))
+			if want.key != bugUnstableLeader && (!testing.Short() || want.test != "replication") {
+				finding{want.test, "", 2*want.actions + 5}.check(t, studentWith(t, traits+" silent"))
 			}
 		})
 	}
 }
 
-// told returns a fault as text.
-func told(f frame.Fault) string {
+// told returns a bug as text.
+func told(f frame.Bug) string {
 	text := phrase.English(f.Title) + "\n"
 	for _, line := range f.Story {
 		text += line.At.String() + " " + line.Sentence(phrase.English) + "\n"
@@ -212,28 +212,28 @@ func complete(setup scenario.Setup, workers int) *report.Report {
 	return r
 }
 
-// TestReport tells each of two mistakes once, although several trials fail, and the same with any number of workers.
+// TestReport tells each of two mistakes once, although several tests fail, and the same with any number of workers.
 func TestReport(t *testing.T) {
 	setup := studentWith(t, "forgets-vote reads-locally")
 	one, many := complete(setup, 1), complete(setup, 7)
 	text, failed := "", 0
-	for i := range one.Trials {
-		verdict, _ := one.Trials[i].Verdict()
-		if other, _ := many.Trials[i].Verdict(); other != verdict || one.Trials[i].FaultNumber != many.Trials[i].FaultNumber {
-			t.Errorf("%s: %s with one worker, %s with many", one.Trials[i].ID, verdict, other)
+	for i := range one.Tests {
+		verdict, _ := one.Tests[i].Verdict()
+		if other, _ := many.Tests[i].Verdict(); other != verdict || one.Tests[i].BugNumber != many.Tests[i].BugNumber {
+			t.Errorf("%s: %s with one worker, %s with many", one.Tests[i].ID, verdict, other)
 		}
 		if verdict == report.Fails {
 			failed++
 		}
 	}
-	if !reflect.DeepEqual(one.Faults, many.Faults) || len(one.Faults) != 2 || failed <= 2 {
-		t.Errorf("%d trials fail, with the faults %+v, or %+v with many workers", failed, one.Faults, many.Faults)
+	if !reflect.DeepEqual(one.Bugs, many.Bugs) || len(one.Bugs) != 2 || failed <= 2 {
+		t.Errorf("%d trials fail, with the faults %+v, or %+v with many workers", failed, one.Bugs, many.Bugs)
 	}
-	panics := firstFault(t, studentWith(t, "panics-beyond-log"), "replication")
-	for _, f := range slices.Concat(one.Faults, complete(studentWith(t, "skeleton"), 2).Faults, []frame.Fault{panics}) {
+	panics := firstBug(t, studentWith(t, "panics-beyond-log"), "replication")
+	for _, f := range slices.Concat(one.Bugs, complete(studentWith(t, "skeleton"), 2).Bugs, []frame.Bug{panics}) {
 		text += told(f)
 		script := must(f.MarkedScript(phrase.English))
-		if r := must(must(New(setup)).replay(script)); len(script.Markers) == 0 || f.Kind != faultUnanswered && r.fault.time != script.Markers[len(script.Markers)-1].At {
+		if r := must(must(New(setup)).replay(script)); len(script.Markers) == 0 || f.Kind != bugUnanswered && r.bug.time != script.Markers[len(script.Markers)-1].At {
 			t.Errorf("the last marker is not at the fault:\n%s", script.String())
 		}
 	}
@@ -257,13 +257,13 @@ func TestWaitsFollowTheEngine(t *testing.T) {
 
 func TestEffortMultipliesTheRuns(t *testing.T) {
 	j := must(New(studentWith(t, "")))
-	once, thrice := must(j.Do(frame.Examine{})).Trials, must(j.Do(frame.Examine{Effort: 3})).Trials
-	for i, trial := range once {
-		if thrice[i].RunCount != 3*trial.RunCount || (trial.RunCount == 0) != (trial.SkipReason != "") {
-			t.Errorf("%s has %d runs, and %d with three times the effort", trial.ID, trial.RunCount, thrice[i].RunCount)
+	once, thrice := must(j.Do(frame.Examine{})).Tests, must(j.Do(frame.Examine{Effort: 3})).Tests
+	for i, test := range once {
+		if thrice[i].RunCount != 3*test.RunCount || (test.RunCount == 0) != (test.SkipReason != "") {
+			t.Errorf("%s has %d runs, and %d with three times the effort", test.ID, test.RunCount, thrice[i].RunCount)
 		}
 	}
-	if _, err := j.Do(frame.Examine{Task: frame.TryRun, TrialIndex: uint32(len(once))}); err == nil {
+	if _, err := j.Do(frame.Examine{Task: frame.TryRun, TestIndex: uint32(len(once))}); err == nil {
 		t.Error("there is a trial after the last")
 	}
 }
@@ -273,7 +273,7 @@ func TestEachRoundPlaysEachVariantWithANewSeed(t *testing.T) {
 	named := func(name string) func(*driver) {
 		return func(d *driver) {
 			played += name + string(rune('0'+d.variant))
-			if d.setup.Dials[scenario.Jitter] > 0 {
+			if d.setup.Parameters[scenario.Jitter] > 0 {
 				played += "~"
 			}
 			seeds[d.setup.Seed] = true
@@ -281,7 +281,7 @@ func TestEachRoundPlaysEachVariantWithANewSeed(t *testing.T) {
 		}
 	}
 	for number := range 6 {
-		j.performRun(&trial{plays: []play{{named(" a"), 2}, {named(" b"), 1}}}, number)
+		j.performRun(&test{testCases: []testCase{{named(" a"), 2}, {named(" b"), 1}}}, number)
 	}
 	if played != " a0 a1 b0 a0~ a1~ b0~" || len(seeds) != 6 {
 		t.Errorf("played%s, with %d seeds; ~ is jitter", played, len(seeds))
@@ -289,7 +289,7 @@ func TestEachRoundPlaysEachVariantWithANewSeed(t *testing.T) {
 }
 
 func TestOnlyTheTimerOfAnIdleLeaderSendsHeartbeats(t *testing.T) {
-	j := Judge{answersRequests: true}
+	j := Judge{respondsToRequests: true}
 	expiries := j.detectFeatures([]trace.Event{
 		{Kind: trace.TimerFire, Node: 1}, {Kind: trace.Send, Node: 1, Sub: 16},
 		{Kind: trace.TimerFire, Node: 1, Sub: 1}, {Kind: trace.Send, Node: 1, Sub: 18}, {Kind: trace.Send, Node: 2, Sub: 20},

@@ -12,13 +12,13 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// The faults that break no invariant.
+// The bugs that break no invariant.
 const (
-	faultNoLeader       = "no-leader"
-	faultUnanswered     = "unanswered"
-	faultUnstableLeader = "restless" // leaders replace each other although nothing is broken
-	faultFlood          = "flood"    // the number of messages grows without a bound
-	faultHalted         = "halted"   // a step did not end
+	bugNoLeader       = "no-leader"
+	bugUnanswered     = "unanswered"
+	bugUnstableLeader = "restless" // leaders replace each other although nothing is broken
+	bugFlood          = "flood"    // the number of messages grows without a bound
+	bugHalted         = "halted"   // a step did not end
 )
 
 const (
@@ -33,35 +33,35 @@ const (
 	eventsPerSecond = 5000
 )
 
-// fault is the first thing that is wrong in a run.
-type fault struct {
+// bug is the first thing that is wrong in a run.
+type bug struct {
 	id         string // the ID of an invariant, or one of the constants above
 	time       consensus.Time
-	eventIndex int // the event that shows the fault, or the last event before it
+	eventIndex int // the event that shows the bug, or the last event before it
 }
 
-// run is a World with the state that the judge derives from its events. A replay of its script has the same fault.
+// run is a World with the state that the judge derives from its events. A replay of its script has the same bug.
 type run struct {
-	judge         *Judge
-	world         *sim.World
-	events        []trace.Event
-	state         *trace.State
-	answerChecker *linearizability.Monitor
-	fault         *fault
+	judge           *Judge
+	world           *sim.World
+	events          []trace.Event
+	state           *trace.State
+	responseChecker *linearizability.Monitor
+	bug             *bug
 
 	// These come from the notes of the engine. If it notes no roles, see trackLeaders.
 	leaders           consensus.NodeSet
 	terms             [consensus.NodesMax + 1]consensus.Term
 	nodesWithSnapshot consensus.NodeSet
 
-	answerCount           int
+	responseCount         int
 	healthy               bool               // the result of isHealthy at the last disturbance
-	unansweredFor         consensus.Duration // how long clients have asked in vain since the last answer or disturbance
+	unansweredFor         consensus.Duration // how long clients have asked in vain since the last response or disturbance
 	attemptCount          int                // requests and retries of clients
 	attemptsAtDisturbance int                // attemptCount at the last disturbance
 	lastAttemptAt         consensus.Time
 	lastLeaderAt          consensus.Time // the last moment with a leader or a disturbance
-	electionCount         int            // leaders elected since the last answer or disturbance
+	electionCount         int            // leaders elected since the last response or disturbance
 }
 
 func (j *Judge) newRun(script scenario.Script) (*run, error) {
@@ -70,12 +70,12 @@ func (j *Judge) newRun(script scenario.Script) (*run, error) {
 		return nil, err
 	}
 	state := trace.NewState(script.Setup.Nodes, script.Setup.Clients)
-	return &run{judge: j, world: w, state: state, answerChecker: linearizability.NewMonitor(w)}, nil
+	return &run{judge: j, world: w, state: state, responseChecker: linearizability.NewMonitor(w)}, nil
 }
 
-// isOver reports whether the run has a fault or too many events.
+// isOver reports whether the run has a bug or too many events.
 func (r *run) isOver() bool {
-	return r.fault != nil || r.world.Full() || len(r.events) > eventsBase+eventsPerSecond*int(r.world.Now()/consensus.Second)
+	return r.bug != nil || r.world.Full() || len(r.events) > eventsBase+eventsPerSecond*int(r.world.Now()/consensus.Second)
 }
 
 // advance steps the World up to the time until. It stops early and returns true if done returns true. done may be nil.
@@ -101,32 +101,32 @@ func (r *run) observeEvents() {
 		r.checkMissingLeader(e.T)
 		r.events = append(r.events, *e)
 		r.state.Apply(e)
-		r.answerChecker.Observe(e, uint32(len(r.events)-1))
+		r.responseChecker.Observe(e, uint32(len(r.events)-1))
 		r.trackLeaders(e)
 		if e.Kind == trace.Compact {
 			r.nodesWithSnapshot.Add(e.Node)
 		}
 		r.checkProgress(e)
 		if e.Kind == trace.Violation {
-			r.recordFault(r.judge.protocol.Invariants[e.Invariant()].ID, e.T)
+			r.recordBug(r.judge.protocol.Invariants[e.Invariant()].ID, e.T)
 		}
 	}
 	if r.world.HaltReason() != "" {
-		r.recordFault(faultHalted, r.world.Now())
+		r.recordBug(bugHalted, r.world.Now())
 	}
 }
 
-// recordFault records a fault, unless the run has one already.
-func (r *run) recordFault(id string, at consensus.Time) {
-	if r.fault == nil {
-		r.fault = &fault{id, at, len(r.events) - 1}
+// recordBug records a bug, unless the run has one already.
+func (r *run) recordBug(id string, at consensus.Time) {
+	if r.bug == nil {
+		r.bug = &bug{id, at, len(r.events) - 1}
 	}
 }
 
-// checkAnswers looks for an answer that is not linearizable. Call it at the end of the run.
-func (r *run) checkAnswers() {
-	if invariant, event, at := r.answerChecker.Violation(); invariant != nil && (r.fault == nil || at < r.fault.time) {
-		r.fault = &fault{invariant.ID, at, int(event)}
+// checkResponses looks for a response that is not linearizable. Call it at the end of the run.
+func (r *run) checkResponses() {
+	if invariant, event, at := r.responseChecker.Violation(); invariant != nil && (r.bug == nil || at < r.bug.time) {
+		r.bug = &bug{invariant.ID, at, int(event)}
 	}
 }
 
@@ -162,14 +162,14 @@ func (r *run) stallLimit() consensus.Duration {
 // checkProgress counts answers, requests and elections, and looks for a healthy cluster that does not work.
 func (r *run) checkProgress(e *trace.Event) {
 	switch e.Kind {
-	case trace.Boot, trace.Crash, trace.Cut, trace.Heal, trace.Partition, trace.Dial, trace.Pause, trace.Wake:
+	case trace.Boot, trace.Crash, trace.Cut, trace.Heal, trace.Partition, trace.Parameter, trace.Pause, trace.Wake:
 		r.recordDisturbance(e.T)
 	case trace.TimerFire:
 		if e.ID != 0 { // An action has made the timer expire.
 			r.recordDisturbance(e.T)
 		}
-	case trace.Answer:
-		r.answerCount++
+	case trace.Response:
+		r.responseCount++
 		r.resetProgressCounters(e.T)
 	case trace.Invoke, trace.Retry:
 		r.recordAttempt(e.T)
@@ -178,7 +178,7 @@ func (r *run) checkProgress(e *trace.Event) {
 		r.checkStableLeader(e)
 	case trace.Send:
 		if r.healthy && len(r.state.Messages) > inFlightMax {
-			r.recordFault(faultFlood, e.T)
+			r.recordBug(bugFlood, e.T)
 		}
 	}
 }
@@ -204,20 +204,20 @@ func (r *run) recordAttempt(now consensus.Time) {
 	r.lastAttemptAt = now
 }
 
-// checkStall records a fault if a healthy cluster has not answered for too long.
+// checkStall records a bug if a healthy cluster has not answered for too long.
 func (r *run) checkStall(now consensus.Time) {
 	if !r.healthy || r.unansweredFor < r.stallLimit() {
 		return
 	}
 	expectsLeader := r.judge.reportsRole && !r.judge.protocol.Leaderless
 	if expectsLeader && now-r.lastLeaderAt > r.stallLimit()/2 {
-		r.recordFault(faultNoLeader, now)
+		r.recordBug(bugNoLeader, now)
 	} else {
-		r.recordFault(faultUnanswered, now)
+		r.recordBug(bugUnanswered, now)
 	}
 }
 
-// checkStableLeader counts a change of role if it is an election in a healthy cluster. Too many of them are a fault.
+// checkStableLeader counts a change of role if it is an election in a healthy cluster. Too many of them are a bug.
 func (r *run) checkStableLeader(e *trace.Event) {
 	expectsStableLeader := r.judge.isLikeRaft && r.healthy && len(r.state.Groups) == 0
 	if !expectsStableLeader || !r.leaders.Has(e.Node) {
@@ -225,7 +225,7 @@ func (r *run) checkStableLeader(e *trace.Event) {
 	}
 	r.electionCount++
 	if r.electionCount > electionsMax {
-		r.recordFault(faultUnstableLeader, e.T)
+		r.recordBug(bugUnstableLeader, e.T)
 	}
 }
 
@@ -234,8 +234,8 @@ func (r *run) checkMissingLeader(now consensus.Time) {
 	if r.leaders.Len() > 0 || !r.healthy {
 		r.lastLeaderAt = now
 	}
-	if end := r.lastLeaderAt + r.stallLimit(); !r.judge.answersRequests && now >= end {
-		r.recordFault(faultNoLeader, end)
+	if end := r.lastLeaderAt + r.stallLimit(); !r.judge.respondsToRequests && now >= end {
+		r.recordBug(bugNoLeader, end)
 	}
 }
 
@@ -244,7 +244,7 @@ func (r *run) checkMissingLeader(now consensus.Time) {
 func (r *run) isHealthy() bool {
 	s := r.state
 	hasCutLink := slices.ContainsFunc(s.Cuts[:], func(to consensus.NodeSet) bool { return to.Len() > 0 })
-	if hasCutLink || slices.ContainsFunc(s.Dials, r.isDisturbingDial) {
+	if hasCutLink || slices.ContainsFunc(s.Parameters, r.isDisturbingParameter) {
 		return false
 	}
 	return slices.ContainsFunc(s.Nodes, func(n trace.Node) bool {
@@ -261,27 +261,27 @@ func (r *run) isHealthy() bool {
 	})
 }
 
-// isDisturbingDial reports whether a dial of the network or of a disk is not as it was at the beginning, or whether
-// clients are so impatient that they could overload the cluster.
-func (r *run) isDisturbingDial(change trace.SettingChange) bool {
-	dial := scenario.Dial(change.Setting)
-	if dial == scenario.Patience {
+// isDisturbingParameter reports whether a parameter of the network or of a disk is not as it was at the beginning, or
+// whether clients are so impatient that they could overload the cluster.
+func (r *run) isDisturbingParameter(change trace.SettingChange) bool {
+	parameter := scenario.Parameter(change.Setting)
+	if parameter == scenario.Patience {
 		return change.Value < int64(r.judge.electionTime)
 	}
-	return dial != scenario.Pace && change.Value != r.world.Setup().Dials[dial]
+	return parameter != scenario.Pace && change.Value != r.world.Setup().Parameters[parameter]
 }
 
-func (r *run) scriptUntilFault() scenario.Script {
-	actions := slices.DeleteFunc(slices.Clone(r.world.Actions()), func(a scenario.Action) bool { return a.At > r.fault.time })
-	return scenario.Script{Setup: *r.world.Setup(), Actions: actions, Duration: r.fault.time + 1}
+func (r *run) scriptUntilBug() scenario.Script {
+	actions := slices.DeleteFunc(slices.Clone(r.world.Actions()), func(a scenario.Action) bool { return a.At > r.bug.time })
+	return scenario.Script{Setup: *r.world.Setup(), Actions: actions, Duration: r.bug.time + 1}
 }
 
-// faultForShrinker returns the fault for a fuzz.Shrinker, or nil if there is none.
-func (r *run) faultForShrinker() *fuzz.Finding {
-	if r.fault == nil {
+// bugForShrinker returns the bug for a fuzz.Shrinker, or nil if there is none.
+func (r *run) bugForShrinker() *fuzz.Finding {
+	if r.bug == nil {
 		return nil
 	}
 	return &fuzz.Finding{
-		Script: r.scriptUntilFault(), Failure: r.fault.id + r.panicKey(), At: r.fault.time, EventCount: r.fault.eventIndex,
+		Script: r.scriptUntilBug(), Failure: r.bug.id + r.panicKey(), At: r.bug.time, EventCount: r.bug.eventIndex,
 	}
 }

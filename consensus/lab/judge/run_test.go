@@ -45,27 +45,27 @@ func TestAClusterIsHealthyIfAMajorityIsUndisturbed(t *testing.T) {
 	}
 }
 
-// Each letter is an event, one election timeout after the one before: r is a retry of a client, a an answer, t a timer, and
-// T a timer that an action lets expire. L makes N1 the leader, and F a follower.
-func TestAnswersAndFaultsGiveAClusterNewTime(t *testing.T) {
+// Each letter is an event, one election timeout after the one before: r is a retry of a client, an a response, t a
+// timer, and T a timer that an action lets expire. L makes N1 the leader, and F a follower.
+func TestResponsesAndFaultsGiveAClusterNewTime(t *testing.T) {
 	j := must(New(ours("")))
 	events := map[rune]trace.Event{
-		'r': {Kind: trace.Retry}, 'a': {Kind: trace.Answer}, 't': {Kind: trace.TimerFire}, 'T': {Kind: trace.TimerFire, ID: 1},
+		'r': {Kind: trace.Retry}, 'a': {Kind: trace.Response}, 't': {Kind: trace.TimerFire}, 'T': {Kind: trace.TimerFire, ID: 1},
 		'L': {Kind: trace.Role, Node: 1, Sub: plugin.Leader}, 'F': {Kind: trace.Role, Node: 1, Sub: plugin.Follower},
 	}
 	retries, elections := strings.Repeat("r", stallTimeouts-1), strings.Repeat("LF", electionsMax)
 	backlog := strings.Repeat("r", (stallTimeouts-1)/4)
 	for _, c := range [][2]string{
 		{"La" + retries, ""},
-		{"La" + retries + "r", faultUnanswered},
-		{"La" + retries + "tr", faultUnanswered},
+		{"La" + retries + "r", bugUnanswered},
+		{"La" + retries + "tr", bugUnanswered},
 		{"La" + retries + "a" + retries, ""},
 		{"La" + retries + "T" + retries + backlog, ""},
-		{"La" + retries + "T" + retries + backlog + "r", faultUnanswered},
+		{"La" + retries + "T" + retries + backlog + "r", bugUnanswered},
 		{"La" + strings.Repeat("t", 2*stallTimeouts) + "r", ""},
-		{"LFa" + retries + "r", faultNoLeader},
+		{"LFa" + retries + "r", bugNoLeader},
 		{elections, ""},
-		{elections + "L", faultUnstableLeader},
+		{elections + "L", bugUnstableLeader},
 		{elections + "a" + elections, ""},
 		{elections + "T" + elections, ""},
 	} {
@@ -77,8 +77,8 @@ func TestAnswersAndFaultsGiveAClusterNewTime(t *testing.T) {
 			r.trackLeaders(&e)
 			r.checkProgress(&e)
 		}
-		if r.fault != nil {
-			broke = r.fault.id
+		if r.bug != nil {
+			broke = r.bug.id
 		}
 		if broke != c[1] {
 			t.Errorf("%s: got %q, want %q", c[0], broke, c[1])
@@ -88,9 +88,9 @@ func TestAnswersAndFaultsGiveAClusterNewTime(t *testing.T) {
 
 func TestAStoryTellsWhatWasDoneToTheCluster(t *testing.T) {
 	r := after(must(New(ours(""))), "crash n1; restart n1; cut n2 > n3; partition n1 n4; heal all; pause n2 1s; pace 1/s; loss 5%")
-	r.recordFault(faultFlood, r.world.Now())
+	r.recordBug(bugFlood, r.world.Now())
 	var lines []string
-	for _, line := range r.faultWithStory().Story {
+	for _, line := range r.bugWithStory().Story {
 		lines = append(lines, line.Sentence(phrase.English))
 	}
 	want := []string{

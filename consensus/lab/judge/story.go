@@ -19,10 +19,10 @@ const (
 	gapLine = "…"
 )
 
-// brokenInvariant returns the invariant that the fault breaks, or nil.
+// brokenInvariant returns the invariant that the bug breaks, or nil.
 func (r *run) brokenInvariant() *consensus.Invariant {
 	invariants := r.judge.protocol.Invariants
-	if i := slices.IndexFunc(invariants, func(inv consensus.Invariant) bool { return inv.ID == r.fault.id }); i >= 0 {
+	if i := slices.IndexFunc(invariants, func(inv consensus.Invariant) bool { return inv.ID == r.bug.id }); i >= 0 {
 		return &invariants[i]
 	}
 	return nil
@@ -30,19 +30,19 @@ func (r *run) brokenInvariant() *consensus.Invariant {
 
 // findClue returns the likely cause of a broken invariant, or nil.
 func (r *run) findClue() *clue {
-	if r.brokenInvariant() == nil || r.fault.id == check.NoTrap {
+	if r.brokenInvariant() == nil || r.bug.id == check.NoTrap {
 		return nil
 	}
 	if c := r.firstClue(); c != nil {
 		return c
 	}
-	return r.answerClue()
+	return r.responseClue()
 }
 
-// panicText returns the message of the panic, or "" if the fault is not a panic.
+// panicText returns the message of the panic, or "" if the bug is not a panic.
 func (r *run) panicText() string {
-	for _, e := range slices.Backward(r.events[:r.fault.eventIndex+1]) {
-		if e.IsTrap() && r.fault.id == check.NoTrap {
+	for _, e := range slices.Backward(r.events[:r.bug.eventIndex+1]) {
+		if e.IsTrap() && r.bug.id == check.NoTrap {
 			return r.world.Text(e.TextID())
 		}
 	}
@@ -55,12 +55,12 @@ func (r *run) panicKey() string {
 	return strings.Join(strings.FieldsFunc(line, func(c rune) bool { return c >= '0' && c <= '9' }), "")
 }
 
-// faultSummary returns the fault without its story. All broken invariants without a clue have the same key, because one
+// bugSummary returns the bug without its story. All broken invariants without a clue have the same key, because one
 // mistake can break each of them.
-func (r *run) faultSummary() frame.Fault {
-	found := r.faultForShrinker()
-	f := frame.Fault{Key: found.Failure, Kind: r.fault.id, Script: found.Script.String(), Size: uint32(found.Size())}
-	f.Title, _, _ = r.describeFault()
+func (r *run) bugSummary() frame.Bug {
+	found := r.bugForShrinker()
+	f := frame.Bug{Key: found.Failure, Kind: r.bug.id, Script: found.Script.String(), Size: uint32(found.Size())}
+	f.Title, _, _ = r.describeBug()
 	if c := r.findClue(); c != nil {
 		f.Key = c.id
 	} else if r.brokenInvariant() != nil && f.Kind != check.NoTrap {
@@ -69,22 +69,22 @@ func (r *run) faultSummary() frame.Fault {
 	return f
 }
 
-// faultWithStory returns the fault with its story.
-func (r *run) faultWithStory() frame.Fault {
-	result := r.faultSummary()
+// bugWithStory returns the bug with its story.
+func (r *run) bugWithStory() frame.Bug {
+	result := r.bugSummary()
 	cause := r.findClue()
-	result.Story = abridge(append(r.narrate(cause), r.faultLine()))
+	result.Story = abridge(append(r.narrate(cause), r.bugLine()))
 	result.Output = r.panicText()
-	_, _, result.Advice = r.describeFault()
+	_, _, result.Advice = r.describeBug()
 	if cause != nil {
 		result.Advice = cause.advice
 	}
 	return result
 }
 
-// narrate returns the lines for the events up to the fault, with an important line for its cause. cause may be nil.
+// narrate returns the lines for the events up to the bug, with an important line for its cause. cause may be nil.
 func (r *run) narrate(cause *clue) (story []frame.StoryLine) {
-	lastIndex := r.fault.eventIndex
+	lastIndex := r.bug.eventIndex
 	if cause != nil {
 		lastIndex = max(lastIndex, cause.eventIndex)
 	}
@@ -104,12 +104,12 @@ func (r *run) narrate(cause *clue) (story []frame.StoryLine) {
 	return story
 }
 
-// faultLine returns the last line of the story, which describes the fault.
-func (r *run) faultLine() frame.StoryLine {
-	line := frame.StoryLine{At: r.fault.time, Important: true}
-	_, line.Text, _ = r.describeFault()
+// bugLine returns the last line of the story, which describes the bug.
+func (r *run) bugLine() frame.StoryLine {
+	line := frame.StoryLine{At: r.bug.time, Important: true}
+	_, line.Text, _ = r.describeBug()
 	if r.brokenInvariant() != nil {
-		e := &r.events[r.fault.eventIndex]
+		e := &r.events[r.bug.eventIndex]
 		line.Node, line.Peer, line.Term, line.A, line.B = e.Node, e.Peer, e.Term, e.A, e.B
 	}
 	if missed := r.missedWrite(); missed != "" {
@@ -118,18 +118,18 @@ func (r *run) faultLine() frame.StoryLine {
 	return line
 }
 
-// missedWrite returns a command that a wrong answer ignores, or "".
+// missedWrite returns a command that a wrong response ignores, or "".
 func (r *run) missedWrite() string {
-	if len(r.answerChecker.Anomalies) == 0 {
+	if len(r.responseChecker.Anomalies) == 0 {
 		return ""
 	}
-	anomaly := r.answerChecker.Anomalies[0]
-	if int(anomaly.AnswerEvent) != r.fault.eventIndex || len(anomaly.Contradicted) == 0 {
+	anomaly := r.responseChecker.Anomalies[0]
+	if int(anomaly.ResponseEvent) != r.bug.eventIndex || len(anomaly.Contradicted) == 0 {
 		return ""
 	}
-	answer := &r.events[anomaly.Contradicted[0]]
+	response := &r.events[anomaly.Contradicted[0]]
 	for _, e := range r.events {
-		if e.Kind == trace.Invoke && e.Node == answer.Node && e.Seq() == answer.Seq() {
+		if e.Kind == trace.Invoke && e.Node == response.Node && e.Seq() == response.Seq() {
 			return r.world.Text(e.TextID())
 		}
 	}
@@ -150,34 +150,34 @@ func abridge(story []frame.StoryLine) (short []frame.StoryLine) {
 	return short
 }
 
-// describeFault returns the name of the fault, the last sentence of its story, and advice about its usual cause.
-func (r *run) describeFault() (title, sentence, advice string) {
+// describeBug returns the name of the bug, the last sentence of its story, and advice about its usual cause.
+func (r *run) describeBug() (title, sentence, advice string) {
 	stallTime := r.stallLimit().String()
-	switch r.fault.id {
-	case faultNoLeader:
+	switch r.bug.id {
+	case bugNoLeader:
 		return phrase.Format("No leader"),
 			phrase.Format("A majority runs and is connected, but after {1} it still has no leader.", stallTime),
 			phrase.Format("Each node needs a running election timer, with a new random time whenever it is set. Restart it only for a message of the leader or a vote that is granted, and take over each newer term (section 5.2).")
-	case faultUnanswered:
+	case bugUnanswered:
 		title = phrase.Format("No answer")
 		sentence = phrase.Format("A majority runs and is connected, but clients have asked in vain for {1}.", stallTime)
-		if !r.judge.answersRequests {
+		if !r.judge.respondsToRequests {
 			return title, sentence, r.unfinishedEngineAdvice()
 		}
 		return title, sentence, phrase.Format("Look at the end of the run. Does the leader send lost entries again, and go back when a follower rejects them? Does a new leader reset nextIndex? Does a node set its timers after a restart? Is a repeated request answered?")
-	case faultUnstableLeader:
+	case bugUnstableLeader:
 		return phrase.Format("No stable leader"),
 			phrase.Format("Nothing is broken, but {1} leaders were elected one after the other.", electionsMax+1),
 			phrase.Format("The leader must send heartbeats more often than the election timeout, and each of them must restart the election timer of the follower (section 5.2).")
-	case faultFlood:
+	case bugFlood:
 		return phrase.Format("Too many messages"), phrase.Format("More than {1} messages are in flight.", inFlightMax),
 			phrase.Format("Look for a message that causes several others, whose replies do the same.")
-	case faultHalted:
+	case bugHalted:
 		return phrase.Format("A step does not end"), r.world.HaltReason(),
 			phrase.Format("The last message or timer of that node shows which input it was.")
 	}
 	invariant := r.brokenInvariant()
-	if r.fault.id == check.NoTrap {
+	if r.bug.id == check.NoTrap {
 		return phrase.Format("Panic"), invariant.Violation,
 			phrase.Format("Messages can be late or doubled, so an index in them may be outside the log. After a crash, the disk can end with half a record.")
 	}
@@ -203,11 +203,11 @@ func (r *run) usualCauseAdvice() string {
 	switch {
 	case !r.judge.isLikeRaft:
 		return r.brokenInvariant().Description
-	case r.fault.id == check.ElectionSafety:
+	case r.bug.id == check.ElectionSafety:
 		return phrase.Format("Usually a node has voted twice in a term, perhaps after a restart, or a candidate has counted a vote twice or from an older term (section 5.2).")
 	case !r.judge.reportsLog:
 		return phrase.Format("Usually something was not written before a reply, or a late reply was counted. If the engine notes its state and its log, the judge can find the step that went wrong.")
-	case r.events[r.fault.eventIndex].Kind == trace.Answer:
+	case r.events[r.bug.eventIndex].Kind == trace.Response:
 		return phrase.Format("The logs agree, so look at how entries are applied and answered: in order, each once, and again after a restart or from a snapshot.")
 	}
 	return phrase.Format("Usually an index is off by one, or a node that has stepped down still acts as the leader. Compare the logs just before the end of the run (section 5.3).")
@@ -276,8 +276,8 @@ func (nr *narrator) sentence(e *trace.Event) string {
 		return nr.networkSentence(e)
 	case trace.Delay:
 		return phrase.Format("A message from {1} to {2} is delayed: {3}.", name, peer, nr.messageName(e))
-	case trace.Dial:
-		return nr.dialSentence(e)
+	case trace.Parameter:
+		return nr.parameterSentence(e)
 	case trace.Vote:
 		return nr.voteSentence(e)
 	case trace.Role:
@@ -296,7 +296,7 @@ func (nr *narrator) sentence(e *trace.Event) string {
 		if c := nr.stateBefore.Client(e.Node); c != nil && c.EarlierAttempts == 0 {
 			return phrase.Format("{1} sends \"{2}\" to {3}.", name, nr.world.Text(c.CommandTextID), peer)
 		}
-	case trace.Answer:
+	case trace.Response:
 		return phrase.Format("{1} gets the answer \"{2}\" to \"{3}\" from {4}.",
 			name, nr.world.Text(e.TextID()), nr.world.Text(nr.stateBefore.Client(e.Node).CommandTextID), peer)
 	}
@@ -349,20 +349,20 @@ func (nr *narrator) networkSentence(e *trace.Event) string {
 	return phrase.Format("Messages from {1} to {2} arrive again.", e.Node.String(), e.Peer.String())
 }
 
-// dialSentence describes a changed setting. It returns "" for the settings of clients.
-func (nr *narrator) dialSentence(e *trace.Event) string {
-	dial := scenario.Dial(e.Setting())
-	value := scenario.FormatDial(dial, e.Value())
+// parameterSentence describes a changed setting. It returns "" for the settings of clients.
+func (nr *narrator) parameterSentence(e *trace.Event) string {
+	parameter := scenario.Parameter(e.Setting())
+	value := scenario.FormatParameter(parameter, e.Value())
 	switch {
-	case dial == scenario.Patience, dial == scenario.Pace:
+	case parameter == scenario.Patience, parameter == scenario.Pace:
 		return ""
-	case dial == scenario.Latency && e.Peer != consensus.None:
+	case parameter == scenario.Latency && e.Peer != consensus.None:
 		return phrase.Format("Messages from {1} to {2} take {3} from now on.", e.Node.String(), e.Peer.String(), value)
-	case dial == scenario.Copies && e.Peer != consensus.None:
+	case parameter == scenario.Copies && e.Peer != consensus.None:
 		return phrase.Format("{1} of the messages from {2} to {3} arrive twice from now on.",
 			value, e.Node.String(), e.Peer.String())
-	case dial == scenario.DiskTime && e.Node != consensus.None:
+	case parameter == scenario.DiskTime && e.Node != consensus.None:
 		return phrase.Format("A write of {1} takes {2} from now on.", e.Node.String(), value)
 	}
-	return phrase.Format("The setting {1} is {2} from now on.", dial.String(), value)
+	return phrase.Format("The setting {1} is {2} from now on.", parameter.String(), value)
 }

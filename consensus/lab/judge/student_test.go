@@ -15,8 +15,8 @@ import (
 	"parley/consensus/sim/scenario"
 )
 
-// student is the Raft of Figure 2 as people write it in a course, with their mistakes and their ways as traits. It is an
-// own engine whose code runs natively: it is its own plugin.Instance. That saves compiling each variant.
+// student is the Raft of Figure 2 as people write it in a course, with their mistakes and their ways as traits. It is a
+// plugin whose code runs natively: it is its own plugin.Instance. That saves compiling each variant.
 type student struct {
 	traits []string
 	host   plugin.Host
@@ -402,6 +402,6 @@ func studentWith(t testing.TB, traits string) scenario.Setup {
 		t.Fatal(err)
 	}
 	setup := scenario.Defaults()
-	setup.Engine, setup.File = scenario.OwnEngine, m.Digest
+	setup.Engine, setup.File = scenario.PluginEngine, m.Digest
 	return setup
 }

@@ -54,7 +54,7 @@ type traceContents struct {
 }
 
 func newBuilder(o Options, show func(frame.Frame)) *builder {
-	b := &builder{options: o, source: frame.Source{Foreign: true, FromLogs: true, Growing: o.Growing}}
+	b := &builder{options: o, source: frame.Source{Imported: true, FromLogs: true, Growing: o.Growing}}
 	b.merger = recordMerger{queuesByName: map[string]*queue{}, heldSends: map[messageKey][]*heldRecord{}}
 	b.network.flightsByKey = map[messageKey][]*flight{}
 	b.part = shownPart{showFrame: show, startTime: max(o.From, 0), textNumbers: map[string]uint32{}}
@@ -89,7 +89,7 @@ const sharedQueue = ""
 // assignQueue registers the client or the node of a record, and returns the name of its queue. It returns false if the
 // record is to be ignored.
 func (b *builder) assignQueue(held *heldRecord) (queueName string, ok bool) {
-	if held.Request != nil || held.Answer != nil {
+	if held.Request != nil || held.Response != nil {
 		if !b.hasBegun {
 			b.clients.addName(held.Node)
 		}
@@ -275,7 +275,7 @@ func (b *builder) applyRecord(record *heldRecord) {
 	if record.Partition != nil {
 		b.setPartition(*record.Partition)
 	}
-	if record.Request != nil || record.Answer != nil {
+	if record.Request != nil || record.Response != nil {
 		b.applyToClient(&record.Record)
 	} else if n := b.findOrAddNode(record.Node); n != nil {
 		b.applyToNode(n, record)
@@ -349,6 +349,6 @@ func (b *builder) showPartition() {
 func (b *builder) finishTrace() {
 	b.source.Done = true
 	b.expireFlights(b.now)
-	b.checkAnswers()
+	b.checkResponses()
 	b.flush()
 }

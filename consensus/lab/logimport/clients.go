@@ -11,10 +11,11 @@ import (
 	"parley/internal/phrase"
 )
 
-// checkedRequestsMax is the largest number of requests whose answers are checked.
+// checkedRequestsMax is the largest number of requests whose responses are checked.
 const checkedRequestsMax = 100_000
 
-// requestsPerCheck is the number of requests between two checks of the answers. A growing trace is checked at each answer.
+// requestsPerCheck is the number of requests between two checks of the responses. A growing trace is checked at each
+// response.
 const requestsPerCheck = 256
 
 // clientTable keeps each client of a trace in a slot. The number of slots is fixed when the trace begins. A client that
@@ -23,12 +24,12 @@ type clientTable struct {
 	names             []string
 	slots             []*client
 	machine           *consensus.MachineInfo // nil: answers are not checked
-	answerChecker     *linearizability.Checker
+	responseChecker   *linearizability.Checker
 	requestCount      int
 	hasDroppedRequest bool // a request found no free slot
 	hasClippedText    bool // a command or a result was changed by clip
 
-	endedRequests []*client // answerChecker gets the index in this list as the Index of an answer
+	endedRequests []*client // responseChecker gets the index in this list as the Index of a response
 }
 
 // client is a client with its current or last request.
@@ -40,7 +41,7 @@ type client struct {
 	isRequestShown bool // the request is in the part that is shown
 	server         consensus.NodeID
 	command        string
-	answer         Answer
+	response       Response
 	endedAt        consensus.Time
 }
 
@@ -56,7 +57,7 @@ func (c *clientTable) createSlots(machine string) {
 		c.slots = append(c.slots, &client{id: consensus.Client(i + 1)})
 	}
 	if m, err := catalog.Machine(machine); err == nil && machine != "" {
-		c.machine, c.answerChecker = m.Info, linearizability.New(m)
+		c.machine, c.responseChecker = m.Info, linearizability.New(m)
 	}
 }
 
@@ -71,9 +72,9 @@ func (c *clientTable) takeIdleSlot(name string) int {
 	return slot
 }
 
-// isChecking reports whether answerChecker has seen every request so far.
+// isChecking reports whether responseChecker has seen every request so far.
 func (c *clientTable) isChecking() bool {
-	return c.answerChecker != nil && !c.hasDroppedRequest && !c.hasClippedText && c.requestCount <= checkedRequestsMax
+	return c.responseChecker != nil && !c.hasDroppedRequest && !c.hasClippedText && c.requestCount <= checkedRequestsMax
 }
 
 // applyToClient makes the events of a client's record.
@@ -86,11 +87,11 @@ func (b *builder) applyToClient(r *Record) {
 		return
 	}
 	if r.Request != nil {
-		b.endRequest(slot, Answer{Unknown: true}) // The previous request may have had no answer.
+		b.endRequest(slot, Response{Unknown: true}) // The previous request may have had no response.
 		b.beginRequest(slot, r.Request)
 	}
-	if r.Answer != nil {
-		b.endRequest(slot, *r.Answer)
+	if r.Response != nil {
+		b.endRequest(slot, *r.Response)
 	}
 }
 
@@ -111,7 +112,7 @@ func (b *builder) beginRequest(slot int, r *Request) {
 	table.slots[slot] = c
 	table.requestCount++
 	if table.isChecking() {
-		table.answerChecker.Add(linearizability.Event{Kind: linearizability.Invoke, Client: c.id, Seq: c.seq, Text: c.command})
+		table.responseChecker.Add(linearizability.Event{Kind: linearizability.Invoke, Client: c.id, Seq: c.seq, Text: c.command})
 	}
 	b.emit(trace.Event{Kind: trace.Invoke, Node: c.id, Peer: c.server, B: c.seq, D: b.part.textNumber(c.command)})
 	if c.server != consensus.None {
@@ -121,44 +122,44 @@ func (b *builder) beginRequest(slot int, r *Request) {
 }
 
 // endRequest ends the request of the client in the given slot, if it has one.
-func (b *builder) endRequest(slot int, answer Answer) {
+func (b *builder) endRequest(slot int, response Response) {
 	table, c := &b.clients, b.clients.slots[slot]
 	if !c.isWaiting {
 		return
 	}
-	from := cmp.Or(b.nodeID(answer.From), c.server)
+	from := cmp.Or(b.nodeID(response.From), c.server)
 	c.isWaiting, c.endedAt = false, b.now
-	c.answer = Answer{Result: table.clipText(answer.Result), Unknown: answer.Unknown, Refused: answer.Refused}
+	c.response = Response{Result: table.clipText(response.Result), Unknown: response.Unknown, Refused: response.Refused}
 	if table.isChecking() {
-		table.answerChecker.Add(c.answer.Event(c.id, c.seq, uint32(len(table.endedRequests))))
+		table.responseChecker.Add(c.response.Event(c.id, c.seq, uint32(len(table.endedRequests))))
 		table.endedRequests = append(table.endedRequests, c)
 	}
 	if b.options.Growing || table.requestCount%requestsPerCheck == 0 {
-		b.checkAnswers()
+		b.checkResponses()
 	}
 	if c.isRequestShown {
-		b.showAnswer(c, from)
+		b.showResponse(c, from)
 	}
 }
 
-// showAnswer shows how the request of a client has ended. from is the node that has answered, or None.
-func (b *builder) showAnswer(c *client, from consensus.NodeID) {
-	if from != consensus.None && !c.answer.Unknown {
+// showResponse shows how the request of a client has ended. from is the node that has answered, or None.
+func (b *builder) showResponse(c *client, from consensus.NodeID) {
+	if from != consensus.None && !c.response.Unknown {
 		reply := trace.Event{Node: from, Peer: c.id, Sub: uint8(consensus.KindReply), Flags: consensus.FlagReply}
 		b.emitDeliver(b.emitSend(reply))
 	}
-	e := trace.Event{Kind: trace.Answer, Node: c.id, Peer: from, B: c.seq, D: b.part.textNumber(c.answer.Result)}
-	if c.answer.Refused {
+	e := trace.Event{Kind: trace.Response, Node: c.id, Peer: from, B: c.seq, D: b.part.textNumber(c.response.Result)}
+	if c.response.Refused {
 		e.Kind = trace.GiveUp
-	} else if c.answer.Unknown {
+	} else if c.response.Unknown {
 		e.Kind, e.A = trace.GiveUp, 1 // A is the number of attempts.
 	}
 	b.emit(e)
 }
 
-// Event returns the event with which the answer ends a request in a history.
-func (a Answer) Event(client consensus.NodeID, seq, index uint32) linearizability.Event {
-	e := linearizability.Event{Kind: linearizability.Answer, Client: client, Seq: seq, Index: index, Text: a.Result}
+// Event returns the event with which the response ends a request in a history.
+func (a Response) Event(client consensus.NodeID, seq, index uint32) linearizability.Event {
+	e := linearizability.Event{Kind: linearizability.Response, Client: client, Seq: seq, Index: index, Text: a.Result}
 	if a.Refused {
 		e.Kind = linearizability.Refuse
 	} else if a.Unknown {
@@ -167,17 +168,17 @@ func (a Answer) Event(client consensus.NodeID, seq, index uint32) linearizabilit
 	return e
 }
 
-// checkAnswers looks for the first answer that is not linearizable.
-func (b *builder) checkAnswers() {
+// checkResponses looks for the first response that is not linearizable.
+func (b *builder) checkResponses() {
 	table := &b.clients
-	if table.answerChecker == nil || b.invariants.firstViolations[linearizableName] != nil {
+	if table.responseChecker == nil || b.invariants.firstViolations[linearizableName] != nil {
 		return
 	}
-	table.answerChecker.CheckPending()
-	if len(table.answerChecker.Anomalies) > 0 {
-		wrong := table.endedRequests[table.answerChecker.Anomalies[0].AnswerEvent]
+	table.responseChecker.CheckPending()
+	if len(table.responseChecker.Anomalies) > 0 {
+		wrong := table.endedRequests[table.responseChecker.Anomalies[0].ResponseEvent]
 		explanation := phrase.Format("{1} asked “{2}” and got “{3}”. No order of the requests explains that.",
-			shownName(wrong.name, "C"), wrong.command, wrong.answer.Result)
+			shownName(wrong.name, "C"), wrong.command, wrong.response.Result)
 		b.invariants.firstViolations[linearizableName] = &violation{wrong.endedAt, []string{explanation}}
 	}
 }

@@ -28,7 +28,7 @@ func TestARequestEndsOnce(t *testing.T) {
 			switch e.Kind {
 			case trace.Invoke:
 				all = append(all, fmt.Sprintf("%v asks %d %s;", e.Node, e.B, s.texts[e.D]))
-			case trace.Answer:
+			case trace.Response:
 				all = append(all, fmt.Sprintf("%v gets %d %s;", e.Node, e.B, s.texts[e.D]))
 			case trace.GiveUp:
 				all = append(all, fmt.Sprintf("%v gives up %d, unknown %t;", e.Node, e.B, e.A == 1))
@@ -43,14 +43,14 @@ func TestARequestEndsOnce(t *testing.T) {
 }
 
 // A history with a gap could look wrong although it is right.
-func TestAnswersAreJudgedOnlyIfAllRequestsAreKnown(t *testing.T) {
+func TestResponsesAreJudgedOnlyIfAllRequestsAreKnown(t *testing.T) {
 	ask := func(client, command string) Record { return Record{Node: client, Request: &Request{Command: command}} }
-	answer := func(client, result string) Record { return Record{Node: client, Answer: &Answer{Result: result}} }
+	response := func(client, result string) Record { return Record{Node: client, Response: &Response{Result: result}} }
 	var full []Record
 	for i := range consensus.ClientsMax {
 		full = append(full, ask(fmt.Sprint(i), "get y"))
 	}
-	write := []Record{ask("late", "set x 1"), answer("late", "ok")}
+	write := []Record{ask("late", "set x 1"), response("late", "ok")}
 	const wrong = "C0 asked “get x” and got “2”. No order of the requests explains that."
 	for _, c := range []struct {
 		machine  string
@@ -61,11 +61,11 @@ func TestAnswersAreJudgedOnlyIfAllRequestsAreKnown(t *testing.T) {
 		{"", write, "the trace names no state machine", 2},
 		{"kv", []Record{ask("late", "set x "+strings.Repeat("1", textCharsMax-6))}, wrong, 2},
 		{"kv", []Record{ask("late", "set x "+strings.Repeat("1", textCharsMax-5))}, "a command or a result is too long, or has control characters", 2},
-		{"kv", slices.Concat(full, []Record{answer("5", "")}, write), "", consensus.ClientsMax + 2},
+		{"kv", slices.Concat(full, []Record{response("5", "")}, write), "", consensus.ClientsMax + 2},
 		{"kv", slices.Concat(full, write), "there are too many requests", consensus.ClientsMax + 1},
 	} {
 		about := Record{About: &About{Nodes: []string{"a"}, Machine: c.machine}}
-		s := read(t, Options{}, lines(slices.Concat([]Record{about}, c.records, []Record{ask("0", "get x"), answer("0", "2")})...))
+		s := read(t, Options{}, lines(slices.Concat([]Record{about}, c.records, []Record{ask("0", "get x"), response("0", "2")})...))
 		check := s.source.Checks[len(s.source.Checks)-1]
 		got := phrase.English(check.SkipReason)
 		if c.want == wrong {
@@ -77,15 +77,15 @@ func TestAnswersAreJudgedOnlyIfAllRequestsAreKnown(t *testing.T) {
 	}
 }
 
-// A client that appears when all places have a name takes the place of an idle one, and its answers count.
-func TestTheAnswersOfALateClientAreJudged(t *testing.T) {
+// A client that appears when all places have a name takes the place of an idle one, and its responses count.
+func TestTheResponsesOfALateClientAreJudged(t *testing.T) {
 	for result, isWrong := range map[string]bool{"1": false, "2": true} {
 		records := []Record{{About: &About{Nodes: []string{"a"}, Machine: "kv"}}}
 		for i := range consensus.ClientsMax {
 			client := fmt.Sprint(i)
-			records = append(records, Record{Node: client, Request: &Request{Command: "set x 1"}}, Record{Node: client, Answer: &Answer{Result: "ok"}})
+			records = append(records, Record{Node: client, Request: &Request{Command: "set x 1"}}, Record{Node: client, Response: &Response{Result: "ok"}})
 		}
-		records = append(records, Record{Node: "late", Request: &Request{Command: "get x"}}, Record{Node: "late", Answer: &Answer{Result: result}})
+		records = append(records, Record{Node: "late", Request: &Request{Command: "get x"}}, Record{Node: "late", Response: &Response{Result: result}})
 		if broken := read(t, Options{}, lines(records...)).broken()[linearizableName]; (broken != nil) != isWrong {
 			t.Errorf("the late client reads %s: %q", result, broken)
 		}

@@ -22,7 +22,7 @@ var journalFirstLine = regexp.MustCompile(`^\s*\{[^\n]*"kind"\s*:\s*"begin"`)
 
 func isJournal(head []byte) bool { return journalFirstLine.Match(head) }
 
-// readJournal is Read for a journal. If the journal is incomplete or was changed, it marks the source as foreign and
+// readJournal is Read for a journal. If the journal is incomplete or was changed, it marks the source as imported and
 // checks the invariants itself.
 func readJournal(r io.Reader, show func(frame.Frame)) (source frame.Source, err error) {
 	text, err := readJournalText(r)
@@ -48,7 +48,7 @@ func readJournal(r io.Reader, show func(frame.Frame)) (source frame.Source, err 
 	source = frame.Source{Format: "journal", Title: script.Title, HasRoles: true, Done: true, PercentRead: 100}
 	events := parsed.Log.Events(0, parsed.Log.Len())
 	if parsed.Check() != nil {
-		source.Foreign = true
+		source.Imported = true
 		source.Missing = []string{
 			phrase.Format("The journal has no digest that fits its events. So it was written or changed outside Parley."),
 		}

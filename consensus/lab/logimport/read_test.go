@@ -157,7 +157,7 @@ func TestTheOrderOfRecords(t *testing.T) {
 }
 
 func TestWhatIsMissingIsSaid(t *testing.T) {
-	records := storm(t, 0)
+	records := faultyRun(t, 0)
 	for flaw, want := range map[string]string{
 		"lacks a node": "no records of srv-2", "lacks logs": "the trace has no logs", "lacks terms": "the trace has no terms",
 		"lacks times": "has no times", "has only lengths": "only the lengths", "has skewed clocks": "clocks of the nodes differ",
@@ -172,7 +172,7 @@ func TestWhatIsMissingIsSaid(t *testing.T) {
 	}
 }
 
-func TestAnswersAreJudged(t *testing.T) {
+func TestResponsesAreJudged(t *testing.T) {
 	const file = `{"about":{"machine":"kv","nodes":["a"]}}
 {"node":"ann","request":{"to":"a","command":"set x 1"}}
 {"node":"ann","answer":{%s}}
@@ -229,12 +229,12 @@ const handWritten = `{"kind":"begin","version":1,"engine":"raft","epoch":1,"scri
 
 func TestAJournalWithoutADigestIsForeignAndJudged(t *testing.T) {
 	s := read(t, Options{}, handWritten)
-	if !s.source.Foreign || s.broken()[electionSafety] == nil || s.count(trace.Violation) != 1 || s.count(trace.Boot) != 3 {
+	if !s.source.Imported || s.broken()[electionSafety] == nil || s.count(trace.Violation) != 1 || s.count(trace.Boot) != 3 {
 		t.Errorf("%+v\n%+v", s.source, s.events)
 	}
 }
 
-func TestAJournalOfOwnEnginesNeedsNoFile(t *testing.T) {
+func TestAJournalOfPluginsNeedsNoFile(t *testing.T) {
 	const journal = `{"kind":"begin","version":1,"engine":"own","epoch":1,"script":"engine own 0123456789abcdef\nnodes 3\n"}
 {"kind":"boot","event":0,"time":0,"node":"N1","disk":"new","bytes":0}
 `
@@ -427,7 +427,7 @@ func TestALaterPartBeginsWithTheStateSoFar(t *testing.T) {
 	whole := read(t, Options{}, file)
 	for from, want := range map[consensus.Duration]consensus.Duration{5 * consensus.Second: 5 * consensus.Second, 60 * consensus.Second: 8 * consensus.Second} {
 		s := read(t, Options{From: from}, file)
-		if got := s.nodesAt(0); got != whole.nodesAt(want) || s.source.From != want || s.count(trace.Partition) != 2 || s.count(trace.Answer) != 0 {
+		if got := s.nodesAt(0); got != whole.nodesAt(want) || s.source.From != want || s.count(trace.Partition) != 2 || s.count(trace.Response) != 0 {
 			t.Errorf("the part from %v begins at %v with\n%s%+v", from, s.source.From, got, s.events)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 type Record struct {
 	// Time is the time on the node's clock, or zero if it is unknown.
 	Time time.Time `json:"time,omitzero"`
-	// Node is the name of the node, in any form. It is the name of a client if the record has Request or Answer.
+	// Node is the name of the node, in any form. It is the name of a client if the record has Request or Response.
 	Node string `json:"node,omitempty"`
 
 	// About describes the whole trace. It belongs in the first record.
@@ -54,8 +54,8 @@ type Record struct {
 	Crash bool `json:"crash,omitempty"`
 
 	// A client has one request at a time. A new request ends the previous one with an unknown result.
-	Request *Request `json:"request,omitempty"`
-	Answer  *Answer  `json:"answer,omitempty"`
+	Request  *Request  `json:"request,omitempty"`
+	Response *Response `json:"answer,omitempty"`
 }
 
 // The values of Record.Role.
@@ -78,7 +78,7 @@ type About struct {
 	// and count in no majority.
 	Services []string `json:"services,omitempty"`
 	// Machine names the state machine of Parley whose commands and results the clients use, such as "kv". If it is
-	// set, their answers are checked.
+	// set, their responses are checked.
 	Machine string `json:"machine,omitempty"`
 	// Guessed is true if roles, terms and logs are guesses. They are drawn, but not checked.
 	Guessed bool `json:"guessed,omitempty"`
@@ -133,8 +133,8 @@ type Request struct {
 	Command string `json:"command"`
 }
 
-// Answer ends the request of a client.
-type Answer struct {
+// Response ends the request of a client.
+type Response struct {
 	From   string `json:"from,omitempty"` // the node that has answered; "": the one that was asked
 	Result string `json:"result,omitempty"`
 	// Unknown is true if the client has no result. The command may or may not have been carried out.

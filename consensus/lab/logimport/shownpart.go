@@ -133,7 +133,7 @@ func (b *builder) openedFrame() frame.Opened {
 	if b.clients.machine != nil && b.part.startTime == 0 { // The page checks answers only if it sees them from the start.
 		opened.Machine = *b.clients.machine
 	} else if b.clients.machine != nil { // the page only translates them
-		opened.Machine.Answers = b.clients.machine.Answers
+		opened.Machine.Responses = b.clients.machine.Responses
 	}
 	return opened
 }

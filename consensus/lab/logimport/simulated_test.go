@@ -65,8 +65,8 @@ func simulate(t testing.TB, script scenario.Script, until consensus.Time) (recor
 	return records, broken
 }
 
-// storm returns a run in which leaders are cut off and crash while clients write.
-func storm(t testing.TB, seed uint64) []Record {
+// faultyRun returns a run in which leaders are cut off and crash while clients write.
+func faultyRun(t testing.TB, seed uint64) []Record {
 	text := fmt.Sprintf("nodes 5\nclients 3\nseed %d\npace 40/s loss 5%%\n", seed)
 	for i := range uint64(8) {
 		at, r := 500+500*i, consensus.Mix(seed*100+i)
@@ -156,7 +156,7 @@ func TestFlawsOfATraceRaiseNoAlarm(t *testing.T) {
 		seeds = 1
 	}
 	for seed := range seeds {
-		records := storm(t, seed)
+		records := faultyRun(t, seed)
 		for name, flaw := range flaws {
 			if broken := read(t, Options{}, lines(flaw(records)...)).broken(); broken != nil {
 				t.Errorf("seed %d, a trace that %s: %v", seed, name, broken)
@@ -191,7 +191,7 @@ func TestTheRecordsOfABrokenRunBreakTheSameInvariant(t *testing.T) {
 }
 
 func TestAPartBeginsWithTheRightState(t *testing.T) {
-	file := lines(storm(t, 1)...)
+	file := lines(faultyRun(t, 1)...)
 	whole := read(t, Options{}, file)
 	for from := consensus.Time(0); from < 5*consensus.Second; from += 650 * consensus.Millisecond {
 		part := read(t, Options{From: from}, file)
@@ -205,7 +205,7 @@ func TestAPartBeginsWithTheRightState(t *testing.T) {
 
 // Without IDs, equal heartbeats must be told apart by their times.
 func TestLostMessagesAreFoundWithoutIDs(t *testing.T) {
-	records := storm(t, 2)
+	records := faultyRun(t, 2)
 	want := read(t, Options{}, lines(records...)).count(trace.Loss)
 	for _, r := range records {
 		for _, m := range []*Message{r.Sent, r.Received} {

@@ -98,18 +98,18 @@ func (b *builder) verdicts() (checks []frame.Check) {
 	noEntryTerms := reasonUnless(b.has.entryTerms, phrase.Format("the trace has no terms of entries"))
 	noTerms = cmp.Or(noTerms, reasonUnless(!b.about.Guessed, phrase.Format("roles and logs are only guessed")))
 	clients := &b.clients
-	noAnswers := cmp.Or(
+	noResponses := cmp.Or(
 		reasonUnless(clients.requestCount > 0, phrase.Format("the trace has no requests of clients")),
-		reasonUnless(clients.answerChecker != nil, phrase.Format("the trace names no state machine")),
+		reasonUnless(clients.responseChecker != nil, phrase.Format("the trace names no state machine")),
 		reasonUnless(!clients.hasClippedText, phrase.Format("a command or a result is too long, or has control characters")),
-		reasonUnless(clients.isChecking() && !clients.answerChecker.GaveUp, phrase.Format("there are too many requests")))
+		reasonUnless(clients.isChecking() && !clients.responseChecker.GaveUp, phrase.Format("there are too many requests")))
 	for _, check := range []frame.Check{
 		{Name: electionSafety, SkipReason: cmp.Or(noRoles, noTerms)},
 		{Name: leaderAppendOnly, SkipReason: cmp.Or(noLogs, noRoles, noTerms)},
 		{Name: logMatching, SkipReason: cmp.Or(noLogs, noTerms, noEntryTerms)},
 		{Name: leaderCompleteness, SkipReason: cmp.Or(noLogs, noRoles, noTerms, noCommits)},
 		{Name: stateMachineSafety, SkipReason: cmp.Or(noLogs, noTerms, noEntryTerms, noCommits)},
-		{Name: linearizableName, SkipReason: noAnswers},
+		{Name: linearizableName, SkipReason: noResponses},
 	} {
 		if firstViolation := b.invariants.firstViolations[check.Name]; firstViolation != nil {
 			check.SkipReason, check.ViolatedAt, check.Violation = "", firstViolation.brokenAt, firstViolation.sentences

@@ -7,8 +7,8 @@ import (
 	"parley/consensus/sim/scenario"
 )
 
-// BenchmarkExplore looks at the states of three nodes that run Raft.
-func BenchmarkExplore(b *testing.B) {
+// BenchmarkChecker looks at the states of three nodes that run Raft.
+func BenchmarkChecker(b *testing.B) {
 	s := scenario.Defaults()
 	s.Nodes = 3
 	states := 0

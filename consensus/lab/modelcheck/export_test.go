@@ -1,6 +1,6 @@
 package modelcheck
 
 // BrokenInvariant returns the ID of the invariant that breaks.
-func (w *Way) BrokenInvariant() string {
+func (w *Schedule) BrokenInvariant() string {
 	return w.config.Algorithm.Protocol.Invariants[w.brokenInvariant-1].ID
 }

@@ -11,7 +11,7 @@ import (
 // same fingerprint behave in the same way.
 //
 // It reads the fields of the engine by reflection, so no engine needs code for it, and no field can be forgotten. The
-// exploration has no time. So the hash leaves out times, and the random generator, which only chooses times. The engine
+// model check has no time. So the hash leaves out times, and the random generator, which only chooses times. The engine
 // must be a fresh clone: engines record which memory they share with clones, and that record must not affect the hash.
 func fingerprint(e consensus.Engine) uint64 { return hashValue(tagEngine, reflect.ValueOf(e)) }
 

@@ -18,7 +18,7 @@ type node struct {
 	runningTimers uint8 // a bit for each TimerID
 }
 
-// nodeRunner applies moves to nodes. Both Explorer and Walker use it.
+// nodeRunner applies moves to nodes. Both Checker and Walker use it.
 type nodeRunner struct {
 	config         sim.Config
 	settings       consensus.Settings
@@ -122,7 +122,7 @@ func eventOf(id consensus.NodeID, note *consensus.Note) trace.Event {
 }
 
 // nthRequest returns the n-th request of the clients, from 0. The first ones come from different clients, so that
-// none has to wait for an answer.
+// none has to wait for a response.
 func nthRequest(info *consensus.MachineInfo, n int) consensus.Request {
 	req := consensus.Request{Client: consensus.Client(n%consensus.ClientsMax + 1), Seq: uint32(n/consensus.ClientsMax + 1)}
 	req.Command = []byte(info.ExampleWrite(uint32(n+1), req.Client))

@@ -44,7 +44,7 @@ func DrawOperations(rand *consensus.Rand, p *consensus.Protocol, kinds []uint8, 
 	return list
 }
 
-// allOperations returns the requests that an Explorer tries: each kind of operation for each node, and for each pair of
+// allOperations returns the requests that a Checker tries: each kind of operation for each node, and for each pair of
 // nodes.
 func allOperations(p *consensus.Protocol, kinds []uint8, nodeCount int) (lists [][]consensus.Operation) {
 	for _, kind := range kinds {

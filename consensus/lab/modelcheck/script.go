@@ -11,8 +11,8 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// The times in the script of a way (a sequence of moves). To lose a message, its link is cut one tick before it is sent.
-// A cut stops only messages that are less than halfway, and movePause ensures that earlier messages are further.
+// The times in the script of a schedule (a sequence of moves). To lose a message, its link is cut one tick before it is
+// sent. A cut stops only messages that are less than halfway, and movePause ensures that earlier messages are further.
 const (
 	messageLatency = 10 * consensus.Millisecond
 	movePause      = 6 * consensus.Millisecond // the time between two moves of a node
@@ -22,8 +22,8 @@ const (
 // TimelessSetup returns a setup in which nothing happens by itself: timers are long, and clients wait. So the
 // actions of a script decide everything.
 func TimelessSetup(s scenario.Setup, p *consensus.Protocol) scenario.Setup {
-	s.Dials = scenario.Defaults().Dials
-	d := &s.Dials
+	s.Parameters = scenario.Defaults().Parameters
+	d := &s.Parameters
 	d[scenario.Latency] = int64(messageLatency)
 	d[scenario.Patience] = int64(scenario.PatienceMax)
 	d[scenario.Jitter], d[scenario.DiskTime], d[scenario.Pace] = 0, 0, 0
@@ -57,7 +57,7 @@ type Move struct {
 	messageKind consensus.MessageKind
 }
 
-// sentMessage is a message that was sent on a way.
+// sentMessage is a message that was sent on a schedule.
 type sentMessage struct {
 	from, to     consensus.NodeID
 	sentAt       consensus.Time
@@ -75,7 +75,7 @@ func (m *sentMessage) halfwayTime() consensus.Time { return m.sentAt + (m.arrive
 func scriptOf(config sim.Config, moves []Move, hasAsyncWrites bool) (scenario.Script, error) {
 	script := scenario.Script{Setup: TimelessSetup(config.Setup, config.Algorithm.Protocol)}
 	if hasAsyncWrites {
-		script.Setup.Dials[scenario.DiskTime] = int64(scenario.LatencyMax)
+		script.Setup.Parameters[scenario.DiskTime] = int64(scenario.LatencyMax)
 	}
 	script.Setup.Clients = 0
 	messages, err := addMoveActions(&script, config, moves)

@@ -8,8 +8,8 @@ import (
 	"parley/consensus/sim/scenario"
 )
 
-// A Walker tries random ways (sequences of moves) through the states of a cluster. It gets much deeper than an
-// Explorer. It acts like a hostile network that chooses each next event. Make one with NewWalker.
+// A Walker tries random schedules (sequences of moves) through the states of a cluster. It gets much deeper than a
+// Checker. It acts like a hostile network that chooses each next event. Make one with NewWalker.
 type Walker struct {
 	WalkCount, MoveCount int // so far; a walk is one call of Next
 
@@ -29,20 +29,20 @@ type checkpoints struct {
 const (
 	movesPerWalk      = 1600 // roughly
 	walksPerReset     = 30   // the checkpoints are dropped this often, because they become similar
-	requestsMax       = 16   // on one way
+	requestsMax       = 16   // on one schedule
 	checkpointsMax    = 64   // in each list
-	extensionMovesMin = 25   // a way is extended by about 1, 2 or 4 times this number of moves
+	extensionMovesMin = 25   // a schedule is extended by about 1, 2 or 4 times this number of moves
 	episodeMovesMax   = 64
 )
 
-// NewWalker returns a Walker whose ways follow from the seed.
+// NewWalker returns a Walker whose schedules follow from the seed.
 func NewWalker(seed uint64) *Walker {
 	return &Walker{rand: consensus.Rand(seed)}
 }
 
-// Next tries some ways, from the beginning with this setup or from a checkpoint of an earlier way. It returns the
+// Next tries some schedules, from the beginning with this setup or from a checkpoint of an earlier schedule. It returns the
 // first one on which an invariant breaks, otherwise nil.
-func (w *Walker) Next(setup scenario.Setup) (*Way, error) {
+func (w *Walker) Next(setup scenario.Setup) (*Schedule, error) {
 	w.WalkCount++
 	if w.seenOutcomes == nil || w.WalkCount%walksPerReset == 0 {
 		w.checkpoints = checkpoints{seenOutcomes: map[outcomeSets]bool{}}
@@ -53,18 +53,18 @@ func (w *Walker) Next(setup scenario.Setup) (*Way, error) {
 			return nil, err
 		}
 		startLen := len(c.moves)
-		w.extendWay(c)
+		w.extendSchedule(c)
 		movesMade += len(c.moves) - startLen
 		w.MoveCount += len(c.moves) - startLen
 		if c.brokenInvariant != 0 {
-			return &Way{cluster: c}, nil
+			return &Schedule{cluster: c}, nil
 		}
 	}
 	return nil, nil
 }
 
-// extendWay runs episodes until the way is longer by a random number of moves, or an invariant breaks.
-func (w *Walker) extendWay(c *cluster) {
+// extendSchedule runs episodes until the schedule is longer by a random number of moves, or an invariant breaks.
+func (w *Walker) extendSchedule(c *cluster) {
 	endLen := len(c.moves) + extensionMovesMin<<w.rand.Below(3)
 	lossyQuarters := w.rand.Below(3) // none, a quarter or half of the episodes end with a loss of messages
 	for len(c.moves) < endLen && c.brokenInvariant == 0 {
@@ -76,7 +76,7 @@ func (w *Walker) extendWay(c *cluster) {
 // oneIn returns true with probability 1/n.
 func (w *Walker) oneIn(n int64) bool { return w.rand.Below(n) == 0 }
 
-// drawStart returns the cluster at which a way starts: a copy of a checkpoint, or a new cluster.
+// drawStart returns the cluster at which a schedule starts: a copy of a checkpoint, or a new cluster.
 func (w *Walker) drawStart(setup scenario.Setup) (*cluster, error) {
 	// Each entry is equally likely. nil means a new cluster.
 	lists := [...][]*cluster{nil, w.withNewOutcomes, w.afterDisabledRule, w.afterOlderEntry, w.afterOlderEntry}
@@ -85,7 +85,7 @@ func (w *Walker) drawStart(setup scenario.Setup) (*cluster, error) {
 		return newCluster(setup)
 	}
 	a, b := list[w.rand.Below(int64(len(list)))], list[w.rand.Below(int64(len(list)))]
-	if len(b.moves) < len(a.moves) { // Prefer the shorter way, because people will read the result.
+	if len(b.moves) < len(a.moves) { // Prefer the shorter schedule, because people will read the result.
 		a = b
 	}
 	c := a.clone()

@@ -30,13 +30,13 @@ var Measures = []*Measure{
 	{"split-votes", "Split votes", "%", (*run).splitVotePercent},
 	{"election-bytes", "Bytes in elections", "", (*run).electionBytes},
 	{"commit", "Time to commit", "ms", func(r *run, w window) Point { return r.waitPercentile(w, trace.Apply, 50) }},
-	{"latency", "Time to the answer", "ms", func(r *run, w window) Point { return r.waitPercentile(w, trace.Answer, 50) }},
-	{"tail", "Time to the answer, 99th percentile", "ms", func(r *run, w window) Point { return r.waitPercentile(w, trace.Answer, 99) }},
+	{"latency", "Time to the answer", "ms", func(r *run, w window) Point { return r.waitPercentile(w, trace.Response, 50) }},
+	{"tail", "Time to the answer, 99th percentile", "ms", func(r *run, w window) Point { return r.waitPercentile(w, trace.Response, 99) }},
 	{"outage", "Longest time without an answer", "ms", (*run).longestOutage},
 	{"progress", "Runs that go on", "%", (*run).progressPercent},
 	{"answered", "Requests answered", "%", (*run).answeredPercent},
 	{"throughput", "Throughput", "/s", (*run).throughput},
-	{"messages", "Messages for an entry", "", (*run).messagesPerAnswer},
+	{"messages", "Messages for an entry", "", (*run).messagesPerResponse},
 }
 
 func findMeasure(name string) (*Measure, error) {
@@ -74,7 +74,7 @@ func (r *run) countEvents(w window, matches func(*trace.Event) bool) (count int6
 	return count, firstAt
 }
 
-func isAnswer(e *trace.Event) bool { return e.Kind == trace.Answer }
+func isResponse(e *trace.Event) bool { return e.Kind == trace.Response }
 
 func isSentBetweenNodes(e *trace.Event) bool {
 	return e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode()
@@ -206,7 +206,7 @@ func (r *run) waitPercentile(w window, endKind trace.Kind, percent int) Point {
 	return waits[Rank(len(waits), percent)]
 }
 
-// requestWaits returns the time from each request of the window to its first event of endKind, which is Apply or Answer.
+// requestWaits returns the time from each request of the window to its first event of endKind, which is Apply or Response.
 // It leaves out requests that have no such event before the run ends.
 func (r *run) requestWaits(w window, endKind trace.Kind) (waits []Point) {
 	var openRequests [consensus.ClientsMax]*trace.Event // by client: its Invoke
@@ -234,7 +234,8 @@ func (r *run) requestWaits(w window, endKind trace.Kind) (waits []Point) {
 // Rank returns the index of a percentile among n sorted values, by the nearest-rank method. percent is from 0 to 100.
 func Rank(n, percent int) int { return max((n*percent+99)/100-1, 0) }
 
-// longestOutage returns the longest time between two answers. It is Never if the second half of the window has no answer.
+// longestOutage returns the longest time between two responses. It is Never if the second half of the window has no
+// response.
 func (r *run) longestOutage(w window) Point {
 	longest, gapStart := Point{At: w.from}, w.from
 	endGap := func(t consensus.Time) {
@@ -244,7 +245,7 @@ func (r *run) longestOutage(w window) Point {
 		gapStart = t
 	}
 	for _, e := range r.eventsIn(w) {
-		if isAnswer(&e) {
+		if isResponse(&e) {
 			endGap(e.T)
 		}
 	}
@@ -255,7 +256,7 @@ func (r *run) longestOutage(w window) Point {
 	return longest
 }
 
-// progressPercent is 100% if the second half of the window has an answer, and otherwise 0%.
+// progressPercent is 100% if the second half of the window has a response, and otherwise 0%.
 func (r *run) progressPercent(w window) Point {
 	p := r.longestOutage(w)
 	if p.Value == Never {
@@ -264,29 +265,29 @@ func (r *run) progressPercent(w window) Point {
 	return Point{100 * One, p.At}
 }
 
-// answeredPercent returns the answers as a share of the requests that the load should have made. The load may have made
+// answeredPercent returns the responses as a share of the requests that the load should have made. The load may have made
 // fewer, because it waits while all clients are busy.
 func (r *run) answeredPercent(w window) Point {
-	answers, _ := r.countEvents(w, isAnswer)
+	responses, _ := r.countEvents(w, isResponse)
 	requestsMade, _ := r.countEvents(w, func(e *trace.Event) bool { return e.Kind == trace.Invoke && e.Node.IsClient() })
-	const pacePeriod = 1000 * int64(consensus.Second) // The dial Pace counts thousandths of a request per second.
-	requestsDue := mulDiv(r.script.Setup.Dials[scenario.Pace], int64(w.to-w.from), pacePeriod)
-	percent := mulDiv(answers, 100*One, max(requestsMade, requestsDue, 1))
+	const pacePeriod = 1000 * int64(consensus.Second) // The parameter Pace counts thousandths of a request per second.
+	requestsDue := mulDiv(r.script.Setup.Parameters[scenario.Pace], int64(w.to-w.from), pacePeriod)
+	percent := mulDiv(responses, 100*One, max(requestsMade, requestsDue, 1))
 	return Point{min(percent, 100*One), r.longestOutage(w).At}
 }
 
-// throughput returns the number of answers per second.
+// throughput returns the number of responses per second.
 func (r *run) throughput(w window) Point {
-	answers, firstAt := r.countEvents(w, isAnswer)
-	return Point{mulDiv(answers*One, int64(consensus.Second), int64(w.to-w.from)), firstAt}
+	responses, firstAt := r.countEvents(w, isResponse)
+	return Point{mulDiv(responses*One, int64(consensus.Second), int64(w.to-w.from)), firstAt}
 }
 
-// messagesPerAnswer divides the messages between nodes by the answered requests.
-func (r *run) messagesPerAnswer(w window) Point {
-	answers, firstAt := r.countEvents(w, isAnswer)
-	if answers == 0 {
+// messagesPerResponse divides the messages between nodes by the answered requests.
+func (r *run) messagesPerResponse(w window) Point {
+	responses, firstAt := r.countEvents(w, isResponse)
+	if responses == 0 {
 		return Point{Never, firstAt}
 	}
 	sent, _ := r.countEvents(w, isSentBetweenNodes)
-	return Point{sent * One / answers, firstAt}
+	return Point{sent * One / responses, firstAt}
 }

@@ -68,7 +68,7 @@ func TestLinesBecomeScripts(t *testing.T) {
 		}
 	}
 	other := scriptOf(t, s, s.RunNumber(1, 3))
-	if strings.Contains(script.String(), "n1 > n3 9ms") || other.Setup.Dials[scenario.LossRate] != 0 {
+	if strings.Contains(script.String(), "n1 > n3 9ms") || other.Setup.Parameters[scenario.LossRate] != 0 {
 		t.Errorf("a line counts where it should not:\n%s\n%s", script, other)
 	}
 	a, b := script.Actions[len(script.Actions)-1].At, other.Actions[len(other.Actions)-1].At

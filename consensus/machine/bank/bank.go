@@ -76,7 +76,7 @@ var info = consensus.MachineInfo{
 	Groups: []consensus.GroupInfo{
 		{Name: "accounts", Description: "what each account holds"}, {Name: "all", Description: "the sum of all accounts"},
 	},
-	Answers:      machine.CommonAnswers(),
+	Responses:    machine.CommonResponses(),
 	MemberWrites: []string{"open {name}", "transfer alice {name} 1"},
 	Load: []string{
 		"transfer {alice|bob} {carol|dave} {1|5|10}", "transfer {carol|dave} {alice|bob} {1|5|10}",
@@ -84,22 +84,22 @@ var info = consensus.MachineInfo{
 	},
 }
 
-// The formats of the answers.
+// The formats of the responses.
 var (
-	sameAccount   = info.Answers.Declare("the accounts must differ")
-	zeroAmount    = info.Answers.Declare("the amount must be at least 1")
-	accountExists = info.Answers.Declare("the account {1} exists already")
-	bankFull      = info.Answers.Declare("the bank is full: it has {1} accounts")
-	invalidStep   = info.Answers.Declare("a step is written NAME-AMOUNT, NAME+AMOUNT or NAME?, not {1}")
-	invalidAmount = info.Answers.Declare("the amount is not a whole number up to {1}: {2}")
-	unbalanced    = info.Answers.Declare("the steps add up to {1}, not to 0")
-	overdraft     = info.Answers.Declare("{1} has only {2}")
-	noAccount     = info.Answers.Declare("there is no account {1}")
+	sameAccount   = info.Responses.Declare("the accounts must differ")
+	zeroAmount    = info.Responses.Declare("the amount must be at least 1")
+	accountExists = info.Responses.Declare("the account {1} exists already")
+	bankFull      = info.Responses.Declare("the bank is full: it has {1} accounts")
+	invalidStep   = info.Responses.Declare("a step is written NAME-AMOUNT, NAME+AMOUNT or NAME?, not {1}")
+	invalidAmount = info.Responses.Declare("the amount is not a whole number up to {1}: {2}")
+	unbalanced    = info.Responses.Declare("the steps add up to {1}, not to 0")
+	overdraft     = info.Responses.Declare("{1} has only {2}")
+	noAccount     = info.Responses.Declare("there is no account {1}")
 )
 
 // Bank is the state of the database. Make one with New.
 type Bank struct {
-	machine.AnswerBuffer
+	machine.ResponseBuffer
 	Balances machine.Table[*int64] // by the name of the account
 }
 
@@ -217,15 +217,15 @@ func (b *Bank) commit(steps []step) []byte {
 			return b.Reply(overdraft, string(s.account), machine.FormatNumber(*balance))
 		}
 	}
-	answer := machine.OK
+	response := machine.OK
 	for _, s := range steps {
 		if s.isRead {
-			answer += " " + string(s.account) + "=" + machine.FormatNumber(*b.Balances.Get(s.account))
+			response += " " + string(s.account) + "=" + machine.FormatNumber(*b.Balances.Get(s.account))
 		} else {
 			*machine.Edit(&b.Balances, s.account) += s.delta
 		}
 	}
-	return b.Reply(answer)
+	return b.Reply(response)
 }
 
 // netChange returns how much the steps add to an account.

@@ -6,7 +6,7 @@ import (
 	"parley/consensus/machine/machinetest"
 )
 
-func TestAnswers(t *testing.T) {
+func TestResponses(t *testing.T) {
 	machinetest.Expect(t, New(), `
 		transfer alice bob 10 = ok
 		balance alice = 90

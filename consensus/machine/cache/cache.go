@@ -23,7 +23,7 @@ const (
 	ttlSecondsMax = 3600
 )
 
-// None is the answer for a key that the cache does not have. Like Redis, it gives no reason: the key may have expired,
+// None is the response for a key that the cache does not have. Like Redis, it gives no reason: the key may have expired,
 // may have been evicted, or may never have existed.
 const None = "(nil)"
 
@@ -74,21 +74,21 @@ var info = consensus.MachineInfo{
 		{Name: "keys", Description: "each key with its value, the last one used first"},
 		{Name: "expiry", Description: "the keys that will expire, with their time to live"},
 	},
-	Answers:      machine.CommonAnswers(),
+	Responses:    machine.CommonResponses(),
 	MemberWrites: []string{"SET {name} {n}"},
 	Load:         []string{"SET {a|b|c|d} {n} PX {500|1000}", "SET {a|b|c|d} {n}", "GET {a|b|c|d}", "INCR {hits|visits}"},
 }
 
-// The formats of the answers.
+// The formats of the responses.
 var (
-	twoTimesToLive = info.Answers.Declare("say EX or PX, not both")
-	zeroTimeToLive = info.Answers.Declare("the time to live must be at least 1")
-	notANumber     = info.Answers.Declare("the value is not a whole number, or too large: {1}")
+	twoTimesToLive = info.Responses.Declare("say EX or PX, not both")
+	zeroTimeToLive = info.Responses.Declare("the time to live must be at least 1")
+	notANumber     = info.Responses.Declare("the value is not a whole number, or too large: {1}")
 )
 
 // Cache is the state of the cache. The zero value is empty.
 type Cache struct {
-	machine.AnswerBuffer
+	machine.ResponseBuffer
 	machine.Leases
 	Items  []item // the most recently used first
 	shared bool   // Items is shared with a copy: copy it before the first write

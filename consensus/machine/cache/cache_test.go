@@ -7,7 +7,7 @@ import (
 	"parley/consensus/machine/machinetest"
 )
 
-func TestAnswers(t *testing.T) {
+func TestResponses(t *testing.T) {
 	machinetest.Expect(t, new(Cache), `
 		SET x 1 = ok
 		get x = 1
@@ -96,7 +96,7 @@ keys: a = 1
 expiry: a@1 = 3000 ms`)
 }
 
-// An own engine can pass any bytes to Load. To end a deadline without a key would panic.
+// A plugin can pass any bytes to Load. To end a deadline without a key would panic.
 func TestLoadRefusesADeadlineWithoutKey(t *testing.T) {
 	var invented Cache
 	invented.Pending = []consensus.Deadline{{ID: 1, Subject: "x"}}

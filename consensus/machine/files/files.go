@@ -85,7 +85,7 @@ var info = consensus.MachineInfo{
 		{Name: "chunks", Description: "the version of each chunk, and its primary"},
 		{Name: "expiry", Description: "the leases, with their time to live"},
 	},
-	Answers:      machine.CommonAnswers(),
+	Responses:    machine.CommonResponses(),
 	MemberWrites: []string{"create /{name}", "append /{name}"},
 	Load: []string{
 		"create /{a|b|c|d}", "append /{a|b}", "rename /c /d", "delete /{c|d}", "list /", "list /{a|b}",
@@ -97,21 +97,21 @@ var info = consensus.MachineInfo{
 	},
 }
 
-// The formats of the answers.
+// The formats of the responses.
 var (
-	invalidPath    = info.Answers.Declare("a path is written /folder/name")
-	noPath         = info.Answers.Declare("there is no {1}")
-	noFolder       = info.Answers.Declare("there is no folder {1}")
-	pathExists     = info.Answers.Declare("{1} exists already")
-	notEmpty       = info.Answers.Declare("{1} is not empty")
-	notAFile       = info.Answers.Declare("{1} is a folder")
-	fileFull       = info.Answers.Declare("{1} is full: it has {2} chunks")
-	tooManyFiles   = info.Answers.Declare("there are too many files: at most {1}")
-	moveIntoItself = info.Answers.Declare("a folder cannot move into itself")
-	pathTooLong    = info.Answers.Declare("a path would become too long: at most {1} bytes")
-	noChunk        = info.Answers.Declare("there is no chunk {1}")
-	leasedToOther  = info.Answers.Declare("{1} has the lease, with version {2}")
-	granted        = info.Answers.Declare("version {1}")
+	invalidPath    = info.Responses.Declare("a path is written /folder/name")
+	noPath         = info.Responses.Declare("there is no {1}")
+	noFolder       = info.Responses.Declare("there is no folder {1}")
+	pathExists     = info.Responses.Declare("{1} exists already")
+	notEmpty       = info.Responses.Declare("{1} is not empty")
+	notAFile       = info.Responses.Declare("{1} is a folder")
+	fileFull       = info.Responses.Declare("{1} is full: it has {2} chunks")
+	tooManyFiles   = info.Responses.Declare("there are too many files: at most {1}")
+	moveIntoItself = info.Responses.Declare("a folder cannot move into itself")
+	pathTooLong    = info.Responses.Declare("a path would become too long: at most {1} bytes")
+	noChunk        = info.Responses.Declare("there is no chunk {1}")
+	leasedToOther  = info.Responses.Declare("{1} has the lease, with version {2}")
+	granted        = info.Responses.Declare("version {1}")
 )
 
 // The formats of the values that Inspect returns.
@@ -123,7 +123,7 @@ var (
 
 // Files is the state of the master. The zero value is empty.
 type Files struct {
-	machine.AnswerBuffer
+	machine.ResponseBuffer
 	machine.Leases
 	Entries         machine.Table[*entry] // by path
 	Chunks          machine.Table[*chunk]

@@ -7,7 +7,7 @@ import (
 	"parley/consensus/machine/machinetest"
 )
 
-func TestAnswers(t *testing.T) {
+func TestResponses(t *testing.T) {
 	machinetest.Expect(t, new(Files), `
 		create /logs/web = there is no folder /logs
 		mkdir /logs = ok
@@ -116,7 +116,7 @@ chunks: chunk-2 = version 1, primary s1
 expiry: chunk-2@1 = 2000 ms`)
 }
 
-// An own engine can pass any bytes to Load.
+// A plugin can pass any bytes to Load.
 func TestLoadRefusesAnEmptyPath(t *testing.T) {
 	var invented Files
 	invented.Entries.Put(nil, new(entry))

@@ -16,7 +16,7 @@ const (
 	KeysMax = 4096
 )
 
-// OK is the answer to a command that has changed the store.
+// OK is the response to a command that has changed the store.
 const OK = machine.OK
 
 // Type returns the key-value machine.
@@ -60,26 +60,26 @@ var info = consensus.MachineInfo{
 		},
 	},
 	Groups:       []consensus.GroupInfo{{Description: "each key with its value"}},
-	Answers:      machine.CommonAnswers(),
+	Responses:    machine.CommonResponses(),
 	MemberWrites: []string{"set {name} {n}"},
 	Load:         []string{"get {a|b|c|d}", "set {a|b|c|d} {n}", "set {a|b|c|d} {n}"},
 }
 
-// The formats of the answers. A value is one word, so it is never mistaken for one of these.
+// The formats of the responses. A value is one word, so it is never mistaken for one of these.
 var (
-	NoKey      = info.Answers.Declare("no such key")
-	storeFull  = info.Answers.Declare("the store is full: it holds {1} keys")
-	notSwapped = info.Answers.Declare("not swapped: the value is {1}")
+	NoKey      = info.Responses.Declare("no such key")
+	storeFull  = info.Responses.Declare("the store is full: it holds {1} keys")
+	notSwapped = info.Responses.Declare("not swapped: the value is {1}")
 )
 
 // KV is a key-value machine. Keys and values are words: UTF-8 without spaces. The zero value is an
 // empty machine.
 type KV struct {
-	machine.AnswerBuffer
+	machine.ResponseBuffer
 	Pairs machine.Table[string]
 }
 
-// Apply executes one command and returns its answer, which is valid until the next Apply.
+// Apply executes one command and returns its response, which is valid until the next Apply.
 func (kv *KV) Apply(command []byte) []byte {
 	var c machine.Command
 	if problem := c.Parse(&info, command); problem != "" {

@@ -15,7 +15,7 @@ import (
 
 func TestKVCommands(t *testing.T) {
 	kv := &KV{}
-	for _, step := range []struct{ command, answer string }{
+	for _, step := range []struct{ command, response string }{
 		{"get x", "no such key"},
 		{"set x 1", "ok"},
 		{"get x", "1"},
@@ -45,8 +45,8 @@ func TestKVCommands(t *testing.T) {
 		{"set \xff x", "the key is not valid UTF-8 text"},
 		{"cas grün grüßgott \xff", "the value is not valid UTF-8 text"},
 	} {
-		if got := string(kv.Apply([]byte(step.command))); got != step.answer {
-			t.Errorf("%q was answered %q, want %q", step.command, got, step.answer)
+		if got := string(kv.Apply([]byte(step.command))); got != step.response {
+			t.Errorf("%q was answered %q, want %q", step.command, got, step.response)
 		}
 	}
 	if f := kv.Inspect(); !reflect.DeepEqual(f, []consensus.Field{{Name: "grün", Value: "grüßgott"}}) {
@@ -58,14 +58,14 @@ func TestKVIsBounded(t *testing.T) {
 	kv := &KV{}
 	for _, step := range []struct {
 		key, value int
-		answer     string
+		response   string
 	}{
 		{KeyMax, ValueMax, "ok"},
 		{KeyMax + 1, 1, "the key is too long: at most 64 bytes"},
 		{1, ValueMax + 1, "the value is too long: at most 256 bytes"},
 	} {
 		command := "set " + strings.Repeat("k", step.key) + " " + strings.Repeat("v", step.value)
-		if got := string(kv.Apply([]byte(command))); got != step.answer {
+		if got := string(kv.Apply([]byte(command))); got != step.response {
 			t.Errorf("a key of %d bytes and a value of %d were answered %q", step.key, step.value, got)
 		}
 	}

@@ -98,7 +98,7 @@ var info = consensus.MachineInfo{
 		{Name: "locks", Description: "who holds each lock, and its fencing token"},
 		{Name: "expiry", Description: "the sessions, with their time to live"},
 	},
-	Answers:      machine.CommonAnswers(),
+	Responses:    machine.CommonResponses(),
 	MemberWrites: []string{"session {name} for 60000", "lock {name} {name}"},
 	Load: []string{
 		"session {client} for {500|2000}", "lock {printer|disk} {client}", "unlock {printer|disk} {client}",
@@ -111,21 +111,21 @@ var info = consensus.MachineInfo{
 	},
 }
 
-// The formats of the answers.
+// The formats of the responses.
 var (
-	granted         = info.Answers.Declare("token {1}")
-	heldBy          = info.Answers.Declare("{1} holds it with token {2}")
-	notHolder       = info.Answers.Declare("{1} does not hold {2}")
-	wasFreed        = info.Answers.Declare("ok, {1} was freed")
-	noNode          = info.Answers.Declare("there is no {1}")
-	nodeExists      = info.Answers.Declare("{1} exists already")
-	notANode        = info.Answers.Declare("{1} is a lock: say unlock")
-	notALock        = info.Answers.Declare("{1} is a node, not a lock")
-	noSession       = info.Answers.Declare("there is no session {1}: it never started, or its time is over")
-	zeroTimeout     = info.Answers.Declare("a session must last for at least 1 ms")
-	tooManySessions = info.Answers.Declare("there are too many sessions: at most {1}")
-	tooManyWatches  = info.Answers.Declare("there are too many watches: at most {1}")
-	tooManyNodes    = info.Answers.Declare("there are too many nodes and locks: at most {1}")
+	granted         = info.Responses.Declare("token {1}")
+	heldBy          = info.Responses.Declare("{1} holds it with token {2}")
+	notHolder       = info.Responses.Declare("{1} does not hold {2}")
+	wasFreed        = info.Responses.Declare("ok, {1} was freed")
+	noNode          = info.Responses.Declare("there is no {1}")
+	nodeExists      = info.Responses.Declare("{1} exists already")
+	notANode        = info.Responses.Declare("{1} is a lock: say unlock")
+	notALock        = info.Responses.Declare("{1} is a node, not a lock")
+	noSession       = info.Responses.Declare("there is no session {1}: it never started, or its time is over")
+	zeroTimeout     = info.Responses.Declare("a session must last for at least 1 ms")
+	tooManySessions = info.Responses.Declare("there are too many sessions: at most {1}")
+	tooManyWatches  = info.Responses.Declare("there are too many watches: at most {1}")
+	tooManyNodes    = info.Responses.Declare("there are too many nodes and locks: at most {1}")
 )
 
 // The formats of the values that Inspect returns.
@@ -136,7 +136,7 @@ var (
 
 // Lock is the state of the service. The zero value is empty.
 type Lock struct {
-	machine.AnswerBuffer
+	machine.ResponseBuffer
 	machine.Leases
 	Sessions  machine.Table[*uint32] // the ID of each session's deadline, by name
 	Nodes     machine.Table[*node]
@@ -251,7 +251,7 @@ func (l *Lock) removeWatches(session string, all bool) (names []string) {
 	return names
 }
 
-// renewSession starts a session, or gives it a new deadline. The answer names the watched nodes that were freed.
+// renewSession starts a session, or gives it a new deadline. The response names the watched nodes that were freed.
 func (l *Lock) renewSession(c *machine.Command) []byte {
 	session := c.Words[0]
 	timeout := DefaultTimeout
@@ -269,7 +269,7 @@ func (l *Lock) renewSession(c *machine.Command) []byte {
 	}
 	*machine.Edit(&l.Sessions, session) = l.AddDeadline(string(session), timeout)
 	if freed := l.removeWatches(string(session), onlyTriggered); freed != nil {
-		return l.Reply(wasFreed, strings.Join(freed, " was freed, ")) // with several names, the answer has no translation
+		return l.Reply(wasFreed, strings.Join(freed, " was freed, ")) // with several names, the response has no translation
 	}
 	return l.Reply(machine.OK)
 }

@@ -6,7 +6,7 @@ import (
 	"parley/consensus/machine/machinetest"
 )
 
-func TestAnswers(t *testing.T) {
+func TestResponses(t *testing.T) {
 	machinetest.Expect(t, new(Lock), `
 		lock printer a = there is no session a: it never started, or its time is over
 		session a = ok

@@ -16,7 +16,7 @@ type T interface {
 }
 
 // Expect applies the commands of a transcript. Each line has the form "command = answer". A second machine,
-// which is replaced by its clone before each command, must give the same answers. No command may change
+// which is replaced by its clone before each command, must give the same responses. No command may change
 // an earlier clone. If the machine has a method Check, that must succeed after each command.
 func Expect(t T, m consensus.Machine, transcript string) {
 	t.Helper()

@@ -74,24 +74,24 @@ var info = consensus.MachineInfo{
 		{Name: "groups", Description: "what each group works on, and the next message it gets"},
 		{Name: "expiry", Description: "the deliveries that wait for an acknowledgement"},
 	},
-	Answers:      machine.CommonAnswers(),
+	Responses:    machine.CommonResponses(),
 	MemberWrites: []string{"produce {name} {n}"},
 	Load:         []string{"produce orders book-{n}", "fetch orders billing", "fetch orders billing", "ack orders billing"},
 }
 
-// The formats of the answers.
+// The formats of the responses.
 var (
-	noNewMessage  = info.Answers.Declare("no new message")
-	noTopic       = info.Answers.Declare("there is no topic {1}")
-	tooManyTopics = info.Answers.Declare("there are too many topics: at most {1}")
-	tooManyGroups = info.Answers.Declare("the topic has too many groups: at most {1}")
-	topicFull     = info.Answers.Declare("the topic is full: {1} messages wait for an acknowledgement")
-	noDelivery    = info.Answers.Declare("{1} works on no such message")
+	noNewMessage  = info.Responses.Declare("no new message")
+	noTopic       = info.Responses.Declare("there is no topic {1}")
+	tooManyTopics = info.Responses.Declare("there are too many topics: at most {1}")
+	tooManyGroups = info.Responses.Declare("the topic has too many groups: at most {1}")
+	topicFull     = info.Responses.Declare("the topic is full: {1} messages wait for an acknowledgement")
+	noDelivery    = info.Responses.Declare("{1} works on no such message")
 )
 
 // Queue is the state of the message queue. The zero value is empty.
 type Queue struct {
-	machine.AnswerBuffer
+	machine.ResponseBuffer
 	machine.Leases
 	Topics machine.Table[*topic]
 	owner  *ownerToken

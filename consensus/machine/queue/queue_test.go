@@ -7,7 +7,7 @@ import (
 	"parley/consensus/machine/machinetest"
 )
 
-func TestAnswers(t *testing.T) {
+func TestResponses(t *testing.T) {
 	machinetest.Expect(t, new(Queue), `
 		fetch orders billing = there is no topic orders
 		produce orders a book = 1
@@ -39,9 +39,9 @@ func TestManySmallGroupsCountAsWork(t *testing.T) {
 		}
 	}
 	q.TakeWork()
-	answer := string(q.Apply(fmt.Appendf(nil, "expire t%d/g%d@%d", TopicsMax-1, GroupsMax-1, TopicsMax*GroupsMax)))
-	if work := q.TakeWork(); answer != "ok" || work < TopicsMax*GroupsMax/32 {
-		t.Errorf("the answer is %q, and the work is %d", answer, work)
+	response := string(q.Apply(fmt.Appendf(nil, "expire t%d/g%d@%d", TopicsMax-1, GroupsMax-1, TopicsMax*GroupsMax)))
+	if work := q.TakeWork(); response != "ok" || work < TopicsMax*GroupsMax/32 {
+		t.Errorf("the answer is %q, and the work is %d", response, work)
 	}
 }
 

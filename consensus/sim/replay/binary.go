@@ -19,21 +19,21 @@ import (
 //
 // The head:
 //
-//	engine         text; for an own engine, the 8 bytes of its file's digest follow
+//	engine         text; for a plugin, the 8 bytes of its file's digest follow
 //	epochs         two numbers, of the engine and of the World
 //
 // The body:
 //
 //	fields         number: a bit for each field of the setup and the script that differs
 //	               from the defaults of the World's epoch (see fieldTitle and the
-//	               following), and from fieldDials on a bit for each dial
+//	               following), and from fieldParameters on a bit for each parameter
 //	their values   in the order of the bits
 //	end            a time
 //	actions        list: a byte for each, ten times the kind plus the unit of the time
 //	times          for each unit that occurs: noisy numbers (see codeNoisy), the distances
 //	               to the action before, in that unit
 //	messages       noisy numbers: the difference from the message before, zigzag
-//	nodes, peers, timers, dials, drifts, values, groups (see codeGroups) and texts, of the
+//	nodes, peers, timers, parameters, drifts, values, groups (see codeGroups) and texts, of the
 //	               kinds that have them; a text is how many bytes it has in common with
 //	               the last text of its kind, and the rest
 //	markers        list: the distance to the marker before, and the caption
@@ -71,7 +71,7 @@ const (
 	fieldOptions
 	fieldRulesOff
 	fieldDisks
-	fieldDials // the bit of dial 1; the other dials follow
+	fieldParameters // the bit of parameter 1; the other parameters follow
 )
 
 // encodeBinary returns the binary form of a valid recording.
@@ -166,7 +166,7 @@ func (b *bitString) readBits(n uint) (v uint64, ok bool) {
 
 func (r *Recording) codeHead(c *wire.Coder) {
 	c.Text(&r.Script.Setup.Engine, scenario.NameMax)
-	if r.Script.Setup.Engine == scenario.OwnEngine {
+	if r.Script.Setup.Engine == scenario.PluginEngine {
 		const digestBytes = 8
 		c.Fixed(&r.Script.Setup.File, digestBytes)
 	}
@@ -232,9 +232,9 @@ func (r *Recording) changedFields(defaults *scenario.Setup) (fields uint64) {
 			fields |= 1 << i
 		}
 	}
-	for d := 1; d < len(s.Dials); d++ {
-		if s.Dials[d] != defaults.Dials[d] {
-			fields |= fieldDials << (d - 1)
+	for d := 1; d < len(s.Parameters); d++ {
+		if s.Parameters[d] != defaults.Parameters[d] {
+			fields |= fieldParameters << (d - 1)
 		}
 	}
 	return fields
@@ -245,7 +245,7 @@ func (r *Recording) codeFields(c *wire.Coder, defaults *scenario.Setup) {
 	setup := &r.Script.Setup
 	fields := r.changedFields(defaults)
 	c.Uint64(&fields)
-	firstUnknownBit := uint64(fieldDials) << (len(setup.Dials) - 1) // the bit after that of the last dial
+	firstUnknownBit := uint64(fieldParameters) << (len(setup.Parameters) - 1) // the bit after that of the last parameter
 	if fields >= firstUnknownBit {
 		c.Fail("it has an unknown field")
 	}
@@ -254,7 +254,7 @@ func (r *Recording) codeFields(c *wire.Coder, defaults *scenario.Setup) {
 		setup.Nodes = defaults.Nodes
 		setup.Clients = defaults.Clients
 		setup.Seed = defaults.Seed
-		setup.Dials = defaults.Dials
+		setup.Parameters = defaults.Parameters
 	}
 	has := func(bit uint64) bool { return fields&bit != 0 && c.Problem == "" }
 	if has(fieldTitle) {
@@ -287,9 +287,9 @@ func (r *Recording) codeFields(c *wire.Coder, defaults *scenario.Setup) {
 	if has(fieldDisks) {
 		codeDisks(c, setup)
 	}
-	for d := 1; d < len(setup.Dials); d++ {
-		if has(fieldDials << (d - 1)) {
-			codeValue(c, &setup.Dials[d])
+	for d := 1; d < len(setup.Parameters); d++ {
+		if has(fieldParameters << (d - 1)) {
+			codeValue(c, &setup.Parameters[d])
 		}
 	}
 }
@@ -370,7 +370,7 @@ func codeActionFields(c *coder, actions []scenario.Action, nodes int) {
 		scenario.FieldNode, scenario.FieldClient, scenario.FieldEndpoint, scenario.FieldNewNode, scenario.FieldLink)
 	codeColumn(func(a *scenario.Action) { c.Byte((*byte)(&a.Peer)) }, scenario.FieldVia, scenario.FieldLink)
 	codeColumn(func(a *scenario.Action) { c.Byte((*byte)(&a.Timer)) }, scenario.FieldTimer)
-	codeColumn(func(a *scenario.Action) { c.Byte((*byte)(&a.Dial)) }, scenario.FieldDial)
+	codeColumn(func(a *scenario.Action) { c.Byte((*byte)(&a.Parameter)) }, scenario.FieldParameter)
 	codeColumn(func(a *scenario.Action) {
 		drift := int64(a.Drift)
 		c.Int64(&drift)
@@ -380,7 +380,7 @@ func codeActionFields(c *coder, actions []scenario.Action, nodes int) {
 		}
 	}, scenario.FieldDrift)
 	codeColumn(func(a *scenario.Action) { codeValue(&c.Coder, &a.Value) },
-		scenario.FieldOptionValue, scenario.FieldDialValue, scenario.FieldDelay,
+		scenario.FieldOptionValue, scenario.FieldParameterValue, scenario.FieldDelay,
 		scenario.FieldPause, scenario.FieldOffset, scenario.FieldLie)
 	codeColumn(func(a *scenario.Action) { codeGroups(c, &a.Groups, nodes) }, scenario.FieldGroups, scenario.FieldAudience)
 	textBytes := 0 // a few bytes of the body can repeat a long text, so bodyBytesMax does not bound this

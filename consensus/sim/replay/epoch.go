@@ -8,12 +8,12 @@ import (
 
 // epochDefaults has the default setup for each epoch of the World, from 1. A recording contains only the differences
 // from it. Never change a row of a released version, because old links would change their meaning. A change of
-// scenario.Defaults needs no change here. A new epoch of the World gets a new row. A new dial is 0 in the older rows,
+// scenario.Defaults needs no change here. A new epoch of the World gets a new row. A new parameter is 0 in the older rows,
 // and 0 must then mean the old behaviour.
 var epochDefaults = [...]scenario.Setup{
 	{
 		Machine: "kv", Nodes: 5, Clients: 1, Seed: 1,
-		Dials: scenario.Dials{ // in nanoseconds; all other dials are 0
+		Parameters: scenario.Parameters{ // in nanoseconds; all other parameters are 0
 			scenario.Latency: 10_000_000, scenario.Jitter: 10_000_000, scenario.DiskTime: 200_000, scenario.Patience: 500_000_000,
 		},
 	},

@@ -56,7 +56,7 @@ func TestEveryFormReadsBack(t *testing.T) {
 // short is a recording with something in every field.
 func short() replay.Recording {
 	s := scenario.Defaults()
-	s.Seed, s.Nodes, s.Dials[scenario.LossRate] = 7, 3, 5000
+	s.Seed, s.Nodes, s.Parameters[scenario.LossRate] = 7, 3, 5000
 	s.Options = []scenario.Option{{Name: "heartbeat", Value: 50_000_000}}
 	s.RulesOff = []string{"raft.vote-once"}
 	s.Disks = map[consensus.NodeID][]byte{2: {1, 2, 3}}

@@ -62,7 +62,7 @@ func visit(seed uint64, actions int, unit consensus.Time) replay.Recording {
 			a.Kind, a.Node = scenario.Cut, node()
 			a.Peer = a.Node%5 + 1
 		case k < 19:
-			a.Kind, a.Dial, a.Value = scenario.SetDial, scenario.Latency, int64(5*consensus.Millisecond)*int64(1+r.IntN(10))
+			a.Kind, a.Parameter, a.Value = scenario.SetParameter, scenario.Latency, int64(5*consensus.Millisecond)*int64(1+r.IntN(10))
 		default:
 			a.Kind, a.Text = scenario.SwitchOff, "raft.vote-once"
 			if r.IntN(2) == 0 {

@@ -15,32 +15,32 @@ import (
 // actionTable gives the syntax of each kind of action: the first word after the time, and the fields that
 // follow. The parser, the printer, the validator and the binary encoding of recordings all use this table.
 var actionTable = [actionKindsEnd]struct {
-	word   string // "" for SetDial, whose line begins with the name of the dial
+	word   string // "" for SetParameter, whose line begins with the name of the parameter
 	fields []Field
 }{
-	Crash:     {"crash", []Field{FieldNode}},
-	Restart:   {"restart", []Field{FieldNode}},
-	Timeout:   {"timeout", []Field{FieldNode, FieldTimer}},
-	Request:   {"request", []Field{FieldClient, FieldVia, FieldCommand}},
-	Cut:       {"cut", []Field{FieldLink}},
-	Heal:      {"heal", []Field{FieldLink}},
-	Partition: {"partition", []Field{FieldGroups}},
-	Drop:      {"drop", []Field{FieldMessage}},
-	Copy:      {"copy", []Field{FieldMessage}},
-	Hold:      {"hold", []Field{FieldMessage, FieldDelay}},
-	SetDial:   {"", []Field{FieldDial, FieldLink, FieldDialValue}},
-	SetClock:  {"clock", []Field{FieldNode, FieldOffset, FieldDrift}},
-	SetOption: {"option", []Field{FieldOption, FieldOptionValue}},
-	SwitchOff: {"off", []Field{FieldRule}},
-	SwitchOn:  {"on", []Field{FieldRule}},
-	Pause:     {"pause", []Field{FieldEndpoint, FieldPause}},
-	Wake:      {"wake", []Field{FieldEndpoint}},
-	Lie:       {"lie", []Field{FieldMessage}},
-	Wipe:      {"wipe", []Field{FieldNode}},
-	Add:       {"add", []Field{FieldNewNode}},
-	Remove:    {"remove", []Field{FieldNode}},
-	Operate:   {"operator", []Field{FieldVia, FieldCommand}},
-	Liar:      {"lie", []Field{FieldNode, FieldLie, FieldAudience}}, // the same word as Lie; see parseAction
+	Crash:        {"crash", []Field{FieldNode}},
+	Restart:      {"restart", []Field{FieldNode}},
+	Timeout:      {"timeout", []Field{FieldNode, FieldTimer}},
+	Request:      {"request", []Field{FieldClient, FieldVia, FieldCommand}},
+	Cut:          {"cut", []Field{FieldLink}},
+	Heal:         {"heal", []Field{FieldLink}},
+	Partition:    {"partition", []Field{FieldGroups}},
+	Drop:         {"drop", []Field{FieldMessage}},
+	Copy:         {"copy", []Field{FieldMessage}},
+	Hold:         {"hold", []Field{FieldMessage, FieldDelay}},
+	SetParameter: {"", []Field{FieldParameter, FieldLink, FieldParameterValue}},
+	SetClock:     {"clock", []Field{FieldNode, FieldOffset, FieldDrift}},
+	SetOption:    {"option", []Field{FieldOption, FieldOptionValue}},
+	SwitchOff:    {"off", []Field{FieldRule}},
+	SwitchOn:     {"on", []Field{FieldRule}},
+	Pause:        {"pause", []Field{FieldEndpoint, FieldPause}},
+	Wake:         {"wake", []Field{FieldEndpoint}},
+	Lie:          {"lie", []Field{FieldMessage}},
+	Wipe:         {"wipe", []Field{FieldNode}},
+	Add:          {"add", []Field{FieldNewNode}},
+	Remove:       {"remove", []Field{FieldNode}},
+	Operate:      {"operator", []Field{FieldVia, FieldCommand}},
+	Byzantine:    {"lie", []Field{FieldNode, FieldLie, FieldAudience}}, // the same word as Lie; see parseAction
 }
 
 // Field is a part of an action's line. The comment of each constant says where an Action stores that part.
@@ -48,27 +48,27 @@ type Field uint8
 
 // The parts of lines.
 const (
-	FieldNode        Field = iota // Node, which is a node
-	FieldClient                   // Node, which is a client
-	FieldVia                      // Peer, a node or None
-	FieldLink                     // Node and Peer; for Heal and SetDial, see Action.AppliesEverywhere and Action.SetsNodeDial
-	FieldTimer                    // Timer
-	FieldMessage                  // Message; if that is 0, Text, Node and Peer
-	FieldGroups                   // Groups
-	FieldCommand                  // Text
-	FieldRule                     // Text
-	FieldOption                   // Text
-	FieldOptionValue              // Value
-	FieldDial                     // Dial
-	FieldDialValue                // Value
-	FieldDelay                    // Value, a Duration
-	FieldPause                    // Value, a Duration
-	FieldOffset                   // Value, a Duration
-	FieldDrift                    // Drift
-	FieldEndpoint                 // Node, which is a node or a client
-	FieldNewNode                  // Node, which does not exist yet
-	FieldLie                      // Value, a consensus.Lie
-	FieldAudience                 // Groups, at most one
+	FieldNode           Field = iota // Node, which is a node
+	FieldClient                      // Node, which is a client
+	FieldVia                         // Peer, a node or None
+	FieldLink                        // Node and Peer; for Heal and SetParameter, see Action.AppliesEverywhere and Action.SetsNodeParameter
+	FieldTimer                       // Timer
+	FieldMessage                     // Message; if that is 0, Text, Node and Peer
+	FieldGroups                      // Groups
+	FieldCommand                     // Text
+	FieldRule                        // Text
+	FieldOption                      // Text
+	FieldOptionValue                 // Value
+	FieldParameter                   // Parameter
+	FieldParameterValue              // Value
+	FieldDelay                       // Value, a Duration
+	FieldPause                       // Value, a Duration
+	FieldOffset                      // Value, a Duration
+	FieldDrift                       // Drift
+	FieldEndpoint                    // Node, which is a node or a client
+	FieldNewNode                     // Node, which does not exist yet
+	FieldLie                         // Value, a consensus.Lie
+	FieldAudience                    // Groups, at most one
 )
 
 // fields returns the fields of this kind in the order of the line, or nil if there is no such kind.
@@ -84,14 +84,14 @@ func (k ActionKind) Has(fields ...Field) bool {
 	return slices.ContainsFunc(k.fields(), func(f Field) bool { return slices.Contains(fields, f) })
 }
 
-// AppliesEverywhere reports whether a Heal or SetDial names neither a link nor a node.
+// AppliesEverywhere reports whether a Heal or SetParameter names neither a link nor a node.
 func (a *Action) AppliesEverywhere() bool {
 	return a.Node == consensus.None && a.Peer == consensus.None
 }
 
-// SetsNodeDial reports whether the action sets a dial of one node.
-func (a *Action) SetsNodeDial() bool {
-	return a.Kind == SetDial && a.Node != consensus.None && a.Peer == consensus.None
+// SetsNodeParameter reports whether the action sets a parameter of one node.
+func (a *Action) SetsNodeParameter() bool {
+	return a.Kind == SetParameter && a.Node != consensus.None && a.Peer == consensus.None
 }
 
 // NamesNextMessage reports whether the action names a message by its kind and its link, instead of its number.
@@ -115,10 +115,10 @@ func (a *Action) MessageKind(p *consensus.Protocol) (consensus.MessageKind, erro
 	return 0, phrase.Errorf("{1} has no message {2}; it has {3}", p.Title, quote(a.Text), strings.Join(names, ", "))
 }
 
-// actionNamed returns the kind of action whose line begins with that word, or 0. Dials are not included.
+// actionNamed returns the kind of action whose line begins with that word, or 0. Parameters are not included.
 func actionNamed(word string) ActionKind {
 	for k := Crash; k < actionKindsEnd; k++ {
-		if actionTable[k].word == word && k != SetDial {
+		if actionTable[k].word == word && k != SetParameter {
 			return k
 		}
 	}
@@ -158,9 +158,9 @@ func parseAction(line string, setup *Setup) (a Action, err error) {
 	if err = a.parseKind(word); err != nil {
 		return a, err
 	}
-	// Both kinds begin with "lie". A Liar names a node, and a Lie names a message.
+	// Both kinds begin with "lie". A Byzantine names a node, and a Lie names a message.
 	if a.Kind == Lie && s.nextIsEndpoint() {
-		a.Kind = Liar
+		a.Kind = Byzantine
 	}
 	if a.Kind.Has(FieldCommand) {
 		err = a.parseCommand(s.rest)
@@ -181,21 +181,21 @@ func (a *Action) parseKind(word string) error {
 	if a.Kind = actionNamed(word); a.Kind != 0 {
 		return nil
 	}
-	if d, ok := DialNamed(word); ok {
-		a.Kind, a.Dial = SetDial, d
+	if d, ok := ParameterNamed(word); ok {
+		a.Kind, a.Parameter = SetParameter, d
 		return nil
 	}
 	if slices.Contains(settingWords, word) {
 		return phrase.Errorf("{1} cannot change during a run; set it before the first action", word)
 	}
-	return phrase.Errorf("unknown action {1}; the actions are {2} and the dials ({3})", quote(word), actionNames(), dialNames())
+	return phrase.Errorf("unknown action {1}; the actions are {2} and the dials ({3})", quote(word), actionNames(), parameterNames())
 }
 
-// actionNames lists the first words of all actions except dials, for an error message.
+// actionNames lists the first words of all actions except parameters, for an error message.
 func actionNames() string {
 	var names []string
 	for k := Crash; k < actionKindsEnd; k++ {
-		if k != SetDial && k != Liar { // Liar has the same word as Lie
+		if k != SetParameter && k != Byzantine { // Byzantine has the same word as Lie
 			names = append(names, actionTable[k].word)
 		}
 	}
@@ -244,8 +244,8 @@ func (a *Action) parseField(field Field, s *scanner) (err error) {
 		return checkName(a.Text, "option")
 	case FieldOptionValue:
 		a.Value, err = parseOptionValue(s.next())
-	case FieldDialValue:
-		a.Value, err = a.Dial.Info().parse(s.next())
+	case FieldParameterValue:
+		a.Value, err = a.Parameter.Info().parse(s.next())
 	case FieldDelay, FieldPause:
 		a.Value, err = parseNanoseconds(s.next())
 	case FieldOffset:
@@ -278,19 +278,19 @@ func (a *Action) parseNextMessage(s *scanner) error {
 	return a.parseLink(s)
 }
 
-// parseLink reads a link. Instead of a link, a Heal may have "all", and a SetDial may have a node or nothing.
+// parseLink reads a link. Instead of a link, a Heal may have "all", and a SetParameter may have a node or nothing.
 func (a *Action) parseLink(s *scanner) (err error) {
 	if a.Kind == Heal && s.peek() == "all" {
 		s.next()
 		return nil
 	}
-	if a.Kind == SetDial && !s.nextIsEndpoint() {
+	if a.Kind == SetParameter && !s.nextIsEndpoint() {
 		return nil
 	}
 	if a.Node, err = parseEndpoint(s.next()); err != nil {
 		return err
 	}
-	if a.Kind == SetDial && !s.nextIsEndpoint() && s.peek() != ">" {
+	if a.Kind == SetParameter && !s.nextIsEndpoint() && s.peek() != ">" {
 		return nil
 	}
 	if s.next() != ">" {
@@ -384,7 +384,7 @@ func (a *Action) formatField(field Field) string {
 		}
 	case FieldLink:
 		switch {
-		case a.SetsNodeDial():
+		case a.SetsNodeParameter():
 			return " " + endpointName(a.Node)
 		case !a.AppliesEverywhere():
 			return " " + endpointName(a.Node) + " > " + endpointName(a.Peer)
@@ -421,10 +421,10 @@ func (a *Action) formatField(field Field) string {
 		return " " + a.Text
 	case FieldOptionValue:
 		return " " + formatOptionValue(a.Value)
-	case FieldDial:
-		return a.Dial.String()
-	case FieldDialValue:
-		return " " + FormatDial(a.Dial, a.Value)
+	case FieldParameter:
+		return a.Parameter.String()
+	case FieldParameterValue:
+		return " " + FormatParameter(a.Parameter, a.Value)
 	case FieldDelay, FieldPause:
 		return " " + FormatSpan(consensus.Duration(a.Value))
 	case FieldOffset:

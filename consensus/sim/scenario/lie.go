@@ -9,10 +9,10 @@ import (
 	"parley/internal/phrase"
 )
 
-// NewLiar returns the action that makes a node lie to the nodes in audience. An empty audience means everybody, or for
+// NewByzantine returns the action that makes a node lie to the nodes in audience. An empty audience means everybody, or for
 // consensus.TwoFaced half of the honest nodes.
-func NewLiar(node consensus.NodeID, lie consensus.Lie, audience consensus.NodeSet) Action {
-	a := Action{Kind: Liar, Node: node, Value: int64(lie)}
+func NewByzantine(node consensus.NodeID, lie consensus.Lie, audience consensus.NodeSet) Action {
+	a := Action{Kind: Byzantine, Node: node, Value: int64(lie)}
 	if audience.Len() > 0 {
 		a.Groups = []consensus.NodeSet{audience}
 	}

@@ -104,12 +104,12 @@ func TestALineWithOneWrongWordIsRefused(t *testing.T) {
 	}
 }
 
-func TestALiarKeepsItsAudience(t *testing.T) {
+func TestAByzantineNodeKeepsItsAudience(t *testing.T) {
 	audience := consensus.SetOf(2, 3)
-	if a := NewLiar(1, consensus.TwoFaced, audience); len(a.Groups) != 1 || a.Groups[0] != audience {
+	if a := NewByzantine(1, consensus.TwoFaced, audience); len(a.Groups) != 1 || a.Groups[0] != audience {
 		t.Errorf("the audience is %v", a.Groups)
 	}
-	if a := NewLiar(1, consensus.TwoFaced, consensus.NodeSet{}); a.Groups != nil {
+	if a := NewByzantine(1, consensus.TwoFaced, consensus.NodeSet{}); a.Groups != nil {
 		t.Errorf("a liar without an audience has %v", a.Groups)
 	}
 }

@@ -92,21 +92,21 @@ func TestEveryEngineStartsFromALogLine(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		answer := ""
+		response := ""
 		for done := false; !done; {
 			done = w.RunUntil(6*consensus.Second, 10_000)
 			_, events := w.Drain()
 			for _, e := range events {
 				switch e.Kind {
-				case trace.Answer:
-					answer = w.Text(e.D)
+				case trace.Response:
+					response = w.Text(e.D)
 				case trace.Violation:
 					t.Errorf("%s: %s is broken", engine, w.Protocol().Invariants[e.Sub].ID)
 				}
 			}
 		}
-		if answer != "2" {
-			t.Errorf("%s answers %q, want 2", engine, answer)
+		if response != "2" {
+			t.Errorf("%s answers %q, want 2", engine, response)
 		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // String returns the script in its canonical form. Parse reads a valid script back unchanged.
-// The text contains all dials, so that it keeps its meaning if the defaults change.
+// The text contains all parameters, so that it keeps its meaning if the defaults change.
 func (s Script) String() string { return s.format(nil) }
 
 // StringFor is like String, but easier to read: it writes a disk as a "log" line instead of hexadecimal "stored"
@@ -55,12 +55,12 @@ func (s *Setup) writeLines(writeLine func(string), logLineFor func(consensus.Nod
 	writeLine("nodes " + strconv.Itoa(s.Nodes))
 	writeLine("clients " + strconv.Itoa(s.Clients))
 	writeLine("seed " + strconv.FormatUint(s.Seed, 10))
-	writeLine(s.dialLine(Latency, Reorder))
-	writeLine(s.dialLine(DiskTime, TornTail))
-	writeLine(s.dialLine(Patience, Pace))
-	for d := Service; d < dialsEnd; d++ { // Few runs use these dials, so they are left out if they are 0.
-		if s.Dials[d] != 0 {
-			writeLine(s.dialLine(d, d))
+	writeLine(s.parameterLine(Latency, Reorder))
+	writeLine(s.parameterLine(DiskTime, TornTail))
+	writeLine(s.parameterLine(Patience, Pace))
+	for d := Service; d < parametersEnd; d++ { // Few runs use these parameters, so they are left out if they are 0.
+		if s.Parameters[d] != 0 {
+			writeLine(s.parameterLine(d, d))
 		}
 	}
 	for _, o := range s.Options {
@@ -90,11 +90,11 @@ func (s *Setup) writeDiskLines(id consensus.NodeID, writeLine func(string), logL
 	}
 }
 
-// dialLine returns a line with the dials from first to last and their values.
-func (s *Setup) dialLine(first, last Dial) string {
+// parameterLine returns a line with the parameters from first to last and their values.
+func (s *Setup) parameterLine(first, last Parameter) string {
 	var words []string
 	for d := first; d <= last; d++ {
-		words = append(words, d.String(), FormatDial(d, s.Dials[d]))
+		words = append(words, d.String(), FormatParameter(d, s.Parameters[d]))
 	}
 	return strings.Join(words, " ")
 }

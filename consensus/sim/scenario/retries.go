@@ -5,7 +5,7 @@ import "parley/consensus"
 const (
 	// AttemptsMax is how often a client sends one command before it gives up.
 	AttemptsMax = 20
-	// backoffDivisor sets how long a client waits after a refusal: the dial Patience divided by this number.
+	// backoffDivisor sets how long a client waits after a refusal: the parameter Patience divided by this number.
 	backoffDivisor = 5
 )
 
@@ -51,7 +51,8 @@ func (r *Retries) RecordRefusal(status consensus.Status, leader consensus.NodeID
 // IsRedirected reports whether the client asks the leader that the last refusal has named, without a wait.
 func (r *Retries) IsRedirected() bool { return r.namedLeader != consensus.None }
 
-// Wait returns the time from the last attempt or refusal to the next attempt. patience is the value of the dial Patience.
+// Wait returns the time from the last attempt or refusal to the next attempt. patience is the value of the parameter
+// Patience.
 func (r *Retries) Wait(patience consensus.Duration) consensus.Duration {
 	switch {
 	case r.IsRedirected():

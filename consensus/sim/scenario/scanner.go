@@ -178,10 +178,10 @@ func formatHex(b []byte) string {
 	return string(out)
 }
 
-// dialNames lists the dials for an error message.
-func dialNames() string {
+// parameterNames lists the parameters for an error message.
+func parameterNames() string {
 	var names []string
-	for d := Latency; d < dialsEnd; d++ {
+	for d := Latency; d < parametersEnd; d++ {
 		names = append(names, d.String())
 	}
 	return strings.Join(names, ", ")

@@ -5,7 +5,7 @@
 // Where to look:
 //
 //	scenario.go  Setup, Action, and the bounds of both
-//	dial.go      the dials: parameters of the simulation, such as latency, that a user can change
+//	parameter.go the parameters of the simulation, such as latency, that a user can change
 //	retries.go   when and where a client sends a command again
 //	text.go      scripts and their parser; docs/scripts.md describes them
 //	setup.go     the lines before the first action
@@ -13,9 +13,9 @@
 //	log.go       the lines that describe a node's log
 //	action.go    the lines of actions
 //	operation.go the operations in the line of an operator
-//	lie.go       the line that makes a node a liar
+//	lie.go       the line that makes a node Byzantine
 //	partial.go   the cuts of partial connectivity
-//	ownengine.go how scripts name the file of an engine that a user supplies
+//	plugin.go    how scripts name the file of an engine that a user supplies
 //	views.go     what the page can show
 //	marker.go    captions
 //	epoch.go     the epochs of a run, as scripts name them
@@ -33,13 +33,13 @@ import (
 // Setup is what a run starts from. Defaults gives a Setup that works.
 type Setup struct {
 	Engine        string // name of a registered algorithm: "raft"
-	File          uint64 // the digest of the file of an OwnEngine; 0 for all others
+	File          uint64 // the digest of the file of a plugin; 0 for all others
 	EarlierEpochs Epochs // the epochs with which an old recording was made; zero: the current epochs
 	Machine       string // name of a replicated state machine: "kv"
 	Nodes         int    // 1 to NodesMax; the page offers 1 to 10
 	Clients       int    // 0 to ClientsMax
 	Seed          uint64
-	Dials         Dials                       // the initial values for all links and nodes
+	Parameters    Parameters                  // the initial values for all links and nodes
 	Options       []Option                    // engine options that differ from their defaults
 	RulesOff      []string                    // IDs of the rules that are off from the beginning
 	Disks         map[consensus.NodeID][]byte // the initial contents of disks, in the engine's encoding; other disks are empty
@@ -72,32 +72,32 @@ func (s *Setup) OptionValue(p *consensus.Protocol, name string) int64 {
 	return 0
 }
 
-// Dial names a parameter of the simulation that a user can change during a run.
-type Dial uint8
+// Parameter names a parameter of the simulation that a user can change during a run.
+type Parameter uint8
 
-// The dials. DialInfo.Scope says which of them can differ between links and nodes.
+// The parameters. ParameterInfo.Scope says which of them can differ between links and nodes.
 const (
-	Latency   Dial = iota + 1 // one-way, Duration, 0 to LatencyMax
-	Jitter                    // added at random, uniformly from 0 to this, 0 to LatencyMax
-	LossRate                  // share of messages lost, in parts per million
-	Copies                    // share of messages duplicated, in parts per million
-	Reorder                   // share of messages that later ones may overtake, in parts per million
-	DiskTime                  // how long a write takes, Duration, 0 to LatencyMax
-	TornTail                  // share of crashes during a write that leave a part of it, in parts per million
-	Patience                  // how long a client waits before it asks again, Duration, 1 ms to a minute
-	Pace                      // commands of the built-in load per second of virtual time, in thousandths; 0: no load
-	Service                   // the service outside the cluster: ServiceNone, ServiceOpen or ServiceFenced
-	Processor                 // how long a node needs for each message that it receives or sends, Duration, 0 to a second
-	Bandwidth                 // how fast a node sends, to all receivers together, in kilobits per second; 0: no limit
-	dialsEnd
+	Latency   Parameter = iota + 1 // one-way, Duration, 0 to LatencyMax
+	Jitter                         // added at random, uniformly from 0 to this, 0 to LatencyMax
+	LossRate                       // share of messages lost, in parts per million
+	Copies                         // share of messages duplicated, in parts per million
+	Reorder                        // share of messages that later ones may overtake, in parts per million
+	DiskTime                       // how long a write takes, Duration, 0 to LatencyMax
+	TornTail                       // share of crashes during a write that leave a part of it, in parts per million
+	Patience                       // how long a client waits before it asks again, Duration, 1 ms to a minute
+	Pace                           // commands of the built-in load per second of virtual time, in thousandths; 0: no load
+	Service                        // the service outside the cluster: ServiceNone, ServiceOpen or ServiceFenced
+	Processor                      // how long a node needs for each message that it receives or sends, Duration, 0 to a second
+	Bandwidth                      // how fast a node sends, to all receivers together, in kilobits per second; 0: no limit
+	parametersEnd
 )
 
 // Million is 100% in parts per million.
 const Million = 1_000_000
 
-// Bounds of the dials.
+// Bounds of the parameters.
 const (
-	// LatencyMax bounds every latency dial.
+	// LatencyMax bounds every latency parameter.
 	LatencyMax = 60 * consensus.Second
 	// PatienceMin and PatienceMax bound a client's wait.
 	PatienceMin = consensus.Millisecond
@@ -108,22 +108,22 @@ const (
 	BandwidthMax = 100_000_000
 )
 
-// Values of the dial Service.
+// Values of the parameter Service.
 const (
 	ServiceNone   = iota // there is no service
 	ServiceOpen          // it accepts every write
 	ServiceFenced        // it refuses a write with an older fencing token than the largest that it has seen
 )
 
-// Dials holds a value for each dial, at its index.
-type Dials [dialsEnd]int64
+// Parameters holds a value for each parameter, at its index.
+type Parameters [parametersEnd]int64
 
 // Defaults returns the setup that the page opens with: five nodes, one client, 10 to 20 ms for
 // a message, 0.2 ms for a write.
 func Defaults() Setup {
 	s := Setup{Engine: defaultEngine, Machine: "kv", Nodes: 5, Clients: 1, Seed: 1}
-	for d := range s.Dials {
-		s.Dials[d] = DialTable[d].Default
+	for d := range s.Parameters {
+		s.Parameters[d] = ParameterTable[d].Default
 	}
 	return s
 }
@@ -133,36 +133,37 @@ type ActionKind uint8
 
 // The kinds of actions.
 const (
-	Crash     ActionKind = iota + 1 // Node stops at once and loses what is not durable
-	Restart                         // Node starts from its disk
-	Timeout                         // Node's timer Timer expires now
-	Request                         // client Node sends the command Text, first to node Peer (None: the client chooses)
-	Cut                             // messages from Node to Peer are lost from now on
-	Heal                            // messages from Node to Peer arrive again; both None: ends all cuts and partitions
-	Partition                       // nodes of different Groups cannot reach one another; nodes in no group form one more
-	Drop                            // Message, which is in flight, is lost
-	Copy                            // Message, which is in flight, arrives a second time
-	Hold                            // Message, which is in flight, arrives later by Value
-	SetDial                         // Dial is set to Value for the link Node to Peer; Peer None: for Node; both None: everywhere
-	SetClock                        // Node's clock: offset Value (a Duration), drift Drift ppm
-	SetOption                       // engine option Text is set to Value
-	SwitchOff                       // rule Text is switched off
-	SwitchOn                        // rule Text is switched on again
-	Pause                           // Node, which may be a client, does nothing for the Duration Value; then it continues
-	Wake                            // Node ends its pause now
-	Lie                             // the yes or no in Message, which is in flight, is inverted
-	Wipe                            // Node's disk is erased; if the node runs, it crashes first and then starts again
-	Add                             // Node, the next unused number, is created; it is not a member until an operator adds it
-	Remove                          // Node is shut down permanently; it stays a member until an operator removes it
-	Operate                         // an operator asks node Peer (None: the leader) for the operations in Text
-	Liar                            // from now on Node lies to Groups[0]; Value is the consensus.Lie
+	Crash        ActionKind = iota + 1 // Node stops at once and loses what is not durable
+	Restart                            // Node starts from its disk
+	Timeout                            // Node's timer Timer expires now
+	Request                            // client Node sends the command Text, first to node Peer (None: the client chooses)
+	Cut                                // messages from Node to Peer are lost from now on
+	Heal                               // messages from Node to Peer arrive again; both None: ends all cuts and partitions
+	Partition                          // nodes of different Groups cannot reach one another; nodes in no group form one more
+	Drop                               // Message, which is in flight, is lost
+	Copy                               // Message, which is in flight, arrives a second time
+	Hold                               // Message, which is in flight, arrives later by Value
+	SetParameter                       // Parameter is set to Value for the link Node to Peer; Peer None: for Node; both None: everywhere
+	SetClock                           // Node's clock: offset Value (a Duration), drift Drift ppm
+	SetOption                          // engine option Text is set to Value
+	SwitchOff                          // rule Text is switched off
+	SwitchOn                           // rule Text is switched on again
+	Pause                              // Node, which may be a client, does nothing for the Duration Value; then it continues
+	Wake                               // Node ends its pause now
+	Lie                                // the yes or no in Message, which is in flight, is inverted
+	Wipe                               // Node's disk is erased; if the node runs, it crashes first and then starts again
+	Add                                // Node, the next unused number, is created; it is not a member until an operator adds it
+	Remove                             // Node is shut down permanently; it stays a member until an operator removes it
+	Operate                            // an operator asks node Peer (None: the leader) for the operations in Text
+	Byzantine                          // from now on Node lies to Groups[0]; Value is the consensus.Lie
 	actionKindsEnd
 )
 
 // Action is one thing that a person does to a run at a moment of virtual time. It happens
 // after all other events of that moment.
 //
-// A Liar without Groups lies to everybody. The exception is consensus.TwoFaced, which deceives half of the honest nodes.
+// A Byzantine without Groups lies to everybody. The exception is consensus.TwoFaced, which deceives half of the honest
+// nodes.
 //
 // An action on a message names it by its send number, Message. If that is 0, it means the next message
 // with the name Text on the link from Node to Peer: the first of those in flight, or else the next that is sent.
@@ -171,7 +172,7 @@ type Action struct {
 	Kind       ActionKind
 	Node, Peer consensus.NodeID
 	Timer      consensus.TimerID
-	Dial       Dial
+	Parameter  Parameter
 	Message    uint32 // send number, or 0
 	Drift      int32  // parts per million, -DriftMax to DriftMax
 	Value      int64

@@ -20,7 +20,7 @@ func (p *parser) recordSetting(setting string) error {
 	return nil
 }
 
-// settingWords are the words with which a line of the setup can begin, apart from the names of dials.
+// settingWords are the words with which a line of the setup can begin, apart from the names of parameters.
 var settingWords = []string{"title", "engine", "machine", "nodes", "clients", "seed", "option", "off", "stored", "log", "for"}
 
 // parseSetting reads the rest of a line that begins with one of settingWords.
@@ -66,10 +66,10 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 	return cmp.Or(p.recordSetting(word), err, s.expectEnd())
 }
 
-// parseEngine reads the rest of an "engine" line: the name, the file of an own engine, and optional epochs.
+// parseEngine reads the rest of an "engine" line: the name, the file of a plugin, and optional epochs.
 func (s *Setup) parseEngine(line *scanner) (err error) {
 	s.Engine = line.next()
-	if s.Engine == OwnEngine {
+	if s.Engine == PluginEngine {
 		s.File, err = parseFileDigest(line.next())
 	}
 	if err == nil && line.peek() == "epoch" {
@@ -128,43 +128,45 @@ func (s *Setup) setDisk(id consensus.NodeID, disk []byte) {
 	s.Disks[id] = disk
 }
 
-// dialSetting returns the dial that a SetDial sets, with its node or link: "disk n3".
-func (a *Action) dialSetting() string { return a.formatField(FieldDial) + a.formatField(FieldLink) }
+// parameterSetting returns the parameter that a SetParameter sets, with its node or link: "disk n3".
+func (a *Action) parameterSetting() string {
+	return a.formatField(FieldParameter) + a.formatField(FieldLink)
+}
 
-// parseDials reads the rest of a line of dials. d is the first of them.
-func (p *parser) parseDials(d Dial, s *scanner) error {
+// parseParameters reads the rest of a line of parameters. d is the first of them.
+func (p *parser) parseParameters(d Parameter, s *scanner) error {
 	for {
-		if err := p.parseOneDial(d, s); err != nil {
+		if err := p.parseOneParameter(d, s); err != nil {
 			return err
 		}
 		if s.rest == "" {
 			return nil
 		}
 		word := s.next()
-		nextDial, ok := DialNamed(word)
+		nextParameter, ok := ParameterNamed(word)
 		if !ok {
-			return phrase.Errorf("there is no dial {1}; the dials are {2}", quote(word), dialNames())
+			return phrase.Errorf("there is no dial {1}; the dials are {2}", quote(word), parameterNames())
 		}
-		d = nextDial
+		d = nextParameter
 	}
 }
 
-// parseOneDial reads what follows the name of a dial. A value for one node or link becomes an action at time 0.
-func (p *parser) parseOneDial(d Dial, s *scanner) error {
-	a := Action{Kind: SetDial, Dial: d}
+// parseOneParameter reads what follows the name of a parameter. A value for one node or link becomes an action at time 0.
+func (p *parser) parseOneParameter(d Parameter, s *scanner) error {
+	a := Action{Kind: SetParameter, Parameter: d}
 	if err := a.parseLink(s); err != nil {
 		return err
 	}
-	if err := a.parseField(FieldDialValue, s); err != nil {
+	if err := a.parseField(FieldParameterValue, s); err != nil {
 		return err
 	}
-	if err := p.recordSetting(a.dialSetting()); err != nil {
+	if err := p.recordSetting(a.parameterSetting()); err != nil {
 		return err
 	}
 	if !a.AppliesEverywhere() {
 		return p.addAction(a)
 	}
-	p.script.Setup.Dials[d] = a.Value
+	p.script.Setup.Parameters[d] = a.Value
 	return nil
 }
 
@@ -190,7 +192,7 @@ func (p *parser) finishSetup() error {
 	return p.buildDisks()
 }
 
-// validateSetup does the checks that need no catalog. The only actions so far are the dials of single nodes and links.
+// validateSetup does the checks that need no catalog. The only actions so far are the parameters of single nodes and links.
 func (p *parser) validateSetup() error {
 	setup := &p.script.Setup
 	for id := consensus.NodeID(setup.Nodes + 1); id <= consensus.NodesMax; id++ {
@@ -203,7 +205,7 @@ func (p *parser) validateSetup() error {
 	}
 	for _, a := range p.script.Actions {
 		if err := a.Validate(setup); err != nil {
-			return p.errorAtSetting(a.dialSetting(), phrase.Of(err))
+			return p.errorAtSetting(a.parameterSetting(), phrase.Of(err))
 		}
 	}
 	return nil
@@ -252,8 +254,8 @@ func (p *parser) resolveProtocol() error {
 			p.protocol = protocol
 		}
 	}
-	if setup.Engine == OwnEngine {
-		p.protocol = p.catalog.OwnProtocol
+	if setup.Engine == PluginEngine {
+		p.protocol = p.catalog.PluginProtocol
 	}
 	if p.protocol == nil {
 		return p.errorAtSetting("engine", phrase.Format("there is no engine {1}; the engines are{2}", quote(setup.Engine), names))
@@ -271,7 +273,7 @@ func (p *parser) checkMachine() error {
 			names += " " + m.Name
 			continue
 		}
-		if setup.Dials[Service] != ServiceNone && m.Service.Name == "" {
+		if setup.Parameters[Service] != ServiceNone && m.Service.Name == "" {
 			return p.errorAtSetting("service", phrase.Format("clients of the machine {1} write to no service", setup.Machine))
 		}
 		return nil

@@ -81,7 +81,7 @@ func Parse(text string) (Script, error) { return parse(text, nil) }
 type Catalog struct {
 	Protocols        []*consensus.Protocol
 	EarlierProtocols []*consensus.Protocol // the algorithms as they were in earlier epochs
-	OwnProtocol      *consensus.Protocol   // the description that all own engines share; may be nil
+	PluginProtocol   *consensus.Protocol   // the description that all plugins share; may be nil
 	Machines         []*consensus.MachineInfo
 	// EncodeDisk encodes the disk that a log line describes. If it is nil, log lines are refused. DecodeDisk is its
 	// inverse, for StringFor.
@@ -153,22 +153,22 @@ func (p *parser) parseLine(line string) error {
 		return p.parseTimedLine(line)
 	}
 	isSetting := slices.Contains(settingWords, word)
-	dial, isDial := DialNamed(word)
+	parameter, isParameter := ParameterNamed(word)
 	switch {
 	case isSetting && p.setupDone:
 		return errors.New("write settings before the first action; only options, rules and dials can change later, for example: at 1s off raft.vote-once")
 	case isSetting:
 		return p.parseSetting(word, &s)
-	case isDial && p.setupDone:
+	case isParameter && p.setupDone:
 		return phrase.Errorf("write settings before the first action; to change a dial during the run, add a time: at 1s {1}",
 			clip(line))
-	case isDial:
-		return p.parseDials(dial, &s)
+	case isParameter:
+		return p.parseParameters(parameter, &s)
 	case actionNamed(word) != 0 || word == "mark":
 		return phrase.Errorf("an action needs a time: at 1s {1}", clip(line))
 	}
 	return phrase.Errorf("unknown word {1}; a line begins with at, a setting ({2}) or a dial ({3})",
-		quote(word), strings.Join(settingWords, ", "), dialNames())
+		quote(word), strings.Join(settingWords, ", "), parameterNames())
 }
 
 // parseTimedLine reads an action or a marker. The first such line ends the setup.
@@ -235,17 +235,17 @@ func (p *parser) advanceTime(t consensus.Time) error {
 // defaultEngine is the engine of a script that names none.
 const defaultEngine = "raft"
 
-// AlgorithmOf returns the engine that a script is for, without reading the rest of the script. For an own engine, the
-// result also has the digest of its file, in the form that OwnAlgorithm returns.
+// AlgorithmOf returns the engine that a script is for, without reading the rest of the script. For a plugin, the
+// result also has the digest of its file, in the form that PluginAlgorithm returns.
 func AlgorithmOf(text string) string {
 	for line := range strings.Lines(TrimByteOrderMark(text)) {
 		s := scanner{rest: trimLine(line)}
 		switch s.next() {
 		case "engine":
-			if engine := s.next(); engine != OwnEngine {
+			if engine := s.next(); engine != PluginEngine {
 				return engine
 			}
-			return OwnEngine + " " + s.next()
+			return PluginEngine + " " + s.next()
 		case "at":
 			return defaultEngine
 		}

@@ -48,7 +48,7 @@ func TestParseActionReadsBackWhatStringWrote(t *testing.T) {
 	})
 }
 
-// Each line that docs/scripts.md explains is valid, and all actions, dials and algorithms are there.
+// Each line that docs/scripts.md explains is valid, and all actions, parameters and algorithms are there.
 func TestManual(t *testing.T) {
 	all, err := os.ReadFile("../../../docs/scripts.md")
 	if err != nil {
@@ -106,8 +106,8 @@ func TestManual(t *testing.T) {
 	}
 }
 
-// usual writes the default value of a dial.
-func usual(d *scenario.DialInfo) string {
+// usual writes the default value of a parameter.
+func usual(d *scenario.ParameterInfo) string {
 	switch d.Unit {
 	case scenario.UnitDuration:
 		return scenario.FormatSpan(consensus.Duration(d.Default))
@@ -401,11 +401,11 @@ func TestValidateRefusesWhatHasNoText(t *testing.T) {
 		{Kind: scenario.Partition, Groups: []consensus.NodeSet{{1, 0}}},
 		{Kind: scenario.Drop},
 		{Kind: scenario.Hold, Message: 1, Value: -1},
-		{Kind: scenario.SetDial},
-		{Kind: scenario.SetDial, Dial: 200},
-		{Kind: scenario.SetDial, Dial: scenario.Latency, Value: -1},
-		{Kind: scenario.SetDial, Dial: scenario.Latency, Node: 6},
-		{Kind: scenario.SetDial, Dial: scenario.Latency, Peer: 1},
+		{Kind: scenario.SetParameter},
+		{Kind: scenario.SetParameter, Parameter: 200},
+		{Kind: scenario.SetParameter, Parameter: scenario.Latency, Value: -1},
+		{Kind: scenario.SetParameter, Parameter: scenario.Latency, Node: 6},
+		{Kind: scenario.SetParameter, Parameter: scenario.Latency, Peer: 1},
 		{Kind: scenario.SetClock, Node: 1, Drift: scenario.DriftMax + 1},
 		{Kind: scenario.SetOption, Text: "a b"},
 		{Kind: scenario.SetOption, Text: "a", Value: 1 << 62},
@@ -421,8 +421,8 @@ func TestValidateRefusesWhatHasNoText(t *testing.T) {
 		func(s *scenario.Setup) { s.Nodes = 101 },
 		func(s *scenario.Setup) { s.Nodes = -1 },
 		func(s *scenario.Setup) { s.Clients = -1 },
-		func(s *scenario.Setup) { s.Dials[0] = 1 },
-		func(s *scenario.Setup) { s.Dials[scenario.Pace] = -1 },
+		func(s *scenario.Setup) { s.Parameters[0] = 1 },
+		func(s *scenario.Setup) { s.Parameters[scenario.Pace] = -1 },
 		func(s *scenario.Setup) { s.Options = make([]scenario.Option, scenario.OptionsMax+1) },
 		func(s *scenario.Setup) { s.Options = []scenario.Option{{Name: "a"}, {Name: "a"}} },
 		func(s *scenario.Setup) { s.RulesOff = make([]string, scenario.RulesOffMax+1) },

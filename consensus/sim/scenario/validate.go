@@ -23,16 +23,16 @@ func (s *Setup) Validate() error {
 	if s.Clients < 0 || s.Clients > consensus.ClientsMax {
 		return phrase.Errorf("a run has {1} clients, not {2}", rangeText(0, consensus.ClientsMax), s.Clients)
 	}
-	return cmp.Or(s.checkDials(), s.checkOptions(), s.checkRulesOff(), s.checkDisks())
+	return cmp.Or(s.checkParameters(), s.checkOptions(), s.checkRulesOff(), s.checkDisks())
 }
 
-func (s *Setup) checkDials() error {
-	for d := Latency; d < dialsEnd; d++ {
-		if err := DialTable[d].checkRange(s.Dials[d]); err != nil {
+func (s *Setup) checkParameters() error {
+	for d := Latency; d < parametersEnd; d++ {
+		if err := ParameterTable[d].checkRange(s.Parameters[d]); err != nil {
 			return err
 		}
 	}
-	if s.Dials[0] != 0 {
+	if s.Parameters[0] != 0 {
 		return errors.New("there is no dial number 0")
 	}
 	return nil
@@ -174,12 +174,12 @@ func (a *Action) checkField(field Field, setup *Setup) error {
 		return checkName(a.Text, "option")
 	case FieldOptionValue:
 		return checkOptionMagnitude(Option{a.Text, a.Value})
-	case FieldDial:
-		if a.Dial.Info() == nil {
+	case FieldParameter:
+		if a.Parameter.Info() == nil {
 			return errors.New("this dial does not exist")
 		}
-	case FieldDialValue:
-		return a.Dial.Info().checkRange(a.Value)
+	case FieldParameterValue:
+		return a.Parameter.Info().checkRange(a.Value)
 	case FieldDelay:
 		if duration <= 0 || duration > LatencyMax {
 			return phrase.Errorf("a message can be held for 1ns to {1}, not {2}", FormatSpan(LatencyMax), FormatSpan(duration))
@@ -201,17 +201,17 @@ func (a *Action) checkField(field Field, setup *Setup) error {
 	return nil
 }
 
-// checkLinkField checks the target of a Cut, Heal or SetDial: a link, a node, or the whole network.
+// checkLinkField checks the target of a Cut, Heal or SetParameter: a link, a node, or the whole network.
 func (a *Action) checkLinkField(setup *Setup) error {
 	switch {
 	case a.Kind != Cut && a.AppliesEverywhere():
 		return nil
-	case a.SetsNodeDial() && a.Dial.Info().Scope == PerRun:
-		return phrase.Errorf("{1} cannot differ between nodes; leave the node out", a.Dial.String())
-	case a.SetsNodeDial():
+	case a.SetsNodeParameter() && a.Parameter.Info().Scope == PerRun:
+		return phrase.Errorf("{1} cannot differ between nodes; leave the node out", a.Parameter.String())
+	case a.SetsNodeParameter():
 		return setup.checkNode(a.Node)
-	case a.Kind == SetDial && a.Dial.Info().Scope != PerLink:
-		return phrase.Errorf("{1} cannot differ between links; leave the link out", a.Dial.String())
+	case a.Kind == SetParameter && a.Parameter.Info().Scope != PerLink:
+		return phrase.Errorf("{1} cannot differ between links; leave the link out", a.Parameter.String())
 	}
 	return setup.checkLink(a.Node, a.Peer)
 }

@@ -19,7 +19,7 @@ func ParseSpan(text string) (consensus.Duration, error) {
 	return consensus.Duration(t), err
 }
 
-// parseNanoseconds is ParseSpan for the values of dials and options.
+// parseNanoseconds is ParseSpan for the values of parameters and options.
 func parseNanoseconds(text string) (int64, error) {
 	_, unit := splitUnit(text)
 	scale := consensus.Duration(1)

@@ -43,35 +43,35 @@ func TestSpansAreExact(t *testing.T) {
 	}
 }
 
-func TestDialTableIsComplete(t *testing.T) {
+func TestParameterTableIsComplete(t *testing.T) {
 	defaults := scenario.Defaults()
 	if err := defaults.Validate(); err != nil {
 		t.Fatal(err)
 	}
-	for d := 1; d < len(scenario.DialTable); d++ {
-		i := scenario.Dial(d).Info()
-		if int(i.Dial) != d || i.Name == "" || i.Unit == 0 || i.Min > i.Default || i.Default > i.Max || !strings.HasSuffix(i.Description, ".") {
+	for d := 1; d < len(scenario.ParameterTable); d++ {
+		i := scenario.Parameter(d).Info()
+		if int(i.Parameter) != d || i.Name == "" || i.Unit == 0 || i.Min > i.Default || i.Default > i.Max || !strings.HasSuffix(i.Description, ".") {
 			t.Errorf("row %d of the table: %+v", d, i)
 		}
-		if defaults.Dials[d] != i.Default {
-			t.Errorf("%s: Defaults has %d, the table %d", i.Name, defaults.Dials[d], i.Default)
+		if defaults.Parameters[d] != i.Default {
+			t.Errorf("%s: Defaults has %d, the table %d", i.Name, defaults.Parameters[d], i.Default)
 		}
-		if got, ok := scenario.DialNamed(i.Name); !ok || got != i.Dial {
+		if got, ok := scenario.ParameterNamed(i.Name); !ok || got != i.Parameter {
 			t.Errorf("%s is not found by its name", i.Name)
 		}
 	}
-	if len(scenario.DialTable) != len(scenario.Dials{}) {
-		t.Errorf("%d rows for %d dials", len(scenario.DialTable), len(scenario.Dials{}))
+	if len(scenario.ParameterTable) != len(scenario.Parameters{}) {
+		t.Errorf("%d rows for %d dials", len(scenario.ParameterTable), len(scenario.Parameters{}))
 	}
-	for _, d := range []scenario.Dial{0, scenario.Dial(len(scenario.DialTable)), 255} {
+	for _, d := range []scenario.Parameter{0, scenario.Parameter(len(scenario.ParameterTable)), 255} {
 		if d.Info() != nil {
 			t.Errorf("dial %d has a row", d)
 		}
-		if _, err := scenario.ParseDial(d, "1ms"); err == nil {
+		if _, err := scenario.ParseParameter(d, "1ms"); err == nil {
 			t.Errorf("dial %d has a value", d)
 		}
 	}
-	if _, ok := scenario.DialNamed(""); ok {
+	if _, ok := scenario.ParameterNamed(""); ok {
 		t.Error("a dial without a name")
 	}
 }
@@ -79,19 +79,19 @@ func TestDialTableIsComplete(t *testing.T) {
 // The unit is optional in a form, because the form shows it beside the field.
 func TestUnitsAreOptionalInForms(t *testing.T) {
 	for _, c := range []struct {
-		dial scenario.Dial
-		text string
-		want int64
+		parameter scenario.Parameter
+		text      string
+		want      int64
 	}{
 		{scenario.Latency, " 50 ", 50_000_000}, {scenario.Latency, "0.2", 200_000}, {scenario.Latency, "2s", 2_000_000_000}, {scenario.Latency, "0", 0},
 		{scenario.LossRate, "0.5", 5000}, {scenario.LossRate, "100%", 1_000_000}, {scenario.Pace, "2.5", 2500}, {scenario.Pace, "20/s", 20_000},
 	} {
-		if v, err := scenario.ParseDial(c.dial, c.text); err != nil || v != c.want {
-			t.Errorf("%s %q: %d, %v; want %d", c.dial, c.text, v, err, c.want)
+		if v, err := scenario.ParseParameter(c.parameter, c.text); err != nil || v != c.want {
+			t.Errorf("%s %q: %d, %v; want %d", c.parameter, c.text, v, err, c.want)
 		}
 	}
 	for _, c := range []struct {
-		dial       scenario.Dial
+		parameter  scenario.Parameter
 		text, want string
 	}{
 		{scenario.Latency, "70000", "latency can be 0s to 60s, not 70s"},
@@ -99,19 +99,19 @@ func TestUnitsAreOptionalInForms(t *testing.T) {
 		{scenario.LossRate, "-1", "loss can be 0% to 100%, not -1%"},
 		{scenario.Pace, "<b>", `"<b>" is not a rate; write it as 20/s`},
 	} {
-		if v, err := scenario.ParseDial(c.dial, c.text); err == nil || err.Error() != c.want {
-			t.Errorf("%s %q: %d, %v; want %s", c.dial, c.text, v, err, c.want)
+		if v, err := scenario.ParseParameter(c.parameter, c.text); err == nil || err.Error() != c.want {
+			t.Errorf("%s %q: %d, %v; want %s", c.parameter, c.text, v, err, c.want)
 		}
 	}
 }
 
-func TestDialsReadBack(t *testing.T) {
+func TestParametersReadBack(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		d := scenario.Dial(rapid.IntRange(1, len(scenario.DialTable)-1).Draw(t, "dial"))
-		v := scenariotest.Dial(d).Draw(t, "value")
-		got, err := scenario.ParseDial(d, scenario.FormatDial(d, v))
+		d := scenario.Parameter(rapid.IntRange(1, len(scenario.ParameterTable)-1).Draw(t, "dial"))
+		v := scenariotest.Parameter(d).Draw(t, "value")
+		got, err := scenario.ParseParameter(d, scenario.FormatParameter(d, v))
 		if err != nil || got != v {
-			t.Fatalf("%s %d is written %s and read %d, %v", d, v, scenario.FormatDial(d, v), got, err)
+			t.Fatalf("%s %d is written %s and read %d, %v", d, v, scenario.FormatParameter(d, v), got, err)
 		}
 	})
 }
@@ -145,27 +145,27 @@ func TestOptionsInForms(t *testing.T) {
 	}
 }
 
-// FuzzParseDial checks that any text in the field of a dial gives an error or a valid value that
+// FuzzParseParameter checks that any text in the field of a parameter gives an error or a valid value that
 // can be read back.
-func FuzzParseDial(f *testing.F) {
+func FuzzParseParameter(f *testing.F) {
 	for _, text := range []string{"10ms", "0.5%", "2.5/s", "50", "-1", "", "1e9s", "99999999999999999999"} {
 		f.Add(uint8(scenario.Latency), text)
 		f.Add(uint8(scenario.LossRate), text)
 		f.Add(uint8(scenario.Pace), text)
 	}
 	f.Fuzz(func(t *testing.T, d uint8, text string) {
-		dial := scenario.Dial(d)
-		v, err := scenario.ParseDial(dial, text)
+		parameter := scenario.Parameter(d)
+		v, err := scenario.ParseParameter(parameter, text)
 		if err != nil {
 			if len(err.Error()) == 0 || len(err.Error()) > 400 {
 				t.Fatalf("%q: %q", text, err)
 			}
 			return
 		}
-		if i := dial.Info(); i == nil || v < i.Min || v > i.Max {
+		if i := parameter.Info(); i == nil || v < i.Min || v > i.Max {
 			t.Fatalf("%q was read as %d", text, v)
 		}
-		if again, err := scenario.ParseDial(dial, scenario.FormatDial(dial, v)); err != nil || again != v {
+		if again, err := scenario.ParseParameter(parameter, scenario.FormatParameter(parameter, v)); err != nil || again != v {
 			t.Fatalf("%q was read as %d and then as %d, %v", text, v, again, err)
 		}
 	})

@@ -14,9 +14,9 @@ func (s *State) Apply(e *Event) {
 	switch e.Kind {
 	case Send, Deliver, Loss, Duplicate, Delay, Lie:
 		s.applyNetwork(e)
-	case Invoke, Retry, Answer, Refuse, GiveUp:
+	case Invoke, Retry, Response, Refuse, GiveUp:
 		s.applyClient(e)
-	case Cut, Heal, Partition, Dial, Option, Switch:
+	case Cut, Heal, Partition, Parameter, Option, Switch:
 		s.applyEnvironment(e)
 	case Violation:
 		s.ViolationCount++
@@ -191,7 +191,7 @@ func (s *State) applyClient(e *Event) {
 		*c = ClientState{HasRequest: true, Seq: e.Seq(), CommandTextID: e.TextID(), InvokedAt: e.T}
 	case Retry:
 		c.AskedNode, c.EarlierAttempts = e.Peer, e.Attempts()
-	case Answer, GiveUp:
+	case Response, GiveUp:
 		c.HasRequest, c.AskedNode = false, consensus.None
 	}
 }
@@ -214,8 +214,8 @@ func (s *State) applyEnvironment(e *Event) {
 		if g := e.NodeSet(); g.Len() > 0 && len(s.Groups) < consensus.NodesMax {
 			s.Groups = append(s.Groups, g)
 		}
-	case Dial:
-		s.Dials = addSettingChange(s.Dials, SettingChange{Setting: e.Setting(), From: e.Node, To: e.Peer, Value: e.Value()})
+	case Parameter:
+		s.Parameters = addSettingChange(s.Parameters, SettingChange{Setting: e.Setting(), From: e.Node, To: e.Peer, Value: e.Value()})
 	case Option:
 		s.Options = addSettingChange(s.Options, SettingChange{Setting: e.Setting(), Value: e.Value()})
 	case Switch:
@@ -288,9 +288,9 @@ func (n *Node) apply(e *Event, nodeCount int) {
 			n.Peers = append(n.Peers, PeerProgress{})
 		}
 		n.Peers[e.Peer-1] = PeerProgress{Next: e.NextIndex(), Match: e.MatchIndex()}
-	case Liar:
+	case Byzantine:
 		n.Lies = n.Lies.With(e.Lie(), e.NodeSet())
-		n.WasLiar = n.WasLiar || n.Lies != nil
+		n.WasByzantine = n.WasByzantine || n.Lies != nil
 	case Clock:
 		n.ClockOffset, n.ClockDriftPPM = e.ClockOffset(), e.DriftPPM()
 	default:

@@ -71,11 +71,11 @@ const (
 	Compact
 
 	// Clients. Node is the client, B the number of its request, D an index into Texts.
-	Invoke // the client has a new command, text D; if Node is consensus.Clock, node Peer proposes the command
-	Retry  // the client asks again, now Peer, after A attempts
-	Answer // Peer answered; text D is the result
-	Refuse // Peer refused the request with consensus.Status Sub, and named A as the leader
-	GiveUp // no answer after A attempts; the command may or may not have been carried out
+	Invoke   // the client has a new command, text D; if Node is consensus.Clock, node Peer proposes the command
+	Retry    // the client asks again, now Peer, after A attempts
+	Response // Peer answered; text D is the result
+	Refuse   // Peer refused the request with consensus.Status Sub, and named A as the leader
+	GiveUp   // no response after A attempts; the command may or may not have been carried out
 
 	// Faults and other actions. ID is the number of the action that caused the event, from 1,
 	// or 0 if none did.
@@ -85,7 +85,7 @@ const (
 	Heal      // messages from Node to Peer arrive again
 	Partition // group Sub, from 0, is the NodeSet; group 0 replaces the last partition, and an empty set ends it
 	Clock     // Node's clock was set: offset Wide(A,B), drift C ppm (signed)
-	Dial      // dial Sub (scenario.Dial) is now Wide(A,B), on the link Node to Peer; both None: everywhere
+	Parameter // parameter Sub (scenario.Parameter) is now Wide(A,B), on the link Node to Peer; both None: everywhere
 	Option    // option Sub (index into Protocol.Options) is now Wide(A,B)
 	Switch    // rule Rule is switched off (Sub is SwitchedOff) or on (Sub is 0)
 	Refused   // the action was impossible; text D says why
@@ -102,18 +102,18 @@ const (
 	// newest token that a client has got for the resource. B is the number of the request, and D the text of the write.
 	Served
 
-	// Lie turns the answer of Node to Peer into its opposite: yes instead of no, or no instead of yes.
+	// Lie turns the response of Node to Peer into its opposite: yes instead of no, or no instead of yes.
 	// Its fields are those of the network events. Sub, Flags and Term are the new ones, and D is as in Send.
 	Lie
 
 	Members // a note of the engine, see consensus.NoteMembers
 
 	// More actions. ID is the number of the action.
-	Wipe    // the disk of Node, which is down, is empty now
-	Added   // Node is new; its number is the next one. Sub is 0 or AddedService.
-	Removed // Node, which is down, is removed permanently
-	Operate // an operator asks Node for the operations in text D; Sub is the first, an index into Protocol.Operations
-	Liar    // from now on, Node sends the consensus.Lie Sub to the nodes in A-D; see consensus.Lies.With
+	Wipe      // the disk of Node, which is down, is empty now
+	Added     // Node is new; its number is the next one. Sub is 0 or AddedService.
+	Removed   // Node, which is down, is removed permanently
+	Operate   // an operator asks Node for the operations in text D; Sub is the first, an index into Protocol.Operations
+	Byzantine // from now on, Node sends the consensus.Lie Sub to the nodes in A-D; see consensus.Lies.With
 
 	Remark // a real system has logged text D at Node
 
@@ -146,13 +146,13 @@ type Cause uint16
 
 // Causes of a loss.
 const (
-	CauseLoss      Cause = iota + 1 // the network lost it at random; the dial "loss" sets how often
+	CauseLoss      Cause = iota + 1 // the network lost it at random; the parameter "loss" sets how often
 	CauseCut                        // the link is cut
 	CausePartition                  // a partition separates the nodes
 	CauseDown                       // the receiver is down
 	CauseDropped                    // an action dropped it
 	CauseFull                       // the receiver's inbox is full
-	CauseSilent                     // the sender is a liar that stays silent
+	CauseSilent                     // the sender is a Byzantine node that stays silent
 )
 
 // ServedOutcome is what a service did with a write. A Served event stores it in the field Sub.

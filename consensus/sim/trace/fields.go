@@ -35,9 +35,9 @@ func (e *Event) OriginalID() uint32 { return e.A }
 // Cause returns why the message of a Loss was lost.
 func (e *Event) Cause() Cause { return Cause(e.Rule) }
 
-// Lie returns the lie that produced the message of a Send, or that the node of a Liar event tells from now on.
+// Lie returns the lie that produced the message of a Send, or that the node of a Byzantine event tells from now on.
 func (e *Event) Lie() consensus.Lie {
-	if e.Kind == Liar {
+	if e.Kind == Byzantine {
 		return consensus.Lie(e.Sub)
 	}
 	return consensus.Lie(e.Rule)
@@ -77,7 +77,7 @@ func (e *Event) Index() consensus.Index { return consensus.Index(e.A) }
 // Slot is the Paxos name for Index. For a Term event, it returns the slot of the promise, or 0 for all slots.
 func (e *Event) Slot() consensus.Index { return e.Index() }
 
-// Seq returns the client's request number in an Entry, Apply, Invoke, Retry, Answer, Refuse, GiveUp or Served, and in a
+// Seq returns the client's request number in an Entry, Apply, Invoke, Retry, Response, Refuse, GiveUp or Served, and in a
 // Rule whose sentence names an entry.
 func (e *Event) Seq() uint32 { return e.B }
 
@@ -103,7 +103,7 @@ func (e *Event) MemberSet() int { return int(e.Sub) }
 // MembersIndex returns the index of the entry or snapshot that holds the configuration of a Members event.
 func (e *Event) MembersIndex() consensus.Index { return consensus.Index(e.Term) }
 
-// NodeSet returns the nodes of a Tally, Members, Partition or Liar event.
+// NodeSet returns the nodes of a Tally, Members, Partition or Byzantine event.
 func (e *Event) NodeSet() consensus.NodeSet {
 	return consensus.NodeSet{uint64(e.A) | uint64(e.B)<<32, uint64(e.C) | uint64(e.D)<<32}
 }
@@ -126,7 +126,7 @@ func (e *Event) Invariant() int { return int(e.Sub) }
 
 // Clients.
 
-// TextID returns the number of the text (see Log.Text) of an Invoke, Answer, Served, Operate, Refused, Remark or trap.
+// TextID returns the number of the text (see Log.Text) of an Invoke, Response, Served, Operate, Refused, Remark or trap.
 // In an imported trace, a Send and a GiveUp have a text too.
 func (e *Event) TextID() uint32 { return e.D }
 
@@ -173,10 +173,10 @@ func (e *Event) ClockOffset() consensus.Duration { return consensus.Duration(Wid
 // DriftPPM returns how much too fast the clock of a Clock event runs, in parts per million.
 func (e *Event) DriftPPM() int32 { return int32(e.C) }
 
-// Setting returns the scenario.Dial of a Dial event, or the index into Protocol.Options of an Option event.
+// Setting returns the scenario.Parameter of a Parameter event, or the index into Protocol.Options of an Option event.
 func (e *Event) Setting() uint8 { return e.Sub }
 
-// Value returns the new value of the setting of a Dial or Option event.
+// Value returns the new value of the setting of a Parameter or Option event.
 func (e *Event) Value() int64 { return Wide(e.A, e.B) }
 
 // IsOff reports whether a Switch turns its rule off.

@@ -9,11 +9,11 @@ var kindNames = [kindCount]string{
 	Write: "write", Sync: "sync", WriteLost: "write-lost",
 	Rule: "rule", Role: "role", Term: "term", Vote: "vote", Tally: "tally", Leader: "leader", Entry: "entry",
 	Truncate: "truncate", Commit: "commit", Chosen: "chosen", Apply: "apply", Progress: "progress", Compact: "compact",
-	Invoke: "invoke", Retry: "retry", Answer: "answer", Refuse: "refuse", GiveUp: "give-up",
+	Invoke: "invoke", Retry: "retry", Response: "answer", Refuse: "refuse", GiveUp: "give-up",
 	Boot: "boot", Crash: "crash", Cut: "cut", Heal: "heal", Partition: "partition", Clock: "clock",
-	Dial: "dial", Option: "option", Switch: "switch", Refused: "refused", Violation: "violation",
+	Parameter: "dial", Option: "option", Switch: "switch", Refused: "refused", Violation: "violation",
 	Pause: "pause", Wake: "wake", Served: "served", Lie: "lie",
-	Members: "members", Wipe: "wipe", Added: "added", Removed: "removed", Operate: "operate", Liar: "liar", Remark: "remark",
+	Members: "members", Wipe: "wipe", Added: "added", Removed: "removed", Operate: "operate", Byzantine: "liar", Remark: "remark",
 }
 
 // KindCount is the number of kinds, including the unused None. All kinds are below it.

@@ -15,7 +15,7 @@ const (
 	GapMax consensus.Index = 1 << 14
 	// LostMax is the number of lost messages that a State keeps.
 	LostMax = 64
-	// SettingChangesMax bounds the length of State.Dials and of State.Options.
+	// SettingChangesMax bounds the length of State.Parameters and of State.Options.
 	SettingChangesMax = 512
 	// ServedMax is the number of resources of the service outside the cluster that a State keeps.
 	ServedMax = 256
@@ -32,7 +32,7 @@ type State struct {
 	Cuts           [consensus.NodesMax + 1]consensus.NodeSet // Cuts[from] has the nodes that from cannot reach
 	Groups         []consensus.NodeSet                       // the partition; empty if there is none
 	RulesOff       consensus.RuleSet
-	Dials          []SettingChange // changed dials, in the order of their last change
+	Parameters     []SettingChange // changed parameters, in the order of their last change
 	Options        []SettingChange // changed options; Setting is the index into Protocol.Options
 	ServedWrites   []ServedWrite   // the last write to each resource of the service outside the cluster
 	ViolationCount int
@@ -72,8 +72,8 @@ type Node struct {
 	Members      consensus.Membership // the configuration that is in force at this node
 	MembersIndex consensus.Index      // the index of the entry or snapshot that holds it; 0: the cluster began with it
 
-	Lies    *consensus.Lies // nil while the node is honest
-	WasLiar bool            // stays set after the node becomes honest again
+	Lies         *consensus.Lies // nil while the node is honest
+	WasByzantine bool            // stays set after the node becomes honest again
 
 	sharedCells int // another State may use Log[:sharedCells] too
 }
@@ -190,10 +190,10 @@ type LostFlight struct {
 	LostPosition uint16 // from 0 to Whole; see Flight.Position
 }
 
-// SettingChange is a change of a dial or an option during the run. It applies to the link from From to To, to the
+// SettingChange is a change of a parameter or an option during the run. It applies to the link from From to To, to the
 // node From (To is None), or everywhere (both are None). Where changes overlap, the later one counts.
 type SettingChange struct {
-	Setting  uint8 // a scenario.Dial, or an index into Protocol.Options
+	Setting  uint8 // a scenario.Parameter, or an index into Protocol.Options
 	From, To consensus.NodeID
 	Value    int64
 }
@@ -307,7 +307,7 @@ func (s *State) Restore(from *State) {
 	s.Messages = append(s.Messages[:0], from.Messages...)
 	s.LostMessages = append(s.LostMessages[:0], from.LostMessages...)
 	s.Groups = append(s.Groups[:0], from.Groups...)
-	s.Dials = append(s.Dials[:0], from.Dials...)
+	s.Parameters = append(s.Parameters[:0], from.Parameters...)
 	s.Options = append(s.Options[:0], from.Options...)
 	s.ServedWrites = append(s.ServedWrites[:0], from.ServedWrites...)
 	s.Nodes = slices.Grow(s.Nodes[:0], len(from.Nodes))[:len(from.Nodes)]

@@ -35,7 +35,7 @@ func anyEvent(t *rapid.T, at consensus.Time) Event {
 	switch e.Kind {
 	case Added: // the oracle has a fixed number of nodes
 		e.Node = 0
-	case Invoke, Retry, Answer, Refuse, GiveUp:
+	case Invoke, Retry, Response, Refuse, GiveUp:
 		e.Node = consensus.ClientFirst + consensus.NodeID(small("client", testClients))
 	case Send, Delay, TimerSet:
 		e.A, e.B = Halves(int64(at) + int64(small("due", 50)))
@@ -75,7 +75,7 @@ func visible(s *State) State {
 	v.Messages = append([]Flight{}, s.Messages...)
 	v.LostMessages = append([]LostFlight{}, s.LostMessages...)
 	v.Groups = append([]consensus.NodeSet{}, s.Groups...)
-	v.Dials = append([]SettingChange{}, s.Dials...)
+	v.Parameters = append([]SettingChange{}, s.Parameters...)
 	v.ServedWrites = append([]ServedWrite{}, s.ServedWrites...)
 	v.Options = append([]SettingChange{}, s.Options...)
 	return v
@@ -90,7 +90,7 @@ func fold(events []Event) *State {
 }
 
 // slow is the simplest way to get the state: for each question it searches the whole trace
-// backwards for the event with the answer.
+// backwards for the event with the response.
 type slow struct{ events []Event }
 
 func (o slow) messages() map[uint32]Flight {
@@ -396,10 +396,10 @@ func TestWhatEventsChange(t *testing.T) {
 	timer, write := Event{Kind: TimerSet, Node: 2, Sub: 1, A: 50, C: 40}, Event{Kind: Write, Node: 2, A: 9, B: 7}
 	progress, tally := Event{Kind: Progress, Node: 2, Peer: 2, A: 4, B: 3}, Event{Kind: Tally, Node: 2, A: uint32(set(1, 2)[0])}
 	members := Event{Kind: Members, Node: 2, Term: 6, Sub: 2, A: uint32(set(1)[0])}
-	snapshot, silent := Event{Kind: Compact, Node: 2, A: 2}, Event{Kind: Liar, Node: 2, Sub: uint8(consensus.Silent)}
+	snapshot, silent := Event{Kind: Compact, Node: 2, A: 2}, Event{Kind: Byzantine, Node: 2, Sub: uint8(consensus.Silent)}
 	used, changes := NewState(3, 1), events{
 		{Kind: Progress, Node: 2, Peer: 2, A: 9}, {Kind: Entry, Node: 2, A: 2, Term: 9}, {Kind: Served, ID: 1, D: 9}, {Kind: Invoke, Node: c2},
-		{Kind: Option, Sub: 2}, {Kind: Dial}, {Kind: Partition, A: 2}, {Kind: Send, ID: 8}, {Kind: Send, ID: 9}, {Kind: Loss, ID: 9},
+		{Kind: Option, Sub: 2}, {Kind: Parameter}, {Kind: Partition, A: 2}, {Kind: Send, ID: 8}, {Kind: Send, ID: 9}, {Kind: Loss, ID: 9},
 	}
 	for name, c := range map[string]struct {
 		events events
@@ -412,7 +412,7 @@ func TestWhatEventsChange(t *testing.T) {
 				s.Clients[1] = asking
 				s.Clients[1].AskedNode, s.Clients[1].EarlierAttempts = 2, 1
 			}},
-		"its next command": {events{{Kind: Retry, Node: c2, Peer: 2, A: 1}, asks, {Kind: Refuse, Node: c2}, {Kind: Answer, Node: c1}},
+		"its next command": {events{{Kind: Retry, Node: c2, Peer: 2, A: 1}, asks, {Kind: Refuse, Node: c2}, {Kind: Response, Node: c1}},
 			func(s *State, _ *Node) { s.Clients[1] = asking }},
 		"it gives up": {events{asks, {Kind: Retry, Node: c2, Peer: 2}, {Kind: GiveUp, Node: c2}},
 			func(s *State, _ *Node) { s.Clients[1] = asking; s.Clients[1].HasRequest = false }},
@@ -444,8 +444,8 @@ func TestWhatEventsChange(t *testing.T) {
 			func(s *State, _ *Node) {
 				s.Nodes = append(s.Nodes, Node{ID: 3, Members: consensus.Membership{Voters: set(1, 2)}})
 			}},
-		"a liar":        {events{silent}, func(_ *State, n *Node) { n.Lies, n.WasLiar = n.Lies.With(consensus.Silent, set()), true }},
-		"a former liar": {events{silent, {Kind: Liar, Node: 2}, {Kind: Liar, Node: 1}}, func(_ *State, n *Node) { n.WasLiar = true }},
+		"a liar":        {events{silent}, func(_ *State, n *Node) { n.Lies, n.WasByzantine = n.Lies.With(consensus.Silent, set()), true }},
+		"a former liar": {events{silent, {Kind: Byzantine, Node: 2}, {Kind: Byzantine, Node: 1}}, func(_ *State, n *Node) { n.WasByzantine = true }},
 
 		"cuts": {events{{Kind: Cut, Node: 1, Peer: 2}, {Kind: Cut, Node: 2, Peer: 1}, {Kind: Heal, Node: 1, Peer: 2}},
 			func(s *State, _ *Node) { s.Cuts[2] = set(1) }},
@@ -493,11 +493,11 @@ func TestAStateIsBounded(t *testing.T) {
 	for i := range uint32(1000) {
 		s.Apply(&Event{Kind: Served, ID: i + 1})
 		s.Apply(&Event{Kind: Partition, Sub: 1, A: 2})
-		s.Apply(&Event{Kind: Dial, Node: consensus.NodeID(1 + i/100), Peer: consensus.NodeID(1 + i%100)})
+		s.Apply(&Event{Kind: Parameter, Node: consensus.NodeID(1 + i/100), Peer: consensus.NodeID(1 + i%100)})
 		s.Apply(&Event{Kind: Added, Node: consensus.NodeID(2 + i)})
 	}
-	if len(s.ServedWrites) != ServedMax || len(s.Groups) != consensus.NodesMax || len(s.Dials) != SettingChangesMax || len(s.Nodes) != consensus.NodesMax {
-		t.Errorf("%d resources, %d groups, %d dials, %d nodes", len(s.ServedWrites), len(s.Groups), len(s.Dials), len(s.Nodes))
+	if len(s.ServedWrites) != ServedMax || len(s.Groups) != consensus.NodesMax || len(s.Parameters) != SettingChangesMax || len(s.Nodes) != consensus.NodesMax {
+		t.Errorf("%d resources, %d groups, %d dials, %d nodes", len(s.ServedWrites), len(s.Groups), len(s.Parameters), len(s.Nodes))
 	}
 	s.Apply(&Event{Kind: Entry, Node: 1, A: uint32(GapMax)})
 	s.Apply(&Event{Kind: Compact, Node: 2, A: 2 * uint32(GapMax)})
@@ -506,7 +506,7 @@ func TestAStateIsBounded(t *testing.T) {
 	}
 }
 
-// The change of a dial is for everything, for a node and its links to other nodes, or for one direction of a link.
+// The change of a parameter is for everything, for a node and its links to other nodes, or for one direction of a link.
 func TestWhatATurnCovers(t *testing.T) {
 	c1 := consensus.Client(1)
 	places := [][2]consensus.NodeID{{0, 0}, {1, 0}, {2, 0}, {1, 2}, {2, 1}, {1, 3}, {2, 3}, {1, c1}, {c1, 1}}
@@ -560,20 +560,20 @@ func TestPartitions(t *testing.T) {
 	}
 }
 
-func TestDialEverywhereReplacesLinks(t *testing.T) {
+func TestParameterEverywhereReplacesLinks(t *testing.T) {
 	s := NewState(2, 0)
 	for _, e := range []Event{
-		{Kind: Dial, Sub: 1, A: 5}, {Kind: Dial, Sub: 1, Node: 1, Peer: 2, A: 7}, {Kind: Dial, Sub: 2, A: 1},
+		{Kind: Parameter, Sub: 1, A: 5}, {Kind: Parameter, Sub: 1, Node: 1, Peer: 2, A: 7}, {Kind: Parameter, Sub: 2, A: 1},
 	} {
 		s.Apply(&e)
 	}
-	if len(s.Dials) != 3 {
-		t.Fatalf("dials %+v", s.Dials)
+	if len(s.Parameters) != 3 {
+		t.Fatalf("dials %+v", s.Parameters)
 	}
-	e := Event{Kind: Dial, Sub: 1, A: 9}
+	e := Event{Kind: Parameter, Sub: 1, A: 9}
 	s.Apply(&e)
-	if want := []SettingChange{{Setting: 2, Value: 1}, {Setting: 1, Value: 9}}; !reflect.DeepEqual(s.Dials, want) {
-		t.Errorf("dials %+v, want %+v", s.Dials, want)
+	if want := []SettingChange{{Setting: 2, Value: 1}, {Setting: 1, Value: 9}}; !reflect.DeepEqual(s.Parameters, want) {
+		t.Errorf("dials %+v, want %+v", s.Parameters, want)
 	}
 }
 

@@ -19,8 +19,8 @@ type Printer struct {
 	// Command returns the command of a client's request, or "" if it is not known. Without a command, a line has the
 	// number of the request. The function may be nil.
 	Command func(client consensus.NodeID, seq uint32) string
-	// Dial returns the name and value of a dial: "loss", "20%". The function may be nil.
-	Dial func(dial uint8, value int64) (name, text string)
+	// Parameter returns the name and value of a parameter: "loss", "20%". The function may be nil.
+	Parameter func(parameter uint8, value int64) (name, text string)
 }
 
 // Print returns one event as a line without a newline. p may be nil.
@@ -62,7 +62,7 @@ func (p *Printer) describe(e *Event) string {
 		return itoa(e.DiskBytes()) + " bytes"
 	case WriteLost:
 		return itoa(e.DiskBytes()) + " bytes, of which " + itoa(e.TornBytes()) + " survived"
-	case Invoke, Retry, Answer, Refuse, GiveUp:
+	case Invoke, Retry, Response, Refuse, GiveUp:
 		// An Invoke shows both the number and the command, because the sentences of rules name a request by its
 		// number. The other kinds show the command alone, if it is known.
 		if command := p.commandText(e.Node, e.Seq()); command != "" && e.Kind != Invoke {
@@ -72,8 +72,8 @@ func (p *Printer) describe(e *Event) string {
 	case Served:
 		return p.requestText(e.Peer, e.Seq()) + ": " + p.text(e.TextID()) +
 			textIf(e.Outcome() == ServedStale, ", without exclusion") + textIf(e.Outcome() == ServedRefused, ", refused")
-	case Boot, Crash, Cut, Heal, Partition, Clock, Dial, Option, Switch, Refused,
-		Pause, Wake, Wipe, Added, Removed, Operate, Liar:
+	case Boot, Crash, Cut, Heal, Partition, Clock, Parameter, Option, Switch, Refused,
+		Pause, Wake, Wipe, Added, Removed, Operate, Byzantine:
 		return p.describeAction(e) + textIf(e.ID != 0, " (action "+itoa(e.ID)+")")
 	case Remark:
 		return p.text(e.TextID())
@@ -180,7 +180,7 @@ func (p *Printer) describeRequest(e *Event) string {
 	switch e.Kind {
 	case Retry:
 		return " to " + e.Peer.String() + ", attempt " + itoa(e.Attempts()+1)
-	case Answer:
+	case Response:
 		return " by " + e.Peer.String() + ": " + p.text(e.TextID())
 	case Refuse:
 		return " by " + e.Peer.String() + ": " + e.Status().String() +
@@ -201,7 +201,7 @@ func (p *Printer) describeAction(e *Event) string {
 		return "from " + itoa(e.DiskBytes()) + " bytes on disk"
 	case Crash:
 		return textIf(e.IsTrap(), "by an error of its engine: "+p.text(e.TextID()))
-	case Liar:
+	case Byzantine:
 		return e.Lie().String() + textIf(e.NodeSet().Len() > 0, " to "+nodeList(e.NodeSet()))
 	case Cut, Heal:
 		return "link to " + e.Peer.String()
@@ -212,10 +212,10 @@ func (p *Printer) describeAction(e *Event) string {
 		return "group " + itoa(e.Group()+1) + ": " + nodeList(e.NodeSet())
 	case Clock:
 		return "offset " + e.ClockOffset().String() + ", drift " + itoa(e.DriftPPM()) + "ppm"
-	case Dial:
+	case Parameter:
 		name, text := "dial "+itoa(e.Setting()), itoa(e.Value())
-		if p.Dial != nil {
-			name, text = p.Dial(e.Setting(), e.Value())
+		if p.Parameter != nil {
+			name, text = p.Parameter(e.Setting(), e.Value())
 		}
 		return name + textIf(e.Peer != consensus.None, " "+e.Node.String()+" > "+e.Peer.String()) + " " + text
 	case Option:

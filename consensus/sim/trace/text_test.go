@@ -73,8 +73,8 @@ func oneOfEach() []trace.Event {
 	add(trace.Event{Kind: trace.Compact, Node: 1, A: 2})
 	add(trace.Event{Kind: trace.Invoke, Node: c1, B: 8, D: 0})
 	add(trace.Event{Kind: trace.Retry, Node: c1, B: 8, Peer: 2, A: 1})
-	add(trace.Event{Kind: trace.Answer, Node: c1, B: 8, Peer: 2, D: 1})
-	add(trace.Event{Kind: trace.Answer, Node: c1, B: 8, Peer: 2, D: 3})
+	add(trace.Event{Kind: trace.Response, Node: c1, B: 8, Peer: 2, D: 1})
+	add(trace.Event{Kind: trace.Response, Node: c1, B: 8, Peer: 2, D: 3})
 	add(trace.Event{Kind: trace.Refuse, Node: c1, B: 8, Peer: 2, Sub: 2, A: 3})
 	add(trace.Event{Kind: trace.Refuse, Node: c1, B: 8, Peer: 2, Sub: 3})
 	add(trace.Event{Kind: trace.GiveUp, Node: c1, B: 8, A: 20})
@@ -87,8 +87,8 @@ func oneOfEach() []trace.Event {
 	drift := int32(-200)
 	clock.C = uint32(drift)
 	add(clock)
-	add(wide(trace.Event{Kind: trace.Dial, Sub: 3}, 200_000))
-	add(wide(trace.Event{Kind: trace.Dial, Sub: 3, Node: 1, Peer: 2, ID: 8}, 5))
+	add(wide(trace.Event{Kind: trace.Parameter, Sub: 3}, 200_000))
+	add(wide(trace.Event{Kind: trace.Parameter, Sub: 3, Node: 1, Peer: 2, ID: 8}, 5))
 	add(wide(trace.Event{Kind: trace.Option}, 20_000_000))
 	add(wide(trace.Event{Kind: trace.Option, Sub: 1}, -1))
 	add(wide(trace.Event{Kind: trace.Option, Sub: 2}, 3))
@@ -107,7 +107,7 @@ func oneOfEach() []trace.Event {
 	add(trace.Event{Kind: trace.Members, Node: 1, Sub: 1, Term: 4, A: 0b1110})
 	add(trace.Event{Kind: trace.Entry, Node: 1, Term: 5, A: 4, B: consensus.SeqJoint})
 	add(trace.Event{Kind: trace.Wipe, Node: 2, ID: 12})
-	add(trace.Event{Kind: trace.Liar, Node: 2, ID: 12, Sub: uint8(consensus.TwoFaced), A: 1<<1 | 1<<3})
+	add(trace.Event{Kind: trace.Byzantine, Node: 2, ID: 12, Sub: uint8(consensus.TwoFaced), A: 1<<1 | 1<<3})
 	add(trace.Event{Kind: trace.Added, Node: 4, ID: 13})
 	add(trace.Event{Kind: trace.Removed, Node: 2, ID: 14})
 	add(trace.Event{Kind: trace.Operate, Node: 1, ID: 15})
@@ -118,7 +118,7 @@ func oneOfEach() []trace.Event {
 // The lines of all kinds are in testdata/lines.txt, for reviews. Use -update to write them again.
 func TestLinesOfEveryKind(t *testing.T) {
 	texts := []string{"set x 3", "two\nlines", "message 17 is not in flight"}
-	p := trace.Printer{Protocol: &told, Texts: texts, Dial: func(d uint8, v int64) (string, string) {
+	p := trace.Printer{Protocol: &told, Texts: texts, Parameter: func(d uint8, v int64) (string, string) {
 		return "loss", consensus.Time(v).String()
 	}}
 	seen := map[trace.Kind]bool{}

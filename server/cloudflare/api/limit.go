@@ -9,20 +9,20 @@ import (
 
 	"github.com/syumai/workers/cloudflare"
 
-	"parley/server/internal/visitor"
+	"parley/server/internal/client"
 )
 
-// rateLimit is a visitor.Limiter that uses a rate-limit binding of Cloudflare. wrangler.jsonc has the numbers.
-// Cloudflare counts in the data centre near the visitor, so all instances in that data centre share the limit.
+// rateLimit is a client.Limiter that uses a rate-limit binding of Cloudflare. wrangler.jsonc has the numbers.
+// Cloudflare counts in the data centre near the client, so all instances in that data centre share the limit.
 type rateLimit struct{ binding string }
 
-// retryAfter is how long a visitor who has reached the limit should wait: the longest period of a binding.
+// retryAfter is how long a client who has reached the limit should wait: the longest period of a binding.
 const retryAfter = time.Minute
 
 // runLimited calls f if the limit allows it; see links.Work. It counts requests, because a Worker cannot measure its
 // processor time.
 func (l rateLimit) runLimited(r *http.Request, f func()) (wait time.Duration) {
-	if wait = l.Take(visitor.ClientByConnection(r)); wait == 0 {
+	if wait = l.Take(client.ByConnection(r)); wait == 0 {
 		f()
 	}
 	return wait

@@ -16,7 +16,7 @@ import (
 	"github.com/syumai/workers"
 	"github.com/syumai/workers/cloudflare"
 
-	"parley/server/internal/visitor"
+	"parley/server/internal/client"
 	"parley/server/links"
 	"parley/server/links/kvstore"
 	"parley/server/room/roomhttp"
@@ -88,9 +88,9 @@ func createKey() string {
 	return js.Global().Call("String", secret).String()
 }
 
-// siteAddress returns the origin under which visitors reach the site. adaptToWorkers sets X-Forwarded-Proto.
-func siteAddress() visitor.Address {
-	return visitor.Address{Origin: cloudflare.Getenv(variableURL), TrustsProxy: true}
+// siteAddress returns the origin under which clients reach the site. adaptToWorkers sets X-Forwarded-Proto.
+func siteAddress() client.Address {
+	return client.Address{Origin: cloudflare.Getenv(variableURL), TrustsProxy: true}
 }
 
 // adaptToWorkers makes the requests of package workers look like those of net/http. Package workers splits the values of

@@ -11,16 +11,16 @@ import (
 // estimates: room.Room.Effort and room.Stats.MemoryBytes.
 
 var (
-	// effortRate is how much effort the rooms of one maker (the visitor who created them) may spend together.
-	effortRate    = limit.PerSecond(50_000, 200_000)
-	effortByMaker limit.Table
+	// effortRate is how much effort the rooms of one creator (the client who created them) may spend together.
+	effortRate      = limit.PerSecond(50_000, 200_000)
+	effortByCreator limit.Table
 )
 
 const (
 	// messageEffort is what the runtime and room.mjs spend on each message.
 	messageEffort = 20
-	// debtMax is how far a maker may get ahead of effortRate. Any debt pauses their Worlds. Beyond debtMax, their rooms also
-	// stop taking commands, sending downloads and being restored.
+	// debtMax is how far a creator may get ahead of effortRate. Any debt pauses their Worlds. Beyond debtMax, their
+	// rooms also stop taking commands, sending downloads and being restored.
 	debtMax = 8 * room.Second
 	// allRoomsBytesMax limits the estimated memory of all rooms of an isolate.
 	allRoomsBytesMax = 64 << 20
@@ -29,13 +29,13 @@ const (
 	idleKeepMs = 10_000
 )
 
-// chargeMaker charges the maker for the room's effort since the last call, and returns the maker's debt.
-func (r *hostedRoom) chargeMaker(now room.RealTime) (debt room.RealTime) {
+// chargeCreator charges the creator for the room's effort since the last call, and returns the creator's debt.
+func (r *hostedRoom) chargeCreator(now room.RealTime) (debt room.RealTime) {
 	effort := r.hostEffort
 	if r.Room != nil {
 		effort += r.Effort()
 	}
-	debt = room.RealTime(effortByMaker.Spend(int64(now), r.maker, effortRate, max(effort-r.chargedEffort, 0)))
+	debt = room.RealTime(effortByCreator.Spend(int64(now), r.creator, effortRate, max(effort-r.chargedEffort, 0)))
 	r.chargedEffort = effort
 	return debt
 }
@@ -43,7 +43,7 @@ func (r *hostedRoom) chargeMaker(now room.RealTime) (debt room.RealTime) {
 // throttle implements room.Config.Throttle. A wait longer than debtMax would let the runtime evict the room, and
 // restoring it would add to the debt.
 func (r *hostedRoom) throttle(now room.RealTime, _ int) room.RealTime {
-	return now + min(r.chargeMaker(now), debtMax)
+	return now + min(r.chargeCreator(now), debtMax)
 }
 
 // account is called after each event of a room, to record its effort and its memory. It may drop the room.
@@ -51,7 +51,7 @@ func (r *hostedRoom) throttle(now room.RealTime, _ int) room.RealTime {
 //go:wasmexport account
 func account(handle int32, nowMs float64) {
 	r := roomByHandle[handle]
-	r.chargeMaker(toRealTime(nowMs))
+	r.chargeCreator(toRealTime(nowMs))
 	r.setMemory(r.Stats().MemoryBytes, nowMs)
 }
 

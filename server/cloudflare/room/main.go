@@ -41,12 +41,12 @@ func init() {
 // hostedRoom is a room with the state that this command keeps for it.
 type hostedRoom struct {
 	*room.Room    // nil while it is being restored
-	maker         limit.Visitor
+	creator       limit.Client
 	pendingOuts   []room.Out // not yet passed to JavaScript
 	recordHash    uint64     // of the record that was output last
 	queueByPeer   map[uint32]sendQueue
 	hostEffort    int     // what Room.Effort does not count: receiving messages, and writing and reading records
-	chargedEffort int     // see chargeMaker
+	chargedEffort int     // see chargeCreator
 	memoryBytes   int     // see setMemory
 	lastUsedMs    float64 // when setMemory was called last
 }
@@ -120,9 +120,9 @@ func inputStrings(sizes ...int32) []string {
 func toRealTime(ms float64) room.RealTime { return room.RealTime(ms) * room.Millisecond }
 
 // registerRoom adds an entry for a room, and returns it with its new handle.
-func registerRoom(maker limit.Visitor) (int32, *hostedRoom) {
+func registerRoom(creator limit.Client) (int32, *hostedRoom) {
 	lastHandle++
-	roomByHandle[lastHandle] = &hostedRoom{maker: maker, queueByPeer: map[uint32]sendQueue{}}
+	roomByHandle[lastHandle] = &hostedRoom{creator: creator, queueByPeer: map[uint32]sendQueue{}}
 	return lastHandle, roomByHandle[lastHandle]
 }
 
@@ -131,14 +131,14 @@ func (r *hostedRoom) config() room.Config {
 	return room.Config{Limits: room.DefaultLimits(), Throttle: r.throttle}
 }
 
-// createRoom makes a room. The input is its ID, its maker's address, its script and its owner's key. It returns the
+// createRoom makes a room. The input is its ID, its creator's address, its script and its owner's key. It returns the
 // handle, or 0 with the error as the output.
 //
 //go:wasmexport create
-func createRoom(nowMs float64, idSize, makerSize, scriptSize, keySize int32) int32 {
-	in := inputStrings(idSize, makerSize, scriptSize, keySize)
-	id, maker, script, key := in[0], limit.VisitorOf(in[1]), in[2], in[3]
-	handle, r := registerRoom(maker)
+func createRoom(nowMs float64, idSize, creatorSize, scriptSize, keySize int32) int32 {
+	in := inputStrings(idSize, creatorSize, scriptSize, keySize)
+	id, creator, script, key := in[0], limit.ClientOf(in[1]), in[2], in[3]
+	handle, r := registerRoom(creator)
 	var err error
 	if r.Room, err = room.New(r.config(), id, script, key, toRealTime(nowMs)); err != nil {
 		dropRoom(handle)
@@ -148,15 +148,15 @@ func createRoom(nowMs float64, idSize, makerSize, scriptSize, keySize int32) int
 	return handle
 }
 
-// restoreRoom restores a room. The input is its ID, its maker's address and its record. It returns the handle, or the
+// restoreRoom restores a room. The input is its ID, its creator's address and its record. It returns the handle, or the
 // negated index of one of the closures. With closureOtherVersion, the output is the error.
 //
 //go:wasmexport restore
-func restoreRoom(nowMs, storedAtMs float64, idSize, makerSize, recordSize int32) int32 {
-	in := inputStrings(idSize, makerSize, recordSize)
-	id, maker, record := in[0], limit.VisitorOf(in[1]), in[2]
-	handle, r := registerRoom(maker)
-	if r.chargeMaker(toRealTime(nowMs)) > debtMax {
+func restoreRoom(nowMs, storedAtMs float64, idSize, creatorSize, recordSize int32) int32 {
+	in := inputStrings(idSize, creatorSize, recordSize)
+	id, creator, record := in[0], limit.ClientOf(in[1]), in[2]
+	handle, r := registerRoom(creator)
+	if r.chargeCreator(toRealTime(nowMs)) > debtMax {
 		dropRoom(handle)
 		return -closureTooBusy
 	}
@@ -172,7 +172,7 @@ func restoreRoom(nowMs, storedAtMs float64, idSize, makerSize, recordSize int32)
 		return handle
 	}
 	r.hostEffort += replayEffort
-	r.chargeMaker(toRealTime(nowMs))
+	r.chargeCreator(toRealTime(nowMs))
 	if !hasRoom(handle) {
 		return -closureNoMemory
 	}
@@ -217,11 +217,11 @@ func checkSocket(idSize, originSize, hostSize, othersSize int32) int32 {
 	return socketAllowed
 }
 
-// outputVisitor outputs a name for the visitor whose address is the input. All addresses of one visitor have the same name.
+// outputClient outputs a name for the client whose address is the input. All addresses of one client have the same name.
 //
 //go:wasmexport visitor
-func outputVisitor(addressSize int32) {
-	setOutput(strconv.AppendUint(nil, uint64(limit.VisitorOf(inputStrings(addressSize)[0])), 36))
+func outputClient(addressSize int32) {
+	setOutput(strconv.AppendUint(nil, uint64(limit.ClientOf(inputStrings(addressSize)[0])), 36))
 }
 
 // describeRoom outputs the engine of a room, its number of nodes and its title, one on each line.
@@ -243,11 +243,11 @@ func shortCode(handle int32, change bool) {
 	setOutput([]byte(r.About().Code))
 }
 
-// connect is called for a new connection. The input is the address of its visitor.
+// connect is called for a new connection. The input is the address of its client.
 //
 //go:wasmexport connect
 func connect(handle int32, nowMs float64, peer uint32, addressSize int32) {
-	roomByHandle[handle].Connect(toRealTime(nowMs), room.Peer(peer), limit.VisitorOf(inputStrings(addressSize)[0]))
+	roomByHandle[handle].Connect(toRealTime(nowMs), room.Peer(peer), limit.ClientOf(inputStrings(addressSize)[0]))
 }
 
 // reattach is called for a connection that was open before the room was restored. The input is its attachment. It
@@ -275,7 +275,7 @@ func receive(handle int32, nowMs float64, peer uint32, size int32) {
 	failIfAsked(message)
 	r.hostEffort += messageEffort
 	isCommand := !frame.HasType(message, &frame.Hello{}, &frame.Done{}, frame.ProbeReply{}, frame.Bye{})
-	if isCommand && r.chargeMaker(toRealTime(nowMs)) > debtMax {
+	if isCommand && r.chargeCreator(toRealTime(nowMs)) > debtMax {
 		closeConn(r, nowMs, peer, room.CloseTooBusy)
 		return
 	}
@@ -341,7 +341,7 @@ func closeConn(r *hostedRoom, nowMs float64, peer uint32, c *room.Closure) {
 //go:wasmexport drained
 func onDrained(handle int32, nowMs float64, peer uint32) bool {
 	r := roomByHandle[handle]
-	if r.chargeMaker(toRealTime(nowMs)) > debtMax {
+	if r.chargeCreator(toRealTime(nowMs)) > debtMax {
 		return false
 	}
 	r.Drained(toRealTime(nowMs), room.Peer(peer))

@@ -1,9 +1,9 @@
-// Package limit has the rates and caps that apply to each visitor. The HTTP handlers, the relay and the rooms all use it.
+// Package limit has the rates and caps that apply to each client. The HTTP handlers, the relay and the rooms all use it.
 // It reads no clock: callers pass times as nanoseconds since a moment that they choose, and these times must never decrease.
 //
-//	limit.go    rates: a Bucket for one user of a resource, and a Table with buckets for many visitors
-//	usage.go    caps: how much of a resource each visitor holds
-//	visitor.go  what counts as one visitor
+//	limit.go    rates: a Bucket for one user of a resource, and a Table with buckets for many clients
+//	usage.go    caps: how much of a resource each client holds
+//	client.go   what counts as one client
 package limit
 
 import "maps"
@@ -53,21 +53,21 @@ func (b *Bucket) afterTaking(now int64, r Rate, n int) Bucket {
 	return max(*b, Bucket(now)) + Bucket(int64(n)*r.Every)
 }
 
-// Table has a bucket for each visitor. The zero value is ready to use.
+// Table has a bucket for each client. The zero value is ready to use.
 type Table struct {
-	buckets         map[Visitor]Bucket
+	buckets         map[Client]Bucket
 	sizeAfterShrink int
 }
 
 // A Table shrinks whenever its size has doubled and is at least bucketsMin. So it is not much larger than the number of
-// visitors who have recently taken tokens, and stays within about bucketsMax.
+// clients who have recently taken tokens, and stays within about bucketsMax.
 const (
 	bucketsMin = 64
 	bucketsMax = 300_000
 )
 
-// Take takes n tokens for a visitor. If fewer are left, it takes nothing and returns how many nanoseconds to wait.
-func (t *Table) Take(now int64, v Visitor, r Rate, n int) (wait int64) {
+// Take takes n tokens for a client. If fewer are left, it takes nothing and returns how many nanoseconds to wait.
+func (t *Table) Take(now int64, v Client, r Rate, n int) (wait int64) {
 	b := t.buckets[v]
 	if wait = b.Take(now, r, n); wait == 0 {
 		t.put(now, v, b)
@@ -75,28 +75,28 @@ func (t *Table) Take(now int64, v Visitor, r Rate, n int) (wait int64) {
 	return wait
 }
 
-// Spend is Bucket.Spend for the bucket of a visitor.
-func (t *Table) Spend(now int64, v Visitor, r Rate, n int) (debt int64) {
+// Spend is Bucket.Spend for the bucket of a client.
+func (t *Table) Spend(now int64, v Client, r Rate, n int) (debt int64) {
 	b := t.buckets[v]
 	debt = b.Spend(now, r, n)
 	t.put(now, v, b)
 	return debt
 }
 
-func (t *Table) put(now int64, v Visitor, b Bucket) {
+func (t *Table) put(now int64, v Client, b Bucket) {
 	if len(t.buckets) >= max(2*t.sizeAfterShrink, bucketsMin) {
 		t.shrink(now)
 	}
 	if t.buckets == nil {
-		t.buckets = map[Visitor]Bucket{}
+		t.buckets = map[Client]Bucket{}
 	}
 	t.buckets[v] = b
 }
 
-// shrink drops the full buckets. If more than half of bucketsMax remain, it drops all. Some visitors then get
+// shrink drops the full buckets. If more than half of bucketsMax remain, it drops all. Some clients then get
 // tokens too early, but the table stays bounded.
 func (t *Table) shrink(now int64) {
-	maps.DeleteFunc(t.buckets, func(_ Visitor, b Bucket) bool { return int64(b) <= now })
+	maps.DeleteFunc(t.buckets, func(_ Client, b Bucket) bool { return int64(b) <= now })
 	if len(t.buckets) > bucketsMax/2 {
 		clear(t.buckets)
 	}

@@ -29,43 +29,43 @@ func TestBucket(t *testing.T) {
 }
 
 // A household with IPv6 has as much as one with IPv4, however many addresses it uses. Its neighbors notice nothing.
-func TestEachVisitorHasOneRate(t *testing.T) {
+func TestEachClientHasOneRate(t *testing.T) {
 	var table Table
 	r, allowed := PerSecond(1, 10), 0
 	for i := range 256 {
-		if table.Take(0, VisitorOf(fmt.Sprintf("2001:db8:0:%x::%x", i, i)), r, 1) == 0 {
+		if table.Take(0, ClientOf(fmt.Sprintf("2001:db8:0:%x::%x", i, i)), r, 1) == 0 {
 			allowed++
 		}
 	}
-	if allowed != r.Burst || table.Take(second, VisitorOf("2001:db8::1"), r, 1) != 0 {
+	if allowed != r.Burst || table.Take(second, ClientOf("2001:db8::1"), r, 1) != 0 {
 		t.Errorf("a /56 network was allowed %d uses, or its refusals have cost tokens", allowed)
 	}
 	for _, neighbor := range []string{"2001:db8:0:100::1", "192.0.2.1", "192.0.2.2"} {
-		if table.Take(second, VisitorOf(neighbor), r, r.Burst) != 0 {
+		if table.Take(second, ClientOf(neighbor), r, r.Burst) != 0 {
 			t.Errorf("%s has to wait", neighbor)
 		}
 	}
 }
 
-// All forms of an address give the same visitor.
-func TestVisitorOf(t *testing.T) {
-	if VisitorOf("") != 0 {
+// All forms of an address give the same client.
+func TestClientOf(t *testing.T) {
+	if ClientOf("") != 0 {
 		t.Error("an unknown address is a visitor")
 	}
 	for a, b := range map[string]string{
 		"2001:db8::1": "2001:db8::/56", "::ffff:192.0.2.1": "192.0.2.1", "fe80::1%eth0": "fe80::2", "unknown": "unknown",
 	} {
-		if VisitorOf(a) != VisitorOf(b) || VisitorOf(a) == 0 {
+		if ClientOf(a) != ClientOf(b) || ClientOf(a) == 0 {
 			t.Errorf("%s and %s are not the same visitor", a, b)
 		}
 	}
 }
 
 // Requests from very many addresses do not fill the memory.
-func TestManyVisitors(t *testing.T) {
+func TestManyClients(t *testing.T) {
 	var table Table
 	for i := range 2 * bucketsMax {
-		table.Take(0, VisitorOf(fmt.Sprint(i)), PerSecond(1, 1), 1) // all buckets stay in use
+		table.Take(0, ClientOf(fmt.Sprint(i)), PerSecond(1, 1), 1) // all buckets stay in use
 	}
 	if len(table.buckets) > bucketsMax {
 		t.Errorf("%d buckets are there", len(table.buckets))
@@ -74,18 +74,18 @@ func TestManyVisitors(t *testing.T) {
 
 func TestUsage(t *testing.T) {
 	var u Usage
-	const visitorMax, totalMax = 3, 5
+	const clientMax, totalMax = 3, 5
 	for i, c := range []struct {
-		who  Visitor
+		who  Client
 		n    int
 		fits bool
 	}{{1, 4, false}, {1, 3, true}, {1, 1, false}, {2, 3, false}, {2, 2, true}, {3, 1, false}} {
-		if u.TryAdd(c.who, c.n, visitorMax, totalMax) != c.fits {
+		if u.TryAdd(c.who, c.n, clientMax, totalMax) != c.fits {
 			t.Errorf("step %d: want %+v", i, c)
 		}
 	}
-	if u.Add(1, -3); u.Of(1) != 0 || u.Of(2) != 2 || u.Total() != 2 || len(u.byVisitor) != 1 {
-		t.Errorf("%v is left, %d in total", u.byVisitor, u.Total())
+	if u.Add(1, -3); u.Of(1) != 0 || u.Of(2) != 2 || u.Total() != 2 || len(u.byClient) != 1 {
+		t.Errorf("%v is left, %d in total", u.byClient, u.Total())
 	}
 }
 
@@ -100,23 +100,23 @@ func TestAPartOfATokenIsNotLeft(t *testing.T) {
 }
 
 // A full table forgets the buckets that have filled up, and keeps those in use.
-func TestAFullTableKeepsBusyVisitors(t *testing.T) {
-	table, busy := Table{buckets: map[Visitor]Bucket{}}, VisitorOf("192.0.2.1")
+func TestAFullTableKeepsBusyClients(t *testing.T) {
+	table, busy := Table{buckets: map[Client]Bucket{}}, ClientOf("192.0.2.1")
 	table.Spend(0, busy, PerSecond(1, 1), 10)
 	for i := range uint64(bucketsMax) {
-		table.buckets[Visitor(i)] = second
+		table.buckets[Client(i)] = second
 	}
-	table.Spend(second, VisitorOf("203.0.113.1"), PerSecond(1, 1), 1)
+	table.Spend(second, ClientOf("203.0.113.1"), PerSecond(1, 1), 1)
 	if used := int64(table.buckets[busy]) - second; used != 9*second || len(table.buckets) != 2 {
 		t.Errorf("the busy visitor has used %d, and there are %d buckets", used, len(table.buckets))
 	}
 }
 
 // A stranger can come from a new address twice a second all night.
-func TestATableForgetsVisitorsWhoAreGone(t *testing.T) {
+func TestATableForgetsClientsWhoAreGone(t *testing.T) {
 	var table Table
 	for i := range 10_000 {
-		table.Take(int64(i)*500_000_000, VisitorOf(fmt.Sprintf("10.%d.%d.1", i/256, i%256)), PerSecond(1, 10), 1)
+		table.Take(int64(i)*500_000_000, ClientOf(fmt.Sprintf("10.%d.%d.1", i/256, i%256)), PerSecond(1, 10), 1)
 	}
 	if len(table.buckets) > 2*bucketsMin {
 		t.Errorf("the table has %d buckets", len(table.buckets))

@@ -1,4 +1,4 @@
-// Package filestore keeps each short link in a file of the data folder. One visitor may use a tenth of the space. When all
+// Package filestore keeps each short link in a file of the data folder. One client may use a tenth of the space. When all
 // of it is used, a new link replaces the oldest ones that nobody has opened. A link that was opened stays.
 package filestore
 
@@ -19,30 +19,30 @@ import (
 // link describes a stored link. The name of its file holds all of this, so the server starts without reading the files.
 type link struct {
 	id        string
-	sequence  int           // later links have higher numbers
-	maker     limit.Visitor // see makerOf
+	sequence  int          // later links have higher numbers
+	creator   limit.Client // see creatorOf
 	diskBytes int
 	wasOpened bool
 }
 
-// fileNameFormat is the name of a link's file: sequence, maker, diskBytes, wasOpened and id.
+// fileNameFormat is the name of a link's file: sequence, creator, diskBytes, wasOpened and id.
 const fileNameFormat = "%d_%x_%d_%t_%s"
 
 func (l *link) fileName() string {
-	return fmt.Sprintf(fileNameFormat, l.sequence, l.maker, l.diskBytes, l.wasOpened, l.id)
+	return fmt.Sprintf(fileNameFormat, l.sequence, l.creator, l.diskBytes, l.wasOpened, l.id)
 }
 
 // blockSize is the unit in which file systems give out space.
 const blockSize = 4096
 
-// makerOf returns who is charged for the links of a client. A link is kept for years, so its file has only 16 bits of the
-// visitor's hash, too few to recover an address.
-func makerOf(client string) limit.Visitor { return limit.VisitorOf(client) & 0xffff }
+// creatorOf returns who is charged for the links of a client. A link is kept for years, so its file has only 16 bits of the
+// client's hash, too few to recover an address.
+func creatorOf(client string) limit.Client { return limit.ClientOf(client) & 0xffff }
 
 // Store is a links.Store in a folder.
 type Store struct {
-	files                   *datadir.Folder
-	bytesMax, makerBytesMax int
+	files                     *datadir.Folder
+	bytesMax, creatorBytesMax int
 
 	mu           sync.Mutex
 	byID         map[string]*link
@@ -60,10 +60,10 @@ func Open(dir string, bytesMax int, log *slog.Logger) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Store{files: files, bytesMax: bytesMax, makerBytesMax: bytesMax / 10, byID: map[string]*link{}}
+	s := &Store{files: files, bytesMax: bytesMax, creatorBytesMax: bytesMax / 10, byID: map[string]*link{}}
 	for _, name := range names {
 		l := new(link)
-		if _, err := fmt.Sscanf(name, fileNameFormat, &l.sequence, &l.maker, &l.diskBytes, &l.wasOpened, &l.id); err == nil {
+		if _, err := fmt.Sscanf(name, fileNameFormat, &l.sequence, &l.creator, &l.diskBytes, &l.wasOpened, &l.id); err == nil {
 			s.addToIndex(l)
 		}
 	}
@@ -71,8 +71,8 @@ func Open(dir string, bytesMax int, log *slog.Logger) (*Store, error) {
 }
 
 // Put implements links.Store. It evicts other links until the new one fits, and returns when the content is on the disk.
-func (s *Store) Put(_ context.Context, id string, content []byte, maker string) error {
-	l := &link{id: id, maker: makerOf(maker)}
+func (s *Store) Put(_ context.Context, id string, content []byte, creator string) error {
+	l := &link{id: id, creator: creatorOf(creator)}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch stored, err := s.read(l.id); {
@@ -93,10 +93,10 @@ func (s *Store) Put(_ context.Context, id string, content []byte, maker string) 
 	return nil
 }
 
-// makeSpace evicts unopened links until l fits. It returns links.ErrFull if there are not enough of them, or if the maker
+// makeSpace evicts unopened links until l fits. It returns links.ErrFull if there are not enough of them, or if the creator
 // of l has used up their part.
 func (s *Store) makeSpace(l *link) error {
-	if s.diskBytes.Of(l.maker)+l.diskBytes > s.makerBytesMax {
+	if s.diskBytes.Of(l.creator)+l.diskBytes > s.creatorBytesMax {
 		return links.ErrFull
 	}
 	for s.diskBytes.Total()+l.diskBytes > s.bytesMax {
@@ -159,12 +159,12 @@ func (s *Store) oldestUnopened() (oldest *link) {
 
 func (s *Store) addToIndex(l *link) {
 	s.byID[l.id] = l
-	s.diskBytes.Add(l.maker, l.diskBytes)
+	s.diskBytes.Add(l.creator, l.diskBytes)
 	s.lastSequence = max(s.lastSequence, l.sequence)
 }
 
 // removeFromIndex removes a link from the index, but not from the disk.
 func (s *Store) removeFromIndex(l *link) {
 	delete(s.byID, l.id)
-	s.diskBytes.Add(l.maker, -l.diskBytes)
+	s.diskBytes.Add(l.creator, -l.diskBytes)
 }

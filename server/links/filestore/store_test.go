@@ -25,14 +25,14 @@ func open(t *testing.T, dir string, space int) fixture {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.makerBytesMax = s.bytesMax // so that the tests need few files
+	s.creatorBytesMax = s.bytesMax // so that the tests need few files
 	return fixture{t, s}
 }
 
-func (f fixture) make(maker string, ids ...string) {
+func (f fixture) make(creator string, ids ...string) {
 	f.Helper()
 	for _, id := range ids {
-		if err := f.Put(f.Context(), id, []byte("run "+id), maker); err != nil {
+		if err := f.Put(f.Context(), id, []byte("run "+id), creator); err != nil {
 			f.Fatal(err)
 		}
 	}
@@ -69,8 +69,8 @@ func TestStore(t *testing.T) {
 	}
 }
 
-// One visitor gets a tenth of the space, also across a restart. Others keep their links, and can make more.
-func TestOneVisitorTakesNotAllSpace(t *testing.T) {
+// One client gets a tenth of the space, also across a restart. Others keep their links, and can make more.
+func TestOneClientTakesNotAllSpace(t *testing.T) {
 	dir := t.TempDir()
 	open(t, dir, 30).make("192.0.2.1", "unopened")
 	open(t, dir, 30).make("2001:db8::1", "a", "b")

@@ -1,5 +1,5 @@
 // Package kvstore keeps links in a key-value store like Cloudflare's Workers KV. Such a store answers reads from a
-// replica near the visitor, and a write reaches all replicas within a minute. That suits links, since the content
+// replica near the client, and a write reaches all replicas within a minute. That suits links, since the content
 // of an ID never changes.
 package kvstore
 

@@ -37,7 +37,7 @@ func (m *memory) Put(key, value string, lifetime time.Duration) error {
 	return m.put
 }
 
-// TestStore checks what a links.Store promises.
+// TestStore checks what a links.Store guarantees.
 func TestStore(t *testing.T) {
 	ctx := context.Background()
 	m := &memory{kept: map[string]string{}, lifetime: map[string]time.Duration{}}

@@ -56,7 +56,7 @@ var (
 )
 
 // unusedAsset matches the assets that a figure never loads: the tools and their workers, the workers that only speed
-// up the page, live rooms, the pictures of the first run, and the example of an own engine.
+// up the page, live rooms, the pictures of the first run, and the example of a plugin.
 var unusedAsset = regexp.MustCompile(
 	`^/assets/(?:tools|files|draft|traces|rehearse|canvas|room|first-[a-z-]+)\.|^/assets/example\.[0-9a-f]+\.wasm`)
 

@@ -68,11 +68,11 @@ type View struct {
 	Head       frame.Head
 	Questions  frame.Questions
 
-	Actions           []frame.Did // the actions that the room has added to the run
-	ClientAnswerCount int         // answers that the simulated clients have received in the run
-	OpenCount         int         // how often the run was sent from its beginning
-	DisconnectCount   int
-	Errors            []string // reported by the tab
+	Actions             []frame.Did // the actions that the room has added to the run
+	ClientResponseCount int         // answers that the simulated clients have received in the run
+	OpenCount           int         // how often the run was sent from its beginning
+	DisconnectCount     int
+	Errors              []string // reported by the tab
 
 	answerByRequest map[uint32]frame.Frame
 }
@@ -397,12 +397,12 @@ func (b *Bot) recordFrame(f frame.Frame, encoded []byte) {
 		case frame.Opened:
 			v.Opened = f
 			v.Actions = nil
-			v.ClientAnswerCount = 0
+			v.ClientResponseCount = 0
 			v.OpenCount++
 		case frame.Events:
 			for i := range f.Events {
-				if e := &f.Events[i]; e.Kind == trace.Answer && !e.Node.IsNode() {
-					v.ClientAnswerCount++
+				if e := &f.Events[i]; e.Kind == trace.Response && !e.Node.IsNode() {
+					v.ClientResponseCount++
 				}
 			}
 		case frame.Head:

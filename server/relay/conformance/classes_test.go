@@ -36,7 +36,7 @@ func TestClasses(t *testing.T) {
 		rooms, bots, length, think = 2, 8, time.Second, 100*time.Millisecond
 	}
 	_, url := start(t, relay.Config{Limits: limits(func(l *relay.Limits) {
-		l.ConnsPerVisitor, l.RoomsPerVisitor, l.EffortPerSecond = 2*rooms*bots, rooms, rooms*l.EffortPerSecond
+		l.ConnsPerClient, l.RoomsPerClient, l.EffortPerSecond = 2*rooms*bots, rooms, rooms*l.EffortPerSecond
 	})})
 	ctx, cancel := context.WithTimeout(t.Context(), length+10*time.Minute)
 	defer cancel()

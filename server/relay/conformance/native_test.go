@@ -10,7 +10,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"parley/server/internal/visitor"
+	"parley/server/internal/client"
 	"parley/server/relay"
 	"parley/server/relay/conformance"
 	"parley/server/room"
@@ -31,7 +31,7 @@ func start(t *testing.T, c relay.Config) (*relay.Relay, string) {
 // startWith is like start, with settings for the HTTP endpoints.
 func startWith(t *testing.T, c relay.Config, endpoints roomhttp.Config) (*relay.Relay, string) {
 	t.Helper()
-	c.ClientAddress, c.Log = visitor.ClientByConnection, slog.New(slog.DiscardHandler)
+	c.ClientAddress, c.Log = client.ByConnection, slog.New(slog.DiscardHandler)
 	if c.Store == nil {
 		c.Store = new(relay.Memory)
 	}
@@ -64,7 +64,7 @@ func startWith(t *testing.T, c relay.Config, endpoints roomhttp.Config) (*relay.
 func TestNative(t *testing.T) {
 	_, url := start(t, relay.Config{Limits: limits(func(l *relay.Limits) {
 		l.CloseTimeout, l.WriteTimeout, l.Room.PingInterval, l.Room.SilenceTimeout, l.Room.ProbeTimeout = 30*time.Second, 5*time.Second, 2*room.Second, 20*room.Second, 30*room.Second
-		l.ConnsPerVisitor, l.EffortPerSecond = 10*l.ConnsPerVisitor, 10*l.EffortPerSecond // all cases come from one address
+		l.ConnsPerClient, l.EffortPerSecond = 10*l.ConnsPerClient, 10*l.EffortPerSecond // all cases come from one address
 	})})
 	conformance.Run(t, conformance.Relay{URL: url, Concurrent: true})
 }
@@ -72,7 +72,7 @@ func TestNative(t *testing.T) {
 func TestNativeCreateKey(t *testing.T) {
 	_, url := startWith(t, relay.Config{Limits: relay.DefaultLimits()}, roomhttp.Config{
 		CreateKey: conformance.CreateKey, Origins: []string{conformance.TrustedOrigin},
-		CreateLimit: &visitor.Limit{Burst: 10, Every: time.Hour},
+		CreateLimit: &client.Limit{Burst: 10, Every: time.Hour},
 	})
 	conformance.RunCreateKeyTests(t, conformance.Relay{URL: url})
 }

@@ -50,7 +50,7 @@ func TestSoak(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, url := start(t, relay.Config{Store: store, Limits: limits(func(l *relay.Limits) {
-		l.ConnsPerVisitor, l.RoomsPerVisitor, l.RoomsMemoryBytes = 10*rooms, rooms, 16<<30
+		l.ConnsPerClient, l.RoomsPerClient, l.RoomsMemoryBytes = 10*rooms, rooms, 16<<30
 		l.EffortPerSecond *= rooms
 	})})
 	ctx, cancel := context.WithTimeout(context.Background(), length+10*time.Minute)

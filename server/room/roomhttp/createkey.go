@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"parley/server/internal/answer"
+	"parley/server/internal/respond"
 )
 
 // CreateKeyHeader is the header in which POST /rooms carries Config.CreateKey. The value is percent-encoded, because
@@ -16,7 +16,7 @@ import (
 const CreateKeyHeader = "Parley-Create-Key"
 
 // throttleCreation counts a request for a room against Config.CreateLimit. It runs before checkCreateKey, so a client who
-// is over the limit gets the same answer for the right key as for a wrong one. A request without a key is not a guess and
+// is over the limit gets the same response for the right key as for a wrong one. A request without a key is not a guess and
 // is free: students who press "Create" must not use up the tries of their teacher.
 func (h *Handler) throttleCreation(r *http.Request) time.Duration {
 	lacksKey := h.config.CreateKey != "" && r.Header.Get(CreateKeyHeader) == ""
@@ -39,7 +39,7 @@ func (h *Handler) checkCreateKey(w http.ResponseWriter, r *http.Request) error {
 	}
 	w.Header().Set("WWW-Authenticate", CreateKeyHeader)
 	if r.Header.Get(CreateKeyHeader) == "" {
-		return answer.Refuse(http.StatusUnauthorized, "You need a key to create rooms on this server. Ask the person who runs it.")
+		return respond.Refuse(http.StatusUnauthorized, "You need a key to create rooms on this server. Ask the person who runs it.")
 	}
-	return answer.Refuse(http.StatusUnauthorized, "The server did not accept this key. Ask the person who runs it for the current one.")
+	return respond.Refuse(http.StatusUnauthorized, "The server did not accept this key. Ask the person who runs it for the current one.")
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"parley/server/internal/visitor"
+	"parley/server/internal/client"
 )
 
 func TestCreateKey(t *testing.T) {
@@ -38,8 +38,8 @@ func TestCreateKey(t *testing.T) {
 func TestGuessingTheCreateKey(t *testing.T) {
 	now := time.Unix(0, 0)
 	h := mounted(t, Config{
-		CreateKey: "sesame", Client: visitor.ClientByForwardedFor,
-		CreateLimit: &visitor.Limit{Burst: 2, Every: time.Minute, Now: func() time.Time { return now }},
+		CreateKey: "sesame", Client: client.ByForwardedFor,
+		CreateLimit: &client.Limit{Burst: 2, Every: time.Minute, Now: func() time.Time { return now }},
 	})
 	try := func(client, key string, status int) string {
 		t.Helper()
@@ -61,7 +61,7 @@ func TestGuessingTheCreateKey(t *testing.T) {
 	try(guesser, "sesame", 201)
 }
 
-// The pages of Config.Origins may send the key and read the answer. Other sites may not, even with the key.
+// The pages of Config.Origins may send the key and read the response. Other sites may not, even with the key.
 func TestCreateKeyAcrossOrigins(t *testing.T) {
 	const friend, stranger = "https://friend.example", "https://elsewhere.example"
 	h := mounted(t, Config{CreateKey: "sesame", Origins: []string{friend}})

@@ -8,11 +8,11 @@ import (
 	"strings"
 
 	"parley/internal/frame"
-	"parley/server/internal/answer"
-	"parley/server/internal/visitor"
+	"parley/server/internal/client"
+	"parley/server/internal/respond"
 )
 
-// ipv6LoopbackClient is the name that package visitor gives to the address ::1: its network.
+// ipv6LoopbackClient is the name that package client gives to the address ::1: its network.
 const ipv6LoopbackClient = "::/56"
 
 // serveJoin answers GET /join: a page that asks for the short code of a room. With ?code= it redirects to that room.
@@ -28,15 +28,15 @@ func (h *Handler) serveJoin(w http.ResponseWriter, r *http.Request) error {
 			"This is not the code of a room: it has six letters. There are no vowels, digits, L or Q in it.")
 		return nil
 	}
-	if wait := visitor.ForRequests(h.config.GuessLimit, h.config.Client)(r); wait > 0 {
-		return answer.TooOften(wait, "Too many codes were tried in a short time. Scan the QR code, or try again in {1} seconds.")
+	if wait := client.ForRequests(h.config.GuessLimit, h.config.Client)(r); wait > 0 {
+		return respond.TooOften(wait, "Too many codes were tried in a short time. Scan the QR code, or try again in {1} seconds.")
 	}
 	id, err := h.config.Rooms.FindByCode(r.Context(), code)
 	switch {
 	case errors.Is(err, ErrNotFound):
 		h.serveCodeForm(w, r, http.StatusNotFound, "No room has this code now. Compare it with the code that your teacher shows.")
 	case err != nil:
-		return answer.Refuse(http.StatusInternalServerError, "The server could not look up the room. Try again.")
+		return respond.Refuse(http.StatusInternalServerError, "The server could not look up the room. Try again.")
 	default:
 		w.Header().Set("Cache-Control", "no-store")
 		http.Redirect(w, r, "/r/"+id, http.StatusSeeOther)
@@ -46,7 +46,7 @@ func (h *Handler) serveJoin(w http.ResponseWriter, r *http.Request) error {
 
 // serveCodeForm answers with the form for a short code, and a sentence above it.
 func (h *Handler) serveCodeForm(w http.ResponseWriter, r *http.Request, status int, text string) {
-	answer.Form(w, r, status, "Join a live room", text, "Code of the room", "Join")
+	respond.Form(w, r, status, "Join a live room", text, "Code of the room", "Join")
 }
 
 // listSites answers GET /join/sites: the addresses of this site for other devices, the best one first. The list is empty
@@ -55,12 +55,12 @@ func (h *Handler) listSites(w http.ResponseWriter, r *http.Request) error {
 	origins := []string{h.config.Address.OriginOf(r)}
 	if h.config.Sites != nil && isLocal(origins[0]) {
 		origins = []string{}
-		// Only a visitor on this machine may learn the machine's addresses.
+		// Only a client on this machine may learn the machine's addresses.
 		if client := h.config.Client(r); strings.HasPrefix(client, "127.") || client == ipv6LoopbackClient {
 			origins = append(origins, h.config.Sites()...)
 		}
 	}
-	answer.Send(w, r, http.StatusOK, answer.MustJSON(struct {
+	respond.Send(w, r, http.StatusOK, respond.MustJSON(struct {
 		Sites []string `json:"sites"`
 	}{origins}))
 	return nil

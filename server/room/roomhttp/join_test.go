@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"parley/internal/frame"
-	"parley/server/internal/visitor"
+	"parley/server/internal/client"
 )
 
 // TestJoin checks that a short code leads to its room, however it is typed.
@@ -40,7 +40,7 @@ func TestJoin(t *testing.T) {
 // A client can try only a few short codes. After that, not even the right one is confirmed, but other clients still join.
 func TestGuessing(t *testing.T) {
 	now := func() time.Time { return time.Unix(0, 0) }
-	h := mounted(t, Config{Client: visitor.ClientByForwardedFor, GuessLimit: &visitor.Limit{Burst: 30, Every: time.Minute, Now: now}})
+	h := mounted(t, Config{Client: client.ByForwardedFor, GuessLimit: &client.Limit{Burst: 30, Every: time.Minute, Now: now}})
 	for _, c := range []struct {
 		client, code string
 		status       int
@@ -72,7 +72,7 @@ func TestSites(t *testing.T) {
 		{"localhost.example", "192.0.2.9", "", "", `["http://localhost.example"]`},
 	} {
 		others := func() []string { return strings.Fields(c.others) }
-		h := mounted(t, Config{Sites: others, Address: visitor.Address{Origin: c.origin}, Client: visitor.ClientByForwardedFor})
+		h := mounted(t, Config{Sites: others, Address: client.Address{Origin: c.origin}, Client: client.ByForwardedFor})
 		w := ask(h, "GET", "http://"+c.host+"/join/sites", "", "X-Forwarded-For", c.client)
 		if !strings.Contains(w.Body.String(), `"sites":`+c.want) {
 			t.Errorf("%s from %s, -url %q: %s", c.host, c.client, c.origin, w.Body)

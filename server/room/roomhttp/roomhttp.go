@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"parley/internal/phrase"
-	"parley/server/internal/answer"
-	"parley/server/internal/visitor"
+	"parley/server/internal/client"
+	"parley/server/internal/respond"
 	"parley/server/room"
 )
 
@@ -62,32 +62,32 @@ type Config struct {
 	// Page is the HTML of the playground.
 	Page []byte
 	// Address is how the site is reached.
-	Address visitor.Address
+	Address client.Address
 	// Origins are other sites whose pages may make rooms here.
 	Origins []string
 	// CreateKey is the key that is needed to create a room, see CreateKeyHeader. If it is empty, anyone can create one.
 	CreateKey string
 	// CreateLimit limits how often a client may create a room or try a key; nil means no limit.
-	CreateLimit visitor.Limiter
+	CreateLimit client.Limiter
 	// GuessLimit limits how often a client may try a short code; nil means no limit.
-	GuessLimit visitor.Limiter
-	// Sites returns the addresses of the site for other devices. It is called when a visitor has used an address that
+	GuessLimit client.Limiter
+	// Sites returns the addresses of the site for other devices. It is called when a client has used an address that
 	// only this machine can reach. It may be nil.
 	Sites func() []string
-	// Client identifies the visitor who sent a request, for the limits. If it is nil, the connection's address is used.
+	// Client identifies the client who sent a request, for the limits. If it is nil, the connection's address is used.
 	Client func(*http.Request) string
 }
 
 // Handler serves the HTTP endpoints of rooms. Mount adds it to a mux.
 type Handler struct {
 	config     Config
-	page       answer.Page
-	scriptPost answer.Post
+	page       respond.Page
+	scriptPost respond.Post
 }
 
 // pageSlots are the places in the playground that are filled: the title, the description, and a place for more elements
 // before the first script.
-var pageSlots = []answer.Slot{
+var pageSlots = []respond.Slot{
 	{Before: "<title>", After: "</title>"},
 	{Before: `<meta name="description" content="`, After: `"`},
 	{Before: ">"},
@@ -96,10 +96,10 @@ var pageSlots = []answer.Slot{
 // New returns a handler. The error describes what is wrong with the page or with an origin.
 func New(c Config) (*Handler, error) {
 	if c.Client == nil {
-		c.Client = visitor.ClientByConnection
+		c.Client = client.ByConnection
 	}
 	h := &Handler{config: c}
-	h.scriptPost = answer.Post{
+	h.scriptPost = respond.Post{
 		BytesMax: ScriptMax, Throttle: h.throttleCreation,
 		WrongMethod:    "A script is sent to this address (POST) to make a room of it.",
 		ForeignOrigin:  "Rooms are made from the playground's own pages, not by another site in a visitor's name.",
@@ -113,16 +113,16 @@ func New(c Config) (*Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	h.page, err = answer.ParsePage("the playground", c.Page, pageSlots...)
+	h.page, err = respond.ParsePage("the playground", c.Page, pageSlots...)
 	return h, err
 }
 
 // Mount adds the handler's addresses to a mux.
 func (h *Handler) Mount(mux *http.ServeMux) {
-	mux.Handle("/rooms", answer.Handler(h.createRoom))
-	mux.Handle("/r/{id}", answer.ReadOnly(h.serveRoomPage))
-	mux.Handle("/join", answer.ReadOnly(h.serveJoin))
-	mux.Handle("/join/sites", answer.ReadOnly(h.listSites))
+	mux.Handle("/rooms", respond.Handler(h.createRoom))
+	mux.Handle("/r/{id}", respond.ReadOnly(h.serveRoomPage))
+	mux.Handle("/join", respond.ReadOnly(h.serveJoin))
+	mux.Handle("/join/sites", respond.ReadOnly(h.listSites))
 }
 
 // createRoom answers POST /rooms: the script in the body becomes a room.
@@ -148,7 +148,7 @@ func (h *Handler) createRoom(w http.ResponseWriter, r *http.Request) error {
 	}
 	address := h.config.Address.OriginOf(r) + "/r/" + created.ID
 	w.Header().Set("Location", address)
-	answer.Send(w, r, http.StatusCreated, answer.MustJSON(struct {
+	respond.Send(w, r, http.StatusCreated, respond.MustJSON(struct {
 		ID    string `json:"id"`
 		Token string `json:"token"`
 		URL   string `json:"url"`
@@ -157,42 +157,42 @@ func (h *Handler) createRoom(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// creationRefusal turns an error of Rooms.Create into the answer for the visitor.
+// creationRefusal turns an error of Rooms.Create into the response for the client.
 func creationRefusal(err error) error {
 	var problem *ScriptError
 	switch {
 	case errors.As(err, &problem):
-		return answer.Refuse(http.StatusUnprocessableEntity,
+		return respond.Refuse(http.StatusUnprocessableEntity,
 			phrase.Format("There can be no room of this script: {1}.", problem.Err))
 	case errors.Is(err, ErrFull):
-		return answer.Refuse(http.StatusInsufficientStorage,
+		return respond.Refuse(http.StatusInsufficientStorage,
 			"The server has no place for another room now. Try again later, or use the playground without a room.")
 	case errors.Is(err, ErrClientQuota):
-		return answer.Refuse(http.StatusTooManyRequests,
+		return respond.Refuse(http.StatusTooManyRequests,
 			"Your network has as many rooms as the server allows. End one that you do not need.")
 	case errors.Is(err, ErrStopping):
-		return &answer.Refusal{
+		return &respond.Refusal{
 			Status: http.StatusServiceUnavailable, Reason: "The server restarts. Try again in a few seconds.",
 			RetryAfter: 5 * time.Second,
 		}
 	}
-	return answer.Refuse(http.StatusInternalServerError, "The server could not make the room. Try again.")
+	return respond.Refuse(http.StatusInternalServerError, "The server could not make the room. Try again.")
 }
 
 // serveRoomPage answers GET /r/ID: the playground, with the room's ID and number of nodes in a meta element.
 func (h *Handler) serveRoomPage(w http.ResponseWriter, r *http.Request) error {
 	id := r.PathValue("id")
 	if !room.ValidID(id) {
-		return answer.Refuse(http.StatusNotFound,
+		return respond.Refuse(http.StatusNotFound,
 			"This is not the address of a room: after /r/ it has 26 letters and digits. It may have been cut off.")
 	}
 	about, err := h.config.Rooms.Find(r.Context(), id)
 	switch {
 	case errors.Is(err, ErrNotFound):
-		return answer.Refuse(http.StatusNotFound,
+		return respond.Refuse(http.StatusNotFound,
 			"There is no room at this address: it has ended, nobody was in it for long, or the address was mistyped. In the playground you can open another one.")
 	case err != nil:
-		return answer.Refuse(http.StatusInternalServerError, "The server could not look up the room. Try again.")
+		return respond.Refuse(http.StatusInternalServerError, "The server could not look up the room. Try again.")
 	}
 	const description = "" // an empty text keeps the default of its slot
 	title := ""
@@ -200,10 +200,10 @@ func (h *Handler) serveRoomPage(w http.ResponseWriter, r *http.Request) error {
 		title = html.EscapeString(about.Title) + " – Parley"
 	}
 	// Anybody who knows the address can enter the room, so search engines must not list it.
-	head := "\n" + answer.Tag("meta", "name", "robots", "content", "noindex") +
-		answer.Tag("meta", "name", "parley-room", "content", id,
+	head := "\n" + respond.Tag("meta", "name", "robots", "content", "noindex") +
+		respond.Tag("meta", "name", "parley-room", "content", id,
 			"data-nodes", strconv.Itoa(about.Nodes), "data-kept", strconv.FormatBool(h.config.Persistent))
-	answer.Serve(w, r, answer.HTML, h.page.Fill(title, description, head), "no-cache")
+	respond.Serve(w, r, respond.HTML, h.page.Fill(title, description, head), "no-cache")
 	return nil
 }
 
@@ -212,11 +212,11 @@ func IsUpgrade(r *http.Request) bool { return strings.EqualFold(r.Header.Get("Up
 
 // RefuseSocket answers the requests for a room's socket that a relay does not accept: they do not ask for a WebSocket,
 // or come from a page that may not open one (room.AllowsOrigin).
-var RefuseSocket answer.Handler = func(w http.ResponseWriter, r *http.Request) error {
+var RefuseSocket respond.Handler = func(w http.ResponseWriter, r *http.Request) error {
 	if IsUpgrade(r) {
-		return answer.Refuse(http.StatusForbidden, "Pages of this origin may not come into the rooms of this server.")
+		return respond.Refuse(http.StatusForbidden, "Pages of this origin may not come into the rooms of this server.")
 	}
 	w.Header().Set("Upgrade", "websocket")
-	return answer.Refuse(http.StatusUpgradeRequired,
+	return respond.Refuse(http.StatusUpgradeRequired,
 		"This is the address of a room's socket. A person goes to /r/ and the room's ID.")
 }

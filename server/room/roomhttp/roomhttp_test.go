@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"parley/internal/frame"
-	"parley/server/internal/visitor"
+	"parley/server/internal/client"
 	"parley/server/room"
 )
 
@@ -85,8 +85,8 @@ func ask(h http.Handler, method, path, body string, headers ...string) *httptest
 	return w
 }
 
-// TestAnswers checks the status and the text of each answer.
-func TestAnswers(t *testing.T) {
+// TestResponses checks the status and the text of each response.
+func TestResponses(t *testing.T) {
 	h := mounted(t, Config{Origins: []string{"https://friend.example"}, Persistent: true})
 	for _, c := range []struct {
 		method, path, body string
@@ -139,7 +139,7 @@ func TestAnswers(t *testing.T) {
 // TestLimit checks how many rooms a client may make, and that mistakes cost nothing.
 func TestLimit(t *testing.T) {
 	now := time.Unix(0, 0)
-	h := mounted(t, Config{CreateLimit: &visitor.Limit{Burst: 2, Every: time.Minute, Now: func() time.Time { return now }}, Client: visitor.ClientByForwardedFor})
+	h := mounted(t, Config{CreateLimit: &client.Limit{Burst: 2, Every: time.Minute, Now: func() time.Time { return now }}, Client: client.ByForwardedFor})
 	for i, c := range []struct {
 		client, body string
 		status       int

@@ -324,6 +324,6 @@ func play(ctx context.Context, script scenario.Script, end consensus.Time) (*pos
 	if err != nil {
 		return nil, err
 	}
-	r.View.CheckAnswers(machine)
+	r.View.CheckResponses(machine)
 	return r, nil
 }

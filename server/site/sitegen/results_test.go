@@ -89,11 +89,11 @@ func shows(t *testing.T, link, measure string, value int64) (shown, known bool) 
 	case "commit":
 		return endsWith(trace.Apply)
 	case "latency", "tail", "outage":
-		return endsWith(trace.Answer)
+		return endsWith(trace.Response)
 	case "elections":
 		return count(address.At, recording.End, trace.Role)*sweep.One == value, true
 	case "progress":
-		return (count(recording.End*3/4, recording.End, trace.Answer) > 0) == (value > 0), true
+		return (count(recording.End*3/4, recording.End, trace.Response) > 0) == (value > 0), true
 	case "split-votes":
 		return slices.ContainsFunc(events, func(e trace.Event) bool { return e.Kind == trace.Term && e.Term > 1 }) == (value > 0), true
 	}

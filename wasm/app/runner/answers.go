@@ -8,11 +8,11 @@ import (
 	"parley/internal/frame"
 )
 
-// answerChecker answers frame.CheckAnswers. The page sends the history, because the worker has no World for a run that
+// responseChecker answers frame.CheckResponses. The page sends the history, because the worker has no World for a run that
 // was imported from logs.
-type answerChecker struct{ checker *linearizability.Checker }
+type responseChecker struct{ checker *linearizability.Checker }
 
-func (a *answerChecker) check(f frame.CheckAnswers) (frame.Frame, error) {
+func (a *responseChecker) check(f frame.CheckResponses) (frame.Frame, error) {
 	if f.FromStart {
 		machine, err := catalog.Machine(f.Machine)
 		if err != nil {
@@ -25,5 +25,5 @@ func (a *answerChecker) check(f frame.CheckAnswers) (frame.Frame, error) {
 	}
 	a.checker.Add(f.ClientEvents...)
 	a.checker.CheckPending()
-	return frame.AnswersChecked(a.checker.Verdict), nil
+	return frame.ResponsesChecked(a.checker.Verdict), nil
 }

@@ -44,7 +44,7 @@ func measureFailover(f frame.MeasureFailover) (frame.Frame, error) {
 	}
 	m := failoverMeter{
 		Failover: frame.Failover{
-			CrashAt: notYet, UntilElection: notYet, UntilLeader: notYet, UntilRequest: notYet, UntilAnswer: notYet,
+			CrashAt: notYet, UntilElection: notYet, UntilLeader: notYet, UntilRequest: notYet, UntilResponse: notYet,
 		},
 		protocol: world.Protocol(),
 	}
@@ -60,12 +60,12 @@ func measureFailover(f frame.MeasureFailover) (frame.Frame, error) {
 	if err := world.Act(crash); err != nil {
 		return nil, err
 	}
-	for at := m.CrashAt + failoverStep; at <= m.CrashAt+failoverTimeout && m.UntilAnswer == notYet; at += failoverStep {
+	for at := m.CrashAt + failoverStep; at <= m.CrashAt+failoverTimeout && m.UntilResponse == notYet; at += failoverStep {
 		m.runUntil(world, at)
 	}
 	script.Actions = []scenario.Action{crash}
-	script.Duration = m.CrashAt + m.UntilAnswer + failoverTail
-	if m.UntilAnswer == notYet {
+	script.Duration = m.CrashAt + m.UntilResponse + failoverTail
+	if m.UntilResponse == notYet {
 		script.Duration = m.CrashAt + failoverTimeout
 	}
 	m.Script = script.String()
@@ -93,7 +93,7 @@ func (m *failoverMeter) runUntil(w *sim.World, until consensus.Time) {
 // observe handles the next event. The measurement ends with the first answer to a request that was invoked or
 // applied after the crash.
 func (m *failoverMeter) observe(e *trace.Event) {
-	if m.UntilAnswer != notYet {
+	if m.UntilResponse != notYet {
 		return
 	}
 	sinceCrash := consensus.Duration(notYet) // negative before the crash
@@ -122,12 +122,12 @@ func (m *failoverMeter) observe(e *trace.Event) {
 			m.lastAppliedRequest[client] = e.Seq()
 			m.appliedAfterCrash[client] = sinceCrash >= 0
 		}
-	case trace.Answer:
+	case trace.Response:
 		if sinceCrash < 0 {
 			m.lastServer = e.Peer
 		} else if client := e.Node - consensus.ClientFirst; m.appliedAfterCrash[client] || m.invokedAfterCrash[client] {
 			m.UntilRequest = max(0, m.lastSentAt[client]-m.CrashAt)
-			m.UntilAnswer = sinceCrash
+			m.UntilResponse = sinceCrash
 		}
 	}
 }

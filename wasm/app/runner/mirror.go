@@ -17,7 +17,7 @@ import (
 // at most up to the last head. It compares its own digest with those of the heads, and refuses to answer if they differ.
 type Mirror struct {
 	nodeCount int // the number of nodes after the last action
-	answers   answerChecker
+	answers   responseChecker
 	script    string
 
 	run            *run
@@ -70,7 +70,7 @@ func (m *Mirror) AddHead(h frame.Head) {
 	}
 }
 
-// Answer answers Inspect, GetLink and CheckAnswers.
+// Answer answers Inspect, GetLink and CheckResponses.
 func (m *Mirror) Answer(f frame.Frame) frame.Frame {
 	answer, err := m.answerOrFail(f)
 	if err != nil {
@@ -80,7 +80,7 @@ func (m *Mirror) Answer(f frame.Frame) frame.Frame {
 }
 
 func (m *Mirror) answerOrFail(f frame.Frame) (frame.Frame, error) {
-	if f, ok := f.(frame.CheckAnswers); ok {
+	if f, ok := f.(frame.CheckResponses); ok {
 		return m.answers.check(f)
 	}
 	if m.ensureRun() {

@@ -155,7 +155,7 @@ func TestAMirrorThatDiffersSaysSo(t *testing.T) {
 	refuses(NewMirror("engine loom\n"), "loom")
 }
 
-func TestTheMirrorKnowsAddedMachines(t *testing.T) {
+func TestTheMirrorKnowsAddedNodes(t *testing.T) {
 	r := newRoom(t)
 	r.act(scenario.Action{Kind: scenario.Add, Node: 4})
 	r.act(scenario.Action{Kind: scenario.Pause, Node: 4, Value: 1000})

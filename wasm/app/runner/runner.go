@@ -2,8 +2,8 @@
 // the Web Worker that needs no browser, so tests run it natively.
 //
 // runner.go has the commands, link.go opens links and recordings, run.go answers questions about
-// a run, and mirror.go repeats the run of a live room to answer the same questions there. search.go,
-// explore.go, judge.go, failover.go and variants.go try other runs. answers.go checks linearizability.
+// a run, and mirror.go repeats the run of a live room to answer the same questions there. fuzz.go,
+// modelcheck.go, judge.go, failover.go and variants.go try other runs. answers.go checks linearizability.
 package runner
 
 import (
@@ -33,12 +33,12 @@ const (
 type Runner struct {
 	post func([]byte)
 
-	run            *run         // nil: none is open
-	recordingCheck *rerun.Check // verifies the open run; nil if that is not a recording
-	answers        answerChecker
-	examiner       examiner
-	currentHunt    *fuzz.Hunt           // nil: no hunt has begun
-	explorer       *modelcheck.Explorer // nil: no exploration has begun
+	run             *run         // nil: none is open
+	recordingCheck  *rerun.Check // verifies the open run; nil if that is not a recording
+	answers         responseChecker
+	examiner        examiner
+	currentCampaign *fuzz.Campaign      // nil: no campaign has begun
+	modelChecker    *modelcheck.Checker // nil: no model check has begun
 
 	sentEvents, sentTexts int // how many events and texts the page has received
 }
@@ -93,16 +93,16 @@ func (r *Runner) dispatch(request uint32, command frame.Frame) (frame.Frame, err
 		return measureFailover(f)
 	case frame.TryVariants:
 		return tryVariants(f)
-	case frame.Hunt:
-		return r.hunt(f)
-	case frame.Explore:
-		return r.explore(f)
+	case frame.Fuzz:
+		return r.runCampaign(f)
+	case frame.ModelCheck:
+		return r.modelCheck(f)
 	case frame.Examine:
 		return r.examiner.examine(f)
 	case frame.LoadFile:
 		_, err := catalog.FindModule(f.Digest)
 		return f, err
-	case frame.CheckAnswers:
+	case frame.CheckResponses:
 		return r.answers.check(f)
 	}
 	if r.run == nil {
@@ -131,7 +131,7 @@ func (r *Runner) openScript(request uint32, f frame.Open) (frame.Frame, error) {
 	return r.replaceRun(request, opened, nil /* not a recording */), nil
 }
 
-// refuseRun returns the answer for a script that cannot be opened. If only the file of its own engine is
+// refuseRun returns the answer for a script that cannot be opened. If only the file of its plugin is
 // missing, the answer has the script, so that the page can ask for the file and try again.
 func refuseRun(err error, script string, until consensus.Time) frame.Refused {
 	refused := Refusal(err)

@@ -58,7 +58,7 @@ func partialFaultScript(engine string, f frame.TryVariants) scenario.Script {
 	s := scenario.Script{Setup: scenario.Defaults(), Duration: variantFaultAt + variantTimeAfterFault}
 	s.Setup.Engine = engine
 	s.Setup.Seed = f.Seed
-	s.Setup.Clients, s.Setup.Dials[scenario.Pace] = variantClients, variantPace
+	s.Setup.Clients, s.Setup.Parameters[scenario.Pace] = variantClients, variantPace
 	if f.Fault == scenario.Chained {
 		s.Setup.Nodes = 3
 	}
@@ -79,19 +79,19 @@ func measureOutage(s *scenario.Script, run *frame.VariantRun) error {
 	w.Drain() // discards the events before the fault
 	w.RunUntil(s.Duration, noEventLimit)
 	_, events := w.Drain()
-	lastAnswerAt := variantFaultAt
+	lastResponseAt := variantFaultAt
 	for i := range events {
 		switch e := &events[i]; {
-		case e.Kind == trace.Answer:
-			run.Outage = max(run.Outage, e.T-lastAnswerAt)
-			lastAnswerAt = e.T
+		case e.Kind == trace.Response:
+			run.Outage = max(run.Outage, e.T-lastResponseAt)
+			lastResponseAt = e.T
 		case e.Kind == trace.Role && w.Protocol().Roles[e.Role()].IsLeader:
 			run.LeaderChanges++
 		}
 	}
 	run.Script = s.String()
-	run.Outage = max(run.Outage, s.Duration-lastAnswerAt)
+	run.Outage = max(run.Outage, s.Duration-lastResponseAt)
 	lastThirdStart := s.Duration - variantTimeAfterFault/3
-	run.StillServes = lastAnswerAt > lastThirdStart
+	run.StillServes = lastResponseAt > lastThirdStart
 	return nil
 }

@@ -122,7 +122,7 @@ func (o *outside) IsExample(digest uint64) bool {
 	return o.Call("isExample", scenario.FormatFileDigest(digest)).Bool()
 }
 
-// engineFileOf copies the Uint8Array with the file of an own engine. Unlike bytesOf, it has no size limit.
+// engineFileOf copies the Uint8Array with the file of a plugin. Unlike bytesOf, it has no size limit.
 func engineFileOf(array js.Value) []byte {
 	file := make([]byte, array.Length())
 	js.CopyBytesToGo(file, array)

@@ -94,10 +94,10 @@ func (c *Acts) enableButtons(p *page.Page) {
 	c.CanHeal, c.CanRestart = p.CanHeal(), p.CanRestartAll()
 }
 
-// sequels names the scenarios whose story continues in another part of the library.
+// sequels names the scenarios whose story continues in another part of the scenario library.
 var sequels = map[string]string{"raft-liar": "tendermint-liar"}
 
-// sequel returns the name and the title of the scenario that follows the open one in the library.
+// sequel returns the name and the title of the scenario that follows the open one in the scenario library.
 func sequel(p *page.Page) (name, title string) {
 	current := p.Share.ScenarioName()
 	next, hasFixedSequel := sequels[current]

@@ -19,12 +19,12 @@ type Requests struct {
 // have answered like this.
 type Clients struct {
 	*page.Page
-	Verdict, State string // State: "fine" or "wrong"
-	Numbers        []Number
-	SuspectAnswers []view.WrongAnswer
-	LanesCaption   string
-	Lanes          []Lane
-	Ops            []Operation
+	Verdict, State   string // State: "fine" or "wrong"
+	Numbers          []Number
+	SuspectResponses []view.WrongResponse
+	LanesCaption     string
+	Lanes            []Lane
+	Ops              []Operation
 }
 
 // Number is a number with its name.
@@ -50,21 +50,21 @@ type Operation struct {
 
 // How many items the panels show at most.
 const (
-	maxLaneBars       = 32
-	maxOpsBelowLanes  = 12
-	maxOpsBelowForm   = 5 // in the panel Commands
-	maxSuspectAnswers = 6
+	maxLaneBars         = 32
+	maxOpsBelowLanes    = 12
+	maxOpsBelowForm     = 5 // in the panel Commands
+	maxSuspectResponses = 6
 )
 
 func newClients(p *page.Page) Clients {
 	s := p.Side()
 	history := s.Run.ClientHistory(s.Cursor, maxLaneBars)
 	c := Clients{Page: p, Verdict: history.Verdict, State: "fine", Ops: lastOperations(p, maxOpsBelowLanes)}
-	c.SuspectAnswers = history.WrongAnswers[:min(len(history.WrongAnswers), maxSuspectAnswers)]
+	c.SuspectResponses = history.WrongResponses[:min(len(history.WrongResponses), maxSuspectResponses)]
 	if s.Run.Source.FromLogs && s.Run.Machine.Name == "" {
 		c.Verdict = texts.Get("trace.not-judged")
 	}
-	if len(history.WrongAnswers) > 0 {
+	if len(history.WrongResponses) > 0 {
 		c.State = "wrong"
 	}
 	c.Numbers = clientTotals(&history)

@@ -37,7 +37,7 @@ func (c *Clients) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			_ = vgparent
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 			vgparent.AppendChild(vgn)
-			for vgiterkeyt, d := range c.SuspectAnswers {
+			for vgiterkeyt, d := range c.SuspectResponses {
 				var vgiterkey interface{} = vgiterkeyt
 				_ = vgiterkey
 				d := d

@@ -89,7 +89,7 @@ func newNumbers(p *page.Page) Numbers {
 // describeDifference explains how two runs with the same faults and requests differ.
 func describeDifference(a, b *player.Side) string {
 	one, other := a.Run.Protocol.Name, b.Run.Protocol.Name
-	if a.HasOwnEngine() || b.HasOwnEngine() {
+	if a.HasPlugin() || b.HasPlugin() {
 		return texts.Get("compare.own-engine", "one", a.Title(), "other", b.Title())
 	}
 	if one == other {

@@ -6,7 +6,7 @@
 //	top.go        the bar at the top
 //	bar.go        the strip of a live room, and what else is different in a room
 //	rights.go     disables what a member of a room may not do
-//	dials.go      the drawer with the settings
+//	parameters.go the drawer with the settings
 //	acts.go       the buttons below the ring
 //	popover.go    the small panel beside what was clicked
 //	faults.go     the faults that this panel offers; operate.go: the operations; variants.go: partial connectivity
@@ -16,7 +16,7 @@
 //	inspector.go  every field of what is selected
 //	trace.go      the verdicts on a trace from a file, and what it lacks
 //	rules.go      the rules and their switches
-//	hunt.go       the search for a run that shows why a rule is needed
+//	campaign.go   the search for a run that shows why a rule is needed
 //	code.go       the pseudocode
 //	glossary.go   the terms of an algorithm, beside those of another
 //	commands.go   the form that sends commands to the machine, and the answers
@@ -28,7 +28,7 @@
 //	outages.go    why clients waited after a fault, in both runs, and with 100 other seeds
 //	transport.go  play, step, speed
 //	sharing.go    the dialog that offers the run to others
-//	own.go        the dialog that takes an own engine, and the panel about it
+//	plugin.go     the dialog that takes a plugin, and the panel about it
 //	rooms.go      the dialog of live rooms (members.go: who is in it; roombuttons.go; results.go)
 package components
 

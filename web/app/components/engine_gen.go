@@ -73,7 +73,7 @@ func (c *Engine) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)
 		{
-			var vgcomp vugu.Builder = &c.Hunt
+			var vgcomp vugu.Builder = &c.Campaign
 			if vgcomp != nil {
 				vgin.BuildEnv.WireComponent(vgcomp)
 				vgout.Components = append(vgout.Components, vgcomp)

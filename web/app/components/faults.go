@@ -108,7 +108,7 @@ func (c *Popover) fillService(p *page.Page) {
 		}
 	}
 	_, fenced := p.Side().Run.HasService(p.Side().State())
-	toggle := scenario.Action{Kind: scenario.SetDial, Dial: scenario.Service, Value: scenario.ServiceFenced}
+	toggle := scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.Service, Value: scenario.ServiceFenced}
 	if fenced {
 		toggle.Value = scenario.ServiceOpen
 	}

@@ -11,30 +11,30 @@ import (
 	"parley/web/texts"
 )
 
-// Judging offers to put the engine through the trials of the judge, and shows the report.
+// Judging offers to put the engine through the tests of the judge, and shows the report.
 type Judging struct {
 	*page.Page
 	Shown, Running          bool
 	ButtonLabel, Status     string // an empty ButtonLabel hides the button
 	ButtonClass             string
 	FinishedRuns, TotalRuns int
-	Trials                  []JudgedTrial
-	Faults                  []JudgedFault
+	Tests                   []JudgedTest
+	Bugs                    []JudgedBug
 }
 
-// JudgedTrial is a trial with its verdict.
-type JudgedTrial struct{ Name, Description, State, Verdict, Reason string }
+// JudgedTest is a test with its verdict.
+type JudgedTest struct{ Name, Description, State, Verdict, Reason string }
 
-// JudgedFault is a mistake of the engine, with the events that show it (its story).
-type JudgedFault struct {
-	Fault                 *frame.Fault
+// JudgedBug is a mistake of the engine, with the events that show it (its story).
+type JudgedBug struct {
+	Bug                   *frame.Bug
 	Title, Output, Advice string
 	At                    consensus.Time // the moment of the first important line
 	Summary               []string       // the important lines
 	Story                 []JudgedLine
 }
 
-// JudgedLine is a line of the story of a fault.
+// JudgedLine is a line of the story of a bug.
 type JudgedLine struct {
 	At             consensus.Time
 	TimeText, Text string
@@ -44,7 +44,7 @@ type JudgedLine struct {
 func newJudging(p *page.Page) Judging {
 	result, isOffered := p.Judge.Report()
 	c := Judging{Page: p, Shown: isOffered, ButtonLabel: texts.Get("judge.start"), Status: texts.Get("judge.says")}
-	if p.Side().HasOwnEngine() && result == nil {
+	if p.Side().HasPlugin() && result == nil {
 		c.ButtonClass = "main"
 	}
 	if result == nil {
@@ -56,25 +56,25 @@ func newJudging(p *page.Page) Judging {
 	}
 	c.FinishedRuns, c.TotalRuns = result.Progress()
 	c.fillStatus(result)
-	for i := range result.Trials {
-		c.Trials = append(c.Trials, newJudgedTrial(&result.Trials[i], result.Done()))
+	for i := range result.Tests {
+		c.Tests = append(c.Tests, newJudgedTest(&result.Tests[i], result.Done()))
 	}
 	if result.Done() {
-		for i := range result.Faults {
-			c.Faults = append(c.Faults, newJudgedFault(&result.Faults[i], i+1))
+		for i := range result.Bugs {
+			c.Bugs = append(c.Bugs, newJudgedBug(&result.Bugs[i], i+1))
 		}
 	}
 	return c
 }
 
-// fillStatus describes the progress or the result of the trials, and adapts the button to it.
+// fillStatus describes the progress or the result of the tests, and adapts the button to it.
 func (c *Judging) fillStatus(result *report.Report) {
 	done, all := strconv.Itoa(c.FinishedRuns), strconv.Itoa(c.TotalRuns)
 	switch {
-	case result.Done() && len(result.Faults) == 0:
+	case result.Done() && len(result.Bugs) == 0:
 		c.ButtonLabel, c.Status = "", texts.Get("judge.passed", "all", all)
 	case result.Done():
-		c.ButtonLabel, c.Status = "", texts.Count("judge.failed", len(result.Faults))
+		c.ButtonLabel, c.Status = "", texts.Count("judge.failed", len(result.Bugs))
 	case !c.Running:
 		c.ButtonLabel, c.Status = texts.Get("judge.go-on"), texts.Get("judge.stopped")
 	case c.TotalRuns == 0:
@@ -86,7 +86,7 @@ func (c *Judging) fillStatus(result *report.Report) {
 	}
 }
 
-// Toggle starts the trials, or stops them.
+// Toggle starts the tests, or stops them.
 func (c *Judging) Toggle() {
 	if c.Running {
 		c.Judge.Stop()
@@ -95,24 +95,24 @@ func (c *Judging) Toggle() {
 	}
 }
 
-func newJudgedTrial(t *report.Trial, isReportDone bool) JudgedTrial {
+func newJudgedTest(t *report.Test, isReportDone bool) JudgedTest {
 	verdict, why := t.Verdict()
-	row := JudgedTrial{
+	row := JudgedTest{
 		Name: texts.Sentence(t.Name), Description: texts.Sentence(t.Description), State: string(verdict),
 		Verdict: texts.Get("judge.verdict." + string(verdict)), Reason: texts.Sentence(why),
 	}
 	switch {
-	case verdict != report.Fails || !isReportDone: // there is no fault to refer to
-	case t.FaultNumber > 0:
-		row.Verdict = texts.Get("judge.fault", "n", strconv.Itoa(t.FaultNumber))
+	case verdict != report.Fails || !isReportDone: // there is no bug to refer to
+	case t.BugNumber > 0:
+		row.Verdict = texts.Get("judge.fault", "n", strconv.Itoa(t.BugNumber))
 	default:
 		row.Reason = texts.Get("judge.follows")
 	}
 	return row
 }
 
-func newJudgedFault(f *frame.Fault, number int) JudgedFault {
-	c := JudgedFault{Fault: f, Output: texts.Sentence(f.Output), Advice: texts.Sentence(f.Advice)}
+func newJudgedBug(f *frame.Bug, number int) JudgedBug {
+	c := JudgedBug{Bug: f, Output: texts.Sentence(f.Output), Advice: texts.Sentence(f.Advice)}
 	c.Title = texts.Get("judge.fault.title", "n", strconv.Itoa(number), "title", texts.Sentence(f.Title))
 	for _, line := range f.Story {
 		judged := JudgedLine{

@@ -63,7 +63,7 @@ func (c *Judging) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		}
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)
-		for vgiterkeyt, f := range c.Faults {
+		for vgiterkeyt, f := range c.Bugs {
 			var vgiterkey interface{} = vgiterkeyt
 			_ = vgiterkey
 			f := f
@@ -96,7 +96,7 @@ func (c *Judging) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgn.SetInnerHTML(T("hunt.open"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
-					Func:      func(event vugu.DOMEvent) { c.OpenFault(f.Fault, f.At) },
+					Func:      func(event vugu.DOMEvent) { c.OpenBug(f.Bug, f.At) },
 					// TODO: implement capture, etc. mostly need to decide syntax
 				})
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
@@ -149,7 +149,7 @@ func (c *Judging) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 								vgparent.AppendChild(vgn)
 								vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 									EventType: "click",
-									Func:      func(event vugu.DOMEvent) { c.OpenFault(f.Fault, line.At) },
+									Func:      func(event vugu.DOMEvent) { c.OpenBug(f.Bug, line.At) },
 									// TODO: implement capture, etc. mostly need to decide syntax
 								})
 								{
@@ -180,13 +180,13 @@ func (c *Judging) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "ul", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "checks"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "judge-trials"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("hidden", c.Trials == nil)
+		vgn.AddAttrInterface("hidden", c.Tests == nil)
 		{
 			vgparent := vgn
 			_ = vgparent
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 			vgparent.AppendChild(vgn)
-			for vgiterkeyt, t := range c.Trials {
+			for vgiterkeyt, t := range c.Tests {
 				var vgiterkey interface{} = vgiterkeyt
 				_ = vgiterkey
 				t := t

@@ -71,7 +71,7 @@ func statusNotice(p *page.Page) (notice Notice, ok bool) {
 }
 
 // violationNotice reports a broken invariant, and offers to jump to that moment.
-func violationNotice(p *page.Page, s *player.Side, violation view.Breach) Notice {
+func violationNotice(p *page.Page, s *player.Side, violation view.Violation) Notice {
 	jumpLabel := ""
 	if s.Cursor.T != violation.T {
 		jumpLabel = texts.Get("notice.jump")

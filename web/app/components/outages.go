@@ -189,10 +189,10 @@ func outageRange(bySide [2][]view.Outage) (shortest, longest consensus.Duration)
 
 // formatClientWait formats how long clients waited in a measured run. They may never have been served.
 func formatClientWait(failover frame.Failover) string {
-	if failover.UntilAnswer < 0 {
+	if failover.UntilResponse < 0 {
 		return texts.Get("metric.none")
 	}
-	return formatRoundedDuration(failover.UntilAnswer)
+	return formatRoundedDuration(failover.UntilResponse)
 }
 
 // OpenDot opens the run whose dot was clicked.

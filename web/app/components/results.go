@@ -7,7 +7,7 @@ import (
 	"parley/web/texts"
 )
 
-// Results shows what a class has answered, by question and by pupil.
+// Results shows what a class has answered, by question and by student.
 type Results struct{ All live.Results }
 
 // formatScore formats how many answers were right.

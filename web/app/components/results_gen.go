@@ -132,7 +132,7 @@ func (c *Results) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				_ = vgparent
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 				vgparent.AppendChild(vgn)
-				for vgiterkeyt, p := range c.All.Pupils() {
+				for vgiterkeyt, p := range c.All.Students() {
 					var vgiterkey interface{} = vgiterkeyt
 					_ = vgiterkey
 					p := p

@@ -37,7 +37,7 @@ func (c *Popover) restrictToRights(p *page.Page, r *live.Room) {
 	whyForbidden := func(kind scenario.ActionKind) string {
 		return r.WhyForbidden(scenario.Action{Kind: kind, Node: action.Node, Peer: action.Peer})
 	}
-	if why := whyForbidden(scenario.SetDial); why != "" {
+	if why := whyForbidden(scenario.SetParameter); why != "" {
 		c.disableSettings(why)
 	}
 	for i := range c.Buttons {
@@ -51,7 +51,7 @@ func (c *Popover) restrictToRights(p *page.Page, r *live.Room) {
 		case "wipe", "destroy":
 			kind = scenario.Wipe
 		case "lie":
-			kind = scenario.Liar
+			kind = scenario.Byzantine
 		}
 		if why := whyForbidden(kind); why != "" {
 			button.Disabled, button.Description = true, why
@@ -78,7 +78,7 @@ func popoverAction(p *page.Page) (action scenario.Action, ok bool) {
 	case page.PopoverPartition:
 		return scenario.Action{Kind: scenario.Partition, Node: selected.Node}, true
 	case page.PopoverService:
-		return scenario.Action{Kind: scenario.SetDial, Node: selected.Node}, true
+		return scenario.Action{Kind: scenario.SetParameter, Node: selected.Node}, true
 	case page.PopoverOperations, page.PopoverAddNode, page.PopoverVoters:
 		return scenario.Action{Kind: scenario.Operate}, true
 	}

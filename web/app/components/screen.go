@@ -34,7 +34,7 @@ type Screen struct {
 	Trace          Trace
 	Engine         Engine
 	Rules          []RuleRow
-	Hunt           Hunt
+	Campaign       Campaign
 	Judging        Judging
 	Code           []view.CodeBlock
 	MoreRulesLabel string // of the button below the rules and the pseudocode; "" hides it
@@ -42,7 +42,7 @@ type Screen struct {
 	Clients        Clients
 	Comparison     Numbers
 	Glossary       Glossary
-	Dials          Dials
+	Parameters     Parameters
 	Transport      Transport
 	Sharing        Sharing
 	Room           Rooms
@@ -140,10 +140,10 @@ func Loading(p *page.Page) Screen {
 // fillPanels fills in the visible panels beside the scene.
 func (c *Screen) fillPanels(p *page.Page, panel page.Tab) {
 	panelsVisible := p.Narrow || !p.Fold.Panels
-	dialsInTab := p.Narrow && panel == page.TabDials
-	dialsInDrawer := !p.Narrow && !p.Fold.Drawer
-	if dialsInTab || dialsInDrawer {
-		c.Dials = newDials(p)
+	parametersInTab := p.Narrow && panel == page.TabParameters
+	parametersInDrawer := !p.Narrow && !p.Fold.Drawer
+	if parametersInTab || parametersInDrawer {
+		c.Parameters = newParameters(p)
 	}
 	if !p.Narrow && panelsVisible || panel == page.TabWhy {
 		c.Why = newWhy(p)
@@ -167,7 +167,7 @@ func (c *Screen) fillPanels(p *page.Page, panel page.Tab) {
 	case page.TabTrace:
 		c.Trace = newTrace(p)
 	case page.TabRules:
-		c.Rules, c.Hunt, c.Judging = ruleRows(p), newHunt(p), newJudging(p)
+		c.Rules, c.Campaign, c.Judging = ruleRows(p), newCampaign(p), newJudging(p)
 	case page.TabStore:
 		c.Commands = newCommands(p)
 	case page.TabClients:

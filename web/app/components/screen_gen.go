@@ -77,9 +77,9 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				_ = vgparent
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 				vgparent.AppendChild(vgn)
-				if c.Dials.Groups != nil {
+				if c.Parameters.Groups != nil {
 					{
-						var vgcomp vugu.Builder = &c.Dials
+						var vgcomp vugu.Builder = &c.Parameters
 						if vgcomp != nil {
 							vgin.BuildEnv.WireComponent(vgcomp)
 							vgout.Components = append(vgout.Components, vgcomp)
@@ -550,7 +550,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					if c.Panel == "rules" {
 						{
-							var vgcomp vugu.Builder = &c.Hunt
+							var vgcomp vugu.Builder = &c.Campaign
 							if vgcomp != nil {
 								vgin.BuildEnv.WireComponent(vgcomp)
 								vgout.Components = append(vgout.Components, vgcomp)

@@ -35,9 +35,9 @@ var clockChoices = []clockChoice{
 func (c *Popover) addNodeSettings(id consensus.NodeID) {
 	n := c.Side().Node(id)
 	if len(c.Side().State().Nodes) > 1 {
-		c.addDialSetting("distance", scenario.Latency, id, consensus.None)
+		c.addParameterSetting("distance", scenario.Latency, id, consensus.None)
 	}
-	c.addDialSetting("disk", scenario.DiskTime, id, consensus.None)
+	c.addParameterSetting("disk", scenario.DiskTime, id, consensus.None)
 	current := clockChoice{int64(n.ClockOffset), n.ClockDriftPPM}
 	addSetting(c, "clock", clockChoices, current, func(choice clockChoice) (string, scenario.Action) {
 		return view.FormatSkew(texts.Page(), consensus.Duration(choice.offsetNanos), choice.driftPPM),
@@ -45,20 +45,20 @@ func (c *Popover) addNodeSettings(id consensus.NodeID) {
 	}, "node", id.String())
 }
 
-// addNetworkSettings adds the dials of both directions of a network link.
+// addNetworkSettings adds the parameters of both directions of a network link.
 func (c *Popover) addNetworkSettings(a, b consensus.NodeID) {
-	for _, d := range [...]scenario.Dial{scenario.Latency, scenario.Jitter, scenario.LossRate} {
-		c.addDialSetting("way", d, a, b)
-		c.addDialSetting("way", d, b, a)
+	for _, d := range [...]scenario.Parameter{scenario.Latency, scenario.Jitter, scenario.LossRate} {
+		c.addParameterSetting("way", d, a, b)
+		c.addParameterSetting("way", d, b, a)
 	}
 }
 
-// addDialSetting adds the setting for a dial of a network link, or of a node if to is None.
-func (c *Popover) addDialSetting(name string, d scenario.Dial, from, to consensus.NodeID) {
-	label, description := view.DialLabel(texts.Page(), d)
-	current := c.Side().Run.Dial(c.Side().State(), d, from, to)
-	addSetting(c, name, dialStops(d), current, func(value int64) (string, scenario.Action) {
-		return view.FormatDial(texts.Page(), d, value), scenario.Action{Kind: scenario.SetDial, Dial: d, Node: from, Peer: to, Value: value}
+// addParameterSetting adds the setting for a parameter of a network link, or of a node if to is None.
+func (c *Popover) addParameterSetting(name string, d scenario.Parameter, from, to consensus.NodeID) {
+	label, description := view.ParameterLabel(texts.Page(), d)
+	current := c.Side().Run.Parameter(c.Side().State(), d, from, to)
+	addSetting(c, name, parameterStops(d), current, func(value int64) (string, scenario.Action) {
+		return view.FormatParameter(texts.Page(), d, value), scenario.Action{Kind: scenario.SetParameter, Parameter: d, Node: from, Peer: to, Value: value}
 	}, "node", from.String(), "peer", to.String(), "dial", label, "says", description)
 }
 

@@ -11,7 +11,7 @@ type Sharing struct {
 	*page.Page
 	Heading          string
 	Description      string
-	EngineFileNote   string // explains that the receiver needs the file of an own engine
+	EngineFileNote   string // explains that the receiver needs the file of a plugin
 	Rows             []ShareRow
 	ShortLinkLabel   string // "" hides the button that makes a short link
 	QRAddress        string
@@ -36,7 +36,7 @@ func newSharing(p *page.Page) Sharing {
 	if !dialog.IsOpen {
 		return c
 	}
-	if p.Player.Sides[0].HasOwnEngine() {
+	if p.Player.Sides[0].HasPlugin() {
 		c.FigureEditorHint = texts.Get("draft.offer.own")
 	}
 	c.Exports = exportChoices(p)
@@ -70,8 +70,8 @@ func (c *Sharing) fillRun(p *page.Page) {
 	if !dialog.HasLink || dialog.Outside == nil {
 		return
 	}
-	c.Description = describeLink(dialog, firstSide.HasOwnEngine())
-	if firstSide.HasOwnEngine() {
+	c.Description = describeLink(dialog, firstSide.HasPlugin())
+	if firstSide.HasPlugin() {
 		c.EngineFileNote = texts.Get("share.needs-file", "name", firstSide.FileName)
 		if p.RunsExampleEngine() {
 			c.EngineFileNote = texts.Get("share.example-engine")
@@ -82,7 +82,7 @@ func (c *Sharing) fillRun(p *page.Page) {
 }
 
 // describeLink explains what the link contains, or that the run is too long for a link.
-func describeLink(s *share.Share, hasOwnEngine bool) string {
+func describeLink(s *share.Share, hasPlugin bool) string {
 	switch {
 	case !s.Link.FitsInLink:
 		return texts.Get("share.long")
@@ -90,7 +90,7 @@ func describeLink(s *share.Share, hasOwnEngine bool) string {
 		return texts.Get("share.says-example")
 	}
 	description := texts.Count("share.says", len(s.Link.Code))
-	if s.WhyUnreachable() == "" && !hasOwnEngine {
+	if s.WhyUnreachable() == "" && !hasPlugin {
 		return texts.Join(description, texts.Get("share.same"))
 	}
 	return description

@@ -17,8 +17,8 @@ type Top struct {
 	IsAlgorithmFixed     bool
 	LessonSwitchLabel    string // of the button that switches between lesson and playground; "" without a lesson
 	Headline             string
-	Warning, WarningHint string // names the rules that are off, or a guarantee (promise) that is lost; "" for none
-	lostPromisesReason   string // why promises are lost, other than by rules that are off
+	Warning, WarningHint string // names the rules that are off, or a guarantee that is lost; "" for none
+	lostGuaranteesReason string // why guarantees are lost, other than by rules that are off
 	Origin               Origin
 	CanCompare, CanShare bool
 	CompareHint          string
@@ -27,10 +27,10 @@ type Top struct {
 	ThemeLabel, Language string
 }
 
-// ShowRules shows which rules are switched off, and explains why other promises are lost.
+// ShowRules shows which rules are switched off, and explains why other guarantees are lost.
 func (c *Top) ShowRules() {
-	if c.lostPromisesReason != "" {
-		c.Player.Notify(player.Notice{Kind: player.NoticeInfo, Text: c.lostPromisesReason})
+	if c.lostGuaranteesReason != "" {
+		c.Player.Notify(player.Notice{Kind: player.NoticeInfo, Text: c.lostGuaranteesReason})
 	}
 	if c.Side().State().RulesOff != 0 {
 		c.ShowTab(page.TabRules)
@@ -73,7 +73,7 @@ func newTop(p *page.Page) Top {
 	return c
 }
 
-// algorithmChoices returns the algorithms that can be chosen. The last choice may be to load an own engine.
+// algorithmChoices returns the algorithms that can be chosen. The last choice may be to load a plugin.
 func algorithmChoices(p *page.Page) (list []Choice) {
 	current := p.Player.Sides[0].Algorithm()
 	offered := p.Player.Algorithms()
@@ -84,7 +84,7 @@ func algorithmChoices(p *page.Page) (list []Choice) {
 		list = append(list, Choice{name, p.Player.Title(name), name == current && !p.EngineDialog.Open})
 	}
 	if p.Traits().OwnsRun {
-		list = append(list, Choice{page.OwnEngineChoice, texts.Get("own.entry"), p.EngineDialog.Open})
+		list = append(list, Choice{page.PluginChoice, texts.Get("own.entry"), p.EngineDialog.Open})
 	}
 	return list
 }
@@ -128,7 +128,7 @@ func themeLabel(p *page.Page) string {
 	return texts.Get("top.to-dark")
 }
 
-// fillWarning names the rules that are off, or else the first promise that is lost for another reason. The tooltip
+// fillWarning names the rules that are off, or else the first guarantee that is lost for another reason. The tooltip
 // lists all of them.
 func (c *Top) fillWarning(s *player.Side) {
 	var hints []string
@@ -142,9 +142,9 @@ func (c *Top) fillWarning(s *player.Side) {
 		}
 		hints = append(hints, texts.Get("top.rules-off.says"))
 	}
-	for _, lost := range s.Run.LostPromises(s.Cursor) {
+	for _, lost := range s.Run.LostGuarantees(s.Cursor) {
 		c.Warning = cmp.Or(c.Warning, lost.Label)
-		c.lostPromisesReason = texts.Join(c.lostPromisesReason, lost.Why)
+		c.lostGuaranteesReason = texts.Join(c.lostGuaranteesReason, lost.Why)
 		hints = append(hints, lost.Why)
 	}
 	c.WarningHint = strings.Join(hints, "\n")

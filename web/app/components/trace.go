@@ -69,7 +69,7 @@ func newTrace(p *page.Page) Trace {
 // describeSource describes where a trace comes from, and whether it has been read to its end.
 func describeSource(source *frame.Source) string {
 	text := texts.Get("trace.own")
-	if source.Foreign {
+	if source.Imported {
 		text = texts.Get("trace.foreign", "format", source.Format, "span", view.FormatDuration(source.Length))
 	}
 	if source.Date != "" {

@@ -139,11 +139,11 @@ const (
 	RoleProjector Role = "wall"
 	RoleTeacher   Role = "lead"
 	RoleNode      Role = "node"
-	RolePupil     Role = "student" // without a node
+	RoleStudent   Role = "student" // without a node
 )
 
 // AnswersQuestions reports whether the member answers questions.
-func (r Role) AnswersQuestions() bool { return r == RoleNode || r == RolePupil }
+func (r Role) AnswersQuestions() bool { return r == RoleNode || r == RoleStudent }
 
 // Role returns the role of this tab.
 func (r *Room) Role() Role {
@@ -155,7 +155,7 @@ func (r *Room) Role() Role {
 	case r.MyNode() != consensus.None:
 		return RoleNode
 	case !r.IsOwner():
-		return RolePupil
+		return RoleStudent
 	case r.Status.State == frame.Lobby:
 		return RoleNone
 	}

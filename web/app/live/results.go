@@ -29,8 +29,8 @@ type Answer struct {
 // Score counts the answers to questions whose right answer is known.
 type Score struct{ Correct, Total int }
 
-// Pupil is a member who has answered at least once.
-type Pupil struct {
+// Student is a member who has answered at least once.
+type Student struct {
 	Member uint32
 	Name   string
 	Score
@@ -134,24 +134,24 @@ func (r *Result) answerOf(member uint32) string {
 	return ""
 }
 
-// Pupils returns everybody who has answered, sorted by their latest names.
-func (all Results) Pupils() (pupils []Pupil) {
+// Students returns everybody who has answered, sorted by their latest names.
+func (all Results) Students() (students []Student) {
 	for _, result := range all {
 		for _, a := range result.Answers {
-			i := slices.IndexFunc(pupils, func(p Pupil) bool { return p.Member == a.Member })
+			i := slices.IndexFunc(students, func(p Student) bool { return p.Member == a.Member })
 			if i < 0 {
-				i = len(pupils)
-				pupils = append(pupils, Pupil{Member: a.Member})
+				i = len(students)
+				students = append(students, Student{Member: a.Member})
 			}
-			pupils[i].Name = a.Name
-			pupils[i].add(a.Text, result.RightAnswer)
+			students[i].Name = a.Name
+			students[i].add(a.Text, result.RightAnswer)
 		}
 	}
-	slices.SortFunc(pupils, func(a, b Pupil) int { return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })
-	return pupils
+	slices.SortFunc(students, func(a, b Student) int { return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })
+	return students
 }
 
-// CSV returns a table with a row for each pupil and a column for each question. Its second row has the right answers.
+// CSV returns a table with a row for each student and a column for each question. Its second row has the right answers.
 // It begins with a byte order mark, without which spreadsheets misread names that are not ASCII.
 func (all Results) CSV() string {
 	header := []string{texts.Get("results.name"), texts.Get("results.right"), texts.Get("results.answered")}
@@ -161,7 +161,7 @@ func (all Results) CSV() string {
 		rightAnswers = append(rightAnswers, result.RightAnswer)
 	}
 	table := "\ufeff" + csvRow(header) + csvRow(rightAnswers)
-	for _, p := range all.Pupils() {
+	for _, p := range all.Students() {
 		row := []string{p.Name, strconv.Itoa(p.Correct), strconv.Itoa(p.Total)}
 		for _, result := range all {
 			row = append(row, result.answerOf(p.Member))
@@ -174,7 +174,7 @@ func (all Results) CSV() string {
 // formulaPrefixes are the characters with which a formula begins in a spreadsheet.
 const formulaPrefixes = "=+-@＝＋－＠"
 
-// csvRow writes a line of CSV. Pupils choose their own names, so a name could be a formula. An apostrophe before it makes
+// csvRow writes a line of CSV. Students choose their own names, so a name could be a formula. An apostrophe before it makes
 // it plain text. The same is done after a semicolon, where spreadsheets in many countries begin a new cell.
 // Package encoding/csv is not used, because it would add fmt to the page's download.
 func csvRow(cells []string) string {

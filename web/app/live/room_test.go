@@ -198,7 +198,7 @@ func TestThePartOfEachMember(t *testing.T) {
 		want   Role
 	}{
 		{anna, frame.AsksWithoutWaiting, frame.Playing, RoleTeacher}, {anna, frame.AsksWithoutWaiting, frame.Lobby, RoleNone}, {ben, frame.AsksWithoutWaiting, frame.Lobby, RoleNode},
-		{cleo, frame.AsksWithoutWaiting, frame.Lobby, RolePupil}, {ben, frame.AsksNever, frame.Playing, RoleNone},
+		{cleo, frame.AsksWithoutWaiting, frame.Lobby, RoleStudent}, {ben, frame.AsksNever, frame.Playing, RoleNone},
 	} {
 		r, _ := joined(c.me, storage{})
 		if r.Questions.Mode, r.Status.State = c.asking, c.state; r.Role() != c.want {
@@ -298,7 +298,7 @@ func TestResultsBelongToMembersAndToTheirRoom(t *testing.T) {
 	r.RecordResult(Result{Run: 1, Number: 1, Answers: []Answer{{ben, "Ben", "yes"}, {cleo, "ada", "no"}}})
 	r.RecordResult(Result{Run: 2, Number: 1, RightAnswer: "no", Answers: []Answer{{ben, "Bob", "yes"}, {4, "Bob", "no"}}})
 	r.RecordResult(Result{Run: 1, Number: 1, RightAnswer: "yes"})
-	if got := fmt.Sprint(New(r.Player, kept, "abc").Results.Pupils()); got != "[{3 ada {0 1}} {2 Bob {1 2}} {4 Bob {1 1}}]" {
+	if got := fmt.Sprint(New(r.Player, kept, "abc").Results.Students()); got != "[{3 ada {0 1}} {2 Bob {1 2}} {4 Bob {1 1}}]" {
 		t.Errorf("the pupils are %s", got)
 	}
 	if other := New(r.Player, kept, "ab").Results; other != nil {

@@ -17,13 +17,13 @@ type alarm struct {
 
 // Alarm returns the violation that the notice reports, if there is one. Lessons and rooms that ask questions have no
 // such notice: their card reports the violation, and often asks the reader to predict it.
-func (p *Page) Alarm(s *player.Side) (violation view.Breach, ok bool) {
+func (p *Page) Alarm(s *player.Side) (violation view.Violation, ok bool) {
 	r := p.Room()
 	roomHasCard := r != nil && (p.IsLessonRunning() || r.Role() != live.RoleNone)
 	if p.Lesson() != nil || roomHasCard {
 		return violation, false
 	}
-	violation, ok = s.Run.AlarmingBreach(s.Cursor)
+	violation, ok = s.Run.AlarmingViolation(s.Cursor)
 	a := &p.alarms[s.Number]
 	if !ok {
 		*a = alarm{}

@@ -81,8 +81,8 @@ func (p *Page) SecondAlgorithm() string {
 	switch {
 	case len(offered) < 2:
 		return ""
-	case hasLiars(p.Side()) && !run.Protocol.IsByzantine() && p.Player.ByzantineAlgorithm != "":
-		return p.Player.ByzantineAlgorithm // the algorithm that tolerates liars
+	case hasByzantineNodes(p.Side()) && !run.Protocol.IsByzantine() && p.Player.ByzantineAlgorithm != "":
+		return p.Player.ByzantineAlgorithm // the algorithm that tolerates Byzantine nodes
 	case run.Protocol.Name != offered[0]:
 		return offered[0]
 	case run.Machine.Name != scenario.Defaults().Machine:
@@ -91,7 +91,7 @@ func (p *Page) SecondAlgorithm() string {
 	return offered[1]
 }
 
-// ToggleCompare begins or ends a comparison. The second algorithm gets the same nodes, seed, dials and actions.
+// ToggleCompare begins or ends a comparison. The second algorithm gets the same nodes, seed, parameters and actions.
 func (p *Page) ToggleCompare() {
 	if p.Player.Phase != player.Running || !p.checkCanReplace() {
 		return
@@ -143,5 +143,5 @@ func (p *Page) OpenFailover(seedIndex int) {
 	}
 	p.replaceRuns(scripts)
 	p.Player.Goal = goal
-	p.announceNewRun(uint64(seedIndex+1), noLiars)
+	p.announceNewRun(uint64(seedIndex+1), noByzantineNodes)
 }

@@ -35,7 +35,7 @@
 //	partialfault.go  the faults of partial connectivity, and variants of algorithms under them
 //	story.go         runs that package search has found, and their stories
 //	replay.go        the same faults again with other rules
-//	ownengine.go     the files of own engines
+//	plugin.go     the files of plugins
 //	undo.go          Undo, Redo and branches
 //	storage.go       the state that survives a reload
 //
@@ -44,7 +44,7 @@
 //	operate.go    what an operator does: members, handovers, presets and cures
 //	selection.go  what is selected, and the popover beside it
 //	feed.go       which lines the feed shows
-//	liar.go       nodes that lie
+//	byzantine.go       nodes that lie
 //	alarm.go      the notice of a broken invariant
 //	rulelist.go   the list of rules
 //	form.go       settings and commands that were typed

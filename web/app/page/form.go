@@ -13,7 +13,7 @@ import (
 // Forms holds what the visitor has typed into the forms for settings and for commands.
 type Forms struct {
 	Nodes, Seed view.Field // the size and the seed of a new run; an empty seed asks for a random one
-	Dials       [len(scenario.DialTable)]view.Field
+	Parameters  [len(scenario.ParameterTable)]view.Field
 	Options     []view.Field
 
 	CommandName  string                 // the command whose form is shown; "": the first command of the state machine
@@ -50,11 +50,11 @@ func (p *Page) applyField(field *view.Field, text string, err error, changed boo
 // showRefusalAt returns a function that shows a refusal beside a field.
 func showRefusalAt(f *view.Field) func(why string) { return func(why string) { f.Problem = why } }
 
-// TurnDial sets a dial to what was typed.
-func (p *Page) TurnDial(d scenario.Dial, text string) {
-	value, err := view.ParseDial(texts.Page(), d, text)
-	action := scenario.Action{Kind: scenario.SetDial, Dial: d, Value: value}
-	p.applyField(&p.Forms.Dials[d], text, err, value != p.Side().Dial(d), action)
+// ChangeParameter sets a parameter to what was typed.
+func (p *Page) ChangeParameter(d scenario.Parameter, text string) {
+	value, err := view.ParseParameter(texts.Page(), d, text)
+	action := scenario.Action{Kind: scenario.SetParameter, Parameter: d, Value: value}
+	p.applyField(&p.Forms.Parameters[d], text, err, value != p.Side().Parameter(d), action)
 }
 
 // SetOption sets an option of the algorithm to what was typed.

@@ -11,27 +11,27 @@ import (
 // Tab is the panel that is shown beside or, on a narrow screen, below the scene.
 type Tab string
 
-// The tabs. On a wide screen, TabWhy, TabLogs, TabDiagram and TabDials are separate panels.
+// The tabs. On a wide screen, TabWhy, TabLogs, TabDiagram and TabParameters are separate panels.
 const (
-	TabInspect  Tab = "inspect"
-	TabRules    Tab = "rules"
-	TabCode     Tab = "code"
-	TabStore    Tab = "store"
-	TabClients  Tab = "clients"
-	TabCompare  Tab = "compare" // the metrics of two runs
-	TabGlossary Tab = "words"   // the terms of the algorithm; in a comparison, also those of the other algorithm
-	TabTrace    Tab = "trace"   // the verdicts on a trace from a file, and what it lacks
-	TabEngine   Tab = "engine"  // an engine that the visitor has loaded, in place of the rules and the code
-	TabWhy      Tab = "why"     // the feed of events
-	TabLogs     Tab = "logs"
-	TabDiagram  Tab = "diagram"
-	TabDials    Tab = "dials"
+	TabInspect    Tab = "inspect"
+	TabRules      Tab = "rules"
+	TabCode       Tab = "code"
+	TabStore      Tab = "store"
+	TabClients    Tab = "clients"
+	TabCompare    Tab = "compare" // the metrics of two runs
+	TabGlossary   Tab = "words"   // the terms of the algorithm; in a comparison, also those of the other algorithm
+	TabTrace      Tab = "trace"   // the verdicts on a trace from a file, and what it lacks
+	TabEngine     Tab = "engine"  // an engine that the visitor has loaded, in place of the rules and the code
+	TabWhy        Tab = "why"     // the feed of events
+	TabLogs       Tab = "logs"
+	TabDiagram    Tab = "diagram"
+	TabParameters Tab = "dials"
 )
 
 // restorableTabs are the tabs that are chosen again after a reload.
 var restorableTabs = []Tab{
 	TabInspect, TabRules, TabCode, TabEngine, TabStore, TabClients, TabCompare, TabGlossary,
-	TabWhy, TabLogs, TabDiagram, TabDials,
+	TabWhy, TabLogs, TabDiagram, TabParameters,
 }
 
 // Folds records which parts of the page are folded away (true) or open (false).
@@ -169,10 +169,10 @@ func (l *Layout) showFigureParts(list string) {
 // separate panel.
 func (p *Page) VisibleTab() Tab {
 	tab := p.chosenTab()
-	switch hasOwnEngine := p.Side().HasOwnEngine(); {
-	case hasOwnEngine && (tab == TabRules || tab == TabCode):
+	switch hasPlugin := p.Side().HasPlugin(); {
+	case hasPlugin && (tab == TabRules || tab == TabCode):
 		return TabEngine
-	case !hasOwnEngine && tab == TabEngine:
+	case !hasPlugin && tab == TabEngine:
 		return TabCode
 	}
 	return tab
@@ -193,7 +193,7 @@ func (p *Page) chosenTab() Tab {
 		return p.Tab
 	}
 	switch p.Tab {
-	case "", TabWhy, TabLogs, TabDiagram, TabDials:
+	case "", TabWhy, TabLogs, TabDiagram, TabParameters:
 		return TabCode
 	}
 	return p.Tab
@@ -205,11 +205,11 @@ func (p *Page) Tabs() []Tab {
 		return p.traceTabs()
 	}
 	tabs := []Tab{TabInspect, TabStore, TabClients, TabRules, TabCode, TabGlossary}
-	if p.Side().HasOwnEngine() {
+	if p.Side().HasPlugin() {
 		tabs = []Tab{TabEngine, TabInspect, TabStore, TabClients, TabGlossary}
 	}
 	if p.Narrow {
-		tabs = slices.Concat([]Tab{TabWhy, TabLogs, TabDiagram}, tabs, []Tab{TabDials})
+		tabs = slices.Concat([]Tab{TabWhy, TabLogs, TabDiagram}, tabs, []Tab{TabParameters})
 	}
 	if p.Player.IsComparing() {
 		tabs = slices.Insert(tabs, 0, TabCompare)

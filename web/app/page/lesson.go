@@ -117,7 +117,7 @@ const firstLesson = "two-copies"
 func (p *Page) OffersFirstLesson() bool {
 	_, inPlayground := p.Mode.(playground)
 	isNewVisitor := !p.HasActed && p.storage.Load(storageKeyBeganLesson) == ""
-	isDefaultRun := !p.Side().IsTrace && p.ownEngineSide() == nil && p.Share.Origin == nil
+	isDefaultRun := !p.Side().IsTrace && p.pluginSide() == nil && p.Share.Origin == nil
 	return inPlayground && isNewVisitor && isDefaultRun
 }
 
@@ -214,7 +214,7 @@ func (l *Lesson) HandleFrame(s *player.Side, f frame.Frame, requestNumber uint32
 		return
 	}
 	// The worker must first check the answers that clients got, because steps can depend on the result.
-	_, _, l.awaitsVerdict = s.Run.NextAnswerCheck()
+	_, _, l.awaitsVerdict = s.Run.NextResponseCheck()
 	if l.awaitsVerdict {
 		l.Phase = player.Opening
 		s.RequestVerdict()

@@ -89,7 +89,7 @@ func (p *Page) handleLinked(linked frame.Linked) {
 	}
 	p.showPartsOf(origin)
 	if namesFoundRun(origin.Address) && p.Figure() == nil { // a figure shows what its author has chosen, and no story
-		p.foundRun = &foundRun{Found: search.Found{BreaksPromise: true}}
+		p.foundRun = &foundRun{Found: search.Found{ViolatesInvariant: true}}
 	}
 }
 

@@ -16,8 +16,8 @@ import (
 // seedMax is the largest seed that the page chooses, so that people can say it aloud.
 const seedMax = 99_999
 
-// noLiars is the empty set, for a new run in which no node keeps lying.
-var noLiars consensus.NodeSet
+// noByzantineNodes is the empty set, for a new run in which no node keeps lying.
+var noByzantineNodes consensus.NodeSet
 
 // newSeed returns a seed that differs from that of the current run. Its randomness comes from the times between
 // animation frames.
@@ -37,7 +37,7 @@ func (p *Page) defaultSetup(algorithm, machine string, nodes int, seed uint64) s
 	setup := scenario.Defaults()
 	for i := range p.Player.Machines {
 		if info := &p.Player.Machines[i]; info.Name == machine && info.Service.Name != "" {
-			setup.Dials[scenario.Service] = scenario.ServiceOpen
+			setup.Parameters[scenario.Service] = scenario.ServiceOpen
 		}
 	}
 	setup.Engine, setup.File = scenario.SplitAlgorithm(algorithm)
@@ -47,16 +47,16 @@ func (p *Page) defaultSetup(algorithm, machine string, nodes int, seed uint64) s
 	return setup
 }
 
-// NewRun starts a run of a clean cluster with the size and the seed from the form, and with the current dials. If the
+// NewRun starts a run of a clean cluster with the size and the seed from the form, and with the current parameters. If the
 // form has no seed, it chooses one. Undo returns to the previous run.
 func (p *Page) NewRun() {
 	nodes, seed, ok := p.parseNewRunForm()
 	if !ok {
 		return
 	}
-	p.beginRuns(seed, noLiars, func(s *player.Side) string {
+	p.beginRuns(seed, noByzantineNodes, func(s *player.Side) string {
 		fresh := p.defaultSetup(s.Algorithm(), s.Run.Machine.Name, nodes, seed)
-		fresh.Dials = s.Setup().Dials
+		fresh.Parameters = s.Setup().Parameters
 		return fresh.Text()
 	})
 }
@@ -78,7 +78,7 @@ func (p *Page) parseNewRunForm() (nodes int, seed uint64, ok bool) {
 
 // RestartWithSameSeed begins the run again with the same seed, size and settings, but without its actions.
 func (p *Page) RestartWithSameSeed() {
-	p.beginRuns(p.Side().Run.Setup.Seed, noLiars, func(s *player.Side) string {
+	p.beginRuns(p.Side().Run.Setup.Seed, noByzantineNodes, func(s *player.Side) string {
 		setup := s.Setup()
 		return setup.Text()
 	})
@@ -91,7 +91,7 @@ func (p *Page) ChooseAlgorithm(name string) {
 		p.pendingChoice = func() { p.ChooseAlgorithm(name) }
 		return
 	}
-	if name == OwnEngineChoice {
+	if name == PluginChoice {
 		p.EngineDialog.Toggle()
 		return
 	}
@@ -101,11 +101,11 @@ func (p *Page) ChooseAlgorithm(name string) {
 	if !firstSide.HasRun() || isAlreadyRunning || !p.Player.Offers(name) {
 		return
 	}
-	seed, liars := p.newSeed(), view.Liars(firstSide.State())
+	seed, byzantineNodes := p.newSeed(), view.ByzantineNodes(firstSide.State())
 	if _, file := scenario.SplitAlgorithm(name); file != 0 {
-		liars = noLiars
+		byzantineNodes = noByzantineNodes
 	}
-	p.beginRuns(seed, liars, func(s *player.Side) string {
+	p.beginRuns(seed, byzantineNodes, func(s *player.Side) string {
 		algorithm := s.Algorithm()
 		switch {
 		case s.Number == 0:
@@ -113,18 +113,18 @@ func (p *Page) ChooseAlgorithm(name string) {
 		case algorithm == name:
 			algorithm = oldAlgorithm
 		}
-		return p.scriptKeepingLiars(s, algorithm, seed)
+		return p.scriptKeepingByzantineNodes(s, algorithm, seed)
 	})
 }
 
-// scriptKeepingLiars returns the script of a clean cluster, in which the nodes that lie on a side still lie.
-func (p *Page) scriptKeepingLiars(s *player.Side, algorithm string, seed uint64) string {
+// scriptKeepingByzantineNodes returns the script of a clean cluster, in which the nodes that lie on a side still lie.
+func (p *Page) scriptKeepingByzantineNodes(s *player.Side, algorithm string, seed uint64) string {
 	fresh := p.defaultSetup(algorithm, s.Run.Machine.Name, p.defaultNodes(algorithm), seed)
-	if !hasLiars(s) || fresh.File != 0 { // Parley cannot make an own engine lie
+	if !hasByzantineNodes(s) || fresh.File != 0 { // Parley cannot make a plugin lie
 		return fresh.Text()
 	}
 	fresh.Nodes = max(fresh.Nodes, len(s.State().Nodes))
-	return fresh.Text() + s.LiarLines()
+	return fresh.Text() + s.ByzantineLines()
 }
 
 // ChooseMachine begins a run of another state machine, on a clean cluster.
@@ -138,7 +138,7 @@ func (p *Page) ChooseMachine(name string) {
 	}
 	p.Forms.CommandName, p.Forms.Params = "", nil
 	seed := p.newSeed()
-	p.beginRuns(seed, noLiars, func(s *player.Side) string {
+	p.beginRuns(seed, noByzantineNodes, func(s *player.Side) string {
 		fresh := p.defaultSetup(s.Algorithm(), name, p.defaultNodes(s.Algorithm()), seed)
 		return fresh.Text()
 	})
@@ -147,8 +147,8 @@ func (p *Page) ChooseMachine(name string) {
 	}
 }
 
-// beginRuns opens a new run on each side, in place of what is open. liars are the nodes that still lie there.
-func (p *Page) beginRuns(seed uint64, liars consensus.NodeSet, scriptFor func(*player.Side) string) {
+// beginRuns opens a new run on each side, in place of what is open. Byzantine nodes are the nodes that still lie there.
+func (p *Page) beginRuns(seed uint64, byzantineNodes consensus.NodeSet, scriptFor func(*player.Side) string) {
 	if p.Player.Phase != player.Running {
 		return
 	}
@@ -162,15 +162,15 @@ func (p *Page) beginRuns(seed uint64, liars consensus.NodeSet, scriptFor func(*p
 		return
 	}
 	p.replaceRuns(scripts)
-	p.announceNewRun(seed, liars)
+	p.announceNewRun(seed, byzantineNodes)
 }
 
 // announceNewRun shows a notice that a new run was opened, with a button that returns to the previous one. The notice
 // names the nodes that still lie.
-func (p *Page) announceNewRun(seed uint64, liars consensus.NodeSet) {
+func (p *Page) announceNewRun(seed uint64, byzantineNodes consensus.NodeSet) {
 	text := texts.Get("notice.new-run", "seed", strconv.FormatUint(seed, 10))
-	if liars.Len() > 0 {
-		text = texts.Join(text, texts.Count("notice.still-lies", liars.Len(), "names", view.ListNodes(texts.Page(), liars)))
+	if byzantineNodes.Len() > 0 {
+		text = texts.Join(text, texts.Count("notice.still-lies", byzantineNodes.Len(), "names", view.ListNodes(texts.Page(), byzantineNodes)))
 	}
 	p.History.offerUndo(text)
 }

@@ -52,15 +52,15 @@ type Page struct {
 	Quiz         Quiz
 	RoomDialog   RoomDialog
 	EngineDialog EngineDialog
-	Rules        RuleList          // the list of the algorithm's rules
-	NamedByLink  string            // the rule or option that the link of the run names; "" for none
-	Replay       Replay            // replays the same faults with other rules
-	Workers      *search.Workers   // the workers for searches
-	Hunter       search.Hunter     // looks for a run that shows what a rule is for
-	Explorer     search.Explorer   // tries every order of events
-	Judge        search.Judge      // puts the engine through trials
-	Failovers    *search.Failovers // repeats a comparison with other seeds
-	Variants     search.Variants   // tries variants of the algorithms under partial connectivity
+	Rules        RuleList            // the list of the algorithm's rules
+	NamedByLink  string              // the rule or option that the link of the run names; "" for none
+	Replay       Replay              // replays the same faults with other rules
+	Workers      *search.Workers     // the workers for searches
+	Fuzzer       search.Fuzzer       // looks for a run that shows what a rule is for
+	ModelChecker search.ModelChecker // tries every order of events
+	Judge        search.Judge        // puts the engine through trials
+	Failovers    *search.Failovers   // repeats a comparison with other seeds
+	Variants     search.Variants     // tries variants of the algorithms under partial connectivity
 
 	Popover       Popover
 	Forms         Forms
@@ -107,7 +107,7 @@ func New(ports []player.Port, storage player.Storage) *Page {
 	p.History.page, p.Requests.page, p.Traces.page, p.Replay.page = p, p, p, p
 	p.Quiz.page, p.RoomDialog.page, p.EngineDialog.page = p, p, p
 	p.Workers = search.NewWorkers(runPlayer, ports, func() bool { return p.Traits().OwnsRun }, p.openFoundRun)
-	p.Hunter.Workers, p.Explorer.Workers, p.Judge.Workers = p.Workers, p.Workers, p.Workers
+	p.Fuzzer.Workers, p.ModelChecker.Workers, p.Judge.Workers = p.Workers, p.Workers, p.Workers
 	p.Failovers = search.NewFailovers(runPlayer)
 	p.enterMode(playground{p}, runPlayer)
 	p.restorePreferences()

@@ -19,7 +19,7 @@ func partialCuts(s *player.Side, fault scenario.PartialFault) []scenario.Action 
 	if !voters.Has(leader) || voters.Len() < partialVotersMin || s.IsLeaderless() {
 		return nil
 	}
-	lag := writeMessageDelays * (s.Dial(scenario.Latency) + s.Dial(scenario.Jitter))
+	lag := writeMessageDelays * (s.Parameter(scenario.Latency) + s.Parameter(scenario.Jitter))
 	return fault.Cuts(voters, leader, s.Cursor.T, consensus.Duration(lag)+consensus.Millisecond)
 }
 

@@ -27,7 +27,7 @@ type quizQuestion struct {
 // nodes answer requests with yes or no.
 func (q *Quiz) CanStart() bool {
 	s := q.page.Side()
-	return q.page.isSingleSimulation() && !s.HasOwnEngine() && !s.Run.Protocol.IsByzantine()
+	return q.page.isSingleSimulation() && !s.HasPlugin() && !s.Run.Protocol.IsByzantine()
 }
 
 // Toggle begins a quiz, or ends it.

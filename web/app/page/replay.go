@@ -10,7 +10,7 @@ import (
 	"parley/web/texts"
 )
 
-// Replay begins a run again with the same faults and other rules, or another file of an own engine, and shows the outcome.
+// Replay begins a run again with the same faults and other rules, or another file of a plugin, and shows the outcome.
 type Replay struct {
 	page            *Page
 	originalScripts []string     // the scripts before rules were switched; nil unless the last act switched a rule
@@ -53,7 +53,7 @@ func (r *Replay) CanStart(rule consensus.RuleNumber) bool {
 	return offAtStart != s.State().RulesOff.Has(rule) && player.HasFaults(r.scriptsToReplay()[s.Number])
 }
 
-// Start runs the same faults again from the beginning, with the current rules. The run stops when a promise breaks. If
+// Start runs the same faults again from the beginning, with the current rules. The run stops when a guarantee breaks. If
 // besideOriginal is true, the original run is shown beside the replay.
 func (r *Replay) Start(rule consensus.RuleNumber, besideOriginal bool) {
 	p := r.page
@@ -88,7 +88,7 @@ func (r *Replay) latestSeenTime() consensus.Time {
 	return latest
 }
 
-// startWithFile runs scripts from the beginning, with another file for the own engine of one side. The runs are
+// startWithFile runs scripts from the beginning, with another file for the plugin of one side. The runs are
 // computed beyond latestSeen before they are shown.
 func (r *Replay) startWithFile(scripts []string, side int, digest uint64, latestSeen consensus.Time) {
 	p := r.page
@@ -98,7 +98,7 @@ func (r *Replay) startWithFile(scripts []string, side int, digest uint64, latest
 	r.current = &replayState{side: side, changeKey: "file"}
 }
 
-// trackOutcome announces the outcome of a replay, and stops it where a promise breaks.
+// trackOutcome announces the outcome of a replay, and stops it where a guarantee breaks.
 func (r *Replay) trackOutcome() {
 	runPlayer, state := r.page.Player, r.current
 	runPlayer.Stops.Violation = 0
@@ -106,16 +106,16 @@ func (r *Replay) trackOutcome() {
 		return
 	}
 	s := runPlayer.Sides[state.side]
-	breach, hasBreach := s.Run.FirstBreach()
-	if hasBreach {
-		runPlayer.Stops.Violation = breach.T
+	violation, hasViolation := s.Run.FirstViolation()
+	if hasViolation {
+		runPlayer.Stops.Violation = violation.T
 	}
-	isAtViolation := hasBreach && runPlayer.T() >= breach.T
+	isAtViolation := hasViolation && runPlayer.T() >= violation.T
 	switch {
-	case !state.outcomeAnnounced && (hasBreach || s.Run.AllAnswersChecked()):
+	case !state.outcomeAnnounced && (hasViolation || s.Run.AllResponsesChecked()):
 		state.outcomeAnnounced = true
 		r.page.FocusSide(state.side)
-		runPlayer.Notify(r.outcomeNotice(breach, hasBreach))
+		runPlayer.Notify(r.outcomeNotice(violation, hasViolation))
 	case state.outcomeAnnounced && !state.violationReached && isAtViolation:
 		state.violationReached = true
 		runPlayer.NeedsRender = true
@@ -123,18 +123,18 @@ func (r *Replay) trackOutcome() {
 	}
 }
 
-// outcomeNotice returns the notice that reports whether a promise breaks in the replay, and when.
-func (r *Replay) outcomeNotice(breach view.Breach, hasBreach bool) player.Notice {
+// outcomeNotice returns the notice that reports whether a guarantee breaks in the replay, and when.
+func (r *Replay) outcomeNotice(violation view.Violation, hasViolation bool) player.Notice {
 	side, key := r.current.side, "replay."+r.current.changeKey
 	s := r.page.Player.Sides[side]
 	switch {
-	case !hasBreach && s.HaltReason() != "":
+	case !hasViolation && s.HaltReason() != "":
 		return player.Notice{Kind: player.NoticeError, Text: s.HaltReason()}
-	case !hasBreach:
+	case !hasViolation:
 		return player.Notice{Text: texts.Get(key+".holds", "file", s.FileName)}
 	}
 	return player.Notice{
-		Text:  texts.Get(key+".breaks", "file", s.FileName, "name", breach.Name, "time", view.FormatDuration(breach.T)),
-		Label: texts.Get("notice.jump"), OnClick: func() { r.page.JumpToEvent(side, breach.Event) },
+		Text:  texts.Get(key+".breaks", "file", s.FileName, "name", violation.Name, "time", view.FormatDuration(violation.T)),
+		Label: texts.Get("notice.jump"), OnClick: func() { r.page.JumpToEvent(side, violation.Event) },
 	}
 }

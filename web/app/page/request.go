@@ -113,7 +113,7 @@ func (p *Page) StartDuel() {
 	s := p.Side()
 	commands := [2]string{p.exampleWrite(1, clients[0]), p.exampleWrite(2, clients[1])}
 	p.Player.RoundCursor() // round first, so that both requests count from the same moment
-	at, gap := p.Player.T(), consensus.Time(s.Dial(scenario.Latency)/2)
+	at, gap := p.Player.T(), consensus.Time(s.Parameter(scenario.Latency)/2)
 	for n := range 2 {
 		p.Act(scenario.Action{
 			At: at + consensus.Time(n)*gap, Kind: scenario.Request,

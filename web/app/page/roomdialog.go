@@ -141,7 +141,7 @@ func (d *RoomDialog) CreateRoom() {
 // newRoomSetup returns the setup of the run that a new room begins with.
 func (d *RoomDialog) newRoomSetup() scenario.Setup {
 	setup := d.page.Side().Setup()
-	if d.page.Share.Origin == nil && setup.Clients > 0 && setup.Dials[scenario.Pace] == 0 {
+	if d.page.Share.Origin == nil && setup.Clients > 0 && setup.Parameters[scenario.Pace] == 0 {
 		setup.Clients = max(setup.Clients, roomClientsMin)
 	}
 	return setup

@@ -17,7 +17,7 @@ type foundRun struct {
 	side int
 }
 
-// spanAfterViolation is how far a found run is computed beyond the violation of a promise (an invariant).
+// spanAfterViolation is how far a found run is computed beyond the violation of an invariant.
 const spanAfterViolation = consensus.Second
 
 // openFoundRun opens a run that a search has found.
@@ -41,25 +41,25 @@ func (p *Page) pollFoundRun() {
 		return
 	}
 	run := &p.Player.Sides[found.side].Run
-	switch violation, isViolated := run.FirstBreach(); {
-	case run.Setup.File != 0 && (isViolated || !found.BreaksPromise):
+	switch violation, isViolated := run.FirstViolation(); {
+	case run.Setup.File != 0 && (isViolated || !found.ViolatesInvariant):
 		p.showMistake(found)
-	case !found.BreaksPromise: // the search was not for a violation, so a later one is ignored
-		p.openStory(found, view.Breach{})
+	case !found.ViolatesInvariant: // the search was not for a violation, so a later one is ignored
+		p.openStory(found, view.Violation{})
 	case isViolated:
 		p.openStory(found, violation)
-	case run.AllAnswersChecked():
+	case run.AllResponsesChecked():
 		p.foundRun = nil
 		p.FocusSide(found.side)
 		p.Player.Notify(player.Notice{Text: texts.Get("replay.off.holds")})
 	}
 }
 
-// openStory opens a story, which explains step by step how a run reached its end or broke a promise.
-func (p *Page) openStory(f *foundRun, violation view.Breach) {
+// openStory opens a story, which explains step by step how a run reached its end or broke a guarantee.
+func (p *Page) openStory(f *foundRun, violation view.Violation) {
 	s := p.Player.Sides[f.side]
 	p.foundRun = nil
-	outcome := lesson.Outcome{Script: s.Script, End: s.Run.CursorAt(f.End), Breach: violation, StallReason: f.StallReason}
+	outcome := lesson.Outcome{Script: s.Script, End: s.Run.CursorAt(f.End), Violation: violation, StallReason: f.StallReason}
 	if violation.Name != "" {
 		outcome.End = view.Cursor{T: violation.T, Events: violation.Event + 1}
 	}
@@ -81,7 +81,7 @@ func (p *Page) historyBeforeStory() []version {
 	return append(p.loadPreviousRun(), p.loadVersion())
 }
 
-// DisabledRuleCount returns how many rules are off in the run of a story that breaks a promise; 0 in other lessons.
+// DisabledRuleCount returns how many rules are off in the run of a story that breaks a guarantee; 0 in other lessons.
 func (l *Lesson) DisabledRuleCount() int {
 	if !l.showsViolation() {
 		return 0
@@ -89,17 +89,17 @@ func (l *Lesson) DisabledRuleCount() int {
 	return len(l.Sides[0].Run.Setup.RulesOff)
 }
 
-// TolerantAlgorithm returns the algorithm that tolerates the liars of a story, if they break a promise with all rules
-// on; "" in other lessons.
+// TolerantAlgorithm returns the algorithm that tolerates the Byzantine nodes of a story, if they break a guarantee with
+// all rules on; "" in other lessons.
 func (l *Lesson) TolerantAlgorithm() string {
-	if !l.showsViolation() || l.DisabledRuleCount() > 0 || !hasLiars(l.Sides[0]) || l.Sides[0].Run.Protocol.IsByzantine() {
+	if !l.showsViolation() || l.DisabledRuleCount() > 0 || !hasByzantineNodes(l.Sides[0]) || l.Sides[0].Run.Protocol.IsByzantine() {
 		return ""
 	}
 	return l.Player.ByzantineAlgorithm
 }
 
 // Compare ends a story, and compares its run with one that has the same faults. The second run has all rules on,
-// or an algorithm that tolerates the liars.
+// or an algorithm that tolerates the Byzantine nodes.
 func (l *Lesson) Compare() {
 	tolerant := l.TolerantAlgorithm()
 	if l.DisabledRuleCount() == 0 && tolerant == "" {
@@ -136,13 +136,13 @@ func (l *Lesson) Leave() {
 	p.outside.ShowAddress("", false)
 }
 
-// showsViolation reports whether the lesson is a story that breaks a promise, and its run is ready.
+// showsViolation reports whether the lesson is a story that breaks a guarantee, and its run is ready.
 func (l *Lesson) showsViolation() bool {
 	return l.violationTime != 0 && len(l.stepPlaces) > 0 && l.Phase == player.Running
 }
 
-// OpenFault opens the run of a fault that the judge has found, and pauses at the given moment.
-func (p *Page) OpenFault(f *frame.Fault, at consensus.Time) {
+// OpenBug opens the run of a bug that the judge has found, and pauses at the given moment.
+func (p *Page) OpenBug(f *frame.Bug, at consensus.Time) {
 	script, err := f.MarkedScript(texts.Sentence)
 	if err != nil || p.Player.Phase != player.Running || !p.checkCanReplace() {
 		return

@@ -270,7 +270,7 @@ func (p *Player) DropMarkersAfter(after consensus.Time) {
 type Stops struct {
 	LinkEnd     consensus.Time // the end time in the link that the run was opened from
 	ActivityEnd consensus.Time // the end of a figure, or the next question of the quiz
-	Violation   consensus.Time // the broken promise that is being replayed
+	Violation   consensus.Time // the broken guarantee that is being replayed
 }
 
 // All returns the moments as a list.

@@ -8,7 +8,7 @@ import (
 	"parley/web/texts"
 )
 
-// AddFile records that the workers have the file of an own engine, which is an engine that the visitor has supplied as
+// AddFile records that the workers have the file of a plugin, which is an engine that the visitor has supplied as
 // WebAssembly. From now on, it can be chosen like an algorithm.
 func (p *Player) AddFile(digest uint64, name string) {
 	p.fileNameByDigest[digest], p.lastFileDigest = name, digest
@@ -16,11 +16,11 @@ func (p *Player) AddFile(digest uint64, name string) {
 
 // FileName returns the name of the file with a digest.
 func (p *Player) FileName(digest uint64) string {
-	return cmp.Or(p.fileNameByDigest[digest], AlgorithmTitle(scenario.OwnEngine))
+	return cmp.Or(p.fileNameByDigest[digest], AlgorithmTitle(scenario.PluginEngine))
 }
 
 // Algorithms returns the names that the visitor can choose, in the form of scenario.AlgorithmOf. These are the algorithms
-// of Parley and at most one own engine: the one that runs, or else the one that was added last.
+// of Parley and at most one plugin: the one that runs, or else the one that was added last.
 func (p *Player) Algorithms() []string {
 	digest := p.lastFileDigest
 	for _, s := range p.Sides {
@@ -29,7 +29,7 @@ func (p *Player) Algorithms() []string {
 	if digest == 0 {
 		return p.OfferedAlgorithms
 	}
-	return append(slices.Clip(p.OfferedAlgorithms), scenario.OwnAlgorithm(digest))
+	return append(slices.Clip(p.OfferedAlgorithms), scenario.PluginAlgorithm(digest))
 }
 
 // Title returns the title for a name that Algorithms has returned.
@@ -43,8 +43,8 @@ func (p *Player) Title(algorithm string) string {
 // Algorithm returns the algorithm of the side, as scenario.AlgorithmOf names it.
 func (s *Side) Algorithm() string { return scenario.AlgorithmOf(s.Script) }
 
-// HasOwnEngine reports whether the side runs an own engine. It is false for a trace that such an engine has written.
-func (s *Side) HasOwnEngine() bool { return s.HasRun() && s.Run.Setup.File != 0 && !s.IsTrace }
+// HasPlugin reports whether the side runs a plugin. It is false for a trace that such an engine has written.
+func (s *Side) HasPlugin() bool { return s.HasRun() && s.Run.Setup.File != 0 && !s.IsTrace }
 
 // HaltReason returns why an engine has ended the run. It returns "" if none has.
 func (s *Side) HaltReason() string {

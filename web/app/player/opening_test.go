@@ -95,7 +95,7 @@ func TestAPausedRunShowsTheConsequencesOfAnAction(t *testing.T) {
 }
 
 func TestAVerdictAboutADroppedBranchIsIgnored(t *testing.T) {
-	request := []trace.Event{{Kind: trace.Invoke, Node: consensus.Client(1), B: 1}, {Kind: trace.Answer, Node: consensus.Client(1), B: 1}}
+	request := []trace.Event{{Kind: trace.Invoke, Node: consensus.Client(1), B: 1}, {Kind: trace.Response, Node: consensus.Client(1), B: 1}}
 	p, port := playerOf(t, request)
 	s := p.Side()
 	for i, forks := range []bool{true, false} {
@@ -104,27 +104,27 @@ func TestAVerdictAboutADroppedBranchIsIgnored(t *testing.T) {
 		if forks {
 			_ = s.Run.AddEvents(1, request[1:], 0, nil)
 		}
-		r, _ := s.MatchRequest(frame.AnswersChecked{}, uint32(i+1))
-		r.Dispatch(frame.AnswersChecked{})
-		expect(t, "all answers are judged", s.Run.AllAnswersChecked(), !forks)
+		r, _ := s.MatchRequest(frame.ResponsesChecked{}, uint32(i+1))
+		r.Dispatch(frame.ResponsesChecked{})
+		expect(t, "all answers are judged", s.Run.AllResponsesChecked(), !forks)
 	}
 	s.RequestVerdict()
 	expect(t, "requests", len(port.sent), 2)
 }
 
-func TestTheSetupOfAMomentHasItsSettingsAndLiars(t *testing.T) {
+func TestTheSetupOfAMomentHasItsSettingsAndByzantineNodes(t *testing.T) {
 	p, _ := playerOf(t, nil)
 	s := p.Side()
 	protocol := consensus.Protocol{Options: []consensus.OptionInfo{{Name: "a"}, {Name: "b"}}, Rules: []consensus.Rule{{ID: "one"}, {ID: "two"}}}
 	s.HandleOpened(frame.Opened{Protocol: protocol, Setup: scenario.Setup{Nodes: 3, Options: []scenario.Option{{Name: "a", Value: 1}}, RulesOff: []string{"one"}}})
 	_ = s.Run.AddEvents(0, []trace.Event{
-		{Kind: trace.Dial, Sub: uint8(scenario.Latency), A: 7}, {Kind: trace.Option}, {Kind: trace.Option, Sub: 1, A: 2},
-		{Kind: trace.Switch, Rule: 1}, {Kind: trace.Switch, Rule: 2, Sub: 1}, {Kind: trace.Liar, Node: 2, Sub: uint8(consensus.Invent)},
+		{Kind: trace.Parameter, Sub: uint8(scenario.Latency), A: 7}, {Kind: trace.Option}, {Kind: trace.Option, Sub: 1, A: 2},
+		{Kind: trace.Switch, Rule: 1}, {Kind: trace.Switch, Rule: 2, Sub: 1}, {Kind: trace.Byzantine, Node: 2, Sub: uint8(consensus.Invent)},
 	}, 0, nil)
 	p.Show(0)
 	setup := s.Setup()
-	expect(t, "the setup", fmt.Sprint(setup.Dials[scenario.Latency], setup.Options, setup.RulesOff), "7 [{b 2}] [two]")
-	expect(t, "the liars", s.LiarLines(), "at 0s lie n2 invent\n")
+	expect(t, "the setup", fmt.Sprint(setup.Parameters[scenario.Latency], setup.Options, setup.RulesOff), "7 [{b 2}] [two]")
+	expect(t, "the liars", s.ByzantineLines(), "at 0s lie n2 invent\n")
 }
 
 func TestPresetsDivideTheVoters(t *testing.T) {
@@ -138,7 +138,7 @@ func TestPresetsDivideTheVoters(t *testing.T) {
 	}
 }
 
-func TestOneOwnEngineIsOffered(t *testing.T) {
+func TestOnePluginIsOffered(t *testing.T) {
 	p := playerAt(0)
 	p.OfferedAlgorithms = []string{"raft"}
 	expect(t, "without a file", p.Algorithms(), []string{"raft"})
@@ -146,6 +146,6 @@ func TestOneOwnEngineIsOffered(t *testing.T) {
 	p.AddFile(2, "second.wasm")
 	last := func() string { return p.Title(p.Algorithms()[1]) }
 	expect(t, "the latest file", last(), "second.wasm")
-	p.Side().Script = "engine " + scenario.OwnAlgorithm(1) + "\n"
+	p.Side().Script = "engine " + scenario.PluginAlgorithm(1) + "\n"
 	expect(t, "the file that runs", last(), "first.wasm")
 }

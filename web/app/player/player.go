@@ -26,9 +26,9 @@ type Player struct {
 	FocusedIndex int // the index of the side that the panels for a single run show
 
 	OfferedAlgorithms  []string                // the algorithms that can be chosen
-	ByzantineAlgorithm string                  // the algorithm that tolerates liars; "" until a worker is ready
+	ByzantineAlgorithm string                  // the algorithm that tolerates Byzantine nodes; "" until a worker is ready
 	Machines           []consensus.MachineInfo // the state machines that can be chosen
-	fileNameByDigest   map[uint64]string       // the files of own engines that the workers have
+	fileNameByDigest   map[uint64]string       // the files of plugins that the workers have
 	lastFileDigest     uint64                  // the file that was added last; 0: none
 
 	Phase            Phase

@@ -96,7 +96,7 @@ func WithAlgorithm(script, engine string) string {
 		case len(words) == 2 && words[0] == "timeout":
 			b.WriteString(line)
 		case isAlgorithmSpecific(words): // dropped
-		case fileDigest != 0 && len(words) > 0 && words[0] == "lie": // dropped, because an own engine cannot lie
+		case fileDigest != 0 && len(words) > 0 && words[0] == "lie": // dropped, because a plugin cannot lie
 		case len(words) > 1 && words[0] == "engine":
 			b.WriteString("engine " + engine + "\n")
 		default:

@@ -73,7 +73,7 @@ func TestActionsOfOneAlgorithm(t *testing.T) {
 	}
 }
 
-func TestTheOtherRunLacksAddedMachinesAndLiesAboutMessages(t *testing.T) {
+func TestTheOtherRunLacksAddedNodesAndLiesAboutMessages(t *testing.T) {
 	const kept = "at 1s crash n1\nat 2s lie n2 silent\n"
 	script := kept + "at 3s add n4\nat 4s cut n1 > n4\nat 5s operator: add-voter n4\nat 6s lie 7\nat 7s request c1 via n4: set x 1\n"
 	if got := WithAlgorithm(script, "synod"); got != kept {

@@ -30,12 +30,12 @@ type Side struct {
 
 	TitleKey       string   // the key of its title, when it is compared with a run of the same algorithm
 	VariantOptions []string // the labels of the options that are on here, and off in the run that it is compared with
-	FileName       string   // the file of its own engine; "" if it has none
+	FileName       string   // the file of its plugin; "" if it has none
 	WorkerReady    bool     // the worker has started
 
 	detailQuery    frame.Inspect  // the last query of RequestDetail
 	detailRequest  uint32         // the number of that request
-	verdictRequest uint32         // the number of the last frame.CheckAnswers request
+	verdictRequest uint32         // the number of the last frame.CheckResponses request
 	advancePending bool           // an Advance request is pending
 	reachedGoal    bool           // the run that was opened has been computed up to its goal
 	lastActionTime consensus.Time // the moment of the last action, until its consequences are shown; or noTime
@@ -156,20 +156,20 @@ func (s *Side) RunningTimer(n *trace.Node) (consensus.TimerID, bool) {
 	return found, running
 }
 
-// Dial returns the value of a dial for the whole cluster, at the moment that is shown.
-func (s *Side) Dial(d scenario.Dial) int64 {
-	return s.Run.Dial(s.State(), d, consensus.None, consensus.None)
+// Parameter returns the value of a parameter for the whole cluster, at the moment that is shown.
+func (s *Side) Parameter(d scenario.Parameter) int64 {
+	return s.Run.Parameter(s.State(), d, consensus.None, consensus.None)
 }
 
 // Option returns the value of an option of the algorithm at the moment that is shown.
 func (s *Side) Option(i int) int64 { return s.Run.Option(s.State(), i) }
 
-// Setup returns the setup of the run, logs included, with dials, options and rules as they are at the
+// Setup returns the setup of the run, logs included, with parameters, options and rules as they are at the
 // moment that is shown.
 func (s *Side) Setup() scenario.Setup {
 	setup := s.Run.Setup
-	for d := range setup.Dials {
-		setup.Dials[d] = s.Dial(scenario.Dial(d))
+	for d := range setup.Parameters {
+		setup.Parameters[d] = s.Parameter(scenario.Parameter(d))
 	}
 	setup.Options = s.changedOptions()
 	setup.RulesOff = nil
@@ -200,17 +200,17 @@ func (s *Side) DisabledRules() (rules []view.RuleView) {
 	return rules
 }
 
-// LiarLines returns script lines that describe how the nodes lie at the moment that is shown. In a new run, these lines
-// make the nodes lie in the same way from the beginning.
-func (s *Side) LiarLines() (lines string) {
+// ByzantineLines returns script lines that describe how the nodes lie at the moment that is shown. In a new run, these
+// lines make the nodes lie in the same way from the beginning.
+func (s *Side) ByzantineLines() (lines string) {
 	st := s.State()
-	for _, id := range view.Liars(st).Members() {
+	for _, id := range view.ByzantineNodes(st).Members() {
 		n := st.Node(id)
 		for lie := consensus.Honest + 1; int(lie) < len(consensus.LieNames); lie++ {
 			audience := view.LieAudience(st, n, lie)
 			inventsForClients := lie == consensus.Invent && n.Lies.To(consensus.None) == lie
 			if audience.Len() > 0 || inventsForClients {
-				lines += scenario.NewLiar(id, lie, audience).String() + "\n"
+				lines += scenario.NewByzantine(id, lie, audience).String() + "\n"
 			}
 		}
 	}

@@ -114,12 +114,12 @@ func (s *Side) RequestVerdict() {
 	if s.IsPending(s.verdictRequest) || s.Run.Source.FromLogs && s.Run.Machine.Name == "" {
 		return
 	}
-	command, progress, hasNewAnswers := s.Run.NextAnswerCheck()
+	command, progress, hasNewAnswers := s.Run.NextResponseCheck()
 	if !hasNewAnswers {
 		return
 	}
 	forkCount := s.Run.Forks()
-	s.verdictRequest = Ask(s, command, func(f frame.AnswersChecked) {
+	s.verdictRequest = Ask(s, command, func(f frame.ResponsesChecked) {
 		if s.Run.Forks() == forkCount { // otherwise the verdict is about events that a fork has dropped
 			s.Run.StoreVerdict(f, progress)
 		}

@@ -40,7 +40,7 @@ func NewFailovers(p *player.Player) *Failovers { return &Failovers{player: p} }
 // Outages returns how long clients of a side waited, by seed.
 func (r *FailoverResults) Outages(side int) (all []view.Outage) {
 	for _, r := range r.Runs[side] {
-		all = append(all, view.OutageOf(r.UntilElection, r.UntilLeader, r.UntilRequest, r.UntilAnswer))
+		all = append(all, view.OutageOf(r.UntilElection, r.UntilLeader, r.UntilRequest, r.UntilResponse))
 	}
 	return all
 }
@@ -53,7 +53,7 @@ func (fs *Failovers) seedScript(side, seed int) string {
 	setup := fs.player.Sides[side].Setup()
 	setup.Seed = uint64(seed)
 	setup.Clients = max(setup.Clients, ClientsMin)
-	setup.Dials[scenario.Pace] = max(setup.Dials[scenario.Pace], failoverPace)
+	setup.Parameters[scenario.Pace] = max(setup.Parameters[scenario.Pace], failoverPace)
 	return setup.Text()
 }
 

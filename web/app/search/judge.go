@@ -7,7 +7,7 @@ import (
 	"parley/web/app/player"
 )
 
-// Judge puts the engine of the run that is shown through the trials of package judge.
+// Judge puts the engine of the run that is shown through the tests of package judge.
 type Judge struct {
 	Running bool
 
@@ -39,7 +39,7 @@ func (j *Judge) Report() (r *report.Report, ok bool) {
 	return r, engine != ""
 }
 
-// Start begins the trials, or continues where they were stopped.
+// Start begins the tests, or continues where they were stopped.
 func (j *Judge) Start() {
 	r, ok := j.Report()
 	isDone := r != nil && r.Done()

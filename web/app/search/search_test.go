@@ -35,12 +35,12 @@ var toy = consensus.Protocol{Name: "toy", Rules: []consensus.Rule{
 // fixture is a page with two workers for runs and two for searches.
 type fixture struct {
 	*player.Player
-	ports    [4]link
-	workers  *Workers
-	hunter   *Hunter
-	explorer *Explorer
-	own      bool
-	shown    []Found
+	ports        [4]link
+	workers      *Workers
+	fuzzer       *Fuzzer
+	modelChecker *ModelChecker
+	own          bool
+	shown        []Found
 }
 
 // newFixture returns a page whose run has some rules of toy switched off.
@@ -50,7 +50,7 @@ func newFixture(t *testing.T, off ...consensus.RuleNumber) *fixture {
 	f.Player = player.New(ports)
 	own, show := func() bool { return f.own }, func(found Found) { f.shown = append(f.shown, found) }
 	f.workers = NewWorkers(f.Player, ports, own, show)
-	f.hunter, f.explorer = &Hunter{Workers: f.workers}, &Explorer{Workers: f.workers}
+	f.fuzzer, f.modelChecker = &Fuzzer{Workers: f.workers}, &ModelChecker{Workers: f.workers}
 	f.open(t, 0, off...)
 	return f
 }
@@ -105,95 +105,95 @@ func expect[T any](t *testing.T, what string, got, want T) {
 
 func TestShortestRunOfTheLibrary(t *testing.T) {
 	for want, off := range map[string][]consensus.RuleNumber{"": {1, 2}, "toy-without-safe": {1, 3, 4}, "toy-without-fresh-kv": {4}} {
-		expect(t, "name", newFixture(t, off...).hunter.ShortestScenario(), want)
+		expect(t, "name", newFixture(t, off...).fuzzer.ShortestScenario(), want)
 	}
 }
 
 func TestOnlyTheVisitorsOwnRunIsSearched(t *testing.T) {
 	f := newFixture(t, 3)
 	f.own = false
-	f.hunter.Start(false)
-	f.explorer.Start()
-	if f.hunter.Hunt() != nil || f.explorer.Exploration() != nil || f.hunter.ShortestScenario() != "" || f.ports[2].running {
+	f.fuzzer.Start(false)
+	f.modelChecker.Start()
+	if f.fuzzer.Campaign() != nil || f.modelChecker.ModelCheck() != nil || f.fuzzer.ShortestScenario() != "" || f.ports[2].running {
 		t.Error("a search is offered or was started")
 	}
 }
 
-func TestHuntAddsCountsAndKeepsTheShortestRun(t *testing.T) {
+func TestCampaignAddsCountsAndKeepsTheShortestRun(t *testing.T) {
 	f := newFixture(t, 3)
-	f.hunter.Start(false)
-	if script := f.last(3).(frame.Hunt).Script; !strings.Contains(script, "nodes 3") || !strings.Contains(script, "seed 2") {
+	f.fuzzer.Start(false)
+	if script := f.last(3).(frame.Fuzz).Script; !strings.Contains(script, "nodes 3") || !strings.Contains(script, "seed 2") {
 		t.Errorf("the second worker begins with\n%s", script)
 	}
 	for _, step := range []struct {
 		worker       int
-		answer, want frame.Hunted
+		answer, want frame.Fuzzed
 	}{
-		{2, frame.Hunted{RunCount: 10, EventCount: 100, RulePairCount: 7}, frame.Hunted{RunCount: 10, EventCount: 100, RulePairCount: 7}},
-		{3, frame.Hunted{RunCount: 5, EventCount: 50, RulePairCount: 6, Script: "b", ActionCount: 4}, frame.Hunted{RunCount: 15, EventCount: 150, RulePairCount: 7, Script: "b", ActionCount: 4}},
-		{2, frame.Hunted{RunCount: 11, EventCount: 110}, frame.Hunted{RunCount: 16, EventCount: 160, RulePairCount: 7, Script: "b", ActionCount: 4}},
-		{2, frame.Hunted{RunCount: 12, EventCount: 120, Script: "a", ActionCount: 5}, frame.Hunted{RunCount: 17, EventCount: 170, RulePairCount: 7, Script: "b", ActionCount: 4}},
-		{2, frame.Hunted{RunCount: 13, EventCount: 130, Script: "a", ActionCount: 3}, frame.Hunted{RunCount: 18, EventCount: 180, RulePairCount: 7, Script: "a", ActionCount: 3}},
+		{2, frame.Fuzzed{RunCount: 10, EventCount: 100, RulePairCount: 7}, frame.Fuzzed{RunCount: 10, EventCount: 100, RulePairCount: 7}},
+		{3, frame.Fuzzed{RunCount: 5, EventCount: 50, RulePairCount: 6, Script: "b", ActionCount: 4}, frame.Fuzzed{RunCount: 15, EventCount: 150, RulePairCount: 7, Script: "b", ActionCount: 4}},
+		{2, frame.Fuzzed{RunCount: 11, EventCount: 110}, frame.Fuzzed{RunCount: 16, EventCount: 160, RulePairCount: 7, Script: "b", ActionCount: 4}},
+		{2, frame.Fuzzed{RunCount: 12, EventCount: 120, Script: "a", ActionCount: 5}, frame.Fuzzed{RunCount: 17, EventCount: 170, RulePairCount: 7, Script: "b", ActionCount: 4}},
+		{2, frame.Fuzzed{RunCount: 13, EventCount: 130, Script: "a", ActionCount: 3}, frame.Fuzzed{RunCount: 18, EventCount: 180, RulePairCount: 7, Script: "a", ActionCount: 3}},
 	} {
 		f.answer(step.worker, step.answer)
-		expect(t, "combined result", f.hunter.Hunt().Hunted, step.want)
+		expect(t, "combined result", f.fuzzer.Campaign().Fuzzed, step.want)
 	}
-	f.answer(3, frame.Hunted{Done: true, Script: "b", ActionCount: 4, At: 9, StallReason: "no leader"})
+	f.answer(3, frame.Fuzzed{Done: true, Script: "b", ActionCount: 4, At: 9, StallReason: "no leader"})
 	expect(t, "shown", f.shown, []Found{{Script: "b", End: 9, StallReason: "no-leader"}})
-	f.answer(2, frame.Hunted{Done: true, Script: "too late"})
-	expect(t, "result after a late answer", f.hunter.Hunt().Script, "b")
+	f.answer(2, frame.Fuzzed{Done: true, Script: "too late"})
+	expect(t, "result after a late answer", f.fuzzer.Campaign().Script, "b")
 }
 
 func TestAResultIsNotShownUnasked(t *testing.T) {
 	for what, interrupt := range map[string]func(*fixture){
-		"stopped":             func(f *fixture) { f.hunter.Stop() },
+		"stopped":             func(f *fixture) { f.fuzzer.Stop() },
 		"other rules":         func(f *fixture) { f.open(t, 0, 4) },
-		"another search":      func(f *fixture) { f.explorer.Start() },
+		"another search":      func(f *fixture) { f.modelChecker.Start() },
 		"somebody else's run": func(f *fixture) { f.own = false },
 	} {
 		f := newFixture(t, 3)
-		f.hunter.Start(false)
+		f.fuzzer.Start(false)
 		interrupt(f)
-		f.answer(3, frame.Hunted{Done: true, Script: "found", BrokenInvariant: 1})
-		if len(f.shown) > 0 || f.hunter.hunt.Running {
-			t.Errorf("%s: shown %+v, running: %t", what, f.shown, f.hunter.hunt.Running)
+		f.answer(3, frame.Fuzzed{Done: true, Script: "found", BrokenInvariant: 1})
+		if len(f.shown) > 0 || f.fuzzer.campaign.Running {
+			t.Errorf("%s: shown %+v, running: %t", what, f.shown, f.fuzzer.campaign.Running)
 		}
 	}
 }
 
-func TestAStoppedHuntContinuesOnlyWithTheSameGoal(t *testing.T) {
+func TestAStoppedCampaignContinuesOnlyWithTheSameGoal(t *testing.T) {
 	for _, stalls := range []bool{false, true} {
 		f := newFixture(t, 2, 3)
-		f.hunter.Start(false)
-		f.hunter.Stop()
-		f.answer(2, frame.Hunted{RunCount: 10})
+		f.fuzzer.Start(false)
+		f.fuzzer.Stop()
+		f.answer(2, frame.Fuzzed{RunCount: 10})
 		expect(t, "requests while it is stopped", len(f.ports[2].sent), 1)
-		f.hunter.Start(stalls)
-		request := f.last(2).(frame.Hunt)
-		if continues := f.hunter.Hunt().RunCount == 10; continues == stalls || request.FindStalls != stalls || continues != (request.Script == "") {
-			t.Errorf("stalls %t: the hunt is %+v after the request %+v", stalls, f.hunter.Hunt(), request)
+		f.fuzzer.Start(stalls)
+		request := f.last(2).(frame.Fuzz)
+		if continues := f.fuzzer.Campaign().RunCount == 10; continues == stalls || request.FindStalls != stalls || continues != (request.Script == "") {
+			t.Errorf("stalls %t: the hunt is %+v after the request %+v", stalls, f.fuzzer.Campaign(), request)
 		}
 	}
 }
 
-func TestExplorationBeginsAgainAfterAHuntUsedItsWorker(t *testing.T) {
+func TestModelCheckBeginsAgainAfterACampaignUsedItsWorker(t *testing.T) {
 	f := newFixture(t, 3)
-	f.explorer.Start()
+	f.modelChecker.Start()
 	first := f.last(2)
-	f.answer(2, frame.Explored{StateCount: 5})
-	expect[frame.Frame](t, "next request", f.last(2), frame.Explore{})
-	f.hunter.Start(false)
-	expect(t, "running during the hunt", f.explorer.Exploration().Running, false)
-	f.explorer.Start()
+	f.answer(2, frame.ModelChecked{StateCount: 5})
+	expect[frame.Frame](t, "next request", f.last(2), frame.ModelCheck{})
+	f.fuzzer.Start(false)
+	expect(t, "running during the hunt", f.modelChecker.ModelCheck().Running, false)
+	f.modelChecker.Start()
 	expect(t, "request after the hunt", f.last(2), first)
 	expect(t, "the other worker runs", f.ports[3].running, false)
 
-	f.answer(2, frame.Explored{Done: true, Script: "found", At: 9})
+	f.answer(2, frame.ModelChecked{Done: true, Script: "found", At: 9})
 	requests := len(f.ports[2].sent)
-	f.explorer.Start()
+	f.modelChecker.Start()
 	expect(t, "requests after the end", len(f.ports[2].sent), requests)
-	f.explorer.Open()
-	expect(t, "shown", f.shown, []Found{{Script: "found", End: 9, BreaksPromise: true}})
+	f.modelChecker.Open()
+	expect(t, "shown", f.shown, []Found{{Script: "found", End: 9, ViolatesInvariant: true}})
 }
 
 func TestFailoversOpenOnlySeedsThatBothSidesHaveTried(t *testing.T) {
@@ -262,8 +262,8 @@ type control struct {
 func (f *fixture) searches() map[string]control {
 	judge := &Judge{Workers: f.workers}
 	return map[string]control{
-		"hunt":    {func() { f.hunter.Start(false) }, func() bool { return f.hunter.hunt.Running }},
-		"explore": {f.explorer.Start, func() bool { return f.explorer.exploration.Running }},
+		"hunt":    {func() { f.fuzzer.Start(false) }, func() bool { return f.fuzzer.campaign.Running }},
+		"explore": {f.modelChecker.Start, func() bool { return f.modelChecker.modelCheck.Running }},
 		"judge":   {judge.Start, func() bool { return judge.Running }},
 	}
 }
@@ -305,24 +305,24 @@ func TestAReportBelongsToItsRules(t *testing.T) {
 	expect(t, "the run of somebody else can be judged", ok, false)
 }
 
-func TestAnExplorationHasThreeNodesAndStopsWithOtherRules(t *testing.T) {
+func TestAModelCheckHasThreeNodesAndStopsWithOtherRules(t *testing.T) {
 	f := newFixture(t, 3)
-	f.explorer.Start()
-	expect(t, "three nodes", strings.Contains(f.last(2).(frame.Explore).Script, "nodes 3"), true)
+	f.modelChecker.Start()
+	expect(t, "three nodes", strings.Contains(f.last(2).(frame.ModelCheck).Script, "nodes 3"), true)
 	f.open(t, 0, 4)
-	f.answer(2, frame.Explored{})
+	f.answer(2, frame.ModelChecked{})
 	f.open(t, 0, 3)
-	expect(t, "running", f.explorer.Exploration().Running, false)
-	f.explorer.Start()
-	f.answer(2, frame.Explored{Done: true})
-	expect(t, "after the end", []bool{f.explorer.Exploration().Running, f.ports[2].running}, []bool{false, false})
+	expect(t, "running", f.modelChecker.ModelCheck().Running, false)
+	f.modelChecker.Start()
+	f.answer(2, frame.ModelChecked{Done: true})
+	expect(t, "after the end", []bool{f.modelChecker.ModelCheck().Running, f.ports[2].running}, []bool{false, false})
 }
 
-func TestAHuntWipesDisksOnlyIfNothingElseIsWrong(t *testing.T) {
-	wipe, lie := trace.Event{Kind: trace.Wipe, Node: 1}, trace.Event{Kind: trace.Liar, Node: 1, Sub: uint8(consensus.Invent)}
+func TestACampaignWipesDisksOnlyIfNothingElseIsWrong(t *testing.T) {
+	wipe, lie := trace.Event{Kind: trace.Wipe, Node: 1}, trace.Event{Kind: trace.Byzantine, Node: 1, Sub: uint8(consensus.Invent)}
 	for i, c := range []struct {
-		events       []trace.Event
-		hunts, wipes bool
+		events           []trace.Event
+		campaigns, wipes bool
 	}{
 		{nil, false, false}, {[]trace.Event{wipe}, true, true}, {[]trace.Event{wipe, lie}, true, false},
 		{[]trace.Event{wipe, {Kind: trace.Switch, Rule: 3, Sub: 1}}, true, false},
@@ -330,8 +330,8 @@ func TestAHuntWipesDisksOnlyIfNothingElseIsWrong(t *testing.T) {
 		f := newFixture(t)
 		_ = f.Side().Run.AddEvents(0, c.events, 0, nil)
 		f.Show(0)
-		if hunts, wipes := f.hunter.Hunt() != nil, f.hunter.WipesDisks(); hunts != c.hunts || wipes != c.wipes {
-			t.Errorf("case %d: it hunts: %t, and wipes: %t", i, hunts, wipes)
+		if campaigns, wipes := f.fuzzer.Campaign() != nil, f.fuzzer.WipesDisks(); campaigns != c.campaigns || wipes != c.wipes {
+			t.Errorf("case %d: it hunts: %t, and wipes: %t", i, campaigns, wipes)
 		}
 	}
 }

@@ -32,10 +32,10 @@ type task interface {
 
 // Found is a run that was found.
 type Found struct {
-	Script        string
-	End           consensus.Time
-	BreaksPromise bool
-	StallReason   string // why there is no progress at the end, as the suffix of a text's key; "" if there is progress
+	Script            string
+	End               consensus.Time
+	ViolatesInvariant bool
+	StallReason       string // why there is no progress at the end, as the suffix of a text's key; "" if there is progress
 }
 
 // NewWorkers returns the workers for searches. ports must have the ports of all workers of the page. showRun is called

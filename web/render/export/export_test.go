@@ -17,8 +17,8 @@ import (
 	"parley/web/render/view"
 )
 
-// storm is a run with copies, delays, losses, faults, and commands that contain markup.
-const storm = `engine raft
+// faultyRun is a run with copies, delays, losses, faults, and commands that contain markup.
+const faultyRun = `engine raft
 nodes 3
 clients 2
 seed 4
@@ -84,7 +84,7 @@ var (
 )
 
 func TestMermaidIsInItsGrammar(t *testing.T) {
-	for _, script := range []string{storm, strings.NewReplacer("engine raft", "engine synod", "off raft.vote-once", "off synod.nack").Replace(storm), strings.NewReplacer("engine raft", "engine multipaxos", "off raft.vote-once", "off multipaxos.nack").Replace(storm)} {
+	for _, script := range []string{faultyRun, strings.NewReplacer("engine raft", "engine synod", "off raft.vote-once", "off synod.nack").Replace(faultyRun), strings.NewReplacer("engine raft", "engine multipaxos", "off raft.vote-once", "off multipaxos.nack").Replace(faultyRun)} {
 		run, _, _, _ := run(t, script, 600*ms)
 		for _, r := range []export.Range{{0, 150 * ms}, {200 * ms, 300 * ms}, {300 * ms, 450 * ms}, {0, 600 * ms}, {100 * ms, 99 * ms}, {700 * ms, 800 * ms}} {
 			text := string(export.Mermaid(run, r, annotations))
@@ -122,7 +122,7 @@ func TestMermaidIsInItsGrammar(t *testing.T) {
 
 // Each message that was sent in the range is an arrow. It ends in a cross if the message was lost in the range.
 func TestMermaidTellsEachMessage(t *testing.T) {
-	run, log, _, _ := run(t, storm, 600*ms)
+	run, log, _, _ := run(t, faultyRun, 600*ms)
 	r := export.Range{From: 100 * ms, Until: 450 * ms}
 	text := string(export.Mermaid(run, r, annotations))
 	sent, lost := 0, 0
@@ -162,7 +162,7 @@ func TestEntriesHaveNames(t *testing.T) {
 
 // A journal can be read back completely, and a page can show it.
 func TestJournalOfAPageIsReadBack(t *testing.T) {
-	run, _, w, s := run(t, storm, 500*ms)
+	run, _, w, s := run(t, faultyRun, 500*ms)
 	known := func(string) *consensus.Protocol { return w.Protocol() }
 	for _, until := range []consensus.Time{0, 123 * ms, 500 * ms} {
 		j, err := journal.Read(export.Journal(run, s.String(), until), known)
@@ -191,7 +191,7 @@ func TestJournalOfAPageIsReadBack(t *testing.T) {
 
 // Control characters of a command stay in one line.
 func TestNothingBreaksALine(t *testing.T) {
-	run, _, _, _ := run(t, storm, 60*ms)
+	run, _, _, _ := run(t, faultyRun, 60*ms)
 	for i, c := range export.Mermaid(run, export.Range{Until: 60 * ms}, annotations) {
 		if c < ' ' && c != '\n' {
 			t.Errorf("the diagram has the character %q at %d", c, i)
@@ -232,7 +232,7 @@ func TestMermaidOfAShortRange(t *testing.T) {
 	}
 }
 
-func TestAddedMachinesAreExported(t *testing.T) {
+func TestAddedNodesAreExported(t *testing.T) {
 	run, _, _, _ := run(t, "nodes 3\nat 1ms timeout n1\nat 100ms add n4\nat 100ms operator: add-voter n4\n", 200*ms)
 	all := export.Range{Until: 200 * ms}
 	if !strings.Contains(string(export.Mermaid(run, all, export.Annotations{})), "participant N4") {

@@ -140,8 +140,8 @@ func (m *mermaidWriter) needsNote(e *trace.Event) bool {
 		return e.Index() > m.highestCommit
 	case trace.Boot:
 		return e.T > 0
-	case trace.Crash, trace.Cut, trace.Heal, trace.Invoke, trace.Answer, trace.GiveUp, trace.Violation, trace.Switch,
-		trace.Pause, trace.Wake, trace.Served, trace.Liar, trace.Lie, trace.Wipe, trace.Added, trace.Removed, trace.Operate:
+	case trace.Crash, trace.Cut, trace.Heal, trace.Invoke, trace.Response, trace.GiveUp, trace.Violation, trace.Switch,
+		trace.Pause, trace.Wake, trace.Served, trace.Byzantine, trace.Lie, trace.Wipe, trace.Added, trace.Removed, trace.Operate:
 		return true
 	case trace.Partition:
 		return e.Group() == 0 // a partition has one event for each group, and only the first gets a note

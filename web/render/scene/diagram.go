@@ -278,7 +278,7 @@ func (d *diagramDrawing) drawEvent(eventNumber int, e *trace.Event) {
 		d.Line(Style{Stroke: d.Text, Width: 1.25}, p.X, y, p.X, y-min(size, 4)+1)
 	case trace.Invoke:
 		d.Rect(Style{Fill: d.Text}, p.X-3, y-3, 6, 6, 1)
-	case trace.Answer:
+	case trace.Response:
 		d.Rect(Style{Fill: d.Paper, Stroke: d.Text, Width: 1.5}, p.X-3, y-3, 6, 6, 1)
 	case trace.Served:
 		d.drawServiceWrite(e, p)

@@ -139,7 +139,7 @@ func TestAClickOnAMarkSelectsItsEventAndCirclesIt(t *testing.T) {
 	run, theme := eventful(), panelTheme(false)
 	d := drawDiagram(t, run, 80*ms, nil)
 	for _, want := range []trace.Event{
-		{T: 20 * ms, Kind: trace.Answer, Node: consensus.Client(1)},
+		{T: 20 * ms, Kind: trace.Response, Node: consensus.Client(1)},
 		{T: 15 * ms, Kind: trace.TimerFire, Node: 1},
 		{T: 45 * ms, Kind: trace.Commit, Node: 3},
 	} {

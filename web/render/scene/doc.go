@@ -6,36 +6,36 @@
 // drawn, where a message is at a moment, and what a pointer selects. In a page, the list is
 // encoded for the scripts that draw it (display.js); for a file it is printed as SVG or PNG.
 //
-//	ring.go         the cluster and its clients; ringlinks.go: the links
-//	ringnode.go     the shapes on and around a node; ringlabels.go: its texts
-//	ringliar.go     nodes that lie, and their lies
-//	ringmembers.go  learners, witnesses, joint configurations and leases
-//	ringmessage.go  messages in flight, and lost ones
-//	ringslots.go    what nodes have accepted, when the log consists of slots
-//	service.go      the service outside the cluster; pause.go: pauses of clients and nodes
-//	wall.go         walls: the lines that show a partition
-//	layout.go       where nodes, clients and the service are
-//	ringpick.go     what a pointer selects on the ring
-//	legend.go       what the symbols mean; ringsymbols.go and logsymbols.go: where they are
-//	logs.go         the logs of all nodes; logsgrid.go: their rows and columns
-//	logsentry.go    one cell of a log; logslots.go: promises and quorums of slots
-//	slots.go        which node has accepted which value, and when a value is chosen
-//	diagram.go      the space-time diagram; diagramaxes.go: its coordinates; diagrammessages.go: its lines
-//	milestone.go    moments by which two runs are compared
-//	bundle.go       bars instead of lines, when the diagram has too many messages
-//	index.go        an index of the whole trace, for the diagram
-//	window.go       the time range of the diagram: zooming, moving, ticks
-//	redraw.go       when the last drawing is still valid, and good enough
-//	timeline.go     the strip on which a visitor chooses a moment
-//	theme.go        colours; drawing.go: what all painters share
-//	geometry.go     points and lanes; text.go: measuring, shortening and wrapping texts
-//	list.go         display lists; encode.go: their form for display.js
-//	picture.go      standalone pictures; svg.go: printing them
-//	animate.go      moving pictures; animatesprites.go: their nodes; animateflights.go: their messages
-//	figure.go       the height of a figure in an article; figuresvg.go: its picture
-//	gesture.go      what a mouse or fingers do
-//	surface_js.go   the element on which a painter draws; ring_js.go, logs_js.go,
-//	                diagram_js.go and timeline_js.go: the painters in a page
+//	ring.go           the cluster and its clients; ringlinks.go: the links
+//	ringnode.go       the shapes on and around a node; ringlabels.go: its texts
+//	ringbyzantine.go  nodes that lie, and their lies
+//	ringmembers.go    learners, witnesses, joint configurations and leases
+//	ringmessage.go    messages in flight, and lost ones
+//	ringslots.go      what nodes have accepted, when the log consists of slots
+//	service.go        the service outside the cluster; pause.go: pauses of clients and nodes
+//	wall.go           walls: the lines that show a partition
+//	layout.go         where nodes, clients and the service are
+//	ringpick.go       what a pointer selects on the ring
+//	legend.go         what the symbols mean; ringsymbols.go and logsymbols.go: where they are
+//	logs.go           the logs of all nodes; logsgrid.go: their rows and columns
+//	logsentry.go      one cell of a log; logslots.go: promises and quorums of slots
+//	slots.go          which node has accepted which value, and when a value is chosen
+//	diagram.go        the space-time diagram; diagramaxes.go: its coordinates; diagrammessages.go: its lines
+//	milestone.go      moments by which two runs are compared
+//	bundle.go         bars instead of lines, when the diagram has too many messages
+//	index.go          an index of the whole trace, for the diagram
+//	window.go         the time range of the diagram: zooming, moving, ticks
+//	redraw.go         when the last drawing is still valid, and good enough
+//	timeline.go       the strip on which a visitor chooses a moment
+//	theme.go          colours; drawing.go: what all painters share
+//	geometry.go       points and lanes; text.go: measuring, shortening and wrapping texts
+//	list.go           display lists; encode.go: their form for display.js
+//	picture.go        standalone pictures; svg.go: printing them
+//	animate.go        moving pictures; animatesprites.go: their nodes; animateflights.go: their messages
+//	figure.go         the height of a figure in an article; figuresvg.go: its picture
+//	gesture.go        what a mouse or fingers do
+//	surface_js.go     the element on which a painter draws; ring_js.go, logs_js.go,
+//	                  diagram_js.go and timeline_js.go: the painters in a page
 //
 // On the ring, a lane is the path of messages in one direction. In the diagram, it is the line of one node or client.
 // Ink is the colour of text on a filled shape, and paper is the colour of the background.

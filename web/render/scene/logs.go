@@ -33,7 +33,7 @@ type logsDrawing struct {
 	state       *trace.State
 	hasSlots    bool
 	acceptances *AcceptanceIndex
-	violations  []view.Breach // the latest violations of invariants
+	violations  []view.Violation // the latest violations of invariants
 }
 
 // prepare returns a drawing of a scene, ready to add shapes to list.

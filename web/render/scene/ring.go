@@ -65,7 +65,7 @@ func (r *Ring) prepare(l *List, w, h float64, s *view.Scene) *ringDrawing {
 		state: st, now: s.Cursor.T, focusedNode: r.Focus,
 	}
 	d.overrides = s.Run.Overrides(st, s.HidesOverrides)
-	d.addLiarNotes()
+	d.addByzantineNodeNotes()
 	d.members = s.Run.Members(st)
 	d.shownSlot = currentSlot(st, d.run.Protocol)
 	return d

@@ -50,7 +50,7 @@ func (rg *ringDrawing) drawLinkLane(from, to consensus.NodeID) {
 
 // hasLinkOverrides reports whether the settings of a link differ from those of the whole network.
 func (rg *ringDrawing) hasLinkOverrides(from, to consensus.NodeID) bool {
-	return rg.overrides.DifferingDials[view.NetworkLink{from, to}] != 0
+	return rg.overrides.DifferingParameters[view.NetworkLink{from, to}] != 0
 }
 
 // linkStyle returns the style of an open link: thin, or dashed if it has settings of its own.

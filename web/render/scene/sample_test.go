@@ -141,7 +141,7 @@ func (r *sample) Invoke(t consensus.Time, seq uint32, command string) {
 
 // Answer gives client 1 its answer.
 func (r *sample) Answer(t consensus.Time, seq uint32, from consensus.NodeID) {
-	r.Add(trace.Event{T: t, Kind: trace.Answer, Node: consensus.Client(1), Peer: from, B: seq})
+	r.Add(trace.Event{T: t, Kind: trace.Response, Node: consensus.Client(1), Peer: from, B: seq})
 }
 
 // View returns the run as the page gets it.

@@ -140,7 +140,7 @@ func TestCases(t *testing.T) {
 			if len(toCome) > 0 {
 				t.Errorf("this does not happen: %q", toCome[0])
 			}
-			if b, broken := s.FirstBreach(); broken != c.broken {
+			if b, broken := s.FirstViolation(); broken != c.broken {
 				t.Errorf("a promise is broken: %v, want %v. %s", broken, c.broken, b.Text)
 			}
 		})
@@ -157,14 +157,14 @@ func playCase(t *testing.T, name string, setup ...string) *view.Run {
 	return s
 }
 
-// play plays a script to its end, and checks the answers of its clients.
+// play plays a script to its end, and checks the responses of its clients.
 func play(t *testing.T, text string) (s *view.Run, end consensus.Time) {
 	script, err := scenario.ParseFor(text, catalog.Known())
 	if err != nil {
 		t.Fatal(err)
 	}
 	r := newRun(t, text).until(script.End())
-	r.run.CheckAnswers(r.world.MachineType())
+	r.run.CheckResponses(r.world.MachineType())
 	return &r.run, script.End()
 }
 
@@ -190,13 +190,13 @@ func TestHarmlessViolation(t *testing.T) {
 	for before, want := range map[string]bool{"": false, "at 1ms cut n1 > n2\n": true, "at 1ms request c1: set x 1\n": true} {
 		s := &newRun(t, "engine copying\nnodes 5\nclients 1\nlatency 10ms jitter 0s disk 1ms\n"+before+"at 5ms timeout n3\nat 6ms timeout n4\n").until(12 * ms).run
 		at := s.CursorAt(12 * ms)
-		if _, got := s.AlarmingBreach(at); got != want || len(s.Violations(at, 1)) == 0 {
+		if _, got := s.AlarmingViolation(at); got != want || len(s.Violations(at, 1)) == 0 {
 			t.Errorf("after %q, %v is alarming: %v", before, s.Violations(at, 1), got)
 		}
 	}
 }
 
-// The menu of a leader that receives no messages does not promise an answer.
+// The menu of a leader that receives no messages does not guarantee a response.
 func TestDeafLeaderWaitsInVain(t *testing.T) {
 	s := playCase(t, "08-deaf-leader")
 	want := []string{"3 of 3 nodes have x=1. That is enough, but too few of their answers can reach N3."}
@@ -223,15 +223,15 @@ at 2ms clock n1 offset 0 drift 0
 			notes[way] = plain(strings.Join(words, ", "))
 		}
 		for _, way := range []view.NetworkLink{{1, 2}, {1, 3}, {2, 1}, {2, 3}, {3, 1}, {3, 2}} {
-			if u.DifferingDials[way] != 0 {
+			if u.DifferingParameters[way] != 0 {
 				links = append(links, way)
 			}
 		}
 		return notes, links
 	}
 	notes, links := uneven(ms)
-	if u := r.run.Overrides(r.run.State(r.run.Len()), true); len(u.DifferingDials) > 0 {
-		t.Errorf("a staged run shows the links %v", u.DifferingDials)
+	if u := r.run.Overrides(r.run.State(r.run.Len()), true); len(u.DifferingParameters) > 0 {
+		t.Errorf("a staged run shows the links %v", u.DifferingParameters)
 	}
 	if want := map[view.NetworkLink]string{{3}: "200 ms", {1}: "disk 3 s, 1 s behind · 10 % fast", {1, 2}: "loss 20 %"}; !reflect.DeepEqual(notes, want) {
 		t.Errorf("the notes are %q, want %q", notes, want)

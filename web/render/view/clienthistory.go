@@ -7,11 +7,11 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// Bar is an operation of a client as a bar, from its request to its answer.
+// Bar is an operation of a client as a bar, from its request to its response.
 type Bar struct {
 	Operation
 	From, To  float64 // fractions of the width, 0 to 1
-	Incorrect bool    // the answer is not linearizable
+	Incorrect bool    // the response is not linearizable
 	Lost      bool    // the write was acknowledged, and no leader has it any more
 }
 
@@ -24,8 +24,8 @@ type Lane struct {
 	Bars   []Bar
 }
 
-// WrongAnswer is an answer that is not linearizable: a single server could not have given it.
-type WrongAnswer struct {
+// WrongResponse is a response that is not linearizable: a single server could not have given it.
+type WrongResponse struct {
 	Event int
 	Text  string
 }
@@ -33,21 +33,21 @@ type WrongAnswer struct {
 // ClientHistory holds the requests and answers that clients saw, and whether they are linearizable.
 type ClientHistory struct {
 	Metrics
-	Verdict      string
-	WrongAnswers []WrongAnswer      // the latest first
-	Lanes        []Lane             // one for each client
-	Span         consensus.Duration // the time range of the lanes
+	Verdict        string
+	WrongResponses []WrongResponse    // the latest first
+	Lanes          []Lane             // one for each client
+	Span           consensus.Duration // the time range of the lanes
 }
 
 // ClientHistory returns what clients saw before the cursor. The lanes show at most the last limit operations.
 func (run *Run) ClientHistory(at Cursor, limit int) ClientHistory {
 	history := ClientHistory{Metrics: run.Metrics(at)}
-	isWrong, isLost := map[int]bool{}, run.lostWrites(at) // by the event of the answer
-	for _, a := range run.wrongAnswers(at) {
-		isWrong[int(a.AnswerEvent)] = true
-		history.WrongAnswers = append(history.WrongAnswers, WrongAnswer{int(a.AnswerEvent), run.describeWrongAnswer(a)})
+	isWrong, isLost := map[int]bool{}, run.lostWrites(at) // by the event of the response
+	for _, a := range run.wrongResponses(at) {
+		isWrong[int(a.ResponseEvent)] = true
+		history.WrongResponses = append(history.WrongResponses, WrongResponse{int(a.ResponseEvent), run.describeWrongResponse(a)})
 	}
-	slices.Reverse(history.WrongAnswers)
+	slices.Reverse(history.WrongResponses)
 	history.Verdict = run.historyVerdict(&history)
 	if ops := run.Operations(at, limit); len(ops) > 0 {
 		history.Span = max(at.T-ops[0].InvokedAt, laneSpanMin)
@@ -56,12 +56,12 @@ func (run *Run) ClientHistory(at Cursor, limit int) ClientHistory {
 	return history
 }
 
-// historyVerdict returns a sentence about whether the answers are linearizable.
+// historyVerdict returns a sentence about whether the responses are linearizable.
 func (run *Run) historyVerdict(history *ClientHistory) string {
 	switch {
-	case len(history.WrongAnswers) > 0:
-		return run.Lang.Count("seen.odd", len(history.WrongAnswers))
-	case run.answerCheck.GaveUp:
+	case len(history.WrongResponses) > 0:
+		return run.Lang.Count("seen.odd", len(history.WrongResponses))
+	case run.responseCheck.GaveUp:
 		return run.Lang.Get("seen.too-many")
 	case history.Answered == 0:
 		return run.Lang.Get("seen.none")
@@ -70,7 +70,7 @@ func (run *Run) historyVerdict(history *ClientHistory) string {
 }
 
 // clientLanes lays out operations as bars, in a time span that ends at the cursor. The keys of isWrong and isLost are
-// the events of answers.
+// the events of responses.
 func (run *Run) clientLanes(at Cursor, span consensus.Duration, ops []Operation, isWrong, isLost map[int]bool) (lanes []Lane) {
 	begin := at.T - span
 	for i := range run.State(at.Events).Clients {
@@ -89,13 +89,13 @@ func (run *Run) clientLanes(at Cursor, span consensus.Duration, ops []Operation,
 	return lanes
 }
 
-// Wait is a period in which a client waited for an answer.
+// Wait is a period in which a client waited for a response.
 type Wait struct {
 	From, To  consensus.Time
-	Incorrect bool // the answer is not linearizable
+	Incorrect bool // the response is not linearizable
 }
 
-// Waits returns the periods between two moments in which a client waited for an answer, the latest first.
+// Waits returns the periods between two moments in which a client waited for a response, the latest first.
 func (run *Run) Waits(client consensus.NodeID, from, to consensus.Time) (all []Wait) {
 	requests := run.index.requestsOf(client)
 	for i := len(requests) - 1; i >= 0; i-- {
@@ -111,8 +111,8 @@ func (run *Run) Waits(client consensus.NodeID, from, to consensus.Time) (all []W
 			continue
 		}
 		w.From = max(w.From, from)
-		for _, a := range run.answerCheck.Anomalies {
-			endsThisWait := a.AnswerEvent+1 == request.endEvent && run.Event(int(a.AnswerEvent)).T <= to
+		for _, a := range run.responseCheck.Anomalies {
+			endsThisWait := a.ResponseEvent+1 == request.endEvent && run.Event(int(a.ResponseEvent)).T <= to
 			w.Incorrect = w.Incorrect || endsThisWait
 		}
 		all = append(all, w)
@@ -120,7 +120,7 @@ func (run *Run) Waits(client consensus.NodeID, from, to consensus.Time) (all []W
 	return all
 }
 
-// lostWrites finds the acknowledged writes that no leader has any more, and returns the events of their answers.
+// lostWrites finds the acknowledged writes that no leader has any more, and returns the events of their responses.
 // No write is lost while all invariants hold. A write does not count if the trace cannot tell: when no log has ever
 // named it, as in the trace of a real system, or when it may be in a snapshot.
 func (run *Run) lostWrites(at Cursor) map[int]bool {
@@ -131,7 +131,7 @@ func (run *Run) lostWrites(at Cursor) map[int]bool {
 	inSomeLog, hiddenUpTo := run.requestsInLeaderLogs(state)
 	lost := map[int]bool{}
 	for _, request := range run.index.requests {
-		answered := request.endsBefore(at.Events) && run.Event(int(request.endEvent)-1).Kind == trace.Answer
+		answered := request.endsBefore(at.Events) && run.Event(int(request.endEvent)-1).Kind == trace.Response
 		if !answered || request.logIndex <= hiddenUpTo || inSomeLog[requestID{request.client, request.seq}] {
 			continue
 		}

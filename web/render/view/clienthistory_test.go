@@ -10,10 +10,10 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// NextAnswerCheck returns the events that the worker has not seen. They stay the same until the worker has answered.
+// NextResponseCheck returns the events that the worker has not seen. They stay the same until the worker has answered.
 func TestUnjudged(t *testing.T) {
 	r := newRun(t, "engine raft\nnodes 3\nclients 1\nseed 1\nat 500ms request c1: set x 1\n").until(consensus.Second)
-	first, told, ok := r.run.NextAnswerCheck()
+	first, told, ok := r.run.NextResponseCheck()
 	applied := 0
 	for _, m := range first.ClientEvents {
 		if m.Kind == linearizability.Apply && m.Client.IsClient() {
@@ -23,7 +23,7 @@ func TestUnjudged(t *testing.T) {
 	if !ok || applied == 0 {
 		t.Fatalf("the worker is told of %d moments, and of %d commands that were applied", len(first.ClientEvents), applied)
 	}
-	if again, same, _ := r.run.NextAnswerCheck(); !reflect.DeepEqual(again, first) || same != told {
+	if again, same, _ := r.run.NextResponseCheck(); !reflect.DeepEqual(again, first) || same != told {
 		t.Errorf("asked again, it is told %+v, not %+v", again, first)
 	}
 }
@@ -47,7 +47,7 @@ func TestOnlyWritesThatAreKnownToBeGoneAreLost(t *testing.T) {
 	} {
 		r := newRun(t, "nodes 2\nclients 1\n")
 		all := append(events{{Kind: trace.Boot, Node: 1}, {Kind: trace.Boot, Node: 2}, {Kind: trace.Invoke, Node: c1, B: 1}}, c.events...)
-		all = append(all, trace.Event{Kind: trace.Answer, Node: c1, Peer: 1, B: 1}, trace.Event{Kind: trace.Violation, Node: 2})
+		all = append(all, trace.Event{Kind: trace.Response, Node: c1, Peer: 1, B: 1}, trace.Event{Kind: trace.Violation, Node: 2})
 		if err := r.run.AddEvents(0, all, 0, nil); err != nil {
 			t.Fatal(err)
 		}

@@ -91,7 +91,7 @@ var metricTable = [...]metric{
 
 	{"nodes", "size", noPreference, noNoise, func(m *Metrics) int64 { return int64(m.Nodes) }, FormatInt},
 	{"crashes", "size", preferHigher, noNoise, func(m *Metrics) int64 { return int64(m.ToleratedCrashes) }, FormatInt},
-	{"liars", "size", preferHigher, noNoise, func(m *Metrics) int64 { return int64(m.ToleratedLiars) }, FormatInt},
+	{"liars", "size", preferHigher, noNoise, func(m *Metrics) int64 { return int64(m.ToleratedByzantineNodes) }, FormatInt},
 }
 
 // elections returns the number of elections, or -1 for an algorithm without lasting leaders.

@@ -27,11 +27,11 @@ func (run *Run) Cure(at Cursor) (c Cure, ok bool) {
 	}
 	now := func() consensus.Time { return at.T }
 
-	if wrong := run.wrongAnswers(at); len(wrong) > 0 && run.readsUnsafely(st) {
-		answerEvent := int(wrong[0].AnswerEvent)
-		answer := run.Event(answerEvent)
-		beforeRequest := run.lazyTimeBefore(answerEvent, trace.Invoke, answer.Node)
-		return run.optionCure("stale-read", consensus.PurposeReadMode, answer.Peer, beforeRequest), true
+	if wrong := run.wrongResponses(at); len(wrong) > 0 && run.readsUnsafely(st) {
+		responseEvent := int(wrong[0].ResponseEvent)
+		response := run.Event(responseEvent)
+		beforeRequest := run.lazyTimeBefore(responseEvent, trace.Invoke, response.Node)
+		return run.optionCure("stale-read", consensus.PurposeReadMode, response.Peer, beforeRequest), true
 	}
 	if run.isQuorumLostForever(st) {
 		return run.lastResortCure(st)
@@ -82,7 +82,7 @@ func (run *Run) ReadOption(st *trace.State) int {
 	return -1
 }
 
-// readsUnsafely reports whether an option is on with which reads can give stale answers.
+// readsUnsafely reports whether an option is on with which reads can give stale responses.
 func (run *Run) readsUnsafely(st *trace.State) bool {
 	for i := range run.Protocol.Options {
 		if o := &run.Protocol.Options[i]; o.Purpose == consensus.PurposeReadMode && o.BreaksInvariant != "" && run.Option(st, i) != 0 {

@@ -9,7 +9,7 @@
 // The words for roles, messages and rules come from the algorithm's consensus.Protocol. All other words come from
 // package texts.
 //
-//	run.go            the trace, and the state at any moment; options.go: options and dials at a moment
+//	run.go            the trace, and the state at any moment; options.go: options and parameters at a moment
 //	index.go          what is computed once for every event, such as where messages were sent and arrived
 //	synopsis.go       which events belong to the synopsis: those that change something
 //	cursor.go         Cursor, Pick and Scene: what is shown, selected and painted
@@ -17,9 +17,9 @@
 //	feed.go           the synopsis as lines; stops.go: where the step buttons stop, and what is announced there
 //	sentence.go       a sentence for each event; sentenceact.go: for faults, repairs and settings
 //	refusal.go        what a node refused last
-//	headline.go       the state of the cluster in a sentence or two; breach.go: broken promises
+//	headline.go       the state of the cluster in a sentence or two; violation.go: broken guarantees
 //	trap.go           crashes of engines that users supply
-//	liars.go          which nodes lie, what the lies are, and which lies are proven
+//	byzantine.go      which nodes lie, what the lies are, and which lies are proven
 //	deposed.go        which node ended the term of a leader, and why
 //	reachability.go   which nodes can reach one another
 //	overrides.go      nodes and links with settings of their own
@@ -28,7 +28,7 @@
 //	pseudocode.go     the pseudocode, and explanations of rules
 //	operations.go     the requests of clients
 //	service.go        paused clients, and the service outside the cluster
-//	clienthistory.go  what clients saw; answercheck.go: whether that is linearizable
+//	clienthistory.go  what clients saw; responsecheck.go: whether that is linearizable
 //	timeline.go       leaders and marks along the time axis
 //	metrics.go        numbers about a run; metricsindex.go: what they are computed from
 //	compare.go        the numbers of two runs next to each other
@@ -37,7 +37,7 @@
 //	glossary.go       what several algorithms call the same thing
 //	quorum.go         which quorums are in effect
 //	mechanisms.go     kinds of members, and rules in use
-//	promises.go       the promises that no longer hold; cure.go: which option helps now
+//	guarantees.go     the guarantees that no longer hold; cure.go: which option helps now
 //	names.go          names of roles, messages, timers, rules and nodes
 //	imported.go       the names, times and sentences of a real system's trace
 //	form.go           reading what people type into a field

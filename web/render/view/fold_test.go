@@ -9,8 +9,8 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// storm returns a script with every kind of fault.
-func storm(seed uint64) string {
+// faultyRun returns a script with every kind of fault.
+func faultyRun(seed uint64) string {
 	r := consensus.Rand(seed)
 	nodes := 3 + int(r.Below(3))
 	node := func() string { return "n" + strconv.Itoa(1+int(r.Below(int64(nodes)))) }
@@ -52,12 +52,12 @@ func storm(seed uint64) string {
 	return b.String()
 }
 
-// At any moment of a storm, the state computed from the trace agrees with the engines and the
+// At any moment of a faulty run, the state computed from the trace agrees with the engines and the
 // network. Nodes that wait for their disk are skipped, because their engines are one step ahead.
 func TestStateFromTheTraceAgreesWithTheWorld(t *testing.T) {
 	waiting, compared := 0, 0
 	for seed := range uint64(12) {
-		r := newRun(t, storm(seed))
+		r := newRun(t, faultyRun(seed))
 		for at := consensus.Time(0); at < 2200*ms; at += 97 * ms {
 			r.until(at)
 			st := r.run.State(r.run.Len())

@@ -13,16 +13,16 @@ import (
 // valueNormalizer removes the spaces from a typed value, and replaces µ with u and a decimal comma with a point.
 var valueNormalizer = strings.NewReplacer(" ", "", "\u00a0", "", thinSpace, "", "µ", "u", "μ", "u", ",", ".")
 
-// ParseDial reads the text in the field of a dial, as scenario.ParseDial does. If the text is
+// ParseParameter reads the text in the field of a parameter, as scenario.ParseParameter does. If the text is
 // wrong, the error is a sentence that says why, in the language of the page.
-func ParseDial(lang *texts.Language, d scenario.Dial, text string) (int64, error) {
-	v, err := scenario.ParseDial(d, valueNormalizer.Replace(text))
+func ParseParameter(lang *texts.Language, d scenario.Parameter, text string) (int64, error) {
+	v, err := scenario.ParseParameter(d, valueNormalizer.Replace(text))
 	if err == nil {
 		return v, nil
 	}
 	info := d.Info()
-	label, _ := DialLabel(lang, d)
-	args := []string{"what", label, "min", FormatDial(lang, d, info.Min), "max", FormatDial(lang, d, info.Max)}
+	label, _ := ParameterLabel(lang, d)
+	args := []string{"what", label, "min", FormatParameter(lang, d, info.Min), "max", FormatParameter(lang, d, info.Max)}
 	switch info.Unit {
 	case scenario.UnitShare:
 		return 0, errors.New(lang.Get("form.share-wrong", args...))

@@ -29,7 +29,7 @@ func TestSettingsAreWrittenWithTheirUnits(t *testing.T) {
 	run := Run{Protocol: &consensus.Protocol{Options: []consensus.OptionInfo{{Unit: "on"}, {}, {Unit: "B"}}}}
 	for _, c := range [][2]string{
 		{run.FormatOption(0, 1), "on"}, {run.FormatOption(0, 0), "off"}, {run.FormatOption(1, 1000), "1 000"}, {run.FormatOption(2, 5), "5 B"},
-		{FormatDial(nil, scenario.Pace, 0), "none"}, {FormatDial(nil, scenario.Pace, 2500), "2.5 per second"},
+		{FormatParameter(nil, scenario.Pace, 0), "none"}, {FormatParameter(nil, scenario.Pace, 2500), "2.5 per second"},
 		{FormatSize(1023), "1023 B"}, {FormatSize(1024), "1 KiB"}, {FormatSize(1 << 20), "1 MiB"},
 		{FormatDuration(1000), "1 µs"}, {FormatDuration(consensus.Millisecond), "1 ms"}, {FormatDuration(consensus.Second), "1 s"},
 	} {

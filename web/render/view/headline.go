@@ -13,17 +13,17 @@ func (run *Run) Headline(at Cursor) string {
 	if at.T == 0 {
 		at = run.CursorAt(0) // nodes that have not started yet are not down
 	}
-	if b, ok := run.AlarmingBreach(at); ok {
-		return run.breachHeadline(at, b)
+	if b, ok := run.AlarmingViolation(at); ok {
+		return run.violationHeadline(at, b)
 	}
 	st := run.State(at.Events)
 	if staleWrite := run.describeStaleWrite(st); staleWrite != "" {
 		return staleWrite
 	}
-	if wrong := run.wrongAnswers(at); len(wrong) > 0 {
-		e := run.Event(int(wrong[len(wrong)-1].AnswerEvent))
+	if wrong := run.wrongResponses(at); len(wrong) > 0 {
+		e := run.Event(int(wrong[len(wrong)-1].ResponseEvent))
 		return run.Lang.Get("status.wrong-answer", "client", run.Name(e.Node), "command", run.Command(e.Node, e.Seq()),
-			"result", run.TranslateAnswer(run.Text(e.TextID())))
+			"result", run.TranslateResponse(run.Text(e.TextID())))
 	}
 	if run.Source.FromLogs {
 		return run.importedHeadline(st)
@@ -34,20 +34,20 @@ func (run *Run) Headline(at Cursor) string {
 	return run.collectClusterFacts(at, st).headline()
 }
 
-// breachHeadline names a broken promise. A notice on the page gives the details.
-func (run *Run) breachHeadline(at Cursor, b Breach) string {
+// violationHeadline names a broken guarantee. A notice on the page gives the details.
+func (run *Run) violationHeadline(at Cursor, b Violation) string {
 	if b.Trap.Headline != "" {
 		return b.Trap.Headline
 	}
 	if b.Index > 0 && b.Nodes[1].IsNode() {
 		conflict := run.Lang.Get("status.broken-at", "name", b.Name, "node", run.Name(b.Nodes[0]), "peer", run.Name(b.Nodes[1]),
 			"indexword", run.IndexWord(), "index", FormatInt(run.OriginalIndex(b.Index)))
-		return run.Lang.Join(conflict, run.provenLiarsSentence(at))
+		return run.Lang.Join(conflict, run.provenByzantineNodesSentence(at))
 	}
 	return run.Lang.Get("status.broken", "name", b.Name)
 }
 
-// clusterFacts holds the facts from which the headline of a run without broken promises is chosen.
+// clusterFacts holds the facts from which the headline of a run without broken guarantees is chosen.
 type clusterFacts struct {
 	*Run
 	cursor  Cursor

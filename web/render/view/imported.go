@@ -18,9 +18,9 @@ func (run *Run) SetSource(source frame.Source) {
 }
 
 // LacksRoles reports whether the roles of the nodes are unknown. That can happen in a trace that was imported from a
-// real system, and with a user's own engine that has not reported a role or a term yet.
+// real system, and with a user's plugin that has not reported a role or a term yet.
 func (run *Run) LacksRoles() bool {
-	return run.Source.FromLogs && !run.Source.HasRoles || run.hasOwnEngine() && !run.index.hasRoles
+	return run.Source.FromLogs && !run.Source.HasRoles || run.hasPlugin() && !run.index.hasRoles
 }
 
 // importedName returns the name that a real system has for a node or a client, or "".
@@ -68,7 +68,7 @@ func (run *Run) importedViolationText(e *trace.Event) (text string) {
 	return text
 }
 
-// classWithoutRules returns the feed's class for an event of a real system or of a user's own engine, and ClassDetail for
+// classWithoutRules returns the feed's class for an event of a real system or of a user's plugin, and ClassDetail for
 // a routine event. Such runs have no Rule events that explain a step, so each important change gets a line of its own.
 func (run *Run) classWithoutRules(e *trace.Event) Class {
 	switch {

@@ -45,9 +45,9 @@ func tell(t *testing.T, setup scenario.Setup, source frame.Source, texts []strin
 }
 
 // check compares the transcripts of a run with those that are expected, by question.
-func check(t *testing.T, s *view.Run, answers map[string]string) {
+func check(t *testing.T, s *view.Run, responses map[string]string) {
 	t.Helper()
-	for question, want := range answers {
+	for question, want := range responses {
 		if got := transcript(t, s, s.CursorAfter(s.Len()).T, question); got != want {
 			t.Errorf("> %s\n%s\nwant\n%s", question, got, want)
 		}
@@ -96,7 +96,7 @@ func TestARealSystemIsToldWithItsOwnNamesAndIndexes(t *testing.T) {
 	if unanswered := s.Metrics(s.CursorAt(9 * ms)).GivenUp; requests != "refused: busy, unknown" || unanswered != 1 {
 		t.Errorf("the requests are %q, and %d of them are unanswered", requests, unanswered)
 	}
-	command, _, _ := s.NextAnswerCheck()
+	command, _, _ := s.NextResponseCheck()
 	if len(command.ClientEvents) != 4 || command.ClientEvents[1].Kind != linearizability.Refuse || command.ClientEvents[3].Kind != linearizability.Abandon {
 		t.Errorf("the judge gets %+v", command.ClientEvents)
 	}

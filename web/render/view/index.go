@@ -27,16 +27,16 @@ type index struct {
 	clockRequestEvents []uint32                       // the Invoke events of consensus.Clock
 
 	addedNodeEvents []uint32 // the Added events that make the cluster larger
-	riskEvents      []uint32 // events that may void a promise of the algorithm; see LostPromises
+	riskEvents      []uint32 // events that may void a guarantee of the algorithm; see LostGuarantees
 	firedRules      consensus.RuleSet
 
 	attemptsInSynopsis map[attempt]bool // since the last fault or changed setting
 
-	liars         liarIndex
-	quiet         quietIndex
-	leaderSpans   []leaderSpan // the periods of leaders and terms, in the order of time
-	eventsByMark  [markKindCount][]uint32
-	highestCommit consensus.Index // the highest index that any node has committed
+	byzantineNodes byzantineNodeIndex
+	quiet          quietIndex
+	leaderSpans    []leaderSpan // the periods of leaders and terms, in the order of time
+	eventsByMark   [markKindCount][]uint32
+	highestCommit  consensus.Index // the highest index that any node has committed
 
 	metrics metricsIndex
 
@@ -57,9 +57,9 @@ func newIndex(run *Run) index {
 	x := index{leaderSpans: []leaderSpan{{}}, attemptsInSynopsis: map[attempt]bool{}, ballotRanks: map[consensus.Term]uint32{}}
 	x.metrics.decidedAhead = map[consensus.Index]bool{}
 	x.restartRule, _ = run.Protocol.Rule(run.Protocol.Name + ".restart")
-	x.liars.evidenceRule, _ = run.Protocol.Rule(run.Protocol.Byzantine.EvidenceRule)
-	if x.liars.evidenceRule != 0 {
-		x.synopsisRules = x.synopsisRules.With(x.liars.evidenceRule)
+	x.byzantineNodes.evidenceRule, _ = run.Protocol.Rule(run.Protocol.Byzantine.EvidenceRule)
+	if x.byzantineNodes.evidenceRule != 0 {
+		x.synopsisRules = x.synopsisRules.With(x.byzantineNodes.evidenceRule)
 	}
 	for i := range run.Protocol.Rules {
 		if r := &run.Protocol.Rules[i]; r.Option != "" || r.Operation != "" {
@@ -84,7 +84,7 @@ func (x *index) add(run *Run, i int, e *trace.Event) {
 	x.trackLeader(run, e)
 	x.trackMechanisms(run, i, e)
 	x.quiet.add(e, run.headState)
-	x.liars.add(i, e, run.headState)
+	x.byzantineNodes.add(i, e, run.headState)
 	x.rankBallot(run, e)
 	x.metrics.add(run, i, e)
 }
@@ -138,7 +138,7 @@ func (run *Run) MessageEvents(id uint32) (sent, ended int) {
 }
 
 // IsRoutine reports whether nothing changed in the step that sent a message: it is a heartbeat, or the
-// answer to one.
+// response to one.
 func (run *Run) IsRoutine(message uint32) bool {
 	m := run.index.message(message)
 	return m != nil && m.isRoutine

@@ -225,7 +225,7 @@ func (run *Run) logSummary(n *trace.Node) string {
 func (run *Run) timerRows(n *trace.Node, at Cursor) RowGroup {
 	g := RowGroup{Title: run.Lang.Get("group.timers")}
 	for i, t := range n.Timers {
-		mayBeUnused := i >= len(run.Protocol.Timers) || run.hasOwnEngine() // a visitor's engine need not use every timer
+		mayBeUnused := i >= len(run.Protocol.Timers) || run.hasPlugin() // a visitor's engine need not use every timer
 		if !n.Up || !t.IsSet() && mayBeUnused {
 			continue
 		}

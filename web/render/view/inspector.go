@@ -80,7 +80,7 @@ func (run *Run) groupFields(detail *frame.Detail, defaultTitle string) []RowGrou
 		if g := run.machineGroup(f.Group); g != nil && detail.MessageID == 0 {
 			title, name, value = run.machineTitle(g), f.Name, run.translateMachineValue(f.Value)
 		} else if f.Name == "result" {
-			value = run.TranslateAnswer(f.Value)
+			value = run.TranslateResponse(f.Value)
 		} else if f.Group != "" {
 			title = run.Lang.Say(f.Group)
 		}
@@ -166,7 +166,7 @@ func (run *Run) addOutcomeRows(journey *RowGroup, send, end *trace.Event) {
 	journey.add(run.Lang.Get("field.arrived"), run.Lang.Get("arrived.after", "time", run.FormatTime(end.T), "span", travelTime))
 }
 
-// inspectLink fills in the state and the dials of a link, in both directions.
+// inspectLink fills in the state and the parameters of a link, in both directions.
 func (run *Run) inspectLink(inspection *Inspection, at Cursor, a, b consensus.NodeID) {
 	st := run.State(at.Events)
 	inspection.Title = run.Lang.Get("inspect.link", "one", run.Name(a), "other", run.Name(b))
@@ -194,8 +194,8 @@ func (run *Run) linkRows(st *trace.State, from, to consensus.NodeID) RowGroup {
 	g.add(run.Lang.Get("field.flying"), itoa(int64(inFlight)))
 	for d := scenario.Latency; d.Info() != nil; d++ {
 		if d.Info().Scope == scenario.PerLink && !run.Source.FromLogs {
-			label, _ := DialLabel(run.Lang, d)
-			g.add(label, FormatDial(run.Lang, d, run.Dial(st, d, from, to)))
+			label, _ := ParameterLabel(run.Lang, d)
+			g.add(label, FormatParameter(run.Lang, d, run.Parameter(st, d, from, to)))
 		}
 	}
 	return g

@@ -9,7 +9,7 @@ import (
 	"parley/internal/frame"
 )
 
-// The engine's last answer stands in until the next one comes, but a node that is down has no memory.
+// The engine's last response stands in until the next one comes, but a node that is down has no memory.
 func TestACrashedNodeShowsNoFieldsOfItsEngine(t *testing.T) {
 	r := newRun(t, "nodes 3\nat 10ms crash n1\n").until(20 * ms)
 	detail := &frame.Detail{Fields: []consensus.Field{{Name: "answer", Value: "forty-two"}}, AfterEvents: uint32(r.run.Len())}

@@ -13,7 +13,7 @@ import (
 // ruleSetSize is the highest rule number that a consensus.RuleSet can hold.
 const ruleSetSize = 64
 
-// trackMechanisms records added nodes, rules that fire, and events that put a promise at risk.
+// trackMechanisms records added nodes, rules that fire, and events that put a guarantee at risk.
 func (x *index) trackMechanisms(run *Run, i int, e *trace.Event) {
 	switch {
 	case e.Kind == trace.Added && len(run.headState.Nodes) > len(run.checkpoints[0].Nodes)+len(x.addedNodeEvents):

@@ -52,7 +52,7 @@ func TestHeadlinesAreTrueWithAllMechanisms(t *testing.T) {
 		later := newRun(t, script+fmt.Sprintf("at 1.5s request c1 via n%d: set x 1\n", via)).until(3 * consensus.Second)
 		commits := false
 		for i := later.run.CountEventsUntil(1500 * ms); i < later.run.Len(); i++ {
-			commits = commits || later.run.Event(i).Kind == trace.Answer
+			commits = commits || later.run.Event(i).Kind == trace.Response
 		}
 		for _, words := range hopeless {
 			if strings.Contains(headline, words) {

@@ -14,8 +14,9 @@ import (
 type Metrics struct {
 	T consensus.Time // the moment
 
-	// Nodes is the size of the cluster. It keeps working with ToleratedCrashes nodes down, or ToleratedLiars lying.
-	Nodes, ToleratedCrashes, ToleratedLiars int
+	// Nodes is the size of the cluster. It keeps working with ToleratedCrashes nodes down, or ToleratedByzantineNodes
+	// lying.
+	Nodes, ToleratedCrashes, ToleratedByzantineNodes int
 
 	MessagesSent, MessagesLost int // lost messages include copies that the network made
 	BytesSent                  int // without headers
@@ -40,8 +41,8 @@ type Metrics struct {
 	LeaderlessTime consensus.Duration
 
 	Answered, GivenUp           int                // client requests that were answered, and that a client gave up
-	MedianLatency, WorstLatency consensus.Duration // from a client's request to its answer
-	LongestOutage               consensus.Duration // the longest time in which clients asked and none got an answer
+	MedianLatency, WorstLatency consensus.Duration // from a client's request to its response
+	LongestOutage               consensus.Duration // the longest time in which clients asked and none got a response
 	LostWrites                  int                // writes that were acknowledged, and that no leader has any more
 
 	// FaultAt is the time of the last fault: a crash, a cut, a partition or a dropped message. The next five durations
@@ -50,7 +51,7 @@ type Metrics struct {
 	NoticedAfter  consensus.Duration // until a node became a candidate, or a leader without an election
 	LeaderAfter   consensus.Duration // until a leader reached a quorum
 	DecisionAfter consensus.Duration // until the next command of a client was decided
-	ServedAfter   consensus.Duration // until the first answer after that decision, or to a request made after the fault
+	ServedAfter   consensus.Duration // until the first response after that decision, or to a request made after the fault
 	LastSentAfter consensus.Duration // until the request of that answer was last sent; 0 if that was before the fault
 
 	// Jitter is the largest random delay of a message. ElectionNoise is how much randomness alone can change the
@@ -101,14 +102,15 @@ func (run *Run) Metrics(at Cursor) Metrics {
 	return metrics
 }
 
-// fillTolerance fills in the size of the cluster after eventCount events, and how many crashes and liars it tolerates.
+// fillTolerance fills in the size of the cluster after eventCount events, and how many crashes and Byzantine nodes it
+// tolerates.
 func (run *Run) fillTolerance(metrics *Metrics, eventCount int) {
 	quorums := run.Quorums(run.State(eventCount))
 	metrics.Nodes = quorums.Acceptors.Len()
 	metrics.ToleratedCrashes = metrics.Nodes - max(quorums.ElectionSize, quorums.DecisionSize)
 	if run.Protocol.IsByzantine() {
 		overlap := 2*quorums.DecisionSize - metrics.Nodes // two quorums share this many nodes, and one must be honest
-		metrics.ToleratedLiars = max(0, min(consensus.LiarsMax(metrics.Nodes), overlap-1))
+		metrics.ToleratedByzantineNodes = max(0, min(consensus.ByzantineMax(metrics.Nodes), overlap-1))
 	}
 }
 
@@ -191,26 +193,26 @@ func (run *Run) leaderlessTime(eventCount int, t consensus.Time) consensus.Durat
 // insertionsMax estimates how many single insertions or deletions cost as much as sorting n latencies again.
 func insertionsMax(n int) int { return 32 + n/256 }
 
-// sortLatencies returns the latencies of the answers in the first eventCount events, in ascending order. The next call
+// sortLatencies returns the latencies of the responses in the first eventCount events, in ascending order. The next call
 // reuses the slice.
 func (run *Run) sortLatencies(eventCount int) []consensus.Duration {
 	x := &run.index.metrics
-	wantedCount := sort.Search(len(x.answers), func(i int) bool { return int(x.answers[i].event) >= eventCount })
+	wantedCount := sort.Search(len(x.responses), func(i int) bool { return int(x.responses[i].event) >= eventCount })
 	sortedCount := len(x.sortedLatencies)
 	if wantedCount-sortedCount > insertionsMax(wantedCount) || sortedCount-wantedCount > insertionsMax(sortedCount) {
 		x.sortedLatencies = x.sortedLatencies[:0]
 		for i := range wantedCount {
-			x.sortedLatencies = append(x.sortedLatencies, x.answers[i].latency)
+			x.sortedLatencies = append(x.sortedLatencies, x.responses[i].latency)
 		}
 		slices.Sort(x.sortedLatencies)
 		return x.sortedLatencies
 	}
 	for ; sortedCount < wantedCount; sortedCount++ {
-		at, _ := slices.BinarySearch(x.sortedLatencies, x.answers[sortedCount].latency)
-		x.sortedLatencies = slices.Insert(x.sortedLatencies, at, x.answers[sortedCount].latency)
+		at, _ := slices.BinarySearch(x.sortedLatencies, x.responses[sortedCount].latency)
+		x.sortedLatencies = slices.Insert(x.sortedLatencies, at, x.responses[sortedCount].latency)
 	}
 	for ; sortedCount > wantedCount; sortedCount-- {
-		at, _ := slices.BinarySearch(x.sortedLatencies, x.answers[sortedCount-1].latency)
+		at, _ := slices.BinarySearch(x.sortedLatencies, x.responses[sortedCount-1].latency)
 		x.sortedLatencies = slices.Delete(x.sortedLatencies, at, at+1)
 	}
 	return x.sortedLatencies
@@ -284,8 +286,8 @@ func (run *Run) fillRecovery(metrics *Metrics, faultEvent, endEvent int) {
 		metrics.DecisionAfter = run.Event(decisionEvent).T - metrics.FaultAt
 	}
 	// Without consensus, a new request can be answered without a new decision: it reads, or it replaces a lost write.
-	first := sort.Search(len(x.answers), func(k int) bool { return int(x.answers[k].event) > faultEvent })
-	for _, a := range x.answers[first:] {
+	first := sort.Search(len(x.responses), func(k int) bool { return int(x.responses[k].event) > faultEvent })
+	for _, a := range x.responses[first:] {
 		event := int(a.event)
 		if event >= endEvent {
 			return
@@ -302,7 +304,7 @@ func (run *Run) fillRecovery(metrics *Metrics, faultEvent, endEvent int) {
 // options, NAME-timeout-min and NAME-timeout-max.
 func (run *Run) fillNoise(metrics *Metrics, eventCount int) {
 	st := run.State(eventCount)
-	metrics.Jitter = consensus.Duration(run.Dial(st, scenario.Jitter, consensus.None, consensus.None))
+	metrics.Jitter = consensus.Duration(run.Parameter(st, scenario.Jitter, consensus.None, consensus.None))
 	metrics.ElectionNoise = 2 * metrics.Jitter
 	minByTimeout := map[string]int64{}
 	for i := range run.Protocol.Options {
@@ -315,17 +317,17 @@ func (run *Run) fillNoise(metrics *Metrics, eventCount int) {
 	}
 }
 
-// lastSendOfRequest returns the event with which a client last sent the request that answerEvent answers.
-func (run *Run) lastSendOfRequest(answerEvent int) int {
-	client := run.Event(answerEvent).Node
+// lastSendOfRequest returns the event with which a client last sent the request that responseEvent answers.
+func (run *Run) lastSendOfRequest(responseEvent int) int {
+	client := run.Event(responseEvent).Node
 	allRequests, requests := run.index.requests, run.index.requestsOf(client)
-	k := sort.Search(len(requests), func(i int) bool { return int(allRequests[requests[i]].invokeEvent) > answerEvent })
+	k := sort.Search(len(requests), func(i int) bool { return int(allRequests[requests[i]].invokeEvent) > responseEvent })
 	if k == 0 {
-		return answerEvent
+		return responseEvent
 	}
 	invoked := allRequests[requests[k-1]].invokeEvent
 	retries := run.index.metrics.retries
-	retriesBefore := sort.Search(len(retries), func(i int) bool { return int(retries[i].event) >= answerEvent })
+	retriesBefore := sort.Search(len(retries), func(i int) bool { return int(retries[i].event) >= responseEvent })
 	for i := retriesBefore - 1; i >= 0 && retries[i].event > invoked; i-- {
 		if retries[i].client == client {
 			return int(retries[i].event)

@@ -194,7 +194,7 @@ func (o slow) clients(v *view.Metrics) {
 				asked = e.T
 			}
 			waiting++
-		case trace.Answer:
+		case trace.Response:
 			v.Answered++
 			took = append(took, e.T-since[e.Node])
 			v.LongestOutage = max(v.LongestOutage, e.T-asked)
@@ -306,7 +306,7 @@ func (o slow) fault(v *view.Metrics, all []made) {
 		}
 		v.DecisionAfter = o.run.Event(m.event).T - v.FaultAt
 		for i := m.event + 1; i < o.n; i++ {
-			if e := o.run.Event(i); e.Kind == trace.Answer {
+			if e := o.run.Event(i); e.Kind == trace.Response {
 				v.ServedAfter = e.T - v.FaultAt
 				asked := e.T
 				for k := i; k >= 0; k-- {
@@ -330,7 +330,7 @@ func TestMetricsAgreeWithSlowOnes(t *testing.T) {
 	compared, hops, faults := 0, 0, 0
 	for seed := range uint64(9) {
 		r := consensus.Rand(seed)
-		script := "engine " + engines[seed%3] + "\n" + storm(seed)
+		script := "engine " + engines[seed%3] + "\n" + faultyRun(seed)
 		run := newRun(t, script)
 		s := &run.run
 		compare := func() {
@@ -341,8 +341,8 @@ func TestMetricsAgreeWithSlowOnes(t *testing.T) {
 					at = s.CursorAt(consensus.Time(r.Below(int64(s.CursorAfter(s.Len()).T) + 1)))
 				}
 				got, want := s.Metrics(at), slow{t, s, at.Events, at.T}.metrics()
-				want.Jitter, want.ElectionNoise = got.Jitter, got.ElectionNoise                                              // TestChanceOfARun has them
-				want.Nodes, want.ToleratedCrashes, want.ToleratedLiars = got.Nodes, got.ToleratedCrashes, got.ToleratedLiars // the page's test of Compare has them
+				want.Jitter, want.ElectionNoise = got.Jitter, got.ElectionNoise                                                                // TestChanceOfARun has them
+				want.Nodes, want.ToleratedCrashes, want.ToleratedByzantineNodes = got.Nodes, got.ToleratedCrashes, got.ToleratedByzantineNodes // the page's test of Compare has them
 				if got != want {
 					t.Fatalf("seed %d, after %d of %d events:\n got %+v\nwant %+v", seed, at.Events, s.Len(), got, want)
 				}

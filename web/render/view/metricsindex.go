@@ -23,10 +23,10 @@ type metricsIndex struct {
 	decidedAhead      map[consensus.Index]bool         // the indexes above decidedUpTo that are decided too
 	lastDecidedSeq    [consensus.ClientsMax + 1]uint32 // by client number: the last request whose command was decided
 	leadershipChanges []leadershipChange               // in the order of their events
-	answers           []answer                         // in the order of their events
+	responses         []response                       // in the order of their events
 	retries           []retry                          // in the order of their events
 	candidacyEvents   []uint32                         // the events with which nodes became candidates
-	sortedLatencies   []consensus.Duration             // the latencies of answers[:len(sortedLatencies)], ascending
+	sortedLatencies   []consensus.Duration             // the latencies of responses[:len(sortedLatencies)], ascending
 }
 
 // traffic counts messages between nodes.
@@ -57,8 +57,8 @@ type decision struct {
 	latency       consensus.Duration // since the client's request; -1: not a client's command
 }
 
-// answer records that a client got an answer.
-type answer struct {
+// response records that a client got a response.
+type response struct {
 	event   uint32
 	latency consensus.Duration
 }
@@ -100,7 +100,7 @@ func (x *metricsIndex) add(run *Run, i int, e *trace.Event) {
 	case trace.Boot, trace.Crash:
 		x.setStepCause(e.Node, 0)
 		x.trackLeadership(run, i, e.T)
-	case trace.Role, trace.Cut, trace.Heal, trace.Partition, trace.Pause, trace.Wake, trace.Members, trace.Liar, trace.Dial:
+	case trace.Role, trace.Cut, trace.Heal, trace.Partition, trace.Pause, trace.Wake, trace.Members, trace.Byzantine, trace.Parameter:
 		if e.Kind == trace.Role && run.Role(e.Role()).CollectsVotes && !run.Protocol.Leaderless {
 			x.candidacyEvents = append(x.candidacyEvents, uint32(i))
 		}
@@ -117,9 +117,9 @@ func (x *metricsIndex) add(run *Run, i int, e *trace.Event) {
 		}
 	case trace.Retry:
 		x.retries = append(x.retries, retry{uint32(i), e.Node})
-	case trace.Answer:
+	case trace.Response:
 		if request := run.index.lastRequest(e.Node); request != nil && int(request.endEvent) == i+1 {
-			x.answers = append(x.answers, answer{uint32(i), e.T - run.Event(int(request.invokeEvent)).T})
+			x.responses = append(x.responses, response{uint32(i), e.T - run.Event(int(request.invokeEvent)).T})
 		}
 	}
 }

@@ -277,7 +277,7 @@ func TestOperationsOfClients(t *testing.T) {
 	}
 	for i, want := range []struct{ command, result string }{{"set x 3", "ok"}, {"get x", "3"}} {
 		o := all[i]
-		if o.State != view.OpDone || o.Command != want.command || o.Outcome != want.result || o.Client != consensus.Client(1) || s.Event(o.LastEvent).Kind != trace.Answer || s.Event(o.InvokeEvent).Kind != trace.Invoke {
+		if o.State != view.OpDone || o.Command != want.command || o.Outcome != want.result || o.Client != consensus.Client(1) || s.Event(o.LastEvent).Kind != trace.Response || s.Event(o.InvokeEvent).Kind != trace.Invoke {
 			t.Errorf("operation %d is %+v", i, o)
 		}
 		if s.Command(o.Client, uint32(i+1)) != want.command {
@@ -322,7 +322,7 @@ func groups(v view.Inspection) []string {
 }
 
 // At any moment, the state computed from the trace agrees with the engine, name by name. So the
-// inspector looks the same with and without the engine's answer.
+// inspector looks the same with and without the engine's response.
 func TestInspectorAgreesWithTheEngine(t *testing.T) {
 	for _, at := range []consensus.Time{0, 187 * ms, 218 * ms, 350 * ms, 600 * ms, 700 * ms, 1050 * ms} {
 		r := newRun(t, lesson).until(at)
@@ -351,7 +351,7 @@ func TestInspectorAgreesWithTheEngine(t *testing.T) {
 					t.Errorf("at %v, %v: %s is %q with the engine's answer, which says %q", at, id, f.Name, got, f.Value)
 				}
 			}
-			// An old answer, from when the node had another role, changes nothing.
+			// An old response, from when the node had another role, changes nothing.
 			old := *detail
 			old.Fields = []consensus.Field{{Group: "Volatile state", Name: "commitIndex", Value: "99"}, {Group: "Volatile state of a candidate", Name: "votes", Value: "N9"}, {Group: "Volatile state of a leader", Name: "nextIndex[N1]", Value: "99"}}
 			if v := s.Inspect(r.end(), view.Pick{Node: id}, &old); strings.Contains(row(v, "commitIndex")+row(v, "nextIndex[N1]")+row(v, "votes"), "9") {
@@ -483,17 +483,17 @@ func TestInspectorOfLinksEntriesAndEvents(t *testing.T) {
 
 func TestFormsSayWhatIsWrong(t *testing.T) {
 	for _, c := range []struct {
-		d     scenario.Dial
+		d     scenario.Parameter
 		text  string
 		value int64
 		wrong string
 	}{
 		{scenario.Latency, "12ms", int64(12 * ms), ""},
 		{scenario.Latency, "12", int64(12 * ms), ""},
-		{scenario.Latency, view.FormatDial(nil, scenario.Latency, int64(12*ms)), int64(12 * ms), ""},
+		{scenario.Latency, view.FormatParameter(nil, scenario.Latency, int64(12*ms)), int64(12 * ms), ""},
 		{scenario.LossRate, "2.5%", 25_000, ""},
 		{scenario.LossRate, " 2.5 % ", 25_000, ""},
-		{scenario.LossRate, view.FormatDial(nil, scenario.LossRate, 25_000), 25_000, ""},
+		{scenario.LossRate, view.FormatParameter(nil, scenario.LossRate, 25_000), 25_000, ""},
 		{scenario.Latency, "2,5 ms", int64(2500 * consensus.Microsecond), ""},
 		{scenario.DiskTime, "250 µs", int64(250 * consensus.Microsecond), ""},
 		{scenario.Pace, "20 /s", 20_000, ""},
@@ -504,7 +504,7 @@ func TestFormsSayWhatIsWrong(t *testing.T) {
 		{scenario.LossRate, "101%", 0, "Loss must be a percentage from 0 % to 100 %, for example 2.5 %."},
 		{scenario.Pace, "", 0, "Request rate can be at most "},
 	} {
-		v, err := view.ParseDial(nil, c.d, c.text)
+		v, err := view.ParseParameter(nil, c.d, c.text)
 		if v != c.value || (err == nil) != (c.wrong == "") || err != nil && !strings.HasPrefix(plain(err.Error()), c.wrong) {
 			t.Errorf("%q for %v gives %d, %v", c.text, c.d, v, err)
 		}

@@ -8,10 +8,10 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// requestRecord is a client's request and its answer. It has 20 bytes and no pointers.
+// requestRecord is a client's request and its response. It has 20 bytes and no pointers.
 type requestRecord struct {
 	invokeEvent uint32
-	endEvent    uint32 // the number of its Answer or GiveUp event, plus 1; 0: still waiting
+	endEvent    uint32 // the number of its Response or GiveUp event, plus 1; 0: still waiting
 	seq         uint32
 	logIndex    consensus.Index // the lowest index at which a log had it while its client waited; 0: none
 	client      consensus.NodeID
@@ -44,7 +44,7 @@ func (x *index) trackRequest(i int, e *trace.Event) {
 		}
 		x.requestsByClient[client] = append(requests, uint32(len(x.requests)))
 		x.requests = append(x.requests, requestRecord{invokeEvent: uint32(i), seq: e.Seq(), client: e.Node})
-	case trace.Answer, trace.GiveUp:
+	case trace.Response, trace.GiveUp:
 		if n := len(requests); n > 0 && x.requests[requests[n-1]].endEvent == 0 {
 			x.requests[requests[n-1]].endEvent = uint32(i) + 1
 			if e.Kind == trace.GiveUp {
@@ -127,7 +127,7 @@ type OpState string
 
 // States of an operation.
 const (
-	OpWaiting OpState = "waiting" // the client waits for an answer
+	OpWaiting OpState = "waiting" // the client waits for a response
 	OpDone    OpState = "done"    // it was answered
 	OpUnknown OpState = "unknown" // the client gave up: the command may have taken effect or not, or may still do so
 	OpRefused OpState = "refused" // the command has certainly not taken effect
@@ -138,7 +138,7 @@ type Operation struct {
 	Client       consensus.NodeID
 	Command      string
 	State        OpState
-	Outcome      string             // the answer, or else State in words
+	Outcome      string             // the response, or else State in words
 	InvokedAt    consensus.Time     // when the client first sent it
 	Duration     consensus.Duration // until its end, or until the cursor
 	DurationText string             // Duration as text
@@ -183,8 +183,8 @@ func (run *Run) describeRequest(request requestRecord, at Cursor) Operation {
 		end := run.Event(row.LastEvent)
 		row.Duration = end.T - e.T
 		switch text := run.Text(end.TextID()); {
-		case end.Kind == trace.Answer:
-			row.State, row.Outcome = OpDone, run.TranslateAnswer(text)
+		case end.Kind == trace.Response:
+			row.State, row.Outcome = OpDone, run.TranslateResponse(text)
 		case !end.IsRefusal():
 			row.State, row.Outcome = OpUnknown, run.Lang.Get("op.unknown")
 		case text == "":

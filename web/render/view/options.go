@@ -51,14 +51,14 @@ func (run *Run) OptionChanges(st *trace.State, values []int64) (actions []scenar
 	return actions
 }
 
-// Dial returns the value of a dial on the link between two nodes in a state. If to is None, it returns the value for
-// the node from. If both are None, it returns the value for the whole run.
-func (run *Run) Dial(st *trace.State, d scenario.Dial, from, to consensus.NodeID) int64 {
+// Parameter returns the value of a parameter on the link between two nodes in a state. If to is None, it returns the
+// value for the node from. If both are None, it returns the value for the whole run.
+func (run *Run) Parameter(st *trace.State, d scenario.Parameter, from, to consensus.NodeID) int64 {
 	var v int64
-	if int(d) < len(run.Setup.Dials) {
-		v = run.Setup.Dials[d]
+	if int(d) < len(run.Setup.Parameters) {
+		v = run.Setup.Parameters[d]
 	}
-	for _, change := range st.Dials {
+	for _, change := range st.Parameters {
 		if change.Setting == uint8(d) && change.Covers(from, to) {
 			v = change.Value
 		}
@@ -118,8 +118,8 @@ func (run *Run) FormatOption(i int, v int64) string {
 	return FormatInt(v) + thinSpace + run.Protocol.Options[i].Unit
 }
 
-// DialLabel returns the label and the explanation of a dial.
-func DialLabel(lang *texts.Language, d scenario.Dial) (label, description string) {
+// ParameterLabel returns the label and the explanation of a parameter.
+func ParameterLabel(lang *texts.Language, d scenario.Parameter) (label, description string) {
 	info := d.Info()
 	if info == nil {
 		return lang.Get("dial.unknown", "n", itoa(int64(d))), ""
@@ -127,8 +127,8 @@ func DialLabel(lang *texts.Language, d scenario.Dial) (label, description string
 	return lang.Get("dial." + info.Name), lang.Say(info.Description)
 }
 
-// FormatDial writes the value of a dial with its unit.
-func FormatDial(lang *texts.Language, d scenario.Dial, v int64) string {
+// FormatParameter writes the value of a parameter with its unit.
+func FormatParameter(lang *texts.Language, d scenario.Parameter, v int64) string {
 	info := d.Info()
 	if info == nil {
 		return FormatInt(v)
@@ -147,7 +147,7 @@ func FormatDial(lang *texts.Language, d scenario.Dial, v int64) string {
 	case scenario.UnitBandwidth:
 		return formatDecimal(v, thousandths) + thinSpace + "Mbit/s"
 	case scenario.UnitChoice:
-		return lang.Get("choice." + scenario.FormatDial(d, v))
+		return lang.Get("choice." + scenario.FormatParameter(d, v))
 	}
 	return FormatInt(v)
 }

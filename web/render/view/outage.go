@@ -44,11 +44,11 @@ func (m *Metrics) LastOutage() Outage {
 	return OutageOf(m.NoticedAfter, m.LeaderAfter, m.LastSentAfter, m.ServedAfter)
 }
 
-// longestOutage returns the longest period in which clients asked and none of them got an answer. It looks at the
+// longestOutage returns the longest period in which clients asked and none of them got a response. It looks at the
 // first n events, and ends an open wait at time t. The period ends when the last client gives up. It goes on if a
 // client asks again at once, or if a later request is given up too.
 func (run *Run) longestOutage(eventCount int, t consensus.Time) (longest consensus.Duration) {
-	requests, answers, giveUpEvents := run.index.requests, run.index.metrics.answers, run.index.giveUpEvents
+	requests, responses, giveUpEvents := run.index.requests, run.index.metrics.responses, run.index.giveUpEvents
 	// nextWait returns the first moment after some events and answers at which a client waits, or else t.
 	nextWait := func(events, answered int) consensus.Time {
 		invoked := sort.Search(len(requests), func(i int) bool { return int(requests[i].invokeEvent) >= events })
@@ -60,11 +60,11 @@ func (run *Run) longestOutage(eventCount int, t consensus.Time) (longest consens
 		}
 		return t
 	}
-	// Each iteration measures the events from first to end, which lie between two answers.
+	// Each iteration measures the events from first to end, which lie between two responses.
 	for answered, first := 0, 0; first <= eventCount; answered++ {
 		end, endTime := eventCount, t
-		if answered < len(answers) && int(answers[answered].event) < eventCount {
-			end = int(answers[answered].event)
+		if answered < len(responses) && int(responses[answered].event) < eventCount {
+			end = int(responses[answered].event)
 			endTime = run.Event(end).T
 		}
 		since := nextWait(first, answered)

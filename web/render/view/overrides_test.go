@@ -7,9 +7,9 @@ import (
 	"parley/web/texts"
 )
 
-func TestEachDialOfANodeOrALinkHasALabel(t *testing.T) {
-	for i, info := range scenario.DialTable {
-		if key := "uneven." + scenario.Dial(i).String(); info.Scope != scenario.PerRun && texts.Or(key, "") == "" {
+func TestEachParameterOfANodeOrALinkHasALabel(t *testing.T) {
+	for i, info := range scenario.ParameterTable {
+		if key := "uneven." + scenario.Parameter(i).String(); info.Scope != scenario.PerRun && texts.Or(key, "") == "" {
 			t.Errorf("there is no text %s", key)
 		}
 	}

@@ -35,17 +35,17 @@ func (run *Run) canSend(st *trace.State, from, to consensus.NodeID) bool {
 		return true
 	}
 	blocked := st.Partitioned(from, to) || st.Cuts[from].Has(to) || st.Nodes[from-1].Lies.To(to) == consensus.Silent
-	return !blocked && IsRunning(&st.Nodes[to-1]) && run.Dial(st, scenario.LossRate, from, to) < scenario.Million
+	return !blocked && IsRunning(&st.Nodes[to-1]) && run.Parameter(st, scenario.LossRate, from, to) < scenario.Million
 }
 
 // reachableFrom returns the nodes that can exchange messages with a node in both directions, and the node itself.
 func (run *Run) reachableFrom(st *trace.State, id consensus.NodeID) consensus.NodeSet {
-	narrowed := *st // each link reads all dials, and there can be hundreds that do not matter here
-	narrowed.Dials = nil
-	for _, change := range st.Dials {
+	narrowed := *st // each link reads all parameters, and there can be hundreds that do not matter here
+	narrowed.Parameters = nil
+	for _, change := range st.Parameters {
 		concernsNode := change.To == consensus.None || change.To == id || change.From == id
 		if change.Setting == uint8(scenario.LossRate) && concernsNode {
-			narrowed.Dials = append(narrowed.Dials, change)
+			narrowed.Parameters = append(narrowed.Parameters, change)
 		}
 	}
 	return nodesWhere(st, func(o *trace.Node) bool { return run.canSend(&narrowed, id, o.ID) && run.canSend(&narrowed, o.ID, id) })
@@ -76,7 +76,7 @@ func isOvertaken(st *trace.State, leader *trace.Node, q consensus.Quorums) bool 
 }
 
 // whyNobodyWins explains why none of the candidates can get enough votes in this attempt: too few nodes
-// can answer, or their answers need longer than the timeout. It returns "" if a candidate can win.
+// can answer, or their responses need longer than the timeout. It returns "" if a candidate can win.
 func (run *Run) whyNobodyWins(st *trace.State, candidates consensus.NodeSet) (why string) {
 	if run.protocol().Leaderless {
 		return ""
@@ -99,10 +99,10 @@ func (run *Run) whyNobodyWins(st *trace.State, candidates consensus.NodeSet) (wh
 	return why
 }
 
-// timeToWin returns how long a node needs to get the answers of a quorum. ok is false if it reaches too few nodes.
+// timeToWin returns how long a node needs to get the responses of a quorum. ok is false if it reaches too few nodes.
 func (run *Run) timeToWin(st *trace.State, n *trace.Node) (needed consensus.Duration, ok bool) {
 	roundTrip := func(o consensus.NodeID) consensus.Duration {
-		return consensus.Duration(run.Dial(st, scenario.Latency, n.ID, o) + run.Dial(st, scenario.Latency, o, n.ID))
+		return consensus.Duration(run.Parameter(st, scenario.Latency, n.ID, o) + run.Parameter(st, scenario.Latency, o, n.ID))
 	}
 	q := run.QuorumsOf(st, n.Members)
 	voters := n.Tally.Union(consensus.SetOf(n.ID))

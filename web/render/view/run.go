@@ -40,8 +40,8 @@ type Run struct {
 	cachedState       *trace.State   // what State returned last
 	cachedEventCount  int            // -1: cachedState is not valid
 
-	index       index
-	answerCheck answerCheck
+	index         index
+	responseCheck responseCheck
 }
 
 // Open discards the current run and begins a new one. protocol and machine may be nil.
@@ -151,7 +151,7 @@ func (run *Run) checkEvent(e *trace.Event, previous consensus.Time, nodeCount in
 func hasTwoEnds(k trace.Kind) bool {
 	switch k {
 	case trace.Send, trace.Deliver, trace.Loss, trace.Duplicate, trace.Delay, trace.Lie,
-		trace.Cut, trace.Heal, trace.Dial, trace.Retry, trace.Answer, trace.Refuse:
+		trace.Cut, trace.Heal, trace.Parameter, trace.Retry, trace.Response, trace.Refuse:
 		return true
 	}
 	return false
@@ -198,7 +198,7 @@ func (run *Run) checkpointBytes() (bytes int) {
 // depend on later events.
 func (run *Run) truncate(n int) {
 	run.forkCount++
-	run.answerCheck = answerCheck{}
+	run.responseCheck = responseCheck{}
 	run.log.Truncate(n, len(run.log.Texts()))
 	if keepCount := n/run.checkpointSpacing + 1; keepCount < len(run.checkpoints) {
 		clear(run.checkpoints[keepCount:])

@@ -53,9 +53,9 @@ func anyTrace(t *rapid.T, most int, sent uint32) []trace.Event {
 		trace.TimerSet, trace.TimerCancel, trace.TimerFire, trace.Write, trace.Sync, trace.WriteLost,
 		trace.Rule, trace.Rule, trace.Role, trace.Role, trace.Term, trace.Term, trace.Vote, trace.Tally, trace.Leader,
 		trace.Entry, trace.Truncate, trace.Commit, trace.Chosen, trace.Apply, trace.Progress, trace.Compact,
-		trace.Invoke, trace.Retry, trace.Answer, trace.Refuse, trace.GiveUp,
+		trace.Invoke, trace.Retry, trace.Response, trace.Refuse, trace.GiveUp,
 		trace.Boot, trace.Boot, trace.Crash, trace.Cut, trace.Heal, trace.Partition, trace.Clock,
-		trace.Dial, trace.Option, trace.Switch, trace.Refused, trace.Violation, trace.Pause, trace.Wake, trace.Served,
+		trace.Parameter, trace.Option, trace.Switch, trace.Refused, trace.Violation, trace.Pause, trace.Wake, trace.Served,
 	}
 	var now consensus.Time
 	node, steady := consensus.NodeID(1), 0
@@ -82,7 +82,7 @@ func anyTrace(t *rapid.T, most int, sent uint32) []trace.Event {
 			e.Sub = 15 + e.Sub
 		case trace.Deliver, trace.Delay:
 			e.ID = 1 + e.ID%(sent+1)
-		case trace.Invoke, trace.Retry, trace.Answer, trace.Refuse, trace.GiveUp, trace.Pause, trace.Wake:
+		case trace.Invoke, trace.Retry, trace.Response, trace.Refuse, trace.GiveUp, trace.Pause, trace.Wake:
 			e.Node = consensus.Client(1 + num("client", testClients-1))
 		}
 		events[i] = e
@@ -100,7 +100,7 @@ func dump(s *trace.State) any {
 	}
 	return []any{
 		s.T, nodes, append([]trace.ClientState{}, s.Clients...), append([]trace.Flight{}, s.Messages...), append([]trace.LostFlight{}, s.LostMessages...),
-		s.Cuts, append([]consensus.NodeSet{}, s.Groups...), s.RulesOff, append([]trace.SettingChange{}, s.Dials...), append([]trace.SettingChange{}, s.Options...), append([]trace.ServedWrite{}, s.ServedWrites...), s.ViolationCount,
+		s.Cuts, append([]consensus.NodeSet{}, s.Groups...), s.RulesOff, append([]trace.SettingChange{}, s.Parameters...), append([]trace.SettingChange{}, s.Options...), append([]trace.ServedWrite{}, s.ServedWrites...), s.ViolationCount,
 	}
 }
 
@@ -362,10 +362,10 @@ func TestSwitchesOfTheSetupHoldFromTheBeginning(t *testing.T) {
 	}
 }
 
-func TestDialsAndOptionsAtAMoment(t *testing.T) {
+func TestParametersAndOptionsAtAMoment(t *testing.T) {
 	s := newRun()
-	turn := func(v int64, d scenario.Dial, from, to consensus.NodeID) trace.Event {
-		e := trace.Event{Kind: trace.Dial, Sub: uint8(d), Node: from, Peer: to}
+	turn := func(v int64, d scenario.Parameter, from, to consensus.NodeID) trace.Event {
+		e := trace.Event{Kind: trace.Parameter, Sub: uint8(d), Node: from, Peer: to}
 		e.A, e.B = trace.Halves(v)
 		return e
 	}
@@ -376,10 +376,10 @@ func TestDialsAndOptionsAtAMoment(t *testing.T) {
 	}, 0, nil); err != nil {
 		t.Fatal(err)
 	}
-	base := testSetup().Dials[scenario.Latency]
+	base := testSetup().Parameters[scenario.Latency]
 	for n, want := range [][2]int64{{base, base}, {base, 5}, {9, 9}, {9, 6}} {
 		st := s.State(n)
-		if all, link := s.Dial(st, scenario.Latency, 0, 0), s.Dial(st, scenario.Latency, 1, 2); all != want[0] || link != want[1] {
+		if all, link := s.Parameter(st, scenario.Latency, 0, 0), s.Parameter(st, scenario.Latency, 1, 2); all != want[0] || link != want[1] {
 			t.Errorf("after %d events latency is %d, on the link %d, want %v", n, all, link, want)
 		}
 	}

@@ -27,17 +27,17 @@ func (run *Run) Sentence(i int) string {
 	case trace.Violation:
 		name, _, broken := run.describeViolation(e)
 		return run.Lang.Get("event.violation", "name", name, "broken", broken)
-	case trace.Liar:
-		return run.liarChangeSentence(e)
+	case trace.Byzantine:
+		return run.byzantineNodeChangeSentence(e)
 	case trace.Send, trace.Deliver, trace.Loss, trace.Duplicate, trace.Delay, trace.Lie:
 		if isLyingSend(e) {
 			return run.lyingMessageSentence(i, e)
 		}
 		return run.networkSentence(e)
-	case trace.Invoke, trace.Retry, trace.Answer, trace.Refuse, trace.GiveUp:
+	case trace.Invoke, trace.Retry, trace.Response, trace.Refuse, trace.GiveUp:
 		return run.clientSentence(i, e)
 	case trace.Boot, trace.Crash, trace.Cut, trace.Heal, trace.Partition, trace.Clock,
-		trace.Dial, trace.Option, trace.Switch, trace.Refused, trace.Wipe, trace.Added, trace.Removed, trace.Operate:
+		trace.Parameter, trace.Option, trace.Switch, trace.Refused, trace.Wipe, trace.Added, trace.Removed, trace.Operate:
 		return run.actionSentence(i, e)
 	case trace.Pause, trace.Wake, trace.Served:
 		return run.serviceSentence(e)
@@ -47,7 +47,7 @@ func (run *Run) Sentence(i int) string {
 	return run.noteSentence(i, e)
 }
 
-// isLyingSend reports whether an event sends a message that a liar has made up or changed. In a Send event, the
+// isLyingSend reports whether an event sends a message that a Byzantine node has made up or changed. In a Send event, the
 // field Rule is 0 unless the message is a lie.
 func isLyingSend(e *trace.Event) bool { return e.Kind == trace.Send && e.Lie() != consensus.Honest }
 
@@ -137,8 +137,8 @@ func (run *Run) noteSentence(i int, e *trace.Event) string {
 	}
 	switch e.Kind {
 	case trace.Role:
-		// An own engine has no Rule event whose sentence names the term, so this sentence names it.
-		if role := run.Role(e.Role()); run.hasOwnEngine() && (role.CollectsVotes || role.IsLeader) {
+		// A plugin has no Rule event whose sentence names the term, so this sentence names it.
+		if role := run.Role(e.Role()); run.hasPlugin() && (role.CollectsVotes || role.IsLeader) {
 			term := run.lastReportedTerm(i, e.Node)
 			return run.Lang.Get("real.role", "node", node, "role", run.RoleName(e.Role()), "term", run.TermText(term))
 		}
@@ -190,7 +190,7 @@ func (run *Run) noteSentence(i int, e *trace.Event) string {
 
 // EntryText describes the command of an entry, or the kind of an entry that has no command.
 func (run *Run) EntryText(client consensus.NodeID, seq uint32) string {
-	if client == consensus.None && seq == consensus.SeqRed { // a liar has invented the entry
+	if client == consensus.None && seq == consensus.SeqRed { // a Byzantine node has invented the entry
 		return run.Lang.Get("entry.red")
 	}
 	if client == consensus.None {
@@ -237,8 +237,8 @@ func (run *Run) clientSentence(i int, e *trace.Event) string {
 			return run.Lang.Get("event.retry-sent-on", args...)
 		}
 		return run.Lang.Get("event.retry", args...)
-	case trace.Answer:
-		return run.Lang.Get("event.answer", append(args, "result", quoteText(run.TranslateAnswer(run.Text(e.TextID()))))...)
+	case trace.Response:
+		return run.Lang.Get("event.answer", append(args, "result", quoteText(run.TranslateResponse(run.Text(e.TextID()))))...)
 	case trace.GiveUp:
 		return run.Lang.Get("event.give-up", append(args, "attempts", itoa(int64(e.Attempts())))...)
 	}

@@ -154,7 +154,7 @@ func TestFortyRowsOfAMachineAreShown(t *testing.T) {
 
 func TestTheWaitsOfAClientAreCutToAWindow(t *testing.T) {
 	r := newRun(t, everyAction).until(200 * ms)
-	answered := r.run.Event(r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Answer })).T
+	answered := r.run.Event(r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Response })).T
 	for window, want := range map[[2]consensus.Time][]view.Wait{
 		{0, 50 * ms}:             nil,
 		{0, 200 * ms}:            {{From: 50 * ms, To: answered}},
@@ -170,22 +170,22 @@ func TestTheWaitsOfAClientAreCutToAWindow(t *testing.T) {
 	}
 }
 
-func TestAWrongAnswerCountsFromItsEventOn(t *testing.T) {
+func TestAWrongResponseCountsFromItsEventOn(t *testing.T) {
 	r := newRun(t, everyAction).until(200 * ms)
-	answer := r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Answer })
-	_, progress, _ := r.run.NextAnswerCheck()
-	r.run.StoreVerdict(frame.AnswersChecked{Anomalies: []linearizability.Anomaly{{AnswerEvent: uint32(answer)}}}, progress)
-	for events, want := range map[int]int{answer: 0, answer + 1: 1} {
-		before, _ := r.run.CountWrongAnswers(0, events)
-		after, lost := r.run.CountWrongAnswers(events, r.run.Len())
-		if shown := r.run.ClientHistory(r.run.CursorAfter(events), 9).WrongAnswers; len(shown) != want || before != want || after != 1-want || lost != 0 {
+	response := r.find(0, func(e *trace.Event) bool { return e.Kind == trace.Response })
+	_, progress, _ := r.run.NextResponseCheck()
+	r.run.StoreVerdict(frame.ResponsesChecked{Anomalies: []linearizability.Anomaly{{ResponseEvent: uint32(response)}}}, progress)
+	for events, want := range map[int]int{response: 0, response + 1: 1} {
+		before, _ := r.run.CountWrongResponses(0, events)
+		after, lost := r.run.CountWrongResponses(events, r.run.Len())
+		if shown := r.run.ClientHistory(r.run.CursorAfter(events), 9).WrongResponses; len(shown) != want || before != want || after != 1-want || lost != 0 {
 			t.Errorf("after %d events %v is shown; %d wrong answers come before, and %d after", events, shown, before, after)
 		}
 	}
-	if broken, _ := r.run.FirstBreach(); broken.Event != answer {
+	if broken, _ := r.run.FirstViolation(); broken.Event != response {
 		t.Errorf("the first broken promise is %+v", broken)
 	}
-	if err := r.run.AddEvents(uint32(answer), []trace.Event{*r.run.Event(answer)}, 0, nil); err != nil || r.run.AllAnswersChecked() {
+	if err := r.run.AddEvents(uint32(response), []trace.Event{*r.run.Event(response)}, 0, nil); err != nil || r.run.AllResponsesChecked() {
 		t.Errorf("the verdict outlives a fork: %v", err)
 	}
 }

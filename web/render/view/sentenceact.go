@@ -38,8 +38,8 @@ func (run *Run) actionSentence(i int, e *trace.Event) string {
 		return run.partitionSentence(i, e)
 	case trace.Clock:
 		return run.Lang.Get("event.clock", append(args, "clock", FormatSkew(run.Lang, e.ClockOffset(), e.DriftPPM()))...)
-	case trace.Dial:
-		return run.dialSentence(e)
+	case trace.Parameter:
+		return run.parameterSentence(e)
 	case trace.Option:
 		label, _ := run.OptionLabel(int(e.Setting()))
 		return run.Lang.Get("event.option", "option", label, "value", run.FormatOption(int(e.Setting()), e.Value()))
@@ -69,10 +69,10 @@ func (run *Run) bootSentence(i int, e *trace.Event, args []string) string {
 	return run.Lang.Get("event.boot", args...)
 }
 
-// dialSentence describes the change of a dial: a setting of the simulation, such as the latency.
-func (run *Run) dialSentence(e *trace.Event) string {
-	dial := scenario.Dial(e.Setting())
-	if dial == scenario.Service {
+// parameterSentence describes the change of a parameter of the simulation, such as the latency.
+func (run *Run) parameterSentence(e *trace.Event) string {
+	parameter := scenario.Parameter(e.Setting())
+	if parameter == scenario.Service {
 		key := "event.service-fenced"
 		switch e.Value() {
 		case scenario.ServiceNone:
@@ -83,7 +83,7 @@ func (run *Run) dialSentence(e *trace.Event) string {
 		return run.Lang.Get(key, "service", run.ServiceName())
 	}
 	key := "event.dial-disk"
-	switch info := dial.Info(); {
+	switch info := parameter.Info(); {
 	case e.Node == consensus.None:
 		key = "event.dial"
 	case e.Peer != consensus.None:
@@ -91,8 +91,8 @@ func (run *Run) dialSentence(e *trace.Event) string {
 	case info != nil && info.Scope == scenario.PerLink:
 		key = "event.dial-links"
 	}
-	label, _ := DialLabel(run.Lang, dial)
-	value := FormatDial(run.Lang, dial, e.Value())
+	label, _ := ParameterLabel(run.Lang, parameter)
+	value := FormatParameter(run.Lang, parameter, e.Value())
 	return run.Lang.Get(key, "node", run.Name(e.Node), "peer", run.Name(e.Peer), "dial", label, "value", value)
 }
 

@@ -12,7 +12,7 @@ func (run *Run) HasService(st *trace.State) (exists, fenced bool) {
 	if run.Machine == nil || run.Machine.Service.Name == "" {
 		return false, false
 	}
-	mode := run.Dial(st, scenario.Service, consensus.None, consensus.None)
+	mode := run.Parameter(st, scenario.Service, consensus.None, consensus.None)
 	return mode != scenario.ServiceNone, mode == scenario.ServiceFenced
 }
 

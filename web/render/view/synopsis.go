@@ -18,7 +18,7 @@ const (
 	ClassClient                 // requests and answers
 	ClassLoss                   // messages that were lost, duplicated or delayed
 	ClassFault                  // faults and repairs
-	ClassSetting                // dials, options and rules that were changed
+	ClassSetting                // parameters, options and rules that were changed
 	ClassViolation              // a broken invariant
 )
 
@@ -86,7 +86,7 @@ func (x *index) addToSynopsis(run *Run, i int, e *trace.Event) {
 		x.closeBlock(run)
 		b.followsBoot = run.isFirstAfterBoot(i)
 	}
-	if run.Source.FromLogs || run.hasOwnEngine() && !b.followsBoot {
+	if run.Source.FromLogs || run.hasPlugin() && !b.followsBoot {
 		if c := run.classWithoutRules(e); c != ClassDetail {
 			x.addLine(run, i, c)
 		}
@@ -210,7 +210,7 @@ func (x *index) addBlockLines(run *Run) {
 		}
 	}
 	needsFallback := len(b.pendingEvents) == 0 && b.fallbackEvent > 0 && !b.followsBoot
-	if needsFallback && !run.Source.FromLogs && !run.hasOwnEngine() {
+	if needsFallback && !run.Source.FromLogs && !run.hasPlugin() {
 		x.addLine(run, int(b.fallbackEvent)-1, class)
 	}
 }
@@ -233,9 +233,9 @@ func (x *index) classOutsideBlock(run *Run, i int, e *trace.Event) Class {
 		if original := x.message(e.OriginalID()); original != nil && run.Event(int(original.sendEvent)-1).T != e.T {
 			return ClassFault
 		}
-	case trace.Delay, trace.Lie, trace.Liar:
+	case trace.Delay, trace.Lie, trace.Byzantine:
 		return ClassFault
-	case trace.Invoke, trace.Retry, trace.Answer, trace.Refuse, trace.GiveUp:
+	case trace.Invoke, trace.Retry, trace.Response, trace.Refuse, trace.GiveUp:
 		return ClassClient
 	case trace.Served:
 		if e.Outcome() == trace.ServedStale {
@@ -252,7 +252,7 @@ func (x *index) classOutsideBlock(run *Run, i int, e *trace.Event) Class {
 		if e.Group() == 0 { // only the first group of a partition gets a line
 			return ClassFault
 		}
-	case trace.Clock, trace.Dial, trace.Option, trace.Switch:
+	case trace.Clock, trace.Parameter, trace.Option, trace.Switch:
 		if byAction := e.ID > 0; e.T > 0 || i > 0 && byAction {
 			return ClassSetting
 		}

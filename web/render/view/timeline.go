@@ -36,7 +36,7 @@ func (x *index) recordMark(run *Run, i int, e *trace.Event) {
 		if e.Outcome() == trace.ServedStale {
 			add(MarkFault)
 		}
-	case trace.Liar:
+	case trace.Byzantine:
 		if e.Lie() == consensus.Honest {
 			add(MarkRepair)
 		} else {

@@ -16,11 +16,11 @@ import (
 )
 
 // TestTranscripts checks the files in testdata/transcripts. Each case begins with "== " and its name. A script follows,
-// and then questions with their answers. A question names one of the parts, perhaps a selection, and perhaps moments:
+// and then questions with their responses. A question names one of the parts, perhaps a selection, and perhaps moments:
 //
 //	> waits n1 at 20ms 30ms
 //
-// Its answer has a line for each moment. Without moments, it has a line for each change of the part.
+// Its response has a line for each moment. Without moments, it has a line for each change of the part.
 // Unless the script says otherwise, it has three nodes, messages take 10 ms and disks take no time.
 func TestTranscripts(t *testing.T) {
 	files, _ := filepath.Glob("testdata/transcripts/*.txt")
@@ -148,10 +148,10 @@ var parts = map[string]func(s *view.Run, at view.Cursor, p view.Pick) string{
 		return c.Text
 	},
 	"promises": func(s *view.Run, at view.Cursor, _ view.Pick) string {
-		return list(s.LostPromises(at), " ", func(p view.LostPromise) string { return p.Why })
+		return list(s.LostGuarantees(at), " ", func(p view.LostGuarantee) string { return p.Why })
 	},
 	"violations": func(s *view.Run, at view.Cursor, _ view.Pick) string {
-		return list(s.Violations(at, 2), " ", func(b view.Breach) string { return b.Text })
+		return list(s.Violations(at, 2), " ", func(b view.Violation) string { return b.Text })
 	},
 	"standing": func(s *view.Run, at view.Cursor, p view.Pick) string {
 		st := s.State(at.Events)
@@ -167,7 +167,7 @@ var parts = map[string]func(s *view.Run, at view.Cursor, p view.Pick) string{
 	"clients": func(s *view.Run, at view.Cursor, _ view.Pick) string {
 		h := s.ClientHistory(at, 9)
 		return fmt.Sprintf("%d answered, %d unanswered, %d lost, outage %s. %s", h.Answered, h.GivenUp, h.LostWrites, view.FormatDuration(h.LongestOutage), h.Verdict) +
-			list(h.WrongAnswers, "", func(a view.WrongAnswer) string { return "\n  " + a.Text }) +
+			list(h.WrongResponses, "", func(a view.WrongResponse) string { return "\n  " + a.Text }) +
 			list(h.Lanes, "", func(l view.Lane) string { return "\n  " + l.Client.String() + ":" + list(l.Bars, ";", describeBar) })
 	},
 }
@@ -198,11 +198,11 @@ func shown(s *view.Run, at view.Cursor) map[string]string {
 	return all
 }
 
-// The first violations of this run only name the liars. A promise breaks later.
-func TestLiarsDoNotHideABrokenPromise(t *testing.T) {
+// The first violations of this run only name the Byzantine nodes. A guarantee breaks later.
+func TestByzantineNodesDoNotHideABrokenGuarantee(t *testing.T) {
 	_, script, _ := library.Find("tendermint-two-liars")
 	run, _ := play(t, script)
-	if _, broken := run.FirstBreach(); !broken {
+	if _, broken := run.FirstViolation(); !broken {
 		t.Error("no promise is broken")
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"parley/web/texts"
 )
 
-// Trap is a crash caused by a bug in an own engine, which is an engine that the user supplies as WebAssembly.
+// Trap is a crash caused by a bug in a plugin, which is an engine that the user supplies as WebAssembly.
 type Trap struct {
 	T        consensus.Time
 	Headline string // names the node that has crashed, and the location in its source code
@@ -16,12 +16,12 @@ type Trap struct {
 	Report   string // the engine's error output and its stack trace; several lines
 }
 
-// hasOwnEngine reports whether the nodes run own engines.
-func (run *Run) hasOwnEngine() bool { return run.Setup.File != 0 }
+// hasPlugin reports whether the nodes run plugins.
+func (run *Run) hasPlugin() bool { return run.Setup.File != 0 }
 
 // LastTrap returns the last trap among the first eventCount events. If node is None, traps of all nodes count.
 func (run *Run) LastTrap(eventCount int, node consensus.NodeID) (Trap, bool) {
-	if !run.hasOwnEngine() {
+	if !run.hasPlugin() {
 		return Trap{}, false
 	}
 	faults := run.index.eventsByMark[MarkFault]

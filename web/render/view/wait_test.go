@@ -73,7 +73,7 @@ func TestWhatPaxosWaitsFor(t *testing.T) {
 	})
 }
 
-func TestWhatCopyingWaitsFor(t *testing.T) {
+func TestWhatPrimaryBackupWaitsFor(t *testing.T) {
 	checkWaits(t, "engine copying\nnodes 3\nclients 1\nseed 1\nlatency 10ms jitter 0s\noption copies 3\noption votes 2\n"+
 		"at 5ms crash n1\nat 400ms request c1: set x 1\n", []waits{
 		{100 * ms, node(2), "N2 will not take over for another 136 ms."},
@@ -93,11 +93,11 @@ func checkWaits(t *testing.T, script string, all []waits) {
 	}
 }
 
-// A client does what NextAttempt says, unless an answer or a refusal comes first.
+// A client does what NextAttempt says, unless a response or a refusal comes first.
 func TestNextAttemptIsWhatClientsDo(t *testing.T) {
 	attempts, gaveUp := 0, 0
 	for seed := range uint64(6) {
-		r := newRun(t, strings.Replace(storm(seed), "patience 80ms\n", "patience 80ms\nat 150ms patience 60ms\n", 1)).until(6000 * ms)
+		r := newRun(t, strings.Replace(faultyRun(seed), "patience 80ms\n", "patience 80ms\nat 150ms patience 60ms\n", 1)).until(6000 * ms)
 		s := &r.run
 		for i := range s.Len() {
 			e := s.Event(i)
@@ -134,7 +134,7 @@ func TestSentencesAboutWaitsAreComplete(t *testing.T) {
 	var said []string
 	for seed := range uint64(3) {
 		for _, engine := range []string{"raft", "multipaxos", "synod", "copying"} {
-			r := newRun(t, "engine "+engine+"\n"+storm(seed)).until(2500 * ms)
+			r := newRun(t, "engine "+engine+"\n"+faultyRun(seed)).until(2500 * ms)
 			for n := 0; n <= r.run.Len(); n += 61 {
 				at := r.run.CursorAfter(n)
 				picks := []view.Pick{client(1), client(2)}

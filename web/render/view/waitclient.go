@@ -6,13 +6,13 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// Attempt is what a waiting client does next if no answer comes.
+// Attempt is what a waiting client does next if no response comes.
 type Attempt struct {
 	At   consensus.Time
 	Node consensus.NodeID // the node that the client asks next; None: the client gives up
 }
 
-// NextAttempt returns what a client does next if no answer comes. lastEvent is the client's last request or refusal.
+// NextAttempt returns what a client does next if no response comes. lastEvent is the client's last request or refusal.
 // ok is false if the client is not waiting for the cluster.
 func (run *Run) NextAttempt(at Cursor, client consensus.NodeID) (next Attempt, lastEvent int, ok bool) {
 	request := run.pendingRequest(at, client)
@@ -20,7 +20,7 @@ func (run *Run) NextAttempt(at Cursor, client consensus.NodeID) (next Attempt, l
 		return next, 0, false
 	}
 	retries, lastEvent := run.replayRetries(request, at)
-	patience := consensus.Duration(run.dialValueAfter(lastEvent+1, at, scenario.Patience))
+	patience := consensus.Duration(run.parameterValueAfter(lastEvent+1, at, scenario.Patience))
 	next.At = run.Event(lastEvent).T + retries.Wait(patience)
 	next.Node = retries.NextTarget(run.NodesAfter(at.Events), run.State(at.Events).Removed)
 	return next, lastEvent, true
@@ -60,7 +60,7 @@ func (run *Run) pendingRequest(at Cursor, client consensus.NodeID) *requestRecor
 	return nil
 }
 
-// AwaitedCommand returns the command for whose answer a client waits at a moment; "" when it waits for none.
+// AwaitedCommand returns the command for whose response a client waits at a moment; "" when it waits for none.
 func (run *Run) AwaitedCommand(at Cursor, client consensus.NodeID) string {
 	o := run.pendingRequest(at, client)
 	if o == nil {
@@ -80,16 +80,16 @@ func (run *Run) firstAskedNode(i int) consensus.NodeID {
 	return 1 // the request is not sent yet; assume the first node
 }
 
-// dialValueAfter returns the value of a dial for all links after eventCount events. It computes that state only if the
-// dial was changed before the cursor, which is rare.
-func (run *Run) dialValueAfter(eventCount int, at Cursor, dial scenario.Dial) int64 {
-	for _, change := range run.State(at.Events).Dials {
-		if change.Setting == uint8(dial) {
+// parameterValueAfter returns the value of a parameter for all links after eventCount events. It computes that state
+// only if the parameter was changed before the cursor, which is rare.
+func (run *Run) parameterValueAfter(eventCount int, at Cursor, parameter scenario.Parameter) int64 {
+	for _, change := range run.State(at.Events).Parameters {
+		if change.Setting == uint8(parameter) {
 			defer run.State(at.Events) // State reuses its result, and the caller still holds the state at the cursor
-			return run.Dial(run.State(eventCount), dial, consensus.None, consensus.None)
+			return run.Parameter(run.State(eventCount), parameter, consensus.None, consensus.None)
 		}
 	}
-	return run.Dial(run.State(at.Events), dial, consensus.None, consensus.None)
+	return run.Parameter(run.State(at.Events), parameter, consensus.None, consensus.None)
 }
 
 // clientWaits is WaitsFor for a client.
@@ -113,7 +113,7 @@ func (run *Run) clientWaits(at Cursor, id consensus.NodeID) []string {
 	return w.sentences
 }
 
-// addClient adds why a client has no answer. lastEvent is its last request or refusal.
+// addClient adds why a client has no response. lastEvent is its last request or refusal.
 func (w *waitReasons) addClient(id consensus.NodeID, lastEvent int) {
 	client := w.state.Client(id)
 	askedNode := w.state.Node(client.AskedNode)

@@ -5,7 +5,7 @@ import {fail, restartProgress} from "./progress.js";
 export let programListens = false; // the page's program takes what engines send
 
 let hasSent = false; // an engine has sent something
-let files = null; // those of own engines: Blobs by their digests
+let files = null; // those of plugins: Blobs by their digests
 
 // newEngine returns an engine. If the page shows its run, the page is not ready while the engine restarts.
 function newEngine(isShown) {
@@ -113,7 +113,7 @@ const searching = Math.min(Math.max(navigator.hardwareConcurrency - 1 || 1, 1), 
 // a promise.
 export const engines = [true, true, ...Array(searching).fill(false)].map(newEngine);
 
-// giveFiles gives the files of own engines to all engines, also to those that start later.
+// giveFiles gives the files of plugins to all engines, also to those that start later.
 export function giveFiles(given) {
     files = given;
     engines.forEach((engine) => engine.sendFiles());

@@ -1,7 +1,7 @@
-// The files of own engines that the visitor has given to the page. Every worker of the page gets them, and the browser
+// The files of plugins that the visitor has given to the page. Every worker of the page gets them, and the browser
 // keeps them for the next visit. They are never sent anywhere.
 
-const fileMax = 32 << 20; // as guest.FileMax
+const fileMax = 32 << 20; // as plugin.FileMax
 const filesMax = 8;
 const bytesMax = 64 << 20;
 

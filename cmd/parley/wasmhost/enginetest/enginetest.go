@@ -1,4 +1,4 @@
-// Package enginetest builds own engines (consensus algorithms as WebAssembly files) for tests.
+// Package enginetest builds plugins (consensus algorithms as WebAssembly files) for tests.
 package enginetest
 
 import (
@@ -24,7 +24,7 @@ func Build(t testing.TB, pkg string, flags ...string) string {
 	return file
 }
 
-// BuildAlgorithm builds an algorithm of Parley as an own engine, and returns the name of the file. setup has lines of a
+// BuildAlgorithm builds an algorithm of Parley as a plugin, and returns the name of the file. setup has lines of a
 // script that are built into the engine, such as "off raft.vote-once".
 func BuildAlgorithm(t testing.TB, algorithm string, setup ...string) string {
 	t.Helper()
@@ -38,7 +38,7 @@ func BuildFaulty(t testing.TB) string {
 	return Build(t, "parley/cmd/parley/wasmhost/enginetest/faulty")
 }
 
-// Load compiles an engine, adds it to the registry, and returns its digest. For an engine in Go, that takes seconds.
+// Load compiles an engine, adds it to the catalog, and returns its digest. For an engine in Go, that takes seconds.
 func Load(t testing.TB, path string) uint64 {
 	t.Helper()
 	binary, err := os.ReadFile(path)

@@ -15,10 +15,10 @@ type Op struct {
 	Client  consensus.NodeID
 	Seq     uint32
 	Command string
-	// HasAnswer is set if the client got Result. Otherwise the client gave up or still
+	// HasResponse is set if the client got Result. Otherwise the client gave up or still
 	// waits, and the operation may happen at any time or never.
-	HasAnswer bool
-	// IsClockOp is set if the command comes from consensus.Clock. Such a command has no answer. It returns when the
+	HasResponse bool
+	// IsClockOp is set if the command comes from consensus.Clock. Such a command has no response. It returns when the
 	// first node applies it.
 	IsClockOp bool
 	Result    string
@@ -57,8 +57,8 @@ func (h *History) Ops() (ops []Op) {
 		case !isOpen || ops[i].ReturnPosition > 0: // A command of the clock stays in open, because another leader may repeat it.
 		case e.Kind == linearizability.Apply && isClockOp:
 			ops[i].ReturnPosition = position + 1
-		case e.Kind == linearizability.Answer:
-			ops[i].HasAnswer, ops[i].Result, ops[i].ReturnPosition = true, e.Text, position+1
+		case e.Kind == linearizability.Response:
+			ops[i].HasResponse, ops[i].Result, ops[i].ReturnPosition = true, e.Text, position+1
 		case e.Kind == linearizability.Abandon:
 			delete(open, r)
 		case e.Kind == linearizability.Refuse:

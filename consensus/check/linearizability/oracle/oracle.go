@@ -37,7 +37,7 @@ type Outcome = porcupine.CheckResult
 
 // The outcomes of Check.
 const (
-	Linearizable = porcupine.Ok      // one order explains all answers
+	Linearizable = porcupine.Ok      // one order explains all responses
 	Broken       = porcupine.Illegal // no order does
 	Undecided    = porcupine.Unknown // the search took longer than SearchTimeout
 )
@@ -72,8 +72,8 @@ func Check(history []Op, m Model) Verdict {
 func (m Model) groupByKey(history []Op) (keys []string, opsByKey map[string][]porcupine.Operation) {
 	opsByKey = map[string][]porcupine.Operation{}
 	for _, o := range history {
-		if !o.HasAnswer && m.IsRead != nil && m.IsRead(o.Command) {
-			continue // A read without an answer has no visible effect.
+		if !o.HasResponse && m.IsRead != nil && m.IsRead(o.Command) {
+			continue // A read without a response has no visible effect.
 		}
 		key := ""
 		if m.Key != nil {
@@ -83,7 +83,7 @@ func (m Model) groupByKey(history []Op) (keys []string, opsByKey map[string][]po
 			keys = append(keys, key)
 		}
 		op := porcupine.Operation{ClientId: int(o.Client), Input: o, Call: int64(o.CallPosition), Return: int64(o.ReturnPosition)}
-		if !o.HasAnswer && o.ReturnPosition == 0 {
+		if !o.HasResponse && o.ReturnPosition == 0 {
 			op.Return = math.MaxInt64 // It may still happen at any time.
 		}
 		opsByKey[key] = append(opsByKey[key], op)
@@ -104,7 +104,7 @@ func (m Model) toPorcupine() porcupine.Model {
 		Init: func() any { return newState(m.New()) },
 		Step: func(before, input, _ any) (bool, any) {
 			o, next := input.(Op), before.(state).machine.Clone()
-			if result := next.Apply([]byte(o.Command)); o.HasAnswer && string(result) != o.Result {
+			if result := next.Apply([]byte(o.Command)); o.HasResponse && string(result) != o.Result {
 				return false, before
 			}
 			return true, newState(next)

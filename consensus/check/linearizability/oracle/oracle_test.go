@@ -19,7 +19,7 @@ import (
 func empty() consensus.Machine { return new(kv.KV) }
 
 // history reads operations drawn as lines of time: a client, a command, an arrow and the
-// answer ("?" for none), from the column where it begins to the column where it ends.
+// response ("?" for none), from the column where it begins to the column where it ends.
 //
 //	c1  [set x 1 > ok]
 //	c2       [get x > 1 ]
@@ -39,13 +39,13 @@ func history(t *testing.T, drawn string) []oracle.Op {
 			}
 			from += at
 			to := from + strings.IndexByte(line[from:], ']')
-			command, answer, ok := strings.Cut(line[from+1:to], ">")
+			command, response, ok := strings.Cut(line[from+1:to], ">")
 			if !ok {
 				t.Fatalf("no arrow in %q", line)
 			}
-			o := oracle.Op{Client: client, Command: strings.TrimSpace(command), Result: strings.TrimSpace(answer), CallPosition: from, ReturnPosition: to, HasAnswer: true}
+			o := oracle.Op{Client: client, Command: strings.TrimSpace(command), Result: strings.TrimSpace(response), CallPosition: from, ReturnPosition: to, HasResponse: true}
 			if o.Result == "?" {
-				o.HasAnswer, o.Result, o.ReturnPosition = false, "", 0
+				o.HasResponse, o.Result, o.ReturnPosition = false, "", 0
 			}
 			ops = append(ops, o)
 			at = to + 1
@@ -133,7 +133,7 @@ func TestHistories(t *testing.T) {
 func byHand(ops []oracle.Op, m consensus.Machine) bool {
 	answered := false
 	for i := range ops {
-		answered = answered || ops[i].HasAnswer
+		answered = answered || ops[i].HasResponse
 	}
 	if !answered {
 		return true // the others need not have happened
@@ -141,7 +141,7 @@ func byHand(ops []oracle.Op, m consensus.Machine) bool {
 	for i, o := range ops {
 		first := true // nothing was over before it was asked
 		for _, p := range ops {
-			if p.HasAnswer && p.ReturnPosition < o.CallPosition {
+			if p.HasResponse && p.ReturnPosition < o.CallPosition {
 				first = false
 			}
 		}
@@ -149,7 +149,7 @@ func byHand(ops []oracle.Op, m consensus.Machine) bool {
 			continue
 		}
 		next := m.Clone()
-		if result := string(next.Apply([]byte(o.Command))); o.HasAnswer && result != o.Result {
+		if result := string(next.Apply([]byte(o.Command))); o.HasResponse && result != o.Result {
 			continue
 		}
 		if byHand(slices.Delete(slices.Clone(ops), i, i+1), next) {
@@ -177,7 +177,7 @@ func agrees(outcomes map[oracle.Outcome]int) func(*rapid.T) {
 		for i := range ops {
 			o := &ops[i]
 			o.Client, o.CallPosition = consensus.Client(i+1), rapid.IntRange(0, 10).Draw(t, "from")*2
-			if o.HasAnswer = rapid.IntRange(0, 4).Draw(t, "answered") > 0; o.HasAnswer {
+			if o.HasResponse = rapid.IntRange(0, 4).Draw(t, "answered") > 0; o.HasResponse {
 				o.ReturnPosition = o.CallPosition + 1 + rapid.IntRange(0, 5).Draw(t, "takes")*2
 			}
 			key := rapid.SampledFrom([]string{"x", "x", "y"}).Draw(t, "key")
@@ -189,7 +189,7 @@ func agrees(outcomes map[oracle.Outcome]int) func(*rapid.T) {
 			case 2:
 				o.Command, o.Result = "cas "+key+" 1 2", rapid.SampledFrom([]string{"ok", "no such key", "not swapped: the value is 2"}).Draw(t, "swapped")
 			}
-			if !o.HasAnswer {
+			if !o.HasResponse {
 				o.Result = ""
 			}
 		}
@@ -212,17 +212,17 @@ func TestOps(t *testing.T) {
 		{Kind: linearizability.Invoke, Client: c1, Seq: 1, Text: "set x 1"},
 		{Kind: linearizability.Invoke, Client: c2, Seq: 1, Text: "get x"},
 		{Kind: linearizability.Apply, Client: c2, Seq: 1},
-		{Kind: linearizability.Answer, Client: c2, Seq: 1, Text: "1"},
-		{Kind: linearizability.Answer, Client: c2, Seq: 1, Text: "again"},
+		{Kind: linearizability.Response, Client: c2, Seq: 1, Text: "1"},
+		{Kind: linearizability.Response, Client: c2, Seq: 1, Text: "again"},
 		{Kind: linearizability.Abandon, Client: c1, Seq: 1},
 		{Kind: linearizability.Invoke, Client: c1, Seq: 2, Text: "get x"},
-		{Kind: linearizability.Answer, Client: c1, Seq: 1, Text: "late"},
+		{Kind: linearizability.Response, Client: c1, Seq: 1, Text: "late"},
 		{Kind: linearizability.Invoke, Client: c2, Seq: 2, Text: "set x 2"},
 		{Kind: linearizability.Refuse, Client: c2, Seq: 2},
 	}}
 	want := []oracle.Op{
 		{Client: c1, Seq: 1, Command: "set x 1", CallPosition: 1},
-		{Client: c2, Seq: 1, Command: "get x", HasAnswer: true, Result: "1", CallPosition: 2, ReturnPosition: 4},
+		{Client: c2, Seq: 1, Command: "get x", HasResponse: true, Result: "1", CallPosition: 2, ReturnPosition: 4},
 		{Client: c1, Seq: 2, Command: "get x", CallPosition: 7},
 	}
 	if got := h.Ops(); !slices.Equal(got, want) {
@@ -247,19 +247,19 @@ func TestOpsOfTheClock(t *testing.T) {
 		t.Fatalf("got %+v\nwant %+v", got, want)
 	}
 	// The first command has happened by moment 6, so a later read cannot see what it has deleted.
-	ops := append(want[:1], oracle.Op{Command: "set x 1", Result: "ok", HasAnswer: true, CallPosition: 1, ReturnPosition: 2}, oracle.Op{Command: "get x", Result: "1", HasAnswer: true, CallPosition: 8, ReturnPosition: 9})
+	ops := append(want[:1], oracle.Op{Command: "set x 1", Result: "ok", HasResponse: true, CallPosition: 1, ReturnPosition: 2}, oracle.Op{Command: "get x", Result: "1", HasResponse: true, CallPosition: 8, ReturnPosition: 9})
 	if verdict := oracle.Check(ops, oracle.ModelOf(kv.Type())); verdict.Outcome != oracle.Broken || verdict.Key != "x" {
 		t.Errorf("the verdict is %+v", verdict)
 	}
 }
 
-// run plays a stormy Raft cluster and returns what its clients saw.
+// run plays a faulty Raft cluster and returns what its clients saw.
 func run(t *testing.T, seed uint64, off ...string) []oracle.Op {
 	t.Helper()
 	r := consensus.Rand(seed)
 	setup := scenario.Defaults()
 	setup.Seed, setup.Nodes, setup.Clients, setup.RulesOff = r.Uint64(), 3, 4, off
-	d := &setup.Dials
+	d := &setup.Parameters
 	d[scenario.Jitter] = r.Below(int64(200 * consensus.Millisecond))
 	d[scenario.LossRate], d[scenario.Copies], d[scenario.Reorder] = 50_000, 200_000, 500_000
 	d[scenario.Patience], d[scenario.Pace] = int64(200*consensus.Millisecond), 40_000
@@ -294,12 +294,12 @@ func run(t *testing.T, seed uint64, off ...string) []oracle.Op {
 }
 
 // Whatever happens to a Raft cluster, its clients see one machine.
-func TestRaftIsLinearizableInStorms(t *testing.T) {
+func TestRaftIsLinearizableUnderRandomFaults(t *testing.T) {
 	answered := 0
 	for seed := range uint64(40) {
 		ops := run(t, seed)
 		for _, o := range ops {
-			if o.HasAnswer {
+			if o.HasResponse {
 				answered++
 			}
 		}

@@ -9,7 +9,7 @@ import (
 	"parley/internal/frame"
 )
 
-// Verdict is the result of a trial.
+// Verdict is the result of a test.
 type Verdict string
 
 // The verdicts.
@@ -23,23 +23,23 @@ const (
 
 // Report is what is known about an engine so far.
 type Report struct {
-	Trials []Trial
-	// Faults has one fault for each cause, in the order of the trials. It is filled when all trials are over. Then
-	// a task for each fault replaces it with a shortened version.
-	Faults []frame.Fault
+	Tests []Test
+	// Bugs has one bug for each cause, in the order of the tests. It is filled when all tests are over. Then
+	// a task for each bug replaces it with a shortened version.
+	Bugs []frame.Bug
 
-	engineScript       string
-	effort             uint32
-	listRequested      bool // the task that lists the trials was handed out
-	runningTasks       int  // tasks that were handed out and have no result yet
-	faultsCollected    bool
-	nextFaultToShorten int // index into Faults
+	engineScript     string
+	effort           uint32
+	listRequested    bool // the task that lists the tests was handed out
+	runningTasks     int  // tasks that were handed out and have no result yet
+	bugsCollected    bool
+	nextBugToShorten int // index into Bugs
 }
 
-// Trial is a group of runs that test one subject, with their results. It ends with its first run that has a fault.
-type Trial struct {
-	frame.Trial
-	FaultNumber int // position in Report.Faults, from 1; 0 if there is no fault, or Report.Faults does not list it (yet)
+// Test is a group of runs that test one subject, with their results. It ends with its first run that has a bug.
+type Test struct {
+	frame.Test
+	BugNumber int // position in Report.Bugs, from 1; 0 if there is no bug, or Report.Bugs does not list it (yet)
 
 	results []*frame.Examined // one for each run that was handed out; nil until its result arrives
 }
@@ -47,11 +47,11 @@ type Trial struct {
 // New begins a report. engine is a script that names the engine. effort multiplies the number of runs.
 func New(engine string, effort uint32) *Report { return &Report{engineScript: engine, effort: effort} }
 
-// Tally counts the finished runs in order. It stops before the first run without a result, or after the first fault.
-// reachedRuns is the number of counted runs that reached the situation that the trial tests.
-func (t *Trial) Tally() (runs, reachedRuns int, lastResult frame.Examined) {
+// Tally counts the finished runs in order. It stops before the first run without a result, or after the first bug.
+// reachedRuns is the number of counted runs that reached the situation that the test tests.
+func (t *Test) Tally() (runs, reachedRuns int, lastResult frame.Examined) {
 	for _, result := range t.results {
-		if result == nil || lastResult.Fault.Key != "" {
+		if result == nil || lastResult.Bug.Key != "" {
 			break
 		}
 		runs++
@@ -63,12 +63,12 @@ func (t *Trial) Tally() (runs, reachedRuns int, lastResult frame.Examined) {
 	return runs, reachedRuns, lastResult
 }
 
-// Verdict returns the result of the trial. For Skipped and Unreached, it also returns the reason.
-func (t *Trial) Verdict() (v Verdict, reason string) {
+// Verdict returns the result of the test. For Skipped and Unreached, it also returns the reason.
+func (t *Test) Verdict() (v Verdict, reason string) {
 	switch runs, reachedRuns, lastResult := t.Tally(); {
 	case t.SkipReason != "":
 		return Skipped, t.SkipReason
-	case lastResult.Fault.Key != "":
+	case lastResult.Bug.Key != "":
 		return Fails, ""
 	case runs < int(t.RunCount):
 		return Open, ""
@@ -78,33 +78,33 @@ func (t *Trial) Verdict() (v Verdict, reason string) {
 	return Holds, ""
 }
 
-func (t *Trial) needsAnotherRun() bool {
-	hasFault := slices.ContainsFunc(t.results, func(r *frame.Examined) bool { return r != nil && r.Fault.Key != "" })
-	return len(t.results) < int(t.RunCount) && !hasFault
+func (t *Test) needsAnotherRun() bool {
+	hasBug := slices.ContainsFunc(t.results, func(r *frame.Examined) bool { return r != nil && r.Bug.Key != "" })
+	return len(t.results) < int(t.RunCount) && !hasBug
 }
 
-// nextTrialToRun returns the index of the first trial that needs another run, or -1.
-func (r *Report) nextTrialToRun() int {
-	return slices.IndexFunc(r.Trials, func(t Trial) bool { return t.needsAnotherRun() })
+// nextTestToRun returns the index of the first test that needs another run, or -1.
+func (r *Report) nextTestToRun() int {
+	return slices.IndexFunc(r.Tests, func(t Test) bool { return t.needsAnotherRun() })
 }
 
 // Next returns a task. It returns false if there is none until another result has come, or if the report is done.
 func (r *Report) Next() (task frame.Examine, ok bool) {
 	task = frame.Examine{Engine: r.engineScript, Effort: r.effort}
-	switch i := r.nextTrialToRun(); {
+	switch i := r.nextTestToRun(); {
 	case !r.listRequested:
-		task.Task = frame.ListTrials
+		task.Task = frame.ListTests
 		r.listRequested = true
 	case i >= 0:
-		t := &r.Trials[i]
+		t := &r.Tests[i]
 		task.Task = frame.TryRun
-		task.TrialIndex, task.RunIndex = uint32(i), uint32(len(t.results))
+		task.TestIndex, task.RunIndex = uint32(i), uint32(len(t.results))
 		t.results = append(t.results, nil)
-	case r.nextFaultToShorten < len(r.Faults):
+	case r.nextBugToShorten < len(r.Bugs):
 		task.Task = frame.ShortenRun
-		task.Script = r.Faults[r.nextFaultToShorten].Script
-		task.RunIndex = uint32(r.nextFaultToShorten) // In this task, it is an index into Faults.
-		r.nextFaultToShorten++
+		task.Script = r.Bugs[r.nextBugToShorten].Script
+		task.RunIndex = uint32(r.nextBugToShorten) // In this task, it is an index into Bugs.
+		r.nextBugToShorten++
 	default:
 		return task, false
 	}
@@ -112,82 +112,82 @@ func (r *Report) Next() (task frame.Examine, ok bool) {
 	return task, true
 }
 
-// Record stores the result of a task that Next has handed out. When all trials are over, it fills Faults. When all
-// faults are shortened, it merges those with the same cause.
+// Record stores the result of a task that Next has handed out. When all tests are over, it fills Bugs. When all
+// bugs are shortened, it merges those with the same cause.
 func (r *Report) Record(task frame.Examine, result frame.Examined) {
 	r.runningTasks--
 	switch task.Task {
-	case frame.ListTrials:
-		for _, t := range result.Trials {
-			r.Trials = append(r.Trials, Trial{Trial: t})
+	case frame.ListTests:
+		for _, t := range result.Tests {
+			r.Tests = append(r.Tests, Test{Test: t})
 		}
 	case frame.TryRun:
-		r.Trials[task.TrialIndex].results[task.RunIndex] = &result
+		r.Tests[task.TestIndex].results[task.RunIndex] = &result
 	case frame.ShortenRun:
-		r.Faults[task.RunIndex] = result.Fault
+		r.Bugs[task.RunIndex] = result.Bug
 	}
 	switch {
-	case !r.faultsCollected && r.runningTasks == 0 && r.nextTrialToRun() < 0:
-		r.faultsCollected = true
-		r.collectFaults((*Trial).firstFault)
+	case !r.bugsCollected && r.runningTasks == 0 && r.nextTestToRun() < 0:
+		r.bugsCollected = true
+		r.collectBugs((*Test).firstBug)
 	case r.Done():
-		r.mergeShortenedFaults()
+		r.mergeShortenedBugs()
 	}
 }
 
-// firstFault returns the fault that has ended the trial. Its Key is empty if there is none.
-func (t *Trial) firstFault() frame.Fault {
+// firstBug returns the bug that has ended the test. Its Key is empty if there is none.
+func (t *Test) firstBug() frame.Bug {
 	_, _, last := t.Tally()
-	return last.Fault
+	return last.Bug
 }
 
-// mergeShortenedFaults collects the faults again, because short runs can show that two of them have the same cause.
-func (r *Report) mergeShortenedFaults() {
-	shortened := r.Faults
-	r.collectFaults(func(t *Trial) frame.Fault {
-		if t.FaultNumber == 0 {
-			return frame.Fault{}
+// mergeShortenedBugs collects the bugs again, because short runs can show that two of them have the same cause.
+func (r *Report) mergeShortenedBugs() {
+	shortened := r.Bugs
+	r.collectBugs(func(t *Test) frame.Bug {
+		if t.BugNumber == 0 {
+			return frame.Bug{}
 		}
-		return shortened[t.FaultNumber-1]
+		return shortened[t.BugNumber-1]
 	})
-	r.nextFaultToShorten = len(r.Faults)
+	r.nextBugToShorten = len(r.Bugs)
 }
 
-// collectFaults keeps the smallest fault of each cause. Faults without a known cause are left out while others have one.
-func (r *Report) collectFaults(faultOf func(*Trial) frame.Fault) {
-	r.Faults = nil
-	anyExplained := slices.ContainsFunc(r.Trials, func(t Trial) bool {
-		key := faultOf(&t).Key
+// collectBugs keeps the smallest bug of each cause. Bugs without a known cause are left out while others have one.
+func (r *Report) collectBugs(bugOf func(*Test) frame.Bug) {
+	r.Bugs = nil
+	anyExplained := slices.ContainsFunc(r.Tests, func(t Test) bool {
+		key := bugOf(&t).Key
 		return key != "" && key != frame.Unexplained
 	})
-	for i := range r.Trials {
-		f := faultOf(&r.Trials[i])
+	for i := range r.Tests {
+		f := bugOf(&r.Tests[i])
 		if f.Key == "" || f.Key == frame.Unexplained && anyExplained {
-			r.Trials[i].FaultNumber = 0
+			r.Tests[i].BugNumber = 0
 			continue
 		}
-		index := slices.IndexFunc(r.Faults, func(other frame.Fault) bool { return other.Key == f.Key })
+		index := slices.IndexFunc(r.Bugs, func(other frame.Bug) bool { return other.Key == f.Key })
 		if index < 0 {
-			index = len(r.Faults)
-			r.Faults = append(r.Faults, f)
-		} else if f.Size < r.Faults[index].Size {
-			r.Faults[index] = f
+			index = len(r.Bugs)
+			r.Bugs = append(r.Bugs, f)
+		} else if f.Size < r.Bugs[index].Size {
+			r.Bugs[index] = f
 		}
-		r.Trials[i].FaultNumber = index + 1
+		r.Tests[i].BugNumber = index + 1
 	}
 }
 
 // Done reports whether the report is complete.
 func (r *Report) Done() bool {
-	return r.faultsCollected && r.runningTasks == 0 && r.nextFaultToShorten == len(r.Faults)
+	return r.bugsCollected && r.runningTasks == 0 && r.nextBugToShorten == len(r.Bugs)
 }
 
 // Progress returns the number of runs that are over or no longer needed, and the number of all runs.
 func (r *Report) Progress() (done, total int) {
-	for i := range r.Trials {
-		t := &r.Trials[i]
+	for i := range r.Tests {
+		t := &r.Tests[i]
 		runs, _, last := t.Tally()
-		if last.Fault.Key != "" {
+		if last.Bug.Key != "" {
 			runs = int(t.RunCount)
 		}
 		done += runs

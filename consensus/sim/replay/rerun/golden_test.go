@@ -51,11 +51,11 @@ func random(p *consensus.Protocol, seed uint64) scenario.Script {
 	s := scenario.Script{Title: "Random run " + strconv.FormatUint(seed, 10), Setup: scenario.Defaults(), Duration: 4 * consensus.Second}
 	s.Setup.Engine, s.Setup.Seed = p.Name, seed
 	s.Setup.Nodes, s.Setup.Clients = 3+2*below(2), 2
-	s.Setup.Dials[scenario.LossRate] = int64(below(3)) * 10_000
-	s.Setup.Dials[scenario.Copies] = int64(below(3)) * 10_000
-	s.Setup.Dials[scenario.Reorder] = int64(below(3)) * 10_000
-	s.Setup.Dials[scenario.TornTail] = int64(below(3)) * 300_000
-	s.Setup.Dials[scenario.Pace] = int64(below(3)) * 20_000
+	s.Setup.Parameters[scenario.LossRate] = int64(below(3)) * 10_000
+	s.Setup.Parameters[scenario.Copies] = int64(below(3)) * 10_000
+	s.Setup.Parameters[scenario.Reorder] = int64(below(3)) * 10_000
+	s.Setup.Parameters[scenario.TornTail] = int64(below(3)) * 300_000
+	s.Setup.Parameters[scenario.Pace] = int64(below(3)) * 20_000
 	var rules []string
 	for _, rule := range p.Rules {
 		if rule.Switchable {
@@ -82,8 +82,8 @@ func random(p *consensus.Protocol, seed uint64) scenario.Script {
 			a.Kind, a.Message = kind, message
 		case scenario.Hold:
 			a.Kind, a.Message, a.Value = kind, message, int64(20*consensus.Millisecond)
-		case scenario.SetDial:
-			a.Kind, a.Dial, a.Value = kind, scenario.Latency, int64(5+below(20))*int64(consensus.Millisecond)
+		case scenario.SetParameter:
+			a.Kind, a.Parameter, a.Value = kind, scenario.Latency, int64(5+below(20))*int64(consensus.Millisecond)
 		case scenario.SetClock:
 			a.Kind, a.Node, a.Value, a.Drift = kind, node(), int64(below(100))*int64(consensus.Millisecond), int32(below(2000)-1000)
 		case scenario.SetOption:

@@ -148,7 +148,7 @@ func TestWhatDiffers(t *testing.T) {
 		isTrue consensus.Time
 	}{
 		{"the seed", func(r *replay.Recording) { r.Script.Setup.Seed++ }, 1, 400_000_000, 0},
-		{"a dial", func(r *replay.Recording) { r.Script.Setup.Dials[scenario.Jitter]++ }, 1, 400_000_000, 0},
+		{"a dial", func(r *replay.Recording) { r.Script.Setup.Parameters[scenario.Jitter]++ }, 1, 400_000_000, 0},
 		{"a node of an action", func(r *replay.Recording) { r.Script.Actions[2].Groups[0] = consensus.SetOf(1) }, 3, 600_000_000, 500_000_000},
 		{"a command", func(r *replay.Recording) { r.Script.Actions[0].Text = "set x 44" }, 1, 400_000_000, 0},
 		{"a moment", func(r *replay.Recording) { r.Script.Actions[4].At++ }, 5, 900_000_001, 600_000_000},

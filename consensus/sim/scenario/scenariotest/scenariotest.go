@@ -33,8 +33,8 @@ func Text(maxBytes int) *rapid.Generator[string] {
 	})
 }
 
-// Dial generates a value of a dial.
-func Dial(d scenario.Dial) *rapid.Generator[int64] {
+// Parameter generates a value of a parameter.
+func Parameter(d scenario.Parameter) *rapid.Generator[int64] {
 	info := d.Info()
 	return rapid.OneOf(rapid.Int64Range(info.Min, info.Max), rapid.SampledFrom([]int64{info.Min, info.Max, info.Default}))
 }
@@ -68,7 +68,7 @@ func Setup() *rapid.Generator[scenario.Setup] {
 			Seed:    rapid.Uint64().Draw(t, "seed"),
 		}
 		for d := scenario.Latency; d.Info() != nil; d++ {
-			s.Dials[d] = Dial(d).Draw(t, d.String())
+			s.Parameters[d] = Parameter(d).Draw(t, d.String())
 		}
 		for _, name := range rapid.SliceOfNDistinct(Name(), 0, 5, rapid.ID[string]).Draw(t, "options") {
 			s.Options = append(s.Options, scenario.Option{Name: name, Value: OptionValue().Draw(t, name)})
@@ -91,8 +91,8 @@ func Setup() *rapid.Generator[scenario.Setup] {
 func actionKinds(s *scenario.Setup) []scenario.ActionKind {
 	kinds := []scenario.ActionKind{
 		scenario.Crash, scenario.Restart, scenario.Timeout, scenario.Heal, scenario.Partition, scenario.Drop,
-		scenario.Copy, scenario.Hold, scenario.SetDial, scenario.SetClock, scenario.SetOption, scenario.SwitchOff, scenario.SwitchOn,
-		scenario.Lie, scenario.Liar, scenario.Wipe, scenario.Remove, scenario.Operate, scenario.Pause, scenario.Wake,
+		scenario.Copy, scenario.Hold, scenario.SetParameter, scenario.SetClock, scenario.SetOption, scenario.SwitchOff, scenario.SwitchOn,
+		scenario.Lie, scenario.Byzantine, scenario.Wipe, scenario.Remove, scenario.Operate, scenario.Pause, scenario.Wake,
 	}
 	if s.Clients > 0 {
 		kinds = append(kinds, scenario.Request)
@@ -153,16 +153,16 @@ func Action(setup *scenario.Setup) *rapid.Generator[scenario.Action] {
 			if action.Kind == scenario.Hold {
 				action.Value = rapid.Int64Range(1, int64(scenario.LatencyMax)).Draw(t, "longer")
 			}
-		case scenario.Liar:
+		case scenario.Byzantine:
 			action.Node = drawNode(t, setup)
 			action.Value = rapid.Int64Range(0, int64(len(consensus.LieNames))-1).Draw(t, "lie")
 			if to := drawNode(t, setup); to != action.Node && consensus.Lie(action.Value) != consensus.Invent {
 				action.Groups = []consensus.NodeSet{consensus.SetOf(to)}
 			}
-		case scenario.SetDial:
-			action.Dial = scenario.Dial(rapid.IntRange(1, len(scenario.DialTable)-1).Draw(t, "dial"))
-			action.Value = Dial(action.Dial).Draw(t, "value")
-			scope := action.Dial.Info().Scope
+		case scenario.SetParameter:
+			action.Parameter = scenario.Parameter(rapid.IntRange(1, len(scenario.ParameterTable)-1).Draw(t, "dial"))
+			action.Value = Parameter(action.Parameter).Draw(t, "value")
+			scope := action.Parameter.Info().Scope
 			if hasLinks && scope == scenario.PerLink && rapid.Bool().Draw(t, "on a link") {
 				action.Node, action.Peer = drawLink(t, setup)
 			} else if scope != scenario.PerRun && rapid.Bool().Draw(t, "of a node") {

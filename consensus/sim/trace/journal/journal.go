@@ -14,7 +14,7 @@
 // algorithm has ballots instead of terms, the line also has the field ballots: a ballot is round*ballots + the number
 // of the proposer. In the last line, time is the end of the run, events the number of events,
 // violations the number of violations among them, and digest their trace.Digest. A journal without a
-// last line is not complete. The page shows it as foreign (see package logimport), so a journal that is written by hand
+// last line is not complete. The page shows it as imported (see package logimport), so a journal that is written by hand
 // needs no digest. It may leave out the numbers of the events too.
 //
 // In an event, kind is its name (see package trace), event its number from 0, time the virtual time

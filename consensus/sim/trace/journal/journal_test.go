@@ -22,8 +22,8 @@ var algorithms = map[string]consensus.Algorithm{"raft": raft.Algorithm(), "synod
 
 func known(engine string) *consensus.Protocol { return algorithms[engine].Protocol }
 
-// storm has events of all kinds.
-const storm = `nodes 5
+// faultyRun has events of all kinds.
+const faultyRun = `nodes 5
 clients 3
 seed 11
 loss 6% copies 4% reorder 4% disk 6ms torn 40% pace 40/s patience 40ms
@@ -50,7 +50,7 @@ at 1s for 1500ms
 `
 
 func script(engine string) string {
-	text := strings.ReplaceAll(storm, "at 1s for 1500ms\n", "")
+	text := strings.ReplaceAll(faultyRun, "at 1s for 1500ms\n", "")
 	rule := map[string]string{"raft": "raft.vote-once", "synod": "synod.persist-first", "multipaxos": "multipaxos.persist-first"}[engine]
 	text = strings.ReplaceAll(text, "%s", rule)
 	if engine == "synod" {
@@ -123,7 +123,7 @@ func TestJournalsTellEverything(t *testing.T) {
 				t.Fatalf("%s: event %d is\n%+v, want\n%+v", engine, i, *got, *want)
 			}
 			switch want.Kind {
-			case trace.Invoke, trace.Answer, trace.Refused:
+			case trace.Invoke, trace.Response, trace.Refused:
 				if a, b := j.Log.Text(got.D), phrase.English(log.Text(want.D)); a != b {
 					t.Fatalf("%s: the text of event %d is %q, want %q", engine, i, a, b)
 				}
@@ -157,7 +157,7 @@ func TestRareEventsAreReadBack(t *testing.T) {
 		{Kind: trace.Loss, Node: 1, Peer: 2, Rule: 77},
 		{Kind: trace.Clock, Node: 1, C: 1<<32 - 5},
 		{Kind: trace.Role, Node: 1, Sub: 250},
-		{Kind: trace.Dial, Sub: 250, A: 1, B: 1 << 31},
+		{Kind: trace.Parameter, Sub: 250, A: 1, B: 1 << 31},
 		{Kind: trace.Refuse, Node: consensus.Client(1), Peer: 1, Sub: 9, A: 2},
 		{Kind: trace.Option, Sub: 255},
 	}

@@ -143,8 +143,8 @@ func lineFormats(p *consensus.Protocol, textByNumber func(n uint32) string) *[tr
 
 		trace.Invoke: {"a client has a new command; of the clock: peer proposes it, because a deadline has passed", []field{
 			peer, requestNumber, action, text("command", "the command"), textNumber}},
-		trace.Retry:  {"a client sends its command again, to peer", []field{peer, requestNumber, attempts}},
-		trace.Answer: {"peer answered a client", []field{peer, requestNumber, text("result", "the result"), textNumber}},
+		trace.Retry:    {"a client sends its command again, to peer", []field{peer, requestNumber, attempts}},
+		trace.Response: {"peer answered a client", []field{peer, requestNumber, text("result", "the result"), textNumber}},
 		trace.Refuse: {"peer refused a client's request", []field{peer, requestNumber,
 			enum("status", "why", inSub, statusNames),
 			endpoint("leader", "the leader that peer named", inA)}},
@@ -162,7 +162,7 @@ func lineFormats(p *consensus.Protocol, textByNumber func(n uint32) string) *[tr
 		trace.Operate: {"an operator asks node for something", []field{action,
 			enum("operation", "the name of the first operation", inSub, operations),
 			text("asks", "all operations, as in a script"), textNumber}},
-		trace.Liar: {"node tells a lie from now on", []field{enum("lie", "its name", inSub, lieNames),
+		trace.Byzantine: {"node tells a lie from now on", []field{enum("lie", "its name", inSub, lieNames),
 			nodeList("who is told it; without nodes: everybody"), action}},
 		trace.Cut:  {"messages from node to peer are lost from now on", []field{peer, action}},
 		trace.Heal: {"messages from node to peer arrive again", []field{peer, action}},
@@ -172,11 +172,11 @@ func lineFormats(p *consensus.Protocol, textByNumber func(n uint32) string) *[tr
 			number("offset", "how much it is ahead", wide(inA, inB)),
 			number("drift", "how much it is too fast, in parts per million", inDrift),
 			action}},
-		trace.Dial: {"a dial was changed: for the link from node to peer, for node, or everywhere", []field{peer,
-			enum("dial", "its name", inSub, dialNames),
+		trace.Parameter: {"a dial was changed: for the link from node to peer, for node, or everywhere", []field{peer,
+			enum("dial", "its name", inSub, parameterNames),
 			number("value", "nanoseconds, parts per million or thousandths per second", wide(inA, inB)),
 			derived("means", "the value with its unit", func(e *trace.Event) string {
-				return scenario.FormatDial(scenario.Dial(e.Setting()), e.Value())
+				return scenario.FormatParameter(scenario.Parameter(e.Setting()), e.Value())
 			}), action}},
 		trace.Option: {"an option of the engine was set", []field{
 			enum("option", "its name", inSub, options),

@@ -43,11 +43,11 @@ func (table nameTable) numberOf(name string) (int64, bool) {
 
 // The names that are the same for all algorithms.
 var (
-	endpointNames = newNameTable(int(consensus.Service)+1, func(n int) string { return consensus.NodeID(n).String() })
-	lieNames      = nameTable(consensus.LieNames[:])
-	causeNames    = newNameTable(int(trace.CauseSilent)+1, func(n int) string { return trace.Cause(n).String() })
-	dialNames     = newNameTable(len(scenario.Dials{}), func(n int) string { return scenario.Dial(n).String() })
-	statusNames   = newNameTable(int(consensus.StatusBusy)+1, func(n int) string { return consensus.Status(n).String() })
+	endpointNames  = newNameTable(int(consensus.Service)+1, func(n int) string { return consensus.NodeID(n).String() })
+	lieNames       = nameTable(consensus.LieNames[:])
+	causeNames     = newNameTable(int(trace.CauseSilent)+1, func(n int) string { return trace.Cause(n).String() })
+	parameterNames = newNameTable(len(scenario.Parameters{}), func(n int) string { return scenario.Parameter(n).String() })
+	statusNames    = newNameTable(int(consensus.StatusBusy)+1, func(n int) string { return consensus.Status(n).String() })
 )
 
 // messageNames returns the names of the kinds of messages of an algorithm.

@@ -47,7 +47,7 @@ func TestWhatEachControlAddsToTheRecording(t *testing.T) {
 			p.acted(func() { p.Act(scenario.Action{Kind: scenario.Pause, Node: consensus.Client(2), Value: int64(second)}) })
 			p.Act(scenario.Action{Kind: scenario.Wake, Node: consensus.Client(2)})
 		}},
-		{"", func(p *visitor) { p.TurnDial(scenario.Latency, "10") }}, // its present value
+		{"", func(p *visitor) { p.ChangeParameter(scenario.Latency, "10") }}, // its present value
 		{"", func(p *visitor) { p.SwitchRule(0, true); p.CrashOrRestart(6) }},
 	} {
 		p := pausedAt(t, ledByN4, 100*ms)

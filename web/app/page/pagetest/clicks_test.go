@@ -76,7 +76,7 @@ func (v *crowd) note(w *window, what ...any) {
 	v.log = append(v.log, fmt.Sprint(slices.Index(v.windows, w), " in phase ", w.page.Player.Phase, ": ", what))
 }
 
-// findFiles lets the workers find the files of own engines that their pages have sent.
+// findFiles lets the workers find the files of plugins that their pages have sent.
 func (v *crowd) findFiles() {
 	before := catalog.FindFile
 	v.t.Cleanup(func() { catalog.FindFile = before })

@@ -252,8 +252,8 @@ func TestTwoProposersDuelUntilTheyBackOff(t *testing.T) {
 	if backOff == 0 {
 		t.Fatal("there is no rule against duels")
 	}
-	p.acted(func() { p.TurnDial(scenario.Jitter, "0ms") })
-	p.acted(func() { p.TurnDial(scenario.Patience, "10s") }) // or a third proposer joins
+	p.acted(func() { p.ChangeParameter(scenario.Jitter, "0ms") })
+	p.acted(func() { p.ChangeParameter(scenario.Patience, "10s") }) // or a third proposer joins
 	p.acted(func() { p.SwitchRule(backOff, true) })
 	p.acted(p.StartDuel)
 	p.ShowTab(page.TabStore)

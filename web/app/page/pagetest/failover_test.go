@@ -22,7 +22,7 @@ func TestTheWorkerMeasuresWhatThePageShows(t *testing.T) {
 		p.Player.OfferedAlgorithms = append(p.Player.OfferedAlgorithms, "copying")
 		p.acted(func() { p.ChooseAlgorithm(name) })
 		s := p.Side().Setup()
-		s.Dials[scenario.Pace] = 50_000
+		s.Parameters[scenario.Pace] = 50_000
 		for seed := range 12 {
 			s.Seed = uint64(seed)
 			var tried frame.Failover
@@ -31,11 +31,11 @@ func TestTheWorkerMeasuresWhatThePageShows(t *testing.T) {
 			p.acted(func() { p.OpenText(tried.Script) })
 			p.Player.Goal = nil
 			p.until("the end", func() bool {
-				return p.Side().Head.Time > tried.CrashAt+max(0, tried.UntilAnswer)+10*consensus.Millisecond
+				return p.Side().Head.Time > tried.CrashAt+max(0, tried.UntilResponse)+10*consensus.Millisecond
 			})
-			at := p.Side().Run.CursorAt(tried.CrashAt + max(0, tried.UntilAnswer))
+			at := p.Side().Run.CursorAt(tried.CrashAt + max(0, tried.UntilResponse))
 			m := p.Side().Run.Metrics(at)
-			want := view.OutageOf(tried.UntilElection, tried.UntilLeader, tried.UntilRequest, tried.UntilAnswer)
+			want := view.OutageOf(tried.UntilElection, tried.UntilLeader, tried.UntilRequest, tried.UntilResponse)
 			if got := m.LastOutage(); got != want || m.FaultAt != tried.CrashAt {
 				t.Errorf("%s, seed %d: the page shows %+v after %v, the trial %+v after %v", name, seed, got, m.FaultAt, want, tried.CrashAt)
 			}
@@ -90,13 +90,13 @@ func TestAHundredSeedsAreTriedInPieces(t *testing.T) {
 	if v := view(); v.FinishedSeeds != v.TotalSeeds || v.PickedIndex != 41 {
 		t.Errorf("%d runs are left, and %d is chosen", v.FinishedSeeds, v.PickedIndex)
 	}
-	p.until("an answer", func() bool { return p.Player.T() > tried.CrashAt+tried.UntilAnswer })
-	if got, want := view().Bars[1].Total, strings.Split(v.Plots[1].Description, ":")[0]; p.Player.Sides[1].Run.Metrics(p.Player.Sides[1].Run.CursorAt(tried.CrashAt+tried.UntilAnswer)).ServedAfter != tried.UntilAnswer {
-		t.Errorf("%s waits %s, want %v", want, got, tried.UntilAnswer)
+	p.until("an answer", func() bool { return p.Player.T() > tried.CrashAt+tried.UntilResponse })
+	if got, want := view().Bars[1].Total, strings.Split(v.Plots[1].Description, ":")[0]; p.Player.Sides[1].Run.Metrics(p.Player.Sides[1].Run.CursorAt(tried.CrashAt+tried.UntilResponse)).ServedAfter != tried.UntilResponse {
+		t.Errorf("%s waits %s, want %v", want, got, tried.UntilResponse)
 	}
 
 	// The runs of other settings say nothing about these.
-	p.acted(func() { p.TurnDial(scenario.Latency, "50") })
+	p.acted(func() { p.ChangeParameter(scenario.Latency, "50") })
 	if v := view(); v.FinishedSeeds != 0 || v.StartLabel == "" {
 		t.Errorf("with another latency there are still %d runs", v.FinishedSeeds)
 	}

@@ -13,7 +13,7 @@ import (
 // spoil changes everything that a new run must not keep.
 func (p *visitor) spoil() {
 	p.t.Helper()
-	p.acted(func() { p.TurnDial(scenario.Latency, "25") })
+	p.acted(func() { p.ChangeParameter(scenario.Latency, "25") })
 	p.acted(func() { p.SetOption(0, "99") })
 	id, _ := p.Side().Run.Protocol.Rule("raft.vote-once")
 	p.acted(func() { p.SwitchRule(id, true) })
@@ -34,9 +34,9 @@ func TestANewRunIsACleanClusterWithANewSeed(t *testing.T) {
 		p.acted(func() { begin(p) })
 		now, want := p.Side().Setup(), scenario.Defaults()
 		if strings.HasPrefix(name, "New run") { // in the same network
-			want.Dials = old.Dials
+			want.Parameters = old.Parameters
 		}
-		if now.Seed == old.Seed || now.Dials != want.Dials || now.RulesOff != nil || now.Options != nil || now.Nodes != want.Nodes || p.Side().Run.Setup.Nodes != 5 {
+		if now.Seed == old.Seed || now.Parameters != want.Parameters || now.RulesOff != nil || now.Options != nil || now.Nodes != want.Nodes || p.Side().Run.Setup.Nodes != 5 {
 			t.Errorf("%s: %+v after %+v", name, now, old)
 		}
 		if says := p.notices(); !strings.Contains(says, "seed "+strconv.FormatUint(now.Seed, 10)) {
@@ -59,7 +59,7 @@ func TestTheSameSeedAgainIsTheSameRunFromTheBeginning(t *testing.T) {
 	old := p.Side().Run.Setup
 	p.acted(p.RestartWithSameSeed)
 	now := p.Side().Run.Setup
-	if now.Seed != old.Seed || now.Nodes != old.Nodes || now.Dials != old.Dials || len(now.Disks) != len(old.Disks) || len(now.Disks) == 0 {
+	if now.Seed != old.Seed || now.Nodes != old.Nodes || now.Parameters != old.Parameters || len(now.Disks) != len(old.Disks) || len(now.Disks) == 0 {
 		t.Errorf("it begins with %+v, want %+v", now, old)
 	}
 	if got := p.Side().Run.State(1).Nodes[0].LastIndex(); got != leader {

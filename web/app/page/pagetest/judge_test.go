@@ -6,7 +6,7 @@ import (
 	"parley/web/app/page"
 )
 
-func TestJudgeTellsAFaultAndOpensItsRun(t *testing.T) {
+func TestJudgeTellsABugAndOpensItsRun(t *testing.T) {
 	p, _ := firstVisit(t)
 	p.acted(func() { p.OpenText("off raft.vote-up-to-date") })
 	p.ShowTab(page.TabRules)
@@ -19,17 +19,17 @@ func TestJudgeTellsAFaultAndOpensItsRun(t *testing.T) {
 	p.until("the report", func() bool { return !p.Judge.Running })
 	c := p.Screen().Judging
 	expect(t, "the status", c.Status, "The judge has found 1 fault.")
-	expect(t, "the first trial", c.Trials[0].Name+": "+c.Trials[0].Verdict, "Elections: fault 1")
-	fault := c.Faults[0]
-	contains(t, "the mistake", fault.Summary[0], "less up to date")
+	expect(t, "the first trial", c.Tests[0].Name+": "+c.Tests[0].Verdict, "Elections: fault 1")
+	bug := c.Bugs[0]
+	contains(t, "the mistake", bug.Summary[0], "less up to date")
 
-	p.acted(func() { p.OpenFault(fault.Fault, fault.At) })
-	if broken, ok := p.Side().Run.FirstBreach(); !ok || broken.T < fault.At || p.Player.T() != fault.At || p.Player.Playing {
-		t.Errorf("the page shows %s instead of %s, and the promise breaks at %+v", p.Player.T(), fault.At, broken)
+	p.acted(func() { p.OpenBug(bug.Bug, bug.At) })
+	if broken, ok := p.Side().Run.FirstViolation(); !ok || broken.T < bug.At || p.Player.T() != bug.At || p.Player.Playing {
+		t.Errorf("the page shows %s instead of %s, and the promise breaks at %+v", p.Player.T(), bug.At, broken)
 	}
-	expect(t, "the faults beside the run", len(p.Screen().Judging.Faults), 1)
+	expect(t, "the faults beside the run", len(p.Screen().Judging.Bugs), 1)
 	p.acted(func() { p.OpenText("nodes 3") })
-	expect(t, "the trials of another engine", len(p.Screen().Judging.Trials), 0)
+	expect(t, "the trials of another engine", len(p.Screen().Judging.Tests), 0)
 }
 
 func TestJudgePassesTheExampleEngine(t *testing.T) {

@@ -46,7 +46,7 @@ func TestWhichPanelIsShown(t *testing.T) {
 	for _, c := range []struct{ chosen, wide, narrow page.Tab }{
 		{"", page.TabCode, page.TabWhy},
 		{page.TabLogs, page.TabCode, page.TabLogs},
-		{page.TabDials, page.TabCode, page.TabDials},
+		{page.TabParameters, page.TabCode, page.TabParameters},
 		{page.TabRules, page.TabRules, page.TabRules},
 		{page.TabCompare, page.TabInspect, page.TabInspect}, // nothing is compared
 	} {

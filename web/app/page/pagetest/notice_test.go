@@ -118,7 +118,7 @@ func TestWhatAScreenReaderHearsOfASelection(t *testing.T) {
 	}
 }
 
-// A lesson and a question report a broken promise themselves, and often ask the class to predict it.
+// A lesson and a question report a broken guarantee themselves, and often ask the class to predict it.
 func TestWhereARoomShowsTheAlarm(t *testing.T) {
 	for _, c := range []struct {
 		lesson string

@@ -31,7 +31,7 @@ func (p *visitor) state() map[string]string {
 		"origin": origin.Address, "changed": p.Share.IsRunChanged(), "title": p.Share.Title, "no address": p.HasNoAddress(),
 		"selection": s.Selected, "popover": p.Popover, "own dialog": p.EngineDialog.Open, "share dialog": p.Share.IsOpen,
 		"feed": [2]int{p.FeedPagesBack, int(p.Player.Level)}, "filter": p.GlossaryQuery, "rules": p.Rules,
-		"size": p.Forms.Nodes, "dials": p.Forms.Dials, "options": p.Forms.Options,
+		"size": p.Forms.Nodes, "dials": p.Forms.Parameters, "options": p.Forms.Options,
 		"requests": p.Requests.WaitingCount(), "notices": p.notices(), "trials": p.Failovers.Results().Running,
 	} {
 		flatten(values, name, reflect.ValueOf(value))
@@ -70,7 +70,7 @@ func TestTheNextRunKeepsNothingOfTheLastOne(t *testing.T) {
 			p.TurnFeedPage(1)
 			p.FilterGlossary("term")
 			p.Rules.ToggleText(1)
-			p.TurnDial(scenario.Latency, "soon")
+			p.ChangeParameter(scenario.Latency, "soon")
 			p.SetOption(0, "soon")
 			p.Forms.Nodes.Edit("7")
 			p.Choose(view.Pick{Node: 2, T: -1}, 1, 1)
@@ -130,7 +130,7 @@ func TestControlsWaitForARun(t *testing.T) {
 			"New run": p.NewRun, "Same seed": p.RestartWithSameSeed, "Compare": p.ToggleCompare, "Share": p.ToggleShare,
 			"a scenario": func() { p.OpenScenario("raft-minority") }, "the original": p.BackToOrigin, "Quiz": p.Quiz.Toggle,
 			"a node": func() { p.Choose(view.Pick{Node: 1, T: -1}, 1, 1) }, "a room": func() { p.RoomDialog.Name.Edit("Anna"); p.RoomDialog.CreateRoom() },
-			"a fault": func() { p.OpenFault(&frame.Fault{Script: "nodes 3\n"}, 0) },
+			"a fault": func() { p.OpenBug(&frame.Bug{Script: "nodes 3\n"}, 0) },
 		} {
 			press()
 			expectState(t, name+" while "+situation, p.state(), want)
@@ -194,10 +194,10 @@ func TestAnotherMachineBringsItsOwnFormAndService(t *testing.T) {
 	p.acted(func() { p.ChooseMachine("lock") })
 	expect(t, "the panel", p.VisibleTab(), page.TabStore)
 	expect(t, "the command of the form", p.ChosenCommand(), &p.Side().Run.Machine.Commands[0])
-	expect(t, "the service", p.Side().Dial(scenario.Service), scenario.ServiceOpen)
+	expect(t, "the service", p.Side().Parameter(scenario.Service), scenario.ServiceOpen)
 	for _, want := range []int64{scenario.ServiceFenced, scenario.ServiceOpen} {
-		p.acted(func() { p.Act(scenario.Action{Kind: scenario.SetDial, Dial: scenario.Service, Value: want}) })
-		expect(t, "the service after its switch", p.Side().Dial(scenario.Service), want)
+		p.acted(func() { p.Act(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.Service, Value: want}) })
+		expect(t, "the service after its switch", p.Side().Parameter(scenario.Service), want)
 	}
 	p.ToggleFold("panels")
 	p.acted(func() { p.ChooseMachine("bank") })
@@ -210,7 +210,7 @@ func TestAnotherMachineBringsItsOwnFormAndService(t *testing.T) {
 	expect(t, "the machine after Undo", p.Side().Run.Machine.Name, "kv")
 }
 
-func TestALargeClusterWithALiarKeepsItsSize(t *testing.T) {
+func TestALargeClusterWithAByzantineNodeKeepsItsSize(t *testing.T) {
 	p := pausedAt(t, "nodes 7\nat 0s lie n7 two-faced to n1\n", 10*ms)
 	p.acted(func() { p.ChooseAlgorithm("nothing") })
 	expect(t, "an unknown algorithm begins a run", p.History.CanUndo(), false)

@@ -156,7 +156,7 @@ func TestCures(t *testing.T) {
 		}},
 		{"option local-reads on\n" + ledByN1 + "at 200ms request c1: set x old\nat 300ms partition n1\nat 800ms request c1 via n2: set x new\nat 1s request c2 via n1: get x\n",
 			"Switch on “ReadIndex”", 1100 * ms, func(p *visitor) bool {
-				_, broken := p.Side().Run.FirstBreach()
+				_, broken := p.Side().Run.FirstViolation()
 				return !broken && answered(p) && p.Screen().Top.Warning == ""
 			}},
 		{ledByN1 + "at 500ms disk n1 3s\nat 600ms request c1 via n1: set x 1\n", "Switch on “Leader writes while it sends”", 1200 * ms, func(p *visitor) bool {
@@ -193,7 +193,7 @@ func TestCures(t *testing.T) {
 	}
 }
 
-func TestThePageSaysWhichPromiseIsGone(t *testing.T) {
+func TestThePageSaysWhichGuaranteeIsGone(t *testing.T) {
 	const leases = "option lease-reads on\n" + ledByN1
 	for script, why := range map[string]string{
 		ledByN1 + "at 100ms pause n1 1s\nat 100ms remove n2\nat 100ms clock n3 offset 1s drift 0ppm\n": "",
@@ -221,13 +221,13 @@ func TestPresetsAndKindsOfReads(t *testing.T) {
 	p.ToggleFold("drawer")
 	p.ShowTab(page.TabStore)
 	shown := func() (preset, preVote string) {
-		for _, g := range p.Screen().Dials.Groups {
+		for _, g := range p.Screen().Parameters.Groups {
 			for _, b := range g.Presets {
 				if b.Pressed {
 					preset = b.Name
 				}
 			}
-			for _, d := range g.Dials {
+			for _, d := range g.Parameters {
 				if d.ID == "option-pre-vote" {
 					preVote = strconv.FormatBool(d.IsOn) + ", " + d.Source
 				}
@@ -235,8 +235,8 @@ func TestPresetsAndKindsOfReads(t *testing.T) {
 		}
 		return preset, preVote
 	}
-	groups := p.Screen().Dials.Groups
-	presets := groups[slices.IndexFunc(groups, func(g components.DialGroup) bool { return g.Presets != nil })].Presets
+	groups := p.Screen().Parameters.Groups
+	presets := groups[slices.IndexFunc(groups, func(g components.ParameterGroup) bool { return g.Presets != nil })].Presets
 	for i, want := range []string{"false, Ongaro's thesis, section 9.6", "true, As etcd: --pre-vote=true", "true, As hashicorp/raft: Config.PreVoteDisabled: false"} {
 		p.acted(presets[i].Do)
 		preset, preVote := shown()
@@ -332,7 +332,7 @@ func TestInspectorShowsTheProgressOfFollowers(t *testing.T) {
 	}
 }
 
-func TestWhichMachineBecomesTheNewMember(t *testing.T) {
+func TestWhichNodeBecomesTheNewMember(t *testing.T) {
 	for actions, want := range map[string]consensus.NodeID{
 		"at 100ms add n4\n":                                              4,
 		"at 100ms add n4\nat 110ms crash n4\n":                           5,

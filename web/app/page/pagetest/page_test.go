@@ -63,7 +63,7 @@ func TestEveryMachineIsOnThePage(t *testing.T) {
 	p.until("a leader", p.leads)
 	for _, m := range catalog.Known().Machines {
 		p.acted(func() { p.ChooseMachine(m.Name) })
-		p.acted(func() { p.TurnDial(scenario.Pace, "100/s") })
+		p.acted(func() { p.ChangeParameter(scenario.Pace, "100/s") })
 		p.ShowTab(page.TabStore)
 		p.SetSpeed(12)
 		p.until("five seconds", func() bool { return p.Side().Cursor.T > 5*second })
@@ -99,10 +99,10 @@ func TestTheLossOfAWriteIsNoticed(t *testing.T) {
 	}
 	p.until("a wrong answer", wrong)
 	v := p.Screen().Clients
-	if len(v.SuspectAnswers) != 1 || !strings.Contains(v.SuspectAnswers[0].Text, "as if C1’s “set balance 100” had never happened") || v.Numbers[1].Value != "1" {
+	if len(v.SuspectResponses) != 1 || !strings.Contains(v.SuspectResponses[0].Text, "as if C1’s “set balance 100” had never happened") || v.Numbers[1].Value != "1" {
 		t.Errorf("%+v", v)
 	}
-	p.JumpToEvent(0, v.SuspectAnswers[0].Event)
+	p.JumpToEvent(0, v.SuspectResponses[0].Event)
 	p.Step(-1)
 	if wrong() {
 		t.Error("the answer is wrong before it was given")
@@ -137,16 +137,16 @@ func TestFormsRefuseBesideTheField(t *testing.T) {
 	}
 
 	p.ToggleFold("drawer")
-	field := func(id string) components.Dial {
-		for _, g := range p.Screen().Dials.Groups {
-			for _, d := range g.Dials {
+	field := func(id string) components.Parameter {
+		for _, g := range p.Screen().Parameters.Groups {
+			for _, d := range g.Parameters {
 				if d.ID == id {
 					return d
 				}
 			}
 		}
 		t.Fatalf("there is no dial %s", id)
-		return components.Dial{}
+		return components.Parameter{}
 	}
 	for _, c := range []struct{ id, text string }{
 		{"dial-latency", "soon"}, {"dial-latency", "-1"}, {"dial-latency", "2min"}, {"dial-loss", "101%"}, {"dial-loss", ""}, {"dial-pace", "1e9"},
@@ -158,7 +158,7 @@ func TestFormsRefuseBesideTheField(t *testing.T) {
 	}
 	p.acted(func() { field("dial-latency").OnCommit("25") })
 	p.play(second / 30)
-	if d := field("dial-latency"); d.Problem != "" || !strings.HasPrefix(d.Text, "25") || p.Side().Run.Dial(p.Side().Run.State(p.Side().Cursor.Events), scenario.Latency, 0, 0) != int64(25*consensus.Millisecond) {
+	if d := field("dial-latency"); d.Problem != "" || !strings.HasPrefix(d.Text, "25") || p.Side().Run.Parameter(p.Side().Run.State(p.Side().Cursor.Events), scenario.Latency, 0, 0) != int64(25*consensus.Millisecond) {
 		t.Errorf("the latency of 25 is %q (%q)", d.Text, d.Problem)
 	}
 

@@ -26,8 +26,8 @@ func TestLinksToAndFromQuestions(t *testing.T) {
 	p = open(t, nil)
 	show("s=raft-figure-8&show=pre-vote")
 	expect(t, "the drawer is folded", p.Fold.Drawer, false)
-	for _, g := range p.Screen().Dials.Groups {
-		for _, d := range g.Dials {
+	for _, g := range p.Screen().Parameters.Groups {
+		for _, d := range g.Parameters {
 			if d.ID == "option-pre-vote" && g.HasLinkedOption {
 				link = "/why#" + d.Question.ID
 			}

@@ -41,7 +41,7 @@ var changes = []deed{
 	{"pause a node", func(p *visitor, n int) {
 		p.Act(scenario.Action{Kind: scenario.Pause, Node: p.someNode(n), Value: int64(50 * ms)})
 	}},
-	{"turn a dial", func(p *visitor, n int) { p.TurnDial(scenario.Latency, strconv.Itoa(5+n%20)) }},
+	{"turn a dial", func(p *visitor, n int) { p.ChangeParameter(scenario.Latency, strconv.Itoa(5+n%20)) }},
 	{"switch a rule", func(p *visitor, n int) { p.SwitchRule(consensus.RuleNumber(1+n/2%20), n%2 == 0) }},
 	{"drop", func(p *visitor, _ int) { p.PressKey(page.Key{Name: "m"}); p.PressKey(page.Key{Name: "d"}) }},
 	{"same seed", func(p *visitor, _ int) { p.RestartWithSameSeed() }},

@@ -83,7 +83,7 @@ func TestARoomIsMadeOfTheRunThatIsShown(t *testing.T) {
 	}
 }
 
-// A new room gets the whole setup of the run that is shown: rules that are off, logs, options and dials.
+// A new room gets the whole setup of the run that is shown: rules that are off, logs, options and parameters.
 func TestARoomOfEveryScenario(t *testing.T) {
 	for _, e := range library.All() {
 		p := open(t, nil)

@@ -100,21 +100,21 @@ func TestAPhoneShowsTheEndOfItsLog(t *testing.T) {
 }
 
 func TestTheTeacherReadsSixNamesOfALongList(t *testing.T) {
-	for pupils, ends := range map[int]string{7: "P5, P6, P7", 8: "P5, P6, " + texts.Get("play.more", "n", "2")} {
+	for students, ends := range map[int]string{7: "P5, P6, P7", 8: "P5, P6, " + texts.Get("play.more", "n", "2")} {
 		r := newRelay()
-		for n := range pupils {
+		for n := range students {
 			r.room.Members = append(r.room.Members, frame.Member{Number: uint32(n + 4), Name: fmt.Sprint("P", n+1), Connected: true})
 		}
 		p, _ := inRoom(t, r)
 		r.owns()
 		r.say(frame.Questions{Mode: frame.AsksAndWaits, MillisLeft: 1001, List: []frame.Question{{Kind: frame.QuestionWhoLeads, Term: 1, Open: true}}})
 		if c := p.Screen().Card; !strings.Contains(said(c.ResultText), ends) || c.Title != "2 s left" {
-			t.Errorf("with %d pupils the card says %q and %q", pupils, c.Title, said(c.ResultText))
+			t.Errorf("with %d pupils the card says %q and %q", students, c.Title, said(c.ResultText))
 		}
 	}
 }
 
-func TestAMemberLooksBackBeforeTheirMachineWasAdded(t *testing.T) {
+func TestAMemberLooksBackBeforeTheirNodeWasAdded(t *testing.T) {
 	r := newRelay()
 	r.script, r.now = roomScript+"at 50ms add n4\n", 100*ms
 	r.room.Seats = append(r.room.Seats, frame.Seat{Member: r.me, State: frame.SeatInTab})

@@ -127,10 +127,10 @@ func TestThePagesOfTheFeedFollowOneAnother(t *testing.T) {
 	expect(t, "the event before the last page", next, -1)
 }
 
-func TestASliderSetsItsDialWhenItIsReleased(t *testing.T) {
+func TestASliderSetsItsParameterWhenItIsReleased(t *testing.T) {
 	p := pausedAt(t, "latency 15ms\n", 0)
 	p.ToggleFold("drawer")
-	latency := func() components.Dial { return p.Screen().Dials.Groups[0].Dials[0] }
+	latency := func() components.Parameter { return p.Screen().Parameters.Groups[0].Parameters[0] }
 	for _, c := range []struct {
 		do   func()
 		want string

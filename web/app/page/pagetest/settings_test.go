@@ -62,8 +62,8 @@ func TestATypedOptionIsCheckedAndThenSet(t *testing.T) {
 	expect(t, "the field after a preset", p.Forms.Options[heartbeat], view.Field{})
 
 	p, _ = inRoom(t, newRelay())
-	p.acted(func() { p.TurnDial(scenario.Latency, "25") })
-	contains(t, "the field of a guest", p.Forms.Dials[scenario.Latency].Problem, "Only Anna")
+	p.acted(func() { p.ChangeParameter(scenario.Latency, "25") })
+	contains(t, "the field of a guest", p.Forms.Parameters[scenario.Latency].Problem, "Only Anna")
 }
 
 func TestTheLongestCommandThatCanBeTyped(t *testing.T) {

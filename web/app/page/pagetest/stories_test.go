@@ -27,10 +27,10 @@ func TestRaftBesideAStoryLosesNothing(t *testing.T) {
 		p.until("answers", func() bool {
 			return without.Run.Metrics(without.Cursor).Answered == counts.requests && raft.Run.Metrics(raft.Cursor).Answered == counts.requests
 		})
-		if seen := raft.Run.ClientHistory(raft.Cursor, 10); len(seen.WrongAnswers) > 0 || seen.LostWrites > 0 {
-			t.Errorf("%s: of Raft the page says: %s %v", name, seen.Verdict, seen.WrongAnswers)
+		if seen := raft.Run.ClientHistory(raft.Cursor, 10); len(seen.WrongResponses) > 0 || seen.LostWrites > 0 {
+			t.Errorf("%s: of Raft the page says: %s %v", name, seen.Verdict, seen.WrongResponses)
 		}
-		if seen := without.Run.ClientHistory(without.Cursor, 10); len(seen.WrongAnswers) == 0 || seen.LostWrites != counts.lost {
+		if seen := without.Run.ClientHistory(without.Cursor, 10); len(seen.WrongResponses) == 0 || seen.LostWrites != counts.lost {
 			t.Errorf("%s: without consensus the page says: %s, and that %d writes are lost", name, seen.Verdict, seen.LostWrites)
 		}
 		p.ShowTab(page.TabCompare)

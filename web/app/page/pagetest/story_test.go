@@ -11,7 +11,7 @@ import (
 )
 
 // What the search finds is told in steps: who led, what failed, where the rule that is off would have
-// made a difference, and which promise broke.
+// made a difference, and which guarantee broke.
 func TestAStoryTellsWhatBreaks(t *testing.T) {
 	for _, c := range []struct{ rule, off, breaks string }{
 		{"raft.vote-once", "the rule of one vote is off", "Election Safety is broken"},
@@ -26,7 +26,7 @@ func TestAStoryTellsWhatBreaks(t *testing.T) {
 		p.until("a leader", p.leads)
 		r, _ := p.rule(c.rule)
 		p.acted(func() { p.SwitchRule(r.ID, true) })
-		p.Hunter.Start(false)
+		p.Fuzzer.Start(false)
 		p.pump()
 		p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 		l := p.Lesson()
@@ -44,7 +44,7 @@ func TestAStoryTellsWhatBreaks(t *testing.T) {
 			t.Errorf("%s: the playground does not show the run", c.rule)
 		}
 		p.ShowTab(page.TabRules)
-		if !p.Screen().Hunt.HuntShown {
+		if !p.Screen().Campaign.CampaignShown {
 			t.Errorf("%s: the rule is on again", c.rule)
 		}
 		p.acted(p.History.Undo)
@@ -92,7 +92,7 @@ func TestAStoryShowsTheDecisiveStep(t *testing.T) {
 	}
 }
 
-// With several rules off, a story explains the one whose absence breaks the promise.
+// With several rules off, a story explains the one whose absence breaks the guarantee.
 func TestAStoryExplainsTheRuleThatIsMissed(t *testing.T) {
 	p := open(t, nil)
 	p.SetOutside(&outside{})
@@ -101,8 +101,8 @@ func TestAStoryExplainsTheRuleThatIsMissed(t *testing.T) {
 		r, _ := p.rule(rule)
 		p.acted(func() { p.SwitchRule(r.ID, true) })
 	}
-	p.acted(p.Explorer.Start)
-	p.Explorer.Open()
+	p.acted(p.ModelChecker.Start)
+	p.ModelChecker.Open()
 	p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 	if title := p.Lesson().Plan.Text.Title; title != "Without “One vote per term”" {
 		t.Errorf("the story is called %q:\n%s", title, p.story())
@@ -152,7 +152,7 @@ func TestTheShortestStory(t *testing.T) {
 	r, _ := p.rule("raft.commit-only-current-term")
 	p.acted(func() { p.SwitchRule(r.ID, true) })
 	p.ShowTab(page.TabRules)
-	p.OpenScenario(p.Screen().Hunt.ShortestScenario)
+	p.OpenScenario(p.Screen().Campaign.ShortestScenario)
 	p.pump()
 	tells(p)
 
@@ -164,7 +164,7 @@ func TestTheShortestStory(t *testing.T) {
 	tells(p)
 }
 
-// The algorithm without consensus keeps one promise, and that needs a rule. Its other promises break in most
+// The algorithm without consensus keeps one guarantee, and that needs a rule. Its other guarantees break in most
 // runs, and do not disturb the search. Its nodes compare clocks, so nobody can try every order of events.
 func TestWithoutConsensusARuleIsNeeded(t *testing.T) {
 	p := open(t, nil)
@@ -173,13 +173,13 @@ func TestWithoutConsensusARuleIsNeeded(t *testing.T) {
 	p.pump()
 	p.until("a run", func() bool { return p.Player.Phase == player.Running })
 	p.ShowTab(page.TabRules)
-	if v := p.Screen().Hunt; v.ExploreLabel != "" || !strings.Contains(v.ExploreStatus, "compare their clocks") {
+	if v := p.Screen().Campaign; v.ModelCheckLabel != "" || !strings.Contains(v.ModelCheckStatus, "compare their clocks") {
 		t.Errorf("the page offers to try every order: %+v", v)
 	}
 	r, _ := p.rule("copying.once")
 	p.acted(func() { p.SwitchRule(r.ID, true) })
-	known := p.Screen().Hunt.ShortestScenario
-	for _, look := range []func(){func() { p.Hunter.Start(false) }, func() { p.OpenScenario(known) }} {
+	known := p.Screen().Campaign.ShortestScenario
+	for _, look := range []func(){func() { p.Fuzzer.Start(false) }, func() { p.OpenScenario(known) }} {
 		p.acted(look)
 		p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 		if said := p.story(); !strings.Contains(said, "the rule against this is off") || !strings.Contains(said, "At most once is broken") {
@@ -191,7 +191,7 @@ func TestWithoutConsensusARuleIsNeeded(t *testing.T) {
 	}
 }
 
-// A story ends with an offer: the same faults with the rule on, beside the run that was found. No promise breaks there.
+// A story ends with an offer: the same faults with the rule on, beside the run that was found. No guarantee breaks there.
 func TestAStoryComparesWithTheRuleOn(t *testing.T) {
 	for _, rule := range []string{"raft.commit-only-current-term", "raft.vote-once", "raft.vote-up-to-date"} {
 		p := open(t, nil)
@@ -200,7 +200,7 @@ func TestAStoryComparesWithTheRuleOn(t *testing.T) {
 		r, _ := p.rule(rule)
 		p.acted(func() { p.SwitchRule(r.ID, true) })
 		p.ShowTab(page.TabRules)
-		p.acted(func() { p.OpenScenario(p.Screen().Hunt.ShortestScenario) })
+		p.acted(func() { p.OpenScenario(p.Screen().Campaign.ShortestScenario) })
 		p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 		if p.Screen().Card.CompareLabel != "" {
 			t.Errorf("%s: the story is compared before it is told", rule)
@@ -266,7 +266,7 @@ func TestWhatAStoryIsComparedWith(t *testing.T) {
 		sides := p.Player.Sides
 		expect(t, address, fmt.Sprintf("%s | %s, %d nodes", sides[0].Title(), sides[1].Title(), sides[1].Run.Setup.Nodes), want)
 		expect(t, "it plays", p.Player.Playing, true)
-		p.until("the verdict", func() bool { p.Screen(); return sides[1].Run.AllAnswersChecked() })
+		p.until("the verdict", func() bool { p.Screen(); return sides[1].Run.AllResponsesChecked() })
 		p.Tick(0)
 		expect(t, "the page talks about a rule", strings.Contains(p.notices(), "With this rule"), address == shortStory)
 	}

@@ -200,7 +200,7 @@ func TestRefusedRequestsOfATrace(t *testing.T) {
 	p.pump()
 	s := p.Side()
 	history := s.Run.ClientHistory(s.Cursor, 10)
-	if word := history.Lanes[0].Bars[0].Outcome; word != "refused: no leader" || history.GivenUp != 0 || len(history.WrongAnswers) == 0 {
+	if word := history.Lanes[0].Bars[0].Outcome; word != "refused: no leader" || history.GivenUp != 0 || len(history.WrongResponses) == 0 {
 		t.Errorf("%+v", history)
 	}
 	if verdict := p.Screen().Clients.Verdict; verdict != history.Verdict {

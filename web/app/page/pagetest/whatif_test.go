@@ -37,13 +37,13 @@ func (p *visitor) switchRule(id string, off, beside bool) {
 	p.pump()
 }
 
-// broken returns the promise that a side breaks.
+// broken returns the guarantee that a side breaks.
 func (p *visitor) broken(side int) string {
-	b, _ := p.Player.Sides[side].Run.FirstBreach()
+	b, _ := p.Player.Sides[side].Run.FirstViolation()
 	return b.Name
 }
 
-// The faults of the library's scenarios break what a rule protects when that rule is off, and nothing
+// The faults of the scenario library's scenarios break what a rule protects when that rule is off, and nothing
 // when it is on.
 func TestTheSameFaultsBreakWithoutTheRule(t *testing.T) {
 	for _, c := range []struct{ scenario, rule, breaks string }{
@@ -74,7 +74,7 @@ func TestTheSameFaultsBreakWithoutTheRule(t *testing.T) {
 	}
 }
 
-func TestAReplayStopsWhereAPromiseBreaks(t *testing.T) {
+func TestAReplayStopsWhereAnInvariantBreaks(t *testing.T) {
 	p := open(t, nil)
 	p.acted(func() { p.OpenAddress("s=raft-figure-8") })
 	p.switchRule("raft.commit-only-current-term", true, false)
@@ -82,7 +82,7 @@ func TestAReplayStopsWhereAPromiseBreaks(t *testing.T) {
 		t.Errorf("it begins at %v", p.Player.T())
 	}
 	p.until("a broken promise", func() bool { return !p.Player.Playing })
-	b, _ := p.Side().Run.FirstBreach()
+	b, _ := p.Side().Run.FirstViolation()
 	if p.Player.T() != b.T || !strings.Contains(p.notices(), "“Leader Completeness” no longer holds") {
 		t.Errorf("it stopped at %v and says %q, want %v", p.Player.T(), p.notices(), b.T)
 	}
@@ -135,7 +135,7 @@ func TestBothFuturesStandSideBySide(t *testing.T) {
 		t.Errorf("the menu of partners begins with %+v", c)
 	}
 	p.until("a broken promise", func() bool { return !p.Player.Playing })
-	if b, _ := p.Player.Sides[1].Run.FirstBreach(); p.Player.T() != b.T {
+	if b, _ := p.Player.Sides[1].Run.FirstViolation(); p.Player.T() != b.T {
 		t.Errorf("it stopped at %v, want %v", p.Player.T(), b.T)
 	}
 	q := open(t, p)

@@ -24,13 +24,13 @@ import (
 // history. Whatever takes time in a browser waits in a pipe of the internet.
 type window struct {
 	outside
-	internet *internet
-	page     *page.Page
-	figure   embedded // nil unless the page is in an article
-	storage  storage
-	workers  []*webWorker
-	promises *pipe // the answers of the browser and the server
-	reader   *pipe // the frames of a trace that is being read
+	internet   *internet
+	page       *page.Page
+	figure     embedded // nil unless the page is in an article
+	storage    storage
+	workers    []*webWorker
+	invariants *pipe // the answers of the browser and the server
+	reader     *pipe // the frames of a trace that is being read
 
 	history      []historyEntry
 	historyIndex int
@@ -80,7 +80,7 @@ const surfaceWidth, surfaceHeight = 600, 300
 
 // newWindow returns a window whose page has not started.
 func (n *internet) newWindow(address string) *window {
-	w := &window{internet: n, storage: storage{}, promises: n.newPipe(), reader: n.newPipe(), history: []historyEntry{{address: address}}}
+	w := &window{internet: n, storage: storage{}, invariants: n.newPipe(), reader: n.newPipe(), history: []historyEntry{{address: address}}}
 	w.checkedTexts = map[string]bool{}
 	w.engineFiles = engineFiles{map[uint64]namedFile{}, map[uint64]namedFile{}}
 	for i := range 3 { // two sides, and one for searches
@@ -98,7 +98,7 @@ func (w *window) newPage() {
 		worker.lastRequest = 0
 		ports = append(ports, worker)
 	}
-	*w.promises, *w.reader = nil, nil
+	*w.invariants, *w.reader = nil, nil
 	w.page, w.controls, w.surfaces = page.New(ports, w.storage), nil, [2]surfaces{}
 	w.page.Narrow = w.internet.below(3) == 0
 	w.buildEnv, _ = vugu.NewBuildEnv()
@@ -139,33 +139,33 @@ func (w *window) ShowAddress(address string, replace bool) {
 	w.history[w.historyIndex] = historyEntry{address: strings.TrimPrefix(address, "#")}
 }
 
-func (w *window) Reload() { w.promises.add(w.load) }
+func (w *window) Reload() { w.invariants.add(w.load) }
 
 func (w *window) Copy(_ string, done func(ok bool)) {
-	w.promises.add(func() { done(w.internet.below(5) > 0) })
+	w.invariants.add(func() { done(w.internet.below(5) > 0) })
 }
 func (w *window) CopyQRCode(text string, done func(bool)) { w.Copy(text, done) }
 func (w *window) Shorten(_ string, done func(id, why string)) {
-	w.promises.add(func() { done("abcdefghijk", "") })
+	w.invariants.add(func() { done("abcdefghijk", "") })
 }
 func (w *window) FetchSites(done func([]string)) {
-	w.promises.add(func() { w.outside.FetchSites(done) })
+	w.invariants.add(func() { w.outside.FetchSites(done) })
 }
 func (w *window) FetchLesson(name string, done func(files, why string)) {
-	w.promises.add(func() { w.outside.FetchLesson(name, done) })
+	w.invariants.add(func() { w.outside.FetchLesson(name, done) })
 }
 func (w *window) ExportFile(_ [][]byte, _ share.ExportRequest, done func(why string)) {
-	w.promises.add(func() { done("") })
+	w.invariants.add(func() { done("") })
 }
 func (w *window) FindEngine(digest uint64, done func(name string)) {
-	w.promises.add(func() { w.outside.FindEngine(digest, done) })
+	w.invariants.add(func() { w.outside.FindEngine(digest, done) })
 }
 func (w *window) FetchExampleEngine(done func(name string, file []byte)) {
-	w.promises.add(func() { w.outside.FetchExampleEngine(done) })
+	w.invariants.add(func() { w.outside.FetchExampleEngine(done) })
 }
 
 func (w *window) CreateRoom(script, _ string, done func(page.CreatedRoom)) {
-	w.promises.add(func() {
+	w.invariants.add(func() {
 		if r, err := w.internet.createRoom(script); err != nil {
 			done(page.CreatedRoom{Problem: err.Error()})
 		} else {

@@ -1,6 +1,6 @@
-// Command builtin builds one of Parley's algorithms as an own engine, that is, as a visitor would supply it: one file of
+// Command builtin builds one of Parley's algorithms as a plugin, that is, as a visitor would supply it: one file of
 // WebAssembly that uses only the interface of docs/engines.md. It shows that the interface is enough for real engines,
-// and the tests of own engines use it.
+// and the tests of plugins use it.
 //
 //	GOOS=wasip1 GOARCH=wasm go build -buildmode=c-shared -o raft.wasm ./cmd/parley/wasmhost/enginetest/builtin
 //
@@ -42,7 +42,7 @@ var (
 // logEntry has the memory layout that note_log expects.
 type logEntry struct{ term, client, number uint32 }
 
-// machineWithoutDeadlines hides the deadlines of a machine, because an own engine can report only client commands.
+// machineWithoutDeadlines hides the deadlines of a machine, because a plugin can report only client commands.
 type machineWithoutDeadlines struct{ consensus.Saver }
 
 func (m machineWithoutDeadlines) Clone() consensus.Machine {

@@ -1,4 +1,4 @@
-// Faulty is an own engine for tests. It has no consensus. Commands such as "panic" or "loop" make a node misbehave in that
+// Faulty is a plugin for tests. It has no consensus. Commands such as "panic" or "loop" make a node misbehave in that
 // way. "observe" answers with the time, randomness and files that the node can see. Other commands go to the state machine.
 package main
 

@@ -1,0 +1,109 @@
+package catalog_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/check"
+	"parley/consensus/plugin"
+	"parley/consensus/sim/scenario"
+)
+
+// countingRuntime counts the files that it is asked to compile.
+type countingRuntime struct{ compiled int }
+
+func (r *countingRuntime) Compile([]byte, []plugin.Import) (plugin.Program, error) {
+	r.compiled++
+	return nil, nil
+}
+
+// emptyEngine returns the file of an engine whose functions do nothing. The name makes it differ from others.
+func emptyEngine(name string) []byte {
+	sized := func(s string) string { return string(byte(len(s))) + s }
+	types, exports := "\x04", "\x05"+sized("memory")+"\x02\x00"
+	for i, export := range []string{"start", "message", "timer", "request"} {
+		types += "\x60" + sized(strings.Repeat("\x7f", []int{4, 5, 1, 3}[i])) + "\x00"
+		exports += sized("parley_"+export) + "\x00" + string(byte(i))
+	}
+	return []byte("\x00asm\x01\x00\x00\x00\x00" + sized(sized(name)) + "\x01" + sized(types) + "\x03" + sized("\x04\x00\x01\x02\x03") +
+		"\x05" + sized("\x01\x00\x01") + "\x07" + sized(exports) + "\x0a" + sized("\x04"+strings.Repeat("\x02\x00\x0b", 4)))
+}
+
+func pluginSetup(file uint64) scenario.Setup {
+	s := scenario.Defaults()
+	s.Engine, s.File = scenario.PluginEngine, file
+	return s
+}
+
+func TestTheLastTwoFilesThatWereFoundStayCompiled(t *testing.T) {
+	before := catalog.FindFile
+	defer func() { catalog.FindFile = before }()
+	var r countingRuntime
+	use := func(name string) {
+		file := emptyEngine(name)
+		catalog.FindFile = func(uint64) (plugin.Runtime, []byte) { return &r, file }
+		if c, err := catalog.Config(pluginSetup(consensus.FileDigest(file))); err != nil || c.Algorithm.New == nil {
+			t.Fatalf("%s makes no engines: %v", name, err)
+		}
+	}
+	use("x") // These two push out the files of other tests.
+	use("y")
+	r.compiled = 0
+	for i, name := range strings.Fields("a a b a c b a c b") {
+		if use(name); r.compiled != []int{1, 1, 2, 2, 3, 3, 4, 4, 5}[i] {
+			t.Fatalf("after use %d, of %s, %d files were compiled", i, name, r.compiled)
+		}
+	}
+}
+
+func TestAFileIsLoadedOnce(t *testing.T) {
+	first, err := catalog.LoadModule(new(countingRuntime), emptyEngine("once"))
+	if again, _ := catalog.LoadModule(new(countingRuntime), emptyEngine("once")); err != nil || again != first {
+		t.Errorf("the second load gives another module; %v", err)
+	}
+}
+
+func TestRunsWithoutTheirFile(t *testing.T) {
+	_, err := catalog.Config(pluginSetup(12345))
+	if missing, ok := errors.AsType[*catalog.MissingFileError](err); !ok || missing.Digest != 12345 {
+		t.Errorf("an unknown file: %v", err)
+	}
+	for _, setup := range []scenario.Setup{pluginSetup(12345), scenario.Defaults()} {
+		if c, err := catalog.ConfigWithoutFile(setup); err != nil || c.Algorithm.Protocol.Name != setup.Engine {
+			t.Errorf("%s without a file: %v", setup.Engine, err)
+		}
+	}
+}
+
+func TestAllThatAnOwnEngineCanUseIsDescribed(t *testing.T) {
+	p := catalog.PluginAlgorithm().Protocol
+	if len(p.Timers) != consensus.TimersMax || len(p.Messages) != plugin.KindsMax {
+		t.Fatalf("%d timers and %d kinds of messages", len(p.Timers), len(p.Messages))
+	}
+	paxos, _ := catalog.Algorithm("multipaxos")
+	for i, m := range p.Messages {
+		if m.Kind != consensus.KindEngine+consensus.MessageKind(i) {
+			t.Errorf("%s is at place %d, and has the kind %d", m.Name, i, m.Kind)
+		}
+	}
+	replyName := func(p *consensus.Protocol, m consensus.MessageInfo) string {
+		if m.ReplyKind == 0 {
+			return ""
+		}
+		return p.Messages[m.ReplyKind-consensus.KindEngine].Name
+	}
+	for i, want := range paxos.Protocol.Messages {
+		if m := p.Messages[catalog.FirstPaxosKind-1+i]; m.Name != want.Name || replyName(p, m) != replyName(paxos.Protocol, want) {
+			t.Errorf("%s with the reply %q stands for %s", m.Name, replyName(p, m), want.Name)
+		}
+	}
+	for id, want := range map[string]bool{check.ElectionSafety: true, check.StateMachineSafety: true, check.NoTrap: true, check.QuorumInForce: false} {
+		if got := slices.ContainsFunc(p.Invariants, func(i consensus.Invariant) bool { return i.ID == id }); got != want {
+			t.Errorf("%s is checked: %t", id, got)
+		}
+	}
+}

@@ -1,0 +1,183 @@
+// Package fuzz looks for runs in which a guarantee is broken, and makes them short.
+//
+// A [Fuzzer] tries one run after the other, each with another mix of faults. A [Shrinker] shortens
+// the run that it finds, as long as the same guarantee breaks. Both do a little at a time, so they can run beside other
+// work. Both are deterministic for a given seed.
+//
+// The guarantees are the invariants of the algorithm. A schedule ([modelcheck.Schedule]) is an order of events without
+// times, and the walker ([modelcheck.Walker]) tries random schedules.
+//
+//	fuzz.go      the fuzzer
+//	draw.go      which runs are tried
+//	byzantine.go nodes that lie in them
+//	fault.go     the kinds of faults in them
+//	operator.go  operators, new nodes and options in them
+//	run.go       one run, until a guarantee breaks
+//	shrink.go    how a run becomes short
+//	campaign.go  search and shrink together
+//	stall.go     runs in which the cluster makes no progress
+package fuzz
+
+import (
+	"errors"
+	"maps"
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/check/linearizability"
+	"parley/consensus/lab/modelcheck"
+	"parley/consensus/sim/scenario"
+)
+
+// Fuzzer looks for a run that breaks a guarantee.
+type Fuzzer struct {
+	// RunCount and EventCount are the totals of all runs so far.
+	RunCount, EventCount int
+
+	setup                 scenario.Setup
+	protocol              *consensus.Protocol
+	rand                  consensus.Rand
+	faults                []fault
+	operationKinds        []uint8 // what an operator may ask for
+	byzantineNodes        ByzantineNodes
+	forbidsByzantineNodes bool // see ForbidByzantineNodes
+	// novelRuns has the runs in which two rules followed each other for the first time. A quarter of the new runs are
+	// mutations of them.
+	novelRuns    []keptRun
+	seenPairs    map[rulePair]struct{}       // runResult.guidingPairs of all runs
+	coveredPairs map[rulePair]consensus.Time // runResult.firedPairs of all runs
+	// nearMisses are runs in which a rule that is off would have made a difference.
+	nearMisses  []keptRun
+	walker      *modelcheck.Walker
+	usesWalker  bool // the walker may try runs; it simulates neither time nor Byzantine nodes
+	seeksStalls bool // see NewStallCampaign
+	// needsClients is true if a rule is off, and only the responses to clients can show the effect.
+	needsClients bool
+}
+
+// keptRun is a run that is kept for later mutation, with the times of its new rule pairs or near misses. A fault at such
+// a time often leads to new behaviour.
+type keptRun struct {
+	scenario.Script
+	notableTimes []consensus.Time
+}
+
+// keptRunsMax bounds novelRuns and nearMisses.
+const keptRunsMax = 256
+
+// New returns a Fuzzer for runs with the algorithm, machine, options and switched-off rules of a setup. It returns an
+// error if the setup is invalid, or if such a fuzzer cannot find anything.
+func New(setup scenario.Setup, seed uint64) (*Fuzzer, error) {
+	s, err := newFuzzer(setup, seed)
+	if err != nil {
+		return nil, err
+	}
+	s.usesWalker = s.protocol.IsModelCheckable() && !s.setup.NeedsAccurateClocks(s.protocol)
+	canViolateInvariant := len(setup.RulesOff) == 0
+	canStall := false
+	for _, id := range setup.RulesOff {
+		if i, ok := s.protocol.Rule(id); ok {
+			r := &s.protocol.Rules[i-1]
+			canViolateInvariant = canViolateInvariant || r.Protects != ""
+			canStall = canStall || r.NeededForLiveness
+			s.needsClients = s.needsClients || linearizability.IsInvariant(r.Protects)
+		}
+	}
+	switch {
+	case canViolateInvariant:
+		return s, nil
+	case canStall:
+		return nil, errors.New("no promise needs what is switched off, but progress does: look for runs that get stuck instead")
+	}
+	return nil, errors.New("no promise needs what is switched off: the cluster becomes slower without it, not wrong")
+}
+
+func newFuzzer(setup scenario.Setup, seed uint64) (*Fuzzer, error) {
+	if err := setup.Validate(); err != nil {
+		return nil, err
+	}
+	if setup.Nodes == 1 {
+		return nil, errors.New("one node alone cannot disagree with anybody: use at least two")
+	}
+	a, err := catalog.Algorithm(setup.Engine)
+	if err != nil {
+		return nil, err
+	}
+	s := &Fuzzer{
+		setup: modelcheck.WithNeededOptions(setup, a.Protocol), protocol: a.Protocol, rand: consensus.Rand(seed),
+		faults: commonFaults[:], operationKinds: modelcheck.OperationKinds(&setup, a.Protocol),
+		seenPairs: map[rulePair]struct{}{}, coveredPairs: map[rulePair]consensus.Time{}, walker: modelcheck.NewWalker(seed),
+	}
+	if len(s.operationKinds) > 0 {
+		s.faults = append(s.faults, addOperatorRequests)
+	}
+	if len(s.operationKinds) > 0 && len(setup.RulesOff) == 0 {
+		s.faults = append(s.faults, switchMechanism)
+	}
+	return s, nil
+}
+
+// CoveredPairs returns how many different pairs of rules have fired one after the other on a node, in all runs so far.
+func (s *Fuzzer) CoveredPairs() int { return len(s.coveredPairs) }
+
+// Next tries another run. If a guarantee breaks in it, it returns the run, its order of events, or both.
+func (s *Fuzzer) Next() (*Finding, *modelcheck.Schedule, error) {
+	if s.usesWalker && !s.needsClients && !s.oneIn(4) { // a way has no clients that wait for responses
+		schedule, err := s.tryWalk()
+		return nil, schedule, err
+	}
+	script := s.drawScript()
+	result, err := runScript(script, s.seeksStalls)
+	if err != nil {
+		return nil, nil, err
+	}
+	s.RunCount++
+	s.EventCount += result.eventCount
+	maps.Copy(s.coveredPairs, result.firedPairs.firstTimes)
+	s.keepForMutation(script, &result)
+	if result.finding == nil || !s.usesWalker {
+		return result.finding, nil, nil
+	}
+	schedule, err := modelcheck.Follow(result.finding.Script)
+	return result.finding, schedule, err
+}
+
+// keepForMutation keeps a run that has a new pair of rules or a near miss, and marks its pairs as seen.
+func (s *Fuzzer) keepForMutation(script scenario.Script, result *runResult) {
+	novel := keptRun{Script: script}
+	for pair, at := range result.guidingPairs.firstTimes { // any order: the times are sorted below
+		if _, ok := s.seenPairs[pair]; !ok {
+			s.seenPairs[pair] = struct{}{}
+			novel.notableTimes = append(novel.notableTimes, at)
+		}
+	}
+	slices.Sort(novel.notableTimes)
+	if novel.notableTimes != nil {
+		s.keepRun(&s.novelRuns, novel)
+	}
+	if result.nearMissTimes != nil {
+		s.keepRun(&s.nearMisses, keptRun{script, result.nearMissTimes})
+	}
+}
+
+// tryWalk tries random orders of events, without time. That finds orders which a run with random times rarely has.
+func (s *Fuzzer) tryWalk() (*modelcheck.Schedule, error) {
+	setup := s.setup
+	setup.Nodes = min(setup.Nodes, 3+int(s.rand.Below(3)))
+	s.drawOptions(&setup)
+	movesBefore := s.walker.MoveCount
+	schedule, err := s.walker.Next(setup)
+	s.RunCount++
+	s.EventCount += s.walker.MoveCount - movesBefore
+	return schedule, err
+}
+
+// keepRun adds a run to a list. If the list has keptRunsMax runs, the new one replaces a random one.
+func (s *Fuzzer) keepRun(list *[]keptRun, run keptRun) {
+	if len(*list) < keptRunsMax {
+		*list = append(*list, run)
+	} else {
+		(*list)[s.rand.Below(keptRunsMax)] = run
+	}
+}

@@ -1,0 +1,139 @@
+package fuzz
+
+import (
+	"math"
+	"os"
+	"testing"
+
+	"parley/consensus/sim/scenario"
+)
+
+// actionsMax is how many actions a run may have that shows what a rule is for.
+const actionsMax = 20
+
+// TestEachRuleIsNeeded finds a short run for each rule that protects a guarantee, in which the guarantee
+// breaks without the rule. With the rule, the same run breaks nothing. If only clients notice, each machine
+// shows what breaks: a queue delivers twice, a lock has two holders.
+func TestEachRuleIsNeeded(t *testing.T) {
+	runs, soak := 1000, os.Getenv("PARLEY_SOAK") != ""
+	if soak {
+		runs = 100_000
+	}
+	for name, setup := range wanted() {
+		if testing.Short() && (setup.Engine != "raft" || setup.Machine != "kv") {
+			continue // TestKnown plays the runs that were found for them.
+		}
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			h, err := NewCampaign(setup, 1)
+			if err != nil {
+				t.Fatal(err)
+			}
+			// A run that is short enough will do. Primary-backup breaks guarantees with all its rules, too:
+			// only its shortest run breaks none with the rule.
+			shortest := setup.Engine == "copying"
+			for h.RunCount < runs && (h.Best == nil || shortest && h.IsShortening() || len(h.Best.Script.Actions) > actionsMax) {
+				if err := h.Next(); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if h.Best == nil {
+				t.Fatalf("nothing was found in %d runs with %d events", h.RunCount, h.EventCount)
+			}
+			t.Logf("%d runs, %d to shorten: %s with %d actions after %d events", h.RunCount, h.ShrinkAttempts, h.Best.Failure, len(h.Best.Script.Actions), h.Best.EventCount)
+			if n := len(h.Best.Script.Actions); n > actionsMax {
+				t.Errorf("the shortest run has %d actions", n)
+			}
+			with := h.Best.Script
+			with.Setup.RulesOff = nil
+			if held, err := runScript(with, false); err != nil || held.finding != nil {
+				t.Errorf("with the rule: %+v, %v", held.finding, err)
+			}
+		})
+	}
+}
+
+// TestRulesSuffice finds nothing while all rules are on.
+func TestRulesSuffice(t *testing.T) {
+	runs := 100
+	if testing.Short() {
+		runs = 40
+	}
+	if os.Getenv("PARLEY_SOAK") != "" {
+		runs = 100_000
+	}
+	for _, name := range []string{"raft", "multipaxos", "synod", "tendermint"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			setup := scenario.Defaults()
+			setup.Engine = name
+			h, err := NewCampaign(setup, 1)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for h.RunCount < runs && !h.Done {
+				if err := h.Next(); err != nil {
+					t.Fatal(err)
+				}
+			}
+			if h.Best != nil {
+				t.Errorf("%s broke:\n%s", h.Best.Failure, h.Best.Script.String())
+			}
+			if h.CoveredPairs() < 100 {
+				t.Errorf("only %d pairs of rules followed each other", h.CoveredPairs())
+			}
+			t.Logf("%d runs with %d events, %d pairs of rules", h.RunCount, h.EventCount, h.CoveredPairs())
+		})
+	}
+}
+
+// A fuzzer that cannot find anything says so at once.
+func TestHopelessSetups(t *testing.T) {
+	for script, why := range map[string]string{
+		"nodes 1":                "one node alone cannot disagree with anybody: use at least two",
+		"nodes 2":                "",
+		"off raft.noop-at-start": "no promise needs what is switched off: the cluster becomes slower without it, not wrong",
+		"off raft.randomized-timeout\noff raft.noop-at-start": "no promise needs what is switched off, but progress does: look for runs that get stuck instead",
+		"off raft.vote-once\noff raft.randomized-timeout":     "",
+		"off raft.noop-at-start\noff raft.vote-once":          "",
+	} {
+		if _, err := NewCampaign(parse(t, script+"\n").Setup, 1); (err == nil) != (why == "") || err != nil && err.Error() != why {
+			t.Errorf("%q: %v", script, err)
+		}
+	}
+}
+
+// A campaign ends with a run that shows what it tells. Its best run never grows, and the same seed gives the same run.
+func TestACampaignEndsWithItsShortestRun(t *testing.T) {
+	campaign := func(rule string) *Campaign {
+		h, err := NewCampaign(parse(t, "nodes 3\noff "+rule+"\n").Setup, 1)
+		for size := math.MaxInt; err == nil && !h.Done && h.RunCount < 1000; {
+			runs, tries, events, shortening := h.RunCount, h.ShrinkAttempts, h.EventCount, h.IsShortening()
+			err = h.Next()
+			if h.RunCount+h.ShrinkAttempts != runs+tries+1 || (h.ShrinkAttempts > tries) != shortening || h.EventCount < events || h.Best != nil && h.Best.Size() > size {
+				t.Fatalf("after %d runs, %d tries and %d events: %d, %d and %d; the best is %+v", runs, tries, events, h.RunCount, h.ShrinkAttempts, h.EventCount, h.Best)
+			}
+			if h.Best != nil {
+				size = h.Best.Size()
+			}
+		}
+		if err != nil || !h.Done || h.IsShortening() {
+			t.Fatalf("%s: the hunt has not ended: %v", rule, err)
+		}
+		return h
+	}
+	for _, rule := range []string{"raft.majority-wins", "raft.vote-once"} {
+		h := campaign(rule)
+		wantFoundAt(t, h.Best)
+		if h.Best.Failure != "raft.election-safety" || len(h.Best.Script.Actions) > 3 || h.findingCount != 1 {
+			t.Errorf("%s: after %d finds, %s breaks in\n%s", rule, h.findingCount, h.Best.Failure, h.Best.Script.String())
+		}
+		again := campaign(rule)
+		if err := again.Next(); err != nil || again.Best.Script.String() != h.Best.Script.String() || again.EventCount != h.EventCount {
+			t.Errorf("%s: the same seed gives another hunt, or it goes on after its end: %v", rule, err)
+		}
+	}
+}
+
+// IsShortening reports whether a run was found and is being shortened.
+func (h *Campaign) IsShortening() bool { return h.eventOrder != nil || h.shrinker != nil }

@@ -1,0 +1,208 @@
+package scenario
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strconv"
+
+	"parley/consensus"
+	"parley/internal/phrase"
+)
+
+// Unit is the unit of a parameter. It decides how the value is written.
+type Unit uint8
+
+// Units of parameters.
+const (
+	UnitDuration  Unit = iota + 1 // nanoseconds, written "10ms"
+	UnitShare                     // parts per million, written "0.5%"
+	UnitRate                      // thousandths per second, written "2.5/s"
+	UnitChoice                    // one of a few words; see ChoiceWords
+	UnitBandwidth                 // kilobits per second, written "2.5Mbit/s"
+)
+
+// thousandths is the scale of UnitRate and UnitBandwidth: a stored 2500 is written as 2.5.
+const thousandths = 1000
+
+// Scope is the smallest part of a run that can have its own value of a parameter.
+type Scope uint8
+
+// Scopes of parameters.
+const (
+	PerRun  Scope = iota
+	PerNode       // a parameter of disks, processors and bandwidth
+	PerLink       // a parameter of links; a value for a node applies to all links between it and other nodes
+)
+
+// ParameterInfo describes a parameter.
+type ParameterInfo struct {
+	Parameter         Parameter
+	Name              string // its name in scripts
+	Unit              Unit
+	Min, Max, Default int64
+	Scope             Scope
+	Description       string
+}
+
+// ParameterTable describes each parameter, at the index of the parameter. Index 0 is unused. Callers must not modify
+// the table.
+var ParameterTable = [parametersEnd]ParameterInfo{
+	Latency: {Latency, "latency", UnitDuration, 0, int64(LatencyMax), int64(10 * consensus.Millisecond), PerLink,
+		"The shortest time that a message needs, one way."},
+	Jitter: {Jitter, "jitter", UnitDuration, 0, int64(LatencyMax), int64(10 * consensus.Millisecond), PerLink,
+		"The largest random delay that is added to the latency."},
+	LossRate: {LossRate, "loss", UnitShare, 0, Million, 0, PerLink,
+		"The share of messages that the network loses."},
+	Copies: {Copies, "copies", UnitShare, 0, Million, 0, PerLink,
+		"The share of messages that arrive twice."},
+	Reorder: {Reorder, "reorder", UnitShare, 0, Million, 0, PerLink,
+		"The share of messages that later messages may overtake. All others arrive in order."},
+	DiskTime: {DiskTime, "disk", UnitDuration, 0, int64(LatencyMax), int64(200 * consensus.Microsecond), PerNode,
+		"How long the disk needs for a write."},
+	TornTail: {TornTail, "torn", UnitShare, 0, Million, 0, PerNode,
+		"How often a crash during a write leaves a part of that write on the disk."},
+	Patience: {Patience, "patience", UnitDuration, int64(PatienceMin), int64(PatienceMax),
+		int64(500 * consensus.Millisecond), PerRun,
+		"How long a client waits for an answer before it tries again."},
+	Pace: {Pace, "pace", UnitRate, 0, PaceMax, 0, PerRun,
+		"How many commands per second the built-in load sends."},
+	Service: {Service, "service", UnitChoice, ServiceNone, ServiceFenced, ServiceNone, PerRun,
+		"What clients write to while they hold a lock or lease. An open service takes every write. A fenced one refuses an old fencing token."},
+	Processor: {Processor, "cpu", UnitDuration, 0, int64(consensus.Second), 0, PerNode,
+		"How long a node needs for each message that it receives or sends."},
+	Bandwidth: {Bandwidth, "bandwidth", UnitBandwidth, 0, BandwidthMax, 0, PerNode,
+		"How fast a node can send, to all receivers together. 0 means no limit."},
+}
+
+// ChoiceWords are the values of a parameter with UnitChoice, indexed by the stored number.
+var ChoiceWords = [...]string{ServiceNone: "none", ServiceOpen: "open", ServiceFenced: "fenced"}
+
+// Info returns the description of the parameter, nil when there is no such parameter.
+func (d Parameter) Info() *ParameterInfo {
+	if d == 0 || d >= parametersEnd {
+		return nil
+	}
+	return &ParameterTable[d]
+}
+
+// String returns the parameter's name in scripts.
+func (d Parameter) String() string {
+	if info := d.Info(); info != nil {
+		return info.Name
+	}
+	return "dial " + strconv.Itoa(int(d))
+}
+
+// ParameterNamed returns the parameter with that name in scripts, and whether there is one.
+func ParameterNamed(name string) (Parameter, bool) {
+	for d := Latency; d < parametersEnd; d++ {
+		if ParameterTable[d].Name == name {
+			return d, true
+		}
+	}
+	return 0, false
+}
+
+// FormatParameter returns a parameter's value as it is written in a script: "10ms", "0.5%", "2.5/s".
+func FormatParameter(d Parameter, v int64) string {
+	if info := d.Info(); info != nil {
+		switch info.Unit {
+		case UnitShare:
+			return consensus.FormatDecimal(v, Million/100) + "%"
+		case UnitRate:
+			return consensus.FormatDecimal(v, thousandths) + "/s"
+		case UnitBandwidth:
+			return consensus.FormatDecimal(v, thousandths) + "Mbit/s"
+		case UnitChoice:
+			if v >= 0 && v < int64(len(ChoiceWords)) {
+				return ChoiceWords[v]
+			}
+			return strconv.FormatInt(v, 10)
+		}
+	}
+	return FormatSpan(consensus.Duration(v))
+}
+
+// defaultUnitSuffixes are appended to a number that the user enters in a form without a unit.
+var defaultUnitSuffixes = [...]string{UnitDuration: "ms", UnitShare: "%", UnitRate: "/s", UnitChoice: "", UnitBandwidth: "Mbit/s"}
+
+// ParseParameter reads a parameter's value from a form. A number without a unit means milliseconds, percent,
+// commands per second, or Mbit/s. The error is a sentence for the person who wrote the value.
+func ParseParameter(d Parameter, text string) (int64, error) {
+	info := d.Info()
+	if info == nil {
+		return 0, errors.New("this dial does not exist")
+	}
+	if text = trimBlanks(text); isDecimal(text) {
+		text += defaultUnitSuffixes[info.Unit]
+	}
+	return info.parse(text)
+}
+
+// parse reads a value of the parameter, with its unit.
+func (info *ParameterInfo) parse(text string) (v int64, err error) {
+	switch info.Unit {
+	case UnitDuration:
+		v, err = parseNanoseconds(text)
+	case UnitShare:
+		v, err = parseScaled(text, "%", Million/100, "{1} is not a percentage; write it as 0.5%")
+	case UnitRate:
+		v, err = parseScaled(text, "/s", thousandths, "{1} is not a rate; write it as 20/s")
+	case UnitBandwidth:
+		v, err = parseScaled(text, "Mbit/s", thousandths, "{1} is not a bandwidth; write it as 100Mbit/s")
+	case UnitChoice:
+		if v = int64(slices.Index(ChoiceWords[:], text)); v < 0 {
+			err = phrase.Errorf("{1} can be none, open or fenced, not {2}", info.Name, quote(text))
+		}
+	}
+	return v, cmp.Or(err, info.checkRange(v))
+}
+
+func (info *ParameterInfo) checkRange(v int64) error {
+	if v >= info.Min && v <= info.Max {
+		return nil
+	}
+	return phrase.Errorf("{1} can be {2} to {3}, not {4}",
+		info.Name, FormatParameter(info.Parameter, info.Min), FormatParameter(info.Parameter, info.Max), FormatParameter(info.Parameter, v))
+}
+
+// FormatOption returns an option's value as a form shows it: a time for the unit "ms", on or
+// off for the unit "on", and otherwise a plain number.
+func FormatOption(o *consensus.OptionInfo, v int64) string {
+	switch {
+	case o.Unit == "ms":
+		return FormatSpan(consensus.Duration(v))
+	case o.Unit == "on" && v == 0:
+		return "off"
+	case o.Unit == "on" && v == 1:
+		return "on"
+	}
+	return strconv.FormatInt(v, 10)
+}
+
+// ParseOption reads an option's value from a form: a time for the unit "ms" (a plain number
+// means milliseconds), on, off, 1 or 0 for the unit "on", and otherwise a plain number. The
+// error is a sentence for the person who wrote the value.
+func ParseOption(o *consensus.OptionInfo, text string) (int64, error) {
+	parse := parseOptionValue
+	if text = trimBlanks(text); o.Unit == "ms" {
+		parse = parseNanoseconds
+		if isDecimal(text) {
+			text += "ms"
+		}
+	}
+	v, err := parse(text)
+	return v, cmp.Or(err, checkOptionRange(o, v))
+}
+
+func checkOptionRange(o *consensus.OptionInfo, v int64) error {
+	if v >= o.Min && v <= o.Max {
+		return nil
+	}
+	if o.Unit == "on" {
+		return phrase.Errorf("{1} can be on or off, not {2}", o.Name, strconv.FormatInt(v, 10))
+	}
+	return phrase.Errorf("{1} can be {2} to {3}, not {4}",
+		o.Name, FormatOption(o, o.Min), FormatOption(o, o.Max), FormatOption(o, v))
+}

@@ -1,0 +1,251 @@
+package components
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/web/app/page"
+	"parley/web/app/player"
+	"parley/web/render/view"
+	"parley/web/texts"
+)
+
+// Parameters is the drawer with the settings of the run.
+type Parameters struct {
+	*page.Page
+	Groups []ParameterGroup
+}
+
+// ParameterGroup is a group of parameters.
+type ParameterGroup struct {
+	Title, Description string
+	StartsClosed       bool
+	HasLinkedOption    bool // the run's link names an option of this group, so the group is open
+	Presets            []Button
+	Parameters         []Parameter
+}
+
+// Parameter is one setting. It is a switch, a list of choices, or a field for the exact value with a slider if
+// LastStop is not 0.
+type Parameter struct {
+	ID, Label, Description, Text, Problem string
+	Tradeoff, Source                      string
+	Question                              QuestionLink
+	IsSwitch, IsOn                        bool
+	Choices                               []Choice
+	SliderStop, LastStop                  int               // the position of the slider, and its highest position
+	OnEdit, OnCommit                      func(text string) // handle typing in the field, and its final value
+	OnSlide, OnSlideEnd                   func(stop string) // handle a move of the slider, and its release
+}
+
+func newParameters(p *page.Page) Parameters {
+	s := p.Side()
+	c := Parameters{Page: p}
+	for _, g := range [...]struct {
+		title      string
+		parameters []scenario.Parameter
+	}{
+		{"dials.network", []scenario.Parameter{
+			scenario.Latency, scenario.Jitter, scenario.LossRate, scenario.Copies, scenario.Reorder, scenario.Bandwidth,
+		}},
+		{"dials.disk", []scenario.Parameter{scenario.DiskTime, scenario.TornTail}},
+		{"dials.processors", []scenario.Parameter{scenario.Processor}},
+		{"dials.clients", []scenario.Parameter{scenario.Patience, scenario.Pace, scenario.Service}},
+	} {
+		group := ParameterGroup{Title: texts.Get(g.title)}
+		for _, d := range g.parameters {
+			if d != scenario.Service || s.Run.Machine.Service.Name != "" {
+				group.Parameters = append(group.Parameters, newParameter(p, d))
+			}
+		}
+		c.Groups = append(c.Groups, group)
+	}
+	if len(s.Run.Protocol.Options) > 0 {
+		c.Groups = append(c.Groups, optionGroups(p)...)
+	}
+	return c
+}
+
+// SetSwitch turns a switch on or off.
+func (d Parameter) SetSwitch(on bool) {
+	if on {
+		d.OnCommit("on")
+	} else {
+		d.OnCommit("off")
+	}
+}
+
+// optionGroups returns the presets and the options of the algorithm. The first group has the presets, and the options
+// that name no group.
+func optionGroups(p *page.Page) []ParameterGroup {
+	protocol := p.Side().Run.Protocol
+	buttons, activePreset := presetButtons(p)
+	groups := []ParameterGroup{{Title: texts.Get("dials.timing", "algorithm", player.AlgorithmTitle(protocol.Name)), Presets: buttons}}
+	if activePreset != nil {
+		groups[0].Description = texts.Say(activePreset.Description)
+	}
+	for i, o := range protocol.Options {
+		title := cmp.Or(texts.Say(o.Group), groups[0].Title)
+		groupIndex := slices.IndexFunc(groups, func(g ParameterGroup) bool { return g.Title == title })
+		if groupIndex < 0 {
+			groupIndex = len(groups)
+			groups = append(groups, ParameterGroup{Title: title, StartsClosed: true})
+		}
+		parameter := newOption(p, i)
+		if activePreset != nil {
+			citePreset(&parameter, activePreset, o.Name)
+		}
+		group := &groups[groupIndex]
+		group.Parameters = append(group.Parameters, parameter)
+		group.HasLinkedOption = group.HasLinkedOption || o.Name == p.NamedByLink
+	}
+	return groups
+}
+
+// presetButtons returns a button for each preset of the algorithm. active is the preset whose values the run has, or nil.
+func presetButtons(p *page.Page) (buttons []Button, active *consensus.Preset) {
+	s := p.Side()
+	for _, preset := range s.Run.Protocol.Presets {
+		values := s.Run.Protocol.Defaults()
+		for _, v := range preset.Values {
+			values[s.Run.OptionIndex(v.Option)] = v.Value
+		}
+		isActive := slices.Equal(values, s.Run.Options(s.State()))
+		if isActive {
+			active = &preset
+		}
+		buttons = append(buttons, Button{
+			Name: preset.Name, Label: texts.Say(preset.Title), Description: texts.Say(preset.Description),
+			Pressed: isActive, Do: func() { p.SetOptions(values) },
+		})
+	}
+	return buttons, active
+}
+
+// citePreset names the preset as the source of the option's value, if the preset sets that option.
+func citePreset(d *Parameter, preset *consensus.Preset, option string) {
+	for _, v := range preset.Values {
+		if v.Option == option {
+			d.Source = texts.Get("list.value", "name", texts.Say(preset.Title), "value", texts.Say(v.Source))
+		}
+	}
+}
+
+// newParameter returns the setting for a parameter of the World.
+func newParameter(p *page.Page, d scenario.Parameter) Parameter {
+	s := p.Side()
+	field := p.Forms.Parameters[d]
+	label, description := view.ParameterLabel(texts.Page(), d)
+	value := s.Parameter(d)
+	parameter := Parameter{ID: "dial-" + d.String(), Label: label, Description: description, Text: field.Text, Problem: field.Problem}
+	if !field.Dirty {
+		parameter.Text = formatForDisplay(scenario.FormatParameter(d, value))
+	} else if typed, err := view.ParseParameter(texts.Page(), d, field.Text); err == nil {
+		value = typed
+	}
+	stops := parameterStops(d)
+	parameter.SliderStop, parameter.LastStop = stopBelow(stops, value), len(stops)-1
+	parameter.OnEdit = p.Forms.Parameters[d].Edit
+	parameter.OnCommit = func(text string) { p.ChangeParameter(d, text) }
+	// While the slider moves, the field shows its value. The value is set when the visitor releases the slider.
+	parameter.OnSlide = func(stop string) {
+		parameter.OnEdit(formatForDisplay(scenario.FormatParameter(d, stops[parseIndex(stops, stop)])))
+	}
+	parameter.OnSlideEnd = func(stop string) { parameter.OnCommit(scenario.FormatParameter(d, stops[parseIndex(stops, stop)])) }
+	return parameter
+}
+
+// newOption returns the setting for option i of the algorithm.
+func newOption(p *page.Page, i int) Parameter {
+	s := p.Side()
+	field := p.Forms.Options[i]
+	info := &s.Run.Protocol.Options[i]
+	label, description := s.Run.OptionLabel(i)
+	parameter := Parameter{ID: "option-" + info.Name, Label: label, Description: description, Text: field.Text, Problem: field.Problem}
+	parameter.Tradeoff, parameter.Source = texts.Say(info.Tradeoff), texts.Say(info.Source)
+	parameter.Question = questionLink(p, info.Name)
+	parameter.IsSwitch, parameter.IsOn = info.Unit == "on", s.Option(i) != 0
+	if info.Unit == "node" {
+		parameter.Choices = nodeOptionChoices(s, i)
+	}
+	if !field.Dirty {
+		parameter.Text = formatForDisplay(scenario.FormatOption(info, s.Option(i)))
+		if parameter.Problem == "" {
+			parameter.Problem = s.Run.QuorumIssue(s.State(), i)
+		}
+	}
+	parameter.OnEdit = p.Forms.Options[i].Edit
+	parameter.OnCommit = func(text string) { p.SetOption(i, text) }
+	parameter.OnSlide, parameter.OnSlideEnd = parameter.OnEdit, parameter.OnCommit
+	return parameter
+}
+
+// nodeOptionChoices returns the choices for option i, whose value is a node, or 0 for none.
+func nodeOptionChoices(s *player.Side, i int) (list []Choice) {
+	current := s.Option(i)
+	for v := range max(current, int64(len(s.State().Nodes))) + 1 {
+		list = append(list, Choice{strconv.FormatInt(v, 10), s.Run.FormatOption(i, v), v == current})
+	}
+	return list
+}
+
+// formatForDisplay takes a value in the syntax of scripts. It puts a narrow space before the unit, and writes µ for micro.
+func formatForDisplay(value string) string {
+	for i := range len(value) {
+		if c := value[i]; c != '-' && c != '.' && (c < '0' || c > '9') {
+			if i == 0 {
+				return value
+			}
+			unit := value[i:]
+			if unit == "us" {
+				unit = "µs"
+			}
+			return value[:i] + "\u202f" + unit
+		}
+	}
+	return value
+}
+
+// parameterStops returns the values at which the slider of a parameter stops.
+func parameterStops(d scenario.Parameter) []int64 {
+	const ms, million = int64(consensus.Millisecond), int64(scenario.Million)
+	switch d {
+	case scenario.Patience:
+		return []int64{20 * ms, 50 * ms, 100 * ms, 200 * ms, 500 * ms, 1000 * ms, 2000 * ms, 5000 * ms, 10000 * ms}
+	case scenario.Pace:
+		return []int64{0, 1000, 2000, 5000, 10_000, 20_000, 50_000, 100_000, 200_000, 500_000, 1_000_000}
+	case scenario.Service:
+		return []int64{scenario.ServiceNone, scenario.ServiceOpen, scenario.ServiceFenced}
+	case scenario.Processor:
+		return []int64{0, ms / 100, ms / 10, ms / 2, ms, 2 * ms, 5 * ms, 10 * ms}
+	case scenario.Bandwidth:
+		return []int64{0, 10, 100, 1000, 10_000, 100_000, 1_000_000}
+	case scenario.DiskTime:
+		return []int64{
+			0, ms / 10, ms / 5, ms / 2, ms, 2 * ms, 5 * ms, 10 * ms, 20 * ms, 50 * ms,
+			100 * ms, 500 * ms, 3000 * ms, 10_000 * ms,
+		}
+	case scenario.Latency, scenario.Jitter:
+		return []int64{0, ms, 2 * ms, 5 * ms, 10 * ms, 20 * ms, 50 * ms, 100 * ms, 200 * ms, 500 * ms, 1000 * ms}
+	}
+	// The other parameters are probabilities, in parts per million.
+	return []int64{
+		0, million / 100, million / 50, million / 20, million / 10, million / 5,
+		million * 3 / 10, million / 2, million * 3 / 4, million,
+	}
+}
+
+// stopBelow returns the index of the last stop that is not greater than a value.
+func stopBelow(stops []int64, value int64) int {
+	firstAbove, _ := slices.BinarySearch(stops, value+1)
+	return max(0, firstAbove-1)
+}
+
+// parseIndex converts the value of a slider or a list to a valid index into items.
+func parseIndex[T any](items []T, text string) int {
+	i, _ := strconv.Atoi(text)
+	return max(0, min(i, len(items)-1))
+}

@@ -1,0 +1,102 @@
+package view
+
+import (
+	"sort"
+
+	"parley/consensus"
+	"parley/consensus/check/linearizability"
+	"parley/consensus/sim/trace"
+	"parley/internal/frame"
+)
+
+// responseCheck is the worker's verdict so far on whether the responses to clients are linearizable.
+type responseCheck struct {
+	CheckProgress
+	frame.ResponsesChecked
+}
+
+// CheckProgress records how much of the clients' history the worker has been sent.
+type CheckProgress struct {
+	scannedEvents int
+	filter        linearizability.Filter
+}
+
+// checkEventsMax bounds the events in one CheckResponses command, so that the worker is soon free for other commands.
+const checkEventsMax = 200
+
+// NextResponseCheck returns the command that sends the new events of clients to the worker, and the progress after that
+// command. ok is false if there are no new events.
+func (run *Run) NextResponseCheck() (command frame.CheckResponses, progress CheckProgress, ok bool) {
+	command = frame.CheckResponses{Machine: run.Machine.Name, FromStart: run.responseCheck.scannedEvents == 0}
+	progress = run.responseCheck.CheckProgress
+	for ; progress.scannedEvents < run.Len() && len(command.ClientEvents) < checkEventsMax; progress.scannedEvents++ {
+		i := progress.scannedEvents
+		if e, ok := progress.filter.Next(run.Event(i), uint32(i), run.Protocol, run.Text); ok {
+			command.ClientEvents = append(command.ClientEvents, e)
+		}
+	}
+	return command, progress, len(command.ClientEvents) > 0
+}
+
+// CheckResponses checks all responses in the trace, for programs that have no worker.
+func (run *Run) CheckResponses(machine consensus.MachineType) {
+	checker := linearizability.New(machine)
+	run.responseCheck = responseCheck{}
+	for command, progress, ok := run.NextResponseCheck(); ok; command, progress, ok = run.NextResponseCheck() {
+		checker.Add(command.ClientEvents...)
+		checker.CheckPending()
+		run.StoreVerdict(frame.ResponsesChecked(checker.Verdict), progress)
+	}
+}
+
+// AllResponsesChecked reports whether the worker has checked every response that is in the trace so far.
+func (run *Run) AllResponsesChecked() bool {
+	for i := run.responseCheck.scannedEvents; i < run.Len(); i++ {
+		if run.Event(i).Kind == trace.Response {
+			return false
+		}
+	}
+	return true
+}
+
+// StoreVerdict stores the worker's verdict on a command from NextResponseCheck, with the progress after that command.
+func (run *Run) StoreVerdict(verdict frame.ResponsesChecked, progress CheckProgress) {
+	run.responseCheck = responseCheck{progress, verdict}
+}
+
+// wrongResponses returns the responses before the cursor that are not linearizable.
+func (run *Run) wrongResponses(at Cursor) []linearizability.Anomaly {
+	all := run.responseCheck.Anomalies
+	return all[:sort.Search(len(all), func(i int) bool { return int(all[i].ResponseEvent) >= at.Events })]
+}
+
+// describeWrongResponse returns a sentence that explains why a response is not linearizable.
+func (run *Run) describeWrongResponse(anomaly linearizability.Anomaly) string {
+	response := run.Event(int(anomaly.ResponseEvent))
+	args := []string{
+		"client", run.Name(response.Node), "command", run.Command(response.Node, response.Seq()), "result", run.TranslateResponse(run.Text(response.TextID())),
+	}
+	if len(anomaly.Contradicted) == 0 {
+		return run.Lang.Get("seen.unexplained", args...)
+	}
+	other := run.Event(int(anomaly.Contradicted[0]))
+	args = append(args, "other", run.Name(other.Node), "othercommand", run.Command(other.Node, other.Seq()))
+	if anomaly.Lost {
+		return run.Lang.Count("seen.lost", len(anomaly.Contradicted), args...)
+	}
+	return run.Lang.Get("seen.outdated", args...)
+}
+
+// CountWrongResponses returns how many responses among the events in [from, to) are not linearizable, and how many of them
+// show that an acknowledged write is lost.
+func (run *Run) CountWrongResponses(from, to int) (wrong, lost int) {
+	for _, anomaly := range run.responseCheck.Anomalies {
+		if int(anomaly.ResponseEvent) >= from && int(anomaly.ResponseEvent) < to {
+			wrong++
+			if anomaly.Lost {
+				lost++
+			}
+		}
+	}
+	return wrong, lost
+}

@@ -1,0 +1,89 @@
+package view
+
+import (
+	"strings"
+
+	"parley/consensus"
+)
+
+// Violation is a broken guarantee: a violated invariant, or a response that is not linearizable.
+type Violation struct {
+	Event int
+	T     consensus.Time
+	Name  string // "Election Safety"
+	Text  string // what happened
+	Trap  Trap   // the crash of a plugin (one that a visitor supplies); empty for other violations
+
+	// Index and Nodes locate where two logs contradict each other. Index is 0 if the invariant is not about a position
+	// in the log.
+	Index consensus.Index
+	Nodes [2]consensus.NodeID
+}
+
+// Violations returns the violations up to the cursor, at most limit, the latest first. It leaves out violations that
+// only identify a lying node.
+func (run *Run) Violations(at Cursor, limit int) []Violation {
+	var all []Violation
+	events := run.index.eventsByMark[MarkViolation]
+	for k := len(events) - 1; k >= 0 && len(all) < limit; k-- {
+		i := int(events[k])
+		if i >= at.Events || run.blamesByzantineNode(run.Event(i)) {
+			continue
+		}
+		all = append(all, run.violationAt(i))
+	}
+	return all
+}
+
+// violationAt describes event i, which is a violation.
+func (run *Run) violationAt(i int) Violation {
+	e := run.Event(i)
+	name, _, text := run.describeViolation(e)
+	b := Violation{Event: i, T: e.T, Name: name, Text: text}
+	if trap, ok := run.LastTrap(i, e.Node); ok && trap.T == e.T {
+		b.Trap = trap
+	}
+	p := run.protocol()
+	isAboutLogIndex := e.Invariant() < len(p.Invariants) && strings.Contains(p.Invariants[e.Invariant()].Violation, p.IndexWord+" {a}")
+	if isAboutLogIndex {
+		b.Index = e.Index()
+		b.Nodes = [2]consensus.NodeID{e.Node, e.Peer}
+	}
+	return b
+}
+
+// AlarmingViolation returns the last violation up to the cursor, and whether it deserves an alarm. A violation is harmless
+// if the algorithm never guaranteed the invariant and no fault or request came before it. For example, two nodes may both
+// become the leader at the start.
+func (run *Run) AlarmingViolation(at Cursor) (b Violation, isAlarming bool) {
+	latest := run.Violations(at, 1)
+	if len(latest) == 0 {
+		return b, false
+	}
+	b = latest[0]
+	invariants, invariantIndex := run.protocol().Invariants, run.Event(b.Event).Invariant()
+	unpromised := invariantIndex < len(invariants) && invariants[invariantIndex].NotGuaranteed
+	afterRequest := len(run.index.requests) > 0 && int(run.index.requests[0].invokeEvent) < b.Event
+	afterFault := countBefore(run.index.eventsByMark[MarkFault], b.Event) > 0
+	return b, !unpromised || afterRequest || afterFault
+}
+
+// FirstViolation returns the first broken guarantee in the known part of the run: a violated invariant, or a response
+// that is not linearizable.
+func (run *Run) FirstViolation() (b Violation, ok bool) {
+	for _, i := range run.index.eventsByMark[MarkViolation] {
+		if !run.blamesByzantineNode(run.Event(int(i))) {
+			b, ok = run.violationAt(int(i)), true
+			break
+		}
+	}
+	anomalies := run.responseCheck.Anomalies
+	if len(anomalies) == 0 {
+		return b, ok
+	}
+	i := int(anomalies[0].ResponseEvent)
+	if ok && b.Event <= i {
+		return b, true
+	}
+	return Violation{Event: i, T: run.Event(i).T, Name: run.Lang.Get("seen.promise"), Text: run.describeWrongResponse(anomalies[0])}, true
+}
