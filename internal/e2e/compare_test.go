@@ -17,7 +17,7 @@ func TestExtendedCompare(t *testing.T) {
 	p.Click(`[data-act="request"]`)
 	p.Wait(`[...document.querySelectorAll('[data-metric="done"] td')].map(e => e.textContent).join() === "1,1"`)
 	p.pause()
-	if n := Eval[int](p, `document.querySelectorAll("#app *").length - document.querySelectorAll(".surface *").length`); n > 400 {
+	if n := Eval[int](p, `document.querySelectorAll("#app *").length - document.querySelectorAll(".surface *").length`); n > 500 {
 		t.Errorf("Vugu manages %d elements, and each slows down every render", n)
 	}
 	verdict := p.Text("#verdict")

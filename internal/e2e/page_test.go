@@ -328,18 +328,6 @@ func (p *Page) Size(width, height int) {
 	p.do("resize", chromedp.EmulateViewport(int64(width), int64(height)))
 }
 
-// Prefer sets what the visitor's system prefers, for example
-// Prefer("prefers-color-scheme", "dark").
-func (p *Page) Prefer(feature, value string) {
-	p.t.Helper()
-	p.do("prefer "+value, chromedp.Func(func(ctx context.Context, tab *chromedp.Target) error {
-		_, err := cdp.Call(ctx, tab, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
-			Features: []*emulation.MediaFeature{{Name: feature, Value: value}},
-		})
-		return err
-	}))
-}
-
 // Screenshot writes the window to a PNG file. The path is relative to the top folder of the project.
 func (p *Page) Screenshot(file string) {
 	p.t.Helper()
