@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 )
 
 // without returns a server like s that holds back all programs with a prefix until they are released.
@@ -36,6 +37,16 @@ func without(t *testing.T, programs string, s *Server) (held *Server, asked <-ch
 	return &Server{URL: front.URL}, wanted, release
 }
 
+// awaitRequest waits until the page has requested a program that is held back.
+func awaitRequest(t *testing.T, asked <-chan struct{}) {
+	t.Helper()
+	select {
+	case <-asked:
+	case <-time.After(patience):
+		t.Fatal("the page never requested the program that is held back")
+	}
+}
+
 // While the page's program is held back, the first run plays, pauses and jumps. The program continues from there, and
 // handles the buttons that were pressed.
 func TestExtendedPageWithoutItsProgram(t *testing.T) {
@@ -43,7 +54,7 @@ func TestExtendedPageWithoutItsProgram(t *testing.T) {
 	s, asked, release := without(t, "app.", Serve(t))
 	p := New(t, s)
 	p.Go("/")
-	<-asked
+	awaitRequest(t, asked)
 	const now, at = `document.querySelector(".now").textContent`, `Number(document.querySelector("#timeline input").value)`
 	p.WaitFor("#ring .live")
 	begun := Eval[float64](p, at)
@@ -88,7 +99,7 @@ func TestExtendedDroppedFileWaitsForTheProgram(t *testing.T) {
 	s, asked, release := without(t, "app.", Serve(t))
 	p := New(t, s)
 	p.Go("/")
-	<-asked
+	awaitRequest(t, asked)
 	p.drop("web/static/root/traces/etcd.txt")
 	release()
 	p.WaitText("#trace-checks", "Election Safety holds")
@@ -101,7 +112,7 @@ func TestExtendedRingStaysInPlace(t *testing.T) {
 	s, asked, release := without(t, "app.", Serve(t))
 	p := New(t, s)
 	p.Go("/")
-	<-asked
+	awaitRequest(t, asked)
 	p.WaitFor("#ring .live")
 	// box goes through the middles of the outer nodes. In the picture, the first ten lines end there.
 	const box = `(() => {

@@ -91,11 +91,11 @@ func TestExtendedLessonInputs(t *testing.T) {
 // TestExtendedChallengeKeepsItsAnswer: nothing invites the reader to go on before they have tried, also while the page loads.
 func TestExtendedChallengeKeepsItsAnswer(t *testing.T) {
 	t.Parallel()
-	s, asked, release := without(t, "ui.", Serve(t))
+	s, asked, release := without(t, "app.", Serve(t))
 	p := New(t, s)
 	p.Size(390, 664)
 	p.Go("/learn/stop")
-	<-asked // without a touch
+	awaitRequest(t, asked) // without a touch
 	p.WaitFor(".card h2")
 	if Eval[bool](p, `document.querySelector("#card-on").checkVisibility()`) {
 		t.Error("the reader can go on before the task is there")
