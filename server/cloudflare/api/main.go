@@ -78,7 +78,7 @@ func newHandler() (http.Handler, error) {
 	return site.Handler(site.NotFound, shortLinks, roomPages, refuseSockets), nil
 }
 
-// createKey returns the key that is needed to create a room, or "" if the secret is not set. cloudflare.Getenv would then
+// createKey returns the key that is needed to create a room, or "" if the secret is not set. Getenv would then
 // return "<undefined>".
 func createKey() string {
 	secret := cloudflare.GetBinding(secretCreateKey)
