@@ -104,7 +104,7 @@ test-js: need-go need-node
 	@$(JS) $(TEST) -exec="$(NODE)" ./consensus/sim ./consensus/sim/replay/...
 	@node --test --test-reporter=dot npm/figure.test.mjs
 
-soak: worker need-browsers need-rust ## run the long tests too: more storms, many rooms, ten thousand classes, random visitors, hibernation, an attack
+soak: worker need-browsers need-rust ## run the long tests too: more random faults, many rooms, ten thousand classes, random visitors, hibernation, an attack
 	PARLEY_SOAK="100 2m" $(GO) test -count=1 -timeout 2h ./...
 	$(EXAMPLES) -count=1 ./...
 	PARLEY_ATTACK=10m $(GO) test -count=1 -v -run TestAttack -timeout 30m ./server
@@ -193,7 +193,7 @@ bench: build need-node need-chromium ## measure: natively, as js/wasm, in Chromi
 size: need-go $(COMPONENTS) ## print the sizes of the download; fail above a budget
 	@$(GO) run ./internal/build/site -sizes
 
-experiments: need-go ## run the sweeps in the folder experiments, and store their results for the site
+experiments: need-go ## run the sweeps in content/experiments, and store their results for the site
 	@$(GO) build -o build/sweep ./cmd/parley
 	@for file in content/experiments/*.txt; do build/sweep sweep -results content/experiments/results/$${file##*/} $$file >/dev/null || exit 1; done
 

@@ -14,7 +14,7 @@ import (
 
 func requestFrom(address string) *http.Request { return &http.Request{RemoteAddr: address + ":1234"} }
 
-// A client who asks for much gets only their budget, a few requests at a time. Another client waits for that, and is
+// A client that asks for much gets only its budget, a few requests at a time. Another client waits for that, and is
 // served.
 func TestWork(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

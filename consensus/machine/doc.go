@@ -25,7 +25,7 @@
 // The files:
 //
 //	command.go  parsing of commands
-//	response.go writing answers, and the responses that all machines have
+//	response.go writing responses, and those that all machines have
 //	table.go    sorted rows that are cheap to copy
 //	save.go     saving a state, and loading it
 //	leases.go   deadlines

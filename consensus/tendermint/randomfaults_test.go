@@ -25,7 +25,7 @@ const (
 	terminates = 6 * consensus.Second
 )
 
-// faultyRun returns a run with all faults of the World, and with Byzantine nodes who change their lies and their audiences.
+// faultyRun returns a run with all faults of the World, and with Byzantine nodes that change their lies and their audiences.
 func faultyRun(seed uint64, nodes, byzantineNodes int) (scenario.Script, consensus.NodeSet) {
 	r := consensus.Rand(seed)
 	span := func(most consensus.Duration) consensus.Duration {

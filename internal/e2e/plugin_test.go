@@ -27,7 +27,7 @@ func (p *Page) drop(name string) {
 
 // TestExtendedPluginRunsAsInWazero records a run natively, in which an engine reads WASI's clock and randomness, grows its
 // memory and traps in three ways. The link asks for the file, and the browser gets the same digest, also after a reload.
-func TestExtendedOwnEngineRunsAsInWazero(t *testing.T) {
+func TestExtendedPluginRunsAsInWazero(t *testing.T) {
 	t.Parallel()
 	file, script := enginetest.BuildFaulty(t), filepath.Join(t.TempDir(), "run.txt")
 	const lines = `clients 5

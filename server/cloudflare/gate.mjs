@@ -179,7 +179,7 @@ function busy(request) {
   return refusal(request, 503, "The server is busy. Try again in a minute.");
 }
 
-// refusal returns an answer with a sentence, in the forms that package answer has.
+// refusal returns a response with a sentence, in the forms that package respond has.
 export function refusal(request, status, sentence) {
   const init = { status, headers: { "Retry-After": "60", "Access-Control-Allow-Origin": "*" } };
   const wantsPage = request.headers.get("Accept")?.includes("text/html");

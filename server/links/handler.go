@@ -47,7 +47,7 @@ type Config struct {
 	LongWork, ShortWork Work
 	// OnError gets the errors that concern the operator, such as a full disk. If it is nil, they are dropped.
 	OnError func(error)
-	// ClientOf identifies the client who sent a request. If it is nil, the connection's address is used.
+	// ClientOf identifies the client that sent a request. If it is nil, the connection's address is used.
 	ClientOf func(*http.Request) string
 	// Gzip compresses a response. It is nil if a proxy in front of the server does that.
 	Gzip func([]byte) []byte
@@ -202,7 +202,7 @@ func busyRefusal(wait time.Duration) error {
 // the request, and returns how long the client has to wait before the next try. With a nil Work, f is called at once.
 type Work func(r *http.Request, f func()) (wait time.Duration)
 
-// do calls f, or returns an *respond.Refusal.
+// do calls f, or returns a *respond.Refusal.
 func (w Work) do(r *http.Request, f func()) error {
 	if w == nil {
 		f()
@@ -212,7 +212,7 @@ func (w Work) do(r *http.Request, f func()) error {
 	return nil
 }
 
-// readRun reads a recording. The error is an *respond.Refusal; for an invalid recording, it has the given status,
+// readRun reads a recording. The error is a *respond.Refusal; for an invalid recording, it has the given status,
 // and its text is format with the cause as {1}.
 func (h *Handler) readRun(r *http.Request, text string, status int, format string) (run Run, err error) {
 	if refusal := h.config.ShortWork.do(r, func() { run, err = h.config.Read(text) }); refusal != nil {
@@ -224,7 +224,7 @@ func (h *Handler) readRun(r *http.Request, text string, status int, format strin
 	return run, nil
 }
 
-// findRun returns the run of a short link. The error is an *respond.Refusal.
+// findRun returns the run of a short link. The error is a *respond.Refusal.
 func (h *Handler) findRun(r *http.Request, id string) (found Run, err error) {
 	if run, ok := h.config.FindScenario(id); ok {
 		return run, nil
@@ -239,7 +239,7 @@ const workTimeMax = 5 * time.Second
 
 // workOnRun waits for a turn in the queue, and calls f with the run of a short link. It parses the recording only in
 // that turn, because a parsed run can take megabytes, and many requests may be waiting in the queue.
-// The error is an *respond.Refusal.
+// The error is a *respond.Refusal.
 func (h *Handler) workOnRun(work Work, r *http.Request, id string, f func(context.Context, Run)) error {
 	callWithTimeout := func(run Run) {
 		ctx, cancel := context.WithTimeout(r.Context(), workTimeMax)
@@ -265,7 +265,7 @@ func (h *Handler) workOnRun(work Work, r *http.Request, id string, f func(contex
 	return cmp.Or(refusal, err)
 }
 
-// loadRecording returns what is stored for a short link. The error is an *respond.Refusal.
+// loadRecording returns what is stored for a short link. The error is a *respond.Refusal.
 func (h *Handler) loadRecording(r *http.Request, id string) ([]byte, error) {
 	if !isID(id) {
 		return nil, respond.Refuse(http.StatusNotFound, phrase.Format(

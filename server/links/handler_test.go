@@ -220,7 +220,7 @@ func TestLimit(t *testing.T) {
 	expect("::ffff:192.0.2.1", 429)  // an IPv4 address written as IPv6
 }
 
-// A client who has used up their share of the processor is told when to try again.
+// A client that has used up its share of the processor is told when to try again.
 func TestBusy(t *testing.T) {
 	c := testConfig()
 	id := keepRun(t, mounted(t, c), "run one")

@@ -75,7 +75,7 @@ func (h *Handler) serveOEmbed(w http.ResponseWriter, r *http.Request) error {
 	return h.sendResponse(w, r, respond.JSON, document, "public, max-age=3600")
 }
 
-// boundedSize returns size, or the value of the named parameter if that is smaller. The error is an *respond.Refusal.
+// boundedSize returns size, or the value of the named parameter if that is smaller. The error is a *respond.Refusal.
 func boundedSize(query url.Values, name string, size int) (int, error) {
 	if query.Get(name) == "" {
 		return size, nil
@@ -88,7 +88,7 @@ func boundedSize(query url.Values, name string, size int) (int, error) {
 	return min(size, bound), nil
 }
 
-// parseSiteAddress parses the address to embed, which must have the site's origin. The error is an *respond.Refusal.
+// parseSiteAddress parses the address to embed, which must have the site's origin. The error is a *respond.Refusal.
 func parseSiteAddress(text, origin string) (*url.URL, error) {
 	if text == "" {
 		return nil, respond.Refuse(http.StatusBadRequest, "oEmbed needs the address to embed (url=…).")
@@ -118,7 +118,7 @@ func (e *embedding) toRichResponse(origin, title string, width, height int) rich
 	}
 }
 
-// embeddingOf finds the run of a short or a full link of this site. The error is an *respond.Refusal.
+// embeddingOf finds the run of a short or a full link of this site. The error is a *respond.Refusal.
 func (h *Handler) embeddingOf(r *http.Request, address *url.URL, look Look) (embedding, error) {
 	params := look.Query()
 	if id, ok := strings.CutPrefix(address.Path, "/s/"); ok {
@@ -140,7 +140,7 @@ func (h *Handler) embeddingOf(r *http.Request, address *url.URL, look Look) (emb
 	return e, err
 }
 
-// runOfLink returns the run of a full link; the error is an *respond.Refusal.
+// runOfLink returns the run of a full link; the error is a *respond.Refusal.
 func (h *Handler) runOfLink(r *http.Request, link string) (Run, error) {
 	if a, err := replay.ParseAddress(link); err == nil && a.Scenario != "" {
 		if run, ok := h.config.FindScenario(a.Scenario); ok {

@@ -19,7 +19,7 @@ var pictureTypes = map[string]string{"svg": "image/svg+xml", "png": "image/png"}
 // perhaps because the server was busy. It is kept for a while, so that repeated requests do not repeat the work.
 const timedOutPictureLifetime = time.Minute
 
-// lookOf returns the look that a request asks for. The error is an *respond.Refusal.
+// lookOf returns the look that a request asks for. The error is a *respond.Refusal.
 func lookOf(r *http.Request) (Look, error) {
 	look, err := ParseLook(r.URL.Query())
 	if err != nil {
@@ -44,7 +44,7 @@ func (h *Handler) serveRunPicture(w http.ResponseWriter, r *http.Request, id, ex
 	return h.sendPicture(w, r, extension, picture)
 }
 
-// drawPicture returns the picture of a run, and puts it into the cache under key. The error is an *respond.Refusal.
+// drawPicture returns the picture of a run, and puts it into the cache under key. The error is a *respond.Refusal.
 //
 // A class asks for the same picture at the same time. So the cache is read again after the wait for a turn, even if
 // that has failed.

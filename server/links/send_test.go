@@ -12,7 +12,7 @@ import (
 	"parley/server/internal/client"
 )
 
-// stalled is a client who reads nothing until the test ends.
+// stalled is a client that reads nothing until the test ends.
 type stalled struct {
 	*httptest.ResponseRecorder
 	begun chan<- int
@@ -25,7 +25,7 @@ func (s stalled) WriteHeader(status int) {
 	}
 }
 
-// Clients who ask for large responses and do not read them hold a bounded amount of memory.
+// Clients that ask for large responses and do not read them hold a bounded amount of memory.
 func TestUnreadResponsesAreBounded(t *testing.T) {
 	c := testConfig()
 	c.PlaceholderSVG, c.ClientOf = make([]byte, clientBytesMax/2), client.ByForwardedFor
@@ -84,7 +84,7 @@ func TestLargeResponsesAreNotHashed(t *testing.T) {
 	}
 }
 
-// Texts are compressed for clients who accept that, and a large one waits for its turn at the processor.
+// Texts are compressed for clients that accept compression, and a large one waits for its turn at the processor.
 func TestWhatIsCompressed(t *testing.T) {
 	for _, d := range []struct {
 		path, accepts string

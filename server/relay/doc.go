@@ -1,6 +1,6 @@
 // Package relay connects the tabs of live rooms on one machine. It adds sockets, limits, a store and a clock to the
 // logic of package room. A client is a network address (limit.Client), and the creator of a room is
-// the client who has created it. Each resource has a cap for one client and a cap for all. At a cap,
+// the client that has created it. Each resource has a cap for one client and a cap for all. At a cap,
 // the relay refuses whoever asks for more.
 //
 // # Goroutines

@@ -21,7 +21,7 @@ type Config struct {
 	// Origins are other sites whose pages may connect, such as "https://example.org". Pages of this site always may,
 	// and so may programs, which send no Origin.
 	Origins []string
-	// ClientAddress returns the address of the client who sent a request.
+	// ClientAddress returns the address of the client that sent a request.
 	ClientAddress func(*http.Request) string
 	// Log receives the events of rooms, and the reasons why connections were closed.
 	Log *slog.Logger
@@ -49,7 +49,7 @@ type Relay struct {
 	lowOnMemory bool // set by guardMemory
 }
 
-// usage counts the resources that each client uses. A room is charged to the client who has created it.
+// usage counts the resources that each client uses. A room is charged to the client that has created it.
 type usage struct {
 	joins, effort       limit.Table // see joinRate and effortRate; guarded by Relay.mu
 	connections, rooms  limit.Usage

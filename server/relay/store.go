@@ -26,7 +26,7 @@ type Store interface {
 // file, as JSON. The record of package room follows it.
 type summary struct {
 	room.About
-	Creator        limit.Client  `json:"Maker"` // the client who has created the room
+	Creator        limit.Client  `json:"Maker"` // the client that has created the room
 	Events         int           // the number of events in its run
 	Saved, Expires room.RealTime // by the clock of Relay.now
 }

@@ -105,7 +105,7 @@ func survivesFaultyRun(t *testing.T, file uint64) map[trace.Kind]int {
 	return count
 }
 
-// passesEachTest does the first run of each trial of the judge. TestJudgePasses in package main does all.
+// passesEachTest does the first run of each test of the judge. TestJudgePasses in package main does all.
 func passesEachTest(t *testing.T, setup scenario.Setup) {
 	j, err := judge.New(setup)
 	if err != nil {

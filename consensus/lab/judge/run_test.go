@@ -45,7 +45,7 @@ func TestAClusterIsHealthyIfAMajorityIsUndisturbed(t *testing.T) {
 	}
 }
 
-// Each letter is an event, one election timeout after the one before: r is a retry of a client, an a response, t a
+// Each letter is an event, one election timeout after the one before: r is a retry of a client, "a" a response, t a
 // timer, and T a timer that an action lets expire. L makes N1 the leader, and F a follower.
 func TestResponsesAndFaultsGiveAClusterNewTime(t *testing.T) {
 	j := must(New(ours("")))

@@ -16,7 +16,7 @@ import (
 // Cloudflare counts in the data centre near the client, so all instances in that data centre share the limit.
 type rateLimit struct{ binding string }
 
-// retryAfter is how long a client who has reached the limit should wait: the longest period of a binding.
+// retryAfter is how long a client that has reached the limit should wait: the longest period of a binding.
 const retryAfter = time.Minute
 
 // runLimited calls f if the limit allows it; see links.Work. It counts requests, because a Worker cannot measure its

@@ -11,7 +11,7 @@ import (
 // estimates: room.Room.Effort and room.Stats.MemoryBytes.
 
 var (
-	// effortRate is how much effort the rooms of one creator (the client who created them) may spend together.
+	// effortRate is how much effort the rooms of one creator (the client that created them) may spend together.
 	effortRate      = limit.PerSecond(50_000, 200_000)
 	effortByCreator limit.Table
 )

@@ -60,7 +60,7 @@ type Table struct {
 }
 
 // A Table shrinks whenever its size has doubled and is at least bucketsMin. So it is not much larger than the number of
-// clients who have recently taken tokens, and stays within about bucketsMax.
+// clients that have recently taken tokens, and stays within about bucketsMax.
 const (
 	bucketsMin = 64
 	bucketsMax = 300_000

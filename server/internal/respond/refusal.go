@@ -24,12 +24,12 @@ func (r *Refusal) Error() string { return phrase.English(r.Reason) }
 // Refuse returns a *Refusal with an HTTP status and a phrase.
 func Refuse(status int, reason string) error { return &Refusal{Status: status, Reason: reason} }
 
-// TooOften returns a Refusal for a client who has to wait. {1} in the format is replaced by the number of seconds.
+// TooOften returns a Refusal for a client that has to wait. {1} in the format is replaced by the number of seconds.
 func TooOften(wait time.Duration, format string) error {
 	return &Refusal{Status: http.StatusTooManyRequests, Reason: phrase.Format(format, formatSeconds(wait)), RetryAfter: wait}
 }
 
-// OverGeneralLimit returns a Refusal for a client who has exceeded the rate limit that counts requests of all kinds.
+// OverGeneralLimit returns a Refusal for a client that has exceeded the rate limit that counts requests of all kinds.
 func OverGeneralLimit(wait time.Duration) error {
 	reason := phrase.Format("Your network has asked this server for very much in a short time. Try again in {1} seconds.",
 		formatSeconds(wait))

@@ -15,7 +15,7 @@ import (
 // browsers cannot send every character in a header. It is not Authorization, which a reverse proxy may use for its own login.
 const CreateKeyHeader = "Parley-Create-Key"
 
-// throttleCreation counts a request for a room against Config.CreateLimit. It runs before checkCreateKey, so a client who
+// throttleCreation counts a request for a room against Config.CreateLimit. It runs before checkCreateKey, so a client that
 // is over the limit gets the same response for the right key as for a wrong one. A request without a key is not a guess and
 // is free: students who press "Create" must not use up the tries of their teacher.
 func (h *Handler) throttleCreation(r *http.Request) time.Duration {

@@ -34,7 +34,7 @@ func TestCreateKey(t *testing.T) {
 	}
 }
 
-// A client who has run out of tries cannot tell the right key from a wrong one. Other clients are not affected.
+// A client that has run out of tries cannot tell the right key from a wrong one. Other clients are not affected.
 func TestGuessingTheCreateKey(t *testing.T) {
 	now := time.Unix(0, 0)
 	h := mounted(t, Config{

@@ -74,7 +74,7 @@ type Config struct {
 	// Sites returns the addresses of the site for other devices. It is called when a client has used an address that
 	// only this machine can reach. It may be nil.
 	Sites func() []string
-	// Client identifies the client who sent a request, for the limits. If it is nil, the connection's address is used.
+	// Client identifies the client that sent a request, for the limits. If it is nil, the connection's address is used.
 	Client func(*http.Request) string
 }
 

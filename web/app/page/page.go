@@ -58,7 +58,7 @@ type Page struct {
 	Workers      *search.Workers     // the workers for searches
 	Fuzzer       search.Fuzzer       // looks for a run that shows what a rule is for
 	ModelChecker search.ModelChecker // tries every order of events
-	Judge        search.Judge        // puts the engine through trials
+	Judge        search.Judge        // puts the engine through tests
 	Failovers    *search.Failovers   // repeats a comparison with other seeds
 	Variants     search.Variants     // tries variants of the algorithms under partial connectivity
 

@@ -196,7 +196,7 @@ func TestHarmlessViolation(t *testing.T) {
 	}
 }
 
-// The menu of a leader that receives no messages does not guarantee a response.
+// The menu of a leader that receives no messages does not promise a response.
 func TestDeafLeaderWaitsInVain(t *testing.T) {
 	s := playCase(t, "08-deaf-leader")
 	want := []string{"3 of 3 nodes have x=1. That is enough, but too few of their answers can reach N3."}

@@ -48,7 +48,7 @@ type Test struct {
 func New(engine string, effort uint32) *Report { return &Report{engineScript: engine, effort: effort} }
 
 // Tally counts the finished runs in order. It stops before the first run without a result, or after the first bug.
-// reachedRuns is the number of counted runs that reached the situation that the test tests.
+// reachedRuns is the number of counted runs that reached the situation that the test aims at.
 func (t *Test) Tally() (runs, reachedRuns int, lastResult frame.Examined) {
 	for _, result := range t.results {
 		if result == nil || lastResult.Bug.Key != "" {
