@@ -147,7 +147,6 @@ func sourceFiles(t *testing.T) []sourceFile {
 	return files
 }
 
-
 // within reports whether a package is in the list, or in a folder of the list that ends in /... .
 func within(pkg string, list []string) bool {
 	return slices.ContainsFunc(list, func(pattern string) bool {
