@@ -233,6 +233,16 @@ func (s *State) Node(id consensus.NodeID) *Node {
 	return &s.Nodes[id-1]
 }
 
+// NodesWhere returns the nodes that match.
+func (s *State) NodesWhere(matches func(*Node) bool) (set consensus.NodeSet) {
+	for i := range s.Nodes {
+		if n := &s.Nodes[i]; matches(n) {
+			set.Add(n.ID)
+		}
+	}
+	return set
+}
+
 // Client returns the client with that ID, or nil.
 func (s *State) Client(id consensus.NodeID) *ClientState {
 	if id < consensus.ClientFirst || int(id-consensus.ClientFirst) >= len(s.Clients) {

@@ -1,0 +1,133 @@
+// Package availability defines what it means that a cluster works: which nodes can reach each other, whether there is a
+// usable leader, and how long clients wait. It computes all of that from a run's setup and events, so the page and the
+// tools that perform many runs agree.
+//
+// Where to look:
+//
+//	cluster.go   reachability and quorums at one moment
+//	meter.go     outages: the time without a usable leader, and the time without a response
+//	failover.go  the time from a fault until clients are served again
+package availability
+
+import (
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+)
+
+// Cluster is what a run starts from. A trace.State holds only the changes since then, so its methods need both.
+type Cluster struct {
+	Protocol *consensus.Protocol
+	Setup    *scenario.Setup
+}
+
+// NewState returns the state before the first event.
+func (c Cluster) NewState() *trace.State {
+	st := trace.NewState(c.Setup.Nodes, c.Setup.Clients)
+	for _, id := range c.Setup.RulesOff {
+		if r, ok := c.Protocol.Rule(id); ok {
+			st.RulesOff = st.RulesOff.With(r)
+		}
+	}
+	return st
+}
+
+// Parameter returns the value of a parameter on the link between two nodes. If to is None, it returns the value for the
+// node from. If both are None, it returns the value for the whole run.
+func (c Cluster) Parameter(st *trace.State, p scenario.Parameter, from, to consensus.NodeID) int64 {
+	for _, change := range slices.Backward(st.Parameters) {
+		if change.Setting == uint8(p) && change.Covers(from, to) {
+			return change.Value
+		}
+	}
+	if int(p) < len(c.Setup.Parameters) {
+		return c.Setup.Parameters[p]
+	}
+	return 0
+}
+
+// Option returns the value of option number i of the protocol, or 0 if there is no such option.
+func (c Cluster) Option(st *trace.State, i int) int64 {
+	if i < 0 || i >= len(c.Protocol.Options) {
+		return 0
+	}
+	for _, change := range slices.Backward(st.Options) {
+		if int(change.Setting) == i {
+			return change.Value
+		}
+	}
+	return c.Setup.OptionValue(c.Protocol, c.Protocol.Options[i].Name)
+}
+
+// Quorums returns the quorums of a configuration, such as a node's own.
+//
+// An algorithm with operations, such as membership changes, needs majorities of the voters. Other algorithms keep the
+// quorum sizes with which the cluster started. Changed sizes take effect at once only if no rule demands overlapping
+// quorums, or while that rule is off.
+func (c Cluster) Quorums(st *trace.State, m consensus.Membership) consensus.Quorums {
+	if len(c.Protocol.Operations) > 0 {
+		majority := m.Voters.Len()/2 + 1
+		return consensus.Quorums{Acceptors: m.Voters, ElectionSize: majority, DecisionSize: majority, Outgoing: m.Outgoing}
+	}
+	options := st
+	if rule, ok := c.Protocol.Rule(c.Protocol.Quorum.OverlapRule); ok && !st.RulesOff.Has(rule) {
+		options = new(trace.State)
+	}
+	return c.Protocol.Quorums(len(st.Nodes), func(i int) int64 { return c.Option(options, i) }, st.RulesOff)
+}
+
+// IsRunning reports whether a node is up and not paused.
+func IsRunning(n *trace.Node) bool { return n.Up && !n.Pause.IsSet() }
+
+// CanSend reports whether messages from one node can arrive at another. They cannot if the receiver is not running, if
+// the link is cut, partitioned or loses every message, or if the sender is a Byzantine node that stays silent. A node
+// always reaches itself.
+func (c Cluster) CanSend(st *trace.State, from, to consensus.NodeID) bool {
+	if from == to {
+		return true
+	}
+	blocked := st.Partitioned(from, to) || st.Cuts[from].Has(to) || st.Node(from).Lies.To(to) == consensus.Silent
+	return !blocked && IsRunning(st.Node(to)) && c.Parameter(st, scenario.LossRate, from, to) < scenario.Million
+}
+
+// Reachable returns the nodes that can exchange messages with a node in both directions, and the node itself.
+func (c Cluster) Reachable(st *trace.State, id consensus.NodeID) consensus.NodeSet {
+	narrowed := *st // each link reads all parameters, and there can be hundreds that do not matter here
+	narrowed.Parameters = nil
+	for _, change := range st.Parameters {
+		concernsNode := change.To == consensus.None || change.To == id || change.From == id
+		if change.Setting == uint8(scenario.LossRate) && concernsNode {
+			narrowed.Parameters = append(narrowed.Parameters, change)
+		}
+	}
+	return st.NodesWhere(func(n *trace.Node) bool { return c.CanSend(&narrowed, id, n.ID) && c.CanSend(&narrowed, n.ID, id) })
+}
+
+// CanDecide reports whether a node is running and reaches enough nodes of its configuration for a decision. A leader
+// is usable if it can decide.
+func (c Cluster) CanDecide(st *trace.State, n *trace.Node) bool {
+	return IsRunning(n) && c.Quorums(st, n.Members).CanDecide(c.Reachable(st, n.ID))
+}
+
+// Electable returns the running voters that reach enough nodes to be elected. It does not compare their logs.
+func (c Cluster) Electable(st *trace.State) consensus.NodeSet {
+	return st.NodesWhere(func(n *trace.Node) bool {
+		mayLead := IsRunning(n) && n.Members.Kind(n.ID) == consensus.Voter
+		return mayLead && c.Quorums(st, n.Members).CanElect(c.Reachable(st, n.ID))
+	})
+}
+
+// UsableLeaders returns the leaders that can decide.
+func (c Cluster) UsableLeaders(st *trace.State) consensus.NodeSet {
+	return st.NodesWhere(func(n *trace.Node) bool { return c.roleInfo(n.Role).IsLeader && c.CanDecide(st, n) })
+}
+
+// roleInfo tolerates unknown roles, which a plugin or an imported log can report.
+func (c Cluster) roleInfo(role uint8) consensus.RoleInfo {
+	if int(role) >= len(c.Protocol.Roles) {
+		return consensus.RoleInfo{}
+	}
+	return c.Protocol.Roles[role]
+}

@@ -1,0 +1,99 @@
+package availability
+
+import (
+	"sort"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+)
+
+// IsFault reports whether an event begins a fault.
+func IsFault(e *trace.Event) bool {
+	switch e.Kind {
+	case trace.Crash, trace.Cut, trace.WriteLost, trace.Pause, trace.Wipe, trace.Removed, trace.Lie:
+		return true
+	case trace.Partition: // It has an event for each group, and an empty group heals it.
+		return e.Group() == 0 && e.NodeSet().Len() > 0
+	case trace.Loss:
+		return e.Cause() == trace.CauseDropped
+	case trace.Byzantine:
+		return e.Lie() != consensus.Honest
+	case trace.Served:
+		return e.Outcome() == trace.ServedStale
+	}
+	return false
+}
+
+// Failover describes how a cluster recovered from a fault. The durations count from the fault. A value of -1 means that
+// this has not happened yet, or does not happen in the algorithm.
+type Failover struct {
+	FaultAt       consensus.Time
+	NoticedAfter  consensus.Duration // until a node became a candidate, or a leader without an election
+	LeaderAfter   consensus.Duration // until there was a usable leader
+	LastSentAfter consensus.Duration // until the request that was served was last sent; 0 if that was before the fault
+	// ServedAfter is the failover time. It ends with the first response to a request made after the fault, or the first
+	// response after a new command was applied. Responses that were already on their way do not count.
+	ServedAfter consensus.Duration
+}
+
+// Phases splits the failover time into noticing the fault, electing a leader, a client finding that leader, and
+// committing its request. If clients have not been served yet, it returns the phases that have ended.
+func (f Failover) Phases() (phases [4]consensus.Duration, total consensus.Duration) {
+	for i, end := range [...]consensus.Duration{f.NoticedAfter, f.LeaderAfter, f.LastSentAfter, f.ServedAfter} {
+		if f.ServedAfter >= 0 {
+			end = min(end, f.ServedAfter)
+		}
+		if end > total {
+			phases[i], total = end-total, end
+		}
+	}
+	return phases, total
+}
+
+// failover is the record from which a Failover is computed.
+type failover struct {
+	fault, noticed, leader, lastSent, served mark
+	hasApplied                               bool // a new command was applied after the fault
+}
+
+// Failover returns the recovery from the last fault among the first events of the run.
+func (m *Meter) Failover(events int) Failover {
+	n := sort.Search(len(m.failovers), func(i int) bool { return !m.failovers[i].fault.isKnownAfter(events) })
+	if n == 0 {
+		return Failover{-1, -1, -1, -1, -1}
+	}
+	f := &m.failovers[n-1]
+	after := func(k mark) consensus.Duration {
+		if !k.isKnownAfter(events) {
+			return -1
+		}
+		return max(0, k.t-f.fault.t)
+	}
+	return Failover{f.fault.t, after(f.noticed), after(f.leader), after(f.lastSent), after(f.served)}
+}
+
+// observeFailover updates the record of the last fault. Call it after the leaders and clients were updated.
+func (m *Meter) observeFailover(e *trace.Event) {
+	isNewCommand := e.Kind == trace.Apply && e.Peer.IsClient() && e.Seq() > m.clients[e.Peer-consensus.ClientFirst].appliedSeq
+	if isNewCommand {
+		m.clients[e.Peer-consensus.ClientFirst].appliedSeq = e.Seq()
+	}
+	if len(m.failovers) == 0 {
+		return
+	}
+	f, now := &m.failovers[len(m.failovers)-1], mark{m.eventCount + 1, e.T}
+	f.hasApplied = f.hasApplied || isNewCommand
+	hasLeader := !m.leaderless.isOpen()
+	isCandidacy := e.Kind == trace.Role && m.cluster.roleInfo(e.Role()).CollectsVotes && !m.cluster.Protocol.Leaderless
+	if f.noticed.events == 0 && (hasLeader || isCandidacy) {
+		f.noticed = now
+	}
+	if f.leader.events == 0 && hasLeader {
+		f.leader = now
+	}
+	if f.served.events == 0 && e.Kind == trace.Response && e.Node.IsClient() && e.Peer != consensus.Service {
+		if c := &m.clients[e.Node-consensus.ClientFirst]; f.hasApplied || c.invokedAt > f.fault.t {
+			f.served, f.lastSent = now, mark{now.events, c.sentAt}
+		}
+	}
+}

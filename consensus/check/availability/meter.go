@@ -1,0 +1,186 @@
+package availability
+
+import (
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+)
+
+// Meter follows the events of a run, and can then report the outages and the failover time up to any of them.
+type Meter struct {
+	cluster    Cluster
+	state      *trace.State // has only the events that can affect whether a leader is usable
+	eventCount int          // the number of the event that is being observed
+
+	leaderless, unanswered periods
+	failovers              []failover // one for each fault
+
+	clients       [consensus.ClientsMax]client
+	waiting       int            // the number of clients with an open request
+	unservedSince consensus.Time // since when requests have been open or given up, with no response; -1: none were
+	gaveUpAt      consensus.Time
+}
+
+// client is what a Meter knows about the latest request of a client.
+type client struct {
+	isWaiting         bool
+	invokedAt, sentAt consensus.Time
+	appliedSeq        uint32 // the last request that some node has applied
+}
+
+// NewMeter returns a Meter for a run without events.
+func NewMeter(c Cluster) *Meter {
+	m := &Meter{cluster: c, state: c.NewState(), unservedSince: -1}
+	m.leaderless.begin(0, 0)
+	return m
+}
+
+// Observe takes the next event of the run.
+func (m *Meter) Observe(e *trace.Event) {
+	if IsFault(e) {
+		m.failovers = append(m.failovers, failover{fault: mark{m.eventCount + 1, e.T}})
+	}
+	switch e.Kind {
+	case trace.Role, trace.Members, trace.Boot, trace.Crash, trace.Added, trace.Pause, trace.Wake, trace.Byzantine,
+		trace.Cut, trace.Heal, trace.Partition, trace.Parameter, trace.Option, trace.Switch:
+		m.observeLeaders(e)
+	case trace.Invoke, trace.Retry, trace.Response, trace.GiveUp:
+		if e.Node.IsClient() && e.Peer != consensus.Service {
+			m.observeClient(&m.clients[e.Node-consensus.ClientFirst], e)
+		}
+	}
+	m.observeFailover(e)
+	m.eventCount++
+}
+
+func (m *Meter) observeLeaders(e *trace.Event) {
+	if m.cluster.Protocol.Leaderless {
+		return
+	}
+	m.state.Apply(e)
+	if m.cluster.UsableLeaders(m.state).Len() > 0 {
+		m.leaderless.end(m.eventCount, e.T)
+	} else if !m.leaderless.isOpen() {
+		m.leaderless.begin(m.eventCount, e.T)
+	}
+}
+
+func (m *Meter) observeClient(c *client, e *trace.Event) {
+	if e.Kind == trace.Invoke || e.Kind == trace.Retry {
+		c.sentAt = e.T
+	}
+	switch {
+	case e.Kind == trace.Invoke:
+		c.invokedAt = e.T
+		if !c.isWaiting {
+			c.isWaiting = true
+			m.waiting++
+		}
+		if m.unservedSince < 0 {
+			m.unservedSince = e.T
+		}
+		if !m.unanswered.isOpen() && e.T == m.gaveUpAt { // the client has asked again at once
+			m.unanswered.begin(m.eventCount, m.unservedSince)
+		} else if !m.unanswered.isOpen() {
+			m.unanswered.begin(m.eventCount, e.T)
+		}
+	case e.Kind != trace.Retry && c.isWaiting:
+		c.isWaiting = false
+		m.waiting--
+		m.endWait(e)
+	}
+}
+
+// endWait handles the Response or GiveUp that ends a request.
+func (m *Meter) endWait(e *trace.Event) {
+	m.unanswered.end(m.eventCount, e.T)
+	switch {
+	case e.Kind == trace.GiveUp: // The failure shows that the outage has lasted through the time in which nobody asked.
+		m.gaveUpAt = e.T
+		m.unanswered.begin(m.eventCount, m.unservedSince)
+		if m.waiting == 0 {
+			m.unanswered.end(m.eventCount, e.T)
+		}
+	case m.waiting > 0:
+		m.unservedSince = e.T
+		m.unanswered.begin(m.eventCount, e.T)
+	default:
+		m.unservedSince = -1
+	}
+}
+
+// Window is the part of a run from one time to another. Many events can share the time To, so Events says how many
+// events of the run have happened by then.
+type Window struct {
+	From, To consensus.Time
+	Events   int
+}
+
+// Outage is a period in which the cluster did not work, cut to a Window.
+type Outage struct {
+	From, To consensus.Time
+	Ongoing  bool // it had not ended at the end of the window
+}
+
+// Duration returns the length of the outage.
+func (o Outage) Duration() consensus.Duration { return o.To - o.From }
+
+// Leaderless returns the total time of a window without a usable leader, whether or not one could have been elected. It
+// also returns the longest and the last such period. An algorithm without lasting leaders never has a usable one.
+func (m *Meter) Leaderless(w Window) (total consensus.Duration, longest, last Outage) {
+	return m.leaderless.within(w)
+}
+
+// Unanswered returns the longest period of a window in which clients were waiting and none got a response. It ends when
+// the last client gives up, unless a client asks again at once or a later request is given up too.
+func (m *Meter) Unanswered(w Window) Outage {
+	_, longest, _ := m.unanswered.within(w)
+	return longest
+}
+
+// mark is the time of something that is known after a number of events. The zero value has not happened.
+type mark struct {
+	events int
+	t      consensus.Time
+}
+
+func (k mark) isKnownAfter(events int) bool { return k.events > 0 && k.events <= events }
+
+// periods are in the order of their events. Only the last can be open.
+type periods []period
+
+type period struct{ begin, end mark }
+
+func (ps periods) isOpen() bool { return len(ps) > 0 && ps[len(ps)-1].end == mark{} }
+
+func (ps *periods) begin(event int, t consensus.Time) {
+	*ps = append(*ps, period{begin: mark{event + 1, t}})
+}
+
+func (ps periods) end(event int, t consensus.Time) {
+	if ps.isOpen() {
+		ps[len(ps)-1].end = mark{event + 1, t}
+	}
+}
+
+// within sums up the periods of a window. If there are none, the outages are empty and at its beginning.
+func (ps periods) within(w Window) (total consensus.Duration, longest, last Outage) {
+	longest = Outage{From: w.From, To: w.From}
+	last = longest
+	for _, p := range ps {
+		if !p.begin.isKnownAfter(w.Events) {
+			break
+		}
+		o := Outage{From: max(p.begin.t, w.From), To: p.end.t}
+		if !p.end.isKnownAfter(w.Events) {
+			o.To, o.Ongoing = w.To, true
+		}
+		if o.Duration() < 0 {
+			continue
+		}
+		total, last = total+o.Duration(), o
+		if o.Duration() > longest.Duration() {
+			longest = o
+		}
+	}
+	return total, longest, last
+}
