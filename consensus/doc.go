@@ -30,7 +30,7 @@
 //	session.go     each request is applied once, even if a client repeats it
 //	lessor.go      deadlines in the state of a machine
 //	quorum.go      the sizes of quorums
-//	membership.go  configurations: voters, learners and witnesses
+//	membership.go  configurations: voters and learners
 //	operation.go   an operator's requests, such as adding a member
 //	lie.go         the ways in which a node can lie, and algorithms that tolerate that
 //	ids.go         names of nodes and clients, and sets of nodes

@@ -341,6 +341,7 @@ func (e *Effects) NoteMembers(m *Membership, i Index) {
 	for sub, set := range m.Sets() {
 		e.noteSet(Note{Kind: NoteMembers, Sub: uint8(sub), Term: Term(i)}, *set)
 	}
+	e.Note(Note{Kind: NoteMembers, Sub: ReservedSet, Term: Term(i)})
 }
 
 // noteSet adds a note with a set of nodes in A to D.

@@ -151,6 +151,13 @@ func (l *Lessor) HandleTimer(m Machine, term Term, now Time, out *Effects) []Req
 	return requests
 }
 
+// HasExpired reports whether HandleTimer would return any commands.
+func (l *Lessor) HasExpired(m Machine, now Time) bool {
+	timed, ok := m.(Timed)
+	trial := l.Clone()
+	return ok && len(trial.removeWaits(timed, now, 1)) > 0
+}
+
 // removeWaits removes the waits for deadlines that the machine no longer has. It also removes up to requestsMax
 // waits that are over, and returns the commands that make their deadlines expire.
 func (l *Lessor) removeWaits(m Timed, now Time, requestsMax int) (requests []Request) {

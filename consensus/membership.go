@@ -10,8 +10,6 @@ type Membership struct {
 	Outgoing NodeSet
 	// Learners get the log, and do not vote.
 	Learners NodeSet
-	// Witnesses are the nodes that were added as voters without data. A removed witness stays in this set.
-	Witnesses NodeSet
 }
 
 // In an entry without a client, Entry.Seq holds the kind of the entry.
@@ -29,16 +27,13 @@ type MemberKind uint8
 const (
 	NonMember MemberKind = iota
 	Learner
-	Witness
 	Voter
 )
 
 // Kind returns the role of a node. In a joint configuration, a voter of either half is a voter.
 func (m *Membership) Kind(id NodeID) MemberKind {
-	switch hasVote := m.HasVote(id); {
-	case hasVote && m.Witnesses.Has(id):
-		return Witness
-	case hasVote:
+	switch {
+	case m.HasVote(id):
 		return Voter
 	case m.Learners.Has(id):
 		return Learner
@@ -62,17 +57,20 @@ func (m *Membership) IsQuorum(nodes NodeSet) bool {
 		(!m.IsJoint() || 2*nodes.Intersect(m.Outgoing).Len() > m.Outgoing.Len())
 }
 
-// Sets returns the four sets, in the order of their numbers in a note of the kind NoteMembers.
-func (m *Membership) Sets() [4]*NodeSet {
-	return [...]*NodeSet{&m.Voters, &m.Outgoing, &m.Learners, &m.Witnesses}
+// Sets returns the sets, in the order of their numbers in a note of the kind NoteMembers.
+func (m *Membership) Sets() [3]*NodeSet {
+	return [...]*NodeSet{&m.Voters, &m.Outgoing, &m.Learners}
 }
 
+// ReservedSet is the number of a fourth set, which is always empty. Its notes remain because digests include them.
+const ReservedSet = 3
+
 // MembershipSetNames are in the order of Membership.Sets.
-var MembershipSetNames = [...]string{"voters", "outgoing", "learners", "witnesses"}
+var MembershipSetNames = [...]string{"voters", "outgoing", "learners", ReservedSet: "reserved"}
 
 // Append adds the encoding to b. Each node has two bytes: its ID, and a bit for each set that contains the node.
 func (m *Membership) Append(b []byte) []byte {
-	for _, id := range m.All().Union(m.Witnesses).Members() {
+	for _, id := range m.All().Members() {
 		bits := byte(0)
 		for i, set := range m.Sets() {
 			if set.Has(id) {
@@ -88,7 +86,7 @@ func (m *Membership) Append(b []byte) []byte {
 func DecodeMembership(b []byte) (m Membership, ok bool) {
 	for previous := None; len(b) >= 2; b = b[2:] {
 		id, bits := NodeID(b[0]), b[1]
-		validBits := bits != 0 && bits < 1<<len(MembershipSetNames)
+		validBits := bits != 0 && bits < 1<<len(m.Sets())
 		if !id.IsNode() || id <= previous || !validBits {
 			return m, false
 		}

@@ -3,19 +3,19 @@ package consensus
 import "testing"
 
 func TestAJointMembershipNeedsBothMajorities(t *testing.T) {
-	m := Membership{Voters: SetOf(1, 2, 3, 4), Outgoing: SetOf(4, 5), Learners: SetOf(5, 6), Witnesses: SetOf(3, NodesMax)}
+	m := Membership{Voters: SetOf(1, 2, 3, 4), Outgoing: SetOf(4, 5), Learners: SetOf(5, 6, NodesMax)}
 	q := Quorums{Acceptors: m.Voters, Outgoing: m.Outgoing, ElectionSize: 3, DecisionSize: 4}
 	for nodes, want := range map[NodeSet]bool{SetOf(1, 2, 4, 5): true, SetOf(1, 2, 3, 4): false, SetOf(1, 4, 5, 6): false} {
 		if m.IsQuorum(nodes) != want || q.CanElect(nodes) != want || q.CanDecide(nodes) {
 			t.Errorf("%v should be a quorum: %t", nodes, want)
 		}
 	}
-	for id, want := range map[NodeID]MemberKind{1: Voter, 3: Witness, 5: Voter, 6: Learner, 7: NonMember, NodesMax: NonMember} {
+	for id, want := range map[NodeID]MemberKind{1: Voter, 5: Voter, 6: Learner, 7: NonMember, NodesMax: Learner} {
 		if got := m.Kind(id); got != want {
 			t.Errorf("%v is of the kind %d, want %d", id, got, want)
 		}
 	}
-	const want = "voters: N1, N2, N3, N4; outgoing: N4, N5; learners: N5, N6; witnesses: N3, N100"
+	const want = "voters: N1, N2, N3, N4; outgoing: N4, N5; learners: N5, N6, N100"
 	if got := (Entry{Seq: SeqJoint, Command: m.Append(nil)}).String(); got != want {
 		t.Errorf("its entry is shown as %q", got)
 	}

@@ -23,6 +23,8 @@ type OperationInfo struct {
 	RunsOnNode bool
 	// Unsafe is set if the algorithm guarantees nothing after the operation.
 	Unsafe bool
+	// Removed says why the operation no longer exists; see Rule.Removed.
+	Removed string
 }
 
 // Operable is an Engine that takes InputOperations.

@@ -43,6 +43,9 @@ type Rule struct {
 	// DecisiveOutcomes has bit i set if outcome i means that the rule was off and would have changed the step. Leave it
 	// 0 for a rule that is reported only while it is off. Every outcome then counts.
 	DecisiveOutcomes uint32
+	// Removed says why the rule no longer exists. Its row stays, with nothing but the ID, because digests include the
+	// numbers of the rules after it.
+	Removed string
 }
 
 // IsDecisive reports whether a rule that is off would have made a difference in this outcome.
@@ -104,7 +107,7 @@ type TimerInfo struct {
 type OptionInfo struct {
 	Name              string // "election-timeout-min"; unique, words joined by hyphens
 	Label             string
-	Unit              string // "ms": a Duration; "on": 0 or 1; "node": a NodeID or None; "": a plain number
+	Unit              string // "ms": a Duration; "on": 0 or 1; "": a plain number
 	Default, Min, Max int64
 	Description       string
 	Group             string // heading under which the page shows it; may be empty
@@ -115,6 +118,7 @@ type OptionInfo struct {
 	BreaksInvariant          string
 	AssumesBoundedClockDrift bool
 	Purpose                  Purpose
+	Removed                  string // why the option no longer exists; see Rule.Removed. Its only valid value is 0.
 }
 
 // Purpose identifies what an option is for, so that the page can offer the option where it is needed.
@@ -142,7 +146,8 @@ func (p *Protocol) OptionIndexByPurpose(purpose Purpose) int {
 
 // Preset is a set of values for the options. The options that it does not list have their defaults.
 type Preset struct {
-	Name, Title, Description string // "etcd", "As etcd", and how the preset differs from the real system
+	Name, Title, Description string   // "etcd", its title, and where its values come from
+	Differences              []string // how the algorithm behaves differently from the real system, even with these values
 	Values                   []PresetValue
 }
 
@@ -175,7 +180,7 @@ type CodeLine struct {
 type Protocol struct {
 	Name  string // "raft": in scripts, links and flags
 	Title string // "Raft"
-	Epoch uint32 // raised whenever the same recording would run differently
+	Epoch uint32 // raised by a deliberate change of behavior, but not by a bug fix
 
 	TermWord  string // "term" or "ballot"
 	IndexWord string // "index" or "slot"
@@ -200,6 +205,10 @@ type Protocol struct {
 	// SlotCommand is the first word of a command that asks for one slot, such as "propose 1 red". The state machine
 	// never gets such a command. SlotCommand is empty if the algorithm has none.
 	SlotCommand string
+
+	// LogRetentionRule is the ID of the rule that keeps a follower out of a snapshot loop, or empty. While it is off, it
+	// fires when a leader discards entries that {peer} still needs, up to index {b}.
+	LogRetentionRule string
 
 	Byzantine ByzantineInfo
 	Lies      []LieInfo

@@ -16,7 +16,7 @@ var Concepts = [...]string{
 	ConceptLog, ConceptIndex, ConceptValue, ConceptDecided, ConceptDecidedUpTo, ConceptBound, ConceptRepair, ConceptNoOp,
 	ConceptExecute, ConceptQuorum, ConceptPersist, ConceptRoundTrips,
 	ConceptPreVote, ConceptStickiness, ConceptCheckQuorum, ConceptTransfer,
-	ConceptMembers, ConceptJoint, ConceptNonVoter, ConceptWitness,
+	ConceptMembers, ConceptJoint, ConceptNonVoter,
 	ConceptRecovery, ConceptSnapshot, ConceptReadIndex, ConceptLease, ConceptPipeline, ConceptParallelWrite, ConceptMissing,
 }
 
@@ -59,7 +59,6 @@ const (
 	ConceptMembers       = "members"        // which nodes belong to the cluster
 	ConceptJoint         = "joint"          // how several members change at once
 	ConceptNonVoter      = "non-voter"      // a member without a vote
-	ConceptWitness       = "witness"        // a voter without data
 	ConceptRecovery      = "recovery"       // what operators do when a quorum is lost permanently
 	ConceptSnapshot      = "snapshot"       // how the log is kept short
 	ConceptReadIndex     = "read-index"     // a read that is not in the log

@@ -149,10 +149,14 @@ func TestScriptsManualNamesMechanisms(t *testing.T) {
 	}
 	var names []string
 	for _, o := range a.Protocol.Options {
-		names = append(names, o.Name)
+		if o.Removed == "" {
+			names = append(names, o.Name)
+		}
 	}
 	for _, o := range a.Protocol.Operations {
-		names = append(names, o.Name)
+		if o.Removed == "" {
+			names = append(names, o.Name)
+		}
 	}
 	manual := parley("", "help", "script").stdout
 	for _, name := range names {

@@ -149,7 +149,7 @@ func checkDisk(a consensus.Algorithm, m consensus.MachineType, disk []byte) erro
 	machine := &initialStateOnly{Saver: m.New().(consensus.Saver)}
 	startAlone(a, machine, m.Info, disk, &out)
 	if machine.refusedState {
-		return errors.New("a stored snapshot holds the first state of its machine, or none")
+		return errors.New("a stored snapshot holds the first state of its machine")
 	}
 	for _, note := range out.Notes {
 		switch note.Kind {

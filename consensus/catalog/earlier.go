@@ -9,7 +9,8 @@ import (
 	"parley/internal/phrase"
 )
 
-// Earlier has the algorithms of earlier epochs. Old links run them, but users cannot choose them. For a small
+// Earlier has the algorithms of earlier epochs. Old links run them, but users cannot choose them. Only a deliberate
+// change of behavior gets a new epoch: a bug fix does not preserve the bug for old links. For a small
 // change, keep the old behaviour inside the engine. Before a large change, copy the engine's folder, for example to
 // consensus/raft1, and add the copy to the import test.
 var Earlier = []Row{

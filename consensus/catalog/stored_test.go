@@ -9,6 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/machine/kv"
 	"parley/consensus/paxos"
 	"parley/consensus/raft"
 	"parley/consensus/sim/scenario"
@@ -23,13 +24,14 @@ func TestCostlyDisksAreRefused(t *testing.T) {
 		}
 		return disk
 	}
+	firstState := kv.Type().New().(consensus.Saver).Save(new(consensus.Sessions).Save(nil))
 	for _, c := range []struct {
 		engine string
 		disk   []byte
 		want   string
 	}{
-		{"raft", snapshotAt(4096, nil), ""},
-		{"raft", snapshotAt(4097, nil), "ends at index 4096"},
+		{"raft", snapshotAt(4096, firstState), ""},
+		{"raft", snapshotAt(4097, firstState), "ends at index 4096"},
 		{"multipaxos", []byte{1}, ""},
 		{"synod", triedEvery(paxos.AheadMax+1, 1), ""},
 		{"synod", triedEvery(paxos.AheadMax+2, 1), "empty slots"},

@@ -90,6 +90,18 @@ func (r *Raft) propose(request *consensus.Request, out *consensus.Effects) {
 	r.advanceCommit(out)
 }
 
+// expireDeadlines proposes the commands that end the state machine's expired deadlines. During a leadership transfer
+// it tries again later, in case the transfer fails; see beginTransfer.
+func (r *Raft) expireDeadlines(out *consensus.Effects) {
+	if r.transferee != consensus.None && r.lessor.HasExpired(r.machine, r.now) {
+		out.SetTimer(DeadlineTimer, r.opt.heartbeat)
+		return
+	}
+	for _, request := range r.lessor.HandleTimer(r.machine, r.term, r.now, out) {
+		r.propose(&request, out)
+	}
+}
+
 // respondToClient: the leader returns the result after it has applied the entry to its state machine
 // (§5.3).
 func (r *Raft) respondToClient(i consensus.Index, result []byte, out *consensus.Effects) {

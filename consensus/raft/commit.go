@@ -107,9 +107,6 @@ func (r *Raft) followCommit(leader consensus.NodeID, leaderCommit, lastNew conse
 // apply: a server applies committed entries in the order of the log (§5.3; Figure 2, all
 // servers).
 func (r *Raft) apply(out *consensus.Effects) {
-	if r.isWitness() {
-		return
-	}
 	first := r.applied + 1
 	for r.applied < r.commit {
 		r.applied++

@@ -27,10 +27,9 @@
 //
 //	prevote.go      PreVote and leader stickiness                      thesis 9.6, 4.2.3
 //	checkquorum.go  a leader without a majority steps down             thesis 6.2
-//	transfer.go     leadership transfer, and priorities                thesis 3.10
+//	transfer.go     leadership transfer                                thesis 3.10
 //	operations.go   what an operator can ask for, and what is refused
 //	membership.go   configurations, and how they change                section 6, thesis 4
-//	witness.go      voters without data                                thesis 11.7.2
 //	snapshot.go     compaction                                         section 7, thesis 5
 //	install.go      InstallSnapshot                                    Figure 13
 //	read.go         ReadIndex, follower reads and local reads          thesis 6.4

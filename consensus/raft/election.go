@@ -68,7 +68,7 @@ func (r *Raft) electionTimeout() consensus.Duration {
 	if r.rulesOff.Has(ruleRandomized) {
 		return r.opt.electionMin
 	}
-	return r.opt.electionMin + r.spreadByPriority(consensus.Duration(spread))
+	return r.opt.electionMin + consensus.Duration(spread)
 }
 
 // handleElectionTimeout: a server that had no contact with a leader during its election timeout tries to become the

@@ -76,7 +76,7 @@ type identity struct {
 
 func identityOf(e *consensus.Entry) identity {
 	var out consensus.Effects
-	noteEntry(&out, e, 0)
+	out.NoteEntry(consensus.NoteEntry, 0, e)
 	n := out.Notes[0]
 	return identity{n.Term, n.Peer, n.B, n.C}
 }
@@ -125,7 +125,9 @@ func (f *fold) apply(n *consensus.Note) {
 		f.base, f.applied = consensus.Index(n.A), max(f.applied, consensus.Index(n.A))
 		f.log = append(f.log, make([]identity, max(0, int(n.A)-len(f.log)))...)
 	case consensus.NoteMembers:
-		*f.members.Sets()[n.Sub] = consensus.NodeSet{uint64(n.A) | uint64(n.B)<<32, uint64(n.C) | uint64(n.D)<<32}
+		if n.Sub != consensus.ReservedSet {
+			*f.members.Sets()[n.Sub] = consensus.NodeSet{uint64(n.A) | uint64(n.B)<<32, uint64(n.C) | uint64(n.D)<<32}
+		}
 	case consensus.NoteProgress:
 		f.next[n.Peer], f.match[n.Peer] = consensus.Index(n.A), consensus.Index(n.B)
 	}

@@ -179,12 +179,8 @@ func (f *fieldList) addEntries(request *appendRequest) {
 	for i := range min(request.entryCount, listedEntriesMax) {
 		var e consensus.Entry
 		rest = decodeEntry(rest, &e)
-		text := e.String()
-		if e.Client == consensus.None && e.Seq == seqStub {
-			text = "without its command"
-		}
 		f.AddText(phrase.Format("entries[{1}]", i),
-			phrase.Format("index {1}, term {2}: {3}", int(request.prevIndex)+1+i, int(e.Term), text))
+			phrase.Format("index {1}, term {2}: {3}", int(request.prevIndex)+1+i, int(e.Term), e.String()))
 	}
 }
 

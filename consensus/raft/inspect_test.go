@@ -55,17 +55,17 @@ func TestInspectShowsTheVariablesOfEachRole(t *testing.T) {
 	}
 
 	c = led(t, 1, nil)
-	c.join(opAddWitness)
+	c.join(opAddLearner)
 	want(c, 2, `
 		Persistent state: currentTerm=1; votedFor=nobody; log=up to index 2, the last of term 1
-		Configuration: voters=N1, N2; witnesses=N2
-		Volatile state: role=follower; leader=N1; commitIndex=2; lastApplied=0`)
+		Configuration: voters=N1; learners=N2
+		Volatile state: role=follower; leader=N1; commitIndex=2; lastApplied=2`)
 }
 
 func TestDescribeKnowsTheMessagesOfTheMechanisms(t *testing.T) {
-	command := consensus.Entry{Term: 2, Client: consensus.Client(1), Seq: seqStub, Command: []byte("get x")}
-	stub := stubOf(command)
-	entries := encodeEntry(encodeEntry((&appendRequest{entryCount: 2}).encodeHead(nil), &command), &stub)
+	command := consensus.Entry{Term: 2, Client: consensus.Client(1), Seq: 3, Command: []byte("get x")}
+	noOp := consensus.Entry{Term: 2}
+	entries := encodeEntry(encodeEntry((&appendRequest{entryCount: 2}).encodeHead(nil), &command), &noOp)
 	for _, test := range []struct {
 		kind consensus.MessageKind
 		data []byte
@@ -75,7 +75,7 @@ func TestDescribeKnowsTheMessagesOfTheMechanisms(t *testing.T) {
 		{KindPreVote, voteRequest{7, 2, false}.append(nil), "candidateId=N1; lastLogIndex=7; lastLogTerm=2; "},
 		{KindPreVoteReply, voteReply{}.append(nil), "voteGranted=false; "},
 		{KindAppendEntries, encodeRound(entries, 9), "leaderId=N1; prevLogIndex=0; prevLogTerm=0; leaderCommit=0; round=9; entries[]=2; " +
-			"entries[0]=index 1, term 2: get x (C1, request 3); entries[1]=index 2, term 2: without its command; "},
+			"entries[0]=index 1, term 2: get x (C1, request 3); entries[1]=index 2, term 2: no-op; "},
 		{KindAppendEntriesReply, (&appendReply{success: true, prevIndex: 1, match: 2, round: 9}).append(nil), "success=true; prevLogIndex=1; matchIndex=2; round=9; "},
 		{KindInstallSnapshot, (&installRequest{position{7, 2}, 16, 20, 0, []byte("abc")}).append(nil), "leaderId=N1; lastIncludedIndex=7; lastIncludedTerm=2; offset=16; data=3 of 20 bytes; done=false; "},
 		{KindInstallSnapshot, (&installRequest{position{1, 3}, 16, 20, 0, []byte("abcd")}).append(nil), "leaderId=N1; lastIncludedIndex=1; lastIncludedTerm=3; offset=16; data=4 of 20 bytes; done=true; "},

@@ -4,6 +4,35 @@ import "parley/consensus"
 
 // The leader's side of InstallSnapshot (§7; Figure 13).
 
+// retentionTimeouts is the number of election timeouts after which a leader stops keeping entries for a silent follower.
+// Without a limit, one dead follower would prevent compaction forever. It is generous because a follower is also silent
+// while it writes the snapshot to its disk.
+const retentionTimeouts = 10
+
+// retainEntries: a leader keeps the entries that a follower needs after its snapshot, until that follower has caught
+// up. Otherwise a follower whose snapshot takes longer than the interval between compactions needs one snapshot after
+// another. The result is the index up to which the log may be compacted, at most wanted.
+func (r *Raft) retainEntries(wanted consensus.Index, out *consensus.Effects) consensus.Index {
+	base := wanted
+	for id := range r.progress {
+		p := &r.progress[id]
+		firstNeeded := p.next
+		if p.snapshot != nil {
+			firstNeeded = p.snapshot.index + 1
+		}
+		isAtRisk := r.log.base < firstNeeded && firstNeeded <= wanted
+		if !p.isCatchingUp || !isAtRisk || r.now-p.repliedAt > retentionTimeouts*r.opt.electionMax {
+			continue
+		}
+		outcome := retainOff
+		if !r.rulesOff.Has(ruleRetain) {
+			outcome, base = retainKept, min(base, firstNeeded-1)
+		}
+		r.fire(out, ruleRetain, outcome, consensus.NodeID(id), uint32(firstNeeded), uint32(wanted))
+	}
+	return base
+}
+
 // probeAfterCompaction: a leader puts the followers that may need the removed entries into the probe
 // state. So only a follower that answers a probe gets a snapshot.
 func (r *Raft) probeAfterCompaction(out *consensus.Effects) {
@@ -26,11 +55,8 @@ func (r *Raft) beginSnapshot(peer consensus.NodeID, lastEncoded *batch, out *con
 		return 0
 	}
 	s := r.snapshot
-	if r.config().Witnesses.Has(peer) {
-		s = s.withoutState()
-	}
 	p.becomeProbe(p.next)
-	p.snapshot = &s
+	p.snapshot, p.isCatchingUp, p.repliedAt = &s, true, r.now
 	r.fire(out, ruleInstall, installBegins, peer, uint32(p.next), uint32(s.index), uint32(len(s.data)))
 	r.sendChunk(peer, lastEncoded, out)
 	return 1

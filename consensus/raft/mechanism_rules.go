@@ -11,7 +11,7 @@ const (
 	ruleStickiness
 	ruleCheckQuorum
 	ruleTransfer
-	rulePriority
+	ruleReserved
 	ruleConfig
 	ruleChangeAfterCommit
 	ruleJoint
@@ -30,6 +30,7 @@ const (
 	ruleFollowerRead
 	ruleLocalRead
 	ruleParallelWrite
+	ruleRetain
 	ruleEnd
 )
 
@@ -78,7 +79,6 @@ const ( // of ruleJointCommitted
 const ( // of ruleVotersOnly
 	votersOnlyNonMember uint8 = iota
 	votersOnlyLearner
-	votersOnlyWitness
 )
 const ( // of ruleInstall
 	installBegins uint8 = iota
@@ -112,6 +112,10 @@ const ( // of ruleFollowerRead
 const ( // of ruleParallelWrite
 	parallelSent uint8 = iota
 	parallelDurable
+)
+const ( // of ruleRetain
+	retainKept uint8 = iota
+	retainOff
 )
 
 var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
@@ -168,7 +172,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 	},
 	ruleTransfer - basicRulesEnd: {
 		ID: "raft.transfer", Title: "Hand over the leadership", Source: thesis + "section 3.10", Operation: "transfer",
-		Description: "A leader that hands over takes no more commands. When its successor has the whole log, it tells that server to start an election at once. After an election timeout it gives up.",
+		Description: "A leader that hands over appends nothing more, neither commands nor entries of its own. When its successor has the whole log, it tells that server to start an election at once. After an election timeout it gives up.",
 		Sentences: []string{
 			transferWaits:   "{node} is handing over to {peer}, which must catch up first: it has {a} of {b} entries.",
 			transferSent:    "{node} hands over to {peer}, which has the whole log: it sends TimeoutNow.",
@@ -177,11 +181,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			transferLate:    "{node} ignores a late TimeoutNow of {peer} from term {a}.",
 		},
 	},
-	rulePriority - basicRulesEnd: {
-		ID: "raft.priority", Title: "Yield to a higher priority", Source: "MongoDB and NuRaft have priorities; the paper has none", Option: "preferred-leader",
-		Description: "A leader hands over to a voter with a higher priority, as soon as that voter has all committed entries.",
-		Sentences:   []string{"{node} yields to {peer}, which has a higher priority and is up to date."},
-	},
+	ruleReserved - basicRulesEnd: {ID: "raft.priority", Removed: prioritiesRemoved},
 	ruleConfig - basicRulesEnd: {
 		ID: "raft.latest-configuration", Title: "Use the latest configuration", Source: paper + "section 6", Operation: "remove",
 		Description: "A configuration is an entry in the log. A server uses it as soon as it has appended it, and does not wait until it is committed. Only one change is under way at a time.",
@@ -223,12 +223,11 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		DecisiveOutcomes: 1 << jointLeftEarly,
 	},
 	ruleVotersOnly - basicRulesEnd: {
-		ID: "raft.only-voters-lead", Title: "Only voters with data lead", Source: thesis + "sections 4.2.1 and 11.7.2", Operation: "add-learner",
-		Description: "Learners, witnesses and servers outside their own configuration start no election.",
+		ID: "raft.only-voters-lead", Title: "Only voters lead", Source: thesis + "section 4.2.1", Operation: "add-learner",
+		Description: "Learners and servers outside their own configuration start no election.",
 		Sentences: []string{
 			votersOnlyNonMember: "{node} starts no election: as far as it knows, it is not a member.",
 			votersOnlyLearner:   "{node} starts no election: it is a learner.",
-			votersOnlyWitness:   "{node} starts no election: it is a witness and has no data.",
 		},
 	},
 	ruleLeaderRemoved - basicRulesEnd: {
@@ -335,5 +334,16 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			parallelDurable: "{node} has the log up to index {a} on its own disk, and counts itself.",
 		},
 		QuietOutcomes: 1 << parallelDurable,
+	},
+	ruleRetain - basicRulesEnd: {
+		ID: "raft.retain-entries", Title: "Keep the entries after a snapshot", Source: "TiKV, issue 424", Option: "snapshot-every",
+		Description: "A leader that sends a snapshot keeps the entries after it until the follower has caught up, or has been silent for ten election timeouts.",
+		Switchable:  true,
+		WhenOff:     "If sending a snapshot takes longer than the interval between compactions, the follower needs one snapshot after another and never catches up.",
+		Sentences: []string{
+			retainKept: "{node} keeps its log from index {a} on: {peer} needs these entries to catch up after its snapshot.",
+			retainOff:  "{node} discards entries {a} to {b}, which {peer} needs after its snapshot: the rule to keep them is off.",
+		},
+		DecisiveOutcomes: 1 << retainOff,
 	},
 }

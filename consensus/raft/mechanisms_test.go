@@ -60,10 +60,6 @@ var mechanisms = []struct{ claim, setup, actions, want string }{
 		N1 is handing over the leadership to N2; wait until that is over
 		N1 gives up handing over to N2
 		N1 answers request 1 of C1`},
-	{"a leader yields to a higher priority, and to no lower one", "nodes 3\noption preferred-leader 2", "", `
-		N1 yields to N2
-		N2 becomes the leader of term 2
-		not N2 yields`},
 
 	{"4.1: a configuration is used at once, and one change is under way at a time", "nodes 3",
 		"at 100ms add n4\nat 100ms operator: add-voter n4\nat 101ms operator: remove n2", `
@@ -126,21 +122,6 @@ var mechanisms = []struct{ claim, setup, actions, want string }{
 		N3 counts the vote of N2: it has 2 of 3 old voters and 1 of 2 new voters
 		N2 becomes the leader of term 3 with the votes of 2 of 3 old voters and 2 of 2 new voters.
 		N2 leaves the joint configuration`},
-	{"11.7.2: a witness confirms entries, but applies none and does not lead", "nodes 2", `
-		at 100ms add n3
-		at 100ms operator: add-witness n3
-		at 200ms crash n2
-		at 200ms request c1 via n1: set x 1
-		at 300ms operator: transfer n3
-		at 400ms crash n1
-		at 400ms restart n2
-		at 410ms timeout n3
-		at 420ms timeout n2`, `
-		N1 answers request 1 of C1
-		N3 has been a witness
-		N3 starts no election: it is a witness
-		N3 does not vote for N2
-		not N3 applies`},
 	{"requests that make no sense are refused", "nodes 2", `
 		at 100ms operator: remove n1, remove n2
 		at 100ms operator: add-voter n2
@@ -153,7 +134,7 @@ var mechanisms = []struct{ claim, setup, actions, want string }{
 		at 100ms operator via n2: remove n1
 		at 100ms crash n1
 		at 100ms operator: remove n1`, `
-		a cluster needs at least one voter that can lead
+		a cluster needs at least one voter
 		N2 is a member already
 		there is no such machine
 		N2 is a voter already

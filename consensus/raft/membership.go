@@ -79,7 +79,6 @@ func (r *Raft) appendConfig(m consensus.Membership, out *consensus.Effects) {
 }
 
 // trackPeers creates the progress of each new member, with nextIndex after lastIndex, and clears that of non-members.
-// It aborts a leadership transfer to a server that is no longer a voter.
 func (r *Raft) trackPeers(lastIndex consensus.Index, out *consensus.Effects) {
 	c := r.config()
 	for id := range r.progress {
@@ -96,9 +95,6 @@ func (r *Raft) trackPeers(lastIndex consensus.Index, out *consensus.Effects) {
 			r.progress[peer].repliedSinceCheck = r.opt.checkQuorum // a new member has had no time to reply
 			r.noteProgress(out, peer)
 		}
-	}
-	if !c.Voters.Has(r.transferee) {
-		r.abortTransfer(out)
 	}
 }
 
@@ -133,6 +129,8 @@ func (r *Raft) leaveJointIfDue(out *consensus.Effects) {
 	switch c := r.config(); {
 	case !c.IsJoint() || !r.opt.autoLeave || r.log.lastIndex() >= LogMax:
 		return
+	case r.transferee != consensus.None: // the successor will do it; see beginTransfer
+		return
 	case r.commit >= c.index && r.hasCommittedInTerm():
 		r.leaveJoint(jointLeft, out)
 	case r.rulesOff.Has(ruleJointCommitted):
@@ -149,24 +147,23 @@ func (r *Raft) leaveJoint(outcome uint8, out *consensus.Effects) {
 }
 
 // stepDownIfRemoved: a leader that is no longer a voter keeps leading, without counting itself, until that
-// configuration is committed. Then it steps down (§6; thesis 4.2.2).
+// configuration is committed. Then it steps down (§6; thesis 4.2.2). If it is handing over, it first waits until it has
+// sent TimeoutNow.
 func (r *Raft) stepDownIfRemoved(out *consensus.Effects) {
-	if c := r.config(); !c.HasVote(r.id) && r.commit >= c.index {
+	if c := r.config(); !c.HasVote(r.id) && r.commit >= c.index && !r.isSuccessorBehind() {
 		r.fire(out, ruleLeaderRemoved, onlyOutcome, consensus.None, uint32(c.index))
 		r.broadcastHeartbeat(out) // so that the followers learn the commit index
 		r.stepDown(out)
 	}
 }
 
-// mayStartElection: only a voter that is not a witness starts an election. A former voter may also start one until it
+// mayStartElection: only a voter starts an election. A former voter may also start one until it
 // knows that its removal is committed, because it can be the only server with the latest entries (thesis 4.2.2).
 func (r *Raft) mayStartElection(out *consensus.Effects) bool {
 	c, n := r.config(), len(r.configs)
 	isLosingVote := n > 1 && c.index > r.commit && r.configs[n-2].HasVote(r.id)
 	outcome := votersOnlyNonMember
 	switch {
-	case r.isWitness():
-		outcome = votersOnlyWitness
 	case c.HasVote(r.id) || isLosingVote:
 		return true
 	case c.Learners.Has(r.id):
@@ -191,7 +188,7 @@ func (r *Raft) forceNewCluster(out *consensus.Effects) {
 	r.setTerm(out, r.term+1)
 	r.fire(out, ruleForce, onlyOutcome, consensus.None, uint32(r.log.lastIndex()))
 	r.setVote(out, r.id)
-	alone := consensus.Membership{Voters: consensus.SetOf(r.id), Witnesses: r.config().Witnesses}
+	alone := consensus.Membership{Voters: consensus.SetOf(r.id)}
 	out.SetRole(&r.role, Candidate)
 	r.addEntry(out, &consensus.Entry{Term: r.term, Seq: configSeq(&alone), Command: alone.Append(nil)})
 	out.SetTally(&r.votes, alone.Voters)

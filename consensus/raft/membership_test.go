@@ -21,39 +21,33 @@ func outcomeOf(r *Raft, kind uint8, about consensus.NodeID) string {
 func TestEachOperationOnEachKindOfMember(t *testing.T) {
 	c := led(t, 2, nil)
 	c.join(opAddLearner)
-	c.join(opAddWitness)
-	c.join(opAddWitness)
-	c.operate(1, opRemove, 5)
+	c.join(opAddVoter)
 	c.settle(1)
-	const voter, learner, witness, formerWitness, stranger = 2, 3, 4, 5, 6
-	const unchanged = "voters: N1, N2, N4; learners: N3; witnesses: N4, N5"
+	const voter, learner, stranger = 2, 3, 6
+	const unchanged = "voters: N1, N2, N4; learners: N3"
 	for _, test := range []struct {
 		at    consensus.NodeID
 		kind  uint8
 		about consensus.NodeID
 		want  string
 	}{
-		{1, opAddLearner, stranger, "voters: N1, N2, N4; learners: N3, N6; witnesses: N4, N5"},
-		{1, opAddVoter, stranger, "voters: N1, N2, N4, N6; learners: N3; witnesses: N4, N5"},
-		{1, opAddWitness, stranger, "voters: N1, N2, N4, N6; learners: N3; witnesses: N4, N5, N6"},
-		{1, opAddWitness, formerWitness, "voters: N1, N2, N4, N5; learners: N3; witnesses: N4, N5"},
-		{1, opAddVoter, formerWitness, "N5 has been a witness, so it lacks the commands in the log"},
-		{1, opAddWitness, voter, "N2 is a member already"},
+		{1, opAddLearner, stranger, "voters: N1, N2, N4; learners: N3, N6"},
+		{1, opAddVoter, stranger, "voters: N1, N2, N4, N6; learners: N3"},
+		{1, opAddLearner, voter, "N2 is a member already"},
+		{1, opReserved, stranger, "N1 cannot do this"},
 		{1, opAddVoter, learner, "N3 is a member already"},
 		{1, opAddVoter, consensus.Client(1), "a change can name each server once"},
-		{1, opPromote, learner, "voters: N1, N2, N3, N4; witnesses: N4, N5"},
+		{1, opPromote, learner, "voters: N1, N2, N3, N4"},
 		{1, opPromote, stranger, "N6 is not a member"},
-		{1, opDemote, voter, "voters: N1, N4; learners: N2, N3; witnesses: N4, N5"},
+		{1, opDemote, voter, "voters: N1, N4; learners: N2, N3"},
 		{1, opDemote, learner, "N3 is not a voter"},
-		{1, opDemote, witness, "N4 has been a witness, so it lacks the commands in the log"},
-		{1, opRemove, learner, "voters: N1, N2, N4; witnesses: N4, N5"},
-		{1, opRemove, witness, "voters: N1, N2; learners: N3; witnesses: N4, N5"},
+		{1, opRemove, learner, "voters: N1, N2, N4"},
+		{1, opRemove, 4, "voters: N1, N2; learners: N3"},
 		{1, opRemove, stranger, "N6 is not a member"},
 		{1, opTransfer, stranger, "N6 is not a voter"},
 		{1, uint8(len(operationTable)), voter, "N1 cannot do this"},
-		{witness, opSnapshot, witness, unchanged},
-		{witness, opForce, witness, "N4 has been a witness, so it lacks the commands in the log"},
-		{learner, opForce, learner, "voters: N3; witnesses: N4, N5"},
+		{learner, opSnapshot, learner, unchanged},
+		{learner, opForce, learner, "voters: N3"},
 	} {
 		if got := outcomeOf(c.raft(test.at), test.kind, test.about); got != test.want {
 			t.Errorf("operation %d about %v: %q, want %q", test.kind, test.about, got, test.want)
@@ -140,18 +134,6 @@ func TestALeaderForgetsTheProgressOfARemovedServer(t *testing.T) {
 	c.wantSameMachine(3)
 }
 
-func TestAHandoverEndsWhenTheSuccessorLosesItsVote(t *testing.T) {
-	for successor, want := range map[consensus.NodeID]string{2: "not gives up handing over", 3: "N1 gives up handing over to N3"} {
-		c := led(t, 3, values{optJoint: 1, optAutoLeave: 0})
-		c.operate(1, opDemote, 3)
-		c.flush()
-		c.raft(1).transferee = successor // as by priority; an operator cannot name an outgoing voter
-		c.set(optAutoLeave, 1)
-		c.configure(1, c.settings)
-		c.wantSaid(1, "N1 leaves the joint configuration", want)
-	}
-}
-
 func TestALearnerThatNeverVotedStartsNoElection(t *testing.T) {
 	c := led(t, 1, nil)
 	c.operate(1, opAddLearner, c.addNode())
@@ -183,19 +165,4 @@ func TestALeaderThatForcesANewClusterBeginsANewTerm(t *testing.T) {
 	if vote := c.raft(1).vote; vote != 1 {
 		t.Errorf("it has voted for %v", vote)
 	}
-}
-
-// A witness whose entry in the configuration is replaced still lacks the commands.
-func TestAServerWithStubsStaysAWitness(t *testing.T) {
-	stub := stubOf(logOf(1)[0])
-	c := newCluster(t, 3).with(1, Disk{Term: 1, Log: []consensus.Entry{stub}})
-	c.start(1)
-	c.timeout(1)
-	c.wantSaid(1, "it is a witness")
-	c.message(consensus.Message{From: 2, To: 1, Kind: KindAppendEntries, Term: 1, Data: (&appendRequest{prevIndex: 1, prevTerm: 1, commit: 1}).encodeHead(nil)})
-	c.wantSaid(1, "up to index 1 is committed", "not applies")
-	c.operate(1, opSnapshot, 1)
-	c.restart(1)
-	c.timeout(1)
-	c.wantSaid(1, "it is a witness")
 }

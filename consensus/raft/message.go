@@ -160,8 +160,7 @@ func decodeEntry(b []byte, e *consensus.Entry) (rest []byte) {
 }
 
 // isWellFormed reports whether an entry is valid in the log of a server with the given
-// current term: it has that term or an older one, and is a client's command, a no-op, a configuration
-// or a stub (see witness.go).
+// current term: it has that term or an older one, and is a client's command, a no-op or a configuration.
 func isWellFormed(e *consensus.Entry, term consensus.Term) bool {
 	if e.Term == 0 || e.Term > term || len(e.Command) > consensus.CommandMax {
 		return false
@@ -171,8 +170,6 @@ func isWellFormed(e *consensus.Entry, term consensus.Term) bool {
 		return e.Client.SendsCommands() && e.Seq > 0
 	case e.Seq == consensus.SeqNoOp:
 		return len(e.Command) == 0
-	case e.Seq == seqStub:
-		return len(e.Command) == stubSize
 	}
 	members, ok := consensus.DecodeMembership(e.Command)
 	return ok && e.Seq == configSeq(&members)

@@ -94,7 +94,6 @@ func TestMalformedMessagesAreRefused(t *testing.T) {
 		"refusal beyond the end":       {Kind: KindAppendEntriesReply, Data: (&appendReply{prevIndex: LogMax + 1, conflictIndex: 1}).append(nil)},
 		"conflict beyond the end":      {Kind: KindAppendEntriesReply, Data: (&appendReply{prevIndex: 1, conflictIndex: LogMax + 2}).append(nil)},
 		"joint with only one half":     {Kind: KindAppendEntries, Data: entry(consensus.Entry{Term: 1, Seq: consensus.SeqJoint, Command: members.Append(nil)})},
-		"stub that is too short":       {Kind: KindAppendEntries, Data: entry(consensus.Entry{Term: 1, Seq: seqStub, Command: make([]byte, stubSize-1)})},
 		"snapshot without an index":    {Kind: KindInstallSnapshot, Data: chunk(0, 1, 0, "a")},
 		"snapshot beyond the end":      {Kind: KindInstallSnapshot, Data: chunk(LogMax+1, 1, 0, "a")},
 		"snapshot without a term":      {Kind: KindInstallSnapshot, Data: chunk(1, 0, 0, "a")},

@@ -8,12 +8,12 @@ import (
 	"parley/internal/phrase"
 )
 
-// The operations, as positions in Protocol.Operations. Those up to opAddWitness add a member. Those up to opRemove
+// The operations, as positions in Protocol.Operations. Those up to opAddVoter add a member. Those up to opRemove
 // change members, and can be combined. Add new ones at the end, because traces contain these numbers.
 const (
 	opAddLearner uint8 = iota
 	opAddVoter
-	opAddWitness
+	opReserved
 	opPromote
 	opDemote
 	opRemove
@@ -37,11 +37,7 @@ var operationTable = [...]consensus.OperationInfo{
 		ChangesMembers: true, NewKind: consensus.Voter,
 		Description: "The server counts in each majority at once, although its log is still empty.",
 	},
-	opAddWitness: {
-		Name: "add-witness", Label: "Add as a witness", Source: thesis + "section 11.7.2", AppliesTo: kinds{consensus.NonMember},
-		ChangesMembers: true, NewKind: consensus.Witness,
-		Description: "The server votes, but stores no commands and never leads.",
-	},
+	opReserved: {Name: "add-witness", Removed: witnessesRemoved},
 	opPromote: {
 		Name: "promote", Label: "Promote to a voter", Source: thesis + "section 4.2.1", AppliesTo: kinds{consensus.Learner},
 		ChangesMembers: true, NewKind: consensus.Voter,
@@ -53,7 +49,7 @@ var operationTable = [...]consensus.OperationInfo{
 		Description: "The server keeps getting the log, but no longer votes.",
 	},
 	opRemove: {
-		Name: "remove", Label: "Remove from the cluster", Source: thesis + "section 4.1", AppliesTo: kinds{consensus.Learner, consensus.Witness, consensus.Voter},
+		Name: "remove", Label: "Remove from the cluster", Source: thesis + "section 4.1", AppliesTo: kinds{consensus.Learner, consensus.Voter},
 		ChangesMembers: true, NewKind: consensus.NonMember,
 		Description: "The server is no longer a member. Its machine runs on, and nobody tells it.",
 	},
@@ -66,7 +62,7 @@ var operationTable = [...]consensus.OperationInfo{
 		Description: "The leader brings its successor up to date and tells it to start an election at once.",
 	},
 	opSnapshot: {
-		Name: "snapshot", Label: "Take a snapshot", Source: paper + "section 7", AppliesTo: kinds{consensus.Learner, consensus.Witness, consensus.Voter}, RunsOnNode: true,
+		Name: "snapshot", Label: "Take a snapshot", Source: paper + "section 7", AppliesTo: kinds{consensus.Learner, consensus.Voter}, RunsOnNode: true,
 		Description: "The server replaces the entries that it has applied by a snapshot of its state.",
 	},
 	opForce: {
@@ -107,21 +103,19 @@ func (r *Raft) handleOperations(operations []consensus.Operation, out *consensus
 
 // CheckOperations returns why the server refuses the operations now, or nil.
 func (r *Raft) CheckOperations(operations []consensus.Operation) error {
-	mustBeAlone := func(o consensus.Operation) bool { return o.Kind > opRemove }
+	mustBeAlone := func(o consensus.Operation) bool { return o.Kind > opRemove || o.Kind == opReserved }
 	if len(operations) == 0 || len(operations) > 1 && slices.ContainsFunc(operations, mustBeAlone) {
 		return errors.New("only changes of members can be combined")
 	}
 	first, name := operations[0], r.id.String()
 	isAtLimit := r.term >= TermMax || r.log.lastIndex() >= LogMax-1 // an operation can need a new term and two entries
 	switch {
-	case int(first.Kind) >= len(operationTable) || isAtLimit:
+	case int(first.Kind) >= len(operationTable) || first.Kind == opReserved || isAtLimit:
 		return phrase.Errorf("{1} cannot do this", name)
 	case first.Kind == opSnapshot && !r.canCompact():
 		return phrase.Errorf("{1} has applied nothing since its last snapshot", name)
 	case first.Kind == opSnapshot && r.hasTooLongResponses():
 		return phrase.Errorf("the last answers to clients are too long for a snapshot of {1}", name)
-	case first.Kind == opForce && r.isWitness():
-		return witnessError(r.id)
 	case operationTable[first.Kind].RunsOnNode:
 		return nil
 	case r.role != Leader:
@@ -144,18 +138,12 @@ func (r *Raft) checkTransfer(to consensus.NodeID) error {
 	switch c := r.config(); {
 	case to == r.id:
 		return phrase.Errorf("{1} is the leader already", to.String())
-	case c.Kind(to) == consensus.Witness:
-		return witnessError(to)
 	case c.Kind(to) == consensus.Learner:
 		return phrase.Errorf("{1} is a learner, and only a voter can lead; promote it first", to.String())
 	case !c.Voters.Has(to):
 		return phrase.Errorf("{1} is not a voter", to.String())
 	}
 	return nil
-}
-
-func witnessError(id consensus.NodeID) error {
-	return phrase.Errorf("{1} has been a witness, so it lacks the commands in the log", id.String())
 }
 
 // checkChange returns why the leader cannot change the configuration now. Changes happen one at a time (thesis 4.1).
@@ -194,13 +182,10 @@ func (r *Raft) membershipAfter(operations []consensus.Operation) (consensus.Memb
 			m.Learners.Add(o.Node)
 		case opAddVoter, opPromote:
 			m.Voters.Add(o.Node)
-		case opAddWitness:
-			m.Voters.Add(o.Node)
-			m.Witnesses.Add(o.Node)
 		}
 	}
-	if m.Voters.Minus(m.Witnesses).Len() == 0 {
-		return m, errors.New("a cluster needs at least one voter that can lead")
+	if m.Voters.Len() == 0 {
+		return m, errors.New("a cluster needs at least one voter")
 	}
 	return m, nil
 }
@@ -208,14 +193,12 @@ func (r *Raft) membershipAfter(operations []consensus.Operation) (consensus.Memb
 // checkMember returns an error if an operation does not apply to its server.
 func (r *Raft) checkMember(o consensus.Operation) error {
 	c, name := r.config(), o.Node.String()
-	addsMember := o.Kind <= opAddWitness
+	addsMember := o.Kind <= opAddVoter
 	switch kind := c.Kind(o.Node); {
 	case kind == consensus.NonMember && !addsMember:
 		return phrase.Errorf("{1} is not a member", name)
 	case kind != consensus.NonMember && addsMember:
 		return phrase.Errorf("{1} is a member already", name)
-	case c.Witnesses.Has(o.Node) && o.Kind != opAddWitness && o.Kind != opRemove:
-		return witnessError(o.Node)
 	case o.Kind == opPromote && kind != consensus.Learner:
 		return phrase.Errorf("{1} is a voter already", name)
 	case o.Kind == opDemote && kind != consensus.Voter:

@@ -16,7 +16,7 @@ const (
 	optPreVote
 	optStickiness
 	optCheckQuorum
-	optPreferredLeader
+	optReserved
 	optJoint
 	optAutoLeave
 	optSnapshotEvery
@@ -110,12 +110,7 @@ var optionTable = [optCount]consensus.OptionInfo{
 		Tradeoff:    "Cures: a leader that can commit nothing prevents elections. Costs: a leader also steps down when the answers are only slow.",
 		Purpose:     consensus.PurposeCheckQuorum,
 	},
-	optPreferredLeader: {
-		Name: "preferred-leader", Label: "Highest priority", Unit: "node", Max: consensus.NodesMax, Group: groupElections,
-		Source:      "MongoDB and NuRaft have priorities; the paper has none",
-		Description: "This server has the highest priority, and the next numbers follow. A higher priority gives a shorter election timeout, and a leader hands over to a server with a higher one.",
-		Tradeoff:    "Cures: the leader is far from its clients. Costs: one more change of leader whenever that server returns.",
-	},
+	optReserved: {Name: "preferred-leader", Removed: prioritiesRemoved},
 	optJoint: {
 		Name: "joint-consensus", Label: "Always use joint consensus", Unit: "on", Max: 1, Group: groupMembership, Source: paper + "section 6",
 		Description: "Even the change of a single voter goes through a joint configuration. A change of several voters always does.",
@@ -189,7 +184,6 @@ type options struct {
 	entriesMax, bytesMax, inflightLimit, pendingMax int
 
 	preVote, leaderStickiness, checkQuorum bool
-	preferredLeader                        consensus.NodeID
 	alwaysJoint, autoLeave                 bool
 
 	snapshotEvery, trailingEntries, chunkSize int
@@ -215,7 +209,6 @@ func readOptions(given []int64) options {
 		preVote:           on(optPreVote),
 		leaderStickiness:  on(optStickiness) || on(optLeaseReads),
 		checkQuorum:       on(optCheckQuorum),
-		preferredLeader:   consensus.NodeID(value(optPreferredLeader)),
 		alwaysJoint:       on(optJoint),
 		autoLeave:         on(optAutoLeave),
 		snapshotEvery:     int(value(optSnapshotEvery)),

@@ -145,7 +145,7 @@ func (r *Raft) loadDisk(disk []byte) (validBytes int, err error) {
 	for _, e := range contents.Log {
 		r.log.add(&e)
 		if e.Client == consensus.None {
-			r.trackEntry(&e, r.log.lastIndex())
+			r.trackConfig(&e, r.log.lastIndex())
 		}
 	}
 	return validBytes, err

@@ -28,9 +28,12 @@ type progress struct {
 	snapshot       *snapshot // the snapshot that is being sent; nil in the other states
 	snapshotOffset uint32    // how many bytes of that snapshot the follower has
 
-	ackedRound            uint32 // the last round of heartbeats that the follower has answered; see read.go
-	repliedSinceCheck     bool   // reset by each check of the quorum; see checkquorum.go
-	repliedSinceHeartbeat bool   // reset by each heartbeat; see transfer.go
+	// A follower is catching up from the start of a snapshot until it has the whole log; see retainEntries.
+	isCatchingUp bool
+	repliedAt    consensus.Time // its last reply while catching up, on the leader's clock
+
+	ackedRound        uint32 // the last round of heartbeats that the follower has answered; see read.go
+	repliedSinceCheck bool   // reset by each check of the quorum; see checkquorum.go
 }
 
 func (p *progress) stateName() string {

@@ -51,11 +51,10 @@ var pseudocode = []consensus.CodeLine{
 	{Block: "Stable leaders", Text: "PreVote from an older term: reject with my term", Rules: []string{"raft.answer-old-pre-vote"}},
 	{Block: "Stable leaders", Text: "RequestVote while I hear from a leader: ignore", Rules: []string{"raft.leader-stickiness"}},
 	{Block: "Stable leaders", Text: "leader, no majority has answered for an election timeout: become follower", Rules: []string{"raft.check-quorum"}},
-	{Block: "Stable leaders", Text: "leader, a voter with a higher priority is up to date: hand over to it", Rules: []string{"raft.priority"}},
-	{Block: "Stable leaders", Text: "to hand over: take no commands, send the missing entries, then TimeoutNow", Rules: []string{"raft.transfer"}},
+	{Block: "Stable leaders", Text: "to hand over: append nothing, send the missing entries, then TimeoutNow", Rules: []string{"raft.transfer"}},
 
 	{Block: "Membership", Text: "use the latest configuration in my log, committed or not", Rules: []string{"raft.latest-configuration"}},
-	{Block: "Membership", Text: "I am no voter, or a witness: start no election", Rules: []string{"raft.only-voters-lead"}},
+	{Block: "Membership", Text: "I am not a voter: start no election", Rules: []string{"raft.only-voters-lead"}},
 	{Block: "Membership", Text: "leader, before a change: commit an entry of my term", Rules: []string{"raft.change-after-commit"}},
 	{Block: "Membership", Text: "joint configuration: decide with an old and a new majority", Rules: []string{"raft.joint-consensus"}},
 	{Block: "Membership", Text: "when it is committed: append the new configuration", Indent: 1, Rules: []string{"raft.leave-joint-after-commit"}},
@@ -66,6 +65,7 @@ var pseudocode = []consensus.CodeLine{
 	{Block: "Snapshots", Text: "enough entries are applied: save the state, remove them from the log", Rules: []string{"raft.compact"}},
 	{Block: "Snapshots", Text: "save the configuration and the sessions too", Indent: 1, Rules: []string{"raft.snapshot-configuration", "raft.snapshot-sessions"}},
 	{Block: "Snapshots", Text: "leader, log[nextIndex] is gone: send the snapshot in pieces", Rules: []string{"raft.install-snapshot"}},
+	{Block: "Snapshots", Text: "keep the entries after it until the follower has caught up", Indent: 1, Rules: []string{"raft.retain-entries"}},
 
 	{Block: "Reads and writes", Text: "leader, read: wait until I have committed an entry of my term,", Rules: []string{"raft.read-after-commit"}},
 	{Block: "Reads and writes", Text: "and until a majority has answered new heartbeats: answer", Indent: 1, Rules: []string{"raft.read-index"}},

@@ -36,8 +36,7 @@ type Raft struct {
 	lessor      consensus.Lessor // waits for the machine's deadlines while this server leads
 
 	// State that is derived from the log and the snapshot.
-	configs  []configuration // the snapshot's configuration, then those in the log; the last one is in force
-	hasStubs bool            // the server has received entries or a snapshot without data; see witness.go
+	configs []configuration // the snapshot's configuration, then those in the log; the last one is in force
 
 	trailingLogBytes int // size of the commands that the snapshot covers, but that stay in the in-memory log
 
@@ -216,11 +215,8 @@ func (r *Raft) handleTimer(t consensus.TimerID, out *consensus.Effects) {
 	switch t {
 	case HeartbeatTimer:
 		r.sendHeartbeats(out)
-		r.yieldToPriority(out)
 	case DeadlineTimer:
-		for _, request := range r.lessor.HandleTimer(r.machine, r.term, r.now, out) {
-			r.propose(&request, out)
-		}
+		r.expireDeadlines(out)
 	case QuorumTimer:
 		r.checkQuorum(out)
 	case TransferTimer:

@@ -24,7 +24,6 @@ type faultyRun struct {
 	nodes int // with the nodes that were added so far
 
 	exactClocks bool // leases need them
-	witnesses   bool // they can keep a cluster without a leader
 }
 
 // newFaultyRun returns a run with one to nine servers, three busy clients and a bad network. unit is the shortest
@@ -110,7 +109,7 @@ func (s *faultyRun) drawOperations(p *consensus.Protocol) scenario.Action {
 		if len(info.AppliesTo) > 0 {
 			o.Node = s.node()
 		}
-		if !info.Unsafe && (s.witnesses || info.Name != "add-witness") {
+		if !info.Unsafe && info.Removed == "" {
 			operations = append(operations, o)
 		}
 	}
@@ -148,7 +147,7 @@ func TestMechanismsUnderRandomFaults(t *testing.T) {
 	fired := map[string]bool{"raft.malformed-ignored": true, "raft.time-through-log": true, "raft.lost-log": true, "raft.force-new-cluster": true, "raft.local-read": true}
 	for seed := range seeds {
 		s := newFaultyRun(seed, 150*ms)
-		s.Duration, s.exactClocks, s.witnesses = s.calm+2*s.unit, seed%2 == 0, true
+		s.Duration, s.exactClocks = s.calm+2*s.unit, seed%2 == 0
 		for i := range p.Options {
 			if o, ok := s.drawOption(&p.Options[i]); ok && s.rand.Below(3) > 0 {
 				s.Setup.Options = append(s.Setup.Options, o)
@@ -162,7 +161,7 @@ func TestMechanismsUnderRandomFaults(t *testing.T) {
 		})
 	}
 	for _, r := range p.Rules {
-		if !fired[r.ID] && !r.Switchable {
+		if !fired[r.ID] && !r.Switchable && r.Removed == "" {
 			t.Errorf("%s never fired", r.ID)
 		}
 	}

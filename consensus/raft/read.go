@@ -29,8 +29,7 @@ type pendingRead struct {
 // tryReadWithoutLog handles a request if it is a read that need not go through the log at this server. It reports
 // whether it handled the request.
 func (r *Raft) tryReadWithoutLog(request *consensus.Request, out *consensus.Effects) bool {
-	enabled := r.opt.readIndex || r.opt.localReads
-	if !enabled || r.isWitness() {
+	if !r.opt.readIndex && !r.opt.localReads {
 		return false
 	}
 	read := pendingRead{client: request.Client, seq: request.Seq, command: string(request.Command)}
@@ -127,7 +126,7 @@ func (r *Raft) serveReads(out *consensus.Effects) {
 
 // serveAsFollower answers a read if the log is applied up to its readIndex. It reports whether it did.
 func (r *Raft) serveAsFollower(read *pendingRead, out *consensus.Effects) bool {
-	if !read.hasReadIndex || r.applied < read.readIndex || r.isWitness() {
+	if !read.hasReadIndex || r.applied < read.readIndex {
 		return false
 	}
 	r.respondToRead(read, ruleFollowerRead, followerResponds, out)

@@ -171,16 +171,16 @@ func TestALeaderIgnoresAReadIndexOfAnotherServer(t *testing.T) {
 
 func TestWhichServersAnswerAReadWithoutTheLog(t *testing.T) {
 	const done, refused = "C1 #1 done v2", "C1 #1 not leader"
-	for option, wants := range map[int][3]string{ // of the leader, a follower and a witness
+	for option, wants := range map[int][3]string{ // of the leader, a follower and a learner
 		optReadIndex:     {done, refused, refused},
 		optLeaseReads:    {done, refused, refused},
-		optFollowerReads: {done, done, refused},
-		optLocalReads:    {done, done, refused},
+		optFollowerReads: {done, done, done},
+		optLocalReads:    {done, done, done},
 	} {
 		t.Run(optionTable[option].Name, func(t *testing.T) {
 			c := led(t, 2, values{option: 1})
 			c.write(1)
-			c.join(opAddWitness)
+			c.join(opAddLearner)
 			for i, want := range wants {
 				c.request(consensus.NodeID(i+1), 1, 1, "get k2")
 				c.flush()

@@ -23,7 +23,6 @@ func (r *Raft) replicateAll(out *consensus.Effects) {
 type batch struct {
 	firstIndex consensus.Index // at least 1
 	entryCount int
-	asStubs    bool // the entries are sent as stubs, to a witness
 }
 
 // replicate: while the leader has entries from a follower's nextIndex on, it sends them (§5.3; Figure 2, leaders). The
@@ -37,8 +36,7 @@ func (r *Raft) replicate(peer consensus.NodeID, lastEncoded *batch, out *consens
 	// One step may send only a limited number of bytes. The remaining entries are sent after the follower's next reply.
 	for p.next <= r.log.lastIndex() && p.maySend(r.opt.inflightLimit) && !out.OverBudget() {
 		entryCount := r.batchSize(p.next)
-		b := batch{firstIndex: p.next, entryCount: entryCount, asStubs: r.config().Witnesses.Has(peer)}
-		r.sendAppend(peer, b, lastEncoded, out)
+		r.sendAppend(peer, batch{firstIndex: p.next, entryCount: entryCount}, lastEncoded, out)
 		oldNext := p.next
 		p.recordSent(p.next + consensus.Index(entryCount) - 1)
 		if p.next != oldNext {
@@ -80,9 +78,6 @@ func (r *Raft) sendAppend(peer consensus.NodeID, b batch, lastEncoded *batch, ou
 	for i := b.firstIndex; i < b.firstIndex+consensus.Index(b.entryCount); i++ {
 		var e consensus.Entry
 		r.log.readEntry(i, &e)
-		if b.asStubs {
-			e = stubOf(e)
-		}
 		data = encodeEntry(data, &e)
 	}
 	out.Send(m, encodeRound(data, request.round))
@@ -132,9 +127,10 @@ func (r *Raft) acceptReply(m *consensus.Message, round uint32, out *consensus.Ef
 // recordFollowerActive records that a follower has replied, and to which round of heartbeats.
 func (r *Raft) recordFollowerActive(peer consensus.NodeID, round uint32, out *consensus.Effects) {
 	p := &r.progress[peer]
-	// Each flag is set only if the option that reads it is on.
 	p.repliedSinceCheck = r.opt.checkQuorum
-	p.repliedSinceHeartbeat = r.opt.preferredLeader != consensus.None
+	if p.isCatchingUp {
+		p.repliedAt = r.now
+	}
 	if round > p.ackedRound && round <= r.round {
 		p.ackedRound = round
 		r.extendLease(out)
@@ -177,6 +173,9 @@ func (r *Raft) advanceMatch(peer consensus.NodeID, match consensus.Index, out *c
 	p := &r.progress[peer]
 	oldNext, oldMatch := p.next, p.match
 	p.recordMatch(match)
+	if p.match == r.log.lastIndex() {
+		p.isCatchingUp, p.repliedAt = false, 0
+	}
 	advanced := p.match > oldMatch
 	if advanced || p.next != oldNext {
 		r.noteProgress(out, peer)

@@ -1,17 +1,13 @@
 package raft
 
-import (
-	"slices"
-
-	"parley/consensus"
-)
+import "parley/consensus"
 
 // snapshot is the state of a server after the entries up to an index (§7). The zero value is no snapshot.
 type snapshot struct {
 	position // lastIncludedIndex and lastIncludedTerm
 	// data is the encoding, which never changes: index (4 bytes), term (4), the length of the configuration (4) and
 	// the configuration, the sessions of the clients, and the state machine. The configuration is left out
-	// if the cluster began with it. The snapshot of a witness ends after the configuration.
+	// if the cluster began with it.
 	data []byte
 }
 
@@ -33,26 +29,11 @@ func (s *snapshot) split() (config, state []byte, ok bool) {
 	return rest[:configSize], rest[configSize:], true
 }
 
-// withoutState returns the snapshot for a witness, which has no sessions and no state machine.
-func (s snapshot) withoutState() snapshot {
-	_, state, _ := s.split()
-	s.data = slices.Clone(s.data[:len(s.data)-len(state)]) // a copy, so that the state can be freed
-	return s
-}
-
-// compactableIndex returns the index up to which the server can replace its log.
-func (r *Raft) compactableIndex() consensus.Index {
-	if r.isWitness() {
-		return r.commit
-	}
-	return r.applied
-}
-
 // canCompact reports whether a snapshot would replace any entries. A server has applied more than it has committed only
 // if a rule is off.
 func (r *Raft) canCompact() bool {
 	_, canSave := r.machine.(consensus.Saver)
-	return canSave && r.compactableIndex() > r.snapshot.index && r.applied <= r.commit
+	return canSave && r.applied > r.snapshot.index && r.applied <= r.commit
 }
 
 // snapshotResponseBytesMax bounds the long responses that the sessions may hold when a snapshot is taken. One step copies
@@ -67,8 +48,8 @@ func (r *Raft) compactIfDue(out *consensus.Effects) {
 	if !r.canCompact() || r.hasTooLongResponses() {
 		return
 	}
-	removable := int(r.compactableIndex() - r.snapshot.index)
-	remaining := int(r.log.lastIndex() - r.compactableIndex())
+	removable := int(r.applied - r.snapshot.index)
+	remaining := int(r.log.lastIndex() - r.applied)
 	const rewrittenPerRemoved = 4 // a compaction rewrites about this many entries at most for each one that it removes
 	snapshotSizeInEntries := len(r.snapshot.data) / consensus.CommandMax
 	if removable >= max(r.opt.snapshotEvery, snapshotSizeInEntries, remaining/rewrittenPerRemoved) {
@@ -79,15 +60,15 @@ func (r *Raft) compactIfDue(out *consensus.Effects) {
 // compact takes a snapshot and removes the entries that it replaces (§7). Some of them can stay in memory, so that
 // a follower that is a little behind needs no snapshot.
 func (r *Raft) compact(out *consensus.Effects) {
-	lastIncluded := r.compactableIndex()
+	lastIncluded := r.applied
 	r.configs = r.configs[r.countConfigsUpTo(lastIncluded)-1:]
-	r.hasStubs = r.isWitness()
 	data := r.encodeSnapshot(lastIncluded, out)
 	r.snapshot = snapshotOf(data)
 	r.rewriteDisk(out)
 	r.fire(out, ruleCompact, onlyOutcome, consensus.None, uint32(lastIncluded), uint32(len(data)))
-	if base := int(lastIncluded) - r.opt.trailingEntries; base > int(r.log.base) {
-		r.log.compact(consensus.Index(base))
+	wanted := consensus.Index(max(int(lastIncluded)-r.opt.trailingEntries, 0))
+	if base := r.retainEntries(wanted, out); base > r.log.base {
+		r.log.compact(base)
 		r.noteCompacted(out)
 		r.probeAfterCompaction(out)
 	}
@@ -99,9 +80,6 @@ func (r *Raft) encodeSnapshot(lastIncluded consensus.Index, out *consensus.Effec
 	config := r.configToSave(out)
 	data := appendNumbers(nil, uint32(lastIncluded), uint32(r.log.term(lastIncluded)), uint32(len(config)))
 	data = append(data, config...)
-	if r.isWitness() {
-		return data
-	}
 	data = r.sessionsToSave(out).Save(data)
 	return r.machine.(consensus.Saver).Save(data)
 }
@@ -121,10 +99,10 @@ func (r *Raft) oldSnapshotBytes() (size int) {
 	if r.snapshot.index == 0 {
 		return 0
 	}
-	sizeByIndex := map[consensus.Index]int{} // the copy for a witness is smaller
+	sizeByIndex := map[consensus.Index]int{}
 	for i := range r.progress {
 		if s := r.progress[i].snapshot; s != nil && s.index != r.snapshot.index {
-			sizeByIndex[s.index] = max(sizeByIndex[s.index], len(s.data))
+			sizeByIndex[s.index] = len(s.data)
 		}
 	}
 	for _, bytes := range sizeByIndex { // any order: it is a sum
@@ -133,9 +111,8 @@ func (r *Raft) oldSnapshotBytes() (size int) {
 	return size
 }
 
-// noteCompacted adds a note with the index up to which the log is compacted, and advances lastApplied to that index.
+// noteCompacted adds a note with the index up to which the log is compacted.
 func (r *Raft) noteCompacted(out *consensus.Effects) {
-	r.applied = max(r.applied, r.log.base) // a witness applies nothing
 	out.Note(consensus.Note{Kind: consensus.NoteCompact, A: uint32(r.log.base)})
 }
 
@@ -170,12 +147,11 @@ func (r *Raft) restoreSnapshot(s snapshot) bool {
 		m, ok = consensus.DecodeMembership(encodedConfig)
 		config = r.newConfig(m, s.index)
 	}
-	if !ok || len(state) > 0 && !r.loadState(state) {
+	if !ok || !r.loadState(state) {
 		return false
 	}
 	r.snapshot, r.log = s, logAfter(&s)
 	r.configs = []configuration{config}
-	r.hasStubs = len(state) == 0
 	r.commit, r.applied = s.index, s.index
 	r.trailingLogBytes = 0
 	return true

@@ -58,19 +58,6 @@ func TestWithoutItsRulesASnapshotSaysWhatItLacks(t *testing.T) {
 	c.wantMembers(1, "voters: N1, N2")
 }
 
-func TestAWitnessGetsAndKeepsSnapshotsWithoutState(t *testing.T) {
-	c := led(t, 2, values{optSnapshotEvery: 3})
-	c.write(2)
-	c.join(opAddWitness)
-	for _, want := range []consensus.Index{3, 6} { // the leader's snapshot, and then its own
-		s := c.raft(3).snapshot
-		if _, state, ok := s.split(); !ok || s.index != want || len(state) > 0 || len(c.raft(3).machine.Inspect()) > 0 {
-			t.Errorf("the snapshot ends at index %d and has the state %q, want index %d and no state", s.index, state, want)
-		}
-		c.write(2)
-	}
-}
-
 func TestAMachineThatCannotBeSavedGetsNoSnapshots(t *testing.T) {
 	c := newCluster(t, 1)
 	c.machine.New = func() consensus.Machine { return unsaved{} }

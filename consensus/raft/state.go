@@ -41,22 +41,17 @@ func (r *Raft) addEntry(out *consensus.Effects, e *consensus.Entry) {
 	r.log.add(e)
 	i := r.log.lastIndex()
 	out.Write = diskMark.AppendEntry(out.Write, recordEntry, i, e)
-	noteEntry(out, e, i)
+	out.NoteEntry(consensus.NoteEntry, i, e)
 	if e.Client != consensus.None || e.Seq == consensus.SeqNoOp {
 		return
 	}
-	if isConfig := r.trackEntry(e, i); isConfig {
+	if isConfig := r.trackConfig(e, i); isConfig {
 		r.noteConfig(out)
 	}
 }
 
-// trackEntry records a witness's stub or a configuration that was added to the log. It reports whether the entry is a
-// configuration.
-func (r *Raft) trackEntry(e *consensus.Entry, i consensus.Index) bool {
-	if e.Seq == seqStub {
-		r.hasStubs = true
-		return false
-	}
+// trackConfig records an entry without a client if it is a configuration, and reports whether it is.
+func (r *Raft) trackConfig(e *consensus.Entry, i consensus.Index) bool {
 	members, ok := consensus.DecodeMembership(e.Command)
 	if ok {
 		r.configs = append(r.configs, r.newConfig(members, i))
@@ -89,7 +84,7 @@ func (r *Raft) noteState(out *consensus.Effects) {
 	}
 	for i := r.log.base + 1; i <= r.log.lastIndex(); i++ {
 		e := r.log.entryAt(i)
-		noteEntry(out, &e, i)
+		out.NoteEntry(consensus.NoteEntry, i, &e)
 	}
 	if c := r.config(); c.index > 0 {
 		out.NoteMembers(&c.Membership, c.index)

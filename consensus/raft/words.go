@@ -33,18 +33,17 @@ var words = []consensus.Word{
 	{Concept: consensus.ConceptPreVote, Name: "PreVote", Description: "A trial election that changes no term. A server that cannot win then disturbs nobody. See Settings, Elections."},
 	{Concept: consensus.ConceptStickiness, Name: "leader stickiness", Description: "A server ignores vote requests while it hears from a leader. See Settings, Elections."},
 	{Concept: consensus.ConceptCheckQuorum, Name: "CheckQuorum", Description: "A leader steps down when no majority answers it. PreVote needs this, or such a leader is never replaced. See Settings, Elections."},
-	{Concept: consensus.ConceptTransfer, Name: "leadership transfer (TimeoutNow)", Description: "The leader hands over to a server of its choice, without waiting for a timeout. See the menu of a node. With priorities, it does so by itself."},
+	{Concept: consensus.ConceptTransfer, Name: "leadership transfer (TimeoutNow)", Description: "The leader hands over to a server of its choice, without waiting for a timeout. See the menu of a node."},
 	{Concept: consensus.ConceptMembers, Name: "configuration (membership)", Description: "Which servers are members, and which of them vote. It is an entry in the log. To add or remove a server, open the menu of a node."},
 	{Concept: consensus.ConceptJoint, Name: "joint consensus", Description: "The step between two configurations, in which each decision needs an old and a new majority. See “Replace nodes” in the menu of a node."},
 	{Concept: consensus.ConceptNonVoter, Name: "learner (non-voter)", Description: "A member that gets the log, but does not vote. It is promoted when it has caught up. In Paxos, the word means something else."},
-	{Concept: consensus.ConceptWitness, Name: "witness", Description: "A cheap voter that stores no commands and never leads. See “Add a node” in the menu of a node."},
 	{Concept: consensus.ConceptRecovery, Name: "force a new cluster", Description: "The last resort when a majority is gone for good. One survivor becomes the only voter, and committed entries can be lost."},
 	{Concept: consensus.ConceptSnapshot, Name: "snapshot (compaction, InstallSnapshot)", Description: "The state replaces the entries that led to it. A follower that is too far behind gets the snapshot in pieces. See Settings, Snapshots."},
 	{Concept: consensus.ConceptReadIndex, Name: "ReadIndex", Description: "A read without an entry: the leader only lets a majority confirm that it still leads. Follower reads use it too. Choose the kind of read under Data."},
 	{Concept: consensus.ConceptLease, Name: "lease", Description: "A time in which no other leader can be elected, so the leader answers reads alone. It relies on clocks. Local reads do without any check, and can be stale."},
 	{Concept: consensus.ConceptPipeline, Name: "pipelining and batching", Description: "The leader sends many entries in one message, and several messages before a reply. For each follower it is in the state probe, replicate or snapshot: see the inspector, and Settings, Replication."},
 	{Concept: consensus.ConceptParallelWrite, Name: "parallel write", Description: "The leader writes to its disk while it sends, and counts itself when the write is durable. See Settings, Replication."},
-	{Concept: consensus.ConceptMissing, Name: "not in Parley", Description: "Several Raft groups (multi-Raft, sharding), followers that forward writes, snapshots in the background, quiescence of idle groups, flexible quorums, and sessions that expire."},
+	{Concept: consensus.ConceptMissing, Name: "not in Parley", Description: "Several Raft groups (multi-Raft, sharding), witnesses, leader priorities, followers that forward writes, snapshots in the background, quiescence of idle groups, flexible quorums, and sessions that expire."},
 }
 
 var headlines = consensus.Headlines{

@@ -6,9 +6,9 @@ import (
 	"parley/consensus/sim/scenario"
 )
 
-// Epoch is the behaviour epoch of the World. Increase it when the same recording gives another
-// digest with the same engine: after a change to time, network, disks, clocks, clients, state
-// machines, events or the digest. Engines have an epoch of their own, consensus.Protocol.Epoch.
+// Epoch is the behaviour epoch of the World. Raise it when a deliberate change to time, network, disks,
+// clocks, clients, state machines, events or the digest changes old runs. A bug fix does not raise it.
+// Engines have an epoch of their own, consensus.Protocol.Epoch.
 const Epoch = 1
 
 // Epochs returns the epochs whose behaviour a World with this Config has. When Epoch goes up, the World keeps

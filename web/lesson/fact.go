@@ -333,7 +333,9 @@ func (c *clause) allowedObjects(run *view.Run) (names []string, isRestricted boo
 		}
 	case c.verb.name == "used":
 		for i := range protocol.Rules {
-			names = append(names, protocol.Rules[i].ID)
+			if protocol.Rules[i].Removed == "" {
+				names = append(names, protocol.Rules[i].ID)
+			}
 		}
 	case c.verb == &verbBroke:
 		for i := range protocol.Invariants {

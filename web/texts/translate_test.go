@@ -106,7 +106,7 @@ func said(t *testing.T) (all []string) {
 
 // identifiers are the fields of descriptions that need no translation.
 var identifiers = strings.Fields(`
-	Protocol.Name Protocol.Title Protocol.Quorum Protocol.Byzantine Protocol.SlotCommand
+	Protocol.Name Protocol.Title Protocol.Quorum Protocol.Byzantine Protocol.SlotCommand Protocol.LogRetentionRule
 	Rule.ID Rule.Protects Rule.Option Rule.Operation Invariant.ID
 	OptionInfo.BreaksInvariant OperationInfo.Name Preset.Name PresetValue.Option PresetValue.Source
 	RoleInfo.CommitDelayRule MessageInfo.Short OptionInfo.Name OptionInfo.Unit CodeLine.Rules Word.Concept
@@ -144,7 +144,7 @@ func prose(s string) bool {
 var speakers = []string{
 	"consensus/lab/modelcheck", "consensus/lab/logimport", "consensus/plugin", "internal/tab", "consensus/sim/trace/journal", "consensus/lab/judge", "consensus/machine",
 	"consensus/paxos", "consensus/raft", "consensus/primarybackup", "consensus/tendermint",
-	"consensus/catalog", "consensus/sim/replay", "consensus/sim/scenario", "consensus/sim",
+	"consensus/catalog", "consensus/catalog/library", "consensus/sim/replay", "consensus/sim/scenario", "consensus/sim",
 	"server/internal/respond", "server/links", "server/room", "server/room/roomhttp", "server/site",
 	"wasm/app", "wasm/app/live", "wasm/app/runner", "wasm/tools/maker", "web/render/scene", "web/render/view",
 }

@@ -15,6 +15,7 @@ import (
 
 	"parley/consensus/sim/scenario"
 	"parley/content"
+	"parley/internal/phrase"
 )
 
 // Entry is a scenario of the library.
@@ -31,7 +32,7 @@ var displayOrder = [...]string{
 	"raft-first-election", "raft-leader-crash", "raft-split-vote", "raft-minority",
 	"raft-figure-7", "raft-figure-8", "raft-figure-8-broken", "raft-double-vote", "raft-liar",
 	"raft-pre-vote", "raft-check-quorum", "raft-why-both", "raft-dropped-pre-vote", "raft-transfer",
-	"raft-learner", "raft-joint-consensus", "raft-leader-removed", "raft-removed-server", "raft-witness",
+	"raft-learner", "raft-joint-consensus", "raft-leader-removed", "raft-removed-server",
 	"raft-snapshot", "raft-read-index", "raft-lease-drift", "raft-paused-leader", "raft-wiped-disk",
 	"synod-chosen-unknown", "synod-duelling",
 	"multipaxos-new-leader", "multipaxos-gap",
@@ -49,7 +50,7 @@ var displayOrder = [...]string{
 func DefaultView(name string) string {
 	switch name {
 	case "raft-liar", "raft-figure-7", "raft-figure-8", "raft-figure-8-broken", "multipaxos-new-leader", "multipaxos-gap",
-		"raft-learner", "raft-joint-consensus", "raft-witness", "raft-snapshot", "raft-paused-leader", "raft-wiped-disk",
+		"raft-learner", "raft-joint-consensus", "raft-snapshot", "raft-paused-leader", "raft-wiped-disk",
 		"raft-without-commit-majority", "raft-without-commit-only-current-term", "raft-without-consistency-check",
 		"raft-without-truncate-conflict", "raft-without-vote-up-to-date", "raft-without-append-new",
 		"raft-without-change-after-commit", "raft-without-leave-joint-after-commit", "raft-without-snapshot-configuration":
@@ -83,6 +84,14 @@ func Find(name string) (e Entry, script string, ok bool) {
 		return Find(name[:suffixStart] + defaultMachine)
 	}
 	return Entry{}, "", false
+}
+
+// WhyRemoved returns a phrase that says why a scenario no longer exists, or "" if no such scenario was removed.
+func WhyRemoved(name string) string {
+	if name != "raft-witness" {
+		return ""
+	}
+	return phrase.Format("the scenario {1} is gone because witnesses were removed from Parley: they could stall a cluster for good or lose an acknowledged write", name)
 }
 
 // cutSummary returns the comment that a file begins with, as one line, and the rest of the file.

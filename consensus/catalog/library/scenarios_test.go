@@ -87,9 +87,6 @@ var stories = map[string]struct {
 	"raft-removed-server": {shows: []string{
 		"N1 receives the newer term 2 from N4, steps down", "N1 becomes the leader of term 3", "N1 ignores the vote request of N4",
 		"N2 ignores the vote request of N4", "N3 ignores the vote request of N4"}},
-	"raft-witness": {shows: []string{
-		"N1 commits everything up to index 3: 2 of 3", "N3 does not vote for N2 in term 2", "N3 starts no election: it is a witness", "N1 becomes the leader of term 2",
-		"N2 appends entries 3 to 4"}},
 	"raft-snapshot": {shows: []string{
 		"N1 takes a snapshot of 35 bytes. It replaces the log up to index 4", "N1 no longer has entry 2, which N3 needs", "N3 has 16 of", "N3 has 32 of",
 		"N3 replaces its log and its state", "N3 appends entry 5"}},

@@ -17,9 +17,10 @@
 //
 // # Epochs
 //
-// A recording has the behaviour epoch of its engine and that of the World. When a change of the
-// code would change old runs, an epoch goes up. Golden recordings (package rerun) fail until it
-// does. Package catalog keeps the engines of earlier epochs.
+// A recording has the behaviour epoch of its engine and that of the World. A deliberate change of
+// behavior raises an epoch, and package catalog keeps the earlier engine. A bug fix does not preserve
+// the bug: a recording that ran into it plays on the fixed engine and reports that it differs. All
+// other recordings must keep their digests, which the golden recordings of package rerun test.
 //
 // A recording leaves out settings with their default value. The defaults of each epoch of the World
 // are in epoch.go and never change, so a link keeps its meaning for ever.

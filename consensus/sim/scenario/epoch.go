@@ -5,8 +5,8 @@ import (
 	"strconv"
 )
 
-// Epochs are the version numbers of the behaviour of a run. An epoch is increased when a change of the code makes
-// the same script give a different run.
+// Epochs are the version numbers of the behaviour of a run. An epoch is raised when a deliberate change makes
+// the same script give a different run. A bug fix does not raise it.
 type Epochs struct {
 	Engine uint32 // consensus.Protocol.Epoch
 	World  uint32 // sim.Epoch

@@ -45,14 +45,19 @@ func (a *Action) Operations(p *consensus.Protocol) ([]consensus.Operation, error
 }
 
 func parseOperation(p *consensus.Protocol, s scanner) (o consensus.Operation, err error) {
-	var names []string
-	for i := range p.Operations {
-		names = append(names, p.Operations[i].Name)
-	}
 	word := s.next()
-	kind := slices.Index(names, word)
+	kind := slices.IndexFunc(p.Operations, func(info consensus.OperationInfo) bool { return info.Name == word })
 	if kind < 0 {
+		var names []string
+		for i := range p.Operations {
+			if p.Operations[i].Removed == "" {
+				names = append(names, p.Operations[i].Name)
+			}
+		}
 		return o, phrase.Errorf("{1} has no operation {2}; it has {3}", p.Title, quote(word), strings.Join(names, ", "))
+	}
+	if why := p.Operations[kind].Removed; why != "" {
+		return o, phrase.Error(why)
 	}
 	o.Kind = uint8(kind)
 	if takesNode := len(p.Operations[kind].AppliesTo) > 0; takesNode {

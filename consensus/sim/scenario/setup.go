@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -21,7 +22,7 @@ func (p *parser) recordSetting(setting string) error {
 }
 
 // settingWords are the words with which a line of the setup can begin, apart from the names of parameters.
-var settingWords = []string{"title", "engine", "machine", "nodes", "clients", "seed", "option", "off", "stored", "log", "for"}
+var settingWords = []string{"title", "engine", "machine", "nodes", "clients", "seed", "preset", "option", "off", "stored", "log", "for"}
 
 // parseSetting reads the rest of a line that begins with one of settingWords.
 func (p *parser) parseSetting(word string, s *scanner) (err error) {
@@ -53,6 +54,9 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 			return errors.New("the time must be longer than 0s; leave the line out if it does not matter")
 		}
 		err = cmp.Or(err, checkTime(script.Duration))
+	case "preset":
+		p.preset = s.next()
+		err = checkName(p.preset, word)
 	case "option":
 		o := Option{Name: s.next()}
 		o.Value, err = parseOptionValue(s.next())
@@ -183,6 +187,9 @@ func (p *parser) finishSetup() error {
 		return p.errorAtSetting("log "+endpointName(p.logLines[0].node),
 			"a log line can be read only by the engine that the script names; for any other, write the bytes of the disk: stored n1 0a1b2c3d")
 	}
+	if p.catalog == nil && p.preset != "" {
+		return p.errorAtSetting("preset", "a preset belongs to the engine that the script names; for any other, write option lines")
+	}
 	if p.catalog == nil {
 		return nil
 	}
@@ -216,6 +223,9 @@ func (p *parser) checkAgainstCatalog() error {
 	if err := cmp.Or(p.resolveProtocol(), p.checkMachine()); err != nil {
 		return err
 	}
+	if err := p.expandPreset(); err != nil {
+		return p.errorAtSetting("preset", phrase.Of(err))
+	}
 	setup := &p.script.Setup
 	for _, o := range setup.Options {
 		if err := checkProtocolOption(p.protocol, o.Name, o.Value); err != nil {
@@ -225,6 +235,28 @@ func (p *parser) checkAgainstCatalog() error {
 	for _, r := range setup.RulesOff {
 		if err := checkSwitchableRule(p.protocol, r); err != nil {
 			return p.errorAtSetting("off "+r, phrase.Of(err))
+		}
+	}
+	return nil
+}
+
+// expandPreset adds the values of the script's preset to the setup, except where an option line overrides them. A Script
+// keeps only the options, so a recording plays the same even if the preset changes.
+func (p *parser) expandPreset() error {
+	if p.preset == "" {
+		return nil
+	}
+	var names []string
+	for _, preset := range p.protocol.Presets {
+		names = append(names, preset.Name)
+	}
+	i := slices.Index(names, p.preset)
+	if i < 0 {
+		return phrase.Errorf("{1} has no preset {2}; it has {3}", p.protocol.Title, quote(p.preset), cmp.Or(strings.Join(names, ", "), "none"))
+	}
+	for _, v := range p.protocol.Presets[i].Values {
+		if _, isOverridden := p.settingLines["option "+v.Option]; !isOverridden {
+			p.script.Setup.Options = append(p.script.Setup.Options, Option{v.Option, v.Value})
 		}
 	}
 	return nil

@@ -133,6 +133,7 @@ type parser struct {
 	lastTime      consensus.Time        // the time of the last action or marker
 	settingLines  map[string]sourceLine // by setting: "nodes", "option heartbeat"
 	logLines      []logLine
+	preset        string              // the name in the preset line, if there is one
 	lastAddedNode int                 // the highest node that an Add has created; 0: none
 	catalog       *Catalog            // nil: any names are allowed
 	protocol      *consensus.Protocol // the algorithm of the setup; nil before the setup is complete, or without a catalog

@@ -319,10 +319,14 @@ func (s *Script) ValidateFor(p *consensus.Protocol) error {
 func checkProtocolOption(p *consensus.Protocol, option string, v int64) error {
 	var names []string
 	for i := range p.Options {
-		if p.Options[i].Name == option {
-			return checkOptionRange(&p.Options[i], v)
+		switch o := &p.Options[i]; {
+		case o.Name == option && o.Removed != "" && v != 0: // with 0, the run never used the option
+			return phrase.Error(o.Removed)
+		case o.Name == option:
+			return checkOptionRange(o, v)
+		case o.Removed == "":
+			names = append(names, o.Name)
 		}
-		names = append(names, p.Options[i].Name)
 	}
 	return phrase.Errorf("{1} has no option {2}; it has {3}", p.Title, quote(option), cmp.Or(strings.Join(names, ", "), "none"))
 }
@@ -332,6 +336,9 @@ func checkSwitchableRule(p *consensus.Protocol, rule string) error {
 	if r, ok := p.Rule(rule); ok {
 		if p.Rules[r-1].Switchable {
 			return nil
+		}
+		if why := p.Rules[r-1].Removed; why != "" {
+			return phrase.Error(why)
 		}
 		return phrase.Errorf("rule {1} cannot be switched off", rule)
 	}

@@ -33,13 +33,19 @@ func TestEachPartOfRaftHasAPage(t *testing.T) {
 	var all []string
 	protocol := raft.Algorithm().Protocol
 	for _, r := range protocol.Rules {
-		all = append(all, r.ID)
+		if r.Removed == "" {
+			all = append(all, r.ID)
+		}
 	}
 	for _, o := range protocol.Options {
-		all = append(all, o.Name)
+		if o.Removed == "" {
+			all = append(all, o.Name)
+		}
 	}
 	for _, o := range protocol.Operations {
-		all = append(all, o.Name)
+		if o.Removed == "" {
+			all = append(all, o.Name)
+		}
 	}
 	for _, id := range all {
 		if !slices.Contains(explained, id) {
@@ -82,7 +88,7 @@ func TestQuestionMistakes(t *testing.T) {
 		{"question 6 operating learning", "warning 6", `each failure has a run "cure"`, false},
 		{"source https", "# https", `a line "source https://… its name" is missing`, false},
 		{"see odd", "see even", "there is no page even", false},
-		{"explains add-witness", "explains add-judge", "no rule, option or operation add-judge", false},
+		{"see add-node", "explains add-judge\nsee add-node", "no rule, option or operation add-judge", false},
 		{"advice: An even number is fine", "words: An even number is fine", `differ in their number of lines "advice:"`, false},
 		{"=== zh.txt", "=== chinese.txt", `zh.txt has no line "words:"`, false},
 	} {

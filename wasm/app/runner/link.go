@@ -50,6 +50,8 @@ func readRunAddress(link string) (rec replay.Recording, linked frame.Linked, err
 		rec.Script = script
 		linked.End = script.Duration
 		linked.Until = cmp.Or(address.Until, script.Duration) // Playing stops where the scenario ends.
+	} else if why := library.WhyRemoved(address.Scenario); why != "" {
+		err = phrase.Error(why)
 	} else {
 		err = phrase.Errorf("there is no scenario {1}: check its name, or open it with the version of Parley that has it",
 			address.Scenario)

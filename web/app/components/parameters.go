@@ -25,17 +25,17 @@ type ParameterGroup struct {
 	StartsClosed       bool
 	HasLinkedOption    bool // the run's link names an option of this group, so the group is open
 	Presets            []Button
+	Differences        []string // between the active preset and its real system
 	Parameters         []Parameter
 }
 
-// Parameter is one setting. It is a switch, a list of choices, or a field for the exact value with a slider if
+// Parameter is one setting. It is a switch, or a field for the exact value with a slider if
 // LastStop is not 0.
 type Parameter struct {
 	ID, Label, Description, Text, Problem string
 	Tradeoff, Source                      string
 	Question                              QuestionLink
 	IsSwitch, IsOn                        bool
-	Choices                               []Choice
 	SliderStop, LastStop                  int               // the position of the slider, and its highest position
 	OnEdit, OnCommit                      func(text string) // handle typing in the field, and its final value
 	OnSlide, OnSlideEnd                   func(stop string) // handle a move of the slider, and its release
@@ -86,8 +86,14 @@ func optionGroups(p *page.Page) []ParameterGroup {
 	groups := []ParameterGroup{{Title: texts.Get("dials.timing", "algorithm", player.AlgorithmTitle(protocol.Name)), Presets: buttons}}
 	if activePreset != nil {
 		groups[0].Description = texts.Say(activePreset.Description)
+		for _, d := range activePreset.Differences {
+			groups[0].Differences = append(groups[0].Differences, texts.Say(d))
+		}
 	}
 	for i, o := range protocol.Options {
+		if o.Removed != "" {
+			continue
+		}
 		title := cmp.Or(texts.Say(o.Group), groups[0].Title)
 		groupIndex := slices.IndexFunc(groups, func(g ParameterGroup) bool { return g.Title == title })
 		if groupIndex < 0 {
@@ -168,9 +174,6 @@ func newOption(p *page.Page, i int) Parameter {
 	parameter.Tradeoff, parameter.Source = texts.Say(info.Tradeoff), texts.Say(info.Source)
 	parameter.Question = questionLink(p, info.Name)
 	parameter.IsSwitch, parameter.IsOn = info.Unit == "on", s.Option(i) != 0
-	if info.Unit == "node" {
-		parameter.Choices = nodeOptionChoices(s, i)
-	}
 	if !field.Dirty {
 		parameter.Text = formatForDisplay(scenario.FormatOption(info, s.Option(i)))
 		if parameter.Problem == "" {
@@ -181,15 +184,6 @@ func newOption(p *page.Page, i int) Parameter {
 	parameter.OnCommit = func(text string) { p.SetOption(i, text) }
 	parameter.OnSlide, parameter.OnSlideEnd = parameter.OnEdit, parameter.OnCommit
 	return parameter
-}
-
-// nodeOptionChoices returns the choices for option i, whose value is a node, or 0 for none.
-func nodeOptionChoices(s *player.Side, i int) (list []Choice) {
-	current := s.Option(i)
-	for v := range max(current, int64(len(s.State().Nodes))) + 1 {
-		list = append(list, Choice{strconv.FormatInt(v, 10), s.Run.FormatOption(i, v), v == current})
-	}
-	return list
 }
 
 // formatForDisplay takes a value in the syntax of scripts. It puts a narrow space before the unit, and writes µ for micro.

@@ -30,7 +30,7 @@ func (l *RuleList) Order(protocol *consensus.Protocol) []consensus.RuleNumber {
 	for i := range protocol.Rules {
 		if id := consensus.RuleNumber(i + 1); l.TopRules.Has(id) {
 			top = append(top, id)
-		} else {
+		} else if protocol.Rules[i].Removed == "" {
 			others = append(others, id)
 		}
 	}

@@ -9,7 +9,7 @@
 //	ring.go           the cluster and its clients; ringlinks.go: the links
 //	ringnode.go       the shapes on and around a node; ringlabels.go: its texts
 //	ringbyzantine.go  nodes that lie, and their lies
-//	ringmembers.go    learners, witnesses, joint configurations and leases
+//	ringmembers.go    learners, joint configurations and leases
 //	ringmessage.go    messages in flight, and lost ones
 //	ringslots.go      what nodes have accepted, when the log consists of slots
 //	service.go        the service outside the cluster; pause.go: pauses of clients and nodes

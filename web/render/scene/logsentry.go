@@ -71,8 +71,6 @@ func (d *logsDrawing) drawEntryText(node *trace.Node, cell trace.Cell, committed
 	commandStyle := Style{Fill: ink, FontSize: 11, Mono: true}
 	if cell.Client == consensus.None {
 		commandStyle.Fill = ink.withAlpha(.7)
-	} else if node.Members.Witnesses.Has(node.ID) { // a witness stores no commands
-		command = "–"
 	}
 	x, top := corner.X, corner.Y
 	baseline := top + height/2 + 4

@@ -20,7 +20,7 @@ at 50ms request c1: set x 1
 at 100ms add n6
 at 100ms operator: add-learner n6
 at 200ms add n7
-at 200ms operator: add-witness n7
+at 200ms operator: add-voter n7
 at 300ms operator: promote n6, remove n2, remove n3
 at 500ms operator: leave-joint
 at 600ms pause n4 100ms
@@ -42,12 +42,12 @@ func TestMembersAndMechanismsAreDrawn(t *testing.T) {
 			pictures.Write(scene.SVG(part, s, 900, 500, scene.Picture{}))
 		}
 	}
-	for _, name := range strings.Fields("learner witness outside unaware half joint lease snapshot compacted paused gone") {
+	for _, name := range strings.Fields("learner outside unaware half joint lease snapshot compacted paused gone") {
 		if !slices.Contains(seen, name) {
 			t.Errorf("the symbol %s was never there", name)
 		}
 	}
-	for _, text := range []string{">old ≥4<", ">new ≥3<", ">both<", ">lease ", ">snapshot to 3<", ">joint<", ">config<", ">witness<"} {
+	for _, text := range []string{">old ≥4<", ">new ≥3<", ">both<", ">lease ", ">snapshot to 3<", ">joint<", ">config<"} {
 		if !strings.Contains(pictures.String(), text) {
 			t.Errorf("no picture has %s", text)
 		}

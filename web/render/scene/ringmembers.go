@@ -23,13 +23,11 @@ func (rg *ringDrawing) downSymbolName(n *trace.Node) string {
 }
 
 // drawBody draws the shape of a node that is up, and returns the colour for text on it. A voter is a full disc, a learner
-// a hollow one, a witness a diamond. A node outside the configuration is grey.
+// a hollow one. A node outside the configuration is grey.
 func (rg *ringDrawing) drawBody(n *trace.Node, p Point, fill, ink RGBA) RGBA {
 	switch kind := rg.members.Kind(n.ID); {
 	case kind == consensus.Voter || rg.run.Role(n.Role).IsLeader:
 		rg.Circle(Style{Fill: fill}, p, rg.NodeRadius)
-	case kind == consensus.Witness:
-		rg.drawDiamond(Style{Fill: fill}, p, rg.NodeRadius*1.1)
 	case kind == consensus.Learner:
 		rg.Circle(Style{Fill: rg.Paper, Stroke: fill, Width: 3}, p, rg.NodeRadius-1.5)
 		return rg.Text

@@ -313,6 +313,9 @@ func TestLitRulesAndCode(t *testing.T) {
 		t.Error("no line is marked as switched off")
 	}
 	for i := range s.Protocol.Rules {
+		if s.Protocol.Rules[i].Removed != "" {
+			continue
+		}
 		if v := s.RuleView(r.end(), consensus.RuleNumber(i+1)); v.Off != (v.ID == once) || v.Description == "" || v.Key == "" {
 			t.Errorf("rule %+v", v)
 		}

@@ -228,10 +228,25 @@ func (c *clusterFacts) describeLeader() string {
 		down := c.Lang.Count(c.quorumKey("status.down"), c.votersDown(), c.textArgs...)
 		return c.Lang.Join(c.headlineWithDecided("leads", template, c.highestCommit, c.textArgs), down)
 	}
-	if deposed := c.describeDeposal(c.cursor, c.leader.ID); deposed != "" {
-		return c.Lang.Join(c.fillHeadline("leads", template, c.textArgs), deposed)
+	if trouble := cmp.Or(c.describeSnapshotLoop(), c.describeDeposal(c.cursor, c.leader.ID)); trouble != "" {
+		return c.Lang.Join(c.fillHeadline("leads", template, c.textArgs), trouble)
 	}
 	return c.headlineWithDecided("leads", template, c.highestCommit, c.textArgs)
+}
+
+// describeSnapshotLoop names a follower that needs another snapshot because the leader compacted its log during the
+// previous one. It returns "" once that follower has passed the discarded entries.
+func (c *clusterFacts) describeSnapshotLoop() string {
+	n := countBefore(c.index.discardEvents, c.cursor.Events)
+	if n == 0 || !c.state.RulesOff.Has(c.index.retentionRule) {
+		return ""
+	}
+	e := c.Event(int(c.index.discardEvents[n-1]))
+	follower, lastDiscarded := c.state.Node(e.Peer), consensus.Index(e.B)
+	if follower == nil || e.Term != c.term || follower.LastIndex() >= lastDiscarded || !c.canSend(c.state, e.Node, e.Peer) {
+		return ""
+	}
+	return c.Lang.Get("status.snapshot-loop", "node", c.Name(e.Node), "peer", c.Name(e.Peer), "rule", c.Lang.Say(c.rule(e.Rule).Title))
 }
 
 // describeRivalLeaders explains which of several leaders can commit. It returns "" if there are fewer than two, and

@@ -30,6 +30,9 @@ type index struct {
 	riskEvents      []uint32 // events that may void a guarantee of the algorithm; see LostGuarantees
 	firedRules      consensus.RuleSet
 
+	retentionRule consensus.RuleNumber // see Protocol.LogRetentionRule
+	discardEvents []uint32             // the events in which that rule is off, and a leader discards entries that a follower needs
+
 	attemptsInSynopsis map[attempt]bool // since the last fault or changed setting
 
 	byzantineNodes byzantineNodeIndex
@@ -57,6 +60,7 @@ func newIndex(run *Run) index {
 	x := index{leaderSpans: []leaderSpan{{}}, attemptsInSynopsis: map[attempt]bool{}, ballotRanks: map[consensus.Term]uint32{}}
 	x.metrics.decidedAhead = map[consensus.Index]bool{}
 	x.restartRule, _ = run.Protocol.Rule(run.Protocol.Name + ".restart")
+	x.retentionRule, _ = run.Protocol.Rule(run.Protocol.LogRetentionRule)
 	x.byzantineNodes.evidenceRule, _ = run.Protocol.Rule(run.Protocol.Byzantine.EvidenceRule)
 	if x.byzantineNodes.evidenceRule != 0 {
 		x.synopsisRules = x.synopsisRules.With(x.byzantineNodes.evidenceRule)

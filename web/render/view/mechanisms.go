@@ -20,6 +20,9 @@ func (x *index) trackMechanisms(run *Run, i int, e *trace.Event) {
 		x.addedNodeEvents = append(x.addedNodeEvents, uint32(i))
 	case e.Kind == trace.Rule && e.Rule > 0 && e.Rule <= ruleSetSize:
 		x.firedRules = x.firedRules.With(e.Rule)
+		if e.Rule == x.retentionRule && run.rule(e.Rule).IsDecisive(e.Outcome()) {
+			x.discardEvents = append(x.discardEvents, uint32(i))
+		}
 	case e.Kind == trace.TimerFire && e.ID > 0: // an action made the timer expire early
 		if _, leader := run.Leader(run.headState); leader != consensus.None { // without a leader there is no lease to break
 			x.riskEvents = append(x.riskEvents, uint32(i))
@@ -95,7 +98,7 @@ func (run *Run) MembershipSymbol(st *trace.State, n *trace.Node) string {
 		return "unaware"
 	}
 	return [...]string{
-		consensus.NonMember: "outside", consensus.Learner: "learner", consensus.Witness: "witness", consensus.Voter: "",
+		consensus.NonMember: "outside", consensus.Learner: "learner", consensus.Voter: "",
 	}[kind]
 }
 

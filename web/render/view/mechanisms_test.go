@@ -11,11 +11,11 @@ import (
 	"parley/web/render/view"
 )
 
-// With any election options, learners, witnesses, joint configurations, pauses and lost nodes, the headline says
+// With any election options, learners, joint configurations, pauses and lost nodes, the headline says
 // that nothing can be decided only if that is so. If it reports no trouble, a request to the leader is answered.
 func TestHeadlinesAreTrueWithAllMechanisms(t *testing.T) {
 	changes := []string{
-		"operator: demote n2", "add n6\nat 100ms operator: add-witness n6", "operator: remove n3",
+		"operator: demote n2", "add n6\nat 100ms operator: add-voter n6", "operator: remove n3",
 		"add n6\nat 100ms add n7\nat 100ms operator: add-voter n6, add-voter n7, remove n2, remove n3",
 	}
 	hopeless := []string{"nothing can be", "gone for good", "lacks one of its two", "keep the others from replacing"}
@@ -86,6 +86,37 @@ func TestFeedTellsWhatMechanismsDo(t *testing.T) {
 		feed := r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500})
 		if !slices.ContainsFunc(feed, func(l view.Line) bool { return strings.Contains(l.Text, sentence) }) {
 			t.Errorf("%s: the feed lacks %q", script, sentence)
+		}
+	}
+}
+
+func TestTheHeadlineNamesASnapshotLoop(t *testing.T) {
+	const script = `nodes 3
+clients 8
+latency 2ms jitter 0s
+pace 200/s
+option snapshot-every 20
+option snapshot-piece 32
+option pre-vote on
+for 4s
+at 10ms timeout n1
+at 100ms crash n3
+at 100ms latency n3 20ms
+at 1s restart n3
+`
+	for _, c := range []struct {
+		script string
+		want   bool
+	}{
+		{script, false},
+		{"off raft.retain-entries\n" + script, true},
+		{"off raft.retain-entries\n" + script + "at 1500ms pace 0/s", false}, // N3 catches up
+	} {
+		r := newRun(t, c.script)
+		for at := 2000 * ms; at < 2500*ms; at += 30 * ms {
+			if got := r.until(at).run.Headline(r.end()); strings.Contains(got, "N3 is stuck in a snapshot loop") != c.want {
+				t.Fatalf("at %v: %s\n%s", at, got, c.script)
+			}
 		}
 	}
 }

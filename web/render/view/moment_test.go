@@ -511,6 +511,9 @@ func TestFormsSayWhatIsWrong(t *testing.T) {
 	}
 	r := newRun(t, "nodes 3\n")
 	for i, o := range r.run.Protocol.Options {
+		if o.Removed != "" {
+			continue
+		}
 		if v, err := r.run.ParseOption(i, scenario.FormatOption(&o, o.Default)); v != o.Default || err != nil {
 			t.Errorf("the default of %s is refused: %v", o.Name, err)
 		}

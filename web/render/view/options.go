@@ -107,11 +107,6 @@ func (run *Run) FormatOption(i int, v int64) string {
 			return run.Lang.Get("word.on")
 		}
 		return run.Lang.Get("word.off")
-	case "node":
-		if v == 0 {
-			return run.Lang.Get("word.none")
-		}
-		return run.Name(consensus.NodeID(v))
 	case "":
 		return FormatInt(v)
 	}

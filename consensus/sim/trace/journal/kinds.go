@@ -136,7 +136,7 @@ func lineFormats(p *consensus.Protocol, textByNumber func(n uint32) string) *[tr
 			number("match", "the highest index that peer is known to have", inB)}},
 		trace.Compact: {"entries of the log are now in a snapshot", []field{number("index", "the last of them", inA)}},
 		trace.Members: {"one set of the configuration that is in force at node", []field{
-			enum("set", "voters, outgoing (the old voters of a joint configuration), learners or witnesses",
+			enum("set", "voters, outgoing (the old voters of a joint configuration), learners or reserved (always empty)",
 				inSub, consensus.MembershipSetNames[:]),
 			nodeList("the nodes in the set"),
 			number("index", "the index of the entry or snapshot that holds the configuration", inTerm)}},

@@ -63,9 +63,9 @@ func TestAnOperatorUsesTheMenuOfANode(t *testing.T) {
 	}{
 		{2, "add add-learner", "voters: N1, N2, N3; learners: N4"},
 		{4, "promote", "voters: N1, N2, N3, N4"},
-		{1, "add add-witness", "voters: N1, N2, N3, N4, N5; witnesses: N5"},
-		{3, "demote", "voters: N1, N2, N4, N5; learners: N3; witnesses: N5"},
-		{1, "voters N3 +N6 change-now", "voters: N1, N2, N3, N4, N5, N6; witnesses: N5"},
+		{1, "add add-voter", "voters: N1, N2, N3, N4, N5"},
+		{3, "demote", "voters: N1, N2, N4, N5; learners: N3"},
+		{1, "voters N3 +N6 change-now", "voters: N1, N2, N3, N4, N5, N6"},
 	} {
 		p.onNode(step.node, strings.Fields("operate "+step.clicks)...)
 		p.pass(200 * ms)

@@ -1,0 +1,42 @@
+package catalog_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/consensus/catalog"
+	"parley/consensus/sim/scenario"
+)
+
+func TestOptionLinesOverrideAPreset(t *testing.T) {
+	s, err := scenario.ParseFor("option heartbeat 7ms\npreset etcd\noption pre-vote off", catalog.Known())
+	if err != nil || s.Validate() != nil || len(s.Setup.Options) != 14 {
+		t.Fatalf("%v, %v", s.Setup.Options, err)
+	}
+	for _, want := range []scenario.Option{{Name: "heartbeat", Value: 7e6}, {Name: "pre-vote"}, {Name: "check-quorum", Value: 1}} {
+		if !slices.Contains(s.Setup.Options, want) {
+			t.Errorf("%v lacks %v", s.Setup.Options, want)
+		}
+	}
+	if _, err := scenario.Parse("preset etcd"); err == nil {
+		t.Error("without a catalog, the preset is silently ignored")
+	}
+}
+
+func TestScriptsAreRefusedWithTheReason(t *testing.T) {
+	for script, want := range map[string]string{
+		"preset zookeeper":                "it has paper, etcd, hashicorp",
+		"engine synod\npreset etcd":       "has no preset",
+		"option preferred-leader 2":       "preferred-leader was removed",
+		"at 1s option preferred-leader 2": "preferred-leader was removed",
+		"off raft.priority":               "preferred-leader was removed",
+		"at 1s operator: add-witness n2":  "witnesses were removed",
+		"at 1s operator: add-judge n2":    "add-voter, promote",
+		"option color 1":                  "check-quorum, joint-consensus",
+	} {
+		if _, err := scenario.ParseFor(script, catalog.Known()); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v, want %q", script, err, want)
+		}
+	}
+}
