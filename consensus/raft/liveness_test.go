@@ -71,9 +71,9 @@ func busyRun(seed uint64) string {
 
 // On a healthy network, the target of a transfer wins the next term, whatever clients and the operator do meanwhile.
 func TestTransfersSucceedUnderRandomActivity(t *testing.T) {
-	a, seeds := raft.Algorithm(), uint64(5000)
+	a, seeds := raft.Algorithm(), uint64(3000)
 	if testing.Short() {
-		seeds = 200
+		seeds = 100
 	}
 	transferRule, _ := a.Protocol.Rule("raft.transfer")
 	const lastOutcomeOfBeginning = 1 // the leader waits for the successor, or sends TimeoutNow

@@ -88,7 +88,7 @@ func TestQuestionMistakes(t *testing.T) {
 		{"question 6 operating learning", "warning 6", `each failure has a run "cure"`, false},
 		{"source https", "# https", `a line "source https://… its name" is missing`, false},
 		{"see odd", "see even", "there is no page even", false},
-		{"see add-node", "explains add-judge\nsee add-node", "no rule, option or operation add-judge", false},
+		{"see odd", "explains add-judge\nsee odd", "no rule, option or operation add-judge", false},
 		{"advice: An even number is fine", "words: An even number is fine", `differ in their number of lines "advice:"`, false},
 		{"=== zh.txt", "=== chinese.txt", `zh.txt has no line "words:"`, false},
 	} {

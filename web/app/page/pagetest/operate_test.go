@@ -242,6 +242,8 @@ func TestPresetsAndKindsOfReads(t *testing.T) {
 		preset, preVote := shown()
 		expect(t, "the preset", preset, presets[i].Name)
 		expect(t, "PreVote and its source", preVote, want)
+		listsDifferences := slices.ContainsFunc(p.Screen().Parameters.Groups, func(g components.ParameterGroup) bool { return g.Differences != nil })
+		expect(t, "differences are listed", listsDifferences, preset == "etcd")
 	}
 	for _, kind := range slices.Backward(p.Screen().Commands.ReadModes) {
 		form := p.Screen().Commands
