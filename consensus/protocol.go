@@ -60,12 +60,22 @@ type Invariant struct {
 	Source      string
 	Description string
 	Violation   string // sentence of a violation; the same placeholders as Rule.Sentences
+	// Variants replace Violation if an invariant can break in several ways. Field D of the event selects one, from 1.
+	Variants []string
 	// NotGuaranteed is set if users expect the property, but the algorithm does not guarantee it. It can break with all
 	// rules on.
 	NotGuaranteed bool
 	// IdentifiesByzantineNode is set for an invariant about one node's behaviour, so that a violation shows which node is
 	// Byzantine. The checks report such a violation only after an invariant of the whole cluster has broken.
 	IdentifiesByzantineNode bool
+}
+
+// Sentence returns the sentence of a violation: a variant, or Violation if there is no variant with that number.
+func (i *Invariant) Sentence(variant uint32) string {
+	if variant >= 1 && variant <= uint32(len(i.Variants)) {
+		return i.Variants[variant-1]
+	}
+	return i.Violation
 }
 
 // MessageInfo describes a kind of message.

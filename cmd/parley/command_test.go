@@ -510,3 +510,33 @@ func TestARunMayEndWithItsLastAction(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 }
+
+// A value is chosen even if no node ever learns it.
+func TestRunReportsASecondChosenValue(t *testing.T) {
+	const says = "paxos.agreement: Two different values are chosen in slot 1: one in ballot 1.N5, and another in ballot 1.N6"
+	if r := parley("", "run", "-script", "testdata/two-values-chosen.txt"); r.status != statusViolated || !strings.Contains(r.stdout, says) {
+		t.Errorf("status %d, %q:\n%s", r.status, r.stderr, r.stdout)
+	}
+}
+
+// N3 misses the proposal, learns the value, and reads it back after a restart.
+func TestRunTellsLearnedEntriesFromRestoredOnes(t *testing.T) {
+	const script = `engine synod
+nodes 3
+for 400ms
+at 0s request c1 via n1: propose 1 red
+at 0s drop next accept n1 > n3
+at 200ms crash n3
+at 300ms restart n3
+`
+	r := parley(script, "run", "-script", "-")
+	var origins []string
+	for line := range strings.Lines(r.stdout) {
+		if _, origin, ok := strings.Cut(line, "C1: propose 1 red, "); ok {
+			origins = append(origins, strings.TrimSpace(origin))
+		}
+	}
+	if !slices.Equal(origins, []string{"learned", "from disk"}) {
+		t.Errorf("the entries are %q, %s", origins, r.stderr)
+	}
+}

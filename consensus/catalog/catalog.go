@@ -23,7 +23,7 @@ import (
 // Row is an algorithm, with the function that creates the checker of its invariants.
 type Row struct {
 	Algorithm func() consensus.Algorithm
-	Watch     func(p *consensus.Protocol, nodes int) trace.Watcher
+	Watch     func(p *consensus.Protocol, s *scenario.Setup) trace.Watcher
 }
 
 // rows has the algorithms in the order in which the page offers them.
@@ -36,16 +36,22 @@ var rows = []Row{
 }
 
 // WatchLogs returns the checker for an algorithm whose logs are copies of the leader's.
-func WatchLogs(p *consensus.Protocol, nodes int) trace.Watcher { return check.New(p, nodes) }
+func WatchLogs(p *consensus.Protocol, s *scenario.Setup) trace.Watcher { return check.New(p, s.Nodes) }
 
 // WatchSlots returns the checker for an algorithm that decides each slot independently (Protocol.HasSlots).
-func WatchSlots(p *consensus.Protocol, nodes int) trace.Watcher { return check.NewSlots(p, nodes) }
+func WatchSlots(p *consensus.Protocol, s *scenario.Setup) trace.Watcher {
+	return check.NewSlots(p, s.Nodes, s.Settings(p))
+}
 
 // WatchBlocks returns the checker for an algorithm that tolerates Byzantine nodes (Protocol.Byzantine).
-func WatchBlocks(p *consensus.Protocol, nodes int) trace.Watcher { return check.NewBlocks(p, nodes) }
+func WatchBlocks(p *consensus.Protocol, s *scenario.Setup) trace.Watcher {
+	return check.NewBlocks(p, s.Nodes)
+}
 
 // WatchCopies returns the checker for an algorithm without consensus.
-func WatchCopies(p *consensus.Protocol, nodes int) trace.Watcher { return check.NewCopies(p, nodes) }
+func WatchCopies(p *consensus.Protocol, s *scenario.Setup) trace.Watcher {
+	return check.NewCopies(p, s.Nodes)
+}
 
 // Algorithms returns all algorithms, the default first.
 func Algorithms() []consensus.Algorithm {
@@ -198,7 +204,7 @@ func Config(setup scenario.Setup) (sim.Config, error) {
 			return sim.Config{}, err
 		}
 	}
-	watcher := row.Watch(algorithm.Protocol, setup.Nodes)
+	watcher := row.Watch(algorithm.Protocol, &setup)
 	return sim.Config{Setup: setup, Algorithm: algorithm, Machine: machine, Watch: watcher}, nil
 }
 

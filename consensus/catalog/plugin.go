@@ -113,7 +113,7 @@ func ConfigWithoutFile(setup scenario.Setup) (sim.Config, error) {
 	if err == nil && len(setup.Disks) > 0 {
 		err = errPluginDisk
 	}
-	c := sim.Config{Setup: setup, Algorithm: PluginAlgorithm(), Machine: m, Watch: pluginRow.Watch(pluginProtocol(), setup.Nodes)}
+	c := sim.Config{Setup: setup, Algorithm: PluginAlgorithm(), Machine: m, Watch: pluginRow.Watch(pluginProtocol(), &setup)}
 	c.Host = sim.NewHost(&c) // this host runs no steps; it only handles crashes
 	return c, err
 }
@@ -177,7 +177,7 @@ func pluginTimers() []consensus.TimerInfo {
 func pluginInvariants(raftInvariants []consensus.Invariant) (invariants []consensus.Invariant) {
 	for _, invariant := range raftInvariants {
 		if invariant.ID == check.StateMachineSafety {
-			invariant.Violation = "{node} and {peer} applied different entries at index {a}."
+			invariant.Violation = "{node} applied an entry at index {a}, but {peer} had applied a different one there."
 		}
 		if invariant.ID != check.QuorumInForce {
 			invariants = append(invariants, invariant)

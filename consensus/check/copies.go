@@ -63,6 +63,7 @@ type request struct {
 type requestState struct {
 	loggedBy       consensus.NodeSet // the nodes that have it in their logs
 	appliedBy      consensus.NodeSet // the nodes that have carried it out
+	isWrite        bool              // it has been in a log, although it may be in none when its response arrives
 	isAcknowledged bool              // the client has its response
 	isTracked      bool              // it is in Copies.writesAtRisk, or was reported as lost
 }
@@ -111,7 +112,7 @@ func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
 func (c *Copies) handleResponse(e *trace.Event, out func(trace.Event)) {
 	r := request{e.Seq(), e.Node}
 	state := c.stateOf(r)
-	if state == nil || state.loggedBy.Len() == 0 || state.isAcknowledged {
+	if state == nil || !state.isWrite || state.isAcknowledged {
 		return
 	}
 	state.isAcknowledged = true
@@ -132,6 +133,7 @@ func (c *Copies) setEntry(n *copyNode, e *trace.Event) {
 		return
 	}
 	state.loggedBy.Add(e.Node)
+	state.isWrite = true
 	if state.isTracked && state.loggedBy.Len() == len(c.nodes) {
 		c.checkedWriteCount = 0 // The request is in all logs now, so reportLostWrites can remove it from writesAtRisk.
 	}

@@ -37,6 +37,7 @@ func TestCopiesFindsWhatIsBroken(t *testing.T) {
 		"two writes at once":           {story(written, has(2, 1), done(2), crash, role(2, leader)), "durability N2 A=2 B=128 C=2"},
 		"no answer, and a read":        {story(role(1, leader), has(1, 1), done(2), crash, role(2, leader)), ""},
 		"answered after the change":    {story(has(1, 1), role(2, leader), done(1)), lost},
+		"lost before the answer came":  {story(has(1, 1), note(trace.Truncate, 1, 1), role(2, leader), done(1)), lost},
 		"the old primary still has it": {story(written, role(2, leader)), two},
 		"until it steps down":          {story(written, role(2, leader), role(1, follower)), two + "; " + lost},
 		"or until it crashes":          {story(written, role(2, leader), crash), two + "; " + lost},

@@ -10,7 +10,7 @@ func Looked(w any) (looked, leaves int) {
 			leaves += c.nodes[i].log.leaves()
 		}
 	case *Slots:
-		looked, leaves = c.slotsVisited, c.chosenValues.leaves()+c.firstBallots.leaves()
+		looked, leaves = c.slotsVisited, c.decidedValues.leaves()+c.firstProposals.leaves()
 		for i := range c.commandHashes {
 			leaves += c.commandHashes[i].leaves()
 		}

@@ -29,17 +29,16 @@ func (c *Checker) Sum() uint64 {
 // Sum returns a hash of the state, like Checker.Sum.
 func (s *Slots) Sum() uint64 {
 	h := uint64(0)
-	hashValue := func(a nodeEntry) uint64 { return a.withoutBallot().addToHash(0) }
 	for i := range s.nodes {
 		h = s.nodes[i].addToHash(h)
 	}
-	h = s.chosenValues.addToHash(h, hashValue)
-	ballotsHash := uint64(0) // It does not matter which of the two tables holds a ballot.
-	s.firstBallots.each(func(i consensus.Index, a nodeEntry) { ballotsHash += mix(a.entry.addToHash(0), uint64(i)) })
-	for pos, a := range s.otherBallots { // any order: the hashes are added
-		ballotsHash += mix(a.entry.addToHash(0), uint64(pos.index))
+	h = s.decidedValues.addToHash(h, func(v decidedValue) uint64 { return v.withoutBallot().addToHash(0) })
+	proposalsHash := uint64(0) // It does not matter which of the two tables holds a proposal.
+	s.firstProposals.each(func(i consensus.Index, p proposal) { proposalsHash += p.addToHash(uint64(i)) })
+	for key, p := range s.otherProposals { // any order: the hashes are added
+		proposalsHash += p.addToHash(uint64(key.index))
 	}
-	h = mix(h, ballotsHash)
+	h = mix(h, proposalsHash)
 	for i := range s.commandHashes {
 		if s.lastSeqByClient[i] > 0 {
 			h = mix(h, uint64(i), uint64(s.lastSeqByClient[i]))
@@ -66,6 +65,11 @@ func (n *slotNode) addToHash(h uint64) uint64 {
 	h = n.log.addToHash(h, func(e entry) uint64 { return e.addToHash(0) })
 	h = n.slotPromises.addToHash(h, func(t consensus.Term) uint64 { return uint64(t) })
 	return n.executedEarly.addToHash(h, boolToBit)
+}
+
+// addToHash omits learnedBy, which affects only the sentence of a violation.
+func (p proposal) addToHash(h uint64) uint64 {
+	return mix(p.entry.addToHash(h), p.acceptedBy[0], p.acceptedBy[1])
 }
 
 // withoutBallot returns the entry without its ballot. Its term is 1, because 0 would mean that the entry is missing.

@@ -74,7 +74,7 @@ func TestTheSumOfAChecker(t *testing.T) {
 func TestTheSumOfSlots(t *testing.T) {
 	one, two := ballot(1, 1), ballot(2, 2)
 	noOp := func(b consensus.Term) trace.Event { return accepted(1, 1, b, 0) }
-	wantSums(t, func() summer { return check.NewSlots(paxos.MultiPaxos().Protocol, 3) }, map[string][][]trace.Event{
+	wantSums(t, func() summer { return newSlots(paxos.MultiPaxos().Protocol, 3) }, map[string][][]trace.Event{
 		"nothing":              {nil, boot(1)},
 		"a node restores":      {boot(1)[:1]},
 		"a restart":            {story(boot(1), boot(1))},
@@ -86,6 +86,7 @@ func TestTheSumOfSlots(t *testing.T) {
 		"accepted":             {story(noOp(one))},
 		"at another node":      {story(accepted(2, 1, one, 0))},
 		"a ballot was used":    {story(noOp(one), boot(1))},
+		"by another acceptor":  {story(learned(1, 1, one, 0), accepted(2, 1, one, 0), boot(1), boot(2))},
 		"one ballot":           {story(noOp(two))},
 		"two ballots":          {story(noOp(one), noOp(two)), story(noOp(two), noOp(one), noOp(two))},
 		"chosen":               {story(noOp(one), is(trace.Chosen, 1, 1))},

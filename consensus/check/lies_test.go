@@ -57,7 +57,7 @@ func TestALyingNodeCostsNoMoreThanItsNotes(t *testing.T) {
 		for name, lie := range lies {
 			var w trace.Watcher = check.New(alg.Protocol, 5)
 			if alg.Protocol.HasSlots {
-				w = check.NewSlots(alg.Protocol, 5)
+				w = newSlots(alg.Protocol, 5)
 			}
 			reports := 0
 			see := func(e trace.Event) { w.Observe(&e, func(trace.Event) { reports++ }) }
@@ -81,7 +81,7 @@ func TestALyingNodeCostsNoMoreThanItsNotes(t *testing.T) {
 // A log is checked at any length, but an index far beyond all entries so far is ignored.
 func TestHowFarTheChecksReach(t *testing.T) {
 	p := guaranteeing(check.StateMachineSafety, check.Agreement)
-	for _, w := range []trace.Watcher{check.New(p, 2), check.NewSlots(p, 2)} {
+	for _, w := range []trace.Watcher{check.New(p, 2), newSlots(p, 2)} {
 		var found []uint32
 		disagree := func(i uint32) []trace.Event { return story(nodeEntry(1, i, 1, 7), nodeEntry(2, i, 1, 8)) }
 		events := story(disagree(check.AheadMax), disagree(check.AheadMax+1), entry(1, 1, 1, 7), entry(1, 2, 1, 7), disagree(check.AheadMax+2),

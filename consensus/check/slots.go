@@ -20,16 +20,22 @@ const (
 )
 
 // Slots checks the invariants of Paxos after every event and reports each distinct
-// violation once. Node, Peer, Term, A and B are fields of the reported event:
+// violation once. Node, Peer, Term and A to D are fields of the reported event:
 //
-//   - Agreement: Node has learned a value of ballot Term in slot A, or executed it there,
-//     and Peer has learned another one.
-//   - Validity: Node has learned a value for slot A that no client has sent. Values that are
-//     on a disk when the run starts count as sent.
+//   - Agreement: slot A is decided twice, first with the value of ballot B and now with a different one of ballot Term.
+//     Node has just accepted, learned or executed the second value. Peer learned the first value or, if a quorum chose
+//     it, still holds it. D selects the sentence; see newValueLearned.
+//   - Validity: slot A is decided with a value that no client has sent. D is 0 or newValueLearned. Values that are
+//     on a disk when the run starts count as sent. A trace has only the number of a request, so the command is
+//     compared with other values of that number.
 //   - Promise Monotonicity: Node promised or accepted ballot Term in slot A (0: in all slots),
 //     although it had promised the higher ballot B.
-//   - One Value a Ballot: Node and Peer hold different values in slot A in ballot Term.
+//   - One Value a Ballot: Node and Peer, which may be the same node, stored different values in slot A in ballot Term.
 //   - No Gap Executed: Node executed slot A before slot B.
+//
+// A value is chosen once a phase 2 quorum has accepted it in one ballot, whether or not any node knows. An acceptance
+// counts forever, even if the acceptor later replaces it or loses its disk. A slot is decided when a value is chosen,
+// and also when a node learns one: with a rule off, a node can learn a value that no quorum has accepted.
 //
 // Slots trusts the trace. A node's slots are those of its Entry notes since its last Boot.
 // An Entry note is a new acceptance unless it WasLearned. A node has learned a slot when it
@@ -39,19 +45,48 @@ const (
 // than AheadMax is ignored.
 type Slots struct {
 	reporter
+	protocol    *consensus.Protocol
 	restartRule consensus.RuleNumber // the rule that a node notes at the end of its start
 
+	settings                consensus.Settings // clones share Options, so it is never changed in place
+	quorums, initialQuorums consensus.Quorums
+
 	nodes           []slotNode                                       // by NodeID-1
-	chosenValues    vector[consensus.Index, nodeEntry]               // by slot: the value that was learned first
-	firstBallots    vector[consensus.Index, nodeEntry]               // the value of the first ballot seen in each slot
-	otherBallots    map[position]nodeEntry                           // the values of all further ballots
+	decidedValues   vector[consensus.Index, decidedValue]            // by slot: the value that was decided first
+	firstProposals  vector[consensus.Index, proposal]                // by slot: the first proposal that was seen
+	otherProposals  map[proposalKey]proposal                         // all further proposals
 	commandHashes   [consensus.ClientsMax + 1]vector[uint32, uint32] // by client and request number: the hash plus 1; 0: unknown
 	lastSeqByClient [consensus.ClientsMax + 1]uint32                 // the highest request numbers so far
 	entryNoteCount  uint32                                           // of all nodes
 	slotsVisited    int                                              // slots visited in loops so far; tests bound it
-	isShared        bool                                             // a clone also uses otherBallots
+	isShared        bool                                             // a clone also uses otherProposals
 	vectorOwner     *owner
 }
+
+// proposal is a value with a ballot, and the first node that stored it.
+type proposal struct {
+	nodeEntry
+	acceptedBy, learnedBy consensus.NodeSet
+	isChosen              bool
+}
+
+// proposalKey identifies a proposal.
+type proposalKey struct {
+	position
+	rival entry // zero for the first value of a ballot, which is the only one unless One Value a Ballot is violated
+}
+
+// decidedValue is a value that is chosen, or that a node has learned.
+type decidedValue struct {
+	nodeEntry
+	isChosen bool // a quorum has accepted it
+}
+
+// The bits of the number that selects the sentence of a violation; see consensus.Invariant.Variants.
+const (
+	newValueLearned   = 1 << iota // a node has just learned the value; otherwise a quorum has just accepted it
+	firstValueLearned             // no quorum has accepted the value that was decided first
+)
 
 // slotNode is the state of one node. A Boot resets everything except the promises and startCount.
 type slotNode struct {
@@ -65,15 +100,22 @@ type slotNode struct {
 	isRestoring   bool // it has started and is noting the state from its disk
 }
 
-// NewSlots returns a Slots for a run of the protocol with the given number of nodes.
-func NewSlots(p *consensus.Protocol, nodeCount int) *Slots {
+// NewSlots returns a Slots for a run of the protocol that starts with the given number of nodes and these settings.
+func NewSlots(p *consensus.Protocol, nodeCount int, settings consensus.Settings) *Slots {
 	s := &Slots{
-		reporter:     reporter{invariants: p.Invariants},
-		nodes:        make([]slotNode, max(0, min(nodeCount, consensus.NodesMax))),
-		otherBallots: map[position]nodeEntry{}, vectorOwner: new(owner),
+		reporter: reporter{invariants: p.Invariants}, protocol: p, settings: settings,
+		nodes:          make([]slotNode, max(0, min(nodeCount, consensus.NodesMax))),
+		otherProposals: map[proposalKey]proposal{}, vectorOwner: new(owner),
 	}
 	s.restartRule, _ = p.Rule(p.Name + ".restart")
+	s.quorums = s.configuredQuorums()
+	s.initialQuorums = s.quorums
 	return s
+}
+
+// configuredQuorums returns the quorums of a cluster that starts with the current settings.
+func (s *Slots) configuredQuorums() consensus.Quorums {
+	return s.protocol.Quorums(len(s.nodes), func(i int) int64 { return s.settings.Options[i] }, s.settings.Off)
 }
 
 // Observe handles the next event of the run and passes each resulting violation to out.
@@ -81,10 +123,30 @@ func (s *Slots) Observe(e *trace.Event, out func(trace.Event)) {
 	switch e.Kind {
 	case trace.Invoke:
 		s.recordRequest(e.Node, e.Seq())
+	case trace.Option, trace.Switch:
+		s.changeSettings(e)
 	case trace.Entry, trace.Chosen, trace.Commit, trace.Apply, trace.Term, trace.Boot, trace.Rule:
 		if i := int(e.Node) - 1; i >= 0 && i < len(s.nodes) {
 			s.observeNode(&s.nodes[i], e, out)
 		}
+	}
+}
+
+// changeSettings applies an Option or a Switch. Like the engines, it keeps the initial quorums unless the rule that
+// quorums overlap is off.
+func (s *Slots) changeSettings(e *trace.Event) {
+	switch {
+	case e.Kind == trace.Switch && e.IsOff():
+		s.settings.Off = s.settings.Off.With(e.Rule)
+	case e.Kind == trace.Switch:
+		s.settings.Off = s.settings.Off.Without(e.Rule)
+	case int(e.Setting()) < len(s.settings.Options):
+		s.settings.Options = slices.Clone(s.settings.Options)
+		s.settings.Options[e.Setting()] = e.Value()
+	}
+	s.quorums = s.initialQuorums
+	if rule, ok := s.protocol.Rule(s.protocol.Quorum.OverlapRule); ok && s.settings.Off.Has(rule) {
+		s.quorums = s.configuredQuorums()
 	}
 }
 
@@ -160,7 +222,7 @@ func (s *Slots) handlePromise(n *slotNode, e *trace.Event, out func(trace.Event)
 	}
 }
 
-// setEntry stores a new value in a slot of a node, and checks Promise Monotonicity and One Value a Ballot.
+// setEntry stores a new value in a slot of a node, and checks the invariants that it can break.
 func (s *Slots) setEntry(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	v := entryOf(e)
 	*n.log.writable(s.vectorOwner, e.Slot()) = v
@@ -170,48 +232,83 @@ func (s *Slots) setEntry(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	if n.isRestoring && n.startCount == 1 { // The value was on a disk when the run began.
 		s.recordRequest(v.client, v.seq)
 	}
-	s.checkOneValue(v, e, out)
+	s.countAcceptance(n, e, out)
 }
 
-// checkOneValue checks One Value a Ballot for the value v of an Entry note.
-func (s *Slots) checkOneValue(v entry, e *trace.Event, out func(trace.Event)) {
-	first := s.firstBallots.get(e.Slot())
-	if first.node != consensus.None && first.term != e.Term {
-		first = s.otherBallots[position{e.Slot(), e.Term}]
-	}
+// countAcceptance adds the node of an Entry note to its proposal, and checks the value if that completes a quorum.
+func (s *Slots) countAcceptance(n *slotNode, e *trace.Event, out func(trace.Event)) {
+	key, p := s.findProposal(e, out)
 	switch {
-	case first.node == consensus.None:
-		s.rememberBallot(e)
-	case !sameRequest(first.entry, v):
-		s.reportViolation(OneValueABallot, trace.Event{Node: e.Node, Peer: first.node, Term: e.Term, A: uint32(e.Slot())}, out)
+	case !e.WasLearned():
+		p.acceptedBy.Add(e.Node)
+	case !n.isRestoring:
+		p.learnedBy.Add(e.Node)
+	case !p.learnedBy.Has(e.Node):
+		// The trace may lack this acceptance: it is on an initial disk, or it survived a crash during its write.
+		p.acceptedBy.Add(e.Node)
 	}
+	if !p.isChosen && s.quorums.CanDecide(p.acceptedBy) {
+		p.isChosen = true
+		s.checkDecided(decidedValue{nodeEntry{p.entry, e.Node}, true}, e.Slot(), out)
+	}
+	s.storeProposal(key, p)
 }
 
-// rememberBallot stores the first value of a ballot in a slot.
-func (s *Slots) rememberBallot(e *trace.Event) {
-	a := nodeEntry{entryOf(e), e.Node}
-	if s.firstBallots.get(e.Slot()).node == consensus.None {
-		*s.firstBallots.writable(s.vectorOwner, e.Slot()) = a
+// findProposal returns the proposal of an Entry note, which may be new, and checks One Value a Ballot.
+func (s *Slots) findProposal(e *trace.Event, out func(trace.Event)) (proposalKey, proposal) {
+	v, key := entryOf(e), proposalKey{position: position{e.Slot(), e.Term}}
+	p := s.firstProposals.get(e.Slot())
+	if p.node != consensus.None && p.term != e.Term {
+		p = s.otherProposals[key]
+	}
+	if p.node != consensus.None && p.entry != v {
+		s.reportViolation(OneValueABallot, trace.Event{Node: e.Node, Peer: p.node, Term: e.Term, A: uint32(e.Slot())}, out)
+		key.rival = v
+		p = s.otherProposals[key]
+	}
+	if p.node == consensus.None {
+		p.nodeEntry = nodeEntry{v, e.Node}
+	}
+	return key, p
+}
+
+// storeProposal stores a proposal in the table in which findProposal looks for it.
+func (s *Slots) storeProposal(key proposalKey, p proposal) {
+	if first := s.firstProposals.writable(s.vectorOwner, key.index); first.node == consensus.None || first.entry == p.entry {
+		*first = p
 		return
 	}
 	if s.isShared {
-		s.otherBallots, s.isShared = maps.Clone(s.otherBallots), false
+		s.otherProposals, s.isShared = maps.Clone(s.otherProposals), false
 	}
-	s.otherBallots[position{e.Slot(), e.Term}] = a
+	s.otherProposals[key] = p
 }
 
 // checkLearned checks the value that a node has learned for a slot.
 func (s *Slots) checkLearned(n *slotNode, id consensus.NodeID, slot consensus.Index, out func(trace.Event)) {
-	v := n.log.get(slot)
-	if ok := s.validate(v); !ok {
-		s.reportViolation(Validity, trace.Event{Node: id, Term: v.term, A: uint32(slot)}, out)
-	}
-	s.checkAgreement(v, id, slot, out)
+	s.checkDecided(decidedValue{nodeEntry: nodeEntry{n.log.get(slot), id}}, slot, out)
 }
 
-// validate reports whether a value is a no-op or a command that a client has sent. A client's request number must have
+// checkDecided checks Validity and Agreement for a value that was just chosen or learned.
+func (s *Slots) checkDecided(v decidedValue, slot consensus.Index, out func(trace.Event)) {
+	if !s.wasRequested(v.entry) {
+		s.reportViolation(Validity, v.violation(slot), out)
+	}
+	s.checkAgreement(v, slot, out)
+}
+
+// violation returns the fields that Validity and Agreement report about a newly decided value.
+func (v decidedValue) violation(slot consensus.Index) trace.Event {
+	e := trace.Event{Node: v.node, Term: v.term, A: uint32(slot)}
+	if !v.isChosen {
+		e.D = newValueLearned
+	}
+	return e
+}
+
+// wasRequested reports whether a value is a no-op or a command that a client has sent. A client's request number must have
 // the same command in all slots.
-func (s *Slots) validate(v entry) bool {
+func (s *Slots) wasRequested(v entry) bool {
 	if v.client == consensus.None {
 		return v.term != 0 && v.seq == 0 && v.hash == emptyCommandHash
 	}
@@ -238,26 +335,42 @@ func (s *Slots) matchFirstCommand(v entry) bool {
 
 var emptyCommandHash = uint32(consensus.Hash(nil))
 
-// checkAgreement checks Agreement for a value that a node has learned or executed.
-func (s *Slots) checkAgreement(v entry, id consensus.NodeID, slot consensus.Index, out func(trace.Event)) {
-	first := s.chosenValues.get(slot)
-	if first.node == consensus.None {
-		*s.chosenValues.writable(s.vectorOwner, slot) = nodeEntry{v, id}
-		return
+// checkAgreement compares a value that was just chosen, learned or executed with the first decision of its slot.
+func (s *Slots) checkAgreement(v decidedValue, slot consensus.Index, out func(trace.Event)) {
+	switch first := s.decidedValues.get(slot); {
+	case first.node != consensus.None && !sameRequest(first.entry, v.entry):
+		e := v.violation(slot)
+		e.Peer, e.B = first.node, uint32(first.term)
+		if first.isChosen {
+			e.Peer = s.holderOf(first.entry, slot)
+		} else {
+			e.D |= firstValueLearned
+		}
+		s.reportViolation(Agreement, e, out)
+	case first.node == consensus.None || v.isChosen && !first.isChosen:
+		*s.decidedValues.writable(s.vectorOwner, slot) = v
 	}
-	if !sameRequest(first.entry, v) {
-		s.reportViolation(Agreement, trace.Event{Node: id, Peer: first.node, Term: v.term, A: uint32(slot)}, out)
+}
+
+// holderOf returns a node that has a value in a slot, or None if all nodes have replaced or lost it.
+func (s *Slots) holderOf(v entry, slot consensus.Index) consensus.NodeID {
+	for i := range s.nodes {
+		if sameRequest(s.nodes[i].log.get(slot), v) {
+			return consensus.NodeID(i + 1)
+		}
 	}
+	return consensus.None
 }
 
 // handleExecution records that a node has executed a slot, and checks Agreement and No Gap Executed.
 func (s *Slots) handleExecution(n *slotNode, e *trace.Event, out func(trace.Event)) {
-	s.checkAgreement(entryOf(e), e.Node, e.Slot(), out)
-	if e.Slot() != n.executedUpTo+1 {
-		s.reportViolation(NoGapExecuted, trace.Event{Node: e.Node, Term: e.Term, A: uint32(e.Slot()), B: uint32(n.executedUpTo) + 1}, out)
-		if e.Slot() > n.executedUpTo {
-			*n.executedEarly.writable(s.vectorOwner, e.Slot()) = true
-		}
+	s.checkAgreement(decidedValue{nodeEntry: nodeEntry{entryOf(e), e.Node}}, e.Slot(), out)
+	next := n.executedUpTo + 1
+	if e.Slot() > next {
+		s.reportViolation(NoGapExecuted, trace.Event{Node: e.Node, Term: e.Term, A: uint32(e.Slot()), B: uint32(next)}, out)
+		*n.executedEarly.writable(s.vectorOwner, e.Slot()) = true
+	}
+	if e.Slot() != next {
 		return
 	}
 	n.executedUpTo++
@@ -280,7 +393,7 @@ func (s *Slots) Clone() trace.Watcher {
 // reportViolation reports a violation, unless it was reported before.
 func (s *Slots) reportViolation(invariant string, v trace.Event, out func(trace.Event)) {
 	key := violationKey{node: v.Node, term: v.Term, index: v.Slot()}
-	if invariant == OneValueABallot || invariant == Agreement {
+	if invariant == OneValueABallot || invariant == Agreement || invariant == Validity {
 		key.term = 0 // Report these once for each node and slot, whatever the ballot.
 	}
 	s.reportOnce(invariant, key, v, out)

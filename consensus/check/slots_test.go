@@ -58,10 +58,14 @@ func executed(node consensus.NodeID, slot uint32, b consensus.Term, seq uint32) 
 	return e
 }
 
+func newSlots(p *consensus.Protocol, nodes int) *check.Slots {
+	return check.NewSlots(p, nodes, consensus.Settings{Options: p.Defaults()})
+}
+
 // observed returns the sentences of what a Slots finds in a trace.
 func observed(t *testing.T, name string, events []trace.Event) (found []string) {
 	p := paxos.MultiPaxos().Protocol
-	for _, v := range reports(t, name, func() trace.Watcher { return check.NewSlots(p, 3) }, story(boot(1), boot(2), boot(3), events)) {
+	for _, v := range reports(t, name, func() trace.Watcher { return newSlots(p, 3) }, story(boot(1), boot(2), boot(3), events)) {
 		found = append(found, v.Sentence(p))
 	}
 	return found
@@ -69,6 +73,7 @@ func observed(t *testing.T, name string, events []trace.Event) (found []string) 
 
 func TestSlotsFindsWhatIsBroken(t *testing.T) {
 	one, two := ballot(1, 1), ballot(2, 2)
+	bothLearned := []string{"N2 has learned the value of ballot 2.N2 for slot 1, but N1 had already learned a different one, from ballot 1.N1."}
 	invented := []string{"N1 has learned a value for slot 1 that no client has sent."}
 	for name, c := range map[string]struct {
 		events []trace.Event
@@ -79,15 +84,28 @@ func TestSlotsFindsWhatIsBroken(t *testing.T) {
 			promised(2, two, 0), accepted(2, 1, two, 1), accepted(2, 3, two, 0), is(trace.Chosen, 2, 3), is(trace.Commit, 2, 1), executed(2, 1, two, 1),
 			learned(3, 1, one, 1), is(trace.Commit, 3, 1), executed(3, 1, one, 1),
 		}, nil},
-		"two values chosen": {[]trace.Event{
+		"two values learned": {[]trace.Event{
 			invoke(1), invoke(2), accepted(1, 1, one, 1), is(trace.Commit, 1, 1), accepted(2, 1, two, 2), is(trace.Chosen, 2, 1), is(trace.Commit, 2, 1),
-		}, []string{"N2 and N1 have learned different values for slot 1."}},
+		}, bothLearned},
 		"two values executed": {[]trace.Event{
 			invoke(1), invoke(2), executed(1, 1, one, 1), executed(2, 1, two, 2),
-		}, []string{"N2 and N1 have learned different values for slot 1."}},
-		"a no-op and a value chosen": {[]trace.Event{
+		}, bothLearned},
+		"a no-op and a value learned": {[]trace.Event{
 			invoke(1), accepted(1, 1, one, 0), is(trace.Commit, 1, 1), accepted(2, 1, two, 1), is(trace.Commit, 2, 1),
-		}, []string{"N2 and N1 have learned different values for slot 1."}},
+		}, bothLearned},
+		"learned against a quorum": {
+			story(invoke(2), accepted(1, 1, one, 1), is(trace.Commit, 1, 1), accepted(3, 1, one, 1), accepted(2, 1, two, 2), is(trace.Commit, 2, 1)),
+			[]string{"N2 has learned the value of ballot 2.N2 for slot 1, but a different value was chosen in ballot 1.N1."}},
+		"chosen against a learner": {story(invoke(2), accepted(1, 1, one, 1), is(trace.Commit, 1, 1), accepted(2, 1, two, 2), accepted(3, 1, two, 2)),
+			[]string{"A value is chosen for slot 1 in ballot 2.N2, whose quorum N3 has just completed, but N1 had already learned a different one, from ballot 1.N1."}},
+		"two values chosen in one ballot": {story(invoke(2), accepted(1, 1, one, 1), accepted(2, 1, one, 1), accepted(1, 1, one, 2), accepted(3, 1, one, 2)), []string{
+			"Ballot 1.N1 has two values in slot 1: N1 stored one, and later N1 stored another.",
+			"Ballot 1.N1 has two values in slot 1: N1 stored one, and later N3 stored another.",
+			"Two different values are chosen in slot 1: one in ballot 1.N1, and another in ballot 1.N1, whose quorum N3 has just completed.",
+		}},
+		"chosen, and nobody asked for it": {story(accepted(1, 1, one, 1), accepted(2, 1, one, 1)),
+			[]string{"A value that no client has sent is chosen for slot 1 in ballot 1.N1, whose quorum N2 has just completed."}},
+		"executed twice is no gap": {story(executed(1, 1, one, 0), executed(1, 1, one, 0), executed(1, 2, one, 0)), nil},
 		"nobody asked for it": {[]trace.Event{
 			invoke(1), accepted(1, 1, one, 2), is(trace.Commit, 1, 1),
 		}, []string{"N1 has learned a value for slot 1 that no client has sent."}},
@@ -116,8 +134,8 @@ func TestSlotsFindsWhatIsBroken(t *testing.T) {
 		"two values in a ballot": {[]trace.Event{
 			invoke(2), accepted(1, 1, one, 1), accepted(2, 1, two, 1), accepted(2, 1, one, 2), accepted(3, 1, two, 2), accepted(3, 1, two, 2),
 		}, []string{
-			"N2 and N1 accepted different values in slot 1 with the same ballot 1.N1.",
-			"N3 and N2 accepted different values in slot 1 with the same ballot 2.N2.",
+			"Ballot 1.N1 has two values in slot 1: N1 stored one, and later N2 stored another.",
+			"Ballot 2.N2 has two values in slot 1: N2 stored one, and later N3 stored another.",
 		}},
 		"executed before a gap": {[]trace.Event{
 			invoke(3), executed(1, 1, one, 1), executed(1, 3, one, 3), executed(1, 2, one, 2), executed(1, 4, one, 0),
@@ -130,8 +148,7 @@ func TestSlotsFindsWhatIsBroken(t *testing.T) {
 		"a request of a node":           {story(trace.Event{Kind: trace.Entry, Node: 1, A: 1, Term: one, Peer: 2, B: 1}, is(trace.Chosen, 1, 1)), invented},
 		"a request without a number":    {story(invoke(1), trace.Event{Kind: trace.Entry, Node: 1, A: 1, Term: one, Peer: c1}, is(trace.Chosen, 1, 1)), invented},
 		"invented during a later start": {story(boot(1)[0], learned(1, 1, one, 1), is(trace.Chosen, 1, 1)), invented},
-		"a disagreement is told once": {story(invoke(2), executed(1, 1, one, 1), executed(2, 1, one, 2), accepted(2, 1, two, 2), is(trace.Chosen, 2, 1)),
-			[]string{"N2 and N1 have learned different values for slot 1."}},
+		"a disagreement is told once":   {story(invoke(2), executed(1, 1, one, 1), executed(2, 1, two, 2), accepted(2, 1, one, 2), is(trace.Chosen, 2, 1)), bothLearned},
 		"executed again after a restart": {append(append([]trace.Event{
 			invoke(1), executed(1, 1, one, 1), is(trace.Crash, 1, 0)}, boot(1)...), executed(1, 1, one, 1),
 		), nil},
@@ -145,11 +162,62 @@ func TestSlotsFindsWhatIsBroken(t *testing.T) {
 	}
 }
 
+// A value is chosen when a phase 2 quorum has accepted it in one ballot. In each case, some of four nodes accept a first
+// value. Then all of them accept a second one, which violates Agreement exactly if the first was chosen.
+func TestSlotsKnowsWhatIsChosen(t *testing.T) {
+	p := paxos.Synod().Protocol
+	one, two, last := ballot(1, 1), ballot(2, 2), ballot(3, 3)
+	by := func(b consensus.Term, ids ...consensus.NodeID) (events []trace.Event) {
+		for _, id := range ids {
+			events = append(events, accepted(id, 1, b, 1))
+		}
+		return events
+	}
+	restart, _ := p.Rule("synod.restart")
+	starts := func(id consensus.NodeID, disk ...trace.Event) []trace.Event {
+		return story(is(trace.Boot, id, 0), disk, trace.Event{Kind: trace.Rule, Node: id, Rule: restart})
+	}
+	overlap, _ := p.Rule(p.Quorum.OverlapRule)
+	overlapOff, overlapOn := trace.Event{Kind: trace.Switch, Rule: overlap, Sub: trace.SwitchedOff}, trace.Event{Kind: trace.Switch, Rule: overlap}
+	setQuorumOf2 := trace.Event{Kind: trace.Option, Sub: uint8(p.OptionIndex("phase2-quorum")), A: 2}
+	type options = []scenario.Option
+	quorumOf2, threeAcceptors := options{{Name: "phase2-quorum", Value: 2}}, options{{Name: "acceptors", Value: 0b0111}}
+	for name, c := range map[string]struct {
+		options  options
+		events   []trace.Event
+		isChosen bool
+	}{
+		"a majority":                {nil, by(one, 1, 2, 3), true},
+		"half":                      {nil, by(one, 1, 2, 2), false},
+		"a majority in two ballots": {nil, story(by(one, 1, 2), by(two, 3)), false},
+		"in a later ballot":         {nil, story(by(one, 1), by(two, 2, 3, 4)), true},
+		"one has moved on":          {nil, story(by(one, 1), by(two, 1), by(one, 2, 3)), true},
+		"one has lost its disk":     {nil, story(by(one, 1), is(trace.Wipe, 1, 0), starts(1), by(one, 2, 3)), true},
+		"one has only learned it":   {nil, story(by(one, 1, 2), learned(3, 1, one, 1), starts(3, learned(3, 1, one, 1))), false},
+		"one finds it on its disk":  {nil, story(by(one, 1, 2), starts(3, learned(3, 1, one, 1))), true},
+		"a small quorum":            {quorumOf2, by(one, 1, 2), true},
+		"less than a large quorum":  {options{{Name: "phase1-quorum", Value: 1}}, by(one, 1, 2, 3), false},
+		"a refused quorum":          {append(options{{Name: "phase1-quorum", Value: 2}}, quorumOf2...), by(one, 1, 2), false},
+		"most acceptors":            {threeAcceptors, by(one, 1, 2), true},
+		"one is no acceptor":        {threeAcceptors, by(one, 1, 4), false},
+		"sizes stay":                {nil, story(setQuorumOf2, by(one, 1, 2)), false},
+		"unless the rule is off":    {nil, story(setQuorumOf2, overlapOff, by(one, 1, 2)), true},
+		"and return with the rule":  {nil, story(overlapOff, setQuorumOf2, overlapOn, by(one, 1, 2)), false},
+	} {
+		setup := scenario.Setup{Options: c.options}
+		events := story(invoke(2), c.events, accepted(1, 1, last, 2), accepted(2, 1, last, 2), accepted(3, 1, last, 2), accepted(4, 1, last, 2))
+		found := reports(t, name, func() trace.Watcher { return check.NewSlots(p, 4, setup.Settings(p)) }, events)
+		if c.isChosen != (len(found) > 0) || c.isChosen && (len(found) > 1 || p.Invariants[found[0].Invariant()].ID != check.Agreement) {
+			t.Errorf("%s: found %v", name, found)
+		}
+	}
+}
+
 // Values on a disk count as sent by a client when the run starts.
 func TestSlotsBelievesDisks(t *testing.T) {
 	p := paxos.MultiPaxos().Protocol
 	r, _ := p.Rule("multipaxos.restart")
-	s := check.NewSlots(p, 1)
+	s := newSlots(p, 1)
 	for _, e := range []trace.Event{
 		{Kind: trace.Boot, Node: 1, Sub: 1}, learned(1, 1, ballot(1, 1), 5), is(trace.Commit, 1, 1), {Kind: trace.Rule, Node: 1, Rule: r},
 	} {
@@ -206,7 +274,7 @@ func TestPaxosHoldsUnderRandomFaults(t *testing.T) {
 		p, chosen := alg.Protocol, 0
 		for seed := range faultyRuns {
 			s := slotFaultyRun(alg, seed)
-			slotRun(t, alg, s, check.NewSlots(p, s.Setup.Nodes), func(e *trace.Event) {
+			slotRun(t, alg, s, check.NewSlots(p, s.Setup.Nodes, s.Setup.Settings(p)), func(e *trace.Event) {
 				switch e.Kind {
 				case trace.Violation:
 					t.Errorf("%s, seed %d: %s", p.Name, seed, trace.Print(e, p, nil))
@@ -246,7 +314,7 @@ func TestEachRuleOfPaxosProtectsItsInvariant(t *testing.T) {
 				if rule.ID == p.Quorum.OverlapRule {
 					s.Setup.Options = []scenario.Option{{Name: "phase1-quorum", Value: 1}, {Name: "phase2-quorum", Value: 1}}
 				}
-				slotRun(t, alg, s, check.NewSlots(p, s.Setup.Nodes), func(e *trace.Event) {
+				slotRun(t, alg, s, check.NewSlots(p, s.Setup.Nodes, s.Setup.Settings(p)), func(e *trace.Event) {
 					broken = broken || e.Kind == trace.Violation && p.Invariants[e.Sub].ID == rule.Protects
 				})
 				if broken {
@@ -267,6 +335,7 @@ type slotOracle struct {
 	commit   map[consensus.NodeID]uint32
 	chosen   map[uint32]trace.Event
 	entries  []trace.Event
+	quorums  consensus.Quorums
 }
 
 func (o *slotOracle) observe(e *trace.Event) (broken []string) {
@@ -304,6 +373,17 @@ func (o *slotOracle) observe(e *trace.Event) (broken []string) {
 		}
 		o.entries = append(o.entries, *e)
 		o.nodes[e.Node][e.A] = *e
+		var before, after consensus.NodeSet // the acceptors of this proposal
+		for i, x := range o.entries {
+			if !x.WasLearned() && x.A == e.A && x.Term == e.Term && same(x, *e) {
+				if after.Add(x.Node); i < len(o.entries)-1 {
+					before.Add(x.Node)
+				}
+			}
+		}
+		if o.quorums.CanDecide(after) && !o.quorums.CanDecide(before) {
+			learn(e.A)
+		}
 	case trace.Truncate:
 		maps.DeleteFunc(o.nodes[e.Node], func(slot uint32, _ trace.Event) bool { return slot >= e.A })
 	case trace.Chosen:
@@ -331,10 +411,11 @@ func TestSlotsAgreesWithTheOracle(t *testing.T) {
 			}
 			s := slotFaultyRun(alg, seed, off...)
 			s.Duration = 3 * consensus.Second
-			var w, copied trace.Watcher = check.NewSlots(p, s.Setup.Nodes), nil
+			var w, copied trace.Watcher = check.NewSlots(p, s.Setup.Nodes, s.Setup.Settings(p)), nil
 			o := &slotOracle{
 				map[consensus.NodeID]map[uint32]trace.Event{}, map[consensus.NodeID]map[uint32]consensus.Term{},
 				map[consensus.NodeID]uint32{}, map[uint32]trace.Event{}, nil,
+				p.Quorums(s.Setup.Nodes, func(i int) int64 { return s.Setup.Settings(p).Options[i] }, 0),
 			}
 			want, got, clone := map[string]bool{}, map[string]bool{}, map[string]bool{}
 			into := func(set map[string]bool) func(trace.Event) {

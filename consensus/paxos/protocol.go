@@ -79,19 +79,26 @@ var multiProtocol = consensus.Protocol{
 	Headlines:  multiHeadlines,
 }
 
-// invariantTable has the safety properties of Paxos, and linearizability for its clients. In
-// Invariant.Violation, {node} and {peer} are the two nodes, {term} is the ballot and {a}
-// the slot.
+// invariantTable has the safety properties of Paxos, and linearizability for its clients. check.Slots explains
+// the placeholders of each violation, and the order of its variants.
 var invariantTable = []consensus.Invariant{
 	{
 		ID: agreement, Name: "Agreement", Source: paperSimple + "section 2.1; " + paperModerate + "section 2.1, R1",
-		Description: "At most one value is chosen in a slot. No two nodes ever learn different values.",
-		Violation:   "{node} and {peer} have learned different values for slot {a}.",
+		Description: "At most one value is chosen in a slot, and no node learns a different one. A value is chosen once a quorum has accepted it in one ballot, even if no node knows.",
+		Violation:   "Two different values are chosen in slot {a}: one in ballot {b:term}, and another in ballot {term}, whose quorum {node} has just completed.",
+		Variants: []string{
+			"{node} has learned the value of ballot {term} for slot {a}, but a different value was chosen in ballot {b:term}.",
+			"A value is chosen for slot {a} in ballot {term}, whose quorum {node} has just completed, but {peer} had already learned a different one, from ballot {b:term}.",
+			"{node} has learned the value of ballot {term} for slot {a}, but {peer} had already learned a different one, from ballot {b:term}.",
+		},
 	},
 	{
 		ID: validity, Name: "Validity", Source: paperSimple + "section 2.1",
-		Description: "Only a client's command or a no-op can be chosen.",
-		Violation:   "{node} has learned a value for slot {a} that no client has sent.",
+		Description: "Only a client's command or a no-op can be chosen or learned.",
+		Violation:   "A value that no client has sent is chosen for slot {a} in ballot {term}, whose quorum {node} has just completed.",
+		Variants: []string{
+			"{node} has learned a value for slot {a} that no client has sent.",
+		},
 	},
 	{
 		ID: monotonicity, Name: "Promise Monotonicity",
@@ -102,8 +109,8 @@ var invariantTable = []consensus.Invariant{
 	{
 		ID: oneValuePerBallot, Name: "One Value a Ballot",
 		Source:      paperSimple + "section 2.2; " + paperModerate + "section 2.2, A4",
-		Description: "At most one value is proposed in a slot with the same ballot.",
-		Violation:   "{node} and {peer} accepted different values in slot {a} with the same ballot {term}.",
+		Description: "In each slot, all nodes that store a value with the same ballot store the same value.",
+		Violation:   "Ballot {term} has two values in slot {a}: {peer} stored one, and later {node} stored another.",
 	},
 	{
 		ID: noGapExecuted, Name: "No Gap Executed",

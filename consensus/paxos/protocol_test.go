@@ -66,7 +66,9 @@ func TestTablesOfRulesAreComplete(t *testing.T) {
 			}
 		}
 		for _, v := range p.Invariants {
-			checkSentence(t, v.ID, v.Violation)
+			for variant := range uint32(len(v.Variants) + 1) {
+				checkSentence(t, v.ID, v.Sentence(variant))
+			}
 			if v.Name == "" || v.Source == "" || !strings.HasSuffix(v.Description, ".") {
 				t.Errorf("%s lacks something", v.ID)
 			}

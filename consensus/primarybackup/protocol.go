@@ -106,7 +106,7 @@ var invariantTable = []consensus.Invariant{
 	{
 		ID: newestWins, Name: "Newest wins", Source: "what people expect of “last write wins”",
 		Description:   "A new primary never gives way to the one that it replaced. This design does not promise it.",
-		Violation:     "{node} had replaced {peer}, but gave way to it, because {peer}'s clock was ahead. That deletes the newer writes. The design allows it. It cannot happen if takeovers are counted.",
+		Violation:     "{node} had replaced {peer}, but gave way to it, because {peer}'s takeover looked more recent, for example because its clock was ahead. That deletes the newer writes. The design allows it. Counting takeovers prevents it, unless a node loses its count.",
 		NotGuaranteed: true,
 	},
 	{

@@ -59,7 +59,7 @@ var invariantTable = []consensus.Invariant{
 	},
 	{
 		ID: stateMachineSafety, Name: "State Machine Safety", Source: paper + "section 5.4.3 and Figure 3",
-		Description: "No two servers apply different entries at the same index.",
+		Description: "Once a server has applied an entry at an index, no server ever applies a different entry there.",
 		Violation:   "{node} applied an entry of term {term} at index {a}, but {peer} applied another one there, of term {b}.",
 	},
 	{

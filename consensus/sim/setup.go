@@ -18,13 +18,5 @@ func (c *Config) Settings() (settings consensus.Settings, err error) {
 	if err := s.ValidateFor(p); err != nil {
 		return settings, err
 	}
-	settings.Options = p.Defaults()
-	for _, o := range s.Options {
-		settings.Options[p.OptionIndex(o.Name)] = o.Value
-	}
-	for _, id := range s.RulesOff {
-		r, _ := p.Rule(id)
-		settings.Off = settings.Off.With(r)
-	}
-	return settings, nil
+	return s.Settings(p), nil
 }

@@ -34,12 +34,12 @@ var protocol = consensus.Protocol{
 var invariantTable = []consensus.Invariant{
 	{
 		ID: invariantAgreement, Name: "Agreement", Source: paperSource + "section II-C",
-		Description: "No two honest nodes decide different blocks at the same height, as long as fewer than a third of the nodes lie.",
+		Description: "No two honest nodes decide different blocks at the same height, as long as fewer than a third of the nodes lie or lose their disks.",
 		Violation:   "{node} and {peer} are honest, and have decided different blocks at height {b}, from index {a} on.",
 	},
 	{
 		ID: invariantValidity, Name: "Validity", Source: paperSource + "section II-C",
-		Description: "A decided block is valid: clients have sent its commands.",
+		Description: "An honest node never executes a request in the name of a client that has not made it. A block that a liar fills with a value of its own, such as red, is valid.",
 		Violation:   "{node} has executed a command at index {a} that no client has sent.",
 	},
 	{
@@ -49,12 +49,12 @@ var invariantTable = []consensus.Invariant{
 	},
 	{
 		ID: invariantOneVote, Name: "One vote a round", Source: accountabilitySource, IdentifiesByzantineNode: true,
-		Description: "An honest node signs one prevote and one precommit in a round.",
+		Description: "An honest node signs at most one prevote and one precommit in a round. This is checked only when Agreement breaks, to find the guilty nodes.",
 		Violation:   "{node} is guilty: two votes in round {term} contradict each other, and {node} has signed both.",
 	},
 	{
 		ID: invariantLockRespected, Name: "Lock respected", Source: accountabilitySource, IdentifiesByzantineNode: true,
-		Description: "An honest node that has precommitted a block prevotes for another one only after a quorum has done so.",
+		Description: "An honest node that has precommitted a block prevotes for another one only after a quorum has done so. This is checked only when Agreement breaks with all rules on.",
 		Violation:   "{node} is guilty: it precommitted one block in round {a:term}, and prevoted for another in round {term}. The messages of all nodes together show that no quorum had freed it from its lock.",
 	},
 }

@@ -181,7 +181,7 @@ func (r *run) describeBug() (title, sentence, advice string) {
 		return phrase.Format("Panic"), invariant.Violation,
 			phrase.Format("Messages can be late or doubled, so an index in them may be outside the log. After a crash, the disk can end with half a record.")
 	}
-	return phrase.Format("{1} is broken", invariant.Name), invariant.Violation, r.usualCauseAdvice()
+	return phrase.Format("{1} is broken", invariant.Name), invariant.Sentence(r.events[r.bug.eventIndex].Variant()), r.usualCauseAdvice()
 }
 
 // unfinishedEngineAdvice is the advice for an engine that has never answered.

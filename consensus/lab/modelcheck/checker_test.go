@@ -73,7 +73,7 @@ func TestTheShortestScheduleIsARun(t *testing.T) {
 		rule  string
 		moves int
 	}{
-		{"raft.vote-once", 6}, {"raft.majority-wins", 2}, {"raft.persist-before-reply", 8}, {"synod.phase-1-quorum", 6},
+		{"raft.vote-once", 6}, {"raft.majority-wins", 2}, {"raft.persist-before-reply", 8}, {"synod.phase-1-quorum", 4},
 		{"raft.leave-joint-after-commit", 9},
 	} {
 		engine, _, _ := strings.Cut(c.rule, ".")

@@ -59,6 +59,22 @@ func (s *Setup) NeedsAccurateClocks(p *consensus.Protocol) bool {
 	})
 }
 
+// Settings returns the settings that the engines start with. It skips options and rules that p does not have.
+func (s *Setup) Settings(p *consensus.Protocol) consensus.Settings {
+	settings := consensus.Settings{Options: p.Defaults()}
+	for _, o := range s.Options {
+		if i := p.OptionIndex(o.Name); i >= 0 {
+			settings.Options[i] = o.Value
+		}
+	}
+	for _, id := range s.RulesOff {
+		if r, ok := p.Rule(id); ok {
+			settings.Off = settings.Off.With(r)
+		}
+	}
+	return settings
+}
+
 // OptionValue returns the value that the setup gives an option, or else its default. It returns 0 for an unknown option.
 func (s *Setup) OptionValue(p *consensus.Protocol, name string) int64 {
 	for _, o := range s.Options {

@@ -200,7 +200,7 @@ func (e *Event) Sentence(p *consensus.Protocol) string {
 	isKnownRule := rule >= 0 && rule < len(p.Rules)
 	switch {
 	case e.Kind == Violation && e.Invariant() < len(p.Invariants):
-		return consensus.FillSentence(p.Invariants[e.Invariant()].Violation, e.SentenceValues(p))
+		return consensus.FillSentence(p.Invariants[e.Invariant()].Sentence(e.Variant()), e.SentenceValues(p))
 	case e.Kind == Rule && isKnownRule && int(e.Outcome()) < len(p.Rules[rule].Sentences):
 		return consensus.FillSentence(p.Rules[rule].Sentences[e.Outcome()], e.SentenceValues(p))
 	}

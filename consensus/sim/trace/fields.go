@@ -124,6 +124,9 @@ func (e *Event) Signer() consensus.NodeID { return consensus.NodeID(e.A) }
 // Invariant returns the invariant that a Violation breaks, as an index into Protocol.Invariants.
 func (e *Event) Invariant() int { return int(e.Sub) }
 
+// Variant returns which sentence describes a Violation; see consensus.Invariant.Sentence.
+func (e *Event) Variant() uint32 { return e.D }
+
 // Clients.
 
 // TextID returns the number of the text (see Log.Text) of an Invoke, Response, Served, Operate, Refused, Remark or trap.

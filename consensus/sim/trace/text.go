@@ -21,6 +21,10 @@ type Printer struct {
 	Command func(client consensus.NodeID, seq uint32) string
 	// Parameter returns the name and value of a parameter: "loss", "20%". The function may be nil.
 	Parameter func(parameter uint8, value int64) (name, text string)
+
+	// restoring has the nodes that have received no message since their Boot, and so cannot have learned a value. An
+	// Entry event itself is the same for a learned value and for one from the disk.
+	restoring consensus.NodeSet
 }
 
 // Print returns one event as a line without a newline. p may be nil.
@@ -29,10 +33,16 @@ func Print(e *Event, p *consensus.Protocol, texts []string) string {
 }
 
 // Append adds one event as a line without a newline: the time in seconds, where it happened, the
-// kind, and what happened.
+// kind, and what happened. Pass it all events of a run, in order.
 //
 //	0.150234567s  N2    rule          raft.election-timeout: N2 heard no leader …
-func (p Printer) Append(b []byte, e *Event) []byte {
+func (p *Printer) Append(b []byte, e *Event) []byte {
+	switch {
+	case e.Kind == Boot && e.Node.IsNode():
+		p.restoring.Add(e.Node)
+	case e.Kind == Deliver && e.Node.IsNode():
+		p.restoring.Remove(e.Node)
+	}
 	if p.Protocol == nil {
 		p.Protocol = new(consensus.Protocol)
 	}
@@ -128,9 +138,13 @@ func (p *Printer) describeNote(e *Event) string {
 	case Leader:
 		return e.Peer.String()
 	case Entry, Apply:
+		origin := ", learned"
+		if p.restoring.Has(e.Node) {
+			origin = ", from disk"
+		}
 		return index + ", " + p.termText(e.Term) + ", " + p.describeEntry(e) +
 			textIf(e.Kind == Apply && e.IsRepeated(), ", repeated") +
-			textIf(e.Kind == Entry && e.WasLearned(), ", learned")
+			textIf(e.Kind == Entry && e.WasLearned(), origin)
 	case Truncate:
 		return "from " + index
 	case Commit, Compact:

@@ -39,7 +39,7 @@ func (run *Run) violationHeadline(at Cursor, b Violation) string {
 	if b.Trap.Headline != "" {
 		return b.Trap.Headline
 	}
-	if b.Index > 0 && b.Nodes[1].IsNode() {
+	if b.Index > 0 && b.Nodes[1].IsNode() && b.Nodes[1] != b.Nodes[0] {
 		conflict := run.Lang.Get("status.broken-at", "name", b.Name, "node", run.Name(b.Nodes[0]), "peer", run.Name(b.Nodes[1]),
 			"indexword", run.IndexWord(), "index", FormatInt(run.OriginalIndex(b.Index)))
 		return run.Lang.Join(conflict, run.provenByzantineNodesSentence(at))

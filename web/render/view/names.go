@@ -132,7 +132,7 @@ func (run *Run) describeViolation(e *trace.Event) (name, source, howBroken strin
 	if run.Source.FromLogs {
 		return name, source, run.importedViolationText(e)
 	}
-	return name, source, consensus.FillSentence(run.Lang.Say(info.Violation), e.SentenceValues(run.Protocol))
+	return name, source, consensus.FillSentence(run.Lang.Say(info.Sentence(e.Variant())), e.SentenceValues(run.Protocol))
 }
 
 // InvariantName returns the name of invariant i.
