@@ -98,7 +98,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 31
+const Version = 32
 
 // Bounds of a frame.
 const (
