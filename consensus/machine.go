@@ -79,7 +79,10 @@ type CommandInfo struct {
 	Refusals    string // why the command can be refused: "an unknown account, an overdraft"; empty if it never is
 	Short       string // template of its text in a log cell: "{key}={value}"
 	ReadOnly    bool
-	FromClock   bool // the leader proposes it when a deadline has passed (see Lessor); forms leave it out
+	// Overwrites means that neither the response nor the new contents of Part depend on the old contents, unless the
+	// command is invalid. The linearizability checker then need not try each order of such commands.
+	Overwrites bool
+	FromClock  bool // the leader proposes it when a deadline has passed (see Lessor); forms leave it out
 	// Part is a template that names the part of the state that the command uses. Commands with different parts are
 	// independent, so a history can be checked part by part. An empty Part means the whole state.
 	Part string

@@ -34,7 +34,8 @@ If DIR has lessons, they are played: a step that the run never reaches, an answe
 contradicts, a task that its solution does not solve and a missing text are mistakes. docs/lessons.md
 describes how to write a lesson, and docs/why.md how to write a page for /why.
 
-exit status: 0 no mistakes, 4 a run is not the recorded one, 2 other mistakes, 1 a page cannot be read
+exit status: 0 no mistakes, 4 a run is not the recorded one, 2 other mistakes, 1 a page cannot be read,
+5 the linearizability of a lesson's run is unknown
 `
 
 // checkOptions are the flags of parley check, and the state that it keeps from one page to the next.
@@ -123,7 +124,9 @@ func checkLessons(ctx context.Context, folder *sitegen.Content, stdout, transcri
 	mistakes := folder.Check(ctx, transcript)
 	for _, m := range mistakes {
 		fmt.Fprintln(stdout, m)
-		status = statusUsage
+		if status = max(status, statusUsage); sitegen.IsUndecided(m) {
+			status = statusUnknown
+		}
 	}
 	printSummary(stdout, formatCount(len(folder.Lessons)+len(folder.Questions), "lesson", "lessons"), len(mistakes))
 	return status

@@ -377,7 +377,7 @@ func TestExplore(t *testing.T) {
 		t.Errorf("status %d, %s%s", status, &stdout, &stderr)
 	}
 	stdout.Reset()
-	if status := runCommandLine(t.Context(), []string{"explore", "-states", "1000"}, nil, &stdout, &stderr); status != statusOK || !strings.Contains(stdout.String(), "There are more") {
+	if status := runCommandLine(t.Context(), []string{"explore", "-states", "1000"}, nil, &stdout, &stderr); status != statusUnknown || !strings.Contains(stdout.String(), "There are more") {
 		t.Errorf("status %d, %s%s", status, &stdout, &stderr)
 	}
 	stdout.Reset()
@@ -538,5 +538,27 @@ at 300ms restart n3
 	}
 	if !slices.Equal(origins, []string{"learned", "from disk"}) {
 		t.Errorf("the entries are %q, %s", origins, r.stderr)
+	}
+}
+
+// A stale read cannot be proven after more than 64 writes without a response. That is not success.
+func TestRunSaysWhenTheVerdictIsUnknown(t *testing.T) {
+	script := "nodes 3\nclients 2\npatience 1ms\noption local-reads on\nat 1ms crash n1\nat 1ms crash n2\nat 1ms crash n3\n" +
+		strings.Repeat("at 2ms request c1: set x 2\n", 70) + `at 20s patience 500ms
+at 20s restart n1
+at 20s restart n2
+at 20s restart n3
+at 20.01s timeout n1
+at 20.2s request c1 via n1: set x 1
+at 20.5s partition n1 | n2 n3
+at 21.2s request c1 via n2: set x 3
+at 22s request c2 via n1: get x
+`
+	const reason = "more than 64 requests"
+	for format, says := range map[string]string{"text": "linearizability unknown", "json": `"unknown":"` + reason} {
+		r := parley(script, "run", "-for", "23s", "-format", format, "-script", "-")
+		if r.status != statusUnknown || !strings.Contains(r.stdout, says) || !strings.Contains(r.stderr, reason) {
+			t.Errorf("%s: status %d, %s%s", format, r.status, r.stderr, r.stdout[max(len(r.stdout)-900, 0):])
+		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/sim/scenario"
+	"parley/internal/phrase"
 )
 
 const searchUsage = `usage: parley search [flags]
@@ -41,7 +42,7 @@ With -stalls, it looks for a run in which clients get no answer, although a majo
   parley search -stalls -off synod.back-off
 
 Then only those rules stay off that progress needs. What it finds is a warning and breaks no promise. The
-exit status is 3 if a promise broke, and otherwise 0.
+exit status is 3 if a promise broke, 5 if the linearizability of a run is unknown, and otherwise 0.
 `
 
 // stallSentences describe the ways in which a cluster makes no progress.
@@ -112,7 +113,8 @@ func (f *finding) describeRun(script scenario.Script, sentence string) (text str
 }
 
 // printResult prints result as json, or else text. If brokenInvariant is not empty, the error has statusViolated.
-func (o *clusterOptions) printResult(stdout io.Writer, result any, text, brokenInvariant string) (err error) {
+// Otherwise it has statusUnknown if isUnknown is set.
+func (o *clusterOptions) printResult(stdout io.Writer, result any, text, brokenInvariant string, isUnknown bool) (err error) {
 	if o.format == "json" {
 		err = json.NewEncoder(stdout).Encode(result)
 	} else {
@@ -120,6 +122,9 @@ func (o *clusterOptions) printResult(stdout io.Writer, result any, text, brokenI
 	}
 	if err == nil && brokenInvariant != "" {
 		return &exitError{status: statusViolated}
+	}
+	if err == nil && isUnknown {
+		return &exitError{status: statusUnknown}
 	}
 	return err
 }
@@ -159,6 +164,8 @@ func (o *searchOptions) addLie(name string) error {
 type searchResult struct {
 	Runs, Events int
 	Stalled      string `json:",omitempty"` // why the cluster makes no progress
+	UnknownRuns  int    `json:",omitempty"` // runs whose linearizability is unknown
+	Unknown      string `json:",omitempty"` // why, for one of them
 	finding
 }
 
@@ -177,7 +184,7 @@ func (o *searchOptions) run(ctx context.Context, c *invocation) error {
 	if err != nil {
 		return err
 	}
-	if err := o.printResult(c.stdout, result, text, result.Broke); err != nil || ctx.Err() == nil {
+	if err := o.printResult(c.stdout, result, text, result.Broke, result.UnknownRuns > 0); err != nil || ctx.Err() == nil {
 		return err
 	}
 	return errors.New("it was stopped")
@@ -190,11 +197,16 @@ func (o *searchOptions) summarizeCampaigns(campaigns []*fuzz.Campaign) (result s
 	for _, h := range campaigns {
 		result.Runs += h.RunCount
 		result.Events += h.EventCount
+		result.UnknownRuns += h.UnknownRuns
+		result.Unknown = cmp.Or(result.Unknown, phrase.English(h.UnknownReason))
 		if h.Best != nil && (best == nil || len(h.Best.Script.Actions) < len(best.Script.Actions)) {
 			best = h.Best
 		}
 	}
 	switch {
+	case best == nil && result.UnknownRuns > 0:
+		text = fmt.Sprintf("Linearizability is unknown in %d of %d runs: %s. No other promise broke.",
+			result.UnknownRuns, result.Runs, result.Unknown)
 	case best == nil && o.findStalls:
 		text = fmt.Sprintf("Clients got answers in all %d runs with %d events.", result.Runs, result.Events)
 	case best == nil:

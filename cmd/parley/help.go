@@ -55,6 +55,7 @@ and then the fields of that kind (see below). Times are integers of nanoseconds,
 numbers, nodes are strings, sets of nodes are lists of strings. Empty fields are left out. The first object (kind "begin") has version (of this form), engine,
 epoch, script and, where terms are ballots, ballots (a ballot is round*ballots + the
 proposer's number); the last one (kind "end") has time, events, violations and digest.
+If the linearizability check ran out of budget, it also has unknown, with the reason.
 Later versions may add kinds and fields, and keep these names. Programs should read JSON, since the
 words of the text may change. The output holds the whole trace: package consensus/sim/trace/journal reads it.
 

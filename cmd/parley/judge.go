@@ -32,7 +32,8 @@ short run, in words and as a link, and what such a fault usually comes from.
   parley judge -off raft.keep-vote
 
 To watch a run, start "parley serve", open the link, and give the page the same file. The result depends only on the
-file and the flags. The exit status is 3 if there is a fault, and otherwise 0. "parley help engines" has more.
+file and the flags. The exit status is 3 if there is a fault, 5 if the verdict of a trial is unknown, and
+otherwise 0. "parley help engines" has more.
 `
 
 // judgeOptions are the flags of parley judge.
@@ -60,13 +61,15 @@ func newJudgeFlags(o *judgeOptions) *flag.FlagSet {
 type judgement struct {
 	Tests []judgedTest `json:"Trials"`
 	Bugs  []judgedBug  `json:"Faults"`
+
+	isUnknown bool // see report.Report.HasUnknown
 }
 
 // judgedTest is the result of one test.
 type judgedTest struct {
 	ID, Name, Description string
 	Verdict               report.Verdict
-	Why                   string `json:",omitempty"` // why the test was skipped, or why no run reached its situation
+	Why                   string `json:",omitempty"` // see report.Test.Verdict
 	Runs, Reached         int    // Reached counts the runs that got into the situation of the test
 	Bug                   int    `json:"Fault,omitempty"` // position in judgement.Bugs, from 1; 0: no bug
 }
@@ -136,7 +139,7 @@ func (o *judgeOptions) printJudgement(out io.Writer, result judgement) error {
 	if o.format == "text" { // The answers and the panics of an engine can have any bytes.
 		out = terminalWriter{out}
 	}
-	return o.printResult(out, result, result.text(), brokenInvariant)
+	return o.printResult(out, result, result.text(), brokenInvariant, result.isUnknown)
 }
 
 // completeReport runs the tasks of a report in parallel, one for each processor, and records their results in r.
@@ -195,7 +198,7 @@ func newProgressLine(stderr io.Writer) func(string) {
 
 // judgementOf returns a finished report in English, with a link for each bug.
 func (o *judgeOptions) judgementOf(r *report.Report) (judgement, error) {
-	result := judgement{Bugs: []judgedBug{}}
+	result := judgement{Bugs: []judgedBug{}, isUnknown: r.HasUnknown()}
 	for _, t := range r.Tests {
 		verdict, why := t.Verdict()
 		runs, reached, _ := t.Tally()
@@ -245,6 +248,9 @@ func (j *judgement) text() string {
 	}
 	for i, f := range j.Bugs {
 		f.print(&b, i+1)
+	}
+	if len(j.Bugs) == 0 && j.isUnknown {
+		return b.String() + "\nThe verdict is unknown: the linearizability check ran out of budget in some runs."
 	}
 	if len(j.Bugs) == 0 {
 		return b.String() + "\nNo fault was found. That is no proof: a larger -effort tries more runs."

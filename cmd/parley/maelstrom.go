@@ -32,7 +32,7 @@ Each node is a real process, and time is real. So you can look at a run again, b
 not even with the same seed. The program runs with your rights, as if you had started it yourself.
 
 The exit status is 3 if the answers are not linearizable. It is 1 if a node has broken the protocol or has
-ended, or if no write has succeeded.
+ended, or if no write has succeeded. It is 5 if the check ran out of budget, so that the verdict is unknown.
 Ctrl-C ends the run early, and judges what has happened. In scripts, use -check.
 `
 
@@ -199,6 +199,9 @@ func (o *maelstromOptions) runAndCheck(ctx context.Context, c *invocation, trace
 		"The run was real, so it cannot be repeated. To look at it again:\n  parley open %s\n", o.outDir, trace.file.Name())
 	if errors.Is(verdictErr, maelstrom.ErrNotLinearizable) {
 		return &exitError{status: statusViolated, err: errors.Join(verdictErr, err)}
+	}
+	if errors.Is(verdictErr, maelstrom.ErrUndecided) {
+		verdictErr = &exitError{status: statusUnknown, err: verdictErr}
 	}
 	return cmp.Or(err, verdictErr)
 }

@@ -20,7 +20,7 @@ run that breaks a promise:
 The bounds say how much may happen. Each additional timeout, command or crash makes many times as many
 states. The promises are those about nodes. For the answers of clients, use parley search.
 
-The exit status is 3 if a promise breaks, and 0 if not.
+The exit status is 3 if a promise breaks, 5 if there are more states than -states allows, and otherwise 0.
 `
 
 // exploreOptions are the flags of parley explore.
@@ -64,7 +64,7 @@ func (o *exploreOptions) run(ctx context.Context, c *invocation) error {
 	if err != nil {
 		return err
 	}
-	if err := o.printResult(c.stdout, result, text, result.Broke); err != nil {
+	if err := o.printResult(c.stdout, result, text, result.Broke, !result.All && ctx.Err() == nil); err != nil {
 		return err
 	}
 	if !result.All && ctx.Err() != nil {
@@ -90,7 +90,7 @@ func summarizeModelCheck(modelChecker *modelcheck.Checker) (result exploreResult
 	case result.All:
 		text = fmt.Sprintf("All %d states are safe.", result.States)
 	default:
-		text = fmt.Sprintf("No promise broke in %d states, which are those within %d moves. "+
+		text = fmt.Sprintf("Unknown: no promise broke in %d states, which are those within %d moves. "+
 			"There are more: allow less to happen, or more -states.", result.States, result.Depth)
 	}
 	return result, text, err

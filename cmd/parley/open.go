@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -22,8 +23,9 @@ CCF, a file in Parley's own format, or a journal. With - it is standard input, w
 
   tail -f -n +1 trace.ndjson | parley open -
 
-With -check it prints the verdicts and shows nothing. The exit status is then 3 if an invariant is broken, and 2 if
-the file cannot be read to its end. docs/traces.md describes the formats and the checks.
+With -check it prints the verdicts and shows nothing. The exit status is then 3 if an invariant is broken, 2 if
+the file cannot be read to its end, and 5 if a verdict is unknown because a check ran out of budget.
+docs/traces.md describes the formats and the checks.
 `
 
 // openOptions are the flags of parley open.
@@ -61,16 +63,18 @@ func (o *openOptions) run(ctx context.Context, c *invocation) error {
 	return checkTrace(ctx, name, input, terminalWriter{c.stdout})
 }
 
-// checkTrace reads a trace and prints the verdicts of the checks. If an invariant is broken, the error has statusViolated.
+// checkTrace reads a trace and prints the verdicts of the checks. The error has the exit status.
 func checkTrace(ctx context.Context, name string, input io.Reader, stdout io.Writer) error {
 	source, err := logimport.Read(contextReader{ctx, input}, logimport.Options{}, nil)
+	status := statusOK
 	if source.Done {
-		if broken := printVerdicts(stdout, &source); broken {
-			return &exitError{status: statusViolated}
-		}
+		status = printVerdicts(stdout, &source)
 	}
-	if err != nil {
+	if err != nil && status != statusViolated {
 		return wrongInput(fmt.Errorf("%s: %w", name, err))
+	}
+	if status != statusOK {
+		return &exitError{status: status}
 	}
 	return nil
 }
@@ -88,9 +92,9 @@ func (r contextReader) Read(p []byte) (int, error) {
 	return r.Reader.Read(p)
 }
 
-// printVerdicts prints the verdict of each check, and the data that the trace lacks for further checks. It reports whether an
-// invariant is broken.
-func printVerdicts(w io.Writer, s *frame.Source) (broken bool) {
+// printVerdicts prints the verdict of each check, and the data that the trace lacks for further checks. It returns the
+// exit status.
+func printVerdicts(w io.Writer, s *frame.Source) (status int) {
 	roundedLength := s.Length / consensus.Millisecond * consensus.Millisecond
 	fmt.Fprintf(w, "Format: %s. Length: %s.", s.Format, roundedLength)
 	if s.Nodes != nil {
@@ -103,9 +107,12 @@ func printVerdicts(w io.Writer, s *frame.Source) (broken bool) {
 	for _, c := range s.Checks {
 		switch {
 		case len(c.Violation) > 0:
-			broken = true
+			status = statusViolated
 			explanation := phrase.English(strings.Join(c.Violation, "\n  "))
 			fmt.Fprintf(w, "%s broke at %s.\n  %s\n", c.Name, s.TimeOfDay(c.ViolatedAt), explanation)
+		case c.UnknownReason != "":
+			status = cmp.Or(status, statusUnknown)
+			fmt.Fprintf(w, "%s is unknown: %s.\n", c.Name, phrase.English(c.UnknownReason))
 		case c.SkipReason != "":
 			fmt.Fprintf(w, "%s is not checked: %s.\n", c.Name, c.SkipReason)
 		default:
@@ -115,5 +122,5 @@ func printVerdicts(w io.Writer, s *frame.Source) (broken bool) {
 	if s.Missing != nil {
 		fmt.Fprintf(w, "\n%s\n", phrase.English(strings.Join(s.Missing, "\n")))
 	}
-	return broken
+	return status
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"context"
+	"fmt"
 	"io"
 	"net/http"
 	"os"
@@ -17,6 +18,26 @@ const twoLeadersTrace = `{"time":"2026-01-31T12:03:07.100Z","node":"b","term":2,
 {"time":"2026-01-31T12:03:07.218Z","node":"c","term":2,"role":"leader"}
 `
 
+// requestsTrace returns a trace with writes to one key, twelve at a time, and then a read.
+func requestsTrace(writes int, writeAnswer, readResult string) string {
+	trace, now := `{"about":{"machine":"kv","nodes":["db"]}}`+"\n", 0
+	add := func(client int, record string) {
+		now++
+		trace += fmt.Sprintf(`{"time":%d,"node":"c%d",%s}`+"\n", now, client, record)
+	}
+	for ; writes > 0; writes -= 12 {
+		for i := range 12 {
+			add(i, fmt.Sprintf(`"request":{"to":"db","command":"set k %d"}`, (i+1)%3))
+		}
+		for i := range 12 {
+			add(i, `"answer":`+writeAnswer)
+		}
+	}
+	add(0, `"request":{"to":"db","command":"get k"}`)
+	add(0, `"answer":{"result":"`+readResult+`"}`)
+	return trace
+}
+
 func TestOpenPrintsVerdicts(t *testing.T) {
 	manual, err := os.ReadFile("../../docs/traces.md")
 	if err != nil {
@@ -25,6 +46,7 @@ func TestOpenPrintsVerdicts(t *testing.T) {
 	example := regexp.MustCompile("(?s)```json\n(.*?)```").FindSubmatch(manual)[1]
 	verdict := regexp.MustCompile(`(?s)Election Safety broke.*?\n\n`).Find(manual)
 	journal := parley("", "run", "-format", "json").stdout
+	clientJournal := parley("at 1s request c1 via n1: set x 1\n", "run", "-format", "json", "-for", "2s", "-script", "-").stdout
 	for _, c := range []struct {
 		name, trace string
 		status      int
@@ -32,6 +54,10 @@ func TestOpenPrintsVerdicts(t *testing.T) {
 	}{
 		{"the example of the manual", string(example), statusOK, "Log Matching holds."},
 		{"two leaders", twoLeadersTrace, statusViolated, strings.ReplaceAll(strings.TrimSpace(string(verdict)), "\n    ", "\n")},
+		{"overlapping writes", requestsTrace(12, `{"result":"ok"}`, "1"), statusOK, "Linearizability holds."},
+		{"a value that nobody wrote", requestsTrace(12, `{"result":"ok"}`, "99"), statusViolated, "Linearizability broke"},
+		{"too many timeouts", requestsTrace(70, `{"unknown":true}`, "99"), statusUnknown, "Linearizability is unknown: more than 64 requests"},
+		{"a wrong response in a journal", strings.Replace(clientJournal, `"result":"ok"`, `"result":"no"`, 1), statusViolated, "Linearizability broke"},
 		{"a wrong line", string(example) + "{]\n", statusUsage, "standard input: line 9: it is not a JSON object"},
 		{"a script", "nodes 3\n", statusUsage, "not a trace"},
 		{"a journal", journal, statusOK, "Format: journal."},

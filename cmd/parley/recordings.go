@@ -18,7 +18,7 @@ the part of it after the #. A short link (https://parley.example/s/ID) is looked
 holds such a link, the text of a recording, or the JSON that parley run prints; - is standard input.
 
 exit status: 0 the same run, 3 the same run and it breaks a promise, 4 another run, 2 the recording is
-wrong or has too many events
+wrong or has too many events, 5 the same run and its linearizability is unknown
 `
 
 const linkUsage = `usage: parley link LINK|FILE

@@ -140,7 +140,8 @@ func checkScript(s *scenario.Script) error {
 const eventsPerBatch = 4096
 
 // runAndPrint runs a script until s.Duration. It prints the trace as text or json, and then the runNotes. If the run
-// breaks an invariant, err has statusViolated. incomplete is the result of checkComplete.
+// breaks an invariant, err has statusViolated, and if that is undecided, statusUnknown. incomplete is the result of
+// checkComplete.
 func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, stderr io.Writer) (incomplete, err error) {
 	world, err := catalog.Start(s)
 	if err != nil {
@@ -165,12 +166,15 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 		}
 	}
 	violations, verdict := observer.verdict()
-	out.Write(p.footer(violations))
+	unknownReason := observer.responseChecker.Undecided()
+	out.Write(p.footer(violations, unknownReason))
 	if err := errors.Join(out.Flush(), observer.notes.print(world, stderr)); err != nil {
 		return nil, err
 	}
 	if violations > 0 {
 		err = &exitError{status: statusViolated, err: verdict}
+	} else if unknownReason != "" {
+		err = &exitError{status: statusUnknown, err: errors.New("linearizability is unknown: " + phrase.English(unknownReason))}
 	}
 	return checkComplete(world, s.Duration), err
 }
@@ -225,7 +229,7 @@ func checkComplete(w *sim.World, end consensus.Time) error {
 type printer interface {
 	header(scenario.Script) []byte
 	Event(line []byte, e *trace.Event) []byte // appends to line
-	footer(violations int) []byte
+	footer(violations int, unknownReason string) []byte
 }
 
 func newPrinter(w *sim.World, format string) printer {
@@ -281,9 +285,12 @@ func (p *textPrinter) Event(line []byte, e *trace.Event) []byte {
 	return append(p.eventPrinter.Append(line, e), '\n')
 }
 
-func (p *textPrinter) footer(violations int) []byte {
-	w := p.world
-	return fmt.Appendf(nil, "# %d events, %d violations, until %s\ndigest %s\n", w.EventCount(), violations, w.Now(), w.Digest())
+func (p *textPrinter) footer(violations int, unknownReason string) []byte {
+	w, verdict := p.world, fmt.Sprint(violations, " violations")
+	if violations == 0 && unknownReason != "" {
+		verdict = "linearizability unknown"
+	}
+	return fmt.Appendf(nil, "# %d events, %s, until %s\ndigest %s\n", w.EventCount(), verdict, w.Now(), w.Digest())
 }
 
 // jsonPrinter makes a journal, for programs.
@@ -294,6 +301,6 @@ type jsonPrinter struct {
 
 func (p jsonPrinter) header(s scenario.Script) []byte { return p.Begin(nil, s.String()) }
 
-func (p jsonPrinter) footer(violations int) []byte {
-	return p.End(nil, p.world.Now(), violations, p.world.Digest())
+func (p jsonPrinter) footer(violations int, unknownReason string) []byte {
+	return p.End(nil, p.world.Now(), violations, phrase.English(unknownReason), p.world.Digest())
 }

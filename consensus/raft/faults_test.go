@@ -117,8 +117,8 @@ func TestFaults(t *testing.T) {
 				}
 			}
 		}
-		if v := oracle.Check(clients.Ops(), model); v.Outcome == oracle.Broken {
-			fail("the history of %q is not linearizable: %+v", v.Key, v)
+		if v := oracle.Check(clients.Ops(), model); v.Outcome != oracle.Linearizable {
+			fail("the history of %q is not known to be linearizable: %+v", v.Key, v)
 		}
 		if late == 0 {
 			fail("nobody was served in the two seconds after the faults ended")

@@ -132,8 +132,8 @@ func (s *faultyRun) run(t *testing.T, observe func(*trace.Event)) {
 			}
 		}
 	}
-	if v := oracle.Check(clients.Ops(), oracle.ModelOf(kv.Type())); v.Outcome == oracle.Broken {
-		t.Fatalf("the history of %q is not linearizable\nThe script:\n%s", v.Key, s.String())
+	if v := oracle.Check(clients.Ops(), oracle.ModelOf(kv.Type())); v.Outcome != oracle.Linearizable {
+		t.Fatalf("the history of %q is not known to be linearizable (%s)\nThe script:\n%s", v.Key, v.Outcome, s.String())
 	}
 }
 

@@ -163,6 +163,9 @@ func TestRandomFaults(t *testing.T) {
 		if broken, _, _ := checker.Violation(); broken != nil {
 			fail("clients got answers that no single machine gives")
 		}
+		if checker.Undecided() != "" {
+			fail("the linearizability check ran out of budget")
+		}
 		runs++
 	}
 	t.Logf("%d runs, %d events, %d decisions, %d lies, %d proofs; the longest wait after a storm was %v", runs, events, decisions, lies, proofs, longest)

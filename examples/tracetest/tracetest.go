@@ -57,6 +57,9 @@ func (r *Run) collectViolations(t *testing.T) {
 		if check.SkipReason != "" && check.Name != "Linearizability" {
 			t.Errorf("%s is not checked: %s", check.Name, check.SkipReason)
 		}
+		if check.UnknownReason != "" {
+			t.Errorf("%s is unknown: %s", check.Name, phrase.English(check.UnknownReason))
+		}
 		for _, sentence := range check.Violation {
 			r.Violations[check.Name] = append(r.Violations[check.Name], phrase.English(sentence))
 		}

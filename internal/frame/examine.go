@@ -17,9 +17,10 @@ type (
 	}
 	// Examined answers Examine.
 	Examined struct {
-		Tests      []Test // for ListTests
-		MissReason string // why the run did not reach the situation of its test; "": it did
-		Bug        Bug
+		Tests         []Test // for ListTests
+		MissReason    string // why the run did not reach the situation of its test; "": it did
+		UnknownReason string // why the linearizability of the run is unknown; "": it is known
+		Bug           Bug
 	}
 )
 

@@ -44,10 +44,11 @@ type Source struct {
 
 // Check is the verdict on one invariant for a whole trace.
 type Check struct {
-	Name       string         // "Election Safety"
-	SkipReason string         // why it cannot be checked; "": it was checked
-	Violation  []string       // phrases that describe the first violation; empty: there is none
-	ViolatedAt consensus.Time // counted from the beginning of the trace
+	Name          string         // "Election Safety"
+	SkipReason    string         // why it cannot be checked; "": it was checked
+	UnknownReason string         // a phrase: why the check began but has no verdict; "": it has one
+	Violation     []string       // phrases that describe the first violation; empty: there is none
+	ViolatedAt    consensus.Time // counted from the beginning of the trace
 }
 
 // TimeOfDay formats a time that counts from the beginning of the trace: "12:03:07.218". Without a Date, it returns

@@ -143,7 +143,7 @@ func prose(s string) bool {
 // speakers are the folders whose code makes sentences that visitors read, apart from those of state machines.
 var speakers = []string{
 	"consensus/lab/modelcheck", "consensus/lab/logimport", "consensus/plugin", "internal/tab", "consensus/sim/trace/journal", "consensus/lab/judge", "consensus/machine",
-	"consensus/paxos", "consensus/raft", "consensus/primarybackup", "consensus/tendermint",
+	"consensus/paxos", "consensus/raft", "consensus/primarybackup", "consensus/tendermint", "consensus/check/linearizability",
 	"consensus/catalog", "consensus/catalog/library", "consensus/sim/replay", "consensus/sim/scenario", "consensus/sim",
 	"server/internal/respond", "server/links", "server/room", "server/room/roomhttp", "server/site",
 	"wasm/app", "wasm/app/live", "wasm/app/runner", "wasm/tools/maker", "web/render/scene", "web/render/view",

@@ -13,11 +13,10 @@ import (
 )
 
 // The clients change to a new key when the current one reaches one of these bounds. That keeps the check for
-// linearizability within its budget: the possible states grow exponentially with the open requests, and with eight of
-// them the checker gives up on about one key in a thousand.
+// linearizability within its budget: the possible states grow exponentially with the open requests.
 const (
 	keyRequestsMax = 40 // requests that were not refused
-	keyOpenMax     = 6  // requests that wait for their response, and writes or cas that have an unknown outcome
+	keyOpenMax     = 8  // requests that wait for their response, and writes or cas that have an unknown outcome
 )
 
 // requestsMax bounds the requests of a run.

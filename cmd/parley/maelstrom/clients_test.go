@@ -57,7 +57,7 @@ func TestTheBusiestWorkloadGetsAVerdict(t *testing.T) {
 			r.endRequest(c, logimport.Response{Result: result})
 		}
 	}
-	if verdict := checkOrder(r.workload.operations); verdict.GaveUp || len(verdict.Anomalies) > 0 {
+	if verdict := checkOrder(r.workload.operations); verdict.UnknownReason != "" || len(verdict.Anomalies) > 0 {
 		t.Errorf("%+v", verdict)
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"parley/consensus/check/linearizability"
 	"parley/consensus/machine/kv"
+	"parley/internal/phrase"
 )
 
 // History holds the operations of the clients, in the order of their requests.
@@ -23,9 +24,8 @@ func (h *History) IsEmpty() bool { return len(h.operations) == 0 }
 // The verdicts other than success.
 var (
 	ErrNotLinearizable = errors.New("the answers are not linearizable")
-	errUndecided       = errors.New("the requests have too many possible orders, so there is no verdict. " +
-		"Choose a lower -concurrency")
-	errNoSuccess = errors.New("no write succeeded, so there is nothing to judge. Look at the logs of the nodes. " +
+	ErrUndecided       = errors.New("the check ran out of budget; try a lower -concurrency")
+	errNoSuccess       = errors.New("no write succeeded, so there is nothing to judge. Look at the logs of the nodes. " +
 		"If they need long to elect a leader or to answer, raise -time-limit or -timeout")
 )
 
@@ -51,8 +51,9 @@ func (h *History) Check(w io.Writer) error {
 		wrong := slices.IndexFunc(h.operations, func(o *operation) bool { return o.endEvent == verdict.Anomalies[0].ResponseEvent })
 		h.writeCounterexample(w, h.operations[wrong].key)
 		return ErrNotLinearizable
-	case verdict.GaveUp:
-		return errUndecided
+	case verdict.UnknownReason != "":
+		fmt.Fprintf(w, "Linearizability is unknown: %s.\n", phrase.English(verdict.UnknownReason))
+		return ErrUndecided
 	case written == 0:
 		return errNoSuccess
 	}

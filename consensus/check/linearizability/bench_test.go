@@ -65,7 +65,7 @@ func BenchmarkVerdict(b *testing.B) {
 				for b.Loop() {
 					c := linearizability.New(machine)
 					c.Add(all...)
-					if c.CheckPending(); c.GaveUp {
+					if c.CheckPending(); c.UnknownReason != "" {
 						b.Fatalf("%+v", c.Verdict)
 					}
 					odd = len(c.Anomalies)

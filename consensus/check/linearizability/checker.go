@@ -14,15 +14,21 @@
 // search.go keeps the states, and this file has the explanations. Package oracle gives tests a second opinion.
 package linearizability
 
-import "parley/consensus"
+import (
+	"cmp"
+
+	"parley/consensus"
+	"parley/internal/phrase"
+)
 
 // Verdict is the result of a check. A history is known to be linearizable only if both fields are zero.
 type Verdict struct {
 	// Anomalies are the responses that no single machine gives, in the order in which they were found. A later answer can
 	// change the explanation of an earlier anomaly.
 	Anomalies []Anomaly
-	// GaveUp says that there were too many possible states or anomalies. Some later answers were not checked.
-	GaveUp bool
+	// UnknownReason is a phrase that says why some responses were not checked. Without Anomalies, it means that the verdict
+	// is unknown, which must never be reported as success.
+	UnknownReason string
 }
 
 // Checker checks one history. Make one with New.
@@ -53,8 +59,10 @@ type Anomaly struct {
 type op struct {
 	command       string
 	isRead        bool
+	overwrites    bool // see consensus.CommandInfo.Overwrites
 	client        consensus.NodeID
 	seq           uint32
+	isPending     bool // its client still waits
 	hasResult     bool // may be true before CheckPending reaches the step of the response
 	result        string
 	endEvent      uint32 // the event of its response or refusal
@@ -70,13 +78,13 @@ type op struct {
 
 // part is an independent part of the state, such as one key. It has its own history.
 type part struct {
-	search // not used while applyOrderMachine explains the responses
+	steps  []step // its whole history
+	search        // it falls behind while applyOrderMachine explains the responses
+	base   search // an earlier stage of search, at which explanations begin
 	// applyOrderMachine follows the order in which nodes applied the commands. It is nil if that order gave a wrong
-	// response.
+	// response. It knows only one of the possible orders, and a later response may need another, so it never replaces steps.
 	applyOrderMachine consensus.Machine
-	unappliedCount    int    // commands that have not taken effect in applyOrderMachine, and still may
-	steps             []step // its history since search.baseMachine
-	lastAnomalyNumber int    // the position in Checker.Anomalies, from 1
+	lastAnomalyNumber int // the position in Checker.Anomalies, from 1
 	lastAnomalyOp     *op
 	lostOps           []*op // the commands whose loss explains the last anomaly
 }
@@ -98,7 +106,7 @@ const (
 const (
 	// lostOpsMax bounds how many acknowledged commands may be lost at once for an explanation.
 	lostOpsMax = 12
-	// replayStepsMax bounds a history that is searched again for an explanation.
+	// replayStepsMax bounds the steps that are searched again for an explanation.
 	replayStepsMax = 2000
 	// anomaliesMax is the largest number of anomalies. After that, the Checker gives up.
 	anomaliesMax = 256
@@ -140,10 +148,14 @@ func (c *Checker) invoke(client consensus.NodeID, seq uint32, command string) {
 	}
 	p := c.findOrAddPart(command)
 	o := &op{client: client, seq: seq, command: command, isRead: c.machineType.Info.IsRead(command), part: p}
+	if info := c.machineType.Info.Command(command); info != nil {
+		o.overwrites = info.Overwrites && !c.hasSinglePart
+	}
 	if client == consensus.Clock {
 		c.clockOpsBySeq[seq] = o
 	} else {
 		c.openByClient[client], c.latestByClient[client] = o, o
+		o.isPending = true
 	}
 	c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepBegin})
 }
@@ -156,7 +168,8 @@ func (c *Checker) findOrAddPart(command string) *part {
 	}
 	p := c.parts[name]
 	if p == nil {
-		p = &part{search: newSearch(c.machineType.New()), applyOrderMachine: c.machineType.New()}
+		p = &part{base: newSearch(c.machineType.New()), applyOrderMachine: c.machineType.New()}
+		p.search = p.base.fork()
 		c.parts[name] = p
 	}
 	return p
@@ -173,7 +186,7 @@ func (c *Checker) apply(client consensus.NodeID, seq uint32) {
 	}
 }
 
-// end ends the open request of a client. If an earlier answer shows the effect of a refused command, the refusal is
+// end ends the open request of a client. If an earlier answer shows the effect of a refused command, that answer is
 // the anomaly.
 func (c *Checker) end(e Event) {
 	o := c.openByClient[e.Client]
@@ -182,7 +195,7 @@ func (c *Checker) end(e Event) {
 	}
 	delete(c.openByClient, e.Client)
 	o.hasResult, o.unconstrained, o.wasRefused = e.Kind == Response, e.Kind == Abandon, e.Kind == Refuse
-	o.result, o.endEvent = e.Text, e.Index
+	o.result, o.endEvent, o.isPending = e.Text, e.Index, false
 	c.uncheckedSteps = append(c.uncheckedSteps, step{o, stepEnd})
 }
 
@@ -193,61 +206,34 @@ func (c *Checker) CheckPending() {
 		p := next.op.part
 		c.workSpent = max(c.workSpent-workRefundPerStep, 0)
 		c.checkStep(next)
-		c.GaveUp = c.GaveUp || p.gaveUp
-		p.resumeApplyOrderIfSettled()
-		p.compactLongHistory()
+		if p.gaveUp {
+			c.UnknownReason = cmp.Or(c.UnknownReason, p.pruneReason)
+		}
 	}
 	c.uncheckedSteps = c.uncheckedSteps[:0]
 }
 
 // checkStep follows the order in which nodes applied the commands. When that order gives a wrong response, the search
-// takes over, beginning with the whole history of the part.
+// catches up and takes over, until only one state is possible and no command is open.
 func (c *Checker) checkStep(next step) {
 	p := next.op.part
-	if p.applyOrderMachine == nil {
-		c.searchStep(next)
-		return
-	}
-	if fits := p.followApplyOrder(next); fits {
-		p.steps = append(p.steps, next)
-		return
-	}
-	history := append(p.steps, next)
-	p.search = newSearch(p.baseMachine)
-	p.applyOrderMachine, p.steps = nil, nil
-	for _, earlier := range history {
-		c.searchStep(earlier)
-	}
-}
-
-// resumeApplyOrderIfSettled ends the search when only one state is possible and no command is open.
-func (p *part) resumeApplyOrderIfSettled() {
-	if p.applyOrderMachine == nil && p.isSettled() {
-		p.applyOrderMachine = p.possibleStates[0].machine.Clone()
-		p.unappliedCount = 0
-	}
-}
-
-// compactLongHistory replaces a long history by its final state. Later answers can then no longer change its order.
-func (p *part) compactLongHistory() {
-	if p.applyOrderMachine != nil && p.unappliedCount == 0 && len(p.steps) > replayStepsMax/2 {
-		p.baseMachine = p.applyOrderMachine.Clone()
-		p.steps, p.lastAnomalyOp = nil, nil
-	}
-}
-
-// searchStep passes a step to the search. If a response fits none of the possible states, it reports an anomaly.
-func (c *Checker) searchStep(next step) {
-	p := next.op.part
 	p.steps = append(p.steps, next)
-	switch {
-	case next.op.assumedLost || next.kind == stepApply: // The search skips these steps.
-	case next.kind == stepBegin:
-		p.beginOp(next.op)
-	default:
-		if fits := p.endOp(next.op); !fits {
-			c.explainAnomaly(next.op)
+	if p.applyOrderMachine != nil && p.followApplyOrder(next) {
+		return
+	}
+	p.applyOrderMachine = nil
+	for p.rewind(); p.stepCount < len(p.steps); {
+		if age := p.stepCount - p.base.stepCount; age < 0 || age >= replayStepsMax {
+			p.base, p.lastAnomalyOp = p.fork(), nil
 		}
+		o := p.steps[p.stepCount].op
+		o.wasApplied = true // so that a late Apply cannot repeat it in the next applyOrderMachine
+		if fits := p.take(p.steps[p.stepCount]); !fits {
+			c.explainAnomaly(o)
+		}
+	}
+	if p.isSettled() {
+		p.applyOrderMachine = p.possibleStates[0].machine.Clone()
 	}
 }
 
@@ -256,17 +242,14 @@ func (c *Checker) searchStep(next step) {
 func (p *part) followApplyOrder(next step) bool {
 	o := next.op
 	if next.kind == stepBegin {
-		p.unappliedCount++
 		return true
 	}
 	if o.wasRefused {
-		p.unappliedCount--
 		return !o.wasApplied && next.kind == stepEnd
 	}
 	mayHappenLater := next.kind != stepApply && o.unconstrained && !o.isRead // a write whose client has stopped waiting
 	if !o.wasApplied && !mayHappenLater {
 		o.wasApplied, o.appliedResult = true, string(p.applyOrderMachine.Apply([]byte(o.command)))
-		p.unappliedCount--
 	}
 	resultMustMatch := next.kind != stepApply && !o.unconstrained && o.client != consensus.Clock
 	return !resultMustMatch || o.appliedResult == o.result
@@ -277,16 +260,11 @@ func (p *part) followApplyOrder(next step) bool {
 func (c *Checker) explainAnomaly(o *op) {
 	p := o.part
 	if len(c.Anomalies) == anomaliesMax {
-		c.GaveUp, p.gaveUp = true, true
+		p.gaveUp, p.pruneReason = true, phrase.Format("too many responses are wrong")
 		return
 	}
-	if len(p.steps) <= replayStepsMax {
-		if explained := c.explainAsStale(p); explained {
-			return
-		}
-		if explained := c.explainAsLost(o); explained {
-			return
-		}
+	if c.explainAsStale(p) || c.explainAsLost(o) {
+		return
 	}
 	o.unconstrained = true
 	p.endOp(o)
@@ -332,8 +310,8 @@ func (c *Checker) explainAsLost(o *op) bool {
 
 // losableWritesBefore returns the last writes before o that can be lost, the latest first.
 func (p *part) losableWritesBefore(o *op) (writes []*op) {
-	for i := len(p.steps) - 1; i >= 0 && len(writes) < lostOpsMax; i-- {
-		if w := p.steps[i].op; p.steps[i].kind == stepEnd && w != o && w.canBeLost() {
+	for i := p.stepCount - 1; i >= p.base.stepCount && len(writes) < lostOpsMax; i-- {
+		if w := p.steps[i].op; p.steps[i].kind == stepEnd && w != o && w.canBeLost() && p.base.slotOf(w) < 0 {
 			writes = append(writes, w)
 		}
 	}
@@ -363,19 +341,11 @@ func (c *Checker) reportAnomaly(o *op, lostOps []*op) {
 // replayHistory searches the history again. If all responses fit now, it replaces the search of the part and returns
 // true. It gives up at workMax.
 func (c *Checker) replayHistory(p *part) bool {
-	s := newSearch(p.baseMachine)
+	s := p.base.fork()
 	defer func() { c.workSpent += s.workSpent }()
-	for _, next := range p.steps {
-		switch {
-		case c.workSpent+s.workSpent >= workMax:
+	for _, next := range p.steps[s.stepCount:p.stepCount] {
+		if c.workSpent+s.workSpent >= workMax || !s.take(next) || s.gaveUp {
 			return false
-		case next.op.assumedLost || next.kind == stepApply:
-		case next.kind == stepBegin:
-			s.beginOp(next.op)
-		default:
-			if fits := s.endOp(next.op); !fits || s.gaveUp {
-				return false
-			}
 		}
 	}
 	p.search = s

@@ -18,11 +18,13 @@ type event = linearizability.Event
 // server plays a random history for a Checker. Each command takes effect at some moment after its request, or never.
 // The server sometimes gives a wrong response, and the order of Apply may be wrong too.
 type server struct {
-	rand    consensus.Rand
-	checker *linearizability.Checker
-	machine kv.KV
-	ops     []oracle.Op // what clients have seen
-	open    []*command  // commands that have no response, or may still take effect
+	rand     consensus.Rand
+	clients  int64
+	commands []string
+	checker  *linearizability.Checker
+	machine  kv.KV
+	ops      []oracle.Op // what clients have seen
+	open     []*command  // commands that have no response, or may still take effect
 }
 
 type command struct {
@@ -33,12 +35,18 @@ type command struct {
 
 var commands = []string{"set x 1", "set x 2", "set y 1", "get x", "get x", "get y", "cas x 1 2", "delete x"}
 
+// registerCommands all use one key, so many of them overlap. "set x" is invalid.
+var registerCommands = []string{"set x 1", "set x 2", "set x 3", "set x", "get x", "get x", "cas x 1 2", "cas x 2 3", "delete x"}
+
 // step lets a client ask, or does the next thing with an open command.
 func (s *server) step(now int) {
-	client := []consensus.NodeID{consensus.Client(1), consensus.Client(2), consensus.Client(3), consensus.Clock}[s.rand.Below(4)]
+	client := consensus.Clock
+	if n := s.rand.Below(s.clients + 1); n > 0 {
+		client = consensus.Client(int(n))
+	}
 	waits := func(c *command) bool { return s.ops[c.op].Client == client && !c.left }
 	if s.rand.Below(3) == 0 && !slices.ContainsFunc(s.open, waits) || len(s.open) == 0 {
-		o := oracle.Op{Client: client, Seq: uint32(now), Command: commands[s.rand.Below(int64(len(commands)))], CallPosition: now, IsClockOp: client == consensus.Clock}
+		o := oracle.Op{Client: client, Seq: uint32(now), Command: s.commands[s.rand.Below(int64(len(s.commands)))], CallPosition: now, IsClockOp: client == consensus.Clock}
 		s.checker.Add(event{Kind: linearizability.Invoke, Client: o.Client, Seq: o.Seq, Text: o.Command})
 		s.ops, s.open = append(s.ops, o), append(s.open, &command{op: len(s.ops)})
 		return
@@ -89,11 +97,17 @@ func TestJudgeAgreesWithPorcupine(t *testing.T) {
 	info.Commands = slices.Clone(info.Commands)
 	info.Commands[0].Part = ""
 	whole.Info = &info
-	const histories = 3000
+	histories := 30_000
+	if testing.Short() {
+		histories = 3000
+	}
 	broken := 0
 	for seed := range histories {
 		m := []consensus.MachineType{kv.Type(), whole}[seed%2]
-		s := server{rand: consensus.Rand(seed), checker: linearizability.New(m)}
+		s := server{rand: consensus.Rand(seed), clients: 3, commands: commands, checker: linearizability.New(m)}
+		if seed%4 == 0 {
+			s.clients, s.commands = 6, registerCommands
+		}
 		for now := 1; now <= 50; now++ {
 			if s.step(now); now%[]int{1, 7, 50}[seed%3] == 0 {
 				s.checker.CheckPending()
@@ -101,7 +115,7 @@ func TestJudgeAgreesWithPorcupine(t *testing.T) {
 		}
 		s.checker.CheckPending()
 		want := oracle.Check(s.ops, oracle.ModelOf(m)).Outcome == oracle.Broken
-		if len(s.checker.Anomalies) > 0 != want || s.checker.GaveUp {
+		if len(s.checker.Anomalies) > 0 != want || s.checker.UnknownReason != "" {
 			t.Fatalf("seed %d: the judge finds %+v, porcupine says %t: %+v", seed, s.checker.Anomalies, want, s.ops)
 		}
 		if want {
@@ -231,17 +245,50 @@ func TestCommandsWithoutAResponse(t *testing.T) {
 	}
 }
 
-// Twelve writes at once have too many orders to keep. A right response is still never called wrong.
+// Any of many overlapping writes can be the last one, but only one of them.
 func TestManyWritesAtOnce(t *testing.T) {
 	var asks, responses string
-	for i := 1; i <= 12; i++ {
+	for i := 1; i <= consensus.ClientsMax; i++ {
 		asks += fmt.Sprintf("%d ask set x %d, ", i, i)
 		responses += fmt.Sprintf("%d answer ok, ", i)
 	}
-	for _, last := range []string{"1", "6", "12"} {
-		j := transcript(asks+responses+"1 ask get x, 1 answer "+last, false)
-		if len(j.Anomalies) > 0 || last == "12" && j.GaveUp {
-			t.Errorf("the last write is %s: %+v, gave up: %v", last, j.Anomalies, j.GaveUp)
+	for reads, wrong := range map[string]int{"1": 0, "32": 0, "6, 1 ask get x, 1 answer 7": 1} {
+		for _, runOften := range []bool{false, true} {
+			if j := transcript(asks+responses+"1 ask get x, 1 answer "+reads, runOften); len(j.Anomalies) != wrong || j.UnknownReason != "" {
+				t.Errorf("the reads return %s: %+v", reads, j.Verdict)
+			}
+		}
+	}
+}
+
+// The verdict on the last few requests does not depend on the length of the history before them.
+func TestLongHistoriesKeepAllOrders(t *testing.T) {
+	const overlap = "1 ask set x 1, 2 ask set x 2, 1 answer ok, 2 answer ok, "
+	for _, sets := range []int{499, 500, 998, 999} {
+		for ending, wrong := range map[string]int{
+			overlap + "1 ask get x, 1 answer 1": 0,
+			overlap + "1 ask get x, 1 answer 0": 1,
+			overlap + strings.Repeat("1 ask cas x 1 1, 1 refuse, ", 1100) + "1 ask get x, 1 answer 1": 0,
+			"1 ask get x, 1 apply, 2 ask get x, 2 apply, 1 answer 7, 2 answer 0":                      1,
+		} {
+			if j := transcript(strings.Repeat("1 ask set x 0, 1 answer ok, ", sets)+ending, false); len(j.Anomalies) != wrong || j.UnknownReason != "" {
+				t.Errorf("%d sets, then %.90s: %+v", sets, ending, j.Verdict)
+			}
+		}
+	}
+}
+
+// Checking while many reads are pending must not cost the verdict.
+func TestCheckingEarlyKeepsTheVerdict(t *testing.T) {
+	var reads, writes, responses string
+	for i := 2; i <= 13; i++ {
+		reads += fmt.Sprintf("%d ask get x, ", i)
+		writes += fmt.Sprintf("1 ask set x %d, 1 answer ok, ", i)
+		responses += fmt.Sprintf("%d answer %d, ", i, i)
+	}
+	for last, wrong := range map[string]int{"13": 0, "99": 1} {
+		if j := transcript(reads+writes+responses+"1 ask get x, 1 answer "+last, true); len(j.Anomalies) != wrong || j.UnknownReason != "" {
+			t.Errorf("the last read returns %s: %+v", last, j.Verdict)
 		}
 	}
 }
@@ -257,10 +304,11 @@ func TestAJudgeSaysThatItGaveUp(t *testing.T) {
 		{strings.Repeat(wrong+", ", 255) + wrong, 256, false},
 		{strings.Repeat(wrong+", ", 256) + wrong + ", 1 ask get y, 1 answer no such key", 256, true},
 		{strings.Repeat(open, 64) + wrong, 0, true},
+		{strings.Repeat(open, 100) + "2 ask get x, 2 answer 1", 0, false},
 		{strings.Repeat("1 ask get x, 1 leave, ", 70) + wrong, 1, false},
 	} {
-		if j := transcript(c.steps, false); len(j.Anomalies) != c.anomalies || j.GaveUp != c.gaveUp {
-			t.Errorf("%.30s: %d anomalies, gave up: %v", c.steps, len(j.Anomalies), j.GaveUp)
+		if j := transcript(c.steps, false); len(j.Anomalies) != c.anomalies || (j.UnknownReason != "") != c.gaveUp {
+			t.Errorf("%.30s: %d anomalies, gave up: %v", c.steps, len(j.Anomalies), j.UnknownReason)
 		}
 	}
 }
@@ -303,7 +351,7 @@ func BenchmarkJudge(b *testing.B) {
 			j.Add(event{Kind: linearizability.Invoke, Client: client, Seq: i + 1, Text: command})
 			results[i%4] = string(m.Apply([]byte(command)))
 		}
-		if j.CheckPending(); len(j.Anomalies) > 0 || j.GaveUp {
+		if j.CheckPending(); len(j.Anomalies) > 0 || j.UnknownReason != "" {
 			b.Fatalf("%+v", j.Anomalies)
 		}
 	}

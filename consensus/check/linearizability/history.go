@@ -63,3 +63,16 @@ func (f *Filter) Next(e *trace.Event, index uint32, p *consensus.Protocol, text 
 	}
 	return Event{}, false
 }
+
+// CheckTrace checks a whole trace. text looks up its texts.
+func CheckTrace(events []trace.Event, p *consensus.Protocol, m consensus.MachineType, text func(uint32) string) Verdict {
+	var filter Filter
+	c := New(m)
+	for i := range events {
+		if e, ok := filter.Next(&events[i], uint32(i), p, text); ok {
+			c.Add(e)
+		}
+	}
+	c.CheckPending()
+	return c.Verdict
+}

@@ -1,6 +1,7 @@
 package linearizability
 
 import (
+	"slices"
 	"strings"
 
 	"parley/consensus"
@@ -51,6 +52,16 @@ func (m *Monitor) Violation() (invariant *consensus.Invariant, index uint32, at 
 		}
 	}
 	return nil, 0, 0
+}
+
+// Undecided checks the responses so far. If it can tell neither that they are linearizable nor that they are not, it
+// returns a phrase that says why. Whoever reports that Violation found nothing must ask this too.
+func (m *Monitor) Undecided() (reason string) {
+	isListed := slices.ContainsFunc(m.protocol.Invariants, func(i consensus.Invariant) bool { return IsInvariant(i.ID) })
+	if m.CheckPending(); len(m.Anomalies) > 0 || !isListed {
+		return ""
+	}
+	return m.UnknownReason
 }
 
 // IsInvariant reports whether the invariant with this ID is linearizability.

@@ -1,55 +1,63 @@
 package linearizability
 
 import (
+	"cmp"
 	"slices"
 
 	"parley/consensus"
+	"parley/internal/phrase"
 )
 
-// search tracks the states that a single machine can be in after a history.
+// search tracks the states that a single machine can be in after the first steps of a history.
+//
+// It looks ahead: a command takes effect only where it gives the response that its client gets later. A command that is
+// still pending may have any result, or no effect at all. When it ends, the search returns to its beginning.
 type search struct {
-	baseMachine    consensus.Machine // the state at the beginning
-	openSlots      []slot            // commands that may still take effect
-	possibleStates []state
+	stepCount      int
+	openSlots      []slot  // commands that may still take effect
+	possibleStates []state // never changed in place, because forks share them
 	contentsBuffer []byte
-	workSpent      int  // a rough measure of the time that the search has taken
-	wasPruned      bool // there were too many states, so only the likely ones were kept
-	gaveUp         bool // the search has exceeded a bound, so it accepts all later answers
+	workSpent      int // a rough measure of the time that the search has taken
+	workEarned     int // see searchWorkMax
+	// pruneReason says why possible states were dropped, or is "". From then on, the search can still show that the
+	// responses are right, but not that one is wrong.
+	pruneReason string
+	gaveUp      bool // it accepts all later responses unchecked
 }
 
 // slot holds an open command. Bit sets name a command by the index of its slot.
 type slot struct {
-	op      *op      // nil: the slot is free
-	effects []effect // what the command does in the states in which it was tried
+	op      *op               // nil: the slot is free
+	effects map[uint64]effect // by the hash of the state in which the command was tried
+	before  *search           // the search before the command began, if it was pending then
 }
 
 // effect is what a command does in a state.
 type effect struct {
-	hashBefore, hashAfter uint64 // of the machine's contents
-	machineAfter          consensus.Machine
-	result                string
+	machineAfter consensus.Machine
+	hashAfter    uint64
+	result       string
 }
 
 // state is one of the possible states of the machine.
+//
+// A command that is explained but not applied may have taken effect without a trace: it changed nothing, it was
+// overwritten at once, or no response depends on it. It may also still take effect. So one state with n such commands
+// stands for 2ⁿ choices.
 type state struct {
-	machine            consensus.Machine
-	hash               uint64              // the hash of its contents
-	appliedSlots       uint64              // the open commands that have taken effect in it, as a bit set
-	predictedResponses []predictedResponse // for those commands whose real answers are not known yet
-}
-
-// predictedResponse is the result that the open command in a slot has in one state. It is compared with the real answer
-// later.
-type predictedResponse struct {
-	slot   int
-	result string
+	machine        consensus.Machine
+	hash           uint64 // the hash of its contents
+	appliedSlots   uint64 // the open commands that cannot take effect any more
+	explainedSlots uint64 // those that need not; a superset of appliedSlots
 }
 
 const (
-	// statesMax bounds the states that are looked at for one response.
-	statesMax = 512
-	// likelyStatesMax is how many states are kept after statesMax was exceeded. The first states are the likely ones,
-	// because their commands took effect in the order of their responses.
+	// statesMax bounds the states for one response, and with them the memory.
+	statesMax = 1 << 15
+	// searchWorkMax bounds the work of a search, which earns workPerResponse more with each response.
+	searchWorkMax, workPerResponse = 1 << 24, 1 << 16
+	// likelyStatesMax is how many states are kept beyond these bounds. The first states are the likely ones, because their
+	// commands took effect in the order of their responses.
 	likelyStatesMax = 64
 	// openSlotsMax is the size of the bit sets.
 	openSlotsMax = 64
@@ -58,7 +66,30 @@ const (
 )
 
 func newSearch(m consensus.Machine) search {
-	return search{baseMachine: m, possibleStates: []state{{machine: m}}}
+	return search{possibleStates: []state{{machine: m, hash: consensus.Hash(consensus.AppendContents(nil, m))}}}
+}
+
+// fork returns an independent copy with a fresh budget.
+func (s *search) fork() search {
+	return search{
+		stepCount: s.stepCount, openSlots: slices.Clone(s.openSlots), possibleStates: s.possibleStates,
+		pruneReason: s.pruneReason, gaveUp: s.gaveUp,
+	}
+}
+
+// rewind returns to the beginning of the earliest command that was pending and has ended since, if there is one.
+func (s *search) rewind() {
+	earliest := s
+	for _, open := range s.openSlots {
+		if open.before != nil && !open.op.isPending && open.before.stepCount < earliest.stepCount {
+			earliest = open.before
+		}
+	}
+	if earliest != s && !s.gaveUp {
+		spent, earned := s.workSpent, s.workEarned
+		*s = earliest.fork()
+		s.workSpent, s.workEarned = spent, earned
+	}
 }
 
 // isSettled reports whether only one state is possible, and nothing is open.
@@ -66,116 +97,126 @@ func (s *search) isSettled() bool {
 	return len(s.possibleStates) == 1 && len(s.openSlots) == 0 && !s.gaveUp
 }
 
-// beginOp puts a command into a free slot. A refused command gets none, because it must never take effect.
-func (s *search) beginOp(o *op) {
-	if o.wasRefused && !o.unconstrained {
-		return
-	}
-	for i := range s.openSlots {
-		if s.openSlots[i].op == nil {
-			s.openSlots[i] = slot{op: o}
-			return
-		}
-	}
-	if len(s.openSlots) == openSlotsMax {
-		s.gaveUp = true
-		return
-	}
-	s.openSlots = append(s.openSlots, slot{op: o})
+func (s *search) slotOf(o *op) int {
+	return slices.IndexFunc(s.openSlots, func(open slot) bool { return open.op == o })
 }
 
-func (s *search) freeSlot(i int) {
-	s.openSlots[i] = slot{}
+// take advances the search by a step. It returns false if the step is a response that fits no state.
+func (s *search) take(next step) (fits bool) {
+	fits = true
+	switch {
+	case s.gaveUp || next.op.assumedLost || next.kind == stepApply:
+	case next.kind == stepBegin:
+		s.beginOp(next.op)
+	default:
+		fits = s.endOp(next.op)
+	}
+	s.stepCount++
+	return fits
+}
+
+// beginOp puts a command into a free slot. A refused command gets none, because it must never take effect.
+func (s *search) beginOp(o *op) {
+	if o.wasRefused {
+		return
+	}
+	open := slot{op: o, effects: map[uint64]effect{}}
+	if o.isPending {
+		before := s.fork()
+		open.before = &before
+	}
+	if len(s.openSlots) == openSlotsMax && s.slotOf(nil) < 0 {
+		s.pruneReason = phrase.Format("more than {1} requests could still take effect at the same time", openSlotsMax)
+		oldest := -1 // The write that was abandoned first is the least likely to take effect.
+		for i, open := range s.openSlots {
+			if open.op.unconstrained && (oldest < 0 || open.op.endEvent < s.openSlots[oldest].op.endEvent) {
+				oldest = i
+			}
+		}
+		if s.gaveUp = oldest < 0; s.gaveUp {
+			return
+		}
+		s.freeSlot(oldest)
+	}
+	if i := s.slotOf(nil); i >= 0 {
+		s.openSlots[i] = open
+	} else {
+		s.openSlots = append(s.openSlots, open)
+	}
+}
+
+// freeSlot removes a command from the open ones, and from all states.
+func (s *search) freeSlot(index int) {
+	s.openSlots[index] = slot{}
 	for len(s.openSlots) > 0 && s.openSlots[len(s.openSlots)-1].op == nil {
 		s.openSlots = s.openSlots[:len(s.openSlots)-1]
 	}
+	var set stateSet
+	for _, st := range s.possibleStates {
+		st.appliedSlots &^= 1 << index
+		st.explainedSlots &^= 1 << index
+		set.add(s, st)
+	}
+	s.possibleStates = slices.DeleteFunc(set.states, func(st state) bool { return st.machine == nil })
 }
 
 // endOp keeps only the states that explain how a command ended. If there is none, it keeps them all and returns false,
 // unless states were pruned: then the search gives up.
 func (s *search) endOp(o *op) bool {
-	index := slices.IndexFunc(s.openSlots, func(open slot) bool { return open.op == o })
-	if s.gaveUp || index < 0 {
-		return true
-	}
+	index := s.slotOf(o)
+	s.workEarned += workPerResponse
 	var fitting []state
 	switch {
-	case o.unconstrained:
-		s.endWithoutResponse(o, index)
+	case index < 0 || o.unconstrained && !o.isRead: // Such a write stays open, because it may still take effect.
 		return true
-	case o.wasRefused:
-		fitting = s.statesWithoutCommand(index)
+	case o.unconstrained:
+		fitting = s.possibleStates
+	case o.overwrites && !o.accepts(s.effectOf(&s.possibleStates[0], index).result): // All states give this result.
 	default:
-		const thisCommandOnly, anyOpenCommand = true, false
-		if s.wasPruned && o.client != consensus.Clock { // The likely states come first.
-			fitting = s.statesExplaining(o, index, thisCommandOnly)
+		if s.pruneReason != "" && o.client != consensus.Clock { // The likely states come first.
+			fitting = s.statesExplaining(index, 1<<index)
 		}
 		if fitting == nil {
-			fitting = s.statesExplaining(o, index, anyOpenCommand)
+			fitting = s.statesExplaining(index, ^uint64(0))
 		}
 	}
-	if fitting == nil {
-		s.gaveUp = s.wasPruned // The state that explains the response may have been pruned.
+	if len(fitting) == 0 {
+		s.gaveUp = s.pruneReason != "" // The state that explains the response may have been pruned.
 		return s.gaveUp
 	}
+	s.possibleStates = fitting
 	s.freeSlot(index)
-	s.possibleStates = s.withoutRedundant(fitting)
-	if s.wasPruned {
+	if s.pruneReason != "" {
 		s.possibleStates = s.possibleStates[:min(len(s.possibleStates), likelyStatesMax)]
 	}
 	return true
 }
 
-// endWithoutResponse ends a command whose response does not matter. A write stays open, because it may still take effect.
-func (s *search) endWithoutResponse(o *op, index int) {
-	for i := range s.possibleStates {
-		st := &s.possibleStates[i]
-		st.predictedResponses = withoutSlot(st.predictedResponses, index)
-		if o.isRead {
-			st.appliedSlots &^= 1 << index
-		}
-	}
-	if o.isRead {
-		s.freeSlot(index)
-	}
-	s.possibleStates = s.withoutRedundant(s.possibleStates)
-}
-
-// statesWithoutCommand returns the states in which the command in the slot with this index has not taken effect.
-func (s *search) statesWithoutCommand(index int) (fitting []state) {
-	for _, st := range s.possibleStates {
-		if !st.hasApplied(index) {
-			fitting = append(fitting, st)
-		}
-	}
-	return fitting
-}
-
-// statesExplaining returns the states that explain a response. The command must have taken effect by now. Other open
-// commands may take effect before it, unless skipOthers is set.
-func (s *search) statesExplaining(o *op, index int, skipOthers bool) (fitting []state) {
+// statesExplaining returns the states that explain the response of the command in a slot. It tries the commands in the
+// bit set candidates in every order, until that command has taken effect.
+func (s *search) statesExplaining(index int, candidates uint64) (fitting []state) {
+	o, twins := s.openSlots[index].op, s.earlierTwins()
 	var tried stateSet
 	for _, st := range s.possibleStates {
 		tried.add(s, st)
 	}
 	for i := 0; i < len(tried.states); i++ {
 		st := tried.states[i]
-		if st.hasApplied(index) {
-			if st.gaveResponse(index, o.result) {
-				st.appliedSlots &^= 1 << index
-				st.predictedResponses = withoutSlot(st.predictedResponses, index)
-				fitting = append(fitting, st)
-			}
+		if st.machine == nil {
 			continue
 		}
-		if len(tried.states) > statesMax {
-			s.wasPruned = true
+		if st.explains(index) {
+			fitting = append(fitting, st)
+		}
+		if st.hasApplied(index) || o.isRead && st.explains(index) {
 			continue
 		}
-		for k := range s.openSlots {
-			other := s.openSlots[k].op
-			isCandidate := other != nil && !st.hasApplied(k) && !other.takesEffectAtOnce()
-			if isCandidate && (k == index || !skipOthers) {
+		if i >= likelyStatesMax && (len(tried.states) > statesMax || s.workSpent > searchWorkMax+s.workEarned) {
+			s.pruneReason = cmp.Or(s.pruneReason, phrase.Format("the overlapping requests have too many possible orders"))
+			continue
+		}
+		for k, other := range s.openSlots {
+			if other.op != nil && !other.op.isRead && (candidates&^st.appliedSlots)>>k&1 != 0 && twins[k]&^st.appliedSlots == 0 {
 				if next, ok := s.stateAfter(&st, k); ok {
 					tried.add(s, next)
 				}
@@ -185,24 +226,27 @@ func (s *search) statesExplaining(o *op, index int, skipOthers bool) (fitting []
 	return fitting
 }
 
-// withoutRedundant drops the states that other states make unnecessary; see stateSet.add.
-func (s *search) withoutRedundant(states []state) []state {
-	var set stateSet
-	for _, st := range states {
-		set.add(s, st)
+// earlierTwins returns, for each optional command, the earlier slots with the same optional command. Such
+// commands are interchangeable, so the search tries them in only one order.
+func (s *search) earlierTwins() (twins [openSlotsMax]uint64) {
+	for k, open := range s.openSlots {
+		for i := 0; i < k && open.op != nil && open.op.isOptional(); i++ {
+			if other := s.openSlots[i].op; other != nil && other.isOptional() && other.command == open.op.command {
+				twins[k] |= 1 << i
+			}
+		}
 	}
-	return set.states
+	return twins
 }
 
 // effectOf returns what an open command does in a state.
-func (s *search) effectOf(st *state, index int) *effect {
-	open := &s.openSlots[index]
-	for i := range open.effects {
-		if open.effects[i].hashBefore == st.hash {
-			return &open.effects[i]
-		}
+func (s *search) effectOf(st *state, index int) effect {
+	open := s.openSlots[index]
+	e, ok := open.effects[st.hash]
+	if ok {
+		return e
 	}
-	e := effect{hashBefore: st.hash, hashAfter: st.hash, machineAfter: st.machine}
+	e = effect{hashAfter: st.hash, machineAfter: st.machine}
 	if !open.op.isRead {
 		e.machineAfter = st.machine.Clone()
 	}
@@ -211,102 +255,84 @@ func (s *search) effectOf(st *state, index int) *effect {
 		s.contentsBuffer = consensus.AppendContents(s.contentsBuffer[:0], e.machineAfter)
 		e.hashAfter = consensus.Hash(s.contentsBuffer)
 	}
-	open.effects = append(open.effects, e)
-	return &open.effects[len(open.effects)-1]
+	s.workSpent += workPerState
+	open.effects[st.hash] = e
+	return e
 }
 
 // stateAfter returns the state after an open command has taken effect. It returns false if the result differs from
-// the response that the client got.
+// the response that the client got, or if the state is no different from st.
 func (s *search) stateAfter(st *state, index int) (next state, ok bool) {
 	o, e := s.openSlots[index].op, s.effectOf(st, index)
-	if o.hasResult && !o.unconstrained && e.result != o.result {
+	if !o.accepts(e.result) || e.hashAfter == st.hash {
 		return next, false
 	}
-	next = state{
-		machine: e.machineAfter, hash: e.hashAfter,
-		appliedSlots: st.appliedSlots | 1<<index, predictedResponses: st.predictedResponses,
-	}
-	if !o.hasResult && !o.unconstrained && o.client != consensus.Clock {
-		next.predictedResponses = append(slices.Clip(st.predictedResponses), predictedResponse{index, e.result})
+	next = state{e.machineAfter, e.hashAfter, st.appliedSlots | 1<<index, st.explainedSlots | 1<<index}
+	for k, other := range s.openSlots {
+		if o.overwrites && other.op != nil && other.op.overwrites { // The other one may have come just before.
+			next.explainedSlots |= 1 << k
+		}
 	}
 	return next, true
 }
 
+// accepts reports whether a result agrees with what is known about the response.
+func (o *op) accepts(result string) bool {
+	return !o.hasResult || o.unconstrained || result == o.result
+}
+
+// isOptional reports whether the command need not take effect.
+func (o *op) isOptional() bool { return o.unconstrained || o.isPending }
+
 func (st *state) hasApplied(index int) bool { return st.appliedSlots>>index&1 != 0 }
+func (st *state) explains(index int) bool   { return st.explainedSlots>>index&1 != 0 }
 
-// gaveResponse reports whether a command that has taken effect got this response in the state. If its response was known at
-// that time, stateAfter has already compared it.
-func (st *state) gaveResponse(index int, result string) bool {
-	for _, h := range st.predictedResponses {
-		if h.slot == index {
-			return h.result == result
-		}
-	}
-	return true
+// subsumes reports whether the state allows every future that another one with the same contents allows.
+func (st *state) subsumes(other *state) bool {
+	return st.appliedSlots&^other.appliedSlots == 0 && other.explainedSlots&^st.explainedSlots == 0
 }
 
-// withoutSlot returns the responses without that of one slot. It does not change the list, because states share it.
-func withoutSlot(responses []predictedResponse, index int) []predictedResponse {
-	for i := range responses {
-		if responses[i].slot == index {
-			return append(responses[:i:i], responses[i+1:]...)
-		}
-	}
-	return responses
-}
-
+// stateSet holds states of which none subsumes another.
 type stateSet struct {
-	states []state
-	keys   []stateKey
+	states []state          // in the order of add; a state that a later one subsumes has no machine
+	byHash map[uint64][]int // positions in states
 }
 
-// stateKey identifies a state. unconstrainedSlots is the bit set of the commands that have taken effect and may have any
-// result (see op.unconstrained). hash covers everything else.
-type stateKey struct{ hash, unconstrainedSlots uint64 }
-
-// add adds a state, unless the set has a state that allows the same futures. That is an equal state in which only a
-// subset of the unconstrained commands have taken effect.
+// add adds a state, unless the set has one that subsumes it.
 func (set *stateSet) add(s *search, st state) {
-	s.workSpent += workPerState + len(s.openSlots) + len(set.keys)
-	s.applyFittingReads(&st)
-	k := s.keyOf(&st)
-	for _, other := range set.keys {
-		if other.hash == k.hash && other.unconstrainedSlots&^k.unconstrainedSlots == 0 {
+	s.explainNoOps(&st)
+	similar := set.byHash[st.hash]
+	s.workSpent += workPerState + len(s.openSlots) + len(similar)
+	for _, i := range similar {
+		if set.states[i].subsumes(&st) {
 			return
 		}
 	}
-	set.keys = append(set.keys, k)
+	kept := similar[:0]
+	for _, i := range similar {
+		if st.subsumes(&set.states[i]) {
+			set.states[i].machine = nil
+		} else {
+			kept = append(kept, i)
+		}
+	}
+	if set.byHash == nil {
+		set.byHash = map[uint64][]int{}
+	}
+	set.byHash[st.hash] = append(kept, len(set.states))
 	set.states = append(set.states, st)
 }
 
-// applyFittingReads applies each open read whose response fits the state. Applying it later would explain no more
-// responses.
-func (s *search) applyFittingReads(st *state) {
-	for i := range s.openSlots {
-		o := s.openSlots[i].op
-		if o == nil || !o.takesEffectAtOnce() || st.hasApplied(i) {
+// explainNoOps marks the open commands that are optional, or that give their response in a state without changing it.
+func (s *search) explainNoOps(st *state) {
+	for i, open := range s.openSlots {
+		if open.op == nil || st.explains(i) {
 			continue
 		}
-		if e := s.effectOf(st, i); e.result == o.result {
-			st.appliedSlots |= 1 << i
+		if open.op.isOptional() {
+			st.explainedSlots |= 1 << i
+		} else if e := s.effectOf(st, i); e.hashAfter == st.hash && open.op.accepts(e.result) {
+			st.explainedSlots |= 1 << i
 		}
 	}
 }
-
-func (s *search) keyOf(st *state) stateKey {
-	unconstrainedSlots := uint64(0)
-	for i := range s.openSlots {
-		if o := s.openSlots[i].op; o != nil && o.unconstrained {
-			unconstrainedSlots |= 1 << i
-		}
-	}
-	k := stateKey{consensus.Mix(st.hash ^ st.appliedSlots&^unconstrainedSlots), st.appliedSlots & unconstrainedSlots}
-	for _, h := range st.predictedResponses {
-		k.hash += consensus.Mix(consensus.Hash([]byte(h.result)) + uint64(h.slot))
-	}
-	return k
-}
-
-// takesEffectAtOnce reports whether a command takes effect as soon as its response fits, because it changes
-// nothing.
-func (o *op) takesEffectAtOnce() bool { return o.isRead && o.hasResult && !o.unconstrained }

@@ -34,6 +34,9 @@ import (
 type Fuzzer struct {
 	// RunCount and EventCount are the totals of all runs so far.
 	RunCount, EventCount int
+	// UnknownRuns counts the runs whose linearizability is unknown. UnknownReason says why, for the last of them.
+	UnknownRuns   int
+	UnknownReason string
 
 	setup                 scenario.Setup
 	protocol              *consensus.Protocol
@@ -134,6 +137,9 @@ func (s *Fuzzer) Next() (*Finding, *modelcheck.Schedule, error) {
 	}
 	s.RunCount++
 	s.EventCount += result.eventCount
+	if result.unknownReason != "" {
+		s.UnknownRuns, s.UnknownReason = s.UnknownRuns+1, result.unknownReason
+	}
 	maps.Copy(s.coveredPairs, result.firedPairs.firstTimes)
 	s.keepForMutation(script, &result)
 	if result.finding == nil || !s.usesWalker {

@@ -71,6 +71,7 @@ func (l *pairLog) add(e *trace.Event) {
 type runResult struct {
 	finding       *Finding
 	eventCount    int
+	unknownReason string           // why the linearizability of a run without a finding is unknown
 	firedPairs    pairLog          // only pairs of rules that fired
 	guidingPairs  pairLog          // also includes losses and lies; used to choose the next runs
 	nearMissTimes []consensus.Time // when a rule that is off would have made a difference
@@ -149,6 +150,7 @@ func (r *runResult) findViolation(world *sim.World, script scenario.Script) *Fin
 			}
 		}
 		if isLast {
+			r.unknownReason = checker.Undecided()
 			return nil
 		}
 	}

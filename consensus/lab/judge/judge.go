@@ -163,7 +163,7 @@ func (j *Judge) Do(task frame.Examine) (frame.Examined, error) {
 	if d.err != nil {
 		return frame.Examined{}, d.err
 	}
-	result := frame.Examined{MissReason: d.missReason}
+	result := frame.Examined{MissReason: d.missReason, UnknownReason: d.responseChecker.Undecided()}
 	if d.bug != nil {
 		result.Bug = d.bugSummary()
 	}

@@ -77,6 +77,21 @@ func (c *clientTable) isChecking() bool {
 	return c.responseChecker != nil && !c.hasDroppedRequest && !c.hasClippedText && c.requestCount <= checkedRequestsMax
 }
 
+// unknownReason returns why responseChecker has not checked every response, or "".
+func (c *clientTable) unknownReason() string {
+	switch {
+	case c.responseChecker == nil:
+		return ""
+	case c.hasClippedText:
+		return phrase.Format("a command or a result is too long, or has control characters")
+	case c.hasDroppedRequest:
+		return phrase.Format("too many clients were waiting at the same time")
+	case c.requestCount > checkedRequestsMax:
+		return phrase.Format("the trace has more than {1} requests", checkedRequestsMax)
+	}
+	return c.responseChecker.UnknownReason
+}
+
 // applyToClient makes the events of a client's record.
 func (b *builder) applyToClient(r *Record) {
 	slot := slices.Index(b.clients.names, r.Node)

@@ -62,16 +62,16 @@ func TestResponsesAreJudgedOnlyIfAllRequestsAreKnown(t *testing.T) {
 		{"kv", []Record{ask("late", "set x "+strings.Repeat("1", textCharsMax-6))}, wrong, 2},
 		{"kv", []Record{ask("late", "set x "+strings.Repeat("1", textCharsMax-5))}, "a command or a result is too long, or has control characters", 2},
 		{"kv", slices.Concat(full, []Record{response("5", "")}, write), "", consensus.ClientsMax + 2},
-		{"kv", slices.Concat(full, write), "there are too many requests", consensus.ClientsMax + 1},
+		{"kv", slices.Concat(full, write), "too many clients were waiting at the same time", consensus.ClientsMax + 1},
 	} {
 		about := Record{About: &About{Nodes: []string{"a"}, Machine: c.machine}}
 		s := read(t, Options{}, lines(slices.Concat([]Record{about}, c.records, []Record{ask("0", "get x"), response("0", "2")})...))
 		check := s.source.Checks[len(s.source.Checks)-1]
-		got := phrase.English(check.SkipReason)
+		got := phrase.English(check.SkipReason + check.UnknownReason)
 		if c.want == wrong {
 			got = strings.Join(s.broken()[linearizableName], "")
 		}
-		if got != c.want || check.SkipReason != "" && check.Violation != nil || s.count(trace.Invoke) != c.requests {
+		if got != c.want || check.SkipReason+check.UnknownReason != "" && check.Violation != nil || s.count(trace.Invoke) != c.requests {
 			t.Errorf("%d requests are shown and the verdict is %+v, want %d and %q", s.count(trace.Invoke), check, c.requests, c.want)
 		}
 	}

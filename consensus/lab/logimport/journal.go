@@ -8,6 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/sim/trace/journal"
@@ -61,7 +62,7 @@ func readJournal(r io.Reader, show func(frame.Frame)) (source frame.Source, err 
 		source.Length = min(max(source.Length, parsed.End.Time), scenario.RunMax)
 	}
 	source.Until = source.Length
-	source.Checks = journalVerdicts(parsed.Protocol, events)
+	source.Checks = journalVerdicts(parsed.Protocol, events, config.Machine, parsed.Log.Texts())
 	if show != nil {
 		show(frame.Opened{
 			Protocol: *parsed.Protocol, Machine: *config.Machine.Info, Script: parsed.Script, Setup: script.Setup,
@@ -105,17 +106,22 @@ func recomputeViolations(events []trace.Event, nodeCount int, checks trace.Watch
 	return checked
 }
 
-// journalVerdicts returns the verdict on each invariant, according to the Violation events.
-func journalVerdicts(p *consensus.Protocol, events []trace.Event) (verdicts []frame.Check) {
+// journalVerdicts returns the verdict on each invariant, according to the Violation events and the responses to clients.
+func journalVerdicts(p *consensus.Protocol, events []trace.Event, m consensus.MachineType, texts []string) (verdicts []frame.Check) {
 	for i, invariant := range p.Invariants {
 		verdict := frame.Check{Name: invariant.Name}
 		violationAt := slices.IndexFunc(events, func(e trace.Event) bool { return e.Kind == trace.Violation && e.Invariant() == i })
 		if violationAt >= 0 {
 			verdict.ViolatedAt, verdict.Violation = events[violationAt].T, []string{events[violationAt].Sentence(p)}
+		} else if linearizability.IsInvariant(invariant.ID) {
+			responses := linearizability.CheckTrace(events, p, m, func(id uint32) string { return texts[id] })
+			if verdict.UnknownReason = responses.UnknownReason; len(responses.Anomalies) > 0 {
+				wrong := &events[responses.Anomalies[0].ResponseEvent]
+				verdict.UnknownReason, verdict.ViolatedAt = "", wrong.T
+				verdict.Violation = []string{phrase.Format("No order of the requests explains the response to {1}.", wrong.Node.String())}
+			}
 		}
-		if violationAt >= 0 || invariant.Name != linearizableName { // Events do not show that answers are linearizable.
-			verdicts = append(verdicts, verdict)
-		}
+		verdicts = append(verdicts, verdict)
 	}
 	return verdicts
 }

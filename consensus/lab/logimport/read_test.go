@@ -461,9 +461,6 @@ func TestOnlyTheBrokenInvariantOfAJournalIsReported(t *testing.T) {
 	if len(s.broken()) != 1 || s.source.Length != 4*consensus.Millisecond || s.source.Checks[0].ViolatedAt != s.source.Length {
 		t.Errorf("the journal is described as %+v", s.source)
 	}
-	if slices.ContainsFunc(s.source.Checks, func(c frame.Check) bool { return c.Name == linearizableName }) {
-		t.Error("the events of a journal are said to show that answers are linearizable")
-	}
 }
 
 // blamer reports each event as a violation. Like most watchers, it leaves the time to its caller.

@@ -100,19 +100,17 @@ func (b *builder) verdicts() (checks []frame.Check) {
 	clients := &b.clients
 	noResponses := cmp.Or(
 		reasonUnless(clients.requestCount > 0, phrase.Format("the trace has no requests of clients")),
-		reasonUnless(clients.responseChecker != nil, phrase.Format("the trace names no state machine")),
-		reasonUnless(!clients.hasClippedText, phrase.Format("a command or a result is too long, or has control characters")),
-		reasonUnless(clients.isChecking() && !clients.responseChecker.GaveUp, phrase.Format("there are too many requests")))
+		reasonUnless(clients.responseChecker != nil, phrase.Format("the trace names no state machine")))
 	for _, check := range []frame.Check{
 		{Name: electionSafety, SkipReason: cmp.Or(noRoles, noTerms)},
 		{Name: leaderAppendOnly, SkipReason: cmp.Or(noLogs, noRoles, noTerms)},
 		{Name: logMatching, SkipReason: cmp.Or(noLogs, noTerms, noEntryTerms)},
 		{Name: leaderCompleteness, SkipReason: cmp.Or(noLogs, noRoles, noTerms, noCommits)},
 		{Name: stateMachineSafety, SkipReason: cmp.Or(noLogs, noTerms, noEntryTerms, noCommits)},
-		{Name: linearizableName, SkipReason: noResponses},
+		{Name: linearizableName, SkipReason: noResponses, UnknownReason: clients.unknownReason()},
 	} {
 		if firstViolation := b.invariants.firstViolations[check.Name]; firstViolation != nil {
-			check.SkipReason, check.ViolatedAt, check.Violation = "", firstViolation.brokenAt, firstViolation.sentences
+			check = frame.Check{Name: check.Name, ViolatedAt: firstViolation.brokenAt, Violation: firstViolation.sentences}
 		}
 		checks = append(checks, check)
 	}

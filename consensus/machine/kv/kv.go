@@ -37,8 +37,8 @@ var info = consensus.MachineInfo{
 	Commands: []consensus.CommandInfo{
 		{
 			Name: "set", Params: []consensus.ParamInfo{keyParam, valueParam}, Short: "{key}={value}", Part: "{key}",
-			Description: "Stores the value under the key.",
-			Refusals:    "a key or value that is too long, a new key when the store is full",
+			Description: "Stores the value under the key.", Overwrites: true,
+			Refusals: "a key or value that is too long, a new key when the store is full",
 		},
 		{
 			Name: "get", Params: []consensus.ParamInfo{lookupKeyParam}, Short: "{key}?", Part: "{key}", ReadOnly: true,

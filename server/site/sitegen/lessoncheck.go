@@ -310,8 +310,13 @@ func (c *checker) parseScript(file, text string, line int) (scenario.Script, boo
 	return script, err == nil
 }
 
+const undecidedPrefix = "the run cannot be checked"
+
+// IsUndecided reports whether a mistake only says that the linearizability check ran out of budget.
+func IsUndecided(m lesson.Mistake) bool { return strings.Contains(m.Why, undecidedPrefix) }
+
 // play runs a script up to the time end. It checks whether the answers to clients are linearizable, and stores the
-// verdicts in the run's View.
+// verdicts in the run's View. An unknown verdict is an error, because what a lesson says about the answers would go unchecked.
 func play(ctx context.Context, script scenario.Script, end consensus.Time) (*poster.Run, error) {
 	r, err := poster.Open(&script, poster.LocalBudget)
 	if err != nil {
@@ -324,6 +329,8 @@ func play(ctx context.Context, script scenario.Script, end consensus.Time) (*pos
 	if err != nil {
 		return nil, err
 	}
-	r.View.CheckResponses(machine)
+	if r.View.CheckResponses(machine); r.View.UnknownVerdict() != "" {
+		return nil, fmt.Errorf("%s: %s", undecidedPrefix, r.View.UnknownVerdict())
+	}
 	return r, nil
 }

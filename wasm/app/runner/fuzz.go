@@ -60,6 +60,7 @@ func (r *Runner) beginCampaign(f frame.Fuzz) error {
 // campaignProgress returns the counters of a campaign, and its best run so far.
 func campaignProgress(h *fuzz.Campaign) frame.Fuzzed {
 	answer := frame.Fuzzed{RunCount: uint64(h.RunCount), EventCount: uint64(h.EventCount), RulePairCount: uint64(h.CoveredPairs()), Done: h.Done}
+	answer.UnknownReason = h.UnknownReason
 	if best := h.Best; best != nil {
 		answer.Script = best.Script.String()
 		answer.ActionCount = uint32(len(best.Script.Actions))

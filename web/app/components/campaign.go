@@ -87,6 +87,9 @@ func (c *Campaign) fillProgress(p *page.Page, h *search.Campaign) {
 			kind = "stalls"
 		}
 		c.CampaignStatus = texts.Get("hunt.nothing."+kind, "runs", runs, "events", strconv.FormatUint(h.EventCount, 10))
+		if h.UnknownReason != "" {
+			c.CampaignStatus = texts.Get("hunt.unknown", "runs", runs, "why", texts.Sentence(h.UnknownReason))
+		}
 		if h.RulePairCount > 0 && !h.SeeksStall && !p.Side().HasPlugin() { // a plugin names no rules
 			c.CampaignStatus = texts.Join(c.CampaignStatus, texts.Get("hunt.pairs", "pairs", strconv.FormatUint(h.RulePairCount, 10)))
 		}

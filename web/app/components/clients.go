@@ -66,6 +66,8 @@ func newClients(p *page.Page) Clients {
 	}
 	if len(history.WrongResponses) > 0 {
 		c.State = "wrong"
+	} else if s.Run.UnknownVerdict() != "" {
+		c.State = "unknown"
 	}
 	c.Numbers = clientTotals(&history)
 	if history.Lanes != nil {

@@ -71,6 +71,8 @@ func newJudging(p *page.Page) Judging {
 func (c *Judging) fillStatus(result *report.Report) {
 	done, all := strconv.Itoa(c.FinishedRuns), strconv.Itoa(c.TotalRuns)
 	switch {
+	case result.Done() && len(result.Bugs) == 0 && result.HasUnknown():
+		c.ButtonLabel, c.Status = "", texts.Get("judge.unknown")
 	case result.Done() && len(result.Bugs) == 0:
 		c.ButtonLabel, c.Status = "", texts.Get("judge.passed", "all", all)
 	case result.Done():

@@ -24,13 +24,13 @@ type Trace struct {
 
 // TraceCheck is the verdict on one invariant.
 type TraceCheck struct {
-	State            string // "broken", "holds" or "unchecked"
+	State            string // one of checkStateOrder
 	Verdict, Details string
 	BrokenAt         consensus.Time
 }
 
 // checkStateOrder is the order in which the panel lists the verdicts.
-var checkStateOrder = []string{"broken", "holds", "unchecked"}
+var checkStateOrder = []string{"broken", "unknown", "holds", "unchecked"}
 
 // partPositions is the number of positions of the slider that chooses where the shown part begins.
 const partPositions = 1000
@@ -94,6 +94,9 @@ func newTraceCheck(run *view.Run, invariant frame.Check) TraceCheck {
 		for _, sentence := range invariant.Violation {
 			check.Details = texts.Join(check.Details, texts.Sentence(sentence))
 		}
+	case invariant.UnknownReason != "":
+		check.State = "unknown"
+		check.Verdict = texts.Get("trace.unknown", "name", name, "why", texts.Sentence(invariant.UnknownReason))
 	case invariant.SkipReason != "":
 		check.State = "unchecked"
 		check.Verdict = texts.Get("trace.unchecked", "name", name, "why", texts.Sentence(invariant.SkipReason))

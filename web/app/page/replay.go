@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"slices"
 
 	"parley/consensus"
@@ -131,7 +132,7 @@ func (r *Replay) outcomeNotice(violation view.Violation, hasViolation bool) play
 	case !hasViolation && s.HaltReason() != "":
 		return player.Notice{Kind: player.NoticeError, Text: s.HaltReason()}
 	case !hasViolation:
-		return player.Notice{Text: texts.Get(key+".holds", "file", s.FileName)}
+		return player.Notice{Text: cmp.Or(s.Run.UnknownVerdict(), texts.Get(key+".holds", "file", s.FileName))}
 	}
 	return player.Notice{
 		Text:  texts.Get(key+".breaks", "file", s.FileName, "name", violation.Name, "time", view.FormatDuration(violation.T)),

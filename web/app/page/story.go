@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"parley/consensus"
 	"parley/internal/frame"
 	"parley/web/app/player"
@@ -51,7 +52,7 @@ func (p *Page) pollFoundRun() {
 	case run.AllResponsesChecked():
 		p.foundRun = nil
 		p.FocusSide(found.side)
-		p.Player.Notify(player.Notice{Text: texts.Get("replay.off.holds")})
+		p.Player.Notify(player.Notice{Text: cmp.Or(run.UnknownVerdict(), texts.Get("replay.off.holds"))})
 	}
 }
 

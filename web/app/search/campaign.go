@@ -176,6 +176,7 @@ func (h *Campaign) mergeAnswer(i int, answer frame.Fuzzed) {
 	total.RunCount = h.RunCount + answer.RunCount - previous.RunCount
 	total.EventCount = h.EventCount + answer.EventCount - previous.EventCount
 	total.RulePairCount = max(h.RulePairCount, answer.RulePairCount) // not a sum: the workers cover mostly the same pairs of rules
+	total.UnknownReason = cmp.Or(h.UnknownReason, answer.UnknownReason)
 	h.Fuzzed = total
 	h.answerByWorker[i] = answer
 }

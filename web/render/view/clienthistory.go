@@ -61,8 +61,8 @@ func (run *Run) historyVerdict(history *ClientHistory) string {
 	switch {
 	case len(history.WrongResponses) > 0:
 		return run.Lang.Count("seen.odd", len(history.WrongResponses))
-	case run.responseCheck.GaveUp:
-		return run.Lang.Get("seen.too-many")
+	case run.UnknownVerdict() != "":
+		return run.UnknownVerdict()
 	case history.Answered == 0:
 		return run.Lang.Get("seen.none")
 	}

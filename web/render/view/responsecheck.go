@@ -1,6 +1,7 @@
 package view
 
 import (
+	"slices"
 	"sort"
 
 	"parley/consensus"
@@ -59,8 +60,19 @@ func (run *Run) AllResponsesChecked() bool {
 	return true
 }
 
+// UnknownVerdict returns a sentence that says why some responses could not be checked, or "" if all could.
+func (run *Run) UnknownVerdict() string {
+	if run.responseCheck.UnknownReason == "" || len(run.responseCheck.Anomalies) > 0 {
+		return ""
+	}
+	return run.Lang.Get("seen.unknown", "why", run.Lang.Sentence(run.responseCheck.UnknownReason))
+}
+
 // StoreVerdict stores the worker's verdict on a command from NextResponseCheck, with the progress after that command.
 func (run *Run) StoreVerdict(verdict frame.ResponsesChecked, progress CheckProgress) {
+	all := slices.Clone(verdict.Anomalies) // They may be out of order: a late response can show that an earlier one was wrong.
+	sort.Slice(all, func(i, j int) bool { return all[i].ResponseEvent < all[j].ResponseEvent })
+	verdict.Anomalies = all
 	run.responseCheck = responseCheck{progress, verdict}
 }
 

@@ -17,6 +17,7 @@ const (
 	Open      Verdict = "open" // some runs have no result yet
 	Holds     Verdict = "holds"
 	Fails     Verdict = "fails"
+	Unknown   Verdict = "unknown"     // no bug was found, but the responses of a run could not be checked
 	Unreached Verdict = "not-reached" // nothing broke, but no run is known to have reached the situation
 	Skipped   Verdict = "not-tried"
 )
@@ -63,7 +64,7 @@ func (t *Test) Tally() (runs, reachedRuns int, lastResult frame.Examined) {
 	return runs, reachedRuns, lastResult
 }
 
-// Verdict returns the result of the test. For Skipped and Unreached, it also returns the reason.
+// Verdict returns the result of the test. For Skipped, Unknown and Unreached, it also returns the reason.
 func (t *Test) Verdict() (v Verdict, reason string) {
 	switch runs, reachedRuns, lastResult := t.Tally(); {
 	case t.SkipReason != "":
@@ -72,10 +73,27 @@ func (t *Test) Verdict() (v Verdict, reason string) {
 		return Fails, ""
 	case runs < int(t.RunCount):
 		return Open, ""
+	case t.unknownReason() != "":
+		return Unknown, t.unknownReason()
 	case reachedRuns == 0:
 		return Unreached, lastResult.MissReason
 	}
 	return Holds, ""
+}
+
+// unknownReason returns the reason of the first run that has no verdict, or "".
+func (t *Test) unknownReason() string {
+	for _, result := range t.results {
+		if result != nil && result.UnknownReason != "" {
+			return result.UnknownReason
+		}
+	}
+	return ""
+}
+
+// HasUnknown reports whether the verdict of a test is Unknown.
+func (r *Report) HasUnknown() bool {
+	return slices.ContainsFunc(r.Tests, func(t Test) bool { v, _ := t.Verdict(); return v == Unknown })
 }
 
 func (t *Test) needsAnotherRun() bool {

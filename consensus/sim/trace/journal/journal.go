@@ -71,7 +71,8 @@ type End struct {
 	Time       consensus.Time `json:"time"`
 	Events     int            `json:"events"`
 	Violations int            `json:"violations"`
-	Digest     string         `json:"digest"` // 16 hexadecimal digits
+	Unknown    string         `json:"unknown,omitempty"` // why the check of linearizability has no verdict
+	Digest     string         `json:"digest"`            // 16 hexadecimal digits
 }
 
 // Journal is a journal that was read.

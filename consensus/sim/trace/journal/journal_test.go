@@ -91,7 +91,7 @@ func write(t testing.TB, text string, length consensus.Time) ([]byte, *trace.Log
 	for i := range w.TextCount() {
 		log.AddText(w.Text(uint32(i)))
 	}
-	return j.End(b, w.Now(), violations, w.Digest()), &log, w.Digest()
+	return j.End(b, w.Now(), violations, "", w.Digest()), &log, w.Digest()
 }
 
 // The reader returns the same events that were written, for all algorithms, and each line is valid

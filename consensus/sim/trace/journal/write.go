@@ -40,8 +40,8 @@ func (w *Writer) Event(b []byte, e *trace.Event) []byte {
 }
 
 // End adds the last line to b.
-func (w *Writer) End(b []byte, now consensus.Time, violations int, d trace.Digest) []byte {
-	return append(appendJSON(b, End{"end", now, w.eventCount, violations, d.String()}), '\n')
+func (w *Writer) End(b []byte, now consensus.Time, violations int, unknownReason string, d trace.Digest) []byte {
+	return append(appendJSON(b, End{"end", now, w.eventCount, violations, unknownReason, d.String()}), '\n')
 }
 
 // appendJSON adds a value. The special characters of HTML are escaped, so a journal can be part of a page.
