@@ -71,7 +71,12 @@ func (run *Run) UnknownVerdict() string {
 // StoreVerdict stores the worker's verdict on a command from NextResponseCheck, with the progress after that command.
 func (run *Run) StoreVerdict(verdict frame.ResponsesChecked, progress CheckProgress) {
 	all := slices.Clone(verdict.Anomalies) // They may be out of order: a late response can show that an earlier one was wrong.
-	sort.Slice(all, func(i, j int) bool { return all[i].ResponseEvent < all[j].ResponseEvent })
+	// An insertion sort, because a library sort adds several kilobytes to the download.
+	for i := range all {
+		for k := i; k > 0 && all[k].ResponseEvent < all[k-1].ResponseEvent; k-- {
+			all[k], all[k-1] = all[k-1], all[k]
+		}
+	}
 	verdict.Anomalies = all
 	run.responseCheck = responseCheck{progress, verdict}
 }
