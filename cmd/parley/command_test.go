@@ -359,8 +359,8 @@ func TestSearch(t *testing.T) {
 		t.Errorf("with all rules on: status %d, %s%s", status, &stdout, &stderr)
 	}
 	stdout.Reset()
-	if status := runCommandLine(t.Context(), []string{"search", "-stalls", "-off", "synod.back-off"}, nil, &stdout, &stderr); status != statusOK || !strings.Contains(stdout.String(), "interrupt each other") {
-		t.Errorf("a duel: status %d, %s%s", status, &stdout, &stderr)
+	if status := runCommandLine(t.Context(), []string{"search", "-off", "raft.randomized-timeout", "-nodes", "3"}, nil, &stdout, &stderr); status != statusViolated || !strings.Contains(stdout.String(), "no node won") {
+		t.Errorf("split votes: status %d, %s%s", status, &stdout, &stderr)
 	}
 	for _, c := range []struct{ off, why string }{{"raft.nonsense", "no rule"}, {"raft.backtrack-fast", "no promise needs"}, {"raft.match-index", "cannot be switched off"}} {
 		stderr.Reset()
@@ -393,6 +393,24 @@ func TestExplore(t *testing.T) {
 	}
 	if status := runCommandLine(t.Context(), []string{"explore", "-nodes", "6"}, nil, &stdout, &stderr); status != statusUsage || !strings.Contains(stderr.String(), "at most 5") {
 		t.Errorf("status %d, %s", status, &stderr)
+	}
+}
+
+func TestRunSaysHowItEnded(t *testing.T) {
+	const writes = "at 1s request c1: set x 1\nat 2s crash n1\nat 2s crash n2\nat 3s request c1: set x 2\n"
+	for _, c := range []struct {
+		script, stdout, stderr string
+		status                 int
+	}{
+		{"nodes 5\n" + writes, "# 0 of 2 requests unanswered, nothing committed since 3.", "", statusOK},
+		{"nodes 3\n" + writes, "# progress is not promised, because no quorum is up", "", statusOK},
+		{"jitter 0s\noff raft.randomized-timeout\n" + writes, "# 2 of 2 requests unanswered, nothing committed\n", "failed to recover: at 8s", statusViolated},
+	} {
+		r := parley(c.script, "run", "-script", "-", "-for", "9s")
+		if r.status != c.status || !strings.Contains(r.stdout, c.stdout) || !strings.Contains(r.stderr, c.stderr) ||
+			strings.Contains(r.stdout, ", 0 violations") != (c.status == statusOK) {
+			t.Errorf("%sstatus %d: %s%s", c.script, r.status, r.stdout[max(0, len(r.stdout)-300):], r.stderr)
+		}
 	}
 }
 

@@ -37,20 +37,13 @@ It also switches mechanisms on and lets an operator change the members. It never
   parley search -wipes
   parley search -options local-reads=on
 
-With -stalls, it looks for a run in which clients get no answer, although a majority runs and no message is lost:
+Every run ends without new faults, and the cluster then has to recover. That also shows what some rules are for:
 
-  parley search -stalls -off synod.back-off
+  parley search -off synod.back-off
 
-Then only those rules stay off that progress needs. What it finds is a warning and breaks no promise. The
-exit status is 3 if a promise broke, 5 if the linearizability of a run is unknown, and otherwise 0.
+The exit status is 3 if a promise broke or the cluster failed to recover, 5 if the verdict on a run is unknown,
+and otherwise 0.
 `
-
-// stallSentences describe the ways in which a cluster makes no progress.
-var stallSentences = map[string]string{
-	fuzz.NoLeader:   "Nodes stand for election again and again, and nobody wins.",
-	fuzz.Duel:       "Nodes interrupt each other's proposals again and again.",
-	fuzz.Unanswered: "A node works on a request and never finishes.",
-}
 
 // clusterOptions are the flags that parley search, explore and judge share.
 type clusterOptions struct {
@@ -112,15 +105,15 @@ func (f *finding) describeRun(script scenario.Script, sentence string) (text str
 	return script.StringFor(catalog.Known()) + sentence + "\n" + f.Link, err
 }
 
-// printResult prints result as json, or else text. If brokenInvariant is not empty, the error has statusViolated.
+// printResult prints result as json, or else text. If failure is not empty, the error has statusViolated.
 // Otherwise it has statusUnknown if isUnknown is set.
-func (o *clusterOptions) printResult(stdout io.Writer, result any, text, brokenInvariant string, isUnknown bool) (err error) {
+func (o *clusterOptions) printResult(stdout io.Writer, result any, text, failure string, isUnknown bool) (err error) {
 	if o.format == "json" {
 		err = json.NewEncoder(stdout).Encode(result)
 	} else {
 		_, err = fmt.Fprintln(stdout, text)
 	}
-	if err == nil && brokenInvariant != "" {
+	if err == nil && failure != "" {
 		return &exitError{status: statusViolated}
 	}
 	if err == nil && isUnknown {
@@ -134,7 +127,6 @@ type searchOptions struct {
 	clusterOptions
 	seed           uint64
 	timeLimit      time.Duration
-	findStalls     bool
 	byzantineNodes fuzz.ByzantineNodes
 	allowWipes     bool
 }
@@ -144,7 +136,6 @@ func newSearchFlags(o *searchOptions) *flag.FlagSet {
 	o.addFlags(f)
 	f.IntVar(&o.nodes, "nodes", scenario.Defaults().Nodes, "largest number of nodes")
 	f.DurationVar(&o.timeLimit, "for", 30*time.Second, "`TIME` after which the search gives up")
-	f.BoolVar(&o.findStalls, "stalls", false, "look for runs in which nobody makes progress, not for broken promises")
 	f.IntVar(&o.byzantineNodes.Count, "liars", 0, "number of nodes that lie")
 	f.Func("lie", "`NAME` of a lie that they tell; without it they tell all, and with it at least one node lies", o.addLie)
 	f.BoolVar(&o.allowWipes, "wipes", false, "also erase disks, after which no algorithm keeps its promises")
@@ -163,8 +154,9 @@ func (o *searchOptions) addLie(name string) error {
 // searchResult is what parley search prints as json.
 type searchResult struct {
 	Runs, Events int
-	Stalled      string `json:",omitempty"` // why the cluster makes no progress
-	UnknownRuns  int    `json:",omitempty"` // runs whose linearizability is unknown
+	Recoveries   int    // the runs in which the cluster had to recover, and did
+	Stalled      string `json:",omitempty"` // how the cluster failed to recover
+	UnknownRuns  int    `json:",omitempty"` // runs without a verdict
 	Unknown      string `json:",omitempty"` // why, for one of them
 	finding
 }
@@ -184,7 +176,7 @@ func (o *searchOptions) run(ctx context.Context, c *invocation) error {
 	if err != nil {
 		return err
 	}
-	if err := o.printResult(c.stdout, result, text, result.Broke, result.UnknownRuns > 0); err != nil || ctx.Err() == nil {
+	if err := o.printResult(c.stdout, result, text, result.Broke+result.Stalled, result.UnknownRuns > 0); err != nil || ctx.Err() == nil {
 		return err
 	}
 	return errors.New("it was stopped")
@@ -199,22 +191,25 @@ func (o *searchOptions) summarizeCampaigns(campaigns []*fuzz.Campaign) (result s
 		result.Events += h.EventCount
 		result.UnknownRuns += h.UnknownRuns
 		result.Unknown = cmp.Or(result.Unknown, phrase.English(h.UnknownReason))
+		result.Recoveries += h.RecoveryCount
 		if h.Best != nil && (best == nil || len(h.Best.Script.Actions) < len(best.Script.Actions)) {
 			best = h.Best
 		}
 	}
 	switch {
 	case best == nil && result.UnknownRuns > 0:
-		text = fmt.Sprintf("Linearizability is unknown in %d of %d runs: %s. No other promise broke.",
+		text = fmt.Sprintf("The verdict is unknown in %d of %d runs: %s. No other promise broke.",
 			result.UnknownRuns, result.Runs, result.Unknown)
-	case best == nil && o.findStalls:
-		text = fmt.Sprintf("Clients got answers in all %d runs with %d events.", result.Runs, result.Events)
+	case best == nil && result.Recoveries > 0:
+		text = fmt.Sprintf("No promise broke in %d runs with %d events. The cluster recovered in all %d runs in which it had to.",
+			result.Runs, result.Events, result.Recoveries)
 	case best == nil:
 		text = fmt.Sprintf("No promise broke in %d runs with %d events.", result.Runs, result.Events)
-	case best.InvariantNumber == 0: // no invariant is broken, so the run has stalled
+	case best.IsStall():
 		result.Stalled = best.Failure
-		const warning = "Warning: nobody makes progress at the end of this run, although a majority runs and no message is lost. "
-		text, err = result.describeRun(best.Script, warning+stallSentences[result.Stalled])
+		sentence := fmt.Sprintf("The cluster failed to recover after %s of this run: %s. It was found in run %d.",
+			best.At, stallClauses[best.Failure], result.Runs)
+		text, err = result.describeRun(best.Script, sentence)
 	default:
 		result.Broke = best.Failure
 		sentence := fmt.Sprintf("%s broke after %s of this run. It was found in run %d.", best.Failure, best.At, result.Runs)
@@ -229,13 +224,9 @@ func (o *searchOptions) newCampaigns(given map[string]bool) ([]*fuzz.Campaign, e
 	if err != nil {
 		return nil, err
 	}
-	newCampaign := fuzz.NewCampaign
-	if o.findStalls {
-		newCampaign = fuzz.NewStallCampaign
-	}
 	campaigns := make([]*fuzz.Campaign, runtime.GOMAXPROCS(0))
 	for i := range campaigns {
-		if campaigns[i], err = newCampaign(setup, o.seed+uint64(i)); err != nil {
+		if campaigns[i], err = fuzz.NewCampaign(setup, o.seed+uint64(i)); err != nil {
 			return nil, err
 		}
 		if given["liars"] && o.byzantineNodes.Count == 0 {

@@ -25,7 +25,7 @@ const (
 	statusOK       = 0
 	statusFailed   = 1 // something outside the program failed
 	statusUsage    = 2 // the command line, the script or the link is wrong
-	statusViolated = 3 // the run broke an invariant
+	statusViolated = 3 // the run broke an invariant, or failed to recover
 	statusDiffers  = 4 // the run is not the one that was recorded
 	statusUnknown  = 5 // a check ran out of budget, and no other one found a violation
 )
@@ -64,7 +64,7 @@ exit status:
   0 success
   1 something outside the program failed, such as a disk or a port
   2 the command, the script or the link is wrong
-  3 the run broke an invariant
+  3 the run broke an invariant, or the cluster failed to recover
   4 the run is not the one that was recorded
   5 the verdict is unknown: no violation was found, but a check ran out of budget
 `

@@ -13,6 +13,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/check/availability"
 	"parley/consensus/check/linearizability"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
@@ -27,8 +28,11 @@ Runs a cluster without a browser, and prints all events and the digest of the ru
 the same script give the same digest on every machine. Flags override the script. "parley help script"
 explains scripts, and "parley help events" explains the output.
 
-The run lasts at least until the last line of its script. After it, standard error tells which requests
-of an operator were refused, and which promises the algorithm no longer makes, for example after a wiped disk.
+The run lasts at least until the last line of its script. Its last lines say how many requests got no
+response, and since when nothing was committed. Once faults have stopped, a cluster with a quorum has to
+recover within a bound; a failure to do so counts as a violation. After the run, standard error tells
+which requests of an operator were refused, and which promises the algorithm no longer makes, for example
+after a wiped disk.
 `
 
 // runOptions are the flags of parley run. Only those that are given override the script.
@@ -140,8 +144,8 @@ func checkScript(s *scenario.Script) error {
 const eventsPerBatch = 4096
 
 // runAndPrint runs a script until s.Duration. It prints the trace as text or json, and then the runNotes. If the run
-// breaks an invariant, err has statusViolated, and if that is undecided, statusUnknown. incomplete is the result of
-// checkComplete.
+// breaks an invariant or fails to recover, err has statusViolated, and if that is undecided, statusUnknown. incomplete
+// is the result of checkComplete.
 func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, stderr io.Writer) (incomplete, err error) {
 	world, err := catalog.Start(s)
 	if err != nil {
@@ -150,7 +154,7 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 	p := newPrinter(world, format)
 	out := bufio.NewWriterSize(stdout, 64<<10) // it keeps its first error until Flush
 	out.Write(p.header(s))
-	observer := runObserver{responseChecker: linearizability.NewMonitor(world)}
+	observer := runObserver{responseChecker: linearizability.NewMonitor(world), ending: runEnding{recovery: availability.NewRecovery(world)}}
 	for done := false; !done; {
 		if ctx.Err() != nil {
 			return nil, fmt.Errorf("stopped at %s of %s", world.Now(), s.Duration)
@@ -166,6 +170,12 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 		}
 	}
 	violations, verdict := observer.verdict()
+	if failure := observer.ending.failure(world.Now()); failure != nil {
+		violations, verdict = violations+1, errors.Join(verdict, failure)
+	}
+	if format == "text" {
+		out.WriteString(observer.ending.summary())
+	}
 	unknownReason := observer.responseChecker.Undecided()
 	out.Write(p.footer(violations, unknownReason))
 	if err := errors.Join(out.Flush(), observer.notes.print(world, stderr)); err != nil {
@@ -182,6 +192,7 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 // runObserver collects from the events of a run what is reported at its end.
 type runObserver struct {
 	notes           runNotes
+	ending          runEnding
 	responseChecker *linearizability.Monitor
 	violationEvents int
 }
@@ -191,6 +202,7 @@ func (o *runObserver) observe(e *trace.Event, eventNumber uint32) {
 		o.violationEvents++
 	}
 	o.notes.observe(e)
+	o.ending.observe(e)
 	o.responseChecker.Observe(e, eventNumber)
 }
 

@@ -7,6 +7,7 @@
 //	cluster.go   reachability and quorums at one moment
 //	meter.go     outages: the time without a usable leader, and the time without a response
 //	failover.go  the time from a fault until clients are served again
+//	recovery.go  the check that a cluster recovers once faults have stopped; exemptions.go: when it need not
 package availability
 
 import (

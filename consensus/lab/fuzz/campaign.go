@@ -89,6 +89,6 @@ func (h *Campaign) shrinkOnce() {
 	if !more {
 		h.shrinker = nil
 		h.findingCount++
-		h.Done = h.seeksStalls || h.Best.Size() <= shortEnoughSize || h.findingCount == findingsMax
+		h.Done = h.Best.IsStall() || h.Best.Size() <= shortEnoughSize || h.findingCount == findingsMax
 	}
 }

@@ -86,7 +86,7 @@ func RandomFaults(setup scenario.Setup, seed uint64) (scenario.Script, error) {
 
 // drawNewScript returns a run that is not a mutation of an earlier one.
 func (s *Fuzzer) drawNewScript() scenario.Script {
-	run := scenario.Script{Setup: s.setup, Duration: consensus.Time(1+s.rand.Below(4)) * consensus.Second}
+	run := scenario.Script{Setup: s.setup, Duration: consensus.Time(1+s.rand.Below(4)) * s.durationMin}
 	s.drawSetup(&run.Setup)
 	if s.oneIn(2) {
 		s.addStages(&run)

@@ -81,6 +81,6 @@ func wipeDisk(s *Fuzzer, at consensus.Time, run *scenario.Script) {
 // AllowWipes lets the fuzzer erase disks. No algorithm keeps its guarantees then, so the fuzzer shows how they break.
 // Call it before the first run, and after SetByzantineNodes.
 func (s *Fuzzer) AllowWipes() {
-	s.faults = append(s.faults, wipeDisk)
+	s.faults, s.wipesDisks = append(s.faults, wipeDisk), true
 	s.usesWalker = false // A modelcheck.Walker cannot erase disks.
 }

@@ -32,10 +32,14 @@ func TestFaultsEndBeforeTheCalm(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	type parameterKey struct {
+		parameter scenario.Parameter
+		from, to  consensus.NodeID
+	}
 	for range 200 {
 		x := h.drawScript()
 		var down, removed consensus.NodeSet
-		calm, blocked, parameters := x.Duration-faultFreeTime, false, map[parameterKey]int64{}
+		calm, blocked, parameters := x.Duration-recoveryTimeMax, false, map[parameterKey]int64{}
 		for _, a := range x.Actions {
 			switch a.Kind {
 			case scenario.Crash:

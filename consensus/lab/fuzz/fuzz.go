@@ -4,8 +4,8 @@
 // the run that it finds, as long as the same guarantee breaks. Both do a little at a time, so they can run beside other
 // work. Both are deterministic for a given seed.
 //
-// The guarantees are the invariants of the algorithm. A schedule ([modelcheck.Schedule]) is an order of events without
-// times, and the walker ([modelcheck.Walker]) tries random schedules.
+// The guarantees are the invariants of the algorithm, and recovery after the last fault. A schedule
+// ([modelcheck.Schedule]) is an order of events without times, and the walker ([modelcheck.Walker]) tries random schedules.
 //
 //	fuzz.go      the fuzzer
 //	draw.go      which runs are tried
@@ -15,7 +15,7 @@
 //	run.go       one run, until a guarantee breaks
 //	shrink.go    how a run becomes short
 //	campaign.go  search and shrink together
-//	stall.go     runs in which the cluster makes no progress
+//	stall.go     the calm after the faults, in which the cluster must recover
 package fuzz
 
 import (
@@ -34,15 +34,18 @@ import (
 type Fuzzer struct {
 	// RunCount and EventCount are the totals of all runs so far.
 	RunCount, EventCount int
-	// UnknownRuns counts the runs whose linearizability is unknown. UnknownReason says why, for the last of them.
+	// UnknownRuns counts the runs whose linearizability or recovery is unknown. UnknownReason says why, for the last of them.
 	UnknownRuns   int
 	UnknownReason string
+	// RecoveryCount is the number of runs in which the cluster had to recover, and did.
+	RecoveryCount int
 
 	setup                 scenario.Setup
 	protocol              *consensus.Protocol
 	rand                  consensus.Rand
 	faults                []fault
-	operationKinds        []uint8 // what an operator may ask for
+	durationMin           consensus.Duration // the faults of a run last one to four times as long
+	operationKinds        []uint8            // what an operator may ask for
 	byzantineNodes        ByzantineNodes
 	forbidsByzantineNodes bool // see ForbidByzantineNodes
 	// novelRuns has the runs in which two rules followed each other for the first time. A quarter of the new runs are
@@ -55,6 +58,7 @@ type Fuzzer struct {
 	walker      *modelcheck.Walker
 	usesWalker  bool // the walker may try runs; it simulates neither time nor Byzantine nodes
 	seeksStalls bool // see NewStallCampaign
+	wipesDisks  bool // see AllowWipes
 	// needsClients is true if a rule is off, and only the responses to clients can show the effect.
 	needsClients bool
 }
@@ -91,7 +95,8 @@ func New(setup scenario.Setup, seed uint64) (*Fuzzer, error) {
 	case canViolateInvariant:
 		return s, nil
 	case canStall:
-		return nil, errors.New("no promise needs what is switched off, but progress does: look for runs that get stuck instead")
+		s.seeksStalls, s.usesWalker = true, false
+		return s, nil
 	}
 	return nil, errors.New("no promise needs what is switched off: the cluster becomes slower without it, not wrong")
 }
@@ -109,7 +114,7 @@ func newFuzzer(setup scenario.Setup, seed uint64) (*Fuzzer, error) {
 	}
 	s := &Fuzzer{
 		setup: modelcheck.WithNeededOptions(setup, a.Protocol), protocol: a.Protocol, rand: consensus.Rand(seed),
-		faults: commonFaults[:], operationKinds: modelcheck.OperationKinds(&setup, a.Protocol),
+		durationMin: consensus.Second, faults: commonFaults[:], operationKinds: modelcheck.OperationKinds(&setup, a.Protocol),
 		seenPairs: map[rulePair]struct{}{}, coveredPairs: map[rulePair]consensus.Time{}, walker: modelcheck.NewWalker(seed),
 	}
 	if len(s.operationKinds) > 0 {
@@ -126,12 +131,19 @@ func (s *Fuzzer) CoveredPairs() int { return len(s.coveredPairs) }
 
 // Next tries another run. If a guarantee breaks in it, it returns the run, its order of events, or both.
 func (s *Fuzzer) Next() (*Finding, *modelcheck.Schedule, error) {
-	if s.usesWalker && !s.needsClients && !s.oneIn(4) { // a way has no clients that wait for responses
+	// A walk has neither time nor clients that wait for responses, so it cannot show a stall.
+	if s.usesWalker && !s.needsClients && s.oneIn(4) == s.checksRecovery() {
 		schedule, err := s.tryWalk()
 		return nil, schedule, err
 	}
 	script := s.drawScript()
-	result, err := runScript(script, s.seeksStalls)
+	played, goal := script, seekViolations
+	if s.seeksStalls {
+		goal = seekStalls
+	} else if s.checksRecovery() {
+		played, goal = s.withCalm(script), seekViolations|seekStalls|repairIfExempt
+	}
+	result, err := runScript(played, goal)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -140,9 +152,12 @@ func (s *Fuzzer) Next() (*Finding, *modelcheck.Schedule, error) {
 	if result.unknownReason != "" {
 		s.UnknownRuns, s.UnknownReason = s.UnknownRuns+1, result.unknownReason
 	}
+	if result.hasRecovered {
+		s.RecoveryCount++
+	}
 	maps.Copy(s.coveredPairs, result.firedPairs.firstTimes)
 	s.keepForMutation(script, &result)
-	if result.finding == nil || !s.usesWalker {
+	if result.finding == nil || result.finding.IsStall() || !s.usesWalker {
 		return result.finding, nil, nil
 	}
 	schedule, err := modelcheck.Follow(result.finding.Script)

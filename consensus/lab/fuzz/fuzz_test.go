@@ -46,7 +46,7 @@ func TestEachRuleIsNeeded(t *testing.T) {
 			}
 			with := h.Best.Script
 			with.Setup.RulesOff = nil
-			if held, err := runScript(with, false); err != nil || held.finding != nil {
+			if held, err := runScript(with, seekViolations); err != nil || held.finding != nil {
 				t.Errorf("with the rule: %+v, %v", held.finding, err)
 			}
 		})
@@ -93,7 +93,7 @@ func TestHopelessSetups(t *testing.T) {
 		"nodes 1":                "one node alone cannot disagree with anybody: use at least two",
 		"nodes 2":                "",
 		"off raft.noop-at-start": "no promise needs what is switched off: the cluster becomes slower without it, not wrong",
-		"off raft.randomized-timeout\noff raft.noop-at-start": "no promise needs what is switched off, but progress does: look for runs that get stuck instead",
+		"off raft.randomized-timeout\noff raft.noop-at-start": "",
 		"off raft.vote-once\noff raft.randomized-timeout":     "",
 		"off raft.noop-at-start\noff raft.vote-once":          "",
 	} {

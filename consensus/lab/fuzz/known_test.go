@@ -57,7 +57,7 @@ func TestKnown(t *testing.T) {
 			t.Parallel()
 			x := shortest(t, name, setup, ByzantineNodes{})
 			x.Setup.RulesOff = nil
-			if with, err := runScript(x, false); err != nil || with.finding != nil {
+			if with, err := runScript(x, seekViolations); err != nil || with.finding != nil {
 				t.Errorf("with the rule: %+v, %v", with.finding, err)
 			}
 		})
@@ -85,7 +85,7 @@ func TestKnownLies(t *testing.T) {
 				tolerant.Setup.Engine, tolerant.Setup.Options, tolerant.Setup.Nodes = "tendermint", nil, max(4, x.Setup.Nodes)
 				tolerant.Duration += consensus.Second
 				for _, other := range []scenario.Script{honest, tolerant} {
-					if r, err := runScript(other, false); err != nil || r.finding != nil {
+					if r, err := runScript(other, seekViolations); err != nil || r.finding != nil {
 						t.Errorf("%+v, %v", r.finding, err)
 					}
 				}
@@ -102,7 +102,7 @@ func shortest(t *testing.T, name string, setup scenario.Setup, byzantineNodes By
 	x, err := scenario.ParseFor(string(text), catalog.Known())
 	var best *Finding
 	if err == nil {
-		if r, err := runScript(x, false); err == nil {
+		if r, err := runScript(x, seekViolations); err == nil {
 			best = r.finding
 		}
 	}

@@ -82,7 +82,7 @@ func TestWipesBreakInvariants(t *testing.T) {
 		}
 		x := found.Script
 		x.Actions = slices.DeleteFunc(x.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Wipe })
-		if without, err := runScript(x, false); err != nil || without.finding != nil {
+		if without, err := runScript(x, seekViolations); err != nil || without.finding != nil {
 			t.Errorf("%s: without wipes: %+v, %v", engine, without.finding, err)
 		}
 	}
@@ -103,7 +103,7 @@ at 110ms operator: add-learner n4, add-voter n5, remove n2, remove n3
 	if err != nil {
 		t.Fatal(err)
 	}
-	run, err := runScript(x, false)
+	run, err := runScript(x, seekViolations)
 	if err != nil || run.finding == nil {
 		t.Fatalf("%+v, %v", run, err)
 	}
@@ -145,7 +145,7 @@ at 700ms restart n4
 	if err != nil {
 		t.Fatal(err)
 	}
-	if run, err := runScript(x, false); err != nil || run.finding != nil {
+	if run, err := runScript(x, seekViolations); err != nil || run.finding != nil {
 		t.Errorf("%+v, %v", run.finding, err)
 	}
 }

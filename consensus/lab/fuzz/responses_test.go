@@ -21,7 +21,7 @@ func TestWritesToTheServiceAreNotJudged(t *testing.T) {
 	if _, events := w.Drain(); !slices.ContainsFunc(events, func(e trace.Event) bool { return e.Kind == trace.Served }) {
 		t.Fatal("the client has not written to the service")
 	}
-	if run, err := runScript(x, false); err != nil || run.finding != nil {
+	if run, err := runScript(x, seekViolations); err != nil || run.finding != nil {
 		t.Errorf("%+v, %v", run.finding, err)
 	}
 }

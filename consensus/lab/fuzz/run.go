@@ -1,26 +1,32 @@
 package fuzz
 
 import (
+	"cmp"
 	"slices"
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/check/availability"
 	"parley/consensus/check/linearizability"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/internal/phrase"
 )
 
 // Finding is a run that breaks an invariant, or that stalls.
 type Finding struct {
 	Script          scenario.Script
-	Failure         string // ID of the invariant, or the reason of a stall, such as NoLeader
+	Failure         string // ID of the invariant, or the kind of a stall, such as availability.NoLeader
 	InvariantNumber uint8  // in the protocol's list, from 1; 0 for a stall
 	At              consensus.Time
-	EventCount      int // the number of events before the failure
+	EventCount      int // the number of events before the violation, or until the faults before a stall ended
 	// UnrelatedInvariant is true if none of the rules that are off protects the broken guarantee.
 	UnrelatedInvariant bool
 }
+
+// IsStall reports whether the run fails to recover, instead of breaking an invariant.
+func (f *Finding) IsStall() bool { return f.InvariantNumber == 0 }
 
 // Size estimates how hard the run is to understand, in events. A smaller run is easier.
 func (f *Finding) Size() int {
@@ -70,8 +76,9 @@ func (l *pairLog) add(e *trace.Event) {
 // runResult is the result of one run.
 type runResult struct {
 	finding       *Finding
+	hasRecovered  bool // it had to, and did
 	eventCount    int
-	unknownReason string           // why the linearizability of a run without a finding is unknown
+	unknownReason string           // why a run without a finding has no verdict
 	firedPairs    pairLog          // only pairs of rules that fired
 	guidingPairs  pairLog          // also includes losses and lies; used to choose the next runs
 	nearMissTimes []consensus.Time // when a rule that is off would have made a difference
@@ -101,14 +108,24 @@ const (
 	runEventsMax = 200_000
 	// eventsPerCheck is the number of events after which the responses of clients are checked.
 	eventsPerCheck = 4096
+	// calmEventsPerCheck replaces it after the last action, when the run is only waiting to recover.
+	calmEventsPerCheck = 256
 )
 
-// seekViolations is the value of seeksStalls for a run that looks for broken guarantees.
-const seekViolations = false
+// goal is what a run is checked for.
+type goal uint8
 
-// runScript runs a script until a guarantee is broken. If seeksStalls is set, it ignores guarantees, and looks only for
-// a lack of progress at the end.
-func runScript(script scenario.Script, seeksStalls bool) (result runResult, err error) {
+const (
+	seekViolations goal = 1 << iota
+	seekStalls
+	// repairIfExempt repairs the damage that remains after the last action if it excuses the cluster from recovering.
+	// Otherwise the run would say nothing about recovery.
+	repairIfExempt
+)
+
+// runScript runs a script until it finds what it seeks. If that includes stalls, the run also ends after its last action
+// once the cluster has recovered, or need not.
+func runScript(script scenario.Script, seeks goal) (result runResult, err error) {
 	world, err := catalog.Start(script)
 	if err != nil {
 		return result, err
@@ -118,29 +135,43 @@ func runScript(script scenario.Script, seeksStalls bool) (result runResult, err 
 			result.rulesOff = result.rulesOff.With(r)
 		}
 	}
-	if seeksStalls {
-		result.finding = result.findStall(world, script)
-	} else {
-		result.finding = result.findViolation(world, script)
-	}
+	result.finding = result.find(world, script, seeks)
 	return result, nil
 }
 
-// findViolation runs the World until an invariant breaks or a client gets a wrong response. It returns nil if no guarantee
-// is broken.
-func (r *runResult) findViolation(world *sim.World, script scenario.Script) *Finding {
-	checker := linearizability.NewMonitor(world)
-	for {
-		first, events, isLast := r.runBatch(world, script.Duration)
+// find runs the World, and returns the first failure of the kinds that it seeks, or nil.
+func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *Finding {
+	checker, recovery := linearizability.NewMonitor(world), availability.NewRecovery(world)
+	faultEventCount := 0
+	for isLast := false; !isLast; {
+		batchSize := eventsPerCheck
+		isCalm := seeks&seekStalls != 0 && world.ActionsDone() == len(world.Actions())
+		end := script.Duration
+		if isCalm {
+			batchSize = calmEventsPerCheck
+		} else if seeks&seekStalls != 0 {
+			end = min(end, script.Actions[len(script.Actions)-1].At+1)
+		}
+		world.RunUntil(end, batchSize)
+		first, events := world.Drain()
+		r.eventCount = first + len(events)
+		isLast = world.Now() >= script.Duration || r.eventCount > runEventsMax || world.Full()
 		for i := range events {
 			e := &events[i]
 			if e.Kind != trace.Violation {
 				r.observeRule(e)
-			} else if found := newFinding(script, world.Protocol(), e.Invariant(), e.T, first+i); found != nil {
+			} else if found := newFinding(script, world.Protocol(), e.Invariant(), e.T, first+i); found != nil && seeks&seekViolations != 0 {
 				r.eventCount = first + i + 1
 				return found
 			}
-			checker.Observe(e, uint32(first+i))
+			if seeks&seekViolations != 0 {
+				checker.Observe(e, uint32(first+i))
+			}
+			if seeks&seekStalls != 0 {
+				if recovery.Observe(e); e.T <= recovery.CalmAt {
+					faultEventCount = first + i
+				}
+			}
 		}
 		if violated, event, at := checker.Violation(); violated != nil {
 			p := world.Protocol()
@@ -149,45 +180,26 @@ func (r *runResult) findViolation(world *sim.World, script scenario.Script) *Fin
 				return found
 			}
 		}
-		if isLast {
-			r.unknownReason = checker.Undecided()
-			return nil
+		if failure := recovery.Failure(world.Now()); failure != nil {
+			script.Duration = failure.At + 1
+			return &Finding{Script: script, Failure: failure.Kind, At: failure.At, EventCount: faultEventCount}
+		}
+		switch {
+		case !isCalm:
+		case recovery.Exemption() == nil:
+			if r.hasRecovered = recovery.HasRecovered(); !r.hasRecovered && r.eventCount > runEventsMax {
+				r.unknownReason = phrase.Format("the run had too many events")
+			}
+			isLast = isLast || r.hasRecovered
+		case world.Now() <= endOfActions(script.Actions): // The end of a pause may bring the quorum back.
+		case seeks&repairIfExempt != 0:
+			seeks &^= repairIfExempt
+			isLast = isLast || world.Schedule(repairs(world.CurrentSetup().Nodes, world.Now()+ms)) != nil
+			script.Actions = world.Actions()
+		default:
+			isLast = true
 		}
 	}
-}
-
-// findStall runs the World to the end of the script. It returns nil if the cluster makes progress after the last fault.
-func (r *runResult) findStall(world *sim.World, script scenario.Script) *Finding {
-	protocol := world.Protocol()
-	progress := progressTracker{
-		initialNodeCount: script.Setup.Nodes, isLeader: map[consensus.NodeID]bool{}, changedParameters: map[parameterKey]bool{},
-	}
-	for {
-		_, events, isLast := r.runBatch(world, script.Duration)
-		for i := range events {
-			r.observeRule(&events[i])
-			progress.observe(&events[i], protocol.Roles)
-		}
-		if world.ActionsDone() == len(world.Actions()) && progress.hasRecovered() {
-			return nil
-		}
-		if isLast {
-			break
-		}
-	}
-	reason := progress.stallReason(world.Now(), protocol)
-	if world.Now() < script.Duration || reason == "" {
-		return nil
-	}
-	return &Finding{Script: script, Failure: reason, At: world.Now(), EventCount: r.eventCount}
-}
-
-// runBatch runs the World for about eventsPerCheck events, but not past time end. It returns the new events, the number
-// of the first one, and whether the run ends after them.
-func (r *runResult) runBatch(world *sim.World, end consensus.Time) (first int, events []trace.Event, isLast bool) {
-	world.RunUntil(end, eventsPerCheck)
-	first, events = world.Drain()
-	r.eventCount = first + len(events)
-	isLast = world.Now() >= end || r.eventCount > runEventsMax || len(events) == 0
-	return first, events, isLast
+	r.unknownReason = cmp.Or(r.unknownReason, checker.Undecided())
+	return nil
 }

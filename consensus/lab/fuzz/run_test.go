@@ -33,7 +33,7 @@ func TestWhatARunFinds(t *testing.T) {
 		"what people expect":       {known("copying-two-primaries"), "copying.one-primary", false},
 		"it is not about the rule": {known("copying-two-primaries", "copying.once"), "", false},
 	} {
-		run, err := runScript(c.script, false)
+		run, err := runScript(c.script, seekViolations)
 		f := run.finding
 		if err != nil || (f == nil) != (c.broke == "") || f != nil && (f.Failure != c.broke || f.UnrelatedInvariant != c.other) {
 			t.Errorf("%s: %+v, %v", name, f, err)

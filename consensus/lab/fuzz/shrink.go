@@ -30,8 +30,11 @@ type RunFunc func(scenario.Script) (found *Finding, events int, err error)
 // NewShrinker returns a Shrinker for a run that a fuzzer has found.
 func NewShrinker(f Finding) *Shrinker {
 	return NewShrinkerWith(f, func(run scenario.Script) (*Finding, int, error) {
-		isStall := f.InvariantNumber == 0
-		result, err := runScript(run, isStall)
+		goal := seekViolations
+		if f.IsStall() { // A change to the run can change its bound.
+			goal, run.Duration = seekStalls, run.Duration+recoveryTimeMax
+		}
+		result, err := runScript(run, goal)
 		return result.finding, result.eventCount, err
 	})
 }

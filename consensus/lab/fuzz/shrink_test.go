@@ -29,7 +29,7 @@ func TestShorteningKeepsTheBrokenInvariant(t *testing.T) {
 		shrinker := NewShrinker(*found)
 		for tries := 0; tries < 100 && shrinker.Next(); tries++ {
 		}
-		again, err := runScript(shrinker.Best.Script, false)
+		again, err := runScript(shrinker.Best.Script, seekViolations)
 		if err != nil || again.finding == nil || again.finding.Failure != found.Failure || again.finding.Size() >= found.Size() {
 			t.Errorf("a run of size %d broke %s, and the shortened one gives %+v, %v", found.Size(), found.Failure, again.finding, err)
 		}

@@ -8,135 +8,9 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
-	"parley/consensus/sim/trace"
 )
 
-// The reasons why a cluster makes no progress. Finding.Failure has one of them instead of an invariant. The data is still
-// correct, so they are warnings and not violations.
-const (
-	NoLeader   = "no leader"  // nodes start elections again and again, and none wins
-	Duel       = "duel"       // nodes interrupt each other's proposals again and again
-	Unanswered = "unanswered" // a node works on a request and never finishes
-)
-
-const (
-	// stallWaitMin is how long a client must wait without a response before a run counts as stalled.
-	stallWaitMin = 4 * consensus.Second
-	// faultFreeTime is how long a run must be without faults at its end before it can count as stalled.
-	faultFreeTime = stallWaitMin + consensus.Second
-	// duelAttemptsMin is the number of attempts to lead from which a stall counts as a duel.
-	duelAttemptsMin = 10
-)
-
-// progressTracker follows the events of a run, to find out whether the cluster has stalled.
-type progressTracker struct {
-	initialNodeCount  int
-	downNodes         consensus.NodeSet // the nodes that have crashed or are paused
-	removedNodeCount  int               // a removed minority does not count as a fault
-	cutLinkCount      int
-	partitioned       bool
-	changedParameters map[parameterKey]bool // the parameters that differ from their defaults
-	lastFaultAt       consensus.Time        // the last moment at which a fault was in effect
-	clientWaiting     bool                  // a client has sent a request since the last response
-	lastResponseAt    consensus.Time
-	waitingSince      consensus.Time // when the first unanswered request was sent
-	isLeader          map[consensus.NodeID]bool
-	leadAttempts      int // since the last response
-}
-
-// parameterKey identifies a parameter of one link, or of all links.
-type parameterKey struct {
-	parameter scenario.Parameter
-	from, to  consensus.NodeID
-}
-
-// observe processes the next event of the run.
-func (p *progressTracker) observe(e *trace.Event, roles []consensus.RoleInfo) {
-	p.trackFaults(e)
-	p.trackProgress(e, roles)
-	if p.hasFault() {
-		p.lastFaultAt = e.T
-	}
-}
-
-// trackFaults records which faults are in effect.
-func (p *progressTracker) trackFaults(e *trace.Event) {
-	switch e.Kind {
-	case trace.Boot, trace.Wake:
-		p.downNodes.Remove(e.Node)
-	case trace.Pause, trace.Crash:
-		p.downNodes.Add(e.Node)
-	case trace.Removed:
-		p.downNodes.Remove(e.Node)
-		p.removedNodeCount++
-	case trace.Cut:
-		p.cutLinkCount++
-	case trace.Heal:
-		p.cutLinkCount--
-	case trace.Partition:
-		p.partitioned = e.Group() > 0 || e.NodeSet().Len() > 0
-	case trace.Parameter:
-		defaults := scenario.Defaults().Parameters
-		if key := (parameterKey{scenario.Parameter(e.Setting()), e.Node, e.Peer}); e.Value() == defaults[e.Setting()] {
-			delete(p.changedParameters, key)
-		} else {
-			p.changedParameters[key] = true
-		}
-	}
-}
-
-// trackProgress records requests, answers, leaders and attempts to lead.
-func (p *progressTracker) trackProgress(e *trace.Event, roles []consensus.RoleInfo) {
-	switch e.Kind {
-	case trace.Crash:
-		p.isLeader[e.Node] = false
-	case trace.Invoke:
-		if e.Node.IsClient() && !p.clientWaiting {
-			p.clientWaiting, p.waitingSince = true, e.T
-		}
-	case trace.Response:
-		p.clientWaiting = false
-		p.leadAttempts = 0
-		p.lastResponseAt = e.T
-	case trace.Role:
-		p.isLeader[e.Node] = roles[e.Role()].IsLeader
-		if roles[e.Role()].CollectsVotes {
-			p.leadAttempts++
-		}
-	}
-}
-
-func (p *progressTracker) hasFault() bool {
-	networkFault := p.cutLinkCount > 0 || p.partitioned
-	nodeFault := p.downNodes.Len() > 0 || 2*p.removedNodeCount >= p.initialNodeCount
-	return networkFault || nodeFault || len(p.changedParameters) > 0
-}
-
-// hasRecovered reports whether a client got a response more than half a second after the last fault.
-func (p *progressTracker) hasRecovered() bool {
-	return p.lastResponseAt > p.lastFaultAt+consensus.Second/2
-}
-
-// stallReason returns why the cluster makes no progress at the end of a run. It returns "" if the cluster makes
-// progress, or if a fault was in effect shortly before.
-func (p *progressTracker) stallReason(now consensus.Time, protocol *consensus.Protocol) string {
-	if !p.clientWaiting || p.waitingSince > now-stallWaitMin || p.lastFaultAt > now-faultFreeTime {
-		return ""
-	}
-	hasLeader := false
-	for _, leads := range p.isLeader { // in any order: one is enough
-		hasLeader = hasLeader || leads
-	}
-	switch {
-	case protocol.Leaderless && p.leadAttempts >= duelAttemptsMin:
-		return Duel
-	case !protocol.Leaderless && !hasLeader:
-		return NoLeader
-	}
-	return Unanswered
-}
-
-// NewStallCampaign returns a campaign for runs that make no progress, although a majority of the nodes is up and connected.
+// NewStallCampaign returns a campaign that looks only for stalls: runs that fail to recover (see availability.Recovery).
 // Rules that are off but not needed for liveness are switched back on. It returns an error if the setup is invalid, or if
 // such a campaign cannot find anything.
 func NewStallCampaign(setup scenario.Setup, seed uint64) (*Campaign, error) {
@@ -164,12 +38,74 @@ func newStallCampaign(setup scenario.Setup, seed uint64) (*Campaign, error) {
 	return &Campaign{Fuzzer: *s}, nil
 }
 
-// drawFaultsThenCalm replaces the faults and the load of a run. The new faults begin in the first second, and a long
-// time without faults follows.
+// recoveryTimeMax is how long a run may continue after its faults. It ends as soon as it has recovered or failed to.
+const recoveryTimeMax = 600 * consensus.Second
+
+// checksRecovery reports whether a stall counts as a finding. It does not if the fuzzer is meant to show how a rule that
+// is off, a lie or a wipe breaks an invariant.
+func (s *Fuzzer) checksRecovery() bool {
+	return s.seeksStalls || len(s.setup.RulesOff) == 0 && s.byzantineNodes.Count == 0 && !s.wipesDisks
+}
+
+// withCalm returns the run followed by a period without new faults, in which the network is fast and clients keep
+// asking. In half of the runs some damage remains: nodes stay down, or the network stays divided.
+func (s *Fuzzer) withCalm(run scenario.Script) scenario.Script {
+	end := run.Duration
+	run.Actions = slices.DeleteFunc(slices.Clone(run.Actions), func(a scenario.Action) bool { return a.At > end })
+	grown := run
+	grown.Setup.IncludeAddedNodes(run.Actions)
+	add := func(a scenario.Action) {
+		a.At = end
+		run.Actions = append(run.Actions, a)
+	}
+	run.Actions = append(run.Actions, repairs(grown.Setup.Nodes, end)...)
+	for _, p := range [...]scenario.Parameter{scenario.Latency, scenario.Jitter, scenario.LossRate, scenario.DiskTime, scenario.Patience} {
+		add(scenario.Action{Kind: scenario.SetParameter, Parameter: p, Value: scenario.ParameterTable[p].Default})
+	}
+	add(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.Pace, Value: 20_000}) // 20 commands a second
+	var victims consensus.NodeSet
+	for range 1 + s.rand.Below(int64(grown.Setup.Nodes+1)/2) {
+		victims.Add(s.drawNode(&grown))
+	}
+	switch s.rand.Below(6) {
+	case 0:
+		add(scenario.Action{Kind: scenario.Partition, Groups: []consensus.NodeSet{victims}})
+	case 1:
+		for _, id := range victims.Members() {
+			add(scenario.Action{Kind: scenario.Crash, Node: id})
+		}
+	case 2:
+		for _, id := range victims.Members() {
+			for _, other := range consensus.FirstNodes(grown.Setup.Nodes).Members() {
+				if s.oneIn(2) {
+					add(scenario.Action{Kind: scenario.Cut, Node: id, Peer: other})
+				}
+				if s.oneIn(2) {
+					add(scenario.Action{Kind: scenario.Cut, Node: other, Peer: id})
+				}
+			}
+		}
+	}
+	run.Duration = end + recoveryTimeMax
+	normalizeActions(&run)
+	return run
+}
+
+// repairs returns the actions that heal the network and restart all nodes that are down.
+func repairs(nodeCount int, at consensus.Time) []scenario.Action {
+	actions := []scenario.Action{{At: at, Kind: scenario.Heal}}
+	for _, id := range consensus.FirstNodes(nodeCount).Members() {
+		actions = append(actions, scenario.Action{At: at, Kind: scenario.Restart, Node: id})
+	}
+	return actions
+}
+
+// drawFaultsThenCalm replaces the faults and the load of a run in a stall campaign. The new faults begin in the first
+// second, and all of them end.
 func (s *Fuzzer) drawFaultsThenCalm(run *scenario.Script) {
 	faultsEnd := s.drawTime(consensus.Second)
 	run.Actions = run.Actions[:0]
-	run.Setup.Parameters = scenario.Defaults().Parameters // progressTracker counts any other value as a fault
+	run.Setup.Parameters = scenario.Defaults().Parameters // On a slow or lossy network, progress is not promised.
 	if !s.oneIn(4) {
 		s.addFaultsBefore(run, faultsEnd)
 	}
@@ -182,7 +118,7 @@ func (s *Fuzzer) drawFaultsThenCalm(run *scenario.Script) {
 		loss := scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.LossRate, Value: scenario.Million / 2 >> s.rand.Below(3)}
 		run.Actions = append(run.Actions, loss, scenario.Action{At: faultsEnd, Kind: scenario.SetParameter, Parameter: scenario.LossRate})
 	}
-	run.Duration = faultsEnd + faultFreeTime
+	run.Duration = faultsEnd + recoveryTimeMax
 	s.drawStallSetup(&run.Setup)
 }
 

@@ -334,7 +334,8 @@ func (d *driver) expectProgress() {
 		return
 	}
 	if !d.judge.respondsToRequests {
-		d.waitUntil(2*d.stallLimit(), func() bool { return d.leaders.Len() > 0 })
+		bound, _ := d.recovery.Bounds()
+		d.waitUntil(2*bound, func() bool { return d.leaders.Len() > 0 })
 		return
 	}
 	d.expectResponse()
@@ -343,8 +344,12 @@ func (d *driver) expectProgress() {
 // expectResponse sends requests until one is answered. If that takes too long, the run has a bug.
 func (d *driver) expectResponse() {
 	d.shortenPatience()
+	if d.isStopped() {
+		return
+	}
 	responsesBefore := d.responseCount
-	d.writeUntil(3*d.stallLimit(), func() bool { return d.responseCount > responsesBefore })
+	_, bound := d.recovery.Bounds()
+	d.writeUntil(3*bound, func() bool { return d.responseCount > responsesBefore })
 }
 
 // leader returns the node that leads the latest term, or N1 if none leads.
@@ -387,7 +392,8 @@ func (d *driver) endDisturbances() {
 	d.heal()
 	d.restart(d.allNodes()...)
 	for _, change := range slices.Clone(d.state.Parameters) {
-		if parameter := scenario.Parameter(change.Setting); d.isDisturbingParameter(change) && parameter != scenario.Patience {
+		parameter := scenario.Parameter(change.Setting)
+		if parameter != scenario.Pace && parameter != scenario.Patience && change.Value != d.setup.Parameters[parameter] {
 			d.setParameter(parameter, change.From, change.To, d.setup.Parameters[parameter])
 		}
 	}

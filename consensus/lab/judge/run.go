@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/check/availability"
 	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/sim"
@@ -22,8 +23,6 @@ const (
 )
 
 const (
-	// stallTimeouts is the number of election timeouts that may pass without progress while a majority is connected.
-	stallTimeouts = 40
 	// electionsMax is how many leaders may be elected one after the other while nothing is broken.
 	electionsMax = 8
 	// inFlightMax is the number of messages in flight that makes a flood.
@@ -47,6 +46,7 @@ type run struct {
 	events          []trace.Event
 	state           *trace.State
 	responseChecker *linearizability.Monitor
+	recovery        *availability.Recovery
 	bug             *bug
 
 	// These come from the notes of the engine. If it notes no roles, see trackLeaders.
@@ -54,14 +54,8 @@ type run struct {
 	terms             [consensus.NodesMax + 1]consensus.Term
 	nodesWithSnapshot consensus.NodeSet
 
-	responseCount         int
-	healthy               bool               // the result of isHealthy at the last disturbance
-	unansweredFor         consensus.Duration // how long clients have asked in vain since the last response or disturbance
-	attemptCount          int                // requests and retries of clients
-	attemptsAtDisturbance int                // attemptCount at the last disturbance
-	lastAttemptAt         consensus.Time
-	lastLeaderAt          consensus.Time // the last moment with a leader or a disturbance
-	electionCount         int            // leaders elected since the last response or disturbance
+	responseCount int
+	electionCount int // leaders elected since the last response or disturbance
 }
 
 func (j *Judge) newRun(script scenario.Script) (*run, error) {
@@ -70,7 +64,9 @@ func (j *Judge) newRun(script scenario.Script) (*run, error) {
 		return nil, err
 	}
 	state := trace.NewState(script.Setup.Nodes, script.Setup.Clients)
-	return &run{judge: j, world: w, state: state, responseChecker: linearizability.NewMonitor(w)}, nil
+	recovery := availability.NewRecovery(w)
+	recovery.Timeout = j.electionTime
+	return &run{judge: j, world: w, state: state, responseChecker: linearizability.NewMonitor(w), recovery: recovery}, nil
 }
 
 // isOver reports whether the run has a bug or too many events.
@@ -87,7 +83,7 @@ func (r *run) advance(until consensus.Time, done func() bool) bool {
 		}
 		if !r.world.StepUntil(until) {
 			r.world.RunUntil(until, noEventLimit)
-			r.checkMissingLeader(until)
+			r.checkRecovery(until)
 			break
 		}
 	}
@@ -98,7 +94,8 @@ func (r *run) observeEvents() {
 	_, events := r.world.Drain()
 	for i := range events {
 		e := &events[i]
-		r.checkMissingLeader(e.T)
+		r.checkRecovery(e.T)
+		r.recovery.Observe(e)
 		r.events = append(r.events, *e)
 		r.state.Apply(e)
 		r.responseChecker.Observe(e, uint32(len(r.events)-1))
@@ -106,7 +103,7 @@ func (r *run) observeEvents() {
 		if e.Kind == trace.Compact {
 			r.nodesWithSnapshot.Add(e.Node)
 		}
-		r.checkProgress(e)
+		r.checkStability(e)
 		if e.Kind == trace.Violation {
 			r.recordBug(r.judge.protocol.Invariants[e.Invariant()].ID, e.T)
 		}
@@ -152,123 +149,31 @@ func (r *run) trackLeaders(e *trace.Event) {
 	}
 }
 
-// stallLimit returns how long the cluster may be without progress. The limit grows with the requests before the last
-// disturbance: each may be a log entry, and a follower that catches up may get only one entry per heartbeat.
-func (r *run) stallLimit() consensus.Duration {
-	const heartbeatsPerTimeout = 4
-	return r.judge.electionTime * consensus.Duration(stallTimeouts+r.attemptsAtDisturbance/heartbeatsPerTimeout)
+// checkRecovery records a bug if the cluster has failed to recover by now.
+func (r *run) checkRecovery(now consensus.Time) {
+	if failure := r.recovery.Failure(now); failure != nil && failure.Kind == availability.NoLeader {
+		r.recordBug(bugNoLeader, failure.At)
+	} else if failure != nil {
+		r.recordBug(bugUnanswered, failure.At)
+	}
 }
 
-// checkProgress counts answers, requests and elections, and looks for a healthy cluster that does not work.
-func (r *run) checkProgress(e *trace.Event) {
-	switch e.Kind {
-	case trace.Boot, trace.Crash, trace.Cut, trace.Heal, trace.Partition, trace.Parameter, trace.Pause, trace.Wake:
-		r.recordDisturbance(e.T)
-	case trace.TimerFire:
-		if e.ID != 0 { // An action has made the timer expire.
-			r.recordDisturbance(e.T)
-		}
-	case trace.Response:
+// checkStability looks for too many elections or messages in a cluster that has to make progress.
+func (r *run) checkStability(e *trace.Event) {
+	if e.Kind == trace.Response {
 		r.responseCount++
-		r.resetProgressCounters(e.T)
-	case trace.Invoke, trace.Retry:
-		r.recordAttempt(e.T)
-		r.checkStall(e.T)
-	case trace.Role:
-		r.checkStableLeader(e)
-	case trace.Send:
-		if r.healthy && len(r.state.Messages) > inFlightMax {
-			r.recordBug(bugFlood, e.T)
+	}
+	switch {
+	case e.Kind == trace.Response || e.T <= r.recovery.CalmAt:
+		r.electionCount = 0
+	case e.Kind == trace.Role && r.judge.isLikeRaft && r.leaders.Has(e.Node) && len(r.state.Groups) == 0:
+		if r.electionCount++; r.electionCount > electionsMax && r.recovery.Exemption() == nil {
+			r.recordBug(bugUnstableLeader, e.T)
 		}
 	}
-}
-
-// recordDisturbance restarts all time limits after a crash, a partition or a similar action.
-func (r *run) recordDisturbance(now consensus.Time) {
-	r.healthy = r.isHealthy()
-	r.attemptsAtDisturbance = r.attemptCount
-	r.lastLeaderAt = now
-	r.resetProgressCounters(now)
-}
-
-func (r *run) resetProgressCounters(now consensus.Time) {
-	r.unansweredFor, r.electionCount = 0, 0
-	r.lastAttemptAt = now
-}
-
-// recordAttempt counts a request or a retry of a client.
-func (r *run) recordAttempt(now consensus.Time) {
-	r.attemptCount++
-	// A client that asks rarely gives the cluster few chances, so long pauses do not count in full.
-	r.unansweredFor += min(now-r.lastAttemptAt, r.judge.electionTime)
-	r.lastAttemptAt = now
-}
-
-// checkStall records a bug if a healthy cluster has not answered for too long.
-func (r *run) checkStall(now consensus.Time) {
-	if !r.healthy || r.unansweredFor < r.stallLimit() {
-		return
+	if e.Kind == trace.Send && len(r.state.Messages) > inFlightMax && r.recovery.Exemption() == nil {
+		r.recordBug(bugFlood, e.T)
 	}
-	expectsLeader := r.judge.reportsRole && !r.judge.protocol.Leaderless
-	if expectsLeader && now-r.lastLeaderAt > r.stallLimit()/2 {
-		r.recordBug(bugNoLeader, now)
-	} else {
-		r.recordBug(bugUnanswered, now)
-	}
-}
-
-// checkStableLeader counts a change of role if it is an election in a healthy cluster. Too many of them are a bug.
-func (r *run) checkStableLeader(e *trace.Event) {
-	expectsStableLeader := r.judge.isLikeRaft && r.healthy && len(r.state.Groups) == 0
-	if !expectsStableLeader || !r.leaders.Has(e.Node) {
-		return
-	}
-	r.electionCount++
-	if r.electionCount > electionsMax {
-		r.recordBug(bugUnstableLeader, e.T)
-	}
-}
-
-// checkMissingLeader looks for a healthy cluster without a leader. It applies only to an engine that answers no request yet.
-func (r *run) checkMissingLeader(now consensus.Time) {
-	if r.leaders.Len() > 0 || !r.healthy {
-		r.lastLeaderAt = now
-	}
-	if end := r.lastLeaderAt + r.stallLimit(); !r.judge.respondsToRequests && now >= end {
-		r.recordBug(bugNoLeader, end)
-	}
-}
-
-// isHealthy reports whether a quorum of the nodes runs and is connected, no link is cut, and network and
-// disks work as they did at the beginning.
-func (r *run) isHealthy() bool {
-	s := r.state
-	hasCutLink := slices.ContainsFunc(s.Cuts[:], func(to consensus.NodeSet) bool { return to.Len() > 0 })
-	if hasCutLink || slices.ContainsFunc(s.Parameters, r.isDisturbingParameter) {
-		return false
-	}
-	return slices.ContainsFunc(s.Nodes, func(n trace.Node) bool {
-		connected := 0
-		for i := range s.Nodes {
-			if other := &s.Nodes[i]; other.Up && !other.Pause.IsSet() && !s.Partitioned(n.ID, other.ID) {
-				connected++
-			}
-		}
-		if r.judge.protocol.IsByzantine() {
-			return 3*connected > 2*len(s.Nodes)
-		}
-		return 2*connected > len(s.Nodes)
-	})
-}
-
-// isDisturbingParameter reports whether a parameter of the network or of a disk is not as it was at the beginning, or
-// whether clients are so impatient that they could overload the cluster.
-func (r *run) isDisturbingParameter(change trace.SettingChange) bool {
-	parameter := scenario.Parameter(change.Setting)
-	if parameter == scenario.Patience {
-		return change.Value < int64(r.judge.electionTime)
-	}
-	return parameter != scenario.Pace && change.Value != r.world.Setup().Parameters[parameter]
 }
 
 func (r *run) scriptUntilBug() scenario.Script {

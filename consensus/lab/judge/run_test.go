@@ -20,68 +20,35 @@ func after(j *Judge, actions string) *run {
 	return must(j.replay(must(scenario.ParseFor(text, catalog.Known()))))
 }
 
-func TestAClusterIsHealthyIfAMajorityIsUndisturbed(t *testing.T) {
-	j := must(New(ours("")))
-	for actions, want := range map[string]bool{
-		"crash n1":                            true,
-		"crash n1; crash n2":                  false,
-		"crash n1; crash n2; restart n1":      true,
-		"crash n1; pause n2 1s":               false,
-		"partition n1 | n2 n3 n4":             true,
-		"partition n1 n2 | n3 n4":             false,
-		"partition n1 | n2 n3 n4; crash n2":   false,
-		"partition n1 n2 | n3 n4; heal all":   true,
-		"cut n1 > n2":                         false,
-		"cut n1 > n2; heal all":               true,
-		"loss 5%":                             false,
-		"loss 5%; loss 0%":                    true,
-		"pace 10/s":                           true,
-		"patience 100ms":                      false,
-		"patience " + j.electionTime.String(): true,
-	} {
-		if got := after(j, actions).healthy; got != want {
-			t.Errorf("%s: healthy: %t", actions, got)
-		}
-	}
-}
-
-// Each letter is an event, one election timeout after the one before: r is a retry of a client, "a" a response, t a
-// timer, and T a timer that an action lets expire. L makes N1 the leader, and F a follower.
-func TestResponsesAndFaultsGiveAClusterNewTime(t *testing.T) {
+// Each letter is an event, one election timeout after the one before: "a" is a response, and T a timer that an action
+// fires. L makes N1 the leader, and F a follower.
+func TestResponsesAndFaultsExcuseElections(t *testing.T) {
 	j := must(New(ours("")))
 	events := map[rune]trace.Event{
-		'r': {Kind: trace.Retry}, 'a': {Kind: trace.Response}, 't': {Kind: trace.TimerFire}, 'T': {Kind: trace.TimerFire, ID: 1},
+		'a': {Kind: trace.Response}, 'T': {Kind: trace.TimerFire, ID: 1},
 		'L': {Kind: trace.Role, Node: 1, Sub: plugin.Leader}, 'F': {Kind: trace.Role, Node: 1, Sub: plugin.Follower},
 	}
-	retries, elections := strings.Repeat("r", stallTimeouts-1), strings.Repeat("LF", electionsMax)
-	backlog := strings.Repeat("r", (stallTimeouts-1)/4)
-	for _, c := range [][2]string{
-		{"La" + retries, ""},
-		{"La" + retries + "r", bugUnanswered},
-		{"La" + retries + "tr", bugUnanswered},
-		{"La" + retries + "a" + retries, ""},
-		{"La" + retries + "T" + retries + backlog, ""},
-		{"La" + retries + "T" + retries + backlog + "r", bugUnanswered},
-		{"La" + strings.Repeat("t", 2*stallTimeouts) + "r", ""},
-		{"LFa" + retries + "r", bugNoLeader},
-		{elections, ""},
-		{elections + "L", bugUnstableLeader},
-		{elections + "a" + elections, ""},
-		{elections + "T" + elections, ""},
+	elections := strings.Repeat("LF", electionsMax)
+	for _, c := range [][3]string{
+		{"crash n4", elections, ""},
+		{"crash n4", elections + "L", bugUnstableLeader},
+		{"loss 5%", elections + "L", ""},
+		{"crash n4", elections + "a" + elections, ""},
+		{"crash n4", elections + "T" + elections, ""},
 	} {
-		r, broke := after(j, "crash n4"), ""
-		for i, letter := range c[0] {
+		r, broke := after(j, c[0]), ""
+		for i, letter := range c[1] {
 			e := events[letter]
 			e.T = consensus.Time(i+1) * j.electionTime
-			r.checkMissingLeader(e.T)
+			r.recovery.Observe(&e)
 			r.trackLeaders(&e)
-			r.checkProgress(&e)
+			r.checkStability(&e)
 		}
 		if r.bug != nil {
 			broke = r.bug.id
 		}
-		if broke != c[1] {
-			t.Errorf("%s: got %q, want %q", c[0], broke, c[1])
+		if broke != c[2] {
+			t.Errorf("%s, %s: got %q, want %q", c[0], c[1], broke, c[2])
 		}
 	}
 }

@@ -152,7 +152,10 @@ func abridge(story []frame.StoryLine) (short []frame.StoryLine) {
 
 // describeBug returns the name of the bug, the last sentence of its story, and advice about its usual cause.
 func (r *run) describeBug() (title, sentence, advice string) {
-	stallTime := r.stallLimit().String()
+	stallTime := ""
+	if failure := r.recovery.Failure(r.bug.time); failure != nil {
+		stallTime = failure.Bound.String()
+	}
 	switch r.bug.id {
 	case bugNoLeader:
 		return phrase.Format("No leader"),

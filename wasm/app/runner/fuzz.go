@@ -65,7 +65,7 @@ func campaignProgress(h *fuzz.Campaign) frame.Fuzzed {
 		answer.Script = best.Script.String()
 		answer.ActionCount = uint32(len(best.Script.Actions))
 		answer.BrokenInvariant, answer.At = best.InvariantNumber, best.At
-		if best.InvariantNumber == 0 { // no invariant is violated, so the run stalls
+		if best.IsStall() {
 			answer.StallReason = best.Failure
 		}
 	}

@@ -111,7 +111,7 @@ func TestFindWhatGetsStuck(t *testing.T) {
 		p.acted(func() { p.Fuzzer.Start(true) })
 		p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 		said := p.story()
-		if !strings.Contains(said, why) || !strings.Contains(said, "This is a warning") || !strings.Contains(said, r.Name) || strings.Count(said, "\n") > 60 {
+		if !strings.Contains(said, why) || !strings.Contains(said, "fails to recover") || !strings.Contains(said, r.Name) || strings.Count(said, "\n") > 60 {
 			t.Errorf("%s: the story is\n%s", rule, said)
 		}
 		p.acted(p.PressCardNext)

@@ -1,0 +1,84 @@
+package fuzz
+
+import (
+	"cmp"
+	"flag"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/scenario"
+)
+
+var (
+	recoveries = flag.Int("recoveries", 0, "let TestRecovery see so many Raft runs recover, and a fifth as many of each other algorithm")
+	firstSeed  = flag.Uint64("first-seed", 1, "the seed of the first search in TestRecovery")
+)
+
+// Under random faults, options and operators, no invariant breaks, and every cluster that has to recover does so. Only
+// the runs in which it has to are counted.
+func TestRecovery(t *testing.T) {
+	raftRuns := cmp.Or(*recoveries, 2000)
+	if *recoveries == 0 && testing.Short() {
+		raftRuns = 200
+	}
+	for engine, wanted := range map[string]int{"raft": raftRuns, "multipaxos": raftRuns / 5, "synod": raftRuns / 5, "tendermint": raftRuns / 5} {
+		t.Run(engine, func(t *testing.T) {
+			t.Parallel()
+			var runs, recovered, events int
+			for seed := *firstSeed; recovered < wanted; seed++ {
+				h, err := NewCampaign(drawCluster(engine, seed), seed)
+				if err != nil {
+					t.Fatal(err)
+				}
+				h.usesWalker, h.durationMin = false, 400*ms
+				for h.RunCount < min(wanted/10, 100) && h.lastFinding == nil || h.shrinker != nil {
+					if err := h.Next(); err != nil {
+						t.Fatal(err)
+					}
+				}
+				if h.Best != nil {
+					t.Errorf("seed %d: %s at %s:\n%s", seed, h.Best.Failure, h.Best.At, h.Best.Script.String())
+				}
+				if h.UnknownRuns > 0 {
+					t.Errorf("seed %d: %d runs have no verdict: %s", seed, h.UnknownRuns, h.UnknownReason)
+				}
+				runs, recovered, events = runs+h.RunCount, recovered+h.RecoveryCount, events+h.EventCount
+				if runs > 2*wanted {
+					t.Fatalf("only %d of %d runs had to recover", recovered, runs)
+				}
+			}
+			t.Logf("%d runs with %d events; %d had to recover, and did", runs, events, recovered)
+		})
+	}
+}
+
+// drawCluster varies what the fuzzer takes as given: the size of the cluster, its state machine, presets, leases and
+// timeouts.
+func drawCluster(engine string, seed uint64) scenario.Setup {
+	rand, machines := consensus.Rand(consensus.Mix(seed)), catalog.Known().Machines
+	a, _ := catalog.Algorithm(engine)
+	setup, p := scenario.Defaults(), a.Protocol
+	setup.Engine, setup.Nodes, setup.Machine = engine, 2+int(rand.Below(6)), machines[rand.Below(int64(len(machines)))].Name
+	set := func(name string, value int64) {
+		if p.OptionIndex(name) >= 0 && !hasOption(&setup, name) {
+			setup.Options = append(setup.Options, scenario.Option{Name: name, Value: value})
+		}
+	}
+	switch rand.Below(6) {
+	case 0:
+		if len(p.Presets) > 0 {
+			for _, v := range p.Presets[rand.Below(int64(len(p.Presets)))].Values {
+				set(v.Option, v.Value)
+			}
+		}
+	case 1:
+		set("lease-reads", 1)
+	case 2: // down to the limits in the table of exemptions
+		shortest := int64(82*ms) + rand.Below(int64(100*ms))
+		set("election-timeout-min", shortest)
+		set("election-timeout-max", shortest+int64(41*ms)+rand.Below(shortest))
+		set("heartbeat", shortest/4+rand.Below(shortest/4))
+	}
+	return setup
+}
