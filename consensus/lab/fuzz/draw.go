@@ -116,6 +116,10 @@ func (s *Fuzzer) drawSetup(setup *scenario.Setup) {
 	setup.Clients = 1 + int(s.rand.Below(4))
 	setup.Parameters[scenario.Pace] = 5_000 + s.rand.Below(100_000) // 5 to 105 commands a second
 	setup.Parameters[scenario.Patience] = int64(5*ms + s.drawSpan(400*ms))
+	if len(s.setup.RulesOff) == 0 && s.checksRecovery() {
+		// A request that is given up stays open forever. With too many of them, linearizability cannot be decided.
+		setup.Parameters[scenario.Patience] += int64(30 * ms)
+	}
 	for i := range variedParameters {
 		if s.oneIn(3) {
 			s.drawParameter(&setup.Parameters, i)

@@ -37,7 +37,7 @@ type Fuzzer struct {
 	// UnknownRuns counts the runs whose linearizability or recovery is unknown. UnknownReason says why, for the last of them.
 	UnknownRuns   int
 	UnknownReason string
-	// RecoveryCount is the number of runs in which the cluster had to recover, and did.
+	// RecoveryCount is the number of runs with a verdict in which the cluster had to recover, and did.
 	RecoveryCount int
 
 	setup                 scenario.Setup
@@ -152,7 +152,7 @@ func (s *Fuzzer) Next() (*Finding, *modelcheck.Schedule, error) {
 	if result.unknownReason != "" {
 		s.UnknownRuns, s.UnknownReason = s.UnknownRuns+1, result.unknownReason
 	}
-	if result.hasRecovered {
+	if result.hasRecovered && result.unknownReason == "" {
 		s.RecoveryCount++
 	}
 	maps.Copy(s.coveredPairs, result.firedPairs.firstTimes)
