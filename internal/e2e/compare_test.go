@@ -25,3 +25,18 @@ func TestExtendedCompare(t *testing.T) {
 	p.WaitText("#verdict", verdict)
 	p.WaitFor(`#ring-beside [data-role="down"]`)
 }
+
+// TestExtendedSweepsOfAComparison runs a sweep inside the Compare tab, and then shows the one of the variants.
+func TestExtendedSweepsOfAComparison(t *testing.T) {
+	t.Parallel()
+	p := Open(t, "/")
+	p.elect()
+	p.Click("#compare")
+	figureIn := func(selector string) string {
+		return `document.querySelector("` + selector + ` parley-sweep")?.shadowRoot.querySelector("iframe")?.contentDocument`
+	}
+	p.Click("#run-seeds")
+	p.Wait(figureIn(".seeds") + `.querySelector("[data-part=count]")?.textContent === "200 / 200"`)
+	p.Click("#variants")
+	p.Wait(figureIn(".pop") + `.querySelector("svg")?.textContent.includes("Multi-Paxos")`)
+}

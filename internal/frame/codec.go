@@ -18,11 +18,11 @@ var frameTypes = wire.Union{
 	&Hello{}, &Work{}, &Done{}, Forget{}, Bye{}, Probe{}, ProbeReply{}, Knocked{},
 	// Commands.
 	Open{}, OpenLink{}, Advance{}, ActLine{}, Inspect{}, Verify{}, GetLink{}, GetLibrary{}, CheckResponses{},
-	MeasureFailover{}, TryVariants{}, Fuzz{}, ModelCheck{}, Examine{}, LoadFile{},
+	Fuzz{}, ModelCheck{}, Examine{}, LoadFile{},
 	Join{}, Leave{}, Conduct{}, Load{}, GetRun{}, Choose{},
 	// Answers.
 	Ready{}, Opened{}, Source{}, Events{}, Head{}, Acted{}, Refused{}, Failed{}, Detail{}, Wanted{}, Linked{}, Verdict{},
-	Link{}, Library{}, ResponsesChecked{}, Failover{}, VariantsTried{}, Fuzzed{}, ModelChecked{}, Examined{},
+	Link{}, Library{}, ResponsesChecked{}, Fuzzed{}, ModelChecked{}, Examined{},
 	Joined{}, Room{}, Did{}, ConnStatus{}, Past{}, Questions{},
 }
 

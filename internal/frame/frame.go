@@ -44,8 +44,6 @@
 //	GetLibrary        Library
 //	Verify            Verdict
 //	CheckResponses      ResponsesChecked
-//	MeasureFailover   Failover
-//	TryVariants       VariantsTried
 //	Fuzz              Fuzzed
 //	ModelCheck           ModelChecked
 //	Examine           Examined
@@ -98,7 +96,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 33
+const Version = 34
 
 // Bounds of a frame.
 const (
@@ -148,14 +146,6 @@ type (
 		Machine      string
 		FromStart    bool
 		ClientEvents []linearizability.Event
-	}
-	// MeasureFailover asks how long clients wait when the node that serves them crashes. The worker measures that in a
-	// separate run with the setup of Script. The open run does not change.
-	MeasureFailover struct{ Script string }
-	// TryVariants runs several variants of algorithms under the same fault, in runs of their own.
-	TryVariants struct {
-		Fault scenario.PartialFault
-		Seed  uint64
 	}
 	// ModelCheck visits states of a small cluster with this setup, for some hundredths of a second. With an empty
 	// Script, it continues the last search.
@@ -258,20 +248,6 @@ type (
 	}
 	// ResponsesChecked answers CheckResponses with the verdict on the whole run so far.
 	ResponsesChecked linearizability.Verdict
-	// Failover answers MeasureFailover. Its durations count from the crash, and -1 means that this did not happen.
-	Failover struct {
-		Script        string // the run
-		CrashAt       consensus.Time
-		UntilElection consensus.Duration // until another node started an election or became leader
-		UntilLeader   consensus.Duration // until another node became leader
-		UntilRequest  consensus.Duration // until a client sent its request to the node that then answered
-		UntilResponse consensus.Duration // until that client had the answer
-	}
-	// VariantsTried answers TryVariants. At is when the fault begins.
-	VariantsTried struct {
-		At   consensus.Time
-		Runs []VariantRun
-	}
 	// ModelChecked answers ModelCheck.
 	ModelChecked struct {
 		StateCount uint32         // the states that were visited
@@ -304,15 +280,6 @@ type (
 	// Library lists the scenarios. The address of a scenario is #s=Name.
 	Library struct{ Entries []LibraryEntry }
 )
-
-// VariantRun is the run of one variant of an algorithm under a fault.
-type VariantRun struct {
-	Script        string
-	Options       []string           // the labels of the options that are on
-	StillServes   bool               // clients got answers in the last third of the run
-	Outage        consensus.Duration // the longest time without an answer
-	LeaderChanges uint32             // how often a node became the leader after the fault
-}
 
 // LibraryEntry is a scenario that comes with Parley.
 type LibraryEntry struct{ Name, Engine, Machine, Title, Summary string }

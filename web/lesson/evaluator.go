@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/check/availability"
 	"parley/consensus/sim/trace"
 	"parley/web/render/view"
 )
@@ -239,7 +240,7 @@ func (ev *Evaluator) clauseHolds(i int) bool {
 	st := ev.run.State(ev.nextEvent)
 	switch c.verb {
 	case &verbAllWorks:
-		isFaulty := func(n trace.Node) bool { return !view.IsRunning(&n) && !st.Removed.Has(n.ID) }
+		isFaulty := func(n trace.Node) bool { return !availability.IsRunning(&n) && !st.Removed.Has(n.ID) }
 		return view.IsNetworkIntact(st) && st.RulesOff == 0 && !slices.ContainsFunc(st.Nodes, isFaulty)
 	case &verbLinksWork:
 		return view.IsNetworkIntact(st) != c.negated

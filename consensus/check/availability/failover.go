@@ -36,6 +36,9 @@ type Failover struct {
 	ServedAfter consensus.Duration
 }
 
+// NoFailover is the Failover of a run without faults.
+var NoFailover = Failover{-1, -1, -1, -1, -1}
+
 // Phases splits the failover time into noticing the fault, electing a leader, a client finding that leader, and
 // committing its request. If clients have not been served yet, it returns the phases that have ended.
 func (f Failover) Phases() (phases [4]consensus.Duration, total consensus.Duration) {
@@ -60,7 +63,7 @@ type failover struct {
 func (m *Meter) Failover(events int) Failover {
 	n := sort.Search(len(m.failovers), func(i int) bool { return !m.failovers[i].fault.isKnownAfter(events) })
 	if n == 0 {
-		return Failover{-1, -1, -1, -1, -1}
+		return NoFailover
 	}
 	f := &m.failovers[n-1]
 	after := func(k mark) consensus.Duration {

@@ -25,6 +25,7 @@ type plan struct {
 	paperValues    []PaperValue
 	skipped        bool // a line "skip" applies
 	endsAtElection bool // the run ends at the first election after the beginning of the first window
+	endsWhenServed bool // the run ends when a client is served after a fault in the first window
 
 	variables   map[string]string // by name: the values of the axes, inputs and let lines
 	random      consensus.Rand
@@ -102,6 +103,8 @@ func (p *plan) expandLine(line string, sourceLine int) (err error) {
 		p.skipped = true
 	case line == "until elected":
 		p.endsAtElection = true
+	case line == "until served":
+		p.endsWhenServed = true
 	default:
 		p.addScriptLine(line, sourceLine)
 	}

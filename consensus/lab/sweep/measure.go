@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/internal/phrase"
@@ -33,6 +34,7 @@ var Measures = []*Measure{
 	{"latency", "Time to the answer", "ms", func(r *run, w window) Point { return r.waitPercentile(w, trace.Response, 50) }},
 	{"tail", "Time to the answer, 99th percentile", "ms", func(r *run, w window) Point { return r.waitPercentile(w, trace.Response, 99) }},
 	{"outage", "Longest time without an answer", "ms", (*run).longestOutage},
+	{"failover", "Failover time", "ms", (*run).failoverTime},
 	{"progress", "Runs that go on", "%", (*run).progressPercent},
 	{"answered", "Requests answered", "%", (*run).answeredPercent},
 	{"throughput", "Throughput", "/s", (*run).throughput},
@@ -80,79 +82,32 @@ func isSentBetweenNodes(e *trace.Event) bool {
 	return e.Kind == trace.Send && e.Node.IsNode() && e.Peer.IsNode()
 }
 
-// leaderlessTime adds up the periods in which no leader reaches a quorum. Point.At is the beginning of the longest period.
-// The value is Never if the window ends without such a leader.
+// meterWindow returns a window for r.meter, which may have observed events after its end.
+func (r *run) meterWindow(w window) availability.Window {
+	return availability.Window{From: w.from, To: w.to, Events: len(r.eventsIn(window{0, w.to}))}
+}
+
+// leaderlessTime adds up the periods without a usable leader. Point.At is the beginning of the longest period. The value
+// is Never if the window ends in such a period.
 func (r *run) leaderlessTime(w window) Point {
-	quorum := r.decisionQuorum()
-	state := trace.NewState(r.script.Setup.Nodes, r.script.Setup.Clients)
-	total := Point{At: w.from}
-	var longest consensus.Duration
-	periodStart := w.from // of the present period without a leader; never before the window
-	hadLeader := false
-	for _, e := range r.eventsIn(window{0, w.to}) {
-		if !affectsLeadership(e.Kind) {
-			continue
-		}
-		state.Apply(&e)
-		hasLeader := r.hasWorkingLeader(state, quorum)
-		switch {
-		case hadLeader && !hasLeader:
-			periodStart = max(e.T, w.from)
-		case !hadLeader && hasLeader && e.T > w.from:
-			period := e.T - periodStart
-			total.Value += int64(period)
-			if period > longest {
-				longest, total.At = period, periodStart
-			}
-		}
-		hadLeader = hasLeader
+	total, longest, last := r.meter.Leaderless(r.meterWindow(w))
+	if last.Ongoing {
+		return Point{Never, last.From}
 	}
-	if !hadLeader {
-		return Point{Never, periodStart}
-	}
-	return total
+	return Point{int64(total), longest.From}
 }
 
-// decisionQuorum returns the number of nodes that a decision needs, with the options of the setup and all rules on.
-func (r *run) decisionQuorum() int {
-	setup, protocol := &r.script.Setup, r.world.Protocol()
-	optionValue := func(i int) int64 { return setup.OptionValue(protocol, protocol.Options[i].Name) }
-	return protocol.Quorums(setup.Nodes, optionValue, consensus.RuleSet(0)).DecisionSize
-}
-
-// affectsLeadership reports whether an event of this kind can change the result of hasWorkingLeader.
-func affectsLeadership(kind trace.Kind) bool {
-	switch kind {
-	case trace.Role, trace.Boot, trace.Crash, trace.Cut, trace.Heal, trace.Partition, trace.Added, trace.Pause, trace.Wake:
-		return true
+// failoverTime returns the time from the last fault of the window until a client is served. It is 0 without a fault.
+func (r *run) failoverTime(w window) Point {
+	switch f := r.meter.Failover(r.meterWindow(w).Events); {
+	case f.FaultAt < w.from:
+		return Point{0, w.from}
+	case f.ServedAfter < 0:
+		return Point{Never, f.FaultAt}
+	default:
+		return Point{int64(f.ServedAfter), f.FaultAt}
 	}
-	return false
 }
-
-// hasWorkingLeader reports whether some leader can exchange messages with a quorum, itself included.
-func (r *run) hasWorkingLeader(state *trace.State, quorum int) bool {
-	for i := range state.Nodes {
-		n := &state.Nodes[i]
-		if isRunning(n) && r.world.Protocol().Roles[n.Role].IsLeader && countReachable(state, n.ID) >= quorum {
-			return true
-		}
-	}
-	return false
-}
-
-// countReachable counts the running nodes that can exchange messages with a node.
-func countReachable(state *trace.State, from consensus.NodeID) (count int) {
-	for i := range state.Nodes {
-		to := state.Nodes[i].ID
-		connected := !state.Partitioned(from, to) && !state.Cuts[from].Has(to) && !state.Cuts[to].Has(from)
-		if isRunning(&state.Nodes[i]) && connected {
-			count++
-		}
-	}
-	return count
-}
-
-func isRunning(n *trace.Node) bool { return n.Up && !n.Pause.IsSet() }
 
 // electionCount counts how often a node becomes the leader.
 func (r *run) electionCount(w window) Point {
@@ -234,26 +189,14 @@ func (r *run) requestWaits(w window, endKind trace.Kind) (waits []Point) {
 // Rank returns the index of a percentile among n sorted values, by the nearest-rank method. percent is from 0 to 100.
 func Rank(n, percent int) int { return max((n*percent+99)/100-1, 0) }
 
-// longestOutage returns the longest time between two responses. It is Never if the second half of the window has no
-// response.
+// longestOutage returns the longest time in which clients waited and none got a response. It is Never if the second half
+// of the window has no response.
 func (r *run) longestOutage(w window) Point {
-	longest, gapStart := Point{At: w.from}, w.from
-	endGap := func(t consensus.Time) {
-		if int64(t-gapStart) > longest.Value {
-			longest = Point{int64(t - gapStart), gapStart}
-		}
-		gapStart = t
+	longest := r.meter.Unanswered(r.meterWindow(w))
+	if responses, _ := r.countEvents(window{(w.from + w.to) / 2, w.to}, isResponse); responses == 0 {
+		return Point{Never, longest.From}
 	}
-	for _, e := range r.eventsIn(w) {
-		if isResponse(&e) {
-			endGap(e.T)
-		}
-	}
-	if gapStart < (w.from+w.to)/2 {
-		return Point{Never, gapStart}
-	}
-	endGap(w.to)
-	return longest
+	return Point{int64(longest.Duration()), longest.From}
 }
 
 // progressPercent is 100% if the second half of the window has a response, and otherwise 0%.

@@ -7,6 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/check/availability"
 	"parley/consensus/sim"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/replay/rerun"
@@ -33,6 +34,7 @@ type run struct {
 	script scenario.Script
 	world  *sim.World
 	events []trace.Event
+	meter  *availability.Meter
 }
 
 // Run executes one run and returns a point for each measure. It returns none for a skipped cell.
@@ -88,7 +90,7 @@ func (s *Sweep) execute(runNumber int) (scenario.Script, []Point, error) {
 	return current.script, points, err
 }
 
-// runToEnd runs to the end of the script, or to the election that ends the run. It returns the time of that end.
+// runToEnd runs to the end of the script, or to the election or response that ends the run. It returns the time of that end.
 func (p *plan) runToEnd(r *run) (consensus.Time, error) {
 	scriptEnd := r.script.End()
 	eventsChecked := 0
@@ -101,6 +103,9 @@ func (p *plan) runToEnd(r *run) (consensus.Time, error) {
 			if e := &r.events[i]; p.endsAtElection && e.T > p.windows[0].from && r.isElection(e) {
 				return min(scriptEnd, e.T), nil
 			}
+		}
+		if f := r.meter.Failover(len(r.events)); p.endsWhenServed && f.FaultAt >= p.windows[0].from && f.ServedAfter >= 0 {
+			return min(scriptEnd, f.FaultAt+f.ServedAfter), nil
 		}
 		if reachedEnd {
 			return scriptEnd, nil
@@ -174,7 +179,8 @@ func (p *plan) newRun(lineCount int) (*run, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &run{script: script, world: world}, nil
+	meter := availability.NewMeter(availability.Cluster{Protocol: world.Protocol(), Setup: world.Setup()})
+	return &run{script: script, world: world, meter: meter}, nil
 }
 
 // runUntil runs to time t, or until the World is full.
@@ -192,14 +198,21 @@ func (r *run) runBatch(t consensus.Time) bool {
 	reached := r.world.RunUntil(t, batchEvents)
 	_, events := r.world.Drain()
 	r.events = append(r.events, events...)
+	for i := range events {
+		r.meter.Observe(&events[i])
+	}
 	return reached
 }
 
-// lastLeader returns the node that was elected last, or N1 if none was.
+// lastLeader returns the node that was elected last, or N1 if none was. In an algorithm without lasting leaders, it
+// returns the node that answered a client last.
 func (r *run) lastLeader() consensus.NodeID {
 	for i := len(r.events) - 1; i >= 0; i-- {
-		if r.isElection(&r.events[i]) {
-			return r.events[i].Node
+		switch e, isLeaderless := &r.events[i], r.world.Protocol().Leaderless; {
+		case isLeaderless && isResponse(e) && e.Peer.IsNode():
+			return e.Peer
+		case !isLeaderless && r.isElection(e):
+			return e.Node
 		}
 	}
 	return 1

@@ -106,11 +106,11 @@ func TestMeasures(t *testing.T) {
 		"latency":                             {Value: 40 * sweep.One, At: 500 * ms},
 		"tail":                                {Value: 60 * sweep.One, At: 300 * ms},
 		"latency from 1s":                     {Value: sweep.Never, At: 1000 * ms},
-		"outage to 600ms":                     {Value: 220 * sweep.One, At: 140 * ms},
-		"outage":                              {Value: sweep.Never, At: 540 * ms},
-		"progress to 600ms":                   {Value: 100 * sweep.One, At: 140 * ms},
-		"progress":                            {Value: 0, At: 540 * ms},
-		"answered":                            {Value: 75 * sweep.One, At: 540 * ms},
+		"outage to 600ms":                     {Value: 60 * sweep.One, At: 300 * ms},
+		"outage":                              {Value: sweep.Never, At: 1900 * ms},
+		"progress to 600ms":                   {Value: 100 * sweep.One, At: 300 * ms},
+		"progress":                            {Value: 0, At: 1900 * ms},
+		"answered":                            {Value: 75 * sweep.One, At: 1900 * ms},
 		"throughput":                          {Value: 1.5 * sweep.One, At: 140 * ms},
 		"messages from 90ms to 600ms":         {Value: 4 * sweep.One, At: 140 * ms},
 		"messages from 1s":                    {Value: sweep.Never, At: 1000 * ms},
@@ -118,7 +118,7 @@ func TestMeasures(t *testing.T) {
 		"commit to 100ms":                     {Value: 30 * sweep.One, At: 100 * ms},
 		"latency to 100ms":                    {Value: 40 * sweep.One, At: 100 * ms},
 		"outage from 130ms to 150ms":          {Value: 10 * sweep.One, At: 130 * ms},
-		"outage from 350ms to 730ms":          {Value: 190 * sweep.One, At: 540 * ms},
+		"outage from 350ms to 730ms":          {Value: 40 * sweep.One, At: 500 * ms},
 		"throughput from 20ms\nuntil elected": {Value: 2.307 * sweep.One, At: 140 * ms}, // 3 answers in 1.3 s
 		"election-bytes to 1s":                {Value: int64(sweep.One * voteBytes(t, parse(t, cluster+"elections")))},
 	} {
@@ -241,16 +241,48 @@ func TestWhenALeaderCounts(t *testing.T) {
 	const cluster = "nodes 3\nlatency 10ms jitter 0s disk 0s\noption election-timeout-min 5s\noption heartbeat 10s\nfor 1s\n" +
 		"measure leaderless from 100ms\nat 0s timeout n1\nat 200ms crash n3\n"
 	for faults, want := range map[string]int64{
-		"at 300ms cut n2 > n3":                             0,
-		"at 300ms cut n1 > n2\nat 350ms heal all":          50,
-		"at 300ms cut n2 > n1\nat 350ms heal all":          50,
-		"at 300ms pause n1 70ms":                           70,
-		"at 300ms pause n2 70ms\nat 500ms pause n1 10ms":   80,
-		"at 300ms partition n1 | n2 n3\nat 330ms heal all": 30,
-		"at 300ms crash n2\nat 340ms restart n3":           40,
+		"at 300ms cut n2 > n3":                                 0,
+		"at 300ms cut n1 > n2\nat 350ms heal all":              50,
+		"at 300ms cut n2 > n1\nat 350ms heal all":              50,
+		"at 300ms loss n2 > n1 99%":                            0,
+		"at 300ms loss n2 > n1 100%\nat 360ms loss n2 > n1 0%": 60,
+		"at 300ms pause n1 70ms":                               70,
+		"at 300ms pause n2 70ms\nat 500ms pause n1 10ms":       80,
+		"at 300ms partition n1 | n2 n3\nat 330ms heal all":     30,
+		"at 300ms crash n2\nat 340ms restart n3":               40,
 	} {
 		if points, err := parse(t, cluster+faults).Run(0); err != nil || points[0].Value != want*sweep.One || want > 0 && points[0].At != 300*ms {
 			t.Errorf("%q: %v, %v; want %d ms from 300ms on", faults, points, err, want)
+		}
+	}
+}
+
+// Links that lose every message are as good as cut, so the others need one election to replace the leader.
+func TestTotalLossEqualsACut(t *testing.T) {
+	const text = "measure leaderless from 500ms\nnodes 3\nfor 2s\nat 1ms timeout n1\n"
+	lossy, cut := text, text
+	for _, link := range []string{"n1 > n2", "n2 > n1", "n1 > n3", "n3 > n1"} {
+		lossy += "at 500ms loss " + link + " 100%\n"
+		cut += "at 500ms cut " + link + "\n"
+	}
+	got, err := parse(t, lossy).Run(0)
+	want, _ := parse(t, cut).Run(0)
+	if err != nil || !slices.Equal(got, want) || got[0].Value < 150*sweep.One || got[0].Value > 300*sweep.One {
+		t.Errorf("with loss: %v, %v; with cuts: %v; want about 200 ms for both", got, err, want)
+	}
+}
+
+func TestFailoverTime(t *testing.T) {
+	const cluster = "nodes 3\nlatency 10ms jitter 0s disk 0s\noption election-timeout-min 5s\nfor 2s\nat 0s timeout n1\n" +
+		"at 1s crash leader\nat 1.1s timeout n2\nat 1.2s request c1 via n2: set x 1\nmeasure "
+	for measure, want := range map[string]sweep.Point{
+		"failover":                         {Value: 240 * sweep.One, At: 1000 * ms},
+		"failover to 1.2s":                 {Value: sweep.Never, At: 1000 * ms},
+		"failover from 1.1s":               {Value: 0, At: 1100 * ms},
+		"throughput from 1s\nuntil served": {Value: 4.166 * sweep.One, At: 1240 * ms}, // one response in 240 ms
+	} {
+		if points, err := parse(t, cluster+measure).Run(0); err != nil || points[0] != want {
+			t.Errorf("%s: %v, %v; want %v", measure, points, err, want)
 		}
 	}
 }

@@ -30,10 +30,14 @@ var papers = []paper{
 	{Name: "load", Source: "https://github.com/ongardie/dissertation", sweepNames: []string{"pipelining"}},
 }
 
+// variantsExperiment is the experiment that the playground shows under "Compare five variants".
+const variantsExperiment = "partial-connectivity"
+
 // The widths of the pictures that the build draws, in pixels.
 const (
 	fullWidth       = 1118 // the whole width of a page
 	besideFormWidth = 798  // beside a form with several inputs
+	popoverWidth    = 860  // in a popover of the playground
 	narrowWidth     = 364  // on a phone
 	articleWidth    = 720  // in an article
 )
@@ -54,6 +58,7 @@ type experiment struct {
 //	experiments/index.html, experiments/zh.html           the first experiment
 //	experiments/NAME.html, experiments/zh/NAME.html       an experiment; NAME.svg is its picture for articles
 //	experiments/figure.html, experiments/zh/figure.html   the page that an article shows in an iframe
+//	experiments/variants.html, experiments/zh/variants.html   the same for the playground, with variantsExperiment
 func (b *builder) addExperiments() error {
 	if b.experiments == nil {
 		return nil
@@ -141,6 +146,10 @@ func (b *builder) addExperiment(name, textKey string) (experiment, error) {
 	b.files[b.filePath(p.Path)+".svg"] = []byte(plot.SVG(b.lang, results, articleWidth))
 	if err := b.addPage("experiment", p); err != nil {
 		return e, err
+	}
+	if name == variantsExperiment {
+		own.Embedded, own.Wide = true, template.HTML(plot.SVG(b.lang, results, popoverWidth))
+		return e, b.addPage("iframe", page{section: p.section, Path: "experiments/variants", Title: p.Title, Embedded: true, Data: own})
 	}
 	if name == menuExperiments[0] { // it is also the page /experiments
 		p.Path = "experiments"

@@ -204,6 +204,35 @@ func TestFormulaOfSplitVotes(t *testing.T) {
 	}
 }
 
+// TestFindingsAboutVariants holds what the playground says about the variants (the texts partial.NAME.runs).
+func TestFindingsAboutVariants(t *testing.T) {
+	const progress, elections = 0, 1 // the measures
+	_, r := stored(t, variantsExperiment)
+	got := map[string]string{}
+	for c, cell := range r.Cells {
+		switch share, leaders := statistic(r, c, progress, "mean"), statistic(r, c, elections, "median"); {
+		case cell.Skipped:
+		case share == 0:
+			got[cell.Values[1]] += " stuck"
+		case share == 100 && leaders == 0:
+			got[cell.Values[1]] += " unaffected"
+		case share == 100 && leaders <= 2:
+			got[cell.Values[1]] += " recovers"
+		case share == 100 && leaders > 10:
+			got[cell.Values[1]] += " restless"
+		}
+	}
+	for fault, want := range map[string]string{
+		"Quorum loss":          " recovers stuck recovers recovers recovers",
+		"Constrained election": " stuck stuck stuck stuck recovers",
+		"Chained":              " recovers unaffected recovers unaffected restless",
+	} {
+		if got[fault] != want {
+			t.Errorf("%s:%s, want%s", fault, got[fault], want)
+		}
+	}
+}
+
 // TestShapes holds what /papers says about the shapes of curves.
 func TestShapes(t *testing.T) {
 	median := func(name, first, second string, measure int) float64 {

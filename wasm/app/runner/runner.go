@@ -3,7 +3,7 @@
 //
 // runner.go has the commands, link.go opens links and recordings, run.go answers questions about
 // a run, and mirror.go repeats the run of a live room to answer the same questions there. fuzz.go,
-// modelcheck.go, judge.go, failover.go and variants.go try other runs. answers.go checks linearizability.
+// modelcheck.go and judge.go try other runs. answers.go checks linearizability.
 package runner
 
 import (
@@ -89,10 +89,6 @@ func (r *Runner) dispatch(request uint32, command frame.Frame) (frame.Frame, err
 		return r.openLink(request, f)
 	case frame.GetLibrary:
 		return listLibrary(), nil
-	case frame.MeasureFailover:
-		return measureFailover(f)
-	case frame.TryVariants:
-		return tryVariants(f)
 	case frame.Fuzz:
 		return r.runCampaign(f)
 	case frame.ModelCheck:

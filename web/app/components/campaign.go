@@ -127,7 +127,7 @@ func (c *Campaign) fillModelCheck(e *search.ModelCheck) {
 func (c *Campaign) fillModelCheckButton(e *search.ModelCheck) {
 	switch {
 	case e.Running:
-		c.ModelCheckLabel, c.OnModelCheck = texts.Get("trials.stop"), c.ModelChecker.Stop
+		c.ModelCheckLabel, c.OnModelCheck = texts.Get("search.stop"), c.ModelChecker.Stop
 	case e.HasFoundRun():
 		c.ModelCheckLabel, c.OnModelCheck = texts.Get("hunt.open"), c.ModelChecker.Open
 	case e.StateCount == 0:

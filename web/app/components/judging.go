@@ -52,7 +52,7 @@ func newJudging(p *page.Page) Judging {
 	}
 	c.Running = p.Judge.Running
 	if c.Running {
-		c.ButtonLabel = texts.Get("trials.stop")
+		c.ButtonLabel = texts.Get("search.stop")
 	}
 	c.FinishedRuns, c.TotalRuns = result.Progress()
 	c.fillStatus(result)

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 	"parley/web/app/page"
-	"parley/web/render/view"
 	"parley/web/texts"
 )
 
@@ -95,7 +95,7 @@ func transferTarget(p *page.Page, id consensus.NodeID, members consensus.Members
 	nodes := p.Side().State().Nodes
 	for i := range nodes {
 		n := &nodes[(int(id)+i)%len(nodes)] // IDs begin at 1, so the search begins with the node after id
-		if view.IsRunning(n) && members.Kind(n.ID) == consensus.Voter {
+		if availability.IsRunning(n) && members.Kind(n.ID) == consensus.Voter {
 			return n.ID
 		}
 	}

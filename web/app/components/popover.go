@@ -26,8 +26,8 @@ type Popover struct {
 	Buttons            []Button
 	Sections           []Section
 	Settings           []Setting
-	VariantRows        []VariantRow
-	Findings           []string // the sentences below VariantRows
+	SweepAddress       string   // of the figure of a sweep
+	Findings           []string // the sentences above that figure
 	Shortcuts          []page.KeyHelp
 	QuestionLink       QuestionLink // the link to a /why page, shown below a node's operations
 	Legend             []scene.LegendRow

@@ -60,14 +60,11 @@ const (
 	popoverTraces    = page.PopoverTraces
 )
 
-// sliderValue returns the position of the slider that has raised an event.
-func sliderValue(event vugu.DOMEvent) int {
+// sliderSpeed returns the position of the speed slider that has raised an event.
+func sliderSpeed(event vugu.DOMEvent) view.Speed {
 	position, _ := strconv.Atoi(event.PropString("target", "value"))
-	return position
+	return view.Speed(position)
 }
-
-// sliderSpeed is sliderValue for the slider of a speed.
-func sliderSpeed(event vugu.DOMEvent) view.Speed { return view.Speed(sliderValue(event)) }
 
 // omitEmpty returns the value of an attribute, or nil if it is empty. Vugu omits an attribute only if its value is nil.
 func omitEmpty(value string) any {

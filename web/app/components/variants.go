@@ -1,20 +1,10 @@
 package components
 
 import (
-	"strconv"
-
 	"parley/consensus/sim/scenario"
 	"parley/web/app/page"
-	"parley/web/app/player"
-	"parley/web/render/view"
 	"parley/web/texts"
 )
-
-// VariantRow is a row of the table of variants.
-type VariantRow struct {
-	Title, ServedRuns, Outage, LeaderCount string
-	IsStuck                                bool // clients are never served again
-}
 
 // addPartialFaults adds the faults of partial connectivity to the menu of partitions, and a button that opens their table.
 func (c *Popover) addPartialFaults(p *page.Page) {
@@ -30,34 +20,22 @@ func (c *Popover) addPartialFaults(p *page.Page) {
 	}
 	section.Buttons = append(section.Buttons, Button{
 		Name: "variants", Label: texts.Get("partial.compare"), SecondaryText: texts.Get("partial.compare.says"),
-		Do: func() { p.ShowVariants(p.Variants.Fault) },
+		Do: func() { p.ShowVariants(p.VariantsFault) },
 	})
 	c.Sections = append(c.Sections, section)
 }
 
 // fillVariants shows how variants of the algorithms behave under a fault of partial connectivity.
 func (c *Popover) fillVariants(p *page.Page) {
-	key := "partial." + scenario.PartialFaultNames[p.Variants.Fault]
+	key := "partial." + scenario.PartialFaultNames[p.VariantsFault]
 	c.Kind, c.Title, c.Description = "variants", texts.Get("partial.title"), texts.Get(key+".says")
 	for i, name := range scenario.PartialFaultNames {
 		fault := scenario.PartialFault(i)
 		c.Tabs = append(c.Tabs, Button{
-			Name: name, Label: texts.Get("partial." + name), Pressed: fault == p.Variants.Fault,
+			Name: name, Label: texts.Get("partial." + name), Pressed: fault == p.VariantsFault,
 			Do: func() { p.ShowVariants(fault) },
 		})
 	}
-	for _, r := range p.Variants.Results() {
-		row := VariantRow{
-			Title:       player.VariantTitle(scenario.EngineOf(r.FirstRun.Script), r.FirstRun.Options),
-			ServedRuns:  texts.Get("partial.of", "n", strconv.Itoa(r.ServingRuns), "all", strconv.Itoa(r.TotalRuns)),
-			Outage:      view.FormatDurationTruncated(r.MedianOutage),
-			LeaderCount: strconv.Itoa(int(r.MedianElections)),
-			IsStuck:     r.ServingRuns == 0,
-		}
-		if row.IsStuck {
-			row.Outage = texts.Get("partial.never")
-		}
-		c.VariantRows = append(c.VariantRows, row)
-	}
+	c.SweepAddress = sweepAddress("variants")
 	c.Findings = []string{texts.Get(key + ".runs"), texts.Get(key + ".paper"), texts.Get("partial.how")}
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/check/availability"
 	"parley/web/render/view"
 )
 
@@ -12,7 +13,7 @@ import (
 func TestVerdictsGiveTheReason(t *testing.T) {
 	const ms = consensus.Millisecond
 	after := func(leader, asked, served consensus.Duration) *view.Metrics {
-		return &view.Metrics{LeaderAfter: leader, LastSentAfter: asked, ServedAfter: served}
+		return &view.Metrics{Failover: availability.Failover{LeaderAfter: leader, LastSentAfter: asked, ServedAfter: served}}
 	}
 	const none = -1
 	for name, c := range map[string]struct {

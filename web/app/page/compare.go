@@ -52,7 +52,6 @@ func differingOptions(a, b *player.Side) (onlyA, onlyB []string) {
 func (p *Page) endComparison() {
 	if p.Player.IsComparing() {
 		p.FocusSide(0)
-		p.Failovers.Stop()
 		p.cancelStoryAndReplay() // they may be about the second side
 		p.Player.DropSecondSide()
 		p.Side().VariantOptions = nil
@@ -131,17 +130,3 @@ func (p *Page) openSecondRun(algorithm string) {
 
 // focusedOnlyNote returns the notice that an action was applied to the focused side only.
 func (p *Page) focusedOnlyNote() string { return texts.Get("compare.own", "side", p.Side().Title()) }
-
-// OpenFailover opens both runs of another seed, shortly before their crash. seedIndex counts from 0, and seeds count from 1.
-func (p *Page) OpenFailover(seedIndex int) {
-	if p.Player.Phase != player.Running || !p.checkCanReplace() {
-		return
-	}
-	scripts, goal := p.Failovers.Open(seedIndex)
-	if scripts == nil {
-		return
-	}
-	p.replaceRuns(scripts)
-	p.Player.Goal = goal
-	p.announceNewRun(uint64(seedIndex+1), noByzantineNodes)
-}

@@ -31,7 +31,7 @@
 //	link.go          runs from links and files
 //	trace.go         traces from files, which have no World
 //	address.go       the address bar, Back, and sharing
-//	compare.go       a second run beside the first
+//	compare.go       a second run beside the first; seeds.go: the sweep that repeats both
 //	partialfault.go  the faults of partial connectivity, and variants of algorithms under them
 //	story.go         runs that package search has found, and their stories
 //	replay.go        the same faults again with other rules

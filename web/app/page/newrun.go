@@ -8,7 +8,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/web/app/player"
-	"parley/web/app/search"
 	"parley/web/render/view"
 	"parley/web/texts"
 )
@@ -43,7 +42,7 @@ func (p *Page) defaultSetup(algorithm, machine string, nodes int, seed uint64) s
 	setup.Engine, setup.File = scenario.SplitAlgorithm(algorithm)
 	setup.Machine = cmp.Or(machine, setup.Machine) // a trace may have no machine
 	setup.Nodes, setup.Seed = nodes, seed
-	setup.Clients = max(setup.Clients, search.ClientsMin)
+	setup.Clients = max(setup.Clients, clientsMin)
 	return setup
 }
 

@@ -58,7 +58,6 @@ func (p *Page) leaveRun() {
 func (p *Page) openScripts(scripts []string) {
 	p.cancelStoryAndReplay()
 	p.EngineDialog.close()
-	p.Failovers.Stop()
 	if len(scripts) < len(p.Player.Sides) {
 		p.endComparison()
 	}

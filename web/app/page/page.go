@@ -44,23 +44,23 @@ type Page struct {
 	player.Playback // moves the cursor: the player, or a live room
 	Layout          // which parts are visible
 
-	Player       *player.Player // the runs that are open
-	Share        *share.Share   // the origin of the run, and the dialog that shares it
-	History      History        // Undo, Redo and branches
-	Requests     Requests       // the visitor's requests to the cluster
-	Traces       Traces         // traces from files
-	Quiz         Quiz
-	RoomDialog   RoomDialog
-	EngineDialog EngineDialog
-	Rules        RuleList            // the list of the algorithm's rules
-	NamedByLink  string              // the rule or option that the link of the run names; "" for none
-	Replay       Replay              // replays the same faults with other rules
-	Workers      *search.Workers     // the workers for searches
-	Fuzzer       search.Fuzzer       // looks for a run that shows what a rule is for
-	ModelChecker search.ModelChecker // tries every order of events
-	Judge        search.Judge        // puts the engine through tests
-	Failovers    *search.Failovers   // repeats a comparison with other seeds
-	Variants     search.Variants     // tries variants of the algorithms under partial connectivity
+	Player        *player.Player // the runs that are open
+	Share         *share.Share   // the origin of the run, and the dialog that shares it
+	History       History        // Undo, Redo and branches
+	Requests      Requests       // the visitor's requests to the cluster
+	Traces        Traces         // traces from files
+	Quiz          Quiz
+	RoomDialog    RoomDialog
+	EngineDialog  EngineDialog
+	Rules         RuleList              // the list of the algorithm's rules
+	NamedByLink   string                // the rule or option that the link of the run names; "" for none
+	Replay        Replay                // replays the same faults with other rules
+	Workers       *search.Workers       // the workers for searches
+	Fuzzer        search.Fuzzer         // looks for a run that shows what a rule is for
+	ModelChecker  search.ModelChecker   // tries every order of events
+	Judge         search.Judge          // puts the engine through tests
+	Seeds         SeedsSweep            // repeats a comparison with other seeds
+	VariantsFault scenario.PartialFault // the fault that is explained above the variants
 
 	Popover       Popover
 	Forms         Forms
@@ -108,7 +108,6 @@ func New(ports []player.Port, storage player.Storage) *Page {
 	p.Quiz.page, p.RoomDialog.page, p.EngineDialog.page = p, p, p
 	p.Workers = search.NewWorkers(runPlayer, ports, func() bool { return p.Traits().OwnsRun }, p.openFoundRun)
 	p.Fuzzer.Workers, p.ModelChecker.Workers, p.Judge.Workers = p.Workers, p.Workers, p.Workers
-	p.Failovers = search.NewFailovers(runPlayer)
 	p.enterMode(playground{p}, runPlayer)
 	p.restorePreferences()
 	p.Forms.reset(scenario.Defaults(), nil)

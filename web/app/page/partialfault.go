@@ -4,13 +4,11 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/web/app/player"
-	"parley/web/render/view"
 )
 
 const (
-	partialVotersMin   = 3                          // a fault of partial connectivity needs a leader and two more voters
-	writeMessageDelays = 5                          // enough for a request, its redirection, and the sending of its entry
-	variantLeadIn      = 20 * consensus.Millisecond // how long before the fault the run of a variant begins to play
+	partialVotersMin   = 3 // a fault of partial connectivity needs a leader and two more voters
+	writeMessageDelays = 5 // enough for a request, its redirection, and the sending of its entry
 )
 
 // partialCuts returns the actions that cut the links for a fault on a side, or nil if the fault is not possible there.
@@ -41,28 +39,8 @@ func (p *Page) CutPartly(fault scenario.PartialFault) {
 	}
 }
 
-// ShowVariants opens the table of variants for a fault.
+// ShowVariants opens the sweep that compares variants of the algorithms, and explains its results for one fault.
 func (p *Page) ShowVariants(fault scenario.PartialFault) {
 	p.Popover = Popover{Kind: PopoverVariants, X: noPosition, Y: noPosition}
-	p.Variants.Show(p.Player.Sides[0], fault)
-}
-
-// variantSpeed is the speed level that plays at 1/20 of real time. The variants differ only after several election
-// timeouts, which would take a minute at the default speed.
-const variantSpeed view.Speed = 7
-
-// OpenVariant plays the run of a variant from just before the fault, beside the first variant. If i is the first
-// variant, it plays beside the last one.
-func (p *Page) OpenVariant(i int) {
-	variants := p.Variants.Results()
-	if p.Player.Phase != player.Running || i >= len(variants) || !p.checkCanReplace() {
-		return
-	}
-	if i == 0 {
-		i = len(variants) - 1
-	}
-	p.replaceRuns([]string{variants[0].FirstRun.Script, variants[i].FirstRun.Script})
-	p.SetSpeed(max(p.Player.Speed, variantSpeed))
-	start := variants[i].FaultTime - variantLeadIn
-	p.Player.Goal = &player.Goal{Cursor: start, Frontier: start, Playing: true}
+	p.VariantsFault = fault
 }

@@ -61,22 +61,17 @@ func (s *Side) Title() string {
 		return s.FileName
 	}
 	if s.HasRun() {
-		return VariantTitle(s.Run.Protocol.Name, s.VariantOptions)
+		title := AlgorithmTitle(s.Run.Protocol.Name)
+		for _, label := range s.VariantOptions {
+			title += " + " + texts.Say(label)
+		}
+		return title
 	}
 	return AlgorithmTitle(scenario.EngineOf(s.Script))
 }
 
 // AlgorithmTitle returns the title of an algorithm.
 func AlgorithmTitle(name string) string { return texts.Or("algorithm."+name, name) }
-
-// VariantTitle returns the title of an algorithm with some options: "Raft + PreVote".
-func VariantTitle(name string, options []string) string {
-	title := AlgorithmTitle(name)
-	for _, label := range options {
-		title += " + " + texts.Say(label)
-	}
-	return title
-}
 
 // HandleOpened starts to show a run that the worker has opened.
 func (s *Side) HandleOpened(f frame.Opened) {

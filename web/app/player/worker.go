@@ -73,9 +73,6 @@ func (w *Worker) IsPending(request uint32) bool {
 	return ok
 }
 
-// DropRequest drops a request, if it is pending. Its answer or refusal is then ignored.
-func (w *Worker) DropRequest(request uint32) { delete(w.pending, request) }
-
 // IsBusy reports whether the answer to any request is still to come.
 func (w *Worker) IsBusy() bool { return len(w.pending) > 0 }
 

@@ -75,19 +75,7 @@ func (f *fixture) open(t *testing.T, side int, off ...consensus.RuleNumber) {
 
 // answer answers the last request to a worker.
 func (f *fixture) answer(worker int, answer frame.Frame) {
-	number := uint32(len(f.ports[worker].sent))
-	if worker >= FirstWorker {
-		f.workers.Receive(worker, answer, number)
-	} else {
-		f.answerRequest(worker, number, answer)
-	}
-}
-
-// answerRequest answers a request to the worker of a side.
-func (f *fixture) answerRequest(side int, number uint32, answer frame.Frame) {
-	if r, open := f.Sides[side].MatchRequest(answer, number); open {
-		r.Dispatch(answer)
-	}
+	f.workers.Receive(worker, answer, uint32(len(f.ports[worker].sent)))
 }
 
 // last returns the last request to a worker.
@@ -196,62 +184,6 @@ func TestModelCheckBeginsAgainAfterACampaignUsedItsWorker(t *testing.T) {
 	expect(t, "shown", f.shown, []Found{{Script: "found", End: 9, ViolatesInvariant: true}})
 }
 
-func TestFailoversOpenOnlySeedsThatBothSidesHaveTried(t *testing.T) {
-	f := newFixture(t)
-	f.open(t, 1, 1)
-	failovers := NewFailovers(f.Player)
-	failovers.Start()
-	f.answer(0, frame.Failover{Script: "left 1", CrashAt: 300 * ms})
-	f.answer(0, frame.Failover{Script: "left 2"})
-	f.answer(1, frame.Failover{Script: "right 1", CrashAt: 100 * ms})
-	if script := f.last(1).(frame.MeasureFailover).Script; !strings.Contains(script, "seed 2") || !strings.Contains(script, "clients 2") || !strings.Contains(script, "toy.fast") {
-		t.Errorf("the second trial of the right side is\n%s", script)
-	}
-	failovers.Pick(5)
-	expect(t, "picked", failovers.Results().PickedIndex, 0)
-	for _, seed := range []int{-1, 1} {
-		if scripts, _ := failovers.Open(seed); scripts != nil || !failovers.Results().Running {
-			t.Errorf("seed %d opens %q, or stops the trials", seed, scripts)
-		}
-	}
-	scripts, goal := failovers.Open(0)
-	expect(t, "scripts", scripts, []string{"left 1", "right 1"})
-	expect(t, "goal", *goal, player.Goal{Cursor: 80 * ms, Frontier: 80 * ms, ComputeUntil: 1300 * ms, Playing: true})
-	expect(t, "running", failovers.Results().Running, false)
-}
-
-// Measurements stop when a setting changes. They go on with the next seed when it is as before.
-func TestFailoversDoNotMixSettings(t *testing.T) {
-	f := newFixture(t)
-	f.open(t, 1, 1)
-	failovers := NewFailovers(f.Player)
-	failovers.Start()
-	f.open(t, 1, 2)
-	f.answer(1, frame.Failover{Script: "right 1"})
-	expect(t, "requests with another setting", len(f.ports[1].sent), 1)
-	expect(t, "results of another setting", *failovers.Results(), FailoverResults{})
-	f.open(t, 1, 1)
-	failovers.Start()
-	if script := f.last(1).(frame.MeasureFailover).Script; !strings.Contains(script, "seed 2") || !strings.Contains(script, "toy.fast") {
-		t.Errorf("the second trial of the right side is\n%s", script)
-	}
-}
-
-// The visitor chooses another fault while the worker tries the first one.
-func TestVariantsAreSummedUpForTheirOwnFault(t *testing.T) {
-	f, v := newFixture(t), new(Variants)
-	v.Show(f.Side(), 0)
-	v.Show(f.Side(), 1)
-	f.answer(0, frame.VariantsTried{At: 1, Runs: []frame.VariantRun{{}}})
-	for seed := range uint32(VariantSeeds) {
-		expect[frame.Frame](t, "request", f.last(0), frame.TryVariants{Fault: 1, Seed: uint64(seed + 1)})
-		f.answer(0, frame.VariantsTried{At: 2, Runs: []frame.VariantRun{{Outage: consensus.Duration(9-seed) * ms, LeaderChanges: seed * 3 % 10 * 2, StillServes: seed < 3}}})
-	}
-	expect(t, "requests", len(f.ports[0].sent), 1+VariantSeeds)
-	first := frame.VariantRun{Outage: 9 * ms, StillServes: true}
-	expect(t, "results", v.Results(), []VariantResult{{FirstRun: first, FaultTime: 2, ServingRuns: 3, TotalRuns: 10, MedianOutage: 5 * ms, MedianElections: 10}})
-}
-
 // control starts a search, and says whether it runs.
 type control struct {
 	start func()
@@ -334,33 +266,4 @@ func TestACampaignWipesDisksOnlyIfNothingElseIsWrong(t *testing.T) {
 			t.Errorf("case %d: it hunts: %t, and wipes: %t", i, campaigns, wipes)
 		}
 	}
-}
-
-func TestAnswersForDiscardedResultsAreIgnored(t *testing.T) {
-	f := newFixture(t)
-	f.open(t, 1, 1)
-	failovers := NewFailovers(f.Player)
-	failovers.Start()
-	f.open(t, 1, 2)
-	failovers.Start()
-	f.answerRequest(1, 1, frame.Failover{Script: "earlier"})
-	f.answerRequest(1, 2, frame.Failover{Script: "current"})
-	expect(t, "failovers", failovers.Results().Runs[1], []frame.Failover{{Script: "current"}})
-}
-
-func TestFailoversEndWithTheLastSeedOrARefusal(t *testing.T) {
-	f := newFixture(t)
-	f.open(t, 1, 1)
-	failovers := NewFailovers(f.Player)
-	failovers.Start()
-	expect(t, "clients have work", strings.Contains(f.last(0).(frame.MeasureFailover).Script, "pace 50/s"), true)
-	f.answer(0, frame.Refused{Why: "no"})
-	expect(t, "after a refusal", []any{failovers.Results().Running, len(f.List)}, []any{false, 1})
-	failovers.Start()
-	expect(t, "requests to the side that has not answered", len(f.ports[1].sent), 1)
-	for range SeedsMax {
-		f.answer(0, frame.Failover{})
-		f.answer(1, frame.Failover{})
-	}
-	expect(t, "in the end", []any{failovers.Results().Running, len(failovers.Results().Runs[0]), len(failovers.Results().Runs[1])}, []any{false, SeedsMax, SeedsMax})
 }

@@ -2,6 +2,7 @@ package view
 
 import (
 	"parley/consensus"
+	"parley/consensus/check/availability"
 	"parley/consensus/sim/trace"
 )
 
@@ -25,12 +26,12 @@ func (x *byzantineNodeIndex) add(i int, e *trace.Event, after *trace.State) {
 
 // ByzantineNodes returns the nodes that lie in a state.
 func ByzantineNodes(st *trace.State) consensus.NodeSet {
-	return nodesWhere(st, func(n *trace.Node) bool { return n.Lies != nil })
+	return st.NodesWhere(func(n *trace.Node) bool { return n.Lies != nil })
 }
 
 // LieAudience returns the other nodes to which a node tells a lie.
 func LieAudience(st *trace.State, byzantineNode *trace.Node, lie consensus.Lie) consensus.NodeSet {
-	return nodesWhere(st, func(n *trace.Node) bool { return n.ID != byzantineNode.ID && byzantineNode.Lies.To(n.ID) == lie })
+	return st.NodesWhere(func(n *trace.Node) bool { return n.ID != byzantineNode.ID && byzantineNode.Lies.To(n.ID) == lie })
 }
 
 // ProvenByzantineNodes returns the nodes whose lies are proven at the cursor: by the evidence of an honest node, or by the
@@ -136,7 +137,7 @@ func (run *Run) lyingMessageSentence(i int, e *trace.Event) string {
 func (run *Run) describeMissingVotes(i int, byzantineNode consensus.NodeID) string {
 	st := run.byzantineNodeStateBefore(i)
 	honest := consensus.FirstNodes(len(st.Nodes)).Minus(ByzantineNodes(st))
-	undeceived := honest.Intersect(nodesWhere(st, func(n *trace.Node) bool { return st.Node(byzantineNode).Lies.To(n.ID) == consensus.Honest }))
+	undeceived := honest.Intersect(st.NodesWhere(func(n *trace.Node) bool { return st.Node(byzantineNode).Lies.To(n.ID) == consensus.Honest }))
 	deceived := honest.Minus(undeceived)
 	key, smaller, larger := "lie.needs-red", deceived, undeceived
 	if smaller.Len() > larger.Len() {
@@ -162,15 +163,15 @@ func (run *Run) byzantineNodeStateBefore(i int) *trace.State {
 // byzantineHeadline is the headline of an algorithm that tolerates Byzantine nodes, while no guarantee is broken.
 func (run *Run) byzantineHeadline(at Cursor, st *trace.State) string {
 	quorums := run.Quorums(st)
-	notSilent := nodesWhere(st, func(n *trace.Node) bool { return n.Up && !isSilentToAll(st, n) })
+	notSilent := st.NodesWhere(func(n *trace.Node) bool { return n.Up && !isSilentToAll(st, n) })
 	args := []string{"nodes", itoa(int64(len(st.Nodes))), "majority", itoa(int64(quorums.DecisionSize))}
 	if notSilent.Len() < quorums.DecisionSize {
 		return run.Lang.Count("status.silent", len(st.Nodes)-notSilent.Len(), args...)
 	}
-	if paused := notSilent.Minus(nodesWhere(st, IsRunning)); notSilent.Len()-paused.Len() < quorums.DecisionSize {
+	if paused := notSilent.Minus(st.NodesWhere(availability.IsRunning)); notSilent.Len()-paused.Len() < quorums.DecisionSize {
 		return run.Lang.Count("status.paused-majority", paused.Len(), "names", run.Names(paused))
 	}
-	if !IsNetworkIntact(st) && run.electableNodes(st).Len() == 0 {
+	if !IsNetworkIntact(st) && run.cluster().Electable(st).Len() == 0 {
 		return run.Lang.Get("status.no-group", args...)
 	}
 	roundSentence := run.describeHighestRound(st, notSilent)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/check/availability"
 	"parley/consensus/sim/trace"
 )
 
@@ -99,8 +100,10 @@ func (run *Run) lastResortCure(st *trace.State) (c Cure, ok bool) {
 		return c, false
 	}
 	info := &run.Protocol.Operations[kind]
-	isEligible := func(n *trace.Node) bool { return IsRunning(n) && slices.Contains(info.AppliesTo, n.Members.Kind(n.ID)) }
-	n := mostUpToDateNode(st, nodesWhere(st, isEligible))
+	isEligible := func(n *trace.Node) bool {
+		return availability.IsRunning(n) && slices.Contains(info.AppliesTo, n.Members.Kind(n.ID))
+	}
+	n := mostUpToDateNode(st, st.NodesWhere(isEligible))
 	if n == nil {
 		return c, false
 	}
@@ -130,15 +133,15 @@ func (run *Run) diskBoundLeader(st *trace.State, now consensus.Time) consensus.N
 // None if there is no such node.
 func (run *Run) disruptor(st *trace.State) consensus.NodeID {
 	_, leader := run.Leader(st)
-	members, electable := run.Members(st), run.electableNodes(st)
+	members, electable := run.Members(st), run.cluster().Electable(st)
 	for i := range st.Nodes {
 		n := &st.Nodes[i]
 		isCandidate := run.Role(n.Role).CollectsVotes
-		missesLeader := leader != consensus.None && !run.canSend(st, leader, n.ID) && n.Members.Kind(n.ID) == consensus.Voter
+		missesLeader := leader != consensus.None && !run.cluster().CanSend(st, leader, n.ID) && n.Members.Kind(n.ID) == consensus.Voter
 		campaignsInVain := (isCandidate || missesLeader) && !electable.Has(n.ID)
 		campaignsWithoutVote := isCandidate && !members.HasVote(n.ID)
 		cannotWin := campaignsInVain || campaignsWithoutVote
-		if !IsRunning(n) || !cannotWin {
+		if !availability.IsRunning(n) || !cannotWin {
 			continue
 		}
 		if disturbed := run.receiversOf(st, n.ID).Intersect(electable).Minus(consensus.SetOf(n.ID)); disturbed.Len() > 0 {
@@ -152,8 +155,8 @@ func (run *Run) disruptor(st *trace.State) consensus.NodeID {
 // messages. Otherwise it returns None.
 func (run *Run) stuckLeader(st *trace.State) consensus.NodeID {
 	_, leader := run.Leader(st)
-	n, electable := st.Node(leader), run.electableNodes(st)
-	if n == nil || !IsRunning(n) || run.canDecide(st, n) {
+	n, electable := st.Node(leader), run.cluster().Electable(st)
+	if n == nil || !availability.IsRunning(n) || run.cluster().CanDecide(st, n) {
 		return consensus.None
 	}
 	if electable.Len() == 0 || electable.Minus(run.receiversOf(st, leader)).Len() > 0 {

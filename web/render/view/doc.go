@@ -21,7 +21,7 @@
 //	trap.go           crashes of engines that users supply
 //	byzantine.go      which nodes lie, what the lies are, and which lies are proven
 //	deposed.go        which node ended the term of a leader, and why
-//	reachability.go   which nodes can reach one another
+//	reachability.go   why an election cannot succeed; package availability says who reaches whom
 //	overrides.go      nodes and links with settings of their own
 //	inspector.go      everything about a message, link or log entry; inspectnode.go: about a node or client
 //	wait.go           what nodes and entries wait for; waitclient.go: what clients wait for
@@ -32,7 +32,6 @@
 //	timeline.go       leaders and marks along the time axis
 //	metrics.go        numbers about a run; metricsindex.go: what they are computed from
 //	compare.go        the numbers of two runs next to each other
-//	outage.go         the time from a fault until clients are served; plot.go: the outages of many runs
 //	quiet.go          periods in which nothing happens
 //	glossary.go       what several algorithms call the same thing
 //	quorum.go         which quorums are in effect

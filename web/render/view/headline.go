@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/check/availability"
 	"parley/consensus/sim/trace"
 )
 
@@ -74,14 +75,14 @@ func (run *Run) collectClusterFacts(at Cursor, st *trace.State) *clusterFacts {
 	c.term, c.leader = term, st.Node(leader)
 	c.quorumSize = c.quorums.ElectionSize
 	if c.leader != nil {
-		c.canCommit = run.canDecide(st, c.leader)
+		c.canCommit = run.cluster().CanDecide(st, c.leader)
 		c.quorumSize = c.quorums.DecisionSize
 	}
 	c.voters = consensus.FirstNodes(len(st.Nodes))
 	if canChangeMembers := len(run.Protocol.Operations) > 0; canChangeMembers {
 		c.voters = c.quorums.Voters()
 	}
-	c.upNodes = nodesWhere(st, func(n *trace.Node) bool { return n.Up })
+	c.upNodes = st.NodesWhere(func(n *trace.Node) bool { return n.Up })
 	c.candidates, c.candidateTerm = run.candidatesAndTerm(st)
 	c.electionObstacle = run.whyNobodyWins(st, c.candidates)
 	for i := range st.Nodes {
@@ -141,7 +142,7 @@ func (c *clusterFacts) headline() string {
 
 // describeMissingQuorum explains why no quorum can form. It returns "" if one can.
 func (c *clusterFacts) describeMissingQuorum() string {
-	q, running := c.quorums, nodesWhere(c.state, IsRunning)
+	q, running := c.quorums, c.state.NodesWhere(availability.IsRunning)
 	isQuorum := q.CanElect
 	if c.leader != nil {
 		isQuorum = q.CanDecide
@@ -159,7 +160,7 @@ func (c *clusterFacts) describeMissingQuorum() string {
 	case !isQuorum(running):
 		paused := c.upNodes.Minus(running).Intersect(c.voters)
 		return c.Lang.Count("status.paused-majority", paused.Len(), "names", c.Names(paused))
-	case c.canCommit || c.electableNodes(c.state).Len() > 0:
+	case c.canCommit || c.cluster().Electable(c.state).Len() > 0:
 		return ""
 	case c.Members(c.state) != consensus.Membership{Voters: c.state.InitialNodes}:
 		return c.Lang.Get("status.no-voter")
@@ -170,7 +171,7 @@ func (c *clusterFacts) describeMissingQuorum() string {
 // describeElection returns the headline of a cluster without a leader.
 func (c *clusterFacts) describeElection() string {
 	h := &c.Protocol.Headlines
-	preCandidates := nodesWhere(c.state, func(n *trace.Node) bool { return IsRunning(n) && c.Role(n.Role).IsPreVote })
+	preCandidates := c.state.NodesWhere(func(n *trace.Node) bool { return availability.IsRunning(n) && c.Role(n.Role).IsPreVote })
 	switch {
 	case c.electionObstacle != "":
 		return c.electionObstacle
@@ -195,14 +196,14 @@ func (c *clusterFacts) describeElection() string {
 // describeBlockedLeader explains why the leader cannot commit, and which nodes can replace it.
 func (c *clusterFacts) describeBlockedLeader() string {
 	successor := ""
-	winners := c.candidates.Intersect(c.electableNodes(c.state))
+	winners := c.candidates.Intersect(c.cluster().Electable(c.state))
 	if winners.Len() > 0 && c.candidateTerm > c.term && c.electionObstacle == "" {
 		successor = c.Lang.Count("status.successor", winners.Len(), "names", c.Names(winners))
 	}
 	reachedNodes := c.receiversOf(c.state, c.leader.ID)
-	reachesAllVoters := nodesWhere(c.state, IsRunning).Intersect(c.quorums.Voters()).Minus(reachedNodes).Len() == 0
+	reachesAllVoters := c.state.NodesWhere(availability.IsRunning).Intersect(c.quorums.Voters()).Minus(reachedNodes).Len() == 0
 	switch {
-	case !IsRunning(c.leader):
+	case !availability.IsRunning(c.leader):
 		return c.Lang.Join(c.Lang.Get("status.paused", c.textArgs...)+c.Lang.Get("list.stop"), successor)
 	case c.Protocol.Leaderless:
 		return c.Lang.Get("status.proposer-alone", c.textArgs...)
@@ -243,7 +244,7 @@ func (c *clusterFacts) describeSnapshotLoop() string {
 	}
 	e := c.Event(int(c.index.discardEvents[n-1]))
 	follower, lastDiscarded := c.state.Node(e.Peer), consensus.Index(e.B)
-	if follower == nil || e.Term != c.term || follower.LastIndex() >= lastDiscarded || !c.canSend(c.state, e.Node, e.Peer) {
+	if follower == nil || e.Term != c.term || follower.LastIndex() >= lastDiscarded || !c.cluster().CanSend(c.state, e.Node, e.Peer) {
 		return ""
 	}
 	return c.Lang.Get("status.snapshot-loop", "node", c.Name(e.Node), "peer", c.Name(e.Peer), "rule", c.Lang.Say(c.rule(e.Rule).Title))
@@ -280,11 +281,11 @@ func (run *Run) describeRivalLeaders(st *trace.State, q consensus.Quorums) strin
 func (run *Run) describeRivalLeader(st *trace.State, q consensus.Quorums, n *trace.Node, isNewest bool) string {
 	key := "status.outdated"
 	switch {
-	case !IsRunning(n):
+	case !availability.IsRunning(n):
 		key = "status.paused"
-	case !run.canDecide(st, n) && q.DecisionSize == q.Acceptors.Len()/2+1:
+	case !run.cluster().CanDecide(st, n) && q.DecisionSize == q.Acceptors.Len()/2+1:
 		key = "status.cut-off"
-	case !run.canDecide(st, n):
+	case !run.cluster().CanDecide(st, n):
 		key = "status.cut-off-quorum"
 	case isNewest:
 		key = run.slotsKey("status.can-commit")
@@ -332,7 +333,7 @@ func (run *Run) candidatesAndTerm(st *trace.State) (set consensus.NodeSet, term 
 		proposes := run.Protocol.Leaderless && (role.CollectsVotes || role.IsLeader)
 		isCandidate := campaigns || proposes
 		hasLost := n.Term < term && !hasBallots
-		if !IsRunning(n) || !isCandidate || hasLost {
+		if !availability.IsRunning(n) || !isCandidate || hasLost {
 			continue
 		}
 		if n.Term > term && !hasBallots {

@@ -138,7 +138,7 @@ func (run *Run) importedHeadline(st *trace.State) string {
 	if run.Source.HasRoles {
 		headline = cmp.Or(headline, run.Lang.Get("real.no-leader"))
 	}
-	if down := nodesWhere(st, func(n *trace.Node) bool { return !n.Up }); down.Len() > 0 {
+	if down := st.NodesWhere(func(n *trace.Node) bool { return !n.Up }); down.Len() > 0 {
 		headline = run.Lang.Join(headline, run.Lang.Count("real.down", down.Len(), "names", run.Names(down)))
 	}
 	return cmp.Or(headline, run.Lang.Count("real.nodes", len(st.Nodes)))

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/check/availability"
 	"parley/consensus/sim/trace"
 )
 
@@ -42,6 +43,7 @@ type index struct {
 	highestCommit  consensus.Index // the highest index that any node has committed
 
 	metrics metricsIndex
+	meter   *availability.Meter
 
 	ballotRanks map[consensus.Term]uint32 // the order in which ballots first appear; empty if terms are plain numbers
 	lastBallot  consensus.Term            // the last ballot that rankBallot saw
@@ -58,6 +60,7 @@ type messageRecord struct {
 // newIndex returns the index of a run without events.
 func newIndex(run *Run) index {
 	x := index{leaderSpans: []leaderSpan{{}}, attemptsInSynopsis: map[attempt]bool{}, ballotRanks: map[consensus.Term]uint32{}}
+	x.meter = availability.NewMeter(run.cluster())
 	x.metrics.decidedAhead = map[consensus.Index]bool{}
 	x.restartRule, _ = run.Protocol.Rule(run.Protocol.Name + ".restart")
 	x.retentionRule, _ = run.Protocol.Rule(run.Protocol.LogRetentionRule)
@@ -91,6 +94,7 @@ func (x *index) add(run *Run, i int, e *trace.Event) {
 	x.byzantineNodes.add(i, e, run.headState)
 	x.rankBallot(run, e)
 	x.metrics.add(run, i, e)
+	x.meter.Observe(e)
 }
 
 // message returns the record of a message; nil if it has not been sent.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 )
 
@@ -35,9 +36,7 @@ type Metrics struct {
 	FirstLeaderAt   consensus.Time // when a node first became the leader; -1 also for algorithms without lasting leaders
 	FirstDecisionAt consensus.Time // when a node first knew a decision
 	Elections       int            // how often a node became the leader
-	// LeaderlessTime is the total time without a leader although one could have been elected. A leader counts if it is
-	// up and reaches a quorum. A node reaches itself and every node with which it can exchange messages in both
-	// directions. LeaderlessTime is -1 for algorithms without lasting leaders.
+	// LeaderlessTime is the total time without a usable leader, or -1 for algorithms without lasting leaders.
 	LeaderlessTime consensus.Duration
 
 	Answered, GivenUp           int                // client requests that were answered, and that a client gave up
@@ -45,14 +44,8 @@ type Metrics struct {
 	LongestOutage               consensus.Duration // the longest time in which clients asked and none got a response
 	LostWrites                  int                // writes that were acknowledged, and that no leader has any more
 
-	// FaultAt is the time of the last fault: a crash, a cut, a partition or a dropped message. The next five durations
-	// are measured from it.
-	FaultAt       consensus.Time
-	NoticedAfter  consensus.Duration // until a node became a candidate, or a leader without an election
-	LeaderAfter   consensus.Duration // until a leader reached a quorum
-	DecisionAfter consensus.Duration // until the next command of a client was decided
-	ServedAfter   consensus.Duration // until the first response after that decision, or to a request made after the fault
-	LastSentAfter consensus.Duration // until the request of that answer was last sent; 0 if that was before the fault
+	availability.Failover                    // the recovery from the last fault
+	DecisionAfter         consensus.Duration // from that fault until the next command of a client was decided
 
 	// Jitter is the largest random delay of a message. ElectionNoise is how much randomness alone can change the
 	// duration of an election: the widths of the timeout ranges, plus the jitter of a round trip.
@@ -85,7 +78,7 @@ func (run *Run) Metrics(at Cursor) Metrics {
 	metrics := Metrics{
 		T: at.T, FirstLeaderAt: -1, FirstDecisionAt: -1, LeaderlessTime: -1,
 		CommitLatency: -1, MedianLatency: -1, WorstLatency: -1,
-		FaultAt: -1, LeaderAfter: -1, DecisionAfter: -1, ServedAfter: -1, LastSentAfter: -1, NoticedAfter: -1,
+		Failover: availability.NoFailover, DecisionAfter: -1,
 	}
 	if run.headState == nil {
 		return metrics
@@ -98,7 +91,7 @@ func (run *Run) Metrics(at Cursor) Metrics {
 	run.fillLeadership(&metrics, at)
 	run.fillRequests(&metrics, at)
 	run.fillNoise(&metrics, at.Events)
-	run.fillSinceFault(&metrics, at.Events)
+	run.fillFailover(&metrics, at.Events)
 	return metrics
 }
 
@@ -132,7 +125,7 @@ func (run *Run) fillLeadership(metrics *Metrics, at Cursor) {
 	if run.Protocol.Leaderless || !hasLeaderRole {
 		return
 	}
-	metrics.LeaderlessTime = run.leaderlessTime(at.Events, at.T)
+	metrics.LeaderlessTime, _, _ = run.index.meter.Leaderless(availability.Window{To: at.T, Events: at.Events})
 	elections := run.index.eventsByMark[MarkElection]
 	metrics.Elections = countBefore(elections, at.Events)
 	if metrics.Elections > 0 {
@@ -149,7 +142,7 @@ func (run *Run) fillRequests(metrics *Metrics, at Cursor) {
 		metrics.MedianLatency = latencies[(len(latencies)-1)/2]
 		metrics.WorstLatency = latencies[len(latencies)-1]
 	}
-	metrics.LongestOutage = run.longestOutage(at.Events, at.T)
+	metrics.LongestOutage = run.index.meter.Unanswered(availability.Window{To: at.T, Events: at.Events}).Duration()
 	metrics.LostWrites = len(run.lostWrites(at))
 }
 
@@ -174,20 +167,6 @@ func recentMedians(decisions []decision) (medianHops int, medianLatency consensu
 	slices.Sort(hops)
 	slices.Sort(latencies)
 	return int(hops[len(hops)/2]), latencies[(len(latencies)-1)/2]
-}
-
-// leaderlessTime returns Metrics.LeaderlessTime up to time t, after eventCount events.
-func (run *Run) leaderlessTime(eventCount int, t consensus.Time) consensus.Duration {
-	changes := run.index.metrics.leadershipChanges
-	k := sort.Search(len(changes), func(i int) bool { return int(changes[i].event) >= eventCount }) - 1
-	if k < 0 {
-		return 0
-	}
-	total := changes[k].vacantTime
-	if changes[k].state == vacant {
-		total += max(0, t-changes[k].changedAt)
-	}
-	return total
 }
 
 // insertionsMax estimates how many single insertions or deletions cost as much as sorting n latencies again.
@@ -218,85 +197,22 @@ func (run *Run) sortLatencies(eventCount int) []consensus.Duration {
 	return x.sortedLatencies
 }
 
-// fillSinceFault fills in the durations that begin with the last fault in the first eventCount events.
-func (run *Run) fillSinceFault(metrics *Metrics, eventCount int) {
+// fillFailover fills in the durations that begin with the last fault in the first eventCount events.
+func (run *Run) fillFailover(metrics *Metrics, eventCount int) {
+	metrics.Failover = run.index.meter.Failover(eventCount)
 	faults := run.index.eventsByMark[MarkFault]
 	faultCount := countBefore(faults, eventCount)
 	if faultCount == 0 {
 		return
 	}
-	faultEvent := int(faults[faultCount-1])
-	metrics.FaultAt = run.Event(faultEvent).T
-	run.fillElection(metrics, faultEvent, eventCount)
-	run.fillRecovery(metrics, faultEvent, eventCount)
-}
-
-// fillElection fills in LeaderAfter and NoticedAfter from the events in (faultEvent, endEvent).
-func (run *Run) fillElection(metrics *Metrics, faultEvent, endEvent int) {
-	x := &run.index.metrics
-	if metrics.LeaderlessTime >= 0 {
-		metrics.LeaderAfter = run.timeUntilLeader(faultEvent, endEvent)
-	}
-	metrics.NoticedAfter = metrics.LeaderAfter
-	if i := countBefore(x.candidacyEvents, faultEvent+1); i < len(x.candidacyEvents) && int(x.candidacyEvents[i]) < endEvent {
-		if t := run.Event(int(x.candidacyEvents[i])).T - metrics.FaultAt; metrics.LeaderAfter < 0 || t < metrics.LeaderAfter {
-			metrics.NoticedAfter = t
-		}
-	}
-}
-
-// timeUntilLeader returns the time from a fault until a leader reaches a quorum; -1 if none does before endEvent.
-func (run *Run) timeUntilLeader(faultEvent, endEvent int) consensus.Duration {
-	changes := run.index.metrics.leadershipChanges
-	next := sort.Search(len(changes), func(i int) bool { return int(changes[i].event) > faultEvent })
-	if next > 0 && changes[next-1].state == hasLeader {
-		return 0
-	}
-	for _, change := range changes[next:] {
-		if int(change.event) >= endEvent {
-			break
-		}
-		if change.state == hasLeader {
-			return change.changedAt - run.Event(faultEvent).T
-		}
-	}
-	return -1
-}
-
-// nextCommandDecision returns the first event after a fault that decides a new command, or endEvent if that
-// comes first.
-func (x *metricsIndex) nextCommandDecision(faultEvent, endEvent int) int {
-	i := sort.Search(len(x.decisions), func(i int) bool { return int(x.decisions[i].event) > faultEvent })
+	decisions := run.index.metrics.decisions[:metrics.Decisions]
+	i := sort.Search(len(decisions), func(i int) bool { return decisions[i].event > faults[faultCount-1] })
 	var commandsBefore uint32
 	if i > 0 {
-		commandsBefore = x.decisions[i-1].commandsSoFar
+		commandsBefore = decisions[i-1].commandsSoFar
 	}
-	i += sort.Search(len(x.decisions)-i, func(k int) bool { return x.decisions[i+k].commandsSoFar > commandsBefore })
-	if i == len(x.decisions) {
-		return endEvent
-	}
-	return min(int(x.decisions[i].event), endEvent)
-}
-
-// fillRecovery fills in DecisionAfter, ServedAfter and LastSentAfter from the events in (faultEvent, endEvent).
-func (run *Run) fillRecovery(metrics *Metrics, faultEvent, endEvent int) {
-	x := &run.index.metrics
-	decisionEvent := x.nextCommandDecision(faultEvent, endEvent)
-	if decisionEvent < endEvent {
-		metrics.DecisionAfter = run.Event(decisionEvent).T - metrics.FaultAt
-	}
-	// Without consensus, a new request can be answered without a new decision: it reads, or it replaces a lost write.
-	first := sort.Search(len(x.responses), func(k int) bool { return int(x.responses[k].event) > faultEvent })
-	for _, a := range x.responses[first:] {
-		event := int(a.event)
-		if event >= endEvent {
-			return
-		}
-		if t := run.Event(event).T; event > decisionEvent || t-a.latency > metrics.FaultAt {
-			metrics.ServedAfter = t - metrics.FaultAt
-			metrics.LastSentAfter = max(0, run.Event(run.lastSendOfRequest(event)).T-metrics.FaultAt)
-			return
-		}
+	if i = sort.Search(len(decisions), func(i int) bool { return decisions[i].commandsSoFar > commandsBefore }); i < len(decisions) {
+		metrics.DecisionAfter = run.Event(int(decisions[i].event)).T - metrics.FaultAt
 	}
 }
 
@@ -315,23 +231,4 @@ func (run *Run) fillNoise(metrics *Metrics, eventCount int) {
 			metrics.ElectionNoise += consensus.Duration(max(0, run.Option(st, i)-minByTimeout[name]))
 		}
 	}
-}
-
-// lastSendOfRequest returns the event with which a client last sent the request that responseEvent answers.
-func (run *Run) lastSendOfRequest(responseEvent int) int {
-	client := run.Event(responseEvent).Node
-	allRequests, requests := run.index.requests, run.index.requestsOf(client)
-	k := sort.Search(len(requests), func(i int) bool { return int(allRequests[requests[i]].invokeEvent) > responseEvent })
-	if k == 0 {
-		return responseEvent
-	}
-	invoked := allRequests[requests[k-1]].invokeEvent
-	retries := run.index.metrics.retries
-	retriesBefore := sort.Search(len(retries), func(i int) bool { return int(retries[i].event) >= responseEvent })
-	for i := retriesBefore - 1; i >= 0 && retries[i].event > invoked; i-- {
-		if retries[i].client == client {
-			return int(retries[i].event)
-		}
-	}
-	return int(invoked)
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/view"
@@ -137,7 +138,7 @@ func (o slow) sent(id uint32, i int) int {
 func (o slow) metrics() view.Metrics {
 	v := view.Metrics{
 		T: o.at, FirstLeaderAt: -1, FirstDecisionAt: -1, LeaderlessTime: -1, CommitLatency: -1, MedianLatency: -1, WorstLatency: -1,
-		FaultAt: -1, LeaderAfter: -1, DecisionAfter: -1, ServedAfter: -1, LastSentAfter: -1, NoticedAfter: -1,
+		Failover: availability.NoFailover, DecisionAfter: -1,
 	}
 	o.messages(&v)
 	all := o.decisions()
@@ -217,9 +218,8 @@ func (o slow) clients(v *view.Metrics) {
 	}
 }
 
-// can reports whether the state after n events has a leader that can decide, and whether it could
-// have one.
-func (o slow) can(n int) (led, could bool) {
+// hasLeader reports whether the state after n events has a leader that can decide.
+func (o slow) hasLeader(n int) (led bool) {
 	st := o.run.State(n)
 	q := o.run.Quorums(st)
 	for i := range st.Nodes {
@@ -235,10 +235,9 @@ func (o slow) can(n int) (led, could bool) {
 		if !a.Up {
 			continue
 		}
-		could = could || reach >= q.ElectionSize
 		led = led || o.run.Protocol.Roles[a.Role].IsLeader && reach >= q.DecisionSize
 	}
-	return led, could
+	return led
 }
 
 func (o slow) leaders(v *view.Metrics) {
@@ -258,7 +257,7 @@ func (o slow) leaders(v *view.Metrics) {
 			until = o.run.Event(i + 1).T
 		}
 		if until > e.T {
-			if led, could := o.can(i + 1); !led && could {
+			if !o.hasLeader(i + 1) {
 				v.LeaderlessTime += until - e.T
 			}
 		}
@@ -286,7 +285,7 @@ func (o slow) fault(v *view.Metrics, all []made) {
 	}
 	v.FaultAt = o.run.Event(last).T
 	for n := last + 1; n <= o.n && !o.run.Protocol.Leaderless; n++ {
-		if led, _ := o.can(n); led {
+		if o.hasLeader(n) {
 			v.LeaderAfter = o.run.Event(n-1).T - v.FaultAt
 			break
 		}
@@ -421,10 +420,10 @@ func TestMetricsOfASmallRun(t *testing.T) {
 	if f.FirstLeaderAt != first || f.LeaderlessTime != first || f.Elections != 1 || f.FaultAt != -1 || f.Answered != 0 {
 		t.Errorf("a leader since %v: %+v", first, f)
 	}
-	// Two of three nodes are down: the leader cannot decide anything, and no other node could.
+	// Two of three nodes are down: the leader cannot decide anything.
 	r.until(1500 * ms)
 	f = r.run.Metrics(r.end())
-	if f.LeaderlessTime != first || f.FaultAt != 700*ms || f.LeaderAfter != -1 || f.DecisionAfter != -1 {
+	if f.LeaderlessTime != first+f.T-700*ms || f.FaultAt != 700*ms || f.LeaderAfter != -1 || f.DecisionAfter != -1 {
 		t.Errorf("two of three are down: %+v", f)
 	}
 }
@@ -433,7 +432,7 @@ func TestMetricsOfASmallRun(t *testing.T) {
 // value of two runs is marked.
 func TestMetricsAreCompared(t *testing.T) {
 	good := view.Metrics{T: consensus.Second, MessagesSent: 100, Commands: 10, Decisions: 11, Hops: 2, FirstLeaderAt: 100 * ms, FirstDecisionAt: 110 * ms,
-		LeaderlessTime: 100 * ms, CommitLatency: 8 * ms, Answered: 10, MedianLatency: 10 * ms, WorstLatency: 30 * ms, FaultAt: -1, LeaderAfter: -1, LastSentAfter: -1, DecisionAfter: -1, ServedAfter: -1}
+		LeaderlessTime: 100 * ms, CommitLatency: 8 * ms, Answered: 10, MedianLatency: 10 * ms, WorstLatency: 30 * ms, Failover: availability.NoFailover, DecisionAfter: -1}
 	bad := good
 	bad.Hops, bad.FirstLeaderAt, bad.LeaderlessTime, bad.Answered, bad.MedianLatency, bad.MessagesSent = 4, 200*ms, -1, 9, 10*ms+500, 200
 	for _, c := range view.Compare(nil, good, bad) {
@@ -465,7 +464,7 @@ func TestMetricsAreCompared(t *testing.T) {
 			t.Errorf("%s: %s and %s are called the same", key, c.A, c.B)
 		}
 	}
-	none := view.Metrics{FirstLeaderAt: -1, FirstDecisionAt: -1, LeaderlessTime: -1, CommitLatency: -1, MedianLatency: -1, WorstLatency: -1, LeaderAfter: -1, LastSentAfter: -1, DecisionAfter: -1, ServedAfter: -1}
+	none := view.Metrics{FirstLeaderAt: -1, FirstDecisionAt: -1, LeaderlessTime: -1, CommitLatency: -1, MedianLatency: -1, WorstLatency: -1, Failover: availability.NoFailover, DecisionAfter: -1}
 	dashes := 0
 	for _, row := range view.Compare(nil, none, none) {
 		if row.A == texts.Get("metric.none") {
@@ -536,24 +535,6 @@ func TestChanceOfARun(t *testing.T) {
 	for at, want := range map[consensus.Time][2]consensus.Duration{200 * ms: {4 * ms, 38 * ms}, 350 * ms: {ms, 102 * ms}} {
 		if m := r.run.Metrics(r.run.CursorAt(at)); m.Jitter != want[0] || m.ElectionNoise != want[1] {
 			t.Errorf("after %v: jitter %v and chance %v, want %v", at, m.Jitter, m.ElectionNoise, want)
-		}
-	}
-}
-
-func TestPartsOfAnOutage(t *testing.T) {
-	for _, c := range []struct {
-		noticed, leader, asked, served consensus.Duration
-		parts                          [4]consensus.Duration
-	}{
-		{150, 190, 500, 560, [4]consensus.Duration{150, 40, 310, 60}},
-		{150, 190, 170, 260, [4]consensus.Duration{150, 40, 0, 70}}, // the client asked before there was a leader
-		{-1, -1, 30, 90, [4]consensus.Duration{0, 0, 30, 60}},       // no node leads for long
-		{0, 0, 0, 60, [4]consensus.Duration{0, 0, 0, 60}},           // the leader is still there
-		{150, -1, -1, -1, [4]consensus.Duration{150, 0, 0, 0}},      // it is not over yet
-	} {
-		o := view.OutageOf(c.noticed, c.leader, c.asked, c.served)
-		if o.Parts != c.parts || o.Served != (c.served >= 0) || o.Served && o.Total() != c.served {
-			t.Errorf("%+v: %+v", c, o)
 		}
 	}
 }

@@ -17,16 +17,14 @@ type metricsIndex struct {
 	trafficCheckpoints []traffic // element k counts the first k*trafficSpacing events
 	totalTraffic       traffic
 
-	causeOfStep       [consensus.NodesMax + 1]uint32   // by node: the message that caused its last step; 0: something else did
-	decisions         []decision                       // in the order of their events
-	decidedUpTo       consensus.Index                  // everything up to here is decided
-	decidedAhead      map[consensus.Index]bool         // the indexes above decidedUpTo that are decided too
-	lastDecidedSeq    [consensus.ClientsMax + 1]uint32 // by client number: the last request whose command was decided
-	leadershipChanges []leadershipChange               // in the order of their events
-	responses         []response                       // in the order of their events
-	retries           []retry                          // in the order of their events
-	candidacyEvents   []uint32                         // the events with which nodes became candidates
-	sortedLatencies   []consensus.Duration             // the latencies of responses[:len(sortedLatencies)], ascending
+	causeOfStep     [consensus.NodesMax + 1]uint32   // by node: the message that caused its last step; 0: something else did
+	decisions       []decision                       // in the order of their events
+	decidedUpTo     consensus.Index                  // everything up to here is decided
+	decidedAhead    map[consensus.Index]bool         // the indexes above decidedUpTo that are decided too
+	lastDecidedSeq  [consensus.ClientsMax + 1]uint32 // by client number: the last request whose command was decided
+	responses       []response                       // in the order of their events
+	candidacyEvents []uint32                         // the events with which nodes became candidates
+	sortedLatencies []consensus.Duration             // the latencies of responses[:len(sortedLatencies)], ascending
 }
 
 // traffic counts messages between nodes.
@@ -63,29 +61,6 @@ type response struct {
 	latency consensus.Duration
 }
 
-// retry records that a client sent its request again.
-type retry struct {
-	event  uint32
-	client consensus.NodeID
-}
-
-// leadershipChange records a change in whether there is a leader that can decide.
-type leadershipChange struct {
-	event      uint32
-	state      leaderState
-	changedAt  consensus.Time
-	vacantTime consensus.Duration // the total time in the state vacant before this change
-}
-
-// leaderState is whether a cluster has a leader that can decide, could elect one, or neither.
-type leaderState uint8
-
-const (
-	noneElectable leaderState = iota // no node could be elected
-	vacant                           // a node could be elected, but there is no leader
-	hasLeader                        // a leader reaches a quorum
-)
-
 // add updates the metrics with event i.
 func (x *metricsIndex) add(run *Run, i int, e *trace.Event) {
 	if i%trafficSpacing == 0 {
@@ -95,16 +70,12 @@ func (x *metricsIndex) add(run *Run, i int, e *trace.Event) {
 	switch e.Kind {
 	case trace.Deliver:
 		x.setStepCause(e.Node, e.ID)
-	case trace.TimerFire:
+	case trace.TimerFire, trace.Boot, trace.Crash:
 		x.setStepCause(e.Node, 0)
-	case trace.Boot, trace.Crash:
-		x.setStepCause(e.Node, 0)
-		x.trackLeadership(run, i, e.T)
-	case trace.Role, trace.Cut, trace.Heal, trace.Partition, trace.Pause, trace.Wake, trace.Members, trace.Byzantine, trace.Parameter:
-		if e.Kind == trace.Role && run.Role(e.Role()).CollectsVotes && !run.Protocol.Leaderless {
+	case trace.Role:
+		if run.Role(e.Role()).CollectsVotes && !run.Protocol.Leaderless {
 			x.candidacyEvents = append(x.candidacyEvents, uint32(i))
 		}
-		x.trackLeadership(run, i, e.T)
 	case trace.Commit:
 		if n := run.headState.Node(e.Node); n != nil {
 			for x.decidedUpTo < min(e.Index(), n.LastIndex()) {
@@ -115,8 +86,6 @@ func (x *metricsIndex) add(run *Run, i int, e *trace.Event) {
 		if n := run.headState.Node(e.Node); n != nil && e.Index() > x.decidedUpTo && n.At(e.Index()).HasEntry {
 			x.recordDecision(run, i, n, e.Index())
 		}
-	case trace.Retry:
-		x.retries = append(x.retries, retry{uint32(i), e.Node})
 	case trace.Response:
 		if request := run.index.lastRequest(e.Node); request != nil && int(request.endEvent) == i+1 {
 			x.responses = append(x.responses, response{uint32(i), e.T - run.Event(int(request.invokeEvent)).T})
@@ -179,37 +148,4 @@ func (x *metricsIndex) countHops(run *Run, node consensus.NodeID, entry trace.Ce
 		hops++
 	}
 	return hops
-}
-
-// trackLeadership records each change in whether there is a leader that can decide.
-func (x *metricsIndex) trackLeadership(run *Run, i int, t consensus.Time) {
-	if run.Protocol.Leaderless {
-		return
-	}
-	state := run.leaderStateOf(run.headState)
-	change := leadershipChange{event: uint32(i), state: state, changedAt: t}
-	if k := len(x.leadershipChanges); k > 0 {
-		last := &x.leadershipChanges[k-1]
-		if last.state == state {
-			return
-		}
-		change.vacantTime = last.vacantTime
-		if last.state == vacant {
-			change.vacantTime += t - last.changedAt
-		}
-	}
-	x.leadershipChanges = append(x.leadershipChanges, change)
-}
-
-// leaderStateOf classifies a state by its leader.
-func (run *Run) leaderStateOf(st *trace.State) leaderState {
-	for i := range st.Nodes {
-		if n := &st.Nodes[i]; run.Role(n.Role).IsLeader && run.canDecide(st, n) {
-			return hasLeader
-		}
-	}
-	if run.electableNodes(st).Len() > 0 {
-		return vacant
-	}
-	return noneElectable
 }

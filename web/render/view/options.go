@@ -54,36 +54,11 @@ func (run *Run) OptionChanges(st *trace.State, values []int64) (actions []scenar
 // Parameter returns the value of a parameter on the link between two nodes in a state. If to is None, it returns the
 // value for the node from. If both are None, it returns the value for the whole run.
 func (run *Run) Parameter(st *trace.State, d scenario.Parameter, from, to consensus.NodeID) int64 {
-	var v int64
-	if int(d) < len(run.Setup.Parameters) {
-		v = run.Setup.Parameters[d]
-	}
-	for _, change := range st.Parameters {
-		if change.Setting == uint8(d) && change.Covers(from, to) {
-			v = change.Value
-		}
-	}
-	return v
+	return run.cluster().Parameter(st, d, from, to)
 }
 
 // Option returns the value of option number i of the protocol at a state.
-func (run *Run) Option(st *trace.State, i int) int64 {
-	if i < 0 || i >= len(run.Protocol.Options) {
-		return 0
-	}
-	v := run.Protocol.Options[i].Default
-	for _, o := range run.Setup.Options {
-		if o.Name == run.Protocol.Options[i].Name {
-			v = o.Value
-		}
-	}
-	for _, change := range st.Options {
-		if int(change.Setting) == i {
-			v = change.Value
-		}
-	}
-	return v
-}
+func (run *Run) Option(st *trace.State, i int) int64 { return run.cluster().Option(st, i) }
 
 // OptionLabel returns the label and the explanation of an engine's option.
 func (run *Run) OptionLabel(i int) (label, description string) {

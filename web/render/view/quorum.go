@@ -59,29 +59,13 @@ func isOnlyInSnapshot(n *trace.Node, i consensus.Index) bool {
 func (run *Run) Quorums(st *trace.State) consensus.Quorums { return run.QuorumsOf(st, run.Members(st)) }
 
 // QuorumsOf returns the quorums of a configuration, for example of a node's own configuration.
-//
-// An algorithm with operations, such as membership changes, needs majorities of the voters. Other algorithms keep the
-// quorum sizes with which the cluster started. Changed sizes take effect at once only if no rule demands overlapping
-// quorums, or while that rule is off.
 func (run *Run) QuorumsOf(st *trace.State, m consensus.Membership) consensus.Quorums {
-	if len(run.Protocol.Operations) > 0 {
-		majority := m.Voters.Len()/2 + 1
-		return consensus.Quorums{Acceptors: m.Voters, ElectionSize: majority, DecisionSize: majority, Outgoing: m.Outgoing}
-	}
-	if rule, ok := run.Protocol.Rule(run.Protocol.Quorum.OverlapRule); !ok || st.RulesOff.Has(rule) {
-		return run.NewRunQuorums(st)
-	}
-	return run.quorumsWithOptions(st, new(trace.State)) // the sizes with which the cluster started
+	return run.cluster().Quorums(st, m)
 }
 
 // NewRunQuorums returns the quorums that a new run would have with the current settings.
 func (run *Run) NewRunQuorums(st *trace.State) consensus.Quorums {
-	return run.quorumsWithOptions(st, st)
-}
-
-// quorumsWithOptions returns the quorums for the nodes and rules of st. It takes the options from optionState.
-func (run *Run) quorumsWithOptions(st, optionState *trace.State) consensus.Quorums {
-	return run.Protocol.Quorums(len(st.Nodes), func(i int) int64 { return run.Option(optionState, i) }, st.RulesOff)
+	return run.Protocol.Quorums(len(st.Nodes), func(i int) int64 { return run.Option(st, i) }, st.RulesOff)
 }
 
 // QuorumIssue explains why the quorum size that an option sets is not in effect: it was refused, or
@@ -113,7 +97,7 @@ func (run *Run) QuorumIssue(st *trace.State, option int) string {
 
 // leaders returns the nodes that are up and consider themselves leaders.
 func (run *Run) leaders(st *trace.State) consensus.NodeSet {
-	return nodesWhere(st, func(n *trace.Node) bool { return n.Up && run.Role(n.Role).IsLeader })
+	return st.NodesWhere(func(n *trace.Node) bool { return n.Up && run.Role(n.Role).IsLeader })
 }
 
 // Leader returns the leader of the highest term. Without a leader it returns the highest term of

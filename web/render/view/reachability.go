@@ -5,21 +5,14 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 )
 
-// IsRunning reports whether a node is up and not paused.
-func IsRunning(n *trace.Node) bool { return n.Up && !n.Pause.IsSet() }
-
-// nodesWhere returns the nodes of a state that have a property.
-func nodesWhere(st *trace.State, matches func(*trace.Node) bool) (set consensus.NodeSet) {
-	for i := range st.Nodes {
-		if n := &st.Nodes[i]; matches(n) {
-			set.Add(n.ID)
-		}
-	}
-	return set
+// cluster returns the run as package availability sees it.
+func (run *Run) cluster() availability.Cluster {
+	return availability.Cluster{Protocol: run.protocol(), Setup: &run.Setup}
 }
 
 // IsNetworkIntact reports whether the network has neither a partition nor a link that is cut.
@@ -28,51 +21,15 @@ func IsNetworkIntact(st *trace.State) bool {
 	return len(st.Groups) == 0 && !slices.ContainsFunc(st.Cuts[:], hasCut)
 }
 
-// canSend reports whether messages from one node can arrive at another. The receiver must be running. A node
-// always reaches itself.
-func (run *Run) canSend(st *trace.State, from, to consensus.NodeID) bool {
-	if from == to {
-		return true
-	}
-	blocked := st.Partitioned(from, to) || st.Cuts[from].Has(to) || st.Nodes[from-1].Lies.To(to) == consensus.Silent
-	return !blocked && IsRunning(&st.Nodes[to-1]) && run.Parameter(st, scenario.LossRate, from, to) < scenario.Million
-}
-
-// reachableFrom returns the nodes that can exchange messages with a node in both directions, and the node itself.
-func (run *Run) reachableFrom(st *trace.State, id consensus.NodeID) consensus.NodeSet {
-	narrowed := *st // each link reads all parameters, and there can be hundreds that do not matter here
-	narrowed.Parameters = nil
-	for _, change := range st.Parameters {
-		concernsNode := change.To == consensus.None || change.To == id || change.From == id
-		if change.Setting == uint8(scenario.LossRate) && concernsNode {
-			narrowed.Parameters = append(narrowed.Parameters, change)
-		}
-	}
-	return nodesWhere(st, func(o *trace.Node) bool { return run.canSend(&narrowed, id, o.ID) && run.canSend(&narrowed, o.ID, id) })
-}
-
 // receiversOf returns the nodes that get the messages of a node, and the node itself.
 func (run *Run) receiversOf(st *trace.State, id consensus.NodeID) consensus.NodeSet {
-	return nodesWhere(st, func(o *trace.Node) bool { return run.canSend(st, id, o.ID) })
-}
-
-// canDecide reports whether a leader reaches a quorum of its configuration.
-func (run *Run) canDecide(st *trace.State, n *trace.Node) bool {
-	return IsRunning(n) && run.QuorumsOf(st, n.Members).CanDecide(run.reachableFrom(st, n.ID))
-}
-
-// electableNodes returns the nodes that may lead, and can get a quorum of votes with the network as it is.
-func (run *Run) electableNodes(st *trace.State) consensus.NodeSet {
-	return nodesWhere(st, func(n *trace.Node) bool {
-		mayLead := IsRunning(n) && n.Members.Kind(n.ID) == consensus.Voter
-		return mayLead && run.QuorumsOf(st, n.Members).CanElect(run.reachableFrom(st, n.ID))
-	})
+	return st.NodesWhere(func(o *trace.Node) bool { return run.cluster().CanSend(st, id, o.ID) })
 }
 
 // isOvertaken reports whether so many nodes have a newer term than the leader that it can no longer commit. The leader
 // does not know that yet.
 func isOvertaken(st *trace.State, leader *trace.Node, q consensus.Quorums) bool {
-	return !q.CanDecide(nodesWhere(st, func(n *trace.Node) bool { return n.Up && n.Term <= leader.Term }))
+	return !q.CanDecide(st.NodesWhere(func(n *trace.Node) bool { return n.Up && n.Term <= leader.Term }))
 }
 
 // whyNobodyWins explains why none of the candidates can get enough votes in this attempt: too few nodes
@@ -106,7 +63,7 @@ func (run *Run) timeToWin(st *trace.State, n *trace.Node) (needed consensus.Dura
 	}
 	q := run.QuorumsOf(st, n.Members)
 	voters := n.Tally.Union(consensus.SetOf(n.ID))
-	others := run.reachableFrom(st, n.ID).Minus(voters).Members()
+	others := run.cluster().Reachable(st, n.ID).Minus(voters).Members()
 	slices.SortFunc(others, func(a, b consensus.NodeID) int { return cmp.Compare(roundTrip(a), roundTrip(b)) })
 	for ; !q.CanElect(voters) && len(others) > 0; others = others[1:] {
 		voters.Add(others[0])
@@ -118,7 +75,7 @@ func (run *Run) timeToWin(st *trace.State, n *trace.Node) (needed consensus.Dura
 // isSplitVote reports whether several nodes ask for votes in a term, and none of them can get enough any more.
 func (run *Run) isSplitVote(st *trace.State, candidates consensus.NodeSet, term consensus.Term) bool {
 	for _, id := range candidates.Members() {
-		possibleVoters := nodesWhere(st, func(n *trace.Node) bool {
+		possibleVoters := st.NodesWhere(func(n *trace.Node) bool {
 			if n.Term == term && n.Vote != consensus.None {
 				return n.Vote == id
 			}

@@ -56,12 +56,7 @@ func (run *Run) Open(protocol *consensus.Protocol, machine *consensus.MachineInf
 		Protocol: protocol, Machine: machine, Setup: setup, Lang: run.Lang, forkCount: run.forkCount + 1,
 		checkpointSpacing: checkpointSpacingMin, cachedState: new(trace.State), cachedEventCount: -1,
 	}
-	run.headState = trace.NewState(setup.Nodes, setup.Clients)
-	for _, id := range setup.RulesOff {
-		if r, ok := protocol.Rule(id); ok {
-			run.headState.RulesOff = run.headState.RulesOff.With(r)
-		}
-	}
+	run.headState = run.cluster().NewState()
 	run.checkpoints = append(run.checkpoints, run.headState.Clone())
 	run.index = newIndex(run)
 	if len(setup.Disks) > 0 {

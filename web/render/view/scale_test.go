@@ -30,17 +30,3 @@ func TestPlacesOnAShortenedTimeline(t *testing.T) {
 		t.Error("the quiet period does not last from 1 s to 3 s")
 	}
 }
-
-func TestAPlotOfOutages(t *testing.T) {
-	all := []Outage{{}} // its clients were not served again
-	for total := range consensus.Duration(40) {
-		all = append(all, Outage{Parts: [4]consensus.Duration{40 - total}, Served: true})
-	}
-	p := NewPlot(all, 1, 40)
-	if p.UnservedRuns != 1 || p.LowTime != 3 || p.MedianTime != 20 || p.HighTime != 38 {
-		t.Errorf("%d runs are missing, and the percentiles are %d, %d and %d", p.UnservedRuns, p.LowTime, p.MedianTime, p.HighTime)
-	}
-	if left, right := p.Nearest(0, 0), p.Nearest(PlotWidth, PlotHeight); left != 40 || right != 1 {
-		t.Errorf("runs %d and %d are at the ends", left, right)
-	}
-}

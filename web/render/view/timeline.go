@@ -5,6 +5,7 @@ import (
 	"sort"
 
 	"parley/consensus"
+	"parley/consensus/check/availability"
 	"parley/consensus/sim/trace"
 )
 
@@ -31,37 +32,20 @@ const (
 // recordMark records the mark that event i causes on the timeline, if any.
 func (x *index) recordMark(run *Run, i int, e *trace.Event) {
 	add := func(kind MarkKind) { x.eventsByMark[kind] = append(x.eventsByMark[kind], uint32(i)) }
-	switch e.Kind {
-	case trace.Served:
-		if e.Outcome() == trace.ServedStale {
-			add(MarkFault)
-		}
-	case trace.Byzantine:
-		if e.Lie() == consensus.Honest {
-			add(MarkRepair)
-		} else {
-			add(MarkFault)
-		}
-	case trace.Wake, trace.Heal:
-		add(MarkRepair)
-	case trace.Crash, trace.Cut, trace.WriteLost, trace.Pause, trace.Wipe, trace.Removed, trace.Lie:
+	if availability.IsFault(e) {
 		add(MarkFault)
+		return
+	}
+	switch e.Kind {
+	case trace.Wake, trace.Heal, trace.Byzantine:
+		add(MarkRepair)
 	case trace.Partition:
-		if e.Group() > 0 { // only the first group of a partition gets a mark
-			return
-		}
-		if e.NodeSet().Len() > 0 {
-			add(MarkFault)
-		} else { // an empty group heals the partition
+		if e.Group() == 0 { // an empty first group heals the partition
 			add(MarkRepair)
 		}
 	case trace.Boot:
 		if e.T > 0 { // a restart
 			add(MarkRepair)
-		}
-	case trace.Loss:
-		if e.Cause() == trace.CauseDropped {
-			add(MarkFault)
 		}
 	case trace.Role:
 		if run.Role(e.Role()).IsLeader {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/check/availability"
 	"parley/consensus/sim/trace"
 )
 
@@ -157,7 +158,7 @@ func (w *waitReasons) addUncommitted(leader *trace.Node, i consensus.Index) {
 // addMissingAcknowledgements adds that a quorum holds an entry, but the leader has not received enough replies.
 func (w *waitReasons) addMissingAcknowledgements(leader *trace.Node, entry trace.Cell, holders consensus.NodeSet) {
 	quorums := w.QuorumsOf(w.state, leader.Members)
-	canReply := nodesWhere(w.state, func(n *trace.Node) bool { return holders.Has(n.ID) && w.canSend(w.state, n.ID, leader.ID) })
+	canReply := w.state.NodesWhere(func(n *trace.Node) bool { return holders.Has(n.ID) && w.cluster().CanSend(w.state, n.ID, leader.ID) })
 	key := "unheard"
 	if !quorums.CanDecide(canReply) {
 		key = "never-heard"
@@ -185,7 +186,7 @@ func (w *waitReasons) addBlockedCommit(leader *trace.Node, i consensus.Index, bl
 
 // NodesWithEntry returns the nodes that have an entry at an index, with the same command and the same term or ballot.
 func NodesWithEntry(st *trace.State, entry trace.Cell, i consensus.Index) consensus.NodeSet {
-	return nodesWhere(st, func(n *trace.Node) bool {
+	return st.NodesWhere(func(n *trace.Node) bool {
 		other := n.At(i)
 		inSnapshot := !other.HasEntry && i <= n.SnapshotIndex
 		return other.HasEntry && other.Term == entry.Term && equalCommand(other, entry) || inSnapshot
@@ -214,11 +215,11 @@ func (w *waitReasons) addMissingNodes(node *trace.Node, counted consensus.NodeSe
 		case peer == nil || counted.Has(id) || id == node.ID:
 		case !peer.Up:
 			down.Add(id)
-		case !IsRunning(peer):
+		case !availability.IsRunning(peer):
 			paused.Add(id)
-		case !w.canSend(w.state, node.ID, id):
+		case !w.cluster().CanSend(w.state, node.ID, id):
 			unreachable.Add(id)
-		case !w.canSend(w.state, id, node.ID):
+		case !w.cluster().CanSend(w.state, id, node.ID):
 			cannotReply.Add(id)
 		case w.hasMessageBetween(node.ID, id):
 			inFlight.Add(id)

@@ -412,7 +412,5 @@ func TestFramesOfARunThatIsNoLongerComparedAreIgnored(t *testing.T) {
 	p.ToggleCompare()
 	want := p.state()
 	p.Receive(1, frame.Failed{Why: "it was stopped"}, 0)
-	p.OpenFailover(0) // none was tried
-	p.OpenVariant(0)
 	expectState(t, "the first run", p.state(), want)
 }

@@ -32,7 +32,7 @@ func (p *visitor) state() map[string]string {
 		"selection": s.Selected, "popover": p.Popover, "own dialog": p.EngineDialog.Open, "share dialog": p.Share.IsOpen,
 		"feed": [2]int{p.FeedPagesBack, int(p.Player.Level)}, "filter": p.GlossaryQuery, "rules": p.Rules,
 		"size": p.Forms.Nodes, "dials": p.Forms.Parameters, "options": p.Forms.Options,
-		"requests": p.Requests.WaitingCount(), "notices": p.notices(), "trials": p.Failovers.Results().Running,
+		"requests": p.Requests.WaitingCount(), "notices": p.notices(),
 	} {
 		flatten(values, name, reflect.ValueOf(value))
 	}
@@ -224,11 +224,10 @@ func TestALargeClusterWithAByzantineNodeKeepsItsSize(t *testing.T) {
 func TestANewRunEndsWhatWasGoingOn(t *testing.T) {
 	p := comparedAt(t, ledByN4, "engine synod\n", 100*ms)
 	p.EngineDialog.Toggle()
-	p.Failovers.Start()
 	p.Player.Fail("That went wrong.")
 	p.Forms.Seed.Edit("1")
 	p.acted(p.NewRun)
-	expect(t, "the dialog or the trials go on", p.EngineDialog.Open || p.Failovers.Results().Running, false)
+	expect(t, "the dialog is open", p.EngineDialog.Open, false)
 	expect(t, "the notices", p.notices(), "This is a new run with the seed 1.")
 
 	p = loadAt(t, shortStory, storage{})

@@ -137,10 +137,7 @@ func TestPluginRunsLikeOurs(t *testing.T) {
 	p.acted(p.History.Redo)
 
 	p.acted(p.ToggleCompare)
-	p.Failovers.Start()
-	p.Failovers.Stop()
-	p.pump()
-	expect(t, "the seeds that were tried on both sides", p.Failovers.Results().SeedsDone(), 1)
+	expect(t, "a sweep is offered", p.CanRunSeeds(), false)
 	expect(t, "the other side", p.Player.Sides[1].Title()+": "+p.actionsOf(1), "Raft: "+crash)
 	p.drop("next.wasm", build('a'))
 	p.until("the outcome", func() bool { p.Screen(); return p.notices() != "" })

@@ -1,0 +1,39 @@
+package pagetest
+
+import (
+	"strings"
+	"testing"
+
+	"parley/consensus/lab/sweep"
+	"parley/consensus/sim/replay"
+	"parley/consensus/sim/scenario"
+	"parley/web/app/page"
+)
+
+func TestTheSweepOfAComparisonMeasuresWhatThePageShows(t *testing.T) {
+	for _, other := range []string{"", "engine multipaxos\n", "engine synod\n", "engine tendermint\n", "option election-timeout-min 1s\noption election-timeout-max 2s\n"} {
+		p := comparedAt(t, "nodes 4\n", other+"nodes 4\n", 10*ms)
+		p.ShowTab(page.TabCompare)
+		p.RunSeeds()
+		_, code, _ := strings.Cut(p.Screen().Comparison.Outages.SeedsAddress, "#")
+		text, _ := replay.ReadTextCode(code)
+		s, err := sweep.Parse(text)
+		if err != nil || s.RunCount() != 2*page.SeedCount {
+			t.Fatalf("%v in\n%s", err, text)
+		}
+		p.acted(func() { p.ChangeParameter(scenario.Latency, "50") })
+		expect(t, "the sweep after a setting has changed", p.SeedsCode(), "")
+
+		run := s.RunNumber(1, 7)
+		points, err := s.Run(run)
+		if err != nil || points[0].Value == 0 || points[0].Value == sweep.Never {
+			t.Fatalf("%q: %v, %v", other, points, err)
+		}
+		link, _ := s.Link(run, 0)
+		address, _ := replay.ParseAddress(link)
+		recording, _ := replay.ReadLink(address.Code)
+		side := pausedAt(t, recording.Script.String(), recording.End).Side()
+		shown := int64(side.Run.Metrics(side.Cursor).ServedAfter)
+		expect(t, other+"the failover time on the page", shown-shown%1000, points[0].Value)
+	}
+}
