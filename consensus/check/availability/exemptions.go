@@ -56,10 +56,12 @@ var Exemptions = []Exemption{
 		func(s situation) bool {
 			return s.needsLeader() && s.duration("heartbeat")+s.roundTrip > s.electionTimeout()
 		}},
-	{"the range of election timeouts is narrower than a round trip", false, "votes may split again and again (Raft, section 9.3)",
+	{"the range of election timeouts is narrower than half a round trip for each node of a majority", false,
+		"votes may split again and again (Raft, section 9.3)",
 		func(s situation) bool {
-			longest := s.duration("election-timeout-max")
-			return longest > 0 && longest-s.electionTimeout() < s.roundTrip
+			// A bare majority elects a node only if its request reaches all the others before they time out too.
+			longest, majority := s.duration("election-timeout-max"), consensus.Duration(s.members.Voters.Len()/2+1)
+			return longest > 0 && longest-s.electionTimeout() < majority*s.roundTrip/2
 		}},
 	{"the quorum has one-way or partial links to other nodes, without both `pre-vote` and `check-quorum`", false,
 		"a node that cannot hear the leader keeps deposing it, or a leader that cannot hear its followers stays in office",

@@ -78,7 +78,7 @@ func drawCluster(engine string, seed uint64) scenario.Setup {
 	case 2: // down to the limits in the table of exemptions
 		shortest := int64(82*ms) + rand.Below(int64(100*ms))
 		set("election-timeout-min", shortest)
-		set("election-timeout-max", shortest+int64(41*ms)+rand.Below(shortest))
+		set("election-timeout-max", shortest+int64(setup.Nodes/2+1)*int64(21*ms)+rand.Below(shortest))
 		set("heartbeat", shortest/4+rand.Below(shortest/4))
 	}
 	return setup
