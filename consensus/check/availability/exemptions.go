@@ -82,8 +82,17 @@ var Exemptions = []Exemption{
 			all := consensus.FirstNodes(len(s.state.Nodes))
 			return s.quorum.Intersect(all.Masked(s.option("proposers"))).Intersect(all.Masked(s.option("learners"))).Len() == 0
 		}},
-	{"`round-delta` is shorter than a tenth of a round trip", false, "timeouts that are too short take too many rounds to grow",
-		func(s situation) bool { delta := s.duration("round-delta"); return delta > 0 && 10*delta < s.roundTrip }},
+	{"`timeout-propose` is shorter than a round trip, and grows too slowly for the `patience` of clients", false,
+		"every height wastes rounds until the timeout is long enough, and clients give up before their turn",
+		func(s situation) bool {
+			missing, delta := s.roundTrip-s.duration("timeout-propose"), s.duration("round-delta")
+			if delta == 0 || missing <= 0 {
+				return false
+			}
+			wasted := (missing + delta - 1) / delta * 2 * (s.duration("timeout-vote") + s.roundTrip)
+			// In the worst case, each client's command needs a height of its own.
+			return wasted*consensus.Duration(len(s.state.Clients)) > scenario.AttemptsMax*s.patience
+		}},
 }
 
 // Exemption returns the first exemption that applies now, or nil if the cluster has to make progress.

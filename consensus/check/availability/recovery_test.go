@@ -77,9 +77,10 @@ func TestExemptions(t *testing.T) {
 		"option pre-vote on; option check-quorum on; at 1ms cut n1 > n2": "",
 		removal:                          "a removed node",
 		"option pre-vote on; " + removal: "",
-		"engine synod; option proposers 1; option learners 2": "`proposers`",
-		"engine tendermint; option round-delta 1ms":           "`round-delta`",
-		"engine copying; option copies 5; at 1ms crash n1":    noQuorum,
+		"engine synod; option proposers 1; option learners 2":                                                            "`proposers`",
+		"engine tendermint; clients 4; option timeout-propose 30ms; option round-delta 10ms; option timeout-vote 1280ms": "`timeout-propose`",
+		"engine tendermint; clients 4; option timeout-propose 30ms; option round-delta 10ms":                             "",
+		"engine copying; option copies 5; at 1ms crash n1":                                                               noQuorum,
 	} {
 		r, _ := checked(t, "for 700ms; "+lines, nil)
 		e := r.Exemption()
