@@ -405,6 +405,7 @@ func TestRunSaysHowItEnded(t *testing.T) {
 		{"nodes 5\n" + writes, "# 0 of 2 requests unanswered, nothing committed since 3.", "", statusOK},
 		{"nodes 3\n" + writes, "# progress is not promised, because no quorum is up", "", statusOK},
 		{"jitter 0s\noff raft.randomized-timeout\n" + writes, "# 2 of 2 requests unanswered, nothing committed\n", "failed to recover: at 8s", statusViolated},
+		{"jitter 0s\noff raft.randomized-timeout\nat 0s partition n1 | n2 | n3 | n4 | n5\nat 6s heal\n", "verdict unknown", "recovery is unknown", statusUnknown},
 	} {
 		r := parley(c.script, "run", "-script", "-", "-for", "9s")
 		if r.status != c.status || !strings.Contains(r.stdout, c.stdout) || !strings.Contains(r.stderr, c.stderr) ||
@@ -573,7 +574,7 @@ at 21.2s request c1 via n2: set x 3
 at 22s request c2 via n1: get x
 `
 	const reason = "more than 64 requests"
-	for format, says := range map[string]string{"text": "linearizability unknown", "json": `"unknown":"` + reason} {
+	for format, says := range map[string]string{"text": "verdict unknown", "json": `"unknown":"` + reason} {
 		r := parley(script, "run", "-for", "23s", "-format", format, "-script", "-")
 		if r.status != statusUnknown || !strings.Contains(r.stdout, says) || !strings.Contains(r.stderr, reason) {
 			t.Errorf("%s: status %d, %s%s", format, r.status, r.stderr, r.stdout[max(len(r.stdout)-900, 0):])

@@ -250,7 +250,7 @@ func (j *judgement) text() string {
 		f.print(&b, i+1)
 	}
 	if len(j.Bugs) == 0 && j.isUnknown {
-		return b.String() + "\nThe verdict is unknown: the linearizability check ran out of budget in some runs."
+		return b.String() + "\nThe verdict is unknown: some runs could not be checked to the end."
 	}
 	if len(j.Bugs) == 0 {
 		return b.String() + "\nNo fault was found. That is no proof: a larger -effort tries more runs."

@@ -27,7 +27,7 @@ const (
 	statusUsage    = 2 // the command line, the script or the link is wrong
 	statusViolated = 3 // the run broke an invariant, or failed to recover
 	statusDiffers  = 4 // the run is not the one that was recorded
-	statusUnknown  = 5 // a check ran out of budget, and no other one found a violation
+	statusUnknown  = 5 // a check could not finish, and no other one found a violation
 )
 
 func main() {
@@ -66,7 +66,7 @@ exit status:
   2 the command, the script or the link is wrong
   3 the run broke an invariant, or the cluster failed to recover
   4 the run is not the one that was recorded
-  5 the verdict is unknown: no violation was found, but a check ran out of budget
+  5 the verdict is unknown: no violation was found, but a check could not finish
 `
 
 // subcommand is one of the commands of the program.

@@ -176,7 +176,10 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 	if format == "text" {
 		out.WriteString(observer.ending.summary())
 	}
-	unknownReason := observer.responseChecker.Undecided()
+	unknown, unknownReason := "linearizability", observer.responseChecker.Undecided()
+	if unknownReason == "" && observer.ending.recovery.IsUndecided(world.Now()) {
+		unknown, unknownReason = "recovery", "the run ends while the cluster is stalled; use a longer -for to see whether it recovers"
+	}
 	out.Write(p.footer(violations, unknownReason))
 	if err := errors.Join(out.Flush(), observer.notes.print(world, stderr)); err != nil {
 		return nil, err
@@ -184,7 +187,7 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 	if violations > 0 {
 		err = &exitError{status: statusViolated, err: verdict}
 	} else if unknownReason != "" {
-		err = &exitError{status: statusUnknown, err: errors.New("linearizability is unknown: " + phrase.English(unknownReason))}
+		err = &exitError{status: statusUnknown, err: errors.New(unknown + " is unknown: " + phrase.English(unknownReason))}
 	}
 	return checkComplete(world, s.Duration), err
 }
@@ -300,7 +303,7 @@ func (p *textPrinter) Event(line []byte, e *trace.Event) []byte {
 func (p *textPrinter) footer(violations int, unknownReason string) []byte {
 	w, verdict := p.world, fmt.Sprint(violations, " violations")
 	if violations == 0 && unknownReason != "" {
-		verdict = "linearizability unknown"
+		verdict = "verdict unknown"
 	}
 	return fmt.Appendf(nil, "# %d events, %s, until %s\ndigest %s\n", w.EventCount(), verdict, w.Now(), w.Digest())
 }

@@ -9,6 +9,9 @@ import "parley/consensus"
 // while it writes the snapshot to its disk.
 const retentionTimeouts = 10
 
+// retainedMax bounds the entries that are kept for a follower. One that is slower than the clients never catches up.
+const retainedMax = 10_000
+
 // retainEntries: a leader keeps the entries that a follower needs after its snapshot, until that follower has caught
 // up. Otherwise a follower whose snapshot takes longer than the interval between compactions needs one snapshot after
 // another. The result is the index up to which the log may be compacted, at most wanted.
@@ -20,7 +23,7 @@ func (r *Raft) retainEntries(wanted consensus.Index, out *consensus.Effects) con
 		if p.snapshot != nil {
 			firstNeeded = p.snapshot.index + 1
 		}
-		isAtRisk := r.log.base < firstNeeded && firstNeeded <= wanted
+		isAtRisk := r.log.base < firstNeeded && firstNeeded <= wanted && wanted-firstNeeded < retainedMax
 		if !p.isCatchingUp || !isAtRisk || r.now-p.repliedAt > retentionTimeouts*r.opt.electionMax {
 			continue
 		}

@@ -19,7 +19,7 @@ type (
 	Examined struct {
 		Tests         []Test // for ListTests
 		MissReason    string // why the run did not reach the situation of its test; "": it did
-		UnknownReason string // why the linearizability of the run is unknown; "": it is known
+		UnknownReason string // why the run has no verdict; "": it has one
 		Bug           Bug
 	}
 )

@@ -262,7 +262,7 @@ type (
 	Fuzzed struct {
 		RunCount, EventCount uint64         // number of runs that were tried, and of their events
 		RulePairCount        uint64         // number of pairs of rules that followed each other on a node
-		UnknownReason        string         // why the linearizability of some runs is unknown; "": there are none
+		UnknownReason        string         // why some runs have no verdict; "": there are none
 		Done                 bool           // the search has ended
 		Script               string         // the shortest run in which something goes wrong; "": none was found yet
 		BrokenInvariant      uint8          // the invariant that this run violates, from 1; 0: none

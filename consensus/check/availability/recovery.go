@@ -288,3 +288,11 @@ func (r *Recovery) HasRecovered() bool {
 	settledAt := r.CalmAt + leaderBound/RecoveryTimeouts
 	return r.writes.endedAt > settledAt && (r.reads.endedAt > settledAt || r.reads.until == 0)
 }
+
+// IsUndecided reports whether a run that ends now is too short for a verdict: the cluster has to make progress, and has
+// lacked a leader or left clients waiting for several timeouts, but not yet for the whole bound.
+func (r *Recovery) IsUndecided(now consensus.Time) bool {
+	leaderBound, _ := r.Bounds()
+	isOverdue := func(w wait) bool { return w.until >= now && w.earlier+now-w.from > leaderBound/4 }
+	return r.Failure(now) == nil && (isOverdue(r.leader) || isOverdue(r.reads) || isOverdue(r.writes)) && r.Exemption() == nil
+}

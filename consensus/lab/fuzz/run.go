@@ -1,7 +1,6 @@
 package fuzz
 
 import (
-	"cmp"
 	"slices"
 
 	"parley/consensus"
@@ -187,9 +186,7 @@ func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *
 		switch {
 		case !isCalm:
 		case recovery.Exemption() == nil:
-			if r.hasRecovered = recovery.HasRecovered(); !r.hasRecovered && r.eventCount > runEventsMax {
-				r.unknownReason = phrase.Format("the run had too many events")
-			}
+			r.hasRecovered = recovery.HasRecovered()
 			isLast = isLast || r.hasRecovered
 		case world.Now() <= endOfActions(script.Actions): // The end of a pause may bring the quorum back.
 		case seeks&repairIfExempt != 0:
@@ -200,6 +197,9 @@ func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *
 			isLast = true
 		}
 	}
-	r.unknownReason = cmp.Or(r.unknownReason, checker.Undecided())
+	r.unknownReason = checker.Undecided()
+	if seeks&seekStalls != 0 && !r.hasRecovered && recovery.Exemption() == nil {
+		r.unknownReason = phrase.Format("the run ended before the cluster had recovered")
+	}
 	return nil
 }

@@ -166,6 +166,8 @@ func (j *Judge) Do(task frame.Examine) (frame.Examined, error) {
 	result := frame.Examined{MissReason: d.missReason, UnknownReason: d.responseChecker.Undecided()}
 	if d.bug != nil {
 		result.Bug = d.bugSummary()
+	} else if d.isOver() {
+		result.UnknownReason = phrase.Format("the run had too many events")
 	}
 	return result, nil
 }

@@ -12,8 +12,6 @@ import (
 	"parley/web/app/player"
 )
 
-const ms = consensus.Millisecond
-
 // link records requests. The tests write the answers.
 type link struct {
 	sent    []frame.Frame
