@@ -102,8 +102,11 @@ func (p *Page) OpenText(text string) {
 	}
 }
 
-// OpenScenario opens a scenario that comes with Parley, at its own address.
-func (p *Page) OpenScenario(name string) {
+// OpenScenario is the old name of PlayScenario.
+func (p *Page) OpenScenario(name string) { p.PlayScenario(name) }
+
+// PlayScenario plays a scenario that comes with Parley, at its own address. The visitor can return to their own run.
+func (p *Page) PlayScenario(name string) {
 	if name == "" || p.Player.Phase != player.Running {
 		return
 	}
