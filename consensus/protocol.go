@@ -123,6 +123,7 @@ type OptionInfo struct {
 	Group             string // heading under which the page shows it; may be empty
 	Source            string // may be empty
 	Tradeoff          string // one line: which problem it solves, and what it costs; may be empty
+	Scenario          string // the name of the scenario in content/scenarios that shows what it is for; may be empty
 	// BreaksInvariant is the ID of an invariant that can break if the option is not 0. With AssumesBoundedClockDrift,
 	// it breaks only if a clock or a timer is wrong.
 	BreaksInvariant          string

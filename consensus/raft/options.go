@@ -46,14 +46,16 @@ const inflightMax = 16
 var optionTable = [optCount]consensus.OptionInfo{
 	optElectionMin: {
 		Name: "election-timeout-min", Label: "Election timeout, shortest", Unit: "ms",
-		Default: 150 * ms, Min: ms, Max: 60_000 * ms,
+		Scenario: "raft-first-election",
+		Default:  150 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "A server starts an election when it has heard from no leader for at least this long. Choose it well above the round-trip time of a message (section 5.6).",
 		Group:       groupElections, Source: paper + "section 5.6",
 		Tradeoff: "Shorter: a dead leader is replaced sooner. But a slow one is replaced too.",
 	},
 	optElectionMax: {
 		Name: "election-timeout-max", Label: "Election timeout, longest", Unit: "ms",
-		Default: 300 * ms, Min: ms, Max: 60_000 * ms,
+		Scenario: "raft-split-vote",
+		Default:  300 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "Each election timeout is chosen at random between the shortest and this one. A wider range means fewer split votes (section 9.3).",
 		Group:       groupElections, Source: paper + "section 9.3",
 		Tradeoff: "Longer: fewer split votes. But elections begin later.",
@@ -95,17 +97,20 @@ var optionTable = [optCount]consensus.OptionInfo{
 	},
 	optPreVote: {
 		Name: "pre-vote", Label: "PreVote", Unit: "on", Max: 1, Group: groupElections, Source: thesis + "section 9.6",
+		Scenario:    "raft-pre-vote",
 		Description: "A server first asks whether it could win an election. Only then does it start a new term.",
 		Tradeoff:    "Cures: a server that was cut off deposes a healthy leader. Costs: one more round trip for each election.",
 		Purpose:     consensus.PurposePreventDisruption,
 	},
 	optStickiness: {
 		Name: "leader-stickiness", Label: "Stay with the leader", Unit: "on", Max: 1, Group: groupElections, Source: thesis + "section 4.2.3",
+		Scenario:    "raft-removed-server",
 		Description: "A server ignores vote requests while it hears from a leader.",
 		Tradeoff:    "Cures: a removed server deposes the leader. Costs: without CheckQuorum, a leader that has lost its majority may never be replaced.",
 	},
 	optCheckQuorum: {
 		Name: "check-quorum", Label: "CheckQuorum", Unit: "on", Max: 1, Group: groupElections, Source: thesis + "section 6.2",
+		Scenario:    "raft-check-quorum",
 		Description: "A leader steps down if no majority has answered it during an election timeout.",
 		Tradeoff:    "Cures: a leader that can commit nothing prevents elections. Costs: a leader also steps down when the answers are only slow.",
 		Purpose:     consensus.PurposeCheckQuorum,
@@ -113,17 +118,20 @@ var optionTable = [optCount]consensus.OptionInfo{
 	optReserved: {Name: "preferred-leader", Removed: prioritiesRemoved},
 	optJoint: {
 		Name: "joint-consensus", Label: "Always use joint consensus", Unit: "on", Max: 1, Group: groupMembership, Source: paper + "section 6",
+		Scenario:    "raft-joint-consensus",
 		Description: "Even the change of a single voter goes through a joint configuration. A change of several voters always does.",
 		Tradeoff:    "Cures: the subtle cases of single changes. Costs: two entries for each change, and two majorities in between.",
 	},
 	optAutoLeave: {
 		Name: "auto-leave", Label: "Leave joint configurations at once", Unit: "on", Default: 1, Max: 1, Group: groupMembership, Source: paper + "section 6",
+		Scenario:    "raft-joint-consensus",
 		Description: "The leader leaves a joint configuration as soon as it is committed. Otherwise it waits for the operator.",
 		Tradeoff:    "Cures: a cluster that needs two majorities for long. Costs: the operator cannot check the new servers in between.",
 		Purpose:     consensus.PurposeAutoLeaveJoint,
 	},
 	optSnapshotEvery: {
 		Name: "snapshot-every", Label: "Entries between snapshots", Max: int64(LogMax), Group: groupSnapshots, Source: paper + "section 7",
+		Scenario:    "raft-snapshot",
 		Description: "A server takes a snapshot and compacts its log when it has applied this many entries. 0 means never.",
 		Tradeoff:    "Cures: a log that grows for ever. Costs: a follower that is too far behind needs the whole state.",
 	},
@@ -134,18 +142,21 @@ var optionTable = [optCount]consensus.OptionInfo{
 	},
 	optChunkSize: {
 		Name: "snapshot-piece", Label: "Bytes per piece of a snapshot", Default: 1024, Min: 16, Max: 512 << 10, Group: groupSnapshots,
+		Scenario:    "raft-snapshot",
 		Source:      paper + "Figure 13",
 		Description: "One InstallSnapshot carries at most this many bytes.",
 		Tradeoff:    "Smaller: less is sent again after a loss. But each piece needs a round trip.",
 	},
 	optReadIndex: {
 		Name: "read-index", Label: "ReadIndex", Unit: "on", Max: 1, Group: groupReads, Source: thesis + "section 6.4",
+		Scenario:    "raft-read-index",
 		Description: "A read does not go through the log. The leader answers it after a majority has confirmed that it still leads.",
 		Tradeoff:    "Cures: each read is written to all disks. Costs: still one round trip for each read.",
 		Purpose:     consensus.PurposeReadMode,
 	},
 	optLeaseReads: {
 		Name: "lease-reads", Label: "Lease reads", Unit: "on", Max: 1, Group: groupReads, Source: thesis + "section 6.4.1",
+		Scenario:        "raft-lease-drift",
 		Description:     "After a majority has answered its heartbeats, the leader answers reads alone for almost an election timeout. This includes ReadIndex and staying with the leader.",
 		Tradeoff:        "Cures: the round trip of ReadIndex. Costs: a read can be stale if a clock is wrong.",
 		BreaksInvariant: linearizability, AssumesBoundedClockDrift: true,
@@ -153,6 +164,7 @@ var optionTable = [optCount]consensus.OptionInfo{
 	},
 	optLeaseDrift: {
 		Name: "lease-drift", Label: "Clock drift that leases allow, in %", Default: 1, Max: 50, Group: groupReads, Source: thesis + "section 6.4.1",
+		Scenario:    "raft-lease-drift",
 		Description: "A lease is so short that it stays safe if each clock is too fast or too slow by this share.",
 		Tradeoff:    "Larger: leases survive worse clocks. But they are shorter.",
 		Purpose:     consensus.PurposeMaxClockDrift,

@@ -69,8 +69,8 @@ func TestExtendedPageWithoutItsProgram(t *testing.T) {
 	first := Eval[float64](p, at)
 	p.Click("#step-on")
 	p.Wait(fmt.Sprint(at, " > ", first))
-	p.Click(`[data-act="new"]`)
-	p.WaitFor(`[data-act="new"][aria-busy]`)
+	p.Click(`#tools`)
+	p.WaitFor(`#tools[aria-busy]`)
 	left := Eval[string](p, now)
 	const places = `Object.fromEntries([...document.querySelectorAll(".page button")].filter(b => b.checkVisibility() && (b.id || b.dataset.act)).map(b => {
 		const {x, y, width, height} = b.getBoundingClientRect();
@@ -79,7 +79,7 @@ func TestExtendedPageWithoutItsProgram(t *testing.T) {
 	before := Eval[map[string]string](p, places)
 	release()
 	p.Wait(drawn)
-	p.WaitFor(`[data-act="new"][aria-expanded="true"]`)
+	p.WaitFor(`#tools[aria-expanded="true"]`)
 	if got := Eval[string](p, now); got != left {
 		t.Errorf("the page goes on at %s, and the visitor was at %s", got, left)
 	}

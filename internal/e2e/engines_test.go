@@ -98,7 +98,7 @@ func TestExtendedOtherBrowsers(t *testing.T) {
 			p.click(`#rooming [data-act="create"]`)
 			p.click(`#rooming [data-act="start"]`)
 			p.wait(`document.querySelector('.roombar [data-act="pause"]')`)
-			p.do(moveSpeedSlider(tenthSpeed))
+			p.do(chooseSpeed(tenthSpeed))
 			p.wait(`document.querySelector(` + quote(leads) + `)`)
 
 			p.open("/example.html")

@@ -10,10 +10,10 @@ func TestExtendedKeysWhileDrawing(t *testing.T) {
 	p.Size(1366, 650)
 	p.elect()
 	p.Click(`[data-act="crash-leader"]`)
-	p.WaitFor(`[data-act="restart-all"]:enabled`)
+	p.WaitFor(`[data-act="restart-all"]:not([hidden])`)
 	p.Click(`[data-testid="client-1"]`)
 	p.Press("\x1b")
 	p.Press("3")
 	p.Press("c")
-	p.WaitFor(`[data-act="restart-all"]:disabled`) // the keys have restarted the leader, N3
+	p.Wait(`document.querySelector("[data-act=restart-all]").hidden`) // the keys have restarted the leader, N3
 }

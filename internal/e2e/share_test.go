@@ -39,6 +39,7 @@ func sendable(t *testing.T) *Page {
 	p.WaitFor(`[data-role="down"]`)
 	p.WaitFor(leads)
 	p.Click(`[data-act="request"]`)
+	p.Click("#tab-events")
 	p.WaitText("#feed", "C1")
 	p.pause()
 	if at := p.address(); at != "/" {
@@ -99,7 +100,7 @@ func TestExtendedAddresses(t *testing.T) {
 	t.Parallel()
 	p := Open(t, "/")
 	p.Wait(ready)
-	p.Click("#tab-store")
+	p.Click("#tab-state")
 	p.WaitFor("#machine")
 	Eval[bool](p, `(s => { s.value = "bank"; s.dispatchEvent(new Event("change", {bubbles: true})); return true })(document.querySelector("#machine"))`)
 	p.WaitFor(`#notices [data-kind="fork"]`)

@@ -124,7 +124,7 @@ func TestExtendedLowScreen(t *testing.T) {
 	for range 12 {
 		p.Press(kb.ArrowRight)
 	}
-	p.WaitFor(`#feed li:nth-child(6)`)
+	p.Wait(`document.querySelector("#latest li:nth-child(3)") !== null`)
 	const inSight = `(() => {
 		const ring = document.querySelector("#ring").getBoundingClientRect();
 		return ring.top >= 0 && ring.bottom <= document.querySelector(".time").getBoundingClientRect().top + 1;

@@ -37,7 +37,7 @@ func (p *Page) attribute(selector, name string) int {
 	return n
 }
 
-// Positions of the speed slider. At the default, 1/100, a test would spend most of its time watching.
+// Values of the speed list. At the default, 1/100, a test would spend most of its time watching.
 const (
 	tenthSpeed = 8
 	thirdSpeed = 10
@@ -51,14 +51,14 @@ func (p *Page) elect() {
 	p.WaitFor(leads)
 }
 
-// setSpeed moves the speed slider.
+// setSpeed chooses a speed.
 func (p *Page) setSpeed(value int) {
 	p.t.Helper()
-	Eval[bool](p, moveSpeedSlider(value))
+	Eval[bool](p, chooseSpeed(value))
 }
 
-// moveSpeedSlider returns an expression that moves the speed slider.
-func moveSpeedSlider(value int) string {
+// chooseSpeed returns an expression that chooses a speed.
+func chooseSpeed(value int) string {
 	return `(s => { s.value = ` + strconv.Itoa(value) + `; return s.dispatchEvent(new Event("input", {bubbles: true})) })(document.querySelector("#speed"))`
 }
 
@@ -94,7 +94,7 @@ func TestVisit(t *testing.T) {
 	}
 
 	// A value is written and read.
-	p.Click("#tab-store")
+	p.Click("#tab-state")
 	p.Type("#param-key", "x")
 	p.Type("#param-value", "<b>3</b>")
 	p.Click("#send")

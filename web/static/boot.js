@@ -27,7 +27,7 @@ import {pressAgain, replacePage} from "./boot/buttons.js";
 import {readDropped} from "./boot/dropped.js";
 import {engines, giveFiles} from "./boot/engines.js";
 import {firstTouch, loadLesson} from "./boot/lesson.js";
-import {figure} from "./boot/opened.js";
+import {figure, isFirstRun, lesson} from "./boot/opened.js";
 import {showPicture} from "./boot/picture.js";
 import {compile, rehearse, run} from "./boot/program.js";
 import {fail, showFailure, showProgress} from "./boot/progress.js";
@@ -40,7 +40,11 @@ const theme = figure ? figure.options.theme : stored("parley.theme");
 if (theme === "light" || theme === "dark") {
     root.dataset.theme = theme;
 }
-root.dataset.fold = stored("parley.fold") || (innerWidth < 1024 ? "drawer panels" : "drawer");
+root.dataset.fold = stored("parley.fold") || (innerHeight < 760 ? "diagram" : "none");
+if (!isFirstRun && !figure && !lesson) { // the static page shows the first run, which is not the one that is loading
+    root.dataset.loads = "yes";
+    parsed.then(() => Object.assign(document.getElementById("headline"), {textContent: "…"}).removeAttribute("data-text"));
+}
 
 window.parley = {
     engines,
@@ -86,12 +90,6 @@ if (figure?.alone) {
 }
 
 parsed.then(() => {
-    const page = document.getElementById("app").dataset;
-    if (page.tab && !matchMedia("(max-width: 719px)").matches) { // it is rendered as on a phone
-        document.getElementById("tab-" + page.tab).setAttribute("aria-selected", "false");
-        document.getElementById("tab-code").setAttribute("aria-selected", "true");
-        page.tab = "code";
-    }
     document.getElementById("boot-again").addEventListener("click", () => location.reload());
     const menu = document.getElementById("language");
     if (menu) {

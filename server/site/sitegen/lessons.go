@@ -231,8 +231,9 @@ func adaptIndex(indexHTML string, l *lesson.Lesson, card string, titleByLanguage
 		{`"/learn/parley.png"`, `"/learn/` + l.Name + `.png"`},
 		{`<script src=`, lessonMeta + "\n    <script src="},
 		{`data-mode=""`, `data-lesson data-mode="lesson"`},
-		{between(page, `<p class="headline" id="headline"`, `</p>`), ">" + headline},
-		{`<aside class="panels"`, card + `<aside class="panels"`},
+		{between(page, `<h1 class="headline" id="headline"`, `</h1>`), ">" + headline},
+		{` data-side-panel=""`, ""},
+		{`</main>`, card + `</main>`},
 		{between(page, `<div id="ring" class="surface" tabindex="-1">`, `</div>`), firstStepPicture(l.Name)},
 	} {
 		original, replacement := change[0], change[1]

@@ -19,6 +19,23 @@ func (b *browser) openInitialAddress() {
 	b.readRoomSize()
 	b.takeOwnerKey()
 	b.page.StartWith(b.shownAddress)
+	b.takeCommand()
+}
+
+// takeCommand runs the command that the address names, and reports whether there is one. The address bar then shows the
+// address of the run again, so that a reload does not repeat the command.
+func (b *browser) takeCommand() bool {
+	location := js.Global().Get("location")
+	name, ok := strings.CutPrefix(location.Get("hash").String(), "#"+page.CommandPrefix)
+	if ok {
+		address := location.Get("pathname").String()
+		if isRunAddress(b.shownAddress) {
+			address += "#" + b.shownAddress
+		}
+		js.Global().Get("history").Call("replaceState", nil, "", address)
+		b.page.RunCommand(name)
+	}
+	return ok
 }
 
 // readRoomSize passes to the page the size of the room, which the server has put into a meta element.
@@ -96,6 +113,10 @@ func (b *browser) listenAddress() {
 }
 
 func (b *browser) onAddressChange() {
+	if b.takeCommand() {
+		b.afterInput()
+		return
+	}
 	address := b.currentAddress()
 	state := js.Global().Get("history").Get("state")
 	hasSavedRun := state.Truthy() && state.Get("script").Truthy()

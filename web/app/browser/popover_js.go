@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"cmp"
 	"strconv"
 	"syscall/js"
 
@@ -77,18 +78,25 @@ func (b *browser) positionPopover(popover js.Value) {
 	left, top := x+offset, y-height/2
 	overflowsRight := left+width > ringW-popoverMargin
 	fitsOuterLeft := x < ringW/2 && x-offset-width > popoverMargin // so the popover need not cover the middle of the ring
-	switch kind := b.page.Popover.Kind; {
-	case kind == page.PopoverBranches, kind == page.PopoverScenarios, kind == page.PopoverNewRun: // above their buttons
-		left, top = ringW-width-popoverIndent, ringH-height-popoverMargin
-	case x < 0: // the object is not on the ring: cover neither the ring nor the settings
-		drawerRight := b.document.Call("getElementById", "drawer").Call("getBoundingClientRect").Get("right").Float()
-		left, top = max(0, drawerRight-ringLeft)+popoverIndent, ringH-height-popoverMargin
+	switch {
+	case x < 0: // it belongs to no object on the ring, so it stands at its button, or in the corner
+		left, top = popoverIndent, 0
+		if button := b.document.Call("querySelector", ".page [aria-haspopup][aria-expanded=true]"); button.Truthy() {
+			at := button.Call("getBoundingClientRect")
+			left, top = at.Get("left").Float()-ringLeft, at.Get("bottom").Float()+popoverMargin/2-ringTop
+			if top > ringH/2 {
+				top = at.Get("top").Float() - popoverMargin/2 - height - ringTop
+			}
+		}
 	case overflowsRight, fitsOuterLeft:
 		left = x - offset - width
 	}
 	// The popover stays on the ring's surface if it fits there, and in the window in any case.
 	left = ringLeft + keepInside(left, width, ringW)
-	top = ringTop + keepInside(top, height, ringH)
+	if x >= 0 {
+		top = keepInside(top, height, ringH)
+	}
+	top += ringTop
 	left = keepInside(left, width, js.Global().Get("innerWidth").Float())
 	top = keepInside(top, height, js.Global().Get("innerHeight").Float())
 	style := popover.Get("style")
@@ -106,7 +114,7 @@ func keepInside(position, popoverSize, areaSize float64) float64 {
 func (b *browser) popoverNodeCircle() (x, y, radius float64) {
 	id := consensus.None
 	switch b.page.Popover.Kind {
-	case page.PopoverNode, page.PopoverOperations, page.PopoverAddNode, page.PopoverVoters:
+	case page.PopoverNode, page.PopoverOperations, page.PopoverVoters:
 		id = b.page.Side().Selected.Node
 	case page.PopoverPeerChoice:
 		id = b.page.Popover.Node
@@ -161,7 +169,7 @@ func (b *browser) switchDialog(dialog string) {
 	b.openDialogID = dialog
 	b.drawnQRText = ""
 	if active := b.document.Get("activeElement"); dialog == "loader" && active.Truthy() {
-		b.loaderOpenerID = active.Get("id").String()
+		b.loaderOpenerID = cmp.Or(active.Get("id").String(), "tools")
 	}
 	if e := b.document.Call("getElementById", focusID); e.Truthy() {
 		e.Call("focus")

@@ -27,9 +27,10 @@ type Acts struct {
 	OpenMenu           string // the kind of the menu that is open, as in Popover.Kind
 
 	// Which buttons are enabled.
-	CanRequest, CanDuel, CanCrash, CanSplit, CanHeal, CanRestart, CanQuiz bool
+	CanRequest, CanDuel, CanCrash, CanSplit, CanHeal, CanRestart bool
 
 	RequestHint, SplitHint    string
+	RestartLabel              string
 	RequestBadge              string // how many requests wait for a client; "" for none
 	CrashLabel, CrashHint     string // the label and tooltip of the button that crashes the leader
 	OwnNodeLabel, OwnNodeHint string // the label and tooltip of the button for the member's own node
@@ -79,7 +80,6 @@ func (c *Acts) offerNext(p *page.Page) {
 // enableButtons enables the buttons that have an effect at the moment that is shown, and sets their tooltips.
 func (c *Acts) enableButtons(p *page.Page) {
 	s := p.Side()
-	c.CanQuiz = p.Quiz.CanStart()
 	c.CanRequest = len(s.State().Clients) > 0
 	c.CanDuel = p.CanDuel()
 	if !c.CanRequest {
@@ -92,6 +92,16 @@ func (c *Acts) enableButtons(p *page.Page) {
 		c.CanSplit, c.SplitHint = true, texts.Get("acts.minority.says", "nodes", formatGroups(g[0]))
 	}
 	c.CanHeal, c.CanRestart = p.CanHeal(), p.CanRestartAll()
+	var down []string
+	for _, n := range s.State().Nodes {
+		if !n.Up && !s.State().Removed.Has(n.ID) {
+			down = append(down, n.ID.String())
+		}
+	}
+	c.RestartLabel = texts.Get("acts.restart")
+	if len(down) == 1 && !p.Player.IsComparing() {
+		c.RestartLabel = texts.Get("acts.restart-one", "node", down[0])
+	}
 }
 
 // sequels names the scenarios whose story continues in another part of the scenario library.
@@ -118,6 +128,9 @@ func caption(p *page.Page) string {
 		return texts.Say(p.Player.Markers[i].Caption)
 	}
 	if s.HasRun() && !needsHint(p) {
+		if p.Traits().HasSidePanel { // it has the latest events
+			return ""
+		}
 		return cmp.Or(s.Run.LastSentence(s.Cursor), visitorHint(p))
 	}
 	return visitorHint(p)
@@ -143,8 +156,6 @@ func visitorHint(p *page.Page) string {
 		return texts.Get("acts.hint-liars")
 	case p.Narrow:
 		return texts.Get("acts.hint-tap")
-	case !p.Traits().OwnsRun: // there is no Undo
-		return texts.Get("acts.hint-click")
 	}
 	return texts.Get("acts.hint")
 }

@@ -16,7 +16,7 @@ import (
 func (c *Screen) adaptToComparison(p *page.Page) {
 	c.PartnersHint = texts.Get("compare.with", "side", p.Player.Sides[0].Title())
 	c.Partners = partnerChoices(p.Player)
-	if headlines := sideHeadlines(p.Player); headlines != nil {
+	if headlines := sideHeadlines(p.Player); headlines != nil && !p.IsLoading() {
 		c.Top.Headline = strings.Join(headlines, "\n")
 	}
 	for _, s := range p.Player.Sides {

@@ -3,22 +3,21 @@
 // the states of buttons, and stores them in the fields of the components.
 //
 //	screen.go     everything that is shown: the root
-//	top.go        the bar at the top
+//	top.go        the toolbar and the headline above the cluster
 //	bar.go        the strip of a live room, and what else is different in a room
 //	rights.go     disables what a member of a room may not do
-//	parameters.go the drawer with the settings
+//	parameters.go the settings
 //	acts.go       the buttons below the ring
 //	popover.go    the small panel beside what was clicked
 //	faults.go     the faults that this panel offers; operate.go: the operations; variants.go: partial connectivity
 //	settings.go   the settings of one node or network link in that panel
 //	notices.go    messages that appear over the scene
-//	why.go        the feed: what happened, and by which rule
+//	why.go        the events: what happened, and by which rule
 //	inspector.go  every field of what is selected
 //	trace.go      the verdicts on a trace from a file, and what it lacks
 //	rules.go      the rules and their switches
 //	campaign.go   the search for a run that shows why a rule is needed
 //	code.go       the pseudocode
-//	glossary.go   the terms of an algorithm, beside those of another
 //	commands.go   the form that sends commands to the machine, and the answers
 //	clients.go    what clients saw, and whether a single machine could have answered like this
 //	compare.go    two runs side by side: metrics and words (verdict.go: which recovered sooner, and why)

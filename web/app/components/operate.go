@@ -104,10 +104,8 @@ func transferTarget(p *page.Page, id consensus.NodeID, members consensus.Members
 
 // fillAddNode asks what a new node should be.
 func (c *Popover) fillAddNode(p *page.Page) {
-	if !c.beginOperatorPage(p, "add") {
-		return
-	}
 	id := p.SpareNode()
+	c.Kind, c.QuestionLink = "add", questionLink(p, questionIDByPage["add"])
 	c.Title = texts.Get("pop.add.title", "node", id.String())
 	for i, o := range p.Side().Run.Protocol.Operations {
 		if slices.Contains(o.AppliesTo, consensus.NonMember) {

@@ -1,7 +1,6 @@
 package components
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 
@@ -13,7 +12,7 @@ import (
 	"parley/web/texts"
 )
 
-// Parameters is the drawer with the settings of the run.
+// Parameters is the page with the settings of the run: the network, the options of the algorithm, and the rest.
 type Parameters struct {
 	*page.Page
 	Groups []ParameterGroup
@@ -35,6 +34,7 @@ type Parameter struct {
 	ID, Label, Description, Text, Problem string
 	Tradeoff, Source                      string
 	Question                              QuestionLink
+	Scenario                              string // shows what the option is for; "" if there is none
 	IsSwitch, IsOn                        bool
 	SliderStop, LastStop                  int               // the position of the slider, and its highest position
 	OnEdit, OnCommit                      func(text string) // handle typing in the field, and its final value
@@ -43,43 +43,38 @@ type Parameter struct {
 
 func newParameters(p *page.Page) Parameters {
 	s := p.Side()
-	c := Parameters{Page: p}
-	for _, g := range [...]struct {
-		title      string
-		parameters []scenario.Parameter
-	}{
-		{"dials.network", []scenario.Parameter{
-			scenario.Latency, scenario.Jitter, scenario.LossRate, scenario.Copies, scenario.Reorder, scenario.Bandwidth,
-		}},
-		{"dials.disk", []scenario.Parameter{scenario.DiskTime, scenario.TornTail}},
-		{"dials.processors", []scenario.Parameter{scenario.Processor}},
-		{"dials.clients", []scenario.Parameter{scenario.Patience, scenario.Pace, scenario.Service}},
-	} {
-		group := ParameterGroup{Title: texts.Get(g.title)}
-		for _, d := range g.parameters {
+	group := func(title string, startsClosed bool, parameters ...scenario.Parameter) ParameterGroup {
+		g := ParameterGroup{Title: texts.Get(title), StartsClosed: startsClosed}
+		for _, d := range parameters {
 			if d != scenario.Service || s.Run.Machine.Service.Name != "" {
-				group.Parameters = append(group.Parameters, newParameter(p, d))
+				g.Parameters = append(g.Parameters, newParameter(p, d))
 			}
 		}
-		c.Groups = append(c.Groups, group)
+		return g
 	}
+	c := Parameters{Page: p, Groups: []ParameterGroup{group("dials.network", false, scenario.Latency, scenario.Jitter, scenario.LossRate)}}
 	if len(s.Run.Protocol.Options) > 0 {
 		c.Groups = append(c.Groups, optionGroups(p)...)
 	}
+	c.Groups = append(c.Groups,
+		group("dials.network-more", true, scenario.Copies, scenario.Reorder, scenario.Bandwidth),
+		group("dials.disk", true, scenario.DiskTime, scenario.TornTail, scenario.Processor),
+		group("dials.clients", true, scenario.Patience, scenario.Pace, scenario.Service))
 	return c
 }
 
-// SetSwitch turns a switch on or off.
-func (d Parameter) SetSwitch(on bool) {
+// SetSwitch turns a switch on or off. An option that is turned on explains itself.
+func (c *Parameters) SetSwitch(d Parameter, on bool) {
 	if on {
+		c.ExplainedKey = d.ID
 		d.OnCommit("on")
 	} else {
 		d.OnCommit("off")
 	}
 }
 
-// optionGroups returns the presets and the options of the algorithm. The first group has the presets, and the options
-// that name no group.
+// optionGroups returns the presets and the options of the algorithm. The first group has the presets, and the last one
+// the options that name no group.
 func optionGroups(p *page.Page) []ParameterGroup {
 	protocol := p.Side().Run.Protocol
 	buttons, activePreset := presetButtons(p)
@@ -90,23 +85,31 @@ func optionGroups(p *page.Page) []ParameterGroup {
 			groups[0].Differences = append(groups[0].Differences, texts.Say(d))
 		}
 	}
+	ungrouped := ParameterGroup{Title: texts.Get("dials.options"), StartsClosed: true}
 	for i, o := range protocol.Options {
 		if o.Removed != "" {
 			continue
 		}
-		title := cmp.Or(texts.Say(o.Group), groups[0].Title)
-		groupIndex := slices.IndexFunc(groups, func(g ParameterGroup) bool { return g.Title == title })
-		if groupIndex < 0 {
-			groupIndex = len(groups)
-			groups = append(groups, ParameterGroup{Title: title, StartsClosed: true})
+		group := &ungrouped
+		if title := texts.Say(o.Group); title != "" {
+			index := slices.IndexFunc(groups, func(g ParameterGroup) bool { return g.Title == title })
+			if index < 0 {
+				index = len(groups)
+				groups = append(groups, ParameterGroup{Title: title, StartsClosed: index > 1})
+			}
+			group = &groups[index]
 		}
 		parameter := newOption(p, i)
 		if activePreset != nil {
 			citePreset(&parameter, activePreset, o.Name)
 		}
-		group := &groups[groupIndex]
 		group.Parameters = append(group.Parameters, parameter)
 		group.HasLinkedOption = group.HasLinkedOption || o.Name == p.NamedByLink
+	}
+	if len(groups) == 1 { // so few options need no headings
+		groups[0].Parameters = ungrouped.Parameters
+	} else if ungrouped.Parameters != nil {
+		groups = append(groups, ungrouped)
 	}
 	return groups
 }
@@ -173,6 +176,9 @@ func newOption(p *page.Page, i int) Parameter {
 	parameter := Parameter{ID: "option-" + info.Name, Label: label, Description: description, Text: field.Text, Problem: field.Problem}
 	parameter.Tradeoff, parameter.Source = texts.Say(info.Tradeoff), texts.Say(info.Source)
 	parameter.Question = questionLink(p, info.Name)
+	if p.Traits().OwnsRun {
+		parameter.Scenario = info.Scenario
+	}
 	parameter.IsSwitch, parameter.IsOn = info.Unit == "on", s.Option(i) != 0
 	if !field.Dirty {
 		parameter.Text = formatForDisplay(scenario.FormatOption(info, s.Option(i)))

@@ -18,7 +18,7 @@ type Popover struct {
 	*page.Page
 	Open bool
 	// Kind selects the layout: "node", "message", "link", "link-to", "partition", "lie", "looked" (a description of the
-	// selected object), "operate", "add", "voters", "variants", "new", "branches", "scenarios", "traces", "help" or "legend".
+	// selected object), "operate", "add", "voters", "variants", "new", "branches", "tools", "traces", "help" or "legend".
 	Kind               string
 	Title, Description string
 	Details            []string // lines below Description: what the selected object waits for, or stores
@@ -79,8 +79,8 @@ func newPopover(p *page.Page) Popover {
 		c.Kind, c.Title, c.Description = "new", texts.Get("setup.title"), texts.Get("setup.says", "seed", seedText(p))
 	case page.PopoverBranches:
 		c.fillBranches(p)
-	case page.PopoverScenarios:
-		c.fillScenarios(p)
+	case page.PopoverTools:
+		c.fillTools(p)
 	case page.PopoverTraces:
 		c.fillTraces(p)
 	case page.PopoverHelp:
@@ -96,17 +96,11 @@ func newPopover(p *page.Page) Popover {
 	return c
 }
 
-// fillLegend lists what the symbols on the scene mean, and adds buttons for the glossary and the keyboard help.
+// fillLegend lists what the symbols on the scene mean, and adds a button for the keyboard help.
 func (c *Popover) fillLegend(p *page.Page) {
 	s := p.Scene(p.Side())
 	c.Kind, c.Title, c.Description = "legend", texts.Get("legend.title"), texts.Get("legend.says")
 	c.Legend = scene.Legend(&s, p.IsPanelVisible(page.TabLogs))
-	if p.Traits().HasGlossary {
-		c.Buttons = append(c.Buttons, Button{
-			Name: "words", Label: texts.Get("legend.words"), Description: texts.Get("words.says"),
-			Do: func() { p.LookUpWords("") },
-		})
-	}
 	if l := p.Lesson(); l == nil || l.HasTask() {
 		c.Buttons = append(c.Buttons, Button{
 			Name: "keys", Label: texts.Get("help.title"), Description: texts.Get("help.says"),
@@ -135,10 +129,10 @@ func (c *Popover) addAction(name string, a scenario.Action, placeholders ...stri
 }
 
 // disableAll disables all buttons and settings that would change the run. It leaves the Inspect button and the
-// buttons in Sections enabled. It does nothing in the legend, or in a popover that has nothing to disable.
+// buttons in Sections enabled. It does nothing in the legend, in the Tools menu, or in a popover that has nothing to disable.
 func (c *Popover) disableAll(reason string) {
 	hasActions := slices.ContainsFunc(c.Buttons, func(b Button) bool { return b.Name != "inspect" })
-	if !hasActions || c.Legend != nil {
+	if !hasActions || c.Legend != nil || c.Kind == "tools" {
 		return
 	}
 	c.Description = reason
@@ -174,20 +168,30 @@ func (c *Popover) fillBranches(p *page.Page) {
 	}
 }
 
-// fillScenarios lists the scenarios of the library, in sections.
-func (c *Popover) fillScenarios(p *page.Page) {
-	c.Kind, c.Title, c.Description = "scenarios", texts.Get("acts.scenarios"), texts.Get("acts.scenarios.says")
-	c.Buttons = []Button{{Name: "traces", Label: texts.Get("trace.invite"), Do: func() { p.TogglePopover(page.PopoverTraces) }}}
-	for _, e := range p.Library {
-		heading, label := scenarioTitles(p, e)
-		if len(c.Sections) == 0 || c.Sections[len(c.Sections)-1].Heading != heading {
-			c.Sections = append(c.Sections, Section{Heading: heading})
+// fillTools lists the commands that have no button of their own. A narrow screen has fewer buttons.
+func (c *Popover) fillTools(p *page.Page) {
+	c.Kind, c.Title = "tools", texts.Get("top.tools")
+	traits, isSimulated := p.Traits(), !p.Side().IsTrace
+	for _, tool := range [...]struct {
+		command   string
+		isOffered bool
+	}{
+		{"compare", p.Narrow && traits.HasCompareButton && isSimulated},
+		{"room", p.Narrow && traits.HasRoomButton},
+		{"open-log", traits.OwnsRun},
+		{"load-implementation", traits.OwnsRun},
+		{"quiz", p.Quiz.CanStart()},
+		{"add-node", p.CanAddNode()},
+		{"slow-link", isSimulated && len(p.Side().State().Nodes) > 1},
+		{"split", isSimulated && len(p.Side().State().Nodes) > 1},
+		{"new-run", traits.OwnsRun && isSimulated},
+		{"help", true},
+	} {
+		if tool.isOffered {
+			c.Buttons = append(c.Buttons, Button{
+				Name: tool.command, Label: texts.Get("command." + tool.command), Do: func() { p.RunCommand(tool.command) },
+			})
 		}
-		section := &c.Sections[len(c.Sections)-1]
-		section.Buttons = append(section.Buttons, Button{
-			Name: e.Name, Label: label, SecondaryText: texts.Say(e.Summary),
-			Pressed: e.Name == p.Share.ScenarioName(), Do: func() { p.OpenScenario(e.Name) },
-		})
 	}
 }
 

@@ -1,6 +1,7 @@
 package components
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/vugu/vugu"
@@ -14,13 +15,16 @@ import (
 // Screen is the root component, which contains everything that is shown.
 type Screen struct {
 	*page.Page
-	Mode          string // "lesson", "task" (of a lesson) or ""
-	HasQuizLayout bool
-	RoomPart      string   // the live.Role of this tab in a room that asks questions
-	WallShowsLogs bool     // the wall is a room's view for a projector
-	Panel         page.Tab // the panel beside the scene; "" for none
-	Partners      []Choice // the algorithms with which the first run can be compared
-	PartnersHint  string   // the tooltip of that list
+	Mode                           string // "lesson", "task" (of a lesson) or ""
+	HasQuizLayout                  bool
+	RoomPart                       string   // the live.Role of this tab in a room that asks questions
+	WallShowsLogs                  bool     // the wall is a room's view for a projector
+	Panel                          page.Tab // the panel beside the scene; "" for none
+	TabButtons                     []Button // the tabs of the side panel
+	PageButtons                    []Button // the pages of the chosen tab
+	OffersNewNode, InvitesToLesson bool
+	Partners                       []Choice // the algorithms with which the first run can be compared
+	PartnersHint                   string   // the tooltip of that list
 
 	Top            Top
 	Bar            Bar
@@ -41,7 +45,6 @@ type Screen struct {
 	Commands       Commands
 	Clients        Clients
 	Comparison     Numbers
-	Glossary       Glossary
 	Parameters     Parameters
 	Transport      Transport
 	Sharing        Sharing
@@ -51,16 +54,14 @@ type Screen struct {
 
 // These constants are repeated for the templates, which cannot import packages.
 const (
-	popoverActs      = page.PopoverActs
+	popoverAddNode   = page.PopoverAddNode
 	popoverBranches  = page.PopoverBranches
 	popoverLegend    = page.PopoverLegend
-	popoverNewRun    = page.PopoverNewRun
 	popoverPartition = page.PopoverPartition
-	popoverScenarios = page.PopoverScenarios
-	popoverTraces    = page.PopoverTraces
+	popoverTools     = page.PopoverTools
 )
 
-// sliderSpeed returns the position of the speed slider that has raised an event.
+// sliderSpeed returns the value of the speed control that has raised an event.
 func sliderSpeed(event vugu.DOMEvent) view.Speed {
 	position, _ := strconv.Atoi(event.PropString("target", "value"))
 	return view.Speed(position)
@@ -81,11 +82,15 @@ func Show(p *page.Page) Screen {
 	panel := p.VisibleTab()
 	requestWorkerData(p, panel)
 	c := Screen{
-		Page: p, Top: newTop(p), Acts: newActs(p), Popover: newPopover(p), Notices: newNotices(p), Why: Why{Page: p},
+		Page: p, Top: newTop(p), Acts: newActs(p), Popover: newPopover(p), Notices: newNotices(p), Why: Why{Page: p, IsBrief: panel == page.TabLogs && p.Traits().HasSidePanel},
 		Transport: newTransport(p), Sharing: newSharing(p), Room: newRooms(p), Loader: newLoader(p), Bar: Bar{Page: p},
 		Trace: Trace{Page: p}, // its slider may report a change when it is removed during a drag
 	}
 	c.Acts.OpenMenu = c.Popover.Kind
+	if p.Traits().HasSidePanel {
+		c.fillTabs(p, panel)
+		c.OffersNewNode, c.InvitesToLesson = p.CanAddNode() && p.Traits().OwnsRun, p.OffersFirstLesson() && panel == page.TabLogs
+	}
 	if p.Side().HasRun() {
 		c.fillPanels(p, panel)
 	}
@@ -125,28 +130,40 @@ func requestWorkerData(p *page.Page, panel page.Tab) {
 // Loading returns the static screen that is shown while the program loads. Buttons that will soon work are already
 // enabled: boot.js records a click, and repeats it when the program runs.
 func Loading(p *page.Page) Screen {
-	p.Narrow = true // a phone has more tabs, which the style sheet hides elsewhere
 	c := Show(p)
 	c.Top.CanCompare, c.Top.CanOpenRoom, c.Top.CanShare = true, true, true
-	c.Acts.CanRequest, c.Acts.CanCrash, c.Acts.CanSplit, c.Acts.CanQuiz = true, true, true, true
-	c.Acts.Caption, c.Why.Notice = texts.Get("acts.hint"), texts.Get("page.about")
-	c.Top.Algorithms, c.Top.Machines = []Choice{{Title: "Raft"}}, []Choice{{Title: "Key-value store"}}
+	c.Acts.CanRequest, c.Acts.CanCrash, c.Acts.CanSplit = true, true, true
+	c.Acts.Caption, c.Transport.AtEnd, c.OffersNewNode = texts.Get("acts.hint"), true, true
+	c.Top.Algorithms = []Choice{{Title: "Raft"}}
 	return c
 }
 
-// fillPanels fills in the visible panels beside the scene.
+// fillTabs lists the tabs of the side panel, and the pages of the one that is visible.
+func (c *Screen) fillTabs(p *page.Page, visible page.Tab) {
+	for _, tab := range p.Tabs() {
+		isChosen := slices.Contains(tab.Pages, visible)
+		c.TabButtons = append(c.TabButtons, Button{
+			Name: tab.Name, Label: texts.Get("tabs." + tab.Name), Pressed: isChosen, Do: func() { p.ShowTab(tab.Pages[0]) },
+		})
+		if !isChosen {
+			continue
+		}
+		for _, t := range tab.Pages {
+			c.PageButtons = append(c.PageButtons, Button{
+				Name: string(t), Label: texts.Get("tab." + string(t)), Pressed: t == visible, Do: func() { p.ShowTab(t) },
+			})
+		}
+	}
+}
+
+// fillPanels fills in the visible page of the side panel, or the parts that an author has chosen.
 func (c *Screen) fillPanels(p *page.Page, panel page.Tab) {
-	panelsVisible := p.Narrow || !p.Fold.Panels
-	parametersInTab := p.Narrow && panel == page.TabParameters
-	parametersInDrawer := !p.Narrow && !p.Fold.Drawer
-	if parametersInTab || parametersInDrawer {
-		c.Parameters = newParameters(p)
-	}
-	if !p.Narrow && panelsVisible || panel == page.TabWhy {
-		c.Why = newWhy(p)
-	}
-	if !panelsVisible {
+	hasTabs := p.Traits().HasSidePanel
+	if !hasTabs && p.Fold.Panels {
 		return
+	}
+	if !hasTabs || panel == page.TabEvents || panel == page.TabLogs {
+		c.Why = newWhy(p, c.Why.IsBrief)
 	}
 	c.Panel = panel
 	if panel == page.TabCode || p.ShowsCode() {
@@ -171,8 +188,8 @@ func (c *Screen) fillPanels(p *page.Page, panel page.Tab) {
 		c.Clients = newClients(p)
 	case page.TabCompare:
 		c.Comparison = newNumbers(p)
-	case page.TabGlossary:
-		c.Glossary = newGlossary(p)
+	case page.TabParameters:
+		c.Parameters = newParameters(p)
 	}
 }
 

@@ -10,10 +10,10 @@ import (
 	"parley/web/texts"
 )
 
-// Top is the bar at the top.
+// Top is the toolbar and the headline above the cluster.
 type Top struct {
 	*page.Page
-	Algorithms, Machines []Choice
+	Algorithms           []Choice
 	IsAlgorithmFixed     bool
 	LessonSwitchLabel    string // of the button that switches between lesson and playground; "" without a lesson
 	Headline             string
@@ -24,7 +24,6 @@ type Top struct {
 	CompareHint          string
 	CanOpenRoom          bool
 	RoomHint             string
-	ThemeLabel, Language string
 }
 
 // ShowRules shows which rules are switched off, and explains why other guarantees are lost.
@@ -56,24 +55,24 @@ func newTop(p *page.Page) Top {
 		Algorithms:        algorithmChoices(p),
 		IsAlgorithmFixed:  s.IsTrace || !mayChoose,
 		LessonSwitchLabel: lessonSwitchLabel(p),
-		Headline:          headline(s),
+		Headline:          headline(p),
 		Origin:            newOrigin(p),
 		CanCompare:        running && traits.HasCompareButton && canPairRun,
 		CompareHint:       compareHint(p),
 		CanShare:          running && (traits.HasShareButton || p.Lesson() != nil),
 		CanOpenRoom:       running && traits.HasRoomButton,
 		RoomHint:          texts.Get("room.button.says"),
-		ThemeLabel:        themeLabel(p),
-		Language:          texts.Page().Code(),
 	}
 	if s.HasRun() {
-		c.Machines = machineChoices(p)
 		c.fillWarning(s)
+	}
+	if !traits.HasRoomButton {
+		c.RoomHint = texts.Get("room.button.comparing")
 	}
 	return c
 }
 
-// algorithmChoices returns the algorithms that can be chosen. The last choice may be to load a plugin.
+// algorithmChoices returns the algorithms that can be chosen.
 func algorithmChoices(p *page.Page) (list []Choice) {
 	current := p.Player.Sides[0].Algorithm()
 	offered := p.Player.Algorithms()
@@ -81,10 +80,7 @@ func algorithmChoices(p *page.Page) (list []Choice) {
 		offered = []string{current}
 	}
 	for _, name := range offered {
-		list = append(list, Choice{name, p.Player.Title(name), name == current && !p.EngineDialog.Open})
-	}
-	if p.Traits().OwnsRun {
-		list = append(list, Choice{page.PluginChoice, texts.Get("own.entry"), p.EngineDialog.Open})
+		list = append(list, Choice{name, p.Player.Title(name), name == current})
 	}
 	return list
 }
@@ -100,8 +96,11 @@ func lessonSwitchLabel(p *page.Page) string {
 }
 
 // headline describes the state of the cluster at the cursor, or why the run has ended there.
-func headline(s *player.Side) string {
+func headline(p *page.Page) string {
+	s := p.Side()
 	switch {
+	case p.IsLoading():
+		return texts.Get("status.loading")
 	case !s.HasRun():
 		return texts.Get("status.starting")
 	case s.HaltReason() != "" && s.Cursor.T >= s.Head.Time:
@@ -119,13 +118,6 @@ func compareHint(p *page.Page) string {
 		return texts.Get("compare.on.says", "side", player.AlgorithmTitle(p.SecondAlgorithm()))
 	}
 	return texts.Get("compare.off.says")
-}
-
-func themeLabel(p *page.Page) string {
-	if p.Dark {
-		return texts.Get("top.to-light")
-	}
-	return texts.Get("top.to-dark")
 }
 
 // fillWarning names the rules that are off, or else the first guarantee that is lost for another reason. The tooltip

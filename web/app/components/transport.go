@@ -19,12 +19,19 @@ type Transport struct {
 	SpeedDisabled                 bool
 	AtEnd                         bool   // the cursor follows the latest moment
 	ToEndLabel, ToEndHint         string // of the button that jumps to the latest moment
-	SeedLabel                     string // "" in a live room
 	PaceLabel, PaceHint           string // how fast a figure plays, "" for none
 }
 
-// The default and the maximum of the slider for the speed.
-const speedDefault, speedMax = int(view.SpeedDefault), int(view.SpeedMax)
+// The default and the maximum speed, for the templates.
+const speedDefault, speedMax = view.SpeedDefault, int(view.SpeedMax)
+
+// speeds are the choices of the speed list, slowest first.
+var speeds = func() (all []view.Speed) {
+	for s := range view.SpeedMax + 1 {
+		all = append(all, s)
+	}
+	return all
+}()
 
 func newTransport(p *page.Page) Transport {
 	c := Transport{
@@ -40,9 +47,6 @@ func newTransport(p *page.Page) Transport {
 	if f := p.Figure(); f != nil {
 		c.PaceLabel = f.SpeedLabel()
 		c.PaceHint = texts.Get("time.pace.now", "speed", c.PaceLabel)
-	}
-	if p.Side().HasRun() && p.Traits().OwnsRun && !p.Side().IsTrace {
-		c.SeedLabel = texts.Get("time.seed", "seed", seedText(p))
 	}
 	if p.Player.Playing {
 		c.PlayLabel, c.PlayHint, c.PlayIcon = texts.Get("time.pause"), texts.Get("time.pause.says"), "i-pause"

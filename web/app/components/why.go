@@ -14,16 +14,18 @@ import (
 // The numbers of lines that the feed shows at once.
 const (
 	feedLines         = 18 // about events up to the cursor
+	feedLinesBrief    = 3  // below the logs
 	feedLinesAhead    = 3  // about later events, when the cursor is in the past
 	feedLinesCompared = 10 // in place of feedLines when runs are compared: their lines are longer
 )
 
-// Why is the panel "Why". It holds the feed, which lists what happened, and by which rule.
+// Why is the feed of events, which lists what happened, and by which rule.
 type Why struct {
 	*page.Page
 	Lines    []FeedRow
 	Notice   string // a text that is shown in place of the lines, or above them
 	HasOlder bool
+	IsBrief  bool // it has only the latest lines, and no controls
 }
 
 // FeedRow is a line of the feed.
@@ -46,13 +48,17 @@ func (c *Why) ShowLine(line FeedRow) {
 	c.Page.PinFeed(laterCount)
 }
 
-func newWhy(p *page.Page) Why {
-	lines, hasOlder := visibleFeed(p)
-	c := Why{Page: p, HasOlder: hasOlder}
+func newWhy(p *page.Page, isBrief bool) Why {
+	c := Why{Page: p, IsBrief: isBrief}
+	var lines []sideLine
+	if isBrief {
+		lines = mergedFeed(p, view.FeedQuery{LinesBefore: feedLinesBrief, Until: p.Player.Frontier})
+		lines = lines[max(0, len(lines)-feedLinesBrief):]
+	} else {
+		lines, c.HasOlder = visibleFeed(p)
+	}
 	if len(lines) == 0 && p.Player.Phase == player.Running {
 		c.Notice = emptyFeedNotice(p)
-	} else if p.Narrow && p.OffersFirstLesson() {
-		c.Notice = texts.Get("page.about") // a phone has no space for this text beside the ring
 	}
 	for i := len(lines) - 1; i >= 0; i-- {
 		c.Lines = append(c.Lines, newFeedRow(p, &lines[i]))

@@ -102,9 +102,7 @@ func (p *Page) ToggleCompare() {
 	if other := p.SecondAlgorithm(); other != "" {
 		p.Player.DropNotices(player.NoticeFork, player.NoticeInfo) // they would cover the titles of the rings
 		p.openSecondRun(other)
-		if p.Narrow || !p.Fold.Panels {
-			p.ShowTab(TabCompare)
-		}
+		p.ShowTab(TabCompare)
 	}
 }
 

@@ -48,6 +48,7 @@
 //	alarm.go      the notice of a broken invariant
 //	rulelist.go   the list of rules
 //	form.go       settings and commands that were typed
+//	command.go    the commands of the Tools menu and the search
 //	key.go        the keyboard
 //	layout.go     tabs, folded parts, the theme
 package page

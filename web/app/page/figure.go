@@ -65,8 +65,7 @@ func (p *Page) EnterFigure(code string, look snippet.Look, send func(Message)) *
 	f.pacer = &pacer{Player: p.Player, figure: f, lastMarker: noMarker}
 	p.enterMode(f, f.pacer)
 	p.SetSpeed(parseSpeed(look.Speed))
-	p.Fold = Folds{Drawer: true}
-	p.Tab = TabCode
+	p.Fold = Folds{}
 	p.showFigureParts(look.View)
 	p.SetTheme(look.Theme)
 	p.HasActed = true // the author's captions replace the hints

@@ -139,8 +139,6 @@ func (p *Page) handleEscapeKey() {
 		p.RoomDialog.ToggleLargeCode()
 	case p.RoomDialog.Open:
 		p.RoomDialog.Toggle()
-	case p.Popover.Kind == PopoverNone && !p.Narrow && !p.Fold.Drawer:
-		p.ToggleFold("drawer")
 	default:
 		p.Dismiss()
 	}
@@ -164,9 +162,8 @@ func (p *Page) selectedNodeOrLeader() consensus.NodeID {
 func (p *Page) handleCutKey() {
 	if networkLink := p.Side().Selected.NetworkLink; networkLink != [2]consensus.NodeID{} {
 		p.ToggleNetworkLink(networkLink[0], networkLink[1])
-	} else if id := p.selectedNodeOrLeader(); id != consensus.None {
-		p.Popover.X, p.Popover.Y = noPosition, noPosition // a key has no position on the screen
-		p.AskForPeer(id)
+	} else if p.selectedNodeOrLeader() != consensus.None {
+		p.askForNetworkLink()
 	}
 }
 

@@ -8,34 +8,34 @@ import (
 	"parley/web/app/player"
 )
 
-// Tab is the panel that is shown beside or, on a narrow screen, below the scene.
+// Tab is a page of the side panel. The panel has at most five tabs, and some of them have several pages: see [Page.Tabs].
 type Tab string
 
-// The tabs. On a wide screen, TabWhy, TabLogs, TabDiagram and TabParameters are separate panels.
+// The pages of the side panel. Lessons name some of them in their scripts.
 const (
+	TabLogs       Tab = "logs" // the logs, and the latest events
+	TabEvents     Tab = "events"
+	TabDiagram    Tab = "diagram" // only on a narrow screen; a wide one has the diagram below the cluster
+	TabCompare    Tab = "compare" // the metrics of two runs
+	TabTrace      Tab = "trace"   // the verdicts on a trace from a file, and what it lacks
+	TabStore      Tab = "store"
 	TabInspect    Tab = "inspect"
+	TabClients    Tab = "clients"
 	TabRules      Tab = "rules"
 	TabCode       Tab = "code"
-	TabStore      Tab = "store"
-	TabClients    Tab = "clients"
-	TabCompare    Tab = "compare" // the metrics of two runs
-	TabGlossary   Tab = "words"   // the terms of the algorithm; in a comparison, also those of the other algorithm
-	TabTrace      Tab = "trace"   // the verdicts on a trace from a file, and what it lacks
-	TabEngine     Tab = "engine"  // an engine that the visitor has loaded, in place of the rules and the code
-	TabWhy        Tab = "why"     // the feed of events
-	TabLogs       Tab = "logs"
-	TabDiagram    Tab = "diagram"
-	TabParameters Tab = "dials"
+	TabEngine     Tab = "engine" // a plugin, in place of the rules and the pseudocode
+	TabParameters Tab = "settings"
 )
 
-// restorableTabs are the tabs that are chosen again after a reload.
-var restorableTabs = []Tab{
-	TabInspect, TabRules, TabCode, TabEngine, TabStore, TabClients, TabCompare, TabGlossary,
-	TabWhy, TabLogs, TabDiagram, TabParameters,
+// TabGroup is a tab of the side panel, with its pages.
+type TabGroup struct {
+	Name  string
+	Pages []Tab
 }
 
-// Folds records which parts of the page are folded away (true) or open (false).
-type Folds struct{ Drawer, Panels, Logs, Diagram, Room bool }
+// Folds records which parts of the page are folded away (true) or open (false). Panels and Logs apply only in modes
+// that have no side panel.
+type Folds struct{ Panels, Logs, Diagram, Room bool }
 
 // foldablePart links the name of a part of the page to its field in Folds.
 type foldablePart struct {
@@ -43,9 +43,9 @@ type foldablePart struct {
 	folded *bool
 }
 
-func (f *Folds) foldableParts() [5]foldablePart {
-	return [5]foldablePart{
-		{"drawer", &f.Drawer}, {"panels", &f.Panels}, {"logs", &f.Logs}, {"diagram", &f.Diagram}, {"room", &f.Room},
+func (f *Folds) foldableParts() [4]foldablePart {
+	return [4]foldablePart{
+		{"panels", &f.Panels}, {"logs", &f.Logs}, {"diagram", &f.Diagram}, {"room", &f.Room},
 	}
 }
 
@@ -87,21 +87,17 @@ type Layout struct {
 // restore reads the tab and the theme of an earlier visit from the storage.
 func (l *Layout) restore(storage player.Storage) {
 	l.storage = storage
-	l.Fold = Folds{Drawer: true}
-	if t := Tab(storage.Load(storageKeyTab)); slices.Contains(restorableTabs, t) {
-		l.Tab = t
-	}
+	l.Tab = Tab(storage.Load(storageKeyTab))
 	l.SetTheme(storage.Load(storageKeyTheme))
 }
 
 // ShowTab shows a panel.
 func (l *Layout) ShowTab(t Tab) {
 	l.Tab = t
-	l.Fold.Panels = false
 	l.storage.Store(storageKeyTab, string(t))
 }
 
-// ToggleFold folds a part of the page away or back: "drawer", "panels", "logs", "diagram", "room".
+// ToggleFold folds a part of the page away or back: "diagram" or "room".
 func (l *Layout) ToggleFold(name string) {
 	for _, part := range l.Fold.foldableParts() {
 		if part.name == name {
@@ -162,80 +158,63 @@ func (l *Layout) showFigureParts(list string) {
 		l.Tab = TabInspect
 	case shows("pseudocode"):
 		l.Tab = TabCode
+	case shows("feed") && !shows("logs"):
+		l.Tab = TabEvents
+	default:
+		l.Tab = TabLogs
 	}
 }
 
-// VisibleTab returns the tab that is shown beside the scene. On a wide screen it never returns a tab that has a
-// separate panel.
-func (p *Page) VisibleTab() Tab {
-	tab := p.chosenTab()
-	switch hasPlugin := p.Side().HasPlugin(); {
-	case hasPlugin && (tab == TabRules || tab == TabCode):
-		return TabEngine
-	case !hasPlugin && tab == TabEngine:
-		return TabCode
-	}
-	return tab
-}
-
-// chosenTab returns the tab that the visitor has chosen, or a default if that tab is not available now.
-func (p *Page) chosenTab() Tab {
-	switch traced := p.Side().IsTrace; {
-	case traced && !slices.Contains(p.traceTabs(), p.Tab):
-		return TabTrace
-	case !traced && p.Tab == TabTrace:
-		return TabInspect
-	case p.Tab == TabCompare && !p.Player.IsComparing():
-		return TabInspect
-	case p.Narrow && p.Tab == "":
-		return TabWhy
-	case p.Narrow:
-		return p.Tab
-	}
-	switch p.Tab {
-	case "", TabWhy, TabLogs, TabDiagram, TabParameters:
-		return TabCode
-	}
-	return p.Tab
-}
-
-// Tabs returns the tabs that the visitor can choose for the run, in the order of the tab list.
-func (p *Page) Tabs() []Tab {
-	if p.Side().IsTrace {
-		return p.traceTabs()
-	}
-	tabs := []Tab{TabInspect, TabStore, TabClients, TabRules, TabCode, TabGlossary}
-	if p.Side().HasPlugin() {
-		tabs = []Tab{TabEngine, TabInspect, TabStore, TabClients, TabGlossary}
-	}
+// Tabs returns the tabs of the side panel that have something to show about the run.
+func (p *Page) Tabs() []TabGroup {
+	s := p.Side()
+	events := []Tab{TabEvents}
+	state, rules := []Tab{TabStore, TabInspect, TabClients}, []Tab{TabRules, TabCode}
+	settings := []Tab{TabParameters}
 	if p.Narrow {
-		tabs = slices.Concat([]Tab{TabWhy, TabLogs, TabDiagram}, tabs, []Tab{TabParameters})
+		events = append(events, TabDiagram)
+	}
+	switch {
+	case s.IsTrace:
+		state, rules, settings = []Tab{TabTrace, TabInspect}, nil, nil
+		if s.Run.Setup.Clients > 0 {
+			state = append(state, TabClients)
+		}
+		if !s.Run.Source.FromLogs && s.Run.Setup.File == 0 {
+			rules = []Tab{TabCode}
+		}
+	case s.HasPlugin():
+		rules = []Tab{TabEngine}
 	}
 	if p.Player.IsComparing() {
-		tabs = slices.Insert(tabs, 0, TabCompare)
+		state = slices.Insert(state, 0, TabCompare)
 	}
-	return tabs
+	tabs := []TabGroup{{"logs", []Tab{TabLogs}}, {"events", events}, {"state", state}, {"rules", rules}, {"settings", settings}}
+	return slices.DeleteFunc(tabs, func(g TabGroup) bool { return g.Pages == nil })
 }
 
-// traceTabs returns the tabs that have something to show about a trace from a file.
-func (p *Page) traceTabs() []Tab {
-	tabs, run := []Tab{TabTrace, TabInspect}, &p.Side().Run
-	if p.Narrow {
-		tabs = []Tab{TabTrace, TabWhy, TabLogs, TabDiagram, TabInspect}
+// VisibleTab returns the page that the visitor has chosen, or a related one if the run does not have it.
+func (p *Page) VisibleTab() Tab {
+	candidates := []Tab{p.Tab}
+	switch p.Tab {
+	case TabRules, TabCode, TabEngine:
+		candidates = append(candidates, TabEngine, TabRules, TabCode)
+	case TabDiagram:
+		candidates = append(candidates, TabEvents)
 	}
-	if run.Setup.Clients > 0 {
-		tabs = append(tabs, TabClients)
+	tabs := p.Tabs()
+	for _, t := range append(candidates, TabTrace) {
+		if slices.ContainsFunc(tabs, func(g TabGroup) bool { return slices.Contains(g.Pages, t) }) {
+			return t
+		}
 	}
-	if !run.Source.FromLogs && run.Setup.File == 0 {
-		tabs = append(tabs, TabCode)
-	}
-	return append(tabs, TabGlossary)
+	return TabLogs
 }
 
-// IsPanelVisible reports whether the panel of t is visible. t must be TabLogs or TabDiagram.
+// IsPanelVisible reports whether the picture t is visible. t must be TabLogs or TabDiagram.
 func (p *Page) IsPanelVisible(t Tab) bool {
 	switch {
-	case p.Narrow && p.Lesson() == nil:
+	case p.Traits().HasSidePanel && (t == TabLogs || p.Narrow):
 		return p.VisibleTab() == t
 	case t == TabLogs:
 		return !p.Fold.Logs

@@ -48,7 +48,7 @@ type Lesson struct {
 func (l *Lesson) isStory() bool { return l.Name == "" }
 
 // lessonFolds hides the parts of the page that a lesson shows only when a step asks for them.
-var lessonFolds = Folds{Drawer: true, Panels: true, Logs: true, Diagram: true}
+var lessonFolds = Folds{Panels: true, Logs: true, Diagram: true}
 
 // lessonPath begins the address of a lesson.
 const lessonPath = "learn/"

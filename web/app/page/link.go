@@ -1,7 +1,6 @@
 package page
 
 import (
-	"slices"
 	"strings"
 
 	"parley/internal/frame"
@@ -87,21 +86,11 @@ func (p *Page) handleLinked(linked frame.Linked) {
 			Cursor: linked.At, Frontier: max(linked.End, linked.At), Playing: !linked.HasAt, AtOpening: !linked.HasAt,
 		}
 	}
-	p.showPartsOf(origin)
+	if len(linked.View) > 0 {
+		p.showFigureParts(strings.Join(linked.View, ","))
+	}
 	if namesFoundRun(origin.Address) && p.Figure() == nil { // a figure shows what its author has chosen, and no story
 		p.foundRun = &foundRun{Found: search.Found{ViolatesInvariant: true}}
-	}
-}
-
-// showPartsOf shows the parts of the page that a link asks for.
-func (p *Page) showPartsOf(origin *share.Origin) {
-	parts := origin.LinkInfo.View
-	if len(parts) > 0 {
-		p.showFigureParts(strings.Join(parts, ","))
-	}
-	isScenario := strings.HasPrefix(origin.Address, "s=")
-	if p.Narrow && (isScenario || slices.Contains(parts, "logs")) {
-		p.Tab = TabLogs // the captions of a scenario replace the feed
 	}
 }
 

@@ -25,8 +25,8 @@ type Mode interface {
 type Traits struct {
 	OwnsRun bool // the run is the visitor's: it is stored, and can be undone or replaced
 
-	HasGlossary bool // there is space for the list of the algorithm's terms
-	HasLibrary  bool // the page offers the scenarios that come with Parley
+	HasSidePanel bool // the tabs and the tools are shown; otherwise an author has chosen the parts
+	HasLibrary   bool // the page offers the scenarios that come with Parley
 
 	HasCompareButton, HasRoomButton, HasShareButton bool
 }
@@ -89,7 +89,7 @@ type playground struct{ page *Page }
 
 func (mode playground) Traits() Traits {
 	return Traits{
-		OwnsRun: true, HasGlossary: true, HasLibrary: true,
+		OwnsRun: true, HasSidePanel: true, HasLibrary: true,
 		HasCompareButton: true, HasRoomButton: true, HasShareButton: true,
 	}
 }
@@ -140,7 +140,7 @@ func (mode playground) ApplyAct(a Act) {
 type comparison struct{ playground }
 
 func (c comparison) Traits() Traits {
-	return Traits{OwnsRun: true, HasGlossary: true, HasLibrary: true, HasCompareButton: true, HasShareButton: true}
+	return Traits{OwnsRun: true, HasSidePanel: true, HasLibrary: true, HasCompareButton: true, HasShareButton: true}
 }
 
 func (c comparison) ApplyAct(a Act) {

@@ -90,10 +90,6 @@ func (p *Page) ChooseAlgorithm(name string) {
 		p.pendingChoice = func() { p.ChooseAlgorithm(name) }
 		return
 	}
-	if name == PluginChoice {
-		p.EngineDialog.Toggle()
-		return
-	}
 	firstSide := p.Player.Sides[0]
 	oldAlgorithm := firstSide.Algorithm()
 	isAlreadyRunning := name == oldAlgorithm && !firstSide.IsTrace
@@ -141,9 +137,6 @@ func (p *Page) ChooseMachine(name string) {
 		fresh := p.defaultSetup(s.Algorithm(), name, p.defaultNodes(s.Algorithm()), seed)
 		return fresh.Text()
 	})
-	if !p.Narrow && !p.Fold.Panels {
-		p.ShowTab(TabStore) // this tab has the commands of the machine
-	}
 }
 
 // beginRuns opens a new run on each side, in place of what is open. Byzantine nodes are the nodes that still lie there.

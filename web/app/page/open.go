@@ -106,7 +106,6 @@ func (p *Page) resetRunState() {
 	p.Popover = Popover{}
 	p.Requests.clear()
 	p.FeedPagesBack = 0
-	p.GlossaryQuery = ""
 	p.Quiz.dropQuestion()
 }
 

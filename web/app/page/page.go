@@ -66,8 +66,7 @@ type Page struct {
 	Forms         Forms
 	FeedPagesBack int         // how many pages the feed is turned back from the cursor
 	clickedLine   clickedLine // the line of the feed that was clicked last
-	ExplainedKey  string      // the metric or glossary row whose explanation is open; "" for none
-	GlossaryQuery string      // the text that filters the glossary
+	ExplainedKey  string      // the metric or setting whose explanation is open; "" for none
 	Library       []frame.LibraryEntry
 
 	// Lessons lists the lessons that a room can run. It is nil until the list is requested, and after a failed request.
@@ -82,6 +81,7 @@ type Page struct {
 	window            scene.Window
 	pendingOrigin     *share.Origin      // the link or file that is being opened
 	pendingChoice     func()             // applies a choice that the visitor made while a run was still opening
+	pendingCommand    string             // the command that an address has named while the run was still opening
 	foundRun          *foundRun          // the result of a search that is open and waits for its story; may be nil
 	actNotice         string             // the notice to show when the last act is confirmed
 	pausedLesson      *Lesson            // the lesson from which the playground was opened; may be nil
@@ -153,6 +153,11 @@ func (p *Page) Tick(elapsed consensus.Duration) {
 	if p.sinceCursorStored >= storeInterval && p.Player.Playing {
 		p.StoreRun()
 	}
+}
+
+// IsLoading reports whether the run that the visitor has asked for cannot be shown yet.
+func (p *Page) IsLoading() bool {
+	return p.pendingOrigin != nil || p.Player.Phase == player.Opening || p.Traces.AwaitsPart && !p.Side().IsTrace
 }
 
 // Side returns the side that has the focus.
@@ -245,6 +250,9 @@ func (p *Page) showOpenedRun() {
 	p.Share.Verify()
 	if p.Library == nil && p.Traits().HasLibrary {
 		p.requestLibrary()
+	}
+	if name := p.pendingCommand; name != "" {
+		p.RunCommand(name)
 	}
 }
 

@@ -49,9 +49,6 @@ type NeededFile struct {
 	openRun func()
 }
 
-// PluginChoice is the entry of the list of algorithms that opens the dialog.
-const PluginChoice = scenario.PluginEngine
-
 // Toggle opens the dialog, or closes it. Closing it abandons a run that waits for its file.
 func (d *EngineDialog) Toggle() {
 	if d.Open {

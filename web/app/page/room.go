@@ -35,7 +35,7 @@ func (p *Page) Room() *live.Room {
 
 // Traits reports that the run can be shared, but is not the visitor's own.
 func (mode *roomMode) Traits() Traits {
-	return Traits{HasGlossary: true, HasLibrary: true, HasRoomButton: true, HasShareButton: true}
+	return Traits{HasSidePanel: !mode.room.IsProjector, HasLibrary: true, HasRoomButton: true, HasShareButton: true}
 }
 
 // OpenFirstRun joins the room, if the visitor wants to be in it.

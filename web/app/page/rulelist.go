@@ -62,6 +62,6 @@ func (p *Page) showNamedByLink() {
 		p.Rules.OpenRule = id
 		p.ShowTab(TabRules)
 	} else if run.OptionIndex(p.NamedByLink) >= 0 {
-		p.Fold.Drawer, p.Tab = false, TabParameters
+		p.Tab, p.ExplainedKey = TabParameters, "option-"+p.NamedByLink
 	}
 }

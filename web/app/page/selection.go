@@ -42,8 +42,7 @@ const (
 	PopoverVariants    // variants of the algorithms under partial connectivity
 	PopoverNewRun      // the form for a new run
 	PopoverBranches    // the branches of the run
-	PopoverActs        // all buttons below the ring, on a narrow screen
-	PopoverScenarios   // the scenarios of the library
+	PopoverTools       // the menu of commands
 	PopoverTraces      // how to watch a real system
 	PopoverHelp
 	PopoverLegend // what the symbols on the scene mean
@@ -234,16 +233,6 @@ func (p *Page) ToggleLegend() {
 	}
 }
 
-// LookUpWords shows the algorithm's terms that occur in a sentence, or all terms if the sentence is "". Figures and lessons
-// have no space for the list.
-func (p *Page) LookUpWords(sentence string) {
-	if p.Traits().HasGlossary {
-		p.Popover = Popover{}
-		p.GlossaryQuery = sentence
-		p.ShowTab(TabGlossary)
-	}
-}
-
 // ToggleChosenNode adds a node to those that are chosen for a partition or as the audience of a lie, or takes it out.
 func (p *Page) ToggleChosenNode(id consensus.NodeID) {
 	if p.Popover.ChosenNodes.Has(id) {
@@ -285,13 +274,10 @@ func (p *Page) Inspect() {
 	p.ShowTab(TabInspect)
 }
 
-// ToggleExplanation shows or hides the explanation of a metric or of a row of words.
+// ToggleExplanation shows or hides the explanation of a metric or a setting.
 func (p *Page) ToggleExplanation(key string) {
 	if p.ExplainedKey == key {
 		key = ""
 	}
 	p.ExplainedKey = key
 }
-
-// FilterGlossary filters the glossary by a text.
-func (p *Page) FilterGlossary(text string) { p.GlossaryQuery = text }

@@ -27,8 +27,7 @@ addEventListener("click", (event) => {
 
 // The keys of buttons, until the page's program listens to keys.
 const keys = lesson ? {ArrowRight: "#card-on", PageDown: "#card-on"} : isFirstRun ? {
-    " ": "#play", ArrowLeft: "#step-back", ArrowRight: "#step-on", End: "#live", s: "#share", "?": "#help",
-    r: "[data-act=request]", p: "[data-act=partition]", n: "[data-act=new]",
+    " ": "#play", ArrowLeft: "#step-back", ArrowRight: "#step-on", End: "#live", s: "#share", r: "[data-act=request]",
 } : {};
 addEventListener("keydown", (event) => {
     const withOwnKeys = event.key === " " ? "input, select, button, a" : "input, select";

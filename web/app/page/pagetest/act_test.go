@@ -165,12 +165,11 @@ func TestWhatAClickOpens(t *testing.T) {
 func TestEscapeClosesOneThingAtATime(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
 	p.SetOutside(&outside{})
-	p.ToggleFold("drawer")
 	p.Choose(view.Pick{Node: 1, T: -1}, 1, 1)
 	p.Share.IsOpen, p.RoomDialog.Open, p.RoomDialog.ShowsLargeCode = true, true, true
-	for closed := 1; closed <= 6; closed++ {
+	for closed := 1; closed <= 5; closed++ {
 		p.keys("Escape")
-		for i, open := range []bool{p.Share.IsOpen, p.RoomDialog.ShowsLargeCode, p.RoomDialog.Open, p.Popover.Kind != page.PopoverNone, !p.Fold.Drawer, p.Side().Selected.Node == 1} {
+		for i, open := range []bool{p.Share.IsOpen, p.RoomDialog.ShowsLargeCode, p.RoomDialog.Open, p.Popover.Kind != page.PopoverNone, p.Side().Selected.Node == 1} {
 			expect(t, fmt.Sprintf("after %d presses, thing %d is open", closed, i+1), open, i >= closed)
 		}
 	}
@@ -300,7 +299,7 @@ func TestAnActionReachesTheOtherRunOnlyIfItHasAnEffectThere(t *testing.T) {
 
 func TestAnActClosesTheSmallPanelAndEndsTheLaterCaptions(t *testing.T) {
 	p := pausedAt(t, "at 10ms mark One\nat 20ms mark Two\n", 15_123_456)
-	p.TogglePopover(page.PopoverActs)
+	p.TogglePopover(page.PopoverTools)
 	p.acted(func() { p.CrashOrRestart(1) })
 	expect(t, "the small panel", p.Popover.Kind, page.PopoverNone)
 	expect(t, "the captions", len(p.Player.Markers), 1)
@@ -417,12 +416,6 @@ func TestClicksOnASideThatIsGoneAreIgnored(t *testing.T) {
 	expectState(t, "the page", p.state(), want)
 }
 
-func TestOnAPhoneEscapeLeavesTheDrawerAlone(t *testing.T) {
-	p := pausedAt(t, ledByN4, 100*ms)
-	p.Narrow, p.Fold.Drawer = true, false
-	p.keys("1 Escape")
-	expect(t, "the selection", p.Side().Selected, player.NoSelection)
-}
 
 func TestAPartitionNeedsTwoGroups(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)

@@ -84,7 +84,7 @@ func TestOnlyOpenQuestionsAreAnsweredInARoom(t *testing.T) {
 func TestTheQuizStopsAtTheQuestionAndAtTheAnswer(t *testing.T) {
 	p := pausedAt(t, ledByN4, 0)
 	p.SetSpeed(view.SpeedMax)
-	p.TogglePopover(page.PopoverActs)
+	p.TogglePopover(page.PopoverTools)
 	p.Quiz.Toggle()
 	expect(t, "the menu", p.Popover.Kind, page.PopoverNone)
 	for range 2 {

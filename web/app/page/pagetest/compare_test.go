@@ -26,7 +26,7 @@ func (p *visitor) title() string {
 
 func TestAnotherAlgorithmIsANewRun(t *testing.T) {
 	p := open(t, nil)
-	if n := len(p.Screen().Top.Algorithms); n != 6 {
+	if n := len(p.Screen().Top.Algorithms); n != 5 {
 		t.Fatalf("%d algorithms are offered", n)
 	}
 	p.Forms.Nodes.Edit("3")
@@ -122,6 +122,7 @@ func TestComparedRunsGetTheSameActions(t *testing.T) {
 	if a, b := p.figure("sent"); a == b {
 		t.Errorf("both sent %s messages", a)
 	}
+	p.ShowTab(page.TabEvents)
 	for i, l := range p.Screen().Why.Lines {
 		if l.SideTitle == "" {
 			t.Errorf("line %d of the feed does not say whose it is: %q", i, l.Text)
@@ -398,12 +399,6 @@ func TestWhatCompareOpens(t *testing.T) {
 		other := p.Player.Sides[1]
 		expect(t, script, fmt.Sprint(other.Title(), " ", other.Run.Setup.Nodes), want)
 		expect(t, "the moment and the panel", p.moment()+" "+string(p.VisibleTab()), "10 of 10, paused compare")
-	}
-	for _, narrow := range []bool{false, true} {
-		p := pausedAt(t, "nodes 3\n", 0)
-		p.Narrow, p.Fold.Panels = narrow, true
-		p.acted(p.ToggleCompare)
-		expect(t, "folded panels open on a narrow screen only", p.VisibleTab() == page.TabCompare, narrow)
 	}
 }
 

@@ -476,10 +476,10 @@ func TestWhatAFigureTellsAfterEachCommand(t *testing.T) {
 
 func TestAFigureFollowsItsLook(t *testing.T) {
 	for _, c := range []struct{ link, view, want string }{
-		{"", "", "drawer panels logs diagram, code false"},
-		{"", "pseudocode", "drawer logs diagram, code true"},
-		{"", "inspector,logs", "drawer diagram, inspect false"},
-		{"&view=logs", "diagram", "drawer panels logs, code false"},
+		{"", "", "panels logs diagram, logs false"},
+		{"", "pseudocode", "logs diagram, code true"},
+		{"", "inspector,logs", "diagram, inspect false"},
+		{"&view=logs", "diagram", "panels logs, logs false"},
 	} {
 		f := frameOf(t, leaderCrash+c.link, snippet.Look{View: c.view, Theme: "dark"})
 		expect(t, "the parts", fmt.Sprint(f.Fold, ", ", f.VisibleTab(), " ", f.ShowsCode()), c.want)

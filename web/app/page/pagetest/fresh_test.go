@@ -42,9 +42,6 @@ func TestANewRunIsACleanClusterWithANewSeed(t *testing.T) {
 		if says := p.notices(); !strings.Contains(says, "seed "+strconv.FormatUint(now.Seed, 10)) {
 			t.Errorf("%s: the notice is %q", name, says)
 		}
-		if got := p.Screen().Transport.SeedLabel; !strings.HasSuffix(got, " "+strconv.FormatUint(now.Seed, 10)) {
-			t.Errorf("%s: the seed is shown as %q", name, got)
-		}
 		p.acted(p.History.Undo)
 		if now := p.Side().Setup(); name != "New run, next time" && (now.Seed != old.Seed || len(now.RulesOff) != 1) {
 			t.Errorf("%s, undone: %+v", name, now)
@@ -88,7 +85,7 @@ func TestNoticesLeaveAfterAFewSeconds(t *testing.T) {
 		t.Error("there is no other way back")
 	}
 	p.TogglePopover(page.PopoverNewRun)
-	if v := p.Screen().Popover; v.Forms.Seed.Text != "" || v.Forms.Nodes.Text != "5" || !strings.Contains(v.Description, p.Screen().Transport.SeedLabel[len("Seed "):]) {
+	if v := p.Screen().Popover; v.Forms.Seed.Text != "" || v.Forms.Nodes.Text != "5" || !strings.Contains(v.Description, strconv.FormatUint(p.Side().Run.Setup.Seed, 10)) {
 		t.Errorf("the form has %+v", v)
 	}
 }

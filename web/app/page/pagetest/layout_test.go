@@ -2,12 +2,17 @@ package pagetest
 
 import (
 	"fmt"
+	"maps"
+	"strings"
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/catalog/library"
 	"parley/web/app/page"
 	"parley/web/app/player"
 	"parley/web/render/snippet"
+	"parley/web/texts"
 )
 
 func TestTheThemeFollowsTheSystemUnlessAnotherIsChosen(t *testing.T) {
@@ -31,45 +36,80 @@ func TestTheThemeFollowsTheSystemUnlessAnotherIsChosen(t *testing.T) {
 
 func TestFoldsAndTheTabAreKept(t *testing.T) {
 	p := newVisitor(t, storage{})
-	for _, c := range [][2]string{{"logs", "drawer logs"}, {"drawer", "logs"}, {"logs", "none"}, {"room", "room"}, {"diagram", "diagram room"}, {"panels", "panels diagram room"}} {
+	for _, c := range [][2]string{{"room", "room"}, {"diagram", "diagram room"}, {"room", "diagram"}, {"diagram", "none"}} {
 		p.ToggleFold(c[0])
 		expect(t, "the folds", p.store["fold"], c[1])
 		expect(t, "the folds that are read", page.ParseFolds(c[1]), p.Fold)
 	}
 	p.ShowTab(page.TabRules)
-	expect(t, "the panels are folded behind a tab that was chosen", p.Fold.Panels, false)
-	expect(t, "the tab after a reload", newVisitor(t, p.store).Tab, page.TabRules)
-	expect(t, "an unknown tab", newVisitor(t, storage{"tab": "cinema"}).Tab, "")
+	expect(t, "the tab after a reload", newVisitor(t, p.store).VisibleTab(), page.TabRules)
+	expect(t, "an unknown tab", newVisitor(t, storage{"tab": "cinema"}).VisibleTab(), page.TabLogs)
 }
 
 func TestWhichPanelIsShown(t *testing.T) {
-	for _, c := range []struct{ chosen, wide, narrow page.Tab }{
-		{"", page.TabCode, page.TabWhy},
-		{page.TabLogs, page.TabCode, page.TabLogs},
-		{page.TabParameters, page.TabCode, page.TabParameters},
-		{page.TabRules, page.TabRules, page.TabRules},
-		{page.TabCompare, page.TabInspect, page.TabInspect}, // nothing is compared
+	for chosen, want := range map[page.Tab]string{ // the page, and whether the logs and the diagram are visible
+		"":              "logs true true; logs true false",
+		page.TabDiagram: "events false true; diagram false true",
+		page.TabCode:    "code false true; code false false",
+		page.TabCompare: "logs true true; logs true false", // nothing is compared
 	} {
 		p := newVisitor(t, storage{})
-		p.Tab, p.Fold.Logs = c.chosen, true
-		expect(t, "on a wide screen", fmt.Sprint(p.VisibleTab(), p.IsPanelVisible(page.TabLogs), p.IsPanelVisible(page.TabDiagram)), fmt.Sprint(c.wide, false, true))
+		p.Tab = chosen
+		shown := func() string {
+			return fmt.Sprintf("%s %t %t", p.VisibleTab(), p.IsPanelVisible(page.TabLogs), p.IsPanelVisible(page.TabDiagram))
+		}
+		wide := shown()
 		p.Narrow = true
-		expect(t, "on a narrow screen", fmt.Sprint(p.VisibleTab(), p.IsPanelVisible(page.TabLogs), p.IsPanelVisible(page.TabDiagram)), fmt.Sprint(c.narrow, c.chosen == page.TabLogs, false))
+		expect(t, "on a wide and a narrow screen", wide+"; "+shown(), want)
+		expect(t, "the number of tabs", len(p.Screen().TabButtons), 5)
 	}
 }
 
+// The site's search links to each text command.NAME. A command waits for the run, and then changes what is shown.
+func TestCommands(t *testing.T) {
+	for line := range strings.Lines(texts.File(texts.English)) {
+		key, _, _ := strings.Cut(line, " = ")
+		name, ok := strings.CutPrefix(key, "command.")
+		if !ok || strings.Contains(name, ".") {
+			continue
+		}
+		plain, _ := pausedAt(t, ledByN4, 100*ms).connect()
+		p, _ := newVisitor(t, maps.Clone(plain.store)).connect()
+		expect(t, name+" is a command", p.RunCommand(name), true)
+		shown := func(v *visitor) string {
+			return fmt.Sprint(v.Popover.Kind, v.VisibleTab(), v.actionsOf(0), v.Quiz.IsRunning, v.Share.IsOpen, v.RoomDialog.Open, v.EngineDialog.Open)
+		}
+		expect(t, name+" has an effect", shown(p.load()) != shown(plain), true)
+	}
+}
+
+func TestEachScenarioOfAnOptionExists(t *testing.T) {
+	known := catalog.Known()
+	for _, protocol := range known.Protocols {
+		for _, o := range protocol.Options {
+			if s, ok := library.Script(o.Scenario, known); o.Scenario != "" && (!ok || s.Setup.Engine != protocol.Name) {
+				t.Errorf("option %s of %s: %q is not a scenario of that algorithm", o.Name, protocol.Name, o.Scenario)
+			}
+		}
+	}
+}
+
+func TestALinkShowsNoOtherRunWhileItLoads(t *testing.T) {
+	p := pausedAt(t, ledByN4, 100*ms)
+	r := recorded(t)
+	code, _ := r.Link()
+	for p.OpenAddress(code); p.IsLoading(); p.engines[0].turn() {
+		expect(t, "the headline", p.Screen().Top.Headline, "Loading…")
+	}
+	expect(t, "the link is open when the loading ends", p.Share.Origin != nil && p.Player.Phase == player.Running, true)
+}
+
 func TestAnAddressChoosesTheParts(t *testing.T) {
-	for _, c := range []struct {
-		view, folds string
-		tab         page.Tab
-	}{
-		{"ring", "drawer panels logs diagram", page.TabCode},
-		{"logs,feed", "drawer diagram", page.TabCode},
-		{"diagram,pseudocode,inspector", "drawer logs", page.TabInspect},
-	} {
-		p := loadAt(t, leaderCrash+"&view="+c.view, storage{})
-		expect(t, "the folds of "+c.view, p.Fold.String(), c.folds)
-		expect(t, "the panel of "+c.view, p.VisibleTab(), c.tab)
+	r := recorded(t)
+	code, _ := r.Link()
+	for view, want := range map[string]string{"ring": "logs false", "feed": "events false", "diagram,pseudocode,inspector": "inspect true"} {
+		p := loadAt(t, code+"&view="+view, storage{})
+		expect(t, "the panel and the diagram of "+view, fmt.Sprintf("%s %t", p.VisibleTab(), p.IsPanelVisible(page.TabDiagram)), want)
 	}
 	expect(t, "the order of parts", fmt.Sprint((&page.Figure{Look: snippet.Look{View: "feed,log,ring"}}).Parts()), "[ring feed]")
 }

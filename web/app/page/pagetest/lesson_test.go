@@ -596,11 +596,11 @@ func TestAnAnsweredQuestionShowsTheMomentOfItsAnswer(t *testing.T) {
 
 func TestWhichPartsAStepShows(t *testing.T) {
 	for _, c := range []struct{ step, wide, narrow string }{
-		{"leader-crash/1", "drawer panels logs diagram", "drawer panels logs diagram"},
-		{"leader-crash/2", "drawer panels diagram", "drawer panels diagram"},
-		{"leader-crash/3", "drawer panels diagram", "drawer panels logs diagram"},
-		{"lost-write/1", "drawer logs diagram", "drawer logs diagram"},
-		{"lost-write/2", "drawer logs diagram", "drawer panels logs diagram"}, // its end
+		{"leader-crash/1", "panels logs diagram", "panels logs diagram"},
+		{"leader-crash/2", "panels diagram", "panels diagram"},
+		{"leader-crash/3", "panels diagram", "panels logs diagram"},
+		{"lost-write/1", "logs diagram", "logs diagram"},
+		{"lost-write/2", "logs diagram", "panels logs diagram"}, // its end
 	} {
 		p, _ := learn(t, "learn/"+c.step, storage{})
 		expect(t, c.step, p.Fold.String(), c.wide)
@@ -671,8 +671,6 @@ func TestKeysOfALessonThatLeaveItsRunAlone(t *testing.T) {
 	expect(t, "the dialog after two presses", p.Share.IsOpen, false)
 	p.keys("s ArrowLeft")
 	expect(t, "the step before, without the dialog", fmt.Sprint(out.address, " ", p.Share.IsOpen), "learn/leader-crash/7 false")
-	p.LookUpWords("term")
-	expect(t, "a lesson shows the list of words", p.Tab == page.TabGlossary, false)
 }
 
 func TestCopyingASolution(t *testing.T) {

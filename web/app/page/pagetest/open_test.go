@@ -30,7 +30,7 @@ func (p *visitor) state() map[string]string {
 		"side": s.Title(), "traced": s.IsTrace, "reading": p.Traces.AwaitsPart, "markers": p.Player.Markers,
 		"origin": origin.Address, "changed": p.Share.IsRunChanged(), "title": p.Share.Title, "no address": p.HasNoAddress(),
 		"selection": s.Selected, "popover": p.Popover, "own dialog": p.EngineDialog.Open, "share dialog": p.Share.IsOpen,
-		"feed": [2]int{p.FeedPagesBack, int(p.Player.Level)}, "filter": p.GlossaryQuery, "rules": p.Rules,
+		"feed": [2]int{p.FeedPagesBack, int(p.Player.Level)}, "rules": p.Rules,
 		"size": p.Forms.Nodes, "dials": p.Forms.Parameters, "options": p.Forms.Options,
 		"requests": p.Requests.WaitingCount(), "notices": p.notices(),
 	} {
@@ -68,7 +68,6 @@ func TestTheNextRunKeepsNothingOfTheLastOne(t *testing.T) {
 		"menus and forms": func(p *visitor) {
 			p.ShowRoutineEvents(true)
 			p.TurnFeedPage(1)
-			p.FilterGlossary("term")
 			p.Rules.ToggleText(1)
 			p.ChangeParameter(scenario.Latency, "soon")
 			p.SetOption(0, "soon")
@@ -192,16 +191,12 @@ func TestAnotherMachineBringsItsOwnFormAndService(t *testing.T) {
 	expect(t, "the machine that runs already begins a run", p.History.CanUndo(), false)
 	p.ChooseCommand(page.FreeTextCommand)
 	p.acted(func() { p.ChooseMachine("lock") })
-	expect(t, "the panel", p.VisibleTab(), page.TabStore)
 	expect(t, "the command of the form", p.ChosenCommand(), &p.Side().Run.Machine.Commands[0])
 	expect(t, "the service", p.Side().Parameter(scenario.Service), scenario.ServiceOpen)
 	for _, want := range []int64{scenario.ServiceFenced, scenario.ServiceOpen} {
 		p.acted(func() { p.Act(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.Service, Value: want}) })
 		expect(t, "the service after its switch", p.Side().Parameter(scenario.Service), want)
 	}
-	p.ToggleFold("panels")
-	p.acted(func() { p.ChooseMachine("bank") })
-	expect(t, "the panels stay folded", p.Fold.Panels, true)
 
 	p = newVisitor(t, storage{})
 	p.ChooseMachine("queue")

@@ -218,9 +218,9 @@ func TestThePageSaysWhichGuaranteeIsGone(t *testing.T) {
 
 func TestPresetsAndKindsOfReads(t *testing.T) {
 	p := pausedAt(t, ledByN1, 200*ms)
-	p.ToggleFold("drawer")
-	p.ShowTab(page.TabStore)
+	p.ShowTab(page.TabParameters)
 	shown := func() (preset, preVote string) {
+		p.ShowTab(page.TabParameters)
 		for _, g := range p.Screen().Parameters.Groups {
 			for _, b := range g.Presets {
 				if b.Pressed {
@@ -245,6 +245,7 @@ func TestPresetsAndKindsOfReads(t *testing.T) {
 		listsDifferences := slices.ContainsFunc(p.Screen().Parameters.Groups, func(g components.ParameterGroup) bool { return g.Differences != nil })
 		expect(t, "differences are listed", listsDifferences, preset == "etcd")
 	}
+	p.ShowTab(page.TabStore)
 	for _, kind := range slices.Backward(p.Screen().Commands.ReadModes) {
 		form := p.Screen().Commands
 		p.acted(func() { form.ChooseReadMode(kind.Name) })

@@ -3,7 +3,6 @@ package pagetest
 import (
 	"fmt"
 	"maps"
-	"strings"
 	"testing"
 
 	"parley/consensus"
@@ -257,12 +256,11 @@ func TestPlayAtTheEndOfALink(t *testing.T) {
 func TestALinkShowsItsPartsOnAPhone(t *testing.T) {
 	r := recorded(t)
 	code, _ := r.Link()
-	for address, want := range map[string]page.Tab{leaderCrash: page.TabLogs, code + "&view=logs": page.TabLogs, code: page.TabWhy, code + "&view=pseudocode": page.TabCode} {
+	for address, want := range map[string]page.Tab{leaderCrash: page.TabLogs, code + "&view=logs": page.TabLogs, code + "&view=feed": page.TabEvents, code + "&view=pseudocode": page.TabCode} {
 		p := newVisitor(t, storage{})
 		p.Narrow = true
 		p.StartWith(address)
 		expect(t, address, p.load().VisibleTab(), want)
-		expect(t, "a link without parts folds the panels", p.Fold.Panels, strings.HasSuffix(address, "logs"))
 	}
 }
 

@@ -136,7 +136,7 @@ func TestFormsRefuseBesideTheField(t *testing.T) {
 		t.Errorf("a second command: the form says %q, and %d wait", v.Forms.Problem, p.Requests.WaitingCount())
 	}
 
-	p.ToggleFold("drawer")
+	p.ShowTab(page.TabParameters)
 	field := func(id string) components.Parameter {
 		for _, g := range p.Screen().Parameters.Groups {
 			for _, d := range g.Parameters {

@@ -108,8 +108,7 @@ func contains(t *testing.T, what, got, want string) {
 
 func TestPluginRunsLikeOurs(t *testing.T) {
 	p, _ := firstVisit(t)
-	p.ChooseAlgorithm(page.PluginChoice)
-	expect(t, "the list while the dialog is open", p.chosenAlgorithm(), "Own engine…")
+	p.RunCommand("load-implementation")
 	p.acted(p.EngineDialog.OpenExample)
 	expect(t, "the dialog is open", p.EngineDialog.Open, false)
 	expect(t, "the algorithm", p.chosenAlgorithm(), "example.wasm")
@@ -127,7 +126,7 @@ func TestPluginRunsLikeOurs(t *testing.T) {
 	p.ToggleShare()
 
 	p.acted(func() { p.Choose(view.Pick{Node: 1, T: -1}, 0, 0) })
-	if c := p.Screen(); c.Acts.CanQuiz || c.Popover.Tabs != nil || slices.ContainsFunc(c.Popover.Buttons, func(b components.Button) bool { return b.Name == "lie" }) {
+	if c := p.Screen(); p.Quiz.CanStart() || c.Popover.Tabs != nil || slices.ContainsFunc(c.Popover.Buttons, func(b components.Button) bool { return b.Name == "lie" }) {
 		t.Errorf("a quiz, operations or lies are offered: %+v", c.Popover)
 	}
 	p.acted(p.CrashLeader)
@@ -294,7 +293,7 @@ func TestAFileOfAnEngineAtAnAwkwardMoment(t *testing.T) {
 	}
 
 	p.acted(func() { p.EnterLesson("learn/leader-crash/3") })
-	expect(t, "the panel of the engine in a lesson", p.VisibleTab(), page.TabCode)
+	expect(t, "the panel of the engine in a lesson", p.VisibleTab(), page.TabRules)
 	p.drop("in-lesson.wasm", build('a'))
 	expect(t, "the algorithm after a lesson", p.chosenAlgorithm(), "in-lesson.wasm")
 	expect(t, "the lesson goes on", p.Lesson(), nil)

@@ -25,7 +25,7 @@ func TestLinksToAndFromQuestions(t *testing.T) {
 
 	p = open(t, nil)
 	show("s=raft-figure-8&show=pre-vote")
-	expect(t, "the drawer is folded", p.Fold.Drawer, false)
+	expect(t, "the panel", p.VisibleTab(), page.TabParameters)
 	for _, g := range p.Screen().Parameters.Groups {
 		for _, d := range g.Parameters {
 			if d.ID == "option-pre-vote" && g.HasLinkedOption {

@@ -178,7 +178,7 @@ func (p *visitor) checkReload() {
 	fresh := load(p.t, maps.Clone(p.store))
 	expect(p.t, "the runs after a reload", fresh.version(), p.version())
 	fresh.FocusSide(p.Player.FocusedIndex)
-	for _, tab := range []page.Tab{page.TabInspect, page.TabStore, page.TabClients, page.TabRules, page.TabCode, page.TabCompare} {
+	for _, tab := range []page.Tab{page.TabEvents, page.TabInspect, page.TabStore, page.TabClients, page.TabRules, page.TabCode, page.TabCompare} {
 		shown, want := p.panels(tab), fresh.panels(tab)
 		for _, name := range slices.Sorted(maps.Keys(want)) {
 			if shown[name] != want[name] {
@@ -192,7 +192,7 @@ func (p *visitor) checkReload() {
 func (p *visitor) panels(tab page.Tab) map[string]string {
 	p.ChooseNode(2)
 	p.ShowTab(tab)
-	p.Fold.Drawer, p.Rules.OpenRule = false, 0
+	p.Rules.OpenRule = 0
 	p.Screen() // asks the engine
 	p.pump()
 	s, values := p.Screen(), map[string]string{}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/web/app/page"
 )
 
 // A click on a sentence shows the state after it, and the sentence stays where it was, marked.
@@ -13,6 +14,7 @@ func TestSentenceStaysWhenItIsClicked(t *testing.T) {
 	p.until("a leader", p.leads)
 	p.play(2 * consensus.Second)
 	p.TogglePlay()
+	p.ShowTab(page.TabEvents)
 	v := p.Screen()
 	at := 0
 	for at < len(v.Why.Lines) && !strings.Contains(v.Why.Lines[at].Text, "becomes the leader of term") {

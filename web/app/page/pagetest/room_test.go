@@ -632,7 +632,7 @@ func TestWhatAnActInThePastOfARoomOffers(t *testing.T) {
 	r.now = 100 * ms
 	p, _ := inRoom(t, r) // as a member who may only watch
 	p.JumpTo(50 * ms)
-	p.TogglePopover(page.PopoverActs)
+	p.TogglePopover(page.PopoverTools)
 	p.acted(func() { p.CrashOrRestart(1) })
 	contains(t, "the notice", p.notices(), "opens a run of your own")
 	expect(t, "the menu", p.Popover.Kind, page.PopoverNone)

@@ -112,6 +112,7 @@ func TestTheButtonToTheNextCaptionCountsFromOne(t *testing.T) {
 
 func TestThePagesOfTheFeedFollowOneAnother(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
+	p.ShowTab(page.TabEvents)
 	p.ShowRoutineEvents(true)
 	next := p.Side().Cursor.Events - 1
 	for more := true; more; p.TurnFeedPage(1) {
@@ -129,7 +130,7 @@ func TestThePagesOfTheFeedFollowOneAnother(t *testing.T) {
 
 func TestASliderSetsItsParameterWhenItIsReleased(t *testing.T) {
 	p := pausedAt(t, "latency 15ms\n", 0)
-	p.ToggleFold("drawer")
+	p.ShowTab(page.TabParameters)
 	latency := func() components.Parameter { return p.Screen().Parameters.Groups[0].Parameters[0] }
 	for _, c := range []struct {
 		do   func()
@@ -182,9 +183,6 @@ func TestEachDiagramMarksTheMomentsOfBothRuns(t *testing.T) {
 			t.Errorf("side %d has a leader at %v, and the marks are %+v", side, leader, all)
 		}
 	}
-	p.LookUpWords("AppendEntries")
-	words := p.Screen().Glossary
-	expect(t, "the words of both runs", words.PairedRows[0].Words[0].Name+" "+words.PairedRows[0].Words[1].Name+" "+words.SecondTitle, "AppendEntries accept (2a) Multi-Paxos")
 }
 
 func TestTheCardShowsTheProgressOfALesson(t *testing.T) {

@@ -59,21 +59,6 @@ func TestPartnerOfASystem(t *testing.T) {
 	}
 }
 
-func TestScenariosStandUnderHeadings(t *testing.T) {
-	p := open(t, nil)
-	p.until("a leader", p.leads)
-	p.TogglePopover(page.PopoverScenarios)
-	first := map[string]string{}
-	for _, s := range p.Screen().Popover.Sections {
-		if first[s.Heading] != "" {
-			t.Errorf("the heading %q is there twice", s.Heading)
-		}
-		first[s.Heading] = s.Buttons[0].Label
-	}
-	if first["Raft"] != "The first election" || first["Message queue"] != "No consensus: The new primary lacks a message" {
-		t.Errorf("the sections begin with %q", first)
-	}
-}
 
 // The next scenario is offered when the last caption is reached.
 func TestNextScenario(t *testing.T) {

@@ -251,7 +251,7 @@ func TestEachWayOutOfAStoryLeadsBackToTheOwnRun(t *testing.T) {
 		leave(p)
 		p.play(second / 10)
 		expect(t, name+": the run", p.actionsOf(0)+" at "+p.moment(), "timeout n4; crash n1 at 100 of 100, paused")
-		expect(t, name+": the folds and the address", p.Fold.String()+out.address, "drawer logs")
+		expect(t, name+": the folds and the address", p.Fold.String()+out.address, "logs")
 		expect(t, name+": a lesson waits", p.Lesson() != nil || p.PausedLesson() != nil, false)
 		p.keys("z")
 		expect(t, name+": the run after one more Undo", p.actionsOf(0), "timeout n4")

@@ -88,7 +88,7 @@ func TestARealTraceIsShownWithItsOwnNames(t *testing.T) {
 		}
 	}
 	p.Choose(view.Pick{Node: 1, T: -1}, 0, 0)
-	if c := p.Screen(); c.Popover.Open || !strings.HasPrefix(c.Inspector.Title, "srv-1") || !c.Acts.HidesClusterFaults || c.Transport.SeedLabel != "" {
+	if c := p.Screen(); c.Popover.Open || !strings.HasPrefix(c.Inspector.Title, "srv-1") || !c.Acts.HidesClusterFaults {
 		t.Errorf("a click on a node shows %q and %q", c.Popover.Title, c.Inspector.Title)
 	}
 }
@@ -120,7 +120,7 @@ func TestTheDiagramFitsTheLatencyOfATrace(t *testing.T) {
 func TestTheSliderOfATraceMayBeRemovedDuringADrag(t *testing.T) {
 	p, _ := open(t, nil).connect()
 	p.dropTrace(twoLeaders)
-	p.ShowTab(page.TabGlossary)
+	p.ShowTab(page.TabEvents)
 	hidden := p.Screen().Trace
 	hidden.SlidePart("0")
 	expect(t, "a part is read", p.Traces.AwaitsPart, true)
@@ -238,8 +238,9 @@ func TestThePageShowsRandomTraces(t *testing.T) {
 			p.JumpTo(at)
 			p.Choose(view.Pick{Node: 1, Entry: consensus.Index(random.IntN(2)), T: -1}, 0, 0)
 			for _, tab := range p.Tabs() {
-				p.ShowTab(tab)
-				p.Screen()
+				for _, p.Tab = range tab.Pages {
+					p.Screen()
+				}
 			}
 			for _, picture := range []string{"ring", "logs", "diagram"} {
 				export.Picture(picture, p.Scene(p.Side()), export.Size{W: 600, H: 400}, scene.Light)
@@ -257,7 +258,7 @@ func TestATraceOfTheServerHasAnAddress(t *testing.T) {
 	p.readTrace(twoLeaders, 0)
 	_, script, _, _ := p.HistoryEntry()
 	expect(t, "the panel, and the script for Back", string(p.VisibleTab())+script, "trace")
-	expect(t, "the tabs", fmt.Sprint(p.Tabs()), "[trace inspect words]")
+	expect(t, "the tabs", fmt.Sprint(p.Tabs()), "[{logs [logs]} {events [events]} {state [trace inspect]}]")
 
 	p.SetSpeed(view.SpeedMax)
 	p.acted(func() { p.RestoreHistoryEntry("", "", 0, 0) })
