@@ -232,7 +232,7 @@ func adaptIndex(indexHTML string, l *lesson.Lesson, card string, titleByLanguage
 		{`<script src=`, lessonMeta + "\n    <script src="},
 		{`data-mode=""`, `data-lesson data-mode="lesson"`},
 		{between(page, `<h1 class="headline" id="headline"`, `</h1>`), ">" + headline},
-		{` data-side-panel=""`, ""},
+		{` data-side-panel="data-side-panel"`, ""},
 		{`</main>`, card + `</main>`},
 		{between(page, `<div id="ring" class="surface" tabindex="-1">`, `</div>`), firstStepPicture(l.Name)},
 	} {
