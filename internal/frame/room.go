@@ -82,7 +82,7 @@ const (
 // their fields must not change.
 type (
 	// Joined reports that the tab is in the room, as this member. The tab needs the token to come
-	// back, and must keep it secret. The worker sends a Ping at the interval
+	// back, and must keep it secret. The worker sends a Ping at least every
 	// PingMillis, because the relay closes silent connections.
 	Joined struct {
 		Room, Token string

@@ -1,6 +1,7 @@
 package tab
 
 import (
+	"cmp"
 	"strconv"
 
 	"parley/internal/frame"
@@ -28,8 +29,12 @@ const (
 	backoffMillisMin = 500
 	// backoffMillisMax is the longest wait.
 	backoffMillisMax = 15_000
-	// silenceMillisMax is how long a relay may be silent if the tab sends pings.
-	silenceMillisMax = 60_000
+	// pingMillisMax is the longest time between two pings, whatever the relay asks for. A ping that has no answer when the
+	// next one is due is how a tab notices that its network has died.
+	pingMillisMax = 2_000
+	// silenceMillisMax is how long the tab keeps a silent socket. A relay takes an earlier hang-up for a closed tab, and
+	// would crash its nodes.
+	silenceMillisMax = 30_000
 )
 
 // isSocketOpen reports whether the tab can send messages.
@@ -152,49 +157,57 @@ func (t *Tab) Wake() {
 
 // pingTimer schedules the pings of a connection, and measures its age and the silence of the relay.
 type pingTimer struct {
-	intervalMillis   int // the time between two pings; 0: no pings
-	alarmDelayMillis int // the delay of the alarm that is set
-	connAgeMillis    int
-	silenceMillis    int // time since the last message of the relay
+	intervalMillis int // the time between two pings; 0: no pings
+	connAgeMillis  int
+	silenceMillis  int  // time since the last message of the relay
+	isStalled      bool // the page was told that the connection is lost, although the socket is still open
 }
 
 func (t *Tab) startPings(intervalMillis uint32) {
-	t.pingTimer = pingTimer{intervalMillis: int(intervalMillis)}
-	t.platform.SetAlarm(t.pingTimer.nextDelay())
-}
-
-// nextDelay returns the time until the next alarm. The first alarm comes after steadyAgeMillis at the latest.
-func (p *pingTimer) nextDelay() int {
-	p.alarmDelayMillis = p.intervalMillis
-	if p.connAgeMillis == 0 && (p.intervalMillis == 0 || p.intervalMillis > steadyAgeMillis) {
-		p.alarmDelayMillis = steadyAgeMillis
-	}
-	return p.alarmDelayMillis
+	t.pingTimer = pingTimer{intervalMillis: min(int(intervalMillis), pingMillisMax)}
+	t.platform.SetAlarm(cmp.Or(t.pingTimer.intervalMillis, steadyAgeMillis))
 }
 
 // handlePingAlarm measures the age of the connection, and sends a ping. If the relay was silent for too long, the tab
 // reconnects instead.
 func (t *Tab) handlePingAlarm() {
 	timer := &t.pingTimer
-	timer.connAgeMillis += timer.alarmDelayMillis
+	timer.connAgeMillis += cmp.Or(timer.intervalMillis, steadyAgeMillis)
 	if timer.connAgeMillis >= steadyAgeMillis {
 		t.connectAttempts = 0
 	}
 	if timer.intervalMillis == 0 {
 		return
 	}
-	timer.silenceMillis += timer.alarmDelayMillis
+	if lastPingUnanswered := timer.silenceMillis > 0; lastPingUnanswered {
+		t.NetworkLost()
+	}
+	timer.silenceMillis += timer.intervalMillis
 	if timer.silenceMillis >= silenceMillisMax {
 		t.platform.Close(codeReconnect)
 		t.reconnectLater(noReason)
 		return
 	}
 	t.platform.Ping()
-	t.platform.SetAlarm(timer.nextDelay())
+	t.platform.SetAlarm(timer.intervalMillis)
 }
 
-// NetworkRestored is called by the platform when the network is back. A tab that waits to reconnect does so at once.
+// NetworkLost is called by the platform when it is offline. The tab tells its page, but keeps the socket, which often
+// survives a short outage. The next message from the relay restores the connection.
+func (t *Tab) NetworkLost() {
+	if t.connState == connJoined && !t.pingTimer.isStalled {
+		t.pingTimer.isStalled = true
+		t.reportConnState(frame.ConnStatus{State: frame.Lost})
+	}
+}
+
+// NetworkRestored is called by the platform when the network is back. A tab that has lost its connection opens another one
+// at once, since the old socket may belong to another network.
 func (t *Tab) NetworkRestored() {
+	if t.connState == connJoined && t.pingTimer.isStalled {
+		t.platform.Close(codeReconnect)
+		t.reconnectLater(noReason)
+	}
 	if t.connState == connLost {
 		t.connect()
 	}
@@ -214,7 +227,10 @@ func (t *Tab) acceptMessage(socket uint32) bool {
 	if socket != t.socketNumber || !t.isSocketOpen() {
 		return false
 	}
-	t.pingTimer.silenceMillis = 0
+	if t.connState == connJoined && t.pingTimer.isStalled {
+		t.reportConnState(frame.ConnStatus{State: frame.Connected})
+	}
+	t.pingTimer.silenceMillis, t.pingTimer.isStalled = 0, false
 	return true
 }
 

@@ -207,7 +207,7 @@ func TestPings(t *testing.T) {
 		b.tab.Wake()
 	}
 	for n := 1; n <= 20; n++ {
-		if beat(); b.pings != n || b.alarm != 25_000 || !b.open {
+		if beat(); b.pings != n || b.alarm != 2_000 || !b.open {
 			t.Fatalf("after %d ms %d pings were sent, and the alarm is set for %d", passed, b.pings, b.alarm)
 		}
 		if n%2 == 0 {
@@ -222,7 +222,7 @@ func TestPings(t *testing.T) {
 		b.tab.ReceivedText(b.socket-1, frame.Pong) // of another socket
 		beat()
 	}
-	if l := b.lines(); b.open || passed < 60_000 || passed > 90_000 || len(l) == 0 || l[len(l)-1].State != frame.Lost || b.alarm != 0 {
+	if l := b.lines(); b.open || passed != 30_000 || len(l) == 0 || l[len(l)-1].State != frame.Lost || b.alarm != 0 {
 		t.Errorf("after %d ms of silence the page is told %+v", passed, l)
 	}
 	b.tab.Wake()
@@ -576,17 +576,36 @@ func TestEachAttemptHasTwentySecondsAndEndsOnce(t *testing.T) {
 	}
 }
 
-func TestAMinuteOfSilenceEndsTheConnection(t *testing.T) {
+func TestThePageLearnsOfASilentNetworkAtOnce(t *testing.T) {
 	b := running(t)
 	b.say(frame.Joined{PingMillis: 25_000})
-	for _, want := range []int{10_000, 25_000, 25_000} {
-		if !b.open || b.alarm != want {
-			t.Fatalf("the socket is open: %v; the alarm is set for %d ms, want %d", b.open, b.alarm, want)
+	b.lines()
+	pong := func() { b.tab.ReceivedText(b.socket, frame.Pong) }
+	for _, c := range []struct {
+		what string
+		do   func()
+		want []frame.ConnState
+	}{
+		{"a ping", b.tab.Wake, nil},
+		{"its answer", pong, nil},
+		{"another ping", b.tab.Wake, nil},
+		{"no answer", b.tab.Wake, []frame.ConnState{frame.Lost}},
+		{"still none", b.tab.Wake, nil},
+		{"a late answer", pong, []frame.ConnState{frame.Connected}},
+		{"offline", b.tab.NetworkLost, []frame.ConnState{frame.Lost}},
+		{"online", b.tab.NetworkRestored, []frame.ConnState{frame.Lost, frame.Connecting}},
+	} {
+		if !b.open {
+			t.Fatalf("the socket was closed before %q", c.what)
 		}
-		b.tab.Wake()
-	}
-	if b.open {
-		t.Error("the socket is still open")
+		c.do()
+		var got []frame.ConnState
+		for _, status := range b.lines() {
+			got = append(got, status.State)
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: the page is told %v, want %v", c.what, got, c.want)
+		}
 	}
 }
 

@@ -21,9 +21,8 @@
 // reconnect, the tab continues where it was. Its page gets each event exactly once, and the tab
 // compares its digest with that of each Head.
 //
-// While it is connected, the tab sends pings at the interval that the relay has asked for. If
-// nothing comes back for a minute, the connection is lost, even if the socket is still open. So a tab
-// recovers soon after its computer has slept or has changed its network.
+// While it is connected, the tab sends a ping every two seconds. If one gets no answer, the page learns at once that
+// the connection is lost, even though the socket is still open. After half a minute of silence the tab opens another one.
 //
 // # Where to look
 //

@@ -42,8 +42,9 @@ func loadRoomScript(w *live.Worker, queue chan<- func()) (tab.Platform, error) {
 			socket, text := uint32Of(args[0]), args[1].String()
 			return func() { w.Tab().ReceivedText(socket, text) }
 		}),
-		"wake":   newCallback(func([]js.Value) func() { return w.Tab().Wake }),
-		"online": newCallback(func([]js.Value) func() { return w.Tab().NetworkRestored }),
+		"wake":    newCallback(func([]js.Value) func() { return w.Tab().Wake }),
+		"offline": newCallback(func([]js.Value) func() { return w.Tab().NetworkLost }),
+		"online":  newCallback(func([]js.Value) func() { return w.Tab().NetworkRestored }),
 	})
 	if script.IsNull() {
 		return nil, errors.New("the code for live rooms could not be loaded: check your connection and try again")

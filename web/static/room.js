@@ -67,6 +67,7 @@ globalThis.parleyRoomOf = function (tab) {
         socket.send(message);
     }
 
+    addEventListener("offline", () => tab.offline());
     addEventListener("online", () => tab.online());
 
     return {
