@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"slices"
+
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 )
@@ -114,6 +116,21 @@ func (w *World) NextStepTime() (consensus.Time, bool) {
 		}
 	}
 	return k.at, more
+}
+
+// WouldRefuse reports whether the receiver of a message in flight would reply "no" if it got the message now, with all
+// rules on. It steps a copy of the engine, so the run does not change.
+func (w *World) WouldRefuse(messageID uint32) bool {
+	message, ok := w.Message(messageID)
+	if !ok || !w.Up(message.To) || w.host.Engine(message.To) == nil {
+		return false
+	}
+	engine, now := w.host.Engine(message.To).Clone(), w.node(message.To).clock.read(w.now)
+	var fx consensus.Effects
+	engine.Step(&consensus.Input{Kind: consensus.InputConfigure, Now: now, Settings: consensus.Settings{Options: w.settings.Options}}, &fx)
+	fx.Reset()
+	engine.Step(&consensus.Input{Kind: consensus.InputMessage, Now: now, Message: message}, &fx)
+	return slices.ContainsFunc(fx.Messages, func(m consensus.Message) bool { return m.To == message.From && m.Flags&consensus.FlagNo != 0 })
 }
 
 // InFlightCount returns the number of messages in flight, including those that will be lost.

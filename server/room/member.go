@@ -27,6 +27,8 @@ type member struct {
 	isExcused      bool // they missed their last question, so the World does not wait for them until they answer again
 	skipsQuestions bool // they have sent frame.SkipQuestions, and have not answered since
 
+	nextRoutineQuestion RealTime // see routineInterval
+
 	requestBucket limit.Bucket
 	changeBucket  limit.Bucket // changes that everybody sees, such as a new name
 	partBucket    limit.Bucket // the frames of long effects

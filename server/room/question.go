@@ -8,12 +8,16 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
+	"parley/server/internal/limit"
 )
 
 // A room can ask its members what happens next (frame.Questions). The events of the run raise the questions: a
 // node gets a request that it grants or refuses, an election begins, a leader crashes. The World stops
 // before the moment that shows the answer, until all awaited members have answered, but at most for frame.AnswerMillisMax
 // (wait.go). Later events of the run determine the right answer.
+//
+// Most requests are granted, and asking about those teaches little. So the room asks about a request that the rules
+// refuse whenever it sees one, and about others only if the member has had no question for a while.
 //
 // A node always replies as its engine does. In the mode frame.AsksAndAppliesAnswers, if the node's holder has given
 // another answer, an action inverts the reply while it is in flight. So the lie is in the recording.
@@ -30,6 +34,8 @@ type questions struct {
 	quietUntil      RealTime                 // until then there are no questions about log entries, which can be very frequent
 	roles           [NodesMax]uint8          // the present role of each node, by NodeID-1
 	campaignTerms   [NodesMax]consensus.Term // the term in which each node has last asked for votes, by NodeID-1
+	rivalRequests   [NodesMax]trace.Event    // the last vote request that each node was not asked about, by NodeID-1
+	entryPreviews   limit.Bucket
 	lastWonTerm     consensus.Term
 	changed         bool // the questions have changed since lastSentAt
 	lastSentAt      RealTime
@@ -52,12 +58,17 @@ func (q *question) isAnsweredBy(m *member) bool {
 const (
 	// quietTime is how long the room asks no question about log entries after another question.
 	quietTime = 10 * Second
+	// routineInterval is how long after a question a member is not asked about a request that their node simply grants.
+	routineInterval = 3 * Minute
 	// questionsInterval is how often changed questions are sent.
 	questionsInterval = Second / 4
 	// countdownInterval is how often questions are sent while the World waits, so that all screens and the store agree
 	// on the time that is left.
 	countdownInterval = 2 * Second
 )
+
+// entryPreviewRate limits how often the room looks at the reply to a log entry in advance, which copies an engine.
+var entryPreviewRate = limit.PerSecond(4, 2*NodesMax)
 
 func (r *Room) roleOf(id consensus.NodeID) consensus.RoleInfo {
 	if i := int(r.questions.roles[id-1]); i < len(r.protocol.Roles) {
@@ -105,6 +116,7 @@ func (r *Room) updateQuestions(e *trace.Event) {
 			r.onRequest(e)
 		} else if e.Peer.IsNode() && e.Flags&(consensus.FlagYes|consensus.FlagNo) != 0 {
 			r.onReply(e)
+			r.askAboutRival(e.Node)
 		}
 	case trace.Deliver:
 		r.onDeliver(e)
@@ -170,21 +182,25 @@ func (r *Room) onRequest(e *trace.Event) {
 	if isCandidate && r.lesson == "" { // a lesson asks everybody its own questions
 		r.askWhoWins(e, stopTime)
 	}
-	if asked := r.askReceiver(e, stopTime); asked && !isCandidate {
+	switch asked := r.askReceiver(e, stopTime); {
+	case asked && !isCandidate:
 		r.questions.quietUntil = r.now + quietTime
+	case !asked && isCandidate:
+		r.questions.rivalRequests[e.Peer-1] = *e
 	}
 }
 
 // askReceiver asks the member whose node gets the request e what the node replies. It reports whether it has asked.
 func (r *Room) askReceiver(e *trace.Event, stopTime consensus.Time) bool {
-	if s := r.seat(e.Peer); s.holder == nil || s.holder.conn == nil {
+	holder := r.seat(e.Peer).holder
+	isForReceiver := func(q question) bool { return q.Kind == frame.QuestionWillAccept && q.Node == e.Peer }
+	hasOpenQuestion := slices.ContainsFunc(r.questions.list, func(q question) bool { return isForReceiver(q) && q.Open })
+	if holder == nil || holder.conn == nil || !r.world.Up(e.Peer) || hasOpenQuestion || !r.isWorthAsking(holder, e) {
 		return false
 	}
+	holder.nextRoutineQuestion = r.now + routineInterval
 	for i := range r.questions.list {
-		if q := &r.questions.list[i]; q.Kind == frame.QuestionWillAccept && q.Node == e.Peer {
-			if q.Open {
-				return false // a node has one open question at a time
-			}
+		if q := &r.questions.list[i]; isForReceiver(*q) {
 			r.revealAnswer(q, frame.Undecidable)
 		}
 	}
@@ -192,6 +208,37 @@ func (r *Room) askReceiver(e *trace.Event, stopTime consensus.Time) bool {
 		Question: frame.Question{Kind: frame.QuestionWillAccept, Node: e.Peer, Message: e.ID}, Before: stopTime, Peer: e.Node,
 	})
 	return true
+}
+
+// isWorthAsking reports whether a member should be asked about the request e to their node. A request that is granted only
+// because a rule is switched off counts as refused. A member whose answers are applied decides about every request.
+func (r *Room) isWorthAsking(m *member, e *trace.Event) bool {
+	if r.questionMode == frame.AsksAndAppliesAnswers || r.now >= m.nextRoutineQuestion {
+		return true
+	}
+	if !r.isCandidate(e.Node) && r.questions.entryPreviews.Take(int64(r.now), entryPreviewRate, 1) != 0 {
+		return false
+	}
+	r.pastEffort += len(r.world.Disk(e.Peer)) / BytesPerEffort // an engine is about as large as its disk
+	return r.world.WouldRefuse(e.ID)
+}
+
+// askAboutRival is called when a node has replied to a request. If that was a vote, the request of another candidate that
+// is still in flight has just become worth a question.
+func (r *Room) askAboutRival(id consensus.NodeID) {
+	rival := r.questions.rivalRequests[id-1]
+	r.questions.rivalRequests[id-1] = trace.Event{}
+	if rival.Kind != trace.Send || rival.Arrival() <= r.world.Now() {
+		return
+	}
+	for i := range r.questions.list {
+		q := &r.questions.list[i]
+		q.outlastsNext = q.Kind == frame.QuestionWillAccept
+	}
+	r.askReceiver(&rival, rival.Arrival()-1)
+	for i := range r.questions.list {
+		r.questions.list[i].outlastsNext = false
+	}
 }
 
 // askWhoWins asks who wins the election of the request e, unless that was asked or decided already.

@@ -334,10 +334,12 @@ func describeQuestions(list []question) string {
 func TestWhichEventsRaiseAndAnswerQuestions(t *testing.T) {
 	l, tabs := class(t, "nodes 5\n", 63)
 	tabs[4].conduct(frame.Release, 5, 0)
+	tabs[0].conduct(frame.Step, 0, 0) // starts the nodes
+	l.until(Second)
 	tabs[3].lose()
 	l.pump()
 	r := l.room
-	r.questionMode = frame.AsksAndWaits
+	r.questionMode = frame.AsksAndAppliesAnswers
 	becomes := func(id consensus.NodeID, leads bool) trace.Event {
 		role := slices.IndexFunc(r.protocol.Roles, func(o consensus.RoleInfo) bool { return o.IsLeader == leads && (leads || o.CollectsVotes) })
 		return trace.Event{Kind: trace.Role, Node: id, Sub: uint8(role)}
@@ -407,6 +409,39 @@ func TestWhichEventsRaiseAndAnswerQuestions(t *testing.T) {
 		want = cmp.Or(c.want, want)
 		if got := describeQuestions(r.questions.list); got != want || r.questions.changed != (c.want != "") {
 			t.Fatalf("%s: the questions are %q, want %q; they are sent again: %t", c.what, got, want, r.questions.changed)
+		}
+	}
+}
+
+// N3 votes for N1 and then refuses N2. N5 is down, and is asked nothing.
+func TestANodeIsAskedWhatIsWorthAsking(t *testing.T) {
+	const setup = "nodes 5\nlatency 10ms jitter 0s disk 0s\n"
+	const rivals = "at 0s latency n2 > n3 20ms\nat 1ms crash n5\nat 2ms timeout n1\nat 2ms timeout n2\n"
+	for _, c := range []struct {
+		name, script string
+		wasAsked     bool
+		want         string
+	}{
+		{"the first question", setup + rivals, false, "N3 yes, N3 no"},
+		{"later", setup + rivals, true, "N3 no"},
+		{"a rule is off", setup + "off raft.vote-once\n" + rivals, true, "N3 yes"},
+		{"one candidate", setup + "at 2ms timeout n1\n", true, ""},
+	} {
+		l, tabs := class(t, c.script, 66)
+		if c.wasAsked {
+			l.room.seat(3).holder.nextRoutineQuestion = l.now + routineInterval
+		}
+		tabs[0].conduct(frame.SetQuestionMode, 0, uint64(frame.AsksWithoutWaiting))
+		tabs[0].conduct(frame.Play, 0, 0)
+		for l.room.world.Now() < 25*consensus.Millisecond {
+			l.until(100 * Millisecond)
+		}
+		got := describeQuestions(slices.DeleteFunc(slices.Clone(l.room.questions.list), func(q question) bool {
+			isDown := q.Node == 5 && strings.Contains(c.script, "crash")
+			return q.Node != 3 && !isDown
+		}))
+		if got != c.want {
+			t.Errorf("%s: the questions are %q, want %q", c.name, got, c.want)
 		}
 	}
 }
