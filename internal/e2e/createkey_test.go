@@ -16,6 +16,7 @@ func TestExtendedCreateKey(t *testing.T) {
 		p.Go("/")
 		p.Wait(ready)
 		p.Click("#room")
+		p.Click("#room-class")
 		p.Type("#room-name", "Anna"+kb.Enter)
 	}
 	const asksForKey = `document.activeElement.matches("#room-key[type=password]")`

@@ -91,8 +91,8 @@ func TestExtendedOtherBrowsers(t *testing.T) {
 			p.wait(`document.querySelector('[data-role="down"]')`)
 
 			p.click("#room")
-			p.click(`#rooming [data-act="create"]`)
-			p.wait(`document.querySelector("#room-name")`)
+			p.click("#room-class")
+			p.wait(`document.querySelector('#rooming[data-kind="create"]')`)
 			p.do(`const name = document.querySelector("#room-name"); name.value = "Anna";
 				for (const type of ["input", "change"]) name.dispatchEvent(new Event(type, {bubbles: true}))`)
 			p.click(`#rooming [data-act="create"]`)

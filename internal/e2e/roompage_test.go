@@ -21,6 +21,7 @@ func makeRoom(t *testing.T, s *Server) (*Page, string) {
 func (p *Page) createRoom(s *Server) string {
 	p.t.Helper()
 	p.Click("#room")
+	p.Click("#room-class")
 	p.Click(`#rooming [data-act="create"]`)
 	p.WaitText("#room-name-wrong", "enter a name")
 	p.Click("#room-runs") // the page's own tab is a node too
@@ -65,6 +66,28 @@ func (p *Page) pick(list, value string) {
 	p.t.Helper()
 	p.WaitFor(list)
 	Eval[bool](p, `(s => { s.value = `+quote(value)+`; return s.dispatchEvent(new Event("change", {bubbles: true})) })(document.querySelector(`+quote(list)+`))`)
+}
+
+// TestNodeInATab opens a node in a new tab with one click. Closing the tab crashes the node, and the next tab restarts it.
+func TestNodeInATab(t *testing.T) {
+	t.Parallel()
+	p := New(t, Serve(t))
+	p.Go("/")
+	p.Wait(ready)
+	Eval[bool](p, `(open => (window.open = address => window.nodeTab = open(address), true))(window.open)`)
+	const runsN1 = `window.nodeTab?.document.querySelector("#card")?.textContent.includes("This tab runs N1")`
+	p.Click("#room")
+	p.Click(`#rooming [data-act="node-tab"]`)
+	p.Wait(runsN1)
+	p.WaitFor(`.roombar[data-state="live"]`)
+
+	Eval[bool](p, `(window.nodeTab.close(), delete window.nodeTab)`)
+	p.WaitText("#room-news", "N1’s tab was closed, so N1 crashed")
+	p.WaitFor(ByTest("node-1") + `[data-role="down"]`)
+
+	p.Click(`.roombar [data-act="node-tab"]`)
+	p.Wait(runsN1)
+	p.WaitFor(ByTest("node-1") + `:not([data-role="down"])`)
 }
 
 // TestRoomAcrossTabs creates a room in one tab, and joins it from another by its link. Each tab runs a node. What one

@@ -84,6 +84,14 @@ func (o *outside) ToggleFullScreen()                     { o.Call("enlarge") }
 func (o *outside) Reload()                               { js.Global().Get("location").Call("reload") }
 func (o *outside) SaveFile(name, mediaType, text string) { o.Call("save", name, mediaType, text) }
 
+func (o *outside) ReserveTab() func(address string) {
+	navigate := o.Call("reserve")
+	if navigate.IsNull() {
+		return nil
+	}
+	return func(address string) { navigate.Invoke(address) }
+}
+
 func (o *outside) ChooseFile() { o.Call("chooseFile") }
 func (o *outside) ReadTrace(name string, from consensus.Time) {
 	o.Call("readTrace", name, float64(from))

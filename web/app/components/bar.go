@@ -34,7 +34,7 @@ func (c *Screen) adaptToRoom(p *page.Page, r *live.Room) {
 		c.Top.Headline = lobbyHeadline(p, r, c.Acts.Title)
 	}
 	c.restrictActions(p, r)
-	if text := p.LessonStatus(); text != "" {
+	if text := p.LessonStatus(); text != "" && r.Role() == live.RoleNone { // otherwise the card shows it
 		c.Acts.Caption, c.Acts.HasCaptions, c.Acts.IsAuthorCaption = text, true, true
 	}
 	c.Transport.adaptToRoom(r)
@@ -84,8 +84,10 @@ func newBar(p *page.Page, r *live.Room) Bar {
 	if text := r.KnocksText(); text != "" && !p.RoomDialog.Open {
 		c.Buttons = append(c.Buttons, Button{Name: "knocks", Label: text, Class: "main", Do: p.RoomDialog.Toggle})
 	}
-	if n, all := p.NextRunNumber(); n > 0 && r.IsOwner() && r.Role() != live.RoleTeacher { // a teacher's card has this button
-		label := texts.Get("play.next-run", "n", strconv.Itoa(n), "all", strconv.Itoa(all))
+	if r.Role() == live.RoleNone && r.NodesCrashWithTab() {
+		c.Buttons = append(c.Buttons, nodeTabButtons(p, r)...)
+	}
+	if _, label := p.NextInCourse(); label != "" && r.IsOwner() && r.Role() != live.RoleTeacher { // a teacher's card has this button
 		c.Buttons = append(c.Buttons, Button{Name: "next-run", Label: label, Class: "main", Do: p.StartNextRun})
 	}
 	return c

@@ -1,6 +1,7 @@
 package components
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -48,6 +49,9 @@ func (c *Screen) adaptToRole(p *page.Page, r *live.Room) {
 		card.Title = c.Top.Headline
 		card.CanGoBack, card.BackLabel = true, texts.Get("play.wall-end")
 	case live.RoleNode:
+		if p.IsLessonRunning() { // its texts refer to the picture of the cluster
+			return
+		}
 		card.CanGoBack, card.BackLabel = true, texts.Get("play.cluster")
 		if p.SeesCluster {
 			card.BackLabel = texts.Get("play.node")
@@ -61,24 +65,21 @@ func (c *Screen) adaptToRole(p *page.Page, r *live.Room) {
 // what the member can do.
 func (c *Card) fillClass(p *page.Page, r *live.Room) {
 	role, q := r.Role(), r.ShownQuestion()
-	if q != nil && (hasLessonCaption(p, r) || !p.YieldsToLessonText(q)) {
+	if q != nil && !p.YieldsToLessonText(q) {
 		c.ContentKey = strconv.Itoa(int(q.Number)) + strconv.FormatBool(q.Open)
 		c.fillRoomQuestion(p, r, q)
 	} else if status := p.LessonStatus(); status != "" {
 		c.addParagraph(status)
+	} else if r.IsNodeTab && role == live.RoleNode {
+		c.addParagraph(texts.Get("play.node-tab", "node", r.MyNode().String()))
 	} else if !r.IsProjector {
 		c.addParagraph(texts.Get("play.nothing." + string(role)))
 	}
 	if !role.AnswersQuestions() {
 		c.addClassOverview(p, r)
-	} else if !p.IsLessonRunning() && !owesAnswer(r, q) {
+	} else if r.IsConnected() && !p.IsLessonRunning() && !owesAnswer(r, q) {
 		c.addMemberActions(p, r)
 	}
-}
-
-// hasLessonCaption reports whether the text of a lesson stands below the cluster. Otherwise the card has to show it.
-func hasLessonCaption(p *page.Page, r *live.Room) bool {
-	return r.Role() == live.RoleTeacher && !p.Narrow
 }
 
 // owesAnswer reports whether q is open and this member has not answered it. q may be nil.
@@ -117,14 +118,14 @@ func (c *Card) addSplitVote(run *view.Run, r *live.Room, q *frame.Question) {
 
 // fillRoomQuestion fills in a question of the room.
 func (c *Card) fillRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
-	if q.Open && r.Questions.MillisLeft > 0 {
+	if q.Open && r.Questions.MillisLeft > 0 && r.IsConnected() {
 		c.Title = texts.Get("play.left", "n", strconv.Itoa(r.SecondsLeft()))
 	}
-	if intro := p.QuestionIntro(q); intro != "" && (!hasLessonCaption(p, r) || intro != p.LessonStatus()) {
+	if intro := p.QuestionIntro(q); intro != "" {
 		c.addParagraph(intro)
 	}
 	c.addSplitVote(&p.Side().Run, r, q)
-	chosen := page.ChoiceKey(live.ChoiceOf(q, r.MyNumber))
+	chosen := page.ChoiceKey(cmp.Or(r.PendingChoice(q), live.ChoiceOf(q, r.MyNumber)))
 	c.fillQuestion(p.RoomQuestion(q), chosen, q.Open && r.Role().AnswersQuestions() && r.IsForMe(q))
 	if chosen != "" || !q.Open {
 		c.Table = nil // the facts are needed only to answer
@@ -135,6 +136,8 @@ func (c *Card) fillRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
 // addAnswerCounts shows the number of answers while a question is open, and their distribution afterwards.
 func (c *Card) addAnswerCounts(r *live.Room, q *frame.Question) {
 	switch {
+	case r.PendingChoice(q) != 0 && !r.IsConnected():
+		c.Hints = append(c.Hints, texts.Get("play.unsent"))
 	case q.Open && !r.Role().AnswersQuestions():
 		c.ResultText = parseSpans(texts.Count("play.answered", len(q.Given)))
 	case !q.Open && q.Kind != frame.QuestionWillAccept:
@@ -184,19 +187,20 @@ func (c *Card) addClassOverview(p *page.Page, r *live.Room) {
 		c.addAwaitedNames(names)
 		return
 	}
-	c.addTeacherButton(p, r)
+	c.addTeacherButtons(p, r)
 	if c.Question == "" && !p.IsLessonRunning() {
 		c.addClientTotals(p.Side())
 	}
 }
 
-// addTeacherButton offers the teacher the next run, or else the results.
-func (c *Card) addTeacherButton(p *page.Page, r *live.Room) {
+// addTeacherButtons offers the teacher what follows in the course, and the results.
+func (c *Card) addTeacherButtons(p *page.Page, r *live.Room) {
 	if r.Role() != live.RoleTeacher {
 		return
 	}
-	if n, all := p.NextRunNumber(); n > 0 {
-		c.enableNext(texts.Get("play.next-run", "n", strconv.Itoa(n), "all", strconv.Itoa(all)))
+	if _, label := p.NextInCourse(); label != "" {
+		c.enableNext(label)
+		c.CanGoBack, c.BackLabel = len(r.Results) > 0, texts.Get("room.results")
 	} else if len(r.Results) > 0 && !p.IsLessonRunning() {
 		c.enableNext(texts.Get("room.results"))
 	}

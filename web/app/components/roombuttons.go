@@ -3,6 +3,7 @@ package components
 import (
 	"strconv"
 
+	"parley/consensus"
 	"parley/internal/frame"
 	"parley/web/app/live"
 	"parley/web/app/page"
@@ -40,6 +41,14 @@ func playButtons(r *live.Room) []Button {
 		return []Button{roomButton("play", "main", play), roomButton("step", "", step)}
 	}
 	return nil
+}
+
+// nodeTabButtons returns the button that opens a node in a new tab, if there is a node for it.
+func nodeTabButtons(p *page.Page, r *live.Room) []Button {
+	if r.NodeForNewTab() == consensus.None || !r.IsConnected() {
+		return nil
+	}
+	return []Button{roomButton("node-tab", "", p.RoomDialog.OpenNodeTab)}
 }
 
 // confirmingButton returns a button that has to be pressed twice. id distinguishes buttons with the same name.

@@ -19,7 +19,7 @@ import (
 // Rooms is the dialog of live rooms. A room has one seat for each node: the tab of the member in a seat runs that node.
 type Rooms struct {
 	*page.Page
-	Kind, Title, Description   string // Kind: "create", "join", "wait", "knock", "lobby", "room", "results" or "closed"
+	Kind, Title, Description   string // Kind: "tabs", "create", "join", "wait", "knock", "lobby", "room", "results" or "closed"
 	AsksName                   bool   // the dialog has a field for the visitor's name
 	AsksKey                    bool   // and one for the key that the server wants for a new room
 	IsOwner                    bool
@@ -47,19 +47,21 @@ type Rooms struct {
 
 func newRooms(p *page.Page) Rooms {
 	dialog, r := &p.RoomDialog, p.Room()
-	c := Rooms{Page: p, Kind: "create"}
+	c := Rooms{Page: p, Kind: "tabs"}
 	if !dialog.Open {
 		return c
 	}
 	if r != nil {
 		c.Kind = r.JoinStage()
+	} else if dialog.IsForClass {
+		c.Kind = "create"
 	}
 	if r != nil && dialog.ShowsResults {
 		c.Kind = "results"
 	}
 	c.Title = texts.Get("room.title." + c.Kind)
 	switch c.Kind {
-	case "create":
+	case "tabs", "create":
 		c.fillCreate(p)
 	case "join":
 		c.Description, c.AsksName = texts.Get("room.says-join"), true
@@ -84,16 +86,18 @@ func newRooms(p *page.Page) Rooms {
 	return c
 }
 
-// fillCreate fills in the dialog that creates a room.
+// fillCreate fills in the dialog that creates a room, for the tabs of one person or for a class.
 func (c *Rooms) fillCreate(p *page.Page) {
 	dialog, s := &p.RoomDialog, p.Side()
-	c.Description, c.AsksName = texts.Get("room.says-create"), true
-	c.AsksKey = dialog.AsksKey
+	c.Description, c.AsksName, c.AsksKey = texts.Get("room.says-"+c.Kind), dialog.IsForClass, dialog.AsksKey
 	if s.HasRun() {
 		setup := texts.Get("room.setup", "algorithm", s.Title(), "n", strconv.Itoa(s.Run.Setup.Nodes))
 		c.Description = texts.Join(c.Description, setup)
 	}
-	create := roomButton("create", "main", p.RoomDialog.CreateRoom)
+	create := roomButton("node-tab", "main", dialog.OpenNodeTab)
+	if dialog.IsForClass {
+		create = roomButton("create", "main", dialog.CreateRoom)
+	}
 	create.Disabled = dialog.IsCreating || p.Player.Phase != player.Running
 	c.Buttons = append(c.Buttons, create)
 }
@@ -186,6 +190,7 @@ func (c *Rooms) addMemberButtons(p *page.Page, r *live.Room) {
 		c.Buttons = append(c.Buttons, playButtons(r)...)
 	}
 	c.addResultsButton(p, r)
+	c.Buttons = append(c.Buttons, nodeTabButtons(p, r)...)
 	c.Buttons = append(c.Buttons, roomButton("wall", "", p.ShowWall))
 	leave := confirmingButton(p, "leave", "leave", p.LeaveRoom)
 	isConfirming := p.RoomDialog.ConfirmKey == "leave"

@@ -5,6 +5,8 @@ import (
 
 	"parley/consensus"
 	"parley/internal/frame"
+	"parley/web/app/player"
+	"parley/web/texts"
 )
 
 // IsForMe reports whether a question is for this tab's member.
@@ -118,11 +120,62 @@ func (r *Room) EndReading() {
 	}
 }
 
-// AnswerQuestion answers the question that is shown.
+// pendingAnswer is an answer that the relay has not confirmed yet. Its zero value is none.
+type pendingAnswer struct {
+	frame.Choose
+	runNumber uint32
+	isSent    bool // since the connection last changed
+}
+
+// AnswerQuestion answers the question that is shown. Without a connection, the answer is sent when that is back.
 func (r *Room) AnswerQuestion(c frame.Choice) {
-	if q := r.ShownQuestion(); q != nil && q.Open && r.IsConnected() {
-		r.Sides[0].Send(frame.Choose{QuestionNumber: q.Number, Choice: c})
+	if q := r.ShownQuestion(); q != nil && q.Open {
+		r.answer = pendingAnswer{Choose: frame.Choose{QuestionNumber: q.Number, Choice: c}, runNumber: r.Status.RunNumber}
+		r.sendAnswer()
 	}
+}
+
+func (r *Room) sendAnswer() {
+	if r.IsConnected() && !r.answer.isSent {
+		r.answer.isSent = true
+		r.Sides[0].Request(player.Request{Command: r.answer.Choose, OnRefusal: player.IgnoreRefusal}) // see settleAnswer
+	}
+}
+
+// settleAnswer compares the pending answer with the relay's questions. It has arrived, or is too late, or must be sent again.
+func (r *Room) settleAnswer() {
+	if r.answer.Choice == 0 {
+		return
+	}
+	i := slices.IndexFunc(r.Questions.List, func(q frame.Question) bool { return r.PendingChoice(&q) != 0 })
+	switch {
+	case i >= 0 && ChoiceOf(&r.Questions.List[i], r.MyNumber) == r.answer.Choice:
+		r.answer = pendingAnswer{}
+	case i < 0 || !r.Questions.List[i].Open:
+		r.answer = pendingAnswer{}
+		r.Fail(texts.Get("play.too-late"))
+	default:
+		r.sendAnswer()
+	}
+}
+
+// PendingChoice returns this member's answer to a question if the relay has not confirmed it yet, and otherwise 0.
+func (r *Room) PendingChoice(q *frame.Question) frame.Choice {
+	if q.Number != r.answer.QuestionNumber || r.Status.RunNumber != r.answer.runNumber {
+		return 0
+	}
+	return r.answer.Choice
+}
+
+// AskedMembers returns the members who are expected to answer a question. Owners are asked only about their own nodes.
+func (r *Room) AskedMembers(q *frame.Question) (members []uint32) {
+	for _, m := range r.Status.Members {
+		takesPart := m.Connected && m.Name != texts.Get("room.wall") && (!m.Owner || q.Kind == frame.QuestionWillAccept)
+		if takesPart && r.isForMember(q, m.Number) {
+			members = append(members, m.Number)
+		}
+	}
+	return members
 }
 
 // SetQuestionMode sets how the room asks questions.
@@ -130,7 +183,7 @@ func (r *Room) SetQuestionMode(mode frame.QuestionMode) {
 	r.sendAsOwner(frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(mode)})
 }
 
-// Role is the part that a tab plays in a room that asks questions.
+// Role is the part that a tab plays in a room that asks questions, or for which it was opened.
 type Role string
 
 // The roles. An owner without a node is a teacher.
@@ -150,6 +203,8 @@ func (r *Room) Role() Role {
 	switch {
 	case r.IsProjector:
 		return RoleProjector
+	case r.IsNodeTab && r.MyNode() != consensus.None:
+		return RoleNode
 	case !r.HasStatus || r.Questions.Mode == frame.AsksNever:
 		return RoleNone
 	case r.MyNode() != consensus.None:

@@ -20,16 +20,16 @@ type Result struct {
 	Answers     []Answer
 }
 
-// Answer is what one member has answered.
+// Answer is what one member has answered. Its Text is "" if they were asked and gave no answer.
 type Answer struct {
 	Member     uint32
 	Name, Text string
 }
 
-// Score counts the answers to questions whose right answer is known.
+// Score counts the questions whose right answer is known. One that was not answered counts as wrong.
 type Score struct{ Correct, Total int }
 
-// Student is a member who has answered at least once.
+// Student is a member who was asked at least once.
 type Student struct {
 	Member uint32
 	Name   string
@@ -46,6 +46,9 @@ const (
 	fieldsPerQuestion = 4
 	fieldsPerAnswer   = 3
 )
+
+// Heading returns the text of question i with its number, because a room can ask the same question again.
+func (all Results) Heading(i int) string { return strconv.Itoa(i+1) + ". " + all[i].Question }
 
 // Find returns the result of a question, or nil.
 func (all Results) Find(run, number uint32) *Result {
@@ -134,7 +137,7 @@ func (r *Result) answerOf(member uint32) string {
 	return ""
 }
 
-// Students returns everybody who has answered, sorted by their latest names.
+// Students returns everybody who was asked, sorted by their latest names.
 func (all Results) Students() (students []Student) {
 	for _, result := range all {
 		for _, a := range result.Answers {
@@ -154,10 +157,10 @@ func (all Results) Students() (students []Student) {
 // CSV returns a table with a row for each student and a column for each question. Its second row has the right answers.
 // It begins with a byte order mark, without which spreadsheets misread names that are not ASCII.
 func (all Results) CSV() string {
-	header := []string{texts.Get("results.name"), texts.Get("results.right"), texts.Get("results.answered")}
+	header := []string{texts.Get("results.name"), texts.Get("results.right"), texts.Get("results.asked")}
 	rightAnswers := []string{texts.Get("results.right-answer"), "", ""}
-	for _, result := range all {
-		header = append(header, result.Question)
+	for i, result := range all {
+		header = append(header, all.Heading(i))
 		rightAnswers = append(rightAnswers, result.RightAnswer)
 	}
 	table := "\ufeff" + csvRow(header) + csvRow(rightAnswers)

@@ -26,7 +26,10 @@ type Room struct {
 	NodeCount   int              // how many nodes there are to choose from when joining; 0: not known
 	WantedNode  consensus.NodeID // the node that the visitor wants to run; None: any
 	WantsNode   bool             // the visitor wants to run a node
-	JustCreated bool             // the visitor has just made the room, so this tab switches its questions on
+	JustCreated bool             // the visitor has just made the room for a class, so this tab switches its questions on
+
+	IsNodeTab     bool // an owner has opened this tab to run one node
+	AwaitsNodeTab bool // the visitor has just made the room for such a tab, and this tab starts the run when it has joined
 
 	IsJoining bool // the visitor wants to be a member, and is not one yet
 	HasStatus bool // the relay has sent the state of the room (Status)
@@ -41,6 +44,8 @@ type Room struct {
 	LockedByRemoval string // tells an owner why the room is locked; "" unless a member was removed
 
 	Results Results // the answers in all runs; only owners have them
+
+	answer pendingAnswer
 
 	tokenIsBorrowed bool   // Token belongs to another tab of this browser, which may still be open
 	keyIsOffered    bool   // OwnerKey comes from an owner link, and the relay has not accepted it yet
@@ -152,6 +157,7 @@ func (r *Room) Receive(f frame.Frame) bool {
 		r.handleRoom(f)
 	case frame.Questions:
 		r.Questions = f
+		r.settleAnswer()
 		r.NeedsRenderNow = true
 	case frame.Did:
 		r.LastActionText = r.describeAction(f)
@@ -175,6 +181,7 @@ func (r *Room) Receive(f frame.Frame) bool {
 func (r *Room) handleConnection(f frame.ConnStatus) {
 	r.Connection = f
 	r.NeedsRenderNow = true
+	r.answer.isSent = false
 	if f.State == frame.Closed {
 		r.IsJoining = false
 		if r.keyIsOffered && f.CloseCode == frame.CloseUnknownToken {
@@ -251,6 +258,10 @@ func (r *Room) handleRoom(f frame.Room) {
 	if isFirstState {
 		r.sendFirstRequests()
 	}
+	if r.AwaitsNodeTab && slices.ContainsFunc(f.Seats, func(s frame.Seat) bool { return s.Member != 0 }) {
+		r.AwaitsNodeTab = false
+		r.SetPlaying(true)
+	}
 	if r.IsProjector {
 		r.optOutOfQuestions()
 	}
@@ -285,7 +296,9 @@ func (r *Room) hasLostOwner(earlier []frame.Member) bool {
 
 // sendFirstRequests asks the relay for what the visitor chose before joining: a node, and questions in a new room.
 func (r *Room) sendFirstRequests() {
-	if r.WantsNode {
+	if id := r.NodeForNewTab(); r.IsNodeTab && r.WantsNode && id != consensus.None {
+		r.SendRequest(frame.Conduct{Verb: frame.GiveSeat, Node: id, Member: r.MyNumber})
+	} else if r.WantsNode {
 		r.requestNode()
 	}
 	if r.JustCreated {
@@ -329,6 +342,17 @@ func (r *Room) NodesOf(member uint32) (set consensus.NodeSet) {
 func (r *Room) MyNode() consensus.NodeID {
 	if mine := r.NodesOf(r.MyNumber); mine.Len() > 0 {
 		return mine.Members()[0]
+	}
+	return consensus.None
+}
+
+// NodeForNewTab returns the node that another tab of this browser would run: one whose tab was closed, or else a free one.
+// It returns None if there is none, or if the browser lacks the key with which that tab joins.
+func (r *Room) NodeForNewTab() consensus.NodeID {
+	for _, state := range []frame.SeatState{frame.SeatGone, frame.SeatRelay} {
+		if i := slices.IndexFunc(r.Status.Seats, func(s frame.Seat) bool { return s.State == state }); i >= 0 && r.OwnerKey != "" {
+			return consensus.NodeID(i + 1)
+		}
 	}
 	return consensus.None
 }

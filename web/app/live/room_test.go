@@ -370,7 +370,7 @@ func TestResultsAsATable(t *testing.T) {
 		{Question: "Who?", RightAnswer: "N1", Answers: []Answer{{ben, `Ben "B"`, "N1"}, {cleo, "=1;+2", "N2"}}},
 		{Question: "And then?", Answers: []Answer{{ben, `Ben "B"`, "yes"}}},
 	}
-	_, rows, _ := strings.Cut(all.CSV(), `,"Who?","And then?"`+"\r\n")
+	_, rows, _ := strings.Cut(all.CSV(), `,"1. Who?","2. And then?"`+"\r\n")
 	want := `"` + texts.Get("results.right-answer") + `","","","N1",""` + "\r\n" + `"'=1;'+2","0","1","N2",""` + "\r\n" + `"Ben ""B""","1","1","N1","yes"` + "\r\n"
 	if rows != want || all[0].Score() != (Score{Correct: 1, Total: 2}) {
 		t.Errorf("the table is\n%swant\n%s", rows, want)

@@ -11,11 +11,13 @@ import (
 	"parley/web/texts"
 )
 
-// The parts of a room's address: "r/ID", "r/ID#owner=KEY", or "r/ID#wall" for the view on a projector.
+// The parts of a room's address: "r/ID", "r/ID#owner=KEY", "r/ID#wall" for the view on a projector, or "r/ID#node" for
+// another tab of an owner that runs a node.
 const (
 	roomAddressPrefix = "r/"
 	ownerKeySeparator = "#owner="
 	wallSuffix        = "#wall"
+	nodeTabSuffix     = "#node"
 )
 
 // newHistoryEntry is an argument of Outside.ShowAddress: the browser's current history entry is not replaced.
@@ -35,9 +37,13 @@ func RoomIDOf(address string) string {
 }
 
 // TakeOwnerKey stores the owner's key from the address of a room. It returns the address without the key, because the
-// address bar may be visible in a lecture hall. It also records whether the address is that of the room's wall.
+// address bar may be visible in a lecture hall. It also records whether the address is that of the room's wall, or of a
+// new tab for a node. That suffix is removed too, so that a reload does not ask for another node.
 func (p *Page) TakeOwnerKey(address string) string {
 	p.opensAsWall = strings.HasSuffix(address, wallSuffix)
+	if RoomIDOf(address) != "" {
+		address, p.opensAsNodeTab = strings.CutSuffix(address, nodeTabSuffix)
+	}
 	room, key, ok := strings.Cut(address, ownerKeySeparator)
 	isValidKey := key != "" && len(key) <= frame.TokenMax && !strings.ContainsAny(key, " \t\n")
 	if id := RoomIDOf(room); ok && id != "" && isValidKey {

@@ -27,6 +27,9 @@ type Outside interface {
 	// OpenTab opens an address of this site, "#…", in another tab and reports whether the
 	// browser allowed that.
 	OpenTab(address string) bool
+	// ReserveTab opens an empty tab whose address is not known yet. navigate loads an address of this site in it, or closes
+	// it if the address is "". navigate is nil if the browser has blocked the tab.
+	ReserveTab() (navigate func(address string))
 	// Reload loads the page again.
 	Reload()
 	// ChooseFile lets the visitor choose a file to open.
@@ -86,6 +89,7 @@ type Page struct {
 	actNotice         string             // the notice to show when the last act is confirmed
 	pausedLesson      *Lesson            // the lesson from which the playground was opened; may be nil
 	roomSizes         map[string]int     // by room: its number of nodes, known before it is entered
+	opensAsNodeTab    bool               // this tab was just opened to run a node of a room
 	opensAsWall       bool               // this tab was opened as the wall of a room
 	storedValues      map[string]string  // the values that were stored last, by key
 	sinceCursorStored consensus.Duration // in real time

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"parley/web/app/live"
 	"parley/web/app/player"
 	"parley/web/lesson"
 	"parley/web/texts"
@@ -137,7 +138,7 @@ func (p *Page) PressCardNext() {
 }
 
 // PressCardBack handles the back button of the card. It goes to the previous step of a lesson, or ends the quiz.
-// In a room it leaves the wall (the projector's view), or switches between the member's node and the cluster.
+// In a room it leaves the wall (the projector's view), shows a teacher the results, or switches between the member's node and the cluster.
 func (p *Page) PressCardBack() {
 	switch l, r := p.Lesson(), p.Room(); {
 	case l != nil:
@@ -147,6 +148,8 @@ func (p *Page) PressCardBack() {
 	case r.IsProjector:
 		r.IsProjector = false
 		p.SeesCluster = false
+	case r.Role() == live.RoleTeacher:
+		p.ShowResults()
 	default:
 		p.SeesCluster = !p.SeesCluster
 	}

@@ -94,7 +94,7 @@ func (mode *roomMode) updateDialog(before roomStage) {
 	case !before.isClosed && now.isClosed:
 		p.RoomDialog.show()
 	case !before.isSynced && now.isSynced:
-		p.RoomDialog.Open = !room.IsProjector && now.inLobby && room.IsOwner()
+		p.RoomDialog.Open = now.inLobby && room.IsOwner() && !room.IsProjector && !room.IsNodeTab && !room.AwaitsNodeTab
 		p.RoomDialog.Name = view.Field{Text: room.NameOf(room.MyNumber)}
 	case before.inLobby && !now.inLobby:
 		p.RoomDialog.Open = false
@@ -208,9 +208,14 @@ func (p *Page) EnterRoom(id string) {
 		p.storage.Store(storageKeyWall, id)
 		live.StoreToken(p.storage, id, "")
 	}
+	if p.opensAsNodeTab {
+		p.storage.Store(storageKeyNodeTab, id)
+		live.StoreToken(p.storage, id, "")
+	}
 	r := live.New(p.Player, p.storage, id)
-	r.IsProjector = p.opensAsWall
-	if !r.IsProjector { // the wall (the projector's view) joins as a separate member
+	r.IsProjector, r.IsNodeTab = p.opensAsWall, p.storage.Load(storageKeyNodeTab) == id
+	r.WantsNode, p.opensAsNodeTab = p.opensAsNodeTab, false
+	if !r.IsProjector && !r.IsNodeTab { // those join as separate members
 		r.BorrowToken()
 	}
 	p.switchToRoom(r)
@@ -230,6 +235,8 @@ func (p *Page) switchToRoom(r *live.Room) {
 	r.VisitorName = p.RoomDialog.Name.Text
 	if r.IsProjector {
 		r.VisitorName = live.ProjectorName
+	} else if r.IsNodeTab {
+		r.VisitorName = texts.Get("room.node-tab.name")
 	}
 	isMember, isNamedOwner := r.Token != "", r.OwnerKey != "" && r.VisitorName != ""
 	if isMember || isNamedOwner || r.IsProjector {

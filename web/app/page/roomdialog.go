@@ -21,6 +21,7 @@ type RoomDialog struct {
 // roomDialogState is what the dialog forgets each time it opens.
 type roomDialogState struct {
 	Open           bool
+	IsForClass     bool // the visitor sets up a room for others, and not for tabs of their own
 	Name           view.Field
 	IsCreating     bool   // a request for a new room is waiting for the server
 	Problem        string // why no room was created, or why nothing was copied
@@ -100,19 +101,65 @@ type CreatedRoom struct {
 	NeedsKey     bool   // the key for creating rooms was missing or wrong
 }
 
-// CreateRoom asks the server for a room with the setup of the run that is shown, from its
-// beginning, and enters it.
+// CreateRoom creates a room for a class, and enters it.
 func (d *RoomDialog) CreateRoom() {
-	p := d.page
-	canCreate := p.outside != nil && p.Player.Phase == player.Running && p.Room() == nil
-	if !canCreate || d.IsCreating || !d.checkName() {
+	if !d.checkCanCreate() || !d.checkName() {
 		return
 	}
+	setup := d.page.Side().Setup()
+	if d.page.Share.Origin == nil && setup.Clients > 0 && setup.Parameters[scenario.Pace] == 0 {
+		setup.Clients = max(setup.Clients, roomClientsMin)
+	}
+	d.requestRoom(setup, func(r *live.Room) {
+		if r != nil {
+			r.WantsNode, r.JustCreated = d.CreatorRunsNode(), true
+		}
+	})
+}
+
+// OpenNodeTab opens a tab that runs one node of the room. If the page is in no room, it creates one.
+func (d *RoomDialog) OpenNodeTab() {
+	p := d.page
+	if r := p.Room(); r != nil {
+		d.Open = false
+		p.openInNewTab(roomAddress(r.ID) + nodeTabSuffix)
+		return
+	}
+	if !d.checkCanCreate() {
+		return
+	}
+	navigate := p.outside.ReserveTab() // browsers allow a new tab only during the click
+	if navigate == nil {
+		d.Problem = texts.Get("room.fork-blocked")
+		return
+	}
+	d.requestRoom(p.Side().Setup(), func(r *live.Room) {
+		if r == nil {
+			navigate("")
+			return
+		}
+		r.AwaitsNodeTab = true
+		if !r.IsJoining { // the visitor has never given a name
+			r.VisitorName = texts.Get("room.first-tab.name")
+			r.Join(p.Site())
+		}
+		navigate(roomAddress(r.ID) + nodeTabSuffix)
+	})
+}
+
+// checkCanCreate reports whether a room can be made of the run that is shown.
+func (d *RoomDialog) checkCanCreate() bool {
+	p := d.page
 	if p.Side().IsTrace {
 		d.Problem = texts.Get("room.no-trace")
-		return
+		return false
 	}
-	setup := d.newRoomSetup()
+	return p.outside != nil && p.Player.Phase == player.Running && p.Room() == nil && !d.IsCreating
+}
+
+// requestRoom asks the server for a room with a setup, and enters it. done gets the room, or nil if the page has not entered one.
+func (d *RoomDialog) requestRoom(setup scenario.Setup, done func(*live.Room)) {
+	p := d.page
 	d.IsCreating, d.Problem = true, ""
 	createKey := strings.TrimSpace(d.CreateKey.Text)
 	p.outside.CreateRoom(setup.Text(), createKey, func(created CreatedRoom) {
@@ -123,28 +170,19 @@ func (d *RoomDialog) CreateRoom() {
 			if createKey != "" { // the first request for the key is no error
 				d.CreateKey.Problem = created.Problem
 			}
-			return
+		} else {
+			d.Problem = created.Problem
 		}
-		d.Problem = created.Problem
 		if created.ID == "" || p.Room() != nil || !d.Open {
+			done(nil)
 			return
 		}
 		p.storage.Store(storageKeyCreateKey, createKey)
 		p.outside.ShowAddress(roomAddress(created.ID), newHistoryEntry)
 		live.StoreOwnerKey(p.storage, created.ID, created.OwnerKey)
 		p.EnterRoom(created.ID)
-		p.Room().WantsNode = d.CreatorRunsNode()
-		p.Room().JustCreated = true
+		done(p.Room())
 	})
-}
-
-// newRoomSetup returns the setup of the run that a new room begins with.
-func (d *RoomDialog) newRoomSetup() scenario.Setup {
-	setup := d.page.Side().Setup()
-	if d.page.Share.Origin == nil && setup.Clients > 0 && setup.Parameters[scenario.Pace] == 0 {
-		setup.Clients = max(setup.Clients, roomClientsMin)
-	}
-	return setup
 }
 
 // SetRights sets what the other members may do. value is a frame.Rights as a decimal number.
@@ -170,8 +208,10 @@ func (d *RoomDialog) SetCreatorRunsNode(on bool) {
 // Submit creates or joins the room, as the main button of the dialog does.
 func (d *RoomDialog) Submit() {
 	switch r := d.page.Room(); {
-	case r == nil:
+	case r == nil && d.IsForClass:
 		d.CreateRoom()
+	case r == nil:
+		d.OpenNodeTab()
 	case r.JoinStage() == "join":
 		d.JoinRoom(true /* wantsNode */)
 	}

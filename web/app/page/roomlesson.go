@@ -3,6 +3,7 @@ package page
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"parley/consensus"
@@ -22,13 +23,14 @@ type LessonTitle struct{ Name, Part, Title string }
 
 // lessonRun is one run of a lesson. A lesson with several runs begins with the first, and an owner starts the next.
 type lessonRun struct {
-	name      string   // the lesson, followed by its run if that is not the first: "cache/raft"
-	title     string   // of the lesson, in the language of the page
-	runNames  []string // the names of the lesson's runs, in order
-	runIndex  int
-	scriptEnd consensus.Time
-	steps     []lesson.Step // the steps of this run
-	spans     []lesson.Span // by step: when it comes in the unchanged run
+	name       string   // the lesson, followed by its run if that is not the first: "cache/raft"
+	title      string   // of the lesson, in the language of the page
+	runNames   []string // the names of the lesson's runs, in order
+	runIndex   int
+	nextLesson string // the name of the lesson that follows in the course, or ""
+	scriptEnd  consensus.Time
+	steps      []lesson.Step // the steps of this run
+	spans      []lesson.Span // by step: when it comes in the unchanged run
 }
 
 // roomLesson is the progress of the lesson that explains the run of a room.
@@ -155,6 +157,7 @@ func (p *Page) fetchLessonRun(name string, done func(found lessonRun, script, wh
 		}
 		found := selectLessonRun(plan, run)
 		found.name, found.title = name, plan.Text.Title
+		found.nextLesson, _, _ = strings.Cut(strings.TrimSpace(files[lesson.NextFile]), "\n")
 		found.spans = files.Moments(found.runNames[found.runIndex])
 		script := files[found.runNames[found.runIndex]+".txt"]
 		found.scriptEnd = lesson.ScriptLength(script)
@@ -183,24 +186,29 @@ func (l *roomLesson) hasMoreSteps() bool {
 	return l.name != "" && (len(l.steps) == 0 || l.shownStep < len(l.steps))
 }
 
-// NextRunNumber returns the number of the lesson's next run, counted from 1, and the number of its runs. Both are 0 if there
-// is no next run, or if the current one has not ended.
-func (p *Page) NextRunNumber() (number, total int) {
+// NextInCourse returns the run that follows in the course, and the label of the button that starts it. That is the lesson's
+// next run, or else the next lesson. Both are "" until the current run has ended, and at the end of the course.
+func (p *Page) NextInCourse() (name, label string) {
 	mode := p.Mode.(*roomMode)
 	progress := &mode.lesson
-	hasNextRun := progress.runIndex+1 < len(progress.runNames)
-	if hasNextRun && (!progress.hasMoreSteps() || mode.room.Sides[0].Head.Time >= progress.scriptEnd) {
-		return progress.runIndex + 2, len(progress.runNames) // the next index, counted from 1
+	if len(progress.steps) == 0 || progress.hasMoreSteps() && mode.room.Sides[0].Head.Time < progress.scriptEnd {
+		return "", ""
 	}
-	return 0, 0
+	if next := progress.runIndex + 1; next < len(progress.runNames) {
+		lessonName, _, _ := strings.Cut(progress.name, "/")
+		return lessonName + "/" + progress.runNames[next],
+			texts.Get("play.next-run", "n", strconv.Itoa(next+1), "all", strconv.Itoa(len(progress.runNames)))
+	}
+	if progress.nextLesson == "" {
+		return "", ""
+	}
+	return progress.nextLesson, texts.Get("play.next-lesson")
 }
 
-// StartNextRun starts the next run of the lesson. After the last run, it shows the results.
+// StartNextRun starts the run that follows in the course. If there is none, it shows the results.
 func (p *Page) StartNextRun() {
-	if number, _ := p.NextRunNumber(); number > 0 {
-		progress := &p.Mode.(*roomMode).lesson
-		lessonName, _, _ := strings.Cut(progress.name, "/")
-		p.loadLesson(lessonName+"/"+progress.runNames[number-1], true /* playAtOnce */)
+	if name, _ := p.NextInCourse(); name != "" {
+		p.loadLesson(name, true /* playAtOnce */)
 	} else {
 		p.ShowResults()
 	}

@@ -20,7 +20,8 @@ func (mode *roomMode) recordResults() {
 		q := &room.Questions.List[i]
 		recorded := room.Results.Find(room.Status.RunNumber, q.Number)
 		isComplete := recorded != nil && recorded.RightAnswer != ""
-		if q.Open || len(q.Given) == 0 || isComplete {
+		wasSleptThrough := room.Questions.Mode >= frame.AsksAndWaits && q.Right != frame.Undecidable && len(room.AskedMembers(q)) > 0
+		if q.Open || isComplete || len(q.Given) == 0 && !wasSleptThrough {
 			continue
 		}
 		question := mode.page.RoomQuestion(q)
@@ -29,6 +30,9 @@ func (mode *roomMode) recordResults() {
 		}
 		if q.Kind == frame.QuestionWillAccept {
 			question.Text = mode.impersonalText(q)
+		}
+		if title := mode.page.RunTitle(room.Status.Title); title != "" {
+			question.Text = texts.Get("results.titled", "title", title, "question", question.Text)
 		}
 		room.RecordResult(mode.resultOf(q, &question))
 	}
@@ -59,6 +63,11 @@ func (mode *roomMode) resultOf(q *frame.Question, wording *lesson.Question) live
 	for _, a := range q.Given {
 		answer := live.Answer{Member: a.Member, Name: mode.room.NameOf(a.Member), Text: answerText(ChoiceKey(a.Choice))}
 		result.Answers = append(result.Answers, answer)
+	}
+	for _, member := range mode.room.AskedMembers(q) {
+		if live.ChoiceOf(q, member) == 0 {
+			result.Answers = append(result.Answers, live.Answer{Member: member, Name: mode.room.NameOf(member)})
+		}
 	}
 	return result
 }

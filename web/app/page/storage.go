@@ -20,6 +20,7 @@ const (
 	storageKeyCursor       = "run.cursor"   // the moment that was shown, ns
 	storageKeyFrontier     = "run.frontier" // the latest moment that was shown, ns
 	storageKeyPlaying      = "run.playing"  // "no" when it was paused
+	storageKeyNodeTab      = "run.node"     // the room in which this tab was opened to run a node
 	storageKeyWall         = "run.wall"     // the room that this tab shows as a wall display
 )
 

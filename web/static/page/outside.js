@@ -110,6 +110,16 @@ export const outside = {
         return Boolean(other);
     },
 
+    // reserve opens an empty tab, and returns a function that loads an address in it or closes it; null if it is blocked.
+    reserve() {
+        const other = window.open("");
+        if (!other) {
+            return null;
+        }
+        other.opener = null;
+        return (address) => address ? other.location.replace(new URL("/" + address, location.href)) : other.close();
+    },
+
     // enlarge shows the page on the whole screen, or no longer.
     enlarge() {
         if (document.fullscreenElement) {

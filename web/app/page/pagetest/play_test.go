@@ -165,6 +165,39 @@ func TestAPhoneThatIsANode(t *testing.T) {
 	}
 }
 
+func TestAnAnswerWithoutAConnectionIsDeliveredOrRefused(t *testing.T) {
+	for _, stillOpen := range []bool{true, false} {
+		r := newRelay()
+		p, _ := inRoom(t, r)
+		questions := frame.Questions{Mode: frame.AsksAndWaits, MillisLeft: 9_000, List: []frame.Question{{Number: 1, Kind: frame.QuestionWhoLeads, Term: 1, Open: true}}}
+		r.say(questions, frame.ConnStatus{State: frame.Lost})
+		p.acted(func() { p.Answer("N2") })
+		if c := p.Screen().Card; c.Title != "" || !c.Answers[1].Chosen || !strings.Contains(fmt.Sprint(c.Hints), "Not sent yet") || len(r.chosen) > 0 {
+			t.Errorf("without a connection the card is %+v", c)
+		}
+		questions.List[0].Open = stillOpen
+		r.say(frame.ConnStatus{State: frame.Connected}, questions, questions)
+		expect(t, "it is sent once", slices.Equal(r.chosen, []frame.Choose{{QuestionNumber: 1, Choice: 2}}), stillOpen)
+		expect(t, "it is refused", strings.Contains(p.notices(), "was not counted"), !stillOpen)
+	}
+}
+
+func TestALessonShowsEverybodyItsTextOnceAndTheCluster(t *testing.T) {
+	for role, change := range map[string]func(*frame.Room){
+		"lead": func(room *frame.Room) { room.Members[2].Owner = true },
+		"node": func(room *frame.Room) { room.Seats[0].Member = 3 },
+	} {
+		r := lessonRelay(t, 300*ms)
+		p, _ := inRoom(t, r)
+		r.change(change)
+		r.say(frame.Questions{Mode: frame.AsksAndWaits, LessonStep: 1})
+		v := p.Screen()
+		expect(t, "the role", v.RoomPart, role)
+		expect(t, role+": the texts about the arcs", strings.Count(fmt.Sprint(v.Acts.Caption, v.Card.Paragraphs), "the arc around"), 1)
+		expect(t, role+": the own node hides the cluster", v.Mine.Shown, false)
+	}
+}
+
 // A member without a node writes values and sees their outcome.
 func TestAPhoneThatIsAClient(t *testing.T) {
 	r := newRelay()
@@ -254,7 +287,9 @@ func TestAnOwnerLeadsTheClass(t *testing.T) {
 		r.change(func(room *frame.Room) { room.Lesson = want })
 	}
 	r.run(10 * second)
-	if c := p.Screen().Card; c.CanGoNext {
+	if c := p.Screen().Card; c.NextLabel != "Next lesson" {
 		t.Errorf("after the last run the owner sees %+v", c)
 	}
+	p.acted(p.PressCardNext)
+	expect(t, "the next lesson", r.lesson, "paxos-duel")
 }

@@ -124,6 +124,8 @@ func (r *relay) take(b []byte) bool {
 			r.room.State = frame.Paused
 		case frame.SetRights:
 			r.room.Rights = frame.Rights(f.Value)
+		case frame.GiveSeat:
+			r.room.Seats[f.Node-1] = frame.Seat{Member: f.Member, State: frame.SeatInTab}
 		case frame.Claim:
 			if f.Node == 0 {
 				f.Node = 1 + consensus.NodeID(slices.IndexFunc(r.room.Seats, func(s frame.Seat) bool { return s.Member == 0 }))

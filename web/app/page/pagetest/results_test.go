@@ -30,7 +30,10 @@ func TestResultsOfAClass(t *testing.T) {
 	r.change(func(room *frame.Room) { room.Seats[0].Member = 2 })
 	q.Right = 1 // the run shows it later
 	tell(q)
-	r.change(func(room *frame.Room) { room.RunNumber++ })
+	r.change(func(room *frame.Room) {
+		room.RunNumber, room.Title = 2, "Again"
+		room.Members = append(room.Members, frame.Member{Number: 4, Name: "Dora", Connected: true}) // she answers nothing
+	})
 	tell(frame.Question{Number: 1, Kind: frame.QuestionWhoLeads, Term: 2, Right: frame.No, Given: []frame.MemberAnswer{{Member: 2, Choice: 3}}})
 	tell(frame.Question{Number: 2, Kind: frame.QuestionWhoLeads, Term: 3, Right: frame.Undecidable, Given: []frame.MemberAnswer{{Member: 2, Choice: 3}}})
 
@@ -39,14 +42,15 @@ func TestResultsOfAClass(t *testing.T) {
 	p, out := visit(t, again, p.store)
 	p.acted(p.RoomDialog.Toggle)
 	press(t, p, "results")
-	if all := p.Room().Results; fmt.Sprint(all[0].Score(), all[1].Score(), all[2].Score()) != "{1 2} {0 1} {0 0}" {
+	if all := p.Room().Results; fmt.Sprint(all[0].Score(), all[1].Score(), all[2].Score()) != "{1 2} {0 2} {0 0}" {
 		t.Errorf("after a reload the results are %+v", all)
 	}
 	press(t, p, "save-results")
-	want := "\ufeff" + strings.ReplaceAll(`"Name","Right","Answered","Who wins the election of term 1?","Who wins the election of term 2?","Who wins the election of term 3?"
+	want := "\ufeff" + strings.ReplaceAll(`"Name","Right","Asked","1. Who wins the election of term 1?","2. Again · Who wins the election of term 2?","3. Again · Who wins the election of term 3?"
 "Right answer","","","N1","Nobody",""
 "'=cmd(""x"");'@y","0","1","N2","",""
 "Ben","1","2","N1","N3","N3"
+"Dora","0","1","","",""
 `, "\n", "\r\n")
 	if out.saved != want {
 		t.Errorf("the file is\n%s\nwant\n%s", out.saved, want)

@@ -27,6 +27,7 @@ func TestARoomIsMadeOfTheRunThatIsShown(t *testing.T) {
 	p.play(second)
 
 	p.RoomDialog.Toggle()
+	p.RoomDialog.IsForClass = true
 	v := p.Screen().Room
 	if v.Kind != "create" || !strings.Contains(v.Description, "Raft, 3 nodes") || !p.RoomDialog.Open {
 		t.Fatalf("the dialog is %+v", v)
@@ -83,6 +84,43 @@ func TestARoomIsMadeOfTheRunThatIsShown(t *testing.T) {
 	}
 }
 
+func TestOneClickOpensANodeInANewTab(t *testing.T) {
+	p, out := pausedAt(t, roomScript, 0), &outside{blocked: true}
+	p.SetOutside(out)
+	p.RoomDialog.Toggle()
+	press(t, p, "node-tab")
+	contains(t, "the dialog", p.RoomDialog.Problem, "blocked")
+	expect(t, "a room is made without a tab", out.made != nil, false)
+	out.blocked = false
+	press(t, p, "node-tab")
+	expect(t, "the tab before the server has answered", out.opened[0], "about:blank")
+	out.made(page.CreatedRoom{Problem: "There are too many rooms."})
+	expect(t, "the tab after a failure", out.opened[0], "")
+
+	press(t, p, "node-tab")
+	r := newRelay()
+	r.p, p.relay, r.me = p, r, 1
+	r.room.Seats = make([]frame.Seat, 3)
+	p.acted(func() { out.made(page.CreatedRoom{ID: "xyz", OwnerKey: "key"}) })
+	expect(t, "the tab", out.opened[1], "r/xyz#node")
+	expect(t, "the dialog is open, or the run has begun", p.RoomDialog.Open || len(r.asked) > 0, false)
+	r.change(func(room *frame.Room) { room.Seats[0] = frame.Seat{Member: 2, State: frame.SeatInTab} })
+	expect(t, "the run begins when the tab has its node", slices.Equal(r.verbs(), []frame.Verb{frame.Play}), true)
+
+	// A new tab begins with a copy of the storage. It prefers the node of a tab that was closed, and keeps it over a reload.
+	r.room.Seats[1] = frame.Seat{Member: 9, State: frame.SeatGone}
+	for _, c := range []struct{ address, token string }{{"r/xyz#node", "key"}, {"r/xyz", "secret"}} {
+		q := newVisitor(t, p.store)
+		r.p, q.relay, r.me = q, r, 3
+		q.connect()
+		q.StartWith(q.TakeOwnerKey(c.address))
+		q.load()
+		expect(t, "its token", r.joined[len(r.joined)-1].Token, c.token)
+		expect(t, "its nodes", q.Room().NodesOf(r.me).String(), "N2")
+		expect(t, "the node on its screen", q.Screen().Mine.Name, "N2")
+	}
+}
+
 // A new room gets the whole setup of the run that is shown: rules that are off, logs, options and parameters.
 func TestARoomOfEveryScenario(t *testing.T) {
 	for _, e := range library.All() {
@@ -91,6 +129,7 @@ func TestARoomOfEveryScenario(t *testing.T) {
 		p.SetOutside(out)
 		p.acted(func() { p.OpenScenario(e.Name) })
 		p.acted(p.RoomDialog.Toggle)
+		p.RoomDialog.IsForClass = true
 		p.RoomDialog.Name.Edit("Cleo")
 		press(t, p, "create")
 		of, _ := library.Script(e.Name, catalog.Known())

@@ -233,8 +233,8 @@ func TestALessonThatArrivesLateInARoom(t *testing.T) {
 
 	r.owns()
 	r.say(frame.Questions{Mode: frame.AsksAndWaits})
-	p.acted(p.PressCardNext)
-	expect(t, "the teacher's button shows the results", p.RoomDialog.Open && p.RoomDialog.ShowsResults, true)
+	p.acted(p.PressCardBack)
+	expect(t, "the teacher's second button shows the results", p.RoomDialog.Open && p.RoomDialog.ShowsResults, true)
 	expect(t, "the lessons to choose from", fmt.Sprint(p.Lessons), "[{leader-crash raft The leader crashes} {stop challenges Stop it}]")
 	out.slow, r.asked = false, nil
 	p.acted(func() { p.LoadNextRun(page.NextLessonPrefix + "nothing") })

@@ -309,7 +309,7 @@ func TestEveryCloseCodeHasASentenceAndAWayOn(t *testing.T) {
 	}
 	p, out, _ := after(frame.CloseNoRoom)
 	press(t, p, "another")
-	if v := p.Screen(); v.Room.Kind != "create" || !v.RoomDialog.Open || p.Room() != nil || out.address != "" {
+	if v := p.Screen(); v.Room.Kind != "tabs" || !v.RoomDialog.Open || p.Room() != nil || out.address != "" {
 		t.Errorf("another room is made with %+v", v.Room)
 	}
 }
@@ -494,6 +494,7 @@ func TestANewRoomHasClientsForAClass(t *testing.T) {
 		p, out := pausedAt(t, script, 0), &outside{}
 		p.SetOutside(out)
 		p.RoomDialog.Toggle()
+		p.RoomDialog.IsForClass = true
 		p.RoomDialog.Name.Edit("Anna")
 		if p.RoomDialog.Submit(); !strings.Contains(out.script, want) {
 			t.Errorf("%q becomes\n%s", script, out.script)

@@ -180,6 +180,15 @@ func (o *outside) OpenTab(address string) bool {
 	}
 	return !o.blocked
 }
+
+func (o *outside) ReserveTab() func(string) {
+	if o.blocked {
+		return nil
+	}
+	o.opened = append(o.opened, "about:blank")
+	return func(address string) { o.opened[len(o.opened)-1] = address }
+}
+
 func (o *outside) Reload()           { o.reloads++ }
 func (o *outside) ToggleFullScreen() { o.fullScreen = !o.fullScreen }
 
