@@ -118,7 +118,7 @@ func (b *browser) paint() bool {
 		s, title := p.Scene(side), p.Player.SideTitle(side)
 		sidePainter := &b.painters.sides[i]
 		if ring := sidePainter.ring; ring != nil {
-			ring.ForProjector = p.Room() != nil && p.Room().IsProjector
+			ring.ForProjector = p.Traits().IsOnProjector
 			ring.Title = title
 			ring.Seats = components.SeatStatuses(p)
 			ring.Paint(s)

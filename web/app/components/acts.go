@@ -40,7 +40,7 @@ type Acts struct {
 func (c *Acts) SplitMinority() { c.PartitionBy(player.SplitMinority) }
 
 // CrashOwnNode crashes or restarts the node that this member of a live room runs.
-func (c *Acts) CrashOwnNode() { c.CrashOrRestart(c.Room().MyNode()) }
+func (c *Acts) CrashOwnNode() { c.CrashOrRestart(c.Traits().OwnNode) }
 
 func newActs(p *page.Page) Acts {
 	s := p.Side()
@@ -84,6 +84,15 @@ func (c *Acts) enableButtons(p *page.Page) {
 	c.CanDuel = p.CanDuel()
 	if !c.CanRequest {
 		c.RequestHint = texts.Get("acts.request.none")
+	}
+	traits := p.Traits()
+	c.CanRequest, c.HidesClusterFaults = c.CanRequest && !traits.HidesRequests, c.HidesClusterFaults || traits.HidesClusterFaults
+	if n := s.Node(traits.OwnNode); n != nil && traits.HidesClusterFaults {
+		key := "pop.crash"
+		if !n.Up {
+			key = "pop.restart"
+		}
+		c.OwnNodeLabel, c.OwnNodeHint = texts.Get(key+".mine", "node", n.ID.String()), texts.Get(key+".says", "node", n.ID.String())
 	}
 	if id := s.Leader(); id != consensus.None {
 		c.CanCrash, c.CrashHint = true, texts.Get(leaderlessKey(s, "acts.crash-leader.says"), "node", id.String())

@@ -60,8 +60,7 @@ func (c *Screen) restrictActions(p *page.Page, r *live.Room) {
 	case why != "":
 		c.Acts = Acts{Page: p, CannotAct: true, Caption: why, CrashLabel: c.Acts.CrashLabel, CrashHint: why, SplitHint: why}
 		c.Popover.disableAll(why)
-	case !r.IsOwner() && r.Status.Rights < frame.MayAct:
-		c.Acts.restrictToRights(p, r)
+	case p.Traits().HidesClusterFaults:
 		c.Popover.restrictToRights(p, r)
 	}
 }

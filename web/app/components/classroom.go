@@ -56,7 +56,7 @@ func (c *Screen) adaptToRole(p *page.Page, r *live.Room) {
 		if p.SeesCluster {
 			card.BackLabel = texts.Get("play.node")
 		}
-		c.Mine = newMine(p, r.MyNode())
+		c.Mine = newMine(p, r)
 		c.Mine.Shown = !p.SeesCluster
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/internal/frame"
+	"parley/web/app/live"
 	"parley/web/app/page"
 	"parley/web/render/view"
 	"parley/web/texts"
@@ -31,11 +32,11 @@ const (
 	maxInboxShown   = 3
 )
 
-func newMine(p *page.Page, id consensus.NodeID) Mine {
-	s := p.Side()
+func newMine(p *page.Page, r *live.Room) Mine {
+	s, id := p.Side(), r.MyNode()
 	run, state := &s.Run, s.State()
 	node := state.Node(id)
-	if node == nil || p.Room().Status.State == frame.Lobby { // node is nil at a moment before it was added
+	if node == nil || r.Status.State == frame.Lobby { // node is nil at a moment before it was added
 		return Mine{Name: id.String(), Role: texts.Get("scene.idle"), State: "down"}
 	}
 	mine := Mine{

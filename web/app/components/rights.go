@@ -2,31 +2,12 @@ package components
 
 import (
 	"parley/consensus/sim/scenario"
-	"parley/internal/frame"
 	"parley/web/app/live"
 	"parley/web/app/page"
-	"parley/web/texts"
 )
 
 // In a live room, some members may act on their own node only. The page shows what they may do, and explains why the
 // rest is disabled.
-
-// restrictToRights reduces the toolbar to what a member may do, and adds a button for their own node.
-func (c *Acts) restrictToRights(p *page.Page, r *live.Room) {
-	c.HidesClusterFaults = true
-	c.CanRequest = c.CanRequest && r.Status.Rights >= frame.MayRequest
-	id := r.MyNode()
-	n := p.Side().Node(id)
-	if n == nil {
-		return
-	}
-	labelKey := "pop.crash"
-	if !n.Up {
-		labelKey = "pop.restart"
-	}
-	c.OwnNodeLabel = texts.Get(labelKey+".mine", "node", id.String())
-	c.OwnNodeHint = texts.Get(labelKey+".says", "node", id.String())
-}
 
 // restrictToRights disables the buttons and settings that a member may not use, and shows the reason.
 func (c *Popover) restrictToRights(p *page.Page, r *live.Room) {

@@ -48,7 +48,7 @@ func (c *Top) ToggleLesson() {
 func newTop(p *page.Page) Top {
 	s, traits := p.Side(), p.Traits()
 	running := p.Player.Phase == player.Running
-	mayChoose := traits.OwnsRun || p.Room() != nil && p.Room().IsOwner()
+	mayChoose := traits.OwnsRun || traits.ChoosesNextRun
 	canPairRun := !p.Player.Sides[0].IsTrace && len(p.Player.OfferedAlgorithms) > 1
 	c := Top{
 		Page:              p,

@@ -94,8 +94,8 @@ func visibleFeed(p *page.Page) (lines []sideLine, hasOlder bool) {
 
 // emptyFeedNotice explains why the feed has no lines.
 func emptyFeedNotice(p *page.Page) string {
-	if r := p.Room(); r != nil && r.WhyCannotPlay() != "" {
-		return r.StatusText()
+	if p.Traits().IsPlayedByOthers {
+		return texts.Get("why.empty-waiting")
 	}
 	return texts.Get(leaderlessKey(p.Side(), "why.empty"))
 }

@@ -224,7 +224,7 @@ func (p *Page) PartitionBy(preset player.Split) {
 // Isolate separates a node from all others. Existing groups stay apart. In a live room, a member who may act only on
 // this node cuts its network links instead.
 func (p *Page) Isolate(id consensus.NodeID) {
-	if r := p.Room(); r != nil && r.WhyForbidden(scenario.Action{Kind: scenario.Partition}) != "" {
+	if p.Traits().HidesClusterFaults {
 		p.cutNetworkLinks(id)
 		return
 	}

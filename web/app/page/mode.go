@@ -1,6 +1,7 @@
 package page
 
 import (
+	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/internal/frame"
 	"parley/web/app/player"
@@ -29,6 +30,15 @@ type Traits struct {
 	HasLibrary   bool // the page offers the scenarios that come with Parley
 
 	HasCompareButton, HasRoomButton, HasShareButton bool
+
+	// For a run that several people share.
+	ChoosesNextRun     bool             // the visitor may replace the run for everybody
+	IsPlayedByOthers   bool             // the visitor cannot start it
+	HasFixedMachine    bool             // its state machine cannot be replaced
+	HidesClusterFaults bool             // the visitor may inject faults into OwnNode only
+	HidesRequests      bool             // the visitor may not act as a client
+	OwnNode            consensus.NodeID // the node that runs in this tab, or None
+	IsOnProjector      bool
 }
 
 // Act is a change of the run. It is applied to each side on which it has an effect.

@@ -33,9 +33,18 @@ func (p *Page) Room() *live.Room {
 	return nil
 }
 
-// Traits reports that the run can be shared, but is not the visitor's own.
+// Traits reports that the run is not the visitor's own, and what their rights allow. In the past everything is offered,
+// because an action there opens a private copy.
 func (mode *roomMode) Traits() Traits {
-	return Traits{HasSidePanel: !mode.room.IsProjector, HasLibrary: true, HasRoomButton: true, HasShareButton: true}
+	r := mode.room
+	isRestricted := r.HasStatus && !r.IsOwner() && !r.ShowsPast
+	return Traits{
+		HasSidePanel: !mode.room.IsProjector, HasLibrary: true, HasRoomButton: true, HasShareButton: true,
+		ChoosesNextRun: r.IsOwner(), IsPlayedByOthers: !r.IsOwner(), HasFixedMachine: true,
+		HidesClusterFaults: isRestricted && r.Status.Rights < frame.MayAct,
+		HidesRequests:      isRestricted && r.Status.Rights < frame.MayRequest,
+		OwnNode:            r.MyNode(), IsOnProjector: r.IsProjector,
+	}
 }
 
 // OpenFirstRun joins the room, if the visitor wants to be in it.
