@@ -13,6 +13,12 @@ var Lessons embed.FS
 //go:embed questions
 var Questions embed.FS
 
+// Topics sorts the lessons, scenarios, challenges, questions and experiments into the topics of /learn. A comment in the
+// file describes its format.
+//
+//go:embed topics.txt
+var Topics string
+
 // Experiments has the sweeps under experiments/, with their stored results and the texts of their pages.
 // docs/experiments.md describes the format.
 //

@@ -28,6 +28,7 @@ func TestExtendedOtherLanguage(t *testing.T) {
 	}
 	for _, paths := range []struct{ english, chinese string }{
 		{"/learn", "/learn/zh"},
+		{"/learn/glossary", "/learn/zh/glossary"},
 		{"/why", "/why/zh"},
 		{"/why/stale-read", "/why/zh/stale-read"},
 		{"/experiments", "/experiments/zh"},
@@ -50,7 +51,7 @@ func TestExtendedLanguage(t *testing.T) {
 	holds := func(language, button string) {
 		t.Helper()
 		p.Wait(`document.documentElement?.lang === ` + quote(language) + ` && document.documentElement.dataset.ready === "yes" &&
-			document.querySelector("[data-act=request]").textContent === ` + quote(button) + ` && document.getElementById("language").value === ` + quote(language))
+			document.querySelector("[data-act=request]").textContent === ` + quote(button))
 		loaded := Eval[[]string](p, `performance.getEntriesByType("resource").map(r => r.name.split("/").at(-1)).filter(name => /^[a-z]{2}\.[0-9a-f]+\.txt$/.test(name))`)
 		if len(loaded) != 1 || !strings.HasPrefix(loaded[0], language+".") {
 			t.Errorf("the page in %q has loaded the texts %q", language, loaded)
@@ -73,11 +74,11 @@ func TestExtendedLanguage(t *testing.T) {
 	if says := Eval[string](p, `document.getElementById("app").innerText`); !strings.Contains(says, "N3 是领导者") || strings.Contains(says, "Continue") || strings.Contains(says, "heartbeat") {
 		t.Errorf("the lesson says %q", says)
 	}
-	if !Eval[bool](p, `document.querySelector(".language").checkVisibility() && document.getElementById("language").value === "zh" && !document.documentElement.dataset.ready`) {
-		t.Error("the lesson has no menu with its language")
-	}
+	p.Click("#site-menu-open")
+	p.WaitFor(`.site [data-language="en"]`)
 	p.Go("/")
-	Eval[bool](p, `(document.getElementById("language").value = "en", document.getElementById("language").dispatchEvent(new Event("change", {bubbles: true})))`)
+	p.Click("#site-menu-open")
+	p.Click(`.site [data-language="en"]`)
 	holds("en", "Send a request")
 	p.Go("/")
 	holds("en", "Send a request")

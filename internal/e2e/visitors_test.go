@@ -40,7 +40,7 @@ var (
 		"lesson":  {"/learn/leader-election", "/learn/leader-crash/2", "/learn/paxos-duel", "/learn/two-holders", "/learn/stop", "/learn"},
 		"compare": {"/"},
 		"figure":  {"/example.html"},
-		"pages":   {"/why", "/why/two-leaders", "/why/zh/cloudflare", "/experiments", "/experiments/my-timeout", "/papers"},
+		"pages":   {"/learn/glossary", "/why", "/why/two-leaders", "/why/zh/cloudflare", "/experiments", "/experiments/my-timeout", "/papers"},
 	}
 )
 

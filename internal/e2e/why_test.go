@@ -2,14 +2,12 @@ package e2e
 
 import "testing"
 
-// TestExtendedWhy searches a question, predicts wrongly, waits for the run's answer, and takes the run apart. A link from the
+// TestExtendedWhy opens a question, predicts wrongly, waits for the run's answer, and takes the run apart. A link from the
 // playground then leads to the page about its option.
 func TestExtendedWhy(t *testing.T) {
 	t.Parallel()
 	p := Open(t, "/why")
-	p.Type("#search", "split brain")
-	p.Wait(`document.querySelectorAll(".groups li:not([hidden])").length === 1`)
-	p.Click(".groups li:not([hidden]) a")
+	p.Click(`.groups a[href="/why/two-leaders"]`)
 	p.WaitText("h1", "Two leaders at once")
 	p.Click(".choice:not(.right) label")
 	p.WaitFor(".answer[open]")

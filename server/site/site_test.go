@@ -23,16 +23,17 @@ const (
 func testFiles() fstest.MapFS {
 	file := func(s string) *fstest.MapFile { return &fstest.MapFile{Data: []byte(s)} }
 	return fstest.MapFS{
-		"README.md":        file("not of the site"),
-		"index.html.br":    file(packed("<!doctype html>index")),
-		wasm[1:] + ".br":   file(packed("\x00asm")),
-		css[1:]:            file("body{}"),
-		"learn/a.html":     file("a lesson"),
-		"learn/index.html": file("lessons"),
-		"why/index.html":   file("questions"),
-		"why/zh/wipe.html": file("wipe"),
-		"robots.txt":       file("User-agent: *"),
-		"assets/a.b.data":  file("x"),
+		"README.md":              file("not of the site"),
+		"index.html.br":          file(packed("<!doctype html>index")),
+		wasm[1:] + ".br":         file(packed("\x00asm")),
+		css[1:]:                  file("body{}"),
+		"learn/a.html":           file("a lesson"),
+		"learn/index.html":       file("lessons"),
+		"learn/zh/glossary.html": file("terms"),
+		"why/index.html":         file("questions"),
+		"why/zh/wipe.html":       file("wipe"),
+		"robots.txt":             file("User-agent: *"),
+		"assets/a.b.data":        file("x"),
 	}
 }
 
@@ -102,6 +103,7 @@ func TestServe(t *testing.T) {
 		{wasm, "gzip, br", "\x00asm", "br", "application/wasm", forever},
 		{wasm, "br;q=0.0, gzip; q=0.5", "\x00asm", "gzip", "application/wasm", forever},
 		{wasm, "brand, gzip;q=0", "\x00asm", "", "application/wasm", forever},
+		{"/learn/zh/glossary", "", "terms", "", "text/html; charset=utf-8", anew},
 		{"/learn/a/3", "", "a lesson", "", "text/html; charset=utf-8", anew},
 		{"/why", "", "questions", "", "text/html; charset=utf-8", anew},
 		{"/why/zh/wipe/", "", "wipe", "", "text/html; charset=utf-8", anew},

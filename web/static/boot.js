@@ -1,4 +1,4 @@
-// The first script of the page, which runs before anything is painted. It restores the theme and the folded parts that
+// The first script of the page, which runs before anything is painted. It restores the folded parts that
 // the visitor chose, downloads the program (wasm/app) and the texts, and shows the progress. It then starts the program
 // twice: here as the page, and in a worker as its engine. Meanwhile, a first visitor sees an animated picture of the run.
 //
@@ -34,11 +34,11 @@ import {fail, showFailure, showProgress} from "./boot/progress.js";
 import {language, loadTexts, parsed} from "./boot/texts.js";
 import {loadScript} from "./shared/script.js";
 import {stored} from "./shared/storage.js";
+import {useTheme} from "./shared/theme.js";
 
 const root = document.documentElement;
-const theme = figure ? figure.options.theme : stored("parley.theme");
-if (theme === "light" || theme === "dark") {
-    root.dataset.theme = theme;
+if (figure) {
+    useTheme(figure.options.theme);
 }
 root.dataset.fold = stored("parley.fold") || (innerHeight < 760 ? "diagram" : "none");
 if (!isFirstRun && !figure && !lesson) { // the static page shows the first run, which is not the one that is loading
@@ -91,9 +91,5 @@ if (figure?.alone) {
 
 parsed.then(() => {
     document.getElementById("boot-again").addEventListener("click", () => location.reload());
-    const menu = document.getElementById("language");
-    if (menu) {
-        menu.value = language;
-    }
     showFailure();
 });

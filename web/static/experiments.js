@@ -3,15 +3,13 @@
 import {Experiment} from "./experiments/experiment.js";
 import {ask} from "./experiments/workers.js";
 import "./learn.js";
-import {stored} from "./shared/storage.js";
+import {useTheme} from "./shared/theme.js";
 
 const embedded = "embedded" in document.documentElement.dataset;
 
-function useTheme(theme) {
-    document.documentElement.style.colorScheme = theme === "light" || theme === "dark" ? theme : "";
+if (embedded) {
+    useTheme(new URLSearchParams(location.search).get("theme"));
 }
-
-useTheme(embedded ? new URLSearchParams(location.search).get("theme") : stored("parley.theme"));
 
 // followAddress does what the address says: #CODE runs the sweep in that code, and &run=17.0 goes on to one of its runs.
 async function followAddress(experiment) {

@@ -1,5 +1,5 @@
 // The pages under /why. They can be read and answered without this script. It lets the run show the answer before the
-// text does, searches the overview, and follows links from the playground.
+// text does, and follows links from the playground.
 import "./learn.js";
 import {defineFigure} from "./shared/figure.js";
 
@@ -9,12 +9,7 @@ addEventListener("DOMContentLoaded", () => {
     document.querySelectorAll(".prediction").forEach(connectPrediction);
     openLinkedAnswer();
     addEventListener("hashchange", openLinkedAnswer);
-    const search = document.getElementById("search");
-    if (search) {
-        const pages = [...document.querySelectorAll(".groups li")];
-        followLinkFromPlayground(pages);
-        search.addEventListener("input", () => showMatches(pages, search.value));
-    }
+    followLinkFromPlayground([...document.querySelectorAll("[data-explains]")]);
 });
 
 // openLinkedAnswer shows the answer if the address ends with #answer. Not every browser opens it without this.
@@ -61,22 +56,4 @@ function followLinkFromPlayground(pages) {
     if (page) {
         location.replace(page.querySelector("a").href);
     }
-}
-
-// showMatches shows the pages that have the most words of a query, each once. So a whole question can be typed.
-function showMatches(pages, query) {
-    const parts = new Intl.Segmenter(document.documentElement.lang, {granularity: "word"}).segment(query.toLowerCase());
-    const words = [...parts].filter((part) => part.isWordLike).map((part) => part.segment);
-    const scores = pages.map((page) => {
-        const text = (page.textContent + page.dataset.words + page.dataset.explains).toLowerCase();
-        return words.filter((word) => text.includes(word)).length;
-    });
-    const best = Math.max(1, ...scores);
-    const shown = new Set();
-    pages.forEach((page, i) => {
-        const address = page.querySelector("a").href;
-        page.hidden = words.length > 0 && (scores[i] < best || shown.has(address));
-        shown.add(address);
-    });
-    document.getElementById("nothing").hidden = pages.some((page) => !page.hidden);
 }

@@ -274,7 +274,7 @@ func TestEveryKeyIsThereAndUsed(t *testing.T) {
 			}
 			for _, k := range forms {
 				used[k] = true
-				if _, ok := texts[k]; !ok && !strings.HasPrefix(k, "q.") { // server/site/sitegen has those
+				if _, ok := texts[k]; !ok && !strings.HasPrefix(k, "q.") && !strings.HasPrefix(k, "site.") { // server/site/sitegen has those
 					t.Errorf("%s asks for %q, which en.txt does not have", path, k)
 				}
 			}

@@ -14,6 +14,7 @@
 //   - example.wasm, an example of an engine that visitors write themselves and load into the page
 //   - first-*.svg, animated pictures of the run that a new visitor sees
 //   - en.txt and so on, the texts of each language (see package texts), and experiments.en.txt with those of experiments
+//   - search.en.json and so on, the index of the search
 //   - every file directly in web/static, and the other files below it that are not scripts
 //
 // # Scripts
@@ -23,6 +24,7 @@
 // get facts about other assets as the object site:
 //
 //	site.texts           the files of texts by language: {"en": "/assets/en.txt"}
+//	site.searchIndexes   the indexes of the search by language: {"en": "/assets/search.en.json"}
 //	site.bytes           the sizes of the uncompressed programs: {"app.wasm": 4000000}
 //	site.firstPictures   the animated pictures of the first run: {"wide-dark-en": "/assets/first-wide-dark-en.svg"}
 //	site.exampleDigest   the digest of example.wasm, in the form that a scenario script uses

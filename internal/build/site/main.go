@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"parley/server/site/sitegen"
 	"parley/web/app/shell"
 )
 
@@ -100,6 +101,9 @@ func collectPages() (*siteSource, error) {
 		return nil, fmt.Errorf("collect the site's files: %w", err)
 	}
 	index, err := shell.Render(string(src.Pages["index.html"]))
+	if err == nil {
+		index, err = sitegen.AddHeader(index)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("render the page: %w", err)
 	}

@@ -65,7 +65,9 @@ var firstPicturePattern = regexp.MustCompile(`^first-([a-z-]+)\.svg$`)
 // form of esbuild's Define: it maps an expression such as site.texts to its value as JSON.
 func (s *siteSource) siteFacts() (map[string]string, error) {
 	languages, pictures, sizes := map[string]string{}, map[string]string{}, map[string]int{}
+	searchIndexes := map[string]string{}
 	for _, code := range texts.Codes() {
+		searchIndexes[code] = "/assets/search." + code + ".json"
 		languages[code] = "/assets/" + code + ".txt"
 	}
 	for name, content := range s.Assets {
@@ -77,7 +79,9 @@ func (s *siteSource) siteFacts() (map[string]string, error) {
 		}
 	}
 	exampleDigest := scenario.FormatFileDigest(consensus.FileDigest(s.Assets[exampleEngine]))
-	fields := map[string]any{"texts": languages, "firstPictures": pictures, "bytes": sizes, "exampleDigest": exampleDigest}
+	fields := map[string]any{
+		"texts": languages, "searchIndexes": searchIndexes, "firstPictures": pictures, "bytes": sizes, "exampleDigest": exampleDigest,
+	}
 	facts := map[string]string{}
 	for name, value := range fields {
 		b, err := json.Marshal(value)

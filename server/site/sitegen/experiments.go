@@ -5,6 +5,7 @@ import (
 	"html/template"
 	"io/fs"
 	"slices"
+	"strings"
 
 	"parley/consensus/lab/sweep"
 	"parley/docs"
@@ -12,7 +13,7 @@ import (
 )
 
 // menuExperiments are the names of the experiments in the menu. The first is also the page /experiments.
-var menuExperiments = []string{"handles", "my-timeout", "my-regions", "my-mechanisms"}
+var menuExperiments = []string{"my-timeout", "handles", "my-regions", "my-mechanisms"}
 
 // paper is a section of /papers. Name is the prefix of the keys of its texts.
 type paper struct {
@@ -68,25 +69,31 @@ func (b *builder) addExperiments() error {
 		if _, err := b.addExperiment(name, name); err != nil {
 			return err
 		}
+		b.addExperimentItem(name, b.address("experiments/"+name))
 	}
 	if err := b.addPapers(); err != nil {
 		return err
 	}
 	// The page for iframes has no results, because its address holds the sweep.
 	return b.addPage("iframe", page{
-		section: b.experimentsSection(), Path: "experiments/figure", Title: b.experimentText("nav.experiments"), Embedded: true,
+		section: b.experimentsSection(), Path: "experiments/figure", Title: b.lang.Get("site.experiments"), Embedded: true,
 		Data: experiment{Name: menuExperiments[0], Own: true, Embedded: true},
 	})
 }
 
 func (b *builder) experimentsSection() section {
 	return section{
-		Styles: []string{"/assets/experiments.css"}, Script: "/assets/experiments.js", Type: "website",
+		Name: "experiments", Styles: []string{"/assets/experiments.css"}, Script: "/assets/experiments.js", Type: "website",
 		Texts: "/assets/experiments." + b.code + ".txt",
-		Nav: []link{
-			{b.experimentText("nav.experiments"), b.address("experiments")}, {b.experimentText("nav.papers"), b.address("papers")},
-		},
 	}
+}
+
+// addExperimentItem offers an experiment or a paper in the library and the search.
+func (b *builder) addExperimentItem(name, address string) {
+	b.items = append(b.items, item{
+		Kind: "experiment", Name: name, Address: address, About: b.experimentText(name + ".about"), Keywords: b.experimentText(name + ".words"),
+		Title: strings.TrimLeft(b.experimentText(name+".title"), "0123456789. "), // the papers are numbered
+	})
 }
 
 // experimentText returns a text from content/experiments/texts. The prefix keeps its keys apart from the playground's.
@@ -115,6 +122,7 @@ func readSweep(folder fs.FS, name string) (string, sweep.Results, error) {
 func (b *builder) addPapers() error {
 	sections := slices.Clone(papers)
 	for i, p := range papers {
+		b.addExperimentItem(p.Name, b.address("papers")+"#"+p.Name)
 		for _, name := range p.sweepNames {
 			e, err := b.addExperiment(name, p.Name)
 			if err != nil {
@@ -125,7 +133,8 @@ func (b *builder) addPapers() error {
 	}
 	return b.addPage("papers", page{
 		section: b.experimentsSection(), Path: "papers",
-		Title: b.experimentText("papers.title"), Description: b.experimentText("papers.about"), Data: sections,
+		Title: b.experimentText("papers.title"), Description: b.experimentText("papers.about"),
+		Data: map[string]any{"Menu": menuExperiments, "Current": "papers", "Papers": sections},
 	})
 }
 
@@ -138,10 +147,14 @@ func (b *builder) addExperiment(name, textKey string) (experiment, error) {
 	e := b.renderExperiment(name, script, results)
 	own := e
 	own.Own = true
+	current := name
+	if !slices.Contains(menuExperiments, name) {
+		current = "papers"
+	}
 	p := page{
 		section: b.experimentsSection(), Path: "experiments/" + name,
 		Title: b.experimentText(textKey + ".title"), Description: b.experimentText(textKey + ".about"),
-		Data: map[string]any{"Menu": menuExperiments, "Experiment": own, "Limits": b.experimentText(textKey + ".limits")},
+		Data: map[string]any{"Menu": menuExperiments, "Current": current, "Experiment": own, "Limits": b.experimentText(textKey + ".limits")},
 	}
 	b.files[b.filePath(p.Path)+".svg"] = []byte(plot.SVG(b.lang, results, articleWidth))
 	if err := b.addPage("experiment", p); err != nil {

@@ -13,7 +13,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
 	"parley/server/picture/poster"
 	"parley/server/picture/raster"
@@ -25,7 +24,6 @@ import (
 // addLessons adds these files:
 //
 //	learn/list.en.txt, list.zh.txt     a line for each lesson: its name, its part of the course and its title
-//	learn/index.html, learn/zh.html    the catalogue in each language
 //	learn/leader-crash.html            the page of a lesson, with its first step in all languages
 //	learn/leader-crash.zh.txt          the texts and scripts that this page downloads
 //	learn/leader-crash.svg, .zh.svg    its picture in each language
@@ -36,6 +34,11 @@ func (b *builder) addLessons(ctx context.Context, indexHTML string) (err error) 
 	if isEnglish {
 		title, about := between(indexHTML, "<title>", "</title>"), between(indexHTML, `<meta name="description" content="`, `">`)
 		if b.files["learn/parley.png"], err = raster.Card(poster.PlaceholderMoment(title, about), ""); err != nil {
+			return err
+		}
+	}
+	if isEnglish && len(b.Lessons) > 0 {
+		if indexHTML, err = withHeader(indexHTML, "learn"); err != nil {
 			return err
 		}
 	}
@@ -50,39 +53,25 @@ func (b *builder) addLessons(ctx context.Context, indexHTML string) (err error) 
 				return fmt.Errorf("make the page of the lesson %s: %w", l.Name, err)
 			}
 		}
-		b.files["learn/"+l.Name+"."+b.code+".txt"] = bundleLesson(l, files, b.code, b.moments[l.Name], course[i+1:])
+		b.files["learn/"+l.Name+"."+b.code+".txt"] = b.bundleLesson(l, files, course[i+1:])
+		kind := "lesson"
+		if l.IsChallenge {
+			kind = "challenge"
+		}
+		b.items = append(b.items, item{
+			Kind: kind, Name: l.Name, Title: l.Text.Title, About: l.Text.About, Address: fileAddress("learn/" + l.Name),
+			Keywords: l.Name + "," + b.lang.Get("learn.part."+l.Part) + " " + l.Text.Title + "," + strings.Join(boldWords(files[l.Text.File]), " "),
+		})
 		list += l.Name + " " + l.Part + " " + l.Text.Title + "\n"
 	}
 	b.files["learn/list."+b.code+".txt"] = []byte(list)
-	return b.addCatalogue(course)
+	return nil
 }
 
-// addCatalogue adds the page that lists all lessons and scenarios.
-func (b *builder) addCatalogue(course []*lesson.Lesson) error {
-	type part struct {
-		Name    string
-		Lessons []*lesson.Lesson
-	}
-	var parts []part
-	for _, l := range course {
-		if n := len(parts); n == 0 || parts[n-1].Name != l.Part {
-			parts = append(parts, part{Name: l.Part})
-		}
-		last := &parts[len(parts)-1]
-		last.Lessons = append(last.Lessons, l)
-	}
-	return b.addPage("catalogue", page{
-		section: section{Script: "/assets/learn.js", Type: "website", Nav: []link{
-			{b.lang.Get("learn.playground"), "/"}, {b.lang.Get("top.questions"), b.address("why")},
-		}},
-		Path: "learn", Title: b.lang.Get("learn.heading"), TabTitle: b.lang.Get("learn.page"), Description: b.lang.Get("learn.about"),
-		Data: map[string]any{"Parts": parts, "Scenarios": library.All()},
-	})
-}
-
-// bundleLesson returns the file that the page of a lesson downloads. moments is the content of lesson.MomentsFile.
-func bundleLesson(l *lesson.Lesson, files lesson.Files, lang, moments string, laterLessons []*lesson.Lesson) []byte {
-	bundle := lesson.Files{lang + ".txt": files[l.Text.File], lesson.MomentsFile: moments}
+// bundleLesson returns the file that the page of a lesson downloads.
+func (b *builder) bundleLesson(l *lesson.Lesson, files lesson.Files, laterLessons []*lesson.Lesson) []byte {
+	text := files[l.Text.File]
+	bundle := lesson.Files{b.code + ".txt": text, lesson.MomentsFile: b.moments[l.Name], lesson.TermsFile: b.termsFile(text)}
 	for name, text := range files { // add the files that all languages share
 		if !slices.Contains(files.Languages(), strings.TrimSuffix(name, ".txt")) {
 			bundle[name] = text
@@ -130,7 +119,7 @@ func (b *builder) addLessonPage(ctx context.Context, runs *lessonRuns, indexHTML
 	return err
 }
 
-// addCover adds the pictures that represent a lesson in the catalogue and in link previews.
+// addCover adds the pictures that represent a lesson in the library and in link previews.
 func (b *builder) addCover(ctx context.Context, basePath string, runs *lessonRuns) error {
 	l := runs.lesson
 	step := coverStep(l)
@@ -229,7 +218,7 @@ func adaptIndex(indexHTML string, l *lesson.Lesson, card string, titleByLanguage
 		{between(page, "<title>", "</title>"), escape(l.Text.Title) + " · Parley"},
 		{between(page, `<meta name="description" content="`, `">`), escape(l.Text.About)},
 		{`"/learn/parley.png"`, `"/learn/` + l.Name + `.png"`},
-		{`<script src=`, lessonMeta + "\n    <script src="},
+		{`<meta name="viewport"`, lessonMeta + "\n    " + `<meta name="viewport"`},
 		{`data-mode=""`, `data-lesson data-mode="lesson"`},
 		{between(page, `<h1 class="headline" id="headline"`, `</h1>`), ">" + headline},
 		{` data-side-panel="data-side-panel"`, ""},
@@ -251,7 +240,7 @@ func firstStepPicture(lessonName string) string {
 	style := ""
 	for _, lang := range texts.Codes() {
 		for _, size := range firstStepSizes {
-			style += "--" + lang + size.name + ":url(/learn/" + lessonName + ".first" + size.name + "." + lang + ".svg);"
+			style += "--" + lang + size.name + ":url(" + fileAddress("learn/"+lessonName+".first"+size.name+"."+lang+".svg") + ");"
 		}
 	}
 	return `<i class="static first" style="` + style + `"></i>`

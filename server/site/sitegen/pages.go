@@ -6,9 +6,12 @@
 //
 //	content.go      reads and checks a folder of content
 //	pages.go        what all pages share: addresses, texts, and templates/base.html
-//	lesson*.go      /learn; docs/lessons.md describes the format
+//	header.go       the header of every page, including the playground
+//	library.go      /learn: the course, and everything by topic
+//	search.go       the index of the search
+//	lesson*.go      the lessons; docs/lessons.md describes the format
 //	question*.go    /why, where each page is a short lesson in one file; see docs/why.md
-//	glossary.go     /why/words, which compares Parley's terms with those of other systems
+//	glossary.go     /learn/glossary, and the links from terms to it
 //	experiments.go  /experiments and /papers; see docs/experiments.md
 package sitegen
 
@@ -18,6 +21,7 @@ import (
 	"html/template"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -36,9 +40,13 @@ var languageNames = map[string]string{"en": "English", "zh": "中文"}
 // not verify what the pages claim; Check does that. indexHTML is the playground, which the page of each lesson adapts.
 func (c *Content) Build(ctx context.Context, indexHTML string) (map[string][]byte, error) {
 	shared := builder{Content: c, files: map[string][]byte{}, moments: map[string]string{}}
+	var english []item
 	for _, code := range texts.Codes() {
 		b, err := shared.inLanguage(code)
 		if err != nil {
+			return nil, err
+		}
+		if err := b.addGlossary(); err != nil {
 			return nil, err
 		}
 		if err := b.addLessons(ctx, indexHTML); err != nil {
@@ -50,6 +58,15 @@ func (c *Content) Build(ctx context.Context, indexHTML string) (map[string][]byt
 		if err := b.addExperiments(); err != nil {
 			return nil, err
 		}
+		if err := b.addLibrary(); err != nil {
+			return nil, err
+		}
+		if err := b.addSearchIndex(english); err != nil {
+			return nil, err
+		}
+		if code == texts.English {
+			english = b.items
+		}
 	}
 	return shared.files, nil
 }
@@ -60,9 +77,12 @@ type builder struct {
 	files   map[string][]byte // the output, by path
 	moments map[string]string // the result of Moments for each lesson, which is the same in all languages
 
-	code      string
-	lang      *texts.Language
-	templates *template.Template
+	code        string
+	lang        *texts.Language
+	templates   *template.Template
+	items       []item            // what the library and the search offer; whatever adds a page adds its item
+	terms       map[string]string // the address of the glossary's entry for each word, which is in lower case
+	termPattern *regexp.Regexp    // see withTerms
 }
 
 // inLanguage returns a builder for a language that shares its maps with b.
@@ -83,8 +103,9 @@ func (b builder) inLanguage(code string) (*builder, error) {
 	b.code, b.lang = code, texts.New(code, allTexts+pageTexts)
 	b.templates, err = template.New("").Funcs(template.FuncMap{
 		"lang": b.lang.Code, "say": b.lang.Get, "translate": b.lang.Say, "address": b.address, "addressIn": address,
+		"fileAddress": fileAddress, "playground": playground, "withTerms": b.withTerms,
 		"languageName": func(code string) string { return languageNames[code] },
-		"otherLanguages": func() []string {
+		"otherLanguages": func(code string) []string {
 			return slices.DeleteFunc(texts.Codes(), func(other string) bool { return other == code })
 		},
 		"bold": bold, "breakable": withLineBreaks, "join": strings.Join, "glossaryNote": glossaryNote,
@@ -102,21 +123,27 @@ func readTexts(folder fs.FS, code string) (string, error) {
 	return texts.Pack(string(translated), string(english)), err
 }
 
+// fileAddress returns the URL path of a file or a page that all languages share. Every address in the site begins here.
+func fileAddress(filePath string) string { return "/" + filePath }
+
+// playground returns the address of the playground with a fragment, which may be empty.
+func playground(fragment string) string { return strings.TrimSuffix(fileAddress("#"+fragment), "#") }
+
 // address returns the URL path of a page in a language. The code follows the first segment, except in English:
 // "why/wipe" is at /why/wipe and at /why/zh/wipe.
 func address(code, pagePath string) string {
 	if code == texts.English {
-		return "/" + pagePath
+		return fileAddress(pagePath)
 	}
 	first, rest, _ := strings.Cut(pagePath, "/")
-	return path.Join("/", first, code, rest)
+	return fileAddress(path.Join(first, code, rest))
 }
 
 func (b *builder) address(pagePath string) string { return address(b.code, pagePath) }
 
 // filePath returns the path of a page's file, without an extension.
 func (b *builder) filePath(pagePath string) string {
-	file := b.address(pagePath)[1:]
+	file := strings.TrimPrefix(b.address(pagePath), fileAddress(""))
 	if !strings.Contains(file, "/") {
 		file += "/index"
 	}
@@ -125,11 +152,11 @@ func (b *builder) filePath(pagePath string) string {
 
 // section holds what the pages of one part of the site have in common.
 type section struct {
+	Name   string   // the link of the header that is marked
 	Styles []string // the addresses of its style sheets, in addition to learn.css
 	Script string   // the address of its script
 	Texts  string   // the address of the texts that the script loads; "" if it needs none
 	Type   string   // the Open Graph type
-	Nav    []link   // the links in the header
 }
 
 // link is a text that leads to an address.
@@ -154,8 +181,9 @@ func (b *builder) addPage(bodyTemplate string, p page) error {
 	}
 	document, err := b.render("base.html", struct {
 		page
-		Body template.HTML
-	}{p, template.HTML(body)})
+		Header header
+		Body   template.HTML
+	}{p, header{Current: p.Name, Path: p.Path, builders: []*builder{b}}, template.HTML(body)})
 	b.files[b.filePath(p.Path)+".html"] = []byte(document)
 	return err
 }
@@ -176,4 +204,14 @@ func bold(text string) template.HTML {
 		b.WriteString(part)
 	}
 	return template.HTML(b.String())
+}
+
+// boldWords returns the parts of a text that are between ** and **.
+func boldWords(text string) (words []string) {
+	for i, part := range strings.Split(text, "**") {
+		if i%2 == 1 {
+			words = append(words, part)
+		}
+	}
+	return words
 }

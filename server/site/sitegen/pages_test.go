@@ -45,7 +45,10 @@ func TestTextsAreComplete(t *testing.T) {
 		return keys
 	}
 	const definition = `(?m)^(\S+) = `
-	needed := append(find("texts/en.txt", definition), find("templates/questions.html", `say "([^"]+)"`)...)
+	needed := find("texts/en.txt", definition)
+	for _, template := range []string{"questions", "library", "header"} {
+		needed = append(needed, find("templates/"+template+".html", `(?:say|Text) "([^"]+)"`)...)
+	}
 	for _, m := range regexp.MustCompile(`\| (\(\S*\))`).FindAllStringSubmatch(published(t).glossaryText, -1) {
 		needed = append(needed, glossaryNote(m[1]))
 	}

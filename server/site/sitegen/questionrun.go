@@ -64,7 +64,7 @@ func (f figure) Style() template.CSS {
 }
 
 // Playground returns the address that opens the playground at the time that the pictures show.
-func (f figure) Playground() string { return "/#" + f.Code + "&t=" + f.PictureTime }
+func (f figure) Playground() string { return playground(f.Code + "&t=" + f.PictureTime) }
 
 // The widths of the pictures of a figure, in pixels.
 const (

@@ -32,7 +32,6 @@ type questionView struct {
 // addQuestions adds these files:
 //
 //	why/index.html, why/zh.html            the overview in each language
-//	why/words.html, why/zh/words.html      the glossary
 //	why/wipe.html, why/zh/wipe.html        a page
 //	why/wipe.png                           the preview picture for links to the page
 //	why/wipe.run.640.svg                   the placeholder image shown while a figure loads; also as .320.svg
@@ -49,24 +48,14 @@ func (b *builder) addQuestions(ctx context.Context) error {
 		views = append(views, v)
 	}
 	p := page{
-		section: b.questionsSection(), Path: "why", Image: "/" + views[0].basePath + ".png",
+		section: b.questionsSection(), Path: "why", Image: fileAddress(views[0].basePath + ".png"),
 		Title: b.lang.Get("q.overview"), Description: b.lang.Get("q.overview.about"), Data: groupQuestions(views),
 	}
-	if err := b.addPage("questions", p); err != nil {
-		return err
-	}
-	tables, err := b.glossaryTables(b.code)
-	if err != nil {
-		return fmt.Errorf("read %s: %w", glossaryFile, err)
-	}
-	p.Path, p.Title, p.Description, p.Data = "why/words", b.lang.Get("q.words.title"), b.lang.Get("q.words.about"), tables
-	return b.addPage("glossary", p)
+	return b.addPage("questions", p)
 }
 
 func (b *builder) questionsSection() section {
-	return section{Styles: []string{"/assets/why.css"}, Script: "/assets/why.js", Type: "article", Nav: []link{
-		{b.lang.Get("q.questions"), b.address("why")}, {b.lang.Get("q.lessons"), b.address("learn")},
-	}}
+	return section{Name: "questions", Styles: []string{"/assets/why.css"}, Script: "/assets/why.js", Type: "article"}
 }
 
 // addQuestion adds a page and its pictures.
@@ -101,8 +90,12 @@ func (b *builder) addQuestion(ctx context.Context, q *Question) (*questionView, 
 		return nil, err
 	}
 	b.files[v.basePath+".png"] = preview
+	b.items = append(b.items, item{
+		Kind: "question", Name: q.Name, Title: v.Title, About: v.Description,
+		Keywords: strings.Join(v.Notes["words"], ","), Address: b.address("why/" + q.Name),
+	})
 	return v, b.addPage("question", page{
-		section: b.questionsSection(), Path: "why/" + q.Name, Image: "/" + v.basePath + ".png",
+		section: b.questionsSection(), Path: "why/" + q.Name, Image: fileAddress(v.basePath + ".png"),
 		Title: v.Title, Description: v.Description, Data: v,
 	})
 }

@@ -118,11 +118,12 @@ func TestQuestionPages(t *testing.T) {
 			"<del>option truncate-to-watermark on</del>", "What if N1 does not crash?", "What we simplify", "&amp;show=copying.watermark",
 			`href="#answer"`, `id="answer"`,
 		},
-		"why/zh/kafka.html": {`<html lang="zh">`, "N2 接管时，还有 m2 吗？", ">截断到高水位</a>", `src="/why/zh/kafka.run.640.svg"`},
-		"why/index.html":    {`href="/why/kafka"`, "KIP-101", `data-explains="truncate-to-watermark `},
-		"why/zh.html":       {`href="/why/zh/kafka"`, `href="/why/zh/words"`, `href="/experiments/zh/my-timeout"`, `href="/learn/generals"`},
-		"why/zh/words.html": {`<a href="/why/zh/kafka">任期</a>`, "leader epoch", `href="https://kafka.example"`},
-		"why/zh/kafka.png":  {"PNG"},
+		"why/zh/kafka.html":      {`<html lang="zh">`, "N2 接管时，还有 m2 吗？", ">截断到高水位</a>", `src="/why/zh/kafka.run.640.svg"`},
+		"why/index.html":         {`href="/why/kafka"`, "KIP-101", `data-explains="truncate-to-watermark `},
+		"why/zh.html":            {`href="/why/zh/kafka"`, `href="/learn/zh/glossary"`, `href="/experiments/zh/my-timeout"`, `href="/learn/generals"`},
+		"why/zh/words.html":      {`url=/learn/zh/glossary#systems`},
+		"learn/zh/glossary.html": {`<a href="/why/zh/kafka">任期</a>`, "leader epoch", `href="https://kafka.example"`},
+		"why/zh/kafka.png":       {"PNG"},
 	} {
 		for _, part := range parts {
 			if !strings.Contains(string(site[name]), part) {

@@ -90,7 +90,6 @@ func (b *browser) start(boot js.Value) {
 	b.openContent()
 	b.screen = new(components.Screen)
 	b.watchPreferences()
-	b.page.OnThemeChange = b.applyTheme
 
 	b.frameCallback = callback.Func(func(args []js.Value) { b.onFrame(args[0].Float()) })
 	for _, w := range workers {
@@ -302,13 +301,8 @@ func (b *browser) watchPreferences() {
 	watch("(prefers-color-scheme: dark)", b.page.SetSystemDark)
 	watch("(prefers-reduced-motion: reduce)", func(reduced bool) { b.page.Player.ReducedMotion = reduced })
 	watch("(max-width: 719px)", func(narrow bool) { b.page.Narrow = narrow && b.figure == nil })
-}
-
-// applyTheme writes the theme that the visitor has chosen to the root element. "" means the system's theme.
-func (b *browser) applyTheme(theme string) {
-	if theme == "" {
-		b.html.Get("dataset").Delete("theme")
-	} else {
-		b.html.Get("dataset").Set("theme", theme)
-	}
+	b.document.Call("addEventListener", "parley-theme", callback.Func(func(args []js.Value) { // see site.js
+		b.page.SetTheme(args[0].Get("detail").String())
+		b.afterInput()
+	}))
 }

@@ -73,12 +73,11 @@ func ParseFolds(words string) (f Folds) {
 
 // Layout records which parts of the page are visible, and in which theme.
 type Layout struct {
-	Tab           Tab
-	Fold          Folds
-	Narrow        bool // the screen has space for only one panel at a time
-	Dark          bool
-	Theme         string // "light", "dark", or "" to follow the system
-	OnThemeChange func(theme string)
+	Tab    Tab
+	Fold   Folds
+	Narrow bool // the screen has space for only one panel at a time
+	Dark   bool
+	Theme  string // "light", "dark", or "" to follow the system
 
 	systemIsDark bool // the system prefers the dark theme
 	storage      player.Storage
@@ -120,22 +119,6 @@ func (l *Layout) SetTheme(theme string) {
 	}
 	l.Theme = theme
 	l.Dark = theme == "dark" || theme == "" && l.systemIsDark
-}
-
-// ToggleTheme switches between light and dark. If the result is the system's theme, the page follows the system again.
-func (l *Layout) ToggleTheme() {
-	theme := "dark"
-	if l.Dark {
-		theme = "light"
-	}
-	if (theme == "dark") == l.systemIsDark {
-		theme = ""
-	}
-	l.SetTheme(theme)
-	l.storage.Store(storageKeyTheme, theme)
-	if l.OnThemeChange != nil {
-		l.OnThemeChange(theme)
-	}
 }
 
 // parseFigureParts returns the known parts in a comma-separated list, in their order on the page. The default is the ring.

@@ -112,6 +112,14 @@ func adviseTimeout(results findings) []string {
 	return []string{f.recommendation(best), f.justification(best), f.confidence(best)}
 }
 
+// recommendedColumn returns the index on the first axis that the advice recommends, or -1.
+func recommendedColumn(f findings) int {
+	if f.Advice != "timeout" || Advice(f.lang, f.Results) == nil {
+		return -1
+	}
+	return timeoutFindings{f}.bestTimeout()
+}
+
 // bestTimeout returns the acceptable timeout with the lowest leaderlessP95, or -1 if none is acceptable.
 func (f timeoutFindings) bestTimeout() int {
 	best := -1

@@ -131,7 +131,7 @@ func (p *picture) drawDistribution(pn panel) {
 	for series := range p.Axes[0].Values {
 		cell := series*len(p.Axes[1].Values) + pn.secondIndex
 		p.withColour(seriesColour(series), func() {
-			p.drawCurve(area, horizontal, cell, pn.measure)
+			p.drawCurve(area, horizontal, cell, pn.measure, curveStroke(series))
 			p.drawPaperMarksOfCurve(area, horizontal, cell, pn.measure)
 		})
 	}
@@ -155,7 +155,7 @@ func (p *picture) drawHorizontalAxis(area plotArea, horizontal scale, measure in
 }
 
 // drawCurve draws the distribution of a cell. The curve stays below 100% if some values are infinite.
-func (p *picture) drawCurve(area plotArea, horizontal scale, cell, measure int) {
+func (p *picture) drawCurve(area plotArea, horizontal scale, cell, measure int, stroke string) {
 	s, unit := sampleOf(p.Results, cell, measure), p.Measures[measure].Unit
 	var curve []float64
 	for percent := 0; percent <= 100 && len(s) > 0; percent++ {
@@ -177,7 +177,7 @@ func (p *picture) drawCurve(area plotArea, horizontal scale, cell, measure int) 
 			p.drawDot(x, y, 2, pointAttributes(cellName(p.lang, p.Results, cell)+tooltip, runPoint.run, measure))
 		}
 	}
-	p.drawLine(thickStroke, curve...)
+	p.drawLine(stroke, curve...)
 }
 
 // describePercentile returns a text such as "95% of the runs: at most 287 ms".
@@ -296,6 +296,11 @@ func (p *picture) drawBars(pn panel) {
 		return []float64{low, high}
 	})
 	area, columnWidth := p.drawCategoryArea(pn, vertical)
+	if column := recommendedColumn(findings{p.Results, p.lang}); column >= 0 {
+		left, accent := area.left+float64(column)*columnWidth, seriesColour(0).attributes()
+		p.drawRectangle(left, area.top, columnWidth, area.height, `opacity=".14"`+accent)
+		p.drawText(left+columnWidth/2, area.top-3, p.lang.Say("Recommended"), centred+smallFont+` font-weight="600"`+accent)
+	}
 	barWidth := min(0.8*columnWidth/float64(seriesCount), barWidthMax)
 	y := func(v float64) float64 { return area.y(vertical.fraction(v)) }
 	for cell := range p.Cells {
@@ -364,9 +369,16 @@ func (p *picture) drawField(area plotArea, cell, measure int) {
 			statistic, v = "median", s.percentile(50).value
 		}
 		tooltip := cellName(p.lang, p.Results, cell) + describeStatistic(p.lang, statistic, v, unit)
-		attributes := fieldColour(v, unit).attributes() + pointAttributes(tooltip, s.percentile(50).run, measure)
+		shade, text := fieldColour(v, unit), formatValue(p.lang, v, unit)
+		const shareTolerance = 50 // a paper's share says only whether something works
+		if slices.ContainsFunc(paperValues(p.Results, cell, measure), func(paper sweep.PaperValue) bool {
+			return unit == "%" && math.Abs(v-inUnits(paper.Value)) > shareTolerance
+		}) {
+			shade, text, p.hasDisagreement = mutedColour, text+" ≠", true // green or orange would pass a verdict
+		}
+		attributes := shade.attributes() + pointAttributes(tooltip, s.percentile(50).run, measure)
 		p.drawRectangle(area.left, area.top, area.width, area.height, `rx="4" opacity=".16"`+attributes)
-		p.drawText(area.x(0.5), area.top+16, formatValue(p.lang, v, unit), centred)
+		p.drawText(area.x(0.5), area.top+16, text, centred)
 	} else if p.Cells[cell].Skipped {
 		p.drawText(area.x(0.5), area.top+16, p.lang.Say("not run"), centred+mutedColour.attributes())
 	}

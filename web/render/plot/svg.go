@@ -24,6 +24,14 @@ var (
 	}
 )
 
+// seriesDashes tell curves apart where they run close together, and in print.
+var seriesDashes = []string{"none", "7 3", "2 3", "10 3 2 3", "none", "4 4"}
+
+// curveStroke returns the attributes of the curve of a series.
+func curveStroke(series int) string {
+	return thickStroke + ` stroke-dasharray="` + seriesDashes[series%len(seriesDashes)] + `"`
+}
+
 func seriesColour(series int) colour { return seriesColours[series%len(seriesColours)] }
 
 // attributes returns the attributes that set currentColor. Programs that do not support light-dark use the light colour.
@@ -45,10 +53,11 @@ const (
 type picture struct {
 	strings.Builder
 	sweep.Results
-	lang           *texts.Language
-	width          float64
-	y              float64 // the top of the space that is still free
-	hasEndlessMark bool    // a cross for an infinite value was drawn, so the caption must explain it
+	lang            *texts.Language
+	width           float64
+	y               float64 // the top of the space that is still free
+	hasEndlessMark  bool    // a cross for an infinite value was drawn, so the caption must explain it
+	hasDisagreement bool    // the same for a field of a table that contradicts the paper
 }
 
 // panel is one of the small plots of a picture.
@@ -77,7 +86,13 @@ func SVG(lang *texts.Language, r sweep.Results, width int) string {
 
 // captionText explains how to read the plot, and the marks in the panels that were drawn.
 func (p *picture) captionText(k kind) string {
-	caption := p.lang.Say(k.caption, "n", strconv.Itoa(p.finishedRunsPerCell()))
+	caption := ""
+	if n := p.finishedRunsPerCell(); n > 0 {
+		caption = p.lang.Say(k.caption, "n", strconv.Itoa(n))
+	}
+	if p.hasDisagreement {
+		caption = p.lang.Join(caption, p.lang.Say("≠ marks a result that differs from the paper's."))
+	}
 	if k.legendAxis != noAxis && p.hasPaperValues() {
 		caption = p.lang.Join(caption, p.lang.Say("◇ is the paper's value."))
 	}
@@ -119,7 +134,7 @@ func (p *picture) drawLegend(axis sweep.Axis) {
 	}
 	label := p.lang.Say(axis.Label)
 	p.drawText(margin, p.y+fontSize, label, mutedColour.attributes())
-	const swatchSpace, gap = 20, 12
+	const swatchSpace, gap = 28, 12
 	x := margin + textWidth(label) + gap
 	for i, value := range axis.Values {
 		value = formatSetting(p.lang, value)
@@ -127,7 +142,11 @@ func (p *picture) drawLegend(axis sweep.Axis) {
 		if x+width > p.width-margin {
 			x, p.y = margin, p.y+lineHeight+2
 		}
-		p.drawRectangle(x, p.y+6, 15, 5, seriesColour(i).attributes())
+		if p.Plot == "distribution" {
+			p.drawLine(curveStroke(i)+seriesColour(i).attributes(), x, p.y+9, x+23, p.y+9)
+		} else {
+			p.drawRectangle(x, p.y+6, 23, 5, seriesColour(i).attributes())
+		}
 		p.drawText(x+swatchSpace, p.y+fontSize, value, "")
 		x += width + gap
 	}

@@ -1,18 +1,11 @@
 // The texts of the page before its program runs, in the visitor's language.
 import {preferredLanguage} from "../shared/language.js";
-import {store} from "../shared/storage.js";
 import {figure, isAbout} from "./opened.js";
 
 const root = document.documentElement;
 export const language = preferredLanguage(Object.keys(site.texts), figure?.options.lang) || "en";
 root.lang = language;
 root.dataset.silent = language === "en" ? "no" : "yes"; // hides the English texts until there are others
-
-addEventListener("change", (event) => {
-    if (event.target.id === "language" && store("parley.language", event.target.value)) {
-        location.reload();
-    }
-});
 
 // The sentences of these scripts. They are English until the texts are loaded.
 export const sentences = {

@@ -17,21 +17,13 @@ import (
 
 func TestTheThemeFollowsTheSystemUnlessAnotherIsChosen(t *testing.T) {
 	p := newVisitor(t, storage{})
-	for _, c := range []struct {
-		do   func()
-		dark bool
-		kept string
-	}{
-		{p.ToggleTheme, true, "dark"},
-		{p.ToggleTheme, false, ""},
-		{func() { p.SetSystemDark(true) }, true, ""},
-		{p.ToggleTheme, false, "light"},
-		{func() { p.SetSystemDark(true) }, false, "light"},
-	} {
-		c.do()
-		expect(t, "dark", p.Dark, c.dark)
-		expect(t, "the theme after a reload", newVisitor(t, p.store).Theme, c.kept)
-	}
+	p.SetSystemDark(true)
+	expect(t, "dark on a dark system", p.Dark, true)
+	p.SetTheme("light")
+	expect(t, "dark after light was chosen", p.Dark, false)
+	p.SetTheme("")
+	expect(t, "dark after the choice was undone", p.Dark, true)
+	expect(t, "dark with a stored choice", newVisitor(t, storage{"theme": "dark"}).Dark, true)
 }
 
 func TestFoldsAndTheTabAreKept(t *testing.T) {

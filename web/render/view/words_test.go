@@ -1,91 +1,12 @@
 package view_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
 	"parley/consensus"
-	"parley/consensus/paxos"
-	"parley/consensus/raft"
 	"parley/web/render/view"
 )
-
-// The legend compares the words of the papers. Each algorithm has a word for each concept, or
-// says why it has none.
-func TestTheLegendJoinsTheWordsOfThePapers(t *testing.T) {
-	protocols := []*consensus.Protocol{raft.Algorithm().Protocol, paxos.MultiPaxos().Protocol, paxos.Synod().Protocol}
-	rows := view.Glossary(nil, protocols...)
-	if len(rows) != len(consensus.Concepts) {
-		t.Errorf("%d rows for %d concepts", len(rows), len(consensus.Concepts))
-	}
-	at := map[string]view.GlossaryRow{}
-	for i, row := range rows {
-		at[row.Concept] = row
-		if row.Concept != consensus.Concepts[i] || len(row.Words) != len(protocols) {
-			t.Fatalf("row %d is %+v", i, row)
-		}
-		for k, w := range row.Words {
-			if basic := i <= slices.Index(consensus.Concepts[:], consensus.ConceptRoundTrips); w.Name == "" || w.Description == "" && (basic || !w.IsMissing) {
-				t.Errorf("%s says nothing of %q", protocols[k].Name, row.Concept)
-			}
-		}
-	}
-	for concept, want := range map[string][3]string{
-		consensus.ConceptTerm:        {"term", "ballot", "ballot"},
-		consensus.ConceptAsk:         {"RequestVote", "prepare (1a)", "prepare (1a)"},
-		consensus.ConceptPropose:     {"AppendEntries", "accept (2a)", "accept (2a)"},
-		consensus.ConceptDecidedUpTo: {"commitIndex", "chosen without a gap", "chosen without a gap"},
-		consensus.ConceptDetector:    {"election timeout", "failure detector", "–"},
-	} {
-		for k, name := range want {
-			if got := at[concept].Words[k]; got.Name != name || got.IsMissing != (name == "–") {
-				t.Errorf("%s: %s calls it %q, want %q", concept, protocols[k].Name, got.Name, name)
-			}
-		}
-	}
-	for _, p := range protocols { // otherwise an unknown concept would be missing silently
-		seen := map[string]bool{}
-		for _, w := range p.Glossary {
-			if _, known := at[w.Concept]; !known || seen[w.Concept] {
-				t.Errorf("%s: the word %q is for the concept %q, which is unknown or has one already", p.Name, w.Name, w.Concept)
-			}
-			seen[w.Concept] = true
-		}
-		if word := p.TermWord; at[consensus.ConceptTerm].Words[0].Name == "" || word == "" {
-			t.Errorf("%s has no word for its terms", p.Name)
-		}
-	}
-	if rows := view.Glossary(nil, &consensus.Protocol{}, &consensus.Protocol{}); len(rows) != 0 {
-		t.Errorf("algorithms without words have a legend: %+v", rows)
-	}
-	one := &consensus.Protocol{Glossary: []consensus.Word{{Concept: consensus.ConceptNoOp, Name: "nop"}}}
-	if rows := view.Glossary(nil, one, &consensus.Protocol{}); len(rows) != 1 || rows[0].Words[0].Name != "nop" || !rows[0].Words[1].IsMissing {
-		t.Errorf("only one of them has a word: %+v", rows)
-	}
-}
-
-func TestWordsAreFoundByWhatTheyMean(t *testing.T) {
-	rows := view.Glossary(nil, raft.Algorithm().Protocol)
-	if all := view.FilterGlossary(rows, " "); len(all) != len(rows) {
-		t.Errorf("without a text there are %d of %d rows", len(all), len(rows))
-	}
-	for text, want := range map[string]string{"COMMITTED": "committed", "candidate": "candidate", "heartbeat": "AppendEntries without entries", "split": "split vote", "N3 leads term 1.": "term", "N3 leads.": "leader"} {
-		if found := view.FilterGlossary(rows, text); len(found) == 0 || len(found) == len(rows) || found[0].Words[0].Name != want {
-			t.Errorf("%q finds %+v, want %q first", text, found, want)
-		}
-	}
-	if found := view.FilterGlossary(rows, "xylophone"); found != nil {
-		t.Errorf("found %+v", found)
-	}
-}
-
-func TestWordsAreFoundInAChineseSentence(t *testing.T) {
-	rows := []view.GlossaryRow{{Words: []view.GlossaryWord{{Name: "任期"}}}, {Words: []view.GlossaryWord{{Name: "候选者"}}}}
-	if found := view.FilterGlossary(rows, "N3 进入任期 2。"); len(found) != 1 || found[0].Words[0].Name != "任期" {
-		t.Errorf("found %+v", found)
-	}
-}
 
 // Headlines use the words of the algorithm.
 func TestHeadlinesAreInTheWordsOfTheAlgorithm(t *testing.T) {

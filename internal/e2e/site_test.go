@@ -1,0 +1,79 @@
+package e2e
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp/kb"
+)
+
+// TestHeader finds the same header on every kind of page, with the page's section marked. A theme that is chosen on one
+// page holds on the others.
+func TestHeader(t *testing.T) {
+	t.Parallel()
+	p := Open(t, "/learn")
+	p.Click("#theme")
+	const look = `[...document.querySelectorAll(".site, .site :is(a, button)")].filter((e) => e.checkVisibility())
+		.map((e) => e.matches(".site") ? e.offsetHeight : e.innerText.replace(/\s/g, "")).join(" ") + " " + document.documentElement.dataset.theme`
+	const want = "52 Parley Playground Learn Questions Experiments Search/ 中文  dark"
+	for _, c := range [][2]string{
+		{"/learn/glossary", "Learn"}, {"/learn/leader-crash", "Learn"}, {"/why", "Questions"}, {"/why/odd", "Questions"},
+		{"/experiments", "Experiments"}, {"/papers", "Experiments"}, {"/", "Playground"}, {"/learn", "Learn"},
+	} {
+		p.Go(c[0])
+		p.WaitText(".site [aria-current]", c[1])
+		if got := Eval[string](p, look); got != want {
+			t.Errorf("%s has the header %q, want %q", c[0], got, want)
+		}
+	}
+
+	p.Size(390, 664)
+	if got := Eval[string](p, look); got != "52 Parley Menu dark" {
+		t.Errorf("a phone has the header %q", got)
+	}
+	p.Click("#site-menu-open")
+	p.Click(`.site a[href="/why"]`)
+	p.WaitText("h1", "Why does Raft do that?")
+}
+
+// TestSearch expects the right thing among the first three results.
+func TestSearch(t *testing.T) {
+	t.Parallel()
+	p := Open(t, "/learn")
+	expect := func(cases [][2]string) {
+		t.Helper()
+		p.Press("/")
+		p.Type("#search-field", "raft")
+		p.WaitFor("#search-results a")
+		for _, c := range cases {
+			found := Eval[[]string](p, `((field) => {
+				field.value = `+quote(c[0])+`;
+				field.dispatchEvent(new Event("input"));
+				return [...document.querySelectorAll("#search-results a")].slice(0, 3).map((a) => a.href);
+			})(document.getElementById("search-field"))`)
+			if !slices.ContainsFunc(found, func(address string) bool { return strings.HasSuffix(address, c[1]) }) {
+				t.Errorf("%q finds %q, want %s", c[0], found, c[1])
+			}
+		}
+	}
+	if Eval[bool](p, `performance.getEntriesByType("resource").some((r) => r.name.includes("/search."))`) {
+		t.Error("the index was loaded before its first use")
+	}
+	expect([][2]string{
+		{"paxos", "/learn#paxos"}, {"split vote", "/learn/split-vote"}, {"stale read", "/why/stale-read"},
+		{"prevote", "&show=pre-vote"}, {"add node", "/#do=add-node"},
+		{"timeout", "/experiments/my-timeout"}, {"round trip", "/experiments/my-timeout"}, {"latency", "/#do=slow-link"},
+		{"embed", "/#do=embed"}, {"log file", "/#do=open-log"}, {"slow link", "/#do=slow-link"}, {"tab", "/#do=node-tab"},
+		{"ballot", "/learn/glossary#term"}, {"split brain", "/why/two-leaders"},
+	})
+	p.Press(kb.Escape)
+	p.Click(`.site [data-language="zh"]`)
+	p.WaitText(".site [aria-current]", "学习")
+	p.Wait(`document.readyState === "complete"`)
+	expect([][2]string{{"添加节点", "/#do=add-node"}, {"脑裂", "/why/zh/two-leaders"}, {"stale read", "/why/zh/stale-read"}, {"prevote", "&show=pre-vote"}})
+
+	// The link of an option opens a run and shows the option.
+	p.Click(`#search-results a[href$="&show=pre-vote"]`)
+	p.WaitFor("#option-pre-vote")
+}

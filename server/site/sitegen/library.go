@@ -1,0 +1,124 @@
+package sitegen
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"parley/consensus/catalog/library"
+	"parley/content"
+	"parley/web/lesson"
+)
+
+// item is something that the search finds, and that a topic of the library can list.
+type item struct {
+	Kind, Name   string // together they identify it; the kind is a key of boostByKind
+	Title, About string
+	Keywords     string // what else people may type, separated by commas
+	Algorithm    string // the title of the algorithm of a rule or an option
+	Address      string
+}
+
+// Lesson returns the name under which a reader's progress is stored, or "" if the item has none.
+func (it item) Lesson() string {
+	if it.Kind == "lesson" || it.Kind == "challenge" {
+		return it.Name
+	}
+	return ""
+}
+
+// shelfKinds are the kinds of items that a topic lists, in their order.
+var shelfKinds = []string{"lesson", "scenario", "challenge", "question", "experiment"}
+
+// topic is a section of content/topics.txt in one language.
+type topic struct {
+	Name, Title, About, Keywords string
+	namesByKind                  map[string][]string
+	Shelves                      []shelf
+}
+
+// shelf holds a topic's items of one kind.
+type shelf struct {
+	Kind  string
+	Items []item
+}
+
+// parseTopics reads a file in the format of content/topics.txt.
+func parseTopics(text, lang string) (topics []*topic, err error) {
+	for i, line := range strings.Split(text, "\n") {
+		key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
+		key = strings.TrimSuffix(key, ":")
+		parts := strings.Split(value, " | ")
+		switch last := len(topics) - 1; {
+		case key == "" || key == "#":
+		case key == "==":
+			topics = append(topics, &topic{Name: value, namesByKind: map[string][]string{}})
+		case last >= 0 && slices.Contains(shelfKinds, key):
+			topics[last].namesByKind[key] = append(topics[last].namesByKind[key], strings.Fields(value)...)
+		case last < 0 || languageNames[key] == "" || len(parts) != 3:
+			return nil, fmt.Errorf(`topics.txt:%d: expected "== NAME", "KIND: NAME…" or "LANGUAGE: title | description | keywords"`, i+1)
+		case key == lang:
+			topics[last].Title, topics[last].About, topics[last].Keywords = parts[0], parts[1], parts[2]
+		}
+	}
+	return topics, nil
+}
+
+func (b *builder) learnSection() section {
+	return section{Name: "learn", Script: "/assets/learn.js", Type: "website"}
+}
+
+// addLibrary adds learn/index.html or learn/zh.html. Call it after the pages that it lists were added.
+func (b *builder) addLibrary() error {
+	for _, s := range library.All() {
+		b.items = append(b.items, item{
+			Kind: "scenario", Name: s.Name, Title: b.lang.Say(s.Title), About: b.lang.Say(s.Summary),
+			Keywords: s.Name + "," + b.lang.Get("algorithm."+s.Engine), Address: playground("s=" + s.Name),
+		})
+	}
+	topics, err := parseTopics(content.Topics, b.code)
+	if err != nil {
+		return err
+	}
+	shelvedChallenges := map[string]bool{}
+	for _, t := range topics {
+		for _, kind := range shelfKinds {
+			s := shelf{Kind: kind}
+			for _, name := range t.namesByKind[kind] {
+				// An author's own folder has only some of the items.
+				if i := slices.IndexFunc(b.items, func(it item) bool { return it.Kind == kind && it.Name == name }); i >= 0 {
+					s.Items = append(s.Items, b.items[i])
+					shelvedChallenges[name] = shelvedChallenges[name] || kind == "challenge"
+				}
+			}
+			if s.Items != nil {
+				t.Shelves = append(t.Shelves, s)
+			}
+		}
+		if t.Shelves != nil {
+			b.items = append(b.items, item{
+				Kind: "topic", Name: t.Name, Title: t.Title, About: t.About, Keywords: t.Keywords, Address: b.address("learn") + "#" + t.Name,
+			})
+		}
+	}
+	type part struct {
+		Name    string
+		Lessons []*lesson.Lesson
+	}
+	var parts []part
+	for _, l := range parseCourse(b.Lessons, b.code) {
+		if shelvedChallenges[l.Name] {
+			continue
+		}
+		if n := len(parts); n == 0 || parts[n-1].Name != l.Part {
+			parts = append(parts, part{Name: l.Part})
+		}
+		last := &parts[len(parts)-1]
+		last.Lessons = append(last.Lessons, l)
+	}
+	return b.addPage("library", page{
+		section: b.learnSection(), Path: "learn",
+		Title: b.lang.Get("site.library"), TabTitle: b.lang.Get("site.library.tab"), Description: b.lang.Get("site.library.about"),
+		Data: map[string]any{"Parts": parts, "Topics": slices.DeleteFunc(topics, func(t *topic) bool { return t.Shelves == nil })},
+	})
+}

@@ -1,0 +1,92 @@
+package sitegen
+
+import (
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"parley/consensus/catalog"
+	"parley/consensus/sim/scenario"
+	"parley/web/texts"
+)
+
+// boostByKind decides between items that match a query equally well. web/static/site/rank.js has the other points.
+var boostByKind = map[string]int{
+	"command": 7, "topic": 6, "lesson": 6, "question": 6, "experiment": 5, "scenario": 5, "challenge": 2, "option": 3, "term": 1, "rule": 0,
+}
+
+// searchEntry is an item as the script of the search reads it.
+type searchEntry struct {
+	Kind     string `json:"kind"` // in words
+	Title    string `json:"title"`
+	About    string `json:"about"`
+	Keywords string `json:"keywords"`
+	Address  string `json:"address"`
+	Boost    int    `json:"boost"`
+}
+
+// commandKey finds the names of the playground's commands in its texts.
+var commandKey = regexp.MustCompile(`(?m)^command\.([a-z-]+) = `)
+
+// addSearchIndex adds assets/search.CODE.json. The titles and keywords of the English items also find their translations,
+// because engineers use the English terms in any language.
+func (b *builder) addSearchIndex(english []item) error {
+	for _, m := range commandKey.FindAllStringSubmatch(texts.File(texts.English), -1) {
+		key := "command." + m[1]
+		b.items = append(b.items, item{
+			Kind: "command", Name: m[1], Title: b.lang.Get(key), Keywords: b.lang.Or(key+".words", ""), Address: playground("do=" + m[1]),
+		})
+	}
+	if err := b.addRulesAndOptions(); err != nil {
+		return err
+	}
+	englishWords := map[[2]string]string{}
+	for _, it := range english {
+		englishWords[[2]string{it.Kind, it.Name}] = "," + it.Title + "," + it.Keywords
+	}
+	var entries []searchEntry
+	for _, it := range b.items {
+		entries = append(entries, searchEntry{
+			Kind:  strings.TrimSuffix(b.lang.Get("site.kind."+it.Kind)+" · "+it.Algorithm, " · "),
+			Title: it.Title, About: strings.ReplaceAll(it.About, "**", ""), Keywords: it.Keywords + englishWords[[2]string{it.Kind, it.Name}],
+			Address: it.Address, Boost: boostByKind[it.Kind],
+		})
+	}
+	index, err := json.Marshal(entries)
+	b.files["assets/search."+b.code+".json"] = index
+	return err
+}
+
+// addRulesAndOptions adds an item for each. It opens a new run of the algorithm, and shows the rule or the option there.
+func (b *builder) addRulesAndOptions() error {
+	for _, a := range catalog.Algorithms() {
+		p := a.Protocol
+		script, err := scenario.ParseFor("engine "+p.Name+"\n", catalog.Known())
+		if err != nil {
+			return fmt.Errorf("set up a run of %s: %w", p.Name, err)
+		}
+		code, err := encodeLink(script, 0)
+		if err != nil {
+			return fmt.Errorf("link to a run of %s: %w", p.Name, err)
+		}
+		add := func(kind, id, title, about string) {
+			algorithm := b.lang.Get("algorithm." + p.Name)
+			b.items = append(b.items, item{
+				Kind: kind, Name: p.Name + " " + id, Title: b.lang.Say(title), About: b.lang.Say(about),
+				Keywords: id + "," + algorithm + " " + b.lang.Say(title), Algorithm: algorithm, Address: playground(code + "&show=" + id),
+			})
+		}
+		for _, o := range p.Options {
+			if o.Removed == "" {
+				add("option", o.Name, o.Label, o.Description)
+			}
+		}
+		for _, r := range p.Rules {
+			if r.Removed == "" {
+				add("rule", r.ID, r.Title, r.Description)
+			}
+		}
+	}
+	return nil
+}
