@@ -94,7 +94,7 @@ type titledLine struct {
 // selectLines returns the lines of the feed that help to explain the outcome.
 func selectLines(run *view.Run, outcome *Outcome, withAttempts bool) (selected []titledLine) {
 	from, end := storyRange(run, outcome)
-	lines := run.Feed(end, view.FeedQuery{LinesBefore: feedLinesMax})
+	lines := run.Feed(end, view.FeedQuery{LinesBefore: feedLinesMax, SeparatesNodes: true})
 	relevantAnswers := selectAnswers(run, outcome, lines)
 	decisive, elected := decisiveSkippedChecks(run, outcome), electedCandidates(run, outcome)
 	for _, line := range lines {

@@ -11,10 +11,10 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/sim/scenario"
 	"parley/internal/build/wasm"
 	"parley/server/picture/poster"
 	"parley/web/render/scene"
+	"parley/web/render/view"
 	"parley/web/texts"
 )
 
@@ -85,7 +85,7 @@ func readGoLoader() ([]byte, error) {
 // firstPictures returns the animated pictures of the default run, which a new visitor sees while the program loads.
 func firstPictures() (map[string][]byte, error) {
 	const length = consensus.Second
-	script := scenario.Script{Setup: scenario.Defaults()}
+	script := view.FirstRun()
 	assets := map[string][]byte{}
 	run, err := poster.Open(&script, poster.LocalBudget)
 	if err != nil {

@@ -56,8 +56,20 @@ func (p *Page) NewRun() {
 	p.beginRuns(seed, noByzantineNodes, func(s *player.Side) string {
 		fresh := p.defaultSetup(s.Algorithm(), s.Run.Machine.Name, nodes, seed)
 		fresh.Parameters = s.Setup().Parameters
-		return fresh.Text()
+		return p.scriptWithFirstWrite(fresh)
 	})
+}
+
+// scriptWithFirstWrite returns the script of a setup in which a client sends one write, unless the built-in load does that.
+func (p *Page) scriptWithFirstWrite(setup scenario.Setup) string {
+	first := &p.Player.Sides[0].Run // both sides of a comparison get the same request
+	script := scenario.Script{Setup: setup}
+	command := first.Machine.ExampleWrite(1, consensus.Client(1))
+	if command != "" && setup.Clients > 0 && setup.Parameters[scenario.Pace] == 0 && p.Traits().OwnsRun {
+		awaitsElection := !first.Protocol.Leaderless && !first.Protocol.IsByzantine()
+		script.Actions = append(script.Actions, view.FirstWrite(command, awaitsElection))
+	}
+	return script.String()
 }
 
 // parseNewRunForm returns the size and the seed for a new run. If ok is false, the form shows the problem.
@@ -75,11 +87,20 @@ func (p *Page) parseNewRunForm() (nodes int, seed uint64, ok bool) {
 	return nodes, seed, form.Nodes.Problem == "" && form.Seed.Problem == ""
 }
 
-// RestartWithSameSeed begins the run again with the same seed, size and settings, but without its actions.
+// RestartWithSameSeed begins the run again with the same seed and settings, but without the visitor's actions. If the size in
+// the form was changed, the new run has that size.
 func (p *Page) RestartWithSameSeed() {
+	p.Forms.Seed = view.Field{}
+	nodes, _, ok := p.parseNewRunForm()
+	if !ok {
+		return
+	}
 	p.beginRuns(p.Side().Run.Setup.Seed, noByzantineNodes, func(s *player.Side) string {
 		setup := s.Setup()
-		return setup.Text()
+		if p.Forms.Nodes.Dirty {
+			setup.Nodes = nodes
+		}
+		return p.scriptWithFirstWrite(setup)
 	})
 }
 

@@ -1,17 +1,14 @@
 package page
 
 import (
-	"parley/consensus/sim/scenario"
 	"parley/internal/frame"
 	"parley/web/app/player"
+	"parley/web/render/view"
 	"parley/web/texts"
 )
 
 // defaultScript returns the script that the page opens with.
-func defaultScript() string {
-	s := scenario.Defaults()
-	return s.Text()
-}
+func defaultScript() string { return view.FirstRun().String() }
 
 // scripts returns the recording of each side.
 func (p *Page) scripts() (all []string) {

@@ -123,8 +123,10 @@ func WithEarlierActions(script string, at consensus.Time, actions []scenario.Act
 	return before + linesWhere(script, func(l scriptLine) bool { return l.at > at && l.words[0] != "mark" })
 }
 
-// HasFaults reports whether a script has an action other than a marker or the switch of a rule.
-func HasFaults(script string) bool { return linesWhere(script, scriptLine.isFault) != "" }
+// HasFaults reports whether a script has an action other than a request, a marker or the switch of a rule.
+func HasFaults(script string) bool {
+	return linesWhere(script, func(l scriptLine) bool { return l.isFault() && l.words[0] != "request" }) != ""
+}
 
 // WithRulesOff changes a script so that exactly these rules are off, from the beginning to the end.
 // It removes the markers, because they describe another run.

@@ -49,6 +49,7 @@ func TestHasFaults(t *testing.T) {
 	for script, want := range map[string]bool{
 		"nodes 3\noff raft.vote-once\n":                  false,
 		"at 1s mark Hi\nat 2s off a\nat 3s on a\n":       false,
+		"at 1s request c1: set x 1\n":                    false,
 		"at 1s mark Hi\nat 2s heal all\nat 3s mark Ho\n": true,
 	} {
 		if HasFaults(script) != want {

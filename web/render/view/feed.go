@@ -3,6 +3,7 @@ package view
 import (
 	"slices"
 	"sort"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
@@ -37,6 +38,7 @@ type FeedQuery struct {
 	LinesBefore, LinesAfter int // the largest numbers of lines before and after the cursor
 	Level                   Level
 	Until                   consensus.Time // no later lines; 0: no limit
+	SeparatesNodes          bool           // nodes that do the same thing get a line each
 }
 
 // feedLinesMax bounds the number of lines on each side of the cursor.
@@ -50,7 +52,79 @@ func (run *Run) Feed(at Cursor, q FeedQuery) []Line {
 	if q.Level == Everything {
 		return run.feedAll(at, q)
 	}
-	return append(run.synopsisLinesBefore(at, q.LinesBefore), run.synopsisLinesAfter(at, q)...)
+	if q.SeparatesNodes {
+		return append(run.synopsisLinesBefore(at, q.LinesBefore), run.synopsisLinesAfter(at, q)...)
+	}
+	wider := q
+	wider.LinesAfter *= run.NodesAfter(run.Len())
+	later := run.mergeNodes(run.synopsisLinesAfter(at, wider))
+	return append(run.mergedLinesBefore(at, q.LinesBefore), later[:min(len(later), q.LinesAfter)]...)
+}
+
+// Nodes share a line only if they act in one burst: within so many lines, and so much time, after the first of them.
+const (
+	burstLinesMax    = 48
+	burstDurationMax = 100 * consensus.Millisecond
+)
+
+// mergedLinesBefore returns the last lines before the cursor, at most limit, after mergeNodes.
+func (run *Run) mergedLinesBefore(at Cursor, limit int) []Line {
+	if limit == 0 {
+		return nil
+	}
+	for count := 2*limit + burstLinesMax; ; count *= 2 {
+		lines := run.synopsisLinesBefore(at, count)
+		merged := run.mergeNodes(lines)
+		merged = merged[max(0, len(merged)-limit):]
+		// The first lines may belong to a burst that began before them.
+		if len(lines) < count || merged[0].Event >= lines[burstLinesMax].Event {
+			return merged
+		}
+	}
+}
+
+// mergeNodes merges the lines that say the same thing about different nodes: "N1, N2 and N4 vote for N3." It compares
+// sentences, so it works for every algorithm. A merged line takes the place of the first, which keeps causes before their
+// effects. Nothing is merged across a fault, a changed setting or a violation.
+func (run *Run) mergeNodes(lines []Line) (merged []Line) {
+	isMerged := make([]bool, len(lines))
+	for i, line := range lines {
+		if isMerged[i] {
+			continue
+		}
+		node, predicate := run.splitSubject(&line)
+		nodes := consensus.SetOf(node)
+		for k := i + 1; predicate != "" && k < min(len(lines), i+burstLinesMax) && lines[k].T-line.T <= burstDurationMax; k++ {
+			next := &lines[k]
+			if strings.HasSuffix(next.Text, predicate) && !isMerged[k] {
+				if other, says := run.splitSubject(next); says == predicate && !nodes.Has(other) {
+					nodes.Add(other)
+					isMerged[k], line.InCurrentStep = true, line.InCurrentStep || next.InCurrentStep
+					continue
+				}
+			}
+			if next.Class >= ClassFault {
+				break
+			}
+		}
+		if nodes.Len() > 1 {
+			line.Text = run.Lang.Plural(run.Names(nodes), predicate)
+		}
+		merged = append(merged, line)
+	}
+	return merged
+}
+
+// splitSubject returns the node that a line is about, and what the line says about it. The predicate is "" if the line
+// cannot be merged with those of other nodes.
+func (run *Run) splitSubject(l *Line) (node consensus.NodeID, predicate string) {
+	node = run.Event(l.Event).Node
+	name := run.Name(node)
+	predicate, ok := strings.CutPrefix(l.Text, name+" ")
+	if !ok || !node.IsNode() || l.MergedLines > 1 || strings.Contains(predicate, name) {
+		return consensus.None, ""
+	}
+	return node, predicate
 }
 
 // LastSentence returns the text of the last line of the synopsis before the cursor, or "".

@@ -56,7 +56,7 @@ func TestStoryOfALesson(t *testing.T) {
 	for _, want := range []string{
 		"5 nodes start. There is no leader yet.\n",
 		"N4 heard from no leader during its election timeout: it starts an election in term 1 and votes for itself. [Start an election after a timeout]\n",
-		"N5 votes for N4 in term 1. [One vote per term]\n",
+		" for N4 in term 1. [One vote per term]\n",
 		"does not vote for N4",
 		"N4 becomes the leader of term 1 with 3 of 5 votes. [A majority elects the leader]\n",
 		"C1 requests “set x 3”.\n",
@@ -192,10 +192,10 @@ func TestStepsVisitTheStory(t *testing.T) {
 	if !slices.Equal(stops, back) {
 		t.Errorf("forward %v\nback    %v", stops, back)
 	}
-	for _, l := range s.Feed(r.end(), view.FeedQuery{LinesBefore: 500}) {
+	for _, l := range s.Feed(r.end(), view.FeedQuery{LinesBefore: 500, SeparatesNodes: true}) {
 		k, _ := slices.BinarySearch(stops, l.Event+1)
 		now := false
-		for _, m := range s.Feed(s.CursorAfter(stops[k]), view.FeedQuery{LinesBefore: 30}) {
+		for _, m := range s.Feed(s.CursorAfter(stops[k]), view.FeedQuery{LinesBefore: 30, SeparatesNodes: true}) {
 			now = now || m.InCurrentStep && m.Event == l.Event
 		}
 		if !now && l.MergedLines == 1 && !strings.Contains(l.Text, "links") {
@@ -244,6 +244,33 @@ func TestEqualLinesAreShownAsOne(t *testing.T) {
 	}
 	if lines := s.Feed(s.CursorAfter(lost), view.FeedQuery{LinesAfter: 1}); lines[0].Text != "2 messages of N1 are lost: the receivers are down." || !lines[0].AfterCursor {
 		t.Errorf("behind the cursor they are told as %+v", lines)
+	}
+}
+
+func TestNodesThatDoTheSameShareALine(t *testing.T) {
+	for engine, want := range map[string]string{
+		"raft":       "N1, N2, N4 and N5 learn from N3 that everything up to index 2 is committed.",
+		"multipaxos": "N1, N2, N4 and N5 learn from N3 that all slots up to 1 are chosen.",
+		"synod":      "N1, N2, N4 and N5 accept N3's proposal",
+		"tendermint": "N1, N2, N3, N4 and N5 decide the block",
+		"copying":    "N1, N2, N3 and N4 copy entry 1 from N5.",
+	} {
+		r := newRun(t, "engine "+engine+"\nat 300ms request c1 via n3: set x 1\n").until(600 * ms)
+		all := r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500})
+		if !strings.Contains(told(all), want) {
+			t.Errorf("%s: the feed lacks %q:\n%s", engine, want, told(all))
+		}
+		if last := r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 3}); !slices.Equal(last, all[len(all)-3:]) {
+			t.Errorf("%s: a short feed ends with\n%s", engine, told(last))
+		}
+		r.run.Lang = texts.For("zh")
+		if chinese := told(r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500})); !strings.Contains(chinese, "N1、N2、") {
+			t.Errorf("%s: nothing is merged in\n%s", engine, chinese)
+		}
+	}
+	r := newRun(t, "at 300ms crash n1\nat 301ms cut n4 > n5\nat 302ms crash n2\nat 500ms crash n4\n").until(501 * ms)
+	if feed := told(r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 500})); strings.Count(feed, " crashes.") != 3 {
+		t.Errorf("crashes are merged across a fault or a long time:\n%s", feed)
 	}
 }
 

@@ -35,6 +35,22 @@ const openingLeadTime = 12 * consensus.Millisecond
 // openingEventsMax bounds the events that are searched for the first timeout or message.
 const openingEventsMax = 4096
 
+// FirstRun returns the run that a new visitor sees, on the page and in the picture that is shown while the page loads.
+func FirstRun() scenario.Script {
+	const command = "set b 1" // the first example write of the default state machine
+	return scenario.Script{Setup: scenario.Defaults(), Actions: []scenario.Action{FirstWrite(command, true)}}
+}
+
+// FirstWrite returns the request with which a new run shows replication to a visitor who does nothing. If the algorithm
+// begins with an election, the request comes when that is usually over.
+func FirstWrite(command string, awaitsElection bool) scenario.Action {
+	write := scenario.Action{At: openingLeadTime, Kind: scenario.Request, Node: consensus.Client(1), Text: command}
+	if awaitsElection {
+		write.At = 230 * consensus.Millisecond
+	}
+	return write
+}
+
 // PosterLoopDuration is how long the animated poster of the first run plays before it starts again.
 const PosterLoopDuration = 15 * consensus.Second
 

@@ -13,7 +13,7 @@ func TestQuorumsThatAreRefusedAtTheStartAreTold(t *testing.T) {
 	r := newRun(t, "engine multipaxos\nnodes 3\noption phase1-quorum 1\noption phase2-quorum 1\n")
 	r.until(400 * ms)
 	refused := 0
-	for _, line := range r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 100}) {
+	for _, line := range r.run.Feed(r.end(), view.FeedQuery{LinesBefore: 100, SeparatesNodes: true}) {
 		if line.T == 0 && strings.Contains(line.Text, "rejects quorums of 1 for phase 1 and 1 for phase 2") {
 			refused++
 		}

@@ -101,3 +101,24 @@ func TestAnEarlyChoiceCounts(t *testing.T) {
 		t.Errorf("in phase %d there is a run of %s", p.Player.Phase, p.Side().Run.Protocol.Name)
 	}
 }
+
+// A visitor who does nothing sees an election, and then a write that is answered.
+func TestNewRunsReplicateAWrite(t *testing.T) {
+	p := open(t, nil)
+	first := p.Side().Script
+	isAnswered := func() bool { return p.Side().Run.Metrics(p.Side().Cursor).Answered == 1 }
+	p.play(20 * second)
+	expect(t, "the first run has answered a write", isAnswered(), true)
+	p.acted(p.RestartWithSameSeed)
+	expect(t, "the run with the same seed", p.Side().Script, first)
+	p.acted(p.NewRun)
+	p.until("an answer in a new run", isAnswered)
+}
+
+func TestTheSameSeedWithAnotherSize(t *testing.T) {
+	p := open(t, nil)
+	p.Forms.Nodes.Edit("9")
+	p.acted(p.RestartWithSameSeed)
+	expect(t, "nodes", p.Side().Run.Setup.Nodes, 9)
+	expect(t, "seed", p.Side().Run.Setup.Seed, 1)
+}

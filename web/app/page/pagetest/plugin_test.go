@@ -114,7 +114,7 @@ func TestPluginRunsLikeOurs(t *testing.T) {
 	expect(t, "the algorithm", p.chosenAlgorithm(), "example.wasm")
 	expect(t, "the panel", p.Screen().Engine.Name, "example.wasm")
 	p.until("a leader", p.leads)
-	feed := p.Side().Run.Feed(p.Side().Cursor, view.FeedQuery{LinesBefore: 20})
+	feed := p.Side().Run.Feed(p.Side().Cursor, view.FeedQuery{LinesBefore: 20, SeparatesNodes: true})
 	for _, want := range []string{" votes for ", " is now a candidate in term 1.", " is now a leader in term 1."} {
 		if !slices.ContainsFunc(feed, func(l view.Line) bool { return strings.Contains(l.Text, want) }) {
 			t.Errorf("the feed lacks %q", want)

@@ -36,7 +36,7 @@ func TestSentenceStaysWhenItIsClicked(t *testing.T) {
 		t.Errorf("the feed now begins with %q", now[0].Text)
 	}
 	p.Step(1)
-	if len(p.Screen().Why.Lines) >= len(now) {
+	if p.PinnedLines() > 0 {
 		t.Error("a step later the feed still keeps all later lines")
 	}
 }

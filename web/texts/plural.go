@@ -1,0 +1,71 @@
+package texts
+
+import (
+	"slices"
+	"strings"
+)
+
+// Plural returns a sentence about several subjects. predicate is what follows the subject in the sentence about one of
+// them: Plural("N1 and N2", "votes for N3.") is "N1 and N2 vote for N3."
+func (l *Language) Plural(subjects, predicate string) string {
+	if l.Code() != English {
+		return subjects + " " + chinesePronouns.Replace(predicate)
+	}
+	words := strings.Split(predicate, " ")
+	verb := 0
+	if len(words) > 1 && slices.Contains([]string{"now", "already", "also", "still", "again"}, words[0]) {
+		verb = 1
+	}
+	quotesIts := strings.Contains(predicate, "“") && slices.Contains(words, "its") // quoted text must not change
+	if !strings.HasSuffix(words[verb], "s") || hasSecondClause(words) || quotesIts {
+		return "Each of " + subjects + " " + predicate // takes the singular, so it is correct with any predicate
+	}
+	words[verb] = pluralVerb(words[verb])
+	return subjects + " " + strings.ReplaceAll(strings.Join(words, " "), " its ", " their ")
+}
+
+// hasSecondClause reports whether an English predicate may refer to its subject again, with a pronoun or a second verb.
+func hasSecondClause(words []string) bool {
+	for i, word := range words {
+		next := words[i+1 : min(len(words), i+3)]
+		switch word {
+		case "It", "itself", "itself.", "itself:":
+			return true
+		case "it":
+			if isObject := len(next) > 0 && (next[0] == "in" || next[0] == "to"); !isObject {
+				return true
+			}
+		case "and", "but":
+			if slices.ContainsFunc(next, func(w string) bool { return strings.HasSuffix(strings.TrimRight(w, ".,:"), "s") }) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// chinesePronouns makes the subject of a later clause plural. Chinese verbs have no number.
+var chinesePronouns = strings.NewReplacer("：它们", "：它们", "：它", "：它们", "。它们", "。它们", "。它", "。它们")
+
+// pluralVerb turns the third person singular of an English verb into the plural.
+func pluralVerb(verb string) string {
+	switch verb {
+	case "is":
+		return "are"
+	case "was":
+		return "were"
+	case "has":
+		return "have"
+	case "lies":
+		return "lie"
+	}
+	if stem, ok := strings.CutSuffix(verb, "ies"); ok {
+		return stem + "y"
+	}
+	for _, ending := range []string{"oes", "sses", "shes", "ches", "xes"} {
+		if strings.HasSuffix(verb, ending) {
+			return strings.TrimSuffix(verb, "es")
+		}
+	}
+	return strings.TrimSuffix(verb, "s")
+}
