@@ -41,6 +41,7 @@ addEventListener("keydown", (event) => {
 // stay until their surface is drawn, and buttons that were pressed still wait.
 export function replacePage(before) {
     before.remove();
+    document.querySelector(".site")?.after(document.getElementById("app")); // it was rendered as the body's first child
     for (const still of before.querySelectorAll(".surface > .static")) {
         document.getElementById(still.parentElement.id).append(still);
     }
