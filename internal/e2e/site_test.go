@@ -28,6 +28,10 @@ func TestHeader(t *testing.T) {
 		}
 	}
 
+	p.Go("/learn/leader-crash")
+	p.Press("x") // a lesson's program starts at the first touch
+	p.WaitFor(`.card a.term[href="/learn/glossary#follower"]`)
+
 	p.Size(390, 664)
 	if got := Eval[string](p, look); got != "52 Parley Menu dark" {
 		t.Errorf("a phone has the header %q", got)
@@ -76,4 +80,5 @@ func TestSearch(t *testing.T) {
 	// The link of an option opens a run and shows the option.
 	p.Click(`#search-results a[href$="&show=pre-vote"]`)
 	p.WaitFor("#option-pre-vote")
+	p.Wait(`document.body.firstElementChild.matches(".site")`) // also now that the program has replaced the static page
 }

@@ -28,8 +28,8 @@ func (f Files) Languages() (codes []string) {
 // line is the title. Authors do not write it.
 const NextFile = "next"
 
-// TermsFile is the file of a bundle that links the bold terms in its texts to the glossary. Each line has an address and
-// then the words. Authors do not write it.
+// TermsFile is the file of a bundle that links the bold terms in its texts to the glossary. Each line has the ID of an
+// entry and then the words. Authors do not write it.
 const TermsFile = "terms"
 
 // MomentsFile is the file of a bundle that holds the times of the steps. They are valid until the reader changes the run.

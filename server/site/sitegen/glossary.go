@@ -146,7 +146,8 @@ func (b *builder) termsFile(text string) (file string) {
 	for _, words := range boldWords(text) {
 		name := strings.ToLower(words)
 		if address := cmp.Or(b.terms[name], b.terms[strings.TrimSuffix(name, "s")]); address != "" {
-			file += address + " " + words + "\n"
+			_, id, _ := strings.Cut(address, "#")
+			file += id + " " + words + "\n"
 		}
 	}
 	return file

@@ -110,7 +110,7 @@ func TestTermsLinkToTheGlossary(t *testing.T) {
 	if got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
-	if got := b.termsFile("The **followers** are **not** in this **ballot**."); got != "/learn/glossary#follower followers\n/learn/glossary#term ballot\n" {
+	if got := b.termsFile("The **followers** are **not** in this **ballot**."); got != "follower followers\nterm ballot\n" {
 		t.Errorf("the terms of a lesson are %q", got)
 	}
 	if got := string(glossaryIn(t, "zh").withTerms("进入新的任期。")); !strings.Contains(got, `href="/learn/zh/glossary#term">任期</a>`) {

@@ -119,7 +119,8 @@ func TestQuestionPages(t *testing.T) {
 			`href="#answer"`, `id="answer"`,
 		},
 		"why/zh/kafka.html":      {`<html lang="zh">`, "N2 接管时，还有 m2 吗？", ">截断到高水位</a>", `src="/why/zh/kafka.run.640.svg"`},
-		"why/index.html":         {`href="/why/kafka"`, "KIP-101", `data-explains="truncate-to-watermark `},
+		"why/index.html":         {`href="/why/kafka"`, `data-explains="truncate-to-watermark `},
+		"assets/search.en.json":  {"KIP-101", `"address":"/why/kafka"`},
 		"why/zh.html":            {`href="/why/zh/kafka"`, `href="/learn/zh/glossary"`, `href="/experiments/zh/my-timeout"`, `href="/learn/generals"`},
 		"why/zh/words.html":      {`url=/learn/zh/glossary#systems`},
 		"learn/zh/glossary.html": {`<a href="/why/zh/kafka">任期</a>`, "leader epoch", `href="https://kafka.example"`},
@@ -137,7 +138,7 @@ func TestQuestionPages(t *testing.T) {
 			t.Errorf("the picture %s is missing", picture[1])
 		}
 	}
-	_, apart, _ := strings.Cut(page, `class="apart" href="`)
+	_, apart, _ := strings.Cut(page, `class="button apart" href="`)
 	apart, _, _ = strings.Cut(apart, `"`)
 	address, err := replay.ParseAddress(apart)
 	if err != nil || address.At.String() != "196ms" {

@@ -52,7 +52,10 @@ type Card struct {
 }
 
 // Span is a part of a paragraph that has one style.
-type Span struct{ Text, Class string }
+type Span struct {
+	Text, Class string
+	Term        string // the ID of the glossary's entry that it links to; "" for none
+}
 
 // Answer is an answer that can be chosen.
 type Answer struct {
@@ -167,7 +170,11 @@ func (c *Card) fillStep(l *page.Lesson, s *lesson.Step) {
 	text := &s.Text
 	c.Title = l.Fill(text.Title)
 	for _, paragraph := range text.Paragraphs {
-		c.addParagraph(l.Fill(paragraph))
+		spans := parseSpans(l.Fill(paragraph))
+		for i := range spans {
+			spans[i].Term = l.GlossaryEntry(spans[i].Text)
+		}
+		c.Paragraphs = append(c.Paragraphs, spans)
 	}
 	if l.Place() == nil {
 		return
@@ -270,7 +277,7 @@ func parseSpans(text string) (parts []Span) {
 			class = "bold"
 		}
 		if part != "" {
-			parts = append(parts, Span{part, class})
+			parts = append(parts, Span{Text: part, Class: class})
 		}
 	}
 	return parts

@@ -112,7 +112,21 @@ func (c *Card) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute(nil)}
 							vgparent.AppendChild(vgn)
 							vgn.AddAttrInterface("class", w.Class)
-							vgn.SetInnerHTML(w.Text)
+							{
+								vgparent := vgn
+								_ = vgparent
+								if w.Term == "" {
+									vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute(nil)}
+									vgparent.AppendChild(vgn)
+									vgn.SetInnerHTML(w.Text)
+								}
+								if w.Term != "" {
+									vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "a", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "term"}, vugu.VGAttribute{Namespace: "", Key: "target", Val: "_blank"}}}
+									vgparent.AppendChild(vgn)
+									vgn.AddAttrInterface("href", "/learn/glossary#"+w.Term)
+									vgn.SetInnerHTML(w.Text)
+								}
+							}
 						}
 					}
 				}

@@ -87,6 +87,16 @@ func (l *Lesson) HasPlainLabels() bool {
 	return l.Plan != nil && l.Plan.Steps[min(l.StepIndex, len(l.Plan.Steps)-1)].Simplified
 }
 
+// GlossaryEntry returns the ID of the glossary's entry for bold words of the lesson, or "" if they are not a term.
+func (l *Lesson) GlossaryEntry(words string) string {
+	for line := range strings.SplitSeq(l.files[lesson.TermsFile], "\n") {
+		if id, term, _ := strings.Cut(line, " "); term == words {
+			return id
+		}
+	}
+	return ""
+}
+
 // NextLesson returns the name and the title of the next lesson, "" if there is none.
 func (l *Lesson) NextLesson() (name, title string) {
 	name, title, _ = strings.Cut(strings.TrimSpace(l.files[lesson.NextFile]), "\n")

@@ -299,7 +299,9 @@ func (p *picture) drawBars(pn panel) {
 	if column := recommendedColumn(findings{p.Results, p.lang}); column >= 0 {
 		left, accent := area.left+float64(column)*columnWidth, seriesColour(0).attributes()
 		p.drawRectangle(left, area.top, columnWidth, area.height, `opacity=".14"`+accent)
-		p.drawText(left+columnWidth/2, area.top-3, p.lang.Say("Recommended"), centred+smallFont+` font-weight="600"`+accent)
+		label := p.lang.Say("{name}: {value}", "name", p.lang.Say("Recommended"), "value", formatSetting(p.lang, p.Axes[0].Values[column]))
+		x := min(left+columnWidth/2, area.x(1)-textWidth(label)/2) // the last columns are near the edge
+		p.drawText(x, area.top-3, label, centred+smallFont+` font-weight="600"`+accent)
 	}
 	barWidth := min(0.8*columnWidth/float64(seriesCount), barWidthMax)
 	y := func(v float64) float64 { return area.y(vertical.fraction(v)) }

@@ -195,7 +195,7 @@ func TestFieldsOfATable(t *testing.T) {
 		"a: p b: u mean: 95% green", "a: p b: v mean: 94%", "a: q b: u mean: 6%", "a: q b: v mean: 5% red",
 		"a: p b: u median: 50 ms", "a: p b: v median: 50 ms", "a: q b: u median: no end red", "a: q b: v median: no end red",
 	}
-	if all := textsOf(t, r); !slices.Equal(fields, want) || !strings.Contains(all, "b a u v p 95% paper: ✓ 94% paper: ✗ q 6%") {
+	if all := textsOf(t, r); !slices.Equal(fields, want) || !strings.Contains(all, "b a u v p 95% paper: ✓ 94% ≠ paper: ✗ q 6% ≠") {
 		t.Errorf("the fields are %q, and the texts %s", fields, all)
 	}
 }

@@ -4,7 +4,7 @@
 const fillers = new Set("a an the i my is are do does to of in for how what why which this 的 了 吗 怎么 什么 为什么 如何".split(" "));
 
 // The points for a word of the query in each field of an entry, and for the whole query as the title or as a keyword.
-const points = {title: 10, keywords: 7, about: 2, wholeTitle: 24, wholeKeyword: 20, phrase: 8};
+const points = {title: 10, keywords: 7, about: 2, wholeTitle: 24, wholeKeyword: 16, titleStart: 18, phrase: 8};
 
 // searcher returns a function that finds the entries for a query, the best first.
 export function searcher(entries, language) {
@@ -25,7 +25,8 @@ export function searcher(entries, language) {
         const scored = prepared.map(({entry, title, about, keywords}) => {
             const byWord = words.map((word) =>
                 has(title, word) ? points.title : keywords.some((k) => has(k, word)) ? points.keywords : has(about, word) ? points.about : 0);
-            const bonus = title === phrase ? points.wholeTitle : keywords.includes(phrase) ? points.wholeKeyword
+            const bonus = title === phrase ? points.wholeTitle : title.startsWith(phrase + " ") ? points.titleStart
+                : keywords.includes(phrase) ? points.wholeKeyword
                 : words.length > 1 && [title, ...keywords].some((text) => text.includes(phrase)) ? points.phrase : 0;
             return {entry, matches: byWord.filter(Boolean).length, score: byWord.reduce((a, b) => a + b, bonus + entry.boost)};
         });
