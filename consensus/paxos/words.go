@@ -70,19 +70,19 @@ var synodWords = []consensus.Word{
 }
 
 var multiHeadlines = consensus.Headlines{
-	Beginning:      "There is no leader yet. The node whose election timeout expires first asks for promises.",
+	Beginning:      "No leader yet: the first node to time out asks for promises.",
 	Leader:         "{node} leads with ballot {term}.",
-	OneCandidate:   "No leader: {names} asks for promises of ballot {term}, for all slots at once.",
+	OneCandidate:   "No leader: {names} asks for promises of ballot {term}, for all slots.",
 	ManyCandidates: "No leader: {names} ask for promises; the highest ballot is {term}.",
-	Idle:           "No leader: the next node whose election timeout expires asks for promises.",
+	Idle:           "No leader: the next node to time out asks for promises.",
 	DecidedSuffix:  "All slots up to {decided} are chosen.",
 }
 
 var synodHeadlines = consensus.Headlines{
-	Beginning:      "No node proposes a value yet. Any node can accept a client's request and propose it.",
+	Beginning:      "Nothing is proposed yet: any node can propose a client's request.",
 	Leader:         "{node} has a quorum of promises and proposes with ballot {term}.",
 	OneCandidate:   "{names} asks for promises of ballot {term}.",
-	ManyCandidates: "{names} propose at the same time: a duel. The highest ballot is {term}.",
+	ManyCandidates: "A duel: {names} propose at once; the highest ballot is {term}.",
 	Idle:           "No node proposes a value.",
 	DecidedSuffix:  "All slots up to {decided} are chosen.",
 }

@@ -49,7 +49,7 @@ var conceptWords = []consensus.Word{
 }
 
 var headlines = consensus.Headlines{
-	Beginning:      "There is no primary yet. The node whose timer expires first takes over.",
+	Beginning:      "No primary yet: the first node to time out takes over.",
 	Leader:         "{node} is the primary.",
 	OneCandidate:   "No primary: {names} asks whether it may take over.",
 	ManyCandidates: "No primary: {names} ask whether they may take over.",

@@ -44,8 +44,9 @@ var pseudocode = []consensus.CodeLine{
 	{Block: "Leaders", Text: "last log index ≥ nextIndex: send the entries from nextIndex on", Rules: []string{"raft.replicate"}},
 	{Block: "Leaders", Text: "success: advance nextIndex and matchIndex", Indent: 1, Rules: []string{"raft.match-index"}},
 	{Block: "Leaders", Text: "rejection: move nextIndex back past the conflicting term, send again", Indent: 1, Rules: []string{"raft.backtrack-fast"}},
-	{Block: "Leaders", Text: "index N > commitIndex is on a majority of servers,", Rules: []string{"raft.commit-majority"}},
-	{Block: "Leaders", Text: "and log[N] has term currentTerm: commitIndex ← N", Indent: 1, Rules: []string{"raft.commit-only-current-term"}},
+	{Block: "Leaders", Text: "index N > commitIndex is on a majority of servers:", Rules: []string{"raft.commit-majority", "raft.commit-only-current-term"}},
+	{Block: "Leaders", Text: "log[N] is of an earlier term: do not commit it yet", Indent: 1, Rules: []string{"raft.commit-only-current-term"}},
+	{Block: "Leaders", Text: "otherwise: commitIndex ← N", Indent: 1, Rules: []string{"raft.commit-majority"}},
 
 	{Block: "Stable leaders", Text: "the election timeout expires: send PreVote; with a majority, become candidate", Rules: []string{"raft.pre-vote"}},
 	{Block: "Stable leaders", Text: "PreVote from an older term: reject with my term", Rules: []string{"raft.answer-old-pre-vote"}},

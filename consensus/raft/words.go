@@ -47,9 +47,9 @@ var words = []consensus.Word{
 }
 
 var headlines = consensus.Headlines{
-	Beginning:      "There is no leader yet. The server whose timer expires first starts an election.",
+	Beginning:      "No leader yet: the first node to time out starts an election.",
 	Leader:         "{node} leads term {term}.",
 	OneCandidate:   "No leader: {names} asks for votes in term {term}.",
 	ManyCandidates: "No leader: {names} ask for votes in term {term}.",
-	Idle:           "No leader in term {term}: the next server whose timer expires starts an election.",
+	Idle:           "No leader in term {term}: the next node to time out starts an election.",
 }

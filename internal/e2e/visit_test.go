@@ -149,7 +149,7 @@ func TestExtendedTwoLeaders(t *testing.T) {
 		p.elect()
 		Eval[bool](p, `(document.querySelector("[data-act=minority]").click(), true)`)
 		p.WaitText("#headline", "Two leaders: ")
-		if text := p.Text("#headline"); !strings.Contains(text, "is cut off from the majority") || !strings.HasSuffix(text, "can commit.") {
+		if text := p.Text("#headline"); !strings.Contains(text, "is cut off") || !strings.HasSuffix(text, "can commit.") {
 			t.Errorf("the headline is %q", text)
 		}
 		if !Eval[bool](p, `(e => e.scrollWidth <= e.clientWidth && e.scrollHeight <= e.clientHeight)(document.querySelector("#headline"))`) {

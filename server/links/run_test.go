@@ -86,7 +86,7 @@ func TestRead(t *testing.T) {
 			t.Errorf("%s: %q %q, %v; want %q as from the text", name, run.Title, run.Link, err, fromText.Link)
 		}
 	}
-	if fromText.Title != "A leader <falls>" || !strings.HasPrefix(phrase.English(fromText.Description), "A run of Raft, 1s long. Nodes: 3.") {
+	if fromText.Title != "A leader <falls>" || !strings.HasPrefix(phrase.English(fromText.Description), "A run of Raft, 1\u202fs long. Nodes: 3.") {
 		t.Errorf("it is called %q and says %q", fromText.Title, fromText.Description)
 	}
 	var doc struct {

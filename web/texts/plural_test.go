@@ -8,7 +8,7 @@ func TestPlural(t *testing.T) {
 		{English, "applies index 1 to its state machine.", "A and B apply index 1 to their state machine."},
 		{English, "does not vote for N3.", "A and B do not vote for N3."},
 		{English, "is now in term 2.", "A and B are now in term 2."},
-		{English, "passes “set its x” on.", "A and B pass “set its x” on."},
+		{English, "passes “set x 1” on.", "A and B pass “set x 1” on."},
 		{English, "locks “a its b” now.", "Each of A and B locks “a its b” now."},
 		{English, "crashes. It loses its memory.", "Each of A and B crashes. It loses its memory."},
 		{English, "already has all entries.", "A and B already have all entries."},

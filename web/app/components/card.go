@@ -249,7 +249,7 @@ func (c *Screen) adaptToQuiz(p *page.Page, q *page.Quiz) {
 	c.HasQuizLayout = true
 	c.Card = Card{
 		Page: p, Open: true,
-		Heading: texts.Get("learn.title"), Title: texts.Get("quiz.title"),
+		Heading: texts.Get("command.quiz"), Title: texts.Get("quiz.title"),
 		CanGoBack: true, BackLabel: texts.Get("quiz.end"),
 		CanGoNext: q.Revealed, NextLabel: texts.Get("quiz.next"),
 		ContentKey: strconv.Itoa(q.TotalAnswers) + " " + strconv.FormatBool(q.IsAsking) + strconv.FormatBool(q.Revealed),

@@ -152,6 +152,9 @@ func newParameter(p *page.Page, d scenario.Parameter) Parameter {
 	parameter := Parameter{ID: "dial-" + d.String(), Label: label, Description: description, Text: field.Text, Problem: field.Problem}
 	if !field.Dirty {
 		parameter.Text = formatForDisplay(scenario.FormatParameter(d, value))
+		if d == scenario.Bandwidth && value == 0 {
+			parameter.Text = view.FormatParameter(texts.Page(), d, value)
+		}
 	} else if typed, err := view.ParseParameter(texts.Page(), d, field.Text); err == nil {
 		value = typed
 	}

@@ -120,11 +120,27 @@ func (p *Page) SetSecondAlgorithm(name string) {
 	p.openSecondRun(name)
 }
 
-// openSecondRun compares the run that is shown with another algorithm, at the same moment.
+// openSecondRun compares the run that is shown with another algorithm, at the same moment. Algorithms are compared by how they
+// answer clients, so it starts the built-in load on both sides, unless the run is an author's or has a load already.
 func (p *Page) openSecondRun(algorithm string) {
-	p.Player.Goal = p.Player.CurrentGoal(p.Player.Playing)
-	p.compareWith(p.scriptForComparison(p.Side(), algorithm))
+	s := p.Side()
+	if len(s.State().Clients) == 0 || len(p.Player.Markers) > 0 || p.Share.Origin != nil || s.Parameter(scenario.Pace) > 0 {
+		p.Player.Goal = p.Player.CurrentGoal(p.Player.Playing)
+		p.compareWith(p.scriptForComparison(s, algorithm))
+		return
+	}
+	goal := p.Player.CurrentGoal(p.Player.Playing)
+	load := []scenario.Action{{Kind: scenario.SetParameter, Parameter: scenario.Pace, Value: comparisonPace}}
+	since := p.Player.Frontier // what the visitor has seen stays as it was
+	p.replaceRuns([]string{
+		player.WithEarlierActions(s.Script, since, load),
+		player.WithEarlierActions(p.scriptForComparison(s, algorithm), since, load),
+	})
+	p.Player.Goal = goal
 }
+
+// comparisonPace is the load of a comparison, in commands per 1000 seconds.
+const comparisonPace = 10_000
 
 // focusedOnlyNote returns the notice that an action was applied to the focused side only.
 func (p *Page) focusedOnlyNote() string { return texts.Get("compare.own", "side", p.Side().Title()) }

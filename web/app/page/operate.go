@@ -16,19 +16,29 @@ func (p *Page) ShowPopoverPage(kind PopoverKind) {
 }
 
 // Operate sends several operations to the cluster as one request. It first adds the nodes that they name, if those do not
-// exist yet. If the cluster refuses, the menu opens again and shows the reason.
+// exist yet. If the cluster refuses, those nodes are taken back, and the menu opens again and shows the reason.
 func (p *Page) Operate(operations ...consensus.Operation) {
 	s, menu := p.Side(), p.Popover
 	menu.Problem = ""
-	var act Act
-	if menu.Kind != PopoverNone {
-		act.OnRefusal = func(why string) {
-			if menu.Problem == "" { // later refusals follow from the first
-				menu.Problem = why
-				p.Popover = menu
+	nodesBefore, scripts := len(s.State().Nodes), p.scripts()
+	act := Act{OnRefusal: func(why string) {
+		if menu.Problem != "" { // later refusals follow from the first
+			return
+		}
+		menu.Problem, menu.problemAt = why, p.Player.T()
+		show := func() {
+			if p.Popover = menu; menu.Kind == PopoverNone {
+				p.Player.Fail(why)
 			}
 		}
-	}
+		addedNodes := s.Run.NodesAfter(s.Run.Len()) > nodesBefore && !slices.Equal(scripts, p.scripts())
+		if !addedNodes || !p.History.CanUndo() {
+			show()
+			return
+		}
+		p.History.revert()
+		p.afterOpening = show
+	}}
 	nodeCount := consensus.NodeID(len(s.State().Nodes))
 	for _, o := range operations {
 		for ; nodeCount < o.Node; nodeCount++ {
@@ -36,6 +46,15 @@ func (p *Page) Operate(operations ...consensus.Operation) {
 		}
 	}
 	p.actWithOptions(scenario.NewOperate(s.Run.Protocol, operations...), act)
+}
+
+// dropOldRefusal removes the reason for a refusal from the menu once a leader is elected or an entry is committed, because
+// it may no longer be true then.
+func (p *Page) dropOldRefusal() {
+	if s := p.Side(); p.Popover.problemAt > 0 && s.Run.HasProgressed(p.Popover.problemAt, s.Cursor) {
+		p.Popover.Problem, p.Popover.problemAt = "", 0
+		p.Player.NeedsRender = true
+	}
 }
 
 // SpareNode returns the node that can become a new member: a running non-member with an empty log, or else the next

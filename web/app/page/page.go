@@ -85,6 +85,7 @@ type Page struct {
 	pendingOrigin     *share.Origin      // the link or file that is being opened
 	pendingChoice     func()             // applies a choice that the visitor made while a run was still opening
 	pendingCommand    string             // the command that an address has named while the run was still opening
+	afterOpening      func()             // runs once when the run that is being opened is shown; may be nil
 	foundRun          *foundRun          // the result of a search that is open and waits for its story; may be nil
 	actNotice         string             // the notice to show when the last act is confirmed
 	pausedLesson      *Lesson            // the lesson from which the playground was opened; may be nil
@@ -153,6 +154,7 @@ func (p *Page) Tick(elapsed consensus.Duration) {
 	p.Requests.sendQueued()
 	p.Playback.Tick(min(elapsed, tickMax))
 	p.Quiz.tick()
+	p.dropOldRefusal()
 	p.sinceCursorStored += elapsed
 	if p.sinceCursorStored >= storeInterval && p.Player.Playing {
 		p.StoreRun()
@@ -215,6 +217,9 @@ func (p *Page) handleRunFrame(s *player.Side, f frame.Frame, request player.Requ
 		p.EngineDialog.findFile(s, refused, request)
 		return
 	}
+	if _, isAction := request.Command.(frame.ActLine); isAction && isRefused {
+		p.History.dropUnchanged()
+	}
 	if request.Dispatch(f) {
 		return
 	}
@@ -249,6 +254,10 @@ func (p *Page) showOpenedRun() {
 		return
 	}
 	p.Player.Playing = p.Player.Playing && p.EngineDialog.NeededFile == nil // another run waits for its file
+	if do := p.afterOpening; do != nil {
+		p.afterOpening = nil
+		do()
+	}
 	p.resetWindow()
 	p.showNamedByLink()
 	p.Share.Verify()

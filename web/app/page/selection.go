@@ -14,8 +14,9 @@ type Popover struct {
 	Node        consensus.NodeID  // PopoverPeerChoice: where the network link begins; PopoverLie: the node that lies
 	ChosenNodes consensus.NodeSet // PopoverPartition: the first group; PopoverVoters: the new voters; PopoverLie: the audience
 
-	SymbolExplanation string // explains the symbol that was long-pressed
-	Problem           string // why the last action in the panel was refused
+	SymbolExplanation string         // explains the symbol that was long-pressed
+	Problem           string         // why the last action in the panel was refused
+	problemAt         consensus.Time // when the cluster refused an operation; 0 for any other Problem
 }
 
 // noPosition is the X and Y of a popover that is not placed beside an object.

@@ -31,9 +31,10 @@ type traceProgress struct {
 	AwaitsPart  bool  // the worker has not reached the part to show yet
 	PercentRead uint8 // how much of the file was read so far
 
-	address     string         // the address of the trace that is read or shown; "" for a file of the visitor
-	targetTime  consensus.Time // the moment to show, counted from the beginning of the trace; 0: the default
-	earlyFrames []frame.Frame  // the frames that arrived before the page was ready for them
+	address        string         // the address of the trace that is read or shown; "" for a file of the visitor
+	targetTime     consensus.Time // the moment to show, counted from the beginning of the trace; 0: the default
+	seeksViolation bool           // the first violation is shown as soon as it is read
+	earlyFrames    []frame.Frame  // the frames that arrived before the page was ready for them
 }
 
 // Open opens the trace that the server has under a name.
@@ -151,6 +152,7 @@ func (t *Traces) begin(opened frame.Frame, at *player.Goal) {
 	s.IsTrace = true
 	p.handleRunFrame(s, opened, player.Request{})
 	p.Player.Goal = at
+	t.seeksViolation = at == nil && t.targetTime == 0
 	if at == nil {
 		p.Player.Goal = &player.Goal{AtOpening: true, Playing: t.targetTime == 0}
 	}
@@ -170,6 +172,11 @@ func (t *Traces) handleFrame(f frame.Frame) {
 		p.handleRunFrame(s, f, player.Request{})
 		p.Player.Frontier = f.Time // the visitor may jump to any moment of a trace
 		t.jumpToTargetIfRead(f)
+		if b, ok := s.Run.FirstViolation(); ok && t.seeksViolation {
+			t.seeksViolation = false
+			p.Pause()
+			p.JumpTo(b.T)
+		}
 	default:
 		p.handleRunFrame(s, f, player.Request{})
 	}

@@ -85,8 +85,14 @@ func (h *History) saveUndoPoint() {
 		h.fork()
 	}
 	h.push(shown)
-	if !slices.ContainsFunc(h.page.Player.Sides, (*player.Side).HasPendingAction) {
-		h.undoStack[len(h.undoStack)-1].goal = shown.goal // an action that was refused has left an older moment there
+}
+
+// dropUnchanged forgets the last undo point if the run is still as it was there, because the action was refused.
+func (h *History) dropUnchanged() {
+	p, n := h.page, len(h.undoStack)
+	isSettled := !slices.ContainsFunc(p.Player.Sides, (*player.Side).HasPendingAction)
+	if n > 0 && isSettled && slices.Equal(h.undoStack[n-1].scripts, p.scripts()) {
+		h.undoStack = h.undoStack[:n-1]
 	}
 }
 
@@ -148,6 +154,14 @@ func (h *History) Undo() {
 	if h.CanUndo() {
 		h.popAndOpen(&h.undoStack, &h.redoStack)
 	}
+}
+
+// revert undoes the part of an action that succeeded before the rest was refused. It cannot be redone.
+func (h *History) revert() {
+	playing := h.page.Player.Playing
+	h.Undo()
+	h.redoStack = nil
+	h.page.Player.Goal.Playing = playing
 }
 
 // Redo goes to the run as it was before the last Undo.

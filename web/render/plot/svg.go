@@ -121,7 +121,7 @@ func (p *picture) hasPaperValues() bool {
 func (p *picture) finishedRunsPerCell() (n int) {
 	for c, cell := range p.Cells {
 		if !cell.Skipped {
-			n = len(sampleOf(p.Results, c, 0))
+			n = max(n, len(sampleOf(p.Results, c, 0)))
 		}
 	}
 	return n

@@ -80,9 +80,10 @@ func (rg *ringDrawing) discText(n *trace.Node) (text string, size float64) {
 	if n.Term == 0 && rg.run.LacksRoles() {
 		return "", size
 	}
-	text = rg.run.Protocol.TermText(n.Term)
+	term := rg.run.ShownTerm(rg.scene.Cursor, n)
+	text = rg.run.Protocol.TermText(term)
 	if len(text) > 3 && rg.NodeRadius < 15 {
-		text = rg.run.Protocol.ShortTermText(n.Term)
+		text = rg.run.Protocol.ShortTermText(term)
 	}
 	if len(text) > 2 {
 		size = clamp(size*2/float64(len(text))+2, 8, size)
@@ -149,7 +150,7 @@ func (rg *ringDrawing) outerArcRadius() float64 { return rg.NodeRadius + outline
 // nodeColours returns the colour of a node and of the text on it. The node is pale while it is paused, or while
 // its tab is disconnected.
 func (rg *ringDrawing) nodeColours(n *trace.Node, seat *SeatStatus) (fill, ink RGBA) {
-	fill, ink = rg.termColours(n.Term)
+	fill, ink = rg.termColours(rg.run.ShownTerm(rg.scene.Cursor, n))
 	if seat.AwayLabel != "" || n.Pause.IsSet() {
 		return fill.withAlpha(.35), rg.Text
 	}
@@ -185,7 +186,7 @@ func (rg *ringDrawing) beginNodeGroup(n *trace.Node, seat *SeatStatus) {
 	role := rg.run.Role(n.Role)
 	attributes := []string{
 		"data-testid", "node-" + strconv.Itoa(int(n.ID)), "data-node", strconv.Itoa(int(n.ID)),
-		"data-role", roleAttribute(n, role), "data-term", rg.run.TermText(n.Term),
+		"data-role", roleAttribute(n, role), "data-term", rg.run.TermText(rg.run.ShownTerm(rg.scene.Cursor, n)),
 		"role", "button", "tabindex", "0", "aria-label", rg.describeNode(n, role), "style", "cursor:pointer;outline:none",
 	}
 	if rg.seats != nil { // in a live room

@@ -1,8 +1,11 @@
 package view
 
 import (
+	"slices"
+
 	"parley/consensus"
 	"parley/consensus/check/availability"
+	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 )
 
@@ -174,15 +177,18 @@ func (run *Run) byzantineHeadline(at Cursor, st *trace.State) string {
 	if !IsNetworkIntact(st) && run.cluster().Electable(st).Len() == 0 {
 		return run.Lang.Get("status.no-group", args...)
 	}
-	roundSentence := run.describeHighestRound(st, notSilent)
 	byzantineNodes := ByzantineNodes(st)
 	switch proven, tolerated := run.ProvenByzantineNodes(at), consensus.ByzantineMax(len(st.Nodes)); {
 	case byzantineNodes.Len() > tolerated:
 		return run.Lang.Count("status.too-many-liars", byzantineNodes.Len(), append(args, "tolerated", itoa(int64(tolerated)))...)
 	case proven.Len() > 0:
-		return run.Lang.Join(run.Lang.Count("status.found-out", proven.Len(), "names", run.Names(proven)), roundSentence)
+		return run.Lang.Count("status.found-out", proven.Len(), "names", run.Names(proven))
 	}
-	return roundSentence
+	isIdle := !slices.ContainsFunc(st.Clients, func(c trace.ClientState) bool { return c.HasRequest })
+	if decided := run.describeDecision(at, st); decided != "" && isIdle && run.Parameter(st, scenario.Pace, consensus.None, consensus.None) == 0 {
+		return decided
+	}
+	return run.describeHighestRound(st, notSilent)
 }
 
 // isSilentToAll reports whether a node has peers, and sends nothing to any of them.

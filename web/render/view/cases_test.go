@@ -48,7 +48,7 @@ func TestCases(t *testing.T) {
 		},
 		{
 			name:      "02-delayed-short-append",
-			headlines: map[consensus.Time]string{250 * ms: "N1 leads term 1."},
+			headlines: map[consensus.Time]string{250 * ms: "N1 committed “set x 2”: 3 of 3 nodes have it."},
 			happens:   []string{"N2 appends entry 3", "N2 already has all entries that N1 sent, up to index 2.", "N2 applies index 3"},
 		},
 		{
@@ -64,21 +64,21 @@ func TestCases(t *testing.T) {
 		{
 			name: "08-deaf-leader",
 			headlines: map[consensus.Time]string{
-				19_000 * ms: "N3 hears too few answers to decide anything. But its messages keep the others from replacing it.",
+				19_000 * ms: "N3 hears too few replies, yet keeps the others from replacing it.",
 			},
 			happens: []string{"C1 gives up"},
 		},
 		{
 			name:      "09-stale-read-old-leader",
-			headlines: map[consensus.Time]string{1600 * ms: "Two leaders: N3 (term 1) is cut off from the majority, N4 (term 2) can commit."},
+			headlines: map[consensus.Time]string{1600 * ms: "Two leaders: N3 (term 1) is cut off, N4 (term 2) can commit."},
 			happens:   []string{"“new”"},
 		},
 		{
 			name: "12-leader-disk-stall",
 			headlines: map[consensus.Time]string{
-				650 * ms:  "N3 leads term 1, but waits for its disk and sends nothing meanwhile.",
-				2000 * ms: "Two leaders: N3 (term 1) does not know about the newer one yet, N1 (term 2) can commit.",
-				4000 * ms: "N1 leads term 2. N1 did not hear from N3 in time and deposed it.",
+				650 * ms:  "N3 leads term 1, but waits for its disk and sends nothing.",
+				2000 * ms: "Two leaders: N3 (term 1) is outdated, N1 (term 2) can commit.",
+				4000 * ms: "N1 committed “set x 2”: 3 of 3 nodes have it.",
 			},
 			happens: []string{"Disk write is now 3 s at N3.", "N1 becomes the leader of term 2", "N3 has a new role: follower"},
 		},
@@ -117,7 +117,7 @@ func TestCases(t *testing.T) {
 		},
 		{
 			name:      "15-nine-in-three-groups",
-			headlines: map[consensus.Time]string{900 * ms: "The network is split: no node reaches 5 of 9 nodes, so nothing can be decided."},
+			headlines: map[consensus.Time]string{900 * ms: "Nothing can be decided: no node reaches 5 of 9 nodes."},
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -171,15 +171,15 @@ func play(t *testing.T, text string) (s *view.Run, end consensus.Time) {
 // The headline names the node that deposed a leader, but only if its own timeout did that to a leader that was up.
 func TestWhoDeposedTheLeader(t *testing.T) {
 	for script, want := range map[string]string{
-		"at 250ms latency n3 > n1 500ms":                                       "N1 did not hear from N3 in time and deposed it.",
+		"at 250ms latency n3 > n1 500ms":                                       "N1 leads now: it timed out waiting for N3.",
 		"at 250ms disk n4 500ms":                                               "",
 		"at 250ms timeout n1":                                                  "",
 		"at 250ms crash n3\nat 700ms restart n3":                               "",
-		"engine multipaxos\nat 1ms timeout n3\nat 250ms latency n3 > n1 500ms": "N1 did not hear from N3 in time and deposed it.",
+		"engine multipaxos\nat 1ms timeout n3\nat 250ms latency n3 > n1 500ms": "N1 leads now: it timed out waiting for N3.",
 	} {
 		s := &newRun(t, "nodes 5\n"+script+"\n").until(consensus.Second).run
 		got := s.Headline(s.CursorAt(consensus.Second))
-		if !strings.Contains(got, " leads ") || !strings.HasSuffix(got, want) || want == "" && strings.Contains(got, "deposed") {
+		if !strings.Contains(got, " leads ") || !strings.HasSuffix(got, want) || want == "" && strings.Contains(got, "time") {
 			t.Errorf("after %q the headline is %q, want %q", script, got, want)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 
 // Cure is a suggested fix for a problem of a run: an option to switch on, or an unsafe operation as the last resort.
 type Cure struct {
-	Problem string // "disruption", "stuck-leader", "slow-disk", "stale-read" or "gone"
+	Problem string // "disruption", "rejoin", "stuck-leader", "slow-disk", "stale-read" or "gone"
 	Text    string // what is wrong and what helps
 	Label   string // the text of the button
 
@@ -45,6 +45,14 @@ func (run *Run) Cure(at Cursor) (c Cure, ok bool) {
 	}
 	if id := run.stuckLeader(st); id != consensus.None && isOff(consensus.PurposeCheckQuorum) {
 		return run.optionCure("stuck-leader", consensus.PurposeCheckQuorum, id, now), true
+	}
+	if d, ok := run.lastDeposal(at); ok && isOff(consensus.PurposePreventDisruption) {
+		_, wasCutOff := slices.BinarySearch(run.index.metrics.cutOffEvents, uint32(d.candidacyEvent))
+		faults := run.index.eventsByMark[MarkFault]
+		if wasCutOff && countBefore(faults, at.Events) == countBefore(faults, d.electionEvent) {
+			beforeTimeout := run.lazyTimeBefore(d.candidacyEvent, trace.TimerFire, d.challenger)
+			return run.optionCure("rejoin", consensus.PurposePreventDisruption, d.challenger, beforeTimeout), true
+		}
 	}
 	return c, false
 }

@@ -1,19 +1,26 @@
 package view
 
 import (
+	"slices"
 	"sort"
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 )
 
-// describeDeposal names the node whose timeout ended the term of the previous leader. It returns "" if that leader
-// crashed, or if its term did not end because of a timeout.
-func (run *Run) describeDeposal(at Cursor, leader consensus.NodeID) string {
+// deposal is an election that a node's timeout has forced on a leader that was up.
+type deposal struct {
+	challenger, oldLeader, newLeader consensus.NodeID
+	candidacyEvent, electionEvent    int
+}
+
+// lastDeposal describes the last election before the cursor. ok is false if the previous leader crashed, or if its term
+// did not end because of a timeout.
+func (run *Run) lastDeposal(at Cursor) (d deposal, ok bool) {
 	elections := run.index.eventsByMark[MarkElection]
 	electionCount := countBefore(elections, at.Events)
-	if electionCount < 2 || run.Event(int(elections[electionCount-1])).Node != leader {
-		return ""
+	if electionCount < 2 {
+		return d, false
 	}
 	oldElection, newElection := int(elections[electionCount-2]), int(elections[electionCount-1])
 	betweenLastElections := func(events []uint32) []uint32 {
@@ -22,7 +29,7 @@ func (run *Run) describeDeposal(at Cursor, leader consensus.NodeID) string {
 	oldLeader := run.Event(oldElection).Node
 	for _, i := range betweenLastElections(run.index.eventsByMark[MarkFault]) {
 		if e := run.Event(int(i)); e.Kind == trace.Crash && e.Node == oldLeader {
-			return ""
+			return d, false
 		}
 	}
 	spans := run.index.leaderSpans
@@ -30,15 +37,39 @@ func (run *Run) describeDeposal(at Cursor, leader consensus.NodeID) string {
 		e := run.Event(int(i))
 		nextSpan := sort.Search(len(spans), func(k int) bool { return spans[k].start >= e.T })
 		previousSpan := spans[max(0, nextSpan-1)] // the leader and the term just before this candidacy
-		if previousSpan.leader != oldLeader || !run.stepRaisesTermAbove(int(i), previousSpan.term) {
-			continue
+		if previousSpan.leader == oldLeader && run.stepRaisesTermAbove(int(i), previousSpan.term) {
+			return deposal{e.Node, oldLeader, run.Event(newElection).Node, int(i), newElection}, run.stepBeganWithTimeout(int(i))
 		}
-		if !run.stepBeganWithTimeout(int(i)) {
-			return ""
-		}
-		return run.Lang.Get("status.deposed", "node", run.Name(e.Node), "old", run.Name(oldLeader))
 	}
-	return ""
+	return d, false
+}
+
+// describeDeposal explains the election of a leader if it was a deposal, and as long as nothing else has happened.
+// Otherwise it returns "".
+func (run *Run) describeDeposal(at Cursor, leader consensus.NodeID) string {
+	d, ok := run.lastDeposal(at)
+	if !ok || d.newLeader != leader || !run.isLatestNews(d.electionEvent, at) {
+		return ""
+	}
+	args := []string{"leader", run.Name(leader), "node", run.Name(d.challenger), "old", run.Name(d.oldLeader), "termword", run.TermWord()}
+	switch leader {
+	case d.challenger:
+		return run.Lang.Get("status.deposed", args...)
+	case d.oldLeader:
+		return run.Lang.Get("status.deposed-again", args...)
+	}
+	return run.Lang.Get("status.deposed-other", args...)
+}
+
+// newsLinesMax is the number of lines of the synopsis after which an event is old, whatever they say.
+const newsLinesMax = 200
+
+// isLatestNews reports whether there was no request, fault, repair or changed setting between an event and the cursor.
+func (run *Run) isLatestNews(event int, at Cursor) bool {
+	since := run.index.synopsis[run.synopsisCountBefore(event):run.synopsisCountBefore(at.Events)]
+	return len(since) <= newsLinesMax && !slices.ContainsFunc(since, func(l synopsisLine) bool {
+		return l.class >= ClassFault || run.Event(int(l.event)).Kind == trace.Invoke
+	})
 }
 
 // stepRaisesTermAbove reports whether a node gets a higher term than the given one in the step of event i.

@@ -17,7 +17,8 @@
 //	feed.go           the synopsis as lines; stops.go: where the step buttons stop, and what is announced there
 //	sentence.go       a sentence for each event; sentenceact.go: for faults, repairs and settings
 //	refusal.go        what a node refused last
-//	headline.go       the state of the cluster in a sentence or two; violation.go: broken guarantees
+//	headline.go       the state of the cluster in one line; headlinedata.go: what happens to the clients' commands
+//	violation.go      broken guarantees
 //	trap.go           crashes of engines that users supply
 //	byzantine.go      which nodes lie, what the lies are, and which lies are proven
 //	deposed.go        which node ended the term of a leader, and why

@@ -16,6 +16,9 @@ var valueNormalizer = strings.NewReplacer(" ", "", "\u00a0", "", thinSpace, "", 
 // ParseParameter reads the text in the field of a parameter, as scenario.ParseParameter does. If the text is
 // wrong, the error is a sentence that says why, in the language of the page.
 func ParseParameter(lang *texts.Language, d scenario.Parameter, text string) (int64, error) {
+	if d == scenario.Bandwidth && strings.TrimSpace(text) == FormatParameter(lang, d, 0) {
+		return 0, nil
+	}
 	v, err := scenario.ParseParameter(d, valueNormalizer.Replace(text))
 	if err == nil {
 		return v, nil

@@ -3,13 +3,15 @@ package view
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/trace"
 )
 
-// Headline describes in one or two sentences the state of the cluster at the cursor, for beginners.
+// Headline describes the state of the cluster at the cursor, for beginners. It fits one line of about 70 characters. Trouble
+// comes first, then what happens to the data, then who leads.
 func (run *Run) Headline(at Cursor) string {
 	if at.T == 0 {
 		at = run.CursorAt(0) // nodes that have not started yet are not down
@@ -58,7 +60,7 @@ type clusterFacts struct {
 	leader     *trace.Node    // nil if no node leads
 	term       consensus.Term // the leader's term; without a leader, the highest term
 	canCommit  bool           // the leader reaches a quorum
-	quorumSize int            // the quorum to commit; without a leader, the quorum to elect one
+	quorumSize int            // the quorum to commit; without a leader, the larger of that and the quorum to elect one
 
 	voters, upNodes  consensus.NodeSet
 	candidates       consensus.NodeSet // the nodes that try to become the leader
@@ -73,7 +75,7 @@ func (run *Run) collectClusterFacts(at Cursor, st *trace.State) *clusterFacts {
 	c := &clusterFacts{Run: run, cursor: at, state: st, quorums: run.Quorums(st)}
 	term, leader := run.Leader(st)
 	c.term, c.leader = term, st.Node(leader)
-	c.quorumSize = c.quorums.ElectionSize
+	c.quorumSize = max(c.quorums.ElectionSize, c.quorums.DecisionSize)
 	if c.leader != nil {
 		c.canCommit = run.cluster().CanDecide(st, c.leader)
 		c.quorumSize = c.quorums.DecisionSize
@@ -84,6 +86,14 @@ func (run *Run) collectClusterFacts(at Cursor, st *trace.State) *clusterFacts {
 	}
 	c.upNodes = st.NodesWhere(func(n *trace.Node) bool { return n.Up })
 	c.candidates, c.candidateTerm = run.candidatesAndTerm(st)
+	if run.Protocol.Leaderless {
+		for _, id := range c.candidates.Members() {
+			c.candidateTerm = max(c.candidateTerm, run.ShownTerm(at, st.Node(id)))
+		}
+		if c.leader != nil {
+			c.term = run.ShownTerm(at, c.leader)
+		}
+	}
 	c.electionObstacle = run.whyNobodyWins(st, c.candidates)
 	for i := range st.Nodes {
 		c.highestCommit = max(c.highestCommit, st.Nodes[i].Commit)
@@ -124,7 +134,7 @@ func (c *clusterFacts) headline() string {
 	hasChallenger := !c.Protocol.Leaderless && c.candidates.Len() > 0
 	if c.canCommit && hasChallenger && isOvertaken(c.state, c.leader, c.quorums) {
 		return cmp.Or(c.electionObstacle, c.Lang.Get("status.passed", "node", c.Name(c.leader.ID), "termword", c.TermWord(),
-			"term", c.TermText(c.term), "names", c.Names(c.candidates), "newer", c.TermText(c.candidateTerm)))
+			"term", c.TermText(c.term), "newer", c.TermText(c.candidateTerm)))
 	}
 	if text := cmp.Or(c.describeMissingQuorum(), c.describeRivalLeaders(c.state, c.quorums)); text != "" {
 		return text
@@ -143,7 +153,7 @@ func (c *clusterFacts) headline() string {
 // describeMissingQuorum explains why no quorum can form. It returns "" if one can.
 func (c *clusterFacts) describeMissingQuorum() string {
 	q, running := c.quorums, c.state.NodesWhere(availability.IsRunning)
-	isQuorum := q.CanElect
+	isQuorum := func(nodes consensus.NodeSet) bool { return q.CanElect(nodes) && q.CanDecide(nodes) }
 	if c.leader != nil {
 		isQuorum = q.CanDecide
 	}
@@ -178,8 +188,8 @@ func (c *clusterFacts) describeElection() string {
 	case c.candidates.Len() == 1:
 		return c.fillHeadline("seeks-one", h.OneCandidate, c.textArgs)
 	case c.isSplitVote(c.state, c.candidates, c.candidateTerm):
-		split := c.Lang.Get("status.split-vote", "majority", itoa(int64(c.quorums.ElectionSize)))
-		return c.Lang.Join(c.fillHeadline("seeks-many", h.ManyCandidates, c.textArgs), split)
+		return c.Lang.Get("status.split-vote", "majority", itoa(int64(c.quorums.ElectionSize)), "termword", c.TermWord(),
+			"term", c.TermText(c.candidateTerm))
 	case c.candidates.Len() > 1:
 		return c.fillHeadline("seeks-many", h.ManyCandidates, c.textArgs)
 	case preCandidates.Len() > 0:
@@ -189,6 +199,9 @@ func (c *clusterFacts) describeElection() string {
 		return c.Lang.Get("status.no-notes")
 	case c.term == 0:
 		return c.fillHeadline("beginning", h.Beginning, c.textArgs)
+	}
+	if decided := c.describeDecision(c.cursor, c.state); decided != "" && c.Protocol.Leaderless {
+		return decided
 	}
 	return c.headlineWithDecided("idle", h.Idle, c.highestCommit, c.textArgs)
 }
@@ -203,12 +216,14 @@ func (c *clusterFacts) describeBlockedLeader() string {
 	reachedNodes := c.receiversOf(c.state, c.leader.ID)
 	reachesAllVoters := c.state.NodesWhere(availability.IsRunning).Intersect(c.quorums.Voters()).Minus(reachedNodes).Len() == 0
 	switch {
+	case !availability.IsRunning(c.leader) && successor == "":
+		return c.Lang.Get("status.paused-leader", c.textArgs...)
 	case !availability.IsRunning(c.leader):
-		return c.Lang.Join(c.Lang.Get("status.paused", c.textArgs...)+c.Lang.Get("list.stop"), successor)
+		return c.Lang.Clauses(c.Lang.Get("status.paused", c.textArgs...), successor)
 	case c.Protocol.Leaderless:
 		return c.Lang.Get("status.proposer-alone", c.textArgs...)
 	case successor != "":
-		return c.Lang.Join(c.Lang.Get(c.quorumKey("status.cut-off"), c.textArgs...)+c.Lang.Get("list.stop"), successor)
+		return c.Lang.Clauses(c.Lang.Get(c.quorumKey("status.cut-off"), c.textArgs...), successor)
 	case reachesAllVoters && !c.isOptionOn(c.state, consensus.PurposeCheckQuorum):
 		return c.Lang.Get("status.deaf-stays", c.textArgs...)
 	case c.quorums.CanDecide(reachedNodes):
@@ -219,20 +234,32 @@ func (c *clusterFacts) describeBlockedLeader() string {
 
 // describeLeader returns the headline of a cluster whose leader reaches a quorum.
 func (c *clusterFacts) describeLeader() string {
-	template := c.Protocol.Headlines.Leader
 	switch {
 	case c.diskBoundLeader(c.state, c.cursor.T) == c.leader.ID && !c.WritesInBackground(c.state, c.leader):
 		return c.Lang.Get("status.stalled", c.textArgs...)
 	case c.quorums.IsJoint():
-		return c.Lang.Join(c.fillHeadline("leads", template, c.textArgs), c.Lang.Get("status.joint"))
-	case c.votersDown() > 0:
-		down := c.Lang.Count(c.quorumKey("status.down"), c.votersDown(), c.textArgs...)
-		return c.Lang.Join(c.headlineWithDecided("leads", template, c.highestCommit, c.textArgs), down)
+		return c.Lang.Get("status.joint", "leads", c.leaderClause())
+	case c.Protocol.Leaderless:
+		return c.fillHeadline("leads", c.Protocol.Headlines.Leader, c.textArgs)
 	}
-	if trouble := cmp.Or(c.describeSnapshotLoop(), c.describeDeposal(c.cursor, c.leader.ID)); trouble != "" {
-		return c.Lang.Join(c.fillHeadline("leads", template, c.textArgs), trouble)
+	if text := cmp.Or(c.describeSnapshotLoop(), c.describeData()); text != "" {
+		return text
 	}
-	return c.headlineWithDecided("leads", template, c.highestCommit, c.textArgs)
+	args := append(c.textArgs, "leads", c.leaderClause())
+	if c.votersDown() > 0 {
+		return c.Lang.Count(c.quorumKey("status.down"), c.votersDown(), args...)
+	}
+	running := c.state.NodesWhere(availability.IsRunning).Intersect(c.voters)
+	if cutOff := running.Minus(c.cluster().Reachable(c.state, c.leader.ID)); cutOff.Len() > 0 {
+		return c.Lang.Get("status.misses", "leads", c.leaderClause(), "names", c.Names(cutOff))
+	}
+	return cmp.Or(c.describeDeposal(c.cursor, c.leader.ID),
+		c.headlineWithDecided("leads", c.Protocol.Headlines.Leader, c.highestCommit, c.textArgs))
+}
+
+// leaderClause says who leads, as the beginning of a longer sentence.
+func (c *clusterFacts) leaderClause() string {
+	return strings.TrimSuffix(c.LeaderSentence(c.leader.ID, c.term), c.Lang.Get("list.stop"))
 }
 
 // describeSnapshotLoop names a follower that needs another snapshot because the leader compacted its log during the
@@ -247,7 +274,7 @@ func (c *clusterFacts) describeSnapshotLoop() string {
 	if follower == nil || e.Term != c.term || follower.LastIndex() >= lastDiscarded || !c.cluster().CanSend(c.state, e.Node, e.Peer) {
 		return ""
 	}
-	return c.Lang.Get("status.snapshot-loop", "node", c.Name(e.Node), "peer", c.Name(e.Peer), "rule", c.Lang.Say(c.rule(e.Rule).Title))
+	return c.Lang.Get("status.snapshot-loop", "node", c.Name(e.Node), "peer", c.Name(e.Peer))
 }
 
 // describeRivalLeaders explains which of several leaders can commit. It returns "" if there are fewer than two, and
@@ -265,16 +292,11 @@ func (run *Run) describeRivalLeaders(st *trace.State, q consensus.Quorums) strin
 	if q.ElectionSize+q.DecisionSize <= q.Acceptors.Len() { // the quorums need not overlap, so two leaders can both commit
 		return run.Lang.Get("status.split-brain", "names", run.Names(leaderSet))
 	}
-	var clauses []string
-	for i, n := range leaders {
-		isNewest := i == len(leaders)-1
-		clauses = append(clauses, run.describeRivalLeader(st, q, n, isNewest))
+	newest := run.describeRivalLeader(st, q, leaders[len(leaders)-1], true)
+	if len(leaders) > 2 {
+		return run.Lang.Get("status.leaders", "n", itoa(int64(len(leaders))), "newest", newest)
 	}
-	key := "status.leaders"
-	if len(leaders) == 2 {
-		key = "status.two-leaders"
-	}
-	return run.Lang.Get(key, "n", itoa(int64(len(leaders))), "each", run.Lang.Clauses(clauses[0], clauses[1:]...))
+	return run.Lang.Get("status.two-leaders", "each", run.Lang.Clauses(run.describeRivalLeader(st, q, leaders[0], false), newest))
 }
 
 // describeRivalLeader returns a clause about whether one of several leaders can commit.

@@ -129,7 +129,11 @@ func (run *Run) importedHeadline(st *trace.State) string {
 	candidates, term := run.candidatesAndTerm(st)
 	headline := ""
 	for _, id := range run.leaders(st).Members() {
-		headline = run.Lang.Join(headline, run.LeaderSentence(id, st.Node(id).Term))
+		sentence := run.LeaderSentence(id, st.Node(id).Term)
+		if !IsNetworkIntact(st) && !run.cluster().CanDecide(st, st.Node(id)) {
+			sentence = run.Lang.Get("status.leader-alone", "node", run.Name(id), "termword", run.TermWord(), "term", run.TermText(st.Node(id).Term))
+		}
+		headline = run.Lang.Join(headline, sentence)
 	}
 	if candidates.Len() > 0 {
 		election := run.Lang.Count("real.seeks", candidates.Len(), "names", run.Names(candidates), "term", run.TermText(term))

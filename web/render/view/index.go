@@ -45,8 +45,9 @@ type index struct {
 	metrics metricsIndex
 	meter   *availability.Meter
 
-	ballotRanks map[consensus.Term]uint32 // the order in which ballots first appear; empty if terms are plain numbers
-	lastBallot  consensus.Term            // the last ballot that rankBallot saw
+	ballotRanks    map[consensus.Term]uint32     // the order in which ballots first appear; empty if terms are plain numbers
+	proposalEvents map[consensus.NodeID][]uint32 // by proposer that has promised nothing: the first Send event of each ballot
+	lastBallot     consensus.Term                // the last ballot that rankBallot saw
 }
 
 // messageRecord is what the index knows about a message. It has no pointers.
@@ -61,6 +62,7 @@ type messageRecord struct {
 func newIndex(run *Run) index {
 	x := index{leaderSpans: []leaderSpan{{}}, attemptsInSynopsis: map[attempt]bool{}, ballotRanks: map[consensus.Term]uint32{}}
 	x.meter = availability.NewMeter(run.cluster())
+	x.proposalEvents = map[consensus.NodeID][]uint32{}
 	x.metrics.decidedAhead = map[consensus.Index]bool{}
 	x.restartRule, _ = run.Protocol.Rule(run.Protocol.Name + ".restart")
 	x.retentionRule, _ = run.Protocol.Rule(run.Protocol.LogRetentionRule)
@@ -93,6 +95,7 @@ func (x *index) add(run *Run, i int, e *trace.Event) {
 	x.quiet.add(e, run.headState)
 	x.byzantineNodes.add(i, e, run.headState)
 	x.rankBallot(run, e)
+	x.trackProposal(run, i, e)
 	x.metrics.add(run, i, e)
 	x.meter.Observe(e)
 }

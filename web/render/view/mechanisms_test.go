@@ -18,7 +18,7 @@ func TestHeadlinesAreTrueWithAllMechanisms(t *testing.T) {
 		"operator: demote n2", "add n6\nat 100ms operator: add-voter n6", "operator: remove n3",
 		"add n6\nat 100ms add n7\nat 100ms operator: add-voter n6, add-voter n7, remove n2, remove n3",
 	}
-	hopeless := []string{"nothing can be", "gone for good", "lacks one of its two", "keep the others from replacing"}
+	hopeless := []string{"othing can be", "gone for good", "lacks a majority", "keeps the others from replacing"}
 	said := map[string]int{}
 	for seed := range uint64(300) {
 		random := consensus.Rand(seed)
@@ -61,7 +61,7 @@ func TestHeadlinesAreTrueWithAllMechanisms(t *testing.T) {
 				}
 			}
 		}
-		if _, trouble := s.Cure(r.end()); !trouble && strings.HasPrefix(headline, s.LeaderSentence(via, s.State(s.Len()).Node(via).Term)) {
+		if _, trouble := s.Cure(r.end()); !trouble && strings.HasPrefix(headline, strings.TrimSuffix(s.LeaderSentence(via, s.State(s.Len()).Node(via).Term), ".")) {
 			if said["leads"]++; !commits {
 				t.Errorf("%s%q, but no request is answered", script, headline)
 			}

@@ -24,6 +24,7 @@ type metricsIndex struct {
 	lastDecidedSeq  [consensus.ClientsMax + 1]uint32 // by client number: the last request whose command was decided
 	responses       []response                       // in the order of their events
 	candidacyEvents []uint32                         // the events with which nodes became candidates
+	cutOffEvents    []uint32                         // those of candidacyEvents at which the node reached no quorum
 	sortedLatencies []consensus.Duration             // the latencies of responses[:len(sortedLatencies)], ascending
 }
 
@@ -50,6 +51,7 @@ func (t *traffic) add(e *trace.Event) {
 // decision records when a node first knew that an index is decided.
 type decision struct {
 	event         uint32
+	logIndex      consensus.Index
 	commandsSoFar uint32             // how many decisions up to this one are commands, each counted once
 	hops          uint8              // 0: not counted
 	latency       consensus.Duration // since the client's request; -1: not a client's command
@@ -75,6 +77,9 @@ func (x *metricsIndex) add(run *Run, i int, e *trace.Event) {
 	case trace.Role:
 		if run.Role(e.Role()).CollectsVotes && !run.Protocol.Leaderless {
 			x.candidacyEvents = append(x.candidacyEvents, uint32(i))
+			if n := run.headState.Node(e.Node); n != nil && !run.cluster().CanDecide(run.headState, n) {
+				x.cutOffEvents = append(x.cutOffEvents, uint32(i))
+			}
 		}
 	case trace.Commit:
 		if n := run.headState.Node(e.Node); n != nil {
@@ -106,7 +111,7 @@ func (x *metricsIndex) recordDecision(run *Run, i int, n *trace.Node, logIndex c
 		return
 	}
 	entry := n.At(logIndex)
-	d := decision{event: uint32(i), latency: -1}
+	d := decision{event: uint32(i), logIndex: logIndex, latency: -1}
 	if k := len(x.decisions); k > 0 {
 		d.commandsSoFar = x.decisions[k-1].commandsSoFar
 	}

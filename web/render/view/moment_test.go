@@ -63,17 +63,17 @@ at 2000ms partition n1 n5 | n2 n3 n4
 		ms   consensus.Time
 		want string
 	}{
-		{0, "There is no leader yet. The server whose timer expires first starts an election."},
+		{0, "No leader yet: the first node to time out starts an election."},
 		{186, "No leader: N4 asks for votes in term 1."},
 		{190, "No leader: N1 and N4 ask for votes in term 1."},
 		{217, "N4 leads term 1."},
-		{401, "No leader in term 1: the next server whose timer expires starts an election."},
-		{800, "N5 leads term 2. 1 of 5 nodes is down. A majority is still up."},
-		{950, "N5 leads term 2. 2 of 5 nodes are down. A majority is still up."},
-		{1050, "3 of 5 nodes are down: nothing can be committed until one of them restarts."},
-		{2001, "N5 still leads term 2 but cannot reach a majority, so it can decide nothing new."},
-		{2185, "N5 (term 2) is cut off from the majority. N2 tries to become the next leader."},
-		{2200, "Two leaders: N5 (term 2) is cut off from the majority, N2 (term 3) can commit."},
+		{401, "No leader in term 1: the next node to time out starts an election."},
+		{800, "N5 leads term 2, although 1 of 5 nodes is down."},
+		{950, "N5 leads term 2, although 2 of 5 nodes are down."},
+		{1050, "3 of 5 nodes are down: nothing can be committed until one restarts."},
+		{2001, "N5 still leads term 2 but cannot reach a majority."},
+		{2185, "N5 (term 2) is cut off, and N2 tries to become the next leader."},
+		{2200, "Two leaders: N5 (term 2) is cut off, N2 (term 3) can commit."},
 	} {
 		if got := s.Headline(s.CursorAt(c.ms * ms)); got != c.want {
 			t.Errorf("at %d ms: %q, want %q", c.ms, got, c.want)
@@ -89,19 +89,19 @@ func TestHeadlinesOfRareNetworks(t *testing.T) {
 		want         string
 	}{
 		{"a leader whose links lose everything", "nodes 3\nlatency 10ms jitter 5ms\nat 500ms loss n3 100%\n", 550 * ms,
-			"N3 still leads term 1 but cannot reach a majority, so it can decide nothing new."},
+			"N3 still leads term 1 but cannot reach a majority."},
 		{"two candidates with two votes each", "nodes 4\nlatency 10ms\nat 90ms latency n1 > n4 20ms\nat 90ms latency n2 > n3 20ms\nat 100ms timeout n1\nat 100ms timeout n2\n", 125 * ms,
-			"No leader: N1 and N2 ask for votes in term 1. A split vote: nobody can get 3 votes in this term any more."},
+			"Split vote: nobody can get 3 votes in term 1."},
 		{"two candidates and one free vote that decides", "nodes 3\nlatency 10ms\nat 100ms timeout n1\nat 100ms timeout n2\n", 105 * ms,
 			"No leader: N1 and N2 ask for votes in term 1."},
 		{"answers that come too late", "nodes 5\nseed 2\nlatency 400ms\n", 3000 * ms,
-			"4 nodes try to lead, but the latency is too high: answers need 800 ms, and the timeout is 293 ms."},
+			"4 candidates cannot win: votes take 800 ms, the timeout is 293 ms."},
 		{"answers that take longer than requests", "nodes 2\nlatency n2 > n1 900ms\nat 50ms timeout n1\n", 55 * ms,
-			"N1 tries to lead, but the latency is too high: answers need 910 ms, and the timeout is 197 ms."},
+			"N1 cannot win: votes take 910 ms, but its timeout is 197 ms."},
 		{"a far candidate beside a near one", "nodes 5\nlatency n1 400ms\nat 50ms timeout n1\nat 50ms timeout n2\n", 55 * ms,
 			"No leader: N1 and N2 ask for votes in term 1."},
 		{"a leader that a high latency has deposed", "nodes 5\nseed 7\nat 500ms latency 400ms\n", 850 * ms,
-			"4 nodes try to lead, but the latency is too high: answers need 800 ms, and the timeout is 225 ms."},
+			"4 candidates cannot win: votes take 800 ms, the timeout is 225 ms."},
 	} {
 		s := &newRun(t, c.script).until(c.at).run
 		if got := plain(s.Headline(s.CursorAt(c.at))); !strings.HasSuffix(got, c.want) {
@@ -131,7 +131,7 @@ func TestHopelessCandidatesLose(t *testing.T) {
 			highest := slices.MaxFunc(st.Nodes, func(a, b trace.Node) int { return int(a.Term) - int(b.Term) }).Term
 			for _, n := range st.Nodes {
 				role, c := s.Role(n.Role), candidacy{n.ID, n.Term}
-				if role.CollectsVotes && n.Term == highest && strings.Contains(headline, "the latency is too high") {
+				if role.CollectsVotes && n.Term == highest && strings.Contains(headline, "cannot win: votes take") {
 					hopeless[c] = headline
 					said++
 				} else if role.IsLeader && hopeless[c] != "" {
@@ -166,7 +166,7 @@ func TestHeadlinesForetell(t *testing.T) {
 				return e.Kind == trace.Role && e.Sub == raft.Leader || e == s.Event(r.run.Len()-1)
 			})
 			elected := s.Event(later).Kind == trace.Role && s.Event(later).Sub == raft.Leader
-			for words, want := range map[string]bool{"no node reaches": false, "keep the others from replacing": false, "to become the next leader": true} {
+			for words, want := range map[string]bool{"no node reaches": false, "keeps the others from replacing": false, "to become the next leader": true} {
 				if strings.Contains(headline, words) {
 					if said[words]++; elected != want {
 						t.Errorf("seed %d at %d ms: %q, and somebody is elected later: %v", seed, at/ms, headline, elected)

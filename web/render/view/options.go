@@ -115,6 +115,9 @@ func FormatParameter(lang *texts.Language, d scenario.Parameter, v int64) string
 		}
 		return formatDecimal(v, thousandths) + thinSpace + lang.Get("unit.per-second")
 	case scenario.UnitBandwidth:
+		if v == 0 {
+			return lang.Get("word.unlimited")
+		}
 		return formatDecimal(v, thousandths) + thinSpace + "Mbit/s"
 	case scenario.UnitChoice:
 		return lang.Get("choice." + scenario.FormatParameter(d, v))

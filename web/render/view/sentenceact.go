@@ -107,18 +107,23 @@ func (run *Run) crashLosesDisk(i int) bool {
 	return false
 }
 
-// partitionSentence describes a partition. The trace has one event for each group, and the sentence of the first
-// event lists all groups.
+// partitionSentence describes a partition. The trace has one event for each group, and the sentence of each lists all
+// groups. The nodes that are in none form one more.
 func (run *Run) partitionSentence(i int, e *trace.Event) string {
 	if e.NodeSet().Len() == 0 {
 		return run.Lang.Get("event.partition-end")
 	}
-	groups := []string{run.Names(e.NodeSet())}
-	if e.Group() > 0 {
-		return run.Lang.Get("event.partition", "groups", groups[0])
+	for i > 0 && run.Event(i).Group() > 0 && run.Event(i-1).Kind == trace.Partition {
+		i--
 	}
-	for k := i + 1; k < run.Len() && run.Event(k).Kind == trace.Partition && run.Event(k).Group() > 0; k++ {
+	var groups []string
+	others := consensus.FirstNodes(run.NodesAfter(i))
+	for k := i; k == i || k < run.Len() && run.Event(k).Kind == trace.Partition && run.Event(k).Group() > 0; k++ {
 		groups = append(groups, run.Names(run.Event(k).NodeSet()))
+		others = others.Minus(run.Event(k).NodeSet())
+	}
+	if others.Len() > 0 {
+		groups = append(groups, run.Names(others))
 	}
 	return run.Lang.Get("event.partition", "groups", strings.Join(groups, " | "))
 }

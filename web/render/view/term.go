@@ -46,3 +46,26 @@ func (x *index) rankBallot(run *Run, e *trace.Event) {
 	}
 	x.ballotRanks[e.Term] = uint32(len(x.ballotRanks))
 }
+
+// trackProposal records the ballots of proposers that are not acceptors. The trace has them only in their messages.
+func (x *index) trackProposal(run *Run, i int, e *trace.Event) {
+	if e.Kind != trace.Send || !run.Protocol.Leaderless {
+		return
+	}
+	if n := run.headState.Node(e.Node); n == nil || n.Term != 0 || !run.Role(n.Role).CollectsVotes {
+		return
+	}
+	if events := x.proposalEvents[e.Node]; e.Term != 0 && (len(events) == 0 || run.Event(int(events[len(events)-1])).Term != e.Term) {
+		x.proposalEvents[e.Node] = append(events, uint32(i))
+	}
+}
+
+// ShownTerm returns the term of a node at the cursor. A proposer that is not an acceptor has promised no ballot, so it
+// shows the last one that it has used.
+func (run *Run) ShownTerm(at Cursor, n *trace.Node) consensus.Term {
+	events := run.index.proposalEvents[n.ID]
+	if count := countBefore(events, at.Events); n.Term == 0 && count > 0 {
+		return run.Event(int(events[count-1])).Term
+	}
+	return n.Term
+}

@@ -61,6 +61,14 @@ func (x *index) recordMark(run *Run, i int, e *trace.Event) {
 	}
 }
 
+// HasProgressed reports whether a leader was elected or an entry was committed between a moment and the cursor.
+func (run *Run) HasProgressed(since consensus.Time, at Cursor) bool {
+	first := run.CountEventsUntil(since)
+	return slices.ContainsFunc([]MarkKind{MarkElection, MarkCommit}, func(kind MarkKind) bool {
+		return countBefore(run.index.eventsByMark[kind], at.Events) > countBefore(run.index.eventsByMark[kind], first)
+	})
+}
+
 // trackLeader begins a new span when the leader or the term has changed. Spans of length 0 are removed.
 func (x *index) trackLeader(run *Run, e *trace.Event) {
 	switch e.Kind {

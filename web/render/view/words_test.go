@@ -15,24 +15,24 @@ func TestHeadlinesAreInTheWordsOfTheAlgorithm(t *testing.T) {
 		at     consensus.Time
 		want   string
 	}{
-		{"engine multipaxos\nnodes 5\nseed 1\n", 0, "There is no leader yet. The node whose election timeout expires first asks for promises."},
-		{"engine multipaxos\nnodes 5\nseed 1\nat 10ms timeout n3\n", 11 * ms, "No leader: N3 asks for promises of ballot 1.N3, for all slots at once."},
+		{"engine multipaxos\nnodes 5\nseed 1\n", 0, "No leader yet: the first node to time out asks for promises."},
+		{"engine multipaxos\nnodes 5\nseed 1\nat 10ms timeout n3\n", 11 * ms, "No leader: N3 asks for promises of ballot 1.N3, for all slots."},
 		{"engine multipaxos\nnodes 5\nseed 1\nat 10ms timeout n3\n", 100 * ms, "N3 leads with ballot 1.N3."},
 		{"engine multipaxos\nnodes 5\nseed 1\nat 10ms timeout n3\nat 10ms timeout n4\n", 11 * ms, "No leader: N3 and N4 ask for promises; the highest ballot is 1.N4."},
 		{"engine multipaxos\nnodes 5\nseed 1\noption phase1-quorum 4\noption phase2-quorum 2\nat 10ms timeout n3\nat 50ms crash n1\nat 50ms crash n2\nat 50ms crash n4\n", 100 * ms,
-			"N3 leads with ballot 1.N3. 3 of 5 nodes are down. The cluster needs only 2."},
+			"N3 leads with ballot 1.N3: 3 of 5 nodes are down, but 2 suffice."},
 		{"engine multipaxos\nnodes 5\nseed 1\noption phase1-quorum 4\noption phase2-quorum 2\nat 10ms timeout n3\nat 50ms crash n3\nat 50ms crash n2\n", 100 * ms,
-			"2 of 5 nodes are down: no value can be chosen until one of them restarts."},
+			"2 of 5 nodes are down: no value can be chosen until one restarts."},
 		{"engine multipaxos\nnodes 5\nseed 1\noption phase1-quorum 4\noption phase2-quorum 2\nat 10ms timeout n3\nat 50ms partition n3\n", 100 * ms,
-			"N3 still leads ballot 1.N3 but reaches fewer than 2 nodes, so it can decide nothing new."},
+			"N3 still leads ballot 1.N3 but reaches fewer than 2 nodes."},
 		{"engine multipaxos\nnodes 5\nseed 1\nat 10ms timeout n3\nat 50ms partition n3\nat 60ms timeout n4\n", 200 * ms,
-			"Two leaders: N3 (ballot 1.N3) is cut off from the majority, N4 (ballot 2.N4) can have values chosen."},
-		{"engine synod\nnodes 5\nseed 1\n", 0, "No node proposes a value yet. Any node can accept a client's request and propose it."},
+			"Two leaders: N3 (ballot 1.N3) is cut off, N4 (ballot 2.N4) can decide."},
+		{"engine synod\nnodes 5\nseed 1\n", 0, "Nothing is proposed yet: any node can propose a client's request."},
 		{"engine synod\nnodes 5\nclients 2\nseed 1\nlatency 10ms\njitter 0\nat 10ms request c1 via n2: set x 1\n", 25 * ms, "N2 asks for promises of ballot 1.N2."},
 		{"engine synod\nnodes 5\nclients 2\nseed 1\nlatency 10ms\njitter 0\nat 10ms request c1 via n2: set x 1\nat 10ms request c2 via n4: set x 2\n", 25 * ms,
-			"N2 and N4 propose at the same time: a duel. The highest ballot is 1.N4."},
+			"A duel: N2 and N4 propose at once; the highest ballot is 1.N4."},
 		{"engine synod\nnodes 5\nclients 2\nseed 1\nlatency 10ms\njitter 0\nat 10ms request c1 via n2: set x 1\n", 45 * ms, "N2 has a quorum of promises and proposes with ballot 1.N2."},
-		{"engine synod\nnodes 5\nclients 2\nseed 1\nlatency 10ms\njitter 0\nat 10ms request c1 via n2: set x 1\n", 300 * ms, "No node proposes a value. All slots up to 1 are chosen."},
+		{"engine synod\nnodes 5\nclients 2\nseed 1\nlatency 10ms\njitter 0\nat 10ms request c1 via n2: set x 1\n", 300 * ms, "“set x 1” is chosen: 5 of 5 nodes have it."},
 	} {
 		r := newRun(t, c.script).until(c.at)
 		if got := plain(r.run.Headline(r.run.CursorAt(c.at))); got != c.want {

@@ -416,7 +416,6 @@ func TestClicksOnASideThatIsGoneAreIgnored(t *testing.T) {
 	expectState(t, "the page", p.state(), want)
 }
 
-
 func TestAPartitionNeedsTwoGroups(t *testing.T) {
 	p := pausedAt(t, ledByN4, 100*ms)
 	for _, group := range []consensus.NodeSet{{}, consensus.FirstNodes(5)} {

@@ -38,7 +38,7 @@ func TestTheSameByzantineNodeInTendermint(t *testing.T) {
 
 func TestHeadlinesOfTooManyByzantineNodes(t *testing.T) {
 	for name, want := range map[string]string{
-		"silent-third": "silent or down. A decision needs", "two-liars": "are proven guilty", "forgotten-lock": "are proven guilty",
+		"silent-third": "silent or down, and a decision needs", "two-liars": "are guilty", "forgotten-lock": "are guilty",
 	} {
 		p := open(t, nil)
 		p.acted(func() { p.OpenAddress("s=tendermint-" + name) })

@@ -12,6 +12,7 @@ import (
 	"parley/web/app/components"
 	"parley/web/app/page"
 	"parley/web/app/player"
+	"parley/web/render/view"
 )
 
 // title returns the algorithm that the picker shows.
@@ -408,4 +409,16 @@ func TestFramesOfARunThatIsNoLongerComparedAreIgnored(t *testing.T) {
 	want := p.state()
 	p.Receive(1, frame.Failed{Why: "it was stopped"}, 0)
 	expectState(t, "the first run", p.state(), want)
+}
+
+func TestBothSidesAnswerAfterACrash(t *testing.T) {
+	p := open(t, nil)
+	p.until("a leader", p.leads)
+	p.acted(p.ToggleCompare)
+	p.Player.SetSpeed(view.SpeedDefault + 4)
+	p.play(2 * second)
+	p.acted(p.CrashLeader)
+	for _, s := range p.Player.Sides {
+		p.until("an answer in "+s.Title(), func() bool { return s.Run.Metrics(s.Cursor).ServedAfter > 0 })
+	}
 }

@@ -163,8 +163,8 @@ func (p *visitor) until(what string, done func() bool) {
 	p.t.Fatalf("a minute passed without %s; the headline is %q", what, p.Screen().Top.Headline)
 }
 
-// leads reports whether the headline names a leader.
-func (p *visitor) leads() bool { return strings.Contains(p.Screen().Top.Headline, " leads ") }
+// leads reports whether a node leads at the moment that is shown.
+func (p *visitor) leads() bool { return p.Side().HasRun() && p.leader() != consensus.None }
 
 // leader returns the node that leads at the moment that is shown.
 func (p *visitor) leader() consensus.NodeID { return p.Side().Leader() }

@@ -92,11 +92,11 @@ func TestAJointConfigurationCanWaitForTheOperator(t *testing.T) {
 	p.click("change-now")
 	p.pass(300 * ms)
 	expect(t, "the configuration", p.members(), "voters: N1, N4, N5; outgoing: N1, N2, N3")
-	expect(t, "the headline", p.Screen().Top.Headline, "N1 leads term 1. In this joint configuration it needs two majorities.")
+	expect(t, "the headline", p.Screen().Top.Headline, "N1 leads term 1 in a joint configuration: it needs two majorities.")
 
 	p.onNode(4, "crash")
 	p.onNode(5, "crash")
-	expect(t, "three of five nodes are not enough", p.Screen().Top.Headline, "2 of 5 nodes are down: the joint configuration lacks one of its two majorities.")
+	expect(t, "three of five nodes are not enough", p.Screen().Top.Headline, "2 of 5 nodes are down: the joint configuration lacks a majority.")
 	p.onNode(1, "request")
 	p.pass(100 * ms)
 	p.onNode(1)
@@ -126,8 +126,15 @@ func TestRefusalsStandBesideTheControl(t *testing.T) {
 		if !p.Screen().Popover.Open || !strings.Contains(p.Popover.Problem, c.why) {
 			t.Errorf("%s: the menu says %q, want %q", c.clicks, p.Popover.Problem, c.why)
 		}
-		expect(t, "a machine whose addition was refused is used the next time", int(p.SpareNode()), p.Side().Run.Setup.Nodes+1)
+		expect(t, "the nodes after a refusal", p.Side().Run.NodesAfter(p.Side().Run.Len()), p.Side().Run.Setup.Nodes)
+		expect(t, "Undo after a refusal", p.History.CanUndo(), false)
 	}
+	p := pausedAt(t, ledByN1+"at 199ms crash n1\n", 200*ms)
+	p.onNode(2, "operate", "add", "add-voter")
+	p.Player.Playing = true
+	p.until("a leader", p.leads)
+	p.play(second)
+	expect(t, "the refusal once there is a leader", p.Popover.Problem, "")
 }
 
 // cure returns the notice that offers a cure.
@@ -149,7 +156,7 @@ func TestCures(t *testing.T) {
 		cured         func(p *visitor) bool
 	}{
 		{ledByN1 + "at 500ms cut n1 > n3\nat 500ms cut n2 > n3\n", "Switch on “PreVote”", 520 * ms, func(p *visitor) bool {
-			return p.Side().Node(1).Term == 1 && p.Screen().Top.Headline == "N1 leads term 1."
+			return p.Side().Node(1).Term == 1 && p.leader() == 1
 		}},
 		{ledByN1 + "at 500ms cut n2 > n1\nat 500ms cut n3 > n1\nat 700ms request c1: set x 1\n", "Switch on “CheckQuorum”", 600 * ms, func(p *visitor) bool {
 			return p.Side().Node(2).Term > 1

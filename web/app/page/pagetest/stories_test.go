@@ -59,7 +59,6 @@ func TestPartnerOfASystem(t *testing.T) {
 	}
 }
 
-
 // The next scenario is offered when the last caption is reached.
 func TestNextScenario(t *testing.T) {
 	for address, want := range map[string]string{

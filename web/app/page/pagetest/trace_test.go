@@ -142,6 +142,14 @@ func TestAViolationInAnotherPartIsShownWithItsVotes(t *testing.T) {
 	}
 }
 
+func TestATraceOpensAtItsViolation(t *testing.T) {
+	p := open(t, nil)
+	p.dropTrace(`{"t":1,"node":"a","term":1,"role":"leader"}
+{"t":2,"node":"b","term":1,"role":"leader"}
+`)
+	contains(t, "the headline", p.Side().Run.Headline(p.Side().Cursor), "Election Safety")
+}
+
 func TestLargeIndexesAreShownAsTheyAre(t *testing.T) {
 	p := open(t, nil)
 	p.dropTrace(`{"node":"a","term":1,"role":"leader","entries":[{"index":7000000001,"term":1}],"commit":7000000001}

@@ -55,12 +55,12 @@ func TestUndoEndsAndRestoresAComparison(t *testing.T) {
 	p.keys("1 c")
 	p.acted(p.ToggleCompare)
 	p.keys("2 c z")
-	expect(t, "the runs after one Undo", p.actionsOf(0)+" | "+p.actionsOf(1), "timeout n4; crash n1 | timeout n4; crash n1")
+	expect(t, "the runs after one Undo", p.actionsOf(0)+" | "+p.actionsOf(1), "timeout n4; crash n1; pace 10/s | timeout n4; crash n1; pace 10/s")
 	p.keys("z")
 	expect(t, "the comparison after two", p.Player.IsComparing(), false)
 	expect(t, "a room can be made again", p.Traits().HasRoomButton, true)
 	p.keys("y y")
-	expect(t, "the second run after two Redos", p.actionsOf(1), "timeout n4; crash n1; crash n2")
+	expect(t, "the second run after two Redos", p.actionsOf(1), "timeout n4; crash n1; pace 10/s; crash n2")
 	expect(t, "a room can be made of two runs", p.Traits().HasRoomButton, false)
 }
 
