@@ -42,7 +42,7 @@ function connectPrediction(prediction) {
     prediction.querySelector(".waiting button").addEventListener("click", reveal);
     figure.addEventListener("parley-error", reveal);
     figure.addEventListener("parley-time", ({detail}) => {
-        apart.hash = apart.hash.replace(/&t=.*/, `&t=${detail.t}ns`);
+        apart.hash = apart.hash.replace(/&t=[^&]*/, `&t=${detail.t}ns`);
         if (detail.t >= Number(prediction.dataset.answered)) {
             reveal();
         }

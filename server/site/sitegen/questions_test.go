@@ -142,7 +142,7 @@ func TestQuestionPages(t *testing.T) {
 	apart, _, _ = strings.Cut(apart, `"`)
 	address, err := replay.ParseAddress(apart)
 	if err != nil || address.At.String() != "196ms" {
-		t.Fatalf("“Take this apart” leads to %s: %v", apart, err)
+		t.Fatalf("“Open in playground” leads to %s: %v", apart, err)
 	}
 	if recording, err := replay.ReadLink(address.Code); err != nil || len(recording.Script.Markers) != 4 {
 		t.Errorf("its run has the markers %v: %v", recording.Script.Markers, err)

@@ -2,7 +2,6 @@ package components
 
 import (
 	"cmp"
-	"strconv"
 
 	"parley/consensus"
 	"parley/web/app/page"
@@ -13,12 +12,10 @@ import (
 // Acts is the toolbar below the ring.
 type Acts struct {
 	*page.Page
-	Title               string // the title of the run; "" if it has none
-	Caption             string // a hint, the latest event, or a caption of the author
-	IsAuthorCaption     bool
-	HasCaptions         bool
-	NextCaptionLabel    string // "" if there is no next caption
-	Sequel, SequelTitle string // the scenario that follows one that has ended; "" if there is none
+	Title           string // the title of the run; "" if it has none
+	Caption         string // a hint, the latest event, or a caption of the author
+	IsAuthorCaption bool
+	HasCaptions     bool
 
 	CannotAct          bool // this member of a live room may not act now
 	HidesClusterFaults bool
@@ -45,7 +42,7 @@ func (c *Acts) CrashOwnNode() { c.CrashOrRestart(c.Traits().OwnNode) }
 func newActs(p *page.Page) Acts {
 	s := p.Side()
 	c := Acts{
-		Page: p, Caption: caption(p), HasCaptions: len(p.Player.Markers) > 0, IsAuthorCaption: p.CaptionMarker() >= 0,
+		Page: p, Caption: caption(p), HasCaptions: p.Traits().HasCaptionLine && len(p.Player.Markers) > 0, IsAuthorCaption: p.CaptionMarker() >= 0,
 		RequestHint: texts.Get("acts.request.says"),
 		CrashLabel:  texts.Get(leaderlessKey(s, "acts.crash-leader")),
 		CrashHint:   texts.Get(leaderlessKey(s, "acts.crash-leader.none")),
@@ -60,33 +57,18 @@ func newActs(p *page.Page) Acts {
 		c.adaptToTrace()
 	}
 	if p.Player.Phase == player.Running {
-		c.offerNext(p)
 		c.enableButtons(p)
 	}
 	return c
 }
 
-// offerNext offers the author's next caption or, after the last one, the next scenario.
-func (c *Acts) offerNext(p *page.Page) {
-	if next := p.Player.AdjacentMarker(1); next >= 0 && !isLessonOrFigure(p) {
-		c.NextCaptionLabel = texts.Get("acts.next", "n", strconv.Itoa(next+1), "all", strconv.Itoa(len(p.Player.Markers)))
-	}
-	isSingleRunInPlayground := p.Traits().HasCompareButton && !p.Player.IsComparing()
-	if c.NextCaptionLabel == "" && isSingleRunInPlayground {
-		c.Sequel, c.SequelTitle = sequel(p)
-	}
-}
-
 // enableButtons enables the buttons that have an effect at the moment that is shown, and sets their tooltips.
 func (c *Acts) enableButtons(p *page.Page) {
 	s := p.Side()
-	c.CanRequest = len(s.State().Clients) > 0
 	c.CanDuel = p.CanDuel()
-	if !c.CanRequest {
-		c.RequestHint = texts.Get("acts.request.none")
-	}
 	traits := p.Traits()
-	c.CanRequest, c.HidesClusterFaults = c.CanRequest && !traits.HidesRequests, c.HidesClusterFaults || traits.HidesClusterFaults
+	c.CanRequest = !traits.HidesRequests // without clients, a click says why nothing is sent
+	c.HidesClusterFaults = c.HidesClusterFaults || traits.HidesClusterFaults
 	if n := s.Node(traits.OwnNode); n != nil && traits.HidesClusterFaults {
 		key := "pop.crash"
 		if !n.Up {
@@ -111,22 +93,6 @@ func (c *Acts) enableButtons(p *page.Page) {
 	if len(down) == 1 && !p.Player.IsComparing() {
 		c.RestartLabel = texts.Get("acts.restart-one", "node", down[0])
 	}
-}
-
-// sequels names the scenarios whose story continues in another part of the scenario library.
-var sequels = map[string]string{"raft-liar": "tendermint-liar"}
-
-// sequel returns the name and the title of the scenario that follows the open one in the scenario library.
-func sequel(p *page.Page) (name, title string) {
-	current := p.Share.ScenarioName()
-	next, hasFixedSequel := sequels[current]
-	for i := 1; i < len(p.Library); i++ {
-		if p.Library[i].Name == next || !hasFixedSequel && p.Library[i-1].Name == current {
-			_, title = scenarioTitles(p, p.Library[i])
-			return p.Library[i].Name, title
-		}
-	}
-	return "", ""
 }
 
 // caption returns the text below the ring: the author's caption for this moment, or else the latest event, or else a
@@ -156,8 +122,8 @@ func needsHint(p *page.Page) bool {
 // visitorHint suggests what a new visitor can do first.
 func visitorHint(p *page.Page) string {
 	s := p.Side()
-	switch f := p.Figure(); {
-	case f != nil && f.Mode() == "watch": // the reader cannot follow the hints
+	switch {
+	case p.Traits().IsWatchOnly: // the reader cannot follow the hints
 		return ""
 	case s.IsLeaderless():
 		return texts.Get("acts.hint-leaderless")

@@ -11,16 +11,18 @@ import (
 	"parley/web/texts"
 )
 
-// Card shows a step of a lesson, or a question of the quiz or of a live room.
+// Card shows a step of a lesson or a story, or a question of the quiz or of a live room.
 type Card struct {
 	*page.Page
+	Story       *page.Lesson // the lesson or story that the card shows; may be nil
 	Open        bool
 	IsAdvancing bool   // the run is playing to the next step or to an answer
 	ContentKey  string // identifies the content, so that a change of it can be detected
 
 	// The header.
 	Heading      string   // names the lesson and its part
-	LeaveLabel   string   // the label of the button that leaves a story (a lesson about a run that a search found), or ""
+	IsInLibrary  bool     // the heading links to the library
+	LeaveLabel   string   // the label of the button that returns from a story to the visitor's own run, or ""
 	ProgressText string   // the current step and the number of steps, as a sentence
 	StepStates   []string // for each step: "done", "now" or ""
 
@@ -44,6 +46,7 @@ type Card struct {
 	// The end of a lesson or a story.
 	ReadMore, ReadMoreURL string // a suggestion for further reading, and its address if it has one
 	CompareLabel          string // the label of the button that compares with all rules on; "" hides it
+	Sequel, SequelLabel   string // the name of the next scenario, and the label of its button; "" hides it
 
 	// The buttons at the bottom.
 	BackLabel, NextLabel string
@@ -73,7 +76,7 @@ func (c *Screen) adaptToLesson(p *page.Page, l *page.Lesson) {
 		c.Mode = "task"
 	}
 	c.Card = Card{
-		Page: p, Open: true, Title: l.Failure, Heading: texts.Get("learn.title"),
+		Page: p, Story: l, Open: true, Title: l.Failure, Heading: texts.Get("learn.title"), IsInLibrary: true,
 		BackLabel: texts.Get("learn.back"), NextLabel: texts.Get("learn.on"),
 	}
 	card := &c.Card
@@ -91,19 +94,27 @@ func (c *Screen) adaptToLesson(p *page.Page, l *page.Lesson) {
 // fillLesson fills in the fields that all steps share, and the summary after the last step.
 func (c *Card) fillLesson(p *page.Page, l *page.Lesson) {
 	plan, stepCount := l.Plan, len(l.Plan.Steps)
-	key := "learn.lesson"
-	if plan.IsChallenge {
-		key = "learn.challenge"
+	switch number := strconv.Itoa(plan.Number); {
+	case l.HasOwnRun:
+		c.Heading, c.LeaveLabel = "", texts.Get("story.back")
+	case l.Name == "":
+		c.Heading = texts.Get("story.library")
+	case plan.IsChallenge:
+		c.Heading = texts.Get("learn.challenge", "n", number)
+	default:
+		c.Heading = texts.Get("learn.lesson", "n", number, "part", texts.Get("learn.part."+plan.Part))
 	}
-	c.Heading = texts.Get(key, "n", strconv.Itoa(plan.Number), "part", texts.Get("learn.part."+plan.Part))
-	if isStory := l.Name == ""; isStory {
-		c.LeaveLabel = texts.Get("story.back")
-	}
-	c.ContentKey = strconv.Itoa(l.StepIndex) + " " + strconv.FormatBool(l.AnswerRevealed) + strconv.Itoa(l.HintsShown)
+	c.ContentKey = plan.Text.Title + strconv.Itoa(l.StepIndex) + " " + strconv.FormatBool(l.AnswerRevealed) + strconv.Itoa(l.HintsShown)
 	c.fillProgress(l.StepIndex, stepCount)
 	c.fillNavigation(l)
 	if l.StepIndex >= stepCount-1 && !c.IsAdvancing {
 		c.CompareLabel = storyCompareLabel(l)
+	}
+	if l.IsAtLastCaption() {
+		c.NextLabel = texts.Get("learn.explore")
+		if next, ok := p.NextScenario(); ok {
+			c.Sequel, c.SequelLabel = next.Name, texts.Get("story.next", "title", texts.Say(next.Title))
+		}
 	}
 	if l.StepIndex == stepCount {
 		c.fillSummary(p, l)
@@ -128,7 +139,7 @@ func (c *Card) fillProgress(stepIndex, stepCount int) {
 // fillNavigation sets the buttons that lead to the previous and the next step.
 func (c *Card) fillNavigation(l *page.Lesson) {
 	c.CanGoNext = l.Phase == player.Running
-	c.CanGoBack = c.CanGoNext && l.StepIndex > 0
+	c.CanGoBack = c.CanGoNext && (l.StepIndex > 0 || l.IsMoving())
 	c.IsAdvancing, c.AwaitsAnswer = l.IsMoving(), l.AwaitsAnswer()
 	if c.IsAdvancing {
 		c.NextLabel = texts.Get("learn.skip")
@@ -159,9 +170,9 @@ func (c *Card) fillSummary(p *page.Page, l *page.Lesson) {
 	}
 	_, next := l.NextLesson()
 	c.NextLabel = texts.Get("learn.next", "title", next)
-	c.HidesNext = next == "" && l.Name != ""
-	if c.LeaveLabel != "" {
-		c.NextLabel = c.LeaveLabel
+	c.HidesNext = next == ""
+	if l.Name == "" {
+		c.NextLabel, c.HidesNext = cmp.Or(c.LeaveLabel, texts.Get("learn.explore")), false
 	}
 }
 
@@ -249,7 +260,7 @@ func (c *Screen) adaptToQuiz(p *page.Page, q *page.Quiz) {
 	c.HasQuizLayout = true
 	c.Card = Card{
 		Page: p, Open: true,
-		Heading: texts.Get("command.quiz"), Title: texts.Get("quiz.title"),
+		Heading: texts.Get("quiz.heading"), Title: texts.Get("quiz.title"),
 		CanGoBack: true, BackLabel: texts.Get("quiz.end"),
 		CanGoNext: q.Revealed, NextLabel: texts.Get("quiz.next"),
 		ContentKey: strconv.Itoa(q.TotalAnswers) + " " + strconv.FormatBool(q.IsAsking) + strconv.FormatBool(q.Revealed),

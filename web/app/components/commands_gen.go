@@ -91,7 +91,7 @@ func (c *Commands) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgn.AddAttrInterface("title", s.Description)
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
-						Func:      func(event vugu.DOMEvent) { c.OpenScenario(s.Name) },
+						Func:      func(event vugu.DOMEvent) { c.PlayScenario(s.Name) },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					{

@@ -40,6 +40,8 @@ func (c *Top) ShowRules() {
 func (c *Top) ToggleLesson() {
 	if l := c.Lesson(); l != nil {
 		l.OpenPlayground()
+	} else if c.OffersCaptions() {
+		c.ResumeCaptions()
 	} else {
 		c.BackToLesson()
 	}
@@ -59,7 +61,7 @@ func newTop(p *page.Page) Top {
 		Origin:            newOrigin(p),
 		CanCompare:        running && traits.HasCompareButton && canPairRun,
 		CompareHint:       compareHint(p),
-		CanShare:          running && (traits.HasShareButton || p.Lesson() != nil),
+		CanShare:          running && (traits.HasShareButton || traits.IsNarrated),
 		CanOpenRoom:       running && traits.HasRoomButton,
 		RoomHint:          texts.Get("room.button.says"),
 	}
@@ -87,8 +89,10 @@ func algorithmChoices(p *page.Page) (list []Choice) {
 
 func lessonSwitchLabel(p *page.Page) string {
 	switch {
-	case p.Lesson() != nil:
+	case p.Traits().IsNarrated:
 		return texts.Get("learn.explore")
+	case p.OffersCaptions():
+		return texts.Get("story.play")
 	case p.PausedLesson() != nil:
 		return texts.Get("learn.return")
 	}
@@ -101,6 +105,8 @@ func headline(p *page.Page) string {
 	switch {
 	case p.IsLoading():
 		return texts.Get("status.loading")
+	case p.Traits().IsNarrated: // until the title of the story is known
+		return texts.Get("learn.title")
 	case !s.HasRun():
 		return texts.Get("status.starting")
 	case s.HaltReason() != "" && s.Cursor.T >= s.Head.Time:

@@ -98,7 +98,6 @@ func (c *Top) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "explore"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("hidden", c.LessonSwitchLabel == "")
-			vgn.AddAttrInterface("title", T("learn.explore.says"))
 			vgn.SetInnerHTML(c.LessonSwitchLabel)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",

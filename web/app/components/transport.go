@@ -44,8 +44,8 @@ func newTransport(p *page.Page) Transport {
 	if s := p.Side(); s.IsTrace && !s.Run.Source.Growing {
 		c.ToEndLabel, c.ToEndHint = texts.Get("time.end"), texts.Get("time.end.says")
 	}
-	if f := p.Figure(); f != nil {
-		c.PaceLabel = f.SpeedLabel()
+	if p.Traits().HasPaceButton {
+		c.PaceLabel = p.SpeedLabel()
 		c.PaceHint = texts.Get("time.pace.now", "speed", c.PaceLabel)
 	}
 	if p.Player.Playing {

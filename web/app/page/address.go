@@ -108,23 +108,6 @@ func (p *Page) OpenText(text string) {
 	}
 }
 
-// OpenScenario is the old name of PlayScenario.
-func (p *Page) OpenScenario(name string) { p.PlayScenario(name) }
-
-// PlayScenario plays a scenario that comes with Parley, at its own address. The visitor can return to their own run.
-func (p *Page) PlayScenario(name string) {
-	if name == "" || p.Player.Phase != player.Running {
-		return
-	}
-	if p.loadInRoom("s="+name) || !p.checkCanReplace() {
-		return
-	}
-	if p.outside != nil {
-		p.outside.ShowAddress("#s="+name, newHistoryEntry)
-	}
-	p.OpenAddress("s=" + name)
-}
-
 // BackToOrigin opens the link or file again, without the visitor's changes.
 func (p *Page) BackToOrigin() {
 	if o := p.Share.Origin; p.Share.IsRunChanged() && p.Player.Phase == player.Running {
@@ -202,20 +185,23 @@ func (p *Page) ToggleShare() {
 		p.Share.OpenForLesson(share.Lesson{Address: l.address(), Title: l.Plan.Text.Title})
 		return
 	}
-	if p.Share.IsOpen || p.Player.Phase != player.Running || !p.Traits().HasShareButton {
+	if p.Share.IsOpen || p.Player.Phase != player.Running || !p.Traits().HasShareButton && !p.Traits().IsNarrated {
 		p.Share.IsOpen = false
 		return
+	}
+	if l := p.Lesson(); l != nil && l.IsMoving() {
+		l.skipToArrival()
 	}
 	p.Pause()
 	p.Player.RoundCursor() // the link contains the current moment
 	p.Popover = Popover{}
 	p.RoomDialog.Open = false
 	p.EngineDialog.close()
-	p.Share.OpenForRun(p.End(), p.Traits().OwnsRun)
+	p.Share.OpenForRun(p.End(), p.showsOwnRun())
 }
 
 // SetRunTitle sets the title that was typed, and makes the link again.
-func (p *Page) SetRunTitle(text string) { p.Share.SetTitle(text, p.End(), p.Traits().OwnsRun) }
+func (p *Page) SetRunTitle(text string) { p.Share.SetTitle(text, p.End(), p.showsOwnRun()) }
 
 // Pause pauses the run, if the visitor owns it.
 func (p *Page) Pause() {

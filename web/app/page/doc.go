@@ -20,6 +20,7 @@
 //	mode.go      the interface, the playground and the comparison
 //	figure*.go   the page inside an article
 //	lesson*.go   the page as a lesson, its steps and its card
+//	scenario.go  scenarios and other runs with captions, played as lessons
 //	task.go      the tasks of a lesson, and their solutions as links
 //	quiz.go      questions about the running cluster
 //	room*.go     the page in a live room: its dialog, lessons, questions and results

@@ -74,7 +74,9 @@ func (p *Page) EnterFigure(code string, look snippet.Look, send func(Message)) *
 }
 
 // Traits returns the features of a figure: the reader owns the run.
-func (f *Figure) Traits() Traits { return Traits{OwnsRun: true} }
+func (f *Figure) Traits() Traits {
+	return Traits{OwnsRun: true, HasCaptionLine: true, IsWatchOnly: !f.readerMayAct(), HasPaceButton: true}
+}
 
 // Mode returns what the reader may do: "watch" or "play".
 func (f *Figure) Mode() string {

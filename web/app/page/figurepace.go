@@ -46,25 +46,25 @@ func parseSpeed(text string) view.Speed {
 	return view.SpeedDefault
 }
 
-// speedFactor returns how much faster than usual the figure plays.
-func (p *pacer) speedFactor() float64 {
-	return float64(p.Speed.VirtualDuration(consensus.Second)) / float64(view.SpeedDefault.VirtualDuration(consensus.Second))
+// speedFactor returns how much faster than usual a speed is.
+func speedFactor(speed view.Speed) float64 {
+	return float64(speed.VirtualDuration(consensus.Second)) / float64(view.SpeedDefault.VirtualDuration(consensus.Second))
 }
 
-// SpeedLabel returns how fast the figure plays: "2×".
-func (f *Figure) SpeedLabel() string {
-	return strconv.FormatFloat(f.pacer.speedFactor(), 'g', 2, 64) + "×"
+// SpeedLabel returns how fast the run plays: "2×".
+func (p *Page) SpeedLabel() string {
+	return strconv.FormatFloat(speedFactor(p.Player.Speed), 'g', 2, 64) + "×"
 }
 
 // CycleSpeed switches to the next higher speed that the button offers. After the highest speed comes the lowest.
-func (f *Figure) CycleSpeed() {
+func (p *Page) CycleSpeed() {
 	for _, name := range scene.FigureSpeeds {
-		if speed := parseSpeed(name); speed > f.player.Speed {
-			f.player.SetSpeed(speed)
+		if speed := parseSpeed(name); speed > p.Player.Speed {
+			p.Player.SetSpeed(speed)
 			return
 		}
 	}
-	f.player.SetSpeed(parseSpeed(scene.FigureSpeeds[0]))
+	p.Player.SetSpeed(parseSpeed(scene.FigureSpeeds[0]))
 }
 
 // Tick plays the run towards its next stop. There it pauses. A looping figure waits for a while and continues.
@@ -112,7 +112,7 @@ func (p *pacer) playTowards(stop consensus.Time, elapsed consensus.Duration) {
 		p.legsEnd = stop
 		p.legs, _ = lesson.PlanLegs(&p.Sides[0].Run, now, stop)
 	}
-	p.position, p.legs = lesson.PlayLegs(p.legs, now, consensus.Duration(float64(elapsed)*p.speedFactor()))
+	p.position, p.legs = lesson.PlayLegs(p.legs, now, consensus.Duration(float64(elapsed)*speedFactor(p.Speed)))
 	p.Show(p.position)
 	if p.legs == nil {
 		p.pauseAtStop()
@@ -186,6 +186,9 @@ func (p *pacer) Toggle() {
 func (p *Page) CaptionMarker() int {
 	if f := p.Figure(); f != nil {
 		return f.CaptionMarker()
+	}
+	if !p.Traits().HasCaptionLine {
+		return noMarker
 	}
 	return p.Player.PausedMarker()
 }

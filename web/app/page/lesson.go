@@ -5,16 +5,18 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/internal/frame"
 	"parley/web/app/player"
+	"parley/web/app/share"
 	"parley/web/lesson"
 	"parley/web/render/view"
 	"parley/web/texts"
 )
 
 // Lesson is the page as a lesson. The run goes from step to step, and a card explains each step.
-// In a task the reader acts on a run of their own, which begins at the step. A story is a lesson without files: it
-// explains a run that a search has found.
+// In a task the reader acts on a run of their own, which begins at the step. A story is a lesson without a folder: its
+// steps explain a run that a search has found (story.go), or are the captions of a scenario or a link (scenario.go).
 type Lesson struct {
 	playground
 	*player.Player // moves the run of a task; Lesson itself moves the run between two steps
@@ -29,20 +31,23 @@ type Lesson struct {
 	AnswerByStep   map[int]string // the key of the reader's answer, "yes" or "no"
 	Solution       string         // a solution from the address: "for" and a time, then one line for each action
 	SolutionCopied bool           // the reader has copied the solution's link
+	HasOwnRun      bool           // in a story: the visitor has a run of their own to return to
 
 	files             lesson.Files
-	locatedRun        string         // the name of the open run once its steps are located; otherwise ""
-	firstStep         int            // the index of the first step of that run
-	stepPlaces        []lesson.Place // where the steps of that run begin, from firstStep on
-	legs              []lesson.Leg   // the stretches of time that are left to play until the next step
-	onArrival         func()         // is called at the end of the last leg
-	awaitsVerdict     bool           // the worker is checking the clients' answers in the opened run
-	announcedEvents   int            // how many events a screen reader has been given
-	task              *task          // the task that the reader works on; may be nil
-	playgroundFolds   Folds          // restored when the lesson is left
-	playgroundHistory []version      // in a story: the undo history of the visitor's own run
-	violationTime     consensus.Time // in a story: when an invariant is broken; 0 if none is
-	stepCursors       []view.Cursor  // in a story: the moment of each step
+	locatedRun        string            // the name of the open run once its steps are located; otherwise ""
+	firstStep         int               // the index of the first step of that run
+	stepPlaces        []lesson.Place    // where the steps of that run begin, from firstStep on
+	legs              []lesson.Leg      // the stretches of time that are left to play until the next step
+	onArrival         func()            // is called at the end of the last leg
+	awaitsVerdict     bool              // the worker is checking the clients' answers in the opened run
+	announcedEvents   int               // how many events a screen reader has been given
+	task              *task             // the task that the reader works on; may be nil
+	playgroundFolds   Folds             // restored when the lesson is left
+	playgroundHistory []version         // in a story: the undo history of the visitor's own run
+	violationTime     consensus.Time    // in a story: when an invariant is broken; 0 if none is
+	stepCursors       []view.Cursor     // in a story about a found run: the moment of each step
+	markers           []scenario.Marker // in a story of captions: one for each step
+	origin            *share.Origin     // in a story of captions: the link of its run; may be nil
 }
 
 func (l *Lesson) isStory() bool { return l.Name == "" }
@@ -171,7 +176,9 @@ func (l *Lesson) handleFiles(bundle, why string, step int) {
 }
 
 // Traits returns the features of a lesson: the reader owns the run.
-func (l *Lesson) Traits() Traits { return Traits{OwnsRun: true} }
+func (l *Lesson) Traits() Traits {
+	return Traits{OwnsRun: true, IsNarrated: true, HasLibrary: l.markers != nil}
+}
 
 // OpenFirstRun opens the run of the step, once the worker is ready and the lesson is loaded.
 func (l *Lesson) OpenFirstRun(s *player.Side, why string) {
@@ -267,6 +274,10 @@ func (l *Lesson) locateSteps(s *player.Side) {
 	for end < len(l.Plan.Steps) && l.Plan.Steps[end].Run == l.locatedRun {
 		end++
 	}
+	if l.markers != nil {
+		l.stepPlaces = markerPlaces(s, l.markers)
+		return
+	}
 	l.stepPlaces, _ = lesson.Locate(l.Plan.Steps[l.firstStep:end], &s.Run, lesson.ScriptLength(l.files[l.locatedRun+".txt"]))
 }
 
@@ -277,7 +288,7 @@ func (l *Lesson) OpenPlayground() {
 	}
 	l.Frontier = l.T()
 	l.page.exitLesson()
-	if l.isStory() {
+	if l.HasOwnRun {
 		l.page.History.offerUndo(texts.Get("story.explore"))
 	}
 	l.page.outside.ShowAddress("", newHistoryEntry)

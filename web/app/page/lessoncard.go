@@ -52,7 +52,10 @@ func (l *Lesson) announceText() {
 	l.announcedEvents = s.Cursor.Events
 	if l.StepIndex < len(l.Plan.Steps) {
 		text := &l.Plan.Steps[l.StepIndex].Text
-		sentences := slices.Concat([]string{text.Title + "."}, text.Paragraphs, []string{text.Question})
+		sentences := slices.Concat(text.Paragraphs, []string{text.Question})
+		if text.Title != "" {
+			sentences = slices.Insert(sentences, 0, text.Title+".")
+		}
 		speech += l.Fill(strings.Join(sentences, " "))
 	}
 	l.Announcement = strings.ReplaceAll(speech, "**", "")

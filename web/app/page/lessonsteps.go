@@ -55,7 +55,11 @@ func (l *Lesson) openRunOfStep() {
 	l.task = nil
 	l.locatedRun, l.stepPlaces = "", nil // until then another run is shown, to which the places do not belong
 	script := l.files[l.Plan.Steps[l.StepIndex].Run+".txt"]
-	l.openScript(script, player.Goal{Frontier: lesson.ScriptLength(script)})
+	goal := player.Goal{Frontier: lesson.ScriptLength(script)}
+	if l.markers != nil {
+		goal.ComputeUntil = l.markers[len(l.markers)-1].At
+	}
+	l.openScript(script, goal)
 }
 
 // showStep shows the current step in the open run: at its beginning, or at its end if the reader has answered it.
@@ -83,7 +87,7 @@ func (l *Lesson) showStep() {
 // openScript opens a script in place of the current run, and takes the new run to the goal.
 func (l *Lesson) openScript(script string, goal player.Goal) {
 	l.page.History.clear()
-	l.page.Share.Origin = nil
+	l.page.Share.Origin = l.origin
 	l.Goal, l.awaitsVerdict = &goal, false
 	l.page.openScript(l.Sides[0], script)
 }
@@ -95,7 +99,9 @@ func (l *Lesson) address() string { return lessonPath + l.Name + "/" + strconv.I
 func (l *Lesson) announceStep() {
 	l.page.Share.IsOpen = false
 	l.page.Popover = Popover{}
-	if !l.isStory() {
+	if l.isStory() {
+		l.showScenarioAddress()
+	} else {
 		l.saveProgress()
 	}
 	l.showParts()
@@ -165,6 +171,8 @@ func (l *Lesson) Tick(elapsed consensus.Duration) {
 func (l *Lesson) Advance() {
 	switch next := l.StepIndex + 1; {
 	case l.Plan == nil || l.Phase != player.Running:
+	case l.IsAtLastCaption(), l.isStory() && l.StepIndex == len(l.Plan.Steps) && !l.HasOwnRun:
+		l.OpenPlayground()
 	case l.isStory() && l.StepIndex == len(l.Plan.Steps):
 		l.Leave()
 	case l.StepIndex == len(l.Plan.Steps):

@@ -89,8 +89,12 @@ func (p *Page) handleLinked(linked frame.Linked) {
 	if len(linked.View) > 0 {
 		p.showFigureParts(strings.Join(linked.View, ","))
 	}
-	if namesFoundRun(origin.Address) && p.Figure() == nil { // a figure shows what its author has chosen, and no story
+	switch {
+	case p.Figure() != nil: // a figure shows what its author has chosen, and no story
+	case namesFoundRun(origin.Address):
 		p.foundRun = &foundRun{Found: search.Found{ViolatesInvariant: true}}
+	case !origin.IsFile && !strings.Contains(origin.Address, showParameter):
+		p.afterOpening = p.playLinkedCaptions
 	}
 }
 

@@ -29,6 +29,11 @@ type Traits struct {
 	HasSidePanel bool // the tabs and the tools are shown; otherwise an author has chosen the parts
 	HasLibrary   bool // the page offers the scenarios that come with Parley
 
+	IsNarrated     bool // a card narrates the run, so a title takes the place of the headline
+	HasCaptionLine bool // playing pauses at each marker, and its caption is shown below the cluster
+	IsWatchOnly    bool // the reader cannot act on the cluster
+	HasPaceButton  bool // one button switches between a few speeds
+
 	HasCompareButton, HasRoomButton, HasShareButton bool
 
 	// For a run that several people share.
@@ -86,6 +91,7 @@ func (p *Page) enterMode(mode Mode, playback player.Playback) {
 	p.Player.RestartIfLost()
 	p.Quiz.end()
 	p.Mode, p.Playback = mode, playback
+	p.Player.Stops.AtMarkers = mode.Traits().HasCaptionLine
 }
 
 // isSingleSimulation reports whether the page is the playground, with one run that is not a trace from a file.

@@ -34,7 +34,7 @@ func (p *Page) openScript(s *player.Side, script string) {
 
 // cancelStoryAndReplay is called when the open run is changed or replaced.
 func (p *Page) cancelStoryAndReplay() {
-	p.foundRun = nil
+	p.foundRun, p.afterOpening = nil, nil
 	p.Replay.cancel()
 }
 

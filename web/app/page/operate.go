@@ -105,9 +105,6 @@ func (p *Page) SuggestedCure() (cure view.Cure, ok bool) {
 	if !p.isSingleSimulation() || p.Player.Phase != player.Running || p.Quiz.IsRunning {
 		return cure, false
 	}
-	if p.Player.AdjacentMarker(1) >= 0 { // the author's next caption may be about the cure
-		return cure, false
-	}
 	cure, ok = s.Run.Cure(s.Cursor)
 	return cure, ok && !slices.Contains(p.declinedCures, cure.Problem)
 }

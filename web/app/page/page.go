@@ -133,16 +133,8 @@ func (p *Page) Site() string {
 // tickMax limits the real time of one tick, so that the run does not jump after the browser has suspended the page.
 const tickMax = 100 * consensus.Millisecond
 
-// TogglePlay plays or pauses. A scenario that has ended plays again from its beginning, because a minute without any event
-// may follow its end.
-func (p *Page) TogglePlay() {
-	end := p.Share.StopTime()
-	hasEnded := end > 0 && p.Player.T() >= end
-	if p.Share.ScenarioName() != "" && hasEnded && !p.Player.Playing {
-		p.Player.Show(p.Side().Run.Opening().T)
-	}
-	p.Playback.Toggle()
-}
+// TogglePlay plays or pauses.
+func (p *Page) TogglePlay() { p.Playback.Toggle() }
 
 // Tick advances the page by the real time that has elapsed.
 func (p *Page) Tick(elapsed consensus.Duration) {

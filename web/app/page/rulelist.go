@@ -48,7 +48,7 @@ func (p *Page) ShowTab(t Tab) {
 }
 
 // showParameter ends a link, and is followed by the ID of a rule or the name of an option. The pages under /why have
-// such links.
+// such links. They open in the playground even if the run has captions; "&show=playground" asks for only that.
 const showParameter = "&show="
 
 // showNamedByLink opens the panel with the rule or option that the link of the run names.

@@ -64,22 +64,24 @@ func (p *Page) openStory(f *foundRun, violation view.Violation) {
 	if violation.Name != "" {
 		outcome.End = view.Cursor{T: violation.T, Events: violation.Event + 1}
 	}
-	ownHistory := p.historyBeforeStory()
-	l := p.newLesson("")
-	l.playgroundHistory = ownHistory
+	l := p.newStory()
 	l.violationTime = violation.T
 	files, cursors := lesson.Story(&s.Run, outcome)
 	l.stepCursors = cursors
 	l.handleFiles(lesson.Bundle(files), "", 0)
 }
 
-// historyBeforeStory returns the undo history that leads from a story back to the visitor's own run. If the page was
-// opened with the story, it is made of the runs that are stored for this tab.
-func (p *Page) historyBeforeStory() []version {
-	if len(p.History.undoStack) > 0 {
-		return p.History.undoStack
+// newStory enters a story that has no steps yet, and keeps the undo history that leads back to the visitor's own run. If
+// the page was opened with the story, that history is made of the runs that are stored for this tab.
+func (p *Page) newStory() *Lesson {
+	ownHistory := p.History.undoStack
+	hasOwnRun := len(ownHistory) > 0 || p.storage.Load(storageKeyScript) != ""
+	if len(ownHistory) == 0 {
+		ownHistory = append(p.loadPreviousRun(), p.loadVersion())
 	}
-	return append(p.loadPreviousRun(), p.loadVersion())
+	l := p.newLesson("")
+	l.playgroundHistory, l.HasOwnRun = ownHistory, hasOwnRun
+	return l
 }
 
 // DisabledRuleCount returns how many rules are off in the run of a story that breaks a guarantee; 0 in other lessons.
@@ -142,7 +144,7 @@ func (l *Lesson) showsViolation() bool {
 	return l.violationTime != 0 && len(l.stepPlaces) > 0 && l.Phase == player.Running
 }
 
-// OpenBug opens the run of a bug that the judge has found, and pauses at the given moment.
+// OpenBug opens the run of a bug that the judge has found, and plays its captions from the given moment.
 func (p *Page) OpenBug(f *frame.Bug, at consensus.Time) {
 	script, err := f.MarkedScript(texts.Sentence)
 	if err != nil || p.Player.Phase != player.Running || !p.checkCanReplace() {
@@ -153,4 +155,7 @@ func (p *Page) OpenBug(f *frame.Bug, at consensus.Time) {
 	scripts[p.Side().Number] = script.String()
 	p.replaceRuns(scripts)
 	p.Player.Goal = &player.Goal{Cursor: at, Frontier: script.Duration, ComputeUntil: script.Duration}
+	if !p.Player.IsComparing() {
+		p.afterOpening = func() { p.playCaptions(max(0, p.Player.LastMarkerBetween(0, at))) }
+	}
 }

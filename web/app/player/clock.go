@@ -197,7 +197,7 @@ func (p *Player) AdjacentMarker(dir int) int {
 	return before
 }
 
-// pauseAtFirstStop pauses the run if a marker or one of p.Stops lies in the interval (from, to]. It returns the moment
+// pauseAtFirstStop pauses the run if one of p.Stops lies in the interval (from, to]. It returns the moment
 // of the first one, or the end of the interval if there is none.
 func (p *Player) pauseAtFirstStop(from, to consensus.Time) consensus.Time {
 	stop := to
@@ -207,8 +207,10 @@ func (p *Player) pauseAtFirstStop(from, to consensus.Time) consensus.Time {
 			p.Playing, p.NeedsRenderNow = false, true
 		}
 	}
-	for i := range p.Markers {
-		pauseAt(p.Markers[i].At)
+	if p.Stops.AtMarkers {
+		for i := range p.Markers {
+			pauseAt(p.Markers[i].At)
+		}
 	}
 	for _, at := range p.Stops.All() {
 		pauseAt(at)
@@ -271,6 +273,7 @@ type Stops struct {
 	LinkEnd     consensus.Time // the end time in the link that the run was opened from
 	ActivityEnd consensus.Time // the end of a figure, or the next question of the quiz
 	Violation   consensus.Time // the broken guarantee that is being replayed
+	AtMarkers   bool           // playing also stops at each marker
 }
 
 // All returns the moments as a list.

@@ -43,6 +43,7 @@ func TestTheWorldStaysTwoSecondsAhead(t *testing.T) {
 
 func TestReducedMotionPlaysStepByStep(t *testing.T) {
 	p, _ := playerOf(t, crashes(10, 20, 40))
+	p.Stops.AtMarkers = true
 	p.ReducedMotion, p.Markers, p.Side().Head = true, []scenario.Marker{{At: 30}}, frame.Head{Time: 50, State: frame.Idle}
 	for _, c := range []struct {
 		real, want consensus.Time
@@ -84,7 +85,7 @@ func TestJumpsPauseOnlyAtMarkersAndEvents(t *testing.T) {
 		"to a side that is gone": {func(p *Player) { p.JumpToEvent(1, 0) }, 50, true},
 	} {
 		p, _ := playerOf(t, crashes(10))
-		p.Markers, p.Playing = []scenario.Marker{{At: 20}}, true
+		p.Markers, p.Stops.AtMarkers, p.Playing = []scenario.Marker{{At: 20}}, true, true
 		p.Show(50)
 		c.jump(p)
 		expect(t, name, []any{p.T(), p.Playing, p.Frontier}, []any{c.want, c.playing, consensus.Time(50)})

@@ -54,11 +54,11 @@ func (p *Player) GoLive() {
 	p.Show(p.Frontier)
 }
 
-// JumpTo shows a moment, but none beyond the frontier. At a marker the run pauses, so that the caption can be read.
+// JumpTo shows a moment, but none beyond the frontier. If playing stops at markers, so does a jump to one.
 func (p *Player) JumpTo(t consensus.Time) {
 	p.FollowsCursor = true
 	p.Show(max(0, min(t, p.Frontier)))
-	if p.MarkerAt(p.T()) >= 0 {
+	if p.Stops.AtMarkers && p.MarkerAt(p.T()) >= 0 {
 		p.Playing, p.NeedsRenderNow = false, true
 	}
 }

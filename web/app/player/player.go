@@ -38,7 +38,7 @@ type Player struct {
 	SkipsQuietTime   bool              // stretches in which nothing happens pass quickly
 	ReducedMotion    bool              // the visitor prefers reduced motion
 	Level            view.Level        // the events that a step counts
-	Markers          []scenario.Marker // the markers of the first run; playing stops at each
+	Markers          []scenario.Marker // the markers of the first run
 	Stops            Stops             // playing stops here too
 	Goal             *Goal             // the moment to show when the run is open; nil: the usual first moment
 	OpeningEventsMax uint32            // opening computes ahead only until the run has this many events; 0: no limit

@@ -58,10 +58,11 @@ func TestPlayingStopsAtTheFirstStopOnItsWay(t *testing.T) {
 		stops          Stops
 		pauses         bool
 	}{
-		{0, 9, 9, Stops{}, false},
-		{0, 10, 10, Stops{}, true},
-		{0, 99, 10, Stops{}, true},
-		{10, 19, 19, Stops{}, false},
+		{0, 99, 99, Stops{}, false},
+		{0, 9, 9, Stops{AtMarkers: true}, false},
+		{0, 10, 10, Stops{AtMarkers: true}, true},
+		{0, 99, 10, Stops{AtMarkers: true}, true},
+		{10, 19, 19, Stops{AtMarkers: true}, false},
 		{10, 99, 15, Stops{LinkEnd: 15, ActivityEnd: 16}, true},
 		{10, 99, 14, Stops{LinkEnd: 15, ActivityEnd: 14}, true},
 		{10, 99, 13, Stops{Violation: 13}, true},

@@ -56,7 +56,8 @@ const (
 	wideTimelineHeight   = 45 // the timeline with its buttons
 	narrowTimelineHeight = 85 // the buttons have a row of their own, so that a finger can hit the markers
 	ringHeight           = 300
-	ringExtraPerNode     = 12 // for each node after the fifth
+	stackedRingHeight    = 220 // above other parts in a narrow figure, which must fit on a phone
+	ringExtraPerNode     = 12  // for each node after the fifth
 	diagramAxisAndMargin = 28
 	figureLaneHeight     = 25 // one lane of the diagram
 	feedHeight           = 150
@@ -73,7 +74,7 @@ type figureRow struct {
 }
 
 // rows returns the parts that the figure shows, from top to bottom. If it names no known part, it shows the ring.
-func (f *Figure) rows() (rows []figureRow) {
+func (f *Figure) rows(wide bool) (rows []figureRow) {
 	for _, r := range []figureRow{
 		{part: "ring", height: ringHeight + ringExtraPerNode*max(0, f.NodeCount-5)},
 		{part: "logs", height: int(logsHeight(f.NodeCount, f.HasSlots))},
@@ -87,13 +88,15 @@ func (f *Figure) rows() (rows []figureRow) {
 		}
 	}
 	if rows == nil {
-		return (&Figure{View: "ring", NodeCount: f.NodeCount}).rows()
+		return (&Figure{View: "ring", NodeCount: f.NodeCount}).rows(wide)
 	}
 	if len(rows) > 1 {
 		for i := range rows {
 			if rows[i].part != "ring" {
 				rows[i].height += partNameHeight
 				rows[i].showsName = rows[i].part != "inspector" && rows[i].part != "pseudocode"
+			} else if !wide {
+				rows[i].height -= ringHeight - stackedRingHeight
 			}
 		}
 	}
@@ -101,11 +104,11 @@ func (f *Figure) rows() (rows []figureRow) {
 }
 
 // captionHeight returns the height of the longest caption, with the buttons below it. Between markers the caption
-// describes the last event. A narrow figure needs two lines for that.
+// describes the last event. That often takes two lines.
 func (f *Figure) captionHeight(wide bool) int {
 	lines, textWidthMax := 2, FigureWidthMin-captionPaddingX
 	if wide {
-		lines, textWidthMax = 1, FigureWide-captionPaddingX
+		textWidthMax = FigureWide - captionPaddingX
 	}
 	for _, text := range f.Captions {
 		lines = max(lines, int(math.Ceil(textWidth(text, captionFontSize, sansFont)/float64(textWidthMax-unusedLineWidth))))
@@ -122,7 +125,7 @@ func (f *Figure) captionHeight(wide bool) int {
 func (f *Figure) Height(width int) int {
 	wide := width >= FigureWide
 	ringColumn, otherParts := 0, 0
-	for _, r := range f.rows() {
+	for _, r := range f.rows(wide) {
 		if wide && r.part == "ring" {
 			ringColumn = r.height
 		} else {
@@ -150,7 +153,7 @@ const LessonHeights = "640 480"
 // figure the ring is beside all other rows.
 func (f *Figure) Grid(wide bool) string {
 	var b strings.Builder
-	for _, r := range f.rows() {
+	for _, r := range f.rows(wide) {
 		if !wide || r.part != "ring" {
 			b.WriteString("minmax(0," + strconv.Itoa(r.height) + "fr) ")
 		}

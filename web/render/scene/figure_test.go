@@ -33,6 +33,9 @@ func TestFigureHeights(t *testing.T) {
 			t.Errorf("with %s a figure has %d pixels, without %d", c.name, c.large, c.small)
 		}
 	}
+	if h := height(Figure{View: "ring,logs", Captions: []string{strings.Repeat("a caption ", 15)}}, 390); h > 664 {
+		t.Errorf("the ring and the logs need %d pixels, more than a phone has", h)
+	}
 	if a, b := height(Figure{}, 640), height(Figure{View: "ring"}, 640); a != b {
 		t.Errorf("the ring needs %d pixels when it is named, otherwise %d", b, a)
 	}

@@ -59,7 +59,7 @@ func (f *Figure) sections(width int) []section {
 
 // partSections divides the space between the title bar and the caption among the parts of Figure.View.
 func (f *Figure) partSections(w, captionTop float64, wide bool) (sections []section) {
-	rows := f.rows()
+	rows := f.rows(wide)
 	left, top := 0., float64(titleBarHeight)
 	if wide && rows[0].part == "ring" {
 		if len(rows) > 1 {

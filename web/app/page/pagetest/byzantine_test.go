@@ -41,8 +41,7 @@ func TestHeadlinesOfTooManyByzantineNodes(t *testing.T) {
 		"silent-third": "silent or down, and a decision needs", "two-liars": "are guilty", "forgotten-lock": "are guilty",
 	} {
 		p := open(t, nil)
-		p.acted(func() { p.OpenAddress("s=tendermint-" + name) })
-		p.Player.Markers, p.Player.Playing = nil, true // playing would stop there
+		p.acted(func() { p.OpenAddress("s=tendermint-" + name + inPlayground) })
 		p.SetSpeed(8)
 		p.headlineHas(want)
 	}

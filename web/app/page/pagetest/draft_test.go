@@ -63,7 +63,7 @@ func TestAuthorMakesAFigure(t *testing.T) {
 
 	// The run is the same with captions, for the page too.
 	q := open(t, nil)
-	q.acted(func() { q.OpenAddress(d.LinkCode()) })
+	q.acted(func() { q.OpenAddress(d.LinkCode() + inPlayground) })
 	q.until("a verdict", func() bool { return q.origin().State != "" })
 	if o := q.origin(); o.State != "same" || len(q.Player.Markers) != len(rec.Script.Markers) {
 		t.Errorf("opened, the figure's run is %+v with %d captions", o, len(q.Player.Markers))

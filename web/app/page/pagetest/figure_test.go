@@ -128,7 +128,7 @@ func TestAFigurePlaysFromMarkerToMarker(t *testing.T) {
 	if at := f.Side().Cursor.T; at != 1700*ms {
 		t.Errorf("playing ends at %d, not with the author's run", at)
 	}
-	if f.do("play", ""); f.Side().Cursor.T >= 250*ms {
+	if f.do("play", ""); f.Side().Cursor.T != f.Player.Markers[0].At {
 		t.Errorf("from the end it plays on, at %d", f.Side().Cursor.T)
 	}
 }
@@ -222,7 +222,7 @@ func TestTheSpeedOfAFigure(t *testing.T) {
 	var offered []string
 	for range 4 {
 		offered = append(offered, f.Screen().Transport.PaceLabel)
-		f.figure.CycleSpeed()
+		f.CycleSpeed()
 	}
 	if got := strings.Join(offered, " "); got != "2× 5× 0.5× 1×" {
 		t.Errorf("the button offers %s", got)
@@ -486,7 +486,7 @@ func TestAFigureFollowsItsLook(t *testing.T) {
 		expect(t, "it is dark, and has no hints", f.Dark && f.HasActed, true)
 	}
 	for speed, want := range map[string]string{"0": "1×", "-2": "1×", "fast": "1×", "1001": "1×", "10": "10×"} {
-		expect(t, "the speed "+speed, frameOf(t, leaderCrash, snippet.Look{Speed: speed}).figure.SpeedLabel(), want)
+		expect(t, "the speed "+speed, frameOf(t, leaderCrash, snippet.Look{Speed: speed}).SpeedLabel(), want)
 	}
 }
 

@@ -51,7 +51,7 @@ func TestANewRunIsACleanClusterWithANewSeed(t *testing.T) {
 
 func TestTheSameSeedAgainIsTheSameRunFromTheBeginning(t *testing.T) {
 	p := open(t, nil)
-	p.acted(func() { p.OpenAddress("s=raft-figure-7") })
+	p.acted(func() { p.OpenAddress("s=raft-figure-7" + inPlayground) })
 	leader := p.Side().Run.State(1).Nodes[0].LastIndex()
 	old := p.Side().Run.Setup
 	p.acted(p.RestartWithSameSeed)

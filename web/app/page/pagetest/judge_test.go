@@ -27,6 +27,7 @@ func TestJudgeTellsABugAndOpensItsRun(t *testing.T) {
 	if broken, ok := p.Side().Run.FirstViolation(); !ok || broken.T < bug.At || p.Player.T() != bug.At || p.Player.Playing {
 		t.Errorf("the page shows %s instead of %s, and the promise breaks at %+v", p.Player.T(), bug.At, broken)
 	}
+	p.acted(p.Lesson().OpenPlayground)
 	expect(t, "the faults beside the run", len(p.Screen().Judging.Bugs), 1)
 	p.acted(func() { p.OpenText("nodes 3") })
 	expect(t, "the trials of another engine", len(p.Screen().Judging.Tests), 0)

@@ -55,7 +55,7 @@ func TestTheNoticeNamesOnlyLeadersThatHaveCrashed(t *testing.T) {
 func TestWhyARequestIsNotSent(t *testing.T) {
 	p := pausedAt(t, "clients 0\n", 0)
 	p.acted(func() { p.Requests.SendWrite(0) })
-	expect(t, "without clients", p.notices(), "This run has no clients.")
+	expect(t, "without clients", p.notices(), "This run has no clients. Start a new run to send requests.")
 
 	r := newRelay()
 	p, _ = inRoom(t, r)
@@ -91,7 +91,6 @@ func TestAPausedPageDrawsUntilItsNoticesAreGone(t *testing.T) {
 func TestWhereNoCureIsOffered(t *testing.T) {
 	const disrupted = ledByN1 + "at 500ms cut n1 > n3\nat 500ms cut n2 > n3\n"
 	offered := func(p *visitor) bool { _, ok := p.SuggestedCure(); return ok }
-	expect(t, "before a caption", offered(pausedAt(t, disrupted+"at 1s mark Now with PreVote\n", 520*ms)), false)
 	expect(t, "in a comparison", offered(comparedAt(t, disrupted, ledByN1, 520*ms)), false)
 	r := newRelay()
 	r.script, r.now = disrupted, 520*ms

@@ -127,7 +127,7 @@ func TestControlsWaitForARun(t *testing.T) {
 		for name, press := range map[string]func(){
 			"Crash": p.CrashLeader, "Undo": p.History.Undo, "Redo": p.History.Redo, "a branch": func() { p.History.OpenBranch(0) },
 			"New run": p.NewRun, "Same seed": p.RestartWithSameSeed, "Compare": p.ToggleCompare, "Share": p.ToggleShare,
-			"a scenario": func() { p.OpenScenario("raft-minority") }, "the original": p.BackToOrigin, "Quiz": p.Quiz.Toggle,
+			"a scenario": func() { p.PlayScenario("raft-minority") }, "the original": p.BackToOrigin, "Quiz": p.Quiz.Toggle,
 			"a node": func() { p.Choose(view.Pick{Node: 1, T: -1}, 1, 1) }, "a room": func() { p.RoomDialog.Name.Edit("Anna"); p.RoomDialog.CreateRoom() },
 			"a fault": func() { p.OpenBug(&frame.Bug{Script: "nodes 3\n"}, 0) },
 		} {

@@ -357,7 +357,7 @@ func TestWhichNodeBecomesTheNewMember(t *testing.T) {
 
 // A node that has just installed a snapshot has a log, although it has never seen its entries.
 func TestTheInspectorKnowsASnapshot(t *testing.T) {
-	p := loadAt(t, "s=raft-snapshot&t=410ms", storage{})
+	p := loadAt(t, "s=raft-snapshot&t=410ms"+inPlayground, storage{})
 	p.ChooseNode(3)
 	p.ShowTab(page.TabInspect)
 	if shown := fmt.Sprint(p.Screen().Inspector.Groups); !strings.Contains(shown, "in the snapshot") {

@@ -11,7 +11,7 @@ import (
 	"parley/web/app/share"
 )
 
-const figure8 = "s=raft-figure-8"
+const figure8, crashRun = "s=raft-figure-8" + inPlayground, leaderCrash + inPlayground
 
 // loadAt loads the page at an address, with a copy of what the browser has kept.
 func loadAt(t *testing.T, address string, kept storage) *visitor {
@@ -35,12 +35,12 @@ func (p *visitor) comesFrom(when, address string, changed bool) {
 
 // TestAnAddressWinsOverTheKeptRun loads the page again after the run of a link was changed.
 func TestAnAddressWinsOverTheKeptRun(t *testing.T) {
-	p := loadAt(t, leaderCrash, storage{})
+	p := loadAt(t, crashRun, storage{})
 	p.Pause()
 	sent := p.Side().Script
 	p.JumpTo(450 * ms)
 	p.StoreRun()
-	if again := loadAt(t, leaderCrash, p.store); again.Player.T() != 450*ms {
+	if again := loadAt(t, crashRun, p.store); again.Player.T() != 450*ms {
 		t.Errorf("a reload shows %v, not the moment that was left", again.Player.T())
 	}
 	if other := loadAt(t, figure8, p.store); other.Player.T() == 450*ms {
@@ -51,13 +51,13 @@ func TestAnAddressWinsOverTheKeptRun(t *testing.T) {
 	p.StoreRun()
 	other := loadAt(t, figure8, p.store)
 	other.comesFrom("at another address", figure8, false)
-	same := loadAt(t, leaderCrash, p.store)
-	same.comesFrom("at the same address", leaderCrash, false)
+	same := loadAt(t, crashRun, p.store)
+	same.comesFrom("at the same address", crashRun, false)
 	if same.Side().Script != sent || same.Player.T() == 450*ms {
 		t.Errorf("the same link shows at %v\n%s", same.Player.T(), same.Side().Script)
 	}
 	bare := loadAt(t, "", p.store)
-	bare.comesFrom("without an address", leaderCrash, true)
+	bare.comesFrom("without an address", crashRun, true)
 	if bare.Side().Script != p.Side().Script || !bare.HasNoAddress() {
 		t.Errorf("without an address the page shows\n%s", bare.Side().Script)
 	}
@@ -67,7 +67,7 @@ func TestAnAddressWinsOverTheKeptRun(t *testing.T) {
 }
 
 func TestUndoAndRedoKeepTheOrigin(t *testing.T) {
-	p := loadAt(t, leaderCrash, storage{})
+	p := loadAt(t, crashRun, storage{})
 	p.acted(func() { p.CrashOrRestart(1) })
 	p.acted(func() { p.OpenAddress(figure8) })
 	p.acted(p.NewRun)
@@ -75,9 +75,9 @@ func TestUndoAndRedoKeepTheOrigin(t *testing.T) {
 	p.acted(p.History.Undo)
 	p.comesFrom("after one Undo", figure8, false)
 	p.acted(p.History.Undo)
-	p.comesFrom("after two", leaderCrash, true)
+	p.comesFrom("after two", crashRun, true)
 	p.acted(p.History.Undo)
-	p.comesFrom("after three", leaderCrash, false)
+	p.comesFrom("after three", crashRun, false)
 	p.acted(p.History.Redo)
 	p.acted(p.History.Redo)
 	p.comesFrom("after two Redos", figure8, false)
@@ -87,7 +87,7 @@ func TestUndoAndRedoKeepTheOrigin(t *testing.T) {
 }
 
 func TestBackRestoresAChangedRunWithItsOrigin(t *testing.T) {
-	p := loadAt(t, leaderCrash, storage{})
+	p := loadAt(t, crashRun, storage{})
 	origin, script, _, _ := p.HistoryEntry()
 	expect(t, "the entry of an unchanged run", origin+script, "")
 	expect(t, "an unchanged run has no address", p.HasNoAddress(), false)
@@ -99,14 +99,14 @@ func TestBackRestoresAChangedRunWithItsOrigin(t *testing.T) {
 	origin, script, cursor, frontier := p.HistoryEntry()
 	p.acted(func() { p.OpenAddress(figure8) })
 	p.acted(func() { p.RestoreHistoryEntry(origin, script, cursor, frontier) })
-	p.comesFrom("after Back", leaderCrash, true)
+	p.comesFrom("after Back", crashRun, true)
 	expect(t, "the moment and the end", [2]consensus.Time{p.Player.T(), p.End()}, [2]consensus.Time{300 * ms, 450 * ms})
 	p.acted(p.History.Undo)
 	p.comesFrom("after Undo", figure8, false)
 }
 
 func TestAFileIsNoAddress(t *testing.T) {
-	p := loadAt(t, leaderCrash, storage{})
+	p := loadAt(t, crashRun, storage{})
 	p.acted(func() { p.OpenText("nodes 3") })
 	expect(t, "the address bar is cleared", p.HasNoAddress(), true)
 	expect(t, "the address that is kept", p.store[share.AddressKey], "")
@@ -116,7 +116,7 @@ func TestAFileIsNoAddress(t *testing.T) {
 }
 
 func TestALinkWithAMomentOpensPausedThere(t *testing.T) {
-	p := loadAt(t, leaderCrash+"&t=550ms&until=580ms", storage{})
+	p := loadAt(t, crashRun+"&t=550ms&until=580ms", storage{})
 	expect(t, "the moment", p.Player.T(), 550*ms)
 	expect(t, "playing", p.Player.Playing, false)
 	p.TogglePlay()
@@ -127,9 +127,9 @@ func TestALinkWithAMomentOpensPausedThere(t *testing.T) {
 }
 
 func TestARefusedLinkKeepsTheOrigin(t *testing.T) {
-	p := loadAt(t, leaderCrash, storage{})
+	p := loadAt(t, crashRun, storage{})
 	p.acted(func() { p.OpenAddress("s=nothing") })
-	p.comesFrom("after a link that was refused", leaderCrash, false)
+	p.comesFrom("after a link that was refused", crashRun, false)
 }
 
 func TestASharedRunHasAnAddressUntilItIsChanged(t *testing.T) {
@@ -164,7 +164,7 @@ func TestAnExportEndsWithWhatWasSeen(t *testing.T) {
 
 // The browser can close the page at any moment. A reload then knows what the page knew about the origin of its run.
 func TestAReloadKnowsWhereTheRunComesFrom(t *testing.T) {
-	p, out := loadAt(t, leaderCrash, storage{}).connect()
+	p, _ := loadAt(t, crashRun, storage{}).connect()
 	crash := func() { p.CrashOrRestart(1) }
 	for _, c := range []struct {
 		after   string
@@ -172,13 +172,13 @@ func TestAReloadKnowsWhereTheRunComesFrom(t *testing.T) {
 		address string
 		changed bool
 	}{
-		{"a crash", crash, leaderCrash, true},
-		{"Undo", p.History.Undo, leaderCrash, false},
-		{"Redo", p.History.Redo, leaderCrash, true},
+		{"a crash", crash, crashRun, true},
+		{"Undo", p.History.Undo, crashRun, false},
+		{"Redo", p.History.Redo, crashRun, true},
 		{"New run", p.NewRun, "", false},
-		{"a scenario", func() { p.OpenScenario("raft-figure-8") }, figure8, false},
-		{"Back", func() { p.RestoreHistoryEntry(leaderCrash, ledByN4, 0, 0) }, leaderCrash, true},
-		{"the way to the original", p.BackToOrigin, leaderCrash, false},
+		{"a scenario", func() { p.OpenAddress(figure8) }, figure8, false},
+		{"Back", func() { p.RestoreHistoryEntry(crashRun, ledByN4, 0, 0) }, crashRun, true},
+		{"the way to the original", p.BackToOrigin, crashRun, false},
 	} {
 		p.acted(c.do)
 		p.comesFrom("after "+c.after, c.address, c.changed)
@@ -192,7 +192,6 @@ func TestAReloadKnowsWhereTheRunComesFrom(t *testing.T) {
 		again.comesFrom("after "+c.after+" and a reload", c.address, c.changed)
 		expect(t, "the moment after "+c.after+" and a reload", again.moment(), p.moment())
 	}
-	expect(t, "the address of the scenario", out.address, "#"+figure8)
 	p.BackToOrigin()
 	expect(t, "an unchanged run is opened again", p.Player.Phase, player.Running)
 }
@@ -240,23 +239,10 @@ func TestAPlayingRunIsStoredOnceASecond(t *testing.T) {
 	expect(t, "the tenths of a second at which it was stored", fmt.Sprint(storedAt), "[10 20]")
 }
 
-func TestPlayAtTheEndOfALink(t *testing.T) {
-	r := recorded(t)
-	code, _ := r.Link()
-	for address, again := range map[string]bool{leaderCrash: true, code: false} { // only a scenario begins again
-		p := loadAt(t, address+"&t=450ms&until=450ms", storage{})
-		p.TogglePlay()
-		expect(t, "it begins again", p.Player.T() < 450*ms, again)
-		p.JumpTo(450 * ms)
-		p.TogglePlay()
-		expect(t, "Pause at the end", p.Player.T(), 450*ms)
-	}
-}
-
 func TestALinkShowsItsPartsOnAPhone(t *testing.T) {
 	r := recorded(t)
 	code, _ := r.Link()
-	for address, want := range map[string]page.Tab{leaderCrash: page.TabLogs, code + "&view=logs": page.TabLogs, code + "&view=feed": page.TabEvents, code + "&view=pseudocode": page.TabCode} {
+	for address, want := range map[string]page.Tab{crashRun: page.TabLogs, code + "&view=logs": page.TabLogs, code + "&view=feed": page.TabEvents, code + "&view=pseudocode": page.TabCode} {
 		p := newVisitor(t, storage{})
 		p.Narrow = true
 		p.StartWith(address)
@@ -265,7 +251,7 @@ func TestALinkShowsItsPartsOnAPhone(t *testing.T) {
 }
 
 func TestTheRuleOfALinkIsShownUntilTheRunChanges(t *testing.T) {
-	p := loadAt(t, figure8+"&show=raft.vote-once", storage{})
+	p := loadAt(t, "s=raft-figure-8&show=raft.vote-once", storage{})
 	p.keys("1 c 2 c z")
 	expect(t, "the rule in a changed run", p.NamedByLink, "")
 	p.keys("z")

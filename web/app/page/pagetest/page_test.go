@@ -89,8 +89,7 @@ func TestEveryMachineIsOnThePage(t *testing.T) {
 // Without consensus a write is lost, and the page says which answer shows it.
 func TestTheLossOfAWriteIsNoticed(t *testing.T) {
 	p := open(t, nil)
-	p.acted(func() { p.OpenAddress("s=" + "copying-lost-write") })
-	p.Player.Markers = nil // playing would stop there
+	p.acted(func() { p.OpenAddress("s=copying-lost-write" + inPlayground) })
 	p.ShowTab(page.TabClients)
 	p.SetSpeed(6)
 	wrong := func() bool { return p.Screen().Clients.State == "wrong" }

@@ -127,7 +127,7 @@ func TestARoomOfEveryScenario(t *testing.T) {
 		p := open(t, nil)
 		out := &outside{}
 		p.SetOutside(out)
-		p.acted(func() { p.OpenScenario(e.Name) })
+		p.acted(func() { p.PlayScenario(e.Name) })
 		p.acted(p.RoomDialog.Toggle)
 		p.RoomDialog.IsForClass = true
 		p.RoomDialog.Name.Edit("Cleo")
@@ -358,7 +358,7 @@ func TestAnOwnerLoadsRuns(t *testing.T) {
 	p, _ := inRoom(t, r)
 	r.owns()
 	for _, act := range []func(){
-		func() { p.ChooseAlgorithm("synod") }, func() { p.ChooseMachine("bank") }, func() { p.OpenScenario("raft-minority") }, func() { p.LoadNextRun("raft-figure-7") },
+		func() { p.ChooseAlgorithm("synod") }, func() { p.ChooseMachine("bank") }, func() { p.PlayScenario("raft-minority") }, func() { p.LoadNextRun("raft-figure-7") },
 		func() { p.LoadNextRun(page.NextSameRun) }, func() { p.OpenText("nodes 4") }, func() { p.LoadNextRun("") },
 	} {
 		p.acted(act)

@@ -211,7 +211,7 @@ func TestARoomIsNotLeftByAccident(t *testing.T) {
 		}
 	}
 	for name, act := range map[string]func(){
-		"algorithm": func() { p.ChooseAlgorithm("synod") }, "example": func() { p.OpenScenario("raft-leader-crash") }, "new run": p.NewRun,
+		"algorithm": func() { p.ChooseAlgorithm("synod") }, "example": func() { p.PlayScenario("raft-leader-crash") }, "new run": p.NewRun,
 		"file": func() { p.OpenText(roomScript) },
 	} {
 		p.Player.List = nil

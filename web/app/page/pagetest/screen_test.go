@@ -86,7 +86,7 @@ func TestThePanelOfAPartition(t *testing.T) {
 
 func TestWhichButtonsBelowTheRingAreEnabled(t *testing.T) {
 	for script, want := range map[string]string{
-		"nodes 1\nclients 0\n":                          "",
+		"nodes 1\nclients 0\n":                          "request ",
 		"nodes 3\nat 1ms timeout n1\n":                  "request crash split ",
 		"nodes 3\nat 1ms cut n3 > n1\n":                 "request split heal ",
 		"nodes 3\nat 1ms partition n1 | n2 n3\n":        "request split heal ",
@@ -102,12 +102,6 @@ func TestWhichButtonsBelowTheRingAreEnabled(t *testing.T) {
 		}
 		expect(t, script, got, want)
 	}
-}
-
-func TestTheButtonToTheNextCaptionCountsFromOne(t *testing.T) {
-	p := pausedAt(t, "at 10ms mark One\nat 20ms mark Two\n", 10*ms)
-	acts := p.Screen().Acts
-	expect(t, "the caption and the button", acts.Caption+" "+acts.NextCaptionLabel, "One "+texts.Get("acts.next", "n", "2", "all", "2"))
 }
 
 func TestThePagesOfTheFeedFollowOneAnother(t *testing.T) {

@@ -15,12 +15,11 @@ func TestRaftBesideAStoryLosesNothing(t *testing.T) {
 		"copying-lock-two-holders": {4, 1},
 	} {
 		p := open(t, nil)
-		p.acted(func() { p.OpenAddress("s=" + name) })
+		p.acted(func() { p.OpenAddress("s=" + name + inPlayground) })
 		p.acted(p.ToggleCompare)
 		if title := p.Player.Sides[1].Title(); title != "Raft" {
 			t.Fatalf("%s is compared with %s", name, title)
 		}
-		p.Player.Markers = nil // playing would stop there
 		p.SetSpeed(8)
 		p.Screen() // has the answers checked
 		without, raft := p.Player.Sides[0], p.Player.Sides[1]
@@ -43,7 +42,7 @@ func TestRaftBesideAStoryLosesNothing(t *testing.T) {
 // The new primary answers with the index of the write that was lost. That answer counts.
 func TestAnswerAfterALostWriteCounts(t *testing.T) {
 	p := open(t, nil)
-	p.acted(func() { p.OpenAddress("s=copying-queue-lost-message&t=255ms") })
+	p.acted(func() { p.OpenAddress("s=copying-queue-lost-message&t=255ms" + inPlayground) })
 	p.acted(p.ToggleCompare)
 	p.ShowTab(page.TabCompare)
 	if says := p.Screen().Comparison.Verdict; !strings.Contains(says, "at 85\u202fms. No consensus answered a client 163\u202fms later") {
@@ -54,7 +53,7 @@ func TestAnswerAfterALostWriteCounts(t *testing.T) {
 // Raft is compared with no consensus when the run is about a system.
 func TestPartnerOfASystem(t *testing.T) {
 	p := open(t, nil)
-	if p.acted(func() { p.OpenAddress("s=raft-queue-same-faults") }); p.SecondAlgorithm() != "copying" {
+	if p.acted(func() { p.OpenAddress("s=raft-queue-same-faults" + inPlayground) }); p.SecondAlgorithm() != "copying" {
 		t.Errorf("Raft's queue is compared with %q", p.SecondAlgorithm())
 	}
 }
@@ -62,13 +61,13 @@ func TestPartnerOfASystem(t *testing.T) {
 // The next scenario is offered when the last caption is reached.
 func TestNextScenario(t *testing.T) {
 	for address, want := range map[string]string{
-		"s=raft-figure-8&t=250ms": "", "s=raft-figure-8&t=300ms": "raft-figure-8-broken",
-		"s=copying-queue-lost-message&t=255ms": "raft-queue-same-faults", "s=raft-liar&t=2s": "tendermint-liar",
+		"s=raft-figure-8&t=m5": "", "s=raft-figure-8&t=m6": "raft-figure-8-broken",
+		"s=copying-queue-lost-message&t=m6": "raft-queue-same-faults", "s=raft-liar&t=m5": "tendermint-liar",
 	} {
 		p := open(t, nil)
 		p.until("a leader", p.leads)
-		if p.acted(func() { p.OpenAddress(address) }); p.Screen().Acts.Sequel != want {
-			t.Errorf("%s offers %q, want %q", address, p.Screen().Acts.Sequel, want)
+		if p.acted(func() { p.OpenAddress(address) }); p.Screen().Card.Sequel != want {
+			t.Errorf("%s offers %q, want %q", address, p.Screen().Card.Sequel, want)
 		}
 	}
 }

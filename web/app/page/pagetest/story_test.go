@@ -152,7 +152,7 @@ func TestTheShortestStory(t *testing.T) {
 	r, _ := p.rule("raft.commit-only-current-term")
 	p.acted(func() { p.SwitchRule(r.ID, true) })
 	p.ShowTab(page.TabRules)
-	p.OpenScenario(p.Screen().Campaign.ShortestScenario)
+	p.PlayScenario(p.Screen().Campaign.ShortestScenario)
 	p.pump()
 	tells(p)
 
@@ -179,7 +179,7 @@ func TestWithoutConsensusARuleIsNeeded(t *testing.T) {
 	r, _ := p.rule("copying.once")
 	p.acted(func() { p.SwitchRule(r.ID, true) })
 	known := p.Screen().Campaign.ShortestScenario
-	for _, look := range []func(){func() { p.Fuzzer.Start(false) }, func() { p.OpenScenario(known) }} {
+	for _, look := range []func(){func() { p.Fuzzer.Start(false) }, func() { p.PlayScenario(known) }} {
 		p.acted(look)
 		p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 		if said := p.story(); !strings.Contains(said, "the rule against this is off") || !strings.Contains(said, "At most once is broken") {
@@ -200,7 +200,7 @@ func TestAStoryComparesWithTheRuleOn(t *testing.T) {
 		r, _ := p.rule(rule)
 		p.acted(func() { p.SwitchRule(r.ID, true) })
 		p.ShowTab(page.TabRules)
-		p.acted(func() { p.OpenScenario(p.Screen().Campaign.ShortestScenario) })
+		p.acted(func() { p.PlayScenario(p.Screen().Campaign.ShortestScenario) })
 		p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 		if p.Screen().Card.CompareLabel != "" {
 			t.Errorf("%s: the story is compared before it is told", rule)
@@ -231,7 +231,7 @@ func inStory(t *testing.T, address string) (*visitor, *outside) {
 	p, out := pausedAt(t, ledByN4, 100*ms).connect()
 	p.keys("1 c")
 	p.ToggleFold("logs")
-	p.acted(func() { p.OpenScenario(strings.TrimPrefix(address, "s=")) })
+	p.acted(func() { p.PlayScenario(strings.TrimPrefix(address, "s=")) })
 	p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 	return p, out
 }

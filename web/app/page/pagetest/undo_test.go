@@ -103,7 +103,8 @@ func TestARefusedActLeavesNoOldMoment(t *testing.T) {
 func TestUndoBringsTheAddressBack(t *testing.T) {
 	p, out := open(t, nil).connect()
 	for _, name := range []string{"raft-figure-8", "raft-snapshot"} {
-		p.acted(func() { p.OpenScenario(name) })
+		p.acted(func() { p.PlayScenario(name) })
+		p.acted(p.Lesson().OpenPlayground)
 	}
 	p.keys("z")
 	expect(t, "the address", out.address, "#s=raft-figure-8")

@@ -60,7 +60,7 @@ func TestTheSameFaultsBreakWithoutTheRule(t *testing.T) {
 		{"multipaxos-gap", "multipaxos.chosen-by-quorum", "Agreement"},
 	} {
 		p := open(t, nil)
-		p.acted(func() { p.OpenAddress("s=" + c.scenario) })
+		p.acted(func() { p.OpenAddress("s=" + c.scenario + inPlayground) })
 		if row, _ := p.rule(c.rule); row.Off { // it is about this run without the rule
 			p.switchRule(c.rule, false, false)
 		}
@@ -76,7 +76,7 @@ func TestTheSameFaultsBreakWithoutTheRule(t *testing.T) {
 
 func TestAReplayStopsWhereAnInvariantBreaks(t *testing.T) {
 	p := open(t, nil)
-	p.acted(func() { p.OpenAddress("s=raft-figure-8") })
+	p.acted(func() { p.OpenAddress(figure8) })
 	p.switchRule("raft.commit-only-current-term", true, false)
 	if p.Player.T() != 0 || !p.Player.Playing {
 		t.Errorf("it begins at %v", p.Player.T())
@@ -122,7 +122,7 @@ func TestTheVisitorsOwnFaultsAreReplayed(t *testing.T) {
 
 func TestBothFuturesStandSideBySide(t *testing.T) {
 	p := open(t, nil)
-	p.acted(func() { p.OpenAddress("s=raft-figure-8") })
+	p.acted(func() { p.OpenAddress(figure8) })
 	p.switchRule("raft.commit-only-current-term", true, true)
 	sides := p.Player.Sides
 	if len(sides) != 2 || sides[0].Title() != "Rule on" || sides[1].Title() != "Rule off" {
