@@ -73,6 +73,13 @@ EXAMPLES := $(GO) -C examples test -vet=off -tags with_tla
 HAS_TESTS := -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}'
 HAS_EXTENDED = $(sort $(dir $(shell find . -name '*_test.go' ! -path './examples/*' | xargs grep -l '^func TestExtended')))
 
+# The accessibility checker of the browser tests.
+AXE := build/axe/node_modules/.package-lock.json
+
+$(AXE): internal/e2e/axe/package-lock.json | need-npm
+	@mkdir -p build/axe && cp internal/e2e/axe/package*.json build/axe/
+	@cd build/axe && npm ci --no-audit --no-fund --ignore-scripts --silent && touch node_modules/.package-lock.json
+
 # Tests that start the program use this one instead of building another.
 test test-extended soak: export PARLEY_PROGRAM := $(CURDIR)/bin/parley
 
@@ -86,7 +93,7 @@ test: need-chromium build ## test every package, and the main paths in Chromium
 test-all: test ## also test js/wasm, data races, Firefox, WebKit, workerd, Rust and the other browser paths
 	@$(MAKE) --no-print-directory test-extended
 
-test-extended: need-browsers need-rust worker test-js test-race ## run only what test-all adds to test
+test-extended: need-browsers need-rust $(AXE) worker test-js test-race ## run only what test-all adds to test
 	@$(TEST) $(EXTENDED) -count=1 $(filter-out ./internal/e2e/,$(HAS_EXTENDED))
 	@$(TEST) $(EXTENDED) -count=1 ./internal/e2e
 
@@ -104,7 +111,7 @@ test-js: need-go need-node
 	@$(JS) $(TEST) -exec="$(NODE)" ./consensus/sim ./consensus/sim/replay/...
 	@node --test --test-reporter=dot npm/figure.test.mjs
 
-soak: worker need-browsers need-rust ## run the long tests too: more random faults, many rooms, ten thousand classes, random visitors, hibernation, an attack
+soak: $(AXE) worker need-browsers need-rust ## run the long tests too: more random faults, many rooms, ten thousand classes, random visitors, hibernation, an attack
 	PARLEY_SOAK="100 2m" $(GO) test -count=1 -timeout 2h ./...
 	$(EXAMPLES) -count=1 ./...
 	PARLEY_ATTACK=10m $(GO) test -count=1 -v -run TestAttack -timeout 30m ./server

@@ -43,7 +43,7 @@ if (figure) {
 root.dataset.fold = stored("parley.fold") || (innerHeight < 760 ? "diagram" : "none");
 if (!isFirstRun && !figure && !lesson) { // the static page shows the first run, which is not the one that is loading
     root.dataset.loads = "yes";
-    parsed.then(() => Object.assign(document.getElementById("headline"), {textContent: "…"}).removeAttribute("data-text"));
+    parsed.then(() => document.getElementById("headline").textContent = "…");
 }
 
 window.parley = {

@@ -150,7 +150,7 @@ func (c *Commands) ChooseReadMode(name string) {
 // machineChoices returns the state machines that can be chosen.
 func machineChoices(p *page.Page) (list []Choice) {
 	current := p.Side().Run.Machine
-	if p.Traits().HasFixedMachine || len(p.Player.Machines) == 0 {
+	if !p.Traits().ChoosesMachine || len(p.Player.Machines) == 0 {
 		return []Choice{{current.Name, texts.Say(current.Title), true}}
 	}
 	for i := range p.Player.Machines {

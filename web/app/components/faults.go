@@ -40,7 +40,7 @@ func (c *Popover) fillNode(p *page.Page) {
 	if len(s.State().Nodes) > 1 {
 		c.addPeerFaults(p, id)
 	}
-	if p.Lesson() == nil {
+	if !p.Traits().HasBasicFaultsOnly {
 		c.addAction("wipe", scenario.Action{Kind: scenario.Wipe, Node: id}, "node", id.String())
 		c.addAction("destroy", scenario.Action{Kind: scenario.Remove, Node: id}, "node", id.String())
 	}
@@ -55,7 +55,7 @@ func (c *Popover) addUpNodeButtons(p *page.Page, id consensus.NodeID) {
 	c.addButton("crash", "c", func() { p.CrashOrRestart(id) }, "node", name).Class = "danger"
 	if node.Pause.IsSet() {
 		c.addAction("wake", scenario.Action{Kind: scenario.Wake, Node: id}, "process", name).Class = "main"
-	} else if p.Lesson() == nil {
+	} else if !p.Traits().HasBasicFaultsOnly {
 		c.addPause(id, nodePauseDuration)
 	}
 	timerName := texts.Get("pop.no-timer")
@@ -79,7 +79,7 @@ func (c *Popover) addPeerFaults(p *page.Page, id consensus.NodeID) {
 	c.addButton("isolate", "", func() { p.Isolate(id) }, "node", id.String())
 	// Only lessons about Byzantine algorithms offer lies. In other lessons, a lie would make the tasks trivial.
 	protocol := p.Side().Run.Protocol
-	if len(protocol.Lies) > 0 && (p.Lesson() == nil || protocol.IsByzantine()) {
+	if len(protocol.Lies) > 0 && (!p.Traits().HasBasicFaultsOnly || protocol.IsByzantine()) {
 		c.addButton("lie", "", func() { p.OpenLiePopover(id) }, "node", id.String())
 	}
 }

@@ -12,7 +12,7 @@ import (
 
 // addNodeTabs divides a node's menu into faults and operations, if the algorithm has operations.
 func (c *Popover) addNodeTabs(p *page.Page) {
-	if len(p.Side().Run.Protocol.Operations) == 0 || p.Lesson() != nil {
+	if len(p.Side().Run.Protocol.Operations) == 0 || p.Traits().HasBasicFaultsOnly {
 		return
 	}
 	onFaultsPage := p.Popover.Kind == page.PopoverNode

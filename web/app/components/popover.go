@@ -171,20 +171,21 @@ func (c *Popover) fillBranches(p *page.Page) {
 // fillTools lists the commands that have no button of their own. A narrow screen has fewer buttons.
 func (c *Popover) fillTools(p *page.Page) {
 	c.Kind, c.Title = "tools", texts.Get("top.tools")
-	traits, isSimulated := p.Traits(), !p.Side().IsTrace
+	traits := p.Traits()
+	hasLinks := !traits.IsReadOnly && len(p.Side().State().Nodes) > 1
 	for _, tool := range [...]struct {
 		command   string
 		isOffered bool
 	}{
-		{"compare", p.Narrow && traits.HasCompareButton && isSimulated},
+		{"compare", p.Narrow && traits.HasCompareButton},
 		{"room", p.Narrow && traits.HasRoomButton},
 		{"open-log", traits.OwnsRun},
 		{"load-implementation", traits.OwnsRun},
 		{"quiz", p.Quiz.CanStart()},
 		{"add-node", p.CanAddNode()},
-		{"slow-link", isSimulated && len(p.Side().State().Nodes) > 1},
-		{"split", isSimulated && len(p.Side().State().Nodes) > 1},
-		{"new-run", traits.OwnsRun && isSimulated},
+		{"slow-link", hasLinks},
+		{"split", hasLinks},
+		{"new-run", traits.OwnsRun && !traits.IsReadOnly},
 		{"help", true},
 	} {
 		if tool.isOffered {

@@ -68,7 +68,7 @@ func addSetting[T comparable](
 	c *Popover, name string, values []T, current T, describe func(T) (string, scenario.Action), args ...string,
 ) {
 	p := c.Page
-	if p.Lesson() != nil {
+	if p.Traits().HasBasicFaultsOnly {
 		return
 	}
 	if !slices.Contains(values, current) {

@@ -36,6 +36,9 @@ func (c *Top) ShowRules() {
 	}
 }
 
+// HeadlineBySide returns the headline of each run that is shown.
+func (c *Top) HeadlineBySide() []string { return strings.Split(c.Headline, "\n") }
+
 // ToggleLesson opens the playground from a lesson, or returns to the lesson.
 func (c *Top) ToggleLesson() {
 	if l := c.Lesson(); l != nil {
@@ -50,16 +53,14 @@ func (c *Top) ToggleLesson() {
 func newTop(p *page.Page) Top {
 	s, traits := p.Side(), p.Traits()
 	running := p.Player.Phase == player.Running
-	mayChoose := traits.OwnsRun || traits.ChoosesNextRun
-	canPairRun := !p.Player.Sides[0].IsTrace && len(p.Player.OfferedAlgorithms) > 1
 	c := Top{
 		Page:              p,
 		Algorithms:        algorithmChoices(p),
-		IsAlgorithmFixed:  s.IsTrace || !mayChoose,
+		IsAlgorithmFixed:  !traits.ChoosesAlgorithm,
 		LessonSwitchLabel: lessonSwitchLabel(p),
 		Headline:          headline(p),
 		Origin:            newOrigin(p),
-		CanCompare:        running && traits.HasCompareButton && canPairRun,
+		CanCompare:        running && traits.HasCompareButton && len(p.Player.OfferedAlgorithms) > 1,
 		CompareHint:       compareHint(p),
 		CanShare:          running && (traits.HasShareButton || traits.IsNarrated),
 		CanOpenRoom:       running && traits.HasRoomButton,
@@ -117,10 +118,7 @@ func headline(p *page.Page) string {
 
 // compareHint returns the tooltip of the button that begins or ends a comparison.
 func compareHint(p *page.Page) string {
-	switch s := p.Side(); {
-	case s.HasRun() && s.IsTrace:
-		return texts.Get("trace.only")
-	case s.HasRun() && !p.Player.IsComparing():
+	if p.Side().HasRun() && !p.Player.IsComparing() {
 		return texts.Get("compare.on.says", "side", player.AlgorithmTitle(p.SecondAlgorithm()))
 	}
 	return texts.Get("compare.off.says")

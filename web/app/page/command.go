@@ -49,7 +49,7 @@ func (p *Page) RunCommand(name string) bool {
 // CanAddNode reports whether the run is simulated, and its algorithm can add a member.
 func (p *Page) CanAddNode() bool {
 	s := p.Side()
-	return s.HasRun() && !s.IsTrace && slices.ContainsFunc(s.Run.Protocol.Operations, func(o consensus.OperationInfo) bool {
+	return s.HasRun() && !p.Traits().IsReadOnly && slices.ContainsFunc(s.Run.Protocol.Operations, func(o consensus.OperationInfo) bool {
 		return slices.Contains(o.AppliesTo, consensus.NonMember)
 	})
 }

@@ -177,7 +177,7 @@ func (l *Lesson) handleFiles(bundle, why string, step int) {
 
 // Traits returns the features of a lesson: the reader owns the run.
 func (l *Lesson) Traits() Traits {
-	return Traits{OwnsRun: true, IsNarrated: true, HasLibrary: l.markers != nil}
+	return Traits{OwnsRun: true, IsNarrated: true, HasBasicFaultsOnly: true, HasLibrary: l.markers != nil}
 }
 
 // OpenFirstRun opens the run of the step, once the worker is ready and the lesson is loaded.

@@ -37,13 +37,24 @@ type Traits struct {
 	HasCompareButton, HasRoomButton, HasShareButton bool
 
 	// For a run that several people share.
-	ChoosesNextRun     bool             // the visitor may replace the run for everybody
 	IsPlayedByOthers   bool             // the visitor cannot start it
-	HasFixedMachine    bool             // its state machine cannot be replaced
 	HidesClusterFaults bool             // the visitor may inject faults into OwnNode only
 	HidesRequests      bool             // the visitor may not act as a client
 	OwnNode            consensus.NodeID // the node that runs in this tab, or None
 	IsOnProjector      bool
+
+	ChoosesAlgorithm, ChoosesMachine bool // the visitor can begin a run of another algorithm, or state machine
+	HasBasicFaultsOnly               bool // menus leave out what would make a task trivial: operations, settings, pauses, wipes
+	IsReadOnly                       bool // the run is a trace from a file, so there is no cluster to act on
+}
+
+// Traits returns the features of the mode, without those that the open run cannot have.
+func (p *Page) Traits() Traits {
+	t := p.Mode.Traits()
+	if p.Side().IsTrace {
+		t.IsReadOnly, t.HasCompareButton, t.ChoosesAlgorithm = true, false, false
+	}
+	return t
 }
 
 // Act is a change of the run. It is applied to each side on which it has an effect.
@@ -106,7 +117,7 @@ type playground struct{ page *Page }
 func (mode playground) Traits() Traits {
 	return Traits{
 		OwnsRun: true, HasSidePanel: true, HasLibrary: true,
-		HasCompareButton: true, HasRoomButton: true, HasShareButton: true,
+		HasCompareButton: true, HasRoomButton: true, HasShareButton: true, ChoosesAlgorithm: true, ChoosesMachine: true,
 	}
 }
 
@@ -156,7 +167,9 @@ func (mode playground) ApplyAct(a Act) {
 type comparison struct{ playground }
 
 func (c comparison) Traits() Traits {
-	return Traits{OwnsRun: true, HasSidePanel: true, HasLibrary: true, HasCompareButton: true, HasShareButton: true}
+	t := c.playground.Traits()
+	t.HasRoomButton = false
+	return t
 }
 
 func (c comparison) ApplyAct(a Act) {

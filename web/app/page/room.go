@@ -40,7 +40,7 @@ func (mode *roomMode) Traits() Traits {
 	isRestricted := r.HasStatus && !r.IsOwner() && !r.ShowsPast
 	return Traits{
 		HasSidePanel: !mode.room.IsProjector, HasLibrary: true, HasRoomButton: true, HasShareButton: true,
-		ChoosesNextRun: r.IsOwner(), IsPlayedByOthers: !r.IsOwner(), HasFixedMachine: true, HasCaptionLine: true,
+		ChoosesAlgorithm: r.IsOwner(), IsPlayedByOthers: !r.IsOwner(), HasCaptionLine: true,
 		HidesClusterFaults: isRestricted && r.Status.Rights < frame.MayAct,
 		HidesRequests:      isRestricted && r.Status.Rights < frame.MayRequest,
 		OwnNode:            r.MyNode(), IsOnProjector: r.IsProjector,
