@@ -260,6 +260,8 @@ func (b *browser) afterRender() {
 	b.scrollRules()
 	if screen := b.screen; screen.Mode != "" {
 		b.document.Set("title", screen.Top.Headline+" · "+texts.Get("page.name"))
+	} else if screen.Mine.Name != "" { // so that the right tab gets closed
+		b.document.Set("title", screen.Mine.Name+" · "+texts.Get("page.name"))
 	}
 	b.updateCard()
 	b.scrollToHighlights()

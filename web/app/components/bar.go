@@ -33,6 +33,9 @@ func (c *Screen) adaptToRoom(p *page.Page, r *live.Room) {
 	if r.HasStatus && r.Status.State == frame.Lobby && p.Side().HasRun() {
 		c.Top.Headline = lobbyHeadline(p, r, c.Acts.Title)
 	}
+	if r.Role() != live.RoleNone && !c.Acts.IsAuthorCaption { // the card says what to do
+		c.Acts.Caption = ""
+	}
 	c.restrictActions(p, r)
 	if text := p.LessonStatus(); text != "" && r.Role() == live.RoleNone { // otherwise the card shows it
 		c.Acts.Caption, c.Acts.HasCaptions, c.Acts.IsAuthorCaption = text, true, true
