@@ -295,7 +295,7 @@ func TestExtendedRoomInOneTab(t *testing.T) {
 	c.on(500 * consensus.Millisecond)
 	n := c.done(0)
 	s.WaitFor(leads)
-	s.Click(`.seat[data-seat="N1"]`)
+	s.Click("#room-mine")
 	s.WaitText(".inspector", "currentTerm")
 
 	s.Go("/example.html")

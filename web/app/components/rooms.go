@@ -89,14 +89,14 @@ func newRooms(p *page.Page) Rooms {
 // fillCreate fills in the dialog that creates a room, for the tabs of one person or for a class.
 func (c *Rooms) fillCreate(p *page.Page) {
 	dialog, s := &p.RoomDialog, p.Side()
-	c.Description, c.AsksName, c.AsksKey = texts.Get("room.says-"+c.Kind), dialog.IsForClass, dialog.AsksKey
+	c.Description, c.AsksName, c.AsksKey = texts.Get("room.says-tabs"), dialog.IsForClass, dialog.AsksKey
+	create := roomButton("node-tab", "main", dialog.OpenNodeTab)
+	if dialog.IsForClass {
+		c.Description, create = texts.Get("room.says-create"), roomButton("create", "main", dialog.CreateRoom)
+	}
 	if s.HasRun() {
 		setup := texts.Get("room.setup", "algorithm", s.Title(), "n", strconv.Itoa(s.Run.Setup.Nodes))
 		c.Description = texts.Join(c.Description, setup)
-	}
-	create := roomButton("node-tab", "main", dialog.OpenNodeTab)
-	if dialog.IsForClass {
-		create = roomButton("create", "main", dialog.CreateRoom)
 	}
 	create.Disabled = dialog.IsCreating || p.Player.Phase != player.Running
 	c.Buttons = append(c.Buttons, create)
