@@ -123,9 +123,11 @@ func WithEarlierActions(script string, at consensus.Time, actions []scenario.Act
 	return before + linesWhere(script, func(l scriptLine) bool { return l.at > at && l.words[0] != "mark" })
 }
 
-// HasFaults reports whether a script has an action other than a request, a marker or the switch of a rule.
+// HasFaults reports whether a script has an action other than a marker or the switch of a rule. A single request, as in
+// every new run, does not count, but several may conflict.
 func HasFaults(script string) bool {
-	return linesWhere(script, func(l scriptLine) bool { return l.isFault() && l.words[0] != "request" }) != ""
+	faults := linesWhere(script, scriptLine.isFault)
+	return strings.Count(faults, "\n") > 1 || faults != "" && parseLine(faults).words[0] != "request"
 }
 
 // WithRulesOff changes a script so that exactly these rules are off, from the beginning to the end.

@@ -114,8 +114,8 @@ func TestWhichActionsGoToBothRuns(t *testing.T) {
 	p.acted(func() { p.ActLine("timeout n2") })
 	p.acted(func() { p.ExpireTimer(3) })
 	p.acted(p.RestartAll)
-	expect(t, "the first run", p.actionsOf(0), "crash n1; restart n1")
-	expect(t, "the second run", p.actionsOf(1), "crash n1; timeout n2; timeout n3; restart n1")
+	expect(t, "the first run", p.actionsOf(0), "pace 10/s; crash n1; restart n1")
+	expect(t, "the second run", p.actionsOf(1), "pace 10/s; crash n1; timeout n2; timeout n3; restart n1")
 
 	p.ChooseOnSide(0, view.Pick{Node: 2, T: -1}, 0, 0)
 	expect(t, "the side that was clicked has the focus", p.Player.FocusedIndex, 0)
