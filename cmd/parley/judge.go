@@ -102,7 +102,7 @@ func (o *judgeOptions) run(ctx context.Context, c *invocation) error {
 	if err != nil {
 		return err
 	}
-	r := report.New(setup.Text(), uint32(o.effort))
+	r := report.New(uint32(o.effort))
 	if err := completeReport(ctx, r, j, newProgressLine(c.stderr)); err != nil {
 		return err
 	}

@@ -26,7 +26,7 @@ func TestExtendedCompare(t *testing.T) {
 	p.WaitFor(`#ring-beside [data-role="down"]`)
 }
 
-// TestExtendedSweepsOfAComparison runs a sweep inside the Compare tab, and then shows the one of the variants.
+// TestExtendedSweepsOfAComparison runs a sweep in the dialog of tests, and then shows the one of the variants.
 func TestExtendedSweepsOfAComparison(t *testing.T) {
 	t.Parallel()
 	p := Open(t, "/")
@@ -35,8 +35,12 @@ func TestExtendedSweepsOfAComparison(t *testing.T) {
 	figureIn := func(selector string) string {
 		return `document.querySelector("` + selector + ` parley-sweep")?.shadowRoot.querySelector("iframe")?.contentDocument`
 	}
-	p.Click("#run-seeds")
-	p.Wait(figureIn(".seeds") + `.querySelector("[data-part=count]")?.textContent === "200 / 200"`)
+	p.Click("#tools")
+	p.Click(`.pop [data-act="test"]`)
+	p.Click("#test-seeds")
+	p.Wait(figureIn("#tests") + `.querySelector("[data-part=count]")?.textContent === "200 / 200"`)
+	p.Wait(`!document.querySelector("#tests progress")`)
+	p.Click("#tests-close")
 	p.Click("#variants")
 	p.Wait(figureIn(".pop") + `.querySelector("svg")?.textContent.includes("Multi-Paxos")`)
 }

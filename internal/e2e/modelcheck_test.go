@@ -6,8 +6,8 @@ import (
 	"github.com/chromedp/chromedp/kb"
 )
 
-// TestExtendedEveryOrder lets Parley try every order of events without a rule, and watches how a guarantee breaks, with the
-// keyboard alone. The button keeps the focus.
+// TestExtendedEveryOrder lets Parley try every order of events without a rule, and watches how a guarantee breaks.
+// The button of the test keeps the focus.
 func TestExtendedEveryOrder(t *testing.T) {
 	t.Parallel()
 	p := Open(t, "/")
@@ -15,9 +15,12 @@ func TestExtendedEveryOrder(t *testing.T) {
 	p.Click("#tab-rules")
 	p.Click(`li[data-rule="raft.vote-once"] .switch`)
 	p.WaitText("#rules-off", "Rule off: ")
-	Eval[bool](p, `(document.querySelector("#every").focus(), true)`)
+	p.Click("#tools")
+	p.Click(`.pop [data-act="test"]`)
+	p.Wait(`document.activeElement.id === "tests"`)
+	Eval[bool](p, `(document.querySelector("#test-model").focus(), true)`)
 	p.Press(kb.Enter)
-	p.Wait(`document.querySelector("#every-says").textContent.includes("after 6 events")`)
-	p.Press(kb.Enter)
+	p.Wait(`document.querySelector(".findings").textContent.includes("after 6 events") && document.activeElement.id === "test-model"`)
+	p.Click(".findings .open-run")
 	p.WaitText("#card-title", "This rule is off")
 }

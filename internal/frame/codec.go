@@ -18,11 +18,11 @@ var frameTypes = wire.Union{
 	&Hello{}, &Work{}, &Done{}, Forget{}, Bye{}, Probe{}, ProbeReply{}, Knocked{},
 	// Commands.
 	Open{}, OpenLink{}, Advance{}, ActLine{}, Inspect{}, Verify{}, GetLink{}, GetLibrary{}, CheckResponses{},
-	Fuzz{}, ModelCheck{}, Examine{}, LoadFile{},
+	Job{}, LoadFile{},
 	Join{}, Leave{}, Conduct{}, Load{}, GetRun{}, Choose{},
 	// Answers.
 	Ready{}, Opened{}, Source{}, Events{}, Head{}, Acted{}, Refused{}, Failed{}, Detail{}, Wanted{}, Linked{}, Verdict{},
-	Link{}, Library{}, ResponsesChecked{}, Fuzzed{}, ModelChecked{}, Examined{},
+	Link{}, Library{}, ResponsesChecked{}, Progress{},
 	Joined{}, Room{}, Did{}, ConnStatus{}, Past{}, Questions{},
 }
 

@@ -9,7 +9,7 @@
 //
 //	frame.go     the frames of a run in a worker
 //	action.go    the frame for an action
-//	examine.go   the frames of the judge
+//	job.go       the frames of long tests
 //	source.go    the frame that describes a trace from a file
 //	room.go      the frames of live rooms
 //	tab.go       the frames with which a tab connects and runs nodes; close codes
@@ -44,9 +44,7 @@
 //	GetLibrary        Library
 //	Verify            Verdict
 //	CheckResponses      ResponsesChecked
-//	Fuzz              Fuzzed
-//	ModelCheck           ModelChecked
-//	Examine           Examined
+//	Job               Progress
 //	LoadFile          LoadFile
 //	GetRun            Link
 //
@@ -96,7 +94,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 34
+const Version = 35
 
 // Bounds of a frame.
 const (
@@ -146,16 +144,6 @@ type (
 		Machine      string
 		FromStart    bool
 		ClientEvents []linearizability.Event
-	}
-	// ModelCheck visits states of a small cluster with this setup, for some hundredths of a second. With an empty
-	// Script, it continues the last search.
-	ModelCheck struct{ Script string }
-	// Fuzz looks for a run with the setup of Script that violates an invariant. If FindStalls is set, it looks for a run
-	// without progress instead. It searches for some hundredths of a second. With an empty Script, it continues the last
-	// search. The runs have Byzantine nodes or wiped disks if Script has them.
-	Fuzz struct {
-		Script     string
-		FindStalls bool
 	}
 	// GetLibrary asks for the scenarios that come with Parley.
 	GetLibrary struct{}
@@ -248,28 +236,6 @@ type (
 	}
 	// ResponsesChecked answers CheckResponses with the verdict on the whole run so far.
 	ResponsesChecked linearizability.Verdict
-	// ModelChecked answers ModelCheck.
-	ModelChecked struct {
-		StateCount uint32         // the states that were visited
-		Depth      uint32         // the largest number of events on the way to a visited state
-		Done       bool           // the search has ended
-		Exhausted  bool           // every reachable state was visited
-		Script     string         // a shortest run that violates an invariant; "": none was found
-		MoveCount  uint32         // the moves in that run
-		At         consensus.Time // when that run ends
-	}
-	// Fuzzed answers Fuzz.
-	Fuzzed struct {
-		RunCount, EventCount uint64         // number of runs that were tried, and of their events
-		RulePairCount        uint64         // number of pairs of rules that followed each other on a node
-		UnknownReason        string         // why some runs have no verdict; "": there are none
-		Done                 bool           // the search has ended
-		Script               string         // the shortest run in which something goes wrong; "": none was found yet
-		BrokenInvariant      uint8          // the invariant that this run violates, from 1; 0: none
-		StallReason          string         // why this run makes no progress
-		At                   consensus.Time // when this run goes wrong
-		ActionCount          uint32         // number of actions in this run
-	}
 	// Link is a recording, as the code of a link and as text. Unless FitsInLink is set, the page offers the text
 	// as a file. Code is empty if it is too long even to be stored behind a short link.
 	Link struct {

@@ -57,7 +57,7 @@ type Fuzzer struct {
 	nearMisses  []keptRun
 	walker      *modelcheck.Walker
 	usesWalker  bool // the walker may try runs; it simulates neither time nor Byzantine nodes
-	seeksStalls bool // see NewStallCampaign
+	seeksStalls bool // only runs that fail to recover count; see availability.Recovery
 	wipesDisks  bool // see AllowWipes
 	// needsClients is true if a rule is off, and only the responses to clients can show the effect.
 	needsClients bool

@@ -1,42 +1,12 @@
 package fuzz
 
 import (
-	"errors"
 	"slices"
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
 )
-
-// NewStallCampaign returns a campaign that looks only for stalls: runs that fail to recover (see availability.Recovery).
-// Rules that are off but not needed for liveness are switched back on. It returns an error if the setup is invalid, or if
-// such a campaign cannot find anything.
-func NewStallCampaign(setup scenario.Setup, seed uint64) (*Campaign, error) {
-	a, err := catalog.Algorithm(setup.Engine)
-	if err != nil {
-		return nil, err
-	}
-	requestedOff := setup.RulesOff
-	setup.RulesOff = slices.DeleteFunc(slices.Clone(requestedOff), func(id string) bool {
-		r, ok := a.Protocol.Rule(id)
-		return ok && !a.Protocol.Rules[r-1].NeededForLiveness
-	})
-	if len(requestedOff) > 0 && len(setup.RulesOff) == 0 {
-		return nil, errors.New("none of the rules that are off is needed for progress, so there is no stall to find")
-	}
-	return newStallCampaign(setup, seed)
-}
-
-func newStallCampaign(setup scenario.Setup, seed uint64) (*Campaign, error) {
-	s, err := newFuzzer(setup, seed)
-	if err != nil {
-		return nil, err
-	}
-	s.seeksStalls = true
-	return &Campaign{Fuzzer: *s}, nil
-}
 
 // recoveryTimeMax is how long a run may continue after its faults. It ends as soon as it has recovered or failed to.
 const recoveryTimeMax = 600 * consensus.Second

@@ -197,7 +197,7 @@ func told(f frame.Bug) string {
 
 // complete does all tasks. Of those that are handed out, the last one is finished first.
 func complete(setup scenario.Setup, workers int) *report.Report {
-	j, r := must(New(setup)), report.New("", 1)
+	j, r := must(New(setup)), report.New(1)
 	for !r.Done() {
 		var tasks []frame.Examine
 		for range workers {

@@ -2,8 +2,8 @@
 // the Web Worker that needs no browser, so tests run it natively.
 //
 // runner.go has the commands, link.go opens links and recordings, run.go answers questions about
-// a run, and mirror.go repeats the run of a live room to answer the same questions there. fuzz.go,
-// modelcheck.go and judge.go try other runs. answers.go checks linearizability.
+// a run, and mirror.go repeats the run of a live room to answer the same questions there. job.go
+// tests an algorithm in other runs. answers.go checks linearizability.
 package runner
 
 import (
@@ -13,8 +13,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/lab/fuzz"
-	"parley/consensus/lab/modelcheck"
 	"parley/consensus/sim"
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
@@ -33,12 +31,11 @@ const (
 type Runner struct {
 	post func([]byte)
 
-	run             *run         // nil: none is open
-	recordingCheck  *rerun.Check // verifies the open run; nil if that is not a recording
-	answers         responseChecker
-	examiner        examiner
-	currentCampaign *fuzz.Campaign      // nil: no campaign has begun
-	modelChecker    *modelcheck.Checker // nil: no model check has begun
+	run            *run         // nil: none is open
+	recordingCheck *rerun.Check // verifies the open run; nil if that is not a recording
+	answers        responseChecker
+	job            frame.Job // the current job, without a task
+	jobStep        jobStep   // nil: no job has begun
 
 	sentEvents, sentTexts int // how many events and texts the page has received
 }
@@ -89,12 +86,8 @@ func (r *Runner) dispatch(request uint32, command frame.Frame) (frame.Frame, err
 		return r.openLink(request, f)
 	case frame.GetLibrary:
 		return listLibrary(), nil
-	case frame.Fuzz:
-		return r.runCampaign(f)
-	case frame.ModelCheck:
-		return r.modelCheck(f)
-	case frame.Examine:
-		return r.examiner.examine(f)
+	case frame.Job:
+		return r.stepJob(f)
 	case frame.LoadFile:
 		_, err := catalog.FindModule(f.Digest)
 		return f, err

@@ -47,7 +47,6 @@ type browser struct {
 	renderedTopRules     consensus.RuleSet // the rules that are at the top of the list
 	renderedLinkedOption string            // the option that the link of the run names
 	renderedOpenRule     consensus.RuleNumber
-	renderedReplayRule   string      // the rule whose replay buttons are shown
 	renderedAsksKey      bool        // the dialog for a new room has a field for the key
 	feedCursor           view.Cursor // the moment whose lines of the feed were scrolled into view
 	popoverKind          string      // "" if no popover is open

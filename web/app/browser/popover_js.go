@@ -143,6 +143,8 @@ func (b *browser) updateDialog() {
 	switch {
 	case screen.EngineDialog.Open:
 		dialogID = "loader"
+	case screen.Tests.Open:
+		dialogID = "tests"
 	case screen.Share.IsOpen:
 		dialogID, qrElementID, qrText = "sharing", "qr", screen.Sharing.QRAddress
 	case screen.RoomDialog.Open:
@@ -181,7 +183,7 @@ func (b *browser) switchDialog(dialog string) {
 func (b *browser) dialogFocusID(dialog string) string {
 	switch {
 	case dialog == "":
-		openerByDialog := map[string]string{"sharing": "share", "rooming": "room", "loader": b.loaderOpenerID}
+		openerByDialog := map[string]string{"sharing": "share", "rooming": "room", "tests": "tools", "loader": b.loaderOpenerID}
 		return openerByDialog[b.openDialogID]
 	case dialog == "rooming" && b.screen.Room.AsksName && b.screen.Room.Link == "":
 		return "room-name"

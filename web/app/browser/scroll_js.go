@@ -30,13 +30,6 @@ func (b *browser) scrollRules() {
 			row.Call("scrollIntoView", map[string]any{"block": "nearest"})
 		}
 	}
-	replayButtons := b.document.Call("querySelector", ".rules .replay")
-	if !replayButtons.Truthy() {
-		b.renderedReplayRule = ""
-	} else if rule := replayButtons.Get("parentElement").Get("dataset").Get("rule").String(); rule != b.renderedReplayRule {
-		b.renderedReplayRule = rule
-		replayButtons.Call("scrollIntoView", map[string]any{"block": "nearest"})
-	}
 }
 
 // explanationSelector finds the visible explanation of an answer, except on the teacher's screen and the projector.

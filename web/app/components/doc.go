@@ -16,7 +16,7 @@
 //	inspector.go  every field of what is selected
 //	trace.go      the verdicts on a trace from a file, and what it lacks
 //	rules.go      the rules and their switches
-//	campaign.go   the search for a run that shows why a rule is needed
+//	testing.go    the dialog that tests an algorithm
 //	code.go       the pseudocode
 //	commands.go   the form that sends commands to the machine, and the answers
 //	clients.go    what clients saw, and whether a single machine could have answered like this
@@ -24,7 +24,7 @@
 //	card.go       a step of a lesson, or a question
 //	classroom.go  the questions of a live room, and its wall (the view for a projector)
 //	mine.go       the node that a member of a room runs
-//	outages.go    why clients waited after a fault, in both runs, and with 100 other seeds
+//	outages.go    why clients waited after a fault, in both runs
 //	transport.go  play, step, speed
 //	sharing.go    the dialog that offers the run to others
 //	plugin.go     the dialog that takes a plugin, and the panel about it

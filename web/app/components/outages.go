@@ -1,8 +1,6 @@
 package components
 
 import (
-	"strconv"
-
 	"parley/consensus"
 	"parley/consensus/check/availability"
 	"parley/web/app/page"
@@ -10,15 +8,12 @@ import (
 	"parley/web/texts"
 )
 
-// Outages shows why clients waited after a fault, in two runs. It can repeat both runs with other seeds.
+// Outages shows why clients waited after a fault, in two runs.
 type Outages struct {
 	*page.Page
-	Shown  bool // there was a fault
-	Bars   []OutageBar
-	Phases []PhaseRow
-
-	SeedsLabel   string // of the button that starts the sweep; "" if the runs cannot be repeated
-	SeedsAddress string // of the figure of the sweep; "" until it is started
+	Shown        bool // there was a fault
+	Bars         []OutageBar
+	Phases       []PhaseRow
 	RulesOffText string
 }
 
@@ -52,21 +47,7 @@ func newOutages(p *page.Page, titles [2]string, first, second *view.Metrics) Out
 	}
 	longest := max(firstTotal, secondTotal, 1)
 	c.Bars = []OutageBar{newOutageBar(titles[0], first.Failover, longest), newOutageBar(titles[1], second.Failover, longest)}
-	if p.CanRunSeeds() {
-		c.SeedsLabel = texts.Get("seeds.run", "all", strconv.Itoa(page.SeedCount))
-	}
-	if code := p.SeedsCode(); code != "" {
-		c.SeedsAddress = sweepAddress("figure") + "#" + code
-	}
 	return c
-}
-
-// sweepAddress returns the address of a page that shows only the figure of a sweep, in the visitor's language.
-func sweepAddress(name string) string {
-	if code := texts.Page().Code(); code != "en" {
-		name = code + "/" + name
-	}
-	return "/experiments/" + name + ".html"
 }
 
 // newOutageBar returns the bar of a failover. One that lasts as long as fullWidth fills the whole width.

@@ -37,8 +37,6 @@ func newLoader(p *page.Page) Loader {
 type Engine struct {
 	*page.Page
 	Name, Digest string
-	Campaign     Campaign
-	Judging      Judging
 	HaltReason   string    // why the engine has ended the run; "" if it has not
 	Trap         view.Trap // the last crash up to the moment that is shown; its Report is "" if there is none
 
@@ -49,7 +47,6 @@ func newEngine(p *page.Page) Engine {
 	s := p.Side()
 	c := Engine{
 		Page: p, Name: s.Title(), Digest: texts.Get("own.digest", "digest", scenario.FormatFileDigest(s.Run.Setup.File)),
-		Campaign: newCampaign(p), Judging: newJudging(p),
 	}
 	if p.Traits().OwnsRun {
 		c.NewBuildHint = texts.Get("own.new-build.says")

@@ -179,6 +179,7 @@ func (c *Popover) fillTools(p *page.Page) {
 	}{
 		{"compare", p.Narrow && traits.HasCompareButton},
 		{"room", p.Narrow && traits.HasRoomButton},
+		{"test", traits.OwnsRun},
 		{"open-log", traits.OwnsRun},
 		{"load-implementation", traits.OwnsRun},
 		{"quiz", p.Quiz.CanStart()},

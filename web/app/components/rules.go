@@ -19,11 +19,10 @@ type RuleRow struct {
 	Question               QuestionLink
 	SwitchHint             string
 	AppliesNow, IsExpanded bool
-	SwitchedNote           string // notes that the rule was switched during the run; "" if no replay is possible
-	ReplayLabel            string // the label of the button that replays the same faults
+	OffersBreak            bool   // the rule is off, and the page can show what breaks without it
+	OffNote                string // for a rule that is off: why nothing breaks
 	IsUnused               bool   // the rule belongs to a mechanism that the run does not use
 	EnableHint             string // for an unused rule: what would make it apply
-	CanCompareReplay       bool   // the replay can be shown beside the original run
 }
 
 // ruleRows returns the rules that the run uses, and the unused ones that the visitor has asked to see.
@@ -43,8 +42,10 @@ func ruleRows(p *page.Page) (rows []RuleRow) {
 		if row.Protects != "" {
 			row.Source = texts.Get("rules.protects", "name", row.Protects, "source", row.Source)
 		}
-		if p.Replay.CanStart(id) {
-			row.offerReplay(p)
+		if row.Off && p.Tests.WhyNotTestable() == "" {
+			if row.OffersBreak = page.CanBreak(&s.Run.Protocol.Rules[id-1]); !row.OffersBreak {
+				row.OffNote = texts.Get("test.not.slower")
+			}
 		}
 		row.describeSwitch()
 		rows = append(rows, row)
@@ -60,17 +61,6 @@ func enableHint(run *view.Run, id consensus.RuleNumber) string {
 	}
 	label, _ := run.OptionLabel(option)
 	return texts.Get("rules.needs", "option", label)
-}
-
-// offerReplay offers to replay the same faults, for a rule that was switched during the run.
-func (row *RuleRow) offerReplay(p *page.Page) {
-	state := "on"
-	if row.Off {
-		state = "off"
-	}
-	row.SwitchedNote = texts.Get("rules.since." + state)
-	row.ReplayLabel = texts.Get("rules.replay." + state)
-	row.CanCompareReplay = !p.Player.IsComparing()
 }
 
 // describeSwitch fills in the tooltip of the rule's switch, and what happens without the rule.

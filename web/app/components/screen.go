@@ -38,8 +38,6 @@ type Screen struct {
 	Trace          Trace
 	Engine         Engine
 	Rules          []RuleRow
-	Campaign       Campaign
-	Judging        Judging
 	Code           []view.CodeBlock
 	MoreRulesLabel string // of the button below the rules and the pseudocode; "" hides it
 	Commands       Commands
@@ -50,6 +48,7 @@ type Screen struct {
 	Sharing        Sharing
 	Room           Rooms
 	Loader         Loader
+	Testing        Testing
 }
 
 // These constants are repeated for the templates, which cannot import packages.
@@ -84,7 +83,8 @@ func Show(p *page.Page) Screen {
 	c := Screen{
 		Page: p, Top: newTop(p), Acts: newActs(p), Popover: newPopover(p), Notices: newNotices(p), Why: Why{Page: p, IsBrief: panel == page.TabLogs && p.Traits().HasSidePanel},
 		Transport: newTransport(p), Sharing: newSharing(p), Room: newRooms(p), Loader: newLoader(p), Bar: Bar{Page: p},
-		Trace: Trace{Page: p}, // its slider may report a change when it is removed during a drag
+		Testing: newTesting(p),
+		Trace:   Trace{Page: p}, // its slider may report a change when it is removed during a drag
 	}
 	c.Acts.OpenMenu = c.Popover.Kind
 	if p.Traits().HasSidePanel {
@@ -181,7 +181,7 @@ func (c *Screen) fillPanels(p *page.Page, panel page.Tab) {
 	case page.TabTrace:
 		c.Trace = newTrace(p)
 	case page.TabRules:
-		c.Rules, c.Campaign, c.Judging = ruleRows(p), newCampaign(p), newJudging(p)
+		c.Rules = ruleRows(p)
 	case page.TabStore:
 		c.Commands = newCommands(p)
 	case page.TabClients:

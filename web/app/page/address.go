@@ -197,6 +197,7 @@ func (p *Page) ToggleShare() {
 	p.Popover = Popover{}
 	p.RoomDialog.Open = false
 	p.EngineDialog.close()
+	p.Tests.close()
 	p.Share.OpenForRun(p.End(), p.showsOwnRun())
 }
 

@@ -31,6 +31,7 @@ func commands() map[string]func(*Page) {
 		"share":               (*Page).ToggleShare,
 		"slow-link":           (*Page).askForNetworkLink,
 		"split":               func(p *Page) { p.TogglePopover(PopoverPartition) },
+		"test":                func(p *Page) { p.Tests.Toggle() },
 	}
 }
 

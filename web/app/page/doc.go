@@ -4,7 +4,7 @@
 // Four things change the state: a frame from a worker ([Page.Receive]), time ([Page.Tick]), the visitor (the other
 // methods), and the loss of a worker ([Page.LoseWorker]).
 //
-// [History], [Requests], [Traces], [Replay], [Quiz], [RoomDialog] and [EngineDialog] are parts of the page with their own
+// [History], [Requests], [Traces], [Replay], [Quiz], [Tests], [RoomDialog] and [EngineDialog] are parts of the page with their own
 // state and methods. [New] points each to the page, and none is ever replaced: a reset assigns only the fields of its state.
 //
 // The page is always in one [Mode]: the playground, a comparison, a figure in an article, a lesson or a live room. To
@@ -32,9 +32,10 @@
 //	link.go          runs from links and files
 //	trace.go         traces from files, which have no World
 //	address.go       the address bar, Back, and sharing
-//	compare.go       a second run beside the first; seeds.go: the sweep that repeats both
+//	compare.go       a second run beside the first
 //	partialfault.go  the faults of partial connectivity, and variants of algorithms under them
-//	story.go         runs that package search has found, and their stories
+//	tests.go         the dialog that tests an algorithm; seeds.go: its sweep over many seeds
+//	story.go         runs that a test has found, and their stories
 //	replay.go        the same faults again with other rules
 //	plugin.go     the files of plugins
 //	undo.go          Undo, Redo and branches

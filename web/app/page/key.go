@@ -133,6 +133,8 @@ func (p *Page) handleEscapeKey() {
 	switch {
 	case p.EngineDialog.Open:
 		p.EngineDialog.Toggle()
+	case p.Tests.Open:
+		p.Tests.Toggle()
 	case p.Share.IsOpen:
 		p.ToggleShare()
 	case p.RoomDialog.ShowsLargeCode:

@@ -5,7 +5,6 @@ import (
 
 	"parley/internal/frame"
 	"parley/web/app/player"
-	"parley/web/app/search"
 	"parley/web/app/share"
 	"parley/web/texts"
 )
@@ -92,7 +91,7 @@ func (p *Page) handleLinked(linked frame.Linked) {
 	switch {
 	case p.Figure() != nil: // a figure shows what its author has chosen, and no story
 	case namesFoundRun(origin.Address):
-		p.foundRun = &foundRun{Found: search.Found{ViolatesInvariant: true}}
+		p.foundRun = &foundRun{Found: frame.Found{ViolatesInvariant: true}}
 	case !origin.IsFile && !strings.Contains(origin.Address, showParameter):
 		p.afterOpening = p.playLinkedCaptions
 	}

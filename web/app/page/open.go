@@ -46,6 +46,7 @@ func (p *Page) leaveRun() {
 	p.endComparison()
 	p.cancelStoryAndReplay()
 	p.EngineDialog.close()
+	p.Tests.close()
 	p.Popover = Popover{}
 	p.Share.IsOpen = false
 	p.Player.ClearNotices()
@@ -55,6 +56,7 @@ func (p *Page) leaveRun() {
 func (p *Page) openScripts(scripts []string) {
 	p.cancelStoryAndReplay()
 	p.EngineDialog.close()
+	p.Tests.close()
 	if len(scripts) < len(p.Player.Sides) {
 		p.endComparison()
 	}

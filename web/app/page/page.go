@@ -4,8 +4,8 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/internal/frame"
+	"parley/web/app/jobs"
 	"parley/web/app/player"
-	"parley/web/app/search"
 	"parley/web/app/share"
 	"parley/web/render/scene"
 	"parley/web/render/view"
@@ -55,14 +55,10 @@ type Page struct {
 	Quiz          Quiz
 	RoomDialog    RoomDialog
 	EngineDialog  EngineDialog
+	Tests         Tests
 	Rules         RuleList              // the list of the algorithm's rules
 	NamedByLink   string                // the rule or option that the link of the run names; "" for none
 	Replay        Replay                // replays the same faults with other rules
-	Workers       *search.Workers       // the workers for searches
-	Fuzzer        search.Fuzzer         // looks for a run that shows what a rule is for
-	ModelChecker  search.ModelChecker   // tries every order of events
-	Judge         search.Judge          // puts the engine through tests
-	Seeds         SeedsSweep            // repeats a comparison with other seeds
 	VariantsFault scenario.PartialFault // the fault that is explained above the variants
 
 	Popover       Popover
@@ -102,7 +98,7 @@ type Page struct {
 }
 
 // New returns a page whose first worker is still loading. ports has the ports of the workers of the two sides, followed
-// by at least one port of a worker for searches.
+// by at least one port of a worker for jobs.
 func New(ports []player.Port, storage player.Storage) *Page {
 	runPlayer := player.New(ports)
 	p := &Page{
@@ -111,8 +107,7 @@ func New(ports []player.Port, storage player.Storage) *Page {
 	}
 	p.History.page, p.Requests.page, p.Traces.page, p.Replay.page = p, p, p, p
 	p.Quiz.page, p.RoomDialog.page, p.EngineDialog.page = p, p, p
-	p.Workers = search.NewWorkers(runPlayer, ports, func() bool { return p.Traits().OwnsRun }, p.openFoundRun)
-	p.Fuzzer.Workers, p.ModelChecker.Workers, p.Judge.Workers = p.Workers, p.Workers, p.Workers
+	p.Tests = Tests{page: p, Jobs: jobs.NewPool(ports, p.Tests.handleProgress)}
 	p.enterMode(playground{p}, runPlayer)
 	p.restorePreferences()
 	p.Forms.reset(scenario.Defaults(), nil)
@@ -161,11 +156,12 @@ func (p *Page) IsLoading() bool {
 // Side returns the side that has the focus.
 func (p *Page) Side() *player.Side { return p.Player.Side() }
 
-// Receive handles a frame from the worker of a side, or from a search worker. requestNumber identifies the request
+// Receive handles a frame from the worker of a side, or from that of a job. requestNumber identifies the request
 // that the frame answers.
 func (p *Page) Receive(worker int, f frame.Frame, requestNumber uint32) {
-	if worker >= search.FirstWorker {
-		p.Workers.Receive(worker, f, requestNumber)
+	if worker >= jobs.FirstWorker {
+		p.Player.NeedsRender = true
+		p.Tests.Jobs.Receive(worker, f, requestNumber)
 		return
 	}
 	if worker >= len(p.Player.Sides) {
@@ -274,8 +270,9 @@ func (p *Page) ReportMalformed(err error) {
 
 // LoseWorker handles the loss of a worker. The text with the key "lost."+why gives the reason.
 func (p *Page) LoseWorker(worker int, why string) {
-	if worker >= search.FirstWorker {
-		p.Workers.HandleLoss(worker, why)
+	if worker >= jobs.FirstWorker {
+		p.Player.NeedsRender = true
+		p.Tests.Jobs.HandleLoss(worker, why)
 	} else {
 		p.LoseSideWorker(why)
 	}

@@ -57,6 +57,7 @@ func (d *EngineDialog) Toggle() {
 	}
 	d.Open = true
 	d.page.Share.IsOpen, d.page.RoomDialog.Open = false, false
+	d.page.Tests.close()
 	d.page.Popover = Popover{}
 }
 
@@ -121,6 +122,7 @@ func (d *EngineDialog) loadFile(name string, file []byte) {
 	d.LoadingName, d.loadingDigest = name, digest
 	d.Problem = ""
 	p.Share.IsOpen = false
+	p.Tests.close()
 	player.Ask(p.Player.Sides[0], frame.LoadFile{Digest: digest}, func(frame.LoadFile) {
 		p.outside.StoreEngine(digest)
 		p.Player.AddFile(digest, name)

@@ -41,39 +41,30 @@ func (r *Replay) scriptsToReplay() []string {
 	return r.page.scripts()
 }
 
-// CanStart reports whether the run can be replayed with a rule in its current state. That needs a rule that was switched
-// during the run, and a run with faults.
-func (r *Replay) CanStart(rule consensus.RuleNumber) bool {
+// CanStart reports whether the run can be replayed with the current rules. That needs a rule that was switched during
+// the run, and a run with faults.
+func (r *Replay) CanStart() bool {
 	p := r.page
 	s := p.Side()
-	isOwnSimulation := p.Player.Phase == player.Running && p.Traits().OwnsRun && !s.IsTrace
-	if !isOwnSimulation || rule == 0 || int(rule) > len(s.Run.Protocol.Rules) {
+	if p.Player.Phase != player.Running || !p.Traits().OwnsRun || s.IsTrace {
 		return false
 	}
-	offAtStart := slices.Contains(s.Run.Setup.RulesOff, s.Run.Protocol.Rules[rule-1].ID)
-	return offAtStart != s.State().RulesOff.Has(rule) && player.HasFaults(r.scriptsToReplay()[s.Number])
+	atStart, now := slices.Sorted(slices.Values(s.Run.Setup.RulesOff)), slices.Sorted(slices.Values(s.Setup().RulesOff))
+	return !slices.Equal(atStart, now) && player.HasFaults(r.scriptsToReplay()[s.Number])
 }
 
-// Start runs the same faults again from the beginning, with the current rules. The run stops when a guarantee breaks. If
-// besideOriginal is true, the original run is shown beside the replay.
-func (r *Replay) Start(rule consensus.RuleNumber, besideOriginal bool) {
+// Start runs the same faults again from the beginning, with the current rules. The run stops when a guarantee breaks.
+func (r *Replay) Start() {
 	p := r.page
-	if !r.CanStart(rule) || !p.checkCanReplace() {
+	if !r.CanStart() || !p.checkCanReplace() {
 		return
 	}
 	s, scripts := p.Side(), slices.Clone(r.scriptsToReplay())
-	state := &replayState{side: s.Number, changeKey: "on"}
-	if s.State().RulesOff.Has(rule) {
+	state, rulesOff := &replayState{side: s.Number, changeKey: "on"}, s.Setup().RulesOff
+	if slices.ContainsFunc(rulesOff, func(id string) bool { return !slices.Contains(s.Run.Setup.RulesOff, id) }) {
 		state.changeKey = "off"
 	}
-	changed := player.WithRulesOff(scripts[s.Number], s.Setup().RulesOff)
-	if besideOriginal && len(scripts) == 1 {
-		original := player.WithRulesOff(scripts[0], s.Run.Setup.RulesOff)
-		scripts = []string{original, changed}
-		state.side = 1
-	} else {
-		scripts[s.Number] = changed
-	}
+	scripts[s.Number] = player.WithRulesOff(scripts[s.Number], rulesOff)
 	latestSeen := r.latestSeenTime()
 	p.replaceRuns(scripts)
 	p.Player.Goal = &player.Goal{Playing: true, ComputeUntil: min(latestSeen+replayAhead, scenario.RunMax)}

@@ -57,6 +57,7 @@ func (d *RoomDialog) Toggle() {
 	switch r := p.Room(); {
 	case !d.Open:
 		p.Share.IsOpen = false
+		p.Tests.close()
 		p.Popover = Popover{}
 		p.EngineDialog.close()
 		d.show()

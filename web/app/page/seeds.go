@@ -10,42 +10,62 @@ import (
 	"parley/web/texts"
 )
 
-// SeedCount is the number of seeds with which a comparison is repeated.
+// SeedCount is the number of seeds with which each open run is repeated.
 const SeedCount = 100
 
 // clientsMin is the number of clients that concurrent requests need. Some delays appear only with those.
 const clientsMin = 2
 
-// SeedsSweep is the sweep that was last started for a comparison.
-type SeedsSweep struct{ text, code string }
+// SeedsSweep is the sweep that repeats the open runs with other seeds. Its figure computes it, and reports the progress.
+type SeedsSweep struct {
+	IsRunning    bool
+	Count, Total uint64 // of runs
 
-// CanRunSeeds reports whether the compared runs can be repeated in a sweep, which has only the built-in engines.
-func (p *Page) CanRunSeeds() bool {
-	for _, s := range p.Player.Sides {
-		if !s.HasRun() || s.HasPlugin() {
-			return false
-		}
-	}
-	return p.Player.IsComparing()
+	text, code string
 }
 
-// RunSeeds starts a sweep that measures the failover time of both compared clusters.
-func (p *Page) RunSeeds() {
-	if p.CanRunSeeds() {
-		text := p.seedsText()
-		p.Seeds = SeedsSweep{text, replay.TextCode(text)}
+// SetProgress records the progress that the figure reports, such as "17 / 200".
+func (s *SeedsSweep) SetProgress(progress string) {
+	count, _, _ := strings.Cut(progress, " ")
+	s.Count, _ = strconv.ParseUint(count, 10, 64)
+	s.IsRunning = s.IsRunning && !s.IsDone()
+}
+
+// IsDone reports whether all runs are computed.
+func (s *SeedsSweep) IsDone() bool { return s.Count == s.Total }
+
+// WhyNotSeeds explains why the open runs cannot be repeated in a sweep, or returns "".
+func (t *Tests) WhyNotSeeds() string {
+	for _, s := range t.page.Player.Sides {
+		if !s.HasRun() || s.HasPlugin() {
+			return texts.Get("test.not.seeds")
+		}
 	}
+	return t.WhyNotTestable()
+}
+
+// StartSeeds starts a sweep that measures the failover time of each open cluster, or continues it if it was stopped.
+func (t *Tests) StartSeeds() {
+	if t.WhyNotSeeds() != "" {
+		return
+	}
+	t.Stop()
+	if t.SeedsCode() == "" {
+		text := t.page.seedsText()
+		t.Seeds = SeedsSweep{Total: uint64(SeedCount * len(t.page.Player.Sides)), text: text, code: replay.TextCode(text)}
+	}
+	t.Seeds.IsRunning = true
 }
 
 // SeedsCode returns the code of the started sweep. It returns "" if there is none, or if the settings have changed since.
-func (p *Page) SeedsCode() string {
-	if p.Seeds.code == "" || !p.CanRunSeeds() || p.Seeds.text != p.seedsText() {
+func (t *Tests) SeedsCode() string {
+	if t.Seeds.code == "" || t.WhyNotSeeds() != "" || t.Seeds.text != t.page.seedsText() {
 		return ""
 	}
-	return p.Seeds.code
+	return t.Seeds.code
 }
 
-// seedsText returns the sweep for the compared runs. docs/compare.md describes it.
+// seedsText returns the sweep for the open runs. docs/compare.md describes it.
 func (p *Page) seedsText() string {
 	var names, lines []string
 	crashAt := consensus.Second

@@ -5,7 +5,6 @@ import (
 	"parley/consensus"
 	"parley/internal/frame"
 	"parley/web/app/player"
-	"parley/web/app/search"
 	"parley/web/lesson"
 	"parley/web/render/view"
 	"parley/web/texts"
@@ -14,7 +13,7 @@ import (
 // foundRun is a run that a search has found and the page has opened. Once it is computed to its end, it becomes a story:
 // a generated lesson that explains the run step by step.
 type foundRun struct {
-	search.Found
+	frame.Found
 	side int
 }
 
@@ -22,7 +21,7 @@ type foundRun struct {
 const spanAfterViolation = consensus.Second
 
 // openFoundRun opens a run that a search has found.
-func (p *Page) openFoundRun(f search.Found) {
+func (p *Page) openFoundRun(f frame.Found) {
 	if f.Script == "" || p.Player.Phase != player.Running || !p.checkCanReplace() {
 		return
 	}

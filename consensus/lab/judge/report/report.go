@@ -29,7 +29,6 @@ type Report struct {
 	// a task for each bug replaces it with a shortened version.
 	Bugs []frame.Bug
 
-	engineScript     string
 	effort           uint32
 	listRequested    bool // the task that lists the tests was handed out
 	runningTasks     int  // tasks that were handed out and have no result yet
@@ -45,8 +44,8 @@ type Test struct {
 	results []*frame.Examined // one for each run that was handed out; nil until its result arrives
 }
 
-// New begins a report. engine is a script that names the engine. effort multiplies the number of runs.
-func New(engine string, effort uint32) *Report { return &Report{engineScript: engine, effort: effort} }
+// New begins a report. effort multiplies the number of runs.
+func New(effort uint32) *Report { return &Report{effort: effort} }
 
 // Tally counts the finished runs in order. It stops before the first run without a result, or after the first bug.
 // reachedRuns is the number of counted runs that reached the situation that the test aims at.
@@ -108,7 +107,7 @@ func (r *Report) nextTestToRun() int {
 
 // Next returns a task. It returns false if there is none until another result has come, or if the report is done.
 func (r *Report) Next() (task frame.Examine, ok bool) {
-	task = frame.Examine{Engine: r.engineScript, Effort: r.effort}
+	task = frame.Examine{Effort: r.effort}
 	switch i := r.nextTestToRun(); {
 	case !r.listRequested:
 		task.Task = frame.ListTests

@@ -20,8 +20,8 @@ func TestAStoryKeepsTheOwnRun(t *testing.T) {
 		}
 	}
 	for name, look := range map[string]func(*visitor){
-		"": func(p *visitor) { p.Fuzzer.Start(false) },
-		"s=raft-without-commit-only-current-term": func(p *visitor) { p.PlayScenario(p.Fuzzer.ShortestScenario()) },
+		"": (*visitor).findRun,
+		"s=raft-without-commit-only-current-term": func(p *visitor) { p.PlayScenario(p.Tests.KnownScenario()) },
 	} {
 		p := open(t, nil)
 		p.SetOutside(&outside{})
@@ -58,7 +58,7 @@ func TestTheRunBeforeThisOneIsKept(t *testing.T) {
 	p.until("a leader", p.leads)
 	p.acted(func() { p.SwitchRule(p.current(), true) })
 	left := p.Side().Script
-	p.acted(func() { p.PlayScenario(p.Fuzzer.ShortestScenario()) })
+	p.acted(func() { p.PlayScenario(p.Tests.KnownScenario()) })
 	p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 	p.acted(p.Lesson().OpenPlayground)
 	p.acted(func() { p.CrashOrRestart(1) })

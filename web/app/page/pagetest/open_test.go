@@ -86,7 +86,7 @@ func TestTheNextRunKeepsNothingOfTheLastOne(t *testing.T) {
 		},
 		"a replay": func(p *visitor) {
 			p.acted(func() { p.OpenText(twoCandidates) })
-			p.switchRule("raft.majority-wins", true, false)
+			p.switchRule("raft.majority-wins", true)
 			p.wait(second / 60)
 		},
 		"a run that waits for its story": func(p *visitor) { p.OpenAddress(shortStory) },

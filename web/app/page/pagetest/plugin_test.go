@@ -136,7 +136,7 @@ func TestPluginRunsLikeOurs(t *testing.T) {
 	p.acted(p.History.Redo)
 
 	p.acted(p.ToggleCompare)
-	expect(t, "a sweep is offered", p.CanRunSeeds(), false)
+	expect(t, "a sweep is offered", p.Tests.WhyNotSeeds() == "", false)
 	expect(t, "the other side", p.Player.Sides[1].Title()+": "+p.actionsOf(1), "Raft: "+crash)
 	p.drop("next.wasm", build('a'))
 	p.until("the outcome", func() bool { p.Screen(); return p.notices() != "" })
@@ -261,7 +261,7 @@ func TestExtendedFaultyEngine(t *testing.T) {
 	contains(t, "the headline", p.Screen().Top.Headline, "The run ends here")
 	expect(t, "N1 is up", p.Side().Node(1).Up, true)
 
-	p.acted(func() { p.Fuzzer.Start(false) })
+	p.findRun()
 	p.until("the run that was found", func() bool { p.Screen(); return strings.Contains(p.notices(), "the shortest run") })
 	if broken, ok := p.Side().Run.FirstViolation(); !ok || p.Player.T() != broken.T || p.Lesson() != nil {
 		t.Errorf("the page shows %d, and the promise breaks at %+v", p.Player.T(), broken)

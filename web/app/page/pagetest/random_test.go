@@ -70,7 +70,7 @@ var moves = []deed{
 	{"replay", func(p *visitor, n int) {
 		rule := consensus.RuleNumber(1 + n/2%20)
 		p.acted(func() { p.SwitchRule(rule, true) })
-		p.Replay.Start(rule, n%2 == 0)
+		p.Replay.Start()
 	}},
 	{"look at a side", func(p *visitor, n int) { p.FocusSide(n % 2) }},
 }
@@ -162,12 +162,7 @@ func (p *visitor) checkRuns() {
 
 // hasUnstoredState reports whether a reload may forget something: requests that wait, or the faults for a replay.
 func (p *visitor) hasUnstoredState() bool {
-	for rule := range p.Side().Run.Protocol.Rules {
-		if p.Replay.CanStart(consensus.RuleNumber(rule + 1)) {
-			return true
-		}
-	}
-	return p.Requests.WaitingCount() > 0
+	return p.Replay.CanStart() || p.Requests.WaitingCount() > 0
 }
 
 // checkReload compares the panels with those of a page that is loaded from a copy of the storage.

@@ -13,16 +13,15 @@ import (
 func TestTheSweepOfAComparisonMeasuresWhatThePageShows(t *testing.T) {
 	for _, other := range []string{"", "engine multipaxos\n", "engine synod\n", "engine tendermint\n", "option election-timeout-min 1s\noption election-timeout-max 2s\n"} {
 		p := comparedAt(t, "nodes 4\n", other+"nodes 4\n", 10*ms)
-		p.ShowTab(page.TabCompare)
-		p.RunSeeds()
-		_, code, _ := strings.Cut(p.Screen().Comparison.Outages.SeedsAddress, "#")
+		p.testButton("seeds").Do()
+		_, code, _ := strings.Cut(p.Screen().Testing.SeedsAddress, "#")
 		text, _ := replay.ReadTextCode(code)
 		s, err := sweep.Parse(text)
 		if err != nil || s.RunCount() != 2*page.SeedCount {
 			t.Fatalf("%v in\n%s", err, text)
 		}
 		p.acted(func() { p.ChangeParameter(scenario.Latency, "50") })
-		expect(t, "the sweep after a setting has changed", p.SeedsCode(), "")
+		expect(t, "the sweep after a setting has changed", p.Tests.SeedsCode(), "")
 
 		run := s.RunNumber(1, 7)
 		points, err := s.Run(run)
@@ -36,4 +35,20 @@ func TestTheSweepOfAComparisonMeasuresWhatThePageShows(t *testing.T) {
 		shown := int64(side.Run.Metrics(side.Cursor).ServedAfter)
 		expect(t, other+"the failover time on the page", shown-shown%1000, points[0].Value)
 	}
+}
+
+func TestTheDialogControlsTheSweepOfOneRun(t *testing.T) {
+	p := pausedAt(t, ledByN1, 10*ms)
+	p.testButton("seeds").Do()
+	text, _ := replay.ReadTextCode(p.Tests.SeedsCode())
+	if s, err := sweep.Parse(text); err != nil || s.RunCount() != page.SeedCount {
+		t.Fatalf("%v in\n%s", err, text)
+	}
+	p.Tests.Seeds.SetProgress("25 / 100")
+	expect(t, "the progress", p.Screen().Testing.Fraction, "0.250")
+	p.testButton("seeds").Do()
+	expect(t, "the button after Stop", p.testButton("seeds").Label, "Continue")
+	p.testButton("seeds").Do()
+	p.Tests.Seeds.SetProgress("100 / 100")
+	expect(t, "the test that runs at the end", p.Screen().Testing.RunningName, "")
 }

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"testing"
 
-	"parley/web/app/page"
 	"parley/web/app/player"
 	"parley/web/texts"
 )
@@ -26,8 +25,7 @@ func TestAStoryTellsWhatBreaks(t *testing.T) {
 		p.until("a leader", p.leads)
 		r, _ := p.rule(c.rule)
 		p.acted(func() { p.SwitchRule(r.ID, true) })
-		p.Fuzzer.Start(false)
-		p.pump()
+		p.findRun()
 		p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 		l := p.Lesson()
 		if l.Failure != "" || l.StepIndex != 0 {
@@ -43,8 +41,7 @@ func TestAStoryTellsWhatBreaks(t *testing.T) {
 		if p.Lesson() != nil || p.broken(0) == "" && p.Side().Run.Len() == 0 {
 			t.Errorf("%s: the playground does not show the run", c.rule)
 		}
-		p.ShowTab(page.TabRules)
-		if !p.Screen().Campaign.CampaignShown {
+		if row, _ := p.rule(c.rule); !row.OffersBreak {
 			t.Errorf("%s: the rule is on again", c.rule)
 		}
 		p.acted(p.History.Undo)
@@ -101,8 +98,7 @@ func TestAStoryExplainsTheRuleThatIsMissed(t *testing.T) {
 		r, _ := p.rule(rule)
 		p.acted(func() { p.SwitchRule(r.ID, true) })
 	}
-	p.acted(p.ModelChecker.Start)
-	p.ModelChecker.Open()
+	p.runTest("model").Open()
 	p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 	if title := p.Lesson().Plan.Text.Title; title != "Without “One vote per term”" {
 		t.Errorf("the story is called %q:\n%s", title, p.story())
@@ -151,8 +147,7 @@ func TestTheShortestStory(t *testing.T) {
 	p.until("a leader", p.leads)
 	r, _ := p.rule("raft.commit-only-current-term")
 	p.acted(func() { p.SwitchRule(r.ID, true) })
-	p.ShowTab(page.TabRules)
-	p.PlayScenario(p.Screen().Campaign.ShortestScenario)
+	p.Tests.ShowWhatBreaks(r.ID)
 	p.pump()
 	tells(p)
 
@@ -165,21 +160,16 @@ func TestTheShortestStory(t *testing.T) {
 }
 
 // The algorithm without consensus keeps one guarantee, and that needs a rule. Its other guarantees break in most
-// runs, and do not disturb the search. Its nodes compare clocks, so nobody can try every order of events.
+// runs, and do not disturb the search.
 func TestWithoutConsensusARuleIsNeeded(t *testing.T) {
 	p := open(t, nil)
 	p.SetOutside(&outside{})
 	p.ChooseAlgorithm("copying")
 	p.pump()
 	p.until("a run", func() bool { return p.Player.Phase == player.Running })
-	p.ShowTab(page.TabRules)
-	if v := p.Screen().Campaign; v.ModelCheckLabel != "" || !strings.Contains(v.ModelCheckStatus, "compare their clocks") {
-		t.Errorf("the page offers to try every order: %+v", v)
-	}
 	r, _ := p.rule("copying.once")
 	p.acted(func() { p.SwitchRule(r.ID, true) })
-	known := p.Screen().Campaign.ShortestScenario
-	for _, look := range []func(){func() { p.Fuzzer.Start(false) }, func() { p.PlayScenario(known) }} {
+	for _, look := range []func(){p.findRun, func() { p.Tests.ShowWhatBreaks(r.ID) }} {
 		p.acted(look)
 		p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 		if said := p.story(); !strings.Contains(said, "the rule against this is off") || !strings.Contains(said, "At most once is broken") {
@@ -199,8 +189,7 @@ func TestAStoryComparesWithTheRuleOn(t *testing.T) {
 		p.until("a leader", p.leads)
 		r, _ := p.rule(rule)
 		p.acted(func() { p.SwitchRule(r.ID, true) })
-		p.ShowTab(page.TabRules)
-		p.acted(func() { p.PlayScenario(p.Screen().Campaign.ShortestScenario) })
+		p.acted(func() { p.Tests.ShowWhatBreaks(r.ID) })
 		p.until("the story", func() bool { return p.Lesson() != nil && p.Lesson().Place() != nil })
 		if p.Screen().Card.CompareLabel != "" {
 			t.Errorf("%s: the story is compared before it is told", rule)

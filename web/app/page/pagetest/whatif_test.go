@@ -25,14 +25,11 @@ func (p *visitor) rule(id string) (row components.RuleRow, place int) {
 }
 
 // switchRule switches a rule at the moment that is shown, and replays the same faults with the new setting.
-func (p *visitor) switchRule(id string, off, beside bool) {
+func (p *visitor) switchRule(id string, off bool) {
 	p.t.Helper()
 	row, _ := p.rule(id)
 	p.acted(func() { p.SwitchRule(row.ID, off) })
-	if row, _ = p.rule(id); row.Off != off || row.ReplayLabel == "" || !row.CanCompareReplay {
-		p.t.Fatalf("%s: the row is %+v", id, row)
-	}
-	p.acted(func() { p.Replay.Start(row.ID, beside) })
+	p.acted(p.testButton("replay").Do)
 	p.Screen() // has the answers checked
 	p.pump()
 }
@@ -56,18 +53,17 @@ func TestTheSameFaultsBreakWithoutTheRule(t *testing.T) {
 		{"raft-minority", "raft.commit-majority", "Leader Completeness"},
 		{"raft-figure-7", "raft.consistency-check", "Log Matching"},
 		{"raft-retried-request", "raft.apply-once", "Linearizability"},
-		{"synod-duelling", "synod.keep-promise", "Promise Monotonicity"},
 		{"multipaxos-gap", "multipaxos.chosen-by-quorum", "Agreement"},
 	} {
 		p := open(t, nil)
 		p.acted(func() { p.OpenAddress("s=" + c.scenario + inPlayground) })
 		if row, _ := p.rule(c.rule); row.Off { // it is about this run without the rule
-			p.switchRule(c.rule, false, false)
+			p.switchRule(c.rule, false)
 		}
 		if got := p.broken(0); got != "" {
 			t.Errorf("%s breaks %q although %s is on", c.scenario, got, c.rule)
 		}
-		p.switchRule(c.rule, true, false)
+		p.switchRule(c.rule, true)
 		if got := p.broken(0); got != c.breaks {
 			t.Errorf("%s without %s breaks %q, want %q", c.scenario, c.rule, got, c.breaks)
 		}
@@ -77,7 +73,7 @@ func TestTheSameFaultsBreakWithoutTheRule(t *testing.T) {
 func TestAReplayStopsWhereAnInvariantBreaks(t *testing.T) {
 	p := open(t, nil)
 	p.acted(func() { p.OpenAddress(figure8) })
-	p.switchRule("raft.commit-only-current-term", true, false)
+	p.switchRule("raft.commit-only-current-term", true)
 	if p.Player.T() != 0 || !p.Player.Playing {
 		t.Errorf("it begins at %v", p.Player.T())
 	}
@@ -92,7 +88,7 @@ func TestAReplayStopsWhereAnInvariantBreaks(t *testing.T) {
 		t.Error("it does not play on")
 	}
 	p.acted(p.History.Undo) // to the run in which the rule was switched off from some moment on
-	if row, _ := p.rule("raft.commit-only-current-term"); !row.Off || row.ReplayLabel == "" {
+	if row, _ := p.rule("raft.commit-only-current-term"); !row.Off || !p.Replay.CanStart() {
 		t.Errorf("undone, the rule is %+v", row)
 	}
 	p.acted(p.History.Undo)
@@ -104,43 +100,19 @@ func TestAReplayStopsWhereAnInvariantBreaks(t *testing.T) {
 // What a visitor did is replayed too, also what came after the moment at which the rule was switched.
 func TestTheVisitorsOwnFaultsAreReplayed(t *testing.T) {
 	p := open(t, nil)
-	if row, _ := p.rule("raft.vote-once"); row.ReplayLabel != "" {
+	if p.Replay.CanStart() {
 		t.Error("a run without faults can be replayed")
 	}
 	p.until("a leader", p.leads)
 	p.acted(p.CrashLeader)
 	down := p.Player.T()
 	p.acted(func() { p.JumpTo(down / 2) })
-	p.switchRule("raft.vote-once", true, false)
+	p.switchRule("raft.vote-once", true)
 	if s := p.Side(); !strings.Contains(s.Script, " crash n") || !strings.Contains(s.Script, "\noff raft.vote-once\n") {
 		t.Errorf("the replay is of\n%s", s.Script)
 	}
 	if !strings.Contains(p.Screen().Top.Warning, "Rule off: One vote per term") {
 		t.Error("the page does not say that a rule is off")
-	}
-}
-
-func TestBothFuturesStandSideBySide(t *testing.T) {
-	p := open(t, nil)
-	p.acted(func() { p.OpenAddress(figure8) })
-	p.switchRule("raft.commit-only-current-term", true, true)
-	sides := p.Player.Sides
-	if len(sides) != 2 || sides[0].Title() != "Rule on" || sides[1].Title() != "Rule off" {
-		t.Fatalf("the sides are %+v", sides)
-	}
-	if p.broken(0) != "" || p.broken(1) != "Leader Completeness" {
-		t.Errorf("the sides break %q and %q", p.broken(0), p.broken(1))
-	}
-	if c := p.Screen().Partners[0]; !c.Chosen || c.Title != "Rule off" {
-		t.Errorf("the menu of partners begins with %+v", c)
-	}
-	p.until("a broken promise", func() bool { return !p.Player.Playing })
-	if b, _ := p.Player.Sides[1].Run.FirstViolation(); p.Player.T() != b.T {
-		t.Errorf("it stopped at %v, want %v", p.Player.T(), b.T)
-	}
-	q := open(t, p)
-	if sides := q.Player.Sides; len(sides) != 2 || sides[1].Title() != "Rule off" {
-		t.Errorf("after a reload the sides are %+v", sides)
 	}
 }
 
@@ -213,24 +185,21 @@ func TestAReplayAnnouncesItsOutcomeOnce(t *testing.T) {
 		{withoutMajority, "raft.majority-wins", false, "With this rule, the same faults break no promise."},
 		{withoutMajority + "off raft.vote-once\n", "raft.vote-once", false, "With this rule, the same faults still break " + breaks},
 	} {
-		for side := range 2 {
-			p := pausedAt(t, c.script+twoCandidates, 10*ms)
-			p.switchRule(c.rule, c.off, side == 1)
-			p.Tick(0)
-			contains(t, "the notice", p.notices(), c.want)
-			expect(t, "the side that is shown", p.Player.FocusedIndex, side)
-			expect(t, "the moment", p.moment(), "0 of 0, playing")
-			p.Player.Dismiss(0)
-			p.Tick(0)
-			expect(t, "the notices after it was closed", p.notices(), "")
-		}
+		p := pausedAt(t, c.script+twoCandidates, 10*ms)
+		p.switchRule(c.rule, c.off)
+		p.Tick(0)
+		contains(t, "the notice", p.notices(), c.want)
+		expect(t, "the moment", p.moment(), "0 of 0, playing")
+		p.Player.Dismiss(0)
+		p.Tick(0)
+		expect(t, "the notices after it was closed", p.notices(), "")
 	}
 }
 
 func TestTheAnnouncementOfAReplayLeadsToTheViolation(t *testing.T) {
 	replay := func() *visitor {
 		p := pausedAt(t, twoCandidates, 10*ms)
-		p.switchRule("raft.majority-wins", true, false)
+		p.switchRule("raft.majority-wins", true)
 		p.play(second / 30)
 		return p
 	}
@@ -258,7 +227,7 @@ func TestWhenAReplayIsOffered(t *testing.T) {
 		do      func()
 		offered bool
 	}{
-		{"nothing", func() { p.Replay.Start(once.ID, false) }, false},
+		{"nothing", p.Replay.Start, false},
 		{"a switch before the crash", func() { p.SwitchRule(once.ID, true) }, true},
 		{"the switch of another rule", func() { p.SwitchRule(other.ID, true) }, true},
 		{"Undo", p.History.Undo, true},
@@ -266,7 +235,7 @@ func TestWhenAReplayIsOffered(t *testing.T) {
 		{"a switch in a run without faults", func() { p.acted(p.RestartWithSameSeed); p.SwitchRule(once.ID, true) }, false},
 	} {
 		p.acted(c.do)
-		expect(t, "a replay after "+c.after, p.Replay.CanStart(once.ID), c.offered)
+		expect(t, "a replay after "+c.after, p.Replay.CanStart(), c.offered)
 	}
 	expect(t, "the rule that is explained", p.Rules.OpenRule, once.ID)
 }
@@ -284,7 +253,9 @@ func TestOpeningTheListOfRulesSortsIt(t *testing.T) {
 // A replay refers to sides, so it ends when their number changes.
 func TestAReplayEndsWhenAComparisonBeginsOrEnds(t *testing.T) {
 	p := pausedAt(t, "nodes 3\nat 50ms crash n1\n", 10*ms)
-	p.switchRule("raft.vote-once", true, true)
+	p.acted(p.ToggleCompare)
+	p.FocusSide(1)
+	p.switchRule("multipaxos.chosen-by-quorum", true)
 	p.acted(p.ToggleCompare)
 	p.play(second / 10)
 	expect(t, "the sides", len(p.Player.Sides), 1)
@@ -295,6 +266,6 @@ func TestAReplayEndsWhenAComparisonBeginsOrEnds(t *testing.T) {
 	p.FocusSide(1)
 	for rule := range consensus.RuleNumber(10) {
 		p.acted(func() { p.SwitchRule(rule, true) })
-		p.Replay.CanStart(rule)
+		p.Replay.CanStart()
 	}
 }

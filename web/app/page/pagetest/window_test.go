@@ -12,9 +12,9 @@ import (
 	"parley/consensus/lab/logimport"
 	"parley/internal/frame"
 	"parley/web/app/components"
+	"parley/web/app/jobs"
 	"parley/web/app/page"
 	"parley/web/app/player"
-	"parley/web/app/search"
 	"parley/web/app/share"
 	"parley/web/render/scene"
 	"parley/web/render/view"
@@ -86,7 +86,7 @@ func (n *internet) newWindow(address string) *window {
 	for i := range 3 { // two sides, and one for searches
 		w.workers = append(w.workers, n.newWorker(func(f frame.Frame, request uint32) { w.page.Receive(i, f, request) }))
 	}
-	w.workers[search.FirstWorker].commandsLeft = 6 // searches take long
+	w.workers[jobs.FirstWorker].commandsLeft = 6 // searches take long
 	return w
 }
 

@@ -5,17 +5,56 @@ import (
 	"parley/consensus/sim/scenario"
 )
 
-// The frames of package judge, which tests an engine for mistakes. Their texts are encoded by package phrase.
+// Job asks a worker to test the cluster of a script, for some hundredths of a second. If the previous Job differed only
+// in its Task, the worker continues where it was.
+type Job struct {
+	Kind   JobKind
+	Script string  // random faults include Byzantine nodes or wiped disks if it has them
+	Seed   uint64  // decides which random faults are tried
+	Task   Examine // for TestSuite
+}
+
+// JobKind is a way to test an algorithm.
+type JobKind uint8
+
+// The kinds of jobs.
+const (
+	RandomFaults  JobKind = iota // package fuzz
+	TestSuite                    // package judge
+	ModelChecking                // package modelcheck
+)
+
+// Progress answers Job with all that the worker has learned in this job. For TestSuite, only Result is set.
+type Progress struct {
+	Count, Total  uint64 // runs or states; Total is 0 if there is no limit
+	Done          bool
+	Found         Found  // the shortest failing run so far
+	UnknownReason string // why some runs have no verdict; "": there are none
+	Depth         uint32 // ModelChecking: the largest number of events on the way to a visited state
+	Exhausted     bool   // ModelChecking: every reachable state was visited
+	Result        Examined
+}
+
+// Found is a run in which something goes wrong. The zero value is no run.
+type Found struct {
+	Script            string
+	End               consensus.Time
+	Length            uint32 // its actions; for ModelChecking, its events
+	ViolatesInvariant bool
+	InvariantNumber   uint8  // from 1; 0 if it is not known
+	StallReason       string // why there is no progress at the end, as the suffix of a text's key; "" if there is progress
+}
+
+// The tasks of package judge, which tests an engine for mistakes. Their texts are encoded by package phrase.
 type (
 	// Examine is one task of the judge.
 	Examine struct {
-		Engine              string // a script with the engine, its options and the rules that are off
 		Script              string // for ShortenRun: the Script of a Bug
 		Task                ExamineTask
 		TestIndex, RunIndex uint32 // for TryRun; both count from 0
 		Effort              uint32 // multiplies the number of runs; at least 1
 	}
-	// Examined answers Examine.
+	// Examined is the result of an Examine.
 	Examined struct {
 		Tests         []Test // for ListTests
 		MissReason    string // why the run did not reach the situation of its test; "": it did

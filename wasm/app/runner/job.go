@@ -1,0 +1,111 @@
+package runner
+
+import (
+	"errors"
+	"slices"
+	"strings"
+
+	"parley/consensus/lab/fuzz"
+	"parley/consensus/lab/judge"
+	"parley/consensus/lab/modelcheck"
+	"parley/consensus/sim/scenario"
+	"parley/internal/frame"
+)
+
+const (
+	// eventsPerAnswer and statesPerAnswer keep a step of a job short, so that the page can stop it.
+	eventsPerAnswer = 20_000
+	statesPerAnswer = 5000
+	// statesMax bounds the states of a model check. They need up to 70 MB, and briefly twice as much.
+	statesMax = 300_000
+)
+
+// jobStep does the next piece of a job. Only the test suite looks at the task.
+type jobStep func(task frame.Examine) (frame.Progress, error)
+
+// stepJob continues the current job if the request is about it, and otherwise begins a new one.
+func (r *Runner) stepJob(request frame.Job) (frame.Frame, error) {
+	task := request.Task
+	request.Task = frame.Examine{}
+	if r.jobStep == nil || request != r.job {
+		step, err := beginJob(request)
+		if err != nil {
+			return nil, err
+		}
+		r.job, r.jobStep = request, step
+	}
+	return r.jobStep(task)
+}
+
+func beginJob(request frame.Job) (jobStep, error) {
+	script, config, err := parseScript(request.Script)
+	if err != nil {
+		return nil, err
+	}
+	switch request.Kind {
+	case frame.RandomFaults:
+		script.Setup.Seed = request.Seed
+		return beginFuzzing(&script)
+	case frame.ModelChecking:
+		bounds := modelcheck.Bounds{Timeouts: 2, Requests: 1, Crashes: 1, States: statesMax}
+		if config.Algorithm.Protocol.Leaderless { // two nodes must be able to propose different values
+			bounds.Timeouts, bounds.Requests = 1, 2
+		}
+		return beginModelCheck(script.Setup, bounds)
+	case frame.TestSuite:
+		j, err := judge.New(script.Setup)
+		return func(task frame.Examine) (frame.Progress, error) {
+			result, err := j.Do(task)
+			return frame.Progress{Result: result}, err
+		}, err
+	}
+	return nil, errors.New("there is no such job")
+}
+
+func beginFuzzing(script *scenario.Script) (jobStep, error) {
+	c, err := fuzz.NewCampaign(script.Setup, script.Setup.Seed)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.SetByzantineNodes(fuzz.ByzantineNodesOf(script)); err != nil {
+		return nil, err
+	}
+	if slices.ContainsFunc(script.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Wipe }) {
+		c.AllowWipes()
+	}
+	return func(frame.Examine) (frame.Progress, error) {
+		for limit := c.EventCount + eventsPerAnswer; !c.Done && c.EventCount < limit; {
+			if err := c.Next(); err != nil {
+				return frame.Progress{}, err
+			}
+		}
+		progress := frame.Progress{Count: uint64(c.RunCount), Done: c.Done, UnknownReason: c.UnknownReason}
+		if best := c.Best; best != nil {
+			progress.Found = frame.Found{
+				Script: best.Script.String(), End: best.At, Length: uint32(len(best.Script.Actions)),
+				ViolatesInvariant: best.InvariantNumber > 0, InvariantNumber: best.InvariantNumber,
+			}
+			if best.IsStall() {
+				progress.Found.StallReason = strings.ReplaceAll(best.Failure, " ", "-")
+			}
+		}
+		return progress, nil
+	}, nil
+}
+
+func beginModelCheck(setup scenario.Setup, bounds modelcheck.Bounds) (jobStep, error) {
+	c, err := modelcheck.New(setup, bounds)
+	return func(frame.Examine) (frame.Progress, error) {
+		c.Run(statesPerAnswer)
+		progress := frame.Progress{
+			Count: uint64(c.StateCount), Total: statesMax, Done: c.Done, Depth: uint32(c.Depth), Exhausted: c.VisitedAll(),
+		}
+		run, err := c.Counterexample()
+		if run != nil {
+			progress.Found = frame.Found{
+				Script: run.Script.String(), End: run.Script.Duration, Length: uint32(run.MoveCount), ViolatesInvariant: true,
+			}
+		}
+		return progress, err
+	}, err
+}
