@@ -25,7 +25,7 @@ func (c *Popover) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}
 		vgparent.AppendChild(vgn)
 		if c.Open {
-			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "pop"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "pop"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "dialog"}}}
+			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "pop"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "floating pop"}, vugu.VGAttribute{Namespace: "", Key: "role", Val: "dialog"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("aria-label", c.Title)
 			vgn.AddAttrInterface("data-kind", c.Kind)
