@@ -113,16 +113,13 @@ func TestExtendedAddresses(t *testing.T) {
 		t.Helper()
 		p.Wait(`location.hash === ` + quote(hash) + ` && document.querySelector("#app").dataset.phase === "running" && document.querySelector("#algorithm").value === ` + quote(algorithm))
 	}
-	scenario := func(name, algorithm string) {
-		t.Helper()
-		p.Click(`[data-story="` + name + `"]`)
-		shows("#s="+name, algorithm)
-	}
-	scenario("raft-bank-same-faults", "raft")
+	p.Click(`[data-story="raft-bank-same-faults"]`)
+	shows("#s=raft-bank-same-faults", "raft")
 	if again := p.cluster(); again == state {
 		t.Errorf("the scenario begins as the run before it ended: %s", again)
 	}
-	scenario("copying-bank-lost-transfer", "copying") // another engine
+	Eval[bool](p, `(location.hash = "#s=copying-bank-lost-transfer", true)`)
+	shows("#s=copying-bank-lost-transfer", "copying") // another engine
 	p.Back()
 	shows("#s=raft-bank-same-faults", "raft")
 	for range 2 {
