@@ -56,7 +56,7 @@ const (
 	wideTimelineHeight   = 45 // the timeline with its buttons
 	narrowTimelineHeight = 85 // the buttons have a row of their own, so that a finger can hit the markers
 	ringHeight           = 300
-	stackedRingHeight    = 220 // above other parts in a narrow figure, which must fit on a phone
+	stackedRingHeight    = 200 // above other parts in a narrow figure, which must fit on a phone
 	ringExtraPerNode     = 12  // for each node after the fifth
 	diagramAxisAndMargin = 28
 	figureLaneHeight     = 25 // one lane of the diagram
