@@ -67,7 +67,9 @@ func newTesting(p *page.Page) Testing {
 	code := t.SeedsCode()
 	seeds := testChoice("seeds", t.WhyNotSeeds(), code != "" && !t.Seeds.IsDone(), t.StartSeeds)
 	if code != "" {
-		seeds.Disabled = t.Seeds.IsDone() // the same seeds would give the same result
+		if t.Seeds.IsDone() {
+			seeds.Disabled, seeds.Description = true, texts.Get("test.not.again")
+		}
 		c.SeedsAddress = sweepAddress("figure") + "#" + code
 		if t.Seeds.IsRunning {
 			c.showRunning(&seeds, t.Seeds.Count, t.Seeds.Total)
