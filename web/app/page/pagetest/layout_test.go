@@ -69,7 +69,7 @@ func TestCommands(t *testing.T) {
 		p, _ := newVisitor(t, maps.Clone(plain.store)).connect()
 		expect(t, name+" is a command", p.RunCommand(name), true)
 		shown := func(v *visitor) string {
-			return fmt.Sprint(v.Popover.Kind, v.VisibleTab(), v.actionsOf(0), v.Quiz.IsRunning, v.Share.IsOpen, v.RoomDialog.Open, v.EngineDialog.Open)
+			return fmt.Sprint(v.Popover.Kind, v.VisibleTab(), v.actionsOf(0), v.Quiz.IsRunning, v.Share.IsOpen, v.RoomDialog.Open, v.EngineDialog.Open, v.Tests.Open)
 		}
 		expect(t, name+" has an effect", shown(p.load()) != shown(plain), true)
 	}
