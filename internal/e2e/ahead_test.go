@@ -72,7 +72,7 @@ func TestExtendedPageWithoutItsProgram(t *testing.T) {
 	p.Click(`#tools`)
 	p.WaitFor(`#tools[aria-busy]`)
 	left := Eval[string](p, now)
-	const places = `Object.fromEntries([...document.querySelectorAll(".page button")].filter(b => b.checkVisibility() && (b.id || b.dataset.act)).map(b => {
+	const places = `Object.fromEntries([...document.querySelectorAll(".page button")].filter(b => b.checkVisibility() && !b.closest(".pop") && (b.id || b.dataset.act)).map(b => {
 		const {x, y, width, height} = b.getBoundingClientRect();
 		return [b.id || b.dataset.act, [x, y, width, height].map(Math.round).join()];
 	}))`
@@ -90,6 +90,7 @@ func TestExtendedPageWithoutItsProgram(t *testing.T) {
 		}
 	}
 	p.WaitFor("#play.i-play")
+	p.Click("#headline") // this closes the menu, which would take the key
 	p.Press(" ")
 	p.WaitFor("#play.i-pause")
 }

@@ -14,8 +14,7 @@ func TestExtendedCompare(t *testing.T) {
 	p.Click(`[data-act="crash-leader"]`)
 	p.WaitFor(`#ring [data-role="down"]`)
 	p.WaitFor(`#ring-beside [data-role="down"]`)
-	p.Click(`[data-act="request"]`)
-	p.Wait(`[...document.querySelectorAll('[data-metric="done"] td')].map(e => e.textContent).join() === "1,1"`)
+	p.WaitText("#verdict", "after the last fault") // a client is sending from the start
 	p.pause()
 	if n := Eval[int](p, `document.querySelectorAll("#app *").length - document.querySelectorAll(".surface *").length`); n > 500 {
 		t.Errorf("Vugu manages %d elements, and each slows down every render", n)

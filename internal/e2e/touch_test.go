@@ -99,6 +99,7 @@ func TestExtendedWheelIsLeftToThePage(t *testing.T) {
 		return Eval[bool](p, `!document.querySelector("#`+host+` .scene").dispatchEvent(new WheelEvent("wheel", {deltaY: `+strconv.Itoa(dy)+`, bubbles: true, cancelable: true}))`)
 	}
 	p.WaitFor("#logs .scene")
+	p.Click("#fold-diagram")
 	p.WaitFor("#diagram .scene")
 	if wheel("logs", 100) {
 		t.Error("logs that fit take the wheel")

@@ -98,13 +98,11 @@ func TestVisit(t *testing.T) {
 	p.Type("#param-key", "x")
 	p.Type("#param-value", "<b>3</b>")
 	p.Click("#send")
-	p.Wait(`document.querySelectorAll("#operations li[data-state=done]").length === 1`)
+	const answered = `#operations li:first-child[data-state=done]`
+	p.WaitText(answered, "<b>3</b>")
 	p.Click(`[data-command="get"]`)
 	p.Click("#send")
-	p.Wait(`document.querySelectorAll("#operations li[data-state=done]").length === 2`)
-	if text := p.Text("#operations li:first-child .result"); !strings.Contains(text, "<b>3</b>") {
-		t.Errorf("reading gave %q, want what was written, as text", text)
-	}
+	p.WaitText(answered+" .result", "<b>3</b>")
 	if Eval[bool](p, `document.querySelector("#operations b") !== null`) {
 		t.Error("a value became markup")
 	}

@@ -12,7 +12,7 @@ func TestExtendedWhy(t *testing.T) {
 	p.Click(".choice:not(.right) label")
 	p.WaitFor(".answer[open]")
 	p.Wait(`document.querySelector(".choice.right p").checkVisibility()`)
-	p.Wait(`document.querySelector(".apart").hash.endsWith("&t=510000000ns")`)
+	p.Wait(`document.querySelector(".apart").hash.includes("&t=510000000ns&")`)
 	p.Click(".apart")
 	p.WaitText("#headline", "N3")
 

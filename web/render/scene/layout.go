@@ -118,7 +118,7 @@ func (l *Layout) placeNodes(nodeCount int, height float64) {
 	}
 	freeHeight := height - top - bottom
 	l.RadiusX, l.RadiusY = max(l.W/2-sides, 12), max(freeHeight/(1+depth), 12)
-	l.RadiusX, l.RadiusY = min(l.RadiusX, l.RadiusY*1.5), min(l.RadiusY, l.RadiusX*1.2) // the ring stays nearly round
+	l.RadiusX, l.RadiusY = min(l.RadiusX, l.RadiusY*1.38), min(l.RadiusY, l.RadiusX*1.2) // the ring stays nearly round
 	l.Centre = Point{l.W / 2, top + freeHeight/2 + l.RadiusY*(1-depth)/2}
 	for i := range nodeCount {
 		l.Nodes = append(l.Nodes, l.pointOnRing(l.nodeAngle(i, nodeCount), 1))
