@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"parley/consensus/sim/scenario"
-	"parley/internal/frame"
 	"parley/web/app/page"
 	"parley/web/app/player"
 	"parley/web/render/scene"
@@ -196,16 +195,4 @@ func (c *Popover) fillTools(p *page.Page) {
 			})
 		}
 	}
-}
-
-// scenarioTitles returns the heading under which a scenario is listed, and its title there. The heading is the
-// machine that the scenario is about, or else its algorithm.
-func scenarioTitles(p *page.Page, e frame.LibraryEntry) (heading, title string) {
-	algorithm, title := player.AlgorithmTitle(e.Engine), texts.Say(e.Title)
-	for i := range p.Player.Machines {
-		if machine := &p.Player.Machines[i]; machine.Name == e.Machine {
-			return texts.Say(machine.Title), texts.Get("list.value", "name", algorithm, "value", title)
-		}
-	}
-	return algorithm, title
 }
