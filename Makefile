@@ -62,9 +62,9 @@ release: build ## cross-compile for the supported platforms into build/release, 
 	@cd build/release && sha256sum parley-* >SHA256SUMS && cat SHA256SUMS
 
 # PARLEY_TESTS selects a tier of tests (see internal/tier), and makes a missing prerequisite a failure.
-test test-race bench lighthouse measure: export PARLEY_TESTS := basic
+test test-race bench lighthouse: export PARLEY_TESTS := basic
 test-extended: export PARLEY_TESTS := extended
-soak newest: export PARLEY_TESTS := soak
+soak newest measure: export PARLEY_TESTS := soak
 
 # Property tests get a fixed seed, so that unchanged code always gets the same verdict, and -short gives
 # them fewer cases. Vetting is left to `make vet`.
@@ -133,7 +133,7 @@ worker-run: worker ## run the Worker locally with workerd on http://localhost:87
 	@cd build/worker && node local.mjs --address $(WORKER_ADDR)
 
 measure: worker ## measure the native relay and the Worker side by side
-	@$(GO) test -count=1 -v -run '^TestMeasure$$' ./server/cloudflare -measure -timeout 20m | grep '^|'
+	@$(GO) test -count=1 -v -run '^TestMeasure$$' ./server/cloudflare -timeout 20m
 
 worker-deploy: worker ## deploy the Worker to Cloudflare (see docs/hosting.md)
 	@cd build/worker && $(WRANGLER) deploy

@@ -3,7 +3,6 @@ package cloudflare
 import (
 	"bufio"
 	"context"
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -20,12 +19,11 @@ import (
 	"github.com/coder/websocket"
 
 	"parley/consensus"
+	"parley/internal/tier"
 	"parley/live/frame"
 	"parley/live/tab"
 	"parley/server/relay/bot"
 )
-
-var measure = flag.Bool("measure", false, "measure both relays, and print the table of README")
 
 // relayUnder is a relay that is measured: its address, and its process.
 type relayUnder struct {
@@ -54,11 +52,9 @@ const (
 )
 
 // TestMeasure measures the native relay and the Worker, and prints a table. It asserts nothing, because the results
-// depend on the machine.
+// depend on the machine. The soak runs it too, so that a change to the rooms' limits cannot break it unnoticed.
 func TestMeasure(t *testing.T) {
-	if !*measure {
-		t.Skip("measured by hand: make measure")
-	}
+	tier.Soak.Require(t)
 	native, worker := measured(t, startNative(t)), measured(t, startLocal(t))
 	row := func(what string, of func(figures) string) {
 		fmt.Printf("| %s | %s | %s |\n", what, of(native), of(worker))
@@ -175,7 +171,7 @@ func load(t *testing.T, r relayUnder, f *figures) {
 	var answers []time.Duration
 	for i := 0; time.Since(begun) < loadFor; i++ {
 		asked := time.Now()
-		rooms[i%loadRooms].do(0, frame.Conduct{Verb: frame.Rename, Text: "Ada " + strconv.Itoa(i)})
+		rooms[i%loadRooms].do(0, frame.Conduct{Verb: frame.SetLocked, Value: uint64(i / loadRooms % 2)})
 		answers = append(answers, time.Since(asked))
 		time.Sleep(askEvery - time.Since(asked))
 	}
