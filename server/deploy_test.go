@@ -64,13 +64,8 @@ func TestExtendedUnit(t *testing.T) {
 func TestExtendedCaddyfile(t *testing.T) {
 	tier.Extended.Require(t)
 	caddy := installed(t, "caddy")
-	p := &running{T: t, file: program(t), dir: t.TempDir(), address: "127.0.0.1:0"}
 	t.Setenv("PARLEY_BEHIND_PROXY", "true")
-	p.start(t)
-	t.Cleanup(func() {
-		_ = p.cmd.Process.Kill()
-		_ = p.cmd.Wait()
-	})
+	p := startProgram(t)
 	l := listen(t)
 	address := "localhost:" + l.Addr().String()[len("127.0.0.1:"):]
 	_ = l.Close()

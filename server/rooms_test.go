@@ -15,20 +15,33 @@ import (
 	"parley/server/relay/conformance"
 )
 
-// running is the real program while a test restarts it.
+// running is the real program in its own process. A test can restart it.
 type running struct {
-	*testing.T
 	file, dir, address string
+	flags              []string
 	cmd                *exec.Cmd
 	stderr             bytes.Buffer
 	signals            []os.Signal // with which it is ended, one after the other, and again from the first
 	ends               int
 }
 
+// startProgram starts the program with a data folder and the given flags, and kills it when the test ends.
+func startProgram(t *testing.T, flags ...string) *running {
+	t.Helper()
+	p := &running{file: program(t), dir: t.TempDir(), address: "127.0.0.1:0", flags: flags}
+	p.start(t)
+	t.Cleanup(func() {
+		_ = p.cmd.Process.Kill()
+		_ = p.cmd.Wait()
+		http.DefaultClient.CloseIdleConnections()
+	})
+	return p
+}
+
 // start starts the program and waits until it listens.
 func (p *running) start(t *testing.T) {
 	t.Helper()
-	p.cmd = exec.Command(p.file, "-addr", p.address, "-data", p.dir, "-metrics", "/figures")
+	p.cmd = exec.Command(p.file, append([]string{"-addr", p.address, "-data", p.dir}, p.flags...)...)
 	p.cmd.Stderr = &p.stderr
 	stdout, err := p.cmd.StdoutPipe()
 	if err != nil {
@@ -65,14 +78,9 @@ func (p *running) restart(t *testing.T) {
 // does on one inside the test's own process, with the race detector.)
 func TestExtendedRoomsAreRestored(t *testing.T) {
 	tier.Extended.Require(t)
-	p := &running{T: t, file: program(t), dir: t.TempDir(), address: "127.0.0.1:0", signals: []os.Signal{syscall.SIGKILL, syscall.SIGTERM, syscall.SIGKILL, syscall.SIGTERM}}
-	p.start(t)
+	p := startProgram(t, "-metrics", "/figures")
+	p.signals = []os.Signal{syscall.SIGKILL, syscall.SIGTERM}
 	t.Parallel()
-	t.Cleanup(func() {
-		_ = p.cmd.Process.Kill()
-		_ = p.cmd.Wait()
-		http.DefaultClient.CloseIdleConnections()
-	})
 	conformance.RunRestartTests(t, conformance.Relay{URL: "http://" + p.address, Restart: p.restart})
 	r, err := http.Get("http://" + p.address + "/figures")
 	if err != nil {

@@ -1,4 +1,4 @@
-package conformance_test
+package server
 
 import (
 	"context"
@@ -14,30 +14,20 @@ import (
 	"parley/consensus"
 	"parley/internal/tier"
 	"parley/live/frame"
-	"parley/server/relay"
 	"parley/server/relay/bot"
 )
 
-// The classes that meet at the same time, and the bound of the soak: 99 of 100 votes are answered within
-// voteMax.
-const (
-	classRooms, classBots = 40, 30
-	classTime             = time.Minute
-	voteMax               = 100 * time.Millisecond
-)
-
-// TestClasses has classes meet at the same time. In each room there is one election after the other: five bots answer
-// for their nodes, and the others vote who wins. Outside the soak tier it is a small class that meets for a
-// moment, and no time is judged.
+// TestClasses runs many classes at once on the real program, which must serve them all within its default limits. Each
+// room holds one election after another: five bots answer for their nodes, and the others vote on who wins.
+//
+// Latency is only logged. Its tail says little about the relay, because most slow votes are waiting for the garbage
+// collector in the bots' own process.
 func TestClasses(t *testing.T) {
-	rooms, bots, length, think := classRooms, classBots, classTime, 3*time.Second
-	soaks := tier.Soak.Enabled()
-	if !soaks {
-		rooms, bots, length, think = 2, 8, time.Second, 100*time.Millisecond
+	rooms, bots, length, think := 2, 8, time.Second, 100*time.Millisecond
+	if tier.Soak.Enabled() {
+		rooms, bots, length, think = 40, 30, time.Minute, 3*time.Second
 	}
-	_, url := start(t, relay.Config{Limits: limits(func(l *relay.Limits) {
-		l.ConnsPerClient, l.RoomsPerClient, l.EffortPerSecond = 2*rooms*bots, rooms, rooms*l.EffortPerSecond
-	})})
+	url := "http://" + startProgram(t, "-behind-proxy").address
 	ctx, cancel := context.WithTimeout(t.Context(), length+10*time.Minute)
 	defer cancel()
 	var ready, done sync.WaitGroup
@@ -63,22 +53,20 @@ func TestClasses(t *testing.T) {
 	p99 := all[len(all)*99/100]
 	t.Logf("%d rooms of %d bots on %d processors: %d votes, answered within %v (median) and %v (p99)",
 		rooms, bots, runtime.GOMAXPROCS(0), len(all), all[len(all)/2].Round(time.Microsecond), p99.Round(time.Microsecond))
-	if soaks && p99 > voteMax {
-		t.Errorf("99 of 100 votes took up to %v; the bound is %v, on two processors that do nothing else", p99, voteMax)
-	}
 }
 
 // meet plays one class, and returns how long each vote took.
 func meet(ctx context.Context, url string, n, bots int, length, think time.Duration, ready func(), begin <-chan bool) (votes []time.Duration, err error) {
 	there := sync.OnceFunc(ready)
 	defer there()
-	made, err := bot.CreateRoom(nil, url, "nodes 5\nclients 1\nseed "+strconv.Itoa(n)+"\n")
+	client := from("198.51.100." + strconv.Itoa(n+1))
+	made, err := bot.CreateRoom(client, url, "nodes 5\nclients 1\nseed "+strconv.Itoa(n)+"\n")
 	if err != nil {
 		return nil, err
 	}
 	all := make([]*bot.Bot, bots)
 	for i := range all {
-		c := bot.Config{URL: url, Room: made.ID, Name: fmt.Sprint("Bot ", n, ".", i)}
+		c := bot.Config{URL: url, Client: client, Room: made.ID, Name: fmt.Sprint("Bot ", n, ".", i)}
 		if i == 0 {
 			c.Token = made.Token
 		}
@@ -88,13 +76,13 @@ func meet(ctx context.Context, url string, n, bots int, length, think time.Durat
 			return nil, err
 		}
 		if i < 5 {
-			if err := do(ctx, all[i], frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)}); err != nil {
+			if err := command(ctx, all[i], frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)}); err != nil {
 				return nil, err
 			}
 		}
 	}
 	for _, f := range []frame.Frame{frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksAndWaits)}, frame.Conduct{Verb: frame.Play}} {
-		if err := do(ctx, all[0], f); err != nil {
+		if err := command(ctx, all[0], f); err != nil {
 			return nil, err
 		}
 	}
@@ -144,5 +132,19 @@ func meet(ctx context.Context, url string, n, bots int, length, think time.Durat
 		time.Sleep(think / 3)
 	}
 	group.Wait()
-	return votes, err
+	for i, b := range all {
+		if v := b.View(); v.DisconnectCount > 0 || len(v.Errors) > 0 {
+			err = errors.Join(err, fmt.Errorf("bot %d lost its connection %d times, and reported %q", i, v.DisconnectCount, v.Errors))
+		}
+	}
+	return votes, errors.Join(err, ctx.Err()) // a room that stalls runs into the deadline
+}
+
+// command sends a command to a bot's room, and returns a refusal as an error.
+func command(ctx context.Context, b *bot.Bot, f frame.Frame) error {
+	refusal, err := b.Do(ctx, f)
+	if refusal != "" {
+		return fmt.Errorf("%+v: %s", f, refusal)
+	}
+	return err
 }
