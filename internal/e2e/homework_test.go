@@ -10,11 +10,14 @@ import (
 	"parley/consensus/lab/practice/problem"
 )
 
-func TestHomeworkOnStaticSite(t *testing.T) {
+func TestHomework(t *testing.T) {
 	t.Parallel()
-	host := newStaticHost(t)
-	host.publish(t)
-	p := New(t, host.Server)
+	testHomework(t, Serve(t))
+}
+
+// testHomework assigns a set of problems, solves it on a phone, and grades the result.
+func testHomework(t *testing.T, host *Server) {
+	p := New(t, host)
 	p.Size(390, 664)
 	p.fingers()
 

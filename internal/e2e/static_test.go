@@ -117,6 +117,8 @@ func TestExtendedStaticSite(t *testing.T) {
 			p.Wait(heard(id, "time") + `.some((time) => time.playing)`)
 		}
 	}
+
+	t.Run("homework", func(t *testing.T) { testHomework(t, host.Server) })
 }
 
 func TestExtendedStaticSiteWithRelay(t *testing.T) {
