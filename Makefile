@@ -163,6 +163,9 @@ LINTER_VERSION := 2.12.2
 LINTER_DIR := build/golangci-lint-$(LINTER_VERSION)
 LINTER := $(LINTER_DIR)/bin/golangci-lint
 
+# Cached findings contain absolute paths, so a shared cache causes false reports once another checkout is deleted.
+export GOLANGCI_LINT_CACHE := $(CURDIR)/build/lint-cache
+
 $(LINTER): | need-go
 	@echo "Installing golangci-lint into $(LINTER_DIR)"
 	@command -v micromamba >/dev/null && micromamba create -qy -p "$(CURDIR)/$(LINTER_DIR)" -c conda-forge golangci-lint=$(LINTER_VERSION) || \
