@@ -27,7 +27,7 @@ NODE = env -i 'PATH=$$PATH' 'HOME=$$HOME' '$$($(GO) env GOROOT)/lib/wasm/go_js_w
 # The Go code of the Vugu components is committed, so a fresh clone does not have to build the generator.
 COMPONENTS := $(patsubst %.vugu,%_gen.go,$(wildcard web/app/components/*.vugu web/app/components/*/*.vugu))
 
-.PHONY: help run build site release tidy test test-all test-extended test-race test-js soak check lint format vet vulncheck \
+.PHONY: help run build site release tidy test test-all test-extended test-race test-js soak check lint format biome vet vulncheck \
 	lighthouse generated imports bench newest size clean experiments pictures generate need-go need-node need-npm need-chromium need-browsers need-rust need-zookeeper need-redis need-memcached raft-rust
 
 help: ## list the targets
@@ -149,7 +149,7 @@ lighthouse: build need-node need-npm need-chromium ## audit the example article 
 
 check: test-all lint ## run all tests and all linters, as CI does
 
-lint: tidy vet generated size newest ## check go.mod, the code and its spelling, generated files, sizes and the newest Go
+lint: tidy biome vet generated size newest ## check go.mod, the code and its spelling, generated files, sizes and the newest Go
 	@if git grep -nE '^(<{7}|>{7}) '; then echo "these lines are left over from a merge"; exit 1; fi
 
 newest: need-go need-chromium $(COMPONENTS) ## build the site with the newest release of Go, and open it in a browser
@@ -171,8 +171,21 @@ $(LINTER): | need-go
 	@command -v micromamba >/dev/null && micromamba create -qy -p "$(CURDIR)/$(LINTER_DIR)" -c conda-forge golangci-lint=$(LINTER_VERSION) || \
 		GOBIN="$(CURDIR)/$(@D)" $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v$(LINTER_VERSION)
 
-format: $(LINTER) ## format the Go code
+# Biome formats and lints JavaScript and CSS. It depends only on its own binaries, so it needs no lock file.
+BIOME_VERSION := 2.6.12
+BIOME_DIR := build/biome-$(BIOME_VERSION)
+BIOME := $(BIOME_DIR)/node_modules/.bin/biome
+
+$(BIOME): | need-npm
+	@echo "Installing Biome into $(BIOME_DIR)"
+	@npm install --prefix $(BIOME_DIR) --no-audit --no-fund --ignore-scripts --loglevel=error @biomejs/biome@$(BIOME_VERSION)
+
+format: $(LINTER) $(BIOME) ## format Go, JavaScript and CSS
 	@$(LINTER) fmt
+	@$(BIOME) format --write
+
+biome: $(BIOME) ## run only the checks of JavaScript and CSS in biome.jsonc
+	$(BIOME) check --error-on-warnings
 
 # `run` sees only the files of one platform and module, whereas `fmt` sees them all.
 vet: $(LINTER) ## run only the checks in .golangci.yml
@@ -252,7 +265,7 @@ need-node:
 	@.ci/need node nodejs "to run tests and benchmarks as js/wasm"
 
 need-npm:
-	@.ci/need npm npm "to get Cloudflare's runtime and tools"
+	@.ci/need npm npm "to install Biome, test libraries and Cloudflare's tools"
 
 need-rust:
 	@.ci/cargo --version >/dev/null 2>&1 || { why="to test plugins written in Rust"; \

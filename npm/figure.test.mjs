@@ -15,22 +15,41 @@ function page() {
         children = [];
         dataset = {};
         style = {setProperty() {}};
-        getAttribute(name) { return this.attributes.get(name) ?? null; }
-        hasAttribute(name) { return this.attributes.has(name); }
-        querySelector() { return null; }
-        attachShadow() { return this.shadowRoot = new Element(); }
-        append(...children) { this.children.push(...children); }
+        getAttribute(name) {
+            return this.attributes.get(name) ?? null;
+        }
+        hasAttribute(name) {
+            return this.attributes.has(name);
+        }
+        querySelector() {
+            return null;
+        }
+        attachShadow() {
+            return (this.shadowRoot = new Element());
+        }
+        append(...children) {
+            this.children.push(...children);
+        }
         remove() {}
     }
     Object.assign(globalThis, {
         HTMLElement: Element,
-        CSSStyleSheet: class { replaceSync() {} },
-        IntersectionObserver: class { observe() {} unobserve() {} },
-        MutationObserver: class { observe() {} },
+        CSSStyleSheet: class {
+            replaceSync() {}
+        },
+        IntersectionObserver: class {
+            observe() {}
+            unobserve() {}
+        },
+        MutationObserver: class {
+            observe() {}
+        },
         getComputedStyle: () => ({colorScheme: "normal"}),
         customElements: {get: (name) => elements.get(name), define: (name, element) => elements.set(name, element)},
         document: {
-            readyState: "complete", body: new Element(), baseURI: "https://blog.example/article/",
+            readyState: "complete",
+            body: new Element(),
+            baseURI: "https://blog.example/article/",
             createElement: (localName) => Object.assign(new Element(), {localName}),
         },
         location: new URL("https://blog.example/article/"),
@@ -52,9 +71,14 @@ test("A figure is shown by the site that the author has named", () => {
 });
 
 test("The types know every message that docs/embed.md describes", async () => {
-    const [types, manual] = await Promise.all(["index.d.ts", "../docs/embed.md"].map((name) => readFile(new URL(name, import.meta.url), "utf8")));
+    const [types, manual] = await Promise.all(
+        ["index.d.ts", "../docs/embed.md"].map((name) => readFile(new URL(name, import.meta.url), "utf8")),
+    );
     const [, commands, messages] = /To the figure:(.*?)From the figure:(.*?)\n\n[^|]/s.exec(manual);
-    const names = (table) => [...table.matchAll(/^\| ((?:`\w+`(?:, )?)+) \|/gm)].flatMap((row) => row[1].match(/\w+/g)).filter((name) => name !== "type");
+    const names = (table) =>
+        [...table.matchAll(/^\| ((?:`\w+`(?:, )?)+) \|/gm)]
+            .flatMap((row) => row[1].match(/\w+/g))
+            .filter((name) => name !== "type");
     assert.ok(names(messages).length > 8 && names(commands).length > 5);
     for (const name of names(commands)) {
         assert.ok(name === "hello" || types.includes(`"${name}"`), name); // the element says hello itself

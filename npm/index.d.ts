@@ -18,7 +18,16 @@ export type Command =
 /** What a figure tells its page. Times are in nanoseconds. */
 export interface Messages {
     loading: {part: number; preview?: true; playing?: boolean};
-    ready: {title: string; engine: string; nodes: number; markers: number; end: number; view: string; mode: "watch" | "play"; height: string};
+    ready: {
+        title: string;
+        engine: string;
+        nodes: number;
+        markers: number;
+        end: number;
+        view: string;
+        mode: "watch" | "play";
+        height: string;
+    };
     time: {t: number; events: number; playing: boolean};
     marker: {marker: number; caption: string; t: number};
     action: {line: string; t: number; forked: boolean};

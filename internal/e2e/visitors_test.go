@@ -219,7 +219,7 @@ var look string
 func (w *visitor) look() (seen, error) {
 	ctx, cancel := context.WithTimeout(w.page.Context, answersWithin)
 	defer cancel()
-	script := fmt.Sprintf("%s(%d, %d)", strings.TrimSpace(look), w.dice.Int32(), w.dice.IntN(3))
+	script := fmt.Sprintf("(%s)(%d, %d)", strings.TrimSuffix(look, ";\n"), w.dice.Int32(), w.dice.IntN(3))
 	for {
 		at, err := chromedp.Run(ctx, chromedp.Evaluate[seen](script, chromedp.EvalAwaitPromise))
 		var exception *chromedp.ExceptionError

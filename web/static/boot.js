@@ -41,7 +41,8 @@ import {useTheme} from "./shared/theme.js";
 // The base of a static copy is relative, and the program is about to change the page's address.
 document.querySelector("base")?.setAttribute("href", document.baseURI);
 
-addEventListener("click", (event) => { // the base would make the link to #ring leave a lesson or a room
+addEventListener("click", (event) => {
+    // the base would make the link to #ring leave a lesson or a room
     if (event.target.matches?.(".skip")) {
         event.preventDefault();
         document.getElementById("ring").focus();
@@ -57,9 +58,14 @@ if (figure) {
 }
 const fold = stored("parley.fold") || (innerHeight < 760 ? "diagram" : "none"); // in the playground
 root.dataset.fold = document.querySelector("meta[name=parley-lesson]")?.dataset.fold ?? fold;
-if (!isFirstRun && !figure && !lesson) { // the static page shows the first run, which is not the one that is loading
+if (!isFirstRun && !figure && !lesson) {
+    // the static page shows the first run, which is not the one that is loading
     root.dataset.loads = "yes";
-    parsed.then(() => document.getElementById("headline").textContent = linked && /^(.+) – Parley$/.exec(document.title)?.[1] || "…");
+    parsed.then(
+        () =>
+            (document.getElementById("headline").textContent =
+                (linked && /^(.+) – Parley$/.exec(document.title)?.[1]) || "…"),
+    );
 }
 
 window.parley = {
@@ -81,7 +87,7 @@ async function load(texts) {
     if (isFirstRun || linked) {
         (linked ? showPreview() : showPicture()).catch(() => {}); // the page can do without
     }
-    const lesson = loadLesson().then((lesson) => window.parley.lesson = lesson);
+    const lesson = loadLesson().then((lesson) => (window.parley.lesson = lesson));
     const touched = firstTouch();
     const compiled = compile();
     engines[0].start();
@@ -90,7 +96,12 @@ async function load(texts) {
         return program;
     });
     rehearsed.catch(() => {});
-    await Promise.all([lesson, texts, loadScript("/assets/wasm_exec.js"), loadScript("/assets/page.js").then(() => window.parleyPainter.ready)]);
+    await Promise.all([
+        lesson,
+        texts,
+        loadScript("/assets/wasm_exec.js"),
+        loadScript("/assets/page.js").then(() => window.parleyPainter.ready),
+    ]);
     performance.mark("scripts");
     showProgress();
     const program = await rehearsed;
@@ -98,10 +109,13 @@ async function load(texts) {
     await run(program);
 }
 
-const texts = loadTexts().then((file) => window.parley.texts = file);
+const texts = loadTexts().then((file) => (window.parley.texts = file));
 texts.then(showFailure, () => {}); // its own failure is reported below, when it is awaited
 if (node) {
-    texts.then(() => document.getElementById("headline").textContent = sentences["boot.node"].replace("{node}", node), () => {});
+    texts.then(
+        () => (document.getElementById("headline").textContent = sentences["boot.node"].replace("{node}", node)),
+        () => {},
+    );
 }
 if (figure?.alone) {
     // embedded.js says why the figure cannot run.

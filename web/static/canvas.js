@@ -15,22 +15,27 @@ const surfaces = new Map();
 const turn = new MessageChannel();
 let asked = false;
 turn.port1.onmessage = () => {
-  asked = false;
-  for (const s of surfaces.values()) {
-    const last = s.lists.pop();
-    for (const list of s.lists.splice(0)) s.canvases.learn(list, list.byteLength);
-    if (last) s.canvases.draw(last, last.byteLength);
-  }
+    asked = false;
+    for (const s of surfaces.values()) {
+        const last = s.lists.pop();
+        for (const list of s.lists.splice(0)) s.canvases.learn(list, list.byteLength);
+        if (last) s.canvases.draw(last, last.byteLength);
+    }
 };
-onmessage = ({ data }) => {
-  const s = surfaces.get(data.surface);
-  if (data.canvases) surfaces.set(data.surface, { canvases: canvases(data.canvases), lists: [] });
-  else if (data.gone) surfaces.delete(data.surface);
-  else if (data.size) s.canvases.resize(...data.size);
-  else {
-    s.lists.push(data.list);
-    if (!asked) { asked = true; turn.port2.postMessage(0); }
-  }
+onmessage = ({data}) => {
+    const s = surfaces.get(data.surface);
+    if (data.canvases) surfaces.set(data.surface, {canvases: canvases(data.canvases), lists: []});
+    else if (data.gone) surfaces.delete(data.surface);
+    else if (data.size) s.canvases.resize(...data.size);
+    else {
+        s.lists.push(data.list);
+        if (!asked) {
+            asked = true;
+            turn.port2.postMessage(0);
+        }
+    }
 };
 // Some browsers have OffscreenCanvas but cannot draw on it.
-postMessage({ ready: typeof OffscreenCanvas === "function" && Boolean(new OffscreenCanvas(1, 1).getContext("2d")?.roundRect) });
+postMessage({
+    ready: typeof OffscreenCanvas === "function" && Boolean(new OffscreenCanvas(1, 1).getContext("2d")?.roundRect),
+});

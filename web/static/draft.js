@@ -19,7 +19,7 @@ document.head.append(sheet);
 
 // ask sends a question to the editor and shows its answer.
 function ask(question) {
-    return last = outside.ask(question).then((answer) => {
+    return (last = outside.ask(question).then((answer) => {
         if (!dialog.isConnected) {
             return; // the author has closed the editor
         }
@@ -30,7 +30,7 @@ function ask(question) {
         } else {
             say(answer.why || words.failed);
         }
-    });
+    }));
 }
 
 // say shows a sentence instead of the form.
@@ -161,12 +161,14 @@ async function copy(id) {
 // first comment (server/picture/offline).
 async function save() {
     await last;
-    now.whole || await keep();
+    now.whole || (await keep());
     const address = now.whole; // the author may edit the figure while the server answers
     if (!address) {
         return;
     }
-    const answer = await fetch(inSite(address), {headers: {Accept: "application/json"}}).catch(() => new Response("{}", {status: 503}));
+    const answer = await fetch(inSite(address), {headers: {Accept: "application/json"}}).catch(
+        () => new Response("{}", {status: 503}),
+    );
     if (!answer.ok) {
         edit("refused", (await answer.json()).phrase || "");
         return;
@@ -179,7 +181,9 @@ async function save() {
 // picture saves the figure as a "png" or a "gif". A GIF is encoded a few frames at a time, so that Cancel gets through.
 async function picture(format) {
     const editor = dialog;
-    const theme = document.documentElement.dataset.theme || (matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light");
+    const theme =
+        document.documentElement.dataset.theme ||
+        (matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light");
     let answer = await edit(format, `${here} ${theme}`);
     while (format === "gif" && answer?.encoding && editor.open) {
         answer = await edit("encode", "");
@@ -236,7 +240,14 @@ function act(event) {
         page[name](id);
         return;
     }
-    const value = element.type === "checkbox" ? (element.checked ? "yes" : "") : "here" in element.dataset ? String(here) : element.value;
+    const value =
+        element.type === "checkbox"
+            ? element.checked
+                ? "yes"
+                : ""
+            : "here" in element.dataset
+              ? String(here)
+              : element.value;
     edit(element.dataset.do, value);
 }
 

@@ -63,7 +63,8 @@ function tell(message) {
     if (message.type === "ready") {
         told = message;
         document.getElementById("name").textContent = message.title;
-        queueMicrotask(() => { // the program is still in this call
+        queueMicrotask(() => {
+            // the program is still in this call
             deferred?.forEach((command) => listener(...command));
             deferred = null;
         });
@@ -116,7 +117,8 @@ addEventListener("message", (event) => {
         return;
     }
     if (message.type === "save") {
-        if (options.lesson) { // the reader's answers would be lost
+        if (options.lesson) {
+            // the reader's answers would be lost
             return;
         }
         if (told) {
@@ -147,7 +149,12 @@ addEventListener("message", (event) => {
 // A presenter's remote sends these keys. When the figure has no use for one, the surrounding page gets it.
 addEventListener("keydown", (event) => {
     const {key, target} = event;
-    if (/^Page(Up|Down)$/.test(key) && !event.defaultPrevented && !event.ctrlKey && !target.matches("input, select, textarea")) {
+    if (
+        /^Page(Up|Down)$/.test(key) &&
+        !event.defaultPrevented &&
+        !event.ctrlKey &&
+        !target.matches("input, select, textarea")
+    ) {
         tell({type: "key", key});
     }
 });
@@ -181,7 +188,9 @@ document.addEventListener("DOMContentLoaded", () => {
         const isSet = options.lesson === "practice";
         open.dataset.text = isSet ? "figure.set" : "figure.lesson";
         open.textContent = isSet ? "Open the problems" : "Open the lesson";
-        document.head.append(Object.assign(document.createElement("link"), {rel: "stylesheet", href: inSite("/assets/lesson.css")}));
+        document.head.append(
+            Object.assign(document.createElement("link"), {rel: "stylesheet", href: inSite("/assets/lesson.css")}),
+        );
     } else if (!meta && code) {
         open.href = "./#" + code + (options.view ? "&view=" + options.view : "");
         document.getElementById("still").hidden = true; // it shows another run

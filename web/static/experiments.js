@@ -21,7 +21,10 @@ async function followAddress(experiment) {
     }
     if (run) {
         const [number, measure] = run.split(".").map((word) => parseInt(word) || 0);
-        location.replace(inSite("/") + (await ask({do: "link", text: experiment.script.value, run: number, measure: measure ?? 0})).link);
+        location.replace(
+            inSite("/") +
+                (await ask({do: "link", text: experiment.script.value, run: number, measure: measure ?? 0})).link,
+        );
     } else if (code) {
         await experiment.run();
     }
@@ -29,7 +32,11 @@ async function followAddress(experiment) {
 
 // talkToArticle speaks the part of the protocol of figures that an experiment needs (shared/figure.js).
 function talkToArticle({root}) {
-    const ready = () => parent.postMessage({parley: 1, type: "ready", height: String(Math.ceil(root.getBoundingClientRect().height))}, "*");
+    const ready = () =>
+        parent.postMessage(
+            {parley: 1, type: "ready", height: String(Math.ceil(root.getBoundingClientRect().height))},
+            "*",
+        );
     root.addEventListener("drawn", ready, {once: true});
     addEventListener("message", ({source, data}) => source === parent && data?.type === "theme" && useTheme(data.to));
 }
@@ -42,11 +49,12 @@ addEventListener("DOMContentLoaded", () => {
     embedded && talkToArticle(experiment);
     let addressChange; // it waits while a handle moves, because browsers limit how often the address may change
     experiment.root.addEventListener("opened", ({detail: code}) => {
-        const {value, defaultValue} = experiment.script, withoutInputs = (text) => text.replace(/^input .*/gm, "");
+        const {value, defaultValue} = experiment.script,
+            withoutInputs = (text) => text.replace(/^input .*/gm, "");
         document.body.classList.toggle("rewritten", withoutInputs(value) !== withoutInputs(defaultValue));
         clearTimeout(addressChange);
         addressChange = setTimeout(() => history.replaceState(null, "", "#" + code), 300);
-        document.querySelectorAll("[data-same]").forEach((link) => link.hash = code);
+        document.querySelectorAll("[data-same]").forEach((link) => (link.hash = code));
     });
     const follow = () => experiment.attempt(() => followAddress(experiment));
     addEventListener("hashchange", follow);

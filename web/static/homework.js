@@ -9,7 +9,8 @@ const make = (name, properties) => Object.assign(document.createElement(name), p
 
 // submit sends a form's request to the worker. It returns the answer, or shows the error and returns nothing.
 async function submit(form, output, request) {
-    const button = form.querySelector(".main"), alert = form.querySelector("[role=alert]");
+    const button = form.querySelector(".main"),
+        alert = form.querySelector("[role=alert]");
     button.disabled = output.hidden = true;
     alert.textContent = "";
     try {
@@ -26,7 +27,10 @@ async function submit(form, output, request) {
 async function assign() {
     const fields = new FormData(byID("assign"));
     const set = await submit(byID("assign"), byID("assigned"), {
-        do: "assign", title: fields.get("title"), count: Number(fields.get("count")), kinds: fields.getAll("kind").map(Number),
+        do: "assign",
+        title: fields.get("title"),
+        count: Number(fields.get("count")),
+        kinds: fields.getAll("kind").map(Number),
         seed: crypto.getRandomValues(new Uint32Array(1))[0],
     });
     if (set) {
@@ -54,9 +58,15 @@ async function grade(text, set) {
     sets.onchange = () => grade(text, sets.selectedIndex);
     for (const [id, [header, ...rows]] of Object.entries(report.tables)) {
         const table = make("table");
-        table.createTHead().insertRow().append(...header.cells.map((textContent) => make("th", {scope: "col", textContent})));
+        table
+            .createTHead()
+            .insertRow()
+            .append(...header.cells.map((textContent) => make("th", {scope: "col", textContent})));
         const body = table.createTBody();
-        for (const {cells: [first, ...others], link} of rows) {
+        for (const {
+            cells: [first, ...others],
+            link,
+        } of rows) {
             const row = body.insertRow();
             row.insertCell().append(link ? make("a", {href: link, target: "_blank", textContent: first}) : first);
             for (const textContent of others) {
@@ -75,15 +85,19 @@ addEventListener("DOMContentLoaded", () => {
         event.preventDefault();
         event.target.id === "assign" ? assign() : grade(event.target.elements.links.value, 0);
     };
-    byID("assign").oninput = () => byID("assigned").hidden = true; // the link no longer matches the form
+    byID("assign").oninput = () => (byID("assigned").hidden = true); // the link no longer matches the form
     for (const button of document.querySelectorAll("[data-copy]")) {
-        const field = byID(button.dataset.copy), label = button.textContent;
+        const field = byID(button.dataset.copy),
+            label = button.textContent;
         button.onclick = () => {
             field.select(); // for copying by hand, where the clipboard is unavailable
-            navigator.clipboard?.writeText(field.value).then(() => {
-                button.textContent = button.closest("main").dataset.copied;
-                setTimeout(() => button.textContent = label, 2000);
-            }, () => {});
+            navigator.clipboard?.writeText(field.value).then(
+                () => {
+                    button.textContent = button.closest("main").dataset.copied;
+                    setTimeout(() => (button.textContent = label), 2000);
+                },
+                () => {},
+            );
         };
     }
 });

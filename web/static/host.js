@@ -11,7 +11,8 @@ import {inSite} from "./shared/site.js";
 const emptyMillisMax = 5 * 60_000; // pages keep the worker alive even after they have left its room
 
 const sockets = new LocalHost();
-let tickTimer = 0, exitTimer = 0;
+let tickTimer = 0,
+    exitTimer = 0;
 
 async function host(script, reportLoaded) {
     importScripts(inSite("/assets/wasm_exec.js"));
@@ -42,7 +43,9 @@ async function host(script, reportLoaded) {
 
 onconnect = ({ports: [port]}) => {
     port.onmessage = async ({data: script}) => {
-        const reply = await host(script, (loaded) => port.postMessage({loaded})).catch((error) => ({error: String(error)}));
+        const reply = await host(script, (loaded) => port.postMessage({loaded})).catch((error) => ({
+            error: String(error),
+        }));
         port.postMessage(reply);
         if (!reply.key) {
             close();

@@ -14,7 +14,10 @@ const tell = postMessage.bind(self);
 let program;
 download("/assets/app.wasm", (loaded) => tell({loaded}))
     .then(WebAssembly.compileStreaming)
-    .then((compiled) => tell({program: program = compiled}), (error) => tell({failed: String(error)}));
+    .then(
+        (compiled) => tell({program: (program = compiled)}),
+        (error) => tell({failed: String(error)}),
+    );
 
 onmessage = ({data}) => rehearse(data).then(() => end("the program has ended"), end);
 
@@ -24,25 +27,39 @@ async function startEngine() {
     let deliver = (frame) => early.push(frame);
     self.postMessage = (buffer) => deliver(new Uint8Array(buffer));
     await startInstance(program, "engine");
-    return {listen: ({frame}) => early.forEach(deliver = frame), send: parleyReceive};
+    return {listen: ({frame}) => early.forEach((deliver = frame)), send: parleyReceive};
 }
 
 async function rehearse(data) {
     const engine = await startEngine();
     // Whatever the program asks of a page is this object. It can be called, and has all properties.
     const known = {
-        length: 0, matches: false, querySelector: () => null, getElementById: (id) => id === "pop" ? null : anything,
-        title: "", hash: "", pathname: "/", origin: "", search: "", baseURI: "/", serverURL: () => "",
+        length: 0,
+        matches: false,
+        querySelector: () => null,
+        getElementById: (id) => (id === "pop" ? null : anything),
+        title: "",
+        hash: "",
+        pathname: "/",
+        origin: "",
+        search: "",
+        baseURI: "/",
+        serverURL: () => "",
     };
     const anything = new Proxy(function () {}, {
-        get: (_, name) => Object.hasOwn(known, name) ? known[name] : anything,
+        get: (_, name) => (Object.hasOwn(known, name) ? known[name] : anything),
         set: () => true,
         apply: () => anything,
         construct: () => anything,
     });
     const page = {
-        document: anything, location: anything, history: anything, localStorage: null, sessionStorage: null,
-        matchMedia: anything, addEventListener() {},
+        document: anything,
+        location: anything,
+        history: anything,
+        localStorage: null,
+        sessionStorage: null,
+        matchMedia: anything,
+        addEventListener() {},
         parleyDOM: () => JSON.parse,
         requestAnimationFrame(draw) {
             setTimeout(() => {

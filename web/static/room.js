@@ -72,7 +72,9 @@ globalThis.parleyRoomOf = function (tab) {
     addEventListener("online", () => tab.online());
 
     return {
-        connect, send, close,
+        connect,
+        send,
+        close,
         alarm: (after) => {
             clearTimeout(timer);
             timer = setTimeout(() => tab.wake(), after);

@@ -30,7 +30,7 @@ function pieces(stream, growing) {
     return async (done) => {
         let timer;
         next ??= reader.read().then(({value}) => value ?? null, String);
-        const quiet = new Promise((resolve) => timer = growing && setTimeout(resolve, quietAfter));
+        const quiet = new Promise((resolve) => (timer = growing && setTimeout(resolve, quietAfter)));
         const piece = await Promise.race([next, quiet]);
         clearTimeout(timer);
         if (piece !== undefined) {
@@ -46,12 +46,17 @@ onmessage = async ({data: {program, files, from}}) => {
         return;
     }
     globalThis.parleyTrace = {
-        from, size: opened.reduce((sum, {size}) => sum + size, 0), growing: opened[0].growing,
+        from,
+        size: opened.reduce((sum, {size}) => sum + size, 0),
+        growing: opened[0].growing,
         files: opened.map(({name, stream, growing}) => ({name, read: pieces(stream, growing)})),
         show: (frame) => postMessage({frame}, [frame.buffer]),
         refuse: (why) => postMessage({why}),
     };
     const env = {GOGC: "200"}; // each line leaves garbage
-    await startInstance(program, "logimport", env).then(({ended}) => ended, () => postMessage({}));
+    await startInstance(program, "logimport", env).then(
+        ({ended}) => ended,
+        () => postMessage({}),
+    );
     close(); // that frees the program's memory
 };

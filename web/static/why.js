@@ -10,9 +10,12 @@ addEventListener("DOMContentLoaded", () => {
     document.querySelectorAll(".prediction").forEach(connectPrediction);
     document.querySelectorAll(".orderings").forEach(connectOrderings);
     for (const apart of document.querySelectorAll("figure .apart")) {
-        apart.closest("figure").querySelector("parley-play").addEventListener("parley-time", ({detail}) => {
-            apart.hash = apart.hash.replace(/&t=[^&]*/, `&t=${detail.t}ns`);
-        });
+        apart
+            .closest("figure")
+            .querySelector("parley-play")
+            .addEventListener("parley-time", ({detail}) => {
+                apart.hash = apart.hash.replace(/&t=[^&]*/, `&t=${detail.t}ns`);
+            });
     }
     openLinkedAnswer();
     addEventListener("hashchange", openLinkedAnswer);
@@ -37,14 +40,18 @@ function connectPrediction(prediction) {
             prediction.parentElement.querySelector(":scope > .answer")?.setAttribute("open", "");
         }
     };
-    prediction.addEventListener("change", () => {
-        prediction.classList.add("running");
-        figure.scrollIntoView({block: "nearest"});
-        if (figure.frame || figure.saved) {
-            figure.send({type: "seek", to: figure.getAttribute("t")});
-        }
-        figure.send({type: "play"});
-    }, {once: true});
+    prediction.addEventListener(
+        "change",
+        () => {
+            prediction.classList.add("running");
+            figure.scrollIntoView({block: "nearest"});
+            if (figure.frame || figure.saved) {
+                figure.send({type: "seek", to: figure.getAttribute("t")});
+            }
+            figure.send({type: "play"});
+        },
+        {once: true},
+    );
     prediction.querySelector(".waiting button").addEventListener("click", reveal);
     figure.addEventListener("parley-error", reveal);
     figure.addEventListener("parley-time", ({detail}) => {
@@ -68,11 +75,12 @@ function connectOrderings(section) {
         Object.assign(find("img"), {src: inSite(picture), alt: description});
         find(".redo a").href = inSite(link);
         const text = outcome ?? run.querySelector("template").innerHTML;
-        if (find(".task").innerHTML !== text) { // screen readers announce every change
+        if (find(".task").innerHTML !== text) {
+            // screen readers announce every change
             find(".task").innerHTML = text;
         }
         find(".task").classList.toggle("outcome", Boolean(outcome));
-        runs.forEach((other) => other.hidden = other !== run);
+        runs.forEach((other) => (other.hidden = other !== run));
         run.querySelectorAll("[role=group]").forEach((group, client) => {
             const taken = order.split(client).length - 1;
             group.querySelectorAll("button").forEach((button, step) => {
@@ -80,15 +88,19 @@ function connectOrderings(section) {
                 button.className = step < taken ? "taken" : step === taken ? "main" : "";
                 button.onclick = () => {
                     show(order + client);
-                    (button.nextElementSibling ?? run.querySelector(":enabled") ?? find(":checked")).focus({preventScroll: true});
+                    (button.nextElementSibling ?? run.querySelector(":enabled") ?? find(":checked")).focus({
+                        preventScroll: true,
+                    });
                 };
             });
         });
     };
-    section.querySelectorAll("input").forEach((input, i) => input.addEventListener("change", () => {
-        run = runs[i];
-        show(order);
-    }));
+    section.querySelectorAll("input").forEach((input, i) =>
+        input.addEventListener("change", () => {
+            run = runs[i];
+            show(order);
+        }),
+    );
     find("[name=undo]").addEventListener("click", () => show(order.slice(0, -1)));
     find("[name=reset]").addEventListener("click", () => show(""));
     show("");
@@ -98,7 +110,8 @@ function connectOrderings(section) {
 // links don't name the algorithm. If there is no such page, it shows the questions about the algorithm.
 function followLinkFromPlayground(pages) {
     const id = location.hash.slice(1).replace(/\bcopying\b/g, "primary-backup"); // see scenario.CurrentName
-    const page = id && pages.find((item) => item.dataset.explains.split(" ").some((other) => `/${other}`.endsWith(`/${id}`)));
+    const page =
+        id && pages.find((item) => item.dataset.explains.split(" ").some((other) => `/${other}`.endsWith(`/${id}`)));
     if (page) {
         location.replace(page.querySelector("a").href);
     } else if (!document.getElementById(location.hash.slice(1))) {

@@ -7,7 +7,7 @@
 "use strict";
 
 (function serve() {
-    const files = self.parleyFiles ??= {};
+    const files = (self.parleyFiles ??= {});
     const types = {wasm: "application/wasm", js: "text/javascript", css: "text/css"};
 
     self.fetch = async (path) => {
@@ -39,7 +39,10 @@
     Object.defineProperty(HTMLLinkElement.prototype, "href", {
         ...href,
         async set(path) {
-            href.set.call(this, Object.hasOwn(files, path) ? URL.createObjectURL(await (await fetch(path)).blob()) : path);
+            href.set.call(
+                this,
+                Object.hasOwn(files, path) ? URL.createObjectURL(await (await fetch(path)).blob()) : path,
+            );
         },
     });
 
@@ -49,7 +52,10 @@
             const [name, fragment] = path.split("#");
             const script = files[name];
             const named = Object.fromEntries(Object.entries(files).filter(([path]) => script.includes(path)));
-            super(blobURL(`self.parleyFiles = ${JSON.stringify(named)};\n(${serve})();\n${script}`) + (fragment ? "#" + fragment : ""));
+            super(
+                blobURL(`self.parleyFiles = ${JSON.stringify(named)};\n(${serve})();\n${script}`) +
+                    (fragment ? "#" + fragment : ""),
+            );
         }
     };
 })();

@@ -26,10 +26,15 @@ window.parleyDOM = (element, handle) => {
     }
 
     const changes = {
-        element: (number, space, name) => add(number, space ? document.createElementNS(spaces[space], name) : document.createElement(name)),
+        element: (number, space, name) =>
+            add(number, space ? document.createElementNS(spaces[space], name) : document.createElement(name)),
         text: (number) => add(number, document.createTextNode("")),
-        write(number, text) { nodes.get(number).data = text; },
-        fill(number, html) { nodes.get(number).innerHTML = html; },
+        write(number, text) {
+            nodes.get(number).data = text;
+        },
+        fill(number, html) {
+            nodes.get(number).innerHTML = html;
+        },
         set(number, space, name, value) {
             const node = nodes.get(number);
             space ? node.setAttributeNS(spaces[space], `${space}:${name}`, value) : node.setAttribute(name, value);
@@ -46,15 +51,23 @@ window.parleyDOM = (element, handle) => {
                 node[name] = value;
             }
         },
-        listen(number, event) { nodes.get(number).addEventListener(event, listener); },
-        unlisten(number, event) { nodes.get(number).removeEventListener(event, listener); },
+        listen(number, event) {
+            nodes.get(number).addEventListener(event, listener);
+        },
+        unlisten(number, event) {
+            nodes.get(number).removeEventListener(event, listener);
+        },
         // The node becomes the first child of its parent, or follows the previous one.
         place(number, parent, previous) {
             const node = nodes.get(number);
             previous ? nodes.get(previous).after(node) : nodes.get(parent).prepend(node);
         },
-        remove(number) { nodes.get(number).remove(); },
-        forget(number) { nodes.delete(number); },
+        remove(number) {
+            nodes.get(number).remove();
+        },
+        forget(number) {
+            nodes.delete(number);
+        },
     };
     return (list) => {
         for (const [name, ...values] of JSON.parse(list)) {

@@ -13,25 +13,49 @@ function wait(button) {
     pressed.push(button);
 }
 
-addEventListener("click", (event) => {
-    const button = event.target.closest?.(".page button");
-    if (!button || document.documentElement.dataset.ready || button.closest(".notice")) {
-        return;
-    }
-    event.stopPropagation();
-    const isHandled = !programListens && steering[button.id] && !pressed.includes(button) && steering[button.id]() !== false;
-    if (!isHandled && (button.id || button.dataset.act) && !pressed.includes(button)) { // others may be of something else by then
-        wait(button);
-    }
-}, true);
+addEventListener(
+    "click",
+    (event) => {
+        const button = event.target.closest?.(".page button");
+        if (!button || document.documentElement.dataset.ready || button.closest(".notice")) {
+            return;
+        }
+        event.stopPropagation();
+        const isHandled =
+            !programListens && steering[button.id] && !pressed.includes(button) && steering[button.id]() !== false;
+        if (!isHandled && (button.id || button.dataset.act) && !pressed.includes(button)) {
+            // others may be of something else by then
+            wait(button);
+        }
+    },
+    true,
+);
 
 // The keys of buttons, until the page's program listens to keys.
-const keys = lesson ? {ArrowRight: "#card-on", PageDown: "#card-on"} : isFirstRun ? {
-    " ": "#play", ArrowLeft: "#step-back", ArrowRight: "#step-on", End: "#live", s: "#share", r: "[data-act=request]",
-} : linked ? {" ": ".page:not([data-lesson]) #play, #card-play", ArrowRight: "#card-on", ArrowLeft: "#card-back"} : {};
+const keys = lesson
+    ? {ArrowRight: "#card-on", PageDown: "#card-on"}
+    : isFirstRun
+      ? {
+            " ": "#play",
+            ArrowLeft: "#step-back",
+            ArrowRight: "#step-on",
+            End: "#live",
+            s: "#share",
+            r: "[data-act=request]",
+        }
+      : linked
+        ? {" ": ".page:not([data-lesson]) #play, #card-play", ArrowRight: "#card-on", ArrowLeft: "#card-back"}
+        : {};
 addEventListener("keydown", (event) => {
     const withOwnKeys = event.key === " " ? "input, select, button, a" : "input, select";
-    if (!programListens && keys[event.key] && !event.ctrlKey && !event.metaKey && !event.altKey && !event.target.closest?.(withOwnKeys)) {
+    if (
+        !programListens &&
+        keys[event.key] &&
+        !event.ctrlKey &&
+        !event.metaKey &&
+        !event.altKey &&
+        !event.target.closest?.(withOwnKeys)
+    ) {
         event.preventDefault();
         document.querySelector(keys[event.key])?.click();
     }

@@ -2,7 +2,7 @@
 import {figure} from "./opened.js";
 
 let waiting = [];
-let read = (files) => waiting = files;
+let read = (files) => (waiting = files);
 
 if (!figure) {
     addEventListener("dragover", (event) => event.preventDefault());

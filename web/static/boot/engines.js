@@ -54,7 +54,10 @@ function newEngine(isShown) {
             reportFailure("blocked", String(error));
             return;
         }
-        compile().then((program) => started.postMessage({program}), () => {}); // boot.js reports the failure
+        compile().then(
+            (program) => started.postMessage({program}),
+            () => {},
+        ); // boot.js reports the failure
         sendFiles();
         started.onmessage = ({data}) => {
             if (started !== worker) {

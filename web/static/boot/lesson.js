@@ -7,16 +7,22 @@ const root = document.documentElement;
 
 if (resumesLesson) {
     root.dataset.resumes = "yes";
-} else if (lesson) { // only the style sheet names the picture of the first step
+} else if (lesson) {
+    // only the style sheet names the picture of the first step
     const narrow = matchMedia("(max-width: 719px)").matches ? "-narrow" : "";
-    document.head.append(Object.assign(document.createElement("link"),
-        {rel: "preload", as: "image", href: inSite(`/learn/${lesson}.first${narrow}.${language}.svg`)}));
+    document.head.append(
+        Object.assign(document.createElement("link"), {
+            rel: "preload",
+            as: "image",
+            href: inSite(`/learn/${lesson}.first${narrow}.${language}.svg`),
+        }),
+    );
 }
 
 // loadLesson returns the name and the files of the page's lesson, if it has one.
 export async function loadLesson() {
     const name = figure?.options.lesson.split("/")[0] || lesson;
-    const response = name && name !== "practice" && await fetch(inSite(`/learn/${name}.${language}.txt`));
+    const response = name && name !== "practice" && (await fetch(inSite(`/learn/${name}.${language}.txt`)));
     if (!response?.ok) {
         return;
     }
@@ -35,10 +41,14 @@ export function firstTouch() {
     root.dataset.waits = "yes";
     return new Promise((resolve) => {
         for (const type of ["pointerdown", "pointermove", "keydown", "wheel", "click"]) {
-            addEventListener(type, () => {
-                delete root.dataset.waits;
-                resolve();
-            }, {once: true, passive: true, capture: true}); // buttons.js keeps early clicks from bubbling
+            addEventListener(
+                type,
+                () => {
+                    delete root.dataset.waits;
+                    resolve();
+                },
+                {once: true, passive: true, capture: true},
+            ); // buttons.js keeps early clicks from bubbling
         }
     });
 }

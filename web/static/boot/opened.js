@@ -10,7 +10,12 @@ export const node = isInRoom() && /^#node=\d+$/.test(location.hash) ? location.h
 export const lesson = about?.name === "parley-lesson" ? about.content : ""; // its name
 
 // A reader who comes to another step of a lesson than its first one waits for the program. So does practice.
-export const resumesLesson = lesson === "practice" || Boolean(lesson && (location.hash || (/\/(\d+)\/?$/.exec(location.pathname)?.[1] || stored("parley.lesson." + lesson)) > 1));
+export const resumesLesson =
+    lesson === "practice" ||
+    Boolean(
+        lesson &&
+            (location.hash || (/\/(\d+)\/?$/.exec(location.pathname)?.[1] || stored("parley.lesson." + lesson)) > 1),
+    );
 
 // isFirstRun says that the page opens the run whose beginning was drawn when the site was built.
 export const isFirstRun = !figure && !isAbout && location.hash.length < 2 && !storedRun("script");
@@ -22,7 +27,9 @@ export const linked = findLinked();
 function findLinked() {
     const fragment = new URLSearchParams(figure ? figure.code : location.hash.slice(1));
     const name = /^[\w-]+$/.exec(fragment.get("s") ?? "");
-    const path = name ? "s/" + name : (figure || !location.hash) && document.querySelector("meta[name=parley-preview]")?.content;
+    const path = name
+        ? "s/" + name
+        : (figure || !location.hash) && document.querySelector("meta[name=parley-preview]")?.content;
     const resumes = !figure && storedRun("address")?.startsWith(location.hash.slice(1) || about?.content); // at another moment
     if (!path || resumes || lesson || isInRoom() || self.parleyFiles || fragment.has("show")) {
         return;

@@ -9,12 +9,20 @@ const prefers = (query) => matchMedia(query).matches;
 export const reducesMotion = prefers("(prefers-reduced-motion: reduce)");
 // In a wide figure, other views leave the ring half the width. Only a server can take them into account itself.
 const sharesWidth = isStatic && /,/.test(figure?.options.view);
-const size = figure ? (prefers("(max-width: 559px)") || sharesWidth ? "figurenarrow" : "figure")
-    : prefers("(max-width: 719px)") ? "narrow" : prefers("(max-height: 759px)") ? "low" : "wide";
+const size = figure
+    ? prefers("(max-width: 559px)") || sharesWidth
+        ? "figurenarrow"
+        : "figure"
+    : prefers("(max-width: 719px)")
+      ? "narrow"
+      : prefers("(max-height: 759px)")
+        ? "low"
+        : "wide";
 
 // pictureVariant names the picture that suits this window, such as "narrow-dark-zh".
 export function pictureVariant() {
-    const theme = document.documentElement.dataset.theme || (prefers("(prefers-color-scheme: dark)") ? "dark" : "light");
+    const theme =
+        document.documentElement.dataset.theme || (prefers("(prefers-color-scheme: dark)") ? "dark" : "light");
     return `${size}-${theme}-${language}`;
 }
 
@@ -34,7 +42,8 @@ export async function showPicture() {
     const response = await fetchAsset(site.firstPictures[pictureVariant()], {priority: "high"});
     const drawing = await response.text();
     await parsed;
-    if (response.ok && !programListens) { // otherwise the program was quicker
+    if (response.ok && !programListens) {
+        // otherwise the program was quicker
         const ring = document.getElementById("ring");
         const box = ring.querySelector("." + size).dataset.box; // through the middles of the outer nodes
         ring.innerHTML = drawing;
@@ -47,20 +56,36 @@ export async function showPicture() {
 // steer lets the visitor play, pause and move the picture. The page's program then goes on where it is.
 function steer(picture) {
     // The picture shows the run from one moment to another, in milliseconds, and lasts so many seconds.
-    const [from, until, lasts] = ["from", "until", "lasts"].map((name) => Number(picture.querySelector(".live").dataset[name]));
-    const changes = [...picture.querySelectorAll("[keyTimes]")].flatMap((e) => e.getAttribute("keyTimes").split(";")).map((part) => part * lasts);
+    const [from, until, lasts] = ["from", "until", "lasts"].map((name) =>
+        Number(picture.querySelector(".live").dataset[name]),
+    );
+    const changes = [...picture.querySelectorAll("[keyTimes]")]
+        .flatMap((e) => e.getAttribute("keyTimes").split(";"))
+        .map((part) => part * lasts);
     const [line, live] = ["#timeline input", "#live"].map((selector) => document.querySelector(selector));
     let seen = 0;
     const watched = {
-        get at() { return Math.round(picture.getCurrentTime() * 1e4) / 1e4 % lasts; }, // whole microseconds of the run
-        get seen() { return seen = Math.max(seen, this.at); },
-        get playing() { return !picture.animationsPaused(); },
+        get at() {
+            return (Math.round(picture.getCurrentTime() * 1e4) / 1e4) % lasts;
+        }, // whole microseconds of the run
+        get seen() {
+            return (seen = Math.max(seen, this.at));
+        },
+        get playing() {
+            return !picture.animationsPaused();
+        },
     };
-    const position = window.parley.previewPosition = {
-        get at() { return from + (until - from) * watched.at / lasts; },
-        get seen() { return from + (until - from) * watched.seen / lasts; },
-        get playing() { return watched.playing; },
-    };
+    const position = (window.parley.previewPosition = {
+        get at() {
+            return from + ((until - from) * watched.at) / lasts;
+        },
+        get seen() {
+            return from + ((until - from) * watched.seen) / lasts;
+        },
+        get playing() {
+            return watched.playing;
+        },
+    });
 
     function show() {
         showTransport(position.at, position.playing);
@@ -69,19 +94,21 @@ function steer(picture) {
         live.setAttribute("aria-pressed", watched.at >= watched.seen);
     }
     function go(to, playing) {
-        picture.setCurrentTime(Math.max(0, Math.min(to, lasts - .001)));
+        picture.setCurrentTime(Math.max(0, Math.min(to, lasts - 0.001)));
         picture[playing ? "unpauseAnimations" : "pauseAnimations"]();
         show();
     }
     steering["play"] = () => go(watched.at, !watched.playing);
-    steering["step-back"] = () => go(Math.max(...changes.filter((change) => change < watched.at - .01)), false);
-    steering["step-on"] = () => go(Math.min(...changes.filter((change) => change > watched.at + .01)), false);
+    steering["step-back"] = () => go(Math.max(...changes.filter((change) => change < watched.at - 0.01)), false);
+    steering["step-on"] = () => go(Math.min(...changes.filter((change) => change > watched.at + 0.01)), false);
     steering["live"] = () => go(watched.seen, true);
-    line.addEventListener("input", () => go(Math.min((line.value - from) / (until - from) * lasts, watched.seen), watched.playing));
+    line.addEventListener("input", () =>
+        go(Math.min(((line.value - from) / (until - from)) * lasts, watched.seen), watched.playing),
+    );
     for (const control of document.querySelectorAll(".time :disabled")) {
         control.disabled = false;
     }
-    const showing = setInterval(() => line.isConnected ? show() : clearInterval(showing), 100);
+    const showing = setInterval(() => (line.isConnected ? show() : clearInterval(showing)), 100);
     show();
     performance.mark("steered");
 }

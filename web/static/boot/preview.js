@@ -16,13 +16,16 @@ const isFoundRun = /-(without|lie)-/.test(linked?.path); // only the program kno
 // showPreview puts the title and the picture of the linked run into the page.
 export async function showPreview() {
     const {path, query} = linked;
-    if (isStatic && isFoundRun || figure?.saved) {
+    if ((isStatic && isFoundRun) || figure?.saved) {
         return;
     }
-    const showsRing = ((figure ? figure.options.view : query.get("view")?.match(/rows|spans|chain/)?.[0]) || "ring").split(",").includes("ring");
+    const showsRing = ((figure ? figure.options.view : query.get("view")?.match(/rows|spans|chain/)?.[0]) || "ring")
+        .split(",")
+        .includes("ring");
     const drawing = showsRing ? await fetchDrawing() : "";
     await parsed;
-    if (programListens) { // the program was quicker
+    if (programListens) {
+        // the program was quicker
         return;
     }
     const about = readMetadata(drawing);
@@ -30,12 +33,18 @@ export async function showPreview() {
         find("#headline, #name").textContent = about.title;
     }
     const start = isStatic && query.has("t") ? findMoment(query.get("t"), about) : about.pace?.[0][1];
-    if (isStatic && query.has("t") && (start === undefined || !figure && !about.captions.some(([at]) => at === start))) {
+    if (
+        isStatic &&
+        query.has("t") &&
+        (start === undefined || (!figure && !about.captions.some(([at]) => at === start)))
+    ) {
         return; // the file shows another part of the run, or a story instead of the playground
     }
-    const ring = find("#ring"), still = inSite(`/${path}.svg?${query}`);
+    const ring = find("#ring"),
+        still = inSite(`/${path}.svg?${query}`);
     if (!drawing.includes('class="live"')) {
-        if (figure && !isStatic) { // the server has put the picture into the page
+        if (figure && !isStatic) {
+            // the server has put the picture into the page
             return;
         }
         const src = drawing ? "data:image/svg+xml," + encodeURIComponent(drawing) : still;
@@ -55,9 +64,11 @@ export async function showPreview() {
     if (figure) {
         const views = figure.options.view || about.view;
         root.dataset.view = [...new Set(["ring", ...views.split(",")])].join(" ");
-        if (views === about.view) { // a file server has only the scenario's own views
+        if (views === about.view) {
+            // a file server has only the scenario's own views
             const buttons = figure.options.mode === "play" ? 36 : 0;
-            find("main").style.cssText = `--narrow: ${about.grids[0]}; --wide: ${about.grids[1]}; padding-bottom: ${buttons}px`;
+            find("main").style.cssText =
+                `--narrow: ${about.grids[0]}; --wide: ${about.grids[1]}; padding-bottom: ${buttons}px`;
             if (about.stills?.panels) {
                 find(".rings").insertAdjacentHTML("afterend", '<div id="panels" class="strip"></div>');
             }
@@ -67,8 +78,10 @@ export async function showPreview() {
     }
     const picture = ring.firstElementChild;
     steer(picture, start, about);
-    new MutationObserver(async () => { // the colors are part of the drawing
-        const variant = pictureVariant(), redrawn = picture.isConnected && await fetchDrawing();
+    new MutationObserver(async () => {
+        // the colors are part of the drawing
+        const variant = pictureVariant(),
+            redrawn = picture.isConnected && (await fetchDrawing());
         if (redrawn && variant === pictureVariant()) {
             picture.replaceChildren(...new Range().createContextualFragment(redrawn).firstElementChild.children);
             about.stills = readMetadata(redrawn).stills;
@@ -92,10 +105,14 @@ const shownStills = {}; // by the ID of their element
 // showStills shows the latest still of each view beside the ring.
 function showStills({stills = {}}, at) {
     for (const [id, list] of Object.entries(stills)) {
-        const surface = document.getElementById(id), [, svg] = list.findLast(([t]) => t <= at) ?? list[0];
+        const surface = document.getElementById(id),
+            [, svg] = list.findLast(([t]) => t <= at) ?? list[0];
         if (surface && shownStills[id] !== svg) {
             shownStills[id] = svg;
-            surface.innerHTML = svg.replace("<svg", '<svg class="static preview" aria-hidden="true" preserveAspectRatio="xMinYMin"');
+            surface.innerHTML = svg.replace(
+                "<svg",
+                '<svg class="static preview" aria-hidden="true" preserveAspectRatio="xMinYMin"',
+            );
         }
     }
 }
@@ -111,7 +128,9 @@ function findMoment(name, {pace, captions}) {
 // list of [moment, text, marker]. Moments are milliseconds of the run. Only a story has a fold.
 function steer(picture, start, about) {
     const {pace, captions, fold} = about;
-    const [from, until, lasts] = ["from", "until", "lasts"].map((name) => Number(picture.querySelector(".live").dataset[name]));
+    const [from, until, lasts] = ["from", "until", "lasts"].map((name) =>
+        Number(picture.querySelector(".live").dataset[name]),
+    );
     const namesMoment = linked.query.has("t");
     const isStory = Boolean(fold);
     const stops = figure?.options.loop ? [] : captions.map(([at]) => at);
@@ -123,16 +142,19 @@ function steer(picture, start, about) {
     const position = {at: start, seen: start, playing: false};
     const caption = find(".card .told p") ?? find(".caption");
     delete caption.dataset.text;
-    let seconds = 0, stop, lastFrame;
+    let seconds = 0,
+        stop,
+        lastFrame;
 
     function show(at, playing) {
         if (playing !== position.playing) {
             figure?.tellPreview(playing);
         }
         Object.assign(position, {at, playing, seen: Math.max(at, position.seen)});
-        picture.setCurrentTime(Math.min((at - from) / (until - from) * lasts || 0, lasts - .001));
+        picture.setCurrentTime(Math.min(((at - from) / (until - from)) * lasts || 0, lasts - 0.001));
         // A story shows the caption that the run is heading for, and a figure the one that it has passed.
-        const [markedAt, text = "", marker] = (isStory ? captions.find(([t]) => t >= at) : captions.findLast(([t]) => t <= at)) ?? [];
+        const [markedAt, text = "", marker] =
+            (isStory ? captions.find(([t]) => t >= at) : captions.findLast(([t]) => t <= at)) ?? [];
         if (caption.textContent !== text) {
             caption.textContent = text;
             marker && figure?.tell({type: "marker", marker, caption: text, t: Math.round(markedAt * 1e6)});
@@ -146,11 +168,15 @@ function steer(picture, start, about) {
     }
     function play() {
         stop = Math.min(...[...stops, end].filter((at) => at > position.at));
-        seconds = interpolate(pace.map(([second, at]) => [at, second]), position.at); // after a pause for reading
+        seconds = interpolate(
+            pace.map(([second, at]) => [at, second]),
+            position.at,
+        ); // after a pause for reading
         show(position.at, true);
     }
     function animate(now) {
-        if (!caption.isConnected) { // the program has taken over
+        if (!caption.isConnected) {
+            // the program has taken over
             return;
         }
         if (position.playing) {
@@ -171,19 +197,20 @@ function steer(picture, start, about) {
         return;
     }
     window.parley.previewPosition = position;
-    steering["play"] = steering["card-play"] = () => position.playing ? show(position.at, false) : play();
+    steering["play"] = steering["card-play"] = () => (position.playing ? show(position.at, false) : play());
     steering["card-back"] = () => show(stops.findLast((at) => at < position.at) ?? position.at, false);
     steering["card-on"] = () => {
         const [current, next] = stops.filter((at) => at >= position.at);
         if (next === undefined) {
             return false;
         }
-        position.at = current + .001; // already on the way, should the program take over before the next frame
+        position.at = current + 0.001; // already on the way, should the program take over before the next frame
         play();
     };
     if (figure) {
         figure.commandPreview = (type, value) => {
-            const to = findMoment(value, about), seeks = type === "seek" && to >= start;
+            const to = findMoment(value, about),
+                seeks = type === "seek" && to >= start;
             if (!caption.isConnected || type === "act" || type === "link") {
                 return false;
             }
@@ -191,7 +218,7 @@ function steer(picture, start, about) {
             return seeks || type === "play" || type === "pause";
         };
     }
-    if (figure || !isStory && !namesMoment) {
+    if (figure || (!isStory && !namesMoment)) {
         play();
     }
     performance.mark("steered");
@@ -199,9 +226,12 @@ function steer(picture, start, about) {
 
 // interpolate returns y at x on a polyline of [x, y] that is sorted by x. Of several points at x, the last one counts.
 function interpolate(points, x) {
-    const i = Math.max(0, points.findLastIndex((point) => point[0] <= x));
+    const i = Math.max(
+        0,
+        points.findLastIndex((point) => point[0] <= x),
+    );
     const [[x0, y0], [x1, y1] = []] = points.slice(i);
-    return x1 > x0 ? y0 + (y1 - y0) * (x - x0) / (x1 - x0) : y0;
+    return x1 > x0 ? y0 + ((y1 - y0) * (x - x0)) / (x1 - x0) : y0;
 }
 
 // showCard lays the page out as the program does for a story.
@@ -210,9 +240,12 @@ function showCard(fold = "panels logs diagram") {
     Object.assign(page, {lesson: "", mode: "lesson"});
     delete page.sidePanel;
     root.dataset.fold = fold;
-    find("main").insertAdjacentHTML("beforeend", `<aside class="card"><div class="course"><b>&nbsp;</b></div>
+    find("main").insertAdjacentHTML(
+        "beforeend",
+        `<aside class="card"><div class="course"><b>&nbsp;</b></div>
         <div class="text"><h2 hidden></h2><div class="told"><p aria-live="polite"></p></div></div>
         <div class="ways"><button id="card-back" data-text="learn.back" disabled>${sentences["learn.back"]}</button>
         <button id="card-play" data-does="play" aria-label="${sentences["time.play"]}" disabled></button>
-        <button id="card-on" class="main" data-text="learn.on">${sentences["learn.on"]}</button></div></aside>`);
+        <button id="card-on" class="main" data-text="learn.on">${sentences["learn.on"]}</button></div></aside>`,
+    );
 }

@@ -10,10 +10,10 @@ let rehearsal; // the worker that compiles the program
 
 // compile returns the compiled program, which all instances share.
 export function compile() {
-    return compiled ??= load().then((program) => {
+    return (compiled ??= load().then((program) => {
         performance.mark("compiled");
         return program;
-    });
+    }));
 }
 
 // load downloads and compiles the program. In Chromium a worker does that, because the page would stand still for the
@@ -41,7 +41,8 @@ export async function rehearse() {
     }
     await new Promise((resolve) => {
         rehearsal.onmessage = rehearsal.onerror = ({data, message}) => {
-            if (!data?.loaded) { // otherwise it is a late report of the download
+            if (!data?.loaded) {
+                // otherwise it is a late report of the download
                 performance.mark("rehearsed", {detail: data ?? message});
                 resolve();
             }
@@ -62,5 +63,6 @@ export async function run(program) {
     const {ended} = await startInstance(program, "page", {GOGC: "400", GOMEMLIMIT: "512MiB"});
     ended.then(
         () => fail("stopped", "the program ended"),
-        (error) => fail("stopped", String(error)));
+        (error) => fail("stopped", String(error)),
+    );
 }

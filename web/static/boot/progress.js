@@ -18,9 +18,10 @@ export function showProgress() {
     }
     bar.max = site.bytes["app.wasm"];
     bar.value = loaded;
-    document.getElementById("boot-text").textContent = loaded >= bar.max
-        ? sentences["boot.starting"]
-        : sentences["boot.loading"].replace("{done}", Math.floor(100 * loaded / bar.max));
+    document.getElementById("boot-text").textContent =
+        loaded >= bar.max
+            ? sentences["boot.starting"]
+            : sentences["boot.loading"].replace("{done}", Math.floor((100 * loaded) / bar.max));
 }
 
 // fail says that the page cannot go on, when its program cannot say it: "no-wasm", "load", "blocked" or "stopped".

@@ -17,7 +17,8 @@ export const sentences = {
     "learn.on": "Continue",
     "time.play": "Play",
     "time.pause": "Pause",
-    "boot.no-wasm": "This browser cannot run WebAssembly, which Parley needs. Please use a current version of Firefox, Chrome, Safari or Edge.",
+    "boot.no-wasm":
+        "This browser cannot run WebAssembly, which Parley needs. Please use a current version of Firefox, Chrome, Safari or Edge.",
     "boot.load": "Parley failed to load. The network or the server may be down.",
     "boot.blocked": "The engine’s Web Worker could not start. A browser extension or a setting may be blocking it.",
     "boot.stopped": "The page has crashed. Your run is saved and will be restored when you restart.",

@@ -44,14 +44,16 @@ export class Experiment {
             await action();
         } catch (error) {
             const problem = this.part("problem");
-            problem.textContent = error instanceof Refusal ? error.message : `${problem.dataset.failed} (${error.message})`;
+            problem.textContent =
+                error instanceof Refusal ? error.message : `${problem.dataset.failed} (${error.message})`;
             this.#show("stopped");
         }
     }
 
     // run computes the text of the script from the beginning. An input that has changed the text keeps its form.
     async run({keepForm = false} = {}) {
-        const text = this.script.value, start = ++this.#starts;
+        const text = this.script.value,
+            start = ++this.#starts;
         this.#halt("running");
         const opened = await ask({do: "open", text});
         if (start !== this.#starts) {
@@ -100,7 +102,8 @@ export class Experiment {
 
     // show shows the buttons of a state, and moves the focus if its button disappears.
     #show(state) {
-        const bar = this.part("controls"), hadFocus = bar.contains(document.activeElement);
+        const bar = this.part("controls"),
+            hadFocus = bar.contains(document.activeElement);
         this.root.dataset.state = state;
         this.part("status").textContent = this.part("status").dataset[state];
         hadFocus && [...bar.querySelectorAll("button")].find((button) => button.offsetParent).focus();
@@ -116,7 +119,9 @@ export class Experiment {
         try {
             while (this.#stale) {
                 this.#stale = false;
-                const job = this.#job, {done, runs} = job, begun = performance.now();
+                const job = this.#job,
+                    {done, runs} = job,
+                    begun = performance.now();
                 const {svg, tables, advice} = await job.ask({do: "draw", width: this.part("picture").clientWidth});
                 this.part("picture").innerHTML = svg;
                 this.part("tables").innerHTML = tables;
@@ -135,7 +140,10 @@ export class Experiment {
 
     #watchInputs() {
         watchInputs(this.part("inputs"), (name, value) => {
-            this.script.value = this.script.value.replace(new RegExp(`^(\\s*input\\s+${name}(?:\\s[^:]*)?:\\s*)\\S+`, "m"), (_, head) => head + value);
+            this.script.value = this.script.value.replace(
+                new RegExp(`^(\\s*input\\s+${name}(?:\\s[^:]*)?:\\s*)\\S+`, "m"),
+                (_, head) => head + value,
+            );
             this.attempt(() => this.run({keepForm: true}));
         });
     }
@@ -147,7 +155,9 @@ export class Experiment {
 
     // picture returns the plot that is shown. Until the reader runs something, that is the one published with the site.
     async #picture() {
-        return this.#job ? (await this.#job.ask({do: "draw", width: fileWidth})).svg : fetchText(this.root.dataset.address + ".svg");
+        return this.#job
+            ? (await this.#job.ask({do: "draw", width: fileWidth})).svg
+            : fetchText(this.root.dataset.address + ".svg");
     }
 
     async saveSVG() {
@@ -155,11 +165,16 @@ export class Experiment {
     }
 
     async savePNG() {
-        save(this.root.dataset.name + ".png", await pngOf(await this.#picture(), getComputedStyle(this.root).colorScheme));
+        save(
+            this.root.dataset.name + ".png",
+            await pngOf(await this.#picture(), getComputedStyle(this.root).colorScheme),
+        );
     }
 
     async saveCSV() {
-        const csv = this.#job ? (await this.#job.ask({do: "csv"})).csv : await fetchText(inSite(`/experiments/${this.root.dataset.name}.csv`));
+        const csv = this.#job
+            ? (await this.#job.ask({do: "csv"})).csv
+            : await fetchText(inSite(`/experiments/${this.root.dataset.name}.csv`));
         save(this.root.dataset.name + ".csv", new Blob([csv], {type: "text/csv"}));
     }
 
@@ -170,17 +185,20 @@ export class Experiment {
 
     // embed offers the HTML for an article. The site has the picture of an unchanged experiment. Of others, the author gets a file.
     async embed() {
-        const svg = await this.#picture(), {name, address, figure} = this.root.dataset;
-        const text = this.#job?.text ?? this.script.defaultValue, {code} = await ask({do: "open", text});
+        const svg = await this.#picture(),
+            {name, address, figure} = this.root.dataset;
+        const text = this.#job?.text ?? this.script.defaultValue,
+            {code} = await ask({do: "open", text});
         const changed = text !== this.script.defaultValue;
-        changed && await this.saveSVG();
+        changed && (await this.saveSVG());
         const picture = changed ? name + ".svg" : new URL(address + ".svg", location);
         this.#offer(changed ? "changed" : "embed", snippetOf(svg, picture, new URL(`${figure}#${code}`, location)));
     }
 
     // offer shows a text to copy, with the explanation of that name.
     #offer(explanation, text) {
-        const offer = this.part("offer"), field = offer.querySelector("textarea");
+        const offer = this.part("offer"),
+            field = offer.querySelector("textarea");
         offer.hidden = false;
         offer.firstElementChild.textContent = offer.dataset[explanation];
         field.value = text;

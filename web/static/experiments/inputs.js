@@ -3,12 +3,14 @@
 // scaleOf returns the functions between the number in a field and the place of its slider. A range that begins at 0
 // is shifted, because 0 has no logarithm.
 function scaleOf(field, slider) {
-    const min = Number(field.min), max = Number(field.max), shift = min ? 0 : max / 1000;
+    const min = Number(field.min),
+        max = Number(field.max),
+        shift = min ? 0 : max / 1000;
     const whole = Math.log((max + shift) / (min + shift));
     return {
-        place: () => slider.max * Math.log((field.valueAsNumber + shift) / (min + shift)) / whole,
+        place: () => (slider.max * Math.log((field.valueAsNumber + shift) / (min + shift))) / whole,
         number: () => {
-            const exact = (min + shift) * Math.exp(whole * slider.value / slider.max) - shift;
+            const exact = (min + shift) * Math.exp((whole * slider.value) / slider.max) - shift;
             return Math.min(Math.max(Number(Number(exact.toPrecision(2)).toFixed(3)), min), max);
         },
     };
@@ -19,7 +21,7 @@ export function watchInputs(form, change) {
     for (const input of form.querySelectorAll(".input")) {
         const [field, slider] = input.querySelectorAll("input");
         const scale = scaleOf(field, slider);
-        const describe = () => slider.ariaValueText = field.value + field.dataset.unit;
+        const describe = () => (slider.ariaValueText = field.value + field.dataset.unit);
         slider.value = scale.place();
         slider.step = 10;
         describe();

@@ -32,7 +32,9 @@ export class Job {
     }
 
     async #runBatch() {
-        const first = this.#next, count = Math.min(this.#batch, this.runs - first), begun = performance.now();
+        const first = this.#next,
+            count = Math.min(this.#batch, this.runs - first),
+            begun = performance.now();
         this.#next += count;
         const {values} = await ask({do: "run", text: this.text, first, count});
         this.values.set(values, first * this.measures);

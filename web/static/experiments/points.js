@@ -5,10 +5,14 @@ export function watchPoints(plot, tip, open) {
     let shown, byMouse;
 
     function nearest({clientX: x, clientY: y}) {
-        let best, least = reach;
+        let best,
+            least = reach;
         for (const point of plot.querySelectorAll("[data-says]")) {
             const box = point.getBoundingClientRect();
-            const distance = Math.hypot(Math.max(box.left - x, x - box.right, 0), Math.max(box.top - y, y - box.bottom, 0));
+            const distance = Math.hypot(
+                Math.max(box.left - x, x - box.right, 0),
+                Math.max(box.top - y, y - box.bottom, 0),
+            );
             if (box.width && distance <= least) {
                 [best, least] = [point, distance];
             }
@@ -27,15 +31,17 @@ export function watchPoints(plot, tip, open) {
         point.classList.add("near");
         tip.firstElementChild.textContent = point.dataset.says;
         tip.lastElementChild.hidden = !point.dataset.run;
-        const box = point.getBoundingClientRect(), frame = plot.getBoundingClientRect();
-        const left = box.left + box.width / 2 - frame.left - tip.offsetWidth / 2, above = box.top - frame.top - tip.offsetHeight - 10;
+        const box = point.getBoundingClientRect(),
+            frame = plot.getBoundingClientRect();
+        const left = box.left + box.width / 2 - frame.left - tip.offsetWidth / 2,
+            above = box.top - frame.top - tip.offsetHeight - 10;
         tip.style.left = Math.max(0, Math.min(left, frame.width - tip.offsetWidth)) + "px";
         tip.style.top = (above >= 0 ? above : box.bottom - frame.top + 10) + "px";
     }
 
     plot.onpointermove = (event) => event.pointerType === "mouse" && show(nearest(event));
     plot.onpointerleave = (event) => event.pointerType === "mouse" && show();
-    plot.onpointerdown = (event) => byMouse = event.pointerType === "mouse";
+    plot.onpointerdown = (event) => (byMouse = event.pointerType === "mouse");
     plot.onclick = (event) => {
         const point = nearest(event);
         point?.dataset.run && (byMouse || point === shown) ? open(point.dataset.run) : show(point);

@@ -31,7 +31,8 @@ function inStorage(mode, request) {
 // bounded returns the first files of a list that have room, each once.
 function bounded(list) {
     let size = 0;
-    return list.filter((file, i) => list.findIndex(({digest}) => digest === file.digest) === i)
+    return list
+        .filter((file, i) => list.findIndex(({digest}) => digest === file.digest) === i)
         .filter(({blob}, i) => i < filesMax && (size += blob.size) <= bytesMax);
 }
 
@@ -52,7 +53,9 @@ export const isExample = (digest) => digest === site.exampleDigest;
 // exampleEngine fetches the engine that comes with the site, and calls done(name, bytes). After a failure there are no bytes.
 export async function exampleEngine(done) {
     const url = inSite("/assets/example.wasm");
-    const bytes = await fetch(url).then((response) => response.ok ? response.arrayBuffer() : 0).catch(() => 0);
+    const bytes = await fetch(url)
+        .then((response) => (response.ok ? response.arrayBuffer() : 0))
+        .catch(() => 0);
     bytes || checkForUpdate(url);
     done("example.wasm", new Uint8Array(bytes));
 }
@@ -69,7 +72,7 @@ export function keepEngine(digest) {
     if (file) {
         inStorage("readwrite", (store) => {
             const reading = store.get("last");
-            reading.onsuccess = () => store.put(bounded([file, ...reading.result ?? []]), "last");
+            reading.onsuccess = () => store.put(bounded([file, ...(reading.result ?? [])]), "last");
             return reading;
         });
     }
@@ -86,7 +89,9 @@ export async function findEngine(digest, done) {
             done(bytes.length > 0 ? name : "");
         });
     }
-    let file = [...files, ...await inStorage("readonly", (store) => store.get("last")) ?? []].find((kept) => kept.digest === digest);
+    let file = [...files, ...((await inStorage("readonly", (store) => store.get("last"))) ?? [])].find(
+        (kept) => kept.digest === digest,
+    );
     if (!file && servedName) {
         const response = await fetch(inSite(`/traces/${encodeURIComponent(servedName)}.txt`)).catch(() => null);
         file = response?.ok ? {name: "raft.wasm", blob: response} : null;

@@ -8,13 +8,21 @@ export function reserveTab(title) {
         return null;
     }
     tab.opener = null;
-    const page = tab.document, create = (tag, properties) => Object.assign(page.createElement(tag), properties);
+    const page = tab.document,
+        create = (tag, properties) => Object.assign(page.createElement(tag), properties);
     const bar = create("progress", {ariaLabel: title});
     const {color, backgroundColor, fontFamily, colorScheme} = getComputedStyle(document.body);
     page.title = title;
     page.documentElement.lang = document.documentElement.lang;
     page.head.append(create("meta", {name: "viewport", content: "width=device-width, initial-scale=1"}));
-    Object.assign(page.body.style, {color, backgroundColor, fontFamily, colorScheme, margin: "32vh 16px 0", textAlign: "center"});
+    Object.assign(page.body.style, {
+        color,
+        backgroundColor,
+        fontFamily,
+        colorScheme,
+        margin: "32vh 16px 0",
+        textAlign: "center",
+    });
     page.body.append(create("h3", {textContent: title}), bar);
 
     const close = () => tab.close();

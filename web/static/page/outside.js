@@ -20,15 +20,18 @@ export const outside = {
 
     // copy puts a text on the clipboard and calls done(whether it worked).
     copy(text, done) {
-        Promise.resolve(navigator.clipboard?.writeText(text) ?? Promise.reject())
-            .then(() => done(true), () => done(false));
+        Promise.resolve(navigator.clipboard?.writeText(text) ?? Promise.reject()).then(
+            () => done(true),
+            () => done(false),
+        );
     },
 
     // copyCode puts a QR code on the clipboard as a picture, and calls done(whether it worked). The code is size
     // modules wide, and path has its dark modules. It asks for the clipboard immediately, while the click still
     // counts, and draws the picture meanwhile.
     copyCode(size, path, done) {
-        const scale = 8, edge = 4; // pixels per module, modules around the code
+        const scale = 8,
+            edge = 4; // pixels per module, modules around the code
         const draw = async () => {
             const canvas = document.createElement("canvas");
             canvas.width = canvas.height = scale * (size + 2 * edge);
@@ -38,16 +41,23 @@ export const outside = {
             pen.setTransform(scale, 0, 0, scale, scale * edge, scale * edge);
             pen.fillStyle = "#000";
             pen.fill(new Path2D(path));
-            return new Promise((resolve, reject) => canvas.toBlob((blob) => blob ? resolve(blob) : reject()));
+            return new Promise((resolve, reject) => canvas.toBlob((blob) => (blob ? resolve(blob) : reject())));
         };
         const put = async () => navigator.clipboard.write([new ClipboardItem({"image/png": draw()})]);
-        put().then(() => done(true), () => done(false));
+        put().then(
+            () => done(true),
+            () => done(false),
+        );
     },
 
     // shorten stores a recording on the server and calls done(its ID, why it failed).
     async shorten(code, otherwise, done) {
         try {
-            const response = await fetch(serverURL() + "/s", {method: "POST", body: code, headers: {"Content-Type": "text/plain", Accept: "application/json"}});
+            const response = await fetch(serverURL() + "/s", {
+                method: "POST",
+                body: code,
+                headers: {"Content-Type": "text/plain", Accept: "application/json"},
+            });
             const answer = await response.json();
             done(String(answer.id || ""), answer.id ? "" : String(answer.phrase || otherwise));
         } catch {
@@ -59,11 +69,20 @@ export const outside = {
     // failed, whether the server wants another key).
     async room(script, createKey, otherwise, done) {
         try {
-            const headers = {"Content-Type": "text/plain", Accept: "application/json", "Parley-Create-Key": encodeURIComponent(createKey)};
+            const headers = {
+                "Content-Type": "text/plain",
+                Accept: "application/json",
+                "Parley-Create-Key": encodeURIComponent(createKey),
+            };
             const site = inSite("/") === serverURL() + "/" ? "" : "?site=" + encodeURIComponent(inSite("/")); // where its code leads
             const response = await fetch(serverURL() + "/rooms" + site, {method: "POST", body: script, headers});
             const answer = await response.json();
-            done(String(answer.id || ""), String(answer.token || ""), answer.id ? "" : String(answer.phrase || otherwise), response.status === 401);
+            done(
+                String(answer.id || ""),
+                String(answer.token || ""),
+                answer.id ? "" : String(answer.phrase || otherwise),
+                response.status === 401,
+            );
         } catch {
             done("", "", otherwise, false);
         }
@@ -76,7 +95,11 @@ export const outside = {
             queueMicrotask(() => done("", "", self.SharedWorker && !isSecureContext ? insecure : unsupported, false));
             return;
         }
-        const {id = "", key = "", why = ""} = await createLocalRoom(script, (fraction) => this.reserved?.showProgress(fraction)).catch((error) => {
+        const {
+            id = "",
+            key = "",
+            why = "",
+        } = await createLocalRoom(script, (fraction) => this.reserved?.showProgress(fraction)).catch((error) => {
             console.warn("parley: " + error);
             return {why: otherwise};
         });
@@ -165,12 +188,16 @@ export const outside = {
 
     // draft opens the editor of figures, which is loaded when it is first needed.
     draft(...run) {
-        loadScript("/assets/draft.js").then(() => window.parleyDraft(...run), (error) => console.warn("parley: " + error));
+        loadScript("/assets/draft.js").then(
+            () => window.parleyDraft(...run),
+            (error) => console.warn("parley: " + error),
+        );
     },
 
     // ask sends a question to files.js, which it starts when necessary.
     async ask(question) {
-        const {texts} = window.parley, program = await loadTools(texts).catch(() => {});
+        const {texts} = window.parley,
+            program = await loadTools(texts).catch(() => {});
         if (!program) {
             return {};
         }
@@ -178,7 +205,7 @@ export const outside = {
             this.worker = startWorker("/assets/files.js");
             this.worker.postMessage({program, texts});
         }
-        const id = this.asked = (this.asked || 0) + 1;
+        const id = (this.asked = (this.asked || 0) + 1);
         return new Promise((resolve) => {
             const hear = (event) => {
                 if (event.type === "error" || event.data.id === id) {
@@ -201,7 +228,7 @@ export const outside = {
     // function that reads it as a trace instead), or what readEngine says, or take("reading") and then what readTrace says.
     files(take) {
         this.take = take;
-        const read = this.readFiles = async (files) => {
+        const read = (this.readFiles = async (files) => {
             const [file] = files;
             if (!file) {
                 return;
@@ -216,7 +243,7 @@ export const outside = {
             } else {
                 take("text", await file.text(), readTrace);
             }
-        };
+        });
         addEventListener("change", (event) => {
             if (event.target.id === "import") {
                 read([...event.target.files]);
@@ -239,7 +266,7 @@ export const outside = {
     readTrace(trace, from) {
         const files = typeof trace === "string" ? trace && [inSite(`/traces/${encodeURIComponent(trace)}.txt`)] : trace;
         this.stopTrace();
-        const reader = this.reader = startWorker("/assets/traces.js");
+        const reader = (this.reader = startWorker("/assets/traces.js"));
         reader.onmessage = reader.onerror = ({data = {}}) => {
             if (data.frame) {
                 this.trace = files || this.trace;
@@ -249,7 +276,10 @@ export const outside = {
             }
         };
         const request = {files: files || this.trace, from};
-        loadTools(window.parley.texts).then((program) => reader.postMessage({program, ...request}), () => reader.onmessage?.({}));
+        loadTools(window.parley.texts).then(
+            (program) => reader.postMessage({program, ...request}),
+            () => reader.onmessage?.({}),
+        );
     },
 
     // stopTrace ends the reading of a trace.

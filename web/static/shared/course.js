@@ -33,7 +33,7 @@ function showCourse() {
     const parts = [...document.querySelectorAll(".part")].map((card) => {
         const pages = [...card.nextElementSibling.querySelectorAll("[data-unit]")];
         const dots = card.querySelector(".dots");
-        dots.setAttribute("aria-label", count(dots.dataset.label ??= dots.getAttribute("aria-label"), pages));
+        dots.setAttribute("aria-label", count((dots.dataset.label ??= dots.getAttribute("aria-label")), pages));
         pages.forEach((link, i) => dots.children[i].classList.toggle("done", isDone(link)));
         card.classList.toggle("finished", pages.every(isDone));
         const button = card.querySelector("button");
@@ -43,7 +43,7 @@ function showCourse() {
 
     // The core is one path, and every other part is a path of its own. Stay on the visitor's path until it is done.
     const core = parts.filter((part) => part.isCore).flatMap((part) => part.units);
-    const paths = parts.map((part) => part.isCore ? core : part.units);
+    const paths = parts.map((part) => (part.isCore ? core : part.units));
     const isLast = (link) => link.dataset.unit === stored(lastUnitKey);
     const current = paths.find((path) => path.some(isLast)) ?? paths[0];
     const ahead = current.slice(Math.max(0, current.findIndex(isLast)));
@@ -52,20 +52,27 @@ function showCourse() {
     const banner = document.getElementById("up-next");
     if (paths.flat().some(progressOf)) {
         const pages = (paths.find((path) => path.includes(next)) ?? []).filter((link) => !link.dataset.score);
-        banner.querySelector("small").textContent = next ? count(banner.dataset.progress, pages) : banner.dataset.finished;
+        banner.querySelector("small").textContent = next
+            ? count(banner.dataset.progress, pages)
+            : banner.dataset.finished;
         banner.querySelector("b").textContent = next?.dataset.title ?? banner.dataset.practice;
-        Object.assign(banner.querySelector("a"), {textContent: banner.dataset.continue, href: (next ?? document.getElementById("to-practice")).href});
+        Object.assign(banner.querySelector("a"), {
+            textContent: banner.dataset.continue,
+            href: (next ?? document.getElementById("to-practice")).href,
+        });
     }
 
     const anchor = location.hash.slice(1);
     const target = document.getElementById(anchor || "part-own");
     if (anchor === "continue") {
-        if (ahead.includes(next)) { // at the end of a path, the visitor chooses
+        if (ahead.includes(next)) {
+            // at the end of a path, the visitor chooses
             location.replace(next.href);
         }
     } else if (target?.matches(".part")) {
         expand(target);
-    } else if (anchor && !target) { // the topics used to be on this page
+    } else if (anchor && !target) {
+        // the topics used to be on this page
         location.replace(document.getElementById("to-topics").href + location.hash);
     }
 }

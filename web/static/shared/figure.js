@@ -6,7 +6,8 @@ export function defineFigure(site) {
         return;
     }
     const version = 1;
-    const {origin, href} = new URL(site), home = href.replace(/\/$/, "");
+    const {origin, href} = new URL(site),
+        home = href.replace(/\/$/, "");
     const local = location.protocol == "file:"; // then origins say nothing
     const figures = new Set(); // the least recently used comes first
     const loadedMax = 3; // each takes about 40 MiB
@@ -34,7 +35,10 @@ export function defineFigure(site) {
     const markUsed = (figure) => {
         figures.delete(figure) && figures.add(figure);
         figure.saving = false;
-        for (const old of [...figures].filter((f) => f.frame).slice(0, -loadedMax).filter((f) => f.seen === false)) {
+        for (const old of [...figures]
+            .filter((f) => f.frame)
+            .slice(0, -loadedMax)
+            .filter((f) => f.seen === false)) {
             if (!old.waiting) {
                 old.saving = true;
                 old.post({type: "save"}); // a figure that would lose something does not answer
@@ -45,21 +49,27 @@ export function defineFigure(site) {
     };
 
     // A figure pauses when it is out of sight, and continues when it is seen again.
-    const watcher = new IntersectionObserver((entries) => {
-        for (const {target, isIntersecting: seen, intersectionRatio} of entries) {
-            target.seen = seen;
-            if (seen && (target.frame || target.saved != null) || intersectionRatio >= .3 && target.getAttribute("load") == "visible") {
-                target.start();
+    const watcher = new IntersectionObserver(
+        (entries) => {
+            for (const {target, isIntersecting: seen, intersectionRatio} of entries) {
+                target.seen = seen;
+                if (
+                    (seen && (target.frame || target.saved != null)) ||
+                    (intersectionRatio >= 0.3 && target.getAttribute("load") == "visible")
+                ) {
+                    target.start();
+                }
+                if (!seen && target.playing) {
+                    target.held = true;
+                    target.send({type: "pause"});
+                } else if (seen && target.held) {
+                    target.held = false;
+                    running == target && target.send({type: "play"});
+                }
             }
-            if (!seen && target.playing) {
-                target.held = true;
-                target.send({type: "pause"});
-            } else if (seen && target.held) {
-                target.held = false;
-                running == target && target.send({type: "play"});
-            }
-        }
-    }, {threshold: [0, .3]});
+        },
+        {threshold: [0, 0.3]},
+    );
 
     // No member may be named after an attribute: React and Vue would overwrite it instead of setting the attribute.
     class Figure extends HTMLElement {
@@ -89,7 +99,9 @@ export function defineFigure(site) {
             if (image) {
                 const {width, height} = image.attributes;
                 width && height && this.style.setProperty("--parley-ratio", width.value / height.value);
-                image.style.cssText += this.hasAttribute("height") ? "position:absolute;inset:0;width:100%;height:100%;margin:0;max-width:none;max-height:none" : "max-width:100%;height:auto";
+                image.style.cssText += this.hasAttribute("height")
+                    ? "position:absolute;inset:0;width:100%;height:100%;margin:0;max-width:none;max-height:none"
+                    : "max-width:100%;height:auto";
             } else if (address) {
                 this.poster = image = make("img", {alt: "", src: address.poster});
             }
@@ -151,18 +163,32 @@ export function defineFigure(site) {
                 value && query.set(key, value);
             }
             this.hasAttribute("loop") && query.set("loop", 1);
-            const look = String(query), theme = this.scheme();
+            const look = String(query),
+                theme = this.scheme();
             theme && query.set("theme", theme); // the picture follows the color scheme
             if (made) {
                 return {poster: src.pathname.replace(/html$/, "svg"), page: src.href};
             }
-            if (/^#hw\d-/.test(src.hash)) { // a set of problems
+            if (/^#hw\d-/.test(src.hash)) {
+                // a set of problems
                 query.set("lesson", "practice");
-                return {poster: home + "/practice.svg", page: `${home}/embed?${query}${src.hash}`, allow: "clipboard-write"};
+                return {
+                    poster: home + "/practice.svg",
+                    page: `${home}/embed?${query}${src.hash}`,
+                    allow: "clipboard-write",
+                };
             }
             const lesson = !src.hash && /\/learn\/(([\w-]+)(\/\d+)?)\/?$/.exec(src.pathname);
-            const name = lesson?.[1] || (/^#s=([\w-]+)/.exec(src.hash) || !src.hash && /\/s\/([\w-]+)[.\w]*\/?$/.exec(src.pathname))?.[1];
-            const poster = home + (lesson ? `/learn/${lesson[2]}.svg` : name ? `/s/${name}.svg?${look}${this.hasAttribute("height") ? `&width=${this.clientWidth < 560 ? 320 : 640}` : ""}` : "/poster.svg");
+            const name =
+                lesson?.[1] ||
+                (/^#s=([\w-]+)/.exec(src.hash) || (!src.hash && /\/s\/([\w-]+)[.\w]*\/?$/.exec(src.pathname)))?.[1];
+            const poster =
+                home +
+                (lesson
+                    ? `/learn/${lesson[2]}.svg`
+                    : name
+                      ? `/s/${name}.svg?${look}${this.hasAttribute("height") ? `&width=${this.clientWidth < 560 ? 320 : 640}` : ""}`
+                      : "/poster.svg");
             name && query.set(lesson ? "lesson" : "s", name);
             return {poster, page: `${home}/embed?${query}${name ? "" : src.hash}`};
         }
@@ -174,7 +200,7 @@ export function defineFigure(site) {
         }
 
         openFrame(address) {
-            const frame = this.frame = make("iframe", {src: address.page, title: this.cover.ariaLabel});
+            const frame = (this.frame = make("iframe", {src: address.page, title: this.cover.ariaLabel}));
             frame.name = this.saved ? "parley:" + this.saved : ""; // unlike a message, this is there before the figure starts
             frame.allow = address.allow || "";
             frame.onload = () => {
@@ -223,11 +249,14 @@ export function defineFigure(site) {
                 this.saving && this.unload(message.state);
                 return;
             }
-            if (type == "key") { // a slide deck gets its remote back; reveal.js reads keyCode
+            if (type == "key") {
+                // a slide deck gets its remote back; reveal.js reads keyCode
                 const {key} = message;
                 this.frame.blur();
                 focus();
-                this.dispatchEvent(new KeyboardEvent("keydown", {key, code: key, keyCode: key == "PageUp" ? 33 : 34, bubbles: true}));
+                this.dispatchEvent(
+                    new KeyboardEvent("keydown", {key, code: key, keyCode: key == "PageUp" ? 33 : 34, bubbles: true}),
+                );
             }
             type == "loading" && this.show(Math.round(message.part * 100) + "%");
             if (type == "time" || message.preview) {
@@ -276,7 +305,10 @@ export function defineFigure(site) {
 
     addEventListener("message", ({origin: sender, source, data}) => {
         for (const figure of figures) {
-            (local || sender == origin) && data?.parley === version && figure.frame?.contentWindow == source && figure.hear(data);
+            (local || sender == origin) &&
+                data?.parley === version &&
+                figure.frame?.contentWindow == source &&
+                figure.hear(data);
         }
     });
 

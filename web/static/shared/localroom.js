@@ -24,7 +24,8 @@ export function keepRoomAlive() {
 // createLocalRoom returns {id, key}, or {why} if the script is refused. It reports the download's progress, from 0 to 1.
 export function createLocalRoom(script, reportProgress) {
     return new Promise((resolve, reject) => {
-        const id = prefix + crypto.randomUUID().slice(-12), host = connect(id);
+        const id = prefix + crypto.randomUUID().slice(-12),
+            host = connect(id);
         const fail = (asset, why) => {
             checkForUpdate(inSite(asset));
             reject(new Error(why));

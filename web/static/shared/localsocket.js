@@ -10,7 +10,8 @@ const closeNormal = 1000;
 const closeHostGone = 4016; // frame.CloseHostGone
 
 // hold acquires a lock, and returns the function that releases it.
-const hold = (name) => new Promise((resolve, reject) => navigator.locks.request(name, () => new Promise(resolve)).catch(reject));
+const hold = (name) =>
+    new Promise((resolve, reject) => navigator.locks.request(name, () => new Promise(resolve)).catch(reject));
 
 // released waits until nobody holds a lock.
 const released = (name) => navigator.locks.request(name, {mode: "shared"}, () => {});
@@ -22,15 +23,19 @@ export class LocalSocket {
     #channel;
 
     constructor(host) {
-        this.#run(host).catch(() => ({code: closeHostGone})).then(({code, reason = ""}) => { // without locks, there is no host
-            this.readyState = WebSocket.CLOSED;
-            this.onclose?.({code, reason});
-        });
+        this.#run(host)
+            .catch(() => ({code: closeHostGone}))
+            .then(({code, reason = ""}) => {
+                // without locks, there is no host
+                this.readyState = WebSocket.CLOSED;
+                this.onclose?.({code, reason});
+            });
     }
 
     // run returns when the connection has ended, with its code and reason.
     async #run(host) {
-        const name = `${host} ${crypto.randomUUID()}`, door = new BroadcastChannel(host);
+        const name = `${host} ${crypto.randomUUID()}`,
+            door = new BroadcastChannel(host);
         this.#channel = new BroadcastChannel(name);
         const release = await hold(name);
         const closure = await new Promise((resolve, reject) => {
@@ -75,7 +80,8 @@ export class LocalHost {
     async listen(name, room) {
         this.#door = new BroadcastChannel(name);
         this.#door.onmessage = ({data: {socket}}) => {
-            const peer = ++this.#lastPeer, channel = new BroadcastChannel(socket);
+            const peer = ++this.#lastPeer,
+                channel = new BroadcastChannel(socket);
             this.#channels.set(peer, channel);
             channel.onmessage = ({data}) => {
                 if (data.code) {

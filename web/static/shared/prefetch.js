@@ -9,8 +9,11 @@ export function prefetchProgram() {
         const link = Object.assign(document.createElement("link"), {rel: "prefetch", href});
         if (link.relList.supports("prefetch")) {
             document.head.append(link);
-        } else { // Safari
-            fetch(href, {priority: "low"}).then((response) => response.blob()).catch(() => {});
+        } else {
+            // Safari
+            fetch(href, {priority: "low"})
+                .then((response) => response.blob())
+                .catch(() => {});
         }
     }
 }

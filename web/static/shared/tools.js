@@ -8,11 +8,11 @@ let loading;
 // loadTools returns the compiled program, to be posted to a worker. texts is the file with the visitor's texts. After a
 // failure, the next call tries again.
 export function loadTools(texts) {
-    return loading ??= compile(/^boot\.loading = (.*)$/m.exec(texts)[1]).catch((error) => {
+    return (loading ??= compile(/^boot\.loading = (.*)$/m.exec(texts)[1]).catch((error) => {
         loading = undefined;
         checkForUpdate(inSite("/assets/tools.wasm"));
         throw error;
-    });
+    }));
 }
 
 // compile shows the progress in a popover, because nothing else appears above a modal dialog. The pages that call it
@@ -25,11 +25,13 @@ async function compile(label) {
         bar.value = loaded;
         text.data = label.replace("{done}", Math.floor(100 * bar.position));
     };
-    box.style.cssText = "position: fixed; inset: 12px 0 auto; margin: auto; width: 200px; display: grid; gap: 8px; padding: 8px 16px;" +
+    box.style.cssText =
+        "position: fixed; inset: 12px 0 auto; margin: auto; width: 200px; display: grid; gap: 8px; padding: 8px 16px;" +
         "justify-items: center; color: var(--ink); background: var(--panel); border: 1px solid var(--soft); border-radius: 6px";
     box.append(text, bar);
     show(0);
-    const delay = setTimeout(() => { // no flash when the program comes from the cache
+    const delay = setTimeout(() => {
+        // no flash when the program comes from the cache
         document.body.append(box);
         box.showPopover?.();
     }, 200);

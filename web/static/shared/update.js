@@ -5,7 +5,7 @@ import {inSite} from "./site.js";
 // asks the server again, because scripts and workers do not say why they failed, and a reload won't cure an outage.
 export async function checkForUpdate(url) {
     const dialog = document.getElementById("updated"); // in the header, which figures lack
-    const response = dialog && await fetch(url, {method: "HEAD", cache: "no-store"}).catch(() => {});
+    const response = dialog && (await fetch(url, {method: "HEAD", cache: "no-store"}).catch(() => {}));
     if (response?.status === 404 && !dialog.open) {
         dialog.onkeydown = (event) => event.stopPropagation(); // the playground has its own uses for keys
         dialog.querySelector(".main").onclick = () => location.reload(); // the playground saves its run on pagehide

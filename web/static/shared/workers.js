@@ -8,7 +8,8 @@ export const cores = navigator.hardwareConcurrency || 2;
 // Refusal is a sentence of the program for the reader, such as a mistake in a script.
 export class Refusal extends Error {}
 
-const idle = [], waiting = [];
+const idle = [],
+    waiting = [];
 let started = 0;
 let loading; // the program and its texts
 
@@ -45,7 +46,8 @@ function dispatch(loaded) {
     if (!idle.length || !waiting.length) {
         return;
     }
-    const worker = idle.pop(), {request, resolve, reject} = waiting.shift();
+    const worker = idle.pop(),
+        {request, resolve, reject} = waiting.shift();
     worker.onmessage = worker.onerror = ({data = {stopped: "lab.js was not loaded"}}) => {
         if (data.stopped) {
             worker.terminate();

@@ -5,8 +5,9 @@ import {inSite} from "../shared/site.js";
 const resultsMax = 12;
 
 export function connectSearch(header) {
-    const [dialog, field, list, hint, nothing, failed] = ["", "-field", "-results", "-hint", "-nothing", "-failed"]
-        .map((part) => header.querySelector("#search" + part));
+    const [dialog, field, list, hint, nothing, failed] = ["", "-field", "-results", "-hint", "-nothing", "-failed"].map(
+        (part) => header.querySelector("#search" + part),
+    );
     const language = document.documentElement.lang;
     let loading, find;
 
@@ -25,16 +26,23 @@ export function connectSearch(header) {
     }
 
     function showResults() {
-        const query = field.value.trim(), found = find?.(query).slice(0, resultsMax) ?? [];
-        list.replaceChildren(...found.map((entry, i) => {
-            const link = document.createElement("a");
-            link.href = inSite(entry.address);
-            Object.assign(link, {id: "search-result-" + i, role: "option", tabIndex: -1});
-            for (const [tag, textContent] of [["b", entry.title], ["small", entry.kind], ["span", entry.about]]) {
-                link.append(Object.assign(document.createElement(tag), {textContent}));
-            }
-            return link;
-        }));
+        const query = field.value.trim(),
+            found = find?.(query).slice(0, resultsMax) ?? [];
+        list.replaceChildren(
+            ...found.map((entry, i) => {
+                const link = document.createElement("a");
+                link.href = inSite(entry.address);
+                Object.assign(link, {id: "search-result-" + i, role: "option", tabIndex: -1});
+                for (const [tag, textContent] of [
+                    ["b", entry.title],
+                    ["small", entry.kind],
+                    ["span", entry.about],
+                ]) {
+                    link.append(Object.assign(document.createElement(tag), {textContent}));
+                }
+                return link;
+            }),
+        );
         hint.hidden = query !== "" || !failed.hidden;
         nothing.hidden = !find || query === "" || found.length > 0;
         field.ariaExpanded = String(found.length > 0);
@@ -51,14 +59,24 @@ export function connectSearch(header) {
     }
 
     header.querySelector("#search-open").addEventListener("click", open);
-    addEventListener("keydown", (event) => {
-        const hasModifier = event.ctrlKey || event.metaKey;
-        const isTyping = event.target.matches?.("textarea, select, input:not([type=range], [type=checkbox], [type=radio])");
-        if (!dialog.open && header.offsetHeight > 0 && (hasModifier ? event.key === "k" : event.key === "/" && !isTyping)) {
-            event.preventDefault();
-            open();
-        }
-    }, true);
+    addEventListener(
+        "keydown",
+        (event) => {
+            const hasModifier = event.ctrlKey || event.metaKey;
+            const isTyping = event.target.matches?.(
+                "textarea, select, input:not([type=range], [type=checkbox], [type=radio])",
+            );
+            if (
+                !dialog.open &&
+                header.offsetHeight > 0 &&
+                (hasModifier ? event.key === "k" : event.key === "/" && !isTyping)
+            ) {
+                event.preventDefault();
+                open();
+            }
+        },
+        true,
+    );
     field.addEventListener("input", showResults);
     dialog.addEventListener("keydown", (event) => {
         event.stopPropagation(); // the playground has its own uses for keys

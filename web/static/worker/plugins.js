@@ -16,7 +16,9 @@ Error.stackTraceLimit = 40; // A panic has many frames above the function that h
 
 // bytes returns a part of a memory, or null if it is outside. A view must not be kept: it is empty after the memory has grown.
 function bytes({buffer}, address, size) {
-    return (address >>> 0) + (size >>> 0) <= buffer.byteLength ? new Uint8Array(buffer, address >>> 0, size >>> 0) : null;
+    return (address >>> 0) + (size >>> 0) <= buffer.byteLength
+        ? new Uint8Array(buffer, address >>> 0, size >>> 0)
+        : null;
 }
 
 function copy(to, from) {
@@ -34,7 +36,7 @@ function importOf(i) {
             Reflect.apply(Math.max, null, stackReserve);
         }
         const words = new Uint32Array(host.mem.buffer, argumentsAddress, args.length);
-        args.forEach((value, k) => words[k] = typeof value === "bigint" ? Number(BigInt.asUintN(32, value)) : value);
+        args.forEach((value, k) => (words[k] = typeof value === "bigint" ? Number(BigInt.asUintN(32, value)) : value));
         inHost = true;
         const result = host.answer(i, args.length);
         inHost = false;
@@ -47,7 +49,10 @@ function functionsOf(error) {
     const names = [];
     for (const line of String(error.stack).split("\n")) {
         if (line.includes("wasm-function[")) {
-            names.push(/^\s*(?:at (.+) \(wasm:|([^@]+)@(?!\[wasm))/.exec(line)?.slice(1).join("") ?? /wasm-function\[.*?]/.exec(line)[0]);
+            names.push(
+                /^\s*(?:at (.+) \(wasm:|([^@]+)@(?!\[wasm))/.exec(line)?.slice(1).join("") ??
+                    /wasm-function\[.*?]/.exec(line)[0],
+            );
         } else if (names.length > 0) {
             break; // The frames below belong to the worker.
         }
@@ -85,27 +90,34 @@ export const plugins = {
     compile: (binary) => attempt(() => new WebAssembly.Module(binary), null),
 
     // instantiate returns the number of a new instance, or 0.
-    instantiate: (module) => attempt(() => {
-        const imports = {};
-        WebAssembly.Module.imports(module).forEach((wanted, i) => {
-            (imports[wanted.module] ??= Object.create(null))[wanted.name] = importOf(i);
-        });
-        instances.set(++lastNumber, new WebAssembly.Instance(module, imports).exports);
-        return lastNumber;
-    }, 0),
+    instantiate: (module) =>
+        attempt(() => {
+            const imports = {};
+            WebAssembly.Module.imports(module).forEach((wanted, i) => {
+                (imports[wanted.module] ??= Object.create(null))[wanted.name] = importOf(i);
+            });
+            instances.set(++lastNumber, new WebAssembly.Instance(module, imports).exports);
+            return lastNumber;
+        }, 0),
 };
 
 // pluginImports has what the program imports. Addresses are numbers in the memory of an instance or of the program.
 export const pluginImports = {
-    call: (id, name, nameSize, args, count) => attempt(() => {
-        argumentsAddress = args >>> 0;
-        calls = 0;
-        instances.get(id)[decoder.decode(bytes(host.mem, name, nameSize))](...new Int32Array(host.mem.buffer, argumentsAddress, count));
-        return true;
-    }, false),
+    call: (id, name, nameSize, args, count) =>
+        attempt(() => {
+            argumentsAddress = args >>> 0;
+            calls = 0;
+            instances
+                .get(id)
+                [decoder.decode(bytes(host.mem, name, nameSize))](
+                    ...new Int32Array(host.mem.buffer, argumentsAddress, count),
+                );
+            return true;
+        }, false),
     read: (id, address, to, size) => copy(bytes(host.mem, to, size), bytes(instances.get(id).memory, address, size)),
-    write: (id, address, from, size) => copy(bytes(instances.get(id).memory, address, size), bytes(host.mem, from, size)),
+    write: (id, address, from, size) =>
+        copy(bytes(instances.get(id).memory, address, size), bytes(host.mem, from, size)),
     fuel: (id) => instances.get(id).parley_fuel.value,
-    setFuel: (id, fuel) => instances.get(id).parley_fuel.value = fuel,
+    setFuel: (id, fuel) => (instances.get(id).parley_fuel.value = fuel),
     close: (id) => instances.delete(id),
 };

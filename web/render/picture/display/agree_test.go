@@ -10,13 +10,14 @@ import (
 
 // The constants that Go, JavaScript and CSS share must agree.
 
+// asset returns a file of web/static, with each run of white space reduced to one space.
 func asset(t *testing.T, name string) string {
 	t.Helper()
 	b, err := os.ReadFile("../../../static/" + name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return string(b)
+	return strings.Join(strings.Fields(string(b)), " ")
 }
 
 func TestScriptsHaveTheSameInstructions(t *testing.T) {
