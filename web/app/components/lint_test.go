@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"unicode/utf8"
 )
 
 // tag is the beginning of an element in a template: its name, its attributes, and a slash if it closes itself.
@@ -26,6 +27,10 @@ var mistakes = []struct {
 	{regexp.MustCompile(`^<(style|script)\b|\svg-js-`), "package dom does not support it"},
 }
 
+// maxLineLength is the limit for the lines of a template, in characters. A line can be broken between attributes, and
+// between tags, where the renderer ignores indentation.
+const maxLineLength = 120
+
 // faults returns what is wrong with a template.
 func faults(template string) (found []string) {
 	for _, t := range tag.FindAllString(template, -1) {
@@ -33,6 +38,11 @@ func faults(template string) (found []string) {
 			if m.pattern.MatchString(strings.ReplaceAll(t, "\n", " ")) {
 				found = append(found, t+": "+m.why)
 			}
+		}
+	}
+	for line := range strings.SplitSeq(template, "\n") {
+		if utf8.RuneCountInString(line) > maxLineLength {
+			found = append(found, line+": the line is too long: break it between tags or attributes")
 		}
 	}
 	return found
@@ -55,6 +65,7 @@ func TestTemplates(t *testing.T) {
 	}
 	for _, wrong := range []string{
 		`<p/>`, `<input type="text" :value='c.X'>`, `<a :href='c.X'></a>`, `<a href="javascript:x"></a>`, `<p vg-html='c.X'></p>`, `<style></style>`, `<p vg-js-create='f'></p>`,
+		strings.Repeat("x", maxLineLength+1),
 	} {
 		if len(faults(wrong)) != 1 {
 			t.Errorf("%s: found %q", wrong, faults(wrong))

@@ -15,6 +15,7 @@ import (
 	"parley/web/app/components"
 	"parley/web/app/page"
 	"parley/web/app/player"
+	"parley/web/internal/dom"
 	"parley/web/texts"
 )
 
@@ -84,14 +85,14 @@ type noStorage struct{}
 func (noStorage) Store(_, _ string)  {}
 func (noStorage) Load(string) string { return "" }
 
-// makeStatic labels the texts in an element with their keys, adds the static contents, and removes comments, tooltips
-// and hidden elements.
+// makeStatic labels the texts in an element with their keys, adds the static contents, and removes comments, tooltips,
+// indentation and hidden elements.
 func makeStatic(n *html.Node, keys map[string]string) {
 	n.Attr = slices.DeleteFunc(n.Attr, func(a html.Attribute) bool { return a.Key == "title" })
 	for _, child := range slices.Collect(n.ChildNodes()) {
 		isHidden := slices.ContainsFunc(child.Attr, func(a html.Attribute) bool { return a.Key == "hidden" })
 		switch {
-		case child.Type == html.CommentNode, isHidden:
+		case child.Type == html.CommentNode, isHidden, child.Type == html.TextNode && dom.IsIndentation(child.Data):
 			n.RemoveChild(child)
 		case child.Type == html.ElementNode:
 			makeStatic(child, keys)

@@ -86,14 +86,15 @@ func (t *Tree) appendWanted(list []wantedNode, component any, vg *vugu.VGNode) [
 		for n := vg.FirstChild; n != nil; n = n.NextSibling {
 			list = t.appendWanted(list, nil, n)
 		}
-	case vg.Type == vugu.ElementNode, vg.Type == vugu.TextNode && !isIndentation(vg.Data):
+	case vg.Type == vugu.ElementNode, vg.Type == vugu.TextNode && !IsIndentation(vg.Data):
 		list = append(list, wantedNode{component, vg})
 	}
 	return list
 }
 
-// isIndentation reports whether a text is only a line break and the indentation of the next line.
-func isIndentation(text string) bool {
+// IsIndentation reports whether a text is only a line break and the indentation of the next line.
+// Such a text is not rendered.
+func IsIndentation(text string) bool {
 	return strings.Contains(text, "\n") && strings.TrimSpace(text) == ""
 }
 

@@ -248,12 +248,18 @@ func (c *Testing) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 													{
 														vgparent := vgn
 														_ = vgparent
+														vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                                    "}
+														vgparent.AppendChild(vgn)
 														vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "time", Attr: []vugu.VGAttribute(nil)}
 														vgparent.AppendChild(vgn)
 														vgn.SetInnerHTML(line.SecondaryText)
+														vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                                    "}
+														vgparent.AppendChild(vgn)
 														vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute(nil)}
 														vgparent.AppendChild(vgn)
 														vgn.SetInnerHTML(line.Label)
+														vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                                "}
+														vgparent.AppendChild(vgn)
 													}
 													vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                            "}
 													vgparent.AppendChild(vgn)
