@@ -121,8 +121,8 @@ func TestExtendedAddresses(t *testing.T) {
 	if again := p.cluster(); again == state {
 		t.Errorf("the scenario begins as the run before it ended: %s", again)
 	}
-	Eval[bool](p, `(location.hash = "#s=copying-bank-lost-transfer", true)`)
-	shows("#s=copying-bank-lost-transfer", "primary-backup") // another engine
+	Eval[bool](p, `(location.hash = "#s=primary-backup-bank-lost-transfer", true)`)
+	shows("#s=primary-backup-bank-lost-transfer", "primary-backup") // another engine
 	p.Back()
 	shows("#s=raft-bank-same-faults", "raft")
 	for range 2 {

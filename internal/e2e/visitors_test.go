@@ -38,7 +38,7 @@ const (
 var (
 	places = []string{"front", "lesson", "compare", "figure", "room", "pages"}
 	homes  = map[string][]string{
-		"front":   {"/", "/", "/#s=raft-figure-8", "/#s=multipaxos-gap", "/s/copying-two-primaries"},
+		"front":   {"/", "/", "/#s=raft-figure-8", "/#s=multipaxos-gap", "/s/primary-backup-two-primaries"},
 		"lesson":  {"/learn/leader-election", "/learn/leader-crash/2", "/learn/paxos-duel", "/learn/two-holders", "/learn/stop", "/learn"},
 		"compare": {"/"},
 		"figure":  {"/example.html"},

@@ -84,8 +84,7 @@ func Read(text string) (Run, error) {
 func FindScenario(name string) (Run, bool) {
 	link := replay.Address{Scenario: name}.String()[1:]
 	entry, _, ok := library.Find(name)
-	// The library ignores the suffix of some names, so also check that the link gives back the same name.
-	if a, _ := replay.ParseAddress(link); !ok || a.Scenario != name {
+	if !ok {
 		return Run{}, false
 	}
 	script := scenarioScript(entry.Name)

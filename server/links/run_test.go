@@ -260,12 +260,3 @@ func TestARunThatIsTooLargeGetsAPictureOfItsTitle(t *testing.T) {
 		t.Errorf("the picture is %s, %v", svg, err)
 	}
 }
-
-// The library accepts any ending behind the names of some scenarios. A name becomes a part of headers and pages.
-func TestANameIsOneWord(t *testing.T) {
-	for ending, want := range map[string]bool{"cache": true, `"; x="`: false, "kv&x": false} {
-		if _, ok := FindScenario("raft-without-apply-once-" + ending); ok != want {
-			t.Errorf("the ending %s is accepted: %t", ending, ok)
-		}
-	}
-}

@@ -188,8 +188,8 @@ func TestEachBrokenInvariantHasItsOwnFact(t *testing.T) {
 	}
 	for name, want := range map[string]string{
 		"raft-double-vote":             "an invariant broke, no answer was wrong",
-		"raft-without-apply-once-bank": "an answer was wrong",
-		"copying-lost-write":           "an invariant broke, an answer was wrong, a write was lost",
+		"raft-without-apply-once": "an answer was wrong",
+		"primary-backup-lost-write":           "an invariant broke, an answer was wrong, a write was lost",
 		"raft-lock-paused":             "an old write was taken, no answer was wrong",
 		"raft-lock-fenced":             "an old write was refused, no answer was wrong",
 	} {

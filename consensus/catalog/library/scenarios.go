@@ -54,12 +54,6 @@ func Find(name string) (e Entry, script string, ok bool) {
 			Title: setupValue(script, "title"), Summary: summary,
 		}, script, true
 	}
-	// Some names end in the name of a state machine. If that machine has no such run, use that of the default machine.
-	suffixStart := strings.LastIndexByte(name, '-') + 1
-	defaultMachine := scenario.Defaults().Machine
-	if strings.Contains(name, "-without-") && name[suffixStart:] != defaultMachine {
-		return Find(name[:suffixStart] + defaultMachine)
-	}
 	return Entry{}, "", false
 }
 

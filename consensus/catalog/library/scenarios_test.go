@@ -109,8 +109,6 @@ var stories = map[string]struct {
 		"taken: write report c1 token 1", "N1 sees time limit #1", "taken: write report c2 token 2", "refused: write report c1 token 1"}},
 	"raft-chunk-primary": {shows: []string{
 		"taken: write chunk-1 c1 version 1", "N1 sees time limit #1", "taken: write chunk-1 c2 version 2", "refused: write chunk-1 c1 version 1"}},
-	"synod-chosen-unknown": {shows: []string{
-		"N3 accepts N1's proposal with ballot 1.N1 in slot 1", "N5 must re-propose the value from ballot 1.N1 in slot 1", "Slot 1 is chosen: N5 knows"}},
 	"synod-duelling": {shows: []string{
 		"N5 abandons phase 2 of ballot 1.N5", "N1 abandons phase 2 of ballot 20.N1", "N5 was preempted in slot 1",
 		"Slot 1 is chosen: N1 knows"}},
@@ -133,16 +131,8 @@ var stories = map[string]struct {
 	"caspaxos-registers": {shows: []string{
 		"N1 applies C1's request 1 to an empty register", "N3 promises ballot 1.N3. It has accepted nothing", "reports the value that it accepted with ballot 1.N1",
 		"but first writes the value back"}, responses: []string{"C1 set x blue: ok", "C2 get x: blue"}},
-	"caspaxos-unknown": {shows: []string{
-		"N2 rejects N1's ballot 1.N1", "N3 rejects N1's ballot 1.N1", "it reports the outcome as unknown"}, responses: []string{"C2 get x: red"}},
 	"quorum-stale-read": {shows: []string{"N1 has 2 acks, and confirms C1's request 2", "N3 answers C2's request 1 with the only value"},
 		responses: []string{"C1 set x red: ok", "C1 set x blue: ok", "C2 get x: red"}},
-	"quorum-no-read-repair": {shows: []string{"and repairs nothing", "N3 answers C2's request 2 with the only value"},
-		responses: []string{"C1 set x red: ok", "C2 get x: blue", "C2 get x: red"}},
-	"quorum-slow-clock": {shows: []string{"N3 acknowledges C2's request 1 but discards it: timestamp 90.N2 is lower than its value's 520.N1"},
-		responses: []string{"C1 set x red: ok", "C2 set x blue: ok", "C2 get x: red"}},
-	"quorum-lost-update": {shows: []string{"N2 refuses C2's request 3"},
-		responses: []string{"C1 set sam free: ok", "C1 get sam: free", "C2 get sam: free", "C1 set sam C1: ok", "C2 set sam C2: ok", "C1 get sam: C2"}},
 	"kafka-acks-one": {shows: []string{"N2 acknowledges C1's request 2 without waiting", "N1 appoints N3, an in-sync replica"},
 		breaks:    []string{"kafka.no-loss"},
 		responses: []string{"C1 produce lamp: 0", "C1 produce book: 1", "C2 fetch 1: no record at offset 1"}},
@@ -153,9 +143,6 @@ var stories = map[string]struct {
 	"kafka-unclean-election": {shows: []string{"N1 fences N4", "the partition is offline", "in an unclean election"},
 		breaks:    []string{"kafka.no-loss"},
 		responses: []string{"C1 produce book: 0", "C2 fetch 0: no record at offset 0"}},
-	"redis-split-brain": {shows: []string{"announces N5", "N4 applies C1's request 3", "demotes N4", "N4 replaces its data with N5's"},
-		breaks:    []string{"redis.no-loss", "redis.one-primary"},
-		responses: []string{"C1 set a 1: ok", "C1 set b 2: ok", "C2 set d 4: ok", "C1 set c 3: ok", "C2 get b: no such key"}},
 	"redis-every-safeguard": {shows: []string{"WAIT returns 1", "announces N6", "N5 replaces its data with N6's"},
 		breaks:    []string{"redis.no-loss", "redis.one-primary"},
 		responses: []string{"C1 set a 1: ok", "C1 set b 2: ok", "C2 get b: no such key"}},
@@ -181,54 +168,33 @@ var stories = map[string]struct {
 		"N3 proposes C1's request 1 with zxid (1, 1)", "N2 proposes C2's request 1 with zxid (1, 1)", "N2 sends N3 an empty DIFF"},
 		breaks:    []string{"zab.one-leader", "zab.total-order", "zab.unique-zxid"},
 		responses: []string{"C2 set x tea: ok", "C2 get x: milk", "C2 get x: tea"}},
-	"copying-lost-write": {shows: []string{
+	"primary-backup-lost-write": {shows: []string{
 		"N1 responds to C1's request 1", "N2 timed out waiting for N1", "N1 deletes entry 1"},
 		breaks: []string{"primary-backup.durability"}},
-	"copying-two-primaries": {shows: []string{
+	"primary-backup-two-primaries": {shows: []string{
 		"N2 timed out waiting for N1", "N1 responds to C1's request 1", "N2 responds to C2's request 1", "N1 yields to N2", "N1 deletes entry 1"},
 		breaks: []string{"primary-backup.durability", "primary-backup.one-primary"}},
-	"copying-clock": {shows: []string{
-		"N2 timed out waiting for N1", "N2 responds to C2's request 1", "N2 yields to N1: view 100.N1 is later", "N2 deletes entry 2"},
-		breaks: []string{"primary-backup.durability", "primary-backup.newest-wins", "primary-backup.one-primary"}},
-	"copying-all-repairs": {shows: []string{
+	"primary-backup-all-repairs": {shows: []string{
 		"N1 responds to C1's request 1: 2 nodes have the write", "N2 has not heard from a primary either, and agrees to let N3 take over", "N3 takes over: 2 nodes agree", "N2 deletes entry 1"},
 		breaks: []string{"primary-backup.durability"}},
 
-	"copying-bank-lost-transfer": {shows: []string{
+	"primary-backup-bank-lost-transfer": {shows: []string{
 		"N2 timed out waiting for N1", "N2 responds to C2's request 1", "N2 yields to N1: view 100.N1 is later", "N2 deletes entry 1"},
 		breaks:    []string{"primary-backup.durability", "primary-backup.newest-wins", "primary-backup.one-primary"},
 		responses: []string{"C2 transfer alice bob 50: ok", "C1 balance bob: 100"}},
 	"raft-bank-same-faults": {shows: []string{
 		"N1 becomes the leader of term 1", "N2 becomes the leader of term 2", "N2 commits everything up to index 3", "N1 sees the newer term 2 from N2 and steps down"},
 		responses: []string{"C2 transfer alice bob 50: ok", "C1 balance bob: 150"}},
-	"copying-cache-lost-writes": {shows: []string{
-		"N1 responds to C1's request 1", "N1 responds to C2's request 1", "N2 timed out waiting for N1", "N2 responds to C3's request 1", "N1 yields to N2", "N1 deletes entries 1 to 2"},
-		breaks:    []string{"primary-backup.durability", "primary-backup.one-primary"},
-		responses: []string{"C1 SET cart shoes: ok", "C2 SET name anna: ok", "C3 SET theme dark: ok", "C3 GET cart: (nil)"}},
-	"raft-cache-same-faults": {shows: []string{
-		"N1 becomes the leader of term 1", "N2 becomes the leader of term 2", "N2 responds to C1's request 1", "N1 deletes entries 2 to 3"},
-		responses: []string{"C3 SET theme dark: ok", "C1 SET cart shoes: ok", "C2 SET name anna: ok", "C3 GET cart: shoes"}},
-	"copying-queue-lost-message": {shows: []string{
-		"N1 responds to C1's request 1: 2 nodes have the write", "N3 timed out waiting for N1", "N2 deletes entry 1"},
-		breaks:    []string{"primary-backup.durability"},
-		responses: []string{"C1 produce orders book: 1", "C2 fetch orders billing: there is no topic orders"}},
 	"raft-queue-same-faults": {shows: []string{
 		"N1 responds to C1's request 1", "N2 does not vote for N3 in term 2: its own log ends at index 2", "N2 becomes the leader of term 3"},
 		responses: []string{"C1 produce orders book: 1", "C2 fetch orders billing: 1 book"}},
-	"copying-files-two-leases": {shows: []string{
-		"N2 timed out waiting for N1", "N1 responds to C1's request 3", "N2 sees time limit #1", "N2 responds to C2's request 2", "N1 yields to N2", "N1 deletes entry 4"},
-		breaks:    []string{"primary-backup.durability", "primary-backup.one-primary"},
-		responses: []string{"C1 create /web: ok", "C2 append /web: chunk-1", "C1 lease chunk-1 s1: version 1", "C1 lease chunk-1 s1: version 1", "C2 lease chunk-1 s2: version 2"}},
-	"copying-lock-two-holders": {shows: []string{
+	"primary-backup-lock-two-holders": {shows: []string{
 		"N2 timed out waiting for N1", "N1 responds to C1's request 2", "N2 responds to C2's request 2", "N1 yields to N2", "N1 deletes entry 3"},
 		breaks:    []string{"primary-backup.durability", "primary-backup.one-primary"},
 		responses: []string{"C1 session a: ok", "C2 session b: ok", "C1 lock printer a: token 1", "C1 write printer a token 1: ok", "C2 lock printer b: token 1", "C2 write printer b token 1: ok"}},
 	"raft-lock-same-faults": {shows: []string{
 		"N1 becomes the leader of term 1", "N2 becomes the leader of term 2", "N2 responds to C2's request 2"},
 		responses: []string{"C1 session a: ok", "C2 session b: ok", "C2 lock printer b: token 1", "C2 write printer b token 1: ok", "C1 lock printer a: b holds it with token 1"}},
-	"raft-files-same-faults": {shows: []string{
-		"N1 responds to C1's request 2", "N2 becomes the leader of term 2", "N2 sees time limit #1", "N2 responds to the clock's request 1", "N2 responds to C2's request 2"},
-		responses: []string{"C1 create /web: ok", "C2 append /web: chunk-1", "C1 lease chunk-1 s1: version 1", "C2 lease chunk-1 s2: version 2"}},
 }
 
 // run runs a scenario under the eyes of the checks, and returns the sentences of its rules,
@@ -329,7 +295,7 @@ func TestRaftGoesThroughTheSameFaults(t *testing.T) {
 		}
 		on, _ := library.Script(e.Name, catalog.Known())
 		for _, other := range library.All() {
-			if !strings.HasPrefix(other.Name, "copying-"+system+"-") {
+			if !strings.HasPrefix(other.Name, "primary-backup-"+system+"-") {
 				continue
 			}
 			pairs++
@@ -342,7 +308,7 @@ func TestRaftGoesThroughTheSameFaults(t *testing.T) {
 			}
 		}
 	}
-	if pairs < 5 {
+	if pairs < 2 {
 		t.Errorf("there are only %d pairs", pairs)
 	}
 }
@@ -357,8 +323,7 @@ func TestEachIsWhole(t *testing.T) {
 			t.Errorf("%s: %v", e.Name, err)
 			continue
 		}
-		prefix, _, _ := strings.Cut(e.Name, "-")
-		namesEngine := strings.HasPrefix(e.Name, e.Engine+"-") || scenario.CurrentName(prefix) == e.Engine
+		namesEngine := strings.HasPrefix(e.Name, e.Engine+"-")
 		if e.Title == "" || e.Title != s.Title || e.Summary == "" || !strings.HasSuffix(e.Summary, ".") || e.Engine != s.Setup.Engine || !namesEngine {
 			t.Errorf("%+v", e)
 		}

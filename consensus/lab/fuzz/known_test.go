@@ -21,8 +21,7 @@ var seeds = flag.Uint64("seeds", 3, "with -find: search at most so often for eac
 const known = "../../../content/scenarios/"
 
 // wanted returns the setups that the scenario library has a run for, by name: each algorithm without each rule that a
-// guarantee needs. If only clients notice that, each machine can have a run of its own. The default machine must
-// have one; -find looks for the others.
+// guarantee needs.
 func wanted() map[string]scenario.Setup {
 	list := map[string]scenario.Setup{}
 	for _, a := range catalog.Algorithms() {
@@ -32,18 +31,7 @@ func wanted() map[string]scenario.Setup {
 			}
 			s := scenario.Defaults()
 			s.Engine, s.RulesOff = a.Protocol.Name, []string{r.ID}
-			name := strings.Replace(r.ID, ".", "-without-", 1)
-			if a.Protocol.InvariantKind(r.Protects) != consensus.Linearizability {
-				list[name] = s
-				continue
-			}
-			for _, m := range catalog.Known().Machines {
-				s.Machine = m.Name
-				canFind := *find > 0 && scenario.CheckMachine(a.Protocol, m) == nil
-				if _, err := os.Stat(known + name + "-" + m.Name + ".txt"); err == nil || canFind || m.Name == scenario.Defaults().Machine {
-					list[name+"-"+m.Name] = s
-				}
-			}
+			list[strings.Replace(r.ID, ".", "-without-", 1)] = s
 		}
 	}
 	return list

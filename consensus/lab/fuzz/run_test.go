@@ -27,11 +27,11 @@ func TestWhatARunFinds(t *testing.T) {
 	}{
 		"all rules":                {parse(t, twoLeaders), "", false},
 		"the promise of the rule":  {parse(t, "off raft.majority-wins\n"+twoLeaders), "raft.election-safety", false},
-		"a wrong answer":           {known("raft-without-apply-once-kv"), "raft.linearizability", false},
+		"a wrong answer":           {known("raft-without-apply-once"), "raft.linearizability", false},
 		"no rule is off":           {known("raft-liar"), "raft.log-matching", false},
 		"another promise":          {known("raft-liar", "raft.vote-once"), "raft.log-matching", true},
-		"what people expect":       {known("copying-two-primaries"), "primary-backup.one-primary", false},
-		"it is not about the rule": {known("copying-two-primaries", "primary-backup.once"), "", false},
+		"what people expect":       {known("primary-backup-two-primaries"), "primary-backup.one-primary", false},
+		"it is not about the rule": {known("primary-backup-two-primaries", "primary-backup.once"), "", false},
 	} {
 		run, err := runScript(c.script, seekViolations)
 		f := run.finding

@@ -14,8 +14,7 @@ import (
 // nothing.
 func TestRaftBesideAStoryLosesNothing(t *testing.T) {
 	for name, counts := range map[string]struct{ requests, lost int }{
-		"copying-bank-lost-transfer": {2, 1}, "copying-cache-lost-writes": {4, 2}, "copying-queue-lost-message": {2, 1}, "copying-files-two-leases": {5, 1},
-		"copying-lock-two-holders": {4, 1},
+		"primary-backup-bank-lost-transfer": {2, 1}, "primary-backup-lock-two-holders": {4, 1},
 	} {
 		p := pagetest.Open(t, nil)
 		p.Acted(func() { p.OpenAddress("s=" + name + pagetest.InPlayground) })
@@ -45,10 +44,10 @@ func TestRaftBesideAStoryLosesNothing(t *testing.T) {
 // The new primary answers with the index of the write that was lost. That answer counts.
 func TestAnswerAfterALostWriteCounts(t *testing.T) {
 	p := pagetest.Open(t, nil)
-	p.Acted(func() { p.OpenAddress("s=copying-queue-lost-message&t=255ms" + pagetest.InPlayground) })
+	p.Acted(func() { p.OpenAddress("s=primary-backup-lost-write&t=275ms" + pagetest.InPlayground) })
 	p.Acted(p.ToggleCompare)
 	p.ShowTab(workspace.TabCompare)
-	if says := p.Screen().Comparison.Verdict; !strings.Contains(says, "at 85\u202fms. Primary-backup responded to a client 163\u202fms later") {
+	if says := p.Screen().Comparison.Verdict; !strings.Contains(says, "at 120\u202fms. Primary-backup responded to a client 130\u202fms later") {
 		t.Errorf("the comparison says: %s", says)
 	}
 }
@@ -65,7 +64,7 @@ func TestPartnerOfASystem(t *testing.T) {
 func TestNextScenario(t *testing.T) {
 	for address, want := range map[string]string{
 		"s=raft-figure-8&t=m5": "", "s=raft-figure-8&t=m6": "raft-figure-8-broken",
-		"s=copying-queue-lost-message&t=m6": "raft-queue-same-faults", "s=raft-liar&t=m5": "tendermint-liar",
+		"s=raft-liar&t=m5": "tendermint-liar",
 	} {
 		p := pagetest.Open(t, nil)
 		p.Until("a leader", p.Leads)

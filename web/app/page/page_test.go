@@ -102,7 +102,7 @@ func TestEveryMachineIsOnThePage(t *testing.T) {
 // Without consensus a write is lost, and the page says which answer shows it.
 func TestTheLossOfAWriteIsNoticed(t *testing.T) {
 	p := pagetest.Open(t, nil)
-	p.Acted(func() { p.OpenAddress("s=copying-lost-write" + pagetest.InPlayground) })
+	p.Acted(func() { p.OpenAddress("s=primary-backup-lost-write" + pagetest.InPlayground) })
 	p.ShowTab(workspace.TabClients)
 	p.SetSpeed(6)
 	wrong := func() bool { return p.Screen().Clients.State == "wrong" }

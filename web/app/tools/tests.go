@@ -175,7 +175,7 @@ func (t *Tests) ShowWhatBreaks(id consensus.RuleNumber) {
 	r := &t.ws.Side().Run.Protocol.Rules[id-1]
 	t.close()
 	if r.Protects != "" {
-		t.ws.PlayScenario(t.scenarioWithout(r))
+		t.ws.PlayScenario(scenarioWithout(r))
 		return
 	}
 	t.Toggle()
@@ -184,20 +184,14 @@ func (t *Tests) ShowWhatBreaks(id consensus.RuleNumber) {
 }
 
 // scenarioWithout returns the name of the shortest run in which the invariant that a rule protects is violated.
-func (t *Tests) scenarioWithout(r *consensus.Rule) string {
-	name := strings.Replace(r.ID, ".", "-without-", 1)
-	if t.ws.Side().Run.Protocol.InvariantKind(r.Protects) == consensus.Linearizability { // there is one run for each state machine
-		name += "-" + t.ws.Side().Run.Setup.Machine
-	}
-	return name
-}
+func scenarioWithout(r *consensus.Rule) string { return strings.Replace(r.ID, ".", "-without-", 1) }
 
 // KnownScenario returns the name of the library's shortest run that violates an invariant because of a rule that is off,
 // or else because of a current lie. It returns "" if there is none.
 func (t *Tests) KnownScenario() string {
 	for _, r := range t.RulesOff() {
 		if r.Protects != "" {
-			return t.scenarioWithout(r)
+			return scenarioWithout(r)
 		}
 	}
 	s := t.ws.Side()

@@ -211,7 +211,7 @@ func TestAMomentDependsOnlyOnItsPast(t *testing.T) {
 	var used view.Run
 	for _, name := range []string{
 		"raft-figure-8-broken", "raft-joint-consensus", "raft-lock-paused", "raft-lease-drift", "raft-snapshot", "raft-wiped-disk",
-		"multipaxos-gap", "synod-duelling", "tendermint-two-liars", "copying-lost-write", "raft-lie-two-faced",
+		"multipaxos-gap", "synod-duelling", "tendermint-two-liars", "primary-backup-lost-write", "raft-lie-two-faced",
 	} {
 		_, script, _ := library.Find(name)
 		whole, _ := viewtest.Play(t, script)
