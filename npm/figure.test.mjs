@@ -3,7 +3,7 @@ import {readFile} from "node:fs/promises";
 import test from "node:test";
 
 const module = await readFile(new URL("../web/static/shared/figure.js", import.meta.url), "utf8");
-const {defineFigure} = await import("data:text/javascript," + encodeURIComponent(module));
+const {defineFigure} = await import(`data:text/javascript,${encodeURIComponent(module)}`);
 
 test("Without a page, nothing happens", () => defineFigure("https://parley.example"));
 
@@ -25,7 +25,8 @@ function page() {
             return null;
         }
         attachShadow() {
-            return (this.shadowRoot = new Element());
+            this.shadowRoot = new Element();
+            return this.shadowRoot;
         }
         append(...children) {
             this.children.push(...children);

@@ -84,9 +84,9 @@ async (seed, frames) => {
                 : e.tagName.toLowerCase();
             const owner = e.closest("[data-testid], [id]");
             const label = e.id
-                ? "#" + e.id
+                ? `#${e.id}`
                 : [
-                      (owner?.id && "#" + owner.id) || owner?.dataset.testid || "",
+                      (owner?.id && `#${owner.id}`) || owner?.dataset.testid || "",
                       kind,
                       e.dataset.act || e.dataset.key || "",
                   ]

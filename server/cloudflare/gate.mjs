@@ -207,7 +207,7 @@ function busy(request) {
 export function refusal(request, status, sentence) {
     const init = {status, headers: {"Retry-After": "60", "Access-Control-Allow-Origin": "*"}};
     const wantsPage = request.headers.get("Accept")?.includes("text/html");
-    return wantsPage ? new Response(sentence + "\n", init) : Response.json({error: sentence, phrase: sentence}, init);
+    return wantsPage ? new Response(`${sentence}\n`, init) : Response.json({error: sentence, phrase: sentence}, init);
 }
 
 // readBody returns the first bytes of a stream, at most sizeMax. It returns null if they come too slowly.

@@ -29,7 +29,7 @@ const workerOptions = readSettings();
 function readSettings() {
     const file = join(here, "wrangler.jsonc"),
         cacheFile = join(here, "settings.json");
-    const key = here + "\n" + readFileSync(file, "utf8");
+    const key = `${here}\n${readFileSync(file, "utf8")}`;
     try {
         const cached = JSON.parse(readFileSync(cacheFile, "utf8"));
         if (cached.key === key) return cached.options;

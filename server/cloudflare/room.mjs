@@ -149,7 +149,7 @@ export class Room extends DurableObject {
 
     // #registerCode makes a short code lead to this room. If another room has the code, this one picks a new one.
     async #registerCode(code) {
-        const object = this.env.ROOMS.get(this.env.ROOMS.idFromName("code " + code));
+        const object = this.env.ROOMS.get(this.env.ROOMS.idFromName(`code ${code}`));
         const {status} = await object.fetch("https://room/code", {method: "POST", body: this.ctx.storage.kv.get("id")});
         if (status === 409) this.#callRules((go) => go.call("shortCode", this.#handle, true));
     }
@@ -224,7 +224,7 @@ export class Room extends DurableObject {
         }
         const removeAt = record.failedAt + failedKeepMs;
         if (Date.now() >= removeAt) this.ctx.storage.deleteAll();
-        else if (this.#alarmAt !== removeAt) this.ctx.storage.setAlarm((this.#alarmAt = removeAt));
+        else if (this.#alarmAt !== removeAt) this.#setAlarm(removeAt);
     }
 
     // #restore restores the room from the storage. If that fails, it returns the Closure for its connections.
@@ -234,7 +234,7 @@ export class Room extends DurableObject {
         const id = kv.get("id");
         if (id === undefined) return Closure.noRoom;
         const {parts, saved, first} = kv.get("record");
-        const rest = Array.from({length: parts - 1}, (_, i) => kv.get("record" + (i + 1)));
+        const rest = Array.from({length: parts - 1}, (_, i) => kv.get(`record${i + 1}`));
         const [idSize, makerSize, ...partSizes] = go.put(id, kv.get("maker"), first, ...rest);
         const recordSize = partSizes.reduce((sum, size) => sum + size);
         const handle = go.call("restore", Date.now(), saved, idSize, makerSize, recordSize);
@@ -302,7 +302,8 @@ export class Room extends DurableObject {
         const go = this.#go,
             handle = this.#handle;
         let hasWork = false;
-        for (let out; (out = go.nextOut(handle)); hasWork = true) {
+        for (let out = go.nextOut(handle); out; out = go.nextOut(handle)) {
+            hasWork = true;
             const socket = this.#sockets.get(out.peer);
             if (socket?.readyState !== WebSocket.OPEN) continue; // its close event may still wait
             touched.add(out.peer);
@@ -365,7 +366,7 @@ export class Room extends DurableObject {
         }
         const part = (i) => new Uint8Array(record.slice(i * partMax, (i + 1) * partMax));
         const parts = Math.max(1, Math.ceil(record.byteLength / partMax));
-        for (let i = 1; i < parts; i++) kv.put("record" + i, part(i));
+        for (let i = 1; i < parts; i++) kv.put(`record${i}`, part(i));
         kv.put("record", {parts, saved: Date.now(), first: part(0)}); // most records have one part
     }
 
@@ -384,8 +385,13 @@ export class Room extends DurableObject {
             this.#nextRestAt = now + restDelayMs;
             this.#updateAttachments(this.#sockets.keys());
             if (go.call("finalRecord", this.#handle, now)) this.#store(go.bytes());
-            if (at >= 0 && Math.abs(at - this.#alarmAt) > alarmSlackMs) this.ctx.storage.setAlarm((this.#alarmAt = at));
+            if (at >= 0 && Math.abs(at - this.#alarmAt) > alarmSlackMs) this.#setAlarm(at);
         }
+    }
+
+    #setAlarm(at) {
+        this.#alarmAt = at;
+        this.ctx.storage.setAlarm(at);
     }
 
     // #remove deletes a room that is over.

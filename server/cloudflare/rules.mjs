@@ -45,7 +45,8 @@ export function clipMessage(message) {
 
 // rules returns the instance, and starts one if there is none.
 export function rules() {
-    return (current ??= new Rules());
+    current ??= new Rules();
+    return current;
 }
 
 // Rules is an instance of Go, with the rooms that it has in memory.
@@ -168,7 +169,7 @@ function wasi(memory) {
         fd_fdstat_set_flags: bad,
         fd_prestat_get: bad,
         fd_prestat_dir_name: bad,
-        clock_time_get(id, precision, at) {
+        clock_time_get(_id, _precision, at) {
             view().setBigUint64(at, BigInt(Date.now()) * 1000000n, true);
             return 0;
         },
@@ -179,7 +180,7 @@ function wasi(memory) {
             }
             return 0;
         },
-        fd_write(fd, list, count, written) {
+        fd_write(_fd, list, count, written) {
             let text = "",
                 n = 0;
             for (let i = 0; i < count; i++) {

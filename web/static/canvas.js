@@ -22,7 +22,7 @@ turn.port1.onmessage = () => {
         if (last) s.canvases.draw(last, last.byteLength);
     }
 };
-onmessage = ({data}) => {
+self.onmessage = ({data}) => {
     const s = surfaces.get(data.surface);
     if (data.canvases) surfaces.set(data.surface, {canvases: canvases(data.canvases), lists: []});
     else if (data.gone) surfaces.delete(data.surface);

@@ -19,7 +19,7 @@ document.head.append(sheet);
 
 // ask sends a question to the editor and shows its answer.
 function ask(question) {
-    return (last = outside.ask(question).then((answer) => {
+    last = outside.ask(question).then((answer) => {
         if (!dialog.isConnected) {
             return; // the author has closed the editor
         }
@@ -30,7 +30,8 @@ function ask(question) {
         } else {
             say(answer.why || words.failed);
         }
-    }));
+    });
+    return last;
 }
 
 // say shows a sentence instead of the form.
@@ -75,7 +76,9 @@ function mend(old, next) {
         } else if (there.nodeName !== child.nodeName) {
             there.replaceWith(child);
         } else if (child.nodeType === Node.TEXT_NODE) {
-            there.data === child.data || (there.data = child.data);
+            if (there.data !== child.data) {
+                there.data = child.data;
+            }
         } else {
             mend(there, child);
         }

@@ -48,7 +48,7 @@ const alone = self.origin === "null" && !self.parleyFiles;
 const framed = parent !== self;
 let around = ""; // the origin of the surrounding page, after its first message
 let listener = null;
-let early = []; // commands, until the page's program listens
+const early = []; // commands, until the page's program listens
 let deferred = null; // while there is a preview: the commands that wait until the figure is ready
 let told = null; // the ready message, for pages that ask later
 let lastMarker = null; // a preview may show it before the surrounding page has sent anything
@@ -65,7 +65,9 @@ function tell(message) {
         document.getElementById("name").textContent = message.title;
         queueMicrotask(() => {
             // the program is still in this call
-            deferred?.forEach((command) => listener(...command));
+            for (const command of deferred ?? []) {
+                listener(...command);
+            }
             deferred = null;
         });
     }
@@ -160,7 +162,7 @@ addEventListener("keydown", (event) => {
 });
 
 // A server puts the run of ?s=NAME into the page. A static copy cannot, but its program knows the scenarios.
-const code = query.has("s") ? "s=" + query.get("s") : location.hash.slice(1);
+const code = query.has("s") ? `s=${query.get("s")}` : location.hash.slice(1);
 const meta = document.querySelector("meta[name=parley-recording]");
 window.parleyFrame = {
     options,
@@ -192,7 +194,7 @@ document.addEventListener("DOMContentLoaded", () => {
             Object.assign(document.createElement("link"), {rel: "stylesheet", href: inSite("/assets/lesson.css")}),
         );
     } else if (!meta && code) {
-        open.href = "./#" + code + (options.view ? "&view=" + options.view : "");
+        open.href = `./#${code}${options.view ? `&view=${options.view}` : ""}`;
         document.getElementById("still").hidden = true; // it shows another run
     }
     if (alone) {

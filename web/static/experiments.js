@@ -20,7 +20,7 @@ async function followAddress(experiment) {
         experiment.script.value = (await ask({do: "read", code})).text;
     }
     if (run) {
-        const [number, measure] = run.split(".").map((word) => parseInt(word) || 0);
+        const [number, measure] = run.split(".").map((word) => parseInt(word, 10) || 0);
         location.replace(
             inSite("/") +
                 (await ask({do: "link", text: experiment.script.value, run: number, measure: measure ?? 0})).link,
@@ -53,8 +53,10 @@ addEventListener("DOMContentLoaded", () => {
             withoutInputs = (text) => text.replace(/^input .*/gm, "");
         document.body.classList.toggle("rewritten", withoutInputs(value) !== withoutInputs(defaultValue));
         clearTimeout(addressChange);
-        addressChange = setTimeout(() => history.replaceState(null, "", "#" + code), 300);
-        document.querySelectorAll("[data-same]").forEach((link) => (link.hash = code));
+        addressChange = setTimeout(() => history.replaceState(null, "", `#${code}`), 300);
+        for (const link of document.querySelectorAll("[data-same]")) {
+            link.hash = code;
+        }
     });
     const follow = () => experiment.attempt(() => followAddress(experiment));
     addEventListener("hashchange", follow);

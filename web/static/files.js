@@ -33,7 +33,7 @@ function answer({make, order, draft, edit}) {
     return typeof state === "string" ? {why: state} : state;
 }
 
-onmessage = async ({data}) => {
+self.onmessage = async ({data}) => {
     if (!ready) {
         globalThis.parleyTexts = data.texts;
         ready = startInstance(data.program, "export");
@@ -43,7 +43,7 @@ onmessage = async ({data}) => {
         await ready;
         postMessage({id: data.id, ...answer(data)});
     } catch (error) {
-        console.warn("parley: " + error);
+        console.warn(`parley: ${error}`);
         postMessage({id: data.id});
     }
 };

@@ -51,7 +51,7 @@ async function grade(text, set) {
     }
     byID("report-title").textContent = report.title;
     byID("summary").textContent = report.summary;
-    byID("save").onclick = () => save(report.title + ".csv", new Blob([report.csv], {type: "text/csv"}));
+    byID("save").onclick = () => save(`${report.title}.csv`, new Blob([report.csv], {type: "text/csv"}));
     const sets = byID("sets");
     sets.replaceChildren(...report.sets.map((label, i) => new Option(label, i, false, i === set)));
     sets.hidden = sets.length < 2;

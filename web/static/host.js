@@ -41,7 +41,7 @@ async function host(script, reportLoaded) {
     return {key: room.key, why: room.why};
 }
 
-onconnect = ({ports: [port]}) => {
+self.onconnect = ({ports: [port]}) => {
     port.onmessage = async ({data: script}) => {
         const reply = await host(script, (loaded) => port.postMessage({loaded})).catch((error) => ({
             error: String(error),

@@ -7,7 +7,7 @@ importScripts(inSite("/assets/wasm_exec.js"));
 
 let ready;
 
-onmessage = async ({data}) => {
+self.onmessage = async ({data}) => {
     if (!ready) {
         globalThis.parleyTexts = data.texts;
         ready = startInstance(data.program, "lab", {GOGC: "400"}); // little is alive, and each run leaves garbage

@@ -15,11 +15,14 @@ let program;
 download("/assets/app.wasm", (loaded) => tell({loaded}))
     .then(WebAssembly.compileStreaming)
     .then(
-        (compiled) => tell({program: (program = compiled)}),
+        (compiled) => {
+            program = compiled;
+            tell({program});
+        },
         (error) => tell({failed: String(error)}),
     );
 
-onmessage = ({data}) => rehearse(data).then(() => end("the program has ended"), end);
+self.onmessage = ({data}) => rehearse(data).then(() => end("the program has ended"), end);
 
 // startEngine starts an engine in this worker, so that the rehearsal has a run to render.
 async function startEngine() {
@@ -27,7 +30,13 @@ async function startEngine() {
     let deliver = (frame) => early.push(frame);
     self.postMessage = (buffer) => deliver(new Uint8Array(buffer));
     await startInstance(program, "engine");
-    return {listen: ({frame}) => early.forEach((deliver = frame)), send: parleyReceive};
+    return {
+        listen({frame}) {
+            deliver = frame;
+            early.forEach(deliver);
+        },
+        send: parleyReceive,
+    };
 }
 
 async function rehearse(data) {
@@ -46,6 +55,7 @@ async function rehearse(data) {
         baseURI: "/",
         serverURL: () => "",
     };
+    // biome-ignore lint/complexity/useArrowFunction: an arrow function cannot be called with new
     const anything = new Proxy(function () {}, {
         get: (_, name) => (Object.hasOwn(known, name) ? known[name] : anything),
         set: () => true,

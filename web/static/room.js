@@ -4,7 +4,7 @@
 // the page is hidden.
 import {LocalSocket} from "./shared/localsocket.js";
 
-globalThis.parleyRoomOf = function (tab) {
+globalThis.parleyRoomOf = (tab) => {
     // The connection is closed when so many sent bytes wait for the network.
     const backlogMax = 8 << 20;
 
@@ -80,6 +80,6 @@ globalThis.parleyRoomOf = function (tab) {
             timer = setTimeout(() => tab.wake(), after);
         },
         draw: () => crypto.getRandomValues(new Uint16Array(1))[0],
-        report: (why) => console.warn("parley: " + why),
+        report: (why) => console.warn(`parley: ${why}`),
     };
 };

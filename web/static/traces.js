@@ -17,7 +17,7 @@ async function open(file) {
     }
     const response = await fetch(file);
     if (!response.ok) {
-        throw new Error("HTTP " + response.status);
+        throw new Error(`HTTP ${response.status}`);
     }
     const size = Number(response.headers.get("Content-Length"));
     return {name: "", stream: response.body, size, growing: response.headers.has("Parley-Growing")};
@@ -40,7 +40,7 @@ function pieces(stream, growing) {
     };
 }
 
-onmessage = async ({data: {program, files, from}}) => {
+self.onmessage = async ({data: {program, files, from}}) => {
     const opened = await Promise.all(files.map(open)).catch((error) => postMessage({why: error.message}));
     if (!opened) {
         return;

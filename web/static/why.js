@@ -80,7 +80,9 @@ function connectOrderings(section) {
             find(".task").innerHTML = text;
         }
         find(".task").classList.toggle("outcome", Boolean(outcome));
-        runs.forEach((other) => (other.hidden = other !== run));
+        for (const other of runs) {
+            other.hidden = other !== run;
+        }
         run.querySelectorAll("[role=group]").forEach((group, client) => {
             const taken = order.split(client).length - 1;
             group.querySelectorAll("button").forEach((button, step) => {
@@ -95,12 +97,12 @@ function connectOrderings(section) {
             });
         });
     };
-    section.querySelectorAll("input").forEach((input, i) =>
+    section.querySelectorAll("input").forEach((input, i) => {
         input.addEventListener("change", () => {
             run = runs[i];
             show(order);
-        }),
-    );
+        });
+    });
     find("[name=undo]").addEventListener("click", () => show(order.slice(0, -1)));
     find("[name=reset]").addEventListener("click", () => show(""));
     show("");

@@ -15,12 +15,12 @@ let printed = ""; // the last output of the engine: the text and the stack of a 
 const write = globalThis.fs.writeSync;
 
 // parleyRoom gives the engine what it needs for a live room, or null if that could not be loaded.
-globalThis.parleyRoom = function (tab) {
+globalThis.parleyRoom = (tab) => {
     try {
         importScripts(inSite("/assets/room.js"));
         return parleyRoomOf(tab);
     } catch (error) {
-        console.warn("parley: " + error);
+        console.warn(`parley: ${error}`);
         postMessage({missing: inSite("/assets/room.js")});
         return null;
     }
@@ -28,9 +28,9 @@ globalThis.parleyRoom = function (tab) {
 
 globalThis.parleyPlugins = plugins;
 
-onmessageerror = () => postMessage({failed: "load", detail: "the worker could not receive the program"});
+self.onmessageerror = () => postMessage({failed: "load", detail: "the worker could not receive the program"});
 
-onmessage = function (event) {
+self.onmessage = (event) => {
     if ("program" in event.data) {
         start(event.data.program).catch((error) => postMessage({failed: "load", detail: String(error)}));
         return;
@@ -56,7 +56,7 @@ function stopped(error) {
 }
 
 async function start(program) {
-    globalThis.fs.writeSync = function (file, bytes) {
+    globalThis.fs.writeSync = (file, bytes) => {
         printed = (printed + new TextDecoder().decode(bytes)).slice(-8000);
         return write(file, bytes);
     };

@@ -228,7 +228,7 @@ var (
 	// asked finds keys that the sources name completely.
 	asked = regexp.MustCompile(`(?:\btexts\.|\bText\.|\b[lL]ang\.|\bl\.|\bt\.)(Get|Fill|Count)\(\s*"([a-z0-9-]+(?:\.[a-z0-9-]+)*)"`)
 	// built finds keys that the sources build from a literal beginning.
-	built = regexp.MustCompile(`"([a-z0-9-]+(?:\.[a-z0-9-]+)*\.)"\s*\+`)
+	built = regexp.MustCompile(`["\x60]([a-z0-9-]+(?:\.[a-z0-9-]+)*\.)(?:"\s*\+|\$\{)`)
 	// literal finds every literal that might be a key: tables of keys have them.
 	literal = regexp.MustCompile(`["'\x60]([a-z0-9-]+(?:\.[a-z0-9-]+)+)["'\x60]`)
 	// static finds the texts of pages before their program runs.

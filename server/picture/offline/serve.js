@@ -4,15 +4,17 @@
 //
 // parleyFiles holds the files by their paths: scripts as text, all others compressed with gzip, in
 // Base64.
+// biome-ignore lint/suspicious/noRedundantUseStrict: this is a classic script, not a module
 "use strict";
 
 (function serve() {
-    const files = (self.parleyFiles ??= {});
+    self.parleyFiles ??= {};
+    const files = self.parleyFiles;
     const types = {wasm: "application/wasm", js: "text/javascript", css: "text/css"};
 
     self.fetch = async (path) => {
         if (!Object.hasOwn(files, path)) {
-            throw new TypeError(path + " is not in this file");
+            throw new TypeError(`${path} is not in this file`);
         }
         const bytes = Uint8Array.from(atob(files[path]), (c) => c.charCodeAt(0));
         const unpacked = new Response(bytes).body.pipeThrough(new DecompressionStream("gzip"));
@@ -54,7 +56,7 @@
             const named = Object.fromEntries(Object.entries(files).filter(([path]) => script.includes(path)));
             super(
                 blobURL(`self.parleyFiles = ${JSON.stringify(named)};\n(${serve})();\n${script}`) +
-                    (fragment ? "#" + fragment : ""),
+                    (fragment ? `#${fragment}` : ""),
             );
         }
     };

@@ -1,6 +1,7 @@
 // Carries out the changes that package dom computes (tree.go) on the children of an element.
 // parleyDOM(element, handle) returns the function that does that. It calls handle(number, event, element)
 // for each event that a node listens to.
+// biome-ignore lint/suspicious/noRedundantUseStrict: this is a classic script, not a module
 "use strict";
 
 window.parleyDOM = (element, handle) => {

@@ -123,5 +123,7 @@ export const engines = [true, true, ...Array(searching).fill(false)].map(newEngi
 // giveFiles gives the files of plugins to all engines, also to those that start later.
 export function giveFiles(given) {
     files = given;
-    engines.forEach((engine) => engine.sendFiles());
+    for (const engine of engines) {
+        engine.sendFiles();
+    }
 }

@@ -28,7 +28,7 @@ export async function loadLesson() {
     }
     const files = await response.text();
     const [, title] = /^title: (.+)$/m.exec(files) || [];
-    document.title = title ? title + " · Parley" : document.title;
+    document.title = title ? `${title} · Parley` : document.title;
     return {name, files};
 }
 

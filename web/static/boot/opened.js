@@ -14,7 +14,7 @@ export const resumesLesson =
     lesson === "practice" ||
     Boolean(
         lesson &&
-            (location.hash || (/\/(\d+)\/?$/.exec(location.pathname)?.[1] || stored("parley.lesson." + lesson)) > 1),
+            (location.hash || (/\/(\d+)\/?$/.exec(location.pathname)?.[1] || stored(`parley.lesson.${lesson}`)) > 1),
     );
 
 // isFirstRun says that the page opens the run whose beginning was drawn when the site was built.
@@ -28,7 +28,7 @@ function findLinked() {
     const fragment = new URLSearchParams(figure ? figure.code : location.hash.slice(1));
     const name = /^[\w-]+$/.exec(fragment.get("s") ?? "");
     const path = name
-        ? "s/" + name
+        ? `s/${name}`
         : (figure || !location.hash) && document.querySelector("meta[name=parley-preview]")?.content;
     const resumes = !figure && storedRun("address")?.startsWith(location.hash.slice(1) || about?.content); // at another moment
     if (!path || resumes || lesson || isInRoom() || self.parleyFiles || fragment.has("show")) {
@@ -41,7 +41,7 @@ function findLinked() {
 
 function storedRun(key) {
     try {
-        return sessionStorage.getItem("parley.run." + key);
+        return sessionStorage.getItem(`parley.run.${key}`);
     } catch {
         return null; // storage may be forbidden
     }

@@ -29,8 +29,8 @@ export function pictureVariant() {
 // showTransport updates the clock, in milliseconds of the run, and the play button.
 export function showTransport(moment, playing) {
     const play = document.getElementById("play");
-    document.querySelector(".now").textContent = Math.floor(moment) + "\u202fms";
-    play.className = "main icon play " + (playing ? "i-pause" : "i-play");
+    document.querySelector(".now").textContent = `${Math.floor(moment)}\u202fms`;
+    play.className = `main icon play ${playing ? "i-pause" : "i-play"}`;
     play.setAttribute("aria-label", sentences[playing ? "time.pause" : "time.play"]);
 }
 
@@ -45,7 +45,7 @@ export async function showPicture() {
     if (response.ok && !programListens) {
         // otherwise the program was quicker
         const ring = document.getElementById("ring");
-        const box = ring.querySelector("." + size).dataset.box; // through the middles of the outer nodes
+        const box = ring.querySelector(`.${size}`).dataset.box; // through the middles of the outer nodes
         ring.innerHTML = drawing;
         ring.firstChild.classList.add("static");
         ring.firstChild.setAttribute("viewBox", box);
@@ -69,13 +69,14 @@ function steer(picture) {
             return (Math.round(picture.getCurrentTime() * 1e4) / 1e4) % lasts;
         }, // whole microseconds of the run
         get seen() {
-            return (seen = Math.max(seen, this.at));
+            seen = Math.max(seen, this.at);
+            return seen;
         },
         get playing() {
             return !picture.animationsPaused();
         },
     };
-    const position = (window.parley.previewPosition = {
+    const position = {
         get at() {
             return from + ((until - from) * watched.at) / lasts;
         },
@@ -85,7 +86,8 @@ function steer(picture) {
         get playing() {
             return watched.playing;
         },
-    });
+    };
+    window.parley.previewPosition = position;
 
     function show() {
         showTransport(position.at, position.playing);
@@ -98,10 +100,10 @@ function steer(picture) {
         picture[playing ? "unpauseAnimations" : "pauseAnimations"]();
         show();
     }
-    steering["play"] = () => go(watched.at, !watched.playing);
+    steering.play = () => go(watched.at, !watched.playing);
     steering["step-back"] = () => go(Math.max(...changes.filter((change) => change < watched.at - 0.01)), false);
     steering["step-on"] = () => go(Math.min(...changes.filter((change) => change > watched.at + 0.01)), false);
-    steering["live"] = () => go(watched.seen, true);
+    steering.live = () => go(watched.seen, true);
     line.addEventListener("input", () =>
         go(Math.min(((line.value - from) / (until - from)) * lasts, watched.seen), watched.playing),
     );

@@ -47,7 +47,7 @@ export async function showPreview() {
             // the server has put the picture into the page
             return;
         }
-        const src = drawing ? "data:image/svg+xml," + encodeURIComponent(drawing) : still;
+        const src = drawing ? `data:image/svg+xml,${encodeURIComponent(drawing)}` : still;
         const image = Object.assign(new Image(), {className: "static preview", alt: "", src});
         await image.decode(); // if there is no such picture, the stage keeps showing the progress
         if (figure) {
@@ -120,7 +120,7 @@ function showStills({stills = {}}, at) {
 // findMoment returns the moment of a name such as "m2" or "450ms", or undefined if the preview does not cover it.
 function findMoment(name, {pace, captions}) {
     const [, count, unit] = /^([\d.]+)(m?s)$/.exec(name) ?? [];
-    const at = captions?.find(([, , marker]) => name === "m" + marker)?.[0] ?? count * (unit === "s" ? 1000 : 1);
+    const at = captions?.find(([, , marker]) => name === `m${marker}`)?.[0] ?? count * (unit === "s" ? 1000 : 1);
     return pace && pace[0][1] <= at && at <= pace.at(-1)[1] ? at : undefined;
 }
 
@@ -197,7 +197,7 @@ function steer(picture, start, about) {
         return;
     }
     window.parley.previewPosition = position;
-    steering["play"] = steering["card-play"] = () => (position.playing ? show(position.at, false) : play());
+    steering.play = steering["card-play"] = () => (position.playing ? show(position.at, false) : play());
     steering["card-back"] = () => show(stops.findLast((at) => at < position.at) ?? position.at, false);
     steering["card-on"] = () => {
         const [current, next] = stops.filter((at) => at >= position.at);

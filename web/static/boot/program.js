@@ -10,10 +10,11 @@ let rehearsal; // the worker that compiles the program
 
 // compile returns the compiled program, which all instances share.
 export function compile() {
-    return (compiled ??= load().then((program) => {
+    compiled ??= load().then((program) => {
         performance.mark("compiled");
         return program;
-    }));
+    });
+    return compiled;
 }
 
 // load downloads and compiles the program. In Chromium a worker does that, because the page would stand still for the

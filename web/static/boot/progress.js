@@ -37,7 +37,7 @@ export function fail(kind, detail) {
 export function showFailure() {
     const text = document.getElementById("boot-text");
     if (text && failure) {
-        text.textContent = sentences["boot." + failure];
+        text.textContent = sentences[`boot.${failure}`];
         document.getElementById("boot-again").hidden = failure === "no-wasm";
     }
 }

@@ -157,16 +157,16 @@ export class Experiment {
     async #picture() {
         return this.#job
             ? (await this.#job.ask({do: "draw", width: fileWidth})).svg
-            : fetchText(this.root.dataset.address + ".svg");
+            : fetchText(`${this.root.dataset.address}.svg`);
     }
 
     async saveSVG() {
-        save(this.root.dataset.name + ".svg", new Blob([await this.#picture()], {type: "image/svg+xml"}));
+        save(`${this.root.dataset.name}.svg`, new Blob([await this.#picture()], {type: "image/svg+xml"}));
     }
 
     async savePNG() {
         save(
-            this.root.dataset.name + ".png",
+            `${this.root.dataset.name}.png`,
             await pngOf(await this.#picture(), getComputedStyle(this.root).colorScheme),
         );
     }
@@ -175,7 +175,7 @@ export class Experiment {
         const csv = this.#job
             ? (await this.#job.ask({do: "csv"})).csv
             : await fetchText(inSite(`/experiments/${this.root.dataset.name}.csv`));
-        save(this.root.dataset.name + ".csv", new Blob([csv], {type: "text/csv"}));
+        save(`${this.root.dataset.name}.csv`, new Blob([csv], {type: "text/csv"}));
     }
 
     async share() {
@@ -191,7 +191,7 @@ export class Experiment {
             {code} = await ask({do: "open", text});
         const changed = text !== this.script.defaultValue;
         changed && (await this.saveSVG());
-        const picture = changed ? name + ".svg" : new URL(address + ".svg", location);
+        const picture = changed ? `${name}.svg` : new URL(`${address}.svg`, location);
         this.#offer(changed ? "changed" : "embed", snippetOf(svg, picture, new URL(`${figure}#${code}`, location)));
     }
 

@@ -20,8 +20,7 @@ export function save(name, blob) {
 // pngOf returns a plot as a PNG with twice its size, in the colors that the page has now.
 export async function pngOf(svg, scheme) {
     const image = new Image();
-    image.src =
-        "data:image/svg+xml," + encodeURIComponent(svg.replace("color-scheme:light dark", "color-scheme:" + scheme));
+    image.src = `data:image/svg+xml,${encodeURIComponent(svg.replace("color-scheme:light dark", `color-scheme:${scheme}`))}`;
     await image.decode();
     const canvas = Object.assign(document.createElement("canvas"), {width: 2 * image.width, height: 2 * image.height});
     canvas.getContext("2d").drawImage(image, 0, 0, canvas.width, canvas.height);

@@ -35,8 +35,8 @@ export function watchPoints(plot, tip, open) {
             frame = plot.getBoundingClientRect();
         const left = box.left + box.width / 2 - frame.left - tip.offsetWidth / 2,
             above = box.top - frame.top - tip.offsetHeight - 10;
-        tip.style.left = Math.max(0, Math.min(left, frame.width - tip.offsetWidth)) + "px";
-        tip.style.top = (above >= 0 ? above : box.bottom - frame.top + 10) + "px";
+        tip.style.left = `${Math.max(0, Math.min(left, frame.width - tip.offsetWidth))}px`;
+        tip.style.top = `${above >= 0 ? above : box.bottom - frame.top + 10}px`;
     }
 
     plot.onpointermove = (event) => event.pointerType === "mouse" && show(nearest(event));

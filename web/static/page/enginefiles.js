@@ -33,7 +33,10 @@ function bounded(list) {
     let size = 0;
     return list
         .filter((file, i) => list.findIndex(({digest}) => digest === file.digest) === i)
-        .filter(({blob}, i) => i < filesMax && (size += blob.size) <= bytesMax);
+        .filter(({blob}, i) => {
+            size += blob.size;
+            return i < filesMax && size <= bytesMax;
+        });
 }
 
 // isEngine reports whether a file with this name and this beginning is meant to be an engine.

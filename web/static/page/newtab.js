@@ -28,11 +28,15 @@ export function reserveTab(title) {
     const close = () => tab.close();
     addEventListener("pagehide", close); // nobody else would give it an address
     return {
-        showProgress: (fraction) => tab.closed || (bar.value = fraction),
+        showProgress(fraction) {
+            if (!tab.closed) {
+                bar.value = fraction;
+            }
+        },
         // navigate loads an address of this site, or closes the tab if the address is "".
         navigate(address) {
             removeEventListener("pagehide", close);
-            address ? tab.location.replace(inSite("/" + address)) : close();
+            address ? tab.location.replace(inSite(`/${address}`)) : close();
         },
     };
 }

@@ -53,7 +53,7 @@ export const outside = {
     // shorten stores a recording on the server and calls done(its ID, why it failed).
     async shorten(code, otherwise, done) {
         try {
-            const response = await fetch(serverURL() + "/s", {
+            const response = await fetch(`${serverURL()}/s`, {
                 method: "POST",
                 body: code,
                 headers: {"Content-Type": "text/plain", Accept: "application/json"},
@@ -74,8 +74,8 @@ export const outside = {
                 Accept: "application/json",
                 "Parley-Create-Key": encodeURIComponent(createKey),
             };
-            const site = inSite("/") === serverURL() + "/" ? "" : "?site=" + encodeURIComponent(inSite("/")); // where its code leads
-            const response = await fetch(serverURL() + "/rooms" + site, {method: "POST", body: script, headers});
+            const site = inSite("/") === `${serverURL()}/` ? "" : `?site=${encodeURIComponent(inSite("/"))}`; // where its code leads
+            const response = await fetch(`${serverURL()}/rooms${site}`, {method: "POST", body: script, headers});
             const answer = await response.json();
             done(
                 String(answer.id || ""),
@@ -100,7 +100,7 @@ export const outside = {
             key = "",
             why = "",
         } = await createLocalRoom(script, (fraction) => this.reserved?.showProgress(fraction)).catch((error) => {
-            console.warn("parley: " + error);
+            console.warn(`parley: ${error}`);
             return {why: otherwise};
         });
         done(id, key, why, false);
@@ -109,7 +109,7 @@ export const outside = {
     // sites calls done with the addresses of this site that other devices reach, with spaces between them.
     async sites(otherwise, done) {
         try {
-            done((await (await fetch(serverURL() + "/join/sites")).json()).sites.join(" "));
+            done((await (await fetch(`${serverURL()}/join/sites`)).json()).sites.join(" "));
         } catch {
             done(otherwise);
         }
@@ -146,7 +146,7 @@ export const outside = {
 
     // open opens an address of this site in a new tab and returns whether the browser allowed it.
     open(address) {
-        const other = window.open(inSite("/" + address));
+        const other = window.open(inSite(`/${address}`));
         if (other) {
             other.opener = null;
         }
@@ -190,7 +190,7 @@ export const outside = {
     draft(...run) {
         loadScript("/assets/draft.js").then(
             () => window.parleyDraft(...run),
-            (error) => console.warn("parley: " + error),
+            (error) => console.warn(`parley: ${error}`),
         );
     },
 
@@ -205,7 +205,8 @@ export const outside = {
             this.worker = startWorker("/assets/files.js");
             this.worker.postMessage({program, texts});
         }
-        const id = (this.asked = (this.asked || 0) + 1);
+        const id = (this.asked || 0) + 1;
+        this.asked = id;
         return new Promise((resolve) => {
             const hear = (event) => {
                 if (event.type === "error" || event.data.id === id) {
@@ -228,7 +229,7 @@ export const outside = {
     // function that reads it as a trace instead), or what readEngine says, or take("reading") and then what readTrace says.
     files(take) {
         this.take = take;
-        const read = (this.readFiles = async (files) => {
+        const read = async (files) => {
             const [file] = files;
             if (!file) {
                 return;
@@ -243,7 +244,8 @@ export const outside = {
             } else {
                 take("text", await file.text(), readTrace);
             }
-        });
+        };
+        this.readFiles = read;
         addEventListener("change", (event) => {
             if (event.target.id === "import") {
                 read([...event.target.files]);
@@ -266,7 +268,8 @@ export const outside = {
     readTrace(trace, from) {
         const files = typeof trace === "string" ? trace && [inSite(`/traces/${encodeURIComponent(trace)}.txt`)] : trace;
         this.stopTrace();
-        const reader = (this.reader = startWorker("/assets/traces.js"));
+        const reader = startWorker("/assets/traces.js");
+        this.reader = reader;
         reader.onmessage = reader.onerror = ({data = {}}) => {
             if (data.frame) {
                 this.trace = files || this.trace;

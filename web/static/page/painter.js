@@ -97,7 +97,11 @@ export function surface(element, kinds) {
                 if (lists.styles !== known) forget(layers[n].pool); // the numbers now stand for other styles and texts
                 return elements(layers[n], U, F, i);
             });
-            layers.forEach((l, n) => l.svg && !begun.has(n) && trim(l.svg, l.pool, 0));
+            layers.forEach((l, n) => {
+                if (l.svg && !begun.has(n)) {
+                    trim(l.pool, 0);
+                }
+            });
         },
         remove() {
             root.remove();
@@ -109,7 +113,7 @@ export function surface(element, kinds) {
     function pensOf(all) {
         if (!helper) return {remove() {}, ...canvases(all)};
         const id = surfaces++,
-            away = all.map((c) => c && c.transferControlToOffscreen());
+            away = all.map((c) => c?.transferControlToOffscreen());
         const tell = (what, moved) => helper.postMessage({surface: id, ...what}, moved);
         tell(
             {canvases: away},
@@ -141,7 +145,7 @@ export function surface(element, kinds) {
             if (op === LAYER) break;
             if (lists.define(U, F, i)) continue;
             if (op === UNGROUP) {
-                trim(parent, pool, at);
+                trim(pool, at);
                 [parent, pool, at] = stack.pop();
                 continue;
             }
@@ -166,7 +170,7 @@ export function surface(element, kinds) {
                 at = 0;
             }
         }
-        trim(parent, pool, at);
+        trim(pool, at);
         return i;
     }
     const TAGS = {
@@ -179,7 +183,7 @@ export function surface(element, kinds) {
         [LABEL]: "text",
         [GROUP]: "g",
     };
-    function trim(parent, pool, n) {
+    function trim(pool, n) {
         while (pool.length > n) pool.pop().el.remove();
     }
     function forget(pool) {
@@ -248,7 +252,7 @@ export function surface(element, kinds) {
                 let d = "";
                 for (let k = 0, n = U[i + 1] & 0x7fffffff; k < n; k++)
                     d += `${k ? "L" : "M"}${f(2 + 2 * k)} ${f(3 + 2 * k)}`;
-                set("d", U[i + 1] >>> 31 ? d + "Z" : d);
+                set("d", U[i + 1] >>> 31 ? `${d}Z` : d);
                 break;
             }
             case LABEL:
@@ -260,7 +264,7 @@ export function surface(element, kinds) {
                 set("text-anchor", s.align);
                 set("paint-order", "stroke");
                 set("stroke-linejoin", "round");
-                el.textContent = lists.texts[U[i + 3]] + " "; // is not drawn, but separates the words of a group for screen readers
+                el.textContent = `${lists.texts[U[i + 3]]} `; // is not drawn, but separates the words of a group for screen readers
         }
     }
     return self;

@@ -111,7 +111,7 @@ customElements.define(
             const {file, line, html, callers} = funcs[index];
             const lines = html.map((innerHTML, i) => {
                 const isMarked = uses.some((use) => use.func === index && use.line === line + i);
-                const row = element(isMarked ? "mark" : "span", {innerHTML: innerHTML + "\n"});
+                const row = element(isMarked ? "mark" : "span", {innerHTML: `${innerHTML}\n`});
                 row.dataset.line = line + i;
                 row.style.setProperty("--tabs", innerHTML.match(/^\t*/)[0].length);
                 return row;

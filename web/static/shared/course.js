@@ -4,7 +4,7 @@ import {store, stored} from "./storage.js";
 
 const lastUnitKey = "parley.learns"; // holds the key of the unit that the visitor opened last
 
-const progressOf = (link) => stored("parley." + link.dataset.unit);
+const progressOf = (link) => stored(`parley.${link.dataset.unit}`);
 const isDone = (link) => /^(done|\d+\/\d+)$/.test(progressOf(link));
 const fill = (text, n, all) => text.replace("{n}", n).replace("{all}", all);
 const count = (text, links) => fill(text, links.filter(isDone).length, links.length);
@@ -13,12 +13,12 @@ const count = (text, links) => fill(text, links.filter(isDone).length, links.len
 export function showProgress() {
     const onward = document.querySelector("[data-visits]");
     if (onward) {
-        store("parley." + onward.dataset.visits, "done");
+        store(`parley.${onward.dataset.visits}`, "done");
     }
     for (const link of document.querySelectorAll("[data-unit]")) {
         const state = link.querySelector(".state");
         if (state) {
-            state.textContent = isDone(link) ? "✓ " + state.dataset.done : progressOf(link) && state.dataset.begun;
+            state.textContent = isDone(link) ? `✓ ${state.dataset.done}` : progressOf(link) && state.dataset.begun;
         } else if (isDone(link)) {
             link.textContent = fill(link.dataset.score, ...progressOf(link).split("/"));
             link.classList.add("scored");
@@ -33,8 +33,11 @@ function showCourse() {
     const parts = [...document.querySelectorAll(".part")].map((card) => {
         const pages = [...card.nextElementSibling.querySelectorAll("[data-unit]")];
         const dots = card.querySelector(".dots");
-        dots.setAttribute("aria-label", count((dots.dataset.label ??= dots.getAttribute("aria-label")), pages));
-        pages.forEach((link, i) => dots.children[i].classList.toggle("done", isDone(link)));
+        dots.dataset.label ??= dots.getAttribute("aria-label");
+        dots.setAttribute("aria-label", count(dots.dataset.label, pages));
+        pages.forEach((link, i) => {
+            dots.children[i].classList.toggle("done", isDone(link));
+        });
         card.classList.toggle("finished", pages.every(isDone));
         const button = card.querySelector("button");
         button.onclick = () => expand(button.getAttribute("aria-expanded") === "true" ? null : card);

@@ -21,7 +21,7 @@ const FACES = [
 ];
 const PATH_MAX = 64; // shapes in one path
 const decoder = new TextDecoder();
-const color = (c) => (c === 0 ? "none" : "#" + (c >>> 0).toString(16).padStart(8, "0"));
+const color = (c) => (c === 0 ? "none" : `#${(c >>> 0).toString(16).padStart(8, "0")}`);
 
 function style(U, F, i) {
     const look = U[i + 5],
@@ -43,7 +43,7 @@ function style(U, F, i) {
 // The lengths in words of the instructions with a fixed length.
 const WORDS = [0, 1, 7, 0, 2, 5, 7, 0, 4, 6, 6, 4, 5, 1, 0, 1];
 function unknown(op) {
-    throw new Error("display list: unexpected instruction " + op);
+    throw new Error(`display list: unexpected instruction ${op}`);
 }
 
 // skip returns where the next instruction begins.
@@ -99,7 +99,7 @@ export function reader() {
 
 // canvases draws the layers of a surface that are canvases.
 export function canvases(elements) {
-    const pens = elements.map((c) => c && c.getContext("2d"));
+    const pens = elements.map((c) => c?.getContext("2d"));
     const lists = reader();
     let width = 0,
         height = 0,
@@ -135,7 +135,11 @@ export function canvases(elements) {
                 begun.add(n);
                 return layer(pens[n], U, F, i);
             });
-            pens.forEach((g, n) => g && !begun.has(n) && g.clearRect(0, 0, width, height));
+            pens.forEach((g, n) => {
+                if (g && !begun.has(n)) {
+                    g.clearRect(0, 0, width, height);
+                }
+            });
         },
     };
 

@@ -2,13 +2,13 @@
 // waits for this script, so it is small: it shows a poster, and loads the figure in an iframe when the reader starts
 // it. The iframe always comes from the site whose root is given. Where there is no page, nothing happens.
 export function defineFigure(site) {
-    if (typeof customElements == "undefined" || customElements.get("parley-play")) {
+    if (typeof customElements === "undefined" || customElements.get("parley-play")) {
         return;
     }
     const version = 1;
     const {origin, href} = new URL(site),
         home = href.replace(/\/$/, "");
-    const local = location.protocol == "file:"; // then origins say nothing
+    const local = location.protocol === "file:"; // then origins say nothing
     const figures = new Set(); // the least recently used comes first
     const loadedMax = 3; // each takes about 40 MiB
     let running; // the figure that plays; only one plays at a time
@@ -42,7 +42,7 @@ export function defineFigure(site) {
             if (!old.waiting) {
                 old.saving = true;
                 old.post({type: "save"}); // a figure that would lose something does not answer
-            } else if (old.waiting.every((m) => m.type == "pause")) {
+            } else if (old.waiting.every((m) => m.type === "pause")) {
                 old.unload(old.saved || "");
             }
         }
@@ -55,7 +55,7 @@ export function defineFigure(site) {
                 target.seen = seen;
                 if (
                     (seen && (target.frame || target.saved != null)) ||
-                    (intersectionRatio >= 0.3 && target.getAttribute("load") == "visible")
+                    (intersectionRatio >= 0.3 && target.getAttribute("load") === "visible")
                 ) {
                     target.start();
                 }
@@ -64,7 +64,7 @@ export function defineFigure(site) {
                     target.send({type: "pause"});
                 } else if (seen && target.held) {
                     target.held = false;
-                    running == target && target.send({type: "play"});
+                    running === target && target.send({type: "play"});
                 }
             }
         },
@@ -79,7 +79,7 @@ export function defineFigure(site) {
             figures.add(this);
             this.shadowRoot || this.build();
             watcher.observe(this);
-            this.getAttribute("load") == "now" && this.start();
+            this.getAttribute("load") === "now" && this.start();
         }
 
         disconnectedCallback() {
@@ -105,7 +105,7 @@ export function defineFigure(site) {
             } else if (address) {
                 this.poster = image = make("img", {alt: "", src: address.poster});
             }
-            const label = this.getAttribute("label") || "Play: " + (image?.alt || "a run of Parley");
+            const label = this.getAttribute("label") || `Play: ${image?.alt || "a run of Parley"}`;
             this.cover = make("button", {ariaLabel: label, onclick: () => this.start()});
             root.append(this.poster, this.cover);
             this.stop();
@@ -117,8 +117,8 @@ export function defineFigure(site) {
         fit(heights) {
             const [narrow, wide = narrow] = (heights || "").split(" ").map(parseFloat);
             if (narrow && wide) {
-                this.style.setProperty("--parley-narrow", narrow + "px");
-                this.style.setProperty("--parley-wide", wide + "px");
+                this.style.setProperty("--parley-narrow", `${narrow}px`);
+                this.style.setProperty("--parley-wide", `${wide}px`);
                 this.style.aspectRatio = "auto";
                 this.setAttribute("height", heights);
             }
@@ -127,15 +127,15 @@ export function defineFigure(site) {
         // scheme returns "light" or "dark", or "" if the reader's system chooses.
         scheme() {
             const schemes = getComputedStyle(this).colorScheme.match(/light|dark/g);
-            return schemes?.length == 1 ? schemes[0] : "";
+            return schemes?.length === 1 ? schemes[0] : "";
         }
 
         // tint gives the picture and a figure that runs their theme.
         tint() {
             const given = this.getAttribute("theme");
-            this.style.colorScheme = given == "auto" ? "" : given;
+            this.style.colorScheme = given === "auto" ? "" : given;
             const to = this.scheme();
-            if (this.frame && this.tinted != to) {
+            if (this.frame && this.tinted !== to) {
                 this.tinted = to;
                 this.send({type: "theme", to});
             }
@@ -152,9 +152,9 @@ export function defineFigure(site) {
             const made = /\.html(#|$)/.test(this.getAttribute("src"));
             let src;
             try {
-                src = new URL(this.getAttribute("src"), made ? document.baseURI : home + "/");
+                src = new URL(this.getAttribute("src"), made ? document.baseURI : `${home}/`);
             } catch {}
-            if (src?.origin != origin) {
+            if (src?.origin !== origin) {
                 return;
             }
             const query = src.searchParams;
@@ -173,7 +173,7 @@ export function defineFigure(site) {
                 // a set of problems
                 query.set("lesson", "practice");
                 return {
-                    poster: home + "/practice.svg",
+                    poster: `${home}/practice.svg`,
                     page: `${home}/embed?${query}${src.hash}`,
                     allow: "clipboard-write",
                 };
@@ -200,13 +200,18 @@ export function defineFigure(site) {
         }
 
         openFrame(address) {
-            const frame = (this.frame = make("iframe", {src: address.page, title: this.cover.ariaLabel}));
-            frame.name = this.saved ? "parley:" + this.saved : ""; // unlike a message, this is there before the figure starts
+            const frame = make("iframe", {src: address.page, title: this.cover.ariaLabel});
+            this.frame = frame;
+            frame.name = this.saved ? `parley:${this.saved}` : ""; // unlike a message, this is there before the figure starts
             frame.allow = address.allow || "";
             frame.onload = () => {
                 this.post({type: "hello"});
                 // If the iframe sends nothing, it shows a sentence that explains why.
-                setTimeout(() => this.waiting && (frame.className = "on"), 9e3);
+                setTimeout(() => {
+                    if (this.waiting) {
+                        frame.className = "on";
+                    }
+                }, 9e3);
             };
             this.tinted = this.scheme();
             this.waiting = [];
@@ -235,7 +240,7 @@ export function defineFigure(site) {
         // run makes this the figure that plays. The other one is halted until it reports that it
         // has paused.
         run() {
-            if (running != this && (running?.playing || running?.waiting)) {
+            if (running !== this && (running?.playing || running?.waiting)) {
                 running.halted = true;
                 running.send({type: "pause"});
             }
@@ -245,21 +250,21 @@ export function defineFigure(site) {
 
         hear(message) {
             const {type} = message;
-            if (type == "saved") {
+            if (type === "saved") {
                 this.saving && this.unload(message.state);
                 return;
             }
-            if (type == "key") {
+            if (type === "key") {
                 // a slide deck gets its remote back; reveal.js reads keyCode
                 const {key} = message;
                 this.frame.blur();
                 focus();
                 this.dispatchEvent(
-                    new KeyboardEvent("keydown", {key, code: key, keyCode: key == "PageUp" ? 33 : 34, bubbles: true}),
+                    new KeyboardEvent("keydown", {key, code: key, keyCode: key === "PageUp" ? 33 : 34, bubbles: true}),
                 );
             }
-            type == "loading" && this.show(Math.round(message.part * 100) + "%");
-            if (type == "time" || message.preview) {
+            type === "loading" && this.show(`${Math.round(message.part * 100)}%`);
+            if (type === "time" || message.preview) {
                 this.playing = message.playing;
                 if (!this.playing) {
                     this.halted = false;
@@ -267,8 +272,8 @@ export function defineFigure(site) {
                     this.run();
                 }
             }
-            type == "ready" && !this.hasAttribute("height") && !this.style.height && this.fit(message.height);
-            if (this.waiting && (type == "ready" || type == "error" || message.preview)) {
+            type === "ready" && !this.hasAttribute("height") && !this.style.height && this.fit(message.height);
+            if (this.waiting && (type === "ready" || type === "error" || message.preview)) {
                 this.frame.className = "on";
                 this.shadowRoot.activeElement && this.frame.focus();
                 this.cover.hidden = this.poster.hidden = true;
@@ -276,7 +281,7 @@ export function defineFigure(site) {
                 this.waiting = null;
                 waiting.map((m) => this.post(m));
             }
-            this.dispatchEvent(new CustomEvent("parley-" + type, {detail: message, bubbles: true}));
+            this.dispatchEvent(new CustomEvent(`parley-${type}`, {detail: message, bubbles: true}));
         }
 
         post(message) {
@@ -298,16 +303,20 @@ export function defineFigure(site) {
         }
         customElements.define("parley-play", Figure);
         // The switch of a page for its theme changes an attribute of one of these.
-        const watch = new MutationObserver(() => figures.forEach((figure) => figure.tint()));
+        const watch = new MutationObserver(() => {
+            for (const figure of figures) {
+                figure.tint();
+            }
+        });
         [document.documentElement, document.body].map((e) => watch.observe(e, {attributes: true}));
     };
-    document.readyState == "loading" ? addEventListener("DOMContentLoaded", define) : define();
+    document.readyState === "loading" ? addEventListener("DOMContentLoaded", define) : define();
 
     addEventListener("message", ({origin: sender, source, data}) => {
         for (const figure of figures) {
-            (local || sender == origin) &&
+            (local || sender === origin) &&
                 data?.parley === version &&
-                figure.frame?.contentWindow == source &&
+                figure.frame?.contentWindow === source &&
                 figure.hear(data);
         }
     });

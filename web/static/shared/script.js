@@ -10,7 +10,7 @@ export function loadScript(address) {
         element.onload = resolve;
         element.onerror = () => {
             checkForUpdate(element.src);
-            reject(new Error(address + " was not loaded"));
+            reject(new Error(`${address} was not loaded`));
         };
         document.head.append(element);
     });

@@ -8,11 +8,12 @@ let loading;
 // loadTools returns the compiled program, to be posted to a worker. texts is the file with the visitor's texts. After a
 // failure, the next call tries again.
 export function loadTools(texts) {
-    return (loading ??= compile(/^boot\.loading = (.*)$/m.exec(texts)[1]).catch((error) => {
+    loading ??= compile(/^boot\.loading = (.*)$/m.exec(texts)[1]).catch((error) => {
         loading = undefined;
         checkForUpdate(inSite("/assets/tools.wasm"));
         throw error;
-    }));
+    });
+    return loading;
 }
 
 // compile shows the progress in a popover, because nothing else appears above a modal dialog. The pages that call it

@@ -27,7 +27,8 @@ async function load() {
 // ask gives a request to the next free worker and returns its answer. wasm/tools/lab.go describes the requests.
 // Runs wait for all other requests, so that the page answers at once while it computes.
 export async function ask(request) {
-    const loaded = await (loading ??= load()).catch((error) => {
+    loading ??= load();
+    const loaded = await loading.catch((error) => {
         loading = undefined; // the next request tries again
         throw error;
     });

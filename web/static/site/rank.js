@@ -18,7 +18,7 @@ export function searcher(entries, language) {
     // Each word follows a space, so that a query matches only at the start of words.
     const normalize = (text) =>
         wordsOf(text)
-            .map((word) => " " + word)
+            .map((word) => ` ${word}`)
             .join("");
     const prepared = entries.map((entry) => ({
         entry,
@@ -32,7 +32,7 @@ export function searcher(entries, language) {
             phrase = normalize(query);
         // Chinese is cut into words by guesswork, which may differ between a query and a text.
         const has = (text, word) =>
-            /^[a-z0-9]/.test(word) ? text.includes(" " + word) : text.replaceAll(" ", "").includes(word);
+            /^[a-z0-9]/.test(word) ? text.includes(` ${word}`) : text.replaceAll(" ", "").includes(word);
         const scored = prepared.map(({entry, title, about, keywords}) => {
             const byWord = words.map((word) =>
                 has(title, word)
@@ -46,7 +46,7 @@ export function searcher(entries, language) {
             const bonus =
                 title === phrase
                     ? points.wholeTitle
-                    : title.startsWith(phrase + " ")
+                    : title.startsWith(`${phrase} `)
                       ? points.titleStart
                       : keywords.includes(phrase)
                         ? points.wholeKeyword

@@ -6,7 +6,7 @@ const resultsMax = 12;
 
 export function connectSearch(header) {
     const [dialog, field, list, hint, nothing, failed] = ["", "-field", "-results", "-hint", "-nothing", "-failed"].map(
-        (part) => header.querySelector("#search" + part),
+        (part) => header.querySelector(`#search${part}`),
     );
     const language = document.documentElement.lang;
     let loading, find;
@@ -32,7 +32,7 @@ export function connectSearch(header) {
             ...found.map((entry, i) => {
                 const link = document.createElement("a");
                 link.href = inSite(entry.address);
-                Object.assign(link, {id: "search-result-" + i, role: "option", tabIndex: -1});
+                Object.assign(link, {id: `search-result-${i}`, role: "option", tabIndex: -1});
                 for (const [tag, textContent] of [
                     ["b", entry.title],
                     ["small", entry.kind],

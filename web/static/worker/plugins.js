@@ -36,7 +36,9 @@ function importOf(i) {
             Reflect.apply(Math.max, null, stackReserve);
         }
         const words = new Uint32Array(host.mem.buffer, argumentsAddress, args.length);
-        args.forEach((value, k) => (words[k] = typeof value === "bigint" ? Number(BigInt.asUintN(32, value)) : value));
+        args.forEach((value, k) => {
+            words[k] = typeof value === "bigint" ? Number(BigInt.asUintN(32, value)) : value;
+        });
         inHost = true;
         const result = host.answer(i, args.length);
         inHost = false;
@@ -94,7 +96,8 @@ export const plugins = {
         attempt(() => {
             const imports = {};
             WebAssembly.Module.imports(module).forEach((wanted, i) => {
-                (imports[wanted.module] ??= Object.create(null))[wanted.name] = importOf(i);
+                imports[wanted.module] ??= Object.create(null);
+                imports[wanted.module][wanted.name] = importOf(i);
             });
             instances.set(++lastNumber, new WebAssembly.Instance(module, imports).exports);
             return lastNumber;
