@@ -152,9 +152,10 @@ check: test-all lint ## run all tests and all linters, as CI does
 lint: tidy biome vet generated size newest ## check go.mod, the code and its spelling, generated files, sizes and the newest Go
 	@if git grep -nE '^(<{7}|>{7}) '; then echo "these lines are left over from a merge"; exit 1; fi
 
-newest: need-go need-chromium $(COMPONENTS) ## build the site with the newest release of Go, and open it in a browser
+newest: need-go need-node need-chromium $(COMPONENTS) ## build the site with the newest release of Go, and open it in a browser
 	@release=go$$($(GO) list -m -f '{{.Version}}' go@latest); \
-	if GOTOOLCHAIN=$$release $(GO) version; then GOTOOLCHAIN=$$release $(GO) test -count=1 -run '^TestBuilds$$' ./internal/e2e; \
+	if GOTOOLCHAIN=$$release $(GO) version; then GOTOOLCHAIN=$$release \
+		$(GO) test -count=1 -run '^Test(Builds|ExtendedRewrites)$$' ./internal/build/wasm ./internal/e2e; \
 	else echo "The newest release of Go could not be downloaded: it was not tried."; fi
 
 # The linter is not a tool in go.mod, to which it would add some 200 modules. It takes minutes to compile,

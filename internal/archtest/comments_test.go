@@ -25,7 +25,7 @@ var (
 
 // foreign are names from papers, standards and other programs, and examples.
 var foreign = []string{
-	"SplitMix64", "PreVote", "CheckQuorum", "InstallSnapshot", "WebDriver", "BiDi", "vectorTimestamp", "modelGraph",
+	"SplitMix64", "PreVote", "CheckQuorum", "InstallSnapshot", "WebDriver", "BiDi", "vectorTimestamp", "modelGraph", "pcHeader", "funcnameOffset",
 	"cuOffset", "pctabOffset", "pclnOffset", "startLine", "runtime/symtab.go", "internal/abi/symtab.go", "page.0123456789ab.css",
 }
 

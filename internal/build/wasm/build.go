@@ -42,7 +42,7 @@ func (p Program) Build(cacheFolder string) ([]byte, error) {
 	if err != nil || os.Getenv("PLAIN") != "" {
 		return module, err
 	}
-	for _, step := range [...]func([]byte) ([]byte, error){withoutLines, WithDirectJumps, WithUniformCalls} {
+	for _, step := range [...]func([]byte) ([]byte, error){withTrimmedTables, WithDirectJumps, WithUniformCalls} {
 		if smaller, err := step(module); err != nil {
 			log.Printf("%s is larger than it could be: %v", p.Package, err)
 		} else {

@@ -102,7 +102,74 @@ func deep(n int, before *list) int {
 //go:noinline
 func crash(m map[string]int) { m["x"] = 1 }
 
+type guard struct{ n int }
+
+func (guard) direct()   { recover() }
+func (guard) indirect() { stop() } // inlined into its wrappers
+
+type embedding struct{ guard }
+
+type guarding interface {
+	direct()
+	indirect()
+}
+
+var (
+	guards   = []guarding{guard{}, &guard{}, &embedding{}}
+	nilGuard guarding = (*guard)(nil)
+	nilList  *list
+)
+
+func stop()               { recover() }
+func stopWith[T any](T)   { recover() }
+func stopIndirectly(int)  { stop() }
+func (l *list) head() int { return l.n }
+func second(l *list) int  { return l.next.head() }
+
+//go:noinline
+func try(name string, f func()) {
+	defer func() {
+		if err, ok := recover().(error); ok {
+			println(name, "panics:", err.Error())
+		} else {
+			println(name, "recovers")
+		}
+	}()
+	f()
+}
+
+// recoveries tries recover where it must stop a panic, and where it must not.
+func recoveries() {
+	try("inlined", func() { println(second(&list{})) })
+	try("nil receiver", func() { nilGuard.direct() })
+	try("function", func() { defer stop(); println(second(nilList)) })
+	try("generic", func() { defer stopWith(nilList); crash(nil) })
+	try("nested", func() { defer func() { stopIndirectly(1) }(); crash(nil) })
+	try("wrapped", func() { defer stopIndirectly(1); crash(nil) })
+	for _, g := range guards {
+		try("method", func() { defer g.direct(); crash(nil) })
+		try("method value", func() { f := g.direct; defer f(); crash(nil) })
+		try("indirect method", func() { defer g.indirect(); crash(nil) })
+	}
+}
+
+//go:noinline
+func fill(l *list, n int) { l.next = &list{n: n} }
+
+// held keeps objects alive only through variables on the stack whose addresses are taken.
+func held(n int, outer *list) int {
+	if n == 0 {
+		runtime.GC()
+		return 0
+	}
+	var l list
+	fill(&l, n)
+	return held(n-1, &l) + outer.next.n
+}
+
 func main() {
+	recoveries()
+	println("held", held(1000, &list{next: &list{}}))
 	var t *tree
 	for i, seed := 0, uint32(7); i < 300; i++ {
 		seed = seed*1664525 + 1013904223
@@ -162,7 +229,7 @@ func TestExtendedRewrites(t *testing.T) {
 			t.Fatal(err)
 		}
 		cmd := exec.Command(node, "--stack-size=8192", loader, program)
-		cmd.Env = []string{} // it refuses more than 8 kB
+		cmd.Env = []string{"GODEBUG=clobberfree=1"} // overwrite what is freed; the loader refuses more than 8 kB
 		out, err := cmd.CombinedOutput()
 		if exit := (*exec.ExitError)(nil); !errors.As(err, &exit) || exit.ExitCode() != 2 {
 			t.Fatalf("it ended with %v, not with status 2\n%s", err, out)
@@ -170,7 +237,11 @@ func TestExtendedRewrites(t *testing.T) {
 		return string(out)
 	}
 	before := run(whole)
-	for _, want := range []string{"ascending true", "walked 1002 -8 12502500", "assignment to entry in nil map", "main.crash(", "main.main()", "busy.go:"} {
+	for _, want := range []string{
+		"inlined panics: runtime error: invalid memory address", "main.guard.direct called using nil", "function recovers",
+		"generic recovers", "method value recovers", "nested panics", "wrapped panics", "indirect method panics", "held 500499",
+		"ascending true", "walked 1002 -8 12502500", "assignment to entry in nil map", "main.crash(", "main.main()", "busy.go:",
+	} {
 		if !strings.Contains(before, want) {
 			t.Errorf("no %q in\n%s", want, before)
 		}
@@ -179,9 +250,9 @@ func TestExtendedRewrites(t *testing.T) {
 		rewrite func([]byte) ([]byte, error)
 		check   func(after string) bool
 	}{
-		"Direct":       {WithDirectJumps, func(after string) bool { return after == before }},
-		"Uniform":      {WithUniformCalls, func(after string) bool { return after == before }},
-		"withoutLines": {withoutLines, func(after string) bool { return sameButLines(before, after) }},
+		"Direct":  {WithDirectJumps, func(after string) bool { return after == before }},
+		"Uniform": {WithUniformCalls, func(after string) bool { return after == before }},
+		"Tables":  {withTrimmedTables, func(after string) bool { return sameButLines(before, after) }},
 	} {
 		module, err := r.rewrite(whole)
 		if err != nil {
@@ -225,7 +296,7 @@ func packed(t *testing.T, module []byte) int {
 	return b.Len()
 }
 
-// refusesOtherTables damages the tables of a program; clearLines refuses each of them.
+// refusesOtherTables damages the tables of a program; trimTables refuses each of them.
 func refusesOtherTables(t *testing.T, whole []byte) {
 	image, err := imageOf(whole)
 	if err != nil {
@@ -238,11 +309,12 @@ func refusesOtherTables(t *testing.T, whole []byte) {
 		"too many functions": func(h []byte) { binary.LittleEndian.PutUint64(h[headerFuncCountOffset:], 1<<40) },
 		"tables in disorder": func(h []byte) { binary.LittleEndian.PutUint64(h[headerFilesOffset:], 1<<40) },
 		"two headers":        func(h []byte) { copy(h[len(h)-100:], headerMagic) },
+		"names elsewhere":    func(h []byte) { h[headerNamesOffset]++ },
 		"tables elsewhere":   func(h []byte) { h[headerEntriesOffset+1] ^= 1 },
 	} {
 		b := bytes.Clone(image)
 		damage(b[at:])
-		if err := clearLines(b); !errors.Is(err, errUnknownTables) {
+		if err := trimTables(b); !errors.Is(err, errUnknownTables) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
