@@ -221,6 +221,9 @@ func TestRestrictions(t *testing.T) {
 // TestFirstDownload checks that no large package reaches the page's program through the imports of another.
 func TestFirstDownload(t *testing.T) {
 	large := []string{"crypto/tls", "encoding/json", "html/template", "net", "net/http", "text/template", "github.com/anishathalye/porcupine"}
+	for _, name := range []string{"fuzz", "judge", "logimport", "modelcheck", "sweep"} { // these belong in wasm/tools
+		large = append(large, "parley/consensus/lab/"+name)
+	}
 	for _, p := range list(t, browser, "./wasm/app") {
 		for _, i := range p.Imports {
 			if slices.Contains(large, i) {

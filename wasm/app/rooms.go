@@ -10,6 +10,7 @@ import (
 	"parley/live/frame"
 	"parley/live/tab"
 	"parley/wasm/app/live"
+	"parley/wasm/internal/webworker"
 )
 
 // platform implements tab.Platform with web/static/room.js.
@@ -35,7 +36,7 @@ func loadRoomScript(w *live.Worker, queue chan<- func()) (tab.Platform, error) {
 			return func() { w.Tab().SocketClosed(socket, code, why) }
 		}),
 		"received": newCallback(func(args []js.Value) func() {
-			socket, b := uint32Of(args[0]), bytesOf(args[1])
+			socket, b := uint32Of(args[0]), webworker.BytesOf(args[1])
 			return func() { w.Tab().ReceivedBinary(socket, b) }
 		}),
 		"said": newCallback(func(args []js.Value) func() {
@@ -53,7 +54,7 @@ func loadRoomScript(w *live.Worker, queue chan<- func()) (tab.Platform, error) {
 }
 
 func (p *platform) Connect(socket uint32, address string) { p.script.Call("connect", socket, address) }
-func (p *platform) Send(b []byte)                         { p.script.Call("send", arrayOf(b)) }
+func (p *platform) Send(b []byte)                         { p.script.Call("send", webworker.ArrayOf(b)) }
 func (p *platform) Ping()                                 { p.script.Call("send", frame.Ping) }
 func (p *platform) Close(code int)                        { p.script.Call("close", code) }
 func (p *platform) SetAlarm(delay int)                    { p.script.Call("alarm", delay) }

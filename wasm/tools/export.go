@@ -8,6 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/internal/phrase"
+	"parley/wasm/internal/webworker"
 	"parley/web/render/export"
 	"parley/web/render/export/figureedit"
 	"parley/web/render/model/view"
@@ -60,7 +61,7 @@ func makeFile(args []js.Value) any {
 	if err != nil {
 		return phrase.Of(err)
 	}
-	return arrayOf(b)
+	return webworker.ArrayOf(b)
 }
 
 func openEditor(args []js.Value) any {
@@ -89,7 +90,7 @@ func editorState(d *figureedit.Draft) any {
 	return map[string]any{
 		"form": d.Form(), "preview": d.PreviewAddress(), "shown": d.PreviewMoment(), "focus": d.FocusFieldID(),
 		"known": d.HasCompleteSnippet(), "code": d.LinkCode(), "whole": d.OfflineAddress(),
-		"encoding": d.IsEncoding(), "picture": arrayOf(d.File), "posterName": d.PosterName(),
+		"encoding": d.IsEncoding(), "picture": webworker.ArrayOf(d.File), "posterName": d.PosterName(),
 	}
 }
 
@@ -99,14 +100,14 @@ func rasterize(d display.Drawing, w, h int, scale float64) *image.RGBA {
 	l.Begin()
 	l.Layer(0)
 	l.Place(d, display.Box{W: float64(w+1) / scale, H: float64(h+1) / scale})
-	pixels := js.Global().Call("parleyRasterize", arrayOf(l.Encode()), w, h, scale)
-	return &image.RGBA{Pix: bytesOf(pixels), Stride: 4 * w, Rect: image.Rect(0, 0, w, h)}
+	pixels := js.Global().Call("parleyRasterize", webworker.ArrayOf(l.Encode()), w, h, scale)
+	return &image.RGBA{Pix: webworker.BytesOf(pixels), Stride: 4 * w, Rect: image.Rect(0, 0, w, h)}
 }
 
 // framesOf copies an array of Uint8Arrays.
 func framesOf(arrays js.Value) (frames [][]byte) {
 	for i := range arrays.Length() {
-		frames = append(frames, bytesOf(arrays.Index(i)))
+		frames = append(frames, webworker.BytesOf(arrays.Index(i)))
 	}
 	return frames
 }

@@ -11,6 +11,7 @@ import (
 	"parley/consensus/lab/logimport"
 	"parley/internal/phrase"
 	"parley/live/frame"
+	"parley/wasm/internal/webworker"
 )
 
 // importLog reads one trace or journal. web/static/traces.js provides the object parleyTrace:
@@ -38,7 +39,7 @@ func importLog() {
 	var encoded []byte
 	source, err := logimport.Read(logimport.Join(files...), options, func(f frame.Frame) {
 		encoded = frame.Append(encoded[:0], 0 /* no request */, f)
-		script.Call("show", arrayOf(encoded))
+		script.Call("show", webworker.ArrayOf(encoded))
 	})
 	if err != nil && !source.Done { // If the source is done, its last frame has already reported the error.
 		script.Call("refuse", phrase.Of(err))

@@ -7,12 +7,15 @@
 //	lab        runs and plots experiments, and creates and grades homework (web/static/lab.js)
 //	logimport  reads a trace or journal (web/static/traces.js)
 //	room       hosts a room for the tabs of one browser (web/static/host.js)
+//	tester     runs the test suite, fuzzing and model checking (web/static/worker.js)
 package main
 
 import (
 	"os"
 	"syscall/js"
 
+	"parley/wasm/internal/webworker"
+	"parley/wasm/tools/tester"
 	"parley/web/texts"
 )
 
@@ -27,6 +30,9 @@ func main() {
 	case "room":
 		exportFunc("parleyHost", hostRoom)
 		select {} // it needs no texts
+	case "tester":
+		webworker.NewQueue().Serve(tester.New(webworker.Post).Receive)
+		return
 	case "logimport":
 		importLog()
 		return
@@ -38,18 +44,4 @@ func main() {
 // exportFunc makes f a global JavaScript function.
 func exportFunc(name string, f func(args []js.Value) any) {
 	js.Global().Set(name, js.FuncOf(func(_ js.Value, args []js.Value) any { return f(args) }))
-}
-
-// bytesOf copies a Uint8Array.
-func bytesOf(a js.Value) []byte {
-	b := make([]byte, a.Length())
-	js.CopyBytesToGo(b, a)
-	return b
-}
-
-// arrayOf copies bytes into a new Uint8Array.
-func arrayOf(b []byte) js.Value {
-	a := js.Global().Get("Uint8Array").New(len(b))
-	js.CopyBytesToJS(a, b)
-	return a
 }

@@ -9,6 +9,7 @@ import (
 	"parley/internal/phrase"
 	"parley/live/frame"
 	"parley/live/room"
+	"parley/wasm/internal/webworker"
 )
 
 // hostRoom creates a local room, for which web/static/host.js takes the place of a relay. Nothing is stored, because the
@@ -35,7 +36,7 @@ func hostRoom(args []js.Value) any {
 		for outs := r.TakeOuts(); len(outs) > 0; outs = r.TakeOuts() {
 			for _, out := range outs {
 				if out.Frame != nil {
-					host.Call("send", uint32(out.Peer), arrayOf(out.Frame))
+					host.Call("send", uint32(out.Peer), webworker.ArrayOf(out.Frame))
 				}
 				if out.ReportDrained { // a channel has no send buffer to wait for
 					r.Drained(now(), out.Peer)
@@ -69,7 +70,7 @@ func hostRoom(args []js.Value) any {
 				host.Call("send", args[0], frame.Pong)
 				r.Pinged(now(), peer, now())
 			} else {
-				r.Receive(now(), peer, bytesOf(args[1]))
+				r.Receive(now(), peer, webworker.BytesOf(args[1]))
 			}
 		}),
 		"disconnect": handler(func(args []js.Value) { r.Disconnect(now(), room.Peer(args[0].Int()), room.EndingOf(args[1].Int())) }),

@@ -1,7 +1,8 @@
-// The engine's Web Worker. It runs wasm/app as an engine, and carries frames (package frame) between it and the page.
+// A Web Worker that runs wasm/app as an engine or wasm/tools as a tester, and carries frames (package frame) between
+// it and the page.
 //
-// The page sends the compiled {program}, frames as ArrayBuffers, and {files} with the files of plugins. It receives
-// frames, which the engine posts itself, and {failed, detail} when the engine is lost. failed is "load" or "stopped".
+// The page sends {program, role}, frames as ArrayBuffers, and {files} with the files of plugins. It receives
+// frames, which the program posts itself, and {failed, detail} when the program is lost. failed is "load" or "stopped".
 // {missing} is the URL of a script that failed to load while the engine keeps running.
 import {startInstance} from "./shared/instance.js";
 import {pluginImports, plugins} from "./worker/plugins.js";
@@ -32,7 +33,7 @@ self.onmessageerror = () => postMessage({failed: "load", detail: "the worker cou
 
 self.onmessage = (event) => {
     if ("program" in event.data) {
-        start(event.data.program).catch((error) => postMessage({failed: "load", detail: String(error)}));
+        start(event.data).catch((error) => postMessage({failed: "load", detail: String(error)}));
         return;
     }
     if ("files" in event.data) {
@@ -55,12 +56,12 @@ function stopped(error) {
     close();
 }
 
-async function start(program) {
+async function start({program, role}) {
     globalThis.fs.writeSync = (file, bytes) => {
         printed = (printed + new TextDecoder().decode(bytes)).slice(-8000);
         return write(file, bytes);
     };
-    const {exports, ended} = await startInstance(program, "engine", {}, pluginImports);
+    const {exports, ended} = await startInstance(program, role, {}, pluginImports);
     plugins.start(exports);
     loading = false;
     for (const frame of waiting.splice(0)) {

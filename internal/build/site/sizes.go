@@ -8,11 +8,11 @@ import (
 )
 
 // sizeBudgets are the largest allowed sizes of assets in bytes, compressed with brotli. Visitors wait for these
-// downloads: look for unnecessary imports before you raise one. Each is about 2% above the measured size, so that it
-// catches mistakes and not every commit.
+// downloads: look for unnecessary imports before you raise one. New features must fit into the budget of app.wasm,
+// the first download; what few visitors need belongs in tools.wasm.
 var sizeBudgets = map[string]int{
-	"app.wasm":   2_580_000,
-	"tools.wasm": 2_290_000, // only for exports, experiments, log import and rooms without a relay
+	"app.wasm":   2_534_000,
+	"tools.wasm": 2_290_000, // only for testing, exports, experiments, log import and rooms without a relay
 }
 
 // hashPart matches the hash in the name of an asset, and the extension after it.

@@ -2,8 +2,8 @@
 // the Web Worker that needs no browser, so tests run it natively.
 //
 // runner.go has the commands, link.go opens links and recordings, run.go answers questions about
-// a run, and mirror.go repeats the run of a live room to answer the same questions there. job.go
-// tests an algorithm in other runs. answers.go checks linearizability.
+// a run, and mirror.go repeats the run of a live room to answer the same questions there.
+// answers.go checks linearizability.
 package runner
 
 import (
@@ -37,8 +37,6 @@ type Runner struct {
 	run            *run         // nil: none is open
 	recordingCheck *rerun.Check // verifies the open run; nil if that is not a recording
 	answers        responseChecker
-	job            frame.Job // the current job, without a task
-	jobStep        jobStep   // nil: no job has begun
 
 	sentEvents, sentTexts int // how many events and texts the page has received
 }
@@ -108,8 +106,6 @@ func (r *Runner) dispatch(request uint32, command frame.Frame) (frame.Frame, err
 			return nil, err
 		}
 		return solve(p)
-	case frame.Job:
-		return r.stepJob(f)
 	case frame.LoadFile:
 		_, err := catalog.FindModule(f.Digest)
 		return f, err

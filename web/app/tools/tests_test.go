@@ -66,7 +66,7 @@ func TestModelChecking(t *testing.T) {
 	result := pagetest.RunTest(p, "model")
 	pagetest.Contains(t, "the result", result.Text, "after 6 events")
 	pagetest.Contains(t, "the result", result.Text, "timeouts 2, requests 1, crashes 1")
-	pagetest.Expect(t, "the worker keeps its memory", p.Engines[2].Runner != nil, false)
+	pagetest.Expect(t, "the worker keeps its memory", p.Engines[2].Tester != nil, false)
 	p.Acted(result.Open)
 	p.Until("the story", p.TellsStory)
 	pagetest.Expect(t, "the violation", p.Broken(0), "Election Safety")

@@ -9,8 +9,10 @@ export let programListens = false; // the page's program takes what engines send
 let hasSent = false; // an engine has sent something
 let files = null; // those of plugins: Blobs by their digests
 
-// newEngine returns an engine. If the page shows its run, the page is not ready while the engine restarts.
-function newEngine(isShown) {
+// newEngine returns a worker with the role "engine" or "tester". The page shows the run of an engine, so it is not ready
+// while that restarts.
+function newEngine(role) {
+    const isShown = role === "engine";
     let worker = null;
     let listener = null;
     let waiting = []; // frames, and failures as [kind, detail], until the page's program listens
@@ -54,10 +56,17 @@ function newEngine(isShown) {
             reportFailure("blocked", String(error));
             return;
         }
-        compile().then(
-            (program) => started.postMessage({program}),
-            () => {},
-        ); // boot.js reports the failure
+        const compiled = isShown ? compile() : window.parley.outside.loadTools();
+        compiled.then(
+            (program) => started.postMessage({program, role}),
+            (error) => {
+                // boot.js reports it if the page's own program does not load.
+                if (!isShown && started === worker) {
+                    stop();
+                    reportFailure("load", String(error));
+                }
+            },
+        );
         sendFiles();
         started.onmessage = ({data}) => {
             if (started !== worker) {
@@ -118,7 +127,7 @@ const searching = Math.min(Math.max(navigator.hardwareConcurrency - 1 || 1, 1), 
 
 // The first engine runs what the page shows, the second one a run to compare with. The others look for runs that break
 // a promise.
-export const engines = [true, true, ...Array(searching).fill(false)].map(newEngine);
+export const engines = ["engine", "engine", ...Array(searching).fill("tester")].map(newEngine);
 
 // giveFiles gives the files of plugins to all engines, also to those that start later.
 export function giveFiles(given) {

@@ -255,6 +255,9 @@ export const outside = {
         window.parley.readDropped(read);
     },
 
+    // loadTools returns the compiled wasm/tools. boot.js calls it too, so that the page compiles the program once.
+    loadTools: () => loadTools(window.parley.texts),
+
     // chooseFile lets the visitor choose what files reads.
     chooseFile() {
         const input = Object.assign(document.createElement("input"), {type: "file", multiple: true});
@@ -279,7 +282,7 @@ export const outside = {
             }
         };
         const request = {files: files || this.trace, from};
-        loadTools(window.parley.texts).then(
+        this.loadTools().then(
             (program) => reader.postMessage({program, ...request}),
             () => reader.onmessage?.({}),
         );

@@ -1,4 +1,4 @@
-// Only an engine runs plugins, but every instance of app.wasm has to satisfy the imports for them.
+// Only engines and testers run plugins, but every instance of a program has to satisfy the imports for them.
 const noPlugins = new Proxy({}, {get: () => () => {}});
 
 // startInstance instantiates a compiled Go program and runs it in a role, which is its only argument. It returns as soon

@@ -1,4 +1,4 @@
-// Executes plugins for the worker's program (wasm/app/plugin.go). All rules for them are in package plugin.
+// Executes plugins for the worker's program (wasm/internal/webworker). All rules for them are in package plugin.
 
 const instances = new Map(); // their exports, by number
 let lastNumber = 0;

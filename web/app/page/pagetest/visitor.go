@@ -10,7 +10,9 @@ import (
 	"parley/live/frame"
 	"parley/wasm/app/live"
 	"parley/wasm/app/runner"
+	"parley/wasm/tools/tester"
 	"parley/web/app/components"
+	"parley/web/app/jobs"
 	"parley/web/app/page"
 	"parley/web/app/player"
 )
@@ -37,9 +39,10 @@ type engine struct {
 	p      *Visitor
 	side   int
 	Runner *runner.Runner
-	worker *live.Worker // takes the place of Runner in a Browser
-	To     [][]byte     // commands on their way
-	From   [][]byte     // answers on their way
+	Tester *tester.Tester // takes the place of Runner in a worker for jobs
+	worker *live.Worker   // takes the place of Runner in a Browser
+	To     [][]byte       // commands on their way
+	From   [][]byte       // answers on their way
 	Last   uint32
 }
 
@@ -57,6 +60,10 @@ func (e *engine) Restart() {
 	e.p.Dead = false
 	e.To, e.From = nil, nil
 	post := func(b []byte) { e.From = append(e.From, append([]byte(nil), b...)) }
+	if e.side >= jobs.FirstWorker {
+		e.Tester = tester.New(post)
+		return
+	}
 	e.Runner = runner.New(post)
 	e.Runner.Ready()
 	if e.p.browser != nil {
@@ -65,7 +72,7 @@ func (e *engine) Restart() {
 }
 
 // Stop ends the engine.
-func (e *engine) Stop() { e.To, e.From, e.Runner = nil, nil, nil }
+func (e *engine) Stop() { e.To, e.From, e.Runner, e.Tester = nil, nil, nil, nil }
 
 // Storage plays the part of the browser's storage.
 type Storage map[string]string
@@ -127,9 +134,12 @@ func (e *engine) Turn() {
 	to, from := e.To, e.From
 	e.To, e.From = nil, nil
 	for _, b := range to {
-		if e.worker != nil {
+		switch {
+		case e.Tester != nil:
+			e.Tester.Receive(b)
+		case e.worker != nil:
 			e.worker.Receive(b)
-		} else if e.p.Relay == nil || !e.p.Relay.take(b) {
+		case e.p.Relay == nil || !e.p.Relay.take(b):
 			e.Runner.Receive(b)
 		}
 	}

@@ -1,10 +1,44 @@
-package runner
+package tester
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"parley/live/frame"
 )
+
+// viewer plays the part of the page.
+type viewer struct {
+	t      *testing.T
+	tester *Tester
+	answer []byte
+}
+
+func newViewer(t *testing.T) *viewer {
+	v := &viewer{t: t}
+	v.tester = New(func(b []byte) { v.answer = b })
+	return v
+}
+
+func (v *viewer) send(f frame.Frame) frame.Frame {
+	v.t.Helper()
+	const request = 7
+	v.tester.Receive(frame.Append(nil, request, f))
+	answered, answer, err := frame.Decode(v.answer)
+	if err != nil || answered != request {
+		v.t.Fatalf("the answer is for request %d, want %d; error: %v", answered, request, err)
+	}
+	return answer
+}
+
+func (v *viewer) refused(f frame.Frame, want string) {
+	v.t.Helper()
+	answer := v.send(f)
+	if refused, ok := answer.(frame.Refused); !ok || !strings.Contains(fmt.Sprint(refused.Why), want) {
+		v.t.Errorf("the answer to %+v is %+v, want a refusal with %q", f, answer, want)
+	}
+}
 
 func TestAJobContinuesUntilAnotherIsRequested(t *testing.T) {
 	for _, kind := range []frame.JobKind{frame.RandomFaults, frame.ModelChecking} {
@@ -23,4 +57,5 @@ func TestAJobContinuesUntilAnotherIsRequested(t *testing.T) {
 		}
 	}
 	newViewer(t).refused(frame.Job{Kind: frame.ModelChecking + 1}, "no such job")
+	newViewer(t).refused(frame.Open{}, "no such job")
 }

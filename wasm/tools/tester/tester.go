@@ -1,15 +1,19 @@
-package runner
+// Package tester tests an algorithm for a page: with the test suite, with random faults, or by model checking. It is the
+// worker's side of package jobs, and needs no browser.
+package tester
 
 import (
 	"errors"
 	"slices"
 	"strings"
 
+	"parley/consensus/catalog"
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/lab/judge"
 	"parley/consensus/lab/judge/suite"
 	"parley/consensus/lab/modelcheck"
 	"parley/consensus/sim/scenario"
+	"parley/internal/phrase"
 	"parley/live/frame"
 )
 
@@ -21,25 +25,58 @@ const (
 	statesMax = 300_000
 )
 
+var errNoSuchJob = errors.New("there is no such job")
+
 // jobStep does the next piece of a job. Only the test suite looks at the task.
 type jobStep func(task suite.Examine) (frame.Progress, error)
 
-// stepJob continues the current job if the request is about it, and otherwise begins a new one.
-func (r *Runner) stepJob(request frame.Job) (frame.Frame, error) {
+// Tester works on one job at a time. It is not safe for concurrent use.
+type Tester struct {
+	post func([]byte)
+	job  frame.Job // the current job, without a task
+	step jobStep   // nil: no job has begun
+}
+
+// New returns a Tester without a job. It sends frames with post.
+func New(post func([]byte)) *Tester { return &Tester{post: post} }
+
+// Receive answers a frame.Job with Progress. If the job fails or the bytes are anything else, the answer is Refused.
+func (t *Tester) Receive(b []byte) {
+	var answer frame.Frame
+	request, f, err := frame.Decode(b)
+	if err == nil {
+		answer, err = t.stepJob(f)
+	}
+	if err != nil {
+		answer = frame.Refused{Why: phrase.Of(err)}
+	}
+	t.post(frame.Append(nil, request, answer))
+}
+
+// stepJob continues the current job if the frame is about it, and otherwise begins a new one.
+func (t *Tester) stepJob(f frame.Frame) (frame.Frame, error) {
+	request, ok := f.(frame.Job)
+	if !ok {
+		return nil, errNoSuchJob
+	}
 	task := request.Task
 	request.Task = suite.Examine{}
-	if r.jobStep == nil || request != r.job {
+	if t.step == nil || request != t.job {
 		step, err := beginJob(request)
 		if err != nil {
 			return nil, err
 		}
-		r.job, r.jobStep = request, step
+		t.job, t.step = request, step
 	}
-	return r.jobStep(task)
+	return t.step(task)
 }
 
 func beginJob(request frame.Job) (jobStep, error) {
-	script, config, err := parseScript(request.Script)
+	script, err := scenario.ParseFor(request.Script, catalog.Known())
+	if err != nil {
+		return nil, err
+	}
+	config, err := catalog.Config(script.Setup)
 	if err != nil {
 		return nil, err
 	}
@@ -56,7 +93,7 @@ func beginJob(request frame.Job) (jobStep, error) {
 			return frame.Progress{Result: result}, err
 		}, err
 	}
-	return nil, errors.New("there is no such job")
+	return nil, errNoSuchJob
 }
 
 func beginFuzzing(script *scenario.Script) (jobStep, error) {

@@ -1,6 +1,6 @@
 //go:build js
 
-package main
+package webworker
 
 import (
 	"errors"
@@ -26,14 +26,14 @@ func findFile(digest uint64) (plugin.Runtime, []byte) {
 	if file.IsNull() {
 		return nil, nil
 	}
-	return browserRuntime{}, bytesOf(file)
+	return browserRuntime{}, BytesOf(file)
 }
 
 // lastError returns the last exception that plugins.js has caught.
 func lastError() error { return errors.New(pluginsScript().Get("error").String()) }
 
 func (browserRuntime) Compile(binary []byte, _ []plugin.Import) (plugin.Program, error) {
-	module := pluginsScript().Call("compile", arrayOf(binary))
+	module := pluginsScript().Call("compile", ArrayOf(binary))
 	if module.IsNull() {
 		return nil, lastError()
 	}
