@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/chromedp/cdproto/input"
@@ -81,18 +82,19 @@ func TestExtendedLessonInputs(t *testing.T) {
 
 	p.Size(390, 664)
 	p.fingers()
-	p.Go("/learn/stop")
+	p.Go("/learn/all-candidates")
 	p.begin()
-	p.still("Stop the cluster")
-	for _, node := range []string{"node-1", "node-2", "node-3"} {
+	p.still("Everyone wants to lead")
+	for _, move := range []string{"node-2 isolate", "node-3 isolate", "node-4 isolate", "node-1 crash"} {
+		node, act, _ := strings.Cut(move, " ")
 		p.WaitFor(ByTest(node)) // the page is ready before it has painted
 		p.touch(input.DispatchTouchEventTypeTouchStart, p.middle(ByTest(node)+" circle"))
 		p.touch(input.DispatchTouchEventTypeTouchEnd)
-		p.Click(`#pop [data-act="crash"]`)
+		p.Click(`#pop [data-act="` + act + `"]`)
 		p.Wait(`document.querySelector("#pop") === null`)
 	}
-	p.Click(`[data-act="request"]`)
-	p.WaitText(".done", "Solved with 4 actions")
+	p.Click(`[data-act="restart-all"]`)
+	p.WaitText(".done", "Solved with 5 actions")
 	p.Size(390, 520) // the text no longer fits
 	p.Wait(`document.querySelector(".card .ways").getBoundingClientRect().bottom <= innerHeight`)
 	p.Size(664, 360) // sideways, the text and the cluster are both in sight
@@ -107,7 +109,7 @@ func TestExtendedChallengeKeepsItsAnswer(t *testing.T) {
 	s, asked, release := without(t, "app.", Serve(t))
 	p := New(t, s)
 	p.Size(390, 664)
-	p.Go("/learn/stop")
+	p.Go("/learn/all-candidates")
 	awaitRequest(t, asked) // without a touch
 	p.WaitFor(".card h2")
 	if Eval[bool](p, `document.querySelector("#card-on").checkVisibility()`) {

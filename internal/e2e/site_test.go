@@ -18,10 +18,11 @@ func TestHeader(t *testing.T) {
 	p.Click("#theme")
 	const look = `[...document.querySelectorAll(".site, .site :is(a, button)")].filter((e) => e.checkVisibility())
 		.map((e) => e.matches(".site") ? e.offsetHeight : e.innerText.replace(/\s/g, "")).join(" ") + " " + document.documentElement.dataset.theme`
-	const want = "52 Parley Playground Learn Questions Experiments Docs Search/ 中文  dark"
+	const want = "52 Parley Playground Learn Systems Questions Docs Search/ 中文  dark"
 	for _, c := range [][2]string{
 		{"/learn/glossary", "Learn"}, {"/learn/leader-crash", "Learn"}, {"/why", "Questions"}, {"/why/odd", "Questions"},
-		{"/experiments", "Experiments"}, {"/papers", "Experiments"}, {"/docs/embed", "Docs"}, {"/", "Playground"}, {"/learn", "Learn"},
+		{"/learn/systems", "Systems"}, {"/learn/kafka", "Systems"}, {"/practice/challenges", "Learn"},
+		{"/experiments", "Questions"}, {"/papers", "Questions"}, {"/docs/embed", "Docs"}, {"/", "Playground"}, {"/learn", "Learn"},
 	} {
 		p.Go(c[0])
 		p.WaitText(".site [aria-current]", c[1])
@@ -64,7 +65,7 @@ func TestExtendedSearch(t *testing.T) {
 		p.Press("/")
 		p.Type("#search-field", "raft")
 		p.WaitFor("#search-results a")
-		first := map[string]string{"CAP": "/why" + language + "/cap", "R + W > N": "/learn/read-write-quorums", "Zab": "/learn/zab"}
+		first := map[string]string{"CAP": "/why" + language + "/cap", "R + W > N": "/learn/cassandra", "Zab": "/learn/zookeeper"}
 		for name := range strings.FieldsSeq("Cassandra CockroachDB etcd GFS HDFS Kafka Memcached RabbitMQ Redis Tendermint ZooKeeper") {
 			first[name] = "/learn" + language + "/systems#" + strings.ToLower(name)
 		}
@@ -89,6 +90,8 @@ func TestExtendedSearch(t *testing.T) {
 		{"timeout", "/experiments/my-timeout"}, {"round trip", "/experiments/my-timeout"}, {"latency", "/#do=slow-link"},
 		{"embed", "/#do=embed"}, {"log file", "/#do=open-log"}, {"slow link", "/#do=slow-link"}, {"tab", "/#do=node-tab"},
 		{"ballot", "/learn/highest-ballot"}, {"term", "/learn/glossary#term"},
+		{"Redis cache", "/why/stale-cache"}, {"memcached lease", "/why/stale-cache"}, {"6.824", "/docs/your-raft"},
+		{"A majority has accepted the same value. Is it chosen?", "/learn/highest-ballot"}, {"stop the cluster", "/learn/majority"},
 		{"split brain", "/why/two-leaders"}, {"paxos fsync", "/why/paxos-empty-disk"},
 		{"embed", "/docs/embed"}, {"docker", "/docs/hosting#docker"}, {"-client-rooms", "/docs/hosting#limits"},
 	})
@@ -97,6 +100,7 @@ func TestExtendedSearch(t *testing.T) {
 	p.WaitText(".site [aria-current]", "学习")
 	p.Wait(`document.readyState === "complete"`)
 	expect("/zh", [][2]string{
+		{"Redis 缓存", "/why/zh/stale-cache"}, {"memcached lease", "/why/zh/stale-cache"}, {"6.824", "/docs/zh/your-raft"},
 		{"添加节点", "/#do=add-node"}, {"脑裂", "/why/zh/two-leaders"}, {"stale read", "/why/zh/stale-read"}, {"prevote", "&show=pre-vote"},
 	})
 
@@ -110,7 +114,7 @@ func TestExtendedSearch(t *testing.T) {
 func TestExtendedBareClickStartsALesson(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
-	p := Open(t, "/learn/zab")
+	p := Open(t, "/learn/zookeeper")
 	p.WaitFor("html[data-waits]")
 	Eval[bool](p, `(document.getElementById("card-on").click(), true)`)
 	p.WaitText("#card-title", "Votes can change")

@@ -39,7 +39,7 @@ var (
 	places = []string{"front", "lesson", "compare", "figure", "room", "pages"}
 	homes  = map[string][]string{
 		"front":   {"/", "/", "/#s=raft-figure-8", "/#s=multipaxos-gap", "/s/primary-backup-two-primaries"},
-		"lesson":  {"/learn/leader-election", "/learn/leader-crash/2", "/learn/paxos-duel", "/learn/two-holders", "/learn/stop", "/learn"},
+		"lesson":  {"/learn/leader-election", "/learn/leader-crash/2", "/learn/paxos-duel", "/learn/two-holders", "/learn/all-candidates", "/learn"},
 		"compare": {"/"},
 		"figure":  {"/example.html"},
 		"pages":   {"/learn/glossary", "/why", "/why/two-leaders", "/why/zh/cloudflare", "/experiments", "/experiments/my-timeout", "/papers"},

@@ -47,6 +47,4 @@ func TestExtendedOrdering(t *testing.T) {
 	p.Click("[name=undo]")
 	p.WaitFor(`.state img[alt^="Bob, delete"]`)
 	p.Wait(`document.querySelector(".state img").naturalWidth > 0`)
-	p.Click(".redo a")
-	p.WaitFor(`[data-testid=client-1][aria-label="Alice, blue"]`)
 }

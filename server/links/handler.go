@@ -286,13 +286,13 @@ func (h *Handler) loadRecording(r *http.Request, id string) ([]byte, error) {
 			idLengthMin))
 	}
 	if h.config.Store == nil {
-		return nil, respond.Refuse(http.StatusNotFound, "Short links are disabled on this server.")
+		return nil, respond.Refuse(http.StatusNotFound, "There is no scenario with this name, and short links are disabled on this server.")
 	}
 	content, err := h.config.Store.Get(r.Context(), id)
 	switch {
 	case errors.Is(err, ErrNotFound):
 		return nil, respond.Refuse(http.StatusNotFound,
-			"This short link does not exist here. It may be mistyped, or from another server.")
+			"This short link does not exist here. It may be mistyped, come from another server, or name a scenario that was removed.")
 	case err != nil:
 		h.reportFailure("look up a short link", err)
 		return nil, respond.Refuse(http.StatusInternalServerError,

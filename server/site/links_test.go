@@ -100,6 +100,28 @@ func TestNoBrokenLinks(t *testing.T) {
 	})
 }
 
+// TestIndexByTopic keeps the library small, and each of its titles unique.
+func TestIndexByTopic(t *testing.T) {
+	built, err := Embedded()
+	if err != nil {
+		tier.Basic.Missing(t, err)
+	}
+	itemTitle := regexp.MustCompile(`<dd><a [^>]*>(?:<span class="algorithm">[^<]*</span>)?([^<]+)`)
+	for _, page := range []string{"learn/topics.html", "learn/zh/topics.html"} {
+		seen := map[string]bool{}
+		for _, m := range itemTitle.FindAllSubmatch(built.File(page), -1) {
+			title := strings.ToLower(strings.TrimSpace(string(m[1])))
+			if seen[title] {
+				t.Errorf("%s lists %q twice", page, title)
+			}
+			seen[title] = true
+		}
+		if len(seen) < 80 || len(seen) > 100 {
+			t.Errorf("%s lists %d items, want about 90", page, len(seen))
+		}
+	}
+}
+
 // scriptedFragment matches fragments that a script interprets: runs, settings, and the next lesson.
 var scriptedFragment = regexp.MustCompile(`=|^1[\w-]{20,}$|^continue$`)
 
@@ -132,6 +154,10 @@ func checkLinks(t *testing.T, files map[string][]byte, extra []string, fileOf fu
 			_, exists := files[target]
 			if run, ok := strings.CutPrefix(address, "s/"); ok { // package links serves the scenarios
 				_, _, exists = library.Find(strings.TrimSuffix(run, path.Ext(run)))
+			}
+			if run, ok := strings.CutPrefix(u.Fragment, "s="); ok && exists {
+				run, _, _ = strings.Cut(run, "&")
+				_, _, exists = library.Find(run)
 			}
 			exists = exists || address == "poster.svg" // also from package links
 			if !isInside || !exists {

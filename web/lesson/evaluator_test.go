@@ -187,11 +187,11 @@ func TestEachBrokenInvariantHasItsOwnFact(t *testing.T) {
 		"an invariant broke", "an answer was wrong", "a write was lost", "an old write was taken", "an old write was refused", "no answer was wrong",
 	}
 	for name, want := range map[string]string{
-		"raft-double-vote":             "an invariant broke, no answer was wrong",
-		"raft-without-apply-once": "an answer was wrong",
-		"primary-backup-lost-write":           "an invariant broke, an answer was wrong, a write was lost",
-		"raft-lock-paused":             "an old write was taken, no answer was wrong",
-		"raft-lock-fenced":             "an old write was refused, no answer was wrong",
+		"raft-double-vote":                  "an invariant broke, no answer was wrong",
+		"caspaxos-without-read-writes-back": "an answer was wrong",
+		"primary-backup-lost-write":         "an invariant broke, an answer was wrong, a write was lost",
+		"raft-lock-paused":                  "an old write was taken, no answer was wrong",
+		"raft-lock-fenced":                  "an old write was refused, no answer was wrong",
 	} {
 		_, script, _ := library.Find(name)
 		run, end := play(t, script)

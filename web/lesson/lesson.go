@@ -14,8 +14,9 @@ type Lesson struct {
 	Name        string // the name of its folder: "leader-crash"
 	Number      int    // orders a teacher's lessons; 0 for those that content/course.txt orders
 	IsChallenge bool
-	Part        string // its part of the course: one of Parts
-	ReadingURL  string // further reading; "" for none
+	Part        string   // its part of the course: one of Parts
+	ReadingURL  string   // further reading; "" for none
+	Explains    []string // rules, options and operations of the first run's algorithm, which the playground links to this lesson
 	Steps       []Step
 	Text        Text
 }
@@ -71,20 +72,37 @@ func countChinese(text string) (count int) {
 // Challenges is the part of the course that holds the challenges. It is the last one.
 const Challenges = "challenges"
 
+// Systems is the part of the course about real systems.
+const Systems = "systems"
+
 // OwnPart is the part for the lessons that a teacher adds to a site.
 const OwnPart = "own"
 
 // Parts are the parts of the course, in their order.
-var Parts = []string{OwnPart, "why", "raft", "paxos", "more", "systems", "liars", "go", Challenges}
+var Parts = []string{OwnPart, "why", "raft", "paxos", "more", Systems, "liars", "go", Challenges}
 
 // CoreParts are the parts that everyone should take. Each ends with practice. The parts after them are optional tracks.
 var CoreParts = []string{"why", "raft", "paxos"}
+
+// CoursePath is the address of the course's overview.
+const CoursePath = "learn"
+
+// IndexPath returns the address of the page that lists a part of the course.
+func IndexPath(part string) string {
+	switch part {
+	case Systems:
+		return CoursePath + "/" + part
+	case Challenges:
+		return PracticePath + "/" + part
+	}
+	return CoursePath
+}
 
 // Heading returns the label above the lesson's steps, such as "Lessons · Raft".
 func (l *Lesson) Heading(lang *texts.Language) string {
 	part := lang.Get("learn.part." + l.Part)
 	switch {
-	case l.IsChallenge:
+	case IndexPath(l.Part) != CoursePath:
 		return part
 	case l.Part == OwnPart && l.Number > 0:
 		return lang.Get("learn.lesson", "n", strconv.Itoa(l.Number), "part", part)

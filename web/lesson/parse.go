@@ -74,6 +74,8 @@ func (p *parser) readLine(line string) {
 	switch word {
 	case "lesson", "challenge":
 		p.readHeading(word, rest)
+	case "explains":
+		l.Explains = append(l.Explains, strings.Fields(rest)...)
 	case "plain":
 		p.simplified = true
 	case "stage":

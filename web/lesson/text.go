@@ -18,6 +18,7 @@ type Text struct {
 	About        string // what the reader will understand, for the catalog
 	Summary      string // one sentence for the end of the lesson
 	PaperSection string // what to read about the subject
+	Keywords     string // what else finds the lesson in the search, separated by commas
 }
 
 // Section holds the texts of a step. Paragraphs can have **bold** words and {placeholders}.
@@ -153,10 +154,12 @@ func (p *parser) readHeaderLine(t *Text, line string) {
 		t.About = text
 	case "learned":
 		t.Summary = text
+	case "words":
+		t.Keywords = text
 	case "read":
 		t.PaperSection = text
 	default:
-		p.reportDiagnostic("only the lines title:, about:, learned: and read: may come before the first section")
+		p.reportDiagnostic("only the lines title:, about:, learned:, read: and words: may come before the first section")
 	}
 }
 

@@ -71,9 +71,8 @@ function connectOrderings(section) {
     const show = (wanted) => {
         const states = JSON.parse(run.dataset.states);
         order = wanted in states ? wanted : "";
-        const {picture, description, link, outcome} = states[order];
+        const {picture, description, outcome} = states[order];
         Object.assign(find("img"), {src: inSite(picture), alt: description});
-        find(".redo a").href = inSite(link);
         const text = outcome ?? run.querySelector("template").innerHTML;
         if (find(".task").innerHTML !== text) {
             // screen readers announce every change

@@ -28,10 +28,11 @@ type Content struct {
 	// Repository is Parley's source tree, which the manual links to. If it is nil, Build indexes the manual but leaves out its pages.
 	Repository fs.FS
 
-	own            *Content    // what Add has added; nil if it was not called
-	otherQuestions []*Question // which Questions may refer to, see Add
-	glossaryText   string      // the content of glossaryFile
-	experiments    fs.FS       // laid out like content/experiments; nil if there are none
+	own            *Content                // what Add has added; nil if it was not called
+	otherQuestions []*Question             // which Questions may refer to, see Add
+	otherLessons   map[string]lesson.Files // likewise
+	glossaryText   string                  // the content of glossaryFile
+	experiments    fs.FS                   // laid out like content/experiments; nil if there are none
 }
 
 // Published returns the content that comes with Parley.
@@ -80,7 +81,7 @@ func (c *Content) Add(own *Content) (replaced []string) {
 			c.Questions = append(c.Questions, q)
 		}
 	}
-	c.own, own.otherQuestions = own, c.Questions
+	c.own, own.otherQuestions, own.otherLessons = own, c.Questions, c.Lessons
 	return replaced
 }
 
@@ -117,5 +118,5 @@ func (c *Content) read(dir fs.FS, rootName string) error {
 // Check plays all lessons and questions in all languages, and returns their mistakes in the order of files and lines.
 // If transcript is not nil, it receives the texts that a reader sees.
 func (c *Content) Check(ctx context.Context, transcript io.Writer) []lesson.Diagnostic {
-	return append(checkLessons(ctx, c.Lessons, transcript), c.checkQuestions(ctx, transcript)...)
+	return slices.Concat(checkLessons(ctx, c.Lessons, transcript), c.checkExplainedControls(), c.checkQuestions(ctx, transcript))
 }

@@ -130,7 +130,7 @@ type onward struct {
 	IsLesson bool   // the next page is a lesson or a challenge
 }
 
-// after returns what follows a page, or nil if the page is not in the course. The last page of a track leads to /learn.
+// after returns what follows a page, or nil if the page is not in the course. The last page of a track leads to its index.
 func (b *builder) after(kind, name string) *onward {
 	for _, p := range b.parts {
 		i := slices.IndexFunc(p.Units, func(u unit) bool { return u.Kind == kind && u.Name == name })
@@ -138,7 +138,8 @@ func (b *builder) after(kind, name string) *onward {
 			continue
 		}
 		if i == len(p.Units)-1 {
-			return &onward{link: link{b.lang.Get("learn.all"), b.address("learn")}, Part: p.Name}
+			label := b.lang.Or("site.course.all."+p.Name, b.lang.Get("learn.all"))
+			return &onward{link: link{label, b.address(lesson.IndexPath(p.Name))}, Part: p.Name}
 		}
 		next := p.Units[i+1]
 		label := b.lang.Get("learn.next", "title", next.Title)
@@ -150,19 +151,25 @@ func (b *builder) after(kind, name string) *onward {
 	return nil
 }
 
-// addCourse adds learn/index.html or learn/zh.html.
+// addCourse adds learn/index.html or learn/zh.html, and the list of challenges.
 func (b *builder) addCourse() error {
 	groups := map[string][]part{}
 	for _, p := range b.parts {
-		group := "Tracks"
-		if p.IsCore() {
-			group = "Core"
-		} else if p.Name == lesson.OwnPart {
-			group = "Own"
+		switch {
+		case p.Name == lesson.Systems: // see addSystems
+		case p.Name == lesson.Challenges:
+			if err := b.addChallenges(p); err != nil {
+				return err
+			}
+		case p.Name == lesson.OwnPart:
+			groups["Own"] = append(groups["Own"], p)
+		case p.IsCore():
+			groups["Core"] = append(groups["Core"], p)
+		default:
+			groups["Tracks"] = append(groups["Tracks"], p)
 		}
-		groups[group] = append(groups[group], p)
 	}
-	groups["All"] = b.parts
+	groups["All"] = slices.Concat(groups["Own"], groups["Core"], groups["Tracks"])
 	return b.addPage("course", page{
 		section: b.learnSection(), Path: "learn", Data: groups,
 		Title: b.lang.Get("site.library"), TabTitle: b.lang.Get("site.library.tab"), Description: b.lang.Get("site.library.about"),

@@ -40,6 +40,8 @@ func TestWhatFollowsAPage(t *testing.T) {
 		{"lesson", "paxos-duel", "/practice/paxos", false},
 		{"lesson", "asked-twice", "/why/zh/stale-read", false},
 		{"question", "joint", "/learn/paxos-log", true},
+		{"lesson", "files", "/learn/zh/systems", false},
+		{"challenge", "on-three", "/practice/zh/challenges", false},
 		{"lesson", "tendermint-lock", "/learn/zh", false},
 	} {
 		if got := b.after(c.kind, c.name); got == nil || got.Address != c.want || got.IsLesson != c.isLesson {

@@ -82,7 +82,7 @@ func (b *builder) addExperiments() error {
 
 func (b *builder) experimentsSection() section {
 	return section{
-		Name: "experiments", Styles: []string{"/assets/experiments.css"}, Script: "/assets/experiments.js", Type: "website",
+		Name: "questions", Styles: []string{"/assets/experiments.css"}, Script: "/assets/experiments.js", Type: "website",
 		Texts: "/assets/experiments." + b.code + ".txt",
 	}
 }

@@ -31,7 +31,7 @@ type term struct {
 // word is the name that one or more algorithms have for a concept.
 type word struct{ Algorithms, Name, Description string }
 
-// addGlossary adds learn/glossary.html, and why/words.html, which was the address of its tables. It fills b.terms.
+// addGlossary adds learn/glossary.html. It fills b.terms.
 func (b *builder) addGlossary() error {
 	tables, err := b.glossaryTables(b.code)
 	if err != nil {
@@ -76,12 +76,10 @@ func (b *builder) addGlossary() error {
 			})
 		}
 	}
-	moved, err := b.render("moved", link{b.lang.Get("site.glossary"), pageAddress + "#systems"})
-	b.files[b.filePath("why/words")+".html"] = []byte(moved)
-	return errors.Join(err, b.addPage("glossary", page{
+	return b.addPage("glossary", page{
 		section: b.learnSection(), Path: "learn/glossary", Title: b.lang.Get("site.glossary"), Description: b.lang.Get("site.glossary.about"),
 		Data: map[string]any{"Basics": basics, "Concepts": concepts, "Tables": tables},
-	}))
+	})
 }
 
 // conceptTerm returns the entry for one of consensus.Concepts. The first algorithm that has a name for it gives the title.
@@ -184,6 +182,7 @@ func (c *Content) glossaryTables(lang string) (tables []glossaryTable, err error
 		langColumn := slices.Index(header, lang)
 		// The columns of the systems follow those of the languages, whose codes have two letters.
 		firstSystemColumn := 1 + slices.IndexFunc(header[1:], func(name string) bool { return len(name) > 2 })
+		explanation, exists := c.pageLink(row[0], lang)
 		switch {
 		case langColumn < 0:
 			return nil, errors.New(`a row that begins with "page" must come first, and have a column ` + lang)
@@ -195,11 +194,11 @@ func (c *Content) glossaryTables(lang string) (tables []glossaryTable, err error
 				t.Systems = append(t.Systems, link{header[i], row[i]})
 			}
 			tables = append(tables, t)
-		case len(tables) == 0 || c.question(row[0]) == nil:
+		case len(tables) == 0 || !exists:
 			return nil, errors.New(`a row must begin with "table" or, after that, with the name of a page, not with ` + row[0])
 		default:
 			t := &tables[len(tables)-1]
-			t.Rows = append(t.Rows, glossaryRow{link{row[langColumn], address(lang, "why/"+row[0])}, row[firstSystemColumn:]})
+			t.Rows = append(t.Rows, glossaryRow{link{row[langColumn], explanation.Address}, row[firstSystemColumn:]})
 		}
 	}
 	return tables, nil

@@ -5,6 +5,7 @@ import (
 	"html/template"
 	"strings"
 
+	"parley/web/lesson"
 	"parley/web/texts"
 )
 
@@ -23,8 +24,8 @@ type sectionLink struct{ Name, Address string }
 func (h header) Sections() []sectionLink {
 	b := h.builders[0]
 	return []sectionLink{
-		{"playground", playground("")}, {"learn", b.address("learn")}, {"questions", b.address("why")}, {"experiments", b.address("experiments")},
-		{"docs", b.address("docs")},
+		{"playground", playground("")}, {"learn", b.address("learn")}, {"systems", b.address("learn/systems")},
+		{"questions", b.address("why")}, {"docs", b.address("docs")},
 	}
 }
 
@@ -46,6 +47,14 @@ func (h header) Text(key string) template.HTML {
 		byLanguage[b.code] = b.lang.Get(key)
 	}
 	return template.HTML(inAllLanguages(func(code string) string { return byLanguage[code] }))
+}
+
+// sectionOf returns the name of the section that a part of the course belongs to.
+func sectionOf(part string) string {
+	if part == lesson.Systems {
+		return "systems"
+	}
+	return "learn"
 }
 
 // AddHeader returns index.html with the site's header in it.

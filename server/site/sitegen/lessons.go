@@ -38,11 +38,6 @@ func (b *builder) addLessons(ctx context.Context, indexHTML string) (err error) 
 			return err
 		}
 	}
-	if isEnglish && len(b.Lessons) > 0 {
-		if indexHTML, err = withHeader(indexHTML, "learn"); err != nil {
-			return err
-		}
-	}
 	course, list := parseCourse(b.Lessons, b.code), ""
 	for i, l := range course {
 		files := b.Lessons[l.Name]
@@ -60,7 +55,9 @@ func (b *builder) addLessons(ctx context.Context, indexHTML string) (err error) 
 		}
 		b.items = append(b.items, item{
 			Kind: lessonKind(l), Name: l.Name, Title: l.Text.Title, About: l.Text.About, Address: fileAddress("learn/" + l.Name),
-			Keywords: l.Name + "," + b.lang.Get("learn.part."+l.Part) + " " + l.Text.Title + "," + strings.Join(boldWords(files[l.Text.File]), " "),
+			Keywords: strings.Join([]string{
+				l.Name, l.Text.Keywords, b.lang.Get("learn.part."+l.Part) + " " + l.Text.Title, strings.Join(boldWords(files[l.Text.File]), " "),
+			}, ","),
 		})
 		list += l.Name + " " + l.Part + " " + l.Text.Title + "\n"
 	}
@@ -212,6 +209,9 @@ func (b *builder) lessonPage(l *lesson.Lesson, indexHTML string, files lesson.Fi
 	isTask := l.Steps[0].Kind == lesson.Do // a task hides the buttons, because continuing would reveal the answer
 	card, err := b.render("card", map[string]any{"Versions": versions, "Task": isTask})
 	if err != nil {
+		return nil, err
+	}
+	if indexHTML, err = withHeader(indexHTML, sectionOf(l.Part)); err != nil {
 		return nil, err
 	}
 	return adaptIndex(indexHTML, l, card, titleByLanguage, isTask)

@@ -35,7 +35,7 @@ func TestLessonPages(t *testing.T) {
 	}
 	for name, parts := range map[string][]string{
 		"learn/index.html":                 {`href="/learn/a"`, "&lt;T&gt;", `src="/learn/a.svg"`},
-		"learn/topics.html":                {"/#s=raft-figure-8"},
+		"learn/search.en.json":             {"/#s=raft-figure-8"},
 		"learn/b.en.txt":                   {"=== exit\npractice/raft\n"},
 		"learn/a.html":                     {"<title>&lt;T&gt; · Parley</title>", `data-lesson data-mode="lesson"`, "<p>Says.</p>", "<p>有 3 个。</p>", `"/learn/a.png"`, `data-task="false"`, `href="/learn" aria-current`},
 		"learn/c.html":                     {`data-fold="panels ring diagram"`, "/learn/c.first.en.svg", "/learn/c.first-logs-narrow.zh.svg"},

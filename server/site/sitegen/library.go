@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"parley/consensus/catalog/library"
 	"parley/content"
 )
 
@@ -39,8 +38,18 @@ func (b *builder) findItem(kind, name string) (_ item, ok bool) {
 	return item{}, false
 }
 
+// findItems looks up items by kind and name, and leaves out those that were not added.
+func (b *builder) findItems(wanted []item) (found []item) {
+	for _, w := range wanted {
+		if it, ok := b.findItem(w.Kind, w.Name); ok {
+			found = append(found, it)
+		}
+	}
+	return found
+}
+
 // shelfKinds are the kinds of items that a topic lists, in their order.
-var shelfKinds = []string{"lesson", "scenario", "challenge", "question", "experiment", "article"}
+var shelfKinds = []string{"lesson", "challenge", "question", "experiment", "article"}
 
 // topic is a section of content/topics.txt in one language.
 type topic struct {
@@ -82,12 +91,6 @@ func (b *builder) learnSection() section {
 
 // addLibrary adds the page learn/topics. Call it after the pages that it lists were added.
 func (b *builder) addLibrary() error {
-	for _, s := range library.All() {
-		b.items = append(b.items, item{
-			Kind: "scenario", Name: s.Name, Title: b.lang.Say(s.Title), About: b.lang.Say(s.Summary),
-			Keywords: s.Name + "," + b.lang.Get("algorithm."+s.Engine), Address: playground("s=" + s.Name),
-		})
-	}
 	topics, err := parseTopics(content.Topics, b.code)
 	if err != nil {
 		return err

@@ -7,7 +7,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/library"
 	"parley/content"
 	"parley/web/texts"
 )
@@ -22,9 +21,6 @@ func publishedItems(t *testing.T) (all []string) {
 		} else {
 			all = append(all, "lesson: "+l.Name)
 		}
-	}
-	for _, s := range library.All() {
-		all = append(all, "scenario: "+s.Name)
 	}
 	for _, q := range c.Questions {
 		all = append(all, "question: "+q.Name)

@@ -12,7 +12,7 @@
 //	systems.go      /learn/systems: what real systems run
 //	search.go       the index of the search
 //	lesson*.go      the lessons; docs/lessons.md describes the format
-//	practice.go     /practice and its topics
+//	practice.go     /practice, its topics and the list of challenges
 //	question*.go    /why, where each page is a short lesson in one file; see docs/questions.md
 //	article.go      /learn/write-it-in-go
 //	glossary.go     /learn/glossary, and the links from terms to it
@@ -64,12 +64,13 @@ func (c *Content) Build(ctx context.Context, indexHTML string) (map[string][]byt
 		if err := b.addLessons(ctx, indexHTML); err != nil {
 			return nil, err
 		}
-		if err := b.addQuestions(ctx); err != nil {
-			return nil, err
-		}
 		if err := errors.Join(b.addExperiments(), b.addArticle(ctx)); err != nil {
 			return nil, err
 		}
+		if err := b.addQuestions(ctx); err != nil {
+			return nil, err
+		}
+		b.addScenarioItems()
 		if err := b.addLibrary(); err != nil {
 			return nil, err
 		}

@@ -9,6 +9,9 @@ import (
 
 // addPractice adds /practice, its topics, and the page that opens homework. The program draws all that they show.
 func (b *builder) addPractice(indexHTML string) (err error) {
+	if indexHTML, err = withHeader(indexHTML, "learn"); err != nil {
+		return err
+	}
 	for _, t := range append([]lesson.PracticeTopic{{}, {Name: "set"}}, lesson.PracticeTopics...) {
 		title := func(code string) string {
 			return texts.For(code).Or("practice.topic."+t.Name, texts.For(code).Get("practice.title"))
@@ -28,4 +31,14 @@ func (b *builder) addPractice(indexHTML string) (err error) {
 		}
 	}
 	return nil
+}
+
+// addChallenges adds the page of Practice that lists the challenges.
+func (b *builder) addChallenges(challenges part) error {
+	p := page{
+		section: b.learnSection(), Path: lesson.IndexPath(lesson.Challenges), Data: challenges,
+		Title: b.lang.Get("learn.part.challenges"), Description: b.lang.Get("practice.about.challenges"),
+	}
+	b.items = append(b.items, item{Kind: "practice", Name: challenges.Name, Title: p.Title, About: p.Description, Address: b.address(p.Path)})
+	return b.addPage("challenges", p)
 }

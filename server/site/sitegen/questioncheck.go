@@ -13,6 +13,8 @@ import (
 	"parley/web/texts"
 )
 
+const unknownControl = "the algorithm has no rule, option or operation "
+
 // checkQuestions is the part of Check for questions and the glossary.
 func (c *Content) checkQuestions(ctx context.Context, transcript io.Writer) (mistakes []lesson.Diagnostic) {
 	for _, q := range c.Questions {
@@ -74,10 +76,11 @@ func (c *Content) checkHeader(q *Question, require requireFunc) {
 		`the first line must look like "question 3 operating", "outage 1" or "warning 2"`)
 	require(len(q.Sources) > 0, `missing a line like "source https://… its name"`)
 	for _, name := range q.RelatedNames {
-		require(c.question(name) != nil, "there is no page "+name)
+		_, exists := c.pageLink(name, texts.English)
+		require(exists, "there is no page "+name)
 	}
 	for _, id := range q.Explains {
-		require(controlLabel(q.protocol(), id) != "", "the algorithm has no rule, option or operation "+id)
+		require(controlLabel(q.protocol(), id) != "", unknownControl+id)
 	}
 }
 
@@ -122,9 +125,29 @@ func (q *Question) checkRuns(require requireFunc) {
 	require(q.IsFailure() == hasCure, `each failure has a run "`+cureRunName+`", and no question has one`)
 }
 
-// protocol returns the algorithm of the first run. If the script names no known algorithm, the result is empty.
-func (q *Question) protocol() *consensus.Protocol {
-	script, _ := scenario.ParseFor(q.Parts[firstScriptPart], catalog.Known())
+// checkExplainedControls checks the lines "explains" of the lessons.
+func (c *Content) checkExplainedControls() (mistakes []lesson.Diagnostic) {
+	for _, l := range parseCourse(c.Lessons, texts.English) {
+		for _, id := range l.Explains {
+			if controlLabel(c.lessonProtocol(l), id) == "" {
+				mistakes = append(mistakes, lesson.Diagnostic{File: path.Join(l.Name, "lesson.txt"), Why: unknownControl + id})
+			}
+		}
+	}
+	return mistakes
+}
+
+// protocol returns the algorithm of the first run.
+func (q *Question) protocol() *consensus.Protocol { return protocolOf(q.Parts[firstScriptPart]) }
+
+// lessonProtocol returns the algorithm of a lesson's first run.
+func (c *Content) lessonProtocol(l *lesson.Lesson) *consensus.Protocol {
+	return protocolOf(c.Lessons[l.Name][l.Steps[0].Run+".txt"])
+}
+
+// protocolOf returns the algorithm of a script. If the script names no known algorithm, the result is empty.
+func protocolOf(text string) *consensus.Protocol {
+	script, _ := scenario.ParseFor(text, catalog.Known())
 	if algorithm, err := catalog.Algorithm(script.Setup.Engine); err == nil {
 		return algorithm.Protocol
 	}

@@ -50,6 +50,23 @@ func (c *Content) question(name string) *Question {
 	return nil
 }
 
+// pageLink returns the title and address of a question, such as "wipe", or of a lesson, such as "learn/majority".
+func (c *Content) pageLink(name, lang string) (_ link, exists bool) {
+	if q := c.question(name); q != nil {
+		return link{q.title(lang), address(lang, "why/"+name)}, true
+	}
+	folder, isLesson := strings.CutPrefix(name, "learn/")
+	files := c.Lessons[folder]
+	if files == nil {
+		files = c.otherLessons[folder]
+	}
+	if !isLesson || files == nil {
+		return link{}, false
+	}
+	l, _ := lesson.Parse(folder, files, lang)
+	return link{l.Text.Title, fileAddress(name)}, true
+}
+
 // IsFailure reports whether the page is about a failure.
 func (q *Question) IsFailure() bool { return q.Kind != questionKinds[0] }
 

@@ -50,7 +50,6 @@ type orderedStep struct{ Verb, Text, request string }
 type orderState struct {
 	Picture     string        `json:"picture"`
 	Description string        `json:"description"`
-	Link        string        `json:"link"`
 	Outcome     template.HTML `json:"outcome,omitempty"` // once all steps are taken
 }
 
@@ -145,10 +144,6 @@ func (o *ordering) explore(ctx context.Context, basePath, order, text string) er
 	if err != nil {
 		return err
 	}
-	code, err := encodeLink(script, end)
-	if err != nil {
-		return err
-	}
 	run := &played.View
 	run.Lang = texts.For(o.lang)
 	for i := range o.Clients {
@@ -156,8 +151,7 @@ func (o *ordering) explore(ctx context.Context, basePath, order, text string) er
 	}
 	s, file := view.Scene{Run: run, Cursor: run.CursorAt(end), Stage: o.stage}, basePath+"."+o.run+"-order"+order+".svg"
 	o.pictures[file] = scene.SVG("ring", s, 380, 296, display.Document{Title: o.Label})
-	link := figure{Code: code, PictureTime: scenario.FormatSpan(end), View: o.stage}.Playground()
-	o.States[order] = &orderState{Picture: "/" + file, Description: scene.Describe("ring", &s), Link: link + "&show=playground"}
+	o.States[order] = &orderState{Picture: "/" + file, Description: scene.Describe("ring", &s)}
 	if !isComplete {
 		return nil
 	}

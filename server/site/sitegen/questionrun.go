@@ -57,6 +57,7 @@ type figure struct {
 	Picture                                  string // the address of its pictures, without their width and extension
 	PictureTime                              string // the time of the run that these pictures show
 	Narrow, Wide                             int    // its heights in pixels, at narrowFigureWidth and wideFigureWidth
+	OffersPlayground                         bool
 }
 
 // Style reserves the space of the figure, so nothing jumps when it starts.

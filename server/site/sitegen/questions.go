@@ -77,7 +77,7 @@ func (b *builder) addQuestion(ctx context.Context, q *Question) (*questionView, 
 	v := &questionView{
 		Question: q, Title: parsed.Text.Title, Description: parsed.Text.About, basePath: b.filePath("why/" + q.Name),
 		Conclusion: parsed.Text.Summary, FurtherReading: parsed.Text.PaperSection, Notes: q.notesByLanguage[b.code],
-		Family: b.familyOf(q), PlaygroundIDs: b.playgroundIDs(q), Onward: b.after("question", q.Name),
+		Family: b.familyOf(q), PlaygroundIDs: b.playgroundIDs(q.protocol(), q.Explains), Onward: b.after("question", q.Name),
 	}
 	v.Symptoms = parseSymptoms(v.Notes["seen"])
 	b.items = append(b.items, item{
@@ -90,6 +90,8 @@ func (b *builder) addQuestion(ctx context.Context, q *Question) (*questionView, 
 	for _, steps := range stepsByRun(parsed) {
 		r, err := q.playRun(ctx, parsed, steps, b.code)
 		if err == nil {
+			// On a page about a state machine, the playground would narrate an algorithm that the system does not have.
+			r.Figure.OffersPlayground = v.Family == b.family(q.protocol())
 			err = v.addRun(ctx, b.files, r)
 		}
 		if err != nil {
@@ -98,12 +100,11 @@ func (b *builder) addQuestion(ctx context.Context, q *Question) (*questionView, 
 	}
 	v.PlaygroundLinks = q.playgroundLinks(b.lang, v.FirstRun.Figure)
 	for _, name := range q.RelatedNames {
-		related := b.question(name)
-		title := related.title(b.code)
-		if family := b.familyOf(related); family != v.Family {
-			title = b.lang.Get("q.related.other", "algorithm", family, "title", title)
+		related, _ := b.pageLink(name, b.code)
+		if other := b.question(name); other != nil && b.familyOf(other) != v.Family {
+			related.Text = b.lang.Get("q.related.other", "algorithm", b.familyOf(other), "title", related.Text)
 		}
-		v.Related = append(v.Related, link{title, b.address("why/" + name)})
+		v.Related = append(v.Related, related)
 	}
 	preview, err := v.drawPreview(ctx, b.code)
 	if err != nil {
@@ -209,23 +210,30 @@ func (b *builder) familyOf(q *Question) string {
 // playgroundIDs returns what follows /why# in the playground's links to a page, such as "raft/pre-vote". They name the
 // algorithm, because Raft and Paxos have options of the same name. A page also explains the rules and options of the
 // same name in the rest of its family.
-func (b *builder) playgroundIDs(q *Question) (ids []string) {
-	own := q.protocol()
+func (b *builder) playgroundIDs(own *consensus.Protocol, explains []string) (ids []string) {
 	for _, a := range catalog.Algorithms() {
-		for _, id := range q.Explains {
+		for _, id := range explains {
 			id = strings.Replace(id, own.Name+".", a.Protocol.Name+".", 1)
 			if b.family(a.Protocol) == b.family(own) && controlLabel(a.Protocol, id) != "" {
 				ids = append(ids, a.Protocol.Name+"/"+id)
 			}
 		}
 	}
-	return append(ids, q.FormerIDs...)
+	return ids
 }
 
 // overview is the input of the template of /why.
 type overview struct {
-	Families []*questionFamily // in the order of their first questions
-	Failures []*questionView
+	Families    []*questionFamily // in the order of their first questions
+	Failures    []*questionView
+	Experiments []item
+	Lessons     []explainingLesson
+}
+
+// explainingLesson is a lesson that the playground links to in place of a question.
+type explainingLesson struct {
+	item
+	PlaygroundIDs []string // see builder.playgroundIDs
 }
 
 // questionFamily is the section of the overview for a family of algorithms.
@@ -262,5 +270,18 @@ func (b *builder) newOverview(views []*questionView) (o overview) {
 			}
 		}
 	}
+	o.Experiments = slices.DeleteFunc(slices.Clone(b.items), func(it item) bool { return it.Kind != "experiment" })
+	o.Lessons = b.explainingLessons()
 	return o
+}
+
+func (b *builder) explainingLessons() (lessons []explainingLesson) {
+	for _, p := range b.parts {
+		for _, u := range p.Units {
+			if u.Plan != nil && u.Plan.Explains != nil {
+				lessons = append(lessons, explainingLesson{u.item, b.playgroundIDs(b.lessonProtocol(u.Plan), u.Plan.Explains)})
+			}
+		}
+	}
+	return lessons
 }

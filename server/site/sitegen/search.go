@@ -7,14 +7,16 @@ import (
 	"strings"
 
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
+	"parley/web/render/model/playback"
 	"parley/web/texts"
 )
 
 // boostByKind decides between items that match a query equally well. web/static/site/rank.js has the other points.
 // A term always matches its own name best, but a run that shows it is more useful than its definition.
 var boostByKind = map[string]int{
-	"command": 7, "topic": 6, "lesson": 6, "question": 6, "system": 5, "experiment": 5, "scenario": 5,
+	"command": 7, "topic": 6, "lesson": 6, "question": 6, "system": 5, "experiment": 5, "scenario": 2,
 	"challenge": 2, "option": 3, "term": -9, "rule": 0, "teaching": 6, "article": 6, "guide": 2, "guide-section": -11,
 }
 
@@ -60,18 +62,24 @@ func (b *builder) addSearchIndex(english []item) error {
 	return err
 }
 
+// addScenarioItems adds the scenarios. No page lists them, but the search finds them, and a system can link to one.
+func (b *builder) addScenarioItems() {
+	for _, s := range library.All() {
+		b.items = append(b.items, item{
+			Kind: "scenario", Name: s.Name, Title: b.lang.Say(s.Title), About: b.lang.Say(s.Summary),
+			Keywords: s.Name + "," + b.lang.Get("algorithm."+s.Engine), Address: playground("s=" + s.Name),
+		})
+	}
+}
+
 // addAlgorithmItems adds the items that open a new run of an algorithm: its rules, its options, and related systems
 // that have no page of their own.
 func (b *builder) addAlgorithmItems() error {
 	for _, a := range catalog.Algorithms() {
 		p := a.Protocol
-		script, err := scenario.ParseFor("engine "+p.Name+"\n", catalog.Known())
+		code, err := newRunFragment(p.Name)
 		if err != nil {
-			return fmt.Errorf("set up a run of %s: %w", p.Name, err)
-		}
-		code, err := encodeLink(script, 0)
-		if err != nil {
-			return fmt.Errorf("link to a run of %s: %w", p.Name, err)
+			return err
 		}
 		algorithm := b.lang.Get("algorithm." + p.Name)
 		for system := range strings.SplitSeq(b.lang.Or("algorithm."+p.Name+".closest-to", ""), ", ") {
@@ -100,4 +108,23 @@ func (b *builder) addAlgorithmItems() error {
 		}
 	}
 	return nil
+}
+
+// newRunFragment returns the part after the # of a link that opens an algorithm as the playground introduces it.
+func newRunFragment(algorithm string) (string, error) {
+	intro := playback.IntroductionOf(algorithm)
+	text := fmt.Sprintf("engine %s\nnodes %d\nclients 2\n", algorithm, intro.Nodes)
+	if intro.Machine != "" {
+		text += "machine " + intro.Machine + "\n" + intro.Requests
+	}
+	script, err := scenario.ParseFor(text, catalog.Known())
+	if err != nil {
+		return "", fmt.Errorf("set up a run of %s: %w", algorithm, err)
+	}
+	intro.Apply(&script.Setup)
+	code, err := encodeLink(script, 0)
+	if scenario.IsStage(intro.Stage) {
+		code += "&view=" + intro.Stage
+	}
+	return code, err
 }

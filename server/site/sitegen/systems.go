@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"parley/content"
+	"parley/web/lesson"
 )
 
 // system is a section of content/systems.txt in one language. A comment in that file explains the fields.
@@ -15,7 +16,9 @@ type system struct {
 	Settings                             []setting
 	Sources                              []link
 	Run                                  item
-	Related                              []item
+	Questions, Related                   []item
+	Algorithm                            string // its name in scripts; "" if the playground does not have it
+	Playground                           string // the address of a new run of Algorithm
 }
 
 type setting struct{ Name, Text string }
@@ -40,6 +43,10 @@ func parseSystems(text, lang string) (systems []*system, err error) {
 			s.Sources = append(s.Sources, link{rest, first})
 		case key == "run":
 			s.Run = item{Kind: first, Name: rest}
+		case key == "playground":
+			s.Algorithm = value
+		case key == "see" && first == "question":
+			s.Questions = append(s.Questions, item{Kind: first, Name: rest})
 		case key == "see":
 			s.Related = append(s.Related, item{Kind: first, Name: rest})
 		case key == "match" && slices.Contains(systemMatches, value):
@@ -56,21 +63,27 @@ func parseSystems(text, lang string) (systems []*system, err error) {
 	return systems, nil
 }
 
-// addSystems adds learn/systems.html. Call it after addLibrary, which adds the last of the items that it links to.
+// addSystems adds learn/systems.html. Call it after the items that it links to were added.
 func (b *builder) addSystems() error {
 	systems, err := parseSystems(content.Systems, b.code)
 	if err != nil {
 		return err
 	}
 	p := page{
-		section: b.learnSection(), Path: "learn/systems",
+		section: b.learnSection(), Path: lesson.IndexPath(lesson.Systems),
 		Title: b.lang.Get("site.systems"), Description: b.lang.Get("site.systems.about"), Data: systems,
 	}
+	p.Name = sectionOf(lesson.Systems)
 	b.items = append(b.items, item{Kind: "topic", Name: p.Path, Title: p.Title, About: p.Description, Address: b.address(p.Path)})
 	for _, s := range systems {
 		s.Run, _ = b.findItem(s.Run.Kind, s.Run.Name)
-		for i, it := range s.Related {
-			s.Related[i], _ = b.findItem(it.Kind, it.Name)
+		s.Questions, s.Related = b.findItems(s.Questions), b.findItems(s.Related)
+		if s.Algorithm != "" {
+			code, err := newRunFragment(s.Algorithm)
+			if err != nil {
+				return err
+			}
+			s.Playground = playground(code)
 		}
 		keywords := s.Keywords
 		for _, setting := range s.Settings {

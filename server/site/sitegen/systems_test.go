@@ -5,12 +5,17 @@ import (
 	"strings"
 	"testing"
 
+	"parley/consensus/catalog/library"
 	"parley/content"
+	"parley/web/lesson"
 	"parley/web/texts"
 )
 
 func TestSystemsAreComplete(t *testing.T) {
 	all := publishedItems(t)
+	for _, s := range library.All() {
+		all = append(all, "scenario: "+s.Name)
+	}
 	english, _ := parseSystems(content.Systems, texts.English)
 	for _, code := range texts.Codes() {
 		systems, err := parseSystems(content.Systems, code)
@@ -24,10 +29,33 @@ func TestSystemsAreComplete(t *testing.T) {
 			if !slices.EqualFunc(s.Settings, english[i].Settings, func(a, b setting) bool { return a.Name == b.Name }) {
 				t.Errorf("%s: the settings of %s differ from the English ones", code, s.Name)
 			}
-			for _, it := range append(s.Related, s.Run) {
+			for _, it := range slices.Concat(s.Questions, s.Related, []item{s.Run}) {
 				if !slices.Contains(all, it.Kind+": "+it.Name) {
 					t.Errorf("%s links to the %s %q, which does not exist", s.Name, it.Kind, it.Name)
 				}
+			}
+		}
+	}
+}
+
+// The course does not list the lessons about systems, so the Systems page must.
+func TestSystemsLeadToTheirLessons(t *testing.T) {
+	systems, _ := parseSystems(content.Systems, texts.English)
+	for _, e := range courseOutline() {
+		it := item{Kind: e.kind, Name: e.name}
+		leadsThere := func(s *system) bool { return s.Run == it || slices.Contains(slices.Concat(s.Questions, s.Related), it) }
+		if e.part == lesson.Systems && !slices.ContainsFunc(systems, leadsThere) {
+			t.Errorf("no system leads to the %s %s", e.kind, e.name)
+		}
+	}
+	c := published(t)
+	for _, s := range systems {
+		if s.Run.Kind != "lesson" || s.Match != "protocol" {
+			continue
+		}
+		for _, code := range texts.Codes() {
+			if l, _ := c.pageLink("learn/"+s.Run.Name, code); !strings.Contains(l.Text, s.Name) || !strings.Contains(l.Address, s.ID) {
+				t.Errorf("the lesson %+v needs %s in its title and address", l, s.Name)
 			}
 		}
 	}
@@ -48,7 +76,7 @@ func TestSystemsPage(t *testing.T) {
 	}
 	for _, c := range [][]string{
 		{"learn/systems.html", "rabbitmq", "Its protocol", `href="/#s=raft-queue-same-faults"`, "x-queue-type", `href="https://www.rabbitmq.com/`},
-		{"learn/systems.html", "kafka", "Its protocol", "not been compared with a running Kafka", `href="/#s=kafka-minimum-one"`},
+		{"learn/systems.html", "kafka", "Its protocol", "Playground: Kafka", "not been compared with a running Kafka", `href="/#s=kafka-minimum-one"`},
 		{"learn/systems.html", "memcached", "Its protocol", "no protocol between servers"},
 		{"learn/zh/systems.html", "hdfs", "相近的协议", "流水线", `href="/#s=multipaxos-new-leader"`},
 	} {

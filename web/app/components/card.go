@@ -22,7 +22,7 @@ type Card struct {
 
 	// The header.
 	Heading      string   // names the lesson and its part
-	IsInLibrary  bool     // the heading links to the library
+	HeadingURL   string   // the page that lists the lesson; "" if the heading is not a link
 	LeaveLabel   string   // the label of the button that returns from a story to the visitor's own run, or ""
 	ProgressText string   // the current step and the number of steps, as a sentence
 	StepStates   []string // for each step: "done", "now" or ""; in practice also "right" or "wrong"
@@ -89,7 +89,7 @@ func (c *Screen) adaptToLesson(p *page.Page, l *course.Lesson) {
 		c.Mode = "task"
 	}
 	c.Card = Card{
-		Page: p, Story: l, Open: true, Title: l.Failure, Heading: texts.Get("learn.title"), IsInLibrary: true,
+		Page: p, Story: l, Open: true, Title: l.Failure, Heading: texts.Get("learn.title"), HeadingURL: lesson.CoursePath,
 		BackLabel: texts.Get("learn.back"), NextLabel: texts.Get("learn.on"),
 	}
 	card := &c.Card
@@ -111,9 +111,9 @@ func (c *Card) fillLesson(p *page.Page, l *course.Lesson) {
 	case l.HasOwnRun:
 		c.Heading, c.LeaveLabel = "", texts.Get("story.back")
 	case l.Name == "":
-		c.Heading = texts.Get("story.library")
+		c.Heading = ""
 	default:
-		c.Heading = plan.Heading(texts.Page())
+		c.Heading, c.HeadingURL = plan.Heading(texts.Page()), lesson.IndexPath(plan.Part)
 	}
 	c.ContentKey = plan.Text.Title + strconv.Itoa(l.StepIndex) + " " + strconv.FormatBool(l.AnswerRevealed) + strconv.Itoa(l.HintsShown) + l.Setback()
 	c.fillProgress(l.StepIndex, stepCount)
@@ -124,7 +124,7 @@ func (c *Card) fillLesson(p *page.Page, l *course.Lesson) {
 	if l.IsAtLastCaption() {
 		c.NextLabel = texts.Get("learn.explore")
 		if next, ok := p.Course.NextScenario(); ok {
-			c.Sequel, c.SequelLabel = next.Name, texts.Get("story.next", "title", texts.Say(next.Title))
+			c.Sequel, c.SequelLabel = next.Name, texts.Get("learn.next", "title", texts.Say(next.Title))
 		}
 	}
 	if l.StepIndex == stepCount {

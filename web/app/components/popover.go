@@ -202,32 +202,42 @@ func (c *Popover) fillTools(p *page.Page) {
 	c.Kind, c.Title = "tools", texts.Get("top.tools")
 	traits := p.Traits()
 	hasLinks := !traits.IsReadOnly && len(p.Side().State().Nodes) > 1
-	for _, tool := range [...]struct {
+	type tool struct {
 		command   string
 		isOffered bool
-	}{
-		{"compare", p.Narrow && traits.HasCompareButton},
-		{"room", p.Narrow && traits.HasRoomButton},
-		{"manual", p.Narrow && p.Delivery.CanSwitch()},
-		{"test", traits.EditsRun()},
-		{"edit-logs", p.Narrow && p.LogEditor.IsOffered()}, // a wide screen has a button under the logs
-		{"edit-script", traits.EditsRun() && !p.Side().IsTrace},
-		{"open-log", traits.EditsRun()},
-		{"load-implementation", traits.EditsRun()},
-		{"node-tab", traits.HasRoomButton && traits.OwnsRun},
-		{"practice", traits.EditsRun()},
-		{"add-node", p.Actions.CanAddNode()},
-		{"slow-link", hasLinks},
-		{"split", hasLinks},
-		{"new-run", traits.EditsRun() && !traits.IsReadOnly},
-		{"help", true},
-	} {
-		if tool.isOffered {
-			c.Buttons = append(c.Buttons, widget.Button{
-				Name: tool.command, Label: texts.Get("command." + tool.command), Do: func() { p.RunCommand(tool.command) },
-			})
+	}
+	addGroup := func(heading string, tools []tool) {
+		group := Section{Heading: heading}
+		for _, t := range tools {
+			if t.isOffered {
+				group.Buttons = append(group.Buttons, widget.Button{
+					Name: t.command, Label: texts.Get("command." + t.command), Do: func() { p.RunCommand(t.command) },
+				})
+			}
+		}
+		if group.Buttons != nil {
+			c.Sections = append(c.Sections, group)
 		}
 	}
+	addGroup(texts.Get("top.tools.cluster"), []tool{
+		{"split", hasLinks},
+		{"slow-link", hasLinks},
+		{"add-node", p.Actions.CanAddNode()},
+		{"edit-logs", p.Narrow && p.LogEditor.IsOffered()}, // a wide screen has a button under the logs
+	})
+	addGroup(texts.Get("top.tools.run"), []tool{
+		{"new-run", traits.EditsRun() && !traits.IsReadOnly},
+		{"edit-script", traits.EditsRun() && !p.Side().IsTrace},
+		{"node-tab", traits.HasRoomButton && traits.OwnsRun},
+		{"room", p.Narrow && traits.HasRoomButton},
+	})
+	addGroup(texts.Get("top.tools.test"), []tool{
+		{"test", traits.EditsRun()},
+		{"compare", p.Narrow && traits.HasCompareButton},
+		{"load-implementation", traits.EditsRun()},
+		{"open-log", traits.EditsRun()},
+	})
+	addGroup(texts.Get("top.tools.help"), []tool{{"help", true}})
 }
 
 // fillTraces explains how to watch a real system.

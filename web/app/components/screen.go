@@ -116,7 +116,7 @@ func Show(p *page.Page) Screen {
 		c.adaptToViewpoint(p, id)
 	}
 	if p.Narrow && c.Popover.Kind == "tools" {
-		c.Popover.Buttons = append(c.Acts.overflowButtons(), c.Popover.Buttons...)
+		c.Popover.Buttons = c.Acts.overflowButtons()
 	}
 	if c.listsMoves(p) {
 		c.Moves = panels.NewMoves(p.Workspace)

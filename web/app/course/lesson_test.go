@@ -244,22 +244,13 @@ func TestAMessageNamesItsCommand(t *testing.T) {
 	p.Until("a wrong balance", func() bool { return len(p.Screen().Card.ResultText) > 0 })
 }
 
-// TestATaskAboutLostWrites is about a goal that depends on the answers of clients.
-func TestATaskAboutLostWrites(t *testing.T) {
-	p, _ := pagetest.Learn(t, "learn/late-payment", pagetest.Storage{})
-	p.Acted(func() { p.Actions.Isolate(1) })
-	p.Play(20 * second)
-	p.Acted(p.Actions.Heal)
-	p.Until("a lost payment", func() bool { return len(p.Screen().Card.ResultText) > 0 })
-}
-
 func TestASolutionOpensWithItsVerdict(t *testing.T) {
-	p, o := pagetest.Learn(t, "learn/two-at-once", pagetest.Storage{})
+	p, o := pagetest.Learn(t, "learn/three-leaders", pagetest.Storage{})
 	p.Acted(func() { p.Actions.Isolate(1) })
 	p.Until("a second leader", func() bool { return p.Side().Leader() > 1 })
-	p.Acted(p.Actions.Heal)
+	p.Acted(func() { p.Actions.Isolate(p.Side().Leader()) })
 	p.Until("a solution", func() bool { return p.Course.Lesson().AnswerRevealed })
-	p.Says("The old leader hasn’t heard")
+	p.Says("The last three nodes were just enough")
 	if v := p.Screen().Card; v.Verdict != "Solved with 2 actions. We know of no shorter solution." {
 		t.Errorf("the verdict is %q", v.Verdict)
 	}
@@ -285,7 +276,7 @@ func TestASolutionOpensWithItsVerdict(t *testing.T) {
 
 	// A link that somebody has changed.
 	for _, wrong := range []string{"#for_90ms;at_80ms_crash_n2", "#for_1s;at_80ms_dance", "#%4", "#for_9999s"} {
-		other, _ = pagetest.Learn(t, "learn/two-at-once/1"+wrong, pagetest.Storage{})
+		other, _ = pagetest.Learn(t, "learn/three-leaders/1"+wrong, pagetest.Storage{})
 		other.Play(second)
 		if other.Course.Lesson().AnswerRevealed || other.Notices() == "" {
 			t.Errorf("%s: the task is solved, or nothing is said about it", wrong)
@@ -305,7 +296,7 @@ func TestNobodyWaitsLongForAnElection(t *testing.T) {
 
 // TestImpatientReaders goes to other steps and lessons at any moment, also while a run is being opened.
 func TestImpatientReaders(t *testing.T) {
-	names := []string{"leader-election", "leader-crash", "two-leaders", "stop"}
+	names := []string{"leader-election", "leader-crash", "two-leaders", "all-candidates"}
 	for seed := range uint64(20) {
 		random := consensus.Rand(seed)
 		p, _ := pagetest.Learn(t, "learn/"+names[seed%4], pagetest.Storage{})

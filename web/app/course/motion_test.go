@@ -89,7 +89,7 @@ func TestEveryStepStopsWhereItsConditionHolds(t *testing.T) {
 func checkTask(p *pagetest.Visitor, step *lesson.Step) {
 	t, l, start := p.T, p.Course.Lesson(), p.Side().Cursor
 	// The chance to solve it must not pass while its text is read. These solutions fit only one moment of a repeating situation.
-	if !slices.Contains([]string{"asked-twice", "late-payment", "three-leaders"}, l.Name) {
+	if !slices.Contains([]string{"asked-twice", "three-leaders"}, l.Name) {
 		for range 150 {
 			p.Acted(func() { p.Tick(second / 10) })
 		}

@@ -379,11 +379,11 @@ func TestAPhoneShowsWhatWentWrong(t *testing.T) {
 		{"three-of-five", "why", false, []string{"overwrote"}},
 		{"leader-election", "enough", true, []string{"I’m the leader"}},
 		{"files", "both", false, []string{"the copies differ"}},
-		{"queue", "found", false, []string{"book (no. 2)"}},
+		{"kafka", "found", false, []string{"book (no. 2)"}},
 		{"database", "lost", false, []string{"Bob 100", "not 150"}},
-		{"cache", "empty", false, []string{"Alice", "lost"}},
-		{"queue", "gone", false, []string{"Shop", "book", "lost"}},
-		{"queue", "copies", false, []string{"book", "in sync", "high watermark"}},
+		{"redis", "empty", false, []string{"Alice", "lost"}},
+		{"kafka", "gone", false, []string{"Shop", "book", "lost"}},
+		{"kafka", "copies", false, []string{"book", "in sync", "high watermark"}},
 		{"why-kafka", "gone", false, []string{"lost"}},
 		{"why-paxos-proposer-disk", "reused", false, []string{"wants blue"}}, // the request for red was lost in the crash
 	} {

@@ -171,7 +171,7 @@ func TestTheCardShowsTheProgressOfALesson(t *testing.T) {
 		t.Errorf("on the way to the answer the card has %+v", answers)
 	}
 
-	p, _ = pagetest.Learn(t, "learn/two-at-once", pagetest.Storage{})
+	p, _ = pagetest.Learn(t, "learn/three-leaders", pagetest.Storage{})
 	for range p.Course.Lesson().Plan.Steps[0].Text.Hints {
 		pagetest.Expect(t, "the solution is offered before the last hint", p.Screen().Card.CanSolve, false)
 		p.Course.Lesson().ShowHint()
@@ -180,7 +180,7 @@ func TestTheCardShowsTheProgressOfALesson(t *testing.T) {
 	p.Keys("5 c c") // two actions that are not needed
 	p.Acted(func() { p.Actions.Isolate(1) })
 	p.Until("a second leader", func() bool { return p.Side().Leader() > 1 })
-	p.Acted(p.Actions.Heal)
+	p.Acted(func() { p.Actions.Isolate(p.Side().Leader()) })
 	p.Until("a solution", func() bool { return p.Course.Lesson().AnswerRevealed })
 	pagetest.Expect(t, "the verdict", p.Screen().Card.Verdict, "Solved with 4 actions. "+texts.Get("learn.best.longer", "n", "2"))
 }

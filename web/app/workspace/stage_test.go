@@ -47,7 +47,7 @@ func TestEachAlgorithmOpensOnItsBestPicture(t *testing.T) {
 
 func TestTheChosenPictureTravels(t *testing.T) {
 	kept := pagetest.Storage{}
-	p, _ := pagetest.Learn(t, "learn/queue", kept)
+	p, _ := pagetest.Learn(t, "learn/kafka", kept)
 	pagetest.Expect(t, "pictures offered in a lesson", len(p.Screen().StageBar.Pictures), 0)
 	p.Acted(p.Course.Lesson().OpenPlayground)
 	pagetest.Expect(t, "in the playground", shownStage(p), ring.RowsStage)
@@ -87,9 +87,9 @@ func TestALinkWithoutAViewShowsTiersAsRows(t *testing.T) {
 
 func TestALessonShowsTheOptionsOfEachRun(t *testing.T) {
 	for address, want := range map[string]string{
-		"queue/2":  "Kafka[{all acks: all false} {2 min.insync.replicas: 2 false}]",
-		"queue/7":  "Kafka[{1 acks: 1 true} {2 min.insync.replicas: 2 false}]",
-		"queue/9":  "Raft[]",
+		"kafka/2":  "Kafka[{all acks: all false} {2 min.insync.replicas: 2 false}]",
+		"kafka/7":  "Kafka[{1 acks: 1 true} {2 min.insync.replicas: 2 false}]",
+		"kafka/9":  "Raft[]",
 		"database": "[]",
 	} {
 		p, _ := pagetest.Learn(t, "learn/"+address, pagetest.Storage{})
