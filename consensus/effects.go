@@ -267,8 +267,8 @@ const (
 	NoteCommit
 	// NoteChosen: index A is chosen. Earlier indexes may not be.
 	NoteChosen
-	// NoteApply: index A was applied. Term, Peer, B and C are as in NoteEntry. Sub is 1 for a repeated request,
-	// which has no effect. With StoreRegisters, A is 0, and only the proposer notes it, when it has the result.
+	// NoteApply: index A was applied. Term, Peer, B and C are as in NoteEntry. Sub is 0, ApplyRepeated or ApplyRebuilt.
+	// With StoreRegisters, A is 0, and only the proposer notes it, when it has the result.
 	NoteApply
 	// NoteProgress: this leader's next index for Peer is A, and its match index is B.
 	NoteProgress
@@ -292,6 +292,12 @@ const (
 
 // TruncateRecovery is the Sub of the NoteTruncate that Effects.NoteRecovered adds.
 const TruncateRecovery = 1
+
+// The values of Sub in a NoteApply that executes no new command.
+const (
+	ApplyRepeated = 1 // the request was applied before, so it has no effect
+	ApplyRebuilt  = 2 // applied entries were removed, so the node has rebuilt its machine from the log up to index A, which may be 0
+)
 
 // The values of Sub in a NoteRegister.
 const (
@@ -368,7 +374,6 @@ func (e *Effects) NoteMembers(m *Membership, i Index) {
 	for sub, set := range m.Sets() {
 		e.noteSet(Note{Kind: NoteMembers, Sub: uint8(sub), Term: Term(i)}, *set)
 	}
-	e.Note(Note{Kind: NoteMembers, Sub: ReservedSet, Term: Term(i)})
 }
 
 // NoteReplicas notes one of the node's sets of replicas.

@@ -62,11 +62,8 @@ func (m *Membership) Sets() [3]*NodeSet {
 	return [...]*NodeSet{&m.Voters, &m.Outgoing, &m.Learners}
 }
 
-// ReservedSet is the number of a fourth set, which is always empty. Its notes remain because digests include them.
-const ReservedSet = 3
-
 // MembershipSetNames are in the order of Membership.Sets.
-var MembershipSetNames = [...]string{"voters", "outgoing", "learners", ReservedSet: "reserved"}
+var MembershipSetNames = [...]string{"voters", "outgoing", "learners"}
 
 // Append adds the encoding to b. Each node has two bytes: its ID, and a bit for each set that contains the node.
 func (m *Membership) Append(b []byte) []byte {

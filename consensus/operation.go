@@ -25,8 +25,6 @@ type OperationInfo struct {
 	RunsOnNode bool
 	// Unsafe is set if the algorithm guarantees nothing after the operation.
 	Unsafe bool
-	// Removed says why the operation no longer exists; see Rule.Removed.
-	Removed string
 }
 
 // ChangesMembers reports whether an operator can change the configuration.

@@ -43,9 +43,6 @@ type Rule struct {
 	// DecisiveOutcomes has bit i set if outcome i means that the rule was off and would have changed the step. Leave it
 	// 0 for a rule that is reported only while it is off. Every outcome then counts.
 	DecisiveOutcomes uint32
-	// Removed says why the rule no longer exists. Its row stays, with nothing but the ID, because digests include the
-	// numbers of the rules after it.
-	Removed string
 }
 
 // IsDecisive reports whether a rule that is off would have made a difference in this outcome.
@@ -156,7 +153,6 @@ type OptionInfo struct {
 	// "another node could take over at any time". Both may be empty.
 	Requires, RequiresBecause string
 	Purpose                   Purpose
-	Removed                   string // why the option no longer exists; see Rule.Removed. Its only valid value is 0.
 }
 
 // DefiningOption is an option that decides what an algorithm guarantees, so the page offers it on the stage. It must be

@@ -173,7 +173,7 @@ func (s *Sessions) Clone() Sessions {
 func (s *Sessions) Bytes() int { return s.longResponseBytes }
 
 // sizeIfLong returns the size of a response that is longer than CommandMax, and 0 otherwise. Short answers take little
-// memory. If they counted, existing recordings would reach the memory limit of a run earlier.
+// memory.
 func sizeIfLong(response []byte) int {
 	if len(response) <= CommandMax {
 		return 0

@@ -406,21 +406,6 @@ Not completed: timeouts 2, requests 1, crashes 0 (no violation in the first 1500
 	}
 }
 
-// Shell scripts and articles may still use the former names of commands and flags.
-func TestFormerNames(t *testing.T) {
-	for _, c := range []struct{ former, current, says string }{
-		{"help search", "help fuzz", "parley fuzz [flags]"},
-		{"help explore", "help modelcheck", "parley modelcheck [flags]"},
-		{"explore -timeouts 1", "modelcheck -timeouts 1", "states are safe"},
-		{"search -nodes 4 -liars 4", "fuzz -nodes 4 -byzantine 4", "1 to 3 can be Byzantine"},
-	} {
-		former, current := parley("", strings.Fields(c.former)...), parley("", strings.Fields(c.current)...)
-		if former != current || !strings.Contains(former.stdout+former.stderr, c.says) {
-			t.Errorf("parley %s: %+v\nparley %s: %+v\nwant %q from both", c.former, former, c.current, current, c.says)
-		}
-	}
-}
-
 func TestRunSaysHowItEnded(t *testing.T) {
 	const writes = "at 1s request c1: set x 1\nat 2s crash n1\nat 2s crash n2\nat 3s request c1: set x 2\n"
 	for _, c := range []struct {

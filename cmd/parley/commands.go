@@ -44,9 +44,6 @@ func newRootCommand() *cobra.Command {
 			root.AddCommand(c)
 		}
 	}
-	fuzz := commandWithFlags("fuzz [flags]", "Look for violations under random faults", fuzzUsage, newFuzzFlags)
-	modelcheck := commandWithFlags("modelcheck [flags]", "Check every state of a small cluster", modelcheckUsage, newModelcheckFlags)
-	fuzz.Aliases, modelcheck.Aliases = []string{"search"}, []string{"explore"} // Scripts may still use the former names.
 
 	group("Serve and publish",
 		commandWithFlags("serve [flags]", "Serve the site", serveUsage, newServeFlags),
@@ -59,7 +56,9 @@ func newRootCommand() *cobra.Command {
 		withEngineFlag(command("link [flags] LINK|FILE|SCENARIO", "Convert a recording between link and text", linkUsage, linkCommand)),
 		withEngineFlag(commandWithFlags("export [flags] LINK|FILE|SCENARIO\n  parley export --format html --dir DIR [flags] LINK|FILE|SCENARIO…",
 			"Export a run as an image or a diagram", exportUsage, newExportFlags)))
-	group("Study an algorithm", fuzz, modelcheck,
+	group("Study an algorithm",
+		commandWithFlags("fuzz [flags]", "Look for violations under random faults", fuzzUsage, newFuzzFlags),
+		commandWithFlags("modelcheck [flags]", "Check every state of a small cluster", modelcheckUsage, newModelcheckFlags),
 		withEngineFlag(commandWithFlags("sweep [flags] LINK|FILE",
 			"Run an experiment with many seeds and settings", sweepUsage+docs.Experiments, newSweepFlags)))
 	group("Test your own system",

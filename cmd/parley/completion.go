@@ -14,7 +14,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/catalog/library"
-	"parley/consensus/sim/scenario"
 	"parley/server/picture/export"
 )
 
@@ -88,7 +87,7 @@ func flagValues(c *cobra.Command, f *pflag.Flag) (names []string) {
 			}
 		}
 	case "off":
-		engine := scenario.CurrentName(c.Flag("engine").Value.String())
+		engine := c.Flag("engine").Value.String()
 		for _, p := range catalog.Known().Protocols {
 			for _, r := range p.Rules {
 				if r.Switchable && (engine == "" || engine == p.Name) {
@@ -97,7 +96,7 @@ func flagValues(c *cobra.Command, f *pflag.Flag) (names []string) {
 			}
 		}
 	case "options":
-		engine := scenario.CurrentName(c.Flag("engine").Value.String())
+		engine := c.Flag("engine").Value.String()
 		for _, p := range catalog.Known().Protocols {
 			for _, o := range p.Options {
 				if (engine == "" || engine == p.Name) && !slices.Contains(names, o.Name+"=") {

@@ -99,7 +99,7 @@ func chooseEngine(s *scenario.Setup, name string, part course.Part) ([]byte, err
 	case part != 0:
 		return nil, errPartWithoutDirectory
 	case name != "" && name != s.Engine:
-		s.Engine, s.File = scenario.CurrentName(name), 0
+		s.Engine, s.File = name, 0
 	}
 	return nil, nil
 }

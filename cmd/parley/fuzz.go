@@ -107,7 +107,7 @@ func (o *clusterOptions) setup() (scenario.Setup, error) {
 func (o *clusterOptions) applyRulesAndOptions(s *scenario.Setup) error {
 	if o.disabledRules != "" {
 		for rule := range strings.SplitSeq(o.disabledRules, ",") {
-			if rule = scenario.CurrentName(rule); !slices.Contains(s.RulesOff, rule) {
+			if !slices.Contains(s.RulesOff, rule) {
 				s.RulesOff = append(s.RulesOff, rule)
 			}
 		}
@@ -121,7 +121,7 @@ func (o *clusterOptions) applyRulesAndOptions(s *scenario.Setup) error {
 		if !ok {
 			return fmt.Errorf("-options: %q must have the form pre-vote=on or heartbeat=20ms", text)
 		}
-		option, p := scenario.Option{Name: scenario.CurrentName(strings.TrimSpace(name))}, config.Algorithm.Protocol
+		option, p := scenario.Option{Name: strings.TrimSpace(name)}, config.Algorithm.Protocol
 		if i := p.OptionIndex(option.Name); i >= 0 { // checkScript reports an unknown name
 			if option.Value, err = scenario.ParseOption(&p.Options[i], value); err != nil {
 				return fmt.Errorf("-options: %w", err)
@@ -180,8 +180,6 @@ func newFuzzFlags(o *fuzzOptions) *pflag.FlagSet {
 	f.IntVar(&o.nodes, "nodes", scenario.Defaults().Nodes, "maximum number of nodes")
 	f.DurationVar(&o.timeLimit, "for", 30*time.Second, "give up after this much `TIME`")
 	f.IntVar(&o.byzantineNodes.Count, "byzantine", 0, "number of Byzantine nodes")
-	f.IntVar(&o.byzantineNodes.Count, "liars", 0, "former name of -byzantine")
-	f.Lookup("liars").Hidden = true
 	f.Func("lie", "`NAME` of a Byzantine behavior to use (default: all); implies at least one Byzantine node", o.addLie)
 	f.BoolVar(&o.allowWipes, "wipes", false, "also wipe disks, which voids every algorithm's guarantees")
 	f.Uint64Var(&o.seed, "seed", 1, "seed of the fuzzer")
@@ -287,7 +285,7 @@ func (o *fuzzOptions) newCampaigns(given map[string]bool) ([]*fuzz.Campaign, err
 		if campaigns[i], err = fuzz.NewCampaign(setup, o.seed+uint64(i)); err != nil {
 			return nil, err
 		}
-		if (given["byzantine"] || given["liars"]) && o.byzantineNodes.Count == 0 {
+		if given["byzantine"] && o.byzantineNodes.Count == 0 {
 			campaigns[i].ForbidByzantineNodes()
 		} else if err := campaigns[i].SetByzantineNodes(o.byzantineNodes); err != nil {
 			return nil, err

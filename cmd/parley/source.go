@@ -18,7 +18,6 @@ import (
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace/journal"
-	"parley/internal/phrase"
 	"parley/server/links"
 )
 
@@ -177,9 +176,6 @@ func (s *source) readLink(ctx context.Context, link string) (err error) {
 	}
 	s.look = s.look.WithLinkDefaults(s.address)
 	if name := s.address.Scenario; name != "" {
-		if why := library.WhyRemoved(name); why != "" {
-			return phrase.Error(why)
-		}
 		var ok bool
 		if s.recording.Script, ok = library.Script(name, catalog.Known()); !ok {
 			return fmt.Errorf("unknown scenario %q (see `parley scenarios`)", name)

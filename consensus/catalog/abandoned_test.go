@@ -169,7 +169,7 @@ func (l *ledger) record(node consensus.NodeID, in *consensus.Input, out *consens
 		if note.Kind == consensus.NoteRole && l.protocol.Roles[note.Sub].IsLeader {
 			l.elections++
 		}
-		if note.Kind != consensus.NoteApply || !note.Peer.IsClient() || note.Sub == trace.ApplyRepeated || l.hasEnded() {
+		if note.Kind != consensus.NoteApply || !note.Peer.IsClient() || note.Sub != 0 || l.hasEnded() {
 			continue
 		}
 		switch q := l.requests[requestID{note.Peer, note.B}]; {

@@ -91,9 +91,6 @@ func TestEveryRuleHasATitle(t *testing.T) {
 		titles := map[string]bool{}
 		for i := range p.Rules {
 			r := &p.Rules[i]
-			if r.Removed != "" {
-				continue
-			}
 			if r.Title == "" || len([]rune(r.Title)) > 40 || titles[r.Title] || strings.HasSuffix(r.Title, ".") {
 				t.Errorf("%s has the title %q: a rule needs a title of its own, of at most 40 characters", r.ID, r.Title)
 			}

@@ -3,7 +3,6 @@ package catalog
 import (
 	"slices"
 
-	"parley/consensus/paxos"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
@@ -13,9 +12,7 @@ import (
 // change of behavior gets a new epoch: a bug fix does not preserve the bug for old links. For a small
 // change, keep the old behavior inside the engine. Before a large change, copy the engine's folder, for example to
 // consensus/raft1, and add the copy to the import test.
-var Earlier = []Row{
-	{paxos.MultiPaxosEpoch1, WatchSlots},
-}
+var Earlier []Row
 
 // findRowAtEpochs returns the row of an algorithm with these epochs, or its current row if the epochs are zero.
 func findRowAtEpochs(name string, epochs scenario.Epochs) (Row, error) {

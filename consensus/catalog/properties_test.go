@@ -28,8 +28,7 @@ func forRandomRuns(t *testing.T, p *consensus.Protocol, seeds uint64, test func(
 			setup.Engine = p.Name
 			for _, o := range p.Options {
 				isQuorum := o.Name == p.Quorum.ElectionOption || o.Name == p.Quorum.DecisionOption || p.MaskedDuties(o.Name)&consensus.Acknowledges != 0
-				isUnsafe := o.BreaksInvariant != "" || o.Name == "truncate-to-watermark" // which discards entries at a restart on purpose
-				if !isQuorum && !isUnsafe && !o.OnlyChoices && o.Unit != "ms" && o.Requires == "" && o.Removed == "" && r.Below(2) == 0 {
+				if !isQuorum && o.BreaksInvariant == "" && !o.OnlyChoices && o.Unit != "ms" && o.Requires == "" && r.Below(2) == 0 {
 					setup.Options = append(setup.Options, scenario.Option{Name: o.Name, Value: min(o.Min+1+r.Below(4), o.Max)})
 				}
 			}

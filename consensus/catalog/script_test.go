@@ -30,10 +30,6 @@ func TestScriptsAreRefusedWithTheReason(t *testing.T) {
 	for script, want := range map[string]string{
 		"preset zookeeper":                               "it has paper, etcd, hashicorp",
 		"engine synod\npreset etcd":                      "has no preset",
-		"option preferred-leader 2":                      "preferred-leader was removed",
-		"at 1s option preferred-leader 2":                "preferred-leader was removed",
-		"off raft.priority":                              "preferred-leader was removed",
-		"at 1s operator: add-witness n2":                 "witnesses were removed",
 		"at 1s operator: add-judge n2":                   "add-voter, promote",
 		"engine multipaxos\noption lease-reads on":       "the option lease-reads works only while leader-lease is on",
 		"engine multipaxos\nat 1s option lease-reads on": "works only while leader-lease is on",

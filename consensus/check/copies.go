@@ -150,7 +150,7 @@ func (c *Copies) truncate(n *copyNode, e *trace.Event) {
 // handleApply records that a node has carried out a request, and checks At Most Once.
 func (c *Copies) handleApply(e *trace.Event, out func(trace.Event)) {
 	state := c.stateOf(request{e.Seq(), e.Peer})
-	if state == nil || e.IsRepeated() {
+	if state == nil || e.IsRepeated() || e.IsRebuilt() {
 		return
 	}
 	if state.appliedBy.Has(e.Node) {

@@ -48,10 +48,6 @@ type multi struct {
 	unconfirmedTime       consensus.Duration // the heartbeat intervals since confirmedRound last grew
 	lease                 consensus.Lease
 	pendingReads          []pendingRead
-
-	// diskGapMax is the largest number of empty slots in a row on a valid disk. It is SlotMax, because a new leader that is
-	// far behind leaves such a gap. MultiPaxosEpoch1 has a lower limit.
-	diskGapMax int
 }
 
 // CachedBytes implements consensus.MemoryReporter. A proposer also holds the commands that only other nodes have stored.
@@ -97,7 +93,7 @@ const (
 
 // newMulti returns a node of Multi-Paxos that waits for InputStart.
 func newMulti(c consensus.Config) consensus.Engine {
-	m := &multi{replica: newReplica(&c), opt: readMultiOptions(c.Settings.Options, c.Nodes), machineInfo: c.Info, diskGapMax: int(SlotMax)}
+	m := &multi{replica: newReplica(&c), opt: readMultiOptions(c.Settings.Options, c.Nodes), machineInfo: c.Info}
 	m.lessor = consensus.Lessor{Timer: DeadlineTimer, Rule: ruleMultiDeadline}
 	return m
 }
@@ -133,7 +129,7 @@ func (m *multi) Step(in *consensus.Input, out *consensus.Effects) {
 
 // start starts the node as an acceptor, with the state on its disk.
 func (m *multi) start(disk []byte, out *consensus.Effects) {
-	d, validBytes, err := readDisk(disk, m.diskGapMax)
+	d, validBytes, err := readDisk(disk, int(SlotMax)) // a new leader that is far behind leaves a gap of any size
 	if d.Snapshot.Slot > 0 && !m.loadSnapshot(d.Snapshot) {
 		d.Snapshot, d.Slots, validBytes, err = Snapshot{}, nil, 0, errors.New("invalid snapshot")
 	}

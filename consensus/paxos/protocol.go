@@ -22,22 +22,6 @@ func MultiPaxos() consensus.Algorithm {
 	}
 }
 
-// MultiPaxosEpoch1 returns the first version of Multi-Paxos, which old shared links need to replay their runs.
-// It has a bug: a node that has led while it lagged by more than AheadMax slots treats its own disk as
-// damaged, and forgets what it has accepted.
-func MultiPaxosEpoch1() consensus.Algorithm {
-	protocol := multiProtocol
-	protocol.Epoch = 1
-	a := MultiPaxos()
-	a.Protocol = &protocol
-	a.New = func(c consensus.Config) consensus.Engine {
-		m := newMulti(c).(*multi)
-		m.diskGapMax = AheadMax
-		return m
-	}
-	return a
-}
-
 var synodProtocol = consensus.Protocol{
 	Name: "synod", Title: "Paxos (single-decree)", Epoch: 1,
 	TermWord: "ballot", IndexWord: "slot", LeaderWord: "proposer", TermFormat: consensus.TermBallot,
@@ -66,7 +50,7 @@ var synodProtocol = consensus.Protocol{
 }
 
 var multiProtocol = consensus.Protocol{
-	Name: "multipaxos", Title: "Multi-Paxos", Epoch: 2,
+	Name: "multipaxos", Title: "Multi-Paxos", Epoch: 1,
 	TermWord: "ballot", IndexWord: "slot", TermFormat: consensus.TermBallot,
 	Store: consensus.StoreSlots,
 	Quorum: consensus.QuorumInfo{

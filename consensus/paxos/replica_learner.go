@@ -114,7 +114,9 @@ func (r *replica) executeSlot(slot consensus.Index, out *consensus.Effects) {
 		return
 	}
 	result, repeated := r.executeOnce(slot, e, out)
-	out.NoteEntry(consensus.NoteApply, slot, &e).Sub = boolToByte(repeated)
+	if note := out.NoteEntry(consensus.NoteApply, slot, &e); repeated {
+		note.Sub = consensus.ApplyRepeated
+	}
 	r.respondToExecutedRequest(e.Client, e.Seq, slot, result, out)
 }
 

@@ -145,7 +145,7 @@ func (ns *noteBuilder) addApplied(index, client, seq uint32, repeated bool) erro
 		note.Peer, note.B = id, seq
 	}
 	if repeated {
-		note.Sub = 1 // see consensus.NoteApply
+		note.Sub = consensus.ApplyRepeated
 	}
 	ns.applyNotes = append(ns.applyNotes, note)
 	ns.lastApplied = index

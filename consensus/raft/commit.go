@@ -130,7 +130,9 @@ func (r *Raft) applyEntry(i consensus.Index, out *consensus.Effects) {
 		return
 	}
 	result, repeated := r.applyOnce(i, &e, out)
-	out.NoteEntry(consensus.NoteApply, i, &e).Sub = boolToByte(repeated)
+	if note := out.NoteEntry(consensus.NoteApply, i, &e); repeated {
+		note.Sub = consensus.ApplyRepeated
+	}
 	r.respondToClient(i, result, out)
 }
 

@@ -125,9 +125,7 @@ func (f *fold) apply(n *consensus.Note) {
 		f.base, f.applied = consensus.Index(n.A), max(f.applied, consensus.Index(n.A))
 		f.log = append(f.log, make([]identity, max(0, int(n.A)-len(f.log)))...)
 	case consensus.NoteMembers:
-		if n.Sub != consensus.ReservedSet {
-			*f.members.Sets()[n.Sub] = consensus.NodeSet{uint64(n.A) | uint64(n.B)<<32, uint64(n.C) | uint64(n.D)<<32}
-		}
+		*f.members.Sets()[n.Sub] = consensus.NodeSet{uint64(n.A) | uint64(n.B)<<32, uint64(n.C) | uint64(n.D)<<32}
 	case consensus.NoteProgress:
 		f.next[n.Peer], f.match[n.Peer] = consensus.Index(n.A), consensus.Index(n.B)
 	}

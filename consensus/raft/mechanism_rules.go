@@ -11,7 +11,6 @@ const (
 	ruleStickiness
 	ruleCheckQuorum
 	ruleTransfer
-	ruleReserved
 	ruleConfig
 	ruleChangeAfterCommit
 	ruleJoint
@@ -181,7 +180,6 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			transferLate:    "{node} ignores {peer}'s late TimeoutNow from term {a}.",
 		},
 	},
-	ruleReserved - basicRulesEnd: {ID: "raft.priority", Removed: prioritiesRemoved},
 	ruleConfig - basicRulesEnd: {
 		ID: "raft.latest-configuration", Title: "Use the latest configuration", Source: paper + "section 6", Operation: "remove",
 		Description: "A configuration is a log entry. A node uses it as soon as it is appended, without waiting for it to commit. Only one change can be in progress at a time.",

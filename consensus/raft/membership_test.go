@@ -34,7 +34,6 @@ func TestEachOperationOnEachKindOfMember(t *testing.T) {
 		{1, opAddLearner, stranger, "voters: N1, N2, N4; learners: N3, N6"},
 		{1, opAddVoter, stranger, "voters: N1, N2, N4, N6; learners: N3"},
 		{1, opAddLearner, voter, "N2 is already a member"},
-		{1, opReserved, stranger, "N1 cannot do this"},
 		{1, opAddVoter, learner, "N3 is already a member"},
 		{1, opAddVoter, consensus.Client(1), "a change can name each node only once"},
 		{1, opPromote, learner, "voters: N1, N2, N3, N4"},

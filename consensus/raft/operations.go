@@ -13,7 +13,6 @@ import (
 const (
 	opAddLearner uint8 = iota
 	opAddVoter
-	opReserved
 	opPromote
 	opDemote
 	opRemove
@@ -37,7 +36,6 @@ var operationTable = [...]consensus.OperationInfo{
 		ChangesMembers: true, NewKind: consensus.Voter,
 		Description: "The node counts toward every majority immediately, although its log is still empty.",
 	},
-	opReserved: {Name: "add-witness", Removed: witnessesRemoved},
 	opPromote: {
 		Name: "promote", Label: "Promote to voter", Source: thesis + "section 4.2.1", AppliesTo: kinds{consensus.Learner},
 		ChangesMembers: true, NewKind: consensus.Voter,
@@ -103,14 +101,14 @@ func (r *Raft) handleOperations(operations []consensus.Operation, out *consensus
 
 // CheckOperations returns why the server refuses the operations now, or nil.
 func (r *Raft) CheckOperations(operations []consensus.Operation) error {
-	mustBeAlone := func(o consensus.Operation) bool { return o.Kind > opRemove || o.Kind == opReserved }
+	mustBeAlone := func(o consensus.Operation) bool { return o.Kind > opRemove }
 	if len(operations) == 0 || len(operations) > 1 && slices.ContainsFunc(operations, mustBeAlone) {
 		return errors.New("only membership changes can be combined")
 	}
 	first, name := operations[0], r.id.String()
 	isAtLimit := r.term >= TermMax || r.log.lastIndex() >= LogMax-1 // an operation can need a new term and two entries
 	switch {
-	case int(first.Kind) >= len(operationTable) || first.Kind == opReserved || isAtLimit:
+	case int(first.Kind) >= len(operationTable) || isAtLimit:
 		return phrase.Errorf("{1} cannot do this", name)
 	case first.Kind == opSnapshot && !r.canCompact():
 		return phrase.Errorf("{1} has applied nothing since its last snapshot", name)

@@ -16,7 +16,6 @@ const (
 	optPreVote
 	optStickiness
 	optCheckQuorum
-	optReserved
 	optJoint
 	optAutoLeave
 	optSnapshotEvery
@@ -117,7 +116,6 @@ var optionTable = [optCount]consensus.OptionInfo{
 		Tradeoff:    "Stops a leader that cannot commit from blocking elections. A leader also steps down when replies are merely slow.",
 		Purpose:     consensus.PurposeCheckQuorum,
 	},
-	optReserved: {Name: "preferred-leader", Removed: prioritiesRemoved},
 	optJoint: {
 		Name: "joint-consensus", Label: "Always use joint consensus", Unit: "on", Max: 1, Group: groupMembership, Source: paper + "section 6",
 		Scenario:    "raft-joint-consensus",

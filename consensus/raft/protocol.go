@@ -32,12 +32,6 @@ var protocol = consensus.Protocol{
 	LogRetentionRule: "raft.retain-entries",
 }
 
-// The reasons with which scripts and links that use a removed feature are refused.
-const (
-	witnessesRemoved  = "witnesses were removed from Parley: they could stall a cluster for good or lose an acknowledged write, no paper specifies them fully, and neither etcd nor hashicorp/raft has them"
-	prioritiesRemoved = "preferred-leader was removed from Parley: it could starve elections or transfer leadership in an endless loop, no paper specifies it fully, and neither etcd nor hashicorp/raft has it"
-)
-
 // invariantTable has the properties of Figure 3, linearizability, and the quorum rule for membership changes. In the
 // sentence of a violation, {node} and {peer} are the two servers, {term} is the term, {a} is the index, and {b} is the
 // term of the other entry.

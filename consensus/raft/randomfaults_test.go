@@ -110,7 +110,7 @@ func (s *faultyRun) drawOperations(p *consensus.Protocol) scenario.Action {
 		if len(info.AppliesTo) > 0 {
 			o.Node = s.node()
 		}
-		if !info.Unsafe && info.Removed == "" {
+		if !info.Unsafe {
 			operations = append(operations, o)
 		}
 	}
@@ -162,7 +162,7 @@ func TestMechanismsUnderRandomFaults(t *testing.T) {
 		})
 	}
 	for _, r := range p.Rules {
-		if !fired[r.ID] && !r.Switchable && r.Removed == "" {
+		if !fired[r.ID] && !r.Switchable {
 			t.Errorf("%s never fired", r.ID)
 		}
 	}

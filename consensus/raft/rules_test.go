@@ -18,9 +18,6 @@ func TestTableOfRulesIsComplete(t *testing.T) {
 			t.Errorf("rule %d has the ID %q", i+1, r.ID)
 		}
 		seen[r.ID] = true
-		if r.Removed != "" {
-			continue
-		}
 		if r.Source == "" || len(r.Sentences) == 0 || !strings.HasSuffix(r.Description, ".") {
 			t.Errorf("%s lacks its source, its sentence or what it tells", r.ID)
 		}
@@ -78,7 +75,7 @@ func TestPseudocodeNamesTheRules(t *testing.T) {
 		}
 	}
 	for _, r := range ruleTable {
-		if !lit[r.ID] && r.Removed == "" {
+		if !lit[r.ID] {
 			t.Errorf("%s lights no line", r.ID)
 		}
 	}
@@ -95,7 +92,7 @@ func TestProtocolIsWhole(t *testing.T) {
 	}
 	names := map[string]bool{}
 	for _, o := range p.Options {
-		if o.Default < o.Min || o.Default > o.Max || (o.Description == "" || o.Label == "") && o.Removed == "" || names[o.Name] {
+		if o.Default < o.Min || o.Default > o.Max || o.Description == "" || o.Label == "" || names[o.Name] {
 			t.Errorf("option %+v", o)
 		}
 		names[o.Name] = true

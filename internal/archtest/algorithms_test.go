@@ -89,7 +89,6 @@ func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 			"consensus/lab/initial/rehearsal.go",   // runs that show Raft's elections and lost entries
 			"consensus/lab/logimport/source.go",    // imported logs come from Raft systems
 			"consensus/lab/practice",               // problems are about Raft and Paxos
-			"consensus/sim/scenario/alias.go",      // former names
 			"consensus/sim/scenario/text.go",       // the default algorithm
 			"examples/kv/main.go",                  // the values of its -engine flag
 			"server/site/sitegen/experiments.go",   // a page name

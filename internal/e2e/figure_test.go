@@ -234,9 +234,9 @@ func TestExtendedFigureAttributes(t *testing.T) {
 
 	// What cannot be had is said in the figure's place.
 	p.Expect("400 (Bad Request)") // of the frame, and of the poster
-	add(`<parley-play id="d" src="/s/raft-minority" mode="challenge" load="now"></parley-play>`)
+	add(`<parley-play id="d" src="/s/raft-minority" mode="edit" load="now"></parley-play>`)
 	p.Wait(`document.getElementById("d").shadowRoot.querySelector("iframe").className === "on"`)
-	p.Wait(inFigure("d", `root.body.textContent.includes("The challenge mode is reserved")`))
+	p.Wait(inFigure("d", `root.body.textContent.includes("The mode must be one of")`))
 }
 
 // elsewhere serves an article of another origin, with a policy that allows no more than

@@ -43,7 +43,7 @@ func TestExtendedOtherLanguage(t *testing.T) {
 		follow("en", paths.chinese, paths.chinese)
 	}
 	follow("zh", "/example.html", "/example.zh.html")
-	follow("zh", "/why#read-index", "/why/zh/stale-read") // a link from the playground
+	follow("zh", "/why#raft/read-index", "/why/zh/stale-read") // a link from the playground
 }
 
 // TestExtendedLanguage opens the page with a Chinese browser and chooses English in the menu. Each time the page

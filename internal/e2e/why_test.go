@@ -21,12 +21,10 @@ func TestExtendedWhy(t *testing.T) {
 	p.Click(".apart")
 	p.WaitText("#headline", "N3")
 
-	p.Go("/why#read-index")
+	p.Go("/why#raft/read-index")
 	p.WaitText("h1", "Can a read from the leader be stale?")
 	p.Go("/why#multipaxos/multipaxos.adopt")
 	p.WaitText("h1", "Why did Paxos choose red?")
-	p.Go("/why#copying/copying.watermark") // former names
-	p.WaitText("h1", "Kafka")
 	p.Go("/why#synod/learn-interval") // no page explains it
 	p.Wait(`Math.abs(document.getElementById("paxos").getBoundingClientRect().top) < 100`)
 }

@@ -233,11 +233,11 @@ func (g generator) paxosDisk() []byte {
 	return disk.Encode()
 }
 
-// primaryBackupDisk returns a forged, well-formed disk, with a random takeover and watermark.
+// primaryBackupDisk returns a forged, well-formed disk, with a random view and log.
 func (g generator) primaryBackupDisk() []byte {
 	const ( // the format of the disk in package primarybackup
-		mark                                     record.Mark = 0xc0
-		recordView, recordEntry, recordWatermark             = 1, 2, 4
+		mark                    record.Mark = 0xc0
+		recordView, recordEntry             = 1, 2
 	)
 	number := func() uint32 { return pick[uint32](g, 0, 1, 3, math.MaxInt32, math.MaxUint32-1, math.MaxUint32) }
 	disk := mark.AppendPair(nil, recordView, number(), 0)
@@ -245,5 +245,5 @@ func (g generator) primaryBackupDisk() []byte {
 		e := g.entry(consensus.Term(number()))
 		disk = mark.AppendEntry(disk, recordEntry, i+1, &e)
 	}
-	return mark.AppendPair(disk, recordWatermark, number(), 0)
+	return disk
 }

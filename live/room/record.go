@@ -24,7 +24,6 @@ type roomRecord struct {
 	Events                  int            // the number of events when the record was made
 	Digest                  trace.Digest   // the digest of these events
 	Earlier                 []earlierRun
-	Game                    struct{ Stage uint8 } // not zero if an earlier version has stored a game, which Restore refuses
 
 	State  frame.RoomState
 	Rights frame.Rights
@@ -35,12 +34,12 @@ type roomRecord struct {
 	Code       string
 	Locked     bool
 	NextMember uint32
-	Creator    uint32 // the number of a member; 0 in older records, where the first owner takes that place
+	Creator    uint32 // the number of a member; 0 until an owner has joined
 	Members    []memberRecord
 	Seats      []seatRecord
 	Spare      []uint32 // the members who get the additional nodes if a later run has more; 0 for nobody
 
-	NeverShared bool // false in older records, so those rooms are kept
+	NeverShared bool
 
 	Asking       frame.QuestionMode
 	Questions    []question

@@ -59,10 +59,8 @@ func TestDamagedRecords(t *testing.T) {
 	l.until(Second)
 	stored := l.room.Stop(l.now)
 	for why, damage := range map[string]func(*roomRecord){
-		"read the room's script":                           func(rec *roomRecord) { rec.Script = "engine none\n" },
-		"no longer run their members' own implementations": func(rec *roomRecord) { rec.Script = "engine own tabs\n" },
-		"playing a game":                                   func(rec *roomRecord) { rec.Game.Stage = 1 },
-		"read an action":                                   func(rec *roomRecord) { rec.Actions[0].Line = "at 1s fly" },
+		"read the room's script": func(rec *roomRecord) { rec.Script = "engine none\n" },
+		"read an action":         func(rec *roomRecord) { rec.Actions[0].Line = "at 1s fly" },
 	} {
 		rec, _ := decodeRecord(stored)
 		damage(rec)
@@ -88,13 +86,9 @@ func TestDamagedRecords(t *testing.T) {
 }
 
 func TestARoomRefusesPlugins(t *testing.T) {
-	for script, why := range map[string]string{
-		"engine own tabs\n":             "live rooms no longer run their members' own implementations",
-		"engine own 0123456789abcdef\n": "a live room cannot run your implementation",
-	} {
-		if _, err := New(Config{}, roomID, script, NewToken(), 0); err == nil || !strings.Contains(err.Error(), why) {
-			t.Errorf("%q: got %v, want %q", script, err, why)
-		}
+	const want = "a live room cannot run your implementation"
+	if _, err := New(Config{}, roomID, "engine own 0123456789abcdef\n", NewToken(), 0); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
 	}
 }
 

@@ -19,18 +19,12 @@ var ErrTooLarge = errors.New("the room's run needs more memory than the server h
 var errDiverged = errors.New(
 	"the room's run no longer matches its record: it was made with another version of the engine")
 
-// errRemovedGame means that an earlier version of Parley stored the room during a game.
-var errRemovedGame = errors.New("the room was playing a game that this version of Parley no longer has")
-
 // Restore makes the room of a record, and replays its run as far as members may have seen it. If the run was made by another
 // version of the engine and cannot be replayed, the run begins again in the lobby.
 func Restore(c Config, id string, encoded []byte, now RealTime) (*Room, error) {
 	rec, err := decodeRecord(encoded)
 	if err != nil {
 		return nil, err
-	}
-	if rec.Game.Stage != 0 {
-		return nil, errRemovedGame
 	}
 	r := newEmptyRoom(c, id, now)
 	err = r.restore(rec)
@@ -86,9 +80,6 @@ func (r *Room) restoreMembers(rec *roomRecord) {
 	r.nextMemberNumber, r.creatorNumber = rec.NextMember, rec.Creator
 	r.code, r.locked = cmp.Or(rec.Code, r.code), rec.Locked
 	for _, m := range rec.Members {
-		if m.Owner && r.creatorNumber == 0 {
-			r.creatorNumber = m.Number
-		}
 		r.members = append(r.members, &member{
 			number: m.Number, name: m.Name, tokenHash: m.Secret, everHeldNodes: m.Held,
 			disconnectedAt: r.now, isOwner: m.Owner,

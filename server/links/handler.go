@@ -11,7 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"parley/consensus/catalog/library"
 	"parley/internal/limit"
 	"parley/internal/phrase"
 	"parley/server/internal/client"
@@ -277,9 +276,6 @@ func (h *Handler) workOnRun(work Work, r *http.Request, id string, f func(contex
 
 // loadRecording returns what is stored for a short link. The error is a *respond.Refusal.
 func (h *Handler) loadRecording(r *http.Request, id string) ([]byte, error) {
-	if why := library.WhyRemoved(id); why != "" {
-		return nil, respond.Refuse(http.StatusGone, phrase.Format("This link no longer works: {1}.", why))
-	}
 	if !isID(id) {
 		return nil, respond.Refuse(http.StatusNotFound, phrase.Format(
 			"This is not a short link: it needs at least {1} letters, digits, - and _ after /s/. It may have been truncated.",

@@ -119,7 +119,7 @@ func TestRefusals(t *testing.T) {
 		{&c, "GET", "/oembed?url=https://parley.example/%23run%2520one", "", 404, "no run to embed"},
 		{&c, "GET", "/s/" + id + ".gif", "", 404, "available only as a page, .svg, .png, .json or .html"},
 		{&c, "GET", "/s/" + id + ".svg?view=cinema", "", 400, "The view must be one or more of: ring, logs"},
-		{&c, "GET", "/s/" + id + ".svg?mode=challenge", "", 400, "is reserved"},
+		{&c, "GET", "/s/" + id + ".svg?mode=edit", "", 400, "The mode must be one of"},
 		{&c, "GET", "/s/" + id + ".svg?theme=pink", "", 400, "The theme must be one of: light, dark"},
 		{&c, "GET", "/s/" + id + ".svg?t=<b>", "", 400, "A moment must look like"},
 		{&c, "GET", "/s/" + id + ".svg?t=m9", "", 400, "There is no picture of this run: the run has no marker 9."},

@@ -49,7 +49,7 @@ func ParseLook(q url.Values) (Look, error) {
 	for _, f := range l.allFields() {
 		*f.Value = q.Get(f.Name)
 	}
-	if err := cmp.Or(l.checkMomentsAndLang(), l.checkModeNotReserved(), l.checkView(), l.checkChoices()); err != nil {
+	if err := cmp.Or(l.checkMomentsAndLang(), l.checkView(), l.checkChoices()); err != nil {
 		return Look{}, err
 	}
 	return l, nil
@@ -62,13 +62,6 @@ func (l *Look) checkMomentsAndLang() error {
 		if len(word) > wordBytesMax || strings.Trim(word, wordLetters) != "" {
 			return phrase.Errorf("A moment must look like 1.84s, e40 or m2, and a language like en.")
 		}
-	}
-	return nil
-}
-
-func (l *Look) checkModeNotReserved() error {
-	if l.Mode == "challenge" {
-		return phrase.Errorf("The challenge mode is reserved. Use watch or play.")
 	}
 	return nil
 }

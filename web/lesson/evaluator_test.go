@@ -10,7 +10,6 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
-	"parley/web/render/model/view/viewtest"
 )
 
 // After a fork, the evaluator forgets the events that were replaced, and sees the new ones.
@@ -210,11 +209,4 @@ func TestEachBrokenInvariantHasItsOwnFact(t *testing.T) {
 	}
 	checkPeriods(t, "nodes 3\nlatency 10ms jitter 0s disk 0s\noff raft.vote-once\nfor 25ms\nat 1ms timeout n1\nat 2ms timeout n3\n", 0,
 		map[string]string{"raft.election-safety broke": "22-", "raft.log-matching broke": ""})
-}
-
-func TestPlaceholderAcceptsFormerOptionName(t *testing.T) {
-	values := Values{Run: viewtest.Open(t, "engine primary-backup\noption failover-timeout 123ms").Run}
-	if got, _ := values.Fill("{takeover-timeout}"); !strings.HasPrefix(got, "123") {
-		t.Errorf("Fill = %q, want 123 ms", got)
-	}
 }

@@ -184,7 +184,7 @@ func (c *clause) parseFixedPhrase(words []string) bool {
 	case line == "an invariant broke":
 		c.verb = &verbBroke
 	case len(words) == 2 && words[1] == "broke":
-		c.verb, c.object = &verbBroke, scenario.CurrentName(words[0])
+		c.verb, c.object = &verbBroke, words[0]
 	}
 	return c.verb != nil
 }
@@ -242,9 +242,6 @@ func (c *clause) parseObject(words []string) (err error) {
 	}
 	if len(words) > 0 && c.verb.objectHint != "" {
 		c.object, words = strings.TrimPrefix(words[0], `"`), words[1:]
-	}
-	if c.verb.name == "used" {
-		c.object = scenario.CurrentName(c.object)
 	}
 	switch {
 	case len(words) > 0:
@@ -343,9 +340,7 @@ func (c *clause) allowedObjects(run *view.Run) (names []string, isRestricted boo
 		}
 	case c.verb.name == "used":
 		for i := range protocol.Rules {
-			if protocol.Rules[i].Removed == "" {
-				names = append(names, protocol.Rules[i].ID)
-			}
+			names = append(names, protocol.Rules[i].ID)
 		}
 	case c.verb == &verbBroke:
 		for i := range protocol.Invariants {

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
@@ -87,7 +86,7 @@ func (v *Values) lookup(name string) (string, bool) {
 		at, known := v.StepStarts[id]
 		return formatRoundedSpan(v.Now - at), known
 	}
-	if i := v.Run.OptionIndex(scenario.CurrentName(name)); i >= 0 {
+	if i := v.Run.OptionIndex(name); i >= 0 {
 		return wording.FormatOption(v.Run, i, v.Run.Option(st, i)), true
 	}
 	return "", false

@@ -107,15 +107,14 @@ function connectOrderings(section) {
     show("");
 }
 
-// followLinkFromPlayground goes from /why#raft/pre-vote to the page that explains this rule, option or operation. Older
-// links don't name the algorithm. If there is no such page, it shows the questions about the algorithm.
+// followLinkFromPlayground goes from /why#raft/pre-vote to the page that explains this rule, option or operation.
+// If there is no such page, it shows the questions about the algorithm.
 function followLinkFromPlayground(pages) {
-    const id = location.hash.slice(1).replace(/\bcopying\b/g, "primary-backup"); // see scenario.CurrentName
-    const page =
-        id && pages.find((item) => item.dataset.explains.split(" ").some((other) => `/${other}`.endsWith(`/${id}`)));
+    const id = location.hash.slice(1);
+    const page = id && pages.find((item) => item.dataset.explains.split(" ").includes(id));
     if (page) {
         location.replace(page.querySelector("a").href);
-    } else if (!document.getElementById(location.hash.slice(1))) {
+    } else if (!document.getElementById(id)) {
         document.querySelector(`[data-algorithms~="${CSS.escape(id.split("/")[0])}"]`)?.scrollIntoView();
     }
 }

@@ -56,7 +56,7 @@ func TestOneEnglishWordForOneThing(t *testing.T) {
 			return fs.SkipDir
 		}
 		ext := filepath.Ext(path)
-		if !slices.Contains([]string{".txt", ".md", ".html", ".go"}, ext) || strings.HasSuffix(path, "_test.go") || entry.Name() == "alias.go" {
+		if !slices.Contains([]string{".txt", ".md", ".html", ".go"}, ext) || strings.HasSuffix(path, "_test.go") {
 			return nil
 		}
 		source, err := os.ReadFile(path)

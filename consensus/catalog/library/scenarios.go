@@ -16,7 +16,6 @@ import (
 
 	"parley/consensus/sim/scenario"
 	"parley/content"
-	"parley/internal/phrase"
 )
 
 // Entry is a scenario of the library.
@@ -47,7 +46,7 @@ func All() []Entry {
 
 // Find returns the scenario with that name and the text of its script. ok is false if there is no such scenario.
 func Find(name string) (e Entry, script string, ok bool) {
-	if file, err := content.Scenarios.ReadFile("scenarios/" + scenario.CurrentName(name) + ".txt"); err == nil {
+	if file, err := content.Scenarios.ReadFile("scenarios/" + name + ".txt"); err == nil {
 		summary, script := cutSummary(string(file))
 		return Entry{
 			Name: name, Engine: setupValue(script, "engine"), Machine: setupValue(script, "machine"),
@@ -55,14 +54,6 @@ func Find(name string) (e Entry, script string, ok bool) {
 		}, script, true
 	}
 	return Entry{}, "", false
-}
-
-// WhyRemoved returns a phrase that says why a scenario no longer exists, or "" if no such scenario was removed.
-func WhyRemoved(name string) string {
-	if name != "raft-witness" {
-		return ""
-	}
-	return phrase.Format("the scenario {1} is gone because witnesses were removed from Parley: they could stall a cluster for good or lose an acknowledged write", name)
 }
 
 // cutSummary returns the comment that a file begins with, as one line, and the rest of the file.

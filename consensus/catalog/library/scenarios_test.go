@@ -381,9 +381,3 @@ func TestIndexNamesScenariosAndViews(t *testing.T) {
 		}
 	}
 }
-
-func TestFindAcceptsFormerName(t *testing.T) {
-	if _, script, _ := library.Find("copying-without-once"); !strings.Contains(script, "off primary-backup.once") {
-		t.Errorf("script = %q, want one with the rule off", script)
-	}
-}

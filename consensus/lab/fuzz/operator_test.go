@@ -41,7 +41,7 @@ func TestWhatIsDrawn(t *testing.T) {
 		"raft": {
 			func(*scenario.Setup) {},
 			[]string{" pause n", " add n5", " remove n", "nodes 1\n", "add-learner n", "leave-joint", "transfer n", "option pre-vote 1", "option snapshot-every 2", " clock n"},
-			[]string{" wipe n", "force-new-cluster", "local-reads", "lease-reads", "add-witness", "preferred-leader"},
+			[]string{" wipe n", "force-new-cluster", "local-reads", "lease-reads"},
 		},
 		"leases": {
 			func(s *scenario.Setup) { s.Options = []scenario.Option{{Name: "lease-reads", Value: 1}} },

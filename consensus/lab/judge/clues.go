@@ -455,7 +455,7 @@ func (r *run) responseClue() *clue {
 // checkRepeatedApply looks for a write that takes effect a second time. The event applies a request that was applied before.
 func (r *run) checkRepeatedApply(eventIndex int, h *requestHistory) *clue {
 	e := &r.events[eventIndex]
-	isExecuted := !e.IsRepeated() && e.Peer.IsClient()
+	isExecuted := !e.IsRepeated() && !e.IsRebuilt() && e.Peer.IsClient()
 	isAtLaterIndex := e.Index() > h.firstApplyIndex
 	if !isAtLaterIndex || !isExecuted || r.world.Machine().IsRead(h.command) {
 		return nil

@@ -30,7 +30,7 @@ func WithNeededOptions(s scenario.Setup, p *consensus.Protocol) scenario.Setup {
 func OperationKinds(s *scenario.Setup, p *consensus.Protocol) (kinds []uint8) {
 	for kind, o := range p.Operations {
 		isOffAndNeedsOperation := func(r consensus.Rule) bool { return r.Operation == o.Name && slices.Contains(s.RulesOff, r.ID) }
-		if !o.Unsafe && o.Removed == "" && (len(s.RulesOff) == 0 || slices.ContainsFunc(p.Rules, isOffAndNeedsOperation)) {
+		if !o.Unsafe && (len(s.RulesOff) == 0 || slices.ContainsFunc(p.Rules, isOffAndNeedsOperation)) {
 			kinds = append(kinds, uint8(kind))
 		}
 	}

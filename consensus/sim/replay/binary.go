@@ -44,7 +44,7 @@ import (
 // The noise has bits: those of the noisy numbers, the first digits of the digest at each action,
 // and the 64 bits of the last digest.
 //
-// A recording has exactly one valid binary form, apart from former names (see scenario.CurrentName).
+// A recording has exactly one valid binary form.
 
 // bodyBytesMax limits the size of a body before compression.
 const bodyBytesMax = 2 << 20
@@ -115,10 +115,6 @@ func (r *Recording) decodeBody(body, noise []byte) error {
 	_, canonicalBody, canonicalNoise := r.encodeBinary()
 	if string(canonicalBody) != string(body) || string(canonicalNoise) != string(noise) {
 		return &Error{Malformed, "it is not in its canonical form"}
-	}
-	r.Script.UpdateNames()
-	if err := r.Validate(); err != nil { // a name may have become too long, or a duplicate
-		return &Error{Malformed, phrase.Of(err)}
 	}
 	return nil
 }

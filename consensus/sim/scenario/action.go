@@ -246,9 +246,9 @@ func (a *Action) parseField(field Field, s *scanner) (err error) {
 	case FieldAudience:
 		return a.parseAudience(s)
 	case FieldRule:
-		a.Text = CurrentName(s.next())
+		a.Text = s.next()
 	case FieldOption:
-		a.Text = CurrentName(s.next())
+		a.Text = s.next()
 		return checkName(a.Text, "option")
 	case FieldOptionValue:
 		a.Value, err = parseOptionValue(choicesOf(s.protocol, a.Text), s.next())

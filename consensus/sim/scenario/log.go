@@ -148,7 +148,7 @@ func (p *parser) sequenceNumber(e consensus.Entry, index consensus.Index) uint32
 // parseTermAndVote reads the part of a log line before the colon.
 func (p *parser) parseTermAndVote(text string, disk *consensus.Disk) (err error) {
 	s := scanner{rest: text}
-	if CurrentName(s.peek()) == p.protocol.TermWord {
+	if s.peek() == p.protocol.TermWord {
 		s.next()
 		highestEntryTerm := disk.Term
 		if disk.Term, err = p.parseTerm(s.next()); err != nil {

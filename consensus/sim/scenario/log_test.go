@@ -68,7 +68,7 @@ func TestEveryEngineStartsFromALogLine(t *testing.T) {
 		"raft":           "log n1 term 2: 1 set x 1 | 2 set x 2",
 		"multipaxos":     "log n1 ballot 2.n2: 1.n1 set x 1 | 2.n2 set x 2",
 		"synod":          "log n1 ballot 2.n2: 1.n1 set x 1 | 2.n2 set x 2",
-		"primary-backup": "log n1 takeover 2.n2: 1.n1 set x 1 | 2.n2 set x 2", // the former spelling of "view"
+		"primary-backup": "log n1 view 2.n2: 1.n1 set x 1 | 2.n2 set x 2",
 	} {
 		nodes := line + "\n" + strings.Replace(line, "n1", "n2", 1) + "\n" + strings.Replace(line, "n1", "n3", 1)
 		s, err := scenario.ParseFor("engine "+engine+"\nnodes 3\n"+nodes+"\nat 3s request c1: get x\n", catalog.Known())
@@ -113,24 +113,24 @@ func TestEveryEngineStartsFromALogLine(t *testing.T) {
 
 func TestLogLinesAreRefused(t *testing.T) {
 	for text, want := range map[string]string{
-		"log c1: 1 set x 1":                                   `line 1: "log c1: 1 set x 1": clients have no log`,
-		"log n9: 1 set x 1":                                   `line 1: "log n9: 1 set x 1": there are 5 nodes, n1 to n5`,
-		"log n1: 1 set x 1\nlog n1: 1 set x 1":                `line 2: "log n1: 1 set x 1": log n1 is already set on line 1`,
-		"log n1: 1 set x 1\nstored n1 0a":                     `line 1: "log n1: 1 set x 1": the disk of n1 is already set by a stored line`,
-		"log n1 1 set x 1":                                    `write the node's term and vote before the colon, not "1 set x 1"; for example: log n1 term 3: 3 set x 1`,
-		"log n1: set x 1":                                     `"set" is not a whole number; the term must be 1 to 100000`,
-		"log n1: 1 set x 1 |":                                 `expected a term, for example 3`,
-		"log n1: 2 set x 1 | 1 set x 2":                       `terms in a log never decrease, but entry 2 has a lower one than the entry before it`,
-		"log n1 term 1: 2 set x 1":                            `the node's term must be at least 2, as in its log`,
-		"log n1 term 1 vote n6":                               `there are 5 nodes, n1 to n5`,
-		"log n1 vote n2":                                      `a vote belongs to a term; write for example: log n1 term 3 vote n2`,
-		"clients 32\nlog n1: 1 set x 1":                       `line 2: "log n1: 1 set x 1": with a log line, a run can have at most 31 clients`,
-		"engine synod\nlog n1: 1 set x 1":                     `"1" is not a ballot; write for example 3.n1`,
-		"engine synod\nlog n1: 1.c1 set x 1":                  `"1.c1" is not a ballot`,
-		"engine primary-backup\nlog n1 takeover 1.n1 vote n2": `this design stores no votes`,
-		"engine synod\nlog n1 ballot 1.n1 vote n2":            `a Paxos node stores promises, not votes`,
-		"engine primary-backup\nlog n1: 1.n1":                 `this design has no entries without a command`,
-		"log n1: " + strings.Repeat("1 a|", 99) + "1 a":       `a log line can have at most 99 entries`,
+		"log c1: 1 set x 1":                               `line 1: "log c1: 1 set x 1": clients have no log`,
+		"log n9: 1 set x 1":                               `line 1: "log n9: 1 set x 1": there are 5 nodes, n1 to n5`,
+		"log n1: 1 set x 1\nlog n1: 1 set x 1":            `line 2: "log n1: 1 set x 1": log n1 is already set on line 1`,
+		"log n1: 1 set x 1\nstored n1 0a":                 `line 1: "log n1: 1 set x 1": the disk of n1 is already set by a stored line`,
+		"log n1 1 set x 1":                                `write the node's term and vote before the colon, not "1 set x 1"; for example: log n1 term 3: 3 set x 1`,
+		"log n1: set x 1":                                 `"set" is not a whole number; the term must be 1 to 100000`,
+		"log n1: 1 set x 1 |":                             `expected a term, for example 3`,
+		"log n1: 2 set x 1 | 1 set x 2":                   `terms in a log never decrease, but entry 2 has a lower one than the entry before it`,
+		"log n1 term 1: 2 set x 1":                        `the node's term must be at least 2, as in its log`,
+		"log n1 term 1 vote n6":                           `there are 5 nodes, n1 to n5`,
+		"log n1 vote n2":                                  `a vote belongs to a term; write for example: log n1 term 3 vote n2`,
+		"clients 32\nlog n1: 1 set x 1":                   `line 2: "log n1: 1 set x 1": with a log line, a run can have at most 31 clients`,
+		"engine synod\nlog n1: 1 set x 1":                 `"1" is not a ballot; write for example 3.n1`,
+		"engine synod\nlog n1: 1.c1 set x 1":              `"1.c1" is not a ballot`,
+		"engine primary-backup\nlog n1 view 1.n1 vote n2": `this design stores no votes`,
+		"engine synod\nlog n1 ballot 1.n1 vote n2":        `a Paxos node stores promises, not votes`,
+		"engine primary-backup\nlog n1: 1.n1":             `this design has no entries without a command`,
+		"log n1: " + strings.Repeat("1 a|", 99) + "1 a":   `a log line can have at most 99 entries`,
 	} {
 		if _, err := scenario.ParseFor(text, catalog.Known()); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %s", text, err, want)

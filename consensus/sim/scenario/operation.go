@@ -50,14 +50,9 @@ func parseOperation(p *consensus.Protocol, s scanner) (o consensus.Operation, er
 	if kind < 0 {
 		var names []string
 		for i := range p.Operations {
-			if p.Operations[i].Removed == "" {
-				names = append(names, p.Operations[i].Name)
-			}
+			names = append(names, p.Operations[i].Name)
 		}
 		return o, phrase.Errorf("{1} has no operation {2}; it has {3}", p.Title, quote(word), strings.Join(names, ", "))
-	}
-	if why := p.Operations[kind].Removed; why != "" {
-		return o, phrase.Error(why)
 	}
 	o.Kind = uint8(kind)
 	if takesNode := len(p.Operations[kind].AppliesTo) > 0; takesNode {

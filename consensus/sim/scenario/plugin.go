@@ -19,14 +19,8 @@ func FormatFileDigest(digest uint64) string {
 
 var errFileDigest = errors.New("a plugin is identified by its file's digest: engine own 0123456789abcdef")
 
-// errEnginesInTabs explains why older scripts, traces and stored rooms with "engine own tabs" do not open.
-var errEnginesInTabs = errors.New("live rooms no longer run their members' own implementations")
-
 // parseFileDigest is the inverse of FormatFileDigest.
 func parseFileDigest(word string) (uint64, error) {
-	if word == "tabs" {
-		return 0, errEnginesInTabs
-	}
 	digest, err := strconv.ParseUint(word, 16, 64)
 	if err != nil || len(word) != digestHexDigits {
 		return 0, errFileDigest

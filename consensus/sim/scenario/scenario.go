@@ -19,7 +19,6 @@
 //	plugin.go    how scripts name the file of an engine that a user supplies
 //	views.go     what the page can show
 //	marker.go    captions
-//	alias.go     former names that are still accepted
 //	epoch.go     the epochs of a run, as scripts name them
 //	validate.go  what is allowed: in general (Validate), and for one algorithm (ValidateFor)
 //	typo.go      suggestions for misspelled words

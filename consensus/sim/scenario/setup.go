@@ -61,12 +61,12 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 		p.preset = s.next()
 		err = checkName(p.preset, word)
 	case "option":
-		o := Option{Name: CurrentName(s.next())}
+		o := Option{Name: s.next()}
 		o.Value, err = parseOptionValue(choicesOf(s.protocol, o.Name), s.next())
 		setup.Options = append(setup.Options, o)
 		return cmp.Or(checkName(o.Name, word), err, checkOptionMagnitude(o), s.expectEnd(), p.recordSetting("option "+o.Name))
 	case "off":
-		rule := CurrentName(s.next())
+		rule := s.next()
 		setup.RulesOff = append(setup.RulesOff, rule)
 		return cmp.Or(checkName(rule, "rule"), s.expectEnd(), p.recordSetting("off "+rule))
 	}
@@ -75,7 +75,7 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 
 // parseEngine reads the rest of an "engine" line: the name, the file of a plugin, and optional epochs.
 func (s *Setup) parseEngine(line *scanner) (err error) {
-	s.Engine = CurrentName(line.next())
+	s.Engine = line.next()
 	if s.Engine == PluginEngine {
 		s.File, err = parseFileDigest(line.next())
 	}

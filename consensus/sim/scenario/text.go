@@ -295,7 +295,7 @@ func AlgorithmOf(text string) string {
 		switch s.next() {
 		case "engine":
 			if engine := s.next(); engine != PluginEngine {
-				return CurrentName(engine)
+				return engine
 			}
 			return PluginEngine + " " + s.next()
 		case "at":

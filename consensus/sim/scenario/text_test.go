@@ -83,14 +83,10 @@ func TestManualNamesEverySettingOptionAndCommand(t *testing.T) {
 	}
 	for _, p := range catalog.Known().Protocols {
 		for _, o := range p.Options {
-			if o.Removed == "" {
-				expect("`" + o.Name + "`")
-			}
+			expect("`" + o.Name + "`")
 		}
 		for _, o := range p.Operations {
-			if o.Removed == "" {
-				expect("`" + o.Name)
-			}
+			expect("`" + o.Name)
 		}
 	}
 	expect("`propose SLOT VALUE`")

@@ -354,16 +354,11 @@ func (s *Script) ValidateFor(p *consensus.Protocol) error {
 // checkProtocolOption returns an error if the algorithm has no such option, or if the value is out of its range.
 func checkProtocolOption(p *consensus.Protocol, option string, v int64) error {
 	if i := p.OptionIndex(option); i >= 0 {
-		if p.Options[i].Removed != "" && v != 0 { // with 0, the run never used the option
-			return phrase.Error(p.Options[i].Removed)
-		}
 		return checkOptionRange(&p.Options[i], v)
 	}
 	var names []string
 	for _, o := range p.Options {
-		if o.Removed == "" {
-			names = append(names, o.Name)
-		}
+		names = append(names, o.Name)
 	}
 	if err := checkTypo(option, names); err != nil {
 		return err
@@ -376,9 +371,6 @@ func checkSwitchableRule(p *consensus.Protocol, rule string) error {
 	if r, ok := p.Rule(rule); ok {
 		if p.Rules[r-1].Switchable {
 			return nil
-		}
-		if why := p.Rules[r-1].Removed; why != "" {
-			return phrase.Error(why)
 		}
 		return phrase.Errorf("rule {1} cannot be switched off", rule)
 	}

@@ -142,3 +142,6 @@ func isDecimal(text string) bool {
 const decimalDigits = "0123456789"
 
 func isDigits(text string) bool { return text != "" && strings.Trim(text, decimalDigits) == "" }
+
+// choiceNames has the named option values of all algorithms, for Edit, ParseAction and others that know no protocol.
+var choiceNames = []consensus.Choice{{Name: "ONE", Value: 1}, {Name: "QUORUM"}, {Name: "ALL", Value: consensus.NodesMax}}

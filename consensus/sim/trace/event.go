@@ -153,12 +153,11 @@ func (k Kind) IsNote() bool {
 
 // Values of Event.Sub. Each name begins with the kind of event that has the value.
 const (
-	BootFromDisk  = 1 // the disk was not empty
-	CrashTrapped  = 1 // a bug in the engine has caused the crash
-	AddedService  = 1 // the node is a service that the nodes of a real system use; it is never a member
-	SwitchedOff   = 1 // the rule is off now
-	EntryLearned  = 1 // the node has learned the entry or read it from disk, and not accepted it (Paxos)
-	ApplyRepeated = 1 // the request was applied before, so it has no effect
+	BootFromDisk = 1 // the disk was not empty
+	CrashTrapped = 1 // a bug in the engine has caused the crash
+	AddedService = 1 // the node is a service that the nodes of a real system use; it is never a member
+	SwitchedOff  = 1 // the rule is off now
+	EntryLearned = 1 // the node has learned the entry or read it from disk, and not accepted it (Paxos)
 )
 
 // Cause says why a message was lost. A Loss event stores it in the field Rule.

@@ -89,7 +89,10 @@ func (e *Event) ValueHash() uint32 { return e.C }
 func (e *Event) WasLearned() bool { return e.Sub == EntryLearned }
 
 // IsRepeated reports whether the request of an Apply was applied before, and so has no effect.
-func (e *Event) IsRepeated() bool { return e.Sub == ApplyRepeated }
+func (e *Event) IsRepeated() bool { return e.Sub == consensus.ApplyRepeated }
+
+// IsRebuilt reports whether an Apply means that the node has rebuilt its machine from its log up to Index.
+func (e *Event) IsRebuilt() bool { return e.Sub == consensus.ApplyRebuilt }
 
 // NextIndex returns the next index that the leader of a Progress event will send to Peer.
 func (e *Event) NextIndex() consensus.Index { return consensus.Index(e.A) }

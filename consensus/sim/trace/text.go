@@ -154,6 +154,7 @@ func (p *Printer) describeNote(e *Event) string {
 		}
 		return index + ", " + p.termText(e.Term) + ", " + p.describeEntry(e) +
 			textIf(e.Kind == Apply && e.IsRepeated(), ", repeated") +
+			textIf(e.Kind == Apply && e.IsRebuilt(), ", rebuilt") +
 			textIf(e.Kind == Entry && e.WasLearned(), origin)
 	case Register:
 		if e.IsIgnoredValue() {

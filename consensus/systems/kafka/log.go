@@ -62,7 +62,7 @@ func (b *broker) truncate(end offset, out *consensus.Effects) {
 	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(end) + 1})
 	if b.highWatermark > end { // Committed records are lost. A state machine cannot undo them, so start over.
 		b.highWatermark, b.committed = 0, state{machine: b.emptyMachine.Clone()}
-		out.Note(consensus.Note{Kind: consensus.NoteApply, Sub: 1})
+		out.Note(consensus.Note{Kind: consensus.NoteApply, Sub: consensus.ApplyRebuilt})
 		b.applyUpTo(end, out)
 	}
 	if b.flushed > end {
@@ -83,7 +83,7 @@ func (b *broker) applyUpTo(end offset, out *consensus.Effects) {
 		b.highWatermark++
 		repeated := b.committed.apply(record, out)
 		if note := out.NoteEntry(consensus.NoteApply, consensus.Index(b.highWatermark), record); repeated {
-			note.Sub = 1
+			note.Sub = consensus.ApplyRepeated
 		}
 	}
 }

@@ -21,7 +21,6 @@ func (n *Node) handleReplicate(m *consensus.Message, body *messageBody, out *con
 		reply.Flags = consensus.FlagReply | consensus.FlagNo
 	} else {
 		n.acceptEntries(m.From, body, out)
-		n.raiseWatermark(min(body.watermark, n.matchIndex), out)
 		reply.Flags = consensus.FlagReply | consensus.FlagYes
 	}
 	out.Send(reply, (&messageBody{index: n.matchIndex, sentAt: body.sentAt}).appendTo(out.Buffer()))

@@ -13,10 +13,9 @@ import (
 const (
 	diskMark record.Mark = 0xc0
 
-	recordView      = 1 // the pair (view, 0): replaces the earlier view
-	recordEntry     = 2 // the next entry
-	recordRemove    = 3 // the pair (index, 0): the entries from this index on are gone
-	recordWatermark = 4 // the pair (index, 0): the high watermark
+	recordView   = 1 // the pair (view, 0): replaces the earlier view
+	recordEntry  = 2 // the next entry
+	recordRemove = 3 // the pair (index, 0): the entries from this index on are gone
 )
 
 // encodeDisk implements Algorithm.EncodeDisk. It fails for a vote or a no-op, because this design has neither.
@@ -51,9 +50,7 @@ func (n *Node) replayRecord(kind byte, payload []byte) error {
 		if i == 0 || i > n.lastIndex() {
 			return errors.New("removes entries that are not there")
 		}
-		n.log, n.watermark = n.log[:i-1], min(n.watermark, i-1)
-	case kind == recordWatermark && len(payload) == record.PairSize:
-		n.watermark = min(consensus.Index(binary.LittleEndian.Uint32(payload)), n.lastIndex())
+		n.log = n.log[:i-1]
 	default:
 		return errors.New("has an unknown kind")
 	}
@@ -72,7 +69,6 @@ func (n *Node) start(disk []byte, out *consensus.Effects) {
 		outcome = restartWithData
 	}
 	n.fireRule(out, ruleRestart, outcome, consensus.None, uint32(n.lastIndex()))
-	n.truncateToWatermark(out)
 	n.applyUpTo(n.lastIndex(), out)
 	n.resetViewChangeTimer(out)
 	n.lastContact = n.now // before the crash it may have agreed to a view
@@ -95,5 +91,4 @@ func (n *Node) rewriteDisk(out *consensus.Effects) {
 	out.Replace = true
 	rewritten, _ := encodeDisk(consensus.Disk{Term: n.term, Log: n.log}) // replayRecord has checked the entries
 	out.Write = append(out.Write, rewritten...)
-	n.saveWatermark(out)
 }

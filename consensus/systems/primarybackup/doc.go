@@ -18,7 +18,6 @@
 //	primary.go        requests, copies and answers
 //	backup.go         what a backup does with copies
 //	viewchange.go     how a backup becomes the primary, and which of two primaries stays
-//	watermark.go      truncating to the high watermark after a restart
 //	state.go          changes of the variables, the log and the state machine
 //	disk.go           the contents of the disk
 //	message.go        the bytes of messages

@@ -22,9 +22,6 @@ func Describe(m consensus.Message) []consensus.Field {
 	case m.Kind == KindReplicate:
 		list.AddNumber("first index", uint32(body.index))
 		list.AddNumber("primary's last index", uint32(body.primaryLastIndex))
-		if body.watermark > 0 {
-			list.AddNumber("high watermark", uint32(body.watermark))
-		}
 		list.AddNumber("entries", uint32(len(body.entries)))
 		for i := range min(len(body.entries), listedEntriesMax) {
 			list.AddText(phrase.Format("index {1}", int(body.index)+i), body.entries[i].String())
@@ -46,9 +43,6 @@ func (n *Node) Inspect() consensus.State {
 	list := consensus.FieldList{Group: "On disk"}
 	list.AddText("view", protocol.TermText(n.term))
 	list.AddNumber("entries", uint32(n.lastIndex()))
-	if n.opt.truncatesToWatermark {
-		list.AddNumber("high watermark", uint32(n.watermark))
-	}
 	list.Group = "In memory"
 	list.AddText("role", roleTable[n.role].Name)
 	list.AddText("primary", n.leader.String())

@@ -29,8 +29,6 @@ type messageBody struct {
 	primaryLastIndex consensus.Index
 	sentAt           consensus.Time // the sender's clock; a reply repeats it
 	entries          []consensus.Entry
-	// watermark is the primary's high watermark. A message leaves it out if it is 0.
-	watermark consensus.Index
 }
 
 // code encodes or decodes the body, depending on the direction of c.
@@ -47,9 +45,6 @@ func (body *messageBody) code(c *wire.Coder) {
 			c.Fail("it holds an invalid entry")
 		}
 	})
-	if body.watermark > 0 || c.Reading && len(c.In) > 0 {
-		c.Uint32((*uint32)(&body.watermark))
-	}
 }
 
 func (body *messageBody) appendTo(b []byte) []byte {

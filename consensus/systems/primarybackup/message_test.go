@@ -94,7 +94,6 @@ func TestADiskEndsAtItsFirstInvalidRecord(t *testing.T) {
 		"a short entry":           short(recordEntry),
 		"a short takeover":        short(recordView),
 		"a short removal":         short(recordRemove),
-		"a short watermark":       short(recordWatermark),
 	} {
 		if n, out := started(slices.Concat(first, invalid, second)); len(n.log) != 1 || !out.Replace {
 			t.Errorf("%s: the log has %d entries; the disk is replaced: %v", name, len(n.log), out.Replace)

@@ -71,7 +71,7 @@ func (n *Node) handleDuplicate(request *consensus.Request, out *consensus.Effect
 
 // sendEntries sends a backup the entries from index i on, as many as fit. A message without entries is a heartbeat.
 func (n *Node) sendEntries(peer consensus.NodeID, i consensus.Index, out *consensus.Effects) {
-	body := messageBody{index: i, primaryLastIndex: n.lastIndex(), sentAt: n.now, watermark: n.watermark}
+	body := messageBody{index: i, primaryLastIndex: n.lastIndex(), sentAt: n.now}
 	for size := 0; i <= n.lastIndex() && size < threshold.Of(batchBytesMax, 32); i++ {
 		size += len(n.log[i-1].Command) + entryOverheadBytes
 		body.entries = append(body.entries, n.log[i-1])
@@ -132,7 +132,6 @@ func (n *Node) handleReplicateReply(m *consensus.Message, body *messageBody, out
 func (n *Node) applyReplicatedEntries(out *consensus.Effects) {
 	for n.role == Primary && n.lastApplied < n.lastIndex() && n.countReplicas(n.lastApplied+1) >= n.opt.writeQuorum {
 		n.applyUpTo(n.lastApplied+1, out)
-		n.raiseWatermark(n.lastApplied, out)
 	}
 }
 

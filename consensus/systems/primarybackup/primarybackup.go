@@ -20,8 +20,6 @@ type Node struct {
 	// On disk.
 	term consensus.Term    // identifies the view of the node's primary, or its own view
 	log  []consensus.Entry // shared with clones: only append, and clip after a truncation
-	// watermark is the index up to which the log is known to have enough replicas. It is kept only if an option needs it.
-	watermark consensus.Index
 
 	role         uint8
 	leader       consensus.NodeID

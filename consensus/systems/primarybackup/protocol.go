@@ -34,7 +34,6 @@ var protocol = consensus.Protocol{
 	Relaxations: []consensus.Relaxation{
 		{Permits: consensus.SessionOrder | consensus.StaleRead | consensus.NotLinearizable}, // a replaced primary still serves clients
 		{Permits: consensus.LostWrite, When: consensus.PartialWrites, Lasting: true},
-		{Permits: consensus.LostWrite, When: consensus.OptionOn, Option: "truncate-to-watermark", Lasting: true},
 		// If a node can return to an earlier view, a primary may count a copy that another primary has since deleted.
 		// Views from a clock can go backward, and a candidate follows a primary of any view.
 		{Permits: consensus.LostWrite, When: consensus.OptionOff, Option: "count", Lasting: true},
@@ -49,7 +48,6 @@ const (
 	optCountViews
 	optViewChangeTimeout
 	optHeartbeatInterval
-	optWatermark
 	optEnd
 )
 
@@ -79,28 +77,23 @@ var optionTable = [optEnd]consensus.OptionInfo{
 		Default: 50 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "The primary sends heartbeats at this interval. Set it well below the failover timeout.",
 	},
-	optWatermark: {
-		Name: "truncate-to-watermark", Label: "Truncate to the high watermark", Unit: "on", Max: 1,
-		Description: "On: a restarting node deletes the entries above its high watermark. Off: it deletes only entries that differ from the primary's.",
-	},
 }
 
 // options are the values of the options table, by name.
 type options struct {
 	writeQuorum, votesNeeded             int
-	countsViews, truncatesToWatermark    bool
+	countsViews                          bool
 	viewChangeTimeout, heartbeatInterval consensus.Duration
 }
 
 func readOptions(values []int64, nodeCount int) options {
 	value := func(i int) int64 { return consensus.OptionValue(optionTable[:], values, i) }
 	return options{
-		writeQuorum:          min(int(value(optCopies)), nodeCount),
-		votesNeeded:          min(int(value(optVotes)), nodeCount),
-		countsViews:          value(optCountViews) == 1,
-		viewChangeTimeout:    consensus.Duration(value(optViewChangeTimeout)),
-		heartbeatInterval:    consensus.Duration(value(optHeartbeatInterval)),
-		truncatesToWatermark: value(optWatermark) == 1,
+		writeQuorum:       min(int(value(optCopies)), nodeCount),
+		votesNeeded:       min(int(value(optVotes)), nodeCount),
+		countsViews:       value(optCountViews) == 1,
+		viewChangeTimeout: consensus.Duration(value(optViewChangeTimeout)),
+		heartbeatInterval: consensus.Duration(value(optHeartbeatInterval)),
 	}
 }
 

@@ -18,7 +18,6 @@ const (
 	ruleBusy
 	ruleIgnore
 	ruleTimeThroughLog
-	ruleWatermark
 	ruleEnd
 )
 
@@ -188,12 +187,6 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Sentences:   []string{"{node} is busy and rejects {peer}'s request {a}."},
 	},
 	ruleTimeThroughLog - 1: consensus.TimeRule("primary-backup.time-through-log"),
-	ruleWatermark - 1: {
-		ID: "primary-backup.watermark", Title: "Truncate to the high watermark", Source: "Apache Kafka, KIP-101", Option: "truncate-to-watermark",
-		Description: "The high watermark is the index up to which the log is sufficiently replicated. A backup learns it from the primary's next message, so its own value lags. A restarting node deletes all entries above it, even acknowledged ones.",
-		Protects:    durability,
-		Sentences:   []string{"{node} truncates its log to its high watermark, index {a}. Before the crash, it had the log up to index {b}."},
-	},
 	ruleIgnore - 1: {
 		ID: "primary-backup.ignore", Title: "Ignore invalid and late messages", Source: "common practice",
 		Description: "A node ignores invalid messages and late replies.",

@@ -8,9 +8,6 @@ import (
 
 // Each change of a variable adds a note, so that the notes of a run describe the whole state.
 
-// subRepeatedRequest is the Sub of a NoteApply whose request was applied before.
-const subRepeatedRequest = 1
-
 // fireRule records that a rule has fired with the given outcome.
 func (n *Node) fireRule(out *consensus.Effects, rule consensus.RuleNumber, outcome uint8, peer consensus.NodeID, numbers ...uint32) {
 	out.Fire(rule, outcome, peer, n.term, numbers...)
@@ -36,7 +33,6 @@ func (n *Node) addEntry(out *consensus.Effects, e consensus.Entry) {
 // truncateLogFrom removes the entries from index i on, and their effect on the machine.
 func (n *Node) truncateLogFrom(out *consensus.Effects, i consensus.Index) {
 	n.log = slices.Clip(n.log[:i-1])
-	n.watermark = min(n.watermark, i-1)
 	out.Write = diskMark.AppendPair(out.Write, recordRemove, uint32(i), 0)
 	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(i)})
 	if n.lastApplied >= i {
@@ -51,12 +47,11 @@ func (n *Node) rebuildMachine(out *consensus.Effects) {
 	for n.lastApplied < n.lastIndex() {
 		n.applyNextEntry(out)
 	}
-	// Note only the new lastApplied. The note is marked as repeated, so that the entry does not count as applied twice.
 	note := consensus.Note{Kind: consensus.NoteApply}
 	if n.lastApplied > 0 {
 		note = n.log[n.lastApplied-1].Note(consensus.NoteApply, n.lastApplied)
 	}
-	note.Sub = subRepeatedRequest
+	note.Sub = consensus.ApplyRebuilt
 	out.Note(note)
 	out.Note(consensus.Note{Kind: consensus.NoteCommit, A: uint32(n.lastApplied)})
 }
@@ -85,7 +80,7 @@ func (n *Node) applyUpTo(i consensus.Index, out *consensus.Effects) {
 		case repeated && n.rulesOff.Has(ruleAtMostOnce):
 			n.fireRule(out, ruleAtMostOnce, duplicateRuleOff, note.Peer, note.B, note.A)
 		case repeated:
-			note.Sub = subRepeatedRequest
+			note.Sub = consensus.ApplyRepeated
 		}
 		out.Note(note)
 		if len(n.pendingRequests) > 0 && n.pendingRequests[0].index == n.lastApplied {

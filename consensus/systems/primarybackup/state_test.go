@@ -42,34 +42,17 @@ func (c *cluster) write(id consensus.NodeID, client int, seq uint32) {
 }
 
 func TestTheInspectorFollowsAWrite(t *testing.T) {
-	c := ledByN1(t, map[string]int64{"copies": 2, "truncate-to-watermark": 1})
+	c := ledByN1(t, map[string]int64{"copies": 2})
 	c.write(1, 1, 1)
-	c.shows(1, "role = primary", "entries = 1", "applied = 0", "high watermark = 0", "pending requests = 1", "N2 has = 0")
+	c.shows(1, "role = primary", "entries = 1", "applied = 0", "pending requests = 1", "N2 has = 0")
 	expectFields(t, primarybackup.Describe(c.inFlight[0]), "first index = 1", "primary's last index = 1", "entries = 1")
 
 	c.deliver(1, 2)
-	c.shows(1, "applied = 1", "high watermark = 1", "pending requests = 0", "N2 has = 1", "N3 has = 0")
-	c.shows(2, "role = backup", "primary = N1", "matches the primary up to = 1", "high watermark = 0")
+	c.shows(1, "applied = 1", "pending requests = 0", "N2 has = 1", "N3 has = 0")
+	c.shows(2, "role = backup", "primary = N1", "matches the primary up to = 1")
 
 	c.heartbeat(1)
-	expectFields(t, primarybackup.Describe(c.inFlight[0]), "first index = 2", "high watermark = 1", "entries = 0")
-	c.deliver(1, 2)
-	c.shows(2, "high watermark = 1")
-}
-
-func TestARestartKeepsTheLogUpToTheHighWatermark(t *testing.T) {
-	c := ledByN1(t, map[string]int64{"copies": 2, "truncate-to-watermark": 1})
-	for seq := uint32(1); seq <= 2; seq++ {
-		c.write(1, 1, seq)
-		c.deliver(1, 2, 3)
-	}
-	c.disks[1] = append(c.disks[1], "torn"...)
-	for range 2 {
-		c.restart(1, 2)
-		c.shows(1, "entries = 2", "high watermark = 2", "applied = 2")
-		c.shows(2, "entries = 1", "high watermark = 1", "applied = 1")
-	}
-	c.tells("N2 truncates its log to its high watermark, index 1. Before the crash, it had the log up to index 2")
+	expectFields(t, primarybackup.Describe(c.inFlight[0]), "first index = 2", "entries = 0")
 }
 
 func TestWritesAfterATornRecordSurviveARestart(t *testing.T) {

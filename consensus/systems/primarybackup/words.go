@@ -4,7 +4,6 @@ import "parley/consensus"
 
 var pseudocode = []consensus.CodeLine{
 	{Block: "State", Text: "on disk: log[], since (the view that I am in)", Rules: []string{"primary-backup.restart"}},
-	{Block: "State", Text: "with “truncate-to-watermark”: on restart, delete everything above my high watermark", Indent: 1, Rules: []string{"primary-backup.watermark"}},
 
 	{Block: "Primary", Text: "write from a client: append it to my log, send it to all backups", Rules: []string{"primary-backup.write", "primary-backup.once", "primary-backup.busy"}},
 	{Block: "Primary", Text: "“copies” nodes have it: apply it, respond", Indent: 1, Rules: []string{"primary-backup.answer"}},

@@ -194,14 +194,14 @@ func (s *server) replaceData(replID uint32, out *consensus.Effects) {
 	} else {
 		s.fire(out, ruleFullResync, fullDiscards, s.primary, uint32(len(data)), uint32(len(s.log)-same))
 		s.log, s.logBytes, s.machine = slices.Clip(s.log[:same]), 0, s.emptyMachine.Clone()
-		rewound := consensus.Note{Kind: consensus.NoteApply}
+		rebuilt := consensus.Note{Kind: consensus.NoteApply}
 		for i, e := range s.log {
 			out.Metered(s.machine).Apply(e.Command)
-			s.logBytes, rewound = s.logBytes+len(e.Command), e.Note(consensus.NoteApply, consensus.Index(i+1))
+			s.logBytes, rebuilt = s.logBytes+len(e.Command), e.Note(consensus.NoteApply, consensus.Index(i+1))
 		}
-		rewound.Sub = 1
+		rebuilt.Sub = consensus.ApplyRebuilt
 		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(same) + 1})
-		out.Note(rewound)
+		out.Note(rebuilt)
 		s.rewriteDisk(out)
 	}
 	s.noteOffset(out)

@@ -94,7 +94,7 @@ func (t *Tendermint) applyEntry(e *consensus.Entry, index consensus.Index, respo
 	t.dropSuperseded(e)
 	result, repeated := t.sessions.Apply(out.Metered(t.machine), consensus.Request{Client: e.Client, Seq: e.Seq, Command: e.Command})
 	if repeated {
-		note.Sub = 1 // marks a repeated request; see consensus.NoteApply
+		note.Sub = consensus.ApplyRepeated
 	}
 	out.Note(note)
 	if respondToClients && !repeated && e.Client.IsClient() {

@@ -91,7 +91,7 @@ func (n *node) commitUpTo(last consensus.Index, out *consensus.Effects) {
 		r := consensus.Request{Client: e.Client, Seq: e.Seq, Command: e.Command}
 		result, repeated := n.sessions.Apply(out.Metered(n.machine), r)
 		if note := out.NoteEntry(consensus.NoteApply, n.commit, e); repeated {
-			note.Sub = 1
+			note.Sub = consensus.ApplyRepeated
 		}
 		if i := n.findPending(r.Client); i >= 0 && n.pending[i].Seq == r.Seq {
 			n.pending = slices.Delete(n.pending, i, i+1)

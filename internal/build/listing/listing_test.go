@@ -32,7 +32,7 @@ func TestEveryRuleHasSource(t *testing.T) {
 	for _, a := range catalog.Algorithms() {
 		l := extract(t, a)
 		for _, r := range a.Protocol.Rules {
-			if r.Removed == "" && len(l.Rules[r.ID]) == 0 {
+			if len(l.Rules[r.ID]) == 0 {
 				t.Errorf("%s: no function that is reachable from the constructor uses its constant", r.ID)
 			}
 			for _, u := range l.Rules[r.ID] {

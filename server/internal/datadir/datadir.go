@@ -20,13 +20,7 @@ import (
 )
 
 // Lock creates the data folder if it is missing, and makes sure that no other server uses it until unlock is called.
-// It refuses a folder in an older format, and leaves it untouched.
 func Lock(dir string) (unlock func() error, err error) {
-	if file := findOldFile(dir); file != "" {
-		return nil, fmt.Errorf("data directory %s has an older format that this version cannot read (found %s). Nothing "+
-			"was changed. To start without its rooms and short links, move it aside or choose another directory with -data",
-			dir, file)
-	}
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, fmt.Errorf("cannot create the data directory: %w", err)
 	}
@@ -39,23 +33,6 @@ func Lock(dir string) (unlock func() error, err error) {
 			"directory with -data", dir)
 	}
 	return lock.Unlock, nil
-}
-
-// findOldFile returns a file in dir that only older formats have, or "" if there is none. Those formats kept links and
-// rooms in databases, or each room in a single file. Ignoring such files would look like data loss.
-func findOldFile(dir string) string {
-	for _, name := range []string{"links.db", "rooms.db"} {
-		if _, err := os.Stat(filepath.Join(dir, name)); err == nil {
-			return name
-		}
-	}
-	rooms, _ := os.ReadDir(filepath.Join(dir, "rooms")) // OpenPairs reports an unreadable directory.
-	for _, file := range rooms {
-		if file.Type().IsRegular() && filepath.Ext(file.Name()) == "" {
-			return filepath.Join("rooms", file.Name())
-		}
-	}
-	return ""
 }
 
 // Files with these suffixes hold no valid data.

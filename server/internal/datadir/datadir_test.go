@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -154,39 +153,6 @@ func TestLock(t *testing.T) {
 	}
 	if _, err := Lock(dir); err != nil {
 		t.Errorf("after unlock: %v", err)
-	}
-}
-
-func TestAnOldFolderIsRefusedAndLeftUntouched(t *testing.T) {
-	for _, name := range []string{"links.db", "rooms.db", filepath.Join("rooms", "a")} {
-		dir := t.TempDir()
-		old := filepath.Join(dir, name)
-		if err := errors.Join(openPairs(t, filepath.Join(dir, "rooms")).Write("b", nil), os.WriteFile(old, []byte("old"), 0o644)); err != nil {
-			t.Fatal(err)
-		}
-		contents := func() (files []string) {
-			_ = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, _ error) error {
-				b, _ := os.ReadFile(path)
-				files = append(files, path, string(b))
-				return nil
-			})
-			return files
-		}
-		before := contents()
-		if _, err := Lock(dir); err == nil || !strings.Contains(err.Error(), name) || !strings.Contains(err.Error(), "move it aside") {
-			t.Errorf("%s: got %v, want an error that names the file and says what to do", name, err)
-		}
-		if after := contents(); !slices.Equal(before, after) {
-			t.Errorf("%s: the folder changed from %q to %q", name, before, after)
-		}
-		if err := os.Remove(old); err != nil {
-			t.Fatal(err)
-		}
-		unlock, err := Lock(dir)
-		if err != nil {
-			t.Fatalf("without %s: %v", name, err)
-		}
-		_ = unlock()
 	}
 }
 

@@ -16,7 +16,6 @@ type Question struct {
 	ReaderGroups []string // who asks it; the overview lists it under the first
 	Sources      []link
 	Explains     []string // IDs of rules, and names of options and operations
-	FormerIDs    []string // what follows /why# in links from the time when the page ran another algorithm
 	RelatedNames []string // names of related pages
 
 	// Parts are the sections of the page's file. Each is padded with empty lines, to keep the line numbers of the file.
@@ -122,8 +121,6 @@ func (q *Question) readHeaderLine(lineNumber int, line string) {
 		}
 	case words[0] == "source" && len(words) > 2 && strings.HasPrefix(words[1], "https://"):
 		q.Sources = append(q.Sources, link{strings.Join(words[2:], " "), words[1]})
-	case words[0] == "formerly":
-		q.FormerIDs = append(q.FormerIDs, words[1:]...)
 	case words[0] == "explains":
 		q.Explains = append(q.Explains, words[1:]...)
 	case words[0] == "see":

@@ -51,19 +51,13 @@ func TestEachPartOfRaftHasAPage(t *testing.T) {
 	pages := explainingPages(t)
 	var all []string
 	for _, r := range protocol.Rules {
-		if r.Removed == "" {
-			all = append(all, r.ID)
-		}
+		all = append(all, r.ID)
 	}
 	for _, o := range protocol.Options {
-		if o.Removed == "" {
-			all = append(all, o.Name)
-		}
+		all = append(all, o.Name)
 	}
 	for _, o := range protocol.Operations {
-		if o.Removed == "" {
-			all = append(all, o.Name)
-		}
+		all = append(all, o.Name)
 	}
 	for _, id := range all {
 		if pages["raft/"+id] == "" && !slices.Contains(exempt, id) {

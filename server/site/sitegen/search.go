@@ -97,14 +97,10 @@ func (b *builder) addAlgorithmItems() error {
 			})
 		}
 		for _, o := range p.Options {
-			if o.Removed == "" {
-				add("option", o.Name, o.Label, o.Description)
-			}
+			add("option", o.Name, o.Label, o.Description)
 		}
 		for _, r := range p.Rules {
-			if r.Removed == "" {
-				add("rule", r.ID, r.Title, r.Description)
-			}
+			add("rule", r.ID, r.Title, r.Description)
 		}
 	}
 	return nil

@@ -54,8 +54,6 @@ func readRunAddress(link string) (rec replay.Recording, linked frame.Linked, err
 		if view := library.DefaultView(address.Scenario); len(linked.View) == 0 && scenario.IsStage(view) {
 			linked.View = []string{view}
 		}
-	} else if why := library.WhyRemoved(address.Scenario); why != "" {
-		err = phrase.Error(why)
 	} else {
 		err = phrase.Errorf("there is no scenario {1}: check its name, or open it with the version of Parley that has it",
 			address.Scenario)

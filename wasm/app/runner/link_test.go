@@ -222,7 +222,6 @@ func TestBadLinks(t *testing.T) {
 	refused("9"+l.Code[1:], "the link starts with")
 	refused("1"+strings.Repeat("A", replay.CodeMax), "at most 65536 can be read")
 	refused("#s=no-such-thing", "there is no scenario no-such-thing")
-	refused("#s=raft-witness", "witnesses were removed")
 	refused("epoch 1 world 1\nfly\n", `line 2: "fly": `)
 	refused("epoch 1 world 9\nend 1s digest 0000000000000000\n", "needs a later version of Parley")
 	rec, _, err := replay.ReadText(l.Text)

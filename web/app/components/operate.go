@@ -75,7 +75,7 @@ func (c *Popover) fillOperations(p *page.Page) {
 	}
 	for i := range operations {
 		switch {
-		case len(operations[i].AppliesTo) == 0 && operations[i].Removed == "" && members.IsJoint():
+		case len(operations[i].AppliesTo) == 0 && members.IsJoint():
 			c.addOperation(i, consensus.None)
 		case operations[i].MakesLeader && members.Kind(id) != consensus.NonMember: // also for a learner: the refusal explains why
 			to := transferTarget(p, id, members)

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/sim/scenario"
 )
 
 // RuleList is the list of rules on the page. Rules that are off come first.
@@ -32,7 +31,7 @@ func (l *RuleList) Order(protocol *consensus.Protocol) []consensus.RuleNumber {
 	for i := range protocol.Rules {
 		if id := consensus.RuleNumber(i + 1); l.TopRules.Has(id) {
 			top = append(top, id)
-		} else if protocol.Rules[i].Removed == "" {
+		} else {
 			others = append(others, id)
 		}
 	}
@@ -57,8 +56,7 @@ const showParameter = "&show="
 func (w *Workspace) showNamedByLink() {
 	w.NamedByLink = ""
 	if origin := w.Share.Origin; origin != nil && !origin.IsFile && !w.Share.IsRunChanged() && !w.Traits().IsFigure {
-		_, name, _ := strings.Cut(origin.Address, showParameter)
-		w.NamedByLink = scenario.CurrentName(name)
+		_, w.NamedByLink, _ = strings.Cut(origin.Address, showParameter)
 	}
 	run := &w.Side().Run
 	if id, ok := run.Protocol.Rule(w.NamedByLink); ok {

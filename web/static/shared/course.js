@@ -74,9 +74,6 @@ function showCourse() {
         }
     } else if (target?.matches(".part")) {
         expand(target);
-    } else if (anchor && !target) {
-        // the topics used to be on this page
-        location.replace(document.getElementById("to-topics").href + location.hash);
     }
 }
 

@@ -4,7 +4,6 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -144,12 +143,6 @@ func playsAsRecorded(t *testing.T, name string, r replay.Recording) {
 	}
 }
 
-// formerName matches the aliases in the golden files, which are never rewritten.
-var formerName = regexp.MustCompile(`copying|takeover-timeout`)
-
-// formerValues replaces the names that the canonical form once had for option values.
-var formerValues = strings.NewReplacer("-level ONE", "-level 1", "-level QUORUM", "-level 0")
-
 // Every golden recording of every epoch plays as it did. Its link has the same recording.
 func TestGoldenRecordings(t *testing.T) {
 	files, err := filepath.Glob("testdata/golden/*.txt")
@@ -162,7 +155,7 @@ func TestGoldenRecordings(t *testing.T) {
 			t.Fatal(err)
 		}
 		r, recorded, err := replay.ReadText(string(text))
-		if err != nil || !recorded || r.Text() != formerName.ReplaceAllStringFunc(formerValues.Replace(string(text)), scenario.CurrentName) {
+		if err != nil || !recorded || r.Text() != string(text) {
 			t.Errorf("%s is no longer read as it was: %v", file, err)
 			continue
 		}
@@ -175,7 +168,7 @@ func TestGoldenRecordings(t *testing.T) {
 	}
 }
 
-// Links that earlier versions of Parley have written are still read, and play as they did.
+// Links that were written once can always be read, and play as they did.
 func TestGoldenLinks(t *testing.T) {
 	codes, err := os.ReadFile("testdata/links.txt")
 	if err != nil {

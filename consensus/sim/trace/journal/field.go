@@ -76,6 +76,23 @@ func inFlags(mask consensus.MessageFlags) accessor {
 	}
 }
 
+// subIs returns the accessor for one of several flags that share Sub and exclude each other.
+func subIs(sub uint8) accessor {
+	return accessor{
+		func(e *trace.Event) int64 {
+			if e.Sub == sub {
+				return 1
+			}
+			return 0
+		},
+		func(e *trace.Event, v int64) {
+			if v != 0 && e.Sub == 0 {
+				e.Sub = sub
+			}
+		},
+	}
+}
+
 // number returns a field whose value is a number.
 func number(name, description string, access accessor) field {
 	return field{name, description, func(e *trace.Event) any { return access.get(e) }, readerOf(access.trySet)}

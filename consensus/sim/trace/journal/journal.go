@@ -114,7 +114,7 @@ func (e *Error) Phrase() string {
 }
 
 // ErrDigest is the error of Check for events that were changed.
-var ErrDigest = errors.New("the events do not match the digest in the last line: the journal was modified")
+var ErrDigest = errors.New("the events do not match the digest in the last line: the journal was modified, or written by another version of Parley")
 
 // Check returns an error for users if the journal is incomplete or was changed. Such a journal
 // can still be shown.

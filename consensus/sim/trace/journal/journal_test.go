@@ -15,7 +15,6 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/sim/trace/journal"
-	"parley/consensus/systems/primarybackup"
 	"parley/internal/phrase"
 )
 
@@ -218,6 +217,7 @@ func TestBadJournalsAreRefusedWithAReason(t *testing.T) {
 		{begin + `{"kind":"invoke","event":0,"time":0,"node":"C1","command":"x","text":0}` + "\n" +
 			`{"kind":"invoke","event":1,"time":0,"node":"C1","command":"y","text":0}` + "\n", "line 3: text 0 had a different value earlier"},
 		{begin + `{"kind":"end","time":5,"events":0,"violations":0,"digest":"0000000000000000"}` + "\n" + boot, "line 3: it comes after the last line of the journal"},
+		{begin + `{"kind":"apply","time":0,"node":"N1","index":1,"repeated":true,"rebuilt":true}` + "\n", `line 2: its field "rebuilt" has an invalid value`},
 		{begin + strings.Repeat(" ", journal.LineMax+1) + "x\n", "line 2: it is longer than 262144 bytes"},
 		{begin + `{"kind":"tally","event":0,"time":0,"node":"N1","nodes":` + strings.Repeat("[", 100) + "\n", "line 2:"},
 	} {
@@ -226,17 +226,6 @@ func TestBadJournalsAreRefusedWithAReason(t *testing.T) {
 		if j != nil || !errors.As(err, &at) || !strings.HasPrefix(err.Error(), c.want) {
 			t.Errorf("%.120q:\n%v, want %s", c.text, err, c.want)
 		}
-	}
-}
-
-func TestAJournalMayUseFormerNames(t *testing.T) {
-	lines := strings.ReplaceAll(begin, "raft", "copying") + boot +
-		`{"seq":1,"kind":"timer-fire","time":5,"node":"N1","timer":"takeover timeout"}` + "\n" +
-		`{"seq":2,"kind":"option","time":5,"option":"takeover-timeout","value":1000000000}` + "\n"
-	j, err := journal.Read([]byte(lines), func(string) *consensus.Protocol { return primarybackup.Algorithm().Protocol })
-	if err != nil || j.Log.Len() != 3 || j.Log.At(1).Timer() != primarybackup.ViewChangeTimer ||
-		int(j.Log.At(2).Setting()) != primarybackup.Algorithm().Protocol.OptionIndex("failover-timeout") {
-		t.Errorf("the journal is not read: %v", err)
 	}
 }
 

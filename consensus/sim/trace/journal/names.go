@@ -34,7 +34,7 @@ func (table nameTable) nameOf(n int64) string {
 
 // numberOf is the inverse of nameOf. It returns false for an unknown name.
 func (table nameTable) numberOf(name string) (int64, bool) {
-	if n := slices.Index(table, scenario.CurrentName(name)); n >= 0 && name != "" {
+	if n := slices.Index(table, name); n >= 0 && name != "" {
 		return int64(n), true
 	}
 	n, err := strconv.ParseInt(name, 10, 64)

@@ -116,7 +116,6 @@ func (r *reader) readBegin(b []byte) error {
 	if err != nil {
 		return phrase.Errorf("its script: {1}", err)
 	}
-	j.Engine = scenario.CurrentName(j.Engine)
 	if script.Setup.Engine != j.Engine {
 		return phrase.Errorf("its script is for the engine {1}, but the journal is for {2}",
 			strconv.Quote(script.Setup.Engine), strconv.Quote(j.Engine))

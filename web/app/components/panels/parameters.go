@@ -96,9 +96,6 @@ func optionGroups(w *workspace.Workspace) []ParameterGroup {
 	}
 	ungrouped := ParameterGroup{Title: texts.Get("dials.options"), StartsClosed: true}
 	for i, o := range protocol.Options {
-		if o.Removed != "" {
-			continue
-		}
 		group := &ungrouped
 		if title := texts.Say(o.Group); title != "" {
 			index := slices.IndexFunc(groups, func(g ParameterGroup) bool { return g.Title == title })

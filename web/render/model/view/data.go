@@ -87,9 +87,7 @@ func (x *dataIndex) add(run *Run, i int, e *trace.Event) {
 		return
 	case e.Kind == trace.Compact:
 		v = x.snapshotVersion(n, index)
-	case !e.IsRepeated():
-		v = x.child(run, v, trace.Cell{Client: e.Peer, Seq: e.Seq(), Hash: e.ValueHash()})
-	case index != h.applied+1 || index == 1: // no duplicate: the node has rebuilt its machine from its log
+	case e.IsRebuilt():
 		v = 0
 		var lastSeq [256]uint32
 		for _, c := range n.Log[:index] {
@@ -97,6 +95,10 @@ func (x *dataIndex) add(run *Run, i int, e *trace.Event) {
 				v, lastSeq[c.Client] = x.child(run, v, c), c.Seq
 			}
 		}
+	case !e.IsRepeated():
+		v = x.child(run, v, trace.Cell{Client: e.Peer, Seq: e.Seq(), Hash: e.ValueHash()})
+	case index < h.applied: // a repeated request cannot take a machine back, so the trace is wrong
+		v = unknownVersion
 	}
 	for len(h.byIndex) <= int(index) {
 		h.byIndex = append(h.byIndex, unknownVersion)

@@ -110,6 +110,19 @@ at 160ms crash n1`).Until(200 * ms)
 	}
 }
 
+func TestOnlyARebuildTakesDataBack(t *testing.T) {
+	for sub, want := range map[uint8]string{consensus.ApplyRebuilt: "x = 1", consensus.ApplyRepeated: ""} {
+		r := viewtest.Open(t, "nodes 1\nclients 1\nat 1ms timeout n1\nat 100ms request c1: set x 1\nat 200ms request c1: set x 2").Until(300 * ms)
+		back := trace.Event{T: 300 * ms, Kind: trace.Apply, Node: 1, Sub: sub, A: 2} // index 1 is the no-op
+		if err := r.Run.AddEvents(uint32(r.Run.Len()), []trace.Event{back}, uint32(r.World.TextCount()), nil); err != nil {
+			t.Fatal(err)
+		}
+		if got := summaries(r, 300*ms); got != want {
+			t.Errorf("after an Apply with Sub %d, the data is %q, want %q", sub, got, want)
+		}
+	}
+}
+
 // An unknown write may have changed anything, so later writes do not make the data known again.
 func TestDataStaysUnknownAfterACommandThatIsNotInTheTrace(t *testing.T) {
 	r := viewtest.Open(t, "nodes 1\nclients 1\nat 1ms timeout n1\nat 100ms request c1: set x 1\nat 200ms request c1: set y 2").Until(300 * ms)

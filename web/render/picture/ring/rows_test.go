@@ -55,17 +55,18 @@ machine queue
 nodes 2
 clients 1
 latency 10ms jitter 0s
-option copies 2
-option truncate-to-watermark on
+option failover-timeout 10s
 at 0s timeout n1
-at 155ms request c1 via n1: produce t m
-at 196ms crash n2
-at 198ms restart n2
+at 100ms partition n1 | n2
+at 110ms request c1 via n1: produce t m
+at 200ms timeout n2
+at 300ms heal all
+at 600ms request c1 via n2: produce t n
 `, consensus.Second)
-	for ms, want := range map[consensus.Time]int{197: 0, 205: 1, 900: 0} {
+	for ms, want := range map[consensus.Time]int{290: 0, 500: 1, 900: 0} {
 		s := scenetest.SceneAt(run, ms*consensus.Millisecond)
 		s.Stage = RowsStage
-		if got := strings.Count(scenetest.Printed(new(Ring), s), "Truncate to the high watermark"); got != want {
+		if got := strings.Count(scenetest.Printed(new(Ring), s), "Delete what the primary"); got != want {
 			t.Errorf("at %d ms, %d trays name the rule, want %d", ms, got, want)
 		}
 	}

@@ -50,9 +50,6 @@ func TestFormsSayWhatIsWrong(t *testing.T) {
 	}
 	r := viewtest.Open(t, "nodes 3\n")
 	for i, o := range r.Run.Protocol.Options {
-		if o.Removed != "" {
-			continue
-		}
 		if v, err := forms.ParseOption(r.Run, i, scenario.FormatOption(&o, o.Default)); v != o.Default || err != nil {
 			t.Errorf("the %s's default is rejected: %v", o.Name, err)
 		}

@@ -64,9 +64,6 @@ func TestHighlightedRules(t *testing.T) {
 		t.Error("no line is marked as switched off")
 	}
 	for i := range s.Protocol.Rules {
-		if s.Protocol.Rules[i].Removed != "" {
-			continue
-		}
 		if v := inspect.Rule(s, r.End(), consensus.RuleNumber(i+1)); v.Off != (v.ID == once) || v.Description == "" || v.Key == "" {
 			t.Errorf("rule %+v", v)
 		}

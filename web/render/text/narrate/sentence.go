@@ -191,6 +191,9 @@ func noteSentence(run *view.Run, i int, e *trace.Event) string {
 	case trace.Chosen:
 		return wording.AlgorithmText(run, "event.chosen", args...)
 	case trace.Apply:
+		if e.IsRebuilt() {
+			return run.Lang.Get("event.rebuild", "node", node)
+		}
 		if e.IsRepeated() {
 			return wording.AlgorithmText(run, "event.apply-again", withCommand()...)
 		}
