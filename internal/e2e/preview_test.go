@@ -20,7 +20,7 @@ import (
 const steered = `performance.getEntriesByName("steered")[0]`
 
 // paxosLink is two seconds of Multi-Paxos on three nodes, without captions.
-const paxosLink = "1IgAA8nLsZQptdWx0aXBheG9zAgFSYZaVZWBgAgQAAP__jD8OG6a98qE"
+const paxosLink = "1IgAAz0sJEwptdWx0aXBheG9zAQFSYZaVZWBgAgQAAP__jD8OG6a98qE"
 
 type entryPoint struct{ name, path string }
 
