@@ -130,13 +130,19 @@ type TimerEffect struct {
 	NeedsQuorum bool   // applies only if the node's tally could elect a leader
 }
 
+// OptionNumberMax is the largest value of an option that is not a duration. Durations must be larger, which lets a script
+// be printed without its protocol.
+const OptionNumberMax = int64(Millisecond) - 1
+
 // OptionInfo describes a user-configurable setting.
 type OptionInfo struct {
 	Name              string // "election-timeout-min"; unique, words joined by hyphens, or by dots as in a real system
 	Label             string
 	Unit              string // "ms": a Duration; "on": 0 or 1; "": a plain number
+	ImpliedUnit       string // "ms" or "s": how the real system reads a duration without a unit; empty if a unit is required
 	Default, Min, Max int64
 	Choices           []Choice // the values that have names, in display order
+	Aliases           []Choice // the real system's other spellings, which are accepted but never shown
 	OnlyChoices       bool     // no other value is valid; Min and Max must be among the choices
 	Description       string
 	Group             string // heading under which the page shows it; may be empty
@@ -162,8 +168,7 @@ type DefiningOption struct {
 	Label  string // short enough for a third of a phone's width: "Write"
 }
 
-// Choice is a named value of an option. Scripts are also read without a protocol, so a name must mean the same number in
-// all algorithms, and package scenario must list it.
+// Choice is a named value of an option.
 type Choice struct {
 	Name  string // "QUORUM": one word, matched without regard to case and never translated
 	Value int64
@@ -270,6 +275,8 @@ type Protocol struct {
 	TermFormat TermFormat
 	FaultModel FaultModel
 
+	// Machine names the state machine of a run that chooses none. It is empty for the key-value store.
+	Machine string
 	// Tiers lists the kinds of nodes. It is empty if all nodes are alike.
 	Tiers []Tier
 	// VolatileLog is set if nodes report and acknowledge entries before they are durable, so that a crash can shorten a

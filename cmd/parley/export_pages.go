@@ -71,7 +71,7 @@ func (o *exportOptions) figureOf(ctx context.Context, c *invocation, arg string)
 		}
 		return o.lessonFigure(pages, lesson, query)
 	}
-	s, err := c.readSource(ctx, arg, "" /* no engine override */)
+	s, err := c.readSource(ctx, arg, overrides{})
 	if err == nil {
 		err = s.checkReproducible(ctx)
 	}

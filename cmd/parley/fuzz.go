@@ -62,7 +62,7 @@ type clusterOptions struct {
 
 // addFlags adds -machine and the flags of addEngineFlags.
 func (o *clusterOptions) addFlags(f *pflag.FlagSet) {
-	f.StringVar(&o.machine, "machine", scenario.Defaults().Machine, "`NAME` of the state machine (see \"parley help machines\")")
+	f.StringVar(&o.machine, "machine", "", "`NAME` from \"parley help machines\" (default: the algorithm's own)")
 	o.addEngineFlags(f)
 }
 
@@ -92,11 +92,11 @@ func (o *clusterOptions) setup() (scenario.Setup, error) {
 		return s, fmt.Errorf("-format must be text or json, not %q", o.format)
 	}
 	engineOfRules, _, _ := strings.Cut(o.disabledRules, ".")
-	s.Machine, s.Nodes = o.machine, o.nodes
 	var err error
 	if o.engineFile, err = chooseEngine(&s, cmp.Or(o.engine, engineOfRules), o.part); err != nil {
 		return s, err
 	}
+	s.Machine, s.Nodes = cmp.Or(o.machine, usualMachine(&s)), o.nodes
 	if err := o.applyRulesAndOptions(&s); err != nil {
 		return s, err
 	}
@@ -122,10 +122,8 @@ func (o *clusterOptions) applyRulesAndOptions(s *scenario.Setup) error {
 			return fmt.Errorf("-options: %q must have the form pre-vote=on or heartbeat=20ms", text)
 		}
 		option, p := scenario.Option{Name: strings.TrimSpace(name)}, config.Algorithm.Protocol
-		if i := p.OptionIndex(option.Name); i >= 0 { // checkScript reports an unknown name
-			if option.Value, err = scenario.ParseOption(&p.Options[i], value); err != nil {
-				return fmt.Errorf("-options: %w", err)
-			}
+		if option.Value, err = scenario.ParseOptionOf(p, option.Name, value); err != nil {
+			return fmt.Errorf("-options: %w", err)
 		}
 		s.Options = append(slices.DeleteFunc(s.Options, func(old scenario.Option) bool { return old.Name == option.Name }), option)
 	}

@@ -134,7 +134,7 @@ func (o *runOptions) buildScript(ctx context.Context, c *invocation) (scenario.S
 	s.recording.Script.Setup = scenario.Defaults()
 	if o.scriptFile != "" {
 		var err error
-		if s, err = c.readSource(ctx, o.scriptFile, o.engine); err != nil {
+		if s, err = c.readSource(ctx, o.scriptFile, overrides{o.engine, o.machine}); err != nil {
 			return scenario.Script{}, err
 		}
 	}
@@ -154,6 +154,14 @@ func usualNodes(s *scenario.Setup) int {
 	return s.Nodes
 }
 
+// usualMachine returns the state machine of a cluster if no flag sets it.
+func usualMachine(s *scenario.Setup) string {
+	if a, err := catalog.Algorithm(s.Engine); err == nil {
+		return scenario.DefaultMachine(a.Protocol)
+	}
+	return s.Machine
+}
+
 // overrideScript applies the given flags to a script, and checks the result.
 func (o *runOptions) overrideScript(s *scenario.Script, given map[string]bool) (err error) {
 	if o.engineFile, err = chooseEngine(&s.Setup, o.engine, o.part); err != nil {
@@ -161,6 +169,8 @@ func (o *runOptions) overrideScript(s *scenario.Script, given map[string]bool) (
 	}
 	if given["machine"] {
 		s.Setup.Machine = o.machine
+	} else if o.scriptFile == "" {
+		s.Setup.Machine = usualMachine(&s.Setup)
 	}
 	if given["nodes"] {
 		s.Setup.Nodes = o.nodes

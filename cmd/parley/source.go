@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -72,12 +73,15 @@ func (inv *invocation) readOneSource(ctx context.Context) (*source, error) {
 	if err != nil {
 		return nil, err
 	}
-	return inv.readSource(ctx, args[0], "" /* no engine override */)
+	return inv.readSource(ctx, args[0], overrides{})
 }
 
-// readSource reads a link, a scenario by name, or a file with a link, a script, a recording or a journal. engineOverride
-// is the engine that the caller will use instead of the script's own, or "". readSource does not replace the engine itself.
-func (inv *invocation) readSource(ctx context.Context, arg, engineOverride string) (*source, error) {
+// overrides are what the caller will use instead of a script's own engine and state machine. Either may be empty.
+type overrides struct{ engine, machine string }
+
+// readSource reads a link, a scenario by name, or a file with a link, a script, a recording or a journal. It allows for
+// the overrides, but does not apply them.
+func (inv *invocation) readSource(ctx context.Context, arg string, override overrides) (*source, error) {
 	s := &source{displayName: "the link"}
 	content := []byte(arg)
 	_, _, isScenario := library.Find(arg)
@@ -91,31 +95,48 @@ func (inv *invocation) readSource(ctx context.Context, arg, engineOverride strin
 			return nil, fmt.Errorf("cannot read %s: %w", s.displayName, err)
 		}
 	}
-	if err := s.parse(ctx, scenario.TrimByteOrderMark(string(content)), engineOverride); err != nil {
+	if err := s.parse(ctx, scenario.TrimByteOrderMark(string(content)), override); err != nil {
 		return nil, wrongInput(&scriptError{s.displayName, err})
 	}
-	if engineOverride == "" {
+	if override.engine == "" {
 		catalog.PinEpochs(&s.recording.Script.Setup, s.recording.Epochs)
 	}
 	return s, nil
 }
 
-// parse fills in s from a journal, a link, a recording or a script. For engineOverride, see readSource.
-func (s *source) parse(ctx context.Context, text, engineOverride string) (err error) {
+// parse fills in s from a journal, a link, a recording or a script.
+func (s *source) parse(ctx context.Context, text string, override overrides) (err error) {
 	switch trimmed := strings.TrimSpace(text); {
 	case strings.HasPrefix(trimmed, "{"):
 		err = s.readJournal([]byte(text))
 	case looksLikeLink(trimmed):
 		err = s.readLink(ctx, trimmed)
-	case engineOverride != "" && engineOverride != scenario.EngineOf(text):
-		s.recording, s.isRecorded, err = replay.ReadText(text)
+	case override.engine != "" && override.engine != scenario.EngineOf(text):
+		s.recording, s.isRecorded, err = replay.ReadTextFor(text, catalogWithOverride(scenario.EngineOf(text), override.engine))
 	default:
 		s.recording, s.isRecorded, err = replay.ReadTextFor(text, catalog.Known())
-		if err == nil && !s.isRecorded {
+		if err == nil && !s.isRecorded && override.machine == "" {
 			err = scenario.CheckCommandNames(text, catalog.Known())
 		}
 	}
 	return err
+}
+
+// catalogWithOverride returns a catalog in which the engine that a script names has the options and rules of another.
+// It keeps its own defaults for the cluster, since the script's actions rely on them.
+func catalogWithOverride(named, override string) scenario.Catalog {
+	known := catalog.Known()
+	p := known.Protocol(override)
+	if isEngineFile(override) {
+		p = known.PluginProtocol
+	}
+	if p == nil {
+		return known // checkScript reports the unknown name
+	}
+	own := cmp.Or(known.Protocol(named), known.PluginProtocol)
+	merged := *p
+	merged.Name, merged.Machine, merged.Tiers = named, own.Machine, own.Tiers
+	return scenario.Catalog{Protocols: []*consensus.Protocol{&merged}, PluginProtocol: &merged, Machines: known.Machines}
 }
 
 // readFile returns the name of a file for messages, and its content; - is standard input. If the file is too long, it

@@ -78,7 +78,7 @@ func withImpatientClients(t *testing.T, p *consensus.Protocol, s scenario.Script
 	r := consensus.Rand(s.Setup.Seed)
 	var b strings.Builder
 	// With instant disks, no crash can undo a step that the ledger has seen.
-	fmt.Fprintf(&b, "engine %s\nnodes %d\nclients 3\nlatency 6ms jitter 5ms disk 0s\nloss 3%%\ncopies 15%%\nreorder 25%%\n", p.Name, s.Setup.Nodes)
+	fmt.Fprintf(&b, "engine %s\nmachine kv\nnodes %d\nclients 3\nlatency 6ms jitter 5ms disk 0s\nloss 3%%\ncopies 15%%\nreorder 25%%\n", p.Name, s.Setup.Nodes)
 	const durationMs = 1600
 	node := func() int64 { return 1 + r.Below(int64(s.Setup.Nodes)) }
 	for at := 300; at < durationMs; at += 10 {

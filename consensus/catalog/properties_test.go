@@ -99,7 +99,7 @@ func TestAWriteNeedsExactlyAQuorum(t *testing.T) {
 			if a.Protocol.IsByzantine() {
 				quorum = 2*nodeCount/3 + 1
 			}
-			setup := fmt.Sprintf("engine %s\nnodes %d\n", a.Protocol.Name, nodeCount)
+			setup := fmt.Sprintf("engine %s\nmachine kv\nnodes %d\n", a.Protocol.Name, nodeCount)
 			if a.Protocol.OptionIndex("copies") >= 0 {
 				setup += fmt.Sprintf("option copies %d\n", quorum)
 			}

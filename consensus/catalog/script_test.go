@@ -102,3 +102,13 @@ func TestChoicesNeedNoCatalog(t *testing.T) {
 		}
 	}
 }
+
+func TestEditKeepsTheAlgorithmsDefaults(t *testing.T) {
+	for _, p := range catalog.Known().Protocols {
+		want, _ := scenario.ParseFor("seed 7\nengine "+p.Name, catalog.Known())
+		edited := scenario.Edit("engine "+p.Name, func(s *scenario.Script) { s.Setup.Seed = 7 })
+		if got, err := scenario.ParseFor(edited, catalog.Known()); err != nil || got.String() != want.String() {
+			t.Errorf("got %v, %v; want %v", got, err, want)
+		}
+	}
+}

@@ -89,7 +89,7 @@ var multiOptionTable = [optMultiCount]consensus.OptionInfo{
 		Purpose:     consensus.PurposeFence,
 	},
 	optSnapshotEvery: {
-		Name: "snapshot-every", Label: "Slots between snapshots", Max: int64(SlotMax), Group: groupSnapshots, Source: paperLive + "section 5.5",
+		Name: "snapshot-every", Label: "Slots between snapshots", Max: consensus.OptionNumberMax, Group: groupSnapshots, Source: paperLive + "section 5.5",
 		Scenario:    "multipaxos-snapshot",
 		Description: "A node takes a snapshot and compacts its log after executing this many slots. 0 means never.",
 		Tradeoff:    "Stops the log from growing forever, but a node that falls behind needs the whole state.",

@@ -19,8 +19,8 @@ const (
 	optSynodCount
 )
 
-// nodeMaskMax is the largest set of nodes that an option can hold: one bit each.
-const nodeMaskMax = 1<<62 - 1
+// nodeMaskMax is the largest set of nodes that an option can hold: one bit each, within consensus.OptionNumberMax.
+const nodeMaskMax = 1<<19 - 1
 
 var synodOptionTable = [optSynodCount]consensus.OptionInfo{
 	optSynodPhase1: {

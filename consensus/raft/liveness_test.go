@@ -48,7 +48,7 @@ func busyRun(seed uint64) string {
 	script := fmt.Sprintf("machine cache\nclients 3\nnodes %d\nseed %d\nlatency 2ms jitter 15ms\nfor 2s\n", nodes, seed)
 	operations := []string{"transfer", "transfer", "demote", "promote", "snapshot"}
 	if r.Below(2) == 0 { // without PreVote, a removed server deposes any leader
-		script += "option pre-vote on\n"
+		script += "option pre-vote 1\n"
 		operations = append(operations, "remove", "add-voter", "add-learner")
 	}
 	for _, option := range strings.Fields("leader-stickiness check-quorum joint-consensus parallel-write lease-reads") {

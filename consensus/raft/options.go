@@ -130,13 +130,13 @@ var optionTable = [optCount]consensus.OptionInfo{
 		Purpose:     consensus.PurposeAutoLeaveJoint,
 	},
 	optSnapshotEvery: {
-		Name: "snapshot-every", Label: "Entries between snapshots", Max: int64(LogMax), Group: groupSnapshots, Source: paper + "section 7",
+		Name: "snapshot-every", Label: "Entries between snapshots", Max: consensus.OptionNumberMax, Group: groupSnapshots, Source: paper + "section 7",
 		Scenario:    "raft-snapshot",
 		Description: "A node takes a snapshot and compacts its log after applying this many entries. 0 means never.",
 		Tradeoff:    "Stops the log from growing forever, but a follower that falls too far behind needs the whole state.",
 	},
 	optTrailingEntries: {
-		Name: "snapshot-keeps", Label: "Entries kept after a snapshot", Max: int64(LogMax), Group: groupSnapshots, Source: thesis + "section 5.1",
+		Name: "snapshot-keeps", Label: "Entries kept after a snapshot", Max: consensus.OptionNumberMax, Group: groupSnapshots, Source: thesis + "section 5.1",
 		Description: "A node keeps this many entries in memory even though its snapshot covers them.",
 		Tradeoff:    "Lets a follower that is slightly behind catch up without a snapshot. Costs memory.",
 	},

@@ -48,7 +48,7 @@ func disturb(t *testing.T, w *sim.World, r *consensus.Rand) {
 		node := r.Below(4)
 		line := strings.NewReplacer("N", fmt.Sprint("n", 1+node), "M", fmt.Sprint("n", 1+(node+1)%4), "C", fmt.Sprint("c", 1+r.Below(3))).
 			Replace(mischief[r.Below(int64(len(mischief)))])
-		a, err := scenario.ParseAction("at 0s "+line, w.CurrentSetup())
+		a, err := scenario.ParseActionFor("at 0s "+line, w.CurrentSetup(), w.Protocol())
 		if err == nil {
 			_ = w.Act(a) // Many actions are impossible at this moment.
 		} else if !strings.HasSuffix(line, "n5") {

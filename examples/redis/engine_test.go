@@ -85,7 +85,7 @@ func newSimulation(t *testing.T, s sequence, seed int) *simulation {
 func (c *simulation) act(format string, args ...any) {
 	line := "at " + scenario.FormatSpan(c.world.Now()) + " " + fmt.Sprintf(format, args...)
 	c.script += line + "\n"
-	action, err := scenario.ParseAction(line, c.world.CurrentSetup())
+	action, err := scenario.ParseActionFor(line, c.world.CurrentSetup(), c.world.Protocol())
 	if err == nil {
 		err = c.world.Act(action)
 	}

@@ -100,7 +100,7 @@ func (c *cluster) run(s step) row {
 func (c *cluster) act(format string, args ...any) {
 	line := "at " + scenario.FormatSpan(c.world.Now()) + " " + fmt.Sprintf(format, args...)
 	c.script += line + "\n"
-	action, err := scenario.ParseAction(line, c.world.CurrentSetup())
+	action, err := scenario.ParseActionFor(line, c.world.CurrentSetup(), c.world.Protocol())
 	if err == nil {
 		err = c.world.Act(action)
 	}

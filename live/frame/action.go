@@ -21,9 +21,9 @@ func NewActLine(a scenario.Action) ActLine {
 	return ActLine{At: a.At, Text: strings.TrimPrefix(a.String(), timePrefix(a.At))}
 }
 
-// Action parses and validates the action for a run with this setup. The error is a sentence for the user.
-func (f ActLine) Action(setup *scenario.Setup) (scenario.Action, error) {
-	a, err := scenario.ParseAction(timePrefix(f.At)+f.Text, setup)
+// Action parses and validates the action for a run with this setup and algorithm. The error is a sentence for the user.
+func (f ActLine) Action(setup *scenario.Setup, p *consensus.Protocol) (scenario.Action, error) {
+	a, err := scenario.ParseActionFor(timePrefix(f.At)+f.Text, setup, p)
 	if e, ok := err.(*scenario.Error); ok {
 		err = phrase.Error(e.Why) // Do not quote the line: the user never wrote it in this form.
 	}

@@ -152,10 +152,10 @@ func TestActLine(t *testing.T) {
 	setup := scenario.Defaults()
 	a := scenario.Action{At: 1_200_000_001, Kind: scenario.Request, Node: consensus.Client(1), Peer: 2, Text: "set x at 1s"}
 	f := NewActLine(a)
-	if got, err := f.Action(&setup); err != nil || !reflect.DeepEqual(got, a) || f.Text != "request c1 via n2: set x at 1s" {
+	if got, err := f.Action(&setup, nil); err != nil || !reflect.DeepEqual(got, a) || f.Text != "request c1 via n2: set x at 1s" {
 		t.Errorf("%+v became %+v and %+v, %v", a, f, got, err)
 	}
-	if _, err := (ActLine{Text: "crash n6"}).Action(&setup); err == nil || err.Error() != "there are 5 nodes, n1 to n5" {
+	if _, err := (ActLine{Text: "crash n6"}).Action(&setup, nil); err == nil || err.Error() != "there are 5 nodes, n1 to n5" {
 		t.Errorf("a node that does not exist: %v", err)
 	}
 }

@@ -48,7 +48,7 @@ func (r *Room) requestAction(c *conn, request uint32, f frame.ActLine) error {
 		return err
 	}
 	f.At = 0 // The action happens when its turn comes.
-	a, err := f.Action(r.world.CurrentSetup())
+	a, err := f.Action(r.world.CurrentSetup(), r.protocol)
 	if err == nil {
 		err = r.checkAction(c.member, &a)
 	}

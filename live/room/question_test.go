@@ -558,7 +558,7 @@ func TestQuestionsAboutAppointedLeaders(t *testing.T) {
 		survives      frame.Choice
 		hasElection   bool
 	}{
-		{"engine kafka\nnodes 4\nat 90ms cut n2 > n4\n", "n2", frame.Yes, false},
+		{"engine kafka\nmachine kv\nnodes 4\nat 90ms cut n2 > n4\n", "n2", frame.Yes, false},
 		{"engine redis\nnodes 6\n", "n4", frame.Yes, true},
 		{"engine redis\nnodes 6\nat 90ms partition n4\n", "n4", frame.No, true},
 	} {

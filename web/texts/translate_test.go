@@ -111,7 +111,7 @@ func said(t *testing.T) (all []string) {
 // identifiers are the fields of descriptions that need no translation.
 var identifiers = strings.Fields(`
 	Protocol.Name Protocol.Title Protocol.Liveness Protocol.Quorum Protocol.Byzantine Protocol.SlotCommand Protocol.LogRetentionRule
-	Protocol.LocalReadRule Relaxation.Option
+	Protocol.LocalReadRule Protocol.Machine OptionInfo.ImpliedUnit Relaxation.Option
 	Rule.ID Rule.Protects Rule.Option Rule.Operation Invariant.ID Invariant.Kind
 	DefiningOption.Option OptionInfo.BreaksInvariant OptionInfo.Requires OptionInfo.Scenario OperationInfo.Name Preset.Name PresetValue.Option PresetValue.Source
 	RoleInfo.CommitDelayRule MessageInfo.Rules OptionInfo.Name OptionInfo.Unit Choice.Name CodeLine.Rules Word.Concept

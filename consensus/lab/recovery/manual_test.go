@@ -26,7 +26,7 @@ func testManualSchedules(t *testing.T, seeds int) {
 		t.Run(p.Name, func(t *testing.T) {
 			responses := 0
 			for seed := 1; seed <= seeds; seed++ {
-				script, err := scenario.ParseFor(fmt.Sprintf("engine %s\nnodes %d\nclients 2\nseed %d", p.Name, max(3, p.NodesMin())+seed%3, seed), catalog.Known())
+				script, err := scenario.ParseFor(fmt.Sprintf("engine %s\nmachine kv\nnodes %d\nclients 2\nseed %d", p.Name, max(3, p.NodesMin())+seed%3, seed), catalog.Known())
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -224,7 +224,7 @@ func faultyRuns() (scripts []string) {
 	for seed := 1; seed <= 3; seed++ {
 		runs := []string{splitVotes, lostVotes}
 		for _, a := range catalog.Algorithms() {
-			runs = append(runs, "engine "+a.Protocol.Name+"; at 400ms request c1: set x 1; at 420ms partition n1 n2; at 500ms heal all")
+			runs = append(runs, "engine "+a.Protocol.Name+"; machine kv; at 400ms request c1: set x 1; at 420ms partition n1 n2; at 500ms heal all")
 		}
 		for _, run := range runs {
 			scripts = append(scripts, fmt.Sprintf("seed %d; %s; at 900ms crash n1", seed, run))

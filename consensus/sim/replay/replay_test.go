@@ -186,7 +186,7 @@ func TestTextRefusals(t *testing.T) {
 			t.Errorf("%.300q:\n got %v\nwant %s", c.text, err, c.want)
 		}
 	}
-	_, _, err := replay.ReadTextFor(change("off raft.vote-once", "off raft.gravity"), scenario.Catalog{Machines: []*consensus.MachineInfo{{Name: "kv"}}, Protocols: []*consensus.Protocol{{Name: "raft", Options: []consensus.OptionInfo{{Name: "heartbeat", Max: 1 << 50}}}}})
+	_, _, err := replay.ReadTextFor(change("off raft.vote-once", "off raft.gravity"), scenario.Catalog{Machines: []*consensus.MachineInfo{{Name: "kv"}}, Protocols: []*consensus.Protocol{{Name: "raft", Options: []consensus.OptionInfo{{Name: "heartbeat", Unit: "ms", Max: 1 << 50}}}}})
 	if err == nil || !strings.Contains(err.Error(), `line 12: "off raft.gravity": `) {
 		t.Errorf("%v", err)
 	}

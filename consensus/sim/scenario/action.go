@@ -131,8 +131,11 @@ func actionNamed(word string) ActionKind {
 }
 
 // ParseAction reads one action line of a script, such as "at 1s crash n3", for a run with that setup. An error is an
-// *Error without a line number.
-func ParseAction(line string, setup *Setup) (Action, error) {
+// *Error without a line number. An option's value must be in canonical form, as Action.String writes it.
+func ParseAction(line string, setup *Setup) (Action, error) { return ParseActionFor(line, setup, nil) }
+
+// ParseActionFor is like ParseAction, but reads the values of p's options with ParseOption.
+func ParseActionFor(line string, setup *Setup, p *consensus.Protocol) (Action, error) {
 	if len(line) > TextMax {
 		return Action{}, &Error{Why: "the line is too long"}
 	}
@@ -140,7 +143,7 @@ func ParseAction(line string, setup *Setup) (Action, error) {
 	if strings.ContainsAny(line, "\r\n") {
 		return Action{}, &Error{Text: clip(line), Why: "write the action on one line"}
 	}
-	a, err := parseAction(scanner{rest: line}, setup)
+	a, err := parseAction(scanner{rest: line, protocol: p}, setup)
 	if err != nil {
 		return Action{}, &Error{Text: clip(line), Why: phrase.Of(err)}
 	}
@@ -251,7 +254,7 @@ func (a *Action) parseField(field Field, s *scanner) (err error) {
 		a.Text = s.next()
 		return checkName(a.Text, "option")
 	case FieldOptionValue:
-		a.Value, err = parseOptionValue(choicesOf(s.protocol, a.Text), s.next())
+		a.Value, a.Verbatim, err = s.nextOptionValue(a.Text)
 	case FieldParameterValue:
 		a.Value, err = a.Parameter.Info().parse(s.next())
 	case FieldDelay, FieldPause:
@@ -371,7 +374,7 @@ func (a *Action) parseGroups(s *scanner) error {
 // String returns the action as a line of a script, without a newline. ParseAction reads it.
 func (a Action) String() string { return a.StringFor(nil) }
 
-// StringFor is like String, but names the choices of p's options. p may be nil.
+// StringFor is like String, but writes the values of p's options with FormatOption. p may be nil.
 func (a Action) StringFor(p *consensus.Protocol) string {
 	line := "at " + FormatSpan(a.At) + " "
 	if a.Kind.fields() == nil {
@@ -431,7 +434,7 @@ func (a *Action) formatField(field Field, p *consensus.Protocol) string {
 	case FieldRule, FieldOption:
 		return " " + a.Text
 	case FieldOptionValue:
-		return " " + formatOptionValue(choicesOf(p, a.Text), a.Value)
+		return " " + Option{a.Text, a.Value, a.Verbatim}.valueText(p)
 	case FieldParameter:
 		return a.Parameter.String()
 	case FieldParameterValue:

@@ -2,19 +2,30 @@ package scenario
 
 import (
 	"slices"
+	"strconv"
+	"strings"
 
 	"parley/consensus"
 )
 
 // Edit parses a script, applies change to it, and prints the result. It needs no catalog: log and preset lines are
-// hidden from change and kept as they are. An invalid script is returned unchanged, so that running it reports the error.
+// hidden from change and kept as they are, and so are the values of options.
+// An invalid script is returned unchanged, so that running it reports the error.
 func Edit(text string, change func(*Script)) string {
 	p := parser{defersLines: true}
 	if p.parseLines(text) != nil {
 		return text
 	}
 	change(&p.script)
-	return p.deferredLines + p.script.String()
+	edited, defaults := p.script.String(), Defaults()
+	// Other algorithms may have their own defaults for these settings, and only a catalog knows them.
+	for _, line := range []string{"machine " + defaults.Machine, "nodes " + strconv.Itoa(defaults.Nodes)} {
+		setting, _, _ := strings.Cut(line, " ")
+		if _, isSet := p.settingLines[setting]; !isSet && AlgorithmOf(text) != defaults.Engine {
+			edited = strings.Replace(edited, "\n"+line+"\n", "\n", 1)
+		}
+	}
+	return p.deferredLines + edited
 }
 
 // ActionsOf returns the actions of a script, or nil if it is invalid. Like Edit, it needs no catalog.

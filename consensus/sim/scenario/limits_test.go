@@ -54,9 +54,9 @@ func TestTextsAndDisksMayHaveTheirLargestSizeButNoMore(t *testing.T) {
 	}
 }
 
-func TestOnlyWholeMicrosecondsFromAMillisecondOnAreWrittenAsTimes(t *testing.T) {
-	for v, want := range map[int64]string{999_000: "999000", 1_000_000: "1ms", -1_000_000: "-1ms", 1_000_001: "1000001"} {
-		if got := formatOptionValue(nil, v); got != want {
+func TestValuesFromAMillisecondOnAreWrittenAsTimes(t *testing.T) {
+	for v, want := range map[int64]string{999_000: "999000", 1_000_000: "1ms", -1_000_000: "-1ms", 1_000_001: "1.000001ms"} {
+		if got := formatCanonical(v); got != want {
 			t.Errorf("%d is written %s, want %s", v, got, want)
 		}
 	}
@@ -160,7 +160,7 @@ func TestWhatAnOperatorCanAskFor(t *testing.T) {
 
 func TestAnOptionHasItsDefaultUnlessTheSetupNamesIt(t *testing.T) {
 	p := &consensus.Protocol{Options: []consensus.OptionInfo{{Name: "a", Default: 1}, {Name: "b", Default: 2}}}
-	s := Setup{Options: []Option{{"a", 7}}}
+	s := Setup{Options: []Option{{Name: "a", Value: 7}}}
 	for name, want := range map[string]int64{"a": 7, "b": 2, "c": 0} {
 		if got := s.OptionValue(p, name); got != want {
 			t.Errorf("%s is %d, want %d", name, got, want)

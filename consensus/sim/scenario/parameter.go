@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 	"strconv"
-	"strings"
 
 	"parley/consensus"
 	"parley/internal/phrase"
@@ -128,10 +127,10 @@ func FormatParameter(d Parameter, v int64) string {
 }
 
 // defaultUnitSuffixes are appended to a number that the user enters in a form without a unit.
-var defaultUnitSuffixes = [...]string{UnitDuration: "ms", UnitShare: "%", UnitRate: "/s", UnitChoice: "", UnitBandwidth: "Mbit/s"}
+var defaultUnitSuffixes = [...]string{UnitShare: "%", UnitRate: "/s", UnitChoice: "", UnitBandwidth: "Mbit/s"}
 
-// ParseParameter reads a parameter's value from a form. A number without a unit means milliseconds, percent,
-// commands per second, or Mbit/s. The error is a sentence for the person who wrote the value.
+// ParseParameter reads a parameter's value from a form. A number without a unit means percent, commands per second,
+// or Mbit/s. A duration has several units, so it must name one. Errors are written for the user.
 func ParseParameter(d Parameter, text string) (int64, error) {
 	info := d.Info()
 	if info == nil {
@@ -168,52 +167,4 @@ func (info *ParameterInfo) checkRange(v int64) error {
 	}
 	return phrase.Errorf("{1} must be {2} to {3}, not {4}",
 		info.Name, FormatParameter(info.Parameter, info.Min), FormatParameter(info.Parameter, info.Max), FormatParameter(info.Parameter, v))
-}
-
-// FormatOption returns an option's value as a form shows it: a time for the unit "ms", on or
-// off for the unit "on", the name of a level, and otherwise a plain number.
-func FormatOption(o *consensus.OptionInfo, v int64) string {
-	switch {
-	case o.Unit == "ms":
-		return FormatSpan(consensus.Duration(v))
-	case o.Unit == "on" && v == 0:
-		return "off"
-	case o.Unit == "on" && v == 1:
-		return "on"
-	case len(o.Choices) > 0:
-		return formatOptionValue(o.Choices, v)
-	}
-	return strconv.FormatInt(v, 10)
-}
-
-// ParseOption reads an option's value from a form: a time for the unit "ms" (a plain number
-// means milliseconds), on, off, 1 or 0 for the unit "on", and otherwise a plain number. The
-// error is a sentence for the person who wrote the value.
-func ParseOption(o *consensus.OptionInfo, text string) (int64, error) {
-	parse := func(text string) (int64, error) { return parseOptionValue(o.Choices, text) }
-	if text = trimBlanks(text); o.Unit == "ms" {
-		parse = parseNanoseconds
-		if isDecimal(text) {
-			text += "ms"
-		}
-	}
-	v, err := parse(text)
-	return v, cmp.Or(err, checkOptionRange(o, v))
-}
-
-func checkOptionRange(o *consensus.OptionInfo, v int64) error {
-	if o.Accepts(v) {
-		return nil
-	}
-	switch {
-	case o.Unit == "on":
-		return phrase.Errorf("{1} must be on or off, not {2}", o.Name, strconv.FormatInt(v, 10))
-	case o.OnlyChoices:
-		return phrase.Errorf("{1} must be one of {2}, not {3}", o.Name, strings.Join(o.ChoiceNames(), ", "), strconv.FormatInt(v, 10))
-	case len(o.Choices) > 0:
-		return phrase.Errorf("{1} must be {2} or a number from {3} to {4}, not {5}",
-			o.Name, strings.Join(o.ChoiceNames(), ", "), int(o.Min), int(o.Max), strconv.FormatInt(v, 10))
-	}
-	return phrase.Errorf("{1} must be {2} to {3}, not {4}",
-		o.Name, FormatOption(o, o.Min), FormatOption(o, o.Max), FormatOption(o, v))
 }

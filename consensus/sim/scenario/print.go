@@ -12,7 +12,7 @@ import (
 func (s Script) String() string { return s.format(nil, nil) }
 
 // StringFor is like String, but easier to read: it writes a disk as a "log" line instead of hexadecimal "stored"
-// lines, if both give the same bytes, and the choices of options by name. ParseFor reads the result back unchanged.
+// lines, if both give the same bytes, and options as FormatOption does. ParseFor reads the result back unchanged.
 func (s Script) StringFor(catalog Catalog) string {
 	return s.format(catalog.Protocol(s.Setup.Engine), func(id consensus.NodeID) string { return s.Setup.logLineFor(id, &catalog) })
 }
@@ -67,7 +67,7 @@ func (s *Setup) writeLines(p *consensus.Protocol, writeLine func(string), logLin
 		}
 	}
 	for _, o := range s.Options {
-		writeLine("option " + o.Name + " " + formatOptionValue(choicesOf(p, o.Name), o.Value))
+		writeLine("option " + o.Name + " " + o.valueText(p))
 	}
 	for _, r := range s.RulesOff {
 		writeLine("off " + r)

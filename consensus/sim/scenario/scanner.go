@@ -12,8 +12,9 @@ import (
 
 // scanner splits a line into words.
 type scanner struct {
-	rest     string
-	protocol *consensus.Protocol // supplies the choices of options; may be nil
+	rest          string
+	protocol      *consensus.Protocol // describes the options; may be nil
+	keepsVerbatim bool                // without a protocol, the values of options are kept as text
 }
 
 // next consumes and returns the next word. It returns "" at the end of the line.

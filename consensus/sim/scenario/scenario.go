@@ -6,6 +6,7 @@
 //
 //	scenario.go  Setup, Action, and the bounds of both
 //	parameter.go the parameters of the simulation, such as latency, that a user can change
+//	option.go    the values of an algorithm's options as text
 //	retries.go   when and where a client sends a command again
 //	text.go      scripts and their parser; docs/scripts.md describes them
 //	setup.go     the lines before the first action
@@ -27,6 +28,7 @@
 package scenario
 
 import (
+	"cmp"
 	"slices"
 
 	"parley/consensus"
@@ -52,6 +54,8 @@ type Setup struct {
 type Option struct {
 	Name  string
 	Value int64
+	// Verbatim replaces Value in Edit and ActionsOf, which have no protocol to interpret the text with.
+	Verbatim string
 }
 
 // NeedsAccurateClocks reports whether the setup has an option, such as a lease, that is safe only while clocks and
@@ -167,6 +171,9 @@ func Defaults() Setup {
 	return s
 }
 
+// DefaultMachine returns the name of the state machine that an algorithm starts with.
+func DefaultMachine(p *consensus.Protocol) string { return cmp.Or(p.Machine, Defaults().Machine) }
+
 // ActionKind says what an Action does. The comment of each kind names the fields that it uses.
 type ActionKind uint8
 
@@ -222,6 +229,7 @@ type Action struct {
 	Value      int64
 	Groups     []consensus.NodeSet // at most GroupsMax
 	Text       string              // at most consensus.CommandMax bytes
+	Verbatim   string              // see Option.Verbatim
 }
 
 // Bounds of a scenario.

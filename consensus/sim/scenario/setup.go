@@ -62,7 +62,7 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 		err = checkName(p.preset, word)
 	case "option":
 		o := Option{Name: s.next()}
-		o.Value, err = parseOptionValue(choicesOf(s.protocol, o.Name), s.next())
+		o.Value, o.Verbatim, err = s.nextOptionValue(o.Name)
 		setup.Options = append(setup.Options, o)
 		return cmp.Or(checkName(o.Name, word), err, checkOptionMagnitude(o), s.expectEnd(), p.recordSetting("option "+o.Name))
 	case "off":
@@ -189,6 +189,9 @@ func (p *parser) finishSetup() error {
 	if _, isSet := p.settingLines["nodes"]; !isSet && p.protocol != nil {
 		p.script.Setup.Nodes = cmp.Or(p.protocol.UsualNodes(), p.script.Setup.Nodes)
 	}
+	if _, isSet := p.settingLines["machine"]; !isSet && p.protocol != nil {
+		p.script.Setup.Machine = DefaultMachine(p.protocol)
+	}
 	if err := p.validateSetup(); err != nil {
 		return err
 	}
@@ -242,11 +245,6 @@ func (p *parser) checkAgainstCatalog() error {
 		return p.errorAtSetting("preset", phrase.Of(err))
 	}
 	setup := &p.script.Setup
-	for _, o := range setup.Options {
-		if err := checkProtocolOption(p.protocol, o.Name, o.Value); err != nil {
-			return p.errorAtSetting("option "+o.Name, phrase.Of(err))
-		}
-	}
 	p.options = setup.Settings(p.protocol).Options
 	if option, _ := p.protocol.UnmetRequirement(p.options); option != nil {
 		return p.errorAtSetting("option "+option.Name, phrase.Of(CheckRequirements(p.protocol, p.options)))
@@ -275,7 +273,7 @@ func (p *parser) expandPreset() error {
 	}
 	for _, v := range p.protocol.Presets[i].Values {
 		if _, isOverridden := p.settingLines["option "+v.Option]; !isOverridden {
-			p.script.Setup.Options = append(p.script.Setup.Options, Option{v.Option, v.Value})
+			p.script.Setup.Options = append(p.script.Setup.Options, Option{Name: v.Option, Value: v.Value})
 		}
 	}
 	return nil

@@ -64,7 +64,8 @@ func (e *Error) Phrase() string {
 	return e.Why
 }
 
-// Parse reads a script. An error is an *Error.
+// Parse reads a script that Script.String wrote. It knows no algorithm's options or defaults, so use ParseFor for what
+// people write. An error is an *Error.
 func Parse(text string) (Script, error) { return parse(text, nil) }
 
 // Catalog lists the algorithms and state machines that a program has.
@@ -96,9 +97,6 @@ func parse(text string, catalog *Catalog) (Script, error) {
 		return Script{}, &Error{Why: phrase.Format("the script is {1} bytes; the limit is {2}", len(text), TextMax)}
 	}
 	p := parser{catalog: catalog}
-	if catalog != nil { // Options may precede the engine line.
-		p.protocol = catalog.Protocol(AlgorithmOf(text))
-	}
 	if err := p.parseLines(text); err != nil {
 		return Script{}, err
 	}
@@ -112,6 +110,13 @@ func parse(text string, catalog *Catalog) (Script, error) {
 // parseLines reads a whole script into p.script.
 func (p *parser) parseLines(text string) error {
 	p.script.Setup, p.settingLines = Defaults(), map[string]sourceLine{}
+	if p.catalog != nil { // Options may precede the engine line.
+		engine, _, _ := strings.Cut(AlgorithmOf(text), " ")
+		p.protocol = p.catalog.Protocol(engine)
+		if engine == PluginEngine {
+			p.protocol = p.catalog.PluginProtocol
+		}
+	}
 	for line := range strings.Lines(TrimByteOrderMark(text)) {
 		p.lineNumber++
 		line = trimLine(line)
@@ -177,10 +182,16 @@ type sourceLine struct {
 	text   string
 }
 
+// scan returns a scanner for a line. If the catalog lacks the engine, options are left unread, because finishSetup has
+// the more useful error.
+func (p *parser) scan(line string) scanner {
+	return scanner{rest: line, protocol: p.protocol, keepsVerbatim: p.defersLines || p.catalog != nil}
+}
+
 // parseLine reads a line that is neither empty nor a comment.
 func (p *parser) parseLine(line string) error {
 	p.lineText = line
-	s := scanner{line, p.protocol}
+	s := p.scan(line)
 	word := s.next()
 	if word == "at" {
 		return p.parseTimedLine(line)
@@ -229,7 +240,7 @@ func (p *parser) parseTimedLine(line string) error {
 func (p *parser) parseAndAddAction(line string) error {
 	grownSetup := p.script.Setup
 	grownSetup.Nodes = max(grownSetup.Nodes, p.lastAddedNode)
-	a, err := parseAction(scanner{line, p.protocol}, &grownSetup)
+	a, err := parseAction(p.scan(line), &grownSetup)
 	if err != nil {
 		return err
 	}
@@ -240,11 +251,9 @@ func (p *parser) parseAndAddAction(line string) error {
 		if err := a.ValidateFor(p.protocol); err != nil {
 			return err
 		}
-		for _, m := range p.catalog.Machines {
-			if p.checksCommands && a.Kind == Request && m.Name == grownSetup.Machine {
-				if err := CheckCommandName(p.protocol, m, a.Text); err != nil {
-					return err
-				}
+		if p.checksCommands && a.Kind == Request {
+			if err := p.checkCommand(a.Text); err != nil {
+				return err
 			}
 		}
 		if a.Kind == SetOption {

@@ -185,7 +185,7 @@ func TestEmptyScriptIsTheDefaults(t *testing.T) {
 
 func TestCanonicalForm(t *testing.T) {
 	const text = "\ufeffseed 18446744073709551615\n  title   Two  leaders? \n\tnodes 3\ndisk n3 3s loss 0.5% jitter n1 > n2 0  latency 1500us\n" +
-		"option b on\noption a 0.05s\noff raft.vote-once\nstored n2 00FF10a0b1\nstored n2 7\x31\nfor 90s\n\n" +
+		"option b 1\noption a 50ms\noff raft.vote-once\nstored n2 00FF10a0b1\nstored n2 7\x31\nfor 90s\n\n" +
 		"at 0 crash N3\nat 1.2034567s request c1 via n2: set x  3\nat 1.2034567s request C1: \"\\x00\"\n" +
 		"at 2000ms partition n3 n1 | n2\nat 2s clock n1 offset -5ms drift -200ppm\nat 2s timeout n1 1\nat 2s mark  A  caption: \nat 2s timeout n1 2\nat 3s mark \"\"\nat 3s mark end\n"
 	const want = `title Two  leaders?
@@ -261,10 +261,9 @@ func TestRefusals(t *testing.T) {
 		{"at 1s loss n1 n2 5%", `write a link as n1 > n2, with spaces around the arrow`},
 		{"at 1s drop AppendEntries n1 > n2", `identify a message by its number or its kind: next AppendEntries n1 > n2`},
 		{"at 1s drop next AppendEntries n1 > n6", `there are 5 nodes, n1 to n5`},
-		{"option heartbeat", `"" is not a value; write a number, a time such as 50ms, on or off`},
-		{"option x 1.5", `"1.5" is not a whole number; a time needs a unit, for example 50ms`},
-		{"option x 99999999999999999999", `"99999999999999999999" is too large`},
-		{"option x 2000000000000000000", `the value of x is too large`},
+		{"option heartbeat", `"" is not a value in canonical form, such as 1 or 50ms`},
+		{"option x 3600000", `"3600000" is not a value in canonical form`},
+		{"option x 2000000000s", `the value of x is too large`},
 		{"option x 1\noption x 2", `line 2: "option x 2": option x is already set on line 1`},
 		{"off a\noff a", `line 2: "off a": off a is already set on line 1`},
 		{"title", `the title is missing; write "" for an empty one`},
@@ -514,7 +513,7 @@ func TestValidateRefusesBadMarkers(t *testing.T) {
 // same.
 func FuzzParse(f *testing.F) {
 	f.Add("nodes 3\nat 1s partition n1 | n2 n3\nat 2s request c1 via n2: \"a\\nb\"")
-	f.Add("latency 1ms loss 0.5%\noption a on\noff b\nstored n1 00 11\nfor 1s\nat 0 heal all")
+	f.Add("latency 1ms loss 0.5%\noption a 1\noff b\nstored n1 00 11\nfor 1s\nat 0 heal all")
 	f.Add("title \"\"\nat 1s clock n1 offset -1ns drift 1ppm\nat 1s hold 3 1us\nat 1s loss n1 > c1 100%")
 	f.Fuzz(func(t *testing.T, text string) {
 		s, err := scenario.Parse(text)

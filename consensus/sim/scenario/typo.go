@@ -45,9 +45,31 @@ func CheckCommandName(p *consensus.Protocol, m *consensus.MachineInfo, command s
 	return checkTypo(word, names)
 }
 
-// CheckCommandNames applies CheckCommandName to the requests of a script that ParseFor accepts. An error is an *Error.
+// checkCommand returns an error if a command is misspelled, or belongs to a state machine other than the script's.
+func (p *parser) checkCommand(command string) error {
+	machines := p.catalog.Machines
+	current := machines[slices.IndexFunc(machines, func(m *consensus.MachineInfo) bool { return m.Name == p.script.Setup.Machine })]
+	if current.Command(command) != nil || current.Command(strings.ToUpper(command)) != nil {
+		return nil
+	}
+	if err := CheckCommandName(p.protocol, current, command); err != nil {
+		return err
+	}
+	var lines []string
+	for _, m := range machines {
+		if m.Command(command) != nil && CheckMachine(p.protocol, m) == nil {
+			lines = append(lines, quote("machine "+m.Name))
+		}
+	}
+	if lines == nil {
+		return nil
+	}
+	return phrase.Errorf("the state machine {1} has no such command; choose one that does: {2}", current.Name, strings.Join(lines, ", "))
+}
+
+// CheckCommandNames checks that the requests of a script that ParseFor accepts suit its state machine. An error is an *Error.
 // ParseFor itself allows any command, so that a recorded typo still replays.
 func CheckCommandNames(text string, catalog Catalog) error {
-	p := parser{catalog: &catalog, protocol: catalog.Protocol(AlgorithmOf(text)), checksCommands: true}
+	p := parser{catalog: &catalog, checksCommands: true}
 	return p.parseLines(text)
 }

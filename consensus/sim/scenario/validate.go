@@ -209,7 +209,7 @@ func (a *Action) checkField(field Field, setup *Setup) error {
 	case FieldOption:
 		return checkName(a.Text, "option")
 	case FieldOptionValue:
-		return checkOptionMagnitude(Option{a.Text, a.Value})
+		return checkOptionMagnitude(Option{Name: a.Text, Value: a.Value})
 	case FieldParameter:
 		if a.Parameter.Info() == nil {
 			return errors.New("unknown parameter")
@@ -356,6 +356,10 @@ func checkProtocolOption(p *consensus.Protocol, option string, v int64) error {
 	if i := p.OptionIndex(option); i >= 0 {
 		return checkOptionRange(&p.Options[i], v)
 	}
+	return unknownOptionError(p, option)
+}
+
+func unknownOptionError(p *consensus.Protocol, option string) error {
 	var names []string
 	for _, o := range p.Options {
 		names = append(names, o.Name)

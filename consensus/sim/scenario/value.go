@@ -59,58 +59,6 @@ func parseScaled(text, unit string, scale int64, errorFormat string) (int64, err
 	return v, nil
 }
 
-// choicesOf returns the named values of an option. p may be nil.
-func choicesOf(p *consensus.Protocol, option string) []consensus.Choice {
-	if p == nil || p.OptionIndex(option) < 0 {
-		return nil
-	}
-	return p.Options[p.OptionIndex(option)].Choices
-}
-
-// formatOptionValue returns an option's value, by name if it is one of the choices. The canonical form is printed without
-// knowing units. Nearly all values above a million are times, so they are written as times if they are whole microseconds.
-func formatOptionValue(choices []consensus.Choice, v int64) string {
-	for _, c := range choices {
-		if c.Value == v {
-			return c.Name
-		}
-	}
-	if consensus.Magnitude(v) >= uint64(consensus.Millisecond) && v%int64(consensus.Microsecond) == 0 {
-		return FormatSpan(consensus.Duration(v))
-	}
-	return strconv.FormatInt(v, 10)
-}
-
-// parseOptionValue reads an option's value: a plain number, a time (returned in nanoseconds), "on" (1),
-// "off" (0), or the name of a choice in either case.
-func parseOptionValue(choices []consensus.Choice, text string) (int64, error) {
-	switch text {
-	case "on", "true":
-		return 1, nil
-	case "off", "false":
-		return 0, nil
-	}
-	if len(choices) == 0 {
-		choices = choiceNames
-	}
-	for _, c := range choices {
-		if strings.EqualFold(text, c.Name) {
-			return c.Value, nil
-		}
-	}
-	if isDecimal(text) {
-		const notWhole = "{1} is not a whole number; a time needs a unit, for example 50ms"
-		if strings.Contains(text, ".") {
-			return 0, phrase.Errorf(notWhole, quote(text))
-		}
-		return parseScaled(text, "", 1, notWhole)
-	}
-	if t, err := parseNanoseconds(text); err == nil {
-		return t, nil
-	}
-	return 0, phrase.Errorf("{1} is not a value; write a number, a time such as 50ms, on or off", quote(text))
-}
-
 // parseCount reads a whole number from lowest to highest. Errors refer to the number by label.
 func parseCount(text, label string, lowest, highest uint64) (uint64, error) {
 	if !isDigits(text) {
@@ -142,6 +90,3 @@ func isDecimal(text string) bool {
 const decimalDigits = "0123456789"
 
 func isDigits(text string) bool { return text != "" && strings.Trim(text, decimalDigits) == "" }
-
-// choiceNames has the named option values of all algorithms, for Edit, ParseAction and others that know no protocol.
-var choiceNames = []consensus.Choice{{Name: "ONE", Value: 1}, {Name: "QUORUM"}, {Name: "ALL", Value: consensus.NodesMax}}

@@ -76,14 +76,13 @@ func TestParameterTableIsComplete(t *testing.T) {
 	}
 }
 
-// The unit is optional in a form, because the form shows it beside the field.
-func TestUnitsAreOptionalInForms(t *testing.T) {
+func TestOnlyDurationsNeedAUnitInForms(t *testing.T) {
 	for _, c := range []struct {
 		parameter scenario.Parameter
 		text      string
 		want      int64
 	}{
-		{scenario.Latency, " 50 ", 50_000_000}, {scenario.Latency, "0.2", 200_000}, {scenario.Latency, "2s", 2_000_000_000}, {scenario.Latency, "0", 0},
+		{scenario.Latency, " 50ms ", 50_000_000}, {scenario.Latency, "0.2ms", 200_000}, {scenario.Latency, "2s", 2_000_000_000}, {scenario.Latency, "0", 0},
 		{scenario.LossRate, "0.5", 5000}, {scenario.LossRate, "100%", 1_000_000}, {scenario.Pace, "2.5", 2500}, {scenario.Pace, "20/s", 20_000},
 	} {
 		if v, err := scenario.ParseParameter(c.parameter, c.text); err != nil || v != c.want {
@@ -94,7 +93,8 @@ func TestUnitsAreOptionalInForms(t *testing.T) {
 		parameter  scenario.Parameter
 		text, want string
 	}{
-		{scenario.Latency, "70000", "latency must be 0s to 60s, not 70s"},
+		{scenario.Latency, "50", `"50" is not a time; write it as 1.5s, 10ms, 200us or 50ns`},
+		{scenario.Latency, "70000ms", "latency must be 0s to 60s, not 70s"},
 		{scenario.Latency, "fast", `"fast" is not a time; write it as 1.5s, 10ms, 200us or 50ns`},
 		{scenario.LossRate, "-1", "loss must be 0% to 100%, not -1%"},
 		{scenario.Pace, "<b>", `"<b>" is not a rate; write it as 20/s`},
@@ -124,7 +124,7 @@ func TestOptionsInForms(t *testing.T) {
 		want   int64
 		shown  string
 	}{
-		{ms, "20", 20_000_000, "20ms"}, {ms, "1s", 1_000_000_000, "1s"}, {on, "on", 1, "on"}, {on, "0", 0, "off"}, {count, " 7", 7, "7"},
+		{ms, "20ms", 20_000_000, "20ms"}, {ms, "1s", 1_000_000_000, "1s"}, {on, "on", 1, "on"}, {on, "0", 0, "off"}, {count, " 7", 7, "7"},
 		{on, "true", 1, "on"}, {on, "false", 0, "off"},
 	} {
 		v, err := scenario.ParseOption(c.option, c.text)
@@ -138,7 +138,7 @@ func TestOptionsInForms(t *testing.T) {
 		want   string
 	}{
 		{ms, "0", "heartbeat must be 1ms to 1s, not 0s"}, {ms, "soon", `"soon" is not a time; write it as 1.5s, 10ms, 200us or 50ns`},
-		{on, "2", "prevote must be on or off, not 2"}, {count, "65", "batch must be 1 to 64, not 65"}, {count, "", `"" is not a value; write a number, a time such as 50ms, on or off`},
+		{on, "2", "prevote must be on or off, not 2"}, {count, "65", "batch must be 1 to 64, not 65"}, {count, "", `batch must be 1 to 64, not ""`},
 	} {
 		if v, err := scenario.ParseOption(c.option, c.text); err == nil || err.Error() != c.want {
 			t.Errorf("%s %q: %d, %v; want %s", c.option.Name, c.text, v, err, c.want)

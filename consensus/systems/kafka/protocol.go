@@ -20,6 +20,7 @@ func Algorithm() consensus.Algorithm {
 var protocol = consensus.Protocol{
 	Name: "kafka", Title: "Kafka", Epoch: 1,
 	TermWord: "epoch", IndexWord: "offset", CountsFromZero: true, Leadership: consensus.LeaderAppointed, VolatileLog: true,
+	Machine: "topic",
 	Tiers: []consensus.Tier{
 		{Name: "controller", Plural: "controllers", Size: 1, Duties: consensus.Elects},
 		{Name: "broker", Plural: "brokers", Size: 3, Duties: consensus.Stores | consensus.Serves | consensus.Leads | consensus.Acknowledges},
@@ -71,6 +72,7 @@ var optionTable = [...]consensus.OptionInfo{
 	optAcks: {
 		Name: "acks", Label: "acks", Default: consensus.NodesMax, Min: 1, Max: consensus.NodesMax, OnlyChoices: true,
 		Choices:     []consensus.Choice{{Name: "1", Value: 1}, {Name: "all", Value: consensus.NodesMax}},
+		Aliases:     []consensus.Choice{{Name: "-1", Value: consensus.NodesMax}},
 		Description: "With 1, the leader acknowledges a record as soon as it has appended it. With all, it waits for every in-sync replica.",
 	},
 	optMinISR: {
@@ -82,23 +84,28 @@ var optionTable = [...]consensus.OptionInfo{
 		Description: "On: if no safe replica is available, any replica may lead, and the records that it lacks are lost. Off: the partition waits.",
 	},
 	optLagTimeMax: {
-		Name: "replica.lag.time.max.ms", Label: "replica.lag.time.max.ms", Unit: "ms", Default: 30_000 * ms / speedup, Min: ms, Max: 60_000 * ms,
+		Name: "replica.lag.time.max.ms", Label: "replica.lag.time.max.ms", Unit: "ms", ImpliedUnit: "ms",
+		Default: 30_000 * ms / speedup, Min: ms, Max: 60_000 * ms,
 		Description: "A follower that has not caught up for this long leaves the ISR. Kafka's default is 30 seconds.",
 	},
 	optFetchWaitMax: {
-		Name: "replica.fetch.wait.max.ms", Label: "replica.fetch.wait.max.ms", Unit: "ms", Default: 500 * ms / speedup, Min: ms, Max: 500 * ms,
+		Name: "replica.fetch.wait.max.ms", Label: "replica.fetch.wait.max.ms", Unit: "ms", ImpliedUnit: "ms",
+		Default: 500 * ms / speedup, Min: ms, Max: 500 * ms,
 		Description: "The leader holds a fetch for up to this long if it has no new records. Kafka's default is 500 ms.",
 	},
 	optHeartbeatInterval: {
-		Name: "broker.heartbeat.interval.ms", Label: "broker.heartbeat.interval.ms", Unit: "ms", Default: 2000 * ms / speedup, Min: ms, Max: 60_000 * ms,
+		Name: "broker.heartbeat.interval.ms", Label: "broker.heartbeat.interval.ms", Unit: "ms", ImpliedUnit: "ms",
+		Default: 2000 * ms / speedup, Min: ms, Max: 60_000 * ms,
 		Description: "Brokers send the controller heartbeats at this interval. Kafka's default is 2 seconds.",
 	},
 	optSessionTimeout: {
-		Name: "broker.session.timeout.ms", Label: "broker.session.timeout.ms", Unit: "ms", Default: 9000 * ms / speedup, Min: ms, Max: 60_000 * ms,
+		Name: "broker.session.timeout.ms", Label: "broker.session.timeout.ms", Unit: "ms", ImpliedUnit: "ms",
+		Default: 9000 * ms / speedup, Min: ms, Max: 60_000 * ms,
 		Description: "The controller fences a broker that has been silent for this long. Kafka's default is 9 seconds.",
 	},
 	optFlushInterval: {
-		Name: "log.flush.interval.ms", Label: "log.flush.interval.ms", Unit: "ms", Default: 30_000 * ms / speedup, Min: ms, Max: 60_000 * ms,
+		Name: "log.flush.interval.ms", Label: "log.flush.interval.ms", Unit: "ms", ImpliedUnit: "ms",
+		Default: 30_000 * ms / speedup, Min: ms, Max: 3_600_000 * ms,
 		Description: "A record stays in memory for up to this long. By default Kafka leaves flushing to the operating system, and Linux waits about 30 seconds.",
 	},
 }

@@ -66,17 +66,29 @@ const ms = int64(consensus.Millisecond)
 // levels are named as in Cassandra; see consensus.LevelSize.
 var levels = []consensus.Choice{{Name: "ONE", Value: 1}, {Name: "QUORUM", Value: consensus.LevelQuorum}, {Name: "ALL", Value: consensus.NodesMax}}
 
+// levelAliases are Cassandra's other levels, as they behave in a single datacenter.
+var levelAliases = []consensus.Choice{
+	{Name: "TWO", Value: 2},
+	{Name: "THREE", Value: 3},
+	{Name: "LOCAL_ONE", Value: 1},
+	{Name: "LOCAL_QUORUM", Value: consensus.LevelQuorum},
+	{Name: "EACH_QUORUM", Value: consensus.LevelQuorum},
+}
+
 var optionTable = [...]consensus.OptionInfo{
 	optReadLevel: {
-		Name: "read-level", Label: "Read level (R)", Choices: levels, Default: consensus.LevelQuorum, Max: consensus.NodesMax,
+		Name: "read-level", Label: "Read level (R)", Choices: levels, Aliases: levelAliases,
+		Default: consensus.LevelQuorum, Max: consensus.NodesMax,
 		Description: "How many replicas a read waits for, including the coordinator. QUORUM is a majority.",
 	},
 	optWriteLevel: {
-		Name: "write-level", Label: "Write level (W)", Choices: levels, Default: consensus.LevelQuorum, Max: consensus.NodesMax,
+		Name: "write-level", Label: "Write level (W)", Choices: levels, Aliases: levelAliases,
+		Default: consensus.LevelQuorum, Max: consensus.NodesMax,
 		Description: "How many replicas must acknowledge a write, including the coordinator. It is sent to all of them at every level.",
 	},
 	optReadRepair: {
 		Name: "read-repair", Label: "Blocking read repair", Unit: "on", Default: 1, Max: 1,
+		Aliases:     []consensus.Choice{{Name: "BLOCKING", Value: 1}, {Name: "NONE"}},
 		Description: "If the replies differ, a read writes the newest value back before it responds. Without this, one read can see an unfinished write that a later read misses.",
 	},
 	optAskFirst: {

@@ -124,23 +124,27 @@ var optionTable = [...]consensus.OptionInfo{
 		Name: "quorum", Label: "quorum", Default: 2, Min: 1, Max: sentinelCount,
 		Description: "This many Sentinels must suspect the primary before one of them asks for votes. Winning also takes a majority.",
 	},
-	optDownAfter: timeOption("down-after-milliseconds", 3*second, second,
+	optDownAfter: timeOption("down-after-milliseconds", "ms", 3*second, second,
 		"A Sentinel suspects a server that leaves a PING unanswered for this long. Redis's default of 30 seconds would be 3 seconds here."),
-	optFailoverTimeout: timeOption("failover-timeout", 10*second, second,
+	optFailoverTimeout: timeOption("failover-timeout", "ms", 10*second, second,
 		"Limits each step of a failover. A Sentinel waits twice this long between attempts. Redis's default of 3 minutes would be 18 seconds here."),
-	optMaxLag: timeOption("min-replicas-max-lag", 10*second, second,
+	optMaxLag: timeOption("min-replicas-max-lag", "s", 10*second, second,
 		"A replica that has been silent for longer does not count toward min-replicas-to-write. Redis's default of 10 seconds is 1 second here."),
-	optWaitTimeout: timeOption("wait-timeout", second, consensus.Millisecond,
+	optWaitTimeout: timeOption("wait-timeout", "ms", second, consensus.Millisecond,
 		"WAIT gives up after this long. The write is not undone, so the client cannot tell whether it will last."),
 	optPriority:     priorityOption("replica-priority-n4"),
 	optPriority + 1: priorityOption("replica-priority-n5"),
 	optPriority + 2: priorityOption("replica-priority-n6"),
-	optReplTimeout: timeOption("repl-timeout", 60*second, 2*replPingPeriod,
+	optReplTimeout: timeOption("repl-timeout", "s", 60*second, 2*replPingPeriod,
 		"A replication link is closed after this much silence. Redis's default of 60 seconds is 6 seconds here."),
 }
 
-func timeOption(name string, usual, least consensus.Duration, description string) consensus.OptionInfo {
-	return consensus.OptionInfo{Name: name, Label: name, Unit: "ms", Default: int64(usual), Min: int64(least), Max: int64(600 * second), Description: description}
+func timeOption(name, impliedUnit string, usual, least consensus.Duration, description string) consensus.OptionInfo {
+	return consensus.OptionInfo{
+		Name: name, Label: name, Unit: "ms", ImpliedUnit: impliedUnit,
+		Default: int64(usual), Min: int64(least), Max: int64(180 * consensus.Second),
+		Description: description,
+	}
 }
 
 func priorityOption(name string) consensus.OptionInfo {

@@ -167,7 +167,8 @@ func (r *Runner) replaceRun(request uint32, opened *run, check *rerun.Check) fra
 
 // performAction adds an action to the run. If its time is before the head of the run, the run forks.
 func (r *Runner) performAction(request uint32, f frame.ActLine) (frame.Frame, error) {
-	a, err := f.Action(r.run.history.Head().CurrentSetup())
+	head := r.run.history.Head()
+	a, err := f.Action(head.CurrentSetup(), head.Protocol())
 	if err == nil {
 		err = r.checkScriptSize(a)
 	}

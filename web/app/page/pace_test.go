@@ -74,7 +74,7 @@ func TestSomethingHappensEveryThreeSeconds(t *testing.T) {
 		for _, first := range mainButtons {
 			for _, next := range mainButtons {
 				for _, waits := range []bool{false, true} {
-					p := pagetest.PausedAt(t, "engine "+algorithm+"\nat 300ms request c1: set x 1\n", second)
+					p := pagetest.PausedAt(t, "engine "+algorithm+"\nmachine kv\nat 300ms request c1: set x 1\n", second)
 					p.TogglePlay()
 					if !first.press(p) {
 						break

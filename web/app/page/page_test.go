@@ -159,7 +159,7 @@ func TestFormsRefuseBesideTheField(t *testing.T) {
 			t.Errorf("%s = %q: the field has %q and says %q", c.id, c.text, d.Text, d.Problem)
 		}
 	}
-	p.Acted(func() { field("dial-latency").OnCommit("25") })
+	p.Acted(func() { field("dial-latency").OnCommit("25ms") })
 	p.Play(second / 30)
 	if d := field("dial-latency"); d.Problem != "" || !strings.HasPrefix(d.Text, "25") || p.Side().Run.Parameter(p.Side().Run.State(p.Side().Cursor.Events), scenario.Latency, 0, 0) != int64(25*consensus.Millisecond) {
 		t.Errorf("the latency of 25 is %q (%q)", d.Text, d.Problem)

@@ -42,7 +42,9 @@ var changes = []deed{
 	{"pause a node", func(p *pagetest.Visitor, n int) {
 		p.Actions.Act(scenario.Action{Kind: scenario.Pause, Node: someNode(p, n), Value: int64(50 * ms)})
 	}},
-	{"turn a dial", func(p *pagetest.Visitor, n int) { p.Actions.ChangeParameter(scenario.Latency, strconv.Itoa(5+n%20)) }},
+	{"turn a dial", func(p *pagetest.Visitor, n int) {
+		p.Actions.ChangeParameter(scenario.Latency, strconv.Itoa(5+n%20)+"ms")
+	}},
 	{"switch a rule", func(p *pagetest.Visitor, n int) { p.Actions.SwitchRule(consensus.RuleNumber(1+n/2%20), n%2 == 0) }},
 	{"drop", func(p *pagetest.Visitor, _ int) { p.PressKey(page.Key{Name: "m"}); p.PressKey(page.Key{Name: "d"}) }},
 	{"same seed", func(p *pagetest.Visitor, _ int) { p.NewRuns.RestartWithSameSeed() }},

@@ -76,7 +76,7 @@ func TestRandomVisitorsWithTabs(t *testing.T) {
 		t.Run(fmt.Sprint(seed, "-", engine), func(t *testing.T) {
 			random := consensus.Rand(consensus.Mix(uint64(seed)))
 			below := func(n int) int { return int(random.Below(int64(n))) }
-			b := pagetest.NewBrowser(pagetest.PausedAt(t, "engine "+engine+"\nnodes 4\nclients 2\nat 60ms request c1: set x 1\n", 200*ms))
+			b := pagetest.NewBrowser(pagetest.PausedAt(t, "engine "+engine+"\nmachine kv\nnodes 4\nclients 2\nat 60ms request c1: set x 1\n", 200*ms))
 			for range 25 {
 				p := b.Tabs[below(len(b.Tabs))]
 				c := tabTools[below(len(tabTools))]

@@ -22,7 +22,7 @@ func TestTheSweepOfAComparisonMeasuresWhatThePageShows(t *testing.T) {
 		if err != nil || s.RunCount() != 2*tools.SeedCount {
 			t.Fatalf("%v in\n%s", err, text)
 		}
-		p.Acted(func() { p.Actions.ChangeParameter(scenario.Latency, "50") })
+		p.Acted(func() { p.Actions.ChangeParameter(scenario.Latency, "50ms") })
 		pagetest.Expect(t, "the sweep after a setting has changed", p.Tests.SeedsCode(), "")
 
 		run := s.RunNumber(1, 7)

@@ -65,7 +65,7 @@ func (ac *Actions) ActLine(text string) {
 	ac.ws.ApplyAct(Act{Command: func(s *player.Side) frame.Frame {
 		line, setup := frame.ActLine{At: s.Cursor.T, Text: text[:min(len(text), frame.TextMax)]}, s.Run.Setup
 		setup.Nodes = len(s.State().Nodes)
-		if a, err := line.Action(&setup); s != ac.ws.Side() && (err != nil || a.Kind.IsAlgorithmSpecific()) {
+		if a, err := line.Action(&setup, s.Run.Protocol); s != ac.ws.Side() && (err != nil || a.Kind.IsAlgorithmSpecific()) {
 			return nil
 		}
 		return line

@@ -58,7 +58,7 @@ func TestWhatEachControlAddsToTheRecording(t *testing.T) {
 			})
 			p.Actions.Act(scenario.Action{Kind: scenario.Wake, Node: consensus.Client(2)})
 		}},
-		{"", func(p *pagetest.Visitor) { p.Actions.ChangeParameter(scenario.Latency, "10") }}, // its present value
+		{"", func(p *pagetest.Visitor) { p.Actions.ChangeParameter(scenario.Latency, "10ms") }}, // its present value
 		{"", func(p *pagetest.Visitor) { p.Actions.SwitchRule(0, true); p.Actions.CrashOrRestart(6) }},
 	} {
 		p := pagetest.PausedAt(t, pagetest.LedByN4, 100*ms)

@@ -59,7 +59,7 @@ func TestManualElection(t *testing.T) {
 func TestManualRandomMoves(t *testing.T) {
 	for _, algorithm := range pagetest.Open(t, nil).Player.OfferedAlgorithms {
 		t.Run(algorithm, func(t *testing.T) {
-			p := pagetest.PausedAt(t, "engine "+algorithm+"\nnodes 4\nat 400ms request c1: set x 1\n", 418*consensus.Millisecond)
+			p := pagetest.PausedAt(t, "engine "+algorithm+"\nmachine kv\nnodes 4\nat 400ms request c1: set x 1\n", 418*consensus.Millisecond)
 			random := rand.New(rand.NewPCG(1, 2))
 			playMove(p, p.Delivery.Toggle)
 			first := p.Side().Cursor.Events

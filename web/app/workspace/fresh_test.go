@@ -15,8 +15,8 @@ import (
 // spoil changes everything that a new run must not keep.
 func spoil(p *pagetest.Visitor) {
 	p.T.Helper()
-	p.Acted(func() { p.Actions.ChangeParameter(scenario.Latency, "25") })
-	p.Acted(func() { p.Actions.SetOption(0, "99") })
+	p.Acted(func() { p.Actions.ChangeParameter(scenario.Latency, "25ms") })
+	p.Acted(func() { p.Actions.SetOption(0, "99ms") })
 	id, _ := p.Side().Run.Protocol.Rule("raft.vote-once")
 	p.Acted(func() { p.Actions.SwitchRule(id, true) })
 	p.Acted(func() { p.Actions.CrashOrRestart(2) })

@@ -56,7 +56,7 @@ func TestATypedOptionIsCheckedAndThenSet(t *testing.T) {
 	for _, c := range []struct {
 		typed, actions string
 		refused        bool
-	}{{"soon", "", true}, {"50", "", false}, {"20", "option heartbeat 20ms", false}, {"later", "option heartbeat 20ms", true}} {
+	}{{"soon", "", true}, {"50ms", "", false}, {"20", "", true}, {"20 ms", "option heartbeat 20ms", false}, {"later", "option heartbeat 20ms", true}} {
 		p.Acted(func() { p.Actions.SetOption(heartbeat, c.typed) })
 		pagetest.Expect(t, "the actions after "+c.typed, p.ActionsOf(0), c.actions)
 		pagetest.Expect(t, c.typed+" is refused", p.Forms.Options[heartbeat].Problem != "", c.refused)
@@ -67,7 +67,7 @@ func TestATypedOptionIsCheckedAndThenSet(t *testing.T) {
 	pagetest.Expect(t, "the field after a preset", p.Forms.Options[heartbeat], forms.Field{})
 
 	p, _ = pagetest.InRoom(t, pagetest.NewRelay())
-	p.Acted(func() { p.Actions.ChangeParameter(scenario.Latency, "25") })
+	p.Acted(func() { p.Actions.ChangeParameter(scenario.Latency, "25ms") })
 	pagetest.Contains(t, "the field of a guest", p.Forms.Parameters[scenario.Latency].Problem, "Only Anna")
 }
 

@@ -28,7 +28,7 @@ func TestFormsSayWhatIsWrong(t *testing.T) {
 		wrong string
 	}{
 		{scenario.Latency, "12ms", int64(12 * ms), ""},
-		{scenario.Latency, "12", int64(12 * ms), ""},
+		{scenario.Latency, "12", 0, "Latency must be a time from 0 to 1 min, with a unit: 10 ms or 1.5 s."},
 		{scenario.Latency, wording.FormatParameter(nil, scenario.Latency, int64(12*ms)), int64(12 * ms), ""},
 		{scenario.LossRate, "2.5%", 25_000, ""},
 		{scenario.LossRate, " 2.5 % ", 25_000, ""},
@@ -37,9 +37,9 @@ func TestFormsSayWhatIsWrong(t *testing.T) {
 		{scenario.DiskTime, "250 µs", int64(250 * consensus.Microsecond), ""},
 		{scenario.Pace, "20 /s", 20_000, ""},
 		{scenario.Pace, "20/s", 20_000, ""},
-		{scenario.Latency, "<b>", 0, "Latency must be a time from 0 to 1 min, for example 10 ms or 1.5 s."},
-		{scenario.Latency, "-1ms", 0, "Latency must be a time from 0 to 1 min, for example 10 ms or 1.5 s."},
-		{scenario.Latency, "2000s", 0, "Latency must be a time from 0 to 1 min, for example 10 ms or 1.5 s."},
+		{scenario.Latency, "<b>", 0, "Latency must be a time from 0 to 1 min, with a unit: 10 ms or 1.5 s."},
+		{scenario.Latency, "-1ms", 0, "Latency must be a time from 0 to 1 min, with a unit: 10 ms or 1.5 s."},
+		{scenario.Latency, "2000s", 0, "Latency must be a time from 0 to 1 min, with a unit: 10 ms or 1.5 s."},
 		{scenario.LossRate, "101%", 0, "Loss must be a percentage from 0% to 100%, for example 2.5%."},
 		{scenario.Pace, "", 0, "Request rate can be at most "},
 	} {

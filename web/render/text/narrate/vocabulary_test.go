@@ -110,7 +110,7 @@ func TestNarrationAvoidsForeignWords(t *testing.T) {
 func TestRefusalIsToldOnce(t *testing.T) {
 	refusal := regexp.MustCompile(`refuses|rejects|redirects|cannot serve|away|NOT_LEADER`)
 	for _, engine := range []string{"raft", "multipaxos", "zab", "kafka", "primary-backup", "quorum"} {
-		r := viewtest.Open(t, "engine "+engine+"\nlatency 5ms\njitter 0ms\nat 1ms request c1 via n2: cas x 1 2\n").Until(14 * ms)
+		r := viewtest.Open(t, "engine "+engine+"\nmachine kv\nlatency 5ms\njitter 0ms\nat 1ms request c1 via n2: cas x 1 2\n").Until(14 * ms)
 		if feed := told(narrate.Feed(r.Run, r.End(), narrate.FeedQuery{LinesBefore: 500})); len(refusal.FindAllString(feed, -1)) != 1 {
 			t.Errorf("%s: want one refusal in\n%s", engine, feed)
 		}

@@ -54,7 +54,7 @@ func onStart(self, nodeCount, seed, diskSize uint32) {
 	disk := readInput(diskSize)
 	machineName := string(readInput(prepareMachineName()))
 	lines := "engine " + algorithm + "\nmachine " + machineName + "\n" + strings.NewReplacer(";", "\n", "_", " ").Replace(setup)
-	config := must(catalog.Config(must(scenario.Parse(lines)).Setup))
+	config := must(catalog.Config(must(scenario.ParseFor(lines, catalog.Known())).Setup))
 	nodeID = consensus.NodeID(self)
 	protocol = config.Algorithm.Protocol
 	const firstRaftKind = 1
