@@ -24,7 +24,7 @@ func TestExtendedWhy(t *testing.T) {
 	p.Go("/why#raft/read-index")
 	p.WaitText("h1", "Can a read from the leader be stale?")
 	p.Go("/why#multipaxos/multipaxos.adopt")
-	p.WaitText("h1", "Why did Paxos choose red?")
+	p.WaitText("h1", "Chosen, and nobody knows")
 	p.Go("/why#synod/learn-interval") // no page explains it
 	p.Wait(`Math.abs(document.getElementById("paxos").getBoundingClientRect().top) < 100`)
 }
