@@ -280,3 +280,37 @@ func differences(a, b reflect.Value) (paths []string) {
 	}
 	return paths
 }
+
+// A node leads while it is far behind, accepts a value, and crashes. It still has the value afterwards.
+func TestLeaderFarBehindKeepsItsDisk(t *testing.T) {
+	const script = `engine multipaxos
+nodes 3
+clients 4
+pace 500/s
+latency 1ms
+jitter 0s
+at 1ms crash n3
+at 1ms timeout n1
+at 4s crash n1
+at 4s restart n3
+at 4001ms timeout n3
+at 4002ms timeout n3
+at 4010ms request c1 via n3: set x 1
+at 4030ms crash n3
+at 4031ms restart n3
+`
+	s, err := scenario.ParseFor(script, catalog.Known())
+	if err != nil {
+		t.Fatal(err)
+	}
+	w, err := catalog.Start(s)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.RunUntil(4031*consensus.Millisecond-1, 0)
+	before := len(w.Disk(3))
+	w.RunUntil(4040*consensus.Millisecond, 0)
+	if after := len(w.Disk(3)); after < before {
+		t.Errorf("the disk has %d bytes before the restart, and %d after it", before, after)
+	}
+}
