@@ -85,6 +85,9 @@ func (w *waitReasons) addAwaitedReplicas(leader *trace.Node, i consensus.Index) 
 		return
 	}
 	awaited, entry := shape.Moment{Run: w.Run, State: w.state}.Awaited(leader, i), leader.At(i)
+	if awaited.Len() == 0 { // the last fetch has arrived, but the commit is a later event
+		return
+	}
 	w.add("in-sync", "node", w.Name(leader.ID), "names", w.Names(awaited), "command", shortEntryText(w.Run, entry.Client, entry.Seq))
 	w.addMissingNodes(leader, q.Acceptors.Minus(awaited), false)
 }
