@@ -186,6 +186,8 @@ window.parleyFrame = {
 // same.
 document.addEventListener("DOMContentLoaded", () => {
     const open = document.getElementById("open");
+    // The playground would narrate a look-aside cache as if it were replicated.
+    open.hidden ||= options.view.split(",").includes("cache");
     if (options.lesson) {
         const isSet = options.lesson === "practice";
         open.dataset.text = isSet ? "figure.set" : "figure.lesson";

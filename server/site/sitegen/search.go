@@ -106,12 +106,12 @@ func (b *builder) addAlgorithmItems() error {
 	return nil
 }
 
-// newRunFragment returns the part after the # of a link that opens an algorithm as the playground introduces it.
+// newRunFragment returns the part after the # of a link that opens a new run of an algorithm, on its best stage.
 func newRunFragment(algorithm string) (string, error) {
 	intro := playback.IntroductionOf(algorithm)
 	text := fmt.Sprintf("engine %s\nnodes %d\nclients 2\n", algorithm, intro.Nodes)
 	if intro.Machine != "" {
-		text += "machine " + intro.Machine + "\n" + intro.Requests
+		text += "machine " + intro.Machine + "\n"
 	}
 	script, err := scenario.ParseFor(text, catalog.Known())
 	if err != nil {
