@@ -14,6 +14,7 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/scene"
+	"parley/web/render/presenter"
 	"parley/web/texts"
 )
 
@@ -32,7 +33,7 @@ var editedFigure *figureedit.Draft
 // makeFile exports a run. The order has a kind (see export.File), a time range (from, until), a cursor (at, events), the
 // latest moment that the visitor has seen (frontier), the picture of the cluster (stage), and the theme (dark).
 func makeFile(args []js.Value) any {
-	run, opened, err := view.DecodeFrames(framesOf(args[0]))
+	run, opened, err := view.DecodeFrames(framesOf(args[0]), presenter.For)
 	if err != nil {
 		return phrase.Of(err)
 	}
@@ -67,7 +68,7 @@ func makeFile(args []js.Value) any {
 func openEditor(args []js.Value) any {
 	siteURL, linkCode, scenarioName := args[1].String(), args[2].String(), args[3].String()
 	previous := editedFigure
-	run, _, err := view.DecodeFrames(framesOf(args[0]))
+	run, _, err := view.DecodeFrames(framesOf(args[0]), presenter.For)
 	if err == nil {
 		editedFigure, err = figureedit.New(siteURL, linkCode, scenarioName, run)
 	}

@@ -10,12 +10,13 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
+	"parley/web/render/presenter"
 )
 
 // After a fork, the evaluator forgets the events that were replaced, and sees the new ones.
 func TestAJudgeFollowsAFork(t *testing.T) {
 	var run view.Run
-	run.Open(nil, nil, scenario.Setup{Nodes: 2})
+	run.Open(nil, nil, scenario.Setup{Nodes: 2}, presenter.For)
 	fact, err := ParseFact("n1 crashed")
 	if err != nil {
 		t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/web/render/model/view"
+	"parley/web/render/presenter"
 	"parley/web/render/text/narrate"
 )
 
@@ -37,7 +38,7 @@ func play(t *testing.T, text string) (run *view.Run, end view.Cursor) {
 		texts[i] = w.Text(uint32(i))
 	}
 	run = new(view.Run)
-	run.Open(w.Protocol(), w.Machine(), script.Setup)
+	run.Open(w.Protocol(), w.Machine(), script.Setup, presenter.For)
 	must(t, run.AddEvents(0, events, 0, texts))
 	run.CheckResponses(w.MachineType())
 	return run, run.CursorAt(script.End())

@@ -4,13 +4,14 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
+	"parley/web/render/presenter"
 	"parley/web/render/text/narrate"
 )
 
 // ViewOf returns the page's model of a trace that consists of the given events of w.
 func ViewOf(w *sim.World, events []trace.Event) (*view.Run, error) {
 	r := Run{World: w}
-	r.View.Open(w.Protocol(), w.Machine(), *w.Setup())
+	r.View.Open(w.Protocol(), w.Machine(), *w.Setup(), presenter.For)
 	const firstEventIndex = 0
 	return &r.View, r.addEvents(firstEventIndex, events)
 }

@@ -12,6 +12,7 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
+	"parley/web/render/presenter"
 )
 
 // Budget bounds what it may cost to run a script. Even a link of a hundred characters can describe an
@@ -53,7 +54,7 @@ func Open(script *scenario.Script, budget Budget) (*Run, error) {
 	if r.World, err = sim.New(c); err != nil {
 		return nil, err
 	}
-	r.View.Open(r.World.Protocol(), r.World.Machine(), script.Setup)
+	r.View.Open(r.World.Protocol(), r.World.Machine(), script.Setup, presenter.For)
 	return r, r.World.Schedule(script.Actions)
 }
 

@@ -6,6 +6,7 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/live/frame"
 	"parley/web/render/model/view"
+	"parley/web/render/presenter"
 	"parley/web/render/text/inspect"
 	"parley/web/texts"
 )
@@ -76,7 +77,7 @@ func AlgorithmTitle(name string) string { return texts.Or("algorithm."+name, nam
 
 // HandleOpened starts to show a run that the worker has opened.
 func (s *Side) HandleOpened(f frame.Opened) {
-	s.Run.Open(&f.Protocol, &f.Machine, f.Setup)
+	s.Run.Open(&f.Protocol, &f.Machine, f.Setup, presenter.For)
 	s.Script, s.FileName = f.Script, ""
 	s.Cursor = view.Cursor{}
 	s.Selected, s.Hover = NoSelection, NoSelection

@@ -8,6 +8,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/live/frame"
 	"parley/web/render/model/view"
+	"parley/web/render/presenter"
 	"parley/web/texts"
 )
 
@@ -33,7 +34,7 @@ func newDownloads() (*Share, *downloads) {
 	s, b := newShare()
 	d := &downloads{browser: b}
 	s.Platform = d
-	s.player.Sides[0].Run.Open(&consensus.Protocol{}, &consensus.MachineInfo{}, scenario.Defaults())
+	s.player.Sides[0].Run.Open(&consensus.Protocol{}, &consensus.MachineInfo{}, scenario.Defaults(), presenter.For)
 	return s, d
 }
 

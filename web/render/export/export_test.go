@@ -15,6 +15,7 @@ import (
 	"parley/consensus/sim/trace/journal"
 	"parley/web/render/export"
 	"parley/web/render/model/view"
+	"parley/web/render/presenter"
 	"parley/web/render/text/narrate"
 )
 
@@ -203,7 +204,7 @@ func TestNothingBreaksALine(t *testing.T) {
 // load returns a run that holds a trace.
 func load(p *consensus.Protocol, m *consensus.MachineInfo, setup scenario.Setup, log *trace.Log) (*view.Run, error) {
 	s := new(view.Run)
-	s.Open(p, m, setup)
+	s.Open(p, m, setup, presenter.For)
 	if err := s.AddEvents(0, log.Events(0, log.Len()), 0, log.Texts()); err != nil {
 		return nil, err
 	}

@@ -13,6 +13,7 @@ import (
 	"parley/web/render/export"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/scene"
+	"parley/web/render/presenter"
 )
 
 // encodedRun returns a run of a second as frames.
@@ -54,7 +55,7 @@ func encodedRun(t *testing.T) (frames [][]byte, events int) {
 
 func TestFilesOfEachKind(t *testing.T) {
 	frames, events := encodedRun(t)
-	run, opened, err := view.DecodeFrames(frames)
+	run, opened, err := view.DecodeFrames(frames, presenter.For)
 	if err != nil || run.Len() != events {
 		t.Fatalf("did not decode all %d events: %v", events, err)
 	}
@@ -76,7 +77,7 @@ func TestFilesOfEachKind(t *testing.T) {
 	if _, err := (&export.File{Kind: "exe"}).Encode(); err == nil {
 		t.Error("a file of a kind that there is not was made")
 	}
-	if _, _, err := view.DecodeFrames(nil); err == nil {
+	if _, _, err := view.DecodeFrames(nil, presenter.For); err == nil {
 		t.Error("a file of no run was made")
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"parley/web/app/components/widget"
 	"parley/web/render/export/figureedit"
 	"parley/web/render/model/view"
+	"parley/web/render/presenter"
 )
 
 // Enabled returns the names of the buttons that can be pressed.
@@ -40,7 +41,7 @@ func Drafted(p *Visitor) *figureedit.Draft {
 	if out.Draft.code == "" || p.Share.IsOpen {
 		p.T.Fatalf("the editor was opened with the link %q; the dialog is still there: %t", out.Draft.code, p.Share.IsOpen)
 	}
-	run, _, err := view.DecodeFrames(out.Draft.frames)
+	run, _, err := view.DecodeFrames(out.Draft.frames, presenter.For)
 	if err != nil {
 		p.T.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/server/picture/poster"
 	"parley/web/render/model/view"
+	"parley/web/render/presenter"
 )
 
 // newDraft returns the figure of a run in which N1 leads from 21 ms on, commits x=1 at 80 ms and crashes at 100 ms.
@@ -33,7 +34,7 @@ func newDraft(t *testing.T) *Draft {
 	w.RunUntil(consensus.Second, 0)
 	_, events := w.Drain()
 	run := new(view.Run)
-	run.Open(w.Protocol(), w.Machine(), script.Setup)
+	run.Open(w.Protocol(), w.Machine(), script.Setup, presenter.For)
 	must(run.AddEvents(0, events, 0, nil))
 	recording, err := rerun.Record(script, config, 100*consensus.Millisecond, 10_000)
 	must(err)

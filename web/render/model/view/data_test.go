@@ -12,6 +12,7 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
+	"parley/web/render/presenter"
 )
 
 const ms = consensus.Millisecond
@@ -139,7 +140,7 @@ func TestDataStaysUnknownAfterACommandThatIsNotInTheTrace(t *testing.T) {
 		texts = append(texts, r.World.Text(uint32(i)))
 	}
 	var edited view.Run
-	edited.Open(r.World.Protocol(), r.World.Machine(), r.Run.Setup)
+	edited.Open(r.World.Protocol(), r.World.Machine(), r.Run.Setup, presenter.For)
 	if err := edited.AddEvents(0, events, 0, texts); err != nil {
 		t.Fatal(err)
 	}

@@ -12,7 +12,7 @@
 //	names.go          the names of nodes, and lookups in the protocol's tables
 //	imported.go       traces of real systems and plugins
 //	responsecheck.go  the linearizability verdict; responsetext.go translates responses
-//	traits.go         everything that depends on the kind of algorithm
+//	traits.go         what depends on the kind of algorithm; presenter.go: on the particular system
 //	index.go          the index, and where each message begins and ends
 //
 // The other files each maintain a part of the index:

@@ -3,6 +3,7 @@ package view
 import (
 	"errors"
 
+	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/live/frame"
 )
@@ -40,7 +41,7 @@ func EncodeFrames(log *trace.Log) (frames [][]byte) {
 }
 
 // DecodeFrames returns the run in an Opened frame and in the events and the verdict that follow it.
-func DecodeFrames(frames [][]byte) (run *Run, opened frame.Opened, err error) {
+func DecodeFrames(frames [][]byte, presenterFor func(*consensus.Protocol) Presenter) (run *Run, opened frame.Opened, err error) {
 	run = new(Run)
 	for _, b := range frames {
 		_, f, err := frame.Decode(b)
@@ -49,7 +50,7 @@ func DecodeFrames(frames [][]byte) (run *Run, opened frame.Opened, err error) {
 		}
 		switch f := f.(type) {
 		case frame.Opened:
-			run.Open(&f.Protocol, &f.Machine, f.Setup)
+			run.Open(&f.Protocol, &f.Machine, f.Setup, presenterFor)
 			opened = f
 		case frame.Source:
 			run.SetSource(f)

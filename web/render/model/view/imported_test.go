@@ -13,6 +13,7 @@ import (
 	"parley/live/frame"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
+	"parley/web/render/presenter"
 	"parley/web/render/text/inspect"
 	"parley/web/render/text/metrics"
 	"parley/web/render/text/narrate"
@@ -29,7 +30,7 @@ type said struct {
 func tell(t *testing.T, setup scenario.Setup, source frame.Source, texts []string, all []said) *view.Run {
 	t.Helper()
 	s, protocol := new(view.Run), *viewtest.Open(t, "").Run.Protocol
-	s.Open(&protocol, nil, setup)
+	s.Open(&protocol, nil, setup, presenter.For)
 	s.SetSource(source)
 	for i, c := range all {
 		c.event.T *= ms

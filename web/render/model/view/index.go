@@ -124,6 +124,7 @@ func (x *Index) add(run *Run, i int, e *trace.Event) {
 	x.hasRoles = x.hasRoles || e.Kind == trace.Role || e.Kind == trace.Term
 	x.addToSynopsis(run, i, e)
 	x.trackMessage(i, e)
+	run.Presenter.Observe(run, i, e)
 	x.trackStanding(run, i, e)
 	x.trackPayload(run, i, e)
 	x.trackMail(run, i, e)

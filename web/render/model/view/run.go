@@ -31,6 +31,8 @@ type Run struct {
 	Source   frame.Source    // describes the trace if it comes from a file
 	Lang     *texts.Language // of all texts about the run; nil for the language of the page. Open keeps it.
 
+	Presenter Presenter // nil before Open
+
 	// Shape caches the result of shape.Of, which this package cannot import. Open clears it.
 	Shape any
 
@@ -50,8 +52,9 @@ type Run struct {
 	responseCheck responseCheck
 }
 
-// Open discards the current run and begins a new one. protocol and machine may be nil.
-func (run *Run) Open(protocol *consensus.Protocol, machine *consensus.MachineInfo, setup scenario.Setup) {
+// Open discards the current run and begins a new one. protocol and machine may be nil. presenterFor is presenter.For,
+// which this package cannot import.
+func (run *Run) Open(protocol *consensus.Protocol, machine *consensus.MachineInfo, setup scenario.Setup, presenterFor func(*consensus.Protocol) Presenter) {
 	if protocol == nil {
 		protocol = &consensus.Protocol{}
 	}
@@ -62,10 +65,11 @@ func (run *Run) Open(protocol *consensus.Protocol, machine *consensus.MachineInf
 		Protocol: protocol, Machine: machine, Setup: setup, Lang: run.Lang, forkCount: run.forkCount + 1,
 		checkpointSpacing: threshold.Of(checkpointSpacingMin, 16), cachedState: new(trace.State), cachedEventCount: -1,
 	}
-	run.traits = traitsOf(protocol)
+	run.Presenter, run.traits = presenterFor(protocol), traitsOf(protocol)
 	run.headState = run.Cluster().NewState()
 	run.checkpoints = append(run.checkpoints, run.headState.Clone())
 	run.Index = newIndex(run)
+	run.Presenter.Reset(run)
 	if len(setup.Disks) > 0 {
 		run.diskCommands = map[requestID]string{}
 		setup.VisitStoredCommands(func(client consensus.NodeID, seq uint32, command string) {
@@ -210,6 +214,7 @@ func (run *Run) truncate(n int) {
 	run.cachedEventCount = -1
 	run.headState.Restore(run.checkpoints[0])
 	run.Index = newIndex(run)
+	run.Presenter.Reset(run)
 	for i := range n {
 		e := run.Event(i)
 		run.Index.trackDiscard(run, i, e)

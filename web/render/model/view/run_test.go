@@ -40,7 +40,7 @@ func testSetup() scenario.Setup {
 
 func newRun() *Run {
 	s := new(Run)
-	s.Open(&testProtocol, nil, testSetup())
+	s.Open(&testProtocol, nil, testSetup(), defaultModel)
 	return s
 }
 
@@ -347,7 +347,7 @@ func TestSwitchesOfTheSetupHoldFromTheBeginning(t *testing.T) {
 	setup := testSetup()
 	setup.RulesOff = []string{"test.one", "nonsense"}
 	var s Run
-	s.Open(&testProtocol, nil, setup)
+	s.Open(&testProtocol, nil, setup, defaultModel)
 	if off := s.State(0).RulesOff; off != consensus.RuleSet(0).With(1) {
 		t.Errorf("off are %b", off)
 	}
@@ -442,3 +442,5 @@ func BenchmarkSeekInAMillionEvents(b *testing.B) {
 		s.State(int(r.Below(1_000_000)))
 	}
 }
+
+func defaultModel(*consensus.Protocol) Presenter { return DefaultModel{} }

@@ -14,6 +14,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
+	"parley/web/render/presenter"
 	"parley/web/render/text/inspect"
 	"parley/web/render/text/metrics"
 	"parley/web/render/text/narrate"
@@ -221,7 +222,7 @@ func TestAMomentDependsOnlyOnItsPast(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		used.Open(whole.Protocol, whole.Machine, whole.Setup)
+		used.Open(whole.Protocol, whole.Machine, whole.Setup, presenter.For)
 		add(&used, 0, len(events))
 		random := consensus.Rand(1)
 		for i := range 16 {
@@ -230,7 +231,7 @@ func TestAMomentDependsOnlyOnItsPast(t *testing.T) {
 			}
 			at := used.CursorAt(used.Event(int(random.Below(int64(len(events))))).T)
 			var fresh view.Run
-			fresh.Open(whole.Protocol, whole.Machine, whole.Setup)
+			fresh.Open(whole.Protocol, whole.Machine, whole.Setup, presenter.For)
 			add(&fresh, 0, at.Events)
 			got := shown(&used, at)
 			for part, want := range shown(&fresh, at) {

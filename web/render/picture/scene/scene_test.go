@@ -8,6 +8,7 @@ import (
 	"parley/web/render/picture"
 	"parley/web/render/picture/scene/scenetest"
 	"parley/web/render/picture/timeline"
+	"parley/web/render/presenter"
 )
 
 func painters() map[string]picture.Picture {
@@ -72,7 +73,7 @@ func TestNothingBeyondTheFrontierIsShown(t *testing.T) {
 func beginning(t testing.TB, of *view.Run, n int) *view.Run {
 	t.Helper()
 	s := new(view.Run)
-	s.Open(of.Protocol, of.Machine, of.Setup)
+	s.Open(of.Protocol, of.Machine, of.Setup, presenter.For)
 	if err := s.AddEvents(0, of.Trace().Events(0, n), 0, textsOf(of)); err != nil {
 		t.Fatal(err)
 	}

@@ -6,6 +6,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/picture/scene/scenetest"
+	"parley/web/render/presenter"
 )
 
 const ms = consensus.Millisecond
@@ -24,6 +25,6 @@ func TestASceneIsCurrentUntilItsRunLosesEvents(t *testing.T) {
 	check("the run goes on", s.Run.AddEvents(uint32(s.Run.Len()), boot, 0, nil), true)
 	check("it forks", s.Run.AddEvents(1, boot, 0, nil), false)
 	check("it is drawn again", nil, true)
-	s.Run.Open(nil, nil, s.Run.Setup)
+	s.Run.Open(nil, nil, s.Run.Setup, presenter.For)
 	check("it is replaced", nil, false)
 }

@@ -9,6 +9,7 @@ import (
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
+	"parley/web/render/presenter"
 	"parley/web/render/text/narrate"
 	"parley/web/render/text/wording"
 	"parley/web/texts"
@@ -275,7 +276,7 @@ func TestTheLastStepOfATraceIsToldAtOnce(t *testing.T) {
 	for _, script := range []string{viewtest.Eventful, "nodes 4\noption pre-vote on\nat 10ms timeout n1\nat 100ms operator: remove n4\n"} {
 		whole, growing := viewtest.Open(t, script).Until(1500*ms).Run, viewtest.Open(t, script)
 		var single view.Run // gets one event at a time, also within a step
-		single.Open(whole.Protocol, whole.Machine, whole.Setup)
+		single.Open(whole.Protocol, whole.Machine, whole.Setup, presenter.For)
 		for i := range whole.Len() {
 			if err := single.AddEvents(uint32(i), []trace.Event{*whole.Event(i)}, 0, whole.Trace().Texts()); err != nil {
 				t.Fatal(err)

@@ -9,13 +9,14 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/picture/scene/scenetest"
+	"parley/web/render/presenter"
 	"parley/web/render/text/shape"
 )
 
 func TestShapeIsChosenOncePerOpen(t *testing.T) {
 	run, seen := new(view.Run), map[shape.Traits]consensus.Store{}
 	for store := consensus.StoreLog; store <= consensus.StoreBlocks; store++ {
-		run.Open(&consensus.Protocol{Store: store}, nil, scenario.Defaults())
+		run.Open(&consensus.Protocol{Store: store}, nil, scenario.Defaults(), presenter.For)
 		s := shape.Of(run)
 		if other, ok := seen[s.Traits()]; ok {
 			t.Errorf("store %d has the shape of store %d", store, other)

@@ -12,6 +12,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
+	"parley/web/render/presenter"
 	"parley/web/render/text/inspect"
 )
 
@@ -42,7 +43,7 @@ func Open(t *testing.T, script string) *Sim {
 		t.Fatal(err)
 	}
 	r := &Sim{t: t, World: w, Run: new(view.Run)}
-	r.Run.Open(w.Protocol(), w.Machine(), sc.Setup)
+	r.Run.Open(w.Protocol(), w.Machine(), sc.Setup, presenter.For)
 	return r
 }
 

@@ -7,6 +7,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
+	"parley/web/render/presenter"
 )
 
 // This file and samples.go make up runs by hand, without an engine, for the tests of the
@@ -160,7 +161,7 @@ func (r *Sample) View() *view.Run {
 		b = append(b, e)
 	}
 	s := new(view.Run)
-	s.Open(&SampleProtocol, &sampleMachine, r.Setup)
+	s.Open(&SampleProtocol, &sampleMachine, r.Setup, presenter.For)
 	if err := s.AddEvents(0, b, 0, r.texts); err != nil {
 		panic(err)
 	}

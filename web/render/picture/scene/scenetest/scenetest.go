@@ -14,6 +14,7 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
 	"parley/web/render/picture/display"
+	"parley/web/render/presenter"
 )
 
 // Element is an element of a picture.
@@ -122,7 +123,7 @@ func Simulate(t testing.TB, script string, length consensus.Time) *view.Run {
 		t.Fatal(err)
 	}
 	run := new(view.Run)
-	run.Open(w.Protocol(), w.Machine(), s.Setup)
+	run.Open(w.Protocol(), w.Machine(), s.Setup, presenter.For)
 	texts := 0
 	for done := false; !done; {
 		done = w.RunUntil(length, 4096) || w.LimitReached()
@@ -246,7 +247,7 @@ func SlotsScene(t interface{ Fatal(...any) }, events ...trace.Event) view.Scene 
 	s := new(view.Run)
 	setup := scenario.Defaults()
 	setup.Nodes, setup.Clients = 5, 1
-	s.Open(&slotsProtocol, &sampleMachine, setup)
+	s.Open(&slotsProtocol, &sampleMachine, setup, presenter.For)
 	var b []trace.Event
 	for i := range 5 {
 		e := trace.Event{Kind: trace.Boot, Node: consensus.NodeID(i + 1)}

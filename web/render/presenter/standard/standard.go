@@ -1,0 +1,9 @@
+// Package standard presents any algorithm from its properties, including plugins and imported logs.
+package standard
+
+import "parley/web/render/model/view"
+
+// Presenter combines the defaults of all layers. The presenters of particular systems embed it.
+type Presenter struct {
+	view.DefaultModel
+}
