@@ -1,13 +1,10 @@
 package lesson
 
 import (
-	"strconv"
 	"strings"
 
-	"parley/consensus"
-	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
-	"parley/web/render/text/shape"
+	"parley/web/render/text/inspect"
 	"parley/web/render/text/wording"
 	"parley/web/texts"
 )
@@ -87,40 +84,11 @@ func (r *Request) Question(run *view.Run, personName string, revealed bool) Ques
 		"peer", r.Peer.String(), "message", wording.MessageName(run, e.MessageKind()), "term", run.TermText(e.Term))
 	q := Question{Text: run.Lang.Join(introduction, questionText), Options: YesOrNo(run.Lang, "")}
 	header := [3]string{run.Lang.Get("decide.node"), nodeHeading, r.Peer.String()}
-	q.Table = append([][3]string{header}, r.comparisonRows(run, e, messageName == "requestvote" || run.IsMonitored())...)
+	st := run.State(run.CountEventsUntil(r.JustBeforeArrival()))
+	request := inspect.Request{Run: run, Send: e, Receiver: st.Node(r.Node), Sender: st.Node(r.Peer)}
+	q.Table = append([][3]string{header}, request.Comparison()...)
 	if revealed {
 		q.Options, q.RightKey = YesOrNo(run.Lang, r.Explanation(run)), r.RightKey()
 	}
 	return q
-}
-
-// comparisonRows compares the node with the sender of the request: their terms, their logs, and, if withVotes is set,
-// their votes.
-func (r *Request) comparisonRows(run *view.Run, send *trace.Event, withVotes bool) [][3]string {
-	st := run.State(run.CountEventsUntil(r.JustBeforeArrival()))
-	node, peer := st.Node(r.Node), st.Node(r.Peer)
-	rows := [][3]string{{wording.Capitalize(run.TermWord()), run.TermText(node.Term), run.TermText(send.Term)}}
-	if shape.Of(run).Traits().HasChoices { // an acceptor compares only ballots
-		return rows
-	}
-	vote := func(n *trace.Node) string {
-		if n.Vote == consensus.None || n.Term != send.Term {
-			return run.Lang.Get("word.nobody")
-		}
-		return n.Vote.String()
-	}
-	lastEntry := func(n *trace.Node) string {
-		if n.LastIndex() == 0 {
-			return run.Lang.Get("decide.empty")
-		}
-		index := n.LastIndex()
-		return run.Lang.Get("decide.entry", "index", strconv.Itoa(int(index)), "term", run.TermText(n.At(index).Term))
-	}
-	if withVotes {
-		rows = append(rows, [3]string{run.Lang.Get("decide.vote", "term", run.TermText(send.Term)), vote(node), vote(peer)})
-	}
-	if run.IsMonitored() { // monitors have no logs
-		return append(rows, [3]string{wording.Capitalize(run.LeaderWord()), run.Name(node.Leader), run.Name(peer.Leader)})
-	}
-	return append(rows, [3]string{run.Lang.Get("decide.log"), lastEntry(node), lastEntry(peer)})
 }

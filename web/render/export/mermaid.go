@@ -176,7 +176,7 @@ func (m *mermaidWriter) writeMessage(e *trace.Event, until consensus.Time) {
 	if e.Flags&consensus.FlagReply != 0 {
 		arrow = "--)"
 	}
-	if !e.IsClientMessage() && (e.Term > 0 || !m.run.IsMonitored()) {
+	if !e.IsClientMessage() && m.run.Presenter.IsTerm(e.Term) {
 		text = m.run.Lang.Clauses(text, m.run.TermWord()+" "+m.run.TermText(e.Term))
 	}
 	if _, endIndex := m.run.MessageEvents(e.ID); endIndex >= 0 {

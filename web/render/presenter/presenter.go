@@ -12,11 +12,17 @@ import (
 	"parley/web/render/presenter/redis"
 	"parley/web/render/presenter/standard"
 	"parley/web/render/presenter/zab"
+	"parley/web/render/text/inspect"
+	"parley/web/render/text/narrate"
+	"parley/web/render/text/shape"
 )
 
 // A Presenter has what every layer needs.
 type Presenter interface {
 	view.Presenter
+	shape.Presenter
+	narrate.Presenter
+	inspect.Presenter
 }
 
 // named returns a new presenter for an algorithm.

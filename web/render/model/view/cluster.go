@@ -66,13 +66,9 @@ func (run *Run) QuorumsOf(st *trace.State, m consensus.Membership) consensus.Quo
 	return run.Cluster().Quorums(st, m)
 }
 
-// QuorumsFor returns the quorums by which a node counts replies. A monitor counts those of the other monitors.
+// QuorumsFor returns the quorums by which a node counts replies.
 func (run *Run) QuorumsFor(st *trace.State, n *trace.Node) consensus.Quorums {
-	q := run.QuorumsOf(st, n.Members)
-	if int(n.ID) <= run.MonitorCount() {
-		q.Acceptors = q.Electors
-	}
-	return q
+	return run.presenter().QuorumsFor(run, st, n)
 }
 
 // Leaders returns the nodes that are up and consider themselves leaders.
@@ -81,26 +77,9 @@ func (run *Run) Leaders(st *trace.State) consensus.NodeSet {
 }
 
 // Leader returns the leader of the highest term. Without a leader it returns the highest term of
-// a node that is up, and None. Monitored leaders have no terms, so the one that the most monitors name wins.
+// a node that is up, and None.
 func (run *Run) Leader(st *trace.State) (term consensus.Term, leader consensus.NodeID) {
-	backers := func(id consensus.NodeID) int {
-		return st.NodesWhere(func(n *trace.Node) bool { return n.Leader == id && !run.IsMonitoredServer(n.ID) }).Len()
-	}
-	for i := range st.Nodes {
-		n := &st.Nodes[i]
-		if n.Up && run.Role(n.Role).IsLeader && (leader == consensus.None || n.Term > term || run.IsMonitored() && backers(n.ID) > backers(leader)) {
-			term, leader = n.Term, n.ID
-		}
-	}
-	if leader != consensus.None {
-		return term, leader
-	}
-	for i := range st.Nodes {
-		if n := &st.Nodes[i]; n.Up {
-			term = max(term, n.Term)
-		}
-	}
-	return term, consensus.None
+	return run.presenter().Leader(run, st)
 }
 
 // ArcTimer returns the timer that is drawn around a node, and whether such a timer is running.

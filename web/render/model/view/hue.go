@@ -80,16 +80,9 @@ func CandidateHue(id consensus.NodeID) int {
 	return [HueCount]int{1, 7, 4, 3, 6, 5, 8, 9, 2}[id%HueCount]
 }
 
-// NodeHue returns the hue of a node's term, or that of its candidate while its vote can change. With monitors, it
-// is the hue of the writes of the node's primary.
+// NodeHue returns the hue of a node, which by default is that of its term.
 func (run *Run) NodeHue(at Cursor, n *trace.Node) int {
-	if run.IsMonitored() {
-		return TermHue(consensus.Term(max(0, int(n.Leader)-run.MonitorCount())))
-	}
-	if n.Up && n.Vote != consensus.None && run.Role(n.Role).ChangesVote {
-		return CandidateHue(n.Vote)
-	}
-	return run.HueIndex(run.ShownTerm(at, n))
+	return run.presenter().NodeHue(run, at, n)
 }
 
 // EntryHue returns the hue of a log entry or an accepted value: that of its value or its term, whichever color stands

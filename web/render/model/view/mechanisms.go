@@ -44,7 +44,7 @@ type attempt struct {
 
 // asAttempt returns the attempt that an event of the latest step records. ok is false if it records none.
 func asAttempt(run *Run, e *trace.Event) (a attempt, ok bool) {
-	if run.HasInSyncReplicas() || run.IsMonitored() {
+	if run.Presenter.Polls() {
 		a = attempt{rule: e.Rule, outcome: e.Outcome(), node: e.Node, peer: e.Peer, term: e.Term, index: e.Index()}
 		return a, e.Kind == trace.Rule && e.Peer.IsNode() && run.Index.block.class <= ClassRule && !run.headState.Manual
 	}

@@ -76,14 +76,12 @@ func (x *Index) trackPayload(run *Run, i int, e *trace.Event) {
 		return
 	}
 	acknowledgesHeartbeat := e.Flags&consensus.FlagReply != 0 && cause != nil && cause.isHeartbeat
-	m.isHeartbeat = (info.IsHeartbeat || acknowledgesHeartbeat) && e.Flags&(consensus.FlagPayload|consensus.FlagNo) == 0 && !IsLyingSend(e)
-	if run.HasInSyncReplicas() && x.block.hasEntries && e.Flags&consensus.FlagReply == 0 { // this fetch is the acknowledgment
-		m.isHeartbeat = false
-	}
-	if int(max(e.Node, e.Peer)) <= run.MonitorCount() && !info.IsHeartbeat { // monitors keep polling one another during an outage
-		m.isHeartbeat = x.block.class <= ClassRule && (cause == nil || acknowledgesHeartbeat)
-		x.block.hasChanges = x.block.hasChanges && !m.isHeartbeat
-	}
+	s := run.Presenter.Classify(run, Sending{
+		Event: e, HasCause: cause != nil, AnswersHeartbeat: acknowledgesHeartbeat,
+		StepClass: x.block.class, StepAppends: x.block.hasEntries, IsStepNews: x.block.hasChanges,
+		IsHeartbeat: (info.IsHeartbeat || acknowledgesHeartbeat) && e.Flags&(consensus.FlagPayload|consensus.FlagNo) == 0 && !IsLyingSend(e),
+	})
+	m.isHeartbeat, x.block.hasChanges = s.IsHeartbeat, s.IsStepNews
 	if previous := run.Event(max(i-1, 0)); info.Payload == consensus.PayloadSlot && i > c.stepStart && previous.Kind == trace.Send &&
 		previous.Sub == e.Sub && (previous.D == e.D || previous.Lie() != e.Lie()) && x.Message(previous.ID) != nil {
 		m.Payload = x.Message(previous.ID).Payload // a broadcast has one rule for all its messages

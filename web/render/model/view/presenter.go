@@ -1,6 +1,9 @@
 package view
 
-import "parley/consensus/sim/trace"
+import (
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+)
 
 // A Presenter holds what is particular to the algorithm of one run. This is the part that a Run needs; higher layers
 // declare their own. Package presenter chooses the implementation.
@@ -9,6 +12,41 @@ type Presenter interface {
 	Reset(run *Run)
 	// Observe is called with every event and its number, in order. The run's Head already includes the event.
 	Observe(run *Run, i int, e *trace.Event)
+
+	// Leader, NodeHue and QuorumsFor implement the methods of Run with those names.
+	Leader(run *Run, st *trace.State) (consensus.Term, consensus.NodeID)
+	NodeHue(run *Run, at Cursor, n *trace.Node) int
+	QuorumsFor(run *Run, st *trace.State, n *trace.Node) consensus.Quorums
+
+	// IsTerm reports whether the term of a node or message is a real one, which may be shown.
+	IsTerm(term consensus.Term) bool
+	// HasTerm is IsTerm for an entry.
+	HasTerm(entry trace.Cell) bool
+
+	// Classify may correct the IsHeartbeat and IsStepNews of a message between nodes.
+	Classify(run *Run, s Sending) Sending
+	// Polls reports whether nodes repeat their requests until they succeed. The synopsis then has only the first attempt.
+	Polls() bool
+}
+
+// A Sending is a message at the moment when a node sends it.
+type Sending struct {
+	Event            *trace.Event
+	HasCause         bool // the arrival of a message began the step
+	AnswersHeartbeat bool
+	StepClass        Class // of the step's most important change so far
+	StepAppends      bool  // the step has added entries to the log
+
+	IsHeartbeat bool
+	IsStepNews  bool // the step belongs in the synopsis
+}
+
+// presenter returns the run's presenter, or the default before Open.
+func (run *Run) presenter() Presenter {
+	if run.Presenter == nil {
+		return DefaultModel{}
+	}
+	return run.Presenter
 }
 
 // DefaultModel is the Presenter that follows from an algorithm's properties.
@@ -17,3 +55,37 @@ type DefaultModel struct{}
 func (DefaultModel) Reset(*Run) {}
 
 func (DefaultModel) Observe(*Run, int, *trace.Event) {}
+
+func (DefaultModel) Leader(run *Run, st *trace.State) (term consensus.Term, leader consensus.NodeID) {
+	for i := range st.Nodes {
+		n := &st.Nodes[i]
+		if n.Up && run.Role(n.Role).IsLeader && (leader == consensus.None || n.Term > term) {
+			term, leader = n.Term, n.ID
+		}
+	}
+	if leader != consensus.None {
+		return term, leader
+	}
+	for i := range st.Nodes {
+		if n := &st.Nodes[i]; n.Up {
+			term = max(term, n.Term)
+		}
+	}
+	return term, consensus.None
+}
+
+func (DefaultModel) NodeHue(run *Run, at Cursor, n *trace.Node) int {
+	return run.HueIndex(run.ShownTerm(at, n))
+}
+
+func (DefaultModel) QuorumsFor(run *Run, st *trace.State, n *trace.Node) consensus.Quorums {
+	return run.QuorumsOf(st, n.Members)
+}
+
+func (DefaultModel) IsTerm(consensus.Term) bool { return true }
+
+func (DefaultModel) HasTerm(trace.Cell) bool { return true }
+
+func (DefaultModel) Classify(_ *Run, s Sending) Sending { return s }
+
+func (DefaultModel) Polls() bool { return false }

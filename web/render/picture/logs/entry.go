@@ -158,7 +158,7 @@ func (d *drawing) drawHoveredCommand() {
 	}
 	c := n.At(pick.Entry)
 	text := wording.EntryLabel(d.Run, c)
-	if !d.Run.IsMonitored() {
+	if d.Run.Presenter.HasTerm(c) {
 		text = d.Run.TermWord() + " " + d.Run.TermText(c.Term) + "  " + text
 	}
 	text = display.Shorten(text, d.w-d.gutter-16, 11, display.Mono)

@@ -41,7 +41,7 @@ func FigureOf(run *view.Run, markers []scenario.Marker, parts string, canAct boo
 // with given logs is about them. Otherwise the logs get space only if they differ at several captions; one no-op on its
 // way is not enough.
 func StoryLogs(run *view.Run, markers []scenario.Marker) (shown, large bool) {
-	if run.HasInSyncReplicas() || run.IsMonitored() { // their rows already show the logs
+	if shape.Of(run).Traits().StageShowsLogs {
 		return false, false
 	}
 	logsDifferAt := func(t consensus.Time) bool {

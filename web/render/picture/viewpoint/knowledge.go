@@ -36,7 +36,7 @@ func knowledgeOf(s *view.Scene) *knowledge {
 	k.peers = st.NodesWhere(func(n *trace.Node) bool {
 		return n.ID != id && (k.self.Members.Kind(n.ID) != consensus.NonMember || k.last(k.mail.HeardFrom[n.ID]) != nil)
 	})
-	k.tally = k.moment.OwnTally(k.self)
+	k.tally = shape.Of(k.moment.Run).OwnTally(k.moment, k.self)
 	return k
 }
 
@@ -135,27 +135,9 @@ func (k *knowledge) role() string {
 }
 
 // promises describes what the node stores besides its entries.
-func (k *knowledge) promises() (words []string) {
+func (k *knowledge) promises() []string {
 	run, n := k.moment.Run, k.self
-	traits := shape.Of(run).Traits()
-	switch term, height := wording.TermLabel(run, n.Term); {
-	case int(n.ID) <= run.MonitorCount():
-		vote, primary := k.moment.Opinion(n)
-		words = append(words, run.Lang.Clauses(primary, term, vote))
-	case n.Term == 0 || traits.IsKeyed: // each key has its own ballot
-	case run.HasInSyncReplicas() && n.ID == run.Cluster().Controller(k.moment.State).ID:
-		words = append(words, k.moment.Replicas().Metadata(true))
-	case run.Protocol.VolatileLog:
-		words = append(words, k.say("flushed", "n", wording.FormatInt(int64(n.Flushed))))
-	case traits.HasPromises:
-		words = append(words, k.say("promised", "term", run.TermText(n.Term)))
-	case traits.HidesTerms:
-		words = append(words, height, term)
-	case n.Vote != consensus.None && !traits.VotesChange:
-		words = append(words, term, k.say("voted", "peer", run.Name(n.Vote)))
-	default:
-		words = append(words, term)
-	}
+	words := shape.Of(run).Promises(k.moment, n)
 	if n.SnapshotIndex > 0 {
 		words = append(words, k.say("snapshot", "index", shape.Of(run).Heading(k.moment, n.SnapshotIndex)))
 	}

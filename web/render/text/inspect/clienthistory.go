@@ -187,13 +187,9 @@ func RecentExchanges(run *view.Run, at view.Cursor, client consensus.NodeID, lim
 	slices.SortFunc(picked, func(a, b *view.RequestRecord) int { return int(a.InvokeEvent) - int(b.InvokeEvent) })
 	for _, r := range picked {
 		x := describeExchange(run, at, describeRequest(run, *r, at))
-		m := shape.Moment{Run: run, Cursor: at}
-		if run.Protocol.HasFixedTiers() {
-			m.State = run.State(at.Events)
-		}
-		if run.HasInSyncReplicas() && m.Replicas().HasLost(r) || run.IsMonitored() && m.IsLost(r) {
+		if presenterOf(run).IsLost(run, at, r) {
 			x.Problem = run.Lang.Get("replicas.lost")
-		} else if run.Protocol.HasFixedTiers() && x.Responder == consensus.None && lacksReplicas(run, at, r) {
+		} else if x.Responder == consensus.None && lacksReplicas(run, at, r) {
 			x.Problem, x.IsAllowed = wording.AlgorithmText(run, "label.rejected"), true
 		}
 		exchanges = append(exchanges, x)

@@ -135,7 +135,7 @@ func envelopeRows(run *view.Run, send *trace.Event, flight *trace.Flight) RowGro
 	envelope.add(run.Lang.Get("field.from"), run.Name(send.Node))
 	envelope.add(run.Lang.Get("field.to"), run.Name(send.Peer))
 	envelope.add(run.Lang.Get("field.number"), strconv.Itoa(int(send.ID)))
-	if !send.IsClientMessage() && (send.Term > 0 || !run.IsMonitored()) {
+	if !send.IsClientMessage() && run.Presenter.IsTerm(send.Term) {
 		envelope.add(run.TermWord(), run.TermText(send.Term))
 	}
 	if flight == nil {
@@ -225,7 +225,7 @@ func inspectEntry(run *view.Run, inspection *Inspection, at view.Cursor, id cons
 	inspection.Description = describeEntry(run, n, logIndex)
 	g := RowGroup{Title: run.Lang.Get("group.entry")}
 	g.add(run.IndexWord(), strconv.FormatInt(run.OriginalIndex(logIndex), 10))
-	if !run.IsMonitored() {
+	if run.Presenter.HasTerm(entry) {
 		g.add(run.TermWord(), run.TermText(entry.Term))
 	}
 	g.add(run.Lang.Get("field.command"), wording.CellText(run, entry))

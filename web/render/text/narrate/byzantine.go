@@ -104,7 +104,7 @@ func byzantineHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 	if decided := DescribeDecision(run, at, st); decided != "" && isIdle && run.Parameter(st, scenario.Pace, consensus.None, consensus.None) == 0 {
 		return decided
 	}
-	return cmp.Or(describeStrandedClient(run, st), describeHighestRound(run, st, notSilent))
+	return cmp.Or(DescribeStrandedClient(run, st), describeHighestRound(run, st, notSilent))
 }
 
 // isSilentToAll reports whether a node has peers, and sends nothing to any of them.

@@ -14,7 +14,7 @@
 //
 //	headline.go      the cluster in one line; headlinedata.go: the progress of client commands
 //	leadership.go    what differs between elected, rotating and absent leaders
-//	replicas.go      a controller and its in-sync replicas; monitors.go: a primary and its monitors
+//	presenter.go     what a system can say in its own way
 //	reachability.go  why an election cannot succeed; deposed.go: who ended a leader's term
 //	wait.go          what a node or entry is waiting for; waitclient.go: the same for a client
 //	guarantees.go    guarantees that no longer hold; cure.go: the option that would help

@@ -39,7 +39,7 @@ func Headline(run *view.Run, at view.Cursor) string {
 	if cache := cacheHeadline(run, at, st); cache != "" {
 		return cache
 	}
-	return clusterHeadline(run, at, st)
+	return presenterOf(run).Headline(shape.Moment{Run: run, Cursor: at, State: st})
 }
 
 // cacheHeadline compares a look-aside cache with its database if a single working node runs them, and otherwise
@@ -93,19 +93,10 @@ func anomalyHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 }
 
 // isStillCurrent reports whether a violation describes the cluster at the cursor. A broken guarantee stays broken. An
-// algorithm carries on after breaking a property that it never promised, so that is news only until the next request,
-// or for as long as there are two primaries.
+// algorithm carries on after breaking a property that it never promised.
 func isStillCurrent(run *view.Run, at view.Cursor, b Violation) bool {
 	invariants, i := run.Protocol.Invariants, run.Event(b.Event).Invariant()
-	switch {
-	case i >= len(invariants) || !invariants[i].NotGuaranteed:
-		return true
-	case run.IsMonitored(): // monitorsHeadline says more
-		return false
-	case invariants[i].Kind == consensus.OnePrimary:
-		return run.Leaders(run.State(at.Events)).Len() > 1
-	}
-	return !hasRequestAfter(run.State(at.Events), b.T)
+	return i >= len(invariants) || !invariants[i].NotGuaranteed || presenterOf(run).IsNews(run, at, b)
 }
 
 func hasRequestAfter(st *trace.State, t consensus.Time) bool {
@@ -252,11 +243,12 @@ func (c *clusterFacts) describeMissingQuorum() string {
 func (c *clusterFacts) describeElection() string {
 	h := &c.Protocol.Headlines
 	preCandidates := c.state.NodesWhere(func(n *trace.Node) bool { return availability.IsRunning(n) && c.Role(n.Role).IsPreVote })
+	own := presenterOf(c.Run).DescribeCandidates(shape.Moment{Run: c.Run, Cursor: c.cursor, State: c.state}, c.candidates)
 	switch {
 	case c.electionObstacle != "":
 		return c.electionObstacle
-	case c.candidates.Len() > 0 && shape.Of(c.Run).Traits().VotesChange:
-		return c.describeChangingVotes()
+	case own != "":
+		return own
 	case c.candidates.Len() == 1:
 		return fillHeadline(c.Run, "seeks-one", h.OneCandidate, c.textArgs)
 	case isSplitVote(c.Run, c.state, c.candidates, c.candidateTerm):
@@ -310,7 +302,7 @@ func (c *clusterFacts) describeLeader() string {
 	case c.quorums.IsJoint():
 		return c.Lang.Get("status.joint", "leads", c.leaderClause())
 	}
-	if text := cmp.Or(describeGhost(c.Run, c.cursor), c.describeSnapshotLoop(), describeStrandedClient(c.Run, c.state), c.describeData()); text != "" {
+	if text := cmp.Or(describeGhost(c.Run, c.cursor), c.describeSnapshotLoop(), DescribeStrandedClient(c.Run, c.state), c.describeData()); text != "" {
 		return text
 	}
 	args := append(c.textArgs, "leads", c.leaderClause())

@@ -42,23 +42,6 @@ func candidatesShareTerms(run *view.Run) bool {
 	return run.Protocol.TermFormat == consensus.TermNumber && !shape.Of(run).Traits().VotesChange
 }
 
-// clusterHeadline returns the headline of a simulated run in which no guarantee is violated.
-func clusterHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
-	switch {
-	case run.Protocol.IsByzantine():
-		return byzantineHeadline(run, at, st)
-	case shape.Of(run).Traits().HasCoordinators:
-		return coordinatorHeadline(run, at, st)
-	case run.IsMonitored():
-		return monitorsHeadline(run, at, st)
-	case run.HasInSyncReplicas():
-		return replicasHeadline(run, at, st)
-	case run.Protocol.Leadership == consensus.LeaderNone:
-		return proposerHeadline(run, at, st)
-	}
-	return collectClusterFacts(run, at, st).headline()
-}
-
 // proposerHeadline returns the headline of a cluster in which any node may propose. A proposer in its second phase has
 // the role of a leader, but still competes with the others.
 func proposerHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
@@ -74,7 +57,7 @@ func proposerHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 	proposers := c.candidates.Len()
 	c.textArgs = c.commonTextArgs(proposers > 1 || proposers == 1 && c.leader == nil)
 
-	switch missing, stranded, chosen := c.describeMissingQuorum(), describeStrandedClient(run, st), c.describeSlot(); {
+	switch missing, stranded, chosen := c.describeMissingQuorum(), DescribeStrandedClient(run, st), c.describeSlot(); {
 	case missing != "":
 		return missing
 	case proposers == 0 && stranded != "":
@@ -135,23 +118,7 @@ func coordinatorHeadline(run *view.Run, at view.Cursor, st *trace.State) string 
 	if run.RegisterCount(at.Events) == 0 {
 		idle = h.Beginning
 	}
-	return cmp.Or(describeStrandedClient(run, st), DescribeDecision(run, at, st), run.Lang.Say(idle))
-}
-
-// describeChangingVotes returns the headline of an election in which nodes change their votes. There must be a candidate.
-func (c *clusterFacts) describeChangingVotes() string {
-	for _, id := range c.candidates.Intersect(c.Cluster().Electable(c.state)).Members() {
-		switch n := c.state.Node(id); {
-		case !c.Role(n.Role).ChangesVote:
-			return c.Lang.Get("status.establishing", "node", c.Name(id), "termword", c.TermWord())
-		case n.Vote == id && c.quorums.CanElect(n.Tally):
-			return c.Lang.Get("status.front-runner", "node", c.Name(id))
-		}
-	}
-	if c.candidates.Len() == 1 {
-		return c.Lang.Say(c.Protocol.Headlines.OneCandidate, c.textArgs...)
-	}
-	return c.Lang.Say(c.Protocol.Headlines.ManyCandidates, c.textArgs...)
+	return cmp.Or(DescribeStrandedClient(run, st), DescribeDecision(run, at, st), run.Lang.Say(idle))
 }
 
 // LeaderSentence says that a node leads a term, or that it proposes with a ballot.

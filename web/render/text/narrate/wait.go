@@ -119,7 +119,7 @@ func (w *waitReasons) addRoleSentence(n *trace.Node, i consensus.Index, have, ne
 	args := append(extraArgs, "node", n.ID.String(), "term", w.TermText(n.Term),
 		"have", strconv.Itoa(have), "need", strconv.Itoa(need),
 		"nodes", strconv.Itoa(w.QuorumsFor(w.state, n).Acceptors.Len()),
-		"command", shortEntryText(w.Run, c.Client, c.Seq), "index", wording.FormatInt(w.OriginalIndex(i)))
+		"command", ShortEntryText(w.Run, c.Client, c.Seq), "index", wording.FormatInt(w.OriginalIndex(i)))
 	w.sentences = append(w.sentences, w.Lang.Say(r.WaitSentence, args...))
 }
 
@@ -143,10 +143,11 @@ func (w *waitReasons) nextToCommit(leader *trace.Node, q consensus.Quorums) (nex
 
 // addUncommitted adds why a leader has not committed entry i.
 func (w *waitReasons) addUncommitted(leader *trace.Node, i consensus.Index) {
-	if w.HasInSyncReplicas() {
-		w.addAwaitedReplicas(leader, i)
-		return
-	}
+	w.sentences = append(w.sentences, presenterOf(w.Run).WhyUncommitted(w.Run, w.state, leader, i)...)
+}
+
+// addMissingQuorum adds why no quorum has let a leader commit entry i.
+func (w *waitReasons) addMissingQuorum(leader *trace.Node, i consensus.Index) {
 	quorums := w.QuorumsFor(w.state, leader)
 	holders := view.NodesWithEntry(w.state, leader.At(i), i).Intersect(quorums.Voters())
 	if !quorums.CanDecide(holders) {
@@ -171,7 +172,7 @@ func (w *waitReasons) addMissingAcknowledgements(leader *trace.Node, entry trace
 	if !quorums.CanDecide(canReply) {
 		key = "never-heard"
 	}
-	w.add(key, "node", leader.ID.String(), "command", shortEntryText(w.Run, entry.Client, entry.Seq),
+	w.add(key, "node", leader.ID.String(), "command", ShortEntryText(w.Run, entry.Client, entry.Seq),
 		"have", strconv.Itoa(holders.Len()), "nodes", strconv.Itoa(quorums.Voters().Len()))
 }
 
@@ -190,6 +191,13 @@ func (w *waitReasons) addBlockedCommit(leader *trace.Node, i consensus.Index, bl
 		w.add("own-term", "termword", w.TermWord(), "term", w.TermText(leader.Term))
 	}
 	w.add("without", "without", w.Lang.Say(w.Rule(blockingRule).WhenOff))
+}
+
+// WhyMissing returns sentences that say why a node has no reply from the voters that are not counted yet.
+func WhyMissing(run *view.Run, st *trace.State, node *trace.Node, counted consensus.NodeSet) []string {
+	w := waitReasons{Run: run, state: st}
+	w.addMissingNodes(node, counted, false)
+	return w.sentences
 }
 
 // addMissingNodes adds why each voter that is not counted yet is missing from the node's quorum. needsVotes is set if
@@ -248,7 +256,7 @@ func (w *waitReasons) addEntryWaits(node *trace.Node, i consensus.Index) {
 	entry := node.At(i)
 	args := []string{
 		"node", node.ID.String(), "indexword", w.IndexWord(), "index", wording.FormatInt(w.OriginalIndex(i)),
-		"command", shortEntryText(w.Run, entry.Client, entry.Seq),
+		"command", ShortEntryText(w.Run, entry.Client, entry.Seq),
 	}
 	switch {
 	case !entry.HasEntry || i <= node.Applied || i <= node.SnapshotIndex:
@@ -289,7 +297,7 @@ func (w *waitReasons) addCommittedElsewhere(n *trace.Node, i consensus.Index) bo
 		}
 		args := []string{
 			"node", n.ID.String(), "peer", w.state.Nodes[k].ID.String(), "indexword", w.IndexWord(), "index", wording.FormatInt(w.OriginalIndex(i)),
-			"command", shortEntryText(w.Run, entry.Client, entry.Seq), "other", shortEntryText(w.Run, other.Client, other.Seq),
+			"command", ShortEntryText(w.Run, entry.Client, entry.Seq), "other", ShortEntryText(w.Run, other.Client, other.Seq),
 		}
 		if shape.Of(w.Run).IsSameEntry(other, entry) {
 			if w.Role(n.Role).IsLeader { // a leader commits the entry itself
@@ -304,8 +312,8 @@ func (w *waitReasons) addCommittedElsewhere(n *trace.Node, i consensus.Index) bo
 	return false
 }
 
-// shortEntryText returns the command of an entry as the logs show it: "x=1".
-func shortEntryText(run *view.Run, client consensus.NodeID, seq uint32) string {
+// ShortEntryText returns the command of an entry as the logs show it: "x=1".
+func ShortEntryText(run *view.Run, client consensus.NodeID, seq uint32) string {
 	if command := run.Command(client, seq); client != consensus.None && command != "" {
 		return wording.CommandText(run, run.Machine.Short(command))
 	}

@@ -95,8 +95,8 @@ func parameterValueAfter(run *view.Run, eventCount int, at view.Cursor, paramete
 	return run.Parameter(run.State(at.Events), parameter, consensus.None, consensus.None)
 }
 
-// describeStrandedClient names a client that waits for a node that cannot respond, or returns "".
-func describeStrandedClient(run *view.Run, st *trace.State) string {
+// DescribeStrandedClient names a client that waits for a node that cannot respond, or returns "".
+func DescribeStrandedClient(run *view.Run, st *trace.State) string {
 	for i, c := range st.Clients {
 		id, n := consensus.Client(i+1), st.Node(c.AskedNode)
 		if !c.HasRequest || c.Pause.IsSet() || n == nil {

@@ -26,8 +26,8 @@ func (b *blocks) Chips(m Moment, n *trace.Node) []Chip {
 	return chips
 }
 
-// tallies returns the prevotes or precommits for each block of the latest round.
-func (*blocks) tallies(f tallyFinder) []Tally {
+// Tallies returns the prevotes or precommits for each block of the latest round.
+func (*blocks) Tallies(f TallyFinder) []Tally {
 	votes, last := f.Run.RoundVotes(f.Cursor, f.State)
 	if f.isBusy && f.State.T < last+f.linger {
 		return nil
@@ -71,5 +71,5 @@ func (*blocks) tallies(f tallyFinder) []Tally {
 }
 
 func (*blocks) DescribeDecision(m Moment, d *view.Decision) string {
-	return m.describeCopies(d, "status.decided-block")
+	return m.DescribeCopies(d, "status.decided-block")
 }

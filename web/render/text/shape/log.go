@@ -51,7 +51,7 @@ func (l *log) Chips(m Moment, n *trace.Node) []Chip {
 	return m.heldChips(n, index, isForged && index <= n.Commit)
 }
 
-func (l *log) tallies(f tallyFinder) []Tally {
+func (l *log) Tallies(f TallyFinder) []Tally {
 	f.visitLeaders(func(q Tally, i consensus.Index) {
 		kind, sizes := "open", f.Run.QuorumsOf(f.State, f.State.Node(q.Owner).Members)
 		if q.IsComplete && 2*sizes.DecisionSize > sizes.Acceptors.Len() { // an entry on fewer nodes can still be lost
@@ -98,14 +98,30 @@ func (m Moment) heldChips(n *trace.Node, index consensus.Index, isChosen bool) [
 
 func (*log) Fields(Moment, *trace.Node) []consensus.Field { return nil }
 
+func (*log) Promises(m Moment, n *trace.Node) []string {
+	run, traits := m.Run, Of(m.Run).Traits()
+	term, height := wording.TermLabel(run, n.Term)
+	switch {
+	case n.Term == 0 || traits.IsKeyed: // each key has its own ballot
+		return nil
+	case traits.HasPromises:
+		return []string{run.Lang.Get("viewpoint.promised", "term", run.TermText(n.Term))}
+	case traits.HidesTerms:
+		return []string{height, term}
+	case n.Vote != consensus.None && !traits.VotesChange:
+		return []string{term, run.Lang.Get("viewpoint.voted", "peer", run.Name(n.Vote))}
+	}
+	return []string{term}
+}
+
 func (*log) IsSameEntry(a, b trace.Cell) bool { return a.Term == b.Term && view.EqualCommand(a, b) }
 
 func (*log) DescribeDecision(m Moment, d *view.Decision) string {
-	return m.describeCopies(d, "status.committed")
+	return m.DescribeCopies(d, "status.committed")
 }
 
-// describeCopies fills in the text with the given key with a decided command and the number of nodes that have it.
-func (m Moment) describeCopies(d *view.Decision, key string) string {
+// DescribeCopies fills in the text with the given key with a decided command and the number of nodes that have it.
+func (m Moment) DescribeCopies(d *view.Decision, key string) string {
 	run, st := m.Run, m.State
 	decider := st.Node(run.Event(int(d.Event)).Node)
 	decided := decider.At(d.LogIndex)

@@ -10,22 +10,7 @@ import (
 	"parley/web/render/text/wording"
 )
 
-// monitored is the shape of a primary's stream of writes, on which nobody votes, as in Redis with Sentinel.
-type monitored struct{ log }
-
-func (*monitored) tallies(f tallyFinder) (found []Tally) {
-	for i := range f.State.Nodes {
-		n := &f.State.Nodes[i]
-		if role := f.Run.Role(n.Role); n.Up && n.Tally.Len() > 0 && (role.CollectsVotes || role.Appoints) {
-			found = append(found, Tally{Owner: n.ID, Nodes: n.Tally, Text: f.votesText(n.Tally), Hue: f.Run.NodeHue(f.Cursor, n), IsComplete: role.Appoints})
-		}
-	}
-	return found
-}
-
-func (*monitored) DescribeDecision(Moment, *view.Decision) string { return "" } // no write is ever final
-
-func (m Moment) votesText(votes consensus.NodeSet) string {
+func (m Moment) VotesText(votes consensus.NodeSet) string {
 	return m.Run.Lang.Get("monitors.votes", "n", strconv.Itoa(votes.Len()), "nodes", strconv.Itoa(m.Run.MonitorCount()))
 }
 
@@ -41,9 +26,9 @@ func (m Moment) Opinion(n *trace.Node) (vote, primary string) {
 	case !n.Up || n.Leader == consensus.None:
 		return "", ""
 	case role.CollectsVotes || role.Appoints:
-		vote = m.votesText(n.Tally)
+		vote = m.VotesText(n.Tally)
 	case last.By == n.ID && last.Term == n.Term && !Suspects(n):
-		vote = m.votesText(last.Votes)
+		vote = m.VotesText(last.Votes)
 	case n.Vote != consensus.None && n.Vote != n.ID && (n.Term > last.Term || n.Leader != last.Primary || !Suspects(n)):
 		vote = run.Lang.Get("scene.voted") + " " + run.Name(n.Vote)
 	}

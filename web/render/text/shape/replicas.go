@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"sort"
-	"strconv"
 	"strings"
 
 	"parley/consensus"
@@ -14,32 +13,6 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 )
-
-// inSync is the shape of a log whose leader waits for every in-sync replica, as in Kafka.
-type inSync struct{ log }
-
-// Sets returns the controller's in-sync and eligible replicas.
-func (*inSync) Sets(m Moment) [2]Set {
-	r, lang := m.Replicas(), m.Run.Lang
-	synced := Set{r.InSync, lang.Get("symbol.in-sync"), view.NamedHue("blue")}
-	if r.InSync.Len() < r.Minimum {
-		synced.Label, synced.Hue = lang.Get("replicas.too-few", "n", strconv.Itoa(r.InSync.Len()), "needed", strconv.Itoa(r.Minimum)), view.NamedHue("orange")
-	}
-	return [2]Set{synced, {r.Eligible, lang.Get("symbol.eligible"), view.NamedHue("purple")}}
-}
-
-func (s *inSync) tallies(f tallyFinder) (found []Tally) {
-	for k, set := range s.Sets(f.Moment) {
-		if set.Nodes.Len() > 0 {
-			found = append(found, Tally{Nodes: set.Nodes, Text: set.Label, Hue: set.Hue, IsComplete: k == 0})
-		}
-	}
-	return found
-}
-
-func (*inSync) DescribeDecision(m Moment, d *view.Decision) string {
-	return m.describeCopies(d, "replicas.committed")
-}
 
 // Replicas is the state of a partition with in-sync replicas.
 type Replicas struct {

@@ -31,14 +31,19 @@ type Shape interface {
 
 	// Fields returns the inspector's rows for the stored state that is not in the node's log.
 	Fields(m Moment, n *trace.Node) []consensus.Field
+	// Promises describes what a node stores besides its entries, in a few words each.
+	Promises(m Moment, n *trace.Node) []string
 	// IsSameEntry reports whether two entries in the same column count as the same.
 	IsSameEntry(a, b trace.Cell) bool
 	// DescribeDecision returns a headline that names the latest decision d and counts its copies, or "" if d is not
 	// about a client's command.
 	DescribeDecision(m Moment, d *view.Decision) string
 
-	// tallies returns the quorums that are forming or have just formed. f is passed by value to keep it off the heap.
-	tallies(f tallyFinder) []Tally
+	// Tallies returns the quorums that are forming or have just formed. f is passed by value to keep it off the heap.
+	Tallies(f TallyFinder) []Tally
+	// OwnTally returns the replies that a node is counting, or has counted for its last entry. Unlike Tallies, it uses only
+	// what that node knows. It sets Replies, Needed, Voters, Hue, IsVoid and Text, or nothing if the node counts no replies.
+	OwnTally(m Moment, n *trace.Node) Tally
 }
 
 // A Set is a labeled group of nodes, such as a write quorum. One without nodes is not drawn.
@@ -67,13 +72,31 @@ type Traits struct {
 	HidesTerms      bool // every entry has its own term and vote, as in Tendermint, or none, as in Redis
 	ShowsEmptyData  bool // a card says so when its node has no data
 	CardsShareSlot  bool // all cards follow the current slot, so one node's entry can change them all
+	StageShowsLogs  bool // the picture of the cluster has the logs, so a story needs no table
 }
 
 // Of returns the shape of a run. It is chosen on first use and kept until the run is opened again.
 func Of(run *view.Run) Shape {
-	if s, ok := run.Shape.(Shape); ok {
-		return s
+	if run.Shape == nil {
+		p, ok := run.Presenter.(Presenter)
+		if !ok { // the run is not open yet
+			p = DefaultShapes{}
+		}
+		run.Shape = p.Shape(run)
 	}
+	return run.Shape.(Shape)
+}
+
+// A Presenter is what this package needs of view.Run.Presenter.
+type Presenter interface {
+	// Shape returns a new shape for the run. Other code calls [Of].
+	Shape(run *view.Run) Shape
+}
+
+// DefaultShapes is the Presenter that selects a shape by what the algorithm stores.
+type DefaultShapes struct{}
+
+func (DefaultShapes) Shape(run *view.Run) Shape {
 	p := cmp.Or(run.Protocol, &consensus.Protocol{})
 	hasLeader := p.Leadership != consensus.LeaderNone
 	base := log{hasLeader: hasLeader, traits: Traits{
@@ -84,27 +107,18 @@ func Of(run *view.Run) Shape {
 		HidesTerms:      hasLeader && p.ColoredByValue,
 		ShowsEmptyData:  hasLeader,
 	}}
-	var s Shape = &base
 	switch p.Store {
-	case consensus.StoreLog:
-		if run.HasInSyncReplicas() {
-			base.traits.HasNextIndex = false
-			s = &inSync{base}
-		} else if run.IsMonitored() {
-			base.traits.HasNextIndex, base.traits.HidesTerms = false, true
-			s = &monitored{base}
-		}
 	case consensus.StoreSlots:
-		s = newSlots(base)
+		return newSlots(base)
 	case consensus.StoreRegisters:
-		if s = newRegisters(base); p.TermFormat == consensus.TermTimestamp {
-			s = newTimestamps(base)
+		if p.TermFormat == consensus.TermTimestamp {
+			return newTimestamps(base)
 		}
+		return newRegisters(base)
 	case consensus.StoreBlocks:
-		s = newBlocks(base)
+		return newBlocks(base)
 	}
-	run.Shape = s
-	return s
+	return &base
 }
 
 // A Moment is a run at a cursor.

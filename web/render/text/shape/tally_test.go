@@ -214,7 +214,7 @@ func checkTallies(t *testing.T, m shape.Moment, nodes []recount) (drawn, joint i
 	for k := range nodes {
 		n := &nodes[k]
 		n.Node = &m.State.Nodes[k]
-		if got, want := countOf(t, m.OwnTally(n.Node)), n.own(); !slices.Contains(want, got) {
+		if got, want := countOf(t, shape.Of(m.Run).OwnTally(m, n.Node)), n.own(); !slices.Contains(want, got) {
 			t.Errorf("%v counts %v, want one of %v", n.ID, got, want)
 		} else if got.needed > 0 && m.Run.Protocol.HasFixedTiers() { // only the node's own picture has a count
 			drawn++

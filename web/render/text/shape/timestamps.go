@@ -44,14 +44,14 @@ func (*timestamps) Sets(m Moment) (sets [2]Set) {
 	return sets
 }
 
-func (*timestamps) tallies(f tallyFinder) []Tally {
+func (t *timestamps) Tallies(f TallyFinder) []Tally {
 	if f.isBusy {
 		return nil
 	}
 	newest, holders := f.Run.NewestValue(f.Cursor.Events), f.Run.NewestValueHolders(f.Cursor.Events)
 	for i := range f.State.Nodes {
 		n := &f.State.Nodes[i]
-		q := f.OwnTally(n)
+		q := t.OwnTally(f.Moment, n)
 		q.Owner, q.Nodes = n.ID, q.Replies
 		switch {
 		case q.Needed == 0:

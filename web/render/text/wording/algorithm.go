@@ -41,7 +41,7 @@ func AlgorithmText(run *view.Run, key string, args ...string) string {
 // The second part may be left out where space is short. Both are empty for a ballot or round that does not exist yet.
 func TermLabel(run *view.Run, term consensus.Term) (main, detail string) {
 	switch {
-	case term == 0 && (run.Protocol.TermFormat != consensus.TermNumber || run.LacksRoles() || run.IsMonitored()):
+	case term == 0 && (run.Protocol.TermFormat != consensus.TermNumber || run.LacksRoles()), !run.Presenter.IsTerm(term):
 		return "", ""
 	case run.Protocol.TermFormat == consensus.TermHeightRound:
 		height, round := int64(term/consensus.RoundsPerHeight), int64(term%consensus.RoundsPerHeight)

@@ -1,4 +1,4 @@
-package narrate
+package kafka
 
 import (
 	"cmp"
@@ -9,13 +9,15 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
+	"parley/web/render/text/narrate"
 	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
 )
 
-// replicasHeadline returns the headline of a partition whose controller appoints the leader from the in-sync replicas.
-func replicasHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
-	r, cluster := shape.Moment{Run: run, Cursor: at, State: st}.Replicas(), run.Cluster()
+// Headline says who leads the partition, and what holds back its high watermark.
+func (*Presenter) Headline(m shape.Moment) string {
+	run, at, st := m.Run, m.Cursor, m.State
+	r, cluster := m.Replicas(), run.Cluster()
 	heard, hasController := cluster.Reachable(st, r.Controller.ID), availability.IsRunning(r.Controller)
 	leader, quorums := r.Appointed, run.Quorums(st)
 	if r.Leader != nil {
@@ -43,7 +45,7 @@ func replicasHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 	case r.Leader == nil:
 		return say("appointed", none)
 	case !availability.IsRunning(n):
-		return run.Lang.Get("status.paused-leader", collectClusterFacts(run, at, st).textArgs...)
+		return run.Lang.Get("status.paused-leader", "node", run.Name(leader), "termword", run.TermWord(), "term", run.TermText(n.Term))
 	case run.Leaders(st).Len() > 1:
 		return say("replaced", run.Leaders(st).Minus(consensus.SetOf(leader)))
 	case r.InSync.Len() < r.Minimum && acksAtOnce:
@@ -74,20 +76,20 @@ func replicasHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 	case isBusy:
 		return say("leads", r.InSync)
 	}
-	return cmp.Or(describeStrandedClient(run, st), DescribeDecision(run, at, st), say("leads", r.InSync))
+	return cmp.Or(narrate.DescribeStrandedClient(run, st), narrate.DescribeDecision(run, at, st), say("leads", r.InSync))
 }
 
-// addAwaitedReplicas adds why a leader's high watermark has not passed index i.
-func (w *waitReasons) addAwaitedReplicas(leader *trace.Node, i consensus.Index) {
-	q := w.Quorums(w.state)
+// WhyUncommitted says why a leader's high watermark has not passed index i.
+func (*Presenter) WhyUncommitted(run *view.Run, st *trace.State, leader *trace.Node, i consensus.Index) []string {
+	q := run.Quorums(st)
 	if n := leader.Replicas[consensus.InSyncReplicas].Len(); n < q.DecisionSize {
-		w.sentences = append(w.sentences, w.Lang.Get("replicas.status.frozen", "n", strconv.Itoa(n), "needed", strconv.Itoa(q.DecisionSize)))
-		return
+		return []string{run.Lang.Get("replicas.status.frozen", "n", strconv.Itoa(n), "needed", strconv.Itoa(q.DecisionSize))}
 	}
-	awaited, entry := shape.Moment{Run: w.Run, State: w.state}.Awaited(leader, i), leader.At(i)
+	awaited, entry := shape.Moment{Run: run, State: st}.Awaited(leader, i), leader.At(i)
 	if awaited.Len() == 0 { // the last fetch has arrived, but the commit is a later event
-		return
+		return nil
 	}
-	w.add("in-sync", "node", w.Name(leader.ID), "names", w.Names(awaited), "command", shortEntryText(w.Run, entry.Client, entry.Seq))
-	w.addMissingNodes(leader, q.Acceptors.Minus(awaited), false)
+	command := narrate.ShortEntryText(run, entry.Client, entry.Seq)
+	waits := run.Lang.Get("wait.in-sync", "node", run.Name(leader.ID), "names", run.Names(awaited), "command", command)
+	return append([]string{waits}, narrate.WhyMissing(run, st, leader, q.Acceptors.Minus(awaited))...)
 }

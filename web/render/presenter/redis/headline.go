@@ -1,4 +1,4 @@
-package narrate
+package redis
 
 import (
 	"slices"
@@ -10,14 +10,18 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
+	"parley/web/render/text/narrate"
 	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
 )
 
-// monitorsHeadline returns the headline of servers whose monitors replace a failed primary. A failover takes priority
-// over the fate of the data.
-func monitorsHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
-	m, q, running := shape.Moment{Run: run, Cursor: at, State: st}, run.Quorums(st), st.NodesWhere(availability.IsRunning)
+// IsNews returns false, because Headline says more about a split brain or a lost write.
+func (*Presenter) IsNews(*view.Run, view.Cursor, narrate.Violation) bool { return false }
+
+// Headline describes a failover, or else the fate of the data.
+func (*Presenter) Headline(m shape.Moment) string {
+	run, at, st := m.Run, m.Cursor, m.State
+	q, running := run.Quorums(st), st.NodesWhere(availability.IsRunning)
 	primary := st.Node(run.Appointment(at).Primary)
 	if primary == nil {
 		return run.Lang.Get("monitors.status.starting")

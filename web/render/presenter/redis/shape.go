@@ -1,0 +1,60 @@
+package redis
+
+import (
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/view"
+	"parley/web/render/text/inspect"
+	"parley/web/render/text/shape"
+	"parley/web/render/text/wording"
+)
+
+// monitored is the shape of a primary's stream of writes, on which nobody votes.
+type monitored struct{ shape.Shape }
+
+func (p *Presenter) Shape(run *view.Run) shape.Shape { return &monitored{p.Presenter.Shape(run)} }
+
+func (s *monitored) Traits() shape.Traits {
+	traits := s.Shape.Traits()
+	traits.HasNextIndex, traits.HidesTerms, traits.StageShowsLogs = false, true, true
+	return traits
+}
+
+func (*monitored) Tallies(f shape.TallyFinder) (found []shape.Tally) {
+	for i := range f.State.Nodes {
+		n := &f.State.Nodes[i]
+		if role := f.Run.Role(n.Role); n.Up && n.Tally.Len() > 0 && (role.CollectsVotes || role.Appoints) {
+			found = append(found, shape.Tally{Owner: n.ID, Nodes: n.Tally, Text: f.VotesText(n.Tally), Hue: f.Run.NodeHue(f.Cursor, n), IsComplete: role.Appoints})
+		}
+	}
+	return found
+}
+
+func (*monitored) DescribeDecision(shape.Moment, *view.Decision) string { return "" } // no write is ever final
+
+func (s *monitored) OwnTally(m shape.Moment, n *trace.Node) shape.Tally {
+	if !isSentinel(m.Run, n.ID) {
+		return shape.Tally{}
+	}
+	return s.Shape.OwnTally(m, n)
+}
+
+func (*monitored) Promises(m shape.Moment, n *trace.Node) []string {
+	if !isSentinel(m.Run, n.ID) {
+		return nil
+	}
+	term, _ := wording.TermLabel(m.Run, n.Term)
+	vote, primary := m.Opinion(n)
+	return []string{m.Run.Lang.Clauses(primary, term, vote)}
+}
+
+// Compare compares two monitors, which have a primary instead of a log.
+func (*Presenter) Compare(r inspect.Request) [][3]string {
+	primaries := [3]string{wording.Capitalize(r.Run.LeaderWord()), r.Run.Name(r.Receiver.Leader), r.Run.Name(r.Sender.Leader)}
+	return [][3]string{r.Terms(), r.Votes(), primaries}
+}
+
+// IsLost reports whether no server has the write any longer.
+func (*Presenter) IsLost(run *view.Run, at view.Cursor, write *view.RequestRecord) bool {
+	m := shape.Moment{Run: run, Cursor: at, State: run.State(at.Events)}
+	return m.IsLost(write)
+}

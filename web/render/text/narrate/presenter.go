@@ -1,0 +1,56 @@
+package narrate
+
+import (
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/view"
+	"parley/web/render/text/shape"
+)
+
+// A Presenter is what this package needs of view.Run.Presenter.
+type Presenter interface {
+	// Headline returns the headline of a simulated run, unless a violation or an anomaly takes priority.
+	Headline(m shape.Moment) string
+	// DescribeCandidates returns the default headline's sentence about an election that one of the candidates can win, or
+	// "" for the usual one.
+	DescribeCandidates(m shape.Moment, candidates consensus.NodeSet) string
+	// IsNews reports whether the violation of a property that the algorithm never promised takes priority at the cursor.
+	IsNews(run *view.Run, at view.Cursor, b Violation) bool
+	// WhyUncommitted returns sentences that say why a leader has not committed entry i.
+	WhyUncommitted(run *view.Run, st *trace.State, leader *trace.Node, i consensus.Index) []string
+}
+
+func presenterOf(run *view.Run) Presenter { return run.Presenter.(Presenter) }
+
+// DefaultNarrator is the Presenter that follows from an algorithm's properties.
+type DefaultNarrator struct{}
+
+func (DefaultNarrator) Headline(m shape.Moment) string {
+	run, at, st := m.Run, m.Cursor, m.State
+	switch {
+	case run.Protocol.IsByzantine():
+		return byzantineHeadline(run, at, st)
+	case shape.Of(run).Traits().HasCoordinators:
+		return coordinatorHeadline(run, at, st)
+	case run.Protocol.Leadership == consensus.LeaderNone:
+		return proposerHeadline(run, at, st)
+	}
+	return collectClusterFacts(run, at, st).headline()
+}
+
+func (DefaultNarrator) DescribeCandidates(shape.Moment, consensus.NodeSet) string { return "" }
+
+// IsNews holds until the next request, or for as long as there are two primaries.
+func (DefaultNarrator) IsNews(run *view.Run, at view.Cursor, b Violation) bool {
+	st := run.State(at.Events)
+	if run.Protocol.Invariants[run.Event(b.Event).Invariant()].Kind == consensus.OnePrimary {
+		return run.Leaders(st).Len() > 1
+	}
+	return !hasRequestAfter(st, b.T)
+}
+
+func (DefaultNarrator) WhyUncommitted(run *view.Run, st *trace.State, leader *trace.Node, i consensus.Index) []string {
+	w := waitReasons{Run: run, state: st}
+	w.addMissingQuorum(leader, i)
+	return w.sentences
+}
