@@ -52,7 +52,7 @@ func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 		{"Store", `^consensus\.Store($|[A-Z])|[pP]rotocol(\(\))?\.Store$`, []string{
 			"consensus/lab/fuzz/draw.go", "consensus/lab/initial/initial.go", "consensus/lab/modelcheck/node.go", "consensus/sim/scenario/log.go",
 			"consensus/sim/scenario/validate.go", "consensus/sim/trace/text.go", "wasm/app/runner/runner.go",
-			"web/app/workspace/request.go", "web/render/text/shape", "web/render/model/view/traits.go", "web/render/text/wording/algorithm.go",
+			"web/app/workspace/request.go", "web/render/text/shape", "web/render/model/view/traits.go",
 		}},
 		{"Leadership", `^consensus\.Leader(Elected|Rotating|None|Appointed)$|\.Leadership$`, []string{
 			"consensus/check/availability",

@@ -21,8 +21,23 @@ const English = "en"
 
 // Language holds the texts of one language. It is immutable, so goroutines can share it. A nil *Language stands for [Page].
 type Language struct {
-	code  string
-	texts map[string]string
+	code     string
+	texts    map[string]string
+	variants []Variant
+}
+
+// A Variant is another wording of some texts. With the prefix "slots.", the text of "slots.event.commit" replaces that of
+// "event.commit".
+type Variant struct {
+	Prefix  string
+	Applies func() bool // called whenever the variant has the requested text; nil means always
+}
+
+// WithVariants returns a language that tries the variants in order, and then the plain key. They replace any variants of l.
+func (l *Language) WithVariants(variants []Variant) *Language {
+	overlay := *cmp.Or(l, page)
+	overlay.variants = variants
+	return &overlay
 }
 
 // New returns a language with the texts of a file in the format of [Pack].
@@ -35,7 +50,13 @@ func New(code, file string) *Language {
 func (l *Language) Code() string { return cmp.Or(l, page).code }
 
 func (l *Language) lookup(key string) (text string, ok bool) {
-	text, ok = cmp.Or(l, page).texts[key]
+	l = cmp.Or(l, page)
+	for _, v := range l.variants {
+		if text, ok := l.texts[v.Prefix+key]; ok && (v.Applies == nil || v.Applies()) {
+			return text, true
+		}
+	}
+	text, ok = l.texts[key]
 	return text, ok
 }
 

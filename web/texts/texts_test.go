@@ -62,6 +62,22 @@ func TestGetAndCount(t *testing.T) {
 	}
 }
 
+func TestVariants(t *testing.T) {
+	plain, isOn := language("a = a\nb = b\nc = c\nx.a = xa\ny.a = ya\ny.b = yb\n"), false
+	l := plain.WithVariants([]Variant{{Prefix: "x.", Applies: func() bool { return isOn }}, {Prefix: "y."}})
+	expect := func(l *Language, want string) {
+		t.Helper()
+		if got := l.Get("a") + " " + l.Get("b") + " " + l.Get("c"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+	expect(l, "ya yb c")
+	isOn = true
+	expect(l, "xa yb c")
+	expect(plain, "a b c")
+	expect(l.WithVariants(nil), "a b c")
+}
+
 func TestSentence(t *testing.T) {
 	l := language(`"leader" = 领导者
 "{1} is down" = {1} 已停机
@@ -229,6 +245,8 @@ var (
 	asked = regexp.MustCompile(`(?:\btexts\.|\bText\.|\b[lL]ang\.|\bl\.|\bt\.)(Get|Fill|Count)\(\s*"([a-z0-9-]+(?:\.[a-z0-9-]+)*)"`)
 	// built finds keys that the sources build from a literal beginning.
 	built = regexp.MustCompile(`["\x60]([a-z0-9-]+(?:\.[a-z0-9-]+)*\.)(?:"\s*\+|\$\{)`)
+	// variant finds the prefixes of variants.
+	variant = regexp.MustCompile(`\bPrefix: "([a-z]+\.)"`)
 	// literal finds every literal that might be a key: tables of keys have them.
 	literal = regexp.MustCompile(`["'\x60]([a-z0-9-]+(?:\.[a-z0-9-]+)+)["'\x60]`)
 	// static finds the texts of pages before their program runs.
@@ -253,6 +271,7 @@ func TestChineseBrackets(t *testing.T) {
 // missing, and none is unused.
 func TestEveryKeyIsThereAndUsed(t *testing.T) {
 	used, texts := map[string]bool{}, read(t, English)
+	variants := map[string]bool{}
 	var prefixes []string
 	look := func(path string, d fs.DirEntry, err error) error {
 		if err != nil {
@@ -289,6 +308,9 @@ func TestEveryKeyIsThereAndUsed(t *testing.T) {
 		for _, m := range built.FindAllStringSubmatch(src, -1) {
 			prefixes = append(prefixes, m[1])
 		}
+		for _, m := range variant.FindAllStringSubmatch(src, -1) {
+			variants[m[1]] = true
+		}
 		for _, m := range literal.FindAllStringSubmatch(src, -1) {
 			used[m[1]] = true
 		}
@@ -302,15 +324,19 @@ func TestEveryKeyIsThereAndUsed(t *testing.T) {
 	if err := errors.Join(filepath.WalkDir("..", look), filepath.WalkDir("../../index.html", look), filepath.WalkDir("../../server/site/sitegen", look)); err != nil {
 		t.Fatal(err)
 	}
-	for key := range texts {
+	isUsed := func(key string) bool {
 		base := key
 		if i := strings.LastIndexByte(key, '.'); key[i+1:] == "n" || counted(key) {
 			base = key[:i] // a form of a number
 		}
-		if used[key] || used[base] || used[base+".n"] || slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(key, p) }) || own(texts, key) {
-			continue
+		return used[key] || used[base] || used[base+".n"] || slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(key, p) }) || own(texts, key)
+	}
+	for key := range texts {
+		first, rest, _ := strings.Cut(key, ".")
+		isUsedAsVariant := variants[first+"."] && strings.Contains(rest, ".") && isUsed(rest)
+		if !isUsed(key) && !isUsedAsVariant {
+			t.Errorf("nothing on the page says %s", key)
 		}
-		t.Errorf("nothing on the page says %s", key)
 	}
 }
 

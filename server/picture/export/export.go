@@ -178,7 +178,7 @@ func (o *Options) encode(
 func (o *Options) drawSlide(
 	ctx context.Context, run *view.Run, script *scenario.Script, cursor view.Cursor, timeRange web.Range,
 ) (file []byte, err error) {
-	run.Lang = texts.For(o.Lang)
+	run.SetLanguage(texts.For(o.Lang))
 	words := narrate.Headline(run, cursor) + script.Title
 	for _, marker := range script.Markers {
 		words += marker.Caption
@@ -209,9 +209,9 @@ func (o *Options) drawSlide(
 func (o *Options) drawPicture(
 	run *view.Run, markers []scenario.Marker, cursor view.Cursor, timeRange web.Range, hasFrom, hasUntil bool,
 ) ([]byte, error) {
-	run.Lang = texts.For(o.Lang)
+	run.SetLanguage(texts.For(o.Lang))
 	if o.Format == "png" && !raster.HasGlyphs(narrate.Headline(run, cursor)) {
-		run.Lang = texts.For(texts.English)
+		run.SetLanguage(texts.For(texts.English))
 	}
 	viewName := playback.ViewsOrDefault(o.View, run.Setup.Engine)
 	picture := scene.Still(run, cursor)

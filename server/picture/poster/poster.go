@@ -112,7 +112,7 @@ func runToFigureStart(ctx context.Context, script *scenario.Script, budget Budge
 
 // draw returns the SVG of a moment: a whole figure if options.Width is set, and otherwise one part.
 func (r *Run) draw(script *scenario.Script, options Options, at view.Cursor) ([]byte, error) {
-	r.View.Lang = texts.For(options.Lang)
+	r.View.SetLanguage(texts.For(options.Lang))
 	s := scene.Still(&r.View, at)
 	part, err := r.choosePart(options, &s)
 	if err != nil {
@@ -134,7 +134,7 @@ func (r *Run) draw(script *scenario.Script, options Options, at view.Cursor) ([]
 // playback.PosterLoopDuration, and the caller must have advanced the run that far. boot.js adds the SVG and its controls
 // to the page.
 func (r *Run) AnimateBeginning(theme, lang string, width, height float64) ([]byte, error) {
-	r.View.Lang = texts.For(lang)
+	r.View.SetLanguage(texts.For(lang))
 	at := playback.Opening(&r.View)
 	return ring.Animate(scene.Still(&r.View, at), width, height, ring.Animation{
 		Document: display.Document{Title: r.World.Protocol().Title, Scheme: display.Schemes[theme], Transparent: true},
@@ -211,7 +211,7 @@ func FindMoment(ctx context.Context, script *scenario.Script, options Options, b
 	if err != nil {
 		return nil, err
 	}
-	r.View.Lang = texts.For(options.Lang)
+	r.View.SetLanguage(texts.For(options.Lang))
 	m := &Moment{Title: r.View.Lang.Say(script.Title), Description: narrate.Headline(&r.View, at), Scene: scene.Still(&r.View, at)}
 	m.Scene.Dark = options.Theme == "dark"
 	m.Description = cmp.Or(playback.CaptionAt(r.View.Lang, script.Markers, at.T), m.Description)
@@ -237,7 +237,7 @@ func PlaceholderMoment(title, description string) *Moment {
 // PlaceholderSVG returns a picture that shows no particular run.
 func PlaceholderSVG() []byte {
 	r, at := runDefaultElection()
-	r.View.Lang = texts.For(texts.English)
+	r.View.SetLanguage(texts.For(texts.English))
 	return scene.SVG("ring", scene.Still(&r.View, at), Width, Height, display.Document{Title: r.World.Protocol().Title, Description: narrate.Headline(&r.View, at)})
 }
 

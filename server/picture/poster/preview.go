@@ -111,7 +111,7 @@ func Preview(ctx context.Context, script *scenario.Script, options Options, size
 		at = playback.Opening(&r.View)
 	}
 	lang := texts.For(options.Lang)
-	r.View.Lang = lang
+	r.View.SetLanguage(lang)
 	s := scene.Still(&r.View, at)
 	part, err := r.choosePart(options, &s)
 	if err != nil {

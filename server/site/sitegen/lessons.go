@@ -103,7 +103,7 @@ func (b *builder) addLessonPage(ctx context.Context, runs *lessonRuns, indexHTML
 	s.Stage, s.Simplified, s.HidesOverrides, s.Quorums, s.Pointer = first.Stage, first.Simplified, first.Kind != lesson.Do, first.Quorums, first.Pointer
 	surfaces, _ := lessonLayout(first)
 	for _, lang := range texts.Codes() {
-		r.View.Lang = texts.For(lang)
+		r.View.SetLanguage(texts.For(lang))
 		document := display.Document{Title: r.World.Protocol().Title, Description: narrate.Headline(&r.View, s.Cursor)}
 		for _, surface := range surfaces {
 			for i, size := range surface.sizes {
@@ -129,7 +129,7 @@ func (b *builder) addCover(ctx context.Context, basePath string, runs *lessonRun
 	} else if last := len(places) - 1; cover.IsCover && last >= 0 {
 		delay = places[last].End - places[last].Start
 	}
-	r.View.Lang = texts.For(texts.English)
+	r.View.SetLanguage(texts.For(texts.English))
 	preview := r.Moment(cursorAfter(r, places, delay), l.Text.Title, l.Text.About)
 	if slices.Contains(cover.VisiblePanels, "large-logs") {
 		preview.Part = "logs"
@@ -141,11 +141,11 @@ func (b *builder) addCover(ctx context.Context, basePath string, runs *lessonRun
 		if lang == texts.English {
 			file = basePath + ".svg"
 		}
-		r.View.Lang = texts.For(lang)
+		r.View.SetLanguage(texts.For(lang))
 		picture := display.Document{Title: r.World.Protocol().Title, Description: narrate.Headline(&r.View, s.Cursor)}
 		b.files[file] = scene.SVG(preview.Part, *s, poster.Width, poster.Height, picture)
 	}
-	r.View.Lang = texts.For(texts.English)
+	r.View.SetLanguage(texts.For(texts.English))
 	b.files[basePath+".png"], err = raster.Card(preview, "")
 	return err
 }
@@ -230,7 +230,7 @@ func newFirstStepText(l *lesson.Lesson, lang *texts.Language, r *poster.Run, pla
 		if len(places) == 0 {
 			return lesson.BlankPlaceholders(text)
 		}
-		r.View.Lang = lang
+		r.View.SetLanguage(lang)
 		v := lesson.ValuesAt(&r.View, l.Steps, places, 0, beforeAnswer)
 		text, _ = v.Fill(text)
 		return text

@@ -145,7 +145,7 @@ func (o *ordering) explore(ctx context.Context, basePath, order, text string) er
 		return err
 	}
 	run := &played.View
-	run.Lang = texts.For(o.lang)
+	run.SetLanguage(texts.For(o.lang))
 	for i := range o.Clients {
 		o.Clients[i].Name = run.Name(consensus.Client(i + 1))
 	}

@@ -93,7 +93,7 @@ func (q *Question) playRun(ctx context.Context, parsed *lesson.Lesson, steps []l
 	if err != nil {
 		return nil, err
 	}
-	playback.View.Lang = texts.For(lang)
+	playback.View.SetLanguage(texts.For(lang))
 	places, unreached := lesson.Locate(steps, &playback.View, end)
 	if unreached != "" {
 		return nil, errors.New("the run never reaches the step " + steps[len(places)].ID)

@@ -8,7 +8,6 @@ import (
 	"parley/consensus"
 	"parley/live/frame"
 	"parley/web/lesson"
-	"parley/web/render/text/wording"
 	"parley/web/texts"
 )
 
@@ -35,7 +34,7 @@ func (c *Classroom) RoomQuestion(roomQuestion *frame.Question) lesson.Question {
 		if command == "" { // the run has not arrived yet
 			return question
 		}
-		question.Text = wording.AlgorithmText(run, "play.will-survive", "node", roomQuestion.Node.String(), "command", run.Machine.Short(command))
+		question.Text = run.Lang.Get("play.will-survive", "node", roomQuestion.Node.String(), "command", run.Machine.Short(command))
 		question.Options = []lesson.Option{
 			{Key: "yes", Text: texts.Get("play.survives")},
 			{Key: "no", Text: texts.Get("play.vanishes")},
@@ -61,7 +60,7 @@ func (mode *roomMode) leaderQuestion(term consensus.Term) lesson.Question {
 	if mode.room.Side().IsLeaderless() {
 		key = "play.who-proposes"
 	}
-	q := lesson.Question{Text: wording.AlgorithmText(run, key, "termword", run.TermWord(), "term", run.TermText(term))}
+	q := lesson.Question{Text: run.Lang.Get(key, "termword", run.TermWord(), "term", run.TermText(term))}
 	proposer := run.Protocol.Proposer(term) // a ballot has one proposer
 	for i := range mode.room.Status.Seats {
 		if id := consensus.NodeID(i + 1); proposer == consensus.None && run.Protocol.HasDuty(id, consensus.Elects) || id == proposer || mode.room.Side().IsLeaderless() {

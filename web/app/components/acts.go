@@ -8,7 +8,6 @@ import (
 	"parley/web/app/page"
 	"parley/web/app/player"
 	"parley/web/render/text/narrate"
-	"parley/web/render/text/wording"
 	"parley/web/texts"
 )
 
@@ -94,8 +93,8 @@ func newActs(p *page.Page) Acts {
 		CrashHint:  texts.Get("acts.crash-leader.none", "leaderword", s.Run.LeaderWord()),
 	}
 	if s.IsLeaderless() {
-		c.DuelLabel, c.DuelHint = wording.AlgorithmText(&s.Run, "acts.duel"), wording.AlgorithmText(&s.Run, "acts.duel.says")
-		c.DuelShortLabel = wording.AlgorithmText(&s.Run, "acts.duel.short")
+		c.DuelLabel, c.DuelHint = s.Run.Lang.Get("acts.duel"), s.Run.Lang.Get("acts.duel.says")
+		c.DuelShortLabel = s.Run.Lang.Get("acts.duel.short")
 	}
 	if p.Requests.IsSingleDecision() {
 		c.RequestLabel, c.RequestHint, c.RequestPopup = texts.Get("pop.propose"), texts.Get("acts.propose.says"), "dialog"
@@ -208,7 +207,7 @@ func visitorHint(p *page.Page) string {
 	case p.Requests.IsSingleDecision():
 		return texts.Get("acts.hint-propose")
 	case s.IsLeaderless():
-		return wording.AlgorithmText(&s.Run, "acts.hint-leaderless")
+		return s.Run.Lang.Get("acts.hint-leaderless")
 	case s.HasRun() && s.Run.Protocol.Name == p.Player.ByzantineAlgorithm:
 		return texts.Get("acts.hint-liars")
 	case p.Traits().HasSidePanel && p.Course.IsOffered():

@@ -11,7 +11,6 @@ import (
 	"parley/web/app/workspace"
 	"parley/web/render/picture/scene"
 	"parley/web/render/text/inspect"
-	"parley/web/render/text/wording"
 	"parley/web/texts"
 )
 
@@ -142,7 +141,7 @@ func seedText(p *page.Page) string { return strconv.FormatUint(p.Side().Run.Setu
 // placeholders has the names and values for these texts, in turn.
 func (c *Popover) addButton(name, shortcut string, do func(), placeholders ...string) *widget.Button {
 	c.Buttons = append(c.Buttons, widget.Button{
-		Name: name, Label: texts.Get("pop."+name, placeholders...), Description: wording.AlgorithmText(&c.Side().Run, "pop."+name+".says", placeholders...),
+		Name: name, Label: texts.Get("pop."+name, placeholders...), Description: c.Side().Run.Lang.Get("pop."+name+".says", placeholders...),
 		Shortcut: shortcut, Do: do,
 	})
 	return &c.Buttons[len(c.Buttons)-1]

@@ -79,7 +79,7 @@ func (c *Stage) addOptions(s *player.Side) {
 		c.Note = texts.Get(key, "w", strconv.Itoa(q.DecisionSize), "r", strconv.Itoa(q.ElectionSize), "n", strconv.Itoa(q.Acceptors.Len()))
 	}
 	if protocol.VolatileLog {
-		c.Note = wording.AlgorithmText(&s.Run, "stage.power-failure")
+		c.Note = s.Run.Lang.Get("stage.power-failure")
 	}
 	for _, defining := range protocol.DefiningOptions {
 		i := protocol.OptionIndex(defining.Option)

@@ -279,9 +279,9 @@ func checkStage(p *pagetest.Visitor, name string) {
 func checkLabels(t *testing.T, name, caption, screen string, stage []stagePart, s view.Scene) {
 	t.Helper()
 	s.Dark = *picturesDark
-	defer func(lang *texts.Language) { s.Run.Lang = lang }(s.Run.Lang)
+	defer s.Run.SetLanguage(s.Run.Lang)
 	for _, lang := range []string{"en", "zh"} {
-		s.Run.Lang = texts.For(lang)
+		s.Run.SetLanguage(texts.For(lang))
 		for _, part := range stage {
 			faults := labelFaults(scene.Draw(part.name, s, part.w, part.h).Shapes, part.w, part.h)
 			if caption == "" && s.Run.Machine.Name != "kv" { // its random load has commands and errors that fit in no box

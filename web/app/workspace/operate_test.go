@@ -294,7 +294,7 @@ func TestInspectorShowsTheProgressOfFollowers(t *testing.T) {
 		"en": {"progress[N2] replicate", "progress[N3] probe"}, "zh": {"复制状态[N2] 复制", "复制状态[N3] 探测"},
 	} {
 		p := pagetest.PausedAt(t, "nodes 3\nat 0s crash n3\nat 1ms timeout n1\n", 200*ms)
-		p.Player.Sides[0].Run.Lang = texts.For(lang)
+		p.Player.Sides[0].Run.SetLanguage(texts.For(lang))
 		p.Acted(func() { p.Selection.ChooseNode(1) })
 		p.ShowTab(workspace.TabInspect)
 		p.Screen() // asks the engine

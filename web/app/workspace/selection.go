@@ -194,7 +194,7 @@ func NodeTitle(s *player.Side, id consensus.NodeID) string {
 	if standing := wording.MembershipSymbol(&s.Run, s.State(), n); standing != "" && !s.Run.Role(n.Role).IsLeader {
 		role = texts.Get("symbol." + standing)
 	}
-	return wording.AlgorithmText(&s.Run, "pop.node", "node", s.Run.Name(id), "role", role,
+	return s.Run.Lang.Get("pop.node", "node", s.Run.Name(id), "role", role,
 		"termword", s.Run.TermWord(), "term", s.Run.TermText(n.Term))
 }
 

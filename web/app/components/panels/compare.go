@@ -10,7 +10,6 @@ import (
 	"parley/web/app/workspace"
 	"parley/web/render/picture/diagram"
 	"parley/web/render/text/metrics"
-	"parley/web/render/text/wording"
 	"parley/web/texts"
 )
 
@@ -120,7 +119,7 @@ func sideMilestones(s *player.Side) (list []diagram.Milestone) {
 	metrics := metrics.At(&s.Run, s.Cursor)
 	addMilestone := func(delay consensus.Time, start consensus.Time, key string) {
 		if delay >= 0 && start >= 0 {
-			list = append(list, diagram.Milestone{T: start + delay, Text: wording.AlgorithmText(&s.Run, key, "leaderword", s.Run.LeaderWord())})
+			list = append(list, diagram.Milestone{T: start + delay, Text: s.Run.Lang.Get(key, "leaderword", s.Run.LeaderWord())})
 		}
 	}
 	if metrics.FaultAt >= 0 {

@@ -58,7 +58,7 @@ func nodeList(w *workspace.Workspace) PickList {
 			Name: "node", Label: s.Run.Name(n.ID), SecondaryText: texts.Get("scene.down"), Do: func() { w.Selection.ChooseNode(n.ID) },
 		}
 		if n.Up {
-			button.SecondaryText = wording.AlgorithmText(&s.Run, "inspect.role", "role", wording.NodeRole(&s.Run, s.State(), n),
+			button.SecondaryText = s.Run.Lang.Get("inspect.role", "role", wording.NodeRole(&s.Run, s.State(), n),
 				"termword", s.Run.TermWord(), "term", s.Run.TermText(n.Term))
 		}
 		if n.Up && n.Term == 0 && s.Run.LacksRoles() {

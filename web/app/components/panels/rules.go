@@ -21,7 +21,7 @@ type Rules struct {
 // Introduction says how to experiment with the algorithm.
 func (c *Rules) Introduction() string {
 	if s := c.Side(); s.HasRun() {
-		return wording.AlgorithmText(&s.Run, "rules.says")
+		return s.Run.Lang.Get("rules.says")
 	}
 	return ""
 }

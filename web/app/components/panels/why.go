@@ -105,7 +105,7 @@ func emptyFeedNotice(w *workspace.Workspace) string {
 		return texts.Get("why.empty-waiting")
 	}
 	if s := w.Side(); s.IsLeaderless() {
-		return wording.AlgorithmText(&s.Run, "leaderless.why.empty")
+		return s.Run.Lang.Get("leaderless.why.empty")
 	}
 	return texts.Get("why.empty")
 }

@@ -3,11 +3,14 @@ package view
 import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/web/texts"
 )
 
 // A Presenter holds what is particular to the algorithm of one run. This is the part that a Run needs; higher layers
 // declare their own. Package presenter chooses the implementation.
 type Presenter interface {
+	// TextVariants returns the algorithm's own wording, most specific first.
+	TextVariants(run *Run) []texts.Variant
 	// Reset forgets all events. It is called when the run is opened, and when it forks.
 	Reset(run *Run)
 	// Observe is called with every event and its number, in order. The run's Head already includes the event.

@@ -29,7 +29,7 @@ type Run struct {
 	Machine  *consensus.MachineInfo
 	Setup    scenario.Setup
 	Source   frame.Source    // describes the trace if it comes from a file
-	Lang     *texts.Language // of all texts about the run; nil for the language of the page. Open keeps it.
+	Lang     *texts.Language // of all texts about the run, in the algorithm's own wording; see SetLanguage
 
 	Presenter Presenter // nil before Open
 
@@ -66,6 +66,7 @@ func (run *Run) Open(protocol *consensus.Protocol, machine *consensus.MachineInf
 		checkpointSpacing: threshold.Of(checkpointSpacingMin, 16), cachedState: new(trace.State), cachedEventCount: -1,
 	}
 	run.Presenter, run.traits = presenterFor(protocol), traitsOf(protocol)
+	run.SetLanguage(run.Lang)
 	run.headState = run.Cluster().NewState()
 	run.checkpoints = append(run.checkpoints, run.headState.Clone())
 	run.Index = newIndex(run)
@@ -288,3 +289,9 @@ func (run *Run) protocol() *consensus.Protocol {
 // Head returns the state after all events, or nil before Open. Unlike State, it does not invalidate earlier results.
 // The caller must not modify it.
 func (run *Run) Head() *trace.State { return run.headState }
+
+// SetLanguage sets Lang to a language with the presenter's variants. The run must be open. The default is the language of
+// the page, and opening another run keeps the language.
+func (run *Run) SetLanguage(lang *texts.Language) {
+	run.Lang = lang.WithVariants(run.Presenter.TextVariants(run))
+}

@@ -183,7 +183,7 @@ func TestTermsCycle(t *testing.T) {
 func TestASentenceNamesRoundAndHeight(t *testing.T) {
 	r := viewtest.Open(t, "engine tendermint\nnodes 4\nat 1ms request c1: set x 1\n").Until(consensus.Second)
 	for code, want := range map[string]string{"en": "in round 0 of height 1.", "zh": "在轮次 0（高度 1）提议"} {
-		r.Run.Lang = texts.For(code)
+		r.Run.SetLanguage(texts.For(code))
 		var said strings.Builder
 		for i := range r.Run.Len() {
 			said.WriteString(narrate.Sentence(r.Run, i))

@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"parley/consensus"
+	"parley/web/texts"
 )
 
 // traits holds what the index may assume about an algorithm. It is derived once from the protocol's properties.
@@ -49,3 +50,19 @@ func HeightAndRound(term consensus.Term) (height, round int) {
 
 // TimeOf returns the time or counter in a term of the format consensus.TermTimestamp.
 func TimeOf(timestamp consensus.Term) int { return int(timestamp / consensus.BallotsPerRound) }
+
+// TextVariants returns the wording for what the algorithm stores.
+func (DefaultModel) TextVariants(run *Run) []texts.Variant {
+	switch run.Protocol.Store {
+	case consensus.StoreSlots:
+		return []texts.Variant{{Prefix: "single.", Applies: run.HidesSlots}, {Prefix: "slots."}}
+	case consensus.StoreRegisters:
+		if run.Protocol.TermFormat == consensus.TermTimestamp {
+			return []texts.Variant{{Prefix: "timestamps."}, {Prefix: "registers."}}
+		}
+		return []texts.Variant{{Prefix: "registers."}, {Prefix: "slots."}}
+	case consensus.StoreBlocks:
+		return []texts.Variant{{Prefix: "blocks."}}
+	}
+	return nil
+}

@@ -10,7 +10,6 @@ import (
 	"parley/web/render/picture/display"
 	"parley/web/render/text/narrate"
 	"parley/web/render/text/shape"
-	"parley/web/render/text/wording"
 )
 
 // Logs draws the nodes' logs: one row for each node and one cell for each entry. A cell is solid
@@ -125,7 +124,7 @@ func (d *drawing) drawRows() {
 			continue
 		}
 		if !d.Run.Protocol.HasDuty(node.ID, consensus.Stores) {
-			text := wording.AlgorithmText(d.Run, "scene.stores-nothing", "tier", d.Run.Lang.Say(d.Run.Protocol.TierOf(node.ID).Name))
+			text := d.Run.Lang.Get("scene.stores-nothing", "tier", d.Run.Lang.Say(d.Run.Protocol.TierOf(node.ID).Name))
 			d.Label(display.Style{Fill: d.Dim, FontSize: 11}, d.gutter+2, y+d.rowHeight/2+4, text)
 			continue
 		}

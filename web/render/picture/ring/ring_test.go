@@ -83,7 +83,7 @@ func TestLongNamesFitTheirDiscsAndDiffer(t *testing.T) {
 
 func TestScreenReadersHearChineseCommas(t *testing.T) {
 	s := scenetest.SceneOf(t, "faults")
-	s.Run.Lang = texts.For("zh")
+	s.Run.SetLanguage(texts.For("zh"))
 	nodes := nodesOf(scenetest.Shapes(t, &Ring{}, 900, 500, s))
 	if got := attribute(nodes[2], "aria-label"); got != "N3，跟随者，任期 0，C1.1：已存储，正在写磁盘" {
 		t.Errorf("N3 says %q", got)

@@ -59,7 +59,7 @@ func (k *knowledge) last(events []uint32) *trace.Event {
 
 // say returns the text "viewpoint." + key, in which {node} is the node's name.
 func (k *knowledge) say(key string, args ...string) string {
-	return wording.AlgorithmText(k.moment.Run, "viewpoint."+key, append(args, "node", k.moment.Run.Name(k.self.ID))...)
+	return k.moment.Run.Lang.Get("viewpoint."+key, append(args, "node", k.moment.Run.Name(k.self.ID))...)
 }
 
 // roughly formats a duration that changes in every frame, without digits that would only flicker.

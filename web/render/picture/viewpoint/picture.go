@@ -299,7 +299,7 @@ func (d *drawing) drawDisk(b display.Box, size float64) {
 	if !d.Scene.Simplified {
 		d.write(plain(d.Dim, size-1, display.Start), x+indent, baseline, width-indent, strings.Join(d.promises(), " · "))
 	}
-	note, noteWidth := wording.AlgorithmText(d.Run, "entry.open"), 0.
+	note, noteWidth := d.Run.Lang.Get("entry.open"), 0.
 	if width >= picture.NarrowWidth {
 		noteWidth = display.TextWidth(note, size-2, display.Sans) + 8
 	}

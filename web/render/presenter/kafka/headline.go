@@ -74,9 +74,9 @@ func (*Presenter) Headline(m shape.Moment) string {
 	case unreachable.Len() > 0:
 		return say("unreachable", unreachable)
 	case isBusy:
-		return say("leads", r.InSync)
+		return say("healthy", r.InSync)
 	}
-	return cmp.Or(narrate.DescribeStrandedClient(run, st), narrate.DescribeDecision(run, at, st), say("leads", r.InSync))
+	return cmp.Or(narrate.DescribeStrandedClient(run, st), narrate.DescribeDecision(run, at, st), say("healthy", r.InSync))
 }
 
 // WhyUncommitted says why a leader's high watermark has not passed index i.

@@ -1,9 +1,18 @@
 // Package kafka presents a Kafka partition: its controller, in-sync replicas and high watermark.
 package kafka
 
-import "parley/web/render/presenter/standard"
+import (
+	"parley/web/render/model/view"
+	"parley/web/render/presenter/standard"
+	"parley/web/texts"
+)
 
 // Presenter presents one run of Kafka.
 type Presenter struct {
 	standard.Presenter
+}
+
+// TextVariants returns the wording for brokers and in-sync replicas.
+func (*Presenter) TextVariants(*view.Run) []texts.Variant {
+	return []texts.Variant{{Prefix: "replicas."}}
 }

@@ -24,7 +24,7 @@ func (*Presenter) Headline(m shape.Moment) string {
 	q, running := run.Quorums(st), st.NodesWhere(availability.IsRunning)
 	primary := st.Node(run.Appointment(at).Primary)
 	if primary == nil {
-		return run.Lang.Get("monitors.status.starting")
+		return run.Lang.Get("monitors.status.not-started")
 	}
 	say := func(key string, nodes consensus.NodeSet, args ...string) string {
 		return run.Lang.Get("monitors.status."+key, append(args, "node", run.Name(primary.ID), "names", run.Names(nodes), "n", strconv.Itoa(nodes.Len()),
@@ -45,7 +45,7 @@ func (*Presenter) Headline(m shape.Moment) string {
 	case winners.Len() > 0:
 		return say("promoting", winners)
 	case rivals.Len() > 0 && leads:
-		return say("split-brain", rivals)
+		return say("not-demoted", rivals)
 	case candidates.Len() > 0 && canElect:
 		return say("election", candidates)
 	case isFailing && !canElect:
@@ -72,7 +72,7 @@ func (*Presenter) Headline(m shape.Moment) string {
 		return say("ahead", ahead)
 	case lost != nil:
 		text := run.Lang.Get("status.lost-write", "client", run.Name(lost.Client), "command", run.Command(lost.Client, lost.Seq))
-		return run.Lang.Join(text, wording.AlgorithmText(run, "status.allowed-anomaly"))
+		return run.Lang.Join(text, run.Lang.Get("status.allowed-anomaly"))
 	case int64(replicas.Len()) < minimum:
 		return say("too-few", replicas, "error", run.Protocol.StatusText(consensus.StatusTooFewReplicas))
 	case !canElect:
@@ -82,7 +82,7 @@ func (*Presenter) Headline(m shape.Moment) string {
 	case replicas.Len() == 0:
 		return say("alone", replicas)
 	}
-	return say("leads", replicas)
+	return say("healthy", replicas)
 }
 
 // justLostWrite returns the latest acknowledged write that no server has, if it is among the last few requests.

@@ -1,9 +1,18 @@
 // Package redis presents Redis with Sentinel: a primary, its replicas, and the monitors that replace it.
 package redis
 
-import "parley/web/render/presenter/standard"
+import (
+	"parley/web/render/model/view"
+	"parley/web/render/presenter/standard"
+	"parley/web/texts"
+)
 
 // Presenter presents one run of Redis.
 type Presenter struct {
 	standard.Presenter
+}
+
+// TextVariants returns the wording for servers and Sentinels.
+func (*Presenter) TextVariants(*view.Run) []texts.Variant {
+	return []texts.Variant{{Prefix: "monitors."}}
 }

@@ -190,7 +190,7 @@ func RecentExchanges(run *view.Run, at view.Cursor, client consensus.NodeID, lim
 		if presenterOf(run).IsLost(run, at, r) {
 			x.Problem = run.Lang.Get("replicas.lost")
 		} else if x.Responder == consensus.None && lacksReplicas(run, at, r) {
-			x.Problem, x.IsAllowed = wording.AlgorithmText(run, "label.rejected"), true
+			x.Problem, x.IsAllowed = run.Lang.Get("label.rejected"), true
 		}
 		exchanges = append(exchanges, x)
 	}

@@ -70,12 +70,12 @@ func isDetailAbout(detail *frame.Detail, p view.Pick, at view.Cursor) bool {
 
 // fieldName returns the name of a field, in the protocol's own words if package texts has them.
 func fieldName(run *view.Run, name string, args ...string) string {
-	return run.Lang.Or("field."+run.Protocol.Name+"."+name, wording.AlgorithmText(run, "field."+name, "termword", run.TermWord(), "leaderword", run.LeaderWord()), args...)
+	return run.Lang.Or("field."+run.Protocol.Name+"."+name, run.Lang.Get("field."+name, "termword", run.TermWord(), "leaderword", run.LeaderWord()), args...)
 }
 
 // groupTitle returns the heading of a group of fields, in the protocol's own words if package texts has them.
 func groupTitle(run *view.Run, name string) string {
-	return run.Lang.Or("group."+run.Protocol.Name+"."+name, wording.AlgorithmText(run, "group."+name, "leaderword", run.LeaderWord()))
+	return run.Lang.Or("group."+run.Protocol.Name+"."+name, run.Lang.Get("group."+name, "leaderword", run.LeaderWord()))
 }
 
 // groupFields sorts the fields of a node or a message into groups. Fields without a group are listed under defaultTitle.

@@ -103,7 +103,7 @@ func fillNodeHeading(run *view.Run, inspection *Inspection, at view.Cursor, node
 		return
 	}
 	inspection.Title = run.Lang.Get("inspect.down", "node", run.Name(node.ID))
-	inspection.Description = wording.AlgorithmText(run, "inspect.down.says", "time", wording.Time(run, node.UpOrDownSince))
+	inspection.Description = run.Lang.Get("inspect.down.says", "time", wording.Time(run, node.UpOrDownSince))
 	if trap, ok := narrate.LastTrap(run, at.Events, node.ID); ok && trap.T == node.UpOrDownSince {
 		inspection.Description = trap.Headline
 		inspection.TrapReport = trap.Report
@@ -303,8 +303,8 @@ func describeEntry(run *view.Run, n *trace.Node, i consensus.Index) string {
 	case n.Commit >= i || entry.Chosen:
 		stateKey = "entry.committed"
 	}
-	return wording.AlgorithmText(run, "entry.line", "command", wording.CellText(run, entry), "termword", run.TermWord(),
-		"term", run.TermText(entry.Term), "state", wording.AlgorithmText(run, stateKey))
+	return run.Lang.Get("entry.line", "command", wording.CellText(run, entry), "termword", run.TermWord(),
+		"term", run.TermText(entry.Term), "state", run.Lang.Get(stateKey))
 }
 
 // inspectClient fills in the last request of a client.

@@ -26,7 +26,7 @@ func runCommands(t *testing.T, setup, commands string) *viewtest.Sim {
 		script += "at 400ms request c1: " + command + "\n"
 	}
 	r := viewtest.Open(t, script).Until(1500 * ms)
-	r.Run.Lang = chinese
+	r.Run.SetLanguage(chinese)
 	return r
 }
 

@@ -201,7 +201,7 @@ func TestNodesThatDoTheSameShareALine(t *testing.T) {
 		if last := narrate.Feed(r.Run, r.End(), narrate.FeedQuery{LinesBefore: 3}); !slices.Equal(last, all[len(all)-3:]) {
 			t.Errorf("%s: a short feed ends with\n%s", engine, told(last))
 		}
-		r.Run.Lang = texts.For("zh")
+		r.Run.SetLanguage(texts.For("zh"))
 		if chinese := told(narrate.Feed(r.Run, r.End(), narrate.FeedQuery{LinesBefore: 500})); !strings.Contains(chinese, "N1、N2、") {
 			t.Errorf("%s: nothing is merged in\n%s", engine, chinese)
 		}

@@ -7,7 +7,6 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
-	"parley/web/render/text/wording"
 )
 
 // LostGuarantee is a guarantee that no longer applies, though it may not have been violated yet.
@@ -18,7 +17,7 @@ func LostGuarantees(run *view.Run, at view.Cursor) (lost []LostGuarantee) {
 	st := run.State(at.Events)
 	risks := run.Index.RiskEvents[:view.CountBefore(run.Index.RiskEvents, at.Events)]
 	if st.Wiped.Len() > 0 {
-		lost = append(lost, LostGuarantee{run.Lang.Get("promise.all"), wording.AlgorithmText(run, "promise.wiped", "names", run.Names(st.Wiped))})
+		lost = append(lost, LostGuarantee{run.Lang.Get("promise.all"), run.Lang.Get("promise.wiped", "names", run.Names(st.Wiped))})
 	}
 	if e := findUnsafeOperation(run, risks); e != nil {
 		operation := describeOperations(run, run.Text(e.TextID()))

@@ -87,7 +87,7 @@ func anomalyHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 	text := run.Lang.Get(key, "client", run.Name(e.Node), "command", run.Command(e.Node, e.Seq()),
 		"result", run.TranslateResponse(run.Text(e.TextID())))
 	if a.IsAllowed {
-		return run.Lang.Join(text, wording.AlgorithmText(run, "status.allowed-anomaly"))
+		return run.Lang.Join(text, run.Lang.Get("status.allowed-anomaly"))
 	}
 	return text
 }

@@ -84,7 +84,7 @@ func networkSentence(run *view.Run, e *trace.Event) string {
 	case consensus.KindReply:
 		return run.Lang.Get("event.send-reply", args...)
 	}
-	return wording.AlgorithmText(run, "event.send",
+	return run.Lang.Get("event.send",
 		append(args, "termword", run.TermWord(), "term", run.TermText(e.Term), "verdict", yesNoSuffix(run.Lang, e.Flags))...)
 }
 
@@ -150,64 +150,64 @@ func noteSentence(run *view.Run, i int, e *trace.Event) string {
 			term := lastReportedTerm(run, i, e.Node)
 			return run.Lang.Get("real.role", "node", node, "role", wording.RoleName(run, e.Role()), "term", run.TermText(term))
 		}
-		return wording.AlgorithmText(run, "event.role", append(args, "role", wording.RoleName(run, e.Role()))...)
+		return run.Lang.Get("event.role", append(args, "role", wording.RoleName(run, e.Role()))...)
 	case trace.Term:
 		if e.Slot() > 0 {
-			return wording.AlgorithmText(run, "event.term-at", args...)
+			return run.Lang.Get("event.term-at", args...)
 		}
-		return wording.AlgorithmText(run, "event.term", args...)
+		return run.Lang.Get("event.term", args...)
 	case trace.Vote:
 		if e.Peer == consensus.None {
-			return wording.AlgorithmText(run, "event.vote-none", args...)
+			return run.Lang.Get("event.vote-none", args...)
 		}
 		if shape.Of(run).Traits().VotesChange {
 			return run.Lang.Get("event.vote-change", args...)
 		}
-		return wording.AlgorithmText(run, "event.vote", args...)
+		return run.Lang.Get("event.vote", args...)
 	case trace.Tally:
-		return wording.AlgorithmText(run, "event.tally", append(args, "nodes", run.Names(e.NodeSet()))...)
+		return run.Lang.Get("event.tally", append(args, "nodes", run.Names(e.NodeSet()))...)
 	case trace.Leader:
 		if e.Peer == consensus.None {
-			return wording.AlgorithmText(run, "event.leader-none", "node", node, "leaderword", run.LeaderWord())
+			return run.Lang.Get("event.leader-none", "node", node, "leaderword", run.LeaderWord())
 		}
-		return wording.AlgorithmText(run, "event.leader", args...)
+		return run.Lang.Get("event.leader", args...)
 	case trace.Entry:
 		if e.WasLearned() {
-			return wording.AlgorithmText(run, "event.entry-held", withCommand()...)
+			return run.Lang.Get("event.entry-held", withCommand()...)
 		}
-		return wording.AlgorithmText(run, "event.entry", withCommand()...)
+		return run.Lang.Get("event.entry", withCommand()...)
 	case trace.Replicas:
 		set := consensus.ReplicaSetNames[int(e.ReplicaSet())%len(consensus.ReplicaSetNames)]
-		return wording.AlgorithmText(run, "event.replicas."+set, "node", node, "nodes", run.Names(e.NodeSet()))
+		return run.Lang.Get("event.replicas."+set, "node", node, "nodes", run.Names(e.NodeSet()))
 	case trace.Flush:
 		return run.Lang.Count("event.flush", int(e.Index()), args...)
 	case trace.Truncate:
 		if e.IsRecovery() {
 			return run.Lang.Get("event.recovered", args...)
 		}
-		return wording.AlgorithmText(run, "event.truncate", args...)
+		return run.Lang.Get("event.truncate", args...)
 	case trace.Commit:
-		return wording.AlgorithmText(run, "event.commit", append(args, "n", wording.FormatInt(int64(e.Index())))...)
+		return run.Lang.Get("event.commit", append(args, "n", wording.FormatInt(int64(e.Index())))...)
 	case trace.Chosen:
-		return wording.AlgorithmText(run, "event.chosen", args...)
+		return run.Lang.Get("event.chosen", args...)
 	case trace.Apply:
 		if e.IsRebuilt() {
 			return run.Lang.Get("event.rebuild", "node", node)
 		}
 		if e.IsRepeated() {
-			return wording.AlgorithmText(run, "event.apply-again", withCommand()...)
+			return run.Lang.Get("event.apply-again", withCommand()...)
 		}
-		return wording.AlgorithmText(run, "event.apply", withCommand()...)
+		return run.Lang.Get("event.apply", withCommand()...)
 	case trace.Progress:
 		next, match := int64(e.NextIndex()), int64(e.MatchIndex())
-		return wording.AlgorithmText(run, "event.progress", append(args, "next", wording.FormatInt(next), "match", wording.FormatInt(match))...)
+		return run.Lang.Get("event.progress", append(args, "next", wording.FormatInt(next), "match", wording.FormatInt(match))...)
 	case trace.Compact:
-		return wording.AlgorithmText(run, "event.compact", args...)
+		return run.Lang.Get("event.compact", args...)
 	case trace.Members:
 		setName := consensus.MembershipSetNames[e.MemberSet()%len(consensus.MembershipSetNames)]
 		return run.Lang.Get("event.members", "node", node, "set", run.Lang.Say(setName), "nodes", run.Names(e.NodeSet()))
 	}
-	return wording.AlgorithmText(run, "event.unknown", args...)
+	return run.Lang.Get("event.unknown", args...)
 }
 
 // clientSentence describes a client's request, a retry, or the outcome.
@@ -301,5 +301,5 @@ func registerSentence(run *view.Run, i int, e *trace.Event) string {
 		key = "event.register-ignored"
 	}
 	r := run.RegisterAfter(i)
-	return wording.AlgorithmText(run, key, "node", run.Name(e.Node), "term", run.TermText(e.Term), "key", r.Key, "value", r.Value)
+	return run.Lang.Get(key, "node", run.Name(e.Node), "term", run.TermText(e.Term), "key", r.Key, "value", r.Value)
 }

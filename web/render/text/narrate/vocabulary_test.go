@@ -89,7 +89,7 @@ func TestNarrationAvoidsForeignWords(t *testing.T) {
 	} {
 		run, foreign := viewtest.Open(t, c.script).Until(2*consensus.Second).Run, regexp.MustCompile(c.foreign+`|[{‹]`)
 		for _, code := range []string{"en", "zh"} {
-			run.Lang = texts.For(code)
+			run.SetLanguage(texts.For(code))
 			lines := narration(run)
 			if !slices.ContainsFunc(lines, regexp.MustCompile(c.want).MatchString) {
 				t.Errorf("%s in %s: no line matches %s", run.Protocol.Name, code, c.want)

@@ -40,7 +40,7 @@ type waitReasons struct {
 
 // add adds the text with the key "wait."+key. args are the names and values of its placeholders.
 func (w *waitReasons) add(key string, args ...string) {
-	w.sentences = append(w.sentences, wording.AlgorithmText(w.Run, "wait."+key, append(args, "leaderword", w.LeaderWord())...))
+	w.sentences = append(w.sentences, w.Run.Lang.Get("wait."+key, append(args, "leaderword", w.LeaderWord())...))
 }
 
 // addNodeWaits adds what a node waits for.

@@ -116,7 +116,7 @@ func DescribeStrandedClient(run *view.Run, st *trace.State) string {
 			isAnswered = isAnswered || st.Messages[k].To == id
 		}
 		if key != "" && !isAnswered {
-			return wording.AlgorithmText(run, key, "client", run.Name(id), "node", run.Name(n.ID))
+			return run.Lang.Get(key, "client", run.Name(id), "node", run.Name(n.ID))
 		}
 	}
 	return ""

@@ -65,7 +65,7 @@ func (*registers) Fields(m Moment, n *trace.Node) (fields []consensus.Field) {
 			key = "register.row"
 		}
 		if r.PromisedBallot > 0 {
-			value := wording.AlgorithmText(run, key, "value", r.Value, "term", run.TermText(r.Term), "promised", run.TermText(r.PromisedBallot))
+			value := run.Lang.Get(key, "value", r.Value, "term", run.TermText(r.Term), "promised", run.TermText(r.PromisedBallot))
 			fields = append(fields, consensus.Field{Name: r.Key, Value: value})
 		}
 	}

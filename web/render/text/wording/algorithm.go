@@ -10,33 +10,6 @@ import (
 	"parley/web/texts"
 )
 
-// AlgorithmText returns the text with the given key, preferring a variant for what the algorithm stores, such as
-// "slots."+key. args are placeholder names and values.
-func AlgorithmText(run *view.Run, key string, args ...string) string {
-	if run.HasInSyncReplicas() {
-		return run.Lang.Or("replicas."+key, run.Lang.Get(key), args...)
-	}
-	if run.IsMonitored() {
-		return run.Lang.Or("monitors."+key, run.Lang.Get(key), args...)
-	}
-	switch run.Cluster().Protocol.Store {
-	case consensus.StoreSlots:
-		text := run.Lang.Or("slots."+key, run.Lang.Get(key))
-		if single := run.Lang.Or("single."+key, ""); single != "" && run.HidesSlots() {
-			text = single
-		}
-		return texts.Fill(text, args...)
-	case consensus.StoreRegisters:
-		if run.Protocol.TermFormat == consensus.TermTimestamp {
-			return run.Lang.Or("timestamps."+key, run.Lang.Or("registers."+key, run.Lang.Get(key)), args...)
-		}
-		return run.Lang.Or("registers."+key, run.Lang.Or("slots."+key, run.Lang.Get(key)), args...)
-	case consensus.StoreBlocks:
-		return run.Lang.Or("blocks."+key, run.Lang.Get(key), args...)
-	}
-	return run.Lang.Get(key, args...)
-}
-
 // TermLabel returns a term in words, in two parts: "term 2" and "", "ballot 2" and "of N3", or "round 0" and "height 3".
 // The second part may be left out where space is short. Both are empty for a ballot or round that does not exist yet.
 func TermLabel(run *view.Run, term consensus.Term) (main, detail string) {
@@ -49,7 +22,7 @@ func TermLabel(run *view.Run, term consensus.Term) (main, detail string) {
 	}
 	major, proposer, isBallot := strings.Cut(run.TermText(term), ".")
 	if isBallot {
-		detail = AlgorithmText(run, "scene.ballot-of", "node", proposer)
+		detail = run.Lang.Get("scene.ballot-of", "node", proposer)
 	}
 	if run.Protocol.TermFormat == consensus.TermTimestamp { // the word and a time would not fit into a node
 		return "t = " + major, detail

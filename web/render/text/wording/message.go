@@ -121,7 +121,7 @@ func replyLabel(run *view.Run, f *trace.Flight, m *view.MessageRecord, sent *tra
 		if next := int(m.EndEvent); next > 0 && next < run.Len() && run.Event(next).IsReportedUnknown() {
 			return run.Lang.Get("op.unknown")
 		}
-		return AlgorithmText(run, "label.refusal")
+		return run.Lang.Get("label.refusal")
 	}
 	if sent.Lie() == consensus.Invent {
 		return consensus.Red

@@ -64,7 +64,7 @@ func TimerDescription(run *view.Run, timer consensus.TimerID) string {
 // Symbol returns a short label for a symbol of the scene, and a sentence that explains it. args are the names and values
 // of the placeholders.
 func Symbol(run *view.Run, name string, args ...string) (label, description string) {
-	return AlgorithmText(run, "symbol."+name, args...), AlgorithmText(run, "symbol."+name+".says", args...)
+	return run.Lang.Get("symbol."+name, args...), run.Lang.Get("symbol."+name+".says", args...)
 }
 
 // MessageName returns the name of a kind of message: "AppendEntries".
@@ -153,10 +153,10 @@ func isAddedService(run *view.Run, id consensus.NodeID) bool {
 }
 
 // LogsTitle returns the title of the panel that shows logs or registers.
-func LogsTitle(run *view.Run) string { return AlgorithmText(run, "logs.title") }
+func LogsTitle(run *view.Run) string { return run.Lang.Get("logs.title") }
 
 // LogsDescription describes the logs panel for screen readers.
-func LogsDescription(run *view.Run) string { return AlgorithmText(run, "logs.says") }
+func LogsDescription(run *view.Run) string { return run.Lang.Get("logs.says") }
 
 // TokenText formats a fencing token with the state machine's word for it, such as "token 33".
 func TokenText(run *view.Run, token uint32) string {
