@@ -5,11 +5,13 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
+	"parley/web/render/picture/cache"
+	"parley/web/render/picture/chain"
 	"parley/web/render/picture/diagram"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/logs"
 	"parley/web/render/picture/ring"
-	"parley/web/render/picture/spanchain"
+	"parley/web/render/picture/spans"
 	"parley/web/render/picture/viewpoint"
 	"parley/web/render/text/wording"
 )
@@ -43,9 +45,9 @@ var parts = []part{
 		height: func(f *Figure) int { return diagramAxisAndMargin + figureLaneHeight*(f.NodeCount+f.ClientCount) },
 	},
 	{name: ring.RowsStage, picture: func() picture.Picture { return new(ring.Ring) }, onPage: true, describe: ring.Describe},
-	{name: "spans", picture: func() picture.Picture { return new(spanchain.Spans) }, onPage: true, describe: ring.Describe},
-	{name: "chain", picture: func() picture.Picture { return new(spanchain.Chain) }, onPage: true, describe: ring.Describe},
-	{name: "cache", picture: func() picture.Picture { return new(spanchain.Cache) }, onPage: true, describe: spanchain.DescribeCache},
+	{name: "spans", picture: func() picture.Picture { return new(spans.Spans) }, onPage: true, describe: ring.Describe},
+	{name: "chain", picture: func() picture.Picture { return new(chain.Chain) }, onPage: true, describe: ring.Describe},
+	{name: "cache", picture: func() picture.Picture { return new(cache.Cache) }, onPage: true, describe: cache.Describe},
 	{name: "node", picture: func() picture.Picture { return new(viewpoint.Picture) }, onPage: true, describe: viewpoint.Describe},
 	{
 		name: "feed", write: (*textWriter).writeFeed,

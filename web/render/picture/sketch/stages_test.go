@@ -1,4 +1,4 @@
-package spanchain
+package sketch_test
 
 import (
 	"fmt"
@@ -11,8 +11,10 @@ import (
 	"parley/consensus"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
+	"parley/web/render/picture/chain"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/scene/scenetest"
+	"parley/web/render/picture/spans"
 )
 
 const (
@@ -36,20 +38,20 @@ func TestPicturesTellTheStory(t *testing.T) {
 		ms           consensus.Time
 		shows, hides string // whole labels, separated by |
 	}{
-		{new(Spans), "lock/run", "", 280, "holds the lock|paused|Alice’s write", "lease expired"},
-		{new(Spans), "lock/run", "", 620, "token 1 from N1|paused|lease expired|token 2 from N1|Bob’s write|overwrites Bob’s", "two holders"},
-		{new(Spans), "lock/again", fence, 500, "fenced|token 1: rejected", "overwrites Bob’s"},
-		{new(Spans), "files/run", "", 2381, "version 1 from N1|version 2 from N2|renewed by N1|N2 thinks it expired|two holders", "lease expired"},
-		{new(Spans), "files/run", "", 1600, "C3|File /web, chunk-1|C1 writes B|all copies match", "C"},
-		{new(Spans), "files/run", "", 2381, "C2 writes C|old version 1|D|the copies differ|2.21\u202fs", "all copies match"},
-		{new(Spans), "files/raft", "", 2500, "C2 writes B|all copies match", "the copies differ"},
-		{new(Spans), "files/raft", "", 2400, "waits for a renewal|lease expired|version 2 from N2", "two holders"},
-		{new(Spans), "paxos-duel/run", "", 50, "prepare 2.N1|accept 1.N5 blue|2.N1", "3.N5"},
-		{new(Spans), "paxos-duel/run", "", 70, "accept 1.N5 blue: rejected|accept 2.N1 red: rejected|3.N5", "chosen"},
-		{new(Spans), "paxos-duel/run", "at 230ms crash n1\n", 300, "down|red|chosen", "waiting"},
-		{new(Chain), "tendermint-lock/run", "", 54, "x=blue|1 of 4 decided|locked|cut off|no block", "x=red"},
-		{new(Chain), "tendermint-lock/run", "", 126, "x=blue|x=red|locked|votes nil|proposed", "Two blocks decided at one height"},
-		{new(Chain), "tendermint-lock/again", unlock, 900, "x=blue|1 of 4 decided|x=red|3 of 4 decided|Two blocks decided at one height", "locked"},
+		{new(spans.Spans), "lock/run", "", 280, "holds the lock|paused|Alice’s write", "lease expired"},
+		{new(spans.Spans), "lock/run", "", 620, "token 1 from N1|paused|lease expired|token 2 from N1|Bob’s write|overwrites Bob’s", "two holders"},
+		{new(spans.Spans), "lock/again", fence, 500, "fenced|token 1: rejected", "overwrites Bob’s"},
+		{new(spans.Spans), "files/run", "", 2381, "version 1 from N1|version 2 from N2|renewed by N1|N2 thinks it expired|two holders", "lease expired"},
+		{new(spans.Spans), "files/run", "", 1600, "C3|File /web, chunk-1|C1 writes B|all copies match", "C"},
+		{new(spans.Spans), "files/run", "", 2381, "C2 writes C|old version 1|D|the copies differ|2.21\u202fs", "all copies match"},
+		{new(spans.Spans), "files/raft", "", 2500, "C2 writes B|all copies match", "the copies differ"},
+		{new(spans.Spans), "files/raft", "", 2400, "waits for a renewal|lease expired|version 2 from N2", "two holders"},
+		{new(spans.Spans), "paxos-duel/run", "", 50, "prepare 2.N1|accept 1.N5 blue|2.N1", "3.N5"},
+		{new(spans.Spans), "paxos-duel/run", "", 70, "accept 1.N5 blue: rejected|accept 2.N1 red: rejected|3.N5", "chosen"},
+		{new(spans.Spans), "paxos-duel/run", "at 230ms crash n1\n", 300, "down|red|chosen", "waiting"},
+		{new(chain.Chain), "tendermint-lock/run", "", 54, "x=blue|1 of 4 decided|locked|cut off|no block", "x=red"},
+		{new(chain.Chain), "tendermint-lock/run", "", 126, "x=blue|x=red|locked|votes nil|proposed", "Two blocks decided at one height"},
+		{new(chain.Chain), "tendermint-lock/again", unlock, 900, "x=blue|1 of 4 decided|x=red|3 of 4 decided|Two blocks decided at one height", "locked"},
 	} {
 		t.Run(fmt.Sprint(c.run, "@", int(c.ms)), func(t *testing.T) {
 			s := scenetest.SceneAt(lessonRun(t, c.run, c.actions), c.ms*consensus.Millisecond)
@@ -79,7 +81,7 @@ func TestStagesSeekInAnyRun(t *testing.T) {
 	for _, engine := range []string{"raft", "synod", "caspaxos", "tendermint", "raft\nmachine lock\nservice open"} {
 		runs = append(runs, scenetest.Simulate(t, strings.Replace(scenetest.Troubled, "raft", engine, 1), 2500*consensus.Millisecond))
 	}
-	for _, newStage := range []func() picture.Stage{func() picture.Stage { return new(Spans) }, func() picture.Stage { return new(Chain) }} {
+	for _, newStage := range []func() picture.Stage{func() picture.Stage { return new(spans.Spans) }, func() picture.Stage { return new(chain.Chain) }} {
 		reused := newStage()
 		for _, run := range runs {
 			for i, size := range scenetest.Sizes {
@@ -101,9 +103,9 @@ func TestTasksCanTapWhatTheyNeed(t *testing.T) {
 		run     string
 		targets map[string]consensus.NodeID
 	}{
-		{new(Spans), "lock/again", map[string]consensus.NodeID{"Alice": consensus.Client(1), "report": consensus.Service}},
-		{new(Spans), "paxos-duel/run", map[string]consensus.NodeID{"N1": 1, "N3": 3, "N5": 5}},
-		{new(Chain), "tendermint-lock/again", map[string]consensus.NodeID{"N1": 1, "N2": 2}},
+		{new(spans.Spans), "lock/again", map[string]consensus.NodeID{"Alice": consensus.Client(1), "report": consensus.Service}},
+		{new(spans.Spans), "paxos-duel/run", map[string]consensus.NodeID{"N1": 1, "N3": 3, "N5": 5}},
+		{new(chain.Chain), "tendermint-lock/again", map[string]consensus.NodeID{"N1": 1, "N2": 2}},
 	} {
 		s := scenetest.SceneAt(lessonRun(t, c.run, ""), 200*consensus.Millisecond)
 		labels := scenetest.LabelsOf(scenetest.Shapes(t, c.stage, 390, 199, s))

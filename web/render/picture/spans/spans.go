@@ -1,4 +1,5 @@
-package spanchain
+// Package spans draws a timeline of leases, pauses and promises.
+package spans
 
 import (
 	"slices"
@@ -7,6 +8,7 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
 	"parley/web/render/picture/display"
+	"parley/web/render/picture/sketch"
 	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
 )
@@ -18,9 +20,9 @@ type Spans struct {
 	timeline shape.Timeline
 }
 
-// spansDrawing is one drawing of Spans.
-type spansDrawing struct {
-	*drawing
+// drawing is one drawing of Spans.
+type drawing struct {
+	*sketch.Drawing
 	*shape.Timeline
 	x                 map[consensus.Time]float64
 	y                 map[consensus.NodeID]float64
@@ -30,45 +32,45 @@ type spansDrawing struct {
 
 // Draw appends the timeline to an open display list.
 func (p *Spans) Draw(l *display.List, w, h float64, s *view.Scene) {
-	base, m := newDrawing(l, w, h, s)
+	base, m := sketch.New(l, w, h, s)
 	p.timeline.Seek(m)
-	d := spansDrawing{drawing: base, Timeline: &p.timeline, y: map[consensus.NodeID]float64{}}
+	d := drawing{Drawing: base, Timeline: &p.timeline, y: map[consensus.NodeID]float64{}}
 	if !d.Lanes[0].ID.IsClient() {
-		d.drawClients()
-		h = d.h
+		d.DrawClients()
+		h = d.H
 	}
-	margin := max(3, 3*(d.em-11))
-	d.left, d.right = margin+6.2*d.em, max(w-margin, margin+7*d.em)
-	height := min(h, d.em*float64(5+8*max(3, len(d.Lanes))))
-	top, footer := (h-height)/2+3*d.em+margin/2, (h+height)/2-1.3*d.em-margin/2
-	bottom := footer - 3.6*d.em - margin
+	margin := max(3, 3*(d.Em-11))
+	d.left, d.right = margin+6.2*d.Em, max(w-margin, margin+7*d.Em)
+	height := min(h, d.Em*float64(5+8*max(3, len(d.Lanes))))
+	top, footer := (h-height)/2+3*d.Em+margin/2, (h+height)/2-1.3*d.Em-margin/2
+	bottom := footer - 3.6*d.Em - margin
 	if d.Lanes[0].ID.IsNode() { // a proposer's lane has no spans to make room for
-		top, bottom = top-1.5*d.em, bottom+d.em
+		top, bottom = top-1.5*d.Em, bottom+d.Em
 	}
 	hasLeases := d.Lanes[0].ID.IsClient()
 	if hasLeases { // for the time axis
-		bottom -= 1.6 * d.em
+		bottom -= 1.6 * d.Em
 	}
 	d.pitch = max(1, (bottom-top)/float64(max(2, len(d.Lanes)-1)))
-	d.barH = min(2.9*d.em, .58*d.pitch)
+	d.barH = min(2.9*d.Em, .58*d.pitch)
 	for i, lane := range d.Lanes {
 		y := top + float64(i)*d.pitch
 		d.y[lane.ID] = y
 		d.Line(display.Style{Stroke: d.Faint, Width: 1.5}, d.left, y, d.right, y)
-		b := display.Box{X: margin, Y: y - d.barH/2, W: 5.8 * d.em, H: d.barH}
-		if n := d.state.Node(lane.ID); n != nil {
-			d.node(n, b.Center(), min(1.3*d.em, d.pitch/2), lane.Hue, true)
+		b := display.Box{X: margin, Y: y - d.barH/2, W: 5.8 * d.Em, H: d.barH}
+		if n := d.State.Node(lane.ID); n != nil {
+			d.DrawNode(n, b.Center(), min(1.3*d.Em, d.pitch/2), lane.Hue, true)
 		} else if lane.ID == consensus.None {
-			d.card(b, display.Style{}, d.Text, lane.Name, "")
+			d.Card(b, display.Style{}, d.Text, lane.Name, "")
 		} else {
-			d.target(lane.ID, b, lane.Detail, func() { d.card(b, d.outline(d.Faint, false), d.Text, lane.Name, lane.Detail) })
+			d.AddTarget(lane.ID, b, lane.Detail, func() { d.Card(b, d.Outline(d.Faint, false), d.Text, lane.Name, lane.Detail) })
 			d.drawCopy(lane.Copy, b)
 		}
 	}
 	d.drawFile(d.drawCluster(margin, footer), footer)
 	d.placeTimes()
 	if hasLeases {
-		d.drawAxis(bottom + d.barH/2 + .45*d.em)
+		d.drawAxis(bottom + d.barH/2 + .45*d.Em)
 	}
 	d.Clip(d.left-1, 0, max(0, w-d.left), h)
 	for _, a := range d.Arrows {
@@ -81,7 +83,7 @@ func (p *Spans) Draw(l *display.List, w, h float64, s *view.Scene) {
 		d.drawPill(a)
 	}
 	d.Unclip()
-	p.Targets = d.finish()
+	p.Targets = d.Finish()
 }
 
 // widthOf returns the least width of a span, in units.
@@ -96,7 +98,7 @@ func widthOf(s *shape.Span) float64 {
 }
 
 // placeTimes gives an x to every moment at which something begins or ends.
-func (d *spansDrawing) placeTimes() {
+func (d *drawing) placeTimes() {
 	const gapMax = .8
 	now := d.Scene.Cursor.T
 	times := []consensus.Time{now}
@@ -122,7 +124,7 @@ func (d *spansDrawing) placeTimes() {
 	}
 	d.x[shape.Ongoing] = max(end, d.x[now])
 	end = max(end, d.x[now]+1)
-	unitMin := 7.8 * d.em
+	unitMin := 7.8 * d.Em
 	d.unit = display.Clamp((d.right-d.left)/end, unitMin, 1.25*unitMin)
 	for t, x := range d.x {
 		d.x[t] = min(d.left, d.right-end*d.unit) + x*d.unit
@@ -131,22 +133,22 @@ func (d *spansDrawing) placeTimes() {
 
 // drawCluster draws the nodes without a lane in a row, with a wall where a partition separates two neighbors. It
 // returns where the row ends.
-func (d *spansDrawing) drawCluster(x, y float64) float64 {
-	start, previous, r := x, consensus.None, 1.1*d.em
-	x += display.TextWidth(d.Cluster, d.em, display.Sans) + d.em
-	step := min(4*d.em, (d.w-x)/float64(len(d.state.Nodes)))
-	for i := range d.state.Nodes {
-		n := &d.state.Nodes[i]
+func (d *drawing) drawCluster(x, y float64) float64 {
+	start, previous, r := x, consensus.None, 1.1*d.Em
+	x += display.TextWidth(d.Cluster, d.Em, display.Sans) + d.Em
+	step := min(4*d.Em, (d.W-x)/float64(len(d.State.Nodes)))
+	for i := range d.State.Nodes {
+		n := &d.State.Nodes[i]
 		if _, hasLane := d.y[n.ID]; hasLane {
 			continue
 		}
 		if previous == consensus.None {
-			d.Label(display.Style{Fill: d.Dim, FontSize: uint8(d.em)}, start, y+.35*d.em, d.Cluster)
-		} else if d.state.Partitioned(previous, n.ID) {
+			d.Label(display.Style{Fill: d.Dim, FontSize: uint8(d.Em)}, start, y+.35*d.Em, d.Cluster)
+		} else if d.State.Partitioned(previous, n.ID) {
 			d.Line(display.Style{Stroke: d.Danger, Width: 3, DashOn: 6, DashOff: 3}, x, y-1.7*r, x, y+1.1*r)
 		}
-		leads := d.Run.Leaders(d.state).Has(n.ID)
-		if d.node(n, display.Pt(x+step/2, y), r, 0, leads); leads {
+		leads := d.Run.Leaders(d.State).Has(n.ID)
+		if d.DrawNode(n, display.Pt(x+step/2, y), r, 0, leads); leads {
 			d.DrawCrown(display.BoxAround(display.Pt(x+step/2, y-1.5*r), display.Pt(1.1*r, .7*r)), d.Dim)
 		}
 		x, previous = x+step, n.ID
@@ -155,28 +157,28 @@ func (d *spansDrawing) drawCluster(x, y float64) float64 {
 }
 
 // drawAxis marks the times at which leases begin and end and writes arrive. Even ticks would suggest a scale.
-func (d *spansDrawing) drawAxis(y float64) {
-	line, size := display.Style{Stroke: d.Dim, Width: 1}, .9*d.em
+func (d *drawing) drawAxis(y float64) {
+	line, size := display.Style{Stroke: d.Dim, Width: 1}, .9*d.Em
 	d.Line(line, d.left, y, d.right, y)
 	d.Arrowhead(d.Dim, display.Pt(d.right, y), display.Pt(1, 0))
 	for _, s := range d.Spans {
 		const precision = 10 * consensus.Millisecond
 		x, text := d.x[s.From], wording.FormatDecimal(int64(s.From/precision), int64(consensus.Second/precision))+wording.ThinSpace+"s"
-		b := display.BoxAround(display.Pt(x, y+.8*d.em), display.Pt(display.TextWidth(text, size, display.Sans)+2, size))
-		if s.Kind != shape.Asking && !s.Lane.IsNode() && x >= d.left && b.X+b.W <= d.w && d.claim(b) {
+		b := display.BoxAround(display.Pt(x, y+.8*d.Em), display.Pt(display.TextWidth(text, size, display.Sans)+2, size))
+		if s.Kind != shape.Asking && !s.Lane.IsNode() && x >= d.left && b.X+b.W <= d.W && d.Claim(b) {
 			d.Line(line, x, y-3, x, y+3)
-			d.write(text, b.Center(), b.W, size, display.Style{Fill: d.Dim})
+			d.Write(text, b.Center(), b.W, size, display.Style{Fill: d.Dim})
 		}
 	}
 }
 
 // drawCopy draws the contents of a server's copy below its card.
-func (d *spansDrawing) drawCopy(writes []shape.Write, card display.Box) {
-	b := display.Box{X: card.X, Y: card.Y + card.H + 1, W: card.W, H: min(2*d.em, d.pitch-d.barH-4)}
-	if d.File == "" || b.H < d.em+2 {
+func (d *drawing) drawCopy(writes []shape.Write, card display.Box) {
+	b := display.Box{X: card.X, Y: card.Y + card.H + 1, W: card.W, H: min(2*d.Em, d.pitch-d.barH-4)}
+	if d.File == "" || b.H < d.Em+2 {
 		return
 	}
-	frame, step := d.outline(d.Faint, false), (b.W-4)/shape.WritesMax
+	frame, step := d.Outline(d.Faint, false), (b.W-4)/shape.WritesMax
 	if d.HasDiverged() {
 		frame.Stroke = d.Danger
 	}
@@ -185,36 +187,36 @@ func (d *spansDrawing) drawCopy(writes []shape.Write, card display.Box) {
 		fill, ink := d.ColorsOfHue(w.Hue)
 		cell := display.Box{X: b.X + 2.5 + float64(i)*step, Y: b.Y + 2.5, W: step - 1, H: b.H - 5}
 		d.Rect(display.Style{Fill: fill}, cell.X, cell.Y, cell.W, cell.H, 2)
-		d.write(w.Name, cell.Center(), cell.W, d.em, display.Style{Fill: ink, Bold: true})
+		d.Write(w.Name, cell.Center(), cell.W, d.Em, display.Style{Fill: ink, Bold: true})
 	}
 }
 
 // drawFile names the file to the right of x, and says whether its copies match.
-func (d *spansDrawing) drawFile(x, y float64) {
-	width := min(14*d.em, d.right-x)
-	if d.File == "" || width < 9*d.em {
+func (d *drawing) drawFile(x, y float64) {
+	width := min(14*d.Em, d.right-x)
+	if d.File == "" || width < 9*d.Em {
 		return
 	}
-	frame, ink, verdict := d.outline(d.Faint, false), d.Text, "spans.same"
+	frame, ink, verdict := d.Outline(d.Faint, false), d.Text, "spans.same"
 	if d.HasDiverged() {
 		frame.Stroke, ink, verdict = d.Danger, d.Danger, "spans.diverged"
 	}
-	d.card(display.Box{X: d.right - width, Y: y - 1.55*d.em, W: width, H: 2.8 * d.em}, frame, ink, d.File, d.Run.Lang.Get(verdict))
+	d.Card(display.Box{X: d.right - width, Y: y - 1.55*d.Em, W: width, H: 2.8 * d.Em}, frame, ink, d.File, d.Run.Lang.Get(verdict))
 }
 
 // note writes a small label that begins at x, or as near to it as the edges allow.
-func (d *spansDrawing) note(text string, x, y float64, ink, background display.RGBA) {
-	size := .9 * d.em
+func (d *drawing) note(text string, x, y float64, ink, background display.RGBA) {
+	size := .9 * d.Em
 	width := display.BoldWidthFactor * display.TextWidth(text, size, display.Sans)
-	if b := (display.Box{X: display.Clamp(x, d.left, d.right-width), Y: y - size/2, W: width, H: size}); d.claim(b) {
+	if b := (display.Box{X: display.Clamp(x, d.left, d.right-width), Y: y - size/2, W: width, H: size}); d.Claim(b) {
 		if background != 0 {
 			d.Rect(display.Style{Fill: background}, b.X, b.Y-2, b.W, b.H+4, 0)
 		}
-		d.write(text, b.Center(), width, size, display.Style{Fill: ink, Bold: true})
+		d.Write(text, b.Center(), width, size, display.Style{Fill: ink, Bold: true})
 	}
 }
 
-func (d *spansDrawing) drawSpan(s *shape.Span) {
+func (d *drawing) drawSpan(s *shape.Span) {
 	y, hasLane := d.y[s.Lane]
 	from, to := d.x[s.From], d.x[s.To]
 	if s.Kind == shape.Record {
@@ -233,25 +235,25 @@ func (d *spansDrawing) drawSpan(s *shape.Span) {
 		if s.IsWrong {
 			frame, ink = display.Style{Fill: d.Danger}, d.Paper
 		} else if s.Kind == shape.Record {
-			frame, ink = d.outline(fill, s.IsRefused), d.TextOfHue(s.Hue)
+			frame, ink = d.Outline(fill, s.IsRefused), d.TextOfHue(s.Hue)
 		}
-		if b.W < .8*d.unit || !d.claim(b) {
-			d.card(b, display.Style{Fill: fill.WithAlpha(.3)}, ink, "", "")
+		if b.W < .8*d.unit || !d.Claim(b) {
+			d.Card(b, display.Style{Fill: fill.WithAlpha(.3)}, ink, "", "")
 		} else {
-			d.card(b, frame, ink, s.Title, s.Detail)
+			d.Card(b, frame, ink, s.Title, s.Detail)
 		}
 	case shape.Idle, shape.Asking:
 		if s.Lane.IsClient() {
-			y = b.Y - .8*d.em
+			y = b.Y - .8*d.Em
 		}
 		if s.To == shape.Ongoing || s.Kind == shape.Asking {
-			b.W = max(b.W, min(d.right-from, display.BoldWidthFactor*display.TextWidth(s.Title, d.em, display.Sans)))
+			b.W = max(b.W, min(d.right-from, display.BoldWidthFactor*display.TextWidth(s.Title, d.Em, display.Sans)))
 		}
 		if !s.Lane.IsClient() {
 			d.Rect(display.Style{Fill: d.Paper}, from, y-1, b.W, 2, 0) // hides the lane's line
 		}
-		d.Rect(display.Style{Fill: fill.WithAlpha(.25)}, from, y-.62*d.em, b.W, 1.24*d.em, min(4, b.W/2))
-		if b.W < 2*d.em {
+		d.Rect(display.Style{Fill: fill.WithAlpha(.25)}, from, y-.62*d.Em, b.W, 1.24*d.Em, min(4, b.W/2))
+		if b.W < 2*d.Em {
 			from += b.W
 		}
 		d.note(s.Title, from+2, y, d.Text, 0)
@@ -260,16 +262,16 @@ func (d *spansDrawing) drawSpan(s *shape.Span) {
 		d.note(s.Title, from+4, y, d.Text, d.Paper)
 	case shape.Doubt:
 		d.Line(dashed, from, b.Y+b.H, from, y+d.pitch+d.barH/2)
-		d.note(s.Title, from-4-1.04*display.TextWidth(s.Title, d.em, display.Sans), b.Y+b.H+.9*d.em, d.Text, d.Paper)
+		d.note(s.Title, from-4-1.04*display.TextWidth(s.Title, d.Em, display.Sans), b.Y+b.H+.9*d.Em, d.Text, d.Paper)
 	case shape.Conflict:
 		top, bottom := min(y, d.y[s.Peer]), max(y, d.y[s.Peer])
-		d.Rect(display.Style{Fill: d.Danger.WithAlpha(.14), Stroke: d.Danger, Width: 2}, from-3, top-b.H/2-3, b.W+6, bottom-top+b.H+6, d.em/2)
-		d.note(s.Title, to-4-1.04*display.TextWidth(s.Title, d.em, display.Sans), top+d.pitch/2, d.Danger, 0)
+		d.Rect(display.Style{Fill: d.Danger.WithAlpha(.14), Stroke: d.Danger, Width: 2}, from-3, top-b.H/2-3, b.W+6, bottom-top+b.H+6, d.Em/2)
+		d.note(s.Title, to-4-1.04*display.TextWidth(s.Title, d.Em, display.Sans), top+d.pitch/2, d.Danger, 0)
 	}
 }
 
 // path returns the ends of an arrow, and the share of it that the message has traveled.
-func (d *spansDrawing) path(a *shape.Arrow) (from, to display.Point, progress float64) {
+func (d *drawing) path(a *shape.Arrow) (from, to display.Point, progress float64) {
 	from, to = display.Pt(d.x[a.Sent], d.y[a.From]), display.Pt(d.x[a.Due], d.y[a.To]-d.barH/2)
 	if from.Y > to.Y {
 		to.Y += d.barH
@@ -280,39 +282,39 @@ func (d *spansDrawing) path(a *shape.Arrow) (from, to display.Point, progress fl
 	return from, to, display.Clamp(float64(d.Scene.Cursor.T-a.Sent)/float64(max(1, a.Due-a.Sent)), 0, 1)
 }
 
-func (d *spansDrawing) drawArrow(a *shape.Arrow) {
+func (d *drawing) drawArrow(a *shape.Arrow) {
 	from, to, progress := d.path(a)
 	color, _ := d.ColorsOfHue(a.Hue)
 	if a.IsWrong {
 		color = d.Danger
 	}
-	tip, line := display.Lerp(from, to, progress), d.outline(color, a.IsRefused)
-	d.Line(d.outline(color.WithAlpha(.25), false), tip.X, tip.Y, to.X, to.Y)
+	tip, line := display.Lerp(from, to, progress), d.Outline(color, a.IsRefused)
+	d.Line(d.Outline(color.WithAlpha(.25), false), tip.X, tip.Y, to.X, to.Y)
 	d.Line(line, from.X, from.Y, tip.X, tip.Y)
-	d.Circle(display.Style{Fill: color}, from, d.em/4)
+	d.Circle(display.Style{Fill: color}, from, d.Em/4)
 	direction := to.Sub(from).Unit()
 	if a.IsLost || a.IsRefused {
-		d.Cross(d.outline(d.Danger, false), tip.Sub(direction.Times(.55*d.em)), d.em/3)
+		d.Cross(d.Outline(d.Danger, false), tip.Sub(direction.Times(.55*d.Em)), d.Em/3)
 	} else {
-		d.Arrowhead(color, tip, direction.Times(d.em/8))
+		d.Arrowhead(color, tip, direction.Times(d.Em/8))
 	}
 }
 
 // drawPill labels an arrow. Those with a value ride further along, because both phases are often in flight together.
-func (d *spansDrawing) drawPill(a *shape.Arrow) {
+func (d *drawing) drawPill(a *shape.Arrow) {
 	from, to, _ := d.path(a)
 	fill, ink := d.ColorsOfHue(a.Hue)
-	frame, along, size := display.Style{Fill: fill}, .28, .9*d.em
+	frame, along, size := display.Style{Fill: fill}, .28, .9*d.Em
 	if a.ValueHue != 0 {
-		frame, ink, along = d.outline(fill, a.IsRefused), d.TextOfHue(a.ValueHue), .65
+		frame, ink, along = d.Outline(fill, a.IsRefused), d.TextOfHue(a.ValueHue), .65
 	}
-	width := display.BoldWidthFactor*display.TextWidth(a.Label, size, display.Sans) + d.em
-	b := display.BoxAround(display.Lerp(from, to, along), display.Pt(width, display.Clamp(.26*d.pitch, 1.1*d.em, 1.7*d.em)))
+	width := display.BoldWidthFactor*display.TextWidth(a.Label, size, display.Sans) + d.Em
+	b := display.BoxAround(display.Lerp(from, to, along), display.Pt(width, display.Clamp(.26*d.pitch, 1.1*d.Em, 1.7*d.Em)))
 	if a.Label == "" || b.Center().X < d.left {
 		return
 	}
-	if b.X = display.Clamp(b.X, d.left, d.right-b.W); d.pitch > 3*d.em && d.claim(b) {
+	if b.X = display.Clamp(b.X, d.left, d.right-b.W); d.pitch > 3*d.Em && d.Claim(b) {
 		d.Rect(frame, b.X, b.Y, b.W, b.H, b.H/2)
-		d.write(a.Label, b.Center(), b.W, size, display.Style{Fill: ink, Bold: true})
+		d.Write(a.Label, b.Center(), b.W, size, display.Style{Fill: ink, Bold: true})
 	}
 }

@@ -1,4 +1,5 @@
-package spanchain
+// Package chain draws a chain of blocks that can fork.
+package chain
 
 import (
 	"math"
@@ -10,6 +11,7 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
 	"parley/web/render/picture/display"
+	"parley/web/render/picture/sketch"
 	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
 )
@@ -21,18 +23,22 @@ type Chain struct {
 	chain shape.Chain
 }
 
+// drawing is one drawing of a Chain.
+type drawing struct{ *sketch.Drawing }
+
 // Draw appends the chain to an open display list.
 func (p *Chain) Draw(l *display.List, w, h float64, s *view.Scene) {
-	d, m := newDrawing(l, w, h, s)
-	d.drawClients()
-	h = d.h
-	c, lang, em := &p.chain, s.Run.Lang, d.em
+	base, m := sketch.New(l, w, h, s)
+	d := drawing{base}
+	d.DrawClients()
+	h = d.H
+	c, lang, em := &p.chain, s.Run.Lang, d.Em
 	c.Seek(m)
 	rows := slices.Clone(c.Blocks[c.Height])
 	if len(rows) > 2 {
 		rows = slices.DeleteFunc(rows, func(b *shape.Block) bool { return b.Backers.Len() == 0 })
 	}
-	undecided := &shape.Block{Backers: consensus.FirstNodes(len(d.state.Nodes))}
+	undecided := &shape.Block{Backers: consensus.FirstNodes(len(d.State.Nodes))}
 	for _, b := range rows {
 		undecided.Backers = undecided.Backers.Minus(b.Backers)
 	}
@@ -48,41 +54,41 @@ func (p *Chain) Draw(l *display.List, w, h float64, s *view.Scene) {
 		nodes := display.Box{X: left + .48*width, Y: y, W: .51 * width}
 		d.drawBackers(b, c.NilVotes[c.Height], nodes)
 		if b == undecided {
-			d.write(lang.Get("chain.none"), display.Pt(box.Center().X, y), box.W, em, caption)
+			d.Write(lang.Get("chain.none"), display.Pt(box.Center().X, y), box.W, em, caption)
 			continue
 		}
 		hue, isOpen := s.Run.ValueHue(b.Entry), b.Decided.Len() == 0
 		fill, ink := d.ColorsOfHue(hue)
-		frame, link, status := display.Style{Fill: fill}, d.outline(fill, isOpen), lang.Get("chain.decided-by", "n", strconv.Itoa(b.Decided.Len()), "all", strconv.Itoa(len(d.state.Nodes)))
+		frame, link, status := display.Style{Fill: fill}, d.Outline(fill, isOpen), lang.Get("chain.decided-by", "n", strconv.Itoa(b.Decided.Len()), "all", strconv.Itoa(len(d.State.Nodes)))
 		if isOpen {
 			frame, ink, status = link, d.TextOfHue(hue), lang.Get("chain.proposed")
 		} else {
 			link.Width *= 2
 		}
 		d.Line(link, parent.X+parent.W-1, h/2, box.X+1, box.Center().Y)
-		d.card(box, frame, ink, wording.EntryLabel(s.Run, b.Entry), status)
+		d.Card(box, frame, ink, wording.EntryLabel(s.Run, b.Entry), status)
 		round := lang.Get("chain.round", "height", strconv.Itoa(c.Height), "round", strconv.Itoa(b.Round))
-		d.write(round, display.Pt(box.Center().X, box.Y-.9*em), .26*width, .9*em, caption)
+		d.Write(round, display.Pt(box.Center().X, box.Y-.9*em), .26*width, .9*em, caption)
 	}
 	title, detail, hue := lang.Get("chain.genesis"), "", 0
 	for _, b := range c.Blocks[c.Height-1] {
 		if b.Decided.Len() > 0 {
 			title, detail, hue = wording.EntryLabel(s.Run, b.Entry), lang.Get("scene.height", "n", strconv.Itoa(c.Height-1)), s.Run.ValueHue(b.Entry)
-			d.Line(d.outline(d.Dim, false), 0, h/2, parent.X, h/2)
+			d.Line(d.Outline(d.Dim, false), 0, h/2, parent.X, h/2)
 		}
 	}
 	fill, ink := d.ColorsOfHue(hue)
-	d.card(parent, display.Style{Fill: fill}, ink, title, detail)
+	d.Card(parent, display.Style{Fill: fill}, ink, title, detail)
 	if c.IsForked {
 		y := h/2 + (1-count/2)*pitch
-		d.write(lang.Get("chain.fork"), display.Pt(left+.6*width, y), .76*width, 1.15*em, display.Style{Fill: d.Danger, Bold: true})
+		d.Write(lang.Get("chain.fork"), display.Pt(left+.6*width, y), .76*width, 1.15*em, display.Style{Fill: d.Danger, Bold: true})
 	}
-	p.Targets = d.finish()
+	p.Targets = d.Finish()
 }
 
 // drawBackers draws a block's nodes along a row. Below each are the votes that it has received, and where it stands.
 func (d *drawing) drawBackers(b *shape.Block, nilVotes consensus.NodeSet, row display.Box) {
-	lang, em, count, quorums := d.Run.Lang, d.em, len(d.state.Nodes), d.Run.Quorums(d.state)
+	lang, em, count, quorums := d.Run.Lang, d.Em, len(d.State.Nodes), d.Run.Quorums(d.State)
 	step, hue := row.W/float64(max(4, b.Backers.Len())), d.Run.ValueHue(b.Entry)
 	r := min(1.5*em, .27*step)
 	fill, ink := d.ColorsOfHue(hue)
@@ -95,18 +101,18 @@ func (d *drawing) drawBackers(b *shape.Block, nilVotes consensus.NodeSet, row di
 		d.Label(display.Style{Fill: d.Dim, FontSize: uint8(.9*em + .5)}, row.X+step/2-r+.6*em, row.Y-2*em, legend)
 	}
 	for i, id := range b.Backers.Members() {
-		n, p := d.state.Node(id), display.Pt(row.X+(float64(i)+.5)*step, row.Y)
+		n, p := d.State.Node(id), display.Pt(row.X+(float64(i)+.5)*step, row.Y)
 		if n == nil {
 			continue
 		}
-		d.node(n, p, r, hue, b.Decided.Has(id))
+		d.DrawNode(n, p, r, hue, b.Decided.Has(id))
 		if timer, isSet := d.Run.ArcTimer(n); isSet && !b.Decided.Has(id) {
 			left := float64(timer.FractionLeft(d.Scene.Cursor.T)) / trace.Whole
 			d.Arc(display.Style{Stroke: fill.WithAlpha(.5), Width: 2}, p, r+em/4, -math.Pi/2, (2*left-.5)*math.Pi)
 		}
 		y := p.Y + r + .8*em
 		say := func(text string, color display.RGBA) {
-			d.write(text, display.Pt(p.X, y), step+2, .9*em, display.Style{Fill: color, Bold: true})
+			d.Write(text, display.Pt(p.X, y), step+2, .9*em, display.Style{Fill: color, Bold: true})
 			y += 1.05 * em
 		}
 		if b.Decided.Has(id) {
@@ -132,7 +138,7 @@ func (d *drawing) drawBackers(b *shape.Block, nilVotes consensus.NodeSet, row di
 		}
 		reached := 0
 		for _, peer := range consensus.FirstNodes(count).Members() {
-			if peer != id && !d.state.Cuts[id].Has(peer) && !d.state.Partitioned(id, peer) {
+			if peer != id && !d.State.Cuts[id].Has(peer) && !d.State.Partitioned(id, peer) {
 				reached++
 			}
 		}

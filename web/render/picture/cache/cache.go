@@ -1,4 +1,5 @@
-package spanchain
+// Package cache draws a look-aside cache, its database, and the steps of its clients.
+package cache
 
 import (
 	"cmp"
@@ -11,6 +12,7 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
 	"parley/web/render/picture/display"
+	"parley/web/render/picture/sketch"
 	"parley/web/render/text/shape"
 )
 
@@ -18,24 +20,28 @@ import (
 // value that it holds and its recent steps. Every step has a row of its own, so that the interleaving shows.
 type Cache struct{ picture.Targets }
 
+// drawing is one drawing of a Cache.
+type drawing struct{ *sketch.Drawing }
+
 // Draw appends the picture to an open display list.
 func (p *Cache) Draw(l *display.List, w, h float64, s *view.Scene) {
 	const heightInEms = 22.5
-	d, m := newDrawing(l, w, h, s)
-	d.em = math.Floor(display.Clamp(min(w/24, h/heightInEms), 11, 20))
-	em, lang := d.em, s.Run.Lang
+	base, m := sketch.New(l, w, h, s)
+	d := drawing{base}
+	d.Em = math.Floor(display.Clamp(min(w/24, h/heightInEms), 11, 20))
+	em, lang := d.Em, s.Run.Lang
 	width, top := min(w-8, 36*em), max(0, h-heightInEms*em)/2+.5*em
 	left := (w - width) / 2
-	if nodes := d.state.Nodes; len(nodes) != 1 || !nodes[0].Up { // a single node is no part of the story
+	if nodes := d.State.Nodes; len(nodes) != 1 || !nodes[0].Up { // a single node is no part of the story
 		for i := range nodes {
-			d.node(&nodes[i], display.Pt(w/2+(float64(i)-float64(len(nodes)-1)/2)*2.3*em, top+em), em, 0, false)
+			d.DrawNode(&nodes[i], display.Pt(w/2+(float64(i)-float64(len(nodes)-1)/2)*2.3*em, top+em), em, 0, false)
 		}
 		top += 2.5 * em
 	}
 	c := shape.CacheAt(m, max(1, int(width/(8*em))))
 	if c.State == nil {
-		d.write(lang.Get("cache.unknown"), display.Pt(w/2, h/2), width, em, display.Style{Fill: d.Dim})
-		p.Targets = d.finish()
+		d.Write(lang.Get("cache.unknown"), display.Pt(w/2, h/2), width, em, display.Style{Fill: d.Dim})
+		p.Targets = d.Finish()
 		return
 	}
 	database := display.Box{X: left + .035*width, Y: top, W: .43 * width, H: 4.4 * em}
@@ -48,7 +54,7 @@ func (p *Cache) Draw(l *display.List, w, h float64, s *view.Scene) {
 	}
 	if c.Item.Value != "" && c.Item.Value != c.Database {
 		title, color = lang.Get("cache.stale"), d.Danger
-		d.write("≠", display.Pt(w/2, top+2.9*em), 3*em, 1.8*em, display.Style{Fill: color, Bold: true})
+		d.Write("≠", display.Pt(w/2, top+2.9*em), 3*em, 1.8*em, display.Style{Fill: color, Bold: true})
 	}
 	d.holder(cache, color, title, c.Item.Value, token)
 
@@ -58,7 +64,7 @@ func (p *Cache) Draw(l *display.List, w, h float64, s *view.Scene) {
 	}
 	for i, client := range c.Columns {
 		b := column(i)
-		d.target(client.ID, b, client.Value, func() { d.holder(b, d.Faint, d.Run.Name(client.ID), client.Value, client.Token) })
+		d.AddTarget(client.ID, b, client.Value, func() { d.holder(b, d.Faint, d.Run.Name(client.ID), client.Value, client.Token) })
 	}
 	y := top + 12.4*em
 	rows := max(1, 1+int((h-y-.8*em)/(1.7*em)))
@@ -70,29 +76,29 @@ func (p *Cache) Draw(l *display.List, w, h float64, s *view.Scene) {
 		last := c.Steps[len(c.Steps)-1]
 		d.drawAccess(last, column(last.Column), database, cache)
 	}
-	p.Targets = d.finish()
+	p.Targets = d.Finish()
 }
 
 // holder draws a titled box with a value in its color, and beside that a token unless it is 0.
 func (d *drawing) holder(b display.Box, color display.RGBA, title, value string, token uint32) {
-	em, heading := d.em, display.Style{Fill: d.Text, Bold: true}
+	em, heading := d.Em, display.Style{Fill: d.Text, Bold: true}
 	if color == d.Danger {
 		heading.Fill = color
 	}
-	d.Rect(d.outline(color, false), b.X, b.Y, b.W, b.H, em/2)
-	d.write(title, display.Pt(b.Center().X, b.Y+1.05*em), b.W, em, heading)
+	d.Rect(d.Outline(color, false), b.X, b.Y, b.W, b.H, em/2)
+	d.Write(title, display.Pt(b.Center().X, b.Y+1.05*em), b.W, em, heading)
 	slot := display.Box{X: b.X + .4*em, Y: b.Y + 2*em, W: b.W - .8*em, H: 1.9 * em}
 	if token != 0 {
 		slot.W /= 2
 		label := d.Run.Lang.Get("cache.token", "n", strconv.Itoa(int(token)))
-		d.write(label, slot.Center().Add(display.Pt(slot.W+.2*em, 0)), slot.W, em, display.Style{Fill: d.TextOfHue(view.NamedHue("orange")), Bold: true})
+		d.Write(label, slot.Center().Add(display.Pt(slot.W+.2*em, 0)), slot.W, em, display.Style{Fill: d.TextOfHue(view.NamedHue("orange")), Bold: true})
 	}
 	if value == "" {
-		d.card(slot, d.outline(d.Faint, true), d.Dim, d.Run.Lang.Get("cache.empty"), "")
+		d.Card(slot, d.Outline(d.Faint, true), d.Dim, d.Run.Lang.Get("cache.empty"), "")
 		return
 	}
 	fill, ink := d.ColorsOfHue(view.NamedHue(value))
-	d.card(slot, display.Style{Fill: fill}, ink, value, "")
+	d.Card(slot, display.Style{Fill: fill}, ink, value, "")
 }
 
 // drawStep draws a numbered step in the color of the value that it carries.
@@ -101,8 +107,8 @@ func (d *drawing) drawStep(step shape.CacheStep, b display.Box) {
 	if step.IsRefused {
 		color = d.Danger
 	}
-	d.Rect(display.Style{Fill: color.WithAlpha(.12)}, b.X, b.Y, b.W, b.H, d.em/3)
-	d.write(strconv.Itoa(step.Number)+". "+step.Label, b.Center(), b.W-2, d.em, display.Style{Fill: color, Bold: true})
+	d.Rect(display.Style{Fill: color.WithAlpha(.12)}, b.X, b.Y, b.W, b.H, d.Em/3)
+	d.Write(strconv.Itoa(step.Number)+". "+step.Label, b.Center(), b.W-2, d.Em, display.Style{Fill: color, Bold: true})
 }
 
 // drawAccess draws an arrow between a client and the store that its step uses, in the direction of the data.
@@ -117,17 +123,17 @@ func (d *drawing) drawAccess(step shape.CacheStep, client, database, cache displ
 	if slices.Contains([]string{"get", "lease", "fetch"}, verb) {
 		from, to = to, from
 	}
-	color, back := d.TextOfHue(view.NamedHue(step.Value)), from.Sub(to).Unit().Times(.8*d.em)
+	color, back := d.TextOfHue(view.NamedHue(step.Value)), from.Sub(to).Unit().Times(.8*d.Em)
 	base, side := to.Add(back), back.TurnRight().Times(.45)
 	d.Line(display.Style{Stroke: color, Width: 2.5}, from.X, from.Y, base.X, base.Y)
 	d.Poly(display.Style{Fill: color}, display.Closed, to, base.Add(side), base.Sub(side))
 	if step.IsRefused {
-		d.Cross(display.Style{Stroke: d.Danger, Width: 3}, display.Lerp(from, to, .5), d.em/2)
+		d.Cross(display.Style{Stroke: d.Danger, Width: 3}, display.Lerp(from, to, .5), d.Em/2)
 	}
 }
 
-// DescribeCache describes a [Cache] for screen readers: the last step, and who holds which value.
-func DescribeCache(s *view.Scene) (descriptions []string) {
+// Describe describes a [Cache] for screen readers: the last step, and who holds which value.
+func Describe(s *view.Scene) (descriptions []string) {
 	lang, state := s.Run.Lang, s.Run.State(s.Cursor.Events)
 	c := shape.CacheAt(shape.Moment{Run: s.Run, Cursor: s.Cursor, State: state}, len(state.Clients))
 	if c.State == nil {
