@@ -80,7 +80,7 @@ func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 		}},
 		{"VotesChange", `\.(VotesChange|ChangesVote)$`, []string{
 			"web/render/model/playback/opening.go", "web/render/text/shape", "web/render/picture/diagram/names.go",
-			"web/render/picture/ring/labels.go", "web/render/picture/viewpoint/knowledge.go", "web/render/text/inspect/node.go",
+			"web/render/picture/cluster/labels.go", "web/render/picture/viewpoint/knowledge.go", "web/render/text/inspect/node.go",
 			"web/render/text/narrate/headline.go", "web/render/text/narrate/leadership.go", "web/render/text/narrate/sentence.go",
 			"web/render/text/narrate/wait.go", "web/render/model/view/hue.go",
 		}},

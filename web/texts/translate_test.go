@@ -152,7 +152,7 @@ var speakers = []string{
 	"consensus/catalog", "consensus/catalog/library", "consensus/sim/replay", "consensus/sim/scenario", "consensus/sim",
 	"server/internal/respond", "server/links", "live/room", "server/roomhttp", "server/site", "consensus/lab/practice/homework", "web/render/export/gradebook",
 	"wasm/app", "wasm/app/live", "wasm/app/runner", "wasm/internal/webworker", "wasm/tools/tester",
-	"web/render/picture/ring", "web/render/model/view",
+	"web/render/picture/cluster", "web/render/model/view",
 	"web/render/model/playback", "web/render/export", "web/render/export/slide", "consensus/lab/initial",
 }
 

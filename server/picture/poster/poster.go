@@ -14,8 +14,8 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
-	"parley/web/render/picture/ring"
 	"parley/web/render/picture/scene"
 	"parley/web/render/text/narrate"
 	"parley/web/render/text/wording"
@@ -136,7 +136,7 @@ func (r *Run) draw(script *scenario.Script, options Options, at view.Cursor) ([]
 func (r *Run) AnimateBeginning(theme, lang string, width, height float64) ([]byte, error) {
 	r.View.SetLanguage(texts.For(lang))
 	at := playback.Opening(&r.View)
-	return ring.Animate(scene.Still(&r.View, at), width, height, ring.Animation{
+	return cluster.Animate(scene.Still(&r.View, at), width, height, cluster.Animation{
 		Document: display.Document{Title: r.World.Protocol().Title, Scheme: display.Schemes[theme], Transparent: true},
 		From:     at.T, Until: at.T + playback.SpeedDefault.VirtualDuration(playback.PosterLoopDuration),
 		Duration: playback.PosterLoopDuration, PageControlled: true,

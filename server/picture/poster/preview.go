@@ -12,6 +12,7 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/ring"
 	"parley/web/render/picture/scene"
@@ -125,7 +126,7 @@ func Preview(ctx context.Context, script *scenario.Script, options Options, size
 	moments, lastStill := []view.Cursor{at}, elapsed
 	views := playback.ViewsOrDefault(options.View, r.View.Setup.Engine)
 	places, stage := scenario.SplitViews(views)
-	if ring.CanAnimate(stage) && slices.Contains(places, "ring") {
+	if cluster.CanAnimate(stage) && slices.Contains(places, "ring") {
 		legs := r.planPreview(ctx, script.Markers, at.T, min(end, at.T+previewSpanMax), cmp.Or(options.Speed, 1))
 		for i, leg := range legs {
 			until, elapsed = leg.To, elapsed+leg.RealTime
@@ -179,7 +180,7 @@ func Preview(ctx context.Context, script *scenario.Script, options Options, size
 	document.Metadata = string(encoded)
 	if until > at.T && ctx.Err() == nil {
 		// The animation wraps around at its end, so it extends a little beyond the moment that the page holds.
-		svg, err := ring.Animate(s, size.W, size.H, ring.Animation{
+		svg, err := cluster.Animate(s, size.W, size.H, cluster.Animation{
 			Document: document, From: at.T, Until: until + (until-at.T)/5000,
 			Duration: playback.PosterLoopDuration, PageControlled: true, RoundsDown: true,
 		})

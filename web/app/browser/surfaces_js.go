@@ -10,10 +10,10 @@ import (
 	"parley/web/app/player"
 	"parley/web/app/workspace"
 	"parley/web/render/model/view"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/diagram"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/logs"
-	"parley/web/render/picture/ring"
 	"parley/web/render/picture/scene"
 	"parley/web/render/picture/surface"
 	"parley/web/render/picture/timeline"
@@ -32,7 +32,7 @@ type painters struct {
 
 // sidePainters are the painters of one side. The page has two sides while it compares two runs.
 type sidePainters struct {
-	ring    *ring.Painter
+	ring    *cluster.Painter
 	logs    *logs.Painter
 	diagram *diagram.Painter
 }
@@ -83,7 +83,7 @@ func (b *browser) inputHandlers(side int) surface.Events {
 }
 
 // newRing returns the painter of a ring. A long press on it also explains the symbol there.
-func (b *browser) newRing(side int, surface js.Value) *ring.Painter {
+func (b *browser) newRing(side int, surface js.Value) *cluster.Painter {
 	p := b.page
 	events := b.inputHandlers(side)
 	events.Menu = func(pick view.Pick, x, y float64) {
@@ -93,7 +93,7 @@ func (b *browser) newRing(side int, surface js.Value) *ring.Painter {
 		p.Popover.SymbolExplanation = b.painters.sides[side].ring.Tooltip(at)
 		b.afterInput()
 	}
-	return ring.NewPainter(surface, events)
+	return cluster.NewPainter(surface, events)
 }
 
 // paint draws the current moment with all visible painters. It reports whether it must be called again, because more

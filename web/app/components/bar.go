@@ -11,7 +11,7 @@ import (
 	"parley/web/app/page"
 	"parley/web/app/player"
 	"parley/web/render/model/view"
-	"parley/web/render/picture/ring"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/text/narrate"
 	"parley/web/render/text/wording"
 	"parley/web/texts"
@@ -145,12 +145,12 @@ func (c *Bar) fillRefusal(s *player.Side, nodes consensus.NodeSet) {
 
 // SeatStatuses returns the labels of the nodes in a live room: who runs each node, and whether their tab is connected. It
 // returns nil outside a room.
-func SeatStatuses(p *page.Page) []ring.SeatStatus {
+func SeatStatuses(p *page.Page) []cluster.SeatStatus {
 	r := p.Classroom.Room()
 	if r == nil || !r.HasStatus() {
 		return nil
 	}
-	marks := make([]ring.SeatStatus, len(r.Status.Seats))
+	marks := make([]cluster.SeatStatus, len(r.Status.Seats))
 	for i, s := range r.Status.Seats {
 		mark := &marks[i]
 		mark.IsLocal = s.Member == r.MyNumber

@@ -19,9 +19,9 @@ import (
 	"parley/web/app/workspace"
 	"parley/web/lesson"
 	"parley/web/render/model/view"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/logs"
-	"parley/web/render/picture/ring"
 	"parley/web/render/picture/scene"
 	"parley/web/render/picture/scene/scenetest"
 	"parley/web/texts"
@@ -436,9 +436,9 @@ func TestATallyDoesNotAnswerTheQuestion(t *testing.T) {
 		l := p.Load().Course.Lesson()
 		p.Until("the question", l.AwaitsAnswer)
 		s := p.Scene(p.Side())
-		pagetest.Contains(t, c.lesson+", asked", strings.Join(ring.Describe(&s), "; "), c.asked)
+		pagetest.Contains(t, c.lesson+", asked", strings.Join(cluster.Describe(&s), "; "), c.asked)
 		p.Acted(l.Advance)
 		s = p.Scene(p.Side())
-		pagetest.Contains(t, c.lesson+", answered", strings.Join(ring.Describe(&s), "; "), c.answered)
+		pagetest.Contains(t, c.lesson+", answered", strings.Join(cluster.Describe(&s), "; "), c.answered)
 	}
 }

@@ -20,10 +20,10 @@ import (
 	"parley/web/app/player"
 	"parley/web/app/share"
 	"parley/web/render/model/view"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/diagram"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/logs"
-	"parley/web/render/picture/ring"
 	"parley/web/render/picture/timeline"
 )
 
@@ -76,7 +76,7 @@ func (c control) kind() string {
 
 // surfaces are the painters of a side, with the scene that they have drawn last.
 type surfaces struct {
-	ring      ring.Ring
+	ring      cluster.Picture
 	logs      logs.Logs
 	diagram   diagram.Diagram
 	scene     view.Scene

@@ -10,8 +10,8 @@ import (
 	"parley/web/app/page/pagetest"
 	"parley/web/app/workspace"
 	"parley/web/render/export/snippet"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
-	"parley/web/render/picture/ring"
 )
 
 // playMove makes a move, and plays until the run waits for the next one.
@@ -97,7 +97,7 @@ func TestManualFiftyMessagesCanBePicked(t *testing.T) {
 	for i := range 13 {
 		playMove(p, p.Screen().Moves.Timers[i%5].Do)
 	}
-	var r ring.Ring
+	var r cluster.Picture
 	scene, picked := p.Scene(p.Side()), map[uint32]bool{0: true}
 	for x := 140.; x < 700; x += 9 {
 		for y := 40.; y < 440; y += 9 {

@@ -11,8 +11,8 @@ import (
 	"parley/web/app/page/pagetest"
 	"parley/web/app/player"
 	"parley/web/app/workspace"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
-	"parley/web/render/picture/ring"
 	"parley/web/render/picture/scene"
 )
 
@@ -50,22 +50,22 @@ func TestTheChosenPictureTravels(t *testing.T) {
 	p, _ := pagetest.Learn(t, "learn/kafka", kept)
 	pagetest.Expect(t, "pictures offered in a lesson", len(p.Screen().StageBar.Pictures), 0)
 	p.Acted(p.Course.Lesson().OpenPlayground)
-	pagetest.Expect(t, "in the playground", shownStage(p), ring.RowsStage)
+	pagetest.Expect(t, "in the playground", shownStage(p), cluster.RowsStage)
 	p.Store.SaveRun()
-	pagetest.Expect(t, "after a reload", shownStage(pagetest.Load(t, kept)), ring.RowsStage)
+	pagetest.Expect(t, "after a reload", shownStage(pagetest.Load(t, kept)), cluster.RowsStage)
 
 	pagetest.Expect(t, "in a figure", strings.Contains(pagetest.Drafted(p).Snippet(), `view="rows"`), true)
 	_, link := p.Share.Items()
 	_, address, _ := strings.Cut(link, "#")
 	other := pagetest.LoadAt(t, address, pagetest.Storage{})
-	pagetest.Expect(t, "in a link", shownStage(other), ring.RowsStage)
+	pagetest.Expect(t, "in a link", shownStage(other), cluster.RowsStage)
 	pagetest.Expect(t, "the link leaves the diagram", other.IsPanelVisible(workspace.TabDiagram), true)
 	pagetest.Expect(t, "a picture that does not fit", shownStage(pagetest.LoadAt(t, address+"&view=chain", pagetest.Storage{})), "")
 
 	p.Acted(func() { p.NewRuns.ChooseAlgorithm("multipaxos") })
 	pagetest.Expect(t, "with another algorithm", shownStage(p), "")
 	p.Acted(p.History.Undo)
-	pagetest.Expect(t, "after Undo", shownStage(p), ring.RowsStage)
+	pagetest.Expect(t, "after Undo", shownStage(p), cluster.RowsStage)
 	p.Acted(func() { p.Actions.CrashOrRestart(1) })
 	p.ChooseStage("ring")
 	p.Acted(p.History.Undo)
@@ -73,7 +73,7 @@ func TestTheChosenPictureTravels(t *testing.T) {
 }
 
 func TestALinkWithoutAViewShowsTiersAsRows(t *testing.T) {
-	for engine, want := range map[string]string{"kafka": ring.RowsStage, "redis": ring.RowsStage, "zab": ""} {
+	for engine, want := range map[string]string{"kafka": cluster.RowsStage, "redis": cluster.RowsStage, "zab": ""} {
 		p := pagetest.PausedAt(t, "engine "+engine+"\nnodes 4\n", consensus.Millisecond)
 		p.ChooseStage("ring")
 		pagetest.Drafted(p)

@@ -6,8 +6,8 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
-	"parley/web/render/picture/ring"
 	"parley/web/render/picture/scene"
 	"parley/web/render/text/wording"
 )
@@ -45,11 +45,11 @@ func Picture(part string, s view.Scene, size Size, scheme display.Scheme) []byte
 // MovingPicture returns the cluster over a time range as a standalone SVG file that moves without a
 // script. The captions of the markers appear below it, in addition to size. The error is a sentence without a full stop.
 func MovingPicture(s view.Scene, r Range, markers []scenario.Marker, size Size, scheme display.Scheme) ([]byte, error) {
-	if !ring.CanAnimate(s.Stage) {
+	if !cluster.CanAnimate(s.Stage) {
 		return nil, errors.New("an SVG animates only the ring and the rows: choose one of them, or export a GIF")
 	}
 	size = size.clamped()
 	picture := describePicture(&s, scheme, r.String())
 	subtitles := playback.Subtitles(s.Run.Lang, markers, r.From, r.Until)
-	return ring.Animate(s, size.W, size.H, ring.Animation{Document: picture, From: r.From, Until: r.Until, Subtitles: subtitles})
+	return cluster.Animate(s, size.W, size.H, cluster.Animation{Document: picture, From: r.From, Until: r.Until, Subtitles: subtitles})
 }

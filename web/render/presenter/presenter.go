@@ -8,6 +8,7 @@ package presenter
 import (
 	"parley/consensus"
 	"parley/web/render/model/view"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/presenter/kafka"
 	"parley/web/render/presenter/redis"
 	"parley/web/render/presenter/standard"
@@ -23,6 +24,7 @@ type Presenter interface {
 	shape.Presenter
 	narrate.Presenter
 	inspect.Presenter
+	cluster.Presenter
 }
 
 // named returns a new presenter for an algorithm.

@@ -12,8 +12,8 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
-	"parley/web/render/picture/ring"
 	"parley/web/render/picture/scene/scenetest"
 	"parley/web/texts"
 )
@@ -291,7 +291,7 @@ func TestScrolledLogsCountTheHiddenEntries(t *testing.T) {
 func TestPlainPicturesHaveLabelsButNoTerms(t *testing.T) {
 	s := scenetest.SceneOf(t, "faults")
 	s.Simplified = true
-	if !slices.ContainsFunc(scenetest.Shapes(t, &ring.Ring{}, 900, 500, s), func(shape display.Shape) bool { return shape.Text == "append" }) {
+	if !slices.ContainsFunc(scenetest.Shapes(t, &cluster.Picture{}, 900, 500, s), func(shape display.Shape) bool { return shape.Text == "append" }) {
 		t.Error("no message has a label")
 	}
 	for _, shape := range scenetest.Shapes(t, &Logs{}, 900, 200, s) {

@@ -2,14 +2,18 @@ package ring
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
+	"parley/web/render/picture"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/text/shape"
+	"parley/web/render/text/wording"
 )
 
 // card is what stands beside a node, from top to bottom: its notes, its role, its data, and chips for values that are
@@ -29,30 +33,30 @@ type card struct {
 const hiddenLinesMax = 20
 
 // nodeCard fills the card of a node. The card has a fixed number of lines, so the data yields to notes and chips.
-func (rg *drawing) nodeCard(n *trace.Node) (c card) {
-	size, space := rg.card, rg.Cards[n.ID-1]
+func (l *layout) nodeCard(n *trace.Node) (c card) {
+	size, space := l.card, l.Cards[n.ID-1]
 	if size.lines == 0 {
 		return c
 	}
-	c.notes, c.chips = rg.overrides.Labels[view.NetworkLink{n.ID}], rg.Shape().Chips(rg.moment(), n)
-	if away := rg.seatStatus(n.ID).AwayLabel; away != "" {
+	c.notes, c.chips = l.Notes(n.ID), l.Shape().Chips(l.Moment(), n)
+	if away := l.SeatStatus(n.ID).AwayLabel; away != "" {
 		c.notes = append([]string{away}, c.notes...)
 	}
 	c.chips = c.chips[:min(len(c.chips), size.lines)]
-	if size.lines == 1 && !rg.Run.IsColoredByValue() && len(rg.nodeData(n, 1)) > 0 { // the logs show what is on its way
+	if size.lines == 1 && !l.Run.IsColoredByValue() && len(l.nodeData(n, 1)) > 0 { // the logs show what is on its way
 		c.chips = nil
 	}
 	if lines := size.lines - len(c.chips); lines > 0 {
-		c.data = rg.nodeData(n, max(lines-len(c.notes), 1))
-		c.hiddenLines = len(rg.moment().Data(n, cardLinesMax+hiddenLinesMax+1).Lines) - len(c.data)
+		c.data = l.nodeData(n, max(lines-len(c.notes), 1))
+		c.hiddenLines = len(l.Moment().Data(n, cardLinesMax+hiddenLinesMax+1).Lines) - len(c.data)
 	}
-	width, height := 0., float64(len(c.notes))*rg.noteLineHeight()+float64(len(c.chips))*(size.lineHeight()+2)
+	width, height := 0., float64(len(c.notes))*l.noteLineHeight()+float64(len(c.chips))*(size.lineHeight()+2)
 	if size.hasRole {
-		c.role = rg.roleLabel(n, len(c.data)+len(c.chips) > 0)
+		c.role = l.roleLabel(n, len(c.data)+len(c.chips) > 0)
 		height += size.roleHeight()
 	}
 	for _, line := range c.data {
-		width = max(width, rg.cardTextWidth(line.Name+line.Value)+size.fontSize*1.3, size.fontSize*4)
+		width = max(width, l.cardTextWidth(line.Name+line.Value)+size.fontSize*1.3, size.fontSize*4)
 		if line.Name != "" { // a table keeps its width while its numbers change
 			width = max(width, min(size.width, size.fontSize*7.5))
 		}
@@ -64,7 +68,7 @@ func (rg *drawing) nodeCard(n *trace.Node) (c card) {
 	c.roleBox = display.Box{W: min(display.TextWidth(c.role, size.fontSize, display.Sans), size.width), H: size.roleHeight()}
 	width = max(c.dataBox.W, c.roleBox.W)
 	for i := range c.chips {
-		c.chipBoxes[i] = display.Box{W: min(rg.cardTextWidth(c.chips[i].Text)+size.fontSize*1.3+rg.chipIconWidth(&c.chips[i]), size.width), H: size.lineHeight()}
+		c.chipBoxes[i] = display.Box{W: min(l.cardTextWidth(c.chips[i].Text)+size.fontSize*1.3+l.chipIconWidth(&c.chips[i]), size.width), H: size.lineHeight()}
 		width = max(width, c.chipBoxes[i].W)
 	}
 	for _, note := range c.notes {
@@ -72,17 +76,17 @@ func (rg *drawing) nodeCard(n *trace.Node) (c card) {
 	}
 
 	// The contents are smaller than the card, and move as close to the node as they can.
-	p := rg.Nodes[n.ID-1]
+	p := l.Nodes[n.ID-1]
 	x := display.Clamp(p.X, space.X+width/2, space.X+space.W-width/2)
 	y := display.Clamp(p.Y-height/2, space.Y, space.Y+space.H-height)
 	place := func(b *display.Box, gap float64) {
 		b.X, b.Y = math.Round(x-b.W/2), math.Round(y)
 		y += b.H + gap
 	}
-	y += float64(len(c.notes)) * rg.noteLineHeight()
+	y += float64(len(c.notes)) * l.noteLineHeight()
 	place(&c.roleBox, 0)
 	// An acceptor's "accepted" is about its chip, and must not stand above older data.
-	hasChipsFirst := rg.Shape().Activity(rg.moment(), n) != ""
+	hasChipsFirst := l.Shape().Activity(l.Moment(), n) != ""
 	if len(c.data) > 0 && !hasChipsFirst {
 		place(&c.dataBox, 2)
 	}
@@ -95,18 +99,18 @@ func (rg *drawing) nodeCard(n *trace.Node) (c card) {
 	return c
 }
 
-func (l *Layout) noteLineHeight() float64 { return l.card.fontSize + 2 }
+func (l *layout) noteLineHeight() float64 { return l.card.fontSize + 2 }
 
 // cardTextWidth returns the width of a text in a card.
-func (l *Layout) cardTextWidth(text string) float64 {
+func (l *layout) cardTextWidth(text string) float64 {
 	return display.TextWidth(text, l.card.fontSize, display.Sans)
 }
 
 // nodeData returns the lines of a node's data box. An empty machine has a box only if somebody could write to it.
-func (rg *drawing) nodeData(n *trace.Node, lineCount int) []view.DataLine {
-	c := rg.moment().Data(n, lineCount)
-	if c.IsKnown && len(c.Lines) == 0 && len(rg.Clients) > 0 && rg.Shape().Traits().ShowsEmptyData && len(rg.Shape().Chips(rg.moment(), n)) == 0 {
-		return []view.DataLine{{Value: rg.Run.Lang.Get("scene.empty")}}
+func (l *layout) nodeData(n *trace.Node, lineCount int) []view.DataLine {
+	c := l.Moment().Data(n, lineCount)
+	if c.IsKnown && len(c.Lines) == 0 && len(l.Clients) > 0 && l.Shape().Traits().ShowsEmptyData && len(l.Shape().Chips(l.Moment(), n)) == 0 {
+		return []view.DataLine{{Value: l.Run.Lang.Get("scene.empty")}}
 	}
 	return c.Lines
 }
@@ -115,98 +119,85 @@ func (rg *drawing) nodeData(n *trace.Node, lineCount int) []view.DataLine {
 const roleOverhang = 4
 
 // roleLabel returns the first line of a node's card, as much of it as fits.
-func (rg *drawing) roleLabel(n *trace.Node, hasContents bool) string {
-	seat, size := rg.seatStatus(n.ID), rg.card
+func (l *layout) roleLabel(n *trace.Node, hasContents bool) string {
+	seat, size := l.SeatStatus(n.ID), l.card
 	label := seat.GoneLabel
 	switch {
 	case label != "":
 	case n.Up:
-		label = rg.activityText(n, rg.Run.Role(n.Role))
-	case rg.Scene.Cursor.Events == 0:
-		label = rg.Run.Lang.Get("scene.idle")
-	case !rg.Run.Protocol.HasDuty(n.ID, consensus.Stores):
-		label = rg.Run.Lang.Say(rg.Run.Protocol.TierOf(n.ID).Name)
-	case hasContents && rg.Run.Protocol.VolatileLog: // its disk may have less
-		label = rg.Run.Lang.Get("scene.before-crash")
+		label = l.ActivityText(n, l.Run.Role(n.Role))
+	case l.Scene.Cursor.Events == 0:
+		label = l.Run.Lang.Get("scene.idle")
+	case !l.Run.Protocol.HasDuty(n.ID, consensus.Stores):
+		label = l.Run.Lang.Say(l.Run.Protocol.TierOf(n.ID).Name)
+	case hasContents && l.Run.Protocol.VolatileLog: // its disk may have less
+		label = l.Run.Lang.Get("scene.before-crash")
 	case hasContents:
-		label = rg.Run.Lang.Get("scene.on-disk")
+		label = l.Run.Lang.Get("scene.on-disk")
 	}
-	fits := func(text string) bool { return display.TextWidth(text, size.fontSize, display.Sans) <= size.width }
-	if person := seat.PersonName; person != "" {
-		firstName, _, _ := strings.Cut(strings.ReplaceAll(person, "-", " "), " ")
-		switch {
-		case label != "" && !rg.showsPeople && fits(firstName+" · "+label):
-			label = firstName + " · " + label
-		case !rg.showsPeople && !seat.IsLocal && label != "":
-		case fits(person):
-			label = person
-		default:
-			label = firstName
-		}
-	}
-	label, _ = display.Fit(label, size.width+roleOverhang, size.fontSize)
+	label, _ = display.Fit(l.WithPerson(n.ID, label, size.width, size.fontSize), size.width+roleOverhang, size.fontSize)
 	return label
 }
 
-// drawCard draws the card of a node.
-func (rg *drawing) drawCard(n *trace.Node, color display.RGBA) {
-	c, size := rg.nodeCard(n), rg.card.fontSize
-	role := rg.Run.Role(n.Role)
-	style := display.Style{Fill: rg.Dim, Stroke: rg.Paper, Width: 3, FontSize: uint8(display.FittedSize(c.role, rg.card.width+roleOverhang, size)), Align: display.Middle}
-	if n.Up && (role.IsLeader || role.CollectsVotes) || rg.showsPeople {
-		style.Fill = rg.Text
+// DrawCard draws the card of a node.
+func (l *layout) DrawCard(n *trace.Node) {
+	c, size := l.nodeCard(n), l.card.fontSize
+	role := l.Run.Role(n.Role)
+	style := display.Style{Fill: l.Dim, Stroke: l.Paper, Width: 3, FontSize: uint8(display.FittedSize(c.role, l.card.width+roleOverhang, size)), Align: display.Middle}
+	if n.Up && (role.IsLeader || role.CollectsVotes) || l.ShowsPeople {
+		style.Fill = l.Text
 	}
 	x := c.roleBox.Center().X
 	if c.role != "" {
-		rg.Label(style, x, c.roleBox.Y+size-1, c.role)
+		l.Label(style, x, c.roleBox.Y+size-1, c.role)
 	}
 	style.FontSize = uint8(size - 1)
 	for i, note := range c.notes {
-		style.Fill = rg.Danger
-		if note == rg.seatStatus(n.ID).AwayLabel { // not a fault: the node keeps running
-			style.Fill = rg.Dim
+		style.Fill = l.Danger
+		if note == l.SeatStatus(n.ID).AwayLabel { // not a fault: the node keeps running
+			style.Fill = l.Dim
 		}
 		half := display.TextWidth(note, size-1, display.Sans) / 2
-		rg.Label(style, display.Clamp(x, half+2, rg.W-half-2), c.roleBox.Y+float64(i-len(c.notes))*rg.noteLineHeight()+size-2, note)
+		l.Label(style, display.Clamp(x, half+2, l.W-half-2), c.roleBox.Y+float64(i-len(c.notes))*l.noteLineHeight()+size-2, note)
 	}
 	if len(c.data) > 0 {
-		border := display.Style{Fill: rg.surfaceColor(), Stroke: rg.Faint, Width: 1.25}
+		border := display.Style{Fill: l.SurfaceColor(), Stroke: l.Faint, Width: 1.25}
 		if !n.Up {
-			border = display.Style{Fill: rg.Paper, Stroke: rg.Dim.WithAlpha(.7), Width: 1, DashOn: 3, DashOff: 3}
+			border = display.Style{Fill: l.Paper, Stroke: l.Dim.WithAlpha(.7), Width: 1, DashOn: 3, DashOff: 3}
 		} else if role.IsLeader {
-			border.Stroke = color
+			border.Stroke, _ = l.NodeColors(n)
 		}
-		rg.drawData(n, &c, border)
+		l.drawData(n, &c, border)
 	}
 	for i := range c.chips {
-		rg.drawChip(&c.chips[i], c.chipBoxes[i], n.Up)
+		l.drawChip(&c.chips[i], c.chipBoxes[i], n.Up)
 	}
 }
 
 // drawData draws the box with a node's data. Values that disagree with another node's are red, and the box has a ≠.
-func (rg *drawing) drawData(n *trace.Node, c *card, border display.Style) {
-	b, size := c.dataBox, rg.card.fontSize
+func (l *layout) drawData(n *trace.Node, c *card, border display.Style) {
+	b, size := c.dataBox, l.card.fontSize
 	disagrees := false
 	for _, line := range c.data {
 		disagrees = disagrees || line.Disagrees
 	}
 	if disagrees {
-		border.Stroke = rg.Danger
+		border.Stroke = l.Danger
 	}
-	rg.Rect(border, b.X, b.Y, b.W, b.H, size*.4)
+	l.Rect(border, b.X, b.Y, b.W, b.H, size*.4)
 	padding := size * .55
 	for i, line := range c.data {
-		y := b.Y + rg.card.lineHeight()/2 + size*.35 + float64(i)*(size+4)
-		style := display.Style{Fill: rg.Text, FontSize: uint8(size), Bold: true, Align: display.Middle}
+		y := b.Y + l.card.lineHeight()/2 + size*.35 + float64(i)*(size+4)
+		style := display.Style{Fill: l.Text, FontSize: uint8(size), Bold: true, Align: display.Middle}
 		switch hue := view.NamedHue(line.Value); {
 		case !n.Up:
-			style.Fill = rg.Dim
-		case line.Value == rg.Run.Lang.Get("scene.empty"):
-			style.Fill, style.Bold = rg.Dim, false
+			style.Fill = l.Dim
+		case line.Value == l.Run.Lang.Get("scene.empty"):
+			style.Fill, style.Bold = l.Dim, false
 		case hue != 0: // "blue" is never red
-			style.Fill, _ = rg.ColorsOfHue(hue)
+			style.Fill, _ = l.ColorsOfHue(hue)
 		case line.Disagrees:
-			style.Fill = rg.Danger
+			style.Fill = l.Danger
 		}
 		x, value := b.X+b.W/2, display.ShortenCommand(line.Value, b.W-padding, size)
 		room, valueEms := b.W-2*padding, display.BoldWidthFactor*display.TextWidth(value, 1, display.Sans)
@@ -214,53 +205,74 @@ func (rg *drawing) drawData(n *trace.Node, c *card, border display.Style) {
 		// A lone value is clearer without the stump of its name.
 		if name := display.Shorten(line.Name, room-valueEms*size, size, display.Sans); name != "" && (name == line.Name || len(c.data) > 1) {
 			x, style.Align, style.FontSize = b.X+b.W-padding, display.End, uint8(size)
-			rg.Label(display.Style{Fill: rg.Dim, FontSize: uint8(size)}, b.X+padding, y, name)
+			l.Label(display.Style{Fill: l.Dim, FontSize: uint8(size)}, b.X+padding, y, name)
 		}
-		rg.Label(style, x, y, value)
+		l.Label(style, x, y, value)
 	}
-	if c.hiddenLines > 0 && !rg.Scene.Simplified {
+	if c.hiddenLines > 0 && !l.Scene.Simplified {
 		text, size := "+"+strconv.Itoa(c.hiddenLines), max(9, size-4)
 		if c.hiddenLines > hiddenLinesMax {
 			text = "+…"
 		}
 		w := display.TextWidth(text, size, display.Sans) + 7
 		x, y := b.X+b.W-padding, b.Y+b.H-size*.8
-		if b.Center().X < rg.Nodes[n.ID-1].X { // on the side that faces away from the node
+		if b.Center().X < l.Nodes[n.ID-1].X { // on the side that faces away from the node
 			x = b.X + padding - w
 		}
-		if inside := display.Clamp(x, 1, rg.W-w-1); inside != x { // it would cover the last line
+		if inside := display.Clamp(x, 1, l.W-w-1); inside != x { // it would cover the last line
 			x, y = inside, b.Y+b.H-3
 		}
-		y = min(y, rg.H-size-4)
-		rg.Rect(display.Style{Fill: rg.Paper, Stroke: rg.Dim.WithAlpha(.6), Width: 1}, x, y, w, size+3, size/2)
-		rg.Label(display.Style{Fill: rg.Text, FontSize: uint8(size), Align: display.Middle}, x+w/2, y+size*.86+1.5, text)
+		y = min(y, l.H-size-4)
+		l.Rect(display.Style{Fill: l.Paper, Stroke: l.Dim.WithAlpha(.6), Width: 1}, x, y, w, size+3, size/2)
+		l.Label(display.Style{Fill: l.Text, FontSize: uint8(size), Align: display.Middle}, x+w/2, y+size*.86+1.5, text)
 	}
 	if disagrees {
-		rg.drawUnequal(n.ID, b)
+		l.drawUnequal(n.ID, b)
 	}
 }
 
 // drawUnequal draws a ≠ on the outer edge of a data box. Two nodes share one between them.
-func (rg *drawing) drawUnequal(id consensus.NodeID, b display.Box) {
-	r := rg.card.fontSize * .6
+func (l *layout) drawUnequal(id consensus.NodeID, b display.Box) {
+	r := l.card.fontSize * .6
 	at := display.Pt(b.X+b.W, b.Y)
-	if len(rg.Nodes) == 2 {
-		at, r = display.Pt(rg.Center.X, b.Center().Y), r*1.5
-	} else if b.Center().X < rg.Nodes[id-1].X {
+	if len(l.Nodes) == 2 {
+		at, r = display.Pt(l.Center.X, b.Center().Y), r*1.5
+	} else if b.Center().X < l.Nodes[id-1].X {
 		at.X = b.X
 	}
-	at.X = display.Clamp(at.X, r+1, rg.W-r-1)
-	rg.Circle(display.Style{Fill: rg.Danger}, at, r)
-	stroke := display.Style{Stroke: rg.Paper, Width: float32(r * .19), RoundEnds: true}
-	rg.Line(stroke, at.X-r*.5, at.Y-r*.2, at.X+r*.5, at.Y-r*.2)
-	rg.Line(stroke, at.X-r*.5, at.Y+r*.2, at.X+r*.5, at.Y+r*.2)
-	rg.Line(stroke, at.X+r*.24, at.Y-r*.55, at.X-r*.24, at.Y+r*.55)
+	at.X = display.Clamp(at.X, r+1, l.W-r-1)
+	l.Circle(display.Style{Fill: l.Danger}, at, r)
+	stroke := display.Style{Stroke: l.Paper, Width: float32(r * .19), RoundEnds: true}
+	l.Line(stroke, at.X-r*.5, at.Y-r*.2, at.X+r*.5, at.Y-r*.2)
+	l.Line(stroke, at.X-r*.5, at.Y+r*.2, at.X+r*.5, at.Y+r*.2)
+	l.Line(stroke, at.X+r*.24, at.Y-r*.55, at.X-r*.24, at.Y+r*.55)
 }
 
-// surfaceColor returns the color of discs and boxes that stand out from the paper.
-func (rg *drawing) surfaceColor() display.RGBA {
-	if rg.Scene.Dark {
-		return display.Opaque(0x181d24)
+func (l *layout) DescribeCard(n *trace.Node) (clauses []string) {
+	disagreement := ""
+	for _, line := range l.Moment().Data(n, cardLinesMax).Lines {
+		clauses = append(clauses, strings.TrimSpace(line.Name+" "+line.Value))
+		if line.Disagrees {
+			disagreement = l.Run.Lang.Get("scene.disagrees")
+		}
 	}
-	return display.White
+	clauses = append(clauses, disagreement)
+	for _, c := range l.Shape().Chips(l.Moment(), n) {
+		label, _ := wording.Symbol(l.Run, string(c.Kind), "command", c.Text)
+		clauses = append(clauses, label)
+	}
+	return clauses
+}
+
+// cardSymbols returns the symbols of a card's data and chips.
+func (l *layout) cardSymbols(card *card) (all []picture.Symbol) {
+	if slices.ContainsFunc(card.data, func(line view.DataLine) bool { return line.Disagrees }) {
+		all = append(all, cluster.BoxSymbol("unequal", card.dataBox))
+	} else if len(card.data) > 0 {
+		all = append(all, cluster.BoxSymbol("data", card.dataBox))
+	}
+	for i, c := range card.chips {
+		all = append(all, cluster.BoxSymbol(string(c.Kind), card.chipBoxes[i], "command", c.Text, "index", wording.FormatInt(l.Run.OriginalIndex(c.Index))))
+	}
+	return all
 }

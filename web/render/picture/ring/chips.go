@@ -6,7 +6,7 @@ import (
 )
 
 // chipIconWidth returns the space for the tick of a chosen value or the padlock of a locked one.
-func (l *Layout) chipIconWidth(c *shape.Chip) float64 {
+func (l *layout) chipIconWidth(c *shape.Chip) float64 {
 	if c.Kind == shape.Chosen || c.Kind == shape.Locked {
 		return l.card.fontSize
 	}
@@ -15,28 +15,28 @@ func (l *Layout) chipIconWidth(c *shape.Chip) float64 {
 
 // drawChip draws a chip. It is dashed like an open entry in the logs, and filled where accepting a value is the point:
 // at a Paxos acceptor, and under a lock.
-func (rg *drawing) drawChip(c *shape.Chip, b display.Box, isUp bool) {
-	color, ink := rg.EntryColors(c.Cell)
-	size, iconWidth := rg.card.fontSize, rg.chipIconWidth(c)
+func (l *layout) drawChip(c *shape.Chip, b display.Box, isUp bool) {
+	color, ink := l.EntryColors(c.Cell)
+	size, iconWidth := l.card.fontSize, l.chipIconWidth(c)
 	style := display.Style{Fill: color}
 	if !c.IsSolid {
-		style, ink = display.Style{Fill: rg.surfaceColor(), Stroke: color, Width: 1.25, DashOn: 3, DashOff: 2.5}, color
+		style, ink = display.Style{Fill: l.SurfaceColor(), Stroke: color, Width: 1.25, DashOn: 3, DashOff: 2.5}, color
 	}
 	if !isUp {
-		rg.Alpha(.7)
+		l.Alpha(.7)
 	}
-	rg.Rect(style, b.X, b.Y, b.W, b.H, size*.4)
+	l.Rect(style, b.X, b.Y, b.W, b.H, size*.4)
 	icon := display.Pt(b.X+size*.85, b.Center().Y)
 	switch c.Kind {
 	case shape.Locked:
-		rg.DrawPadlock(icon, size, ink)
+		l.DrawPadlock(icon, size, ink)
 	case shape.Chosen:
-		rg.Poly(display.Style{Stroke: ink, Width: float32(size / 7), RoundEnds: true}, display.Open,
+		l.Poly(display.Style{Stroke: ink, Width: float32(size / 7), RoundEnds: true}, display.Open,
 			icon.Add(display.Pt(-size*.3, 0)), icon.Add(display.Pt(-size*.08, size*.25)), icon.Add(display.Pt(size*.32, -size*.28)))
 	}
 	room := b.W - iconWidth - size*.5
 	size = display.FittedSize(c.Text, room, size)
 	text := display.ShortenCommand(c.Text, room, size)
-	rg.Label(display.Style{Fill: ink, FontSize: uint8(size), Bold: true, Align: display.Middle}, b.Center().X+iconWidth/2, icon.Y+size*.35, text)
-	rg.Alpha(1)
+	l.Label(display.Style{Fill: ink, FontSize: uint8(size), Bold: true, Align: display.Middle}, b.Center().X+iconWidth/2, icon.Y+size*.35, text)
+	l.Alpha(1)
 }

@@ -5,32 +5,21 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/sim/trace"
-	"parley/web/render/model/view"
 	"parley/web/render/picture"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/text/shape"
 )
 
-// Layout holds the positions of the nodes and clients of a ring on its surface.
-type Layout struct {
-	W, H             float64
-	Center           display.Point
-	RadiusX, RadiusY float64 // radii of the ring
-	NodeRadius       float64
-	Nodes            []display.Point // by NodeID-1
-	Cards            []display.Box   // by NodeID-1: the space for each node's role and data; empty boxes if there is none
-	Clients          []display.Point // by number-1; a client's name goes below it
-	ClientBoxes      []display.Box   // by number-1: the space for each client's request and response; empty boxes if there is none
-	ClientHalfSide   float64         // half the width of a client, which may be 1.5 times as high as it is wide
-	Service          display.Point   // the service outside the cluster, if there is one
-	rows             *rowLayout      // nil for a ring
-	card             cardSize
-	clientRowHeight  float64 // 0 if the clients stand beside the ring
+// Plan arranges the nodes on a ring.
+type Plan struct{}
 
-	flightBuffer       []flight                     // reused by every drawing
-	wallStops          map[view.NetworkLink]float64 // a cache: where each lane meets a wall, the line of a partition
-	wallStopsPartition []consensus.NodeSet          // the partition for which wallStops is valid
+// layout implements cluster.Layout.
+type layout struct {
+	*cluster.Drawing
+	card            cardSize
+	clientRowHeight float64 // 0 if the clients stand beside the ring
+	quorums         []shape.Tally
 
 	placedQuorumLabels []quorumLabel // a cache, valid for the following
 	labeledQuorums     []shape.Tally
@@ -44,20 +33,6 @@ var FirstPictures = [...]struct {
 	Name string
 	W, H float64
 }{{"wide", 993, 448}, {"low", 942, 391}, {"narrow", 390, 365}}
-
-// serviceHalfSide is half the side of the square that shows the service outside the cluster, in pixels.
-const serviceHalfSide = 10.
-
-// termRadiusMin is the radius of the smallest disc that has space for a term below the name, in pixels.
-const termRadiusMin = 17.
-
-// Distances from the edge of a node's disc, in pixels.
-const (
-	arcGap     = 5.  // to its timer arc
-	outlineGap = 9.  // to the end of everything that surrounds it
-	haloGap    = 13. // to the halo of the selected node
-	crownGap   = 22. // to the top of a leader's crown
-)
 
 // cardSize is the size of a card: the label with a node's role, and its data below that.
 type cardSize struct {
@@ -94,14 +69,17 @@ const (
 	clientBoxWidth, clientBoxHeight = 132., 24.
 	clientColumnWidth               = clientBoxWidth + 12
 	clientColumnStep                = 88. // the height of a client with its box and its name
-	clientBoxWidthMin               = 56.
 	clientRowHeight                 = 44.
 )
 
-// newLayout places nodes and clients on a surface of w by h pixels. N1 is at the top and the others follow clockwise.
+// Arrange places nodes and clients. N1 is at the top and the others follow clockwise.
 // The clients stand to the left of the ring if there is width, and below it otherwise.
-func newLayout(w, h float64, nodeCount, clientCount int) Layout {
-	l := Layout{W: w, H: h, Service: display.Pt(22, 22)}
+func (Plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
+	if d.W >= picture.NarrowWidth { // the service's corner is free anyway
+		d.H, space.Top = d.H+space.Top, 0
+	}
+	l := &layout{Drawing: d}
+	w, h, nodeCount, clientCount := d.W, d.H, space.Nodes, space.Clients
 	radius := min(w, h) * .085
 	if nodeCount > 5 { // the discs shrink, so that their total area stays the same
 		radius *= math.Sqrt(5 / float64(nodeCount))
@@ -109,7 +87,7 @@ func newLayout(w, h float64, nodeCount, clientCount int) Layout {
 		radius = max(radius, min(radius*1.4, 34))
 	}
 	if nodeCount <= 5 && h >= 190 {
-		radius = max(radius, termRadiusMin+1)
+		radius = max(radius, cluster.TermRadiusMin+1)
 	}
 	radius = display.Clamp(radius, 11, 46)
 	if nodeCount <= 2 {
@@ -139,41 +117,23 @@ func newLayout(w, h float64, nodeCount, clientCount int) Layout {
 	} else {
 		l.placeClientRow(clientCount)
 	}
+	l.MoveDown(space.Top)
 	return l
 }
 
-// moveDown adds a free strip of the given height above a new layout. The service stays in its corner.
-func (l *Layout) moveDown(height float64) {
-	l.H, l.Center.Y = l.H+height, l.Center.Y+height
-	for i := range l.Nodes {
-		l.Nodes[i].Y += height
-		l.Cards[i].Y += height
-	}
-	for i := range l.Clients {
-		l.Clients[i].Y += height
-		l.ClientBoxes[i].Y += height
-	}
-	if l.rows != nil {
-		l.rows.phases.Y += height
-		for i := range l.rows.plates {
-			l.rows.plates[i].Y += height
-		}
-	}
-}
-
 // fitRing makes the ring as large as the cards allow, to the right of x = left. It reports whether the cards fit.
-func (l *Layout) fitRing(nodeCount int, nodeRadius, left float64) bool {
+func (l *layout) fitRing(nodeCount int, nodeRadius, left float64) bool {
 	const aspectMin, aspectMax = .85, 1.5 // the ring stays nearly round
 	reach, depth := 1., 1.                // how far the nodes are to the side of the center and below it, as shares of the radii
 	if nodeCount >= 3 {
 		step := 2 * math.Pi / float64(nodeCount)
 		reach, depth = math.Sin(step*math.Round(float64(nodeCount)/4)), -math.Cos(step*float64(nodeCount/2))
 	}
-	side := nodeRadius + haloGap + 1
+	side := nodeRadius + cluster.HaloGap + 1
 	if l.W >= picture.NarrowWidth && nodeCount > 2 { // on a phone, the outer cards go above or below their nodes
 		side += l.card.width + 2
 	}
-	top, bottom := nodeRadius+crownGap, l.H-l.clientRowHeight-nodeRadius-haloGap-2
+	top, bottom := nodeRadius+cluster.CrownGap, l.H-l.clientRowHeight-nodeRadius-cluster.HaloGap-2
 	if nodeCount <= 2 {
 		bottom -= l.card.height()
 	}
@@ -196,7 +156,7 @@ func (l *Layout) fitRing(nodeCount int, nodeRadius, left float64) bool {
 }
 
 // placeNodes places the nodes on the ring. It shrinks their discs if they are too close.
-func (l *Layout) placeNodes(nodeCount int, nodeRadius float64) {
+func (l *layout) placeNodes(nodeCount int, nodeRadius float64) {
 	l.Nodes, l.NodeRadius = l.Nodes[:0], nodeRadius
 	for i := range nodeCount {
 		l.Nodes = append(l.Nodes, l.pointOnRing(l.nodeAngle(i, nodeCount), 1))
@@ -211,7 +171,7 @@ func (l *Layout) placeNodes(nodeCount int, nodeRadius float64) {
 }
 
 // placeCards gives each node a card outside the ring, at its side if possible. It reports whether all found a place.
-func (l *Layout) placeCards(left float64) bool {
+func (l *layout) placeCards(left float64) bool {
 	l.Cards = make([]display.Box, len(l.Nodes))
 	if l.card.lines == 0 {
 		return true
@@ -235,13 +195,13 @@ func (l *Layout) placeCards(left float64) bool {
 }
 
 // placeCard moves the card of node i out of its disc in a direction, and reports whether that place is free.
-func (l *Layout) placeCard(i int, direction display.Point, left float64) bool {
+func (l *layout) placeCard(i int, direction display.Point, left float64) bool {
 	p, w, h := l.Nodes[i], l.card.width, l.card.height()
-	gap := l.NodeRadius + display.Clamp(l.NodeRadius*.35, arcGap+2, haloGap)
+	gap := l.NodeRadius + display.Clamp(l.NodeRadius*.35, cluster.ArcGap+2, cluster.HaloGap)
 	for distance := gap; distance < gap+w+h; distance++ {
 		at := p.Add(direction.Times(distance))
 		card := display.Box{X: display.Clamp(at.X-w/2, left+2, l.W-w-2), Y: display.Clamp(at.Y-h/2, 1, l.H-l.clientRowHeight-h-1), W: w, H: h}
-		if card.DistanceTo(p) < gap || card.Overlaps(l.crownBox(p)) {
+		if card.DistanceTo(p) < gap || card.Overlaps(l.CrownBox(p)) {
 			continue
 		}
 		l.Cards[i] = card
@@ -249,7 +209,7 @@ func (l *Layout) placeCard(i int, direction display.Point, left float64) bool {
 			return false // the inside of the ring is for messages
 		}
 		for k, q := range l.Nodes {
-			if k != i && (card.DistanceTo(q) < gap+2 || card.Overlaps(l.crownBox(q)) || k < i && card.Grown(2).Overlaps(l.Cards[k])) {
+			if k != i && (card.DistanceTo(q) < gap+2 || card.Overlaps(l.CrownBox(q)) || k < i && card.Grown(2).Overlaps(l.Cards[k])) {
 				return false
 			}
 		}
@@ -258,14 +218,8 @@ func (l *Layout) placeCard(i int, direction display.Point, left float64) bool {
 	return false
 }
 
-// crownBox returns where the node at p has its crown while it leads.
-func (l *Layout) crownBox(p display.Point) display.Box {
-	w := display.Clamp(l.NodeRadius*.72, 13, 28)
-	return display.Box{X: p.X - w/2, Y: p.Y - l.NodeRadius - 3 - w*.65, W: w, H: w * .65}
-}
-
 // placeClientColumn places the clients to the left of all cards, each below its box.
-func (l *Layout) placeClientColumn(clientCount int) {
+func (l *layout) placeClientColumn(clientCount int) {
 	x := l.Center.X - l.RadiusX - l.NodeRadius
 	for _, card := range l.Cards {
 		if card.W > 0 {
@@ -283,7 +237,7 @@ func (l *Layout) placeClientColumn(clientCount int) {
 }
 
 // placeClientRow places the clients in a row at the bottom. Their boxes are on the side that faces the middle.
-func (l *Layout) placeClientRow(clientCount int) {
+func (l *layout) placeClientRow(clientCount int) {
 	scale := max(1, l.clientRowHeight/clientRowHeight)
 	clientWidth, boxWidth, boxHeight := 40*scale, clientBoxWidth*scale, clientBoxHeight*scale // a client is as wide as its name
 	step := min(clientWidth+boxWidth+16, (l.W-12)/max(float64(clientCount), 1))
@@ -291,7 +245,7 @@ func (l *Layout) placeClientRow(clientCount int) {
 	l.ClientBoxes = make([]display.Box, clientCount)
 	for i := range clientCount {
 		p := display.Pt(l.W/2+(float64(i)-float64(clientCount-1)/2)*step, l.H-l.clientRowHeight*.66)
-		if width := min(step-clientWidth-2, boxWidth); width >= clientBoxWidthMin {
+		if width := min(step-clientWidth-2, boxWidth); width >= cluster.ClientBoxWidthMin {
 			inward := math.Copysign(1, l.W/2-p.X+1)
 			p.X -= inward * (step - clientWidth) / 2
 			l.ClientBoxes[i] = display.Box{X: p.X + inward*(clientWidth+width)/2 - width/2, Y: p.Y - boxHeight/2, W: width, H: boxHeight}
@@ -301,7 +255,7 @@ func (l *Layout) placeClientRow(clientCount int) {
 }
 
 // nodeAngle returns the angle of node i of n. Two nodes are placed side by side.
-func (l *Layout) nodeAngle(i, n int) float64 {
+func (l *layout) nodeAngle(i, n int) float64 {
 	a := -math.Pi/2 + 2*math.Pi*float64(i)/float64(n)
 	if n == 2 {
 		a -= math.Pi / 2
@@ -310,49 +264,6 @@ func (l *Layout) nodeAngle(i, n int) float64 {
 }
 
 // pointOnRing returns the point at an angle, at a multiple of the ring's radius.
-func (l *Layout) pointOnRing(angle, scale float64) display.Point {
+func (l *layout) pointOnRing(angle, scale float64) display.Point {
 	return display.Pt(l.Center.X+l.RadiusX*scale*math.Cos(angle), l.Center.Y+l.RadiusY*scale*math.Sin(angle))
-}
-
-// Locate returns the position and the radius of a node, a client or the service. ok is false for one that
-// is not on the ring.
-func (l *Layout) Locate(id consensus.NodeID) (p display.Point, r float64, ok bool) {
-	switch {
-	case id.IsNode() && int(id) <= len(l.Nodes):
-		return l.Nodes[id-1], l.NodeRadius, true
-	case id.IsClient() && int(id-consensus.ClientFirst) < len(l.Clients):
-		return l.Clients[id-consensus.ClientFirst], l.ClientHalfSide, true
-	case id == consensus.Service:
-		return l.Service, serviceHalfSide, true
-	}
-	return display.Point{}, 0, false
-}
-
-// Lane returns the path of messages from one node or client to another.
-func (l *Layout) Lane(from, to consensus.NodeID) (Lane, bool) {
-	p, rp, hasFrom := l.Locate(from)
-	q, rq, hasTo := l.Locate(to)
-	if !hasFrom || !hasTo || from == to {
-		return Lane{}, false
-	}
-	if l.rows != nil && (from.IsNode() && to.IsClient() || to.IsNode() && (from.IsNode() || from.IsClient())) {
-		return l.rowLane(from, to), true
-	}
-	if from.IsNode() {
-		rp += arcGap
-	}
-	if to.IsNode() {
-		rq += arcGap
-	}
-	return newLane(p, q, rp, rq), true
-}
-
-// flightProgress returns how far a message has traveled at time t: 0 at the sender, 1 at the receiver.
-func flightProgress(f *trace.Flight, t consensus.Time) float64 {
-	return float64(f.Position(t)) / trace.Whole
-}
-
-// remainingFraction returns how much of a timer's span is left at time t, from 1 down to 0.
-func remainingFraction(timer trace.Timer, t consensus.Time) float64 {
-	return float64(timer.FractionLeft(t)) / trace.Whole
 }

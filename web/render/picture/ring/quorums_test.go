@@ -1,4 +1,4 @@
-package ring
+package ring_test
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/web/render/model/view"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/scene/scenetest"
 )
@@ -17,7 +18,7 @@ import (
 func spokenQuorums(s view.Scene) string {
 	var l display.List
 	l.Begin()
-	new(Ring).Draw(&l, 900, 500, &s)
+	new(cluster.Picture).Draw(&l, 900, 500, &s)
 	var all []string
 	for _, shape := range l.Shapes() {
 		if slices.Contains(shape.Attributes, "quorum") {
@@ -60,7 +61,7 @@ x=blue is decided, N1, N2 and N3
 		if got := strings.Join(seen, "\n"); got != test.want {
 			t.Errorf("%s:%s\nwant:%s", name, got, test.want)
 		}
-		moving, err := Animate(view.Scene{Run: run}, 900, 500, Animation{Until: end})
+		moving, err := cluster.Animate(view.Scene{Run: run}, 900, 500, cluster.Animation{Until: end})
 		if err != nil || !regexp.MustCompile(`\d needed<`).Match(moving) {
 			t.Errorf("%s: the moving picture has no quorum (%v)", name, err)
 		}
@@ -144,7 +145,7 @@ func TestADataBoxCountsTheRowsThatItOmits(t *testing.T) {
 		script += fmt.Sprintf("at %dms request c1: set %c 1\n", 50*(i+1), key)
 	}
 	rows := 0
-	for _, s := range scenetest.Shapes(t, new(Ring), 900, 500, scenetest.SceneAt(scenetest.Simulate(t, script, consensus.Second), consensus.Second)) {
+	for _, s := range scenetest.Shapes(t, new(cluster.Picture), 900, 500, scenetest.SceneAt(scenetest.Simulate(t, script, consensus.Second), consensus.Second)) {
 		var omitted int
 		if _, err := fmt.Sscanf(s.Text, "+%d", &omitted); err == nil {
 			rows += omitted

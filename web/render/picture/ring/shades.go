@@ -6,20 +6,20 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/sim/trace"
 	"parley/web/render/picture"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/text/shape"
 )
 
 // drawQuorumShades shades the nodes of each quorum. The outline is dashed until the quorum is complete.
-func (rg *drawing) drawQuorumShades() {
-	for i := range rg.quorums {
-		q := &rg.quorums[i]
+func (l *layout) drawQuorumShades() {
+	for i := range l.quorums {
+		q := &l.quorums[i]
 		if q.IsRemark || q.Nodes.Len() == 0 {
 			continue
 		}
-		fill, _ := rg.ColorsOfHue(q.Hue)
+		fill, _ := l.ColorsOfHue(q.Hue)
 		style := display.Style{Fill: fill.WithAlpha(.07), Stroke: fill.WithAlpha(.55), Width: 1.25, DashOn: 5, DashOff: 4}
 		if q.IsFaded {
 			style = display.Style{Fill: fill.WithAlpha(.035)}
@@ -27,18 +27,13 @@ func (rg *drawing) drawQuorumShades() {
 			style = display.Style{Fill: fill.WithAlpha(.14), Stroke: fill.WithAlpha(.35), Width: 1}
 		}
 		// Each outline is a little tighter than the one before, so that none hides another.
-		rg.Poly(style, display.Closed, rg.hull(q.Nodes, rg.hullRadius()-2*float64(i))...)
+		l.Poly(style, display.Closed, l.hull(q.Nodes, l.HullRadius()-2*float64(i))...)
 	}
-}
-
-// hullRadius returns how far the shade of a quorum reaches from the centers of its nodes.
-func (l *Layout) hullRadius() float64 {
-	return l.NodeRadius + display.Clamp(l.NodeRadius*.35, 9, outlineGap)
 }
 
 // hull returns a rounded outline at a distance r around some nodes. They are on the ring, so they are the corners of a
 // convex polygon already. A side bends inwards where it would otherwise touch a node that it passes.
-func (l *Layout) hull(nodes consensus.NodeSet, r float64) (outline []display.Point) {
+func (l *layout) hull(nodes consensus.NodeSet, r float64) (outline []display.Point) {
 	const arcStep, sideSteps = .25, 14 // radians between two points of a corner; points on a side that is bent
 	members := nodes.Members()
 	corner := func(i int) display.Point { return l.Nodes[members[i%len(members)]-1] }
@@ -58,7 +53,7 @@ func (l *Layout) hull(nodes consensus.NodeSet, r float64) (outline []display.Poi
 		for k, p := range l.Nodes {
 			f, height := p.Sub(a).Dot(along)/b.DistanceTo(a), p.Sub(a).Dot(outward)
 			if !nodes.Has(consensus.NodeID(k+1)) && height > 0 && f > 0 && f < 1 {
-				depth = max(depth, min((r+l.hullRadius()-height)/bend(f), 1.7*r))
+				depth = max(depth, min((r+l.HullRadius()-height)/bend(f), 1.7*r))
 			}
 		}
 		for k := 1.; depth > 0 && k < sideSteps; k++ {
@@ -76,36 +71,33 @@ type quorumLabel struct {
 }
 
 // quorumFontSize returns the size of the texts of quorums.
-func (l *Layout) quorumFontSize() float64 { return display.Clamp(math.Round(l.NodeRadius*.42), 12, 18) }
+func (l *layout) quorumFontSize() float64 { return display.Clamp(math.Round(l.NodeRadius*.42), 12, 18) }
 
 // drawQuorumLabels writes the texts of the quorums.
-func (rg *drawing) drawQuorumLabels() {
-	size := rg.quorumFontSize()
-	for i, label := range rg.quorumLabels() {
-		q := &rg.quorums[i]
+func (l *layout) drawQuorumLabels() {
+	size := l.quorumFontSize()
+	for i, label := range l.quorumLabels() {
+		q := &l.quorums[i]
 		if q.IsFaded {
 			continue
 		}
-		style := display.Style{Fill: rg.TextOfHue(q.Hue), Stroke: rg.Paper.WithAlpha(.7), Width: 3, FontSize: uint8(size), Bold: true, Align: display.Middle}
+		style := display.Style{Fill: l.TextOfHue(q.Hue), Stroke: l.Paper.WithAlpha(.7), Width: 3, FontSize: uint8(size), Bold: true, Align: display.Middle}
 		if q.IsRemark {
-			style.Fill, style.Bold = rg.Text, false
+			style.Fill, style.Bold = l.Text, false
 		}
-		rg.Group("data-testid", "quorum", "role", "img", "aria-label", rg.describeQuorum(q), "style", "pointer-events:none")
+		l.Group("data-testid", "quorum", "role", "img", "aria-label", l.describeQuorum(q), "style", "pointer-events:none")
 		for k, line := range label.lines {
 			p := display.Pt(label.X+label.W/2, label.Y+size+float64(k)*quorumLineHeight(q, size))
 			if s := k - len(label.lines) + len(q.Statements); s >= 0 && isEvidence(q) {
-				// The ID 0 would count as selected while nothing is.
-				m := flight{Flight: &trace.Flight{ID: math.MaxUint32}, label: q.Statements[s]}
-				rg.setLabel(&m, line)
-				rg.drawPill(&m, display.BoxAround(display.Pt(p.X, p.Y-size*.34), m.pillSize))
+				l.DrawQuote(&q.Statements[s], display.Pt(p.X, p.Y-size*.34))
 			} else {
-				rg.Label(style, p.X, p.Y, line)
+				l.Label(style, p.X, p.Y, line)
 			}
 		}
 		if label.hasBoxes {
-			rg.drawTallyBoxes(q, label.Box)
+			l.drawTallyBoxes(q, label.Box)
 		}
-		rg.Ungroup()
+		l.Ungroup()
 	}
 }
 
@@ -113,7 +105,7 @@ func (rg *drawing) drawQuorumLabels() {
 const thresholdGap = 6
 
 // tallySize returns the size of the row of boxes of a tally. The boxes of a large cluster, or on a phone, are narrower.
-func (l *Layout) tallySize(q *shape.Tally) display.Point {
+func (l *layout) tallySize(q *shape.Tally) display.Point {
 	size, ems := l.quorumFontSize(), 1.75
 	if l.W < picture.NarrowWidth {
 		ems = 1.2
@@ -122,25 +114,25 @@ func (l *Layout) tallySize(q *shape.Tally) display.Point {
 }
 
 // drawTallyBoxes draws a box for each voter at the bottom of a label, fills one for each reply, and marks the threshold.
-func (rg *drawing) drawTallyBoxes(q *shape.Tally, label display.Box) {
-	row, replies := rg.tallySize(q), q.Replies.Members()
+func (l *layout) drawTallyBoxes(q *shape.Tally, label display.Box) {
+	row, replies := l.tallySize(q), q.Replies.Members()
 	x, y, step := label.Center().X-row.X/2, label.Y+label.H-row.Y+5, (row.X-thresholdGap)/float64(q.Voters)
-	height, size := row.Y-8, max(9, math.Round(rg.quorumFontSize()*.68))
-	fill, ink := rg.ColorsOfHue(q.Hue)
+	height, size := row.Y-8, max(9, math.Round(l.quorumFontSize()*.68))
+	fill, ink := l.ColorsOfHue(q.Hue)
 	for k := range q.Voters {
 		if k < len(replies) && q.IsVoid {
-			rg.Rect(display.Style{Fill: fill.WithAlpha(.14), Stroke: fill, Width: 1}, x+1.5, y+.5, max(step-3, 1), height-1, 3)
-			rg.Cross(display.Style{Stroke: rg.Danger, Width: 1.5}, display.Pt(x+step/2, y+height/2), min(step, height)/4)
+			l.Rect(display.Style{Fill: fill.WithAlpha(.14), Stroke: fill, Width: 1}, x+1.5, y+.5, max(step-3, 1), height-1, 3)
+			l.Cross(display.Style{Stroke: l.Danger, Width: 1.5}, display.Pt(x+step/2, y+height/2), min(step, height)/4)
 		} else if k < len(replies) {
-			rg.Rect(display.Style{Fill: fill}, x+1, y, step-2, height, 3)
+			l.Rect(display.Style{Fill: fill}, x+1, y, step-2, height, 3)
 			if name := replies[k].String(); display.TextWidth(name, size, display.Sans) <= step-4 {
-				rg.Label(display.Style{Fill: ink, FontSize: uint8(size), Bold: true, Align: display.Middle}, x+step/2, y+height/2+size*.36, name)
+				l.Label(display.Style{Fill: ink, FontSize: uint8(size), Bold: true, Align: display.Middle}, x+step/2, y+height/2+size*.36, name)
 			}
 		} else {
-			rg.Rect(display.Style{Fill: rg.surfaceColor(), Stroke: rg.Dim.WithAlpha(.6), Width: 1}, x+1.5, y+.5, max(step-3, 1), height-1, 3)
+			l.Rect(display.Style{Fill: l.SurfaceColor(), Stroke: l.Dim.WithAlpha(.6), Width: 1}, x+1.5, y+.5, max(step-3, 1), height-1, 3)
 		}
 		if x += step; k+1 == q.Needed {
-			rg.Line(display.Style{Stroke: rg.Text, Width: 2}, x+thresholdGap/2, y-3, x+thresholdGap/2, y+height+3)
+			l.Line(display.Style{Stroke: l.Text, Width: 2}, x+thresholdGap/2, y-3, x+thresholdGap/2, y+height+3)
 			x += thresholdGap
 		}
 	}
@@ -157,37 +149,37 @@ func quorumLineHeight(q *shape.Tally, fontSize float64) float64 {
 }
 
 // describeQuorum returns the text of a quorum for screen readers, which cannot see its nodes.
-func (rg *drawing) describeQuorum(q *shape.Tally) string {
+func (l *layout) describeQuorum(q *shape.Tally) string {
 	if q.IsRemark {
-		return rg.Run.Lang.Clauses(q.Text, q.Statements[0].Text, q.Statements[1].Text)
+		return l.Run.Lang.Clauses(q.Text, q.Statements[0].Text, q.Statements[1].Text)
 	}
 	counted := ""
 	if q.Needed > 0 && q.Replies != q.Nodes {
-		counted = rg.Run.Lang.Get("scene.quorum.heard", "names", rg.Run.Names(q.Replies))
+		counted = l.Run.Lang.Get("scene.quorum.heard", "names", l.Run.Names(q.Replies))
 	}
-	return rg.Run.Lang.Clauses(q.Text, rg.Run.Names(q.Nodes), counted)
+	return l.Run.Lang.Clauses(q.Text, l.Run.Names(q.Nodes), counted)
 }
 
 // quorumLabels places the texts of quorums. The search is too slow for every frame, so its result is kept.
-func (rg *drawing) quorumLabels() []quorumLabel {
-	l, quorums := rg.Layout, rg.quorums
-	hasService, _ := rg.Run.HasService(rg.state)
-	if slices.Equal(quorums, l.labeledQuorums) && slices.Equal(rg.state.Groups, l.labeledPartition) && hasService == l.labeledService {
+func (l *layout) quorumLabels() []quorumLabel {
+	quorums := l.quorums
+	hasService, _ := l.Run.HasService(l.State)
+	if slices.Equal(quorums, l.labeledQuorums) && slices.Equal(l.State.Groups, l.labeledPartition) && hasService == l.labeledService {
 		return l.placedQuorumLabels
 	}
-	taken := slices.Concat(l.Cards, l.exchangeAreas())
+	taken := slices.Concat(l.Cards, l.exchangeBoxes())
 	if hasService {
 		taken = append(taken, display.Box{X: 0, Y: 0, W: l.Center.X - l.NodeRadius, H: l.Service.Y + 18})
 	}
-	for _, wall := range l.Walls(rg.state) {
+	for _, wall := range l.Walls(l.State) {
 		for i, line := 0, slices.Concat(wall.Pieces...); i < len(line); i += 3 {
-			taken = append(taken, display.BoxAround(line[i], display.Pt(2*wallHalfWidth, 2*wallHalfWidth)))
+			taken = append(taken, display.BoxAround(line[i], display.Pt(2*cluster.WallHalfWidth, 2*cluster.WallHalfWidth)))
 		}
 	}
 	for i, p := range l.Nodes {
-		taken = append(taken, l.crownBox(p))
-		if rg.hasLease(&rg.state.Nodes[i]) {
-			taken = append(taken, rg.leaseBox(p))
+		taken = append(taken, l.CrownBox(p))
+		if l.HasLease(&l.State.Nodes[i]) {
+			taken = append(taken, l.LeaseBox(p))
 		}
 	}
 	for _, p := range l.Clients {
@@ -217,13 +209,13 @@ func (rg *drawing) quorumLabels() []quorumLabel {
 		}
 		taken = append(taken, labels[i].Grown(3))
 	}
-	l.labeledQuorums, l.labeledPartition, l.labeledService = quorums, slices.Clone(rg.state.Groups), hasService
+	l.labeledQuorums, l.labeledPartition, l.labeledService = quorums, slices.Clone(l.State.Groups), hasService
 	l.placedQuorumLabels = labels
 	return labels
 }
 
 // placeQuorumLabel finds the free place for a quorum's text that is closest to some nodes, and out of the way of messages if possible.
-func (l *Layout) placeQuorumLabel(q *shape.Tally, near consensus.NodeSet, taken []display.Box) (best quorumLabel) {
+func (l *layout) placeQuorumLabel(q *shape.Tally, near consensus.NodeSet, taken []display.Box) (best quorumLabel) {
 	const gridStep, lineCost, laneCost, wordlessCost = 6, 25, 90, 145 // the costs are in pixels of distance
 	const middleWeight = .3
 	size, bestCost, members := l.quorumFontSize(), math.Inf(1), near.Members()
@@ -258,7 +250,7 @@ func (l *Layout) placeQuorumLabel(q *shape.Tally, near consensus.NodeSet, taken 
 					continue
 				}
 				if slices.ContainsFunc(taken, box.Overlaps) ||
-					slices.ContainsFunc(l.Nodes, func(p display.Point) bool { return box.DistanceTo(p) < l.hullRadius()+5 }) {
+					slices.ContainsFunc(l.Nodes, func(p display.Point) bool { return box.DistanceTo(p) < l.HullRadius()+5 }) {
 					continue
 				}
 				if q.IsSubject {
@@ -280,11 +272,11 @@ func (l *Layout) placeQuorumLabel(q *shape.Tally, near consensus.NodeSet, taken 
 }
 
 // isAmongLanes reports whether a box reaches into the polygon of the nodes, where messages fly and quorums are shaded.
-func (l *Layout) isAmongLanes(b display.Box) bool {
+func (l *layout) isAmongLanes(b display.Box) bool {
 	corners := [...]display.Point{{X: b.X, Y: b.Y}, {X: b.X + b.W, Y: b.Y}, {X: b.X, Y: b.Y + b.H}, {X: b.X + b.W, Y: b.Y + b.H}}
 	for i, p := range l.Nodes {
 		inward := l.Nodes[(i+1)%len(l.Nodes)].Sub(p).Unit().TurnRight()
-		if !slices.ContainsFunc(corners[:], func(c display.Point) bool { return c.Sub(p).Dot(inward) > -l.hullRadius()-2 }) {
+		if !slices.ContainsFunc(corners[:], func(c display.Point) bool { return c.Sub(p).Dot(inward) > -l.HullRadius()-2 }) {
 			return false
 		}
 	}

@@ -1,21 +1,21 @@
-package ring
+package ring_test
 
 import (
 	"testing"
 
 	"parley/consensus"
 	"parley/web/render/picture/display"
-	"parley/web/render/picture/scene/scenetest"
+	"parley/web/render/picture/ring"
 )
 
 // Whichever nodes are in a quorum, its shade covers their discs and stays clear of all others.
 func TestAShadeTouchesOnlyItsOwnNodes(t *testing.T) {
 	for _, size := range [][2]float64{{1104, 520}, {1066, 340}, {390, 300}} {
 		for _, count := range []int{2, 3, 4, 5, 7, 9} {
-			l := new(Ring).Layout(size[0], size[1], scenetest.NewSample(count, 1).View().State(0))
+			l := newLayout(size[0], size[1], count, 1)
 			for mask := int64(1); mask < 1<<count; mask++ {
 				nodes := consensus.FirstNodes(count).Masked(mask)
-				outline := l.hull(nodes, l.hullRadius())
+				outline := ring.Hull(l, nodes)
 				for i, p := range l.Nodes {
 					isInside, distance := false, l.W
 					for k, a := range outline {

@@ -1,4 +1,4 @@
-package ring
+package ring_test
 
 import (
 	"flag"
@@ -8,7 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
+	"parley/web/render/picture/ring"
 )
 
 var update = flag.Bool("update", false, "write the figures of web/app/shell/ring.html anew")
@@ -37,8 +39,8 @@ func still(name string, w, h float64) string {
 	size := display.Clamp(math.Round(l.NodeRadius*.56), 12, 24)
 	for i, p := range l.Nodes {
 		center, remaining := at("cx", "cy", p), []float64{86, 63, 74, 93, 70}[i]
-		line(`<circle class="gap"`, center, ` r="`, n(l.NodeRadius+arcGap), `"/><circle class="disc"`, center, ` r="`, n(l.NodeRadius), `"/>`)
-		line(`<circle class="arc"`, center, ` r="`, n(l.NodeRadius+arcGap), `" pathLength="100" stroke-dasharray="`, n(remaining), " ", n(100-remaining), `" stroke-dashoffset="25"/>`)
+		line(`<circle class="gap"`, center, ` r="`, n(l.NodeRadius+cluster.ArcGap), `"/><circle class="disc"`, center, ` r="`, n(l.NodeRadius), `"/>`)
+		line(`<circle class="arc"`, center, ` r="`, n(l.NodeRadius+cluster.ArcGap), `" pathLength="100" stroke-dasharray="`, n(remaining), " ", n(100-remaining), `" stroke-dashoffset="25"/>`)
 		line(`<text class="name"`, at("x", "y", p), ` dy=".36em" font-size="`, strconv.Itoa(int(size)), `">N`, strconv.Itoa(i+1), `</text>`)
 	}
 	corner := l.Clients[0].Sub(display.Pt(l.ClientHalfSide, 1.5*l.ClientHalfSide))
@@ -53,7 +55,7 @@ func TestFirstPaintIsWhereTheRingWillBe(t *testing.T) {
 		t.Skip(err) // tests in a browser cannot read files outside their package
 	}
 	s := ""
-	for _, size := range FirstPictures {
+	for _, size := range ring.FirstPictures {
 		s += still(size.Name, size.W, size.H)
 	}
 	if s == string(page) {

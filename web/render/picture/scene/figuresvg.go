@@ -8,8 +8,8 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
-	"parley/web/render/picture/ring"
 	"parley/web/render/picture/timeline"
 	"parley/web/render/text/inspect"
 	"parley/web/render/text/narrate"
@@ -207,7 +207,7 @@ func (w *textWriter) writeCaption(text string) {
 
 // writeNodes describes the nodes, in place of the inspector.
 func (w *textWriter) writeNodes(s *view.Scene) {
-	for _, line := range ring.Describe(s) {
+	for _, line := range cluster.Describe(s) {
 		w.writeWrapped(line, 12, display.Style{Fill: w.theme.Text, FontSize: captionFontSize})
 	}
 }

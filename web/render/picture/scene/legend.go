@@ -5,8 +5,8 @@ import (
 
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/logs"
-	"parley/web/render/picture/ring"
 	"parley/web/render/text/wording"
 )
 
@@ -19,7 +19,7 @@ var legendOrder = []string{"leads", "data", "unequal", "term", "timer", "quorum"
 // Legend explains each kind of symbol that the ring shows at a moment, and also those of the logs if withLogs is set.
 func Legend(s *view.Scene, withLogs bool) (rows []LegendRow) {
 	const w, h = 1000, 600 // large enough for every symbol to be drawn
-	symbols := new(ring.Ring).Symbols(w, h, s)
+	symbols := new(cluster.Picture).Symbols(w, h, s)
 	rank := func(s picture.Symbol) int {
 		if i := slices.Index(legendOrder, s.Name); i >= 0 {
 			return i

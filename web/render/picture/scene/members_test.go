@@ -7,8 +7,8 @@ import (
 
 	"parley/consensus"
 	"parley/web/render/model/view"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
-	"parley/web/render/picture/ring"
 	"parley/web/render/picture/scene/scenetest"
 )
 
@@ -54,7 +54,7 @@ func TestMembersAndMechanismsAreDrawn(t *testing.T) {
 			t.Errorf("no picture has %s", text)
 		}
 	}
-	moving, err := ring.Animate(view.Scene{Run: run}, 600, 400, ring.Animation{Until: end})
+	moving, err := cluster.Animate(view.Scene{Run: run}, 600, 400, cluster.Animation{Until: end})
 	if err != nil || !strings.Contains(string(moving), ">N7<") {
 		t.Errorf("the moving picture lacks N7: %v", err)
 	}

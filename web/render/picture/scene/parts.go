@@ -7,10 +7,10 @@ import (
 	"parley/web/render/picture"
 	"parley/web/render/picture/cache"
 	"parley/web/render/picture/chain"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/diagram"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/logs"
-	"parley/web/render/picture/ring"
 	"parley/web/render/picture/spans"
 	"parley/web/render/picture/viewpoint"
 	"parley/web/render/text/wording"
@@ -32,7 +32,7 @@ type part struct {
 // parts lists all parts in the order in which a figure stacks them.
 var parts = []part{
 	{
-		name: "ring", picture: func() picture.Picture { return new(ring.Ring) }, onPage: true, describe: ring.Describe,
+		name: "ring", picture: func() picture.Picture { return new(cluster.Picture) }, onPage: true, describe: cluster.Describe,
 		height: func(f *Figure) int { return ringHeight + ringExtraPerNode*max(0, f.NodeCount-5) },
 	},
 	{
@@ -44,9 +44,9 @@ var parts = []part{
 		title:  func(run *view.Run) string { return run.Lang.Get("diagram.title") },
 		height: func(f *Figure) int { return diagramAxisAndMargin + figureLaneHeight*(f.NodeCount+f.ClientCount) },
 	},
-	{name: ring.RowsStage, picture: func() picture.Picture { return new(ring.Ring) }, onPage: true, describe: ring.Describe},
-	{name: "spans", picture: func() picture.Picture { return new(spans.Spans) }, onPage: true, describe: ring.Describe},
-	{name: "chain", picture: func() picture.Picture { return new(chain.Chain) }, onPage: true, describe: ring.Describe},
+	{name: cluster.RowsStage, picture: func() picture.Picture { return new(cluster.Picture) }, onPage: true, describe: cluster.Describe},
+	{name: "spans", picture: func() picture.Picture { return new(spans.Spans) }, onPage: true, describe: cluster.Describe},
+	{name: "chain", picture: func() picture.Picture { return new(chain.Chain) }, onPage: true, describe: cluster.Describe},
 	{name: "cache", picture: func() picture.Picture { return new(cache.Cache) }, onPage: true, describe: cache.Describe},
 	{name: "node", picture: func() picture.Picture { return new(viewpoint.Picture) }, onPage: true, describe: viewpoint.Describe},
 	{

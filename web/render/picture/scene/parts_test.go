@@ -5,14 +5,14 @@ import (
 	"testing"
 
 	"parley/consensus/sim/scenario"
-	"parley/web/render/picture/ring"
+	"parley/web/render/picture/cluster"
 )
 
 func TestPartsMatchScenarioViews(t *testing.T) {
 	var names []string
 	for _, p := range parts {
 		names = append(names, p.name)
-		isStage := NewStage(p.name) != nil || p.name == ring.RowsStage
+		isStage := NewStage(p.name) != nil || p.name == cluster.RowsStage
 		if isStage != slices.Contains(scenario.Stages, p.name) {
 			t.Errorf("part %q must be a picture.Stage exactly if it is in scenario.Stages", p.name)
 		}

@@ -7,9 +7,9 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog/library"
 	"parley/web/render/model/view"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/diagram"
 	"parley/web/render/picture/display"
-	"parley/web/render/picture/ring"
 	"parley/web/render/picture/scene/scenetest"
 )
 
@@ -20,7 +20,7 @@ const ms = consensus.Millisecond
 func TestAPausedClientAndTheStorageAreDrawn(t *testing.T) {
 	_, script, _ := library.Find("raft-lock-paused")
 	run := scenetest.Simulate(t, script, 800*ms)
-	ring, diagram := &ring.Ring{}, &diagram.Diagram{EventIndex: new(diagram.EventIndex)}
+	ring, diagram := &cluster.Picture{}, &diagram.Diagram{EventIndex: new(diagram.EventIndex)}
 	for _, c := range []struct {
 		at       consensus.Time
 		ring     []string
@@ -58,7 +58,7 @@ func TestAPausedClientAndTheStorageAreDrawn(t *testing.T) {
 		if said, _ := draw(diagram); !slices.Contains(said, c.timeline) {
 			t.Errorf("at %v the diagram does not say %q: %q", c.at, c.timeline, said)
 		}
-		at := ring.Layout(900, 420, run.State(s.Cursor.Events)).Service
+		at := ring.Prepare(nil, 900, 420, &s).Service
 		if pick := ring.Pick(at, 20, 900, 420, &s); pick.Node != consensus.Service {
 			t.Errorf("at %v a click on the storage selects %+v", c.at, pick)
 		}

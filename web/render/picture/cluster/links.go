@@ -1,0 +1,115 @@
+package cluster
+
+import (
+	"parley/consensus"
+	"parley/web/render/model/view"
+	"parley/web/render/picture/display"
+)
+
+// drawLinks draws the links between all nodes, and highlights those that are selected or under the pointer.
+func (d *Drawing) drawLinks() {
+	for i := range d.Nodes {
+		for j := i + 1; j < len(d.Nodes); j++ {
+			d.drawLink(consensus.NodeID(i+1), consensus.NodeID(j+1))
+		}
+	}
+	for _, pick := range [...]view.Pick{d.Scene.Hover, d.Scene.Selected} {
+		if lane, ok := d.Lane(pick.NetworkLink[0], pick.NetworkLink[1]); ok {
+			highlight := display.Style{Stroke: d.Accent.WithAlpha(.7), Width: 2, RoundEnds: true}
+			d.Layout.HighlightLane(highlight, lane)
+		}
+	}
+}
+
+// drawLink draws one line between two nodes if both directions are open and look the same. Otherwise it draws the
+// lane of each direction. Links of non-members are drawn only if they are cut or have settings of their own.
+func (d *Drawing) drawLink(a, b consensus.NodeID) {
+	hasSettings := d.HasLinkOverrides(a, b)
+	isCut := d.State.Cuts[a].Has(b) || d.State.Cuts[b].Has(a)
+	if isCut || hasSettings != d.HasLinkOverrides(b, a) {
+		d.drawLinkLane(a, b)
+		d.drawLinkLane(b, a)
+		return
+	}
+	joinsMembers := d.isMember(a) && d.isMember(b)
+	if !d.State.Partitioned(a, b) && (hasSettings || joinsMembers) {
+		d.Layout.DrawLink(d.linkStyle(a, b), a, b)
+	}
+}
+
+// drawLinkLane draws one direction of a link.
+func (d *Drawing) drawLinkLane(from, to consensus.NodeID) {
+	lane, _ := d.Lane(from, to)
+	switch {
+	case d.State.Cuts[from].Has(to):
+		d.drawCutLane(lane)
+	case !d.State.Partitioned(from, to):
+		d.Curve(d.linkStyle(from, to), lane.From, lane.Control, lane.To)
+	}
+}
+
+// HasLinkOverrides reports whether the settings of a link differ from those of the whole network.
+func (d *Drawing) HasLinkOverrides(from, to consensus.NodeID) bool {
+	return d.overrides.DifferingParameters[view.NetworkLink{from, to}] != 0
+}
+
+// linkStyle returns the style of an open link: thin, or dashed if it has settings of its own.
+func (d *Drawing) linkStyle(from, to consensus.NodeID) display.Style {
+	if d.HasLinkOverrides(from, to) {
+		return display.Style{Stroke: d.Dim.WithAlpha(.7), Width: 1.25, DashOn: 7, DashOff: 4}
+	}
+	return display.Style{Stroke: d.Faint, Width: 1}
+}
+
+// linkNotePosition is where on its lane a link has its notes.
+const linkNotePosition = .35
+
+// drawLinkNotes writes the special settings of each link on its first half.
+func (d *Drawing) drawLinkNotes() {
+	for i := range d.Nodes {
+		for j := range d.Nodes {
+			from, to := consensus.NodeID(i+1), consensus.NodeID(j+1)
+			if notes := d.overrides.Labels[view.NetworkLink{from, to}]; len(notes) > 0 {
+				lane, _ := d.Lane(from, to)
+				d.DrawNotes(notes, lane.PointAt(linkNotePosition), display.Middle, NoteHeight)
+			}
+		}
+	}
+}
+
+// drawCutLane draws a lane that is cut: dotted, with a gap between two bars in the middle.
+func (d *Drawing) drawCutLane(l Lane) {
+	const halfGap = .045 // as a share of the lane
+	dotted := display.Style{Stroke: d.Danger, Width: 1.25, DashOn: 2, DashOff: 5, RoundEnds: true}
+	bar := display.Style{Stroke: d.Danger, Width: 2, RoundEnds: true}
+	first, second := l.between(0, .5-halfGap), l.between(.5+halfGap, 1)
+	d.Curve(dotted, first.From, first.Control, first.To)
+	d.Curve(dotted, second.From, second.Control, second.To)
+	halfBar := l.DirectionAt(.5).TurnRight().Times(6)
+	for _, f := range [...]float64{.5 - halfGap, .5 + halfGap} {
+		p := l.PointAt(f)
+		d.Line(bar, p.X-halfBar.X, p.Y-halfBar.Y, p.X+halfBar.X, p.Y+halfBar.Y)
+	}
+}
+
+// drawSelectedPaths draws the path of the message that is selected or under the pointer.
+func (d *Drawing) drawSelectedPaths() {
+	d.drawMessagePath(d.Scene.Hover.Message, d.Accent.WithAlpha(.45))
+	d.drawMessagePath(d.Scene.Selected.Message, d.Accent)
+}
+
+// drawMessagePath draws the lane of a message that is in flight or was lost. It draws nothing for any other id.
+func (d *Drawing) drawMessagePath(id uint32, color display.RGBA) {
+	f := d.State.Flight(id)
+	if f == nil {
+		lost := d.State.LostFlight(id)
+		if lost == nil {
+			return
+		}
+		f = &lost.Flight
+	}
+	if l, ok := d.Lane(f.From, f.To); ok {
+		d.Curve(display.Style{Stroke: color, Width: 1.5, DashOn: 1, DashOff: 5, RoundEnds: true}, l.From, l.Control, l.To)
+		d.Arrowhead(color, l.To, l.DirectionAt(1))
+	}
+}

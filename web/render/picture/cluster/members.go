@@ -1,0 +1,80 @@
+package cluster
+
+import (
+	"math"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/picture/display"
+	"parley/web/render/text/wording"
+)
+
+// isMember reports whether a node is in the current configuration and has not been removed.
+func (d *Drawing) isMember(id consensus.NodeID) bool {
+	return d.Members.Kind(id) != consensus.NonMember && !d.State.Removed.Has(id)
+}
+
+// DownSymbolName returns the name of the symbol for a node that is down.
+func (d *Drawing) DownSymbolName(n *trace.Node) string {
+	if d.State.Removed.Has(n.ID) {
+		return "gone"
+	}
+	return "down"
+}
+
+// jointHalfName returns the half of a joint configuration in which a node votes: "old", "new", "both", or "".
+func (d *Drawing) jointHalfName(id consensus.NodeID) string {
+	switch inOld, inNew := d.Members.Outgoing.Has(id), d.Members.Voters.Has(id); {
+	case inOld && inNew:
+		return "both"
+	case inOld:
+		return "old"
+	case inNew && d.Members.IsJoint():
+		return "new"
+	}
+	return ""
+}
+
+// drawJointHalfLabel labels a node with the half of a joint configuration in which it votes.
+func (d *Drawing) drawJointHalfLabel(id consensus.NodeID, p display.Point) {
+	word := d.jointHalfName(id)
+	if word == "" {
+		return
+	}
+	text := d.Run.Lang.Get("scene." + word)
+	size := display.Clamp(math.Round(d.NodeRadius*.4), 10, 12)
+	width := display.TextWidth(text, size, display.Sans) + 8
+	y := p.Y + d.NodeRadius + 4
+	border, ink := display.Style{Fill: d.Paper, Stroke: d.Text, Width: 1}, d.Text
+	switch word {
+	case "new":
+		border.Fill, ink = d.Text, d.Paper
+	case "old":
+		border.DashOn, border.DashOff = 2, 2
+	}
+	d.Rect(border, p.X-width/2, y-size/2-1.5, width, size+3, size/2)
+	d.Label(display.Style{Fill: ink, FontSize: uint8(size), Align: display.Middle}, p.X, y+size*.33, text)
+}
+
+// HasLease reports whether a node is an elected leader with a running timer, in a protocol that supports leases.
+func (d *Drawing) HasLease(n *trace.Node) bool {
+	_, hasTimer := d.Run.ArcTimer(n)
+	role := d.Run.Role(n.Role)
+	return hasTimer && role.IsLeader && !role.CollectsVotes && d.Shape().Traits().HasLeases
+}
+
+// drawLease draws the remaining time of a leader's lease: as an arc, and as a time on the inner side of the node.
+func (d *Drawing) drawLease(timer trace.Timer, p display.Point) {
+	d.DrawCountdown(display.Style{Stroke: d.Text, Width: 2.5, RoundEnds: true}, p, d.outerArcRadius(), RemainingFraction(timer, d.Now))
+	text := d.Run.Lang.Get("scene.lease", "left", wording.FormatDurationTruncated(timer.Left(d.Now)))
+	box := d.LeaseBox(p)
+	d.Label(display.Style{Fill: d.Text, Stroke: d.Paper, Width: 4, FontSize: 12, Align: display.Middle}, box.X+box.W/2, box.Y+12, text)
+}
+
+// LeaseBox returns where the node at p has the remaining time of its lease.
+func (d *Drawing) LeaseBox(p display.Point) display.Box {
+	const width, height = 84, 16
+	outward := d.outwardDirection(p)
+	at := p.Sub(outward.Times(d.NodeRadius + HaloGap + 10))
+	return display.Box{X: at.X - (1+outward.X)*width/2, Y: at.Y - height/2, W: width, H: height}
+}

@@ -1,0 +1,104 @@
+package cluster
+
+import (
+	"cmp"
+	"strconv"
+	"syscall/js"
+
+	"parley/consensus"
+	"parley/web/render/model/view"
+	"parley/web/render/picture"
+	"parley/web/render/picture/display"
+	"parley/web/render/picture/surface"
+	"parley/web/texts"
+)
+
+// Painter draws the picture on a surface of the page.
+type Painter struct {
+	*surface.Surface
+	Picture
+	Stage picture.Stage // drawn instead of the picture, unless it is nil
+}
+
+// NewPainter creates a picture on a surface of the page.
+func NewPainter(element js.Value, events surface.Events) *Painter {
+	r := &Painter{Surface: surface.Attach(element, "manipulation", events, "canvas", "svg")}
+	r.DrawScene = func() { cmp.Or[picture.Picture](r.Stage, &r.Picture).Draw(&r.List, r.W, r.H, &r.Scene) }
+	r.PickAt = func(p display.Point, reach float64) view.Pick {
+		if r.Stage != nil {
+			return r.Stage.Pick(p, reach)
+		}
+		return r.Picture.Pick(p, reach, r.W, r.H, &r.Scene)
+	}
+	r.ExplainAt = func(p display.Point) string {
+		if r.Stage != nil {
+			return ""
+		}
+		return r.Picture.TooltipAt(p, r.W, r.H, &r.Scene)
+	}
+	svg := r.JsSurface.Get("layers").Index(nodeLayer).Get("svg")
+	svg.Call("setAttribute", "role", "group")
+	svg.Call("setAttribute", "aria-label", texts.Get("ring.title"))
+	r.listenKeyboard()
+	r.listenFocus()
+	return r
+}
+
+// targetNode returns the node, client or service whose element received an event, or None.
+func targetNode(e js.Value) consensus.NodeID {
+	el := e.Get("target").Call("closest", "[data-node]")
+	if !el.Truthy() {
+		return consensus.None
+	}
+	n, _ := strconv.Atoi(el.Call("getAttribute", "data-node").String())
+	return consensus.NodeID(n)
+}
+
+// listenKeyboard handles keys, and the clicks that assistive technology makes without a pointer.
+func (r *Painter) listenKeyboard() {
+	selectTarget := func(e js.Value) {
+		if id := targetNode(e); id != consensus.None {
+			e.Call("preventDefault")
+			r.Events.Pick(view.Pick{Node: id, T: picture.NoTime})
+		}
+	}
+	r.Listen("keydown", func(e js.Value) {
+		switch e.Get("key").String() {
+		case "Enter", " ":
+			selectTarget(e)
+		case "ContextMenu":
+			if id := targetNode(e); id != consensus.None && r.Events.Menu != nil {
+				e.Call("preventDefault")
+				box := e.Get("target").Call("getBoundingClientRect")
+				r.Events.Menu(view.Pick{Node: id, T: picture.NoTime}, box.Get("right").Float(), box.Get("bottom").Float())
+			}
+		}
+	})
+	r.Listen("click", func(e js.Value) {
+		if e.Get("detail").Int() == 0 { // no pointer has made this click
+			selectTarget(e)
+		}
+	})
+}
+
+// listenFocus marks the node that has the keyboard focus, and shows its tooltip.
+func (r *Painter) listenFocus() {
+	r.Listen("focusin", func(e js.Value) {
+		if e.Get("target").Call("matches", ":focus-visible").Bool() {
+			r.Focus = targetNode(e)
+			r.Repaint()
+			// When the focus returns from a menu, a tooltip would cover the result of the action.
+			if from := e.Get("relatedTarget"); !from.Truthy() || from.Call("closest", "[role=dialog]").Truthy() {
+				return
+			}
+			if p, radius, ok := r.Prepare(nil, r.W, r.H, &r.Scene).Locate(r.Focus); ok {
+				r.ShowTooltip(p, radius, surface.TooltipAtOnce)
+			}
+		}
+	})
+	r.Listen("focusout", func(js.Value) {
+		r.Focus = consensus.None
+		r.HideTooltip()
+		r.Repaint()
+	})
+}

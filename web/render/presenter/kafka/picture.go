@@ -1,0 +1,178 @@
+package kafka
+
+import (
+	"slices"
+	"strconv"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/view"
+	"parley/web/render/picture"
+	"parley/web/render/picture/cluster"
+	"parley/web/render/picture/display"
+	"parley/web/render/picture/rows"
+	"parley/web/render/text/inspect"
+	"parley/web/render/text/shape"
+)
+
+// Plan returns the rows of controllers and replicas, whatever the stage.
+func (*Presenter) Plan(s *view.Scene, st *trace.State) cluster.Plan {
+	return plan{controllers: min(s.Run.Quorums(st).Electors.Len(), len(st.Nodes)-1)}
+}
+
+type plan struct{ controllers int }
+
+func (p plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
+	return &layout{Table: rows.NewTieredTable(d, space, p.controllers)}
+}
+
+// layout implements cluster.Layout.
+type layout struct {
+	rows.Table
+	replicas *shape.Replicas
+}
+
+func (l *layout) Update() {
+	l.replicas = l.Moment().Replicas()
+	first, last := l.shownRecords()
+	watermark := rows.Marker{
+		Column: int(max(l.replicas.Watermark+1, first) - first), Label: l.Run.Lang.Get("symbol.watermark"), IsStale: l.replicas.Leader == nil,
+	}
+	contents := rows.Contents{Row: l.row, Sets: l.Shape().(shape.Grouper).Sets(l.Moment()), Markers: []rows.Marker{watermark}}
+	for i := first; i <= max(last, 1); i++ {
+		contents.Headings = append(contents.Headings, l.Shape().Heading(l.Moment(), i))
+	}
+	l.Show(&contents)
+}
+
+// shownRecords returns the range of indexes that the rows show: the end of the longest log, unless that would hide the
+// first record above the high watermark.
+func (l *layout) shownRecords() (first, last consensus.Index) {
+	columns := consensus.Index(l.Columns)
+	last = min(l.replicas.End, l.replicas.Watermark+columns)
+	return max(last, columns) - columns + 1, last
+}
+
+// row returns a replica's records. One is dashed until the replica knows that it is below the high watermark.
+func (l *layout) row(n *trace.Node) rows.Row {
+	first, last := l.shownRecords()
+	if last == 0 {
+		return rows.Row{Cells: []rows.Cell{{State: rows.Empty}}}
+	}
+	row := rows.Row{First: first, Cells: make([]rows.Cell, 0, l.Columns)}
+	for i := first; i <= last; i++ {
+		row.Cells = append(row.Cells, rows.ReplicaCell(l.replicas.Record(n, i)))
+	}
+	return row
+}
+
+func (l *layout) isController(id consensus.NodeID) bool { return int(id) <= l.Heads }
+
+// HasTimerArc is false for a replica, whose timer is a bar; see DrawTimers.
+func (l *layout) HasTimerArc(id consensus.NodeID) bool { return l.isController(id) }
+
+// ShowsTerms is false: the epoch is beside the controller.
+func (*layout) ShowsTerms() bool { return false }
+
+// Reword shortens every append to its record.
+func (l *layout) Reword(x inspect.Exchange) inspect.Exchange {
+	reworded := l.Table.Reword(x)
+	if rows.IsAppend(x) {
+		reworded.Request = x.Brief
+	}
+	return reworded
+}
+
+// DrawCard draws a replica's records, and above them what is unusual about it.
+func (l *layout) DrawCard(n *trace.Node) {
+	if l.isController(n.ID) {
+		l.drawController(n)
+		return
+	}
+	l.Table.DrawCard(n)
+	if l.RoleHeight == 0 || n.BootCount == 0 {
+		return
+	}
+	notes := slices.Concat(l.replicas.Status(n), l.Notes(n.ID))
+	if _, last := l.shownRecords(); n.LastIndex() > last {
+		notes = append(notes, "+"+strconv.Itoa(int(n.LastIndex()-last)))
+	}
+	l.DrawStatus(n, notes)
+}
+
+// drawController writes what a controller has decided.
+func (l *layout) drawController(n *trace.Node) {
+	card, ink := l.Cards[n.ID-1], l.Text
+	room := l.W - card.X - 4
+	lines := [2]string{l.Run.Lang.Get("replicas.controller"), l.replicas.Metadata(true)}
+	if display.TextWidth(lines[1], l.LabelSize()-1, display.Sans) > room {
+		lines[1] = l.replicas.Metadata(false)
+	}
+	switch {
+	case n.BootCount == 0:
+		lines[1] = ""
+	case !n.Up:
+		lines[1], ink = l.Run.Lang.Get("replicas.controller-down"), l.Danger
+	case l.replicas.Appointed == consensus.None:
+		ink = l.Danger
+	}
+	for i, line := range lines {
+		text, size := display.Fit(line, room, l.LabelSize()+float64(i))
+		l.Label(display.Style{Fill: [...]display.RGBA{l.Dim, ink}[i], FontSize: uint8(size)}, card.X+2, card.Center().Y-3+float64(i)*(size+2), text)
+	}
+}
+
+// DrawTimers shows, after the end of each lagging follower's log, how long the leader will keep waiting for it.
+func (l *layout) DrawTimers() {
+	first, last := l.shownRecords()
+	scale, color := l.Scale, l.TextOfHue(view.NamedHue("orange"))
+	for _, id := range l.replicas.Lagging.Members() {
+		next := max(l.State.Node(id).LastIndex()+1, first)
+		if next > last || l.replicas.Record(l.State.Node(id), next).HasEntry {
+			continue
+		}
+		b, text := l.CellBox(id, int(next-first)), l.Run.Lang.Get("replicas.lag")
+		b.X += 2
+		if b.W = max(0, min(l.Cards[id-1].X+l.Cards[id-1].W-b.X-2, 116*scale)); b.W < 84*scale {
+			text = l.Run.Lang.Get("replicas.lag-brief")
+		}
+		y, height := b.Y+b.H*.62, min(7*scale, b.H*.3)
+		l.WriteCentered(text, display.Box{X: b.X - 4, Y: b.Y, W: b.W + 8, H: b.H * .55}, display.Style{Fill: color, Bold: true}, 11*scale)
+		l.Rect(display.Style{Fill: l.SurfaceColor(), Stroke: color, Width: 1.25}, b.X, y, b.W, height, height/3)
+		l.Rect(display.Style{Fill: color}, b.X, y, b.W*cluster.RemainingFraction(l.replicas.LagTimer, l.Now), height, height/3)
+	}
+}
+
+// DescribeCard returns the contents of a row as clauses.
+func (l *layout) DescribeCard(n *trace.Node) []string {
+	if l.isController(n.ID) {
+		return []string{l.replicas.Metadata(true)}
+	}
+	clauses := append(l.replicas.Status(n), l.Table.DescribeCard(n)...)
+	if l.replicas.Lagging.Has(n.ID) {
+		clauses = append(clauses, l.Run.Lang.Get("replicas.lag-brief"))
+	}
+	if n == l.replicas.Leader {
+		clauses = append(clauses, l.Run.Lang.Get("symbol.watermark")+" "+strconv.Itoa(int(n.Commit)))
+	}
+	return clauses
+}
+
+func (l *layout) Symbols() []picture.Symbol {
+	label, _ := l.MarkerBox(0)
+	all := []picture.Symbol{cluster.BoxSymbol("watermark", label), cluster.BoxSymbol("controller", l.Cards[0])}
+	for k, name := range [...]string{"in-sync", "eligible"} {
+		if b := l.SetLabelBox(k); b.W > 0 {
+			all = append(all, cluster.BoxSymbol(name, b))
+		}
+	}
+	for k := range l.State.Nodes {
+		n := &l.State.Nodes[k]
+		for column, c := range l.row(n).Cells {
+			if c.IsUnflushed {
+				all = append(all, cluster.BoxSymbol("unflushed", l.CellBox(n.ID, column)))
+			}
+		}
+	}
+	return append(all, l.Table.Symbols()...)
+}

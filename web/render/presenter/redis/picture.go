@@ -1,0 +1,272 @@
+package redis
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/view"
+	"parley/web/render/picture"
+	"parley/web/render/picture/cluster"
+	"parley/web/render/picture/display"
+	"parley/web/render/picture/rows"
+	"parley/web/render/text/shape"
+	"parley/web/render/text/wording"
+)
+
+// Plan returns a row of monitors above a row of the servers that they watch, whatever the stage.
+func (*Presenter) Plan(s *view.Scene, st *trace.State) cluster.Plan {
+	return plan{monitors: min(s.Run.MonitorCount(), len(st.Nodes)-1)}
+}
+
+type plan struct{ monitors int }
+
+// layout implements cluster.Layout.
+type layout struct {
+	rows.Base
+	monitors int // the first nodes
+}
+
+// Arrange places, from top to bottom: the monitors' opinions, the monitors, the servers, their data, and the
+// clients. The gap between the two tiers is left to the messages.
+func (p plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
+	w, h, monitorCount, serverCount, clientCount := d.W, d.H, p.monitors, space.Nodes-p.monitors, space.Clients
+	const tiersHeight, clientsHeight = 174, 90 // at scale 1
+	scale := display.Clamp(min(w/480, h/(tiersHeight+clientsHeight+16)), 1, 1.8)
+	unit, width := min(scale, h/(tiersHeight+50)), min(w, 560*scale)
+	if w >= rows.WideWidth { // the tiers are named in the margin
+		width = min(width, w-120*scale)
+	}
+	spare := max(0, h-(tiersHeight+clientsHeight)*unit)
+	gap, top := min(spare*.6, 50*unit), max(0, spare-100*unit)/2
+	column := width / float64(max(monitorCount, serverCount))
+	tierStep := 76*unit + gap
+	l := &layout{Base: rows.Base{Drawing: d, Scale: scale, Columns: int(display.Clamp(column/(42*scale), 2, 4))}, monitors: monitorCount}
+	l.NodeRadius, l.RadiusX, l.RadiusY = min(16*unit, column/4), width/2, h/2
+	l.Center = display.Pt(w/2, top+49*unit+tierStep/2)
+	for tier, count := range [...]int{monitorCount, serverCount} {
+		for i := range count {
+			p := display.Pt(w/2+width*((float64(i)+.5)/float64(count)-.5), top+49*unit+float64(tier)*tierStep)
+			center := display.Pt(p.X, p.Y+[...]float64{-34, 36}[tier]*unit)
+			l.Nodes, l.Cards = append(l.Nodes, p), append(l.Cards, display.BoxAround(center, display.Pt(width/float64(count)*.92, 28*unit)))
+		}
+	}
+	y, step := top+(tiersHeight+14)*unit+gap+min(spare*.4, 16*unit), width/float64(max(clientCount, 2))
+	l.ClientHalfSide = 11 * unit
+	for i := range clientCount {
+		left := (w-width)/2 + float64(i)*step
+		plate := display.Box{X: left + step*.04, Y: y, W: min(64*scale, step*.92), H: 22 * unit}
+		history := display.Box{X: plate.X + plate.W + 6*scale, Y: y, W: 110 * scale, H: 22 * scale}
+		if step < 188*scale { // too narrow for both side by side
+			history.X, history.Y, history.W = plate.X, y+plate.H+5, step*.92
+		}
+		if 2*i >= clientCount {
+			plate.X, history.X = 2*left+step-plate.X-plate.W, 2*left+step-history.X-history.W
+		}
+		if l.HistoryHeight = h - history.Y; history.W < cluster.ClientBoxWidthMin || l.HistoryHeight < 1.6*history.H {
+			history = display.Box{}
+		}
+		l.Clients, l.ClientBoxes, l.Plates = append(l.Clients, plate.Center()), append(l.ClientBoxes, history), append(l.Plates, plate)
+	}
+	l.MoveDown(space.Top)
+	return l
+}
+
+func (*layout) Update() {}
+
+func (*layout) DrawLabels() {}
+
+func (*layout) Describe() []string { return nil }
+
+// ShowsTerms is false: the term is beside the vote.
+func (*layout) ShowsTerms() bool { return false }
+
+// Traffic makes the monitoring faint, because dozens of its messages are in flight at once. They are then no crowd.
+func (l *layout) Traffic() cluster.Traffic {
+	return cluster.Traffic{LabeledMax: cluster.UsualTraffic.LabeledMax + 2*l.monitors*len(l.Nodes), HeartbeatAlpha: .4}
+}
+
+// ParkedTexts gives the monitoring no labels where they would bury the other messages.
+func (l *layout) ParkedTexts(f *trace.Flight, label *wording.MessageLabel, messageCount int) []string {
+	if l.Run.IsHeartbeat(f.ID) && messageCount > len(l.Nodes) {
+		return nil
+	}
+	return l.Base.ParkedTexts(f, label, messageCount)
+}
+
+// DrawLink omits ordinary links, whose place the lines of drawMonitoring take.
+func (l *layout) DrawLink(style display.Style, a, b consensus.NodeID) {
+	if l.HasLinkOverrides(a, b) {
+		l.Base.DrawLink(style, a, b)
+	}
+}
+
+// Route returns the path of messages. Within a tier, it bends around the nodes in between.
+func (l *layout) Route(from, to consensus.NodeID) cluster.Lane {
+	if from.IsClient() {
+		return l.Route(to, from).Reversed()
+	}
+	p, radius := l.Nodes[from-1], l.NodeRadius+cluster.ArcGap
+	if to.IsClient() {
+		card, plate := l.Cards[from-1], l.Plates[to-consensus.ClientFirst]
+		start, end := display.Pt(p.X, max(card.Y+card.H*1.2, p.Y+radius)), display.Pt(plate.Center().X, plate.Y)
+		return cluster.Lane{From: start, Control: display.Lerp(start, end, .5), To: end}
+	}
+	q := l.Nodes[to-1]
+	lane := l.DirectLane(from, to)
+	if p.Y == q.Y && max(from, to)-min(from, to) > 1 {
+		lane.Control.Y += math.Copysign(4*l.NodeRadius+12, l.Center.Y-p.Y)
+	}
+	return lane
+}
+
+// PlaceWalls returns the borders between neighbors that a partition separates, with doors for the open links within a tier.
+func (l *layout) PlaceWalls(st *trace.State) (walls []cluster.Wall) {
+	var lines, doors [][2]display.Point
+	monitors, last := l.monitors, l.Cards[len(l.Cards)-1]
+	for i, p := range l.Nodes {
+		for k := i + 1; k < len(l.Nodes); k++ {
+			a, b, q := consensus.NodeID(i+1), consensus.NodeID(k+1), l.Nodes[k]
+			switch x := (p.X + q.X) / 2; {
+			case !st.Partitioned(a, b):
+				for lane, f := l.Route(a, b), 0.; p.Y == q.Y && f < 1; f += .25 {
+					doors = append(doors, [2]display.Point{lane.PointAt(f), lane.PointAt(f + .25)})
+				}
+			case p.Y != q.Y:
+				above, below := l.RadiusX/float64(monitors), l.RadiusX/float64(len(l.Nodes)-monitors)
+				if left, right := max(p.X-above, q.X-below), min(p.X+above, q.X+below); right > left+1 {
+					lines = append(lines, [2]display.Point{display.Pt(left, l.Center.Y), display.Pt(right, l.Center.Y)})
+				}
+			case k == i+1 && k < monitors:
+				lines = append(lines, [2]display.Point{display.Pt(x, l.Cards[0].Y), display.Pt(x, l.Center.Y)})
+			case k == i+1:
+				from, to := display.Pt(x, l.Center.Y), display.Pt(x, last.Y+last.H)
+				if above := slices.Index(lines, [2]display.Point{display.Pt(x, l.Cards[0].Y), from}); above >= 0 {
+					lines[above][1] = to
+				} else {
+					lines = append(lines, [2]display.Point{from, to})
+				}
+			}
+		}
+	}
+	for _, ends := range lines {
+		line := make([]display.Point, int(ends[0].DistanceTo(ends[1])/cluster.WallHalfWidth)+2)
+		for i := range line {
+			line[i] = display.Lerp(ends[0], ends[1], float64(i)/float64(len(line)-1))
+		}
+		walls = append(walls, cluster.Wall{Pieces: cluster.SplitAtDoors(line, doors)})
+	}
+	return walls
+}
+
+func (l *layout) DrawBackdrop() {
+	l.drawMonitoring()
+	l.Base.DrawBackdrop()
+}
+
+// drawMonitoring names the tiers, and joins each node to its primary. The line is dashed for a monitor, and faint if the
+// node cannot hear that primary.
+func (l *layout) drawMonitoring() {
+	for i, p := range l.Nodes {
+		n, size := &l.State.Nodes[i], l.LabelSize()
+		if l.W >= rows.WideWidth && (i == 0 || i == l.monitors) {
+			name := wording.Capitalize(l.Run.Lang.Say(l.Run.Protocol.TierOf(n.ID).Plural))
+			l.Label(display.Style{Fill: l.Dim, FontSize: uint8(size)}, l.Center.X-l.RadiusX-48*l.Scale, p.Y+size*.35, name)
+		}
+		lane, ok := l.Lane(n.Leader, n.ID)
+		if !ok || !n.Up {
+			continue
+		}
+		color, _ := l.NodeColors(n)
+		style, q := display.Style{Stroke: color, Width: 2}, l.Nodes[n.Leader-1]
+		if !l.State.Node(n.Leader).Up || !l.Run.Cluster().CanSend(l.State, n.Leader, n.ID) {
+			style.Stroke = color.WithAlpha(.25)
+		}
+		if i < l.monitors {
+			style.Width, style.DashOn, style.DashOff = 1.5, 5, 4
+		}
+		if i < l.monitors || max(n.ID, n.Leader)-min(n.ID, n.Leader) == 1 {
+			l.Line(style, p.X, p.Y, q.X, q.Y)
+		} else {
+			l.Curve(style, q, lane.Control, p)
+		}
+	}
+}
+
+// DrawCard writes a monitor's opinion above it, or draws a server's last writes below it.
+func (l *layout) DrawCard(n *trace.Node) {
+	card, p, size := l.Cards[n.ID-1], l.Nodes[n.ID-1], l.LabelSize()
+	l.DrawNotes(l.Notes(n.ID), display.Pt(p.X+l.NodeRadius+cluster.OutlineGap, p.Y-4), display.Start, cluster.NoteHeight)
+	if int(n.ID) <= l.monitors {
+		vote, primary := l.Moment().Opinion(n)
+		ink := l.TextOfHue(l.Run.NodeHue(l.Scene.Cursor, n))
+		if shape.Suspects(n) {
+			ink = l.Danger
+		}
+		if term, _ := wording.TermLabel(l.Run, n.Term); vote != "" && l.W >= rows.WideWidth && !l.Scene.Simplified {
+			vote += " · " + term
+		}
+		style := display.Style{Fill: l.Text, Bold: n.Vote == n.ID}
+		if vote == "" && l.W < rows.WideWidth { // there is no margin to name the tier in
+			vote, style = wording.Capitalize(l.Run.Lang.Say(l.Run.Protocol.TierOf(n.ID).Name)), display.Style{Fill: l.Dim}
+		}
+		card.H /= 2
+		l.WriteCentered(vote, card, style, size)
+		card.Y += card.H - 1
+		l.WriteCentered(primary, card, display.Style{Fill: ink, Bold: true}, size)
+		return
+	}
+	cells, omitted := l.Moment().LastWrites(n, l.Columns)
+	step := min(card.W/float64(max(len(cells), 1)), 56*l.Scale)
+	b := display.Box{X: p.X - step*(float64(max(len(cells), 1))/2-.03), Y: card.Y, W: step * .94, H: card.H * .7}
+	if len(cells) == 0 {
+		l.DrawCell(n, &rows.Cell{State: rows.Empty}, b)
+	} else if omitted > 0 {
+		l.Label(display.Style{Fill: l.Dim, FontSize: uint8(size - 1)}, b.X, b.Y-3, "+"+strconv.Itoa(omitted))
+	}
+	left := b.X
+	for i, c := range cells {
+		if i == len(cells)-1 || cells[i+1].Note != c.Note { // neighbors share a note, which is wider than a phone's cell
+			style := display.Style{Fill: l.TextOfHue(view.NamedHue("orange")), Stroke: l.Paper, Width: 3, Bold: true}
+			if c.IsGone && !c.Survives {
+				style.Fill = l.Danger
+			}
+			width := max(b.X+b.W-left, min(58*l.Scale, card.W))
+			x := display.Clamp((left+b.X+b.W-width)/2, card.X, card.X+card.W-width)
+			l.WriteCentered(c.Note, display.Box{X: x, Y: b.Y + b.H + 2, W: width, H: size}, style, size-1)
+			left = b.X + step
+		}
+		cell := rows.ReplicaCell(c)
+		cell.Note = ""
+		l.DrawCell(n, &cell, b)
+		b.X += step
+	}
+}
+
+func (l *layout) DescribeCard(n *trace.Node) (clauses []string) {
+	if int(n.ID) <= l.monitors {
+		vote, primary := l.Moment().Opinion(n)
+		return []string{primary, vote}
+	}
+	cells, _ := l.Moment().LastWrites(n, l.Columns)
+	for _, c := range cells {
+		clauses = append(clauses, strings.TrimSpace(c.Text+" "+c.Note))
+	}
+	return clauses
+}
+
+// Symbols adds the symbols of the monitors' opinions and the servers' writes.
+func (l *layout) Symbols() (all []picture.Symbol) {
+	for i, card := range l.Cards {
+		name := "writes"
+		if i < l.monitors {
+			name = "opinion"
+		}
+		all = append(all, cluster.BoxSymbol(name, card))
+	}
+	isTerm := func(s picture.Symbol) bool { return s.Name == "term" } // a node has the color of its primary instead
+	return append(all, slices.DeleteFunc(l.Base.Symbols(), isTerm)...)
+}
