@@ -254,7 +254,7 @@ const (
 	NoteVote
 	// NoteTally: A-D are the NodeSet (low word first) of the nodes that granted this node a vote or a promise.
 	NoteTally
-	// NoteLeader: Peer is now the leader as far as this node knows, or None. With Protocol.IsMonitored, an elector sets Term
+	// NoteLeader: Peer is now the leader as far as this node knows, or None. With Protocol.ElectsAppointer, an elector sets Term
 	// to the term in which Peer was appointed.
 	NoteLeader
 	// NoteEntry: index A holds an entry of Term, with request B of client Peer. C is the low half of the command's
@@ -262,7 +262,7 @@ const (
 	NoteEntry
 	// NoteTruncate: the entries from index A on were removed. Sub is 0 or TruncateRecovery.
 	NoteTruncate
-	// NoteCommit: all entries up to index A are committed. With Protocol.IsMonitored, they are merely in effect at this
+	// NoteCommit: all entries up to index A are committed. With Protocol.CommitsLocally, they are merely in effect at this
 	// node, and B identifies the history that they belong to, or is 0.
 	NoteCommit
 	// NoteChosen: index A is chosen. Earlier indexes may not be.

@@ -79,7 +79,7 @@ const (
 	UnprotectedWrites    InvariantKind = "unprotected-writes"    // writes survive even if settings or faults void Durability
 )
 
-// Properties of electors that monitor a leader; see Protocol.IsMonitored.
+// Properties of electors that monitor a leader; see Protocol.ElectsAppointer.
 const (
 	OneAppointment   InvariantKind = "one-appointment"   // at most one leader is appointed per term
 	TermMonotonicity InvariantKind = "term-monotonicity" // an elector never returns to an earlier term or appointment

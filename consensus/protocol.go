@@ -98,7 +98,7 @@ type RoleInfo struct {
 	IsLeader      bool   // the page draws the node as the leader
 	CollectsVotes bool   // it collects votes, promises or acceptances, which the page draws
 	IsPreVote     bool   // with CollectsVotes: it only asks whether it could win
-	Appoints      bool   // it has won the election of its term, and may appoint the leader; see Protocol.IsMonitored
+	Appoints      bool   // it has won the election of its term, and may appoint the leader; see Protocol.ElectsAppointer
 	// ChangesVote is set, with CollectsVotes, if the node switches its vote to any better candidate. Its tally has the nodes
 	// that vote as it does. Such a vote is not durable and belongs to no term: the winner chooses the term afterward.
 	ChangesVote  bool
@@ -282,6 +282,9 @@ type Protocol struct {
 	// VolatileLog is set if nodes report and acknowledge entries before they are durable, so that a crash can shorten a
 	// log; see Effects.NoteFlush and Effects.NoteRecovered.
 	VolatileLog bool
+	// CommitsLocally is set if an entry takes effect at each node on arrival, without a quorum. A committed entry can then
+	// be lost, and its index used again.
+	CommitsLocally bool
 	// LacksSessions is set if the cluster cannot recognize a request that a client sends to a second node; see SendsOnce.
 	LacksSessions bool
 	// ColoredByValue is set if entries are colored by value rather than by term, to show which value wins.

@@ -1,5 +1,7 @@
 package consensus
 
+import "slices"
+
 // Duty is a job that a node has for the whole run, unlike a role. Each duty is one bit, so a value can also be a set.
 type Duty uint8
 
@@ -111,15 +113,17 @@ func (p *Protocol) MaskedDuties(option string) Duty {
 	return 0
 }
 
-// IsMonitored reports whether the electors only watch the replicas from outside, and elect one of themselves to replace a
-// failed leader. The replicas then know no terms, and a leader needs no elector to stay in office.
-func (p *Protocol) IsMonitored() bool { return p.Liveness.FailoverTimeout != "" }
+// ElectsAppointer reports whether the electors vote for one of themselves, which then appoints the leader. A leader needs
+// no elector to stay in office.
+func (p *Protocol) ElectsAppointer() bool {
+	return slices.ContainsFunc(p.Roles, func(r RoleInfo) bool { return r.Appoints })
+}
 
 // ReplicaSet identifies a set of replicas that a node keeps track of, with LeaderAppointed.
 type ReplicaSet uint8
 
 // The sets of replicas. Only a controller, which is a node with the duty Elects, reports the last three. With
-// Protocol.IsMonitored, each elector reports whom it suspects as fenced, and whom it would accept as the leader as eligible.
+// Protocol.ElectsAppointer, each elector reports whom it suspects as fenced, and whom it would accept as the leader as eligible.
 const (
 	InSyncReplicas   ReplicaSet = iota // the controller's set is authoritative; a replica's may be stale
 	AwaitedReplicas                    // a leader commits an entry once all of these have it, itself included

@@ -189,7 +189,7 @@ func (l *ledger) record(node consensus.NodeID, in *consensus.Input, out *consens
 		case result == "" && l.requests[requestID{reply.Client, reply.Seq + 1}] != nil: // see Sessions.Apply
 		case strings.HasPrefix(q.Command, "set") && !q.isApplied:
 			l.t.Errorf("at %v, %q is acknowledged, but no node has applied it", in.Now, q.Command)
-		case l.protocol.IsMonitored() && reply.Leader != node: // A replica may always serve stale data.
+		case l.protocol.CommitsLocally && reply.Leader != node: // A replica may always serve stale data.
 			q.results = append(q.results, result)
 		default:
 			op := q.Op

@@ -181,7 +181,7 @@ func (n *auditedNode) compare(restarted *auditedNode) error {
 		}
 		return nil
 	case !n.protocol.HasDuty(n.id, consensus.Stores):
-		if before.Leader != after.Leader || n.replicas != restarted.replicas && !n.protocol.IsMonitored() { // Suspicions are not stored.
+		if before.Leader != after.Leader || n.replicas != restarted.replicas && !n.protocol.ElectsAppointer() { // Suspicions are not stored.
 			return fmt.Errorf("the metadata is %v, want %v", after.Fields, before.Fields)
 		}
 	case n.protocol.VolatileLog: // A node promises only what it has flushed.

@@ -103,7 +103,7 @@ func TestAWriteNeedsExactlyAQuorum(t *testing.T) {
 			if a.Protocol.OptionIndex("copies") >= 0 {
 				setup += fmt.Sprintf("option copies %d\n", quorum)
 			}
-			if a.Protocol.IsMonitored() { // The electors and the primary come first, and half of the replicas must confirm.
+			if a.Protocol.ElectsAppointer() { // The electors and the primary come first, and half of the replicas must confirm.
 				replicas := (nodeCount - a.Protocol.NodesMin() + 1) / 2
 				quorum = a.Protocol.NodesMin() + replicas
 				setup += fmt.Sprintf("option %s %d\n", a.Protocol.Quorum.WaitOption, replicas)

@@ -7,7 +7,7 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// Monitored checks replicas whose primary is appointed by electors that watch from outside; see Protocol.IsMonitored. It
+// Monitored checks replicas whose primary is appointed by electors that watch from outside; see Protocol.ElectsAppointer. It
 // checks what Copies does, and the following. Node, Peer, Term and A are fields of the reported event:
 //
 //   - Election Safety: Node and Peer have both won Term.

@@ -72,11 +72,13 @@ var layers = [][]string{
 	{"web/render/model", "web/render/text", "web/render/picture", "web/render/export"},
 }
 
+// groupOf returns the index in groups of a package, or -1.
+func groupOf(pkg string) int {
+	return slices.IndexFunc(groups, func(g group) bool { return within(pkg, g.pkgs) })
+}
+
 // refusal returns why a package may not import another, or "" if it may.
 func refusal(pkg, target string) string {
-	groupOf := func(pkg string) int {
-		return slices.IndexFunc(groups, func(g group) bool { return within(pkg, g.pkgs) })
-	}
 	from, to := groupOf(pkg), groupOf(target)
 	if from < 0 || to < 0 {
 		return "one of them is in no group: add it to the table in imports_test.go"

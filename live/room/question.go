@@ -84,10 +84,10 @@ func (r *Room) isCandidate(id consensus.NodeID) bool {
 	return role.CollectsVotes && !role.IsLeader
 }
 
-// hasWon reports whether a node has won its election. A monitored leader never stood in one: the winner appointed it.
+// hasWon reports whether a node has won its election. A leader that the winner appointed never stood in one.
 func (r *Room) hasWon(id consensus.NodeID) bool {
 	role := r.roleOf(id)
-	return role.Appoints || role.IsLeader && !r.protocol.IsMonitored()
+	return role.Appoints || role.IsLeader && !r.protocol.ElectsAppointer()
 }
 
 // trackElections records roles and terms. That is needed even while the room asks nothing, because it may begin to ask.
@@ -178,9 +178,9 @@ func (r *Room) setQuestionMode(mode frame.QuestionMode) {
 func (r *Room) onRequest(e *trace.Event) {
 	isCandidate := r.isCandidate(e.Node)
 	hasReply := slices.ContainsFunc(r.protocol.Messages, func(m consensus.MessageInfo) bool {
-		return m.Kind == e.MessageKind() && m.ReplyKind != 0 && (!r.protocol.IsMonitored() || !m.IsHeartbeat && e.Term > 0)
+		return m.Kind == e.MessageKind() && m.ReplyKind != 0 && (!r.protocol.ElectsAppointer() || !m.IsHeartbeat && e.Term > 0)
 	})
-	mayAskAboutEntries := e.Flags&consensus.FlagPayload != 0 && r.now >= r.questions.quietUntil && !r.protocol.IsMonitored()
+	mayAskAboutEntries := e.Flags&consensus.FlagPayload != 0 && r.now >= r.questions.quietUntil && !r.protocol.CommitsLocally
 	if !hasReply || (!isCandidate && !mayAskAboutEntries) {
 		return // heartbeats are not worth a question
 	}
@@ -334,7 +334,7 @@ func (r *Room) survivalQuestion(a *scenario.Action) *question {
 		return nil
 	}
 	state, _ := r.world.Inspect(a.Node)
-	if r.protocol.IsMonitored() { // no write is safe
+	if r.protocol.CommitsLocally { // no write is safe
 		state.Commit = 0
 	}
 	for i := len(state.Entries) - 1; i >= 0 && state.FirstIndex+consensus.Index(i) > state.Commit; i-- {

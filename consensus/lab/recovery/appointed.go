@@ -10,7 +10,7 @@ import (
 // findReplicas is findQuorum for an appointed leader. Progress takes either the electors, an eligible replica and enough
 // replicas for a write, or a leader that needs nothing from the electors.
 func (m *Monitor) findReplicas() (group consensus.NodeSet, why string) {
-	if m.cluster.Protocol.IsMonitored() {
+	if m.cluster.Protocol.ElectsAppointer() {
 		return m.findMonitored()
 	}
 	q := m.cluster.Quorums(m.state, m.members)

@@ -227,7 +227,7 @@ func (p *probe) isProgress(e *trace.Event) bool {
 	}
 	switch e.Kind {
 	case trace.Entry, trace.Commit, trace.Chosen:
-		if e.Kind == trace.Entry && p.cluster.Protocol.IsMonitored() && p.leaders.Has(e.Node) {
+		if e.Kind == trace.Entry && p.cluster.Protocol.CommitsLocally && p.leaders.Has(e.Node) {
 			// A primary that has lost writes reuses their offsets for new ones.
 			p.backlogEnd = min(p.backlogEnd, e.Index()-1)
 		}

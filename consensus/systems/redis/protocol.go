@@ -20,7 +20,7 @@ func Algorithm() consensus.Algorithm {
 var protocol = consensus.Protocol{
 	Name: "redis", Title: "Redis", Epoch: 1,
 	TermWord: "epoch", IndexWord: "offset", LeaderWord: "primary",
-	Leadership: consensus.LeaderAppointed, VolatileLog: true, LacksSessions: true,
+	Leadership: consensus.LeaderAppointed, VolatileLog: true, CommitsLocally: true, LacksSessions: true,
 	Tiers: []consensus.Tier{
 		{Name: "Sentinel", Plural: "Sentinels", Size: sentinelCount, Duties: consensus.Elects},
 		{Name: "server", Plural: "servers", Size: 3, Duties: consensus.Stores | consensus.Serves | consensus.Leads | consensus.Acknowledges},

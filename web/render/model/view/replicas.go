@@ -12,7 +12,7 @@ func (run *Run) HasInSyncReplicas() bool { return run.traits.hasInSyncReplicas }
 
 // IsMonitored reports whether monitors watch the primary from outside and replace it, as Sentinels do in Redis.
 func (run *Run) IsMonitored() bool {
-	return run.protocol().IsMonitored() && run.Protocol.HasFixedTiers()
+	return run.protocol().ElectsAppointer() && run.Protocol.HasFixedTiers()
 }
 
 // MonitorCount returns the number of monitors, which are the first nodes.

@@ -31,7 +31,7 @@ type recount struct {
 // halves counts replies among the old voters, if the configuration is joint, and then among the current ones.
 func (r recount) halves(replies consensus.NodeSet) (counts []count) {
 	for _, voters := range []consensus.NodeSet{r.Members.Outgoing, r.Members.Voters} {
-		if r.protocol.IsMonitored() {
+		if r.protocol.ElectsAppointer() {
 			voters = voters.Intersect(consensus.FirstNodes(r.protocol.Tiers[0].Size))
 		}
 		c := count{replies: replies.Intersect(voters), voters: voters.Len()}
@@ -108,7 +108,7 @@ func (r recount) signers(onlyThisRound bool) (sets []consensus.NodeSet) {
 func (r recount) own() (counts []count) {
 	var sets []consensus.NodeSet
 	switch role := r.protocol.Roles[r.Role]; {
-	case !r.Up, r.protocol.IsMonitored() && role.IsLeader:
+	case !r.Up, r.protocol.ElectsAppointer() && role.IsLeader:
 	case r.protocol.IsByzantine():
 		sets = r.signers(true)
 	case role.CollectsVotes:
@@ -174,7 +174,7 @@ func TestTalliesMatchARecount(t *testing.T) {
 				script, r := "engine "+p.Name+"\n", consensus.Rand(seed)
 				for line := range strings.Lines(viewtest.FaultyScript(seed)) {
 					words := strings.Fields(line)
-					if words[0] == "nodes" && p.IsMonitored() { // The default settings would ride out most faults.
+					if words[0] == "nodes" && p.ElectsAppointer() { // The default settings would ride out most faults.
 						line = "nodes 6\noption quorum 1\noption down-after-milliseconds 100ms\n"
 					}
 					if words[0] != "pace" { // A steady load hides most tallies.

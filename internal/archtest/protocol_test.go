@@ -1,0 +1,77 @@
+package archtest
+
+import (
+	"go/ast"
+	"go/importer"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// readable lists the fields and methods that shared code in web may use, for consensus.Protocol and those of its parts that
+// could give a system away. A system's presenter may use all of them. Before adding one, consider asking the presenter.
+var readable = map[string][]string{
+	"Protocol":     {},
+	"QuorumInfo":   {},
+	"LivenessInfo": {},
+	"RoleInfo":     {},
+	"MessageInfo":  {},
+}
+
+func TestSharedCodeReadsOnlyListedPartsOfProtocol(t *testing.T) {
+	uses := protocolUses(t)
+	for typeName, lines := range readable {
+		for member := range strings.FieldsSeq(strings.Join(lines, " ")) {
+			name := typeName + "." + member
+			if uses[name] == "" {
+				t.Errorf("no shared code uses %s: remove it from the list", name)
+			}
+			delete(uses, name)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(uses)) {
+		t.Errorf("%s may not use %s: ask the run's presenter instead", uses[name], name)
+	}
+}
+
+// protocolUses maps each member of the types in readable, such as "Protocol.Name", to a shared file that uses it.
+func protocolUses(t *testing.T) map[string]string {
+	exports := map[string]string{}
+	for _, p := range list(t, native, "-export", "./web/...") {
+		exports[p.ImportPath] = p.Export
+	}
+	fset, trees := token.NewFileSet(), map[string][]*ast.File{}
+	for _, f := range sourceFiles(t) {
+		if !within(f.pkg, []string{"web/..."}) || slices.Contains([]string{"tooling", "presenters"}, groups[groupOf(f.pkg)].name) {
+			continue
+		}
+		tree, err := parser.ParseFile(fset, filepath.Join(top, f.name), nil, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		trees[f.pkg] = append(trees[f.pkg], tree)
+	}
+	config := types.Config{
+		Importer: importer.ForCompiler(fset, "gc", func(path string) (io.ReadCloser, error) { return os.Open(exports[path]) }),
+		Error:    func(error) {}, // The files for the browser cannot import syscall/js here, but their other types are known.
+	}
+	info := types.Info{Selections: map[*ast.SelectorExpr]*types.Selection{}}
+	for name, files := range trees {
+		_, _ = config.Check(name, fset, files, &info)
+	}
+	uses := map[string]string{}
+	for expr, selection := range info.Selections {
+		typeName := strings.TrimPrefix(strings.TrimPrefix(selection.Recv().String(), "*"), module+"/consensus.")
+		if _, ok := readable[typeName]; ok {
+			uses[typeName+"."+expr.Sel.Name] = strings.TrimPrefix(fset.Position(expr.Pos()).String(), top+"/")
+		}
+	}
+	return uses
+}
