@@ -58,7 +58,6 @@ type MessageInfo struct {
 	ReplyKind   MessageKind
 	// IsHeartbeat is set if the message only shows that its sender is alive, unless it has FlagPayload.
 	IsHeartbeat bool
-	Phase       uint8 // its sender has reached at least this position in Protocol.Phases
 
 	// Label is drawn on the message: "vote?". If it is empty, Name is. Refusal replaces it on a message with FlagNo.
 	// In all labels, {ballot} is the message's ballot or, in a refusal, the one that the sender has promised.
@@ -102,8 +101,7 @@ type RoleInfo struct {
 	// ChangesVote is set, with CollectsVotes, if the node switches its vote to any better candidate. Its tally has the nodes
 	// that vote as it does. Such a vote is not durable and belongs to no term: the winner chooses the term afterward.
 	ChangesVote  bool
-	ChecksQuorum bool  // with IsLeader: it steps down without replies from a quorum, whatever the options
-	Phase        uint8 // the position in Protocol.Phases at which the role begins
+	ChecksQuorum bool // with IsLeader: it steps down without replies from a quorum, whatever the options
 	Description  string
 	// WaitSentence describes what a node in this role waits for: votes, copies of an entry, or its timer. {node} is the
 	// node and {term} its term. The node has {have} of the {need} answers that it needs from {nodes} nodes. {left} is
@@ -293,12 +291,8 @@ type Protocol struct {
 	ComparesClocks bool
 	// Gossips is set if nodes relay each other's votes.
 	Gossips bool
-	// CountsPerTerm is set if an entry is identified by its term and a counter that restarts in each term, like a zxid.
-	CountsPerTerm bool
 	// CountsFromZero is set if the entry at Index 1 is shown as number 0, like an offset.
 	CountsFromZero bool
-	// Phases names the steps from an election to normal operation, using headings of the Pseudocode. It may be empty.
-	Phases []string
 
 	Quorum   QuorumInfo
 	Liveness LivenessInfo

@@ -25,7 +25,7 @@ func TestEveryAlgorithmHasATitle(t *testing.T) {
 }
 
 // TestAlgorithmKnowledgeIsConfined lists the code that a new kind of algorithm may have to change. The contract, the
-// algorithms and test support are exempt. Before adding a place, consider moving the decision into a shape or into Protocol.
+// algorithms, their presenters and test support are exempt. Before adding a place, consider asking the presenter.
 func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 	var names []string
 	for _, a := range catalog.Algorithms() {
@@ -59,7 +59,7 @@ func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 			"consensus/lab/modelcheck/walk.go", "consensus/lab/recovery/monitor.go", "consensus/lab/recovery/probe.go",
 			"consensus/lab/sweep/run.go", "live/room/question.go",
 			"web/app/player/side.go", "web/lesson/storytitles.go", "web/render/text/inspect/node.go",
-			"web/render/text/metrics/metrics.go", "web/render/text/narrate/leadership.go", "web/render/text/shape",
+			"web/render/text/metrics/metrics.go", "web/render/text/narrate/leadership.go", "web/render/text/narrate/presenter.go", "web/render/text/shape",
 			"web/render/model/view/traits.go",
 		}},
 		{"TermFormat", `^consensus\.(BallotsPerRound|RoundsPerHeight)$|\.TermFormat$`, []string{
@@ -72,17 +72,17 @@ func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 			"consensus/lab/fuzz/byzantine.go", "consensus/lab/fuzz/draw.go", "consensus/lab/recovery/reasons.go",
 			"consensus/sim/lie.go", "wasm/app/runner/runner.go",
 			"web/app/components/faults.go", "web/app/workspace/compare.go",
-			"web/render/text/metrics/metrics.go", "web/render/text/narrate/leadership.go", "web/render/text/wording/algorithm.go",
+			"web/render/text/metrics/metrics.go", "web/render/text/narrate/presenter.go", "web/render/text/wording/algorithm.go",
 		}},
 		{"HasCoordinators", `\.HasCoordinators$`, []string{
 			"web/render/text/shape", "web/render/picture/diagram/names.go", "web/render/text/inspect/clienthistory.go",
-			"web/render/text/narrate/leadership.go", "web/render/text/narrate/wait.go",
+			"web/render/text/narrate/leadership.go", "web/render/text/narrate/presenter.go", "web/render/text/narrate/wait.go",
 		}},
 		{"VotesChange", `\.(VotesChange|ChangesVote)$`, []string{
 			"web/render/model/playback/opening.go", "web/render/text/shape", "web/render/picture/diagram/names.go",
-			"web/render/picture/cluster/labels.go", "web/render/picture/viewpoint/knowledge.go", "web/render/text/inspect/node.go",
+			"web/render/picture/cluster/labels.go", "web/render/text/inspect/node.go",
 			"web/render/text/narrate/headline.go", "web/render/text/narrate/leadership.go", "web/render/text/narrate/sentence.go",
-			"web/render/text/narrate/wait.go", "web/render/model/view/hue.go",
+			"web/render/text/narrate/wait.go",
 		}},
 		{"names", `^"(` + strings.Join(names, "|") + `)"$`, []string{
 			"cmd/parley/course/course.go",          // a directory name
@@ -94,6 +94,7 @@ func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 			"server/site/sitegen/experiments.go",   // a page name
 			"web/lesson/lesson.go",                 // a part of the course
 			"web/render/model/playback/opening.go", // the runs with which the playground opens
+			"web/render/presenter",                 // the table of presenters
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -112,11 +113,11 @@ func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 
 // expressionsOutsideAlgorithms returns the selectors, calls and literals of each file, as source text.
 func expressionsOutsideAlgorithms(t *testing.T) map[string][]string {
-	algorithms := groups[slices.IndexFunc(groups, func(g group) bool { return g.name == "algorithms" })].pkgs
 	byFile := map[string][]string{}
 	for _, f := range sourceFiles(t) {
+		group := groups[groupOf(f.pkg)].name
 		isTestSupport := strings.Contains(f.name, "test/") || f.pkg == "server/relay/conformance"
-		if isTestSupport || f.pkg == "consensus" || within(f.pkg, algorithms) {
+		if isTestSupport || f.pkg == "consensus" || group == "algorithms" || group == "presenters" {
 			continue
 		}
 		tree, err := parser.ParseFile(token.NewFileSet(), filepath.Join(top, f.name), nil, parser.SkipObjectResolution)

@@ -22,7 +22,7 @@ var groups = []group{
 	{name: "tooling", pkgs: []string{
 		"cmd/...", "examples/...", "internal/build/...", "internal/e2e", "internal/archtest", "internal/scripttest", "internal/tier",
 		"consensus/catalog/catalogtest", "web/app/page/pagetest", "web/render/picture/scene/scenetest", "web/render/model/view/viewtest",
-	}, mayImport: "contract algorithms machines trace sim check results frame catalog lab room tab content display pictures render app wasm server"},
+	}, mayImport: "contract algorithms machines trace sim check results frame catalog lab room tab content display pictures render table app wasm server"},
 
 	{name: "contract", pkgs: []string{"consensus", "internal/phrase", "internal/wire", "consensus/record", "consensus/stream", "internal/threshold"},
 		because: "everything else imports it"},
@@ -53,15 +53,19 @@ var groups = []group{
 		"web/render/picture/chain", "web/render/picture/cache",
 		"web/render/picture/viewpoint"},
 		mayImport: "contract trace display render", independent: true, because: "a picture knows no other picture: scene arranges them"},
+	{name: "table", pkgs: []string{"web/render/presenter"}, mayImport: "contract trace render standard presenters", because: "it only chooses a presenter"},
+	{name: "standard", pkgs: []string{"web/render/presenter/standard"}, mayImport: "contract trace pictures render", because: "it knows no system"},
+	{name: "presenters", pkgs: []string{"web/render/presenter/..."}, mayImport: "contract trace check display pictures render standard",
+		independent: true, because: "a presenter reads only the trace, and can be deleted with its system"},
 	{name: "render", pkgs: []string{"web/render/model/...", "web/render/text/...", "web/render/picture/...", "web/render/export/...",
 		"web/lesson", "web/texts", "web/internal/callback"},
 		mayImport: "contract machines trace check results frame lab display pictures",
 		because:   "a picture is a function of the trace, whose commands it may replay, and the server draws it too"},
-	{name: "app", pkgs: []string{"web/..."}, mayImport: "contract trace check results frame lab display pictures render",
+	{name: "app", pkgs: []string{"web/..."}, mayImport: "contract trace check results frame lab display pictures render table",
 		because: "the page runs no engine: it asks a worker"},
-	{name: "wasm", pkgs: []string{"wasm/..."}, mayImport: "contract algorithms trace sim check results frame catalog lab room tab display pictures render app",
+	{name: "wasm", pkgs: []string{"wasm/..."}, mayImport: "contract algorithms trace sim check results frame catalog lab room tab display pictures render table app",
 		because: "visitors download no part of the server"},
-	{name: "server", pkgs: []string{"server/..."}, mayImport: "contract content trace sim check results frame catalog lab room tab display pictures render",
+	{name: "server", pkgs: []string{"server/..."}, mayImport: "contract content trace sim check results frame catalog lab room tab display pictures render table",
 		because: "the server has no page state, and knows no algorithm by name"},
 }
 
@@ -69,7 +73,7 @@ var groups = []group{
 var layers = [][]string{
 	{"internal", "content", "docs", "consensus", "live", "web", "wasm", "server", "cmd"},
 	{"web/texts", "web/render", "web/lesson", "web/app"},
-	{"web/render/model", "web/render/text", "web/render/picture", "web/render/export"},
+	{"web/render/model", "web/render/text", "web/render/picture", "web/render/presenter", "web/render/export"},
 }
 
 // groupOf returns the index in groups of a package, or -1.
@@ -128,6 +132,11 @@ func TestGroupsCanRefuse(t *testing.T) {
 		{"web/render/picture/scene", "web/app/page"},
 		{"web/app/page", "consensus/sim"},
 		{"live/room", "web/app/live"},
+		{"web/app/page", "web/render/presenter/redis"},
+		{"web/render/export", "web/render/presenter/newcomer"},
+		{"web/render/picture/rows", "web/render/presenter"},
+		{"web/render/presenter/standard", "web/render/presenter/zab"},
+		{"web/render/presenter/redis", "web/render/presenter/kafka"},
 	} {
 		if refusal(c[0], c[1]) == "" {
 			t.Errorf("%s may import %s", c[0], c[1])

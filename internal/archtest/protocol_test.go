@@ -18,11 +18,19 @@ import (
 // readable lists the fields and methods that shared code in web may use, for consensus.Protocol and those of its parts that
 // could give a system away. A system's presenter may use all of them. Before adding one, consider asking the presenter.
 var readable = map[string][]string{
-	"Protocol":     {},
-	"QuorumInfo":   {},
-	"LivenessInfo": {},
-	"RoleInfo":     {},
-	"MessageInfo":  {},
+	"Protocol": {
+		// Words and tables.
+		"Name Title TermWord IndexWord LeaderWord SyncedTermWord TermText CountsFromZero ColoredByValue Headlines NotServingSentence Responses",
+		"Rules Rule Invariants IsBrokenBy Messages Roles Timers Operations Pseudocode Lies LieInfo Byzantine LocalReadRule LogRetentionRule",
+		"Options OptionIndex OptionIndexByPurpose Defaults DefiningOptions Presets UnmetRequirement RelaxationsInForce",
+		// Nodes and quorums.
+		"Tiers TierOf TierWith HasFixedTiers HasDuty Proposer Quorum Quorums",
+		// Behavior. TestAlgorithmKnowledgeIsConfined limits the first four to a few files.
+		"Store Leadership TermFormat IsByzantine ComparesClocks Gossips VolatileLog SendsOnce SlotCommand CutSlotCommand",
+	},
+	"QuorumInfo":  {"ElectionOption DecisionOption"},
+	"RoleInfo":    {"Name Description WaitSentence IsLeader CollectsVotes IsPreVote ChangesVote ChecksQuorum CommitDelayRule"},
+	"MessageInfo": {"Kind Name Description ReplyKind IsHeartbeat Label LabelWithValue Refusal Payload Rules Statement HeadBytes EntryBytes"},
 }
 
 func TestSharedCodeReadsOnlyListedPartsOfProtocol(t *testing.T) {

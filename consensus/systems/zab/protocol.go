@@ -13,8 +13,7 @@ func Algorithm() consensus.Algorithm {
 var protocol = consensus.Protocol{
 	Name: "zab", Title: "Zab", Epoch: 1,
 	TermWord: "epoch", IndexWord: "index", SyncedTermWord: "currentEpoch",
-	Gossips: true, CountsPerTerm: true,
-	Phases:     []string{"Election", "Discovery", "Synchronization", "Broadcast"},
+	Gossips:    true,
 	Liveness:   consensus.LivenessInfo{ElectionTimeoutMin: "sync-limit", Heartbeat: "heartbeat"},
 	Rules:      ruleTable[1:],
 	Invariants: invariantTable,
@@ -32,14 +31,6 @@ var protocol = consensus.Protocol{
 	LocalReadRule: "zab.local-read",
 	Relaxations:   []consensus.Relaxation{{Permits: consensus.StaleRead, When: consensus.OptionOn, Option: "local-reads"}},
 }
-
-// The phases, as positions in Protocol.Phases.
-const (
-	phaseElection uint8 = iota
-	phaseDiscovery
-	phaseSynchronization
-	phaseBroadcast
-)
 
 // The options, as positions in Protocol.Options. Add new ones at the end.
 const (
@@ -165,11 +156,11 @@ var messageTable = []consensus.MessageInfo{
 	{Kind: kindTrunc, Name: "TRUNC", Description: "A leader tells a follower to delete the entries beyond the end of its history."},
 	{Kind: kindSnap, Name: "SNAP", Description: "A leader sends its whole history to a follower whose log has diverged."},
 	{
-		Kind: kindNewLeader, Name: "NEWLEADER", ReplyKind: kindNewLeaderAck, Label: "new leader", Phase: phaseSynchronization,
+		Kind: kindNewLeader, Name: "NEWLEADER", ReplyKind: kindNewLeaderAck, Label: "new leader",
 		Description: "A leader asks a follower to store the history that it has just sent.",
 	},
 	{
-		Kind: kindNewLeaderAck, Name: "NEWLEADER ACK", Label: "ack", Phase: phaseSynchronization,
+		Kind: kindNewLeaderAck, Name: "NEWLEADER ACK", Label: "ack",
 		Description: "A follower has stored the leader's history and epoch.",
 	},
 	{
@@ -205,25 +196,25 @@ var messageTable = []consensus.MessageInfo{
 
 var roleTable = [...]consensus.RoleInfo{
 	Looking: {
-		Name: "looking", Phase: phaseElection, CollectsVotes: true, ChangesVote: true,
+		Name: "looking", CollectsVotes: true, ChangesVote: true,
 		Description:  "Has no leader, and votes for the best candidate that it has heard of.",
 		WaitSentence: "{node} is still voting: {have} of {nodes} nodes share its vote, and it needs {need}.",
 	},
 	Joining: {
-		Name: "joining", Phase: phaseDiscovery, Description: "Accepts a leader's epoch and history. It does not serve clients yet.",
+		Name: "joining", Description: "Accepts a leader's epoch and history. It does not serve clients yet.",
 		WaitSentence: "{node} will not start an election for another {left}.",
 	},
 	Follower: {
-		Name: "follower", Phase: phaseBroadcast, Description: "Logs the leader's proposals, forwards writes and serves reads.",
+		Name: "follower", Description: "Logs the leader's proposals, forwards writes and serves reads.",
 		WaitSentence: "{node} will not start an election for another {left}.",
 	},
 	Prospective: {
-		Name: "leader-elect", Phase: phaseDiscovery, CollectsVotes: true,
+		Name: "leader-elect", CollectsVotes: true,
 		Description:  "Has won the election, and needs a majority to accept its epoch and history.",
 		WaitSentence: "{node} cannot lead yet: it has {have} of the {need} replies it needs for this step.",
 	},
 	Leader: {
-		Name: "leader", Phase: phaseBroadcast, IsLeader: true, ChecksQuorum: true,
+		Name: "leader", IsLeader: true, ChecksQuorum: true,
 		Description:  "Orders all writes and broadcasts them to the followers.",
 		WaitSentence: "{node} cannot commit {command}: it is on {have} of {nodes} nodes and needs {need}.",
 	},

@@ -13,6 +13,7 @@
 //	imported.go       traces of real systems and plugins
 //	responsecheck.go  the linearizability verdict; responsetext.go translates responses
 //	traits.go         what depends on the kind of algorithm; presenter.go: on the particular system
+//	history.go        values over time, for a presenter's own index
 //	index.go          the index, and where each message begins and ends
 //
 // The other files each maintain a part of the index:
@@ -23,9 +24,7 @@
 //	data.go           each node's copy of the data; registers.go: the same without a log
 //	table.go          that data item by item, with the acknowledged writes that each node lacks
 //	accesses.go       the replicas that each quorum read or write has counted
-//	replicas.go       high watermarks, and the records that replicas have dropped
 //	votes.go          elections, ballots and signed votes
-//	phases.go         each node's phase and candidate, and zxids
 //	byzantine.go      lies and evidence
 //	violation.go      the entries involved in a violation
 //	mechanisms.go     the options and operations in use

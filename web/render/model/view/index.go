@@ -52,13 +52,11 @@ type Index struct {
 	data      dataIndex
 	registers registerIndex
 	accesses  accessIndex
-	replicas  replicaIndex
 	metricsIndex
 	Meter  *availability.Meter
 	ghosts ghostIndex
 
 	valueHues valueHueIndex
-	standings map[consensus.NodeID][]Standing // every change
 	voteIndex
 	Conflicts   map[int][2]trace.Cell             // by Violation event: two entries with the same index and term, but different commands
 	discards    [consensus.NodesMax + 1][]discard // by node
@@ -85,8 +83,7 @@ func newIndex(run *Run) Index {
 	x := Index{LeaderSpans: []leaderSpan{{}}, attemptsInSynopsis: map[attempt]bool{}, ballotRanks: map[consensus.Term]uint32{}}
 	x.data, x.registers = newDataIndex(run), newRegisterIndex()
 	x.accesses.byMessage, x.accesses.lastReads = map[accessMessage]int{}, map[NetworkLink][2]uint32{}
-	x.standings, x.valueHues.ballots = map[consensus.NodeID][]Standing{}, map[consensus.Term]uint8{}
-	x.replicas.tailEvents, x.replicas.tails = map[consensus.NodeID][]uint32{}, map[uint32]Tail{}
+	x.valueHues.ballots = map[consensus.Term]uint8{}
 	x.beats = []Beat{{}}
 	x.Meter = availability.NewMeter(run.Cluster())
 	x.proposalEvents = map[consensus.NodeID][]uint32{}
@@ -124,8 +121,6 @@ func (x *Index) add(run *Run, i int, e *trace.Event) {
 	x.hasRoles = x.hasRoles || e.Kind == trace.Role || e.Kind == trace.Term
 	x.addToSynopsis(run, i, e)
 	x.trackMessage(i, e)
-	run.Presenter.Observe(run, i, e)
-	x.trackStanding(run, i, e)
 	x.trackPayload(run, i, e)
 	x.trackMail(run, i, e)
 	x.trackRequest(i, e)
@@ -155,7 +150,6 @@ type discard struct {
 
 // trackDiscard indexes event i before the head state includes it, while the entry is still there.
 func (x *Index) trackDiscard(run *Run, i int, e *trace.Event) {
-	x.replicas.add(run, i, e)
 	if st := run.headState; e.Kind == trace.Truncate && st.Node(e.Node) != nil {
 		x.discards[e.Node] = append(x.discards[e.Node], discard{i, st.Node(e.Node).At(e.Index())})
 	}
@@ -219,6 +213,9 @@ func (run *Run) MessageEvents(id uint32) (sent, ended int) {
 	}
 	return -1, -1
 }
+
+// CauseOfStep returns the message whose arrival began a node's latest step, or 0.
+func (x *Index) CauseOfStep(node consensus.NodeID) uint32 { return x.causeOfStep[node] }
 
 // CauseOf returns the message whose arrival made a node send a message, or 0.
 func (x *Index) CauseOf(message uint32) uint32 {

@@ -21,11 +21,6 @@ func payloadOf(c trace.Cell, count int) payload {
 	return payload{c.Hash, c.Seq, uint16(min(count, 1<<16-1)), c.Client}
 }
 
-// Vote returns the candidate of a consensus.PayloadVote, and its last zxid.
-func (p payload) Vote() (consensus.NodeID, Zxid) {
-	return p.Client, Zxid{consensus.Term(p.Hash), p.Seq}
-}
-
 // payloadIndex is the part of Index that finds the payload of messages.
 type payloadIndex struct {
 	stepStart, nextRule int     // the first event of the current step, and the first whose rule no message has used
@@ -106,9 +101,6 @@ func (x *Index) trackPayload(run *Run, i int, e *trace.Event) {
 		m.Payload = registerPayload(run, i, info.Payload)
 	case consensus.PayloadStatement:
 		m.Payload = c.statement(run, i, info)
-	case consensus.PayloadVote:
-		s := run.Standing(Cursor{Events: i}, e.Node)
-		m.Payload = payload{uint32(s.last.Term), s.last.Counter, 1, s.Candidate}
 	case consensus.PayloadSnapshot:
 		m.Payload = c.chunk(run, i, info)
 	}

@@ -13,7 +13,7 @@ type Presenter interface {
 	TextVariants(run *Run) []texts.Variant
 	// Reset forgets all events. It is called when the run is opened, and when it forks.
 	Reset(run *Run)
-	// Observe is called with every event and its number, in order. The run's Head already includes the event.
+	// Observe is called with every event and its number, in order. The run's Head does not include the event yet.
 	Observe(run *Run, i int, e *trace.Event)
 
 	// Leader, NodeHue and QuorumsFor implement the methods of Run with those names.
@@ -28,6 +28,8 @@ type Presenter interface {
 
 	// Classify may correct the IsHeartbeat and IsStepNews of a message between nodes.
 	Classify(run *Run, s Sending) Sending
+	// Vote returns the candidate that a message with a consensus.PayloadVote names, and the ID of that node's last entry.
+	Vote(run *Run, message uint32) (candidate consensus.NodeID, lastEntry string)
 	// Polls reports whether nodes repeat their requests until they succeed. The synopsis then has only the first attempt.
 	Polls() bool
 }
@@ -90,5 +92,7 @@ func (DefaultModel) IsTerm(consensus.Term) bool { return true }
 func (DefaultModel) HasTerm(trace.Cell) bool { return true }
 
 func (DefaultModel) Classify(_ *Run, s Sending) Sending { return s }
+
+func (DefaultModel) Vote(*Run, uint32) (consensus.NodeID, string) { return consensus.None, "" }
 
 func (DefaultModel) Polls() bool { return false }

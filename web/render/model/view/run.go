@@ -172,12 +172,18 @@ func (run *Run) NodesAfter(n int) int {
 // appendEvent appends an event, and updates headState, the index and the checkpoints.
 func (run *Run) appendEvent(e *trace.Event) {
 	run.log.Append(*e)
-	run.Index.trackDiscard(run, run.Len()-1, e)
-	run.headState.Apply(e)
-	run.Index.add(run, run.Len()-1, e)
+	run.applyEvent(run.Len()-1, e)
 	if run.Len() == len(run.checkpoints)*run.checkpointSpacing {
 		run.addCheckpoint()
 	}
+}
+
+// applyEvent passes event i to the presenter, headState and the index.
+func (run *Run) applyEvent(i int, e *trace.Event) {
+	run.Presenter.Observe(run, i, e)
+	run.Index.trackDiscard(run, i, e)
+	run.headState.Apply(e)
+	run.Index.add(run, i, e)
 }
 
 // addCheckpoint stores a copy of headState. Then it drops every second checkpoint until they are within their bounds.
@@ -217,10 +223,7 @@ func (run *Run) truncate(n int) {
 	run.Index = newIndex(run)
 	run.Presenter.Reset(run)
 	for i := range n {
-		e := run.Event(i)
-		run.Index.trackDiscard(run, i, e)
-		run.headState.Apply(e)
-		run.Index.add(run, i, e)
+		run.applyEvent(i, run.Event(i))
 	}
 }
 

@@ -16,14 +16,12 @@ type traits struct {
 	leaderHasAllEntries    bool // a leader never catches up, so a committed entry that it lacks is lost
 	decidesSlotsSeparately bool
 	hasRegisters           bool
-	hasInSyncReplicas      bool
 	hasTimestamps          bool // a register keeps the value with the highest timestamp
 }
 
 func traitsOf(p *consensus.Protocol) traits {
 	return traits{
 		holdsElections:         p.Leadership != consensus.LeaderRotating,
-		hasInSyncReplicas:      p.Leadership == consensus.LeaderAppointed && p.Quorum.UncleanOption != "",
 		anyNodeProposes:        p.Leadership == consensus.LeaderNone,
 		hasSparseTerms:         p.TermFormat != consensus.TermNumber,
 		hasBallots:             p.TermFormat == consensus.TermBallot,

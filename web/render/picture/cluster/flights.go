@@ -47,9 +47,7 @@ func (d *Drawing) newFlight(f *trace.Flight) (m flight, ok bool) {
 		m.wallStop = d.laneFraction(d.State, f, .5)
 	}
 	if d.Run.IsVote(f.Kind) { // even a mark has the color of its candidate
-		if sent := d.Run.Index.Message(f.ID); sent != nil {
-			m.label.Candidate, _ = sent.Payload.Vote()
-		}
+		m.label.Candidate, _ = d.Run.Presenter.Vote(d.Run, f.ID)
 	}
 	return m, ok
 }

@@ -105,7 +105,7 @@ func (d *drawing) drawEntryFrames(node *trace.Node, index consensus.Index, x, to
 
 // drawEntryText writes the term and the command of an entry, as far as they fit.
 func (d *drawing) drawEntryText(cell shape.Cell, ink display.RGBA, box display.Box) {
-	term, command := cmp.Or(cell.Zxid, d.Run.TermText(cell.Term)), cell.Text
+	term, command := cmp.Or(cell.ID, d.Run.TermText(cell.Term)), cell.Text
 	if cell.Term == 0 && d.Run.Source.FromLogs {
 		term = "?"
 	}
@@ -115,17 +115,17 @@ func (d *drawing) drawEntryText(cell shape.Cell, ink display.RGBA, box display.B
 	switch {
 	case d.Scene.Simplified, d.traits.HidesTerms: // only the command
 	case d.cellWidth < commandCellWidthMin || command == "", d.isTextbook && cell.Client == consensus.None && cell.Seq == consensus.SeqNoOp:
-		if command = term; cell.Zxid != "" && display.TextWidth(term, 10, display.Sans) > right-left {
+		if command = term; cell.ID != "" && display.TextWidth(term, 10, display.Sans) > right-left {
 			command = d.Run.TermText(cell.Term)
 		}
 	case d.rowHeight >= tallRowHeight:
-		if named := d.Run.TermWord() + " " + term; cell.Zxid == "" && display.TextWidth(named, 11, display.Sans) <= right-left {
+		if named := d.Run.TermWord() + " " + term; cell.ID == "" && display.TextWidth(named, 11, display.Sans) <= right-left {
 			term = named
 		}
 		style := display.Style{Fill: ink.WithAlpha(.85), FontSize: 11, Align: display.Middle}
 		d.Label(style, box.Center().X, box.Center().Y-7, display.Shorten(term, right-left, 11, display.Sans))
 		box.Y += 7
-	case termWidth < box.W/3, cell.Zxid != "" && termWidth < box.W*.55: // a ballot can be too long, and the command matters more
+	case termWidth < box.W/3, cell.ID != "" && termWidth < box.W*.55: // a ballot can be too long, and the command matters more
 		padding := min(d.cellRadius(), box.W/14)
 		d.Label(display.Style{Fill: ink.WithAlpha(.85), FontSize: uint8(termSize)}, box.X+padding, box.Center().Y+termSize*.36, term)
 		left = box.X + padding + termWidth + 1

@@ -17,7 +17,7 @@ import (
 // Headline says who leads the partition, and what holds back its high watermark.
 func (*Presenter) Headline(m shape.Moment) string {
 	run, at, st := m.Run, m.Cursor, m.State
-	r, cluster := m.Replicas(), run.Cluster()
+	r, cluster := partitionAt(m), run.Cluster()
 	heard, hasController := cluster.Reachable(st, r.Controller.ID), availability.IsRunning(r.Controller)
 	leader, quorums := r.Appointed, run.Quorums(st)
 	if r.Leader != nil {
@@ -56,7 +56,7 @@ func (*Presenter) Headline(m shape.Moment) string {
 	}
 	open, isBusy := r.Leader.At(r.Watermark+1), run.Parameter(st, scenario.Pace, consensus.None, consensus.None) > 0
 	unreachable := r.InSync.Minus(cluster.Reachable(st, leader))
-	awaited := r.Awaited(r.Leader, r.Watermark+1)
+	awaited := awaitedReplicas(m, r.Leader, r.Watermark+1)
 	switch {
 	case unreachable.Len() > 0 && (!hasController || !heard.Has(leader)):
 		return say("stuck", unreachable)
@@ -85,7 +85,7 @@ func (*Presenter) WhyUncommitted(run *view.Run, st *trace.State, leader *trace.N
 	if n := leader.Replicas[consensus.InSyncReplicas].Len(); n < q.DecisionSize {
 		return []string{run.Lang.Get("replicas.status.frozen", "n", strconv.Itoa(n), "needed", strconv.Itoa(q.DecisionSize))}
 	}
-	awaited, entry := shape.Moment{Run: run, State: st}.Awaited(leader, i), leader.At(i)
+	awaited, entry := awaitedReplicas(shape.Moment{Run: run, State: st}, leader, i), leader.At(i)
 	if awaited.Len() == 0 { // the last fetch has arrived, but the commit is a later event
 		return nil
 	}

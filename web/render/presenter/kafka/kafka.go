@@ -2,6 +2,7 @@
 package kafka
 
 import (
+	"parley/consensus"
 	"parley/web/render/model/view"
 	"parley/web/render/presenter/standard"
 	"parley/web/texts"
@@ -10,6 +11,8 @@ import (
 // Presenter presents one run of Kafka.
 type Presenter struct {
 	standard.Presenter
+	watermarks view.History[consensus.Index] // as reported by the leaders, which forget them in a crash
+	tails      view.Tails
 }
 
 // TextVariants returns the wording for brokers and in-sync replicas.

@@ -29,11 +29,11 @@ func (p plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 // layout implements cluster.Layout.
 type layout struct {
 	rows.Table
-	replicas *shape.Replicas
+	replicas *partition
 }
 
 func (l *layout) Update() {
-	l.replicas = l.Moment().Replicas()
+	l.replicas = partitionAt(l.Moment())
 	first, last := l.shownRecords()
 	watermark := rows.Marker{
 		Column: int(max(l.replicas.Watermark+1, first) - first), Label: l.Run.Lang.Get("symbol.watermark"), IsStale: l.replicas.Leader == nil,

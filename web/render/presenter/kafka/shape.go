@@ -22,21 +22,12 @@ func (s *inSync) Traits() shape.Traits {
 
 // Sets returns the controller's in-sync and eligible replicas.
 func (*inSync) Sets(m shape.Moment) [2]shape.Set {
-	r, lang := m.Replicas(), m.Run.Lang
+	r, lang := partitionAt(m), m.Run.Lang
 	synced := shape.Set{Nodes: r.InSync, Label: lang.Get("symbol.in-sync"), Hue: view.NamedHue("blue")}
 	if r.InSync.Len() < r.Minimum {
 		synced.Label, synced.Hue = lang.Get("replicas.too-few", "n", strconv.Itoa(r.InSync.Len()), "needed", strconv.Itoa(r.Minimum)), view.NamedHue("orange")
 	}
 	return [2]shape.Set{synced, {Nodes: r.Eligible, Label: lang.Get("symbol.eligible"), Hue: view.NamedHue("purple")}}
-}
-
-func (s *inSync) Tallies(f shape.TallyFinder) (found []shape.Tally) {
-	for k, set := range s.Sets(f.Moment) {
-		if set.Nodes.Len() > 0 {
-			found = append(found, shape.Tally{Nodes: set.Nodes, Text: set.Label, Hue: set.Hue, IsComplete: k == 0})
-		}
-	}
-	return found
 }
 
 func (*inSync) DescribeDecision(m shape.Moment, d *view.Decision) string {
@@ -48,7 +39,7 @@ func (*inSync) Promises(m shape.Moment, n *trace.Node) []string {
 	case n.Term == 0:
 		return nil
 	case n.ID == m.Run.Cluster().Controller(m.State).ID:
-		return []string{m.Replicas().Metadata(true)}
+		return []string{partitionAt(m).Metadata(true)}
 	}
 	return []string{m.Run.Lang.Get("viewpoint.flushed", "n", wording.FormatInt(int64(n.Flushed)))}
 }
@@ -56,5 +47,5 @@ func (*inSync) Promises(m shape.Moment, n *trace.Node) []string {
 // IsLost reports whether the current leader lacks the write.
 func (*Presenter) IsLost(run *view.Run, at view.Cursor, write *view.RequestRecord) bool {
 	m := shape.Moment{Run: run, Cursor: at, State: run.State(at.Events)}
-	return m.Replicas().HasLost(write)
+	return partitionAt(m).HasLost(write)
 }

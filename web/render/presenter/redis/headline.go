@@ -20,9 +20,9 @@ func (*Presenter) IsNews(*view.Run, view.Cursor, narrate.Violation) bool { retur
 
 // Headline describes a failover, or else the fate of the data.
 func (*Presenter) Headline(m shape.Moment) string {
-	run, at, st := m.Run, m.Cursor, m.State
+	run, st := m.Run, m.State
 	q, running := run.Quorums(st), st.NodesWhere(availability.IsRunning)
-	primary := st.Node(run.Appointment(at).Primary)
+	primary := st.Node(lastAppointment(m).Primary)
 	if primary == nil {
 		return run.Lang.Get("monitors.status.not-started")
 	}
@@ -33,7 +33,7 @@ func (*Presenter) Headline(m shape.Moment) string {
 	watchers := func(is func(*trace.Node) bool) consensus.NodeSet {
 		return st.NodesWhere(func(n *trace.Node) bool { return running.Has(n.ID) && n.Leader == primary.ID && is(n) })
 	}
-	suspicious, rivals := watchers(shape.Suspects), run.Leaders(st).Minus(consensus.SetOf(primary.ID))
+	suspicious, rivals := watchers(suspects), run.Leaders(st).Minus(consensus.SetOf(primary.ID))
 	winners := watchers(func(n *trace.Node) bool { return run.Role(n.Role).Appoints })
 	candidates := watchers(func(n *trace.Node) bool { return run.Role(n.Role).CollectsVotes })
 	reached, leads := run.Cluster().Reachable(st, primary.ID), run.Leaders(st).Intersect(running).Has(primary.ID)
@@ -61,7 +61,7 @@ func (*Presenter) Headline(m shape.Moment) string {
 	}
 	servers := run.Cluster().NodesWith(st, consensus.Stores)
 	ahead := st.NodesWhere(func(n *trace.Node) bool {
-		return n.Up && n.LastIndex() > 0 && !m.Holders(n.At(n.LastIndex()), n.LastIndex()).Has(primary.ID)
+		return n.Up && n.LastIndex() > 0 && !holdersOf(m, n.At(n.LastIndex()), n.LastIndex()).Has(primary.ID)
 	})
 	replicas := watchers(func(n *trace.Node) bool { return n != primary && servers.Has(n.ID) && reached.Has(n.ID) })
 	last, minimum := primary.LastIndex(), run.Option(st, run.OptionIndex(run.Protocol.Quorum.MinReplicasOption))
@@ -78,7 +78,7 @@ func (*Presenter) Headline(m shape.Moment) string {
 	case !canElect:
 		return say("unwatched", replicas)
 	case last > 0 && run.Parameter(st, scenario.Pace, consensus.None, consensus.None) == 0:
-		return say("copies", m.Holders(primary.At(last), last), "command", wording.HeadlineCommand(run, primary.At(last)), "servers", strconv.Itoa(servers.Len()))
+		return say("copies", holdersOf(m, primary.At(last), last), "command", wording.HeadlineCommand(run, primary.At(last)), "servers", strconv.Itoa(servers.Len()))
 	case replicas.Len() == 0:
 		return say("alone", replicas)
 	}
@@ -91,7 +91,7 @@ func justLostWrite(m shape.Moment) *view.RequestRecord {
 	requests := m.Run.Index.Requests
 	end := sort.Search(len(requests), func(i int) bool { return int(requests[i].InvokeEvent) >= m.Cursor.Events })
 	for i := end - 1; i >= max(0, end-recentMax); i-- {
-		if m.IsLost(&requests[i]) {
+		if isLost(m, &requests[i]) {
 			return &requests[i]
 		}
 	}

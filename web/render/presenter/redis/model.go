@@ -4,17 +4,51 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
+	"parley/web/render/text/shape"
 )
 
-// sentinelCount returns the number of monitors, which are the first nodes.
-func sentinelCount(run *view.Run) int { return run.Protocol.Tiers[0].Size }
+// presenterOf returns the presenter of a run of this system.
+func presenterOf(run *view.Run) *Presenter { return run.Presenter.(*Presenter) }
 
-func isSentinel(run *view.Run, id consensus.NodeID) bool { return int(id) <= sentinelCount(run) }
+func (p *Presenter) Reset(*view.Run) { *p = Presenter{} }
+
+func (p *Presenter) Observe(run *view.Run, i int, e *trace.Event) {
+	switch n := run.Head().Node(e.Node); {
+	case n == nil:
+	case e.Kind == trace.Leader && e.Peer.IsNode() && isMonitor(run, n.ID):
+		if last := p.appointments.After(i); e.Term > last.Term {
+			p.appointments.Add(i, appointment{Primary: e.Peer, By: n.ID, Term: e.Term, Votes: n.Tally})
+		} else if last.Primary == consensus.None {
+			p.appointments.Add(i, appointment{Primary: e.Peer})
+		}
+	case e.Kind == trace.Entry && p.tails[n.ID].After(i).RemovedAt == e.T:
+		// A full resynchronization replaces the tail in the same step.
+	default:
+		p.tails.Observe(n, i, e)
+	}
+}
+
+// An appointment is the monitors' choice of a primary. The first primary has only that field set.
+type appointment struct {
+	Primary, By consensus.NodeID
+	Term        consensus.Term
+	Votes       consensus.NodeSet // for By
+}
+
+// lastAppointment returns the appointment with the highest term. It is zero until a monitor has started.
+func lastAppointment(m shape.Moment) appointment {
+	return presenterOf(m.Run).appointments.After(m.Cursor.Events)
+}
+
+// monitorCountOf returns the number of monitors, which are the first nodes.
+func monitorCountOf(run *view.Run) int { return run.Protocol.Tiers[0].Size }
+
+func isMonitor(run *view.Run, id consensus.NodeID) bool { return int(id) <= monitorCountOf(run) }
 
 // Leader returns the primary that the most monitors name, since primaries have no terms to compare.
 func (p *Presenter) Leader(run *view.Run, st *trace.State) (consensus.Term, consensus.NodeID) {
 	backers := func(id consensus.NodeID) int {
-		return st.NodesWhere(func(n *trace.Node) bool { return n.Leader == id && isSentinel(run, n.ID) }).Len()
+		return st.NodesWhere(func(n *trace.Node) bool { return n.Leader == id && isMonitor(run, n.ID) }).Len()
 	}
 	term, leader := p.Presenter.Leader(run, st)
 	for i := range st.Nodes {
@@ -27,13 +61,13 @@ func (p *Presenter) Leader(run *view.Run, st *trace.State) (consensus.Term, cons
 
 // NodeHue returns the hue of the writes of the node's primary.
 func (*Presenter) NodeHue(run *view.Run, _ view.Cursor, n *trace.Node) int {
-	return view.TermHue(consensus.Term(max(0, int(n.Leader)-sentinelCount(run))))
+	return view.TermHue(consensus.Term(max(0, int(n.Leader)-monitorCountOf(run))))
 }
 
 // QuorumsFor makes a monitor count the replies of the other monitors.
 func (*Presenter) QuorumsFor(run *view.Run, st *trace.State, n *trace.Node) consensus.Quorums {
 	q := run.QuorumsOf(st, n.Members)
-	if isSentinel(run, n.ID) {
+	if isMonitor(run, n.ID) {
 		q.Acceptors = q.Electors
 	}
 	return q
@@ -47,7 +81,7 @@ func (*Presenter) HasTerm(trace.Cell) bool { return false }
 
 // Classify treats the monitors' polls of one another as heartbeats, because they go on throughout an outage.
 func (*Presenter) Classify(run *view.Run, s view.Sending) view.Sending {
-	if e := s.Event; isSentinel(run, e.Node) && isSentinel(run, e.Peer) && !run.MessageInfo(e.MessageKind()).IsHeartbeat {
+	if e := s.Event; isMonitor(run, e.Node) && isMonitor(run, e.Peer) && !run.MessageInfo(e.MessageKind()).IsHeartbeat {
 		s.IsHeartbeat = s.StepClass <= view.ClassRule && (!s.HasCause || s.AnswersHeartbeat)
 		s.IsStepNews = s.IsStepNews && !s.IsHeartbeat
 	}

@@ -13,13 +13,12 @@ import (
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/rows"
-	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
 )
 
 // Plan returns a row of monitors above a row of the servers that they watch, whatever the stage.
 func (*Presenter) Plan(s *view.Scene, st *trace.State) cluster.Plan {
-	return plan{monitors: min(s.Run.MonitorCount(), len(st.Nodes)-1)}
+	return plan{monitors: min(monitorCountOf(s.Run), len(st.Nodes)-1)}
 }
 
 type plan struct{ monitors int }
@@ -201,9 +200,9 @@ func (l *layout) DrawCard(n *trace.Node) {
 	card, p, size := l.Cards[n.ID-1], l.Nodes[n.ID-1], l.LabelSize()
 	l.DrawNotes(l.Notes(n.ID), display.Pt(p.X+l.NodeRadius+cluster.OutlineGap, p.Y-4), display.Start, cluster.NoteHeight)
 	if int(n.ID) <= l.monitors {
-		vote, primary := l.Moment().Opinion(n)
+		vote, primary := opinion(l.Moment(), n)
 		ink := l.TextOfHue(l.Run.NodeHue(l.Scene.Cursor, n))
-		if shape.Suspects(n) {
+		if suspects(n) {
 			ink = l.Danger
 		}
 		if term, _ := wording.TermLabel(l.Run, n.Term); vote != "" && l.W >= rows.WideWidth && !l.Scene.Simplified {
@@ -219,7 +218,7 @@ func (l *layout) DrawCard(n *trace.Node) {
 		l.WriteCentered(primary, card, display.Style{Fill: ink, Bold: true}, size)
 		return
 	}
-	cells, omitted := l.Moment().LastWrites(n, l.Columns)
+	cells, omitted := lastWrites(l.Moment(), n, l.Columns)
 	step := min(card.W/float64(max(len(cells), 1)), 56*l.Scale)
 	b := display.Box{X: p.X - step*(float64(max(len(cells), 1))/2-.03), Y: card.Y, W: step * .94, H: card.H * .7}
 	if len(cells) == 0 {
@@ -248,10 +247,10 @@ func (l *layout) DrawCard(n *trace.Node) {
 
 func (l *layout) DescribeCard(n *trace.Node) (clauses []string) {
 	if int(n.ID) <= l.monitors {
-		vote, primary := l.Moment().Opinion(n)
+		vote, primary := opinion(l.Moment(), n)
 		return []string{primary, vote}
 	}
-	cells, _ := l.Moment().LastWrites(n, l.Columns)
+	cells, _ := lastWrites(l.Moment(), n, l.Columns)
 	for _, c := range cells {
 		clauses = append(clauses, strings.TrimSpace(c.Text+" "+c.Note))
 	}

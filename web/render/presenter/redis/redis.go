@@ -10,6 +10,8 @@ import (
 // Presenter presents one run of Redis.
 type Presenter struct {
 	standard.Presenter
+	appointments view.History[appointment]
+	tails        view.Tails
 }
 
 // TextVariants returns the wording for servers and Sentinels.

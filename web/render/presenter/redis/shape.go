@@ -19,31 +19,21 @@ func (s *monitored) Traits() shape.Traits {
 	return traits
 }
 
-func (*monitored) Tallies(f shape.TallyFinder) (found []shape.Tally) {
-	for i := range f.State.Nodes {
-		n := &f.State.Nodes[i]
-		if role := f.Run.Role(n.Role); n.Up && n.Tally.Len() > 0 && (role.CollectsVotes || role.Appoints) {
-			found = append(found, shape.Tally{Owner: n.ID, Nodes: n.Tally, Text: f.VotesText(n.Tally), Hue: f.Run.NodeHue(f.Cursor, n), IsComplete: role.Appoints})
-		}
-	}
-	return found
-}
-
 func (*monitored) DescribeDecision(shape.Moment, *view.Decision) string { return "" } // no write is ever final
 
 func (s *monitored) OwnTally(m shape.Moment, n *trace.Node) shape.Tally {
-	if !isSentinel(m.Run, n.ID) {
+	if !isMonitor(m.Run, n.ID) {
 		return shape.Tally{}
 	}
 	return s.Shape.OwnTally(m, n)
 }
 
 func (*monitored) Promises(m shape.Moment, n *trace.Node) []string {
-	if !isSentinel(m.Run, n.ID) {
+	if !isMonitor(m.Run, n.ID) {
 		return nil
 	}
 	term, _ := wording.TermLabel(m.Run, n.Term)
-	vote, primary := m.Opinion(n)
+	vote, primary := opinion(m, n)
 	return []string{m.Run.Lang.Clauses(primary, term, vote)}
 }
 
@@ -56,5 +46,5 @@ func (*Presenter) Compare(r inspect.Request) [][3]string {
 // IsLost reports whether no server has the write any longer.
 func (*Presenter) IsLost(run *view.Run, at view.Cursor, write *view.RequestRecord) bool {
 	m := shape.Moment{Run: run, Cursor: at, State: run.State(at.Events)}
-	return m.IsLost(write)
+	return isLost(m, write)
 }

@@ -43,13 +43,13 @@ func (l *layout) Update() { l.Show(&rows.Contents{Row: l.logTail}) }
 // lead or try to, or else the earliest one.
 func (l *layout) phases() (occupied uint, current int) {
 	var leader *trace.Node
-	current = len(l.Run.Protocol.Phases)
+	current = len(phaseNames)
 	for i := range l.State.Nodes {
 		n := &l.State.Nodes[i]
 		if !n.Up {
 			continue
 		}
-		phase := int(l.Run.Standing(l.Scene.Cursor, n.ID).Phase)
+		phase := standingOf(l.Moment(), n.ID).Phase
 		occupied |= 1 << phase
 		if n.Leader == n.ID && (leader == nil || n.Term > leader.Term || n.Term == leader.Term && phase < current) {
 			leader, current = n, phase
@@ -62,7 +62,7 @@ func (l *layout) phases() (occupied uint, current int) {
 
 // DrawLabels draws the strip of phases. The cluster's is solid, and any other that a node is in is tinted.
 func (l *layout) DrawLabels() {
-	strip, names, total := l.strip, l.Run.Protocol.Phases, 0.
+	strip, names, total := l.strip, phaseNames, 0.
 	ems := func(name string) float64 { return display.TextWidth(l.Run.Lang.Say(name), 1.2, display.Sans) + 1.5 }
 	for _, name := range names {
 		total += ems(name)
@@ -99,7 +99,7 @@ func (l *layout) logTail(n *trace.Node) rows.Row {
 		if cell.IsDecided || !n.Up && i <= l.Moment().Data(n, 1).Index {
 			state = rows.Decided
 		}
-		row.Cells = append(row.Cells, rows.Cell{Entry: cell.Cell, State: state, Title: cell.Zxid, Text: cell.Text})
+		row.Cells = append(row.Cells, rows.Cell{Entry: cell.Cell, State: state, Title: cell.ID, Text: cell.Text})
 	}
 	return row
 }
@@ -113,7 +113,7 @@ func (l *layout) DrawCard(n *trace.Node) {
 
 func (l *layout) DescribeCard(n *trace.Node) (clauses []string) {
 	if n.Up {
-		clauses = append(clauses, l.Run.Lang.Say(l.Run.Protocol.Phases[l.Run.Standing(l.Scene.Cursor, n.ID).Phase]))
+		clauses = append(clauses, l.Run.Lang.Say(phaseNames[standingOf(l.Moment(), n.ID).Phase]))
 	}
 	return append(clauses, l.Table.DescribeCard(n)...)
 }
@@ -133,9 +133,9 @@ func (l *layout) drawStanding(n *trace.Node) {
 		write(lang.Get("scene."+l.DownSymbolName(n)), l.Dim, false)
 		return
 	}
-	s, role := l.Run.Standing(l.Scene.Cursor, n.ID), l.Run.Role(n.Role)
+	s, role := standingOf(l.Moment(), n.ID), l.Run.Role(n.Role)
 	vote := lang.Get("scene.votes-for", "node", l.Run.Name(s.Candidate))
-	isSettled := s.Candidate == consensus.None || s.VotedIn != n.Term || int(s.Phase) == len(l.Run.Protocol.Phases)-1
+	isSettled := s.Candidate == consensus.None || s.VotedIn != n.Term || s.Phase == broadcast
 	voteFillsLine := !isSettled && s.Previous != consensus.None && tray.W < 20*size
 	if activity := l.ActivityText(n, role); activity != vote && !voteFillsLine {
 		write(activity, l.Text, role.IsLeader)

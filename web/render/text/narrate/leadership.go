@@ -30,9 +30,6 @@ func leadershipOf(run *view.Run) leadership {
 	if shape.Of(run).Traits().HasCoordinators {
 		return leadership{beginKey: "event.begin-replicas", changesRoutinely: true}
 	}
-	if run.IsMonitored() {
-		return leadership{beginKey: "event.begin-monitored"}
-	}
 	return leaderships[run.Protocol.Leadership]
 }
 

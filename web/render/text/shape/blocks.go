@@ -27,7 +27,7 @@ func (b *blocks) Chips(m Moment, n *trace.Node) []Chip {
 }
 
 // Tallies returns the prevotes or precommits for each block of the latest round.
-func (*blocks) Tallies(f TallyFinder) []Tally {
+func (*blocks) tallies(f tallyFinder) []Tally {
 	votes, last := f.Run.RoundVotes(f.Cursor, f.State)
 	if f.isBusy && f.State.T < last+f.linger {
 		return nil

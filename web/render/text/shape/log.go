@@ -33,9 +33,6 @@ func (*log) Cell(m Moment, n *trace.Node, column consensus.Index) Cell {
 	c.IsDecided = column <= n.Commit || c.Chosen
 	if c.HasEntry {
 		c.Text = wording.EntryLabel(m.Run, c.Cell)
-		if m.Run.Protocol.CountsPerTerm {
-			c.Zxid = view.ZxidAt(n, column).String()
-		}
 	}
 	return c
 }
@@ -51,7 +48,7 @@ func (l *log) Chips(m Moment, n *trace.Node) []Chip {
 	return m.heldChips(n, index, isForged && index <= n.Commit)
 }
 
-func (l *log) Tallies(f TallyFinder) []Tally {
+func (l *log) tallies(f tallyFinder) []Tally {
 	f.visitLeaders(func(q Tally, i consensus.Index) {
 		kind, sizes := "open", f.Run.QuorumsOf(f.State, f.State.Node(q.Owner).Members)
 		if q.IsComplete && 2*sizes.DecisionSize > sizes.Acceptors.Len() { // an entry on fewer nodes can still be lost

@@ -41,7 +41,7 @@ func (r *registers) Activity(m Moment, n *trace.Node) string {
 	return acceptorActivity(m.Run, n, last != nil && last.IsAcceptance())
 }
 
-func (r *registers) Tallies(f TallyFinder) []Tally {
+func (r *registers) tallies(f tallyFinder) []Tally {
 	if newest := f.Run.NewestValue(f.Cursor.Events); newest.HasEntry && !f.isBusy {
 		q := Tally{Nodes: newest.Acceptors, Hue: f.Run.EntryHue(newest.Cell), IsComplete: newest.Chosen}
 		if n := f.State.Node(f.Run.Protocol.Proposer(newest.Term)); n != nil && n.Up && n.Term == newest.Term && f.Run.Role(n.Role).IsLeader {

@@ -39,8 +39,8 @@ type Shape interface {
 	// about a client's command.
 	DescribeDecision(m Moment, d *view.Decision) string
 
-	// Tallies returns the quorums that are forming or have just formed. f is passed by value to keep it off the heap.
-	Tallies(f TallyFinder) []Tally
+	// tallies returns the quorums that are forming or have just formed. f is passed by value to keep it off the heap.
+	tallies(f tallyFinder) []Tally
 	// OwnTally returns the replies that a node is counting, or has counted for its last entry. Unlike Tallies, it uses only
 	// what that node knows. It sets Replies, Needed, Voters, Hue, IsVoid and Text, or nothing if the node counts no replies.
 	OwnTally(m Moment, n *trace.Node) Tally
@@ -140,10 +140,19 @@ func (m Moment) Data(n *trace.Node, lineCount int) view.Copy {
 type Cell struct {
 	trace.Cell
 	Text         string // the command or value; "" without an entry
-	Zxid         string // "(2, 1)"; "" without an entry or without Protocol.CountsPerTerm
+	ID           string // shown instead of the term if the system has its own name for the entry, such as a zxid
 	IsDecided    bool   // committed or chosen
 	IsVacant     bool   // there is no entry, and the gap is worth showing
 	ShowsPromise bool   // PromisedBallot is above the value's ballot, and belongs beside the value
+}
+
+// A ReplicaCell is an entry that a replica has, or should have.
+type ReplicaCell struct {
+	Cell
+	IsUnflushed bool
+	IsGone      bool   // it was removed, or the leader lacks it although it was acknowledged
+	Survives    bool   // it is gone from a follower, but another replica still has it
+	Note        string // a word for either
 }
 
 // A Chip is a value that a node holds or wants, but has not applied.

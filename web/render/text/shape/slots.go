@@ -89,7 +89,7 @@ func acceptorActivity(run *view.Run, n *trace.Node, hasAccepted bool) string {
 	return run.Lang.Get("scene.promised", "node", run.Name(run.Protocol.Proposer(n.Term)))
 }
 
-func (s *slots) Tallies(f TallyFinder) []Tally {
+func (s *slots) tallies(f tallyFinder) []Tally {
 	s.acceptances.catchUp(f.Run)
 	if s.hasLeader {
 		f.visitLeaders(func(q Tally, i consensus.Index) {
@@ -107,7 +107,7 @@ func (s *slots) Tallies(f TallyFinder) []Tally {
 }
 
 // addAcceptors adds the nodes that have accepted the leading value of a slot, and those of a second value that is chosen too.
-func (s *slots) addAcceptors(f *TallyFinder, q Tally, slot consensus.Index) {
+func (s *slots) addAcceptors(f *tallyFinder, q Tally, slot consensus.Index) {
 	first, second := s.acceptances.leading(slot, f.Cursor.Events, f.sizes)
 	for _, p := range [...]proposal{first, second} {
 		q := q

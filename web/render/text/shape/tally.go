@@ -37,7 +37,7 @@ const talliesMax = 3
 // Tallies returns the tallies of a scene, most important first: those that a lesson names, or else the quorums that are
 // forming or have just formed. st is the state at the scene's cursor. shorten cuts a value to fit in a tally's text.
 func Tallies(s *view.Scene, st *trace.State, shorten func(string) string) []Tally {
-	f := TallyFinder{Moment: Moment{s.Run, s.Cursor, st}, sizes: s.Run.QuorumsOf(st, s.Run.Members(st)), shorten: shorten}
+	f := tallyFinder{Moment: Moment{s.Run, s.Cursor, st}, sizes: s.Run.QuorumsOf(st, s.Run.Members(st)), shorten: shorten}
 	latency := consensus.Duration(f.Run.Parameter(f.State, scenario.Latency, consensus.None, consensus.None))
 	f.linger = lingerLatencies * max(latency, consensus.Millisecond)
 	f.isBusy = f.Run.Parameter(f.State, scenario.Pace, consensus.None, consensus.None) > 0
@@ -47,7 +47,7 @@ func Tallies(s *view.Scene, st *trace.State, shorten func(string) string) []Tall
 	case len(st.Nodes) < 2 || f.Run.Source.FromLogs: // the logs of a real system do not say who has what
 	default:
 		f.hidesAnswers = s.HidesAnswers
-		f.found = Of(s.Run).Tallies(f)
+		f.found = Of(s.Run).tallies(f)
 	}
 	if len(f.found) > talliesMax {
 		f.found = slices.DeleteFunc(f.found, func(q Tally) bool { return q.IsFaded })
@@ -71,9 +71,9 @@ func Tallies(s *view.Scene, st *trace.State, shorten func(string) string) []Tall
 // client and the other nodes to hear of it.
 const lingerLatencies = 7
 
-// TallyFinder collects the quorums of one drawing, the most important first. It measures time by the last event, so that
+// tallyFinder collects the quorums of one drawing, the most important first. It measures time by the last event, so that
 // an animation, which changes only at events, shows the same as the page.
-type TallyFinder struct {
+type tallyFinder struct {
 	Moment
 	shorten func(string) string
 	sizes   consensus.Quorums
@@ -86,7 +86,7 @@ type TallyFinder struct {
 
 // add adds a tally of replies of the given kind, such as "votes". Its text is "scene.quorum." + text, filled with args,
 // or only the count if text is empty. In a joint configuration it adds one for each half, and the old half is neutral.
-func (f *TallyFinder) add(whole Tally, sizes consensus.Quorums, replies, text, value string, args ...string) {
+func (f *tallyFinder) add(whole Tally, sizes consensus.Quorums, replies, text, value string, args ...string) {
 	if whole.endsAt != 0 && f.State.T >= whole.endsAt {
 		return
 	}
@@ -141,7 +141,7 @@ func (m Moment) IsTooOld(n *trace.Node, i consensus.Index) bool {
 }
 
 // addElections adds the votes or promises of the candidates, and those of a leader that has just been elected.
-func (f *TallyFinder) addElections(kind string, hasLeader bool) {
+func (f *tallyFinder) addElections(kind string, hasLeader bool) {
 	won, wonText := f.Run.LastElection(f.Cursor), "elected"
 	if Of(f.Run).Traits().VotesChange {
 		kind, wonText = "replies", "established"
@@ -196,7 +196,7 @@ func OpenIndex(st *trace.State, leader *trace.Node) (open consensus.Index) {
 
 // hasMovedOn reports whether a value that is known to be chosen has stopped being the subject, because a client waits
 // for something else or the network was split afterward. A request for a given slot is about the value in it.
-func (f *TallyFinder) hasMovedOn(value trace.Cell) bool {
+func (f *tallyFinder) hasMovedOn(value trace.Cell) bool {
 	for i, c := range f.State.Clients {
 		_, isForSlot := f.Run.Protocol.CutSlotCommand(f.Run.Text(c.CommandTextID))
 		if c.HasRequest && !isForSlot && (consensus.Client(i+1) != value.Client || c.Seq != value.Seq) {
@@ -211,7 +211,7 @@ func (f *TallyFinder) hasMovedOn(value trace.Cell) bool {
 
 // addProposal adds the acceptors of a Paxos value. It is chosen as soon as they are a quorum, but its proposer knows
 // that only from their replies.
-func (f *TallyFinder) addProposal(q Tally, value string) {
+func (f *tallyFinder) addProposal(q Tally, value string) {
 	text := "accept"
 	switch {
 	case q.IsComplete && q.Replies.Intersect(f.sizes.Acceptors).Len() < q.Needed:
@@ -225,7 +225,7 @@ func (f *TallyFinder) addProposal(q Tally, value string) {
 }
 
 // visitLeaders calls visit with each leader's first open entry, or else with the entry that it has just decided.
-func (f *TallyFinder) visitLeaders(visit func(q Tally, i consensus.Index)) {
+func (f *tallyFinder) visitLeaders(visit func(q Tally, i consensus.Index)) {
 	decision, decidedIndex := f.Run.LastDecision(f.Cursor)
 	if f.isBusy && decision != nil && f.State.T < decision.T+f.linger {
 		return
@@ -247,7 +247,7 @@ func (f *TallyFinder) visitLeaders(visit func(q Tally, i consensus.Index)) {
 }
 
 // addHolders adds the nodes that have the same entry at an index as the owner of q.
-func (f *TallyFinder) addHolders(q Tally, i consensus.Index, replies, text string) {
+func (f *tallyFinder) addHolders(q Tally, i consensus.Index, replies, text string) {
 	leader := f.State.Node(q.Owner)
 	entry, sizes := leader.At(i), f.Run.QuorumsOf(f.State, leader.Members)
 	q.Nodes, q.Hue = view.NodesWithEntry(f.State, entry, i), f.Run.EntryHue(entry)
@@ -268,7 +268,7 @@ func (f *TallyFinder) addHolders(q Tally, i consensus.Index, replies, text strin
 }
 
 // addNamed adds the quorums that a lesson names, and says which nodes they share.
-func (f *TallyFinder) addNamed(s *view.Scene) {
+func (f *tallyFinder) addNamed(s *view.Scene) {
 	term, _ := f.Run.Leader(f.State)
 	for _, named := range s.Quorums {
 		q := Tally{Nodes: named.Nodes, Hue: view.NamedHue(named.Value), IsComplete: true}

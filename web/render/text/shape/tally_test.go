@@ -220,6 +220,9 @@ func checkTallies(t *testing.T, m shape.Moment, nodes []recount) (drawn, joint i
 			drawn++
 		}
 	}
+	if m.Run.Protocol.HasFixedTiers() { // only the ring draws the other tallies
+		return drawn, 0
+	}
 	_, decided := m.Run.LastDecision(m.Cursor)
 	tallies := shape.Tallies(&view.Scene{Run: m.Run, Cursor: m.Cursor}, m.State, strings.TrimSpace)
 	for i, q := range tallies {

@@ -44,7 +44,7 @@ func (*timestamps) Sets(m Moment) (sets [2]Set) {
 	return sets
 }
 
-func (t *timestamps) Tallies(f TallyFinder) []Tally {
+func (t *timestamps) tallies(f tallyFinder) []Tally {
 	if f.isBusy {
 		return nil
 	}

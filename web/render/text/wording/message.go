@@ -65,9 +65,9 @@ func FlightLabel(run *view.Run, f *trace.Flight) (label MessageLabel) {
 	case info == nil || info.Label == "":
 		label.Text = MessageName(run, f.Kind)
 	case info.Payload == consensus.PayloadVote:
-		candidate, last := m.Payload.Vote()
+		candidate, last := run.Presenter.Vote(run, f.ID)
 		label.Candidate, label.Tag = candidate, run.Name(candidate)
-		label.Text = run.Lang.Say(info.LabelWithValue, "value", label.Tag+" · "+last.String())
+		label.Text = run.Lang.Say(info.LabelWithValue, "value", label.Tag+" · "+last)
 		label.Brief = run.Lang.Say(info.LabelWithValue, "value", label.Tag)
 		return label
 	case f.Flags&consensus.FlagNo != 0 && info.Refusal != "":

@@ -17,10 +17,7 @@ func RoleName(run *view.Run, role uint8) string {
 		return run.Lang.Get("role.unknown", "n", strconv.Itoa(int(role)))
 	}
 	name := run.Protocol.Roles[role].Name
-	if run.IsMonitored() { // Chinese has different words for the replica of a primary and a replica among equals.
-		return run.Lang.Or("monitors.role."+name, run.Lang.Say(name))
-	}
-	return run.Lang.Say(name)
+	return run.Lang.Or("role."+name, run.Lang.Say(name)) // A variant can translate the same name differently.
 }
 
 // NodeRole is RoleName for a node. If options divide the nodes into tiers, one in the initial role is named after the

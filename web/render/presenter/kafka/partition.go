@@ -1,4 +1,4 @@
-package shape
+package kafka
 
 import (
 	"cmp"
@@ -11,12 +11,13 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
+	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
 )
 
-// Replicas is the state of a partition with in-sync replicas.
-type Replicas struct {
-	Moment
+// partition is the state of the controller and the replicas at one moment.
+type partition struct {
+	shape.Moment
 	Controller *trace.Node
 
 	// What the controller has decided. The replicas may not know it yet.
@@ -34,18 +35,17 @@ type Replicas struct {
 	missing []*view.RequestRecord // recent writes that were acknowledged, and that the leader lacks
 }
 
-// Replicas returns the state of the partition. The run must have in-sync replicas.
-func (m Moment) Replicas() *Replicas {
+func partitionAt(m shape.Moment) *partition {
 	const recentMax, patience = 8, 3 // requests, and network latencies
 	run, st, cluster := m.Run, m.State, m.Run.Cluster()
 	c := cluster.Controller(st)
-	r := &Replicas{
+	r := &partition{
 		Moment: m, Controller: c, Appointed: c.Leader, InSync: c.Replicas[consensus.InSyncReplicas], Eligible: c.Replicas[consensus.EligibleReplicas],
-		Minimum: run.Quorums(st).DecisionSize, Watermark: run.LastWatermark(m.Cursor),
+		Minimum: run.Quorums(st).DecisionSize, Watermark: presenterOf(run).watermarks.After(m.Cursor.Events),
 	}
 	for i := range st.Nodes {
 		n := &st.Nodes[i]
-		r.End = max(r.End, n.LastIndex()+consensus.Index(len(run.RemovedTail(m.Cursor, n.ID).Cells)))
+		r.End = max(r.End, n.LastIndex()+consensus.Index(len(r.removedTail(n).Cells)))
 	}
 	term, leader := run.Leader(st)
 	if r.Watermark = min(r.Watermark, r.End); leader == consensus.None || term < c.Term {
@@ -63,18 +63,22 @@ func (m Moment) Replicas() *Replicas {
 	r.LagTimer, _ = run.ArcTimer(r.Leader)
 	latency := consensus.Duration(run.Parameter(st, scenario.Latency, consensus.None, consensus.None))
 	if r.LagTimer.IsSet() && r.LagTimer.Span-r.LagTimer.Left(m.Cursor.T) > patience*latency && availability.IsRunning(c) {
-		r.Lagging = r.Awaited(r.Leader, r.Leader.Commit+1).Intersect(cluster.Reachable(st, c.ID))
+		r.Lagging = awaitedReplicas(m, r.Leader, r.Leader.Commit+1).Intersect(cluster.Reachable(st, c.ID))
 	}
 	return r
 }
 
-// Awaited returns the replicas that have yet to fetch past index i before a leader can commit it.
-func (m Moment) Awaited(leader *trace.Node, i consensus.Index) consensus.NodeSet {
+// awaitedReplicas returns the replicas that have yet to fetch past index i before a leader can commit it.
+func awaitedReplicas(m shape.Moment, leader *trace.Node, i consensus.Index) consensus.NodeSet {
 	return leader.Replicas[consensus.AwaitedReplicas].Minus(m.Run.Acks(m.Cursor, leader, i))
 }
 
+func (r *partition) removedTail(n *trace.Node) view.Tail {
+	return presenterOf(r.Run).tails[n.ID].After(r.Cursor.Events)
+}
+
 // HasLost reports whether a request is an acknowledged write that the current leader lacks.
-func (r *Replicas) HasLost(write *view.RequestRecord) bool {
+func (r *partition) HasLost(write *view.RequestRecord) bool {
 	if r.Leader == nil || write.LogIndex == 0 || !write.EndsBefore(r.Cursor.Events) || r.Run.Event(int(write.EndEvent)-1).Kind != trace.Response {
 		return false
 	}
@@ -86,32 +90,23 @@ func (r *Replicas) HasLost(write *view.RequestRecord) bool {
 	return true
 }
 
-// A ReplicaCell is an entry that a replica has, or should have.
-type ReplicaCell struct {
-	Cell
-	IsUnflushed bool
-	IsGone      bool   // it was removed, or the leader lacks it although it was acknowledged
-	Survives    bool   // it is gone from a follower, but another replica still has it
-	Note        string // a word for either
-}
-
 // Record returns what to show at an index of a replica's log. HasEntry is false if there is nothing.
-func (r *Replicas) Record(n *trace.Node, i consensus.Index) ReplicaCell {
-	gone := func(c trace.Cell, key string) ReplicaCell {
+func (r *partition) Record(n *trace.Node, i consensus.Index) shape.ReplicaCell {
+	gone := func(c trace.Cell, key string) shape.ReplicaCell {
 		survives := slices.ContainsFunc(r.State.Nodes, func(o trace.Node) bool { return o.At(i) == c && (o.Up || i <= o.Flushed) })
-		return ReplicaCell{Cell: Cell{Cell: c, Text: wording.EntryLabel(r.Run, c)}, IsGone: true, Survives: survives && n != r.Leader, Note: r.Run.Lang.Get(key)}
+		return shape.ReplicaCell{Cell: shape.Cell{Cell: c, Text: wording.EntryLabel(r.Run, c)}, IsGone: true, Survives: survives && n != r.Leader, Note: r.Run.Lang.Get(key)}
 	}
-	switch cell := Of(r.Run).Cell(r.Moment, n, i); {
+	switch cell := shape.Of(r.Run).Cell(r.Moment, n, i); {
 	case i > n.LastIndex():
 	case i <= n.Flushed:
 		cell.IsDecided = cell.IsDecided || !n.Up && i <= r.Data(n, 1).Index
-		return ReplicaCell{Cell: cell}
+		return shape.ReplicaCell{Cell: cell}
 	case n.Up:
-		return ReplicaCell{Cell: cell, IsUnflushed: true, Note: r.Run.Lang.Get("symbol.unflushed")}
+		return shape.ReplicaCell{Cell: cell, IsUnflushed: true, Note: r.Run.Lang.Get("symbol.unflushed")}
 	default:
 		return gone(n.At(i), "replicas.erased")
 	}
-	if tail, k := r.Run.RemovedTail(r.Cursor, n.ID), int(i-n.LastIndex())-1; k < len(tail.Cells) {
+	if tail, k := r.removedTail(n), int(i-n.LastIndex())-1; k < len(tail.Cells) {
 		if tail.WasUnflushed {
 			return gone(tail.Cells[k], "replicas.erased")
 		}
@@ -123,11 +118,11 @@ func (r *Replicas) Record(n *trace.Node, i consensus.Index) ReplicaCell {
 			return gone(trace.Cell{Client: write.Client, Seq: write.Seq, Hash: uint32(hash), HasEntry: true}, "rows.missing")
 		}
 	}
-	return ReplicaCell{}
+	return shape.ReplicaCell{}
 }
 
 // Status returns what is unusual about a replica, in a few words each.
-func (r *Replicas) Status(n *trace.Node) (words []string) {
+func (r *partition) Status(n *trace.Node) (words []string) {
 	switch lang := r.Run.Lang; {
 	case n.BootCount == 0 || r.Controller.Term == 0:
 	case !n.Up:
@@ -141,7 +136,7 @@ func (r *Replicas) Status(n *trace.Node) (words []string) {
 }
 
 // Metadata returns the controller's decisions in one line, with or without its sets.
-func (r *Replicas) Metadata(withSets bool) string {
+func (r *partition) Metadata(withSets bool) string {
 	run := r.Run
 	parts := []string{run.LeaderWord() + " " + run.Name(r.Appointed), run.Lang.Get("replicas.epoch", "term", run.TermText(r.Controller.Term))}
 	if r.Appointed == consensus.None {

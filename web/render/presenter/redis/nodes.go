@@ -1,0 +1,90 @@
+package redis
+
+import (
+	"slices"
+	"strconv"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/view"
+	"parley/web/render/text/shape"
+	"parley/web/render/text/wording"
+)
+
+func votesText(m shape.Moment, votes consensus.NodeSet) string {
+	return m.Run.Lang.Get("monitors.votes", "n", strconv.Itoa(votes.Len()), "nodes", strconv.Itoa(monitorCountOf(m.Run)))
+}
+
+// suspects reports whether a monitor considers its primary to be down.
+func suspects(n *trace.Node) bool {
+	return n.Up && n.Leader.IsNode() && n.Replicas[consensus.FencedReplicas].Has(n.Leader)
+}
+
+// opinion returns a monitor's part in the current or last failover, and its view of the primary. Either may be empty.
+func opinion(m shape.Moment, n *trace.Node) (vote, primary string) {
+	run, role, last := m.Run, m.Run.Role(n.Role), lastAppointment(m)
+	switch {
+	case !n.Up || n.Leader == consensus.None:
+		return "", ""
+	case role.CollectsVotes || role.Appoints:
+		vote = votesText(m, n.Tally)
+	case last.By == n.ID && last.Term == n.Term && !suspects(n):
+		vote = votesText(m, last.Votes)
+	case n.Vote != consensus.None && n.Vote != n.ID && (n.Term > last.Term || n.Leader != last.Primary || !suspects(n)):
+		vote = run.Lang.Get("scene.voted") + " " + run.Name(n.Vote)
+	}
+	switch {
+	case !suspects(n):
+		return vote, run.Lang.Get("list.value", "name", run.LeaderWord(), "value", run.Name(n.Leader))
+	case role.CollectsVotes || role.Appoints:
+		return vote, run.Lang.Get("monitors.replacing", "node", run.Name(n.Leader))
+	}
+	return vote, run.Lang.Get("list.value", "name", run.Name(n.Leader), "value", wording.RoleName(run, n.Role))
+}
+
+// holdersOf returns the servers that have a write at index i: in memory if they are up, and otherwise on disk.
+func holdersOf(m shape.Moment, write trace.Cell, i consensus.Index) consensus.NodeSet {
+	return m.State.NodesWhere(func(n *trace.Node) bool {
+		c := n.At(i)
+		return c.HasEntry && c.Client == write.Client && c.Seq == write.Seq && (n.Up || i <= n.Flushed)
+	})
+}
+
+// isLost reports whether a request is an acknowledged write that no server has any longer.
+func isLost(m shape.Moment, write *view.RequestRecord) bool {
+	return write.LogIndex > 0 && write.EndsBefore(m.Cursor.Events) && m.Run.Event(int(write.EndEvent)-1).Kind == trace.Response &&
+		holdersOf(m, trace.Cell{Client: write.Client, Seq: write.Seq}, write.LogIndex).Len() == 0
+}
+
+// lastWrites returns at most limit cells, which must be 2 or more: a server's last writes, and then those that it has
+// just discarded. A write counts as decided if the appointed primary and another server have it.
+func lastWrites(m shape.Moment, n *trace.Node, limit int) (cells []shape.ReplicaCell, omitted int) {
+	run, primary, end := m.Run, m.State.Node(lastAppointment(m).Primary), shape.Of(m.Run).Len(m, n)
+	tail := presenterOf(run).tails[n.ID].After(m.Cursor.Events)
+	if end < n.LastIndex() {
+		tail = view.Tail{First: end + 1, Cells: n.Log[end:]}
+	}
+	var gone []shape.ReplicaCell
+	for k := len(tail.Cells) - 1; k >= 0 && len(gone) < limit-min(int(end), 1); k-- {
+		c, key := tail.Cells[k], "rows.lost"
+		if holders := holdersOf(m, c, tail.First+consensus.Index(k)); !holders.Has(n.ID) {
+			if holders.Len() > 0 {
+				key = "monitors.erased"
+			}
+			gone = append(gone, shape.ReplicaCell{Cell: shape.Cell{Cell: c, Text: wording.EntryLabel(run, c)}, IsGone: true, Survives: holders.Len() > 0, Note: run.Lang.Get(key)})
+		}
+	}
+	slices.Reverse(gone)
+	omitted = max(0, int(end)+len(gone)-limit)
+	for i := consensus.Index(omitted + 1); i <= end; i++ {
+		c := shape.ReplicaCell{Cell: shape.Of(run).Cell(m, n, i)}
+		if holders := holdersOf(m, n.At(i), i); holders.Len() == 1 {
+			c.Note = run.Lang.Get("monitors.only-here")
+		} else if primary != nil && primary.Up && !holders.Has(primary.ID) {
+			c.Note = run.Lang.Get("monitors.not-on", "node", run.Name(primary.ID))
+		}
+		c.IsDecided = c.Note == ""
+		cells = append(cells, c)
+	}
+	return append(cells, gone...), omitted
+}
