@@ -7,6 +7,7 @@ import (
 	"syscall/js"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
 	"parley/wasm/internal/webworker"
 	"parley/web/render/export"
@@ -52,7 +53,7 @@ func makeFile(args []js.Value) any {
 	}
 	switch file.Kind {
 	case "ring", "moving":
-		file.Scene.Stage = order.Get("stage").String()
+		file.Scene.Stage = scenario.Stage(order.Get("stage").String())
 	case "diagram":
 		file.Size = export.Size{W: 1200, H: 480}
 	case "json":

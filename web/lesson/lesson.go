@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/consensus/sim/scenario"
 	"parley/web/render/model/view"
 	"parley/web/texts"
 )
@@ -125,18 +126,18 @@ const (
 type Step struct {
 	ID            string // its section in the texts
 	Kind          Kind
-	Run           string   // the file of its run, without .txt
-	Stage         string   // one of scenario.Stages; "" for the ring
-	Simplified    bool     // nodes show no terms, for lessons that do not explain terms
-	When          *Fact    // the step begins when this becomes true; nil: as soon as the step before ends
-	Until         *Fact    // Predict: the run plays until this is true; then the answer can be seen
-	Goal          *Fact    // Do: the task is solved when this is true
-	Fail          *Fact    // Do: the goal is out of reach when this is true; may be nil
-	StartsPaused  bool     // Do: the run waits for the reader's first move
-	Answers       []Answer // Predict
-	Solution      []Line   // Do: lines of a script; "at +20ms" is 20 ms after the beginning of the step
-	Buttons       []string // Do: the buttons below the cluster that the task needs; nil: all
-	VisiblePanels []string // the ShowablePanels that are visible in this step
+	Run           string         // the file of its run, without .txt
+	Stage         scenario.Stage // the picture that the lesson names, if any
+	Simplified    bool           // nodes show no terms, for lessons that do not explain terms
+	When          *Fact          // the step begins when this becomes true; nil: as soon as the step before ends
+	Until         *Fact          // Predict: the run plays until this is true; then the answer can be seen
+	Goal          *Fact          // Do: the task is solved when this is true
+	Fail          *Fact          // Do: the goal is out of reach when this is true; may be nil
+	StartsPaused  bool           // Do: the run waits for the reader's first move
+	Answers       []Answer       // Predict
+	Solution      []Line         // Do: lines of a script; "at +20ms" is 20 ms after the beginning of the step
+	Buttons       []string       // Do: the buttons below the cluster that the task needs; nil: all
+	VisiblePanels []string       // the ShowablePanels that are visible in this step
 	Text          Section
 	Line          int // its first line in lesson.txt
 

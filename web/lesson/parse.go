@@ -53,11 +53,11 @@ func Parse(name string, files Files, lang string) (*Lesson, []Diagnostic) {
 // parser reads the files of a lesson.
 type parser struct {
 	lesson     *Lesson
-	runName    string // the run of the steps that follow
-	stage      string // the stage of all steps
-	simplified bool   // the value of Step.Simplified for the steps that follow
-	fileName   string // the file that is being read
-	lineNumber int    // the line for which mistakes are reported
+	runName    string         // the run of the steps that follow
+	stage      scenario.Stage // the stage of all steps
+	simplified bool           // the value of Step.Simplified for the steps that follow
+	fileName   string         // the file that is being read
+	lineNumber int            // the line for which mistakes are reported
 	mistakes   []Diagnostic
 }
 
@@ -79,8 +79,10 @@ func (p *parser) readLine(line string) {
 	case "plain":
 		p.simplified = true
 	case "stage":
-		if p.stage = rest; !scenario.IsStage(rest) || len(l.Steps) > 0 {
-			p.reportDiagnostic("name the stage before the first step, as one of: " + strings.Join(scenario.Stages, ", "))
+		p.stage = scenario.Stage(rest)
+		if !scenario.IsStage(rest) || len(l.Steps) > 0 {
+			names := slices.DeleteFunc(slices.Clone(scenario.Views), func(name string) bool { return !scenario.IsStage(name) })
+			p.reportDiagnostic("name the stage before the first step, as one of: " + strings.Join(names, ", "))
 		}
 	case "read":
 		l.ReadingURL = rest
@@ -155,7 +157,7 @@ func (p *parser) readStepLine(step *Step, word, rest string) {
 			p.reportDiagnostic("expected nodes, and optionally an entry of their logs: \"point n1 n2 entry 2\"")
 		}
 	case word == "reveal" && step.Kind == Tell:
-		step.Stage = ""
+		step.Stage = scenario.StageRing
 	case word == "cover" && step.Kind != Do:
 		step.IsCover = true
 	case word == "until" && step.Kind == Predict:

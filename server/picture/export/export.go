@@ -39,7 +39,7 @@ type Options struct {
 	Format string // one of Formats
 	From   string // the moment, or the beginning of the time range: see playback.ParseNamedMoment
 	Until  string // the end of the time range
-	View   string // one of Views; "": see playback.ViewsOrDefault
+	View   string // one of Views; "": the cluster
 	Theme  string // one of Themes; "": auto
 	Lang   string // of a picture, such as "zh"; "": English
 	Width  int    // of a picture, in pixels; 0: a size that suits the view
@@ -213,7 +213,7 @@ func (o *Options) drawPicture(
 	if o.Format == "png" && !raster.HasGlyphs(narrate.Headline(run, cursor)) {
 		run.SetLanguage(texts.For(texts.English))
 	}
-	viewName := playback.ViewsOrDefault(o.View, run.Setup.Engine)
+	viewName := cmp.Or(o.View, "ring")
 	picture := scene.Still(run, cursor)
 	picture.Dark = o.Theme == "dark"
 	size := o.pictureSize(viewName, run)
@@ -232,7 +232,7 @@ func (o *Options) drawPicture(
 	case !hasFrom:
 		return nil, errors.New("an animation needs both -t and -until")
 	default:
-		picture.Stage, viewName = viewName, "moving"
+		picture.Stage, viewName = scenario.Stage(viewName), "moving"
 	}
 	if o.Format == "png" {
 		return raster.PNG(scene.Draw(viewName, picture, size.W, size.H), size.W, size.H, raster.SharpScale)

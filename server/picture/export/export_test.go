@@ -89,8 +89,8 @@ func TestTiersAreDrawnAsRowsByDefault(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if files[""] != files["rows"] || files[""] == files["ring"] {
-			t.Errorf("%+v: the default is not the rows", o)
+		if files[""] != files["rows"] || files[""] != files["ring"] {
+			t.Errorf("%+v: the rows do not replace the ring", o)
 		}
 	}
 }

@@ -162,7 +162,7 @@ func FigureHeight(script *scenario.Script, parts string, interactive bool, width
 // The error wraps ErrBudget if
 // a diagram with too many events would be drawn. A figure draws all its parts.
 func (r *Run) choosePart(options Options, s *view.Scene) (string, error) {
-	parts, stage := scenario.SplitViews(playback.ViewsOrDefault(options.View, r.View.Setup.Engine))
+	parts, stage := scenario.SplitViews(options.View)
 	s.Stage = stage
 	first := "ring"
 	if i := slices.IndexFunc(parts, func(part string) bool { return slices.Contains(scene.Pictures(), part) }); i >= 0 {

@@ -124,9 +124,9 @@ func Preview(ctx context.Context, script *scenario.Script, options Options, size
 	}
 	until, elapsed := at.T, consensus.Duration(0)
 	moments, lastStill := []view.Cursor{at}, elapsed
-	views := playback.ViewsOrDefault(options.View, r.View.Setup.Engine)
-	places, stage := scenario.SplitViews(views)
-	if cluster.CanAnimate(stage) && slices.Contains(places, "ring") {
+	views := cmp.Or(options.View, "ring")
+	places, _ := scenario.SplitViews(views)
+	if cluster.CanAnimate(&s) && slices.Contains(places, "ring") {
 		legs := r.planPreview(ctx, script.Markers, at.T, min(end, at.T+previewSpanMax), cmp.Or(options.Speed, 1))
 		for i, leg := range legs {
 			until, elapsed = leg.To, elapsed+leg.RealTime

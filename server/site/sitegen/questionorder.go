@@ -31,12 +31,13 @@ type ordering struct {
 	Clients []orderedClient
 	States  map[string]*orderState // by the clients that have moved: "001" is the first one twice, then the second
 
-	question         *Question
-	run, lang, stage string
-	otherLines       string   // of the script
-	times            []string // of its requests
-	lastRequest      string
-	pictures         map[string][]byte // by file name
+	question    *Question
+	run, lang   string
+	stage       scenario.Stage
+	otherLines  string   // of the script
+	times       []string // of its requests
+	lastRequest string
+	pictures    map[string][]byte // by file name
 }
 
 type orderedClient struct {

@@ -67,11 +67,8 @@ func (f figure) Style() template.CSS {
 
 // Playground returns the address that opens the playground at the time that the pictures show.
 func (f figure) Playground() string {
-	code := f.Code + "&t=" + f.PictureTime
-	if _, stage := scenario.SplitViews(f.View); stage != "" {
-		code += "&view=" + stage
-	}
-	return playground(code)
+	_, stage := scenario.SplitViews(f.View)
+	return playground(f.Code + "&t=" + f.PictureTime + stage.LinkParameter())
 }
 
 // The widths of the pictures of a figure, in pixels.
@@ -110,7 +107,7 @@ func (q *Question) playRun(ctx context.Context, parsed *lesson.Lesson, steps []l
 	if panels == nil {
 		panels = parsed.Steps[0].VisiblePanels
 	}
-	view := strings.Join(slices.Concat([]string{cmp.Or(steps[0].Stage, "ring")}, panels), ",")
+	view := strings.Join(slices.Concat([]string{string(cmp.Or(steps[0].Stage, scenario.StageRing))}, panels), ",")
 	r.Figure, err = r.newFigure(lang, view, places, end)
 	return r, err
 }

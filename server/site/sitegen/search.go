@@ -119,8 +119,5 @@ func newRunFragment(algorithm string) (string, error) {
 	}
 	intro.Apply(&script.Setup)
 	code, err := encodeLink(script, 0)
-	if scenario.IsStage(intro.Stage) {
-		code += "&view=" + intro.Stage
-	}
-	return code, err
+	return code + intro.Stage.LinkParameter(), err
 }

@@ -51,9 +51,6 @@ func readRunAddress(link string) (rec replay.Recording, linked frame.Linked, err
 		rec.Script = script
 		linked.End = script.Duration
 		linked.Until = cmp.Or(address.Until, script.Duration) // Playing stops where the scenario ends.
-		if view := library.DefaultView(address.Scenario); len(linked.View) == 0 && scenario.IsStage(view) {
-			linked.View = []string{view}
-		}
 	} else {
 		err = phrase.Errorf("there is no scenario {1}: check its name, or open it with the version of Parley that has it",
 			address.Scenario)

@@ -73,9 +73,7 @@ func (b *browser) embedFigure() {
 	b.figure.Restore(bridge.Get("saved").String())
 	b.embedded = b.figure
 	b.figure.OnEdit = func(code string) {
-		if stage := b.page.Scene(b.page.Side()).Stage; stage != "" {
-			code += "&view=" + stage
-		}
+		code += b.page.Scene(b.page.Side()).Stage.LinkParameter()
 		b.document.Call("getElementById", "open").Set("href", "./#"+code)
 	}
 	b.figure.OnFail = func(why string) {

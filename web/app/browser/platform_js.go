@@ -114,7 +114,7 @@ func (o *outside) ExportFile(frames [][]byte, request share.ExportRequest, done 
 	o.callAsync("make", onResult, arraysOf(frames), map[string]any{
 		"kind": request.Format, "from": request.From, "until": request.Until, "at": int64(request.Scene.Cursor.T),
 		"events": request.Scene.Cursor.Events, "frontier": int64(request.Scene.Frontier), "dark": request.Scene.Dark,
-		"stage": request.Scene.Stage,
+		"stage": string(request.Scene.Stage),
 	}, request.FileName, request.MediaType, texts.Get("export.no-tools"))
 }
 

@@ -52,22 +52,32 @@ func newStage(p *page.Page) Stage {
 		}
 		return c
 	}
-	stages, shown := p.Stages(s), cmp.Or(p.Stage(s), "ring")
-	if len(stages) < 2 || !p.OffersViewpoints() && !p.Player.IsComparing() || p.Viewpoint() != consensus.None {
+	showsControls := p.OffersViewpoints() || p.Player.IsComparing() && !p.Narrow
+	if !s.HasRun() || !showsControls || p.Viewpoint() != consensus.None {
 		return c
 	}
-	for _, name := range stages {
-		c.Pictures = append(c.Pictures, widget.Choice{Name: name, Title: texts.Get("stage." + name), Chosen: name == shown})
+	shown := p.Stage(s)
+	if stages := p.Stages(s); len(stages) > 1 {
+		for _, stage := range stages {
+			name := string(stage)
+			c.Pictures = append(c.Pictures, widget.Choice{Name: name, Title: texts.Get("stage." + name), Chosen: stage == shown})
+		}
 	}
 	if r := p.Classroom.Room(); r != nil {
 		c.WhyDisabled = r.WhyForbidden(scenario.Action{Kind: scenario.SetOption})
 	}
-	if !s.IsTrace && shown != "cache" { // that picture is not about replication
+	if !s.IsTrace && shown != scenario.StageCache { // that picture is not about replication
 		c.addOptions(s)
 	}
-	c.NeedsRow = shown != "ring" || c.Options != nil
+	c.NeedsRow = shown != scenario.StageRing || c.Options != nil
 	return c
 }
+
+func (c *Stage) isEmpty() bool {
+	return c.Pictures == nil && c.Options == nil && c.Note == "" && c.AlgorithmName == ""
+}
+
+func (c *Stage) choosePicture(name string) { c.ChooseStage(scenario.Stage(name)) }
 
 func (c *Stage) addOptions(s *player.Side) {
 	protocol := s.Run.Protocol

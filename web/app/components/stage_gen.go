@@ -21,7 +21,7 @@ func (c *Stage) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 	vgout.Out = append(vgout.Out, vgn) // root for output
 	vgn.AddAttrInterface("data-fixed", c.AlgorithmName != "")
 	vgn.AddAttrInterface("data-row", c.NeedsRow)
-	vgn.AddAttrInterface("hidden", c.Pictures == nil && c.AlgorithmName == "")
+	vgn.AddAttrInterface("hidden", c.isEmpty())
 	{
 		vgparent := vgn
 		_ = vgparent
@@ -104,7 +104,7 @@ func (c *Stage) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgn.AddAttrInterface("title", T("stage.title"))
 		vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 			EventType: "change",
-			Func:      func(event vugu.DOMEvent) { c.ChooseStage(event.PropString("target", "value")) },
+			Func:      func(event vugu.DOMEvent) { c.choosePicture(event.PropString("target", "value")) },
 			// TODO: implement capture, etc. mostly need to decide syntax
 		})
 		{

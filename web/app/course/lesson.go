@@ -278,12 +278,12 @@ func (l *Lesson) locateSteps(s *player.Side) {
 	l.stepPlaces, _ = lesson.Locate(l.Plan.Steps[l.firstStep:end], &s.Run, lesson.ScriptLength(l.files[l.locatedRun+".txt"]))
 }
 
-// Stage returns the picture of the current step, or "" for the ring. A story keeps the picture that was chosen for its run.
-func (l *Lesson) Stage() string {
+// Stage returns the picture of the current step. A story keeps the picture that was chosen for its run.
+func (l *Lesson) Stage() scenario.Stage {
 	if l.Plan == nil || l.IsStory() {
 		return l.ws.Stage(l.ws.Side())
 	}
-	return l.Plan.Steps[min(l.StepIndex, len(l.Plan.Steps)-1)].Stage
+	return cmp.Or(l.Plan.Steps[min(l.StepIndex, len(l.Plan.Steps)-1)].Stage, scenario.StageRing)
 }
 
 // ShowsOptions reports whether the algorithm and its defining options are named above the picture.
@@ -297,7 +297,7 @@ func (l *Lesson) OpenPlayground() {
 		return
 	}
 	l.player.LimitFrontier(l.player.T())
-	l.ws.ChosenStage = cmp.Or(l.Stage(), "ring")
+	l.ws.ChosenStage = l.Stage()
 	l.Exit()
 	if l.HasOwnRun {
 		l.ws.History.OfferUndo(texts.Get("story.explore"))

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/consensus/sim/scenario"
 	"parley/web/app/page/pagetest"
 	"parley/web/app/workspace"
 	"parley/web/render/text/inspect"
@@ -75,7 +76,7 @@ func TestNextScenario(t *testing.T) {
 }
 
 func TestScenarioOpensOnItsStage(t *testing.T) {
-	for address, want := range map[string]string{"s=kafka-acks-one": "rows", "s=kafka-acks-one&view=ring": "", "s=raft-figure-8": ""} {
+	for address, want := range map[string]scenario.Stage{"s=kafka-acks-one": "rows", "s=kafka-acks-one&view=ring": "rows", "s=raft-figure-8": "ring"} {
 		p := pagetest.LoadAt(t, address, pagetest.Storage{})
 		pagetest.Expect(t, address, p.Scene(p.Side()).Stage, want)
 	}

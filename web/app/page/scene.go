@@ -3,7 +3,6 @@ package page
 import (
 	"cmp"
 	"slices"
-	"strconv"
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
@@ -12,7 +11,6 @@ import (
 	"parley/web/app/player"
 	"parley/web/app/workspace"
 	"parley/web/lesson"
-	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
 )
 
@@ -22,7 +20,7 @@ func (p *Page) Scene(s *player.Side) view.Scene {
 	inScriptedStep := l != nil && !l.IsStory() && !l.HasTask()
 	quorums, pointer := p.highlights()
 	return view.Scene{
-		Stage: p.stage(s), IsPlayable: !p.Traits().IsWatchOnly && (l == nil || l.HasTask()),
+		Stage: view.ResolveStage(&s.Run, p.requestedStage(s)), IsPlayable: !p.Traits().IsWatchOnly && (l == nil || l.HasTask()),
 		Simplified: p.HasPlainLabels(), Quorums: quorums, Pointer: pointer,
 		HidesOverrides: inScriptedStep || p.Classroom.IsLessonRunning(),
 		HidesAnswers:   p.awaitsPrediction(),
@@ -42,7 +40,7 @@ func (p *Page) OffersViewpoints() bool {
 // Viewpoint returns the node whose knowledge fills the page, or None if the page shows the cluster. A member who runs a
 // node starts with that node.
 func (p *Page) Viewpoint() consensus.NodeID {
-	chosen := cmp.Or(p.viewpoint, scenario.Viewpoint(p.ChosenStage))
+	chosen := cmp.Or(p.viewpoint, p.ChosenStage.Viewpoint())
 	switch r := p.Classroom.Room(); {
 	case !p.OffersViewpoints():
 	case p.Side().Run.Head().Node(chosen) != nil:
@@ -56,26 +54,28 @@ func (p *Page) Viewpoint() consensus.NodeID {
 // SetViewpoint shows only what a node knows, or the cluster if id is None.
 func (p *Page) SetViewpoint(id consensus.NodeID) {
 	p.viewpoint, p.Popover = id, workspace.Popover{}
-	if scenario.Viewpoint(p.ChosenStage) != consensus.None {
-		p.ChooseStage("ring")
+	if p.ChosenStage.Viewpoint() != consensus.None {
+		p.ChooseStage(scenario.StageRing)
 	}
 	p.Classroom.SeesCluster = p.Classroom.Room() != nil
 }
 
-// stage returns the picture that is shown in place of the ring, or "".
-func (p *Page) stage(s *player.Side) (name string) {
+// requestedStage returns the picture that the visitor, a lesson or a figure asks for.
+func (p *Page) requestedStage(s *player.Side) scenario.Stage {
 	if id := p.Viewpoint(); id != consensus.None {
-		name = "node" + strconv.Itoa(int(id))
-	} else if step, _ := p.Classroom.LessonStep(); step != nil {
-		name = step.Stage
-	} else if l := p.Course.Lesson(); l != nil {
-		name = l.Stage()
-	} else if f := p.Figure(); f != nil {
-		_, name = scenario.SplitViews(playback.ViewsOrDefault(f.Look.View, s.Run.Setup.Engine))
-	} else {
-		name = p.Stage(s)
+		return scenario.NodeStage(id)
 	}
-	return name
+	if step, _ := p.Classroom.LessonStep(); step != nil {
+		return step.Stage
+	}
+	if l := p.Course.Lesson(); l != nil {
+		return l.Stage()
+	}
+	if f := p.Figure(); f != nil {
+		_, stage := scenario.SplitViews(f.Look.View)
+		return stage
+	}
+	return p.Stage(s)
 }
 
 // highlights returns what the step of a lesson points at, once the run has reached that step.

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/web/app/components"
 	"parley/web/app/components/panels"
 	"parley/web/app/page/pagetest"
@@ -208,5 +209,5 @@ func TestANodesMenuShowsWhatItKnows(t *testing.T) {
 	press("Go online")
 	pagetest.Expect(t, "the network is intact", view.IsNetworkIntact(p.Side().State()), true)
 	press("Show the cluster")
-	pagetest.Expect(t, "the stage", p.Scene(p.Side()).Stage, "")
+	pagetest.Expect(t, "the stage", p.Scene(p.Side()).Stage, scenario.StageRing)
 }

@@ -24,7 +24,7 @@ type Origin struct {
 	Address             string // the part of a link after the #, or the text of a recording
 	IsFile              bool   // Address is the text of a recording
 	ChangedBeforeReload bool
-	StageBeforeReload   string // overrides the view of Address; "" if the page was not reloaded
+	StageBeforeReload   scenario.Stage // overrides the view of Address; "" if the page was not reloaded
 
 	LinkInfo frame.Linked // what the worker has read from Address
 	Script   string       // the script of the unchanged run; "" until it is open
@@ -153,15 +153,7 @@ func (s *Share) linkFragment() string {
 	if name := s.ScenarioName(); name != "" {
 		code = "s=" + name // a name is easier to read than a code
 	}
-	return "#" + code + "&t=" + scenario.FormatSpan(s.player.T()) + s.viewParameter()
-}
-
-// viewParameter returns the part of a link that selects Stage.
-func (s *Share) viewParameter() string {
-	if s.Stage == "" {
-		return ""
-	}
-	return "&view=" + s.Stage
+	return "#" + code + "&t=" + scenario.FormatSpan(s.player.T()) + s.Stage.LinkParameter()
 }
 
 // recordAddressBar records that the address bar shows the link of the current run. That link becomes the origin,

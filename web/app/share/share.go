@@ -46,10 +46,10 @@ type Share struct {
 	Platform       Platform // nil: nothing is copied, saved or shown in the address bar
 	Origin         *Origin  // nil if the run was not opened from a link, a file or a scenario
 	IsOpen         bool
-	Lesson         *Lesson     // the lesson that is offered instead of the run; nil: none
-	Title          string      // the title of the run
-	TitleField     forms.Field // the title as it is being typed
-	Stage          string      // the picture that links and figures show; "" for the ring
+	Lesson         *Lesson        // the lesson that is offered instead of the run; nil: none
+	Title          string         // the title of the run
+	TitleField     forms.Field    // the title as it is being typed
+	Stage          scenario.Stage // the picture that links and figures show
 	Link           frame.Link
 	HasLink        bool // Link is ready
 	LinkError      string
@@ -185,7 +185,7 @@ func (s *Share) shorten() {
 		s.IsShortening = false
 		s.ShortLink, s.ShortLinkError = "", why
 		if id != "" {
-			s.ShortLink = host + "/s/" + id + "?t=" + scenario.FormatSpan(s.player.T()) + s.viewParameter()
+			s.ShortLink = host + "/s/" + id + "?t=" + scenario.FormatSpan(s.player.T()) + s.Stage.LinkParameter()
 		}
 		s.finishRenewal()
 	}
@@ -201,7 +201,7 @@ func (s *Share) shorten() {
 func (s *Share) OpenFigureEditor(isOwnRun bool) {
 	s.whenRenewed(func() {
 		s.IsOpen = false
-		s.Platform.OpenFigureEditor(s.EncodeRun(s.player.Sides[0]), s.Site(), s.Link.Code+s.viewParameter(), s.ScenarioName(), isOwnRun)
+		s.Platform.OpenFigureEditor(s.EncodeRun(s.player.Sides[0]), s.Site(), s.Link.Code+s.Stage.LinkParameter(), s.ScenarioName(), isOwnRun)
 	})
 }
 

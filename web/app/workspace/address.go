@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/live/frame"
 	"parley/web/app/player"
 	"parley/web/app/share"
@@ -25,7 +26,7 @@ func (w *Workspace) StartWithLink(address string) {
 	w.Opening.Origin = &share.Origin{Address: address}
 	if address == storedAddress && !runWasChanged && w.Storage.Load(storageKeyScript) != "" { // a reload
 		w.Player.Goal = w.Store.loadGoal()
-		w.Opening.Origin.StageBeforeReload = w.Storage.Load(storageKeyStage)
+		w.Opening.Origin.StageBeforeReload = scenario.Stage(w.Storage.Load(storageKeyStage))
 	}
 }
 
@@ -98,9 +99,6 @@ func (w *Workspace) ToggleShareRun() {
 	w.Player.RoundCursor() // the link contains the current moment
 	w.CloseDialogs()
 	w.Share.Stage = w.Stage(w.Player.Sides[0])
-	if w.Share.Stage == "" && w.Player.Sides[0].Run.Protocol.HasFixedTiers() {
-		w.Share.Stage = "ring" // see unnamedStage
-	}
 	w.Share.OpenForRun(w.End(), w.Store.showsOwnRun())
 }
 

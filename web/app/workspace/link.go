@@ -2,7 +2,6 @@ package workspace
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
 	"parley/consensus/sim/scenario"
@@ -90,11 +89,9 @@ func (w *Workspace) handleLinked(linked frame.Linked) {
 	}
 	views := strings.Join(linked.View, ",")
 	_, stage := scenario.SplitViews(views)
-	w.ChosenStage = cmp.Or(origin.StageBeforeReload, stage, unnamedStage)
-	if w.ChosenStage == unnamedStage && slices.Contains(linked.View, "ring") {
-		w.ChosenStage = "ring"
-	}
-	if views != stage { // a stage alone leaves the panels as they are
+	w.ChosenStage = cmp.Or(origin.StageBeforeReload, stage)
+	onlyReplacesRing := views == string(stage) && stage != scenario.StageRing
+	if views != "" && !onlyReplacesRing {
 		w.ShowFigureParts(views)
 	}
 	switch {

@@ -184,7 +184,7 @@ func (nr *NewRuns) scriptKeepingByzantineNodes(s *player.Side, algorithm string,
 		case !nr.ws.IsSingleSimulation():
 		case in.Machine == fresh.Machine:
 			return fresh.Text() + in.Requests
-		case in.Stage == "chain" && command != "": // an empty chain shows nothing
+		case in.Stage == scenario.StageChain && command != "": // an empty chain shows nothing
 			return scenario.Script{Setup: fresh, Actions: []scenario.Action{playback.FirstWrite(command, false)}}.String()
 		}
 		return fresh.Text()

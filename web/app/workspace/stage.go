@@ -1,42 +1,47 @@
 package workspace
 
 import (
+	"cmp"
 	"slices"
 
+	"parley/consensus/sim/scenario"
 	"parley/web/app/player"
 	"parley/web/render/model/playback"
-	"parley/web/render/text/shape"
+	"parley/web/render/model/view"
 )
 
-// unnamedStage is the ChosenStage of a link or file that names no picture. See playback.ViewsOrDefault.
-const unnamedStage = "unnamed"
-
-// Stages returns the pictures that can show a side. The first is "ring".
-func (w *Workspace) Stages(s *player.Side) []string {
-	if !s.HasRun() || w.Narrow && w.Player.IsComparing() { // only the ring fits half of a phone
-		return []string{"ring"}
+// Stages returns the pictures that can show a side, at least one.
+func (w *Workspace) Stages(s *player.Side) []scenario.Stage {
+	stages := view.Stages(&s.Run)
+	if w.Narrow && w.Player.IsComparing() { // the others don't fit half of a phone
+		return stages[:1]
 	}
-	return shape.Stages(&s.Run)
+	return stages
 }
 
-// Stage returns the picture that shows a side, or "" for the ring. Unless one was chosen, that is the algorithm's best.
-// A comparison and a class start with the ring, which is the same for all algorithms and shows who runs each node.
-func (w *Workspace) Stage(s *player.Side) string {
-	name, best := w.ChosenStage, playback.IntroductionOf(s.Run.Setup.Engine)
-	if name == unnamedStage && best.HasTiers || name == "" && w.Traits().EditsRun() && !w.Player.IsComparing() && !s.IsTrace {
-		name = best.Stage
-		if slices.Contains(w.Stages(s), "cache") { // no other picture shows what the clients hold
-			name = "cache"
-		}
+// Stage returns the picture that shows a side. It is one of Stages.
+func (w *Workspace) Stage(s *player.Side) scenario.Stage {
+	stages := w.Stages(s)
+	if stage := cmp.Or(w.ChosenStage, w.openingStage(s)); slices.Contains(stages, stage) {
+		return stage
 	}
-	if !slices.Contains(w.Stages(s)[1:], name) {
-		return ""
+	return stages[0]
+}
+
+// openingStage returns the preferred picture until one is chosen. Comparisons, classes and traces prefer the ring,
+// which looks the same for all algorithms.
+func (w *Workspace) openingStage(s *player.Side) scenario.Stage {
+	if w.Player.IsComparing() || !w.Traits().EditsRun() || s.IsTrace {
+		return scenario.StageRing
 	}
-	return name
+	if slices.Contains(w.Stages(s), scenario.StageCache) { // no other picture shows what the clients hold
+		return scenario.StageCache
+	}
+	return playback.IntroductionOf(s.Run.Setup.Engine).Stage
 }
 
 // ChooseStage shows one of Stages.
-func (w *Workspace) ChooseStage(name string) {
-	w.ChosenStage, w.Popover = name, Popover{}
+func (w *Workspace) ChooseStage(stage scenario.Stage) {
+	w.ChosenStage, w.Popover = stage, Popover{}
 	w.Store.SaveRun()
 }

@@ -7,30 +7,31 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/web/app/components/widget"
 	"parley/web/app/page/pagetest"
 	"parley/web/app/player"
 	"parley/web/app/workspace"
-	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/scene"
 )
 
-func shownStage(p *pagetest.Visitor) string { return p.Scene(p.Side()).Stage }
+func shownStage(p *pagetest.Visitor) scenario.Stage { return p.Scene(p.Side()).Stage }
 
 func TestEachAlgorithmOpensOnItsBestPicture(t *testing.T) {
 	want := map[string]string{
-		"raft": "5 ring [ring rows]", "multipaxos": "3 ring [ring rows spans]", "synod": "3 ring [ring rows spans]",
-		"caspaxos": "3 ring [ring rows spans]", "zab": "3 rows [ring rows]", "tendermint": "4 chain [ring rows chain]",
-		"primary-backup": "3 rows [ring rows]", "quorum": "3 rows [ring rows]", "kafka": "4 rows [ring rows]",
-		"redis": "6 rows [ring rows]",
+		"raft": "5 ring [ring]", "multipaxos": "3 ring [ring spans]", "synod": "3 ring [ring spans]",
+		"caspaxos": "3 ring [ring spans]", "zab": "3 rows [ring rows]", "tendermint": "4 chain [ring chain]",
+		"primary-backup": "3 rows [ring rows]", "quorum": "3 rows [ring rows]", "kafka": "4 rows [rows]",
+		"redis": "6 rows [rows]",
 	}
 	p := pagetest.Open(t, nil)
 	for _, name := range p.Player.OfferedAlgorithms {
 		p.Acted(func() { p.NewRuns.ChooseAlgorithm(name) })
 		s, bar := p.Side(), p.Screen().StageBar
-		i := slices.IndexFunc(bar.Pictures, func(c widget.Choice) bool { return c.Chosen })
-		pagetest.Expect(t, name, fmt.Sprintf("%d %s %v", s.Run.Setup.Nodes, bar.Pictures[i].Name, p.Stages(s)), want[name])
+		isChosen := func(c widget.Choice) bool { return c.Chosen && c.Name == string(shownStage(p)) }
+		pagetest.Expect(t, name+" has a picker", slices.ContainsFunc(bar.Pictures, isChosen), len(p.Stages(s)) > 1)
+		pagetest.Expect(t, name, fmt.Sprintf("%d %s %v", s.Run.Setup.Nodes, shownStage(p), p.Stages(s)), want[name])
 		pagetest.Expect(t, name+" has at most two defining options", len(bar.Options) <= 2, true)
 		pagetest.Expect(t, name+" cannot be compared", workspace.WhyIncomparable(name) != "", s.Run.Protocol.HasFixedTiers())
 		if name == "zab" {
@@ -40,48 +41,53 @@ func TestEachAlgorithmOpensOnItsBestPicture(t *testing.T) {
 		for _, stage := range p.Stages(s) {
 			p.ChooseStage(stage)
 			svg := string(scene.SVG("ring", p.Scene(s), 390, 300, display.Document{Scheme: display.Light}))
-			pagetest.Expect(t, name+": nodes and clients in "+stage, strings.Count(svg, "data-node="), s.Run.Setup.Nodes+s.Run.Setup.Clients)
+			pagetest.Expect(t, name+": nodes and clients in "+string(stage), strings.Count(svg, "data-node="), s.Run.Setup.Nodes+s.Run.Setup.Clients)
 		}
 	}
 }
 
 func TestTheChosenPictureTravels(t *testing.T) {
 	kept := pagetest.Storage{}
-	p, _ := pagetest.Learn(t, "learn/kafka", kept)
+	p, _ := pagetest.Learn(t, "learn/database", kept)
 	pagetest.Expect(t, "pictures offered in a lesson", len(p.Screen().StageBar.Pictures), 0)
 	p.Acted(p.Course.Lesson().OpenPlayground)
-	pagetest.Expect(t, "in the playground", shownStage(p), cluster.RowsStage)
+	pagetest.Expect(t, "in the playground", shownStage(p), scenario.StageRows)
 	p.Store.SaveRun()
-	pagetest.Expect(t, "after a reload", shownStage(pagetest.Load(t, kept)), cluster.RowsStage)
+	pagetest.Expect(t, "after a reload", shownStage(pagetest.Load(t, kept)), scenario.StageRows)
 
 	pagetest.Expect(t, "in a figure", strings.Contains(pagetest.Drafted(p).Snippet(), `view="rows"`), true)
 	_, link := p.Share.Items()
 	_, address, _ := strings.Cut(link, "#")
 	other := pagetest.LoadAt(t, address, pagetest.Storage{})
-	pagetest.Expect(t, "in a link", shownStage(other), cluster.RowsStage)
+	pagetest.Expect(t, "in a link", shownStage(other), scenario.StageRows)
 	pagetest.Expect(t, "the link leaves the diagram", other.IsPanelVisible(workspace.TabDiagram), true)
-	pagetest.Expect(t, "a picture that does not fit", shownStage(pagetest.LoadAt(t, address+"&view=chain", pagetest.Storage{})), "")
+	pagetest.Expect(t, "a picture that does not fit", shownStage(pagetest.LoadAt(t, address+"&view=chain", pagetest.Storage{})), scenario.StageRing)
 
 	p.Acted(func() { p.NewRuns.ChooseAlgorithm("multipaxos") })
-	pagetest.Expect(t, "with another algorithm", shownStage(p), "")
+	pagetest.Expect(t, "with another algorithm", shownStage(p), scenario.StageRing)
 	p.Acted(p.History.Undo)
-	pagetest.Expect(t, "after Undo", shownStage(p), cluster.RowsStage)
+	pagetest.Expect(t, "after Undo", shownStage(p), scenario.StageRows)
 	p.Acted(func() { p.Actions.CrashOrRestart(1) })
 	p.ChooseStage("ring")
 	p.Acted(p.History.Undo)
-	pagetest.Expect(t, "after undoing an action", shownStage(p), "")
+	pagetest.Expect(t, "after undoing an action", shownStage(p), scenario.StageRing)
 }
 
-func TestALinkWithoutAViewShowsTiersAsRows(t *testing.T) {
-	for engine, want := range map[string]string{"kafka": cluster.RowsStage, "redis": cluster.RowsStage, "zab": ""} {
-		p := pagetest.PausedAt(t, "engine "+engine+"\nnodes 4\n", consensus.Millisecond)
-		p.ChooseStage("ring")
+func TestALinkShowsOnlyPicturesOnOffer(t *testing.T) {
+	for setup, want := range map[string]string{
+		"kafka": "[rows rows rows]", "redis": "[rows rows rows]", "zab": "[ring ring rows]",
+		"raft": "[ring ring ring]", "raft\nmachine bank": "[ring ring rows]",
+	} {
+		p := pagetest.PausedAt(t, "engine "+setup+"\nnodes 4\n", consensus.Millisecond)
 		pagetest.Drafted(p)
 		_, link := p.Share.Items()
 		_, address, _ := strings.Cut(link, "#")
-		pagetest.Expect(t, engine+" shared as a ring", shownStage(pagetest.LoadAt(t, address, pagetest.Storage{})), "")
 		address, _, _ = strings.Cut(address, "&view=")
-		pagetest.Expect(t, engine+" without a view", shownStage(pagetest.LoadAt(t, address, pagetest.Storage{})), want)
+		var shown []scenario.Stage
+		for _, parameter := range []string{"", "&view=ring", "&view=rows"} {
+			shown = append(shown, shownStage(pagetest.LoadAt(t, address+parameter, pagetest.Storage{})))
+		}
+		pagetest.Expect(t, setup, fmt.Sprint(shown), want)
 	}
 }
 

@@ -101,7 +101,7 @@ func (st *Store) storeScripts() {
 	}
 	firstChanged := st.storeIfChanged(storageKeyScript, st.ws.Player.Sides[0].Script)
 	secondChanged := st.storeIfChanged(storageKeySecondScript, secondScript)
-	st.storeIfChanged(storageKeyStage, st.ws.ChosenStage)
+	st.storeIfChanged(storageKeyStage, string(st.ws.ChosenStage))
 	st.storeIfChanged(storageKeyPreviousRun, st.encodePreviousRun())
 	if firstChanged || secondChanged {
 		st.storeMoment()
@@ -167,7 +167,7 @@ func (st *Store) restoreRun() string {
 	if st.ws.Player.Goal == nil {
 		st.ws.Player.Goal = st.loadGoal()
 	}
-	st.ws.ChosenStage = st.ws.Storage.Load(storageKeyStage)
+	st.ws.ChosenStage = scenario.Stage(st.ws.Storage.Load(storageKeyStage))
 	st.ws.History.undoStack = st.loadPreviousRun()
 	if st.ws.History.undoStack != nil {
 		st.ws.History.OfferUndo(texts.Get("notice.earlier"))

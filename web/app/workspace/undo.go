@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/web/app/player"
 	"parley/web/app/share"
 	"parley/web/render/text/narrate"
@@ -18,8 +19,8 @@ type version struct {
 	events          int           // the number of events up to that moment
 	origin          *share.Origin // what the run was opened from
 	branch          branchID
-	stage           string // see Workspace.ChosenStage
-	lastAction      string // describes its last action
+	stage           scenario.Stage // see Workspace.ChosenStage
+	lastAction      string         // describes its last action
 }
 
 // branchID names a branch of a run. A new branch begins when the visitor goes back and does something else.

@@ -48,9 +48,9 @@ type Workspace struct {
 
 	Popover      Popover
 	Forms        Forms
-	Rules        RuleList // the list of the algorithm's rules
-	ChosenStage  string   // "ring", a stage or unnamedStage, from the visitor, a link or a lesson; "" if none was chosen
-	NamedByLink  string   // the rule or option that the link of the run names; "" for none
+	Rules        RuleList       // the list of the algorithm's rules
+	ChosenStage  scenario.Stage // by the visitor, a link or a lesson
+	NamedByLink  string         // the rule or option that the link of the run names; "" for none
 	Library      []frame.LibraryEntry
 	LossReason   string // why a worker was lost, as the suffix of a text's key
 	HasActed     bool   // the visitor has injected a fault, so hints are no longer shown

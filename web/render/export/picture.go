@@ -45,7 +45,7 @@ func Picture(part string, s view.Scene, size Size, scheme display.Scheme) []byte
 // MovingPicture returns the cluster over a time range as a standalone SVG file that moves without a
 // script. The captions of the markers appear below it, in addition to size. The error is a sentence without a full stop.
 func MovingPicture(s view.Scene, r Range, markers []scenario.Marker, size Size, scheme display.Scheme) ([]byte, error) {
-	if !cluster.CanAnimate(s.Stage) {
+	if !cluster.CanAnimate(&s) {
 		return nil, errors.New("an SVG animates only the ring and the rows: choose one of them, or export a GIF")
 	}
 	size = size.clamped()

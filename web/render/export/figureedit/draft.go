@@ -236,10 +236,20 @@ func roundUp(t consensus.Time) consensus.Time {
 
 // showsPart reports whether the figure has a part: one of scenario.Views.
 func (d *Draft) showsPart(part string) bool {
-	return slices.Contains(strings.Split(playback.ViewsOrDefault(d.look.View, d.run.Setup.Engine), ","), part)
+	places, stage := scenario.SplitViews(d.look.View)
+	if scenario.IsStage(part) {
+		return slices.Contains(places, "ring") && scenario.Stage(part) == view.ResolveStage(d.run, stage)
+	}
+	return slices.Contains(places, part)
 }
 
-// setPart shows or hides a part. A figure without parts shows the first of scenario.Views.
+// offersPart reports whether one of scenario.Views can be added to the figure.
+func (d *Draft) offersPart(part string) bool {
+	stage := scenario.Stage(part)
+	return !scenario.IsStage(part) || stage == scenario.StageNode || slices.Contains(view.Stages(d.run), stage)
+}
+
+// setPart shows or hides a part. A figure without parts shows the cluster.
 func (d *Draft) setPart(part string, visible bool) {
 	var list []string
 	for _, p := range scenario.Views {
@@ -248,8 +258,9 @@ func (d *Draft) setPart(part string, visible bool) {
 			list = append(list, p)
 		}
 	}
-	d.look.View = cmp.Or(strings.Join(list, ","), scenario.Views[0])
-	if d.look.View == playback.ViewsOrDefault("", d.run.Setup.Engine) && library.DefaultView(d.scenarioName) == "" {
+	defaultView := string(view.Stages(d.run)[0])
+	d.look.View = cmp.Or(strings.Join(list, ","), defaultView)
+	if d.look.View == defaultView && library.DefaultView(d.scenarioName) == "" {
 		d.look.View = "" // this is the default, so the attribute is not needed
 	}
 }

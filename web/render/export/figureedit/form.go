@@ -9,7 +9,6 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/web/render/export/snippet"
 	"parley/web/render/picture/scene"
-	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
 	"parley/web/texts"
 )
@@ -93,8 +92,8 @@ func (d *Draft) partsSection() string {
 		checked := ""
 		if d.showsPart(p) {
 			checked = " checked"
-		} else if (p == "chain" || p == "cache") && !slices.Contains(shape.Stages(d.run), p) {
-			continue // there would be nothing to draw
+		} else if !d.offersPart(p) {
+			continue
 		}
 		html += fillHTML(`<label class="check"><input type="checkbox" id="draft-part-{part}" data-do="part {part}"`, "part", p)
 		html += checked + fillHTML(`><span>{title}</span></label>`, "title", texts.Get("draft.part."+p))

@@ -149,7 +149,7 @@ func (d *Draft) poster(width int) []byte {
 		at = playback.Cursor(d.run, moment)
 	}
 	s := scene.Still(d.run, at)
-	_, s.Stage = scenario.SplitViews(playback.ViewsOrDefault(d.look.View, d.run.Setup.Engine))
+	_, s.Stage = scenario.SplitViews(d.look.View)
 	f := scene.FigureOf(d.run, d.captions, d.look.View, d.look.Mode == "play")
 	doc := display.Document{Title: d.displayTitle(), Description: narrate.Headline(d.run, at), Scheme: display.Schemes[d.look.Theme]}
 	svg := scene.FigureSVG(s, f, width, d.captions, doc)

@@ -11,7 +11,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
-	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/scene"
@@ -49,7 +48,7 @@ func (s *Slide) PNG(at view.Cursor) ([]byte, error) {
 
 func (s *Slide) render(at view.Cursor, caption string, w, h int, isPaused bool) *image.RGBA {
 	nothing, from := view.Pick{T: -1}, min(s.From, at.T)
-	_, stage := scenario.SplitViews(playback.ViewsOrDefault(s.View, s.Run.Setup.Engine))
+	_, stage := scenario.SplitViews(s.View)
 	moment := view.Scene{
 		Run: s.Run, Cursor: at, Frontier: at.T, Selected: nothing, Hover: nothing, Dark: s.Dark, Stage: stage, Motionless: isPaused,
 		// A scrolling diagram would change most pixels in every frame.

@@ -1,8 +1,6 @@
 package playback
 
 import (
-	"cmp"
-
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
@@ -57,8 +55,8 @@ func SingleDecision(seed uint64) scenario.Setup {
 
 // An Introduction is how the playground opens an algorithm.
 type Introduction struct {
-	Stage string // its best picture: "ring", or one of scenario.Stages
-	Nodes int    // the fewest that show its idea
+	Stage scenario.Stage // its best picture
+	Nodes int            // the fewest that show its idea
 
 	Machine  string // the state machine that replaces the default one; may be empty
 	Requests string // script lines that demonstrate Machine
@@ -69,22 +67,22 @@ type Introduction struct {
 }
 
 var introductions = map[string]Introduction{
-	"multipaxos":     {Stage: "ring", Nodes: 3},
-	"synod":          {Stage: "ring", Nodes: 3},
-	"caspaxos":       {Stage: "ring", Nodes: 3},
-	"tendermint":     {Stage: "chain", Nodes: 4},
-	"primary-backup": {Stage: "rows", Nodes: 3},
-	"quorum":         {Stage: "rows", Nodes: 3},
+	"multipaxos":     {Stage: scenario.StageRing, Nodes: 3},
+	"synod":          {Stage: scenario.StageRing, Nodes: 3},
+	"caspaxos":       {Stage: scenario.StageRing, Nodes: 3},
+	"tendermint":     {Stage: scenario.StageChain, Nodes: 4},
+	"primary-backup": {Stage: scenario.StageRows, Nodes: 3},
+	"quorum":         {Stage: scenario.StageRows, Nodes: 3},
 	"kafka": {
-		Stage: "rows", Nodes: 4, Machine: "topic", HasTiers: true, clientNames: []string{"Shop", "Warehouse"}, latency: 6 * consensus.Millisecond,
+		Stage: scenario.StageRows, Nodes: 4, Machine: "topic", HasTiers: true, clientNames: []string{"Shop", "Warehouse"}, latency: 6 * consensus.Millisecond,
 		Requests: "at 16ms request c1 via n2: produce lamp\nat 50ms request c1: produce book\nat 80ms request c2 via n2: fetch 0\n",
 	},
 	"redis": {
-		Stage: "rows", Nodes: 6, Machine: "kv", HasTiers: true, latency: 6 * consensus.Millisecond,
+		Stage: scenario.StageRows, Nodes: 6, Machine: "kv", HasTiers: true, latency: 6 * consensus.Millisecond,
 		Requests: "at 16ms request c1 via n4: set a 1\nat 45ms request c1: set b 2\nat 75ms request c2 via n6: get a\n",
 	},
 	// Zab needs seven message delays to establish a leader, where Raft needs two.
-	"zab": {Stage: "rows", Nodes: 3, latency: 6 * consensus.Millisecond},
+	"zab": {Stage: scenario.StageRows, Nodes: 3, latency: 6 * consensus.Millisecond},
 }
 
 // IntroductionOf returns the introduction of an algorithm. The default is a ring of five.
@@ -92,16 +90,7 @@ func IntroductionOf(engine string) Introduction {
 	if in, ok := introductions[engine]; ok {
 		return in
 	}
-	return Introduction{Stage: "ring", Nodes: scenario.Defaults().Nodes}
-}
-
-// ViewsOrDefault returns a comma-separated list of scenario.Views. An empty list means the ring, except for algorithms
-// with tiers, whose nodes are not peers.
-func ViewsOrDefault(list, engine string) string {
-	if in := IntroductionOf(engine); list == "" && in.HasTiers {
-		return in.Stage
-	}
-	return cmp.Or(list, "ring")
+	return Introduction{Stage: scenario.StageRing, Nodes: scenario.Defaults().Nodes}
 }
 
 // Apply adapts a default setup.
@@ -109,7 +98,7 @@ func (in Introduction) Apply(setup *scenario.Setup) {
 	setup.Nodes = in.Nodes
 	if in.clientNames != nil && setup.Machine == in.Machine {
 		setup.ClientNames = in.clientNames
-	} else if in.Stage != "ring" {
+	} else if in.Stage != scenario.StageRing {
 		setup.ClientNames = FirstRun().Setup.ClientNames
 	}
 	if in.latency > 0 {

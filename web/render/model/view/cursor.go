@@ -1,6 +1,9 @@
 package view
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+)
 
 // Cursor is the moment that is shown: after the first Events events, at time T. While the run
 // plays, T moves between two events and Events is Run.CountEventsUntil(T). The step buttons set both to an event.
@@ -28,7 +31,7 @@ type Scene struct {
 	Hover          Pick
 	Dark           bool
 	IsPlayable     bool           // the visitor can act, so a stage also shows the clients that play no part in it
-	Stage          string         // one of scenario.Stages, which is drawn in place of the ring; "" for the ring
+	Stage          scenario.Stage // the requested picture of the cluster; see ResolveStage
 	Simplified     bool           // for early lessons: nodes show no terms
 	HidesOverrides bool           // hides the settings of single nodes and links, which a lesson uses only to order events
 	HidesAnswers   bool           // a question is open, so tallies don't say what it takes to decide

@@ -2,6 +2,7 @@ package view
 
 import (
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/texts"
 )
@@ -11,6 +12,8 @@ import (
 type Presenter interface {
 	// TextVariants returns the algorithm's own wording, most specific first.
 	TextVariants(run *Run) []texts.Variant
+	// Stages returns the pictures on offer, at least one. The first is the ring, or the picture that always replaces it.
+	Stages(run *Run) []scenario.Stage
 	// Reset forgets all events. It is called when the run is opened, and when it forks.
 	Reset(run *Run)
 	// Observe is called with every event and its number, in order. The run's Head does not include the event yet.
@@ -96,3 +99,20 @@ func (DefaultModel) Classify(_ *Run, s Sending) Sending { return s }
 func (DefaultModel) Vote(*Run, uint32) (consensus.NodeID, string) { return consensus.None, "" }
 
 func (DefaultModel) Polls() bool { return false }
+
+// Stages returns the pictures on offer for a run, which need not be open. See [Presenter].
+func Stages(run *Run) []scenario.Stage {
+	if run == nil || run.Presenter == nil {
+		return []scenario.Stage{scenario.StageRing}
+	}
+	return run.Presenter.Stages(run)
+}
+
+// ResolveStage returns the picture to draw when a stage, or none, is requested. A run that has no ring never gets one.
+// Lessons and figures may request any other stage, even if it is not on offer.
+func ResolveStage(run *Run, requested scenario.Stage) scenario.Stage {
+	if requested == "" || requested == scenario.StageRing {
+		return Stages(run)[0]
+	}
+	return requested
+}

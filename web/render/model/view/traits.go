@@ -4,6 +4,8 @@ import (
 	"strconv"
 
 	"parley/consensus"
+	"parley/consensus/machine/lookaside"
+	"parley/consensus/sim/scenario"
 	"parley/web/texts"
 )
 
@@ -63,4 +65,27 @@ func (DefaultModel) TextVariants(run *Run) []texts.Variant {
 		return []texts.Variant{{Prefix: "blocks."}}
 	}
 	return nil
+}
+
+// Stages returns the ring, and the pictures that show something that the ring and the logs don't.
+func (DefaultModel) Stages(run *Run) []scenario.Stage {
+	stages := []scenario.Stage{scenario.StageRing}
+	if run.Source.FromLogs || run.Machine.Name == "" {
+		return stages
+	}
+	// Rows show the anomalies that clients see, and data that is more than keys and values.
+	if len(run.Protocol.Relaxations) > 0 || run.Machine.Name != scenario.Defaults().Machine {
+		stages = append(stages, scenario.StageRows)
+	}
+	hasPromises := run.traits.decidesSlotsSeparately || run.traits.hasRegisters && !run.traits.hasTimestamps
+	if hasService, _ := run.HasService(run.Head()); hasService || hasPromises {
+		stages = append(stages, scenario.StageSpans)
+	}
+	if run.Protocol.Store == consensus.StoreBlocks {
+		stages = append(stages, scenario.StageChain)
+	}
+	if run.Machine.Name == lookaside.Type().Info.Name {
+		stages = append(stages, scenario.StageCache)
+	}
+	return stages
 }

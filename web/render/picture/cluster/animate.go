@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
@@ -48,7 +49,10 @@ const (
 )
 
 // CanAnimate reports whether Animate draws a stage. The empty stage is the ring.
-func CanAnimate(stage string) bool { return stage == "" || stage == "ring" || stage == RowsStage }
+func CanAnimate(s *view.Scene) bool {
+	stage := view.ResolveStage(s.Run, s.Stage)
+	return stage == scenario.StageRing || stage == scenario.StageRows
+}
 
 // Animate returns the cluster over a time range as a standalone animation: SVG with
 // declarative animation (SMIL), without a script. Readers who prefer reduced motion see a still

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
@@ -22,7 +23,7 @@ func TestAnimationRestsAtSubtitles(t *testing.T) {
 		{At: 300 * ms, Text: "middle", RealTime: 4 * second},
 		{At: 400 * ms, Text: "closing", RealTime: 2 * second},
 	}
-	for engine, stage := range map[string]string{"raft": "", "kafka": cluster.RowsStage, "redis": cluster.RowsStage, "zab": cluster.RowsStage, "quorum": cluster.RowsStage} {
+	for engine, stage := range map[string]scenario.Stage{"raft": "", "kafka": scenario.StageRows, "redis": scenario.StageRows, "zab": scenario.StageRows, "quorum": scenario.StageRows} {
 		run := scenetest.Simulate(t, "engine "+engine+"\nnodes 6\nclients 1\npace 20/s\nat 300ms crash n5\nat 400ms crash n4", 401*ms)
 		s := view.Scene{Run: run, Stage: stage, Motionless: true}
 		b, err := cluster.Animate(s, 640, 480, cluster.Animation{

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
@@ -65,7 +66,7 @@ func TestRivalBallotsHaveTheColorsOfTheirValues(t *testing.T) {
 
 func TestCrowdedLinksCountTheirMessages(t *testing.T) {
 	script := "engine zab\nnodes 3\nat 0s manual\n" + strings.Repeat("at 50ms timeout n1\n", 8)
-	for _, stage := range []string{"", cluster.RowsStage} {
+	for _, stage := range []scenario.Stage{"", scenario.StageRows} {
 		s := scenetest.SceneAt(scenetest.Simulate(t, script, consensus.Second), consensus.Second)
 		s.Stage = stage
 		counts := slices.DeleteFunc(scenetest.Shapes(t, new(cluster.Picture), 390, 330, s), func(s display.Shape) bool { return s.Text != "9" })

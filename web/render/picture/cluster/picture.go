@@ -191,6 +191,3 @@ type SeatStatus struct {
 	AwayLabel  string // shown beside the role while the room stands in for the node's tab; otherwise ""
 	GoneLabel  string // shown after the node's tab was closed; otherwise ""
 }
-
-// RowsStage is the view.Scene.Stage in which the data of the nodes is the subject.
-const RowsStage = "rows"

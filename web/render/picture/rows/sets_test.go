@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/machine/kv"
+	"parley/consensus/sim/scenario"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/rows"
 	"parley/web/render/picture/scene/scenetest"
@@ -31,7 +32,7 @@ func TestSetsHaveTheRepliesThatCounted(t *testing.T) {
 		{"slow clock", "at 11ms clock n1 offset 500ms drift 0ppm\nat 90ms request c2 via n2: set x red\n", "red ignored: timestamp 100 N1 N2; "},
 	} {
 		s := scenetest.SceneAt(scenetest.Simulate(t, quorumScript+c.actions, consensus.Second), 400*consensus.Millisecond)
-		s.Stage = cluster.RowsStage
+		s.Stage = scenario.StageRows
 		var got []string
 		for _, set := range rows.Sets(new(cluster.Picture).Prepare(nil, 390, 300, &s)) {
 			for _, id := range set.Nodes.Members() {
@@ -54,7 +55,7 @@ at 500ms request c1 via n1: set y 3
 `, consensus.Second)
 	run.CheckResponses(kv.Type())
 	s := scenetest.SceneAt(run, consensus.Second)
-	s.Stage = cluster.RowsStage
+	s.Stage = scenario.StageRows
 	printed := scenetest.Printed(new(cluster.Picture), s)
 	for text, want := range map[string]bool{"set x blue": false, "set x green": true, "get x": true, "set y 2": false, "set y 3": true} {
 		if strings.Contains(printed, text) != want {

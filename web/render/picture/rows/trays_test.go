@@ -9,6 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/machine/builtin"
+	"parley/consensus/sim/scenario"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/rows"
@@ -45,7 +46,7 @@ at 160ms heal all
 	} {
 		run := scenetest.Simulate(t, fmt.Sprintf(script, c.machine, c.first, c.second), consensus.Second/2)
 		s := scenetest.SceneAt(run, c.ms*consensus.Millisecond)
-		s.Stage = cluster.RowsStage
+		s.Stage = scenario.StageRows
 		d := new(cluster.Picture).Prepare(nil, 300, 200, &s)
 		scenetest.Expect(t, fmt.Sprint(c), run.Lang.Clauses("N2", d.Layout.DescribeCard(d.State.Node(2))...), c.want)
 	}
@@ -67,7 +68,7 @@ at 600ms request c1 via n2: produce t n
 `, consensus.Second)
 	for ms, want := range map[consensus.Time]int{290: 0, 500: 1, 900: 0} {
 		s := scenetest.SceneAt(run, ms*consensus.Millisecond)
-		s.Stage = cluster.RowsStage
+		s.Stage = scenario.StageRows
 		if got := strings.Count(scenetest.Printed(new(cluster.Picture), s), "Delete what the primary"); got != want {
 			t.Errorf("at %d ms, %d trays name the rule, want %d", ms, got, want)
 		}
@@ -79,7 +80,7 @@ func TestEverybodyInRowsCanBePicked(t *testing.T) {
 		for k, engine := range []string{"raft", "primary-backup", "tendermint"} {
 			script := fmt.Sprintf("engine %s\nmachine %s\nnodes %d\nclients %d\npace 20/s\n", engine, typeOf().Info.Name, 2+k*k+i%2, 1+(i+k)%3)
 			s := scenetest.SceneAt(scenetest.Simulate(t, script, consensus.Second), consensus.Second)
-			s.Stage = cluster.RowsStage
+			s.Stage = scenario.StageRows
 			for _, size := range []display.Point{{X: 320, Y: 199}, {X: 956, Y: 546}} {
 				r := new(cluster.Picture)
 				printed := scenetest.Printed(r, s)

@@ -44,7 +44,7 @@ var parts = []part{
 		title:  func(run *view.Run) string { return run.Lang.Get("diagram.title") },
 		height: func(f *Figure) int { return diagramAxisAndMargin + figureLaneHeight*(f.NodeCount+f.ClientCount) },
 	},
-	{name: cluster.RowsStage, picture: func() picture.Picture { return new(cluster.Picture) }, onPage: true, describe: cluster.Describe},
+	{name: "rows", picture: func() picture.Picture { return new(cluster.Picture) }, onPage: true, describe: cluster.Describe},
 	{name: "spans", picture: func() picture.Picture { return new(spans.Spans) }, onPage: true, describe: cluster.Describe},
 	{name: "chain", picture: func() picture.Picture { return new(chain.Chain) }, onPage: true, describe: cluster.Describe},
 	{name: "cache", picture: func() picture.Picture { return new(cache.Cache) }, onPage: true, describe: cache.Describe},
@@ -60,7 +60,7 @@ var parts = []part{
 
 // partNamed returns the part with the given name, or the zero part.
 func partNamed(name string) part {
-	if scenario.Viewpoint(name) != consensus.None {
+	if scenario.Stage(name).Viewpoint() != consensus.None {
 		name = "node"
 	}
 	for _, p := range parts {
@@ -83,8 +83,8 @@ func Pictures() (names []string) {
 
 // NewStage returns a new picture for one of scenario.Stages, and nil for any other name. The rows need none:
 // the ring draws them.
-func NewStage(name string) (stage picture.Stage) {
-	if p := partNamed(name); p.picture != nil {
+func NewStage(name scenario.Stage) (stage picture.Stage) {
+	if p := partNamed(string(name)); p.picture != nil {
 		stage, _ = p.picture().(picture.Stage)
 	}
 	return stage
@@ -93,10 +93,12 @@ func NewStage(name string) (stage picture.Stage) {
 // Draw draws one of [Pictures] at w by h pixels. Any other name yields an empty drawing. The scene's stage, if
 // it has one, replaces the ring.
 func Draw(name string, s view.Scene, w, h float64) display.Drawing {
-	if name == "ring" && s.Stage != "" {
-		name = s.Stage
+	if name == "ring" {
+		name = string(view.ResolveStage(s.Run, s.Stage))
 	}
-	s.Stage = name
+	if scenario.IsStage(name) {
+		s.Stage = scenario.Stage(name)
+	}
 	p, theme := partNamed(name), display.PanelTheme(s.Dark)
 	if p.onPage {
 		theme = display.PageTheme(s.Dark)

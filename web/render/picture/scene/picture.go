@@ -19,8 +19,8 @@ func SVG(part string, s view.Scene, w, h float64, p display.Document) []byte {
 
 // Describe returns one of [Pictures] in words, or "" if it has no description.
 func Describe(part string, s *view.Scene) (text string) {
-	if part == "ring" && s.Stage != "" {
-		part = s.Stage
+	if part == "ring" {
+		part = string(view.ResolveStage(s.Run, s.Stage))
 	}
 	if describe := partNamed(part).describe; describe != nil {
 		for _, node := range describe(s) {

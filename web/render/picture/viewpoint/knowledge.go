@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/text/shape"
@@ -28,7 +27,7 @@ type knowledge struct {
 }
 
 func knowledgeOf(s *view.Scene) *knowledge {
-	id, st := max(scenario.Viewpoint(s.Stage), 1), s.Run.State(s.Cursor.Events)
+	id, st := max(s.Stage.Viewpoint(), 1), s.Run.State(s.Cursor.Events)
 	k := &knowledge{moment: shape.Moment{Run: s.Run, Cursor: s.Cursor, State: st}, self: st.Node(id), mail: s.Run.Index.Mail(id)}
 	if k.self == nil { // it is added later
 		k.self = &trace.Node{ID: id}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/display"
@@ -22,7 +23,7 @@ func simulate(t *testing.T, algorithm, actions string) *view.Run {
 		"at 1ms timeout n1\nat 100ms request c1 via n1: set x 1\n"+actions, 1200*ms)
 }
 
-func sceneOf(run *view.Run, stage string, at consensus.Time) view.Scene {
+func sceneOf(run *view.Run, stage scenario.Stage, at consensus.Time) view.Scene {
 	return view.Scene{Run: run, Cursor: run.CursorAt(at), Stage: stage}
 }
 
@@ -45,7 +46,7 @@ func TestACrashLooksLikeACutUntilAMessageArrives(t *testing.T) {
 				}
 			}
 			seen := func(run *view.Run, at consensus.Time) string {
-				s := sceneOf(run, fmt.Sprint("node", int(id)), at)
+				s := sceneOf(run, scenario.NodeStage(id), at)
 				return fmt.Sprintln(Headline(&s)) + scenetest.Printed(new(Picture), s)
 			}
 			for at := 450 * ms; at < news; at += 17 * ms {
@@ -67,9 +68,10 @@ func TestACrashLooksLikeACutUntilAMessageArrives(t *testing.T) {
 
 func TestWhatANodeSees(t *testing.T) {
 	for _, c := range []struct {
-		algorithm, stage string
-		at               consensus.Time
-		want, not        string
+		algorithm string
+		stage     scenario.Stage
+		at        consensus.Time
+		want, not string
 	}{
 		{"raft", "node", 15 * ms, "2 more nodes|1 vote, 3 needed|to everyone|nothing heard", "said yes"}, // the votes are in flight
 		{"raft", "node2", 125 * ms, "voted for N1|not known to be committed|to N1|leader, you believe", "x = 1"},
@@ -97,7 +99,7 @@ func TestEveryAlgorithmAtEverySize(t *testing.T) {
 		run := simulate(t, algorithm, "")
 		for at := consensus.Time(0); at < 200*ms; at += 13 * ms {
 			for _, size := range scenetest.Sizes {
-				for _, stage := range []string{"node", "node2", "node9"} {
+				for _, stage := range []scenario.Stage{"node", "node2", "node9"} {
 					scenetest.Check(t, algorithm, scenetest.Shapes(t, new(Picture), size[0], size[1], sceneOf(run, stage, at)), size[0], size[1])
 				}
 			}

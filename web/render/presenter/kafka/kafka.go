@@ -3,6 +3,7 @@ package kafka
 
 import (
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/web/render/model/view"
 	"parley/web/render/presenter/standard"
 	"parley/web/texts"
@@ -18,4 +19,9 @@ type Presenter struct {
 // TextVariants returns the wording for brokers and in-sync replicas.
 func (*Presenter) TextVariants(*view.Run) []texts.Variant {
 	return []texts.Variant{{Prefix: "replicas."}}
+}
+
+// Stages omits the ring, because the controller and the brokers are not peers.
+func (*Presenter) Stages(run *view.Run) []scenario.Stage {
+	return standard.StagesWithoutRing(run)
 }

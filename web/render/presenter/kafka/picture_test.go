@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/scene/scenetest"
@@ -56,7 +57,7 @@ func TestReplicasTellTheirStory(t *testing.T) {
 		{"at 2s crash n2\nat 2.1s restart n2\n", 3000, 2, "a, b unflushed", "N3 leads", "b: confirmed"},
 	} {
 		s := scenetest.SceneAt(scenetest.Simulate(t, twoRecords+c.faults, 4*consensus.Second), c.ms*consensus.Millisecond)
-		s.Stage = cluster.RowsStage
+		s.Stage = scenario.StageRows
 		name, d := fmt.Sprintf("%q at %d ms", c.faults, c.ms), new(cluster.Picture).Prepare(nil, 900, 400, &s)
 		scenetest.Expect(t, name, strings.Join(d.Layout.DescribeCard(d.State.Node(c.node)), ", "), c.row)
 		if got := narrate.Headline(s.Run, s.Cursor); !strings.Contains(got, c.headline) {
@@ -74,7 +75,7 @@ func TestTheWatermarkStaysInViewAtAllSizes(t *testing.T) {
 		run := scenetest.Simulate(t, fmt.Sprintf(script, nodes), 2*consensus.Second)
 		for ms := consensus.Time(0); ms < 2000; ms += 170 {
 			s := scenetest.SceneAt(run, ms*consensus.Millisecond)
-			s.Stage = cluster.RowsStage
+			s.Stage = scenario.StageRows
 			for _, size := range scenetest.Sizes[:len(scenetest.Sizes)-2] { // the last two have no room for a row
 				name, r := fmt.Sprintf("ring of %d at %d ms", nodes, ms), new(cluster.Picture)
 				shapes := scenetest.Shapes(t, r, size[0], size[1], s)
@@ -96,7 +97,7 @@ func TestTheWatermarkStaysInViewAtAllSizes(t *testing.T) {
 func TestTheWatermarkAvoidsTheLabelOfASet(t *testing.T) {
 	run := scenetest.Simulate(t, twoRecords+"at 2s crash n2\nat 2.2s crash n4\n", 4*consensus.Second)
 	s := scenetest.SceneAt(run, 3500*consensus.Millisecond)
-	s.Stage = cluster.RowsStage
+	s.Stage = scenario.StageRows
 	d := new(cluster.Picture).Prepare(nil, 390, 256, &s).Layout.(*kafka.Layout)
 	_, x := d.MarkerBox(0)
 	label := d.SetLabelBox(0)

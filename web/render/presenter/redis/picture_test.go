@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/scene/scenetest"
 	"parley/web/render/text/narrate"
@@ -39,7 +40,7 @@ func TestMonitorsTellTheirStory(t *testing.T) {
 		{"at 50ms option min-replicas-to-write 1\nat 200ms crash n5\nat 200ms crash n6\nat 2s request c1 via n4: set b 2\n", 2100, 4, "a=1 only here", "too few replicas", "NOREPLICAS"},
 	} {
 		s := scenetest.SceneAt(scenetest.Simulate(t, start+c.faults, 4*consensus.Second), c.ms*consensus.Millisecond)
-		s.Stage = cluster.RowsStage
+		s.Stage = scenario.StageRows
 		name, d := fmt.Sprintf("%q at %d ms", c.faults, c.ms), new(cluster.Picture).Prepare(nil, 390, 280, &s)
 		scenetest.Expect(t, name, strings.TrimSuffix(strings.Join(d.Layout.DescribeCard(d.State.Node(c.node)), ", "), ", "), c.row)
 		if got := narrate.Headline(s.Run, s.Cursor); !strings.Contains(got, c.headline) {
@@ -60,7 +61,7 @@ func TestMonitorsFitAllSizes(t *testing.T) {
 		run := scenetest.Simulate(t, fmt.Sprintf(script, nodes, clients), 2*consensus.Second)
 		for ms := consensus.Time(0); ms < 2000; ms += 270 {
 			s := scenetest.SceneAt(run, ms*consensus.Millisecond)
-			s.Stage = cluster.RowsStage
+			s.Stage = scenario.StageRows
 			for _, size := range scenetest.Sizes {
 				scenetest.Check(t, fmt.Sprintf("ring of %d at %d ms", nodes, ms), scenetest.Shapes(t, new(cluster.Picture), size[0], size[1], s), size[0], size[1])
 			}

@@ -2,6 +2,7 @@
 package redis
 
 import (
+	"parley/consensus/sim/scenario"
 	"parley/web/render/model/view"
 	"parley/web/render/presenter/standard"
 	"parley/web/texts"
@@ -17,4 +18,9 @@ type Presenter struct {
 // TextVariants returns the wording for servers and Sentinels.
 func (*Presenter) TextVariants(*view.Run) []texts.Variant {
 	return []texts.Variant{{Prefix: "monitors."}}
+}
+
+// Stages omits the ring, because Sentinels and servers are not peers.
+func (*Presenter) Stages(run *view.Run) []scenario.Stage {
+	return standard.StagesWithoutRing(run)
 }

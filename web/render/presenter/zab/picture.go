@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
@@ -15,7 +16,7 @@ import (
 
 // Plan puts logs into the rows instead of data, because the phases compare and repair the logs.
 func (*Presenter) Plan(s *view.Scene, _ *trace.State) cluster.Plan {
-	if s.Stage == cluster.RowsStage {
+	if s.Stage == scenario.StageRows {
 		return plan{}
 	}
 	return ring.Plan{}

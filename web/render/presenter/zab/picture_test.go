@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
@@ -34,7 +35,7 @@ func TestRowsShowPhasesVotesAndZxids(t *testing.T) {
 	var rows []string
 	for ms := consensus.Time(1); ms < 700; ms += 3 {
 		s := scenetest.SceneAt(run, ms*consensus.Millisecond)
-		s.Stage = cluster.RowsStage
+		s.Stage = scenario.StageRows
 		d := new(cluster.Picture).Prepare(new(display.List), 390, 260, &s)
 		d.Begin()
 		d.Layout.DrawCard(d.State.Node(2))

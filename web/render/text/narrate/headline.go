@@ -8,6 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/check/availability"
+	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/text/shape"
@@ -45,7 +46,7 @@ func Headline(run *view.Run, at view.Cursor) string {
 // cacheHeadline compares a look-aside cache with its database if a single working node runs them, and otherwise
 // returns "". Such a node is not part of the story.
 func cacheHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
-	if len(st.Nodes) != 1 || !availability.IsRunning(&st.Nodes[0]) || !slices.Contains(shape.Stages(run), "cache") {
+	if len(st.Nodes) != 1 || !availability.IsRunning(&st.Nodes[0]) || !slices.Contains(view.Stages(run), scenario.StageCache) {
 		return ""
 	}
 	c, key := shape.CacheAt(shape.Moment{Run: run, Cursor: at, State: st}, 0), "cache.status.stale"

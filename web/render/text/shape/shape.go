@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/machine/lookaside"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 )
@@ -174,22 +173,3 @@ const (
 	Locked ChipKind = "chip-locked"
 	Wanted ChipKind = "chip-wanted"
 )
-
-// Stages returns the pictures that fit a run: "ring", followed by some of scenario.Stages.
-func Stages(run *view.Run) []string {
-	stages := []string{"ring"}
-	if run.Protocol == nil || run.Source.FromLogs || run.Machine == nil || run.Machine.Name == "" {
-		return stages
-	}
-	stages = append(stages, "rows")
-	if hasService, _ := run.HasService(run.Head()); hasService || Of(run).Traits().HasPromises {
-		stages = append(stages, "spans")
-	}
-	if run.Protocol.Store == consensus.StoreBlocks {
-		stages = append(stages, "chain")
-	}
-	if run.Machine.Name == lookaside.Type().Info.Name {
-		stages = append(stages, "cache")
-	}
-	return stages
-}
