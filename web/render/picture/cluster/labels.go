@@ -89,23 +89,3 @@ func Describe(s *view.Scene) (descriptions []string) {
 	}
 	return append(descriptions, d.Layout.Describe()...)
 }
-
-// WithPerson joins the name of the person who runs a node to a label, which may be empty. If both do not fit a width,
-// the name wins at the visitor's own node. A projector shows only the name.
-func (d *Drawing) WithPerson(id consensus.NodeID, label string, width, fontSize float64) string {
-	seat := d.SeatStatus(id)
-	fits := func(text string) bool { return display.TextWidth(text, fontSize, display.Sans) <= width }
-	if person := seat.PersonName; person != "" {
-		firstName, _, _ := strings.Cut(strings.ReplaceAll(person, "-", " "), " ")
-		switch {
-		case label != "" && !d.ShowsPeople && fits(firstName+" · "+label):
-			label = firstName + " · " + label
-		case !d.ShowsPeople && !seat.IsLocal && label != "":
-		case fits(person):
-			label = person
-		default:
-			label = firstName
-		}
-	}
-	return label
-}

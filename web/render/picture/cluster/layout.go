@@ -26,6 +26,7 @@ type Plan interface {
 // Space says what a plan must make room for.
 type Space struct {
 	Nodes, Clients int
+	HasSeats       bool    // people run the nodes; see Drawing.SeatStatus
 	Top            float64 // the height of the strip whose left end the service occupies, in pixels; may be 0
 }
 

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"math"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
@@ -22,7 +23,7 @@ const (
 // Picture draws the cluster at one moment, in the layout that the run's presenter chooses.
 type Picture struct {
 	Seats        []SeatStatus     // one for each node, N1 first; nil outside live rooms
-	ForProjector bool             // the labels show the names of people instead of the roles
+	ForProjector bool             // the names of people matter more than the roles
 	Focus        consensus.NodeID // the node that has the keyboard focus
 
 	nodeCountMin int // an animation reserves positions for nodes that are added later
@@ -72,7 +73,7 @@ func (c *Picture) Prepare(l *display.List, w, h float64, s *view.Scene) *Drawing
 		st = st.Clone()
 		st.Apply(&trace.Event{T: st.T, Kind: trace.Added, Node: consensus.NodeID(len(st.Nodes) + 1)})
 	}
-	plan, space := s.Run.Presenter.(Presenter).Plan(s, st), Space{Nodes: len(st.Nodes), Clients: c.shownClientCount(st)}
+	plan, space := s.Run.Presenter.(Presenter).Plan(s, st), Space{Nodes: len(st.Nodes), Clients: c.shownClientCount(st), HasSeats: c.Seats != nil}
 	if hasService, _ := s.Run.HasService(st); hasService && h >= 260 && c.nodeCountMin == 0 { // an animation cannot move its nodes
 		space.Top = 38
 	}
@@ -190,4 +191,10 @@ type SeatStatus struct {
 	IsLocal    bool   // this tab runs the node
 	AwayLabel  string // shown beside the role while the room stands in for the node's tab; otherwise ""
 	GoneLabel  string // shown after the node's tab was closed; otherwise ""
+}
+
+// FirstName returns the part of PersonName that is shown where space is short.
+func (s *SeatStatus) FirstName() string {
+	name, _, _ := strings.Cut(strings.ReplaceAll(s.PersonName, "-", " "), " ")
+	return name
 }

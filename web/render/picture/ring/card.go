@@ -130,12 +130,22 @@ func (l *layout) roleLabel(n *trace.Node, hasContents bool) string {
 		label = l.Run.Lang.Get("scene.idle")
 	case !l.Run.Protocol.HasDuty(n.ID, consensus.Stores):
 		label = l.Run.Lang.Say(l.Run.Protocol.TierOf(n.ID).Name)
-	case hasContents && l.Run.Protocol.VolatileLog: // its disk may have less
-		label = l.Run.Lang.Get("scene.before-crash")
 	case hasContents:
 		label = l.Run.Lang.Get("scene.on-disk")
 	}
-	label, _ = display.Fit(l.WithPerson(n.ID, label, size.width, size.fontSize), size.width+roleOverhang, size.fontSize)
+	fits := func(text string) bool { return display.TextWidth(text, size.fontSize, display.Sans) <= size.width }
+	if seat.PersonName != "" {
+		switch both := seat.FirstName() + " · " + label; {
+		case label != "" && !l.ShowsPeople && fits(both):
+			label = both
+		case !l.ShowsPeople && !seat.IsLocal && label != "":
+		case fits(seat.PersonName):
+			label = seat.PersonName
+		default:
+			label = seat.FirstName()
+		}
+	}
+	label, _ = display.Fit(label, size.width+roleOverhang, size.fontSize)
 	return label
 }
 

@@ -18,6 +18,7 @@ import (
 type Table struct {
 	stack
 	Heads     int         // the first nodes, which manage the others, and have a text instead of cells
+	seatWidth float64     // the space for names between the nodes and their trays; 0 outside live rooms
 	firstCell display.Box // relative to its tray
 	contents  Contents
 }
@@ -57,8 +58,11 @@ func NewTable(d *cluster.Drawing, space cluster.Space) Table {
 func NewTieredTable(d *cluster.Drawing, space cluster.Space, headCount int) Table {
 	w, h, heads, others := d.W, d.H, float64(headCount), float64(space.Nodes-headCount)
 	l := Table{stack: newStack(d, space, w >= WideWidth /* isPipeline */, false /* hasSets */), Heads: headCount}
+	if space.HasSeats {
+		l.seatWidth = min(60*l.Scale, l.Cards[0].W/3)
+	}
 	line := min(l.LabelSize()+3, h/12)
-	l.RoleHeight, l.Columns = line, int(display.Clamp(l.Cards[0].W/(56*l.Scale), 3, 4))
+	l.RoleHeight, l.Columns = line, int(display.Clamp((l.Cards[0].W-l.seatWidth)/(56*l.Scale), 3, 4))
 	l.step = min((h-2.3*line)/(others+.88*heads), 68*l.Scale)
 	if l.step < 36 {
 		l.RoleHeight = 0
@@ -67,7 +71,8 @@ func NewTieredTable(d *cluster.Drawing, space cluster.Space, headCount int) Tabl
 	y := (h - 2.3*line - l.step*(others+.88*heads)) / 2
 	for i := range l.Nodes {
 		card := &l.Cards[i]
-		card.W = max(card.W-4*l.Scale, 24)
+		card.X += l.seatWidth
+		card.W = max(card.W-l.seatWidth-4*l.Scale, 24)
 		if i == headCount {
 			y += line
 		}
@@ -156,6 +161,20 @@ func (l *Table) DrawBackdrop() {
 		l.drawTierNames()
 	}
 	l.Base.DrawBackdrop()
+}
+
+// DrawLabels writes the labels of the sets, and who runs each node.
+func (l *Table) DrawLabels() {
+	l.stack.DrawLabels()
+	if l.seatWidth == 0 {
+		return
+	}
+	l.Group("aria-hidden", "true", "style", "pointer-events:none") // the nodes' descriptions have the names
+	for i, p := range l.Nodes {
+		center := display.Pt(l.Cards[i].X-l.seatWidth/2-2, p.Y)
+		l.DrawSeat(consensus.NodeID(i+1), display.BoxAround(center, display.Pt(l.seatWidth, min(l.step, 2*l.LabelSize()+4))))
+	}
+	l.Ungroup()
 }
 
 // headingY returns the baseline of the headings.

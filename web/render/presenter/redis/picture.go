@@ -26,14 +26,20 @@ type plan struct{ monitors int }
 // layout implements cluster.Layout.
 type layout struct {
 	rows.Base
-	monitors int // the first nodes
+	monitors int           // the first nodes
+	seats    []display.Box // by NodeID-1: the line between a node and its card for who runs it; nil outside live rooms
 }
 
 // Arrange places, from top to bottom: the monitors' opinions, the monitors, the servers, their data, and the
 // clients. The gap between the two tiers is left to the messages.
 func (p plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 	w, h, monitorCount, serverCount, clientCount := d.W, d.H, p.monitors, space.Nodes-p.monitors, space.Clients
-	const tiersHeight, clientsHeight = 174, 90 // at scale 1
+	const clientsHeight = 90 // at scale 1, like the following
+	seatHeight := 0.
+	if space.HasSeats {
+		seatHeight = 14
+	}
+	tiersHeight, monitorY := 174+2*seatHeight, 49+seatHeight
 	scale := display.Clamp(min(w/480, h/(tiersHeight+clientsHeight+16)), 1, 1.8)
 	unit, width := min(scale, h/(tiersHeight+50)), min(w, 560*scale)
 	if w >= rows.WideWidth { // the tiers are named in the margin
@@ -45,11 +51,15 @@ func (p plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 	tierStep := 76*unit + gap
 	l := &layout{Base: rows.Base{Drawing: d, Scale: scale, Columns: int(display.Clamp(column/(42*scale), 2, 4))}, monitors: monitorCount}
 	l.NodeRadius, l.RadiusX, l.RadiusY = min(16*unit, column/4), width/2, h/2
-	l.Center = display.Pt(w/2, top+49*unit+tierStep/2)
+	l.Center = display.Pt(w/2, top+monitorY*unit+tierStep/2)
 	for tier, count := range [...]int{monitorCount, serverCount} {
 		for i := range count {
-			p := display.Pt(w/2+width*((float64(i)+.5)/float64(count)-.5), top+49*unit+float64(tier)*tierStep)
-			center := display.Pt(p.X, p.Y+[...]float64{-34, 36}[tier]*unit)
+			p := display.Pt(w/2+width*((float64(i)+.5)/float64(count)-.5), top+monitorY*unit+float64(tier)*tierStep)
+			center := display.Pt(p.X, p.Y+[...]float64{-34 - seatHeight, 36 + seatHeight}[tier]*unit)
+			if space.HasSeats {
+				seat := display.Pt(p.X, space.Top+p.Y+[...]float64{-29, 27}[tier]*unit)
+				l.seats = append(l.seats, display.BoxAround(seat, display.Pt(width/float64(count)*.8, seatHeight*unit)))
+			}
 			l.Nodes, l.Cards = append(l.Nodes, p), append(l.Cards, display.BoxAround(center, display.Pt(width/float64(count)*.92, 28*unit)))
 		}
 	}
@@ -77,6 +87,8 @@ func (p plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 func (*layout) Update() {}
 
 func (*layout) DrawLabels() {}
+
+func (l *layout) Obstacles() []display.Box { return append(l.Base.Obstacles(), l.seats...) }
 
 func (*layout) Describe() []string { return nil }
 
@@ -197,6 +209,9 @@ func (l *layout) drawMonitoring() {
 
 // DrawCard writes a monitor's opinion above it, or draws a server's last writes below it.
 func (l *layout) DrawCard(n *trace.Node) {
+	if l.seats != nil {
+		l.DrawSeat(n.ID, l.seats[n.ID-1])
+	}
 	card, p, size := l.Cards[n.ID-1], l.Nodes[n.ID-1], l.LabelSize()
 	l.DrawNotes(l.Notes(n.ID), display.Pt(p.X+l.NodeRadius+cluster.OutlineGap, p.Y-4), display.Start, cluster.NoteHeight)
 	if int(n.ID) <= l.monitors {

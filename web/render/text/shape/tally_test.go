@@ -9,6 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
@@ -221,6 +222,9 @@ func checkTallies(t *testing.T, m shape.Moment, nodes []recount) (drawn, joint i
 		}
 	}
 	if m.Run.Protocol.HasFixedTiers() { // only the ring draws the other tallies
+		return drawn, 0
+	}
+	if !slices.Contains(view.Stages(m.Run), scenario.StageRing) { // no other picture has tallies
 		return drawn, 0
 	}
 	_, decided := m.Run.LastDecision(m.Cursor)
