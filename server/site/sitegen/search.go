@@ -9,7 +9,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
-	"parley/web/render/model/playback"
+	"parley/web/render/presenter"
 	"parley/web/texts"
 )
 
@@ -108,7 +108,7 @@ func (b *builder) addAlgorithmItems() error {
 
 // newRunFragment returns the part after the # of a link that opens a new run of an algorithm, on its best stage.
 func newRunFragment(algorithm string) (string, error) {
-	intro := playback.IntroductionOf(algorithm)
+	intro := presenter.IntroductionOf(algorithm)
 	text := fmt.Sprintf("engine %s\nnodes %d\nclients 2\n", algorithm, intro.Nodes)
 	if intro.Machine != "" {
 		text += "machine " + intro.Machine + "\n"

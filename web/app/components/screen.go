@@ -14,7 +14,7 @@ import (
 	"parley/web/app/page"
 	"parley/web/app/player"
 	"parley/web/app/workspace"
-	"parley/web/render/model/playback"
+	"parley/web/render/presenter"
 	"parley/web/render/text/inspect"
 	"parley/web/render/text/narrate"
 	"parley/web/render/text/wording"
@@ -289,7 +289,7 @@ func (c *Screen) adaptToComparison(p *page.Page) {
 func partnerChoices(p *player.Player) (list []widget.Choice) {
 	first, second := p.Sides[0], p.Sides[1]
 	for _, name := range p.Algorithms() {
-		if name != first.Algorithm() && !playback.IntroductionOf(name).HasTiers {
+		if name != first.Algorithm() && !presenter.IntroductionOf(name).HasTiers {
 			list = append(list, widget.Choice{Name: name, Title: p.Title(name), Chosen: name == second.Algorithm()})
 		} else if name == second.Algorithm() {
 			list = append(list, widget.Choice{Name: name, Title: second.Title(), Chosen: true})

@@ -6,7 +6,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/web/app/player"
-	"parley/web/render/model/playback"
+	"parley/web/render/presenter"
 	"parley/web/texts"
 )
 
@@ -102,7 +102,7 @@ func (w *Workspace) SecondAlgorithm() string {
 
 // WhyIncomparable explains why an algorithm cannot get the same faults as another one, or returns "" if it can.
 func WhyIncomparable(algorithm string) string {
-	if playback.IntroductionOf(algorithm).HasTiers {
+	if presenter.IntroductionOf(algorithm).HasTiers {
 		return texts.Get("compare.tiers", "algorithm", player.AlgorithmTitle(algorithm))
 	}
 	return ""

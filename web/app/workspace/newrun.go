@@ -11,6 +11,7 @@ import (
 	"parley/web/app/player"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
+	"parley/web/render/presenter"
 	"parley/web/render/text/forms"
 	"parley/web/texts"
 )
@@ -158,7 +159,7 @@ func (nr *NewRuns) ChooseAlgorithm(name string) {
 // it, and otherwise the algorithm's own. The first side must have a run.
 func (nr *NewRuns) MachineFor(algorithm string) *consensus.MachineInfo {
 	own := func(name string) string {
-		return cmp.Or(playback.IntroductionOf(name).Machine, scenario.Defaults().Machine)
+		return cmp.Or(presenter.IntroductionOf(name).Machine, scenario.Defaults().Machine)
 	}
 	s, machines := nr.ws.Player.Sides[0], nr.ws.Player.Machines
 	i := slices.IndexFunc(machines, func(m consensus.MachineInfo) bool { return m.Name == own(algorithm) })
@@ -180,7 +181,7 @@ func (nr *NewRuns) scriptKeepingByzantineNodes(s *player.Side, algorithm string,
 		if machine.Name != s.Run.Machine.Name {
 			command = machine.ExampleWrite(1, consensus.Client(1))
 		}
-		switch in := playback.IntroductionOf(algorithm); {
+		switch in := presenter.IntroductionOf(algorithm); {
 		case !nr.ws.IsSingleSimulation():
 		case in.Machine == fresh.Machine:
 			return fresh.Text() + in.Requests
@@ -260,11 +261,11 @@ func (nr *NewRuns) keepModes(script *scenario.Script) {
 func (nr *NewRuns) openingSetup(algorithm, machine string, seed uint64) scenario.Setup {
 	setup := nr.defaultSetup(algorithm, machine, scenario.Defaults().Nodes, seed)
 	if nr.ws.Traits().EditsRun() && !nr.ws.Player.IsComparing() {
-		playback.IntroductionOf(setup.Engine).Apply(&setup)
+		presenter.IntroductionOf(setup.Engine).Apply(&setup)
 	} else if algorithm == nr.ws.Player.ByzantineAlgorithm {
 		setup.Nodes = nodesToTolerateByzantineNode
 	} else {
-		setup.Nodes = max(setup.Nodes, playback.IntroductionOf(setup.Engine).Nodes)
+		setup.Nodes = max(setup.Nodes, presenter.IntroductionOf(setup.Engine).Nodes)
 	}
 	return setup
 }

@@ -6,8 +6,8 @@ import (
 
 	"parley/consensus/sim/scenario"
 	"parley/web/app/player"
-	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
+	"parley/web/render/presenter"
 )
 
 // Stages returns the pictures that can show a side, at least one.
@@ -37,7 +37,7 @@ func (w *Workspace) openingStage(s *player.Side) scenario.Stage {
 	if slices.Contains(w.Stages(s), scenario.StageCache) { // no other picture shows what the clients hold
 		return scenario.StageCache
 	}
-	return playback.IntroductionOf(s.Run.Setup.Engine).Stage
+	return presenter.IntroductionOf(s.Run.Setup.Engine).Stage
 }
 
 // ChooseStage shows one of Stages.

@@ -7,6 +7,8 @@ package presenter
 
 import (
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/presenter/kafka"
@@ -27,18 +29,35 @@ type Presenter interface {
 	cluster.Presenter
 }
 
-// named returns a new presenter for an algorithm.
-func named(algorithm string) Presenter {
-	switch algorithm {
-	case "kafka":
-		return new(kafka.Presenter)
-	case "redis":
-		return new(redis.Presenter)
-	case "zab":
-		return new(zab.Presenter)
-	}
-	return standard.Presenter{}
+// systems has the algorithms that do not open as a ring of five with the standard presenter.
+var systems = map[string]struct {
+	introduction playback.Introduction
+	newPresenter func() Presenter // nil for the standard one
+}{
+	"multipaxos":     {introduction: playback.Introduction{Stage: scenario.StageRing, Nodes: 3}},
+	"synod":          {introduction: playback.Introduction{Stage: scenario.StageRing, Nodes: 3}},
+	"caspaxos":       {introduction: playback.Introduction{Stage: scenario.StageRing, Nodes: 3}},
+	"tendermint":     {introduction: playback.Introduction{Stage: scenario.StageChain, Nodes: 4}},
+	"primary-backup": {introduction: playback.Introduction{Stage: scenario.StageRows, Nodes: 3}},
+	"quorum":         {introduction: playback.Introduction{Stage: scenario.StageRows, Nodes: 3}},
+	"kafka":          {kafka.Introduction, func() Presenter { return new(kafka.Presenter) }},
+	"redis":          {redis.Introduction, func() Presenter { return new(redis.Presenter) }},
+	"zab":            {zab.Introduction, func() Presenter { return new(zab.Presenter) }},
 }
 
 // For returns a new presenter for one run. Pass this function to view.Run.Open.
-func For(p *consensus.Protocol) view.Presenter { return named(p.Name) }
+func For(p *consensus.Protocol) view.Presenter {
+	// A protocol arrives in a frame, so it could have a system's name without the tiers that its presenter relies on.
+	if s := systems[p.Name]; s.newPresenter != nil && s.introduction.HasTiers == p.HasFixedTiers() {
+		return s.newPresenter()
+	}
+	return Presenter(standard.Presenter{})
+}
+
+// IntroductionOf returns how the playground opens an algorithm. The page needs it before there is a run.
+func IntroductionOf(algorithm string) playback.Introduction {
+	if s, ok := systems[algorithm]; ok {
+		return s.introduction
+	}
+	return playback.Introduction{Stage: scenario.StageRing, Nodes: scenario.Defaults().Nodes}
+}

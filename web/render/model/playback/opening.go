@@ -62,47 +62,20 @@ type Introduction struct {
 	Requests string // script lines that demonstrate Machine
 	HasTiers bool   // see consensus.Protocol.HasFixedTiers; the page needs this before it has the protocol
 
-	clientNames []string           // nil for those of FirstRun
-	latency     consensus.Duration // 0 for the default network
-}
-
-var introductions = map[string]Introduction{
-	"multipaxos":     {Stage: scenario.StageRing, Nodes: 3},
-	"synod":          {Stage: scenario.StageRing, Nodes: 3},
-	"caspaxos":       {Stage: scenario.StageRing, Nodes: 3},
-	"tendermint":     {Stage: scenario.StageChain, Nodes: 4},
-	"primary-backup": {Stage: scenario.StageRows, Nodes: 3},
-	"quorum":         {Stage: scenario.StageRows, Nodes: 3},
-	"kafka": {
-		Stage: scenario.StageRows, Nodes: 4, Machine: "topic", HasTiers: true, clientNames: []string{"Shop", "Warehouse"}, latency: 6 * consensus.Millisecond,
-		Requests: "at 16ms request c1 via n2: produce lamp\nat 50ms request c1: produce book\nat 80ms request c2 via n2: fetch 0\n",
-	},
-	"redis": {
-		Stage: scenario.StageRows, Nodes: 6, Machine: "kv", HasTiers: true, latency: 6 * consensus.Millisecond,
-		Requests: "at 16ms request c1 via n4: set a 1\nat 45ms request c1: set b 2\nat 75ms request c2 via n6: get a\n",
-	},
-	// Zab needs seven message delays to establish a leader, where Raft needs two.
-	"zab": {Stage: scenario.StageRows, Nodes: 3, latency: 6 * consensus.Millisecond},
-}
-
-// IntroductionOf returns the introduction of an algorithm. The default is a ring of five.
-func IntroductionOf(engine string) Introduction {
-	if in, ok := introductions[engine]; ok {
-		return in
-	}
-	return Introduction{Stage: scenario.StageRing, Nodes: scenario.Defaults().Nodes}
+	ClientNames []string           // nil for those of FirstRun
+	Latency     consensus.Duration // 0 for the default network
 }
 
 // Apply adapts a default setup.
 func (in Introduction) Apply(setup *scenario.Setup) {
 	setup.Nodes = in.Nodes
-	if in.clientNames != nil && setup.Machine == in.Machine {
-		setup.ClientNames = in.clientNames
+	if in.ClientNames != nil && setup.Machine == in.Machine {
+		setup.ClientNames = in.ClientNames
 	} else if in.Stage != scenario.StageRing {
 		setup.ClientNames = FirstRun().Setup.ClientNames
 	}
-	if in.latency > 0 {
-		setup.Parameters[scenario.Latency], setup.Parameters[scenario.Jitter] = int64(in.latency), int64(in.latency/3)
+	if in.Latency > 0 {
+		setup.Parameters[scenario.Latency], setup.Parameters[scenario.Jitter] = int64(in.Latency), int64(in.Latency/3)
 	}
 }
 

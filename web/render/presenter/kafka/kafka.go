@@ -4,10 +4,18 @@ package kafka
 import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
 	"parley/web/render/presenter/standard"
 	"parley/web/texts"
 )
+
+// Introduction has a shop produce two orders, and a warehouse fetch them.
+var Introduction = playback.Introduction{
+	Stage: scenario.StageRows, Nodes: 4, HasTiers: true, Latency: 6 * consensus.Millisecond,
+	Machine: "topic", ClientNames: []string{"Shop", "Warehouse"},
+	Requests: "at 16ms request c1 via n2: produce lamp\nat 50ms request c1: produce book\nat 80ms request c2 via n2: fetch 0\n",
+}
 
 // Presenter presents one run of Kafka.
 type Presenter struct {

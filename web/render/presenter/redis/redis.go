@@ -2,11 +2,19 @@
 package redis
 
 import (
+	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
 	"parley/web/render/presenter/standard"
 	"parley/web/texts"
 )
+
+// Introduction writes to the primary, and reads from a replica.
+var Introduction = playback.Introduction{
+	Stage: scenario.StageRows, Nodes: 6, HasTiers: true, Latency: 6 * consensus.Millisecond, Machine: "kv",
+	Requests: "at 16ms request c1 via n4: set a 1\nat 45ms request c1: set b 2\nat 75ms request c2 via n6: get a\n",
+}
 
 // Presenter presents one run of Redis.
 type Presenter struct {

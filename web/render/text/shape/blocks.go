@@ -26,7 +26,7 @@ func (b *blocks) Chips(m Moment, n *trace.Node) []Chip {
 	return chips
 }
 
-// Tallies returns the prevotes or precommits for each block of the latest round.
+// tallies returns the prevotes or precommits for each block of the latest round.
 func (*blocks) tallies(f tallyFinder) []Tally {
 	votes, last := f.Run.RoundVotes(f.Cursor, f.State)
 	if f.isBusy && f.State.T < last+f.linger {
