@@ -18,7 +18,7 @@ const (
 )
 
 // Groups returns the groups of a split, or nil if the cluster has too few voters for it. It divides the voters and the
-// nodes that can lead, and puts all other nodes into the last group.
+// nodes that can lead, each with its site, and puts all other nodes into the last group.
 func (s *Side) Groups(split Split) []consensus.NodeSet {
 	quorums := s.Run.Quorums(s.State())
 	voters := quorums.Voters().Union(quorums.Eligible).Members()
@@ -40,24 +40,21 @@ func (s *Side) Groups(split Split) []consensus.NodeSet {
 		return nil
 	}
 	groups := make([]consensus.NodeSet, groupCount)
+	rest := consensus.FirstNodes(len(s.State().Nodes))
 	for i := range voterCount {
 		id := voters[(leaderIndex+i)%voterCount] // in the order of the ring, so that a group's nodes are neighbors
-		switch {
-		case firstGroupSize == 0:
-			groups[i*groupCount/voterCount].Add(id)
-		case i < firstGroupSize:
-			groups[0].Add(id)
-		default:
-			groups[1].Add(id)
+		nodes := s.Run.Presenter.Site(&s.Run, id)
+		if split == SplitLeader {
+			nodes = consensus.SetOf(id)
 		}
-	}
-	nonVoters := consensus.FirstNodes(len(s.State().Nodes)).Minus(consensus.SetOf(voters...))
-	for i, server := range voters[:min(voterCount, s.Run.MonitorCount())] { // each monitor shares a site with a server
-		if monitor := consensus.SetOf(consensus.NodeID(i + 1)); split != SplitLeader {
-			k := slices.IndexFunc(groups, func(g consensus.NodeSet) bool { return g.Has(server) })
-			groups[k], nonVoters = groups[k].Union(monitor), nonVoters.Minus(monitor)
+		k := 1
+		if firstGroupSize == 0 {
+			k = i * groupCount / voterCount
+		} else if i < firstGroupSize {
+			k = 0
 		}
+		groups[k], rest = groups[k].Union(nodes), rest.Minus(nodes)
 	}
-	groups[groupCount-1] = groups[groupCount-1].Union(nonVoters)
+	groups[groupCount-1] = groups[groupCount-1].Union(rest)
 	return groups
 }

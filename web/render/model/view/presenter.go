@@ -23,6 +23,8 @@ type Presenter interface {
 	Leader(run *Run, st *trace.State) (consensus.Term, consensus.NodeID)
 	NodeHue(run *Run, at Cursor, n *trace.Node) int
 	QuorumsFor(run *Run, st *trace.State, n *trace.Node) consensus.Quorums
+	// Site returns a voter and the non-voters that stay with it when the page splits the network.
+	Site(run *Run, voter consensus.NodeID) consensus.NodeSet
 
 	// IsTerm reports whether the term of a node or message is a real one, which may be shown.
 	IsTerm(term consensus.Term) bool
@@ -88,6 +90,10 @@ func (DefaultModel) NodeHue(run *Run, at Cursor, n *trace.Node) int {
 
 func (DefaultModel) QuorumsFor(run *Run, st *trace.State, n *trace.Node) consensus.Quorums {
 	return run.QuorumsOf(st, n.Members)
+}
+
+func (DefaultModel) Site(_ *Run, voter consensus.NodeID) consensus.NodeSet {
+	return consensus.SetOf(voter)
 }
 
 func (DefaultModel) IsTerm(consensus.Term) bool { return true }

@@ -73,6 +73,14 @@ func (*Presenter) QuorumsFor(run *view.Run, st *trace.State, n *trace.Node) cons
 	return q
 }
 
+// Site puts the first monitor beside the first server, and so on.
+func (*Presenter) Site(run *view.Run, server consensus.NodeID) consensus.NodeSet {
+	if monitor := server - consensus.NodeID(monitorCountOf(run)); isMonitor(run, monitor) {
+		return consensus.SetOf(server, monitor)
+	}
+	return consensus.SetOf(server)
+}
+
 // IsTerm excludes the zero of the servers, which know no epochs.
 func (*Presenter) IsTerm(term consensus.Term) bool { return term > 0 }
 
