@@ -22,7 +22,7 @@ func TestIntroductionsKnowTheTiers(t *testing.T) {
 
 func TestLookalikesGetTheStandardPresenter(t *testing.T) {
 	for _, a := range catalog.Algorithms() {
-		renamed := a.Protocol
+		renamed := *a.Protocol
 		renamed.Name = "newcomer"
 		if p := presenter.For(&renamed); p != (standard.Presenter{}) {
 			t.Errorf("an algorithm with the properties of %s gets a %T", a.Protocol.Name, p)
