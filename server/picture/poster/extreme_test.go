@@ -7,8 +7,10 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/catalog"
 	"parley/consensus/paxos"
 	"parley/consensus/record"
+	"parley/consensus/sim/scenario"
 	"parley/internal/scripttest"
 )
 
@@ -19,11 +21,15 @@ func TestExtremeScripts(t *testing.T) {
 	for seed := range uint64(40) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			script := scripttest.Extreme(seed)
+			parsed, err := scenario.ParseFor(script, catalog.Known())
+			if err != nil {
+				t.Fatal(err)
+			}
 			look := Options{Moment: "2s", View: []string{"ring", "logs", "diagram"}[seed%3]}
 			if seed%4 == 0 { // a whole figure
 				look.Width, look.View = Width, look.View+",inspector"
 			}
-			if _, err := Draw(t.Context(), parse(t, script), look, budget); err != nil && !errors.Is(err, ErrBudget) {
+			if _, err := Draw(t.Context(), &parsed, look, budget); err != nil && !errors.Is(err, ErrBudget) {
 				t.Errorf("%v\n%s", err, script)
 			}
 		})

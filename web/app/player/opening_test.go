@@ -125,7 +125,7 @@ func TestTheSetupOfAMomentHasItsSettingsAndByzantineNodes(t *testing.T) {
 	}, 0, nil)
 	p.Show(0)
 	setup := s.Setup()
-	expect(t, "the setup", fmt.Sprint(setup.Parameters[scenario.Latency], setup.Options, setup.RulesOff), "7 [{b 2}] [two]")
+	expect(t, "the setup", fmt.Sprint(setup.Parameters[scenario.Latency], setup.Options, setup.RulesOff), "7 [{b 2 }] [two]")
 	expect(t, "the liars", s.ByzantineLines(), "at 0s lie n2 invent\n")
 }
 
