@@ -265,7 +265,7 @@ func (h *Handler) workOnRun(work Work, r *http.Request, id string, f func(contex
 	refusal := work.do(r, func() {
 		run, readErr := h.config.Read(string(content))
 		if readErr != nil {
-			err = respond.Refuse(http.StatusInternalServerError,
+			err = respond.Refuse(http.StatusUnprocessableEntity,
 				phrase.Format("This version of Parley cannot read this link's recording: {1}.", readErr))
 			return
 		}

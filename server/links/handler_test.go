@@ -110,7 +110,7 @@ func TestRefusals(t *testing.T) {
 		{&broken, "GET", "/s/" + id, "", 500, "failed to look up the link"},
 		{&mixed, "GET", "/s/" + id, "", 500, "is corrupt, so it cannot be shown"},
 		{&old, "GET", "/embed?s=short", "", 404, "It may have been truncated"},
-		{&old, "GET", "/s/" + id, "", 500, "cannot read this link's recording: it is of a later version"},
+		{&old, "GET", "/s/" + id, "", 422, "cannot read this link's recording: it is of a later version"},
 		{&c, "GET", "/s/" + strings.Repeat("x", idLengthMax), "", 404, "This short link does not exist here"},
 		{&c, "GET", "/s/" + id + "x.html", "", 404, "This short link does not exist here"},
 		{&c, "GET", "/s/" + keepRun(t, h, "run of old") + ".html", "", 422, "recorded with a different version of the algorithm"},
