@@ -56,7 +56,9 @@ func (b *browser) tryEmbedLesson() bool {
 		return false
 	}
 	b.connectOutside()
-	b.embedded = b.page.Course.EnterFramedLesson(name, bridge.Get("code").String(), articleSender(bridge))
+	framed := b.page.Course.EnterFramedLesson(name, bridge.Get("code").String(), articleSender(bridge))
+	framed.OnFail = b.showEmbedFailure
+	b.embedded = framed
 	b.listenArticle(bridge)
 	return true
 }
@@ -76,13 +78,16 @@ func (b *browser) embedFigure() {
 		code += b.page.Scene(b.page.Side()).Stage.LinkParameter()
 		b.document.Call("getElementById", "open").Set("href", "./#"+code)
 	}
-	b.figure.OnFail = func(why string) {
-		b.html.Get("dataset").Set("failed", "link")
-		b.document.Call("getElementById", "boot-text").Set("textContent", why)
-	}
+	b.figure.OnFail = b.showEmbedFailure
 	b.html.Get("dataset").Set("mode", b.figure.Mode())
 	b.updateFigureStyle()
 	b.listenArticle(bridge)
+}
+
+// showEmbedFailure replaces the loading notice with the reason why there is nothing to show.
+func (b *browser) showEmbedFailure(why string) {
+	b.html.Get("dataset").Set("failed", "link")
+	b.document.Call("getElementById", "boot-text").Set("textContent", why)
 }
 
 // updateFigureStyle sets the attributes that the style sheet reads: the visible parts of the figure, whether the current

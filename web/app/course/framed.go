@@ -14,6 +14,8 @@ import (
 // FramedLesson is a lesson in an article. It understands the commands of a [Figure] and sends the same
 // messages; its steps take the place of markers.
 type FramedLesson struct {
+	OnFail func(why string) // gets the reason why there is nothing to show; may be nil
+
 	course          *Course
 	sendToArticle   func(map[string]any)
 	readySent       bool
@@ -96,6 +98,9 @@ func (f *FramedLesson) reportFailure(why string) {
 	if f.lastStep != stepAfterFailure {
 		f.lastStep = stepAfterFailure
 		f.sendError(why)
+		if !f.readySent && f.OnFail != nil { // once the lesson is visible, its card shows failures
+			f.OnFail(why)
+		}
 	}
 }
 

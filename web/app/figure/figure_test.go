@@ -400,9 +400,12 @@ func TestAMissingLessonInAnArticleIsReportedOnce(t *testing.T) {
 	p, errors := pagetest.NewVisitor(t, pagetest.Storage{}), 0
 	p.SetPlatform(&pagetest.Platform{})
 	lesson := p.Course.EnterFramedLesson("nothing", "", func(figure.Message) { errors++ })
+	shown := ""
+	lesson.OnFail = func(why string) { shown += why }
 	lesson.Report()
 	lesson.Report()
 	pagetest.Expect(t, "the messages", errors, 1)
+	pagetest.Expect(t, "what the reader sees", shown, "there is no such lesson")
 }
 
 func TestWhatAFigureTellsAfterEachCommand(t *testing.T) {
