@@ -435,12 +435,12 @@ func TestAnOwnerLoadsRuns(t *testing.T) {
 	p, _ := pagetest.InRoom(t, r)
 	r.Owns()
 	for _, act := range []func(){
-		func() { p.NewRuns.ChooseAlgorithm("synod") }, func() { p.NewRuns.ChooseMachine("bank") }, func() { p.PlayScenario("raft-minority") }, func() { p.Classroom.LoadNextRun("raft-figure-7") },
+		func() { p.NewRuns.ChooseAlgorithm("synod") }, func() { p.NewRuns.ChooseMachine("bank") }, func() { p.PlayScenario("raft-minority") },
 		func() { p.Classroom.LoadNextRun(classroom.NextSameRun) }, func() { p.OpenText("nodes 4") }, func() { p.Classroom.LoadNextRun("") },
 	} {
 		p.Acted(act)
 	}
-	want := []string{"engine synod", "machine bank", "s=raft-minority", "s=raft-figure-7", "nodes 3", "nodes 4"}
+	want := []string{"engine synod", "machine bank", "s=raft-minority", "nodes 3", "nodes 4"}
 	if len(r.Loads) != len(want) || p.Notices() != "" {
 		t.Fatalf("loaded was %q; %q", r.Loads, p.Notices())
 	}

@@ -7,18 +7,16 @@ import (
 	"parley/live/frame"
 )
 
-// The values of the list from which an owner chooses the next run. Any other value is the name of a scenario.
+// The values of the list from which an owner chooses the next run.
 const (
 	NextSameRun         = "again"      // the current run, from its beginning
 	NextLessonPrefix    = "lesson:"    // followed by the name of a lesson
 	NextAlgorithmPrefix = "algorithm:" // followed by the name of an algorithm
 )
 
-// LoadNextRun begins another run for everybody in the room: a scenario that comes with Parley, a lesson,
-// an algorithm on a new cluster, or NextSameRun.
+// LoadNextRun begins another run for everybody in the room: a lesson, an algorithm on a new cluster, or NextSameRun.
 func (c *Classroom) LoadNextRun(name string) {
 	switch r := c.Room(); name {
-	case "":
 	case NextSameRun:
 		if r.IsPersonal() {
 			c.ws.NewRuns.RestartWithSameSeed()
@@ -30,8 +28,6 @@ func (c *Classroom) LoadNextRun(name string) {
 			c.loadLesson(name, false /* playAtOnce */)
 		} else if name, ok := strings.CutPrefix(name, NextAlgorithmPrefix); ok {
 			c.ws.NewRuns.ChooseAlgorithm(name)
-		} else {
-			c.ws.PlayScenario(name)
 		}
 	}
 }

@@ -53,7 +53,6 @@ type Card struct {
 	// The end of a lesson or a story.
 	ReadMore, ReadMoreURL string // a suggestion for further reading, and its address if it has one
 	CompareLabel          string // the label of the button that compares with all rules on; "" hides it
-	Sequel, SequelLabel   string // the name of the next scenario, and the label of its button; "" hides it
 
 	Submission *Submission // nil except at the end of a homework set
 
@@ -123,9 +122,6 @@ func (c *Card) fillLesson(p *page.Page, l *course.Lesson) {
 	}
 	if l.IsAtLastCaption() {
 		c.NextLabel = texts.Get("learn.explore")
-		if next, ok := p.Course.NextScenario(); ok {
-			c.Sequel, c.SequelLabel = next.Name, texts.Get("learn.next", "title", texts.Say(next.Title))
-		}
 	}
 	if l.StepIndex == stepCount {
 		c.fillSummary(p, l)

@@ -100,17 +100,3 @@ func (l *Lesson) showScenarioAddress() {
 
 // IsAtLastCaption reports whether a story of captions has ended. Such a story has no summary.
 func (l *Lesson) IsAtLastCaption() bool { return l.markers != nil && l.StepIndex == len(l.markers)-1 }
-
-// sequels names the scenarios that continue in another part of the library.
-var sequels = map[string]string{"raft-liar": "tendermint-liar"}
-
-// NextScenario returns the scenario that follows the open one in the library, if there is one.
-func (c *Course) NextScenario() (next frame.LibraryEntry, ok bool) {
-	current := c.ws.Share.ScenarioName()
-	for i := 1; i < len(c.ws.Library); i++ {
-		if sequel := sequels[current]; c.ws.Library[i].Name == sequel || sequel == "" && c.ws.Library[i-1].Name == current {
-			return c.ws.Library[i], true
-		}
-	}
-	return next, false
-}

@@ -34,7 +34,7 @@ func TestAScenarioPlaysInTheCard(t *testing.T) {
 	p.Says("There was no election.")
 	v := p.Screen()
 	pagetest.Expect(t, "the headline is only the title", v.Top.Headline, "PreVote: a node rejoins")
-	pagetest.Expect(t, "the buttons at the end", v.Card.NextLabel+", "+v.Card.Sequel, "Open in playground, raft-check-quorum")
+	pagetest.Expect(t, "the button at the end", v.Card.NextLabel, "Open in playground")
 	again, _ := pagetest.Learn(t, out.Address[1:], p.Stored)
 	again.Says("There was no election.")
 }
@@ -58,8 +58,8 @@ func TestTakingOverAScenario(t *testing.T) {
 func TestScenariosLeadBackToTheOwnRun(t *testing.T) {
 	p, _ := inStory(t, preVote)
 	p.Course.Lesson().GoTo(5)
-	p.Acted(func() { p.PlayScenario(p.Screen().Card.Sequel) })
-	pagetest.Expect(t, "the next scenario", p.Share.ScenarioName()+", "+p.Screen().Card.LeaveLabel, "raft-check-quorum, Back to my run")
+	p.Acted(func() { p.PlayScenario("raft-check-quorum") })
+	pagetest.Expect(t, "the second scenario", p.Share.ScenarioName()+", "+p.Screen().Card.LeaveLabel, "raft-check-quorum, Back to my run")
 	p.Acted(p.Course.Lesson().Leave)
 	pagetest.Expect(t, "the run", p.ActionsOf(0)+" at "+p.Moment(), "timeout n4; crash n1 at 100 of 100, paused")
 }

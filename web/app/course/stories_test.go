@@ -61,20 +61,6 @@ func TestPartnerOfASystem(t *testing.T) {
 	}
 }
 
-// The next scenario is offered when the last caption is reached.
-func TestNextScenario(t *testing.T) {
-	for address, want := range map[string]string{
-		"s=raft-figure-8&t=m5": "", "s=raft-figure-8&t=m6": "raft-figure-8-broken",
-		"s=raft-liar&t=m5": "tendermint-liar",
-	} {
-		p := pagetest.Open(t, nil)
-		p.Until("a leader", p.Leads)
-		if p.Acted(func() { p.OpenAddress(address) }); p.Screen().Card.Sequel != want {
-			t.Errorf("%s offers %q, want %q", address, p.Screen().Card.Sequel, want)
-		}
-	}
-}
-
 func TestScenarioOpensOnItsStage(t *testing.T) {
 	for address, want := range map[string]scenario.Stage{"s=kafka-acks-one": "rows", "s=kafka-acks-one&view=ring": "rows", "s=raft-figure-8": "ring"} {
 		p := pagetest.LoadAt(t, address, pagetest.Storage{})

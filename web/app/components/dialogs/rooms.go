@@ -246,7 +246,7 @@ func (c *Rooms) addResultsButton(p *page.Page, r *live.Room) {
 	}
 }
 
-// fillNextRuns lists what can run in the room next: the same once more, a lesson, a scenario, or another algorithm.
+// fillNextRuns lists what can run in the room next: the same once more, a lesson, or another algorithm.
 func (c *Rooms) fillNextRuns(p *page.Page) {
 	c.NextRunDefaults = []widget.Choice{
 		{Title: texts.Get("room.next-choose"), Chosen: true}, {Name: classroom.NextSameRun, Title: texts.Get("room.next-same")},
@@ -254,7 +254,7 @@ func (c *Rooms) fillNextRuns(p *page.Page) {
 	if status := &p.Classroom.Room().Status; status.State == frame.Lobby && status.Title != "" { // the next run has been chosen already
 		c.NextRunDefaults = []widget.Choice{{Title: p.Classroom.RunTitle(status.Title), Chosen: true}}
 	}
-	groups := append(lessonGroups(p), scenarioGroup(p), algorithmGroup(p))
+	groups := append(lessonGroups(p), algorithmGroup(p))
 	c.NextRunGroups = slices.DeleteFunc(groups, func(g widget.ChoiceGroup) bool { return len(g.Choices) == 0 })
 }
 
@@ -273,14 +273,6 @@ func lessonGroups(p *page.Page) (groups []widget.ChoiceGroup) {
 		groups = append(groups, g)
 	}
 	return groups
-}
-
-func scenarioGroup(p *page.Page) widget.ChoiceGroup {
-	g := widget.ChoiceGroup{Title: texts.Get("learn.scenarios")}
-	for _, e := range p.Library {
-		g.Choices = append(g.Choices, widget.Choice{Name: e.Name, Title: texts.Say(e.Title)})
-	}
-	return g
 }
 
 func algorithmGroup(p *page.Page) widget.ChoiceGroup {
