@@ -6,7 +6,6 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/display"
-	"parley/web/render/text/shape"
 )
 
 // A Cell is an entry that a node has, had, or should have.
@@ -104,20 +103,4 @@ func DescribeCells(cells []Cell) (clauses []string) {
 		}
 	}
 	return clauses
-}
-
-// ReplicaCell returns the cell for an entry of a replica.
-func ReplicaCell(r shape.ReplicaCell) Cell {
-	c := Cell{Entry: r.Cell.Cell, Text: r.Text, Note: r.Note, IsUnflushed: r.IsUnflushed}
-	switch {
-	case r.IsGone && r.Survives:
-		c.State = Removed
-	case r.IsGone:
-		c.State = Lost
-	case r.IsDecided:
-		c.State = Decided
-	case r.HasEntry:
-		c.State = Stored
-	}
-	return c
 }

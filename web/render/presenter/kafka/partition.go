@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"sort"
+	"strconv"
 	"strings"
 
 	"parley/consensus"
@@ -11,6 +12,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
+	"parley/web/render/picture/rows"
 	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
 )
@@ -90,19 +92,38 @@ func (r *partition) HasLost(write *view.RequestRecord) bool {
 	return true
 }
 
-// Record returns what to show at an index of a replica's log. HasEntry is false if there is nothing.
-func (r *partition) Record(n *trace.Node, i consensus.Index) shape.ReplicaCell {
-	gone := func(c trace.Cell, key string) shape.ReplicaCell {
-		survives := slices.ContainsFunc(r.State.Nodes, func(o trace.Node) bool { return o.At(i) == c && (o.Up || i <= o.Flushed) })
-		return shape.ReplicaCell{Cell: shape.Cell{Cell: c, Text: wording.EntryLabel(r.Run, c)}, IsGone: true, Survives: survives && n != r.Leader, Note: r.Run.Lang.Get(key)}
+// Sets returns the controller's in-sync and eligible replicas.
+func (r *partition) Sets() [2]shape.Set {
+	lang := r.Run.Lang
+	synced := shape.Set{Nodes: r.InSync, Label: lang.Get("symbol.in-sync"), Hue: view.NamedHue("blue")}
+	if r.InSync.Len() < r.Minimum {
+		synced.Label, synced.Hue = lang.Get("replicas.too-few", "n", strconv.Itoa(r.InSync.Len()), "needed", strconv.Itoa(r.Minimum)), view.NamedHue("orange")
 	}
-	switch cell := shape.Of(r.Run).Cell(r.Moment, n, i); {
+	return [2]shape.Set{synced, {Nodes: r.Eligible, Label: lang.Get("symbol.eligible"), Hue: view.NamedHue("purple")}}
+}
+
+// Record returns what to show at an index of a replica's log. The cell is vacant if there is nothing.
+func (r *partition) Record(n *trace.Node, i consensus.Index) rows.Cell {
+	gone := func(c trace.Cell, key string) rows.Cell {
+		survives := slices.ContainsFunc(r.State.Nodes, func(o trace.Node) bool { return o.At(i) == c && (o.Up || i <= o.Flushed) })
+		state := rows.Lost
+		if survives && n != r.Leader {
+			state = rows.Removed
+		}
+		return rows.Cell{Entry: c, State: state, Text: wording.EntryLabel(r.Run, c), Note: r.Run.Lang.Get(key)}
+	}
+	switch {
 	case i > n.LastIndex():
-	case i <= n.Flushed:
-		cell.IsDecided = cell.IsDecided || !n.Up && i <= r.Data(n, 1).Index
-		return shape.ReplicaCell{Cell: cell}
-	case n.Up:
-		return shape.ReplicaCell{Cell: cell, IsUnflushed: true, Note: r.Run.Lang.Get("symbol.unflushed")}
+	case n.Up || i <= n.Flushed:
+		entry := shape.Of(r.Run).Cell(r.Moment, n, i)
+		c := rows.Cell{Entry: entry.Cell, State: rows.Stored, Text: entry.Text}
+		if entry.IsDecided || !n.Up && i <= r.Data(n, 1).Index {
+			c.State = rows.Decided
+		}
+		if i > n.Flushed {
+			c.IsUnflushed, c.Note = true, r.Run.Lang.Get("symbol.unflushed")
+		}
+		return c
 	default:
 		return gone(n.At(i), "replicas.erased")
 	}
@@ -118,7 +139,7 @@ func (r *partition) Record(n *trace.Node, i consensus.Index) shape.ReplicaCell {
 			return gone(trace.Cell{Client: write.Client, Seq: write.Seq, Hash: uint32(hash), HasEntry: true}, "rows.missing")
 		}
 	}
-	return shape.ReplicaCell{}
+	return rows.Cell{}
 }
 
 // Status returns what is unusual about a replica, in a few words each.

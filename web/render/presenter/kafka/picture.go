@@ -12,7 +12,6 @@ import (
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/rows"
 	"parley/web/render/text/inspect"
-	"parley/web/render/text/shape"
 )
 
 // Plan returns the rows of controllers and replicas, whatever the stage.
@@ -38,7 +37,7 @@ func (l *layout) Update() {
 	watermark := rows.Marker{
 		Column: int(max(l.replicas.Watermark+1, first) - first), Label: l.Run.Lang.Get("symbol.watermark"), IsStale: l.replicas.Leader == nil,
 	}
-	contents := rows.Contents{Row: l.row, Sets: l.Shape().(shape.Grouper).Sets(l.Moment()), Markers: []rows.Marker{watermark}}
+	contents := rows.Contents{Row: l.row, Sets: l.replicas.Sets(), Markers: []rows.Marker{watermark}}
 	for i := first; i <= max(last, 1); i++ {
 		contents.Headings = append(contents.Headings, l.Shape().Heading(l.Moment(), i))
 	}
@@ -61,7 +60,7 @@ func (l *layout) row(n *trace.Node) rows.Row {
 	}
 	row := rows.Row{First: first, Cells: make([]rows.Cell, 0, l.Columns)}
 	for i := first; i <= last; i++ {
-		row.Cells = append(row.Cells, rows.ReplicaCell(l.replicas.Record(n, i)))
+		row.Cells = append(row.Cells, l.replicas.Record(n, i))
 	}
 	return row
 }
@@ -128,7 +127,7 @@ func (l *layout) DrawTimers() {
 	scale, color := l.Scale, l.TextOfHue(view.NamedHue("orange"))
 	for _, id := range l.replicas.Lagging.Members() {
 		next := max(l.State.Node(id).LastIndex()+1, first)
-		if next > last || l.replicas.Record(l.State.Node(id), next).HasEntry {
+		if next > last || l.replicas.Record(l.State.Node(id), next).State != rows.Vacant {
 			continue
 		}
 		b, text := l.CellBox(id, int(next-first)), l.Run.Lang.Get("replicas.lag")

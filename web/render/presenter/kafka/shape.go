@@ -1,8 +1,6 @@
 package kafka
 
 import (
-	"strconv"
-
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/text/shape"
@@ -18,16 +16,6 @@ func (s *inSync) Traits() shape.Traits {
 	traits := s.Shape.Traits()
 	traits.HasNextIndex, traits.StageShowsLogs = false, true
 	return traits
-}
-
-// Sets returns the controller's in-sync and eligible replicas.
-func (*inSync) Sets(m shape.Moment) [2]shape.Set {
-	r, lang := partitionAt(m), m.Run.Lang
-	synced := shape.Set{Nodes: r.InSync, Label: lang.Get("symbol.in-sync"), Hue: view.NamedHue("blue")}
-	if r.InSync.Len() < r.Minimum {
-		synced.Label, synced.Hue = lang.Get("replicas.too-few", "n", strconv.Itoa(r.InSync.Len()), "needed", strconv.Itoa(r.Minimum)), view.NamedHue("orange")
-	}
-	return [2]shape.Set{synced, {Nodes: r.Eligible, Label: lang.Get("symbol.eligible"), Hue: view.NamedHue("purple")}}
 }
 
 func (*inSync) DescribeDecision(m shape.Moment, d *view.Decision) string {

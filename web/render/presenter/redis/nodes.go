@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
+	"parley/web/render/picture/rows"
 	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
 )
@@ -58,32 +59,34 @@ func isLost(m shape.Moment, write *view.RequestRecord) bool {
 
 // lastWrites returns at most limit cells, which must be 2 or more: a server's last writes, and then those that it has
 // just discarded. A write counts as decided if the appointed primary and another server have it.
-func lastWrites(m shape.Moment, n *trace.Node, limit int) (cells []shape.ReplicaCell, omitted int) {
+func lastWrites(m shape.Moment, n *trace.Node, limit int) (cells []rows.Cell, omitted int) {
 	run, primary, end := m.Run, m.State.Node(lastAppointment(m).Primary), shape.Of(m.Run).Len(m, n)
 	tail := presenterOf(run).tails[n.ID].After(m.Cursor.Events)
 	if end < n.LastIndex() {
 		tail = view.Tail{First: end + 1, Cells: n.Log[end:]}
 	}
-	var gone []shape.ReplicaCell
+	var gone []rows.Cell
 	for k := len(tail.Cells) - 1; k >= 0 && len(gone) < limit-min(int(end), 1); k-- {
-		c, key := tail.Cells[k], "rows.lost"
+		c, state, key := tail.Cells[k], rows.Lost, "rows.lost"
 		if holders := holdersOf(m, c, tail.First+consensus.Index(k)); !holders.Has(n.ID) {
 			if holders.Len() > 0 {
-				key = "monitors.erased"
+				state, key = rows.Removed, "monitors.erased"
 			}
-			gone = append(gone, shape.ReplicaCell{Cell: shape.Cell{Cell: c, Text: wording.EntryLabel(run, c)}, IsGone: true, Survives: holders.Len() > 0, Note: run.Lang.Get(key)})
+			gone = append(gone, rows.Cell{Entry: c, State: state, Text: wording.EntryLabel(run, c), Note: run.Lang.Get(key)})
 		}
 	}
 	slices.Reverse(gone)
 	omitted = max(0, int(end)+len(gone)-limit)
 	for i := consensus.Index(omitted + 1); i <= end; i++ {
-		c := shape.ReplicaCell{Cell: shape.Of(run).Cell(m, n, i)}
+		entry := shape.Of(run).Cell(m, n, i)
+		c := rows.Cell{Entry: entry.Cell, State: rows.Stored, Text: entry.Text}
 		if holders := holdersOf(m, n.At(i), i); holders.Len() == 1 {
 			c.Note = run.Lang.Get("monitors.only-here")
 		} else if primary != nil && primary.Up && !holders.Has(primary.ID) {
 			c.Note = run.Lang.Get("monitors.not-on", "node", run.Name(primary.ID))
+		} else {
+			c.State = rows.Decided
 		}
-		c.IsDecided = c.Note == ""
 		cells = append(cells, c)
 	}
 	return append(cells, gone...), omitted

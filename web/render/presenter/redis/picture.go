@@ -4,7 +4,6 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
@@ -245,7 +244,7 @@ func (l *layout) DrawCard(n *trace.Node) {
 	for i, c := range cells {
 		if i == len(cells)-1 || cells[i+1].Note != c.Note { // neighbors share a note, which is wider than a phone's cell
 			style := display.Style{Fill: l.TextOfHue(view.NamedHue("orange")), Stroke: l.Paper, Width: 3, Bold: true}
-			if c.IsGone && !c.Survives {
+			if c.State == rows.Lost {
 				style.Fill = l.Danger
 			}
 			width := max(b.X+b.W-left, min(58*l.Scale, card.W))
@@ -253,23 +252,19 @@ func (l *layout) DrawCard(n *trace.Node) {
 			l.WriteCentered(c.Note, display.Box{X: x, Y: b.Y + b.H + 2, W: width, H: size}, style, size-1)
 			left = b.X + step
 		}
-		cell := rows.ReplicaCell(c)
-		cell.Note = ""
-		l.DrawCell(n, &cell, b)
+		c.Note = ""
+		l.DrawCell(n, &c, b)
 		b.X += step
 	}
 }
 
-func (l *layout) DescribeCard(n *trace.Node) (clauses []string) {
+func (l *layout) DescribeCard(n *trace.Node) []string {
 	if int(n.ID) <= l.monitors {
 		vote, primary := opinion(l.Moment(), n)
 		return []string{primary, vote}
 	}
 	cells, _ := lastWrites(l.Moment(), n, l.Columns)
-	for _, c := range cells {
-		clauses = append(clauses, strings.TrimSpace(c.Text+" "+c.Note))
-	}
-	return clauses
+	return rows.DescribeCells(cells)
 }
 
 // Symbols adds the symbols of the monitors' opinions and the servers' writes.

@@ -145,15 +145,6 @@ type Cell struct {
 	ShowsPromise bool   // PromisedBallot is above the value's ballot, and belongs beside the value
 }
 
-// A ReplicaCell is an entry that a replica has, or should have.
-type ReplicaCell struct {
-	Cell
-	IsUnflushed bool
-	IsGone      bool   // it was removed, or the leader lacks it although it was acknowledged
-	Survives    bool   // it is gone from a follower, but another replica still has it
-	Note        string // a word for either
-}
-
 // A Chip is a value that a node holds or wants, but has not applied.
 type Chip struct {
 	Kind    ChipKind
