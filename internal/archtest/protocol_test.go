@@ -20,9 +20,9 @@ import (
 var readable = map[string][]string{
 	"Protocol": {
 		// Words and tables.
-		"Name Title TermWord IndexWord LeaderWord SyncedTermWord TermText CountsFromZero ColoredByValue Headlines NotServingSentence Responses",
+		"Name Title TermWord IndexWord LeaderWord SyncedTermWord TermText StatusText CountsFromZero ColoredByValue Headlines NotServingSentence Responses",
 		"Rules Rule Invariants IsBrokenBy Messages Roles Timers Operations Pseudocode Lies LieInfo Byzantine LocalReadRule LogRetentionRule",
-		"Options OptionIndex OptionIndexByPurpose Defaults DefiningOptions Presets UnmetRequirement RelaxationsInForce",
+		"Options OptionIndex OptionIndexByPurpose Defaults DefiningOptions Presets UnmetRequirement Relaxations RelaxationsInForce",
 		// Nodes and quorums.
 		"Tiers TierOf TierWith HasFixedTiers HasDuty Proposer Quorum Quorums",
 		// Behavior. TestAlgorithmKnowledgeIsConfined limits the first four to a few files.
