@@ -191,9 +191,12 @@ func TestTheIDOfAFigure(t *testing.T) {
 	}
 }
 
-func TestChainIsNotOfferedWithoutBlocks(t *testing.T) {
-	if form := newDraft(t).Form(); strings.Contains(form, "draft-part-chain") || !strings.Contains(form, "draft-part-spans") {
-		t.Error("the form for a Raft run must offer spans, but not chain")
+func TestTheFormOffersTheStagesOfTheRun(t *testing.T) {
+	form := newDraft(t).Form()
+	for part, want := range map[string]bool{"ring": true, "node": true, "logs": true, "rows": false, "spans": false, "chain": false} {
+		if got := strings.Contains(form, "draft-part-"+part); got != want {
+			t.Errorf("the form for a Raft run offers %s: got %v, want %v", part, got, want)
+		}
 	}
 }
 
