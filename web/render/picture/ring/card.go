@@ -128,8 +128,6 @@ func (l *layout) roleLabel(n *trace.Node, hasContents bool) string {
 		label = l.ActivityText(n, l.Run.Role(n.Role))
 	case l.Scene.Cursor.Events == 0:
 		label = l.Run.Lang.Get("scene.idle")
-	case !l.Run.Protocol.HasDuty(n.ID, consensus.Stores):
-		label = l.Run.Lang.Say(l.Run.Protocol.TierOf(n.ID).Name)
 	case hasContents:
 		label = l.Run.Lang.Get("scene.on-disk")
 	}
