@@ -13,8 +13,9 @@ func RecentMachineCount(run *Run) int { return len(run.Index.data.recentMachines
 var LongTrace = longTrace
 
 // NewTestRun opens a run of testProtocol.
-func NewTestRun(checkpointSpacing int) *Run {
-	run := newRun()
+func NewTestRun(checkpointSpacing int, presenterFor func(*consensus.Protocol) Presenter) *Run {
+	run := new(Run)
+	run.Open(&testProtocol, nil, testSetup(), presenterFor)
 	run.checkpointSpacing = checkpointSpacing
 	return run
 }

@@ -10,6 +10,7 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
+	"parley/web/render/presenter"
 	"parley/web/render/text/inspect"
 	"parley/web/render/text/metrics"
 	"parley/web/render/text/narrate"
@@ -38,7 +39,7 @@ func FuzzRun(f *testing.F) {
 				events = append(events, e)
 			}
 		}
-		s := view.NewTestRun(3)
+		s := view.NewTestRun(3, presenter.For)
 		if s.AddEvents(0, events, 0, []string{"", "set x <b>\x00"}) != nil {
 			if s.Len() != 0 {
 				t.Fatal("a refused frame changed the run")
