@@ -13,6 +13,7 @@ import (
 	"parley/web/render/text/shape"
 )
 
+
 // Layers of the picture. Everything that moves is on a canvas. The nodes are SVG elements above it, so
 // that they can have the focus, a name for screen readers, and attributes for tests.
 const (
@@ -163,7 +164,7 @@ func (d *Drawing) DrawNotes(notes []string, at display.Point, align display.Alig
 	}
 }
 
-// IsHighlighted reports whether a client or the service is selected, focused or under the pointer.
+// IsHighlighted reports whether a node, a client or the service is selected, focused or under the pointer.
 func (d *Drawing) IsHighlighted(id consensus.NodeID) bool {
 	return d.Scene.Selected.Node == id || d.Scene.Hover.Node == id || d.focusedNode == id
 }

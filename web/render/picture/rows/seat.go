@@ -17,6 +17,9 @@ func (l *Base) DrawSeat(id consensus.NodeID, b display.Box) {
 		return
 	}
 	style := display.Style{Fill: l.Text, Bold: seat.IsLocal || l.ShowsPeople}
+	if l.IsHighlighted(id) { // the halo would strike it through
+		style.Stroke, style.Width = l.Paper, 4
+	}
 	if l.ShowsPeople {
 		size *= 1.2
 	}

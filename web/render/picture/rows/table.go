@@ -25,9 +25,9 @@ type Table struct {
 
 // Contents is what a Table shows at one moment.
 type Contents struct {
-	Row      func(n *trace.Node) Row
-	Headings []string     // by column
-	Sets     [2]shape.Set // disjoint; the second has a dashed outline
+	Row      func(n *trace.Node) Row // may reuse the cells of its last result
+	Headings []string                // by column
+	Sets     [2]shape.Set            // disjoint; the second has a dashed outline
 	Markers  []Marker
 }
 
@@ -58,11 +58,12 @@ func NewTable(d *cluster.Drawing, space cluster.Space) Table {
 func NewTieredTable(d *cluster.Drawing, space cluster.Space, headCount int) Table {
 	w, h, heads, others := d.W, d.H, float64(headCount), float64(space.Nodes-headCount)
 	l := Table{stack: newStack(d, space, w >= WideWidth /* isPipeline */, false /* hasSets */), Heads: headCount}
+	columnsMin := 3.
 	if space.HasSeats {
-		l.seatWidth = min(60*l.Scale, l.Cards[0].W/3)
+		l.seatWidth, columnsMin = min(60*l.Scale, l.Cards[0].W/3), 2
 	}
 	line := min(l.LabelSize()+3, h/12)
-	l.RoleHeight, l.Columns = line, int(display.Clamp((l.Cards[0].W-l.seatWidth)/(56*l.Scale), 3, 4))
+	l.RoleHeight, l.Columns = line, int(display.Clamp((l.Cards[0].W-l.seatWidth)/(56*l.Scale), columnsMin, 4))
 	l.step = min((h-2.3*line)/(others+.88*heads), 68*l.Scale)
 	if l.step < 36 {
 		l.RoleHeight = 0

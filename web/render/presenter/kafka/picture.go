@@ -29,6 +29,7 @@ func (p plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 type layout struct {
 	rows.Table
 	replicas *partition
+	cells    []rows.Cell // reused by every call of row
 }
 
 func (l *layout) Update() {
@@ -58,11 +59,11 @@ func (l *layout) row(n *trace.Node) rows.Row {
 	if last == 0 {
 		return rows.Row{Cells: []rows.Cell{{State: rows.Empty}}}
 	}
-	row := rows.Row{First: first, Cells: make([]rows.Cell, 0, l.Columns)}
+	l.cells = l.cells[:0]
 	for i := first; i <= last; i++ {
-		row.Cells = append(row.Cells, l.replicas.Record(n, i))
+		l.cells = append(l.cells, l.replicas.Record(n, i))
 	}
-	return row
+	return rows.Row{First: first, Cells: l.cells}
 }
 
 func (l *layout) isController(id consensus.NodeID) bool { return int(id) <= l.Heads }
@@ -104,6 +105,9 @@ func (l *layout) drawController(n *trace.Node) {
 	card, ink := l.Cards[n.ID-1], l.Text
 	room := l.W - card.X - 4
 	lines := [2]string{l.Run.Lang.Get("replicas.controller"), l.replicas.Metadata(true)}
+	if fitted, _ := display.Fit(lines[0], room, l.LabelSize()); fitted != lines[0] {
+		lines[0] = l.Run.Lang.Say(l.Run.Protocol.TierOf(n.ID).Name)
+	}
 	if display.TextWidth(lines[1], l.LabelSize()-1, display.Sans) > room {
 		lines[1] = l.replicas.Metadata(false)
 	}

@@ -238,7 +238,11 @@ func (l *layout) DrawCard(n *trace.Node) {
 	if len(cells) == 0 {
 		l.DrawCell(n, &rows.Cell{State: rows.Empty}, b)
 	} else if omitted > 0 {
-		l.Label(display.Style{Fill: l.Dim, FontSize: uint8(size - 1)}, b.X, b.Y-3, "+"+strconv.Itoa(omitted))
+		top := b.Y
+		if l.seats != nil {
+			top = l.seats[n.ID-1].Y + 2
+		}
+		l.Label(display.Style{Fill: l.Dim, FontSize: uint8(size - 1)}, b.X, top-3, "+"+strconv.Itoa(omitted))
 	}
 	left := b.X
 	for i, c := range cells {
