@@ -8,6 +8,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
 	"parley/web/render/export"
+	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/scene"
@@ -28,6 +29,9 @@ func TestRowsReplaceTheRingIfNodesAreNotPeers(t *testing.T) {
 		}
 		rows := render(scenario.StageRows)
 		for _, stage := range []scenario.Stage{"", scenario.StageRing} {
+			if resolved := view.ResolveStage(run, stage); (resolved == scenario.StageRows) != a.Protocol.HasFixedTiers() {
+				t.Errorf("%s: stage %q resolves to %q", a.Protocol.Name, stage, resolved)
+			}
 			if got, want := reflect.DeepEqual(render(stage), rows), a.Protocol.HasFixedTiers(); got != want {
 				t.Errorf("%s: stage %q is drawn as rows: got %v, want %v", a.Protocol.Name, stage, got, want)
 			}
