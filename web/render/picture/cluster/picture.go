@@ -13,7 +13,6 @@ import (
 	"parley/web/render/text/shape"
 )
 
-
 // Layers of the picture. Everything that moves is on a canvas. The nodes are SVG elements above it, so
 // that they can have the focus, a name for screen readers, and attributes for tests.
 const (
