@@ -70,7 +70,7 @@ func TestFilesOfEachKind(t *testing.T) {
 	}
 	for _, stage := range scenario.Stages {
 		file := export.File{Kind: "moving", Scene: view.Scene{Run: run, Stage: stage}, Range: export.Range{Until: 100 * ms}}
-		if _, err := file.Encode(); (err == nil) != (stage == "rows") {
+		if _, err := file.Encode(); (err == nil) != (stage == scenario.StageRing || stage == scenario.StageRows) {
 			t.Errorf("animating the stage %s: %v", stage, err)
 		}
 	}
