@@ -117,7 +117,8 @@ func (x *Index) trackPayload(run *Run, i int, e *trace.Event) {
 func (c *payloadIndex) entries(run *Run, e *trace.Event, info *consensus.MessageInfo, sender *trace.Node) payload {
 	b := batch{first: c.progress[NetworkLink{e.Node, e.Peer}].end}
 	if k := slices.IndexFunc(c.batches, func(b batch) bool { return b.peer == e.Peer }); k >= 0 {
-		b, c.batches = c.batches[k], slices.Delete(c.batches, k, k+1)
+		b = c.batches[k]
+		c.batches = slices.Delete(c.batches, k, k+1)
 	}
 	if b.first == 0 || int(b.first) > len(sender.Log) {
 		return payload{}
