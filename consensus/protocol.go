@@ -38,12 +38,18 @@ type Rule struct {
 	// such as granting or refusing a vote. The page's list of events (the feed) shows them. See FillSentence for their
 	// placeholders.
 	Sentences []string
+	// Labels say in a few words what decided an outcome: "voted for {a:node}". The message flow writes them at the step.
+	// They are indexed and filled like Sentences, but any of them may be empty or missing.
+	Labels []string
 	// QuietOutcomes is the set of routine outcomes (bit i for Sentences[i]). A short feed omits them.
 	QuietOutcomes uint32
 	// DecisiveOutcomes has bit i set if outcome i means that the rule was off and would have changed the step. Leave it
 	// 0 for a rule that is reported only while it is off. Every outcome then counts.
 	DecisiveOutcomes uint32
 }
+
+// LabelLate, in Rule.Labels, marks an outcome in which a message arrived too late to count.
+const LabelLate = "too late"
 
 // IsDecisive reports whether a rule that is off would have made a difference in this outcome.
 func (r *Rule) IsDecisive(outcome uint8) bool {

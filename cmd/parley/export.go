@@ -30,7 +30,7 @@ A lesson can be exported as a standalone page too, with all its languages. Pass 
 or /learn/leader-crash/3 to start at step 3, or the directory of a lesson of your own.
 
 By default, an image is the one that a server returns for /s/ID.svg. With -until, the cluster is animated,
-and the diagram covers the time from -t to -until. For the other formats, -t and -until select part of the
+and flow and diagram cover the time from -t to -until. For the other formats, -t and -until select part of the
 run. A journal always starts at the beginning, because its digest covers all events.
 
 For slides and chats, a gif plays the run with its title and captions, for up to 60 seconds plus pauses.

@@ -305,6 +305,9 @@ func TestExport(t *testing.T) {
 	if moving := out("-t", "80ms", "-until", "200ms"); !strings.Contains(moving, "<animate") && !strings.Contains(moving, "@keyframes") {
 		t.Error("the moving picture does not move")
 	}
+	if f := out("-view", "flow", "-t", "0s", "-until", "200ms"); !strings.Contains(f, ">vote?<") || !strings.Contains(f, ">now leader<") {
+		t.Errorf("the message flow lacks the election:\n%s", f)
+	}
 	if m := out("-format", "mermaid", "-until", "60ms"); !strings.HasPrefix(m, "sequenceDiagram\n") || !strings.Contains(m, "RequestVote") {
 		t.Errorf("%.300s", m)
 	}

@@ -75,6 +75,7 @@ var ruleTable = [...]consensus.Rule{
 			promiseEmpty:     "{node} promises ballot {term}. It has accepted nothing for this key.",
 			promiseWithValue: "{node} promises ballot {term}, and reports the value that it accepted with ballot {a:term}.",
 		},
+		Labels: []string{promiseWithValue: "has a value from {a:term}"},
 	},
 	ruleSeparateBallots - 1: {
 		ID: "caspaxos.separate-ballots", Title: "Keep two ballots: promised, accepted", Source: paper,
@@ -95,6 +96,7 @@ var ruleTable = [...]consensus.Rule{
 			changeApplied: "{node} applies {entry} to the value from ballot {a:term}, and proposes the result with ballot {term}.",
 			changeFirst:   "The promises report no value, so {node} applies {entry} to an empty register, and proposes the result with ballot {term}.",
 		},
+		Labels: []string{changeApplied: "builds on {a:term}"},
 	},
 	ruleReadWritesBack - 1: {
 		ID: "caspaxos.read-writes-back", Title: "A read writes its value back", Source: steroids,
@@ -139,6 +141,7 @@ var ruleTable = [...]consensus.Rule{
 			conflictReported: "{node} learns that {peer} has rejected ballot {term} in favor of {a:term}.",
 			conflictOwn:      "{node} abandons ballot {term}: it has itself promised {peer}'s ballot {a:term} in the meantime.",
 		},
+		Labels: []string{conflictOwn: "gives up {term}"},
 	},
 	ruleNoBlindRetry - 1: {
 		ID: "caspaxos.no-blind-retry", Title: "Never retry a partly accepted write", Source: "scylladb/scylladb#25602",
@@ -183,5 +186,6 @@ var ruleTable = [...]consensus.Rule{
 			ignoredInvalid: "{node} ignores an invalid message from {peer}.",
 		},
 		QuietOutcomes: 1 << ignoredLate,
+		Labels:        []string{ignoredLate: consensus.LabelLate},
 	},
 }

@@ -85,6 +85,8 @@ var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleNumber]
 		"{node} proposes a no-op in slot {a}: no promise reports a value there, but one reports a value in slot {b}.",
 		"{node} leaves slot {a} open: filling gaps is off.",
 	},
+}, map[consensus.RuleNumber][]string{
+	rulePromise: {promiseWithVotes: "reports its values"},
 }, slices.Concat(leaderRules, mechanismRules)...)
 
 var leaderRules = []consensus.Rule{

@@ -156,16 +156,18 @@ const (
 )
 
 // ruleTable returns the rules of an algorithm: first the shared rules, then its own. It puts the algorithm's name in
-// front of each ID, and adds moreSentences to the shared rules. livenessRule is a shared rule without which
+// front of each ID, and adds moreSentences and moreLabels to the shared rules. livenessRule is a shared rule without which
 // this algorithm can get stuck.
 func ruleTable(
-	name string, livenessRule consensus.RuleNumber, moreSentences map[consensus.RuleNumber][]string, ownRules ...consensus.Rule,
+	name string, livenessRule consensus.RuleNumber, moreSentences, moreLabels map[consensus.RuleNumber][]string,
+	ownRules ...consensus.Rule,
 ) []consensus.Rule {
 	rules := slices.Concat(sharedRules[:], ownRules)
 	for i := range rules {
 		r := &rules[i]
 		r.ID = name + "." + r.ID
 		r.Sentences = append(slices.Clip(r.Sentences), moreSentences[consensus.RuleNumber(i+1)]...)
+		r.Labels = append(slices.Clip(r.Labels), moreLabels[consensus.RuleNumber(i+1)]...)
 		r.NeededForLiveness = r.NeededForLiveness || consensus.RuleNumber(i+1) == livenessRule
 	}
 	return rules
@@ -259,6 +261,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 			adoptOff:      "{node} does not re-propose the value from ballot {b:term} in slot {a}: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << adoptOff,
+		Labels:           []string{adoptRequired: "adopts the value of {b:term}"},
 	},
 	ruleAdoptHighest - 1: {
 		ID: "adopt-highest", Title: "Adopt the value with the highest ballot", Source: paperSimple + "section 2.2, P2c; " + paperModerate + "Figure 7, pmax",
@@ -332,6 +335,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		ID: "give-way", Title: "Yield to a higher ballot", Source: paperSimple + "section 2.2, last paragraph; " + paperModerate + "Figures 6 and 7, preempted",
 		Description: "A proposer abandons its ballot when it learns of a higher one.",
 		Sentences:   []string{"{node} abandons phase 1 of ballot {b:term}: {peer} has started ballot {term}."},
+		Labels:      []string{"gives up {b:term}", "gives up {b:term}"},
 	},
 	ruleLearn - 1: {
 		ID: "learn", Title: "Learn chosen values", Source: paperSimple + "section 2.3",
@@ -414,6 +418,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		ID: "stale-answer-ignored", Title: "Ignore late messages", Source: paperSimple + "section 2.1, messages may be late or duplicated",
 		Description: "A node ignores messages that arrive too late to matter.",
 		Sentences:   []string{"{node} ignores a late message from {peer} about ballot {term}."},
+		Labels:      []string{consensus.LabelLate},
 	},
 	ruleTooFarAhead - 1: {
 		ID: "bounded-slots", Title: "Ignore slots too far ahead", Source: "Parley: every log is bounded; " + paperSimple + "section 3, the window α",

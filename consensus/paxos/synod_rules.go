@@ -75,6 +75,8 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleNumber][]string{
 		"{node} leaves slot {a} open, although a later command is waiting for it: filling gaps is off.",
 		"{node} proposes in the open slot {a}, because a later command is waiting for it.",
 	},
+}, map[consensus.RuleNumber][]string{
+	rulePromise: {promiseWithVotes: "has a value from {b:term}"},
 },
 	consensus.Rule{
 		ID: "back-off", Title: "Back off before a new ballot", Source: paperSimple + "section 2.4; " + paperModerate + "section 3",

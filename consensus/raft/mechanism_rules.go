@@ -139,6 +139,12 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			preVoteRefused:    "{node} does not get {peer}'s pre-vote.",
 		},
 		QuietOutcomes: 1 << preVoteRefused,
+		Labels: []string{
+			liveLeaderContact: "still has a leader",
+			liveLeaderSelf:    "still leads",
+			liveLeaderLease:   "a lease may hold",
+			preVoteBehind:     "{peer}'s log is behind",
+		},
 	},
 	ruleStalePreVote - basicRulesEnd: {
 		ID: "raft.answer-old-pre-vote", Title: "Reply to a stale PreVote", Source: "etcd, issue 8501", Option: "pre-vote",
@@ -158,6 +164,11 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			liveLeaderContact: "{node} ignores {peer}'s vote request: it heard from the leader {a} ms ago.",
 			liveLeaderSelf:    "{node} ignores {peer}'s vote request: it is the leader itself.",
 			liveLeaderLease:   "{node} ignores {peer}'s vote request: it may have confirmed a leader's lease {a} ms ago.",
+		},
+		Labels: []string{
+			liveLeaderContact: "still has a leader",
+			liveLeaderSelf:    "still leads",
+			liveLeaderLease:   "a lease may hold",
 		},
 	},
 	ruleCheckQuorum - basicRulesEnd: {

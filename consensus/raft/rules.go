@@ -218,6 +218,11 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			staleAccepted: "{node} accepts {peer}'s entries from the stale term {a}, although the current term is {term}: the rule is off.",
 			staleSnapshot: "{node} rejects {peer}'s snapshot: it is from term {a}, and the current term is {term}.",
 		},
+		Labels: []string{
+			staleVote:     "term {a} is over",
+			staleAppend:   "term {a} is over",
+			staleSnapshot: "term {a} is over",
+		},
 	},
 	ruleStaleReply - 1: {
 		ID: "raft.stale-answer-ignored", Title: "Ignore late replies", Source: paper + "sections 5.1 and 5.5",
@@ -230,6 +235,13 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			staleNonMember:    "{node} ignores a reply from {peer}, which is no longer a member.",
 			stalePreVoteReply: "{node} ignores a late reply from {peer} to its PreVote.",
 			staleChunk:        "{node} ignores {peer}'s reply to a snapshot chunk: it reports nothing new.",
+		},
+		Labels: []string{
+			staleTerm:         consensus.LabelLate,
+			staleElection:     consensus.LabelLate,
+			staleRejection:    consensus.LabelLate,
+			staleDeposed:      consensus.LabelLate,
+			stalePreVoteReply: consensus.LabelLate,
 		},
 	},
 	ruleElectionTimeout - 1: {
@@ -266,6 +278,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			voteOff:      "{node} votes for {peer} in term {term}, although it has already voted for {a:node}: the one-vote rule is off.",
 		},
 		DecisiveOutcomes: 1 << voteOff,
+		Labels:           []string{voteRefused: "voted for {a:node}"},
 	},
 	ruleUpToDate - 1: {
 		ID: "raft.vote-up-to-date", Title: "Vote only for up-to-date logs", Source: paper + "section 5.4.1; Figure 2, RequestVote 2",
@@ -277,6 +290,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			upToDateOff:     "{node} supports {peer} although {peer}'s log is less up-to-date: it ends at index {c} in term {d}, and {node}'s at index {a} in term {b}. The rule is off.",
 		},
 		DecisiveOutcomes: 1 << upToDateOff,
+		Labels:           []string{upToDateRefused: "{peer}'s log is behind"},
 	},
 	ruleMajorityWins - 1: {
 		ID: "raft.majority-wins", Title: "A majority elects the leader", Source: paper + "section 5.2; Figure 2, Candidates",
@@ -344,6 +358,10 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			consistencyOff:       "{node} accepts {peer}'s entries although it is missing the preceding entry, index {a} from term {b}: the consistency check is off.",
 		},
 		DecisiveOutcomes: 1 << consistencyOff,
+		Labels: []string{
+			consistencyShortLog:  "has no entry {a}",
+			consistencyWrongTerm: "index {a}: term {b}, leader has {c}",
+		},
 	},
 	ruleTruncate - 1: {
 		ID: "raft.truncate-conflict", Title: "Delete conflicting entries", Source: paper + "section 5.3; Figure 2, AppendEntries 3",
@@ -356,6 +374,10 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			truncateOff:  "{node} keeps entry {a} from term {b}, although the leader {peer} has one from term {c} there: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << truncateOff,
+		Labels: []string{
+			truncateOne:  "index {a}: term {b}, leader has {c}",
+			truncateMany: "index {a}: term {b}, leader has {c}",
+		},
 	},
 	ruleAppendNew - 1: {
 		ID: "raft.append-new", Title: "Append only new entries", Source: paper + "Figure 2, AppendEntries 4; section 5.5",

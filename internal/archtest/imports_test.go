@@ -50,7 +50,7 @@ var groups = []group{
 
 	{name: "display", pkgs: []string{"web/render/picture/display"}, mayImport: "contract", because: "a display list knows nothing about runs"},
 	{name: "pictures", pkgs: []string{"web/render/picture/ring", "web/render/picture/rows", "web/render/picture/logs", "web/render/picture/diagram", "web/render/picture/timeline", "web/render/picture/spans",
-		"web/render/picture/chain", "web/render/picture/cache",
+		"web/render/picture/chain", "web/render/picture/cache", "web/render/picture/flow",
 		"web/render/picture/viewpoint"},
 		mayImport: "contract trace display render", independent: true, because: "a picture knows no other picture: scene arranges them"},
 	{name: "table", pkgs: []string{"web/render/presenter"}, mayImport: "contract trace render standard presenters", because: "it only chooses a presenter"},

@@ -9,13 +9,13 @@ import (
 )
 
 // firstScreen lists the controls in the window, and the words outside the pictures. Nodes and clients count as controls,
-// and so does any other picture that takes the focus.
+// and so does any other picture that takes the focus. A segmented choice counts as one.
 const firstScreen = `(() => {
 	const isShown = (e) => {
 		const box = e.getBoundingClientRect();
 		return e.checkVisibility({visibilityProperty: true, opacityProperty: true}) && box.width > 1 && box.bottom > 0 && box.top < innerHeight;
 	};
-	const controls = [...document.querySelectorAll('a[href], button, input, select, textarea, summary, [role=slider], [data-testid^="node-"], [data-testid^="client-"]')]
+	const controls = [...document.querySelectorAll('a[href], button:not(.segmented *), .segmented, input, select, textarea, summary, [role=slider], [data-testid^="node-"], [data-testid^="client-"]')]
 		.filter(isShown).map((e) => e.id || e.dataset.testid || e.dataset.act || e.textContent.trim() || e.outerHTML);
 	const words = [];
 	for (const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT); walker.nextNode();) {

@@ -54,6 +54,10 @@ func makeFile(args []js.Value) any {
 	switch file.Kind {
 	case "ring", "moving":
 		file.Scene.Stage = scenario.Stage(order.Get("stage").String())
+	case "flow":
+		if file.Scene, file.Size, err = export.FlowStretch(s, span, file.Size.W); err != nil {
+			return phrase.Of(err)
+		}
 	case "diagram":
 		file.Size = export.Size{W: 1200, H: 480}
 	case "json":

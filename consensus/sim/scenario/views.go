@@ -14,7 +14,7 @@ import (
 const ShownNodesMax = 10
 
 // Views are the parts of the page that a URL or an embedded figure can select, in their order on the page.
-var Views = []string{"ring", "logs", "diagram", "rows", "spans", "chain", "cache", "node", "feed", "inspector", "pseudocode"}
+var Views = []string{"ring", "logs", "diagram", "flow", "rows", "spans", "chain", "cache", "node", "feed", "inspector", "pseudocode"}
 
 // A Stage is one of the Views that show the cluster. They share the ring's place on the page. The zero value means that
 // none has been chosen.
@@ -23,6 +23,7 @@ type Stage string
 // The stages.
 const (
 	StageRing  Stage = "ring"
+	StageFlow  Stage = "flow"
 	StageRows  Stage = "rows"
 	StageSpans Stage = "spans"
 	StageChain Stage = "chain"
@@ -31,7 +32,7 @@ const (
 )
 
 // Stages lists the stages.
-var Stages = []Stage{StageRing, StageRows, StageSpans, StageChain, StageCache, StageNode}
+var Stages = []Stage{StageRing, StageFlow, StageRows, StageSpans, StageChain, StageCache, StageNode}
 
 // NodeStage returns the stage that shows what a node knows.
 func NodeStage(id consensus.NodeID) Stage { return StageNode + Stage(strconv.Itoa(int(id))) }

@@ -144,6 +144,7 @@ var ruleTable = [...]consensus.Rule{
 			leavesELR:       "{node} no longer considers {peer} eligible, because it may have lost records in the crash.",
 			leavesOff:       "{node} still trusts {peer} to have every committed record, although it has restarted.",
 		},
+		Labels: []string{leavesDuplicate: "old session still open"},
 	},
 	ruleEligibleReplicas: {
 		ID: "kafka.eligible-replicas", Title: "Track eligible leader replicas", Source: kip966,
@@ -184,6 +185,11 @@ var ruleTable = [...]consensus.Rule{
 			alterOldVersion: "{node} rejects {peer}'s change with INVALID_UPDATE_VERSION: the partition has changed since.",
 			alterIneligible: "{node} refuses to add {peer} with INELIGIBLE_REPLICA: it is fenced or has restarted.",
 		},
+		Labels: []string{
+			alterOldLeader:  "{peer} no longer leads",
+			alterOldVersion: "partition has changed",
+			alterIneligible: "{peer} is not eligible",
+		},
 	},
 	ruleMetadata: {
 		ID: "kafka.metadata", Title: "Take the assigned role", Source: partitionCode,
@@ -201,6 +207,7 @@ var ruleTable = [...]consensus.Rule{
 			minRejects: "{node} rejects {peer}'s record with NOT_ENOUGH_REPLICAS: the ISR has {a} of the {b} replicas that it needs.",
 			minFreezes: "{node} cannot show the record to consumers: the ISR has {a} of the {b} replicas that it needs.",
 		},
+		Labels: []string{minRejects: "ISR has {a}, needs {b}"},
 	},
 	ruleAppend: {
 		ID: "kafka.append", Title: "Append with the leader epoch", Source: partitionCode,
@@ -247,6 +254,7 @@ var ruleTable = [...]consensus.Rule{
 			epochFenced:  "{node} rejects {peer}'s fetch with FENCED_LEADER_EPOCH: epoch {a} is over.",
 			epochUnknown: "{node} rejects {peer}'s fetch with UNKNOWN_LEADER_EPOCH: it has not heard of epoch {a} yet.",
 		},
+		Labels: []string{epochFenced: "epoch {a} is over", epochUnknown: "epoch {a} is unknown"},
 	},
 	ruleTruncateByEpoch: {
 		ID: "kafka.truncate-by-epoch", Title: "Truncate by leader epoch", Source: "Apache Kafka, KIP-101",
@@ -259,6 +267,7 @@ var ruleTable = [...]consensus.Rule{
 			truncateToWatermark: "{node} truncates its log to its high watermark, {a}, without asking the leader.",
 			truncateUnnoticed:   "{node} does not notice that {peer}'s log diverges from its own.",
 		},
+		Labels: []string{truncateDiverges: "logs diverge"},
 	},
 	ruleHighWatermark: {
 		ID: "kafka.high-watermark", Title: "Wait for the whole ISR", Source: partitionCode,

@@ -114,6 +114,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			replicateMany: "{node} copies entries {a} to {b} from {peer}.",
 			replicateGap:  "{node} asks {peer} for everything from index {a} on.",
 		}, QuietOutcomes: 1 << replicateSent,
+		Labels: []string{replicateGap: "has no entry {a}"},
 	},
 	ruleViewChange - 1: {
 		ID: "primary-backup.takeover", Title: "Replace a silent primary", Source: "automatic failover, as in MySQL with an orchestrator",
@@ -136,6 +137,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			electionQuorumLost:  "{node} steps down as primary: fewer than {a} nodes still follow it.",
 			electionTooEarly:    "{node} does not try to take over: it recently heard from the primary or agreed to a new view.",
 		},
+		Labels: []string{electionVoteDenied: "supports another node"},
 	},
 	ruleLaterWins - 1: {
 		ID: "primary-backup.later-clock", Title: "The later view wins", Source: "last write wins, as in Apache Cassandra; here for the whole log",
@@ -145,6 +147,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			laterYields:  "{node} yields to {peer}: view {a:term} is later than its own, {term}.",
 			laterIgnored: "{node} ignores {peer}: view {a:term} is earlier than its current view, {term}.",
 		}, QuietOutcomes: 1 << laterIgnored,
+		Labels: []string{laterIgnored: "view {a:term} is over"},
 	},
 	ruleDiscard - 1: {
 		ID: "primary-backup.discard", Title: "Delete what the primary doesn't have", Source: "Redis documentation, Replication: a full resynchronization deletes the replica's data",
@@ -194,5 +197,6 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			ignoredInvalid: "{node} ignores an invalid message from {peer}.",
 			ignoredLate:    "{node} ignores a reply from {peer} that belongs to another view.",
 		}, QuietOutcomes: 1 << ignoredLate,
+		Labels: []string{ignoredLate: consensus.LabelLate},
 	},
 }

@@ -82,6 +82,7 @@ var ruleTable = [...]consensus.Rule{
 		ID: "redis.min-replicas", Title: "Refuse writes without replicas", Source: replicationCode, Option: "min-replicas-to-write",
 		Description: "A primary answers NOREPLICAS if fewer than min-replicas-to-write replicas have reported recently.",
 		Sentences:   []string{"{node} refuses {peer}'s write with NOREPLICAS: it hears from {a} of its replicas and needs {b}."},
+		Labels:      []string{"too few replicas"},
 	},
 	ruleWrite: {
 		ID: "redis.write", Title: "Apply first, replicate later", Source: replicationCode,
@@ -103,6 +104,7 @@ var ruleTable = [...]consensus.Rule{
 			readOnlyReplica:  "{node} refuses {peer}'s write with READONLY. Its primary is {a:node}.",
 			readOnlySentinel: "{node} stores no data, and refers {peer} to {a:node}.",
 		},
+		Labels: []string{readOnlyReplica: "only a replica"},
 	},
 	rulePartialResync: {
 		ID: "redis.partial-resync", Title: "Partial resync", Source: replicationCode, Protects: "redis.same-history",
@@ -153,6 +155,7 @@ var ruleTable = [...]consensus.Rule{
 			voteTaken:    "{node} refuses {peer}: it has voted for {a:node} in epoch {term}.",
 			voteMismatch: "{node} refuses {peer}, which names another primary or an old epoch.",
 		},
+		Labels: []string{voteTaken: "voted for {a:node}", voteMismatch: "wrong primary or epoch"},
 	},
 	ruleHello: {
 		ID: "redis.hello", Title: "The newest configuration wins", Source: sentinelCode, Protects: "redis.epochs",

@@ -139,6 +139,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			lockIgnored: "{node} prevotes for {entry}, although it precommitted another block in round {a:term}: locking is off.",
 		},
 		DecisiveOutcomes: 1 << lockIgnored,
+		Labels:           []string{lockKept: "locked on another block"},
 	},
 	ruleAwaitPrevotes - 1: {
 		ID: "tendermint.await-prevotes", Title: "Wait for remaining prevotes", Source: linesSource + "34 and 35",
@@ -151,11 +152,13 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Description: "When a quorum has prevoted for the proposed block, a node locks on it and precommits it. No other block can get a quorum in this round.",
 		Protects:    invariantAgreement,
 		Sentences:   []string{"{node} locks on {entry} and precommits it: {a} nodes have prevoted for it in round {term}."},
+		Labels:      []string{"{a} prevotes: locks"},
 	},
 	rulePrecommitNil - 1: {
 		ID: "tendermint.precommit-nil", Title: "Precommit nil", Source: linesSource + "44 to 46",
 		Description: "When a quorum has prevoted for nil, a node precommits nil.",
 		Sentences:   []string{"{node} precommits nil: a quorum has prevoted for nil in round {term}."},
+		Labels:      []string{"quorum for nil"},
 	},
 	ruleAwaitPrecommits - 1: {
 		ID: "tendermint.await-precommits", Title: "Wait for remaining precommits", Source: linesSource + "47 and 48",
@@ -168,6 +171,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Description: "When a quorum has precommitted a block in the same round, a node decides it, executes its commands and moves to the next height.",
 		Protects:    invariantAgreement,
 		Sentences:   []string{"{node} decides the block with {entry}: {d} nodes have precommitted it in round {term}."},
+		Labels:      []string{"has {d} precommits"},
 	},
 	ruleTwoThirds - 1: {
 		ID: "tendermint.two-thirds", Title: "More than two thirds", Source: paperSource + "section IV, Lemma 1",

@@ -205,7 +205,8 @@ func (o *Options) drawSlide(
 	return file, err
 }
 
-// drawPicture draws the run at a cursor. If hasUntil is set, the diagram shows the time range, and the cluster is animated.
+// drawPicture draws the run at a cursor. If hasUntil is set, the timeline and the flow show the time range, and
+// the cluster is animated.
 func (o *Options) drawPicture(
 	run *view.Run, markers []scenario.Marker, cursor view.Cursor, timeRange web.Range, hasFrom, hasUntil bool,
 ) ([]byte, error) {
@@ -227,6 +228,11 @@ func (o *Options) drawPicture(
 		picture.DiagramSpan = max(timeRange.Until-timeRange.From, consensus.Millisecond)
 		// With the cursor at its end, the whole range is drawn as past.
 		picture.Cursor, picture.Frontier = run.CursorAt(timeRange.Until), timeRange.Until
+	case viewName == "flow":
+		var err error
+		if picture, size, err = web.FlowStretch(picture, timeRange, size.W); err != nil {
+			return nil, err
+		}
 	case o.Format == "png":
 		return nil, errors.New("only svg and gif can be animated: omit -until for png")
 	case !hasFrom:

@@ -19,7 +19,7 @@ type Popover struct {
 	*page.Page
 	Open bool
 	// Kind selects the layout: "node", "client", "propose", "message", "link", "link-to", "partition", "lie", "looked" (a description of the
-	// selected object), "operate", "add", "voters", "variants", "new", "branches", "tools", "traces", "help" or "legend".
+	// selected object), "step", "operate", "add", "voters", "variants", "new", "branches", "tools", "traces", "help" or "legend".
 	Kind               string
 	Title, Description string
 	Details            []string        // lines below Description: what the selected object waits for, or stores
@@ -68,6 +68,8 @@ func newPopover(p *page.Page) Popover {
 		c.fillService(p)
 	case workspace.PopoverEntry:
 		c.fillEntry(p)
+	case workspace.PopoverStep:
+		c.fillStep(p)
 	case workspace.PopoverMessage:
 		c.fillMessage(p)
 	case workspace.PopoverNetworkLink:
@@ -154,13 +156,13 @@ func (c *Popover) addAction(name string, a scenario.Action, placeholders ...stri
 }
 
 // disableAll disables all buttons and settings that would change the run. It leaves the Inspect button and the
-// buttons in Sections enabled. It does nothing in the legend, in the Tools menu, or in a popover that has nothing to disable.
+// buttons in Sections enabled. It does nothing in the legend, in the Tools menu, for a step, or if there is nothing to disable.
 func (c *Popover) disableAll(reason string) {
 	if c.Command.IsShown() {
 		c.Command.Disabled, c.Description = true, reason
 	}
 	hasActions := slices.ContainsFunc(c.Buttons, func(b widget.Button) bool { return b.Name != "inspect" })
-	if !hasActions || c.Legend != nil || c.Kind == "tools" {
+	if !hasActions || c.Legend != nil || c.Kind == "tools" || c.Kind == "step" {
 		return
 	}
 	c.Description = reason

@@ -129,6 +129,8 @@ func (c *Screen) listsMoves(p *page.Page) bool {
 	switch traits := p.Traits(); {
 	case !p.Delivery.IsManual(), c.Mode == "lesson", traits.IsOnProjector:
 		return false
+	case p.Narrow && p.Scene(p.Side()).Stage == scenario.StageFlow: // the picture has the moves, and needs the space
+		return false
 	case traits.HidesClusterFaults && traits.OwnNode == consensus.None: // a student without a node
 		return false
 	default:

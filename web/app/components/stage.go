@@ -58,9 +58,12 @@ func newStage(p *page.Page) Stage {
 	}
 	shown := p.Stage(s)
 	if stages := p.Stages(s); len(stages) > 1 {
-		for _, stage := range stages {
-			name := string(stage)
-			c.Pictures = append(c.Pictures, widget.Choice{Name: name, Title: texts.Get("stage." + name), Chosen: stage == shown})
+		for i, stage := range stages {
+			name, title := string(stage), texts.Get("stage."+string(stage))
+			if i == 0 { // the ring, or the picture that always replaces it
+				title = texts.Get("stage.ring")
+			}
+			c.Pictures = append(c.Pictures, widget.Choice{Name: name, Title: title, Chosen: stage == shown})
 		}
 	}
 	if r := p.Classroom.Room(); r != nil {
@@ -69,7 +72,8 @@ func newStage(p *page.Page) Stage {
 	if !s.IsTrace && shown != scenario.StageCache { // that picture is not about replication
 		c.addOptions(s)
 	}
-	c.NeedsRow = shown != scenario.StageRing || c.Options != nil
+	lacksCorner := p.Narrow || p.Player.IsComparing()
+	c.NeedsRow = shown != scenario.StageRing || c.Options != nil || c.Pictures != nil && lacksCorner
 	return c
 }
 

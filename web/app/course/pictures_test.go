@@ -217,8 +217,8 @@ var playgroundStage = map[string][]stagePart{
 	"laptop": {{"ring", 0, 0, 941, 395}, {"logs", 0, 395, 399, 138}},
 
 	// The controls on the stage can take a row.
-	"phone-controls":  {{"ring", 0, 36, 390, 329}},
-	"phone-options":   {{"ring", 0, 54, 390, 311}},
+	"phone-controls":  {{"ring", 0, 32, 390, 333}},
+	"phone-options":   {{"ring", 0, 70, 390, 295}},
 	"laptop-controls": {{"ring", 0, 36, 941, 359}},
 }
 

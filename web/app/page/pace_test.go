@@ -113,7 +113,7 @@ func TestARequestToACrashedLeaderEndsWithinFifteenSeconds(t *testing.T) {
 	}
 	p.Play(30 * second)
 	if w := p.Diagram.Window(); w.Start > crashedAt || w.Start+w.Span < p.Player.T() {
-		t.Errorf("at %v the message flow shows %v, without the crash at %v", p.Player.T(), w, crashedAt)
+		t.Errorf("at %v the timeline shows %v, without the crash at %v", p.Player.T(), w, crashedAt)
 	}
 }
 

@@ -23,6 +23,7 @@ func (p *Page) Scene(s *player.Side) view.Scene {
 		Stage: view.ResolveStage(&s.Run, p.requestedStage(s)), IsPlayable: !p.Traits().IsWatchOnly && (l == nil || l.HasTask()),
 		Simplified: p.HasPlainLabels(), Quorums: quorums, Pointer: pointer,
 		HidesOverrides: inScriptedStep || p.Classroom.IsLessonRunning(),
+		Movers:         p.Delivery.Movers(s),
 		HidesAnswers:   p.awaitsPrediction(),
 		Run:            &s.Run, Cursor: s.Cursor, Selected: s.Selected, Hover: s.Hover,
 		Dark: p.Dark, Motionless: p.Player.ReducedMotion || !p.Player.IsPlaying(), Frontier: p.Player.End(),

@@ -11,6 +11,7 @@ import (
 // a file name and a media type.
 var ExportFormats = [...]struct{ Name, File, Type string }{
 	{"ring", "parley-ring.svg", "image/svg+xml"},
+	{"flow", "parley-flow.svg", "image/svg+xml"},
 	{"diagram", "parley-diagram.svg", "image/svg+xml"},
 	{"moving", "parley-moving.svg", "image/svg+xml"},
 	{"mermaid", "parley.mmd", "text/plain"},

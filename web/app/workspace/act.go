@@ -114,6 +114,9 @@ func (ac *Actions) handleActed(s *player.Side, at consensus.Time, acted frame.Ac
 	ac.ws.Player.DropNotices(player.NoticeError, player.NoticeInfo)
 	ac.ws.Player.DropMarkersAfter(at)
 	ac.ws.Player.ResumeIfIdle()
+	if s.Selected.Step > s.Cursor.Events { // the action replaces that step
+		s.Selected = player.NoSelection
+	}
 	ac.ws.Publish(Acted{At: at})
 	if isFork := ac.ws.History.NoteFork(at); isFork && at < ac.ws.Requests.notBefore {
 		ac.ws.Requests.clear() // the waiting requests belong to the branch that the visitor has left

@@ -6,6 +6,8 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/web/app/player"
+	"parley/web/render/model/view"
 )
 
 // Delivery lets the visitor be the network, and choose which message arrives next.
@@ -31,6 +33,29 @@ func (d *Delivery) Node() consensus.NodeID {
 func (d *Delivery) IsManual() bool {
 	traits := d.ws.Traits()
 	return d.ws.Side().State().Manual && !traits.IsWatchOnly && !traits.IsReadOnly
+}
+
+// Movers returns the nodes of a side whose waiting messages and timers the visitor may move now.
+func (d *Delivery) Movers(s *player.Side) consensus.NodeSet {
+	switch {
+	case !d.IsManual():
+		return consensus.NodeSet{}
+	case d.Node() != consensus.None:
+		return consensus.SetOf(d.Node())
+	}
+	return consensus.FirstNodes(len(s.State().Nodes))
+}
+
+// move makes the move that the visitor has picked in a picture.
+func (d *Delivery) move(pick view.Pick) {
+	switch pick.Move {
+	case view.MoveDeliver:
+		d.ws.Actions.Act(scenario.Action{Kind: scenario.Deliver, Message: pick.Message})
+	case view.MoveDrop:
+		d.ws.Actions.DropMessage(pick.Message)
+	case view.MoveFire:
+		d.ws.Actions.Act(scenario.Action{Kind: scenario.Timeout, Node: pick.Node, Timer: pick.Timer})
+	}
 }
 
 // CanSwitch reports whether the visitor chooses between manual and automatic delivery. In a lesson, the author does,

@@ -10,6 +10,7 @@ import (
 	"parley/web/app/page/pagetest"
 	"parley/web/app/workspace"
 	"parley/web/render/export/snippet"
+	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 )
@@ -53,6 +54,34 @@ func TestManualElection(t *testing.T) {
 	p.Keys("w")
 	pagetest.Expect(t, "resumed timer", p.Side().Node(3).Timers[0].Due, p.Player.T()+left)
 	p.Until("a leader", p.Leads)
+}
+
+func TestMovesAndStepsInTheFlow(t *testing.T) {
+	p := pagetest.PausedAt(t, "nodes 3\n", 10*ms)
+	s := p.Side()
+	pagetest.Expect(t, "movers during automatic delivery", p.Scene(s).Movers.Len(), 0)
+	playMove(p, p.Delivery.Toggle)
+	pagetest.Expect(t, "movers", p.Scene(s).Movers, consensus.FirstNodes(3))
+	tap := func(pick view.Pick) { playMove(p, func() { p.Selection.Choose(pick, 0, 0) }) }
+	tap(view.Pick{Move: view.MoveFire, Node: 1})
+	requests := p.Delivery.Waiting()
+	tap(view.Pick{Move: view.MoveDeliver, Message: requests[0].ID})
+	tap(view.Pick{Move: view.MoveDrop, Message: requests[1].ID})
+	pagetest.Expect(t, "waiting messages", len(p.Delivery.Waiting()), 1)
+
+	cursor := s.Cursor
+	voteSent, _ := s.Run.MessageEvents(p.Delivery.Waiting()[0].ID)
+	first, _ := s.Run.StepEvents(voteSent)
+	p.Selection.Choose(view.Pick{Step: first + 1}, 0, 0)
+	pagetest.Expect(t, "the cursor", s.Cursor, cursor)
+	popover := p.Screen().Popover
+	pagetest.Contains(t, "the step", strings.Join(popover.Details, " "), "N2 votes for N1 in term 1.")
+	popover.Buttons[1].Do()
+	rule, _ := p.ChosenSource()
+	pagetest.Expect(t, "the rule whose Go is shown", s.Run.Rule(rule).ID, "raft.vote-once")
+
+	p.SetViewpoint(2)
+	pagetest.Expect(t, "movers as N2", p.Scene(s).Movers, consensus.SetOf(2))
 }
 
 // In every algorithm, each offered move is possible and explained, nothing else moves, and the cluster recovers.

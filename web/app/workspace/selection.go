@@ -50,6 +50,7 @@ const (
 	PopoverProposal // asks for a value that Node proposes
 	PopoverService  // the service outside the cluster
 	PopoverEntry    // a log entry
+	PopoverStep     // a step in the message flow
 	PopoverMessage
 	PopoverNetworkLink // both ends are known: Side.Selected.NetworkLink
 	PopoverPeerChoice  // asks for the other end of a network link that begins at From
@@ -94,10 +95,12 @@ func (sel *Selection) selectOnOtherSide() {
 }
 
 // Choose handles a click at x and y of the window. The click completes a network link, if the popover asks for one,
-// moves the cursor to a time or an event, or selects an object.
+// makes a move, moves the cursor to a time or an event, or selects an object.
 func (sel *Selection) Choose(pick view.Pick, x, y float64) {
 	switch {
 	case sel.ws.Player.Phase() != player.Running:
+	case pick.Move != 0:
+		sel.ws.Delivery.move(pick)
 	case sel.ws.Popover.Kind == PopoverPeerChoice && pick.Node.IsNode() && pick.Node != sel.ws.Popover.Node:
 		sel.chooseNetworkLink(sel.ws.Popover.Node, pick.Node, x, y)
 	case pick.Event > 0:
@@ -110,9 +113,9 @@ func (sel *Selection) Choose(pick view.Pick, x, y float64) {
 	}
 }
 
-// isSameObject reports whether two picks name the same node, message, network link or entry, at whatever moment.
+// isSameObject reports whether two picks name the same node, message, network link, entry or step, at whatever moment.
 func isSameObject(a, b view.Pick) bool {
-	return a.Node == b.Node && a.Message == b.Message && a.NetworkLink == b.NetworkLink && a.Entry == b.Entry
+	return a.Node == b.Node && a.Message == b.Message && a.NetworkLink == b.NetworkLink && a.Entry == b.Entry && a.Step == b.Step
 }
 
 // chooseObject selects an object and opens its popover. If the object is selected already and a popover is open, it
@@ -125,9 +128,9 @@ func (sel *Selection) chooseObject(pick view.Pick, x, y float64) {
 	}
 	s.Selected = pick
 	switch {
-	case !s.IsTrace:
+	case !s.IsTrace || pick.Step > 0:
 		sel.ws.Popover = popoverFor(pick, x, y)
-	case pick.Kind() != view.PickNothing: // a popover offers actions, and a trace allows none
+	case pick.Kind() != view.PickNothing: // the other popovers offer actions, and a trace allows none
 		sel.Inspect()
 	default:
 		sel.ws.Popover = Popover{}
@@ -137,6 +140,8 @@ func (sel *Selection) chooseObject(pick view.Pick, x, y float64) {
 // popoverFor returns the popover for an object that was clicked at x and y.
 func popoverFor(pick view.Pick, x, y float64) Popover {
 	switch {
+	case pick.Step > 0:
+		return Popover{Kind: PopoverStep, X: x, Y: y}
 	case pick.Entry != 0:
 		return Popover{Kind: PopoverEntry, X: x, Y: y}
 	case pick.Node == consensus.Service:

@@ -20,10 +20,10 @@ func shownStage(p *pagetest.Visitor) scenario.Stage { return p.Scene(p.Side()).S
 
 func TestEachAlgorithmOpensOnItsBestPicture(t *testing.T) {
 	want := map[string]string{
-		"raft": "5 ring [ring]", "multipaxos": "3 ring [ring spans]", "synod": "3 ring [ring spans]",
-		"caspaxos": "3 ring [ring spans]", "zab": "3 rows [ring rows]", "tendermint": "4 chain [ring chain]",
-		"primary-backup": "3 rows [ring rows]", "quorum": "3 rows [ring rows]", "kafka": "4 rows [rows]",
-		"redis": "6 rows [rows]",
+		"raft": "5 ring [ring flow]", "multipaxos": "3 ring [ring flow]", "synod": "3 ring [ring flow]",
+		"caspaxos": "3 ring [ring flow]", "zab": "3 rows [ring flow rows]", "tendermint": "4 chain [ring flow chain]",
+		"primary-backup": "3 rows [ring flow rows]", "quorum": "3 rows [ring flow rows]", "kafka": "4 rows [rows flow]",
+		"redis": "6 rows [rows flow]",
 	}
 	p := pagetest.Open(t, nil)
 	for _, name := range p.Player.OfferedAlgorithms {
@@ -41,7 +41,11 @@ func TestEachAlgorithmOpensOnItsBestPicture(t *testing.T) {
 		for _, stage := range p.Stages(s) {
 			p.ChooseStage(stage)
 			svg := string(scene.SVG("ring", p.Scene(s), 390, 300, display.Document{Scheme: display.Light}))
-			pagetest.Expect(t, name+": nodes and clients in "+string(stage), strings.Count(svg, "data-node="), s.Run.Setup.Nodes+s.Run.Setup.Clients)
+			targets := s.Run.Setup.Nodes
+			if stage != scenario.StageFlow { // there, clients are only notes
+				targets += s.Run.Setup.Clients
+			}
+			pagetest.Expect(t, name+": nodes and clients in "+string(stage), strings.Count(svg, "data-node="), targets)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
+	"parley/web/render/picture/flow"
 	"parley/web/render/picture/scene"
 	"parley/web/render/text/wording"
 )
@@ -40,6 +41,17 @@ func Picture(part string, s view.Scene, size Size, scheme display.Scheme) []byte
 		timeLabel = Range{s.DiagramStart, s.DiagramStart + s.DiagramSpan}.String()
 	}
 	return scene.SVG(part, s, size.W, size.H, describePicture(&s, scheme, timeLabel))
+}
+
+// FlowStretch returns the scene and the size with which the message flow shows a time range. The error is a sentence
+// without a full stop.
+func FlowStretch(s view.Scene, r Range, width float64) (view.Scene, Size, error) {
+	s.Cursor, s.Motionless = s.Run.CursorAt(r.Until), true
+	w, h := flow.Size(&s, r.From, Size{W: width}.clamped().W, SizeMax)
+	if h > SizeMax {
+		return s, Size{}, errors.New("this time range has too many steps for one picture: choose a shorter one")
+	}
+	return s, Size{w, h}, nil
 }
 
 // MovingPicture returns the cluster over a time range as a standalone SVG file that moves without a

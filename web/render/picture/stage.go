@@ -16,6 +16,17 @@ type Stage interface {
 	Pick(p display.Point, reach float64) view.Pick
 }
 
+// A Scroller is a stage that shows part of a larger drawing.
+type Scroller interface {
+	Stage
+	// Scroll moves the view by a distance in CSS pixels. A positive dy leads to later steps.
+	Scroll(dx, dy float64) (moved bool)
+	// Walk moves the keyboard's place by a number of steps, backward if it is negative.
+	Walk(steps int)
+	// Tap operates the picture's own control at p, if there is one.
+	Tap(p display.Point) (handled bool)
+}
+
 // A Target is the place of a node, a client or the service in a drawing.
 type Target struct {
 	ID consensus.NodeID

@@ -19,9 +19,8 @@ export async function showPreview() {
     if ((isStatic && isFoundRun) || figure?.saved) {
         return;
     }
-    const showsRing = ((figure ? figure.options.view : query.get("view")?.match(/rows|spans|chain/)?.[0]) || "ring")
-        .split(",")
-        .includes("ring");
+    const views = figure ? figure.options.view : query.get("view")?.match(/flow|rows|spans|chain/)?.[0];
+    const showsRing = (views || "ring").split(",").includes("ring");
     const drawing = showsRing ? await fetchDrawing() : "";
     await parsed;
     if (programListens) {

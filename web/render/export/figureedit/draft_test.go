@@ -193,7 +193,7 @@ func TestTheIDOfAFigure(t *testing.T) {
 
 func TestTheFormOffersTheStagesOfTheRun(t *testing.T) {
 	form := newDraft(t).Form()
-	for part, want := range map[string]bool{"ring": true, "node": true, "logs": true, "rows": false, "spans": false, "chain": false} {
+	for part, want := range map[string]bool{"ring": true, "flow": true, "node": true, "logs": true, "rows": false, "spans": false, "chain": false} {
 		if got := strings.Contains(form, "draft-part-"+part); got != want {
 			t.Errorf("the form for a Raft run offers %s: got %v, want %v", part, got, want)
 		}

@@ -18,10 +18,23 @@ type Pick struct {
 	Node        consensus.NodeID
 	Message     uint32 // the message's send number, from 1; 0: none
 	NetworkLink [2]consensus.NodeID
-	Entry       consensus.Index // in Node's log
-	Event       int             // event number + 1; 0: none
-	T           consensus.Time  // the time under the pointer on the diagram or the timeline; -1: none
+	Entry       consensus.Index   // in Node's log
+	Event       int               // event number + 1; 0: none
+	T           consensus.Time    // the time under the pointer on the diagram or the timeline; -1: none
+	Step        int               // the number of a step's first event + 1; 0: none. Unlike Event, it does not move the cursor.
+	Move        Move              // what picking does, instead of selecting
+	Timer       consensus.TimerID // for MoveFire
 }
+
+// A Move is what a visitor does to a waiting message or a timer during manual delivery. The zero value means none.
+type Move uint8
+
+// The moves.
+const (
+	MoveDeliver Move = iota + 1 // delivers Pick.Message
+	MoveDrop                    // drops Pick.Message
+	MoveFire                    // fires Pick.Timer of Pick.Node
+)
 
 // Scene is everything that a painter needs to draw a run at one moment.
 type Scene struct {
@@ -30,14 +43,15 @@ type Scene struct {
 	Selected       Pick
 	Hover          Pick
 	Dark           bool
-	IsPlayable     bool           // the visitor can act, so a stage also shows the clients that play no part in it
-	Stage          scenario.Stage // the requested picture of the cluster; see ResolveStage
-	Simplified     bool           // for early lessons: nodes show no terms
-	HidesOverrides bool           // hides the settings of single nodes and links, which a lesson uses only to order events
-	HidesAnswers   bool           // a question is open, so tallies don't say what it takes to decide
-	Motionless     bool           // the run is paused, or the visitor prefers reduced motion
-	Frontier       consensus.Time // the latest moment that the visitor has seen; painters must not show later events
-	Quorums        [2]NamedQuorum // drawn instead of the quorums of the moment, unless they are empty
+	IsPlayable     bool              // the visitor can act, so a stage also shows the clients that play no part in it
+	Movers         consensus.NodeSet // the nodes whose waiting messages and timers the visitor may move now
+	Stage          scenario.Stage    // the requested picture of the cluster; see ResolveStage
+	Simplified     bool              // for early lessons: nodes show no terms
+	HidesOverrides bool              // hides the settings of single nodes and links, which a lesson uses only to order events
+	HidesAnswers   bool              // a question is open, so tallies don't say what it takes to decide
+	Motionless     bool              // the run is paused, or the visitor prefers reduced motion
+	Frontier       consensus.Time    // the latest moment that the visitor has seen; painters must not show later events
+	Quorums        [2]NamedQuorum    // drawn instead of the quorums of the moment, unless they are empty
 	Pointer        Pointer
 	DiagramSpan    consensus.Time
 	DiagramScale   *Scale // shortens quiet periods within the diagram's time range; nil for a linear axis
@@ -68,11 +82,14 @@ const (
 	PickNetworkLink
 	PickEntry
 	PickEvent
+	PickStep
 )
 
 // Kind returns what is selected.
 func (p Pick) Kind() PickKind {
 	switch {
+	case p.Step > 0:
+		return PickStep
 	case p.Entry != 0 && p.Node != consensus.None:
 		return PickEntry
 	case p.Node != consensus.None:

@@ -30,6 +30,8 @@ type Presenter interface {
 	IsTerm(term consensus.Term) bool
 	// HasTerm is IsTerm for an entry.
 	HasTerm(entry trace.Cell) bool
+	// IsDecision reports whether an event means that its node knows entries to be decided.
+	IsDecision(e *trace.Event) bool
 
 	// Classify may correct the IsHeartbeat and IsStepNews of a message between nodes.
 	Classify(run *Run, s Sending) Sending
@@ -99,6 +101,11 @@ func (DefaultModel) Site(_ *Run, voter consensus.NodeID) consensus.NodeSet {
 func (DefaultModel) IsTerm(consensus.Term) bool { return true }
 
 func (DefaultModel) HasTerm(trace.Cell) bool { return true }
+
+// IsDecision reports whether entries are committed or chosen.
+func (DefaultModel) IsDecision(e *trace.Event) bool {
+	return e.Kind == trace.Commit || e.Kind == trace.Chosen
+}
 
 func (DefaultModel) Classify(_ *Run, s Sending) Sending { return s }
 

@@ -70,6 +70,9 @@ func (DefaultModel) TextVariants(run *Run) []texts.Variant {
 // Stages returns the ring, and the pictures that show something that the ring and the logs don't.
 func (DefaultModel) Stages(run *Run) []scenario.Stage {
 	stages := []scenario.Stage{scenario.StageRing}
+	if !run.Source.FromLogs || len(run.Source.Messages) > 0 {
+		stages = append(stages, scenario.StageFlow)
+	}
 	if run.Source.FromLogs || run.Machine.Name == "" {
 		return stages
 	}
@@ -77,8 +80,7 @@ func (DefaultModel) Stages(run *Run) []scenario.Stage {
 	if len(run.Protocol.Relaxations) > 0 || run.Machine.Name != scenario.Defaults().Machine {
 		stages = append(stages, scenario.StageRows)
 	}
-	hasPromises := run.traits.decidesSlotsSeparately || run.traits.hasRegisters && !run.traits.hasTimestamps
-	if hasService, _ := run.HasService(run.Head()); hasService || hasPromises {
+	if hasService, _ := run.HasService(run.Head()); hasService {
 		stages = append(stages, scenario.StageSpans)
 	}
 	if run.Protocol.Store == consensus.StoreBlocks {

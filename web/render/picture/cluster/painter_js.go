@@ -3,6 +3,7 @@ package cluster
 import (
 	"cmp"
 	"strconv"
+	"strings"
 	"syscall/js"
 
 	"parley/consensus"
@@ -41,6 +42,7 @@ func NewPainter(element js.Value, events surface.Events) *Painter {
 	svg.Call("setAttribute", "aria-label", texts.Get("ring.title"))
 	r.listenKeyboard()
 	r.listenFocus()
+	r.listenScrolling()
 	return r
 }
 
@@ -54,10 +56,78 @@ func targetNode(e js.Value) consensus.NodeID {
 	return consensus.NodeID(n)
 }
 
+// targetPoint returns the point in the attribute data-at="x y" of the element that received an event.
+func targetPoint(e js.Value) (p display.Point, ok bool) {
+	el := e.Get("target").Call("closest", "[data-at]")
+	if !el.Truthy() {
+		return p, false
+	}
+	xText, yText, _ := strings.Cut(el.Call("getAttribute", "data-at").String(), " ")
+	x, errX := strconv.ParseFloat(xText, 64)
+	y, errY := strconv.ParseFloat(yText, 64)
+	return display.Pt(x, y), errX == nil && errY == nil
+}
+
+// scroller returns the stage if it scrolls and its drawing is current, and otherwise nil.
+func (r *Painter) scroller() picture.Scroller {
+	if s, ok := r.Stage.(picture.Scroller); ok && r.IsCurrent() {
+		return s
+	}
+	return nil
+}
+
+// scroll scrolls the stage, and reports whether it moved.
+func (r *Painter) scroll(dx, dy float64) bool {
+	if s := r.scroller(); s == nil || !s.Scroll(dx, dy) {
+		return false
+	}
+	r.Repaint()
+	return true
+}
+
+// walk handles an arrow key on the stage's slider.
+func (r *Painter) walk(e js.Value, steps int) {
+	if s := r.scroller(); s != nil && e.Get("target").Call("matches", "[role=slider]").Bool() {
+		e.Call("preventDefault")
+		e.Call("stopPropagation")
+		s.Walk(steps)
+		r.Repaint()
+	}
+}
+
+// listenScrolling passes the wheel, drags and taps to a stage that scrolls. If it cannot move, the page scrolls instead.
+func (r *Painter) listenScrolling() {
+	r.Listen("wheel", func(e js.Value) {
+		if isZoom := e.Get("ctrlKey").Bool(); !isZoom && r.scroll(surface.WheelDelta(e)) {
+			e.Call("preventDefault")
+		}
+	})
+	hasScrolled := false // during this press
+	r.Listen("pointerdown", func(js.Value) { hasScrolled = false })
+	r.Drag = func(from, to display.Point) { hasScrolled = r.scroll(from.X-to.X, from.Y-to.Y) || hasScrolled }
+	r.Listen("touchmove", func(e js.Value) { // it follows the pointermove that calls Drag
+		if hasScrolled && e.Get("cancelable").Bool() && e.Get("touches").Length() == 1 {
+			e.Call("preventDefault")
+		}
+	})
+	pick := r.Tap
+	r.Tap = func(p display.Point, reach float64) {
+		if s := r.scroller(); s != nil && s.Tap(p) {
+			r.Repaint()
+		} else {
+			pick(p, reach)
+		}
+	}
+}
+
 // listenKeyboard handles keys, and the clicks that assistive technology makes without a pointer.
 func (r *Painter) listenKeyboard() {
 	selectTarget := func(e js.Value) {
-		if id := targetNode(e); id != consensus.None {
+		if p, ok := targetPoint(e); ok {
+			e.Call("preventDefault")
+			e.Call("stopPropagation")
+			r.Tap(p, surface.ReachMouse)
+		} else if id := targetNode(e); id != consensus.None {
 			e.Call("preventDefault")
 			r.Events.Pick(view.Pick{Node: id, T: picture.NoTime})
 		}
@@ -66,6 +136,10 @@ func (r *Painter) listenKeyboard() {
 		switch e.Get("key").String() {
 		case "Enter", " ":
 			selectTarget(e)
+		case "ArrowUp":
+			r.walk(e, -1)
+		case "ArrowDown":
+			r.walk(e, 1)
 		case "ContextMenu":
 			if id := targetNode(e); id != consensus.None && r.Events.Menu != nil {
 				e.Call("preventDefault")

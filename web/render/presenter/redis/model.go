@@ -97,3 +97,6 @@ func (*Presenter) Classify(run *view.Run, s view.Sending) view.Sending {
 }
 
 func (*Presenter) Polls() bool { return true }
+
+// IsDecision returns false, because no write is ever final.
+func (*Presenter) IsDecision(*trace.Event) bool { return false }

@@ -55,6 +55,8 @@ func Pick(run *view.Run, at view.Cursor, pick view.Pick, detail *frame.Detail) I
 		inspectEntry(run, &inspection, at, pick.Node, pick.Entry)
 	case view.PickEvent:
 		inspectEvent(run, &inspection, pick.Event-1)
+	case view.PickStep:
+		inspectEvent(run, &inspection, pick.Step-1)
 	default:
 		inspection.Title, inspection.Description = run.Lang.Get("inspect.nothing"), run.Lang.Get("inspect.nothing.says")
 	}

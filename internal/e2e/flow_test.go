@@ -1,0 +1,59 @@
+package e2e
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/chromedp/cdproto/input"
+	"github.com/chromedp/chromedp/kb"
+)
+
+// A finger plays a Paxos duel in the message flow. Its link shows the same steps, and the keyboard walks them.
+func TestDuelInTheFlow(t *testing.T) {
+	t.Parallel()
+	p := New(t, Serve(t))
+	p.Size(390, 664)
+	p.fingers()
+	p.keep("engine synod\nnodes 3\nclients 2\n", "1000000", "1000000", "no")
+	p.Go("/")
+	p.Wait(drawn)
+	move := func(selector string) {
+		t.Helper()
+		before := Eval[string](p, `document.querySelector(".now").textContent`)
+		p.WaitFor(selector)
+		p.touch(input.DispatchTouchEventTypeTouchStart, p.middle(selector))
+		p.touch(input.DispatchTouchEventTypeTouchEnd)
+		p.Wait(`document.querySelector(".now").textContent != ` + quote(before) + ` && !!document.querySelector(".play.i-play")`)
+		p.Wait(`new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))`)
+	}
+	p.Click(`[data-picture="flow"]`)
+	move(`[data-act="manual"]`)
+	move(`[data-act="duel"]`)
+	move(ByTest("flow-drop"))
+	for moves := 0; !strings.Contains(p.Text("#headline"), "is chosen"); moves++ {
+		if moves == 30 {
+			t.Fatalf("after %d moves, the headline is %q", moves, p.Text("#headline"))
+		}
+		move(ByTest("flow-deliver"))
+	}
+
+	steps := ByTest("flow-steps")
+	step := `document.querySelector(` + quote(steps) + `)?.getAttribute("aria-valuetext")`
+	last, headline := Eval[string](p, step), p.Text("#headline")
+	Eval[bool](p, `(parley.outside.sites = async (own, done) => done(await own), true)`) // as if others could reach the server
+	p.Click("#share")
+	p.WaitFor("#share-link")
+	link := p.value("#share-link")
+
+	other := New(t, p.Server)
+	other.Size(390, 664)
+	other.Go(strings.TrimPrefix(link, p.Server.URL))
+	other.WaitFor(`[data-picture="flow"][aria-pressed="true"]`)
+	other.WaitText("#headline", headline)
+	other.Wait(step + ` == ` + quote(last))
+	Eval[bool](other, `(document.querySelector(`+quote(steps)+`).focus(), true)`)
+	other.Press(kb.ArrowUp + kb.ArrowUp)
+	other.Wait(step + ` != ` + quote(last))
+	Eval[bool](other, `document.activeElement.dispatchEvent(new MouseEvent("click", {bubbles: true}))`) // as a screen reader does
+	other.WaitFor(`#pop[data-kind="step"]`)
+}

@@ -1,0 +1,152 @@
+package sequence
+
+import (
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+)
+
+// addEvent reads event i, which is not an effect of an engine.
+func (d *Diagram) addEvent(i int) {
+	e := d.run.Event(i)
+	if e.Node.IsNode() && (e.Kind == trace.Deliver || e.Kind == trace.TimerFire || e.Kind == trace.Crash) {
+		d.closeInput(e.Node, i)
+	}
+	d.state.Apply(e)
+	if e.Kind == trace.Partition || e.Kind == trace.Cut || e.Kind == trace.Heal {
+		d.addNetworkChange(i)
+		return
+	}
+	if !e.Node.IsNode() {
+		return
+	}
+	switch e.Kind {
+	case trace.Deliver:
+		if d.endsMessage(i) {
+			d.inputs[e.Node] = input{event: i, message: e.ID}
+		}
+		if !continuesStep(d.run, i+1) {
+			d.closeInput(e.Node, i)
+		}
+	case trace.TimerFire:
+		timers := d.run.Protocol.Timers
+		d.inputs[e.Node] = input{event: i, isTimeout: int(e.Timer()) < len(timers) && timers[e.Timer()].DrawnAsArc}
+	case trace.Duplicate:
+		if d.run.Index.Message(e.ID) != nil {
+			copied := d.Arrow(e.OriginalID())
+			copied.To = NoStep
+			*d.arrow(e.ID) = copied
+		}
+	case trace.Loss:
+		if d.endsMessage(i) && (d.isShown(e) || e.Cause() == trace.CauseDropped && d.isInFocus(e)) {
+			d.add(Step{Kind: Loss, Column: d.lossColumn(e), Event: i, ShownAt: i, Cause: e.ID})
+		}
+	case trace.Boot, trace.Crash, trace.Pause, trace.Wake, trace.Wipe:
+		if e.Kind != trace.Boot || e.T > 0 {
+			d.add(Step{Kind: Fault, Column: e.Node, Event: i, ShownAt: i})
+		}
+	}
+}
+
+// endsMessage reports whether event i is the end of an earlier message. An imported trace may lack its start.
+func (d *Diagram) endsMessage(i int) bool {
+	sent, ended := d.run.MessageEvents(d.run.Event(i).ID)
+	return ended == i && sent < i
+}
+
+// addNetworkChange adds one band for the events of an action, which has an event for each group or link.
+func (d *Diagram) addNetworkChange(i int) {
+	if e := d.run.Event(i); i > 0 && d.run.Event(i-1).Kind == e.Kind && d.run.Event(i-1).T == e.T {
+		return
+	}
+	d.add(Step{Kind: Network, Event: i, ShownAt: i})
+}
+
+// lossColumn returns the receiver of a lost message, or the first node behind the wall that stopped it.
+func (d *Diagram) lossColumn(e *trace.Event) consensus.NodeID {
+	if e.Cause() != trace.CausePartition || !e.Peer.IsNode() {
+		return e.Node
+	}
+	column := e.Peer
+	for column != e.Node && !d.state.Partitioned(e.Peer, column) {
+		if column < e.Node {
+			column++
+		} else {
+			column--
+		}
+	}
+	return column
+}
+
+// closeInput ends a node's step that had no effects, or whose effects were lost in a crash.
+func (d *Diagram) closeInput(node consensus.NodeID, now int) {
+	if in := d.inputs[node]; in.message != 0 && d.isShown(d.run.Event(in.event)) {
+		d.add(Step{Column: node, Event: in.event, ShownAt: now, Cause: in.message})
+	}
+	d.inputs[node] = input{}
+}
+
+// isShown reports whether the message that ends with an event is shown even if it changes nothing.
+func (d *Diagram) isShown(end *trace.Event) bool {
+	return !d.Arrow(end.ID).IsRoutine || d.isInFocus(end) && (end.Peer.IsClient() || d.state.Manual)
+}
+
+func (d *Diagram) isInFocus(message *trace.Event) bool {
+	return d.focus == consensus.None || message.Node == d.focus || message.Peer == d.focus
+}
+
+func (d *Diagram) isSentToNode(e *trace.Event) bool {
+	return e.Kind == trace.Send && e.Peer.IsNode() && d.run.Index.Message(e.ID) != nil
+}
+
+// addEffects reads the effects of one step of a node, which begin at event first, and returns their end.
+func (d *Diagram) addEffects(first int) (end int) {
+	_, end = d.run.StepEvents(first)
+	node := d.run.Event(first).Node
+	in := d.inputs[node]
+	d.inputs[node] = input{}
+	s := Step{Column: node, Event: first, ShownAt: first, Outcome: d.applyEffects(first, end, in)}
+
+	var cause *trace.Event // nil unless the step is shown for its sake
+	if delivery := d.run.Event(in.event); in.message != 0 && d.isInFocus(delivery) {
+		s.Cause = in.message
+		if d.isShown(delivery) {
+			cause = delivery
+		}
+	}
+	isShown := cause != nil || s.changesState && (d.focus == consensus.None || d.focus == node)
+	for i := first; i < end; i++ {
+		if e := d.run.Event(i); e.Kind == trace.Send && d.isInFocus(e) && d.isNews(e, &s, cause) {
+			isShown = true
+			if d.isSentToNode(e) {
+				d.arrow(e.ID).IsRoutine = false
+			}
+		}
+	}
+	index := NoStep
+	if isShown {
+		index = d.add(s)
+	}
+	for i := first; i < end; i++ {
+		if e := d.run.Event(i); d.isSentToNode(e) {
+			d.arrow(e.ID).From = index
+			d.sendEvents = append(d.sendEvents, uint32(i))
+		}
+	}
+	return end
+}
+
+// isNews reports whether a message is shown from the moment at which step s sends it. cause is the delivery that began
+// the step, or nil if there is none or it was routine.
+func (d *Diagram) isNews(send *trace.Event, s *Step, cause *trace.Event) bool {
+	isReply := send.Flags&consensus.FlagReply != 0
+	switch {
+	case d.state.Manual || !send.Peer.IsNode():
+		return true
+	case d.run.IsHeartbeat(send.ID): // it may announce a leader, or confirm one for a read
+		return s.Leads || cause != nil && (cause.Peer.IsClient() || isReply && cause.Peer == send.Peer)
+	case s.changesState || cause != nil || d.run.Source.FromLogs:
+		return true
+	}
+	// A node keeps retransmitting to one that is down or cut off.
+	return !d.run.IsRoutine(send.ID) && d.state.Node(send.Peer).Up && d.run.Cluster().CanSend(d.state, send.Node, send.Peer)
+}

@@ -1,0 +1,248 @@
+// Package sequence arranges a trace as a sequence diagram: steps in rows, and the messages between them. Package flow
+// draws it.
+//
+// Time runs by steps. A step shares the latest row, unless that row has its cause or another step in its column. Steps
+// and rows are only ever appended, so the diagram at a cursor is a prefix of the diagram at any later one.
+//
+// Routine messages are left out. Whether one matters is known only when it arrives, so its arrow is added then.
+package sequence
+
+import (
+	"cmp"
+	"sort"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/view"
+)
+
+// Kind classifies a Step.
+type Kind uint8
+
+// The kinds of steps. Network and Quiet are bands, which fill a row.
+const (
+	Work    Kind = iota // a node handles a message or a timer
+	Loss                // a message ends without arriving
+	Fault               // a node crashes, restarts, pauses or resumes, or its disk is wiped
+	Network             // links are cut or healed
+	Quiet               // time passes without a step
+)
+
+// A Step is an element of the diagram. It has no pointers, because a long run has many.
+type Step struct {
+	Kind    Kind
+	Column  consensus.NodeID // its node; for a Loss, the first node that the message did not reach; None for a band
+	Row     int
+	Event   int    // its first event; for Quiet, that of the next step
+	ShownAt int    // it is shown once the cursor is past this event
+	Cause   uint32 // the message that ends here, or 0
+	Outcome
+	Lull // only for Quiet
+
+	Down  consensus.NodeSet // after the step
+	Walls consensus.NodeSet // the nodes that a partition separates from the node before them
+}
+
+// IsBand reports whether the step fills its row.
+func (s *Step) IsBand() bool { return s.Kind == Network || s.Kind == Quiet }
+
+// A Lull is a period without steps.
+type Lull struct {
+	Duration   consensus.Duration
+	HasTraffic bool // messages were sent, and left out
+}
+
+// An Arrow is a message between nodes. From and To are indexes into Diagram.Steps, or NoStep.
+type Arrow struct {
+	From, To int
+	// IsRoutine is set if the message was left out when it was sent. It is then shown only together with step To.
+	IsRoutine bool
+	// StartsAbove is set if the step that sent it is not shown. It was sent just before step From.
+	StartsAbove bool
+}
+
+// NoStep is an end of an Arrow that is not in the diagram.
+const NoStep = -1
+
+// A Diagram holds the steps of a run. The zero value is ready for Update.
+type Diagram struct {
+	Steps []Step
+
+	run       *view.Run
+	forkCount int
+	focus     consensus.NodeID
+	state     *trace.State // after eventCount events
+
+	eventCount int
+	rowStarts  []int
+	arrows     []Arrow                       // by send number
+	inputs     [consensus.NodesMax + 1]input // by node: the input whose effects have not appeared yet
+	sendEvents []uint32                      // of all messages between nodes
+}
+
+// input is what began a node's step.
+type input struct {
+	event     int
+	message   uint32
+	isTimeout bool // of a timer that pictures show, such as the election timeout
+}
+
+// Update extends the diagram to the first eventCount events, at a cost that depends only on those that are new to it.
+// With a focus other than None, it has only the exchanges of that node. Update reports whether it had to start over.
+func (d *Diagram) Update(run *view.Run, eventCount int, focus consensus.NodeID) (isNew bool) {
+	// Events arrive in batches, and the last one may have ended in the middle of a step.
+	isNew = run != d.run || !d.IsCurrent() || focus != d.focus || continuesStep(run, d.eventCount)
+	if isNew {
+		*d = Diagram{run: run, forkCount: run.Forks(), focus: focus, state: run.Cluster().NewState()}
+	}
+	for d.eventCount < min(eventCount, run.Len()) || continuesStep(run, d.eventCount) {
+		if isEffect(run.Event(d.eventCount)) {
+			d.eventCount = d.addEffects(d.eventCount)
+		} else {
+			d.addEvent(d.eventCount)
+			d.eventCount++
+		}
+	}
+	return isNew
+}
+
+// IsCurrent reports whether the diagram has a run, which has not forked since Update.
+func (d *Diagram) IsCurrent() bool { return d.run != nil && d.run.Forks() == d.forkCount }
+
+// isEffect reports whether an event comes from an engine's step.
+func isEffect(e *trace.Event) bool {
+	return e.Node.IsNode() && (e.Kind.IsNote() || e.Kind == trace.Send || e.Kind == trace.TimerSet || e.Kind == trace.TimerCancel)
+}
+
+// continuesStep reports whether event i exists, and belongs to the same step as the one before it.
+func continuesStep(run *view.Run, i int) bool {
+	if i == 0 || i >= run.Len() {
+		return false
+	}
+	previous, e := run.Event(i-1), run.Event(i)
+	if previous.Kind == trace.Deliver {
+		return e.Node == previous.Node && (isEffect(e) || e.Kind == trace.Write)
+	}
+	return view.ContinuesBlock(run, i)
+}
+
+// CountAt returns how many steps are shown after eventCount events.
+func (d *Diagram) CountAt(eventCount int) int {
+	return sort.Search(len(d.Steps), func(i int) bool { return d.Steps[i].ShownAt >= eventCount })
+}
+
+// Row returns the range of the steps in a row.
+func (d *Diagram) Row(row int) (first, end int) {
+	if row+1 < len(d.rowStarts) {
+		return d.rowStarts[row], d.rowStarts[row+1]
+	}
+	return d.rowStarts[row], len(d.Steps)
+}
+
+// Arrow returns the ends of a message. A message that is left out has neither.
+func (d *Diagram) Arrow(message uint32) Arrow {
+	if int(message) < len(d.arrows) {
+		return d.arrows[message]
+	}
+	return Arrow{From: NoStep, To: NoStep, IsRoutine: true}
+}
+
+// arrow is like Arrow, for changes. The message must be in the run's index, which bounds its number.
+func (d *Diagram) arrow(message uint32) *Arrow {
+	for len(d.arrows) <= int(message) {
+		d.arrows = append(d.arrows, d.Arrow(message))
+	}
+	return &d.arrows[message]
+}
+
+// Latency returns the longest time that a message usually takes.
+func (d *Diagram) Latency() consensus.Duration {
+	p := &d.run.Setup.Parameters
+	return max(cmp.Or(2*d.run.Source.Latency, consensus.Duration(p[scenario.Latency]+p[scenario.Jitter])), consensus.Millisecond)
+}
+
+// LullAfter returns the period from the last of stepCount steps to a cursor, and whether it is long enough for a band.
+func (d *Diagram) LullAfter(stepCount int, at view.Cursor) (Lull, bool) {
+	const latenciesMin = 2
+	if stepCount == 0 {
+		return Lull{}, false
+	}
+	last := d.Steps[stepCount-1].ShownAt
+	_, end := d.run.StepEvents(last)
+	l := Lull{
+		Duration:   at.T - d.run.Event(last).T,
+		HasTraffic: view.CountBefore(d.sendEvents, at.Events) > view.CountBefore(d.sendEvents, end),
+	}
+	return l, l.Duration > latenciesMin*d.Latency()
+}
+
+// add appends a step, after the step that sent its cause and a band for the time before it, and returns its index.
+func (d *Diagram) add(s Step) int {
+	sent, _ := d.run.MessageEvents(s.Cause)
+	hasArrow := sent >= 0 && d.run.Event(sent).Node.IsNode()
+	if hasArrow && d.Arrow(s.Cause).From == NoStep {
+		d.reveal(sent, s.ShownAt)
+	}
+	if lull, isLong := d.LullAfter(len(d.Steps), view.Cursor{Events: s.Event, T: d.run.Event(s.Event).T}); isLong {
+		last := &d.Steps[len(d.Steps)-1]
+		d.place(Step{Kind: Quiet, Event: s.Event, ShownAt: s.ShownAt, Lull: lull, Down: last.Down, Walls: last.Walls})
+	}
+	s.Down = d.state.NodesWhere(func(n *trace.Node) bool { return !n.Up })
+	s.Walls = d.state.NodesWhere(func(n *trace.Node) bool { return d.state.Partitioned(n.ID-1, n.ID) })
+	d.place(s)
+	if hasArrow {
+		d.arrow(s.Cause).To = len(d.Steps) - 1
+	}
+	return len(d.Steps) - 1
+}
+
+// place appends a step to the latest row or a new one.
+func (d *Diagram) place(s Step) {
+	if !d.fitsLatestRow(&s) {
+		d.rowStarts = append(d.rowStarts, len(d.Steps))
+	}
+	s.Row = len(d.rowStarts) - 1
+	d.Steps = append(d.Steps, s)
+}
+
+func (d *Diagram) fitsLatestRow(s *Step) bool {
+	if len(d.Steps) == 0 || s.IsBand() {
+		return false
+	}
+	first := d.rowStarts[len(d.rowStarts)-1]
+	sent, _ := d.run.MessageEvents(s.Cause)
+	for i := first; i < len(d.Steps); i++ {
+		other := &d.Steps[i]
+		// The messages of one broadcast end at a wall together.
+		sharesCross := s.Kind == Loss && other.Kind == Loss && d.Arrow(s.Cause).From != NoStep &&
+			d.Arrow(s.Cause).From == d.Arrow(other.Cause).From
+		followsReply := sent > other.Event && other.repliesTo == d.run.Event(sent).Node // a client is a cause too
+		if other.IsBand() || followsReply || other.Column == s.Column && !sharesCross {
+			return false
+		}
+	}
+	return d.Arrow(s.Cause).From < first
+}
+
+// reveal gives a start to the routine message of event sent, which has turned out to matter. The step that sent it is
+// added now, unless that would put it below something that happened to its node later.
+func (d *Diagram) reveal(sent, now int) {
+	first, end := d.run.StepEvents(sent)
+	sender, from := d.run.Event(sent).Node, NoStep
+	for i := len(d.Steps) - 1; i >= 0 && d.Steps[i].ShownAt > sent; i-- {
+		if s := &d.Steps[i]; s.Event > sent && (s.Column == sender || s.IsBand()) {
+			from = i
+		}
+	}
+	startsAbove := from != NoStep
+	if !startsAbove {
+		from = d.add(Step{Column: sender, Event: first, ShownAt: now, Outcome: Outcome{Revealed: d.run.Event(sent).ID}})
+	}
+	for i := first; i < end; i++ {
+		if e := d.run.Event(i); i == sent || d.isSentToNode(e) {
+			a := d.arrow(e.ID)
+			a.From, a.StartsAbove = from, startsAbove
+		}
+	}
+}

@@ -1,0 +1,118 @@
+package sequence_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/lab/fuzz"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/sequence"
+	"parley/web/render/model/view"
+	"parley/web/render/model/view/viewtest"
+)
+
+func TestRandomRuns(t *testing.T) {
+	for _, a := range catalog.Algorithms() {
+		for seed := range uint64(4) {
+			t.Run(fmt.Sprint(a.Protocol.Name, "/", seed), func(t *testing.T) {
+				setup := scenario.Defaults()
+				setup.Engine = a.Protocol.Name
+				s, err := fuzz.RandomFaults(setup, seed)
+				if err != nil {
+					t.Fatal(err)
+				}
+				run := viewtest.Open(t, s.StringFor(catalog.Known())).Until(s.Duration).Run
+				for _, focus := range []consensus.NodeID{consensus.None, 2} {
+					var d sequence.Diagram
+					d.Update(run, run.Len(), focus)
+					checkOrder(t, &d)
+					checkMessages(t, run, &d, focus)
+				}
+			})
+		}
+	}
+}
+
+// checkOrder checks that the steps of each node run down in the order of the trace.
+func checkOrder(t *testing.T, d *sequence.Diagram) {
+	last := map[consensus.NodeID]sequence.Step{}
+	for i, s := range d.Steps {
+		if i > 0 && (s.ShownAt < d.Steps[i-1].ShownAt || s.Row < d.Steps[i-1].Row) {
+			t.Fatalf("step %d was not appended: %+v", i, s)
+		}
+		if s.IsBand() || s.Kind == sequence.Loss {
+			continue
+		}
+		if before, ok := last[s.Column]; ok && (before.Row >= s.Row || before.Event >= s.Event) {
+			t.Fatalf("%+v follows %+v", s, before)
+		}
+		last[s.Column] = s
+	}
+}
+
+// checkMessages checks that each arrow is a message and points down, and that the others changed nothing or are filtered.
+func checkMessages(t *testing.T, run *view.Run, d *sequence.Diagram, focus consensus.NodeID) {
+	inputs := map[consensus.NodeID]*trace.Event{}
+	for i := range run.Len() {
+		switch e := run.Event(i); e.Kind {
+		case trace.Deliver, trace.TimerFire, trace.Crash:
+			inputs[e.Node] = e
+		case trace.Role, trace.Term, trace.Vote, trace.Entry, trace.Truncate, trace.Commit, trace.Chosen, trace.Register:
+			in := inputs[e.Node]
+			if in != nil && in.Kind == trace.Deliver && in.Peer.IsNode() && focus == consensus.None && d.Arrow(in.ID).To == sequence.NoStep {
+				t.Fatalf("message %d caused event %d, but is left out", in.ID, i)
+			}
+		case trace.Send, trace.Duplicate:
+			if e.Kind == trace.Send {
+				delete(inputs, e.Node)
+			}
+			a := d.Arrow(e.ID)
+			if a.To == sequence.NoStep {
+				if _, ended := run.MessageEvents(e.ID); !a.IsRoutine && ended >= 0 && !run.Head().Node(e.Peer).Writing {
+					t.Fatalf("the arrow of message %d never ends", e.ID)
+				}
+				continue
+			}
+			from, to := d.Steps[a.From], d.Steps[a.To]
+			if to.Cause != e.ID || to.Column != e.Peer && to.Kind != sequence.Loss || from.Column != e.Node && !from.IsBand() || from.Row >= to.Row {
+				t.Fatalf("message %+v leads from %+v to %+v", e, from, to)
+			}
+			if focus != consensus.None && e.Node != focus && e.Peer != focus {
+				t.Fatalf("message %+v is not one of %v", e, focus)
+			}
+		}
+	}
+}
+
+func TestIdleClustersAddNoSteps(t *testing.T) {
+	for _, a := range catalog.Algorithms() {
+		nodes := max(a.Protocol.UsualNodes(), 4)
+		script := fmt.Sprintf("engine %s\nnodes %d\nat 1s crash n%d", a.Protocol.Name, nodes, nodes)
+		run := viewtest.Open(t, script).Until(6 * consensus.Second).Run
+		var d sequence.Diagram
+		d.Update(run, run.Len(), consensus.None)
+		if added := len(d.Steps) - d.CountAt(run.CountEventsUntil(4*consensus.Second)); added > 0 {
+			t.Errorf("%s adds %d steps while idle", a.Protocol.Name, added)
+		}
+	}
+}
+
+func TestBatchesMayEndWithinAStep(t *testing.T) {
+	const script = "nodes 3\nat 300ms request c1: set x 1"
+	whole, growing := viewtest.Open(t, script).Until(500*consensus.Millisecond).Run, viewtest.Open(t, script).Run
+	var want, got sequence.Diagram
+	want.Update(whole, whole.Len(), consensus.None)
+	for i := range whole.Len() {
+		if err := growing.AddEvents(uint32(i), []trace.Event{*whole.Event(i)}, 0, whole.Trace().Texts()); err != nil {
+			t.Fatal(err)
+		}
+		got.Update(growing, i+1, consensus.None)
+	}
+	if !slices.Equal(got.Steps, want.Steps) {
+		t.Errorf("got %+v\nwant %+v", got.Steps, want.Steps)
+	}
+}

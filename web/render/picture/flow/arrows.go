@@ -1,0 +1,169 @@
+package flow
+
+import (
+	"math"
+
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/sequence"
+	"parley/web/render/model/view"
+	"parley/web/render/picture/display"
+)
+
+// An arrow is a message on the surface.
+type arrow struct {
+	message  uint32
+	from, to display.Point
+	hue      int
+	isFaded  bool // it came too late to count
+	isLost   bool
+	isOpen   bool // it has not been handled yet
+}
+
+// boxOf returns where a step is on the surface. For a step far outside the window, it estimates the height.
+func (d *drawing) boxOf(index int) display.Box {
+	const usualRowHeight = 30
+	index = max(0, min(index, d.stepCount-1)) // a malformed trace may reuse the number of a message
+	s := &d.diagram.Steps[index]
+	i := s.Row - d.diagram.Steps[d.placed[0].firstStep].Row
+	nearest := max(0, min(i, len(d.placed)-1))
+	r := d.placed[nearest]
+	if i != nearest {
+		return display.Box{X: d.x(s.Column), Y: r.y + float64(i-nearest)*usualRowHeight}
+	}
+	b := r.cells[index-r.firstStep].box
+	b.Y += r.y
+	if !s.IsBand() {
+		b.X -= d.left
+	}
+	if e := d.Run.Event(s.Event); s.Kind == sequence.Loss && e.Peer.IsNode() && e.Cause() != trace.CauseDown { // it was lost on the way
+		b.X += math.Copysign(d.grid.pitch/2-dotRadius, d.x(e.Peer)-d.x(s.Column))
+	}
+	return b
+}
+
+// port returns the point on a step's frame that faces x: at the bottom if side is 1, and at the top if it is -1.
+func port(b display.Box, x, side float64) display.Point {
+	inset := min(b.H/2, 10) * .3 // the corners are round
+	center := b.Center()
+	return display.Pt(center.X+math.Copysign(b.W/2-inset, x-center.X), center.Y+side*(b.H/2-inset))
+}
+
+// startOf returns where the arrow of a message begins, if it points toward x.
+func (d *drawing) startOf(message uint32, x float64) display.Point {
+	a := d.diagram.Arrow(message)
+	b := d.boxOf(a.From)
+	if a.StartsAbove {
+		sent, _ := d.Run.MessageEvents(message)
+		return display.Pt(d.x(d.Run.Event(sent).Node), b.Y-rowGap)
+	}
+	return port(b, x, 1)
+}
+
+// arrows returns the messages that begin or end near the window, and those that wait for manual delivery.
+func (d *drawing) arrows() (all []arrow) {
+	if len(d.placed) == 0 {
+		return nil
+	}
+	last := d.placed[len(d.placed)-1]
+	for _, r := range d.placed {
+		for i := range r.cells {
+			c, s := &r.cells[i], &d.diagram.Steps[r.firstStep+i]
+			if d.diagram.Arrow(s.Cause).From != sequence.NoStep && r.y+r.height > d.window.Y {
+				all = append(all, d.closedArrow(s.Cause, c.causeHue, c.isLate))
+			}
+			for _, message := range c.messages {
+				switch to := d.diagram.Arrow(message).To; {
+				case to >= last.firstStep+len(last.cells) && to < d.stepCount:
+					all = append(all, d.closedArrow(message, c.hue, false))
+				case (to == sequence.NoStep || to >= d.stepCount) && d.state.Flight(message) == nil: // its receiver is writing to disk
+					all = append(all, d.openArrow(message, 1))
+				}
+			}
+		}
+	}
+	for i := range d.state.Messages {
+		f := &d.state.Messages[i]
+		if d.diagram.Arrow(f.ID).IsRoutine {
+			continue
+		}
+		progress := float64(f.Position(d.Scene.Cursor.T)) / trace.Whole
+		if d.state.Manual { // a held message stops halfway, but its arrow leads to its button
+			progress = min(1, 2*progress)
+		} else if d.Scene.Motionless {
+			progress = 1
+		}
+		a := d.openArrow(f.ID, progress)
+		all = append(all, a)
+		if tip := display.BoxAround(a.to, display.Pt(8, 8)); tip.Overlaps(d.window) {
+			d.targets = append(d.targets, target{Box: tip, pick: view.Pick{Message: f.ID}})
+		}
+	}
+	return all
+}
+
+func (d *drawing) closedArrow(message uint32, hue int, isFaded bool) arrow {
+	to := d.diagram.Arrow(message).To
+	sent, _ := d.Run.MessageEvents(message)
+	b := d.boxOf(to)
+	return arrow{
+		message: message, from: d.startOf(message, b.Center().X), to: port(b, d.x(d.Run.Event(sent).Node), -1),
+		hue: hue, isFaded: isFaded, isLost: d.diagram.Steps[to].Kind == sequence.Loss,
+	}
+}
+
+// openArrow returns a message that has come a share of the way, from 0 to 1, to its receiver at the bottom edge.
+func (d *drawing) openArrow(message uint32, progress float64) arrow {
+	sent, _ := d.Run.MessageEvents(message)
+	goal := display.Pt(d.x(d.Run.Event(sent).Peer), d.end+edgeHeight/3)
+	if len(d.moves) > 0 {
+		goal.Y = max(goal.Y, d.bottom())
+	}
+	from := d.startOf(message, goal.X)
+	return arrow{message: message, from: from, to: display.Lerp(from, goal, progress), hue: messageHue(d.Run, message), isOpen: true}
+}
+
+func (d *drawing) arrowStyle(a *arrow) display.Style {
+	color, _ := d.ColorsOfHue(a.hue)
+	style := display.Style{Stroke: color, Width: 1.5}
+	if a.isFaded {
+		style.Stroke = color.WithAlpha(.3)
+	}
+	if a.isOpen {
+		style.DashOn, style.DashOff = 5, 3
+	}
+	if a.message == d.Scene.Selected.Message || a.message == d.Scene.Hover.Message {
+		style.Width = 3
+	}
+	return style
+}
+
+// drawShafts draws the part of each arrow that is at the height of the window. An arrow can be arbitrarily long.
+func (d *drawing) drawShafts(all []arrow) {
+	for i := range all {
+		a := &all[i]
+		height := max(a.to.Y-a.from.Y, 1)
+		start, end := max(0, (d.window.Y-a.from.Y)/height), min(1, (d.bottom()-a.from.Y)/height)
+		if start < end {
+			from, to := display.Lerp(a.from, a.to, start), display.Lerp(a.from, a.to, end)
+			d.Line(d.arrowStyle(a), from.X, from.Y, to.X, to.Y)
+		}
+	}
+}
+
+// drawEnds draws a dot where each arrow starts, and its head. They lie on top of the labels, which tells a label's own
+// arrows from those that pass behind it.
+func (d *drawing) drawEnds(all []arrow) {
+	const headLength, headWidth = 8, 3.2
+	for i := range all {
+		a := &all[i]
+		fill := display.Style{Fill: d.arrowStyle(a).Stroke}
+		if d.window.DistanceTo(a.from) == 0 {
+			d.Circle(fill, a.from, 2.5)
+		}
+		if d.window.DistanceTo(a.to) < 1 && !a.isLost && a.from.DistanceTo(a.to) > headLength {
+			direction := a.to.Sub(a.from).Unit()
+			back, side := a.to.Sub(direction.Times(headLength)), direction.TurnRight().Times(headWidth)
+			d.Poly(fill, display.Closed, a.to, back.Add(side), back.Sub(side))
+		}
+	}
+}

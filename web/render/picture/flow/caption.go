@@ -1,0 +1,248 @@
+package flow
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/sequence"
+	"parley/web/render/model/view"
+	"parley/web/render/text/narrate"
+	"parley/web/render/text/shape"
+	"parley/web/render/text/wording"
+)
+
+// A caption is what the diagram says about a step. A step without a title is a dot.
+type caption struct {
+	title          string
+	details        []string
+	request, reply note
+	hue            int
+	isDecision     bool
+	isLate         bool
+	messages       []uint32 // those that the step sends to nodes, except routine ones
+	awaitsReply    bool     // the trace does not have the text of the reply yet
+}
+
+// A note is what a client asks or is told.
+type note struct {
+	text string
+	hue  int
+}
+
+// detailsMax bounds the details of a step. A Multi-Paxos leader may adopt a value in each of many slots.
+const detailsMax = 4
+
+var faultKeys = map[trace.Kind]string{
+	trace.Boot: "flow.starts", trace.Crash: "flow.crashes", trace.Pause: "flow.pauses", trace.Wake: "flow.resumes", trace.Wipe: "flow.wiped",
+}
+
+func captionOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) caption {
+	var c caption
+	switch s.Kind {
+	case sequence.Quiet:
+		c.title = lullText(run, s.Lull)
+	case sequence.Network:
+		c.title = narrate.LastSentence(run, run.CursorAfter(actionEnd(run, s.Event)))
+	case sequence.Fault:
+		c.title = run.Lang.Get(faultKeys[run.Event(s.Event).Kind])
+	case sequence.Loss:
+		c.addRequest(run, s.Cause)
+	case sequence.Work:
+		c.hue = run.HueIndex(s.Term)
+		c.addRequest(run, s.Cause)
+		c.addMessages(run, d, s)
+		displaced := c.addOutcome(run, s)
+		c.addRules(run, s)
+		c.addDetail(displaced)
+	}
+	return c
+}
+
+// actionEnd returns the end of the events of the same kind and time that begin with event first.
+func actionEnd(run *view.Run, first int) int {
+	end := first + 1
+	for end < run.Len() && run.Event(end).Kind == run.Event(first).Kind && run.Event(end).T == run.Event(first).T {
+		end++
+	}
+	return end
+}
+
+func lullText(run *view.Run, l sequence.Lull) string {
+	key := "flow.quiet"
+	if l.HasTraffic {
+		key = "flow.routine"
+	}
+	return run.Lang.Get(key, "duration", wording.FormatDurationTruncated(l.Duration))
+}
+
+func (c *caption) addDetail(text string) {
+	if text != "" && text != c.title && len(c.details) < detailsMax && !slices.Contains(c.details, text) {
+		c.details = append(c.details, text)
+	}
+}
+
+// addAction makes a text the title, or a detail if there is a title already.
+func (c *caption) addAction(text string) {
+	if c.title == "" {
+		c.title = text
+	}
+	c.addDetail(text)
+}
+
+func (c *caption) addRequest(run *view.Run, message uint32) {
+	if sent, _ := run.MessageEvents(message); sent >= 0 && run.Event(sent).Node.IsClient() {
+		c.request = clientNote(run, "flow.request", run.Event(sent).Node, message)
+	}
+}
+
+func clientNote(run *view.Run, key string, client consensus.NodeID, message uint32) note {
+	text := wording.SentLabel(run, message).Text
+	return note{run.Lang.Get(key, "client", run.Name(client), "text", text), view.NamedHue(text)}
+}
+
+// messageHue returns the hue of a message that is in the run's index. A refusal is neutral.
+func messageHue(run *view.Run, message uint32) int {
+	sent, _ := run.MessageEvents(message)
+	if run.Event(sent).Flags&consensus.FlagNo != 0 {
+		return 0
+	}
+	return wording.SentLabel(run, message).Hue(run, run.Event(sent).Term)
+}
+
+// addMessages names what a step sends, once for a whole broadcast.
+func (c *caption) addMessages(run *view.Run, d *sequence.Diagram, s *sequence.Step) {
+	for i, end := run.StepEvents(s.Event); i < end; i++ {
+		switch e := run.Event(i); {
+		case e.Kind != trace.Send && e.Kind != trace.Duplicate:
+		case e.Peer.IsClient():
+			_, ended := run.MessageEvents(e.ID)
+			c.reply, c.awaitsReply = clientNote(run, "flow.reply", e.Peer, e.ID), ended < 0
+		case !d.Arrow(e.ID).IsRoutine || e.ID == s.Revealed && e.ID != 0:
+			if c.title == "" {
+				c.hue = messageHue(run, e.ID)
+			}
+			c.addAction(wording.SentLabel(run, e.ID).Text)
+			c.messages = append(c.messages, e.ID)
+			if s.RaisesTerm && e.Flags&consensus.FlagReply == 0 && !strings.Contains(c.title, run.TermText(s.Term)) {
+				c.addDetail(termText(run, s.Term))
+			}
+		}
+	}
+}
+
+func termText(run *view.Run, term consensus.Term) string {
+	return run.TermWord() + " " + run.TermText(term)
+}
+
+// addOutcome says what a step decides. A decision takes the place of the title, which is then returned.
+func (c *caption) addOutcome(run *view.Run, s *sequence.Step) (displaced string) {
+	if decided := s.Decided; decided.Len > 0 {
+		value := entriesText(run, decided)
+		decision := run.Lang.Get("flow.decided", "value", value)
+		if strings.HasSuffix(c.title, value) { // the message only passes the decision on
+			c.title = ""
+		}
+		if c.title == "" || s.Count.IsQuorum {
+			displaced = c.title
+			c.title, c.hue, c.isDecision = decision, run.EntryHue(decided.Last), true
+		} else { // a follower hears of it in passing
+			c.addDetail(decision)
+		}
+	}
+	if s.TimedOut {
+		c.addDetail(run.Lang.Get("flow.timed-out"))
+	}
+	if n := s.Count; n.Have > 0 {
+		text := run.Lang.Get(countKey(run, run.Role(n.Role)), "n", strconv.Itoa(n.Have), "all", strconv.Itoa(n.Of))
+		if n.IsQuorum {
+			c.addAction(text)
+		} else {
+			c.addDetail(text)
+		}
+	}
+	if s.StepsDown {
+		c.addAction(run.Lang.Get("flow.steps-down"))
+	}
+	if s.Leads {
+		c.addAction(run.Lang.Get("flow.leads", "leader", run.LeaderWord()))
+	}
+	if s.Deleted.Len > 0 {
+		c.addAction(run.Lang.Get("flow.deletes", "value", entriesText(run, s.Deleted)))
+	}
+	return displaced
+}
+
+func entriesText(run *view.Run, entries sequence.Entries) string {
+	if label := wording.EntryLabel(run, entries.Last); entries.Len == 1 && label != "" {
+		return label
+	}
+	return run.Lang.Count("flow.entries", entries.Len)
+}
+
+// countKey returns the key of the text for the replies that a node counts in a role.
+func countKey(run *view.Run, role consensus.RoleInfo) string {
+	switch {
+	case role.IsLeader:
+		return "flow.count.copies"
+	case role.IsPreVote:
+		return "flow.count.pre-votes"
+	case shape.Of(run).Traits().HasPromises:
+		return "flow.count.promises"
+	}
+	return "flow.count.votes"
+}
+
+// addRules adds the reasons that the algorithm gives for a step; see consensus.Rule.Labels.
+func (c *caption) addRules(run *view.Run, s *sequence.Step) {
+	isLate := s.IsLate
+	for i, end := run.StepEvents(s.Event); i < end; i++ {
+		e := run.Event(i)
+		if e.Kind == trace.Flush && c.title == "" && s.Cause == 0 {
+			c.addDetail(run.Lang.Get("flow.flushes"))
+		}
+		rule := run.Rule(e.Rule)
+		if e.Kind != trace.Rule || rule == nil || int(e.Outcome()) >= len(rule.Labels) {
+			continue
+		}
+		if label := rule.Labels[e.Outcome()]; label == consensus.LabelLate {
+			isLate = true
+		} else if label != "" {
+			c.addDetail(wording.ProtocolSentence(run, label, e.SentenceValues(run.Protocol)))
+		}
+	}
+	c.isLate = isLate && c.title == ""
+	if c.isLate {
+		c.addDetail(run.Lang.Say(consensus.LabelLate))
+	}
+}
+
+// describeStep returns a step in words.
+func describeStep(run *view.Run, d *sequence.Diagram, s *sequence.Step) string {
+	c := captionOf(run, d, s)
+	if s.IsBand() {
+		return c.title
+	}
+	if s.Kind == sequence.Loss {
+		return narrate.Sentence(run, s.Event)
+	}
+	subject := run.Name(s.Column)
+	if sent, _ := run.MessageEvents(s.Cause); sent >= 0 {
+		subject = run.Lang.Get("flow.receives", "node", subject, "label", wording.SentLabel(run, s.Cause).Text, "from", run.Name(run.Event(sent).Node))
+	}
+	return run.Lang.Clauses(subject, slices.Concat([]string{c.title}, c.details, []string{c.reply.text})...)
+}
+
+// Describe returns the last steps of a scene in words, for screen readers.
+func Describe(s *view.Scene) (descriptions []string) {
+	const stepsMax = 12
+	var d sequence.Diagram
+	d.Update(s.Run, s.Cursor.Events, focusOf(s, consensus.None))
+	count := d.CountAt(s.Cursor.Events)
+	for i := max(0, count-stepsMax); i < count; i++ {
+		descriptions = append(descriptions, strings.TrimSuffix(describeStep(s.Run, &d, &d.Steps[i]), s.Run.Lang.Get("list.stop")))
+	}
+	return descriptions
+}

@@ -1,0 +1,324 @@
+package flow
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/sequence"
+	"parley/web/render/model/view"
+	"parley/web/render/picture"
+	"parley/web/render/picture/display"
+	"parley/web/render/text/wording"
+)
+
+// Sizes in pixels.
+const (
+	headerHeight = 50.
+	nodeRadius   = 15.
+	edgeHeight   = 30. // below the last row, where messages in flight grow
+)
+
+// drawing is one frame of a Picture.
+type drawing struct {
+	picture.Context
+	*Picture
+	state  *trace.State
+	window display.Box // the part of the surface that scrolls
+	placed []placedRow // the rows in and near the window
+	end    float64     // the bottom of the last row
+	moves  []move
+}
+
+type placedRow struct {
+	*row
+	y float64
+}
+
+// Draw appends the picture to an open display list.
+func (p *Picture) Draw(l *display.List, w, h float64, s *view.Scene) {
+	if s.Run.Protocol == nil {
+		return
+	}
+	p.update(s, w)
+	d := &drawing{
+		Context: picture.Context{List: l, Theme: display.PageTheme(s.Dark), Scene: s, Run: s.Run},
+		Picture: p, state: s.Run.State(s.Cursor.Events),
+	}
+	d.Layer(0)
+	notice := p.focusNotice()
+	if notice.title != "" {
+		d.drawBand(&notice, headerHeight, false)
+	}
+	top := headerHeight + notice.bottom
+	d.window = display.Box{Y: top, W: w, H: max(1, d.placeMoves(h)-top)}
+	d.placeRows()
+	d.state = s.Run.State(s.Cursor.Events) // the sentence of a band may have looked at another moment
+
+	d.Clip(d.window.X, d.window.Y, d.window.W, d.window.H)
+	d.drawLifelines()
+	arrows := d.arrows()
+	d.drawShafts(arrows)
+	d.drawSteps()
+	d.drawEnds(arrows)
+	d.drawEdge()
+	d.Unclip()
+
+	d.Layer(1)
+	for i := range d.state.Nodes {
+		d.drawNode(&d.state.Nodes[i])
+	}
+	d.drawWalker()
+	d.drawMoves()
+	if p.isScrolled && p.top.isAbove(p.latest) {
+		text := s.Run.Lang.Get("flow.latest")
+		b := display.Box{X: w - 96, Y: d.bottom() - 36, W: 88, H: 30}
+		d.drawButton(&move{target: target{Box: b, action: p.follow}, testID: "flow-latest", text: text, description: text})
+	}
+}
+
+func (d *drawing) x(id consensus.NodeID) float64 { return d.grid.x(id) - d.left }
+func (d *drawing) bottom() float64               { return d.window.Y + d.window.H }
+
+func (d *drawing) isVisible(r placedRow) bool { return r.y+r.height > d.window.Y && r.y < d.bottom() }
+
+// placeRows positions the window, and the rows in and around it.
+func (d *drawing) placeRows() {
+	const margin = 12 // rows, whose arrows may cross the window
+	d.latest = d.moved(position{row: d.rowCount}, edgeHeight+rowGap-d.window.H-d.scrollLag())
+	if !d.isScrolled {
+		d.top = d.latest
+	}
+	first := max(0, d.top.row-margin)
+	d.end = d.window.Y + rowGap - d.top.offset
+	for i := first; i < d.top.row; i++ {
+		d.end -= d.row(i).height
+	}
+	for i, below := first, 0; i < d.rowCount && below < margin; i++ {
+		r := d.row(i)
+		d.placed = append(d.placed, placedRow{r, d.end})
+		d.end += r.height
+		if d.end > d.bottom() {
+			below++
+		}
+	}
+}
+
+// scrollLag returns how far the window is behind the last row, so that new rows slide in. It depends only on the cursor.
+func (d *drawing) scrollLag() (lag float64) {
+	if d.Scene.Motionless || d.state.Manual {
+		return 0
+	}
+	slide := d.diagram.Latency() / 6
+	for i := d.rowCount - 1; i >= 0 && lag < d.window.H; i-- {
+		r := d.row(i)
+		age := d.Scene.Cursor.T - d.Run.Event(d.diagram.Steps[r.firstStep].ShownAt).T
+		if age >= slide {
+			break
+		}
+		remaining := 1 - float64(age)/float64(slide)
+		lag += r.height * remaining * remaining
+	}
+	return lag
+}
+
+// drawLifelines draws each node's line, dashed while the node is down, and the walls of partitions between the lines.
+func (d *drawing) drawLifelines() {
+	up := display.Style{Stroke: d.Dim.WithAlpha(.3), Width: 1.5}
+	down := display.Style{Stroke: d.Dim.WithAlpha(.45), Width: 1, DashOn: 3, DashOff: 5}
+	wall := display.Style{Stroke: d.Danger.WithAlpha(.4), Width: 3}
+	for i := range d.state.Nodes {
+		n := &d.state.Nodes[i]
+		d.drawVertical(d.x(n.ID), up, down, !n.Up, func(s *sequence.Step) bool { return s.Down.Has(n.ID) })
+		d.drawVertical(d.x(n.ID)-d.grid.pitch/2, display.Style{}, wall, d.state.Partitioned(n.ID-1, n.ID),
+			func(s *sequence.Step) bool { return s.Walls.Has(n.ID) })
+	}
+}
+
+// drawVertical draws a line down the window. It has the style on in the rows for which isOn holds, and below them if isOnNow.
+func (d *drawing) drawVertical(x float64, off, on display.Style, isOnNow bool, isOn func(*sequence.Step) bool) {
+	from, wasOn := d.window.Y, false
+	change := func(y float64, turnsOn bool) {
+		if turnsOn == wasOn {
+			return
+		}
+		y = display.Clamp(y, from, d.bottom())
+		style := off
+		if wasOn {
+			style = on
+		}
+		if y > from && style.Width > 0 {
+			d.Line(style, x, from, x, y)
+		}
+		from, wasOn = y, turnsOn
+	}
+	for _, r := range d.placed {
+		change(r.y, isOn(&d.diagram.Steps[r.firstStep+len(r.cells)-1]))
+	}
+	change(d.end, isOnNow)
+	change(d.bottom(), !wasOn)
+}
+
+func (d *drawing) drawSteps() {
+	for _, r := range d.placed {
+		if !d.isVisible(r) {
+			continue
+		}
+		for i := range r.cells {
+			d.drawStep(r.firstStep+i, &r.cells[i], r.y)
+		}
+		labeled := slices.IndexFunc(r.cells, func(c cell) bool { return c.title != "" })
+		if labeled < 0 || d.grid.gutter == 0 {
+			continue
+		}
+		if s := &d.diagram.Steps[r.firstStep+labeled]; !s.IsBand() && s.Revealed == 0 {
+			d.Label(display.Style{Fill: d.Dim, FontSize: fontSizeMin}, 10, r.y+15, wording.Clock(d.Run, d.Run.Event(s.Event).T))
+		}
+	}
+}
+
+func (d *drawing) drawStep(index int, c *cell, y float64) {
+	s, b := &d.diagram.Steps[index], d.boxOf(index)
+	origin := display.Pt(-d.left, y)
+	switch {
+	case s.IsBand():
+		d.drawBand(c, y, s.Kind == sequence.Network)
+	case s.Kind == sequence.Loss:
+		d.Cross(display.Style{Stroke: d.Danger, Width: 2, RoundEnds: true}, b.Center(), dotRadius+.5)
+		d.drawLines(c.lines, origin, d.Text)
+	case c.title == "":
+		d.Circle(display.Style{Fill: d.Dim}, b.Center(), dotRadius)
+		d.drawLines(c.lines, origin, d.Text)
+	default:
+		d.drawLines(c.lines, origin, d.drawLabel(c, b, s.Kind == sequence.Fault))
+	}
+	isMarked := d.walkedStep == index+1
+	if s.Kind != sequence.Quiet && b.Overlaps(d.window) {
+		d.targets = append(d.targets, target{Box: b, pick: view.Pick{Step: s.Event + 1}})
+		isMarked = isMarked || d.Scene.Selected.Step == s.Event+1 || d.Scene.Hover.Step == s.Event+1
+	}
+	if isMarked {
+		d.drawBox(display.Style{Stroke: d.Accent, Width: 2}, b.Grown(3))
+	}
+}
+
+func (d *drawing) drawBox(style display.Style, b display.Box) {
+	d.Rect(style, b.X, b.Y, b.W, b.H, min(b.H/2, 10))
+}
+
+// drawLabel draws the frame of a step, and returns the color for its text. Only a decision is solid. An arrow that
+// passes behind a label fades before it reaches the frame, and shows through faintly.
+func (d *drawing) drawLabel(c *cell, b display.Box, isFault bool) (ink display.RGBA) {
+	color, inkOnColor := d.ColorsOfHue(c.hue)
+	style, ink := display.Style{Fill: d.Paper.WithAlpha(.5), Stroke: color, Width: 1.5}, d.TextOfHue(c.hue)
+	if isFault {
+		style.Stroke, ink = d.Danger, d.Danger
+	} else if c.isDecision {
+		style.Fill, ink = color, inkOnColor
+	}
+	d.drawBox(display.Style{Fill: d.Paper.WithAlpha(.8)}, display.Box{X: b.X - 1, Y: b.Y - 4, W: b.W + 2, H: b.H + 8})
+	d.drawBox(style, b)
+	return ink
+}
+
+func (d *drawing) drawLines(lines []line, origin display.Point, ink display.RGBA) {
+	for i := range lines {
+		l := &lines[i]
+		style := display.Style{Fill: ink, FontSize: uint8(l.size), Bold: l.isBold, Align: display.Middle}
+		if l.isNote {
+			style.Fill, style.Stroke, style.Width = d.TextOfHue(l.hue), d.Paper, 4
+		}
+		if at := origin.Add(l.box.Center()); at.X+l.box.W/2 > 0 && at.X-l.box.W/2 < d.grid.surfaceWidth {
+			d.Label(style, at.X, at.Y+l.size*.35, l.text)
+		}
+	}
+}
+
+func (d *drawing) drawBand(c *cell, y float64, isFault bool) {
+	b, ink := c.box, d.Dim
+	if isFault {
+		ink = d.Danger
+	}
+	d.Rect(display.Style{Fill: d.Paper.WithAlpha(.85)}, b.X, y+b.Y, b.W, b.H, 5)
+	d.Rect(display.Style{Fill: ink.WithAlpha(.1)}, b.X, y+b.Y, b.W, b.H, 5)
+	d.drawLines(c.lines, display.Pt(0, y), ink)
+}
+
+// drawNotice draws a band that is not a step.
+func (d *drawing) drawNotice(text string, y float64) {
+	c := cell{caption: caption{title: text}}
+	c.placeBand(&d.grid)
+	d.drawBand(&c, y, false)
+}
+
+// drawEdge says below the last row why no new one appears.
+func (d *drawing) drawEdge() {
+	if lull, isLong := d.diagram.LullAfter(d.stepCount, d.Scene.Cursor); isLong && !d.state.Manual && d.end < d.bottom() {
+		d.drawNotice(lullText(d.Run, lull), d.end)
+	} else if d.stepCount == 0 {
+		d.drawNotice(d.Run.Lang.Get("flow.empty"), d.end)
+	}
+}
+
+// drawNode draws the head of a column as the node is at the cursor.
+func (d *drawing) drawNode(n *trace.Node) {
+	at := display.Pt(d.x(n.ID), headerHeight-nodeRadius-2)
+	if at.X < 0 || at.X > d.window.W {
+		return
+	}
+	name := picture.CutName(d.Run, n.ID, max(3, int(d.grid.pitch/10)))
+	b := display.BoxAround(at, display.Pt(max(2*nodeRadius, textWidth(name, 12, true)+8), 2*nodeRadius))
+	color, inkOnColor := d.ColorsOfHue(d.Run.NodeHue(d.Scene.Cursor, n))
+	style, ink := display.Style{Fill: d.Paper, Stroke: color, Width: 2}, d.Text
+	role, status := d.Run.Role(n.Role), wording.NodeRole(d.Run, d.state, n)
+	leads := n.Up && role.IsLeader && !role.CollectsVotes
+	if leads {
+		style.Fill, ink = color, inkOnColor
+	} else if !n.Up {
+		style.Stroke, style.DashOn, style.DashOff, ink = d.Dim, 4, 3, d.Dim
+		role.Name, status = "down", d.Run.Lang.Get("scene.down")
+	}
+	number := strconv.Itoa(int(n.ID))
+	d.Group("data-testid", "node-"+number, "data-node", number, "data-role", role.Name, "role", "button", "tabindex", "0",
+		"aria-label", d.Run.Lang.Clauses(d.Run.Name(n.ID), status), "style", "cursor:pointer")
+	if halo := b.Grown(3); d.Scene.Selected.Node == n.ID || d.focus == n.ID {
+		d.Rect(display.Style{Stroke: d.Accent, Width: 2}, halo.X, halo.Y, halo.W, halo.H, halo.H/2)
+	}
+	d.Rect(style, b.X, b.Y, b.W, b.H, nodeRadius)
+	d.Label(display.Style{Fill: ink, FontSize: 12, Bold: true, Align: display.Middle}, at.X, at.Y+4, name)
+	if leads {
+		d.DrawCrown(display.Box{X: at.X - 8, Y: b.Y - 13, W: 16, H: 10}, color)
+	} else if textWidth(status, fontSizeMin, false) < d.grid.pitch {
+		d.Label(display.Style{Fill: d.Dim, FontSize: fontSizeMin, Align: display.Middle}, at.X, b.Y-6, status)
+	}
+	d.Ungroup()
+	d.targets = append(d.targets, target{Box: b, pick: view.Pick{Node: n.ID}})
+}
+
+// drawWalker adds the element with which the keyboard and screen readers walk the steps; see Picture.Walk. The steps
+// themselves are on the canvas, because they move.
+func (d *drawing) drawWalker() {
+	if d.stepCount == 0 {
+		return
+	}
+	number := cmp.Or(d.walkedStep, d.stepCount)
+	s := &d.diagram.Steps[number-1]
+	r := d.row(s.Row)
+	c := &r.cells[number-1-r.firstStep]
+	if c.description == "" {
+		c.description = describeStep(d.Run, &d.diagram, s)
+	}
+	d.Group("data-testid", "flow-steps", "role", "slider", "tabindex", "0", "aria-orientation", "vertical",
+		"aria-label", d.Run.Lang.Get("flow.steps"), "aria-valuetext", c.description,
+		"aria-valuemin", "1", "aria-valuemax", strconv.Itoa(d.stepCount), "aria-valuenow", strconv.Itoa(number),
+		"data-at", pointAttribute(d.boxOf(number-1).Center()), "style", "pointer-events:none;outline-offset:-3px")
+	d.Rect(display.Style{Fill: d.Paper.WithAlpha(.004)}, d.window.X, d.window.Y, d.window.W, d.window.H, 0)
+	d.Ungroup()
+}
+
+// pointAttribute returns the place at which the keyboard taps an element.
+func pointAttribute(p display.Point) string {
+	return strconv.Itoa(int(p.X)) + " " + strconv.Itoa(int(p.Y))
+}

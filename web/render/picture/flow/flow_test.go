@@ -1,0 +1,228 @@
+package flow_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/lab/fuzz"
+	"parley/consensus/sim/scenario"
+	"parley/web/render/model/view"
+	"parley/web/render/model/view/viewtest"
+	"parley/web/render/picture/cluster"
+	"parley/web/render/picture/display"
+	"parley/web/render/picture/flow"
+	"parley/web/render/picture/scene/scenetest"
+	"parley/web/texts"
+)
+
+const ms = consensus.Millisecond
+
+const duel = `engine synod
+nodes 3
+clients 2
+option learn-interval 60s
+at 0ms request c1 via n1: propose 1 red
+at 14ms request c2 via n3: propose 1 blue
+`
+
+func sceneAt(t *testing.T, script string, at consensus.Time) view.Scene {
+	s := scenetest.SceneAt(viewtest.Open(t, script).Until(at).Run, at)
+	s.Motionless = true
+	return s
+}
+
+func draw(p *flow.Picture, w, h float64, s view.Scene) []display.Shape {
+	var l display.List
+	l.Begin()
+	p.Draw(&l, w, h, &s)
+	return l.Shapes()
+}
+
+func textOf(shapes []display.Shape) string {
+	var labels []string
+	for _, s := range shapes {
+		if s.Op == display.OpLabel {
+			labels = append(labels, s.Text)
+		}
+	}
+	return viewtest.Plain(strings.Join(labels, "|"))
+}
+
+// pointsOf returns where the keyboard taps the elements with a test ID.
+func pointsOf(t *testing.T, shapes []display.Shape, testID string) (points []display.Point) {
+	for _, s := range shapes {
+		if slices.Contains(s.Attributes, testID) {
+			var p display.Point
+			if _, err := fmt.Sscan(s.Attributes[slices.Index(s.Attributes, "data-at")+1], &p.X, &p.Y); err != nil {
+				t.Fatal(err)
+			}
+			points = append(points, p)
+		}
+	}
+	return points
+}
+
+func TestLabelsSayWhy(t *testing.T) {
+	for _, c := range []struct {
+		script string
+		at     consensus.Time
+		want   map[string]int
+	}{
+		{duel, 80 * ms, map[string]int{
+			"prepare 1.N1": 1, "no: promised 1.N3": 1, "too late": 3, "2 of 3 promised": 1, "2 of 3 accepted": 1, "blue chosen": 1,
+		}},
+		{"at 400ms request c1: set x 1", 600 * ms, map[string]int{
+			"3 of 5 in favor": 1, "now leader": 1, "3 of 5 have it": 2, "commits x=1": 5, "too late": 6, "append": 2,
+		}},
+		{"nodes 3\nat 1ms timeout n1\nat 1ms timeout n2", 40 * ms, map[string]int{"voted for": 3, "term 1": 2}},
+		{
+			"nodes 3\nat 1ms timeout n1\nat 90ms partition n1 | n2 n3\nat 90ms request c1 via n1: set x 1\nat 450ms heal all", 560 * ms,
+			map[string]int{"deletes x=1": 1, "partitioned": 1, "steps down": 1},
+		},
+		{"nodes 9", 300 * ms, map[string]int{"Too many messages": 1}},
+	} {
+		got := textOf(draw(new(flow.Picture), 1000, 3000, sceneAt(t, c.script, c.at)))
+		for text, count := range c.want {
+			if strings.Count(got, text) != count {
+				t.Errorf("want %q %d times in %s", text, count, got)
+			}
+		}
+	}
+}
+
+func TestRandomRunsAreLegibleAndSeekable(t *testing.T) {
+	for _, a := range catalog.Algorithms() {
+		for seed := range uint64(4) {
+			t.Run(fmt.Sprint(a.Protocol.Name, "/", seed), func(t *testing.T) {
+				setup := scenario.Defaults()
+				setup.Engine = a.Protocol.Name
+				script, err := fuzz.RandomFaults(setup, seed)
+				if err != nil {
+					t.Fatal(err)
+				}
+				run := viewtest.Open(t, script.StringFor(catalog.Known())).Until(script.Duration).Run
+				run.SetLanguage(texts.For([]string{"en", "zh"}[seed%2]))
+				width := []float64{390, 942}[seed/2]
+				var playing, seeking flow.Picture
+				var played [40][]display.Shape
+				drawAt := func(p *flow.Picture, i int) []display.Shape {
+					return draw(p, width, 380, view.Scene{Run: run, Cursor: run.CursorAfter(run.Len() * i / len(played))})
+				}
+				for i := range played {
+					played[i] = drawAt(&playing, i)
+					checkLabels(t, played[i], width, len(run.Head().Nodes) > 5)
+				}
+				for _, i := range rand.New(rand.NewPCG(seed, 0)).Perm(len(played)) {
+					if got := drawAt(&seeking, i); !reflect.DeepEqual(got, played[i]) {
+						t.Fatalf("seeking shows %s\nplaying shows %s", textOf(got), textOf(played[i]))
+					}
+				}
+			})
+		}
+	}
+}
+
+// checkLabels checks the labels of the part that scrolls.
+func checkLabels(t *testing.T, shapes []display.Shape, width float64, mayScroll bool) {
+	var boxes []display.Box
+	for _, s := range shapes[slices.IndexFunc(shapes, func(s display.Shape) bool { return s.Op == display.OpClip }):] {
+		if s.Op == display.OpUnclip {
+			return
+		}
+		if s.Op != display.OpLabel {
+			continue
+		}
+		size := float64(s.Style.FontSize)
+		b := display.Box{X: s.Operands[0], Y: s.Operands[1] - size, W: display.TextWidth(s.Text, size, display.Sans), H: size}
+		if s.Style.Align == display.Middle {
+			b.X -= b.W / 2
+		}
+		if size < 11 || !mayScroll && (b.X < 0 || b.X+b.W > width) || slices.ContainsFunc(boxes, b.Overlaps) || strings.ContainsAny(s.Text, "‹{") {
+			t.Fatalf("%q at %v is not legible in %s", s.Text, b, textOf(shapes))
+		}
+		boxes = append(boxes, b)
+	}
+}
+
+func TestScrollingAndWalking(t *testing.T) {
+	var p flow.Picture
+	s := sceneAt(t, duel, 120*ms)
+	latest := draw(&p, 390, 220, s)
+	if strings.Contains(textOf(latest), "prepare 1.N1") || p.Scroll(0, 10) || !p.Scroll(0, -5000) {
+		t.Fatalf("the picture is not at its end: %s", textOf(latest))
+	}
+	first := draw(&p, 390, 220, s)
+	if !strings.Contains(textOf(first), "prepare 1.N1") {
+		t.Errorf("the start shows %s", textOf(first))
+	}
+	if !p.Tap(pointsOf(t, first, "flow-latest")[0]) || !reflect.DeepEqual(draw(&p, 390, 220, s), latest) {
+		t.Error("the button does not return to the end")
+	}
+	p.Walk(-1000)
+	for _, want := range []consensus.NodeID{1, 3, 3, 2} {
+		pick := p.Pick(pointsOf(t, draw(&p, 390, 220, s), "flow-steps")[0], 0)
+		if pick.Step == 0 || s.Run.Event(pick.Step-1).Node != want {
+			t.Fatalf("the keyboard is at %+v, want a step of %v", pick, want)
+		}
+		p.Walk(1)
+	}
+}
+
+func TestSizeFitsAStretch(t *testing.T) {
+	s := sceneAt(t, duel, 80*ms)
+	w, h := flow.Size(&s, 52*ms, 800, 4000)
+	if got := textOf(draw(new(flow.Picture), w, h, s)); !strings.Contains(got, "2 of 3 promised") || strings.Contains(got, "no: promised") {
+		t.Errorf("the stretch from 52 ms shows %s", got)
+	}
+}
+
+func TestEveryWaitingMessageIsWithinReach(t *testing.T) {
+	var p flow.Picture
+	s := sceneAt(t, duel+"at 15ms manual", 80*ms)
+	s.Movers = consensus.SetOf(2)
+	found := map[view.Move][]uint32{}
+	for range 3 { // a page for each of two messages and a timer
+		shapes := draw(&p, 390, 220, s)
+		for _, testID := range []string{"flow-deliver", "flow-drop", "flow-fire"} {
+			for _, at := range pointsOf(t, shapes, testID) {
+				pick := p.Pick(at, 24)
+				found[pick.Move] = append(found[pick.Move], pick.Message)
+			}
+		}
+		p.Tap(pointsOf(t, shapes, "flow-more")[0])
+	}
+	if want := (map[view.Move][]uint32{view.MoveDeliver: {3, 6}, view.MoveDrop: {3, 6}, view.MoveFire: {0}}); !reflect.DeepEqual(found, want) {
+		t.Errorf("got %v, want %v", found, want)
+	}
+}
+
+// BenchmarkFrame plays the flow and the ring, early in a run and after 100,000 events.
+func BenchmarkFrame(b *testing.B) {
+	run := scenetest.Simulate(b, "pace 10/s", 100*consensus.Second)
+	for _, events := range []int{2000, 100_000} {
+		start := run.Event(events).T
+		play := func(name string, draw func(*display.List, float64, float64, *view.Scene)) {
+			b.Run(fmt.Sprint(name, "/", events), func(b *testing.B) {
+				var l display.List
+				frame := func(i int) {
+					s := scenetest.SceneAt(run, start+consensus.Time(i%4000)*ms/2)
+					l.Begin()
+					draw(&l, 993, 448, &s)
+					l.Encode()
+				}
+				frame(0)
+				for i := 0; b.Loop(); i++ {
+					frame(i)
+				}
+			})
+		}
+		play("flow", new(flow.Picture).Draw)
+		play("ring", new(cluster.Picture).Draw)
+	}
+}

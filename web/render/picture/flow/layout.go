@@ -1,0 +1,277 @@
+package flow
+
+import (
+	"strings"
+
+	"parley/consensus"
+	"parley/web/render/model/sequence"
+	"parley/web/render/picture/display"
+)
+
+// Sizes in pixels.
+const (
+	fontSizeMin                    = 11
+	columnWidthMin, columnWidthMax = 64., 250.
+	gutterWidth                    = 84. // for times, on a wide surface
+	dotRadius                      = 3.5
+	rowGap                         = 5.
+)
+
+// grid holds the measures that depend only on the width and the number of nodes.
+type grid struct {
+	surfaceWidth float64
+	width        float64 // more than surfaceWidth if the diagram scrolls sideways
+	gutter       float64
+	first, pitch float64 // the position of N1's column, and the distance to the next
+	nodeCount    int
+	fontSize     float64 // of titles; details are smaller if there is room for a difference
+	arrowGap     float64 // below a row that sends messages
+}
+
+func newGrid(w float64, nodeCount int) grid {
+	columns := float64(max(nodeCount, 1))
+	g := grid{surfaceWidth: w, width: w, nodeCount: nodeCount, fontSize: fontSizeMin, arrowGap: 18}
+	if nodeCount > 5 {
+		g.width = max(w, columns*columnWidthMin)
+	}
+	if w >= 640 && w >= gutterWidth+columns*110 {
+		g.gutter, g.fontSize, g.arrowGap = gutterWidth, 13, 30
+	}
+	g.pitch = min((g.width-g.gutter)/columns, columnWidthMax)
+	g.first = (g.gutter+g.width)/2 - g.pitch*(columns-1)/2
+	return g
+}
+
+func (g *grid) x(id consensus.NodeID) float64 { return g.first + g.pitch*(float64(id)-1) }
+func (g *grid) lineHeight() float64           { return g.fontSize + 3 }
+func (g *grid) detailSize() float64           { return max(fontSizeMin, g.fontSize-1) }
+
+// A row is the layout of a row of the diagram. Vertical positions are relative to its top.
+type row struct {
+	firstStep int
+	cells     []cell
+	height    float64 // including the gap below it
+	traceLen  int     // if not 0, the row must be laid out again when the trace has another length
+}
+
+// A cell is the layout of a step.
+type cell struct {
+	caption
+	box      display.Box // of its label or dot, where arrows begin and end
+	lines    []line
+	bottom   float64
+	causeHue int
+
+	description string // for screen readers; computed on demand
+}
+
+// A line is a line of text with its place.
+type line struct {
+	text   string
+	box    display.Box
+	size   float64
+	isBold bool
+	isNote bool // it is outside the label, and has its own hue
+	hue    int
+}
+
+func textWidth(text string, size float64, isBold bool) float64 {
+	if isBold {
+		size *= display.BoldWidthFactor
+	}
+	return display.TextWidth(text, size, display.Sans)
+}
+
+// wrap breaks a text into lines like the given one, which are at most width wide. It cuts very long words and texts.
+func (g *grid) wrap(like line, width float64) (lines []line) {
+	const linesMax = 5
+	if like.text == "" {
+		return nil
+	}
+	for word := range strings.FieldsSeq(like.text) {
+		like.isBold = like.isBold && (word[0] >= 0x80 || textWidth(word, like.size, true) <= width) // regular letters are narrower
+	}
+	if like.isBold {
+		width /= display.BoldWidthFactor
+	}
+	texts := display.Wrap(like.text, width, like.size, display.Sans)
+	if len(texts) > linesMax {
+		texts = append(texts[:linesMax-1], strings.Join(texts[linesMax-1:], " "))
+	}
+	for _, text := range texts {
+		like.text = display.Shorten(strings.Trim(text, " ·"), width, like.size, display.Sans)
+		like.box = display.Box{W: textWidth(like.text, like.size, like.isBold), H: g.lineHeight()}
+		if like.text != "" {
+			lines = append(lines, like)
+		}
+	}
+	return lines
+}
+
+func widest(lines []line) (width float64) {
+	for i := range lines {
+		width = max(width, lines[i].box.W)
+	}
+	return width
+}
+
+// span is the part of a row that belongs to one step. The spans of a row are disjoint, so no text can cover another.
+type span struct{ left, right float64 }
+
+func (s span) width() float64 { return s.right - s.left }
+
+// center returns the position nearest to x at which something of a width can be centered.
+func (s span) center(x, width float64) float64 {
+	return display.Clamp(x, s.left+width/2, s.right-width/2)
+}
+
+// spanOf returns the span of a column. It reaches almost to the next lifeline, unless that has a step in the row too.
+func (g *grid) spanOf(column consensus.NodeID, taken consensus.NodeSet) span {
+	reach := func(neighbor consensus.NodeID) float64 {
+		if taken.Has(neighbor) {
+			return g.pitch/2 - 1
+		}
+		return g.pitch * .9
+	}
+	s := span{g.gutter + 1, g.width - 1}
+	if column > 1 {
+		s.left = g.x(column) - reach(column-1)
+	}
+	if int(column) < g.nodeCount {
+		s.right = g.x(column) + reach(column+1)
+	}
+	return s
+}
+
+// row returns the layout of a row, with the steps that are shown at the cursor.
+func (p *Picture) row(number int) *row {
+	const cachedMax = 256
+	run := p.key.run
+	first, end := p.diagram.Row(number)
+	steps := p.diagram.Steps[first:min(end, p.stepCount)]
+	if r := p.rows[number]; r != nil && len(r.cells) == len(steps) && (r.traceLen == 0 || r.traceLen == run.Len()) {
+		return r
+	}
+	var taken consensus.NodeSet
+	for i := range steps {
+		if !steps[i].IsBand() {
+			taken.Add(steps[i].Column)
+		}
+	}
+	r := &row{firstStep: first}
+	for i := range steps {
+		s := &steps[i]
+		c := cell{caption: captionOf(run, &p.diagram, s)}
+		if s.IsBand() {
+			c.placeBand(&p.grid)
+		} else {
+			c.place(&p.grid, s.Column, p.grid.spanOf(s.Column, taken))
+		}
+		if p.diagram.Arrow(s.Cause).From != sequence.NoStep {
+			c.causeHue = messageHue(run, s.Cause)
+		}
+		if c.awaitsReply {
+			r.traceLen = run.Len()
+		}
+		r.height = max(r.height, c.bottom+rowGap)
+		if len(c.messages) > 0 {
+			r.height = max(r.height, c.box.Y+c.box.H+p.grid.arrowGap)
+		}
+		r.cells = append(r.cells, c)
+	}
+	if len(p.rows) >= cachedMax {
+		clear(p.rows)
+	}
+	p.rows[number] = r
+	return r
+}
+
+// stack adds lines below the cell's contents, centered on x.
+func (c *cell) stack(lines []line, x float64) {
+	for _, l := range lines {
+		l.box.X, l.box.Y = x-l.box.W/2, c.bottom
+		c.lines = append(c.lines, l)
+		c.bottom += l.box.H
+	}
+}
+
+func (c *cell) placeBand(g *grid) {
+	const margin = 4
+	c.bottom = 2 * margin
+	c.stack(g.wrap(line{text: c.title, size: g.detailSize()}, g.surfaceWidth-6*margin), g.surfaceWidth/2)
+	c.box = display.Box{X: margin, Y: margin, W: max(0, g.surfaceWidth-2*margin), H: c.bottom}
+	c.bottom += 2 * margin
+}
+
+// place lays out a step in its column. Notes and details go beside the label if they fit there. Otherwise the
+// request is above the label, the details are in it, and the reply is below.
+func (c *cell) place(g *grid, column consensus.NodeID, s span) {
+	const paddingMin, paddingY, margin = 2, 3, 7
+	x, room := g.x(column), s.width()-2*paddingMin
+	inside := g.wrap(line{text: c.title, size: g.fontSize, isBold: true}, room)
+	request := g.wrap(line{text: c.request.text, hue: c.request.hue, size: g.detailSize(), isBold: true, isNote: true}, room)
+	reply := g.wrap(line{text: c.reply.text, hue: c.reply.hue, size: g.detailSize(), isBold: true, isNote: true}, room)
+	var details []line
+	for _, text := range c.details {
+		details = append(details, g.wrap(line{text: text, size: g.detailSize(), isNote: true}, room)...)
+	}
+	labelWidth := func() float64 {
+		if len(inside) == 0 {
+			return 2 * dotRadius
+		}
+		return min(widest(inside)+g.fontSize, s.width())
+	}
+
+	var left, right []line
+	moveBeside := func(lines []line) (remaining []line) {
+		needed := labelWidth()/2 + margin + widest(lines)
+		center := s.center(x, labelWidth())
+		fitsLeft, fitsRight := center-s.left >= needed, s.right-center >= needed
+		if len(inside) > 0 { // arrows meet a label on each side that faces other nodes
+			fitsLeft, fitsRight = fitsLeft && column == 1, fitsRight && int(column) == g.nodeCount
+		}
+		switch {
+		case fitsLeft && (!fitsRight || x < g.width/2): // there are fewer arrows on the outside
+			left = append(left, lines...)
+		case fitsRight:
+			right = append(right, lines...)
+		default:
+			return lines
+		}
+		return nil
+	}
+	if details = moveBeside(details); len(inside) > 0 {
+		for _, l := range details {
+			l.isNote = false
+			inside = append(inside, l)
+		}
+		details = nil
+	}
+	request = moveBeside(request)
+	reply = moveBeside(reply)
+
+	c.stack(request, s.center(x, widest(request)))
+	top, center := c.bottom, s.center(x, labelWidth())
+	if len(inside) > 0 {
+		c.bottom += paddingY
+		c.stack(inside, center)
+		c.box = display.Box{X: center - labelWidth()/2, Y: top, W: labelWidth(), H: c.bottom + paddingY - top}
+	} else {
+		c.box = display.BoxAround(display.Pt(x, top+g.lineHeight()/2), display.Pt(2*dotRadius, 2*dotRadius))
+	}
+	c.bottom = c.box.Y + c.box.H
+	c.addBeside(left, top, func(width float64) float64 { return c.box.X - margin - width })
+	c.addBeside(right, top, func(float64) float64 { return c.box.X + c.box.W + margin })
+	c.stack(details, s.center(x, widest(details)))
+	c.stack(reply, s.center(x, widest(reply)))
+}
+
+// addBeside adds lines at the height of the label, but not above top. xOf returns where a line of a width begins.
+func (c *cell) addBeside(lines []line, top float64, xOf func(width float64) float64) {
+	for i, l := range lines {
+		l.box.X = xOf(l.box.W)
+		l.box.Y = max(top, c.box.Center().Y-float64(len(lines))*l.box.H/2) + float64(i)*l.box.H
+		c.lines = append(c.lines, l)
+		c.bottom = max(c.bottom, l.box.Y+l.box.H)
+	}
+}
