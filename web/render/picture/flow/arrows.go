@@ -69,12 +69,12 @@ func (d *drawing) arrows() (all []arrow) {
 		for i := range r.cells {
 			c, s := &r.cells[i], &d.diagram.Steps[r.firstStep+i]
 			if d.diagram.Arrow(s.Cause).From != sequence.NoStep && r.y+r.height > d.window.Y {
-				all = append(all, d.closedArrow(s.Cause, c.causeHue, c.isLate))
+				all = append(all, d.closedArrow(s.Cause, r.firstStep+i, c.causeHue, c.isLate))
 			}
 			for _, message := range c.messages {
 				switch to := d.diagram.Arrow(message).To; {
 				case to >= last.firstStep+len(last.cells) && to < d.stepCount:
-					all = append(all, d.closedArrow(message, c.hue, false))
+					all = append(all, d.closedArrow(message, to, c.hue, false))
 				case (to == sequence.NoStep || to >= d.stepCount) && d.state.Flight(message) == nil: // its receiver is writing to disk
 					all = append(all, d.openArrow(message, 1))
 				}
@@ -101,8 +101,8 @@ func (d *drawing) arrows() (all []arrow) {
 	return all
 }
 
-func (d *drawing) closedArrow(message uint32, hue int, isFaded bool) arrow {
-	to := d.diagram.Arrow(message).To
+// closedArrow returns a message that ends at step to.
+func (d *drawing) closedArrow(message uint32, to, hue int, isFaded bool) arrow {
 	sent, _ := d.Run.MessageEvents(message)
 	b := d.boxOf(to)
 	return arrow{

@@ -82,7 +82,9 @@ func (p *Picture) Draw(l *display.List, w, h float64, s *view.Scene) {
 func (d *drawing) x(id consensus.NodeID) float64 { return d.grid.x(id) - d.left }
 func (d *drawing) bottom() float64               { return d.window.Y + d.window.H }
 
-func (d *drawing) isVisible(r placedRow) bool { return r.y+r.height > d.window.Y && r.y < d.bottom() }
+func (d *drawing) isVisible(r placedRow) bool {
+	return r.y+r.height-rowGap > d.window.Y && r.y < d.bottom()
+}
 
 // placeRows positions the window, and the rows in and around it.
 func (d *drawing) placeRows() {

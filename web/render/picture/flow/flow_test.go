@@ -12,6 +12,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/picture/cluster"
@@ -124,6 +125,40 @@ func TestRandomRunsAreLegibleAndSeekable(t *testing.T) {
 					}
 				}
 			})
+		}
+	}
+}
+
+// An imported trace may lack events, or contradict itself.
+func TestDamagedTracesDoNotPanic(t *testing.T) {
+	const script = "nodes 3\ncopies 10%\nloss 10%\nat 1ms timeout n1\nat 50ms request c1: set x 1\nat 90ms partition n1 | n2 n3\nat 300ms crash n2"
+	whole := viewtest.Open(t, script).Until(500 * ms).Run
+	for seed := range uint64(200) {
+		random, run := rand.New(rand.NewPCG(seed, 0)), viewtest.Open(t, script).Run
+		var events []trace.Event
+		for i := range whole.Len() {
+			e := *whole.Event(i)
+			switch random.IntN(16) {
+			case 0:
+				continue
+			case 1:
+				e.ID = random.Uint32N(20)
+			case 2:
+				e.A = random.Uint32N(20)
+			case 3:
+				e.Peer = consensus.NodeID(random.IntN(4))
+			case 4:
+				e.Node = consensus.NodeID(random.IntN(4))
+			}
+			events = append(events, e)
+		}
+		run.Source.FromLogs = seed%2 == 0
+		if err := run.AddEvents(0, events, 0, whole.Trace().Texts()); err != nil {
+			t.Fatal(err)
+		}
+		var p flow.Picture
+		for range 10 {
+			draw(&p, 390, 380, view.Scene{Run: run, Cursor: run.CursorAfter(random.IntN(run.Len()))})
 		}
 	}
 }
