@@ -167,7 +167,10 @@ func TestExtendedOwnLessonByCode(t *testing.T) {
 		return `document.querySelector(` + quote(selector) + `).getBoundingClientRect()`
 	}
 	anna.Wait(box("#room-new-code") + `.left - ` + box("#room-large") + `.right >= 8`)
-	anna.Click(`#rooming [data-seat="N1"] [data-act="release"]`)
+	// The dialog is still being filled, so a click at a position could miss the button.
+	const release = `#rooming [data-seat="N1"] [data-act="release"]`
+	anna.Type(release, kb.Enter)
+	anna.Wait(`document.querySelector(` + quote(release) + `) === null`)
 	anna.pick("#room-asking", "2")
 	const option = `#room-next option[value$="mine"]`
 	anna.Wait(`document.querySelector(` + quote(option) + `) !== null`)
