@@ -99,7 +99,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 53
+const Version = 54
 
 // Bounds of a frame.
 const (
