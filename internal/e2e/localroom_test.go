@@ -94,8 +94,8 @@ func TestExtendedThreeNodesInTabs(t *testing.T) {
 				p.front()
 				p.WaitFor(node + `[aria-label*="blue"]`)
 
-				p.Click(`.roombar [data-act="pause"]`)
-				p.WaitFor(`.roombar [data-act="play"]`)
+				p.Click("#play.i-pause")
+				p.WaitFor(`.roombar[data-state="wait"]`)
 				p.Click("#share")
 				shared, cluster := p.value("#share-link"), p.cluster()
 				fresh := newPage(t, server, browser, chromedp.WithNewBrowserContext())
@@ -178,8 +178,8 @@ func TestExtendedPlaygroundInTabs(t *testing.T) {
 			n1.Wait(`/^N1 .* term [1-9]/.test(document.title)`)
 			n2.Wait(`/^N2 .* term [1-9]/.test(document.title)`)
 			p.WaitFor(leads)
-			p.Click(`.roombar [data-act="pause"]`)
-			p.WaitFor(`.roombar [data-act="play"]`)
+			p.Click("#play.i-pause")
+			p.WaitFor(`.roombar[data-state="wait"]`)
 			cluster := p.cluster()
 
 			p.Click(`.roombar [data-act="bring-back"]`)

@@ -41,6 +41,7 @@ func (b *browser) listenPageHide() {
 	savePage := callback.Func(func([]js.Value) {
 		b.page.Store.SaveRun()
 		b.page.Classroom.SaveLocalRun()
+		b.page.Classroom.SaveHistory()
 	})
 	js.Global().Call("addEventListener", "pagehide", savePage)
 	js.Global().Call("addEventListener", "pagehide", callback.Func(func([]js.Value) { b.page.Classroom.SayGoodbye() }))

@@ -31,7 +31,7 @@ type Dialog struct {
 // dialogState is what the dialog forgets each time it opens.
 type dialogState struct {
 	Open           bool
-	IsForClass     bool // the visitor sets up a room for others, and not for tabs of their own
+	IsInviting     bool // the visitor has chosen to invite other devices
 	Name           forms.Field
 	IsCreating     bool   // a request for a new room is waiting for the server
 	Problem        string // why no room was created, or why nothing was copied
@@ -171,7 +171,7 @@ func (d *Dialog) requestRoom(setup scenario.Setup, done func(*live.Room)) {
 
 // createAnywhere asks the server for a room. If there is no server or it refuses, the browser hosts the room, unless it is for a class.
 func (d *Dialog) createAnywhere(script, createKey string, done func(CreatedRoom)) {
-	platform, needsRelay := d.class.Platform, d.IsForClass
+	platform, needsRelay := d.class.Platform, d.IsInviting
 	if platform.Server() == "" {
 		platform.HostRoom(script, done)
 		return
@@ -220,7 +220,7 @@ func (d *Dialog) SetCreatorRunsNode(on bool) {
 // Submit creates or joins the room, as the main button of the dialog does.
 func (d *Dialog) Submit() {
 	switch r := d.class.Room(); {
-	case r == nil && d.IsForClass:
+	case r == nil && d.IsInviting:
 		d.CreateRoom()
 	case r == nil:
 		d.OpenNodeTab()

@@ -30,7 +30,7 @@ func TestARoomIsMadeOfTheRunThatIsShown(t *testing.T) {
 	p.Play(second)
 
 	p.Classroom.Dialog.Toggle()
-	p.Classroom.Dialog.IsForClass = true
+	p.Classroom.Dialog.IsInviting = true
 	v := p.Screen().Room
 	if v.Kind != "create" || !strings.Contains(v.Description, "Raft, 3 nodes") || !p.Classroom.Dialog.Open {
 		t.Fatalf("the dialog is %+v", v)
@@ -160,7 +160,7 @@ func TestARoomOfEveryScenario(t *testing.T) {
 		p.SetPlatform(out)
 		p.Acted(func() { p.PlayScenario(e.Name) })
 		p.Acted(p.Classroom.Dialog.Toggle)
-		p.Classroom.Dialog.IsForClass = true
+		p.Classroom.Dialog.IsInviting = true
 		p.Classroom.Dialog.Name.Edit("Cleo")
 		press(t, p, "create")
 		of, _ := library.Script(e.Name, catalog.Known())

@@ -2,6 +2,7 @@ package classroom
 
 import (
 	"slices"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
@@ -31,6 +32,20 @@ func whyCannotContinue(script string, events int) (why string) {
 		}
 	})
 	return why
+}
+
+// SaveHistory stores this tab's undo history in a personal room, so that it survives a reload.
+func (c *Classroom) SaveHistory() {
+	if r := c.Room(); r != nil && r.IsPersonal() {
+		c.ws.Storage.Store(storageKeyHistory, r.ID+" "+c.ws.History.Encode())
+	}
+}
+
+// restoreHistory restores what SaveHistory has stored, if that was in the same room.
+func (c *Classroom) restoreHistory(roomID string) {
+	if history, found := strings.CutPrefix(c.ws.Storage.Load(storageKeyHistory), roomID+" "); found {
+		c.ws.History.Decode(history)
+	}
 }
 
 // pendingRevision is a revision that the room has not answered yet.

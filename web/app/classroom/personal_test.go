@@ -8,6 +8,7 @@ import (
 	"parley/consensus/catalog/catalogtest"
 	"parley/live/frame"
 	"parley/web/app/components"
+	"parley/web/app/components/widget"
 	"parley/web/app/page/pagetest"
 )
 
@@ -43,6 +44,45 @@ func TestTabsUndoEachOthersActions(t *testing.T) {
 	pagetest.Expect(t, "earlier runs", len(first.Classroom.Room().Status.EarlierRuns), 0)
 	first.Acted(func() { first.Actions.ExpireTimer(3) })
 	pagetest.Expect(t, "the tab still runs its node", b.Room.Stats().TabSteps > steps, true)
+}
+
+func TestOwnTabsDoNotLookLikeAClass(t *testing.T) {
+	names := func(buttons []widget.Button) (list string) {
+		for _, b := range buttons {
+			list += b.Name + ";"
+		}
+		return list
+	}
+	b, first, node := inTabs(t)
+	node.Acted(func() { node.Actions.CrashOrRestart(2) })
+	bar := first.Screen().Bar
+	pagetest.Expect(t, "the bar's words", bar.StatusText+bar.OwnNodesLabel+bar.LatestAction, "N3 runs in its own tab.")
+	pagetest.Expect(t, "its seats", len(bar.Seats), 0)
+	pagetest.Expect(t, "its buttons", names(bar.Buttons), "node-tab;bring-back;")
+	pagetest.Contains(t, "the node's buttons", names(node.Screen().Acts.NodeButtons), "undo;")
+
+	first.Classroom.Dialog.Toggle()
+	pagetest.Expect(t, "the dialog's buttons", names(first.Screen().Room.Buttons), "node-tab;bring-back;")
+	first.Classroom.Dialog.IsInviting = true
+	pagetest.Contains(t, "the invitation", first.Screen().Room.Link, first.Classroom.Room().ID)
+
+	b.Close(node)
+	pagetest.Expect(t, "the bar without the tab", first.Screen().Bar.StatusText, "No node has its own tab.")
+	pagetest.Contains(t, "its news", first.Screen().Bar.LatestAction, "N3 crashed")
+}
+
+func TestUndoInTabsSurvivesAReload(t *testing.T) {
+	b, first, node := inTabs(t)
+	first.Acted(func() { first.Actions.CrashOrRestart(2) })
+	for _, step := range []struct{ key, actions string }{{"undo", "crash n1"}, {"undo", ""}, {"redo", "crash n1"}} {
+		first = b.Reload(first)
+		first.Acted(map[string]func(){"undo": first.History.Undo, "redo": first.History.Redo}[step.key])
+		pagetest.Expect(t, "after "+step.key, node.ActionsOf(0)+" at "+node.Moment(), step.actions+" at 1000 of 1000, paused")
+	}
+	for _, damaged := range []string{"1\t2", "-1\t2\t`nodes 3`", "1\tx\t`nodes 3`", "1\t2\tnodes 3"} {
+		first.History.Decode(damaged)
+		pagetest.Expect(t, "Undo is offered for "+damaged, first.History.CanUndo(), false)
+	}
 }
 
 func TestActingInThePastOfTabs(t *testing.T) {

@@ -20,6 +20,7 @@ import (
 const (
 	storageKeyNodeTab = "run.node" // the room in which this tab was opened to run a node
 	storageKeyWall    = "run.wall" // the room that this tab shows as a wall display
+	storageKeyHistory = "run.undo" // the ID of a personal room, a space, and this tab's undo history there
 )
 
 // roomMode is the page in a live room, or about to enter one. The relay controls its time.
@@ -224,6 +225,7 @@ func (c *Classroom) EnterRoom(id string) {
 	}
 	if c.opensForNode != consensus.None {
 		c.ws.Storage.Store(storageKeyNodeTab, id)
+		c.ws.Storage.Store(storageKeyHistory, "") // the inherited one may be outdated
 		live.StoreToken(c.ws.Storage, id, "")
 	}
 	r := live.New(c.ws.Player, c.ws.Storage, id)
@@ -247,6 +249,7 @@ func (c *Classroom) switchToRoom(r *live.Room) {
 	c.ws.Player.AwaitWorker()
 	c.ws.Opening.Origin, c.ws.Share.Origin = nil, nil
 	c.ws.History.Clear()
+	c.restoreHistory(r.ID)
 	c.ws.EnterMode(&roomMode{room: r, ws: c.ws, class: c}, r)
 	c.Dialog.show()
 	r.NodeCount = c.roomSizes[r.ID]

@@ -511,7 +511,7 @@ func TestANewRoomHasClientsForAClass(t *testing.T) {
 		p, out := pagetest.PausedAt(t, script, 0), &pagetest.Platform{}
 		p.SetPlatform(out)
 		p.Classroom.Dialog.Toggle()
-		p.Classroom.Dialog.IsForClass = true
+		p.Classroom.Dialog.IsInviting = true
 		p.Classroom.Dialog.Name.Edit("Anna")
 		if p.Classroom.Dialog.Submit(); !strings.Contains(out.Script, want) {
 			t.Errorf("%q becomes\n%s", script, out.Script)

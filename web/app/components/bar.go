@@ -33,7 +33,10 @@ type Bar struct {
 
 // adaptToRoom adapts the screen to a live room, and adds the strip.
 func (c *Screen) adaptToRoom(p *page.Page, r *live.Room) {
-	c.Top.CanOpenRoom, c.Top.RoomHint = true, texts.Get("room.button.inside")
+	c.Top.CanOpenRoom = true
+	if !r.IsPersonal() {
+		c.Top.RoomHint = texts.Get("room.button.inside")
+	}
 	if r.HasStatus() && r.Status.State == frame.Lobby && p.Side().HasRun() {
 		c.Top.Headline = lobbyHeadline(p, r, c.Acts.Title)
 	}
@@ -87,18 +90,19 @@ func (c *Screen) restrictActions(p *page.Page, r *live.Room) {
 }
 
 func newBar(p *page.Page, r *live.Room) Bar {
-	c := Bar{
-		Page: p, Shown: true, State: barState(r), StatusText: r.StatusText(),
-		LatestAction: r.LastActionText, OwnNodesLabel: texts.Get("room.you-watch"),
-	}
-	for i := range r.Status.Seats {
-		c.Seats = append(c.Seats, dialogs.NewSeatRow(r, i))
+	c := Bar{Page: p, Shown: true, State: barState(r), StatusText: r.StatusText(), LatestAction: r.LastActionText}
+	if !r.IsPersonal() {
+		c.OwnNodesLabel = texts.Get("room.you-watch")
+		for i := range r.Status.Seats {
+			c.Seats = append(c.Seats, dialogs.NewSeatRow(r, i))
+		}
 	}
 	if ownNodes := r.NodesOf(r.MyNumber); ownNodes.Len() > 0 {
 		c.OwnNodesLabel = texts.Get("room.you-are", "nodes", view.ListNodes(texts.Page(), ownNodes))
 		c.fillRefusal(p.Side(), ownNodes)
 	}
-	if r.WhyCannotPlay() == "" && r.IsLive() {
+	lacksTransport := r.Role() == live.RoleNode && p.Viewpoint() != consensus.None
+	if r.WhyCannotPlay() == "" && r.IsLive() && (!r.IsPersonal() || lacksTransport) {
 		c.Buttons = dialogs.PlayButtons(r)
 	}
 	if text := r.KnocksText(); text != "" && !p.Classroom.Dialog.Open {

@@ -42,6 +42,7 @@ func (c *Bar) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain mine"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "room-mine"}}}
 			vgparent.AppendChild(vgn)
+			vgn.AddAttrInterface("hidden", c.OwnNodesLabel == "")
 			vgn.AddAttrInterface("title", T("room.mine-says"))
 			vgn.SetInnerHTML(c.OwnNodesLabel)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
@@ -102,6 +103,7 @@ func (c *Bar) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("aria-expanded", ariaBool(!c.Fold.Room))
 			vgn.AddAttrInterface("aria-label", foldLabel(c.Fold.Room, "room.seats"))
+			vgn.AddAttrInterface("hidden", c.Seats == nil)
 			vgn.AddAttrInterface("title", foldLabel(c.Fold.Room, "room.seats"))
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
@@ -115,6 +117,7 @@ func (c *Bar) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "ul", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "seats"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "seats"}}}
 		vgparent.AppendChild(vgn)
+		vgn.AddAttrInterface("hidden", c.Seats == nil)
 		{
 			vgparent := vgn
 			_ = vgparent

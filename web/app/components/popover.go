@@ -229,7 +229,6 @@ func (c *Popover) fillTools(p *page.Page) {
 	addGroup(texts.Get("top.tools.run"), []tool{
 		{"new-run", traits.EditsRun() && !traits.IsReadOnly},
 		{"edit-script", traits.EditsRun() && !p.Side().IsTrace},
-		{"node-tab", traits.HasRoomButton && traits.OwnsRun},
 		{"room", p.Narrow && traits.HasRoomButton},
 	})
 	addGroup(texts.Get("top.tools.test"), []tool{

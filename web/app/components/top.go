@@ -150,7 +150,7 @@ func headline(p *page.Page) string {
 // compareHint returns the tooltip of the button that begins or ends a comparison.
 func compareHint(p *page.Page) string {
 	if p.Side().HasRun() && !p.Player.IsComparing() {
-		return cmp.Or(workspace.WhyIncomparable(p.Side().Algorithm()), texts.Get("compare.on.says", "side", player.AlgorithmTitle(p.SecondAlgorithm())))
+		return texts.Get("compare.on.says", "side", player.AlgorithmTitle(p.SecondAlgorithm()))
 	}
 	return texts.Get("compare.off.says")
 }

@@ -62,12 +62,18 @@ func newTransport(w *workspace.Workspace) Transport {
 // look at the past, play and speed apply to them alone.
 func (c *Transport) adaptToRoom(p *player.Player, r *live.Room) {
 	c.AtEnd = r.IsLive() && p.Phase() == player.Running
-	c.ToEndHint = texts.Get("room.live-says")
-	c.PlayHint = roomPlayHint(p, r)
-	if !r.IsLive() || !r.HasStatus() {
+	followsRoom := r.IsLive() && r.HasStatus()
+	if followsRoom {
+		c.Speed = playback.SpeedOf(r.Status.Pace)
+	}
+	if r.IsPersonal() && r.IsConnected() { // the playground's hints apply
 		return
 	}
-	c.Speed, c.SpeedHint = playback.SpeedOf(r.Status.Pace), texts.Get("room.speed-all")
+	c.ToEndHint, c.PlayHint = texts.Get("room.live-says"), roomPlayHint(p, r)
+	if !followsRoom {
+		return
+	}
+	c.SpeedHint = texts.Get("room.speed-all")
 	if why := r.WhyOwnersOnly(); why != "" {
 		c.SpeedDisabled, c.SpeedHint = true, why
 	}

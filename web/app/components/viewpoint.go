@@ -52,6 +52,11 @@ func (c *Screen) adaptToViewpoint(p *page.Page, id consensus.NodeID) {
 		add("offline", network, scenario.Cut, len(s.State().Nodes) > 1, p.Actions.ToggleOffline)
 		add("power", power, scenario.Crash, !s.State().Removed.Has(id), p.Actions.CrashOrRestart)
 	}
+	if p.History.CanUndo() && !s.IsTrace && !p.Narrow {
+		c.Acts.NodeButtons = append(c.Acts.NodeButtons, widget.Button{
+			Name: "undo", Label: texts.Get("acts.undo"), Description: texts.Get("acts.undo.says"), Class: "plain", Do: p.History.Undo,
+		})
+	}
 	c.Acts.NodeButtons = append(c.Acts.NodeButtons, widget.Button{
 		Name: "cluster", Label: texts.Get("play.cluster"), Do: func() { p.SetViewpoint(consensus.None) },
 	})

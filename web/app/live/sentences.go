@@ -4,9 +4,11 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/consensus"
 	"parley/live/frame"
 	"parley/web/app/player"
 	"parley/web/render/model/playback"
+	"parley/web/render/model/view"
 	"parley/web/texts"
 )
 
@@ -51,13 +53,14 @@ func CheckName(name string) string {
 	return ""
 }
 
-// describeAction returns a sentence about an action on the run, and about its cause.
+// describeAction returns a sentence about an action on the run, and about its cause. It returns "" for what a
+// person did in their own tabs.
 func (r *Room) describeAction(action frame.Did) string {
 	words := strings.Fields(action.Line)
 	if len(words) > 2 && words[0] == "at" { // drop the time: "at 2s crash n3"
 		words = words[2:]
 	}
-	if len(words) == 0 {
+	if len(words) == 0 || action.Why == frame.MemberRequest && r.IsPersonal() {
 		return ""
 	}
 	if action.Why == frame.MemberRequest {
@@ -108,6 +111,8 @@ func (r *Room) StatusText() string {
 		return texts.Get("room.lobby-owner")
 	case r.Status.State == frame.Lobby:
 		return texts.Get("room.lobby", "who", r.NameOf(r.OwnerNumber()))
+	case r.IsPersonal() && r.Status.State != frame.Over:
+		return r.describeTabs()
 	case r.showsPast && r.player.Phase() == player.Running:
 		return texts.Get("room.looks-back")
 	case r.Status.State == frame.Paused:
@@ -122,4 +127,15 @@ func (r *Room) StatusText() string {
 		return texts.Get("room.manual")
 	}
 	return texts.Get("room.playing", "speed", playback.SpeedOf(r.Status.Pace).String())
+}
+
+// describeTabs says which nodes have a tab, awake or not.
+func (r *Room) describeTabs() string {
+	var nodes []consensus.NodeID
+	for i, seat := range r.Status.Seats {
+		if seat.State == frame.SeatInTab || seat.State == frame.SeatAway {
+			nodes = append(nodes, consensus.NodeID(i+1))
+		}
+	}
+	return texts.Count("room.tabs.nodes", len(nodes), "nodes", view.ListNodes(texts.Page(), consensus.SetOf(nodes...)))
 }

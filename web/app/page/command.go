@@ -23,7 +23,6 @@ func commands() map[string]func(*Page) {
 		"load-implementation": inPlayground(func(p *Page) { p.EngineDialog.Toggle() }),
 		"manual":              func(p *Page) { p.Delivery.Toggle() },
 		"new-run":             func(p *Page) { p.Selection.TogglePopover(workspace.PopoverNewRun) },
-		"node-tab":            func(p *Page) { p.Classroom.Dialog.Toggle() },
 		"open-log":            inPlayground(func(p *Page) { p.Selection.TogglePopover(workspace.PopoverTraces) }),
 		"practice":            inPlayground(func(p *Page) { p.Course.OpenPractice("") }),
 		"request":             func(p *Page) { p.Requests.SendWrite(consensus.None) },

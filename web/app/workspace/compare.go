@@ -301,6 +301,9 @@ func (nr *NewRuns) PlayContrast() {
 		}
 		scripts = append(scripts, script+"at 60ms request c1 via n1: set x 1\n"+contrastFaults[Contrast(p)])
 	}
+	if Contrast(p) == "short-log" { // the other faults differ in what clients see, which the verdict tells
+		nr.ws.ShowTab(TabLogs)
+	}
 	nr.ws.ReplaceRuns(scripts)
 	p.Goal = &player.Goal{Cursor: contrastStart, Frontier: contrastStart, Playing: true}
 }

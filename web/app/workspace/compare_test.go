@@ -475,6 +475,17 @@ func TestTheSuggestedFaultTellsTheAlgorithmsApart(t *testing.T) {
 	}
 }
 
+func TestCompareOffersTheShortLogWithBothLogs(t *testing.T) {
+	p := pagetest.Open(t, nil)
+	p.Acted(p.ToggleCompare)
+	pagetest.Expect(t, "the offer", p.Screen().Comparison.Contrast, "compare.try.short-log")
+	p.Acted(p.NewRuns.PlayContrast)
+	pagetest.Expect(t, "the logs are visible", p.IsPanelVisible(workspace.TabLogs), true)
+	p.Player.Show(380 * consensus.Millisecond)
+	pagetest.Expect(t, "Raft's leader", p.Player.Sides[0].Leader(), consensus.None)
+	pagetest.Expect(t, "Multi-Paxos' leader", p.Player.Sides[1].Leader(), 5)
+}
+
 func TestCompareAfterManualDelivery(t *testing.T) {
 	p := pagetest.PausedAt(t, "nodes 3\nat 10ms manual\nat 11ms timeout n1\nat 20ms deliver next RequestVote n1 > n2\n", 30*ms)
 	p.Acted(p.ToggleCompare)

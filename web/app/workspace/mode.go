@@ -5,6 +5,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/live/frame"
 	"parley/web/app/player"
+	"parley/web/render/presenter"
 	"parley/web/texts"
 )
 
@@ -70,6 +71,9 @@ func (w *Workspace) Traits() Traits {
 	t := w.Mode.Traits()
 	if w.Side().IsTrace {
 		t.IsReadOnly, t.HasCompareButton, t.ChoosesAlgorithm = true, false, false
+	}
+	if !w.Player.IsComparing() && presenter.IntroductionOf(w.Side().Run.Setup.Engine).HasTiers {
+		t.HasCompareButton = false
 	}
 	return t
 }

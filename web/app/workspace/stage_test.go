@@ -145,6 +145,7 @@ func TestRedisOpensWithWritesAndRefusesCompare(t *testing.T) {
 	p.Play(15 * consensus.Second)
 	pagetest.Contains(t, "the headline", p.Screen().Top.Headline, "3 of 3 servers")
 	pagetest.Expect(t, "the minority", p.Side().Groups(player.SplitMinority)[0], consensus.SetOf(1, 4))
+	pagetest.Expect(t, "Compare has a button", p.Traits().HasCompareButton, false)
 	p.Acted(p.ToggleCompare)
 	pagetest.Contains(t, "the notice", p.Notices(), "its nodes have different jobs")
 }

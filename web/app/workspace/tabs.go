@@ -2,8 +2,11 @@ package workspace
 
 import (
 	"slices"
+	"strconv"
+	"strings"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/web/app/player"
 	"parley/web/render/text/wording"
 	"parley/web/texts"
@@ -94,4 +97,59 @@ func (h *History) NoteFork(at consensus.Time) bool {
 		})
 	}
 	return isFork
+}
+
+// encodedStackMax limits each stack in the result of Encode, in bytes. A browser stores about 5 MB for a tab.
+const encodedStackMax = 512 << 10
+
+// Encode returns the latest versions that Undo and Redo restore, without their branches. A form feed separates the stacks.
+func (h *History) Encode() string { return encodeStack(h.undoStack) + "\f" + encodeStack(h.redoStack) }
+
+// Decode replaces the history with one that Encode returned. It skips malformed versions.
+func (h *History) Decode(text string) {
+	undo, redo, _ := strings.Cut(text, "\f")
+	h.undoStack, h.redoStack, h.branch = decodeStack(undo), decodeStack(redo), branchID{}
+}
+
+// encodeStack returns a line for each version, with tabs between its cursor in ns, its number of events, and its quoted scripts.
+func encodeStack(stack []version) (text string) {
+	for _, v := range slices.Backward(stack) {
+		line := strconv.FormatInt(int64(v.goal.Cursor), 10) + "\t" + strconv.Itoa(v.events)
+		for _, script := range v.scripts {
+			line += "\t" + strconv.Quote(script)
+		}
+		if len(line)+len(text) >= encodedStackMax {
+			break
+		}
+		text = line + "\n" + text
+	}
+	return text
+}
+
+func decodeStack(text string) (stack []version) {
+	for line := range strings.SplitSeq(text, "\n") {
+		if v, ok := decodeVersion(line); ok {
+			stack = append(stack, v)
+		}
+	}
+	return stack
+}
+
+func decodeVersion(line string) (v version, ok bool) {
+	fields := strings.SplitN(line, "\t", 4)
+	if len(fields) < 3 {
+		return version{}, false
+	}
+	for _, quoted := range fields[2:] {
+		script, err := strconv.Unquote(quoted)
+		if err != nil {
+			return version{}, false
+		}
+		v.scripts = append(v.scripts, script)
+	}
+	nanos, cursorErr := strconv.ParseUint(fields[0], 10, 63)
+	events, eventsErr := strconv.Atoi(fields[1])
+	cursor := min(consensus.Time(nanos), scenario.RunMax)
+	v.goal, v.events = &player.Goal{Cursor: cursor, Frontier: cursor}, events
+	return v, cursorErr == nil && eventsErr == nil
 }

@@ -25,6 +25,7 @@ type Rooms struct {
 	Kind, Title, Description   string // Kind: "tabs", "create", "join", "wait", "knock", "lobby", "room", "results" or "closed"
 	AsksName                   bool   // the dialog has a field for the visitor's name
 	AsksKey                    bool   // and one for the key that the server wants for a new room
+	WhyCannotInvite            string // why other devices cannot be invited
 	IsOwner                    bool
 	IsLocked                   bool
 	LockDescription            string
@@ -58,15 +59,20 @@ func NewRooms(p *page.Page) Rooms {
 	}
 	if r != nil {
 		c.Kind = r.JoinStage()
-	} else if dialog.IsForClass {
+	} else if dialog.IsInviting {
 		c.Kind = "create"
+	}
+	if c.Kind == "room" && r.IsPersonal() && !dialog.IsInviting && len(r.Status.Knocks) == 0 {
+		c.Kind = "tabs"
 	}
 	if r != nil && dialog.ShowsResults {
 		c.Kind = "results"
 	}
 	c.Title = texts.Get("room.title." + c.Kind)
 	switch c.Kind {
-	case "tabs", "create":
+	case "tabs":
+		c.fillTabs(p, r)
+	case "create":
 		c.fillCreate(p)
 	case "join":
 		c.Description, c.AsksName = texts.Get("room.says-join"), true
@@ -91,18 +97,34 @@ func NewRooms(p *page.Page) Rooms {
 	return c
 }
 
+// fillTabs offers a node in a new tab, and inviting other devices. r is a personal room, or nil in the playground.
+func (c *Rooms) fillTabs(p *page.Page, r *live.Room) {
+	switch {
+	case !p.Share.HasServer():
+		c.WhyCannotInvite = texts.Get("room.no-server")
+	case r != nil && r.IsLocal():
+		c.WhyCannotInvite = texts.Get("room.tabs.local")
+	}
+	if r == nil {
+		c.fillCreate(p)
+		return
+	}
+	c.Description = r.StatusText()
+	c.Buttons = append(NodeTabButtons(p, r), BringBackButton(p))
+}
+
 // fillCreate fills in the dialog that creates a room, for the tabs of one person or for a class.
 func (c *Rooms) fillCreate(p *page.Page) {
 	dialog, s := &p.Classroom.Dialog, p.Side()
-	c.Description, c.AsksName, c.AsksKey = texts.Get("room.says-tabs"), dialog.IsForClass, dialog.AsksKey
+	c.Description, c.AsksName, c.AsksKey = texts.Get("room.says-tabs"), dialog.IsInviting, dialog.AsksKey
 	create := roomButton("node-tab", "main", dialog.OpenNodeTab)
 	if dialog.OffersRestart {
 		create = roomButton("start-over", "main", dialog.OpenNodeTab)
 	}
-	if dialog.IsForClass {
+	if dialog.IsInviting {
 		c.Description, create = texts.Get("room.says-create"), roomButton("create", "main", dialog.CreateRoom)
 	}
-	if s.HasRun() && dialog.IsForClass {
+	if s.HasRun() && dialog.IsInviting {
 		setup := texts.Get("room.setup", "algorithm", s.Title(), "n", strconv.Itoa(s.Run.Setup.Nodes))
 		c.Description = texts.Join(c.Description, setup)
 	}

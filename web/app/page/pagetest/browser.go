@@ -49,6 +49,16 @@ func (b *Browser) Close(p *Visitor) {
 	b.Pump()
 }
 
+// Reload reloads a tab that is in a room, and returns its new page.
+func (b *Browser) Reload(p *Visitor) *Visitor {
+	address := "?room=" + p.Classroom.Room().ID
+	p.Classroom.SaveHistory()
+	b.Close(p)
+	b.open(p, address)
+	b.Pump()
+	return b.Tabs[len(b.Tabs)-1]
+}
+
 // Wait lets real time pass for the room and all tabs.
 func (b *Browser) Wait(real consensus.Duration) {
 	const tick = 100 * ms
