@@ -240,7 +240,7 @@ pictures: build ## regenerate the exported images in README.md and docs/embed.md
 	@cd docs/pictures && export="../../bin/parley export" && \
 		$$export -view diagram -t 560ms -until 800ms /s/raft-leader-crash >diagram.svg && \
 		$$export -t 744ms -until 790ms /s/raft-leader-crash >moving.svg && \
-		$$export -format gif -view ring,diagram -t m5 -until m6 -width 720 -height 405 /s/raft-leader-crash >election.gif && \
+		$$export -format gif -view flow -t 20ms -until 98ms -width 616 -height 560 duel.txt >duel.gif && \
 		$$export -format png -t m4 /s/raft-leader-crash >chat.png
 
 # The built file is committed, so that the site and the examples need no Rust.
