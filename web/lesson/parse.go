@@ -54,7 +54,7 @@ func Parse(name string, files Files, lang string) (*Lesson, []Diagnostic) {
 type parser struct {
 	lesson     *Lesson
 	runName    string         // the run of the steps that follow
-	stage      scenario.Stage // the stage of all steps
+	stage      scenario.Stage // the stage of the steps that follow
 	simplified bool           // the value of Step.Simplified for the steps that follow
 	fileName   string         // the file that is being read
 	lineNumber int            // the line for which mistakes are reported
@@ -80,9 +80,9 @@ func (p *parser) readLine(line string) {
 		p.simplified = true
 	case "stage":
 		p.stage = scenario.Stage(rest)
-		if !scenario.IsStage(rest) || len(l.Steps) > 0 {
+		if !scenario.IsStage(rest) {
 			names := slices.DeleteFunc(slices.Clone(scenario.Views), func(name string) bool { return !scenario.IsStage(name) })
-			p.reportDiagnostic("name the stage before the first step, as one of: " + strings.Join(names, ", "))
+			p.reportDiagnostic("name one of these stages: " + strings.Join(names, ", "))
 		}
 	case "read":
 		l.ReadingURL = rest
@@ -156,8 +156,6 @@ func (p *parser) readStepLine(step *Step, word, rest string) {
 		if nodes.Len() == 0 || len(words) > 0 {
 			p.reportDiagnostic("expected nodes, and optionally an entry of their logs: \"point n1 n2 entry 2\"")
 		}
-	case word == "reveal" && step.Kind == Tell:
-		step.Stage = scenario.StageRing
 	case word == "cover" && step.Kind != Do:
 		step.IsCover = true
 	case word == "until" && step.Kind == Predict:
@@ -228,7 +226,7 @@ func (p *parser) readAnswer(word, rest string) Answer {
 
 // allowedLines are the lines that each kind of step can have.
 var allowedLines = map[Kind]string{
-	Tell:    "when, show, point, quorum, cover, reveal",
+	Tell:    "when, show, point, quorum, cover",
 	Decide:  "when, show, point, quorum, cover",
 	Predict: "when, show, point, quorum, cover, until, right, wrong",
 	Do:      "when, show, goal, fail, paused, solution, buttons",

@@ -14,6 +14,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/machine/builtin"
+	"parley/consensus/sim/scenario"
 	"parley/server/site/sitegen"
 	"parley/web/app/page/pagetest"
 	"parley/web/app/workspace"
@@ -272,6 +273,13 @@ func checkStage(p *pagetest.Visitor, name string) {
 			stage = figureStage(s.Run, panels, screen == "phone")
 		}
 		checkLabels(p.T, name, caption, screen, stage, s)
+	}
+	if s.Stage == scenario.StageFlow && (s.Pointer != view.Pointer{} || s.Quorums[0].Nodes.Len() > 0) {
+		with := len(scene.Draw("ring", s, 390, 278).Shapes)
+		s.Pointer, s.Quorums = view.Pointer{}, [2]view.NamedQuorum{}
+		if with == len(scene.Draw("ring", s, 390, 278).Shapes) {
+			p.T.Errorf("%s: the flow does not show what the step points at", name)
+		}
 	}
 }
 

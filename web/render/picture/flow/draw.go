@@ -285,7 +285,7 @@ func (d *drawing) drawNode(n *trace.Node) {
 	number := strconv.Itoa(int(n.ID))
 	d.Group("data-testid", "node-"+number, "data-node", number, "data-role", role.Name, "role", "button", "tabindex", "0",
 		"aria-label", d.Run.Lang.Clauses(d.Run.Name(n.ID), status), "style", "cursor:pointer")
-	if halo := b.Grown(3); d.Scene.Selected.Node == n.ID || d.focus == n.ID {
+	if halo := b.Grown(3); d.Scene.Selected.Node == n.ID || d.focus == n.ID || d.Scene.Pointer.Nodes.Has(n.ID) {
 		d.Rect(display.Style{Stroke: d.Accent, Width: 2}, halo.X, halo.Y, halo.W, halo.H, halo.H/2)
 	}
 	d.Rect(style, b.X, b.Y, b.W, b.H, nodeRadius)
