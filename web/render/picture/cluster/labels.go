@@ -55,7 +55,7 @@ func (d *Drawing) describeNode(n *trace.Node, role consensus.RoleInfo) string {
 	}
 	term := d.Run.ShownTerm(d.Scene.Cursor, n)
 	main, detail := wording.TermLabel(d.Run, term)
-	if d.Run.Protocol.Proposer(term) != consensus.None { // one name for the ballot, as in all sentences
+	if d.Run.Protocol.Proposer(term) != consensus.None { // also a timestamp has the name that sentences give it
 		main, detail = d.Run.TermWord()+" "+d.Run.TermText(term), ""
 	}
 	description = d.Run.Lang.Clauses(d.Run.Lang.Clauses(description, main, detail), d.Layout.DescribeCard(n)...)

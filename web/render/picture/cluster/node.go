@@ -175,7 +175,14 @@ func (d *Drawing) drawDiscText(n *trace.Node, p display.Point, nameInk, detailIn
 	case !n.Up && d.Scene.Cursor.Events > 0:
 		main = d.Run.Lang.Get("scene." + d.DownSymbolName(n))
 	case n.Up && !d.Scene.Simplified && d.Layout.ShowsTerms():
-		main, detail = wording.TermLabel(d.Run, d.Run.ShownTerm(d.Scene.Cursor, n))
+		term := d.Run.ShownTerm(d.Scene.Cursor, n)
+		main, detail = wording.TermLabel(d.Run, term)
+		if main != "" && d.Run.Protocol.TermFormat == consensus.TermBallot { // too long for a line, and the word matters least
+			main = d.Run.TermText(term)
+			if r >= twoDetailsRadiusMin {
+				main, detail = d.Run.TermWord(), main
+			}
+		}
 	}
 	detailSize := math.Floor(min(display.Clamp(r*.36, 10, 15), 1.78*r/display.TextWidth(main, 1, display.Sans)))
 	var details []string

@@ -42,9 +42,9 @@ func TestRingShowsBallotsAcceptancesAndQuorums(t *testing.T) {
 	for node, want := range map[string][]string{
 		"1": {"N1, acceptor, C1.1: accepted", "C1.1"},
 		"2": {"N2, acceptor"},
-		"3": {"N3, leader, ballot 2.N3, C1.1: accepted", "ballot 2", "of N3", "leader"},
+		"3": {"N3, leader, ballot 2.N3, C1.1: accepted", "ballot", "2.N3", "leader"},
 		"4": {"N4, proposing"},
-		"5": {"N5, preparing, ballot 3.N5", "ballot 3", "of N5", "preparing"},
+		"5": {"N5, preparing, ballot 3.N5", "ballot", "3.N5", "preparing"},
 	} {
 		texts := ringTexts(t, s, node)
 		for _, w := range want {

@@ -13,19 +13,22 @@ func (l *layout) chipIconWidth(c *shape.Chip) float64 {
 	return 0
 }
 
-// drawChip draws a chip. It is dashed like an open entry in the logs, and filled where accepting a value is the point:
-// at a Paxos acceptor, and under a lock.
+// drawChip draws a chip. As in the logs, it is solid if the node knows that the value is decided, and otherwise dashed and
+// tinted. A value that is only wanted has no tint.
 func (l *layout) drawChip(c *shape.Chip, b display.Box, isUp bool) {
 	color, ink := l.EntryColors(c.Cell)
 	size, iconWidth := l.card.fontSize, l.chipIconWidth(c)
 	style := display.Style{Fill: color}
-	if !c.IsSolid {
-		style, ink = display.Style{Fill: l.SurfaceColor(), Stroke: color, Width: 1.25, DashOn: 3, DashOff: 2.5}, color
+	if c.Kind != shape.Chosen {
+		style, ink = display.Style{Fill: l.SurfaceColor(), Stroke: color, Width: 1.25, DashOn: 3, DashOff: 2.5}, l.TextOfHue(l.Run.EntryHue(c.Cell))
 	}
 	if !isUp {
 		l.Alpha(.7)
 	}
 	l.Rect(style, b.X, b.Y, b.W, b.H, size*.4)
+	if c.Kind == shape.Held || c.Kind == shape.Locked {
+		l.Rect(display.Style{Fill: color.WithAlpha(.14)}, b.X, b.Y, b.W, b.H, size*.4)
+	}
 	icon := display.Pt(b.X+size*.85, b.Center().Y)
 	switch c.Kind {
 	case shape.Locked:

@@ -234,7 +234,7 @@ func (d *drawing) drawSpan(s *shape.Span) {
 		frame := display.Style{Fill: fill}
 		if s.IsWrong {
 			frame, ink = display.Style{Fill: d.Danger}, d.Paper
-		} else if s.Kind == shape.Record {
+		} else if s.Kind == shape.Record || s.IsPromise {
 			frame, ink = d.Outline(fill, s.IsRefused), d.TextOfHue(s.Hue)
 		}
 		if b.W < .8*d.unit || !d.Claim(b) {

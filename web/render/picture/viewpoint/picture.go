@@ -105,7 +105,8 @@ func (d *drawing) drawSelf(description string) {
 	role, number := d.Run.Role(n.Role), strconv.Itoa(int(n.ID))
 	color, colorInk := d.ColorsOfHue(d.hue)
 	disc, ink, dim := display.Style{Fill: d.panel, Stroke: color, Width: 2.5}, d.Text, d.Dim
-	term, _ := wording.TermLabel(d.Run, d.Run.ShownTerm(d.Scene.Cursor, n))
+	shown := d.Run.ShownTerm(d.Scene.Cursor, n)
+	term, _ := wording.TermLabel(d.Run, shown)
 	switch {
 	case !n.Up:
 		disc, ink, role.Name, term = display.Style{Fill: d.Paper, Stroke: d.Dim, Width: 2, DashOn: 6, DashOff: 6}, d.Dim, "down", ""
@@ -125,7 +126,11 @@ func (d *drawing) drawSelf(description string) {
 	d.write(bold(ink, r*.54, display.Middle), p.X, p.Y+r*.04, 1.7*r, d.Run.Name(n.ID))
 	d.write(plain(dim, d.fontSize, display.Middle), p.X, p.Y+r*.12+d.fontSize*.9, 1.8*r, d.role())
 	if r >= 34 && !d.Scene.Simplified {
-		d.write(plain(dim, d.fontSize-1, display.Middle), p.X, p.Y+r*.15+d.fontSize*1.9, 1.3*r, term)
+		short := term
+		if d.Run.Protocol.TermFormat == consensus.TermBallot {
+			short = d.Run.TermText(shown)
+		}
+		d.write(plain(dim, d.fontSize-1, display.Middle), p.X, p.Y+r*.15+d.fontSize*1.9, 1.3*r, term, short)
 	}
 	d.Ungroup()
 }

@@ -21,7 +21,7 @@ func newBlocks(base log) *blocks {
 func (b *blocks) Chips(m Moment, n *trace.Node) []Chip {
 	chips := b.log.Chips(m, n)
 	if len(chips) > 0 && chips[0].Kind == Held && n.Vote != consensus.None && currentSlot(m.State) > n.Commit {
-		chips[0].Kind, chips[0].IsSolid = Locked, true
+		chips[0].Kind = Locked
 	}
 	return chips
 }

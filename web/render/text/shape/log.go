@@ -88,7 +88,7 @@ func (m Moment) heldChips(n *trace.Node, index consensus.Index, isChosen bool) [
 	}
 	c := Chip{Kind: Held, Text: wording.EntryLabel(m.Run, n.At(index)), Cell: n.At(index), Index: index}
 	if isChosen {
-		c.Kind, c.IsSolid = Chosen, true
+		c.Kind = Chosen
 	}
 	return []Chip{c}
 }

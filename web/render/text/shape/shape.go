@@ -147,11 +147,10 @@ type Cell struct {
 
 // A Chip is a value that a node holds or wants, but has not applied.
 type Chip struct {
-	Kind    ChipKind
-	Text    string
-	Cell    trace.Cell      // determines the color
-	Index   consensus.Index // 0 for a wanted value
-	IsSolid bool            // holding the value is significant in itself: it is chosen, locked, or accepted without a leader
+	Kind  ChipKind
+	Text  string
+	Cell  trace.Cell      // determines the color
+	Index consensus.Index // 0 for a wanted value
 }
 
 // ChipKind is the status of a chip's value. It is also the name of the chip's symbol in the legend.

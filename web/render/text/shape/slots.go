@@ -45,13 +45,7 @@ func (*slots) accepted(m Moment, n *trace.Node) (slot consensus.Index, isChosen 
 func (s *slots) Chips(m Moment, n *trace.Node) []Chip {
 	slot, isChosen := s.accepted(m, n)
 	chips, held := m.heldChips(n, slot, isChosen), n.At(slot)
-	if s.hasLeader {
-		return chips
-	}
-	if len(chips) > 0 {
-		chips[0].IsSolid = true
-	}
-	if !n.Up || !m.Run.Role(n.Role).CollectsVotes {
+	if s.hasLeader || !n.Up || !m.Run.Role(n.Role).CollectsVotes {
 		return chips
 	}
 	for i := range m.State.Clients {

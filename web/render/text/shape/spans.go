@@ -107,6 +107,7 @@ type Span struct {
 	Title, Detail      string
 	Hue                int
 	IsWrong, IsRefused bool
+	IsPromise          bool // a higher ballot can still replace it
 	right              consensus.ServiceWrite
 }
 
@@ -364,7 +365,7 @@ func (t *Timeline) readPromises(m Moment, e *trace.Event, quorums consensus.Quor
 		if e.Term == t.promised || e.Term == 0 || quorums.CanDecide(below) || e.Term < t.promised && !quorums.CanDecide(at) {
 			return
 		}
-		s := Span{From: e.T, Title: run.TermWord(), Detail: run.TermText(e.Term)}
+		s := Span{From: e.T, Title: run.TermWord(), Detail: run.TermText(e.Term), IsPromise: true}
 		if t.shape.Traits().HasPromises {
 			s.Title = t.lang.Get("spans.promised")
 		}

@@ -10,7 +10,7 @@ import (
 	"parley/web/texts"
 )
 
-// TermLabel returns a term in words, in two parts: "term 2" and "", "ballot 2" and "of N3", or "round 0" and "height 3".
+// TermLabel returns a term in words, in two parts: "term 2" and "", "ballot 2.N3" and "", or "round 0" and "height 3".
 // The second part may be left out where space is short. Both are empty for a ballot or round that does not exist yet.
 func TermLabel(run *view.Run, term consensus.Term) (main, detail string) {
 	switch {
@@ -19,15 +19,14 @@ func TermLabel(run *view.Run, term consensus.Term) (main, detail string) {
 	case run.Protocol.TermFormat == consensus.TermHeightRound:
 		height, round := int64(term/consensus.RoundsPerHeight), int64(term%consensus.RoundsPerHeight)
 		return run.TermWord() + " " + strconv.FormatInt(round, 10), run.Lang.Get("scene.height", "n", strconv.FormatInt(height, 10))
+	case run.Protocol.TermFormat == consensus.TermTimestamp: // the word and a time would not fit into a node
+		time, coordinator, hasCoordinator := strings.Cut(run.TermText(term), ".")
+		if hasCoordinator {
+			detail = run.Lang.Get("scene.via", "node", coordinator)
+		}
+		return "t = " + time, detail
 	}
-	major, proposer, isBallot := strings.Cut(run.TermText(term), ".")
-	if isBallot {
-		detail = run.Lang.Get("scene.ballot-of", "node", proposer)
-	}
-	if run.Protocol.TermFormat == consensus.TermTimestamp { // the word and a time would not fit into a node
-		return "t = " + major, detail
-	}
-	return run.TermWord() + " " + major, detail
+	return run.TermWord() + " " + run.TermText(term), ""
 }
 
 // TimerEffect says what a node would do if one of the protocol's timers expired now. It falls back to the timer's name.
