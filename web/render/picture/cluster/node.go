@@ -177,10 +177,10 @@ func (d *Drawing) drawDiscText(n *trace.Node, p display.Point, nameInk, detailIn
 	case n.Up && !d.Scene.Simplified && d.Layout.ShowsTerms():
 		term := d.Run.ShownTerm(d.Scene.Cursor, n)
 		main, detail = wording.TermLabel(d.Run, term)
-		if main != "" && d.Run.Protocol.TermFormat == consensus.TermBallot { // too long for a line, and the word matters least
-			main = d.Run.TermText(term)
-			if r >= twoDetailsRadiusMin {
-				main, detail = d.Run.TermWord(), main
+		if short := wording.ShortTermLabel(d.Run, term); short != main {
+			main = short
+			if r >= twoDetailsRadiusMin { // the word gets a line of its own
+				main, detail = d.Run.TermWord(), short
 			}
 		}
 	}

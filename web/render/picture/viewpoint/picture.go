@@ -126,11 +126,7 @@ func (d *drawing) drawSelf(description string) {
 	d.write(bold(ink, r*.54, display.Middle), p.X, p.Y+r*.04, 1.7*r, d.Run.Name(n.ID))
 	d.write(plain(dim, d.fontSize, display.Middle), p.X, p.Y+r*.12+d.fontSize*.9, 1.8*r, d.role())
 	if r >= 34 && !d.Scene.Simplified {
-		short := term
-		if d.Run.Protocol.TermFormat == consensus.TermBallot {
-			short = d.Run.TermText(shown)
-		}
-		d.write(plain(dim, d.fontSize-1, display.Middle), p.X, p.Y+r*.15+d.fontSize*1.9, 1.3*r, term, short)
+		d.write(plain(dim, d.fontSize-1, display.Middle), p.X, p.Y+r*.15+d.fontSize*1.9, 1.3*r, term, wording.ShortTermLabel(d.Run, shown))
 	}
 	d.Ungroup()
 }

@@ -29,6 +29,15 @@ func TermLabel(run *view.Run, term consensus.Term) (main, detail string) {
 	return run.TermWord() + " " + run.TermText(term), ""
 }
 
+// ShortTermLabel returns the first part of [TermLabel] for a narrow place. A ballot loses its word, never its proposer: "2.N3".
+func ShortTermLabel(run *view.Run, term consensus.Term) string {
+	main, _ := TermLabel(run, term)
+	if main != "" && run.Protocol.TermFormat == consensus.TermBallot {
+		return run.TermText(term)
+	}
+	return main
+}
+
 // TimerEffect says what a node would do if one of the protocol's timers expired now. It falls back to the timer's name.
 func TimerEffect(run *view.Run, st *trace.State, n *trace.Node, timer consensus.TimerID) string {
 	for _, e := range run.Protocol.Timers[timer].Effects {
