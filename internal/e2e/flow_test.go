@@ -30,6 +30,8 @@ func TestDuelInTheFlow(t *testing.T) {
 	move(`[data-act="manual"]`)
 	move(`[data-act="duel"]`)
 	move(ByTest("flow-drop"))
+	p.WaitFor(`#moves [data-timer]`) // a client can retry
+	move(`[data-act="deliver-all"]`)
 	for moves := 0; !strings.Contains(p.Text("#headline"), "is chosen"); moves++ {
 		if moves == 30 {
 			t.Fatalf("after %d moves, the headline is %q", moves, p.Text("#headline"))

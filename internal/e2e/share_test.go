@@ -224,6 +224,7 @@ func TestExtendedFiles(t *testing.T) {
 	p.Click("#more-formats")
 	for _, c := range []struct{ name, begins, has string }{
 		{"ring", "<svg", "</svg>"}, {"diagram", "<svg", "</svg>"}, {"moving", "<svg", "animate"},
+		{"flow", "<svg", "</svg>"}, {"flow-png", "PNG", "IEND"},
 		{"mermaid", "sequenceDiagram", "participant"}, {"json", `{"kind":"begin"`, `"kind":"end"`},
 	} {
 		if text := saved(`[data-export="` + c.name + `"]`); !strings.Contains(text[:min(len(text), 400)], c.begins) || !strings.Contains(text, c.has) {

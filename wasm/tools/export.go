@@ -3,7 +3,9 @@
 package main
 
 import (
+	"bytes"
 	"image"
+	"image/png"
 	"syscall/js"
 
 	"parley/consensus"
@@ -54,7 +56,7 @@ func makeFile(args []js.Value) any {
 	switch file.Kind {
 	case "ring", "moving":
 		file.Scene.Stage = scenario.Stage(order.Get("stage").String())
-	case "flow":
+	case "flow", "flow-png":
 		if file.Scene, file.Size, err = export.FlowStretch(s, span, file.Size.W); err != nil {
 			return phrase.Of(err)
 		}
@@ -63,11 +65,23 @@ func makeFile(args []js.Value) any {
 	case "json":
 		file.Range.Until = s.Frontier
 	}
-	b, err := file.Encode()
+	b, err := encode(&file)
 	if err != nil {
 		return phrase.Of(err)
 	}
 	return webworker.ArrayOf(b)
+}
+
+// encode is like File.Encode, and also knows the kind "flow-png", which needs the browser's canvas.
+func encode(file *export.File) ([]byte, error) {
+	if file.Kind != "flow-png" {
+		return file.Encode()
+	}
+	const scale = 2 // sharp on a projector
+	w, h := file.Size.W, file.Size.H
+	var b bytes.Buffer
+	err := png.Encode(&b, rasterize(scene.Draw("flow", file.Scene, w, h), int(scale*w), int(scale*h), scale))
+	return b.Bytes(), err
 }
 
 func openEditor(args []js.Value) any {

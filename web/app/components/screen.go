@@ -119,7 +119,7 @@ func Show(p *page.Page) Screen {
 		c.Popover.Buttons = c.Acts.overflowButtons()
 	}
 	if c.listsMoves(p) {
-		c.Moves = panels.NewMoves(p.Workspace)
+		c.Moves = panels.NewMoves(p.Workspace, p.Narrow && p.Scene(p.Side()).Stage == scenario.StageFlow)
 	}
 	return c
 }
@@ -128,8 +128,6 @@ func Show(p *page.Page) Screen {
 func (c *Screen) listsMoves(p *page.Page) bool {
 	switch traits := p.Traits(); {
 	case !p.Delivery.IsManual(), c.Mode == "lesson", traits.IsOnProjector:
-		return false
-	case p.Narrow && p.Scene(p.Side()).Stage == scenario.StageFlow: // the picture has the moves, and needs the space
 		return false
 	case traits.HidesClusterFaults && traits.OwnNode == consensus.None: // a student without a node
 		return false

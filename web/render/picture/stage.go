@@ -2,6 +2,7 @@ package picture
 
 import (
 	"math"
+	"strconv"
 
 	"parley/consensus"
 	"parley/web/render/model/view"
@@ -45,6 +46,23 @@ func (targets Targets) Pick(p display.Point, reach float64) view.Pick {
 		}
 	}
 	return pick
+}
+
+// BeginTarget begins the group that makes a node, a client or the service a button, with any further attributes.
+func (d *Context) BeginTarget(id consensus.NodeID, status string, attributes ...string) {
+	testID := "service"
+	if id.IsNode() {
+		testID = "node-" + strconv.Itoa(int(id))
+	} else if id.IsClient() {
+		testID = "client-" + strconv.Itoa(int(id-consensus.ClientFirst)+1)
+	}
+	d.Group(append(attributes, "data-testid", testID, "data-node", strconv.Itoa(int(id)), "role", "button", "tabindex", "0",
+		"aria-label", d.Run.Lang.Clauses(d.Run.Name(id), status), "style", "cursor:pointer")...)
+}
+
+// IsMarked reports whether a target is selected, or whether the visitor or a lesson points at it.
+func (d *Context) IsMarked(id consensus.NodeID) bool {
+	return d.Scene.Selected.Node == id || d.Scene.Hover.Node == id || id.IsNode() && d.Scene.Pointer.Nodes.Has(id)
 }
 
 // DrawCrown draws the symbol of a leader in a box.

@@ -20,6 +20,7 @@ const waitingRowsMax = 100
 type Moves struct {
 	*workspace.Workspace
 	IsShown  bool
+	IsBrief  bool // one row with only what the message flow lacks: delivering everything, and the retries of clients
 	Title    string
 	Hint     string       // explains a list that is limited to one node; "" otherwise
 	Empty    string       // replaces an empty list
@@ -43,9 +44,9 @@ func (c *Moves) PointAt(id uint32) { c.Side().Hover = view.Pick{Message: id, T: 
 func tabStop(i int) int { return -min(i, 1) }
 
 // NewMoves returns the moves that are possible at the moment that is shown.
-func NewMoves(w *workspace.Workspace) Moves {
+func NewMoves(w *workspace.Workspace, isBrief bool) Moves {
 	s, waiting := w.Side(), w.Delivery.Waiting()
-	c := Moves{Workspace: w, IsShown: true, Title: texts.Count("manual.waiting", len(waiting)), Empty: texts.Get("manual.empty")}
+	c := Moves{Workspace: w, IsShown: true, IsBrief: isBrief, Title: texts.Count("manual.waiting", len(waiting)), Empty: texts.Get("manual.empty")}
 	node := w.Delivery.Node()
 	if node != consensus.None {
 		name := s.Run.Name(node)
@@ -59,7 +60,7 @@ func NewMoves(w *workspace.Workspace) Moves {
 		c.Messages = append(c.Messages, newWaitingRow(w, &waiting[i]))
 	}
 	addTimer := func(a scenario.Action, name, description string) {
-		if node != consensus.None && a.Node != node {
+		if node != consensus.None && a.Node != node || isBrief && a.Node.IsNode() {
 			return
 		}
 		c.Timers = append(c.Timers, widget.Button{

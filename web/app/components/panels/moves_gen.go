@@ -20,6 +20,7 @@ func (c *Moves) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 	vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "section", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "moves"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "moves"}}}
 	vgout.Out = append(vgout.Out, vgn) // root for output
 	vgn.AddAttrInterface("aria-label", T("manual.switch"))
+	vgn.AddAttrInterface("data-brief", c.IsBrief)
 	{
 		vgparent := vgn
 		_ = vgparent

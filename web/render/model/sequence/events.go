@@ -1,6 +1,8 @@
 package sequence
 
 import (
+	"slices"
+
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 )
@@ -15,6 +17,9 @@ func (d *Diagram) addEvent(i int) {
 	if e.Kind == trace.Partition || e.Kind == trace.Cut || e.Kind == trace.Heal {
 		d.addNetworkChange(i)
 		return
+	}
+	if e.Kind == trace.Violation {
+		d.addViolation(i)
 	}
 	if !e.Node.IsNode() {
 		return
@@ -61,6 +66,15 @@ func (d *Diagram) addNetworkChange(i int) {
 	d.add(Step{Kind: Network, Event: i, ShownAt: i})
 }
 
+// addViolation adds a band for the first violation of each invariant that the algorithm guarantees.
+func (d *Diagram) addViolation(i int) {
+	k, invariants := d.run.Event(i).Invariant(), d.run.Protocol.Invariants
+	if k < len(invariants) && !invariants[k].NotGuaranteed && !slices.Contains(d.violated, k) {
+		d.violated = append(d.violated, k)
+		d.add(Step{Kind: Violation, Event: i, ShownAt: i})
+	}
+}
+
 // lossColumn returns the receiver of a lost message, or the first node behind the wall that stopped it.
 func (d *Diagram) lossColumn(e *trace.Event) consensus.NodeID {
 	if e.Cause() != trace.CausePartition || !e.Peer.IsNode() {
@@ -100,7 +114,7 @@ func (d *Diagram) isSentToNode(e *trace.Event) bool {
 
 // addEffects reads the effects of one step of a node, which begin at event first, and returns their end.
 func (d *Diagram) addEffects(first int) (end int) {
-	_, end = d.run.StepEvents(first)
+	_, end = Effects(d.run, first)
 	node := d.run.Event(first).Node
 	in := d.inputs[node]
 	d.inputs[node] = input{}
@@ -130,6 +144,8 @@ func (d *Diagram) addEffects(first int) (end int) {
 		if e := d.run.Event(i); d.isSentToNode(e) {
 			d.arrow(e.ID).From = index
 			d.sendEvents = append(d.sendEvents, uint32(i))
+		} else if e.Kind == trace.Violation {
+			d.addViolation(i)
 		}
 	}
 	return end

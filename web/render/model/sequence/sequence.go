@@ -20,13 +20,14 @@ import (
 // Kind classifies a Step.
 type Kind uint8
 
-// The kinds of steps. Network and Quiet are bands, which fill a row.
+// The kinds of steps. Network, Violation and Quiet are bands, which fill a row.
 const (
-	Work    Kind = iota // a node handles a message or a timer
-	Loss                // a message ends without arriving
-	Fault               // a node crashes, restarts, pauses or resumes, or its disk is wiped
-	Network             // links are cut or healed
-	Quiet               // time passes without a step
+	Work      Kind = iota // a node handles a message or a timer
+	Loss                  // a message ends without arriving
+	Fault                 // a node crashes, restarts, pauses or resumes, or its disk is wiped
+	Network               // links are cut or healed
+	Violation             // an invariant is violated for the first time
+	Quiet                 // time passes without a step
 )
 
 // A Step is an element of the diagram. It has no pointers, because a long run has many.
@@ -45,7 +46,7 @@ type Step struct {
 }
 
 // IsBand reports whether the step fills its row.
-func (s *Step) IsBand() bool { return s.Kind == Network || s.Kind == Quiet }
+func (s *Step) IsBand() bool { return s.Kind == Network || s.Kind == Violation || s.Kind == Quiet }
 
 // A Lull is a period without steps.
 type Lull struct {
@@ -79,6 +80,7 @@ type Diagram struct {
 	arrows     []Arrow                       // by send number
 	inputs     [consensus.NodesMax + 1]input // by node: the input whose effects have not appeared yet
 	sendEvents []uint32                      // of all messages between nodes
+	violated   []int                         // the invariants that have a band
 }
 
 // input is what began a node's step.
@@ -124,7 +126,26 @@ func continuesStep(run *view.Run, i int) bool {
 	if previous.Kind == trace.Deliver {
 		return e.Node == previous.Node && (isEffect(e) || e.Kind == trace.Write)
 	}
-	return view.ContinuesBlock(run, i)
+	// A violation is reported right after the effect that causes it, in the middle of a step.
+	const violationsMax = 32
+	for k := i - 2; k >= max(0, i-violationsMax) && previous.Kind == trace.Violation; k-- {
+		previous = run.Event(k)
+	}
+	return isEffect(previous) && e.T == previous.T && (e.Kind == trace.Violation || isEffect(e) && e.Node == previous.Node)
+}
+
+// Effects returns the range of the events of the step that has event i. Unlike [view.Run.StepEvents], it does not stop
+// at a violation.
+func Effects(run *view.Run, i int) (first, end int) {
+	continues := func(k int) bool { return continuesStep(run, k) && run.Event(k-1).Kind != trace.Deliver }
+	first, end = i, i+1
+	for continues(first) {
+		first--
+	}
+	for continues(end) {
+		end++
+	}
+	return first, end
 }
 
 // CountAt returns how many steps are shown after eventCount events.
@@ -169,7 +190,7 @@ func (d *Diagram) LullAfter(stepCount int, at view.Cursor) (Lull, bool) {
 		return Lull{}, false
 	}
 	last := d.Steps[stepCount-1].ShownAt
-	_, end := d.run.StepEvents(last)
+	_, end := Effects(d.run, last)
 	l := Lull{
 		Duration:   at.T - d.run.Event(last).T,
 		HasTraffic: view.CountBefore(d.sendEvents, at.Events) > view.CountBefore(d.sendEvents, end),
@@ -228,7 +249,7 @@ func (d *Diagram) fitsLatestRow(s *Step) bool {
 // reveal gives a start to the routine message of event sent, which has turned out to matter. The step that sent it is
 // added now, unless that would put it below something that happened to its node later.
 func (d *Diagram) reveal(sent, now int) {
-	first, end := d.run.StepEvents(sent)
+	first, end := Effects(d.run, sent)
 	sender, from := d.run.Event(sent).Node, NoStep
 	for i := len(d.Steps) - 1; i >= 0 && d.Steps[i].ShownAt > sent; i-- {
 		if s := &d.Steps[i]; s.Event > sent && (s.Column == sender || s.IsBand()) {

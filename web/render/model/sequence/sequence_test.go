@@ -116,3 +116,23 @@ func TestBatchesMayEndWithinAStep(t *testing.T) {
 		t.Errorf("got %+v\nwant %+v", got.Steps, want.Steps)
 	}
 }
+
+func TestViolationFollowsItsWholeStep(t *testing.T) {
+	const script = "nodes 3\noff raft.vote-once\njitter 0ms\nat 1ms timeout n1\nat 1ms timeout n2"
+	run := viewtest.Open(t, script).Until(100 * consensus.Millisecond).Run
+	var d sequence.Diagram
+	d.Update(run, run.Len(), consensus.None)
+	checkOrder(t, &d)
+	checkMessages(t, run, &d, consensus.None)
+	band := slices.IndexFunc(d.Steps, func(s sequence.Step) bool { return s.Kind == sequence.Violation })
+	if band < 1 || !d.Steps[band-1].Leads {
+		t.Fatalf("no band follows the second leader: %+v", d.Steps)
+	}
+	send := d.Steps[band].Event
+	for run.Event(send).Kind != trace.Send {
+		send++
+	}
+	if from := d.Arrow(run.Event(send).ID).From; from != band-1 {
+		t.Errorf("the leader of step %d sends from step %d", band-1, from)
+	}
+}

@@ -24,7 +24,12 @@ type Painter struct {
 // NewPainter creates a picture on a surface of the page.
 func NewPainter(element js.Value, events surface.Events) *Painter {
 	r := &Painter{Surface: surface.Attach(element, "manipulation", events, "canvas", "svg")}
-	r.DrawScene = func() { cmp.Or[picture.Picture](r.Stage, &r.Picture).Draw(&r.List, r.W, r.H, &r.Scene) }
+	r.DrawScene = func() {
+		if stage, ok := r.Stage.(interface{ SetSeats([]SeatStatus) }); ok {
+			stage.SetSeats(r.Seats)
+		}
+		cmp.Or[picture.Picture](r.Stage, &r.Picture).Draw(&r.List, r.W, r.H, &r.Scene)
+	}
 	r.PickAt = func(p display.Point, reach float64) view.Pick {
 		if r.Stage != nil {
 			return r.Stage.Pick(p, reach)
@@ -126,7 +131,12 @@ func (r *Painter) listenKeyboard() {
 		if p, ok := targetPoint(e); ok {
 			e.Call("preventDefault")
 			e.Call("stopPropagation")
-			r.Tap(p, surface.ReachMouse)
+			if pick := r.PickAt(p, 0); pick.Kind() == view.PickStep && r.IsCurrent() && r.Events.Menu != nil {
+				at := r.WindowPoint(p) // a step has no element beside which its menu could open
+				r.Events.Menu(pick, at.X, at.Y)
+			} else {
+				r.Tap(p, surface.ReachMouse)
+			}
 		} else if id := targetNode(e); id != consensus.None {
 			e.Call("preventDefault")
 			r.Events.Pick(view.Pick{Node: id, T: picture.NoTime})

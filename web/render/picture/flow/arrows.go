@@ -3,6 +3,7 @@ package flow
 import (
 	"math"
 
+	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
@@ -11,12 +12,12 @@ import (
 
 // An arrow is a message on the surface.
 type arrow struct {
-	message  uint32
-	from, to display.Point
-	hue      int
-	isFaded  bool // it came too late to count
-	isLost   bool
-	isOpen   bool // it has not been handled yet
+	message uint32
+	route
+	hue     int
+	isFaded bool // it came too late to count
+	isLost  bool
+	isOpen  bool // it has not been handled yet
 }
 
 // boxOf returns where a step is on the surface. For a step far outside the window, it estimates the height.
@@ -51,9 +52,12 @@ func port(b display.Box, x, side float64) display.Point {
 // startOf returns where the arrow of a message begins, if it points toward x.
 func (d *drawing) startOf(message uint32, x float64) display.Point {
 	a := d.diagram.Arrow(message)
+	sent, _ := d.Run.MessageEvents(message)
+	if a.From == sequence.NoStep || a.From >= d.stepCount { // a routine message, caught by manual delivery
+		return display.Pt(d.x(d.Run.Event(sent).Node), d.end)
+	}
 	b := d.boxOf(a.From)
 	if a.StartsAbove {
-		sent, _ := d.Run.MessageEvents(message)
 		return display.Pt(d.x(d.Run.Event(sent).Node), b.Y-rowGap)
 	}
 	return port(b, x, 1)
@@ -83,7 +87,7 @@ func (d *drawing) arrows() (all []arrow) {
 	}
 	for i := range d.state.Messages {
 		f := &d.state.Messages[i]
-		if d.diagram.Arrow(f.ID).IsRoutine {
+		if !d.isBetweenNodes(f) || d.diagram.Arrow(f.ID).IsRoutine && !d.state.Manual {
 			continue
 		}
 		progress := float64(f.Position(d.Scene.Cursor.T)) / trace.Whole
@@ -101,12 +105,55 @@ func (d *drawing) arrows() (all []arrow) {
 	return all
 }
 
+// isBetweenNodes reports whether a message has a column at each end. An imported trace may lack its start.
+func (d *drawing) isBetweenNodes(f *trace.Flight) bool {
+	sent, _ := d.Run.MessageEvents(f.ID)
+	return sent >= 0 && f.From.IsNode() && f.To.IsNode()
+}
+
+// drawRoutine draws the messages in flight that have no arrow, as dots that cross below the last row and leave no mark.
+// Without them, a cluster that only exchanges heartbeats would look frozen.
+func (d *drawing) drawRoutine() {
+	if d.Scene.Motionless || d.state.Manual || d.focus != consensus.None {
+		return
+	}
+	for i := range d.state.Messages {
+		if f := &d.state.Messages[i]; d.isBetweenNodes(f) && d.diagram.Arrow(f.ID).IsRoutine {
+			color, _ := d.ColorsOfHue(d.Run.HueIndex(f.Term))
+			style, y := display.Style{Fill: color, Stroke: color, Width: 1.5}, d.end+dotRadius
+			if f.Flags&consensus.FlagReply != 0 { // hollow, as on the ring
+				style.Fill = d.Paper
+			}
+			progress := float64(f.Position(d.Scene.Cursor.T)) / trace.Whole
+			d.Circle(style, display.Lerp(display.Pt(d.x(f.From), y), display.Pt(d.x(f.To), y), progress), dotRadius)
+		}
+	}
+}
+
+// labelsBetween returns the frames of the labels in the rows between two steps, or nil if the steps are far apart.
+func (d *drawing) labelsBetween(from, to int) (labels []display.Box) {
+	const stepsMax = 12
+	if from == sequence.NoStep || to-from > stepsMax {
+		return nil
+	}
+	steps := d.diagram.Steps
+	for i := from + 1; i < to; i++ {
+		if s := &steps[i]; s.Row > steps[from].Row && s.Row < steps[to].Row && !s.IsBand() {
+			if b := d.boxOf(i); b.W > 2*dotRadius {
+				labels = append(labels, b)
+			}
+		}
+	}
+	return labels
+}
+
 // closedArrow returns a message that ends at step to.
 func (d *drawing) closedArrow(message uint32, to, hue int, isFaded bool) arrow {
 	sent, _ := d.Run.MessageEvents(message)
 	b := d.boxOf(to)
+	straight := route{from: d.startOf(message, b.Center().X), to: port(b, d.x(d.Run.Event(sent).Node), -1)}
 	return arrow{
-		message: message, from: d.startOf(message, b.Center().X), to: port(b, d.x(d.Run.Event(sent).Node), -1),
+		message: message, route: straight.around(d.labelsBetween(d.diagram.Arrow(message).From, to)),
 		hue: hue, isFaded: isFaded, isLost: d.diagram.Steps[to].Kind == sequence.Loss,
 	}
 }
@@ -119,7 +166,7 @@ func (d *drawing) openArrow(message uint32, progress float64) arrow {
 		goal.Y = max(goal.Y, d.bottom())
 	}
 	from := d.startOf(message, goal.X)
-	return arrow{message: message, from: from, to: display.Lerp(from, goal, progress), hue: messageHue(d.Run, message), isOpen: true}
+	return arrow{message: message, route: route{from: from, to: display.Lerp(from, goal, progress)}, hue: messageHue(d.Run, message), isOpen: true}
 }
 
 func (d *drawing) arrowStyle(a *arrow) display.Style {
@@ -143,7 +190,9 @@ func (d *drawing) drawShafts(all []arrow) {
 		a := &all[i]
 		height := max(a.to.Y-a.from.Y, 1)
 		start, end := max(0, (d.window.Y-a.from.Y)/height), min(1, (d.bottom()-a.from.Y)/height)
-		if start < end {
+		if start < end && a.bend != 0 {
+			d.Poly(d.arrowStyle(a), display.Open, a.points()...)
+		} else if start < end {
 			from, to := display.Lerp(a.from, a.to, start), display.Lerp(a.from, a.to, end)
 			d.Line(d.arrowStyle(a), from.X, from.Y, to.X, to.Y)
 		}
@@ -161,7 +210,7 @@ func (d *drawing) drawEnds(all []arrow) {
 			d.Circle(fill, a.from, 2.5)
 		}
 		if d.window.DistanceTo(a.to) < 1 && !a.isLost && a.from.DistanceTo(a.to) > headLength {
-			direction := a.to.Sub(a.from).Unit()
+			direction := a.to.Sub(a.at(.97)).Unit()
 			back, side := a.to.Sub(direction.Times(headLength)), direction.TurnRight().Times(headWidth)
 			d.Poly(fill, display.Closed, a.to, back.Add(side), back.Sub(side))
 		}

@@ -10,6 +10,7 @@ import (
 	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/text/wording"
 )
@@ -17,6 +18,7 @@ import (
 // Sizes in pixels.
 const (
 	headerHeight = 50.
+	seatHeight   = 15. // below the header in a live room
 	nodeRadius   = 15.
 	edgeHeight   = 30. // below the last row, where messages in flight grow
 )
@@ -48,11 +50,14 @@ func (p *Picture) Draw(l *display.List, w, h float64, s *view.Scene) {
 		Picture: p, state: s.Run.State(s.Cursor.Events),
 	}
 	d.Layer(0)
-	notice := p.focusNotice()
-	if notice.title != "" {
-		d.drawBand(&notice, headerHeight, false)
+	top, notice := headerHeight, p.focusNotice()
+	if p.seats != nil {
+		top += seatHeight
 	}
-	top := headerHeight + notice.bottom
+	if notice.title != "" {
+		d.drawBand(&notice, top, false)
+	}
+	top += notice.bottom
 	d.window = display.Box{Y: top, W: w, H: max(1, d.placeMoves(h)-top)}
 	d.placeRows()
 	d.state = s.Run.State(s.Cursor.Events) // the sentence of a band may have looked at another moment
@@ -64,13 +69,14 @@ func (p *Picture) Draw(l *display.List, w, h float64, s *view.Scene) {
 	d.drawSteps()
 	d.drawEnds(arrows)
 	d.drawEdge()
+	d.drawRoutine()
 	d.Unclip()
 
 	d.Layer(1)
+	d.drawWalker() // elements are reused in order, so only the first keeps the focus when a node is added
 	for i := range d.state.Nodes {
 		d.drawNode(&d.state.Nodes[i])
 	}
-	d.drawWalker()
 	d.drawMoves()
 	if p.isScrolled && p.top.isAbove(p.latest) {
 		text := s.Run.Lang.Get("flow.latest")
@@ -186,7 +192,7 @@ func (d *drawing) drawStep(index int, c *cell, y float64) {
 	origin := display.Pt(-d.left, y)
 	switch {
 	case s.IsBand():
-		d.drawBand(c, y, s.Kind == sequence.Network)
+		d.drawBand(c, y, s.Kind != sequence.Quiet)
 	case s.Kind == sequence.Loss:
 		d.Cross(display.Style{Stroke: d.Danger, Width: 2, RoundEnds: true}, b.Center(), dotRadius+.5)
 		d.drawLines(c.lines, origin, d.Text)
@@ -211,7 +217,7 @@ func (d *drawing) drawBox(style display.Style, b display.Box) {
 }
 
 // drawLabel draws the frame of a step, and returns the color for its text. Only a decision is solid. An arrow that
-// passes behind a label fades before it reaches the frame, and shows through faintly.
+// cannot bend around a label fades before it reaches the frame, and shows through faintly.
 func (d *drawing) drawLabel(c *cell, b display.Box, isFault bool) (ink display.RGBA) {
 	color, inkOnColor := d.ColorsOfHue(c.hue)
 	style, ink := display.Style{Fill: d.Paper.WithAlpha(.5), Stroke: color, Width: 1.5}, d.TextOfHue(c.hue)
@@ -282,10 +288,13 @@ func (d *drawing) drawNode(n *trace.Node) {
 		style.Stroke, style.DashOn, style.DashOff, ink = d.Dim, 4, 3, d.Dim
 		role.Name, status = "down", d.Run.Lang.Get("scene.down")
 	}
-	number := strconv.Itoa(int(n.ID))
-	d.Group("data-testid", "node-"+number, "data-node", number, "data-role", role.Name, "role", "button", "tabindex", "0",
-		"aria-label", d.Run.Lang.Clauses(d.Run.Name(n.ID), status), "style", "cursor:pointer")
-	if halo := b.Grown(3); d.Scene.Selected.Node == n.ID || d.focus == n.ID || d.Scene.Pointer.Nodes.Has(n.ID) {
+	var seat cluster.SeatStatus
+	if int(n.ID) <= len(d.seats) {
+		seat = d.seats[n.ID-1]
+	}
+	status = cmp.Or(seat.GoneLabel, seat.AwayLabel, status)
+	d.BeginTarget(n.ID, d.Run.Lang.Clauses(status, seat.PersonName), "data-role", role.Name)
+	if halo := b.Grown(3); d.IsMarked(n.ID) || d.focus == n.ID {
 		d.Rect(display.Style{Stroke: d.Accent, Width: 2}, halo.X, halo.Y, halo.W, halo.H, halo.H/2)
 	}
 	d.Rect(style, b.X, b.Y, b.W, b.H, nodeRadius)
@@ -295,6 +304,9 @@ func (d *drawing) drawNode(n *trace.Node) {
 	} else if textWidth(status, fontSizeMin, false) < d.grid.pitch {
 		d.Label(display.Style{Fill: d.Dim, FontSize: fontSizeMin, Align: display.Middle}, at.X, b.Y-6, status)
 	}
+	if person := display.Shorten(seat.PersonName, d.grid.pitch/display.BoldWidthFactor, fontSizeMin, display.Sans); person != "" {
+		d.Label(display.Style{Fill: d.Text, FontSize: fontSizeMin, Bold: seat.IsLocal, Align: display.Middle}, at.X, headerHeight+fontSizeMin, person)
+	}
 	d.Ungroup()
 	d.targets = append(d.targets, target{Box: b, pick: view.Pick{Node: n.ID}})
 }
@@ -303,6 +315,8 @@ func (d *drawing) drawNode(n *trace.Node) {
 // themselves are on the canvas, because they move.
 func (d *drawing) drawWalker() {
 	if d.stepCount == 0 {
+		d.Group() // keeps its place among the elements
+		d.Ungroup()
 		return
 	}
 	number := cmp.Or(d.walkedStep, d.stepCount)

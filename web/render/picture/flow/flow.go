@@ -6,7 +6,7 @@
 //	flow.go     the picture, scrolling and picking
 //	caption.go  what is said about a step
 //	layout.go   columns, and the texts within a row
-//	draw.go     nodes, lifelines and steps; arrows.go: messages
+//	draw.go     nodes, lifelines and steps; arrows.go: messages; route.go: their way around labels
 //	moves.go    the messages and timers that wait for manual delivery
 package flow
 
@@ -16,6 +16,7 @@ import (
 	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
+	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/texts"
 )
@@ -26,6 +27,7 @@ type Picture struct {
 	grid    grid
 	rows    map[int]*row // a cache, valid for grid and key
 	key     textKey
+	seats   []cluster.SeatStatus
 
 	// The last drawing.
 	stepCount, rowCount int
@@ -40,6 +42,9 @@ type Picture struct {
 	walkedStep int // the step that the keyboard is at, from 1; 0: the last one, without a mark
 	movePages  [consensus.NodesMax + 1]int
 }
+
+// SetSeats says who runs each node, N1 first. seats is nil outside live rooms.
+func (p *Picture) SetSeats(seats []cluster.SeatStatus) { p.seats = seats }
 
 // textKey holds what the texts and hues of all rows depend on.
 type textKey struct {

@@ -237,6 +237,58 @@ func TestEveryWaitingMessageIsWithinReach(t *testing.T) {
 	}
 }
 
+func TestArrowsBendAroundLabels(t *testing.T) {
+	shapes := draw(new(flow.Picture), 1000, 600, sceneAt(t, duel, 60*ms))
+	var labels []display.Box
+	for _, s := range shapes {
+		if s.Op == display.OpRect && s.Style.Width > 0 {
+			labels = append(labels, display.Box{X: s.Operands[0], Y: s.Operands[1], W: s.Operands[2], H: s.Operands[3]}.Grown(-4))
+		}
+	}
+	for _, s := range shapes {
+		if s.Op != display.OpLine && s.Op != display.OpPoly || s.Closed || s.Operands[0] == s.Operands[2] || s.Style.DashOn > 0 {
+			continue
+		}
+		for xy := s.Operands; len(xy) >= 4; xy = xy[2:] {
+			middle := display.Lerp(display.Pt(xy[0], xy[1]), display.Pt(xy[2], xy[3]), .5)
+			if slices.ContainsFunc(labels, func(b display.Box) bool { return b.DistanceTo(middle) == 0 }) {
+				t.Errorf("an arrow passes behind a label at %v", middle)
+			}
+		}
+	}
+}
+
+func TestHeldHeartbeatsHaveArrows(t *testing.T) {
+	for at := 400; at < 450; at += 7 {
+		s := sceneAt(t, fmt.Sprintf("at %dms manual", at), 500*ms)
+		dashed := slices.DeleteFunc(draw(new(flow.Picture), 1000, 600, s), func(s display.Shape) bool { return s.Style.DashOn == 0 })
+		if held := len(s.Run.Head().Messages); len(dashed) != held {
+			t.Errorf("manual from %d ms: %d arrows for %d messages", at, len(dashed), held)
+		}
+	}
+}
+
+func TestIdleClusterDoesNotLookFrozen(t *testing.T) {
+	run := viewtest.Open(t, "nodes 5").Until(3 * consensus.Second).Run
+	var p flow.Picture
+	drawAt := func(at consensus.Time) []display.Shape {
+		return draw(&p, 390, 380, view.Scene{Run: run, Cursor: run.CursorAt(at)})
+	}
+	for at := 170 * ms; at < 2900*ms; at += 10 * ms {
+		if inFlight := run.State(run.CountEventsUntil(at)).Messages; len(inFlight) > 0 && reflect.DeepEqual(drawAt(at), drawAt(at+ms)) {
+			t.Fatalf("nothing moves at %v", at)
+		}
+	}
+}
+
+func TestSeatsAreNamed(t *testing.T) {
+	var p flow.Picture
+	p.SetSeats([]cluster.SeatStatus{{PersonName: "Ada"}, {PersonName: "Bo", AwayLabel: "asleep"}})
+	if got := textOf(draw(&p, 390, 380, sceneAt(t, duel, 0))); !strings.Contains(got, "Ada|N2|asleep|Bo|N3") {
+		t.Errorf("the heads show %s", got)
+	}
+}
+
 // BenchmarkFrame plays the flow and the ring, early in a run and after 100,000 events.
 func BenchmarkFrame(b *testing.B) {
 	run := scenetest.Simulate(b, "pace 10/s", 100*consensus.Second)

@@ -46,7 +46,7 @@ func (d *drawing) placeMoves(h float64) (top float64) {
 	if d.Scene.Movers.Len() == 0 {
 		return h
 	}
-	slots := int(display.Clamp(h/3/moveHeight, 2, 3))
+	slots := int(display.Clamp(.36*h/moveHeight, 2, 3))
 	top = h - float64(slots)*moveHeight
 	width := min(d.grid.pitch-4, 200)
 	for i := range d.state.Nodes {

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strconv"
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
@@ -84,19 +83,16 @@ func (d *Drawing) Outline(color display.RGBA, isDashed bool) display.Style {
 
 // AddTarget adds a node, a client or the service as a button that covers b.
 func (d *Drawing) AddTarget(id consensus.NodeID, b display.Box, status string, draw func()) {
-	testID, radius := "service", d.Em/2
+	radius := d.Em / 2
 	if id.IsNode() {
-		testID, radius = "node-"+strconv.Itoa(int(id)), b.H/2
-	} else if id.IsClient() {
-		testID = "client-" + strconv.Itoa(int(id-consensus.ClientFirst)+1)
+		radius = b.H / 2
 	}
 	d.targets = append(d.targets, picture.Target{ID: id, Box: b})
-	if halo := b.Grown(3); d.Scene.Selected.Node == id || d.Scene.Hover.Node == id || id.IsNode() && d.Scene.Pointer.Nodes.Has(id) {
+	if halo := b.Grown(3); d.IsMarked(id) {
 		d.Rect(display.Style{Stroke: d.Accent, Width: 2}, halo.X, halo.Y, halo.W, halo.H, radius+3)
 	}
 	d.buttons[id] = func() {
-		d.Group("data-testid", testID, "data-node", strconv.Itoa(int(id)), "role", "button", "tabindex", "0",
-			"aria-label", d.Run.Lang.Clauses(d.Run.Name(id), status), "style", "cursor:pointer")
+		d.BeginTarget(id, status)
 		draw()
 		d.Ungroup()
 	}

@@ -93,6 +93,12 @@ func (s *Surface) EventPoint(e js.Value) display.Point {
 	return display.Pt((e.Get("clientX").Float()-corner.X)/zoom, (e.Get("clientY").Float()-corner.Y)/zoom)
 }
 
+// WindowPoint returns where a point of the list is in the window.
+func (s *Surface) WindowPoint(p display.Point) display.Point {
+	corner, zoom := s.placeInWindow()
+	return corner.Add(p.Times(zoom))
+}
+
 // placeInWindow returns the top left corner of the surface in the window, and by how much a style sheet enlarges it.
 func (s *Surface) placeInWindow() (corner display.Point, zoom float64) {
 	box := s.Root.Call("getBoundingClientRect")
@@ -203,9 +209,8 @@ func (s *Surface) ShowTooltip(p display.Point, gap float64, atOnce bool) {
 	if text == "" {
 		return
 	}
-	corner, zoom := s.placeInWindow()
-	x, y := corner.X+p.X*zoom, corner.Y+p.Y*zoom
-	s.tooltipElement = js.Global().Get("parleyPainter").Call("tip", text, x, y, gap, atOnce)
+	at := s.WindowPoint(p)
+	s.tooltipElement = js.Global().Get("parleyPainter").Call("tip", text, at.X, at.Y, gap, atOnce)
 }
 
 // HideTooltip removes the tooltip, if one is showing.
