@@ -73,11 +73,15 @@ func actionEnd(run *view.Run, first int) int {
 }
 
 func lullText(run *view.Run, l sequence.Lull) string {
+	duration := wording.FormatDurationTruncated(l.Duration)
+	if run.Source.FromLogs { // logs omit most messages
+		return duration
+	}
 	key := "flow.quiet"
 	if l.HasTraffic {
 		key = "flow.routine"
 	}
-	return run.Lang.Get(key, "duration", wording.FormatDurationTruncated(l.Duration))
+	return run.Lang.Get(key, "duration", duration)
 }
 
 func (c *caption) addDetail(text string) {

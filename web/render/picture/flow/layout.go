@@ -61,6 +61,7 @@ type cell struct {
 	lines    []line
 	bottom   float64
 	causeHue int
+	sender   consensus.NodeID // of the arrow that ends here, or None
 
 	description string // for screen readers; computed on demand
 }
@@ -162,13 +163,14 @@ func (p *Picture) row(number int) *row {
 	for i := range steps {
 		s := &steps[i]
 		c := cell{caption: captionOf(run, &p.diagram, s)}
+		if p.diagram.Arrow(s.Cause).From != sequence.NoStep {
+			sent, _ := run.MessageEvents(s.Cause)
+			c.causeHue, c.sender = messageHue(run, s.Cause), run.Event(sent).Node
+		}
 		if s.IsBand() {
 			c.placeBand(&p.grid)
 		} else {
 			c.place(&p.grid, s.Column, p.grid.spanOf(s.Column, taken))
-		}
-		if p.diagram.Arrow(s.Cause).From != sequence.NoStep {
-			c.causeHue = messageHue(run, s.Cause)
 		}
 		if c.awaitsReply {
 			r.traceLen = run.Len()
@@ -231,7 +233,7 @@ func (c *cell) place(g *grid, column consensus.NodeID, s span) {
 			fitsLeft, fitsRight = fitsLeft && column == 1, fitsRight && int(column) == g.nodeCount
 		}
 		switch {
-		case fitsLeft && (!fitsRight || x < g.width/2): // there are fewer arrows on the outside
+		case fitsLeft && (!fitsRight || c.sender > column): // away from the arrow
 			left = append(left, lines...)
 		case fitsRight:
 			right = append(right, lines...)
@@ -251,6 +253,9 @@ func (c *cell) place(g *grid, column consensus.NodeID, s span) {
 	reply = moveBeside(reply)
 
 	c.stack(request, s.center(x, widest(request)))
+	if len(request) > 0 {
+		c.bottom += paddingMin // the outline of a note would cut into the frame
+	}
 	top, center := c.bottom, s.center(x, labelWidth())
 	if len(inside) > 0 {
 		c.bottom += paddingY
@@ -263,6 +268,9 @@ func (c *cell) place(g *grid, column consensus.NodeID, s span) {
 	c.addBeside(left, top, func(width float64) float64 { return c.box.X - margin - width })
 	c.addBeside(right, top, func(float64) float64 { return c.box.X + c.box.W + margin })
 	c.stack(details, s.center(x, widest(details)))
+	if len(reply) > 0 {
+		c.bottom += paddingMin
+	}
 	c.stack(reply, s.center(x, widest(reply)))
 }
 

@@ -2,6 +2,7 @@ package flow
 
 import (
 	"strconv"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
@@ -18,6 +19,7 @@ type move struct {
 	target
 	testID      string
 	text        string
+	label       string // the end of text, which stays on one line if it can; may be empty
 	description string
 	hue         int
 }
@@ -94,7 +96,7 @@ func (d *drawing) addMessage(pick view.Pick, b display.Box) {
 	args := []string{"label", label.Text, "from", d.Run.Name(f.From), "to", d.Run.Name(f.To)}
 	b.W -= dropWidth + 1
 	d.moves = append(d.moves, move{
-		target: target{Box: b, pick: pick}, testID: "flow-deliver", hue: label.Hue(d.Run, f.Term),
+		target: target{Box: b, pick: pick}, testID: "flow-deliver", label: label.Text, hue: label.Hue(d.Run, f.Term),
 		text: d.Run.Lang.Get("list.value", "name", d.Run.Name(f.From), "value", label.Text), description: d.Run.Lang.Get("flow.deliver", args...),
 	})
 	b.X, b.W, pick.Move = b.X+b.W+1, dropWidth, view.MoveDrop
@@ -123,7 +125,9 @@ func (d *drawing) drawButton(m *move) {
 		d.Cross(display.Style{Stroke: d.Danger, Width: 1.5, RoundEnds: true}, m.Center(), 4)
 	} else {
 		lines := display.Wrap(m.text, m.W-2, fontSizeMin, display.Sans)
-		if len(lines) > 2 {
+		if len(lines) > 1 && m.label != "" && textWidth(m.label, fontSizeMin, false) <= m.W {
+			lines = []string{strings.TrimSpace(strings.TrimSuffix(m.text, m.label)), m.label}
+		} else if len(lines) > 2 {
 			lines = []string{lines[0], lines[1] + "…"}
 		}
 		for i, text := range lines {
