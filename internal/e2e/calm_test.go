@@ -15,7 +15,7 @@ const firstScreen = `(() => {
 		const box = e.getBoundingClientRect();
 		return e.checkVisibility({visibilityProperty: true, opacityProperty: true}) && box.width > 1 && box.bottom > 0 && box.top < innerHeight;
 	};
-	const controls = [...document.querySelectorAll('a[href], button:not(.segmented *), .segmented, input, select, textarea, summary, [role=slider], [data-testid^="node-"], [data-testid^="client-"]')]
+	const controls = [...document.querySelectorAll('a[href], button:not(.segmented *), .segmented, input, select:not(.segmented *), textarea, summary, [role=slider], [data-testid^="node-"], [data-testid^="client-"]')]
 		.filter(isShown).map((e) => e.id || e.dataset.testid || e.dataset.act || e.textContent.trim() || e.outerHTML);
 	const words = [];
 	for (const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT); walker.nextNode();) {
@@ -36,7 +36,7 @@ func TestFirstScreen(t *testing.T) {
 	p.elect()
 	p.WaitFor("#latest li:nth-child(3)")
 	p.pause()
-	for _, limit := range []struct{ width, height, controls int }{{1440, 900, 40}, {390, 664, 25}} {
+	for _, limit := range []struct{ width, height, controls int }{{1440, 900, 40}, {390, 664, 24}} {
 		p.Size(limit.width, limit.height)
 		p.Wait(allDrawn)
 		screen := Eval[[2][]string](p, firstScreen)
@@ -46,6 +46,11 @@ func TestFirstScreen(t *testing.T) {
 		}
 		if h := Eval[int](p, `document.querySelector("#ring").clientHeight`); limit.width < limit.height && h < limit.height/2 {
 			t.Errorf("at %d px the cluster is %d px tall, want half of the window", limit.width, h)
+		}
+		for _, word := range []string{"Raft", "Paxos", "tabs"} {
+			if !strings.Contains(strings.Join(screen[1], " "), word) {
+				t.Errorf("at %d px the screen does not say %q", limit.width, word)
+			}
 		}
 		if n := len(screen[1]); n > 150 {
 			t.Errorf("at %d px there are %d words, want at most 150: %s", limit.width, n, screen[1])

@@ -230,7 +230,7 @@ func TestExtendedFullLinkShowsNoOtherRun(t *testing.T) {
 		p := New(t, s)
 		p.Go(path + paxosLink)
 		p.WaitText("#boot-text", "0%")
-		const visible = `[...document.querySelectorAll("#boot-bar, #still, #ring > *, #algorithm, .caption, [data-act]")]
+		const visible = `[...document.querySelectorAll("#boot-bar, #still, #ring > *, #algorithms, .caption, [data-act]")]
 			.filter(e => e.checkVisibility({visibilityProperty: true})).map(e => e.id || e.tagName).join()`
 		if got := Eval[string](p, visible); got != "boot-bar" {
 			t.Errorf("%s shows %s, want only the progress", path, got)

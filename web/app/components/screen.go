@@ -24,18 +24,19 @@ import (
 // Screen is the root component, which contains everything that is shown.
 type Screen struct {
 	*page.Page
-	Mode            string // "lesson", "task" (of a lesson) or ""
-	HasQuizLayout   bool
-	RoomPart        string          // the live.Role of this tab in a room that asks questions
-	ViewpointName   string          // the node whose knowledge fills the page; "" for the cluster
-	Announcement    string          // for screen readers
-	WallShowsLogs   bool            // the wall is a room's view for a projector
-	Panel           workspace.Tab   // the panel beside the scene; "" for none
-	TabButtons      []widget.Button // the tabs of the side panel
-	PageButtons     []widget.Button // the pages of the chosen tab
-	InvitesToLesson bool
-	Partners        []widget.Choice // the algorithms with which the first run can be compared
-	PartnersHint    string          // the tooltip of that list
+	Mode             string // "lesson", "task" (of a lesson) or ""
+	HasQuizLayout    bool
+	RoomPart         string          // the live.Role of this tab in a room that asks questions
+	ViewpointName    string          // the node whose knowledge fills the page; "" for the cluster
+	Announcement     string          // for screen readers
+	WallShowsLogs    bool            // the wall is a room's view for a projector
+	Panel            workspace.Tab   // the panel beside the scene; "" for none
+	TabButtons       []widget.Button // the tabs of the side panel
+	PageButtons      []widget.Button // the pages of the chosen tab
+	InvitesToLesson  bool
+	LessonSuggestion string          // the line to which the invitation has shrunk; "" before that
+	Partners         []widget.Choice // the algorithms with which the first run can be compared
+	PartnersHint     string          // the tooltip of that list
 
 	Top            Top
 	StageBar       Stage
@@ -69,7 +70,6 @@ type Screen struct {
 
 // These constants are repeated for the templates, which cannot import packages.
 const (
-	popoverAddNode   = workspace.PopoverAddNode
 	popoverBranches  = workspace.PopoverBranches
 	popoverLegend    = workspace.PopoverLegend
 	popoverPartition = workspace.PopoverPartition
@@ -94,7 +94,10 @@ func Show(p *page.Page) Screen {
 	c.Acts.OpenMenu, c.Announcement = c.Popover.Kind, p.Player.Announcement
 	if p.Traits().HasSidePanel {
 		c.fillTabs(p, panel)
-		c.Top.OffersNewNode, c.InvitesToLesson = p.Actions.CanAddNode() && p.Traits().EditsRun(), p.Course.IsOffered() && panel == workspace.TabLogs
+		if p.Course.SuggestedLesson() != "" {
+			c.LessonSuggestion = texts.Get("learn.invite.algorithm", "algorithm", shortTitle(p.Side().Algorithm()))
+		}
+		c.InvitesToLesson = p.Course.IsOffered() && panel == workspace.TabLogs
 	}
 	if p.Side().HasRun() {
 		c.fillPanels(p, panel)
@@ -160,8 +163,9 @@ func Loading(p *page.Page) Screen {
 	c.Top.CanCompare, c.Top.CanOpenRoom, c.Top.CanShare = true, true, true
 	c.Acts.CanRequest, c.Acts.CanCrash, c.Acts.CanSplit = true, true, true
 	c.Acts.Caption = texts.Get("acts.welcome", "leaderword", texts.Say("leader"))
-	c.Transport.AtEnd, c.Top.OffersNewNode = true, true
+	c.Transport.AtEnd = true
 	engine := scenario.Defaults().Engine
+	c.Top.fillMainAlgorithms(engine)
 	c.Top.Algorithms = groupAlgorithms([]widget.Choice{{Name: engine, Title: player.AlgorithmTitle(engine)}})
 	return c
 }

@@ -2,6 +2,7 @@ package components
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"parley/live/frame"
@@ -10,6 +11,7 @@ import (
 	"parley/web/app/page"
 	"parley/web/app/player"
 	"parley/web/app/workspace"
+	"parley/web/render/presenter"
 	"parley/web/render/text/narrate"
 	"parley/web/texts"
 )
@@ -17,7 +19,8 @@ import (
 // Top is the toolbar and the headline above the cluster.
 type Top struct {
 	*page.Page
-	OffersNewNode        bool
+	MainAlgorithms       []widget.Choice // those with a button of their own
+	OtherAlgorithm       string          // the title of the current algorithm, if it has no button
 	Algorithms           []widget.ChoiceGroup
 	IsAlgorithmFixed     bool
 	LessonSwitchLabel    string // of the button that switches between lesson and playground; "" without a lesson
@@ -73,6 +76,7 @@ func newTop(p *page.Page) Top {
 		CanOpenRoom:       running && traits.HasRoomButton,
 		RoomHint:          texts.Get("room.button.says"),
 	}
+	c.fillMainAlgorithms(p.Player.Sides[0].Algorithm())
 	if s.HasRun() {
 		c.fillWarning(s)
 	}
@@ -80,6 +84,25 @@ func newTop(p *page.Page) Top {
 		c.RoomHint = texts.Get("room.button.comparing")
 	}
 	return c
+}
+
+// fillMainAlgorithms sets MainAlgorithms and OtherAlgorithm.
+func (c *Top) fillMainAlgorithms(current string) {
+	names := presenter.MainAlgorithms(current)
+	c.MainAlgorithms, c.OtherAlgorithm = nil, ""
+	for _, name := range names {
+		c.MainAlgorithms = append(c.MainAlgorithms, widget.Choice{Name: name, Title: shortTitle(name), Chosen: name == current})
+	}
+	if current != "" && !slices.Contains(names, current) {
+		c.OtherAlgorithm = c.Player.Title(current)
+	}
+}
+
+// MenuLabel returns the text on the closed menu of all algorithms.
+func (c *Top) MenuLabel() string { return cmp.Or(c.OtherAlgorithm, texts.Get("top.more")) }
+
+func shortTitle(algorithm string) string {
+	return texts.Or("algorithm."+algorithm+".short", player.AlgorithmTitle(algorithm))
 }
 
 // algorithmChoices returns the algorithms that can be chosen, each with a system that uses it.
@@ -93,7 +116,7 @@ func algorithmChoices(p *page.Page) (list []widget.Choice) {
 		title := p.Player.Title(name)
 		if s := p.Player.Sides[0]; s.HasRun() && !p.Player.Fits(name, p.NewRuns.MachineFor(name)) {
 			title = texts.Get("top.only-keys", "algorithm", title)
-		} else if system := texts.Or("algorithm."+name+".system", ""); system != "" && name != current { // The closed menu is too narrow.
+		} else if system := texts.Or("algorithm."+name+".system", ""); system != "" && name != current {
 			title = texts.Get("top.used-by", "algorithm", title, "system", system)
 		} else if relative := texts.Or("algorithm."+name+".relative", ""); relative != "" && name != current {
 			title = texts.Get("top.related-to", "algorithm", title, "system", relative)

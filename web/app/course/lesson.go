@@ -15,6 +15,7 @@ import (
 	"parley/web/lesson"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
+	"parley/web/render/presenter"
 	"parley/web/texts"
 )
 
@@ -140,8 +141,19 @@ func (c *Course) IsOffered() bool {
 // IsBegun reports whether the visitor has ever opened a lesson.
 func (c *Course) IsBegun() bool { return c.ws.Storage.Load(storageKeyLastLesson) != "" }
 
-// StartLearning opens the first lesson.
-func (c *Course) StartLearning() { c.openLesson(firstLesson) }
+// SuggestedLesson returns the lesson about the algorithm that is shown, once the visitor has acted or chosen another
+// algorithm. Until then it returns "", and the invitation is to the course as a whole.
+func (c *Course) SuggestedLesson() string {
+	algorithm := c.ws.Side().Algorithm()
+	hasActed := c.ws.HasPlayed || c.ws.HasActed && !c.IsBegun() // a learner who returns is asked to continue
+	if !hasActed && algorithm == scenario.Defaults().Engine {
+		return ""
+	}
+	return presenter.IntroductionOf(algorithm).Lesson
+}
+
+// StartLearning opens the suggested lesson, or else the first one.
+func (c *Course) StartLearning() { c.openLesson(cmp.Or(c.SuggestedLesson(), firstLesson)) }
 
 // openLesson opens a lesson at an address of its own.
 func (c *Course) openLesson(name string) {

@@ -159,6 +159,7 @@ func checkReload(p *pagetest.Visitor) {
 	p.Store.SaveRun()
 	fresh := pagetest.Load(p.T, maps.Clone(p.Stored))
 	pagetest.Expect(p.T, "the runs after a reload", fresh.Version(), p.Version())
+	fresh.HasPlayed = p.HasPlayed
 	fresh.HasActedOnce = p.HasActedOnce // the hint after the first fault belongs to the visit, not to the run
 	fresh.FocusSide(p.Player.FocusedIndex)
 	for _, tab := range []workspace.Tab{workspace.TabEvents, workspace.TabInspect, workspace.TabStore, workspace.TabClients, workspace.TabRules, workspace.TabCode, workspace.TabCompare} {

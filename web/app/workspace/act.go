@@ -43,6 +43,7 @@ func (ac *Actions) actOnEachSide(options Act, actionFor func(*player.Side) (scen
 			return nil
 		}
 		a.At = max(a.At, s.Cursor.T)
+		ac.ws.HasPlayed = true
 		if a.Kind != scenario.Request {
 			ac.recordHasActed()
 		}

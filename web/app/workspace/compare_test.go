@@ -70,10 +70,10 @@ Replication without consensus: [Redis] [Primary-backup] [Quorum replication, as 
 	if s := p.Side().Run.Setup; s.Nodes != 3 || s.Seed == 12 {
 		t.Errorf("it has %d nodes and the seed %d, want a clean cluster with a new seed", s.Nodes, s.Seed)
 	}
-	p.Until("a leader", func() bool { return p.Leader() != consensus.None })
+	p.Until("the first write", func() bool { return p.Metrics(0).Answered == 1 })
 	p.ShowTab(workspace.TabStore)
 	p.Command("set", "color", "red")
-	p.Until("an answer", func() bool { o := p.Screen().Data.Ops; return len(o) == 1 && o[0].State == "done" })
+	p.Until("an answer", func() bool { o := p.Screen().Data.Ops; return len(o) == 2 && p.Metrics(0).Answered == 2 })
 
 	q := pagetest.Open(t, p)
 	if q.Title() != "Multi-Paxos" || q.Side().Cursor != p.Side().Cursor {
@@ -253,6 +253,7 @@ func TestThePartnerCanBeChosen(t *testing.T) {
 func TestTwoProposersDuelUntilTheyBackOff(t *testing.T) {
 	p := pagetest.Open(t, nil)
 	p.Acted(func() { p.NewRuns.ChooseAlgorithm("synod") })
+	p.Acted(p.NewRuns.Start)
 	v := p.Screen()
 	if v.Acts.CanCrash || !p.Side().IsLeaderless() || !v.Acts.CanDuel {
 		t.Errorf("of an idle cluster without a leader these acts are offered: %+v", v.Acts)

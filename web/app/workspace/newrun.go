@@ -78,12 +78,14 @@ func (nr *NewRuns) Start() {
 // A single decision is left to the visitor.
 func (nr *NewRuns) scriptWithFirstWrite(setup scenario.Setup) string {
 	first := nr.ws.Player.Sides[0] // both sides of a comparison get the same request
-	script := scenario.Script{Setup: setup}
-	command := first.Run.ExampleWrite(0, 1, consensus.Client(1))
-	if command != "" && setup.Clients > 0 && setup.Parameters[scenario.Pace] == 0 && nr.ws.Traits().EditsRun() && !nr.ws.Requests.IsSingleDecision() {
-		script.Actions = append(script.Actions, playback.FirstWrite(command, first.ElectsLeader()))
+	if setup.Clients == 0 || setup.Parameters[scenario.Pace] != 0 || !nr.ws.Traits().EditsRun() || nr.ws.Requests.IsSingleDecision() {
+		return scenario.Script{Setup: setup}.String()
 	}
-	return script.String()
+	in := playback.Introduction{SkipsElection: !first.ElectsLeader()}
+	if !nr.ws.Player.IsComparing() {
+		in.FirstLeader = presenter.IntroductionOf(setup.Engine).FirstLeader
+	}
+	return in.Script(setup, first.Run.ExampleWrite(0, 1, consensus.Client(1))).String()
 }
 
 // parseNewRunForm returns the size and the seed for a new run. If ok is false, the form shows the problem.
@@ -173,7 +175,8 @@ func (nr *NewRuns) MachineFor(algorithm string) *consensus.MachineInfo {
 func (nr *NewRuns) scriptKeepingByzantineNodes(s *player.Side, algorithm string, machine *consensus.MachineInfo, seed uint64) string {
 	fresh := nr.openingSetup(algorithm, machine.Name, seed)
 	taught := playback.SingleDecision(seed)
-	if fresh.Engine == taught.Engine && fresh.Machine == taught.Machine && nr.ws.Traits().EditsRun() && !nr.ws.Player.IsComparing() {
+	isTaught := fresh.Engine == taught.Engine && fresh.Machine == taught.Machine
+	if isTaught && nr.ws.Traits().EditsRun() && !nr.ws.Player.IsComparing() {
 		fresh = taught
 	}
 	if !hasByzantineNodes(s) || fresh.File != 0 { // Parley cannot make a plugin lie
@@ -182,13 +185,15 @@ func (nr *NewRuns) scriptKeepingByzantineNodes(s *player.Side, algorithm string,
 			command = machine.ExampleWrite(1, consensus.Client(1))
 		}
 		switch in := presenter.IntroductionOf(algorithm); {
-		case !nr.ws.IsSingleSimulation():
+		case !nr.ws.IsSingleSimulation(), fresh.File != 0:
+			return fresh.Text()
+		case isTaught:
+			return playback.FirstDecision().String()
 		case in.Machine == fresh.Machine:
 			return fresh.Text() + in.Requests
-		case in.Stage == scenario.StageChain && command != "": // an empty chain shows nothing
-			return scenario.Script{Setup: fresh, Actions: []scenario.Action{playback.FirstWrite(command, false)}}.String()
+		default:
+			return in.Script(fresh, command).String()
 		}
-		return fresh.Text()
 	}
 	fresh.Nodes = max(fresh.Nodes, len(s.State().Nodes))
 	return fresh.Text() + s.ByzantineLines()

@@ -7,6 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 	"parley/web/app/player"
 	"parley/web/render/model/view"
 	"parley/web/render/text/forms"
@@ -183,7 +184,19 @@ func (r *Requests) sendFromIdleClient(command func(client consensus.NodeID) stri
 
 // StartDuel lets two nodes propose different values at once, each for an idle client. The second client asks half a latency
 // later, so its ballot overtakes the first between the two phases. That repeats until one of them backs off.
+// If the single decision has been made, there is nothing left to duel for, so the run starts over first.
 func (r *Requests) StartDuel() {
+	isDecided := slices.ContainsFunc(r.ws.Side().State().Nodes, func(n trace.Node) bool { return n.Commit > 0 })
+	if !isDecided || !r.IsSingleDecision() || !r.ws.IsSingleSimulation() {
+		r.sendDuel()
+		return
+	}
+	if r.ws.NewRuns.RestartWithSameSeed(); r.ws.Player.Phase() != player.Running {
+		r.ws.Opening.Then = r.sendDuel
+	}
+}
+
+func (r *Requests) sendDuel() {
 	clients, nodes := r.duelParticipants()
 	if nodes == nil {
 		return

@@ -15,6 +15,7 @@ func TestSingleDecreePaxosOpensAsItIsTaught(t *testing.T) {
 	p := pagetest.Open(t, nil)
 	p.Acted(func() { p.NewRuns.ChooseAlgorithm("synod") })
 	pagetest.Expect(t, "the nodes", len(p.Side().State().Nodes), 3)
+	p.Acted(p.NewRuns.Start)
 	p.Play(20 * consensus.Second)
 	pagetest.Expect(t, "the cluster waits in silence", p.Player.T() < consensus.Second && p.Side().Run.Index.Message(1) == nil, true)
 	p.Requests.Begin(consensus.None)

@@ -54,6 +54,7 @@ type Workspace struct {
 	Library      []frame.LibraryEntry
 	LossReason   string // why a worker was lost, as the suffix of a text's key
 	HasActed     bool   // the visitor has injected a fault, so hints are no longer shown
+	HasPlayed    bool   // the visitor has sent a request or injected a fault during this visit
 	HasActedOnce bool   // the latest fault was the visitor's first
 	FrameCount   uint64 // the number of frames received about the open runs
 

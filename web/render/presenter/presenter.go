@@ -29,17 +29,18 @@ type Presenter interface {
 	cluster.Presenter
 }
 
-// systems has the algorithms that do not open as a ring of five with the standard presenter.
+// systems has the built-in algorithms. Any other opens as a ring of five with the standard presenter.
 var systems = map[string]struct {
 	introduction playback.Introduction
 	newPresenter func() Presenter // nil for the standard one
 }{
-	"multipaxos":     {introduction: playback.Introduction{Stage: scenario.StageRing, Nodes: 3}},
-	"synod":          {introduction: playback.Introduction{Stage: scenario.StageRing, Nodes: 3}},
-	"caspaxos":       {introduction: playback.Introduction{Stage: scenario.StageRing, Nodes: 3}},
-	"tendermint":     {introduction: playback.Introduction{Stage: scenario.StageChain, Nodes: 4}},
-	"primary-backup": {introduction: playback.Introduction{Stage: scenario.StageRows, Nodes: 3}},
-	"quorum":         {introduction: playback.Introduction{Stage: scenario.StageRows, Nodes: 3}},
+	"raft":           {introduction: playback.Introduction{Stage: scenario.StageRing, Nodes: 5, Lesson: "leader-election"}},
+	"multipaxos":     {introduction: playback.Introduction{Stage: scenario.StageRing, Nodes: 3, Lesson: "paxos-log"}},
+	"synod":          {introduction: playback.Introduction{Stage: scenario.StageFlow, Nodes: 3, Lesson: "paxos-one-value", SkipsElection: true}},
+	"caspaxos":       {introduction: playback.Introduction{Stage: scenario.StageRing, Nodes: 3, Lesson: "no-leader", SkipsElection: true}},
+	"tendermint":     {introduction: playback.Introduction{Stage: scenario.StageChain, Nodes: 4, Lesson: "tendermint-lock", SkipsElection: true}},
+	"primary-backup": {introduction: playback.Introduction{Stage: scenario.StageRows, Nodes: 3, Lesson: "two-copies", FirstLeader: 1}},
+	"quorum":         {introduction: playback.Introduction{Stage: scenario.StageRows, Nodes: 3, Lesson: "cassandra", SkipsElection: true}},
 	"kafka":          {kafka.Introduction, func() Presenter { return new(kafka.Presenter) }},
 	"redis":          {redis.Introduction, func() Presenter { return new(redis.Presenter) }},
 	"zab":            {zab.Introduction, func() Presenter { return new(zab.Presenter) }},
@@ -52,6 +53,15 @@ func For(p *consensus.Protocol) view.Presenter {
 		return s.newPresenter()
 	}
 	return Presenter(standard.Presenter{})
+}
+
+// MainAlgorithms returns the algorithms that are one click from the current one: Raft and Paxos, and from Paxos also
+// Multi-Paxos.
+func MainAlgorithms(current string) []string {
+	if current == "synod" || current == "multipaxos" {
+		return []string{"raft", "synod", "multipaxos"}
+	}
+	return []string{"raft", "synod"}
 }
 
 // IntroductionOf returns how the playground opens an algorithm. The page needs it before there is a run.

@@ -74,6 +74,13 @@ export async function showPreview() {
         }
     } else {
         find("#algorithm").replaceChildren(new Option(about.algorithm));
+        const pressed = find("#algorithms [aria-pressed=true]");
+        if (pressed && pressed.textContent !== about.algorithm) {
+            pressed.setAttribute("aria-pressed", "false");
+            find("#algorithms label").dataset.chosen = "";
+            find("#algorithms span").textContent = about.algorithm;
+            delete find("#algorithms span").dataset.text;
+        }
     }
     const picture = ring.firstElementChild;
     steer(picture, start, about);

@@ -41,7 +41,7 @@ func FirstRun() scenario.Script {
 	const command = "set x 1" // the first example write of the default state machine
 	setup := scenario.Defaults()
 	setup.ClientNames = []string{"Alice", "Bob"}
-	return scenario.Script{Setup: setup, Actions: []scenario.Action{FirstWrite(command, true)}}
+	return Introduction{}.Script(setup, command)
 }
 
 // SingleDecision returns single-decree Paxos as it is taught: three nodes, and a client for each of them. Learners rarely
@@ -49,14 +49,28 @@ func FirstRun() scenario.Script {
 func SingleDecision(seed uint64) scenario.Setup {
 	setup := scenario.Defaults()
 	setup.Engine, setup.Nodes, setup.Clients, setup.Seed = "synod", 3, 3, seed
+	setup.ClientNames = []string{"Alice", "Bob", "Carol"}
 	setup.Options = []scenario.Option{{Name: "learn-interval", Value: int64(60 * consensus.Second)}}
 	return setup
 }
 
+// FirstDecision returns the script with which Paxos opens. Its seed is fixed, so that Bob's ballot overtakes Alice's
+// and the duel is short.
+func FirstDecision() scenario.Script {
+	return scenario.Script{Setup: SingleDecision(scenario.Defaults().Seed), Actions: []scenario.Action{
+		{At: consensus.Millisecond, Kind: scenario.Request, Node: consensus.Client(1), Peer: 1, Text: "propose 1 red"},
+		{At: 15 * consensus.Millisecond, Kind: scenario.Request, Node: consensus.Client(2), Peer: 3, Text: "propose 1 blue"},
+	}}
+}
+
 // An Introduction is how the playground opens an algorithm.
 type Introduction struct {
-	Stage scenario.Stage // its best picture
-	Nodes int            // the fewest that show its idea
+	Stage  scenario.Stage // its best picture
+	Nodes  int            // the fewest that show its idea
+	Lesson string         // the name of the lesson that explains it
+
+	SkipsElection bool             // it serves requests from the start
+	FirstLeader   consensus.NodeID // times out at once, where a race between timers would produce two leaders; may be None
 
 	Machine  string // the state machine that replaces the default one; may be empty
 	Requests string // script lines that demonstrate Machine
@@ -71,7 +85,7 @@ func (in Introduction) Apply(setup *scenario.Setup) {
 	setup.Nodes = in.Nodes
 	if in.ClientNames != nil && setup.Machine == in.Machine {
 		setup.ClientNames = in.ClientNames
-	} else if in.Stage != scenario.StageRing {
+	} else {
 		setup.ClientNames = FirstRun().Setup.ClientNames
 	}
 	if in.Latency > 0 {
@@ -79,14 +93,21 @@ func (in Introduction) Apply(setup *scenario.Setup) {
 	}
 }
 
-// FirstWrite returns the request that demonstrates replication in a new run. If awaitsElection is set, it is scheduled
-// for after a typical first election.
-func FirstWrite(command string, awaitsElection bool) scenario.Action {
-	write := scenario.Action{At: openingLeadTime, Kind: scenario.Request, Node: consensus.Client(1), Text: command}
-	if awaitsElection {
-		write.At = 230 * consensus.Millisecond
+// Script returns a run in which the first client sends a command, after a typical first election if there is one. The
+// command may be empty.
+func (in Introduction) Script(setup scenario.Setup, command string) scenario.Script {
+	script := scenario.Script{Setup: setup}
+	write := scenario.Action{At: 230 * consensus.Millisecond, Kind: scenario.Request, Node: consensus.Client(1), Text: command}
+	if in.FirstLeader != consensus.None {
+		script.Actions = append(script.Actions, scenario.Action{At: openingLeadTime, Kind: scenario.Timeout, Node: in.FirstLeader})
+		write.At = 50 * consensus.Millisecond
+	} else if in.SkipsElection {
+		write.At = openingLeadTime
 	}
-	return write
+	if command != "" {
+		script.Actions = append(script.Actions, write)
+	}
+	return script
 }
 
 // PosterLoopDuration is how long the animated poster of the first run plays before it starts again.

@@ -12,7 +12,7 @@ import (
 
 // Introduction has a shop produce two orders, and a warehouse fetch them.
 var Introduction = playback.Introduction{
-	Stage: scenario.StageRows, Nodes: 4, HasTiers: true, Latency: 6 * consensus.Millisecond,
+	Stage: scenario.StageRows, Nodes: 4, HasTiers: true, Lesson: "kafka", Latency: 6 * consensus.Millisecond,
 	Machine: "topic", ClientNames: []string{"Shop", "Warehouse"},
 	Requests: "at 16ms request c1 via n2: produce lamp\nat 50ms request c1: produce book\nat 80ms request c2 via n2: fetch 0\n",
 }

@@ -12,7 +12,7 @@ import (
 
 // Introduction writes to the primary, and reads from a replica.
 var Introduction = playback.Introduction{
-	Stage: scenario.StageRows, Nodes: 6, HasTiers: true, Latency: 6 * consensus.Millisecond, Machine: "kv",
+	Stage: scenario.StageRows, Nodes: 6, HasTiers: true, Lesson: "redis", Latency: 6 * consensus.Millisecond, Machine: "kv",
 	Requests: "at 16ms request c1 via n4: set a 1\nat 45ms request c1: set b 2\nat 75ms request c2 via n6: get a\n",
 }
 
