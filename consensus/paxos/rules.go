@@ -335,7 +335,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		ID: "give-way", Title: "Yield to a higher ballot", Source: paperSimple + "section 2.2, last paragraph; " + paperModerate + "Figures 6 and 7, preempted",
 		Description: "A proposer abandons its ballot when it learns of a higher one.",
 		Sentences:   []string{"{node} abandons phase 1 of ballot {b:term}: {peer} has started ballot {term}."},
-		Labels:      []string{"gives up {b:term}", "gives up {b:term}"},
+		Labels:      []string{"gives up: {b:term} < {term}", "gives up: {b:term} < {term}"},
 	},
 	ruleLearn - 1: {
 		ID: "learn", Title: "Learn chosen values", Source: paperSimple + "section 2.3",

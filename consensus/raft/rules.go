@@ -360,7 +360,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		DecisiveOutcomes: 1 << consistencyOff,
 		Labels: []string{
 			consistencyShortLog:  "has no entry {a}",
-			consistencyWrongTerm: "index {a}: term {b}, leader has {c}",
+			consistencyWrongTerm: "index {a}: term {b} ≠ leader’s term {c}",
 		},
 	},
 	ruleTruncate - 1: {
@@ -375,8 +375,8 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		},
 		DecisiveOutcomes: 1 << truncateOff,
 		Labels: []string{
-			truncateOne:  "index {a}: term {b}, leader has {c}",
-			truncateMany: "index {a}: term {b}, leader has {c}",
+			truncateOne:  "index {a}: term {b} ≠ leader’s term {c}",
+			truncateMany: "index {a}: term {b} ≠ leader’s term {c}",
 		},
 	},
 	ruleAppendNew - 1: {

@@ -167,6 +167,7 @@ func (c *caption) addOutcome(run *view.Run, s *sequence.Step) (displaced string)
 			c.addAction(text)
 		} else {
 			c.addDetail(text)
+			c.addDetail(run.Lang.Get("flow.too-few"))
 		}
 	}
 	if s.StepsDown {

@@ -79,7 +79,8 @@ func TestLabelsSayWhy(t *testing.T) {
 			"prepare 1.N1": 1, "no: promised 1.N3": 1, "too late": 3, "2 of 3 promised": 1, "2 of 3 accepted": 1, "blue chosen": 1,
 		}},
 		{"at 400ms request c1: set x 1", 600 * ms, map[string]int{
-			"3 of 5 in favor": 1, "now leader": 1, "3 of 5 have it": 2, "commits x=1": 5, "too late": 6, "append": 2,
+			"3 of 5 in favor": 1, "not enough": 1, "now leader": 1,
+			"3 of 5 have it": 2, "commits x=1": 5, "too late": 6, "append": 2,
 		}},
 		{"nodes 3\nat 1ms timeout n1\nat 1ms timeout n2", 40 * ms, map[string]int{"voted for": 3, "term 1": 2}},
 		{
