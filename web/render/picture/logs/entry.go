@@ -111,6 +111,9 @@ func (d *drawing) drawEntryText(cell shape.Cell, ink display.RGBA, box display.B
 	}
 	size, termSize := d.fontSize(), d.termFontSize()
 	left, right := box.X+2, box.X+box.W-2
+	if display.BoldWidthFactor*display.TextWidth(term+"  "+command, size, display.Sans) <= right-left {
+		termSize = max(termSize, d.legibleFontSize())
+	}
 	termWidth := display.TextWidth(term, termSize, display.Sans)
 	switch {
 	case d.Scene.Simplified, d.traits.HidesTerms: // only the command

@@ -160,8 +160,13 @@ func (g *grid) cellWidthRange(run *view.Run, st *trace.State) (narrowest, widest
 }
 
 // fontSize returns the size of commands and names, and termFontSize that of the terms beside commands.
-func (g *grid) fontSize() float64     { return math.Floor(display.Clamp(7+g.rowHeight/5, 9, 17)) }
+func (g *grid) fontSize() float64 {
+	return math.Floor(display.Clamp(7+g.rowHeight/5, g.legibleFontSize(), 17))
+}
 func (g *grid) termFontSize() float64 { return display.Clamp(g.fontSize()-3, 9, 13) }
+
+// legibleFontSize returns the smallest size that is easy to read, or less if the rows are too low for it.
+func (g *grid) legibleFontSize() float64 { return math.Floor(display.Clamp(g.rowHeight-3, 9, 11)) }
 
 // Scroll moves the logs by a distance in pixels and reports whether they moved. At the right end
 // they follow new entries again.

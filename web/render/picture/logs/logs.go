@@ -152,7 +152,7 @@ func (d *drawing) drawHeader(title string) {
 
 func (d *drawing) drawIndexLabels() {
 	first, last := d.visibleIndexes()
-	style := display.Style{Fill: d.Dim, FontSize: uint8(max(10, d.termFontSize())), Align: display.Middle}
+	style := display.Style{Fill: d.Dim, FontSize: uint8(max(11, d.termFontSize())), Align: display.Middle}
 	if d.traits.IsKeyed {
 		for i := first; i <= min(last, d.lastIndex); i++ {
 			key := d.Shape().Heading(d.moment(), i)

@@ -33,7 +33,7 @@ const acceptorDotsMax = 9
 func (d *drawing) drawQuorums() {
 	quorums := d.Run.Quorums(d.state)
 	y := d.headerBottom + quorumRowHeight/2 - 1
-	d.Label(display.Style{Fill: d.Dim, FontSize: 10}, picture.RowNameX, y+3.5, d.Run.Lang.Get("logs.accepted"))
+	d.Label(display.Style{Fill: d.Dim, FontSize: 11}, picture.RowNameX, y+3.5, d.Run.Lang.Get("logs.accepted"))
 	first, last := d.visibleIndexes()
 	d.Clip(d.gutter-2, d.headerBottom, d.w-d.gutter+2, quorumRowHeight)
 	for i := first; i <= min(last, d.lastIndex); i++ {
