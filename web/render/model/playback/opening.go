@@ -45,12 +45,15 @@ func FirstRun() scenario.Script {
 }
 
 // SingleDecision returns single-decree Paxos as it is taught: three nodes, and a client for each of them. Learners rarely
-// poll for decisions, so that the messages on the screen are those of the two phases.
+// poll for decisions and preempted proposers wait longer, so that the messages on the screen are those of the two phases.
 func SingleDecision(seed uint64) scenario.Setup {
 	setup := scenario.Defaults()
 	setup.Engine, setup.Nodes, setup.Clients, setup.Seed = "synod", 3, 3, seed
 	setup.ClientNames = []string{"Alice", "Bob", "Carol"}
-	setup.Options = []scenario.Option{{Name: "learn-interval", Value: int64(60 * consensus.Second)}}
+	setup.Options = []scenario.Option{
+		{Name: "back-off-min", Value: int64(100 * consensus.Millisecond)},
+		{Name: "learn-interval", Value: int64(60 * consensus.Second)},
+	}
 	return setup
 }
 
