@@ -56,9 +56,9 @@ func captionOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) caption {
 		c.hue = run.HueIndex(s.Term)
 		c.addRequest(run, s.Cause)
 		c.addMessages(run, d, s)
-		displaced := c.addOutcome(run, s)
+		last := c.addOutcome(run, s)
 		c.addRules(run, s)
-		c.addDetail(displaced)
+		c.addDetail(last)
 	}
 	return c
 }
@@ -143,8 +143,9 @@ func termText(run *view.Run, term consensus.Term) string {
 	return run.TermWord() + " " + run.TermText(term)
 }
 
-// addOutcome says what a step decides. A decision takes the place of the title, which is then returned.
-func (c *caption) addOutcome(run *view.Run, s *sequence.Step) (displaced string) {
+// addOutcome says what a step decides. It returns the detail that belongs after the reasons: the title that a
+// decision has replaced, or a decision that the node only hears of.
+func (c *caption) addOutcome(run *view.Run, s *sequence.Step) (last string) {
 	if decided := s.Decided; decided.Len > 0 {
 		value := entriesText(run, decided)
 		decision := run.Lang.Get("flow.decided", "value", value)
@@ -152,10 +153,10 @@ func (c *caption) addOutcome(run *view.Run, s *sequence.Step) (displaced string)
 			c.title = ""
 		}
 		if c.title == "" || s.Count.IsQuorum {
-			displaced = c.title
+			last = c.title
 			c.title, c.hue, c.isDecision = decision, run.EntryHue(decided.Last), true
 		} else { // a follower hears of it in passing
-			c.addDetail(decision)
+			last = decision
 		}
 	}
 	if s.TimedOut {
@@ -179,7 +180,7 @@ func (c *caption) addOutcome(run *view.Run, s *sequence.Step) (displaced string)
 	if s.Deleted.Len > 0 {
 		c.addAction(run.Lang.Get("flow.deletes", "value", entriesText(run, s.Deleted)))
 	}
-	return displaced
+	return last
 }
 
 func entriesText(run *view.Run, entries sequence.Entries) string {

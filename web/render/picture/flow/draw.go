@@ -239,6 +239,9 @@ func (d *drawing) drawLines(lines []line, origin display.Point, ink display.RGBA
 			style.Fill, style.Stroke, style.Width = d.TextOfHue(l.hue), d.Paper, 4
 		}
 		if at := origin.Add(l.box.Center()); at.X+l.box.W/2 > 0 && at.X-l.box.W/2 < d.grid.surfaceWidth {
+			if l.isNote { // an arrow would show between the words like hyphens
+				d.Rect(display.Style{Fill: d.Paper.WithAlpha(.8)}, at.X-l.box.W/2, at.Y-l.size/2, l.box.W, l.size, 0)
+			}
 			d.Label(style, at.X, at.Y+l.size*.35, l.text)
 		}
 	}
