@@ -36,7 +36,7 @@ var groups = []group{
 		because: "traces, scripts and recordings are read without a World"},
 	{name: "check", pkgs: []string{"consensus/check/..."}, mayImport: "contract trace",
 		because: "a check reads the trace, and does not trust what an engine says about itself"},
-	{name: "results", pkgs: []string{"consensus/lab/judge/suite", "consensus/lab/initial/logtable", "consensus/lab/practice/problem"}, mayImport: "contract trace",
+	{name: "results", pkgs: []string{"consensus/lab/judge/suite", "consensus/lab/initial/logtable", "consensus/lab/practice/problem", "consensus/lab/practice/skill"}, mayImport: "contract trace",
 		because: "the protocol carries the lab's results without linking the lab"},
 	{name: "frame", pkgs: []string{"live/frame"}, mayImport: "contract trace check results", because: "both ends of a connection use it"},
 	{name: "catalog", pkgs: []string{"consensus/catalog"}, mayImport: "contract algorithms machines trace sim check",

@@ -99,7 +99,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 54
+const Version = 55
 
 // Bounds of a frame.
 const (
@@ -160,8 +160,9 @@ type (
 	GetLibrary struct{}
 	// Generate asks for a new practice problem.
 	Generate struct {
-		Kind problem.Kind
-		Seed uint64
+		Case  problem.Case
+		Seed  uint64
+		Index uint8 // below Case.Size(); the two problems of a pair have the same Seed
 	}
 	// Solve asks for the solution of a problem, given in the form of [problem.Problem.String].
 	Solve struct{ Problem string }

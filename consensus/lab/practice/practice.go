@@ -29,9 +29,17 @@ var kinds = map[problem.Kind]struct {
 
 var errUnsolvable = errors.New("this problem has no definite answer; ask for a new link")
 
-// Generate returns a problem that Solve accepts. The same seed gives the same problem within one version of Parley.
-// It panics for an unknown kind.
-func Generate(kind problem.Kind, seed uint64) (p problem.Problem) {
+// Generate returns c.Size() problems that Solve accepts. The same seed gives the same problems within one version of
+// Parley. It panics for an invalid case.
+func Generate(c problem.Case, seed uint64) (problems []problem.Problem) {
+	for range c.Size() {
+		problems = append(problems, generate(c.Kind, seed))
+		seed = consensus.Mix(seed + 1)
+	}
+	return problems
+}
+
+func generate(kind problem.Kind, seed uint64) (p problem.Problem) {
 	const drawsMax = 1000 // after these, any solvable problem will do
 	k, r := kinds[kind], consensus.Rand(consensus.Mix(seed))
 	meetsGoal := k.goals[r.Below(int64(len(k.goals)))]

@@ -35,7 +35,7 @@ func testSeeds(t *testing.T, seeds int) {
 		t.Run(k.name, func(t *testing.T) {
 			shapes, applies, scores := map[string]bool{}, map[string]int{}, map[string]int{}
 			for seed := range seeds {
-				p, err := problem.Parse(Generate(k.kind, uint64(seed)).String())
+				p, err := problem.Parse(Generate(problem.Case{Kind: k.kind, Level: 1}, uint64(seed))[0].String())
 				if err != nil {
 					t.Fatalf("seed %d: %v", seed, err)
 				}
@@ -71,7 +71,7 @@ func BenchmarkGenerate(b *testing.B) {
 	for _, k := range kindTests {
 		b.Run(k.name, func(b *testing.B) {
 			for seed := uint64(0); b.Loop(); seed++ {
-				Generate(k.kind, seed)
+				_ = Generate(problem.Case{Kind: k.kind, Level: 1}, seed)[0]
 			}
 		})
 	}

@@ -96,10 +96,10 @@ func (r *Runner) dispatch(request uint32, command frame.Frame) (frame.Frame, err
 	case frame.GetLibrary:
 		return listLibrary(), nil
 	case frame.Generate:
-		if f.Kind > problem.Read {
+		if !f.Case.IsValid() || int(f.Index) >= f.Case.Size() {
 			return nil, frame.ErrFrame
 		}
-		return solve(practice.Generate(f.Kind, f.Seed))
+		return solve(practice.Generate(f.Case, f.Seed)[f.Index])
 	case frame.Solve:
 		p, err := problem.Parse(f.Problem)
 		if err != nil {

@@ -212,14 +212,14 @@ func (p *Practice) fetch() {
 	var command frame.Frame
 	switch i := len(p.Results); {
 	case p.awaited == extraProblem:
-		command = frame.Generate{Kind: p.Current.Problem.Kind, Seed: p.course.newSeed()}
+		command = frame.Generate{Case: problem.Case{Kind: p.Current.Problem.Kind}, Seed: p.course.newSeed()}
 	case p.IsComplete():
 		p.Attempt, p.awaited = Attempt{}, noProblem
 		return
 	case p.Homework != nil:
 		command = frame.Solve{Problem: p.Homework.Problems[i].String()}
 	default:
-		command = frame.Generate{Kind: p.Topic.Kinds[i%len(p.Topic.Kinds)], Seed: p.seed + uint64(i)}
+		command = frame.Generate{Case: problem.Case{Kind: p.Topic.Kinds[i%len(p.Topic.Kinds)]}, Seed: p.seed + uint64(i)}
 	}
 	p.request = player.Ask(p.ws.Side(), command, p.receive, func(why string) {
 		p.Attempt, p.awaited, p.Failure = Attempt{}, noProblem, why

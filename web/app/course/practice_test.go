@@ -46,7 +46,7 @@ func TestPracticeExplainsEveryKind(t *testing.T) {
 			kind, runs := problem.Kind(i), 0
 			pagetest.Learn(t, "learn/"+info.Lesson, pagetest.Storage{})
 			for seed := range uint64(8) {
-				p, _ := openSet(t, pagetest.Storage{}, practice.Generate(kind, seed))
+				p, _ := openSet(t, pagetest.Storage{}, practice.Generate(problem.Case{Kind: kind, Level: 1}, seed)[0])
 				pr, isRight := p.Course.Practice(), seed%2 == 0
 				p.Acted(p.PressCardNext)
 				pagetest.Expect(t, "the verdict without an answer", pr.Verdict, nil)
@@ -76,7 +76,7 @@ func TestPracticeExplainsEveryKind(t *testing.T) {
 }
 
 func TestPracticeReplaysPromises(t *testing.T) {
-	question := practice.Generate(problem.Proposal, 1)
+	question := practice.Generate(problem.Case{Kind: problem.Proposal, Level: 1}, 1)[0]
 	p, _ := openSet(t, pagetest.Storage{}, question)
 	replies := func() (n int) {
 		for _, row := range p.Screen().Board.Rows {
@@ -156,7 +156,7 @@ func TestPracticeVisitsThePlayground(t *testing.T) {
 
 func TestPracticeResumesHomework(t *testing.T) {
 	kept := pagetest.Storage{}
-	set := []problem.Problem{practice.Generate(problem.Read, 1), practice.Generate(problem.Chosen, 1), practice.Generate(problem.Read, 2)}
+	set := []problem.Problem{practice.Generate(problem.Case{Kind: problem.Read, Level: 1}, 1)[0], practice.Generate(problem.Case{Kind: problem.Chosen, Level: 1}, 1)[0], practice.Generate(problem.Case{Kind: problem.Read, Level: 1}, 2)[0]}
 	for i := range set {
 		p, _ := openSet(t, kept, set...)
 		pagetest.Expect(t, "the problem", p.Course.Practice().Current.Problem.String(), set[i].String())

@@ -39,7 +39,9 @@ func Assign(title string, kinds []problem.Kind, count int, seed uint64) (homewor
 	}
 	seen := map[string]bool{}
 	for i := range uint64(count + repeatsMax) {
-		p := practice.Generate(kinds[len(set.Problems)*len(kinds)/count], seed+i)
+		// Each kind's share is divided among its cases in turn. A problem takes the case at its middle.
+		at := (2*len(set.Problems) + 1) * len(kinds) * problem.Levels / (2 * count)
+		p := practice.Generate(kinds[at/problem.Levels].Cases()[at%problem.Levels], seed+i)[0]
 		if seen[p.String()] {
 			continue
 		}
