@@ -37,7 +37,7 @@ func TestWhatFollowsAPage(t *testing.T) {
 		isLesson         bool
 	}{
 		{"lesson", "two-copies", "/learn/one-log", true},
-		{"lesson", "paxos-duel", "/practice/paxos", false},
+		{"lesson", "same-storm", "/practice/paxos", false},
 		{"lesson", "asked-twice", "/why/zh/stale-read", false},
 		{"question", "joint", "/learn/paxos-log", true},
 		{"lesson", "files", "/learn/zh/systems", false},
