@@ -16,6 +16,8 @@ func TestNearMissesDoNotSolveChallenges(t *testing.T) {
 		{"borrowed-value", "crash n2, crash n3, restart n3, retry c1, deliver-all, deliver-all, deliver-all, deliver-all", `n3 proposed "propose 1 red"`},
 		{"not-chosen", "deliver-all", `3 nodes have "propose 1 red" and no node committed "propose 1 red"`},
 		{"not-chosen", "deliver next accept n1 > n2", `2 nodes have "propose 1 red"`},
+		{"fill-the-gap", "deliver-all, deliver-all", `n1 committed "set y 2"`},
+		{"fill-the-gap", "drop next accept n1 > n2, crash n3, timeout n2, deliver-all, deliver-all, deliver-all, deliver-all", `n2 committed "set y 2"`},
 		{"on-three", "timeout n5, deliver-all, deliver-all", `n5 is leader`},
 	} {
 		solution := "for 300ms"
