@@ -19,7 +19,11 @@ const (
 	Proposal             // Which value may the proposer send?
 	Chosen               // Which value is chosen?
 	Read                 // Which values may the read return?
+	Takeover             // What does a new Multi-Paxos leader propose in each slot?
 )
+
+// IsPaxos reports whether the kind's entries are proposals, with a ballot and a value.
+func (k Kind) IsPaxos() bool { return k == Proposal || k == Chosen || k == Takeover }
 
 // InitialValue is the value of the register before the operations of a Read problem.
 const InitialValue = "0"
@@ -28,9 +32,9 @@ type (
 	// Problem holds exactly what its picture shows.
 	Problem struct {
 		Kind     Kind
-		Rows     []Row             // by node, from N1; for Append, only the follower
+		Rows     []Row             // by node, from N1; for Append, only the follower; for Takeover, only those that have promised
 		Request  Request           // for Append
-		Ballot   consensus.Term    // for Proposal: the proposer's ballot
+		Ballot   consensus.Term    // for Proposal and Takeover: the proposer's ballot
 		Promised consensus.NodeSet // for Proposal: the acceptors whose promises it has received
 		Ops      []Op              // for Read
 		Asked    int               // for Read: the position in Ops of the read in question, whose Value is empty
@@ -38,7 +42,7 @@ type (
 	// Row is what a node has on disk.
 	Row struct {
 		Term    consensus.Term // its current term, or the ballot that it has promised
-		Entries []Entry        // its log, or the last proposal that it has accepted
+		Entries []Entry        // its log, or the last proposal that it has accepted; for Takeover, one per slot, zero if none
 	}
 	// Entry is a log entry, which has no Value, or a proposal, whose Term is a consensus.TermBallot.
 	Entry struct {
@@ -60,7 +64,7 @@ type (
 		Start, End int
 	}
 	// Option is something to select: a Node, all copies of the entry with Index and Term, or a Value.
-	// The zero Option means "any value" for Proposal, and "none" for Chosen.
+	// The zero Option means "any value" for Proposal, and "none" for Chosen. For Takeover, it is a Value in the slot Index.
 	Option struct {
 		Node  consensus.NodeID
 		Index consensus.Index
@@ -71,7 +75,10 @@ type (
 
 // Options returns what can be selected: sorted, and with the zero Option last. Links depend on this order.
 func (p *Problem) Options() (options []Option) {
-	isPaxos := p.Kind == Proposal || p.Kind == Chosen
+	if p.Kind == Takeover {
+		return p.slotOptions()
+	}
+	isPaxos := p.Kind.IsPaxos()
 	for i, row := range p.Rows {
 		if p.Kind == Election {
 			options = append(options, Option{Node: consensus.NodeID(i + 1)})

@@ -43,13 +43,16 @@ func (p *Problem) isWellFormed() bool {
 			!slices.ContainsFunc(p.Ops, func(op Op) bool { return !op.Client.IsClient() || op.Start >= op.End })
 	case Append:
 		return len(p.Rows) == 1
+	case Takeover:
+		return len(p.Rows) == Promises && p.Slots() > 0 &&
+			!slices.ContainsFunc(p.Rows, func(row Row) bool { return len(row.Entries) != p.Slots() })
 	default:
 		return len(p.Rows) > 0
 	}
 }
 
 func (p *Problem) code(c *wire.Coder) {
-	if codeNumber(c, &p.Kind, 0, Read); p.Kind == Read {
+	if codeNumber(c, &p.Kind, 0, Takeover); p.Kind == Read {
 		wire.List(c, &p.Ops, OpsMax, func(c *wire.Coder, op *Op) {
 			c.Byte((*byte)(&op.Client))
 			c.Flag(&op.IsWrite)
@@ -60,7 +63,11 @@ func (p *Problem) code(c *wire.Coder) {
 		codeNumber(c, &p.Asked, 0, OpsMax)
 		return
 	}
-	isPaxos, entriesMax := p.Kind == Proposal || p.Kind == Chosen, EntriesMax
+	if p.Kind == Takeover {
+		p.codePromises(c)
+		return
+	}
+	isPaxos, entriesMax := p.Kind.IsPaxos(), EntriesMax
 	if isPaxos {
 		entriesMax = 1
 	}
