@@ -159,41 +159,4 @@ func (a acceptors) script(proposer consensus.NodeID, quorum consensus.NodeSet) s
 	return strings.Join(lines, "\n")
 }
 
-// shuffled returns the nodes in random order.
-func (a acceptors) shuffled(r *consensus.Rand) []consensus.NodeID {
-	ids := a.all().Members()
-	for i := range ids {
-		j := r.Below(int64(i + 1))
-		ids[i], ids[j] = ids[j], ids[i]
-	}
-	return ids
-}
-
-// drawAcceptors runs a few ballots that are cut short. It prefers quorums that have accepted little, because the first
-// value would otherwise be the only one.
-func drawAcceptors(r *consensus.Rand) acceptors {
-	const ballotsMax = 4
-	a := make(acceptors, 5)
-	if r.Below(8) == 0 {
-		a = a[:3]
-	}
-	for range 2 + r.Below(ballotsMax-1) {
-		ids := a.shuffled(r)
-		if r.Below(4) > 0 {
-			slices.SortStableFunc(ids, func(x, y consensus.NodeID) int { return int(a.accepted(x).Term) - int(a.accepted(y).Term) })
-		}
-		quorum := ids[:a.majority()]
-		reached := a.shuffled(r)[:r.Below(1+r.Below(int64(a.majority()+1)))]
-		a = a.runBallot(a.proposer(quorum), consensus.SetOf(quorum...), consensus.SetOf(reached...))
-	}
-	// Rename the values, or red would always be the oldest.
-	shift := int(r.Below(ballotsMax))
-	for _, row := range a {
-		for i, e := range row.Entries {
-			row.Entries[i].Value = colors[(slices.Index(colors, e.Value)+shift)%ballotsMax]
-		}
-	}
-	return a
-}
-
 func ballotText(ballot consensus.Term) string { return synod.Protocol.TermText(ballot) }

@@ -18,19 +18,6 @@ var (
 	alwaysAppend   = phrase.Format("A follower always appends, and never deletes")
 )
 
-var appendGoals = slices.Concat(
-	slices.Repeat([]goal{exercises(conflicts), exercises(keepsTail)}, 4),
-	[]goal{exercises(wrongPrevious), exercises(wrongPrevious), exercises(missingPrevious), exercises(staleTerm), exercises(extends)},
-)
-
-// exercises returns the goal that a problem is of this case, and has a run if the log changes.
-func exercises(want appendCase) goal {
-	return func(p *problem.Problem, s *problem.Solution) bool {
-		c, _ := classify(p)
-		return c == want && (c != conflicts && c != extends || s.Findings[0].Script != "")
-	}
-}
-
 // appendCase is the part of the receiver's rules (Raft, Figure 2) that a request exercises.
 type appendCase int
 
@@ -63,31 +50,6 @@ func classify(p *problem.Problem) (c appendCase, index int) {
 		return keepsTail, index
 	}
 	return extends, int(q.PrevIndex)
-}
-
-// drawAppend pairs a node of a run with a part of a leader's log. Requests can be delayed, so it may be an earlier leader.
-func drawAppend(r *consensus.Rand) (p problem.Problem) {
-	want := appendCase(r.Below(int64(extends) + 1))
-	for range 50 {
-		rows, leaders := drawLogs(r, 3, func([]problem.Row) bool { return r.Below(3) == 0 })
-		leader := leaders[len(leaders)-1]
-		own := slices.IndexFunc(rows, func(row problem.Row) bool { return compareLogs(row, leader) == 0 })
-		if rows = slices.Delete(rows, own, own+1); want == staleTerm {
-			leader = leaders[len(leaders)-2]
-		}
-		for range 8 {
-			follower, prev := rows[r.Below(2)], 1+int(r.Below(int64(len(leader.Entries)-1)))
-			entries := leader.Entries[prev:min(prev+1+int(r.Below(3)), len(leader.Entries))]
-			p = problem.Problem{Kind: problem.Append, Rows: []problem.Row{follower}, Request: problem.Request{
-				Term: leader.Term, PrevIndex: consensus.Index(prev), PrevTerm: termAt(leader, prev), Entries: entries,
-			}}
-			bringsNews := len(p.Options()) > len(follower.Entries)
-			if c, _ := classify(&p); c == want && len(follower.Entries) > 1 && (bringsNews || c == keepsTail) {
-				return p
-			}
-		}
-	}
-	return p
 }
 
 // senderLog returns a log that ends with the request, and agrees with the follower's before it where it can.

@@ -10,9 +10,6 @@ import (
 	"parley/consensus/sim/scenario"
 )
 
-// logMax is the length of the longest log that fits on a phone, with room for a new leader's entry.
-const logMax = 5
-
 const noOpRule = "raft.noop-at-start"
 
 var (
@@ -77,62 +74,8 @@ func termAt(row problem.Row, index int) consensus.Term {
 	return row.Entries[index-1].Term
 }
 
+func lastTerm(row problem.Row) consensus.Term { return termAt(row, len(row.Entries)) }
+
 func compareLogs(a, b problem.Row) int {
-	return cmp.Or(cmp.Compare(termAt(a, len(a.Entries)), termAt(b, len(b.Entries))), len(a.Entries)-len(b.Entries))
-}
-
-// contenders returns the rows that can expect a majority of votes. It only steers runs, and grades nothing.
-func contenders(rows []problem.Row) (found []int) {
-	median := slices.SortedFunc(slices.Values(rows), compareLogs)[len(rows)/2]
-	for i, row := range rows {
-		if compareLogs(row, median) >= 0 {
-			found = append(found, i)
-		}
-	}
-	return found
-}
-
-// drawLogs runs three to six terms, and stops early once the logs are interesting. Each leader reaches only a few
-// followers, and is followed by one with a different log if possible, so that the logs diverge.
-// It also returns each leader as it was at the end of its term.
-func drawLogs(r *consensus.Rand, nodes int, isInteresting func([]problem.Row) bool) (rows, leaders []problem.Row) {
-	rows = make([]problem.Row, nodes)
-	s, leader, seq := startServers(rows, 1), -1, uint32(0)
-	for term := 1; term <= 3 || term <= 6 && !isInteresting(rows); term++ {
-		candidates := slices.DeleteFunc(contenders(rows), func(i int) bool { return i == leader })
-		next := candidates[r.Below(int64(len(candidates)))]
-		if leader >= 0 && compareLogs(rows[next], rows[leader]) == 0 {
-			next = candidates[r.Below(int64(len(candidates)))]
-		}
-		leader = next
-		quota := make([]int64, nodes) // how many more entries reach each follower
-		for i := range quota {
-			if term == 1 {
-				quota[i] = 1 + r.Below(3)
-			} else if r.Below(10) < int64(term) {
-				quota[i] = 1 + r.Below(2)
-			}
-		}
-		passes := func(m consensus.Message) bool {
-			if !isAppendEntries(m) {
-				return true
-			}
-			isReached := quota[m.To-1] > 0
-			if m.Flags&consensus.FlagPayload != 0 {
-				quota[m.To-1]--
-			}
-			return isReached
-		}
-		s.step(leader, electionTimeout, passes)
-		for range min(1+int(r.Below(5)/2), logMax-len(rows[leader].Entries)) {
-			seq++
-			request := consensus.Request{Client: consensus.Client(1), Seq: seq, Command: []byte("set x 1")}
-			s.step(leader, consensus.Input{Kind: consensus.InputRequest, Request: request}, passes)
-		}
-		for i := range rows {
-			rows[i] = s.row(i)
-		}
-		leaders = append(leaders, rows[leader])
-	}
-	return rows, leaders
+	return cmp.Or(cmp.Compare(lastTerm(a), lastTerm(b)), len(a.Entries)-len(b.Entries))
 }

@@ -18,24 +18,6 @@ var (
 	highestIsChosen = phrase.Format("The highest ballot’s value is always chosen")
 )
 
-var (
-	proposalGoals = []goal{
-		exposes(mostCommonValue), exposes(mostCommonValue), exposes(mostCommonValue), exposes(mostCommonValue),
-		exposes(unreportedValue), oneOfSeveralValues, oneOfSeveralValues, noValue,
-	}
-	chosenGoals = []goal{
-		exposes(acrossBallots), exposes(acrossBallots), exposes(acrossBallots), exposes(acrossBallots),
-		oneOfSeveralValues, oneOfSeveralValues, oneOfSeveralValues, noValue,
-	}
-)
-
-// noValue is the goal that the answer is "any value" or "none".
-func noValue(_ *problem.Problem, s *problem.Solution) bool { return s.Right.Has(len(s.Findings) - 1) }
-
-func oneOfSeveralValues(p *problem.Problem, s *problem.Solution) bool {
-	return len(s.Findings) > 2 && !noValue(p, s)
-}
-
 // valueAnswer returns the answer that selects one of the problem's values.
 func valueAnswer(p *problem.Problem, value string) problem.Answer {
 	return 1 << slices.Index(p.Options(), problem.Option{Value: value})
@@ -57,21 +39,6 @@ func markProposals(nodes consensus.NodeSet) (marks []problem.Mark) {
 		marks = append(marks, problem.Mark{Row: uint32(id - 1), Index: 1})
 	}
 	return marks
-}
-
-// drawProposal stops a ballot at the end of phase 1.
-func drawProposal(r *consensus.Rand) problem.Problem {
-	a := drawAcceptors(r)
-	ids := a.shuffled(r)
-	if sign := int(r.Below(3)) - 1; sign != 0 { // promises that all report a value, or none, are otherwise rare
-		slices.SortStableFunc(ids, func(x, y consensus.NodeID) int { return sign * (len(a[x-1].Entries) - len(a[y-1].Entries)) })
-	}
-	quorum := ids[:a.majority()]
-	p := problem.Problem{Kind: problem.Proposal, Rows: a, Promised: consensus.SetOf(quorum...)}
-	for i, row := range a.runBallot(a.proposer(quorum), p.Promised, consensus.NodeSet{}) {
-		a[i].Term, p.Ballot = row.Term, max(p.Ballot, row.Term)
-	}
-	return p
 }
 
 // solveProposal finds what the proposer must send. Its run takes back the promises, and collects them again. It needs
@@ -121,10 +88,6 @@ func solveProposal(p *problem.Problem) (s problem.Solution, err error) {
 	}
 	s.Mistakes = append(s.Mistakes, problem.Mistake{Name: unreportedValue, Answer: valueAnswer(p, a.highest().Value)})
 	return s, nil
-}
-
-func drawChosen(r *consensus.Rand) problem.Problem {
-	return problem.Problem{Kind: problem.Chosen, Rows: drawAcceptors(r)}
 }
 
 // solveChosen decides which value is chosen. A disk shows only the last accepted proposal, so later ballots can hide the

@@ -75,7 +75,34 @@ func replayBallot(t *testing.T, p problem.Problem, text string) (chosen problem.
 	return chosen
 }
 
+// verifyVotes checks that each accepted proposal follows from the promises of a majority that includes its proposer.
+func verifyVotes(t *testing.T, rows []problem.Row) {
+	for _, holder := range rows {
+		for _, e := range holder.Entries {
+			earlier, promised, isAllowed := make([]problem.Row, len(rows)), uint64(0), false
+			for i, row := range rows {
+				if row.Term >= e.Term {
+					promised |= 1 << i
+				}
+				if len(row.Entries) > 0 && row.Entries[0].Term < e.Term {
+					earlier[i] = row
+				}
+			}
+			for quorum := range promised + 1 {
+				if quorum&^promised == 0 && 2*bits.OnesCount64(quorum) > len(rows) && quorum>>(e.Term%consensus.BallotsPerRound-1)&1 == 1 {
+					value := adoptedBy(earlier, quorum)
+					isAllowed = isAllowed || value == "" || value == e.Value
+				}
+			}
+			if !isAllowed {
+				t.Errorf("no majority allows %v", e)
+			}
+		}
+	}
+}
+
 func verifyProposal(t *testing.T, p problem.Problem, s problem.Solution) {
+	verifyVotes(t, p.Rows)
 	want := adoptedBy(p.Rows, p.Promised[0]>>1)
 	for i, o := range p.Options() {
 		if o.Value != want && s.Refute(1<<i) != &s.Findings[i] {
@@ -93,6 +120,7 @@ func verifyProposal(t *testing.T, p problem.Problem, s problem.Solution) {
 
 // verifyChosen relies on ambiguous states never being asked: a value is then chosen exactly if every majority adopts it.
 func verifyChosen(t *testing.T, p problem.Problem, s problem.Solution) {
+	verifyVotes(t, p.Rows)
 	want := adoptedBy(p.Rows, 1<<len(p.Rows)-1)
 	for quorum := range uint64(1) << len(p.Rows) {
 		if 2*bits.OnesCount64(quorum) > len(p.Rows) && adoptedBy(p.Rows, quorum) != want {

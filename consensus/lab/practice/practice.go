@@ -1,6 +1,9 @@
-// Package practice sets and solves practice problems. Their states come from real runs, and the engines and checkers
-// grade them from what the picture shows. "Possible" needs a run, "impossible" needs an argument, and anything else is
-// not asked.
+// Package practice sets and solves practice problems. Their states are reachable, and the engines and checkers grade
+// them from what the picture shows. "Possible" needs a run, "impossible" needs an argument, and anything else is not
+// asked.
+//
+// The two problems of a pair differ in the fact that decides, so a student who ignores that fact gets one of them wrong.
+// This must hold for every pair, not just for most: a missed case comes back until it is shown.
 package practice
 
 import (
@@ -10,48 +13,35 @@ import (
 	"parley/consensus/lab/practice/problem"
 )
 
-// A goal is what a generated problem should teach.
-type goal func(p *problem.Problem, s *problem.Solution) bool
+// clusterSize is the number of nodes in generated problems.
+const clusterSize = 5
 
-// kinds has the generator and the solver of each kind of problem.
+// draws has a generator for each case of a kind. Each returns solvable problems, or nil if its random choices don't fit.
+type draws [problem.Levels]func(r *consensus.Rand) []problem.Problem
+
+// kinds has the solver and the generators of each kind of problem.
 var kinds = map[problem.Kind]struct {
-	draw  func(r *consensus.Rand) problem.Problem // a candidate, which solve may refuse
 	solve func(p *problem.Problem) (problem.Solution, error)
-	goals []goal // a seed picks one, so repeating a goal makes it more frequent
+	draws draws
 }{
-	problem.Election: {drawElection, solveElection, []goal{someButNotAll}},
-	problem.Loss:     {drawLoss, solveLoss, []goal{someButNotAll}},
-	problem.Append:   {drawAppend, solveAppend, appendGoals},
-	problem.Proposal: {drawProposal, solveProposal, proposalGoals},
-	problem.Chosen:   {drawChosen, solveChosen, chosenGoals},
-	problem.Read:     {drawRead, solveRead, readGoals},
+	problem.Election: {solveElection, draws{drawLastTerm, drawLogLength, drawAnyMajority}},
+	problem.Loss:     {solveLoss, draws{drawMinority, drawOldEntry, drawTwoElections}},
+	problem.Append:   {solveAppend, draws{drawMatchingPrefix, drawConflict, drawDelayedRequest}},
+	problem.Proposal: {solveProposal, draws{drawFreeOrBound, drawHighestBallot, drawSameRound}},
+	problem.Chosen:   {solveChosen, draws{drawMajority, drawOneBallot, drawSharedRound}},
+	problem.Read:     {solveRead, draws{drawNoOverlap, drawOverlappingWrite, drawOtherRead}},
 }
 
 var errUnsolvable = errors.New("this problem has no definite answer; ask for a new link")
 
-// Generate returns c.Size() problems that Solve accepts. The same seed gives the same problems within one version of
-// Parley. It panics for an invalid case.
+// Generate returns one problem for the easiest case of a kind, and otherwise a contrasting pair in random order. Solve
+// accepts them. The same seed gives the same problems within one version of Parley. It panics for an invalid case.
 func Generate(c problem.Case, seed uint64) (problems []problem.Problem) {
-	for range c.Size() {
-		problems = append(problems, generate(c.Kind, seed))
-		seed = consensus.Mix(seed + 1)
+	r := consensus.Rand(consensus.Mix(seed))
+	for problems == nil {
+		problems = kinds[c.Kind].draws[c.Level](&r)
 	}
-	return problems
-}
-
-func generate(kind problem.Kind, seed uint64) (p problem.Problem) {
-	const drawsMax = 1000 // after these, any solvable problem will do
-	k, r := kinds[kind], consensus.Rand(consensus.Mix(seed))
-	meetsGoal := k.goals[r.Below(int64(len(k.goals)))]
-	for range drawsMax {
-		candidate := k.draw(&r)
-		if s, err := k.solve(&candidate); err == nil {
-			if p = candidate; meetsGoal(&p, &s) {
-				break
-			}
-		}
-	}
-	return p
+	return shuffle(&r, problems)
 }
 
 // Solve answers a problem from Generate or [problem.Parse]. It fails if the picture does not determine the answer.
@@ -64,14 +54,18 @@ func Solve(p problem.Problem) (problem.Solution, error) {
 	return k.solve(&p)
 }
 
-// exposes returns the goal that a mistake gives a wrong answer.
-func exposes(mistake string) goal {
-	return func(_ *problem.Problem, s *problem.Solution) bool {
-		for _, m := range s.Mistakes {
-			if m.Name == mistake {
-				return m.Answer != s.Right
-			}
-		}
-		return false
+// between returns a number from least to most, inclusive.
+func between(r *consensus.Rand, least, most int) int {
+	return least + int(r.Below(int64(most-least+1)))
+}
+
+func pick[T any](r *consensus.Rand, choices ...T) T { return choices[between(r, 0, len(choices)-1)] }
+
+// shuffle reorders a slice in place, and returns it.
+func shuffle[T any](r *consensus.Rand, s []T) []T {
+	for i := range s {
+		j := between(r, 0, i)
+		s[i], s[j] = s[j], s[i]
 	}
+	return s
 }

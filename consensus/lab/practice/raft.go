@@ -22,11 +22,6 @@ var (
 	needsEveryNode  = phrase.Format("An entry is safe only if every node has it")
 )
 
-// someButNotAll is the goal that the answer is neither nothing nor everything.
-func someButNotAll(_ *problem.Problem, s *problem.Solution) bool {
-	return s.Right != 0 && s.Right != 1<<len(s.Findings)-1
-}
-
 // selectOptions returns the answer with the options that pass a test.
 func selectOptions(p *problem.Problem, test func(problem.Option) bool) (a problem.Answer) {
 	for i, o := range p.Options() {
@@ -37,57 +32,27 @@ func selectOptions(p *problem.Problem, test func(problem.Option) bool) (a proble
 	return a
 }
 
-func countRows(rows []problem.Row, test func(problem.Row) bool) int {
-	return len(rows) - len(slices.DeleteFunc(slices.Clone(rows), test))
+func countRows(rows []problem.Row, test func(problem.Row) bool) (n int) {
+	for _, row := range rows {
+		if test(row) {
+			n++
+		}
+	}
+	return n
 }
 
 func copies(rows []problem.Row, index int, term consensus.Term) int {
 	return countRows(rows, func(row problem.Row) bool { return termAt(row, index) == term })
 }
 
+// onFewerThan selects the entries with fewer than n copies.
+func onFewerThan(p *problem.Problem, n int) problem.Answer {
+	return selectOptions(p, func(o problem.Option) bool { return copies(p.Rows, int(o.Index), o.Term) < n })
+}
+
 // votesByLength counts the votes that a row would get if only the lengths of logs mattered.
 func votesByLength(rows []problem.Row, candidate int) int {
 	return countRows(rows, func(row problem.Row) bool { return len(row.Entries) <= len(rows[candidate].Entries) })
-}
-
-// drawCluster draws logs until they are interesting, which is much cheaper to test than to solve them.
-func drawCluster(r *consensus.Rand, isInteresting func([]problem.Row) bool) (rows []problem.Row) {
-	for range 50 {
-		if rows, _ = drawLogs(r, 5, isInteresting); isInteresting(rows) {
-			break
-		}
-	}
-	return rows
-}
-
-func drawElection(r *consensus.Rand) problem.Problem {
-	wantsTrap := r.Below(4) > 0
-	return problem.Problem{Kind: problem.Election, Rows: drawCluster(r, func(rows []problem.Row) bool {
-		winners, isTrap := contenders(rows), false
-		for i := range rows {
-			isTrap = isTrap || slices.Contains(winners, i) != (votesByLength(rows, i) > len(rows)/2)
-		}
-		return isTrap == wantsTrap
-	})}
-}
-
-// drawLoss looks for entries on a majority but not on all nodes: a trap, which a possible winner lacks as in Figure 8(c) of
-// the Raft paper, or a decoy, which none lacks. Without decoys, selecting whatever some node lacks would be right.
-func drawLoss(r *consensus.Rand) problem.Problem {
-	mix := r.Below(10)
-	wantsTrap, wantsDecoy := mix < 7, mix >= 3
-	return problem.Problem{Kind: problem.Loss, Rows: drawCluster(r, func(rows []problem.Row) bool {
-		winners, hasTrap, hasDecoy := contenders(rows), false, false
-		for _, row := range rows {
-			for i, e := range row.Entries {
-				if n := copies(rows, i+1, e.Term); n > len(rows)/2 && n < len(rows) {
-					isTrap := slices.ContainsFunc(winners, func(w int) bool { return termAt(rows[w], i+1) != e.Term })
-					hasTrap, hasDecoy = hasTrap || isTrap, hasDecoy || !isTrap
-				}
-			}
-		}
-		return hasTrap == wantsTrap && hasDecoy == wantsDecoy
-	})}
 }
 
 // analyze puts the rows to the solver of the log editor.
@@ -140,12 +105,9 @@ func solveLoss(p *problem.Problem) (s problem.Solution, err error) {
 			return problem.Solution{}, errUnsolvable
 		}
 	}
-	onFewerThan := func(n int) problem.Answer {
-		return selectOptions(p, func(o problem.Option) bool { return copies(p.Rows, int(o.Index), o.Term) < n })
-	}
 	s.Mistakes = []problem.Mistake{
-		{Name: majorityCommits, Answer: onFewerThan(len(p.Rows)/2 + 1)},
-		{Name: needsEveryNode, Answer: onFewerThan(len(p.Rows))},
+		{Name: majorityCommits, Answer: onFewerThan(p, len(p.Rows)/2+1)},
+		{Name: needsEveryNode, Answer: onFewerThan(p, len(p.Rows))},
 	}
 	return s, nil
 }

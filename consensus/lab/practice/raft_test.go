@@ -190,3 +190,48 @@ func TestUndecidedAndImpossibleLogsAreNotAsked(t *testing.T) {
 		}
 	}
 }
+
+func TestDeposedLeaderIsRejected(t *testing.T) {
+	p := logsProblem(problem.Append, "12")
+	p.Request = problem.Request{Term: 5, PrevIndex: 2, PrevTerm: 2, Entries: []problem.Entry{{Term: 5}}}
+	s, err := Solve(p)
+	if err != nil {
+		t.Fatal(err)
+	}
+	verifyAppend(t, p, s)
+}
+
+func TestEnginesReachDrawnLogs(t *testing.T) {
+	r := consensus.Rand(1)
+	for range 200 {
+		for _, run := range []raftRun{drawRun(&r, 5), drawForkedRun(&r)} {
+			want := run.rows()
+			if want == nil {
+				continue
+			}
+			s := playOnEngines(run)
+			for i := range want {
+				if got := s.row(i); got.Term != want[i].Term || !slices.Equal(got.Entries, want[i].Entries) {
+					t.Fatalf("run %v leaves row %d with %v, want %v", run, i, got, want[i])
+				}
+			}
+		}
+	}
+}
+
+func playOnEngines(run raftRun) servers {
+	s, seq := startServers(make([]problem.Row, clusterSize), 1), uint32(0)
+	for _, term := range run {
+		passes := func(m consensus.Message) bool {
+			n, leader := term.sent[m.To-1], s.row(term.leader)
+			return !isAppendEntries(m) || n > len(leader.Entries) || termAt(s.row(int(m.To-1)), n) != termAt(leader, n)
+		}
+		s.step(term.leader, electionTimeout, passes)
+		for range min(term.added, logMax-len(s.row(term.leader).Entries)) {
+			seq++
+			request := consensus.Request{Client: consensus.Client(1), Seq: seq, Command: []byte("set x 1")}
+			s.step(term.leader, consensus.Input{Kind: consensus.InputRequest, Request: request}, passes)
+		}
+	}
+	return s
+}

@@ -2,14 +2,10 @@ package practice
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 
 	"parley/consensus"
-	"parley/consensus/catalog"
 	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/practice/problem"
-	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
 )
 
@@ -18,29 +14,6 @@ var (
 	lastWriteStarted = phrase.Format("A read returns the last write that started")
 	onlyWritesMatter = phrase.Format("What other reads returned doesn’t matter")
 )
-
-var readGoals = []goal{
-	func(_ *problem.Problem, s *problem.Solution) bool { return s.Mistakes[0].Answer&s.Right == 0 }, // the last write is ruled out
-	exposes(lastWriteStarted), exposes(lastWriteStarted), exposes(lastWriteStarted), exposes(onlyWritesMatter), exposes(onlyWritesMatter),
-	func(p *problem.Problem, s *problem.Solution) bool { return !exposes(lastWriteStarted)(p, s) },
-}
-
-// drawRead hides the result of one read in a history with at least two writes.
-func drawRead(r *consensus.Rand) problem.Problem {
-	h := drawHistory(r)
-	p := problem.Problem{Kind: problem.Read}
-	var reads []int
-	for i, op := range h {
-		if !op.IsWrite {
-			reads = append(reads, i)
-		}
-	}
-	if len(reads) > 0 && len(h)-len(reads) >= 2 {
-		p.Ops, p.Asked = h, reads[r.Below(int64(len(reads)))]
-		h[p.Asked].Value = ""
-	}
-	return p
-}
 
 // solveRead gives the read each value in turn, and asks the checker.
 func solveRead(p *problem.Problem) (s problem.Solution, err error) {
@@ -88,59 +61,6 @@ func solveRead(p *problem.Problem) (s problem.Solution, err error) {
 
 // history is the operations on the register x. No two writes have the same value, and no two events the same time.
 type history []problem.Op
-
-// drawHistory runs three clients against a Raft cluster, and delays requests and responses so that operations overlap.
-// Its times count the events, from 1.
-func drawHistory(r *consensus.Rand) (h history) {
-	const setup = "nodes 3\nclients 3\nlatency 100us jitter 0s\nat 0s timeout n1\nat 5ms request c1 via n1: set x " + problem.InitialValue
-	script, err := scenario.ParseFor(setup, catalog.Known())
-	if err != nil {
-		panic(err) // the script does not depend on any input
-	}
-	const ms, begin = int64(consensus.Millisecond), consensus.Time(10 * consensus.Millisecond)
-	idleAt, writes := []consensus.Time{begin, begin, begin}, 0
-	for i := range 4 + r.Below(3) {
-		c, command := slices.Index(idleAt, slices.Min(idleAt)), "get x"
-		if writes < 3 && r.Below(6) >= i {
-			writes++
-			command = "set x " + strconv.Itoa(10*writes) // not to be confused with the steps of an order
-		}
-		client, at := consensus.Client(c+1), idleAt[c]+consensus.Time(r.Below(8*ms))
-		length := 2*ms + r.Below(2*ms<<r.Below(5))
-		script.Actions = append(script.Actions,
-			scenario.Action{At: at, Kind: scenario.Request, Node: client, Peer: 1, Text: command},
-			scenario.Action{At: at, Kind: scenario.Hold, Node: client, Peer: 1, Text: "Request", Value: 1 + r.Below(length-ms)},
-			scenario.Action{At: at + 1, Kind: scenario.Pause, Node: client, Value: length})
-		idleAt[c] = at + consensus.Time(length+2*ms)
-	}
-	slices.SortStableFunc(script.Actions, func(a, b scenario.Action) int { return int(a.At - b.At) })
-	w, err := catalog.Start(script)
-	if err != nil {
-		panic(err) // the script does not depend on any input
-	}
-	const eventsMax = 10_000
-	w.RunUntil(slices.Max(idleAt), eventsMax)
-	var filter linearizability.Filter
-	open, now := map[consensus.NodeID]int{}, 0
-	_, events := w.Drain()
-	for i := range events {
-		switch e, ok := filter.Next(&events[i], uint32(i), w.Protocol(), w.Text); {
-		case !ok || events[i].T < begin:
-		case e.Kind == linearizability.Invoke:
-			now++
-			value, isWrite := strings.CutPrefix(e.Text, "set x ")
-			open[e.Client] = len(h)
-			h = append(h, problem.Op{Client: e.Client, IsWrite: isWrite, Value: value, Start: now})
-		case e.Kind == linearizability.Response:
-			now++
-			op := &h[open[e.Client]]
-			if op.End = now; !op.IsWrite {
-				op.Value = e.Text
-			}
-		}
-	}
-	return h
-}
 
 // check asks the linearizability checker.
 func (h history) check() linearizability.Verdict {

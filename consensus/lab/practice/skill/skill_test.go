@@ -1,0 +1,68 @@
+package skill
+
+import (
+	"testing"
+
+	"parley/consensus/lab/practice/problem"
+)
+
+func TestMissedCaseComesBack(t *testing.T) {
+	var p Progress
+	for i, step := range []struct {
+		level   uint8
+		isRight bool
+	}{{0, true}, {1, false}, {2, false}, {1, false}, {2, true}, {1, true}} {
+		c, ok := p.Next(problem.Loss.Cases())
+		if !ok || c.Level != step.level || p.IsEarned(problem.Loss) {
+			t.Fatalf("step %d: got level %d after %q, want %d", i, c.Level, p, step.level)
+		}
+		p.Record(c, step.isRight)
+	}
+	p.Record(problem.Case{Kind: problem.Loss}, false)
+	if _, ok := p.Next(problem.Loss.Cases()); ok || !p.IsEarned(problem.Loss) {
+		t.Errorf("%q has not earned the skill", p)
+	}
+}
+
+func TestWeakest(t *testing.T) {
+	for text, want := range map[string]problem.Kind{
+		"":                                   problem.Read,
+		"no-overlap:shown:9":                 problem.Election,
+		"conflict:open:1 old-entry:open:2":   problem.Loss,
+		"conflict:open:1 old-entry:shown:2":  problem.Append,
+		"retired:shown:0 one-ballot:open:30": problem.Chosen,
+	} {
+		if got, ok := Parse(text).Weakest(); got != want || !ok {
+			t.Errorf("%q: got kind %d, want %d", text, got, want)
+		}
+	}
+}
+
+func TestEveryCaseSurvivesStorage(t *testing.T) {
+	var p Progress
+	for _, k := range problem.Kinds {
+		for _, c := range k.Cases() {
+			if p.IsShown(c) {
+				t.Errorf("two cases are named %q", c.Name())
+			}
+			p.Record(c, true)
+			for range missesMax + 1 {
+				p.Record(c, false)
+			}
+			if p = Parse(p.String()); !p.IsShown(c) || p.Misses(c) != missesMax {
+				t.Errorf("%s is damaged in %q", c.Name(), p)
+			}
+		}
+	}
+	if k, ok := p.Weakest(); ok {
+		t.Errorf("kind %d is not earned", k)
+	}
+}
+
+func TestDamagedTextStartsAfresh(t *testing.T) {
+	for _, damage := range []string{"4/5", "conflict:shown", "conflict:yes:0", "conflict:open:-1", "conflict:open:256"} {
+		if got := Parse("minority:shown:0 " + damage).String(); got != "" {
+			t.Errorf("%q leaves %q", damage, got)
+		}
+	}
+}
