@@ -38,6 +38,7 @@ type Card struct {
 
 	// Practice.
 	Practice *Practice // nil in other modes
+	Stepper  *Stepper  // nil unless a finding has moves
 	Grade    string    // "right" or "wrong" if the title is a verdict
 
 	// The task.

@@ -16,6 +16,7 @@ type Practice struct {
 	*page.Page
 	Topics              []string
 	Lesson, LessonLabel string // the lesson that teaches the rule; "" until the answer is checked
+	HasOtherFindings    bool
 	OffersPlayground    bool
 	OffersTopics        bool
 }
@@ -43,12 +44,8 @@ func (c *Screen) adaptToPractice(p *page.Page, pr *course.Practice) {
 			q.Solution = &pr.Current.Solution
 			card.fillFinding(pr)
 		}
-		if pr.ShowsRun() {
-			q.Run, q.Cursor = &p.Side().Run, p.Side().Cursor
-		}
-		if c.Board = board.New(q); pr.IsAtEnd() {
-			clear(c.Board.Messages) // they would hang in the air
-		}
+		q.Move, q.Run = pr.Move(), &p.Side().Run
+		c.Board = board.New(q)
 		card.fillResults(pr)
 	case pr.IsLoading():
 	case pr.IsComplete():
@@ -100,32 +97,15 @@ func (c *Card) fillProblem(pr *course.Practice) {
 }
 
 func (c *Card) fillFinding(pr *course.Practice) {
-	grade := "right"
-	c.Title, c.NextLabel, c.CanGoNext = texts.Sentence(pr.Finding.Title), texts.Get("practice.next"), true
+	c.fillFeedback(pr)
+	c.NextLabel, c.CanGoNext = texts.Get("practice.next"), true
 	if pr.IsWrong() {
-		grade, c.NextLabel = "wrong", texts.Get("practice.another")
+		c.NextLabel = texts.Get("practice.another")
 	} else if pr.IsComplete() {
 		c.NextLabel = texts.Get("practice.finish")
 	}
-	if pr.Finding == pr.Verdict {
-		c.Grade, c.Title = grade, texts.Join(texts.Get("practice.grade."+grade), c.Title)
-	}
-	c.addParagraph(texts.Sentence(pr.Finding.Why))
 	kind := lesson.ProblemKinds[pr.Current.Problem.Kind]
 	c.Practice.Lesson, c.Practice.LessonLabel = kind.Lesson, texts.Get("practice.lesson."+kind.Name)
-	if !pr.HasRun() {
-		return
-	}
-	c.Practice.OffersPlayground, c.CanPlay = true, pr.ShowsRun()
-	switch {
-	case c.Player.IsPlaying():
-		c.PlayAction = "pause"
-	case !pr.IsAtEnd():
-		c.PlayAction = "play"
-	default:
-		c.PlayAction = "replay"
-	}
-	c.PlayLabel = texts.Get("learn.motion." + c.PlayAction)
 }
 
 func (c *Card) fillScore(pr *course.Practice) {

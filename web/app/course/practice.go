@@ -14,7 +14,6 @@ import (
 	"parley/web/app/player"
 	"parley/web/app/workspace"
 	"parley/web/lesson"
-	"parley/web/render/model/playback"
 	"parley/web/texts"
 )
 
@@ -43,8 +42,9 @@ func (r *Results) add(isRight bool) {
 // of the same kind, which don't count.
 type Practice struct {
 	workspace.Playground
-	player.Playback // the player's, except for Tick and Toggle
+	player.Playback // the player's, except for Toggle
 	Attempt
+	demonstration
 
 	Topic    lesson.PracticeTopic // zero for homework, and for the list of topics
 	Homework *Homework            // nil unless the problems come from a link
@@ -57,8 +57,6 @@ type Practice struct {
 	seed            uint64 // of the round's first problem
 	awaited         awaited
 	request         uint32 // the latest request for a problem
-	runEnd          consensus.Time
-	legs            []playback.Leg
 	playgroundFolds workspace.Folds
 }
 

@@ -43,7 +43,7 @@ func openSet(t *testing.T, kept pagetest.Storage, problems ...problem.Problem) (
 func TestPracticeExplainsEveryKind(t *testing.T) {
 	for i, info := range lesson.ProblemKinds {
 		t.Run(info.Name, func(t *testing.T) {
-			kind, runs := problem.Kind(i), 0
+			kind := problem.Kind(i)
 			pagetest.Learn(t, "learn/"+info.Lesson, pagetest.Storage{})
 			for seed := range uint64(8) {
 				p, _ := openSet(t, pagetest.Storage{}, practice.Generate(problem.Case{Kind: kind, Level: 1}, seed)[0])
@@ -51,16 +51,9 @@ func TestPracticeExplainsEveryKind(t *testing.T) {
 				p.Acted(p.PressCardNext)
 				pagetest.Expect(t, "the verdict without an answer", pr.Verdict, nil)
 				answerProblem(p, isRight)
-				pagetest.Expect(t, "the reason", pagetest.Said(p.Screen().Card.Paragraphs[0]), texts.Plain(texts.Sentence(pr.Verdict.Why)))
+				pagetest.Contains(t, "the reason", pagetest.Said(p.Screen().Card.Paragraphs[0]), texts.Plain(texts.Sentence(pr.Verdict.Why)))
 				if !isRight {
 					pagetest.Expect(t, "the finding", pr.Finding, pr.Current.Solution.Refute(pr.Selected))
-				}
-				if pagetest.Expect(t, "playing", p.Player.IsPlaying(), pr.HasRun()); pr.HasRun() {
-					runs++
-					p.Play(7 * second)
-					pagetest.Expect(t, "the button at the end", p.Screen().Card.PlayAction, "replay")
-					p.TogglePlay()
-					pagetest.Expect(t, "replaying", p.Player.IsPlaying() && p.Player.T() == 0, true)
 				}
 				pagetest.Expect(t, "notices", p.Notices(), "")
 				pr.Tap(0) // Move on while this finding is still opening.
@@ -70,29 +63,8 @@ func TestPracticeExplainsEveryKind(t *testing.T) {
 					pagetest.Expect(t, "another of the kind", pr.IsExtra && pr.Current.Problem.Kind == kind, true)
 				}
 			}
-			pagetest.Expect(t, "some run was played", runs > 0 || kind == problem.Read, true)
 		})
 	}
-}
-
-func TestPracticeReplaysPromises(t *testing.T) {
-	question := practice.Generate(problem.Case{Kind: problem.Proposal, Level: 1}, 1)[0]
-	p, _ := openSet(t, pagetest.Storage{}, question)
-	replies := func() (n int) {
-		for _, row := range p.Screen().Board.Rows {
-			if row.Note == "replied" {
-				n++
-			}
-		}
-		return n
-	}
-	pagetest.Expect(t, "replies in the question", replies(), question.Promised.Len())
-	p.Player.ReducedMotion = true
-	answerProblem(p, false)
-	pagetest.Expect(t, "at the end with reduced motion", p.Course.Practice().IsAtEnd(), true)
-	pagetest.Expect(t, "replies at the end", replies(), question.Promised.Len())
-	p.TogglePlay()
-	pagetest.Expect(t, "replies at the start", replies(), 0)
 }
 
 func TestPracticeKeepsFirstTries(t *testing.T) {
@@ -151,7 +123,7 @@ func TestPracticeVisitsThePlayground(t *testing.T) {
 	p.Acted(top.ToggleLesson)
 	p.Says(title)
 	pagetest.Expect(t, "the address", out.Address, "practice/elections")
-	pagetest.Expect(t, "the run plays", p.Course.Practice().ShowsRun() && p.Player.IsPlaying(), true)
+	pagetest.Expect(t, "the run is open", p.Course.Practice().ShowsRun(), true)
 }
 
 func TestPracticeResumesHomework(t *testing.T) {

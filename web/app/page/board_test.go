@@ -46,21 +46,3 @@ func TestEachOptionHasOneTabStopAndItsGrade(t *testing.T) {
 		pagetest.Expect(t, "grades of "+p.String(), strings.Join(grades, ""), "(right)(wrong)(missed)()")
 	}
 }
-
-func TestBoardFollowsTheRun(t *testing.T) {
-	const script = "nodes 3\nlog n1 term 3: 1|2|2|2\nlog n2 term 3: 1|3\nlog n3 term 3: 1\nat 0s crash n3\nat 0s timeout n2\n"
-	side := pagetest.PausedAt(t, script, consensus.Second).Side()
-	q := board.Question{Problem: &problem.Problem{Kind: problem.Loss, Rows: problemRows("1222 13 1")}, Run: &side.Run}
-	b := board.New(q)
-	pagetest.Expect(t, "at first", b.Describe(b.Rows[0]), "N1, term 3, holds 1, 2, 2, 2")
-
-	q.Cursor = side.Run.CursorAt(5 * consensus.Millisecond)
-	pagetest.Contains(t, "the message from N2 to N1", board.New(q).Messages[3].Text, "vote")
-
-	q.Cursor = side.Cursor
-	b = board.New(q)
-	pagetest.Expect(t, "in the end", b.Describe(b.Rows[0]), "N1, term 4, holds 1, 3, 4")
-	pagetest.Expect(t, "the overwritten term", b.Cell(0, 2).Replaced, "2")
-	pagetest.Expect(t, "the truncated entry", b.Cell(0, 4).State, "deleted")
-	pagetest.Expect(t, "the others", b.Rows[1].State+" "+b.Rows[2].State, "leader down")
-}

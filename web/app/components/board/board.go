@@ -14,9 +14,8 @@ type Board struct {
 	NoteHeading string
 	HasValues   bool // cells are wide enough for a value
 	Rows        []Row
-	Messages    []Message // a fixed place for each link, so that CSS can move a message smoothly between renders
-	History     *History  // instead of Rows
-	Chips       []Cell    // the values to choose from
+	History     *History // instead of Rows
+	Chips       []Cell   // the values to choose from
 }
 
 // Row is a node, or a request that carries entries.
@@ -36,11 +35,10 @@ type Row struct {
 type Cell struct {
 	Term, Value string
 	Hue         int
-	// State is "gap" (invisible), "empty", "previous" (named by a request, but not in it), "deleted", "invalid",
-	// "safe", "losable", "undecided" or "".
+	// State is "gap" (invisible), "empty", "previous" (named by a request, but not in it), "invalid",
+	// "safe", "chosen", "losable", "undecided" or "". Only safe and chosen cells are solid.
 	State    string
-	Replaced string // what the cell held before the run overwrote it
-	IsMarked bool   // it is evidence
+	IsMarked bool // it is evidence
 	Target   *Target
 }
 
@@ -52,13 +50,6 @@ type Target struct {
 	IsCopy    bool   // an earlier button has the same option, so the Tab key skips this one
 	Grade     string // "right", "missed", "wrong" or ""
 	Tap       func(option int)
-}
-
-// Message is a message between two rows. The zero value is hidden.
-type Message struct {
-	Text, Style string
-	Kind        string // "yes", "no" or ""
-	Hue         int
 }
 
 // Number adds numbered columns until there are at least n.
@@ -83,7 +74,7 @@ func (c *Board) Describe(row Row) string {
 		parts = append(parts, c.TermHeading+" "+row.Term)
 	}
 	for _, cell := range row.Cells {
-		if cell.Term != "" && cell.State != "deleted" && cell.State != "previous" {
+		if cell.Term != "" && cell.State != "previous" {
 			cells = append(cells, strings.TrimSpace(cell.Term+" "+cell.Value))
 		}
 	}
@@ -92,6 +83,14 @@ func (c *Board) Describe(row Row) string {
 		entries = T("board.entries", "entries", strings.Join(cells, ", "))
 	}
 	return texts.Clauses(row.Name, append(parts, entries)...)
+}
+
+// indexHeading names the numbers above a log, which could be mistaken for terms.
+func (c *Board) indexHeading() string {
+	if c.HasValues {
+		return ""
+	}
+	return T("board.index")
 }
 
 func (c *Board) style() string {
@@ -108,7 +107,7 @@ func (c *Board) grades() (shown []string) {
 			}
 		}
 	}
-	for _, grade := range []string{"right", "missed", "wrong", "safe", "losable", "undecided"} {
+	for _, grade := range []string{"right", "missed", "wrong", "safe", "chosen", "losable", "undecided"} {
 		if seen[grade] {
 			shown = append(shown, grade)
 		}

@@ -19,7 +19,6 @@ func (c *Board) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 	var vgn *vugu.VGNode
 	vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "board"}}}
 	vgout.Out = append(vgout.Out, vgn) // root for output
-	vgn.AddAttrInterface("data-running", c.Messages != nil)
 	vgn.AddAttrInterface("data-terms", c.TermHeading != "")
 	vgn.AddAttrInterface("data-values", c.HasValues)
 	vgn.AddAttrInterface("id", c.ID)
@@ -63,6 +62,7 @@ func (c *Board) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							_ = h
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "board-index"}}}
 							vgparent.AppendChild(vgn)
+							vgn.AddAttrInterface("data-name", c.indexHeading())
 							vgn.SetInnerHTML(h)
 						}
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
@@ -180,24 +180,6 @@ func (c *Board) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 								vgparent.AppendChild(vgn)
 							}
-						}
-						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
-						vgparent.AppendChild(vgn)
-						for i, m := range c.Messages {
-							var vgiterkey interface{} = i
-							_ = vgiterkey
-							i := i
-							_ = i
-							m := m
-							_ = m
-							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute{{Namespace: "", Key: "aria-hidden", Val: "true"}}}
-							vgparent.AppendChild(vgn)
-							vgn.AddAttrInterface("class", "board-message hue-"+itoa(m.Hue))
-							vgn.AddAttrInterface("data-kind", omitEmpty(m.Kind))
-							vgn.AddAttrInterface("hidden", m.Style == "")
-							vgn.AddAttrInterface("id", "board-link-"+itoa(i))
-							vgn.AddAttrInterface("style", m.Style)
-							vgn.SetInnerHTML(m.Text)
 						}
 						vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 						vgparent.AppendChild(vgn)

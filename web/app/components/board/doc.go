@@ -4,7 +4,7 @@
 //
 //	board.go     the parts of the picture
 //	question.go  a problem, its answer and its grading
-//	follow.go    the run that starts from the problem
+//	follow.go    the moves that start from the problem
 //	history.go   the operations of clients, for a problem about a read
 package board
 

@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/lab/practice/problem"
 	"parley/web/render/model/view"
+	"parley/web/render/text/feedback"
 	"parley/web/texts"
 )
 
@@ -18,18 +19,21 @@ type Question struct {
 	Finding  *problem.Finding  // the one being explained, or nil
 	Tap      func(option int)  // also called after grading
 
-	Run    *view.Run // the run of the finding's script, or nil
-	Cursor view.Cursor
+	Move *feedback.Move // shown instead of the answer and its grades; may be nil
+	Run  *view.Run      // the run of the move
 }
 
 // New returns the picture of a question.
 func New(q Question) *Board {
 	p := q.Problem
+	if q.Move != nil {
+		q.Solution, q.Finding = nil, &q.Move.Finding
+	}
 	c := &Board{ID: "board", HasValues: q.isPaxos()}
 	options, drawn := p.Options(), map[int]bool{}
 	target := func(o problem.Option, label string) *Target {
 		i := slices.Index(options, o)
-		if i < 0 {
+		if i < 0 || q.Move != nil {
 			return nil
 		}
 		t := &Target{Option: i, Label: label, IsPressed: q.Selected.Has(i), IsCopy: drawn[i], Grade: q.grade(i), Tap: q.Tap}
@@ -69,11 +73,16 @@ func New(q Question) *Board {
 			c.Chips = append(c.Chips, Cell{Value: text, Hue: valueHue(o.Value), Target: target(o, text)})
 		}
 	}
+	if q.Move != nil {
+		c.showMove(&q)
+	} else if q.Solution != nil {
+		c.showDecided(&q)
+	}
 	if q.Finding != nil {
 		c.showEvidence(q.Finding)
-	}
-	if q.Run != nil && q.Run.Head() != nil && len(p.Rows) > 0 {
-		c.follow(&q)
+		if p.Kind == problem.Election && q.Finding.Notes != nil {
+			c.NoteHeading = T("board.votes", "node", feedback.Candidate(q.Finding).String())
+		}
 	}
 	return c
 }
@@ -148,6 +157,26 @@ func (q *Question) requestRow() Row {
 		row.Cells[r.PrevIndex-1] = Cell{Term: q.termText(r.PrevTerm), Hue: view.TermHue(r.PrevTerm), State: "previous"}
 	}
 	return row
+}
+
+// showDecided fills the cells that the solution proves to be safe or chosen.
+func (c *Board) showDecided(q *Question) {
+	p := q.Problem
+	for i, row := range p.Rows {
+		for k := range row.Entries {
+			switch cell := c.Cell(i, k+1); p.Kind {
+			case problem.Loss:
+				if !q.Solution.Right.Has(cell.Target.Option) {
+					cell.State = "safe"
+				}
+			case problem.Chosen:
+				alike := slices.DeleteFunc(slices.Clone(p.Rows), func(other problem.Row) bool { return !slices.Equal(other.Entries, row.Entries) })
+				if len(alike) > len(p.Rows)/2 {
+					cell.State = "chosen"
+				}
+			}
+		}
+	}
 }
 
 // showEvidence adds the marks and notes of a finding. A mark beyond the end of a log points at an entry that is missing.
