@@ -41,31 +41,17 @@ func testHomework(t *testing.T, host *Server) {
 	}
 	answers[0] = 1 << (answers[0] & 1) // one option, and not the right answer
 
-	tap := func(selector string) {
-		p.WaitFor(selector)
-		p.touch("touchStart", p.middle(selector))
-		p.touch("touchEnd")
-	}
 	p.visit(page + "#" + fragment)
 	for i, answer := range answers {
 		if i == 2 {
 			p.Reload()
 		}
 		p.WaitText("#card-progress", strconv.Itoa(i+1)+" of 6")
-		for option := range link.Problems[i].Options() {
-			if answer.Has(option) {
-				tap(`#board [data-option="` + strconv.Itoa(option) + `"]`)
-			}
-		}
-		if answer == 0 {
-			tap("#card-back:enabled") // None of them
-		} else {
-			tap("#card-on:enabled")
-		}
+		p.answerProblem(link.Problems[i], answer)
 		if p.WaitFor("#practice-lesson"); i == 0 {
-			tap("#card-back:enabled") // Move on, without an extra problem
+			p.tap("#card-back:enabled") // Move on, without an extra problem
 		} else {
-			tap("#card-on:enabled")
+			p.tap("#card-on:enabled")
 		}
 	}
 	p.Type("#student", "Ada")

@@ -41,6 +41,10 @@ func TestHeader(t *testing.T) {
 		t.Errorf("a lesson on a phone has the header %q", got)
 	}
 	p.Click("#site-menu-open")
+	p.WaitFor("#site-menu:popover-open")
+	p.Press(kb.Escape)
+	p.Wait(`!document.querySelector("#site-menu:popover-open")`)
+	p.Click("#site-menu-open")
 	p.Click(`.site a[href="/why"]`)
 	p.WaitText("h1", "Why does my cluster do that?")
 	if got := Eval[string](p, look); got != "52 Parley Menu dark" {

@@ -17,12 +17,13 @@ type part struct {
 	Units []unit // never empty
 }
 
-// unit is a page of the course: a lesson, a challenge, a question, or the practice of a part.
+// unit is a page of the course: a lesson, a challenge, a question, or a topic of practice.
 type unit struct {
 	item
 	Cover string         // the address of its picture; "" for none
 	Plan  *lesson.Lesson // nil unless it is a lesson or a challenge
 	Level string         // the level of difficulty that begins with this challenge, if any
+	Cases string         // in practice: the names of its cases, with spaces within a skill and commas between skills
 }
 
 // IsCore reports whether the part belongs to the core.
@@ -115,12 +116,40 @@ func (b *builder) arrangeCourse() (parts []part) {
 		}
 		slices.SortStableFunc(p.Units, func(a, b unit) int { return position(outline, a.Kind, a.Name) - position(outline, b.Kind, b.Name) })
 		if p.IsCore() {
-			title := b.lang.Get("site.course.practice.title", "part", b.lang.Get("learn.part."+name))
-			p.Units = append(p.Units, unit{item: item{Kind: "practice", Name: name, Title: title, Address: fileAddress("practice/" + name)}})
+			p.Units = b.withPractice(p)
 		}
 		parts = append(parts, p)
 	}
 	return parts
+}
+
+// withPractice returns the units of a part of the core, with practice after each lesson that introduces a skill, and at the end.
+func (b *builder) withPractice(p part) (units []unit) {
+	topics := lesson.PracticeTopics()
+	for i, u := range p.Units {
+		units = append(units, u)
+		if i == len(p.Units)-1 { // the part's topic begins with the easiest cases that are still open
+			units = append(units, b.practiceUnit(topics[p.Name], b.lang.Get("learn.part."+p.Name)))
+		} else if t, ok := topics[lesson.TopicAfter(u.Name)]; ok {
+			units = append(units, b.practiceUnit(t, u.Title))
+		}
+	}
+	return units
+}
+
+func (b *builder) practiceUnit(t lesson.PracticeTopic, subject string) unit {
+	var skills []string
+	for _, k := range t.Kinds() {
+		var names []string
+		for _, c := range t.Cases {
+			if c.Kind == k {
+				names = append(names, c.Name())
+			}
+		}
+		skills = append(skills, strings.Join(names, " "))
+	}
+	title, address := b.lang.Get("site.course.practice.title", "part", subject), fileAddress(lesson.PracticePath+"/"+t.Name)
+	return unit{item: item{Kind: "practice", Name: t.Name, Title: title, Address: address}, Cases: strings.Join(skills, ",")}
 }
 
 // onward says where a page of the course leads.

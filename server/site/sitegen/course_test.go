@@ -3,6 +3,9 @@ package sitegen
 import (
 	"slices"
 	"testing"
+
+	"parley/consensus/lab/practice/problem"
+	"parley/web/lesson"
 )
 
 func publishedCourse(t *testing.T, code string) *builder {
@@ -30,12 +33,32 @@ func TestCourseFollowsItsOutline(t *testing.T) {
 	}
 }
 
+func TestCasesAreAskedAfterTheirLessons(t *testing.T) {
+	var units []unit
+	for _, p := range publishedCourse(t, "en").parts {
+		units = append(units, p.Units...)
+	}
+	topics := lesson.PracticeTopics()
+	for _, k := range problem.Kinds {
+		for _, c := range k.Cases() {
+			name, _ := lesson.TaughtIn(c)
+			taught := slices.IndexFunc(units, func(u unit) bool { return u.Kind == "lesson" && u.Name == name })
+			asked := slices.IndexFunc(units, func(u unit) bool { return u.Kind == "practice" && slices.Contains(topics[u.Name].Cases, c) })
+			if taught < 0 || asked < taught || c.Level == 0 && asked != taught+1 {
+				t.Errorf("%s is taught in unit %d, and first asked in unit %d", c.Name(), taught, asked)
+			}
+		}
+	}
+}
+
 func TestWhatFollowsAPage(t *testing.T) {
 	b := publishedCourse(t, "zh")
 	for _, c := range []struct {
 		kind, name, want string
 		isLesson         bool
 	}{
+		{"lesson", "repair", "/practice/after-repair", false},
+		{"practice", "after-repair", "/learn/three-of-five", true},
 		{"lesson", "two-copies", "/learn/one-log", true},
 		{"lesson", "same-storm", "/practice/paxos", false},
 		{"lesson", "asked-twice", "/why/zh/stale-read", false},

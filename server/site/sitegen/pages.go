@@ -12,7 +12,7 @@
 //	systems.go      /learn/systems: what real systems run
 //	search.go       the index of the search
 //	lesson*.go      the lessons; docs/lessons.md describes the format
-//	practice.go     /practice, its topics and the list of challenges
+//	practice.go     /practice, its topics, the list of challenges, and Raft beside Paxos
 //	question*.go    /why, where each page is a short lesson in one file; see docs/questions.md
 //	article.go      /learn/write-it-in-go
 //	glossary.go     /learn/glossary, and the links from terms to it
@@ -74,7 +74,7 @@ func (c *Content) Build(ctx context.Context, indexHTML string) (map[string][]byt
 		if err := b.addLibrary(); err != nil {
 			return nil, err
 		}
-		if err := errors.Join(b.addSystems(), b.addHomework(), b.addManual()); err != nil {
+		if err := errors.Join(b.addSystems(), b.addComparison(), b.addHomework(), b.addManual()); err != nil {
 			return nil, err
 		}
 		if err := b.addSearchIndex(english); err != nil {

@@ -2,6 +2,8 @@ package sitegen
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 
 	"parley/web/lesson"
 	"parley/web/texts"
@@ -12,12 +14,13 @@ func (b *builder) addPractice(indexHTML string) (err error) {
 	if indexHTML, err = withHeader(indexHTML, "learn"); err != nil {
 		return err
 	}
-	for _, t := range append([]lesson.PracticeTopic{{}, {Name: "set"}}, lesson.PracticeTopics...) {
-		title := func(code string) string {
-			return texts.For(code).Or("practice.topic."+t.Name, texts.For(code).Get("practice.title"))
-		}
+	topics := lesson.PracticeTopics()
+	topics[""], topics["set"] = lesson.PracticeTopic{}, lesson.PracticeTopic{Name: "set"}
+	for _, name := range slices.Sorted(maps.Keys(topics)) {
+		t := topics[name]
+		title := func(code string) string { return t.Title(texts.For(code)) }
 		address, about := lesson.PracticePath+"/"+cmp.Or(t.Name, "index"), b.lang.Or("practice.about."+t.Name, b.lang.Get("practice.about"))
-		if t.IsEndless {
+		if t.IsSkill {
 			b.items = append(b.items, item{
 				Kind: "practice", Name: t.Name, Title: title(b.code), About: about, Address: fileAddress(address), Keywords: b.lang.Get("command.practice.words"),
 			})
@@ -31,6 +34,20 @@ func (b *builder) addPractice(indexHTML string) (err error) {
 		}
 	}
 	return nil
+}
+
+// addComparison adds the table of Raft and Paxos that ends the core.
+func (b *builder) addComparison() error {
+	p := page{
+		section: b.learnSection(), Path: lesson.ComparisonPath,
+		Title: b.lang.Get("practice.comparison"), Description: b.lang.Get("site.comparison.about"),
+		Data: map[string][]string{
+			"Different": {"number", "leader", "takeover", "old", "final", "gaps", "disk"},
+			"Same":      {"cost", "faults", "progress"},
+		},
+	}
+	b.items = append(b.items, item{Kind: "guide", Name: p.Path, Title: p.Title, About: p.Description, Address: b.address(p.Path)})
+	return b.addPage("comparison", p)
 }
 
 // addChallenges adds the page of Practice that lists the challenges.

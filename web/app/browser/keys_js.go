@@ -49,6 +49,9 @@ func (b *browser) onKeyDown(event js.Value) {
 	if e := b.embedded; e != nil && (key == "PageDown" && e.IsAtEnd(1) || key == "PageUp" && e.IsAtEnd(-1)) {
 		return // embedded.js passes the key to the surrounding page
 	}
+	if key == "Escape" && b.document.Call("querySelector", "#site-menu:popover-open").Truthy() {
+		return // the browser closes the menu, unless the default is prevented
+	}
 	if key == "Tab" {
 		b.usesPointer = false
 	}

@@ -44,10 +44,11 @@ func (b *browser) updateCard() {
 	if key == b.renderedCardKey {
 		return
 	}
+	isFirstCard := b.renderedCardKey == ""
 	b.renderedCardKey = key
 	// A new problem disables the button that led to it, so the keyboard moves on to the picture.
 	if p := b.page.Course.Practice(); p != nil && p.Current != nil && p.Verdict == nil && !b.usesPointer &&
-		(p.Index > 0 || p.IsExtra) && b.document.Call("hasFocus").Bool() {
+		!isFirstCard && b.document.Call("hasFocus").Bool() {
 		b.document.Call("querySelector", "#board [data-option]").Call("focus")
 	}
 	if b.screen.Card.Open {

@@ -182,6 +182,9 @@ func storyCompareLabel(l *course.Lesson) string {
 func (c *Card) fillSummary(p *page.Page, l *course.Lesson) {
 	plan := l.Plan
 	c.Title, c.Paragraphs = texts.Get("learn.end"), [][]Span{parseSpans(plan.Text.Summary)}
+	if step, ok := l.SkippedTask(); ok {
+		c.Setback = parseSpans(texts.Get("learn.skipped", "n", strconv.Itoa(step+1)))
+	}
 	if plan.Text.PaperSection != "" {
 		c.ReadMore, c.ReadMoreURL = texts.Get("learn.read", "section", plan.Text.PaperSection), plan.ReadingURL
 	}

@@ -2,8 +2,10 @@ package components
 
 import (
 	"strconv"
+	"strings"
 
 	"parley/consensus"
+	"parley/consensus/lab/practice/problem"
 	"parley/web/app/components/board"
 	"parley/web/app/course"
 	"parley/web/app/page"
@@ -11,23 +13,21 @@ import (
 	"parley/web/texts"
 )
 
-// Practice is the part of the card that only practice has: the list of topics, or the links below a verdict.
+// Practice is the part of the card that only practice has: a list of skills, or the links below a verdict.
 type Practice struct {
 	*page.Page
-	Topics              []string
-	Lesson, LessonLabel string // the lesson that teaches the rule; "" until the answer is checked
+	Skills              []Skill
+	IsIndex, IsEnding   bool   // the skills are those of /practice, or end the core
+	Lesson, LessonLabel string // the address of the step that teaches the case; "" until the answer is checked
 	HasOtherFindings    bool
 	OffersPlayground    bool
-	OffersTopics        bool
+	OffersSkip          bool // the second button is taken, so moving on is a link
 }
 
-// recentResultsMax is how many answers the progress bar of endless practice shows.
-const recentResultsMax = 10
-
-// adaptToPractice shows a problem, the score at the end, or the list of topics.
+// adaptToPractice shows a problem, the score of homework, or a list of skills.
 func (c *Screen) adaptToPractice(p *page.Page, pr *course.Practice) {
 	c.Mode, c.Top.Headline = "lesson", pr.Title()
-	c.Card = Card{Page: p, Open: true, Practice: &Practice{Page: p, OffersTopics: pr.Topic.IsEndless}, HidesNext: pr.Current == nil}
+	c.Card = Card{Page: p, Open: true, Practice: &Practice{Page: p}, HidesNext: pr.Current == nil}
 	card := &c.Card
 	card.BackLabel, _ = pr.Alternative()
 	card.CanGoBack = card.BackLabel != ""
@@ -46,35 +46,38 @@ func (c *Screen) adaptToPractice(p *page.Page, pr *course.Practice) {
 		}
 		q.Move, q.Run = pr.Move(), &p.Side().Run
 		c.Board = board.New(q)
-		card.fillResults(pr)
+		if pr.Round != nil {
+			card.fillRound(pr)
+		} else {
+			card.fillResults(pr)
+		}
 	case pr.IsLoading():
+	case pr.Topic.Name == lesson.EndingTopic:
+		card.fillEnding()
+	case pr.Round != nil:
+		card.fillRoundEnd(pr)
 	case pr.IsComplete():
-		card.fillScore(pr)
+		card.Title = texts.Get("practice.score", "n", strconv.Itoa(pr.Results.Score()), "all", strconv.Itoa(len(pr.Results)))
+		card.Submission = &Submission{pr.Homework}
 		card.fillResults(pr)
 	default:
 		card.Title = texts.Get("practice.choose")
 		card.addParagraph(texts.Get("practice.about"))
-		for _, t := range lesson.PracticeTopics {
-			if t.IsEndless {
-				card.Practice.Topics = append(card.Practice.Topics, t.Name)
-			}
-		}
+		card.fillSkills(problem.Kinds)
+		card.Practice.IsIndex = true
 	}
-	card.ContentKey, c.Announcement = card.ProgressText+card.Title, card.Title
+	card.ContentKey, c.Announcement = card.ProgressText+card.Title, strings.TrimSpace(card.Title+" "+card.ProgressText)
 }
 
-// fillResults fills in the progress bar and its text.
+// fillResults fills in the progress bar of homework, and its text.
 func (c *Card) fillResults(pr *course.Practice) {
-	c.StepStates = make([]string, pr.Total())
+	c.StepStates = make([]string, len(pr.Homework.Problems))
 	results := pr.Results
 	switch {
-	case pr.Topic.IsEndless:
-		c.StepStates, results = make([]string, recentResultsMax), results[max(0, pr.Index+1-recentResultsMax):]
-		c.ProgressText = texts.Get("practice.tally", "n", strconv.Itoa(pr.Index+1), "right", strconv.Itoa(pr.Results.Score()))
 	case pr.IsExtra:
 		c.ProgressText = texts.Get("practice.extra")
 	case pr.Current != nil:
-		c.ProgressText = texts.Get("practice.progress", "n", strconv.Itoa(pr.Index+1), "all", strconv.Itoa(pr.Total()))
+		c.ProgressText = texts.Get("practice.progress", "n", strconv.Itoa(pr.Index+1), "all", strconv.Itoa(len(c.StepStates)))
 	}
 	for i := range c.StepStates {
 		switch {
@@ -104,20 +107,7 @@ func (c *Card) fillFinding(pr *course.Practice) {
 	} else if pr.IsComplete() {
 		c.NextLabel = texts.Get("practice.finish")
 	}
-	kind := lesson.ProblemKinds[pr.Current.Problem.Kind]
-	c.Practice.Lesson, c.Practice.LessonLabel = kind.Lesson, texts.Get("practice.lesson."+kind.Name)
-}
-
-func (c *Card) fillScore(pr *course.Practice) {
-	c.Title = texts.Get("practice.score", "n", strconv.Itoa(pr.Results.Score()), "all", strconv.Itoa(pr.Total()))
-	if pr.Homework != nil {
-		c.Submission = &Submission{pr.Homework}
-		return
-	}
-	if pr.Results.Score() == pr.Total() {
-		c.addParagraph(texts.Get("practice.perfect"))
-	} else {
-		c.addParagraph(texts.Get("practice.improve"))
-	}
-	c.ExitURL, c.ExitLabel, c.Practice.OffersTopics = "learn#continue", texts.Get("learn.resume"), true
+	name, step := lesson.TaughtIn(pr.Case)
+	c.Practice.Lesson = lesson.CoursePath + "/" + name + "#" + lesson.StepFragment + step
+	c.Practice.LessonLabel = texts.Get("practice.lesson." + lesson.ProblemKinds[pr.Case.Kind].Name)
 }

@@ -3,6 +3,7 @@ package course
 import (
 	"strings"
 
+	"parley/consensus/lab/practice/skill"
 	"parley/web/app/share"
 	"parley/web/app/workspace"
 	"parley/web/lesson"
@@ -17,8 +18,9 @@ type Platform interface {
 
 // Course opens lessons, stories and practice in a workspace.
 type Course struct {
-	Platform Platform // nil in figures
-	Seed     uint64   // the source of practice problems; random in a browser
+	Platform Platform       // nil in figures
+	Seed     uint64         // the source of practice problems; random in a browser
+	Skills   skill.Progress // valid while practice is open
 
 	ws             *workspace.Workspace
 	pausedLesson   *Lesson   // the lesson from which the playground was opened; may be nil

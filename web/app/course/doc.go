@@ -11,6 +11,7 @@
 //	story.go         stories from found runs
 //	homework.go      a student's first answers to a set from a link, and their result link
 //	framed.go        a lesson embedded in an article
-//	practice.go      a series of problems, and its score
+//	practice.go      a series of problems
+//	round.go         the cases of a topic, asked in pairs, and the stored skills
 //	finding.go       playing the run that explains an answer
 package course

@@ -57,6 +57,7 @@ type Lesson struct {
 	awaitsVerdict     bool                   // the worker is checking the clients' answers in the opened run
 	announcedEvents   int                    // how many events a screen reader has been given
 	task              *task                  // the task that the reader works on; may be nil
+	solvedTasks       []int                  // the steps solved on this visit, since a figure has no storage
 	playgroundFolds   workspace.Folds        // restored when the lesson is left
 	playgroundHistory workspace.SavedHistory // in a story: the undo history of the visitor's own run
 	violationTime     consensus.Time         // in a story: when an invariant is broken; 0 if none is
@@ -78,8 +79,10 @@ const lessonPath = "learn/"
 const AnswerShown = "shown"
 
 // lessonProgressPrefix, followed by the name of a lesson, is the storage key of the visitor's progress. The value is
-// the number of a step, or "done". The catalog of lessons reads it.
+// the number of a step, or progressDone. The catalog of lessons reads it.
 const lessonProgressPrefix = "lesson."
+
+const progressDone = "done"
 
 // Lesson returns the open lesson, or nil if the page is in another mode.
 func (c *Course) Lesson() *Lesson {
@@ -93,8 +96,11 @@ func (c *Course) EnterLesson(address string) {
 	address, solution, _ := strings.Cut(address, "#")
 	name, step, _ := strings.Cut(strings.TrimPrefix(address, lessonPath), "/")
 	solution = lesson.Unescape(solution)
+	if strings.HasPrefix(solution, lesson.StepFragment) {
+		step, solution = solution, ""
+	}
 	if l := c.Lesson(); l != nil && l.Name == name && l.Plan != nil {
-		l.StepIndex, l.Solution = parseStepIndex(step), solution
+		l.StepIndex, l.Solution = l.findStep(step), solution
 		l.GoTo(l.StepIndex)
 		return
 	}
@@ -109,7 +115,7 @@ func (c *Course) EnterLesson(address string) {
 	}
 	c.Platform.FetchLesson(name, func(text, why string) {
 		if c.ws.Mode == l {
-			l.handleFiles(text, why, parseStepIndex(step))
+			l.handleFiles(text, why, step)
 		}
 	})
 }
@@ -162,8 +168,11 @@ func (c *Course) openLesson(name string) {
 	c.EnterLesson(address)
 }
 
-// parseStepIndex converts the number of a step in an address, which counts from 1, to an index.
-func parseStepIndex(text string) int {
+// findStep returns the index of the step that an address names, by its ID or by its number from 1. It defaults to 0.
+func (l *Lesson) findStep(text string) int {
+	if id, ok := strings.CutPrefix(text, lesson.StepFragment); ok {
+		return max(0, slices.IndexFunc(l.Plan.Steps, func(s lesson.Step) bool { return s.ID == id }))
+	}
 	n, _ := strconv.Atoi(text)
 	return max(0, n-1)
 }
@@ -180,7 +189,7 @@ func (l *Lesson) resetPage() {
 }
 
 // handleFiles handles the fetched files of the lesson, or the reason why they are missing, and goes to a step.
-func (l *Lesson) handleFiles(bundle, why string, step int) {
+func (l *Lesson) handleFiles(bundle, why, step string) {
 	l.files = lesson.Unbundle(bundle)
 	if why == "" && l.files["lesson.txt"] == "" {
 		why = texts.Get("learn.none")
@@ -190,7 +199,7 @@ func (l *Lesson) handleFiles(bundle, why string, step int) {
 		return
 	}
 	l.Plan, _ = lesson.ParseBundle(l.Name, bundle)
-	l.StepIndex = min(step, len(l.Plan.Steps))
+	l.StepIndex = min(l.findStep(step), len(l.Plan.Steps))
 	l.showParts()
 	if s := l.player.Sides[0]; s.WorkerReady || s.Script != "" { // otherwise OpenFirstRun would open the script of the run before
 		l.GoTo(l.StepIndex)

@@ -333,8 +333,15 @@ func TestImpatientReaders(t *testing.T) {
 	}
 }
 
-func TestAFinishedLessonStaysFinished(t *testing.T) {
+func TestALessonIsDoneForGoodOnceItsTaskIsSolved(t *testing.T) {
 	kept := pagetest.Storage{"lesson.stop": "2"}
+	p, _ := pagetest.Learn(t, "learn/leader-crash/8", kept)
+	p.GoOn()
+	pagetest.Expect(t, "the progress after skipping the task", kept["lesson.leader-crash"], "8")
+	pagetest.Contains(t, "the summary", pagetest.Said(p.Screen().Card.Setback), "skipped the task in step 8")
+	p, _ = pagetest.Learn(t, "learn/leader-crash", kept)
+	p.Acted(p.Course.Lesson().Solve)
+	p.Until("a solution", func() bool { return p.Course.Lesson().AnswerRevealed })
 	for _, c := range [][2]string{{"3", "3"}, {"99", "done"}, {"1", "done"}} {
 		pagetest.Learn(t, "learn/leader-crash/"+c[0], kept)
 		pagetest.Expect(t, "the progress after step "+c[0], kept["lesson.leader-crash"], c[1])

@@ -3,8 +3,6 @@ package course
 import (
 	"cmp"
 	"math/bits"
-	"slices"
-	"strconv"
 	"strings"
 
 	"parley/consensus"
@@ -17,14 +15,7 @@ import (
 	"parley/web/texts"
 )
 
-// The score of a part is stored as "4/5" under the prefix and its name, where /learn reads it. With the suffix, the key
-// holds the seed and the results of the latest round.
-const (
-	practiceScorePrefix = "practice."
-	practiceRoundSuffix = ".round"
-)
-
-// Results has a character for each first try: '1' if it was right, and '0' otherwise.
+// Results has a character for each first answer to homework: '1' if it was right, and '0' otherwise.
 type Results string
 
 // Score returns the number of right answers.
@@ -38,15 +29,16 @@ func (r *Results) add(isRight bool) {
 	}
 }
 
-// Practice is the page as a series of problems, which the worker sets and solves. A wrong answer leads to extra problems
-// of the same kind, which don't count.
+// Practice is the page as a series of problems, which the worker sets and solves. They are a round of a topic
+// (round.go), or homework, in which a wrong answer leads to extra problems that don't count.
 type Practice struct {
 	workspace.Playground
 	player.Playback // the player's, except for Toggle
 	Attempt
 	demonstration
 
-	Topic    lesson.PracticeTopic // zero for homework, and for the list of topics
+	Topic    lesson.PracticeTopic // zero for homework, and for the list of skills
+	Round    *Round               // nil without a Topic
 	Homework *Homework            // nil unless the problems come from a link
 	Failure  string               // why there is nothing to show; "" if there is
 	Results  Results
@@ -54,7 +46,6 @@ type Practice struct {
 	ws              *workspace.Workspace
 	course          *Course
 	address         string
-	seed            uint64 // of the round's first problem
 	awaited         awaited
 	request         uint32 // the latest request for a problem
 	playgroundFolds workspace.Folds
@@ -72,7 +63,8 @@ const (
 // Attempt is the student's work on one problem. It is comparable.
 type Attempt struct {
 	Current  *frame.Solved // nil before the first problem and after the last
-	Index    int           // its position from 0; an extra problem has that of the one it follows
+	Case     problem.Case  // in homework, the easiest of its kind
+	Index    int           // its position in the pair or the homework, from 0; an extra problem has that of the one it follows
 	IsExtra  bool
 	Selected problem.Answer
 	Verdict  *problem.Finding // explains the grade; nil until the answer is checked
@@ -97,7 +89,7 @@ func (c *Course) Practice() *Practice {
 	return p
 }
 
-// OpenPractice opens a topic, or the list of topics for "", as a new entry in the browser's history.
+// OpenPractice opens a topic, or the list of skills for "", as a new entry in the browser's history.
 func (c *Course) OpenPractice(topic string) {
 	if c.ws.CheckCanReplace() {
 		address := strings.TrimSuffix(lesson.PracticePath+"/"+topic, "/")
@@ -113,18 +105,19 @@ func (c *Course) enterPractice(address string) {
 	}
 	p := &Practice{Playground: workspace.NewPlayground(c.ws), Playback: c.ws.Player, ws: c.ws, course: c, address: address}
 	path, fragment, _ := strings.Cut(address, "#")
-	topic := slices.IndexFunc(lesson.PracticeTopics, func(t lesson.PracticeTopic) bool { return path == lesson.PracticePath+"/"+t.Name })
-	if topic >= 0 {
-		p.Topic, p.seed, p.awaited = lesson.PracticeTopics[topic], c.newSeed(), nextProblem
-		p.restoreRound()
-	} else if path == homework.Path {
+	p.Topic = lesson.PracticeTopics()[strings.TrimPrefix(path, lesson.PracticePath+"/")]
+	if path == homework.Path {
 		if h, err := c.LoadHomework(fragment); err != nil {
 			p.Failure = texts.Error(err)
 		} else {
 			p.Homework, p.awaited = h, nextProblem
 		}
 	}
+	c.loadSkills()
 	p.enter()
+	if len(p.Topic.Cases) > 0 {
+		p.startRound()
+	}
 }
 
 func (c *Course) newSeed() uint64 {
@@ -161,45 +154,16 @@ func (p *Practice) Title() string {
 	if p.Homework != nil {
 		return cmp.Or(p.Homework.Title, texts.Get("practice.title"))
 	}
-	return texts.Or("practice.topic."+p.Topic.Name, texts.Get("practice.title"))
+	return p.Topic.Title(texts.Page())
 }
 
-// Total returns the number of problems that count, or 0 if there is no end.
-func (p *Practice) Total() int {
-	switch {
-	case p.Homework != nil:
-		return len(p.Homework.Problems)
-	case p.Topic.IsEndless:
-		return 0
-	}
-	return len(p.Topic.Kinds)
+// IsComplete reports whether this is homework, and every problem has been answered.
+func (p *Practice) IsComplete() bool {
+	return p.Homework != nil && len(p.Results) == len(p.Homework.Problems)
 }
-
-// IsComplete reports whether every problem that counts has been answered.
-func (p *Practice) IsComplete() bool { return p.Total() > 0 && len(p.Results) == p.Total() }
 
 // IsLoading reports whether a problem is on its way from the worker.
 func (p *Practice) IsLoading() bool { return p.awaited != noProblem }
-
-func (p *Practice) restoreRound() {
-	seedText, results, _ := strings.Cut(p.ws.Storage.Load(practiceScorePrefix+p.Topic.Name+practiceRoundSuffix), " ")
-	if seed, err := strconv.ParseUint(seedText, 10, 64); err == nil && len(results) <= p.Total() {
-		p.seed, p.Results = seed, Results(results)
-	}
-	p.storeRound()
-}
-
-func (p *Practice) storeRound() {
-	if p.Topic.IsEndless {
-		return
-	}
-	key := practiceScorePrefix + p.Topic.Name
-	p.ws.Storage.Store(storageKeyLastLesson, key)
-	p.ws.Storage.Store(key+practiceRoundSuffix, strconv.FormatUint(p.seed, 10)+" "+string(p.Results))
-	if p.IsComplete() {
-		p.ws.Storage.Store(key, strconv.Itoa(p.Results.Score())+"/"+strconv.Itoa(p.Total()))
-	}
-}
 
 // fetch asks the worker for the awaited problem. It is called after every frame, because opening a run or losing the
 // worker drops pending requests.
@@ -208,16 +172,16 @@ func (p *Practice) fetch() {
 		return
 	}
 	var command frame.Frame
-	switch i := len(p.Results); {
+	switch r := p.Round; {
+	case r != nil:
+		command = frame.Generate{Case: r.Case, Seed: r.seed, Index: uint8(len(r.Answered))}
 	case p.awaited == extraProblem:
-		command = frame.Generate{Case: problem.Case{Kind: p.Current.Problem.Kind}, Seed: p.course.newSeed()}
+		command = frame.Generate{Case: problem.Case{Kind: p.Case.Kind, Level: 1}, Seed: p.course.newSeed()}
 	case p.IsComplete():
 		p.Attempt, p.awaited = Attempt{}, noProblem
 		return
-	case p.Homework != nil:
-		command = frame.Solve{Problem: p.Homework.Problems[i].String()}
 	default:
-		command = frame.Generate{Case: problem.Case{Kind: p.Topic.Kinds[i%len(p.Topic.Kinds)]}, Seed: p.seed + uint64(i)}
+		command = frame.Solve{Problem: p.Homework.Problems[len(p.Results)].String()}
 	}
 	p.request = player.Ask(p.ws.Side(), command, p.receive, func(why string) {
 		p.Attempt, p.awaited, p.Failure = Attempt{}, noProblem, why
@@ -226,13 +190,15 @@ func (p *Practice) fetch() {
 
 func (p *Practice) receive(solved frame.Solved) {
 	switch i := len(p.Results); {
-	case p.awaited == extraProblem && !p.Topic.IsEndless:
-		p.Attempt = Attempt{Current: &solved, Index: p.Index, IsExtra: true}
-	case p.Homework != nil && i < len(p.Homework.Answers): // answered on an earlier visit
+	case p.Round != nil:
+		p.Attempt = Attempt{Current: &solved, Case: p.Round.Case, Index: len(p.Round.Answered)}
+	case p.awaited == extraProblem:
+		p.Attempt = Attempt{Current: &solved, Case: p.Case, Index: p.Index, IsExtra: true}
+	case i < len(p.Homework.Answers): // answered on an earlier visit
 		p.Results.add(p.Homework.Answers[i] == solved.Solution.Right)
 		return
 	default:
-		p.Attempt = Attempt{Current: &solved, Index: i}
+		p.Attempt = Attempt{Current: &solved, Case: problem.Case{Kind: solved.Problem.Kind}, Index: i}
 	}
 	p.awaited = noProblem
 }
@@ -259,6 +225,10 @@ func (p *Practice) Advance() {
 	case !p.CanAdvance() || p.IsLoading():
 	case p.Verdict == nil:
 		p.check()
+	case p.IsFirstOfPair():
+		p.review(1)
+	case p.Round != nil:
+		p.startTry()
 	case p.IsWrong():
 		p.await(extraProblem)
 	default:
@@ -269,20 +239,21 @@ func (p *Practice) Advance() {
 // Alternative returns the label and the action of the card's second button. The label is "" if there is no such button.
 func (p *Practice) Alternative() (label string, do func()) {
 	switch {
-	case p.IsLoading():
+	case p.IsLoading(), p.Failure != "":
 	case p.MayBeEmpty():
 		return texts.Get("practice.none"), func() {
 			p.Selected = 0
 			p.check()
 		}
-	case p.IsWrong() && !p.Topic.IsEndless, p.IsExtra && p.Verdict == nil:
-		return texts.Get("practice.skip"), func() { p.await(nextProblem) }
-	case p.IsComplete() && p.Current == nil && p.Homework == nil:
-		return texts.Get("practice.again"), func() {
-			p.seed, p.Results = p.course.newSeed(), ""
-			p.storeRound()
-			p.await(nextProblem)
+	case p.Topic.Name == lesson.EndingTopic:
+		if weakest, ok := p.course.Skills.Weakest(); ok {
+			kind := lesson.ProblemKinds[weakest]
+			return texts.Get("practice.weakest." + kind.Name), func() { p.course.OpenPractice(kind.Topic) }
 		}
+	case p.Round != nil:
+		return p.roundAlternative()
+	case p.IsWrong(), p.IsExtra && p.Verdict == nil:
+		return texts.Get("practice.skip"), func() { p.await(nextProblem) }
 	case p.Homework != nil && p.Homework.isRevisited:
 		return texts.Get("homework.start-over"), func() {
 			p.Homework.forget()
@@ -300,16 +271,20 @@ func (p *Practice) await(what awaited) {
 }
 
 func (p *Practice) check() {
-	s := &p.Current.Solution
-	switch {
-	case p.IsExtra:
-	case p.Homework != nil:
-		p.Homework.Record(p.Index, p.Selected)
-		p.Results.add(p.Homework.Answers[p.Index] == s.Right) // another tab may have answered first
-	default:
-		p.Results.add(p.Selected == s.Right)
-		p.storeRound()
+	if p.Round != nil {
+		p.answerInRound()
+		return
 	}
+	if !p.IsExtra {
+		p.Homework.Record(p.Index, p.Selected)
+		p.Results.add(p.Homework.Answers[p.Index] == p.Current.Solution.Right) // another tab may have answered first
+	}
+	p.explain()
+}
+
+// explain shows the feedback on the selected answer.
+func (p *Practice) explain() {
+	s := &p.Current.Solution
 	// A right answer is explained by its only option, or else by the trap that it has avoided.
 	p.Verdict = s.Refute(p.Selected)
 	if bits.OnesCount64(uint64(s.Right)) != 1 {

@@ -121,7 +121,8 @@ func (l *Lesson) announceStep() {
 	l.announceText()
 }
 
-// saveProgress puts the step into the address bar and into the storage. A finished lesson stays finished.
+// saveProgress puts the step into the address bar and into the storage. A finished lesson stays finished, and one
+// with a skipped task resumes there.
 func (l *Lesson) saveProgress() {
 	w, address, progress := l.ws, l.Address(), strconv.Itoa(l.StepIndex+1)
 	if l.Solution != "" {
@@ -129,10 +130,13 @@ func (l *Lesson) saveProgress() {
 	}
 	l.course.Platform.ShowAddress(address, true /* replace */)
 	if l.StepIndex == len(l.Plan.Steps) {
-		progress = "done"
+		progress = progressDone
+		if step, ok := l.SkippedTask(); ok {
+			progress = strconv.Itoa(step + 1)
+		}
 	}
 	w.Storage.Store(storageKeyLastLesson, lessonProgressPrefix+l.Name)
-	if w.Storage.Load(lessonProgressPrefix+l.Name) != "done" {
+	if w.Storage.Load(lessonProgressPrefix+l.Name) != progressDone {
 		w.Storage.Store(lessonProgressPrefix+l.Name, progress)
 	}
 }

@@ -47,7 +47,7 @@ func (c *Course) openStory(f *workspace.FoundRun, violation narrate.Violation) {
 	l.violationTime = violation.T
 	files, cursors := lesson.Story(&s.Run, outcome)
 	l.stepCursors = cursors
-	l.handleFiles(lesson.Bundle(files), "", 0)
+	l.handleFiles(lesson.Bundle(files), "", "1")
 }
 
 // newStory enters a story that has no steps yet, and keeps the undo history that leads back to the visitor's own run. If

@@ -2,6 +2,7 @@ package course
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"parley/consensus"
@@ -133,6 +134,10 @@ func (l *Lesson) followOutcome() {
 		l.player.ShowAsLatest(t.outcome.At)
 		l.player.Pause()
 		l.AnswerRevealed, t.hasFailed = t.outcome.IsSolved, t.outcome.IsFailed
+		if t.outcome.IsSolved {
+			l.solvedTasks = append(l.solvedTasks, l.StepIndex)
+			l.ws.Storage.Store(l.taskKey(l.StepIndex), progressDone)
+		}
 		l.player.Announcement = texts.Plain(cmp.Or(l.Setback(), l.FillRevealed(text.SolvedText)))
 	case t.outcome.IsFailed || !l.player.IsPlaying():
 	case t.showsSolution:
@@ -140,6 +145,20 @@ func (l *Lesson) followOutcome() {
 	case l.ActionsUsed > 0:
 		l.playTo(t.outcome.At, verdictDelayMax, l.followOutcome)
 	}
+}
+
+// taskKey returns the storage key that marks the task of a step as solved.
+func (l *Lesson) taskKey(step int) string { return "task." + l.Name + "." + l.Plan.Steps[step].ID }
+
+// SkippedTask returns the index of the first task that keeps the lesson from being done, if there is one.
+func (l *Lesson) SkippedTask() (step int, ok bool) {
+	isDone := func(key string) bool { return l.ws.Storage.Load(key) == progressDone }
+	for i, s := range l.Plan.Steps {
+		if s.Kind == lesson.Do && !slices.Contains(l.solvedTasks, i) && !isDone(l.taskKey(i)) {
+			return i, !isDone(lessonProgressPrefix + l.Name)
+		}
+	}
+	return 0, false
 }
 
 // HasFailed reports whether the reader has to start the task over.
