@@ -109,25 +109,28 @@ func drawMajority(r *consensus.Rand) []problem.Problem {
 func drawOneBallot(r *consensus.Rand) []problem.Problem {
 	v := drawValues(r)
 	e := drawProposals(r, v[0], v[0], v[1], pick(r, v[:3]...))
-	e[1].Term = inRoundOf(e[0], e[1])
+	e[1].Term, e[3] = inRoundOf(e[0], e[1]), pick(r, e[2], e[3], problem.Entry{})
 	return splitMajority(r, e)
 }
 
-// drawSharedRound is like drawOneBallot, but the ballots of the majority differ only in their proposers.
+// drawSharedRound is like drawOneBallot, but the ballots of the majority differ only in their proposers. A fourth
+// acceptor holds the value from another ballot, so the holders never all agree.
 func drawSharedRound(r *consensus.Rand) []problem.Problem {
 	v := drawValues(r)
-	e := drawProposals(r, v[0], v[0], v[1], pick(r, v[:3]...))
+	e := drawProposals(r, v[0], v[0], v[1], v[0])
 	e[1].Term, e[2].Term = drawBallot(r, roundOf(e[0].Term)), drawBallot(r, roundOf(e[0].Term))
+	e[3] = pick(r, e[1], e[3], e[3])
 	return splitMajority(r, e)
 }
 
 // splitMajority returns a pair in which e[0] is chosen, and in which some of its acceptors hold e[1] instead, which has
 // the same value. The rival e[2] must come between them, or the picture would not show that nothing is chosen.
+// The fifth acceptor holds e[3].
 func splitMajority(r *consensus.Rand, e []problem.Entry) []problem.Problem {
 	if e[1].Term >= e[2].Term || e[2].Term >= e[0].Term {
 		return nil
 	}
-	chosen := tally{e[0], e[0], e[0], e[2], pick(r, e[1], e[2], e[3], problem.Entry{})}
+	chosen := tally{e[0], e[0], e[0], e[2], e[3]}
 	split := chosen
 	split[0], split[1] = e[1], pick(r, e[0], e[0], e[1])
 	return arrange(r, problem.Chosen, chosen, split)

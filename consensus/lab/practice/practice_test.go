@@ -21,7 +21,7 @@ var kindTests = map[problem.Kind]struct {
 	problem.Loss:     {"Loss", 50, logsShape, verifyLoss, lossShortcuts},
 	problem.Append:   {"Append", 30, logsShape, verifyAppend, appendShortcuts},
 	problem.Proposal: {"Proposal", 10, acceptorsShape, verifyProposal, proposalShortcuts},
-	problem.Chosen:   {"Chosen", 10, acceptorsShape, verifyChosen, chosenShortcuts},
+	problem.Chosen:   {"Chosen", 8, acceptorsShape, verifyChosen, chosenShortcuts},
 	problem.Read:     {"Read", 10, historyShape, verifyRead, readShortcuts},
 }
 
@@ -78,7 +78,7 @@ func testCase(t *testing.T, c problem.Case, seeds int) [][]solved {
 	}
 	t.Logf("%s: %d distinct problems", c.Name(), len(shapes))
 	if want := min(k.variety, seeds/4); len(shapes) < want {
-		t.Errorf("want at least %d", want)
+		t.Fatalf("want at least %d", want)
 	}
 	return all
 }

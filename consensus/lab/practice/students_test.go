@@ -219,6 +219,15 @@ func choosesBy(key func(problem.Row) int) func(problem.Problem, problem.Option) 
 }
 
 var chosenShortcuts = shortcuts{
+	"a majority, unless some holder has another ballot": func(p problem.Problem, o problem.Option) bool {
+		a := acceptors(p.Rows)
+		for _, value := range colors {
+			if holders, ballot := a.holders(value, a.all()); holders.Len() >= a.majority() && holders == a.voters(ballot) {
+				return o.Value == value
+			}
+		}
+		return o.Value == ""
+	},
 	"always none":                  func(_ problem.Problem, o problem.Option) bool { return o.Value == "" },
 	"a majority in one round":      choosesBy(func(row problem.Row) int { return roundOf(row.Entries[0].Term) }),
 	"a majority with one promise":  choosesBy(func(row problem.Row) int { return int(row.Term) }),
