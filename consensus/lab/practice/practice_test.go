@@ -21,7 +21,7 @@ var kindTests = map[problem.Kind]struct {
 	problem.Loss:     {"Loss", 50, logsShape, verifyLoss, lossShortcuts},
 	problem.Append:   {"Append", 30, logsShape, verifyAppend, appendShortcuts},
 	problem.Proposal: {"Proposal", 10, acceptorsShape, verifyProposal, proposalShortcuts},
-	problem.Chosen:   {"Chosen", 8, acceptorsShape, verifyChosen, chosenShortcuts},
+	problem.Chosen:   {"Chosen", 5, acceptorsShape, verifyChosen, chosenShortcuts},
 	problem.Read:     {"Read", 10, historyShape, verifyRead, readShortcuts},
 }
 

@@ -9,7 +9,7 @@ import (
 
 func TestLinearizationPointsAscendInsideTheirBars(t *testing.T) {
 	for seed := range uint64(100) {
-		p := practice.Generate(problem.Case{Kind: problem.Read, Level: 1}, seed)[0]
+		p := practice.Generate(problem.Case{Kind: problem.Read, Level: uint8(seed % problem.Levels)}, seed)[0]
 		s, err := practice.Solve(p)
 		if err != nil {
 			t.Fatal(err)
