@@ -68,5 +68,34 @@ func testHomework(t *testing.T, host *Server) {
 	p.WaitText("#attention", "Duplicate of line 1")
 	p.WaitText("#attention", "damaged")
 	p.Wait(`document.querySelector("#students tbody").textContent === "Ada5 of 6✗✓✓✓✓✓"`)
+	p.Wait(`document.querySelectorAll("#results .board").length === ` + strconv.Itoa(len(answers)))
+	p.Click("#results label:nth-child(2)")
+	p.WaitFor(`#results :is([data-grade="wrong"], [data-grade="missed"])`)
 	p.Wait(`document.documentElement.scrollWidth <= 390`)
+}
+
+func TestFigure7AsHomework(t *testing.T) {
+	t.Parallel()
+	p := New(t, Serve(t))
+	p.Size(390, 664)
+	p.Go("/practice")
+	p.Click("#practice-own")
+	p.WaitFor("#setup-log")
+	p.Click(`[data-example="7"]`)
+	p.WaitText("#setup-board", "N7")
+	p.Click("#setup-homework button")
+	p.WaitText("#setup-homework a", "(1)")
+	p.Click("#setup-homework a")
+	p.WaitText("#own", "N7")
+	Eval[string](p, `document.querySelector("[name=count]").value = "0"`)
+	p.Click("#assign .main")
+	p.WaitFor("#assigned")
+
+	p.visit(p.value("#set-link"))
+	for _, winner := range []string{"0", "1", "3", "4"} {
+		p.Click(`#board [data-option="` + winner + `"]`)
+	}
+	p.Click("#card-on:enabled")
+	p.Wait(`document.querySelectorAll('#board [data-grade="right"]').length === 4`)
+	p.Wait(`(board => board.scrollWidth <= board.clientWidth)(document.querySelector("#board"))`)
 }

@@ -109,6 +109,7 @@ func TestDuelOnPhone(t *testing.T) {
 	}
 	move(`[data-act="manual"]`)
 	move(`[data-act="duel"]`)
+	p.Click(`[data-picture]:not([data-picture="flow"])`) // the flow has its own buttons for messages
 	move(`#moves li:first-of-type [data-move="deliver"]`)
 	p.WaitText("#moves ol", "promise")
 

@@ -2,7 +2,10 @@
 import "./learn.js";
 import {save} from "./experiments/files.js";
 import {inSite} from "./shared/site.js";
+import {store, stored} from "./shared/storage.js";
 import {ask, Refusal} from "./shared/workers.js";
+
+const ownKey = "parley.homework.own"; // written by the log editor (web/app/tools/homework.go)
 
 const byID = (id) => document.getElementById(id);
 const make = (name, properties) => Object.assign(document.createElement(name), properties);
@@ -24,6 +27,59 @@ async function submit(form, output, request) {
     }
 }
 
+// showOwnProblems lists the problems from the log editor, which join the next set.
+async function showOwnProblems() {
+    byID("own").hidden = byID("assigned").hidden = true;
+    const own = stored(ownKey);
+    const answer = own && (await submit(byID("assign"), byID("own"), {do: "preview", own}));
+    byID("own").replaceChildren(...(answer ? answer.previews.map(makePreview) : []));
+}
+
+function makePreview({problem, heading, picture}) {
+    const preview = byID("own-problem").content.firstElementChild.cloneNode(true);
+    preview.querySelector("span").textContent = heading;
+    preview.querySelector("figure").innerHTML = picture;
+    preview.querySelector("button").onclick = () => {
+        const own = stored(ownKey).split(" ");
+        store(ownKey, own.filter((other) => other !== problem).join(" "));
+        preview.remove();
+        byID("assigned").hidden = true;
+        byID("add-own").focus();
+    };
+    return preview;
+}
+
+// makeResult shows a problem beside the answers of the class. The first group has the right answer.
+function makeResult({problem, heading, link, picture, groups}, number) {
+    const figure = make("figure", {innerHTML: picture}),
+        answers = make("fieldset", {ariaLabel: heading}),
+        total = groups.reduce((sum, group) => sum + group.students.length, 0);
+    for (const [i, {answer, text, mistake, students}] of groups.entries()) {
+        const radio = make("input", {type: "radio", name: `answer-${number}`, checked: i === 0});
+        radio.onchange = async () => {
+            const marked = await ask({do: "mark", problem, answer, right: groups[0].answer}).catch(() => null);
+            if (!marked) {
+                figure.textContent = figure.closest("main").dataset.failed;
+            } else if (radio.checked) {
+                figure.innerHTML = marked.picture;
+            }
+        };
+        const label = answers.appendChild(make("label"));
+        label.style.setProperty("--share", students.length / total);
+        label.append(
+            radio,
+            make("span", {textContent: `${i === 0 ? "✓" : "✗"} ${text}`}),
+            make("b", {textContent: students.length}),
+            make("small", {textContent: mistake}),
+            make("small", {className: "names", textContent: students.join(", ")}),
+        );
+    }
+    const result = make("div", {className: "problem"});
+    result.appendChild(make("h4")).append(make("a", {href: link, target: "_blank", textContent: heading}));
+    result.append(figure, answers);
+    return result;
+}
+
 async function assign() {
     const fields = new FormData(byID("assign"));
     const set = await submit(byID("assign"), byID("assigned"), {
@@ -31,6 +87,7 @@ async function assign() {
         title: fields.get("title"),
         count: Number(fields.get("count")),
         kinds: fields.getAll("kind").map(Number),
+        own: stored(ownKey),
         seed: crypto.getRandomValues(new Uint32Array(1))[0],
     });
     if (set) {
@@ -76,10 +133,14 @@ async function grade(text, set) {
         byID(id).querySelector("table").replaceWith(table);
         byID(id).hidden = !rows.length;
     }
+    byID("results").replaceChildren(...report.results.map(makeResult));
+    byID("problems").hidden = !report.results.length;
     byID("report-title").focus();
     byID("report-title").scrollIntoView();
 }
 
+addEventListener("pageshow", showOwnProblems); // also after Back from the editor
+addEventListener("storage", ({key}) => key === ownKey && showOwnProblems());
 addEventListener("DOMContentLoaded", () => {
     document.querySelector("main").onsubmit = (event) => {
         event.preventDefault();

@@ -17,6 +17,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/lab/initial/logtable"
+	"parley/consensus/lab/practice/problem"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
@@ -159,6 +160,7 @@ func Check(config sim.Config, rows []logtable.Row) (logtable.Analysis, error) {
 		return t.Analysis, err
 	}
 	t.Script, t.setup = script.String(), script.Setup
+	t.Stored = t.problemRows()
 	t.compareLogs()
 	if t.HasSlots {
 		t.findChosen()
@@ -170,6 +172,25 @@ func Check(config sim.Config, rows []logtable.Row) (logtable.Analysis, error) {
 		}
 	}
 	return t.Analysis, err
+}
+
+// problemRows returns the disks without votes, trailing empty slots, or the commands of a log.
+func (t *table) problemRows() (rows []problem.Row) {
+	for _, disk := range t.disks {
+		row, length := problem.Row{Term: disk.Term}, 0
+		for i, e := range disk.Log {
+			entry := problem.Entry{Term: e.Term}
+			if t.HasSlots {
+				entry.Value = shortValue(t.protocol, e, i)
+			}
+			if row.Entries = append(row.Entries, entry); e.Term > 0 {
+				length = i + 1
+			}
+		}
+		row.Entries = row.Entries[:length]
+		rows = append(rows, row)
+	}
+	return rows
 }
 
 // CheckSlot is Check for the first slot of Paxos acceptors, given as well-formed disks from N1 on. Proposers hear only

@@ -13,12 +13,13 @@ func (b *builder) addHomework() error {
 	})
 	return b.addPage("homework", page{
 		section: section{
-			Name: "learn", Styles: []string{"/assets/homework.css"}, Script: "/assets/homework.js", Texts: "/assets/" + b.code + ".txt", Type: "website",
+			Name: "learn", Styles: []string{"/assets/board.css", "/assets/homework.css"},
+			Script: "/assets/homework.js", Texts: "/assets/" + b.code + ".txt", Type: "website",
 		},
 		Path: "homework", Title: title, Description: about,
 		Data: map[string]any{
 			"Kinds": gradebook.KindNames(b.lang), "ProblemsMax": homework.ProblemsMax, "TextMax": homework.TextMax,
-			"Tables": []string{"attention", "mistakes", "problems", "students"},
+			"Tables": []string{"attention", "mistakes", "students"}, "Editor": playground("do=own-problem"),
 		},
 	})
 }

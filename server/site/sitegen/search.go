@@ -39,7 +39,8 @@ func (b *builder) addSearchIndex(english []item) error {
 	for _, m := range commandKey.FindAllStringSubmatch(texts.File(texts.English), -1) {
 		key := "command." + m[1]
 		b.items = append(b.items, item{
-			Kind: "command", Name: m[1], Title: b.lang.Get(key), Keywords: b.lang.Or(key+".words", ""), Address: playground("do=" + m[1]),
+			Kind: "command", Name: m[1], Title: b.lang.Get(key), About: b.lang.Or(key+".about", ""),
+			Keywords: b.lang.Or(key+".words", ""), Address: playground("do=" + m[1]),
 		})
 	}
 	if err := b.addAlgorithmItems(); err != nil {

@@ -24,6 +24,7 @@ func commands() map[string]func(*Page) {
 		"manual":              func(p *Page) { p.Delivery.Toggle() },
 		"new-run":             func(p *Page) { p.Selection.TogglePopover(workspace.PopoverNewRun) },
 		"open-log":            inPlayground(func(p *Page) { p.Selection.TogglePopover(workspace.PopoverTraces) }),
+		"own-problem":         inPlayground(func(p *Page) { p.LogEditor.Show() }),
 		"practice":            inPlayground(func(p *Page) { p.Course.OpenPractice("") }),
 		"request":             func(p *Page) { p.Requests.SendWrite(consensus.None) },
 		"room":                func(p *Page) { p.Classroom.Dialog.Toggle() },

@@ -6,4 +6,5 @@
 //	plugin.go        loading and finding the files of plugins
 //	script.go        editing the run as a script
 //	logs.go          setting up the logs of a new run
+//	homework.go      adding those logs to homework, as a problem
 package tools

@@ -11,6 +11,7 @@ import (
 	"parley/live/frame"
 	"parley/web/app/player"
 	"parley/web/app/workspace"
+	"parley/web/render/model/playback"
 	"parley/web/texts"
 )
 
@@ -35,14 +36,17 @@ type LogEditor struct {
 	Checked frame.LogsChecked // the worker's latest answer
 	Problem string            // one that belongs to no cell
 
+	Refusal string // why the rows could not be added to homework
+
 	Selected int    // the row that is being edited
 	LogText  string // its entries, as typed
 
 	ws        *workspace.Workspace
-	editedFor string // the algorithm for which Rows were typed; "" if they come from a run
-	version   int    // counts the requests, so that outdated answers are ignored
-	setup     string // the settings under which Rows are checked, as a script
-	played    string // the script that the editor opened last
+	homework  []string // the problems under storageKeyOwnProblems
+	editedFor string   // the algorithm for which Rows were typed; "" if they come from a run
+	version   int      // counts the requests, so that outdated answers are ignored
+	setup     string   // the settings under which Rows are checked, as a script
+	played    string   // the script that the editor opened last
 }
 
 // IsOffered reports whether the page has a button for the editor. If the algorithm does not support it, the button says so.
@@ -51,13 +55,28 @@ func (e *LogEditor) IsOffered() bool {
 	return s.HasRun() && !s.IsTrace && !p.IsComparing() && e.ws.Traits().EditsRun() && e.ws.Traits().HasSidePanel
 }
 
+func (e *LogEditor) canOpen() bool {
+	return e.IsOffered() && slices.Contains(e.ws.Player.DiskAlgorithms, e.ws.Side().Algorithm())
+}
+
+// Show opens the dialog. If the editor cannot describe the open run, it first replaces that with a run of Raft.
+func (e *LogEditor) Show() {
+	if e.Open = false; e.canOpen() {
+		e.Toggle()
+		return
+	}
+	e.ws.LeaveRun()
+	e.ws.ReplaceRuns([]string{playback.FirstRun().String()})
+	e.ws.Opening.Then = e.Toggle
+}
+
 // Toggle opens or closes the dialog. It opens with what was last typed, or else with the logs on the screen.
 func (e *LogEditor) Toggle() {
 	if e.Open {
 		e.Open = false
 		return
 	}
-	if !e.IsOffered() || !slices.Contains(e.ws.Player.DiskAlgorithms, e.ws.Side().Algorithm()) {
+	if !e.canOpen() {
 		e.ws.Player.Fail(texts.Get("initial.unavailable"))
 		return
 	}
@@ -198,7 +217,8 @@ func (e *LogEditor) check(ifRunnable func()) {
 		if !e.Open || version != e.version {
 			return
 		}
-		e.Checked, e.Problem = checked, ""
+		e.Checked, e.Problem, e.Refusal = checked, "", ""
+		e.loadHomework()
 		if e.Rows == nil {
 			e.Rows = checked.Rows
 			e.Select(0)

@@ -24,10 +24,11 @@ type (
 	// If a cell is unreadable, it has no Script, Elections or Slots.
 	Analysis struct {
 		Rows               []Row
-		HasVotes, HasSlots bool   // properties of the algorithm
-		Script             string // a run that starts from the logs
-		LogLines           string // what the scripts of all findings leave out; see Complete
-		Why                string // a phrase for a problem that belongs to no cell
+		Stored             []problem.Row // the Rows as a practice problem has them; nil if there is no Script
+		HasVotes, HasSlots bool          // properties of the algorithm
+		Script             string        // a run that starts from the logs
+		LogLines           string        // what the scripts of all findings leave out; see Complete
+		Why                string        // a phrase for a problem that belongs to no cell
 		Problems           []CellProblem
 		Elections          []Election // by candidate
 		Entries            []EntryOutlook

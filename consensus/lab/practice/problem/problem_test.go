@@ -32,3 +32,14 @@ func TestOptionsSurviveTheTextForm(t *testing.T) {
 		}
 	}
 }
+
+func TestOptionsFitInAnAnswer(t *testing.T) {
+	p := Problem{Kind: Loss, Rows: make([]Row, RowsMax)}
+	for n := 1; n <= OptionsMax+1; n++ {
+		row := &p.Rows[n%RowsMax]
+		row.Entries = append(row.Entries, Entry{Term: consensus.Term(n)})
+		if _, err := Parse(p.String()); (err == nil) != (n <= OptionsMax) {
+			t.Errorf("%d options: %v", n, err)
+		}
+	}
+}

@@ -9,10 +9,11 @@ import (
 	"parley/internal/wire"
 )
 
-// The limits of a problem. With them, its options fit in an Answer.
+// The limits of a problem.
 const (
 	RowsMax    = 7
-	EntriesMax = 9 // in a row or a request
+	EntriesMax = 12 // in a row or a request, as in Figure 7 of the Raft paper
+	OptionsMax = 64 // the bits of an Answer
 	OpsMax     = 8
 	valueMax   = 8 // bytes
 	termMax    = 9999
@@ -30,7 +31,7 @@ func Parse(text string) (p Problem, err error) {
 	data, err := base64.RawURLEncoding.DecodeString(text)
 	c := wire.Coder{In: data, Reading: true}
 	p.code(&c)
-	if c.End(); err != nil || c.Problem != "" || !p.isWellFormed() {
+	if c.End(); err != nil || c.Problem != "" || !p.isWellFormed() || len(p.Options()) > OptionsMax {
 		return Problem{}, errors.New("this problem is damaged; ask for the link again")
 	}
 	return p, nil

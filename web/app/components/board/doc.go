@@ -6,12 +6,12 @@
 //	question.go  a problem, its answer and its grading
 //	follow.go    the moves that start from the problem
 //	history.go   the operations of clients, for a problem about a read
+//	html.go      the picture for a page without Vugu
 package board
 
 import (
 	"strconv"
 
-	"parley/web/app/components/widget"
 	"parley/web/texts"
 )
 
@@ -20,8 +20,15 @@ import (
 
 // Templates cannot import packages, so they use these names.
 var (
-	T         = texts.Get
-	ariaBool  = strconv.FormatBool
-	omitEmpty = widget.OmitEmpty
-	itoa      = strconv.Itoa
+	T        = texts.Get
+	ariaBool = strconv.FormatBool
+	itoa     = strconv.Itoa
 )
+
+// omitEmpty leaves out an attribute without a value. Importing it from package widget would link the page into wasm/tools.
+func omitEmpty(value string) any {
+	if value == "" {
+		return nil
+	}
+	return value
+}

@@ -7,8 +7,10 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/lab/initial/logtable"
+	"parley/consensus/lab/practice/problem"
 	"parley/web/app/components/board"
 	"parley/web/app/tools"
+	"parley/web/lesson"
 	"parley/web/render/model/view"
 	"parley/web/texts"
 )
@@ -80,6 +82,12 @@ func NewLogs(e *tools.LogEditor, run *view.Run) Logs {
 		c.Slots = append(c.Slots, newSlotAnswer(run, strconv.Itoa(i+1), slot))
 	}
 	return c
+}
+
+func questionOf(kind problem.Kind) string { return T("practice.ask." + lesson.ProblemKinds[kind].Name) }
+
+func (c *Logs) homeworkLabel() string {
+	return T("initial.homework.open", "n", strconv.Itoa(c.HomeworkCount()))
 }
 
 // drawRows draws the logs as they are typed.

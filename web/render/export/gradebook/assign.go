@@ -26,15 +26,24 @@ func KindNames(lang *texts.Language) []string {
 	}
 }
 
-// Assign returns a set of count different problems, divided evenly among the kinds and in their order. It fails unless
-// count is from len(kinds) to [homework.ProblemsMax].
-func Assign(title string, kinds []problem.Kind, count int, seed uint64) (homework.Set, error) {
+// Assign returns a set of count different problems, divided evenly among the kinds and in their order, followed by the
+// teacher's own. Without kinds, count is ignored. It fails if the set would be empty or exceed [homework.ProblemsMax], or
+// if count is neither 0 nor at least len(kinds).
+func Assign(title string, kinds []problem.Kind, count int, seed uint64, own ...problem.Problem) (homework.Set, error) {
 	const repeatsMax = 200
 	set := homework.Set{Title: homework.Clean(title)}
 	if len(kinds) == 0 {
-		return set, phrase.Errorf("Choose at least one kind of problem.")
+		count = 0
 	}
-	if count < len(kinds) || count > homework.ProblemsMax {
+	switch {
+	case len(kinds)+len(own) == 0:
+		return set, phrase.Errorf("Choose at least one kind of problem, or add your own.")
+	case count+len(own) > homework.ProblemsMax:
+		return set, phrase.Errorf("A set holds at most {1} problems, including your own. Choose fewer.", homework.ProblemsMax)
+	case count == 0 && len(own) > 0:
+		set.Problems = own
+		return set, nil
+	case count < len(kinds):
 		return set, phrase.Errorf("Choose from {1} to {2} problems, so that each kind appears.", len(kinds), homework.ProblemsMax)
 	}
 	seen := map[string]bool{}
@@ -47,6 +56,7 @@ func Assign(title string, kinds []problem.Kind, count int, seed uint64) (homewor
 		}
 		seen[p.String()] = true
 		if set.Problems = append(set.Problems, p); len(set.Problems) == count {
+			set.Problems = append(set.Problems, own...)
 			return set, nil
 		}
 	}

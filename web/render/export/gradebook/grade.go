@@ -35,8 +35,13 @@ type Book struct {
 // entry is a link that was handed in.
 type entry struct {
 	homework.Found
-	setID string // "" unless the link is an intact result
-	note  string // why the teacher should check it
+	setID    string // "" unless the link is an intact result
+	note     string // why the teacher should check it
+	original *entry // the first entry that this one repeats, or nil
+}
+
+func (e *entry) repeats(other *entry) bool {
+	return e.setID == other.setID && strings.EqualFold(e.Name, other.Name) && slices.Equal(e.Answers, other.Answers)
 }
 
 // Grade finds the links in a text, and grades those that answer Book.Sets[setIndex]. Every other link gets a note. site is
@@ -53,7 +58,11 @@ func Grade(lang *texts.Language, site, text string, setIndex int) (*Book, error)
 		e := &entry{Found: found}
 		if len(e.Answers) > 0 {
 			e.setID = e.ID()
-			sets[e.setID], setIDs = e.Set, append(setIDs, e.setID)
+			if same := slices.IndexFunc(b.entries, e.repeats); same >= 0 {
+				e.original = b.entries[same]
+			} else {
+				sets[e.setID], setIDs = e.Set, append(setIDs, e.setID)
+			}
 		}
 		if b.entries = append(b.entries, e); len(b.entries) > linksMax {
 			return nil, tooMuch
@@ -87,15 +96,15 @@ func (b *Book) admit(setID string) {
 	for _, e := range b.entries {
 		name := strings.ToLower(e.Name)
 		namesakes := byName[name]
-		switch same := slices.IndexFunc(namesakes, func(o *entry) bool { return slices.Equal(o.Answers, e.Answers) }); {
+		switch {
 		case e.Err != nil:
 			e.note = b.lang.Error(e.Err)
 		case e.setID == "":
 			e.note = b.lang.Get("homework.unanswered")
 		case e.setID != setID:
 			e.note = b.lang.Get("homework.other-set", "title", titleOf(b.lang, e.Set))
-		case same >= 0:
-			e.note = b.lang.Get("homework.duplicate", "line", strconv.Itoa(namesakes[same].Line))
+		case e.original != nil:
+			e.note = b.lang.Get("homework.duplicate", "line", strconv.Itoa(e.original.Line))
 		default:
 			if len(namesakes) > 0 {
 				e.note = b.lang.Get("homework.same-name", "line", strconv.Itoa(namesakes[0].Line))
@@ -120,20 +129,27 @@ func (b *Book) marks(e *entry, right, wrong string) (marks []string, score int) 
 	return marks, score
 }
 
-// mistakesIn returns the names of the mistakes that explain a student's answer to problem i.
-func (b *Book) mistakesIn(e *entry, i int) (names []string) {
+// diagnose returns the name of the only mistake that leads to a wrong answer to problem i. If several do, the answer
+// identifies none of them, and the name is "".
+func (b *Book) diagnose(i int, answer problem.Answer) string {
+	var names []string
 	for _, m := range b.solutions[i].Mistakes {
-		if m.Answer == e.Answers[i] && m.Answer != b.solutions[i].Right {
-			names = append(names, b.lang.Sentence(m.Name))
+		if m.Answer == answer && answer != b.solutions[i].Right {
+			names = append(names, m.Name)
 		}
 	}
-	return names
+	if len(slices.Compact(names)) != 1 {
+		return ""
+	}
+	return b.lang.Sentence(names[0])
 }
 
 // mistakesOf returns the names of a student's mistakes, each once.
 func (b *Book) mistakesOf(e *entry) (names []string) {
 	for i := range b.problems {
-		names = append(names, b.mistakesIn(e, i)...)
+		if name := b.diagnose(i, e.Answers[i]); name != "" {
+			names = append(names, name)
+		}
 	}
 	slices.Sort(names)
 	return slices.Compact(names)

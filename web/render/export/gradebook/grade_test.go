@@ -23,6 +23,19 @@ func TestAssign(t *testing.T) {
 	}
 }
 
+func TestAssignOwnProblems(t *testing.T) {
+	own, reads := election("1 12 1"), []problem.Kind{problem.Read}
+	for _, c := range []struct {
+		kinds       []problem.Kind
+		count, want int // want is 0 for an error
+	}{{nil, 6, 1}, {reads, 0, 1}, {reads, homework.ProblemsMax - 1, homework.ProblemsMax}, {reads, homework.ProblemsMax, 0}, {reads, -1, 0}} {
+		set, err := Assign("", c.kinds, c.count, 1, own)
+		if (err != nil) != (c.want == 0) || len(set.Problems) != c.want || err == nil && set.Problems[c.want-1].String() != own.String() {
+			t.Errorf("%+v: %v, %v", c, set, err)
+		}
+	}
+}
+
 func TestGrade(t *testing.T) {
 	// The first read overlaps the write, and may return 0 or 1. The second follows it, and must return 1.
 	read := func(writeEnd, readStart int) problem.Problem {
@@ -51,7 +64,6 @@ func TestGrade(t *testing.T) {
 	expect(b.Students(), `=1+"1",|1 of 2|✗|✓`, "Ada|1 of 2|✗|✓", "Ada|1 of 2|✓|✗", "李雷|2 of 2|✓|✓")
 	expect(b.Attention(), "1|Eve|Belongs to another set: Old", "3|Ada|Same name as line 5", "4|ada|Duplicate of line 3",
 		"5|Ada|Same name as line 3", "7|Bob|This link is incomplete", "8||This link has the problems")
-	expect(b.Problems(), "|2 of 4|", "|3 of 4|")
 	expect(b.Mistakes(), "|2 of 4", "Other wrong answers|1 of 4")
 
 	file, hasBOM := strings.CutPrefix(b.CSV(), "\ufeff")

@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/consensus/lab/practice/homework"
 	"parley/web/render/export/spreadsheet"
 )
 
@@ -47,7 +46,7 @@ func (b *Book) Mistakes() []Row {
 	for _, e := range b.graded {
 		names = append(names, b.mistakesOf(e)...)
 		for i, s := range b.solutions {
-			if e.Answers[i] != s.Right && b.mistakesIn(e, i) == nil {
+			if e.Answers[i] != s.Right && b.diagnose(i, e.Answers[i]) == "" {
 				unexplained = append(unexplained, b.lang.Get("homework.other-mistake"))
 				break
 			}
@@ -69,26 +68,6 @@ func (b *Book) Students() []Row {
 	for _, e := range b.graded {
 		marks, score := b.marks(e, "✓", "✗")
 		rows = append(rows, Row{append([]string{e.Name, b.ratio(score, len(marks))}, marks...), address(b.site, e.Link)})
-	}
-	return rows
-}
-
-// Problems lists how many students solved each problem. Its links open one problem, to go over it in class.
-func (b *Book) Problems() []Row {
-	rows := []Row{{Cells: []string{b.lang.Get("homework.problem"), b.lang.Get("results.right"), b.lang.Get("homework.top-mistake")}}}
-	for i, s := range b.solutions {
-		var names []string
-		right, top := 0, ""
-		for _, e := range b.graded {
-			if names = append(names, b.mistakesIn(e, i)...); e.Answers[i] == s.Right {
-				right++
-			}
-		}
-		if ranked := rank(names); len(ranked) > 0 {
-			top = ranked[0].name + " (" + strconv.Itoa(ranked[0].count) + ")"
-		}
-		alone := homework.Link{Set: homework.Set{Title: b.Title, Problems: b.problems[i : i+1]}}
-		rows = append(rows, Row{[]string{b.heading(i), b.ratio(right, len(b.graded)), top}, address(b.site, alone)})
 	}
 	return rows
 }
