@@ -14,14 +14,14 @@ const noOpRule = "raft.noop-at-start"
 
 var (
 	raft, _         = catalog.Algorithm("raft")                   // built in
-	electionTimeout = consensus.Input{Kind: consensus.InputTimer} // Raft's first timer
+	electionTimeout = consensus.Input{Kind: consensus.InputTimer} // the first timer of Raft and of Multi-Paxos
 )
 
 func isAppendEntries(m consensus.Message) bool {
 	return slices.ContainsFunc(raft.Protocol.Messages, func(info consensus.MessageInfo) bool { return info.Kind == m.Kind && info.IsHeartbeat })
 }
 
-// servers is a Raft cluster whose leaders append no no-op, and whose timers fire only on demand.
+// servers is a cluster whose timers fire only on demand.
 type servers []consensus.Engine
 
 func raftDisk(row problem.Row) consensus.Disk {
@@ -32,6 +32,7 @@ func raftDisk(row problem.Row) consensus.Disk {
 	return disk
 }
 
+// startServers starts a Raft cluster whose leaders append no no-op.
 func startServers(rows []problem.Row, entriesPerMessage int64) (s servers) {
 	setup := scenario.Setup{RulesOff: []string{noOpRule}, Options: []scenario.Option{{Name: "max-entries", Value: entriesPerMessage}}}
 	settings, all := setup.Settings(raft.Protocol), consensus.FirstNodes(len(rows))

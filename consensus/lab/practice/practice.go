@@ -30,6 +30,7 @@ var kinds = map[problem.Kind]struct {
 	problem.Proposal: {solveProposal, draws{drawFreeOrBound, drawHighestBallot, drawSameRound}},
 	problem.Chosen:   {solveChosen, draws{drawMajority, drawOneBallot, drawSharedRound}},
 	problem.Read:     {solveRead, draws{drawNoOverlap, drawOverlappingWrite, drawOtherRead}},
+	problem.Takeover: {solveTakeover, draws{drawAdoptOrFree, drawGap, drawBallotPerSlot}},
 }
 
 var errUnsolvable = errors.New("this problem has no definite answer; ask for a new link")

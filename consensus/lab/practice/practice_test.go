@@ -23,6 +23,7 @@ var kindTests = map[problem.Kind]struct {
 	problem.Proposal: {"Proposal", 10, acceptorsShape, verifyProposal, proposalShortcuts},
 	problem.Chosen:   {"Chosen", 5, acceptorsShape, verifyChosen, chosenShortcuts},
 	problem.Read:     {"Read", 10, historyShape, verifyRead, readShortcuts},
+	problem.Takeover: {"Takeover", 20, promisesShape, verifyTakeover, takeoverShortcuts},
 }
 
 type solved struct {

@@ -103,8 +103,12 @@ func inverts(r *consensus.Rand, try []solved, i int) problem.Answer {
 // guesses gives any answer that the page accepts.
 func guesses(r *consensus.Rand, try []solved, i int) problem.Answer {
 	options := len(try[i].Findings)
-	if kind := try[i].Kind; kind == problem.Proposal || kind == problem.Chosen {
-		return 1 << between(r, 0, options-1)
+	if p := try[i].Problem; p.Kind.IsPaxos() {
+		var a problem.Answer
+		for !p.IsAnswered(a) {
+			a = p.Select(a, between(r, 0, options-1))
+		}
+		return a
 	}
 	return problem.Answer(between(r, 1, 1<<options-1))
 }
@@ -232,6 +236,33 @@ var chosenShortcuts = shortcuts{
 	"a majority in one round":      choosesBy(func(row problem.Row) int { return roundOf(row.Entries[0].Term) }),
 	"a majority with one promise":  choosesBy(func(row problem.Row) int { return int(row.Term) }),
 	"a majority from one proposer": choosesBy(func(row problem.Row) int { return int(row.Entries[0].Term % consensus.BallotsPerRound) }),
+}
+
+// recoversBy returns the shortcut that fills gaps correctly, but has its own way to compare two reports.
+func recoversBy(beats func(e, best problem.Entry) bool) func(problem.Problem, problem.Option) bool {
+	return func(p problem.Problem, o problem.Option) bool { return o.Value == recoverSlots(p, beats)[o.Index-1] }
+}
+
+var takeoverShortcuts = shortcuts{
+	"first report":  recoversBy(func(_, _ problem.Entry) bool { return false }),
+	"lowest ballot": recoversBy(func(e, best problem.Entry) bool { return e.Term < best.Term }),
+	"highest proposer, whose value is also the rarest": recoversBy(func(e, best problem.Entry) bool {
+		return e.Term%consensus.BallotsPerRound > best.Term%consensus.BallotsPerRound
+	}),
+	"only the last column can be free": func(p problem.Problem, o problem.Option) bool {
+		value := recoverSlots(p, hasHigherBallot)[o.Index-1]
+		if value == problem.Free && int(o.Index) < p.Slots() {
+			value = problem.NoOp
+		}
+		return o.Value == value
+	},
+	"drops everything after a gap": func(p problem.Problem, o problem.Option) bool {
+		values := recoverSlots(p, hasHigherBallot)
+		if slices.Contains(values[:o.Index], problem.NoOp) {
+			return o.Value == problem.Free
+		}
+		return o.Value == values[o.Index-1]
+	},
 }
 
 // returnsUnless returns the shortcut that allows a value whose write has started, unless another value's operation hides it.

@@ -1,7 +1,7 @@
 package problem
 
 // Kinds lists the kinds of problem in the order of the course.
-var Kinds = []Kind{Read, Election, Append, Loss, Chosen, Proposal}
+var Kinds = []Kind{Read, Election, Append, Loss, Chosen, Proposal, Takeover}
 
 // Levels is the number of cases of each kind.
 const Levels = 3
@@ -19,6 +19,7 @@ var caseNames = [...][Levels]string{
 	Loss:     {"minority", "old-entry", "two-elections"},
 	Chosen:   {"majority", "one-ballot", "shared-round"},
 	Proposal: {"free-or-bound", "highest-ballot", "same-round"},
+	Takeover: {"adopt-or-free", "gap", "ballot-per-slot"},
 }
 
 // Cases returns the cases of a kind, from easy to hard.

@@ -23,6 +23,7 @@ func KindNames(lang *texts.Language) []string {
 		problem.Proposal: lang.Get("homework.kind.proposal"),
 		problem.Chosen:   lang.Get("homework.kind.chosen"),
 		problem.Read:     lang.Get("homework.kind.read"),
+		problem.Takeover: lang.Get("homework.kind.takeover"),
 	}
 }
 
