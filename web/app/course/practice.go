@@ -209,15 +209,15 @@ func (p *Practice) Tap(option int) {
 	case p.Current == nil || p.IsLoading():
 	case p.Verdict != nil:
 		p.show(&p.Current.Solution.Findings[option])
-	case p.Current.Problem.Kind == problem.Proposal, p.Current.Problem.Kind == problem.Chosen:
-		p.Selected = 1 << option
 	default:
-		p.Selected ^= 1 << option
+		p.Selected = p.Current.Problem.Select(p.Selected, option)
 	}
 }
 
 // CanAdvance reports whether there is an answer to check, or a checked one to move on from.
-func (p *Practice) CanAdvance() bool { return p.Selected != 0 || p.Verdict != nil }
+func (p *Practice) CanAdvance() bool {
+	return p.Verdict != nil || p.Current != nil && p.Current.Problem.IsAnswered(p.Selected)
+}
 
 // Advance handles the card's main button. It checks the answer, or moves on to another problem.
 func (p *Practice) Advance() {

@@ -18,6 +18,10 @@ func answerProblem(p *pagetest.Visitor, isRight bool) {
 	answer, grade := pr.Current.Solution.Right, "right"
 	if !isRight {
 		answer, grade = 1<<(answer&1), "wrong"
+		if asked := &pr.Current.Problem; asked.Slots() > 0 { // the other slots need an answer too
+			right := pr.Current.Solution.Right
+			answer = asked.Select(right, int(right&1))
+		}
 	}
 	for option := range pr.Current.Problem.Options() {
 		if answer.Has(option) {

@@ -1,6 +1,7 @@
 package board
 
 import (
+	"slices"
 	"strings"
 
 	"parley/web/texts"
@@ -13,9 +14,11 @@ type Board struct {
 	Headings    []string // one for each column of cells
 	NoteHeading string
 	HasValues   bool // cells are wide enough for a value
+	HasSlots    bool // each column is a slot, and any of them may be empty
 	Rows        []Row
 	History     *History // instead of Rows
 	Chips       []Cell   // the values to choose from
+	Choices     [][]Cell // the same, under each column
 }
 
 // Row is a node, or a request that carries entries.
@@ -73,9 +76,13 @@ func (c *Board) Describe(row Row) string {
 	if c.TermHeading != "" && row.Term != "" {
 		parts = append(parts, c.TermHeading+" "+row.Term)
 	}
-	for _, cell := range row.Cells {
+	for i, cell := range row.Cells {
 		if cell.Term != "" && cell.State != "previous" {
-			cells = append(cells, strings.TrimSpace(cell.Term+" "+cell.Value))
+			text := strings.TrimSpace(cell.Term + " " + cell.Value)
+			if c.HasSlots {
+				text += " (" + c.Headings[i] + ")"
+			}
+			cells = append(cells, text)
 		}
 	}
 	entries := T("board.no-entries")
@@ -100,7 +107,7 @@ func (c *Board) style() string {
 // grades returns the grades that the picture shows, for its legend.
 func (c *Board) grades() (shown []string) {
 	seen := map[string]bool{}
-	for _, row := range append([]Row{{Cells: c.Chips}}, c.Rows...) {
+	for _, row := range append([]Row{{Cells: c.Chips}, {Cells: slices.Concat(c.Choices...)}}, c.Rows...) {
 		for _, cell := range append([]Cell{{Target: row.Target}}, row.Cells...) {
 			if seen[cell.State] = true; cell.Target != nil {
 				seen[cell.Target.Grade] = true

@@ -12,7 +12,7 @@ import (
 
 // showMove replaces what the problem's rows hold with what they hold after the move.
 func (c *Board) showMove(q *Question) {
-	c.Chips = nil
+	c.Chips, c.Choices = nil, nil
 	if q.Move.Events > 0 {
 		c.follow(q, q.Run.State(q.Move.Events))
 	} else if q.Problem.Kind == problem.Append {
@@ -40,7 +40,7 @@ func (c *Board) follow(q *Question, st *trace.State) {
 		if q.Problem.Kind == problem.Election { // the winner would add to the logs that explain the votes
 			continue
 		}
-		if !q.isPaxos() { // Raft deletes entries
+		if !q.Problem.Kind.IsPaxos() { // Raft deletes entries
 			row.Cells = nil
 		}
 		c.Number(len(run.Head().Nodes[i].Log)) // so that cells keep their size while logs grow
@@ -50,7 +50,7 @@ func (c *Board) follow(q *Question, st *trace.State) {
 			}
 			cell, index := c.extend(i, k+1), consensus.Index(k+1)
 			*cell = q.cell(problem.Entry{Term: held.Term, Value: feedback.Value(run, held)})
-			if q.isPaxos() && (held.Chosen || run.Quorums(st).CanDecide(view.NodesWithEntry(st, held, index))) {
+			if q.Problem.Kind.IsPaxos() && (held.Chosen || run.Quorums(st).CanDecide(view.NodesWithEntry(st, held, index))) {
 				cell.State = "chosen"
 			}
 		}

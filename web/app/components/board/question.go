@@ -29,7 +29,7 @@ func New(q Question) *Board {
 	if q.Move != nil {
 		q.Solution, q.Finding = nil, &q.Move.Finding
 	}
-	c := &Board{ID: "board", HasValues: q.isPaxos()}
+	c := &Board{ID: "board", HasValues: p.Kind.IsPaxos()}
 	options, drawn := p.Options(), map[int]bool{}
 	target := func(o problem.Option, label string) *Target {
 		i := slices.Index(options, o)
@@ -45,7 +45,9 @@ func New(q Question) *Board {
 	addRow := func(row Row, entries []problem.Entry) {
 		for _, e := range entries {
 			cell, index := q.cell(e), len(row.Cells)+1
-			cell.Target = target(problem.Option{Index: consensus.Index(index), Term: e.Term}, T("board.entry", "index", itoa(index), "term", cell.Term))
+			if !p.Kind.IsPaxos() {
+				cell.Target = target(problem.Option{Index: consensus.Index(index), Term: e.Term}, T("board.entry", "index", itoa(index), "term", cell.Term))
+			}
 			row.Cells = append(row.Cells, cell)
 		}
 		row.Target = target(problem.Option{Node: consensus.NodeID(len(c.Rows) + 1)}, c.Describe(row))
@@ -53,7 +55,7 @@ func New(q Question) *Board {
 		c.Number(len(row.Cells))
 	}
 
-	if q.isPaxos() {
+	if p.Kind.IsPaxos() {
 		c.TermHeading, c.Headings = T("initial.promised"), []string{T("logs.accepted")}
 	} else if p.Kind != problem.Election { // a candidate can always move on to a higher term
 		c.TermHeading = texts.Say("term")
@@ -63,6 +65,9 @@ func New(q Question) *Board {
 	}
 	if p.Kind == problem.Append {
 		addRow(q.requestRow(), p.Request.Entries)
+	}
+	if p.Kind == problem.Takeover {
+		c.addSlots(p, target)
 	}
 	if p.Kind == problem.Read {
 		c.History = newHistory(&q)
@@ -87,10 +92,6 @@ func New(q Question) *Board {
 	return c
 }
 
-func (q *Question) isPaxos() bool {
-	return q.Problem.Kind == problem.Proposal || q.Problem.Kind == problem.Chosen
-}
-
 // grade returns the Target.Grade of an option.
 func (q *Question) grade(option int) string {
 	switch isSelected := q.Selected.Has(option); {
@@ -106,7 +107,7 @@ func (q *Question) grade(option int) string {
 
 func (q *Question) termText(term consensus.Term) string {
 	switch {
-	case !q.isPaxos():
+	case !q.Problem.Kind.IsPaxos():
 		return itoa(int(term))
 	case term == 0:
 		return "–"
@@ -125,7 +126,7 @@ func (q *Question) valueText(value string) string {
 }
 
 func (q *Question) cell(e problem.Entry) Cell {
-	if q.isPaxos() {
+	if q.Problem.Kind.IsPaxos() {
 		return Cell{Term: q.termText(e.Term), Value: e.Value, Hue: view.NamedHue(e.Value)}
 	}
 	return Cell{Term: q.termText(e.Term), Hue: view.TermHue(e.Term)}
@@ -135,7 +136,7 @@ func (q *Question) cell(e problem.Entry) Cell {
 func (q *Question) nodeRow(id consensus.NodeID) Row {
 	p := q.Problem
 	row := Row{Name: id.String(), Term: q.termText(p.Rows[id-1].Term)}
-	if q.isPaxos() && len(p.Rows[id-1].Entries) == 0 {
+	if q.Problem.Kind.IsPaxos() && len(p.Rows[id-1].Entries) == 0 {
 		row.Cells = []Cell{{State: "empty", Value: T("board.nothing")}}
 	}
 	if p.Promised.Has(id) {

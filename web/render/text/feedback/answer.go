@@ -29,12 +29,28 @@ func Answer(p *problem.Problem, s *problem.Solution) string {
 		return texts.Get("feedback.winners", "nodes", list(nodes))
 	case p.Kind == problem.Loss:
 		return texts.Get("feedback.losable", "entries", describeEntries(p, s.Right))
+	case p.Kind == problem.Takeover:
+		for i, value := range values {
+			values[i] = SlotText(value)
+		}
+		return texts.Get("feedback.slots", "values", clauses(values))
 	case p.Kind == problem.Read && last == 0:
 		return texts.Get("feedback.value", "value", values[0])
 	case p.Kind == problem.Read:
 		return texts.Get("feedback.values", "values", clauses(values[:last]), "last", values[last])
 	}
 	return clauses(titles)
+}
+
+// SlotText returns the label of an option's value in a Takeover problem.
+func SlotText(value string) string {
+	switch value {
+	case problem.NoOp:
+		return texts.Get("board.no-op")
+	case problem.Free:
+		return texts.Get("board.free")
+	}
+	return value
 }
 
 // describeEntries names the selected entries, grouped by term.

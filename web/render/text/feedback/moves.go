@@ -209,6 +209,9 @@ func (r replay) paxosMoves() []Move {
 
 // Value returns the value of a proposal as a problem names it: the last word of its command.
 func Value(run *view.Run, cell trace.Cell) string {
+	if cell.Client == consensus.None {
+		return SlotText(problem.NoOp)
+	}
 	command := run.CellCommand(cell)
 	return command[strings.LastIndexByte(command, ' ')+1:]
 }
