@@ -177,11 +177,11 @@ type Answer struct {
 }
 
 // ShowablePanels are the panels of the page that a step can show.
-var ShowablePanels = []string{"logs", LargeLogs, "diagram", "clients", "rules", "code", "store", Options}
+var ShowablePanels = []string{"logs", LargeLogs, Board, "diagram", "clients", "rules", "code", "store", Options}
 
 // sharePictures shows each picture that a step names in all steps, so that the lesson keeps one layout.
 func (l *Lesson) sharePictures() {
-	for _, picture := range []string{"logs", LargeLogs, "diagram", Options} {
+	for _, picture := range []string{"logs", LargeLogs, Board, "diagram", Options} {
 		shows := func(s Step) bool { return slices.Contains(s.VisiblePanels, picture) }
 		for i := range l.Steps {
 			if s := &l.Steps[i]; !shows(*s) && slices.ContainsFunc(l.Steps, shows) {
@@ -193,6 +193,9 @@ func (l *Lesson) sharePictures() {
 
 // LargeLogs gives the logs most of the stage. On a phone they take the place of the cluster.
 const LargeLogs = "large-logs"
+
+// Board replaces the cluster with the picture of a practice problem.
+const Board = "board"
 
 // Options names the run's algorithm and its defining options above the picture.
 const Options = "options"

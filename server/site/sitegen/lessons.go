@@ -179,6 +179,8 @@ func lessonLayout(step *lesson.Step) (surfaces []lessonSurface, folds string) {
 	type sizes = [2][2]float64
 	stage := lessonSurface{"ring", "ring", sizes{{960, 600}, {390, 254}}}
 	switch {
+	case slices.Contains(step.VisiblePanels, lesson.Board): // only the program draws it
+		return nil, "panels logs diagram"
 	case slices.Contains(step.VisiblePanels, lesson.LargeLogs):
 		stage.sizes[0], folds = [2]float64{392, 600}, "panels ring"
 		surfaces = []lessonSurface{{"logs", "logs", sizes{{588, 533}, {390, 226}}}}
@@ -254,6 +256,9 @@ func adaptIndex(indexHTML string, l *lesson.Lesson, card string, titleByLanguage
 		start := `<div id="` + s.id + `"`
 		start += between(page, start, ">") + ">"
 		changes = append(changes, [2]string{start + between(page, start, "</div>"), start + s.posterHTML(l.Name)})
+	}
+	if surfaces == nil { // hides the playground's ring
+		changes = append(changes, [2]string{`<div id="app"`, `<div id="app" data-board`})
 	}
 	if slices.Contains(l.Steps[0].VisiblePanels, lesson.Options) { // so that the picture stays in place when they appear
 		changes = append(changes, [2]string{`<div class="rings"`, `<div class="rings" data-below-options`})

@@ -14,6 +14,7 @@ import (
 	"parley/web/app/page"
 	"parley/web/app/player"
 	"parley/web/app/workspace"
+	"parley/web/lesson"
 	"parley/web/render/presenter"
 	"parley/web/render/text/inspect"
 	"parley/web/render/text/narrate"
@@ -112,6 +113,7 @@ func Show(p *page.Page) Screen {
 	if l := p.Course.Lesson(); l != nil {
 		c.adaptToLesson(p, l)
 	}
+	c.Board = lessonBoard(p)
 	if practice := p.Course.Practice(); practice != nil {
 		c.adaptToPractice(p, practice)
 	}
@@ -125,6 +127,23 @@ func Show(p *page.Page) Screen {
 		c.Moves = panels.NewMoves(p.Workspace, p.Narrow && p.Scene(p.Side()).Stage == scenario.StageFlow)
 	}
 	return c
+}
+
+// lessonBoard returns the board of a lesson that asks for one, or nil. In a room, only the projector shows it, because
+// everybody else acts on the cluster.
+func lessonBoard(p *page.Page) *board.Board {
+	l := p.Course.Lesson()
+	step, _ := p.Classroom.LessonStep()
+	isProjected := step != nil && p.Traits().IsOnProjector && slices.Contains(step.VisiblePanels, lesson.Board)
+	if !isProjected && (l == nil || !l.ShowsBoard()) {
+		return nil
+	}
+	if !p.Side().HasRun() || p.Side().Run.Head() == nil {
+		return &board.Board{ID: "board"}
+	}
+	scene := p.Scene(p.Side())
+	scene.IsPlayable = scene.IsPlayable && !isProjected
+	return board.ForLesson(&scene, p.Actions.ActLine)
 }
 
 // listsMoves reports whether the screen lists the messages and timers that wait during manual delivery.

@@ -33,7 +33,7 @@ func (l *Lesson) showParts() {
 			w.Fold.Diagram = false
 		case lesson.LargeLogs:
 			w.Fold.Logs, w.Fold.Ring = false, true
-		case lesson.Options: // see ShowsOptions
+		case lesson.Options, lesson.Board: // see ShowsOptions and ShowsBoard
 		default:
 			w.Fold.Panels, w.Tab = false, workspace.Tab(part)
 		}

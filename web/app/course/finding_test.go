@@ -39,6 +39,7 @@ func TestMovesProveEveryFinding(t *testing.T) {
 				for seed := range uint64(3) {
 					for _, asked := range practice.Generate(c, seed) {
 						p, _ := openSet(t, pagetest.Storage{}, asked)
+						pagetest.Expect(t, "there is something to select", p.Course.Practice().Current.Solution.Right != 0, true)
 						stepThroughFindings(p)
 					}
 				}

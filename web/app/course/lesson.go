@@ -312,6 +312,11 @@ func (l *Lesson) ShowsOptions() bool {
 	return l.Plan != nil && len(l.Plan.Steps) > 0 && slices.Contains(l.Plan.Steps[0].VisiblePanels, lesson.Options)
 }
 
+// ShowsBoard reports whether the picture of a practice problem replaces the cluster.
+func (l *Lesson) ShowsBoard() bool {
+	return l.Plan != nil && len(l.Plan.Steps) > 0 && slices.Contains(l.Plan.Steps[0].VisiblePanels, lesson.Board)
+}
+
 // OpenPlayground opens the playground at the moment that is shown. BackToLesson returns to the lesson.
 func (l *Lesson) OpenPlayground() {
 	if l.player.Phase() != player.Running {

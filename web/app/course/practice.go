@@ -240,7 +240,7 @@ func (p *Practice) Advance() {
 func (p *Practice) Alternative() (label string, do func()) {
 	switch {
 	case p.IsLoading(), p.Failure != "":
-	case p.MayBeEmpty():
+	case p.Homework != nil && p.MayBeEmpty(): // a generated problem always has something to select
 		return texts.Get("practice.none"), func() {
 			p.Selected = 0
 			p.check()

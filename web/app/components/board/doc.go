@@ -1,5 +1,5 @@
 // Package board draws what nodes have stored, as a textbook does: a row for each node, and a large cell for each entry.
-// It is the picture of a practice problem and of the log editor. Unlike the pictures of a run, it is HTML, because
+// It is the picture of a practice problem, of the lessons that lead to one, and of the log editor. It is HTML, because
 // its parts are buttons.
 //
 //	board.go     the parts of the picture
@@ -7,6 +7,7 @@
 //	follow.go    the moves that start from the problem
 //	history.go   the operations of clients, for a problem about a read
 //	html.go      the picture for a page without Vugu
+//	lesson.go    the run of a lesson, drawn like a problem
 package board
 
 import (

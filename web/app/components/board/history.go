@@ -25,6 +25,7 @@ type clientLine struct {
 type bar struct {
 	label, description string
 	kind               string // "write", "read" or "asked"
+	state              string // in a lesson: "waiting", "wrong" or ""
 	hue                int
 	isMarked           bool
 	step               int // its place in the finding's order, from 1; 0 if there is no order
@@ -35,14 +36,16 @@ type bar struct {
 const (
 	eventGap = 20
 	barMin   = 4 * eventGap
+	axisMin  = 3 * barMin // so that a single bar does not fill the line
 )
 
-func newHistory(q *Question) *History {
+// newHistory draws the operations. states has the bar.state of each; the first lanes clients get a line even if idle.
+func newHistory(q *Question, states map[int]string, lanes int) *History {
 	ops, f := q.Problem.Ops, cmp.Or(q.Finding, &problem.Finding{})
 	x := timeAxis(ops)
 	points := linearizationPoints(ops, f.Order, x)
 	percent := func(units int) string {
-		return strconv.FormatFloat(100*float64(units)/float64(x[len(x)-1]+eventGap/2), 'f', 1, 64) + "%"
+		return strconv.FormatFloat(100*float64(units)/float64(max(axisMin, x[len(x)-1]+eventGap/2)), 'f', 1, 64) + "%"
 	}
 	bars := map[consensus.NodeID][]bar{}
 	for i, op := range ops {
@@ -57,6 +60,9 @@ func newHistory(q *Question) *History {
 			b.kind = "asked"
 		}
 		details := []string{T("board.span", "start", itoa(op.Start), "end", itoa(op.End))}
+		if b.state = states[i]; b.state != "" {
+			details = append(details, T("board.op."+b.state))
+		}
 		if b.step > 0 {
 			b.pointStyle = "left:" + percent(points[b.step-1]) + ";--step:" + itoa(b.step)
 			details = append(details, T("board.step", "step", itoa(b.step)))
@@ -66,7 +72,7 @@ func newHistory(q *Question) *History {
 	}
 	c := &History{initial: T("board.initially", "value", problem.InitialValue)}
 	for id := consensus.Client(1); id.IsClient(); id++ {
-		if bars[id] != nil {
+		if bars[id] != nil || int(id-consensus.Client(1)) < lanes {
 			c.clients = append(c.clients, clientLine{id.String(), bars[id]})
 		}
 	}

@@ -82,6 +82,7 @@ func (c *History) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							vgn.AddAttrInterface("class", "board-op hue-"+itoa(op.hue))
 							vgn.AddAttrInterface("data-kind", op.kind)
 							vgn.AddAttrInterface("data-marked", op.isMarked)
+							vgn.AddAttrInterface("data-state", omitEmpty(op.state))
 							vgn.AddAttrInterface("style", op.style)
 							{
 								vgparent := vgn

@@ -70,7 +70,7 @@ func New(q Question) *Board {
 		c.addSlots(p, target)
 	}
 	if p.Kind == problem.Read {
-		c.History = newHistory(&q)
+		c.History = newHistory(&q, nil, 0)
 	}
 	for _, o := range options {
 		if o.Node == consensus.None && o.Index == 0 {
