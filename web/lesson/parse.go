@@ -111,7 +111,7 @@ func (p *parser) readHeading(word, rest string) {
 	}
 	l.IsChallenge = word == "challenge"
 	l.Part = strings.TrimSpace(rest)
-	if l.IsChallenge {
+	if l.IsChallenge && l.Part == "" {
 		l.Part = Challenges
 	}
 	if !slices.Contains(Parts, l.Part) {

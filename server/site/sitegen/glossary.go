@@ -19,7 +19,7 @@ import (
 // basicTerms are the terms that are not in consensus.Concepts. Their texts are site.term.NAME, NAME.about and NAME.words.
 var basicTerms = []string{
 	"consensus", "node", "state-machine", "safety", "liveness", "partition", "split-brain", "linearizable", "stale-read",
-	"primary", "fencing-token", "byzantine", "commit-index", "log-matching", "paxos-roles", "paxos-phases",
+	"primary", "fencing-token", "byzantine", "commit-index", "log-matching", "paxos-roles", "paxos-phases", "two-phase-commit",
 }
 
 // term is an entry of the glossary.
