@@ -35,12 +35,12 @@ func readLessons(t *testing.T, lang string) map[string]*lesson.Lesson {
 	return lessons
 }
 
-// TestCore checks that the core takes about an hour, and introduces the terms of the papers where every reader sees them.
+// TestCore checks that the core takes about 75 minutes, and introduces the terms of the papers where every reader sees them.
 func TestCore(t *testing.T) {
-	const messages = "RequestVote,AppendEntries,prevLogIndex,prevLogTerm,prepare,"
+	const messages = "RequestVote,AppendEntries,prevLogIndex,prevLogTerm,nextIndex,matchIndex,Multi-Paxos,prepare,"
 	for lang, terms := range map[string]string{
-		"en": "promise,accept,consensus,state machine,safety,liveness,commit index,Log Matching,proposer,acceptor,phase 1,phase 2",
-		"zh": "承诺,接受,共识,状态机,安全性,活性,提交索引,日志匹配,提案者,接受者,第一阶段,第二阶段",
+		"en": "promise,accept,consensus,state machine,safety,liveness,commit index,Log Matching,proposer,acceptor,phase 1,phase 2,followers,learner,split brain,Two-phase commit",
+		"zh": "承诺,接受,共识,状态机,安全性,活性,提交索引,日志匹配,提案者,接受者,第一阶段,第二阶段,跟随者,学习者,脑裂,两阶段提交",
 	} {
 		lessons, minutes := readLessons(t, lang), 0
 		var paragraphs []string
@@ -54,13 +54,53 @@ func TestCore(t *testing.T) {
 			}
 		}
 		t.Logf("%s: %d minutes", lang, minutes)
-		if minutes > 70 {
-			t.Errorf("%s: the core takes %d minutes, want about an hour", lang, minutes)
+		if minutes > 80 {
+			t.Errorf("%s: the core takes %d minutes, want about 75", lang, minutes)
 		}
 		text := strings.Join(paragraphs, "\n")
 		for term := range strings.SplitSeq(messages+terms, ",") {
 			if !strings.Contains(text, "**"+term+"**") {
 				t.Errorf("%s: the core does not introduce %q", lang, term)
+			}
+		}
+	}
+}
+
+// TestCoreExplainsItsCommands checks that the core's runs have no random load, and that each command either speaks for
+// itself or is of a kind that the lesson quotes.
+func TestCoreExplainsItsCommands(t *testing.T) {
+	var (
+		load    = regexp.MustCompile(`\bpace [\d.]*[1-9]`)
+		lists   = regexp.MustCompile(`(?m)^(?:at \S+ request|log) [^:\n]+: (.+)$`)
+		term    = regexp.MustCompile(`^(\d\S*|-) ?`)
+		obvious = regexp.MustCompile(`^(set [a-z]+ (\d+|[a-z]+)|(get|balance|propose 1) [a-z]+|transfer [a-z]+ [a-z]+ \d+|)$`)
+	)
+	for _, lang := range []string{"en", "zh"} {
+		for name, l := range readLessons(t, lang) {
+			if !slices.Contains(lesson.CoreParts, l.Part) {
+				continue
+			}
+			textByRun := map[string]string{}
+			for _, step := range l.Steps {
+				textByRun[step.Run] += strings.Join(step.Text.Paragraphs, "\n")
+			}
+			for run, text := range textByRun {
+				file := path.Join("lessons", name, run+".txt")
+				script, err := content.Lessons.ReadFile(file)
+				if err != nil {
+					t.Fatal(err)
+				}
+				if load.Match(script) {
+					t.Errorf("%s has a random load", file)
+				}
+				for _, list := range lists.FindAllStringSubmatch(string(script), -1) {
+					for entry := range strings.SplitSeq(list[1], " | ") {
+						command := term.ReplaceAllString(entry, "")
+						if verb, _, _ := strings.Cut(command, " "); !obvious.MatchString(command) && !strings.Contains(text, "“"+verb+" ") {
+							t.Errorf("%s: %s.txt does not explain %q", file, lang, command)
+						}
+					}
+				}
 			}
 		}
 	}

@@ -31,7 +31,7 @@ const stepsFile = "lesson.txt"
 // Parse reads a lesson in a language, or in English if the lesson does not have that language. It returns as much of
 // the lesson as it could read, and all mistakes.
 func Parse(name string, files Files, lang string) (*Lesson, []Diagnostic) {
-	p := parser{lesson: &Lesson{Name: name}, runName: "run", fileName: stepsFile}
+	p := parser{lesson: &Lesson{Name: name}, files: files, runName: "run", fileName: stepsFile}
 	for line := range strings.Lines(files[stepsFile]) {
 		p.lineNumber++
 		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
@@ -53,9 +53,11 @@ func Parse(name string, files Files, lang string) (*Lesson, []Diagnostic) {
 // parser reads the files of a lesson.
 type parser struct {
 	lesson     *Lesson
+	files      Files
 	runName    string         // the run of the steps that follow
 	stage      scenario.Stage // the stage of the steps that follow
 	simplified bool           // the value of Step.Simplified for the steps that follow
+	options    []string       // the value of Step.Options for the steps that follow
 	fileName   string         // the file that is being read
 	lineNumber int            // the line for which mistakes are reported
 	mistakes   []Diagnostic
@@ -78,6 +80,13 @@ func (p *parser) readLine(line string) {
 		l.Explains = append(l.Explains, strings.Fields(rest)...)
 	case "plain":
 		p.simplified = true
+	case "options":
+		p.options = strings.Fields(rest)
+		for _, name := range p.options {
+			if !strings.Contains(p.files[p.runName+".txt"], "option "+name+" ") {
+				p.reportDiagnostic("set the option " + name + " in " + p.runName + ".txt, even if it has its default value")
+			}
+		}
 	case "stage":
 		p.stage = scenario.Stage(rest)
 		if !scenario.IsStage(rest) {
@@ -91,7 +100,7 @@ func (p *parser) readLine(line string) {
 		}
 	case "run":
 		p.runName = strings.TrimSuffix(rest, ".txt")
-		p.simplified = false
+		p.simplified, p.options = false, nil
 	case "tell", "predict", "do", "decide":
 		p.beginStep(Kind(word), rest)
 	default:
@@ -130,7 +139,7 @@ func (p *parser) beginStep(kind Kind, id string) {
 		p.reportDiagnostic("there is already a step " + id)
 	}
 	p.checkLastStep()
-	l.Steps = append(l.Steps, Step{ID: id, Kind: kind, Run: p.runName, Stage: p.stage, Simplified: p.simplified, Line: p.lineNumber})
+	l.Steps = append(l.Steps, Step{ID: id, Kind: kind, Run: p.runName, Stage: p.stage, Simplified: p.simplified, Options: p.options, Line: p.lineNumber})
 }
 
 // readStepLine reads a line that belongs to a step. word is its first word.

@@ -61,10 +61,11 @@ func TestWhatFollowsAPage(t *testing.T) {
 		{"practice", "after-repair", "/learn/three-of-five", true},
 		{"lesson", "two-copies", "/learn/one-log", true},
 		{"lesson", "same-storm", "/practice/paxos", false},
-		{"lesson", "asked-twice", "/why/zh/stale-read", false},
-		{"question", "joint", "/learn/paxos-log", true},
+		{"lesson", "asked-twice", "/why/zh/returning-node", false},
+		{"question", "paxos-proposer-disk", "/learn/quorums", true},
 		{"lesson", "files", "/learn/zh/systems", false},
-		{"challenge", "on-three", "/practice/zh/challenges", false},
+		{"challenge", "on-three", "/practice/raft", false},
+		{"challenge", "forgotten-vote", "/practice/zh/challenges", false},
 		{"lesson", "tendermint-lock", "/learn/zh", false},
 	} {
 		if got := b.after(c.kind, c.name); got == nil || got.Address != c.want || got.IsLesson != c.isLesson {

@@ -41,15 +41,7 @@ func newStage(p *page.Page) Stage {
 	c, s := Stage{Workspace: p.Workspace}, p.Side()
 	if l := p.Course.Lesson(); l != nil && l.ShowsOptions() && s.HasRun() {
 		c.AlgorithmName = player.AlgorithmTitle(s.Run.Protocol.Name)
-		for _, defining := range s.Run.Protocol.DefiningOptions {
-			i := s.Run.Protocol.OptionIndex(defining.Option)
-			for _, v := range optionValues(s, i, texts.Say(defining.Label)) {
-				if v.Chosen {
-					v.Chosen = s.Option(i) != s.Run.Protocol.Options[i].Default
-					c.FixedOptions = append(c.FixedOptions, v)
-				}
-			}
-		}
+		c.FixedOptions = fixedOptions(s, l.StepOptions())
 		return c
 	}
 	showsControls := p.OffersViewpoints() || p.Player.IsComparing() && !p.Narrow
@@ -75,6 +67,28 @@ func newStage(p *page.Page) Stage {
 	lacksCorner := p.Narrow || p.Player.IsComparing()
 	c.NeedsRow = shown != scenario.StageRing || c.Options != nil || c.Pictures != nil && lacksCorner
 	return c
+}
+
+// fixedOptions returns the values of the named options, or of the defining ones if there are no names.
+func fixedOptions(s *player.Side, names []string) (values []widget.Choice) {
+	protocol := s.Run.Protocol
+	add := func(i int, label string) {
+		v := optionValue(s, i, label, s.Option(i))
+		v.Chosen = s.Option(i) != protocol.Options[i].Default
+		values = append(values, v)
+	}
+	for i := range protocol.Options {
+		if slices.Contains(names, protocol.Options[i].Name) {
+			label, _ := wording.OptionLabel(&s.Run, i)
+			add(i, label)
+		}
+	}
+	if len(names) == 0 {
+		for _, defining := range protocol.DefiningOptions {
+			add(protocol.OptionIndex(defining.Option), texts.Say(defining.Label))
+		}
+	}
+	return values
 }
 
 func (c *Stage) isEmpty() bool {
@@ -127,13 +141,19 @@ func optionValues(s *player.Side, i int, label string) (menu []widget.Choice) {
 	}
 	slices.SortStableFunc(values, func(a, b int64) int { return size(a) - size(b) })
 	for _, v := range slices.CompactFunc(values, func(a, b int64) bool { return size(a) == size(b) }) {
-		text := wording.FormatOption(&s.Run, i, v)
-		if isQuorum {
-			text = texts.Get("stage.size", "size", strconv.Itoa(size(v)), "n", strconv.Itoa(n))
-		}
-		menu = append(menu, widget.Choice{
-			Name: scenario.FormatOption(info, v), Title: texts.Get("list.value", "name", label, "value", text), Chosen: v == s.Option(i),
-		})
+		menu = append(menu, optionValue(s, i, label, v))
 	}
 	return menu
+}
+
+// optionValue returns the menu item for value v of option i.
+func optionValue(s *player.Side, i int, label string, v int64) widget.Choice {
+	text := wording.FormatOption(&s.Run, i, v)
+	if _, isQuorum := forms.QuorumOption(&s.Run, s.State(), i); isQuorum {
+		n := s.Run.Cluster().NodesWith(s.State(), consensus.Stores).Len()
+		text = texts.Get("stage.size", "size", strconv.Itoa(consensus.LevelSize(v, n)), "n", strconv.Itoa(n))
+	}
+	return widget.Choice{
+		Name: scenario.FormatOption(&s.Run.Protocol.Options[i], v), Title: texts.Get("list.value", "name", label, "value", text), Chosen: v == s.Option(i),
+	}
 }

@@ -317,6 +317,11 @@ func (l *Lesson) ShowsBoard() bool {
 	return l.Plan != nil && len(l.Plan.Steps) > 0 && slices.Contains(l.Plan.Steps[0].VisiblePanels, lesson.Board)
 }
 
+// StepOptions returns the options that the current step names in place of the defining ones. It requires ShowsOptions.
+func (l *Lesson) StepOptions() []string {
+	return l.Plan.Steps[min(l.StepIndex, len(l.Plan.Steps)-1)].Options
+}
+
 // OpenPlayground opens the playground at the moment that is shown. BackToLesson returns to the lesson.
 func (l *Lesson) OpenPlayground() {
 	if l.player.Phase() != player.Running {

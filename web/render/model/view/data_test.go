@@ -203,3 +203,10 @@ func TestExampleWritesTakeALock(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestExampleWritesContinueAfterTheInitialLogs(t *testing.T) {
+	run := viewtest.Open(t, "log n1: 1 set x 1 | 1 set x 2\nlog n2: 1 set x 1\n").Until(consensus.Millisecond).Run
+	if got, want := run.ExampleWrite(0, 1, 0), run.Machine.ExampleWrite(3, 0); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

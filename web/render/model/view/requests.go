@@ -131,6 +131,9 @@ func findServiceWrite(run *Run, client consensus.NodeID, seq uint32) *trace.Even
 // A service with locks cycles through a session, a lock and its release, and starts over when the session expires.
 func (run *Run) ExampleWrite(eventCount, n int, client consensus.NodeID) string {
 	m := run.Machine
+	if m.Service.ReleaseCommand == "" {
+		n += len(run.diskCommands) // otherwise the write could be mistaken for an entry of the initial logs
+	}
 	write := m.ExampleWrite(uint32(n), client)
 	first, release := m.Command(write), m.Command(m.Service.ReleaseCommand)
 	if first != nil && first.Overwrites && run.traits.hasTimestamps {

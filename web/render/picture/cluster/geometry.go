@@ -26,7 +26,7 @@ const ClientBoxWidthMin = 56.
 // serviceHalfSide is half the side of the square that shows the service outside the cluster, in pixels.
 const serviceHalfSide = 10.
 
-// TermRadiusMin is the radius of the smallest disc that has space for a term below the name, in pixels.
+// TermRadiusMin is the radius of the smallest disc that has space for "term 3" below the name, in pixels.
 const TermRadiusMin = 17.
 
 // Distances from the edge of a node's disc, in pixels.

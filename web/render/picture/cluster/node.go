@@ -168,9 +168,10 @@ func (d *Drawing) drawDisc(n *trace.Node, p display.Point, color, ink display.RG
 
 // drawDiscText writes a node's name into its disc, and below it as much of its term as can be read.
 func (d *Drawing) drawDiscText(n *trace.Node, p display.Point, nameInk, detailInk display.RGBA) {
-	const detailSizeMin, twoDetailsRadiusMin = 9, 36
+	const detailSizeMin, bareTermRadiusMin, twoDetailsRadiusMin = 9, 14, 36
 	r := d.NodeRadius
 	var main, detail string
+	hasSpace := r >= TermRadiusMin
 	switch {
 	case !n.Up && d.Scene.Cursor.Events > 0:
 		main = d.Run.Lang.Get("scene." + d.DownSymbolName(n))
@@ -183,10 +184,13 @@ func (d *Drawing) drawDiscText(n *trace.Node, p display.Point, nameInk, detailIn
 				main, detail = d.Run.TermWord(), short
 			}
 		}
+		if main != "" && !hasSpace {
+			main, hasSpace = d.Run.TermText(term), r >= bareTermRadiusMin
+		}
 	}
 	detailSize := math.Floor(min(display.Clamp(r*.36, 10, 15), 1.78*r/display.TextWidth(main, 1, display.Sans)))
 	var details []string
-	if main != "" && detailSize >= detailSizeMin && r >= TermRadiusMin {
+	if main != "" && detailSize >= detailSizeMin && hasSpace {
 		details = append(details, main)
 		if detail != "" && r >= twoDetailsRadiusMin {
 			details, detailSize = append(details, detail), min(detailSize, math.Floor(r*.3))
