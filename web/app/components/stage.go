@@ -69,7 +69,8 @@ func newStage(p *page.Page) Stage {
 	return c
 }
 
-// fixedOptions returns the values of the named options, or of the defining ones if there are no names.
+// fixedOptions returns the values of the named options. Without names, it returns the defining options and the rules
+// that are off.
 func fixedOptions(s *player.Side, names []string) (values []widget.Choice) {
 	protocol := s.Run.Protocol
 	add := func(i int, label string) {
@@ -86,6 +87,9 @@ func fixedOptions(s *player.Side, names []string) (values []widget.Choice) {
 	if len(names) == 0 {
 		for _, defining := range protocol.DefiningOptions {
 			add(protocol.OptionIndex(defining.Option), texts.Say(defining.Label))
+		}
+		if rules := s.DisabledRules(); len(rules) > 0 {
+			values = append(values, widget.Choice{Title: texts.Count("top.rules-off", len(rules), "name", rules[0].Name), Chosen: true})
 		}
 	}
 	return values

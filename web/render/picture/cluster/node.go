@@ -168,7 +168,7 @@ func (d *Drawing) drawDisc(n *trace.Node, p display.Point, color, ink display.RG
 
 // drawDiscText writes a node's name into its disc, and below it as much of its term as can be read.
 func (d *Drawing) drawDiscText(n *trace.Node, p display.Point, nameInk, detailInk display.RGBA) {
-	const detailSizeMin, bareTermRadiusMin, twoDetailsRadiusMin = 9, 14, 36
+	const detailSizeMin, bareTermRadiusMin, twoDetailsRadiusMin = 9, 13, 36
 	r := d.NodeRadius
 	var main, detail string
 	hasSpace := r >= TermRadiusMin
@@ -203,6 +203,9 @@ func (d *Drawing) drawDiscText(n *trace.Node, p display.Point, nameInk, detailIn
 	nameSize := math.Round(display.Clamp(min(r*.56, nameWidth/display.TextWidth(name, 1, display.Sans)), 9, 24))
 	if r < 22 && len(name) <= 2 {
 		nameSize = min(math.Round(r*.9), 12)
+	}
+	if r < TermRadiusMin && len(details) > 0 {
+		nameSize, detailSize = min(nameSize, 10), detailSizeMin
 	}
 	y := p.Y + nameSize*.36 - float64(len(details))*detailSize*.62
 	if r < 22 { // a small disc is too narrow further down
