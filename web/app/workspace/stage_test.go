@@ -97,12 +97,13 @@ func TestALinkShowsOnlyPicturesOnOffer(t *testing.T) {
 
 func TestALessonShowsTheOptionsOfEachRun(t *testing.T) {
 	for address, want := range map[string]string{
-		"kafka/2":     "Kafka[{all acks: all false} {2 min.insync.replicas: 2 false}]",
-		"kafka/7":     "Kafka[{1 acks: 1 true} {2 min.insync.replicas: 2 false}]",
-		"kafka/9":     "Raft[]",
-		"lock":        "[]",
-		"cassandra/5": "Quorum replication[{off Blocking read repair: off true}]",
-		"cassandra/7": "Quorum replication[{on Blocking read repair: on false}]",
+		"kafka/2":       "Kafka[{all acks: all false} {2 min.insync.replicas: 2 false}]",
+		"kafka/7":       "Kafka[{1 acks: 1 true} {2 min.insync.replicas: 2 false}]",
+		"kafka/9":       "Raft[]",
+		"asked-twice/6": "Raft[{ Rule off:  true}]",
+		"lock":          "[]",
+		"cassandra/5":   "Quorum replication[{off Blocking read repair: off true}]",
+		"cassandra/7":   "Quorum replication[{on Blocking read repair: on false}]",
 	} {
 		p, _ := pagetest.Learn(t, "learn/"+address, pagetest.Storage{})
 		bar := p.Screen().StageBar
