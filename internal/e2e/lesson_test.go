@@ -57,7 +57,7 @@ func (p *Page) finishElectionLesson(atStep3 func()) {
 	p.still("What you learned")
 	p.Go("/learn#part-raft")
 	p.WaitText(`[data-unit="lesson.leader-election"] .state`, "Done")
-	p.WaitText("#up-next", "1 of 14 done")
+	p.WaitText("#up-next", "1 of 17 done")
 	p.WaitFor(`#up-next a[href$="/learn/majority"]`)
 }
 

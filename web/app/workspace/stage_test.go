@@ -100,7 +100,7 @@ func TestALessonShowsTheOptionsOfEachRun(t *testing.T) {
 		"kafka/2":       "Kafka[{all acks: all false} {2 min.insync.replicas: 2 false}]",
 		"kafka/7":       "Kafka[{1 acks: 1 true} {2 min.insync.replicas: 2 false}]",
 		"kafka/9":       "Raft[]",
-		"asked-twice/6": "Raft[{ Rule off:  true}]",
+		"asked-twice/6": "Raft[{ Rule off: Apply each request once true}]",
 		"lock":          "[]",
 		"cassandra/5":   "Quorum replication[{off Blocking read repair: off true}]",
 		"cassandra/7":   "Quorum replication[{on Blocking read repair: on false}]",
