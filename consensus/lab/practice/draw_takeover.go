@@ -45,7 +45,7 @@ func drawSlots(r *consensus.Rand, last int, gaps ...int) (p, twin problem.Proble
 		}
 	}
 	twin = cloneSlots(p)
-	leader := int(multiPaxos.Protocol.Proposer(p.Ballot)) - 1
+	leader := int(p.Proposer()) - 1
 	old.reach(&p, (leader+between(r, 1, problem.Promises-1))%problem.Promises, last)
 	return p, twin
 }

@@ -27,7 +27,7 @@ func reports(p *problem.Problem, slot consensus.Index) acceptors {
 
 // diskBeforePromise returns what a node had on disk before the new leader's Prepare.
 func diskBeforePromise(p *problem.Problem, id consensus.NodeID) (disk consensus.Disk) {
-	if id == multiPaxos.Protocol.Proposer(p.Ballot) {
+	if id == p.Proposer() {
 		disk.Term = p.Ballot - consensus.BallotsPerRound // so that its next ballot is the one in the picture
 	}
 	for i, e := range p.Rows[id-1].Entries {
@@ -49,7 +49,7 @@ func runTakeover(p *problem.Problem) (ballot consensus.Term, values []string) {
 		s = append(s, multiPaxos.New(consensus.Config{ID: id, Nodes: consensus.FirstNodes(clusterSize), Machine: kvMachine.New(), Info: kvMachine.Info}))
 		s[i].Step(&consensus.Input{Kind: consensus.InputStart, Disk: disk}, new(consensus.Effects))
 	}
-	leader := int(multiPaxos.Protocol.Proposer(p.Ballot)) - 1
+	leader := int(p.Proposer()) - 1
 	s.step(leader, electionTimeout, func(m consensus.Message) bool { return promisers.Has(m.To) })
 	state := s[leader].Inspect()
 	values = slices.Repeat([]string{problem.Free}, p.Slots())
@@ -74,6 +74,6 @@ func takeoverScript(p *problem.Problem) string {
 			lines = append(lines, "log "+scenario.FormatLog(protocol, id, &disk))
 		}
 	}
-	lines = append(lines, "at 1ms timeout "+strings.ToLower(protocol.Proposer(p.Ballot).String()), "")
+	lines = append(lines, "at 1ms timeout "+strings.ToLower(p.Proposer().String()), "")
 	return strings.Join(lines, "\n")
 }

@@ -55,7 +55,7 @@ func isValidTakeover(p *problem.Problem) bool {
 		}
 	}
 	hasEarlierRound := p.Ballot > 2*consensus.BallotsPerRound
-	return hasEarlierRound && consensus.FirstNodes(len(p.Rows)).Has(multiPaxos.Protocol.Proposer(p.Ballot))
+	return hasEarlierRound && consensus.FirstNodes(len(p.Rows)).Has(p.Proposer())
 }
 
 // slotsAnswer returns the answer that selects a value in each slot.
@@ -144,6 +144,6 @@ func takeoverMistakes(p *problem.Problem, right []string) []problem.Mistake {
 		{Name: gapStaysOpen, Answer: replacing(problem.NoOp, problem.Free)},
 		{Name: needsTwoReports, Answer: adopting(repeated)},
 		{Name: noOpEverywhere, Answer: replacing(problem.Free, problem.NoOp)},
-		{Name: keepsOwnLog, Answer: adopting(func(a acceptors) string { return a.accepted(multiPaxos.Protocol.Proposer(p.Ballot)).Value })},
+		{Name: keepsOwnLog, Answer: adopting(func(a acceptors) string { return a.accepted(p.Proposer()).Value })},
 	}
 }

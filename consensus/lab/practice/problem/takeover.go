@@ -28,6 +28,11 @@ func (p *Problem) Slots() int {
 	return len(p.Rows[0].Entries)
 }
 
+// Proposer returns the owner of Ballot: for Takeover, the new leader.
+func (p *Problem) Proposer() consensus.NodeID {
+	return consensus.NodeID(p.Ballot % consensus.BallotsPerRound)
+}
+
 // codePromises codes the fields of a Takeover problem. Every row has promised its ballot.
 func (p *Problem) codePromises(c *wire.Coder) {
 	codeNumber(c, &p.Ballot, 1, termMax)

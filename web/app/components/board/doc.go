@@ -6,6 +6,7 @@
 //	question.go  a problem, its answer and its grading
 //	follow.go    the moves that start from the problem
 //	history.go   the operations of clients, for a problem about a read
+//	slots.go     a choice under each slot, for a problem about Multi-Paxos
 //	html.go      the picture for a page without Vugu
 //	lesson.go    the run of a lesson, drawn like a problem
 package board

@@ -16,7 +16,7 @@ func (c *Board) addSlots(p *problem.Problem, target func(o problem.Option, label
 		c.Headings = append(c.Headings, T("board.slot", "slot", itoa(i+1)))
 	}
 	for i, row := range p.Rows {
-		if i+1 == int(p.Ballot%consensus.BallotsPerRound) {
+		if consensus.NodeID(i+1) == p.Proposer() {
 			c.Rows[i].State = "leader"
 		}
 		for k, e := range row.Entries {

@@ -23,8 +23,7 @@ func Selection(p *problem.Problem, a problem.Answer) string {
 		case p.Kind == problem.Election:
 			parts = append(parts, o.Node.String())
 		case p.Kind == problem.Takeover:
-			value := cmp.Or(o.Value, texts.Get("board.any-value"))
-			parts = append(parts, texts.Get("feedback.in-slot", "slot", strconv.Itoa(int(o.Index)), "value", value))
+			parts = append(parts, texts.Get("feedback.in-slot", "slot", strconv.Itoa(int(o.Index)), "value", SlotText(o.Value)))
 		case p.Kind == problem.Chosen:
 			parts = append(parts, cmp.Or(o.Value, texts.Get("board.no-value")))
 		default:
