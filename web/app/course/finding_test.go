@@ -63,6 +63,10 @@ func stepThroughFindings(p *pagetest.Visitor) {
 			pagetest.Expect(t, "the title names "+o.Node.String(), strings.Contains(title, o.Node.String()), isRight)
 			pagetest.Contains(t, "the votes", p.Screen().Board.NoteHeading, o.Node.String())
 		}
+		if asked.Kind == problem.Loss {
+			solid := countCells(p.Screen().Board, func(_ int, c board.Cell) bool { return c.State == "safe" && c.Target.Option == i })
+			pagetest.Expect(t, "the entry is solid", solid > 0, !isRight)
+		}
 		if !pr.HasRun() && len(pr.Finding.Order) == 0 && asked.Kind != problem.Append {
 			pagetest.Expect(t, "the stepper of an argument", p.Screen().Card.Stepper, nil)
 			continue

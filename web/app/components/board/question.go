@@ -27,7 +27,7 @@ type Question struct {
 func New(q Question) *Board {
 	p := q.Problem
 	if q.Move != nil {
-		q.Solution, q.Finding = nil, &q.Move.Finding
+		q.Finding = &q.Move.Finding
 	}
 	c := &Board{ID: "board", HasValues: p.Kind.IsPaxos()}
 	options, drawn := p.Options(), map[int]bool{}
@@ -80,7 +80,8 @@ func New(q Question) *Board {
 	}
 	if q.Move != nil {
 		c.showMove(&q)
-	} else if q.Solution != nil {
+	}
+	if q.Solution != nil {
 		c.showDecided(&q)
 	}
 	if q.Finding != nil {
@@ -163,14 +164,16 @@ func (q *Question) requestRow() Row {
 // showDecided fills the cells that the solution proves to be safe or chosen.
 func (c *Board) showDecided(q *Question) {
 	p := q.Problem
+	options := p.Options()
 	for i, row := range p.Rows {
-		for k := range row.Entries {
-			switch cell := c.Cell(i, k+1); p.Kind {
-			case problem.Loss:
-				if !q.Solution.Right.Has(cell.Target.Option) {
+		for k, e := range row.Entries {
+			switch cell := c.Cell(i, k+1); {
+			case cell == nil: // a move has deleted it
+			case p.Kind == problem.Loss:
+				if !q.Solution.Right.Has(slices.Index(options, problem.Option{Index: consensus.Index(k + 1), Term: e.Term})) {
 					cell.State = "safe"
 				}
-			case problem.Chosen:
+			case p.Kind == problem.Chosen:
 				alike := slices.DeleteFunc(slices.Clone(p.Rows), func(other problem.Row) bool { return !slices.Equal(other.Entries, row.Entries) })
 				if len(alike) > len(p.Rows)/2 {
 					cell.State = "chosen"
