@@ -32,7 +32,7 @@ var ProblemKinds = [...]struct {
 	problem.Loss:     {"loss", "lost-entries", "raft", [...]string{"three-of-five why", "three-of-five why", "three-of-five blocked"}},
 	problem.Chosen:   {"chosen", "chosen-values", "paxos", [...]string{"paxos-one-value chosen", "highest-ballot across", "highest-ballot across"}},
 	problem.Proposal: {"proposal", "proposals", "paxos", [...]string{"highest-ballot free", "highest-ballot highest", "highest-ballot round"}},
-	problem.Takeover: {"takeover", "new-leader", "paxos", [...]string{"paxos-log takeover", "paxos-log fill", "paxos-log rivals"}},
+	problem.Takeover: {"takeover", "new-leader", "paxos", [...]string{"paxos-log slots", "paxos-log fill", "paxos-log rivals"}},
 }
 
 // TaughtIn returns the lesson that teaches a case, and the ID of the step.
