@@ -96,7 +96,7 @@ func TestExtendedAccessibility(t *testing.T) {
 	p.Go("/learn/leader-crash/3")
 	p.Wait(drawn)
 	check("a lesson")
-	for _, path := range []string{"/learn", "/why", "/why/odd", "/experiments"} {
+	for _, path := range []string{"/learn", "/learn/raft-and-paxos", "/why", "/why/odd", "/experiments"} {
 		p.Go(path)
 		check(path)
 	}

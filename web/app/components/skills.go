@@ -60,6 +60,7 @@ func (c *Card) fillRoundEnd(pr *course.Practice) {
 // fillEnding sums up the core.
 func (c *Card) fillEnding() {
 	c.Title, c.Practice.IsEnding = c.fillSkills(problem.Kinds), true
+	c.addParagraph(texts.Get("practice.ending"))
 	c.ExitURL, c.ExitLabel = lesson.ComparisonPath, texts.Get("practice.comparison")
 }
 
