@@ -46,7 +46,7 @@ func testHomework(t *testing.T, host *Server) {
 		if i == 2 {
 			p.Reload()
 		}
-		p.WaitText("#card-progress", strconv.Itoa(i+1)+" of 6")
+		p.WaitText("#card-progress", strconv.Itoa(i+1)+" of 7")
 		p.answerProblem(link.Problems[i], answer)
 		if p.WaitFor("#practice-lesson"); i == 0 {
 			p.tap("#card-back:enabled") // Move on, without an extra problem
@@ -67,7 +67,7 @@ func testHomework(t *testing.T, host *Server) {
 	p.WaitText("#report-title", "Week 5")
 	p.WaitText("#attention", "Duplicate of line 1")
 	p.WaitText("#attention", "damaged")
-	p.Wait(`document.querySelector("#students tbody").textContent === "Ada5 of 6✗✓✓✓✓✓"`)
+	p.Wait(`document.querySelector("#students tbody").textContent === "Ada6 of 7✗✓✓✓✓✓✓"`)
 	p.Wait(`document.querySelectorAll("#results .board").length === ` + strconv.Itoa(len(answers)))
 	p.Click("#results label:nth-child(2)")
 	p.WaitFor(`#results :is([data-grade="wrong"], [data-grade="missed"])`)
