@@ -17,6 +17,7 @@
 //	card.go       a step of a lesson, or a question
 //	submission.go the end of a homework set, on that card
 //	practice.go   a practice problem on that card
+//	stepper.go    the moves that demonstrate its answer
 //	skills.go     the skills that practice has shown
 //	classroom.go  the questions of a live room, and its wall (the view for a projector)
 //	viewpoint.go  the page as one node sees it
