@@ -86,13 +86,13 @@ func TestEditingABuiltInLesson(t *testing.T) {
 		tier.Basic.Missing(t, err)
 	}
 	var told bytes.Buffer
-	files, err := (&serveOptions{contentDir: ownLesson(t, "majority")}).withLessons(t.Context(), pages, &told)
+	files, err := (&serveOptions{contentDir: ownLesson(t, "split-vote")}).withLessons(t.Context(), pages, &told)
 	if err != nil {
 		t.Fatal(err)
 	}
 	w := httptest.NewRecorder()
 	files.ServeHTTP(w, httptest.NewRequest("GET", "/learn/list.en.txt", nil))
-	if !strings.Contains(w.Body.String(), "majority raft The leader crashes") || !strings.Contains(told.String(), "Replacing 1 built-in page") {
+	if !strings.Contains(w.Body.String(), "split-vote more The leader crashes") || !strings.Contains(told.String(), "Replacing 1 built-in page") {
 		t.Errorf("it printed %q, and lists\n%s", &told, w.Body)
 	}
 }

@@ -93,6 +93,7 @@ func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 			"examples/kv/main.go",                  // the values of its -engine flag
 			"server/site/sitegen/experiments.go",   // a page name
 			"web/lesson/lesson.go",                 // a part of the course
+			"web/lesson/practice.go",               // the same part
 			"web/render/model/playback/opening.go", // the runs with which the playground opens
 			"web/render/presenter",                 // the table of presenters
 		}},

@@ -28,7 +28,7 @@ var ProblemKinds = [...]struct {
 }{
 	problem.Read:     {"read", "reads", "why", [...]string{"consistent after", "consistent during", "consistent again"}},
 	problem.Election: {"election", "elections", "raft", [...]string{"majority rule", "repair newer", "repair leads"}},
-	problem.Append:   {"append", "append-entries", "raft", [...]string{"repair check", "repair check", "repair late"}},
+	problem.Append:   {"append", "append-entries", "raft", [...]string{"repair check", "repair extra", "repair late"}},
 	problem.Loss:     {"loss", "lost-entries", "raft", [...]string{"three-of-five why", "three-of-five why", "three-of-five blocked"}},
 	problem.Chosen:   {"chosen", "chosen-values", "paxos", [...]string{"paxos-one-value chosen", "highest-ballot across", "highest-ballot across"}},
 	problem.Proposal: {"proposal", "proposals", "paxos", [...]string{"highest-ballot free", "highest-ballot highest", "highest-ballot round"}},
