@@ -156,6 +156,7 @@ func (b *builder) practiceUnit(t lesson.PracticeTopic, subject string) unit {
 type onward struct {
 	link
 	Part     string // of the page itself
+	Index    string // the address at which that part is listed
 	IsLesson bool   // the next page is a lesson or a challenge
 }
 
@@ -166,16 +167,20 @@ func (b *builder) after(kind, name string) *onward {
 		if i < 0 {
 			continue
 		}
+		index := b.address(lesson.IndexPath(p.Name))
+		if lesson.IndexPath(p.Name) == lesson.CoursePath {
+			index += "#part-" + p.Name
+		}
 		if i == len(p.Units)-1 {
 			label := b.lang.Or("site.course.all."+p.Name, b.lang.Get("learn.all"))
-			return &onward{link: link{label, b.address(lesson.IndexPath(p.Name))}, Part: p.Name}
+			return &onward{link: link{label, b.address(lesson.IndexPath(p.Name))}, Part: p.Name, Index: index}
 		}
 		next := p.Units[i+1]
 		label := b.lang.Get("learn.next", "title", next.Title)
 		if next.Kind == "practice" {
 			label = b.lang.Get("site.course.practice.next")
 		}
-		return &onward{link{label, next.Address}, p.Name, next.Plan != nil}
+		return &onward{link{label, next.Address}, p.Name, index, next.Plan != nil}
 	}
 	return nil
 }

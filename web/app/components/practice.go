@@ -18,7 +18,7 @@ type Practice struct {
 	*page.Page
 	Skills              []Skill
 	IsIndex, IsEnding   bool   // the skills are those of /practice, or end the core
-	Lesson, LessonLabel string // the address of the step that teaches the case; "" until the answer is checked
+	Lesson, LessonLabel string // the step that teaches the case, below learn/; "" until the answer is checked
 	HasOtherFindings    bool
 	OffersPlayground    bool
 	OffersSkip          bool // the second button is taken, so moving on is a link
@@ -108,6 +108,6 @@ func (c *Card) fillFinding(pr *course.Practice) {
 		c.NextLabel = texts.Get("practice.finish")
 	}
 	name, step := lesson.TaughtIn(pr.Case)
-	c.Practice.Lesson = lesson.CoursePath + "/" + name + "#" + lesson.StepFragment + step
+	c.Practice.Lesson = name + "#" + lesson.StepFragment + step
 	c.Practice.LessonLabel = texts.Get("practice.lesson." + lesson.ProblemKinds[pr.Case.Kind].Name)
 }

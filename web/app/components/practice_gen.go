@@ -161,7 +161,7 @@ func (c *Practice) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			if c.Lesson != "" {
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "a", Attr: []vugu.VGAttribute{{Namespace: "", Key: "id", Val: "practice-lesson"}, vugu.VGAttribute{Namespace: "", Key: "target", Val: "_blank"}}}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("href", c.Lesson)
+				vgn.AddAttrInterface("href", "learn/"+c.Lesson)
 				vgn.SetInnerHTML(c.LessonLabel)
 			}
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}

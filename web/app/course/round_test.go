@@ -106,7 +106,7 @@ func TestPracticeLinksEachCaseToItsStep(t *testing.T) {
 				pagetest.Expect(t, "one way to move on", card.BackLabel == "Move on", !card.Practice.OffersSkip)
 				answerProblem(p, true)
 			}
-			p, _ = pagetest.Learn(t, p.Screen().Card.Practice.Lesson, p.Stored)
+			p, _ = pagetest.Learn(t, "learn/"+p.Screen().Card.Practice.Lesson, p.Stored)
 			l := p.Course.Lesson()
 			pagetest.Expect(t, "the step of "+c.Name(), l.Name+" "+l.Plan.Steps[l.StepIndex].ID, kind.Steps[c.Level])
 		}
