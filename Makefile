@@ -74,6 +74,9 @@ EXTENDED := -run '^TestExtended'
 # The examples are a separate module. The build tag enables tracing in etcd's raft.
 EXAMPLES := $(GO) -C examples test -vet=off -tags with_tla
 
+# So are the comparisons with real systems.
+REAL_SYSTEMS := $(GO) -C realsystems test -vet=off
+
 # These list the packages that have tests, and those that have extended tests.
 HAS_TESTS := -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}'
 HAS_EXTENDED = $(sort $(dir $(shell find . -name '*_test.go' ! -path './examples/*' | xargs grep -l '^func TestExtended')))
@@ -93,6 +96,7 @@ test test-extended soak: export PARLEY_PROGRAM := $(CURDIR)/bin/parley
 test: need-chromium build ## test every package, and the main paths in Chromium
 	@$(TEST) $$($(GO) list $(HAS_TESTS) ./... | grep -v -e /internal/e2e -e '/server/cloudflare$$')
 	@$(EXAMPLES) $$($(GO) -C examples list -tags with_tla $(HAS_TESTS) ./...)
+	@$(REAL_SYSTEMS) ./...
 	@$(TEST) -count=1 ./internal/e2e
 
 test-all: test ## also test js/wasm, data races, Firefox, WebKit, workerd, Rust and the other browser paths
@@ -120,6 +124,7 @@ test-js: need-go need-node
 soak: $(E2E_NPM) worker need-browsers need-rust need-zookeeper need-redis need-memcached ## run the long tests too: more random faults, many rooms, ten thousand classes, random visitors, hibernation, ZooKeeper, Redis, an attack
 	PARLEY_SOAK="100 2m" $(GO) test -count=1 -p 1 -timeout 2h ./...
 	$(EXAMPLES) -count=1 -timeout 1h ./...
+	$(REAL_SYSTEMS) -count=1 -p 1 -timeout 2h ./...
 	PARLEY_ATTACK=10m $(GO) test -count=1 -v -run TestAttack -timeout 30m ./server
 
 # build/worker holds the Cloudflare Worker, ready to deploy or to run locally. Only
@@ -195,6 +200,7 @@ vet: $(LINTER) ## run only the checks in .golangci.yml
 	$(JS) $(LINTER) run $(BROWSER) $(WORKER)
 	GOOS=wasip1 GOARCH=wasm $(LINTER) run --enable-only govet,misspell $(WASI)
 	cd examples && ../$(LINTER) run --enable-only govet,misspell
+	cd realsystems && ../$(LINTER) run --enable-only govet,misspell
 	GOOS=windows $(GO) build -o /dev/null ./cmd/parley
 
 # This is not part of lint, because its verdict can change while the code does not.
@@ -208,7 +214,7 @@ generated: need-go
 	if [ "$$before" != "$$($(GENERATED))" ]; then echo "generated files were out of date; they are up to date now, please commit them"; exit 1; fi
 
 tidy: need-go
-	@for module in . examples; do \
+	@for module in . examples realsystems; do \
 		$(GO) -C $$module mod tidy -diff || { echo "go.mod or go.sum is out of date: run go -C $$module mod tidy"; exit 1; }; \
 	done
 

@@ -2,7 +2,7 @@ version: 2
 updates:
   # An update can change licenses.txt and examples/go.mod; see CONTRIBUTING.md.
   - package-ecosystem: gomod
-    directories: [/, /examples]
+    directories: [/, /examples, /realsystems]
     schedule:
       interval: monthly
     groups:

@@ -20,7 +20,7 @@ type group struct {
 // groups is the diagram of ARCHITECTURE.md. A package belongs to the first group that matches it.
 var groups = []group{
 	{name: "tooling", pkgs: []string{
-		"cmd/...", "examples/...", "internal/build/...", "internal/e2e", "internal/archtest", "internal/scripttest", "internal/tier",
+		"cmd/...", "examples/...", "realsystems/...", "internal/build/...", "internal/e2e", "internal/archtest", "internal/scripttest", "internal/tier",
 		"consensus/catalog/catalogtest", "web/app/page/pagetest", "web/render/picture/scene/scenetest", "web/render/model/view/viewtest",
 	}, mayImport: "contract algorithms machines trace sim check results frame catalog lab room tab content display pictures render table app wasm server"},
 

@@ -18,7 +18,7 @@
 //
 // # Differences from ZooKeeper
 //
-// The tests in examples/zookeeper give this engine and ZooKeeper 3.8.0 the same starts, kills and writes. In ten random
+// The tests in realsystems/zookeeper give this engine and ZooKeeper 3.8.0 the same starts, kills and writes. In ten random
 // sequences, both have the same leader, epoch, writes and zxids after every step. These differences are known:
 //
 //   - A vote carries the zxid of the last entry. In ZooKeeper, a server that has just led epoch e without a write votes

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"parley/consensus"
-	"parley/examples/internal/recording"
+	"parley/realsystems/harness"
 )
 
 // N1 to N3 are Sentinels, and N4 to N6 are servers. N4 is the first primary.
@@ -89,16 +89,16 @@ func (s sequence) priority(id consensus.NodeID) int {
 	return []int{30, 10, 20}[id-firstServer]
 }
 
-var columns = recording.Row{"step", "reply", "primary", "keys", "full resync"}
+var columns = harness.Row{"step", "reply", "primary", "keys", "full resync"}
 
 const replyColumn, primaryColumn, keysColumn, resyncColumn = 1, 2, 3, 4
 
 // A cluster is real or simulated.
 type cluster interface {
-	kill(id consensus.NodeID)
+	Kill(id consensus.NodeID)
 	start(id consensus.NodeID)
-	pause(id consensus.NodeID)
-	cut(left, right []consensus.NodeID)
+	Pause(id consensus.NodeID)
+	Cut(left, right []consensus.NodeID)
 	heal()
 	sleep(d time.Duration)
 	// request returns a value, "nil", "OK", the name of an error, or "unconfirmed" if WAIT timed out.
@@ -121,7 +121,7 @@ type driver struct {
 	primary, former consensus.NodeID
 }
 
-func (s sequence) run(t *testing.T, c cluster) (rows []recording.Row) {
+func (s sequence) run(t *testing.T, c cluster) (rows []harness.Row) {
 	d := driver{t: t, cluster: c}
 	for _, step := range []string{"settle", "set a 1 N4", "sleep 2s", "settle"} {
 		d.do(step)
@@ -132,21 +132,14 @@ func (s sequence) run(t *testing.T, c cluster) (rows []recording.Row) {
 	return rows
 }
 
-func (d *driver) do(step string) recording.Row {
-	row := recording.Row{step, "", "", "", ""}
+func (d *driver) do(step string) harness.Row {
+	row := harness.Row{step, "", "", "", ""}
 	words := strings.Fields(strings.NewReplacer("primary", d.primary.String(), "former", d.former.String()).Replace(step))
-	var nodes, others []consensus.NodeID
-	for id := consensus.NodeID(1); id <= lastServer; id++ {
-		if slices.Contains(words, id.String()) {
-			nodes = append(nodes, id)
-		} else {
-			others = append(others, id)
-		}
-	}
+	nodes, others := harness.Nodes(words, lastServer)
 	switch c := d.cluster; words[0] {
 	case "kill":
 		for _, id := range nodes {
-			c.kill(id)
+			c.Kill(id)
 			d.down[id] = true
 		}
 	case "start":
@@ -155,15 +148,15 @@ func (d *driver) do(step string) recording.Row {
 			d.down[id] = false
 		}
 	case "pause":
-		c.pause(nodes[0])
+		c.Pause(nodes[0])
 		d.away[nodes[0]] = true
 	case "isolate":
-		c.cut(nodes, others)
+		c.Cut(nodes, others)
 		for _, id := range nodes {
 			d.away[id] = true
 		}
 	case "cut":
-		c.cut(nodes[:1], nodes[1:])
+		c.Cut(nodes[:1], nodes[1:])
 	case "heal":
 		c.heal()
 		clear(d.away[:])
@@ -186,7 +179,7 @@ func (d *driver) do(step string) recording.Row {
 }
 
 // settle waits until the reachable nodes name one of them as the primary, and the servers among them have its keys.
-func (d *driver) settle(row recording.Row) {
+func (d *driver) settle(row harness.Row) {
 	const interval, limit = 500 * time.Millisecond, 3 * time.Minute
 	states := map[consensus.NodeID]state{}
 	d.former = d.primary

@@ -10,61 +10,38 @@ import (
 	"io"
 	"net"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"sync/atomic"
-	"syscall"
 	"testing"
 	"time"
 
 	"parley/consensus"
-	"parley/examples/internal/recording"
 	"parley/internal/tier"
+	"parley/realsystems/harness"
 )
 
 func TestLive(t *testing.T) {
-	tier.Soak.Require(t) // waits minutes for real timeouts
-	const marker = "PARLEY_IN_NAMESPACE"
-	if os.Getenv(marker) == "" {
-		// Start again with a private network and firewall. The PID namespace ends all servers when the test ends.
-		// The clusters mostly wait, so they all run at once.
-		t.Setenv(marker, "1")
-		unshare := []string{"--map-root-user", "--net", "--pid", "--kill-child"}
-		t.Log(execute(t, "unshare", slices.Concat(unshare, os.Args, []string{"-test.parallel=16", "-test.testlogfile="})...))
+	tier.Soak.Require(t)                              // waits minutes for real timeouts
+	if !harness.InNamespace(t, "-test.parallel=16") { // the clusters mostly wait
 		return
 	}
-	execute(t, "ip", "link", "set", "lo", "up")
-	version := regexp.MustCompile(`\d+\.\d+\.\d+`).FindString(execute(t, "redis-server", "--version"))
-	for _, s := range sequences() {
+	version := regexp.MustCompile(`\d+\.\d+\.\d+`).FindString(harness.Execute(t, "redis-server", "--version"))
+	for _, s := range harness.Sample(sequences()) {
 		t.Run(s.name, func(t *testing.T) {
 			t.Parallel()
-			s.compare(t, recording.Record(t, s.name, "Redis "+version, columns, func() []recording.Row { return runRedis(t, s) }))
+			harness.Record(t, s.name, "Redis "+version, columns, func() []harness.Row { return runRedis(t, s) })
 		})
 	}
 }
 
-func execute(t *testing.T, program string, args ...string) string {
-	t.Helper()
-	output, err := exec.Command(program, args...).CombinedOutput()
-	if err != nil {
-		t.Fatalf("%s: %v\n%s", program, err, output)
-	}
-	return string(output)
-}
-
 // A liveCluster is six Redis processes, each with its own loopback address.
 type liveCluster struct {
-	t      *testing.T
-	number int32 // of its subnet, firewall table and directory
-	wait   int
-	up     map[consensus.NodeID]*exec.Cmd
+	*harness.Cluster
+	t    *testing.T
+	wait int
 }
-
-var clusters atomic.Int32
 
 // Without bind-source-addr, all connections would come from 127.0.0.1.
 const (
@@ -88,16 +65,11 @@ replica-priority %d
 )
 
 // runRedis runs a sequence on a new cluster. The flag -artifacts keeps the nodes' disks and logs.
-func runRedis(t *testing.T, s sequence) []recording.Row {
-	c := &liveCluster{t: t, number: clusters.Add(1), wait: s.wait, up: map[consensus.NodeID]*exec.Cmd{}}
-	defer func() {
-		for id := range c.up {
-			c.kill(id)
-		}
-	}()
+func runRedis(t *testing.T, s sequence) []harness.Row {
+	c := &liveCluster{harness.NewCluster(t), t, s.wait}
+	defer c.KillAll()
 	create := func(id consensus.NodeID, config string) {
-		c.must(os.MkdirAll(c.path(id, ""), 0o755))
-		c.must(os.WriteFile(c.path(id, "redis.conf"), []byte(fmt.Sprintf(commonConfig, c.host(id))+config), 0o644))
+		c.WriteFile(id, "redis.conf", fmt.Sprintf(commonConfig, c.Host(id))+config)
 		c.start(id)
 	}
 	for id := firstServer; id <= lastServer; id++ {
@@ -106,30 +78,15 @@ func runRedis(t *testing.T, s sequence) []recording.Row {
 			config += "appendonly yes\n"
 		}
 		if id != firstServer {
-			config += "replicaof " + c.host(firstServer) + " 6379\n"
+			config += "replicaof " + c.Host(firstServer) + " 6379\n"
 		}
 		create(id, config)
 	}
 	c.await(firstServer, "INFO replication", "connected_slaves:2")
 	for id := consensus.NodeID(1); id < firstServer; id++ {
-		create(id, fmt.Sprintf(sentinelConfig, c.host(firstServer), cmp.Or(s.quorum, 2)))
+		create(id, fmt.Sprintf(sentinelConfig, c.Host(firstServer), cmp.Or(s.quorum, 2)))
 	}
 	return s.run(t, c)
-}
-
-func (c *liveCluster) host(id consensus.NodeID) string {
-	return fmt.Sprintf("127.0.%d.%d", c.number, id)
-}
-
-func (c *liveCluster) path(id consensus.NodeID, file string) string {
-	return filepath.Join(c.t.ArtifactDir(), fmt.Sprint(c.number), id.String(), file)
-}
-
-func (c *liveCluster) must(err error) {
-	c.t.Helper()
-	if err != nil {
-		c.t.Fatal(err)
-	}
 }
 
 // await repeats a command until its reply contains want.
@@ -146,43 +103,21 @@ func (c *liveCluster) await(id consensus.NodeID, command, want string) {
 }
 
 func (c *liveCluster) start(id consensus.NodeID) {
-	c.must(os.RemoveAll(c.path(id, "dump.rdb"))) // a full resync leaves one, even with persistence off
-	cmd := exec.Command("redis-server", "redis.conf")
+	harness.Must(c.t, os.RemoveAll(c.Path(id, "dump.rdb"))) // a full resync leaves one, even with persistence off
+	args := []string{"redis.conf"}
 	if id < firstServer {
-		cmd.Args = append(cmd.Args, "--sentinel")
+		args = append(args, "--sentinel")
 	}
-	cmd.Dir = c.path(id, "")
-	c.must(cmd.Start())
-	c.up[id] = cmd
+	c.Start(id, "redis-server", args...)
 	c.await(id, "PING", "PONG")
 }
 
-func (c *liveCluster) kill(id consensus.NodeID) {
-	c.must(c.up[id].Process.Kill())
-	_ = c.up[id].Wait() // reports the signal
-	delete(c.up, id)
-}
-
-func (c *liveCluster) pause(id consensus.NodeID) { c.must(c.up[id].Process.Signal(syscall.SIGSTOP)) }
-
 func (c *liveCluster) sleep(d time.Duration) { time.Sleep(d) }
 
-const nft = "/usr/sbin/nft"
-
-func (c *liveCluster) cut(left, right []consensus.NodeID) {
-	var rules strings.Builder
-	for _, a := range left {
-		for _, b := range right {
-			fmt.Fprintf(&rules, "ip saddr %[1]s ip daddr %[2]s drop; ip saddr %[2]s ip daddr %[1]s drop; ", c.host(a), c.host(b))
-		}
-	}
-	execute(c.t, nft, fmt.Sprintf("table ip t%d { chain i { type filter hook input priority 0; %s}; }", c.number, &rules))
-}
-
 func (c *liveCluster) heal() {
-	execute(c.t, nft, fmt.Sprintf("add table ip t%[1]d; delete table ip t%[1]d", c.number))
-	for _, cmd := range c.up {
-		c.must(cmd.Process.Signal(syscall.SIGCONT))
+	c.Heal()
+	for id := range c.Up {
+		c.Wake(id)
 	}
 }
 
@@ -192,10 +127,10 @@ func (c *liveCluster) request(id consensus.NodeID, command string) string {
 		commands = append(commands, fmt.Sprintf("WAIT %d 1000", c.wait))
 	}
 	replies, err := c.send(id, commands...)
-	c.must(err)
+	harness.Must(c.t, err)
 	if replies[0] == "OK" {
 		replicas, err := strconv.Atoi(replies[1])
-		c.must(err)
+		harness.Must(c.t, err)
 		if replicas < c.wait {
 			return "unconfirmed"
 		}
@@ -232,8 +167,8 @@ func (c *liveCluster) inspect(id consensus.NodeID) (s state) {
 		}
 		s.keys = append(s.keys, key+"="+value[0])
 	}
-	log, err := os.ReadFile(c.path(id, "log.txt"))
-	c.must(err)
+	log, err := os.ReadFile(c.Path(id, "log.txt"))
+	harness.Must(c.t, err)
 	s.fullResyncs = bytes.Count(log, []byte("Full resync from master"))
 	return s
 }
@@ -241,12 +176,12 @@ func (c *liveCluster) inspect(id consensus.NodeID) (s state) {
 // send sends commands on one new connection, and returns the replies with arrays flattened. A client library would
 // retry after READONLY and closed connections, which the comparison needs to see.
 func (c *liveCluster) send(id consensus.NodeID, commands ...string) (replies []string, err error) {
-	conn, err := net.Dial("tcp", c.host(id)+":6379")
+	conn, err := net.Dial("tcp", c.Host(id)+":6379")
 	if err != nil {
 		return nil, err
 	}
 	defer conn.Close()
-	c.must(conn.SetDeadline(time.Now().Add(time.Minute)))
+	harness.Must(c.t, conn.SetDeadline(time.Now().Add(time.Minute)))
 	if _, err := fmt.Fprintln(conn, strings.Join(commands, "\n")); err != nil {
 		return nil, err
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/examples/internal/recording"
+	"parley/realsystems/harness"
 )
 
 const servers = 3
@@ -93,7 +93,7 @@ func randomSteps(r consensus.Rand) (steps []step) {
 }
 
 // A row is a step and the state in which the cluster settled after it. Without a leader, the state is empty.
-type row = recording.Row
+type row = harness.Row
 
 var columns = row{"step", "leader", "epoch", "writes", "zxids"}
 

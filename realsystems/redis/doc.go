@@ -5,9 +5,7 @@
 // also agree on the primary, the keys, and which replicas needed a full resync. Resyncs are compared only if three runs
 // of Redis agree on them. [parley/consensus/systems/redis] lists the known differences.
 //
-//	go -C examples test ./redis                                      # against the recordings in testdata
-//	PARLEY_TESTS=soak go -C examples test ./redis -run Live          # against Redis itself, as in make soak
-//	PARLEY_TESTS=soak go -C examples test ./redis -run Live -update  # and record it again
+// [parley/realsystems/harness] says how to run and record them.
 //
 // The live test needs Linux with user namespaces, and Debian's redis-server, nftables and iproute2. It runs in a
 // private network namespace, so it needs no root and leaves the machine's firewall alone.

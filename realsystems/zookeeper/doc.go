@@ -5,9 +5,7 @@
 // zxids. A leader, epoch or zxid is compared only if three runs of ZooKeeper agree on it. The sequence idle-leader pins
 // one of the known differences, which [parley/consensus/systems/zab] lists.
 //
-//	go -C examples test ./zookeeper                                      # against the recordings in testdata
-//	PARLEY_TESTS=soak go -C examples test ./zookeeper -run Live          # against ZooKeeper itself, as in make soak
-//	PARLEY_TESTS=soak go -C examples test ./zookeeper -run Live -update  # and record it again
+// [parley/realsystems/harness] says how to run and record them.
 //
 // The live test needs Debian's zookeeper package, or another installation's class path in PARLEY_ZOOKEEPER. It enables
 // local sessions, because ordinary sessions use zxids.

@@ -13,12 +13,12 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/systems/zab"
-	"parley/examples/internal/recording"
+	"parley/realsystems/harness"
 )
 
 func TestRecorded(t *testing.T) {
 	for _, s := range sequences() {
-		t.Run(s.name, func(t *testing.T) { s.compare(t, recording.Load(t, s.name, s.steps)) })
+		t.Run(s.name, func(t *testing.T) { s.compare(t, harness.Load(t, s.name, s.steps).Common()) })
 	}
 }
 
@@ -35,7 +35,7 @@ func (s sequence) compare(t *testing.T, want []row) {
 		c := newCluster(t, seed)
 		for i, step := range s.steps {
 			for column, got := range c.run(step) {
-				if want := want[i][column]; got != want && want != recording.Varies {
+				if want := want[i][column]; got != want && want != harness.Varies {
 					t.Fatalf("step %d (%v), %s: got %q, want %q. To replay it:\n%s", i+1, step, columns[column], got, want, c.script)
 				}
 			}

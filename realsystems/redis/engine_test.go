@@ -14,22 +14,22 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/examples/internal/recording"
+	"parley/realsystems/harness"
 )
 
 func TestRecorded(t *testing.T) {
 	for _, s := range sequences() {
-		t.Run(s.name, func(t *testing.T) { s.compare(t, recording.Load(t, s.name, s.steps())) })
+		t.Run(s.name, func(t *testing.T) { s.compare(t, harness.Load(t, s.name, s.steps()).Common()) })
 	}
 }
 
 // compare checks that the engine does what Redis did, with several seeds for the delays and run IDs.
-func (s sequence) compare(t *testing.T, want []recording.Row) {
+func (s sequence) compare(t *testing.T, want []harness.Row) {
 	for seed := 1; seed <= 5; seed++ {
 		c := newSimulation(t, s, seed)
 		for i, row := range s.run(t, c) {
 			for column, got := range row {
-				if want := want[i][column]; got != want && (want != recording.Varies || column != resyncColumn) {
+				if want := want[i][column]; got != want && (want != harness.Varies || column != resyncColumn) {
 					t.Errorf("step %d (%s), %s: got %q, want %q", i+1, row[0], columns[column], got, want)
 				}
 			}
@@ -94,16 +94,16 @@ func (c *simulation) act(format string, args ...any) {
 	}
 }
 
-func (c *simulation) kill(id consensus.NodeID) { c.act("crash n%d", id) }
+func (c *simulation) Kill(id consensus.NodeID) { c.act("crash n%d", id) }
 
 func (c *simulation) start(id consensus.NodeID) { c.act("restart n%d", id) }
 
-func (c *simulation) pause(id consensus.NodeID) {
+func (c *simulation) Pause(id consensus.NodeID) {
 	c.act("pause n%d 60s", id)
 	c.paused = id
 }
 
-func (c *simulation) cut(left, right []consensus.NodeID) {
+func (c *simulation) Cut(left, right []consensus.NodeID) {
 	for _, a := range left {
 		for _, b := range right {
 			c.act("cut n%d > n%d", a, b)

@@ -1,0 +1,12 @@
+// The tests that compare Parley's engines with the real systems. They are a separate module, so that
+// Parley does not depend on those systems' clients.
+module parley/realsystems
+
+go 1.26.0
+
+require (
+	github.com/go-zookeeper/zk v1.0.4
+	parley v0.0.0
+)
+
+replace parley => ..
