@@ -14,6 +14,8 @@ type Effects struct {
 	AsyncWrite bool
 	// Confirm asks the host for an InputDurable when the write is durable.
 	Confirm bool
+	// Halts is set by Halt.
+	Halts bool
 
 	Messages []Message
 	Timers   []TimerChange
@@ -61,7 +63,7 @@ func (e *Effects) Reset() {
 		return
 	}
 	e.Write = e.Write[:0]
-	e.Replace, e.AsyncWrite, e.Confirm = false, false, false
+	e.Replace, e.AsyncWrite, e.Confirm, e.Halts = false, false, false, false
 	clear(e.Messages) // Release any Data that a host has put outside the arena; CapacityBytes does not count it.
 	e.Messages = e.Messages[:0]
 	e.Timers = e.Timers[:0]
@@ -87,7 +89,7 @@ func (e *Effects) CapacityBytes() int {
 func (e *Effects) CopyFrom(other *Effects) {
 	e.Reset()
 	e.Write = append(e.Write, other.Write...)
-	e.Replace, e.AsyncWrite, e.Confirm = other.Replace, other.AsyncWrite, other.Confirm
+	e.Replace, e.AsyncWrite, e.Confirm, e.Halts = other.Replace, other.AsyncWrite, other.Confirm, other.Halts
 	for i := range other.Messages {
 		m := &other.Messages[i]
 		if !bytes.Equal(m.Data, e.lastData) { // the messages of a broadcast share their data
@@ -201,6 +203,10 @@ func (e *Effects) storeInArena(b []byte) []byte {
 	}
 	return stored
 }
+
+// Halt makes this step the node's last. The host waits until all writes are durable, even those in the background, lets the
+// other effects leave, and takes the node down.
+func (e *Effects) Halt() { e.Halts = true }
 
 // SetTimer starts or restarts a timer.
 func (e *Effects) SetTimer(t TimerID, after Duration) {

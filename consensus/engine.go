@@ -41,6 +41,12 @@ const (
 	InputDurable
 	// InputOperations delivers an operator's Input.Operations, which are applied as one change. See Operable.
 	InputOperations
+	// InputStop asks the node to shut down cleanly, like SIGTERM. The engine calls Effects.Halt in this step or a later one.
+	// Only an algorithm with a Protocol.StopLimit gets this input and the next.
+	InputStop
+	// InputKill ends the process, like SIGKILL, even during a stop. In this last step, the engine does only what the operating
+	// system would: it writes what is in the page cache, and closes connections. Effects.Halt is implied.
+	InputKill
 )
 
 // Input is one event that a node handles.

@@ -286,6 +286,9 @@ type Protocol struct {
 	// VolatileLog is set if nodes report and acknowledge entries before they are durable, so that a crash can shorten a
 	// log; see Effects.NoteFlush and Effects.NoteRecovered.
 	VolatileLog bool
+	// StopLimit is how long a node may take to halt after it is told to stop; then the host kills it. It is 0 if the algorithm
+	// does not distinguish a stop or a kill from a crash.
+	StopLimit Duration
 	// CommitsLocally is set if an entry takes effect at each node on arrival, without a quorum. A committed entry can then
 	// be lost, and its index used again.
 	CommitsLocally bool
@@ -395,6 +398,9 @@ func (p *Protocol) LacksResult(response string) bool {
 func (p *Protocol) SendsOnce(m *MachineInfo, command string) bool {
 	return p.LacksSessions && !m.IsRead(command)
 }
+
+// HandlesSignals reports whether the engine takes InputStop and InputKill.
+func (p *Protocol) HandlesSignals() bool { return p.StopLimit > 0 }
 
 // IsModelCheckable reports whether package modelcheck can try every order of events. It cannot if nodes compare clocks. It
 // cannot if they gossip or have a volatile log either, because there are too many states.

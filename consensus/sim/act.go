@@ -95,7 +95,7 @@ func (w *World) prepareAction(a *scenario.Action) (performer, error) {
 		return nil, err
 	}
 	switch a.Kind {
-	case scenario.Crash, scenario.Restart, scenario.Timeout, scenario.SetClock:
+	case scenario.Crash, scenario.Stop, scenario.Kill, scenario.Restart, scenario.Timeout, scenario.SetClock:
 		return w.prepareNodeAction(a)
 	case scenario.Byzantine:
 		return w.prepareByzantineNode(a)
@@ -131,21 +131,25 @@ func (w *World) prepareAction(a *scenario.Action) (performer, error) {
 	return w.prepareRuleSwitch(a)
 }
 
-// prepareNodeAction prepares a Crash, Restart, SetClock or Timeout.
+// prepareNodeAction prepares a Crash, Stop, Kill, Restart, SetClock or Timeout.
 func (w *World) prepareNodeAction(a *scenario.Action) (performer, error) {
 	n := w.node(a.Node)
 	name := a.Node.String()
 	switch {
 	case w.removedNodes.Has(n.id):
 		return nil, removedError(n.id)
+	case a.Kind == scenario.Restart && n.isShuttingDown():
+		return func(cause uint32) { n.shutdown.restartCause = cause }, nil
 	case a.Kind == scenario.Restart && n.up:
 		return nil, phrase.Errorf("{1} is already up", name)
-	case a.Kind == scenario.Crash && !n.up:
+	case a.Kind.TakesDown() && !n.up:
 		return nil, phrase.Errorf("{1} is already down", name)
 	case a.Kind == scenario.Restart:
 		return func(cause uint32) { w.startNode(n, cause) }, nil
 	case a.Kind == scenario.Crash:
 		return func(cause uint32) { w.crashNode(n, cause) }, nil
+	case a.Kind == scenario.Stop, a.Kind == scenario.Kill:
+		return w.prepareSignal(n, a.Kind)
 	case a.Kind == scenario.SetClock:
 		return func(cause uint32) { w.setClock(n, a, cause) }, nil
 	}
@@ -172,12 +176,12 @@ func (w *World) prepareTimeout(n *node, id consensus.TimerID) (performer, error)
 
 // crashNode stops a node. Everything that is not durable is lost, and so is the inbox.
 func (w *World) crashNode(n *node, cause uint32) {
-	w.stopNode(n, trace.Event{Kind: trace.Crash, Node: n.id, ID: cause})
+	w.takeDown(n, trace.Event{Kind: trace.Crash, Node: n.id, ID: cause})
 }
 
-// stopNode stops a node, and adds the given Crash event to the trace.
-func (w *World) stopNode(n *node, crash trace.Event) {
-	n.up = false
+// takeDown ends a node's process, and adds the given Crash event to the trace.
+func (w *World) takeDown(n *node, crash trace.Event) {
+	n.up, n.shutdown = false, shutdown{}
 	n.wakeKeySeq, n.processorKeySeq = 0, 0 // Their keys in the queue become stale.
 	n.sendingUntil = 0
 	n.crashCount++

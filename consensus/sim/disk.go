@@ -32,18 +32,14 @@ func (w *World) startWrite(n *node, fx *consensus.Effects) (mustWait bool) {
 		w.makeDurable(n, fx.Write, fx.Replace, fx.Confirm)
 		return false
 	}
-	n.awaitsDisk = !fx.AsyncWrite || len(n.writes) >= WritesMax
-	if n.awaitsDisk {
-		n.effectsSize = sizeOfEffects(fx)
-		w.heldBytes += n.effectsSize
-	}
+	mustWait = !fx.AsyncWrite || len(n.writes) >= WritesMax
 	w.heldBytes += len(fx.Write)
 	n.unsynced = append(n.unsynced, fx.Write...)
 	n.writes = append(n.writes, pendingWrite{
 		durableAt: durableAt, keySeq: w.queue.push(durableAt, refDisk|uint32(n.id)), size: len(fx.Write),
 		replacesDisk: fx.Replace, needsConfirmation: fx.Confirm,
 	})
-	return n.awaitsDisk
+	return mustWait
 }
 
 // makeDurable appends bytes to a node's disk. With replace, they replace its contents. With confirm, the node gets an

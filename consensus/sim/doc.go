@@ -59,6 +59,7 @@
 //	step.go       one step: the next event, and the effects of an engine
 //	act.go        actions: how they are checked, recorded and carried out
 //	operations.go pauses of nodes, wiped disks, added and removed nodes, and operators
+//	shutdown.go   stopping and killing nodes
 //	lie.go        how Byzantine nodes change messages, and how many equal responses clients need
 //	manual.go     manual delivery: messages and timers that wait for actions
 //	await.go      actions that wait until their message is sent

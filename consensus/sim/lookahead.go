@@ -14,7 +14,7 @@ import (
 // The next input of a node is certain if all of this is true:
 //
 //   - Delivery is automatic.
-//   - The node is up, is not paused, and does not wait for its disk.
+//   - The node is up, is neither paused nor shutting down, and does not wait for its disk.
 //   - The input is the first one for the node in the queue, and no write is confirmed before it.
 //   - No recorded action comes before it.
 //   - No new message can arrive before it: the next step of any node happens too late for that.
@@ -148,9 +148,9 @@ func (w *World) InFlightCount() (count int) {
 // slots. The time that Lookahead and InFlightCount need grows with it.
 func (w *World) Backlog() int { return len(w.queue.keys) + len(w.flights) }
 
-// isIdle reports whether the node can take an input: it is up, is not blocked, and has no work.
+// isIdle reports whether the node can take an input: it is up, is neither blocked nor shutting down, and has no work.
 func (w *World) isIdle(n *node) bool {
-	return n.up && !n.isBlocked() && !(w.workInProgress && w.currentWork.Node == n.id)
+	return n.up && !n.isBlocked() && !n.isShuttingDown() && !(w.workInProgress && w.currentWork.Node == n.id)
 }
 
 // firstInput is the first key in the queue with an input for a node.

@@ -66,6 +66,9 @@ func (w *World) endManual(cause uint32) {
 	w.emit(trace.Event{Kind: trace.Automatic, ID: cause})
 	for i := range w.nodes {
 		n := &w.nodes[i]
+		if s := &n.shutdown; s.keySeq != 0 {
+			w.setStopLimit(n, w.resumedDeadline(s.setAt, s.dueAt))
+		}
 		for id, t := range n.timers {
 			if t.expiresAt != never && !t.inInbox {
 				w.setTimer(n, consensus.TimerID(id), w.resumedDeadline(t.setAt, t.expiresAt), t.span)

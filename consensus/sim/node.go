@@ -25,6 +25,7 @@ type node struct {
 	inbox             []inboxItem // inputs that wait while the node is blocked, in order
 	bootCount         uint32
 	crashCount        uint32
+	shutdown          shutdown
 
 	lies *consensus.Lies // nil: it is honest
 
@@ -57,6 +58,8 @@ const (
 	itemConfigure
 	itemDurable
 	itemOperate // the operations are in the action that caused it
+	itemStop
+	itemKill
 )
 
 // isBlocked reports whether the node takes no input now, because it waits for its disk or its processor, or is paused.
@@ -143,6 +146,10 @@ func (w *World) takeReadyInput() {
 		w.beginWork(n, consensus.InputDurable, noSlot, noAction)
 	case itemOperate:
 		w.beginWork(n, consensus.InputOperations, noSlot, next.cause).Operations = w.operationsOf(next.cause)
+	case itemStop:
+		w.beginWork(n, consensus.InputStop, noSlot, next.cause)
+	case itemKill:
+		w.beginWork(n, consensus.InputKill, noSlot, next.cause)
 	}
 }
 
@@ -178,7 +185,7 @@ func (w *World) fireTimer(n *node, id consensus.TimerID, cause uint32) {
 	w.beginWork(n, consensus.InputTimer, noSlot, cause).Timer = id
 }
 
-// applyEffects carries out the effects of a step: notes, timers, messages and replies, in that order. Then
+// applyEffects carries out the effects of a step: notes, timers, messages, replies and a halt, in that order. Then
 // it resets them for the next step.
 func (w *World) applyEffects(n *node, fx *consensus.Effects) {
 	w.useProcessor(n, 1+len(fx.Messages)+len(fx.Replies)) // The 1 is for the input.
@@ -199,6 +206,9 @@ func (w *World) applyEffects(n *node, fx *consensus.Effects) {
 	w.sendMessages(n, fx.Messages)
 	for i := range fx.Replies {
 		w.sendReply(n.id, &fx.Replies[i])
+	}
+	if fx.Halts {
+		w.haltNode(n)
 	}
 	fx.Reset()
 }

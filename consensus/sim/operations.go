@@ -16,6 +16,9 @@ func (w *World) prepareNodePause(a *scenario.Action) (performer, error) {
 	if !n.up {
 		return nil, phrase.Errorf("{1} is down", n.id.String())
 	}
+	if n.shutdown.requested == trace.ExitKilled {
+		return nil, shuttingDownError(n.id)
+	}
 	if err := checkPause(a, n.isPaused()); err != nil {
 		return nil, err
 	}

@@ -110,6 +110,7 @@ const (
 	refLoad
 	refWake      // node
 	refProcessor // node
+	refStopLimit // node
 
 	refShift  = 28
 	refMask   = 1<<refShift - 1

@@ -151,6 +151,8 @@ func (w *World) dispatchKey(k key) {
 		w.handleLoadKey()
 	case refWake:
 		w.resumeNode(w.node(k.node()), noAction)
+	case refStopLimit:
+		w.killNode(w.node(k.node()), noAction)
 	case refProcessor:
 		n := w.node(k.node())
 		n.processorKeySeq = 0
@@ -207,6 +209,10 @@ func (w *World) nextKey() (key, bool) {
 			if w.node(k.node()).processorKeySeq == k.seq() {
 				return k, true
 			}
+		case refStopLimit:
+			if w.node(k.node()).shutdown.keySeq == k.seq() && !w.manual {
+				return k, true
+			}
 		case refWake:
 			if w.node(k.node()).wakeKeySeq == k.seq() {
 				return k, true
@@ -245,10 +251,15 @@ func (w *World) finishWork(fx *consensus.Effects) {
 		fx.Reset()
 		return
 	}
-	if len(fx.Write) > 0 || fx.Replace {
-		if mustWait := w.startWrite(n, fx); mustWait {
-			return // finishWrite applies the effects
-		}
+	if work.Input.Kind == consensus.InputKill {
+		n.shutdown.handledKill = true
+		fx.Halt()
+	}
+	mustWait := (len(fx.Write) > 0 || fx.Replace) && w.startWrite(n, fx)
+	if mustWait || fx.Halts && len(n.writes) > 0 {
+		n.awaitsDisk, n.effectsSize = true, sizeOfEffects(fx)
+		w.heldBytes += n.effectsSize
+		return // finishWrite applies the effects
 	}
 	w.applyEffects(n, fx)
 	w.makeReady(n)
@@ -275,5 +286,5 @@ func (w *World) recordInput(n *node, work *Work) {
 func (w *World) stopTrappedNode(n *node, reason string) {
 	w.heldBytes += consensus.FailureTextMax // Not the real length, which differs between hosts.
 	textID := w.texts.add([]byte(reason))
-	w.stopNode(n, trace.Event{Kind: trace.Crash, Node: n.id, Sub: trace.CrashTrapped, D: textID})
+	w.takeDown(n, trace.Event{Kind: trace.Crash, Node: n.id, Sub: trace.CrashTrapped, D: textID})
 }

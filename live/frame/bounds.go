@@ -60,7 +60,7 @@ func (f *Hello) InBounds() bool {
 // InBounds reports whether the input has a known kind, and its data is short enough.
 func (f *Work) InBounds() bool {
 	in := &f.Input
-	return in.Kind >= consensus.InputStart && in.Kind <= consensus.InputOperations && len(in.Disk) <= DiskMax &&
+	return in.Kind >= consensus.InputStart && in.Kind <= consensus.InputKill && len(in.Disk) <= DiskMax &&
 		len(in.Message.Data) <= consensus.MessageMax && len(in.Request.Command) <= consensus.CommandMax
 }
 

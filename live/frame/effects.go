@@ -68,6 +68,7 @@ func codeEffects(c *wire.Coder, fx *consensus.Effects) {
 	c.Flag(&fx.Replace)
 	c.Flag(&fx.AsyncWrite)
 	c.Flag(&fx.Confirm)
+	c.Flag(&fx.Halts)
 	codeBytes(c, &fx.Write)
 	codeMessages(c, &fx.Messages)
 	wire.List(c, &fx.Timers, lengthMax, codeTimerChange)

@@ -99,7 +99,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 56
+const Version = 57
 
 // Bounds of a frame.
 const (

@@ -17,7 +17,7 @@ func (r Rights) Allows(a *scenario.Action, ownNodes consensus.NodeSet, heldFor c
 	}
 	controlsNode := r >= MayControlNode && ownNodes.Has(a.Node)
 	switch a.Kind {
-	case scenario.Crash, scenario.Restart, scenario.Timeout, scenario.SetClock:
+	case scenario.Crash, scenario.Stop, scenario.Kill, scenario.Restart, scenario.Timeout, scenario.SetClock:
 		return controlsNode
 	case scenario.Cut, scenario.Heal, scenario.SetParameter: // only for the member's node or its links, not for the whole cluster
 		return controlsNode || r >= MayControlNode && ownNodes.Has(a.Peer)

@@ -46,6 +46,8 @@ var actionTable = [actionKindsEnd]struct {
 	Manual:       {"manual", []Field{}},
 	Automatic:    {"automatic", []Field{}},
 	Retry:        {"retry", []Field{FieldClient}},
+	Stop:         {"stop", []Field{FieldNode}},
+	Kill:         {"kill", []Field{FieldNode}},
 }
 
 // Field is a part of an action's line. The comment of each constant says where an Action stores that part.

@@ -180,7 +180,7 @@ type ActionKind uint8
 // The kinds of actions.
 const (
 	Crash        ActionKind = iota + 1 // Node stops at once and loses what is not durable
-	Restart                            // Node starts from its disk
+	Restart                            // Node starts from its disk; if it is shutting down, as soon as it has halted
 	Timeout                            // Node's timer Timer expires now
 	Request                            // client Node sends the command Text, first to node Peer (None: the client chooses)
 	Cut                                // messages from Node to Peer are lost from now on
@@ -207,8 +207,13 @@ const (
 	Manual                             // from now on, messages between nodes are held, and timers are suspended
 	Automatic                          // all held messages go on, and timers resume
 	Retry                              // the suspended timeout of client Node expires now
+	Stop                               // Node shuts down cleanly; see consensus.InputStop
+	Kill                               // Node's process ends, but its operating system keeps running; see consensus.InputKill
 	actionKindsEnd
 )
+
+// TakesDown reports whether k is Crash, Stop or Kill.
+func (k ActionKind) TakesDown() bool { return k == Crash || k == Stop || k == Kill }
 
 // Action is one thing that a person does to a run at a moment of virtual time. It happens
 // after all other events of that moment.

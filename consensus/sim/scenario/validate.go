@@ -287,6 +287,10 @@ func (a *Action) ValidateFor(p *consensus.Protocol) error {
 		return checkSwitchableRule(p, a.Text)
 	case Add:
 		return checkMembersCanChange(p)
+	case Stop, Kill:
+		if !p.HandlesSignals() {
+			return phrase.Errorf("{1} does not distinguish a stop or a kill from a crash; write crash {2}", p.Title, endpointName(a.Node))
+		}
 	case Operate:
 		_, err := a.Operations(p)
 		return err

@@ -81,7 +81,7 @@ const (
 	// Faults and other actions. ID is the number of the action that caused the event, from 1,
 	// or 0 if none did.
 	Boot      // Node started with A bytes on its disk; Sub is 0 or BootFromDisk
-	Crash     // Sub is CrashTrapped if an engine written by the user has failed; then text D says how
+	Crash     // Node is down, and A is the Exit. Sub is CrashTrapped if a user's engine has failed; then text D says how
 	Cut       // messages from Node to Peer are lost from now on
 	Heal      // messages from Node to Peer arrive again
 	Partition // group Sub, from 0, is the NodeSet; group 0 replaces the last partition, and an empty set ends it
@@ -128,6 +128,10 @@ const (
 	Replicas
 	Flush
 
+	// Signal tells Node to go down with the Exit A; a Crash follows when it has. A kill also ends a pause. ID is the action,
+	// or 0 if a stop has exceeded its time limit.
+	Signal
+
 	kindCount
 )
 
@@ -158,6 +162,16 @@ const (
 	AddedService = 1 // the node is a service that the nodes of a real system use; it is never a member
 	SwitchedOff  = 1 // the rule is off now
 	EntryLearned = 1 // the node has learned the entry or read it from disk, and not accepted it (Paxos)
+)
+
+// Exit is the way in which a node goes down.
+type Exit uint8
+
+// The ways to go down.
+const (
+	ExitCrashed Exit = iota // as in a power failure
+	ExitStopped             // the engine halts its node
+	ExitKilled              // the process ends, but the operating system keeps running
 )
 
 // Cause says why a message was lost. A Loss event stores it in the field Rule.

@@ -187,6 +187,9 @@ func (e *Event) NewestToken() uint32 { return e.C }
 // IsFromDisk reports whether a Boot found data on the disk.
 func (e *Event) IsFromDisk() bool { return e.Sub == BootFromDisk }
 
+// Exit returns how the node of a Crash or a Signal goes down.
+func (e *Event) Exit() Exit { return Exit(min(e.A, uint32(ExitKilled))) }
+
 // IsTrap reports whether the event, of any kind, is a Crash caused by a bug in the engine.
 func (e *Event) IsTrap() bool { return e.Kind == Crash && e.Sub == CrashTrapped }
 

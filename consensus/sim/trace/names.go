@@ -14,8 +14,11 @@ var kindNames = [kindCount]string{
 	Parameter: "dial", Option: "option", Switch: "switch", Refused: "refused", Violation: "violation",
 	Pause: "pause", Wake: "wake", Served: "served", Lie: "lie",
 	Members: "members", Wipe: "wipe", Added: "added", Removed: "removed", Operate: "operate", Byzantine: "liar", Remark: "remark",
-	Register: "register", Manual: "manual", Automatic: "automatic", Replicas: "replicas", Flush: "flush",
+	Register: "register", Manual: "manual", Automatic: "automatic", Replicas: "replicas", Flush: "flush", Signal: "signal",
 }
+
+// ExitNames has the name of each Exit, which is also the action that causes it.
+var ExitNames = [...]string{ExitCrashed: "crash", ExitStopped: "stop", ExitKilled: "kill"}
 
 // KindCount is the number of kinds, including the unused None. All kinds are below it.
 const KindCount = int(kindCount)

@@ -83,7 +83,7 @@ func (p *Printer) describe(e *Event) string {
 		return p.requestText(e.Peer, e.Seq()) + ": " + p.text(e.TextID()) +
 			textIf(e.Outcome() == ServedStale, ", without exclusion") + textIf(e.Outcome() == ServedRefused, ", refused")
 	case Boot, Crash, Cut, Heal, Partition, Clock, Parameter, Option, Switch, Refused,
-		Pause, Wake, Wipe, Added, Removed, Operate, Byzantine:
+		Pause, Wake, Wipe, Added, Removed, Operate, Byzantine, Signal:
 		return p.describeAction(e) + textIf(e.ID != 0, " (action "+itoa(e.ID)+")")
 	case Manual, Automatic:
 		return "delivery (action " + itoa(e.ID) + ")"
@@ -238,7 +238,12 @@ func (p *Printer) describeAction(e *Event) string {
 			return "for the first time"
 		}
 		return "from " + itoa(e.DiskBytes()) + " bytes on disk"
+	case Signal:
+		return ExitNames[e.Exit()]
 	case Crash:
+		if e.Exit() != ExitCrashed {
+			return "by a " + ExitNames[e.Exit()]
+		}
 		return textIf(e.IsTrap(), "by an error of its engine: "+p.text(e.TextID()))
 	case Byzantine:
 		return e.Lie().String() + textIf(e.NodeSet().Len() > 0, " to "+nodeList(e.NodeSet()))
