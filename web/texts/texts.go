@@ -84,6 +84,17 @@ func (l *Language) Count(key string, n int, args ...string) string {
 	return l.Get(key+".n", args...)
 }
 
+// Items returns the texts of the keys from key+".a" to key+".z", skipping those that do not exist.
+func (l *Language) Items(key string) []string {
+	var items []string
+	for letter := 'a'; letter <= 'z'; letter++ {
+		if text, ok := l.lookup(key + "." + string(letter)); ok {
+			items = append(items, text)
+		}
+	}
+	return items
+}
+
 // Join appends a sentence to another, with the separator of the language. Either may be "".
 func (l *Language) Join(before, next string) string {
 	if before == "" || next == "" {

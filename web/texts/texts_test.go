@@ -62,6 +62,13 @@ func TestGetAndCount(t *testing.T) {
 	}
 }
 
+func TestItems(t *testing.T) {
+	l := language("x = heading\nx.z = last\nx.a = first\ny.b = other\n")
+	if got, want := l.Items("x"), []string{"first", "last"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestVariants(t *testing.T) {
 	plain, isOn := language("a = a\nb = b\nc = c\nx.a = xa\ny.a = ya\ny.b = yb\n"), false
 	l := plain.WithVariants([]Variant{{Prefix: "x.", Applies: func() bool { return isOn }}, {Prefix: "y."}})

@@ -19,30 +19,7 @@
 //
 // # Differences from Kafka
 //
-//   - Default times are a twentieth of Kafka's, min.insync.replicas defaults to 2 instead of 1, and leader epochs start at 1.
-//   - There is no acks=0, reassignment, preferred leader election, retention, transaction or consumer group. The topic
-//     exists from the start, and acks is one setting for all producers.
-//   - Every crash is a power failure, so there is no clean or controlled shutdown. A controller whose disk is wiped never
-//     works again.
-//   - One timer flushes the log and checkpoints the high watermark, and the broker pauses while it writes. Kafka leaves
-//     the log to the operating system, and checkpoints every 5 seconds. A truncation is durable at once.
-//   - There are no TCP connections. Requests are repeated until they are answered, and epochs and numbers identify stale ones.
-//   - The controller pushes its whole metadata, and repeats it in every response. Kafka's brokers fetch a log of changes.
-//   - Registering unfences a broker. In Kafka that takes a heartbeat, once the broker has caught up with the metadata.
-//     A broker whose registration has been replaced registers again.
-//   - AlterPartition adds or removes one replica, rather than proposing a set. INELIGIBLE_REPLICA raises the partition
-//     epoch, and the leader learns of it only that way.
-//   - Sessions and lag expire exactly on time, and enabling unclean elections takes effect at once. Kafka checks
-//     periodically, so a follower can lag for up to 1.5 times replica.lag.time.max.ms.
-//   - Waiting fetches share one timer, so an empty response can come early.
-//   - A follower's high watermark falls only if it truncates. In Kafka, it also falls to that of a new leader.
-//   - A leader has no recovery state after an unclean election. Epochs are looked up in the log rather than in a cache.
-//   - Producers are idempotent, and send one record at a time. Gaps in their sequence numbers are accepted.
-//   - A waiting producer gets no REQUEST_TIMED_OUT; it retries on its own timer. NOT_ENOUGH_REPLICAS_AFTER_APPEND cannot
-//     occur, because the leader responds in the same step in which the high watermark rises.
-//   - Brokers apply committed records to a state machine, which answers consumers. Consumers read only from the leader,
-//     and do not detect truncation (KIP-320).
-//   - A rule that is switched off removes one mechanism from 4.1. It does not reproduce a whole earlier release.
+// The page lists the known differences beside the settings. See differences.kafka in web/texts/en.txt.
 //
 // # Files
 //

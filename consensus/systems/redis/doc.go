@@ -15,18 +15,7 @@
 //
 // # Differences from Redis
 //
-// In 14 sequences of faults, the engine and Redis 7.0.15 have the same replies, primary, keys and full resyncs. These
-// differences are known:
+// In 14 sequences of faults, the engine and Redis 7.0.15 have the same replies, primary, keys and full resyncs.
 //
-//   - There is no Cluster, discovery, TILT mode, RDB snapshot or parallel-syncs, and the backlog has no limit.
-//   - Persistence is either off, or an append-only file with appendfsync always.
-//   - A dataset is kept as the list of its writes, and offsets count those instead of bytes. A write that changes nothing
-//     is replicated too.
-//   - A replica refuses PSYNC, so there are no chains. The replica of a demoted primary waits for a Sentinel to repoint it.
-//   - A crash is silent, like a power failure. A killed Redis process closes its sockets, which its peers notice at once.
-//   - Only replication uses a connection. Sentinels repeat unanswered commands, and overtaken ones are ignored.
-//   - Hello travels only between Sentinels, not also through the servers' Pub/Sub.
-//   - The reply to REPLICAOF includes INFO, which saves a failover up to two INFO periods.
-//   - A Sentinel stores for whom it voted, not only in which epoch.
-//   - READONLY names the primary, which a real client would ask a Sentinel for. WAIT is an option that applies to all writes.
+// The page lists the known differences beside the settings. See differences.redis in web/texts/en.txt.
 package redis

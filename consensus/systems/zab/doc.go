@@ -19,31 +19,9 @@
 // # Differences from ZooKeeper
 //
 // The tests in realsystems/zookeeper give this engine and ZooKeeper 3.8.0 the same starts, kills and writes. In ten random
-// sequences, both have the same leader, epoch, writes and zxids after every step. These differences are known:
+// sequences, both have the same leader, epoch, writes and zxids after every step.
 //
-//   - A vote carries the zxid of the last entry. In ZooKeeper, a server that has just led epoch e without a write votes
-//     with zxid (e, 0), and so does a follower that got a snapshot from it. Either beats a server with the same history
-//     and a higher ID, which wins here.
-//   - A follower whose log is a prefix of the leader's always gets DIFF. ZooKeeper may send SNAP, for example to an empty
-//     follower. One that must both discard and add entries gets SNAP here, where ZooKeeper may send TRUNC and the entries.
-//   - There are no observers, reconfiguration, watches, snapshots or read-only mode. SNAP sends the whole history, and
-//     DIFF has no size limit.
-//   - A sync always waits for the leader's open proposals. In ZooKeeper, a sync from one of the leader's own clients
-//     waits only for that session's earlier requests.
-//   - Clients have no connections, so a node checks the client's last zxid on every request. ZooKeeper checks it when
-//     the client connects.
-//   - The reply to SYNC names the leader's last proposal, and the follower waits for it. ZooKeeper's reply names none:
-//     the leader holds it back until its open proposals are committed.
-//   - Clients retry writes, and the leader ignores duplicates. ZooKeeper reports a lost connection and leaves the retry to
-//     the application.
-//   - The log holds commands rather than their effects, and client sessions use no zxids.
-//   - A crash is a power failure, which peers notice only by a timeout. Killing a process would close its sockets.
-//   - A node repeats its vote at a fixed interval, and at once for a peer that has joined the election late. ZooKeeper
-//     backs off exponentially.
-//   - A leader steps down if a follower has promised a later epoch. In ZooKeeper, that follower cannot join until the
-//     leader changes.
-//   - The leader logs a proposal before it sends it, rather than in parallel.
-//   - A restarted node applies its log only after it has synchronized.
+// The page lists the known differences beside the settings. See differences.zab in web/texts/en.txt.
 //
 // # Files
 //

@@ -356,3 +356,17 @@ func TestRareActionsOfANodeAreUnderMore(t *testing.T) {
 	buttons[len(buttons)-1].Do()
 	pagetest.Expect(t, "unfolded", pagetest.Enabled(menu.ShownButtons()), common+" pause lie wipe destroy")
 }
+
+func TestSettingsListDifferencesFromRealSystems(t *testing.T) {
+	for script, release := range map[string]string{
+		"engine kafka\nmachine topic\nnodes 4\n": "Kafka 4.1",
+		"engine redis\nnodes 6\n":                "Redis 7.0",
+		"engine zab\n":                           "ZooKeeper 3.8",
+	} {
+		p := pagetest.PausedAt(t, script, 0)
+		isListed := slices.ContainsFunc(panels.NewParameters(p.Workspace).Groups, func(g panels.ParameterGroup) bool {
+			return strings.Contains(g.Description, release) && len(g.Differences) > 0
+		})
+		pagetest.Expect(t, "differences from "+release+" are listed", isListed, true)
+	}
+}

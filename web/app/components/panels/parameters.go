@@ -28,7 +28,7 @@ type ParameterGroup struct {
 	StartsClosed       bool
 	HasLinkedOption    bool // the run's link names an option of this group, so the group is open
 	Presets            []widget.Button
-	Differences        []string // between the active preset and its real system
+	Differences        []string // from the real system that the algorithm or its active preset models
 	Parameters         []Parameter
 }
 
@@ -82,14 +82,20 @@ func (c *Parameters) SetSwitch(d Parameter, on bool) {
 	}
 }
 
-// optionGroups returns the presets and the options of the algorithm. The first group has the presets, if any, and the
-// last one the options that name no group.
+// optionGroups returns the presets and the options of the algorithm. The first group has any presets and differences
+// from a real system, and the last one the options that name no group.
 func optionGroups(w *workspace.Workspace) []ParameterGroup {
 	protocol := w.Side().Run.Protocol
 	buttons, activePreset := presetButtons(w)
-	groups := []ParameterGroup{{Title: texts.Get("dials.timing", "algorithm", player.AlgorithmTitle(protocol.Name)), Presets: buttons}}
+	differencesKey := "differences." + protocol.Name
+	groups := []ParameterGroup{{
+		Title:       texts.Get("dials.timing", "algorithm", player.AlgorithmTitle(protocol.Name)),
+		Description: texts.Or(differencesKey, ""),
+		Presets:     buttons,
+		Differences: texts.Page().Items(differencesKey),
+	}}
 	if activePreset != nil {
-		groups[0].Description = texts.Say(activePreset.Description)
+		groups[0].Description = texts.Join(texts.Say(activePreset.Description), groups[0].Description)
 		for _, d := range activePreset.Differences {
 			groups[0].Differences = append(groups[0].Differences, texts.Say(d))
 		}
@@ -119,7 +125,7 @@ func optionGroups(w *workspace.Workspace) []ParameterGroup {
 	if ungrouped.Parameters != nil {
 		groups = append(groups, ungrouped)
 	}
-	if buttons == nil {
+	if buttons == nil && groups[0].Differences == nil {
 		return groups[1:]
 	}
 	return groups
