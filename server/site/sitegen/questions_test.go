@@ -227,7 +227,7 @@ func TestQuestionPages(t *testing.T) {
 			"<del>off kafka.truncate-by-epoch</del>", "What if N2 does not crash?", "What we simplify", "&amp;show=kafka.truncate-by-epoch",
 			`href="#answer"`, `id="answer"`,
 		},
-		"why/zh/kafka.html":      {`<html lang="zh" data-prefetch>`, "N3 接管时，还有 m2 吗？", ">按领导者纪元截断</a>", `src="/why/zh/kafka.run.640.svg"`},
+		"why/zh/kafka.html":      {`<html lang="zh" data-prefetch>`, "N3 接管时，还有 m2 吗？", ">按 leader epoch 截断</a>", `src="/why/zh/kafka.run.640.svg"`},
 		"why/index.html":         {`href="/why/kafka"`, `data-explains="kafka/kafka.truncate-by-epoch `},
 		"learn/search.en.json":   {"KIP-101", `"address":"/why/kafka"`, `"title":"Chubby"`, "PBFT itself. The closest algorithm here is Tendermint."},
 		"why/zh.html":            {`href="/why/zh/kafka"`, `href="/learn/zh/glossary"`, `href="/learn/generals"`},
