@@ -36,7 +36,7 @@ type InSync struct {
 	leaderEpoch consensus.Term
 
 	// What has happened since enough replicas were last in sync.
-	restarted          consensus.NodeSet // while they were candidates
+	restarted          consensus.NodeSet // after an unclean shutdown, while they were candidates
 	lowestMinimum      int               // how many of those it takes to allow a loss
 	hadUncleanElection bool
 
@@ -62,8 +62,8 @@ const (
 	LeaderOnlyAck LossCause = iota + 1
 	// UncleanElection means that consensus.QuorumInfo.UncleanOption let a replica lead that was not a candidate.
 	UncleanElection
-	// PowerFailures means that the leader has lost entries in a crash, and that at least as many candidates have restarted
-	// as must be in sync. The others need not have lost anything: the controller cannot tell, so it trusts none of them.
+	// PowerFailures means that the leader has lost entries in a crash, and that at least as many candidates have shut down
+	// uncleanly as must be in sync. The others need not have lost anything: the controller cannot tell, so it trusts none.
 	PowerFailures
 )
 
@@ -78,6 +78,7 @@ type replica struct {
 	sets                  [len(consensus.ReplicaSetNames)]consensus.NodeSet
 	isLeader, hasBooted   bool
 	isRecovering          bool // it has restarted, and knows no leader yet
+	stoppedCleanly        bool // when it last went down; a stop during recovery may go unrecorded
 	hasLostEntries        bool // in a crash, and it has not been a complete candidate since
 }
 
@@ -155,11 +156,13 @@ func (c *InSync) update(n *replica, e *trace.Event) {
 		n.hasLostEntries = n.hasLostEntries || e.IsRecovery() && e.Index() <= n.lastIndex
 		c.truncate(e.Node, e.Index()-1)
 	case trace.Wipe:
+		n.stoppedCleanly = false
 		n.hasLostEntries, n.isRecovering = n.hasLostEntries || n.lastIndex > 0, true
 		c.truncate(e.Node, 0)
 	case trace.Boot:
 		n.isRecovering, n.hasBooted = n.hasBooted, true
 	case trace.Crash:
+		n.stoppedCleanly = e.Exit() == trace.ExitStopped && !n.isRecovering
 		n.isLeader, n.leader, n.commit = false, consensus.None, 0
 	case trace.Role:
 		n.isLeader = roleLeads(c.protocol.Roles, e.Role())
@@ -269,7 +272,7 @@ func (c *InSync) checkCandidates(out func(trace.Event)) {
 			c.reportOnce(consensus.InSyncSuperset, violationKey{term: n.term}, trace.Event{Node: id, Peer: ignored.Members()[0], Term: n.term}, out)
 		}
 		switch {
-		case !c.candidates.Has(id):
+		case !c.candidates.Has(id), n.isRecovering && n.stoppedCleanly:
 		case n.isRecovering:
 			c.restarted.Add(id)
 		case c.leaderEpoch < c.lossEpoch: // What is lost shows when the leader takes office.

@@ -23,6 +23,10 @@ type broker struct {
 
 	fetchNumber uint32 // of a follower's outstanding fetch
 
+	cleanEpoch   uint32 // the broker epoch of its last clean shutdown, or 0
+	isStopping   bool
+	stopDeadline consensus.Time // when it stops waiting for the controller
+
 	leadership // zero unless it leads
 	lessor     consensus.Lessor
 }
@@ -42,6 +46,14 @@ func (b *broker) Step(in *consensus.Input, out *consensus.Effects) {
 		b.handleTimer(in, out)
 	case consensus.InputRequest:
 		b.handleRequest(in.Request, out)
+	case consensus.InputStop:
+		b.beginShutdown(out)
+	case consensus.InputKill:
+		b.die(out)
+		return
+	}
+	if b.isStopping && b.finishShutdown(out) {
+		return
 	}
 	if b.role == Leader {
 		b.advanceHighWatermark(out)
@@ -76,7 +88,7 @@ func (b *broker) handleTimer(in *consensus.Input, out *consensus.Effects) {
 	case in.Timer == fetchTimer:
 		b.releaseFetches(out)
 	case in.Timer == lagTimer && b.nextLaggard.broker != consensus.None:
-		b.shrinkISR(b.nextLaggard.broker, out)
+		b.shrinkISR(out)
 	case in.Timer == deadlineTimer:
 		for _, request := range b.lessor.HandleTimer(b.committed.machine, b.leaderEpoch, in.Now, out) {
 			b.appendAsLeader(request, out)
@@ -88,11 +100,11 @@ func (b *broker) handleTimer(in *consensus.Input, out *consensus.Effects) {
 func (b *broker) sendHeartbeat(out *consensus.Effects) {
 	out.SetTimer(heartbeatTimer, b.opt.heartbeatInterval)
 	if b.role == Starting {
-		b.send(controllerID, &message{kind: kindRegistration, incarnation: b.incarnation}, out)
+		b.send(controllerID, &message{kind: kindRegistration, incarnation: b.incarnation, brokerEpoch: b.cleanEpoch}, out)
 		return
 	}
-	b.send(controllerID, &message{kind: kindHeartbeat, brokerEpoch: b.brokers[b.id].epoch}, out)
-	if b.pending.replica != consensus.None {
+	b.send(controllerID, &message{kind: kindHeartbeat, brokerEpoch: b.brokers[b.id].epoch, version: b.version, wantsShutdown: b.isStopping}, out)
+	if b.isChangingISR() {
 		b.send(controllerID, &message{kind: kindAlterPartition, change: b.pending}, out)
 	}
 }
@@ -131,7 +143,7 @@ func (b *broker) applyMetadata(m *metadata, out *consensus.Effects) {
 	case role == Leader:
 		b.fire(out, ruleMetadata, metadataLeads, consensus.None, uint32(b.logEnd()))
 		b.lead(out)
-	case role == Follower && b.leader != consensus.None:
+	case role == Follower && b.shouldFetch():
 		b.fire(out, ruleMetadata, metadataFollows, b.leader)
 		b.follow(out)
 	}

@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"slices"
 
 	"parley/consensus"
@@ -9,10 +10,17 @@ import (
 // controller tracks which brokers are alive, keeps the ISR, and appoints the leader. It never sees a record.
 type controller struct {
 	node
-	isWiped    bool             // it has lost the metadata, and with it the topic
-	sessionEnd []consensus.Time // by NodeID: when a broker is fenced, unless it sends a heartbeat
-	nextExpiry deadline         `disk:"-"`
-	notedEpoch consensus.Term   // as in the trace
+	isWiped    bool           // it has lost the metadata, and with it the topic
+	sessions   []session      // by NodeID
+	nextExpiry deadline       `disk:"-"`
+	notedEpoch consensus.Term // as in the trace
+}
+
+// session is what the controller remembers of a broker's heartbeats. It outlasts a controlled shutdown.
+type session struct {
+	isOpen  bool
+	end     consensus.Time // unless another heartbeat arrives
+	version uint32         // of the broker's metadata
 }
 
 // Step handles one input and adds its effects to out.
@@ -20,6 +28,10 @@ func (c *controller) Step(in *consensus.Input, out *consensus.Effects) {
 	c.readClock(in.Now)
 	if in.Kind == consensus.InputStart {
 		c.start(in.Disk, out)
+	}
+	if in.Kind == consensus.InputStop || in.Kind == consensus.InputKill { // All metadata is on disk already.
+		out.Halt()
+		return
 	}
 	if c.isWiped {
 		return
@@ -34,32 +46,34 @@ func (c *controller) Step(in *consensus.Input, out *consensus.Effects) {
 		c.receive(&in.Message, out)
 	case consensus.InputTimer:
 		if in.Timer == sessionTimer && c.nextExpiry.broker != consensus.None {
-			c.fence(c.nextExpiry.broker, out)
+			c.expireSession(c.nextExpiry.broker, out)
 		}
 	case consensus.InputRequest:
 		c.redirect(in.Request, out)
 	}
 	var next deadline
 	for _, id := range c.replicas {
-		if !c.brokers[id].isFenced {
-			next.consider(id, c.sessionEnd[id])
+		if s := c.sessions[id]; s.isOpen {
+			next.consider(id, s.end)
 		}
 	}
 	c.nextExpiry.schedule(sessionTimer, next, c.now, out)
 }
 
-// start loads the metadata, or creates the topic. Sessions are not stored, so every broker gets a full one.
+// start loads the metadata, or creates the topic. Sessions are not stored, so every unfenced broker gets a full one.
 func (c *controller) start(disk []byte, out *consensus.Effects) {
 	out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: Controller})
-	for _, id := range c.replicas {
-		c.sessionEnd[id] = c.now + c.opt.sessionTimeout
-	}
 	switch {
 	case c.isWiped:
 		c.fire(out, ruleRestart, restartWithoutMetadata, consensus.None)
 	case !c.load(disk):
 		c.isr, c.minISR = consensus.SetOf(c.replicas...), c.opt.minISR
 		c.elect(&c.partition, out)
+	}
+	for _, id := range c.replicas {
+		if !c.brokers[id].isFenced {
+			c.extendSession(id, 0)
+		}
 	}
 	c.store(out)
 	c.noteMetadata(true, out)
@@ -81,20 +95,20 @@ func (c *controller) receive(m *consensus.Message, out *consensus.Effects) {
 	switch request, ok := c.accept(m, out); {
 	case !ok:
 	case m.Kind == kindRegistration:
-		c.handleRegistration(m.From, request.incarnation, out)
+		c.handleRegistration(m.From, &request, out)
 	case m.Kind == kindHeartbeat:
-		c.handleHeartbeat(m.From, request.brokerEpoch, out)
+		c.handleHeartbeat(m.From, &request, out)
 	case m.Kind == kindAlterPartition:
 		c.handleAlterPartition(m.From, &request, out)
 	}
 }
 
 // handleRegistration gives a broker that has just started a new broker epoch.
-func (c *controller) handleRegistration(id consensus.NodeID, incarnation uint64, out *consensus.Effects) {
+func (c *controller) handleRegistration(id consensus.NodeID, request *message, out *consensus.Effects) {
 	p, previous := c.partition, c.brokers[id]
 	switch {
-	case incarnation == previous.incarnation: // a retry
-		c.handleHeartbeat(id, previous.epoch, out)
+	case request.incarnation == previous.incarnation: // a retry
+		c.handleHeartbeat(id, &message{brokerEpoch: previous.epoch}, out)
 		return
 	case previous.epoch == 0: // its first start
 	case c.rulesOff.Has(ruleRestartLeavesISR):
@@ -104,43 +118,74 @@ func (c *controller) handleRegistration(id consensus.NodeID, incarnation uint64,
 		if p.leader == id { // It must not write different records at the same offsets in the same epoch.
 			p.leader = consensus.None
 		}
-	case !previous.isFenced: // It has to wait until its old session expires, which takes it out of the ISR.
+	case c.sessions[id].isOpen: // It has to wait until its old session expires, which takes it out of the ISR.
 		c.fire(out, ruleRestartLeavesISR, leavesDuplicate, id)
 		c.send(id, &message{kind: kindControllerResponse, err: errDuplicateRegistration, metadata: c.metadata}, out)
 		return
+	case p.elr.Has(id) && request.brokerEpoch == previous.epoch:
+		c.fire(out, ruleShutdown, shutdownTrusted, id)
 	case p.elr.Has(id):
 		c.fire(out, ruleRestartLeavesISR, leavesELR, id)
 		p.elr.Remove(id)
 	}
-	c.brokers[id] = registration{incarnation: incarnation, epoch: c.version + 1}
-	c.sessionEnd[id] = c.now + c.opt.sessionTimeout
+	c.brokers[id] = registration{incarnation: request.incarnation, epoch: c.version + 1}
+	c.extendSession(id, 0)
 	c.fire(out, ruleRegister, onlyOutcome, id, c.brokers[id].epoch)
 	c.elect(&p, out)
 	c.publish(p, out)
 }
 
 // handleHeartbeat extends a broker's session. The response carries the metadata, which makes up for lost updates.
-func (c *controller) handleHeartbeat(id consensus.NodeID, brokerEpoch uint32, out *consensus.Effects) {
-	if brokerEpoch != c.brokers[id].epoch {
+func (c *controller) handleHeartbeat(id consensus.NodeID, request *message, out *consensus.Effects) {
+	r := &c.brokers[id]
+	if request.brokerEpoch != r.epoch {
 		c.send(id, &message{kind: kindControllerResponse, err: errStaleBrokerEpoch, metadata: c.metadata}, out)
 		return
 	}
-	c.sessionEnd[id] = c.now + c.opt.sessionTimeout
-	if !c.brokers[id].isFenced {
+	c.extendSession(id, request.version)
+	switch isStopping := r.stoppingSince != 0; {
+	case request.wantsShutdown && !isStopping && id == c.leader:
+		c.fire(out, ruleShutdown, shutdownHandsOver, id)
+		r.stoppingSince = c.version + 1
+		c.withdraw(id, out)
+	case request.wantsShutdown && !isStopping, isStopping && !r.isFenced && c.isKnownToAll(r.stoppingSince):
+		c.fire(out, ruleShutdown, shutdownApproved, id)
+		r.stoppingSince, r.isFenced = cmp.Or(r.stoppingSince, c.version+1), true
+		c.withdraw(id, out)
+	case r.isFenced && !isStopping:
+		c.fire(out, ruleFence, fenceLifted, id)
+		r.isFenced = false
+		p := c.partition
+		c.elect(&p, out)
+		c.publish(p, out)
+	default:
 		c.send(id, &message{kind: kindControllerResponse, metadata: c.metadata}, out)
-		return
 	}
-	c.fire(out, ruleFence, fenceLifted, id)
-	c.brokers[id].isFenced = false
-	p := c.partition
-	c.elect(&p, out)
-	c.publish(p, out)
 }
 
-// fence takes a silent broker out of the ISR, and replaces it if it was the leader.
-func (c *controller) fence(id consensus.NodeID, out *consensus.Effects) {
-	c.fire(out, ruleFence, fenceSilent, id)
-	c.brokers[id].isFenced = true
+func (c *controller) extendSession(id consensus.NodeID, version uint32) {
+	c.sessions[id] = session{isOpen: true, end: c.now + c.opt.sessionTimeout, version: version}
+}
+
+// isKnownToAll reports whether every active broker has confirmed a version of the metadata.
+func (c *controller) isKnownToAll(version uint32) bool {
+	return !slices.ContainsFunc(c.replicas, func(id consensus.NodeID) bool {
+		return c.brokers[id].isActive() && c.sessions[id].version < version
+	})
+}
+
+// expireSession fences a silent broker, unless its shutdown has done that.
+func (c *controller) expireSession(id consensus.NodeID, out *consensus.Effects) {
+	c.sessions[id].isOpen = false
+	if !c.brokers[id].isFenced {
+		c.fire(out, ruleFence, fenceSilent, id)
+		c.brokers[id].isFenced = true
+		c.withdraw(id, out)
+	}
+}
+
+// withdraw takes a broker that is no longer active out of the ISR, and replaces it if it was the leader.
+func (c *controller) withdraw(id consensus.NodeID, out *consensus.Effects) {
 	p := c.partition
 	if c.rulesOff.Has(ruleEligibleReplicas) && p.isr == consensus.SetOf(id) {
 		c.fire(out, ruleEligibleReplicas, eligibleOff, id)
@@ -157,7 +202,10 @@ func (c *controller) fence(id consensus.NodeID, out *consensus.Effects) {
 // handleAlterPartition changes the ISR, if the leader based its request on the current state.
 func (c *controller) handleAlterPartition(from consensus.NodeID, request *message, out *consensus.Effects) {
 	p, change := c.partition, request.change
-	isJoining, joiner := !p.isr.Has(change.replica), c.brokers[change.replica]
+	joining := change.isr.Minus(p.isr).Members()
+	ineligible := slices.IndexFunc(joining, func(id consensus.NodeID) bool {
+		return !c.brokers[id].isActive() || c.brokers[id].epoch != change.brokerEpoch
+	})
 	switch {
 	case from != p.leader || request.leaderEpoch != p.leaderEpoch:
 		c.fire(out, ruleAlterPartition, alterOldLeader, from)
@@ -167,15 +215,17 @@ func (c *controller) handleAlterPartition(from consensus.NodeID, request *messag
 		c.fire(out, ruleAlterPartition, alterOldVersion, from)
 		c.send(from, &message{kind: kindControllerResponse, err: errInvalidUpdateVersion, metadata: c.metadata}, out)
 		return
-	case isJoining && (joiner.isFenced || joiner.epoch != change.brokerEpoch):
-		c.fire(out, ruleAlterPartition, alterIneligible, change.replica)
+	case ineligible >= 0:
+		c.fire(out, ruleAlterPartition, alterIneligible, joining[ineligible])
 		c.partitionEpoch++ // Otherwise a duplicate of the request could succeed after the leader has given it up.
-	case isJoining:
-		c.fire(out, ruleAlterPartition, alterAdded, change.replica)
-		c.setISR(&p, p.isr.Union(consensus.SetOf(change.replica)), out)
 	default:
-		c.fire(out, ruleAlterPartition, alterRemoved, change.replica)
-		c.setISR(&p, p.isr.Minus(consensus.SetOf(change.replica)), out)
+		for _, id := range joining {
+			c.fire(out, ruleAlterPartition, alterAdded, id)
+		}
+		for _, id := range p.isr.Minus(change.isr).Members() {
+			c.fire(out, ruleAlterPartition, alterRemoved, id)
+		}
+		c.setISR(&p, change.isr, out)
 	}
 	c.publish(p, out)
 }
@@ -200,9 +250,9 @@ func (c *controller) elect(p *partition, out *consensus.Effects) {
 	if p.leader != consensus.None {
 		return
 	}
-	// appoint takes the first candidate that is not fenced, and reports whether there was one.
+	// appoint takes the first active candidate, and reports whether there was one.
 	appoint := func(candidates []consensus.NodeID, rule consensus.RuleNumber, outcome uint8) bool {
-		i := slices.IndexFunc(candidates, func(id consensus.NodeID) bool { return !c.brokers[id].isFenced })
+		i := slices.IndexFunc(candidates, func(id consensus.NodeID) bool { return c.brokers[id].isActive() })
 		if i >= 0 {
 			p.leader, p.lastKnownLeader = candidates[i], candidates[i]
 			p.leaderEpoch++
@@ -243,6 +293,6 @@ func (c *controller) publish(p partition, out *consensus.Effects) {
 // Clone returns an independent copy.
 func (c *controller) Clone() consensus.Engine {
 	clone := *c
-	clone.brokers, clone.sessionEnd = slices.Clone(c.brokers), slices.Clone(c.sessionEnd)
+	clone.brokers, clone.sessions = slices.Clone(c.brokers), slices.Clone(c.sessions)
 	return &clone
 }

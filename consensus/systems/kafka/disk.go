@@ -13,9 +13,10 @@ import (
 const (
 	diskMark record.Mark = 0x6b
 
-	recordCheckpoint = 1  // the pair (log end offset, high watermark): any later entries are gone
-	recordEntry      = 2  // the next entry
-	recordMetadata   = 16 // the only record on the controller's disk
+	recordCheckpoint    = 1  // the pair (log end offset, high watermark): any later entries are gone
+	recordEntry         = 2  // the next entry
+	recordMetadata      = 16 // the only record on the controller's disk
+	recordCleanShutdown = 17 // the pair (broker epoch, 0)
 )
 
 func (b *broker) scheduleFlush(out *consensus.Effects) {
@@ -44,7 +45,7 @@ func (b *broker) checkpoint(out *consensus.Effects) {
 	out.NoteFlush(consensus.Index(b.flushed))
 }
 
-// restore loads what the broker had flushed. It cannot tell whether it has lost anything.
+// restore loads what the broker had flushed. Only after a clean shutdown does it know that nothing is missing.
 func (b *broker) restore(disk []byte, out *consensus.Effects) {
 	var watermark offset
 	validBytes, _ := diskMark.Read("disk", disk, func(kind byte, payload []byte) error {
@@ -55,6 +56,8 @@ func (b *broker) restore(disk []byte, out *consensus.Effects) {
 		case kind == recordCheckpoint && len(payload) == record.PairSize:
 			b.log = b.log[:min(offset(binary.LittleEndian.Uint32(payload)), b.logEnd())]
 			watermark = min(offset(binary.LittleEndian.Uint32(payload[4:])), b.logEnd())
+		case kind == recordCleanShutdown && len(payload) == record.PairSize:
+			b.cleanEpoch = binary.LittleEndian.Uint32(payload)
 		default:
 			return errors.New("has an unknown kind")
 		}

@@ -11,8 +11,8 @@
 //   - So each member of the ISR has every committed record, and the controller can appoint any of them without a vote.
 //   - Below min.insync.replicas, nothing is committed. Replicas that drop out then remain eligible to lead (the ELR).
 //
-// With acks=all and clean elections, an acknowledged record survives power failures of min.insync.replicas − 1 brokers.
-// Each one counts, even if the broker had flushed everything, because the controller cannot tell.
+// With acks=all and clean elections, an acknowledged record survives unclean shutdowns of min.insync.replicas − 1 brokers.
+// Only a power failure loses data, but a kill counts too, because the controller cannot tell. A stop does not count.
 //
 // A node's [consensus.Term] is the leader epoch, and its commit index is the high watermark. Switching off
 // truncate-by-epoch and restart-leaves-isr brings back the loss that KIP-101 fixed, and eligible-replicas that of KIP-966.
@@ -31,6 +31,7 @@
 //	client.go      producers and consumers
 //	log.go         offsets, epochs and the state machine
 //	disk.go        flushing and restarting
+//	shutdown.go    stopping, and being killed
 //	message.go     the wire format
 //	inspect.go     what the page and the trace show
 //	protocol.go    options, messages and roles; invariants.go, rules.go and words.go have the other tables

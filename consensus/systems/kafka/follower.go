@@ -13,9 +13,14 @@ func (b *broker) follow(out *consensus.Effects) {
 	b.sendFetch(out)
 }
 
+// shouldFetch reports whether there is a leader to keep up with. A stopping broker cannot rejoin the ISR.
+func (b *broker) shouldFetch() bool {
+	return b.leader != consensus.None && (!b.isStopping || b.isr.Has(b.id))
+}
+
 // sendFetch asks for the records after the end of the log. The timer repeats a fetch that fails or gets no response.
 func (b *broker) sendFetch(out *consensus.Effects) {
-	if b.leader == consensus.None {
+	if !b.shouldFetch() {
 		return
 	}
 	b.send(b.leader, &message{

@@ -32,10 +32,14 @@ func describe(envelope consensus.Message) []consensus.Field {
 		list.AddNumber("broker epoch", m.brokerEpoch)
 	case m.kind == kindHeartbeat:
 		list.AddNumber("broker epoch", m.brokerEpoch)
+		if m.wantsShutdown {
+			list.AddText("request", "Controlled shutdown")
+		}
 	case m.kind == kindRegistration:
 		list.AddNumber("incarnation", uint32(m.incarnation))
+		list.AddNumber("previous broker epoch", m.brokerEpoch)
 	case m.kind == kindAlterPartition:
-		list.AddText("replica", m.change.replica.String())
+		list.AddText("ISR", m.change.isr.String())
 		list.AddNumber("broker epoch", m.change.brokerEpoch)
 		list.AddNumber("partition epoch", m.change.partitionEpoch)
 	default:

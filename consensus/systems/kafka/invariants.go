@@ -16,7 +16,7 @@ const specification = "Vanlightly, TLA+ specification of Kafka's replication"
 var invariants = []consensus.Invariant{
 	{
 		ID: "kafka.durability", Kind: consensus.Durability, Name: "Durability", Source: kip966,
-		Description: "With acks=all and clean elections, an acknowledged record survives as long as fewer than min.insync.replicas brokers lose power.",
+		Description: "With acks=all and clean elections, an acknowledged record survives unclean shutdowns of min.insync.replicas − 1 brokers. A killed process counts, although it keeps its data.",
 		Violation:   "{node} leads epoch {term} without acknowledged records ({a}), such as {b:node}'s request {c}. Kafka's design does not allow this loss.",
 	},
 	{
@@ -36,8 +36,8 @@ var invariants = []consensus.Invariant{
 	},
 	{
 		ID: "kafka.no-loss", Kind: consensus.UnprotectedWrites, Name: "No lost records", Source: "what a client expects of “done”",
-		Description: "No acknowledged or committed record is ever lost. Kafka does not guarantee this with acks=1, with unclean elections, or if too many brokers lose power.",
-		Violation:   "{node} leads without committed records ({a}) that consumers may have read. The design allows this after an unclean election or too many power failures.",
+		Description: "No acknowledged or committed record is ever lost. Kafka does not guarantee this with acks=1, with unclean elections, or after too many unclean shutdowns.",
+		Violation:   "{node} leads without committed records ({a}) that consumers may have read. The design allows this after an unclean election or too many unclean shutdowns.",
 		Variants: []string{ // by check.LossCause
 			"{node} leads without acknowledged records ({a}), such as {b:node}'s request {c}. The design allows this: with acks=1, the leader acknowledges before any follower has a copy.",
 			"{node} leads without acknowledged records ({a}), such as {b:node}'s request {c}. The design allows this: an unclean election chose a replica that was not in sync.",

@@ -331,13 +331,13 @@ func TestLag(t *testing.T) {
 	}
 	c.isolate(4)
 	c.request(2, "produce a")
-	for range 3 { // N4 is always one record behind.
-		previousFetch := c.now
+	// N4 is always one record behind, so it was caught up at its previous fetch. There is a check every 750 ms.
+	for _, check := range []consensus.Time{1500, 3000, 3750} {
 		c.now += consensus.Second
 		c.deliver(c.take(kindFetchResponse))
 		c.request(2, "produce a")
 		c.deliver(c.take(kindFetch))
-		if want := (deadline{4, previousFetch + leader.opt.lagTimeMax}); leader.nextLaggard != want {
+		if want := (deadline{4, check * consensus.Millisecond}); leader.nextLaggard != want {
 			t.Errorf("got the deadline %v, want %v", leader.nextLaggard, want)
 		}
 	}

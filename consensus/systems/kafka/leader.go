@@ -31,11 +31,14 @@ type follower struct {
 	lagDeadline      consensus.Time // when it was last caught up, plus replica.lag.time.max.ms
 }
 
-// isrChange asks the controller to add a replica to the ISR of a partition epoch, or to remove it if it is a member.
+// isrChange asks the controller to replace the ISR of a partition epoch. It adds one replica, or removes any number.
 type isrChange struct {
-	replica                     consensus.NodeID
-	brokerEpoch, partitionEpoch uint32
+	isr            consensus.NodeSet
+	partitionEpoch uint32
+	brokerEpoch    uint32 // of the replica that it adds
 }
+
+func (l *leadership) isChangingISR() bool { return l.pending != isrChange{} }
 
 // lead begins an epoch. The leader keeps its whole log, committed or not.
 func (b *broker) lead(out *consensus.Effects) {
@@ -170,7 +173,7 @@ func (b *broker) releaseFetches(out *consensus.Effects) {
 
 // maximalISR returns the replicas that the controller may consider in sync, whatever has become of the pending change.
 func (b *broker) maximalISR() consensus.NodeSet {
-	return b.isr.Union(consensus.SetOf(b.pending.replica))
+	return b.isr.Union(b.pending.isr)
 }
 
 // advanceHighWatermark commits the records that the whole ISR has. The minimum is a threshold, not a quorum size.
@@ -191,41 +194,58 @@ func (b *broker) advanceHighWatermark(out *consensus.Effects) {
 	}
 }
 
-// mayJoinISR reports whether a follower is unfenced and has not restarted since its last fetch.
+// mayJoinISR reports whether a follower is active and has not restarted since its last fetch.
 func (b *broker) mayJoinISR(f *follower) bool {
-	return !b.brokers[f.id].isFenced && b.brokers[f.id].epoch == f.brokerEpoch
+	return b.brokers[f.id].isActive() && b.brokers[f.id].epoch == f.brokerEpoch
 }
 
 // expandISR asks to add a follower that has every committed record. A new leader's high watermark may be behind its
 // predecessor's, so the follower must also have reached the start of the epoch (KAFKA-7128).
 func (b *broker) expandISR(f *follower, out *consensus.Effects) {
-	if b.pending.replica == consensus.None && !b.isr.Has(f.id) && b.mayJoinISR(f) && f.logEnd >= max(b.highWatermark, b.epochStart) {
+	if !b.isChangingISR() && !b.isr.Has(f.id) && b.mayJoinISR(f) && f.logEnd >= max(b.highWatermark, b.epochStart) {
 		b.fire(out, ruleExpandISR, onlyOutcome, f.id)
-		b.requestChange(f, out)
+		b.requestChange(isrChange{isr: b.isr.Union(consensus.SetOf(f.id)), brokerEpoch: f.brokerEpoch}, out)
 		b.noteISR(out)
 	}
 }
 
-// watchLag sets the lag timer. A follower that has the whole log is in sync, however long it has been silent.
+// mayLag reports whether a member of the ISR has to catch up. One with the whole log does not, however long it is silent.
+func (b *broker) mayLag(f *follower) bool {
+	return b.isr.Has(f.id) && (!f.hasMatched || f.logEnd < b.logEnd())
+}
+
+// watchLag sets the lag timer for the first check that would find a laggard. Kafka checks twice per
+// replica.lag.time.max.ms, so followers that fall behind together usually leave together, and all stay eligible.
 func (b *broker) watchLag(out *consensus.Effects) {
+	period, earliest := b.opt.lagTimeMax/2, b.now
+	if b.nextLaggard.broker != consensus.None { // An overdue check must not be put off.
+		earliest = min(earliest, b.nextLaggard.at)
+	}
 	var next deadline
-	for _, f := range b.followers {
-		if b.pending.replica == consensus.None && b.isr.Has(f.id) && (!f.hasMatched || f.logEnd < b.logEnd()) {
-			next.consider(f.id, f.lagDeadline)
+	for i := range b.followers {
+		if f := &b.followers[i]; !b.isChangingISR() && b.mayLag(f) {
+			periods := (max(f.lagDeadline, earliest) + period - 1) / period
+			next.consider(f.id, periods*period)
 		}
 	}
 	b.nextLaggard.schedule(lagTimer, next, b.now, out)
 }
 
-// shrinkISR asks to remove a follower. The leader keeps waiting for it until the controller has agreed.
-func (b *broker) shrinkISR(id consensus.NodeID, out *consensus.Effects) {
-	b.fire(out, ruleShrinkISR, onlyOutcome, id)
-	f := b.follower(id)
-	f.lagDeadline = b.now
-	b.requestChange(f, out)
+// shrinkISR asks to remove all laggards. The leader keeps waiting for them until the controller has agreed.
+func (b *broker) shrinkISR(out *consensus.Effects) {
+	isr := b.isr
+	for i := range b.followers {
+		if f := &b.followers[i]; b.mayLag(f) && f.lagDeadline <= max(b.now, b.nextLaggard.at) {
+			b.fire(out, ruleShrinkISR, onlyOutcome, f.id)
+			f.lagDeadline = b.now
+			isr.Remove(f.id)
+		}
+	}
+	b.requestChange(isrChange{isr: isr}, out)
 }
 
-func (b *broker) requestChange(f *follower, out *consensus.Effects) {
-	b.pending = isrChange{replica: f.id, brokerEpoch: f.brokerEpoch, partitionEpoch: b.partitionEpoch}
-	b.send(controllerID, &message{kind: kindAlterPartition, change: b.pending}, out)
+func (b *broker) requestChange(change isrChange, out *consensus.Effects) {
+	change.partitionEpoch = b.partitionEpoch
+	b.pending = change
+	b.send(controllerID, &message{kind: kindAlterPartition, change: change}, out)
 }

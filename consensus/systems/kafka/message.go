@@ -50,15 +50,18 @@ type message struct {
 	leaderEpoch consensus.Term // the sender's, from the envelope
 	err         errorCode
 
-	incarnation uint64
-	change      isrChange
-	metadata    metadata
+	incarnation   uint64
+	version       uint32 // of the metadata that the sender of a heartbeat has
+	wantsShutdown bool
+	change        isrChange
+	metadata      metadata
 
-	brokerEpoch, fetchNumber uint32 // identify a fetch, and are repeated in its response
-	offset, highWatermark    offset
-	lastEpoch                consensus.Term // of the sender's record before offset
-	diverges                 bool           // lastEpoch ends at offset in the leader's log, and there are no records
-	records                  []consensus.Entry
+	brokerEpoch           uint32 // in a registration, that of the last clean shutdown
+	fetchNumber           uint32 // with brokerEpoch, it identifies a fetch and its response
+	offset, highWatermark offset
+	lastEpoch             consensus.Term // of the sender's record before offset
+	diverges              bool           // lastEpoch ends at offset in the leader's log, and there are no records
+	records               []consensus.Entry
 }
 
 // code encodes or decodes the message, depending on the direction of c.
@@ -82,13 +85,18 @@ func (m *message) code(c *wire.Coder) {
 		c.Uint32(&m.fetchNumber)
 		c.Uint32((*uint32)(&m.offset))
 		c.Uint32((*uint32)(&m.lastEpoch))
-		fallthrough
+		c.Uint32(&m.brokerEpoch)
 	case kindHeartbeat:
+		c.Uint32(&m.version)
+		c.Flag(&m.wantsShutdown)
 		c.Uint32(&m.brokerEpoch)
 	case kindRegistration:
 		c.Uint64(&m.incarnation)
+		c.Uint32(&m.brokerEpoch)
 	case kindAlterPartition:
-		c.Byte((*byte)(&m.change.replica))
+		for i := range m.change.isr {
+			c.Uint64(&m.change.isr[i])
+		}
 		c.Uint32(&m.change.brokerEpoch)
 		c.Uint32(&m.change.partitionEpoch)
 	case kindControllerResponse, kindMetadata:
@@ -114,6 +122,7 @@ func (m *metadata) code(c *wire.Coder) {
 		c.Uint64(&r.incarnation)
 		c.Uint32(&r.epoch)
 		c.Flag(&r.isFenced)
+		c.Uint32(&r.stoppingSince)
 	})
 }
 
@@ -134,7 +143,7 @@ func (n *node) accept(envelope *consensus.Message, out *consensus.Effects) (m me
 		leader := m.metadata.leader
 		ok = ok && from == controllerID && len(m.metadata.brokers) == len(n.brokers) && (leader == consensus.None || isBroker(leader))
 	case kindAlterPartition:
-		ok = ok && isBroker(from) && isBroker(m.change.replica) && m.change.replica != from
+		ok = ok && isBroker(from) && m.change.isr.Has(from) && m.change.isr.Minus(consensus.SetOf(n.replicas...)).Len() == 0
 	default:
 		ok = ok && isBroker(from) && from != n.id
 	}

@@ -49,10 +49,17 @@ func (p *partition) isUnderMinISR() bool { return p.isr.Len() < int(p.minISR) }
 
 // registration is the controller's record of a broker. It is zero until the broker first registers.
 type registration struct {
-	incarnation uint64 // chosen at random whenever the broker starts
-	epoch       uint32 // the broker epoch: the version of the metadata in which it registered
-	isFenced    bool
+	incarnation   uint64 // chosen at random whenever the broker starts
+	epoch         uint32 // the broker epoch: the version of the metadata in which it registered
+	isFenced      bool
+	stoppingSince uint32 // the version of the metadata in which its controlled shutdown began, or 0
 }
+
+// isActive reports whether the broker may lead or join the ISR.
+func (r registration) isActive() bool { return !r.isFenced && r.stoppingSince == 0 }
+
+// mayShutDown reports whether the broker's controlled shutdown is complete.
+func (r registration) mayShutDown() bool { return r.isFenced && r.stoppingSince != 0 }
 
 // node is what the controller and the brokers have in common.
 type node struct {
@@ -73,7 +80,7 @@ func newNode(c consensus.Config) consensus.Engine {
 	n.configure(c.Settings)
 	n.brokers = make([]registration, max(slices.Max(c.Nodes.Members()), c.ID)+1)
 	if c.ID == controllerID {
-		return &controller{node: n, isWiped: c.Wiped, sessionEnd: make([]consensus.Time, len(n.brokers))}
+		return &controller{node: n, isWiped: c.Wiped, sessions: make([]session, len(n.brokers))}
 	}
 	return &broker{
 		node: n, incarnation: consensus.Mix(c.Seed) | 1,

@@ -20,7 +20,7 @@ func Algorithm() consensus.Algorithm {
 var protocol = consensus.Protocol{
 	Name: "kafka", Title: "Kafka", Epoch: 1,
 	TermWord: "epoch", IndexWord: "offset", CountsFromZero: true, Leadership: consensus.LeaderAppointed, VolatileLog: true,
-	Machine: "topic",
+	Machine: "topic", StopLimit: 2 * shutdownTimeout,
 	Tiers: []consensus.Tier{
 		{Name: "controller", Plural: "controllers", Size: 1, Duties: consensus.Elects},
 		{Name: "broker", Plural: "brokers", Size: 3, Duties: consensus.Stores | consensus.Serves | consensus.Leads | consensus.Acknowledges},
@@ -65,7 +65,8 @@ const (
 	ms      = int64(consensus.Millisecond) // as the value of an option
 	speedup = 20                           // divides all of Kafka's default times
 
-	fetchBackoff = 1000 * consensus.Millisecond / speedup // replica.fetch.backoff.ms
+	fetchBackoff    = 1000 * consensus.Millisecond / speedup // replica.fetch.backoff.ms
+	shutdownTimeout = 300 * consensus.Second / speedup       // how long a stopping broker waits for the controller
 )
 
 var optionTable = [...]consensus.OptionInfo{
@@ -86,7 +87,7 @@ var optionTable = [...]consensus.OptionInfo{
 	optLagTimeMax: {
 		Name: "replica.lag.time.max.ms", Label: "replica.lag.time.max.ms", Unit: "ms", ImpliedUnit: "ms",
 		Default: 30_000 * ms / speedup, Min: ms, Max: 60_000 * ms,
-		Description: "A follower that has not caught up for this long leaves the ISR. Kafka's default is 30 seconds.",
+		Description: "A follower that has not caught up for this long leaves the ISR at the next check, which can take half as long again. Kafka's default is 30 seconds.",
 	},
 	optFetchWaitMax: {
 		Name: "replica.fetch.wait.max.ms", Label: "replica.fetch.wait.max.ms", Unit: "ms", ImpliedUnit: "ms",
@@ -106,7 +107,7 @@ var optionTable = [...]consensus.OptionInfo{
 	optFlushInterval: {
 		Name: "log.flush.interval.ms", Label: "log.flush.interval.ms", Unit: "ms", ImpliedUnit: "ms",
 		Default: 30_000 * ms / speedup, Min: ms, Max: 3_600_000 * ms,
-		Description: "A record stays in memory for up to this long. By default Kafka leaves flushing to the operating system, and Linux waits about 30 seconds.",
+		Description: "A record stays in memory for up to this long. In Kafka, that also takes log.flush.scheduler.interval.ms. By default it leaves flushing to the operating system, and Linux waits about 30 seconds.",
 	},
 }
 
@@ -152,7 +153,7 @@ var messageTable = []consensus.MessageInfo{
 	},
 	{
 		Kind: kindAlterPartition, Name: "AlterPartition", Label: "change ISR?",
-		Description: "The leader asks the controller to add a follower to the ISR, or to remove one.",
+		Description: "The leader proposes a new ISR to the controller.",
 	},
 	{
 		Kind: kindControllerResponse, Name: "controller response", IsHeartbeat: true, Label: "ack", Refusal: "no",
@@ -198,7 +199,7 @@ var timerTable = [...]consensus.TimerInfo{
 	},
 	lagTimer: {
 		Name: "replica lag", DrawnAsArc: true, Effects: []consensus.TimerEffect{{Label: "drop a slow follower"}},
-		Description: "When it expires, the leader asks to remove the follower that has been behind the longest from the ISR.",
+		Description: "When it expires, the leader asks to remove all followers that have been behind for too long from the ISR.",
 	},
 	flushTimer: {
 		Name: "flush", Effects: []consensus.TimerEffect{{Label: "flush to disk"}},

@@ -28,11 +28,12 @@ func TestRandomFaults(t *testing.T) {
 	}
 	for i, c := range []struct {
 		name, option string
-		crashing     int // how many different brokers may lose power, or their disks
+		crashing     int // how many different brokers may be killed, or lose power or their disks; all may stop
 		cause        check.LossCause
 		share        uint64
 	}{
-		{"one broker crashes", "min.insync.replicas 2", 1, 0, 3},
+		{"only stops and kills", "min.insync.replicas 2", 0, 0, 1},
+		{"one broker crashes", "min.insync.replicas 2", 1, 0, 2},
 		{"two crash, minimum 3", "min.insync.replicas 3", 2, 0, 1},
 		{"all crash", "min.insync.replicas 2", 3, check.PowerFailures, 1},
 		{"minimum 1", "min.insync.replicas 1", 1, check.PowerFailures, 1},
@@ -95,10 +96,11 @@ func faultyScript(t *testing.T, option string, crashing int, seed uint64) scenar
 	for at := consensus.Time(0); at < s.Duration; {
 		at += consensus.Time(r.Below(int64(consensus.Second / 2)))
 		id, until := consensus.NodeID(2+r.Below(3)), at+consensus.Time(r.Below(int64(2*consensus.Second)))
-		if kind := r.Below(8); kind < 4 {
+		if kind := r.Below(12); kind < 4 {
 			s.Actions = append(s.Actions, scenario.Action{At: at, Kind: scenario.Pause, Node: id, Value: int64(until-at) + 1})
-		} else if kind < 7 {
-			s.Actions = append(s.Actions, scenario.Action{At: at, Kind: scenario.Crash, Node: id}, scenario.Action{At: until, Kind: scenario.Restart, Node: id})
+		} else if kind < 11 {
+			down := [...]scenario.ActionKind{scenario.Crash, scenario.Crash, scenario.Stop, scenario.Kill}[r.Below(4)]
+			s.Actions = append(s.Actions, scenario.Action{At: at, Kind: down, Node: id}, scenario.Action{At: until, Kind: scenario.Restart, Node: id})
 		} else {
 			s.Actions = append(s.Actions, scenario.Action{At: at, Kind: scenario.Wipe, Node: id})
 		}
@@ -107,7 +109,9 @@ func faultyScript(t *testing.T, option string, crashing int, seed uint64) scenar
 	shift := int(r.Below(3))
 	s.Actions = slices.DeleteFunc(s.Actions, func(a scenario.Action) bool {
 		calm = max(calm, a.At)
-		return (a.Kind == scenario.Crash || a.Kind == scenario.Wipe) && a.Node > 1 && (int(a.Node)+shift)%3 >= crashing
+		// Without a power failure, any number of kills is harmless.
+		counts := a.Kind == scenario.Crash || a.Kind == scenario.Wipe || a.Kind == scenario.Kill && crashing > 0
+		return counts && a.Node > 1 && (int(a.Node)+shift)%3 >= crashing
 	})
 	s.Actions = append(s.Actions, scenario.Action{At: calm, Kind: scenario.Heal})
 	for _, p := range []scenario.Parameter{scenario.Latency, scenario.Jitter, scenario.LossRate, scenario.DiskTime, scenario.Patience, scenario.Pace} {
@@ -182,13 +186,15 @@ func auditRun(t *testing.T, s scenario.Script) (a audit, err error) {
 }
 
 // The controller cannot tell that N3 had flushed the record, so it falls back on the last leader, which had not. The
-// guarantee therefore counts the brokers that lose power, not those that lose data.
-func TestAHarmlessPowerFailureStillCounts(t *testing.T) {
-	const before = "for 5s; at 200ms request c1 via n2: produce m; at 400ms timeout n3 5; at 450ms pause n4 2s; "
-	const after = "; at 1s crash n2; at 1600ms restart n2; at 4s request c1: " + lastWrite
+// guarantee therefore counts the brokers that shut down uncleanly, not those that lose data.
+func TestAHarmlessUncleanShutdownStillCounts(t *testing.T) {
+	const before = "for 5s; at 200ms request c1 via n2: produce m; at 400ms timeout n3 5; at 450ms stop n4; "
+	const after = "; at 1s crash n2; at 1500ms restart n3; at 1600ms restart n2; at 2500ms restart n4; at 4s request c1: " + lastWrite
 	for outage, want := range map[string][]check.LossCause{
-		"at 700ms pause n3 200ms":                nil,
-		"at 700ms crash n3; at 900ms restart n3": {check.PowerFailures},
+		"at 700ms pause n3 200ms": nil,
+		"at 700ms stop n3":        nil,
+		"at 700ms kill n3":        {check.PowerFailures},
+		"at 700ms crash n3":       {check.PowerFailures},
 	} {
 		if a, err := auditRun(t, topicScript(t, before+outage+after)); err != nil || !slices.Equal(a.causes, want) || a.missing != len(want) {
 			t.Errorf("%s: %+v, %v", outage, a, err)

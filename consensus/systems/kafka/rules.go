@@ -28,6 +28,7 @@ const (
 	ruleExpandISR
 	ruleIgnore
 	ruleTimeThroughLog
+	ruleShutdown
 )
 
 // onlyOutcome is the outcome of a rule that has a single sentence.
@@ -37,6 +38,14 @@ const onlyOutcome uint8 = 0
 const (
 	restartBroker uint8 = iota
 	restartWithoutMetadata
+	restartKilled
+)
+const (
+	shutdownRequested uint8 = iota
+	shutdownHandsOver
+	shutdownApproved
+	shutdownClean
+	shutdownTrusted
 )
 const (
 	fenceSilent uint8 = iota
@@ -108,11 +117,12 @@ const (
 
 var ruleTable = [...]consensus.Rule{
 	ruleRestart: {
-		ID: "kafka.restart", Title: "A crash is a power failure", Source: kip966,
-		Description: "A restarted broker has only what it had flushed. Killing just the Kafka process would lose nothing, because the page cache survives.",
+		ID: "kafka.restart", Title: "What survives a restart", Source: kip966,
+		Description: "After a power failure, a broker has only what it had flushed. A killed one keeps its whole log, but the controller cannot tell the two apart: both shutdowns are unclean.",
 		Sentences: []string{
-			restartBroker:          "{node} restarts after a power failure with only what it had flushed: its log end offset is {a}, and its high watermark {b}.",
+			restartBroker:          "{node} restarts with what is on its disk: its log end offset is {a}, and its high watermark {b}.",
 			restartWithoutMetadata: "{node} has lost the cluster's metadata, and can no longer manage the partition.",
+			restartKilled:          "{node}'s log survives in the page cache, but its shutdown is unclean.",
 		},
 	},
 	ruleFlush: {
@@ -136,12 +146,12 @@ var ruleTable = [...]consensus.Rule{
 	},
 	ruleRestartLeavesISR: {
 		ID: "kafka.restart-leaves-isr", Title: "Distrust a restarted broker", Source: kip966,
-		Description: "A restarted broker may have lost records, so it is neither in sync nor eligible until it has caught up.",
+		Description: "After an unclean shutdown, a broker may have lost records, so it is neither in sync nor eligible until it has caught up.",
 		Protects:    "kafka.completeness", Switchable: true, DecisiveOutcomes: 1 << leavesOff,
 		WhenOff: "A broker that restarts quickly stays in the ISR, and can become the leader without the records that it has lost.",
 		Sentences: []string{
 			leavesDuplicate: "{node} rejects {peer} with DUPLICATE_BROKER_REGISTRATION until its old session expires.",
-			leavesELR:       "{node} no longer considers {peer} eligible, because it may have lost records in the crash.",
+			leavesELR:       "{node} no longer considers {peer} eligible, because its shutdown was unclean.",
 			leavesOff:       "{node} still trusts {peer} to have every committed record, although it has restarted.",
 		},
 		Labels: []string{leavesDuplicate: "old session still open"},
@@ -183,7 +193,7 @@ var ruleTable = [...]consensus.Rule{
 			alterRemoved:    "{node} removes {peer} from the ISR.",
 			alterOldLeader:  "{node} rejects {peer}'s change with FENCED_LEADER_EPOCH: that leadership has ended.",
 			alterOldVersion: "{node} rejects {peer}'s change with INVALID_UPDATE_VERSION: the partition has changed since.",
-			alterIneligible: "{node} refuses to add {peer} with INELIGIBLE_REPLICA: it is fenced or has restarted.",
+			alterIneligible: "{node} refuses to add {peer} with INELIGIBLE_REPLICA: it is fenced, is stopping or has restarted.",
 		},
 		Labels: []string{
 			alterOldLeader:  "{peer} no longer leads",
@@ -235,7 +245,7 @@ var ruleTable = [...]consensus.Rule{
 	},
 	ruleNotLeader: {
 		ID: "kafka.not-leader", Title: "Only the leader serves clients", Source: partitionCode,
-		Description: "Any other broker answers NOT_LEADER_OR_FOLLOWER, and the client tries again elsewhere.",
+		Description: "Any other broker answers NOT_LEADER_OR_FOLLOWER, and the client tries again elsewhere. Kafka can also let consumers read from followers (replica.selector.class).",
 		Sentences:   []string{"{node} answers {peer} with NOT_LEADER_OR_FOLLOWER."},
 	},
 	ruleFetch: {
@@ -280,7 +290,7 @@ var ruleTable = [...]consensus.Rule{
 	},
 	ruleShrinkISR: {
 		ID: "kafka.shrink-isr", Title: "Drop a lagging follower", Source: partitionCode,
-		Description: "The leader asks the controller to remove a follower that has not caught up within replica.lag.time.max.ms.",
+		Description: "The leader regularly looks for followers that have not caught up within replica.lag.time.max.ms, and asks the controller to remove them all in one change.",
 		Sentences:   []string{"{node} asks the controller to remove {peer} from the ISR, because it has been behind for too long."},
 	},
 	ruleExpandISR: {
@@ -295,4 +305,15 @@ var ruleTable = [...]consensus.Rule{
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
 	},
 	ruleTimeThroughLog: consensus.TimeRule("kafka.time-through-log"),
+	ruleShutdown: {
+		ID: "kafka.shutdown", Title: "Controlled shutdown", Source: kip631,
+		Description: "A stopping broker first has the controller replace it as leader and remove it from the ISR. Then it flushes its log and records a clean shutdown.",
+		Sentences: []string{
+			shutdownRequested: "{node} asks {peer} for permission to shut down.",
+			shutdownHandsOver: "{node} takes the leadership from {peer}, which wants to shut down.",
+			shutdownApproved:  "{node} lets {peer} shut down: it is now fenced and out of the ISR.",
+			shutdownClean:     "{node} flushes its log and records a clean shutdown.",
+			shutdownTrusted:   "{node} still considers {peer} eligible, because it shut down cleanly.",
+		},
+	},
 }

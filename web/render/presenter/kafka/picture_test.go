@@ -44,7 +44,7 @@ func TestReplicasTellTheirStory(t *testing.T) {
 		{"at 2s option acks 1\n" + produce, 2015, 4, "a, b unflushed", "N3 and N4, but acks=1 doesn’t wait", "in sync"},
 		{produce, 2025, 2, "a, b unflushed, c unflushed, high watermark 2", "once it gets a fetch from N3 and N4", "fetch"},
 		{slow, 2700, 4, "a, b unflushed, lagging", "2 copies of “c” exist, but N2 still waits for N4.", "slow: drops out in"},
-		{slow, 3700, 4, "out of sync, a, b", "2 of 3 brokers", "c: confirmed"},
+		{slow, 3900, 4, "out of sync, a, b", "2 of 3 brokers", "c: confirmed"},
 		{slow + "at 2s crash n1\n", 2700, 4, "a, b unflushed", "needs the controller to drop N4", "down: no failover"},
 		{tooFew, 3200, 3, "lost power, a, b erased", "Only 1 in sync, 2 needed", "eligible"},
 		{tooFew, 3200, 4, "a, b unflushed", "NOT_ENOUGH_REPLICAS", "rejected"},
