@@ -14,6 +14,7 @@
 //     no input while it waits. If Effects.Confirm is set, InputDurable follows the write.
 //  3. After a crash it creates a new engine and starts it (InputStart) with the durable bytes
 //     of the disk. The last write may be torn; the engine detects and repairs that.
+//     The same follows a step with Effects.Halt, but then no write is lost.
 //
 // The host sets Message.From, and may lose, duplicate or reorder messages. A client's request numbers may have gaps, but
 // must increase, even across restarts. A request that times out or gets StatusNotLeader may still take effect, so a retry

@@ -20,11 +20,6 @@ type shutdown struct {
 
 func (n *node) isShuttingDown() bool { return n.shutdown.requested != 0 }
 
-// IsShuttingDown reports whether a node has been told to stop or has been killed, but is still up.
-func (w *World) IsShuttingDown(id consensus.NodeID) bool {
-	return w.isNode(id) && w.node(id).isShuttingDown()
-}
-
 func shuttingDownError(id consensus.NodeID) error {
 	return phrase.Errorf("{1} is already shutting down", id.String())
 }

@@ -31,7 +31,7 @@ func EncodeDone(place Place, fx *consensus.Effects) [][]byte {
 
 // AppendEffects adds the encoding of effects to b:
 //
-//	Flags         Replace, AsyncWrite, Confirm
+//	Flags         Replace, AsyncWrite, Confirm, Halts
 //	Write         bytes
 //	Messages      a list of: To, Kind, Flags, Term, a flag (same data as the message before), otherwise Data
 //	Timers        a list of: Timer, After

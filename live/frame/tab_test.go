@@ -23,6 +23,8 @@ func TestWorkCarriesOnlyWhatItsInputUses(t *testing.T) {
 		{Kind: consensus.InputRequest, Request: all.Request},
 		{Kind: consensus.InputConfigure, Settings: all.Settings},
 		{Kind: consensus.InputDurable},
+		{Kind: consensus.InputStop},
+		{Kind: consensus.InputKill},
 		{Kind: consensus.InputOperations, Operations: all.Operations},
 	} {
 		all.Kind, all.Now, want.Now = want.Kind, 7, 7

@@ -30,7 +30,15 @@ func titleOf(run *view.Run, line narrate.Line, withAttempts, isDecisiveSkip bool
 	e := run.Event(line.Event)
 	node := e.Node.String()
 	switch e.Kind {
+	case trace.Signal:
+		if e.Exit() == trace.ExitKilled {
+			return run.Lang.Get("story.kill", "node", node), weightCrash
+		}
+		return run.Lang.Get("story.stop", "node", node), weightCrash
 	case trace.Crash, trace.WriteLost:
+		if e.Kind == trace.Crash && e.Exit() != trace.ExitCrashed {
+			return run.Lang.Get("story.exit", "node", node), weightMinor
+		}
 		return run.Lang.Get("story.crash", "node", node), weightCrash
 	case trace.Boot:
 		if e.T > 0 {

@@ -191,7 +191,7 @@ func (s *Fuzzer) addScatteredFaults(run *scenario.Script) {
 func (s *Fuzzer) addStraggler(run *scenario.Script) {
 	id := s.drawNode(run)
 	run.Actions = append(run.Actions,
-		scenario.Action{At: s.drawTime(run.Duration / 2), Kind: scenario.Crash, Node: id},
+		scenario.Action{At: s.drawTime(run.Duration / 2), Kind: s.drawWayDown(), Node: id},
 		scenario.Action{At: run.Duration - s.drawTime(80*ms), Kind: scenario.Restart, Node: id},
 		scenario.Action{At: run.Duration, Kind: scenario.Timeout, Node: id})
 }

@@ -18,12 +18,20 @@ var faultsWithoutClockSkew = commonFaults[:len(commonFaults)-1]
 // faultSpanMax is the longest time that a fault lasts.
 const faultSpanMax = 800 * ms
 
-// crashNode crashes a node, and restarts it soon.
+// crashNode takes a node down, and restarts it soon.
 func crashNode(s *Fuzzer, at consensus.Time, run *scenario.Script) {
 	n := s.drawNode(run)
 	run.Actions = append(run.Actions,
-		scenario.Action{At: at, Kind: scenario.Crash, Node: n},
+		scenario.Action{At: at, Kind: s.drawWayDown(), Node: n},
 		scenario.Action{At: at + s.drawSpan(faultSpanMax), Kind: scenario.Restart, Node: n})
+}
+
+// drawWayDown returns Crash half of the time, and otherwise Stop or Kill, if the algorithm tells them apart.
+func (s *Fuzzer) drawWayDown() scenario.ActionKind {
+	if !s.protocol.HandlesSignals() || s.oneIn(2) {
+		return scenario.Crash
+	}
+	return drawElement(s, []scenario.ActionKind{scenario.Stop, scenario.Kill})
 }
 
 // expireTimer lets the first timer of a node expire early.

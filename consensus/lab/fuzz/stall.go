@@ -45,7 +45,7 @@ func (s *Fuzzer) withCalm(run scenario.Script) scenario.Script {
 		add(scenario.Action{Kind: scenario.Partition, Groups: []consensus.NodeSet{victims}})
 	case 1:
 		for _, id := range victims.Members() {
-			add(scenario.Action{Kind: scenario.Crash, Node: id})
+			add(scenario.Action{Kind: s.drawWayDown(), Node: id})
 		}
 	case 2:
 		for _, id := range victims.Members() {

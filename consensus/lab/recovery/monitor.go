@@ -126,7 +126,7 @@ func (m *Monitor) Observe(e *trace.Event) {
 			m.disturb(e)
 		}
 	case trace.Boot, trace.Pause, trace.Wake, trace.Added, trace.Removed, trace.Partition, trace.Lie, trace.Option,
-		trace.Switch, trace.Members, trace.Manual, trace.Automatic:
+		trace.Switch, trace.Members, trace.Manual, trace.Automatic, trace.Signal:
 		m.disturb(e)
 	}
 }
@@ -142,6 +142,9 @@ func (m *Monitor) disturb(e *trace.Event) {
 		m.liars.Add(n.ID)
 	}
 	m.CalmAt, m.roundTrip = max(e.T, m.busyUntil), 0
+	if m.state.NodesWhere((*trace.Node).IsShuttingDown).Len() > 0 { // The halt is still to come.
+		m.CalmAt += m.cluster.Protocol.StopLimit
+	}
 }
 
 // Timeout returns the unit in which a probe waits: the longest timer that a node has set, but at least 300 ms, any

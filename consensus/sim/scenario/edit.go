@@ -37,9 +37,9 @@ func ActionsOf(text string) []Action {
 }
 
 // IsAlgorithmSpecific reports whether actions of this kind make sense for one algorithm only, because they name a
-// message, a timer, a rule, an option or a change of members.
+// message, a timer, a rule, an option, a signal or a change of members.
 func (k ActionKind) IsAlgorithmSpecific() bool {
-	return k.Has(FieldMessage, FieldTimer, FieldRule, FieldOption, FieldNewNode) || k == Operate || k == Retry
+	return k.Has(FieldMessage, FieldTimer, FieldRule, FieldOption, FieldNewNode) || k == Operate || k == Retry || k == Stop || k == Kill
 }
 
 // SwitchesRule reports whether the action switches a rule off or on.

@@ -129,6 +129,9 @@ func TestManual(t *testing.T) {
 		case strings.Contains(operations, row[0]):
 			read("at 1s operator: " + line)
 		case strings.HasPrefix(line, "at "):
+			if strings.Contains(row[0], "Kafka and Redis only") {
+				line = "engine kafka\n" + line
+			}
 			for _, a := range read("clients 2\n" + line).Actions {
 				documented[a.Kind] = true
 			}

@@ -81,7 +81,7 @@ func (s *State) applyNodeLifecycle(n *Node, e *Event) {
 	switch e.Kind {
 	case Boot: // The node will report its snapshot, its replicas and its configuration again.
 		n.clearVolatile()
-		n.Up, n.UpOrDownSince = true, e.T
+		n.Up, n.UpOrDownSince, n.Exit = true, e.T, 0
 		n.BootCount++
 		n.SnapshotIndex = 0
 		clear(n.Replicas[:])
@@ -287,7 +287,11 @@ func (n *Node) apply(e *Event, nodeCount int) {
 		n.Writing = false
 	case Crash:
 		n.clearVolatile()
-		n.Up, n.UpOrDownSince = false, e.T
+		n.Up, n.UpOrDownSince, n.Exit = false, e.T, e.Exit()
+	case Signal:
+		if n.Exit = e.Exit(); n.Exit == ExitKilled {
+			n.Pause = Timer{}
+		}
 	case Role:
 		n.Role = e.Role()
 		if n.Role == 0 { // the initial role, such as follower; a Zab node still counts its own vote in it

@@ -49,6 +49,7 @@ type State struct {
 type Node struct {
 	ID            consensus.NodeID
 	Up            bool
+	Exit          Exit  // how it went down; while it is up, how it has been told to, or 0
 	Role          uint8 // an index into Protocol.Roles
 	Term          consensus.Term
 	PromisedSlot  consensus.Index // the slot that Term was promised for (Paxos); 0: all slots
@@ -347,3 +348,6 @@ func (s *State) Restore(from *State) {
 		target.Log, target.sharedCells = slices.Clip(source.Log), len(source.Log)
 	}
 }
+
+// IsShuttingDown reports whether the node has been told to stop or has been killed, but is still up.
+func (n *Node) IsShuttingDown() bool { return n.Up && n.Exit != ExitCrashed }

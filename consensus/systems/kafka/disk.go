@@ -74,6 +74,9 @@ func (b *broker) restore(disk []byte, out *consensus.Effects) {
 	if validBytes < len(disk) { // Nothing can be appended after a torn record.
 		b.flushed, out.Replace = 0, true
 		b.checkpoint(out)
+		if b.cleanEpoch != 0 {
+			out.Write = diskMark.AppendPair(out.Write, recordCleanShutdown, b.cleanEpoch, 0)
+		}
 	}
 	if len(disk) > 0 {
 		b.fire(out, ruleRestart, restartBroker, consensus.None, uint32(b.logEnd()), uint32(watermark))

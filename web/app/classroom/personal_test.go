@@ -6,10 +6,12 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog/catalogtest"
+	"parley/consensus/sim/trace"
 	"parley/live/frame"
 	"parley/web/app/components"
 	"parley/web/app/components/widget"
 	"parley/web/app/page/pagetest"
+	"parley/web/render/model/view"
 )
 
 func init() { catalogtest.KeepEarlierRaft() }
@@ -208,6 +210,31 @@ func TestAControllerAndABrokerRunInTabs(t *testing.T) {
 	b.Wait(10 * consensus.Second)
 	pagetest.Expect(t, "the leader ten seconds later, at "+first.Moment(), first.Side().Leader(), 3)
 	pagetest.Expect(t, "the tabs ran their nodes", b.Room.Stats().TabSteps > steps && b.Tabs[2].Classroom.Room().MyNode() == 3, true)
+}
+
+func TestANodeInATabIsStoppedOrKilled(t *testing.T) {
+	for button, exit := range map[string]trace.Exit{"stop": trace.ExitStopped, "kill": trace.ExitKilled} {
+		b := pagetest.NewBrowser(pagetest.PausedAt(t, "engine kafka\nat 100ms request c1: produce a\n", consensus.Second))
+		first := b.Tabs[0]
+		first.Acted(func() { first.Classroom.OpenNode(2) })
+		if !first.Player.IsPlaying() {
+			first.Acted(first.TogglePlay)
+		}
+		clickAndWait := func(button string) *trace.Node {
+			first.Selection.Deselect()
+			first.Selection.Choose(view.Pick{Node: 2, T: -1}, 1, 1)
+			first.Click(button)
+			b.Wait(10 * consensus.Second)
+			return b.Tabs[1].Side().Node(2)
+		}
+		if n := clickAndWait(button); n.Up || n.Exit != exit {
+			t.Errorf("%s: up %v, exit %v", button, n.Up, n.Exit)
+		}
+		steps := b.Room.Stats().TabSteps
+		if n := clickAndWait("restart"); !n.Up || n.IsShuttingDown() || b.Room.Stats().TabSteps == steps {
+			t.Errorf("%s: the tab does not run the restarted node", button)
+		}
+	}
 }
 
 func TestASentinelAndAServerRunInTabs(t *testing.T) {

@@ -117,7 +117,7 @@ func TestAPhoneShowsTheEndOfItsLog(t *testing.T) {
 	pagetest.Expect(t, "the buttons", pagetest.Enabled(p.Screen().Acts.NodeButtons), "timeout offline power cluster")
 	p.Acted(p.PressCardNext)
 	v := p.Screen()
-	pagetest.Contains(t, "the headline after the main button", v.Top.Headline, "you have crashed")
+	pagetest.Contains(t, "the headline after the main button", v.Top.Headline, "you are down")
 	pagetest.Expect(t, "the main button", v.Card.NextLabel, texts.Get("pop.restart.mine", "node", "N3"))
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 	"parley/live/frame"
 	"parley/web/app/components/widget"
 	"parley/web/app/page"
@@ -65,11 +66,15 @@ func (c *Popover) fillNode(p *page.Page) {
 	}
 }
 
-// addUpNodeButtons offers to crash, pause or wake a node, to expire its timer, and to send it a request.
+// addUpNodeButtons offers to take down, pause or wake a node, to expire its timer, and to send it a request.
 func (c *Popover) addUpNodeButtons(p *page.Page, id consensus.NodeID) {
 	s := p.Side()
 	node, name := s.Node(id), id.String()
 	c.addButton("crash", "c", func() { p.Actions.CrashOrRestart(id) }, "node", name).Class = "danger"
+	if s.Run.Protocol.HandlesSignals() {
+		c.addAction("kill", scenario.Action{Kind: scenario.Kill, Node: id}, "node", name).Disabled = node.Exit == trace.ExitKilled
+		c.addAction("stop", scenario.Action{Kind: scenario.Stop, Node: id}, "node", name).Disabled = node.IsShuttingDown()
+	}
 	if node.Pause.IsSet() {
 		c.addAction("wake", scenario.Action{Kind: scenario.Wake, Node: id}, "process", name).Class = "main"
 	} else if !p.Traits().HasBasicFaultsOnly {

@@ -147,7 +147,7 @@ func (m *mermaidWriter) needsNote(e *trace.Event) bool {
 		return e.Index() > m.highestCommit
 	case trace.Boot:
 		return e.T > 0
-	case trace.Crash, trace.Cut, trace.Heal, trace.Invoke, trace.Response, trace.GiveUp, trace.Violation, trace.Switch,
+	case trace.Crash, trace.Signal, trace.Cut, trace.Heal, trace.Invoke, trace.Response, trace.GiveUp, trace.Violation, trace.Switch,
 		trace.Pause, trace.Wake, trace.Served, trace.Byzantine, trace.Lie, trace.Wipe, trace.Added, trace.Removed, trace.Operate:
 		return true
 	case trace.Partition:

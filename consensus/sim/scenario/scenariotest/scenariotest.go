@@ -93,7 +93,7 @@ func actionKinds(s *scenario.Setup) []scenario.ActionKind {
 		scenario.Crash, scenario.Restart, scenario.Timeout, scenario.Heal, scenario.Partition, scenario.Drop,
 		scenario.Copy, scenario.Hold, scenario.SetParameter, scenario.SetClock, scenario.SetOption, scenario.SwitchOff, scenario.SwitchOn,
 		scenario.Lie, scenario.Byzantine, scenario.Wipe, scenario.Remove, scenario.Operate, scenario.Pause, scenario.Wake,
-		scenario.Deliver, scenario.DeliverAll, scenario.Manual, scenario.Automatic,
+		scenario.Deliver, scenario.DeliverAll, scenario.Manual, scenario.Automatic, scenario.Stop, scenario.Kill,
 	}
 	if s.Clients > 0 {
 		kinds = append(kinds, scenario.Request, scenario.Retry)
@@ -113,7 +113,7 @@ func Action(setup *scenario.Setup) *rapid.Generator[scenario.Action] {
 		hasLinks := setup.Clients > 0 || setup.Nodes > 1
 		action := scenario.Action{At: Moment().Draw(t, "at"), Kind: rapid.SampledFrom(actionKinds(setup)).Draw(t, "kind")}
 		switch action.Kind {
-		case scenario.Crash, scenario.Restart, scenario.Wipe, scenario.Remove:
+		case scenario.Crash, scenario.Stop, scenario.Kill, scenario.Restart, scenario.Wipe, scenario.Remove:
 			action.Node = drawNode(t, setup)
 		case scenario.Retry:
 			action.Node = drawClient(t, setup)

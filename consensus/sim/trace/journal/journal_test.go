@@ -150,6 +150,8 @@ func TestRareEventsAreReadBack(t *testing.T) {
 		{Kind: trace.Compact, Node: 3, A: 9},
 		{Kind: trace.Pause, Node: consensus.Client(1), A: 5, B: 1, ID: 2},
 		{Kind: trace.Wake, Node: consensus.Client(1)},
+		{Kind: trace.Signal, Node: 1, A: uint32(trace.ExitStopped)},
+		{Kind: trace.Crash, Node: 1, A: uint32(trace.ExitKilled)},
 		{Kind: trace.Served, Node: consensus.Service, Peer: consensus.Client(1), Sub: trace.ServedRefused, ID: 1, A: 33, B: 4, C: 34},
 		{Kind: trace.Send, Node: 1, Peer: 2, Sub: 99, Flags: consensus.FlagYes | consensus.FlagNo | consensus.FlagReply, ID: 1<<32 - 1, B: 1},
 		{Kind: trace.Rule, Node: 1, Rule: 63, Sub: 17, Term: 1<<32 - 1, B: 5},
@@ -174,7 +176,7 @@ func TestRareEventsAreReadBack(t *testing.T) {
 			t.Errorf("event %d is\n%+v, want\n%+v", i, *got.Log.At(i), events[i])
 		}
 	}
-	if err := got.Check(); err == nil || !strings.Contains(err.Error(), "ends after 15 events") {
+	if err := got.Check(); err == nil || !strings.Contains(err.Error(), "ends after 17 events") {
 		t.Errorf("a journal without its end: %v", err)
 	}
 }

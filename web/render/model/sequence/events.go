@@ -45,7 +45,7 @@ func (d *Diagram) addEvent(i int) {
 		if d.endsMessage(i) && (d.isShown(e) || e.Cause() == trace.CauseDropped && d.isInFocus(e)) {
 			d.add(Step{Kind: Loss, Column: d.lossColumn(e), Event: i, ShownAt: i, Cause: e.ID})
 		}
-	case trace.Boot, trace.Crash, trace.Pause, trace.Wake, trace.Wipe:
+	case trace.Boot, trace.Crash, trace.Signal, trace.Pause, trace.Wake, trace.Wipe:
 		if e.Kind != trace.Boot || e.T > 0 {
 			d.add(Step{Kind: Fault, Column: e.Node, Event: i, ShownAt: i})
 		}

@@ -77,6 +77,10 @@ func (x *metricsIndex) add(run *Run, i int, e *trace.Event) {
 		x.setStepCause(e.Node, e.ID)
 	case trace.TimerFire, trace.Boot, trace.Crash:
 		x.setStepCause(e.Node, 0)
+	case trace.Signal:
+		if n := run.headState.Node(e.Node); n != nil && !n.Writing { // otherwise its last step is not complete
+			x.setStepCause(e.Node, 0)
+		}
 	case trace.Role:
 		if run.Role(e.Role()).CollectsVotes && !run.traits.anyNodeProposes {
 			x.CandidacyEvents = append(x.CandidacyEvents, uint32(i))

@@ -268,7 +268,7 @@ func (x *Index) classOutsideBlock(run *Run, i int, e *trace.Event) Class {
 		if e.T > 0 || IsFirstAfterSetup(run, i) {
 			return ClassFault
 		}
-	case trace.Crash, trace.Cut, trace.Heal, trace.WriteLost, trace.Refused, trace.Pause, trace.Wake, trace.Wipe, trace.Removed:
+	case trace.Crash, trace.Signal, trace.Cut, trace.Heal, trace.WriteLost, trace.Refused, trace.Pause, trace.Wake, trace.Wipe, trace.Removed:
 		return ClassFault
 	case trace.Partition:
 		if e.Group() == 0 { // only the first group of a partition gets a line

@@ -16,6 +16,8 @@ func (d *Drawing) ActivityText(n *trace.Node, role consensus.RoleInfo) string {
 	switch membership := wording.MembershipSymbol(d.Run, d.State, n); {
 	case n.Pause.IsSet():
 		return d.Run.Lang.Get("scene.paused")
+	case n.IsShuttingDown():
+		return d.Run.Lang.Get("scene.stopping")
 	case role.ChangesVote && n.Vote != consensus.None:
 		return d.Run.Lang.Get("scene.votes-for", "node", d.Run.Name(n.Vote))
 	case role.CollectsVotes: // "prevoted" above a value would read as a vote for that value

@@ -55,6 +55,8 @@ func (x *EventIndex) addExchange(e *trace.Event, i int) {
 	}
 }
 
+var exitKeys = [...]string{trace.ExitCrashed: "diagram.crash", trace.ExitStopped: "diagram.stop", trace.ExitKilled: "diagram.kill"}
+
 // exchangeName returns the name of what begins with an event that addExchange has listed.
 func (d *drawing) exchangeName(e *trace.Event) string {
 	key := "diagram.election"
@@ -62,7 +64,7 @@ func (d *drawing) exchangeName(e *trace.Event) string {
 	case e.Kind == trace.Entry:
 		return wording.EntryLabel(d.Run, trace.Cell{HasEntry: true, Term: e.Term, Client: e.Peer, Seq: e.Seq(), Hash: e.ValueHash()})
 	case e.Kind == trace.Crash:
-		key = "diagram.crash"
+		key = exitKeys[e.Exit()]
 	case e.Kind == trace.Boot:
 		key = "diagram.restart"
 	case e.Kind == trace.Partition && e.NodeSet().Len() == 0:

@@ -39,6 +39,18 @@ var faultKeys = map[trace.Kind]string{
 	trace.Boot: "flow.starts", trace.Crash: "flow.crashes", trace.Pause: "flow.pauses", trace.Wake: "flow.resumes", trace.Wipe: "flow.wiped",
 }
 
+func faultKey(e *trace.Event) string {
+	switch {
+	case e.Kind == trace.Signal && e.Exit() == trace.ExitKilled:
+		return "flow.killed"
+	case e.Kind == trace.Signal:
+		return "flow.stops"
+	case e.Kind == trace.Crash && e.Exit() != trace.ExitCrashed:
+		return "flow.exits"
+	}
+	return faultKeys[e.Kind]
+}
+
 func captionOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) caption {
 	var c caption
 	switch s.Kind {
@@ -49,7 +61,7 @@ func captionOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) caption {
 	case sequence.Violation:
 		c.title = narrate.Sentence(run, s.Event)
 	case sequence.Fault:
-		c.title = run.Lang.Get(faultKeys[run.Event(s.Event).Kind])
+		c.title = run.Lang.Get(faultKey(run.Event(s.Event)))
 	case sequence.Loss:
 		c.addRequest(run, s.Cause)
 	case sequence.Work:

@@ -77,7 +77,7 @@ func TestWhatANodeSees(t *testing.T) {
 		{"raft", "node2", 125 * ms, "voted for N1|not known to be committed|to N1|leader, you believe", "x = 1"},
 		{"raft", "node", 200 * ms, "5 acks, 3 needed · x=1|x = 1|C1", "not known"},
 		{"raft", "node2", 585 * ms, "haven't heard from N1|of silence|heartbeats", "down"},
-		{"raft", "node", 600 * ms, "have crashed|x=1", "x = 1"},
+		{"raft", "node", 600 * ms, "are down|x=1", "x = 1"},
 		{"raft", "node", 700 * ms, "nothing heard|x=1", "C1"}, // a restart forgets the conversation
 		{"raft", "node2", 150 * ms, "appends entry 3", "learns"},
 		{"caspaxos", "node2", 400 * ms, "not known to be chosen", "needed"},

@@ -95,6 +95,10 @@ func inspectNode(run *view.Run, inspection *Inspection, at view.Cursor, id conse
 	inspection.Groups = nodeGroups(run, at, node, detail)
 }
 
+var exitKeys = [...]string{
+	trace.ExitCrashed: "inspect.down.says", trace.ExitStopped: "inspect.stopped.says", trace.ExitKilled: "inspect.killed.says",
+}
+
 // fillNodeHeading fills in the title and the description: the role of a node, or since when and why it is down.
 func fillNodeHeading(run *view.Run, inspection *Inspection, at view.Cursor, node *trace.Node) {
 	if node.Up {
@@ -103,7 +107,7 @@ func fillNodeHeading(run *view.Run, inspection *Inspection, at view.Cursor, node
 		return
 	}
 	inspection.Title = run.Lang.Get("inspect.down", "node", run.Name(node.ID))
-	inspection.Description = run.Lang.Get("inspect.down.says", "time", wording.Time(run, node.UpOrDownSince))
+	inspection.Description = run.Lang.Get(exitKeys[node.Exit], "time", wording.Time(run, node.UpOrDownSince))
 	if trap, ok := narrate.LastTrap(run, at.Events, node.ID); ok && trap.T == node.UpOrDownSince {
 		inspection.Description = trap.Headline
 		inspection.TrapReport = trap.Report

@@ -48,7 +48,7 @@ func Sentence(run *view.Run, i int) string {
 		return networkSentence(run, e)
 	case trace.Invoke, trace.Retry, trace.Response, trace.Refuse, trace.GiveUp:
 		return clientSentence(run, i, e)
-	case trace.Boot, trace.Crash, trace.Cut, trace.Heal, trace.Partition, trace.Clock,
+	case trace.Boot, trace.Crash, trace.Signal, trace.Cut, trace.Heal, trace.Partition, trace.Clock,
 		trace.Parameter, trace.Option, trace.Switch, trace.Refused, trace.Wipe, trace.Added, trace.Removed, trace.Operate:
 		return actionSentence(run, i, e)
 	case trace.Pause, trace.Wake, trace.Served:

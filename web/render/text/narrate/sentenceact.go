@@ -16,7 +16,15 @@ func actionSentence(run *view.Run, i int, e *trace.Event) string {
 	switch e.Kind {
 	case trace.Boot:
 		return bootSentence(run, i, e, args)
+	case trace.Signal:
+		return run.Lang.Get(signalKey(e), args...)
 	case trace.Crash:
+		switch e.Exit() {
+		case trace.ExitStopped:
+			return run.Lang.Get("event.stopped", args...)
+		case trace.ExitKilled:
+			return run.Lang.Get("event.killed", args...)
+		}
 		if e.IsTrap() {
 			return describeTrap(run, i).Sentence
 		}
@@ -55,6 +63,16 @@ func actionSentence(run *view.Run, i int, e *trace.Event) string {
 		return run.Lang.Get("event.switch-on", "rule", wording.RuleName(run, e.Rule), "says", wording.RuleDescription(run, e.Rule))
 	}
 	return run.Lang.Get("event.refused", "why", run.Lang.Sentence(run.Text(e.TextID())))
+}
+
+func signalKey(e *trace.Event) string {
+	switch {
+	case e.Exit() != trace.ExitKilled:
+		return "event.signal-stop"
+	case e.ID == 0:
+		return "event.signal-overdue"
+	}
+	return "event.signal-kill"
 }
 
 // bootSentence describes the start of the run, or the start or restart of a node. args name the node.
