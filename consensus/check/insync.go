@@ -30,6 +30,7 @@ type InSync struct {
 	// The controller's state after its last step.
 	epoch              consensus.Term
 	inSync, candidates consensus.NodeSet // a candidate is in sync or eligible
+	fallback           consensus.NodeSet // who leads if there is no candidate
 
 	// The latest leader that has taken office.
 	leader      consensus.NodeID
@@ -41,9 +42,10 @@ type InSync struct {
 	hadUncleanElection bool
 
 	// The leader of lossEpoch may lack what earlier leaders have committed, or still commit.
-	lossEpoch consensus.Term
-	lossCause LossCause
-	forkEpoch consensus.Term // lossEpoch, once its leader has taken office
+	lossEpoch   consensus.Term
+	lossCause   LossCause
+	forcedEpoch consensus.Term // the last one whose leader only an unclean election could appoint
+	forkEpoch   consensus.Term // lossEpoch, once its leader has taken office
 
 	committed      vector[consensus.Index, entry]
 	committedUpTo  consensus.Index
@@ -211,8 +213,11 @@ func (c *InSync) finishStep(id consensus.NodeID, out func(trace.Event)) {
 		isClean := c.inSync.Has(n.leader) || c.candidates.Minus(c.restarted).Has(n.leader)
 		if isAppointment && !isClean && c.optionIsOne(c.protocol.Quorum.UncleanOption) {
 			c.hadUncleanElection, c.lossEpoch, c.lossCause = true, n.term, UncleanElection
+			if !c.fallback.Has(n.leader) {
+				c.forcedEpoch = n.term
+			}
 		}
-		c.epoch, c.inSync = n.term, n.sets[consensus.InSyncReplicas]
+		c.epoch, c.inSync, c.fallback = n.term, n.sets[consensus.InSyncReplicas], n.sets[consensus.FallbackReplicas]
 		c.candidates = c.inSync.Union(n.sets[consensus.EligibleReplicas])
 	}
 	if n.isLeader && n.term > c.leaderEpoch {
@@ -293,7 +298,7 @@ func (c *InSync) takeOffice(id consensus.NodeID, out func(trace.Event)) {
 	n, previousEpoch := &c.nodes[id-1], c.leaderEpoch
 	c.leader, c.leaderEpoch = id, n.term
 	switch {
-	case !n.hasLostEntries || c.lossEpoch > n.term:
+	case !n.hasLostEntries || c.lossEpoch > n.term || c.forcedEpoch == n.term:
 	case c.restarted.Has(id) && c.restarted.Len() >= c.lowestMinimum:
 		c.lossEpoch, c.lossCause = n.term, PowerFailures
 	case c.hadUncleanElection: // That election left it as the only candidate.

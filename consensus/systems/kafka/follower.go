@@ -34,7 +34,7 @@ func (b *broker) sendFetch(out *consensus.Effects) {
 func (b *broker) handleFetchResponse(from consensus.NodeID, response *message, out *consensus.Effects) {
 	isOutstanding := response.brokerEpoch == b.brokers[b.id].epoch && response.fetchNumber == b.fetchNumber
 	switch {
-	case b.role != Follower || from != b.leader || !isOutstanding:
+	case b.role != Follower || !b.shouldFetch() || from != b.leader || !isOutstanding:
 		return
 	case response.err != errNone:
 		out.SetTimer(fetchTimer, fetchBackoff)

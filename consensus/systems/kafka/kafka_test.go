@@ -358,6 +358,23 @@ func TestOldMessagesChangeNothing(t *testing.T) {
 	}
 }
 
+func TestStoppingBrokerIgnoresAnOldFetchResponse(t *testing.T) {
+	c := newCluster(t)
+	c.isolate(3)
+	c.request(2, "produce a")
+	old := c.take(kindFetchResponse)
+	c.isolate()
+	c.expire(4, 2)
+	c.isolate(2)
+	c.fire(2, heartbeatTimer)
+	c.deliver(c.take(kindHeartbeat))
+	c.step(3, consensus.Input{Kind: consensus.InputStop})
+	c.wantPartition("N2 [N2] [N3]")
+	if c.deliver(old); c.broker(3).logEnd() != 0 {
+		t.Error("N3 appends a response from N2's earlier epoch")
+	}
+}
+
 func TestRestartKeepsOnlyWhatWasFlushed(t *testing.T) {
 	c := newCluster(t)
 	want := func(end, watermark offset) {

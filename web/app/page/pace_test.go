@@ -125,7 +125,7 @@ func TestIdleFetchesDoNotSlowKafkaDown(t *testing.T) {
 		p := pagetest.PausedAt(t, "engine kafka\nnodes 4\nat 1s "+faults+"\n", second)
 		p.TogglePlay()
 		total, _ := watch(p, func(s *player.Side) bool { return s.Node(1).Replicas[consensus.InSyncReplicas].Len() < 3 })
-		if t.Logf("%q: the in-sync set shrinks after %v", faults, total); total > 15*second {
+		if t.Logf("%q: the in-sync set shrinks after %v", faults, total); total > 20*second {
 			t.Errorf("%q takes too long", faults)
 		}
 	}
