@@ -221,7 +221,7 @@ func (c *caption) addRules(run *view.Run, s *sequence.Step) {
 	for i, end := sequence.Effects(run, s.Event); i < end; i++ {
 		e := run.Event(i)
 		if e.Kind == trace.Flush && c.title == "" && s.Cause == 0 {
-			c.addDetail(run.Lang.Get("flow.flushes"))
+			c.addDetail(run.Lang.Get(flushKey(run, end)))
 		}
 		rule := run.Rule(e.Rule)
 		if e.Kind != trace.Rule || rule == nil || int(e.Outcome()) >= len(rule.Labels) {
@@ -237,6 +237,14 @@ func (c *caption) addRules(run *view.Run, s *sequence.Step) {
 	if c.isLate {
 		c.addDetail(run.Lang.Say(consensus.LabelLate))
 	}
+}
+
+// flushKey returns the key for a flush in the step that ends before event end. A killed process flushes nothing itself.
+func flushKey(run *view.Run, end int) string {
+	if end < run.Len() && run.Event(end).Kind == trace.Crash && run.Event(end).Exit() == trace.ExitKilled {
+		return "flow.files-survive"
+	}
+	return "flow.flushes"
 }
 
 // describeStep returns a step in words.
