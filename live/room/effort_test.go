@@ -161,7 +161,7 @@ func TestACostlyStepEndsTheRun(t *testing.T) {
 		size := strconv.Itoa(p.NodesMin()) // the last node stores the log
 		setup := "nodes " + size + "\n"
 		if p.Name == "redis" { // by default, it restarts empty
-			setup += "option appendonly on\n"
+			setup += "option appendonly on\noption appendfsync always\n"
 		}
 		l := newLab(t, strings.NewReplacer("nodes 1\n", setup, " n1\n", " n"+size+"\n").Replace(costlyScript(p.Name, 400)), 1)
 		if l.room.world.RunUntil(6*consensus.Second, 0); l.room.world.HaltReason() != consensus.TooMuchWorkText {

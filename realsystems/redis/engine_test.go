@@ -19,23 +19,16 @@ import (
 
 func TestRecorded(t *testing.T) {
 	for _, s := range sequences() {
-		t.Run(s.name, func(t *testing.T) { s.compare(t, harness.Load(t, s.name, s.steps()).Common()) })
+		t.Run(s.name, func(t *testing.T) { s.compare(t, harness.Load(t, s.name, s.steps())) })
 	}
 }
 
 // compare checks that the engine does what Redis did, with several seeds for the delays and run IDs.
-func (s sequence) compare(t *testing.T, want []harness.Row) {
+func (s sequence) compare(t *testing.T, want harness.Recording) {
 	for seed := 1; seed <= 5; seed++ {
 		c := newSimulation(t, s, seed)
-		for i, row := range s.run(t, c) {
-			for column, got := range row {
-				if want := want[i][column]; got != want && (want != harness.Varies || column != resyncColumn) {
-					t.Errorf("step %d (%s), %s: got %q, want %q", i+1, row[0], columns[column], got, want)
-				}
-			}
-		}
-		if t.Failed() {
-			t.Fatalf("to replay it:\n%s", c.script)
+		if difference := want.Difference(s.run(t, c)); difference != "" {
+			t.Errorf("%s\nTo replay it:\n%s", difference, c.script)
 		}
 	}
 }
@@ -44,9 +37,10 @@ func (s sequence) compare(t *testing.T, want []harness.Row) {
 type simulation struct {
 	t      *testing.T
 	world  *sim.World
-	script string           // of the run so far
-	client int              // each request has its own
-	paused consensus.NodeID // or None
+	script string // of the run so far
+	client int    // each request has its own
+	paused consensus.NodeSet
+	cuts   map[consensus.NodeSet]bool
 
 	fullResyncs [lastServer + 1]int
 }
@@ -64,11 +58,16 @@ clients %d
 seed %d
 `
 
+var persistenceOptions = map[persistence]string{
+	none:     "option save off\n",
+	everysec: "option appendonly on\n",
+	always:   "option appendonly on\noption appendfsync always\n",
+}
+
 func newSimulation(t *testing.T, s sequence, seed int) *simulation {
-	c := &simulation{t: t, script: fmt.Sprintf(setup, cmp.Or(s.quorum, 2), s.minReplicas, s.wait, consensus.ClientsMax, seed)}
-	if s.appendOnly {
-		c.script += "option appendonly on\n"
-	}
+	c := &simulation{t: t, cuts: map[consensus.NodeSet]bool{}}
+	c.script = fmt.Sprintf(setup, cmp.Or(s.quorum, 2), s.minReplicas, s.wait, consensus.ClientsMax, seed)
+	c.script += persistenceOptions[s.persistence]
 	for id := firstServer; id <= lastServer; id++ {
 		c.script += fmt.Sprintf("option replica-priority-n%d %d\n", id, s.priority(id))
 	}
@@ -94,30 +93,54 @@ func (c *simulation) act(format string, args ...any) {
 	}
 }
 
-func (c *simulation) Kill(id consensus.NodeID) { c.act("crash n%d", id) }
+func (c *simulation) Kill(id consensus.NodeID) { c.end("kill", id) }
+
+func (c *simulation) stop(id consensus.NodeID) { c.end("stop", id) }
+
+// end sends a signal, and waits for the node to exit.
+func (c *simulation) end(verb string, id consensus.NodeID) {
+	c.act("%s n%d", verb, id)
+	for deadline := c.world.Now() + 2*c.world.Protocol().StopLimit; c.world.Now() < deadline; {
+		if slices.ContainsFunc(c.advance(consensus.Millisecond), func(e trace.Event) bool { return e.Kind == trace.Crash && e.Node == id }) {
+			return
+		}
+	}
+	c.t.Fatalf("%v does not exit:\n%s", id, c.script)
+}
+
+func (c *simulation) Crash(id consensus.NodeID) { c.act("crash n%d", id) }
 
 func (c *simulation) start(id consensus.NodeID) { c.act("restart n%d", id) }
 
 func (c *simulation) Pause(id consensus.NodeID) {
 	c.act("pause n%d 60s", id)
-	c.paused = id
+	c.paused.Add(id)
+}
+
+func (c *simulation) Wake(id consensus.NodeID) {
+	c.act("wake n%d", id)
+	c.paused.Remove(id)
 }
 
 func (c *simulation) Cut(left, right []consensus.NodeID) {
 	for _, a := range left {
 		for _, b := range right {
-			c.act("cut n%d > n%d", a, b)
-			c.act("cut n%d > n%d", b, a)
+			if link := consensus.SetOf(a, b); !c.cuts[link] {
+				c.act("cut n%d > n%d", a, b)
+				c.act("cut n%d > n%d", b, a)
+				c.cuts[link] = true
+			}
 		}
 	}
 }
 
 func (c *simulation) heal() {
-	if c.paused == consensus.None {
+	if len(c.cuts) > 0 {
 		c.act("heal all")
-	} else {
-		c.act("wake n%d", c.paused)
-		c.paused = consensus.None
+		clear(c.cuts)
+	}
+	for _, id := range c.paused.Members() {
+		c.Wake(id)
 	}
 }
 

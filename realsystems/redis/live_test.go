@@ -55,14 +55,18 @@ logfile log.txt
 sentinel down-after-milliseconds m 3000
 sentinel failover-timeout m 10000
 `
-	serverConfig = `save ""
-appendfsync always
-repl-diskless-sync-delay 0
+	serverConfig = `repl-diskless-sync-delay 0
 min-replicas-max-lag 2
 min-replicas-to-write %d
 replica-priority %d
 `
 )
+
+var persistenceConfig = map[persistence]string{
+	none:     "save \"\"\nrdb-del-sync-files yes\n", // or a full resync would leave a snapshot
+	everysec: "appendonly yes\n",
+	always:   "appendonly yes\nappendfsync always\n",
+}
 
 // runRedis runs a sequence on a new cluster. The flag -artifacts keeps the nodes' disks and logs.
 func runRedis(t *testing.T, s sequence) []harness.Row {
@@ -73,10 +77,7 @@ func runRedis(t *testing.T, s sequence) []harness.Row {
 		c.start(id)
 	}
 	for id := firstServer; id <= lastServer; id++ {
-		config := fmt.Sprintf(serverConfig, s.minReplicas, s.priority(id))
-		if s.appendOnly {
-			config += "appendonly yes\n"
-		}
+		config := fmt.Sprintf(serverConfig, s.minReplicas, s.priority(id)) + persistenceConfig[s.persistence]
 		if id != firstServer {
 			config += "replicaof " + c.Host(firstServer) + " 6379\n"
 		}
@@ -103,7 +104,6 @@ func (c *liveCluster) await(id consensus.NodeID, command, want string) {
 }
 
 func (c *liveCluster) start(id consensus.NodeID) {
-	harness.Must(c.t, os.RemoveAll(c.Path(id, "dump.rdb"))) // a full resync leaves one, even with persistence off
 	args := []string{"redis.conf"}
 	if id < firstServer {
 		args = append(args, "--sentinel")
@@ -111,6 +111,8 @@ func (c *liveCluster) start(id consensus.NodeID) {
 	c.Start(id, "redis-server", args...)
 	c.await(id, "PING", "PONG")
 }
+
+func (c *liveCluster) stop(id consensus.NodeID) { c.Stop(id, time.Minute) }
 
 func (c *liveCluster) sleep(d time.Duration) { time.Sleep(d) }
 

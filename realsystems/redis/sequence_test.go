@@ -17,26 +17,37 @@ const firstServer, lastServer consensus.NodeID = 4, 6
 
 // A sequence runs on a healthy cluster whose servers all hold a=1. Its script has these steps:
 //
-//	kill NODES, start NODES
-//	pause NODE        as with SIGSTOP
+//	stop NODES, kill NODES, crash NODES, start NODES
+//	pause NODE        as with SIGSTOP, until wake NODE
 //	isolate NODES     from the other nodes, but not from clients
 //	cut NODE NODE
-//	heal              ends a pause, or all partitions and cuts
+//	heal              ends all pauses, partitions and cuts
 //	set KEY VALUE NODE, get KEY NODE
 //	ask NODE          which primary a Sentinel names
+//	probe KEY         notes who leads, and writes to every primary
 //	sleep DURATION
 //	settle            waits until the nodes that aren't down, paused or isolated agree
 //
-// A node is N1 to N6, "primary" as of the last settle, or "former", the primary as of the settle before that.
+// A node is N1 to N6, or "primary" as of the last settle or probe. A node that is down or paused is not ended or paused.
 type sequence struct {
 	name, script string
 
 	quorum          int // 0 means 2
 	minReplicas     int
 	wait            int // the argument of the WAIT after each SET
-	appendOnly      bool
+	persistence     persistence
 	equalPriorities bool // otherwise N5 is preferred to N6, and N6 to N4
 }
+
+// persistence is how the servers store their data.
+type persistence int
+
+const (
+	none persistence = iota
+	snapshots
+	everysec
+	always
+)
 
 func sequences() []sequence {
 	const (
@@ -49,35 +60,42 @@ func sequences() []sequence {
 		{name: "empty-restart", script: "kill N4; start N4; settle"},
 		{name: "split-brain", script: splitBrain},
 		{name: "min-replicas", minReplicas: 1, script: splitBrain},
-		{name: "every-safeguard", minReplicas: 1, wait: 1, appendOnly: true, script: "isolate N1 N4 N6; set c 1 N4; settle; set d 1 N4; set b 1 N5; heal; settle"},
+		{name: "every-safeguard", minReplicas: 1, wait: 1, persistence: always, script: "isolate N1 N4 N6; set c 1 N4; settle; set d 1 N4; set b 1 N5; heal; settle"},
 		{name: "quorum-one", quorum: 1, script: "kill N2 N3 N4; sleep 16s; ask N1; set b 1 N5; start N2; settle"},
 		{name: "higher-offset", wait: 1, equalPriorities: true, script: oneBehind},
 		{name: "better-priority", wait: 1, script: oneBehind},
+		{name: "late-sentinels", persistence: snapshots, script: "crash N1 N2 N3; kill N4; sleep 45s; start N1 N2 N3; sleep 35s; probe b"},
+		{name: "sentinel-cut-from-peers", persistence: snapshots, script: "cut N1 N2; cut N1 N3; crash N4; sleep 35s; start N4; sleep 60s; probe b"},
+		{name: "paused-sentinels", persistence: snapshots, script: "pause N1; pause N2; sleep 5s; heal; probe b; sleep 40s; probe c"},
+		{name: "tilt", script: "pause N1; pause N2; sleep 5s; heal; kill N4; sleep 20s; probe b; sleep 45s; probe c"},
+		{name: "snapshot", persistence: snapshots, script: "stop N4; start N4; sleep 5s; probe b; kill N4; start N4; sleep 5s; probe c"},
+		{name: "chain", script: "cut N1 N6; cut N2 N6; cut N3 N6; pause N4; sleep 30s; probe b; wake N4; sleep 35s; probe c; get c N6"},
 	}
-	for seed := 1; seed <= 5; seed++ {
-		all = append(all, sequence{name: fmt.Sprint("seed-", seed), appendOnly: seed%2 == 0, script: randomScript(consensus.Rand(seed))})
+	for seed := 1; seed <= 20; seed++ {
+		all = append(all, sequence{
+			name: fmt.Sprint("seed-", seed), script: randomScript(consensus.Rand(seed)),
+			persistence: persistence(seed % 4), wait: seed % 3 / 2, minReplicas: seed % 5 / 4,
+		})
 	}
 	return all
 }
 
-// randomScript returns four faults and their repairs, with writes during and after each.
+// randomScript returns three rounds of two overlapping faults and their repair. The nodes may be unable to agree during
+// a fault, so each step gets a fixed time to settle, which outlasts TILT or a split vote. Unlike
+// harness.RandomFaults, it aims at the primary, and also restarts nodes before a Sentinel notices.
 func randomScript(r consensus.Rand) string {
-	var rounds []string
-	for i := range 4 {
-		sentinel, server := consensus.NodeID(1+r.Below(3)), firstServer+consensus.NodeID(r.Below(3))
-		faults := []string{
-			"kill primary; settle; set b# 1 primary; start former; set c# 1 former",
-			"kill SENTINEL SERVER; settle; set b# 1 primary; start SENTINEL SERVER",
-			"kill SERVER; start SERVER",
-			"pause primary; settle; set b# 1 primary; heal; get b# former; set c# 1 former",
-			"isolate SENTINEL primary; settle; set b# 1 primary; set c# 1 former; heal",
-			"isolate SERVER; settle; set b# 1 primary; get b# SERVER; set c# 1 SERVER; heal",
+	pick := func(choices ...string) string { return choices[r.Below(int64(len(choices)))] }
+	var steps []string
+	for round := 1; round <= 3; round++ {
+		for _, key := range []string{"b", "c"} {
+			node := pick("primary", pick("N1", "N2", "N3"), pick("N4", "N5", "N6"))
+			other, down := pick("N1", "N2", "N3", "N4", "N5", "N6"), pick("stop ", "kill ", "crash ")+node
+			fault := pick(down, down, down+"; start "+node, "pause "+node, "isolate "+node+" "+other, "cut "+node+" "+other)
+			steps = append(steps, fmt.Sprintf("%s; sleep 35s; probe %s%d", fault, key, round))
 		}
-		names := strings.NewReplacer("#", fmt.Sprint(i+1), "SENTINEL", sentinel.String(), "SERVER", server.String())
-		// The sleep lets the Sentinels reconnect, so that the choice of the next primary is not a race.
-		rounds = append(rounds, names.Replace(faults[r.Below(int64(len(faults)))]+"; settle; set d# 1 SERVER; sleep 5s"))
+		steps = append(steps, fmt.Sprintf("start N4 N5 N6 N1 N2 N3; heal; sleep 45s; probe d%d", round))
 	}
-	return strings.Join(rounds, "; ") + "; settle"
+	return strings.Join(steps, "; ")
 }
 
 func (s sequence) steps() []string { return strings.Split(s.script, "; ") }
@@ -96,6 +114,9 @@ const replyColumn, primaryColumn, keysColumn, resyncColumn = 1, 2, 3, 4
 // A cluster is real or simulated.
 type cluster interface {
 	Kill(id consensus.NodeID)
+	stop(id consensus.NodeID)
+	Crash(id consensus.NodeID)
+	Wake(id consensus.NodeID)
 	start(id consensus.NodeID)
 	Pause(id consensus.NodeID)
 	Cut(left, right []consensus.NodeID)
@@ -114,11 +135,11 @@ type state struct {
 
 // A driver carries out steps on a cluster.
 type driver struct {
-	t               *testing.T
-	cluster         cluster
-	down, away      [lastServer + 1]bool // away is paused or isolated
-	fullResyncs     [lastServer + 1]int
-	primary, former consensus.NodeID
+	t                  *testing.T
+	cluster            cluster
+	paused, down, away [lastServer + 1]bool // away is paused or isolated
+	fullResyncs        [lastServer + 1]int
+	primary            consensus.NodeID
 }
 
 func (s sequence) run(t *testing.T, c cluster) (rows []harness.Row) {
@@ -134,22 +155,34 @@ func (s sequence) run(t *testing.T, c cluster) (rows []harness.Row) {
 
 func (d *driver) do(step string) harness.Row {
 	row := harness.Row{step, "", "", "", ""}
-	words := strings.Fields(strings.NewReplacer("primary", d.primary.String(), "former", d.former.String()).Replace(step))
+	words := strings.Fields(strings.ReplaceAll(step, "primary", d.primary.String()))
 	nodes, others := harness.Nodes(words, lastServer)
 	switch c := d.cluster; words[0] {
-	case "kill":
+	case "kill", "stop", "crash":
+		end := map[string]func(consensus.NodeID){"kill": c.Kill, "stop": c.stop, "crash": c.Crash}[words[0]]
 		for _, id := range nodes {
-			c.Kill(id)
-			d.down[id] = true
+			if !d.down[id] && !d.paused[id] {
+				end(id)
+				d.down[id] = true
+			}
 		}
 	case "start":
 		for _, id := range nodes {
-			c.start(id)
-			d.down[id] = false
+			if d.down[id] {
+				c.start(id)
+				d.down[id] = false
+			}
 		}
 	case "pause":
-		c.Pause(nodes[0])
-		d.away[nodes[0]] = true
+		if id := nodes[0]; !d.down[id] && !d.paused[id] {
+			c.Pause(id)
+			d.away[id], d.paused[id] = true, true
+		}
+	case "wake":
+		c.Wake(nodes[0])
+		d.away[nodes[0]], d.paused[nodes[0]] = false, false
+	case "probe":
+		d.probe(words[1], row)
 	case "isolate":
 		c.Cut(nodes, others)
 		for _, id := range nodes {
@@ -160,6 +193,7 @@ func (d *driver) do(step string) harness.Row {
 	case "heal":
 		c.heal()
 		clear(d.away[:])
+		clear(d.paused[:])
 	case "set", "get":
 		row[replyColumn] = c.request(nodes[0], strings.Join(words[:len(words)-1], " "))
 	case "ask":
@@ -178,11 +212,33 @@ func (d *driver) do(step string) harness.Row {
 	return row
 }
 
+// probe notes which primary each running Sentinel names. It notes the keys of every server that acts as a primary, and
+// writes another key there.
+func (d *driver) probe(key string, row harness.Row) {
+	var named, keys, replies []string
+	var backers [lastServer + 1]int
+	for id := consensus.NodeID(1); id <= lastServer; id++ {
+		if d.down[id] || d.paused[id] {
+			continue
+		}
+		if s := d.cluster.inspect(id); id < firstServer {
+			named = append(named, s.primary.String())
+			if backers[s.primary]++; backers[s.primary] == 2 {
+				d.primary = s.primary
+			}
+		} else if s.primary == id {
+			keys = append(append(keys, id.String()+":"), s.keys...)
+			replies = append(replies, d.cluster.request(id, fmt.Sprintf("set %s %d", key, id)))
+		}
+	}
+	row[replyColumn], row[primaryColumn], row[keysColumn] = strings.Join(replies, " "), strings.Join(named, " "), strings.Join(keys, " ")
+	d.cluster.sleep(3 * time.Second) // for appendfsync everysec
+}
+
 // settle waits until the reachable nodes name one of them as the primary, and the servers among them have its keys.
 func (d *driver) settle(row harness.Row) {
 	const interval, limit = 500 * time.Millisecond, 3 * time.Minute
 	states := map[consensus.NodeID]state{}
-	d.former = d.primary
 	for waited, settled := time.Duration(0), false; !settled; waited += interval {
 		if waited > limit {
 			d.t.Fatalf("the cluster does not settle: %v", states)

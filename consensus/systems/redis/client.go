@@ -30,6 +30,7 @@ func (s *server) handleRequest(r consensus.Request, out *consensus.Effects) {
 	case good < uint32(s.options[optMinReplicas]):
 		s.fire(out, ruleMinReplicas, onlyOutcome, r.Client, good, uint32(s.options[optMinReplicas]))
 		s.refuse(r, consensus.StatusTooFewReplicas, out)
+	case s.isStopping(): // The client is blocked until its connection closes.
 	case s.options[optWait] == 0:
 		s.respond(r, s.write(r, out), out)
 	default:
@@ -45,11 +46,9 @@ func (s *server) handleRequest(r consensus.Request, out *consensus.Effects) {
 func (s *server) write(r consensus.Request, out *consensus.Effects) (result []byte) {
 	e := consensus.Entry{Term: consensus.Term(s.id - sentinelCount), Client: r.Client, Seq: r.Seq, Command: slices.Clone(r.Command)}
 	result = s.apply(e, out)
-	s.persist(s.offset()-1, out)
+	s.persist(out)
 	s.fire(out, ruleWrite, onlyOutcome, r.Client, s.offset(), r.Seq)
-	for i := range s.links {
-		s.feed(&s.links[i], kindStream, s.offset()-1, out)
-	}
+	s.feedAll(s.offset()-1, out)
 	return result
 }
 

@@ -5,17 +5,18 @@
 // Redis. Package parley/realsystems/redis compares the engine with real servers.
 //
 //	node.go         what both kinds of nodes share
-//	server.go       a server's data, its disk, and REPLICAOF
+//	server.go       a server's data, and REPLICAOF
+//	persistence.go  snapshots and the append-only file
+//	shutdown.go     stopping and being killed
 //	client.go       reads, writes, min-replicas-to-write and WAIT
 //	replication.go  PSYNC and the replication stream
-//	sentinel.go     monitoring, SDOWN, Hello, and correcting stray servers
+//	sentinel.go     monitoring, SDOWN, TILT, and correcting stray servers
+//	hello.go        how a configuration spreads
 //	failover.go     ODOWN, the vote, and the promotion
 //	message.go      the messages; inspect.go: how they and the nodes are shown
 //	protocol.go     options, roles and guarantees; rules.go and words.go: the other tables
 //
 // # Differences from Redis
-//
-// In 14 sequences of faults, the engine and Redis 7.0.15 have the same replies, primary, keys and full resyncs.
 //
 // The page lists the known differences beside the settings. See differences.redis in web/texts/en.txt.
 package redis

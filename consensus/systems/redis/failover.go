@@ -21,7 +21,7 @@ func (s *sentinel) advanceFailover(out *consensus.Effects) {
 	s.updateEligible(out)
 	needed := max(int(s.options[optQuorum]), sentinelCount/2+1)
 	switch {
-	case s.role == Candidate && s.votes.Len() >= needed:
+	case s.role == Candidate && s.votes.Len() >= needed && s.epoch == s.failoverEpoch:
 		out.SetRole(&s.role, FailoverLeader)
 		s.fire(out, ruleMajority, majorityWins, consensus.None, uint32(s.votes.Len()))
 		s.deadline = s.now + second
@@ -91,7 +91,7 @@ func (s *sentinel) castVote(candidate consensus.NodeID, out *consensus.Effects) 
 
 // handleIsDown answers is-master-down-by-addr. A vote depends neither on the voter's own opinion nor on any data.
 func (s *sentinel) handleIsDown(m *message, out *consensus.Effects) {
-	reply := message{kind: kindVote, primary: m.primary, isDown: m.primary == s.primary && s.suspected.Has(s.primary)}
+	reply := message{kind: kindVote, primary: m.primary, isDown: m.primary == s.primary && s.suspected.Has(s.primary) && !s.isTilted()}
 	switch {
 	case m.kind == kindIsDown:
 		reply.kind = kindOpinion

@@ -45,6 +45,10 @@ func describe(envelope consensus.Message) []consensus.Field {
 	case kindOpinion:
 		list.AddText("SDOWN", strconv.FormatBool(m.isDown))
 	}
+	if m.hello.configEpoch > 0 {
+		list.AddText("Hello", m.hello.primary.String())
+		list.AddNumber("config-epoch", uint32(m.hello.configEpoch))
+	}
 	return list.Fields
 }
 
@@ -67,6 +71,7 @@ func (s *sentinel) Inspect() consensus.State {
 	list.Group = "In memory"
 	list.AddText("role", roleTable[s.role].Name)
 	list.AddText("SDOWN", s.suspected.String())
+	list.AddText("TILT", strconv.FormatBool(s.isTilted()))
 	return consensus.State{Role: s.role, Term: s.epoch, Vote: s.vote, Leader: s.primary, FirstIndex: 1, Fields: list.Fields}
 }
 

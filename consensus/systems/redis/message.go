@@ -15,7 +15,7 @@ const (
 	kindStream
 	kindAck
 	kindWaitAck
-	kindReset
+	kindReset // also to a Sentinel
 	// From a Sentinel to a server.
 	kindPing
 	kindInfo
@@ -46,6 +46,7 @@ type message struct {
 	from  consensus.NodeID
 	epoch consensus.Term // the sender's current-epoch
 	stamp
+	hello hello
 
 	header         stream.Header
 	replID, offset uint32 // from a primary, the offset includes the writes, and all further parts of a full resync
@@ -66,6 +67,11 @@ func (m *message) code(c *wire.Coder) {
 	c.Uint32(&m.runID)
 	c.Uint32(&m.serial)
 	c.Byte((*byte)(&m.primary))
+	if m.kind == kindStream || m.kind == kindPing || m.kind == kindPong {
+		c.Byte((*byte)(&m.hello.primary))
+		c.Uint32((*uint32)(&m.hello.configEpoch))
+		c.Uint32((*uint32)(&m.hello.epoch))
+	}
 	switch {
 	case m.kind <= kindReset:
 		m.header.Code(c)

@@ -42,6 +42,9 @@ const (
 	electionTimeout = 10 * second
 	demotionDelay   = 4 * helloPeriod
 	replPingPeriod  = 10 * second
+	shutdownTimeout = 10 * second
+	tiltTrigger     = 2 * second
+	tiltPeriod      = 30 * second
 
 	longAgo consensus.Time = -1 << 60
 )
@@ -50,9 +53,10 @@ const (
 const (
 	diskMark record.Mark = 0x72
 
-	recordPrimary = 1 // (the primary, a Sentinel's config epoch)
-	recordEntry   = 2 // the next write
-	recordVote    = 3 // (the vote, the current epoch)
+	recordPrimary  = 1 // (the primary, a Sentinel's config epoch)
+	recordEntry    = 2 // the next write
+	recordVote     = 3 // (the vote, the current epoch)
+	recordSnapshot = 4 // (the replication ID, how many of the writes the snapshot has)
 )
 
 // node is what Sentinels and servers have in common.
@@ -97,6 +101,8 @@ func (n *node) configure(s consensus.Settings) {
 
 func (n *node) duration(option int) consensus.Duration { return consensus.Duration(n.options[option]) }
 
+func (n *node) isOn(option int) bool { return n.options[option] != 0 }
+
 // randomID returns a run ID or a replication ID, which is never 0.
 func (n *node) randomID() uint32 { return uint32(n.rand.Uint64()) | 1 }
 
@@ -135,12 +141,12 @@ func (n *node) refuse(r consensus.Request, status consensus.Status, out *consens
 }
 
 // load reads a disk, and restores the primary. It returns the pairs by kind.
-func (n *node) load(disk []byte) (pairs [recordVote + 1][2]uint32, log []consensus.Entry, isTorn bool) {
+func (n *node) load(disk []byte) (pairs [recordSnapshot + 1][2]uint32, log []consensus.Entry, isTorn bool) {
 	validBytes, _ := diskMark.Read("disk", disk, func(kind byte, payload []byte) error {
 		if kind == recordEntry && len(payload) >= record.EntrySize {
 			_, e := record.DecodeEntry(payload)
 			log = append(log, e)
-		} else if kind <= recordVote && len(payload) == record.PairSize {
+		} else if kind <= recordSnapshot && len(payload) == record.PairSize {
 			pairs[kind] = [2]uint32{binary.LittleEndian.Uint32(payload), binary.LittleEndian.Uint32(payload[4:])}
 		}
 		return nil

@@ -21,6 +21,7 @@ var protocol = consensus.Protocol{
 	Name: "redis", Title: "Redis", Epoch: 1,
 	TermWord: "epoch", IndexWord: "offset", LeaderWord: "primary",
 	Leadership: consensus.LeaderAppointed, VolatileLog: true, CommitsLocally: true, LacksSessions: true,
+	StopLimit: 2 * shutdownTimeout,
 	Tiers: []consensus.Tier{
 		{Name: "Sentinel", Plural: "Sentinels", Size: sentinelCount, Duties: consensus.Elects},
 		{Name: "server", Plural: "servers", Size: 3, Duties: consensus.Stores | consensus.Serves | consensus.Leads | consensus.Acknowledges},
@@ -101,6 +102,14 @@ const (
 	_
 	_
 	optReplTimeout
+	optSave
+	optAppendFsync
+)
+
+// The values of optAppendFsync.
+const (
+	fsyncEverySecond = iota
+	fsyncAlways
 )
 
 const defaultPriority = 100
@@ -118,7 +127,7 @@ var optionTable = [...]consensus.OptionInfo{
 	},
 	optAppendOnly: {
 		Name: "appendonly", Label: "appendonly", Unit: "on", Max: 1,
-		Description: "On: servers sync every write to disk, as with appendfsync always. Off: a server restarts empty.",
+		Description: "On: servers append every write to a file. Off: a server restarts with its last snapshot, or empty.",
 	},
 	optQuorum: {
 		Name: "quorum", Label: "quorum", Default: 2, Min: 1, Max: sentinelCount,
@@ -137,6 +146,15 @@ var optionTable = [...]consensus.OptionInfo{
 	optPriority + 2: priorityOption("replica-priority-n6"),
 	optReplTimeout: timeOption("repl-timeout", "s", 60*second, 2*replPingPeriod,
 		"A replication link is closed after this much silence. Redis's default of 60 seconds is 6 seconds here."),
+	optSave: {
+		Name: "save", Label: "save", Unit: "on", Default: 1, Max: 1,
+		Description: "A server saves a snapshot when it is stopped, after a full resync, and at Redis's default save points: here after 6 minutes, or 30 seconds with 100 writes, or 6 seconds with 10,000.",
+	},
+	optAppendFsync: {
+		Name: "appendfsync", Label: "appendfsync", Max: fsyncAlways, OnlyChoices: true,
+		Choices:     []consensus.Choice{{Name: "everysec", Value: fsyncEverySecond}, {Name: "always", Value: fsyncAlways}},
+		Description: "When the append-only file reaches the disk: every second (100 ms here), or before each reply. A crash loses the rest, but a kill does not.",
+	},
 }
 
 func timeOption(name, impliedUnit string, usual, least consensus.Duration, description string) consensus.OptionInfo {
@@ -159,7 +177,7 @@ const (
 	aboutStream  = "The primary passes on a write that it has already applied, or pings an idle replica."
 	aboutAck     = "A replica reports its offset, periodically and when a client waits."
 	aboutPing    = "A Sentinel checks that a server is alive."
-	aboutHello   = "A Sentinel announces its primary. The highest config epoch wins."
+	aboutHello   = "A Sentinel announces its primary, directly and through the servers. The highest config epoch wins."
 	aboutAsk     = "With is-master-down-by-addr, a Sentinel asks for the right to run the failover."
 	aboutVote    = "A Sentinel votes once per epoch, for the first candidate that names the same primary."
 	aboutFull    = "The replica replaces all its data with the primary's, even if the primary has none."

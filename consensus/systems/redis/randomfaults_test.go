@@ -23,7 +23,7 @@ func TestRandomFaults(t *testing.T) {
 	if tier.Soak.Enabled() {
 		runs = 2500
 	}
-	for i, options := range []string{"option quorum 2", "option quorum 1; " + preferN5, "option quorum 3; option appendonly on", everySafeguard} {
+	for i, options := range []string{"option quorum 2", "option quorum 1; option save off; " + preferN5, "option quorum 3; option appendonly on", everySafeguard} {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
 			t.Parallel()
 			var lossy, failovers, stuck, checked uint64
@@ -82,7 +82,7 @@ func faultyScript(t *testing.T, options string, seed uint64) scenario.Script {
 		case 0, 1:
 			add("at %dms pause n%d %dms", at, node, length)
 		case 2, 3:
-			add("at %dms crash n%d; at %dms restart n%[2]d", at, node, at+length)
+			add("at %dms %s n%d; at %dms restart n%[3]d", at, []string{"stop", "kill", "crash"}[r.Below(3)], node, at+length)
 		case 4:
 			add("at %dms crash n%d; at %[1]dms wipe n%d; at %dms restart n%[2]d", at, server, at+length)
 		case 5:

@@ -1,6 +1,7 @@
 package redis_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -15,9 +16,19 @@ import (
 
 const (
 	preferN5       = "option replica-priority-n5 10; "
-	everySafeguard = "option appendonly on; option wait 1; option min-replicas-to-write 1; option min-replicas-max-lag 200ms; "
-	onlyN6HasB     = "at 400ms cut n4 > n5; at 500ms request c1 via n4: set b 1; at 700ms crash n4; "
+	everySafeguard = "option appendonly on; option appendfsync always; option wait 1; option min-replicas-to-write 1; option min-replicas-max-lag 200ms; "
+	n5LacksB       = "at 400ms cut n4 > n5; at 500ms request c1 via n4: set b 1; "
+	onlyN6HasB     = n5LacksB + "at 700ms crash n4; "
+	unsyncedB      = "option appendonly on; latency 1ms jitter 0s; at 1s request c1 via n4: set b 1; "
 )
+
+// cut returns actions that cut a node's links to its peers in both directions.
+func cut(at string, node int, peers ...int) (lines string) {
+	for _, peer := range peers {
+		lines += fmt.Sprintf("at %[1]s cut n%[2]d > n%[3]d; at %[1]s cut n%[3]d > n%[2]d; ", at, node, peer)
+	}
+	return lines
+}
 
 func parse(t *testing.T, lines string) scenario.Script {
 	t.Helper()
@@ -113,6 +124,24 @@ func TestStories(t *testing.T) {
 		{"link down for a while", preferN5 + "option repl-timeout 2s; at 400ms cut n4 > n5; at 4500ms crash n4", "N5 a", "closes", "chooses N6"},
 		{"link down for too long", preferN5 + "option repl-timeout 2s; at 400ms cut n4 > n5; at 5500ms crash n4", "N6 a", "closes", "chooses N5"},
 		{"the primary calls itself a replica", preferN5 + "at 1s crash n4; at 2s crash n5; at 2s wipe n5; at 2s restart n5; at 3s request c1 via n5: get a", "N6 a", "calls itself a replica", "lacks"},
+		{"a stop saves a snapshot", "at 1s stop n4; at 1100ms restart n4", "N4 a", "N5 keeps its data", "lacks"},
+		{"a stop without persistence", "option save off; at 1s stop n4; at 1100ms restart n4", "N4", "on disk: 0 of 1", "suspects"},
+		{"a kill saves no snapshot", "at 1s kill n4; at 1100ms restart n4", "N4", "on disk: 0 of 1", "suspects"},
+		{"a full resync leaves a snapshot", preferN5 + onlyN6HasB + "at 3s crash n6; at 3s restart n6", "N5 a", "from disk: 1", "from disk: 2"},
+		{"everysec survives a kill", unsyncedB + "at 1002ms kill n4; at 1100ms restart n4", "N4 a b", "from disk: 2", "lacks"},
+		{"everysec does not survive a crash", unsyncedB + "at 1002ms crash n4; at 1100ms restart n4", "N4 a", "lacks", "from disk: 2"},
+		{"a stop waits for a replica", preferN5 + n5LacksB + "at 700ms stop n4; at 800ms request c1 via n4: set c 1; at 1200ms heal all", "N5 a b", "pauses writes", "lacks"},
+		{"a stop does not wait forever", preferN5 + n5LacksB + "at 700ms stop n4", "N5 a", "on disk: 2 of 2", "chooses N6"},
+		{"a killed replica stops counting", "option min-replicas-to-write 2; at 1s kill n5; at 1100ms request c1 via n4: set b 1", "N4 a", "NOREPLICAS", "lacks"},
+		{"a killed replica is not chosen", preferN5 + "at 1s kill n4; at 1300ms kill n5", "N6 a", "", "chooses N5"},
+		{"the Sentinels return too late", "option down-after-milliseconds 100ms; option failover-timeout 200ms; at 500ms crash n1; at 500ms crash n2; at 500ms crash n3; " +
+			"at 600ms kill n4; at 3s restart n1; at 3s restart n2; at 3s restart n3", "", "no replica qualifies", "chooses"},
+		{"Hello travels through a server", preferN5 + cut("500ms", 1, 2, 3) + "at 500ms crash n4; at 2s restart n4", "N5 a", "N1 learns", "demotes N5"},
+		{"Hello travels down the stream", preferN5 + "at 500ms crash n1; at 500ms crash n4; " +
+			cut("4s", 1, 2, 3, 5) + cut("4s", 6, 2, 3) + "at 5s restart n1", "N5 a", "N1 learns from N6", "lacks"},
+		{"paused Sentinels", "seed 4; at 500ms pause n1 500ms; at 500ms pause n2 500ms", "N4 a", "N2 leaves TILT", "suspects"},
+		{"an unsent PING does not count", "option down-after-milliseconds 100ms; at 590ms pause n1 140ms", "N4 a", "", "suspects"},
+		{"TILT delays a failover", "at 7s pause n1 500ms; at 7s pause n2 500ms; at 7600ms crash n4", "", "N3 suspects", "ODOWN"},
 		{"a wipe is an allowed loss", "option appendonly on; at 1s crash n4; at 1s wipe n4; at 1s restart n4; at 2s request c1 via n4: get a", "N4", "lacks", "suspects"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -138,6 +167,33 @@ func TestStories(t *testing.T) {
 	}
 }
 
+func TestADemotedPrimaryFeedsItsReplica(t *testing.T) {
+	r := play(t, parse(t, "for 6s; "+cut("500ms", 6, 1, 2, 3)+"at 1s pause n4 1s; at 5s request c1 via n5: set b 1"))
+	if n := r.states()[6]; n.Leader != 4 || len(n.Entries) != 1 {
+		t.Errorf("N6 follows %v and has %v, want N4 and one write", n.Leader, n.Entries)
+	}
+}
+
+// Time passes during manual delivery, which must not look like a pause.
+func TestFailoverByHand(t *testing.T) {
+	script := "for 4s; at 1s crash n4; at 1s manual; at 1100ms deliver-all; at 2s timeout n2 2; at 2s timeout n1 2"
+	for at := 2020; at < 2300; at += 20 {
+		script += fmt.Sprintf("; at %dms deliver-all", at)
+	}
+	if r := play(t, parse(t, script)); r.last("wins") < 0 || r.last("TILT") >= 0 || r.last("suspects N5") >= 0 {
+		t.Errorf("wins at %v, TILT at %v, suspicions at %v", r.times("wins"), r.times("TILT"), r.times("SDOWN"))
+	}
+}
+
+func TestSavePoint(t *testing.T) {
+	for at, wantsData := range map[string]bool{"29s": false, "31s": true} {
+		r := play(t, parse(t, "for 32s; pace 20/s; at "+at+" crash n4; at "+at+" restart n4"))
+		if hasData := len(r.times("primary. Writes loaded from disk: 0")) == 1; hasData != wantsData {
+			t.Errorf("crash at %s: has data = %t, want %t", at, hasData, wantsData)
+		}
+	}
+}
+
 func TestAttemptsAreTwoFailoverTimeoutsApart(t *testing.T) {
 	times := play(t, parse(t, "option quorum 1; for 4s; at 1s partition n1")).times("asks for votes")
 	if len(times) != 2 || times[1]-times[0] < 2*consensus.Second {
@@ -159,8 +215,8 @@ func TestDemotionWaitsForANewerConfiguration(t *testing.T) {
 
 // N3 votes for N1 and restarts. N2, which has heard nothing, then asks for its vote in the same epoch.
 func TestAVoteSurvivesARestart(t *testing.T) {
-	r := play(t, parse(t, "option quorum 1; for 2s; at 1s cut n1 > n2; at 1s cut n3 > n2; at 1s cut n3 > n1; at 1s timeout n1 2; "+
-		"at 1100ms crash n1; at 1200ms crash n3; at 1200ms restart n3; at 1300ms timeout n2 2"))
+	r := play(t, parse(t, "option quorum 1; for 1350ms; at 1s cut n1 > n2; at 1s cut n3 > n2; at 1s cut n3 > n1; at 1s timeout n1 2; "+
+		cut("1s", 1, 4, 5, 6)+cut("1s", 3, 4, 5, 6)+"at 1100ms crash n1; at 1200ms crash n3; at 1200ms restart n3; at 1300ms timeout n2 2"))
 	if r.last("N3 refuses N2: it has voted for N1 in epoch 1") < 0 || r.last("suspects N5") >= 0 {
 		t.Errorf("votes at %v, suspicions at %v", r.times("votes for"), r.times("SDOWN"))
 	}

@@ -33,8 +33,12 @@ func (s *server) replicationCron(out *consensus.Effects) {
 		}
 		return isDead
 	})
+	period := replPingPeriod
+	if s.published() != (hello{}) {
+		period = helloPeriod
+	}
 	for i := range s.links {
-		if l := &s.links[i]; s.now-l.lastFed >= replPingPeriod {
+		if l := &s.links[i]; s.role == Primary && s.now-l.lastFed >= period {
 			s.feed(l, kindStream, s.offset(), out)
 		}
 	}
@@ -63,6 +67,22 @@ func (s *server) disconnect() {
 	s.upstream, s.loading = link{}, nil
 }
 
+func (s *server) closeUpstream(out *consensus.Effects) {
+	if s.upstream.IsEstablished() {
+		s.send(s.primary, message{kind: kindReset, header: s.upstream.Header(0)}, out)
+	}
+	s.disconnect()
+}
+
+// closeLinks disconnects the replicas. These resets are numbered, so that they cannot overtake writes.
+func (s *server) closeLinks(out *consensus.Effects) {
+	for i := range s.links {
+		l := &s.links[i]
+		s.send(l.replica, message{kind: kindReset, header: l.Header(l.LastSent() + 1)}, out)
+	}
+	s.links = nil
+}
+
 // report tells the primary which history the replica has, and how much of it.
 func (s *server) report(kind consensus.MessageKind, out *consensus.Effects) {
 	s.send(s.primary, message{kind: kind, header: s.upstream.Header(0), replID: s.replID, offset: s.offset()}, out)
@@ -74,7 +94,7 @@ func (s *server) handlePsync(m *message, out *consensus.Effects) {
 		s.handleAck(m, out)
 		return
 	}
-	if s.role != Primary || s.isOvertaken(m) {
+	if s.role != Primary && !s.upstream.isOnline || s.isOvertaken(m) {
 		return
 	}
 	l := link{replica: m.from, lastHeard: s.now}
@@ -92,13 +112,20 @@ func (s *server) handlePsync(m *message, out *consensus.Effects) {
 func (s *server) feed(l *link, kind consensus.MessageKind, after uint32, out *consensus.Effects) {
 	for isFirst := true; isFirst || after < s.offset(); isFirst = false {
 		end := min(after+uint32(threshold.Of(batchMax, 8)), s.offset())
-		m := message{kind: kind, replID: s.replID, offset: s.offset(), writes: s.log[after:end], wantsAck: s.options[optWait] > 0 && end > after}
+		m := message{kind: kind, replID: s.replID, offset: s.offset(), writes: s.log[after:end], hello: s.published()}
+		m.wantsAck = s.options[optWait] > 0 && end > after || s.isStopping()
 		m.header = l.Header(l.Send(m))
 		s.send(l.replica, m, out)
 		after = end
 	}
 	l.lastFed = s.now
 	s.noteProgress(l, out)
+}
+
+func (s *server) feedAll(after uint32, out *consensus.Effects) {
+	for i := range s.links {
+		s.feed(&s.links[i], kindStream, after, out)
+	}
 }
 
 func (s *server) noteProgress(l *link, out *consensus.Effects) {
@@ -149,6 +176,11 @@ func (s *server) handleStream(m *message, out *consensus.Effects) {
 	l.lastHeard = s.now
 	wasOnline, wantsAck := l.isOnline, false
 	for p, ok := l.Next(); ok; p, ok = l.Next() {
+		if p.kind == kindReset {
+			s.reconnect(out)
+			return
+		}
+		s.publish(p.hello)
 		if p.kind != kindFullResync {
 			s.extendData(&p, out)
 		} else if s.loading = append(s.loading, p.writes...); uint32(len(s.loading)) < p.offset {
@@ -165,11 +197,13 @@ func (s *server) handleStream(m *message, out *consensus.Effects) {
 	}
 }
 
-// extendData applies the writes of a partial resync or of the stream.
+// extendData applies the writes of a partial resync or of the stream, and passes them on.
 func (s *server) extendData(p *message, out *consensus.Effects) {
 	before := s.offset()
 	if !s.upstream.isOnline {
-		s.replID = p.replID
+		if p.replID != s.replID {
+			s.shiftID(p.replID, out)
+		}
 		s.noteOffset(out)
 		s.fire(out, rulePartialResync, onlyOutcome, s.primary, before)
 	}
@@ -177,8 +211,13 @@ func (s *server) extendData(p *message, out *consensus.Effects) {
 		s.apply(e, out)
 	}
 	if len(p.writes) > 0 {
-		s.persist(before, out)
+		s.persist(out)
 		s.fire(out, ruleReplicate, onlyOutcome, s.primary, s.offset())
+	}
+	for i := range s.links { // PINGs are spaced out, or they would circle among servers that follow one another.
+		if l := &s.links[i]; len(p.writes) > 0 || s.now-l.lastFed >= second {
+			s.feed(l, kindStream, before, out)
+		}
 	}
 }
 
@@ -188,7 +227,8 @@ func (s *server) replaceData(replID uint32, out *consensus.Effects) {
 	for same < min(len(data), len(s.log)) && data[same].Note(0, 0) == s.log[same].Note(0, 0) {
 		same++
 	}
-	s.replID, s.loading = replID, nil
+	s.replID, s.previousID, s.loading = replID, 0, nil
+	s.closeLinks(out)
 	if same == len(s.log) {
 		s.fire(out, ruleFullResync, fullLoads, s.primary, uint32(len(data)))
 	} else {
@@ -202,13 +242,15 @@ func (s *server) replaceData(replID uint32, out *consensus.Effects) {
 		rebuilt.Sub = consensus.ApplyRebuilt
 		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(same) + 1})
 		out.Note(rebuilt)
+		s.snapshotID, s.snapshotEnd = 0, 0
 		s.rewriteDisk(out)
 	}
 	s.noteOffset(out)
 	for _, e := range data[same:] {
 		s.apply(e, out)
 	}
-	s.persist(uint32(same), out)
+	s.save(out) // The data arrives as a snapshot, which the replica keeps.
+	s.fsync(out)
 }
 
 // reset answers a message on an unknown connection, as TCP does.
@@ -221,8 +263,16 @@ func (s *server) handleReset(m *message, out *consensus.Effects) {
 		s.fire(out, ruleLink, linkReset, m.from)
 		s.links = slices.Delete(s.links, i, i+1)
 	} else if m.from == s.primary && s.upstream.Owns(m.header) {
-		s.fire(out, ruleLink, linkReset, m.from)
-		s.disconnect()
-		s.connect(out)
+		if m.header.Seq == 0 {
+			s.reconnect(out)
+		} else {
+			s.handleStream(m, out)
+		}
 	}
+}
+
+func (s *server) reconnect(out *consensus.Effects) {
+	s.fire(out, ruleLink, linkReset, s.primary)
+	s.disconnect()
+	s.connect(out)
 }

@@ -25,6 +25,8 @@ const (
 	rulePromote
 	ruleIgnore
 	ruleTimeThroughLog
+	ruleShutdown
+	ruleTilt
 )
 
 // The outcomes, as positions in Rule.Sentences. Those of ruleRestart and ruleReplicaOf are the server's role.
@@ -41,6 +43,8 @@ const (
 	reconfigureDemotes, reconfigureRepoints   uint8 = 0, 1
 	selectBest, selectNobody                  uint8 = 0, 1
 	promoteDone, promoteTimesOut              uint8 = 0, 1
+	shutdownWaits, shutdownExits              uint8 = 0, 1
+	tiltEnters, tiltLeaves                    uint8 = 0, 1
 )
 
 const (
@@ -172,7 +176,7 @@ var ruleTable = [...]consensus.Rule{
 	},
 	ruleSelect: {
 		ID: "redis.select", Title: "Priority first, then offset", Source: sentinelCode,
-		Description: "The winner skips replicas that are unreachable, were disconnected for long, or have priority 0. It prefers the lowest priority, then the highest offset, then the lowest run ID.",
+		Description: "The winner skips replicas that are unreachable, were disconnected for long, or have priority 0. It prefers the lowest replica-priority number, then the highest offset, then the lowest run ID.",
 		Sentences: []string{
 			selectBest:   "{node} chooses {peer}, which has priority {a} and offset {b}.",
 			selectNobody: "{node} abandons the failover: no replica qualifies.",
@@ -192,4 +196,20 @@ var ruleTable = [...]consensus.Rule{
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
 	},
 	ruleTimeThroughLog: consensus.TimeRule("redis.time-through-log"),
+	ruleShutdown: {
+		ID: "redis.shutdown", Title: "Exit without a handover", Source: "Redis 7.0, server.c",
+		Description: "A stopped server waits a while for its replicas, and saves if persistence is on. A killed one does neither. The Sentinels wait for their timeout in both cases.",
+		Sentences: []string{
+			shutdownWaits: "{node} pauses writes, and waits for its replicas to catch up.",
+			shutdownExits: "{node} exits. Writes on disk: {a} of {b}.",
+		},
+	},
+	ruleTilt: {
+		ID: "redis.tilt", Title: "Distrust the clock after a pause", Source: sentinelCode,
+		Description: "After a pause or a clock jump of 2 seconds, a Sentinel only watches and votes for 30 seconds. Here, those are 200 ms and 3 seconds.",
+		Sentences: []string{
+			tiltEnters: "{node} notices a jump in time, and enters TILT mode.",
+			tiltLeaves: "{node} leaves TILT mode.",
+		},
+	},
 }

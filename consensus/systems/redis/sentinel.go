@@ -15,6 +15,7 @@ type sentinel struct {
 	instances           []instance // the servers, in order
 	suspected, eligible consensus.NodeSet
 	lastHello           consensus.Time
+	tiltUntil           consensus.Time // 0 outside TILT mode
 	failover
 }
 
@@ -24,6 +25,7 @@ type instance struct {
 	// silentSince is the time of the oldest unanswered PING. If there is none, it is that of the next one.
 	silentSince                   consensus.Time
 	lastPong, lastInfo, downSince consensus.Time
+	owesPong                      bool
 
 	// From INFO.
 	primary                 consensus.NodeID
@@ -39,7 +41,17 @@ func (s *sentinel) instance(id consensus.NodeID) *instance { return &s.instances
 // Step implements consensus.Engine.
 func (s *sentinel) Step(in *consensus.Input, out *consensus.Effects) {
 	before := s.now + max(in.Now-s.lastReading, 0)
+	isHeldUp := s.isCronLate(before)
+	hasJumped := in.Kind != consensus.InputStart && in.Now < s.lastReading ||
+		in.Kind == consensus.InputTimer && in.Timer == cronTimer && isHeldUp
 	s.readClock(in)
+	s.checkTilt(hasJumped, out)
+	for i := range s.instances {
+		// It is not the server's fault if the PING has not been sent, or if its PONG may be queued behind this input.
+		if r := &s.instances[i]; !r.owesPong || isHeldUp && !s.suspected.Has(r.id) {
+			r.silentSince = max(r.silentSince, before)
+		}
+	}
 	switch in.Kind {
 	case consensus.InputStart:
 		s.start(in.Disk, out)
@@ -58,15 +70,48 @@ func (s *sentinel) Step(in *consensus.Input, out *consensus.Effects) {
 		for i := range s.instances { // Time that was skipped by hand counts only against the server that the timer is about.
 			if r := &s.instances[i]; in.Timer != downTimer || r.id != s.primary {
 				r.silentSince += s.now - before
+			} else if s.now > before || isHeldUp {
+				r.owesPong, r.silentSince = true, s.now-s.duration(optDownAfter)
 			}
 		}
 		s.due[cronTimer] += s.now - before
 	case consensus.InputConfigure:
 		s.configure(in.Settings)
+	case consensus.InputStop, consensus.InputKill: // Its configuration is on disk already.
+		out.Halt()
+		return
+	}
+	if s.isTilted() {
+		s.updateEligible(out)
+		return
 	}
 	s.checkSubjectivelyDown(out)
 	s.advanceFailover(out)
 }
+
+// checkTilt enters or leaves TILT mode, in which a Sentinel keeps monitoring and voting, but draws no conclusions.
+func (s *sentinel) checkTilt(hasJumped bool, out *consensus.Effects) {
+	switch {
+	case hasJumped:
+		if !s.isTilted() {
+			s.fire(out, ruleTilt, tiltEnters, consensus.None)
+		}
+		s.tiltUntil = s.now + tiltPeriod
+		s.schedule(downTimer, 0, out)
+		s.schedule(failoverTimer, 0, out)
+	case s.isTilted() && s.now >= s.tiltUntil:
+		s.tiltUntil = 0
+		s.fire(out, ruleTilt, tiltLeaves, consensus.None)
+	}
+}
+
+// isCronLate reports whether the Sentinel has been held up for about tiltTrigger. On average, the timer is half a period
+// away when a pause begins.
+func (s *sentinel) isCronLate(now consensus.Time) bool {
+	return now-s.due[cronTimer] > tiltTrigger-second/2
+}
+
+func (s *sentinel) isTilted() bool { return s.tiltUntil != 0 }
 
 func (s *sentinel) start(disk []byte, out *consensus.Effects) {
 	pairs, _, isTorn := s.load(disk)
@@ -109,11 +154,12 @@ func (s *sentinel) cron(out *consensus.Effects) {
 	s.schedule(cronTimer, s.now+second, out)
 	for i := range s.instances {
 		r := &s.instances[i]
-		s.send(r.id, message{kind: kindPing}, out)
+		r.owesPong = true
+		s.send(r.id, message{kind: kindPing, hello: hello{s.primary, s.configEpoch, s.epoch}}, out)
 		switch {
-		case r.id == s.chosen:
+		case r.id == s.chosen && !s.isTilted():
 			s.send(r.id, message{kind: kindPromote, primary: r.id}, out)
-		case s.now < r.repointUntil && !s.suspected.Has(r.id) && s.role == Sentinel:
+		case s.now < r.repointUntil && !s.suspected.Has(r.id) && s.role == Sentinel && !s.isTilted():
 			s.send(r.id, message{kind: kindReplicaOf}, out)
 		case s.now-r.lastInfo >= infoPeriod || r.id != s.primary && (s.role != Sentinel || r.linkDowntime > 0):
 			s.send(r.id, message{kind: kindInfo}, out)
@@ -122,6 +168,9 @@ func (s *sentinel) cron(out *consensus.Effects) {
 	if s.now-s.lastHello >= helloPeriod {
 		s.lastHello = s.now
 		s.broadcast(kindHello, out)
+	}
+	if s.isTilted() {
+		return
 	}
 	if s.role == Candidate {
 		s.broadcast(kindVoteRequest, out)
@@ -142,17 +191,16 @@ func (s *sentinel) receive(m *message, out *consensus.Effects) {
 	switch m.kind {
 	case kindPong:
 		r := s.instance(m.from)
-		r.lastPong, r.silentSince = s.now, max(s.due[cronTimer], s.now)
+		r.lastPong, r.silentSince, r.owesPong = s.now, max(s.due[cronTimer], s.now), false
+		s.handleHello(m.hello, m.from, out)
+	case kindReset: // This rules out a promotion at once, but a suspicion takes as long as ever.
+		s.instance(m.from).lastPong = longAgo
 	case kindInfoReply, kindOK:
 		if !s.isOvertaken(m) {
 			s.handleInfo(m, out)
 		}
 	case kindHello, kindAnnouncement:
-		s.raiseEpoch(m.epoch, out)
-		if m.configEpoch > s.configEpoch {
-			s.fire(out, ruleHello, onlyOutcome, m.from, uint32(m.primary), uint32(m.configEpoch))
-			s.switchPrimary(m.primary, m.configEpoch, out)
-		}
+		s.handleHello(hello{m.primary, m.configEpoch, m.epoch}, m.from, out)
 	case kindIsDown, kindVoteRequest:
 		s.handleIsDown(m, out)
 	case kindOpinion, kindVote:
@@ -182,11 +230,12 @@ func (s *sentinel) handleInfo(m *message, out *consensus.Effects) {
 	}
 	looksHealthy := s.role == Sentinel && primary.primary == primary.id && s.now-primary.lastInfo < 2*infoPeriod
 	switch {
+	case s.isTilted():
 	case r.id == s.chosen && r.primary == r.id:
 		s.finishFailover(out)
 	case r.primary == s.primary:
 		r.repointUntil = 0
-	case looksHealthy && s.now-max(r.primarySince, r.downSince) > delay:
+	case looksHealthy && !s.isCronLate(s.now) && s.now-max(r.primarySince, r.downSince) > delay:
 		s.fire(out, ruleReconfigure, outcome, r.id, uint32(s.primary))
 		s.send(r.id, message{kind: kindReplicaOf}, out)
 	}

@@ -18,11 +18,16 @@ type server struct {
 	logBytes              int
 	lastSeq               [consensus.ClientsMax]uint32 `disk:"-"` // each client's last write that this process has applied
 	lessor                consensus.Lessor
+	files
+	stopBy consensus.Time // when a shutdown stops waiting for the replicas; 0 if there is none
 
-	replID                  uint32 // names the history of the dataset; 0 at a replica that has not synced since it started
-	previousID, previousEnd uint32 // the history before a promotion, and the offset at which it ended
+	hello      hello
+	helloUntil consensus.Time
 
-	links   []link // of a primary: to its replicas
+	replID                  uint32 // names the history of the dataset; 0 at a replica that has neither synced nor loaded a snapshot
+	previousID, previousEnd uint32 // the history before the last change of ID, and the offset at which it ended
+
+	links   []link // to its replicas, which a replica can have too
 	waiters []waiter
 
 	upstream      link              // of a replica: to its primary
@@ -46,11 +51,17 @@ func (s *server) Step(in *consensus.Input, out *consensus.Effects) {
 		switch in.Timer {
 		case cronTimer:
 			s.replicationCron(out)
+			s.persistenceCron(out)
 		case deadlineTimer:
 			for _, r := range s.lessor.HandleTimer(s.machine, s.epoch, s.now, out) {
 				s.write(r, out)
 			}
 		}
+	case consensus.InputStop:
+		s.beginShutdown(out)
+	case consensus.InputKill:
+		s.exit(out)
+		return
 	case consensus.InputConfigure:
 		before := s.options[optAppendOnly]
 		if s.configure(in.Settings); s.options[optAppendOnly] != before {
@@ -58,22 +69,13 @@ func (s *server) Step(in *consensus.Input, out *consensus.Effects) {
 		}
 	}
 	s.releaseWaiters(out)
-	s.lessor.Update(s.machine, s.role == Primary, s.epoch, s.now, 0, out)
+	s.lessor.Update(s.machine, s.role == Primary && !s.isStopping(), s.epoch, s.now, 0, out)
+	s.advanceShutdown(out)
 }
 
-// start resumes the role in the configuration file, with or without data. A replication ID does not survive a restart.
+// start resumes the role in the configuration file, with or without data.
 func (s *server) start(disk []byte, out *consensus.Effects) {
-	_, log, needsRewrite := s.load(disk)
-	if s.options[optAppendOnly] == 0 && len(log) > 0 {
-		log, needsRewrite = nil, true
-	}
-	out.NoteRecovered(consensus.Index(len(log)))
-	for _, e := range log {
-		s.apply(e, out)
-	}
-	if needsRewrite {
-		s.rewriteDisk(out)
-	}
+	s.loadData(disk, out)
 	s.assumeRole(out)
 	s.fire(out, ruleRestart, s.role, s.primary, s.offset())
 	s.schedule(cronTimer, s.now+second/2+s.jitter()/2, out)
@@ -82,7 +84,8 @@ func (s *server) start(disk []byte, out *consensus.Effects) {
 func (s *server) receive(m *message, out *consensus.Effects) {
 	switch m.kind {
 	case kindPing:
-		s.send(m.from, message{kind: kindPong}, out)
+		s.publish(m.hello)
+		s.send(m.from, message{kind: kindPong, hello: s.published()}, out)
 	case kindInfo:
 		s.send(m.from, s.info(kindInfoReply), out)
 	case kindPromote, kindReplicaOf:
@@ -104,6 +107,7 @@ func (s *server) handleReplicaOf(m *message, out *consensus.Effects) {
 		return
 	}
 	if m.primary != s.primary {
+		s.closeUpstream(out)
 		s.primary = m.primary
 		out.Write = diskMark.AppendPair(out.Write, recordPrimary, uint32(s.primary), 0)
 		s.assumeRole(out)
@@ -112,19 +116,24 @@ func (s *server) handleReplicaOf(m *message, out *consensus.Effects) {
 	s.send(m.from, s.info(kindOK), out)
 }
 
-// assumeRole drops all connections, and starts a new history or connects to the primary.
+// assumeRole starts a new history, or connects to the primary. A demoted primary keeps its replicas.
 func (s *server) assumeRole(out *consensus.Effects) {
-	s.disconnect()
-	s.links, s.role = nil, Replica
+	s.role = Replica
 	if s.primary == s.id {
 		s.role, s.linkDownSince = Primary, 0
-		s.previousID, s.previousEnd, s.replID = s.replID, s.offset(), s.randomID()
+		s.shiftID(s.randomID(), out)
 	} else {
 		s.connect(out)
 	}
 	out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: s.role})
 	out.Note(consensus.Note{Kind: consensus.NoteLeader, Peer: s.primary})
 	s.noteOffset(out)
+}
+
+// shiftID continues the history under a new ID, which the replicas learn by reconnecting.
+func (s *server) shiftID(id uint32, out *consensus.Effects) {
+	s.previousID, s.previousEnd, s.replID = s.replID, s.offset(), id
+	s.closeLinks(out)
 }
 
 // info returns what INFO says about replication.
@@ -159,23 +168,6 @@ func (s *server) apply(e consensus.Entry, out *consensus.Effects) []byte {
 	s.noteOffset(out)
 	out.NoteEntry(consensus.NoteApply, consensus.Index(s.offset()), &e)
 	return out.Metered(s.machine).Apply(e.Command)
-}
-
-// persist appends the writes after an offset to the append-only file, if there is one.
-func (s *server) persist(after uint32, out *consensus.Effects) {
-	if s.options[optAppendOnly] == 0 || after == s.offset() {
-		return
-	}
-	for i := after; i < s.offset(); i++ {
-		out.Write = diskMark.AppendEntry(out.Write, recordEntry, consensus.Index(i+1), &s.log[i])
-	}
-	out.NoteFlush(consensus.Index(s.offset()))
-}
-
-func (s *server) rewriteDisk(out *consensus.Effects) {
-	out.Write, out.Replace = diskMark.AppendPair(out.Write[:0], recordPrimary, uint32(s.primary), 0), true
-	out.NoteFlush(0)
-	s.persist(0, out)
 }
 
 // Clone implements consensus.Engine.

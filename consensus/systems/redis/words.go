@@ -3,7 +3,8 @@ package redis
 import "parley/consensus"
 
 var pseudocode = []consensus.CodeLine{
-	{Block: "Every server", Text: "start: keep the stored role; keep the data only with appendonly", Rules: []string{"redis.restart"}},
+	{Block: "Every server", Text: "start: keep the stored role; load the append-only file or the snapshot", Rules: []string{"redis.restart"}},
+	{Block: "Every server", Text: "stop: pause writes, wait for my replicas, save, exit", Rules: []string{"redis.shutdown"}},
 	{Block: "Every server", Text: "read: answer from my own data", Rules: []string{"redis.read"}},
 	{Block: "Every server", Text: "REPLICAOF: obey it, whoever sent it", Rules: []string{"redis.replicaof"}},
 	{Block: "Every server", Text: "link reset or silent: close it; a replica sends PSYNC again", Rules: []string{"redis.link", "redis.ignore"}},
@@ -15,6 +16,7 @@ var pseudocode = []consensus.CodeLine{
 	{Block: "Every replica", Text: "PSYNC, my history is part of the primary's: get the rest", Rules: []string{"redis.partial-resync"}},
 	{Block: "Every replica", Text: "otherwise: replace all my data with the primary's", Rules: []string{"redis.full-resync"}},
 	{Block: "Every replica", Text: "apply the stream; report my offset now and then", Rules: []string{"redis.replicate"}},
+	{Block: "Sentinel", Text: "my clock has jumped: TILT; only watch and vote for a while", Rules: []string{"redis.tilt"}},
 	{Block: "Sentinel", Text: "no PONG in time: SDOWN; ask the other Sentinels", Rules: []string{"redis.sdown"}},
 	{Block: "Sentinel", Text: "a quorum suspects the primary: ODOWN", Rules: []string{"redis.odown"}},
 	{Block: "Sentinel", Text: "ODOWN, no recent vote: epoch ← epoch + 1; win a quorum and a majority", Rules: []string{"redis.majority"}},
@@ -52,7 +54,7 @@ var words = []consensus.Word{
 	{Concept: consensus.ConceptNoOp, Description: neverCommitted},
 	{Concept: consensus.ConceptExecute, Name: "apply", Description: "Each server applies a write as soon as it has it."},
 	{Concept: consensus.ConceptQuorum, Name: "quorum", Description: aboutWinning},
-	{Concept: consensus.ConceptPersist, Name: "configuration", Description: "Roles, epochs and votes are stored. Data is stored only with appendonly."},
+	{Concept: consensus.ConceptPersist, Name: "configuration", Description: "Roles, epochs and votes are stored at once. Data is stored in occasional snapshots, or with appendonly."},
 	{Concept: consensus.ConceptRoundTrips, Name: "no round trip", Description: "The primary responds at once. WAIT adds one round trip."},
 }
 

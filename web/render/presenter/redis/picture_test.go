@@ -35,7 +35,7 @@ func TestMonitorsTellTheirStory(t *testing.T) {
 		{empty, 220, 4, "a=1 erased", "N4 is down", "a=1"},
 		{empty, 255, 5, "a=1 not on N4", "will empty N5 and N6 too", "erased"},
 		{empty, 900, 5, "a=1 lost", "“set a 1” is lost", "but lost"},
-		{"at 50ms option appendonly on\n" + empty, 220, 4, "a=1", "N4 is down", "a=1"},
+		{"at 50ms option appendonly on\nat 50ms option appendfsync always\n" + empty, 220, 4, "a=1", "N4 is down", "a=1"},
 		{lone, 900, 1, "N4: ODOWN, 1 of 3 votes", "no Sentinel can get 2 of 3 votes", "erased"},
 		{"at 50ms option min-replicas-to-write 1\nat 200ms crash n5\nat 200ms crash n6\nat 2s request c1 via n4: set b 2\n", 2100, 4, "a=1 only here", "too few replicas", "NOREPLICAS"},
 	} {
