@@ -28,7 +28,7 @@ NODE = env -i 'PATH=$$PATH' 'HOME=$$HOME' '$$($(GO) env GOROOT)/lib/wasm/go_js_w
 COMPONENTS := $(patsubst %.vugu,%_gen.go,$(wildcard web/app/components/*.vugu web/app/components/*/*.vugu))
 
 .PHONY: help run build site release tidy test test-all test-extended test-race test-js soak check lint format biome vet vulncheck \
-	lighthouse generated imports bench newest size clean experiments pictures generate need-go need-node need-npm need-chromium need-browsers need-rust need-zookeeper need-redis need-memcached raft-rust
+	lighthouse generated imports bench newest size clean experiments pictures generate need-go need-node need-npm need-chromium need-browsers need-rust need-zookeeper need-redis need-kafka need-firewall need-memcached raft-rust
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -121,10 +121,10 @@ test-js: need-go need-node
 	@node --test --test-reporter=dot npm/figure.test.mjs
 
 # Packages run one at a time, because the load tests of the relay need the machine to themselves.
-soak: $(E2E_NPM) worker need-browsers need-rust need-zookeeper need-redis need-memcached ## run the long tests too: more random faults, many rooms, ten thousand classes, random visitors, hibernation, ZooKeeper, Redis, an attack
+soak: $(E2E_NPM) worker need-browsers need-rust need-zookeeper need-redis need-kafka need-memcached ## run the long tests too: more random faults, many rooms, ten thousand classes, random visitors, hibernation, ZooKeeper, Redis, Kafka, an attack
 	PARLEY_SOAK="100 2m" $(GO) test -count=1 -p 1 -timeout 2h ./...
 	$(EXAMPLES) -count=1 -timeout 1h ./...
-	$(REAL_SYSTEMS) -count=1 -p 1 -timeout 2h ./...
+	PARLEY_KAFKA="$${PARLEY_KAFKA:-$(CURDIR)/build/kafka/*}" $(REAL_SYSTEMS) -count=1 -p 1 -timeout 2h ./...
 	PARLEY_ATTACK=10m $(GO) test -count=1 -v -run TestAttack -timeout 30m ./server
 
 # build/worker holds the Cloudflare Worker, ready to deploy or to run locally. Only
@@ -286,9 +286,17 @@ need-zookeeper:
 need-memcached:
 	@.ci/need memcached memcached "to compare the look-aside cache with Memcached"
 
-need-redis:
-	@why="to compare the Redis engine with Redis"; [ "$$(uname)" != Linux ] || { .ci/need redis-server redis-server "$$why" && \
-		.ci/need /usr/sbin/nft nftables "$$why" && .ci/need ip iproute2 "$$why"; }
+need-redis: need-firewall
+	@[ "$$(uname)" != Linux ] || .ci/need redis-server redis-server "to compare the Redis engine with Redis"
+
+need-kafka: need-firewall
+	@[ "$$(uname)" != Linux ] || [ -n "$$PARLEY_KAFKA" ] || { \
+		.ci/need mvn maven "to download Kafka (or give its class path in PARLEY_KAFKA)" && rm -rf build/kafka && \
+		mvn -q -f realsystems/kafka/pom.xml dependency:copy-dependencies -DoutputDirectory="$(CURDIR)/build/kafka"; }
+
+need-firewall:
+	@why="to cut the links between real servers"; [ "$$(uname)" != Linux ] || \
+		{ .ci/need /usr/sbin/nft nftables "$$why" && .ci/need ip iproute2 "$$why"; }
 
 need-chromium:
 	@[ -n "$$PARLEY_CHROMIUM" ] || command -v chromium-browser >/dev/null || command -v google-chrome >/dev/null || \

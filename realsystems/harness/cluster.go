@@ -64,6 +64,14 @@ func NewCluster(t *testing.T) *Cluster {
 // Host returns a node's IP address.
 func (c *Cluster) Host(id consensus.NodeID) string { return fmt.Sprintf("127.0.%d.%d", c.Number, id) }
 
+// Alias returns another address of peer, connections to which come from the address of id. It serves programs that
+// cannot choose their source address. The peer must listen on all addresses.
+func (c *Cluster) Alias(id, peer consensus.NodeID) string {
+	alias := fmt.Sprintf("127.%d.%d.%d", id, c.Number, peer)
+	Execute(c.t, "ip", "route", "replace", "local", alias, "dev", "lo", "src", c.Host(id))
+	return alias
+}
+
 // Path returns the path of a file in a node's directory.
 func (c *Cluster) Path(id consensus.NodeID, file string) string {
 	return filepath.Join(c.t.ArtifactDir(), fmt.Sprint(c.Number), id.String(), file)
@@ -117,7 +125,7 @@ func (c *Cluster) end(id consensus.NodeID, signal syscall.Signal) {
 // Crash cuts a node off until its next start, and kills it, so that no peer sees a connection close. To complete the
 // power failure, the caller removes what the node had not flushed.
 func (c *Cluster) Crash(id consensus.NodeID) {
-	c.addRules(id.String(), fmt.Sprintf("ip saddr %[1]s drop; ip daddr %[1]s drop; ", c.Host(id)))
+	c.addRules(id.String(), fmt.Sprintf(from+"%[1]s drop; "+to+"%[1]s drop; ", c.Host(id)))
 	c.crashed[id] = true
 	c.Kill(id)
 }
@@ -137,7 +145,7 @@ func (c *Cluster) Cut(left, right []consensus.NodeID) {
 	var rules strings.Builder
 	for _, a := range left {
 		for _, b := range right {
-			fmt.Fprintf(&rules, "ip saddr %[1]s ip daddr %[2]s drop; ip saddr %[2]s ip daddr %[1]s drop; ", c.Host(a), c.Host(b))
+			fmt.Fprintf(&rules, from+"%[1]s "+to+"%[2]s drop; "+from+"%[2]s "+to+"%[1]s drop; ", c.Host(a), c.Host(b))
 		}
 	}
 	c.addRules("cuts", rules.String())
@@ -145,6 +153,9 @@ func (c *Cluster) Cut(left, right []consensus.NodeID) {
 
 // Heal undoes every Cut.
 func (c *Cluster) Heal() { c.deleteTable("cuts") }
+
+// These begin the conditions of a firewall rule. The mask makes a node's address match its aliases too.
+const from, to = "ip saddr & 255.0.255.255 == ", "ip daddr & 255.0.255.255 == "
 
 // NFT is the path of the program that configures the firewall.
 const NFT = "/usr/sbin/nft"

@@ -13,6 +13,9 @@ import (
 
 var update = flag.Bool("update", false, "add a run to each recording in testdata")
 
+// IsUpdating reports whether the flag -update is set.
+func IsUpdating() bool { return *update }
+
 // A Row holds a step, followed by what was observed after it. It has one cell for each column.
 type Row []string
 
@@ -113,7 +116,7 @@ func (r Recording) Difference(got []Row) (difference string) {
 func firstDifference(got, want []Row) (step, column int, differs bool) {
 	for step, row := range want {
 		for column, value := range row {
-			if value != got[step][column] && value != Varies {
+			if value != got[step][column] && value != Varies && got[step][column] != Varies {
 				return step, column, true
 			}
 		}

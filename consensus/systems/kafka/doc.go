@@ -1,6 +1,6 @@
 // Package kafka implements the replication of one Kafka partition. It models Apache Kafka 4.1 with KRaft and eligible
 // leader replicas. It follows Kafka's source and Jack Vanlightly's specification (kafka-tlaplus), and is tested against
-// that specification's invariants and truncation cases. It has not been compared with a running Kafka.
+// that specification's invariants and truncation cases. The tests in realsystems/kafka compare it with Kafka 4.1.2.
 //
 // Kafka uses consensus only for metadata. N1 stands for the whole controller quorum, and stores who leads and which
 // replicas are in sync (the ISR). All other nodes are brokers, with one replica each:

@@ -76,7 +76,7 @@ func TestSystemsPage(t *testing.T) {
 	}
 	for _, c := range [][]string{
 		{"learn/systems.html", "rabbitmq", "Its protocol", `href="/#s=raft-queue-same-faults"`, "x-queue-type", `href="https://www.rabbitmq.com/`},
-		{"learn/systems.html", "kafka", "Its protocol", "Playground: Kafka", "not been compared with a running Kafka", `href="/#s=kafka-minimum-one"`},
+		{"learn/systems.html", "kafka", "Its protocol", "Playground: Kafka", "compared with Kafka 4.1.2", `href="/#s=kafka-minimum-one"`},
 		{"learn/systems.html", "memcached", "Its protocol", "no protocol between servers"},
 		{"learn/zh/systems.html", "hdfs", "相近的协议", "流水线", `href="/#s=multipaxos-new-leader"`},
 	} {

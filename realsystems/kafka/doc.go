@@ -1,0 +1,15 @@
+// Package kafka compares Parley's Kafka engine with real Kafka. It consists of tests.
+//
+// Both run the same stops, kills, crashes, pauses, partitions and cuts on one KRaft controller and three brokers, with
+// acks=all and min.insync.replicas=2: five sequences written by hand, and some random ones with four faults each. After
+// each step, they must agree on the replies, the leader, the ISR and ELR, the leader's log, and what consumers can read.
+//
+// [parley/realsystems/harness] says how to run and record them.
+//
+// The live test needs Linux with user namespaces, nftables, iproute2, Java 17, and Kafka's class path in PARLEY_KAFKA,
+// such as "/opt/kafka/libs/*". Without one, make soak has Maven download what pom.xml lists. To imitate a power failure,
+// the test cuts a broker off, kills it and truncates its log.
+//
+// The comparison does not cover one-way cuts, retries, unclean elections or faults during a failover. It turns off
+// leader rebalancing, and lets a starting broker wait an hour for the controller instead of exiting after a minute.
+package kafka

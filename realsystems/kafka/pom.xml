@@ -1,0 +1,19 @@
+<!-- The release of Kafka that make soak runs. -->
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>parley</groupId>
+  <artifactId>real-kafka</artifactId>
+  <version>4.1.2</version>
+  <dependencies>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka_2.13</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-tools</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+  </dependencies>
+</project>
