@@ -55,7 +55,8 @@ func TestRandomFaults(t *testing.T) {
 				}
 			}
 			t.Logf("%d runs: %d with a failover, %d with lost writes, %d without an eligible replica, %d checked for anomalies", runs, failovers, lossy, stuck, checked)
-			if failovers < runs/4 || lossy == 0 || stuck > runs/50 || checked == 0 {
+			// With quorum 3, one Sentinel that is down or in TILT mode prevents a failover.
+			if failovers < runs/5 || lossy == 0 || stuck > runs/50 || checked == 0 {
 				t.Error("these runs prove little")
 			}
 		})
