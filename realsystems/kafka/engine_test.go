@@ -2,6 +2,7 @@ package kafka
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -56,6 +57,7 @@ type simulation struct {
 	world  *sim.World
 	script string // of the run so far
 	client int    // each request has its own
+	cuts   []consensus.NodeSet
 	random consensus.Rand
 	stored partition // as of when the controller was last up
 }
@@ -129,13 +131,19 @@ func (c *simulation) apply(verb string, id consensus.NodeID) {
 func (c *simulation) Cut(left, right []consensus.NodeID) {
 	for _, a := range left {
 		for _, b := range right {
-			c.act("cut n%d > n%d", a, b)
-			c.act("cut n%d > n%d", b, a)
+			if link := consensus.SetOf(a, b); !slices.Contains(c.cuts, link) {
+				c.cuts = append(c.cuts, link)
+				c.act("cut n%d > n%d", a, b)
+				c.act("cut n%d > n%d", b, a)
+			}
 		}
 	}
 }
 
-func (c *simulation) Heal() { c.act("heal all") }
+func (c *simulation) Heal() {
+	c.act("heal all")
+	c.cuts = nil
+}
 
 // settle waits a little longer at random, so that the next step can fall anywhere between two heartbeats.
 func (c *simulation) settle([]consensus.NodeID) {

@@ -31,7 +31,7 @@ const (
 //	flush NODES   a crash keeps what a broker had at its last flush or start
 type sequence struct{ name, script string }
 
-const recordedSeeds = 4
+const recordedSeeds = 8
 
 func sequences() []sequence {
 	const everyBroker = "produce a; %[1]s N2; %[1]s N3; %[1]s N4; start N2; start N3; start N4; produce b"
