@@ -256,9 +256,12 @@ func TestExtendedLocalRoom(t *testing.T) {
 			p.wait(find("first", leads))
 			p.do(trackTabs + `(first)`)
 			click("first", "#room")
-			p.do(`const blank = first.open; first.open = address => { // look at the new tab before anything has loaded
-				first.setTimeout(() => window.placeholder ??= tabs[0].document.querySelector("body:has(progress)").textContent)
-				return blank(address) }`)
+			// Look at the new tab right after the click. A timer would race with its navigation: in Firefox, it can fire
+			// more than a second late.
+			p.do(`const blank = first.open; first.open = address => {
+				const tab = blank(address)
+				queueMicrotask(() => window.placeholder ??= tab.document.querySelector("body:has(progress)").textContent)
+				return tab }`)
 			click("first", `#rooming [data-act="node-tab"]`)
 			p.wait(`/^N\d is moving/.test(window.placeholder)`)
 			p.wait(find("tabs[0]", `.roombar[data-state="live"]`))
