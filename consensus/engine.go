@@ -60,6 +60,9 @@ type Input struct {
 	Settings Settings
 
 	Operations []Operation
+
+	// WasSuspended reports that manual delivery has held Timer back, so its lateness says nothing about the node.
+	WasSuspended bool
 }
 
 // MessageKind is a kind of message. KindRequest and KindReply are common to all algorithms;

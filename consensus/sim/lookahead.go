@@ -80,7 +80,7 @@ func (w *World) appendInboxWork(list []Work, n *node) []Work {
 		if !n.timers[index].inInbox {
 			return list
 		}
-		work.Input.Kind, work.Input.Timer = consensus.InputTimer, consensus.TimerID(index)
+		n.fillTimerInput(&work.Input, consensus.TimerID(index))
 	case itemConfigure:
 		work.Input.Kind, work.Input.Settings = consensus.InputConfigure, w.settings
 	case itemDurable:
@@ -98,8 +98,8 @@ func (w *World) appendQueueWork(list []Work, n *node, input *firstInput) []Work 
 	if input.kind() == refMessage {
 		w.flights[input.index()].fillInput(&work.Input)
 	} else {
-		work.Input.Kind = consensus.InputTimer
-		_, work.Input.Timer = input.timer()
+		_, id := input.timer()
+		n.fillTimerInput(&work.Input, id)
 	}
 	return append(list, work)
 }

@@ -21,7 +21,7 @@ func input(in *consensus.Input) consensus.Input {
 		c.Message = in.Message
 		c.Message.Data = append([]byte{}, in.Message.Data...)
 	case consensus.InputTimer:
-		c.Timer = in.Timer
+		c.Timer, c.WasSuspended = in.Timer, in.WasSuspended
 	case consensus.InputRequest:
 		c.Request = in.Request
 		c.Request.Command = append([]byte{}, in.Request.Command...)

@@ -51,6 +51,13 @@ var errAutomatic = errors.New("delivery is automatic; switch to manual first")
 
 func (w *World) beginManual(cause uint32) {
 	w.manual, w.manualSince = true, w.now
+	for i := range w.nodes {
+		for id := range w.nodes[i].timers {
+			if t := &w.nodes[i].timers[id]; !t.inInbox {
+				t.wasSuspended = true
+			}
+		}
+	}
 	for i := range w.flights {
 		if f := &w.flights[i]; f.isUnderWay() {
 			w.holdIfManual(f)

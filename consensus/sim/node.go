@@ -76,6 +76,8 @@ type timer struct {
 	keyTime   consensus.Time     // time of its key in the queue; never: it has no key
 	keySeq    uint32             // identifies that key
 	inInbox   bool               // it has expired, and the input waits in the inbox
+
+	wasSuspended bool // see consensus.Input
 }
 
 func newNode(id consensus.NodeID, disk []byte) node {
@@ -182,7 +184,11 @@ func (w *World) queueTimer(n *node, id consensus.TimerID, cause uint32) {
 // fireTimer gives an expired timer to the node as its input.
 func (w *World) fireTimer(n *node, id consensus.TimerID, cause uint32) {
 	n.timers[id].expiresAt, n.timers[id].inInbox = never, false
-	w.beginWork(n, consensus.InputTimer, noSlot, cause).Timer = id
+	n.fillTimerInput(w.beginWork(n, consensus.InputTimer, noSlot, cause), id)
+}
+
+func (n *node) fillTimerInput(in *consensus.Input, id consensus.TimerID) {
+	in.Kind, in.Timer, in.WasSuspended = consensus.InputTimer, id, n.timers[id].wasSuspended
 }
 
 // applyEffects carries out the effects of a step: notes, timers, messages, replies and a halt, in that order. Then
@@ -280,7 +286,7 @@ func (w *World) changeTimer(n *node, change consensus.TimerChange) {
 // setTimer starts a timer that expires at time at, after span.
 func (w *World) setTimer(n *node, id consensus.TimerID, at consensus.Time, span consensus.Duration) {
 	t := &n.timers[id]
-	t.span, t.setAt, t.expiresAt = span, w.now, at
+	t.span, t.setAt, t.expiresAt, t.wasSuspended = span, w.now, at, w.manual
 	if t.keyTime == never || at < t.keyTime {
 		t.keyTime = at
 		t.keySeq = w.queue.push(at, refTimer|uint32(n.id)<<timerBits|uint32(id))

@@ -36,6 +36,9 @@ func (w *World) prepareNodePause(a *scenario.Action) (performer, error) {
 func (w *World) resumeNode(n *node, cause uint32) {
 	w.emit(trace.Event{Kind: trace.Wake, Node: n.id, ID: cause})
 	n.wakeKeySeq = 0
+	for id := range n.timers { // Now the node itself is late.
+		n.timers[id].wasSuspended = false
+	}
 	w.unblockNode(n)
 }
 

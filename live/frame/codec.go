@@ -57,7 +57,7 @@ func usedFields(in *consensus.Input) consensus.Input {
 	case consensus.InputMessage:
 		out.Message = in.Message
 	case consensus.InputTimer:
-		out.Timer = in.Timer
+		out.Timer, out.WasSuspended = in.Timer, in.WasSuspended
 	case consensus.InputRequest:
 		out.Request = in.Request
 	case consensus.InputConfigure:

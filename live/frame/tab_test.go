@@ -12,14 +12,14 @@ import (
 // A World leaves old values in the fields of an input that its kind does not use. Only the others are sent.
 func TestWorkCarriesOnlyWhatItsInputUses(t *testing.T) {
 	all := consensus.Input{
-		Disk: []byte("disk"), Message: consensus.Message{From: 1, To: 3, Kind: 16, Data: []byte("m")}, Timer: 1,
+		Disk: []byte("disk"), Message: consensus.Message{From: 1, To: 3, Kind: 16, Data: []byte("m")}, Timer: 1, WasSuspended: true,
 		Request:  consensus.Request{Client: consensus.Client(1), Seq: 2, Command: []byte("get x")},
 		Settings: consensus.Settings{Off: 5, Options: []int64{1, -2}}, Operations: []consensus.Operation{{Kind: 1, Node: 2}},
 	}
 	for _, want := range []consensus.Input{
 		{Kind: consensus.InputStart, Disk: all.Disk},
 		{Kind: consensus.InputMessage, Message: all.Message},
-		{Kind: consensus.InputTimer, Timer: all.Timer},
+		{Kind: consensus.InputTimer, Timer: all.Timer, WasSuspended: all.WasSuspended},
 		{Kind: consensus.InputRequest, Request: all.Request},
 		{Kind: consensus.InputConfigure, Settings: all.Settings},
 		{Kind: consensus.InputDurable},
