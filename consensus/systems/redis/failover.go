@@ -136,7 +136,7 @@ func (s *sentinel) updateEligible(out *consensus.Effects) {
 	out.SetReplicas(&s.eligible, consensus.EligibleReplicas, eligible)
 }
 
-// selectReplica promotes the best replica. Priority comes before the amount of data.
+// selectReplica promotes the best replica.
 func (s *sentinel) selectReplica(out *consensus.Effects) {
 	infoValidity := 3 * infoPeriod
 	if s.suspected.Has(s.primary) {
@@ -148,7 +148,7 @@ func (s *sentinel) selectReplica(out *consensus.Effects) {
 		case r.lastInfo < s.instance(s.primary).downSince && s.now < s.deadline:
 			return // Its INFO is probably on the way.
 		case s.now-r.lastPong > replyValidity || s.now-r.lastInfo > infoValidity:
-		case best == nil || cmp.Or(cmp.Compare(r.priority, best.priority), cmp.Compare(best.offset, r.offset), cmp.Compare(r.runID, best.runID)) < 0:
+		case best == nil || r.outranks(best):
 			best = r
 		}
 	}
@@ -160,6 +160,15 @@ func (s *sentinel) selectReplica(out *consensus.Effects) {
 	s.chosen, s.deadline = best.id, s.now+s.duration(optFailoverTimeout)
 	s.fire(out, ruleSelect, selectBest, best.id, best.priority, best.offset)
 	s.send(best.id, message{kind: kindPromote, primary: best.id}, out)
+}
+
+// outranks reports whether r is the better replica to promote. Priority comes before the amount of data.
+func (r *instance) outranks(other *instance) bool {
+	return cmp.Or(
+		cmp.Compare(r.priority, other.priority),
+		cmp.Compare(other.offset+other.beats, r.offset+r.beats),
+		cmp.Compare(r.runID, other.runID),
+	) < 0
 }
 
 // finishFailover announces the promoted replica, and repoints the other replicas. Nobody tells the old primary yet.

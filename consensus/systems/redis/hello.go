@@ -17,7 +17,7 @@ type hello struct {
 // publish keeps the newest Hello just long enough for every Sentinel to collect it, because Pub/Sub stores nothing.
 func (s *server) publish(h hello) {
 	held := s.published()
-	if h.epoch > 0 && cmp.Or(cmp.Compare(h.configEpoch, held.configEpoch), cmp.Compare(h.epoch, held.epoch)) >= 0 {
+	if h != (hello{}) && cmp.Or(cmp.Compare(h.configEpoch, held.configEpoch), cmp.Compare(h.epoch, held.epoch)) >= 0 {
 		s.hello, s.helloUntil = h, s.now+helloPeriod
 	}
 }

@@ -26,6 +26,7 @@ func describe(envelope consensus.Message) []consensus.Field {
 		fallthrough
 	case kindStream, kindAck, kindWaitAck:
 		list.AddNumber("offset", m.offset)
+		list.AddNumber("heartbeats", m.beats)
 		for _, e := range m.writes[:min(len(m.writes), listedWritesMax)] {
 			list.AddText("command", e.String())
 		}
@@ -54,6 +55,7 @@ func describe(envelope consensus.Message) []consensus.Field {
 
 func (m *message) describeInfo(list *consensus.FieldList) {
 	list.AddNumber("offset", m.offset)
+	list.AddNumber("heartbeats", m.beats)
 	list.AddNumber("replica-priority", m.priority)
 	list.AddText("run ID", hex(m.runID))
 	if m.linkDowntime > 0 {

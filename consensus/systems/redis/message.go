@@ -50,6 +50,7 @@ type message struct {
 
 	header         stream.Header
 	replID, offset uint32 // from a primary, the offset includes the writes, and all further parts of a full resync
+	beats          uint32 // the rest of the offset; see server.beats
 	writes         []consensus.Entry
 	wantsAck       bool // REPLCONF GETACK
 
@@ -77,6 +78,7 @@ func (m *message) code(c *wire.Coder) {
 		m.header.Code(c)
 		c.Uint32(&m.replID)
 		c.Uint32(&m.offset)
+		c.Uint32(&m.beats)
 		c.Flag(&m.wantsAck)
 		wire.List(c, &m.writes, batchMax, func(c *wire.Coder, e *consensus.Entry) {
 			c.Uint32((*uint32)(&e.Term))
@@ -89,6 +91,7 @@ func (m *message) code(c *wire.Coder) {
 		})
 	case m.kind == kindInfoReply || m.kind == kindOK:
 		c.Uint32(&m.offset)
+		c.Uint32(&m.beats)
 		c.Uint32(&m.priority)
 		c.Int64((*int64)(&m.linkDowntime))
 	case m.kind >= kindHello:

@@ -57,6 +57,7 @@ const (
 	recordEntry    = 2 // the next write
 	recordVote     = 3 // (the vote, the current epoch)
 	recordSnapshot = 4 // (the replication ID, how many of the writes the snapshot has)
+	recordBeats    = 5 // (the snapshot's count of heartbeats, 0)
 )
 
 // node is what Sentinels and servers have in common.
@@ -141,12 +142,12 @@ func (n *node) refuse(r consensus.Request, status consensus.Status, out *consens
 }
 
 // load reads a disk, and restores the primary. It returns the pairs by kind.
-func (n *node) load(disk []byte) (pairs [recordSnapshot + 1][2]uint32, log []consensus.Entry, isTorn bool) {
+func (n *node) load(disk []byte) (pairs [recordBeats + 1][2]uint32, log []consensus.Entry, isTorn bool) {
 	validBytes, _ := diskMark.Read("disk", disk, func(kind byte, payload []byte) error {
 		if kind == recordEntry && len(payload) >= record.EntrySize {
 			_, e := record.DecodeEntry(payload)
 			log = append(log, e)
-		} else if kind <= recordSnapshot && len(payload) == record.PairSize {
+		} else if kind <= recordBeats && len(payload) == record.PairSize {
 			pairs[kind] = [2]uint32{binary.LittleEndian.Uint32(payload), binary.LittleEndian.Uint32(payload[4:])}
 		}
 		return nil

@@ -7,6 +7,7 @@ import "parley/consensus"
 type files struct {
 	flushed                 uint32 // the length of that list
 	snapshotID, snapshotEnd uint32 // the snapshot's replication ID and offset, or 0
+	snapshotBeats           uint32
 	lastSave                consensus.Time
 }
 
@@ -21,7 +22,7 @@ var savePoints = [...]struct {
 func (s *server) loadData(disk []byte, out *consensus.Effects) {
 	pairs, log, needsRewrite := s.load(disk)
 	if id, end := pairs[recordSnapshot][0], pairs[recordSnapshot][1]; end <= uint32(len(log)) {
-		s.snapshotID, s.snapshotEnd = id, end
+		s.snapshotID, s.snapshotEnd, s.snapshotBeats = id, end, pairs[recordBeats][0]
 	}
 	if !s.isOn(optAppendOnly) && s.snapshotEnd < uint32(len(log)) {
 		log, needsRewrite = log[:s.snapshotEnd], true
@@ -32,7 +33,7 @@ func (s *server) loadData(disk []byte, out *consensus.Effects) {
 	}
 	s.flushed, s.lastSave = s.offset(), s.now
 	if !s.isOn(optAppendOnly) {
-		s.replID = s.snapshotID
+		s.replID, s.beats = s.snapshotID, s.snapshotBeats
 	}
 	if needsRewrite {
 		s.rewriteDisk(out)
@@ -66,10 +67,15 @@ func (s *server) fsync(out *consensus.Effects) {
 // save takes a snapshot, if those are enabled.
 func (s *server) save(out *consensus.Effects) {
 	if s.isOn(optSave) {
-		s.snapshotID, s.snapshotEnd, s.lastSave = s.replID, s.offset(), s.now
-		s.flushTo(s.offset(), out)
-		out.Write = diskMark.AppendPair(out.Write, recordSnapshot, s.snapshotID, s.snapshotEnd)
+		s.snapshotID, s.snapshotEnd, s.snapshotBeats, s.lastSave = s.replID, s.offset(), s.beats, s.now
+		s.writeSnapshot(out)
 	}
+}
+
+func (s *server) writeSnapshot(out *consensus.Effects) {
+	s.flushTo(s.snapshotEnd, out)
+	out.Write = diskMark.AppendPair(out.Write, recordSnapshot, s.snapshotID, s.snapshotEnd)
+	out.Write = diskMark.AppendPair(out.Write, recordBeats, s.snapshotBeats, 0)
 }
 
 func (s *server) flushTo(end uint32, out *consensus.Effects) {
@@ -86,7 +92,6 @@ func (s *server) rewriteDisk(out *consensus.Effects) {
 	out.Write, out.Replace = diskMark.AppendPair(out.Write[:0], recordPrimary, uint32(s.primary), 0), true
 	s.flushed = 0
 	out.NoteFlush(0)
-	s.flushTo(s.snapshotEnd, out)
-	out.Write = diskMark.AppendPair(out.Write, recordSnapshot, s.snapshotID, s.snapshotEnd)
+	s.writeSnapshot(out)
 	s.fsync(out)
 }

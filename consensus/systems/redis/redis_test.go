@@ -101,7 +101,7 @@ func TestStories(t *testing.T) {
 		{"appendonly switched on", "at 500ms option appendonly on; at 1s crash n4; at 1s restart n4", "N4 a", "from disk: 1", "lacks"},
 		{"appendonly switched off", "option appendonly on; at 1s crash n4; at 1s option appendonly off; at 1s restart n4", "N4", "lacks", "from disk: 1"},
 		{"split brain outlasts the partition", preferN5 + "at 1s partition n1 n4; at 2s heal all; at 2700ms request c1 via n4: set b 1", "N5 a", "demotes N4", "READONLY"},
-		{"an old primary without new writes continues", preferN5 + "at 1s pause n4 1s", "N5 a", "N4 keeps its data", "erases"},
+		{"an old primary diverges even without writes", preferN5 + "at 1s pause n4 1s", "N5 a", "N4 loads all", "N4 keeps its data"},
 		{"a demotion is stored", preferN5 + "at 1s pause n4 1s; at 5s crash n4; at 5s restart n4", "N5 a", "N4 starts as a replica of N5", "lacks"},
 		{"erased writes leave the disk", "option appendonly on; " + preferN5 + onlyN6HasB + "at 3s crash n6; at 3s restart n6", "N5 a", "from disk: 1", "from disk: 2"},
 		{"every safeguard", everySafeguard + "at 1s partition n1 n4 n6; at 2s request c1 via n4: set b 1; at 3s heal all", "N5 a", "lacks", "NOREPLICAS"},
@@ -139,7 +139,6 @@ func TestStories(t *testing.T) {
 		{"Hello travels through a server", preferN5 + cut("500ms", 1, 2, 3) + "at 500ms crash n4; at 2s restart n4", "N5 a", "N1 learns", "demotes N5"},
 		{"Hello travels down the stream", preferN5 + "at 500ms crash n1; at 500ms crash n4; " +
 			cut("4s", 1, 2, 3, 5) + cut("4s", 6, 2, 3) + "at 5s restart n1", "N5 a", "N1 learns from N6", "lacks"},
-		{"paused Sentinels", "seed 4; at 500ms pause n1 500ms; at 500ms pause n2 500ms", "N4 a", "N2 leaves TILT", "suspects"},
 		{"an unsent PING does not count", "option down-after-milliseconds 100ms; at 590ms pause n1 140ms", "N4 a", "", "suspects"},
 		{"TILT delays a failover", "at 7s pause n1 500ms; at 7s pause n2 500ms; at 7600ms crash n4", "", "N3 suspects", "ODOWN"},
 		{"a wipe is an allowed loss", "option appendonly on; at 1s crash n4; at 1s wipe n4; at 1s restart n4; at 2s request c1 via n4: get a", "N4", "lacks", "suspects"},
@@ -174,6 +173,28 @@ func TestADemotedPrimaryFeedsItsReplica(t *testing.T) {
 	}
 }
 
+func TestPausedSentinelsSuspectNobody(t *testing.T) {
+	r := play(t, parse(t, "clients 2; seed 4; pace 20/s; for 5s; at 500ms pause n1 500ms; at 500ms pause n2 500ms; at 4s pace 0/s"))
+	if r.last("suspects") >= 0 || r.last("N2 leaves TILT") < 0 {
+		t.Errorf("suspicions at %v, TILT at %v", r.times("suspects"), r.times("TILT"))
+	}
+	if n := r.states()[4]; !r.hasConverged() || n.Leader != 4 || len(n.Entries) < 20 || r.lacksAcknowledgedWrite() {
+		t.Errorf("N4 follows %v and has %d writes, want it to lead and have all of them", n.Leader, len(n.Entries))
+	}
+}
+
+// Both replicas have the same writes. Each is cut off in turn, so that the run IDs cannot explain the choice.
+func TestHeartbeatsCountTowardTheOffset(t *testing.T) {
+	for behind, ahead := range map[int]consensus.NodeID{5: 6, 6: 5} {
+		for _, restart := range []string{"", fmt.Sprintf("; at 1520ms stop n%d; at 1550ms restart n%[1]d", ahead)} {
+			script := "for 6s; " + cut("1200ms", 4, behind) + "at 1500ms crash n4" + restart
+			if got := play(t, parse(t, script)).primaries(); !slices.Equal(got, []consensus.NodeID{ahead}) {
+				t.Errorf("%s: the primaries are %v, want %v", script, got, ahead)
+			}
+		}
+	}
+}
+
 // Time passes during manual delivery, which must not look like a pause.
 func TestFailoverByHand(t *testing.T) {
 	script := "for 4s; at 1s crash n4; at 1s manual; at 1100ms deliver-all; at 2s timeout n2 2; at 2s timeout n1 2"
@@ -182,6 +203,20 @@ func TestFailoverByHand(t *testing.T) {
 	}
 	if r := play(t, parse(t, script)); r.last("wins") < 0 || r.last("TILT") >= 0 || r.last("suspects N5") >= 0 {
 		t.Errorf("wins at %v, TILT at %v, suspicions at %v", r.times("wins"), r.times("TILT"), r.times("SDOWN"))
+	}
+}
+
+func TestOnlyAPauseCausesTiltByHand(t *testing.T) {
+	for moves, wantsTilt := range map[string]bool{
+		"at 2s timeout n1; at 3s timeout n1":         false,
+		"at 2s automatic":                            false,
+		"at 2s pause n1 500ms; at 2600ms timeout n1": true,
+		"at 2s automatic; at 2s pause n1 500ms":      true,
+	} {
+		r := play(t, parse(t, "for 4s; at 1s manual; "+moves))
+		if tilts := r.last("TILT") >= 0; tilts != wantsTilt || r.last("suspects") >= 0 {
+			t.Errorf("%s: TILT = %t, want %t; suspicions at %v", moves, tilts, wantsTilt, r.times("suspects"))
+		}
 	}
 }
 

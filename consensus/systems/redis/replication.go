@@ -18,7 +18,6 @@ type link struct {
 	// At the primary only.
 	replica     consensus.NodeID
 	ackedOffset uint32
-	lastFed     consensus.Time
 	overdue     uint32 // the last packet that was sent before the replica's previous report
 }
 
@@ -37,10 +36,9 @@ func (s *server) replicationCron(out *consensus.Effects) {
 	if s.published() != (hello{}) {
 		period = helloPeriod
 	}
-	for i := range s.links {
-		if l := &s.links[i]; s.role == Primary && s.now-l.lastFed >= period {
-			s.feed(l, kindStream, s.offset(), out)
-		}
+	if s.role == Primary && s.now-s.lastBeat >= period {
+		s.beats, s.lastBeat = s.beats+1, s.now
+		s.feedAll(s.offset(), out)
 	}
 	if s.upstream.IsEstablished() && s.now-s.upstream.lastHeard > s.duration(optReplTimeout) {
 		s.fire(out, ruleLink, linkSilent, s.primary)
@@ -85,10 +83,10 @@ func (s *server) closeLinks(out *consensus.Effects) {
 
 // report tells the primary which history the replica has, and how much of it.
 func (s *server) report(kind consensus.MessageKind, out *consensus.Effects) {
-	s.send(s.primary, message{kind: kind, header: s.upstream.Header(0), replID: s.replID, offset: s.offset()}, out)
+	s.send(s.primary, message{kind: kind, header: s.upstream.Header(0), replID: s.replID, offset: s.offset(), beats: s.beats}, out)
 }
 
-// handlePsync sends a replica what it is missing if its data is a prefix of the primary's, and otherwise everything.
+// handlePsync sends a replica what it is missing if its stream is a prefix of the primary's, and otherwise everything.
 func (s *server) handlePsync(m *message, out *consensus.Effects) {
 	if m.header.ToPort != 0 || s.linkOf(m) >= 0 {
 		s.handleAck(m, out)
@@ -100,7 +98,10 @@ func (s *server) handlePsync(m *message, out *consensus.Effects) {
 	l := link{replica: m.from, lastHeard: s.now}
 	l.Open(&s.rand)
 	l.Observe(m.header)
-	if m.replID == s.replID && m.offset <= s.offset() || m.replID != 0 && m.replID == s.previousID && m.offset <= s.previousEnd {
+	isPrefixOf := func(replID, offset, beats uint32) bool {
+		return replID != 0 && m.replID == replID && m.offset <= offset && m.beats <= beats
+	}
+	if isPrefixOf(s.replID, s.offset(), s.beats) || isPrefixOf(s.previousID, s.previousEnd, s.previousBeats) {
 		s.feed(&l, kindContinue, m.offset, out)
 	} else {
 		s.feed(&l, kindFullResync, 0, out)
@@ -108,17 +109,16 @@ func (s *server) handlePsync(m *message, out *consensus.Effects) {
 	s.links = append(slices.DeleteFunc(s.links, func(old link) bool { return old.replica == m.from }), l)
 }
 
-// feed sends a replica the writes after an offset. Without any, a kindStream is the primary's PING.
+// feed sends a replica the writes after an offset. Without any, a kindStream is a heartbeat.
 func (s *server) feed(l *link, kind consensus.MessageKind, after uint32, out *consensus.Effects) {
 	for isFirst := true; isFirst || after < s.offset(); isFirst = false {
 		end := min(after+uint32(threshold.Of(batchMax, 8)), s.offset())
-		m := message{kind: kind, replID: s.replID, offset: s.offset(), writes: s.log[after:end], hello: s.published()}
+		m := message{kind: kind, replID: s.replID, offset: s.offset(), beats: s.beats, writes: s.log[after:end], hello: s.published()}
 		m.wantsAck = s.options[optWait] > 0 && end > after || s.isStopping()
 		m.header = l.Header(l.Send(m))
 		s.send(l.replica, m, out)
 		after = end
 	}
-	l.lastFed = s.now
 	s.noteProgress(l, out)
 }
 
@@ -186,7 +186,7 @@ func (s *server) handleStream(m *message, out *consensus.Effects) {
 		} else if s.loading = append(s.loading, p.writes...); uint32(len(s.loading)) < p.offset {
 			continue
 		} else {
-			s.replaceData(p.replID, out)
+			s.replaceData(&p, out)
 		}
 		l.isOnline, s.linkDownSince, wantsAck = true, 0, wantsAck || p.wantsAck
 	}
@@ -214,20 +214,19 @@ func (s *server) extendData(p *message, out *consensus.Effects) {
 		s.persist(out)
 		s.fire(out, ruleReplicate, onlyOutcome, s.primary, s.offset())
 	}
-	for i := range s.links { // PINGs are spaced out, or they would circle among servers that follow one another.
-		if l := &s.links[i]; len(p.writes) > 0 || s.now-l.lastFed >= second {
-			s.feed(l, kindStream, before, out)
-		}
+	if len(p.writes) > 0 || p.beats > s.beats {
+		s.beats = p.beats
+		s.feedAll(before, out)
 	}
 }
 
 // replaceData finishes a full resync. The trace shows only the writes in which the two datasets differ.
-func (s *server) replaceData(replID uint32, out *consensus.Effects) {
+func (s *server) replaceData(p *message, out *consensus.Effects) {
 	data, same := s.loading, 0
 	for same < min(len(data), len(s.log)) && data[same].Note(0, 0) == s.log[same].Note(0, 0) {
 		same++
 	}
-	s.replID, s.previousID, s.loading = replID, 0, nil
+	s.replID, s.beats, s.previousID, s.loading = p.replID, p.beats, 0, nil
 	s.closeLinks(out)
 	if same == len(s.log) {
 		s.fire(out, ruleFullResync, fullLoads, s.primary, uint32(len(data)))
@@ -242,7 +241,7 @@ func (s *server) replaceData(replID uint32, out *consensus.Effects) {
 		rebuilt.Sub = consensus.ApplyRebuilt
 		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(same) + 1})
 		out.Note(rebuilt)
-		s.snapshotID, s.snapshotEnd = 0, 0
+		s.snapshotID, s.snapshotEnd, s.snapshotBeats = 0, 0, 0
 		s.rewriteDisk(out)
 	}
 	s.noteOffset(out)

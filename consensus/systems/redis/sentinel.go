@@ -28,10 +28,11 @@ type instance struct {
 	owesPong                      bool
 
 	// From INFO.
-	primary                 consensus.NodeID
-	primarySince            consensus.Time
-	runID, priority, offset uint32
-	linkDowntime            consensus.Duration
+	primary         consensus.NodeID
+	primarySince    consensus.Time
+	runID, priority uint32
+	offset, beats   uint32
+	linkDowntime    consensus.Duration
 
 	repointUntil consensus.Time // the leader of a failover repeats its REPLICAOF until then
 }
@@ -43,7 +44,7 @@ func (s *sentinel) Step(in *consensus.Input, out *consensus.Effects) {
 	before := s.now + max(in.Now-s.lastReading, 0)
 	isHeldUp := s.isCronLate(before)
 	hasJumped := in.Kind != consensus.InputStart && in.Now < s.lastReading ||
-		in.Kind == consensus.InputTimer && in.Timer == cronTimer && isHeldUp
+		in.Kind == consensus.InputTimer && in.Timer == cronTimer && isHeldUp && !in.WasSuspended
 	s.readClock(in)
 	s.checkTilt(hasJumped, out)
 	for i := range s.instances {
@@ -225,7 +226,7 @@ func (s *sentinel) handleInfo(m *message, out *consensus.Effects) {
 	r.lastInfo, r.runID, r.linkDowntime = s.now, m.runID, m.linkDowntime
 	outcome, delay := reconfigureDemotes, demotionDelay
 	if r.primary != r.id { // Only a replica reports its priority and offset.
-		r.priority, r.offset = m.priority, m.offset
+		r.priority, r.offset, r.beats = m.priority, m.offset, m.beats
 		outcome, delay = reconfigureRepoints, s.duration(optFailoverTimeout)
 	}
 	looksHealthy := s.role == Sentinel && primary.primary == primary.id && s.now-primary.lastInfo < 2*infoPeriod

@@ -27,6 +27,11 @@ type server struct {
 	replID                  uint32 // names the history of the dataset; 0 at a replica that has neither synced nor loaded a snapshot
 	previousID, previousEnd uint32 // the history before the last change of ID, and the offset at which it ended
 
+	// Redis's offset also grows with each Hello and PING in the stream, so a replica that is cut off falls behind even
+	// if nobody writes. These heartbeats are counted separately here, which keeps the offset an index into log.
+	beats, previousBeats uint32 // so far, and at previousEnd
+	lastBeat             consensus.Time
+
 	links   []link // to its replicas, which a replica can have too
 	waiters []waiter
 
@@ -132,7 +137,7 @@ func (s *server) assumeRole(out *consensus.Effects) {
 
 // shiftID continues the history under a new ID, which the replicas learn by reconnecting.
 func (s *server) shiftID(id uint32, out *consensus.Effects) {
-	s.previousID, s.previousEnd, s.replID = s.replID, s.offset(), id
+	s.previousID, s.previousEnd, s.previousBeats, s.replID = s.replID, s.offset(), s.beats, id
 	s.closeLinks(out)
 }
 
@@ -143,7 +148,7 @@ func (s *server) info(kind consensus.MessageKind) message {
 		m.priority = uint32(s.options[option])
 	}
 	if s.replID != 0 { // An append-only file restores the data, but not the offset.
-		m.offset = s.offset()
+		m.offset, m.beats = s.offset(), s.beats
 	}
 	if s.linkDownSince != 0 {
 		m.linkDowntime = s.now - s.linkDownSince

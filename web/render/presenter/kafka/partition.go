@@ -142,14 +142,12 @@ func (r *partition) Record(n *trace.Node, i consensus.Index) rows.Cell {
 	return rows.Cell{}
 }
 
-var exitKeys = [...]string{trace.ExitCrashed: "replicas.down", trace.ExitStopped: "replicas.stopped", trace.ExitKilled: "replicas.killed"}
-
 // Status returns what is unusual about a replica, in a few words each.
 func (r *partition) Status(n *trace.Node) (words []string) {
 	switch lang := r.Run.Lang; {
 	case n.BootCount == 0 || r.Controller.Term == 0:
 	case !n.Up:
-		words = append(words, lang.Get(exitKeys[n.Exit]))
+		words = append(words, wording.Exit(r.Run, n.Exit))
 	case n.IsShuttingDown():
 		words = append(words, lang.Get("scene.stopping"))
 	case r.Run.Role(n.Role).IsLeader && n != r.Leader:

@@ -43,6 +43,17 @@ func opinion(m shape.Moment, n *trace.Node) (vote, primary string) {
 	return vote, run.Lang.Get("list.value", "name", run.Name(n.Leader), "value", wording.RoleName(run, n.Role))
 }
 
+// exitStatus says how a node went down, or that it is stopping. Otherwise it returns "".
+func exitStatus(run *view.Run, n *trace.Node) string {
+	switch {
+	case !n.Up && n.BootCount > 0:
+		return wording.Exit(run, n.Exit)
+	case n.IsShuttingDown():
+		return run.Lang.Get("scene.stopping")
+	}
+	return ""
+}
+
 // holdersOf returns the servers that have a write at index i: in memory if they are up, and otherwise on disk.
 func holdersOf(m shape.Moment, write trace.Cell, i consensus.Index) consensus.NodeSet {
 	return m.State.NodesWhere(func(n *trace.Node) bool {

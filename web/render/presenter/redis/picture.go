@@ -213,6 +213,13 @@ func (l *layout) DrawCard(n *trace.Node) {
 	}
 	card, p, size := l.Cards[n.ID-1], l.Nodes[n.ID-1], l.LabelSize()
 	l.DrawNotes(l.Notes(n.ID), display.Pt(p.X+l.NodeRadius+cluster.OutlineGap, p.Y-4), display.Start, cluster.NoteHeight)
+	if status := exitStatus(l.Run, n); status != "" { // between the tiers, where a node that is down has no traffic of its own
+		center := display.Pt(p.X, p.Y+math.Copysign(l.NodeRadius+size, l.Center.Y-p.Y))
+		if n.Up && l.Run.Role(n.Role).IsLeader { // above the crown
+			center.Y -= size
+		}
+		l.WriteCentered(status, display.BoxAround(center, display.Pt(card.W, size)), display.Style{Fill: l.Danger, Stroke: l.Paper, Width: 3}, size)
+	}
 	if int(n.ID) <= l.monitors {
 		vote, primary := opinion(l.Moment(), n)
 		ink := l.TextOfHue(l.Run.NodeHue(l.Scene.Cursor, n))
@@ -262,13 +269,16 @@ func (l *layout) DrawCard(n *trace.Node) {
 	}
 }
 
-func (l *layout) DescribeCard(n *trace.Node) []string {
+func (l *layout) DescribeCard(n *trace.Node) (words []string) {
+	if !n.Up {
+		words = append(words, exitStatus(l.Run, n))
+	}
 	if int(n.ID) <= l.monitors {
 		vote, primary := opinion(l.Moment(), n)
-		return []string{primary, vote}
+		return append(words, primary, vote)
 	}
 	cells, _ := lastWrites(l.Moment(), n, l.Columns)
-	return rows.DescribeCells(cells)
+	return append(words, rows.DescribeCells(cells)...)
 }
 
 // Symbols adds the symbols of the monitors' opinions and the servers' writes.

@@ -37,6 +37,11 @@ func NodeRole(run *view.Run, st *trace.State, n *trace.Node) string {
 	return RoleName(run, n.Role)
 }
 
+var exitKeys = [...]string{trace.ExitCrashed: "scene.lost-power", trace.ExitStopped: "scene.stopped", trace.ExitKilled: "scene.killed"}
+
+// Exit returns how a node went down, in a word or two.
+func Exit(run *view.Run, exit trace.Exit) string { return run.Lang.Get(exitKeys[exit]) }
+
 // RoleDescription returns what a node in a role does, in a sentence, or "" for an unknown role.
 func RoleDescription(run *view.Run, role uint8) string {
 	return run.Lang.Say(run.Role(role).Description)
