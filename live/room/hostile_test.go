@@ -218,6 +218,22 @@ func TestALie(t *testing.T) {
 	}
 }
 
+func TestALieInTheLastStepCostsTheNode(t *testing.T) {
+	for _, actions := range []string{"at 500ms kill n5\n", "at 500ms stop n5\nat 500ms restart n5\n"} {
+		l, tabs := class(t, "engine redis\nnodes 5\n"+actions, 10)
+		ada, eve := tabs[0], tabs[4]
+		eve.lie = func(fx *consensus.Effects) { fx.Halts = false }
+		ada.conduct(frame.SetPace, 0, uint64(consensus.Second))
+		ada.conduct(frame.Play, 0, 0)
+		if l.until(3 * Second); eve.code != frame.CloseWrongEffects || l.seatHolders() != "Ada Ben Cleo Dan -" {
+			t.Errorf("%q: the tab is closed with %d, and the seats are held by %s", actions, eve.code, l.seatHolders())
+		}
+		if isUp := l.room.world.Up(5); isUp != strings.Contains(actions, "restart") {
+			t.Errorf("%q: N5 is up: %v", actions, isUp)
+		}
+	}
+}
+
 // Tabs that answer late, or keep reconnecting, do not stop the time for everybody.
 func TestSlowTabsDoNotStopTheRoom(t *testing.T) {
 	for name, dawdle := range map[string]func(l *lab, x *tab){

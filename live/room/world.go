@@ -292,10 +292,10 @@ func (r *Room) completeWork(now RealTime) bool {
 		r.keepInput(s, r.currentWork)
 	}
 	fx, tabIsWrong := r.verifyEffects(s, t, hasEffects)
-	r.applyEffects(s, fx)
-	if tabIsWrong {
+	if tabIsWrong { // This comes first, because a step that halts the node makes the seat forget which tab ran it.
 		r.rejectTab(now, s)
 	}
+	r.applyEffects(s, fx)
 	return true
 }
 
