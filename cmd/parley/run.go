@@ -298,10 +298,13 @@ func (o *runObserver) verdict() (violations int, description error) {
 			"%s is violated: at %s, in event %d, a client got a response that a single copy of the "+
 				"data could not give (%s)", name, at, event, describeAnomaly(wrong[0].Kind.String(), wrong[0].IsAllowed))
 	}
-	if o.violationEvents > 0 {
-		return o.violationEvents, fmt.Errorf("invariants were violated %d times", o.violationEvents)
+	switch o.violationEvents {
+	case 0:
+		return 0, nil
+	case 1:
+		return 1, errors.New("an invariant was violated")
 	}
-	return 0, nil
+	return o.violationEvents, fmt.Errorf("invariants were violated %d times", o.violationEvents)
 }
 
 // checkComplete returns an error if a run has halted or reached a size limit before its end, or if an action still waits
