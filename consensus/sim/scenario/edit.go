@@ -37,9 +37,9 @@ func ActionsOf(text string) []Action {
 }
 
 // IsAlgorithmSpecific reports whether actions of this kind make sense for one algorithm only, because they name a
-// message, a timer, a rule, an option, a signal or a change of members.
+// message, a timer, a rule, an option or a change of members.
 func (k ActionKind) IsAlgorithmSpecific() bool {
-	return k.Has(FieldMessage, FieldTimer, FieldRule, FieldOption, FieldNewNode) || k == Operate || k == Retry || k == Stop || k == Kill
+	return k.Has(FieldMessage, FieldTimer, FieldRule, FieldOption, FieldNewNode) || k == Operate || k == Retry
 }
 
 // SwitchesRule reports whether the action switches a rule off or on.
@@ -56,7 +56,7 @@ func (a *Action) FitsCluster(nodes int) bool {
 
 // ConvertTo converts the script for another algorithm, which is named as by AlgorithmOf. It keeps the initial nodes, with
 // empty disks, and the actions on them that every algorithm understands. These include a timeout of the first timer, which
-// always makes a node try to lead.
+// always makes a node try to lead. Stops and kills become crashes.
 func (s *Script) ConvertTo(algorithm string) {
 	setup := &s.Setup
 	setup.Engine, setup.File = SplitAlgorithm(algorithm)
@@ -65,6 +65,11 @@ func (s *Script) ConvertTo(algorithm string) {
 		isPortable := !a.Kind.IsAlgorithmSpecific() || a.Kind == Timeout && a.Timer == 0
 		return !isPortable || !a.FitsCluster(setup.Nodes) || a.Kind == Byzantine && setup.File != 0 // a plugin cannot lie
 	})
+	for i := range s.Actions {
+		if a := &s.Actions[i]; a.Kind.TakesDown() {
+			a.Kind = Crash
+		}
+	}
 }
 
 // Insert adds actions at a time, after those that the script has at that time. It keeps the later actions, but not the

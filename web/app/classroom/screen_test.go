@@ -121,6 +121,23 @@ func TestAPhoneShowsTheEndOfItsLog(t *testing.T) {
 	pagetest.Expect(t, "the main button", v.Card.NextLabel, texts.Get("pop.restart.mine", "node", "N3"))
 }
 
+func TestAMemberStopsAndKillsTheirNode(t *testing.T) {
+	r := pagetest.NewRelay()
+	r.Script = "engine kafka\n"
+	r.Room.Rights, r.Room.Seats[2], r.Now = frame.MayControlNode, frame.Seat{Member: r.Me, State: frame.SeatInTab}, 100*ms
+	p, _ := pagetest.InRoom(t, r)
+	r.Say(frame.Questions{Mode: frame.AsksWithoutWaiting})
+	pagetest.Contains(t, "the node's buttons", pagetest.Enabled(p.Screen().Acts.NodeButtons), "power kill stop")
+	p.Acted(p.Screen().Card.SignalButtons[1].Do)
+	pagetest.Expect(t, "the card's buttons during a stop", pagetest.Enabled(p.Screen().Card.SignalButtons), "kill")
+	for _, b := range p.Screen().Acts.NodeButtons {
+		if b.Name == "kill" {
+			p.Acted(b.Do)
+		}
+	}
+	pagetest.Expect(t, "the card's buttons after a kill", pagetest.Enabled(p.Screen().Card.SignalButtons), "")
+}
+
 func TestTheTeacherReadsSixNamesOfALongList(t *testing.T) {
 	for students, ends := range map[int]string{7: "P5, P6, P7", 8: "P5, P6, " + texts.Get("play.more", "n", "2")} {
 		r := pagetest.NewRelay()

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/web/app/components/widget"
 	"parley/web/app/course"
 	"parley/web/app/page"
 	"parley/web/app/player"
@@ -56,6 +57,8 @@ type Card struct {
 	CompareLabel          string // the label of the button that compares with all rules on; "" hides it
 
 	Submission *Submission // nil except at the end of a homework set
+
+	SignalButtons []widget.Button // kill or stop the node of a room's member
 
 	// The buttons at the bottom.
 	BackLabel, NextLabel string

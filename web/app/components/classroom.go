@@ -11,9 +11,11 @@ import (
 	"parley/live/frame"
 	"parley/web/app/classroom"
 	"parley/web/app/components/dialogs"
+	"parley/web/app/components/widget"
 	"parley/web/app/live"
 	"parley/web/app/page"
 	"parley/web/app/player"
+	"parley/web/app/workspace"
 	"parley/web/render/model/view"
 	"parley/web/render/text/metrics"
 	"parley/web/render/text/narrate"
@@ -311,14 +313,14 @@ func (c *Card) addJoinAddress(p *page.Page, r *live.Room) {
 // addMemberActions offers what members can do besides answering.
 func (c *Card) addMemberActions(p *page.Page, r *live.Room) {
 	if id := r.MyNode(); id != consensus.None {
-		c.addNodeButton(p, r, id)
+		c.addNodeButtons(p, r, id)
 	} else {
 		c.addOwnWrites(p, r)
 	}
 }
 
-// addNodeButton adds the button that crashes or restarts the member's node.
-func (c *Card) addNodeButton(p *page.Page, r *live.Room, id consensus.NodeID) {
+// addNodeButtons adds the buttons that take down or restart the member's node.
+func (c *Card) addNodeButtons(p *page.Page, r *live.Room, id consensus.NodeID) {
 	n := p.Side().Node(id)
 	if n == nil || r.WhyForbidden(scenario.Action{Kind: scenario.Crash, Node: id}) != "" {
 		return
@@ -328,6 +330,12 @@ func (c *Card) addNodeButton(p *page.Page, r *live.Room, id consensus.NodeID) {
 		labelKey = "pop.crash.mine"
 	}
 	c.enableNext(texts.Get(labelKey, "node", id.String()))
+	for _, a := range signalsFor(p, id) {
+		name := signalNames[a.Kind]
+		c.SignalButtons = append(c.SignalButtons, widget.Button{
+			Name: name, Label: texts.Get("pop." + name), Disabled: !workspace.CanSignal(p.Side(), a), Do: func() { p.Actions.Act(a) },
+		})
+	}
 }
 
 // enableNext shows and enables the main button of the card.

@@ -5,7 +5,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
-	"parley/consensus/sim/trace"
 	"parley/live/frame"
 	"parley/web/app/components/widget"
 	"parley/web/app/page"
@@ -71,9 +70,8 @@ func (c *Popover) addUpNodeButtons(p *page.Page, id consensus.NodeID) {
 	s := p.Side()
 	node, name := s.Node(id), id.String()
 	c.addButton("crash", "c", func() { p.Actions.CrashOrRestart(id) }, "node", name).Class = "danger"
-	if s.Run.Protocol.HandlesSignals() {
-		c.addAction("kill", scenario.Action{Kind: scenario.Kill, Node: id}, "node", name).Disabled = node.Exit == trace.ExitKilled
-		c.addAction("stop", scenario.Action{Kind: scenario.Stop, Node: id}, "node", name).Disabled = node.IsShuttingDown()
+	for _, a := range signalsFor(p, id) {
+		c.addAction(signalNames[a.Kind], a, "node", name).Disabled = !workspace.CanSignal(s, a)
 	}
 	if node.Pause.IsSet() {
 		c.addAction("wake", scenario.Action{Kind: scenario.Wake, Node: id}, "process", name).Class = "main"
@@ -91,6 +89,17 @@ func (c *Popover) addUpNodeButtons(p *page.Page, id consensus.NodeID) {
 		request, shortcut = "propose", ""
 	}
 	c.addButton(request, shortcut, func() { p.Requests.Begin(id) }, "node", name).Disabled = len(s.State().Clients) == 0
+}
+
+// signalNames names the buttons and their texts.
+var signalNames = map[scenario.ActionKind]string{scenario.Kill: "kill", scenario.Stop: "stop"}
+
+// signalsFor returns the Kill and the Stop of a node, or nil if the algorithm does not tell them from a crash.
+func signalsFor(p *page.Page, id consensus.NodeID) []scenario.Action {
+	if !p.Side().Run.Protocol.HandlesSignals() {
+		return nil
+	}
+	return []scenario.Action{{Kind: scenario.Kill, Node: id}, {Kind: scenario.Stop, Node: id}}
 }
 
 // addPause offers to suspend a client or a node for a duration. Afterwards it continues where it stopped.

@@ -7,6 +7,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/web/app/components/widget"
 	"parley/web/app/page"
+	"parley/web/app/workspace"
 	"parley/web/render/picture/viewpoint"
 	"parley/web/texts"
 )
@@ -51,6 +52,10 @@ func (c *Screen) adaptToViewpoint(p *page.Page, id consensus.NodeID) {
 		add("request", "pop.request", scenario.Request, n.Up, p.Requests.SendWrite)
 		add("offline", network, scenario.Cut, len(s.State().Nodes) > 1, p.Actions.ToggleOffline)
 		add("power", power, scenario.Crash, !s.State().Removed.Has(id), p.Actions.CrashOrRestart)
+		for _, a := range signalsFor(p, id) {
+			name := signalNames[a.Kind]
+			add(name, "pop."+name, a.Kind, workspace.CanSignal(s, a), func(consensus.NodeID) { p.Actions.Act(a) })
+		}
 	}
 	if p.History.CanUndo() && !s.IsTrace && !p.Narrow {
 		c.Acts.NodeButtons = append(c.Acts.NodeButtons, widget.Button{

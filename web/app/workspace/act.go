@@ -3,6 +3,7 @@ package workspace
 import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 	"parley/live/frame"
 	"parley/web/app/player"
 	"parley/web/render/model/view"
@@ -84,6 +85,8 @@ func hasEffect(s *player.Side, a scenario.Action) bool {
 		return s.State().Manual != (a.Kind == scenario.Manual)
 	case scenario.Crash:
 		return node != nil && node.Up
+	case scenario.Stop, scenario.Kill:
+		return CanSignal(s, a)
 	case scenario.Restart:
 		return node != nil && !node.Up && !s.State().Removed.Has(node.ID)
 	case scenario.Wipe, scenario.Remove:
@@ -96,6 +99,15 @@ func hasEffect(s *player.Side, a scenario.Action) bool {
 		return client != nil && client.Pause.IsSet() == (a.Kind == scenario.Wake)
 	}
 	return true
+}
+
+// CanSignal reports whether a side would accept a Stop or Kill. A kill can cut a stop short.
+func CanSignal(s *player.Side, a scenario.Action) bool {
+	n := s.Node(a.Node)
+	if n == nil || !n.Up || !s.Run.Protocol.HandlesSignals() {
+		return false
+	}
+	return !n.IsShuttingDown() || a.Kind == scenario.Kill && n.Exit == trace.ExitStopped
 }
 
 // SendAct sends the command of an act to the worker of each side.

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/web/app/components/panels"
 	"parley/web/app/page/pagetest"
 	"parley/web/app/workspace"
@@ -369,4 +370,17 @@ func TestSettingsListDifferencesFromRealSystems(t *testing.T) {
 		})
 		pagetest.Expect(t, "differences from "+release+" are listed", isListed, true)
 	}
+}
+
+func TestStopsAndKillsReachBothSidesOfAComparison(t *testing.T) {
+	const script = "engine kafka\n"
+	p := pagetest.PausedAt(t, script, 0)
+	p.Acted(func() { p.ReplaceRuns([]string{script, script + "off kafka.truncate-by-epoch\n"}) })
+	p.Acted(func() { p.JumpTo(100 * ms) })
+	p.Acted(func() { p.Actions.Act(scenario.Action{Kind: scenario.Stop, Node: 2}) })
+	p.Acted(func() { p.Actions.ActLine("kill n3") })
+	for _, line := range []string{"stop n2", "kill n3"} {
+		pagetest.Contains(t, "the other side", p.Player.Sides[1].Script, line)
+	}
+	pagetest.Contains(t, "the script for Raft", p.ScriptForComparison(p.Side(), "raft"), "crash n2")
 }
