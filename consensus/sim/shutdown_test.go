@@ -74,3 +74,31 @@ func TestAnEngineHaltsWithoutASignal(t *testing.T) {
 	h.atStart(1, (*consensus.Effects).Halt)
 	want(t, only(h.until(ms), trace.Crash), "crash N1 0s")
 }
+
+// stoppingForever returns a run in which N1 was told to stop at 0 s, and will be killed at 100 ms. Each of its steps writes
+// for 10 ms, and sets a timer for 95 ms.
+func stoppingForever(t *testing.T) *hand {
+	protocol, setup := echoProtocol, quietSetup(2, 0)
+	protocol.StopLimit, setup.Parameters[scenario.DiskTime] = 100*ms, int64(10*ms)
+	h := handPlayedWith(t, sim.Config{Setup: setup, Algorithm: consensus.Algorithm{Protocol: &protocol}})
+	h.until(0)
+	h.play = func(_ *sim.Work, out *consensus.Effects) {
+		out.Write = []byte{1}
+		out.SetTimer(0, 95*ms)
+	}
+	h.schedule("at 0s stop n1")
+	h.until(50 * ms)
+	return h
+}
+
+func TestLookaheadPromisesNoInputThatAKillWouldPrevent(t *testing.T) {
+	if work := stoppingForever(t).w.Lookahead(nil, consensus.Second); len(work) > 0 {
+		t.Errorf("foreseen: %+v", work)
+	}
+}
+
+func TestAKillCancelsTheTimeLimitOfAStop(t *testing.T) {
+	h := stoppingForever(t)
+	h.schedule("at 95ms kill n1")
+	want(t, only(h.until(consensus.Second), trace.Signal), "signal N1 95ms")
+}
