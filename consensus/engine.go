@@ -137,6 +137,9 @@ const (
 	StatusBehind Status = 6
 	// StatusTooFewReplicas means that the leader has not appended a write, because too few replicas are in sync; try again later.
 	StatusTooFewReplicas Status = 7
+	// StatusDisconnected stands for the connection closing as the node's process ends. The command may still take effect,
+	// so it requires sessions; ask another node.
+	StatusDisconnected Status = 8
 )
 
 // String returns the name of the status.
@@ -156,6 +159,8 @@ func (s Status) String() string {
 		return "behind"
 	case StatusTooFewReplicas:
 		return "too few replicas"
+	case StatusDisconnected:
+		return "disconnected"
 	}
 	return "unknown"
 }

@@ -214,7 +214,8 @@ func (c *InSync) finishStep(id consensus.NodeID, out func(trace.Event)) {
 		if isAppointment && !isClean && c.optionIsOne(c.protocol.Quorum.UncleanOption) {
 			c.hadUncleanElection, c.lossEpoch, c.lossCause = true, n.term, UncleanElection
 			if !c.fallback.Has(n.leader) {
-				c.forcedEpoch = n.term
+				// It discards all other candidates, so their restarts cannot explain a later loss.
+				c.forcedEpoch, c.restarted = n.term, consensus.NodeSet{}
 			}
 		}
 		c.epoch, c.inSync, c.fallback = n.term, n.sets[consensus.InSyncReplicas], n.sets[consensus.FallbackReplicas]

@@ -10,6 +10,7 @@ import (
 type broker struct {
 	node
 	incarnation  uint64
+	startedAt    consensus.Time
 	role         uint8
 	machineInfo  *consensus.MachineInfo
 	emptyMachine consensus.Machine // never changes
@@ -19,6 +20,7 @@ type broker struct {
 	committed      state             // as of the high watermark
 	flushed        offset            // the records below it are on disk
 	isDirty        bool              // the flush timer is running
+	flushAt        consensus.Time    // when that timer expires
 	unflushedBytes int               // an upper bound
 
 	fetchNumber uint32 // of a follower's outstanding fetch
@@ -36,6 +38,7 @@ func (b *broker) Step(in *consensus.Input, out *consensus.Effects) {
 	b.readClock(in.Now)
 	switch in.Kind {
 	case consensus.InputStart:
+		b.startedAt = b.now
 		b.restore(in.Disk, out)
 		b.sendHeartbeat(out)
 	case consensus.InputConfigure:
@@ -49,7 +52,8 @@ func (b *broker) Step(in *consensus.Input, out *consensus.Effects) {
 	case consensus.InputStop:
 		b.beginShutdown(out)
 	case consensus.InputKill:
-		b.die(out)
+		b.fire(out, ruleRestart, restartKilled, consensus.None)
+		b.exit(out)
 		return
 	}
 	if b.isStopping && b.finishShutdown(out) {
@@ -78,6 +82,9 @@ func (b *broker) receive(m *consensus.Message, out *consensus.Effects) {
 
 func (b *broker) handleTimer(in *consensus.Input, out *consensus.Effects) {
 	switch {
+	case in.Timer == heartbeatTimer && b.hasFailedToRegister():
+		b.fire(out, ruleRegister, registerTimedOut, consensus.None)
+		b.beginShutdown(out)
 	case in.Timer == heartbeatTimer:
 		b.sendHeartbeat(out)
 	case in.Timer == flushTimer:
@@ -94,6 +101,11 @@ func (b *broker) handleTimer(in *consensus.Input, out *consensus.Effects) {
 			b.appendAsLeader(request, out)
 		}
 	}
+}
+
+// hasFailedToRegister reports whether a starting broker has run out of time. It has no metadata until it is registered.
+func (b *broker) hasFailedToRegister() bool {
+	return b.version == 0 && b.now-b.startedAt >= b.opt.registrationTimeout
 }
 
 // sendHeartbeat keeps the broker's session alive, and repeats any request that the controller has not answered.

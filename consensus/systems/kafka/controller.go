@@ -51,13 +51,20 @@ func (c *controller) Step(in *consensus.Input, out *consensus.Effects) {
 	case consensus.InputRequest:
 		c.redirect(in.Request, out)
 	}
-	var next deadline
+	// After a pause, Kafka's overdue check fences a broker before the heartbeats that have queued up can prevent it.
+	isOverdue := c.nextExpiry.broker != consensus.None && c.nextExpiry.at < c.now
+	if !isOverdue || in.Kind == consensus.InputTimer {
+		c.nextExpiry.schedule(sessionTimer, c.earliestExpiry(), c.now, out)
+	}
+}
+
+func (c *controller) earliestExpiry() (next deadline) {
 	for _, id := range c.replicas {
 		if s := c.sessions[id]; s.isOpen {
 			next.consider(id, s.end)
 		}
 	}
-	c.nextExpiry.schedule(sessionTimer, next, c.now, out)
+	return next
 }
 
 // start loads the metadata, or creates the topic. Sessions are not stored, so every unfenced broker gets a full one.
@@ -130,7 +137,7 @@ func (c *controller) handleRegistration(id consensus.NodeID, request *message, o
 	}
 	c.brokers[id] = registration{incarnation: request.incarnation, epoch: c.version + 1}
 	c.extendSession(id, 0)
-	c.fire(out, ruleRegister, onlyOutcome, id, c.brokers[id].epoch)
+	c.fire(out, ruleRegister, registerDone, id, c.brokers[id].epoch)
 	c.elect(&p, out)
 	c.publish(p, out)
 }

@@ -17,12 +17,13 @@ const (
 	recordEntry         = 2  // the next entry
 	recordMetadata      = 16 // the only record on the controller's disk
 	recordCleanShutdown = 17 // the pair (broker epoch, 0)
+	recordPageCache     = 18 // the pair (offset, milliseconds): entries from there on count as unflushed until then
 )
 
-func (b *broker) scheduleFlush(out *consensus.Effects) {
+func (b *broker) scheduleFlush(after consensus.Duration, out *consensus.Effects) {
 	if !b.isDirty {
-		b.isDirty = true
-		out.SetTimer(flushTimer, b.opt.flushInterval)
+		b.isDirty, b.flushAt = true, b.now+after
+		out.SetTimer(flushTimer, after)
 	}
 }
 
@@ -45,9 +46,31 @@ func (b *broker) checkpoint(out *consensus.Effects) {
 	out.NoteFlush(consensus.Index(b.flushed))
 }
 
-// restore loads what the broker had flushed. Only after a clean shutdown does it know that nothing is missing.
+// keepPageCache lets the unflushed records outlive the process. A host keeps nothing but the disk, so they wait there.
+func (b *broker) keepPageCache(out *consensus.Effects) {
+	from, until := b.flushed, b.lastReading+b.flushAt-b.now
+	b.checkpoint(out)
+	if from < b.logEnd() {
+		out.Write = diskMark.AppendPair(out.Write, recordPageCache, uint32(from), uint32(until/consensus.Millisecond))
+	}
+}
+
+// restorePageCache takes those records off the disk again. Kafka does not flush the log that it recovers, so a power
+// failure can still lose them.
+func (b *broker) restorePageCache(from offset, timeLeft consensus.Duration, out *consensus.Effects) {
+	b.flushed = from
+	for i := from; i < b.logEnd(); i++ {
+		b.unflushedBytes += cachedSize(&b.log[i])
+	}
+	out.Write = diskMark.AppendPair(out.Write, recordCheckpoint, uint32(from), uint32(b.highWatermark))
+	out.NoteFlush(consensus.Index(from))
+	b.scheduleFlush(min(timeLeft, b.opt.flushInterval), out)
+}
+
+// restore loads what has survived. Only after a clean shutdown does the broker know that nothing is missing.
 func (b *broker) restore(disk []byte, out *consensus.Effects) {
-	var watermark offset
+	var watermark, cachedFrom offset
+	var cachedFor consensus.Duration
 	validBytes, _ := diskMark.Read("disk", disk, func(kind byte, payload []byte) error {
 		switch {
 		case kind == recordEntry && len(payload) >= record.EntrySize:
@@ -56,6 +79,10 @@ func (b *broker) restore(disk []byte, out *consensus.Effects) {
 		case kind == recordCheckpoint && len(payload) == record.PairSize:
 			b.log = b.log[:min(offset(binary.LittleEndian.Uint32(payload)), b.logEnd())]
 			watermark = min(offset(binary.LittleEndian.Uint32(payload[4:])), b.logEnd())
+			cachedFor = 0
+		case kind == recordPageCache && len(payload) == record.PairSize:
+			cachedFrom = min(offset(binary.LittleEndian.Uint32(payload)), b.logEnd())
+			cachedFor = consensus.Time(int32(binary.LittleEndian.Uint32(payload[4:])))*consensus.Millisecond - b.lastReading
 		case kind == recordCleanShutdown && len(payload) == record.PairSize:
 			b.cleanEpoch = binary.LittleEndian.Uint32(payload)
 		default:
@@ -77,6 +104,8 @@ func (b *broker) restore(disk []byte, out *consensus.Effects) {
 		if b.cleanEpoch != 0 {
 			out.Write = diskMark.AppendPair(out.Write, recordCleanShutdown, b.cleanEpoch, 0)
 		}
+	} else if cachedFor > 0 {
+		b.restorePageCache(cachedFrom, cachedFor, out)
 	}
 	if len(disk) > 0 {
 		b.fire(out, ruleRestart, restartBroker, consensus.None, uint32(b.logEnd()), uint32(watermark))

@@ -49,11 +49,16 @@ func (b *broker) endOfEpoch(epoch consensus.Term) (consensus.Term, offset) {
 
 // appendRecord adds a record to the log, but only in memory.
 func (b *broker) appendRecord(record consensus.Entry, out *consensus.Effects) {
-	const overheadBytes = 40
 	b.log = append(b.log, record)
-	b.unflushedBytes += overheadBytes + len(record.Command)
+	b.unflushedBytes += cachedSize(&record)
 	out.NoteEntry(consensus.NoteEntry, consensus.Index(b.logEnd()), &record)
-	b.scheduleFlush(out)
+	b.scheduleFlush(b.opt.flushInterval, out)
+}
+
+// cachedSize returns an upper bound on the bytes that a record takes in memory.
+func cachedSize(record *consensus.Entry) int {
+	const overheadBytes = 40
+	return overheadBytes + len(record.Command)
 }
 
 // truncate removes the records from an offset on.
@@ -73,7 +78,7 @@ func (b *broker) truncate(end offset, out *consensus.Effects) {
 // commit raises the high watermark.
 func (b *broker) commit(end offset, out *consensus.Effects) {
 	b.applyUpTo(end, out)
-	b.scheduleFlush(out)
+	b.scheduleFlush(b.opt.flushInterval, out)
 }
 
 func (b *broker) applyUpTo(end offset, out *consensus.Effects) {

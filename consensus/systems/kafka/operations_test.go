@@ -39,9 +39,39 @@ func TestEveryBrokerGoesDown(t *testing.T) {
 	}
 }
 
+// The flush is due at about 1.7 seconds, whatever happens to the process.
+func TestAKillDoesNotFlush(t *testing.T) {
+	const before = "for 3s; at 100ms request c1 via n2: produce a; at 180ms timeout n2 5; at 200ms request c1: produce b; " +
+		"at 300ms partition n2; at 300ms kill n2; "
+	for faults, want := range map[string]int{
+		"at 400ms restart n2; at 1600ms crash n2":                                                           1,
+		"at 400ms restart n2; at 1800ms crash n2":                                                           2,
+		"at 1800ms restart n2; at 1850ms crash n2":                                                          2,
+		"at 400ms restart n2; at 500ms kill n2":                                                             2,
+		"at 400ms restart n2; at 500ms kill n2; at 600ms restart n2; at 1s crash n2":                        1,
+		"at 400ms restart n2; at 500ms timeout n2 5; at 600ms kill n2; at 700ms restart n2; at 1s crash n2": 2,
+	} {
+		w, _ := playScript(t, topicScript(t, before+faults+"; at 2s restart n2"))
+		if n, _ := w.Inspect(2); len(n.Entries) != want {
+			t.Errorf("%s: %d records survive, want %d", faults, len(n.Entries), want)
+		}
+	}
+}
+
+// The followers already have the record, so the retry must not append it again.
+func TestAWaitingProducerNoticesAKill(t *testing.T) {
+	const script = "latency 10ms jitter 0s patience 5s; for 3s; at 200ms cut n4 > n2; at 200ms request c1 via n2: produce a; at 300ms "
+	for fault, want := range map[string]string{"kill n2": "0", "crash n2": ""} {
+		if got := outcomes(t, topicScript(t, script+fault)); got != want {
+			t.Errorf("%s: got %q, want %q", fault, got, want)
+		}
+	}
+}
+
 func TestWhoLeads(t *testing.T) {
 	const (
 		lag     = "clients 2; for 5s; at 200ms cut n3 > n2; at 200ms cut n4 > n2; at 300ms request c1 via n2: produce a; "
+		slow    = "for 2s; at 150ms cut n2 > n1; at 250ms heal all; " // N2's session ends first.
 		offline = "for 4s; at 200ms stop n4; at 400ms stop n3; at 600ms stop n2; "
 	)
 	for _, c := range []struct {
@@ -54,6 +84,10 @@ func TestWhoLeads(t *testing.T) {
 		{"and so is N3", lag + "at 2500ms crash n2; at 2500ms crash n4; at 2500ms heal all", 3},
 		{"a stopped replica stays eligible", offline + "at 2s restart n3", 3},
 		{"but not the first to stop", offline + "at 2s restart n4", consensus.None},
+		{"a starting broker waits for the controller", offline + "at 800ms crash n1; at 800ms restart n3; at 3600ms restart n1", 3},
+		{"but not forever", offline + "at 800ms crash n1; at 800ms restart n3; at 3850ms restart n1", consensus.None},
+		{"a paused controller fences a healthy broker", slow + "at 280ms pause n1 1s", 3},
+		{"unless it wakes in time", slow + "at 280ms pause n1 200ms", 2},
 		{"a clean shutdown counts only once", offline + "at 2s restart n3; at 2500ms kill n3; at 3s restart n3", consensus.None},
 	} {
 		w, _ := playScript(t, topicScript(t, c.script))

@@ -59,6 +59,7 @@ const (
 	optHeartbeatInterval
 	optSessionTimeout
 	optFlushInterval
+	optRegistrationTimeout
 )
 
 const (
@@ -109,6 +110,11 @@ var optionTable = [...]consensus.OptionInfo{
 		Default: 30_000 * ms / speedup, Min: ms, Max: 3_600_000 * ms,
 		Description: "A record stays in memory for up to this long. In Kafka, that also takes log.flush.scheduler.interval.ms. By default it leaves flushing to the operating system, and Linux waits about 30 seconds.",
 	},
+	optRegistrationTimeout: {
+		Name: "initial.broker.registration.timeout.ms", Label: "initial.broker.registration.timeout.ms", Unit: "ms", ImpliedUnit: "ms",
+		Default: 60_000 * ms / speedup, Min: ms, Max: 3_600_000 * ms,
+		Description: "A starting broker exits if it cannot register for this long. It should exceed the session timeout. Kafka's default is 60 seconds.",
+	},
 }
 
 // options are the values of optionTable, by name.
@@ -116,20 +122,21 @@ type options struct {
 	acksAll, uncleanElections bool
 	minISR                    uint8 // brokers use the copy in the metadata
 
-	lagTimeMax, fetchWaitMax, heartbeatInterval, sessionTimeout, flushInterval consensus.Duration
+	lagTimeMax, fetchWaitMax, heartbeatInterval, sessionTimeout, flushInterval, registrationTimeout consensus.Duration
 }
 
 func readOptions(values []int64, replicaCount int) options {
 	value := func(i int) int64 { return consensus.OptionValue(optionTable[:], values, i) }
 	return options{
-		acksAll:           value(optAcks) > 1,
-		uncleanElections:  value(optUncleanElections) == 1,
-		minISR:            uint8(min(int(value(optMinISR)), replicaCount)),
-		lagTimeMax:        consensus.Duration(value(optLagTimeMax)),
-		fetchWaitMax:      consensus.Duration(value(optFetchWaitMax)),
-		heartbeatInterval: consensus.Duration(value(optHeartbeatInterval)),
-		sessionTimeout:    consensus.Duration(value(optSessionTimeout)),
-		flushInterval:     consensus.Duration(value(optFlushInterval)),
+		acksAll:             value(optAcks) > 1,
+		uncleanElections:    value(optUncleanElections) == 1,
+		minISR:              uint8(min(int(value(optMinISR)), replicaCount)),
+		lagTimeMax:          consensus.Duration(value(optLagTimeMax)),
+		fetchWaitMax:        consensus.Duration(value(optFetchWaitMax)),
+		heartbeatInterval:   consensus.Duration(value(optHeartbeatInterval)),
+		sessionTimeout:      consensus.Duration(value(optSessionTimeout)),
+		flushInterval:       consensus.Duration(value(optFlushInterval)),
+		registrationTimeout: consensus.Duration(value(optRegistrationTimeout)),
 	}
 }
 

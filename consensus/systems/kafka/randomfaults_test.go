@@ -119,6 +119,8 @@ func faultyScript(t *testing.T, option string, crashing int, seed uint64) scenar
 	}
 	for _, id := range consensus.FirstNodes(s.Setup.Nodes).Members() {
 		s.Actions = append(s.Actions, scenario.Action{At: calm, Kind: scenario.Restart, Node: id})
+		// A broker may have been just about to give up registering.
+		s.Actions = append(s.Actions, scenario.Action{At: calm + 2*consensus.Second, Kind: scenario.Restart, Node: id})
 	}
 	s.Setup.Clients++
 	s.Actions = append(s.Actions, scenario.Action{At: calm + 3*consensus.Second, Kind: scenario.Request, Node: consensus.Client(s.Setup.Clients), Text: lastWrite})

@@ -48,6 +48,10 @@ const (
 	shutdownTrusted
 )
 const (
+	registerDone uint8 = iota
+	registerTimedOut
+)
+const (
 	fenceSilent uint8 = iota
 	fenceLifted
 )
@@ -134,7 +138,10 @@ var ruleTable = [...]consensus.Rule{
 	ruleRegister: {
 		ID: "kafka.register", Title: "Register after every start", Source: kip631,
 		Description: "A broker gets a new broker epoch whenever it starts, so nothing that it did earlier can put it back in the ISR.",
-		Sentences:   []string{"{node} registers {peer} with broker epoch {a}."},
+		Sentences: []string{
+			registerDone:     "{node} registers {peer} with broker epoch {a}.",
+			registerTimedOut: "{node} exits, because it could not register within initial.broker.registration.timeout.ms.",
+		},
 	},
 	ruleFence: {
 		ID: "kafka.fence", Title: "Fence silent brokers", Source: kip631,

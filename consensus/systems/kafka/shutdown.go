@@ -17,8 +17,7 @@ func (b *broker) beginShutdown(out *consensus.Effects) {
 // finishShutdown halts the broker if it need not wait any longer, and reports whether it did.
 func (b *broker) finishShutdown(out *consensus.Effects) bool {
 	switch own := b.brokers[b.id]; {
-	case b.role == Starting: // It has no broker epoch to record.
-		b.checkpoint(out)
+	case b.role == Starting: // It has not opened its log, and has no broker epoch to record.
 	case own.mayShutDown() || b.now >= b.stopDeadline:
 		b.fire(out, ruleShutdown, shutdownClean, consensus.None)
 		b.checkpoint(out)
@@ -27,12 +26,16 @@ func (b *broker) finishShutdown(out *consensus.Effects) bool {
 	default:
 		return false
 	}
-	out.Halt()
+	b.exit(out)
 	return true
 }
 
-// die ends the process. The operating system still writes out its page cache, but nothing on disk says so.
-func (b *broker) die(out *consensus.Effects) {
-	b.fire(out, ruleRestart, restartKilled, consensus.None)
-	b.checkpoint(out)
+// exit ends the process. The operating system keeps the page cache, and closes the connections. Only waiting producers
+// act on that: followers keep trying to fetch, and the controller waits for the session to expire.
+func (b *broker) exit(out *consensus.Effects) {
+	b.keepPageCache(out)
+	for _, p := range b.producers {
+		out.Respond(consensus.Reply{Client: p.request.Client, Seq: p.request.Seq, Status: consensus.StatusDisconnected}, nil)
+	}
+	out.Halt()
 }

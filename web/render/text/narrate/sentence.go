@@ -260,6 +260,8 @@ func clientSentence(run *view.Run, i int, e *trace.Event) string {
 		return run.Lang.Say(run.Protocol.NotServingSentence, args...)
 	case status == consensus.StatusNotLeader:
 		return run.Lang.Get("event.refuse-nobody", append(args, "leaderword", run.LeaderWord())...)
+	case status == consensus.StatusDisconnected:
+		return run.Lang.Get("event.disconnected", args...)
 	case status == consensus.StatusTooFewReplicas:
 		return run.Lang.Get("event.refuse-too-few", append(args, "error", run.Protocol.StatusText(status))...)
 	case status == consensus.StatusBehind:

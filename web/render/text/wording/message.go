@@ -115,11 +115,15 @@ func FlightLabel(run *view.Run, f *trace.Flight) (label MessageLabel) {
 // reply that never arrives is taken to say the same as the one that did, if it has the same size.
 func replyLabel(run *view.Run, f *trace.Flight, m *view.MessageRecord, sent *trace.Event) string {
 	if f.Flags&consensus.FlagNo != 0 {
-		if next := int(m.EndEvent); next > 0 && next < run.Len() && run.Event(next).Kind == trace.Refuse && run.Event(next).LeaderHint().IsNode() {
-			return run.Lang.Get("label.redirect", "node", run.Name(run.Event(next).LeaderHint()))
-		}
-		if next := int(m.EndEvent); next > 0 && next < run.Len() && run.Event(next).IsReportedUnknown() {
-			return run.Lang.Get("op.unknown")
+		if next := int(m.EndEvent); next > 0 && next < run.Len() {
+			switch e := run.Event(next); {
+			case e.Kind == trace.Refuse && e.LeaderHint().IsNode():
+				return run.Lang.Get("label.redirect", "node", run.Name(e.LeaderHint()))
+			case e.Kind == trace.Refuse && e.Status() == consensus.StatusDisconnected:
+				return run.Lang.Get("label.disconnected")
+			case e.IsReportedUnknown():
+				return run.Lang.Get("op.unknown")
+			}
 		}
 		return run.Lang.Get("label.refusal")
 	}
