@@ -1,9 +1,10 @@
 // Package kafka compares Parley's Kafka engine with real Kafka. It consists of tests.
 //
 // Both run the same stops, kills, crashes, pauses, partitions and cuts on one KRaft controller and three brokers, with
-// acks=all and min.insync.replicas=2: five sequences written by hand, and eight random ones with four faults each. After
+// acks=all and min.insync.replicas=2: five sequences written by hand, and 20 random ones with four faults each. After
 // each step, they must agree on the replies, the leader, the ISR and ELR, the leader's log, and what consumers can read.
-// Three sequences isolate the controller, which starts a race. There, the engine need only be able to do what Kafka did.
+// Isolating or pausing the controller starts a race. In the seven sequences that do so, the engine must be able to do
+// what Kafka did. Another repeats the isolation, after which the engine may have only leaders and ELRs that Kafka had.
 //
 // [parley/realsystems/harness] says how to run and record them.
 //

@@ -51,6 +51,18 @@ func (s sequence) reproduce(t *testing.T, recording harness.Recording) {
 	}
 }
 
+// TestRaceOutcomes checks the converse of reproduce: a race ends only in ways in which it has ended on Kafka.
+func TestRaceOutcomes(t *testing.T) {
+	recorded := slices.Concat(harness.Load(t, repeatedRace.name, repeatedRace.steps()).Runs...)
+	for seed := 1; seed <= 3; seed++ {
+		for _, got := range repeatedRace.run(t, newSimulation(t, seed)) {
+			if !slices.ContainsFunc(recorded, func(want harness.Row) bool { return slices.Equal(got, want) }) {
+				t.Errorf("seed %d: Kafka never had %q", seed, got)
+			}
+		}
+	}
+}
+
 // A simulation is a cluster of the engine.
 type simulation struct {
 	t      *testing.T
@@ -71,6 +83,7 @@ const setup = `engine kafka
 machine topic
 latency 1ms jitter 1ms patience 10s
 option log.flush.interval.ms 3600s
+option initial.broker.registration.timeout.ms 3600s
 option broker.heartbeat.interval.ms %s
 option broker.session.timeout.ms %s
 option replica.lag.time.max.ms %s
@@ -118,6 +131,10 @@ func (c *simulation) apply(verb string, id consensus.NodeID) {
 		}
 	case "start":
 		c.act("restart n%d", id)
+		c.advance(100 * time.Millisecond)
+		if node, _ := c.world.Inspect(id); id != controller && fieldsOf(node.Fields)["flushed records"] != fmt.Sprint(len(node.Entries)) {
+			c.apply("flush", id)
+		}
 	case "pause":
 		c.act("pause n%d 60s", id)
 	case "flush":
@@ -175,13 +192,18 @@ func (c *simulation) produce(id consensus.NodeID, value string) string {
 
 func (c *simulation) partition() partition {
 	if node, up := c.world.Inspect(controller); up {
-		fields := map[string]string{}
-		for _, f := range node.Fields {
-			fields[f.Name] = f.Value
-		}
+		fields := fieldsOf(node.Fields)
 		c.stored = partition{node.Leader, fields["ISR"], fields["ELR"]}
 	}
 	return c.stored
+}
+
+func fieldsOf(list []consensus.Field) map[string]string {
+	fields := map[string]string{}
+	for _, f := range list {
+		fields[f.Name] = f.Value
+	}
+	return fields
 }
 
 func (c *simulation) records(id consensus.NodeID) (log, readable []string) {

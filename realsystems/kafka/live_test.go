@@ -36,7 +36,7 @@ func TestLive(t *testing.T) {
 	}
 	version := regexp.MustCompile(`(?m)^\d+\.\d+\.\d+`).FindString(harness.Execute(t, "java", java("kafka.Kafka", "--version")...))
 	bootstrap := format(t)
-	for _, s := range harness.Sample(sequences()) {
+	for _, s := range harness.Sample(append(sequences(), repeatedRace)) {
 		t.Run(s.name, func(t *testing.T) {
 			if s.isRace() && !harness.IsUpdating() {
 				t.Skip("not all of its outcomes are recorded")

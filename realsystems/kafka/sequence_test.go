@@ -31,7 +31,11 @@ const (
 //	flush NODES   a crash keeps what a broker had at its last flush or start
 type sequence struct{ name, script string }
 
-const recordedSeeds = 8
+const recordedSeeds = 20
+
+// repeatedRace shows the outcomes of isolating the controller. Repeating a pause would show little: Kafka then fences
+// the same broker every time, until one restarts. See [sequence.isRace].
+var repeatedRace = sequence{"repeated-race", "produce a" + strings.Repeat("; isolate N1; heal", 20)}
 
 func sequences() []sequence {
 	const everyBroker = "produce a; %[1]s N2; %[1]s N3; %[1]s N4; start N2; start N3; start N4; produce b"
@@ -54,8 +58,11 @@ func sequences() []sequence {
 
 func (s sequence) steps() []string { return strings.Split(s.script, "; ") }
 
-// isRace reports whether all sessions expire at once. The order of the last heartbeats then decides who stays eligible.
-func (s sequence) isRace() bool { return strings.Contains(s.script, "isolate N1") }
+// isRace reports whether all sessions expire at once, so that the order of fencing decides who leads. In Kafka, it
+// depends on the last heartbeats, and within one check on a hash of the broker epochs (BrokerHeartbeatTracker).
+func (s sequence) isRace() bool {
+	return strings.Contains(s.script, "isolate N1") || strings.Contains(s.script, "pause N1")
+}
 
 // A cluster is real or simulated.
 type cluster interface {
