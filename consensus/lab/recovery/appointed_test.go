@@ -74,7 +74,7 @@ func TestBugsWithAppointedLeader(t *testing.T) {
 		{"all others down, acks=1", "option acks 1; at 1s crash n1; " + followersDown, 2, consensus.InputRequest},
 		{"a Sentinel does not vote", "engine redis; at 1s crash n1; at 1s crash n4", 2, consensus.InputMessage},
 		{"a lone primary", "engine redis; at 1s crash n1; at 1s crash n2; at 1s partition n4", 4, consensus.InputRequest},
-		{"wiped follower", followersDown + "; at 1s wipe n3; at 1s restart n3", 3, consensus.InputMessage},
+		{"wiped follower", "option initial.broker.registration.timeout.ms 3600s; " + followersDown + "; at 1s wipe n3; at 1s restart n3", 3, consensus.InputMessage},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			if !strings.HasPrefix(c.script, "engine") {

@@ -10,7 +10,6 @@ import (
 type broker struct {
 	node
 	incarnation  uint64
-	startedAt    consensus.Time
 	role         uint8
 	machineInfo  *consensus.MachineInfo
 	emptyMachine consensus.Machine // never changes
@@ -25,6 +24,8 @@ type broker struct {
 
 	fetchNumber uint32 // of a follower's outstanding fetch
 
+	registeringFor consensus.Duration // counted in attempts, so that it stands still during manual delivery
+
 	cleanEpoch   uint32 // the broker epoch of its last clean shutdown, or 0
 	isStopping   bool
 	stopDeadline consensus.Time // when it stops waiting for the controller
@@ -38,7 +39,6 @@ func (b *broker) Step(in *consensus.Input, out *consensus.Effects) {
 	b.readClock(in.Now)
 	switch in.Kind {
 	case consensus.InputStart:
-		b.startedAt = b.now
 		b.restore(in.Disk, out)
 		b.sendHeartbeat(out)
 	case consensus.InputConfigure:
@@ -105,13 +105,14 @@ func (b *broker) handleTimer(in *consensus.Input, out *consensus.Effects) {
 
 // hasFailedToRegister reports whether a starting broker has run out of time. It has no metadata until it is registered.
 func (b *broker) hasFailedToRegister() bool {
-	return b.version == 0 && b.now-b.startedAt >= b.opt.registrationTimeout
+	return b.version == 0 && b.registeringFor >= b.opt.registrationTimeout
 }
 
 // sendHeartbeat keeps the broker's session alive, and repeats any request that the controller has not answered.
 func (b *broker) sendHeartbeat(out *consensus.Effects) {
 	out.SetTimer(heartbeatTimer, b.opt.heartbeatInterval)
 	if b.role == Starting {
+		b.registeringFor += b.opt.heartbeatInterval
 		b.send(controllerID, &message{kind: kindRegistration, incarnation: b.incarnation, brokerEpoch: b.cleanEpoch}, out)
 		return
 	}
