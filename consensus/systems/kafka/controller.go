@@ -45,6 +45,9 @@ func (c *controller) Step(in *consensus.Input, out *consensus.Effects) {
 	case consensus.InputMessage:
 		c.receive(&in.Message, out)
 	case consensus.InputTimer:
+		if in.WasSuspended { // The controller was not paused, so the heartbeats that it has seen count.
+			c.nextExpiry = c.earliestExpiry()
+		}
 		if in.Timer == sessionTimer && c.nextExpiry.broker != consensus.None {
 			c.expireSession(c.nextExpiry.broker, out)
 		}

@@ -88,6 +88,7 @@ func TestWhoLeads(t *testing.T) {
 		{"but not forever", offline + "at 800ms crash n1; at 800ms restart n3; at 3850ms restart n1", consensus.None},
 		{"a paused controller fences a healthy broker", slow + "at 280ms pause n1 1s", 3},
 		{"unless it wakes in time", slow + "at 280ms pause n1 200ms", 2},
+		{"manual delivery is no pause", slow + "at 280ms manual; at 1s timeout n2 2; at 1100ms deliver-all; at 1200ms timeout n1", 2},
 		{"a clean shutdown counts only once", offline + "at 2s restart n3; at 2500ms kill n3; at 3s restart n3", consensus.None},
 	} {
 		w, _ := playScript(t, topicScript(t, c.script))
