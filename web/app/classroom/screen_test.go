@@ -129,6 +129,7 @@ func TestAMemberStopsAndKillsTheirNode(t *testing.T) {
 	r.Say(frame.Questions{Mode: frame.AsksWithoutWaiting})
 	pagetest.Contains(t, "the node's buttons", pagetest.Enabled(p.Screen().Acts.NodeButtons), "power kill stop")
 	p.Acted(p.Screen().Card.SignalButtons[1].Do)
+	pagetest.Contains(t, "the headline", p.Screen().Top.Headline, "shutting down")
 	pagetest.Expect(t, "the card's buttons during a stop", pagetest.Enabled(p.Screen().Card.SignalButtons), "kill")
 	for _, b := range p.Screen().Acts.NodeButtons {
 		if b.Name == "kill" {

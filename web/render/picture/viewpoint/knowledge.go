@@ -82,6 +82,8 @@ func Headline(s *view.Scene) (situation, conclusion string) {
 		return k.say("down"), k.say("down.says")
 	case n.Pause.IsSet():
 		return k.say("paused"), k.say("paused.says")
+	case n.IsShuttingDown():
+		return k.say("stopping"), k.say("stopping.says")
 	}
 	situation = k.say("role", "role", wording.NodeRole(run, k.moment.State, n))
 	switch missing := k.tally.Needed - k.tally.Replies.Len(); {
