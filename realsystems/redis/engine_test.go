@@ -39,7 +39,6 @@ type simulation struct {
 	world  *sim.World
 	script string // of the run so far
 	client int    // each request has its own
-	paused consensus.NodeSet
 	cuts   map[consensus.NodeSet]bool
 
 	fullResyncs [lastServer + 1]int
@@ -112,15 +111,9 @@ func (c *simulation) Crash(id consensus.NodeID) { c.act("crash n%d", id) }
 
 func (c *simulation) start(id consensus.NodeID) { c.act("restart n%d", id) }
 
-func (c *simulation) Pause(id consensus.NodeID) {
-	c.act("pause n%d 60s", id)
-	c.paused.Add(id)
-}
+func (c *simulation) Pause(id consensus.NodeID) { c.act("pause n%d 60s", id) }
 
-func (c *simulation) Wake(id consensus.NodeID) {
-	c.act("wake n%d", id)
-	c.paused.Remove(id)
-}
+func (c *simulation) Wake(id consensus.NodeID) { c.act("wake n%d", id) }
 
 func (c *simulation) Cut(left, right []consensus.NodeID) {
 	for _, a := range left {
@@ -134,14 +127,9 @@ func (c *simulation) Cut(left, right []consensus.NodeID) {
 	}
 }
 
-func (c *simulation) heal() {
-	if len(c.cuts) > 0 {
-		c.act("heal all")
-		clear(c.cuts)
-	}
-	for _, id := range c.paused.Members() {
-		c.Wake(id)
-	}
+func (c *simulation) Heal() {
+	c.act("heal all")
+	clear(c.cuts)
 }
 
 func (c *simulation) sleep(d time.Duration) {

@@ -116,13 +116,6 @@ func (c *liveCluster) stop(id consensus.NodeID) { c.Stop(id, time.Minute) }
 
 func (c *liveCluster) sleep(d time.Duration) { time.Sleep(d) }
 
-func (c *liveCluster) heal() {
-	c.Heal()
-	for id := range c.Up {
-		c.Wake(id)
-	}
-}
-
 func (c *liveCluster) request(id consensus.NodeID, command string) string {
 	commands := []string{command}
 	if strings.HasPrefix(command, "set") {

@@ -21,14 +21,12 @@ const firstServer, lastServer consensus.NodeID = 4, 6
 //	pause NODE        as with SIGSTOP, until wake NODE
 //	isolate NODES     from the other nodes, but not from clients
 //	cut NODE NODE
-//	heal              ends all pauses, partitions and cuts
+//	heal              ends all partitions and cuts
 //	set KEY VALUE NODE, get KEY NODE
 //	ask NODE          which primary a Sentinel names
 //	probe KEY         notes who leads, and writes to every primary
 //	sleep DURATION
 //	settle            waits until the nodes that aren't down, paused or isolated agree
-//
-// A node is N1 to N6, or "primary" as of the last settle or probe. A node that is down or paused is not ended or paused.
 type sequence struct {
 	name, script string
 
@@ -56,7 +54,7 @@ func sequences() []sequence {
 	)
 	all := []sequence{
 		{name: "killed-primary", script: "kill N4; settle; set b 1 N5; start N4; get a N4; set c 1 N4; settle"},
-		{name: "paused-primary", wait: 1, script: "pause N4; settle; set a 2 N5; set b 1 N5; heal; get a N4; set c 1 N4; settle"},
+		{name: "paused-primary", wait: 1, script: "pause N4; settle; set a 2 N5; set b 1 N5; wake N4; get a N4; set c 1 N4; settle"},
 		{name: "empty-restart", script: "kill N4; start N4; settle"},
 		{name: "split-brain", script: splitBrain},
 		{name: "min-replicas", minReplicas: 1, script: splitBrain},
@@ -66,10 +64,14 @@ func sequences() []sequence {
 		{name: "better-priority", wait: 1, script: oneBehind},
 		{name: "late-sentinels", persistence: snapshots, script: "crash N1 N2 N3; kill N4; sleep 45s; start N1 N2 N3; sleep 35s; probe b"},
 		{name: "sentinel-cut-from-peers", persistence: snapshots, script: "cut N1 N2; cut N1 N3; crash N4; sleep 35s; start N4; sleep 60s; probe b"},
-		{name: "paused-sentinels", persistence: snapshots, script: "pause N1; pause N2; sleep 5s; heal; probe b; sleep 40s; probe c"},
-		{name: "tilt", script: "pause N1; pause N2; sleep 5s; heal; kill N4; sleep 20s; probe b; sleep 45s; probe c"},
+		{name: "paused-sentinels", persistence: snapshots, script: "pause N1; pause N2; sleep 5s; wake N1; wake N2; probe b; sleep 40s; probe c"},
+		{name: "tilt", script: "pause N1; pause N2; sleep 5s; wake N1; wake N2; kill N4; sleep 20s; probe b; sleep 45s; probe c"},
 		{name: "snapshot", persistence: snapshots, script: "stop N4; start N4; sleep 5s; probe b; kill N4; start N4; sleep 5s; probe c"},
 		{name: "chain", script: "cut N1 N6; cut N2 N6; cut N3 N6; pause N4; sleep 30s; probe b; wake N4; sleep 35s; probe c; get c N6"},
+		{name: "idle-n5-behind", equalPriorities: true, script: "cut N4 N5; sleep 5s; kill N4; settle"},
+		{name: "idle-n6-behind", equalPriorities: true, script: "cut N4 N6; sleep 5s; kill N4; settle"},
+		{name: "idle-replica-ahead", script: "cut N4 N5; sleep 5s; kill N4; settle"},
+		{name: "idle-old-primary", script: "pause N4; settle; wake N4; settle"},
 	}
 	for seed := 1; seed <= 20; seed++ {
 		all = append(all, sequence{
@@ -80,20 +82,12 @@ func sequences() []sequence {
 	return all
 }
 
-// randomScript returns three rounds of two overlapping faults and their repair. The nodes may be unable to agree during
-// a fault, so each step gets a fixed time to settle, which outlasts TILT or a split vote. Unlike
-// harness.RandomFaults, it aims at the primary, and also restarts nodes before a Sentinel notices.
-func randomScript(r consensus.Rand) string {
-	pick := func(choices ...string) string { return choices[r.Below(int64(len(choices)))] }
+// randomScript probes after each fault and repair. The nodes may be unable to agree during a fault, so each step gets a
+// fixed time to settle, which outlasts TILT or a split vote.
+func randomScript(seed consensus.Rand) string {
 	var steps []string
-	for round := 1; round <= 3; round++ {
-		for _, key := range []string{"b", "c"} {
-			node := pick("primary", pick("N1", "N2", "N3"), pick("N4", "N5", "N6"))
-			other, down := pick("N1", "N2", "N3", "N4", "N5", "N6"), pick("stop ", "kill ", "crash ")+node
-			fault := pick(down, down, down+"; start "+node, "pause "+node, "isolate "+node+" "+other, "cut "+node+" "+other)
-			steps = append(steps, fmt.Sprintf("%s; sleep 35s; probe %s%d", fault, key, round))
-		}
-		steps = append(steps, fmt.Sprintf("start N4 N5 N6 N1 N2 N3; heal; sleep 45s; probe d%d", round))
+	for i, step := range harness.RandomFaults(seed, lastServer, 5) {
+		steps = append(steps, fmt.Sprintf("%s; sleep 35s; probe %c", step, 'b'+i))
 	}
 	return strings.Join(steps, "; ")
 }
@@ -120,7 +114,7 @@ type cluster interface {
 	start(id consensus.NodeID)
 	Pause(id consensus.NodeID)
 	Cut(left, right []consensus.NodeID)
-	heal()
+	Heal()
 	sleep(d time.Duration)
 	// request returns a value, "nil", "OK", the name of an error, or "unconfirmed" if WAIT timed out.
 	request(id consensus.NodeID, command string) string
@@ -135,11 +129,10 @@ type state struct {
 
 // A driver carries out steps on a cluster.
 type driver struct {
-	t                  *testing.T
-	cluster            cluster
-	paused, down, away [lastServer + 1]bool // away is paused or isolated
-	fullResyncs        [lastServer + 1]int
-	primary            consensus.NodeID
+	t                      *testing.T
+	cluster                cluster
+	paused, down, isolated [lastServer + 1]bool
+	fullResyncs            [lastServer + 1]int
 }
 
 func (s sequence) run(t *testing.T, c cluster) (rows []harness.Row) {
@@ -155,45 +148,38 @@ func (s sequence) run(t *testing.T, c cluster) (rows []harness.Row) {
 
 func (d *driver) do(step string) harness.Row {
 	row := harness.Row{step, "", "", "", ""}
-	words := strings.Fields(strings.ReplaceAll(step, "primary", d.primary.String()))
+	words := strings.Fields(step)
 	nodes, others := harness.Nodes(words, lastServer)
 	switch c := d.cluster; words[0] {
 	case "kill", "stop", "crash":
 		end := map[string]func(consensus.NodeID){"kill": c.Kill, "stop": c.stop, "crash": c.Crash}[words[0]]
 		for _, id := range nodes {
-			if !d.down[id] && !d.paused[id] {
-				end(id)
-				d.down[id] = true
-			}
+			end(id)
+			d.down[id] = true
 		}
 	case "start":
 		for _, id := range nodes {
-			if d.down[id] {
-				c.start(id)
-				d.down[id] = false
-			}
+			c.start(id)
+			d.down[id] = false
 		}
 	case "pause":
-		if id := nodes[0]; !d.down[id] && !d.paused[id] {
-			c.Pause(id)
-			d.away[id], d.paused[id] = true, true
-		}
+		c.Pause(nodes[0])
+		d.paused[nodes[0]] = true
 	case "wake":
 		c.Wake(nodes[0])
-		d.away[nodes[0]], d.paused[nodes[0]] = false, false
+		d.paused[nodes[0]] = false
 	case "probe":
 		d.probe(words[1], row)
 	case "isolate":
 		c.Cut(nodes, others)
 		for _, id := range nodes {
-			d.away[id] = true
+			d.isolated[id] = true
 		}
 	case "cut":
 		c.Cut(nodes[:1], nodes[1:])
 	case "heal":
-		c.heal()
-		clear(d.away[:])
-		clear(d.paused[:])
+		c.Heal()
+		clear(d.isolated[:])
 	case "set", "get":
 		row[replyColumn] = c.request(nodes[0], strings.Join(words[:len(words)-1], " "))
 	case "ask":
@@ -216,16 +202,12 @@ func (d *driver) do(step string) harness.Row {
 // writes another key there.
 func (d *driver) probe(key string, row harness.Row) {
 	var named, keys, replies []string
-	var backers [lastServer + 1]int
 	for id := consensus.NodeID(1); id <= lastServer; id++ {
 		if d.down[id] || d.paused[id] {
 			continue
 		}
 		if s := d.cluster.inspect(id); id < firstServer {
 			named = append(named, s.primary.String())
-			if backers[s.primary]++; backers[s.primary] == 2 {
-				d.primary = s.primary
-			}
 		} else if s.primary == id {
 			keys = append(append(keys, id.String()+":"), s.keys...)
 			replies = append(replies, d.cluster.request(id, fmt.Sprintf("set %s %d", key, id)))
@@ -238,6 +220,7 @@ func (d *driver) probe(key string, row harness.Row) {
 // settle waits until the reachable nodes name one of them as the primary, and the servers among them have its keys.
 func (d *driver) settle(row harness.Row) {
 	const interval, limit = 500 * time.Millisecond, 3 * time.Minute
+	var primary consensus.NodeID
 	states := map[consensus.NodeID]state{}
 	for waited, settled := time.Duration(0), false; !settled; waited += interval {
 		if waited > limit {
@@ -245,14 +228,14 @@ func (d *driver) settle(row harness.Row) {
 		}
 		d.cluster.sleep(interval)
 		for id := consensus.NodeID(1); id <= lastServer; id++ {
-			if !d.down[id] && !d.away[id] {
+			if !d.down[id] && !d.paused[id] && !d.isolated[id] {
 				states[id] = d.cluster.inspect(id)
-				d.primary = states[id].primary
+				primary = states[id].primary
 			}
 		}
-		_, settled = states[d.primary]
+		_, settled = states[primary]
 		for id, s := range states {
-			settled = settled && s.primary == d.primary && (id < firstServer || slices.Equal(s.keys, states[d.primary].keys))
+			settled = settled && s.primary == primary && (id < firstServer || slices.Equal(s.keys, states[primary].keys))
 		}
 	}
 	var resynced []string
@@ -261,7 +244,7 @@ func (d *driver) settle(row harness.Row) {
 			resynced, d.fullResyncs[id] = append(resynced, id.String()), n
 		}
 	}
-	row[primaryColumn] = d.primary.String()
-	row[keysColumn] = cmp.Or(strings.Join(states[d.primary].keys, " "), "none")
+	row[primaryColumn] = primary.String()
+	row[keysColumn] = cmp.Or(strings.Join(states[primary].keys, " "), "none")
 	row[resyncColumn] = strings.Join(resynced, " ")
 }
