@@ -72,6 +72,8 @@ func sequences() []sequence {
 		{name: "idle-n6-behind", equalPriorities: true, script: "cut N4 N6; sleep 5s; kill N4; settle"},
 		{name: "idle-replica-ahead", script: "cut N4 N5; sleep 5s; kill N4; settle"},
 		{name: "idle-old-primary", script: "pause N4; settle; wake N4; settle"},
+		{name: "two-failovers", persistence: everysec, wait: 1, script: "pause N4; sleep 35s; probe b; crash N5; sleep 35s; probe c; " +
+			"start N5; wake N4; sleep 45s; probe d; crash N3; sleep 35s; probe e; stop N6; start N6; sleep 35s; probe f"},
 	}
 	for seed := 1; seed <= 20; seed++ {
 		all = append(all, sequence{
