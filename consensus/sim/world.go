@@ -311,7 +311,9 @@ func (w *World) callWatcher(e *trace.Event) {
 
 // addReport keeps a report of the watcher until the current event is complete.
 func (w *World) addReport(e trace.Event) {
-	e.Kind, e.T = trace.Violation, w.now
+	if e.T = w.now; !e.Kind.IsReport() {
+		e.Kind = trace.Violation
+	}
 	w.pendingReports = append(w.pendingReports, e)
 }
 

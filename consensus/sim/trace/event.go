@@ -16,6 +16,7 @@
 //	text.go   events as lines of text, for terminals and tests
 //	names.go  the names of kinds and causes
 //	keys.go   which key a Register event is about
+//	account.gowhat has become of each write
 //	watch.go  the interface for checks that look at every event
 package trace
 
@@ -132,6 +133,11 @@ const (
 	// or 0 if a stop has exceeded its time limit.
 	Signal
 
+	// Account is a report of the checks: the confirmed write B of client Peer, whose command is text D, now has the Fate Sub
+	// instead of C. Node is the leader that lacks a missing write, and otherwise the node that has it or had it last.
+	// A is its index in the log of a node that has or had it, or 0.
+	Account
+
 	kindCount
 )
 
@@ -154,6 +160,9 @@ func KindOfNote(k consensus.NoteKind) Kind {
 func (k Kind) IsNote() bool {
 	return k >= Rule && k <= Compact || k == Members || k == Register || k == Replicas || k == Flush
 }
+
+// IsReport reports whether events of this kind come from the checks. They can appear between the events of one step.
+func (k Kind) IsReport() bool { return k == Violation || k == Account }
 
 // Values of Event.Sub. Each name begins with the kind of event that has the value.
 const (
@@ -240,13 +249,13 @@ func (e *Event) Sentence(p *consensus.Protocol) string {
 	return ""
 }
 
-// Digest is a running hash of the events of a run, in order. Violations are not included, so the
+// Digest is a running hash of the events of a run, in order. Reports are not included, so the
 // digest is the same with and without checks.
 type Digest uint64
 
 // Add returns the digest with one more event.
 func (d Digest) Add(e *Event) Digest {
-	if e.Kind == Violation {
+	if e.Kind.IsReport() {
 		return d
 	}
 	return d.mix(e.weightedSum())
@@ -261,7 +270,7 @@ func (d Digest) mix(sum uint64) Digest {
 // AddAll returns the digest with more events, in order.
 func (d Digest) AddAll(events []Event) Digest {
 	for i := range events {
-		if e := &events[i]; e.Kind != Violation {
+		if e := &events[i]; !e.Kind.IsReport() {
 			d = d.mix(e.weightedSum())
 		}
 	}

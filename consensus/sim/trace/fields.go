@@ -148,6 +148,12 @@ func (e *Event) Invariant() int { return int(e.Sub) }
 // Variant returns which sentence describes a Violation; see consensus.Invariant.Sentence.
 func (e *Event) Variant() uint32 { return e.D }
 
+// Fate returns the new fate of the write of an Account event, which also has a Seq, a TextID and an Index.
+func (e *Event) Fate() Fate { return min(Fate(e.Sub), FateLost) }
+
+// FormerFate returns the fate that the write of an Account event had before.
+func (e *Event) FormerFate() Fate { return Fate(min(e.C, uint32(FateLost))) }
+
 // Clients.
 
 // TextID returns the number of the text (see Log.Text) of an Invoke, Response, Served, Operate, Refused, Remark or trap.

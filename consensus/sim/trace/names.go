@@ -15,6 +15,7 @@ var kindNames = [kindCount]string{
 	Pause: "pause", Wake: "wake", Served: "served", Lie: "lie",
 	Members: "members", Wipe: "wipe", Added: "added", Removed: "removed", Operate: "operate", Byzantine: "liar", Remark: "remark",
 	Register: "register", Manual: "manual", Automatic: "automatic", Replicas: "replicas", Flush: "flush", Signal: "signal",
+	Account: "account",
 }
 
 // ExitNames has the name of each Exit, which is also the action that causes it.

@@ -94,6 +94,8 @@ func (p *Printer) describe(e *Event) string {
 			return p.ruleName(e.Rule) + ": " + sentence
 		}
 		return p.ruleName(e.Rule) + " outcome " + itoa(e.Outcome())
+	case Account:
+		return e.Peer.String() + " #" + itoa(e.Seq()) + " is " + e.Fate().String()
 	case Violation:
 		if e.Invariant() < len(p.Protocol.Invariants) {
 			return p.Protocol.Invariants[e.Invariant()].ID + ": " + e.Sentence(p.Protocol)
