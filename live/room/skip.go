@@ -96,7 +96,7 @@ func (r *Room) findNextBeat() (beat, nextSearch consensus.Time) {
 // retransmissions to a node that is down or cut off.
 func (r *Room) isBeat(e *trace.Event) bool {
 	switch e.Kind {
-	case trace.Send, trace.Loss, trace.Duplicate, trace.Delay, trace.TimerFire, trace.Rule:
+	case trace.Send, trace.Loss, trace.Duplicate, trace.Delay, trace.TimerFire, trace.Rule, trace.Flush:
 		return false
 	case trace.Deliver:
 		isHeartbeat := func(m consensus.MessageInfo) bool { return m.Kind == e.MessageKind() && m.IsHeartbeat }

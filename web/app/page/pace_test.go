@@ -55,7 +55,7 @@ func watch(p *pagetest.Visitor, done func(*player.Side) bool) (total, longestGap
 		for i := from; i < s.Cursor.Events; i++ {
 			switch e := s.Run.Event(i); e.Kind {
 			case trace.Role, trace.Term, trace.Vote, trace.Tally, trace.Leader, trace.Entry, trace.Register, trace.Commit, trace.Chosen,
-				trace.Apply, trace.Replicas, trace.Flush, trace.Refuse, trace.Response, trace.GiveUp:
+				trace.Apply, trace.Replicas, trace.Refuse, trace.Response, trace.GiveUp:
 				gap = 0
 			case trace.Send:
 				if isRefusal := e.Flags&consensus.FlagNo != 0; isRefusal || e.IsClientMessage() {

@@ -21,6 +21,10 @@ const (
 	quietSlowdown              = 4
 )
 
+// riskSpeed, 1/20, limits fast-forwarding while a confirmed write is at risk. That leaves a reader the time to crash its
+// node, and still reaches a failover within seconds.
+const riskSpeed = SpeedDefault + 3
+
 // LoopPauseMin is the shortest real time for which a looping figure waits at a stop.
 const LoopPauseMin = 2 * consensus.Second
 
@@ -61,7 +65,13 @@ func (p Pacer) Legs(from consensus.Time) iter.Seq[Leg] {
 func (p Pacer) LegAt(t consensus.Time) Leg {
 	last, next := p.beatsAround(t)
 	leg := p.legBetween(last, next, t)
-	if !leg.IsQuiet || slices.ContainsFunc(p.Runs, func(run *view.Run) bool { return expectsProgress(run, t) }) {
+	if !leg.IsQuiet {
+		return leg
+	}
+	if slices.ContainsFunc(p.Runs, func(run *view.Run) bool { return expectsProgress(run, t) }) {
+		if slices.ContainsFunc(p.Runs, func(run *view.Run) bool { return run.IsWriteAtRisk(run.CountEventsUntil(t)) }) {
+			leg.RealTime = max(leg.RealTime, max(p.Speed, riskSpeed).realDuration(leg.To-leg.From))
+		}
 		return leg
 	}
 	// An idle or stuck cluster has nothing to hurry to. Its heartbeats are all there is to see, so only the time between

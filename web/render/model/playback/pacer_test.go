@@ -61,3 +61,25 @@ func TestThePacerHurriesOnlyTowardProgress(t *testing.T) {
 		}
 	}
 }
+
+func TestThePacerLeavesTimeToLoseAWrite(t *testing.T) {
+	const (
+		alone = "engine kafka\nmachine kv\nnodes 4\nclients 2\noption min.insync.replicas 1\nat 100ms crash n3\nat 100ms crash n4\n"
+		write = "at 2s request c1 via n2: set x 1\n"
+		later = "at 4.9s restart n3\n"
+	)
+	for name, c := range map[string]struct {
+		script   string
+		from, to consensus.Time // the range of where ten seconds lead from 2.1s
+	}{
+		"only the flush lies ahead": {alone + write, 2200 * ms, 2590 * ms},
+		"a repair lies ahead":       {alone + write + later, 2590 * ms, 2610 * ms},
+		"nothing is at risk":        {alone + later, 4900 * ms, 9000 * ms},
+		"the write is flushed":      {"option log.flush.interval.ms 1ms\n" + alone + write + later, 4900 * ms, 9000 * ms},
+	} {
+		p := playback.Pacer{Runs: []*view.Run{viewtest.Open(t, c.script).Until(6000 * ms).Run}, Speed: playback.SpeedDefault, End: 6000 * ms}
+		if got := p.Advance(2100*ms, 10*consensus.Second); got < c.from || got > c.to {
+			t.Errorf("%s: ten seconds lead to %v, want %v to %v", name, got, c.from, c.to)
+		}
+	}
+}

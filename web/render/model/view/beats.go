@@ -7,7 +7,8 @@ import (
 )
 
 // Beat is a moment at which the story of a run advances: a node changes its state or sends news, a client acts, or a
-// fault occurs. Heartbeats, and retransmissions that cannot arrive, are not beats.
+// fault occurs. Heartbeats, and retransmissions that cannot arrive, are not beats. Neither is a background flush:
+// hurrying to it would skip the time in which a crash loses data.
 type Beat struct {
 	At        consensus.Time
 	BusyUntil consensus.Time // when the messages of this beat and all earlier ones are due; at least At
@@ -28,7 +29,7 @@ func (x *Index) addBeat(at, busyUntil consensus.Time) {
 // addBlockBeat records the beat of the block that is being closed, if it has one.
 func (x *Index) addBlockBeat(run *Run) {
 	b := &x.block
-	changesState := b.class > ClassRule
+	changesState := b.class > ClassRule && !b.onlyFlushes
 	if changesState {
 		x.addBeat(b.at, b.at)
 	}

@@ -50,6 +50,7 @@ type block struct {
 	followsBoot    bool // this is the node's first step after a Boot
 	hasChanges     bool // the state changed, or the step has a notable rule or message
 	hasNotableRule bool
+	onlyFlushes    bool // its only change of state is a flush
 	hasEntries     bool
 	class          Class    // the class of the most important change
 	pendingEvents  []uint32 // the events that get a line if something changed: Rule events, and Send events of lies
@@ -120,7 +121,9 @@ func (x *Index) addToBlock(run *Run, i int, e *trace.Event) {
 		}
 	case trace.Entry, trace.Truncate, trace.Compact, trace.Register, trace.Flush:
 		b.hasEntries = b.hasEntries || e.Kind == trace.Entry
+		onlyFlushes := e.Kind == trace.Flush && !b.hasChanges
 		b.recordChange(ClassLog)
+		b.onlyFlushes = onlyFlushes
 		b.fallbackEvent = uint32(i) + 1
 	case trace.Commit, trace.Chosen, trace.Apply:
 		b.recordChange(ClassCommit)
@@ -164,7 +167,7 @@ func IsFirstAfterSetup(run *Run, i int) bool {
 // recordChange records a change of class c in the block. The block keeps its most important class: ClassCommit, then
 // ClassElection, then ClassLog.
 func (b *block) recordChange(c Class) {
-	b.hasChanges = true
+	b.hasChanges, b.onlyFlushes = true, false
 	isFirstChange := b.class < ClassElection
 	if isFirstChange || c == ClassCommit || c == ClassElection && b.class == ClassLog {
 		b.class = c

@@ -45,6 +45,15 @@ func (l *Base) DrawBackdrop() {
 // DrawTimers draws nothing: all timers are arcs.
 func (*Base) DrawTimers() {}
 
+// DrawCountdown draws a text in a box, and below it a bar of the time that a timer has left.
+func (l *Base) DrawCountdown(text string, timer trace.Timer, b display.Box) {
+	color, y, height := l.TextOfHue(view.NamedHue("orange")), b.Y+b.H*.62, min(7*l.Scale, b.H*.3)
+	style := display.Style{Fill: color, Stroke: l.Paper, Width: 3, Bold: true}
+	l.WriteCentered(text, display.Box{X: b.X - 4, Y: b.Y, W: b.W + 8, H: b.H * .55}, style, 11*l.Scale)
+	l.Rect(display.Style{Fill: l.SurfaceColor(), Stroke: color, Width: 1.25}, b.X, y, b.W, height, height/3)
+	l.Rect(display.Style{Fill: color}, b.X, y, b.W*cluster.RemainingFraction(timer, l.Now), height, height/3)
+}
+
 // HasTimerArc is true for all nodes.
 func (*Base) HasTimerArc(consensus.NodeID) bool { return true }
 

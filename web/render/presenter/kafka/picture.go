@@ -128,7 +128,6 @@ func (l *layout) drawController(n *trace.Node) {
 // DrawTimers shows, after the end of each lagging follower's log, how long the leader will keep waiting for it.
 func (l *layout) DrawTimers() {
 	first, last := l.shownRecords()
-	scale, color := l.Scale, l.TextOfHue(view.NamedHue("orange"))
 	for _, id := range l.replicas.Lagging.Members() {
 		next := max(l.State.Node(id).LastIndex()+1, first)
 		if next > last || l.replicas.Record(l.State.Node(id), next).State != rows.Vacant {
@@ -136,13 +135,10 @@ func (l *layout) DrawTimers() {
 		}
 		b, text := l.CellBox(id, int(next-first)), l.Run.Lang.Get("replicas.lag")
 		b.X += 2
-		if b.W = max(0, min(l.Cards[id-1].X+l.Cards[id-1].W-b.X-2, 116*scale)); b.W < 84*scale {
+		if b.W = max(0, min(l.Cards[id-1].X+l.Cards[id-1].W-b.X-2, 116*l.Scale)); b.W < 84*l.Scale {
 			text = l.Run.Lang.Get("replicas.lag-brief")
 		}
-		y, height := b.Y+b.H*.62, min(7*scale, b.H*.3)
-		l.WriteCentered(text, display.Box{X: b.X - 4, Y: b.Y, W: b.W + 8, H: b.H * .55}, display.Style{Fill: color, Bold: true}, 11*scale)
-		l.Rect(display.Style{Fill: l.SurfaceColor(), Stroke: color, Width: 1.25}, b.X, y, b.W, height, height/3)
-		l.Rect(display.Style{Fill: color}, b.X, y, b.W*cluster.RemainingFraction(l.replicas.LagTimer, l.Now), height, height/3)
+		l.DrawCountdown(text, l.replicas.LagTimer, b)
 	}
 }
 

@@ -1,6 +1,8 @@
 package redis
 
 import (
+	"strings"
+
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
@@ -10,7 +12,9 @@ import (
 // presenterOf returns the presenter of a run of this system.
 func presenterOf(run *view.Run) *Presenter { return run.Presenter.(*Presenter) }
 
-func (p *Presenter) Reset(*view.Run) { *p = Presenter{} }
+func (p *Presenter) Reset(*view.Run) {
+	*p = Presenter{acks: map[view.NetworkLink]*view.History[consensus.Time]{}}
+}
 
 func (p *Presenter) Observe(run *view.Run, i int, e *trace.Event) {
 	switch n := run.Head().Node(e.Node); {
@@ -21,6 +25,12 @@ func (p *Presenter) Observe(run *view.Run, i int, e *trace.Event) {
 		} else if last.Primary == consensus.None {
 			p.appointments.Add(i, appointment{Primary: e.Peer})
 		}
+	case e.Kind == trace.Deliver && !e.IsClientMessage() && strings.HasPrefix(run.MessageInfo(e.MessageKind()).Name, "REPLCONF ACK"):
+		link := view.NetworkLink{e.Peer, n.ID}
+		if p.acks[link] == nil {
+			p.acks[link] = new(view.History[consensus.Time])
+		}
+		p.acks[link].Add(i, e.T)
 	case e.Kind == trace.Entry && p.tails[n.ID].After(i).RemovedAt == e.T:
 		// A full resynchronization replaces the tail in the same step.
 	default:

@@ -54,6 +54,40 @@ func exitStatus(run *view.Run, n *trace.Node) string {
 	return ""
 }
 
+// lagAllowance returns the time for which a primary still counts enough replicas to accept writes. It is set only if the
+// primary is cut off from replicas that it needs, and stays set after it has run out.
+func lagAllowance(m shape.Moment, n *trace.Node) trace.Timer {
+	run, st := m.Run, m.State
+	needed := int(run.Option(st, run.OptionIndex(run.Protocol.Quorum.MinReplicasOption)))
+	if needed == 0 || !n.Up || !run.Role(n.Role).IsLeader {
+		return trace.Timer{}
+	}
+	var lastAcks []consensus.Time // of the replicas that have fallen silent
+	reached := run.Cluster().Reachable(st, n.ID)
+	for _, id := range run.Cluster().NodesWith(st, consensus.Stores).Minus(consensus.SetOf(n.ID)).Members() {
+		acks := presenterOf(run).acks[view.NetworkLink{id, n.ID}]
+		if reached.Has(id) && st.Node(id).Leader == n.ID {
+			needed--
+		} else if acks != nil && acks.After(m.Cursor.Events) > n.UpOrDownSince {
+			lastAcks = append(lastAcks, acks.After(m.Cursor.Events))
+		}
+	}
+	if needed <= 0 || needed > len(lastAcks) {
+		return trace.Timer{}
+	}
+	slices.Sort(lastAcks)
+	span := consensus.Duration(run.Option(st, run.OptionIndex(run.Protocol.Liveness.ReplicaLag)))
+	return trace.Timer{Due: lastAcks[len(lastAcks)-needed] + span, Span: span}
+}
+
+// allowanceText says whether a primary with that lag allowance accepts writes.
+func allowanceText(m shape.Moment, allowance trace.Timer) string {
+	if m.Cursor.T > allowance.Due {
+		return m.Run.Lang.Get("monitors.lag-over")
+	}
+	return m.Run.Lang.Get("monitors.lag")
+}
+
 // holdersOf returns the servers that have a write at index i: in memory if they are up, and otherwise on disk.
 func holdersOf(m shape.Moment, write trace.Cell, i consensus.Index) consensus.NodeSet {
 	return m.State.NodesWhere(func(n *trace.Node) bool {

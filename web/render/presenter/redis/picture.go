@@ -269,6 +269,18 @@ func (l *layout) DrawCard(n *trace.Node) {
 	}
 }
 
+// DrawTimers shows, above a primary that has lost its replicas, how long it will keep accepting writes.
+func (l *layout) DrawTimers() {
+	for i := l.monitors; i < len(l.State.Nodes); i++ {
+		n, p := &l.State.Nodes[i], l.Nodes[i]
+		if allowance := lagAllowance(l.Moment(), n); allowance.IsSet() && !n.IsShuttingDown() {
+			size := display.Pt(min(l.Cards[i].W-8, 100*l.Scale), 22*l.Scale)
+			b := display.BoxAround(display.Pt(p.X, p.Y-l.NodeRadius*1.8-size.Y/2), size)
+			l.DrawCountdown(allowanceText(l.Moment(), allowance), allowance, b)
+		}
+	}
+}
+
 func (l *layout) DescribeCard(n *trace.Node) (words []string) {
 	if !n.Up {
 		words = append(words, exitStatus(l.Run, n))
@@ -276,6 +288,9 @@ func (l *layout) DescribeCard(n *trace.Node) (words []string) {
 	if int(n.ID) <= l.monitors {
 		vote, primary := opinion(l.Moment(), n)
 		return append(words, primary, vote)
+	}
+	if allowance := lagAllowance(l.Moment(), n); allowance.IsSet() {
+		words = append(words, allowanceText(l.Moment(), allowance))
 	}
 	cells, _ := lastWrites(l.Moment(), n, l.Columns)
 	return append(words, rows.DescribeCells(cells)...)

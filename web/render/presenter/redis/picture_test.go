@@ -39,7 +39,7 @@ func TestMonitorsTellTheirStory(t *testing.T) {
 		{"at 200ms stop n4\n", 300, 4, "stopped, a=1", "N4 is down", "stopped"},
 		{"at 200ms kill n4\n", 300, 4, "killed, a=1 erased", "N4 is down", "killed"},
 		{lone, 900, 1, "N4: ODOWN, 1 of 3 votes", "no Sentinel can get 2 of 3 votes", "erased"},
-		{"at 50ms option min-replicas-to-write 1\nat 200ms crash n5\nat 200ms crash n6\nat 2s request c1 via n4: set b 2\n", 2100, 4, "a=1 only here", "too few replicas", "NOREPLICAS"},
+		{"at 50ms option min-replicas-to-write 1\nat 200ms crash n5\nat 200ms crash n6\nat 2s request c1 via n4: set b 2\n", 2100, 4, "refuses writes, a=1 only here", "too few replicas", "NOREPLICAS"},
 	} {
 		s := scenetest.SceneAt(scenetest.Simulate(t, start+c.faults, 4*consensus.Second), c.ms*consensus.Millisecond)
 		s.Stage = scenario.StageRows
@@ -53,6 +53,24 @@ func TestMonitorsTellTheirStory(t *testing.T) {
 		}
 		if _, leader := s.Run.Leader(d.State); s.Run.Leaders(d.State).Len() > 1 && leader != 5 {
 			t.Errorf("%s: the leader is %v, want the newer primary", name, leader)
+		}
+	}
+}
+
+// The primary accepts a write exactly if the picture says that its allowance has not run out.
+func TestLagAllowanceAgreesWithThePrimary(t *testing.T) {
+	const script = "engine redis\nnodes 6\nclients 1\nlatency 1ms jitter 0s\noption min-replicas-to-write %d\n" +
+		"at 200ms crash n5\nat 500ms crash n6\nat %dms request c1 via n4: set a 1\n"
+	for minimum := 1; minimum <= 2; minimum++ {
+		for ms := consensus.Time(1005); ms < 1600; ms += 40 {
+			run := scenetest.Simulate(t, fmt.Sprintf(script, minimum, int(ms)), 2*consensus.Second)
+			s := scenetest.SceneAt(run, (ms+1)*consensus.Millisecond)
+			s.Stage = scenario.StageRows
+			d, want := new(cluster.Picture).Prepare(nil, 390, 280, &s), "refuses writes"
+			if d.State.Node(4).LastIndex() > 0 {
+				want = "max-lag running out"
+			}
+			scenetest.Expect(t, fmt.Sprintf("minimum %d at %d ms", minimum, ms), d.Layout.DescribeCard(d.State.Node(4))[0], want)
 		}
 	}
 }

@@ -21,6 +21,7 @@ type Presenter struct {
 	standard.Presenter
 	appointments view.History[appointment]
 	tails        view.Tails
+	acks         map[view.NetworkLink]*view.History[consensus.Time] // when a server last got a replica's report
 }
 
 // TextVariants returns the wording for servers and Sentinels.
