@@ -204,6 +204,9 @@ const (
 	PurposeMaxClockDrift                         // the drift in % that the options with AssumesBoundedClockDrift tolerate
 	PurposeAutoLeaveJoint                        // the leader leaves a joint configuration without the operator
 	PurposeFence                                 // a write that a new leader has missed cannot take effect later
+	// PurposePersistence gets writes to the disk sooner. The safest value is Max, or Min for a duration. Such an option may
+	// have no effect without those before it in the table.
+	PurposePersistence
 )
 
 // OptionIndex returns the index in Options of the option with this name, or -1.

@@ -44,6 +44,9 @@ these settings allow" (0, with the reason) or "unknown" (5). An invariant that b
 a violation too. After the run, standard error lists the operator requests that were refused and
 the guarantees that no longer apply, for example after a disk was wiped. A plugin that was sent no requests
 is only checked for a leader.
+
+-format what-if shows what would have prevented a failure: it replays the same faults once for each change of
+a setting, and prints what went wrong and what was refused. Its exit status is 0 whatever the rows say.
 `
 
 // runOptions are the flags of parley run. Only those that are given override the script.
@@ -63,18 +66,18 @@ func newRunFlags(o *runOptions) *pflag.FlagSet {
 	f.Uint64Var(&o.seed, "seed", defaultSetup.Seed, "seed for all randomness")
 	f.StringVar(&o.duration, "for", scenario.DurationDefault.String(), "virtual `TIME` to run for, such as 500ms or 10s")
 	f.StringVar(&o.scriptFile, "script", "", "script `FILE`, in place of the argument")
-	f.StringVar(&o.format, "format", "", "story, text, json (one object per line) or link (default: story on a terminal, otherwise text)")
+	f.StringVar(&o.format, "format", "", "story, text, json (one object per line), link or what-if (default: story on a terminal, otherwise text)")
 	return f
 }
 
-var runFormats = []string{"story", "text", "json", "link"}
+var runFormats = []string{"story", "text", "json", "link", "what-if"}
 
 func (o *runOptions) run(ctx context.Context, c *invocation) error {
 	if file, ok := c.stdout.(*os.File); ok && term.IsTerminal(int(file.Fd())) {
 		o.format = cmp.Or(o.format, "story")
 	}
 	if o.format = cmp.Or(o.format, "text"); !slices.Contains(runFormats, o.format) {
-		return wrongUsage(fmt.Errorf("-format must be story, text, json or link, not %q", o.format))
+		return wrongUsage(fmt.Errorf("-format must be story, text, json, link or what-if, not %q", o.format))
 	}
 	script, err := o.buildScript(ctx, c)
 	if err != nil {
@@ -89,9 +92,12 @@ func (o *runOptions) run(ctx context.Context, c *invocation) error {
 			return err
 		}
 	}
-	if o.format == "link" {
+	switch o.format {
+	case "link":
 		_, err = fmt.Fprintln(c.stdout, link)
-	} else {
+	case "what-if":
+		err = printWhatIf(ctx, script, c.stdout)
+	default:
 		err = o.printRun(ctx, c, script)
 	}
 	return cmp.Or(o.openRun(ctx, c, link), err)

@@ -39,6 +39,19 @@ func (w *World) firstInFlight(wanted messageOnLink) (slot uint32, ok bool) {
 	return slot, ok
 }
 
+// InFlight returns the send numbers of the messages of a kind on a link, in ascending order: either those that wait to be
+// delivered by hand, or those on their way.
+func (w *World) InFlight(kind consensus.MessageKind, from, to consensus.NodeID, held bool) (numbers []uint32) {
+	wanted := messageOnLink{kind, from, to}
+	for i := range w.flights {
+		if f := &w.flights[i]; f.isUnderWay() && f.held == held && wanted.matches(f) {
+			numbers = append(numbers, f.id)
+		}
+	}
+	slices.Sort(numbers)
+	return numbers
+}
+
 // prepareWait prepares an action that has to wait until its message is sent.
 func (w *World) prepareWait(wanted messageOnLink) (performer, error) {
 	if len(w.waitingActions) == waitingActionsMax {
@@ -73,4 +86,12 @@ func (w *World) WaitingActions() (actions []scenario.Action) {
 		actions = append(actions, w.actions[a.actionNumber-1])
 	}
 	return actions
+}
+
+// WaitingActionNumbers returns the positions of the WaitingActions in Actions, from 1.
+func (w *World) WaitingActionNumbers() (numbers []uint32) {
+	for _, a := range w.waitingActions {
+		numbers = append(numbers, a.actionNumber)
+	}
+	return numbers
 }

@@ -154,6 +154,7 @@ var speakers = []string{
 	"wasm/app", "wasm/app/live", "wasm/app/runner", "wasm/internal/webworker", "wasm/tools/tester",
 	"web/render/picture/cluster", "web/render/model/view",
 	"web/render/model/playback", "web/render/export", "web/render/export/slide", "consensus/lab/initial",
+	"consensus/lab/whatif", "consensus/lab/whatif/result",
 }
 
 var (

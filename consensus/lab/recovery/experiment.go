@@ -101,10 +101,8 @@ func (x *experiment) diagnose() (Outcome, []cause) {
 // left. It returns what it has removed, and the last copy with its outcome.
 func (x *experiment) findCure() (removed []cause, p *probe, outcome Outcome) {
 	p, outcome = x.control, Stalled
-	for i, r := range p.cluster.Protocol.Rules {
-		if p.state.RulesOff.Has(consensus.RuleNumber(i + 1)) {
-			removed = append(removed, suspicion(phrase.Format("the rule {1} is off", r.ID), scenario.Action{Kind: scenario.SwitchOn, Text: r.ID}))
-		}
+	for _, a := range scenario.SwitchRulesOn(p.cluster.Protocol, p.state.RulesOff) {
+		removed = append(removed, suspicion(phrase.Format("the rule {1} is off", a.Text), a))
 	}
 	if len(removed) > 0 {
 		p, outcome = x.try(removed)

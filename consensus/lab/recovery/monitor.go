@@ -162,6 +162,27 @@ func (m *Monitor) Timeout() consensus.Duration {
 	return max(timer, roundTripsPerTimeout*m.roundTrip)
 }
 
+// ReactionTime returns how long after CalmAt a leader may still serve as if nothing had happened.
+func (m *Monitor) ReactionTime() consensus.Duration {
+	if p := m.cluster.Protocol; m.option(p.Quorum.MinReplicasOption) > 0 { // A leader counts a lost replica for a while.
+		return m.Timeout() + consensus.Duration(m.option(p.Liveness.ReplicaLag))
+	}
+	return m.Timeout()
+}
+
+// HasLoad reports whether the built-in load is on.
+func (m *Monitor) HasLoad() bool {
+	return m.cluster.Parameter(m.state, scenario.Pace, consensus.None, consensus.None) > 0
+}
+
+// Leaders returns the nodes that consider themselves the leader. It is empty if the algorithm keeps no leader.
+func (m *Monitor) Leaders() consensus.NodeSet {
+	if !m.needsLeader() {
+		return consensus.NodeSet{}
+	}
+	return m.leaders
+}
+
 // IsServing reports whether one of the script's clients got a response more than a timeout after the last disturbance.
 // Earlier responses may come from a leader that is about to be deposed.
 func (m *Monitor) IsServing() bool { return m.respondedAt > m.CalmAt+m.Timeout() }

@@ -70,9 +70,8 @@ func (m *Monitor) Probe() Verdict {
 		return v
 	}
 	v.Why = m.noteOnClients(latency)
-	hasLoad := m.cluster.Parameter(m.state, scenario.Pace, consensus.None, consensus.None) > 0
 	isServed := !m.isWaiting || m.IsServing() && m.respondedAt >= m.world.Now()-m.Timeout()
-	if !hasLoad || isServed && m.failures == 0 {
+	if !m.HasLoad() || isServed && m.failures == 0 {
 		return v
 	}
 	loaded, _ := m.examine(true)
@@ -130,12 +129,8 @@ func (m *Monitor) newProbe(underLoad bool, removed ...cause) *probe {
 		}
 	}
 	p.runUntil(p.fork.Now()) // to observe the fork's switch to automatic delivery
-	// Until a timeout after the last fault, a leader may be serving that is about to be deposed. All copies start asking
-	// at the same time, so that a change without effect cannot succeed by luck.
-	start := p.CalmAt + m.Timeout()
-	if m.option(protocol.Quorum.MinReplicasOption) > 0 { // A leader counts a lost replica for a while.
-		start += consensus.Duration(m.option(protocol.Liveness.ReplicaLag))
-	}
+	// All copies start asking at the same time, so that a change without effect cannot succeed by luck.
+	start := p.CalmAt + m.ReactionTime()
 	for _, c := range removed {
 		for _, a := range c.cure {
 			_ = p.fork.Act(a) // An impossible change cures nothing.

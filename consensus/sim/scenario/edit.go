@@ -45,6 +45,16 @@ func (k ActionKind) IsAlgorithmSpecific() bool {
 // SwitchesRule reports whether the action switches a rule off or on.
 func (a Action) SwitchesRule() bool { return a.Kind.Has(FieldRule) }
 
+// SwitchRulesOn returns an action for each rule in a set that switches it on.
+func SwitchRulesOn(p *consensus.Protocol, rules consensus.RuleSet) (actions []Action) {
+	for i := range p.Rules {
+		if rules.Has(consensus.RuleNumber(i + 1)) {
+			actions = append(actions, Action{Kind: SwitchOn, Text: p.Rules[i].ID})
+		}
+	}
+	return actions
+}
+
 // FitsCluster reports whether a cluster of this size has the action's Node, Peer and Groups. It ignores clients.
 func (a *Action) FitsCluster(nodes int) bool {
 	named := consensus.SetOf(a.Node, a.Peer)

@@ -109,6 +109,7 @@ var optionTable = [...]consensus.OptionInfo{
 		Name: "log.flush.interval.ms", Label: "log.flush.interval.ms", Unit: "ms", ImpliedUnit: "ms",
 		Default: 30_000 * ms / speedup, Min: ms, Max: 3_600_000 * ms,
 		Description: "A record stays in memory for up to this long. In Kafka, that also takes log.flush.scheduler.interval.ms. By default it leaves flushing to the operating system, and Linux waits about 30 seconds.",
+		Purpose:     consensus.PurposePersistence,
 	},
 	optRegistrationTimeout: {
 		Name: "initial.broker.registration.timeout.ms", Label: "initial.broker.registration.timeout.ms", Unit: "ms", ImpliedUnit: "ms",

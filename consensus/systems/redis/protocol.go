@@ -128,6 +128,7 @@ var optionTable = [...]consensus.OptionInfo{
 	optAppendOnly: {
 		Name: "appendonly", Label: "appendonly", Unit: "on", Max: 1,
 		Description: "On: servers append every write to a file. Off: a server restarts with its last snapshot, or empty.",
+		Purpose:     consensus.PurposePersistence,
 	},
 	optQuorum: {
 		Name: "quorum", Label: "quorum", Default: 2, Min: 1, Max: sentinelCount,
@@ -154,6 +155,7 @@ var optionTable = [...]consensus.OptionInfo{
 		Name: "appendfsync", Label: "appendfsync", Max: fsyncAlways, OnlyChoices: true,
 		Choices:     []consensus.Choice{{Name: "everysec", Value: fsyncEverySecond}, {Name: "always", Value: fsyncAlways}},
 		Description: "When the append-only file reaches the disk: every second (100 ms here), or before each reply. A crash loses the rest, but a kill does not.",
+		Purpose:     consensus.PurposePersistence,
 	},
 }
 

@@ -26,8 +26,8 @@ type Row struct {
 	Verdict Verdict
 
 	Broken  []string // the names of the invariants that broke
-	Harm    []string // what went wrong for clients: "2 of 3 confirmed writes lost"
-	Price   []string // what was refused or left unanswered: "2 of 3 writes refused"
+	Harm    []string // what went wrong for clients: "confirmed writes lost: 2 of 3"
+	Price   []string // what was refused or left unanswered: "writes refused: 2 of 3"
 	Remarks []string // sentences on how the replay differs from the original run, or what is unknown
 
 	// Script plays the replay. The row describes it at End, which includes the time to settle.
@@ -71,7 +71,7 @@ func Conclusion(rows []Row) string {
 	case anyChange(Safe):
 		return phrase.Format("This holds for these faults only.")
 	case anyChange(Diverged):
-		return phrase.Format("Where a change helped, the faults also played out differently, so it may have been luck.")
+		return phrase.Format("Where a change helped, your actions also played out differently. This holds for these replays only.")
 	case anyChange(Unknown):
 		return phrase.Format("No single change is known to help, but some replays were inconclusive.")
 	}

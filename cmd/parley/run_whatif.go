@@ -1,0 +1,66 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"text/tabwriter"
+
+	"parley/consensus/lab/whatif"
+	"parley/consensus/lab/whatif/result"
+	"parley/consensus/sim/scenario"
+	"parley/internal/phrase"
+)
+
+// printWhatIf replays a script once for each single change, and prints the table.
+func printWhatIf(ctx context.Context, s scenario.Script, out io.Writer) error {
+	changes, err := whatif.Changes(s)
+	if err != nil {
+		return wrongInput(err)
+	}
+	table, err := whatif.New(s, changes)
+	if err != nil {
+		return wrongInput(err)
+	}
+	for !table.Advance() {
+		if ctx.Err() != nil {
+			return fmt.Errorf("stopped after %d of %d replays", len(table.Rows), table.Len())
+		}
+	}
+	_, err = io.WriteString(out, formatWhatIf(table.Rows))
+	return err
+}
+
+// formatWhatIf returns a complete table, with the remarks as footnotes.
+func formatWhatIf(rows []result.Row) string {
+	var grid strings.Builder
+	columns := tabwriter.NewWriter(&grid, 0, 0, 3, ' ', 0)
+	headings := result.Headings()
+	fmt.Fprintln(columns, "\t"+strings.Join(headings[:], "\t"))
+	var notes []string
+	for _, row := range rows {
+		label, cells := row.Label, row.Cells()
+		if len(row.Remarks) > 0 {
+			mark := fmt.Sprintf("[%d]", len(notes)+1)
+			label += " " + mark
+			notes = append(notes, mark+" "+strings.Join(row.Remarks, "\n    ")+"\n")
+		}
+		for i := range max(len(cells[0]), len(cells[1]), len(cells[2])) {
+			line := label
+			for _, cell := range cells {
+				if line += "\t"; i < len(cell) {
+					line += cell[i]
+				}
+			}
+			fmt.Fprintln(columns, phrase.English(line))
+			label = ""
+		}
+	}
+	columns.Flush()
+	text := result.Title() + "\n\n"
+	for line := range strings.Lines(grid.String()) {
+		text += strings.TrimRight(line, " \n") + "\n"
+	}
+	return phrase.English(text + "\n" + strings.Join(notes, "") + result.Conclusion(rows) + "\n")
+}

@@ -1,0 +1,164 @@
+package whatif
+
+import (
+	"cmp"
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/sim/scenario"
+	"parley/internal/phrase"
+)
+
+// Change is a setting that holds for a whole run. Its actions set an option, switch a rule, or set a parameter everywhere.
+// Their times are ignored. There is more than one only if a setting has no effect without another.
+type Change []scenario.Action
+
+// Changes returns the changes that are worth trying for a script: each disabled rule, the options that decide the
+// algorithm's guarantees, and persistence. It fails if the catalog cannot run the script.
+func Changes(s scenario.Script) ([]Change, error) {
+	config, err := catalog.Config(s.Setup)
+	if err != nil {
+		return nil, err
+	}
+	p := config.Algorithm.Protocol
+	var changes []Change
+	for _, a := range scenario.SwitchRulesOn(p, rulesEverOff(&s, p)) {
+		changes = append(changes, Change{a})
+	}
+	var persistence Change
+	for i := range p.Options {
+		o := &p.Options[i]
+		for _, value := range valuesToTry(p, o, &s.Setup) {
+			if holdsThroughout(&s, p, o.Name, value) {
+				continue
+			}
+			c := Change{{Kind: scenario.SetOption, Text: o.Name, Value: value}}
+			if o.Purpose&consensus.PurposePersistence != 0 {
+				persistence = slices.Concat(persistence, c)
+				c = persistence
+			}
+			if _, err := c.apply(s, p); err == nil { // Another option may require the present value.
+				changes = append(changes, c)
+			}
+		}
+	}
+	return changes, nil
+}
+
+func rulesEverOff(s *scenario.Script, p *consensus.Protocol) consensus.RuleSet {
+	off := s.Setup.Settings(p).Off
+	for _, a := range s.Actions {
+		if r, ok := p.Rule(a.Text); ok && a.Kind == scenario.SwitchOff {
+			off = off.With(r)
+		}
+	}
+	return off
+}
+
+func holdsThroughout(s *scenario.Script, p *consensus.Protocol, option string, value int64) bool {
+	return s.Setup.OptionValue(p, option) == value && !slices.ContainsFunc(s.Actions, func(a scenario.Action) bool {
+		return a.Kind == scenario.SetOption && a.Text == option && a.Value != value
+	})
+}
+
+// valuesToTry returns the usual values of a defining option, the safe value of another that affects safety, or nil.
+func valuesToTry(p *consensus.Protocol, o *consensus.OptionInfo, setup *scenario.Setup) []int64 {
+	relaxes := func(when consensus.Condition) bool {
+		return slices.ContainsFunc(p.Relaxations, func(r consensus.Relaxation) bool { return r.Option == o.Name && r.When == when })
+	}
+	isDefining := slices.ContainsFunc(p.DefiningOptions, func(d consensus.DefiningOption) bool { return d.Option == o.Name })
+	persists := o.Purpose&consensus.PurposePersistence != 0
+	switch {
+	case isDefining, relaxes(consensus.OptionIs):
+		return usualValues(o, int64(p.NodesWith(consensus.Stores, setup.Nodes, nil).Len()))
+	case relaxes(consensus.OptionOn), o.BreaksInvariant != "", persists && o.Unit == "ms":
+		return []int64{o.Min}
+	case relaxes(consensus.OptionOff), persists:
+		return []int64{o.Max}
+	}
+	return nil
+}
+
+// usualValues returns an option's choices, or else the numbers up to two, a majority of the replicas, and all of them.
+func usualValues(o *consensus.OptionInfo, replicas int64) (values []int64) {
+	for _, c := range o.Choices {
+		values = append(values, c.Value)
+	}
+	if values != nil {
+		return values
+	}
+	for v := o.Min; v <= min(o.Max, replicas); v++ {
+		if v <= 2 || v == replicas/2+1 || v == replicas {
+			values = append(values, v)
+		}
+	}
+	return values
+}
+
+// replaces reports whether an action sets something that the change holds fixed.
+func (c Change) replaces(a scenario.Action) bool {
+	return slices.ContainsFunc(c, func(own scenario.Action) bool {
+		isSameKind := a.Kind == own.Kind || a.SwitchesRule() && own.SwitchesRule()
+		return isSameKind && a.Text == own.Text && a.Parameter == own.Parameter && a.AppliesEverywhere()
+	})
+}
+
+// apply returns the changed setup of a script, or an error if the script is invalid with it.
+func (c Change) apply(s scenario.Script, p *consensus.Protocol) (scenario.Setup, error) {
+	setup := &s.Setup
+	setup.Options, setup.RulesOff = slices.Clone(setup.Options), slices.Clone(setup.RulesOff)
+	for _, a := range c {
+		if err := cmp.Or(a.Validate(setup), a.ValidateFor(p)); err != nil {
+			return *setup, err
+		}
+		switch {
+		case a.Kind == scenario.SetOption:
+			setup.Options = slices.DeleteFunc(setup.Options, func(o scenario.Option) bool { return o.Name == a.Text })
+			setup.Options = append(setup.Options, scenario.Option{Name: a.Text, Value: a.Value})
+		case a.SwitchesRule():
+			setup.RulesOff = slices.DeleteFunc(setup.RulesOff, func(id string) bool { return id == a.Text })
+			if a.Kind == scenario.SwitchOff {
+				setup.RulesOff = append(setup.RulesOff, a.Text)
+			}
+		case a.Kind == scenario.SetParameter && a.AppliesEverywhere():
+			setup.Parameters[a.Parameter] = a.Value
+		default:
+			return *setup, phrase.Errorf("a replay can change only an option, a rule, or a parameter of the whole cluster")
+		}
+	}
+	if err := cmp.Or(s.Validate(), s.ValidateFor(p)); err != nil {
+		return *setup, err
+	}
+	values := setup.Settings(p).Options
+	for _, a := range s.Actions {
+		if a.Kind == scenario.SetOption && !c.replaces(a) {
+			values[p.OptionIndex(a.Text)] = a.Value
+			if err := scenario.CheckRequirements(p, values); err != nil {
+				return *setup, err
+			}
+		}
+	}
+	return *setup, nil
+}
+
+// label returns a phrase that names a valid change.
+func (c Change) label(p *consensus.Protocol) string {
+	if len(c) == 0 {
+		return phrase.Format("Your run")
+	}
+	if len(c) > 1 {
+		return phrase.Format("{1}, {2}", c[:1].label(p), c[1:].label(p))
+	}
+	a := c[0]
+	rule, _ := p.Rule(a.Text)
+	switch a.Kind {
+	case scenario.SwitchOn:
+		return phrase.Format("Rule on: {1}", p.Rules[rule-1].Title)
+	case scenario.SwitchOff:
+		return phrase.Format("Rule off: {1}", p.Rules[rule-1].Title)
+	case scenario.SetParameter:
+		return a.Parameter.String() + ": " + scenario.FormatParameter(a.Parameter, a.Value)
+	}
+	return a.Text + ": " + scenario.FormatOption(&p.Options[p.OptionIndex(a.Text)], a.Value)
+}
