@@ -140,3 +140,52 @@ func TestLeaderlessPeriodsMatchSampling(t *testing.T) {
 		}
 	}
 }
+
+// longestUnanswered tries every period that lies between two events of clients, or lasts until the end of the window.
+func longestUnanswered(events []trace.Event, w Window) (longest consensus.Duration) {
+	isOpenAfter, waiting := make([]bool, len(events)), map[consensus.NodeID]bool{}
+	for i, e := range events {
+		if waiting[e.Node] = true; e.Kind == trace.Response || e.Kind == trace.GiveUp {
+			delete(waiting, e.Node)
+		}
+		isOpenAfter[i] = len(waiting) > 0
+	}
+	events = append(slices.Clone(events), trace.Event{T: w.To})
+	for from := range isOpenAfter {
+		hasGap := false // nobody was waiting for a while, and no request has failed since
+		for to := from + 1; to < len(events) && isOpenAfter[from]; to++ {
+			e := events[to]
+			hasGap = e.Kind != trace.GiveUp && (hasGap || !isOpenAfter[to-1] && e.T > events[to-1].T)
+			if !hasGap {
+				longest = max(longest, e.T-max(events[from].T, w.From))
+			}
+			if e.Kind == trace.Response {
+				break
+			}
+		}
+	}
+	return longest
+}
+
+// Many events share their time. Each window is measured after the whole run, as when the page seeks backward.
+func TestUnansweredPeriodsMatchBruteForce(t *testing.T) {
+	for seed := range uint64(300) {
+		r, meter := rand.New(rand.NewPCG(seed, 0)), NewMeter(Cluster{&consensus.Protocol{}, &scenario.Setup{Nodes: 1}})
+		events, isWaiting, now := make([]trace.Event, 40), map[int]bool{}, consensus.Time(0)
+		for i := range events {
+			client, kind := 1+r.IntN(1+int(seed%3)), trace.Invoke
+			if isWaiting[client] {
+				kind = []trace.Kind{trace.Retry, trace.Response, trace.GiveUp}[r.IntN(3)]
+			}
+			now += consensus.Time(r.IntN(2) * r.IntN(20))
+			events[i], isWaiting[client] = clientEvent(kind, client, now), kind == trace.Invoke || kind == trace.Retry
+			meter.Observe(&events[i])
+		}
+		for end, next := range events {
+			w := Window{From: consensus.Time(r.Int64N(int64(next.T) + 1)), To: next.T, Events: end}
+			if got, want := meter.Unanswered(w), longestUnanswered(events[:end], w); got.Duration() != want {
+				t.Fatalf("seed %d, window %+v: got %+v, want a length of %v", seed, w, got, want)
+			}
+		}
+	}
+}
