@@ -79,6 +79,12 @@ func TestLocalReads(t *testing.T) {
 		{"not local", writes(2) + read(2) + "2 get x, 2 = 1", "10: session order"},
 		{"not a read", writes(2) + "2 cas x 1 3, 2 local, 2 = ok", "8: not linearizable"},
 		{"after a violation", writes(2) + "1 broken, " + read(1), "9: stale read"},
+		{"acknowledged, never applied", writes(1) + "1 set x 2, 1 = ok, " + read(1), "7 misses [4]"},
+		{"acknowledged, applied during the read", writes(1) + "1 set x 2, 1 = ok, 2 get x, 2 local, 1 applied, 2 = 1", "8 misses [4]"},
+		{"never applied, but replaced", "3 set x 1, 1 set x 2, 1 = ok, 3 applied, 3 = ok, " + read(1), ""},
+		{"never applied, and undone", writes(1) + "1 set x 2, 1 = ok, 1 set x 1, 1 = ok, " + read(1), ""},
+		{"only the second makes a difference", writes(1) + "1 set x 1, 1 = ok, 1 set x 2, 1 = ok, " + read(1), "9 misses [6]"},
+		{"never applied, before a swap", writes(1) + "1 cas x 1 2, 1 = ok, 3 cas x 1 3, 3 applied, " + read(3), "9 misses [4]"},
 		{"orders no writes", writes(2) + "3 set x 1, " + read(1) + "1 cas x 2 3, 1 applied, 1 = ok", "9 misses [5]"},
 	}
 	for value := 1; value < 70; value++ { // on both sides of two checkpoints
