@@ -144,7 +144,7 @@ var stories = map[string]struct {
 		breaks:    []string{"kafka.no-loss"},
 		responses: []string{"C1 produce book: 0", "C2 fetch 0: no record at offset 0"}},
 	"redis-every-safeguard": {shows: []string{"WAIT returns 1", "announces N6", "N5 replaces its data with N6's"},
-		breaks:    []string{"redis.no-loss", "redis.one-primary"},
+		breaks:    []string{"redis.no-loss"},
 		responses: []string{"C1 set a 1: ok", "C1 set b 2: ok", "C2 get b: no such key"}},
 	"redis-empty-restart": {shows: []string{"N6 replaces its data with N4's"},
 		breaks:    []string{"redis.no-loss"},

@@ -57,11 +57,6 @@ var invariants = []consensus.Invariant{
 		Violation:   "{node} is the primary but lacks acknowledged writes ({a}), such as {b:node}'s request {c}. The design allows this: Sentinels vote on who leads, but nobody votes on the data.",
 	},
 	{
-		ID: "redis.one-primary", Kind: consensus.OnePrimary, Name: "One primary", Source: sentinelCode, NotGuaranteed: true,
-		Description: "At most one node is the primary at any time. This design does not guarantee it.",
-		Violation:   "{node} and {peer} are both primaries. The design allows this: a primary stays one until a Sentinel demotes it.",
-	},
-	{
 		ID: "redis.election-safety", Kind: consensus.ElectionSafety, Name: "Election Safety", Source: sentinelCode,
 		Description: "At most one Sentinel wins each epoch, as long as none loses its disk.",
 		Violation:   "{node} and {peer} have both won epoch {term}.",
