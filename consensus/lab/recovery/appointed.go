@@ -14,22 +14,18 @@ func (m *Monitor) findReplicas() (group consensus.NodeSet, why string) {
 		return m.findMonitored()
 	}
 	q := m.cluster.Quorums(m.state, m.members)
-	awaitsReplicas := m.option(m.cluster.Protocol.Quorum.AcksOption) != 1
 	running := m.state.NodesWhere(availability.IsRunning)
 	sound := running.Minus(m.state.Wiped.Intersect(q.Electors)) // A replica can copy its data again.
 	canAppoint := func(q consensus.Quorums, s consensus.NodeSet) bool {
 		return q.CanElect(s) && s.Intersect(q.Eligible).Len() > 0
 	}
 	group = m.findGroup(sound, func(q consensus.Quorums, s consensus.NodeSet) bool {
-		return canAppoint(q, s) && (!awaitsReplicas || q.CanDecide(s))
+		return canAppoint(q, s) && q.CanDecide(s)
 	})
 	if group.Len() > 0 {
 		return group, ""
 	}
 	for _, id := range m.leaders.Intersect(running).Members() {
-		if !awaitsReplicas {
-			return consensus.SetOf(id), ""
-		}
 		leader, reachable := m.state.Node(id), m.cluster.Reachable(m.state, id)
 		following := m.state.NodesWhere(func(n *trace.Node) bool { return reachable.Has(n.ID) && n.Leader == id && n.Term == leader.Term })
 		awaited := leader.Replicas[consensus.AwaitedReplicas]
@@ -45,7 +41,7 @@ func (m *Monitor) findReplicas() (group consensus.NodeSet, why string) {
 	case m.findGroup(sound, canAppoint).Len() == 0:
 		why = phrase.Format("no eligible replica ({1}) is up and connected to {2}", q.Eligible.String(), q.Electors.String())
 	default:
-		why = phrase.Format("a write needs {1} replicas, but fewer are up and connected", q.DecisionSize)
+		why = phrase.Format("nothing can be committed, because a write needs {1} replicas and fewer are up and connected", q.DecisionSize)
 	}
 	return group, why
 }
@@ -70,13 +66,39 @@ func (m *Monitor) sessionReason(group consensus.NodeSet) cause {
 	return cause{}
 }
 
+// appointment is the primary that an elector names, and the term in which it was appointed.
+type appointment struct {
+	primary consensus.NodeID
+	term    consensus.Term
+}
+
+// isDeposed reports whether a primary that commits on its own has been replaced: the latest appointment is another node's,
+// and no quorum of the electors still names this one. It will discard its writes when it finds out.
+func (m *Monitor) isDeposed(id consensus.NodeID) bool {
+	if !m.cluster.Protocol.CommitsLocally {
+		return false
+	}
+	q, latest := m.cluster.Quorums(m.state, m.members), appointment{primary: id}
+	var loyal consensus.NodeSet
+	for _, elector := range q.Electors.Members() {
+		a := m.appointments[elector]
+		if a.term > latest.term {
+			latest = a
+		}
+		if a.primary == id {
+			loyal.Add(elector)
+		}
+	}
+	return latest.primary != id && !q.CanElect(loyal)
+}
+
 // findMonitored is findQuorum for a primary that electors watch from outside. A write takes a primary and enough replicas
 // that follow it. One elector can send replicas to the primary that it knows, but only a quorum can promote another.
 func (m *Monitor) findMonitored() (group consensus.NodeSet, why string) {
 	q, running := m.cluster.Quorums(m.state, m.members), m.state.NodesWhere(availability.IsRunning)
 	hasPrimary := func(q consensus.Quorums, s consensus.NodeSet) bool {
 		return m.anyNode(func(n *trace.Node) bool {
-			keeps := s.Intersect(m.leaders).Has(n.Leader)
+			keeps := s.Intersect(m.leaders).Has(n.Leader) && !m.isDeposed(n.Leader)
 			promotes := q.CanElect(s) && s.Intersect(n.Replicas[consensus.EligibleReplicas]).Len() > 0
 			return s.Intersect(q.Electors).Has(n.ID) && (keeps || promotes)
 		})
@@ -87,7 +109,8 @@ func (m *Monitor) findMonitored() (group consensus.NodeSet, why string) {
 	}
 	for _, id := range m.leaders.Intersect(running).Members() {
 		reachable := m.cluster.Reachable(m.state, id).Intersect(q.Acceptors)
-		if following := m.state.NodesWhere(func(n *trace.Node) bool { return reachable.Has(n.ID) && n.Leader == id }); q.CanDecide(following) {
+		following := m.state.NodesWhere(func(n *trace.Node) bool { return reachable.Has(n.ID) && n.Leader == id })
+		if q.CanDecide(following) && !m.isDeposed(id) {
 			return following, ""
 		}
 	}

@@ -28,7 +28,8 @@ func TestVerdictsWithAppointedLeader(t *testing.T) {
 	}{
 		{"the third broker serves", minimumOne + "at 1s crash n2; at 1s crash n3", Works, ""},
 		{"controller down", "at 1s crash n1", Works, ""},
-		{"leader acknowledges alone", "option acks 1; at 1s crash n1; " + followersDown, Works, ""},
+		{"acknowledged, then committed", "option acks 1", Works, ""},
+		{"a deposed leader is asked first", "option acks 1; at 200ms partition n2", Works, ""},
 		{"unclean election", "option unclean.leader.election.enable on; " + onlyStaleReplica, Works, ""},
 
 		{"controller down, leader restarts", "at 1s crash n1; at 1s crash n2; at 1.1s restart n2", Allowed, "without N1"},
@@ -36,6 +37,8 @@ func TestVerdictsWithAppointedLeader(t *testing.T) {
 		{"controller down, follower cut off", "at 1s crash n1; at 1s partition n3", Allowed, "without N1"},
 		{"controller wiped", "at 1s crash n1; at 1s wipe n1; at 1s restart n1; at 1s crash n2", Allowed, "disk of N1"},
 		{"no eligible replica", onlyStaleReplica, Allowed, "no eligible replica (N2)"},
+		{"leader acknowledges alone", "option acks 1; at 1s crash n1; " + followersDown, Allowed, "without N1"},
+		{"only an earlier write commits", "option acks 1; at 300ms request c1 via n2: produce a; " + followersDown, Allowed, "nothing can be committed"},
 		{"below the minimum", followersDown, Allowed, "a write needs 2 replicas"},
 		{"leader reaches only the controller", "at 1s cut n3 > n2; at 1s cut n4 > n2", Allowed, "presumed alive"},
 	} {
@@ -69,9 +72,9 @@ func TestBugsWithAppointedLeader(t *testing.T) {
 		ignored      consensus.InputKind
 	}{
 		{"no failover, two brokers down", minimumOne + "at 1s crash n2; at 1s crash n3", 1, consensus.InputTimer},
-		{"no failover, acks=1", "option acks 1; at 1s crash n2; at 1s crash n3", 1, consensus.InputTimer},
+		{"no failover, acks=1", "option acks 1; at 1s partition n2", 1, consensus.InputTimer},
 		{"controller down", "at 1s crash n1", 2, consensus.InputRequest},
-		{"all others down, acks=1", "option acks 1; at 1s crash n1; " + followersDown, 2, consensus.InputRequest},
+		{"acknowledged but never replicated", "option acks 1; option initial.broker.registration.timeout.ms 3600s; at 1s crash n4", 3, consensus.InputMessage},
 		{"a Sentinel does not vote", "engine redis; at 1s crash n1; at 1s crash n4", 2, consensus.InputMessage},
 		{"a lone primary", "engine redis; at 1s crash n1; at 1s crash n2; at 1s partition n4", 4, consensus.InputRequest},
 		{"wiped follower", "option initial.broker.registration.timeout.ms 3600s; " + followersDown + "; at 1s wipe n3; at 1s restart n3", 3, consensus.InputMessage},

@@ -30,7 +30,7 @@ func (m *Monitor) examine(underLoad bool) (v Verdict, latency consensus.Duration
 	}
 	switch v.Outcome {
 	case Works:
-		v.LeaderOnly = len(p.commands) > 0
+		v.LeaderOnly = p.served < len(p.commands)
 	case Unknown:
 		v.Why = phrase.Format("the cluster had neither responded nor clearly stalled when the probe reached its limit, {1} after the run", rounded(v.Waited))
 		if p.hasWaited(StallTimeouts) {

@@ -38,6 +38,7 @@ type Monitor struct {
 	lastIndex    consensus.Index // the highest index in any log
 	leaders      consensus.NodeSet
 	reportsRoles bool
+	appointments [consensus.NodesMax + 1]appointment // by elector
 
 	busyUntil    consensus.Time // when all messages so far will have arrived, and all writes will be durable
 	longestTimer consensus.Duration
@@ -86,7 +87,9 @@ func (m *Monitor) Observe(e *trace.Event) {
 		}
 	case trace.Replicas, trace.Leader, trace.Term:
 		if m.isAppointed() { // These are the algorithm's own doing, so they are no disturbance.
-			m.state.Apply(e)
+			if m.state.Apply(e); e.Kind == trace.Leader {
+				m.appointments[e.Node] = appointment{e.Peer, e.Term}
+			}
 		}
 	case trace.Invoke:
 		m.wasAsked, m.isWaiting = true, true

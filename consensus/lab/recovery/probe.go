@@ -23,6 +23,8 @@ const (
 	eventsPerBatch = 32
 	// duelAttemptsMin is the number of attempts to lead that distinguishes a duel from a lost request.
 	duelAttemptsMin = 10
+	// patientClient sends the requests of [sim.Fork.Ask].
+	patientClient = consensus.ClientFirst
 )
 
 // eventBudget is the number of events that each copy may simulate. Tests lower it.
@@ -36,10 +38,15 @@ type probe struct {
 	underLoad       bool
 	needsOnlyLeader bool
 
-	commands []string         // those that still need a response
+	commands []string         // a write, and a read if the machine has one
+	served   int              // how many of them are done
 	target   consensus.NodeID // the node that was asked last
 	askedAt  consensus.Time
 	latency  consensus.Duration // the longest time from asking a node to its response
+
+	firstSeq    uint32            // the number of the patient client's first request
+	holders     consensus.NodeSet // the nodes that have applied one of its writes
+	confirmedBy consensus.NodeID  // the node that has acknowledged its latest write, until that write counts
 
 	backlogEnd   consensus.Index // the highest index in any log when the run ended
 	snapshotRule consensus.RuleNumber
@@ -99,7 +106,7 @@ func (p *probe) await(timeouts int) Outcome {
 }
 
 func (p *probe) isServed() bool {
-	return len(p.commands) == 0 || p.needsOnlyLeader && p.hasUsableLeader()
+	return p.served == len(p.commands) || p.needsOnlyLeader && p.hasUsableLeader()
 }
 
 // waitsForWake reports whether a pause may be part of the cause. A pause ends by itself.
@@ -118,7 +125,7 @@ func (m *Monitor) newProbe(underLoad bool, removed ...cause) *probe {
 	}
 	p.state = m.state.Clone()
 	machine, protocol := m.world.Machine(), m.cluster.Protocol
-	p.commands = []string{machine.ExampleWrite(1, consensus.Client(1))}
+	p.commands = []string{machine.ExampleWrite(1, patientClient)}
 	// Reads can bypass the log, so a response to one says nothing about the other.
 	if i := slices.IndexFunc(machine.Commands, func(c consensus.CommandInfo) bool { return c.ReadOnly }); i >= 0 {
 		p.commands = append(p.commands, machine.Commands[i].Example())
@@ -167,14 +174,14 @@ func (p *probe) advance() {
 			break
 		}
 	}
-	p.askedAt = p.fork.Now()
-	p.fork.Ask(p.target, p.commands[0])
+	p.askedAt, p.confirmedBy = p.fork.Now(), consensus.None
+	p.fork.Ask(p.target, p.commands[p.served])
 	p.runUntil(p.askedAt + p.Timeout())
 }
 
-// runUntil stops early at a response, or when the budget is spent.
+// runUntil stops early at a response that counts, or when the budget is spent.
 func (p *probe) runUntil(end consensus.Time) {
-	for open, isOver := len(p.commands), false; !isOver && len(p.commands) == open && !p.isSpent(); {
+	for served, isOver := p.served, false; !isOver && p.served == served && !p.isSpent(); {
 		isOver = p.fork.RunUntil(end, eventsPerBatch)
 		_, events := p.fork.Drain()
 		for i := range events {
@@ -195,18 +202,48 @@ func (p *probe) runUntil(end consensus.Time) {
 				p.failedRequests++
 			case e.Kind == trace.Response && p.underLoad:
 				if e.Peer.IsNode() && p.failures == 0 {
-					p.commands = nil
+					p.served = len(p.commands)
 				}
-			case e.Kind == trace.Response:
-				p.commands, p.latency = p.commands[1:], max(p.latency, e.T-p.askedAt)
-				p.target = e.Peer - 1 // so that this node is asked next
-				fallthrough
-			case p.isProgress(e):
+			case !p.underLoad && p.followRequest(e), p.isProgress(e):
 				p.progressAt, p.attempts, p.victories, p.contenders = max(p.progressAt, e.T), 0, 0, consensus.NodeSet{}
 				p.failedRequests = 0
 			}
 		}
 	}
+}
+
+// followRequest reports whether an event completes the patient client's command. A response counts only once its sender
+// shows the write to readers, which can be later than its acknowledgment, or never.
+func (p *probe) followRequest(e *trace.Event) bool {
+	node := p.confirmedBy
+	switch {
+	case e.Kind == trace.Invoke && e.Node == patientClient:
+		p.firstSeq = cmp.Or(p.firstSeq, e.Seq())
+		return false
+	case e.Kind == trace.Apply && e.Peer == patientClient && 0 < p.firstSeq && p.firstSeq <= e.Seq():
+		p.holders.Add(e.Node)
+	case e.Kind == trace.Response:
+		node, p.latency = e.Peer, max(p.latency, e.T-p.askedAt)
+	default:
+		return false
+	}
+	switch {
+	case node != consensus.None && p.showsWrite(node):
+		p.served++
+		p.confirmedBy, p.target = consensus.None, node-1 // so that this node is asked next
+		return true
+	case p.served == 0:
+		p.confirmedBy = node
+	case e.Kind == trace.Response: // The read has missed the write, which may be lost, so start over.
+		p.served = 0
+	}
+	return false
+}
+
+// showsWrite reports whether a read at a node sees a write of the patient client. If reads are not local, the node need not
+// have the write itself.
+func (p *probe) showsWrite(node consensus.NodeID) bool {
+	return (p.cluster.Protocol.LocalReadRule == "" || p.holders.Has(node)) && !p.isDeposed(node)
 }
 
 // isProgress reports whether an event takes the cluster further than it has been during the probe. Only work that was

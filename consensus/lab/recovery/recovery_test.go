@@ -199,8 +199,8 @@ func TestProbeWritesAndReads(t *testing.T) {
 func TestProbeSendsTwoNewRequests(t *testing.T) {
 	m := play(t, "nodes 1")
 	p := m.newProbe(false)
-	if p.advance(); len(p.commands) != 1 {
-		t.Errorf("after the write, %q remain, want the read", p.commands)
+	if p.advance(); p.served != 1 {
+		t.Errorf("after the write, %q remain, want the read", p.commands[p.served:])
 	}
 	if p.lastIndex != m.lastIndex+1 {
 		t.Errorf("the write took the log from index %d to %d", m.lastIndex, p.lastIndex)

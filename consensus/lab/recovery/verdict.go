@@ -27,8 +27,8 @@ type Outcome uint8
 
 // The outcomes.
 const (
-	Works   Outcome = iota + 1 // the cluster responded
-	Stalled                    // it neither responded nor made progress, because of a bug or a rule that is off
+	Works   Outcome = iota + 1 // a write took effect and could be read
+	Stalled                    // it neither served the client nor made progress, because of a bug or a rule that is off
 	Allowed                    // it stalled under faults or settings for which the algorithm guarantees no progress
 	Unknown                    // the probe used up its budget
 )
