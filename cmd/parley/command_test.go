@@ -286,7 +286,7 @@ func TestBadCommands(t *testing.T) {
 		{[]string{"sweep", "a", "b"}, "", 2, "expected one LINK or FILE"},
 		{[]string{"check"}, "", 2, "expected pages"},
 		{[]string{"fuzz", "-for", "0"}, "", 2, "-for must be positive"},
-		{[]string{"run", "-format", "xml"}, "", 2, `-format must be story, text, json or link, not "xml"`},
+		{[]string{"run", "-format", "xml"}, "", 2, `-format must be story, text, json, link or what-if, not "xml"`},
 		{[]string{"run", "-engine", "abacus"}, "", 2, `unknown engine "abacus"`},
 		{[]string{"fuzz", "extra"}, "", 2, `unexpected argument "extra"`},
 		{[]string{"run", "-script", filepath.Join(dir, "none.txt")}, "", 1, "cannot read " + filepath.Join(dir, "none.txt") + ": no such file"},

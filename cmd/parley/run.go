@@ -326,7 +326,7 @@ func checkComplete(w *sim.World, end consensus.Time) error {
 		return fmt.Errorf("the run hit a limit at %s: it has %d events; use a shorter run (-for) or a lighter load",
 			w.Now(), w.EventCount())
 	case len(waiting) > 0:
-		return wrongInput(fmt.Errorf("%q never happened: no such message was sent by %s", waiting[0], end))
+		return wrongInput(fmt.Errorf("%q never happened: no such message was sent by %s", w.Actions()[waiting[0]-1], end))
 	}
 	return nil
 }

@@ -341,7 +341,7 @@ func TestActionsOnTheNextMessage(t *testing.T) {
 	// Each action waits for its own link.
 	want(t, arrivals("at 1ms hold next ping n2 > n3 5ms", "at 1ms hold next ping n2 > n1 1ms")[2:], "deliver N1 21ms", "deliver N3 25ms")
 	h := pings(t, "at 1ms drop next ping n2 > n1", "at 2ms drop next ping n2 > n1")
-	if waiting := h.w.Clone().WaitingActions(); len(waiting) != 1 || waiting[0].At != 2*ms {
+	if waiting := h.w.Clone().WaitingActions(); len(waiting) != 1 || h.w.Actions()[waiting[0]-1].At != 2*ms {
 		t.Errorf("one message was sent, and these actions still wait: %v", waiting)
 	}
 }

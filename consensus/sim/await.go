@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
 )
 
@@ -80,16 +79,8 @@ func (w *World) doWaitingActions(f flight) {
 	}
 }
 
-// WaitingActions returns the actions that still wait for their messages to be sent.
-func (w *World) WaitingActions() (actions []scenario.Action) {
-	for _, a := range w.waitingActions {
-		actions = append(actions, w.actions[a.actionNumber-1])
-	}
-	return actions
-}
-
-// WaitingActionNumbers returns the positions of the WaitingActions in Actions, from 1.
-func (w *World) WaitingActionNumbers() (numbers []uint32) {
+// WaitingActions returns the actions that still wait for their messages to be sent, as positions in Actions, from 1.
+func (w *World) WaitingActions() (numbers []uint32) {
 	for _, a := range w.waitingActions {
 		numbers = append(numbers, a.actionNumber)
 	}

@@ -113,7 +113,7 @@ func (r *replay) noteImpossible(number uint32, why string) {
 
 // differences returns sentences on the actions that did not do what they did in the original run. Call it once, at the end.
 func (r *replay) differences() (sentences []string) {
-	for _, number := range r.world.WaitingActionNumbers() {
+	for _, number := range r.world.WaitingActions() {
 		r.noteImpossible(number, phrase.Format("no such message is sent"))
 	}
 	for _, m := range []remark{r.misaimed, r.impossible} {

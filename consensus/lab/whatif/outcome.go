@@ -12,6 +12,9 @@ import (
 	"parley/internal/phrase"
 )
 
+// notableWait is the time for a response beyond which a row reports it. Clients retry, so an outage often shows only as that.
+const notableWait = 500 * consensus.Millisecond
+
 // outcome collects what a row reports from the events of a World.
 type outcome struct {
 	world     *sim.World
@@ -20,17 +23,25 @@ type outcome struct {
 
 	broken             []string // names of invariants
 	writes             trace.Writes
-	isReading          map[consensus.NodeID]bool // for each client with an open request
 	reads, servedReads int
+	refusedAtFirst     int                // requests that succeeded after a refusal
+	longestWait        consensus.Duration // for a response
+	changedAt          consensus.Time     // the last event that can change the report
 
-	changedAt consensus.Time            // the last event that can change the report
-	paused    map[consensus.NodeID]bool // nodes and clients
+	open   map[consensus.NodeID]request // by client
+	paused map[consensus.NodeID]bool    // nodes and clients
+}
+
+type request struct {
+	sentAt     consensus.Time
+	isRead     bool
+	wasRefused bool // for lack of replicas
 }
 
 func newOutcome(w *sim.World) outcome {
 	return outcome{
 		world: w, cluster: recovery.NewMonitor(w), responses: linearizability.NewMonitor(w),
-		isReading: map[consensus.NodeID]bool{}, paused: map[consensus.NodeID]bool{},
+		open: map[consensus.NodeID]request{}, paused: map[consensus.NodeID]bool{},
 	}
 }
 
@@ -40,46 +51,55 @@ func (o *outcome) observe(e *trace.Event, index uint32) {
 	o.cluster.Observe(e)
 	o.responses.Observe(e, index)
 	o.writes.Observe(e, w.Machine(), w.Text)
-	switch {
-	case e.Kind == trace.Violation:
-		o.addBroken(&w.Protocol().Invariants[e.Invariant()])
-	case e.Kind == trace.Account:
-	case e.Kind == trace.Pause:
+	switch e.Kind {
+	case trace.Violation:
+		if o.addBroken(&w.Protocol().Invariants[e.Invariant()]) {
+			o.changedAt = e.T
+		}
+	case trace.Account:
+		o.changedAt = e.T
+	case trace.Pause:
 		o.paused[e.Node] = true
-		return
-	case e.Kind == trace.Wake || e.Kind == trace.Crash:
+	case trace.Wake, trace.Crash:
 		delete(o.paused, e.Node)
-		return
-	case e.Peer == consensus.Service || !e.Node.IsClient():
-		return
+	case trace.Invoke, trace.Refuse, trace.Response, trace.GiveUp:
+		if e.Node.IsClient() && e.Peer != consensus.Service {
+			o.observeClient(e)
+		}
+	}
+}
+
+func (o *outcome) observeClient(e *trace.Event) {
+	r := o.open[e.Node]
+	delete(o.open, e.Node)
+	switch {
 	case e.Kind == trace.Invoke:
-		if o.isReading[e.Node] = w.Machine().IsRead(w.Text(e.TextID())); o.isReading[e.Node] {
+		r = request{sentAt: e.T, isRead: o.world.Machine().IsRead(o.world.Text(e.TextID()))}
+		if o.open[e.Node] = r; r.isRead {
 			o.reads++
 		}
-	case e.Kind == trace.Response || e.Kind == trace.GiveUp:
-		if e.Kind == trace.Response && o.isReading[e.Node] {
+	case e.Kind == trace.Refuse:
+		r.wasRefused = r.wasRefused || e.Status() == consensus.StatusTooFewReplicas
+		o.open[e.Node] = r
+		return
+	case e.Kind == trace.Response:
+		if r.wasRefused {
+			o.refusedAtFirst++
+		}
+		if o.longestWait = max(o.longestWait, e.T-r.sentAt); r.isRead {
 			o.servedReads++
 		}
-		delete(o.isReading, e.Node)
-		if e.Kind == trace.GiveUp && !e.IsRefusal() { // It was unanswered before.
-			return
-		}
-	default:
-		return
+	case !e.IsRefusal():
+		return // The request was unanswered before the client gave up.
 	}
 	o.changedAt = e.T
 }
 
-// isFinal reports whether nobody is waiting or paused, and nothing has happened for long enough.
-func (o *outcome) isFinal() bool {
-	quietSince := max(o.changedAt, o.cluster.CalmAt+o.cluster.ReactionTime())
-	return len(o.isReading)+len(o.paused) == 0 && o.world.Now() >= quietSince+settleTimeouts*o.cluster.Timeout()
-}
-
-func (o *outcome) addBroken(i *consensus.Invariant) {
-	if !slices.Contains(o.broken, i.Name) {
+func (o *outcome) addBroken(i *consensus.Invariant) (isNew bool) {
+	if isNew = !slices.Contains(o.broken, i.Name); isNew {
 		o.broken = append(o.broken, i.Name)
 	}
+	return isNew
 }
 
 // report returns a row with its cells, and remarks on what the checks could not decide.
@@ -107,6 +127,12 @@ func (o *outcome) report() (row result.Row) {
 	}
 	if n := o.reads - o.servedReads; n > 0 {
 		row.Price = append(row.Price, phrase.Format("reads not served: {1} of {2}", n, o.reads))
+	}
+	if o.refusedAtFirst > 0 {
+		row.Price = append(row.Price, phrase.Format("refused, then retried: {1}", o.refusedAtFirst))
+	}
+	if o.longestWait > notableWait {
+		row.Price = append(row.Price, phrase.Format("longest wait: {1}", timeText(o.longestWait)))
 	}
 
 	if o.writes.Count(trace.FateUncertain) > 0 {

@@ -52,12 +52,21 @@ func (r *replay) advance() (isOver bool) {
 			if r.hasEnded = r.runUntil(r.script.End()); r.hasEnded {
 				r.letSettle()
 			}
-		case r.runUntil(w.Now() + r.cluster.Timeout()):
-			r.hasSettled = r.isFinal()
+		case w.Now() < r.quietUntil():
+			r.runUntil(r.quietUntil())
+		case len(r.open)+len(r.paused) > 0:
+			r.runUntil(w.Now() + r.cluster.Timeout())
+		default:
+			r.hasSettled = true
 		}
 	}
 	r.responses.CheckPending() // so that the last call is no longer than the others
 	return false
+}
+
+// quietUntil returns how long nothing more must happen for the outcome to count as final.
+func (r *replay) quietUntil() consensus.Time {
+	return max(r.script.End(), r.changedAt, r.cluster.CalmAt) + r.cluster.ReactionTime() + settleTimeouts*r.cluster.Timeout()
 }
 
 // runUntil reports whether it has reached the time within one batch.
