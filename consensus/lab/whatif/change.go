@@ -148,7 +148,7 @@ func (c Change) label(p *consensus.Protocol) string {
 		return phrase.Format("Your run")
 	}
 	if len(c) > 1 {
-		return phrase.Format("{1}, {2}", c[:1].label(p), c[1:].label(p))
+		return c[:1].label(p) + ", " + c[1:].label(p)
 	}
 	a := c[0]
 	rule, _ := p.Rule(a.Text)
