@@ -93,7 +93,7 @@ const (
 
 // Properties that users expect of replication, even without consensus.
 const (
-	Durability InvariantKind = "durability"   // acknowledged writes survive a failover
+	Durability InvariantKind = "durability"   // some copy of each confirmed write remains, unless it was replaced
 	OnePrimary InvariantKind = "one-primary"  // at most one primary at a time
 	NewestWins InvariantKind = "newest-wins"  // a primary never yields to the one that it replaced
 	AtMostOnce InvariantKind = "at-most-once" // no request is executed twice

@@ -243,7 +243,7 @@ func Config(setup scenario.Setup) (sim.Config, error) {
 			return sim.Config{}, err
 		}
 	}
-	watcher := row.Watch(algorithm.Protocol, &setup)
+	watcher := check.NewAccount(algorithm.Protocol, machine.Info, setup.Nodes, row.Watch(algorithm.Protocol, &setup))
 	return sim.Config{Setup: setup, Algorithm: algorithm, Machine: machine, Watch: watcher}, nil
 }
 

@@ -70,7 +70,7 @@ func TestEveryAlgorithmRuns(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if _, slots := c.Watch.(*check.Slots); slots != (p.Store == consensus.StoreSlots) {
+			if _, slots := c.Watch.(*check.Account).Invariants.(*check.Slots); slots != (p.Store == consensus.StoreSlots) {
 				t.Errorf("%s is watched by a %T, but its Store is %d", p.Name, c.Watch, p.Store)
 			}
 			w, err := sim.New(c)

@@ -7,16 +7,12 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// Copies checks a primary that copies its log to backups without consensus. Node, Peer, A, B and C are fields of the
+// Copies checks a primary that copies its log to backups without consensus. Node, Peer, A and B are fields of the
 // reported event:
 //
-//   - Durability: there is at least one primary, and an acknowledged write is in the log of none. Node is a
-//     primary, and A is the number of newly lost writes. B and C are the client and the request number of the last one.
 //   - One Primary: Node became the primary while Peer was a primary.
 //   - Newest Wins: Node, a primary, steps down to follow Peer, the primary that it had replaced.
 //   - At Most Once: Node carried out request B of Peer at index A, and had done so before.
-//
-// A request that no log ever had counts as a read.
 type Copies struct {
 	reporter
 	roles        []consensus.RoleInfo
@@ -26,13 +22,9 @@ type Copies struct {
 	requestCount uint32
 	// requestIndex has the position in requests plus 1, by client and request number. A script can choose numbers
 	// that are far apart. Each of them then needs its own leaf of the vector, so these cells are kept small.
-	requestIndex      [consensus.ClientsMax]vector[uint32, uint32]
-	writesAtRisk      []request // acknowledged, not lost, and perhaps not in all logs
-	checkedWriteCount int       // the length of the prefix of writesAtRisk that a primary is known to have
-	isShared          bool      // a clone also uses writesAtRisk
-	entryNoteCount    uint32    // of all nodes
-	writesVisited     int       // writes that reportLostWrites has looked at so far; tests bound it
-	vectorOwner       *owner
+	requestIndex   [consensus.ClientsMax]vector[uint32, uint32]
+	entryNoteCount uint32 // of all nodes
+	vectorOwner    *owner
 }
 
 // copyNode is the state of one node.
@@ -51,13 +43,9 @@ type request struct {
 	client consensus.NodeID
 }
 
-// requestState is what the nodes and the client have done with one request.
+// requestState is what the nodes have done with one request.
 type requestState struct {
-	loggedBy       consensus.NodeSet // the nodes that have it in their logs
-	appliedBy      consensus.NodeSet // the nodes that have carried it out
-	isWrite        bool              // it has been in a log, although it may be in none when its response arrives
-	isAcknowledged bool              // the client has its response
-	isTracked      bool              // it is in Copies.writesAtRisk, or was reported as lost
+	appliedBy consensus.NodeSet // the nodes that have carried it out
 }
 
 // NewCopies returns a Copies for a run of the protocol with the given number of nodes.
@@ -70,10 +58,6 @@ func NewCopies(p *consensus.Protocol, nodeCount int) *Copies {
 
 // Observe handles the next event of the run and passes each resulting violation to out.
 func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
-	if e.Kind == trace.Response && e.Node.IsClient() {
-		c.handleResponse(e, out)
-		return
-	}
 	if e.Node == consensus.None || int(e.Node) > len(c.nodes) {
 		return
 	}
@@ -92,24 +76,10 @@ func (c *Copies) Observe(e *trace.Event, out func(trace.Event)) {
 		c.setRole(n, e, out)
 	case trace.Crash, trace.Boot:
 		n.isPrimary = false
-		c.checkedWriteCount = 0
 		if e.Kind == trace.Boot {
 			c.forgetApplied(n, e.Node)
 		}
-		c.reportLostWrites(e, out)
 	}
-}
-
-// handleResponse records that a write is acknowledged, and checks Durability.
-func (c *Copies) handleResponse(e *trace.Event, out func(trace.Event)) {
-	r := request{e.Seq(), e.Node}
-	state := c.stateOf(r)
-	if state == nil || !state.isWrite || state.isAcknowledged {
-		return
-	}
-	state.isAcknowledged = true
-	c.markAtRisk(r, state)
-	c.reportLostWrites(e, out)
 }
 
 // setEntry stores a client's request in a node's log.
@@ -120,29 +90,17 @@ func (c *Copies) setEntry(n *copyNode, e *trace.Event) {
 	r := request{e.Seq(), e.Peer}
 	*n.log.writable(c.vectorOwner, e.Index()) = r
 	n.lastIndex = max(n.lastIndex, e.Index())
-	state := c.stateOf(r)
-	if state == nil {
-		return
-	}
-	state.loggedBy.Add(e.Node)
-	state.isWrite = true
-	if state.isTracked && state.loggedBy == c.replicas {
-		c.checkedWriteCount = 0 // The request is in all logs now, so reportLostWrites can remove it from writesAtRisk.
-	}
 }
 
-// truncate removes the end of a node's log. The removed requests are at risk again.
+// truncate removes the end of a node's log.
 func (c *Copies) truncate(n *copyNode, e *trace.Event) {
-	c.checkedWriteCount = 0
 	if e.Index() == 0 {
 		return
 	}
 	for ; n.lastIndex >= e.Index(); n.lastIndex-- {
 		r := n.log.get(n.lastIndex)
 		if state := c.stateOf(r); state != nil {
-			state.loggedBy.Remove(e.Node)
 			state.appliedBy.Remove(e.Node)
-			c.markAtRisk(r, state)
 		}
 	}
 }
@@ -193,8 +151,6 @@ func (c *Copies) setRole(n *copyNode, e *trace.Event, out func(trace.Event)) {
 		}
 	}
 	n.isPrimary = isPrimary
-	c.checkedWriteCount = 0
-	c.reportLostWrites(e, out)
 }
 
 // stateOf returns the state of a request, which the caller may change, or nil if no such request can exist.
@@ -211,76 +167,10 @@ func (c *Copies) stateOf(r request) *requestState {
 	return c.requests.writable(c.vectorOwner, index.get(r.seq)-1)
 }
 
-// markAtRisk adds a request to writesAtRisk if it is acknowledged and not listed yet.
-func (c *Copies) markAtRisk(r request, state *requestState) {
-	if state.isAcknowledged && !state.isTracked {
-		state.isTracked = true
-		c.unshare()
-		c.writesAtRisk = append(c.writesAtRisk, r)
-	}
-}
-
-// reportLostWrites reports acknowledged writes that no primary has. It looks only at writes that are not
-// in all logs.
-func (c *Copies) reportLostWrites(e *trace.Event, out func(trace.Event)) {
-	primaries := c.primaries()
-	if primaries.Len() == 0 || len(c.writesAtRisk) == 0 {
-		return
-	}
-	lostCount, lastLost := c.pruneAtRisk(primaries)
-	if lostCount == 0 {
-		return
-	}
-	node := primaries.Members()[0]
-	if primaries.Has(e.Node) {
-		node = e.Node
-	}
-	c.report(consensus.Durability, trace.Event{Node: node, A: lostCount, B: uint32(lastLost.client), C: lastLost.seq}, out)
-}
-
-func (c *Copies) primaries() (set consensus.NodeSet) {
-	for i := range c.nodes {
-		if c.nodes[i].isPrimary {
-			set.Add(consensus.NodeID(i + 1))
-		}
-	}
-	return set
-}
-
-// pruneAtRisk removes two kinds of writes from writesAtRisk: those that are in all logs, and those that are lost because no
-// primary has them.
-func (c *Copies) pruneAtRisk(primaries consensus.NodeSet) (lostCount uint32, lastLost request) {
-	c.unshare()
-	stillAtRisk := c.writesAtRisk[:c.checkedWriteCount]
-	for _, r := range c.writesAtRisk[c.checkedWriteCount:] {
-		c.writesVisited++
-		state := c.stateOf(r)
-		switch {
-		case state.loggedBy == c.replicas:
-			state.isTracked = false
-		case state.loggedBy.Intersect(primaries).Len() > 0:
-			stillAtRisk = append(stillAtRisk, r)
-		default:
-			lostCount++
-			lastLost = r
-		}
-	}
-	c.writesAtRisk, c.checkedWriteCount = stillAtRisk, len(stillAtRisk)
-	return lostCount, lastLost
-}
-
-// unshare copies writesAtRisk before a write, if a clone uses it too.
-func (c *Copies) unshare() {
-	if c.isShared {
-		c.writesAtRisk, c.isShared = slices.Clone(c.writesAtRisk), false
-	}
-}
-
 // Clone returns an independent copy for the same events so far.
 func (c *Copies) Clone() trace.Watcher {
 	clone := *c
 	clone.nodes = slices.Clone(c.nodes)
 	c.vectorOwner, clone.vectorOwner = new(owner), new(owner)
-	c.isShared, clone.isShared = true, true
 	return &clone
 }

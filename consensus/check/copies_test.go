@@ -11,39 +11,23 @@ import (
 
 // Three nodes copy the writes of C1, whose number as a node is 128. Request i is at index i.
 func TestCopiesFindsWhatIsBroken(t *testing.T) {
-	p := guaranteeing(consensus.AtMostOnce, consensus.NewestWins, consensus.OnePrimary, consensus.Durability)
+	p := guaranteeing(consensus.AtMostOnce, consensus.NewestWins, consensus.OnePrimary)
 	has := func(i uint32, nodes ...consensus.NodeID) (events []trace.Event) {
 		for _, id := range nodes {
 			events = append(events, accepted(id, i, 1, i))
 		}
 		return events
 	}
-	done := func(seq uint32) trace.Event { return trace.Event{Kind: trace.Response, Node: c1, B: seq} }
 	follows := func(id, primary consensus.NodeID) trace.Event {
 		return trace.Event{Kind: trace.Leader, Node: id, Peer: primary}
 	}
 	crash, start := note(trace.Crash, 1, 0), note(trace.Boot, 1, 0)
-	written, applies := story(role(1, leader), has(1, 1), done(1)), executed(1, 1, 1, 1)
+	applies := executed(1, 1, 1, 1)
 	repeated, ofC2 := applies, applies
 	repeated.Sub, ofC2.Peer = 1, c1+1
-	const lost, two = "durability N2 A=1 B=128 C=1", "one-primary N2 N1"
+	const two = "one-primary N2 N1"
 	playCourses(t, p, func() trace.Watcher { return check.NewCopies(p, 3) }, map[string]course{
-		"nobody takes over":            {story(written, crash), ""},
-		"the new primary has it":       {story(written, has(1, 2), crash, role(2, leader)), ""},
-		"only a backup has it":         {story(written, has(1, 3), crash, role(2, leader)), lost},
-		"a loss is told once":          {story(written, crash, role(2, leader), done(1), note(trace.Truncate, 1, 1), role(2, follower), role(3, leader)), lost},
-		"a retry is no answer":         {story(role(1, leader), has(1, 1), trace.Event{Kind: trace.Retry, Node: c1, B: 1}, crash, role(2, leader)), ""},
-		"the last node takes over":     {story(written, crash, role(3, leader), has(2, 3), done(2), note(trace.Crash, 3, 0), role(2, leader)), "durability N3 A=1 B=128 C=1; durability N2 A=1 B=128 C=2"},
-		"two writes at once":           {story(written, has(2, 1), done(2), crash, role(2, leader)), "durability N2 A=2 B=128 C=2"},
-		"no answer, and a read":        {story(role(1, leader), has(1, 1), done(2), crash, role(2, leader)), ""},
-		"answered after the change":    {story(has(1, 1), role(2, leader), done(1)), lost},
-		"lost before the answer came":  {story(has(1, 1), note(trace.Truncate, 1, 1), role(2, leader), done(1)), lost},
-		"the old primary still has it": {story(written, role(2, leader)), two},
-		"until it steps down":          {story(written, role(2, leader), role(1, follower)), two + "; " + lost},
-		"or until it crashes":          {story(written, role(2, leader), crash), two + "; " + lost},
-		"all had it, one dropped it":   {story(role(1, leader), has(1, 1, 2, 3), done(1), note(trace.Truncate, 2, 1), crash, role(2, leader)), lost},
-		"a later entry was dropped":    {story(written, has(1, 2), has(2, 2), note(trace.Truncate, 2, 2), crash, role(2, leader)), ""},
-
+		"two primaries":               {story(role(1, leader), role(2, leader)), two},
 		"one primary after the other": {story(role(1, leader), role(1, leader), role(1, follower), role(2, leader)), ""},
 		"a primary has restarted":     {story(role(1, leader), start, role(2, leader)), ""},
 
@@ -67,7 +51,7 @@ func TestCopiesFindsWhatIsBroken(t *testing.T) {
 // The disk of a script may have request numbers that are far apart.
 func TestSparseRequestNumbersCostLittle(t *testing.T) {
 	const entries = 1300
-	c := check.NewCopies(guaranteeing(consensus.Durability), 1)
+	c := check.NewCopies(guaranteeing(consensus.AtMostOnce), 1)
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	for i := range uint32(entries) {

@@ -31,17 +31,3 @@ func TestManyRoundsAreJudged(t *testing.T) {
 		t.Errorf("the guilty are %v", guilty)
 	}
 }
-
-// While a backup is down, all writes are at risk. A response does not look at the earlier ones again.
-func TestWritesAtRiskAreCheckedOnce(t *testing.T) {
-	const writes = 1000
-	c := NewCopies(&consensus.Protocol{Roles: []consensus.RoleInfo{{IsLeader: true}}}, 2)
-	c.Observe(&trace.Event{Kind: trace.Role, Node: 1}, nil)
-	for i := uint32(1); i <= writes; i++ {
-		c.Observe(&trace.Event{Kind: trace.Entry, Node: 1, Peer: consensus.ClientFirst, A: i, B: i}, nil)
-		c.Observe(&trace.Event{Kind: trace.Response, Node: consensus.ClientFirst, B: i}, nil)
-	}
-	if c.writesVisited != writes {
-		t.Errorf("%d writes were looked at %d times", writes, c.writesVisited)
-	}
-}

@@ -1,5 +1,23 @@
 package check
 
+import (
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+)
+
+// LosingAtOnce stands in for an Account. It reports C1's first write as lost as soon as a leader lacks it.
+type LosingAtOnce struct{ *InSync }
+
+func (c LosingAtOnce) Observe(e *trace.Event, out func(trace.Event)) {
+	wasAbandoned := c.writeOf(consensus.ClientFirst, 1).isAbandoned
+	if c.InSync.Observe(e, out); !wasAbandoned && c.writeOf(consensus.ClientFirst, 1).isAbandoned {
+		cause := c.explainLoss(request{1, consensus.ClientFirst}, 0)
+		c.report(cause.invariant(), trace.Event{Node: c.leader, D: uint32(cause)}, out)
+	}
+}
+
+func (c LosingAtOnce) Clone() trace.Watcher { return LosingAtOnce{c.InSync.Clone().(*InSync)} }
+
 // Looked returns how many entries a check has looked at beyond the one of each note, and
 // how many leaves of memory it holds.
 func Looked(w any) (looked, leaves int) {

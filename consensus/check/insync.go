@@ -7,16 +7,16 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// InSync checks a volatile log whose leader a controller appoints from the in-sync replicas. Node, Peer, Term and A to D
+// InSync checks a volatile log whose leader a controller appoints from the in-sync replicas. Node, Peer, Term, A and B
 // are fields of the reported event. Positions are reported as offsets, which start at 0.
 //
-//   - Durability: Node leads Term without A acknowledged writes. B and C are the client and request number of one of them.
 //   - Eligible Completeness: Node leads, or is in sync or eligible, but lacks the committed entry at offset B. A replica is
 //     exempt from its restart until it learns of a leader, because the controller may not know of the restart yet.
 //   - In-Sync Superset: Node leads the current Term without awaiting Peer, which the controller considers in sync.
 //   - Watermark Matching: Node commits an entry at offset B, where another one was committed.
-//   - Unprotected Writes: like Durability, but the design allows the loss, and D is the [LossCause]. If committed entries
-//     are lost of which none was acknowledged, D is 0 and A counts those.
+//   - Unprotected Writes: Node leads Term without A committed entries that were not acknowledged, and the design allows that.
+//
+// An [Account] reports the acknowledged ones once they are lost, and asks InSync for the [LossCause].
 //
 // After a loss, the new leader's log counts as the committed one, so a later loss needs a cause of its own. The checks run
 // after the last note of a step, so the order of notes within a step does not matter. A log must hold each request at most once.
@@ -64,10 +64,18 @@ const (
 	LeaderOnlyAck LossCause = iota + 1
 	// UncleanElection means that consensus.QuorumInfo.UncleanOption let a replica lead that was not a candidate.
 	UncleanElection
-	// PowerFailures means that the leader has lost entries in a crash, and that at least as many candidates have shut down
+	// PowerFailures means that a candidate has lost entries in a crash, and that at least as many candidates have shut down
 	// uncleanly as must be in sync. The others need not have lost anything: the controller cannot tell, so it trusts none.
 	PowerFailures
 )
+
+// invariant returns what a loss with this cause violates.
+func (c LossCause) invariant() consensus.InvariantKind {
+	if c == 0 {
+		return consensus.Durability
+	}
+	return consensus.UnprotectedWrites
+}
 
 // replica is the state of one node.
 type replica struct {
@@ -89,7 +97,9 @@ type write struct {
 	loggedBy       consensus.NodeSet
 	term           consensus.Term // the lowest in which it was appended, or one that it is known to have reached
 	isCommitted    bool
-	isAcknowledged bool // and not reported as lost yet
+	isAcknowledged bool
+	isAbandoned    bool      // a leader has taken office without it
+	cause          LossCause // why that was allowed
 	skipsReplicas  bool
 }
 
@@ -115,9 +125,8 @@ func (c *InSync) optionIsOne(name string) bool {
 
 // Observe handles the next event of the run and passes each resulting violation to out.
 func (c *InSync) Observe(e *trace.Event, out func(trace.Event)) {
-	if id := c.stepping; id != consensus.None && (e.Node != id || !e.Kind.IsNote()) {
-		c.stepping = consensus.None
-		c.finishStep(id, out)
+	if e.Node != c.stepping || !e.Kind.IsNote() {
+		c.endStep(out)
 	}
 	switch {
 	case e.Kind == trace.Option && int(e.Setting()) < len(c.options):
@@ -133,7 +142,7 @@ func (c *InSync) Observe(e *trace.Event, out func(trace.Event)) {
 	case e.Kind == trace.Invoke && e.Node.IsClient():
 		c.skipsReplicas[e.Node-consensus.ClientFirst] = c.optionIsOne(c.protocol.Quorum.AcksOption)
 	case e.Kind == trace.Response:
-		c.acknowledge(e, out)
+		c.acknowledge(e)
 	case e.Node != consensus.None && int(e.Node) <= len(c.nodes):
 		c.update(&c.nodes[e.Node-1], e)
 	}
@@ -202,6 +211,14 @@ func (c *InSync) writeOf(client consensus.NodeID, seq uint32) *write {
 		return nil
 	}
 	return c.writes[client-consensus.ClientFirst].writable(c.vectorOwner, seq)
+}
+
+// endStep checks the notes that have not been checked yet.
+func (c *InSync) endStep(out func(trace.Event)) {
+	if id := c.stepping; id != consensus.None {
+		c.stepping = consensus.None
+		c.finishStep(id, out)
+	}
 }
 
 // finishStep checks the cluster after a step of a node.
@@ -306,32 +323,27 @@ func (c *InSync) takeOffice(id consensus.NodeID, out func(trace.Event)) {
 		c.lossEpoch, c.lossCause = n.term, UncleanElection
 	}
 	c.forkEpoch = min(c.lossEpoch, n.term)
-	var losses [PowerFailures + 1]trace.Event // by cause
+	var lacksAcknowledged [PowerFailures + 1]bool // by cause
 	for i := range c.writes {
 		c.writes[i].each(func(seq uint32, w write) {
 			switch client := consensus.Client(i + 1); {
 			case !w.isAcknowledged:
 			case w.loggedBy.Has(id):
-				if w.term < c.lossEpoch { // It has survived, so that cause no longer applies.
-					c.writeOf(client, seq).term = n.term
+				if w.term < c.lossEpoch || w.isAbandoned { // It has survived, so that cause no longer applies.
+					survivor := c.writeOf(client, seq)
+					survivor.term, survivor.isAbandoned = n.term, false
 				}
-			default:
-				c.writeOf(client, seq).isAcknowledged = false
-				loss := &losses[c.causeOfLoss(w)]
-				loss.A, loss.B, loss.C = loss.A+1, uint32(client), seq
+			case !w.isAbandoned:
+				c.abandon(c.writeOf(client, seq))
+				lacksAcknowledged[c.causeOfLoss(w)] = true
 			}
 		})
 	}
-	for cause, loss := range losses {
-		if loss.A > 0 {
-			c.reportLoss(LossCause(cause), loss, out)
-		}
-	}
 	switch cause := c.causeOfLoss(write{term: previousEpoch}); {
-	case c.isComplete(n) || losses[cause].A > 0:
+	case c.isComplete(n):
 	case cause == 0:
 		c.reportGap(consensus.EligibleCompleteness, id, out)
-	default:
+	case !lacksAcknowledged[cause]:
 		c.report(consensus.UnprotectedWrites, trace.Event{Node: id, Term: n.term, A: uint32(c.committedUpTo - n.completeUpTo)}, out)
 	}
 	c.committedUpTo = n.completeUpTo
@@ -340,17 +352,37 @@ func (c *InSync) takeOffice(id consensus.NodeID, out func(trace.Event)) {
 	}
 }
 
-// acknowledge handles a response. If it comes from a deposed leader, the write may be lost already.
-func (c *InSync) acknowledge(e *trace.Event, out func(trace.Event)) {
+// acknowledge handles a response. If it comes from a deposed leader, the latest one may lack the write.
+func (c *InSync) acknowledge(e *trace.Event) {
 	w := c.writeOf(e.Node, e.Seq())
 	if w == nil || w.term == 0 { // a read
 		return
 	}
 	w.skipsReplicas = c.skipsReplicas[e.Node-consensus.ClientFirst]
-	w.isAcknowledged = c.leader == consensus.None || !c.nodes[c.leader-1].isLeader || w.loggedBy.Has(c.leader)
-	if !w.isAcknowledged {
-		c.reportLoss(c.causeOfLoss(*w), trace.Event{A: 1, B: uint32(e.Node), C: e.Seq()}, out)
+	w.isAcknowledged = true
+	if c.leader != consensus.None && c.nodes[c.leader-1].isLeader && !w.loggedBy.Has(c.leader) {
+		c.abandon(w)
 	}
+}
+
+// abandon records why the leader lacks a write. Its last copy may be deleted many elections later.
+func (c *InSync) abandon(w *write) { w.isAbandoned, w.cause = true, c.causeOfLoss(*w) }
+
+// explainLoss returns why the design allows the loss of a write, or 0. Crashes and wipes have destroyed so many copies of it.
+func (c *InSync) explainLoss(r request, failures int) LossCause {
+	w := c.writeOf(r.client, r.seq)
+	if w.isAbandoned {
+		return w.cause
+	}
+	cause := c.causeOfLoss(*w)
+	switch {
+	case cause != 0 || !w.isCommitted:
+	case failures >= c.lowestMinimum:
+		return PowerFailures
+	case c.hadUncleanElection:
+		return UncleanElection
+	}
+	return cause
 }
 
 // causeOfLoss returns why the leader may lack a write, or 0 if nothing allows that.
@@ -362,15 +394,6 @@ func (c *InSync) causeOfLoss(w write) LossCause {
 		return c.lossCause
 	}
 	return 0
-}
-
-func (c *InSync) reportLoss(cause LossCause, loss trace.Event, out func(trace.Event)) {
-	loss.Node, loss.Term, loss.D = c.leader, c.leaderEpoch, uint32(cause)
-	if cause == 0 {
-		c.report(consensus.Durability, loss, out)
-	} else {
-		c.report(consensus.UnprotectedWrites, loss, out)
-	}
 }
 
 // Clone returns an independent copy for the same events so far.

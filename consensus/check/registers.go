@@ -15,7 +15,7 @@ import (
 // about where a value comes from, and expects each ballot to be used for one key only.
 type Registers struct {
 	reporter
-	trace.Keys // makes it a trace.KeyWatcher
+	trace.Keys // an Account tells it the key of each request
 
 	protocol    *consensus.Protocol
 	values      []vector[uint32, registerValue] // by the NodeID-1 of the proposer, and the round

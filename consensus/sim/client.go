@@ -66,8 +66,8 @@ func (w *World) giveCommand(c *client, next pendingCommand) {
 	if next.target == consensus.Service {
 		e.Peer = next.target
 	}
-	if watcher, ok := w.watcher.(trace.KeyWatcher); ok {
-		watcher.ObserveKey(e, w.Machine().Part(w.Text(next.textID)))
+	if watcher, ok := w.watcher.(trace.StepWatcher); ok {
+		watcher.ObserveCommand(e, w.Text(next.textID))
 	}
 	w.emit(e)
 	w.sendCommand(c, w.firstTarget(c, next.target))

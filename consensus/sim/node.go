@@ -213,6 +213,10 @@ func (w *World) applyEffects(n *node, fx *consensus.Effects) {
 	for i := range fx.Replies {
 		w.sendReply(n.id, &fx.Replies[i])
 	}
+	if watcher, ok := w.watcher.(trace.StepWatcher); ok {
+		watcher.EndStep(n.id, w.reportFunc)
+		w.flushReports()
+	}
 	if fx.Halts {
 		w.haltNode(n)
 	}

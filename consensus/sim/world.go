@@ -303,6 +303,12 @@ func (w *World) observe(e *trace.Event) {
 // callWatcher passes an event to the watcher, and adds the reports of the watcher to the trace.
 func (w *World) callWatcher(e *trace.Event) {
 	w.watcher.Observe(e, w.reportFunc)
+	if len(w.pendingReports) > 0 {
+		w.flushReports()
+	}
+}
+
+func (w *World) flushReports() {
 	for i := range w.pendingReports {
 		*w.events.add(w.now, trace.Violation) = w.pendingReports[i]
 	}

@@ -172,7 +172,7 @@ var stories = map[string]struct {
 		"N1 responds to C1's request 1", "N2 timed out waiting for N1", "N1 deletes entry 1"},
 		breaks: []string{"primary-backup.durability"}},
 	"primary-backup-two-primaries": {shows: []string{
-		"N2 timed out waiting for N1", "N1 responds to C1's request 1", "N2 responds to C2's request 1", "N1 yields to N2", "N1 deletes entry 1"},
+		"N2 timed out waiting for N1", "N2 responds to C2's request 1", "N1 responds to C1's request 1", "N1 yields to N2", "N1 deletes entry 1"},
 		breaks: []string{"primary-backup.durability", "primary-backup.one-primary"}},
 	"primary-backup-all-repairs": {shows: []string{
 		"N1 responds to C1's request 1: 2 nodes have the write", "N2 has not heard from a primary either, and agrees to let N3 take over", "N3 takes over: 2 nodes agree", "N2 deletes entry 1"},

@@ -50,7 +50,7 @@ type Filter struct {
 	sawViolation bool
 	sawWipe      bool // no setting is to blame for a write that was erased
 
-	isNeverDurable bool                                    // the design permits lost writes under all settings, so a wipe changes nothing
+	isNeverDurable bool                                    // the design permits lost writes whatever the settings become, so a wipe changes nothing
 	flushed        [consensus.NodesMax + 1]consensus.Index // by node
 
 	nodeCount          int
@@ -81,6 +81,14 @@ func (f *Filter) readOptions(p *consensus.Protocol) {
 	}
 }
 
+// permitLoss permits what clients see of a loss that the design allows, even from a wiped disk.
+func (f *Filter) permitLoss(p *consensus.Protocol) {
+	if f.nodeCount > 0 {
+		f.lasting, f.sawWipe, f.isNeverDurable = ^consensus.InventedValue, false, true
+		f.readOptions(p)
+	}
+}
+
 // Next converts the next event of a trace, which is at the given index. It returns false if the event is not part of
 // the history. text looks up the texts of the trace.
 func (f *Filter) Next(e *trace.Event, index uint32, p *consensus.Protocol, text func(uint32) string) (Event, bool) {
@@ -103,10 +111,13 @@ func (f *Filter) Next(e *trace.Event, index uint32, p *consensus.Protocol, text 
 		}
 	case trace.Violation:
 		f.sawViolation = f.sawViolation || e.Invariant() >= len(p.Invariants) || !p.Invariants[e.Invariant()].NotGuaranteed
-		if f.nodeCount > 0 && !f.sawViolation && p.Invariants[e.Invariant()].Kind == consensus.UnprotectedWrites {
-			// The design allows this loss, even from a wiped disk, and so it allows what clients see of it.
-			f.lasting, f.sawWipe = ^consensus.InventedValue, false
-			f.readOptions(p)
+		if !f.sawViolation && p.Invariants[e.Invariant()].Kind == consensus.UnprotectedWrites {
+			f.permitLoss(p)
+		}
+	case trace.Account:
+		// Such a design breaks a guaranteed invariant as soon as a leader lacks a committed write without a cause.
+		if slices.ContainsFunc(p.Invariants, func(v consensus.Invariant) bool { return v.Kind == consensus.UnprotectedWrites }) {
+			f.permitLoss(p)
 		}
 	case trace.Option:
 		if int(e.Setting()) < len(f.options) {
@@ -122,8 +133,7 @@ func (f *Filter) Next(e *trace.Event, index uint32, p *consensus.Protocol, text 
 			f.flushed[e.Node] = e.Index()
 		}
 	case trace.Crash:
-		// Other designs report whether they allow a loss only after a restart, so their entries count until then.
-		if p.VolatileLog && f.isNeverDurable && e.Node.IsNode() {
+		if p.VolatileLog && e.Node.IsNode() {
 			return Event{Kind: Truncate, Node: e.Node, LogIndex: f.flushed[e.Node] + 1}, true
 		}
 	case trace.Response:

@@ -190,7 +190,7 @@ func isTornWrite(e *trace.Event) bool { return e.Kind == trace.WriteLost && e.To
 
 // isInStep reports whether an event continues the notes of a node's step. Violations can occur between the notes.
 func isInStep(e *trace.Event, n node) bool {
-	return e.Kind.IsNote() && e.Node == n || e.Kind == trace.Violation
+	return e.Kind.IsNote() && e.Node == n || e.Kind.IsReport()
 }
 
 // isYesReply reports whether an event delivers a positive reply from one node to another.

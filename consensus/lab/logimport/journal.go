@@ -54,9 +54,7 @@ func readJournal(r io.Reader, show func(any)) (source tracestream.Source, err er
 		source.Missing = []string{
 			phrase.Format("The journal's digest is missing or does not match its events, so it was written or edited outside Parley."),
 		}
-		texts := parsed.Log.Texts()
-		keyOf := func(invoke *trace.Event) string { return config.Machine.Info.Part(texts[invoke.TextID()]) }
-		events = recomputeViolations(events, parsed.Setup.Nodes, config.Watch, keyOf)
+		events = recomputeViolations(events, parsed.Setup.Nodes, config.Watch, parsed.Log.Texts())
 	}
 	if len(events) > 0 {
 		source.Length = events[len(events)-1].T
@@ -89,27 +87,41 @@ func readJournalText(r io.Reader) ([]byte, error) {
 	return text.Bytes(), nil
 }
 
-// recomputeViolations replaces the Violation events of a journal with those that the checks find. If the journal has no Boot
+// recomputeViolations replaces the reports in a journal with those that the checks find. If the journal has no Boot
 // event, it adds one for each node at the beginning.
-func recomputeViolations(events []trace.Event, nodeCount int, checks trace.Watcher, keyOf func(*trace.Event) string) (checked []trace.Event) {
+func recomputeViolations(events []trace.Event, nodeCount int, checks trace.Watcher, texts []string) (checked []trace.Event) {
 	if !slices.ContainsFunc(events, func(e trace.Event) bool { return e.Kind == trace.Boot }) {
 		for _, id := range consensus.FirstNodes(nodeCount).Members() {
 			checked = append(checked, trace.Event{Kind: trace.Boot, Node: id})
 		}
 	}
-	for _, e := range events {
-		if watcher, ok := checks.(trace.KeyWatcher); ok && e.Kind == trace.Invoke {
-			watcher.ObserveKey(e, keyOf(&e))
+	events = slices.DeleteFunc(slices.Clone(events), func(e trace.Event) bool { return e.Kind.IsReport() })
+	watcher, watchesSteps := checks.(trace.StepWatcher)
+	for i, e := range events {
+		add := func(report trace.Event) {
+			report.T = e.T
+			checked = append(checked, report)
 		}
-		if e.Kind != trace.Violation {
-			checked = append(checked, e)
-			checks.Observe(&e, func(violation trace.Event) {
-				violation.Kind, violation.T = trace.Violation, e.T
-				checked = append(checked, violation)
-			})
+		if watchesSteps && e.Kind == trace.Invoke {
+			watcher.ObserveCommand(e, texts[e.TextID()])
+		}
+		checked = append(checked, e)
+		checks.Observe(&e, add)
+		if watchesSteps && endsStep(events[i:]) {
+			watcher.EndStep(e.Node, add)
 		}
 	}
 	return checked
+}
+
+// endsStep reports whether the first of the events is the last of a node's step.
+func endsStep(events []trace.Event) bool {
+	isEffect := func(k trace.Kind) bool {
+		return k.IsNote() || k == trace.Send || k == trace.TimerSet || k == trace.TimerCancel
+	}
+	e := &events[0]
+	continues := len(events) > 1 && events[1].Node == e.Node && (isEffect(events[1].Kind) || events[1].Kind == trace.Write)
+	return (isEffect(e.Kind) || e.Kind == trace.Deliver) && !continues
 }
 
 // journalVerdicts returns the verdict on each invariant, according to the Violation events and the responses to clients.

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/check"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
@@ -30,6 +31,7 @@ func newNodeRunner(setup scenario.Setup) (r nodeRunner, err error) {
 	if r.config, err = catalog.Config(setup); err != nil {
 		return r, err
 	}
+	r.config.Watch = r.config.Watch.(*check.Account).Invariants // A model has no clients, so no write is confirmed.
 	p := r.config.Algorithm.Protocol
 	r.config.Setup = WithNeededOptions(setup, p)
 	r.operationKinds = OperationKinds(&setup, p)

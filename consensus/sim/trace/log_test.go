@@ -142,7 +142,7 @@ func TestEventsReadBack(t *testing.T) {
 func TestDigestDependsOnEveryField(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		e := anyEvent().Draw(t, "event")
-		if e.Kind == trace.Violation {
+		if e.Kind.IsReport() {
 			if trace.Digest(1).Add(&e) != 1 {
 				t.Fatal("a violation changed the digest")
 			}
@@ -153,7 +153,7 @@ func TestDigestDependsOnEveryField(t *testing.T) {
 		i := rapid.IntRange(0, trace.EventSize*8-1).Draw(t, "bit")
 		b[i/8] ^= 1 << (i % 8)
 		var other trace.Event
-		if other.Decode(b) != nil || other.Kind == trace.Violation {
+		if other.Decode(b) != nil || other.Kind.IsReport() {
 			return
 		}
 		if d.Add(&e) == d.Add(&other) {

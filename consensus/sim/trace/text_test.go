@@ -122,6 +122,7 @@ func oneOfEach() []trace.Event {
 	add(trace.Event{Kind: trace.Truncate, Node: 2, Sub: consensus.TruncateRecovery, A: 4})
 	add(trace.Event{Kind: trace.Signal, Node: 2, ID: 14, A: uint32(trace.ExitStopped)})
 	add(trace.Event{Kind: trace.Crash, Node: 2, A: uint32(trace.ExitKilled)})
+	add(trace.Event{Kind: trace.Account, Node: 2, Peer: consensus.Client(1), Sub: uint8(trace.FateLost), B: 4})
 	return events
 }
 

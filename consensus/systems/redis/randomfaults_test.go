@@ -39,9 +39,9 @@ func TestRandomFaults(t *testing.T) {
 					if stuck++; len(r.primaries()) > 0 || r.last("no replica qualifies") < r.script.Duration-3*consensus.Second {
 						t.Fatalf("the nodes have not converged:\n%s", r.script.String())
 					}
-				} else if r.lacksAcknowledgedWrite() {
-					if lossy++; len(r.times("lacks acknowledged writes")) == 0 {
-						t.Fatalf("the checker overlooked a lost write:\n%s", r.script.String())
+				} else if len(r.times("last copy")) > 0 {
+					if lossy++; !r.lacksAcknowledgedWrite() {
+						t.Fatalf("the primary has a write that was called lost:\n%s", r.script.String())
 					}
 				}
 				if seed%25 == 0 { // Explaining anomalies is slow.

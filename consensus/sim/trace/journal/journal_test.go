@@ -147,6 +147,7 @@ func TestRareEventsAreReadBack(t *testing.T) {
 	events := []trace.Event{
 		{Kind: trace.Violation, Node: 1, Peer: 2, Term: 7, Sub: 1, A: 1, C: 3},
 		{Kind: trace.Violation, Sub: 200, D: 1 << 31},
+		{Kind: trace.Account, Node: 2, Peer: consensus.Client(1), Sub: uint8(trace.FateLost), A: 3, B: 4, C: uint32(trace.FateMissing)},
 		{Kind: trace.Compact, Node: 3, A: 9},
 		{Kind: trace.Pause, Node: consensus.Client(1), A: 5, B: 1, ID: 2},
 		{Kind: trace.Wake, Node: consensus.Client(1)},
@@ -176,7 +177,7 @@ func TestRareEventsAreReadBack(t *testing.T) {
 			t.Errorf("event %d is\n%+v, want\n%+v", i, *got.Log.At(i), events[i])
 		}
 	}
-	if err := got.Check(); err == nil || !strings.Contains(err.Error(), "ends after 17 events") {
+	if err := got.Check(); err == nil || !strings.Contains(err.Error(), "ends after 18 events") {
 		t.Errorf("a journal without its end: %v", err)
 	}
 }

@@ -209,6 +209,12 @@ func lineFormats(p *consensus.Protocol, textByNumber func(n uint32) string) *[tr
 			derived("says", "what is wrong, in a sentence", sentence),
 			sentenceNumbers}},
 
+		trace.Account: {"a confirmed write has a new fate; node is the leader that lacks it, or else has or had it", []field{
+			client, requestNumber, index,
+			enum("fate", "confirmed, missing, uncertain or lost", inSub, trace.FateNames[:]),
+			enum("was", "its fate until now", inC, trace.FateNames[:]),
+			text("command", "the write"), textNumber}},
+
 		trace.Remark: {"a real system has logged something at node", []field{
 			text("says", "what it has logged"), textNumber}},
 

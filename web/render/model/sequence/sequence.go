@@ -128,10 +128,10 @@ func continuesStep(run *view.Run, i int) bool {
 	}
 	// A violation is reported right after the effect that causes it, in the middle of a step.
 	const violationsMax = 32
-	for k := i - 2; k >= max(0, i-violationsMax) && previous.Kind == trace.Violation; k-- {
+	for k := i - 2; k >= max(0, i-violationsMax) && previous.Kind.IsReport(); k-- {
 		previous = run.Event(k)
 	}
-	return isEffect(previous) && e.T == previous.T && (e.Kind == trace.Violation || isEffect(e) && e.Node == previous.Node)
+	return isEffect(previous) && e.T == previous.T && (e.Kind.IsReport() || isEffect(e) && e.Node == previous.Node)
 }
 
 // Effects returns the range of the events of the step that has event i. Unlike [view.Run.StepEvents], it does not stop

@@ -1,0 +1,379 @@
+package check
+
+import (
+	"maps"
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+)
+
+// Account follows the confirmed writes of any algorithm, and reports each change of a [trace.Fate] as a trace.Account event.
+//
+// A node has a write if it is in the node's log, snapshot or register. A node that is down has what is on its disk. A write is
+//
+//   - missing if the latest leader is in office without it, but another node has it. With consensus.StoreSlots, that leader
+//     must also have executed its slot. It stays missing while there is no leader.
+//   - uncertain if no node has it, but there may be a copy that the trace does not show; see mayBeHidden.
+//   - lost if there is no copy at all.
+//
+// None of this applies to a write that has been replaced by one that overwrites the same part of the state. That is
+// permanent if the other write began after the confirmation, and was confirmed too. If clients cannot tell which came
+// first, it lasts while the other write is the current value: at the leader or, once no node has the first, anywhere.
+// A command that no node ever stores has changed nothing, and stays confirmed.
+//
+// Lost writes violate Durability: Node had the last copy of A writes, such as request C of client B. If the design
+// allows the loss, they violate Unprotected Writes instead, and D is the [LossCause].
+type Account struct {
+	// Invariants checks the algorithm's other invariants. It gets each event first.
+	Invariants trace.Watcher
+
+	reporter
+	protocol *consensus.Protocol
+	machine  *consensus.MachineInfo
+	now      moment
+
+	writes     vector[writeID, clientWrite]
+	lastWrite  writeID
+	clients    []writer               // by client, from 0
+	parts      map[uint64]partID      // by the hash of the name, and for registers also by its consensus.KeyHash
+	replacedAt vector[partID, moment] // writes that were confirmed before this are replaced permanently
+
+	nodes      []holder // by NodeID-1
+	leader     consensus.NodeID
+	leaderTerm consensus.Term
+	history    appliedHistory
+	flights    flights
+
+	touched     []writeID   // to be judged after this step
+	unsettled   []unsettled // to be judged again after certain changes
+	changes     changeSet   // in this step
+	hiddenUntil moment      // the latest droppedAt of a write that has been uncertain
+
+	entryNoteCount uint32
+	isShared       bool // a clone also uses parts
+	vectorOwner    *owner
+}
+
+type (
+	moment  uint32 // the number of events so far
+	writeID uint32 // from 1, in the order in which the writes began
+	partID  uint32 // from 1; 0 is the whole state
+)
+
+// clientWrite is what is known about a request that is not a read.
+type clientWrite struct {
+	request
+	holders, formerHolders          consensus.NodeSet
+	beganAt, confirmedAt            moment
+	droppedAt                       moment // when a node last gave up a copy
+	textID, hash                    uint32
+	part                            partID
+	index                           consensus.Index // where it was first applied or, until then, last stored
+	timestamp                       consensus.Term  // with consensus.TermTimestamp
+	lastHolder                      consensus.NodeID
+	failures                        uint8 // how many copies crashes and wipes have destroyed
+	fate                            trace.Fate
+	overwrites, isApplied, isListed bool // listed in Account.touched or Account.unsettled
+}
+
+// writer is the state of one client.
+type writer struct {
+	writes       vector[uint32, writeID] // by request number
+	lastSeq      uint32
+	preloadedSeq uint32 // the initial disks use its request numbers up to here, so these identify no write
+}
+
+// unsettled is a write whose fate depends on more than its own copies.
+type unsettled struct {
+	id     writeID
+	awaits changeSet
+}
+
+// changeSet is a set of reasons to judge writes again. Parts share its bits.
+type changeSet uint64
+
+const hidingPlaceGone changeSet = 1 << 63
+
+func (p partID) change() changeSet { return 1 << (p % 63) }
+
+// lossExplainer is a checker that knows which losses the design allows.
+type lossExplainer interface {
+	endStep(out func(trace.Event))
+	explainLoss(r request, failures int) LossCause
+}
+
+// NewAccount returns an Account for a run of the protocol and the machine with the given number of nodes.
+func NewAccount(p *consensus.Protocol, m *consensus.MachineInfo, nodeCount int, invariants trace.Watcher) *Account {
+	return &Account{
+		Invariants: invariants, reporter: reporter{invariants: p.Invariants}, protocol: p, machine: m,
+		nodes: make([]holder, max(0, min(nodeCount, consensus.NodesMax))), parts: map[uint64]partID{}, vectorOwner: new(owner),
+	}
+}
+
+// ObserveCommand implements trace.StepWatcher.
+func (a *Account) ObserveCommand(invoke trace.Event, command string) {
+	part := a.machine.Part(command)
+	if r, ok := a.Invariants.(*Registers); ok {
+		r.ObserveKey(invoke, part)
+	}
+	if !invoke.Node.IsClient() || invoke.Seq() > IndexMax {
+		return
+	}
+	c, info, id := a.writer(invoke.Node), a.machine.Command(command), a.partNamed(part)
+	c.lastSeq = invoke.Seq()
+	if info == nil || info.ReadOnly || invoke.Peer == consensus.Service || invoke.Seq() <= c.preloadedSeq {
+		return
+	}
+	a.lastWrite++
+	*c.writes.writable(a.vectorOwner, invoke.Seq()) = a.lastWrite
+	*a.write(a.lastWrite) = clientWrite{
+		request: request{invoke.Seq(), invoke.Node}, beganAt: a.now + 1, textID: invoke.TextID(), hash: uint32(consensus.Hash([]byte(command))),
+		part: id, overwrites: id != 0 && (info.Overwrites || a.hasRegisters()),
+	}
+}
+
+func (a *Account) hasRegisters() bool { return a.protocol.Store == consensus.StoreRegisters }
+
+// partNamed returns the ID of a part, which may be new.
+func (a *Account) partNamed(name string) partID {
+	hash := consensus.Hash([]byte(name))
+	if id, ok := a.parts[hash]; ok || name == "" {
+		return id
+	}
+	if a.isShared {
+		a.parts, a.isShared = maps.Clone(a.parts), false
+	}
+	id, short := partID(len(a.parts)+1), uint64(consensus.KeyHash(name))
+	if _, collides := a.parts[short]; collides {
+		a.parts[short] = 0
+	} else if a.hasRegisters() {
+		a.parts[short] = id
+	}
+	a.parts[hash] = id
+	return id
+}
+
+func (a *Account) writer(client consensus.NodeID) *writer {
+	i := int(client - consensus.ClientFirst)
+	for len(a.clients) <= i {
+		a.clients = append(a.clients, writer{})
+	}
+	return &a.clients[i]
+}
+
+// find returns the ID of a request, or 0 if it is not a write.
+func (a *Account) find(client consensus.NodeID, seq uint32) writeID {
+	if !client.IsClient() {
+		return 0
+	}
+	return a.writer(client).writes.get(seq)
+}
+
+func (a *Account) write(id writeID) *clientWrite { return a.writes.writable(a.vectorOwner, id) }
+
+// node returns the state of a node, or nil if there is no such node.
+func (a *Account) node(id consensus.NodeID) *holder {
+	if id == consensus.None || int(id) > len(a.nodes) {
+		return nil
+	}
+	return &a.nodes[id-1]
+}
+
+// Observe handles the next event of the run and passes each resulting report to out.
+func (a *Account) Observe(e *trace.Event, out func(trace.Event)) {
+	a.Invariants.Observe(e, out)
+	a.now++
+	switch e.Kind {
+	case trace.Send, trace.Duplicate, trace.Deliver, trace.Loss:
+		a.observeMessage(e)
+	case trace.Response:
+		a.confirm(a.find(e.Node, e.Seq()))
+	case trace.Added:
+		if e.Node.IsNode() && int(e.Node) == len(a.nodes)+1 {
+			a.nodes = append(a.nodes, holder{})
+		}
+	default:
+		if n := a.node(e.Node); n != nil {
+			a.observeNode(n, e)
+		}
+	}
+	switch e.Kind {
+	case trace.Response, trace.Loss, trace.Sync, trace.Crash, trace.WriteLost, trace.Wipe, trace.Removed:
+		a.judge(out)
+	}
+}
+
+// EndStep implements trace.StepWatcher. Within a step, a node may remove a write and store it again.
+func (a *Account) EndStep(id consensus.NodeID, out func(trace.Event)) {
+	if n := a.node(id); n != nil {
+		a.updateLeader(id, n)
+		a.revealStep(n)
+		a.judge(out)
+	}
+}
+
+func (a *Account) confirm(id writeID) {
+	if id == 0 || a.write(id).confirmedAt != 0 {
+		return
+	}
+	w := a.write(id)
+	w.confirmedAt, w.fate = a.now, trace.FateConfirmed
+	if w.overwrites && w.lastHolder != consensus.None {
+		*a.replacedAt.writable(a.vectorOwner, w.part) = max(a.replacedAt.get(w.part), w.beganAt)
+	}
+	a.touch(id, w)
+}
+
+// touch has a write judged after this step, together with those that it may replace.
+func (a *Account) touch(id writeID, w *clientWrite) {
+	if w.overwrites || w.isListed {
+		a.changes |= w.part.change()
+	}
+	if w.confirmedAt != 0 && !w.isListed {
+		w.isListed = true
+		a.touched = append(a.touched, id)
+	}
+}
+
+// updateLeader finds the latest leader after a step of a node: that of the highest term or, where terms do not order
+// leaders, the last to be promoted. A deposed leader that restarts in its old role has not been promoted.
+func (a *Account) updateLeader(id consensus.NodeID, n *holder) {
+	if !n.hasNewRole {
+		return
+	}
+	n.hasNewRole = false
+	p := a.protocol
+	if p.Leadership == consensus.LeaderNone || p.Leadership == consensus.LeaderRotating || !p.HasDuty(id, consensus.Stores) {
+		return
+	}
+	mayBeLatest := !n.isStarting || a.leader == id || a.leader == consensus.None
+	switch followed := a.node(n.follows); {
+	case n.isLeader && mayBeLatest && (n.term >= a.leaderTerm || p.ComparesClocks):
+		a.leader, a.leaderTerm = id, n.term
+	case id == a.leader && followed != nil && followed.isLeader && followed.term >= max(n.term, a.leaderTerm): // It has yielded.
+		a.leader, a.leaderTerm = n.follows, followed.term
+	default:
+		return
+	}
+	a.changes = ^changeSet(0)
+	for i := writeID(1); i <= a.lastWrite; i++ {
+		if w := a.writes.get(i); w.fate == trace.FateConfirmed && !w.holders.Has(a.leader) {
+			a.touch(i, a.write(i))
+		}
+	}
+}
+
+// judge reports the fates that have changed.
+func (a *Account) judge(out func(trace.Event)) {
+	if a.changes != 0 {
+		a.unsettled = slices.DeleteFunc(a.unsettled, func(u unsettled) bool {
+			isDue := u.awaits&a.changes != 0
+			if isDue {
+				a.touched = append(a.touched, u.id)
+			}
+			return isDue
+		})
+		a.changes = 0
+	}
+	if len(a.touched) == 0 {
+		return
+	}
+	explainer, canExplain := a.Invariants.(lossExplainer)
+	if canExplain {
+		explainer.endStep(out)
+	}
+	var losses [PowerFailures + 1]trace.Event // by cause
+	slices.Sort(a.touched)
+	for _, id := range a.touched {
+		w := a.write(id)
+		fate, awaits := a.fateOf(w)
+		if w.isListed = awaits != 0; w.isListed {
+			a.unsettled = append(a.unsettled, unsettled{id, awaits})
+		}
+		if fate == w.fate {
+			continue
+		}
+		if a.setFate(w, fate, out); fate == trace.FateLost {
+			var cause LossCause
+			if canExplain {
+				cause = explainer.explainLoss(w.request, int(w.failures))
+			}
+			losses[cause] = trace.Event{Node: w.lastHolder, A: losses[cause].A + 1, B: uint32(w.client), C: w.seq, D: uint32(cause)}
+		}
+	}
+	a.touched = a.touched[:0]
+	for cause, loss := range losses {
+		if loss.A > 0 {
+			a.report(LossCause(cause).invariant(), loss, out)
+		}
+	}
+}
+
+func (a *Account) setFate(w *clientWrite, fate trace.Fate, out func(trace.Event)) {
+	e := trace.Event{
+		Kind: trace.Account, Node: w.lastHolder, Peer: w.client, Sub: uint8(fate), A: uint32(w.index), B: w.seq, C: uint32(w.fate), D: w.textID,
+	}
+	if fate == trace.FateMissing || w.holders.Has(a.leader) {
+		e.Node = a.leader
+	}
+	w.fate = fate
+	out(e)
+}
+
+// fateOf returns the fate of a confirmed write, and the changes after which it must be judged again.
+func (a *Account) fateOf(w *clientWrite) (trace.Fate, changeSet) {
+	switch {
+	case w.fate == trace.FateLost:
+		return trace.FateLost, 0
+	case w.lastHolder == consensus.None, w.confirmedAt < a.replacedAt.get(w.part):
+		return trace.FateConfirmed, 0
+	case a.history.isAmbiguous(w.index):
+		return trace.FateUncertain, w.part.change()
+	case w.holders.Has(a.leader):
+		return trace.FateConfirmed, 0
+	case w.holders.Len() > 0:
+		return a.fateOfHeld(w)
+	}
+	for i := range a.nodes {
+		if a.isReplacedOn(&a.nodes[i], w) {
+			return trace.FateConfirmed, w.part.change()
+		}
+	}
+	if a.mayBeHidden(w) {
+		a.hiddenUntil = max(a.hiddenUntil, w.droppedAt, w.confirmedAt)
+		return trace.FateUncertain, w.part.change() | hidingPlaceGone
+	}
+	return trace.FateLost, 0
+}
+
+// fateOfHeld is fateOf for a write that some node has, but not the latest leader.
+func (a *Account) fateOfHeld(w *clientWrite) (trace.Fate, changeSet) {
+	leader := a.node(a.leader)
+	isServing := leader != nil && leader.isLeader && (a.protocol.Store != consensus.StoreSlots || leader.applied >= w.index)
+	switch {
+	case !isServing && w.fate != trace.FateMissing:
+		return trace.FateConfirmed, 0
+	case a.isReplacedOn(leader, w):
+		return trace.FateConfirmed, w.part.change()
+	}
+	return trace.FateMissing, w.part.change()
+}
+
+// isReplacedOn reports whether a node's current value comes from a write that clients could order after w.
+func (a *Account) isReplacedOn(n *holder, w *clientWrite) bool {
+	id := n.cells.get(n.current.get(w.part)).write
+	confirmedAt := a.writes.get(id).confirmedAt
+	return id != 0 && (confirmedAt == 0 || confirmedAt > w.beganAt)
+}
+
+// Clone returns an independent copy for the same events so far. The two share their tables until one of them writes.
+func (a *Account) Clone() trace.Watcher {
+	clone := *a
+	clone.Invariants = a.Invariants.Clone()
+	clone.nodes, clone.clients, clone.flights.list = slices.Clone(a.nodes), slices.Clone(a.clients), slices.Clone(a.flights.list)
+	clone.touched, clone.unsettled = slices.Clone(a.touched), slices.Clone(a.unsettled)
+	a.vectorOwner, clone.vectorOwner = new(owner), new(owner)
+	a.isShared, clone.isShared = true, true
+	return &clone
+}

@@ -1,0 +1,225 @@
+package check
+
+import (
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+)
+
+// holder is what an Account knows about one node.
+type holder struct {
+	// cells is the log, including the part in a snapshot. It may have holes and duplicates. A register is the cell at its partID.
+	cells      vector[consensus.Index, cell]
+	current    vector[partID, consensus.Index] // the last cell that overwrites the part
+	duplicates vector[writeID, uint32]         // how many cells have the write, besides the first
+
+	lastIndex, flushed, applied, compacted consensus.Index
+
+	term       consensus.Term
+	follows    consensus.NodeID
+	isLeader   bool
+	hasNewRole bool // this step has noted its role, term or leader
+	isStarting bool // its first step has not ended
+	isStale    bool // its registers are those from before it started
+
+	hidingPlaces
+}
+
+type cell struct {
+	write    writeID
+	previous consensus.Index // if the write overwrites: the last cell before it that overwrites the same part
+}
+
+// appliedHistory tells what a snapshot contains, which the trace does not show.
+type appliedHistory struct {
+	writes        vector[consensus.Index, writeID] // the first that was applied at each index
+	forkedAt      consensus.Index                  // the lowest index at which nodes have applied different writes, or 0
+	upTo          consensus.Index
+	installedUpTo consensus.Index // the end of the longest snapshot that a node has loaded
+}
+
+// isAmbiguous reports whether a snapshot could have either of two writes at an index.
+func (h *appliedHistory) isAmbiguous(i consensus.Index) bool {
+	return h.forkedAt != 0 && h.forkedAt <= i && i <= h.installedUpTo
+}
+
+// observeNode applies an event to its node.
+func (a *Account) observeNode(n *holder, e *trace.Event) {
+	if n.isStale && e.Kind.IsNote() {
+		n.isStale = false
+		a.truncate(e.Node, 0, false)
+	}
+	switch e.Kind {
+	case trace.Entry:
+		a.setEntry(n, e)
+	case trace.Register:
+		a.setRegister(e)
+	case trace.Truncate:
+		a.truncate(e.Node, e.Index()-1, e.IsRecovery())
+	case trace.Flush:
+		n.flushed = e.Index()
+	case trace.Apply:
+		a.apply(n, e)
+	case trace.Compact:
+		a.compact(n, e)
+	case trace.Role:
+		n.isLeader, n.hasNewRole = roleLeads(a.protocol.Roles, e.Role()), true
+		a.setCollecting(n, int(e.Role()) < len(a.protocol.Roles) && a.protocol.Roles[e.Role()].CollectsVotes)
+	case trace.Term:
+		n.term, n.hasNewRole = e.Term, true
+	case trace.Leader:
+		n.follows, n.hasNewRole = e.Peer, true
+	case trace.Boot:
+		n.isStarting, n.isStale = true, a.hasRegisters()
+	case trace.Write, trace.Sync, trace.WriteLost:
+		a.observeDisk(n, e)
+	case trace.Crash:
+		n.isLeader, n.follows, n.applied = false, consensus.None, 0
+		if a.observeDisk(n, e); a.protocol.VolatileLog {
+			a.truncate(e.Node, n.flushed, true)
+		}
+	case trace.Wipe, trace.Removed:
+		a.truncate(e.Node, 0, true)
+		n.hidingPlaces = hidingPlaces{sentPayloadAt: n.sentPayloadAt}
+		a.changes |= hidingPlaceGone
+	}
+}
+
+// writeIn returns the write in an Entry or Apply, or 0. A forged command is not the client's write.
+func (a *Account) writeIn(e *trace.Event) writeID {
+	if id := a.find(e.Peer, e.Seq()); id != 0 && a.writes.get(id).hash == e.ValueHash() {
+		return id
+	}
+	return 0
+}
+
+func (a *Account) setEntry(n *holder, e *trace.Event) {
+	a.entryNoteCount++
+	if n.isStarting && e.Peer.IsClient() {
+		if c := a.writer(e.Peer); c.lastSeq == 0 {
+			c.preloadedSeq = max(c.preloadedSeq, e.Seq())
+		}
+	}
+	if i := e.Index(); i > 0 && i <= indexLimit(a.entryNoteCount) {
+		a.store(e.Node, i, a.writeIn(e))
+	}
+}
+
+func (a *Account) setRegister(e *trace.Event) {
+	id := a.find(e.Peer, e.Seq())
+	if id == 0 {
+		if e.IsAcceptance() {
+			a.drop(e.Node, consensus.Index(a.parts[uint64(e.KeyHash())]))
+		}
+		return
+	}
+	w := a.write(id)
+	if w.timestamp = e.Term; e.IsIgnoredValue() {
+		a.noteDropped(e.Node, id, w)
+	} else if e.IsAcceptance() && w.part != 0 {
+		a.store(e.Node, consensus.Index(w.part), id)
+	}
+}
+
+func (a *Account) apply(n *holder, e *trace.Event) {
+	i, id, h := e.Index(), a.writeIn(e), &a.history
+	if i == 0 || i > indexLimit(a.entryNoteCount) || e.IsRebuilt() {
+		return
+	}
+	n.applied = i
+	switch first := h.writes.get(i); {
+	case i > h.upTo:
+		*h.writes.writable(a.vectorOwner, i), h.upTo = id, i
+	case first == id:
+		return
+	default:
+		if h.forkedAt == 0 || i < h.forkedAt {
+			h.forkedAt = i
+		}
+		a.touch(first, a.write(first)) // A leader may just have passed its slot.
+	}
+	if w := a.write(id); !w.isApplied {
+		w.index, w.isApplied = i, true
+	}
+}
+
+// compact fills in the part of a snapshot that the node has not applied itself.
+func (a *Account) compact(n *holder, e *trace.Event) {
+	last := min(e.Index(), a.history.upTo)
+	for i := max(n.applied, n.compacted) + 1; i <= last; i++ {
+		a.store(e.Node, i, a.history.writes.get(i))
+		a.history.installedUpTo = max(a.history.installedUpTo, i)
+	}
+	n.compacted, n.applied = last, max(n.applied, last)
+}
+
+// store puts a write into a node's cell, or empties the cell if id is 0.
+func (a *Account) store(node consensus.NodeID, i consensus.Index, id writeID) {
+	n := a.node(node)
+	if n.cells.get(i).write == id {
+		return
+	}
+	if a.drop(node, i); id == 0 {
+		return
+	}
+	w, c := a.write(id), cell{write: id}
+	if w.overwrites {
+		link := a.linkTo(n, w.part, i)
+		c.previous, *link = *link, i
+	}
+	*n.cells.writable(a.vectorOwner, i), n.lastIndex = c, max(n.lastIndex, i)
+	if w.holders.Has(node) {
+		*n.duplicates.writable(a.vectorOwner, id)++
+	}
+	w.holders.Add(node)
+	if w.lastHolder = node; !w.isApplied && !a.hasRegisters() {
+		w.index = i
+	}
+	a.touch(id, w)
+}
+
+// linkTo returns the link to the last cell up to index i that overwrites a part.
+func (a *Account) linkTo(n *holder, part partID, i consensus.Index) *consensus.Index {
+	link := n.current.writable(a.vectorOwner, part)
+	for *link > i {
+		link = &n.cells.writable(a.vectorOwner, *link).previous
+	}
+	return link
+}
+
+// drop empties a node's cell. It returns the write that the node no longer has, or nil.
+func (a *Account) drop(node consensus.NodeID, i consensus.Index) *clientWrite {
+	n := a.node(node)
+	c := n.cells.get(i)
+	if c.write == 0 {
+		return nil
+	}
+	w := a.write(c.write)
+	if w.overwrites {
+		*a.linkTo(n, w.part, i) = c.previous
+	}
+	*n.cells.writable(a.vectorOwner, i) = cell{}
+	n.diskLags = n.diskLags || n.pendingWrites > 0
+	if a.noteDropped(node, c.write, w); n.duplicates.get(c.write) > 0 {
+		*n.duplicates.writable(a.vectorOwner, c.write)--
+		return nil
+	}
+	w.holders.Remove(node)
+	return w
+}
+
+func (a *Account) noteDropped(node consensus.NodeID, id writeID, w *clientWrite) {
+	w.formerHolders.Add(node)
+	w.lastHolder, w.droppedAt = node, a.now
+	a.touch(id, w)
+}
+
+// truncate empties a node's cells after an index.
+func (a *Account) truncate(node consensus.NodeID, last consensus.Index, isFailure bool) {
+	n := a.node(node)
+	for ; n.lastIndex > last; n.lastIndex-- {
+		if w := a.drop(node, n.lastIndex); w != nil && isFailure {
+			w.failures = min(w.failures+1, consensus.NodesMax)
+		}
+	}
+	n.flushed, n.applied, n.compacted = min(n.flushed, last), min(n.applied, last), min(n.compacted, last)
+}
