@@ -8,7 +8,7 @@ import (
 	"text/tabwriter"
 
 	"parley/consensus/lab/whatif"
-	"parley/consensus/lab/whatif/result"
+	replayed "parley/consensus/lab/whatif/result"
 	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
 )
@@ -33,10 +33,10 @@ func printWhatIf(ctx context.Context, s scenario.Script, out io.Writer) error {
 }
 
 // formatWhatIf returns a complete table, with the remarks as footnotes.
-func formatWhatIf(rows []result.Row) string {
+func formatWhatIf(rows []replayed.Row) string {
 	var grid strings.Builder
 	columns := tabwriter.NewWriter(&grid, 0, 0, 3, ' ', 0)
-	headings := result.Headings()
+	headings := replayed.Headings()
 	fmt.Fprintln(columns, "\t"+strings.Join(headings[:], "\t"))
 	var notes []string
 	for _, row := range rows {
@@ -58,9 +58,9 @@ func formatWhatIf(rows []result.Row) string {
 		}
 	}
 	columns.Flush()
-	text := result.Title() + "\n\n"
+	text := replayed.Title() + "\n\n"
 	for line := range strings.Lines(grid.String()) {
 		text += strings.TrimRight(line, " \n") + "\n"
 	}
-	return phrase.English(text + "\n" + strings.Join(notes, "") + result.Conclusion(rows) + "\n")
+	return phrase.English(text + "\n" + strings.Join(notes, "") + replayed.Conclusion(rows) + "\n")
 }
