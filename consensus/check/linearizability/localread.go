@@ -165,7 +165,7 @@ func (v *versions) witness(version int, o *op) {
 func (v *versions) witnessLate(w *op) {
 	v.witness(w.version, w)
 	v.sessions[w.client] = session{w.version, w}
-	for _, o := range v.latestOps {
+	for _, o := range v.latestOps { // any order: the reads are independent
 		if o.isRead && o.beganAt > w.endedAt {
 			o.version = w.version
 		}
