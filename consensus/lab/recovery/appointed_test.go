@@ -140,6 +140,8 @@ func TestVerdictsWithMonitoredLeader(t *testing.T) {
 		{"at 1s crash n1; at 1s crash n2; at 1s crash n3; at 1s crash n5; at 1s crash n6", Works, ""},
 		{"at 1s crash n1; at 1s crash n4; at 1s crash n5", Works, ""},
 		{"option failover-timeout 18s; option wait 1; at 1s crash n4; at 1s crash n6; at 2s restart n6", Works, ""},
+		// N2 announces N5, but both crash before the others hear of it.
+		{"latency 10ms; jitter 0s; at 200ms partition n4; at 601ms partition n2 n5; at 602ms crash n2; at 602ms crash n5", Works, ""},
 		{"option quorum 1; at 1s crash n1; at 1s crash n2; at 1s crash n4", Allowed, "needs 2 votes"},
 		{"option quorum 3; at 1s crash n1; at 1s crash n4", Allowed, "needs 3 votes"},
 		{"option replica-priority-n5 0; at 1s crash n4; at 1s crash n6", Allowed, "no replica can be promoted"},
