@@ -187,6 +187,7 @@ type naiveData map[uint32]*naiveWrite // by index, or by the hash of the key
 
 type naiveNode struct {
 	data     naiveData
+	applied  naiveData
 	flushed  uint32
 	term     consensus.Term
 	isLeader bool
@@ -206,7 +207,7 @@ func auditAccount(s scenario.Script) (*naiveAccount, error) {
 	}
 	n := &naiveAccount{World: w, writes: map[requestID]*naiveWrite{}, snapshots: map[uint32]naiveData{}}
 	for range s.Setup.Nodes + 1 {
-		n.nodes = append(n.nodes, naiveNode{data: naiveData{}})
+		n.nodes = append(n.nodes, naiveNode{data: naiveData{}, applied: naiveData{}})
 	}
 	for at := consensus.Time(0); at <= s.Duration; at += 50 * consensus.Millisecond {
 		if at == s.Duration/4 { // The future of the original must not affect its clone.
@@ -277,7 +278,14 @@ func (n *naiveAccount) update(node *naiveNode, e *trace.Event) {
 		node.flushed = e.A
 	case trace.Wipe:
 		clear(node.data)
+	case trace.Apply:
+		if e.IsRebuilt() {
+			node.applied = node.applied.upTo(e.A)
+		} else if e.A > 0 {
+			node.applied[e.A] = n.writes[requestID{e.Peer, e.Seq()}]
+		}
 	case trace.Crash:
+		clear(node.applied)
 		if node.isLeader, node.wasUp = false, false; n.Protocol().VolatileLog {
 			node.data = node.data.upTo(node.flushed)
 		}
@@ -301,6 +309,8 @@ func (d naiveData) upTo(last uint32) naiveData {
 	maps.DeleteFunc(d, func(i uint32, _ *naiveWrite) bool { return i > last })
 	return d
 }
+
+func (n *naiveNode) has(w *naiveWrite) bool { return n.data.has(w) || n.applied.has(w) }
 
 func (d naiveData) has(w *naiveWrite) bool {
 	for _, other := range d {
@@ -327,7 +337,7 @@ func (w *naiveWrite) mayFollow(other *naiveWrite) bool {
 }
 
 func (n *naiveAccount) isHeld(w *naiveWrite) bool {
-	return slices.ContainsFunc(n.nodes, func(node naiveNode) bool { return node.data.has(w) })
+	return slices.ContainsFunc(n.nodes, func(node naiveNode) bool { return node.has(w) })
 }
 
 func (n *naiveAccount) isObsolete(w *naiveWrite) bool {
@@ -354,7 +364,7 @@ func (n *naiveAccount) possibleFates(w *naiveWrite) (fates []trace.Fate) {
 	case !isHeld || p.Leadership == consensus.LeaderNone || p.Leadership == consensus.LeaderRotating:
 	case !leader.isLeader || leader.term < n.highestLeaderTerm || p.Store == consensus.StoreSlots:
 		fates = append(fates, trace.FateMissing)
-	case !leader.data.has(w) && !leader.data.replaces(w):
+	case !leader.has(w) && !leader.data.replaces(w):
 		return append(fates, trace.FateMissing)
 	}
 	return append(fates, trace.FateConfirmed)

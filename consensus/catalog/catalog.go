@@ -32,6 +32,11 @@ type Row struct {
 	Watch     func(p *consensus.Protocol, s *scenario.Setup) trace.Watcher
 }
 
+// checks returns the row's checker together with the account of writes, which every algorithm has.
+func (r Row) checks(p *consensus.Protocol, m *consensus.MachineInfo, s *scenario.Setup) trace.Watcher {
+	return check.NewAccount(p, m, s.Nodes, r.Watch(p, s))
+}
+
 // rows has the algorithms in the order in which the page offers them. Those of one group in its menu are adjacent.
 var rows = []Row{
 	{raft.Algorithm, WatchLogs},
@@ -243,7 +248,7 @@ func Config(setup scenario.Setup) (sim.Config, error) {
 			return sim.Config{}, err
 		}
 	}
-	watcher := check.NewAccount(algorithm.Protocol, machine.Info, setup.Nodes, row.Watch(algorithm.Protocol, &setup))
+	watcher := row.checks(algorithm.Protocol, machine.Info, &setup)
 	return sim.Config{Setup: setup, Algorithm: algorithm, Machine: machine, Watch: watcher}, nil
 }
 

@@ -10,7 +10,8 @@ import (
 
 // Account follows the confirmed writes of any algorithm, and reports each change of a [trace.Fate] as a trace.Account event.
 //
-// A node has a write if it is in the node's log, snapshot or register. A node that is down has what is on its disk. A write is
+// A node has a write if it is in the node's log, snapshot, register or state machine. A node that is down has what is
+// on its disk. A write is
 //
 //   - missing if the latest leader is in office without it, but another node has it. With consensus.StoreSlots, that leader
 //     must also have executed its slot. It stays missing while there is no leader.
@@ -64,17 +65,19 @@ type (
 // clientWrite is what is known about a request that is not a read.
 type clientWrite struct {
 	request
-	holders, formerHolders          consensus.NodeSet
-	beganAt, confirmedAt            moment
-	droppedAt                       moment // when a node last gave up a copy
-	textID, hash                    uint32
-	part                            partID
-	index                           consensus.Index // where it was first applied or, until then, last stored
-	timestamp                       consensus.Term  // with consensus.TermTimestamp
-	lastHolder                      consensus.NodeID
-	failures                        uint8 // how many copies crashes and wipes have destroyed
-	fate                            trace.Fate
-	overwrites, isApplied, isListed bool // listed in Account.touched or Account.unsettled
+	holders, formerHolders consensus.NodeSet
+	beganAt, confirmedAt   moment
+	droppedAt              moment // when a node last gave up a copy
+	textID, hash           uint32
+	part                   partID
+	index                  consensus.Index // where it was first applied or, until then, last stored
+	timestamp              consensus.Term  // with consensus.TermTimestamp
+	lastHolder             consensus.NodeID
+	failures               uint8 // how many copies crashes and wipes have destroyed
+	fate                   trace.Fate
+	overwrites, isApplied  bool
+	isListed               bool // in Account.touched or Account.unsettled
+	mayBeInSnapshot        bool // it was an orphan when its node took or loaded one
 }
 
 // writer is the state of one client.
@@ -340,7 +343,7 @@ func (a *Account) fateOf(w *clientWrite) (trace.Fate, changeSet) {
 			return trace.FateConfirmed, w.part.change()
 		}
 	}
-	if a.mayBeHidden(w) {
+	if w.mayBeInSnapshot || a.mayBeHidden(w) {
 		a.hiddenUntil = max(a.hiddenUntil, w.droppedAt, w.confirmedAt)
 		return trace.FateUncertain, w.part.change() | hidingPlaceGone
 	}
@@ -373,6 +376,9 @@ func (a *Account) Clone() trace.Watcher {
 	clone.Invariants = a.Invariants.Clone()
 	clone.nodes, clone.clients, clone.flights.list = slices.Clone(a.nodes), slices.Clone(a.clients), slices.Clone(a.flights.list)
 	clone.touched, clone.unsettled = slices.Clone(a.touched), slices.Clone(a.unsettled)
+	for i := range clone.nodes {
+		clone.nodes[i].orphans = slices.Clip(a.nodes[i].orphans)
+	}
 	a.vectorOwner, clone.vectorOwner = new(owner), new(owner)
 	a.isShared, clone.isShared = true, true
 	return &clone

@@ -10,7 +10,9 @@ type holder struct {
 	// cells is the log, including the part in a snapshot. It may have holes and duplicates. A register is the cell at its partID.
 	cells      vector[consensus.Index, cell]
 	current    vector[partID, consensus.Index] // the last cell that overwrites the part
-	duplicates vector[writeID, uint32]         // how many cells have the write, besides the first
+	duplicates vector[writeID, uint32]         // how many cells and orphans are the write, besides the first
+	// orphans have left the log after they were applied, so the state machine still has them.
+	orphans []writeID
 
 	lastIndex, flushed, applied, compacted consensus.Index
 
@@ -74,6 +76,7 @@ func (a *Account) observeNode(n *holder, e *trace.Event) {
 		a.observeDisk(n, e)
 	case trace.Crash:
 		n.isLeader, n.follows, n.applied = false, consensus.None, 0
+		a.releaseOrphans(e.Node)
 		if a.observeDisk(n, e); a.protocol.VolatileLog {
 			a.truncate(e.Node, n.flushed, true)
 		}
@@ -122,7 +125,11 @@ func (a *Account) setRegister(e *trace.Event) {
 
 func (a *Account) apply(n *holder, e *trace.Event) {
 	i, id, h := e.Index(), a.writeIn(e), &a.history
-	if i == 0 || i > indexLimit(a.entryNoteCount) || e.IsRebuilt() {
+	if e.IsRebuilt() {
+		a.releaseOrphans(e.Node)
+		return
+	}
+	if i == 0 || i > indexLimit(a.entryNoteCount) {
 		return
 	}
 	n.applied = i
@@ -144,6 +151,10 @@ func (a *Account) apply(n *holder, e *trace.Event) {
 
 // compact fills in the part of a snapshot that the node has not applied itself.
 func (a *Account) compact(n *holder, e *trace.Event) {
+	for _, id := range n.orphans {
+		a.write(id).mayBeInSnapshot = true
+	}
+	a.releaseOrphans(e.Node)
 	last := min(e.Index(), a.history.upTo)
 	for i := max(n.applied, n.compacted) + 1; i <= last; i++ {
 		a.store(e.Node, i, a.history.writes.get(i))
@@ -186,7 +197,7 @@ func (a *Account) linkTo(n *holder, part partID, i consensus.Index) *consensus.I
 	return link
 }
 
-// drop empties a node's cell. It returns the write that the node no longer has, or nil.
+// drop empties a node's cell. It returns the write that was there, or nil.
 func (a *Account) drop(node consensus.NodeID, i consensus.Index) *clientWrite {
 	n := a.node(node)
 	c := n.cells.get(i)
@@ -199,12 +210,31 @@ func (a *Account) drop(node consensus.NodeID, i consensus.Index) *clientWrite {
 	}
 	*n.cells.writable(a.vectorOwner, i) = cell{}
 	n.diskLags = n.diskLags || n.pendingWrites > 0
-	if a.noteDropped(node, c.write, w); n.duplicates.get(c.write) > 0 {
-		*n.duplicates.writable(a.vectorOwner, c.write)--
-		return nil
+	if i <= n.applied {
+		n.orphans = append(n.orphans, c.write)
+		a.touch(c.write, w)
+	} else {
+		a.release(node, c.write)
 	}
-	w.holders.Remove(node)
 	return w
+}
+
+// release removes one of a node's copies of a write.
+func (a *Account) release(node consensus.NodeID, id writeID) {
+	n, w := a.node(node), a.write(id)
+	if a.noteDropped(node, id, w); n.duplicates.get(id) > 0 {
+		*n.duplicates.writable(a.vectorOwner, id)--
+	} else {
+		w.holders.Remove(node)
+	}
+}
+
+func (a *Account) releaseOrphans(node consensus.NodeID) {
+	n := a.node(node)
+	for _, id := range n.orphans {
+		a.release(node, id)
+	}
+	n.orphans = nil
 }
 
 func (a *Account) noteDropped(node consensus.NodeID, id writeID, w *clientWrite) {

@@ -70,6 +70,7 @@ func (n *node) truncate(last consensus.Index, out *consensus.Effects) {
 	if n.commit > last { // A rule is off, or a disk was wiped. Like ZooKeeper, rebuild the state from what is left.
 		n.commit, n.machine, n.sessions = 0, n.emptyMachine.Clone(), consensus.Sessions{}
 		out.Note(consensus.Note{Kind: consensus.NoteCommit})
+		out.Note(consensus.Note{Kind: consensus.NoteApply, Sub: consensus.ApplyRebuilt})
 	}
 }
 
