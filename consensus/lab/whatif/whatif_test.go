@@ -1,0 +1,215 @@
+package whatif
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/catalog/library"
+	"parley/consensus/lab/fuzz"
+	"parley/consensus/lab/whatif/result"
+	"parley/consensus/sim"
+	"parley/consensus/sim/scenario"
+	"parley/internal/phrase"
+)
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+// parse takes a script, or the name of a scenario.
+func parse(text string) scenario.Script {
+	if s, ok := library.Script(text, catalog.Known()); ok {
+		return s
+	}
+	return must(scenario.ParseFor(text, catalog.Known()))
+}
+
+func changeOf(s scenario.Script, line string) Change {
+	return Change{must(scenario.ParseActionFor("at 0s "+line, &s.Setup, must(catalog.Algorithm(s.Setup.Engine)).Protocol))}
+}
+
+func rowsOf(s scenario.Script, changes ...Change) []result.Row {
+	table := must(New(s, changes))
+	for !table.Advance() {
+	}
+	return table.Rows
+}
+
+func cells(r result.Row) string { return phrase.English(fmt.Sprint(r.Broken, r.Harm, r.Price)) }
+
+func play(s scenario.Script, until consensus.Time) *sim.World {
+	w := must(catalog.Start(s))
+	w.RunUntil(until, 0)
+	return w
+}
+
+// checkHonest plays a row's script from its text. It must show the row at its end, and still do so a minute later.
+func checkHonest(t *testing.T, row result.Row) {
+	t.Helper()
+	s := parse(row.Script)
+	o := newOutcome(must(catalog.Start(s)))
+	for _, until := range []consensus.Time{s.End(), row.End + 60*consensus.Second} {
+		for done := false; !done; {
+			done = o.world.RunUntil(until, eventsPerAdvance) || o.world.LimitReached()
+			first, events := o.world.Drain()
+			for i := range events {
+				o.observe(&events[i], uint32(first+i))
+			}
+		}
+		if got := cells(o.report()); got != cells(row) {
+			t.Errorf("%s says %s, but at %s its script shows %s", row.Label, cells(row), until, got)
+		}
+	}
+}
+
+func TestScenariosThatGoWrong(t *testing.T) {
+	failed := 0
+	for _, entry := range library.All() {
+		t.Run(entry.Name, func(t *testing.T) {
+			s := parse(entry.Name)
+			if original := rowsOf(s)[0]; original.Verdict == result.Safe {
+				return
+			}
+			failed++
+			rows := rowsOf(s, must(Changes(s))...)
+			if play(parse(rows[0].Script), s.End()-1).Digest() != play(s, s.End()-1).Digest() {
+				t.Error("the first row is not the original run")
+			}
+			for _, row := range rows {
+				if checkHonest(t, row); row.Verdict == result.Unknown {
+					t.Errorf("%s is inconclusive: %s", row.Label, row.Remarks)
+				}
+			}
+			isBeyondSettings := slices.ContainsFunc(s.Actions, func(a scenario.Action) bool {
+				return a.Kind == scenario.Byzantine || a.Kind == scenario.Lie || a.Kind == scenario.Wipe
+			})
+			if !isBeyondSettings && !slices.ContainsFunc(rows, func(r result.Row) bool { return r.Verdict != result.Failed }) {
+				t.Error("no change helps")
+			}
+		})
+	}
+	if failed == 0 {
+		t.Error("no scenario goes wrong")
+	}
+}
+
+func TestRowsAreHonestUnderRandomFaults(t *testing.T) {
+	for _, p := range catalog.Known().Protocols {
+		for seed := range uint64(2) {
+			t.Run(fmt.Sprint(p.Name, "/", seed), func(t *testing.T) {
+				s := must(fuzz.RandomFaults(parse("engine "+p.Name).Setup, seed))
+				for _, row := range rowsOf(s, changeOf(s, "disk 3ms")) {
+					checkHonest(t, row)
+				}
+			})
+		}
+	}
+}
+
+func TestChanges(t *testing.T) {
+	for script, want := range map[string]string{
+		"engine raft": "",
+		"at 1s off raft.vote-once\nat 1s option local-reads on": "Rule on: One vote per term; local-reads: off",
+		"engine kafka\noption unclean.leader.election.enable on\nat 1s option acks 1": "acks: 1; acks: all; " +
+			"min.insync.replicas: 1; min.insync.replicas: 3; unclean.leader.election.enable: off; log.flush.interval.ms: 1ms",
+		"engine redis": "wait: 1; wait: 2; min-replicas-to-write: 1; min-replicas-to-write: 2; " +
+			"appendonly: on; appendonly: on, appendfsync: always",
+		"engine primary-backup\nnodes 50": "copies: 2; copies: 26; copies: 50; votes: 2; votes: 26; votes: 50; count: on",
+	} {
+		s := parse(script)
+		var labels []string
+		for _, c := range must(Changes(s)) {
+			labels = append(labels, phrase.English(c.label(must(catalog.Algorithm(s.Setup.Engine)).Protocol)))
+		}
+		if got := strings.Join(labels, "; "); got != want {
+			t.Errorf("%q: got %s, want %s", script, got, want)
+		}
+	}
+}
+
+func TestRows(t *testing.T) {
+	const (
+		raft  = "nodes 3\nlatency 10ms jitter 0s\nfor 1ms\nat 0s timeout n1\n"
+		split = "engine redis\nfor 1200ms\nat 1s partition n4\nat 1100ms request c1 via n4: set x 1\n"
+		stale = "engine quorum\nnodes 3\nat 0s partition n1\nat 0s request c1 via n3: set x 1\n" +
+			"at 1s option read-level one\nat 1s request c1 via n1: get x\n"
+	)
+	for name, c := range map[string]struct {
+		script, change string
+		verdict        result.Verdict
+		want           string
+	}{
+		"a failover after the end":   {split, "option min-replicas-to-write 1", result.Failed, "[confirmed writes missing: 1 of 1] []"},
+		"a cure and its price":       {split, "option wait 1", result.Safe, "[] [] [writes unconfirmed: 1 of 1]"},
+		"a loss":                     {"kafka-minimum-one", "option acks 1", result.Failed, "confirmed writes lost: 1 of"},
+		"a price that retries hide":  {"kafka-minimum-one", "option min.insync.replicas 2", result.Safe, "[refused, then retried: 1 longest wait: 2."},
+		"a later change is replaced": {stale, "option read-level all", result.Safe, "[] [] [reads not served: 1 of 1]"},
+		"another one is kept":        {stale, "option write-level one", result.Failed, "[Linearizability] [stale responses: 1] []"},
+		"the load stops":             {"pace 50/s\n" + raft + "at 1s crash n2", "option pre-vote on", result.Safe, "[] [] []"},
+		"manual delivery ends":       {raft + "at 50ms manual\nat 60ms request c1 via n1: set x 1", "off raft.vote-once", result.Safe, "[] [] []"},
+		"a long pause ends":          {raft + "at 1s pause c1 30s\nat 1s request c1: set x 1\nat 1s partition n1 | n2", "disk 1ms", result.Safe, "1 of 1"},
+		"a crash misses the leader":  {raft + "at 30ms crash n1", "option pre-vote on", result.Diverged, "“crash n1” hit the leader"},
+		"so does a partition":        {raft + "at 30ms partition n2 n3", "option pre-vote on", result.Diverged, "N1 does not lead"},
+		"it never hit the leader":    {raft + "at 30ms crash n2", "option pre-vote on", result.Safe, ""},
+		"it was never possible":      {raft + "at 30ms restart n2\nat 30ms drop 999", "option pre-vote on", result.Safe, ""},
+		"it is no longer possible":   {raft + "at 30ms timeout n1 2", "latency 40ms", result.Diverged, "“timeout n1 2” is not possible"},
+		"the message is gone":        {raft + "at 5ms drop 1\nat 5ms drop 2", "latency 1ms", result.Diverged, "N1 to N2 is not in flight. In all, 2"},
+		"the message never comes":    {raft + "at 5ms drop next RequestVote n1 > n2", "latency 1ms", result.Diverged, "no such message"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := parse(c.script)
+			row := rowsOf(s, changeOf(s, c.change))[1]
+			if got := cells(row) + phrase.English(fmt.Sprint(row.Remarks)); row.Verdict != c.verdict || !strings.Contains(got, c.want) {
+				t.Errorf("got verdict %d and %s, want %d and %s", row.Verdict, got, c.verdict, c.want)
+			}
+			checkHonest(t, row)
+		})
+	}
+}
+
+// More heartbeats shift all send numbers. The later of two vote requests must still be the one that is delivered.
+func TestMessagesKeepTheirRouteAndRank(t *testing.T) {
+	const at = 1100 * consensus.Millisecond
+	s := parse("nodes 3\nat 0s timeout n1\nat 1s manual\nat 1010ms timeout n2\nat 1020ms timeout n2")
+	w := play(s, at)
+	kind := must((&scenario.Action{Text: "RequestVote"}).MessageKind(w.Protocol()))
+	number := w.InFlight(kind, 2, 3, true)[1]
+	s.Insert(at, scenario.Action{Kind: scenario.Deliver, Message: number})
+
+	changed := parse(rowsOf(s, changeOf(s, "option heartbeat 20ms"))[1].Script)
+	delivered := changed.Actions[len(s.Actions)-1].Message
+	if m, _ := play(changed, at).Message(delivered); delivered == number || m.Kind != kind || m.From != 2 || m.To != 3 || m.Term != 3 {
+		t.Errorf("message %d became %d: %+v", number, delivered, m)
+	}
+}
+
+func TestAReplayThatIsCutShortClaimsNothing(t *testing.T) {
+	defer func(budget int) { eventBudget = budget }(eventBudget)
+	eventBudget = 10_000
+	s := parse("off raft.vote-once\nfor 3000s\nat 0s timeout n1")
+	rows := rowsOf(s, must(Changes(s))...)
+	if r := rows[1]; r.Verdict != result.Unknown || play(parse(r.Script), r.End).EventCount() > 2*eventBudget {
+		t.Errorf("got %+v", r)
+	}
+	if got := result.Conclusion(rows); !strings.Contains(got, "inconclusive") {
+		t.Error(got)
+	}
+}
+
+func TestInvalidChanges(t *testing.T) {
+	s := parse("engine multipaxos\noption leader-lease on\nat 1s option lease-reads on")
+	for line, want := range map[string]string{
+		"crash n1": "only an option", "disk n1 1ms": "whole cluster", "on raft.nothing": "no rule", "option leader-lease off": "works only while",
+	} {
+		if _, err := New(s, []Change{changeOf(s, line)}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", line, err, want)
+		}
+	}
+}
