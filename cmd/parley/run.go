@@ -238,6 +238,7 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 		firstEvent, events := world.Drain()
 		for i := range events {
 			observer.observe(&events[i], uint32(firstEvent+i))
+			observer.writes.Observe(&events[i], world.Machine(), world.Text)
 			out.Write(p.Event(out.AvailableBuffer(), &events[i]))
 		}
 		if err := out.Flush(); err != nil {
@@ -257,7 +258,7 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 		out.WriteString(observer.ending.summary())
 	}
 	unknown, unknownReason := "linearizability", observer.responseChecker.Undecided()
-	out.Write(p.footer(violations, countAnomalies(observer.responseChecker.Anomalies), unknownReason, probed))
+	out.Write(p.footer(violations, &observer.writes, countAnomalies(observer.responseChecker.Anomalies), unknownReason, probed))
 	if unknownReason == "" && probed.Outcome == recovery.Unknown && !world.HoldsTooMuch() && world.HaltReason() == "" {
 		unknown, unknownReason = "recovery", probed.Why
 	}
@@ -278,6 +279,7 @@ type runObserver struct {
 	ending          runEnding
 	recovery        *recovery.Monitor
 	responseChecker *linearizability.Monitor
+	writes          trace.Writes
 	violationEvents int
 }
 
@@ -306,6 +308,9 @@ func (o *runObserver) verdict() (violations int, description error) {
 	}
 	switch o.violationEvents {
 	case 0:
+		if o.writes.Count(trace.FateLost) > 0 { // not every algorithm lists Durability
+			return 1, errors.New("a confirmed write is lost")
+		}
 		return 0, nil
 	case 1:
 		return 1, errors.New("an invariant was violated")
@@ -335,7 +340,7 @@ func checkComplete(w *sim.World, end consensus.Time) error {
 type printer interface {
 	header(scenario.Script) []byte
 	Event(line []byte, e *trace.Event) []byte // appends to line
-	footer(violations int, anomalies []journal.AnomalyCount, unknownReason string, probed recovery.Verdict) []byte
+	footer(violations int, writes *trace.Writes, anomalies []journal.AnomalyCount, unknownReason string, probed recovery.Verdict) []byte
 }
 
 func newPrinter(w *sim.World, format string) printer {
@@ -394,7 +399,7 @@ func (p *textPrinter) Event(line []byte, e *trace.Event) []byte {
 	return append(p.eventPrinter.Append(line, e), '\n')
 }
 
-func (p *textPrinter) footer(violations int, anomalies []journal.AnomalyCount, unknownReason string, probed recovery.Verdict) []byte {
+func (p *textPrinter) footer(violations int, writes *trace.Writes, anomalies []journal.AnomalyCount, unknownReason string, probed recovery.Verdict) []byte {
 	w, verdict := p.world, fmt.Sprint(violations, " violations")
 	if violations == 0 && unknownReason != "" {
 		verdict = "verdict unknown"
@@ -406,6 +411,9 @@ func (p *textPrinter) footer(violations int, anomalies []journal.AnomalyCount, u
 		verdict += ", recovery unknown"
 	}
 	var text []byte
+	if fates := describeFates(writes); fates != "" {
+		text = fmt.Appendf(text, "# writes: %s\n", fates)
+	}
 	for _, a := range anomalies {
 		text = fmt.Appendf(text, "# %s: %d, first in event %d\n", describeAnomaly(a.Kind, a.Allowed), a.Count, a.First)
 	}
@@ -420,9 +428,10 @@ type jsonPrinter struct {
 
 func (p jsonPrinter) header(s scenario.Script) []byte { return p.Begin(nil, s.String()) }
 
-func (p jsonPrinter) footer(violations int, anomalies []journal.AnomalyCount, unknownReason string, probed recovery.Verdict) []byte {
+func (p jsonPrinter) footer(violations int, writes *trace.Writes, anomalies []journal.AnomalyCount, unknownReason string, probed recovery.Verdict) []byte {
 	end := journal.End{
 		Time: p.world.Now(), Violations: violations, Anomalies: anomalies,
+		Missing: writes.Count(trace.FateMissing), Uncertain: writes.Count(trace.FateUncertain), Lost: writes.Count(trace.FateLost),
 		Unknown: phrase.English(unknownReason), Digest: p.world.Digest().String(),
 	}
 	if probed.Outcome != recovery.Works {

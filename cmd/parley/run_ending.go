@@ -3,11 +3,13 @@ package main
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/trace"
 	"parley/consensus/sim/trace/journal"
+	"parley/web/render/model/view"
 )
 
 // runEnding counts the requests of a run, and remembers its last commit.
@@ -37,6 +39,20 @@ func (r *runEnding) summary() string {
 		text += " since " + r.committedAt.String()
 	}
 	return text + "\n"
+}
+
+// describeFates counts the writes by fate, as in "2 confirmed, 1 lost". It returns "" unless a confirmed write is absent.
+func describeFates(writes *trace.Writes) string {
+	if !slices.ContainsFunc(writes.All, func(w trace.ClientWrite) bool { return view.IsAbsent(w.Fate) }) {
+		return ""
+	}
+	var counts []string
+	for fate, name := range trace.FateNames {
+		if n := writes.Count(trace.Fate(fate)); n > 0 {
+			counts = append(counts, fmt.Sprint(n, " ", name))
+		}
+	}
+	return strings.Join(counts, ", ")
 }
 
 // countAnomalies groups anomalies by kind, in the order of their first appearance.

@@ -105,7 +105,7 @@ func (p *storyPrinter) Event(line []byte, e *trace.Event) []byte {
 	return line
 }
 
-func (p *storyPrinter) footer(violations int, anomalies []journal.AnomalyCount, unknownReason string, probed recovery.Verdict) []byte {
+func (p *storyPrinter) footer(violations int, writes *trace.Writes, anomalies []journal.AnomalyCount, unknownReason string, probed recovery.Verdict) []byte {
 	var text bytes.Buffer
 	out := terminalWriter{&text} // Commands and responses can contain any bytes.
 	if run, err := checkedView(p.world, p.events); err != nil {
@@ -120,6 +120,9 @@ func (p *storyPrinter) footer(violations int, anomalies []journal.AnomalyCount, 
 		printStory(out, append(story, last))
 	}
 	fmt.Fprintln(out)
+	if fates := describeFates(writes); fates != "" {
+		fmt.Fprintf(out, "Writes: %s.\n", fates)
+	}
 	for _, a := range anomalies {
 		fmt.Fprintf(out, "Anomaly: %s (%d in all).\n", describeAnomaly(a.Kind, a.Allowed), a.Count)
 	}
@@ -129,6 +132,8 @@ func (p *storyPrinter) footer(violations int, anomalies []journal.AnomalyCount, 
 		verdict = "the run violates " + strings.Join(p.violated, ", ")
 	case probed.Violation != "":
 		verdict = phrase.English(probed.Violation)
+	case writes.Count(trace.FateLost) > 0:
+		verdict = "a confirmed write is lost"
 	case violations > 0:
 		verdict = "the responses are not linearizable"
 	case unknownReason != "":

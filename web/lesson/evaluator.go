@@ -7,7 +7,6 @@ import (
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
-	"parley/web/render/text/metrics"
 	"parley/web/render/text/shape"
 )
 
@@ -237,9 +236,12 @@ func (ev *Evaluator) clauseHolds(i int) bool {
 		return true
 	case &verbBroke, &verbOldWrite:
 		return ev.actors[i] != idSet{}
-	case &verbWriteLost, &verbWrongResponse:
-		wrong, lost := metrics.CountWrongResponses(ev.run, ev.stepStart.Events, ev.nextEvent)
-		happened := lost > 0 || (c.verb == &verbWrongResponse && wrong > 0) // a lost write counts as a wrong answer
+	case &verbWriteLost:
+		return ev.run.CountAbsentWrites(ev.nextEvent).LostWrites > 0
+	case &verbWriteMissing:
+		return ev.run.CountAbsentWrites(ev.nextEvent).MissingWrites > 0
+	case &verbWrongResponse:
+		happened := len(ev.run.WrongResponses(view.Cursor{Events: ev.nextEvent})) > len(ev.run.WrongResponses(ev.stepStart))
 		return happened != c.negated
 	case &verbStaleRead:
 		harmless := func(at view.Cursor) int { return len(ev.run.Anomalies(at)) - len(ev.run.WrongResponses(at)) }

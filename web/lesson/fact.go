@@ -86,6 +86,7 @@ var (
 	verbLinksWork     = verb{name: "linked"}                // "all links work", "a link is cut"
 	verbChosen        = verb{name: "chosen"}                // "a value is chosen"
 	verbWriteLost     = verb{name: "lost"}                  // "a write was lost"
+	verbWriteMissing  = verb{name: "missing"}               // "a write is missing"
 	verbWrongResponse = verb{name: "wrong"}                 // "an answer was wrong"
 	verbStaleRead     = verb{name: "stale"}                 // "a read was stale"
 )
@@ -175,6 +176,8 @@ func (c *clause) parseFixedPhrase(words []string) bool {
 		c.verb, c.negated = &verbChosen, words[0] == "no"
 	case line == "a write was lost":
 		c.verb = &verbWriteLost
+	case line == "a write is missing":
+		c.verb = &verbWriteMissing
 	case line == "an answer was wrong", line == "no answer was wrong":
 		c.verb, c.negated = &verbWrongResponse, words[0] == "no"
 	case line == "a read was stale", line == "no read was stale":

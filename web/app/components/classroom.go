@@ -238,6 +238,9 @@ func (c *Card) addClientTotals(s *player.Side) {
 			texts.Get("play.outage", "time", wording.FormatDurationTruncated(metrics.LongestOutage)),
 		}
 	}
+	if metrics.MissingWrites > 0 {
+		c.Hints = append(c.Hints, texts.Get("play.missing", "n", strconv.Itoa(metrics.MissingWrites)))
+	}
 }
 
 // addNodeAnswers adds a table that compares what members have answered for their nodes with what the rules require.
@@ -350,8 +353,8 @@ func (c *Card) addOwnWrites(p *page.Page, r *live.Room) {
 	run := &p.Side().Run
 	for _, op := range writes[max(0, len(writes)-maxWritesShown):] {
 		key := "play.write." + string(op.State)
-		if op.Lost {
-			key = "play.write.lost"
+		if view.IsAbsent(op.Fate) {
+			key = "play.write." + op.Fate.String()
 		}
 		c.Hints = append(c.Hints, texts.Get(key, "command", run.Machine.Short(op.Command)))
 	}

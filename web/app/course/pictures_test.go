@@ -382,7 +382,7 @@ func TestAPhoneShowsWhatWentWrong(t *testing.T) {
 		{"generals", "two", false, []string{"red", "x=blue"}},
 		{"generals", "four", false, []string{"red"}},
 		{"generals", "proof", false, []string{"N1 signed both:", "propose red", "propose x=blue", "fewer than a third"}},
-		{"three-of-five", "early", true, []string{"then lost"}},
+		{"three-of-five", "early", true, []string{"not on leader"}},
 		{"three-of-five", "three", true, []string{"can’t commit"}},
 		{"three-of-five", "why", false, []string{"overwrote"}},
 		{"leader-election", "enough", true, []string{"I’m the leader"}},

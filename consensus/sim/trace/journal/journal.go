@@ -72,6 +72,9 @@ type End struct {
 	Events     int            `json:"events"`
 	Violations int            `json:"violations"`
 	Anomalies  []AnomalyCount `json:"anomalies,omitempty"` // in the order of their first appearance
+	Missing    int            `json:"missing,omitempty"`   // confirmed writes that end with this trace.Fate
+	Uncertain  int            `json:"uncertain,omitempty"` // likewise
+	Lost       int            `json:"lost,omitempty"`      // likewise
 	Unknown    string         `json:"unknown,omitempty"`   // why the check of linearizability has no verdict
 	Recovery   string         `json:"recovery,omitempty"`  // the recovery.Outcome of a probe, unless the cluster worked
 	Reason     string         `json:"reason,omitempty"`    // what explains Recovery

@@ -95,12 +95,16 @@ func clientTotals(history *inspect.ClientHistory) []Number {
 	if history.LostWrites > 0 {
 		lostState = "wrong"
 	}
-	return []Number{
+	totals := []Number{
 		{wording.FormatInt(int64(history.Answered)), texts.Get("seen.answered"), texts.Get("metric.done.says"), ""},
 		{wording.FormatInt(int64(history.LostWrites)), texts.Get("seen.gone"), texts.Get("metric.gone.says"), lostState},
 		{wording.FormatInt(int64(history.GivenUp)), texts.Get("seen.unanswered"), texts.Get("metric.given-up.says"), ""},
 		{wording.FormatDurationTruncated(history.LongestOutage), texts.Get("seen.outage"), texts.Get("metric.outage.says"), ""},
 	}
+	if n := int64(history.MissingWrites); n > 0 {
+		totals = slices.Insert(totals, 1, Number{wording.FormatInt(n), texts.Get("seen.missing"), texts.Get("metric.missing.says"), "wrong"})
+	}
+	return totals
 }
 
 // opBar returns the bar of an operation.
@@ -117,8 +121,8 @@ func opBar(run *view.Run, b *inspect.Bar) OpBar {
 		bar.State = "odd"
 	case b.Stale:
 		bar.State = "stale"
-	case b.Lost:
-		bar.State = "lost"
+	case view.IsAbsent(b.Fate):
+		bar.State, bar.Description = "lost", texts.Clauses(bar.Description, texts.Get("label."+b.Fate.String()))
 	}
 	return bar
 }

@@ -8,6 +8,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/web/app/components/widget"
 	"parley/web/app/player"
+	"parley/web/render/model/view"
 	"parley/web/render/text/inspect"
 	"parley/web/render/text/metrics"
 	"parley/web/render/text/wording"
@@ -18,14 +19,12 @@ import (
 // the last fault. It explains the timing only if nothing else differs. x and y are the metrics of a and b.
 func comparisonVerdict(a, b *player.Side, x, y metrics.Metrics) string {
 	seen := compareResponses(a, b)
-	addCounts := func(key string, countA, countB int) {
-		seen = texts.Join(seen, texts.Join(texts.Count(key, countA, "side", a.Title()), texts.Count(key, countB, "side", b.Title())))
-	}
 	switch {
-	case x.LostWrites+y.LostWrites > 0:
-		addCounts("compare.lost", x.LostWrites, y.LostWrites)
+	case x.AbsentCounts != view.AbsentCounts{} || y.AbsentCounts != view.AbsentCounts{}:
+		seen = texts.Join(seen, texts.Join(describeWorstFate(a, x.AbsentCounts), describeWorstFate(b, y.AbsentCounts)))
 	case x.GhostWrites+y.GhostWrites > 0:
-		addCounts("compare.ghosts", x.GhostWrites, y.GhostWrites)
+		seen = texts.Join(seen, texts.Count("compare.ghosts", x.GhostWrites, "side", a.Title()))
+		seen = texts.Join(seen, texts.Count("compare.ghosts", y.GhostWrites, "side", b.Title()))
 	case seen == "":
 		for _, s := range [...]*player.Side{a, b} {
 			if n := len(s.Run.Anomalies(s.Cursor)); n > 0 {
@@ -41,6 +40,18 @@ func comparisonVerdict(a, b *player.Side, x, y metrics.Metrics) string {
 		return texts.Join(seen, timing)
 	}
 	return texts.Join(timing, reason)
+}
+
+// describeWorstFate says how many of a side's confirmed writes are lost or, if none is, may be lost or are missing.
+func describeWorstFate(s *player.Side, c view.AbsentCounts) string {
+	switch {
+	case c.LostWrites > 0:
+	case c.UncertainWrites > 0:
+		return texts.Count("compare.uncertain", c.UncertainWrites, "side", s.Title())
+	case c.MissingWrites > 0:
+		return texts.Count("compare.missing", c.MissingWrites, "side", s.Title())
+	}
+	return texts.Count("compare.lost", c.LostWrites, "side", s.Title())
 }
 
 // comparedRequestsMax is how many of the latest requests compareResponses looks at.

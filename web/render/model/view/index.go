@@ -32,8 +32,9 @@ type Index struct {
 	serviceWriteEvents [consensus.ClientsMax][]uint32 // by client: the Invoke events of writes to the outside service
 	clockRequestEvents []uint32                       // the Invoke events of consensus.Clock
 
-	AddedNodeEvents []uint32 // the Added events that make the cluster larger
-	RiskEvents      []uint32 // events that may void a guarantee of the algorithm; see narrate.LostGuarantees
+	AddedNodeEvents []uint32                // the Added events that make the cluster larger
+	RiskEvents      []uint32                // events that may void a guarantee of the algorithm; see narrate.LostGuarantees
+	Disturbances    History[consensus.Time] // when a fault occurred, or an option or rule was changed
 	firedRules      consensus.RuleSet
 
 	RetentionRule consensus.RuleNumber // see Protocol.LogRetentionRule
@@ -53,14 +54,15 @@ type Index struct {
 	registers registerIndex
 	accesses  accessIndex
 	metricsIndex
-	Meter  *availability.Meter
-	ghosts ghostIndex
+	Meter   *availability.Meter
+	ghosts  ghostIndex
+	account accountIndex
 
 	valueHues valueHueIndex
 	voteIndex
-	Conflicts   map[int][2]trace.Cell             // by Violation event: two entries with the same index and term, but different commands
-	discards    [consensus.NodesMax + 1][]discard // by node
-	LostEntries map[int]trace.Cell                // by event; see narrate.Violation.Lost
+	Conflicts     map[int][2]trace.Cell             // by Violation event: two entries with the same index and term, but different commands
+	discards      [consensus.NodesMax + 1][]discard // by node
+	LackedEntries map[int]trace.Cell                // by event; see narrate.Violation.Lacked
 
 	ballotRanks    map[consensus.Term]uint32     // the order in which ballots first appear; empty if terms are plain numbers
 	proposalEvents map[consensus.NodeID][]uint32 // by proposer that has promised nothing: the first Send event of each ballot
@@ -84,6 +86,7 @@ func newIndex(run *Run) Index {
 	x.data, x.registers = newDataIndex(run), newRegisterIndex()
 	x.accesses.byMessage, x.accesses.lastReads = map[accessMessage]int{}, map[NetworkLink][2]uint32{}
 	x.valueHues.ballots = map[consensus.Term]uint8{}
+	x.account.byWrite = map[requestID][]uint32{}
 	x.beats = []Beat{{}}
 	x.Meter = availability.NewMeter(run.Cluster())
 	x.proposalEvents = map[consensus.NodeID][]uint32{}
@@ -99,7 +102,7 @@ func newIndex(run *Run) Index {
 	x.StatementRule, _ = run.Protocol.Rule(run.Protocol.Byzantine.StatementRule)
 	x.decisionRule, _ = run.Protocol.Rule(run.Protocol.Byzantine.DecisionRule)
 	x.Conflicts = map[int][2]trace.Cell{}
-	x.LostEntries = map[int]trace.Cell{}
+	x.LackedEntries = map[int]trace.Cell{}
 	if x.evidenceRule != 0 {
 		x.synopsisRules = x.synopsisRules.With(x.evidenceRule)
 	}
@@ -138,6 +141,7 @@ func (x *Index) add(run *Run, i int, e *trace.Event) {
 	x.registers.add(run, i, e)
 	x.accesses.add(run, i, e)
 	x.metricsIndex.add(run, i, e)
+	x.account.add(i, e)
 	x.ghosts.add(run, i, e)
 	x.Meter.Observe(e)
 }

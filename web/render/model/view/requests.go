@@ -180,26 +180,3 @@ func (run *Run) IsSingleDecision(st *trace.State) bool {
 			return !strings.HasPrefix(run.Command(r.Client, r.Seq), run.Proposal(""))
 		})
 }
-
-// IsWriteAtRisk reports whether, after some events, the leader has the only copy of a confirmed write and has not flushed it.
-func (run *Run) IsWriteAtRisk(eventCount int) bool {
-	const searchMax = 32 // entries
-	st := run.State(eventCount)
-	_, id := run.Leader(st)
-	leader := st.Node(id)
-	if leader == nil || !run.Protocol.VolatileLog {
-		return false
-	}
-	for i := leader.LastIndex(); i > leader.Flushed && leader.LastIndex()-i < searchMax; i-- {
-		c := leader.At(i)
-		if r := run.Index.FindRequest(c.Client, c.Seq); r != nil && run.isConfirmed(eventCount, r) {
-			return NodesWithEntry(st, c, i).Len() == 1
-		}
-	}
-	return false
-}
-
-// isConfirmed reports whether a request got its response within the first events.
-func (run *Run) isConfirmed(eventCount int, r *RequestRecord) bool {
-	return r.EndsBefore(eventCount) && run.Event(int(r.EndEvent)-1).Kind == trace.Response
-}

@@ -22,7 +22,7 @@ const (
 	ClassLoss                   // messages that were lost, duplicated or delayed
 	ClassFault                  // faults and repairs
 	ClassSetting                // parameters, options and rules that were changed
-	ClassViolation              // a broken invariant
+	ClassViolation              // a broken invariant, or a write that is missing or lost
 )
 
 // String returns the name of the class for style sheets.
@@ -285,6 +285,11 @@ func (x *Index) classOutsideBlock(run *Run, i int, e *trace.Event) Class {
 		return ClassSetting
 	case trace.Violation:
 		return ClassViolation
+	case trace.Account:
+		if e.Fate() == trace.FateMissing || e.Fate() == trace.FateLost {
+			return ClassViolation
+		}
+		return ClassClient
 	case trace.Remark:
 		return ClassRule
 	}
@@ -339,6 +344,8 @@ func isRepetition(run *Run, a, b *trace.Event) bool {
 		return a.Node == b.Node && a.Peer == b.Peer
 	case trace.Violation:
 		return a.Invariant() == b.Invariant()
+	case trace.Account:
+		return a.T == b.T && a.Fate() == b.Fate()
 	}
 	return false
 }

@@ -31,7 +31,7 @@ type Column struct {
 type Item struct {
 	Name, Value string // Name may be empty; Value is empty if the node lacks the item
 	Expected    string // the value that it would have, had the node not missed an acknowledged write; otherwise ""
-	IsLost      bool   // no node has the expected value
+	IsLost      bool   // the expected value depends on a lost write
 	IsPending   bool   // the value is in the log, but not applied
 	IsInitial   bool   // the value is that of a new machine
 	IsDelivered bool   // see machine.Pipeline
@@ -97,10 +97,9 @@ func (run *Run) Table(eventCount, columnCount int) *Table {
 		if i := slices.IndexFunc(topics, func(topic string) bool { return strings.EqualFold(topic, c.key) }); i >= 0 {
 			ranks[k] = len(topics) - i
 		}
-		for i, item := range c.Items {
+		for _, item := range c.Items {
 			if item.Expected != "" {
 				ranks[k] += len(topics) + 1
-				c.Items[i].IsLost = !slices.ContainsFunc(c.Items, func(o Item) bool { return o.Value == item.Expected })
 			}
 		}
 	}
@@ -165,26 +164,30 @@ func (run *Run) storedItems(eventCount int, id consensus.NodeID, applied Copy, t
 	}
 
 	// A missed write counts only if its effect is also in the result of all acknowledged writes: it may be overwritten.
-	acknowledged := empty.Clone()
+	acknowledged, surviving := empty.Clone(), empty.Clone()
 	for _, r := range run.Index.Requests {
-		if !r.EndsBefore(eventCount) || r.LogIndex == 0 || run.Event(int(r.EndEvent)-1).Kind != trace.Response {
+		fate := run.Fate(eventCount, r.Client, r.Seq)
+		if fate < trace.FateConfirmed || r.LogIndex == 0 {
 			continue
 		}
 		command := []byte(run.Command(r.Client, r.Seq))
 		acknowledged.Apply(command)
+		if fate != trace.FateLost {
+			surviving.Apply(command)
+		}
 		if inSnapshot := r.LogIndex <= n.LastIndex() && !n.At(r.LogIndex).HasEntry; !inSnapshot && !inLog[requestID{r.Client, r.Seq}] {
 			stored.Apply(command)
 		}
 	}
-	acknowledgedItems := run.itemsOf(acknowledged, topics)
+	acknowledgedItems, survivingItems := run.itemsOf(acknowledged, topics), run.itemsOf(surviving, topics)
 	for _, want := range run.itemsOf(stored, topics) {
 		if want.isIn(items) || !want.isIn(acknowledgedItems) {
 			continue
 		}
 		if i := slices.IndexFunc(items, func(o Item) bool { return o.key == want.key }); i >= 0 {
-			items[i].Expected = want.Value
+			items[i].Expected, items[i].IsLost = want.Value, !want.isIn(survivingItems)
 		} else {
-			items = append(items, Item{Name: want.Name, Expected: want.Value, key: want.key})
+			items = append(items, Item{Name: want.Name, Expected: want.Value, IsLost: !want.isIn(survivingItems), key: want.key})
 		}
 	}
 	return items

@@ -32,6 +32,9 @@ const (
 // recordMark records the mark that event i causes on the timeline, if any.
 func (x *Index) recordMark(run *Run, i int, e *trace.Event) {
 	add := func(kind MarkKind) { x.EventsByMark[kind] = append(x.EventsByMark[kind], uint32(i)) }
+	if availability.IsFault(e) || e.Kind == trace.Option || e.Kind == trace.Switch {
+		x.Disturbances.Add(i, e.T)
+	}
 	if availability.IsFault(e) {
 		add(MarkFault)
 		return

@@ -177,8 +177,8 @@ func describeBar(b inspect.Bar) string {
 	if b.Incorrect {
 		text += " incorrect"
 	}
-	if b.Lost {
-		text += " lost"
+	if view.IsAbsent(b.Fate) {
+		text += " " + b.Fate.String()
 	}
 	return text
 }

@@ -25,7 +25,7 @@ func (x *Index) trackConflict(run *Run, i int, e *trace.Event) {
 		wasCommitted := b.HasEntry && k >= 0 && run.Event(int(x.Decisions[k].Event)).Node == e.Peer
 		isLaterLeader := run.Role(node.Role).IsLeader && node.Term > b.Term && run.traits.leaderHasAllEntries
 		if wasCommitted && isLaterLeader && e.Index() > node.SnapshotIndex && (!a.HasEntry || !EqualCommand(a, b)) {
-			x.LostEntries[i] = b
+			x.LackedEntries[i] = b
 		}
 		if a.HasEntry && b.HasEntry && a.Term == b.Term && !EqualCommand(a, b) {
 			x.Conflicts[i] = [2]trace.Cell{a, b}

@@ -19,17 +19,17 @@ func (d *drawing) drawEntry(node *trace.Node, index consensus.Index, cell shape.
 	if cell.ShowsPromise && !d.Scene.Simplified {
 		box.W = d.drawPromise(box, d.Run.TermText(cell.PromisedBallot))
 	}
-	isLost := d.isLost(node.ID, index, cell.Cell)
-	if isLost {
+	isLacked := d.isLacked(node.ID, index, cell.Cell)
+	if isLacked {
 		d.Alpha(1) // also if the node is down and has forgotten its commit index
 	}
-	ink := d.drawCell(cell.Cell, cell.IsDecided || isLost, box)
+	ink := d.drawCell(cell.Cell, cell.IsDecided || isLacked, box)
 	d.drawEntryText(cell, ink, box)
-	if isLost {
+	if isLacked {
 		d.Line(display.Style{Stroke: ink, Width: 1.25}, box.X+3, box.Y+box.H-3, box.X+box.W-3, box.Y+3)
 	}
 	if index == node.LastIndex() && !d.traits.IsKeyed && !d.traits.HasChoices {
-		d.drawFate(node, box, isLost)
+		d.drawFate(node, box, isLacked)
 	}
 	if !d.traits.IsKeyed {
 		d.drawEntryFrames(node, index, x, top, width, height)
@@ -48,10 +48,10 @@ func (d *drawing) drawCell(cell trace.Cell, isSolid bool, b display.Box) (ink di
 	return d.Text
 }
 
-// isLost reports whether a node has committed an entry, and a later leader still lacks it.
-func (d *drawing) isLost(id consensus.NodeID, i consensus.Index, cell trace.Cell) bool {
+// isLacked reports whether a node has committed an entry, and a later leader still lacks it.
+func (d *drawing) isLacked(id consensus.NodeID, i consensus.Index, cell trace.Cell) bool {
 	for k := range d.violations {
-		if v := &d.violations[k]; v.Lost.HasEntry && v.Index == i && v.Nodes[1] == id && v.Lost.Term == cell.Term {
+		if v := &d.violations[k]; v.Lacked.HasEntry && v.Index == i && v.Nodes[1] == id && v.Lacked.Term == cell.Term {
 			leader := d.state.Node(v.Nodes[0])
 			return leader != nil && leader.At(i).Term != cell.Term
 		}
@@ -63,11 +63,11 @@ func (d *drawing) isLost(id consensus.NodeID, i consensus.Index, cell trace.Cell
 const fateWidth = 112
 
 // drawFate says what is unusual about a node's last entry, if that fits beside its cell.
-func (d *drawing) drawFate(n *trace.Node, cell display.Box, isLost bool) {
+func (d *drawing) drawFate(n *trace.Node, cell display.Box, isLacked bool) {
 	text, ink := "", d.Text
 	switch old := d.Run.Overwritten(d.Scene.Cursor, n); {
-	case isLost:
-		text, ink = d.Run.Lang.Get("scene.entry-lost"), d.Danger
+	case isLacked:
+		text, ink = d.Run.Lang.Get("scene.entry-lacked"), d.Danger
 	case !d.Scene.HidesAnswers && d.moment().IsTooOld(n, n.LastIndex()):
 		text = d.Run.Lang.Get("scene.entry-too-old")
 	case old.HasEntry && !d.Run.Source.FromLogs:

@@ -95,8 +95,8 @@ func (d *drawing) addCellSymbols(addSymbol symbolAdder, node *trace.Node, y floa
 		center := display.Pt(d.x(i)+d.cellWidth/2, middle)
 		symbolName := "open"
 		switch {
-		case d.isLost(node.ID, i, cell.Cell):
-			symbolName = "entry-lost"
+		case d.isLacked(node.ID, i, cell.Cell):
+			symbolName = "entry-lacked"
 		case cell.IsDecided:
 			symbolName = "committed"
 		case cell.PromisedBallot > 0 && !cell.HasEntry && !cell.ShowsPromise:

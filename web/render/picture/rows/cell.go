@@ -29,6 +29,7 @@ const (
 	Proposed                  // dashed and tinted
 	Decided                   // solid
 	Removed                   // struck through
+	Missing                   // in red
 	Lost                      // struck through, in red
 )
 
@@ -67,7 +68,7 @@ func (l *Base) cellStyle(n *trace.Node, c *Cell) (frame display.Style, ink displ
 		return display.Style{Fill: fill.WithAlpha(.1), Stroke: fill, Width: 1.5, DashOn: 4, DashOff: 3}, l.Text
 	case Removed:
 		return display.Style{Fill: l.Paper, Stroke: l.Dim, Width: 1.5, DashOn: 2, DashOff: 3}, l.Dim
-	case Lost:
+	case Missing, Lost:
 		return display.Style{Fill: l.Paper, Stroke: l.Danger, Width: 1.5, DashOn: 2, DashOff: 3}, l.Danger
 	}
 	return display.Style{Fill: fill}, ink

@@ -2,8 +2,6 @@ package kafka
 
 import (
 	"cmp"
-	"slices"
-	"sort"
 	"strconv"
 	"strings"
 
@@ -34,11 +32,11 @@ type partition struct {
 	Lagging  consensus.NodeSet // the followers that are behind, and that only the leader will remove
 	LagTimer trace.Timer       // expires when it removes the first of them
 
-	missing []*view.RequestRecord // recent writes that were acknowledged, and that the leader lacks
+	absent []*trace.Event // see view.Run.AbsentWrites; nil without a leader
 }
 
 func partitionAt(m shape.Moment) *partition {
-	const recentMax, patience = 8, 3 // requests, and network latencies
+	const patience = 3 // network latencies
 	run, st, cluster := m.Run, m.State, m.Run.Cluster()
 	c := cluster.Controller(st)
 	r := &partition{
@@ -55,12 +53,9 @@ func partitionAt(m shape.Moment) *partition {
 	}
 	r.Leader = st.Node(leader)
 	r.Watermark = r.Leader.Commit
-	requests := run.Index.Requests
-	end := sort.Search(len(requests), func(i int) bool { return int(requests[i].InvokeEvent) >= m.Cursor.Events })
-	for i := max(0, end-recentMax); i < end; i++ {
-		if write := &requests[i]; r.HasLost(write) {
-			r.missing, r.End = append(r.missing, write), max(r.End, write.LogIndex)
-		}
+	r.absent = run.AbsentWrites(m.Cursor.Events)
+	for _, e := range r.absent {
+		r.End = max(r.End, e.Index())
 	}
 	r.LagTimer, _ = run.ArcTimer(r.Leader)
 	latency := consensus.Duration(run.Parameter(st, scenario.Latency, consensus.None, consensus.None))
@@ -79,19 +74,6 @@ func (r *partition) removedTail(n *trace.Node) view.Tail {
 	return presenterOf(r.Run).tails[n.ID].After(r.Cursor.Events)
 }
 
-// HasLost reports whether a request is an acknowledged write that the current leader lacks.
-func (r *partition) HasLost(write *view.RequestRecord) bool {
-	if r.Leader == nil || write.LogIndex == 0 || !write.EndsBefore(r.Cursor.Events) || r.Run.Event(int(write.EndEvent)-1).Kind != trace.Response {
-		return false
-	}
-	for i := write.LogIndex; i <= r.Leader.LastIndex(); i++ { // a retry may have put it at a later index
-		if c := r.Leader.At(i); c.Client == write.Client && c.Seq == write.Seq {
-			return false
-		}
-	}
-	return true
-}
-
 // Sets returns the controller's in-sync and eligible replicas.
 func (r *partition) Sets() [2]shape.Set {
 	lang := r.Run.Lang
@@ -105,10 +87,12 @@ func (r *partition) Sets() [2]shape.Set {
 // Record returns what to show at an index of a replica's log. The cell is vacant if there is nothing.
 func (r *partition) Record(n *trace.Node, i consensus.Index) rows.Cell {
 	gone := func(c trace.Cell, key string) rows.Cell {
-		survives := slices.ContainsFunc(r.State.Nodes, func(o trace.Node) bool { return o.At(i) == c && (o.Up || i <= o.Flushed) })
-		state := rows.Lost
-		if survives && n != r.Leader {
-			state = rows.Removed
+		state := rows.Removed
+		switch fate := r.Run.Fate(r.Cursor.Events, c.Client, c.Seq); {
+		case fate == trace.FateLost:
+			state, key = rows.Lost, "rows.lost"
+		case fate == trace.FateMissing && n == r.Leader:
+			state, key = rows.Missing, "rows.missing"
 		}
 		return rows.Cell{Entry: c, State: state, Text: wording.EntryLabel(r.Run, c), Note: r.Run.Lang.Get(key)}
 	}
@@ -133,10 +117,10 @@ func (r *partition) Record(n *trace.Node, i consensus.Index) rows.Cell {
 		}
 		return gone(tail.Cells[k], "replicas.truncated")
 	}
-	for _, write := range r.missing {
-		if n == r.Leader && write.LogIndex == i {
-			hash := consensus.Hash([]byte(r.Run.Command(write.Client, write.Seq)))
-			return gone(trace.Cell{Client: write.Client, Seq: write.Seq, Hash: uint32(hash), HasEntry: true}, "rows.missing")
+	for _, e := range r.absent {
+		if n == r.Leader && e.Index() == i {
+			hash := consensus.Hash([]byte(r.Run.Text(e.TextID())))
+			return gone(trace.Cell{Client: e.Peer, Seq: e.Seq(), Hash: uint32(hash), HasEntry: true}, "rows.missing")
 		}
 	}
 	return rows.Cell{}

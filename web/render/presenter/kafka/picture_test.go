@@ -50,9 +50,10 @@ func TestReplicasTellTheirStory(t *testing.T) {
 		{tooFew, 3200, 4, "a, b unflushed", "NOT_ENOUGH_REPLICAS", "rejected"},
 		{tooFew + "at 3.2s crash n2\n", 3900, 1, "no leader · epoch 2 · in sync: nobody", "offline", "0"},
 		{alone, 2365, 2, "replaced, a, b unflushed, c unflushed", "has appointed N3, which doesn’t know", "c: confirmed"},
-		{alone, 2500, 3, "a, b unflushed, c missing, high watermark 2", "“produce c” is lost", "but lost"},
-		{alone, 2500, 2, "replaced, a, b unflushed, c unflushed", "is lost", "in sync"},
-		{alone + "at 2.5s heal all\n", 3000, 2, "a, b unflushed, c truncated", "is lost", "but lost"},
+		{alone, 2500, 3, "a, b unflushed, c missing, high watermark 2", "“produce c” is missing", "but missing"},
+		{alone, 2500, 2, "replaced, a, b unflushed, c unflushed", "is missing", "in sync"},
+		{alone + "at 2.5s heal all\n", 3000, 2, "a, b unflushed, c lost", "is lost", "but lost"},
+		{"at 2s partition n2\n" + produce + "at 2.05s crash n2\n", 2100, 2, "lost power, a, b erased, c erased", "N2", "erased"},
 		{"at 2s crash n2\nat 2.1s restart n2\n", 2200, 2, "a, b erased", "N2 has restarted", "b: confirmed"},
 		{"at 2s crash n2\nat 2.1s restart n2\n", 3000, 2, "a, b unflushed", "N3 leads", "b: confirmed"},
 	} {

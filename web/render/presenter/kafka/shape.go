@@ -31,9 +31,3 @@ func (*inSync) Promises(m shape.Moment, n *trace.Node) []string {
 	}
 	return []string{m.Run.Lang.Get("viewpoint.flushed", "n", wording.FormatInt(int64(n.Flushed)))}
 }
-
-// IsLost reports whether the current leader lacks the write.
-func (*Presenter) IsLost(run *view.Run, at view.Cursor, write *view.RequestRecord) bool {
-	m := shape.Moment{Run: run, Cursor: at, State: run.State(at.Events)}
-	return partitionAt(m).HasLost(write)
-}

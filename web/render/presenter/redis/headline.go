@@ -2,21 +2,15 @@ package redis
 
 import (
 	"slices"
-	"sort"
 	"strconv"
 
 	"parley/consensus"
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/web/render/model/view"
-	"parley/web/render/text/narrate"
 	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
 )
-
-// IsNews returns false, because Headline says more about a split brain or a lost write.
-func (*Presenter) IsNews(*view.Run, view.Cursor, narrate.Violation) bool { return false }
 
 // Headline describes a failover, or else the fate of the data.
 func (*Presenter) Headline(m shape.Moment) string {
@@ -65,14 +59,11 @@ func (*Presenter) Headline(m shape.Moment) string {
 	})
 	replicas := watchers(func(n *trace.Node) bool { return n != primary && servers.Has(n.ID) && reached.Has(n.ID) })
 	last, minimum := primary.LastIndex(), run.Option(st, run.OptionIndex(run.Protocol.Quorum.MinReplicasOption))
-	switch lost := justLostWrite(m); {
+	switch {
 	case ahead.Len() > 0 && last == 0:
 		return say("empty", ahead)
 	case ahead.Len() > 0:
 		return say("ahead", ahead)
-	case lost != nil:
-		text := run.Lang.Get("status.lost-write", "client", run.Name(lost.Client), "command", run.Command(lost.Client, lost.Seq))
-		return run.Lang.Join(text, run.Lang.Get("status.allowed-anomaly"))
 	case int64(replicas.Len()) < minimum:
 		return say("too-few", replicas, "error", run.Protocol.StatusText(consensus.StatusTooFewReplicas))
 	case !canElect:
@@ -83,17 +74,4 @@ func (*Presenter) Headline(m shape.Moment) string {
 		return say("alone", replicas)
 	}
 	return say("healthy", replicas)
-}
-
-// justLostWrite returns the latest acknowledged write that no server has, if it is among the last few requests.
-func justLostWrite(m shape.Moment) *view.RequestRecord {
-	const recentMax = 3
-	requests := m.Run.Index.Requests
-	end := sort.Search(len(requests), func(i int) bool { return int(requests[i].InvokeEvent) >= m.Cursor.Events })
-	for i := end - 1; i >= max(0, end-recentMax); i-- {
-		if isLost(m, &requests[i]) {
-			return &requests[i]
-		}
-	}
-	return nil
 }

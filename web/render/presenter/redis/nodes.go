@@ -96,12 +96,6 @@ func holdersOf(m shape.Moment, write trace.Cell, i consensus.Index) consensus.No
 	})
 }
 
-// isLost reports whether a request is an acknowledged write that no server has any longer.
-func isLost(m shape.Moment, write *view.RequestRecord) bool {
-	return write.LogIndex > 0 && write.EndsBefore(m.Cursor.Events) && m.Run.Event(int(write.EndEvent)-1).Kind == trace.Response &&
-		holdersOf(m, trace.Cell{Client: write.Client, Seq: write.Seq}, write.LogIndex).Len() == 0
-}
-
 // lastWrites returns at most limit cells, which must be 2 or more: a server's last writes, and then those that it has
 // just discarded. A write counts as decided if the appointed primary and another server have it.
 func lastWrites(m shape.Moment, n *trace.Node, limit int) (cells []rows.Cell, omitted int) {
@@ -112,10 +106,13 @@ func lastWrites(m shape.Moment, n *trace.Node, limit int) (cells []rows.Cell, om
 	}
 	var gone []rows.Cell
 	for k := len(tail.Cells) - 1; k >= 0 && len(gone) < limit-min(int(end), 1); k-- {
-		c, state, key := tail.Cells[k], rows.Lost, "rows.lost"
-		if holders := holdersOf(m, c, tail.First+consensus.Index(k)); !holders.Has(n.ID) {
-			if holders.Len() > 0 {
-				state, key = rows.Removed, "monitors.erased"
+		c, state, key := tail.Cells[k], rows.Removed, "monitors.erased"
+		if !holdersOf(m, c, tail.First+consensus.Index(k)).Has(n.ID) {
+			switch run.Fate(m.Cursor.Events, c.Client, c.Seq) {
+			case trace.FateLost:
+				state, key = rows.Lost, "rows.lost"
+			case trace.FateUnanswered:
+				key = "rows.unconfirmed"
 			}
 			gone = append(gone, rows.Cell{Entry: c, State: state, Text: wording.EntryLabel(run, c), Note: run.Lang.Get(key)})
 		}

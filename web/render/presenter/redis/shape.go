@@ -42,9 +42,3 @@ func (*Presenter) Compare(r inspect.Request) [][3]string {
 	primaries := [3]string{wording.Capitalize(r.Run.LeaderWord()), r.Run.Name(r.Receiver.Leader), r.Run.Name(r.Sender.Leader)}
 	return [][3]string{r.Terms(), r.Votes(), primaries}
 }
-
-// IsLost reports whether no server has the write any longer.
-func (*Presenter) IsLost(run *view.Run, at view.Cursor, write *view.RequestRecord) bool {
-	m := shape.Moment{Run: run, Cursor: at, State: run.State(at.Events)}
-	return isLost(m, write)
-}

@@ -9,17 +9,16 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/text/metrics"
 	"parley/web/render/text/narrate"
-	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
 )
 
 // Bar is a client operation, drawn from its request to its response.
 type Bar struct {
 	Operation
-	From, To  float64 // fractions of the width, 0 to 1
-	Incorrect bool    // the response is not linearizable
-	Stale     bool    // the response is stale, which the algorithm allows
-	Lost      bool    // the write was acknowledged, and no leader has it any more
+	From, To  float64    // fractions of the width, 0 to 1
+	Incorrect bool       // the response is not linearizable
+	Stale     bool       // the response is stale, which the algorithm allows
+	Fate      trace.Fate // of a request that got a response
 }
 
 // laneSpanMin is the shortest time range that the lanes show.
@@ -50,7 +49,7 @@ type ClientHistory struct {
 // History returns what clients saw before the cursor. The lanes show at most the last limit operations.
 func History(run *view.Run, at view.Cursor, limit int) ClientHistory {
 	history := ClientHistory{Metrics: metrics.At(run, at)}
-	isWrong, isLost := map[int]bool{}, metrics.LostWrites(run, at) // by the event of the response
+	isWrong := map[int]bool{} // by the event of the response
 	all, listed := run.Anomalies(at), run.WrongResponses(at)
 	if history.WrongResponses = len(listed); len(listed) == 0 {
 		listed = all[max(0, len(all)-limit):]
@@ -62,7 +61,7 @@ func History(run *view.Run, at view.Cursor, limit int) ClientHistory {
 	history.Verdict = historyVerdict(run, &history, len(all))
 	if ops := Operations(run, at, limit); len(ops) > 0 {
 		history.Span = max(at.T-ops[0].InvokedAt, laneSpanMin)
-		history.Lanes = clientLanes(run, at, history.Span, ops, isWrong, isLost)
+		history.Lanes = clientLanes(run, at, history.Span, ops, isWrong)
 	}
 	return history
 }
@@ -82,9 +81,9 @@ func historyVerdict(run *view.Run, history *ClientHistory, staleReads int) strin
 	return run.Lang.Get("seen.fine")
 }
 
-// clientLanes lays out operations as bars, in a time span that ends at the cursor. The keys of isWrong and isLost are
+// clientLanes lays out operations as bars, in a time span that ends at the cursor. The keys of isWrong are
 // the events of responses.
-func clientLanes(run *view.Run, at view.Cursor, span consensus.Duration, ops []Operation, isWrong, isLost map[int]bool) (lanes []Lane) {
+func clientLanes(run *view.Run, at view.Cursor, span consensus.Duration, ops []Operation, isWrong map[int]bool) (lanes []Lane) {
 	begin := at.T - span
 	for i := range run.State(at.Events).Clients {
 		lane := Lane{Client: consensus.Client(i + 1)}
@@ -94,7 +93,10 @@ func clientLanes(run *view.Run, at view.Cursor, span consensus.Duration, ops []O
 			}
 			from := float64(o.InvokedAt-begin) / float64(span)
 			to := from + float64(o.Duration)/float64(span)
-			bar := Bar{Operation: o, From: from, To: to, Incorrect: isWrong[o.LastEvent], Lost: isLost[o.LastEvent]}
+			bar := Bar{Operation: o, From: from, To: to, Incorrect: isWrong[o.LastEvent]}
+			if e := run.Event(o.LastEvent); e.Kind == trace.Response {
+				bar.Fate = run.Fate(at.Events, o.Client, e.Seq())
+			}
 			bar.Stale = isStaleRead(run, o.LastEvent)
 			lane.Bars = append(lane.Bars, bar)
 		}
@@ -159,7 +161,7 @@ func LastExchange(run *view.Run, at view.Cursor, client consensus.NodeID) Exchan
 }
 
 // RecentExchanges returns up to limit of a client's requests before the cursor, oldest first. It picks the last one, then
-// those involved in the latest anomaly, and then the most recent.
+// those involved in the latest anomaly, then absent writes, and then the most recent.
 func RecentExchanges(run *view.Run, at view.Cursor, client consensus.NodeID, limit int) (exchanges []Exchange) {
 	requests := run.Index.RequestsOf(client)
 	count := sort.Search(len(requests), func(i int) bool { return int(run.Index.Requests[requests[i]].InvokeEvent) >= at.Events })
@@ -181,14 +183,17 @@ func RecentExchanges(run *view.Run, at view.Cursor, client consensus.NodeID, lim
 			}
 		}
 	}
+	for _, e := range run.AbsentWrites(at.Events) {
+		pick(run.Index.FindRequest(e.Peer, e.Seq()))
+	}
 	for i := count - 2; i >= 0 && len(picked) < limit; i-- {
 		pick(&run.Index.Requests[requests[i]])
 	}
 	slices.SortFunc(picked, func(a, b *view.RequestRecord) int { return int(a.InvokeEvent) - int(b.InvokeEvent) })
 	for _, r := range picked {
 		x := describeExchange(run, at, describeRequest(run, *r, at))
-		if presenterOf(run).IsLost(run, at, r) {
-			x.Problem = run.Lang.Get("replicas.lost")
+		if fate := run.Fate(at.Events, client, r.Seq); view.IsAbsent(fate) {
+			x.Problem = run.Lang.Get("label." + fate.String())
 		} else if x.Responder == consensus.None && lacksReplicas(run, at, r) {
 			x.Problem, x.IsAllowed = run.Lang.Get("label.rejected"), true
 		}
@@ -221,26 +226,12 @@ func describeExchange(run *view.Run, at view.Cursor, op Operation) (x Exchange) 
 		x.Problem = run.Lang.Get("label.stale-allowed")
 	}
 	for _, a := range run.WrongResponses(at) {
-		// A write that no leader has is as good as lost, even while a former leader still has a copy.
-		isDropped := a.Lost && !shape.Of(run).Traits().HasCoordinators &&
-			!slices.ContainsFunc(a.Contradicted, func(response uint32) bool { return isOnLeader(run, at, run.Event(int(response))) })
 		switch isOwn := int(a.ResponseEvent) == op.LastEvent; {
 		case isOwn && a.Kind&(consensus.StaleRead|consensus.SessionOrder) != 0 && run.Machine.IsRead(op.Command):
 			x.Problem = run.Lang.Get("label.stale")
 		case isOwn:
 			x.Problem = run.Lang.Get("label.wrong")
-		case a.Kind == consensus.LostWrite && int(a.Missed) == op.LastEvent, isDropped && slices.Contains(a.Contradicted, uint32(op.LastEvent)):
-			x.Problem = run.Lang.Get("label.lost")
 		}
 	}
 	return x
-}
-
-// isOnLeader reports whether the write that a response acknowledges is in a running leader's log.
-func isOnLeader(run *view.Run, at view.Cursor, response *trace.Event) bool {
-	write := run.Index.FindRequest(response.Node, response.Seq())
-	return write != nil && slices.ContainsFunc(run.State(at.Events).Nodes, func(n trace.Node) bool {
-		c := n.At(write.LogIndex)
-		return n.Up && run.Role(n.Role).IsLeader && c.Client == write.Client && c.Seq == write.Seq
-	})
 }

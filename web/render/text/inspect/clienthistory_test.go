@@ -11,7 +11,6 @@ import (
 	"parley/live/frame"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/text/inspect"
-	"parley/web/render/text/metrics"
 	"parley/web/render/text/narrate"
 )
 
@@ -97,10 +96,8 @@ func TestAWrongResponseCountsFromItsEventOn(t *testing.T) {
 	_, progress, _ := r.Run.NextResponseCheck()
 	r.Run.StoreVerdict(frame.ResponsesChecked{Anomalies: []linearizability.Anomaly{{ResponseEvent: uint32(response)}}}, progress)
 	for events, want := range map[int]int{response: 0, response + 1: 1} {
-		before, _ := metrics.CountWrongResponses(r.Run, 0, events)
-		after, lost := metrics.CountWrongResponses(r.Run, events, r.Run.Len())
-		if shown := inspect.History(r.Run, r.Run.CursorAfter(events), 9).Anomalies; len(shown) != want || before != want || after != 1-want || lost != 0 {
-			t.Errorf("after %d events %v is shown; %d wrong answers come before, and %d after", events, shown, before, after)
+		if shown := inspect.History(r.Run, r.Run.CursorAfter(events), 9).Anomalies; len(shown) != want {
+			t.Errorf("after %d events %v is shown, want %d", events, shown, want)
 		}
 	}
 	if broken, _ := narrate.FirstViolation(r.Run); broken.Event != response {
@@ -114,7 +111,7 @@ func TestAWrongResponseCountsFromItsEventOn(t *testing.T) {
 func TestQuorumWriteIsLostOnlyIfNoReplicaHasIt(t *testing.T) {
 	for fault, want := range map[string][2]string{
 		"cut n1 > n3":                   {"", "stale read"},
-		"clock n2 offset 1s drift 0ppm": {"this write was lost", "inconsistent"},
+		"clock n2 offset 1s drift 0ppm": {"but lost", "inconsistent"},
 	} {
 		run, end := viewtest.Play(t, "engine quorum\nnodes 3\nclients 2\nseed 1\noption read-level one\nfor 300ms\nat 0s "+fault+`
 at 0s request c1 via n2: set x old

@@ -13,8 +13,6 @@ import (
 
 // A Presenter is what this package needs of view.Run.Presenter.
 type Presenter interface {
-	// IsLost reports whether the nodes' state shows that an acknowledged write is lost, even if no client has noticed.
-	IsLost(run *view.Run, at view.Cursor, write *view.RequestRecord) bool
 	// Compare implements [Request.Comparison].
 	Compare(r Request) [][3]string
 }
@@ -23,8 +21,6 @@ func presenterOf(run *view.Run) Presenter { return run.Presenter.(Presenter) }
 
 // DefaultInspector is the Presenter that follows from an algorithm's properties.
 type DefaultInspector struct{}
-
-func (DefaultInspector) IsLost(*view.Run, view.Cursor, *view.RequestRecord) bool { return false }
 
 func (DefaultInspector) Compare(r Request) [][3]string {
 	switch {

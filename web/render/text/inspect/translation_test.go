@@ -11,7 +11,6 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/text/inspect"
-	"parley/web/render/text/metrics"
 	"parley/web/texts"
 )
 
@@ -90,7 +89,7 @@ func TestResponsesOfSynodItselfAreNotWrong(t *testing.T) {
 		"engine synod\nat 1ms request c1: propose\n",
 	} {
 		s, end := viewtest.Play(t, script+"at 1s mark the end\n")
-		if wrong, _ := metrics.CountWrongResponses(s, 0, s.Len()); wrong > 0 || inspect.Operations(s, s.CursorAt(end), 1)[0].State != inspect.OpDone {
+		if wrong := len(s.WrongResponses(s.CursorAfter(s.Len()))); wrong > 0 || inspect.Operations(s, s.CursorAt(end), 1)[0].State != inspect.OpDone {
 			t.Errorf("%q has %d wrong answers in %+v", script, wrong, inspect.Operations(s, s.CursorAt(end), 1))
 		}
 	}

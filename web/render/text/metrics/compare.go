@@ -76,6 +76,7 @@ var metricTable = [...]metric{
 	{"done", "clients", preferHigher, averageNoise, func(m *Metrics) int64 { return int64(m.Answered) }, wording.FormatInt},
 	{"given-up", "clients", preferLower, noNoise, func(m *Metrics) int64 { return int64(m.GivenUp) }, wording.FormatInt},
 	{"gone", "clients", preferLower, noNoise, func(m *Metrics) int64 { return int64(m.LostWrites) }, wording.FormatInt},
+	{"missing", "clients", preferLower, noNoise, func(m *Metrics) int64 { return int64(m.MissingWrites) }, wording.FormatInt},
 	{"outage", "clients", preferLower, timeoutNoise, func(m *Metrics) int64 { return int64(m.LongestOutage) }, formatDuration},
 	{"median", "clients", preferLower, jitterNoise, func(m *Metrics) int64 { return int64(m.MedianLatency) }, formatDuration},
 	{"worst", "clients", preferLower, timeoutNoise, func(m *Metrics) int64 { return int64(m.WorstLatency) }, formatDuration},

@@ -45,8 +45,8 @@ type Metrics struct {
 	Answered, GivenUp           int                // client requests that were answered, and that a client gave up
 	MedianLatency, WorstLatency consensus.Duration // from a client's request to its response
 	LongestOutage               consensus.Duration // the longest time in which clients asked and none got a response
-	LostWrites                  int                // writes that were acknowledged, and that no leader has any more
-	GhostWrites                 int                // writes without a response that took effect after a new leader had served a read without them
+	view.AbsentCounts
+	GhostWrites int // writes without a response that took effect after a new leader had served a read without them
 
 	availability.Failover                    // the recovery from the last fault
 	DecisionAfter         consensus.Duration // from that fault until the next command of a client was decided
@@ -131,7 +131,7 @@ func fillRequests(run *view.Run, metrics *Metrics, at view.Cursor) {
 		metrics.WorstLatency = latencies[len(latencies)-1]
 	}
 	metrics.LongestOutage = run.Index.Meter.Unanswered(availability.Window{To: at.T, Events: at.Events}).Duration()
-	metrics.LostWrites = len(LostWrites(run, at))
+	metrics.AbsentCounts = run.CountAbsentWrites(at.Events)
 	metrics.GhostWrites = len(run.Index.GhostsBefore(at.Events))
 }
 

@@ -31,8 +31,8 @@ func Headline(run *view.Run, at view.Cursor) string {
 	if staleWrite := describeStaleWrite(run, st); staleWrite != "" {
 		return staleWrite
 	}
-	if anomaly := anomalyHeadline(run, at, st); anomaly != "" {
-		return anomaly
+	if problem := cmp.Or(absentWriteHeadline(run, at, st), anomalyHeadline(run, at)); problem != "" {
+		return problem
 	}
 	if run.Source.FromLogs {
 		return importedHeadline(run, st)
@@ -62,8 +62,8 @@ func cacheHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 }
 
 // anomalyHeadline describes the last anomaly that is not allowed, or else the last one, or returns "". An allowed anomaly
-// is news only until the next request.
-func anomalyHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
+// is reported only while it is news.
+func anomalyHeadline(run *view.Run, at view.Cursor) string {
 	all := run.Anomalies(at)
 	if len(all) == 0 {
 		return ""
@@ -75,17 +75,18 @@ func anomalyHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 		}
 	}
 	e, key := run.Event(int(a.ResponseEvent)), "status.wrong-answer"
+	subject := e // the response to the command that the text quotes
 	switch {
-	case a.IsAllowed && hasRequestAfter(st, e.T), !a.IsViolation() && at.T-e.T >= staleReadNews:
+	case a.IsAllowed && !isNews(run, at, e.T), !a.IsViolation() && at.T-e.T >= staleReadNews:
 		return ""
 	case !a.IsViolation():
 		return run.Lang.Get("status.stale-read", "client", run.Name(e.Node), "node", run.Name(e.Peer))
 	case a.Kind == consensus.LostWrite:
-		e, key = run.Event(int(a.Missed)), "status.lost-write"
+		subject, key = run.Event(int(a.Missed)), "status.lost-earlier"
 	case a.IsAllowed && a.Kind != consensus.NotLinearizable:
 		key = "status.stale-answer"
 	}
-	text := run.Lang.Get(key, "client", run.Name(e.Node), "command", run.Command(e.Node, e.Seq()),
+	text := run.Lang.Get(key, "client", run.Name(e.Node), "command", run.Command(subject.Node, subject.Seq()),
 		"result", run.TranslateResponse(run.Text(e.TextID())))
 	if a.IsAllowed {
 		return run.Lang.Join(text, run.Lang.Get("status.allowed-anomaly"))
@@ -97,23 +98,48 @@ func anomalyHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 // algorithm carries on after breaking a property that it never promised.
 func isStillCurrent(run *view.Run, at view.Cursor, b Violation) bool {
 	invariants, i := run.Protocol.Invariants, run.Event(b.Event).Invariant()
-	return i >= len(invariants) || !invariants[i].NotGuaranteed || presenterOf(run).IsNews(run, at, b)
+	switch {
+	case i >= len(invariants) || !invariants[i].NotGuaranteed:
+		return true
+	case invariants[i].Kind == consensus.OnePrimary:
+		return run.Leaders(run.State(at.Events)).Len() > 1
+	}
+	absent := run.AbsentWrites(at.Events) // absentWriteHeadline says more about those
+	return isNews(run, at, b.T) && (len(absent) == 0 || absent[0].T < b.T)
 }
 
-func hasRequestAfter(st *trace.State, t consensus.Time) bool {
-	return slices.ContainsFunc(st.Clients, func(c trace.ClientState) bool { return c.InvokedAt > t })
+// isNews reports whether no request, fault or change of settings lies between time t and the cursor. After one of those, a
+// reader would take what happened at t for its result.
+func isNews(run *view.Run, at view.Cursor, t consensus.Time) bool {
+	return run.Index.Disturbances.After(at.Events) <= t &&
+		!slices.ContainsFunc(run.State(at.Events).Clients, func(c trace.ClientState) bool { return c.InvokedAt > t })
+}
+
+// absentWriteHeadline names the write that has just gone missing or been lost, or returns "". It gives way to a response
+// that shows the damage.
+func absentWriteHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
+	absent, wrong := run.AbsentWrites(at.Events), run.WrongResponses(at)
+	if len(absent) == 0 {
+		return ""
+	}
+	e := absent[0]
+	if !isNews(run, at, e.T) || len(wrong) > 0 && run.Event(int(wrong[len(wrong)-1].ResponseEvent)).T > e.T {
+		return ""
+	}
+	// Had a guarantee been violated, that would be the headline.
+	switch last := Violations(run, at, 1); {
+	case e.Fate() == trace.FateLost && len(last) > 0 && last[0].T == e.T:
+		return run.Lang.Join(FateSentence(run, e), run.Lang.Get("status.allowed-anomaly"))
+	case e.Fate() == trace.FateMissing && run.Leaders(st).Len() > 1:
+		return run.Lang.Get("fate.split-brain", "missing", FateSentence(run, e))
+	}
+	return FateSentence(run, e)
 }
 
 // violationHeadline names a broken guarantee. A notice on the page gives the details.
 func violationHeadline(run *view.Run, at view.Cursor, b Violation) string {
 	if b.Trap.Headline != "" {
 		return b.Trap.Headline
-	}
-	if e, all := run.Event(b.Event), run.Protocol.Invariants; e.Invariant() < len(all) && all[e.Invariant()].Kind == consensus.UnprotectedWrites {
-		if client, wasAcknowledged := consensus.NodeID(e.B), e.D != 0; wasAcknowledged {
-			lost := run.Lang.Get("status.lost-write", "client", run.Name(client), "command", run.Command(client, e.C))
-			return run.Lang.Join(lost, run.Lang.Get("status.allowed-anomaly"))
-		}
 	}
 	if b.Index > 0 && b.Nodes[1].IsNode() && b.Nodes[1] != b.Nodes[0] {
 		conflict := run.Lang.Get("status.broken-at", "name", b.Name, "node", run.Name(b.Nodes[0]), "peer", run.Name(b.Nodes[1]),

@@ -14,8 +14,6 @@ type Presenter interface {
 	// DescribeCandidates returns the default headline's sentence about an election that one of the candidates can win, or
 	// "" for the usual one.
 	DescribeCandidates(m shape.Moment, candidates consensus.NodeSet) string
-	// IsNews reports whether the violation of a property that the algorithm never promised takes priority at the cursor.
-	IsNews(run *view.Run, at view.Cursor, b Violation) bool
 	// WhyUncommitted returns sentences that say why a leader has not committed entry i.
 	WhyUncommitted(run *view.Run, st *trace.State, leader *trace.Node, i consensus.Index) []string
 }
@@ -39,15 +37,6 @@ func (DefaultNarrator) Headline(m shape.Moment) string {
 }
 
 func (DefaultNarrator) DescribeCandidates(shape.Moment, consensus.NodeSet) string { return "" }
-
-// IsNews holds until the next request, or for as long as there are two primaries.
-func (DefaultNarrator) IsNews(run *view.Run, at view.Cursor, b Violation) bool {
-	st := run.State(at.Events)
-	if run.Protocol.Invariants[run.Event(b.Event).Invariant()].Kind == consensus.OnePrimary {
-		return run.Leaders(st).Len() > 1
-	}
-	return !hasRequestAfter(st, b.T)
-}
 
 func (DefaultNarrator) WhyUncommitted(run *view.Run, st *trace.State, leader *trace.Node, i consensus.Index) []string {
 	w := waitReasons{Run: run, state: st}

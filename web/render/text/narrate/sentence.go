@@ -39,6 +39,8 @@ func Sentence(run *view.Run, i int) string {
 		name, _, broken := describeViolation(run, e)
 		broken = withConflictingValues(run, i, broken)
 		return run.Lang.Get("event.violation", "name", name, "broken", broken)
+	case trace.Account:
+		return FateSentence(run, e)
 	case trace.Byzantine:
 		return byzantineNodeChangeSentence(run, e)
 	case trace.Send, trace.Deliver, trace.Loss, trace.Duplicate, trace.Delay, trace.Lie:
@@ -57,6 +59,12 @@ func Sentence(run *view.Run, i int) string {
 		return timerOrDiskSentence(run, e)
 	}
 	return noteSentence(run, i, e)
+}
+
+// FateSentence describes an Account event.
+func FateSentence(run *view.Run, e *trace.Event) string {
+	return run.Lang.Get("fate."+max(e.Fate(), trace.FateConfirmed).String(),
+		"client", run.Name(e.Peer), "command", run.Text(e.TextID()), "node", run.Name(e.Node))
 }
 
 // networkSentence describes what happens to a message.

@@ -23,8 +23,8 @@ type Violation struct {
 	// in the log.
 	Index consensus.Index
 	Nodes [2]consensus.NodeID
-	// Lost is the entry that Nodes[1] has committed at Index, if Nodes[0] has become a later leader without it.
-	Lost trace.Cell
+	// Lacked is the entry that Nodes[1] has committed at Index, if Nodes[0] has become a later leader without it.
+	Lacked trace.Cell
 }
 
 // Violations returns at most limit violations before the cursor, newest first. It omits those that only identify a
@@ -53,7 +53,7 @@ func violationAt(run *view.Run, i int) Violation {
 	if view.IsAboutLogIndex(run, e) {
 		b.Index = e.Index()
 		b.Nodes = [2]consensus.NodeID{e.Node, e.Peer}
-		b.Lost = run.Index.LostEntries[i]
+		b.Lacked = run.Index.LackedEntries[i]
 	}
 	return b
 }
