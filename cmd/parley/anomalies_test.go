@@ -43,3 +43,22 @@ func TestRunClassifiesAnomalies(t *testing.T) {
 		})
 	}
 }
+
+func TestRunReportsWritesThatNobodyReads(t *testing.T) {
+	const (
+		split = "engine redis\nnodes 6\nclients 1\nfor 4s\nat 200ms partition n1 n4\nat 300ms request c1 via n4: set x 1\n"
+		wiped = "engine quorum\nnodes 2\nclients 1\nfor 2s\nat 0s request c1 via n1: set x 1\nat 1s wipe n1\nat 1s wipe n2\n"
+	)
+	for _, c := range []struct {
+		script, fate string
+		status       int
+	}{
+		{split, "missing", statusOK},
+		{split + "at 1.5s heal all\n", "lost", statusViolated},
+		{wiped, "lost", statusViolated},
+	} {
+		for format, want := range map[string]string{"text": "\n# writes: 1 %s\n", "story": "\nWrites: 1 %s", "json": `"%s":1,`} {
+			parley(c.script, "run", "-script", "-", "-format", format).mustMatch(t, c.status, fmt.Sprintf(want, c.fate))
+		}
+	}
+}
