@@ -77,7 +77,7 @@ at 300ms request c2 via n2: balance bob`, consensus.Second)
 	for at, want := range map[consensus.Time][]string{
 		135: {"Alice", "Bob", "pay Bob 50 …"},
 		200: {"pay Bob 50: ok"},
-		400: {"pay Bob 50: ok", "this write was lost", "balance: 100", "stale read", "client Bob, balance, 100, stale read"},
+		400: {"pay Bob 50: ok", "but missing", "balance: 100", "stale read", "client Bob, balance, 100, stale read"},
 	} {
 		var said []string
 		for _, shape := range Draw("ring", view.Scene{Run: run, Cursor: run.CursorAt(at * consensus.Millisecond)}, 390, 300).Shapes {
@@ -88,7 +88,7 @@ at 300ms request c2 via n2: balance bob`, consensus.Second)
 				t.Errorf("at %d ms the ring does not say %q", at, text)
 			}
 		}
-		if at < 300 && slices.Contains(said, "this write was lost") {
+		if at < 300 && slices.Contains(said, "but missing") {
 			t.Errorf("at %d ms the ring gives away what happens later", at)
 		}
 	}
