@@ -237,7 +237,7 @@ func (ev *Evaluator) clauseHolds(i int) bool {
 	case &verbBroke, &verbOldWrite:
 		return ev.actors[i] != idSet{}
 	case &verbWriteLost:
-		return ev.run.CountAbsentWrites(ev.nextEvent).LostWrites > 0
+		return ev.run.CountAbsentWrites(ev.nextEvent).LostWrites > ev.run.CountAbsentWrites(ev.stepStart.Events).LostWrites
 	case &verbWriteMissing:
 		return ev.run.CountAbsentWrites(ev.nextEvent).MissingWrites > 0
 	case &verbWrongResponse:

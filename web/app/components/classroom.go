@@ -239,7 +239,7 @@ func (c *Card) addClientTotals(s *player.Side) {
 		}
 	}
 	if metrics.MissingWrites > 0 {
-		c.Hints = append(c.Hints, texts.Get("play.missing", "n", strconv.Itoa(metrics.MissingWrites)))
+		c.Hints = append(c.Hints, texts.Get("play.missing-writes", "n", strconv.Itoa(metrics.MissingWrites)))
 	}
 }
 

@@ -468,8 +468,8 @@ func TestTheSuggestedFaultTellsTheAlgorithmsApart(t *testing.T) {
 			}
 			a, b := p.Metrics(0), p.Metrics(1)
 			sooner, later := min(a.ServedAfter, b.ServedAfter), max(a.ServedAfter, b.ServedAfter)
-			t.Logf("%s and %s respond after %v and %v, and lose %d and %d writes", one, other, a.ServedAfter, b.ServedAfter, a.LostWrites, b.LostWrites)
-			if a.LostWrites == b.LostWrites && (later < 0 || later < 2*sooner) {
+			t.Logf("%s and %s respond after %v and %v, and lack %+v and %+v", one, other, a.ServedAfter, b.ServedAfter, a.AbsentCounts, b.AbsentCounts)
+			if a.AbsentCounts == b.AbsentCounts && (later < 0 || later < 2*sooner) {
 				t.Errorf("%s and %s behave alike", one, other)
 			}
 		}

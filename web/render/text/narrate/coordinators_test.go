@@ -27,7 +27,7 @@ func TestCoordinatorHeadlinesAndTallies(t *testing.T) {
 		{write, 15 * ms, "N1 writes with timestamp 10.N1, and waits for acks. | x = 1: 1 ack, 2 needed"},
 		{"option read-level all\nat 0s request c1 via n2: get x\n", 15 * ms, "N2 coordinates a request, and waits for replies. | 1 reply, 3 needed"},
 		{"at 0s cut n1 > n3\n" + write, 50 * ms, "The last write, “x = 1”, is on 2 of 3 replicas. | x = 1 is on 2 of 3 nodes"},
-		{"at 0s clock n1 offset 1s drift 0ppm\n" + write + "at 50ms request c2 via n2: set x 2\n", 100 * ms, "No replica has the last write, “x = 2”."},
+		{"at 0s clock n1 offset 1s drift 0ppm\n" + write + "at 50ms request c2 via n2: set x 2\n", 100 * ms, "C2’s acknowledged “set x 2” is lost."},
 		{"option write-level all\nat 1ms crash n1\n", 5 * ms, "No write can finish: it needs 3 replicas, but a node reaches at most 2."},
 		{"option read-level all\nat 1ms partition n1\n", 5 * ms, "No read can finish: it needs 3 replicas, but a node reaches at most 2."},
 		{"at 1ms crash n1\nat 1ms crash n2\n", 5 * ms, "No request can finish: R is 2 and W is 2, but a node reaches at most 1."},
@@ -56,7 +56,7 @@ func TestAnomalyHeadlines(t *testing.T) {
 		{"at 0s request c1 via n1: set x 1\nat 100ms lie n3 invent\n" + read, "C2 got a wrong response: “red” for “get x”."},
 		{
 			"at 0s clock n1 offset 1s drift 0ppm\nat 0s request c1 via n1: set x 1\nat 100ms request c1 via n2: set x 2\n" + read,
-			"C1’s acknowledged “set x 2” is lost. These settings allow that.",
+			"C2 got “1”: “set x 2” was lost earlier. These settings allow that.",
 		},
 		{relaxed + "at 250ms request c1 via n2: set x 2\n", "The last write, “x = 2”, is on 3 of 3 replicas."},
 		{missed + "at 100ms crash n2\nat 110ms wipe n2\nat 120ms restart n2\n" + read, "C2 got a wrong response: “no such key” for “get x”."},
