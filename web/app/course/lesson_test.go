@@ -16,7 +16,6 @@ import (
 	"parley/web/lesson"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
-	"parley/web/render/text/narrate"
 )
 
 const (
@@ -170,8 +169,8 @@ func TestKeysInALesson(t *testing.T) {
 func TestALessonDoesNotTellTheAnswer(t *testing.T) {
 	p, _ := pagetest.Learn(t, "learn/two-copies/4", pagetest.Storage{})
 	p.Says("What does Bob see")
-	if s := p.Side(); len(narrate.Violations(&s.Run, s.Cursor, 1)) == 0 || p.Notices() != "" {
-		t.Errorf("nothing is lost, or a notice says %q", p.Notices())
+	if s := p.Side(); len(s.Run.AbsentWrites(s.Cursor.Events)) == 0 || p.Notices() != "" {
+		t.Errorf("nothing is missing, or a notice says %q", p.Notices())
 	}
 }
 

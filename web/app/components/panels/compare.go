@@ -55,7 +55,7 @@ func NewNumbers(w *workspace.Workspace) Numbers {
 }
 
 // mainMetrics are the keys of the rows that the folded table shows.
-var mainMetrics = []string{"done", "gone", "outage", "median", "messages-each", "crashes"}
+var mainMetrics = []string{"done", "gone", "missing", "outage", "median", "messages-each", "crashes"}
 
 // ShownMetrics returns the rows of the table. The folded table has no headings.
 func (c *Numbers) ShownMetrics() (rows []metrics.Comparison) {

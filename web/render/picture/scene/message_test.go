@@ -77,6 +77,7 @@ at 300ms request c2 via n2: balance bob`, consensus.Second)
 	for at, want := range map[consensus.Time][]string{
 		135: {"Alice", "Bob", "pay Bob 50 …"},
 		200: {"pay Bob 50: ok"},
+		299: {"pay Bob 50: ok"},
 		400: {"pay Bob 50: ok", "but missing", "balance: 100", "stale read", "client Bob, balance, 100, stale read"},
 	} {
 		var said []string

@@ -9,6 +9,7 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/text/metrics"
 	"parley/web/render/text/narrate"
+	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
 )
 
@@ -190,9 +191,11 @@ func RecentExchanges(run *view.Run, at view.Cursor, client consensus.NodeID, lim
 		pick(&run.Index.Requests[requests[i]])
 	}
 	slices.SortFunc(picked, func(a, b *view.RequestRecord) int { return int(a.InvokeEvent) - int(b.InvokeEvent) })
+	// Unless the stage shows it anyway, a missing write is marked only after an anomaly. Lessons ask what the next read returns.
+	marksMissing := shape.Of(run).Traits().StageShowsLogs || len(run.Anomalies(at)) > 0
 	for _, r := range picked {
 		x := describeExchange(run, at, describeRequest(run, *r, at))
-		if fate := run.Fate(at.Events, client, r.Seq); view.IsAbsent(fate) {
+		if fate := run.Fate(at.Events, client, r.Seq); view.IsAbsent(fate) && (fate != trace.FateMissing || marksMissing) {
 			x.Problem = run.Lang.Get("label." + fate.String())
 		} else if x.Responder == consensus.None && lacksReplicas(run, at, r) {
 			x.Problem, x.IsAllowed = run.Lang.Get("label.rejected"), true
