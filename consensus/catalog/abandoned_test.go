@@ -10,6 +10,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/check/linearizability/oracle"
+	"parley/consensus/machine/kv"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
@@ -17,18 +18,24 @@ import (
 
 // Clients give up while the nodes still work on their requests, so old requests and replies arrive during new ones. The test
 // listens at the nodes. That narrows each operation's interval, and includes the responses that no client waits for.
+// A set hides a second execution, and all sets have the same result. So clients also swap values and append records.
 func TestAnAbandonedRequestAffectsNoOther(t *testing.T) {
 	for _, a := range catalog.Algorithms() {
 		runs, abandoned, answered, late := 0, 0, 0, 0
-		const seeds = 12
-		forRandomRuns(t, a.Protocol, seeds, func(t *testing.T, _ sim.Config, s scenario.Script) {
+		seeds := 12
+		if a.Protocol.Store == consensus.StoreRegisters {
+			seeds = 60 // They cannot append, and few swaps succeed.
+		}
+		forRandomRuns(t, a.Protocol, uint64(seeds), func(t *testing.T, _ sim.Config, s scenario.Script) {
 			s = withImpatientClients(t, a.Protocol, s)
 			c, err := catalog.Config(s.Setup)
 			if err != nil {
 				t.Fatal(err)
 			}
-			l := &ledger{t: t, protocol: a.Protocol, requests: map[requestID]*requestRecord{}}
-			c.Algorithm.New = func(config consensus.Config) consensus.Engine { return tappedNode{a.New(config), config.ID, l} }
+			l := &ledger{t: t, protocol: a.Protocol, machine: c.Machine.Info, requests: map[requestID]*requestRecord{}}
+			c.Algorithm.New = func(config consensus.Config) consensus.Engine {
+				return &tappedNode{Engine: a.New(config), id: config.ID, ledger: l}
+			}
 			w, err := sim.New(c)
 			if err != nil {
 				t.Fatal(err)
@@ -58,7 +65,9 @@ func TestAnAbandonedRequestAffectsNoOther(t *testing.T) {
 				}
 			}
 			ops := l.history()
-			if v := oracle.Check(ops, oracle.ModelOf(c.Machine)); v.Outcome == oracle.Broken || v.Outcome == oracle.Undecided {
+			if s.Setup.Machine == "topic" {
+				l.checkRecords(w)
+			} else if v := oracle.Check(ops, oracle.ModelOf(c.Machine)); v.Outcome == oracle.Broken || v.Outcome == oracle.Undecided {
 				ops = slices.DeleteFunc(ops, func(o oracle.Op) bool { return c.Machine.Info.Part(o.Command) != v.Key })
 				t.Errorf("found no order that explains the responses for key %q: %v", v.Key, ops)
 			}
@@ -77,10 +86,22 @@ func TestAnAbandonedRequestAffectsNoOther(t *testing.T) {
 func withImpatientClients(t *testing.T, p *consensus.Protocol, s scenario.Script) scenario.Script {
 	r := consensus.Rand(s.Setup.Seed)
 	var b strings.Builder
+	machine := "kv"
+	if r.Below(3) == 0 && p.Store != consensus.StoreRegisters {
+		machine = "topic"
+	}
 	// With instant disks, no crash can undo a step that the ledger has seen.
-	fmt.Fprintf(&b, "engine %s\nmachine kv\nnodes %d\nclients 3\nlatency 6ms jitter 5ms disk 0s\nloss 3%%\ncopies 15%%\nreorder 25%%\n", p.Name, s.Setup.Nodes)
+	fmt.Fprintf(&b, "engine %s\nmachine %s\nnodes %d\nclients 3\nlatency 6ms jitter 5ms disk 0s\nloss 3%%\ncopies 15%%\nreorder 25%%\n",
+		p.Name, machine, s.Setup.Nodes)
+	// A client stays with one node, which therefore sees both the abandoned request and the next.
+	servers := p.NodesWith(consensus.Serves, s.Setup.Nodes, nil).Members()
 	const durationMs = 1600
+	stretch := 1
+	if p.Leadership == consensus.LeaderNone && r.Below(2) == 0 {
+		stretch = 6 // so that a proposer can back off and try again before its client moves on
+	}
 	node := func() int64 { return 1 + r.Below(int64(s.Setup.Nodes)) }
+	lastValues := map[[2]int64]int{} // by client and key
 	for at := 300; at < durationMs; at += 10 {
 		if at%100 == 0 {
 			patience := 10 + r.Below(70) // for all attempts together
@@ -90,21 +111,25 @@ func withImpatientClients(t *testing.T, p *consensus.Protocol, s scenario.Script
 			if !p.LacksSessions || r.Below(3) == 0 {
 				patience = 1 + patience/scenario.AttemptsMax
 			}
-			fmt.Fprintf(&b, "at %dms patience %dms\nat %[1]dms pause n%[3]d %dms\n", at, patience, node(), 1+r.Below(60))
+			fmt.Fprintf(&b, "at %dms patience %dms\nat %[1]dms pause n%[3]d %dms\n", at*stretch, patience*int64(stretch), node(), 1+r.Below(60))
 		}
 		client, key := 1+r.Below(3), "xxy"[r.Below(3)]
 		command := fmt.Sprintf("get %c", key)
-		if r.Below(2) == 0 {
-			command = fmt.Sprintf("set %c %d", key, at)
+		switch writer, choice := [2]int64{client, int64(key)}, r.Below(3); {
+		case machine == "topic":
+			command = fmt.Sprint("produce ", at)
+		case choice == 0:
+			command, lastValues[writer] = fmt.Sprintf("set %c %d", key, at), at
+		case choice == 1:
+			command = fmt.Sprintf("cas %c %d %d", key, lastValues[writer], at)
 		}
-		// A client stays with one node, which therefore sees both the abandoned request and the next.
-		fmt.Fprintf(&b, "at %dms request c%d via n%d: %s\n", at, client, min(int(client), s.Setup.Nodes), command)
+		fmt.Fprintf(&b, "at %dms request c%d via n%d: %s\n", at*stretch, client, servers[min(int(client), len(servers))-1], command)
 	}
 	impatient, err := scenario.ParseFor(b.String(), catalog.Known())
 	if err != nil {
 		t.Fatal(err)
 	}
-	impatient.Duration, impatient.Setup.Seed = durationMs*consensus.Millisecond, s.Setup.Seed
+	impatient.Duration, impatient.Setup.Seed = consensus.Duration(stretch)*durationMs*consensus.Millisecond, s.Setup.Seed
 	strongReads := []string{"sync-before-read", "ask-first", "read-repair"}
 	impatient.Setup.Options = slices.DeleteFunc(slices.Clone(s.Setup.Options), func(o scenario.Option) bool {
 		return slices.Contains(strongReads, o.Name) || o.Name == "learners" // a node that does not learn has no results
@@ -128,6 +153,7 @@ func withImpatientClients(t *testing.T, p *consensus.Protocol, s scenario.Script
 type ledger struct {
 	t              *testing.T
 	protocol       *consensus.Protocol
+	machine        *consensus.MachineInfo
 	endsAtFailover bool
 
 	steps, elections int
@@ -147,13 +173,22 @@ type requestRecord struct {
 	index     uint32 // at which it was applied; 0 without a log
 }
 
+// tappedNode reports to a ledger. The network duplicates no requests, so the node sometimes takes its last one again in
+// place of a message.
 type tappedNode struct {
 	consensus.Engine
-	id     consensus.NodeID
-	ledger *ledger
+	id          consensus.NodeID
+	ledger      *ledger
+	lastRequest consensus.Request
 }
 
-func (n tappedNode) Step(in *consensus.Input, out *consensus.Effects) {
+func (n *tappedNode) Step(in *consensus.Input, out *consensus.Effects) {
+	if in.Kind == consensus.InputRequest {
+		n.lastRequest = in.Request
+		n.lastRequest.Command = slices.Clone(in.Request.Command)
+	} else if in.Kind == consensus.InputMessage && n.lastRequest.Valid() && n.ledger.steps%20 == 0 {
+		in = &consensus.Input{Kind: consensus.InputRequest, Now: in.Now, Request: n.lastRequest}
+	}
 	n.Engine.Step(in, out)
 	n.ledger.record(n.id, in, out)
 }
@@ -175,7 +210,7 @@ func (l *ledger) record(node consensus.NodeID, in *consensus.Input, out *consens
 		switch q := l.requests[requestID{note.Peer, note.B}]; {
 		case q == nil || note.C != uint32(consensus.Hash([]byte(q.Command))):
 			l.t.Errorf("at %v, another command is applied as request %d of %v", in.Now, note.B, note.Peer)
-		case q.isApplied && strings.HasPrefix(q.Command, "set") && (note.A == 0 || note.A != q.index):
+		case q.isApplied && !l.machine.IsRead(q.Command) && (note.A == 0 || note.A != q.index):
 			l.t.Errorf("at %v, %q is applied again", in.Now, q.Command)
 		default:
 			q.isApplied, q.index = true, note.A
@@ -187,8 +222,10 @@ func (l *ledger) record(node consensus.NodeID, in *consensus.Input, out *consens
 			l.t.Errorf("at %v, a reply has no request: %+v", in.Now, reply)
 		case reply.Status != consensus.StatusDone || slices.Contains(q.results, result) || l.hasEnded():
 		case result == "" && l.requests[requestID{reply.Client, reply.Seq + 1}] != nil: // see Sessions.Apply
-		case strings.HasPrefix(q.Command, "set") && !q.isApplied:
+		case !l.machine.IsRead(q.Command) && !q.isApplied:
 			l.t.Errorf("at %v, %q is acknowledged, but no node has applied it", in.Now, q.Command)
+		case !l.machine.IsRead(q.Command) && q.results != nil:
+			l.t.Errorf("at %v, %q has the result %q, after %q", in.Now, q.Command, result, q.results)
 		case l.protocol.CommitsLocally && reply.Leader != node: // A replica may always serve stale data.
 			q.results = append(q.results, result)
 		default:
@@ -199,14 +236,44 @@ func (l *ledger) record(node consensus.NodeID, in *consensus.Input, out *consens
 	}
 }
 
-// history returns the answered requests, and the unanswered writes that were read. The other requests cannot explain any
-// response, and each would double the search.
+// checkRecords checks that no node has a record twice, or another record at an offset that a client was given.
+func (l *ledger) checkRecords(w *sim.World) {
+	for _, id := range consensus.FirstNodes(w.Setup().Nodes).Members() {
+		state, _ := w.Inspect(id)
+		seen := map[string]bool{}
+		for _, record := range state.Machine {
+			if seen[record.Value] {
+				l.t.Errorf("%v has the record %s twice", id, record.Value)
+			}
+			seen[record.Value] = true
+			for _, o := range l.answered {
+				if (o.Result == record.Name) != (o.Command == "produce "+record.Value) && !l.hasEnded() {
+					l.t.Errorf("%q has the result %s, but %v has %s at offset %s", o.Command, o.Result, id, record.Value, record.Name)
+				}
+			}
+		}
+	}
+}
+
+// history returns the answered requests, and the unanswered writes whose value one of the returned requests has seen or may
+// have swapped. The other requests cannot explain any response, and each would double the search.
 func (l *ledger) history() []oracle.Op {
 	ops := slices.Clone(l.answered)
+	lastWord := func(s string) string { return s[strings.LastIndex(s, " ")+1:] }
+	unanswered := map[string]oracle.Op{} // by value
 	for _, q := range l.requests {
-		readsIt := func(o oracle.Op) bool { return strings.HasSuffix(q.Command, " "+o.Result) }
-		if q.results == nil && slices.ContainsFunc(l.answered, readsIt) {
-			ops = append(ops, q.Op)
+		if q.results == nil && !l.machine.IsRead(q.Command) {
+			unanswered[lastWord(q.Command)] = q.Op
+		}
+	}
+	for i := 0; i < len(ops); i++ {
+		value := lastWord(ops[i].Result)
+		if words := strings.Fields(ops[i].Command); words[0] == "cas" && (value == kv.OK || !ops[i].HasResponse) {
+			value = words[2]
+		}
+		if write, ok := unanswered[value]; ok {
+			ops = append(ops, write)
+			delete(unanswered, value)
 		}
 	}
 	slices.SortStableFunc(ops, func(a, b oracle.Op) int { return a.CallPosition - b.CallPosition })

@@ -437,6 +437,25 @@ func TestAFenceKeepsAMissedWriteFromComingBack(t *testing.T) {
 	}
 }
 
+// A leader serves reads once it learns that its fence is chosen, even if its successor got it chosen.
+func TestAFenceHoldsIfALaterLeaderGetsItChosen(t *testing.T) {
+	h := newHand(t, MultiPaxos(), 5, withFencing, "announce=1")
+	h.lead(1)
+	h.request(1, 1, 1, "first")
+	h.request(1, 3, 1, "ghost")
+	h.drop(nil)
+	h.leadWith(2, 3, 4)
+	h.deliver(2, 3, KindAccept)
+	h.drop(nil)
+	h.leadWith(3, 4, 5)
+	h.exchange(3, KindAccept, KindAccepted, 4, 5)
+	h.wantChosen(2, "-", 3)
+	h.drop(nil) // including N3's own fence
+	h.leadWith(4, 1, 5)
+	h.runAmong(1, 4, 5)
+	h.wantChosen(3, "-", 4)
+}
+
 // A fence that went up early could cancel a chosen value.
 func TestAFenceWaitsUntilEarlierSlotsAreChosen(t *testing.T) {
 	h := newHand(t, MultiPaxos(), 3, withFencing)
