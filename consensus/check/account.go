@@ -66,6 +66,8 @@ type (
 type clientWrite struct {
 	request
 	holders, formerHolders consensus.NodeSet
+	proposers              consensus.NodeSet // without a leader: the nodes that got an attempt, and propose it until they have applied it
+	requestedAt            moment            // when the last of them got it
 	beganAt, confirmedAt   moment
 	droppedAt              moment // when a node last gave up a copy
 	textID, hash           uint32

@@ -25,6 +25,7 @@ type flight struct {
 	id         uint32
 	sentAt     moment // of the original, if it is a duplicate; 0 once it has ended
 	term       consensus.Term
+	request    writeID // if it is from a client
 	from       consensus.NodeID
 	payload    consensus.PayloadKind
 	hasPayload bool
@@ -80,6 +81,11 @@ func (a *Account) observeMessage(e *trace.Event) {
 		if n.input = a.flights.take(e.ID); n.input.hasPayload {
 			n.gotPayloadAt = a.now
 		}
+		if a.protocol.Leadership == consensus.LeaderNone && !a.protocol.LacksSessions {
+			w := a.write(n.input.request)
+			w.proposers.Add(e.Node)
+			w.requestedAt = a.now
+		}
 	}
 }
 
@@ -95,6 +101,8 @@ func (a *Account) send(e *trace.Event) {
 	switch n := a.node(e.Node); {
 	case a.node(e.Peer) == nil:
 		return
+	case e.Node.IsClient():
+		f.request = a.find(e.Node, a.writer(e.Node).lastSeq)
 	case n == nil:
 	case f.hasPayload:
 		n.sentPayloadAt = a.now
@@ -106,7 +114,7 @@ func (a *Account) send(e *trace.Event) {
 
 // forget records that a message can have no further effect.
 func (a *Account) forget(f flight) {
-	if f.sentAt != 0 && (f.sentAt <= a.hiddenUntil || a.protocol.TermFormat == consensus.TermTimestamp) {
+	if f.sentAt != 0 && (f.sentAt <= a.hiddenUntil || a.protocol.Store != consensus.StoreLog) {
 		a.changes |= hidingPlaceGone
 	}
 }
@@ -124,7 +132,8 @@ func (a *Account) observeDisk(n *holder, e *trace.Event) {
 		}
 	case trace.Crash:
 		n.pendingWrites, n.wasCutShort = 0, n.wasCutShort || n.isWriting
-		a.setCollecting(n, false)
+		n.crashedAt, n.collectingSince = a.now, 0
+		a.changes |= hidingPlaceGone
 	case trace.WriteLost:
 		if e.TornBytes() == 0 && !n.isStarting {
 			n.input, n.wasCutShort = flight{}, false
@@ -163,7 +172,8 @@ func (a *Account) mayBeHidden(w *clientWrite) bool {
 		// A node keeps every proposed block, but notes only the one that it supports.
 		remembers := a.protocol.Store == consensus.StoreBlocks || n.collectingSince != 0 && n.collectingSince <= w.droppedAt
 		mayHaveHeard := n.gotPayloadAt > w.beganAt
-		if remembers && mayHaveHeard || hadIt && (n.wasCutShort || n.diskLags) || a.mayBring(n.input, w) {
+		mayPropose := w.proposers.Has(consensus.NodeID(i+1)) && n.crashedAt < w.requestedAt
+		if remembers && mayHaveHeard || mayPropose || hadIt && (n.wasCutShort || n.diskLags) || a.mayBring(n.input, w) {
 			return true
 		}
 	}
@@ -176,8 +186,10 @@ func (a *Account) mayBring(f flight, w *clientWrite) bool {
 	switch {
 	case f.sentAt == 0:
 		return false
-	case f.from == w.client:
-		return w.beganAt <= f.sentAt && f.sentAt <= w.confirmedAt
+	case f.from.IsClient():
+		return a.writes.get(f.request).request == w.request
+	case a.protocol.Store == consensus.StoreBlocks:
+		return f.hasPayload && w.beganAt <= f.sentAt
 	case a.protocol.TermFormat == consensus.TermTimestamp:
 		return f.hasPayload && f.term == w.timestamp
 	case f.payload == consensus.PayloadRequest:

@@ -17,6 +17,7 @@ type holder struct {
 	lastIndex, flushed, applied, compacted consensus.Index
 
 	term       consensus.Term
+	crashedAt  moment
 	follows    consensus.NodeID
 	isLeader   bool
 	hasNewRole bool // this step has noted its role, term or leader
@@ -133,6 +134,9 @@ func (a *Account) apply(n *holder, e *trace.Event) {
 		return
 	}
 	n.applied = i
+	if a.protocol.Leadership == consensus.LeaderNone {
+		a.write(id).proposers.Remove(e.Node)
+	}
 	switch first := h.writes.get(i); {
 	case i > h.upTo:
 		*h.writes.writable(a.vectorOwner, i), h.upTo = id, i
