@@ -85,7 +85,7 @@ type clientWrite struct {
 // writer is the state of one client.
 type writer struct {
 	writes       vector[uint32, writeID] // by request number
-	lastSeq      uint32
+	last         attempt
 	preloadedSeq uint32 // the initial disks use its request numbers up to here, so these identify no write
 }
 
@@ -126,7 +126,7 @@ func (a *Account) ObserveCommand(invoke trace.Event, command string) {
 		return
 	}
 	c, info, id := a.writer(invoke.Node), a.machine.Command(command), a.partNamed(part)
-	c.lastSeq = invoke.Seq()
+	c.last = attempt{invoke.Seq(), id, a.now, info != nil && info.ReadOnly}
 	if info == nil || info.ReadOnly || invoke.Peer == consensus.Service || invoke.Seq() <= c.preloadedSeq {
 		return
 	}

@@ -15,9 +15,18 @@ type hidingPlaces struct {
 	diskLags      bool   // the node has dropped a write that its disk may still have
 	pendingWrites int
 
-	collectingSince moment // since when it has been gathering other nodes' values in memory, or 0
+	requests        vector[uint32, attempt] // by client: the one that it has not finished, if there are no sessions
+	collectingSince moment                  // since when it has been gathering other nodes' values in memory, or 0
 
 	sentPayloadAt, gotPayloadAt moment
+}
+
+// attempt describes the request in a client's message.
+type attempt struct {
+	seq     uint32
+	part    partID
+	beganAt moment
+	isRead  bool
 }
 
 // flight is a message that has been sent to a node. The zero value is none.
@@ -25,7 +34,7 @@ type flight struct {
 	id         uint32
 	sentAt     moment // of the original, if it is a duplicate; 0 once it has ended
 	term       consensus.Term
-	request    writeID // if it is from a client
+	request    attempt // if it is from a client
 	from       consensus.NodeID
 	payload    consensus.PayloadKind
 	hasPayload bool
@@ -81,12 +90,39 @@ func (a *Account) observeMessage(e *trace.Event) {
 		if n.input = a.flights.take(e.ID); n.input.hasPayload {
 			n.gotPayloadAt = a.now
 		}
-		if a.protocol.Leadership == consensus.LeaderNone && !a.protocol.LacksSessions {
-			w := a.write(n.input.request)
-			w.proposers.Add(e.Node)
-			w.requestedAt = a.now
+		if a.protocol.Leadership == consensus.LeaderNone && n.input.from.IsClient() {
+			a.takeRequest(e.Node, n)
 		}
 	}
+}
+
+// takeRequest records that a node works on its input. Without a leader, it goes on even if its client turns elsewhere.
+func (a *Account) takeRequest(id consensus.NodeID, n *holder) {
+	client, r := n.input.from, n.input.request
+	switch {
+	case !a.protocol.LacksSessions:
+		w := a.write(a.find(client, r.seq))
+		w.proposers.Add(id)
+		w.requestedAt = a.now
+	case r.seq >= n.requests.get(uint32(client)).seq:
+		*n.requests.writable(a.vectorOwner, uint32(client)) = r
+		a.changes |= hidingPlaceGone
+	}
+}
+
+// finishRequest is the reverse of takeRequest, for an Apply.
+func (a *Account) finishRequest(n *holder, e *trace.Event) {
+	a.write(a.find(e.Peer, e.Seq())).proposers.Remove(e.Node)
+	if e.Seq() != 0 && n.requests.get(uint32(e.Peer)).seq == e.Seq() {
+		*n.requests.writable(a.vectorOwner, uint32(e.Peer)) = attempt{}
+		a.changes |= hidingPlaceGone
+	}
+}
+
+// mayWriteBack reports whether a node has an unfinished read that may have found a write. One that has timed out can resume.
+func (n *holder) mayWriteBack(w *clientWrite) (may bool) {
+	n.requests.each(func(_ uint32, r attempt) { may = may || r.isRead && r.part == w.part && r.beganAt <= w.droppedAt })
+	return may
 }
 
 func (a *Account) send(e *trace.Event) {
@@ -98,11 +134,12 @@ func (a *Account) send(e *trace.Event) {
 			break
 		}
 	}
+	f.hasPayload = f.hasPayload || a.protocol.Store == consensus.StoreBlocks // Gossip carries blocks without saying so.
 	switch n := a.node(e.Node); {
 	case a.node(e.Peer) == nil:
 		return
 	case e.Node.IsClient():
-		f.request = a.find(e.Node, a.writer(e.Node).lastSeq)
+		f.request = a.writer(e.Node).last
 	case n == nil:
 	case f.hasPayload:
 		n.sentPayloadAt = a.now
@@ -132,7 +169,7 @@ func (a *Account) observeDisk(n *holder, e *trace.Event) {
 		}
 	case trace.Crash:
 		n.pendingWrites, n.wasCutShort = 0, n.wasCutShort || n.isWriting
-		n.crashedAt, n.collectingSince = a.now, 0
+		n.crashedAt, n.collectingSince, n.requests = a.now, 0, vector[uint32, attempt]{}
 		a.changes |= hidingPlaceGone
 	case trace.WriteLost:
 		if e.TornBytes() == 0 && !n.isStarting {
@@ -145,6 +182,9 @@ func (a *Account) observeDisk(n *holder, e *trace.Event) {
 // revealStep records that the trace has shown all effects of a node's step. Those of a start show what was on its disk.
 func (a *Account) revealStep(n *holder) {
 	a.forget(n.input)
+	if n.input.hasPayload {
+		n.collectingSince = min(n.collectingSince, n.input.sentAt) // A wiped node can mistake an old reply for a new one.
+	}
 	n.input, n.isWriting = flight{}, false
 	if n.isStarting {
 		n.isStarting, n.wasCutShort, n.diskLags = false, false, false
@@ -170,7 +210,7 @@ func (a *Account) mayBeHidden(w *clientWrite) bool {
 	for i := range a.nodes {
 		n, hadIt := &a.nodes[i], w.formerHolders.Has(consensus.NodeID(i+1))
 		// A node keeps every proposed block, but notes only the one that it supports.
-		remembers := a.protocol.Store == consensus.StoreBlocks || n.collectingSince != 0 && n.collectingSince <= w.droppedAt
+		remembers := a.protocol.Store == consensus.StoreBlocks || n.collectingSince != 0 && n.collectingSince <= w.droppedAt || n.mayWriteBack(w)
 		mayHaveHeard := n.gotPayloadAt > w.beganAt
 		mayPropose := w.proposers.Has(consensus.NodeID(i+1)) && n.crashedAt < w.requestedAt
 		if remembers && mayHaveHeard || mayPropose || hadIt && (n.wasCutShort || n.diskLags) || a.mayBring(n.input, w) {
@@ -187,7 +227,7 @@ func (a *Account) mayBring(f flight, w *clientWrite) bool {
 	case f.sentAt == 0:
 		return false
 	case f.from.IsClient():
-		return a.writes.get(f.request).request == w.request
+		return f.from == w.client && f.request.seq == w.seq
 	case a.protocol.Store == consensus.StoreBlocks:
 		return f.hasPayload && w.beganAt <= f.sentAt
 	case a.protocol.TermFormat == consensus.TermTimestamp:

@@ -61,6 +61,9 @@ func (a *Account) observeNode(n *holder, e *trace.Event) {
 	case trace.Flush:
 		n.flushed = e.Index()
 	case trace.Apply:
+		if a.protocol.Leadership == consensus.LeaderNone {
+			a.finishRequest(n, e)
+		}
 		a.apply(n, e)
 	case trace.Compact:
 		a.compact(n, e)
@@ -99,7 +102,7 @@ func (a *Account) writeIn(e *trace.Event) writeID {
 func (a *Account) setEntry(n *holder, e *trace.Event) {
 	a.entryNoteCount++
 	if n.isStarting && e.Peer.IsClient() {
-		if c := a.writer(e.Peer); c.lastSeq == 0 {
+		if c := a.writer(e.Peer); c.last.seq == 0 {
 			c.preloadedSeq = max(c.preloadedSeq, e.Seq())
 		}
 	}
@@ -134,9 +137,6 @@ func (a *Account) apply(n *holder, e *trace.Event) {
 		return
 	}
 	n.applied = i
-	if a.protocol.Leadership == consensus.LeaderNone {
-		a.write(id).proposers.Remove(e.Node)
-	}
 	switch first := h.writes.get(i); {
 	case i > h.upTo:
 		*h.writes.writable(a.vectorOwner, i), h.upTo = id, i
