@@ -517,7 +517,7 @@ func TestALeaderCrashGetsAVerdictWithin15Seconds(t *testing.T) {
 			if !strings.Contains(c.Verdict, "responded to a client") && !strings.Contains(c.Verdict, "Both have a new leader") {
 				t.Errorf("%s, seed %d: the verdict is %q", other, seed, c.Verdict)
 			}
-			pagetest.Expect(t, "the rows of the table", len(c.ShownMetrics()), 6)
+			pagetest.Expect(t, "the rows of the table", len(c.ShownMetrics()), 7)
 		}
 	}
 }
