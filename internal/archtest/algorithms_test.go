@@ -50,12 +50,13 @@ func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 		allowed       []string // files or packages
 	}{
 		{"Store", `^consensus\.Store($|[A-Z])|[pP]rotocol(\(\))?\.Store$`, []string{
+			"consensus/check/account.go", "consensus/check/hidden.go",
 			"consensus/lab/fuzz/draw.go", "consensus/lab/initial/initial.go", "consensus/lab/modelcheck/node.go", "consensus/sim/scenario/log.go",
 			"consensus/sim/scenario/validate.go", "consensus/sim/trace/text.go", "wasm/app/runner/runner.go",
 			"web/app/workspace/request.go", "web/render/text/shape", "web/render/model/view/traits.go",
 		}},
 		{"Leadership", `^consensus\.Leader(Elected|Rotating|None|Appointed)$|\.Leadership$`, []string{
-			"consensus/check/availability",
+			"consensus/check/account.go", "consensus/check/availability", "consensus/check/hidden.go", "consensus/check/holders.go",
 			"consensus/lab/modelcheck/walk.go", "consensus/lab/recovery/monitor.go", "consensus/lab/recovery/probe.go",
 			"consensus/lab/sweep/run.go", "live/room/question.go",
 			"web/app/player/side.go", "web/lesson/storytitles.go", "web/render/text/inspect/node.go",
@@ -63,6 +64,7 @@ func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 			"web/render/model/view/traits.go",
 		}},
 		{"TermFormat", `^consensus\.(BallotsPerRound|RoundsPerHeight)$|\.TermFormat$`, []string{
+			"consensus/check/hidden.go",
 			"consensus/check/blocks.go", "consensus/check/registers.go", "consensus/lab/recovery/reasons.go", "consensus/sim/scenario/log.go",
 			"consensus/lab/practice", "consensus/lab/practice/problem/takeover.go", "consensus/sim/trace/event.go", "consensus/sim/trace/journal/write.go",
 			"web/render/text/inspect/node.go", "web/render/text/narrate/leadership.go", "web/render/text/shape/shape.go", "web/render/model/view/traits.go",

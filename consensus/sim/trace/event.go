@@ -7,17 +7,17 @@
 //
 // Where to look:
 //
-//	event.go  the kinds of events and their fields, and the digest
-//	fields.go the accessors that name those fields
-//	codec.go  the bytes of an event
-//	log.go    the list of events and texts
-//	state.go  the cluster at one moment
-//	apply.go  how each event changes that state
-//	text.go   events as lines of text, for terminals and tests
-//	names.go  the names of kinds and causes
-//	keys.go   which key a Register event is about
-//	account.gowhat has become of each write
-//	watch.go  the interface for checks that look at every event
+//	event.go   the kinds of events and their fields, and the digest
+//	fields.go  the accessors that name those fields
+//	codec.go   the bytes of an event
+//	log.go     the list of events and texts
+//	state.go   the cluster at one moment
+//	apply.go   how each event changes that state
+//	text.go    events as lines of text, for terminals and tests
+//	names.go   the names of kinds and causes
+//	keys.go    which key a Register event is about
+//	account.go what has become of each write
+//	watch.go   the interface for checks that look at every event
 package trace
 
 import (
