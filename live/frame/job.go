@@ -3,6 +3,7 @@ package frame
 import (
 	"parley/consensus"
 	"parley/consensus/lab/judge/suite"
+	"parley/consensus/lab/whatif/result"
 )
 
 // Job asks a worker to test the cluster of a script, for some hundredths of a second. If the previous Job differed only
@@ -12,6 +13,10 @@ type Job struct {
 	Script string        // random faults include Byzantine nodes or wiped disks if it has them
 	Seed   uint64        // decides which random faults are tried
 	Task   suite.Examine // for TestSuite
+
+	// For WhatIf, whose Script may also be a recording.
+	Until  consensus.Time // the run lasts at least this long
+	Change string         // the only change to try, as lines of actions; "" tries each single change
 }
 
 // JobKind is a way to test an algorithm.
@@ -22,6 +27,7 @@ const (
 	RandomFaults  JobKind = iota // package fuzz
 	TestSuite                    // package judge
 	ModelChecking                // package modelcheck
+	WhatIf                       // package whatif
 )
 
 // Progress answers Job with all that the worker has learned in this job. For TestSuite, only Result is set.
@@ -34,6 +40,7 @@ type Progress struct {
 	Exhausted     bool   // ModelChecking: every reachable state was visited
 	Bounds        string // ModelChecking: a phrase that lists the bounds
 	Result        suite.Examined
+	NewRows       []result.Row // WhatIf: the rows since the previous answer
 
 	// RandomFaults: the runs after which the cluster worked, and those after which it stalled as their settings allow.
 	WorkingRuns, AllowedStalls uint64

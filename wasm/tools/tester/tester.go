@@ -1,5 +1,5 @@
-// Package tester tests an algorithm for a page: with the test suite, with random faults, or by model checking. It is the
-// worker's side of package jobs, and needs no browser.
+// Package tester tests an algorithm for a page: with the test suite, with random faults, by model checking, or by replaying
+// a run with other settings. It is the worker's side of package jobs, and needs no browser.
 package tester
 
 import (
@@ -12,6 +12,8 @@ import (
 	"parley/consensus/lab/judge"
 	"parley/consensus/lab/judge/suite"
 	"parley/consensus/lab/modelcheck"
+	"parley/consensus/lab/whatif"
+	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
 	"parley/live/frame"
@@ -72,6 +74,9 @@ func (t *Tester) stepJob(f frame.Frame) (frame.Frame, error) {
 }
 
 func beginJob(request frame.Job) (jobStep, error) {
+	if request.Kind == frame.WhatIf {
+		return beginWhatIf(request)
+	}
 	script, err := scenario.ParseFor(request.Script, catalog.Known())
 	if err != nil {
 		return nil, err
@@ -146,4 +151,32 @@ func beginModelCheck(setup scenario.Setup, bounds modelcheck.Bounds) (jobStep, e
 		}
 		return progress, err
 	}, err
+}
+
+func beginWhatIf(request frame.Job) (jobStep, error) {
+	recording, _, err := replay.ReadTextFor(request.Script, catalog.Known())
+	if err != nil {
+		return nil, err
+	}
+	script := recording.Script
+	script.Duration = max(script.Duration, request.Until)
+	changes, err := changesToTry(script, request.Change)
+	if err != nil {
+		return nil, err
+	}
+	table, err := whatif.New(script, changes)
+	return func(suite.Examine) (frame.Progress, error) {
+		sent := len(table.Rows)
+		done := table.Advance()
+		return frame.Progress{Count: uint64(len(table.Rows)), Total: uint64(table.Len()), Done: done, NewRows: table.Rows[sent:]}, nil
+	}, err
+}
+
+// changesToTry interprets [frame.Job.Change].
+func changesToTry(script scenario.Script, lines string) ([]whatif.Change, error) {
+	if lines == "" {
+		return whatif.Changes(script)
+	}
+	parsed, err := scenario.Parse(script.Setup.Text() + lines)
+	return []whatif.Change{parsed.Actions}, err
 }

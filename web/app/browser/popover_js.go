@@ -185,6 +185,8 @@ func (b *browser) updateDialog() {
 		dialogID = "script"
 	case screen.LogEditor.Open:
 		dialogID = "setup"
+	case screen.WhatIf.Open:
+		dialogID = "replays"
 	case screen.Tests.Open:
 		dialogID = "tests"
 	case screen.Share.IsOpen:
@@ -234,6 +236,8 @@ func (b *browser) dialogFocusID(dialog string) string {
 	switch {
 	case dialog == "" && b.openDialogID == "setup" && b.screen.Narrow:
 		return "tools"
+	case dialog == "" && b.openDialogID == "replays": // its notice may be gone, and the next thing to do is to watch
+		return "ring"
 	case dialog == "":
 		openerByDialog := map[string]string{
 			"setup": "logs-edit", "sharing": "share", "rooming": "room", "tests": "tools", "script": "tools", "loader": b.loaderOpenerID,

@@ -10,6 +10,7 @@ import (
 	"parley/web/app/page"
 	"parley/web/app/player"
 	"parley/web/lesson"
+	"parley/web/render/text/narrate"
 	"parley/web/texts"
 )
 
@@ -55,6 +56,7 @@ type Card struct {
 	// The end of a lesson or a story.
 	ReadMore, ReadMoreURL string // a suggestion for further reading, and its address if it has one
 	CompareLabel          string // the label of the button that compares with all rules on; "" hides it
+	AsksWhatIf            bool   // a button opens the table of replays
 
 	Submission *Submission // nil except at the end of a homework set
 
@@ -123,6 +125,8 @@ func (c *Card) fillLesson(p *page.Page, l *course.Lesson) {
 	c.fillNavigation(p, l)
 	if l.StepIndex >= stepCount-1 && !c.IsAdvancing {
 		c.CompareLabel = storyCompareLabel(l)
+		_, hasIncident := narrate.LastIncident(&p.Side().Run, p.Side().Cursor)
+		c.AsksWhatIf = hasIncident && l.IsStory() && c.CompareLabel == "" // that comparison already shows the cure
 	}
 	if l.IsAtLastCaption() {
 		c.NextLabel = texts.Get("learn.explore")

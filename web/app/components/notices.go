@@ -19,6 +19,7 @@ type Notice struct {
 	Kind, AriaRole, Text, ButtonLabel string
 	CanClose                          bool // if false, the notice stays as long as its cause does
 	Do, Close                         func()
+	AskWhatIf                         func()        // opens the table of replays; nil hides that button
 	KeepOpen                          func(on bool) // stops or resumes the fading of the notice; may be nil
 }
 
@@ -38,8 +39,8 @@ func newNotices(p *page.Page) (list []Notice) {
 		if !s.HasRun() {
 			continue
 		}
-		if violation, ok := p.Alarm(s); ok {
-			list = append(list, violationNotice(p, s, violation))
+		if notice, ok := incidentNotice(p, s); ok {
+			list = append(list, notice)
 		}
 	}
 	if cure, ok := p.Actions.SuggestedCure(); ok && p.Course.Practice() == nil {
@@ -75,6 +76,35 @@ func statusNotice(p *page.Page) (notice Notice, ok bool) {
 		return Notice{Kind: "note", AriaRole: "status", Text: texts.Get("notice.restoring")}, true
 	}
 	return Notice{}, false
+}
+
+// incidentNotice returns the notice about what went wrong on a side, or the offer to replay it with a new setting. They
+// share one place, which the later one gets.
+func incidentNotice(p *page.Page, s *player.Side) (notice Notice, ok bool) {
+	violation, isAlarming := p.Alarm(s)
+	incident, hasIncident := p.Reminder(s)
+	switch offer := p.Replay.Offer(); {
+	case offer != nil && s == p.Side() && incident.T <= offer.At:
+		return Notice{
+			Kind: "replay", AriaRole: "status", Text: texts.Get("whatif.offer"),
+			ButtonLabel: texts.Get("whatif.offer.do"), Do: p.WhatIf.TryOffer, CanClose: true, Close: p.Replay.DeclineOffer,
+		}, true
+	case isAlarming:
+		notice = violationNotice(p, s, violation)
+	case hasIncident:
+		notice = Notice{
+			Kind: "incident", AriaRole: "status", Text: p.Player.WithSideTitle(s, incident.Text),
+			CanClose: true, Close: func() { p.CloseAlarm(s) },
+		}
+	default:
+		return notice, false
+	}
+	if p.OffersWhatIf(s) {
+		notice.AskWhatIf = func() { p.WhatIf.TryEachChange(s) }
+	} else if traits := p.Traits(); traits.IsFigure && !traits.IsWatchOnly {
+		notice.Text = texts.Join(notice.Text, texts.Get("whatif.in-playground"))
+	}
+	return notice, true
 }
 
 // violationNotice reports a broken invariant, and offers to jump to that moment.

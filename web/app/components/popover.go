@@ -11,6 +11,7 @@ import (
 	"parley/web/app/workspace"
 	"parley/web/render/picture/scene"
 	"parley/web/render/text/inspect"
+	"parley/web/render/text/narrate"
 	"parley/web/texts"
 )
 
@@ -231,8 +232,10 @@ func (c *Popover) fillTools(p *page.Page) {
 		{"edit-script", traits.EditsRun() && !p.Side().IsTrace},
 		{"room", p.Narrow && traits.HasRoomButton},
 	})
+	_, hasIncident := narrate.LastIncident(&p.Side().Run, p.Side().Cursor)
 	addGroup(texts.Get("top.tools.test"), []tool{
 		{"test", traits.EditsRun()},
+		{"what-if", hasIncident},
 		{"compare", p.Narrow && traits.HasCompareButton},
 		{"load-implementation", traits.EditsRun()},
 		{"open-log", traits.EditsRun()},

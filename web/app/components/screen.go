@@ -67,6 +67,7 @@ type Screen struct {
 	Logs           dialogs.Logs
 	Loader         dialogs.Loader
 	Testing        dialogs.Testing
+	Replays        dialogs.Replays
 }
 
 // These constants are repeated for the templates, which cannot import packages.
@@ -90,6 +91,7 @@ func Show(p *page.Page) Screen {
 		Logs:     dialogs.NewLogs(p.LogEditor, &p.Side().Run),
 		StageBar: newStage(p),
 		Testing:  dialogs.NewTesting(p),
+		Replays:  dialogs.NewReplays(p),
 		Trace:    panels.Trace{Workspace: p.Workspace}, // its slider may report a change when it is removed during a drag
 	}
 	c.Acts.OpenMenu, c.Announcement = c.Popover.Kind, p.Player.Announcement

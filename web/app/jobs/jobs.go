@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"parley/consensus/lab/judge/report"
+	"parley/consensus/lab/whatif/result"
 	"parley/live/frame"
 	"parley/web/app/player"
 	"parley/web/texts"
@@ -17,11 +18,11 @@ const FirstWorker = 2
 
 // Job is a test of the cluster that Script describes, with its results so far.
 type Job struct {
-	Kind   frame.JobKind
-	Script string
+	frame.Job // without a seed or a task
 
 	frame.Progress                // of all workers together
 	Report         *report.Report // only for the test suite
+	Rows           []result.Row   // only for frame.WhatIf
 	Problem        string         // why the job has failed; "" if it has not
 
 	shares []frame.Progress // by worker: its last answer
@@ -35,6 +36,7 @@ func (j *Job) record(worker int, request frame.Job, answer frame.Progress) {
 		j.Count, j.Total, j.Done = uint64(count), uint64(total), j.Report.Done()
 		return
 	}
+	j.Rows = append(j.Rows, answer.NewRows...)
 	merged, previous := answer, j.shares[worker]
 	merged.Count += j.Count - previous.Count
 	merged.WorkingRuns += j.WorkingRuns - previous.WorkingRuns
@@ -65,9 +67,9 @@ func NewPool(ports []player.Port, onProgress func(*Job)) *Pool {
 	return &Pool{ports: ports[FirstWorker:], onProgress: onProgress, jobs: map[frame.JobKind]*Job{}}
 }
 
-// Job returns the last job of a kind if it was about this script, and otherwise nil.
-func (p *Pool) Job(kind frame.JobKind, script string) *Job {
-	if j := p.jobs[kind]; j != nil && j.Script == script {
+// Job returns the last job of the request's kind if it had the same request, and otherwise nil.
+func (p *Pool) Job(request frame.Job) *Job {
+	if j := p.jobs[request.Kind]; j != nil && j.Job == request {
 		return j
 	}
 	return nil
@@ -85,21 +87,21 @@ func (p *Pool) Running() *Job {
 func (p *Pool) CanContinue(j *Job) bool { return j != nil && j == p.current }
 
 // Start begins a job, or continues it if it was stopped.
-func (p *Pool) Start(kind frame.JobKind, script string) {
-	if !p.CanContinue(p.Job(kind, script)) {
+func (p *Pool) Start(request frame.Job) {
+	if !p.CanContinue(p.Job(request)) {
 		p.release()
-		j, ports := &Job{Kind: kind, Script: script, shares: make([]frame.Progress, len(p.ports))}, p.ports
-		switch kind {
+		j, ports := &Job{Job: request, shares: make([]frame.Progress, len(p.ports))}, p.ports
+		switch j.Kind {
 		case frame.TestSuite:
 			j.Report = report.New(1)
-		case frame.ModelChecking: // it needs all visited states in one place
+		case frame.ModelChecking, frame.WhatIf: // they need all visited states, or the original run, in one place
 			ports = ports[:1]
 		}
 		for _, port := range ports {
 			port.Restart()
 			p.workers = append(p.workers, player.NewWorker(port))
 		}
-		p.jobs[kind], p.current = j, j
+		p.jobs[j.Kind], p.current = j, j
 	}
 	p.isRunning = true
 	p.keepWorkersBusy()
@@ -124,7 +126,8 @@ func (p *Pool) keepWorkersBusy() {
 		if w == nil || w.IsBusy() {
 			continue
 		}
-		request := frame.Job{Kind: j.Kind, Script: j.Script, Seed: uint64(i + 1)}
+		request := j.Job
+		request.Seed = uint64(i + 1)
 		if j.Report != nil {
 			var ok bool
 			if request.Task, ok = j.Report.Next(); !ok {

@@ -48,7 +48,7 @@ func expect[T any](t *testing.T, what string, got, want T) {
 
 func TestAJobAddsCountsAndKeepsTheShortestRun(t *testing.T) {
 	f := newFixture()
-	f.Start(frame.RandomFaults, "s")
+	f.Start(frame.Job{Kind: frame.RandomFaults, Script: "s"})
 	j := f.Running()
 	expect[frame.Frame](t, "the second worker's request", f.ports[3].sent[0], frame.Job{Script: "s", Seed: 2})
 	long, medium, short := frame.Found{Script: "a", Length: 5}, frame.Found{Script: "b", Length: 4}, frame.Found{Script: "a", Length: 3}
@@ -72,20 +72,20 @@ func TestAJobAddsCountsAndKeepsTheShortestRun(t *testing.T) {
 
 func TestAStoppedJobContinuesUntilAnotherTakesItsWorkers(t *testing.T) {
 	f := newFixture()
-	f.Start(frame.RandomFaults, "s")
+	f.Start(frame.Job{Kind: frame.RandomFaults, Script: "s"})
 	j := f.Running()
 	f.Stop()
 	f.answer(2, frame.Progress{Count: 10})
 	expect(t, "requests and reports while it is stopped", []int{len(f.ports[2].sent), f.reported}, []int{1, 0})
-	f.Start(frame.RandomFaults, "s")
+	f.Start(frame.Job{Kind: frame.RandomFaults, Script: "s"})
 	expect(t, "it continues", f.Running() == j && j.Count == 10 && len(f.ports[2].sent) == 2, true)
 	expect(t, "requests to the worker that is still busy", len(f.ports[3].sent), 1)
 
-	f.Start(frame.ModelChecking, "s")
+	f.Start(frame.Job{Kind: frame.ModelChecking, Script: "s"})
 	expect(t, "the second worker runs in a model check", f.ports[3].running, false)
-	expect(t, "the earlier result is kept", f.Job(frame.RandomFaults, "s") == j && !f.CanContinue(j), true)
-	expect(t, "the result for another script", f.Job(frame.RandomFaults, "other"), nil)
-	f.Start(frame.RandomFaults, "s")
+	expect(t, "the earlier result is kept", f.Job(frame.Job{Kind: frame.RandomFaults, Script: "s"}) == j && !f.CanContinue(j), true)
+	expect(t, "the result for another script", f.Job(frame.Job{Kind: frame.RandomFaults, Script: "other"}), nil)
+	f.Start(frame.Job{Kind: frame.RandomFaults, Script: "s"})
 	expect(t, "the runs of a new job", f.Running().Count, 0)
 }
 
@@ -93,15 +93,15 @@ func TestAJobThatFailsSaysWhyAndBeginsAgain(t *testing.T) {
 	for _, kind := range []frame.JobKind{frame.RandomFaults, frame.TestSuite, frame.ModelChecking} {
 		for _, failure := range []frame.Frame{frame.Refused{Why: "no"}, frame.Failed{}} {
 			f := newFixture()
-			f.Start(kind, "s")
+			f.Start(frame.Job{Kind: kind, Script: "s"})
 			f.answer(2, failure)
 			if _, lost := failure.(frame.Failed); lost && kind == frame.RandomFaults {
 				expect(t, "it continues with its other worker", f.Running() != nil, true)
 				f.answer(3, failure)
 			}
 			f.HandleLoss(2, "stopped") // the job has ended already
-			expect(t, "it has failed", f.Running() == nil && f.Job(kind, "s").Problem != "", true)
-			f.Start(kind, "s")
+			expect(t, "it has failed", f.Running() == nil && f.Job(frame.Job{Kind: kind, Script: "s"}).Problem != "", true)
+			f.Start(frame.Job{Kind: kind, Script: "s"})
 			expect(t, "the problem of the new job", f.Running().Problem, "")
 			expect(t, "its first request", f.ports[2].sent[1], f.ports[2].sent[0])
 		}

@@ -15,12 +15,16 @@ type alarm struct {
 	isHovered    bool               // the pointer is on the notice, so it does not age
 }
 
-// Alarm returns the violation that the notice reports, if there is one. Lessons and rooms that ask questions have no
-// such notice: their card reports the violation, and often asks the reader to predict it.
-func (p *Page) Alarm(s *player.Side) (violation narrate.Violation, ok bool) {
+// hasNarratingCard reports whether the page is a lesson, or a room that asks questions. These need no notice of what went
+// wrong: their card reports it, and often asks the reader to predict it.
+func (p *Page) hasNarratingCard() bool {
 	r := p.Classroom.Room()
-	roomHasCard := r != nil && (p.Classroom.IsLessonRunning() || r.Role() != live.RoleNone)
-	if p.Traits().IsNarrated || roomHasCard {
+	return p.Traits().IsNarrated || r != nil && (p.Classroom.IsLessonRunning() || r.Role() != live.RoleNone)
+}
+
+// Alarm returns the violation that the notice reports, if there is one.
+func (p *Page) Alarm(s *player.Side) (violation narrate.Violation, ok bool) {
+	if p.hasNarratingCard() {
 		return violation, false
 	}
 	violation, ok = narrate.AlarmingViolation(&s.Run, s.Cursor)
@@ -35,8 +39,13 @@ func (p *Page) Alarm(s *player.Side) (violation narrate.Violation, ok bool) {
 	return violation, a.age < player.NoticeLifetimeLong
 }
 
-// CloseAlarm removes the notice of a side.
-func (p *Page) CloseAlarm(s *player.Side) { p.alarms[s.Number].age = player.NoticeLifetimeLong }
+// CloseAlarm removes the notice of a side, and the [Page.Reminder] that would follow it.
+func (p *Page) CloseAlarm(s *player.Side) {
+	p.alarms[s.Number].age = player.NoticeLifetimeLong
+	if incident, ok := narrate.LastIncident(&s.Run, s.Cursor); ok {
+		p.dismissed[s.Number] = dismissal{incident, s.Script}
+	}
+}
 
 // SetAlarmHovered records whether the pointer is on the notice of a side, which keeps the notice open.
 func (p *Page) SetAlarmHovered(s *player.Side, hovered bool) { p.alarms[s.Number].isHovered = hovered }

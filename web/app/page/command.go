@@ -35,6 +35,7 @@ func commands() map[string]func(*Page) {
 		"split":               func(p *Page) { p.Selection.TogglePopover(workspace.PopoverPartition) },
 		"type-command":        func(p *Page) { p.Requests.AskForCommand() },
 		"test":                inPlayground(func(p *Page) { p.Tests.Toggle() }),
+		"what-if":             (*Page).AskWhatIf,
 	}
 }
 

@@ -20,4 +20,5 @@
 //	scene.go         what the pictures show
 //	figure.go        captions and pseudocode in a figure
 //	alarm.go         the notice of a violated invariant
+//	whatif.go     the offer to replay a run that went wrong
 package page

@@ -56,6 +56,7 @@ var shortcuts = []shortcut{
 	{"w W", "w", "manual", func(p *Page, _ bool) { p.Delivery.Toggle() }},
 	{"g G", "g", "deliver", func(p *Page, _ bool) { p.Delivery.DeliverNext() }},
 	{"a A", "a", "deliver-all", func(p *Page, _ bool) { p.Delivery.DeliverAll() }},
+	{"i I", "i", "what-if", func(p *Page, _ bool) { p.AskWhatIf() }},
 	{"z Z Undo", "z", "undo", func(p *Page, _ bool) { p.History.Undo() }},
 	{"y Y Redo", "y", "redo", func(p *Page, _ bool) { p.History.Redo() }},
 	{"n N", "n", "new", func(p *Page, _ bool) { p.Selection.TogglePopover(workspace.PopoverNewRun) }},
@@ -152,6 +153,8 @@ func (p *Page) handleEscapeKey() {
 		p.LogEditor.Toggle()
 	case p.ScriptEditor.Open:
 		p.ScriptEditor.Toggle()
+	case p.WhatIf.Open:
+		p.WhatIf.Close()
 	case p.Tests.Open:
 		p.Tests.Toggle()
 	case p.Share.IsOpen:

@@ -70,6 +70,7 @@ func TestWhyARequestIsNotSent(t *testing.T) {
 // A paused page draws only while something fades. So it must know of each notice, and of the moment at which one leaves.
 func TestAPausedPageDrawsUntilItsNoticesAreGone(t *testing.T) {
 	broken := pagetest.WithoutMajority + pagetest.TwoCandidates
+	fades := func(n components.Notice) bool { return n.Kind != "incident" }
 	for name, p := range map[string]*pagetest.Visitor{
 		"an error":                   pagetest.PausedAt(t, pagetest.LedByN4, 100*ms),
 		"an alarm":                   pagetest.PausedAt(t, broken, 100*ms),
@@ -84,7 +85,7 @@ func TestAPausedPageDrawsUntilItsNoticesAreGone(t *testing.T) {
 			pagetest.Expect(t, name+": the page is drawn again too early", p.Snapshot().NeedsRender(rendered), false)
 			p.Tick(second / 10)
 		}
-		if shown/second != player.NoticeLifetimeLong/second || !p.Snapshot().NeedsRender(rendered) || p.Notices() != "" {
+		if shown/second != player.NoticeLifetimeLong/second || !p.Snapshot().NeedsRender(rendered) || slices.ContainsFunc(p.Screen().Notices, fades) {
 			t.Errorf("%s: after %v the page says %q, and is drawn again: %t", name, shown, p.Notices(), p.Snapshot().NeedsRender(rendered))
 		}
 	}

@@ -29,6 +29,7 @@ type Page struct {
 	Course       *course.Course
 	Classroom    *classroom.Classroom
 	Tests        *tools.Tests
+	WhatIf       *tools.WhatIf
 	EngineDialog *tools.EngineDialog
 	ScriptEditor *tools.ScriptEditor
 	LogEditor    *tools.LogEditor
@@ -36,6 +37,7 @@ type Page struct {
 	platform   Platform         // nil in figures
 	viewpoint  consensus.NodeID // chosen in a node's menu; see Viewpoint
 	alarms     [2]alarm         // by side
+	dismissed  [2]dismissal     // by side
 	jobUpdates uint64           // the number of frames and failures from the workers for jobs
 }
 
@@ -45,6 +47,7 @@ func New(ports []player.Port, storage player.Storage) *Page {
 	w := workspace.New(ports, storage)
 	p := &Page{Workspace: w, Course: course.New(w), Classroom: classroom.New(w)}
 	p.Tests, p.EngineDialog, p.ScriptEditor, p.LogEditor = tools.New(w, ports)
+	p.WhatIf = tools.NewWhatIf(w, p.Tests.Jobs)
 	w.Delivery.Viewpoint = p.Viewpoint
 	return p
 }

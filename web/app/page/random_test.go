@@ -75,7 +75,10 @@ var moves = []deed{
 	{"replay", func(p *pagetest.Visitor, n int) {
 		rule := consensus.RuleNumber(1 + n/2%20)
 		p.Acted(func() { p.Actions.SwitchRule(rule, true) })
-		p.Replay.Start()
+		p.Acted(p.WhatIf.TryOffer)
+		if rows := p.Screen().Replays.Rows; len(rows) > 1 {
+			rows[1].Play()
+		}
 	}},
 	{"look at a side", func(p *pagetest.Visitor, n int) { p.FocusSide(n % 2) }},
 }
@@ -149,7 +152,7 @@ func checkRuns(p *pagetest.Visitor) {
 
 // hasUnstoredState reports whether a reload may forget something: requests that wait, or the faults for a replay.
 func hasUnstoredState(p *pagetest.Visitor) bool {
-	return p.Replay.CanStart() || p.Requests.WaitingCount() > 0
+	return p.Replay.Offer() != nil || p.Requests.WaitingCount() > 0
 }
 
 // checkReload compares the panels with those of a page that is loaded from a copy of the storage.

@@ -2,6 +2,7 @@
 //
 //	tools.go         their connection to the workspace
 //	tests.go         random faults, the test suite and model checking
+//	whatif.go        the same faults with other settings
 //	seeds.go         a sweep over many seeds
 //	plugin.go        loading and finding the files of plugins
 //	script.go        editing the run as a script

@@ -56,7 +56,7 @@ func (t *Tests) Stop() {
 func (t *Tests) Start(kind frame.JobKind) {
 	if t.ws.Player.Phase() == player.Running && t.WhyNot(kind) == "" {
 		t.Stop()
-		t.Jobs.Start(kind, t.script(kind))
+		t.Jobs.Start(frame.Job{Kind: kind, Script: t.script(kind)})
 	}
 }
 
@@ -65,11 +65,12 @@ func (t *Tests) Job(kind frame.JobKind) *jobs.Job {
 	if t.WhyNot(kind) != "" {
 		return nil
 	}
-	return t.Jobs.Job(kind, t.script(kind))
+	return t.Jobs.Job(frame.Job{Kind: kind, Script: t.script(kind)})
 }
 
 func (t *Tests) handleProgress(j *jobs.Job) {
 	switch {
+	case j.Kind == frame.WhatIf: // it belongs to another dialog
 	case t.Job(j.Kind) != j: // the rules have changed, so the result would not be shown
 		t.Jobs.Stop()
 	case j.Done && t.rule != nil && j.Kind == frame.RandomFaults:

@@ -297,8 +297,6 @@ func (ac *Actions) SwitchRule(id consensus.RuleNumber, off bool) {
 	if off {
 		kind = scenario.SwitchOff
 	}
-	scripts := ac.ws.Replay.scriptsToReplay() // Act makes the replay forget them
 	ac.Act(scenario.Action{Kind: kind, Text: protocol.Rules[id-1].ID})
-	ac.ws.Replay.originalScripts = scripts
 	ac.ws.Rules.OpenRule = id
 }

@@ -12,7 +12,7 @@ import (
 
 // compareWith opens the run of a script beside the first one.
 func (w *Workspace) compareWith(script string) {
-	w.Replay.cancel() // it has one script for each side
+	w.Replay.cancel() // it would stop both runs
 	w.Player.AddSecondSide(script)
 	w.EnterMode(comparison{Playground{w}}, w.Player)
 }

@@ -19,7 +19,7 @@
 //	trace.go         traces from files, which have no World
 //	address.go       the address bar and sharing
 //	compare.go       a second run beside the first
-//	replay.go        the same faults again with other rules
+//	replay.go        the same faults again with other settings
 //	undo.go          Undo, Redo and branches; tabs.go: the same while nodes are in tabs
 //	storage.go       the state that survives a reload
 //

@@ -72,7 +72,7 @@ func TestCommands(t *testing.T) {
 		pagetest.Expect(t, name+" is a command", p.RunCommand(name), true)
 		shown := func(v *pagetest.Visitor) string {
 			return fmt.Sprint(v.Popover.Kind, v.VisibleTab(), v.ActionsOf(0), v.Course.Practice() != nil, v.Share.IsOpen, v.Classroom.Dialog.Open, v.EngineDialog.Open, v.Tests.Open,
-				v.ScriptEditor.Open, v.LogEditor.Open)
+				v.ScriptEditor.Open, v.LogEditor.Open, v.WhatIf.Open)
 		}
 		pagetest.Expect(t, name+" has an effect", shown(p.Load()) != shown(plain), true)
 	}

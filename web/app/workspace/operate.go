@@ -129,17 +129,7 @@ func (ac *Actions) ApplyCure(cure narrate.Cure) {
 	const optionOn = 1
 	changes := forms.OptionChanges(&s.Run, st, forms.OptionsWith(&s.Run, st, cure.Option, optionOn))
 	cured := scenario.Edit(s.Script, func(script *scenario.Script) { script.Insert(since, changes...) })
-	open := func() {
-		ac.ws.ReplaceRuns([]string{cured})
-		ac.ws.Player.Goal = &player.Goal{Cursor: since, Frontier: since, Playing: true}
-	}
-	if !ac.ws.Traits().IsInTabs {
-		open()
-		return
-	}
-	ac.ws.Mode.(SharedMode).Revise(Revision{
-		Script: cured, At: since, Events: s.Run.CountEventsUntil(since), Playing: true, Retry: open, OnAccepted: ac.ws.History.RememberRun,
-	})
+	ac.ws.Replay.open([]string{cured}, player.Goal{Cursor: since, Frontier: since, Playing: true}, func() {})
 }
 
 // CanAddNode reports whether the run is simulated, and its algorithm can add a member.

@@ -5,24 +5,28 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/lab/whatif/result"
 	"parley/consensus/sim/scenario"
 	"parley/web/app/player"
+	"parley/web/render/model/view"
 	"parley/web/render/text/narrate"
 	"parley/web/render/text/wording"
 	"parley/web/texts"
 )
 
-// Replay begins a run again with the same faults and other rules, or another file of a plugin, and shows the outcome.
+// Replay begins a run again with the same faults and other settings, or another file of a plugin, and shows the outcome.
 type Replay struct {
-	ws              *Workspace
-	originalScripts []string     // the scripts before rules were switched; nil unless the last act switched a rule
-	current         *replayState // nil: the run that is open is not a replay
+	ws      *Workspace
+	current *replayState // nil: the run that is open is not a replay
+
+	offer       *Offer // the result of Offer while the focused side has offerScript
+	offerScript string
 }
 
 // replayState is the state of a replay.
 type replayState struct {
 	side             int    // the side that was changed
-	changeKey        string // what was changed, as a part of the keys of texts: "on" or "off" for a rule, or "file"
+	changeKey        string // what was changed, as a part of the keys of texts: "on" for rules, or "file"
 	outcomeAnnounced bool
 	violationReached bool
 }
@@ -31,59 +35,149 @@ type replayState struct {
 const ReplayAhead = 2 * consensus.Second
 
 // cancel ends the replay. It is called when the run is changed or replaced.
-func (r *Replay) cancel() { r.originalScripts, r.current = nil, nil }
+func (r *Replay) cancel() { r.current = nil }
 
-// scriptsToReplay returns the scripts as they were before the visitor last switched rules. Switching a rule in the past
-// discards the later actions, but these scripts still have them.
-func (r *Replay) scriptsToReplay() []string {
-	if r.originalScripts != nil {
-		return r.originalScripts
-	}
-	return r.ws.Scripts()
+// Offer proposes to replay a run with the settings that the visitor has just changed.
+type Offer struct {
+	Script string         // the run before the change, with the later actions that a change in the past discards
+	Until  consensus.Time // the latest moment of it that the visitor has seen
+	Change string         // the new settings, as lines of actions
+	At     consensus.Time // when the first of them was made
 }
 
-// CanStart reports whether the run can be replayed with the current rules. That needs a rule that was switched during
-// the run, and a run with faults.
-func (r *Replay) CanStart() bool {
-	w := r.ws
-	s := w.Side()
-	if w.Player.Phase() != player.Running || !w.Traits().EditsRun() || s.IsTrace {
-		return false
+// Offer returns nil unless the visitor's last actions changed options or rules of the focused run, and that run had faults.
+func (r *Replay) Offer() *Offer {
+	s := r.ws.Side()
+	if !r.ws.History.CanUndo() || !r.ws.Traits().HasSidePanel || s.IsTrace {
+		return nil
 	}
-	atStart, now := slices.Sorted(slices.Values(s.Run.Setup.RulesOff)), slices.Sorted(slices.Values(s.Setup().RulesOff))
-	if slices.Equal(atStart, now) {
-		return false
+	if r.offerScript != s.Script {
+		r.offer, r.offerScript = r.findOffer(s), s.Script
 	}
-	// A single request, as in every new run, is not a fault, but several may conflict.
-	faults := slices.DeleteFunc(scenario.ActionsOf(r.scriptsToReplay()[s.Number]), scenario.Action.SwitchesRule)
-	return len(faults) > 1 || len(faults) == 1 && faults[0].Kind != scenario.Request
+	return r.offer
 }
 
-// Start runs the same faults again from the beginning, with the current rules. The run stops when a guarantee breaks.
-func (r *Replay) Start() {
+// DeclineOffer withdraws the offer until the run changes.
+func (r *Replay) DeclineOffer() { r.offer = nil }
+
+// findOffer goes back through the undo history for as long as only settings were changed.
+func (r *Replay) findOffer(s *player.Side) *Offer {
+	offer := Offer{Script: s.Script}
+	for _, v := range slices.Backward(r.ws.History.undoStack) {
+		if s.Number >= len(v.scripts) || len(addedSettings(v.scripts[s.Number], offer.Script)) == 0 {
+			break
+		}
+		offer.Script, offer.Until = v.scripts[s.Number], v.goal.Frontier
+	}
+	settings := addedSettings(offer.Script, s.Script)
+	if len(settings) == 0 || !hasFaults(offer.Script) && len(s.Run.Setup.Disks) == 0 { // initial logs stand for earlier faults
+		return nil
+	}
+	offer.At = settings[0].At
+	actions := scenario.ActionsOf(s.Script)
+	before := actions[:len(actions)-len(settings)]
+	for i, a := range settings {
+		isReplaced := slices.ContainsFunc(settings[i+1:], func(later scenario.Action) bool { return later.Text == a.Text })
+		if !isReplaced && !isInForce(&s.Run, before, a) {
+			offer.Change += a.String() + "\n"
+		}
+	}
+	if offer.Change == "" {
+		return nil
+	}
+	return &offer
+}
+
+func isSetting(a scenario.Action) bool { return a.Kind == scenario.SetOption || a.SwitchesRule() }
+
+// isInForce reports whether an option or a rule is already as a sets it, after the run's setup and some actions.
+func isInForce(run *view.Run, actions []scenario.Action, a scenario.Action) bool {
+	current := scenario.Action{Kind: scenario.SwitchOn, Text: a.Text}
+	if a.Kind == scenario.SetOption {
+		current.Kind, current.Value = scenario.SetOption, run.Setup.OptionValue(run.Protocol, a.Text)
+	} else if slices.Contains(run.Setup.RulesOff, a.Text) {
+		current.Kind = scenario.SwitchOff
+	}
+	for _, earlier := range actions {
+		if isSetting(earlier) && earlier.Text == a.Text {
+			current = earlier
+		}
+	}
+	current.At = a.At
+	return current.String() == a.String() // without a catalog, the values of options stay text
+}
+
+// addedSettings returns the actions with which a script departs from an earlier version, provided that all are settings.
+func addedSettings(earlier, script string) []scenario.Action {
+	if earlier == script || setupOf(earlier) != setupOf(script) {
+		return nil
+	}
+	old, added := scenario.ActionsOf(earlier), scenario.ActionsOf(script)
+	for len(old) > 0 && len(added) > 0 && old[0].String() == added[0].String() {
+		old, added = old[1:], added[1:]
+	}
+	if slices.ContainsFunc(added, func(a scenario.Action) bool { return !isSetting(a) }) {
+		return nil
+	}
+	return added
+}
+
+// hasFaults reports whether a script has more than the requests and the one timeout with which a new run opens.
+// Requests to different nodes count, because they may conflict.
+func hasFaults(script string) bool {
+	var timeouts int
+	var asked consensus.NodeSet
+	for _, a := range scenario.ActionsOf(script) {
+		switch {
+		case a.Kind == scenario.Timeout:
+			timeouts++
+		case a.Kind == scenario.Request && a.Peer != consensus.None:
+			asked.Add(a.Peer)
+		case a.Kind != scenario.Request && !isSetting(a):
+			return true
+		}
+	}
+	return timeouts > 1 || asked.Len() > 1
+}
+
+// PlayRow replaces the run of a side with a replay, and plays it from its first action. In the playground, it stops where
+// a guarantee breaks. Undo returns. It requires [Traits.EditsRun].
+func (r *Replay) PlayRow(side int, row result.Row) {
+	w, scripts := r.ws, r.ws.Scripts()
+	scripts[side] = row.Script
+	goal := player.Goal{Frontier: row.End, Playing: true}
+	if actions := scenario.ActionsOf(row.Script); len(actions) > 0 {
+		goal.Cursor = max(0, actions[0].At-consensus.Millisecond)
+	}
+	r.open(scripts, goal, func() {
+		if w.Traits().OwnsRun {
+			r.current = &replayState{side: side, outcomeAnnounced: true}
+		}
+		w.IsSheetUp = false // it would cover the run
+		w.History.OfferUndo(texts.Get("whatif.playing", "change", texts.Sentence(row.Label)))
+	})
+}
+
+// open replaces the runs with variants of them, also in tabs. It calls then once Undo leads back.
+func (r *Replay) open(scripts []string, goal player.Goal, then func()) {
 	w := r.ws
-	if !r.CanStart() || w.NeedsPlayground(r.Start) {
+	inPlayground := func() {
+		w.ReplaceRuns(scripts)
+		w.Player.Goal = &goal
+		then()
+	}
+	if !w.Traits().IsInTabs {
+		inPlayground()
 		return
 	}
-	s, scripts := w.Side(), slices.Clone(r.scriptsToReplay())
-	state, rulesOff := &replayState{side: s.Number, changeKey: "on"}, s.Setup().RulesOff
-	if slices.ContainsFunc(rulesOff, func(id string) bool { return !slices.Contains(s.Run.Setup.RulesOff, id) }) {
-		state.changeKey = "off"
-	}
-	scripts[s.Number] = scenario.Edit(scripts[s.Number], func(script *scenario.Script) { script.SetRulesOff(rulesOff) })
-	latestSeen := r.latestSeenTime()
-	w.ReplaceRuns(scripts)
-	w.Player.Goal = &player.Goal{Playing: true, ComputeUntil: min(latestSeen+ReplayAhead, scenario.RunMax)}
-	r.current = state
-}
-
-// latestSeenTime returns the latest moment that the visitor has seen, in this run or in one that Undo restores.
-func (r *Replay) latestSeenTime() consensus.Time {
-	latest := r.ws.Player.End()
-	for _, earlier := range r.ws.History.undoStack {
-		latest = max(latest, earlier.goal.Frontier)
-	}
-	return latest
+	w.Mode.(SharedMode).Revise(Revision{
+		Script: scripts[0], At: goal.Cursor, Events: w.Side().Run.CountEventsUntil(goal.Cursor), Playing: goal.Playing,
+		Retry: inPlayground,
+		OnAccepted: func() {
+			w.History.RememberRun()
+			then()
+		},
+	})
 }
 
 // StartWithFile runs scripts from the beginning, with another file for the plugin of one side. The runs are

@@ -13,14 +13,13 @@ import (
 
 // version is a snapshot of the open run, or of both runs of a comparison.
 type version struct {
-	scripts         []string      // the recording of each side
-	originalScripts []string      // the recordings before rules were switched; see Replay
-	goal            *player.Goal  // the moment that was shown
-	events          int           // the number of events up to that moment
-	origin          *share.Origin // what the run was opened from
-	branch          branchID
-	stage           scenario.Stage // see Workspace.ChosenStage
-	lastAction      string         // describes its last action
+	scripts    []string      // the recording of each side
+	goal       *player.Goal  // the moment that was shown
+	events     int           // the number of events up to that moment
+	origin     *share.Origin // what the run was opened from
+	branch     branchID
+	stage      scenario.Stage // see Workspace.ChosenStage
+	lastAction string         // describes its last action
 }
 
 // branchID names a branch of a run. A new branch begins when the visitor goes back and does something else.
@@ -145,7 +144,7 @@ func (h *History) shownVersion() version {
 	}
 	lastAction := narrate.DescribeLastAction(&w.Player.Sides[0].Run, w.Player.End())
 	return version{
-		scripts: w.Scripts(), originalScripts: w.Replay.originalScripts, goal: w.Player.CurrentGoal(false),
+		scripts: w.Scripts(), goal: w.Player.CurrentGoal(false),
 		origin: w.Share.Origin, branch: h.branch, lastAction: lastAction, events: w.Player.Sides[0].Cursor.Events, stage: w.ChosenStage,
 	}
 }
@@ -212,7 +211,6 @@ func (h *History) openVersion(v version, commit func()) {
 	w.Share.Origin = v.origin
 	h.branch = v.branch
 	w.openScripts(v.scripts)
-	w.Replay.originalScripts = v.originalScripts
 }
 
 // Branch is a branch of the run that is open.

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/web/app/page/pagetest"
 	"parley/web/app/player"
 	"parley/web/render/text/narrate"
@@ -16,7 +17,8 @@ func switchRule(p *pagetest.Visitor, id string, off bool) {
 	p.T.Helper()
 	row, _ := p.Rule(id)
 	p.Acted(func() { p.Actions.SwitchRule(row.ID, off) })
-	p.Acted(pagetest.TestButton(p, "replay").Do)
+	p.PressNotice("Replay my faults with it")
+	p.Acted(p.Screen().Replays.Rows[1].Play)
 	p.Screen() // has the answers checked
 	p.Pump()
 }
@@ -55,7 +57,7 @@ func TestAReplayStopsWhereAnInvariantBreaks(t *testing.T) {
 	p := pagetest.Open(t, nil)
 	p.Acted(func() { p.OpenAddress(figure8) })
 	switchRule(p, "raft.commit-only-current-term", true)
-	if p.Player.T() != 0 || !p.Player.IsPlaying() {
+	if p.Player.T() > scenario.ActionsOf(p.Side().Script)[0].At || !p.Player.IsPlaying() {
 		t.Errorf("it begins at %v", p.Player.T())
 	}
 	p.Until("a violation", func() bool { return !p.Player.IsPlaying() })
@@ -69,7 +71,7 @@ func TestAReplayStopsWhereAnInvariantBreaks(t *testing.T) {
 		t.Error("it does not play on")
 	}
 	p.Acted(p.History.Undo) // to the run in which the rule was switched off from some moment on
-	if row, _ := p.Rule("raft.commit-only-current-term"); !row.Off || !p.Replay.CanStart() {
+	if row, _ := p.Rule("raft.commit-only-current-term"); !row.Off || p.Replay.Offer() == nil {
 		t.Errorf("undone, the rule is %+v", row)
 	}
 	p.Acted(p.History.Undo)
@@ -81,7 +83,7 @@ func TestAReplayStopsWhereAnInvariantBreaks(t *testing.T) {
 // What a visitor did is replayed too, also what came after the moment at which the rule was switched.
 func TestTheVisitorsOwnFaultsAreReplayed(t *testing.T) {
 	p := pagetest.Open(t, nil)
-	if p.Replay.CanStart() {
+	if p.Replay.Offer() != nil {
 		t.Error("a run without faults can be replayed")
 	}
 	p.Until("a leader", p.Leads)
@@ -142,20 +144,22 @@ func TestTheListOfRulesStandsStill(t *testing.T) {
 	}
 }
 
+// trackReplay plays a script as a story's comparison does, after switching its rules on.
+func trackReplay(t *testing.T, script string) *pagetest.Visitor {
+	p := pagetest.PausedAt(t, script, 0)
+	p.Replay.TrackRulesOn(0)
+	p.Player.Play()
+	p.Screen() // has the answers checked
+	p.Pump()
+	return p
+}
+
 func TestAReplayAnnouncesItsOutcomeOnce(t *testing.T) {
-	const breaks = "“Election Safety” after"
-	for _, c := range []struct {
-		script, rule string
-		off          bool
-		want         string
-	}{
-		{"", "raft.majority-wins", true, "Without this rule, the same faults violate " + breaks},
-		{"", "raft.backtrack-fast", true, "Without this rule, the same faults violate no invariant in this run."},
-		{pagetest.WithoutMajority, "raft.majority-wins", false, "With this rule, the same faults violate no invariant."},
-		{pagetest.WithoutMajority + "off raft.vote-once\n", "raft.vote-once", false, "With this rule, the same faults still violate " + breaks},
+	for _, c := range []struct{ script, want string }{
+		{"", "With this rule, the same faults violate no invariant."},
+		{pagetest.WithoutMajority, "With this rule, the same faults still violate “Election Safety” after"},
 	} {
-		p := pagetest.PausedAt(t, c.script+pagetest.TwoCandidates, 10*ms)
-		switchRule(p, c.rule, c.off)
+		p := trackReplay(t, c.script+pagetest.TwoCandidates)
 		p.Tick(0)
 		pagetest.Contains(t, "the notice", p.Notices(), c.want)
 		pagetest.Expect(t, "the moment", p.Moment(), "0 of 0, playing")
@@ -167,8 +171,7 @@ func TestAReplayAnnouncesItsOutcomeOnce(t *testing.T) {
 
 func TestTheAnnouncementOfAReplayLeadsToTheViolation(t *testing.T) {
 	replay := func() *pagetest.Visitor {
-		p := pagetest.PausedAt(t, pagetest.TwoCandidates, 10*ms)
-		switchRule(p, "raft.majority-wins", true)
+		p := trackReplay(t, pagetest.WithoutMajority+pagetest.TwoCandidates)
 		p.Play(second / 30)
 		return p
 	}
@@ -196,7 +199,7 @@ func TestWhenAReplayIsOffered(t *testing.T) {
 		do      func()
 		offered bool
 	}{
-		{"nothing", p.Replay.Start, false},
+		{"nothing", p.WhatIf.TryOffer, false},
 		{"a switch before the crash", func() { p.Actions.SwitchRule(once.ID, true) }, true},
 		{"the switch of another rule", func() { p.Actions.SwitchRule(other.ID, true) }, true},
 		{"Undo", p.History.Undo, true},
@@ -204,7 +207,7 @@ func TestWhenAReplayIsOffered(t *testing.T) {
 		{"a switch in a run without faults", func() { p.Acted(p.NewRuns.RestartWithSameSeed); p.Actions.SwitchRule(once.ID, true) }, false},
 	} {
 		p.Acted(c.do)
-		pagetest.Expect(t, "a replay after "+c.after, p.Replay.CanStart(), c.offered)
+		pagetest.Expect(t, "a replay after "+c.after, p.Replay.Offer() != nil, c.offered)
 	}
 	pagetest.Expect(t, "the rule that is explained", p.Rules.OpenRule, once.ID)
 }
@@ -235,6 +238,6 @@ func TestAReplayEndsWhenAComparisonBeginsOrEnds(t *testing.T) {
 	p.FocusSide(1)
 	for rule := range consensus.RuleNumber(10) {
 		p.Acted(func() { p.Actions.SwitchRule(rule, true) })
-		p.Replay.CanStart()
+		p.Replay.Offer()
 	}
 }

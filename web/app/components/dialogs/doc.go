@@ -2,6 +2,7 @@
 //
 //	sharing.go    the dialog that offers the run to others
 //	testing.go    the dialog that tests an algorithm
+//	replays.go    the table of the same faults with other settings
 //	plugin.go     the dialog that takes a plugin
 //	script.go     the dialog that edits the run as a script
 //	logs.go       the dialog that sets up the logs

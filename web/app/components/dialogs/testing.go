@@ -87,9 +87,6 @@ func NewTesting(p *page.Page) Testing {
 		}
 	}
 	c.Choices = append(c.Choices, seeds)
-	if p.Replay.CanStart() {
-		c.Choices = append(c.Choices, testChoice("replay", "", false, p.Replay.Start))
-	}
 	if name := t.KnownScenario(); name != "" {
 		c.Results = append(c.Results, TestResult{
 			Verdict: report.Fails, Title: texts.Get("test.known"), Text: texts.Get("test.known.says"), Open: func() { p.PlayScenario(name) },

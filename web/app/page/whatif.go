@@ -1,0 +1,56 @@
+package page
+
+import (
+	"parley/consensus/lab/whatif/result"
+	"parley/web/app/player"
+	"parley/web/render/text/narrate"
+)
+
+// dismissal is a reminder that the visitor has closed. It takes both another action and another incident to bring it back,
+// because a run under load may have one anomaly after another.
+type dismissal struct {
+	incident narrate.Incident
+	script   string
+}
+
+// OffersWhatIf reports whether the notices of a side ask what would have prevented an incident. A figure has no space for
+// the answer, and a trace cannot be replayed.
+func (p *Page) OffersWhatIf(s *player.Side) bool {
+	return p.Traits().HasSidePanel && !p.hasNarratingCard() && !s.IsTrace && p.Player.Phase() == player.Running
+}
+
+// Reminder returns the incident that a one-line notice asks about. Unlike an alarm, that notice stays until it is closed.
+func (p *Page) Reminder(s *player.Side) (incident narrate.Incident, ok bool) {
+	if !p.OffersWhatIf(s) {
+		return incident, false
+	}
+	incident, ok = narrate.LastIncident(&s.Run, s.Cursor)
+	closed := &p.dismissed[s.Number]
+	if !ok {
+		*closed = dismissal{}
+	}
+	return incident, ok && incident != closed.incident && s.Script != closed.script
+}
+
+// AskWhatIf replays the focused run with the settings that were just changed, or else with each single change.
+func (p *Page) AskWhatIf() {
+	switch l := p.Course.Lesson(); {
+	case !p.Traits().HasSidePanel && (l == nil || !l.IsStory()):
+	case p.Replay.Offer() != nil:
+		p.WhatIf.TryOffer()
+	default:
+		p.WhatIf.TryEachChange(p.Side())
+	}
+}
+
+// PlayRow closes the table of replays, and plays one of them. A story continues in the playground.
+func (p *Page) PlayRow(row result.Row) {
+	if !p.WhatIf.Open || !p.Traits().EditsRun() {
+		return
+	}
+	p.WhatIf.Close()
+	if l := p.Course.Lesson(); l != nil {
+		l.OpenPlayground()
+	}
+	p.Replay.PlayRow(p.WhatIf.Side, row)
+}

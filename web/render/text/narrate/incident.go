@@ -1,0 +1,34 @@
+package narrate
+
+import (
+	"parley/consensus"
+	"parley/web/render/model/view"
+	"parley/web/render/text/wording"
+)
+
+// Incident is something that went wrong in a run, whether or not its settings allow that: a violation, an anomaly or a
+// missing write.
+type Incident struct {
+	T    consensus.Time
+	Text string // a few words, with the time
+}
+
+// LastIncident returns the latest incident before the cursor, if there is one.
+func LastIncident(run *view.Run, at view.Cursor) (last Incident, ok bool) {
+	consider := func(event int, key string, args ...string) {
+		if t := run.Event(event).T; !ok || t > last.T {
+			last, ok = Incident{t, run.Lang.Get(key, append(args, "time", wording.FormatDuration(t-t%consensus.Millisecond))...)}, true
+		}
+	}
+	if v, isAlarming := AlarmingViolation(run, at); isAlarming {
+		consider(v.Event, "incident.violation", "name", v.Name)
+	}
+	if all := run.Anomalies(at); len(all) > 0 {
+		a, key := all[len(all)-1], "incident.anomaly"
+		if a.Kind == consensus.StaleRead {
+			key = "incident.stale-read"
+		}
+		consider(int(a.ResponseEvent), key)
+	}
+	return last, ok
+}
