@@ -81,6 +81,18 @@ func TestACureIsTwoClicksAway(t *testing.T) {
 	}
 }
 
+func TestAMissingWriteIsAnIncident(t *testing.T) {
+	p := atEndOf(t, "kafka-unclean-election")
+	run := &p.Side().Run
+	for i := range run.Len() {
+		if run.CountAbsentWrites(i+1).MissingWrites > 0 {
+			p.JumpTo(run.Event(i).T)
+			break
+		}
+	}
+	pagetest.Contains(t, "the reminder", whatIfNotice(p).Text, "went missing")
+}
+
 func TestReplaysCanBeStopped(t *testing.T) {
 	p := atEndOf(t, "kafka-minimum-one")
 	for _, c := range []struct {

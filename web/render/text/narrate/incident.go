@@ -2,12 +2,13 @@ package narrate
 
 import (
 	"parley/consensus"
+	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 )
 
 // Incident is something that went wrong in a run, whether or not its settings allow that: a violation, an anomaly or a
-// missing write.
+// missing or lost write.
 type Incident struct {
 	T    consensus.Time
 	Text string // a few words, with the time
@@ -15,20 +16,27 @@ type Incident struct {
 
 // LastIncident returns the latest incident before the cursor, if there is one.
 func LastIncident(run *view.Run, at view.Cursor) (last Incident, ok bool) {
-	consider := func(event int, key string, args ...string) {
-		if t := run.Event(event).T; !ok || t > last.T {
+	consider := func(t consensus.Time, key string, args ...string) {
+		if !ok || t > last.T {
 			last, ok = Incident{t, run.Lang.Get(key, append(args, "time", wording.FormatDuration(t-t%consensus.Millisecond))...)}, true
 		}
 	}
+	if reports := run.AbsentWrites(at.Events); len(reports) > 0 {
+		key := "incident.missing"
+		if reports[0].Fate() == trace.FateLost {
+			key = "incident.lost"
+		}
+		consider(reports[0].T, key)
+	}
 	if v, isAlarming := AlarmingViolation(run, at); isAlarming {
-		consider(v.Event, "incident.violation", "name", v.Name)
+		consider(v.T, "incident.violation", "name", v.Name)
 	}
 	if all := run.Anomalies(at); len(all) > 0 {
 		a, key := all[len(all)-1], "incident.anomaly"
 		if a.Kind == consensus.StaleRead {
 			key = "incident.stale-read"
 		}
-		consider(int(a.ResponseEvent), key)
+		consider(run.Event(int(a.ResponseEvent)).T, key)
 	}
 	return last, ok
 }
