@@ -99,7 +99,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 59
+const Version = 60
 
 // Bounds of a frame.
 const (

@@ -83,9 +83,7 @@ type Anomaly struct {
 	IsAllowed     bool   // the algorithm permits this kind under its options
 	IsLocal       bool   // it is a LocalResponse
 	// Contradicted are the responses of acknowledged commands without which the response would be right. It may be empty.
-	// Lost is set if no later response shows their effect either. That is the clients' view: a node may still have them.
 	Contradicted []uint32
-	Lost         bool
 }
 
 // IsViolation reports whether the anomaly fails a run. All do, allowed or not, except an allowed stale local read.
@@ -133,7 +131,6 @@ type part struct {
 	// applyOrderMachine follows the order in which nodes applied the commands. It is nil if that order gave a wrong
 	// response. It knows only one of the possible orders, and a later response may need another, so it never replaces steps.
 	applyOrderMachine consensus.Machine
-	lastAnomalyNumber int // the position in Checker.Anomalies, from 1
 	lastAnomalyOp     *op
 	lostOps           []*op // the commands whose loss explains the last anomaly
 	wasWritten        bool  // a client has sent a command that overwrites it
@@ -356,7 +353,6 @@ func (c *Checker) explainAsStale(p *part) bool {
 	p.lastAnomalyOp.unconstrained = true
 	setLost(p.lostOps, false)
 	if c.replayHistory(p) {
-		c.Anomalies[p.lastAnomalyNumber-1].Lost = false
 		p.lostOps = nil
 		return true
 	}
@@ -405,7 +401,7 @@ func setLost(ops []*op, lost bool) {
 
 // reportAnomaly adds an anomaly, with the lost commands that explain it, if there are any.
 func (c *Checker) reportAnomaly(o *op, lostOps []*op) {
-	anomaly := Anomaly{Lost: len(lostOps) > 0}
+	var anomaly Anomaly
 	for _, w := range lostOps {
 		anomaly.Contradicted = append(anomaly.Contradicted, w.endEvent)
 	}
@@ -414,7 +410,7 @@ func (c *Checker) reportAnomaly(o *op, lostOps []*op) {
 		missed = lostOps
 	}
 	c.report(anomaly, o, missed)
-	o.part.lastAnomalyNumber, o.part.lastAnomalyOp = len(c.Anomalies), o
+	o.part.lastAnomalyOp = o
 	o.part.lostOps = lostOps
 }
 

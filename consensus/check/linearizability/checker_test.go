@@ -145,10 +145,8 @@ func explained(history string) string {
 	var all []string
 	for _, a := range j.Anomalies {
 		text := lines[a.ResponseEvent][2:]
-		if a.Lost {
-			text += " lost"
-		} else if len(a.Contradicted) > 0 {
-			text += " older than"
+		if len(a.Contradicted) > 0 {
+			text += " misses"
 		}
 		for _, other := range a.Contradicted {
 			command, _, _ := strings.Cut(lines[other][2:], " > ")
@@ -161,22 +159,22 @@ func explained(history string) string {
 
 func TestExplanations(t *testing.T) {
 	for _, c := range []struct{ name, history, want string }{
-		{"a lost write", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1", "get x > 1 lost [set x 2]"},
-		{"it stays lost", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1, 2 get x > 1, 1 set x 3 > ok, 2 get x > 3", "get x > 1 lost [set x 2]"},
-		{"a read that was out of date", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1, 2 get x > 2", "get x > 1 older than [set x 2]"},
-		{"several lost writes", "1 set x 1 > ok, 1 set x 2 > ok, 1 set x 3 > ok, 2 get x > no such key", "get x > no such key lost [set x 3] [set x 2] [set x 1]"},
+		{"a lost write", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1", "get x > 1 misses [set x 2]"},
+		{"it stays lost", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1, 2 get x > 1, 1 set x 3 > ok, 2 get x > 3", "get x > 1 misses [set x 2]"},
+		{"a read that was out of date", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1, 2 get x > 2", "get x > 1 misses [set x 2]"},
+		{"several lost writes", "1 set x 1 > ok, 1 set x 2 > ok, 1 set x 3 > ok, 2 get x > no such key", "get x > no such key misses [set x 3] [set x 2] [set x 1]"},
 		{"a lost write before one that is not", "1 set x 1 > ok, 1 delete x > ok, 1 set x 2 > ok, 1 get y > 4, 2 get x > 2", "get y > 4"},
-		{"the longest lost tail", strings.Repeat("1 set x 1 > ok, ", 256) + "2 get x > no such key", "get x > no such key lost" + strings.Repeat(" [set x 1]", 256)},
+		{"the longest lost tail", strings.Repeat("1 set x 1 > ok, ", 256) + "2 get x > no such key", "get x > no such key misses" + strings.Repeat(" [set x 1]", 256)},
 		{"one more is too many", strings.Repeat("1 set x 1 > ok, ", 257) + "2 get x > no such key", "get x > no such key"},
-		{"after a long history", strings.Repeat("1 set x 1 > ok, 1 get x > 1, ", 600) + "1 set x 2 > ok, 2 get x > 1", "get x > 1 lost [set x 2]"},
-		{"each key has its own last anomaly", "1 set x 1 > ok, 1 set y 1 > ok, 2 get x > no such key, 2 get y > no such key, 2 get x > 1", "get x > no such key older than [set x 1]; get y > no such key lost [set y 1]"},
+		{"after a long history", strings.Repeat("1 set x 1 > ok, 1 get x > 1, ", 600) + "1 set x 2 > ok, 2 get x > 1", "get x > 1 misses [set x 2]"},
+		{"each key has its own last anomaly", "1 set x 1 > ok, 1 set y 1 > ok, 2 get x > no such key, 2 get y > no such key, 2 get x > 1", "get x > no such key misses [set x 1]; get y > no such key misses [set y 1]"},
 		{"a write that was read is not lost", "1 set x 1 > ok, 1 set x 2 > ok, 1 get x > 2, 2 get x > 1", "get x > 1"},
-		{"commands without an answer do not count among the twelve", "1 set x 1 > ok, 1 set x 2 > ok, " + strings.Repeat("1 get x, 1 cas x 8 9, ", 12) + "2 get x > 1", "get x > 1 lost [set x 2]"},
-		{"a second loss", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1, 1 set x 3 > ok, 2 get x > 1", "get x > 1 lost [set x 2]; get x > 1 lost [set x 3]"},
-		{"a loss stays after a wrong answer", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1, 2 get x > 7, 1 set x 3 > ok, 2 get x > 1", "get x > 1 lost [set x 2]; get x > 7; get x > 1 lost [set x 3]"},
-		{"a loss after a stale read", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1, 2 get x > 2, 1 set x 3 > ok, 2 get x > 2", "get x > 1 older than [set x 2]; get x > 2 lost [set x 3]"},
+		{"commands without an answer do not count among the twelve", "1 set x 1 > ok, 1 set x 2 > ok, " + strings.Repeat("1 get x, 1 cas x 8 9, ", 12) + "2 get x > 1", "get x > 1 misses [set x 2]"},
+		{"a second loss", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1, 1 set x 3 > ok, 2 get x > 1", "get x > 1 misses [set x 2]; get x > 1 misses [set x 3]"},
+		{"a loss stays after a wrong answer", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1, 2 get x > 7, 1 set x 3 > ok, 2 get x > 1", "get x > 1 misses [set x 2]; get x > 7; get x > 1 misses [set x 3]"},
+		{"a loss after a stale read", "1 set x 1 > ok, 1 set x 2 > ok, 2 get x > 1, 2 get x > 2, 1 set x 3 > ok, 2 get x > 2", "get x > 1 misses [set x 2]; get x > 2 misses [set x 3]"},
 		{"nothing explains it", "1 set x 1 > ok, 2 get x > 7, 2 get x > 1", "get x > 7"},
-		{"two at different times", "1 set x 1 > ok, 2 get x > no such key, 1 set y 1 > ok, 2 get y > no such key", "get x > no such key lost [set x 1]; get y > no such key lost [set y 1]"},
+		{"two at different times", "1 set x 1 > ok, 2 get x > no such key, 1 set y 1 > ok, 2 get y > no such key", "get x > no such key misses [set x 1]; get y > no such key misses [set y 1]"},
 	} {
 		if got := explained(c.history); got != c.want {
 			t.Errorf("%s: %s\nwant %s", c.name, got, c.want)

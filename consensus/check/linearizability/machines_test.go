@@ -59,7 +59,7 @@ func TestAFullStoreExcusesNothingElse(t *testing.T) {
 		"1 set x 1, 2 set y 1" + full:                                  "",
 		"1 set x 1 > ok, 1 set y 1" + full + ", 1 get y > 1":           "get y > 1",
 		"1 set k0 2 > ok, 1 get x > no such key, 1 set y 1" + full:     "set y 1" + full,
-		"1 set x 1 > ok, 1 set y 1, 1 set x 2" + full:                  "set x 2" + full + " lost [set x 1]",
+		"1 set x 1 > ok, 1 set y 1, 1 set x 2" + full:                  "set x 2" + full + " misses [set x 1]",
 		"1 set x 1 > ok, 1 set y 1, 1 get z" + full:                    "get z" + full,
 	} {
 		if got := explained(strings.Join(append(slices.Clip(writes), history), ", ")); got != want {
