@@ -59,7 +59,7 @@ func sequences() []sequence {
 func (s sequence) steps() []string { return strings.Split(s.script, "; ") }
 
 // isRace reports whether all sessions expire at once, so that the order of fencing decides who leads. In Kafka, it
-// depends on the last heartbeats, and within one check on a hash of the broker epochs (BrokerHeartbeatTracker).
+// depends on the last heartbeats, and within one check on a hash of the broker epochs.
 func (s sequence) isRace() bool {
 	return strings.Contains(s.script, "isolate N1") || strings.Contains(s.script, "pause N1")
 }

@@ -5,7 +5,7 @@
 //	sentence.go      a sentence for every event; sentenceact.go: faults, repairs and settings
 //	feed.go          the lines around the cursor; refusal.go: the latest refusal
 //	announcement.go  what a screen reader says after a step
-//	violation.go     violated guarantees; trap.go: plugin crashes
+//	violation.go     violated guarantees; trap.go: plugin crashes; incident.go: the latest thing that went wrong
 //	byzantine.go     lies, and whether the cluster tolerates them
 //	service.go       paused clients and the external service
 //	imported.go      traces of real systems
