@@ -56,8 +56,17 @@ func rulesEverOff(s *scenario.Script, p *consensus.Protocol) consensus.RuleSet {
 	return off
 }
 
+// holdsThroughout reports whether an option has a value from the first request or fault on. On the page, the run has
+// already started when the visitor chooses its settings.
 func holdsThroughout(s *scenario.Script, p *consensus.Protocol, option string, value int64) bool {
-	return s.Setup.OptionValue(p, option) == value && !slices.ContainsFunc(s.Actions, func(a scenario.Action) bool {
+	initial, rest := s.Setup.OptionValue(p, option), s.Actions
+	hasLoad := s.Setup.Parameters[scenario.Pace] > 0
+	for ; !hasLoad && len(rest) > 0 && rest[0].Kind == scenario.SetOption; rest = rest[1:] {
+		if rest[0].Text == option {
+			initial = rest[0].Value
+		}
+	}
+	return initial == value && !slices.ContainsFunc(rest, func(a scenario.Action) bool {
 		return a.Kind == scenario.SetOption && a.Text == option && a.Value != value
 	})
 }

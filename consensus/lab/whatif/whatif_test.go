@@ -117,8 +117,10 @@ func TestChanges(t *testing.T) {
 	for script, want := range map[string]string{
 		"engine raft": "",
 		"at 1s off raft.vote-once\nat 1s option local-reads on": "Rule on: One vote per term; local-reads: off",
-		"engine kafka\noption unclean.leader.election.enable on\nat 1s option acks 1": "acks: 1; acks: all; " +
+		"engine kafka\noption unclean.leader.election.enable on\nat 1s crash n2\nat 1s option acks 1": "acks: 1; acks: all; " +
 			"min.insync.replicas: 1; min.insync.replicas: 3; unclean.leader.election.enable: off; log.flush.interval.ms: 1ms",
+		"engine zab\nat 1s option local-reads off":           "",
+		"engine zab\npace 5/s\nat 1s option local-reads off": "local-reads: off",
 		"engine redis": "wait: 1; wait: 2; min-replicas-to-write: 1; min-replicas-to-write: 2; " +
 			"appendonly: on; appendonly: on, appendfsync: always",
 		"engine primary-backup\nnodes 50": "copies: 2; copies: 26; copies: 50; votes: 2; votes: 26; votes: 50; count: on",
