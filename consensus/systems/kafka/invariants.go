@@ -17,7 +17,7 @@ var invariants = []consensus.Invariant{
 	{
 		ID: "kafka.durability", Kind: consensus.Durability, Name: "Durability", Source: kip966,
 		Description: "With acks=all and clean elections, an acknowledged record survives unclean shutdowns of min.insync.replicas − 1 brokers. A killed process counts, although it keeps its data.",
-		Violation:   "{node} has lost the last copy of acknowledged records ({a}), such as {b:node}'s request {c}. Kafka's design does not allow this loss.",
+		Violation:   "{node} has lost the last copy of {b:node}'s acknowledged request {c} (records lost: {a}). Kafka's design does not allow this loss.",
 	},
 	{
 		ID: "kafka.completeness", Kind: consensus.EligibleCompleteness, Name: "Candidate Completeness", Source: specification,
@@ -39,9 +39,9 @@ var invariants = []consensus.Invariant{
 		Description: "No acknowledged or committed record is ever lost. Kafka does not guarantee this with acks=1, with unclean elections, or after too many unclean shutdowns.",
 		Violation:   "{node} leads without committed records ({a}) that consumers may have read. The design allows this after an unclean election or too many unclean shutdowns.",
 		Variants: []string{ // by check.LossCause
-			"{node} has lost the last copy of acknowledged records ({a}), such as {b:node}'s request {c}. The design allows this: with acks=1, the leader acknowledges before any follower has a copy.",
-			"{node} has lost the last copy of acknowledged records ({a}), such as {b:node}'s request {c}. The design allows this: an unclean election chose a replica that was not in sync.",
-			"{node} has lost the last copy of acknowledged records ({a}), such as {b:node}'s request {c}. The design allows this: too many brokers shut down uncleanly before they had flushed their logs.",
+			"{node} has lost the last copy of {b:node}'s acknowledged request {c} (records lost: {a}). The design allows this: with acks=1, the leader acknowledges before any follower has a copy.",
+			"{node} has lost the last copy of {b:node}'s acknowledged request {c} (records lost: {a}). The design allows this: an unclean election chose a replica that was not in sync.",
+			"{node} has lost the last copy of {b:node}'s acknowledged request {c} (records lost: {a}). The design allows this: too many brokers shut down uncleanly before they had flushed their logs.",
 		},
 		NotGuaranteed: true,
 	},

@@ -104,7 +104,7 @@ var invariantTable = []consensus.Invariant{
 		ID: durability, Kind: consensus.Durability,
 		Name: "Durability", Source: "what a client expects of “done”",
 		Description:   "An acknowledged write is never lost. This design does not guarantee it.",
-		Violation:     "{node} has lost the last copy of acknowledged writes ({a}), such as {b:node}'s request {c}. The design allows this loss. It cannot happen if every node must have a write before it is acknowledged, keeps it across restarts, and never returns to an earlier view.",
+		Violation:     "{node} has lost the last copy of {b:node}'s acknowledged request {c} (writes lost: {a}). The design allows this loss. It cannot happen if every node must have a write before it is acknowledged, keeps it across restarts, and never returns to an earlier view.",
 		NotGuaranteed: true,
 	},
 	{

@@ -54,7 +54,7 @@ var invariants = []consensus.Invariant{
 	{
 		ID: "redis.no-loss", Kind: consensus.Durability, Name: "Durability", Source: "what a client expects of “done”", NotGuaranteed: true,
 		Description: "An acknowledged write is never lost. No setting of Redis guarantees this.",
-		Violation:   "{node} has lost the last copy of acknowledged writes ({a}), such as {b:node}'s request {c}. The design allows this: Sentinels vote on who leads, but nobody votes on the data.",
+		Violation:   "{node} has lost the last copy of {b:node}'s acknowledged request {c} (writes lost: {a}). The design allows this: Sentinels vote on who leads, but nobody votes on the data.",
 	},
 	{
 		ID: "redis.election-safety", Kind: consensus.ElectionSafety, Name: "Election Safety", Source: sentinelCode,
