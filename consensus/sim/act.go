@@ -159,7 +159,7 @@ func (w *World) prepareNodeAction(a *scenario.Action) (performer, error) {
 // prepareTimeout prepares to let a running timer expire early.
 func (w *World) prepareTimeout(n *node, id consensus.TimerID) (performer, error) {
 	name := n.id.String()
-	timerName := "the " + w.protocol.Timers[id].Name + " of " + name
+	timerName := phrase.Format("the {1} of {2}", w.protocol.Timers[id].Name, name)
 	switch t := &n.timers[id]; {
 	case !n.up:
 		return nil, phrase.Errorf("{1} is down", name)
