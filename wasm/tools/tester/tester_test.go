@@ -56,6 +56,6 @@ func TestAJobContinuesUntilAnotherIsRequested(t *testing.T) {
 			t.Errorf("kind %d: a new job counts %d, the first one %d", kind, again.Count, first.Count)
 		}
 	}
-	newViewer(t).refused(frame.Job{Kind: frame.ModelChecking + 1}, "no such job")
+	newViewer(t).refused(frame.Job{Kind: frame.WhatIf + 1}, "no such job")
 	newViewer(t).refused(frame.Open{}, "no such job")
 }
