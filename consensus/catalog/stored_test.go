@@ -78,7 +78,7 @@ func TestMadeUpStatesAreRefused(t *testing.T) {
 		_, err := catalog.Config(setup)
 		return err
 	}
-	if config("files", []byte{0, 0, 1, 0, 0, 0, 0, 0}) == nil {
+	if config("files", []byte{1, 0, 0, 0, 0}) == nil {
 		t.Error("a file without a name is accepted")
 	}
 	for _, m := range machines(t) {

@@ -7,7 +7,6 @@ type ClientKind uint8
 const (
 	People   ClientKind = iota // drawn as phones
 	Services                   // other programs, such as a shop
-	Storage                    // servers that hold data, such as chunkservers
 )
 
 // Backend is a state machine whose clients are not [People].

@@ -107,8 +107,6 @@ var stories = map[string]struct {
 		"taken: write report c1 token 1", "N1 sees time limit #1", "taken: write report c2 token 2", "lost: write report c1 token 1"}},
 	"raft-lock-fenced": {shows: []string{
 		"taken: write report c1 token 1", "N1 sees time limit #1", "taken: write report c2 token 2", "refused: write report c1 token 1"}},
-	"raft-chunk-primary": {shows: []string{
-		"taken: write chunk-1 c1 version 1", "N1 sees time limit #1", "taken: write chunk-1 c2 version 2", "refused: write chunk-1 c1 version 1"}},
 	"synod-duelling": {shows: []string{
 		"N5 abandons phase 2 of ballot 1.N5", "N1 abandons phase 2 of ballot 20.N1", "N5 was preempted in slot 1",
 		"Slot 1 is chosen: N1 knows"}},

@@ -1,10 +1,8 @@
-// Package files is the master of a distributed file system modeled on GFS and HDFS. It keeps the
-// namespace, and decides which server may order the writes to a chunk of a file. The data itself is
-// on chunk servers outside of it.
+// Package files is the namespace of a distributed file system: its folders, its files, and the names of their chunks.
+// The data itself is stored elsewhere.
 package files
 
 import (
-	"errors"
 	"slices"
 	"strings"
 
@@ -15,14 +13,11 @@ import (
 
 // Bounds of the file system.
 const (
-	// PathMax and NameMax are the largest numbers of bytes of a path, and of a server's or chunk's name.
+	// PathMax is the largest number of bytes of a path.
 	PathMax = 128
-	NameMax = 32
 	// FilesMax and ChunksMax are the largest numbers of files and folders together, and of chunks of a file.
 	FilesMax  = 4096
 	ChunksMax = 16
-	// LeaseTime is how long a lease lasts.
-	LeaseTime = 2 * consensus.Second
 )
 
 // Type returns the file system as a kind of machine.
@@ -37,7 +32,7 @@ var (
 
 var info = consensus.MachineInfo{
 	Name: "files", Title: "File system",
-	Description: "Tracks file names and their chunks, like the GFS master. A lease determines which chunk server orders the writes to a chunk. Each new lease has a higher version.",
+	Description: "Tracks folders, files and their chunks, like the GFS master or an HDFS NameNode. The data itself is stored elsewhere.",
 	Commands: []consensus.CommandInfo{
 		{
 			Name: "mkdir", Params: []consensus.ParamInfo{folderParam},
@@ -69,31 +64,14 @@ var info = consensus.MachineInfo{
 			Name: "list", Params: []consensus.ParamInfo{folderParam}, ReadOnly: true,
 			Description: "Lists a folder's contents, or a file's chunks.", Refusals: "an unknown path",
 		},
-		{
-			Name: "lease", Short: "lease {chunk} to {server}",
-			Params: []consensus.ParamInfo{
-				{Name: "chunk", Example: "chunk-1", Max: NameMax, Description: "a chunk"},
-				{Name: "server", Example: "s1", Max: NameMax, Description: "a server"},
-			},
-			Description: "Makes the server the chunk's primary for 2 seconds and returns the version. Asking again in time renews the lease.",
-			Refusals:    "an unknown chunk, a chunk leased to another server",
-		},
-		machine.Expire,
 	},
 	Groups: []consensus.GroupInfo{
 		{Name: "files", Description: "each file with its chunks, each folder"},
-		{Name: "chunks", Description: "the version of each chunk, and its primary"},
-		{Name: "expiry", Description: "the leases, with their time to live"},
 	},
 	Responses:    machine.CommonResponses(),
 	MemberWrites: []string{"create /{name}", "append /{name}"},
 	Load: []string{
 		"create /{a|b|c|d}", "append /{a|b}", "rename /c /d", "delete /{c|d}", "list /", "list /{a|b}",
-		"lease chunk-{1|2|3|4} {client}", "lease chunk-{1|2|3|4} {client}",
-	},
-	Service: consensus.ServiceInfo{
-		Name: "chunk server", GrantCommand: "lease", TokenWord: "version", ResourceParam: "chunk", HolderParam: "server",
-		Description: "The chunk server is outside the cluster and holds the data. A chunk's primary writes to it when it gets the lease, and again when it wakes up believing it is still the primary. Each write carries the chunk's version.",
 	},
 }
 
@@ -109,24 +87,14 @@ var (
 	tooManyFiles   = info.Responses.Declare("there are too many files: at most {1}")
 	moveIntoItself = info.Responses.Declare("a folder cannot move into itself")
 	pathTooLong    = info.Responses.Declare("a path would become too long: at most {1} bytes")
-	noChunk        = info.Responses.Declare("there is no chunk {1}")
-	leasedToOther  = info.Responses.Declare("{1} has the lease, with version {2}")
-	granted        = info.Responses.Declare("version {1}")
 )
 
-// The formats of the values that Inspect returns.
-var (
-	folderField      = info.FieldValues.Declare("folder")
-	chunkField       = info.FieldValues.Declare("version {1}")
-	leasedChunkField = info.FieldValues.Declare("version {1}, primary {2}")
-)
+var folderField = info.FieldValues.Declare("folder")
 
-// Files is the state of the master. The zero value is empty.
+// Files is the namespace. The zero value is empty.
 type Files struct {
 	machine.ResponseBuffer
-	machine.Leases
 	Entries         machine.Table[*entry] // by path
-	Chunks          machine.Table[*chunk]
 	LastChunkNumber int64
 }
 
@@ -136,30 +104,12 @@ type entry struct {
 	Chunks   []string
 }
 
-// chunk is a piece of a file. Its primary is the server that holds the lease and orders the writes.
-type chunk struct {
-	Version    int64
-	Primary    string
-	DeadlineID uint32 // of the lease; 0 if there is no primary
-}
-
 // Apply carries out one command.
 func (f *Files) Apply(command []byte) []byte {
 	var c machine.Command
 	if problem := c.Parse(&info, command); problem != "" {
 		return f.Reply(problem)
 	}
-	switch c.Name {
-	case "lease":
-		return f.grantLease(c.Words[0], string(c.Words[1]))
-	case "expire":
-		return f.expireLease(c.Words[0])
-	}
-	return f.applyToPath(&c)
-}
-
-// applyToPath carries out a command whose first argument is a path.
-func (f *Files) applyToPath(c *machine.Command) []byte {
 	path := string(c.Words[0])
 	if path == "/" && c.Name == "list" {
 		return f.list(path)
@@ -191,11 +141,6 @@ func (f *Files) delete(rowIndex int) []byte {
 	if f.hasPathWithPrefix(path + "/") {
 		return f.Reply(notEmpty, path)
 	}
-	for _, name := range f.Entries.Rows[rowIndex].Value.Chunks {
-		i, _ := f.Chunks.Find([]byte(name))
-		f.CancelDeadline(f.Chunks.Rows[i].Value.DeadlineID)
-		f.Chunks.DeleteRow(i)
-	}
 	f.Entries.DeleteRow(rowIndex)
 	return f.Reply(machine.OK)
 }
@@ -223,7 +168,6 @@ func (f *Files) appendChunk(rowIndex int) []byte {
 	}
 	f.LastChunkNumber++
 	name := "chunk-" + machine.FormatNumber(f.LastChunkNumber)
-	machine.Edit(&f.Chunks, []byte(name))
 	e := machine.Edit(&f.Entries, []byte(row.Key))
 	e.Chunks = append(slices.Clip(e.Chunks), name)
 	return f.Reply(name)
@@ -255,37 +199,6 @@ func (f *Files) rename(from, to string) []byte {
 	moved := f.Entries.Rows[i].Value
 	f.Entries.DeleteRow(i)
 	f.Entries.Put([]byte(to), moved)
-	return f.Reply(machine.OK)
-}
-
-// grantLease makes a server the primary of a chunk. A new primary gets a new version, so a chunk server can detect
-// writes of the old primary.
-func (f *Files) grantLease(name []byte, server string) []byte {
-	state := f.Chunks.Get(name)
-	switch {
-	case state == nil:
-		return f.Reply(noChunk, string(name))
-	case state.DeadlineID != 0 && state.Primary != server:
-		return f.Reply(leasedToOther, state.Primary, machine.FormatNumber(state.Version))
-	}
-	state = machine.Edit(&f.Chunks, name)
-	if state.DeadlineID == 0 {
-		state.Version++
-	}
-	f.CancelDeadline(state.DeadlineID)
-	state.Primary = server
-	state.DeadlineID = f.AddDeadline(string(name), LeaseTime)
-	return f.Reply(granted, machine.FormatNumber(state.Version))
-}
-
-// expireLease ends the lease whose deadline the word names.
-func (f *Files) expireLease(word []byte) []byte {
-	expired, problem := f.ExpireDeadline(word)
-	if problem != "" {
-		return f.Reply(problem)
-	}
-	state := machine.Edit(&f.Chunks, []byte(expired.Subject))
-	state.Primary, state.DeadlineID = "", 0
 	return f.Reply(machine.OK)
 }
 
@@ -341,40 +254,17 @@ func whyInvalidPath(path string) string {
 
 // Check returns an error if an invariant is broken.
 func (f *Files) Check() error {
-	chunks, leases := 0, 0
 	for _, row := range f.Entries.Rows {
 		if _, exists := f.folderOf(row.Key); !exists || whyInvalidPath(row.Key) != "" {
 			return phrase.Errorf("{1} is in no folder", row.Key)
 		}
-		for _, name := range row.Value.Chunks {
-			chunks++
-			if row.Value.IsFolder || f.Chunks.Get([]byte(name)) == nil {
-				return phrase.Errorf("{1} lacks a chunk", row.Key)
-			}
-		}
-	}
-	for _, row := range f.Chunks.Rows {
-		state := row.Value
-		if state.DeadlineID == 0 {
-			continue
-		}
-		leases++
-		if !f.HasDeadline(state.DeadlineID, row.Key) || state.Version == 0 {
-			return phrase.Errorf("{1} has a lease without an end", row.Key)
-		}
-	}
-	if chunks != len(f.Chunks.Rows) || leases != len(f.Pending) {
-		return errors.New("there are chunks without a file, or deadlines without a lease")
 	}
 	return nil
 }
 
 // Clone returns an independent copy.
 func (f *Files) Clone() consensus.Machine {
-	return &Files{
-		Leases: f.Leases.Share(), Entries: f.Entries.Share(), Chunks: f.Chunks.Share(),
-		LastChunkNumber: f.LastChunkNumber,
-	}
+	return &Files{Entries: f.Entries.Share(), LastChunkNumber: f.LastChunkNumber}
 }
 
 // Save appends the state to data.
@@ -383,7 +273,7 @@ func (f *Files) Save(data []byte) []byte { return machine.Save(data, f) }
 // Load replaces the state with what Save wrote.
 func (f *Files) Load(data []byte) bool { return machine.Load(data, f) }
 
-// Inspect returns the files, the chunks and the leases.
+// Inspect returns the folders and the files.
 func (f *Files) Inspect() []consensus.Field {
 	fields := consensus.FieldList{Group: "files"}
 	for _, row := range f.Entries.Rows {
@@ -393,34 +283,18 @@ func (f *Files) Inspect() []consensus.Field {
 			fields.AddText(row.Key, joinNames(row.Value.Chunks))
 		}
 	}
-	fields.Group = "chunks"
-	for _, row := range f.Chunks.Rows {
-		version := machine.FormatNumber(row.Value.Version)
-		text := consensus.FillFormat(chunkField, version)
-		if row.Value.DeadlineID != 0 {
-			text = consensus.FillFormat(leasedChunkField, version, row.Value.Primary)
-		}
-		fields.AddText(row.Key, text)
-	}
-	return f.AppendFields("expiry", fields.Fields)
+	return fields.Fields
 }
 
-// Summary implements consensus.Summarizer: paths, with the primary of a file's last chunk while it has a lease.
+// Summary implements consensus.Summarizer. Each line is a path.
 func (f *Files) Summary(topics []string, limit int) (lines []consensus.Field) {
 	for _, i := range machine.Pick(topics, limit, len(f.Entries.Rows), f.Entries.Find) {
 		path, e := f.Entries.Rows[i].Key, f.Entries.Rows[i].Value
 		line := consensus.Field{Value: path}
 		if e.IsFolder {
 			line.Value += "/"
-		} else if len(e.Chunks) > 0 {
-			if c := f.Chunks.Get([]byte(e.Chunks[len(e.Chunks)-1])); c != nil && c.DeadlineID != 0 {
-				line = consensus.Field{Name: path, Value: c.Primary}
-			}
 		}
 		lines = append(lines, line)
 	}
 	return lines
 }
-
-// ClientKind implements machine.Backend.
-func (*Files) ClientKind() machine.ClientKind { return machine.Storage }

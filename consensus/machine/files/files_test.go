@@ -18,13 +18,6 @@ func TestResponses(t *testing.T) {
 		list /logs/web = chunk-1 chunk-2
 		list /logs = web
 		list / = logs
-		lease chunk-1 s1 = version 1
-		lease chunk-1 s1 = version 1
-		lease chunk-1 s2 = s1 has the lease, with version 1
-		expire chunk-1@1 = there is no such deadline: it was renewed or has ended
-		expire chunk-1@2 = ok
-		lease chunk-1 s2 = version 2
-		lease chunk-9 s1 = there is no chunk chunk-9
 		rename /logs /logs/old = a folder cannot move into itself
 		rename /logs /old = ok
 		list /old/web = chunk-1 chunk-2
@@ -32,7 +25,6 @@ func TestResponses(t *testing.T) {
 		rename /old/web /new/web = there is no folder /new
 		delete /old = /old is not empty
 		delete /old/web = ok
-		lease chunk-1 s2 = there is no chunk chunk-1
 		delete /old = ok
 		list / = nothing
 		mkdir /m = ok
@@ -66,20 +58,13 @@ func TestNamesThatBeginAlike(t *testing.T) {
 		create /ab/x/y = there is no folder /ab/x`)
 }
 
-// The version grows even when the same server gets the lease again. The name of a chunk is never used twice.
-func TestEachNewLeaseHasAHigherVersion(t *testing.T) {
+func TestChunkNamesAreNeverReused(t *testing.T) {
 	machinetest.Expect(t, new(Files), `
 		create /a = ok
 		append /a = chunk-1
 		append /a = chunk-2
-		lease chunk-1 s1 = version 1
-		lease chunk-2 s2 = version 1
-		expire chunk-1@1 = ok
-		lease chunk-1 s1 = version 2
 		rename /a /b = ok
-		lease chunk-2 s1 = s2 has the lease, with version 1
 		delete /b = ok
-		expire chunk-2@2 = there is no such deadline: it was renewed or has ended
 		create /b = ok
 		append /b = chunk-3`)
 }
@@ -106,14 +91,10 @@ func TestInspect(t *testing.T) {
 mkdir /a = ok
 create /a/b = ok
 append /a/b = chunk-1
-append /a/b = chunk-2
-lease chunk-2 s1 = version 1`)
+append /a/b = chunk-2`)
 	machinetest.ExpectFields(t, m, `
 files: /a/ = folder
-files: /a/b = chunk-1 chunk-2
-chunks: chunk-1 = version 0
-chunks: chunk-2 = version 1, primary s1
-expiry: chunk-2@1 = 2000 ms`)
+files: /a/b = chunk-1 chunk-2`)
 }
 
 // A plugin can pass any bytes to Load.

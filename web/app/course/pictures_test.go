@@ -387,7 +387,6 @@ func TestAPhoneShowsWhatWentWrong(t *testing.T) {
 		{"three-of-five", "why", false, []string{"overwrote"}},
 		{"leader-election", "enough", true, []string{"I’m the leader"}},
 		{"majority", "rule", false, []string{"2"}}, // the term of N4, although the logs leave the ring little space
-		{"files", "both", false, []string{"the copies differ"}},
 		{"kafka", "found", false, []string{"book (no. 2)"}},
 		{"database", "lost", false, []string{"Bob 100", "not 150"}},
 		{"redis", "empty", false, []string{"Alice", "lost"}},

@@ -44,7 +44,6 @@ type Item struct {
 const (
 	People   = machine.People
 	Services = machine.Services
-	Storage  = machine.Storage
 )
 
 // ClientKind returns what the run's clients are.

@@ -42,7 +42,7 @@ func (d *Drawing) ShownExchange(x inspect.Exchange) inspect.Exchange {
 	return d.Layout.Reword(x)
 }
 
-// DrawClientIcon draws a person's phone, a service's window or a storage drum, with a sign for its state.
+// DrawClientIcon draws a person's phone or a service's window, with a sign for its state.
 func (d *Drawing) DrawClientIcon(i int, exchange inspect.Exchange, p display.Point, half float64) (body display.Box) {
 	line := display.Style{Fill: d.Paper, Stroke: d.Text, Width: float32(display.Clamp(half/5.5, 1, 2)), RoundEnds: true}
 	body, screen := display.BoxAround(p, display.Pt(2.3*half, 2.5*half)), display.Pt(p.X, p.Y+half*.3)
@@ -54,9 +54,6 @@ func (d *Drawing) DrawClientIcon(i int, exchange inspect.Exchange, p display.Poi
 	case view.Services:
 		d.Rect(line, body.X, body.Y, body.W, body.H, half*.25)
 		d.Line(line, body.X, body.Y+half*.65, body.X+body.W, body.Y+half*.65)
-	case view.Storage:
-		d.Rect(line, body.X, body.Y, body.W, body.H, half*.6)
-		d.Rect(line, body.X, body.Y, body.W, half*.8, half*.4)
 	}
 	switch {
 	case d.State.Clients[i].Pause.IsSet():

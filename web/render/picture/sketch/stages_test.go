@@ -20,10 +20,33 @@ import (
 const (
 	fence  = "at 470ms service fenced\nat 480ms wake c1\n"
 	unlock = "at 100ms off tendermint.lock\nat 110ms timeout n2 3\nat 120ms timeout n1 3\nat 400ms request c2 via n2: set y 1\n"
+
+	// rivals has C1 renew its session at a primary that has been replaced.
+	rivals = `engine primary-backup
+machine lock
+nodes 3
+clients 2
+latency 10ms jitter 0s
+service open
+option failover-timeout 60s
+at 1ms timeout n1
+at 20ms request c1 via n1: session c1
+at 50ms request c2 via n1: session c2
+at 100ms request c1 via n1: lock report c1
+at 150ms request c1 via n1: session c1 for 500
+at 200ms partition n1
+at 201ms timeout n2
+at 400ms request c1 via n1: session c1 for 5000
+at 700ms request c1 via n1: lock report c1
+at 900ms request c2 via n2: lock report c2
+`
 )
 
-// lessonRun plays a lesson's script, with more actions, for three seconds.
+// lessonRun plays a lesson's script, with more actions, for three seconds. Without a name, they are the whole script.
 func lessonRun(t *testing.T, name, actions string) *view.Run {
+	if name == "" {
+		return scenetest.Simulate(t, actions, 3*consensus.Second)
+	}
 	script, err := os.ReadFile("../../../../content/lessons/" + name + ".txt")
 	if err != nil {
 		t.Fatal(err)
@@ -41,11 +64,9 @@ func TestPicturesTellTheStory(t *testing.T) {
 		{new(spans.Spans), "lock/run", "", 280, "holds the lock|paused|Alice’s write", "lease expired"},
 		{new(spans.Spans), "lock/run", "", 620, "token 1 from N1|paused|lease expired|token 2 from N1|Bob’s write|overwrites Bob’s", "two holders"},
 		{new(spans.Spans), "lock/again", fence, 500, "fenced|token 1: rejected", "overwrites Bob’s"},
-		{new(spans.Spans), "files/run", "", 2381, "version 1 from N1|version 2 from N2|renewed by N1|N2 thinks it expired|two holders", "lease expired"},
-		{new(spans.Spans), "files/run", "", 1600, "C3|File /web, chunk-1|C1 writes B|all copies match", "C"},
-		{new(spans.Spans), "files/run", "", 2381, "C2 writes C|old version 1|D|the copies differ|2.21\u202fs", "all copies match"},
-		{new(spans.Spans), "files/raft", "", 2500, "C2 writes B|all copies match", "the copies differ"},
-		{new(spans.Spans), "files/raft", "", 2400, "waits for a renewal|lease expired|version 2 from N2", "two holders"},
+		{new(spans.Spans), "", rivals, 710, "waits for a renewal", "two holders"},
+		{new(spans.Spans), "", rivals, 950, "token 1 from N1|token 2 from N2|renewed by N1|two holders", "lease expired"},
+		{new(spans.Spans), "", rivals, 890, "N2 thinks it expired", "lease expired"},
 		{new(spans.Spans), "paxos-duel/run", "", 50, "prepare 2.N1|accept 1.N5 blue|2.N1", "3.N5"},
 		{new(spans.Spans), "paxos-duel/run", "", 70, "accept 1.N5 blue: rejected|accept 2.N1 red: rejected|3.N5", "chosen"},
 		{new(spans.Spans), "paxos-duel/run", "at 230ms crash n1\n", 300, "down|red|chosen", "waiting"},
@@ -77,7 +98,7 @@ func TestPicturesTellTheStory(t *testing.T) {
 
 // A figure can pair any stage with any run, and reuses the stage while it seeks.
 func TestStagesSeekInAnyRun(t *testing.T) {
-	runs := []*view.Run{lessonRun(t, "files/run", ""), lessonRun(t, "tendermint-lock/again", unlock)}
+	runs := []*view.Run{lessonRun(t, "", rivals), lessonRun(t, "tendermint-lock/again", unlock)}
 	for _, engine := range []string{"raft", "synod", "caspaxos", "tendermint", "raft\nmachine lock\nservice open"} {
 		runs = append(runs, scenetest.Simulate(t, strings.Replace(scenetest.Troubled, "raft", engine, 1), 2500*consensus.Millisecond))
 	}

@@ -64,10 +64,9 @@ func (p *Spans) Draw(l *display.List, w, h float64, s *view.Scene) {
 			d.Card(b, display.Style{}, d.Text, lane.Name, "")
 		} else {
 			d.AddTarget(lane.ID, b, lane.Detail, func() { d.Card(b, d.Outline(d.Faint, false), d.Text, lane.Name, lane.Detail) })
-			d.drawCopy(lane.Copy, b)
 		}
 	}
-	d.drawFile(d.drawCluster(margin, footer), footer)
+	d.drawCluster(margin, footer)
 	d.placeTimes()
 	if hasLeases {
 		d.drawAxis(bottom + d.barH/2 + .45*d.Em)
@@ -131,9 +130,8 @@ func (d *drawing) placeTimes() {
 	}
 }
 
-// drawCluster draws the nodes without a lane in a row, with a wall where a partition separates two neighbors. It
-// returns where the row ends.
-func (d *drawing) drawCluster(x, y float64) float64 {
+// drawCluster draws the nodes without a lane in a row, with a wall where a partition separates two neighbors.
+func (d *drawing) drawCluster(x, y float64) {
 	start, previous, r := x, consensus.None, 1.1*d.Em
 	x += display.TextWidth(d.Cluster, d.Em, display.Sans) + d.Em
 	step := min(4*d.Em, (d.W-x)/float64(len(d.State.Nodes)))
@@ -153,7 +151,6 @@ func (d *drawing) drawCluster(x, y float64) float64 {
 		}
 		x, previous = x+step, n.ID
 	}
-	return x
 }
 
 // drawAxis marks the times at which leases begin and end and writes arrive. Even ticks would suggest a scale.
@@ -170,38 +167,6 @@ func (d *drawing) drawAxis(y float64) {
 			d.Write(text, b.Center(), b.W, size, display.Style{Fill: d.Dim})
 		}
 	}
-}
-
-// drawCopy draws the contents of a server's copy below its card.
-func (d *drawing) drawCopy(writes []shape.Write, card display.Box) {
-	b := display.Box{X: card.X, Y: card.Y + card.H + 1, W: card.W, H: min(2*d.Em, d.pitch-d.barH-4)}
-	if d.File == "" || b.H < d.Em+2 {
-		return
-	}
-	frame, step := d.Outline(d.Faint, false), (b.W-4)/shape.WritesMax
-	if d.HasDiverged() {
-		frame.Stroke = d.Danger
-	}
-	d.Rect(frame, b.X, b.Y, b.W, b.H, 4)
-	for i, w := range writes {
-		fill, ink := d.ColorsOfHue(w.Hue)
-		cell := display.Box{X: b.X + 2.5 + float64(i)*step, Y: b.Y + 2.5, W: step - 1, H: b.H - 5}
-		d.Rect(display.Style{Fill: fill}, cell.X, cell.Y, cell.W, cell.H, 2)
-		d.Write(w.Name, cell.Center(), cell.W, d.Em, display.Style{Fill: ink, Bold: true})
-	}
-}
-
-// drawFile names the file to the right of x, and says whether its copies match.
-func (d *drawing) drawFile(x, y float64) {
-	width := min(14*d.Em, d.right-x)
-	if d.File == "" || width < 9*d.Em {
-		return
-	}
-	frame, ink, verdict := d.Outline(d.Faint, false), d.Text, "spans.same"
-	if d.HasDiverged() {
-		frame.Stroke, ink, verdict = d.Danger, d.Danger, "spans.diverged"
-	}
-	d.Card(display.Box{X: d.right - width, Y: y - 1.55*d.Em, W: width, H: 2.8 * d.Em}, frame, ink, d.File, d.Run.Lang.Get(verdict))
 }
 
 // note writes a small label that begins at x, or as near to it as the edges allow.

@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/machine"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
@@ -27,13 +25,11 @@ type Timeline struct {
 	Arrows  []*Arrow           // the recent ones, by Sent
 	Pace    consensus.Duration // the time that deserves the width of one label
 	Cluster string             // the caption of the nodes that have no lane
-	File    string             // names what the lanes have copies of; "" unless the clients are storage servers
 
 	position
 	hasService bool
 	resource   string
 	lastWriter map[string]consensus.NodeID // by resource
-	chunks     map[string]*chunk           // by resource; empty unless the clients are storage servers
 	proposers  []consensus.NodeID
 	active     consensus.NodeSet // the nodes that lead or propose
 	terms      [consensus.NodesMax + 1]consensus.Term
@@ -47,42 +43,6 @@ type Lane struct {
 	ID           consensus.NodeID
 	Name, Detail string
 	Hue          int
-	Copy         []Write // the latest writes in a storage server's copy, at most WritesMax
-}
-
-// WritesMax is the number of writes that a Lane shows.
-const WritesMax = 4
-
-// A Write is a change to a chunk. Writes are named A, B, C and so on, and have their writer's hue.
-type Write struct {
-	Name string
-	Hue  int
-}
-
-// A chunk is a part of a file, of which each client and the service have a copy.
-type chunk struct {
-	path   string
-	writes int
-	copies map[consensus.NodeID][]Write
-}
-
-// HasDiverged reports whether the lanes' copies differ.
-func (t *Timeline) HasDiverged() bool {
-	return slices.ContainsFunc(t.Lanes, func(l Lane) bool { return !slices.Equal(l.Copy, t.Lanes[0].Copy) })
-}
-
-// addWrite adds a write that the service has accepted to the copies of a chunk, and returns its name. Only the service
-// is simulated. The other copies are inferred: a server follows the writer, unless it holds a lease itself.
-func (t *Timeline) addWrite(resource string, writer consensus.NodeID) string {
-	c := t.chunks[resource]
-	w := Write{string(rune('A' + c.writes%26)), t.hue(writer)}
-	c.writes++
-	for id, writes := range c.copies {
-		if id == writer || t.ongoing(Holding, id, resource) == nil {
-			c.copies[id] = append(writes[max(0, len(writes)+1-WritesMax):], w)
-		}
-	}
-	return w.Name
 }
 
 // SpanKind says what a span stands for.
@@ -147,7 +107,7 @@ func (t *Timeline) Seek(m Moment) {
 	run, quorums := m.Run, m.Run.Quorums(m.State)
 	hasService, isFenced := run.HasService(m.State)
 	if !t.leadsTo(m) || hasService != t.hasService {
-		*t = Timeline{position: startOf(run), hasService: hasService, lastWriter: map[string]consensus.NodeID{}, chunks: map[string]*chunk{}}
+		*t = Timeline{position: startOf(run), hasService: hasService, lastWriter: map[string]consensus.NodeID{}}
 	}
 	for ; t.next < m.Cursor.Events; t.next++ {
 		e := run.Event(t.next)
@@ -179,22 +139,15 @@ func (t *Timeline) Seek(m Moment) {
 	latency := max(consensus.Millisecond, consensus.Duration(run.Parameter(m.State, scenario.Latency, consensus.None, consensus.None)))
 	t.Lanes = t.Lanes[:0]
 	if hasService {
-		c := cmp.Or(t.chunks[t.resource], new(chunk))
 		for i := range m.State.Clients {
 			id := consensus.Client(i + 1)
-			t.Lanes = append(t.Lanes, Lane{id, run.Name(id), t.lang.Get("spans.holder." + run.Machine.Service.GrantCommand), t.hue(id), c.copies[id]})
+			t.Lanes = append(t.Lanes, Lane{id, run.Name(id), t.lang.Get("spans.holder"), t.hue(id)})
 		}
-		service := Lane{ID: consensus.Service, Name: cmp.Or(t.resource, "…"), Detail: run.ServiceName(), Copy: c.copies[consensus.Service]}
-		if run.ClientKind() == machine.Storage { // one more server like the clients
-			service.Name = "C" + strconv.Itoa(len(m.State.Clients)+1)
-		}
-		if t.File = ""; c.path != "" {
-			t.File = t.lang.Get("spans.file", "path", c.path, "chunk", t.resource)
-		}
+		service := Lane{ID: consensus.Service, Name: cmp.Or(t.resource, "…"), Detail: run.ServiceName()}
 		if isFenced {
 			service.Detail = t.lang.Get("spans.fenced")
 		}
-		t.Lanes, t.Pace, t.Cluster = append(t.Lanes, service), 60*latency, t.lang.Get("spans.cluster."+run.Machine.Service.GrantCommand)
+		t.Lanes, t.Pace, t.Cluster = append(t.Lanes, service), 60*latency, t.lang.Get("spans.cluster")
 		return
 	}
 	for _, id := range t.proposers {
@@ -270,7 +223,7 @@ func (t *Timeline) readLeases(e *trace.Event) {
 		}
 	case e.Kind == trace.Invoke && strings.HasPrefix(run.Text(e.TextID()), run.Machine.Service.GrantCommand+" "):
 		prefix, _ := run.Machine.ServiceWriteParts(run.Text(e.TextID()), "")
-		resource, title := consensus.ParseServiceWrite(prefix).Resource, t.lang.Get("spans.asks."+run.Machine.Service.GrantCommand)
+		resource, title := consensus.ParseServiceWrite(prefix).Resource, t.lang.Get("spans.asks")
 		if t.ongoing(Holding, e.Node, resource) != nil {
 			title = t.lang.Get("spans.renewing")
 		}
@@ -280,13 +233,6 @@ func (t *Timeline) readLeases(e *trace.Event) {
 		t.end(Asking, e.Node, "", e.T)
 	case e.Kind == trace.Response:
 		t.readGrant(e)
-		if path, ok := strings.CutPrefix(run.Command(e.Node, e.Seq()), "append "); ok && run.ClientKind() == machine.Storage {
-			c := &chunk{path: path, copies: map[consensus.NodeID][]Write{consensus.Service: nil}}
-			for i := range run.Head().Clients {
-				c.copies[consensus.Client(i+1)] = nil
-			}
-			t.chunks[run.Text(e.TextID())] = c
-		}
 	case e.Kind == trace.Send && e.Peer == consensus.Service:
 		t.end(Record, e.Peer, "", e.T)
 		t.Arrows = append(t.Arrows, &Arrow{From: e.Node, To: e.Peer, Sent: e.T, Due: e.Arrival(), Hue: t.hue(e.Node), first: e.ID, last: e.ID})
@@ -299,12 +245,7 @@ func (t *Timeline) readLeases(e *trace.Event) {
 			IsWrong: e.Outcome() == trace.ServedStale, IsRefused: e.Outcome() == trace.ServedRefused,
 		}
 		resource := consensus.ParseServiceWrite(run.Text(e.TextID())).Resource
-		if t.chunks[resource] != nil && !s.IsRefused {
-			s.Title = t.lang.Get("spans.writes", "name", run.Name(e.Peer), "write", t.addWrite(resource, e.Peer))
-			if s.IsWrong {
-				s.Detail = t.lang.Get("spans.stale", "token", s.Detail)
-			}
-		} else if last := cmp.Or(t.lastWriter[resource], e.Peer); s.IsWrong && last != e.Peer {
+		if last := cmp.Or(t.lastWriter[resource], e.Peer); s.IsWrong && last != e.Peer {
 			s.Detail = t.lang.Get("spans.overwrites", "name", run.Name(last))
 		}
 		if s.IsRefused {
@@ -334,7 +275,7 @@ func (t *Timeline) readGrant(e *trace.Event) {
 		request.Title = ""
 		t.begin(Span{
 			Lane: e.Node, Peer: e.Peer, From: e.T, Hue: t.hue(e.Node), right: right,
-			Title:  t.lang.Get("spans.holds." + run.Machine.Service.GrantCommand),
+			Title:  t.lang.Get("spans.holds"),
 			Detail: t.lang.Get("spans.granted", "token", wording.TokenText(run, right.Token), "node", run.Name(e.Peer)),
 		})
 		for _, s := range t.Spans {
