@@ -140,6 +140,9 @@ const (
 	// StatusDisconnected stands for the connection closing as the node's process ends. The command may still take effect,
 	// so it requires sessions; ask another node.
 	StatusDisconnected Status = 8
+	// StatusFailed means that a write has reached only some replicas, and stays there; try again. It requires
+	// Protocol.AllowsDuplicates.
+	StatusFailed Status = 9
 )
 
 // String returns the name of the status.
@@ -161,6 +164,8 @@ func (s Status) String() string {
 		return "too few replicas"
 	case StatusDisconnected:
 		return "disconnected"
+	case StatusFailed:
+		return "failed"
 	}
 	return "unknown"
 }

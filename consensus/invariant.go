@@ -85,6 +85,15 @@ const (
 	TermMonotonicity InvariantKind = "term-monotonicity" // an elector never returns to an earlier term or appointment
 )
 
+// AtLeastOnce means that a confirmed record is at its offset on every current replica. It may be elsewhere too.
+const AtLeastOnce InvariantKind = "at-least-once"
+
+// AllowsDuplicates reports whether the algorithm guarantees AtLeastOnce in place of one agreed log. Its replicas may differ,
+// and only their terms tell which of them are current. Its responses are not checked for linearizability.
+func (p *Protocol) AllowsDuplicates() bool {
+	return slices.ContainsFunc(p.Invariants, func(v Invariant) bool { return v.Kind == AtLeastOnce })
+}
+
 // Properties of an honest node's signed votes.
 const (
 	OneVote       InvariantKind = "one-vote"       // one vote of each kind per round

@@ -406,8 +406,10 @@ func (p *Protocol) SendsOnce(m *MachineInfo, command string) bool {
 func (p *Protocol) HandlesSignals() bool { return p.StopLimit > 0 }
 
 // IsModelCheckable reports whether package modelcheck can try every order of events. It cannot if nodes compare clocks. It
-// cannot if they gossip or have a volatile log either, because there are too many states.
-func (p *Protocol) IsModelCheckable() bool { return !p.ComparesClocks && !p.Gossips && !p.VolatileLog }
+// cannot if they gossip, or have a volatile log or fixed tiers, because there are too many states.
+func (p *Protocol) IsModelCheckable() bool {
+	return !p.ComparesClocks && !p.Gossips && !p.VolatileLog && !p.HasFixedTiers()
+}
 
 // Defaults returns the default value of every option.
 func (p *Protocol) Defaults() []int64 {

@@ -13,6 +13,7 @@ const (
 	Elects                        // it has a say in who leads
 	Acknowledges                  // its copy counts toward a decision
 	Learns                        // it finds out what was decided
+	Locates                       // it tells clients which node to ask
 )
 
 // Tier is a kind of node, such as a controller or a broker. An algorithm's tiers are either all fixed, and take
@@ -71,6 +72,14 @@ func (p *Protocol) TierWith(duty Duty) *Tier {
 func (p *Protocol) HasDuty(id NodeID, duty Duty) bool {
 	t := p.TierOf(id)
 	return t == nil || t.Duties&duty != 0 || p.TierWith(duty) == nil
+}
+
+// ContactDuty returns the duty of the nodes that a client turns to at first, and after an attempt has failed.
+func (p *Protocol) ContactDuty() Duty {
+	if p.TierWith(Locates) != nil {
+		return Locates
+	}
+	return Serves
 }
 
 // TierNodes returns the nodes of Tiers[tier] in a cluster. The function option returns the value of option i. If it is

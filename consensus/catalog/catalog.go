@@ -12,11 +12,13 @@ import (
 	"parley/consensus/caspaxos"
 	"parley/consensus/check"
 	"parley/consensus/machine/builtin"
+	"parley/consensus/machine/chunk"
 	"parley/consensus/paxos"
 	"parley/consensus/raft"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/systems/gfs"
 	"parley/consensus/systems/kafka"
 	"parley/consensus/systems/primarybackup"
 	"parley/consensus/systems/quorum"
@@ -47,6 +49,7 @@ var rows = []Row{
 	{tendermint.Algorithm, WatchBlocks},
 	{kafka.Algorithm, WatchInSync},
 	{redis.Algorithm, WatchMonitored},
+	{gfs.Algorithm, WatchAppends},
 	{primarybackup.Algorithm, WatchCopies},
 	{quorum.Algorithm, WatchNothing},
 }
@@ -77,6 +80,14 @@ func WatchInSync(p *consensus.Protocol, s *scenario.Setup) trace.Watcher {
 // WatchMonitored returns the checker for an algorithm whose electors watch the replicas from outside.
 func WatchMonitored(p *consensus.Protocol, s *scenario.Setup) trace.Watcher {
 	return check.NewMonitored(p, s.Nodes)
+}
+
+// WatchAppends returns the checker for an algorithm that appends records at least once.
+func WatchAppends(p *consensus.Protocol, s *scenario.Setup) trace.Watcher {
+	if s.Machine != chunk.Type().Info.Name {
+		return check.NewAppends(p, s.Nodes, nil)
+	}
+	return check.NewAppends(p, s.Nodes, chunk.Syntax{})
 }
 
 // WatchCopies returns the checker for an algorithm without consensus.

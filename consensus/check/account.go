@@ -119,8 +119,11 @@ func NewAccount(p *consensus.Protocol, m *consensus.MachineInfo, nodeCount int, 
 // ObserveCommand implements trace.StepWatcher.
 func (a *Account) ObserveCommand(invoke trace.Event, command string) {
 	part := a.machine.Part(command)
-	if r, ok := a.Invariants.(*Registers); ok {
-		r.ObserveKey(invoke, part)
+	switch c := a.Invariants.(type) {
+	case *Registers:
+		c.ObserveKey(invoke, part)
+	case *Appends:
+		c.observeText(invoke, command)
 	}
 	if !invoke.Node.IsClient() || invoke.Seq() > IndexMax {
 		return
@@ -135,6 +138,13 @@ func (a *Account) ObserveCommand(invoke trace.Event, command string) {
 	*a.write(a.lastWrite) = clientWrite{
 		request: request{invoke.Seq(), invoke.Node}, beganAt: a.now + 1, textID: invoke.TextID(), hash: uint32(consensus.Hash([]byte(command))),
 		part: id, overwrites: id != 0 && (info.Overwrites || a.hasRegisters()),
+	}
+}
+
+// ObserveResponse implements trace.StepWatcher.
+func (a *Account) ObserveResponse(response trace.Event, result []byte) {
+	if c, ok := a.Invariants.(*Appends); ok {
+		c.observeText(response, string(result))
 	}
 }
 

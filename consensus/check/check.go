@@ -12,6 +12,7 @@
 //	copies.go     Copies, for package primarybackup
 //	monitored.go  Monitored, for copies whose primary is appointed by outside electors
 //	insync.go     InSync, for a controller and in-sync replicas
+//	appends.go    Appends, for replicas that may differ
 //	report.go     how all of them report violations
 //	hash.go       hashes of their states, for package modelcheck
 //	vector.go     lists that are cheap to copy

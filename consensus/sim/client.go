@@ -74,7 +74,7 @@ func (w *World) giveCommand(c *client, next pendingCommand) {
 }
 
 // firstTarget returns where a client first sends its command: to the requested target, or else to the node that answered
-// last, or else to a random node that serves clients.
+// last, or else to a random node with the ContactDuty.
 func (w *World) firstTarget(c *client, requested consensus.NodeID) consensus.NodeID {
 	switch {
 	case requested != consensus.None:
@@ -83,7 +83,7 @@ func (w *World) firstTarget(c *client, requested consensus.NodeID) consensus.Nod
 		return c.leader
 	}
 	draw := consensus.Mix(w.seeds.client ^ uint64(c.id)<<32 ^ uint64(c.seq))
-	servers := w.protocol.NodesWith(consensus.Serves, len(w.nodes), nil).Members()
+	servers := w.protocol.NodesWith(w.protocol.ContactDuty(), len(w.nodes), nil).Members()
 	return servers[scaleBelow(draw, int64(len(servers)))]
 }
 
@@ -183,7 +183,11 @@ func (w *World) handleResponse(c *client, from consensus.NodeID, result []byte) 
 	if !w.countResponse(c, from, result) {
 		return
 	}
-	w.emit(trace.Event{Kind: trace.Response, Node: c.id, Peer: from, B: c.seq, D: w.addText(result)})
+	e := trace.Event{Kind: trace.Response, Node: c.id, Peer: from, B: c.seq, D: w.addText(result)}
+	if watcher, ok := w.watcher.(trace.StepWatcher); ok {
+		watcher.ObserveResponse(e, result)
+	}
+	w.emit(e)
 	w.updateRights(c, from, string(result))
 	if from != consensus.Service {
 		c.leader = from

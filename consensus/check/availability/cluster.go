@@ -73,7 +73,9 @@ func (c Cluster) Quorums(st *trace.State, m consensus.Membership) consensus.Quor
 		return consensus.Quorums{Acceptors: m.Voters, ElectionSize: majority, DecisionSize: majority, Outgoing: m.Outgoing, Eligible: m.Voters.Union(m.Outgoing)}
 	}
 	q := c.Protocol.Quorums(len(st.Nodes), c.optionsInForce(st), st.RulesOff)
-	if n := c.Controller(st); n != nil && c.Option(st, c.Protocol.OptionIndex(c.Protocol.Quorum.UncleanOption)) == 0 {
+	if n := c.Controller(st); n != nil && c.Protocol.AllowsDuplicates() {
+		q.Eligible = q.Eligible.Intersect(st.NodesWhere(func(replica *trace.Node) bool { return replica.Term >= n.Term }))
+	} else if n != nil && c.Option(st, c.Protocol.OptionIndex(c.Protocol.Quorum.UncleanOption)) == 0 {
 		safe := n.Replicas[consensus.InSyncReplicas].Union(n.Replicas[consensus.EligibleReplicas])
 		q.Eligible = cmp.Or(safe, n.Replicas[consensus.FallbackReplicas], q.Eligible)
 	}

@@ -53,6 +53,7 @@ type Filter struct {
 	isNeverDurable bool                                    // the design permits lost writes whatever the settings become, so a wipe changes nothing
 	flushed        [consensus.NodesMax + 1]consensus.Index // by node
 
+	isOff              bool // the algorithm has no single order of commands, so its history is empty
 	nodeCount          int
 	options            []int64                                     // never changed in place
 	permitted, lasting consensus.AnomalyKind                       // by the current options, and by earlier ones
@@ -61,7 +62,7 @@ type Filter struct {
 
 // NewFilter returns a Filter for the first event of a run.
 func NewFilter(p *consensus.Protocol, s *scenario.Setup) Filter {
-	f := Filter{nodeCount: s.Nodes, options: s.Settings(p).Options}
+	f := Filter{nodeCount: s.Nodes, options: s.Settings(p).Options, isOff: p.AllowsDuplicates()}
 	f.isNeverDurable = slices.ContainsFunc(p.Relaxations, func(r consensus.Relaxation) bool {
 		return r.When == consensus.Always && r.Permits&consensus.LostWrite != 0
 	})
@@ -92,6 +93,9 @@ func (f *Filter) permitLoss(p *consensus.Protocol) {
 // Next converts the next event of a trace, which is at the given index. It returns false if the event is not part of
 // the history. text looks up the texts of the trace.
 func (f *Filter) Next(e *trace.Event, index uint32, p *consensus.Protocol, text func(uint32) string) (Event, bool) {
+	if f.isOff {
+		return Event{}, false
+	}
 	if e.Peer == consensus.Service {
 		return Event{}, false // The service is outside the cluster, so its writes never reach the state machine.
 	}

@@ -133,7 +133,8 @@ func (m *Monitor) reason(lacksStableLeader bool) cause {
 		why = phrase.Format("the network still loses up to {1} of the messages", scenario.FormatParameter(scenario.LossRate, rate))
 		return suspicion(why, setParameter(scenario.LossRate, 0))
 	}
-	if c := m.timingReason(quorum); c.why != "" && (lacksStableLeader || !m.needsLeader() || protocol.ElectsAppointer()) {
+	writesTimeOut := protocol.ElectsAppointer() || protocol.AllowsDuplicates()
+	if c := m.timingReason(quorum); c.why != "" && (lacksStableLeader || !m.needsLeader() || writesTimeOut) {
 		return c
 	}
 	isOn := func(purpose consensus.Purpose) bool {

@@ -6,6 +6,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/machine/bank"
 	"parley/consensus/machine/cache"
+	"parley/consensus/machine/chunk"
 	"parley/consensus/machine/files"
 	"parley/consensus/machine/kv"
 	"parley/consensus/machine/lock"
@@ -16,5 +17,5 @@ import (
 
 // Types lists the state machines. The first one is the default.
 var Types = [...]func() consensus.MachineType{
-	kv.Type, bank.Type, cache.Type, queue.Type, lock.Type, files.Type, topic.Type, lookaside.Type,
+	kv.Type, bank.Type, cache.Type, queue.Type, lock.Type, files.Type, topic.Type, lookaside.Type, chunk.Type,
 }

@@ -65,7 +65,7 @@ func (r *Retries) Wait(patience consensus.Duration) consensus.Duration {
 }
 
 // NextTarget returns the receiver of the next attempt, or None if the client gives up. The round robin skips the nodes
-// that were removed or serve no clients. A write to the service stays with the service.
+// that were removed or lack the ContactDuty. A write to the service stays with the service.
 func (r *Retries) NextTarget(p *consensus.Protocol, nodeCount int, removed consensus.NodeSet) consensus.NodeID {
 	switch {
 	case r.Attempts >= AttemptsMax || r.Once && !r.BacksOff && !r.IsRedirected():
@@ -77,7 +77,7 @@ func (r *Retries) NextTarget(p *consensus.Protocol, nodeCount int, removed conse
 	}
 	id := r.roundRobinNode
 	for range nodeCount {
-		if id = consensus.NodeID(int(id)%nodeCount + 1); !removed.Has(id) && p.HasDuty(id, consensus.Serves) {
+		if id = consensus.NodeID(int(id)%nodeCount + 1); !removed.Has(id) && p.HasDuty(id, p.ContactDuty()) {
 			break
 		}
 	}

@@ -12,11 +12,13 @@ type Watcher interface {
 	Clone() Watcher
 }
 
-// StepWatcher is a Watcher that needs two things that a single event does not show.
+// StepWatcher is a Watcher that needs things that a single event does not show.
 type StepWatcher interface {
 	Watcher
 	// ObserveCommand takes an Invoke event before Observe does, with its text.
 	ObserveCommand(invoke Event, command string)
+	// ObserveResponse does the same for a Response event. It must not keep the result.
+	ObserveResponse(response Event, result []byte)
 	// EndStep is called after the last effect of a node's step.
 	EndStep(node consensus.NodeID, report func(Event))
 }
