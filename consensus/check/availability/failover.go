@@ -56,7 +56,7 @@ func (f Failover) Phases() (phases [4]consensus.Duration, total consensus.Durati
 // failover is the record from which a Failover is computed.
 type failover struct {
 	fault, noticed, leader, lastSent, served mark
-	hasApplied                               bool // a new command was applied after the fault
+	hasApplied                               bool // a new command was applied, or a record was appended, after the fault
 }
 
 // Failover returns the recovery from the last fault among the first events of the run.
@@ -85,7 +85,7 @@ func (m *Meter) observeFailover(e *trace.Event) {
 		return
 	}
 	f, now := &m.failovers[len(m.failovers)-1], mark{m.eventCount + 1, e.T}
-	f.hasApplied = f.hasApplied || isNewCommand
+	f.hasApplied = f.hasApplied || isNewCommand || e.Kind == trace.Chosen && m.cluster.Protocol.AllowsDuplicates()
 	hasLeader := !m.leaderless.isOpen()
 	isCandidacy := e.Kind == trace.Role && m.cluster.RoleInfo(e.Role()).CollectsVotes && m.cluster.Protocol.Leadership != consensus.LeaderNone
 	isAppointment := e.Kind == trace.Leader && !m.cluster.Protocol.HasDuty(e.Node, consensus.Leads)

@@ -104,6 +104,8 @@ func recomputeViolations(events []trace.Event, nodeCount int, checks trace.Watch
 		}
 		if watchesSteps && e.Kind == trace.Invoke {
 			watcher.ObserveCommand(e, texts[e.TextID()])
+		} else if watchesSteps && e.Kind == trace.Response {
+			watcher.ObserveResponse(e, []byte(texts[e.TextID()]))
 		}
 		checked = append(checked, e)
 		checks.Observe(&e, add)
