@@ -249,6 +249,9 @@ func (o *fuzzOptions) summarizeCampaigns(campaigns []*fuzz.Campaign) (result fuz
 			result.UnknownRuns, result.Runs, result.Unknown)
 	case best == nil:
 		text = fmt.Sprintf("No violation in %d runs with %d events.", result.Runs, result.Events)
+		if a, err := catalog.Algorithm(o.engine); err == nil && a.Protocol.AllowsDuplicates() {
+			text += "\nChecked: " + describeChecks(a.Protocol) + "."
+		}
 	default:
 		if best.IsStall() {
 			result.Stalled = best.Failure

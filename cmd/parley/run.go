@@ -417,6 +417,9 @@ func (p *textPrinter) footer(violations int, writes *trace.Writes, anomalies []j
 	for _, a := range anomalies {
 		text = fmt.Appendf(text, "# %s: %d, first in event %d\n", describeAnomaly(a.Kind, a.Allowed), a.Count, a.First)
 	}
+	if checks := describeChecks(w.Protocol()); checks != "" {
+		text = fmt.Appendf(text, "# checked: %s\n", checks)
+	}
 	return fmt.Appendf(text, "# recovery: %s\n# %d events, %s, until %s\ndigest %s\n", probed, w.EventCount(), verdict, w.Now(), w.Digest())
 }
 
@@ -432,7 +435,7 @@ func (p jsonPrinter) footer(violations int, writes *trace.Writes, anomalies []jo
 	end := journal.End{
 		Time: p.world.Now(), Violations: violations, Anomalies: anomalies,
 		Missing: writes.Count(trace.FateMissing), Uncertain: writes.Count(trace.FateUncertain), Lost: writes.Count(trace.FateLost),
-		Unknown: phrase.English(unknownReason), Digest: p.world.Digest().String(),
+		Unknown: phrase.English(unknownReason), Checked: describeChecks(p.world.Protocol()), Digest: p.world.Digest().String(),
 	}
 	if probed.Outcome != recovery.Works {
 		end.Recovery, end.Reason = probed.Name(), phrase.English(probed.Why)

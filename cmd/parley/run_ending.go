@@ -55,6 +55,18 @@ func describeFates(writes *trace.Writes) string {
 	return strings.Join(counts, ", ")
 }
 
+// describeChecks names the invariants that were checked in place of linearizability. It returns "" for most algorithms.
+func describeChecks(p *consensus.Protocol) string {
+	if !p.AllowsDuplicates() {
+		return ""
+	}
+	var names []string
+	for _, invariant := range p.Invariants {
+		names = append(names, invariant.Name)
+	}
+	return strings.Join(names, ", ") + "; not linearizability, which " + p.Title + " does not guarantee"
+}
+
 // countAnomalies groups anomalies by kind, in the order of their first appearance.
 func countAnomalies(anomalies []linearizability.Anomaly) (counts []journal.AnomalyCount) {
 	for _, a := range anomalies {

@@ -126,6 +126,9 @@ func (p *storyPrinter) footer(violations int, writes *trace.Writes, anomalies []
 	for _, a := range anomalies {
 		fmt.Fprintf(out, "Anomaly: %s (%d in all).\n", describeAnomaly(a.Kind, a.Allowed), a.Count)
 	}
+	if checks := describeChecks(p.world.Protocol()); checks != "" {
+		fmt.Fprintf(out, "Checked: %s.\n", checks)
+	}
 	verdict := fmt.Sprintf("the cluster violated no invariant in %d events", p.world.EventCount())
 	switch {
 	case len(p.violated) > 0:

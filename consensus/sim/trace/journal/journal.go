@@ -76,6 +76,7 @@ type End struct {
 	Uncertain  int            `json:"uncertain,omitempty"` // likewise
 	Lost       int            `json:"lost,omitempty"`      // likewise
 	Unknown    string         `json:"unknown,omitempty"`   // why the check of linearizability has no verdict
+	Checked    string         `json:"checked,omitempty"`   // the checks that ran in its place, if any
 	Recovery   string         `json:"recovery,omitempty"`  // the recovery.Outcome of a probe, unless the cluster worked
 	Reason     string         `json:"reason,omitempty"`    // what explains Recovery
 	Digest     string         `json:"digest"`              // 16 hexadecimal digits

@@ -29,6 +29,9 @@ const checkEventsMax = 200
 // NextResponseCheck returns the command that sends the new events of clients to the worker, and the progress after that
 // command. ok is false if there are no new events.
 func (run *Run) NextResponseCheck() (command frame.CheckResponses, progress CheckProgress, ok bool) {
+	if run.checksNoResponses() {
+		return command, progress, false
+	}
 	command = frame.CheckResponses{Machine: run.Machine.Name, FromStart: run.responseCheck.scannedEvents == 0}
 	progress = run.responseCheck.CheckProgress
 	if command.FromStart && run.Len() > 0 {
@@ -50,6 +53,11 @@ func (run *Run) NextResponseCheck() (command frame.CheckResponses, progress Chec
 	return command, progress, count > 0
 }
 
+// checksNoResponses reports whether the algorithm's own invariants take the place of linearizability.
+func (run *Run) checksNoResponses() bool {
+	return run.Protocol != nil && run.Protocol.AllowsDuplicates()
+}
+
 // CheckResponses checks all responses in the trace, for programs that have no worker.
 func (run *Run) CheckResponses(machine consensus.MachineType) {
 	checker := linearizability.New(machine)
@@ -63,6 +71,9 @@ func (run *Run) CheckResponses(machine consensus.MachineType) {
 
 // AllResponsesChecked reports whether the worker has checked every response that is in the trace so far.
 func (run *Run) AllResponsesChecked() bool {
+	if run.checksNoResponses() {
+		return true
+	}
 	for i := run.responseCheck.scannedEvents; i < run.Len(); i++ {
 		if run.Event(i).Kind == trace.Response {
 			return false

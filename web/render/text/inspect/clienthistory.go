@@ -59,7 +59,7 @@ func History(run *view.Run, at view.Cursor, limit int) ClientHistory {
 		isWrong[int(a.ResponseEvent)] = a.IsViolation()
 		history.Anomalies = append(history.Anomalies, WrongResponse{int(a.ResponseEvent), narrate.DescribeWrongResponse(run, a)})
 	}
-	history.Verdict = historyVerdict(run, &history, len(all))
+	history.Verdict = historyVerdict(run, at, &history, len(all))
 	if ops := Operations(run, at, limit); len(ops) > 0 {
 		history.Span = max(at.T-ops[0].InvokedAt, laneSpanMin)
 		history.Lanes = clientLanes(run, at, history.Span, ops, isWrong)
@@ -67,8 +67,8 @@ func History(run *view.Run, at view.Cursor, limit int) ClientHistory {
 	return history
 }
 
-// historyVerdict returns a sentence about whether the responses are linearizable.
-func historyVerdict(run *view.Run, history *ClientHistory, staleReads int) string {
+// historyVerdict returns a sentence about whether the responses are linearizable, or about the check that ran instead.
+func historyVerdict(run *view.Run, at view.Cursor, history *ClientHistory, staleReads int) string {
 	switch {
 	case history.WrongResponses > 0:
 		return run.Lang.Count("seen.odd", history.WrongResponses)
@@ -78,6 +78,11 @@ func historyVerdict(run *view.Run, history *ClientHistory, staleReads int) strin
 		return run.Lang.Count("seen.stale", staleReads)
 	case history.Answered == 0:
 		return run.Lang.Get("seen.none")
+	case run.Protocol.AllowsDuplicates():
+		if run.State(at.Events).ViolationCount > 0 || history.LostWrites > 0 {
+			return run.Lang.Get("seen.records.broken")
+		}
+		return run.Lang.Get("seen.records")
 	}
 	return run.Lang.Get("seen.fine")
 }
