@@ -11,6 +11,7 @@ import (
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
+	"parley/web/render/presenter/gfs"
 	"parley/web/render/presenter/kafka"
 	"parley/web/render/presenter/redis"
 	"parley/web/render/presenter/standard"
@@ -41,6 +42,7 @@ var systems = map[string]struct {
 	"tendermint":     {introduction: playback.Introduction{Stage: scenario.StageChain, Nodes: 4, Lesson: "tendermint-lock", SkipsElection: true}},
 	"primary-backup": {introduction: playback.Introduction{Stage: scenario.StageRows, Nodes: 3, Lesson: "two-copies", FirstLeader: 1}},
 	"quorum":         {introduction: playback.Introduction{Stage: scenario.StageRows, Nodes: 3, Lesson: "cassandra", SkipsElection: true}},
+	"gfs":            {gfs.Introduction, func() Presenter { return new(gfs.Presenter) }},
 	"kafka":          {kafka.Introduction, func() Presenter { return new(kafka.Presenter) }},
 	"redis":          {redis.Introduction, func() Presenter { return new(redis.Presenter) }},
 	"zab":            {zab.Introduction, func() Presenter { return new(zab.Presenter) }},

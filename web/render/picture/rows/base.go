@@ -50,8 +50,13 @@ func (l *Base) DrawCountdown(text string, timer trace.Timer, b display.Box) {
 	color, y, height := l.TextOfHue(view.NamedHue("orange")), b.Y+b.H*.62, min(7*l.Scale, b.H*.3)
 	style := display.Style{Fill: color, Stroke: l.Paper, Width: 3, Bold: true}
 	l.WriteCentered(text, display.Box{X: b.X - 4, Y: b.Y, W: b.W + 8, H: b.H * .55}, style, 11*l.Scale)
-	l.Rect(display.Style{Fill: l.SurfaceColor(), Stroke: color, Width: 1.25}, b.X, y, b.W, height, height/3)
-	l.Rect(display.Style{Fill: color}, b.X, y, b.W*cluster.RemainingFraction(timer, l.Now), height, height/3)
+	l.DrawTimerBar(timer, color, display.Box{X: b.X, Y: y, W: b.W, H: height})
+}
+
+// DrawTimerBar fills a box in proportion to the time that a timer has left.
+func (l *Base) DrawTimerBar(timer trace.Timer, color display.RGBA, b display.Box) {
+	l.Rect(display.Style{Fill: l.SurfaceColor(), Stroke: color, Width: 1.25}, b.X, b.Y, b.W, b.H, b.H/3)
+	l.Rect(display.Style{Fill: color}, b.X, b.Y, b.W*cluster.RemainingFraction(timer, l.Now), b.H, b.H/3)
 }
 
 // HasTimerArc is true for all nodes.

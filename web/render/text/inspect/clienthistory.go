@@ -205,9 +205,33 @@ func RecentExchanges(run *view.Run, at view.Cursor, client consensus.NodeID, lim
 		} else if x.Responder == consensus.None && lacksReplicas(run, at, r) {
 			x.Problem, x.IsAllowed = run.Lang.Get("label.rejected"), true
 		}
-		exchanges = append(exchanges, x)
+		exchanges = append(exchanges, splitAtFailure(run, at, r, x)...)
 	}
-	return exchanges
+	return exchanges[max(0, len(exchanges)-limit):]
+}
+
+// splitAtFailure returns the exchange of a request. If an attempt has failed, it returns that failure and any retry
+// separately, because both take effect.
+func splitAtFailure(run *view.Run, at view.Cursor, r *view.RequestRecord, x Exchange) []Exchange {
+	events, isRetried := run.Index.AttemptEvents, !x.IsWaiting
+	if r.EndsBefore(at.Events) {
+		at.Events = int(r.EndEvent)
+	}
+	for _, i := range slices.Backward(events[view.CountBefore(events, int(r.InvokeEvent)):view.CountBefore(events, at.Events)]) {
+		switch e := run.Event(int(i)); {
+		case e.Node != r.Client:
+		case e.Kind == trace.Retry:
+			isRetried = true
+		case e.Status() == consensus.StatusFailed:
+			failure := Exchange{Request: x.Request, Brief: x.Brief, Response: run.Lang.Get("label.failed")}
+			if !isRetried {
+				return []Exchange{failure}
+			}
+			x.Request = run.Lang.Get("label.again", "command", x.Brief)
+			return []Exchange{failure, x}
+		}
+	}
+	return []Exchange{x}
 }
 
 // lacksReplicas reports whether a request was last refused because too few replicas were in sync.

@@ -272,6 +272,8 @@ func clientSentence(run *view.Run, i int, e *trace.Event) string {
 		return run.Lang.Get("event.disconnected", args...)
 	case status == consensus.StatusTooFewReplicas:
 		return run.Lang.Get("event.refuse-too-few", append(args, "error", run.Protocol.StatusText(status))...)
+	case status == consensus.StatusFailed:
+		return run.Lang.Get("event.refuse-failed", args...)
 	case status == consensus.StatusBehind:
 		return run.Lang.Get("event.refuse-behind", args...)
 	}

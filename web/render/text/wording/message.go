@@ -121,6 +121,8 @@ func replyLabel(run *view.Run, f *trace.Flight, m *view.MessageRecord, sent *tra
 				return run.Lang.Get("label.redirect", "node", run.Name(e.LeaderHint()))
 			case e.Kind == trace.Refuse && e.Status() == consensus.StatusDisconnected:
 				return run.Lang.Get("label.disconnected")
+			case e.Kind == trace.Refuse && e.Status() == consensus.StatusFailed:
+				return run.Lang.Get("label.failed")
 			case e.IsReportedUnknown():
 				return run.Lang.Get("op.unknown")
 			}

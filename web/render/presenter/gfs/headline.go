@@ -1,0 +1,101 @@
+package gfs
+
+import (
+	"cmp"
+
+	"parley/consensus"
+	"parley/consensus/check/availability"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/view"
+	"parley/web/render/text/narrate"
+	"parley/web/render/text/shape"
+	"parley/web/render/text/wording"
+)
+
+// Headline says who holds the lease, and what has become of the last append.
+func (*Presenter) Headline(m shape.Moment) string {
+	c := chunkAt(m)
+	if problem := c.describeLease(); problem != "" {
+		return problem
+	}
+	return c.describeAppends()
+}
+
+func (c *chunk) say(key string, node consensus.NodeID, args ...string) string {
+	return c.Run.Lang.Get("chunk.status."+key, append(args, "node", c.Run.Name(node), "term", c.Run.TermText(c.master.Term))...)
+}
+
+// describeLease says why there is no primary, or why its lease is about to end. Otherwise it returns "".
+func (c *chunk) describeLease() string {
+	run, holder := c.Run, c.State.Node(c.master.Leader)
+	heard, hasMaster := run.Cluster().Reachable(c.State, masterID), availability.IsRunning(c.master)
+	switch {
+	case c.State.Wiped.Has(masterID):
+		return c.say("no-metadata", masterID)
+	case !hasMaster && c.primary == nil:
+		return c.say("no-master", masterID)
+	case !hasMaster:
+		return c.say("last-lease", c.primary.ID)
+	case c.master.Term == 0:
+		return run.Lang.Say(run.Protocol.Headlines.Beginning)
+	case holder != nil && !holder.Up:
+		return c.say("primary-down", holder.ID)
+	case holder != nil && !heard.Has(holder.ID):
+		return c.say("primary-silent", holder.ID)
+	case holder == nil && c.master.Timers[leaseTimer].IsSet():
+		return c.say("old-lease", masterID)
+	case c.primary != nil:
+		return ""
+	case heard.Intersect(c.current).Len() == 0:
+		return c.say("no-current", masterID)
+	case c.master.Timers[replyTimer].IsSet() && heard.Intersect(c.stale).Len() > 0:
+		return c.say("replacing", masterID, "names", run.Names(heard.Intersect(c.stale)))
+	case holder == nil || c.master.Timers[replyTimer].IsSet():
+		return c.say("renewing", masterID)
+	}
+	return c.say("granted", holder.ID)
+}
+
+// describeAppends is the headline while there is a primary.
+func (c *chunk) describeAppends() string {
+	run, primary, last := c.Run, c.primary, c.primary.LastIndex()
+	state := c.say("healthy", primary.ID)
+	unreachable := primary.Replicas[consensus.AwaitedReplicas].Minus(run.Cluster().Reachable(c.State, primary.ID))
+	if unreachable.Len() > 0 {
+		state = c.say("unreachable", primary.ID, "names", run.Names(unreachable))
+	} else if c.stale.Len() > 0 {
+		state = c.say("stale", primary.ID, "names", run.Names(c.stale))
+	}
+	switch {
+	case run.Parameter(c.State, scenario.Pace, consensus.None, consensus.None) > 0: // too fast to read about each record
+		return state
+	case c.lacking.Len() > 0:
+		return c.describeRecord("waits", primary, c.open)
+	case c.open > 0:
+		return c.describeRecord("written", primary, c.open)
+	case primary.At(last).Term == primary.Term && outcomeOf(c.Moment, primary.At(last), last) == failed:
+		return c.describeRecord("failed", primary, last)
+	}
+	return cmp.Or(narrate.DescribeStrandedClient(run, c.State), narrate.DescribeDecision(run, c.Cursor, c.State), state)
+}
+
+// describeRecord fills in a headline about the record that node n has at index i.
+func (c *chunk) describeRecord(key string, n *trace.Node, i consensus.Index) string {
+	run := c.Run
+	return c.say(key, n.ID, "command", wording.QuoteText(wording.EntryLabel(run, n.At(i))), "index", wording.FormatInt(run.OriginalIndex(i)),
+		"names", run.Names(c.lacking), "holders", run.Names(view.NodesWithEntry(c.State, n.At(i), i)))
+}
+
+// WhyUncommitted says what a primary's oldest open append waits for. A failed one waits for nothing.
+func (*Presenter) WhyUncommitted(run *view.Run, st *trace.State, primary *trace.Node, _ consensus.Index) []string {
+	c := chunkAt(shape.Moment{Run: run, Cursor: run.CursorAt(st.T), State: st})
+	switch {
+	case c.primary != primary || c.open == 0:
+		return nil
+	case c.lacking.Len() == 0:
+		return []string{c.describeRecord("written", primary, c.open)}
+	}
+	reasons := narrate.WhyMissing(run, st, primary, run.Quorums(st).Voters().Minus(c.lacking))
+	return append([]string{c.describeRecord("waits", primary, c.open)}, reasons...)
+}
