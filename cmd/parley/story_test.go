@@ -39,6 +39,15 @@ func TestStoryOfEveryAlgorithm(t *testing.T) {
 	parley("", "run", "-nodes", "11", "-open").mustMatch(t, statusUsage, "at most 10 nodes")
 }
 
+func TestVerdictsNameTheChecksThatReplaceLinearizability(t *testing.T) {
+	const duplicate = "engine gfs\nfor 2s\nat 100ms drop next Apply n2 > n4\nat 200ms request c1: append x\nat 1s request c1: read\n"
+	const want = "Record at Its Offset, .*; not linearizability"
+	for _, format := range []string{"text", "story", "json"} {
+		parley(duplicate, "run", "-", "-format", format).mustMatch(t, statusOK, "x x", want)
+	}
+	parley("", "fuzz", "-engine", "gfs", "-runs", "4").mustMatch(t, statusOK, want)
+}
+
 // A wrong response is not an event of its own, and this one comes after many routine steps.
 func TestStoryMarksAWrongResponse(t *testing.T) {
 	script := "nodes 3\nclients 2\nfor 3s\nat 0s timeout n1\n" + strings.Repeat("at 100ms request c1 via n1: set y 1\n", 8) +

@@ -67,6 +67,8 @@ func TestAnAbandonedRequestAffectsNoOther(t *testing.T) {
 			ops := l.history()
 			if s.Setup.Machine == "topic" {
 				l.checkRecords(w)
+			} else if a.Protocol.AllowsDuplicates() {
+				l.checkOffsets(w)
 			} else if v := oracle.Check(ops, oracle.ModelOf(c.Machine)); v.Outcome == oracle.Broken || v.Outcome == oracle.Undecided {
 				ops = slices.DeleteFunc(ops, func(o oracle.Op) bool { return c.Machine.Info.Part(o.Command) != v.Key })
 				t.Errorf("found no order that explains the responses for key %q: %v", v.Key, ops)
@@ -89,6 +91,9 @@ func withImpatientClients(t *testing.T, p *consensus.Protocol, s scenario.Script
 	machine := "kv"
 	if r.Below(3) == 0 && p.Store != consensus.StoreRegisters {
 		machine = "topic"
+	}
+	if p.AllowsDuplicates() {
+		machine = "chunk"
 	}
 	// With instant disks, no crash can undo a step that the ledger has seen.
 	fmt.Fprintf(&b, "engine %s\nmachine %s\nnodes %d\nclients 3\nlatency 6ms jitter 5ms disk 0s\nloss 3%%\ncopies 15%%\nreorder 25%%\n",
@@ -118,6 +123,8 @@ func withImpatientClients(t *testing.T, p *consensus.Protocol, s scenario.Script
 		switch writer, choice := [2]int64{client, int64(key)}, r.Below(3); {
 		case machine == "topic":
 			command = fmt.Sprint("produce ", at)
+		case machine == "chunk":
+			command = fmt.Sprint("append ", at)
 		case choice == 0:
 			command, lastValues[writer] = fmt.Sprintf("set %c %d", key, at), at
 		case choice == 1:
@@ -222,6 +229,8 @@ func (l *ledger) record(node consensus.NodeID, in *consensus.Input, out *consens
 			l.t.Errorf("at %v, a reply has no request: %+v", in.Now, reply)
 		case reply.Status != consensus.StatusDone || slices.Contains(q.results, result) || l.hasEnded():
 		case result == "" && l.requests[requestID{reply.Client, reply.Seq + 1}] != nil: // see Sessions.Apply
+		case l.protocol.AllowsDuplicates(): // Each attempt has its own result.
+			q.results = append(q.results, result)
 		case !l.machine.IsRead(q.Command) && !q.isApplied:
 			l.t.Errorf("at %v, %q is acknowledged, but no node has applied it", in.Now, q.Command)
 		case !l.machine.IsRead(q.Command) && q.results != nil:
@@ -249,6 +258,28 @@ func (l *ledger) checkRecords(w *sim.World) {
 			for _, o := range l.answered {
 				if (o.Result == record.Name) != (o.Command == "produce "+record.Value) && !l.hasEnded() {
 					l.t.Errorf("%q has the result %s, but %v has %s at offset %s", o.Command, o.Result, id, record.Value, record.Name)
+				}
+			}
+		}
+	}
+}
+
+// checkOffsets checks that every result, even a late one, names an offset at which the current replicas have that record.
+func (l *ledger) checkOffsets(w *sim.World) {
+	master, isUp := w.Inspect(1)
+	for _, id := range l.protocol.NodesWith(consensus.Stores, w.Setup().Nodes, nil).Members() {
+		replica, _ := w.Inspect(id)
+		if !isUp || replica.Term < master.Term {
+			continue
+		}
+		records := map[string]string{}
+		for offset, e := range replica.Entries {
+			records[fmt.Sprint("offset ", offset)] = string(e.Command)
+		}
+		for _, q := range l.requests {
+			for _, result := range q.results {
+				if records[result] != q.Command {
+					l.t.Errorf("%q has the result %s, but %v has %q there", q.Command, result, id, records[result])
 				}
 			}
 		}

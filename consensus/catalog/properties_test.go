@@ -107,6 +107,8 @@ func TestAWriteNeedsExactlyAQuorum(t *testing.T) {
 				replicas := (nodeCount - a.Protocol.NodesMin() + 1) / 2
 				quorum = a.Protocol.NodesMin() + replicas
 				setup += fmt.Sprintf("option %s %d\n", a.Protocol.Quorum.WaitOption, replicas)
+			} else if a.Protocol.AllowsDuplicates() {
+				quorum = 2 // the master and one replica
 			} else if a.Protocol.Leadership == consensus.LeaderAppointed { // N1 appoints, and the rest of the quorum stores.
 				setup += fmt.Sprintf("option %s %d\n", a.Protocol.Quorum.DecisionOption, quorum-1)
 			}

@@ -68,7 +68,7 @@ func NewClients(w *workspace.Workspace) Clients {
 	if s.Run.Source.FromLogs && s.Run.Machine.Name == "" {
 		c.Verdict = texts.Get("trace.not-judged")
 	}
-	if history.WrongResponses > 0 {
+	if history.WrongResponses > 0 || history.HasWrongRecords {
 		c.State = "wrong"
 	} else if narrate.UnknownVerdict(&s.Run) != "" {
 		c.State = "unknown"

@@ -40,11 +40,12 @@ type WrongResponse struct {
 // ClientHistory holds the requests and responses that clients observed, and whether they are linearizable.
 type ClientHistory struct {
 	metrics.Metrics
-	Verdict        string
-	WrongResponses int                // how many anomalies are violations
-	Anomalies      []WrongResponse    // those violations or, without any, the last allowed stale reads; the latest first
-	Lanes          []Lane             // one for each client
-	Span           consensus.Duration // the time range of the lanes
+	Verdict         string
+	WrongResponses  int                // how many anomalies are violations
+	HasWrongRecords bool               // the check that replaces linearizability has failed
+	Anomalies       []WrongResponse    // those violations or, without any, the last allowed stale reads; the latest first
+	Lanes           []Lane             // one for each client
+	Span            consensus.Duration // the time range of the lanes
 }
 
 // History returns what clients saw before the cursor. The lanes show at most the last limit operations.
@@ -59,7 +60,8 @@ func History(run *view.Run, at view.Cursor, limit int) ClientHistory {
 		isWrong[int(a.ResponseEvent)] = a.IsViolation()
 		history.Anomalies = append(history.Anomalies, WrongResponse{int(a.ResponseEvent), narrate.DescribeWrongResponse(run, a)})
 	}
-	history.Verdict = historyVerdict(run, at, &history, len(all))
+	history.HasWrongRecords = run.Protocol.AllowsDuplicates() && run.State(at.Events).ViolationCount+history.LostWrites > 0
+	history.Verdict = historyVerdict(run, &history, len(all))
 	if ops := Operations(run, at, limit); len(ops) > 0 {
 		history.Span = max(at.T-ops[0].InvokedAt, laneSpanMin)
 		history.Lanes = clientLanes(run, at, history.Span, ops, isWrong)
@@ -68,8 +70,10 @@ func History(run *view.Run, at view.Cursor, limit int) ClientHistory {
 }
 
 // historyVerdict returns a sentence about whether the responses are linearizable, or about the check that ran instead.
-func historyVerdict(run *view.Run, at view.Cursor, history *ClientHistory, staleReads int) string {
+func historyVerdict(run *view.Run, history *ClientHistory, staleReads int) string {
 	switch {
+	case history.HasWrongRecords:
+		return run.Lang.Get("seen.records.broken")
 	case history.WrongResponses > 0:
 		return run.Lang.Count("seen.odd", history.WrongResponses)
 	case narrate.UnknownVerdict(run) != "":
@@ -79,9 +83,6 @@ func historyVerdict(run *view.Run, at view.Cursor, history *ClientHistory, stale
 	case history.Answered == 0:
 		return run.Lang.Get("seen.none")
 	case run.Protocol.AllowsDuplicates():
-		if run.State(at.Events).ViolationCount > 0 || history.LostWrites > 0 {
-			return run.Lang.Get("seen.records.broken")
-		}
 		return run.Lang.Get("seen.records")
 	}
 	return run.Lang.Get("seen.fine")

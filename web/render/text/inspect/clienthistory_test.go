@@ -3,6 +3,7 @@ package inspect_test
 import (
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 
 	"parley/consensus"
@@ -29,6 +30,19 @@ func TestUnknownVerdict(t *testing.T) {
 	}
 	if again, same, _ := r.Run.NextResponseCheck(); !reflect.DeepEqual(again, first) || !reflect.DeepEqual(same, told) {
 		t.Errorf("asked again, it is told %+v, not %+v", again, first)
+	}
+}
+
+func TestTheVerdictNamesTheCheckThatReplacesLinearizability(t *testing.T) {
+	const script = "engine gfs\nat 100ms request c1: append x\nat 500ms lie n2 invent\nat 600ms request c1: read\n"
+	run := viewtest.Open(t, script).Until(consensus.Second).Run
+	for at, want := range map[consensus.Time]string{400 * ms: "at its offset", 900 * ms: "has failed"} {
+		if got := inspect.History(run, run.CursorAt(at), 10).Verdict; !strings.Contains(got, want) || !strings.Contains(got, "nor checked") {
+			t.Errorf("at %v: %s", at, got)
+		}
+	}
+	if !run.AllResponsesChecked() {
+		t.Error("the page waits for a check that never runs")
 	}
 }
 
