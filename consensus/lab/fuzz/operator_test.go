@@ -67,7 +67,7 @@ func TestWhatIsDrawn(t *testing.T) {
 // With wiped disks, each algorithm breaks a guarantee. Without the wipes, the same run breaks none.
 func TestWipesBreakInvariants(t *testing.T) {
 	for _, p := range catalog.Known().Protocols {
-		if !p.IsSafe() || p.IsByzantine() {
+		if !p.IsSafe() || p.IsByzantine() || p.AllowsDuplicates() { // In GFS, a wiped replica is merely stale.
 			continue
 		}
 		setup := scenario.Defaults()

@@ -128,6 +128,9 @@ func New(setup scenario.Setup, bounds Bounds) (*Checker, error) {
 	if m.config.Algorithm.Protocol.VolatileLog {
 		return nil, errors.New("this algorithm's nodes can lose unflushed writes at any time, so there are too many states: use fuzzing instead")
 	}
+	if m.config.Algorithm.Protocol.HasFixedTiers() {
+		return nil, errors.New("this algorithm needs several kinds of nodes, so there are too many states: use fuzzing instead")
+	}
 	if o := m.config.Setup.ClockOption(m.config.Algorithm.Protocol); o != nil {
 		return nil, phrase.Errorf("the option {1} depends on clocks, and the model checker has none: use fuzzing instead", o.Name)
 	}
