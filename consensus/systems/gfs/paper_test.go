@@ -161,3 +161,11 @@ func TestALateVersionDoesNotReviveAWipedReplica(t *testing.T) {
 		"at 400ms cut n4 > n1; at 400ms crash n4; at 400ms wipe n4; at 410ms restart n4")
 	r.expect("replicas", r.replicas(), "v1 x, v1 x, v0")
 }
+
+// N2 uses offset 0 again after its replica was replaced. N3's acknowledgment of the first record then arrives.
+func TestALateAcknowledgmentConfirmsNothing(t *testing.T) {
+	r := play(t, "for 4s", n4Misses, "at 190ms hold next Apply-reply n3 > n2 2900ms", appendX,
+		"at 300ms pause c1 5s; at 300ms crash n2; at 300ms crash n3; at 1400ms restart n2; at 1400ms restart n3; at 1700ms crash n4",
+		"at 3s drop next Apply n2 > n3; at 3s request c2: append y")
+	r.expect("responses", r.responses(), "failed, offset 1")
+}
