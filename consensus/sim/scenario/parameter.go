@@ -68,7 +68,7 @@ var ParameterTable = [parametersEnd]ParameterInfo{
 	Pace: {Pace, "pace", UnitRate, 0, PaceMax, 0, PerRun,
 		"How many commands per second the built-in workload sends."},
 	Service: {Service, "service", UnitChoice, ServiceNone, ServiceFenced, ServiceNone, PerRun,
-		"What clients write to while they hold a lock or lease. An open service accepts every write. A fenced one rejects stale fencing tokens."},
+		"What clients write to while they hold a lock. An open service accepts every write. A fenced one rejects stale fencing tokens."},
 	Processor: {Processor, "cpu", UnitDuration, 0, int64(consensus.Second), 0, PerNode,
 		"How long a node takes to process each message it sends or receives."},
 	Bandwidth: {Bandwidth, "bandwidth", UnitBandwidth, 0, BandwidthMax, 0, PerNode,
