@@ -130,6 +130,13 @@ func (l *Table) outline(first, last consensus.NodeID) display.Box {
 	return b
 }
 
+// SetColumns divides the rows into count cells, and keeps the gaps between them.
+func (l *Table) SetColumns(count int) {
+	width := l.Cards[l.Heads].W
+	l.firstCell.W += width/float64(count) - width/float64(l.Columns)
+	l.Columns = count
+}
+
 // CellBox returns the place of a cell.
 func (l *Table) CellBox(id consensus.NodeID, column int) display.Box {
 	tray, b := l.Cards[id-1], l.firstCell

@@ -80,7 +80,7 @@ func (c *chunk) sets() [2]shape.Set {
 	run := c.Run
 	return [2]shape.Set{
 		{Nodes: c.current, Label: run.Lang.Get("chunk.current", "term", run.TermText(c.master.Term)), Hue: run.HueIndex(c.master.Term)},
-		{Nodes: c.stale, Label: run.Lang.Get("symbol.stale-replica"), Hue: view.NamedHue("orange")},
+		{Nodes: c.stale, Label: run.Lang.Get("symbol.stale-replica")}, // gray, because every color stands for a version
 	}
 }
 

@@ -20,7 +20,12 @@ func (*Presenter) Plan(*view.Scene, *trace.State) cluster.Plan { return plan{} }
 type plan struct{}
 
 func (plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
-	return &layout{Table: rows.NewTieredTable(d, space, min(1, space.Nodes-1))}
+	const columns, columnWidthMin = 4, 44 // records are short, so a phone has room for more cells than usual
+	l := &layout{Table: rows.NewTieredTable(d, space, min(1, space.Nodes-1))}
+	if l.Cards[l.Heads].W >= columns*columnWidthMin {
+		l.SetColumns(columns)
+	}
+	return l
 }
 
 // layout implements cluster.Layout.
