@@ -45,7 +45,7 @@ func TestVerdictsNameTheChecksThatReplaceLinearizability(t *testing.T) {
 	for _, format := range []string{"text", "story", "json"} {
 		parley(duplicate, "run", "-", "-format", format).mustMatch(t, statusOK, "x x", want)
 	}
-	parley("", "fuzz", "-engine", "gfs", "-runs", "4").mustMatch(t, statusOK, want)
+	parley("", "fuzz", "-engine", "gfs", "-for", "50ms").mustMatch(t, statusOK, want)
 }
 
 // A wrong response is not an event of its own, and this one comes after many routine steps.

@@ -42,7 +42,7 @@ var invariants = []consensus.Invariant{
 	{
 		ID: "gfs.at-offset", Kind: consensus.AtLeastOnce, Name: "Record at Its Offset", Source: appendSection,
 		Description: "A confirmed record is at its offset on every current replica. Elsewhere, replicas may differ.",
-		Violation:   "{node} counts as current, but lacks the confirmed record {entry} at offset {c}.",
+		Violation:   "{node} counts as current, but lacks {peer}'s confirmed record at offset {c}.",
 		Variants:    []string{"{node} has confirmed {entry} without naming an offset at which every replica wrote it."},
 	},
 	{
