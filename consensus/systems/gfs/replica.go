@@ -109,6 +109,7 @@ func (c *chunkserver) restore(disk []byte, out *consensus.Effects) {
 	})
 	out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: Chunkserver})
 	c.noteReplica(c.version, out)
+	c.reader.catchUp(c.records, out)
 	if validBytes < len(disk) { // Nothing can be appended after a torn record.
 		c.rewriteDisk(out)
 	}
