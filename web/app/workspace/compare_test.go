@@ -59,7 +59,7 @@ func TestAnotherAlgorithmIsANewRun(t *testing.T) {
 Raft and Paxos: [Raft] [Multi-Paxos, as in Chubby] [Paxos (single-decree)] [CASPaxos, a relative of Cassandra’s LWT]
 Other consensus algorithms: [Zab, as in ZooKeeper] [Tendermint, as in Cosmos]
 Consensus for metadata only: [Kafka]
-Replication without consensus: [Redis] [Primary-backup] [Quorum replication, as in Cassandra]`)
+Replication without consensus: [Redis] [GFS] [Primary-backup] [Quorum replication, as in Cassandra]`)
 	p.Forms.Nodes.Edit("7")
 	p.Forms.Seed.Edit("12")
 	p.Acted(p.NewRuns.Start)
