@@ -63,7 +63,7 @@ func TestWhatFollowsAPage(t *testing.T) {
 		{"lesson", "same-storm", "/practice/paxos", false},
 		{"lesson", "asked-twice", "/why/zh/returning-node", false},
 		{"question", "paxos-proposer-disk", "/learn/quorums", true},
-		{"lesson", "database", "/learn/zh/systems", false},
+		{"lesson", "gfs", "/learn/zh/systems", false},
 		{"challenge", "on-three", "/practice/raft", false},
 		{"challenge", "forgotten-vote", "/practice/zh/challenges", false},
 		{"lesson", "tendermint-lock", "/learn/zh", false},

@@ -58,7 +58,8 @@ func watch(p *pagetest.Visitor, done func(*player.Side) bool) (total, longestGap
 				trace.Apply, trace.Replicas, trace.Refuse, trace.Response, trace.GiveUp:
 				gap = 0
 			case trace.Send:
-				if isRefusal := e.Flags&consensus.FlagNo != 0; isRefusal || e.IsClientMessage() {
+				returnsData := e.Flags == consensus.FlagReply|consensus.FlagPayload
+				if isRefusal := e.Flags&consensus.FlagNo != 0; isRefusal || returnsData || e.IsClientMessage() {
 					gap = 0
 				}
 			}

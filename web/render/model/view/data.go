@@ -61,6 +61,9 @@ type dataIndex struct {
 }
 
 func newDataIndex(run *Run) (x dataIndex) {
+	if run.Protocol.AllowsDuplicates() { // its nodes apply nothing: their logs are the data
+		return x
+	}
 	for _, typeOf := range builtin.Types {
 		if t := typeOf(); t.Info.Name == run.Machine.Name {
 			x.versions = []version{{}}

@@ -34,7 +34,7 @@ at 2.1s restart n2
 `
 	engines := []string{"raft\noption snapshot-every 10"}
 	for _, p := range catalog.Known().Protocols {
-		if p.Store != consensus.StoreRegisters { // registers have no log to replay
+		if p.Store != consensus.StoreRegisters && !p.AllowsDuplicates() { // the others apply no log
 			engines = append(engines, p.Name)
 		}
 	}

@@ -95,6 +95,13 @@ func TestAPrimaryWaitsOnlyForOpenAppends(t *testing.T) {
 	}
 }
 
+func TestAReplicaIsNotShownAsAnEmptyStateMachine(t *testing.T) {
+	run := scenetest.Simulate(t, setup+duplicate, consensus.Second)
+	if data := run.Copies(run.Len(), 1)[1]; data.IsKnown && len(data.Lines) == 0 {
+		t.Error("N2 has three records, but its data is empty")
+	}
+}
+
 func TestThePictureFitsAllSizes(t *testing.T) {
 	const script = "engine gfs\nnodes %d\nclients 3\npace 20/s loss 5%%\nat 500ms crash n2\nat 1.8s restart n2\n"
 	for _, nodes := range []int{2, 4, 10} {

@@ -14,7 +14,7 @@ func (p *Presenter) Shape(run *view.Run) shape.Shape { return &records{p.Present
 
 func (s *records) Traits() shape.Traits {
 	traits := s.Shape.Traits()
-	traits.HasNextIndex, traits.LeaderOverrules, traits.ShowsEmptyData, traits.StageShowsLogs = false, false, false, true
+	traits.HasNextIndex, traits.LeaderOverrules, traits.StageShowsLogs = false, false, true
 	return traits
 }
 

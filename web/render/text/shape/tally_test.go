@@ -165,6 +165,9 @@ func countOf(t *testing.T, q shape.Tally) count {
 
 func TestTalliesMatchARecount(t *testing.T) {
 	for _, a := range catalog.Algorithms() {
+		if a.Protocol.AllowsDuplicates() { // it has neither votes nor match indexes, and shows no tally
+			continue
+		}
 		t.Run(a.Protocol.Name, func(t *testing.T) {
 			p, seeds, drawn, joint := a.Protocol, uint64(4), 0, 0
 			hasJoint := p.OptionIndex("joint-consensus") >= 0
