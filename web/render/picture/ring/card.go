@@ -227,7 +227,13 @@ func (l *layout) drawData(n *trace.Node, c *card, border display.Style) {
 		if b.Center().X < l.Nodes[n.ID-1].X { // on the side that faces away from the node
 			x = b.X + padding - w
 		}
-		if inside := display.Clamp(x, 1, l.W-w-1); inside != x { // it would cover the last line
+		inside := display.Clamp(x, 1, l.W-w-1)
+		for i, other := range l.Cards {
+			if i != int(n.ID)-1 && other.Overlaps(display.Box{X: x, Y: y, W: w, H: size + 3}) {
+				inside = display.Clamp(x, b.X, b.X+b.W-w)
+			}
+		}
+		if inside != x { // it would cover the last line
 			x, y = inside, b.Y+b.H-3
 		}
 		y = min(y, l.H-size-4)
