@@ -250,17 +250,22 @@ type State struct {
 type Entry struct {
 	Term    Term
 	Client  NodeID // None for a no-op or a configuration entry
-	Seq     uint32 // the number of the request; without a client: SeqNoOp, SeqMembership or SeqJoint
+	Seq     uint32 // the number of the request; without a client: SeqNoOp, SeqMembership and so on
 	Command []byte
 }
 
-// String describes the entry: a command with its client, a configuration, "no-op", or "red" if a Byzantine node
+// String describes the entry: a command with its client, a configuration, a marker, "no-op", or "red" if a Byzantine node
 // invented it.
 func (e Entry) String() string {
-	if e.Client == None && e.Seq == SeqRed {
-		return Red
-	}
 	if e.Client == None {
+		switch e.Seq {
+		case SeqRed:
+			return Red
+		case SeqSegmentStart:
+			return "START_LOG_SEGMENT"
+		case SeqSegmentEnd:
+			return "END_LOG_SEGMENT"
+		}
 		if m, ok := DecodeMembership(e.Command); ok {
 			return m.String()
 		}

@@ -63,6 +63,9 @@ const (
 	QuorumInForce      InvariantKind = "quorum-in-force"      // a leader relies on a quorum of its current configuration
 )
 
+// SegmentMatching replaces LogMatching if logs can have holes: all finalized copies of a segment are identical.
+const SegmentMatching InvariantKind = "segment-matching"
+
 // Properties of slots (Paxos Made Simple, sections 2.2 and 3) and registers (CASPaxos, section 2.2).
 const (
 	PromiseMonotonicity InvariantKind = "promise-monotonicity" // an acceptor never goes below its promise

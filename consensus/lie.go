@@ -62,6 +62,9 @@ func (p *Protocol) LieInfo(l Lie) *LieInfo {
 
 // IsBrokenBy reports whether a single node with this lie can break invariants that the algorithm otherwise guarantees.
 func (p *Protocol) IsBrokenBy(l Lie) bool {
+	if l == Invent && !slices.ContainsFunc(p.Invariants, func(v Invariant) bool { return v.Kind == Linearizability }) {
+		return false // No other invariant concerns responses.
+	}
 	return l != Silent && p.LieInfo(l) != nil && !p.IsByzantine() && p.IsSafe()
 }
 

@@ -18,6 +18,9 @@ const (
 	SeqMembership = 1 // Entry.Command is a Membership
 	SeqJoint      = 2 // Entry.Command is a joint Membership
 	SeqRed        = 3 // a Byzantine node has invented the entry, which is shown as Red; like a no-op, it changes nothing
+
+	SeqSegmentStart = 4 // the first entry of a segment of the log; it changes nothing
+	SeqSegmentEnd   = 5 // the last entry of a segment that its own writer has closed
 )
 
 // MemberKind is the role of a node in a Membership.

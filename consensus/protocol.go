@@ -366,6 +366,10 @@ type LivenessInfo struct {
 	FailoverTimeout string
 	// How long a leader waits for the replicas of QuorumInfo.WaitOption.
 	WaitTimeout string
+	// How long a leader waits for a quorum before it exits. It then stays down until it is restarted.
+	ExitTimeout string
+	// While this switch is off, only an operator can make a node the leader.
+	AutomaticFailover string
 	// Any one of these options keeps a removed node from deposing the leader.
 	StickyLeader []string
 }

@@ -13,6 +13,7 @@ const (
 	Elects                        // it has a say in who leads
 	Acknowledges                  // its copy counts toward a decision
 	Learns                        // it finds out what was decided
+	Arbitrates                    // it holds the lock that a node needs before it tries to lead
 	Locates                       // it tells clients which node to ask
 )
 

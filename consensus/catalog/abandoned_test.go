@@ -45,7 +45,7 @@ func TestAnAbandonedRequestAffectsNoOther(t *testing.T) {
 			}
 			// These designs are linearizable only until their first leader is replaced.
 			l.endsAtFailover = a.Protocol.Leadership != consensus.LeaderNone &&
-				(!a.Protocol.IsSafe() || s.Setup.OptionValue(a.Protocol, "local-reads") != 0)
+				(!a.Protocol.IsSafe() || a.Protocol.HasFixedTiers() || s.Setup.OptionValue(a.Protocol, "local-reads") != 0)
 			w.RunUntil(s.Duration, 0)
 			_, events := w.Drain()
 			for i := range events {

@@ -286,7 +286,7 @@ func (n *naiveAccount) update(node *naiveNode, e *trace.Event) {
 		}
 	case trace.Crash:
 		clear(node.applied)
-		if node.isLeader, node.wasUp = false, false; n.Protocol().VolatileLog {
+		if node.isLeader, node.wasUp = false, false; n.Protocol().VolatileLog || !n.Protocol().HasDuty(e.Node, consensus.Stores) {
 			node.data = node.data.upTo(node.flushed)
 		}
 	case trace.Compact:

@@ -19,6 +19,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/systems/gfs"
+	"parley/consensus/systems/hdfs"
 	"parley/consensus/systems/kafka"
 	"parley/consensus/systems/primarybackup"
 	"parley/consensus/systems/quorum"
@@ -48,6 +49,7 @@ var rows = []Row{
 	{zab.Algorithm, WatchLogs},
 	{tendermint.Algorithm, WatchBlocks},
 	{kafka.Algorithm, WatchInSync},
+	{hdfs.Algorithm, WatchSegments},
 	{redis.Algorithm, WatchMonitored},
 	{gfs.Algorithm, WatchAppends},
 	{primarybackup.Algorithm, WatchCopies},
@@ -56,6 +58,11 @@ var rows = []Row{
 
 // WatchLogs returns the checker for an algorithm whose logs are copies of the leader's.
 func WatchLogs(p *consensus.Protocol, s *scenario.Setup) trace.Watcher { return check.New(p, s.Nodes) }
+
+// WatchSegments returns the checker for an algorithm whose leaders store their log on other nodes, in segments.
+func WatchSegments(p *consensus.Protocol, s *scenario.Setup) trace.Watcher {
+	return check.NewSegments(p, s.Nodes)
+}
 
 // WatchSlots returns the checker for an algorithm that decides each slot independently (consensus.StoreSlots).
 func WatchSlots(p *consensus.Protocol, s *scenario.Setup) trace.Watcher {

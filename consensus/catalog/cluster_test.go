@@ -70,7 +70,7 @@ func (c cluster) actOn(nodes consensus.NodeSet, action string) {
 	}
 }
 
-// run advances the time, and returns the new events.
+// run advances the time, and returns the new events. It restarts the leaders that have exited.
 func (c cluster) run(d consensus.Duration) []trace.Event {
 	c.t.Helper()
 	c.RunUntil(c.Now()+d, 0)
@@ -78,6 +78,8 @@ func (c cluster) run(d consensus.Duration) []trace.Event {
 	for i := range events {
 		if e := &events[i]; e.Kind == trace.Violation && !c.Protocol().Invariants[e.Invariant()].NotGuaranteed {
 			c.fatalf("%s", trace.Print(e, c.Protocol(), nil))
+		} else if e.Kind == trace.Crash && e.Exit() == trace.ExitStopped && c.Protocol().Liveness.ExitTimeout != "" {
+			c.act("restart n%d", e.Node)
 		}
 	}
 	return events
@@ -139,11 +141,11 @@ type variant struct {
 }
 
 // variants returns the defaults, and a variant for each switch. It leaves out those that break an invariant even with
-// correct clocks.
+// correct clocks, or that need an operator.
 func variants(p *consensus.Protocol) []variant {
 	list := []variant{{OptionInfo: consensus.OptionInfo{Name: "defaults"}}}
 	for _, o := range p.Options {
-		if o.Unit == "on" && (o.BreaksInvariant == "" || o.AssumesBoundedClockDrift || o.Default == 1) {
+		if o.Unit == "on" && o.Name != p.Liveness.AutomaticFailover && (o.BreaksInvariant == "" || o.AssumesBoundedClockDrift || o.Default == 1) {
 			list = append(list, variant{o, optionLines(p, 1-o.Default, o.Name) + optionLines(p, 1, o.Requires)})
 		}
 	}

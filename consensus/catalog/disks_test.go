@@ -180,6 +180,8 @@ func (n *auditedNode) compare(restarted *auditedNode) error {
 			return fmt.Errorf("the registers are %+v, want %+v", restarted.registers, n.registers)
 		}
 		return nil
+	case !n.protocol.HasDuty(n.id, consensus.Stores) && n.protocol.HasDuty(n.id, consensus.Leads): // Others keep its log and its term.
+		return nil
 	case n.protocol.AllowsDuplicates(): // The master stores only its term, and asks the replicas for the rest.
 	case !n.protocol.HasDuty(n.id, consensus.Stores):
 		if before.Leader != after.Leader || n.replicas != restarted.replicas && !n.protocol.ElectsAppointer() { // Suspicions are not stored.

@@ -111,6 +111,8 @@ func TestAWriteNeedsExactlyAQuorum(t *testing.T) {
 				quorum = 2 // the master and one replica
 			} else if a.Protocol.Leadership == consensus.LeaderAppointed { // N1 appoints, and the rest of the quorum stores.
 				setup += fmt.Sprintf("option %s %d\n", a.Protocol.Quorum.DecisionOption, quorum-1)
+			} else if a.Protocol.HasFixedTiers() { // Only the last tier counts.
+				quorum = a.Protocol.NodesMin() + (nodeCount-a.Protocol.NodesMin()+1)/2
 			}
 			for _, crashTime := range []string{"0s", "1s"} {
 				for _, upCount := range []int{quorum - 1, quorum} {

@@ -67,7 +67,7 @@ func TestMachinesUnderRandomFaults(t *testing.T) {
 			seeds = 400
 		}
 		for _, p := range catalog.Known().Protocols {
-			if !p.IsSafe() || p.IsByzantine() || p.LacksSessions || p.AllowsDuplicates() {
+			if !p.IsSafe() || p.IsByzantine() || p.LacksSessions || p.HasFixedTiers() {
 				continue
 			}
 			t.Run(m.Info.Name+"/"+p.Name, func(t *testing.T) {

@@ -259,7 +259,7 @@ func (a *Account) updateLeader(id consensus.NodeID, n *holder) {
 	}
 	n.hasNewRole = false
 	p := a.protocol
-	if p.Leadership == consensus.LeaderNone || p.Leadership == consensus.LeaderRotating || !p.HasDuty(id, consensus.Stores) {
+	if p.Leadership == consensus.LeaderNone || p.Leadership == consensus.LeaderRotating || !p.HasDuty(id, consensus.Leads) {
 		return
 	}
 	mayBeLatest := !n.isStarting || a.leader == id || a.leader == consensus.None

@@ -7,6 +7,7 @@
 //	account.go    Account, for the confirmed writes of any algorithm; holders.go and hidden.go: where their copies are
 //	check.go      Checker; raft.go: the rules of Raft that it checks
 //	slots.go      Slots, for algorithms that decide each slot independently
+//	segments.go   Segments, for a log that is stored apart from its leaders
 //	registers.go  Registers, for algorithms with a register for each key
 //	blocks.go     Blocks, for algorithms that tolerate Byzantine nodes
 //	copies.go     Copies, for package primarybackup

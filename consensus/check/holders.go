@@ -81,7 +81,7 @@ func (a *Account) observeNode(n *holder, e *trace.Event) {
 	case trace.Crash:
 		n.isLeader, n.follows, n.applied = false, consensus.None, 0
 		a.releaseOrphans(e.Node)
-		if a.observeDisk(n, e); a.protocol.VolatileLog {
+		if a.observeDisk(n, e); a.protocol.VolatileLog || !a.protocol.HasDuty(e.Node, consensus.Stores) {
 			a.truncate(e.Node, n.flushed, true)
 		}
 	case trace.Wipe, trace.Removed:

@@ -99,7 +99,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 60
+const Version = 61
 
 // Bounds of a frame.
 const (

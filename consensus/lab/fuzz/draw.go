@@ -115,6 +115,9 @@ func (s *Fuzzer) drawNewScript() scenario.Script {
 		s.addRequests(&run, 200*ms, consensus.None, consensus.None)
 	}
 	s.addByzantineNodes(&run)
+	if s.protocol.Liveness.ExitTimeout != "" && !s.seeksStalls {
+		s.superviseLeaders(&run)
+	}
 	if len(s.operationKinds) > 0 && !s.seeksStalls && !s.oneIn(3) {
 		s.addOperator(&run)
 		s.startNodesLate(&run)
@@ -182,6 +185,15 @@ func (s *Fuzzer) addScatteredFaults(run *scenario.Script) {
 	for at := s.drawTime(400 * ms); at < run.Duration; at += s.drawTime(500 * ms) {
 		if i := s.rand.Below(int64(len(s.faults))); faultMask>>i&1 != 0 {
 			s.faults[i](s, at, run)
+		}
+	}
+}
+
+// superviseLeaders keeps restarting the nodes that may have exited. Otherwise a run would end with its second failover.
+func (s *Fuzzer) superviseLeaders(run *scenario.Script) {
+	for _, id := range s.protocol.NodesWith(consensus.Leads, run.Setup.Nodes, nil).Members() {
+		for at := 300 * ms; at < run.Duration; at += 50*ms + s.drawTime(400*ms) {
+			run.Actions = append(run.Actions, scenario.Action{At: at, Kind: scenario.Restart, Node: id})
 		}
 	}
 }

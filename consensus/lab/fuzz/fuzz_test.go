@@ -80,7 +80,7 @@ func TestRulesSuffice(t *testing.T) {
 			if h.Best != nil {
 				t.Errorf("%s broke:\n%s", h.Best.Failure, h.Best.Script.String())
 			}
-			if h.CoveredPairs() < 100 {
+			if pairs := h.CoveredPairs(); pairs < 50 || pairs < 100 && !p.HasFixedTiers() { // Each tier fires only its own rules.
 				t.Errorf("only %d pairs of rules followed each other", h.CoveredPairs())
 			}
 			t.Logf("%d runs with %d events, %d pairs of rules", h.RunCount, h.EventCount, h.CoveredPairs())

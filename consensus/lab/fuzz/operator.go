@@ -44,7 +44,8 @@ func (s *Fuzzer) mayDrawOption(o *consensus.OptionInfo) bool {
 	isLevel := (len(o.Choices) > 0 || s.protocol.HasFixedTiers()) &&
 		slices.Contains([]string{q.ElectionOption, q.DecisionOption, q.AcksOption, q.UncleanOption}, o.Name)
 	canBreakInvariant := o.BreaksInvariant != "" || s.protocol.IsNeededOption(o.Name) || isLevel
-	return !canBreakInvariant && !(hasKnownDefect && isMechanism(s.protocol, o))
+	needsOperator := o.Name == s.protocol.Liveness.AutomaticFailover // A run without a leader tests nothing.
+	return !canBreakInvariant && !needsOperator && !(hasKnownDefect && isMechanism(s.protocol, o))
 }
 
 // addOperator lets an operator work on the cluster throughout a run. Sometimes it also shuts a node down permanently.

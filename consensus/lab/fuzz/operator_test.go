@@ -67,7 +67,8 @@ func TestWhatIsDrawn(t *testing.T) {
 // With wiped disks, each algorithm breaks a guarantee. Without the wipes, the same run breaks none.
 func TestWipesBreakInvariants(t *testing.T) {
 	for _, p := range catalog.Known().Protocols {
-		if !p.IsSafe() || p.IsByzantine() || p.AllowsDuplicates() { // In GFS, a wiped replica is merely stale.
+		// In GFS, a wiped replica is merely stale. A wiped JournalNode refuses all calls.
+		if !p.IsSafe() || p.IsByzantine() || p.AllowsDuplicates() || p.Name == "hdfs" {
 			continue
 		}
 		setup := scenario.Defaults()

@@ -3,6 +3,7 @@ package recovery
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"parley/consensus"
@@ -25,6 +26,10 @@ func testManualSchedules(t *testing.T, seeds int) {
 	for _, p := range catalog.Known().Protocols {
 		t.Run(p.Name, func(t *testing.T) {
 			responses := 0
+			// Calls that were held back may still time out, and the probe restarts nobody.
+			hasExited := func(v Verdict) bool {
+				return p.Liveness.ExitTimeout != "" && strings.Contains(v.Why, "nodes that can lead")
+			}
 			for seed := 1; seed <= seeds; seed++ {
 				script, err := scenario.ParseFor(fmt.Sprintf("engine %s\nmachine kv\nnodes %d\nclients 2\nseed %d", p.Name, max(3, p.NodesMin())+seed%3, seed), catalog.Known())
 				if err != nil {
@@ -37,7 +42,7 @@ func testManualSchedules(t *testing.T, seeds int) {
 				m := NewMonitor(w)
 				responses += playRandomMoves(t, m)
 				for _, when := range []string{"before", "after"} {
-					if v := m.Probe(); (p.IsSafe() || m.isAppointed()) && v.Outcome != Works {
+					if v := m.Probe(); (p.IsSafe() || m.isAppointed()) && v.Outcome != Works && !hasExited(v) {
 						t.Errorf("%s switching back: %v", when, v)
 					}
 					_ = w.Act(scenario.Action{Kind: scenario.Automatic}) // refused if it is automatic already
@@ -62,6 +67,7 @@ func testManualSchedules(t *testing.T, seeds int) {
 func playRandomMoves(t *testing.T, m *Monitor) (responses int) {
 	w, st, r := m.world, m.cluster.NewState(), consensus.Rand(m.cluster.Setup.Seed)
 	var history oracle.History
+	var exited consensus.NodeSet
 	runFor := func(d consensus.Duration) {
 		w.RunUntil(w.Now()+d, 0)
 		_, events := w.Drain()
@@ -70,6 +76,8 @@ func playRandomMoves(t *testing.T, m *Monitor) (responses int) {
 			case e.Kind == trace.Violation && (w.Protocol().IsSafe() || m.isAppointed()) && !w.Protocol().Invariants[e.Invariant()].NotGuaranteed,
 				e.Kind == trace.Deliver && st.Flight(e.ID).Held:
 				t.Errorf("unexpected event: %s", trace.Print(e, w.Protocol(), nil))
+			case e.Kind == trace.Crash && e.Exit() == trace.ExitStopped && w.Protocol().Liveness.ExitTimeout != "":
+				exited.Add(e.Node)
 			case e.Kind == trace.Response && st.Manual:
 				responses++
 			}
@@ -86,6 +94,9 @@ func playRandomMoves(t *testing.T, m *Monitor) (responses int) {
 		switch n := r.Below(100); {
 		case !st.Manual:
 			a = scenario.Action{Kind: scenario.Manual}
+		case exited.Len() > 0:
+			a = scenario.Action{Kind: scenario.Restart, Node: exited.Members()[0]}
+			exited.Remove(a.Node)
 		case n < 1:
 			a = scenario.Action{Kind: scenario.Automatic}
 		case n < 3:
@@ -109,7 +120,8 @@ func playRandomMoves(t *testing.T, m *Monitor) (responses int) {
 	if runFor(5 * consensus.Second); st.Manual && !w.Idle() {
 		t.Error("the cluster does not wait for the next move")
 	}
-	if w.Protocol().IsSafe() && oracle.Check(history.Ops(), oracle.ModelOf(w.MachineType())).Outcome == oracle.Broken {
+	allowsStaleReads := slices.ContainsFunc(w.Protocol().Relaxations, func(r consensus.Relaxation) bool { return r.When == consensus.Always })
+	if w.Protocol().IsSafe() && !allowsStaleReads && oracle.Check(history.Ops(), oracle.ModelOf(w.MachineType())).Outcome == oracle.Broken {
 		t.Error("the responses are not linearizable")
 	}
 	return responses

@@ -89,7 +89,9 @@ func (m *Monitor) findQuorum() (quorum consensus.NodeSet, why string) {
 	}
 	protocol := m.cluster.Protocol
 	running := m.state.NodesWhere(availability.IsRunning)
-	sound := m.state.NodesWhere(func(n *trace.Node) bool { return running.Has(n.ID) && n.Lies == nil && !m.state.Wiped.Has(n.ID) })
+	sound := m.state.NodesWhere(func(n *trace.Node) bool {
+		return running.Has(n.ID) && n.Lies == nil && !(m.state.Wiped.Has(n.ID) && protocol.HasDuty(n.ID, consensus.Stores))
+	})
 	canElectAndDecide := func(q consensus.Quorums, s consensus.NodeSet) bool { return q.CanElect(s) && q.CanDecide(s) }
 	quorum = m.findGroup(sound, canElectAndDecide)
 	all, tolerated := consensus.FirstNodes(len(m.state.Nodes)), 0
@@ -98,6 +100,8 @@ func (m *Monitor) findQuorum() (quorum consensus.NodeSet, why string) {
 	}
 	sizes := m.cluster.Quorums(m.state, m.members)
 	hasLevels := protocol.TermFormat == consensus.TermTimestamp && running.Len() > 0
+	lacks := func(duty consensus.Duty) bool { return quorum.Intersect(m.cluster.NodesWith(m.state, duty)).Len() == 0 }
+	needsFailover, automatic := quorum.Intersect(m.leaders).Len() == 0, protocol.Liveness.AutomaticFailover
 	switch {
 	case m.wasForced:
 		why = phrase.Format("an operator has forced a new cluster, which voids every guarantee")
@@ -111,10 +115,16 @@ func (m *Monitor) findQuorum() (quorum consensus.NodeSet, why string) {
 		why = phrase.Format("no phase-1 quorum is up and connected: it takes {1} nodes", sizes.ElectionSize)
 	case quorum.Len() == 0:
 		why = phrase.Format("no quorum is up and connected")
-	case quorum.Intersect(m.cluster.NodesWith(m.state, consensus.Leads)).Len() == 0:
+	case lacks(consensus.Leads) && protocol.HasFixedTiers():
+		why = phrase.Format("none of the nodes that can lead ({1}) is up and connected to a quorum", sizes.Eligible.String())
+	case lacks(consensus.Leads):
 		why = phrase.Format("no proposer is up and connected to a quorum")
-	case quorum.Intersect(m.cluster.NodesWith(m.state, consensus.Learns)).Len() == 0:
+	case lacks(consensus.Learns):
 		why = phrase.Format("no learner is up and connected to a quorum")
+	case needsFailover && automatic != "" && m.option(automatic) == 0:
+		why = phrase.Format("a failover needs an operator, because {1} is off", automatic)
+	case needsFailover && lacks(consensus.Arbitrates):
+		why = phrase.Format("a failover needs the lock on {1}, which is down or unreachable", m.cluster.NodesWith(m.state, consensus.Arbitrates).String())
 	case m.liars.Len() > tolerated:
 		why = phrase.Format("more nodes have lied than the algorithm tolerates")
 	}

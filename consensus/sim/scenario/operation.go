@@ -27,8 +27,8 @@ func NewOperate(p *consensus.Protocol, operations ...consensus.Operation) Action
 // Operations returns the operations in the text of an Operate action, such as "add-voter n4, remove n1". If the
 // algorithm has no such operation, the error lists those that it has. It does not check that the nodes exist.
 func (a *Action) Operations(p *consensus.Protocol) ([]consensus.Operation, error) {
-	if err := checkMembersCanChange(p); err != nil {
-		return nil, err
+	if len(p.Operations) == 0 {
+		return nil, checkMembersCanChange(p)
 	}
 	var operations []consensus.Operation
 	for text := range strings.SplitSeq(a.Text, ",") {
@@ -64,7 +64,7 @@ func parseOperation(p *consensus.Protocol, s scanner) (o consensus.Operation, er
 }
 
 func checkMembersCanChange(p *consensus.Protocol) error {
-	if len(p.Operations) == 0 {
+	if !p.ChangesMembers() {
 		return phrase.Errorf("Parley does not support membership changes with {1}; try Raft", p.Title)
 	}
 	return nil

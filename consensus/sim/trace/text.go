@@ -189,10 +189,8 @@ func (p *Printer) describeEntry(e *Event) string {
 	switch {
 	case e.Peer != consensus.None:
 		return p.requestText(e.Peer, e.Seq())
-	case e.Seq() == consensus.SeqRed:
-		return consensus.Red
-	case e.Seq() == consensus.SeqNoOp:
-		return "no-op"
+	case e.Seq() != consensus.SeqMembership && e.Seq() != consensus.SeqJoint:
+		return consensus.Entry{Seq: e.Seq()}.String()
 	}
 	return textIf(e.Seq() == consensus.SeqJoint, "joint ") + "configuration"
 }
