@@ -24,7 +24,7 @@ var readable = map[string][]string{
 		"Rules Rule Invariants IsBrokenBy Messages Roles Timers Operations Pseudocode Lies LieInfo Byzantine LocalReadRule LogRetentionRule",
 		"Options OptionIndex OptionIndexByPurpose Defaults DefiningOptions Presets UnmetRequirement Relaxations RelaxationsInForce AllowsDuplicates",
 		// Nodes and quorums.
-		"Tiers TierOf TierWith HasFixedTiers HasDuty Proposer Quorum Quorums",
+		"Tiers TierOf TierWith HasFixedTiers HasDuty ChangesMembers Proposer Quorum Quorums",
 		// Behavior. TestAlgorithmKnowledgeIsConfined limits the first four to a few files.
 		"Store Leadership TermFormat IsByzantine ComparesClocks Gossips VolatileLog HandlesSignals SendsOnce SlotCommand CutSlotCommand",
 	},

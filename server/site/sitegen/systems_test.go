@@ -78,7 +78,7 @@ func TestSystemsPage(t *testing.T) {
 		{"learn/systems.html", "rabbitmq", "Its protocol", `href="/#s=raft-queue-same-faults"`, "x-queue-type", `href="https://www.rabbitmq.com/`},
 		{"learn/systems.html", "kafka", "Its protocol", "Playground: Kafka", "compared with Kafka 4.1.2", `href="/#s=kafka-minimum-one"`},
 		{"learn/systems.html", "memcached", "Its protocol", "no protocol between servers"},
-		{"learn/zh/systems.html", "hdfs", "相近的协议", "流水线", `href="/#s=multipaxos-new-leader"`},
+		{"learn/zh/systems.html", "hdfs", "日志段", "流水线", "Hadoop 3.4.2"},
 	} {
 		section := between(string(site[c[0]]), `id="`+c[1]+`"`, "</section>")
 		for _, want := range c[2:] {

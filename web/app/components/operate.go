@@ -13,9 +13,10 @@ import (
 	"parley/web/texts"
 )
 
-// addNodeTabs divides a node's menu into faults and operations, if the algorithm has operations.
+// addNodeTabs divides a node's menu into faults and operations, if the algorithm has operations and the node can lead.
 func (c *Popover) addNodeTabs(p *page.Page) {
-	if len(p.Side().Run.Protocol.Operations) == 0 || p.Traits().HasBasicFaultsOnly {
+	run := &p.Side().Run
+	if len(run.Protocol.Operations) == 0 || !run.Protocol.HasDuty(p.Side().Selected.Node, consensus.Leads) || p.Traits().HasBasicFaultsOnly {
 		return
 	}
 	onFaultsPage := p.Popover.Kind == workspace.PopoverNode
@@ -23,7 +24,7 @@ func (c *Popover) addNodeTabs(p *page.Page) {
 	showOperations := func() { p.Selection.ShowPopoverPage(workspace.PopoverOperations) }
 	c.Tabs = []widget.Button{
 		{Name: "faults", Label: texts.Get("pop.faults"), Pressed: onFaultsPage, Do: showFaults},
-		{Name: "operate", Label: texts.Get("pop.operate"), Pressed: !onFaultsPage, Do: showOperations},
+		{Name: "operate", Label: run.Lang.Get("pop.operate"), Pressed: !onFaultsPage, Do: showOperations},
 	}
 }
 
@@ -66,6 +67,10 @@ func (c *Popover) fillOperations(p *page.Page) {
 	}
 	s := p.Side()
 	id, members, operations := s.Selected.Node, s.Run.Members(s.State()), s.Run.Protocol.Operations
+	if !s.Run.Protocol.ChangesMembers() {
+		c.addLeaderOperations(id)
+		return
+	}
 	addMatching := func(matches func(*consensus.OperationInfo) bool) {
 		for i := range operations {
 			if matches(&operations[i]) && slices.Contains(operations[i].AppliesTo, members.Kind(id)) {
@@ -86,6 +91,17 @@ func (c *Popover) fillOperations(p *page.Page) {
 	c.addButton("voters", "", func() { p.Selection.ShowPopoverPage(workspace.PopoverVoters) }).SecondaryText = texts.Get("pop.voters.says")
 	addMatching(func(o *consensus.OperationInfo) bool { return o.ChangesMembers })
 	addMatching(func(o *consensus.OperationInfo) bool { return !o.ChangesMembers && !o.MakesLeader })
+}
+
+// addLeaderOperations lists the operations of a cluster whose members are fixed.
+func (c *Popover) addLeaderOperations(id consensus.NodeID) {
+	for i, o := range c.Page.Side().Run.Protocol.Operations {
+		if len(o.AppliesTo) == 0 {
+			c.addOperation(i, consensus.None)
+		} else {
+			c.addOperation(i, id)
+		}
+	}
 }
 
 // transferTarget returns the node to which the menu of a node offers to transfer the leadership. That is the node itself,

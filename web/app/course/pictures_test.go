@@ -394,6 +394,10 @@ func TestAPhoneShowsWhatWentWrong(t *testing.T) {
 		{"redis", "empty", false, []string{"Alice", "lost"}},
 		{"kafka", "gone", false, []string{"Shop", "book", "lost"}},
 		{"kafka", "copies", false, []string{"book", "in sync", "high watermark"}},
+		{"hdfs", "two", false, []string{"active · epoch 1", "active · epoch 2", "promised 2", "finalized", "in progress"}},
+		{"hdfs", "unfenced", false, []string{"was /b"}},
+		{"hdfs", "write", true, []string{"no: promised epoch 2", "exited"}},
+		{"why-namenode-exit", "hasty", true, []string{"no majority", "the next roll", "down"}},
 		{"why-kafka", "gone", false, []string{"lost"}},
 		{"why-paxos-proposer-disk", "reused", false, []string{"wants blue"}}, // the request for red was lost in the crash
 	} {

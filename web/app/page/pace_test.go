@@ -59,13 +59,20 @@ func watch(p *pagetest.Visitor, done func(*player.Side) bool) (total, longestGap
 				gap = 0
 			case trace.Send:
 				returnsData := e.Flags == consensus.FlagReply|consensus.FlagPayload
-				if isRefusal := e.Flags&consensus.FlagNo != 0; isRefusal || returnsData || e.IsClientMessage() {
+				if isRefusal := e.Flags&consensus.FlagNo != 0; isRefusal || returnsData || e.IsClientMessage() || advancesTakeover(s, e) {
 					gap = 0
 				}
 			}
 		}
 	}
 	return total, longestGap
+}
+
+// advancesTakeover reports whether a message from or to a candidate is a reaction to another one, rather than a heartbeat
+// or a retransmission. Some rounds of a recovery only ask questions.
+func advancesTakeover(s *player.Side, e *trace.Event) bool {
+	isCandidate := func(id consensus.NodeID) bool { return s.Node(id) != nil && s.Run.Role(s.Node(id).Role).CollectsVotes }
+	return (isCandidate(e.Node) || isCandidate(e.Peer)) && s.Run.Index.CauseOf(e.ID) != 0 && !s.Run.IsHeartbeat(e.ID)
 }
 
 func TestSomethingHappensEveryThreeSeconds(t *testing.T) {
@@ -85,7 +92,8 @@ func TestSomethingHappensEveryThreeSeconds(t *testing.T) {
 					if !next.press(p) || !p.Side().Run.HasQuorum(p.Side().State()) {
 						continue
 					}
-					_, after := watch(p, isSettled)
+					// The quorum can still be lost, if a fenced node exits.
+					_, after := watch(p, func(s *player.Side) bool { return isSettled(s) || !s.Run.HasQuorum(s.State()) })
 					cases, worst = cases+1, max(worst, before, after)
 					if gap := max(before, after); gap > 3*second {
 						t.Errorf("%s, %s then %s (waiting in between: %t): nothing happens for %v", algorithm, first.name, next.name, waits, gap)

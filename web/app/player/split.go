@@ -21,7 +21,11 @@ const (
 // nodes that can lead, each with its site, and puts all other nodes into the last group.
 func (s *Side) Groups(split Split) []consensus.NodeSet {
 	quorums := s.Run.Quorums(s.State())
-	voters := quorums.Voters().Union(quorums.Eligible).Members()
+	heads := quorums.Voters().Union(quorums.Eligible)
+	for _, id := range quorums.Eligible.Members() { // a voter at another node's site goes with that node
+		heads = heads.Minus(s.Run.Presenter.Site(&s.Run, id)).Union(consensus.SetOf(id))
+	}
+	voters := heads.Members()
 	voterCount := len(voters)
 	if voterCount < 2 {
 		return nil

@@ -58,7 +58,7 @@ func TestAnotherAlgorithmIsANewRun(t *testing.T) {
 	pagetest.Expect(t, "the menu", menu, `
 Raft and Paxos: [Raft] [Multi-Paxos, as in Chubby] [Paxos (single-decree)] [CASPaxos, a relative of Cassandra’s LWT]
 Other consensus algorithms: [Zab, as in ZooKeeper] [Tendermint, as in Cosmos]
-Consensus for metadata only: [Kafka]
+Consensus for metadata only: [Kafka] [HDFS]
 Replication without consensus: [Redis] [GFS] [Primary-backup] [Quorum replication, as in Cassandra]`)
 	p.Forms.Nodes.Edit("7")
 	p.Forms.Seed.Edit("12")

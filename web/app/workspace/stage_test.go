@@ -23,7 +23,7 @@ func TestEachAlgorithmOpensOnItsBestPicture(t *testing.T) {
 		"raft": "5 ring [ring flow]", "multipaxos": "3 ring [ring flow]", "synod": "3 flow [ring flow]",
 		"caspaxos": "3 ring [ring flow]", "zab": "3 rows [ring flow rows]", "tendermint": "4 chain [ring flow chain]",
 		"primary-backup": "3 rows [ring flow rows]", "quorum": "3 rows [ring flow rows]", "kafka": "4 rows [rows flow]",
-		"redis": "6 rows [rows flow]", "gfs": "4 rows [rows flow]",
+		"redis": "6 rows [rows flow]", "hdfs": "6 rows [rows flow]", "gfs": "4 rows [rows flow]",
 	}
 	p := pagetest.Open(t, nil)
 	for _, name := range p.Player.OfferedAlgorithms {

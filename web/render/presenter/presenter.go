@@ -12,6 +12,7 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/presenter/gfs"
+	"parley/web/render/presenter/hdfs"
 	"parley/web/render/presenter/kafka"
 	"parley/web/render/presenter/redis"
 	"parley/web/render/presenter/standard"
@@ -44,6 +45,7 @@ var systems = map[string]struct {
 	"quorum":         {introduction: playback.Introduction{Stage: scenario.StageRows, Nodes: 3, Lesson: "cassandra", SkipsElection: true}},
 	"gfs":            {gfs.Introduction, func() Presenter { return new(gfs.Presenter) }},
 	"kafka":          {kafka.Introduction, func() Presenter { return new(kafka.Presenter) }},
+	"hdfs":           {hdfs.Introduction, func() Presenter { return new(hdfs.Presenter) }},
 	"redis":          {redis.Introduction, func() Presenter { return new(redis.Presenter) }},
 	"zab":            {zab.Introduction, func() Presenter { return new(zab.Presenter) }},
 }

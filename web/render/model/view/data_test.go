@@ -48,7 +48,7 @@ at 2.1s restart n2
 				shown[r.Run.Len()] = copies
 				for i, c := range copies {
 					// During a disk write, the engine is ahead of the trace.
-					if n := r.Run.State(r.Run.Len()).Nodes[i]; !n.Up || n.Writing || !r.Run.Protocol.HasDuty(n.ID, consensus.Stores) {
+					if n := r.Run.State(r.Run.Len()).Nodes[i]; !n.Up || n.Writing || !r.Run.Protocol.HasDuty(n.ID, consensus.Serves) {
 						continue
 					}
 					state, _ := r.World.Inspect(consensus.NodeID(i + 1))

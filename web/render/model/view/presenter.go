@@ -23,7 +23,7 @@ type Presenter interface {
 	Leader(run *Run, st *trace.State) (consensus.Term, consensus.NodeID)
 	NodeHue(run *Run, at Cursor, n *trace.Node) int
 	QuorumsFor(run *Run, st *trace.State, n *trace.Node) consensus.Quorums
-	// Site returns a voter and the non-voters that stay with it when the page splits the network.
+	// Site returns a node that votes or leads, and the nodes that stay with it when the page splits the network.
 	Site(run *Run, voter consensus.NodeID) consensus.NodeSet
 
 	// IsTerm reports whether the term of a node or message is a real one, which may be shown.

@@ -224,14 +224,20 @@ func (l *Table) drawTierNames() {
 
 // DrawCard draws the cells of a node, and frames the one that a lesson points at.
 func (l *Table) DrawCard(n *trace.Node) {
-	row, pointer := l.contents.Row(n), l.Scene.Pointer
+	row := l.contents.Row(n)
 	for column := range row.Cells {
 		c, b := &row.Cells[column], l.CellBox(n.ID, column)
 		l.DrawCell(n, c, b)
-		if pointer.Nodes.Has(n.ID) && pointer.Entry == row.First+consensus.Index(column) && c.State != Empty {
-			b = b.Grown(2)
-			l.Rect(display.Style{Stroke: l.Text, Width: 2}, b.X, b.Y, b.W, b.H, 6*l.Scale)
+		if c.State != Empty {
+			l.DrawPointer(n.ID, row.First+consensus.Index(column), b)
 		}
+	}
+}
+
+// DrawPointer frames the cell of a node's entry if a lesson points at it.
+func (l *Base) DrawPointer(id consensus.NodeID, i consensus.Index, cell display.Box) {
+	if p, b := l.Scene.Pointer, cell.Grown(2); p.Nodes.Has(id) && p.Entry == i {
+		l.Rect(display.Style{Stroke: l.Text, Width: 2}, b.X, b.Y, b.W, b.H, 6*l.Scale)
 	}
 }
 

@@ -34,6 +34,10 @@ func (r recount) halves(replies consensus.NodeSet) (counts []count) {
 	for _, voters := range []consensus.NodeSet{r.Members.Outgoing, r.Members.Voters} {
 		if r.protocol.ElectsAppointer() {
 			voters = voters.Intersect(consensus.FirstNodes(r.protocol.Tiers[0].Size))
+		} else {
+			voters = consensus.SetOf(slices.DeleteFunc(voters.Members(), func(id consensus.NodeID) bool {
+				return !r.protocol.HasDuty(id, consensus.Acknowledges)
+			})...)
 		}
 		c := count{replies: replies.Intersect(voters), voters: voters.Len()}
 		for c.needed <= c.voters-c.needed || r.protocol.IsByzantine() && c.needed <= 2*(c.voters-c.needed) {
@@ -180,6 +184,8 @@ func TestTalliesMatchARecount(t *testing.T) {
 					words := strings.Fields(line)
 					if words[0] == "nodes" && p.ElectsAppointer() { // The default settings would ride out most faults.
 						line = "nodes 6\noption quorum 1\noption down-after-milliseconds 100ms\n"
+					} else if words[0] == "nodes" && p.TierWith(consensus.Arbitrates) != nil { // Three of them store nothing.
+						line = "nodes 6\n"
 					}
 					if words[0] != "pace" { // A steady load hides most tallies.
 						script += line

@@ -87,7 +87,7 @@ func EntryText(run *view.Run, client consensus.NodeID, seq uint32) string {
 	return run.Lang.Get("entry.request", "client", run.Name(client), "number", strconv.Itoa(int(seq)))
 }
 
-// EntryKind names the kind of an entry without a client: "configuration", "joint" or "no-op".
+// EntryKind names the kind of an entry without a client, such as "configuration" or "no-op".
 // The result is the last part of a text key.
 func EntryKind(seq uint32) string {
 	switch seq {
@@ -95,6 +95,10 @@ func EntryKind(seq uint32) string {
 		return "configuration"
 	case consensus.SeqJoint:
 		return "joint"
+	case consensus.SeqSegmentStart:
+		return "segment-start"
+	case consensus.SeqSegmentEnd:
+		return "segment-end"
 	}
 	return "no-op"
 }

@@ -1,0 +1,106 @@
+package hdfs
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"parley/consensus"
+	"parley/consensus/check/availability"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/view"
+	"parley/web/render/text/narrate"
+	"parley/web/render/text/shape"
+)
+
+// Headline says which NameNode can write, or why none can.
+func (*Presenter) Headline(m shape.Moment) string {
+	run, st := m.Run, m.State
+	_, id := run.Leader(st)
+	active := st.Node(id)
+	for _, id := range nameNodes {
+		if n := st.Node(id); n != nil && availability.IsRunning(n) && run.Role(n.Role).CollectsVotes {
+			return describeTakeover(m, n)
+		}
+	}
+	if active == nil {
+		return describeVacancy(m)
+	}
+	other, skipped := nameNodes[0]+nameNodes[1]-id, skippedJournals(m)
+	reached := run.Cluster().Reachable(st, id)
+	writable := journalsOf(st).Intersect(reached).Minus(skipped).Minus(st.Wiped)
+	fencing, _ := run.Protocol.Rule("hdfs.fencing")
+	switch isFenced := !run.Quorums(st).CanDecide(st.NodesWhere(func(n *trace.Node) bool { return n.Term <= active.Term })); {
+	case !availability.IsRunning(active):
+		return say(m, "frozen", active, writable)
+	case isFenced && !st.RulesOff.Has(fencing):
+		return say(m, "fenced", active, writable)
+	case !run.Quorums(st).CanDecide(writable):
+		return say(m, "doomed", active, writable)
+	case run.Leaders(st).Has(other) && st.RulesOff.Has(fencing):
+		return say(m, "two-writers", active, writable)
+	case run.Leaders(st).Has(other):
+		return say(m, "two-actives", active, writable)
+	case hasAutomaticFailover(m) && !availability.IsRunning(st.Node(zooKeeper)):
+		return say(m, "no-zookeeper", active, writable)
+	case hasAutomaticFailover(m) && !reached.Has(zooKeeper):
+		return say(m, "losing-lock", active, writable)
+	case skipped.Len() > 0:
+		return say(m, "skips", active, skipped)
+	}
+	usual := say(m, "healthy", active, writable)
+	if exitOf(m, other).fencedBy > 0 {
+		usual = say(m, "replaced", active, consensus.SetOf(other))
+	}
+	if run.Parameter(st, scenario.Pace, consensus.None, consensus.None) > 0 {
+		return usual
+	}
+	return cmp.Or(narrate.DescribeDecision(run, m.Cursor, st), usual)
+}
+
+// say fills in a headline about a NameNode and some other nodes.
+func say(m shape.Moment, key string, n *trace.Node, nodes consensus.NodeSet) string {
+	return m.Run.Lang.Get("journals.status."+key, "node", m.Run.Name(n.ID), "term", m.Run.TermText(n.Term), "names", m.Run.Names(nodes),
+		"n", strconv.Itoa(nodes.Len()), "nodes", strconv.Itoa(journalsOf(m.State).Len()))
+}
+
+func describeTakeover(m shape.Moment, n *trace.Node) string {
+	quorums, reached := m.Run.Quorums(m.State), m.Run.Cluster().Reachable(m.State, n.ID).Intersect(journalsOf(m.State))
+	switch {
+	case !quorums.CanElect(reached):
+		return say(m, "stuck", n, reached)
+	case quorums.CanElect(n.Tally):
+		return say(m, "recovers", n, n.Tally)
+	}
+	return say(m, "takes-over", n, reached)
+}
+
+// describeVacancy says why no NameNode is active or taking over.
+func describeVacancy(m shape.Moment) string {
+	running, lock := m.State.NodesWhere(availability.IsRunning), m.State.Node(zooKeeper)
+	key, holder := "idle", m.State.Node(lock.Leader)
+	switch {
+	case !slices.ContainsFunc(nameNodes[:], running.Has):
+		key = "none-running"
+	case !hasAutomaticFailover(m):
+		key = "manual"
+	case !running.Has(zooKeeper):
+		key = "no-failover"
+	case holder == nil || !isNameNode(holder.ID):
+	case exitOf(m, holder.ID).hasExited:
+		return say(m, "exited", holder, running.Intersect(journalsOf(m.State)))
+	case !running.Has(holder.ID):
+		return say(m, "holder-silent", holder, running)
+	}
+	return m.Run.Lang.Get("journals.status." + key)
+}
+
+// WhyUncommitted also names the JournalNodes that the NameNode does not even ask.
+func (p *Presenter) WhyUncommitted(run *view.Run, st *trace.State, active *trace.Node, i consensus.Index) []string {
+	sentences := p.Presenter.WhyUncommitted(run, st, active, i)
+	if skipped := active.Replicas[consensus.FencedReplicas]; skipped.Len() > 0 {
+		sentences = append(sentences, say(shape.Moment{Run: run, State: st}, "skips", active, skipped))
+	}
+	return sentences
+}

@@ -1,0 +1,177 @@
+package hdfs
+
+import (
+	"math"
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/view"
+	"parley/web/render/picture/cluster"
+	"parley/web/render/picture/display"
+	"parley/web/render/picture/rows"
+)
+
+// Plan returns ZooKeeper above the NameNodes, and those above a row for each JournalNode, whatever the stage.
+func (*Presenter) Plan(*view.Scene, *trace.State) cluster.Plan { return plan{} }
+
+type plan struct{}
+
+// layout implements cluster.Layout.
+type layout struct {
+	rows.Base
+	log        editLog
+	table      display.Box // the JournalNodes' cells, and the labels of the segments
+	left       float64     // of the JournalNodes' promises
+	lineHeight float64
+}
+
+// Arrange leaves a channel between the JournalNodes and their cells, through which both NameNodes reach every row.
+func (plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
+	const headHeight, rowHeight = 166, 35 // at scale 1
+	journals := float64(max(space.Nodes-int(firstJournal)+1, 1))
+	needed := headHeight + min(journals, 5)*rowHeight + 6
+	scale := display.Clamp(min(d.W/600, d.H/needed), 1, 1.8)
+	unit, width := min(scale, d.H/needed), min(d.W*.985, 680*scale)
+	spare := min(d.H-needed*unit, 80*unit)
+	left, top := (d.W-width)/2, (d.H-needed*unit-spare)/2
+	step := (min(journals, 5)*rowHeight*unit + spare*.3) / journals
+	rowsTop := top + headHeight*unit + spare*.7
+
+	l := &layout{Base: rows.Base{Drawing: d, Scale: scale}, lineHeight: 14 * unit}
+	l.table = display.Box{X: left + width*.32, Y: rowsTop - 16*unit, W: width * .68, H: journals*step + 19*unit}
+	l.Columns = int(display.Clamp(l.table.W/(64*scale), 5, 7))
+	l.NodeRadius, l.RadiusX, l.RadiusY = min(15*unit, max(step*.4, 8*unit)), width/2, d.H/2
+	l.Center = display.Pt(d.W/2, top+90*unit+spare*.3)
+	journalX, reach := left+width*.235, l.NodeRadius+cluster.OutlineGap
+	l.left = max(left, journalX-reach-76*scale)
+	for i := range space.Nodes {
+		var p, center, size display.Point
+		switch id := consensus.NodeID(i + 1); {
+		case id == zooKeeper:
+			p, size = display.Pt(d.W/2, top+22*unit), display.Pt(min(width*.18, 90*scale), 2*l.lineHeight)
+			center = display.Pt(p.X+reach+size.X/2, p.Y)
+		case id < firstJournal:
+			p, size = display.Pt(d.W/2+sideOf(id)*min(width*.125, 62*scale), l.Center.Y), display.Pt(min(width*.3, 104*scale), 3*l.lineHeight)
+			center = display.Pt(p.X+sideOf(id)*(reach+size.X/2), p.Y)
+		default:
+			p, size = display.Pt(journalX, rowsTop+(float64(id-firstJournal)+.5)*step), display.Pt(l.table.W, step*.8)
+			center = display.Pt(l.table.Center().X, p.Y)
+		}
+		l.Nodes, l.Cards = append(l.Nodes, p), append(l.Cards, display.BoxAround(center, size))
+	}
+	corners := display.Box{X: left, Y: top + 2*unit, W: width, H: l.Center.Y - top - 22*unit}
+	if width >= 580*scale { // the clients can pass the NameNodes' cards
+		corners.H = l.table.Y - corners.Y - 4*unit
+	}
+	l.placeClients(space.Clients, corners)
+	l.MoveDown(space.Top)
+	l.table.Y += space.Top
+	return l
+}
+
+// sideOf returns -1 for the NameNode on the left, and 1 for the other.
+func sideOf(nameNode consensus.NodeID) float64 {
+	if nameNode == nameNodes[0] {
+		return -1
+	}
+	return 1
+}
+
+// placeClients puts the clients at the left and right edges of an area in turn.
+func (l *layout) placeClients(count int, area display.Box) {
+	width, step := min(100*l.Scale, area.W*.25), area.H/float64(max((count+1)/2, 1))
+	height := min(22*l.Scale, step*.9)
+	l.ClientHalfSide, l.HistoryHeight = height/2, step-height-7*l.Scale
+	for i := range count {
+		x, y := area.X+float64(i%2)*(area.W-width), area.Y+float64(i/2)*step
+		plate, history := display.Box{X: x + width*.1, Y: y, W: width * .8, H: height}, display.Box{}
+		if l.HistoryHeight >= 34*l.Scale {
+			history = display.Box{X: x, Y: y + height + 7*l.Scale, W: width, H: 22 * l.Scale}
+		}
+		l.Clients, l.ClientBoxes, l.Plates = append(l.Clients, plate.Center()), append(l.ClientBoxes, history), append(l.Plates, plate)
+	}
+}
+
+// cellsBox returns the place of some adjacent cells of a JournalNode.
+func (l *layout) cellsBox(id consensus.NodeID, column, count int) display.Box {
+	b, step := l.Cards[id-1], l.table.W/float64(l.Columns)
+	b.X, b.W = b.X+(float64(column)+.08)*step, (float64(count)-.16)*step
+	return b
+}
+
+// captionBox returns the place of the lines beside a node.
+func (l *layout) captionBox(id consensus.NodeID) display.Box {
+	b := l.Cards[id-1]
+	if id >= firstJournal {
+		b.X, b.W = l.left, max(0, l.Nodes[id-1].X-l.NodeRadius-4*l.Scale-l.left)
+	}
+	return b
+}
+
+// Route returns the path of messages. All those of a JournalNode pass through the channel.
+func (l *layout) Route(from, to consensus.NodeID) cluster.Lane {
+	switch {
+	case max(from, to) < firstJournal:
+		return l.DirectLane(from, to)
+	case from > to:
+		return l.Route(to, from).Reversed()
+	}
+	p := l.Nodes[from-1]
+	edge := func(center, toward display.Point) display.Point {
+		return center.Add(toward.Sub(center).Unit().Times(l.NodeRadius + 2))
+	}
+	if to.IsClient() {
+		plate := l.Plates[to-consensus.ClientFirst]
+		end := display.Pt(plate.Center().X+math.Copysign(plate.W/2, l.Center.X-plate.X), plate.Center().Y)
+		control := display.Pt(p.X+(end.X-p.X)/4, p.Y-3*l.lineHeight) // between ZooKeeper and the captions
+		return cluster.Lane{From: edge(p, control), Control: control, To: end}
+	}
+	q := l.Nodes[to-1].Add(display.Pt(l.NodeRadius+2, 0))
+	control := display.Pt(l.table.X, (p.Y+q.Y)/2)
+	if from < firstJournal {
+		control = display.Pt(q.X+(l.table.X-q.X)*.3, l.table.Y-1.5*l.lineHeight)
+	}
+	return cluster.Lane{From: edge(p, control), Control: control, To: q}
+}
+
+// DrawLink omits the ordinary links that are never or rarely used: those without a NameNode.
+func (l *layout) DrawLink(style display.Style, a, b consensus.NodeID) {
+	if isNameNode(a) != isNameNode(b) || l.HasLinkOverrides(a, b) {
+		l.Base.DrawLink(style, a, b)
+	}
+}
+
+// PlaceWalls bars each link of a NameNode that the partition cuts. Links that run close together share a wall.
+func (l *layout) PlaceWalls(st *trace.State) (walls []cluster.Wall) {
+	var centers []display.Point
+	journals := journalsOf(st).Members()
+	for _, from := range nameNodes {
+		reachesJournal := slices.ContainsFunc(journals, func(id consensus.NodeID) bool { return !st.Partitioned(from, id) })
+		for i := range st.Nodes {
+			to := st.Nodes[i].ID
+			lane, ok := l.Lane(from, to)
+			if !ok || !st.Partitioned(from, to) {
+				continue
+			}
+			center, across := lane.PointAt(.5), lane.DirectionAt(.5).TurnRight()
+			switch {
+			case to >= firstJournal && reachesJournal:
+				center, across = lane.To.Add(display.Pt(cluster.WallHalfWidth, 0)), display.Pt(0, 1)
+			case to >= firstJournal:
+				center, across = lane.PointAt(.12), lane.DirectionAt(.12).TurnRight()
+			case isNameNode(to):
+				center = l.Center
+			}
+			if slices.ContainsFunc(centers, func(p display.Point) bool { return p.DistanceTo(center) < l.NodeRadius }) {
+				continue
+			}
+			var line []display.Point
+			for f := -1.; f <= 1; f += .25 {
+				line = append(line, center.Add(across.Times(f*l.NodeRadius)))
+			}
+			centers, walls = append(centers, center), append(walls, cluster.Wall{Pieces: [][]display.Point{line}})
+		}
+	}
+	return walls
+}

@@ -1,0 +1,53 @@
+package hdfs
+
+import (
+	"strconv"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/view"
+	"parley/web/render/text/inspect"
+	"parley/web/render/text/shape"
+	"parley/web/render/text/wording"
+)
+
+// segmented is the shape of a log that is stored apart from its writer, and may have holes.
+type segmented struct{ shape.Shape }
+
+func (p *Presenter) Shape(run *view.Run) shape.Shape { return &segmented{p.Presenter.Shape(run)} }
+
+func (s *segmented) Traits() shape.Traits {
+	traits := s.Shape.Traits()
+	traits.HasNextIndex, traits.LeaderOverrules, traits.StageShowsLogs = false, false, true
+	return traits
+}
+
+// Len is 0 for a NameNode that is down, because it kept its edits in memory.
+func (s *segmented) Len(m shape.Moment, n *trace.Node) consensus.Index {
+	if isNameNode(n.ID) && !n.Up {
+		return 0
+	}
+	return s.Shape.Len(m, n)
+}
+
+// DescribeDecision counts only the JournalNodes' copies.
+func (*segmented) DescribeDecision(m shape.Moment, d *view.Decision) string {
+	edit, journals := commitAt(m, d.LogIndex).edit, journalsOf(m.State)
+	if !edit.Client.IsClient() {
+		return ""
+	}
+	holders := view.NodesWithEntry(m.State, edit, d.LogIndex).Intersect(journals)
+	return m.Run.Lang.Get("journals.committed", "command", wording.HeadlineCommand(m.Run, edit),
+		"n", strconv.Itoa(holders.Len()), "nodes", strconv.Itoa(journals.Len()))
+}
+
+func (*segmented) Promises(m shape.Moment, n *trace.Node) []string {
+	if isNameNode(n.ID) {
+		return nil
+	}
+	text, _ := status(m, n)
+	return []string{text}
+}
+
+// Compare compares only epochs: a JournalNode never looks at its caller's log.
+func (*Presenter) Compare(r inspect.Request) [][3]string { return [][3]string{r.Terms()} }
