@@ -28,7 +28,7 @@ NODE = env -i 'PATH=$$PATH' 'HOME=$$HOME' '$$($(GO) env GOROOT)/lib/wasm/go_js_w
 COMPONENTS := $(patsubst %.vugu,%_gen.go,$(wildcard web/app/components/*.vugu web/app/components/*/*.vugu))
 
 .PHONY: help run build site release tidy test test-all test-extended test-race test-js soak check lint format biome vet vulncheck \
-	lighthouse generated imports bench newest size clean experiments pictures generate need-go need-node need-npm need-chromium need-browsers need-rust need-zookeeper need-redis need-kafka need-firewall need-memcached raft-rust
+	lighthouse generated imports bench newest size clean experiments pictures generate need-go need-node need-npm need-chromium need-browsers need-rust need-zookeeper need-redis need-kafka need-hadoop need-firewall need-memcached raft-rust
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -121,10 +121,11 @@ test-js: need-go need-node
 	@node --test --test-reporter=dot npm/figure.test.mjs
 
 # Packages run one at a time, because the load tests of the relay need the machine to themselves.
-soak: $(E2E_NPM) worker need-browsers need-rust need-zookeeper need-redis need-kafka need-memcached ## run the long tests too: more random faults, many rooms, ten thousand classes, random visitors, hibernation, ZooKeeper, Redis, Kafka, an attack
+soak: $(E2E_NPM) worker need-browsers need-rust need-zookeeper need-redis need-kafka need-hadoop need-memcached ## run the long tests too: more random faults, many rooms, ten thousand classes, random visitors, hibernation, ZooKeeper, Redis, Kafka, Hadoop, an attack
 	PARLEY_SOAK="100 2m" $(GO) test -count=1 -p 1 -timeout 2h ./...
 	$(EXAMPLES) -count=1 -timeout 1h ./...
-	PARLEY_KAFKA="$${PARLEY_KAFKA:-$(CURDIR)/build/kafka/*}" $(REAL_SYSTEMS) -count=1 -p 1 -timeout 2h ./...
+	PARLEY_KAFKA="$${PARLEY_KAFKA:-$(CURDIR)/build/kafka/*}" PARLEY_HADOOP="$${PARLEY_HADOOP:-$(CURDIR)/build/hadoop/*}" \
+		$(REAL_SYSTEMS) -count=1 -p 1 -timeout 2h ./...
 	PARLEY_ATTACK=10m $(GO) test -count=1 -v -run TestAttack -timeout 30m ./server
 
 # build/worker holds the Cloudflare Worker, ready to deploy or to run locally. Only
@@ -293,6 +294,12 @@ need-kafka: need-firewall
 	@[ "$$(uname)" != Linux ] || [ -n "$$PARLEY_KAFKA" ] || { \
 		.ci/need mvn maven "to download Kafka (or give its class path in PARLEY_KAFKA)" && rm -rf build/kafka && \
 		mvn -q -f realsystems/kafka/pom.xml dependency:copy-dependencies -DoutputDirectory="$(CURDIR)/build/kafka"; }
+
+need-hadoop: need-firewall
+	@[ "$$(uname)" != Linux ] || .ci/need javac default-jdk-headless "to compile a client for Hadoop"
+	@[ "$$(uname)" != Linux ] || [ -n "$$PARLEY_HADOOP" ] || { \
+		.ci/need mvn maven "to download Hadoop (or give its class path in PARLEY_HADOOP)" && rm -rf build/hadoop && \
+		mvn -q -f realsystems/hdfs/pom.xml dependency:copy-dependencies -DoutputDirectory="$(CURDIR)/build/hadoop"; }
 
 need-firewall:
 	@why="to cut the links between real servers"; [ "$$(uname)" != Linux ] || \

@@ -1,0 +1,24 @@
+<!-- The release of Hadoop that make soak runs. -->
+<project>
+  <modelVersion>4.0.0</modelVersion>
+  <groupId>parley</groupId>
+  <artifactId>real-hadoop</artifactId>
+  <version>3.4.2</version>
+  <dependencies>
+    <dependency>
+      <groupId>org.apache.hadoop</groupId>
+      <artifactId>hadoop-hdfs</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.hadoop</groupId>
+      <artifactId>hadoop-common</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.hadoop</groupId>
+      <artifactId>hadoop-hdfs-client</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+  </dependencies>
+</project>
