@@ -179,7 +179,7 @@ func newFuzzFlags(o *fuzzOptions) *pflag.FlagSet {
 	f.DurationVar(&o.timeLimit, "for", 30*time.Second, "give up after this much `TIME`")
 	f.IntVar(&o.byzantineNodes.Count, "byzantine", 0, "number of Byzantine nodes")
 	f.Func("lie", "`NAME` of a Byzantine behavior to use (default: all); implies at least one Byzantine node", o.addLie)
-	f.BoolVar(&o.allowWipes, "wipes", false, "also wipe disks, which voids every algorithm's guarantees")
+	f.BoolVar(&o.allowWipes, "wipes", false, "also wipe disks, which voids most algorithms' guarantees")
 	f.Uint64Var(&o.seed, "seed", 1, "seed of the fuzzer")
 	return f
 }
