@@ -135,42 +135,43 @@ func (l *layout) Route(from, to consensus.NodeID) cluster.Lane {
 	return cluster.Lane{From: edge(p, control), Control: control, To: q}
 }
 
-// DrawLink omits the ordinary links that are never or rarely used: those without a NameNode.
+// DrawLink omits the links that are rarely used. In a partition it stresses the others, which then show who is on which side.
 func (l *layout) DrawLink(style display.Style, a, b consensus.NodeID) {
+	if len(l.State.Groups) > 0 {
+		style.Stroke, style.Width = l.Dim, 1.5
+	}
 	if isNameNode(a) != isNameNode(b) || l.HasLinkOverrides(a, b) {
 		l.Base.DrawLink(style, a, b)
 	}
 }
 
-// PlaceWalls bars each link of a NameNode that the partition cuts. Links that run close together share a wall.
+// PlaceWalls separates the neighbors that the partition does, and bars the way of a NameNode that reaches no JournalNode.
 func (l *layout) PlaceWalls(st *trace.State) (walls []cluster.Wall) {
-	var centers []display.Point
+	add := func(from, to display.Point) {
+		line := make([]display.Point, int(from.DistanceTo(to)/cluster.WallHalfWidth)+2)
+		for i := range line {
+			line[i] = display.Lerp(from, to, float64(i)/float64(len(line)-1))
+		}
+		walls = append(walls, cluster.Wall{Pieces: [][]display.Point{line}})
+	}
+	bar := func(from, to consensus.NodeID, position float64) {
+		if lane, ok := l.Lane(from, to); ok && st.Partitioned(from, to) {
+			center, half := lane.PointAt(position), lane.DirectionAt(position).TurnRight().Times(l.NodeRadius)
+			add(center.Sub(half), center.Add(half))
+		}
+	}
 	journals := journalsOf(st).Members()
+	bar(nameNodes[0], nameNodes[1], .5)
 	for _, from := range nameNodes {
-		reachesJournal := slices.ContainsFunc(journals, func(id consensus.NodeID) bool { return !st.Partitioned(from, id) })
-		for i := range st.Nodes {
-			to := st.Nodes[i].ID
-			lane, ok := l.Lane(from, to)
-			if !ok || !st.Partitioned(from, to) {
-				continue
-			}
-			center, across := lane.PointAt(.5), lane.DirectionAt(.5).TurnRight()
-			switch {
-			case to >= firstJournal && reachesJournal:
-				center, across = lane.To.Add(display.Pt(cluster.WallHalfWidth, 0)), display.Pt(0, 1)
-			case to >= firstJournal:
-				center, across = lane.PointAt(.12), lane.DirectionAt(.12).TurnRight()
-			case isNameNode(to):
-				center = l.Center
-			}
-			if slices.ContainsFunc(centers, func(p display.Point) bool { return p.DistanceTo(center) < l.NodeRadius }) {
-				continue
-			}
-			var line []display.Point
-			for f := -1.; f <= 1; f += .25 {
-				line = append(line, center.Add(across.Times(f*l.NodeRadius)))
-			}
-			centers, walls = append(centers, center), append(walls, cluster.Wall{Pieces: [][]display.Point{line}})
+		bar(from, zooKeeper, .5)
+		if !slices.ContainsFunc(journals, func(to consensus.NodeID) bool { return !st.Partitioned(from, to) }) {
+			bar(from, firstJournal, .12)
+		}
+	}
+	for _, id := range journals {
+		if id > firstJournal && st.Partitioned(id-1, id) {
+			between := display.Lerp(l.Nodes[id-2], l.Nodes[id-1], .5)
+			add(display.Pt(l.left, between.Y), display.Pt(between.X+l.NodeRadius, between.Y))
 		}
 	}
 	return walls

@@ -104,7 +104,8 @@ func (l *layout) writeCaption(lines []line, b display.Box, isLeftOfNode bool) {
 		x, align = b.X+b.W, display.End
 	}
 	for i, line := range lines {
-		if text, size := display.Fit(line.text, b.W/display.BoldWidthFactor, l.LabelSize()+1); text != "" {
+		size := display.FittedSize(line.text, b.W/display.BoldWidthFactor, min(l.LabelSize()+1, max(l.lineHeight, 9)))
+		if text := display.Shorten(line.text, b.W, size, display.Sans); text != "" {
 			y := b.Center().Y + (float64(i)-float64(len(lines)-1)/2)*l.lineHeight + size*.35
 			l.Label(display.Style{Fill: line.ink, FontSize: uint8(size), Bold: line.isBold, Align: align}, x, y, text)
 		}
