@@ -186,7 +186,7 @@ func TestAFailedWriteMayAppear(t *testing.T) {
 	}
 }
 
-// The schedule is that of Hadoop's testRecoverAfterIncompleteRecovery.
+// The schedule is that of Hadoop's test of a recovery after an incomplete one.
 func TestAnEarlierRecoveryBeatsALongerCopy(t *testing.T) {
 	for absent, want := range map[consensus.NodeID][]string{j1: {"1-4", "1-4 5-5?", "1-4 5-5?"}, j2: {"1-4 5-5?", "1-4?", "1-4 5-5?"}} {
 		c := newCluster(t)
@@ -207,7 +207,7 @@ func TestAnEarlierRecoveryBeatsALongerCopy(t *testing.T) {
 	}
 }
 
-// The schedule is like that of Hadoop's testNewerVersionOfSegmentWins.
+// The schedule is like that of Hadoop's test that the newer version of a segment wins.
 func TestANewerWriterBeatsAnEarlierRecovery(t *testing.T) {
 	c := newCluster(t)
 	c.alsoLose(kindJournal, j2, j3)
