@@ -10,6 +10,7 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/text/inspect"
 	"parley/web/render/text/narrate"
+	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
 	"parley/web/texts"
 )
@@ -58,7 +59,7 @@ func Story(run *view.Run, outcome Outcome) (Files, []view.Cursor) {
 	header, first := firstStep(run, &outcome)
 	steps = slices.Insert(steps, 0, first)
 	steps = appendEnding(steps, run, &outcome)
-	stepsText, sections, cursors := formatSteps(steps)
+	stepsText, sections, cursors := formatSteps(run, steps)
 	return Files{stepsFile: stepsText, "run.txt": outcome.Script, run.Lang.Code() + ".txt": header + sections}, cursors
 }
 
@@ -93,7 +94,7 @@ func appendEnding(steps []storyStep, run *view.Run, outcome *Outcome) []storySte
 }
 
 // formatSteps returns the contents of lesson.txt, the sections of the texts, and the cursor of each step.
-func formatSteps(steps []storyStep) (stepsText, sectionsText string, cursors []view.Cursor) {
+func formatSteps(run *view.Run, steps []storyStep) (stepsText, sectionsText string, cursors []view.Cursor) {
 	var stepLines, sections strings.Builder
 	stepLines.WriteString("lesson 1 raft\n")
 	cursors = make([]view.Cursor, len(steps))
@@ -101,7 +102,7 @@ func formatSteps(steps []storyStep) (stepsText, sectionsText string, cursors []v
 		name := "s" + strconv.Itoa(i)
 		gap := s.end.T - cursors[max(0, i-1)].T
 		stepLines.WriteString("\ntell " + name + "\n  when " + strconv.FormatInt(int64(gap), 10) + "ns passed\n")
-		if i == 0 {
+		if i == 0 && !shape.Of(run).Traits().StageShowsLogs {
 			stepLines.WriteString("  show logs\n")
 		}
 		cursors[i] = s.end
