@@ -158,12 +158,16 @@ func TestACostlyStepEndsTheRun(t *testing.T) {
 		if p.Store == consensus.StoreRegisters { // a restart has no log to replay
 			continue
 		}
-		size := strconv.Itoa(p.NodesMin()) // the last node stores the log
+		size := strconv.Itoa(p.NodesMin())
+		restarted := " n" + size + "\n" // the last node stores the log
 		setup := "nodes " + size + "\n"
-		if p.Name == "redis" { // by default, it restarts empty
+		switch p.Name {
+		case "redis": // by default, it restarts empty
 			setup += "option appendonly on\noption appendfsync always\n"
+		case "hdfs": // only NameNodes apply the log
+			restarted = " n2\n"
 		}
-		l := newLab(t, strings.NewReplacer("nodes 1\n", setup, " n1\n", " n"+size+"\n").Replace(costlyScript(p.Name, 400)), 1)
+		l := newLab(t, strings.NewReplacer("nodes 1\n", setup, " n1\n", restarted).Replace(costlyScript(p.Name, 400)), 1)
 		if l.room.world.RunUntil(6*consensus.Second, 0); l.room.world.HaltReason() != consensus.TooMuchWorkText {
 			t.Errorf("%s: the run is at %v, and was halted with %q", p.Name, l.room.world.Now(), l.room.world.HaltReason())
 		}

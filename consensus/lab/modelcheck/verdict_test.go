@@ -23,7 +23,9 @@ func TestNoClusterIsSafeWithoutASafetyRule(t *testing.T) {
 			if p.Leadership == consensus.LeaderNone {
 				bounds.Timeouts = 0
 			}
-			x, err := modelcheck.New(setup(p.Name, r.ID), bounds)
+			s := setup(p.Name, r.ID)
+			s.Nodes = max(s.Nodes, p.NodesMin())
+			x, err := modelcheck.New(s, bounds)
 			if err != nil {
 				if refused++; !strings.Contains(err.Error(), "use fuzzing instead") {
 					t.Errorf("%s: %v", r.ID, err)

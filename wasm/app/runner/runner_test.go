@@ -305,7 +305,7 @@ func TestReadyListsAlgorithmsAndMachines(t *testing.T) {
 		t.Fatalf("said %v", said)
 	}
 	known := catalog.Known()
-	if want := "parley raft/1 multipaxos/1 synod/1 caspaxos/1 zab/1 tendermint/1 kafka/1 redis/1 primary-backup/1 quorum/1"; ready.Build != want || len(ready.Machines) != len(known.Machines) {
+	if want := "parley raft/1 multipaxos/1 synod/1 caspaxos/1 zab/1 tendermint/1 kafka/1 hdfs/1 redis/1 gfs/1 primary-backup/1 quorum/1"; ready.Build != want || len(ready.Machines) != len(known.Machines) {
 		t.Errorf("the build is %q with %d machines, want %q with %d", ready.Build, len(ready.Machines), want, len(known.Machines))
 	}
 }
