@@ -41,7 +41,8 @@ func (r *Room) addWorldDeadlines(next *earliestTime) {
 			next.add(at)
 		}
 	}
-	if until := r.waitDeadline(); until != 0 {
+	isWaitPaused := r.state == frame.Paused && r.currentWork == nil // only the wait for a tab runs out during a pause
+	if until := r.waitDeadline(); until != 0 && !isWaitPaused {
 		next.add(until)
 	}
 	switch {
@@ -65,7 +66,7 @@ func (r *Room) addBroadcastDeadlines(next *earliestTime) {
 	case r.latenciesChanged && r.head.Pace == 0:
 		next.add(r.lastBroadcast + latencyInterval)
 	}
-	if at, found := r.questions.nextBroadcast(); found {
+	if at, found := r.nextQuestionsBroadcast(); found {
 		next.add(at)
 	}
 }

@@ -78,11 +78,8 @@ func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *frame.Hell
 	c.deadline, c.frameBucket = 0, 0
 	c.noteAlive(now)
 	m.conn = c
-	if r.unattended && r.questions.deadline != 0 {
-		r.questions.deadline += now - r.unattendedSince // nobody could answer meanwhile
-		if r.questions.excusedDeadline != 0 {
-			r.questions.excusedDeadline += now - r.unattendedSince
-		}
+	if r.unattended {
+		r.questions.extendCountdown(now - r.unattendedSince) // nobody could answer meanwhile
 	}
 	if r.unattended && r.isReading() {
 		r.questions.readingUntil += now - r.unattendedSince

@@ -50,17 +50,24 @@ func TestManualDeliveryIsAPause(t *testing.T) {
 	}
 }
 
-// A question that nobody answers delays a move, but does not block it.
-func TestManualDeliveryWithQuestions(t *testing.T) {
+func TestManualDeliveryAsksNoQuestions(t *testing.T) {
 	l, tabs := class(t, "nodes 5\n", 7)
 	ada := tabs[0]
 	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 	ada.conduct(frame.Play, 0, 0)
-	for _, line := range []string{"manual", "timeout n1", "deliver-all", "deliver-all"} {
+	l.waits(ada)
+	for _, line := range []string{"manual", "timeout n1", "timeout n1", "deliver-all", "deliver-all"} {
 		ada.act(line)
-		l.until(frame.AnswerMillisMax*Millisecond + 5*Second)
+		if l.until(5 * Second); len(ada.asked.List) > 0 || ada.asked.MillisLeft > 0 {
+			t.Fatalf("after %q, the room asks %+v", line, ada.asked)
+		}
 	}
-	if asked := l.room.questions.lastNumber; asked == 0 || !l.room.roleOf(1).IsLeader {
-		t.Errorf("after %d questions, N1 is %+v", asked, l.room.roleOf(1))
+	if !l.room.roleOf(1).IsLeader {
+		t.Errorf("N1 is %+v", l.room.roleOf(1))
+	}
+	ada.act("automatic")
+	ada.act("timeout n2")
+	if l.until(5 * Second); len(ada.asked.List) == 0 {
+		t.Error("the room asks nothing with automatic delivery")
 	}
 }

@@ -82,6 +82,9 @@ func (r *Room) realTimeUntil(t consensus.Time) RealTime {
 func (r *Room) advanceClock(now RealTime) {
 	elapsed := now - r.targetUpdatedAt
 	r.now, r.targetUpdatedAt = now, now
+	if r.state == frame.Paused && !r.unattended { // connectMember makes up for the time without members
+		r.questions.extendCountdown(elapsed)
+	}
 	if !r.isRunning() || elapsed <= 0 || r.skipsIdle && r.world.Idle() || r.waitsForMove() {
 		return
 	}

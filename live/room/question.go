@@ -104,13 +104,28 @@ func (r *Room) trackElections(e *trace.Event) {
 	}
 }
 
+// asksAboutRun reports whether events raise questions. With manual delivery, the members decide what happens next, so
+// there is nothing to predict. A lesson still asks its own questions.
+func (r *Room) asksAboutRun() bool { return r.questionMode != frame.AsksNever && !r.world.IsManual() }
+
+// withdraw removes the questions that events have raised.
+func (qs *questions) withdraw() {
+	before := len(qs.list)
+	qs.list = slices.DeleteFunc(qs.list, func(q question) bool { return q.Kind != frame.QuestionFromLesson })
+	qs.changed = qs.changed || len(qs.list) < before
+	clear(qs.rivalRequests[:])
+}
+
 // updateQuestions raises, closes and answers questions after an event.
 func (r *Room) updateQuestions(e *trace.Event) {
+	if e.Kind == trace.Manual {
+		r.questions.withdraw()
+	}
 	if !e.Node.IsNode() {
 		return
 	}
 	r.trackElections(e)
-	if r.questionMode == frame.AsksNever {
+	if !r.asksAboutRun() {
 		return
 	}
 	switch e.Kind {
@@ -327,7 +342,7 @@ func (r *Room) onReply(e *trace.Event) {
 // if there is no such write.
 func (r *Room) survivalQuestion(a *scenario.Action) *question {
 	hasTrustedLeader := r.protocol.Leadership == consensus.LeaderElected || r.protocol.Leadership == consensus.LeaderAppointed
-	if r.questionMode == frame.AsksNever || r.lesson != "" || !hasTrustedLeader {
+	if !r.asksAboutRun() || r.lesson != "" || !hasTrustedLeader {
 		return nil
 	}
 	if a.Kind != scenario.Crash || !r.roleOf(a.Node).IsLeader {
@@ -456,18 +471,19 @@ func (r *Room) questionsFor(m *member) frame.Questions {
 	return f
 }
 
-// nextBroadcast returns when the questions are to be sent again, or false if only a change makes that necessary.
-func (qs *questions) nextBroadcast() (RealTime, bool) {
+// nextQuestionsBroadcast returns when the questions are to be sent again, or false if only a change makes that necessary.
+func (r *Room) nextQuestionsBroadcast() (RealTime, bool) {
+	qs := &r.questions
 	if qs.changed {
 		return qs.lastSentAt + questionsInterval, true
 	}
-	return qs.lastSentAt + countdownInterval, qs.deadline != 0
+	return qs.lastSentAt + countdownInterval, qs.deadline != 0 && r.state != frame.Paused
 }
 
 // broadcastQuestions sends everybody the questions if it is time for that.
 func (r *Room) broadcastQuestions(now RealTime) {
 	questions := &r.questions
-	if dueAt, found := questions.nextBroadcast(); !found || now < dueAt {
+	if dueAt, found := r.nextQuestionsBroadcast(); !found || now < dueAt {
 		return
 	}
 	questions.changed, questions.lastSentAt = false, now

@@ -581,3 +581,42 @@ func TestQuestionsAboutAppointedLeaders(t *testing.T) {
 		}
 	}
 }
+
+func TestPauseStopsTheCountdown(t *testing.T) {
+	l, tabs := class(t, "nodes 5\n", 60)
+	ada := tabs[0]
+	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
+	ada.conduct(frame.Play, 0, 0)
+	l.waits(ada)
+	l.until(5 * Second)
+	expectLeft := func(when string, seconds float64) {
+		t.Helper()
+		isClosed := func(q frame.Question) bool { return !q.Open }
+		left := float64(ada.asked.MillisLeft) / 1000
+		if left < seconds-1 || left > seconds || slices.ContainsFunc(ada.asked.List, isClosed) {
+			t.Fatalf("%s, the room asks %+v, want about %v s left", when, ada.asked, seconds)
+		}
+	}
+	ada.conduct(frame.Pause, 0, 0)
+	l.until(Minute)
+	expectLeft("in the pause", 15)
+	if at, found := l.room.NextTickTime(); found {
+		t.Errorf("the paused room wants to wake up at %v", at)
+	}
+
+	l.kill()
+	l.until(10 * Second)
+	for _, x := range tabs {
+		x.connect()
+		l.until(2 * reconnectGrace)
+	}
+	expectLeft("after a restart", 15)
+
+	ada.conduct(frame.Play, 0, 0)
+	l.until(Second)
+	expectLeft("after the pause", 15)
+	l.until(15 * Second)
+	if !slices.ContainsFunc(ada.asked.List, func(q frame.Question) bool { return len(q.Missed) > 0 }) {
+		t.Errorf("the countdown has not run out: %+v", ada.asked)
+	}
+}

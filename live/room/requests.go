@@ -102,14 +102,19 @@ func checkConnected(m *member) error {
 	return nil
 }
 
-// controlTime plays, pauses or steps.
+// controlTime plays, pauses or steps. Step ends the wait for answers, and so does Play, unless it ends a pause.
 func (r *Room) controlTime(verb frame.Verb) error {
 	if r.state == frame.Over {
 		return errRunFull
 	}
 	r.stepping = false
-	if verb != frame.Pause {
+	if verb == frame.Step || verb == frame.Play && r.state != frame.Paused {
 		r.closeQuestions()
+	}
+	if r.questions.deadline != 0 {
+		r.questions.changed = true // all screens stop or resume at the same second
+	}
+	if verb != frame.Pause {
 		r.endReading()
 	}
 	switch verb {

@@ -12,7 +12,7 @@ import (
 
 // When the World waits, everybody in the room waits with it. It waits for tabs that run a node, for members who
 // were asked a question, and for a lesson (lesson.go). Each wait ends at waitDeadline. For a question, the World first runs
-// up to questionStopTime. Then the time for the answers begins (updateAnswerTimer).
+// up to questionStopTime. Then the time for the answers begins (updateAnswerTimer). It stands still while the room is paused.
 
 // freeWait is the part of each wait for a tab that costs no credit. The room has a credit of milliseconds for longer
 // waits, which comes back slowly. So a slow tab cannot slow down the run for long.
@@ -64,7 +64,7 @@ func (r *Room) questionDeadline() (until RealTime) {
 
 // answerDeadline returns until when the World waits for the answer of a member.
 func (r *Room) answerDeadline(m *member) RealTime {
-	if m.conn == nil {
+	if m.conn == nil && r.state != frame.Paused { // phones fall asleep during a long pause
 		return min(r.questions.deadline, m.disconnectedAt+reconnectGrace)
 	}
 	return r.questions.deadline
@@ -225,6 +225,17 @@ func (r *Room) setAnswerDeadline(deadline RealTime) {
 	r.questions.deadline = deadline
 	r.questions.changed = true
 	r.resetTarget()
+}
+
+// extendCountdown adds a span that does not count to the time for answers, if that has begun.
+func (qs *questions) extendCountdown(span RealTime) {
+	if qs.deadline == 0 {
+		return
+	}
+	qs.deadline += span
+	if qs.excusedDeadline != 0 {
+		qs.excusedDeadline += span
+	}
 }
 
 // closeQuestions closes the questions for which the World has waited, and excuses those who have not answered.

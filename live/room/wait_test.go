@@ -192,8 +192,13 @@ func TestTabResponseTimeout(t *testing.T) {
 		"she is an owner": {waits: Second, before: func(_ *lab, ada, fay *tab) {
 			ada.ask(frame.Conduct{Verb: frame.MakeOwner, Member: fay.joined.Member})
 		}},
-		"the owner plays":  {then: func(_ *lab, ada, _ *tab) { ada.conduct(frame.Play, 0, 0) }, waits: Second, excused: true},
-		"the owner pauses": {then: func(_ *lab, ada, _ *tab) { ada.conduct(frame.Pause, 0, 0) }, waits: whole, excused: true},
+		"the owner plays": {then: func(_ *lab, ada, _ *tab) { ada.conduct(frame.Play, 0, 0) }, waits: Second, excused: true},
+		"the owner pauses": {waits: whole + 30*Second, excused: true, then: func(l *lab, ada, _ *tab) {
+			ada.conduct(frame.Pause, 0, 0)
+			l.pump()
+			l.until(30 * Second)
+			ada.conduct(frame.Play, 0, 0)
+		}},
 		"the owner plays while she is away": {waits: Second, then: func(_ *lab, ada, fay *tab) {
 			fay.lose()
 			ada.conduct(frame.Play, 0, 0)

@@ -152,10 +152,9 @@ func (r *Room) IsAnimating() bool {
 	if r.player.Phase() != player.Running {
 		return false
 	}
-	countsDown := r.Questions.MillisLeft > countdownMinMillis
 	playsPast := r.showsPast && r.player.IsPlaying()
 	catchesUp := !r.showsPast && r.player.T() < r.relayTime()
-	return countsDown || playsPast || catchesUp || r.isClockRunning()
+	return r.isCountingDown() || playsPast || catchesUp || r.isClockRunning()
 }
 
 // End returns the time that the room's run has reached.

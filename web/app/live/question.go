@@ -76,10 +76,40 @@ func (r *Room) awaitedQuestion() (best *frame.Question) {
 	return best
 }
 
-// ShownQuestion returns the question that this tab shows, or nil. A question that this member still has to answer
+// outcomeLifetime is how long a member who answers questions sees a closed one, in real time without pauses.
+const outcomeLifetime = 12 * consensus.Second
+
+// outcome identifies what a closed question shows. It changes when the run reveals the answer.
+type outcome struct {
+	runNumber, questionNumber uint32
+	right                     frame.Choice
+}
+
+// expiringOutcome returns the outcome of the current question, and how long it has been shown. It returns false if the
+// question stays: the teacher and the projector keep it for discussion, and a lesson replaces it with its next step.
+func (r *Room) expiringOutcome() (o outcome, age consensus.Duration, found bool) {
+	q := r.currentQuestion()
+	if q == nil || q.Open || q.Kind == frame.QuestionFromLesson || !r.Role().AnswersQuestions() {
+		return outcome{}, 0, false
+	}
+	if o = (outcome{r.Status.RunNumber, q.Number, q.Right}); o == r.shownOutcome {
+		age = r.shownOutcomeAge
+	}
+	return o, age, true
+}
+
+// ShownQuestion returns the question that this tab shows, or nil.
+func (r *Room) ShownQuestion() *frame.Question {
+	if _, age, _ := r.expiringOutcome(); age >= outcomeLifetime {
+		return nil
+	}
+	return r.currentQuestion()
+}
+
+// currentQuestion returns the question that matters most to this tab, or nil. One that this member still has to answer
 // comes first, then the latest open one, then the latest one. The projector and the teacher show the question that the
 // room waits for, and otherwise prefer questions for the whole class.
-func (r *Room) ShownQuestion() *frame.Question {
+func (r *Room) currentQuestion() *frame.Question {
 	var best *frame.Question
 	isAnswering := r.Role().AnswersQuestions()
 	for i := range r.Questions.List {
@@ -247,8 +277,23 @@ func secondsRoundedUp(millis uint32) int {
 // SecondsLeft returns the remaining time for answers, rounded up to whole seconds.
 func (r *Room) SecondsLeft() int { return secondsRoundedUp(r.Questions.MillisLeft) }
 
-// tickQuestions counts down the time for answers.
+// isCountingDown reports whether the time for answers, or for reading their outcome, is running.
+func (r *Room) isCountingDown() bool {
+	if r.Status.State == frame.Paused {
+		return false
+	}
+	_, age, found := r.expiringOutcome()
+	return r.Questions.MillisLeft > countdownMinMillis || found && age < outcomeLifetime
+}
+
+// tickQuestions counts down the time for answers, and for reading their outcome.
 func (r *Room) tickQuestions(elapsed consensus.Duration) {
+	if !r.isCountingDown() {
+		return
+	}
+	if o, age, found := r.expiringOutcome(); found {
+		r.shownOutcome, r.shownOutcomeAge = o, age+min(elapsed, consensus.Second) // a hidden tab reports all its time at once
+	}
 	before := r.Questions.MillisLeft
 	if before == 0 {
 		return

@@ -45,6 +45,9 @@ type Room struct {
 	answer        pendingAnswer
 	lastActionAge consensus.Duration // how long LastActionText has been shown, in real time
 
+	shownOutcome    outcome
+	shownOutcomeAge consensus.Duration // see outcomeLifetime
+
 	credential  credential
 	site        string // the argument of the latest Join
 	joinRequest uint32 // the request number of the latest Join; 0 if none was sent yet

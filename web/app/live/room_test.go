@@ -587,3 +587,39 @@ func TestMembership(t *testing.T) {
 		expect(t, "the membership after the tab "+step.name, r.Membership(), step.want)
 	}
 }
+
+func TestPauseStopsTheCountdown(t *testing.T) {
+	r, _ := joined(cleo, storage{})
+	r.Status.State, r.Questions.MillisLeft = frame.Paused, 5000
+	r.tickQuestions(consensus.Second)
+	expect(t, "seconds, moving", fmt.Sprint(r.SecondsLeft(), r.IsAnimating()), "5 false")
+}
+
+func TestAClosedQuestionLeavesThePhone(t *testing.T) {
+	const forever, lifetime = 100, int(outcomeLifetime / consensus.Second)
+	secondsShown := func(r *Room, q frame.Question) (seconds int) {
+		r.Receive(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{q}})
+		for ; seconds < forever && r.ShownQuestion() != nil; seconds++ {
+			if r.IsAnimating() {
+				r.tickQuestions(consensus.Second)
+			}
+		}
+		expect(t, "moving afterwards", r.IsAnimating(), false)
+		return seconds
+	}
+	r, _ := joined(ben, storage{})
+	q := frame.Question{Number: 1, Kind: frame.QuestionWillAccept, Node: 2, Open: true}
+	expect(t, "open", secondsShown(r, q), forever)
+	q.Open = false
+	expect(t, "closed", secondsShown(r, q), lifetime)
+	q.Right = frame.Yes
+	expect(t, "revealed", secondsShown(r, q), lifetime)
+	expect(t, "sent again", secondsShown(r, q), 0)
+	r.Status.RunNumber++
+	expect(t, "in the next run", secondsShown(r, q), lifetime)
+	expect(t, "in a lesson", secondsShown(r, frame.Question{Number: 2, Kind: frame.QuestionFromLesson}), forever)
+	q.Number, r.Status.State = 3, frame.Paused
+	expect(t, "in a pause", secondsShown(r, q), forever)
+	teacher, _ := joined(anna, storage{})
+	expect(t, "for the teacher", secondsShown(teacher, q), forever)
+}

@@ -32,6 +32,7 @@ type controlState struct {
 	connection                            frame.ConnStatus
 	roomState                             frame.RoomState
 	secondsLeft, questions, openQuestions int
+	showsQuestion                         bool
 }
 
 // panelState is shown only by the components.
@@ -82,6 +83,7 @@ func (p *Page) Snapshot() Snapshot {
 	if r := p.Classroom.Room(); r != nil {
 		c.connection, c.roomState = r.Connection, r.Status.State
 		c.secondsLeft, c.questions = r.SecondsLeft(), len(r.Questions.List)
+		c.showsQuestion = r.ShownQuestion() != nil
 		for i := range r.Questions.List {
 			if r.Questions.List[i].Open {
 				c.openQuestions++
