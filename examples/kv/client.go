@@ -110,15 +110,13 @@ type counter struct {
 const counterBlock = 1024
 
 func openCounter(path string) (*counter, error) {
-	d, saved, err := openDisk(path)
+	var n uint64
+	d, _, err := openDisk(path, func(saved []byte) (err error) {
+		n, err = strconv.ParseUint(string(saved), 10, 32)
+		return err
+	})
 	if err != nil {
 		return nil, err
-	}
-	var n uint64
-	if len(saved) > 0 {
-		if n, err = strconv.ParseUint(string(saved), 10, 32); err != nil {
-			return nil, fmt.Errorf("read %s: %w", path, err)
-		}
 	}
 	return &counter{disk: d, last: n, reserved: n}, nil
 }

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strconv"
 	"time"
+
+	"parley/consensus"
 )
 
 const restartDelay = 10 * time.Second
@@ -31,12 +33,35 @@ func runCluster(c config) error {
 	if err != nil {
 		return err
 	}
+	if err := initIfNew(c, os.Args[1:]); err != nil {
+		return err
+	}
 	fmt.Printf(welcome, algorithms[c.engine].Protocol.Title, len(c.peers), dir, c.peers[0], c.peers[len(c.peers)-1], restartDelay)
 	failed := make(chan error, len(c.peers))
 	for i, addr := range c.peers {
 		go func() { failed <- supervise(i+1, addr) }()
 	}
 	return <-failed
+}
+
+// initIfNew runs every node with -init, unless any of them has files.
+func initIfNew(c config, flags []string) error {
+	for i := range c.peers {
+		c.id = consensus.NodeID(i + 1)
+		if c.hasFiles() {
+			return nil
+		}
+	}
+	for id := 1; id <= len(c.peers); id++ {
+		cmd, err := startNode(id, slices.Concat(flags, []string{"-init"}))
+		if err == nil {
+			err = cmd.Wait()
+		}
+		if err != nil {
+			return fmt.Errorf("initialize N%d: %w", id, err)
+		}
+	}
+	return nil
 }
 
 // supervise runs a node, and restarts it whenever a signal kills it.

@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -30,6 +31,7 @@ const patience = 2 * time.Minute
 func TestMain(m *testing.M) {
 	if slices.Contains(os.Args, "-child") {
 		main()
+		return
 	}
 	m.Run()
 }
@@ -55,6 +57,7 @@ func await(t *testing.T, what string, done func() bool) {
 
 type cluster struct {
 	t     *testing.T
+	dir   string
 	addrs []string
 	flags []string
 	nodes map[int]*exec.Cmd // the running ones
@@ -67,7 +70,7 @@ var (
 )
 
 func newCluster(t *testing.T, engine string) *cluster {
-	c := &cluster{t: t, nodes: map[int]*exec.Cmd{}}
+	c := &cluster{t: t, dir: t.TempDir(), nodes: map[int]*exec.Cmd{}}
 	await(t, "free ports", func() bool {
 		addr := fmt.Sprint("127.0.0.1:", firstPort+portsUsed.Add(1))
 		// Probe by dialing. A listener could linger in a process that another test is forking.
@@ -79,11 +82,30 @@ func newCluster(t *testing.T, engine string) *cluster {
 		return len(c.addrs) == 3
 	})
 	c.flags = []string{
-		"-engine", engine, "-peers", strings.Join(c.addrs, ","), "-data", t.TempDir(),
+		"-engine", engine, "-peers", strings.Join(c.addrs, ","), "-data", c.dir,
 		"-timeout", patience.String(), "-snapshot-every", "50",
 	}
 	t.Cleanup(func() { c.kill(slices.Collect(maps.Keys(c.nodes))...) })
 	return c
+}
+
+func (c *cluster) init() {
+	for id := 1; id <= len(c.addrs); id++ {
+		if output, status := c.run("-init", "-id", fmt.Sprint(id)); status != 0 {
+			c.t.Fatal(output)
+		}
+	}
+}
+
+// run runs the program until it exits.
+func (c *cluster) run(flags ...string) (output string, status int) {
+	ctx, cancel := context.WithTimeout(c.t.Context(), patience)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, os.Args[0], slices.Concat(c.flags, flags, []string{"-child"})...)
+	_, err := cmd.StdinPipe()
+	check(c.t, err)
+	text, _ := cmd.CombinedOutput()
+	return string(text), cmd.ProcessState.ExitCode()
 }
 
 func (c *cluster) start(ids ...int) {
@@ -199,6 +221,7 @@ func (h *history) record(c *cluster, a access) bool {
 func TestLinearizableAcrossKills(t *testing.T) {
 	forEachEngine(t, func(t *testing.T, engine string) {
 		c := newCluster(t, engine)
+		c.init()
 		c.start(1, 2, 3)
 		var h history
 		var clients sync.WaitGroup
@@ -258,6 +281,7 @@ func TestLinearizableAcrossKills(t *testing.T) {
 func TestTimeoutIsAnUnknownOutcome(t *testing.T) {
 	c := newCluster(t, "raft")
 	c.flags = append(c.flags, "-timeout", "50ms")
+	c.init()
 	c.start(1)
 	var r response
 	await(t, "the command to be sent", func() bool {
@@ -266,6 +290,31 @@ func TestTimeoutIsAnUnknownOutcome(t *testing.T) {
 	})
 	if r.status != http.StatusGatewayTimeout || !strings.HasPrefix(r.body, "outcome unknown") {
 		t.Errorf("a write without a majority: %v", r)
+	}
+}
+
+func TestRefusalToStart(t *testing.T) {
+	for _, test := range []struct{ remove, damage, flags, want string }{
+		{remove: "raft-1.wal", flags: "-id 1", want: "raft-1.wal is missing"},
+		{remove: "raft-1.seq", flags: "-id 1", want: "raft-1.seq is missing"},
+		{remove: "raft-1.wal raft-1.seq", want: "raft-1.wal is missing"},
+		{damage: "raft-1.wal", flags: "-id 1", want: "raft-1.wal is damaged"},
+		{damage: "raft-1.seq", flags: "-id 1", want: "raft-1.seq is damaged"},
+		{remove: "raft-1.wal", flags: "-id 1 -init", want: "already has files"},
+		{remove: "raft-1.seq", flags: "-id 1 -init", want: "already has files"},
+		{flags: "-init", want: "-id must be"},
+	} {
+		c := newCluster(t, "raft")
+		c.init()
+		for name := range strings.FieldsSeq(test.remove) {
+			check(t, os.Remove(filepath.Join(c.dir, name)))
+		}
+		if test.damage != "" {
+			check(t, os.WriteFile(filepath.Join(c.dir, test.damage), make([]byte, 64), 0o600))
+		}
+		if output, status := c.run(strings.Fields(test.flags)...); status != 1 || !strings.Contains(output, test.want) {
+			t.Errorf("%+v: status %d, output %s", test, status, output)
+		}
 	}
 }
 

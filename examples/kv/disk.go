@@ -2,7 +2,9 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
+	"log"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -14,16 +16,36 @@ type disk struct {
 	path string
 }
 
-// openDisk returns the disk at path and its contents. It creates the file if necessary.
-func openDisk(path string) (*disk, []byte, error) {
+// openDisk returns the disk at path and its contents. If the file is missing, or verify rejects its
+// contents, openDisk fails and changes nothing.
+func openDisk(path string, verify func(saved []byte) error) (*disk, []byte, error) {
+	const advice = "A node that has lost data could break its promises, so it must not rejoin. " +
+		"Run the other nodes with -id, or delete the data directory to start over"
 	saved, err := os.ReadFile(path)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil, fmt.Errorf("%s is missing. If this node has never run, use -init first. %s", path, advice)
+	} else if err != nil {
 		return nil, nil, err
+	}
+	if err := verify(saved); err != nil {
+		return nil, nil, fmt.Errorf("%s is damaged (%w). %s", path, err, advice)
 	}
 	// If the last process was killed between a write and its sync, some of these bytes are only in
 	// the page cache. Make them durable before anything depends on them.
 	d := &disk{path}
 	return d, saved, d.replace(saved)
+}
+
+// openLog opens an engine's disk, of which only the last record may be torn. The engine itself would
+// carry on after any damage, and overwrite the file with whatever precedes it.
+func openLog(path, engine string) (*disk, []byte, error) {
+	return openDisk(path, func(saved []byte) error {
+		valid, err := marks[engine].Read(engine, saved, func(byte, []byte) error { return nil })
+		if err == nil && valid < len(saved) {
+			log.Printf("the last record of %s is torn: discarding %d bytes", path, len(saved)-valid)
+		}
+		return err
+	})
 }
 
 // write appends data to the file, or replaces its contents.

@@ -15,6 +15,9 @@
 // outcome is unknown: the command may have taken effect, or may still do so. After any other error
 // status, it has had no effect.
 //
+// To run a node by hand, create its files once with -id N -init, then start it with -id N. It logs
+// and discards a torn last record, but refuses to start after earlier damage or without its files.
+//
 // The files, in reading order:
 //
 //	host.go     the loop that owns the engine
@@ -31,9 +34,9 @@
 //   - Batching: one sync for many commands, and a stream to each peer.
 //   - Reads that bypass the log, and for Raft, PreVote and CheckQuorum. These are engine options.
 //   - Membership changes. Here, the list of peers must never change.
-//   - A lock on the data directory, and refusing to start if it is lost or corrupt. The engines
-//     recover safely from a torn last write. After other damage they keep what precedes it, and
-//     may have forgotten a promise.
+//   - A lock on the data directory, and repairing a node from its peers. A log that loses its end
+//     after a sync looks like an interrupted write, so the node starts, but may have forgotten a
+//     promise. A Raft follower then may not catch up until the next election.
 //   - Sessions that belong to the callers, so that they can safely retry after a 504.
 //   - A storage engine, 64-bit counters, metrics and backups. This store holds 4,096 keys, and the
 //     engines stop accepting commands at raft.LogMax or paxos.SlotMax.

@@ -1,9 +1,11 @@
 package main
 
 import (
+	"bytes"
 	"fmt"
+	"log"
 	"os"
-	"path/filepath"
+	"strings"
 	"testing"
 
 	"parley/consensus"
@@ -26,9 +28,16 @@ func unplugged(nodes int) *network {
 	return n
 }
 
+// newFile returns the path of one of a new node's files.
+func newFile(t *testing.T, extension string) string {
+	c := config{dir: t.TempDir()}
+	check(t, initNode(c))
+	return c.path(extension)
+}
+
 // boot starts N1 from a file. The test takes the place of host.run.
 func boot(t *testing.T, engine, path string, nodes int) *host {
-	d, saved, err := openDisk(path)
+	d, saved, err := openLog(path, engine)
 	check(t, err)
 	h := newHost(config{id: 1, engine: engine, peers: make([]string, nodes)}, d, unplugged(nodes))
 	check(t, h.step(consensus.Input{Kind: consensus.InputStart, Disk: saved}))
@@ -43,7 +52,7 @@ func fireTimer(h *host) error {
 // SIGKILL almost never lands between a send and a write, so the order needs its own test.
 func TestNothingIsSentBeforeTheWrite(t *testing.T) {
 	forEachEngine(t, func(t *testing.T, engine string) {
-		h := boot(t, engine, filepath.Join(t.TempDir(), "wal"), 3)
+		h := boot(t, engine, newFile(t, ".wal"), 3)
 		check(t, os.Remove(h.disk.path))
 		if err := fireTimer(h); err == nil || len(h.network.queues[2]) > 0 {
 			t.Errorf("an election without a disk sent %d packets and returned %v", len(h.network.queues[2]), err)
@@ -55,7 +64,7 @@ func TestNothingIsSentBeforeTheWrite(t *testing.T) {
 // ones, which would be unreadable if they were appended to the fragment.
 func TestTornTail(t *testing.T) {
 	forEachEngine(t, func(t *testing.T, engine string) {
-		path := filepath.Join(t.TempDir(), "wal")
+		path := newFile(t, ".wal")
 		var h *host
 		var seq uint32
 		restart := func() {
@@ -91,8 +100,45 @@ func TestTornTail(t *testing.T) {
 	})
 }
 
+func TestDamagedLog(t *testing.T) {
+	var logged strings.Builder
+	log.SetOutput(&logged)
+	defer log.SetOutput(os.Stderr)
+	for engine := range algorithms {
+		path := newFile(t, ".wal")
+		read := func() []byte {
+			data, err := os.ReadFile(path)
+			check(t, err)
+			return data
+		}
+		var beforeLast int
+		for range 3 { // each election appends a record
+			beforeLast = len(read())
+			check(t, fireTimer(boot(t, engine, path, 3)))
+		}
+		whole := read()
+
+		for cut := range 4 {
+			logged.Reset()
+			check(t, os.WriteFile(path, whole[:len(whole)-cut], 0o600))
+			boot(t, engine, path, 3)
+			if strings.Contains(logged.String(), "torn") != (cut > 0) {
+				t.Errorf("%s: after cutting %d bytes, it logs %q", engine, cut, &logged)
+			}
+		}
+		for bit := range 8 * beforeLast {
+			damaged := bytes.Clone(whole)
+			damaged[bit/8] ^= 1 << (bit % 8)
+			check(t, os.WriteFile(path, damaged, 0o600))
+			if _, _, err := openLog(path, engine); err == nil || !bytes.Equal(read(), damaged) {
+				t.Fatalf("%s: a file with bit %d flipped was accepted or changed: %v", engine, bit, err)
+			}
+		}
+	}
+}
+
 func TestRequestNumbersIncreaseAcrossRestarts(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "seq")
+	path := newFile(t, ".seq")
 	var last uint32
 	for _, count := range []int{1, 0, counterBlock - 1, counterBlock, counterBlock + 1, 1} {
 		c, err := openCounter(path)
@@ -114,7 +160,7 @@ func TestRequestNumbersIncreaseAcrossRestarts(t *testing.T) {
 }
 
 func TestLateReplyIsIgnored(t *testing.T) {
-	numbers, err := openCounter(filepath.Join(t.TempDir(), "seq"))
+	numbers, err := openCounter(newFile(t, ".seq"))
 	check(t, err)
 	c := newClient(1, unplugged(3), numbers)
 	go func() {

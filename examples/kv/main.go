@@ -19,9 +19,13 @@ import (
 	"parley/consensus/machine/kv"
 	"parley/consensus/paxos"
 	"parley/consensus/raft"
+	"parley/consensus/record"
 )
 
 var algorithms = map[string]consensus.Algorithm{"raft": raft.Algorithm(), "paxos": paxos.MultiPaxos()}
+
+// marks identify each engine's records. They are part of its disk format.
+var marks = map[string]record.Mark{"raft": 0xa5, "paxos": 0x5a}
 
 type config struct {
 	id            consensus.NodeID
@@ -32,6 +36,18 @@ type config struct {
 	snapshotEvery int64
 }
 
+// path returns the name of one of the node's files. The engines cannot read each other's.
+func (c config) path(extension string) string {
+	return filepath.Join(c.dir, fmt.Sprintf("%s-%d%s", c.engine, c.id, extension))
+}
+
+// hasFiles reports whether either of the node's files exists.
+func (c config) hasFiles() bool {
+	_, errLog := os.Stat(c.path(".wal"))
+	_, errCounter := os.Stat(c.path(".seq"))
+	return errLog == nil || errCounter == nil
+}
+
 func main() {
 	var c config
 	flag.StringVar(&c.engine, "engine", "raft", "the algorithm: raft or paxos")
@@ -40,6 +56,7 @@ func main() {
 	flag.Int64Var(&c.snapshotEvery, "snapshot-every", 1000, "log `entries` between snapshots, or 0 for no snapshots")
 	peers := flag.String("peers", "127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003", "the `addresses` of all nodes")
 	id := flag.Int("id", 0, "run only this `node`, counted from 1")
+	initialize := flag.Bool("init", false, "create the files of node -id, which must never have run, and exit")
 	child := flag.Bool("child", false, "exit when standard input is closed")
 	flag.Parse()
 	c.id, c.peers = consensus.NodeID(*id), strings.Split(*peers, ",")
@@ -60,16 +77,33 @@ func main() {
 		log.Fatal("-engine must be raft or paxos")
 	case len(c.peers) > consensus.ClientsMax:
 		log.Fatalf("-peers takes at most %d addresses", consensus.ClientsMax)
-	case *id < 0 || *id > len(c.peers):
+	case *id < 0 || *id > len(c.peers) || *initialize && *id == 0:
 		log.Fatalf("-id must be between 1 and %d", len(c.peers))
 	case c.timeout <= 0 || c.snapshotEvery < 0:
 		log.Fatal("-timeout must be positive, and -snapshot-every must not be negative")
+	case *initialize:
+		if err := initNode(c); err != nil {
+			log.Fatal(err)
+		}
 	case *id == 0:
 		log.Fatal(runCluster(c))
 	default:
 		log.SetPrefix(c.id.String() + ": ")
 		log.Fatal(runNode(c))
 	}
+}
+
+// initNode creates a node's files. It is a separate step because a node cannot tell whether it is
+// new or has lost them.
+func initNode(c config) error {
+	if c.hasFiles() {
+		return fmt.Errorf("%v already has files in %s; start it without -init", c.id, c.dir)
+	}
+	if err := errors.Join(os.MkdirAll(c.dir, 0o700), syncParent(c.dir)); err != nil {
+		return err
+	}
+	wal, seq := disk{c.path(".wal")}, disk{c.path(".seq")}
+	return errors.Join(wal.replace(nil), seq.replace([]byte("0")))
 }
 
 // runNode runs one node until it fails.
@@ -79,16 +113,11 @@ func runNode(c config) error {
 	if err != nil {
 		return fmt.Errorf("%w; choose other addresses with -peers", err)
 	}
-	if err := errors.Join(os.MkdirAll(c.dir, 0o700), syncParent(c.dir)); err != nil {
-		return err
-	}
-	// The engines cannot read each other's files.
-	base := filepath.Join(c.dir, fmt.Sprintf("%s-%d", c.engine, c.id))
-	d, saved, err := openDisk(base + ".wal")
+	d, saved, err := openLog(c.path(".wal"), c.engine)
 	if err != nil {
 		return err
 	}
-	numbers, err := openCounter(base + ".seq")
+	numbers, err := openCounter(c.path(".seq"))
 	if err != nil {
 		return err
 	}
