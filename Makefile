@@ -62,8 +62,8 @@ release: build ## cross-compile for the supported platforms into build/release, 
 	@cd build/release && sha256sum parley-* >SHA256SUMS && cat SHA256SUMS
 
 # PARLEY_TESTS selects a tier of tests (see internal/tier), and makes a missing prerequisite a failure.
-test test-race bench lighthouse: export PARLEY_TESTS := basic
-test-extended: export PARLEY_TESTS := extended
+test bench lighthouse: export PARLEY_TESTS := basic
+test-extended test-race: export PARLEY_TESTS := extended
 soak newest measure: export PARLEY_TESTS := soak
 
 # Property tests get a fixed seed, so that unchanged code always gets the same verdict, and -short gives

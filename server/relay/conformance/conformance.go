@@ -29,6 +29,15 @@ type Relay struct {
 	// Concurrent runs all cases at once, since they mostly wait. It needs a relay whose limits for one client allow that,
 	// and no Restart.
 	Concurrent bool
+	// Quick skips the cases that wait for the relay to time out a connection.
+	Quick bool
+}
+
+func skipIfQuick(t *testing.T, r Relay) {
+	t.Helper()
+	if r.Quick {
+		t.Skip("this case waits for a timeout: run `make test-all`")
+	}
 }
 
 // waitTimeout limits each wait. It is long enough for a busy machine.

@@ -14,6 +14,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"parley/internal/tier"
 	"parley/live/frame"
 	"parley/live/room"
 	"parley/server/internal/client"
@@ -65,13 +66,13 @@ func startWith(t *testing.T, c relay.Config, endpoints roomhttp.Config) (*relay.
 
 // TestNative checks what the native relay does, under the race detector too. It is somewhat
 // impatient here, so that nobody has to wait long for it; as it comes it is tested beside the
-// program (package server).
+// program (package server). `make test-race` adds the slow cases.
 func TestNative(t *testing.T) {
 	_, url := start(t, relay.Config{Limits: limits(func(l *relay.Limits) {
 		l.CloseTimeout, l.WriteTimeout, l.Room.PingInterval, l.Room.SilenceTimeout, l.Room.ProbeTimeout = 30*time.Second, 5*time.Second, 2*room.Second, 20*room.Second, 30*room.Second
 		l.ConnsPerClient, l.EffortPerSecond = 10*l.ConnsPerClient, 10*l.EffortPerSecond // all cases come from one address
 	})})
-	conformance.Run(t, conformance.Relay{URL: url, Concurrent: true})
+	conformance.Run(t, conformance.Relay{URL: url, Concurrent: true, Quick: !tier.Extended.Enabled()})
 }
 
 func TestNativeCreateKey(t *testing.T) {

@@ -417,6 +417,9 @@ const silenceTries = 4
 // startSilenceTest starts the first try of the test of silent clients. The returned function waits for the result, and
 // tries again after a failure.
 func startSilenceTest(t *testing.T, r Relay) (checkSilence func(*testing.T, Relay)) {
+	if r.Quick {
+		return skipIfQuick
+	}
 	verdict := startSilentStrangers(t, r)
 	return func(t *testing.T, r Relay) {
 		err := <-verdict
@@ -471,6 +474,7 @@ const overflowEvents = 150_000
 // testSlowReader lets a client join a long run and read nothing. The relay closes the connection, and the client gets
 // the close code when it reads again.
 func testSlowReader(t *testing.T, r Relay) {
+	skipIfQuick(t, r)
 	c := r.openClassroom(t, 2, "nodes 5\nclients 5\nseed 7\npace 200/s\n")
 	for i := range c.bots { // the relay runs all nodes, which is quicker
 		c.mustDo(i, frame.Conduct{Verb: frame.Release, Node: consensus.NodeID(i + 1)})
