@@ -25,6 +25,7 @@ import (
 	"time"
 
 	"github.com/coder/websocket"
+	"go.uber.org/goleak"
 
 	"parley/internal/limit"
 	"parley/live/frame"
@@ -32,6 +33,20 @@ import (
 	"parley/server/internal/datadir"
 	"parley/server/relay/bot"
 )
+
+// TestMain fails if anything still runs when all tests have ended. It makes this test program
+// the one that is measured, see BenchmarkFanOut and BenchmarkRooms.
+func TestMain(m *testing.M) {
+	if os.Getenv("PARLEY_BENCH_RELAY") != "" {
+		serveFan()
+		return
+	}
+	if dir := os.Getenv("PARLEY_BENCH_ROOMS"); dir != "" {
+		serveRooms(dir)
+		return
+	}
+	goleak.VerifyTestMain(m)
+}
 
 // BenchmarkRooms measures the CPU time of a relay whose rooms play Raft at the default speed, with five nodes in tabs,
 // and are stored on disk. Each iteration takes six seconds. With -v, it prints where to fetch a profile.

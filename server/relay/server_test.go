@@ -8,7 +8,6 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
-	"os"
 	"runtime"
 	"strings"
 	"sync"
@@ -16,25 +15,10 @@ import (
 	"time"
 
 	"github.com/coder/websocket"
-	"go.uber.org/goleak"
 
 	"parley/live/frame"
 	"parley/live/room"
 )
-
-// TestMain fails if anything still runs when all tests have ended. It makes this test program
-// the one that is measured, see BenchmarkFanOut and BenchmarkRooms.
-func TestMain(m *testing.M) {
-	if os.Getenv("PARLEY_BENCH_RELAY") != "" {
-		serveFan()
-		return
-	}
-	if dir := os.Getenv("PARLEY_BENCH_ROOMS"); dir != "" {
-		serveRooms(dir)
-		return
-	}
-	goleak.VerifyTestMain(m)
-}
 
 // bench is a relay of echo rooms behind a server.
 type bench struct {
