@@ -33,8 +33,8 @@ type Config struct {
 	DrawPoster func(ctx context.Context, run Run, look Look) ([]byte, error)
 	// DrawCard draws a moment of a run as PNG, for chats, which show no SVG.
 	DrawCard func(ctx context.Context, run Run, look Look) ([]byte, error)
-	// PlaceholderSVG is a picture that shows no particular run.
-	PlaceholderSVG []byte
+	// PlaceholderSVG returns a picture that shows no particular run.
+	PlaceholderSVG func() []byte
 	// ReadSiteFile returns the files of the site. Pages for download are made of them.
 	ReadSiteFile offline.ReadFileFunc
 	// PlaygroundHTML is the main page, and EmbedHTML is the page for iframes on other sites (see page.go).
@@ -88,7 +88,7 @@ func New(c Config) (*Handler, error) {
 		h.config.FindScenario = FindScenario
 		h.config.DrawPoster = drawPoster
 		h.config.DrawCard = drawCard
-		h.config.PlaceholderSVG = poster.PlaceholderSVG()
+		h.config.PlaceholderSVG = sync.OnceValue(poster.PlaceholderSVG)
 	}
 	h.offlinePrograms = sync.OnceValues((&offline.Figure{ReadSiteFile: c.ReadSiteFile, Page: c.EmbedHTML}).Programs)
 	err := h.recordingPost.TrustOrigins(c.Origins)

@@ -86,7 +86,7 @@ const (
 
 func testConfig() Config {
 	return Config{
-		Store: new(memory), Read: readTest, FindScenario: namedTest, PlaceholderSVG: []byte("<svg>plain</svg>"), PlaygroundHTML: []byte(testPage), EmbedHTML: []byte(testEmbed),
+		Store: new(memory), Read: readTest, FindScenario: namedTest, PlaceholderSVG: always([]byte("<svg>plain</svg>")), PlaygroundHTML: []byte(testPage), EmbedHTML: []byte(testEmbed),
 		DrawPoster: func(_ context.Context, run Run, l Look) ([]byte, error) {
 			switch l.T {
 			case "m9":
@@ -141,3 +141,5 @@ func keepRun(t *testing.T, h http.Handler, recording string) string {
 	}
 	return link.ID
 }
+
+func always(data []byte) func() []byte { return func() []byte { return data } }

@@ -66,7 +66,7 @@ func (h *Handler) drawPicture(r *http.Request, key, id, extension string, look L
 		case run.HasOtherEpoch && look.previewSize.W > 0:
 			picture.data = poster.TitleSVG(run.translated(look.Lang).Title, look.Theme)
 		case run.HasOtherEpoch:
-			picture.data = h.config.PlaceholderSVG // this version of the algorithm could give a different run
+			picture.data = h.config.PlaceholderSVG() // this version of the algorithm could give a different run
 		default:
 			picture.data, err = h.config.DrawPoster(ctx, run, look)
 		}
@@ -94,7 +94,7 @@ func (h *Handler) drawPicture(r *http.Request, key, id, extension string, look L
 
 // servePlaceholder answers GET /poster.svg: the placeholder for figures whose run the server does not know.
 func (h *Handler) servePlaceholder(w http.ResponseWriter, r *http.Request) error {
-	return h.sendPicture(w, r, "svg", drawnPicture{data: h.config.PlaceholderSVG})
+	return h.sendPicture(w, r, "svg", drawnPicture{data: h.config.PlaceholderSVG()})
 }
 
 // sendPicture answers with a picture that all sites may show. Browsers cache it only for a limited time, because a

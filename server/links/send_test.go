@@ -28,7 +28,7 @@ func (s stalled) WriteHeader(status int) {
 // Clients that ask for large responses and do not read them hold a bounded amount of memory.
 func TestUnreadResponsesAreBounded(t *testing.T) {
 	c := testConfig()
-	c.PlaceholderSVG, c.ClientOf = make([]byte, clientBytesMax/2), client.ByForwardedFor
+	c.PlaceholderSVG, c.ClientOf = always(make([]byte, clientBytesMax/2)), client.ByForwardedFor
 	h, begun, end := mounted(t, c), make(chan int), make(chan struct{})
 	var requests sync.WaitGroup
 	var got []int
@@ -77,7 +77,7 @@ func TestDownloadsShareTheirPrograms(t *testing.T) {
 func TestLargeResponsesAreNotHashed(t *testing.T) {
 	for size, tagged := range map[int]bool{smallResponseBytesMax: true, 1 << 20: false} {
 		c := testConfig()
-		c.PlaceholderSVG = make([]byte, size)
+		c.PlaceholderSVG = always(make([]byte, size))
 		if r, _ := ask(mounted(t, c), "HEAD", "/poster.svg", ""); (r.Header.Get("ETag") != "") != tagged {
 			t.Errorf("%d bytes have the header %v", size, r.Header)
 		}
@@ -98,7 +98,7 @@ func TestWhatIsCompressed(t *testing.T) {
 		{"/s/a-story.png", "gzip", 0, false, 1}, // this turn draws it
 	} {
 		c, turns := testConfig(), 0
-		c.PlaceholderSVG, c.Gzip = make([]byte, d.size), func([]byte) []byte { return []byte("small") }
+		c.PlaceholderSVG, c.Gzip = always(make([]byte, d.size)), func([]byte) []byte { return []byte("small") }
 		c.LongWork = func(_ *http.Request, f func()) time.Duration { turns++; f(); return 0 }
 		r, body := ask(mounted(t, c), "GET", d.path, "", "Accept-Encoding", d.accepts)
 		if (body == "small") != d.compressed || (r.Header.Get("Content-Encoding") == "gzip") != d.compressed || turns != d.turns ||

@@ -33,7 +33,7 @@ func For(code string) *Language { return cmp.Or(languages()[code], languages()[E
 var languages = sync.OnceValue(func() map[string]*Language {
 	all := map[string]*Language{}
 	for _, code := range Codes() {
-		all[code] = New(code, File(code))
+		all[code] = newLazy(code, packers()[code])
 	}
 	return all
 })
@@ -56,10 +56,15 @@ func Translate(acceptLanguage, encodedPhrase string) (sentence, code string) {
 
 // File returns the texts of a language as the page gets them: without comments, with short keys, and
 // in English where a translation is missing. It returns "" for an unknown language.
-func File(code string) string { return packedByLanguage()[code] }
+func File(code string) string {
+	if pack := packers()[code]; pack != nil {
+		return pack()
+	}
+	return ""
+}
 
-// packedByLanguage returns the result of File for each language.
-var packedByLanguage = sync.OnceValue(func() map[string]string {
+// packers returns a function for each language, which computes the result of File once.
+var packers = sync.OnceValue(func() map[string]func() string {
 	read := func(code string) string {
 		text, err := files.ReadFile(code + ".txt")
 		if err != nil {
@@ -67,11 +72,14 @@ var packedByLanguage = sync.OnceValue(func() map[string]string {
 		}
 		return string(text)
 	}
-	all := map[string]string{English: Pack(read(English), "")}
+	all := map[string]func() string{}
 	for _, code := range Codes() {
-		if code != English {
-			all[code] = Pack(read(code), read(English))
-		}
+		all[code] = sync.OnceValue(func() string {
+			if code == English {
+				return Pack(read(English), "")
+			}
+			return Pack(read(code), read(English))
+		})
 	}
 	return all
 })

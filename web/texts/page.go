@@ -3,7 +3,7 @@ package texts
 import "strings"
 
 // page is English unless a program in a browser sets it at startup.
-var page = New(English, File(English))
+var page = newLazy(English, func() string { return File(English) })
 
 // Page returns the language of the page that runs this program. Outside a browser, it is always English.
 func Page() *Language { return page }

@@ -13,6 +13,7 @@ import (
 	"cmp"
 	"strconv"
 	"strings"
+	"sync"
 	"unicode/utf8"
 )
 
@@ -22,7 +23,7 @@ const English = "en"
 // Language holds the texts of one language. It is immutable, so goroutines can share it. A nil *Language stands for [Page].
 type Language struct {
 	code     string
-	texts    map[string]string
+	texts    func() map[string]string
 	variants []Variant
 }
 
@@ -41,9 +42,15 @@ func (l *Language) WithVariants(variants []Variant) *Language {
 }
 
 // New returns a language with the texts of a file in the format of [Pack].
-func New(code, file string) *Language {
-	texts, _ := parse(file)
-	return &Language{code: code, texts: texts}
+func New(code, file string) *Language { return newLazy(code, func() string { return file }) }
+
+// newLazy returns a language that reads its file at the first lookup. The Cloudflare Worker starts anew for each request,
+// and most requests need no text.
+func newLazy(code string, file func() string) *Language {
+	return &Language{code: code, texts: sync.OnceValue(func() map[string]string {
+		texts, _ := parse(file())
+		return texts
+	})}
 }
 
 // Code returns the code of the language, such as "en".
@@ -51,12 +58,13 @@ func (l *Language) Code() string { return cmp.Or(l, page).code }
 
 func (l *Language) lookup(key string) (text string, ok bool) {
 	l = cmp.Or(l, page)
+	texts := l.texts()
 	for _, v := range l.variants {
-		if text, ok := l.texts[v.Prefix+key]; ok && (v.Applies == nil || v.Applies()) {
+		if text, ok := texts[v.Prefix+key]; ok && (v.Applies == nil || v.Applies()) {
 			return text, true
 		}
 	}
-	text, ok = l.texts[key]
+	text, ok = texts[key]
 	return text, ok
 }
 
