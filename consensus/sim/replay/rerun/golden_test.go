@@ -112,7 +112,7 @@ func goldenFile(name string, e replay.Epochs) string {
 	return filepath.Join("testdata", "golden", name+"."+strconv.FormatUint(uint64(e.Engine), 10)+"."+strconv.FormatUint(uint64(e.World), 10)+".txt")
 }
 
-// Each algorithm has recordings of its present epochs. -update also records the scenarios of the library that have none.
+// Each algorithm and each scenario of the library has recordings of its present epochs.
 func TestCurrentEpochsAreRecorded(t *testing.T) {
 	for name, s := range scripts() {
 		c := config(t, &s)
@@ -127,8 +127,8 @@ func TestCurrentEpochsAreRecorded(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-		case strings.Contains(name, "-random-"):
-			t.Errorf("%v%s", err, howToBump)
+		default:
+			t.Errorf("%v; run this test with -update to record it", err)
 		}
 	}
 }
