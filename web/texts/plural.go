@@ -11,6 +11,9 @@ func (l *Language) Plural(subjects, predicate string) string {
 	if l.Code() != English {
 		return subjects + " " + chinesePronouns.Replace(predicate)
 	}
+	if refusal, ok := pluralRefusal(predicate); ok {
+		return subjects + " " + refusal
+	}
 	sentences := []string{predicate}
 	if !strings.Contains(predicate, "“") {
 		sentences = strings.Split(predicate, ". It ")
@@ -30,6 +33,30 @@ func (l *Language) Plural(subjects, predicate string) string {
 		plural[i] = strings.ReplaceAll(strings.Join(words, " "), " its ", " their ")
 	}
 	return subjects + " " + strings.Join(plural, ". They ")
+}
+
+// pluralRefusal returns the plural of a negative predicate that is followed by a reason, since "Each of N1 and N2 does not
+// vote" is not idiomatic. The reason stays singular.
+func pluralRefusal(predicate string) (string, bool) {
+	refusal, reason, hasReason := strings.Cut(predicate, ": ")
+	words := strings.Split(refusal, " ")
+	if !hasReason || hasSecondClause(words) || words[0] != "cannot" && slices.Index(words, "not") != 1 {
+		return "", false
+	}
+	switch pronoun, rest, _ := strings.Cut(reason, " "); {
+	case strings.Contains(refusal, "“"): // quoted text must not change
+		return "", false
+	case pronoun == "it":
+		reason = "each " + rest
+	case pronoun == "its":
+		reason = "each one's " + rest
+	case hasSecondClause(strings.Split(reason, " ")):
+		reason = "for each, " + reason
+	default:
+		return "", false
+	}
+	words[0] = pluralVerb(words[0])
+	return strings.ReplaceAll(strings.Join(words, " "), " its ", " their ") + ": " + reason, true
 }
 
 // hasSecondClause reports whether an English predicate may refer to its subject again, with a pronoun or a second verb.
