@@ -100,6 +100,7 @@ func TestHelp(t *testing.T) {
 	if r := parley("", "help", "script"); r.status != 0 || r.stdout != docs.Scripts {
 		t.Errorf("parley help script: %v", r)
 	}
+	parley("", "help", "timers").mustMatch(t, statusOK, `kafka:\n(.+\n){4}  5  .*flush`)
 	if r := parley("", "version"); r.status != 0 || !strings.HasPrefix(r.stdout, "parley, ") || !strings.Contains(r.stdout, "go1.") {
 		t.Errorf("parley version: %v", r)
 	}

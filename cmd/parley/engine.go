@@ -19,6 +19,20 @@ import (
 	"parley/consensus/sim/scenario"
 )
 
+// engineFlag is the value of -engine. As in examples/kv, "paxos" means Multi-Paxos.
+type engineFlag string
+
+func (e *engineFlag) String() string { return string(*e) }
+func (e *engineFlag) Type() string   { return "string" }
+
+func (e *engineFlag) Set(name string) error {
+	if name == "paxos" {
+		name = "multipaxos"
+	}
+	*e = engineFlag(name)
+	return nil
+}
+
 // isEngineFile reports whether the value of -engine names a file or a directory, and not an algorithm of Parley.
 func isEngineFile(name string) bool {
 	return strings.HasSuffix(name, ".wasm") || strings.ContainsAny(name, `/\`) || name == "."

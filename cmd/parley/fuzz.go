@@ -69,7 +69,7 @@ func (o *clusterOptions) addFlags(f *pflag.FlagSet) {
 // addEngineFlags adds the flags that choose the algorithm, its rules and options, and -open.
 func (o *clusterOptions) addEngineFlags(f *pflag.FlagSet) {
 	defaults := scenario.Defaults()
-	f.StringVar(&o.engine, "engine", "",
+	f.Var((*engineFlag)(&o.engine), "engine",
 		"`NAME` of the algorithm, or your own .wasm file or source directory (default: that of the rules in -off, or "+defaults.Engine+")")
 	f.StringVar(&o.disabledRules, "off", "", "comma-separated `RULES` to switch off")
 	f.StringVar(&o.engineOptions, "options", "", "comma-separated option `VALUES`, such as pre-vote=on,heartbeat=20ms")

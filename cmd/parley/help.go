@@ -22,6 +22,7 @@ func addHelp(root *cobra.Command) {
 	topic("script", "The language of scripts", func(w io.Writer) { fmt.Fprint(w, docs.Scripts) })
 	topic("events", "The output of parley run", printEventsHelp)
 	topic("machines", "The state machines and their commands", printMachinesHelp)
+	topic("timers", "The timers of each algorithm", printTimersHelp)
 	topic("engines", "How to write your own implementation", func(w io.Writer) { fmt.Fprint(w, docs.Engines) })
 
 	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", ".FlagUsagesWrapped 100"))
@@ -87,6 +88,16 @@ func printMachinesHelp(w io.Writer) {
 		if m.Service.Name != "" {
 			fmt.Fprintf(w, "      With \"service open\" or \"service fenced\" in a script, there is a %s.\n      %s\n",
 				m.Service.Name, m.Service.Description)
+		}
+	}
+}
+
+func printTimersHelp(w io.Writer) {
+	fmt.Fprintln(w, `In a script, "at 1s timeout n2 3" fires timer 3 of N2. The default is timer 1.`)
+	for _, p := range catalog.Known().Protocols {
+		fmt.Fprintf(w, "\n%s:\n", p.Name)
+		for i, timer := range p.Timers {
+			fmt.Fprintf(w, "  %d  %s\n", i+1, timer.Name)
 		}
 	}
 }

@@ -68,10 +68,17 @@ func TestProgressBar(t *testing.T) {
 }
 
 func TestRunOnATerminal(t *testing.T) {
-	for line, want := range map[string]string{"run -for 1s": "\nVerdict: ", "run -for 1s -format text": "\ndigest "} {
+	for line, want := range map[string]string{
+		"run -for 1s":              "\nVerdict: ",
+		"run -for 1ms":             "\n    0.000 s  5 nodes start. There is no\r\n             leader yet.\r\n",
+		"run -for 1s -format text": "\ndigest ",
+	} {
 		screen, terminal, err := pty.Open()
 		if err != nil {
 			t.Skip(err)
+		}
+		if err := pty.Setsize(terminal, &pty.Winsize{Rows: 24, Cols: 39}); err != nil {
+			t.Fatal(err)
 		}
 		go func() {
 			runCommandLine(t.Context(), strings.Fields(line), nil, terminal, terminal)

@@ -26,7 +26,7 @@ import (
 	"parley/internal/phrase"
 )
 
-const runUsage = `Runs a cluster without a browser. On a terminal, it tells the run in about a screenful (-format story).
+const runUsage = `Runs a cluster without a browser. On a terminal, it prints a summary of the run (-format story).
 Otherwise it prints all events and the run's digest (-format text).
 
   parley run raft-leader-crash
@@ -75,6 +75,9 @@ var runFormats = []string{"story", "text", "json", "link", "what-if"}
 func (o *runOptions) run(ctx context.Context, c *invocation) error {
 	if file, ok := c.stdout.(*os.File); ok && term.IsTerminal(int(file.Fd())) {
 		o.format = cmp.Or(o.format, "story")
+		if width, _, err := term.GetSize(int(file.Fd())); err == nil && width > 0 && o.format == "story" {
+			c.stdout = &wrappingWriter{out: file, width: width}
+		}
 	}
 	if o.format = cmp.Or(o.format, "text"); !slices.Contains(runFormats, o.format) {
 		return wrongUsage(fmt.Errorf("-format must be story, text, json, link or what-if, not %q", o.format))

@@ -61,6 +61,7 @@ func TestRunTakesRulesAndOptions(t *testing.T) {
 	if got := parley(script, "run", "-", "-off", "raft.vote-once,raft.keep-vote", "-options", "heartbeat=20ms"); got != want || got.status != statusOK {
 		t.Errorf("status %d: %.300s%s", got.status, got.stdout, got.stderr)
 	}
+	parley("for 1s", "run", "-", "-engine", "paxos").mustMatch(t, statusOK, "# engine multipaxos")
 	parley("", "run", "-off", "synod.back-off", "-for", "1s").mustMatch(t, statusOK, "# engine synod")
 	parley(script, "run", "-", "-off", "synod.back-off").mustMatch(t, statusUsage, "synod.back-off")
 	parley(script, "run", "-", "-script", "-").mustMatch(t, statusUsage, "expected one")

@@ -2,7 +2,9 @@ package main
 
 import (
 	"io"
+	"regexp"
 	"strconv"
+	"strings"
 	"unicode"
 	"unicode/utf8"
 )
@@ -29,4 +31,49 @@ func (t terminalWriter) Write(b []byte) (int, error) {
 		return 0, err
 	}
 	return len(b), nil
+}
+
+// wrappingWriter breaks lines between words. It holds back a line until its newline is written.
+type wrappingWriter struct {
+	out     io.Writer
+	width   int // in characters
+	pending string
+}
+
+func (w *wrappingWriter) Write(b []byte) (int, error) {
+	w.pending += string(b)
+	for {
+		line, rest, isComplete := strings.Cut(w.pending, "\n")
+		if !isComplete {
+			return len(b), nil
+		}
+		w.pending = rest
+		if _, err := io.WriteString(w.out, wrapLine(line, w.width)+"\n"); err != nil {
+			return 0, err
+		}
+	}
+}
+
+// storyMargin matches what printStory puts before a sentence.
+var storyMargin = regexp.MustCompile(`^>? +([\d.]+ s +)?`)
+
+// wrapLine breaks a line at spaces, and keeps a story's margin free. A word longer than width, such as a link, stays whole.
+func wrapLine(line string, width int) string {
+	margin := storyMargin.FindString(line)
+	var b strings.Builder
+	b.WriteString(margin)
+	column := len(margin)
+	for i, word := range strings.Split(line[len(margin):], " ") {
+		length := utf8.RuneCountInString(word)
+		if i > 0 && column+1+length > width {
+			b.WriteString("\n" + strings.Repeat(" ", len(margin)))
+			column = len(margin)
+		} else if i > 0 {
+			b.WriteByte(' ')
+			column++
+		}
+		b.WriteString(word)
+		column += length
+	}
+	return b.String()
 }
