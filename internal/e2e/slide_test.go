@@ -47,7 +47,7 @@ func TestExtendedStaticSiteSavesPNGAndGIF(t *testing.T) {
 	}
 	pauses := 0
 	for _, delay := range g.Delay {
-		if delay >= 200 {
+		if delay >= 100 {
 			pauses++
 		}
 	}

@@ -52,7 +52,7 @@ func TestAGIFShowsEveryFrameAndRestsAtCaptions(t *testing.T) {
 		if _, _, _, alpha := frame.At(5, 5).RGBA(); i > 0 && (frame.Rect.Dx() > 3 || image.Pt(5, 5).In(frame.Rect) && alpha != 0) {
 			t.Errorf("frame %d repeats an unchanged pixel", i)
 		}
-		if rests := g.Delay[i] >= 200; rests != (hasCaption[i] || i == len(drawn)-1) {
+		if rests := g.Delay[i] >= 100; rests != (i == slices.Index(hasCaption, true) || i == len(drawn)-1) {
 			t.Errorf("frame %d lasts %d0 ms; captions: %v", i, g.Delay[i], hasCaption)
 		}
 	}

@@ -19,6 +19,7 @@ import (
 const (
 	frameTime        = 80 * consensus.Millisecond
 	delayUnit        = 10 * consensus.Millisecond // of the GIF format
+	restMin          = consensus.Second           // at a subtitle, so that the reader sees the moment that it describes
 	motionSecondsMax = 60                         // pauses cost nothing, so they do not count
 )
 
@@ -74,7 +75,8 @@ func NewGIF(s Slide, speedup float64) (*GIF, error) {
 	return &GIF{slide: s, frames: s.planFrames(moments)}, nil
 }
 
-// planFrames adds the subtitles and rests to ascending moments, which include those of the markers.
+// planFrames adds the subtitles and rests to ascending moments, which include those of the markers. A subtitle stays
+// until the next one, so the picture rests only for the reading time that the motion does not cover.
 func (s *Slide) planFrames(moments []consensus.Time) []frame {
 	frames := make([]frame, len(moments))
 	for i, t := range moments {
@@ -83,9 +85,14 @@ func (s *Slide) planFrames(moments []consensus.Time) []frame {
 	next := len(frames) - 1 // the next rest
 	frames[next].rest = playback.LoopPauseMin
 	for _, subtitle := range slices.Backward(playback.Subtitles(s.Run.Lang, s.Markers, s.From, s.Until)) {
-		if subtitle.At > s.From || next == 0 {
-			next = slices.Index(moments, subtitle.At)
-			frames[next].caption, frames[next].rest = subtitle.Text, subtitle.RealTime
+		first := slices.Index(moments, subtitle.At)
+		for i := first; i < len(frames) && frames[i].caption == ""; i++ {
+			frames[i].caption = subtitle.Text
+		}
+		if first > 0 || next == 0 {
+			motion := consensus.Duration(max(next-first-1, 0)) * frameTime
+			frames[first].rest = max(restMin, subtitle.RealTime-motion)
+			next = first
 			continue
 		}
 		opening := make([]frame, (subtitle.RealTime+frameTime-1)/frameTime)

@@ -56,11 +56,14 @@ func TestGIFMovesAtOnceAndShowsOnlyReadableCaptions(t *testing.T) {
 		shown := map[string]consensus.Duration{}
 		for i, f := range g.frames {
 			shown[f.caption] += max(f.rest, frameTime)
+			if f.at == 2*ms && f.rest > restMin {
+				t.Errorf("the picture rests for %v, although the caption can be read while it moves", f.rest)
+			}
 			if i > 0 && f.at <= g.frames[i-1].at || (f.rest > 0) != (f.at == at || f.at == s.Until) {
 				t.Fatalf("second caption at %d: frame %d is %+v", at, i, f)
 			}
 		}
-		if delete(shown, ""); len(shown) != 2 || shown[first] < playback.ReadingTime(first) || shown[second] < playback.ReadingTime(second) {
+		if len(shown) != 2 || shown[first] < playback.ReadingTime(first) || shown[second] < playback.ReadingTime(second) {
 			t.Errorf("second caption at %d: the captions last %v", at, shown)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 type Subtitle struct {
 	At       consensus.Time
 	Text     string             // translated, without markup
-	RealTime consensus.Duration // how long it is shown
+	RealTime consensus.Duration // how long it is shown, at least
 }
 
 // Subtitles returns one subtitle for each captioned moment in [from, until]. The markers must be in the order of time.
