@@ -101,7 +101,7 @@ export function defineFigure(site) {
                 width && height && this.style.setProperty("--parley-ratio", width.value / height.value);
                 image.style.cssText += this.hasAttribute("height")
                     ? "position:absolute;inset:0;width:100%;height:100%;margin:0;max-width:none;max-height:none"
-                    : "max-width:100%;height:auto";
+                    : "width:100%;height:auto";
             } else if (address) {
                 this.poster = image = make("img", {alt: "", src: address.poster});
             }
