@@ -3,7 +3,8 @@ package docs
 
 import "embed"
 
-// Files has NAME.md for each page /docs/NAME, and README.md for the index. NAME.zh.md is a Chinese introduction to a page.
+// Files has NAME.md for each page /docs/NAME, and README.md for the index. NAME.zh.md translates a page if it has
+// as many headings, and otherwise introduces it.
 // Links are relative paths of files in the repository, and the site publishes those files too. Raw HTML is not rendered.
 //
 //go:embed *.md

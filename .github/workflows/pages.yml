@@ -25,6 +25,7 @@ jobs:
       - run: make site RELEASE=1 SITE_FLAGS="-url $SITE_URL ${RELAY:+-relay $RELAY}"
         env:
           SITE_URL: ${{ steps.pages.outputs.base_url }}
+          SOURCE_URL: ${{ github.server_url }}/${{ github.repository }}
           RELAY: ${{ vars.RELAY }}
       - uses: actions/upload-pages-artifact@v4
         with:

@@ -22,6 +22,8 @@ jobs:
           go-version: '1.26'
           cache: false
       - run: make release site
+        env:
+          SOURCE_URL: ${{ github.server_url }}/${{ github.repository }}
       # Go records the tag only if it is a valid version of this module, and adds +dirty if a file has changed.
       - name: Check that the program reports the tag
         run: build/release/parley-linux-amd64 version | tee /dev/stderr | grep -qF ", $GITHUB_REF_NAME,"

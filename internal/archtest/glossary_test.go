@@ -12,10 +12,10 @@ import (
 	"testing"
 )
 
-// TestGlossaryNamesWhatExists checks that everything in backticks in docs/glossary.md is a package, or is declared in
+// TestGlossaryNamesWhatExists checks that everything in backticks in GLOSSARY.md is a package, or is declared in
 // one. A package may be written with its folders: room.seat.holder, or live/room.seat.holder.
 func TestGlossaryNamesWhatExists(t *testing.T) {
-	text, err := os.ReadFile(filepath.Join(top, "docs/glossary.md"))
+	text, err := os.ReadFile(filepath.Join(top, "GLOSSARY.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +32,7 @@ func TestGlossaryNamesWhatExists(t *testing.T) {
 	}
 	for _, m := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(string(text), -1) {
 		if !strings.Contains(known.String(), "/"+m[1]+"\n") {
-			t.Errorf("docs/glossary.md names %s, which does not exist", m[1])
+			t.Errorf("GLOSSARY.md names %s, which does not exist", m[1])
 		}
 	}
 }

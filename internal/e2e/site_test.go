@@ -114,6 +114,14 @@ func TestExtendedSearch(t *testing.T) {
 	p.Wait(`document.body.firstElementChild.matches(".site")`) // also now that the program has replaced the static page
 }
 
+func TestExtendedEmbeddingGuideUsesItsOwnSite(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	p := Open(t, "/docs/embed")
+	p.Wait(`document.querySelector("article pre")?.textContent.includes(location.origin + "/embed.js") === true`)
+	p.Wait(`document.querySelector("article parley-play")?.shadowRoot?.querySelector("img").naturalWidth > 0`)
+}
+
 // Assistive software may click a button without any pointer or key event.
 func TestExtendedBareClickStartsALesson(t *testing.T) {
 	tier.Extended.Require(t)

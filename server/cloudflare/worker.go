@@ -1,6 +1,33 @@
 // Package cloudflare starts Parley's Cloudflare Worker locally, for tests and measurements. Cloudflare's runtime, workerd,
 // runs the folder that `make worker` builds. The sources of the Worker are beside this file: worker.mjs routes
 // requests, api/ is the HTTP API, room/ and room.mjs are the live rooms, and wrangler.jsonc has the bindings.
+//
+// # Cost
+//
+// These are estimates from Cloudflare's paid-plan prices of November 2026, without the included quotas. A fast room
+// receives about 20 messages per second, is saved once per second (every eight seconds at the default speed), and stays in
+// memory. One hour of it costs $0.0099:
+//
+//   - $0.0058 for 3,600 s at 128 MB, at $12.50 per million GB-s;
+//   - $0.0036 for 3,600 rows written, at $1.00 per million;
+//   - $0.0005 for 72,000 messages, of which 20 count as one request, at $0.15 per million.
+//
+// Saving less often (room.Limits.HorizonLead) is cheaper, but a room then skips further ahead when it recovers from a
+// failure. Outgoing messages and pings are free.
+//
+// A paused room hibernates and costs only its 16 KB of storage, or $3 a month for a million rooms. While it hibernates, a
+// member whose machine has died still appears to be present, until someone acts in the room.
+//
+// # Scaling limits
+//
+//   - One large room. An object has one thread and a soft limit of 1,000 requests per second. At 255 µs per delivery, the
+//     maximum of 100 members watching at 20 frames per second uses half of that thread.
+//   - One isolate. It has 128 MB, and Cloudflare decides how many rooms share it. A hundred running rooms take about 40 MiB
+//     in Go (TestAHundredRooms), plus the JavaScript heap, which we have not measured. A room with half a million events
+//     needs 20 MB. When rooms exceed 64 MiB in total, the largest is closed until it fits again
+//     (TestLargeRoomsShareAnIsolate).
+//   - CPU time. One client's rooms share about 50,000 events per second. Restoring a room replays its run, which blocks the
+//     other rooms in the isolate.
 package cloudflare
 
 import (

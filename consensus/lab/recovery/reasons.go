@@ -44,7 +44,7 @@ func crashAll(nodes consensus.NodeSet) (actions []scenario.Action) {
 // often works regardless.
 func (m *Monitor) MayStall() bool { return m.reason(true).why != "" }
 
-// suspect returns the likeliest cause of the stall that the probe has observed. docs/fuzzing.md lists the causes.
+// suspect returns the likeliest cause of the stall that the probe has observed. The package comment lists the causes.
 func (p *probe) suspect() cause {
 	c := p.reason(p.attempts+p.victories > 0 || !p.hasUsableLeader())
 	if c.isCertain() {

@@ -1,20 +1,3 @@
-// Package recovery finds out whether a cluster still works at the end of a run, by asking it.
-//
-// A [Monitor] follows the run. [Monitor.Probe] then continues a copy of the World with one patient client, which sends a
-// write and then a read to each node in turn. The verdict therefore depends neither on the length of the script nor on
-// its clients, and the run and its digest are untouched. Nodes that are down stay down, and partitions stay in place.
-//
-// If that client is served while the script's load is not, a second copy continues with the load. The cause of a stall is
-// either certain, such as a missing quorum, or shown by a changed copy that recovers.
-//
-// Where to look:
-//
-//	verdict.go     the four outcomes, and their wording
-//	monitor.go     what is remembered of the run
-//	probe.go       how long the client waits, and what counts as progress
-//	reasons.go     the faults and settings that can cause a stall
-//	appointed.go   those of a cluster whose leader is appointed
-//	experiment.go  which of them did
 package recovery
 
 import (

@@ -56,6 +56,10 @@ func (s *siteSource) addContent() error {
 	if err != nil {
 		return err
 	}
+	published.SourceURL = os.Getenv("SOURCE_URL")
+	if u := published.SourceURL; u != "" && !strings.HasPrefix(u, "https://") && !strings.HasPrefix(u, "http://") {
+		return fmt.Errorf("SOURCE_URL must begin with https:// or http://, but is %q", u)
+	}
 	published.Repository = os.DirFS(".")
 	published.Quote = func(file, function string) (string, error) {
 		return listing.Quote(published.Repository, file, function)

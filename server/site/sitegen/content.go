@@ -28,6 +28,9 @@ type Content struct {
 	// Repository is Parley's source tree, which the manual links to. If it is nil, Build indexes the manual but leaves out its pages.
 	Repository fs.FS
 
+	// SourceURL is where readers get Parley's source and releases. The manual and the article link to it, unless it is "".
+	SourceURL string
+
 	own            *Content                // what Add has added; nil if it was not called
 	otherQuestions []*Question             // which Questions may refer to, see Add
 	otherLessons   map[string]lesson.Files // likewise

@@ -23,8 +23,6 @@ import (
 	"parley/web/texts"
 )
 
-const manualIndex = "docs/README.md"
-
 var (
 	markdown = goldmark.New(goldmark.WithExtensions(extension.Table))
 
@@ -49,6 +47,14 @@ type heading struct {
 	Level    int
 	ID, Text string
 	keywords []string // the flags, options and other names that its section has in backticks
+}
+
+// adoptAnchors gives the headings of a translation the IDs of the original's, so that a link works in every language.
+func (g *guide) adoptAnchors(original guide) {
+	for i, h := range original.Headings {
+		g.HTML = template.HTML(strings.Replace(string(g.HTML), ` id="`+g.Headings[i].ID+`"`, ` id="`+h.ID+`"`, 1))
+		g.Headings[i].ID = h.ID
+	}
 }
 
 // manualPath returns the page that shows a file of the repository, or "" if there is none.
@@ -83,7 +89,8 @@ func (b *builder) addManual() error {
 	return nil
 }
 
-// addManualPage adds the page of an English file. A translation replaces the index, and precedes any other text.
+// addManualPage adds the page of an English file. A translation with as many headings replaces the English text. Any other
+// is an introduction, and precedes it.
 func (b *builder) addManualPage(file string) error {
 	var guides []guide
 	for _, code := range slices.Compact([]string{b.code, texts.English}) {
@@ -105,13 +112,17 @@ func (b *builder) addManualPage(file string) error {
 			return err
 		}
 		guides = append(guides, g)
-		if file == manualIndex {
-			break
-		}
+	}
+	if len(guides) == 2 && len(guides[0].Headings) == len(guides[1].Headings) {
+		guides[0].adoptAnchors(guides[1])
+		guides = guides[:1]
 	}
 	p := page{
 		section: section{Name: "docs", Styles: []string{"/assets/docs.css"}, Script: "/assets/learn.js", Type: "article"},
 		Path:    manualPath(file), Title: guides[0].Title, Description: guides[0].About, Data: guides,
+	}
+	if p.Path == "docs/embed" || p.Path == "docs/npm" {
+		p.Script = "/assets/snippets.js"
 	}
 	b.items = append(b.items, item{Kind: "guide", Name: file, Title: p.Title, About: p.Description, Address: b.address(p.Path)})
 	for _, g := range guides {

@@ -1,6 +1,7 @@
 package sitegen
 
 import (
+	"errors"
 	"io/fs"
 	"os"
 	"regexp"
@@ -55,6 +56,34 @@ func TestManualIsIndexedWithoutTheRepository(t *testing.T) {
 	}
 	if len(b.files) > 0 {
 		t.Errorf("%d files would be replaced", len(b.files))
+	}
+}
+
+func TestTranslationsReplaceTheEnglishAndKeepItsAnchors(t *testing.T) {
+	b := manualIn(t, "zh", os.DirFS("../../.."))
+	for name, anchor := range map[string]string{"zh": "get-parley", "zh/teaching": "assign-homework", "zh/your-raft": "what-you-see"} {
+		page := string(b.files["docs/"+name+".html"])
+		if strings.Contains(page, `<article lang="en">`) || !strings.Contains(page, `<h2 id="`+anchor+`">`) {
+			t.Errorf("docs/%s has English text or lacks #%s; it needs the same headings as the original", name, anchor)
+		}
+	}
+}
+
+func TestPagesSayWhereToGetParley(t *testing.T) {
+	for _, source := range []string{"", "https://code.example/parley"} {
+		content := &Content{Repository: os.DirFS("../../.."), Quote: quote, SourceURL: source}
+		b, err := builder{Content: content, files: map[string][]byte{}}.inLanguage("en")
+		if err == nil {
+			err = errors.Join(b.addManual(), b.addArticle(t.Context()))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, name := range []string{"docs/index", "docs/hosting", "docs/npm", articlePath} {
+			if hasLink := strings.Contains(string(b.files[name+".html"]), `<a href="`+source+`">`); hasLink != (source != "") {
+				t.Errorf("%s links to the source %q: %v", name, source, hasLink)
+			}
+		}
 	}
 }
 

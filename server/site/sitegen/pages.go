@@ -121,6 +121,7 @@ func (b builder) inLanguage(code string) (*builder, error) {
 	b.templates, err = template.New("").Funcs(template.FuncMap{
 		"lang": b.lang.Code, "say": b.lang.Get, "translate": b.lang.Say, "address": b.address, "addressIn": address,
 		"fileAddress": fileAddress, "playground": playground, "withTerms": b.withTerms,
+		"sourceURL":    func() string { return b.SourceURL },
 		"languageName": func(code string) string { return languageNames[code] },
 		"otherLanguages": func(code string) []string {
 			return slices.DeleteFunc(texts.Codes(), func(other string) bool { return other == code })
