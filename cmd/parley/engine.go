@@ -19,17 +19,14 @@ import (
 	"parley/consensus/sim/scenario"
 )
 
-// engineFlag is the value of -engine. As in examples/kv, "paxos" means Multi-Paxos.
+// engineFlag is the value of -engine, which also accepts the short name of an algorithm.
 type engineFlag string
 
 func (e *engineFlag) String() string { return string(*e) }
 func (e *engineFlag) Type() string   { return "string" }
 
 func (e *engineFlag) Set(name string) error {
-	if name == "paxos" {
-		name = "multipaxos"
-	}
-	*e = engineFlag(name)
+	*e = engineFlag(catalog.FullName(name))
 	return nil
 }
 

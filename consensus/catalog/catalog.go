@@ -282,3 +282,12 @@ func Start(s scenario.Script) (*sim.World, error) {
 	}
 	return w, w.Schedule(s.Actions)
 }
+
+// FullName returns the name of the algorithm that a short name means, and any other name unchanged. As in examples/kv,
+// "paxos" is Multi-Paxos.
+func FullName(name string) string {
+	if name == "paxos" {
+		return paxos.MultiPaxos().Protocol.Name
+	}
+	return name
+}
