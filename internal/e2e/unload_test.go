@@ -69,6 +69,32 @@ func TestExtendedDistantFiguresAreUnloaded(t *testing.T) {
 	}
 }
 
+func TestExtendedInterruptedFigureKeepsTheRun(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	p := New(t, Serve(t))
+	p.visitLongArticle()
+	for i := range 3 {
+		p.readFigure(i)
+	}
+	p.Wait(`f0.seen === false`)
+	const useOthers = `[f1, f2, f3].map((f) => f.start())` // makes f0 the one to unload
+
+	// The action and a second request to save are sent before the first request is answered.
+	Eval[bool](p, `(`+useOthers+`, f0.send({type: "act", line: "crash n2"}), `+useOthers+`, true)`)
+	p.Wait(`!f0.frame || ` + heard("f0", "action") + `.length > 0`)
+	Eval[bool](p, `(`+useOthers+`, true)`)
+	p.Wait(`!f0.frame`)
+	state := Eval[string](p, `f0.saved`)
+	if !strings.Contains(state, "crash n2") {
+		t.Fatalf("the action is missing from %q", state)
+	}
+
+	if got := Eval[string](p, `(f0.start(), `+useOthers+`, f0.frame ? "loaded" : f0.saved)`); got != state {
+		t.Errorf("unloading the figure while it reloads leaves %q, want %q", got, state)
+	}
+}
+
 func TestExtendedPreviewIsUnloaded(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()

@@ -52,8 +52,12 @@ const early = []; // commands, until the page's program listens
 let deferred = null; // while there is a preview: the commands that wait until the figure is ready
 let told = null; // the ready message, for pages that ask later
 let lastMarker = null; // a preview may show it before the surrounding page has sent anything
+let saveID; // of the request that is being answered
 
 function tell(message) {
+    if (message.type === "saved") {
+        message.id = saveID;
+    }
     if (message.type === "marker") {
         if (deferred && message !== lastMarker && message.marker === lastMarker?.marker) {
             return; // the program has taken over the preview's caption
@@ -123,6 +127,7 @@ addEventListener("message", (event) => {
             // the reader's answers would be lost
             return;
         }
+        saveID = message.id;
         if (told) {
             listener("save", "");
         } else if (deferred?.length === 0) {

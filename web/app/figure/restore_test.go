@@ -2,6 +2,7 @@ package figure_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -12,12 +13,18 @@ import (
 	"parley/web/render/export/snippet"
 )
 
-func restored(t *testing.T, address string, look snippet.Look, state string) *pagetest.Framed {
+func restoring(t *testing.T, address string, look snippet.Look, state string) *pagetest.Framed {
 	t.Helper()
 	f := &pagetest.Framed{Visitor: pagetest.NewVisitor(t, pagetest.Storage{})}
 	f.MetricOf = figure.Enter(f.Workspace, address, look, func(m figure.Message) { f.Told = append(f.Told, m) })
 	f.MetricOf.Restore(state)
 	f.Engines[0].Restart()
+	return f
+}
+
+func restored(t *testing.T, address string, look snippet.Look, state string) *pagetest.Framed {
+	t.Helper()
+	f := restoring(t, address, look, state)
 	f.Pump()
 	f.MetricOf.Report()
 	return f
@@ -52,6 +59,39 @@ func TestRestoreWithEveryEngine(t *testing.T) {
 		}
 		f.Acted(f.MetricOf.RestoreAuthorRun)
 		pagetest.Expect(t, "the author's run", f.Side().Script, author)
+	}
+}
+
+// Whenever the article asks, a figure either does not answer, or saves the reader's whole run.
+func TestSaveDuringAnActionOrARestore(t *testing.T) {
+	interrupt := func(f *pagetest.Framed) (final string) {
+		t.Helper()
+		f.Told = nil
+		for e := f.Engines[0]; len(e.To)+len(e.From) > 0; {
+			f.MetricOf.Command("save", "")
+			later := slices.Clone(e.From[min(1, len(e.From)):]) // the page gets one frame at a time
+			e.From = e.From[:len(e.From)-len(later)]
+			e.Turn()
+			e.From = append(later, e.From...)
+		}
+		f.Do("save", "")
+		final = f.Last("saved", "state").(string)
+		for _, m := range f.Told {
+			if m["type"] != "saved" {
+				continue
+			}
+			if state := m["state"].(string); !strings.Contains(state, "crash n2") || !strings.HasPrefix(state, "500000000 ") {
+				t.Errorf("the figure saves\n%s\nand in the end\n%s", state, final)
+			}
+		}
+		return final
+	}
+	for _, look := range []snippet.Look{{Mode: "play"}, {Mode: "play", T: "m3"}, {Mode: "play", T: "3s"}} {
+		f := pagetest.FrameOf(t, pagetest.LeaderCrash, look)
+		f.Do("seek", "m2")
+		f.MetricOf.Command("act", "crash n2")
+		state := interrupt(f)
+		pagetest.Expect(t, "the restored state", interrupt(restoring(t, pagetest.LeaderCrash, look, state)), state)
 	}
 }
 

@@ -11,6 +11,7 @@ export function defineFigure(site) {
     const local = location.protocol === "file:"; // then origins say nothing
     const figures = new Set(); // the least recently used comes first
     const loadedMax = 3; // each takes about 40 MiB
+    let saveCount = 0;
     let running; // the figure that plays; only one plays at a time
 
     // A loading iframe is transparent. If it were hidden, Chrome would give it no animation frames on another site.
@@ -40,8 +41,8 @@ export function defineFigure(site) {
             .slice(0, -loadedMax)
             .filter((f) => f.seen === false)) {
             if (!old.waiting) {
-                old.saving = true;
-                old.post({type: "save"}); // a figure that would lose something does not answer
+                old.saving = ++saveCount;
+                old.post({type: "save", id: saveCount}); // a figure that would lose something does not answer
             } else if (old.waiting.every((m) => m.type === "pause")) {
                 old.unload(old.saved || "");
             }
@@ -251,7 +252,8 @@ export function defineFigure(site) {
         hear(message) {
             const {type} = message;
             if (type === "saved") {
-                this.saving && this.unload(message.state);
+                // The answer to an earlier request lacks the commands that were sent since.
+                this.saving === message.id && this.unload(message.state);
                 return;
             }
             if (type === "key") {
