@@ -25,6 +25,7 @@ func (r *Relay) Mount(mux *http.ServeMux) { mux.HandleFunc("/rooms/{id}/socket",
 // status of a refused upgrade.
 func (r *Relay) serveSocket(w http.ResponseWriter, request *http.Request) {
 	if !roomhttp.IsUpgrade(request) || !room.AllowsOrigin(request.Header.Get("Origin"), request.Host, r.config.Origins) {
+		r.logFailedHandshake(request)
 		roomhttp.RefuseSocket.ServeHTTP(w, request)
 		return
 	}
@@ -35,6 +36,7 @@ func (r *Relay) serveSocket(w http.ResponseWriter, request *http.Request) {
 		OnPongReceived:     func(context.Context, []byte) { hijacked.wire.allowControlFrame() },
 	})
 	if err != nil {
+		r.logFailedHandshake(request)
 		return // Accept has answered
 	}
 	hijacked.ResponseWriter = nil // otherwise the callbacks would keep the request in memory as long as the socket
@@ -42,6 +44,20 @@ func (r *Relay) serveSocket(w http.ResponseWriter, request *http.Request) {
 	if refusal := r.admitConn(c, request.PathValue("id")); refusal != nil {
 		r.refuseConn(c, refusal)
 	}
+}
+
+// logFailedHandshake names the likely mistake in the setup of a reverse proxy, which the page cannot see.
+func (r *Relay) logFailedHandshake(request *http.Request) {
+	if request.Header.Get("Sec-WebSocket-Key") == "" { // unlike Upgrade, this header passes through proxies
+		return
+	}
+	why := "the handshake is invalid: a proxy must use HTTP/1.1 and send Connection: upgrade"
+	if !roomhttp.IsUpgrade(request) {
+		why = "the Upgrade header is missing: a proxy must forward WebSockets"
+	} else if !room.AllowsOrigin(request.Header.Get("Origin"), request.Host, r.config.Origins) {
+		why = "Origin matches neither Host nor -origins: a proxy must forward the Host header"
+	}
+	r.config.Log.Warn("WebSocket refused", "client", r.config.ClientAddress(request), "why", why, "see", "docs/hosting.md")
 }
 
 // refuseConn closes a connection that was not admitted. The client gets the reason, unless too many refusals are pending.

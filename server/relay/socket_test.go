@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -81,5 +82,25 @@ func TestRefusalsAreBounded(t *testing.T) {
 	b.relay.pendingRefusals.TryAcquire(refusedSocketsMax)
 	if _, _, err := b.dial("none", nil).ws.Read(t.Context()); websocket.CloseStatus(err) != -1 {
 		t.Errorf("one socket too many waits for its client: %v", err)
+	}
+}
+
+func TestAMisconfiguredProxyIsLogged(t *testing.T) {
+	for want, proxy := range map[string]func(*http.Request){
+		"the Upgrade header is missing": func(r *http.Request) { r.Header.Del("Upgrade") },
+		"send Connection: upgrade":      func(r *http.Request) { r.Header.Set("Connection", "close") },
+		"forward the Host header":       func(r *http.Request) { r.Host = "localhost:8080" },
+		"":                              func(r *http.Request) { clear(r.Header) }, // a crawler
+	} {
+		b := start(t, Config{})
+		request := httptest.NewRequest(http.MethodGet, "https://parley.example/rooms/x/socket", nil)
+		request.Header = http.Header{
+			"Upgrade": {"websocket"}, "Connection": {"Upgrade"}, "Origin": {"https://parley.example"}, "Sec-Websocket-Key": {"key"},
+		}
+		proxy(request)
+		b.relay.serveSocket(httptest.NewRecorder(), request)
+		if log := b.log.String(); !strings.Contains(log, want) || strings.Contains(log, "WebSocket refused") != (want != "") {
+			t.Errorf("the log is %q, want %q", log, want)
+		}
 	}
 }

@@ -52,6 +52,9 @@ type Room struct {
 	site        string // the argument of the latest Join
 	joinRequest uint32 // the request number of the latest Join; 0 if none was sent yet
 	storage     player.Storage
+
+	relayHasAnswered bool // over a socket, if only with a refusal
+	failedSockets    int  // how many were lost without a reason
 }
 
 // Purpose is what a tab was opened for.
@@ -166,6 +169,7 @@ func (r *Room) Receive(f frame.Frame) bool {
 		r.handleConnection(f)
 	case frame.Joined:
 		r.MyNumber, r.Token = f.Member, f.Token
+		r.relayHasAnswered = true
 		r.membership = max(r.membership, Admitted) // a tab that reconnects stays Synced
 		r.Questions = frame.Questions{}            // the room sends them again, unless it has stopped asking
 		r.Connection = frame.ConnStatus{State: frame.Connected}
@@ -208,6 +212,11 @@ func (r *Room) Receive(f frame.Frame) bool {
 // handleConnection records the new state of the connection, and forgets tokens that the relay has refused.
 func (r *Room) handleConnection(f frame.ConnStatus) {
 	r.Connection = f
+	if f.State == frame.Lost && f.Why == "" {
+		r.failedSockets++
+	} else if f.State != frame.Connecting {
+		r.relayHasAnswered = true
+	}
 	r.answer.isSent = false
 	if f.State == frame.Closed {
 		if !r.HasStatus() {
@@ -226,6 +235,13 @@ func (r *Room) handleConnection(f frame.ConnStatus) {
 		r.forgetInvalidTokens(f)
 	}
 	r.player.Announcement = r.StatusText()
+}
+
+// socketsSeemBlocked reports whether several attempts have failed and none has ever reached the relay. A browser does not
+// tell a page why a WebSocket was refused.
+func (r *Room) socketsSeemBlocked() bool {
+	const attemptsMin = 3
+	return r.failedSockets >= attemptsMin && !r.relayHasAnswered && !r.IsLocal()
 }
 
 // dropOfferedKey falls back to what this browser knew before the owner link was opened.

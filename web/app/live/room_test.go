@@ -623,3 +623,19 @@ func TestAClosedQuestionLeavesThePhone(t *testing.T) {
 	teacher, _ := joined(anna, storage{})
 	expect(t, "for the teacher", secondsShown(teacher, q), forever)
 }
+
+func TestBlockedWebSocketsAreDiagnosed(t *testing.T) {
+	for _, answer := range []frame.Frame{
+		frame.Joined{Member: ben}, frame.ConnStatus{State: frame.Knocking}, frame.ConnStatus{State: frame.Lost, Why: "Too busy."},
+	} {
+		r := New(player.New([]player.Port{new(relay)}), storage{}, "abc")
+		fail := func() (isDiagnosed bool) {
+			r.Receive(frame.ConnStatus{State: frame.Lost})
+			r.Receive(frame.ConnStatus{State: frame.Connecting})
+			return r.StatusText() == texts.Get("room.no-socket")
+		}
+		expect(t, "at first", fmt.Sprint(fail(), fail(), fail()), "false false true")
+		r.Receive(answer)
+		expect(t, fmt.Sprintf("after %+v", answer), fmt.Sprint(fail(), fail(), fail()), "false false false")
+	}
+}

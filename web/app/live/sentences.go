@@ -101,6 +101,8 @@ func (r *Room) StatusText() string {
 		return texts.Or("room.closed."+strconv.Itoa(int(r.Connection.CloseCode)), texts.Get("room.closed"))
 	case r.Connection.State == frame.Lost && r.Connection.Why != "":
 		return texts.Get("room.not-let-in", "why", texts.Sentence(r.Connection.Why))
+	case r.socketsSeemBlocked():
+		return texts.Get("room.no-socket")
 	case r.Connection.State == frame.Lost:
 		return texts.Count("room.lost", secondsRoundedUp(r.Connection.RetryMillis))
 	case r.Connection.State == frame.Knocking:
