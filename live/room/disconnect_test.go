@@ -417,14 +417,14 @@ func TestASlowTabThatHasMissedTooMuch(t *testing.T) {
 
 func TestANodeOnItsWayIsNotFree(t *testing.T) {
 	l, tabs := heldClass(t)
-	for _, node := range []consensus.NodeID{2, 3} {
+	for _, node := range []consensus.NodeID{2, 3, 4} {
 		l.room.setHolder(l.room.seat(node), nil)
 	}
-	for _, x := range []*tab{tabs[3], tabs[0]} {
+	for _, x := range []*tab{tabs[3], tabs[3], tabs[0]} { // it also counts as Dan's one node
 		x.conduct(frame.Claim, 0, 0)
 		l.pump()
 	}
-	if l.until(Second); l.seatHolders() != "Ada Dan Ada Dan Eve" {
+	if l.until(Second); l.seatHolders() != "Ada Dan Ada - Eve" {
 		t.Errorf("the seats are held by %s", l.seatHolders())
 	}
 }

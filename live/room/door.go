@@ -122,6 +122,7 @@ func (r *Room) replaceOwnerKey(c *conn) error {
 	for _, m := range r.members {
 		m.isOwner = m == c.member
 	}
+	r.distinguishGuests()
 	r.keepForClass()
 	r.stats.AccessChanges++
 	r.sendFrame(c, frame.Append(nil, 0, frame.OwnerKey{Key: key}))

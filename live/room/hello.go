@@ -69,6 +69,7 @@ func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *frame.Hell
 	if m.name == defaultName { // a member who comes back may have another name by now
 		m.name = cleanName(hello.Name)
 	}
+	r.distinguishGuests()
 	if m.hungUpWorker != 0 && m.hungUpWorker != hello.Instance { // the page was reloaded
 		r.handleClosedTab(m)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -80,7 +81,24 @@ func (r *Room) renameMember(now RealTime, m *member, name string) error {
 		return errors.New("you have changed your name too often: try again in 20 s")
 	}
 	m.name = name
+	r.distinguishGuests()
 	return nil
+}
+
+// distinguishGuests appends their number to the names of guests who could otherwise pass for an owner. A refusal would not
+// do: the guest may have come first, or be a namesake.
+func (r *Room) distinguishGuests() {
+	for _, owner := range r.members {
+		if !owner.isOwner || owner.name == defaultName {
+			continue
+		}
+		for _, m := range r.members {
+			if !m.isOwner && strings.EqualFold(m.name, owner.name) {
+				suffix := " (" + strconv.Itoa(int(m.number)) + ")"
+				m.name = strings.ToValidUTF8(m.name[:min(len(m.name), frame.NameMax-len(suffix))], "") + suffix
+			}
+		}
+	}
 }
 
 // allowVisibleChange counts a change that everybody notices, and reports whether it is allowed.

@@ -269,3 +269,43 @@ func TestTheOwnerSeesWhoLacksTheLesson(t *testing.T) {
 		t.Error("the report cannot be withdrawn")
 	}
 }
+
+func TestAGuestCannotPassForAnOwner(t *testing.T) {
+	l, tabs := class(t, "nodes 5\n", 3)
+	ada, ben, cleo, namesake := tabs[0], tabs[1], tabs[2], l.newTab("Ada", "")
+	expectName := func(x *tab, want string) {
+		t.Helper()
+		l.until(Second)
+		if got := l.room.memberByNumber(x.joined.Member).name; got != want {
+			t.Errorf("%s is called %q, want %q", x.name, got, want)
+		}
+	}
+	namesake.connect()
+	expectName(namesake, "Ada (6)")
+	ben.ask(frame.Conduct{Verb: frame.Rename, Text: " a\u200bda"})
+	expectName(ben, "ada (2)")
+	long := strings.Repeat("x", frame.NameMax)
+	cleo.ask(frame.Conduct{Verb: frame.Rename, Text: long})
+	expectName(cleo, long)
+	ada.ask(frame.Conduct{Verb: frame.Rename, Text: long})
+	expectName(cleo, long[4:]+" (3)")
+	expectName(ada, long)
+}
+
+func TestAGuestTakesOneNode(t *testing.T) {
+	l, tabs := class(t, "nodes 5\n", 3)
+	ada, ben := tabs[0], tabs[1]
+	for _, x := range tabs[2:] {
+		x.conduct(frame.Release, x.node(), 0)
+	}
+	l.until(Second)
+	l.refuses(ben, frame.Conduct{Verb: frame.Claim}, "you already run a node: give it up first, or ask Ada for another")
+	ada.conduct(frame.Claim, 3, 0)
+	ada.ask(frame.Conduct{Verb: frame.GiveSeat, Node: 4, Member: ben.joined.Member})
+	ada.conduct(frame.SetRights, 0, uint64(frame.MayAct))
+	l.until(Second)
+	ben.conduct(frame.Claim, 5, 0)
+	if l.until(Second); l.seatHolders() != "Ada Ben Ada Ben Ben" {
+		t.Errorf("the seats are held by %s", l.seatHolders())
+	}
+}

@@ -73,6 +73,7 @@ func (r *Room) handleOwnerConduct(now RealTime, sender *member, request *frame.C
 			return err
 		}
 		appointee.isOwner = true
+		r.distinguishGuests()
 	case frame.Remove:
 		return r.removeMember(sender, r.memberByNumber(request.Member))
 	case frame.SetLocked:
@@ -186,6 +187,11 @@ func (r *Room) checkClaim(now RealTime, s *seat, sender *member) error {
 	}
 	if !r.isSeatFree(now, s) {
 		return phrase.Errorf("{1} is {2}'s: only the owner can reassign it", s.node.String(), s.holder.name)
+	}
+	movesToSender := func(op operation) bool { return op.kind == opMove && op.newHolder == sender }
+	hasNode := r.nodesOf(sender) != consensus.NodeSet{} || slices.ContainsFunc(r.pendingOps, movesToSender)
+	if hasNode && !sender.isOwner && r.rights != frame.MayAct {
+		return phrase.Errorf("you already run a node: give it up first, or ask {1} for another", r.ownerName())
 	}
 	return nil
 }

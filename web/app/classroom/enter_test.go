@@ -221,7 +221,9 @@ func TestWhoIsInvitedChoosesANameFirst(t *testing.T) {
 	if s := v.Room.Seats[1]; s.MemberName != "Ben" || s.State != "here" || !strings.HasPrefix(s.Aside, "12") || len(s.Buttons) != 0 || len(s.Assignees) != 0 {
 		t.Errorf("Ben's seat is %+v", s)
 	}
-	if s := v.Room.Seats[2]; s.State != "relay" || len(s.Buttons) != 1 || s.Buttons[0].Name != "take" {
+	pagetest.Expect(t, "the buttons for a second node", len(v.Room.Seats[2].Buttons), 0)
+	r.Change(func(room *frame.Room) { room.Rights = frame.MayAct })
+	if s := p.Screen().Room.Seats[2]; s.State != "relay" || len(s.Buttons) != 1 || s.Buttons[0].Name != "take" {
 		t.Errorf("the free seat is %+v", s)
 	}
 	// The start closes the dialog and shows one's own node.

@@ -77,7 +77,9 @@ func (row *SeatRow) addButtons(r *live.Room, s frame.Seat) {
 	}
 	switch s.Member {
 	case 0: // no member has the seat
-		add("take", frame.Claim)
+		if r.MyNode() == consensus.None || r.IsOwner() || r.Status.Rights == frame.MayAct {
+			add("take", frame.Claim)
+		}
 	case r.MyNumber:
 		add("release", frame.Release)
 	}
