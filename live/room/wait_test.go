@@ -199,6 +199,15 @@ func TestTabResponseTimeout(t *testing.T) {
 			l.until(30 * Second)
 			ada.conduct(frame.Play, 0, 0)
 		}},
+		"she leaves during a pause": {waits: 31 * Second, then: func(l *lab, ada, fay *tab) {
+			ada.conduct(frame.Pause, 0, 0)
+			fay.lose()
+			l.until(30 * Second)
+			if l.room.Tick(l.now); l.room.questions.deadline == 0 {
+				t.Error("the question has closed during the pause")
+			}
+			ada.conduct(frame.Play, 0, 0)
+		}},
 		"the owner plays while she is away": {waits: Second, then: func(_ *lab, ada, fay *tab) {
 			fay.lose()
 			ada.conduct(frame.Play, 0, 0)
