@@ -49,8 +49,8 @@ func TestExtendedCanvasWorker(t *testing.T) {
 	}
 	own.Wait(`(() => {
 		const canvas = document.querySelector("#ring canvas");
-		const pixels = canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height).data;
-		return pixels.some(v => v !== 0);
+		const pixels = new Uint32Array(canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height).data.buffer);
+		return pixels.some(v => v !== pixels[0]);
 	})()`)
 	for end := time.Now().Add(patience); !bytes.Equal(look(beside), look(own)); {
 		if time.Now().After(end) {
@@ -58,6 +58,26 @@ func TestExtendedCanvasWorker(t *testing.T) {
 			own.Screenshot("build/failures/canvas-page.png")
 			t.Fatal("a run looks different where the canvases are drawn by a worker: see build/failures/canvas-*.png")
 		}
+	}
+}
+
+// A canvas is opaque, so it must take the color of the page behind it, also when the theme of a paused page changes.
+func TestExtendedCanvasBackground(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	p := New(t, Serve(t))
+	p.keep(paused, "1300000000", "1500000000", "no")
+	p.Go("/")
+	p.Wait(drawn)
+	for range 2 {
+		p.Wait(`[["#ring", ".ringbox"], ["#timeline", ".time"]].every(([surface, box]) => {
+			const canvas = document.querySelector(surface + " canvas"), g = new OffscreenCanvas(1, 1).getContext("2d");
+			if (!canvas) return false;
+			g.drawImage(canvas, 1 - canvas.width, 1 - canvas.height);
+			const corner = g.getImageData(0, 0, 1, 1).data.slice(0, 3).join(", ");
+			return getComputedStyle(document.querySelector(box)).backgroundColor === "rgb(" + corner + ")";
+		})`)
+		p.Click("#theme")
 	}
 }
 

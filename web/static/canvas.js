@@ -3,10 +3,10 @@
 //
 // The worker sends {ready}, which says whether it can draw, and receives:
 //
-//   {surface, canvases}  the canvases of a new surface by layer, null for other layers
-//   {surface, size}      [width, height, ratio] for the following lists
-//   {surface, list}      an ArrayBuffer
-//   {surface, gone}      the surface was removed
+//   {surface, canvases}          the canvases of a new surface by layer, null for other layers
+//   {surface, size}              [width, height, ratio] for the following lists
+//   {surface, list, background}  an ArrayBuffer, and the CSS color to draw it on
+//   {surface, gone}              the surface was removed
 import {canvases} from "./shared/display.js";
 
 // Only the last list of each surface is drawn. The message to turn arrives after
@@ -19,7 +19,7 @@ turn.port1.onmessage = () => {
     for (const s of surfaces.values()) {
         const last = s.lists.pop();
         for (const list of s.lists.splice(0)) s.canvases.learn(list, list.byteLength);
-        if (last) s.canvases.draw(last, last.byteLength);
+        if (last) s.canvases.draw(last, last.byteLength, s.background);
     }
 };
 self.onmessage = ({data}) => {
@@ -29,6 +29,7 @@ self.onmessage = ({data}) => {
     else if (data.size) s.canvases.resize(...data.size);
     else {
         s.lists.push(data.list);
+        s.background = data.background;
         if (!asked) {
             asked = true;
             turn.port2.postMessage(0);

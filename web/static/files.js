@@ -20,7 +20,7 @@ globalThis.parleyRasterize = (list, width, height, scale) => {
     pen ??= new OffscreenCanvas(width, height).getContext("2d", {willReadFrequently: true});
     const surface = canvases([pen.canvas]);
     surface.resize(width / scale, height / scale, scale);
-    surface.draw(list.buffer, list.length);
+    surface.draw(list.buffer, list.length, "transparent"); // resizing has cleared the canvas
     return pen.getImageData(0, 0, width, height).data;
 };
 

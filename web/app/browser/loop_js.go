@@ -18,8 +18,14 @@ import (
 	"parley/web/texts"
 )
 
-// renderIntervalMs is the shortest time between two renders, unless the visitor has done something.
-const renderIntervalMs = 100
+// The shortest times between two updates, unless the visitor has done something. Each is a little less than a multiple of
+// 1/60 s, because the times of animation frames jitter.
+const (
+	renderIntervalMs        = 95
+	playingRenderIntervalMs = 195
+	stripsIntervalMs        = 95 // between two paints of the strips during playback
+	slowFrameIntervalMs     = 29 // between two frames of playback on a phone or in an article
+)
 
 // browser connects a page.Page to the document, and drives it with animation frames. To render is to update the
 // components in the DOM. To paint is to draw the animated scene, which is done far more often.
@@ -34,7 +40,8 @@ type browser struct {
 	html     js.Value
 	painters painters
 
-	rendered, painted page.Snapshot // what the components and the pictures show; zero if unknown
+	// What the components, the main picture, and the strips (logs, diagram and timeline) show; zero if unknown.
+	rendered, painted, paintedStrips page.Snapshot
 
 	icon                    js.Value // the link element of the tab's icon; null if there is none
 	loadedLabel, shownLabel classroom.TabLabel
@@ -43,6 +50,8 @@ type browser struct {
 	frameRequested bool
 	lastFrameAtMs  float64 // the time of the last animation frame, in ms; 0 after an idle period
 	renderedAtMs   float64 // the time of the last render, in ms
+	stripsAtMs     float64 // the time at which the strips were last painted, in ms
+	isHandheld     bool    // the device is probably a phone or a tablet
 	paintSkipped   bool    // the last animation frame rendered, and left painting to the next one
 	reportedAtMs   float64 // the time of the last report to the article, in ms
 
@@ -184,7 +193,13 @@ func (b *browser) onEvent(eventType string, runHandlers func()) {
 
 // afterInput is called after an input of the visitor. The next animation frame renders the result.
 func (b *browser) afterInput() {
-	b.rendered, b.painted = page.Snapshot{}, page.Snapshot{} // input can change more than a snapshot covers
+	b.rendered = page.Snapshot{} // input can change more than a snapshot covers
+	b.requestPaint()
+}
+
+// requestPaint makes the next animation frame paint all pictures, however recent their last paint is.
+func (b *browser) requestPaint() {
+	b.painted, b.paintedStrips = page.Snapshot{}, page.Snapshot{}
 	b.requestFrame()
 }
 
@@ -200,6 +215,10 @@ func (b *browser) requestFrame() {
 // now is the time of this animation frame, in ms.
 func (b *browser) onFrame(now float64) {
 	b.frameRequested = false
+	if b.skipsFrame(now) {
+		b.requestFrame()
+		return
+	}
 	p := b.page.Player
 	b.advanceTime(now)
 	rendered := b.renderIfDue(now)
@@ -211,11 +230,8 @@ func (b *browser) onFrame(now float64) {
 	hasNoPainterYet := b.painters.sides[0].ring == nil
 	b.paintSkipped = rendered && hasNoPainterYet && !b.paintSkipped
 	current := b.page.Snapshot()
-	if current.NeedsPaint(b.painted) && !b.paintSkipped {
-		b.painted = current
-		if mayLackPainters := b.paint(); mayLackPainters { // each call creates at most one painter
-			b.painted = page.Snapshot{}
-		}
+	if !b.paintSkipped {
+		b.paintIfDue(current, now)
 	}
 	b.reportToArticle(now)
 	needsNextFrame := current.NeedsPaint(b.painted) || current.NeedsRender(b.rendered) || b.page.IsAnimating() || b.page.HasFadingNotices()
@@ -223,6 +239,30 @@ func (b *browser) onFrame(now float64) {
 		b.requestFrame()
 	} else {
 		b.lastFrameAtMs = 0
+	}
+}
+
+// skipsFrame reports whether to leave out an animation frame to save power. It never skips the frame after an input, so
+// dragging stays smooth.
+func (b *browser) skipsFrame(now float64) bool {
+	savesPower := b.isHandheld || b.embedded != nil
+	isPaintRequested := b.painted == page.Snapshot{}
+	return savesPower && !isPaintRequested && b.page.IsAnimating() && now-b.lastFrameAtMs < slowFrameIntervalMs
+}
+
+// paintIfDue paints the pictures that are out of date. During playback the strips may wait, because they move slowly.
+func (b *browser) paintIfDue(current page.Snapshot, now float64) {
+	stripsCanWait := b.page.IsAnimating() && !current.NeedsRenderNow(b.paintedStrips) && now-b.stripsAtMs < stripsIntervalMs
+	withStrips := current.NeedsPaint(b.paintedStrips) && !stripsCanWait
+	if !withStrips && !current.NeedsPaint(b.painted) {
+		return
+	}
+	b.painted = current
+	if withStrips {
+		b.paintedStrips, b.stripsAtMs = current, now
+	}
+	if mayLackPainters := b.paint(withStrips); mayLackPainters { // each call creates at most one painter
+		b.requestPaint()
 	}
 }
 
@@ -239,7 +279,11 @@ func (b *browser) advanceTime(now float64) {
 // renderIfDue renders if a render is due, and reports whether it did.
 func (b *browser) renderIfDue(now float64) bool {
 	current := b.page.Snapshot()
-	isDue := current.NeedsRenderNow(b.rendered) || current.NeedsRender(b.rendered) && now-b.renderedAtMs >= renderIntervalMs
+	intervalMs := float64(renderIntervalMs)
+	if b.page.Player.IsPlaying() {
+		intervalMs = playingRenderIntervalMs
+	}
+	isDue := current.NeedsRenderNow(b.rendered) || current.NeedsRender(b.rendered) && now-b.renderedAtMs >= intervalMs
 	if !isDue {
 		return false
 	}
@@ -341,6 +385,7 @@ func (b *browser) watchPreferences() {
 	watch("(prefers-color-scheme: dark)", b.page.SetSystemDark)
 	watch("(prefers-reduced-motion: reduce)", func(reduced bool) { b.page.Player.ReducedMotion = reduced })
 	watch("(max-width: 719px)", func(narrow bool) { b.page.Narrow = narrow && b.figure == nil })
+	watch("(max-width: 719px), (pointer: coarse)", func(handheld bool) { b.isHandheld = handheld })
 	b.document.Call("addEventListener", "parley-theme", callback.Func(func(args []js.Value) { // see site.js
 		b.page.SetTheme(args[0].Get("detail").String())
 		b.afterInput()

@@ -76,8 +76,8 @@ func (b *browser) inputHandlers(side int) surface.Events {
 			p.Selection.ChooseOnSide(side, pick, b.painters.lastPress.X, b.painters.lastPress.Y)
 			b.afterInput()
 		},
-		Hover:  func(pick view.Pick) { p.Selection.HoverOnSide(side, pick); b.requestFrame() },
-		Window: func(left, span consensus.Time) { p.Diagram.ShowWindow(left, span); b.requestFrame() },
+		Hover:  func(pick view.Pick) { p.Selection.HoverOnSide(side, pick); b.requestPaint() },
+		Window: func(left, span consensus.Time) { p.Diagram.ShowWindow(left, span); b.requestPaint() },
 		Seek:   func(t consensus.Time) { p.JumpTo(t); b.afterInput() },
 	}
 }
@@ -97,9 +97,9 @@ func (b *browser) newRing(side int, surface js.Value) *cluster.Painter {
 	return cluster.NewPainter(surface, events)
 }
 
-// paint draws the current moment with all visible painters. It reports whether it must be called again, because more
-// painters may be missing.
-func (b *browser) paint() bool {
+// paint draws the current moment with the visible painters; without withStrips, only those that cannot wait. It
+// reports whether it must be called again, because more painters may be missing.
+func (b *browser) paint(withStrips bool) bool {
 	p := b.page
 	lacksRun := slices.ContainsFunc(p.Player.Sides, func(s *player.Side) bool { return !s.HasRun() })
 	if phase := p.Player.Phase(); lacksRun || phase == player.Opening || phase == player.Waiting {
@@ -118,7 +118,7 @@ func (b *browser) paint() bool {
 			}
 			ring.Paint(s)
 		}
-		if logs := sidePainter.logs; logs != nil && p.IsPanelVisible(workspace.TabLogs) {
+		if logs := sidePainter.logs; withStrips && logs != nil && p.IsPanelVisible(workspace.TabLogs) {
 			logs.Title = title
 			logs.Paint(s)
 		}
@@ -127,11 +127,22 @@ func (b *browser) paint() bool {
 			diagram.Title = title
 			diagram.HideTimeAxis = !isLastSide
 			diagram.Milestones = milestones[i]
-			diagram.Paint(s)
+			if withStrips || !sidePainter.canDiagramWait(&s) {
+				diagram.Paint(s)
+			}
 		}
 	}
-	b.paintTimeline()
+	if withStrips {
+		b.paintTimeline()
+	}
 	return createdPainter
+}
+
+// canDiagramWait reports whether the diagram may keep its drawing instead of showing s. It must move smoothly if it
+// scrolls fast, or if a figure or a lesson hides the ring.
+func (p *sidePainters) canDiagramWait(s *view.Scene) bool {
+	const stepsPerWidth = 200
+	return p.ring.H > 0 && s.Cursor.T-p.diagram.Scene.Cursor.T < s.DiagramSpan/stepsPerWidth
 }
 
 func (b *browser) paintTimeline() {

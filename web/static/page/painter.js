@@ -54,17 +54,30 @@ export const ready = new Promise((resolve) => {
     };
 });
 
+// backgroundOf returns the color behind an element. It depends on the theme and on the layout.
+function backgroundOf(element) {
+    for (let el = element; el; el = el.parentElement) {
+        const {backgroundColor, display} = getComputedStyle(el);
+        const isOpaque = backgroundColor.startsWith("rgb(");
+        if (isOpaque && display !== "contents") return backgroundColor;
+    }
+    return "white";
+}
+
 // surface puts layers on top of one another into an element, and makes the buffer to which Go
 // copies its lists. kinds has "canvas" or "svg" for each layer.
 export function surface(element, kinds) {
     const root = document.createElement("div");
     root.className = "scene";
     root.style.cssText =
-        "position:relative;width:100%;height:100%;overflow:hidden;touch-action:none;user-select:none;-webkit-user-select:none;outline-offset:-2px";
+        "position:relative;isolation:isolate;width:100%;height:100%;overflow:hidden;touch-action:none;user-select:none;-webkit-user-select:none;outline-offset:-2px";
     const layers = kinds.map((kind) => {
         const el = kind === "svg" ? document.createElementNS(NS, "svg") : document.createElement("canvas");
         el.style.cssText = "position:absolute;left:0;top:0;width:100%;height:100%;display:block";
-        if (kind === "canvas") el.setAttribute("aria-hidden", "true");
+        if (kind === "canvas") {
+            el.setAttribute("aria-hidden", "true");
+            el.style.zIndex = -1; // or it would cover the root's focus ring
+        }
         root.append(el);
         return kind === "svg" ? {svg: el, pool: []} : {canvas: el};
     });
@@ -87,7 +100,7 @@ export function surface(element, kinds) {
             pens.resize(w, h, ratio);
         },
         draw(length) {
-            pens.draw(buffer, length);
+            pens.draw(buffer, length, backgroundOf(element));
             if (!moves) return;
             const begun = new Set();
             const known = lists.styles;
@@ -123,9 +136,9 @@ export function surface(element, kinds) {
             resize(...size) {
                 tell({size});
             },
-            draw(buffer, length) {
+            draw(buffer, length, background) {
                 const list = buffer.slice(0, length);
-                tell({list}, [list]);
+                tell({list, background}, [list]);
             },
             remove() {
                 tell({gone: true});

@@ -97,21 +97,23 @@ export function reader() {
     return self;
 }
 
-// canvases draws the layers of a surface that are canvases.
+// canvases draws the layers of a surface that are canvases. They are opaque, which spares the browser from blending them
+// with the page, so only the lowest layer should be one.
 export function canvases(elements) {
-    const pens = elements.map((c) => c?.getContext("2d"));
+    let pens = [];
     const lists = reader();
     let width = 0,
         height = 0,
         sized = null;
 
-    // fit resizes the canvases. That empties them, so it happens only right before drawing;
-    // otherwise they would flicker.
+    // fit resizes the canvases. That turns them black, as does creating their contexts, so it happens only right before
+    // drawing.
     function fit() {
         const [w, h, ratio] = sized;
         sized = null;
         width = w;
         height = h;
+        pens = elements.map((c) => c?.getContext("2d", {alpha: false}));
         for (const g of pens) {
             if (!g) continue;
             g.canvas.width = Math.round(w * ratio);
@@ -127,19 +129,15 @@ export function canvases(elements) {
         learn(buffer, length) {
             lists.read(buffer, length, () => {});
         },
-        draw(buffer, length) {
+        // draw draws a list on a background, which is a CSS color.
+        draw(buffer, length, background) {
             if (sized) fit();
-            const begun = new Set();
-            lists.read(buffer, length, (n, U, F, i) => {
-                if (!pens[n]) return;
-                begun.add(n);
-                return layer(pens[n], U, F, i);
-            });
-            pens.forEach((g, n) => {
-                if (g && !begun.has(n)) {
-                    g.clearRect(0, 0, width, height);
-                }
-            });
+            for (const g of pens) {
+                if (!g) continue;
+                g.fillStyle = background;
+                g.fillRect(0, 0, width + 1, height + 1); // the size of the canvas may be rounded up
+            }
+            lists.read(buffer, length, (n, U, F, i) => pens[n] && layer(pens[n], U, F, i));
         },
     };
 
@@ -154,7 +152,6 @@ export function canvases(elements) {
             if (s.stroke !== "none") g.stroke();
             open = 0;
         };
-        g.clearRect(0, 0, width, height);
         for (; i < U.length; i = skip(U, i)) {
             const op = U[i] & 255;
             if (op === LAYER) break;

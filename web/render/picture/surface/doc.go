@@ -13,7 +13,7 @@
 //     change only when something happens, so the browser rarely has to compute a layout.
 //   - A list that equals the last one is not sent at all. The diagram is drawn when it has
 //     moved by a pixel of the screen, and at least ten times a second; the logs are drawn
-//     when an event has happened.
+//     when an event has happened. During playback, package browser may ask for both less often.
 //
 // "make bench" measures what a repaint takes from each thread.
 package surface
