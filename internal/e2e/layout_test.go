@@ -108,7 +108,7 @@ func TestExtendedKeepsContext(t *testing.T) {
 		for id := 1; id <= 5; id++ {
 			node := ByTest(fmt.Sprint("node-", id))
 			p.WaitFor(node)
-			Eval[bool](p, `new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))`)
+			p.settle()
 			at := p.middle(node + " circle")
 			p.ClickAt(at[0], at[1])
 			p.WaitFor("#pop")

@@ -19,7 +19,7 @@ func TestArticleQuotesTheSource(t *testing.T) {
 			t.Fatal(err)
 		}
 		html := string(b.files[b.filePath(articlePath)+".html"])
-		for text, want := range map[string]int{"<parley-play ": 3, `class="listing"`: 8, "h.engine.Step(&amp;in": 1, "<p>@": 0} {
+		for text, want := range map[string]int{"<parley-play ": 3, `class="listing"`: 9, "h.engine.Step(&amp;in": 1, "<p>@": 0} {
 			if got := strings.Count(html, text); got != want {
 				t.Errorf("%s: %q occurs %d times, want %d", code, text, got, want)
 			}

@@ -47,3 +47,26 @@ func TestMembersAreOfferedTheirOwnMoves(t *testing.T) {
 	expectMoves("an owner who looks at N2", "N1 → N2, N2")
 	pagetest.Expect(t, "the title", p.Screen().Moves.Title, "In the network: 1 message for N2")
 }
+
+func TestTheTeachersCardYieldsToTheMoves(t *testing.T) {
+	r := pagetest.NewRelay()
+	p, _ := pagetest.InRoom(t, r)
+	r.Owns()
+	r.Say(frame.Questions{Mode: frame.AsksAndWaits})
+	for _, c := range []struct {
+		delivery, lesson   string
+		card, moves, panel bool
+	}{
+		{delivery: "manual", moves: true, panel: true},
+		{delivery: "automatic", card: true, panel: true},
+		{delivery: "manual", lesson: "two-copies", card: true, moves: true},
+	} {
+		r.Did(1, frame.MemberRequest, c.delivery)
+		r.Run(10 * consensus.Millisecond)
+		p.Acted(p.Classroom.Room().GoLive)
+		r.Change(func(room *frame.Room) { room.Lesson = c.lesson })
+		if v := p.Screen(); v.Card.Open != c.card || v.Moves.IsShown != c.moves || v.HasQuizLayout == c.panel {
+			t.Errorf("%+v: card %t, moves %t, panel %t", c, v.Card.Open, v.Moves.IsShown, !v.HasQuizLayout)
+		}
+	}
+}

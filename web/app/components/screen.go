@@ -100,7 +100,6 @@ func Show(p *page.Page) Screen {
 		if p.Course.SuggestedLesson() != "" {
 			c.LessonSuggestion = texts.Get("learn.invite.algorithm", "algorithm", shortTitle(p.Side().Algorithm()))
 		}
-		c.InvitesToLesson = p.Course.IsOffered() && panel == workspace.TabLogs
 	}
 	if p.Side().HasRun() {
 		c.fillPanels(p, panel)
@@ -125,9 +124,7 @@ func Show(p *page.Page) Screen {
 	if p.Narrow && c.Popover.Kind == "tools" {
 		c.Popover.Buttons = c.Acts.overflowButtons()
 	}
-	if c.listsMoves(p) {
-		c.Moves = panels.NewMoves(p.Workspace, p.Narrow && p.Scene(p.Side()).Stage == scenario.StageFlow)
-	}
+	c.arrangeColumn(p)
 	return c
 }
 
@@ -146,18 +143,6 @@ func lessonBoard(p *page.Page) *board.Board {
 	scene := p.Scene(p.Side())
 	scene.IsPlayable = scene.IsPlayable && !isProjected
 	return board.ForLesson(&scene, p.Actions.ActLine)
-}
-
-// listsMoves reports whether the screen lists the messages and timers that wait during manual delivery.
-func (c *Screen) listsMoves(p *page.Page) bool {
-	switch traits := p.Traits(); {
-	case !p.Delivery.IsManual(), c.Mode == "lesson", traits.IsOnProjector:
-		return false
-	case traits.HidesClusterFaults && traits.OwnNode == consensus.None: // a student without a node
-		return false
-	default:
-		return !p.Narrow || !p.IsSheetUp || !traits.HasSidePanel || c.HasQuizLayout || c.ViewpointName != ""
-	}
 }
 
 // requestWorkerData asks the workers for the details of the selection, and for their verdicts on what clients saw. The

@@ -108,7 +108,7 @@ customElements.define(
         }
 
         #figure({funcs}, index, uses) {
-            const {file, line, html, callers} = funcs[index];
+            const {name, file, line, html, callers} = funcs[index];
             const lines = html.map((innerHTML, i) => {
                 const isMarked = uses.some((use) => use.func === index && use.line === line + i);
                 const row = element(isMarked ? "mark" : "span", {innerHTML: `${innerHTML}\n`});
@@ -120,7 +120,7 @@ customElements.define(
             return element(
                 "figure",
                 {},
-                element("figcaption", {}, `${file}:${line}`),
+                element("figcaption", {}, element("b", {}, name), ` ${file}:${line}`),
                 element("pre", {lang: "en", translate: false}, ...lines),
                 links
                     ? element(
