@@ -1,8 +1,9 @@
 # Parley. `make` lists the targets.
 
 # These settings make builds reproducible: the same sources produce the same bytes in any
-# directory. No C compiler is required.
-export GOFLAGS := $(filter-out -trimpath,$(GOFLAGS)) -trimpath
+# directory. No C compiler is required. The linker would discard DWARF, so the compiler need not generate it.
+BUILD_FLAGS := -trimpath -gcflags=all=-dwarf=false
+export GOFLAGS := $(filter-out $(BUILD_FLAGS),$(GOFLAGS)) $(BUILD_FLAGS)
 export CGO_ENABLED := 0
 
 GO := go
