@@ -103,12 +103,12 @@ func minorTitle(run *view.Run, event int) string {
 	switch {
 	case run.Event(event).Kind == trace.Response:
 		key = "story.answer"
-	case removesEntries(run, event):
+	case removesEntries(run, event), occursBeforeRule(run, event, trace.Truncate) && !occursBeforeRule(run, event, trace.Entry):
 		key = "story.removes"
 	case occursBeforeRule(run, event, trace.Commit):
 		key = "story.commits"
 	}
-	return run.Lang.Get(key, "node", run.Event(event).Node.String())
+	return run.Lang.Get(key, "node", run.Name(run.Event(event).Node))
 }
 
 // roleAfter returns the role that a node takes right after an event, and its term. It returns zero values if the

@@ -111,7 +111,9 @@ func (x *Index) addToBlock(run *Run, i int, e *trace.Event) {
 	case trace.Rule:
 		b.pendingEvents = append(b.pendingEvents, uint32(i))
 		isNotableRule := x.synopsisRules.Has(e.Rule) || x.mechanismRules.Has(e.Rule) && !isRoutineRule(run, e)
-		if isNotableRule || b.followsBoot { // the feed shows with which state a node starts
+		r := run.Rule(e.Rule)
+		skipsCheck := r != nil && r.DecisiveOutcomes != 0 && r.IsDecisive(e.Outcome()) && run.headState.RulesOff.Has(e.Rule)
+		if isNotableRule || skipsCheck || b.followsBoot { // the feed shows with which state a node starts
 			b.hasChanges, b.hasNotableRule = true, true
 		}
 	case trace.Role, trace.Term, trace.Vote, trace.Tally, trace.Leader, trace.Replicas:
