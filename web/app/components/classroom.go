@@ -141,6 +141,9 @@ func (c *Card) addSplitVote(run *view.Run, r *live.Room, q *frame.Question) {
 func (c *Card) fillRoomQuestion(p *page.Page, r *live.Room, q *frame.Question) {
 	if q.Open && r.Questions.MillisLeft > 0 && r.IsConnected() {
 		c.Title = texts.Get("play.left", "n", strconv.Itoa(r.SecondsLeft()))
+		if r.Status.State == frame.Paused {
+			c.Title = texts.Get("room.paused")
+		}
 	}
 	if intro := p.Classroom.QuestionIntro(q); intro != "" {
 		c.addParagraph(intro)

@@ -13,6 +13,7 @@
 //	command.go    the form in that panel for a client's command, or for a value to propose
 //	settings.go   the settings of one node or network link in that panel
 //	step.go       a step of the message flow in that panel
+//	column.go     what the side column shows
 //	notices.go    messages that appear over the scene
 //	card.go       a step of a lesson, or a question
 //	submission.go the end of a homework set, on that card
