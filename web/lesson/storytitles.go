@@ -103,7 +103,7 @@ func minorTitle(run *view.Run, event int) string {
 	switch {
 	case run.Event(event).Kind == trace.Response:
 		key = "story.answer"
-	case removesEntries(run, event), occursBeforeRule(run, event, trace.Truncate) && !occursBeforeRule(run, event, trace.Entry):
+	case removesEntries(run, event), occursBeforeRule(run, event, trace.Truncate):
 		key = "story.removes"
 	case occursBeforeRule(run, event, trace.Commit):
 		key = "story.commits"
