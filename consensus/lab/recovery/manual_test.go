@@ -121,7 +121,8 @@ func playRandomMoves(t *testing.T, m *Monitor) (responses int) {
 		t.Error("the cluster does not wait for the next move")
 	}
 	allowsStaleReads := slices.ContainsFunc(w.Protocol().Relaxations, func(r consensus.Relaxation) bool { return r.When == consensus.Always })
-	if w.Protocol().IsSafe() && !allowsStaleReads && oracle.Check(history.Ops(), oracle.ModelOf(w.MachineType())).Outcome == oracle.Broken {
+	isLinearizable := w.Protocol().IsSafe() && !allowsStaleReads && !w.Protocol().AllowsDuplicates()
+	if isLinearizable && oracle.Check(history.Ops(), oracle.ModelOf(w.MachineType())).Outcome == oracle.Broken {
 		t.Error("the responses are not linearizable")
 	}
 	return responses
