@@ -58,6 +58,10 @@ func (r *Room) disconnectMember(now RealTime, m *member, ending Ending) {
 	m.conn, m.disconnectedAt = nil, now
 	for i := range r.questions.list {
 		q := &r.questions.list[i]
+		if r.state == frame.Paused && slices.Contains(q.Present, m.number) {
+			q.Asleep = append(q.Asleep, m.number)
+			r.dirty = true
+		}
 		q.Present = slices.DeleteFunc(q.Present, func(number uint32) bool { return number == m.number })
 	}
 	r.stateChanged = true

@@ -48,6 +48,7 @@ type question struct {
 	Peer        consensus.NodeID // QuestionWillAccept: the node that has sent the request
 	IsDelivered bool             // QuestionWillAccept: the request has arrived
 	Present     []uint32         // the members who have been able to answer since the countdown began
+	Asleep      []uint32         // those who have dropped out of Present during a pause
 
 	outlastsNext bool // it stays when the next question is added, because no member has seen its answer yet
 }

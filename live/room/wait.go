@@ -64,7 +64,11 @@ func (r *Room) questionDeadline() (until RealTime) {
 
 // answerDeadline returns until when the World waits for the answer of a member.
 func (r *Room) answerDeadline(m *member) RealTime {
-	if m.conn == nil && r.state != frame.Paused { // phones fall asleep during a long pause
+	// Phones fall asleep during a long pause, and waking one takes longer than reconnectGrace.
+	mayBeAsleep := r.state == frame.Paused || slices.ContainsFunc(r.questions.list, func(q question) bool {
+		return slices.Contains(q.Asleep, m.number)
+	})
+	if m.conn == nil && !mayBeAsleep {
 		return min(r.questions.deadline, m.disconnectedAt+reconnectGrace)
 	}
 	return r.questions.deadline
@@ -259,7 +263,7 @@ func (r *Room) closeQuestions() {
 		if q.Open && r.now >= questions.deadline { // a question that closes early counts against nobody
 			q.Missed = slices.DeleteFunc(r.silentMembers(q), func(number uint32) bool { return !slices.Contains(q.Present, number) })
 		}
-		q.Open, q.Present = false, nil
+		q.Open, q.Present, q.Asleep = false, nil, nil
 	}
 	questions.quietUntil = max(questions.quietUntil, r.now+quietTime) // people look at the answers
 	r.setAnswerDeadline(0)

@@ -180,6 +180,12 @@ func TestALateStart(t *testing.T) {
 // Gil answers at once. How long the World waits depends on Fay.
 func TestTabResponseTimeout(t *testing.T) {
 	const whole = frame.AnswerMillisMax * Millisecond
+	pauseFor30Seconds := func(l *lab, ada, _ *tab) {
+		ada.conduct(frame.Pause, 0, 0)
+		l.pump()
+		l.until(30 * Second)
+		ada.conduct(frame.Play, 0, 0)
+	}
 	for name, c := range map[string]struct {
 		before, then func(l *lab, ada, fay *tab) // before the question is asked, and a second after it
 		waits        RealTime                    // from the question on
@@ -192,21 +198,21 @@ func TestTabResponseTimeout(t *testing.T) {
 		"she is an owner": {waits: Second, before: func(_ *lab, ada, fay *tab) {
 			ada.ask(frame.Conduct{Verb: frame.MakeOwner, Member: fay.joined.Member})
 		}},
-		"the owner plays": {then: func(_ *lab, ada, _ *tab) { ada.conduct(frame.Play, 0, 0) }, waits: Second, excused: true},
-		"the owner pauses": {waits: whole + 30*Second, excused: true, then: func(l *lab, ada, _ *tab) {
+		"the owner plays":  {then: func(_ *lab, ada, _ *tab) { ada.conduct(frame.Play, 0, 0) }, waits: Second, excused: true},
+		"the owner pauses": {waits: whole + 30*Second, excused: true, then: pauseFor30Seconds},
+		"she leaves during a pause": {waits: whole + 30*Second, then: func(l *lab, ada, fay *tab) {
 			ada.conduct(frame.Pause, 0, 0)
 			l.pump()
-			l.until(30 * Second)
-			ada.conduct(frame.Play, 0, 0)
-		}},
-		"she leaves during a pause": {waits: 31 * Second, then: func(l *lab, ada, fay *tab) {
-			ada.conduct(frame.Pause, 0, 0)
 			fay.lose()
 			l.until(30 * Second)
 			if l.room.Tick(l.now); l.room.questions.deadline == 0 {
 				t.Error("the question has closed during the pause")
 			}
 			ada.conduct(frame.Play, 0, 0)
+		}},
+		"she leaves before a pause": {waits: 31 * Second, then: func(l *lab, ada, fay *tab) {
+			fay.lose()
+			pauseFor30Seconds(l, ada, fay)
 		}},
 		"the owner plays while she is away": {waits: Second, then: func(_ *lab, ada, fay *tab) {
 			fay.lose()
