@@ -27,7 +27,7 @@ func TestTheButtonsOfAnOwnerFollowTheRoom(t *testing.T) {
 	}{
 		{frame.Lobby, 0, "start", "room.play-all", []frame.Verb{frame.Play}},
 		{frame.Playing, 0, "pause step", "room.pause-all", []frame.Verb{frame.Pause, frame.Step}},
-		{frame.Playing, 1001, "go-on", "room.pause-all", []frame.Verb{frame.Play}},
+		{frame.Playing, 1001, "pause go-on", "room.pause-all", []frame.Verb{frame.Pause, frame.Play}},
 		{frame.Paused, 0, "play step", "room.play-all", []frame.Verb{frame.Play, frame.Step}},
 		{frame.Over, 0, "", "room.play-all", nil},
 	} {

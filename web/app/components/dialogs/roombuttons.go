@@ -32,7 +32,7 @@ func PlayButtons(r *live.Room) []widget.Button {
 		}}
 	case frame.Playing:
 		if r.Questions.MillisLeft > 0 {
-			return []widget.Button{roomButton("go-on", "main", play, "n", strconv.Itoa(r.SecondsLeft()))}
+			return []widget.Button{roomButton("pause", "", pause), roomButton("go-on", "main", play, "n", strconv.Itoa(r.SecondsLeft()))}
 		}
 		if r.WaitsForLesson() {
 			return []widget.Button{roomButton("pause", "", pause), roomButton("read-on", "main", r.EndReading)}
