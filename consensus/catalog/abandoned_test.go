@@ -71,7 +71,7 @@ func TestAnAbandonedRequestAffectsNoOther(t *testing.T) {
 				l.checkOffsets(w)
 			} else if v := oracle.Check(ops, oracle.ModelOf(c.Machine)); v.Outcome == oracle.Broken || v.Outcome == oracle.Undecided {
 				ops = slices.DeleteFunc(ops, func(o oracle.Op) bool { return c.Machine.Info.Part(o.Command) != v.Key })
-				t.Errorf("found no order that explains the responses for key %q: %v", v.Key, ops)
+				t.Errorf("found no order that explains the responses for key %q (%v): %v", v.Key, v.Outcome, ops)
 			}
 			if runs++; t.Failed() {
 				t.Logf("the script with impatient clients:\n%s", s.String())
@@ -156,7 +156,7 @@ func withImpatientClients(t *testing.T, p *consensus.Protocol, s scenario.Script
 	return impatient
 }
 
-// ledger records what all nodes do with requests. Its clock counts their steps.
+// ledger records what all nodes do with requests.
 type ledger struct {
 	t              *testing.T
 	protocol       *consensus.Protocol
@@ -164,6 +164,7 @@ type ledger struct {
 	endsAtFailover bool
 
 	steps, elections int
+	position         int // in the history
 	requests         map[requestID]*requestRecord
 	answered         []oracle.Op // one for each distinct result of a request
 }
@@ -200,12 +201,17 @@ func (n *tappedNode) Step(in *consensus.Input, out *consensus.Effects) {
 	n.ledger.record(n.id, in, out)
 }
 
+func (l *ledger) nextPosition() int {
+	l.position++
+	return l.position
+}
+
 func (l *ledger) hasEnded() bool { return l.endsAtFailover && l.elections > 1 }
 
 func (l *ledger) record(node consensus.NodeID, in *consensus.Input, out *consensus.Effects) {
 	l.steps++
 	if id := (requestID{in.Request.Client, in.Request.Seq}); in.Kind == consensus.InputRequest && l.requests[id] == nil {
-		l.requests[id] = &requestRecord{Op: oracle.Op{Client: id.client, Seq: id.seq, Command: string(in.Request.Command), CallPosition: 2 * l.steps}}
+		l.requests[id] = &requestRecord{Op: oracle.Op{Client: id.client, Seq: id.seq, Command: string(in.Request.Command), CallPosition: l.nextPosition()}}
 	}
 	for _, note := range out.Notes {
 		if note.Kind == consensus.NoteRole && l.protocol.Roles[note.Sub].IsLeader {
@@ -220,6 +226,11 @@ func (l *ledger) record(node consensus.NodeID, in *consensus.Input, out *consens
 		case q.isApplied && !l.machine.IsRead(q.Command) && (note.A == 0 || note.A != q.index):
 			l.t.Errorf("at %v, %q is applied again", in.Now, q.Command)
 		default:
+			// A logged write has no effect until it is applied. Starting it only now makes the check stricter, and spares the
+			// oracle all the orders of a large batch.
+			if !q.isApplied && note.A != 0 && !l.machine.IsRead(q.Command) {
+				q.CallPosition = l.nextPosition()
+			}
 			q.isApplied, q.index = true, note.A
 		}
 	}
@@ -239,7 +250,7 @@ func (l *ledger) record(node consensus.NodeID, in *consensus.Input, out *consens
 			q.results = append(q.results, result)
 		default:
 			op := q.Op
-			op.HasResponse, op.Result, op.ReturnPosition = true, result, 2*l.steps+1
+			op.HasResponse, op.Result, op.ReturnPosition = true, result, l.nextPosition()
 			q.results, l.answered = append(q.results, result), append(l.answered, op)
 		}
 	}
