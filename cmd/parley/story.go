@@ -170,7 +170,7 @@ func (o *clusterOptions) describeFinding(script scenario.Script, failure, foundB
 	end, invariants := run.CursorAt(world.Now()), world.Protocol().Invariants
 	bug := judgedBug{Title: "The cluster stalls", Advice: "Liveness: once the faults end, the cluster must serve requests again."}
 	if i := slices.IndexFunc(invariants, func(inv consensus.Invariant) bool { return inv.ID == failure }); i >= 0 {
-		f.Broke, bug.Title, bug.Advice = failure, invariants[i].Name+" is violated", invariants[i].Name+": "+invariants[i].Description
+		f.Broke, bug.Title, bug.Advice = failure, "“"+invariants[i].Name+"” is violated", invariants[i].Name+": "+invariants[i].Description
 		if last := slices.IndexFunc(events, func(e trace.Event) bool { return e.Kind == trace.Violation && e.Invariant() == i }); last >= 0 {
 			end = run.CursorAfter(last + 1)
 		} else if wrong := run.WrongResponses(end); len(wrong) > 0 {

@@ -205,7 +205,7 @@ func (r *run) describeBug() (title, sentence, advice string) {
 		}
 		return phrase.Format("Panic"), invariant.Violation, advice
 	}
-	return phrase.Format("{1} is violated", invariant.Name), invariant.Sentence(r.events[r.bug.eventIndex].Variant()), r.usualCauseAdvice()
+	return phrase.Format("“{1}” is violated", invariant.Name), invariant.Sentence(r.events[r.bug.eventIndex].Variant()), r.usualCauseAdvice()
 }
 
 // unfinishedEngineAdvice is the advice for an engine that has never answered.

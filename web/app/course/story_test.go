@@ -16,9 +16,9 @@ import (
 // made a difference, and which guarantee broke.
 func TestAStoryTellsWhatBreaks(t *testing.T) {
 	for _, c := range []struct{ rule, off, breaks string }{
-		{"raft.vote-once", "the one-vote rule is off", "Election Safety is violated"},
-		{"raft.commit-only-current-term", "the rule is off", "Leader Completeness is violated"},
-		{"raft.truncate-conflict", "the rule is off", "Log Matching is violated"},
+		{"raft.vote-once", "the one-vote rule is off", "“Election Safety” is violated"},
+		{"raft.commit-only-current-term", "the rule is off", "“Leader Completeness” is violated"},
+		{"raft.truncate-conflict", "the rule is off", "“Log Matching” is violated"},
 	} {
 		if !tier.Soak.Enabled() && c.rule == "raft.commit-only-current-term" {
 			continue // this search is long
@@ -121,7 +121,7 @@ func TestTheShortestStory(t *testing.T) {
 			"N2 appends entry 1 from N1 to its log.",
 			"the rule is off",
 			"N1 commits everything up to index 1",
-			"Leader Completeness is violated",
+			"“Leader Completeness” is violated",
 		} {
 			if !strings.Contains(said, want) {
 				t.Errorf("the story does not say %q:\n%s", want, said)
@@ -158,7 +158,7 @@ func TestWithoutConsensusARuleIsNeeded(t *testing.T) {
 	for _, look := range []func(){func() { pagetest.FindRun(p) }, func() { p.Tests.ShowWhatBreaks(r.ID) }} {
 		p.Acted(look)
 		p.Until("the story", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
-		if said := p.Story(); !strings.Contains(said, "This rule is off") || !strings.Contains(said, "At most once is violated") {
+		if said := p.Story(); !strings.Contains(said, "This rule is off") || !strings.Contains(said, "“At most once” is violated") {
 			t.Errorf("the story is\n%s", said)
 		} else {
 			t.Log(said)

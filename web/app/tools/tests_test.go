@@ -26,7 +26,7 @@ func TestRandomFaultsFindWhatBreaks(t *testing.T) {
 	}
 	p.SwitchOff("raft.vote-once")
 	result := pagetest.RunTest(p, "faults")
-	pagetest.Contains(t, "the result", result.Text, "Election Safety is violated")
+	pagetest.Contains(t, "the result", result.Text, "“Election Safety” is violated")
 	pagetest.Expect(t, "a run opens unasked", p.Broken(0), "")
 	p.Acted(result.Open)
 	p.Until("the end", func() bool { return p.Broken(0) != "" })
