@@ -30,13 +30,14 @@ func TestARestartKeepsPromises(t *testing.T) {
 				restart := func(disk []byte) *auditedNode {
 					config.Machine = c.Machine.New()
 					n := newAuditedNode(a, config)
-					n.Step(&consensus.Input{Kind: consensus.InputStart, Disk: disk}, new(consensus.Effects))
+					// An hour later, the operating system has flushed the page cache that a killed process left behind.
+					n.Step(&consensus.Input{Kind: consensus.InputStart, Now: 3600 * consensus.Second, Disk: disk}, new(consensus.Effects))
 					return n
 				}
 				n := newAuditedNode(a, config)
 				n.afterStep = func(in *consensus.Input, out *consensus.Effects, oldDisk []byte) {
 					// Large disks are audited less often, so that the cost per step is constant.
-					if !out.Replace && r.Below(int64(2+len(n.disk)/32)) > 0 {
+					if !out.Replace && in.Kind != consensus.InputKill && r.Below(int64(2+len(n.disk)/32)) > 0 {
 						return
 					}
 					audits++
