@@ -10,6 +10,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/catalogtest"
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
@@ -124,8 +125,7 @@ func TestTheAccountAgreesWithANaiveOne(t *testing.T) {
 // A harsh run also has weak options, and an outage that may wipe disks.
 func lossyRun(t *testing.T, p *consensus.Protocol, seed uint64, isHarsh bool) scenario.Script {
 	const ms, calm = consensus.Millisecond, 2 * consensus.Second
-	setup, r := scenario.Defaults(), consensus.Rand(seed)
-	setup.Engine, setup.Machine = p.Name, "kv"
+	setup, r := catalogtest.Setup(p), consensus.Rand(seed)
 	s, err := fuzz.RandomFaults(setup, seed)
 	if err != nil {
 		t.Fatal(err)

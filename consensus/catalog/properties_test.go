@@ -8,6 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/catalogtest"
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
@@ -24,8 +25,7 @@ func forRandomRuns(t *testing.T, p *consensus.Protocol, seeds uint64, test func(
 	}
 	for seed := range seeds {
 		t.Run(fmt.Sprint(p.Name, "/", seed), func(t *testing.T) {
-			setup, r := scenario.Defaults(), consensus.Rand(seed)
-			setup.Engine = p.Name
+			setup, r := catalogtest.Setup(p), consensus.Rand(seed)
 			for _, o := range p.Options {
 				isQuorum := o.Name == p.Quorum.ElectionOption || o.Name == p.Quorum.DecisionOption || p.MaskedDuties(o.Name)&consensus.Acknowledges != 0
 				if !isQuorum && o.BreaksInvariant == "" && !o.OnlyChoices && o.Unit != "ms" && o.Requires == "" && r.Below(2) == 0 {

@@ -1,11 +1,20 @@
-// Package catalogtest adds an engine of an earlier epoch to the catalog, so that tests can play old links.
+// Package catalogtest helps tests that range over the catalog, or that play old links.
 package catalogtest
 
 import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/raft"
+	"parley/consensus/sim/scenario"
 )
+
+// Setup returns the default setup for an algorithm, with enough nodes to fill its tiers. Five nodes would leave HDFS only two
+// JournalNodes, so that every majority would include both.
+func Setup(p *consensus.Protocol) scenario.Setup {
+	s := scenario.Defaults()
+	s.Engine, s.Nodes = p.Name, max(s.Nodes, p.UsualNodes())
+	return s
+}
 
 // EarlierEngine is the line of a script that runs the engine of KeepEarlierRaft.
 const EarlierEngine = "engine raft epoch 77 world 1\n"

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"parley/consensus/catalog"
-	"parley/consensus/sim/scenario"
+	"parley/consensus/catalog/catalogtest"
 	"parley/internal/tier"
 )
 
@@ -66,8 +66,7 @@ func TestRulesSuffice(t *testing.T) {
 		}
 		t.Run(p.Name, func(t *testing.T) {
 			t.Parallel()
-			setup := scenario.Defaults()
-			setup.Engine = p.Name
+			setup := catalogtest.Setup(p)
 			h, err := NewCampaign(setup, 1)
 			if err != nil {
 				t.Fatal(err)

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/catalogtest"
 	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 	"parley/internal/tier"
@@ -25,8 +26,7 @@ func TestOnlyDeclaredAnomaliesOccur(t *testing.T) {
 				runs = max(runs, 150)
 			}
 			for seed := range runs {
-				setup := scenario.Defaults()
-				setup.Engine = p.Name
+				setup := catalogtest.Setup(p)
 				s, err := newFuzzer(setup, seed)
 				if err != nil {
 					t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/catalogtest"
 	"parley/consensus/sim/scenario"
 )
 
@@ -29,8 +30,8 @@ func wanted() map[string]scenario.Setup {
 			if r.Protects == "" || !r.Switchable {
 				continue
 			}
-			s := scenario.Defaults()
-			s.Engine, s.RulesOff = a.Protocol.Name, []string{r.ID}
+			s := catalogtest.Setup(a.Protocol)
+			s.RulesOff = []string{r.ID}
 			list[strings.Replace(r.ID, ".", "-without-", 1)] = s
 		}
 	}
@@ -65,8 +66,7 @@ func TestKnownLies(t *testing.T) {
 			name := p.Name + "-lie-" + info.Lie.String()
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
-				setup := scenario.Defaults()
-				setup.Engine = p.Name
+				setup := catalogtest.Setup(p)
 				x := shortest(t, name, setup, ByzantineNodes{1, []consensus.Lie{info.Lie}})
 				honest, tolerant := x, x
 				honest.Actions = slices.DeleteFunc(slices.Clone(x.Actions), func(a scenario.Action) bool { return a.Kind == scenario.Byzantine })

@@ -11,6 +11,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/catalogtest"
 	"parley/consensus/sim/scenario"
 )
 
@@ -71,8 +72,7 @@ func TestWipesBreakInvariants(t *testing.T) {
 		if !p.IsSafe() || p.IsByzantine() || p.AllowsDuplicates() || p.Name == "hdfs" {
 			continue
 		}
-		setup := scenario.Defaults()
-		setup.Engine = p.Name
+		setup := catalogtest.Setup(p)
 		s, err := New(setup, 1)
 		if err != nil {
 			t.Fatal(err)

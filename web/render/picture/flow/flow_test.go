@@ -10,8 +10,8 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/catalogtest"
 	"parley/consensus/lab/fuzz"
-	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
@@ -104,8 +104,7 @@ func TestRandomRunsAreLegibleAndSeekable(t *testing.T) {
 	for _, a := range catalog.Algorithms() {
 		for seed := range uint64(4) {
 			t.Run(fmt.Sprint(a.Protocol.Name, "/", seed), func(t *testing.T) {
-				setup := scenario.Defaults()
-				setup.Engine = a.Protocol.Name
+				setup := catalogtest.Setup(a.Protocol)
 				script, err := fuzz.RandomFaults(setup, seed)
 				if err != nil {
 					t.Fatal(err)
