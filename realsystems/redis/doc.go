@@ -11,4 +11,7 @@
 //
 // The comparison does not cover one-way cuts, packet loss, faults during a failover, or a crash before an fsync.
 // It ignores epochs and which Sentinel wins, because any election can end in a split vote.
+//
+// Record on an idle machine. On an overloaded one, empty-restart and snapshot each had an extra failover once, and a WAIT in
+// two-failovers succeeded for an unknown reason. Neither recurred in ten more runs.
 package redis
