@@ -70,7 +70,8 @@ func (l *Lesson) FillRevealed(text string) string {
 // fillPlaceholders replaces the placeholders in a text. If revealed is true, it uses the values from after the answer
 // or the solution.
 func (l *Lesson) fillPlaceholders(text string, revealed bool) string {
-	if l.Place() == nil {
+	isReopening := l.task != nil && l.player.Phase() != player.Running // after Undo, the outcome still refers to the old run
+	if l.Place() == nil || revealed && isReopening {
 		return lesson.BlankPlaceholders(text)
 	}
 	steps := l.Plan.Steps[l.firstStep : l.firstStep+len(l.stepPlaces)]

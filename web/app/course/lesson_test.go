@@ -380,6 +380,16 @@ func TestATaskCountsOnlyTheActionsThatSolveIt(t *testing.T) {
 	pagetest.Expect(t, "it is solved after Undo", p.Course.Lesson().AnswerRevealed, false)
 }
 
+func TestASolvedTaskHasNoValuesWhileItsRunReopens(t *testing.T) {
+	p, _ := pagetest.Learn(t, "learn/two-copies/7", pagetest.Storage{})
+	l := p.Course.Lesson()
+	p.Keys("2 c")
+	p.Until("the task is solved", func() bool { return l.AnswerRevealed })
+	pagetest.Expect(t, "the text", l.FillRevealed("{actions}"), "1")
+	p.History.Undo()
+	pagetest.Expect(t, "the text during Undo", l.FillRevealed("{leader}"), "…")
+}
+
 func TestALessonGivesTheFoldsBack(t *testing.T) {
 	p := pagetest.Open(t, nil)
 	p.SetPlatform(&pagetest.Platform{})
