@@ -63,14 +63,14 @@ func (d *Dialog) OpenNodeTab() {
 		handover.Script, handover.At = setup.Text(), 0
 		d.ws.History.RememberRun()
 	}
-	script, history := side.Script, d.ws.History
+	script, restoreHistory := side.Script, d.ws.History.Checkpoint()
 	handover.OnRefusal = func(why string) {
 		d.class.returnToPlayground(script, shown)
 		d.ws.Player.Fail(why)
 	}
 	d.requestRoom(setup, func(r *live.Room) {
 		if r != nil {
-			d.ws.History = history // entering a room clears it
+			restoreHistory() // entering a room clears it
 		}
 		d.class.beginHandover(r, handover)
 	})

@@ -198,9 +198,9 @@ func (c *Classroom) returnToPlayground(script string, goal *player.Goal) {
 	if r := c.Room(); r.IsConnected() {
 		r.SendRequest(frame.Conduct{Verb: frame.End})
 	}
-	history := c.ws.History
+	restoreHistory := c.ws.History.Checkpoint()
 	c.ReleaseRoom()
-	c.ws.History = history
+	restoreHistory()
 	c.Platform.ShowAddress("", true /* replace */)
 	c.ws.OpenHistoryScript("", script, goal)
 }

@@ -44,6 +44,22 @@ const (
 // Clear forgets all versions and branches.
 func (h *History) Clear() { h.undoStack, h.redoStack, h.branch = nil, nil, branchID{} }
 
+// Checkpoint returns a function that puts the history back as it is now. A copy of the History would not do, because later
+// actions change its stacks and branches in place.
+func (h *History) Checkpoint() (restore func()) {
+	undo, redo, branch := slices.Clone(h.undoStack), slices.Clone(h.redoStack), h.branch
+	var tips []version
+	if branch.tips != nil {
+		tips = slices.Clone(*branch.tips)
+	}
+	return func() {
+		h.undoStack, h.redoStack, h.branch = undo, redo, branch
+		if branch.tips != nil {
+			*branch.tips = tips
+		}
+	}
+}
+
 // push records the version before an action. Actions that begin from the same recording are undone together.
 func (h *History) push(before version) {
 	if n := len(h.undoStack); n > 0 && len(h.redoStack) == 0 && slices.Equal(h.undoStack[n-1].scripts, before.scripts) {
@@ -66,7 +82,7 @@ func (h *History) isSettled() bool {
 // fork begins a new branch. The caller must have called saveTip.
 func (h *History) fork() {
 	if tips := h.branch.tips; len(*tips) < branchesMax {
-		*tips = append(*tips, version{})
+		*tips = append(*tips, (*tips)[h.branch.index])
 	}
 	h.branch.index = len(*h.branch.tips) - 1
 }

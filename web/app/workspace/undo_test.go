@@ -121,6 +121,19 @@ func TestUndoAfterRestartingAnUnchangedRun(t *testing.T) {
 	pagetest.Expect(t, "the moment", p.Player.T(), 50*ms)
 }
 
+// The visitor can still act while the room for a node's tab is being created.
+func TestACheckpointForgetsLaterBranches(t *testing.T) {
+	p := pagetest.PausedAt(t, "nodes 3\n", 100*ms)
+	p.Keys("1 c z")
+	restore := p.History.Checkpoint()
+	p.Keys("Escape 2 c")
+	pagetest.Expect(t, "the branches", len(p.History.Branches()), 2)
+	restore()
+	pagetest.Expect(t, "the branches at the checkpoint", len(p.History.Branches()), 0)
+	p.Keys("y")
+	pagetest.Contains(t, "the actions after Redo", p.ActionsOf(0), "crash n1")
+}
+
 func TestUndoBringsTheAddressBack(t *testing.T) {
 	p, out := pagetest.Open(t, nil).Connect()
 	for _, name := range []string{"raft-figure-8", "raft-snapshot"} {
