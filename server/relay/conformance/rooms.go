@@ -3,6 +3,7 @@ package conformance
 import (
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
@@ -399,7 +400,10 @@ func (c *classroom) restartInLesson() {
 		}
 	}
 	c.getReply(secondGuest, frame.Choose{QuestionNumber: q.Number, Choice: 1})
-	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Head.Time > stopTime })
+	// The run continues to the questions of the first election.
+	c.waitUntil(ownerBot, func(v *bot.View) bool {
+		return slices.ContainsFunc(v.Questions.List, func(q frame.Question) bool { return q.Kind == frame.QuestionWillAccept })
+	})
 	c.checkSameRun()
 }
 
@@ -408,7 +412,10 @@ func (c *classroom) restartInLesson() {
 func (c *classroom) restartAfterAMissedQuestion() {
 	const lessonStep = 4
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.AskQuestion, Value: lessonStep})
-	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Questions.MillisLeft > 0 && v.Questions.List[0].Index == lessonStep })
+	c.waitUntil(ownerBot, func(v *bot.View) bool {
+		return v.Questions.MillisLeft > 0 && slices.ContainsFunc(v.Questions.List, func(q frame.Question) bool { return q.Index == lessonStep })
+	})
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Play}) // ends the pause
 	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Play}) // closes the question
 	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.Members[firstGuest].Excused })
 	c.restartRelay(reconnectAtOnce)
