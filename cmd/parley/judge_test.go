@@ -89,7 +89,7 @@ func TestExtendedJudgeTellsTwoBugsApart(t *testing.T) {
 		"if a.Index >= len(r.log)", "r.votedFor = -1; if a.Index >= len(r.log)",
 		"for i, e := range a.Entries", "r.log = r.log[:a.Index+1]; for i, e := range a.Entries")
 	parley("", "judge", "-part", "B", l.write(t)).mustMatch(t, statusViolated,
-		`Bug 1: Election Safety(?s:.*)> .* N2 clears its vote for N1(?s:.*)N2 votes for N3 in term 1(?s:.*)Bug 2`,
+		`Bug 1: “Election Safety”(?s:.*)> .* N2 clears its vote for N1(?s:.*)N2 votes for N3 in term 1(?s:.*)Bug 2`,
 		`Bug 2: (?s:.*)> .* truncates its log`,
 		`&t=m1\n\nTo watch`) // no hint about -part
 }
