@@ -70,3 +70,17 @@ func TestTheTeachersCardYieldsToTheMoves(t *testing.T) {
 		}
 	}
 }
+
+func TestAProjectorListsNoMoves(t *testing.T) {
+	r, p := pagetest.NewRelay(), pagetest.NewVisitor(t, pagetest.Storage{})
+	r.Room.Members[2].Owner, r.P, p.Relay = true, p, r
+	p.Connect()
+	p.Classroom.TakeOwnerKey("r/abc#wall")
+	p.StartWith("r/abc")
+	p.Load()
+	r.Did(1, frame.MemberRequest, "manual")
+	r.Run(10 * consensus.Millisecond)
+	p.Acted(p.Classroom.Room().GoLive)
+	pagetest.Expect(t, "delivery is manual", p.Delivery.IsManual(), true)
+	pagetest.Expect(t, "the moves are shown", p.Screen().Moves.IsShown, false)
+}

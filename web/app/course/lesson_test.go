@@ -215,6 +215,17 @@ func TestNewVisitorsAreInvitedToTheFirstLesson(t *testing.T) {
 	pagetest.Expect(t, "the hint after another fault", p.Screen().Acts.Caption, "")
 }
 
+func TestTheInvitationYieldsTheSideColumn(t *testing.T) {
+	p := pagetest.Open(t, nil)
+	p.Acted(func() { p.Player.Fail("No.") })
+	pagetest.Expect(t, "an invitation beside a notice", p.Screen().InvitesToLesson, false)
+	p.Acted(func() { p.Player.Dismiss(0) })
+	pagetest.Expect(t, "an invitation after the notice", p.Screen().InvitesToLesson, true)
+	p.Acted(p.Delivery.Toggle)
+	p.Until("the moves are shown", func() bool { return p.Screen().Moves.IsShown })
+	pagetest.Expect(t, "an invitation beside the moves", p.Screen().InvitesToLesson, false)
+}
+
 func TestIsolatedNodesStayApart(t *testing.T) {
 	p, _ := pagetest.Learn(t, "learn/three-leaders", pagetest.Storage{})
 	p.Acted(func() { p.Actions.Isolate(1) })
