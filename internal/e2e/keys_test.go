@@ -3,6 +3,8 @@ package e2e
 import (
 	"testing"
 
+	"github.com/chromedp/chromedp/kb"
+
 	"parley/internal/tier"
 )
 
@@ -21,4 +23,41 @@ func TestExtendedKeysWhileDrawing(t *testing.T) {
 	p.Press("3")
 	p.Press("c")
 	p.Wait(`document.querySelector("[data-act=restart-all]").hidden`) // the keys have restarted the leader, N3
+}
+
+// TestExtendedKeysBetweenFrames types faster than the page draws. Each key must go where the input before it has sent the focus.
+func TestExtendedKeysBetweenFrames(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	p := Open(t, "/")
+	p.Size(1366, 650)
+	p.elect()
+	p.pause()
+
+	p.betweenFrames(func() {
+		p.Click(ByTest("client-1"))
+		p.Press("cas") // outside the field, these keys are shortcuts
+	})
+	if got := Eval[string](p, `document.querySelector("#typed")?.value ?? ""`); got != "cas" {
+		t.Fatalf("the field of the menu that was just opened has %q, want %q", got, "cas")
+	}
+
+	p.betweenFrames(func() { p.Press(kb.Escape + "2c") })
+	p.WaitFor(ByTest("node-2") + `[data-role="down"]`)
+}
+
+// betweenFrames holds back animation frames while input runs. Input must not wait for the page to change.
+func (p *Page) betweenFrames(input func()) {
+	p.t.Helper()
+	Eval[bool](p, `new Promise(resolve => {
+		const request = requestAnimationFrame, held = [];
+		window.requestAnimationFrame = callback => held.push(callback);
+		window.releaseFrames = () => {
+			window.requestAnimationFrame = request;
+			held.forEach(callback => request(callback));
+		};
+		request(() => resolve(true)); // after the callbacks that were already scheduled
+	})`)
+	input()
+	Eval[bool](p, `new Promise(resolve => { releaseFrames(); requestAnimationFrame(() => resolve(true)); })`)
 }

@@ -41,8 +41,8 @@ func (b *browser) pullSheet(event js.Value) {
 }
 
 func (b *browser) onKeyDown(event js.Value) {
+	key, target := keyName(event), b.keyTarget(event)
 	b.painters.lastPress = noPress
-	key, target := keyName(event), event.Get("target")
 	if key == "" || event.Get("defaultPrevented").Bool() || event.Get("altKey").Bool() || b.targetUsesKey(target, key) {
 		return
 	}
@@ -65,6 +65,17 @@ func (b *browser) onKeyDown(event js.Value) {
 		b.handledKey = key
 		b.afterInput()
 	}
+}
+
+// keyTarget returns the element that a key is meant for. If the input before it has not been rendered yet, keyTarget renders
+// first, because that may move the focus into a field or out of one. The browser types the key wherever the focus is then.
+func (b *browser) keyTarget(event js.Value) js.Value {
+	isRenderPending := b.rendered == page.Snapshot{}
+	if !isRenderPending || event.Get("repeat").Bool() { // a held key can repeat faster than a slow device renders
+		return event.Get("target")
+	}
+	b.render()
+	return b.document.Get("activeElement")
 }
 
 // keyName returns the name under which the page receives the key of an event, or "" for an unknown shortcut.
