@@ -68,8 +68,9 @@ test-extended test-race: export PARLEY_TESTS := extended
 soak newest measure: export PARLEY_TESTS := soak
 
 # Property tests get a fixed seed, so that unchanged code always gets the same verdict, and -short gives
-# them fewer cases. Vetting is left to `make vet`.
-TEST := RAPID_SEED=1 $(GO) test -short -vet=off -timeout 20m
+# them fewer cases. Vetting is left to `make vet`. The timeout only ends a hang: on two slow cores,
+# the extended browser tests alone take almost 20 minutes.
+TEST := RAPID_SEED=1 $(GO) test -short -vet=off -timeout 40m
 EXTENDED := -run '^TestExtended'
 
 # The examples are a separate module. The build tag enables tracing in etcd's raft.
