@@ -37,6 +37,8 @@ func TestExtendedKeysBetweenFrames(t *testing.T) {
 	p.betweenFrames(func() {
 		p.Click(ByTest("client-1"))
 		p.Press("cas") // outside the field, these keys are shortcuts
+		// Chrome's autofill sends a keydown that has none of the properties of a key.
+		Eval[bool](p, `document.activeElement.dispatchEvent(new Event("keydown", {bubbles: true}))`)
 	})
 	if got := Eval[string](p, `document.querySelector("#typed")?.value ?? ""`); got != "cas" {
 		t.Fatalf("the field of the menu that was just opened has %q, want %q", got, "cas")

@@ -41,9 +41,13 @@ func (b *browser) pullSheet(event js.Value) {
 }
 
 func (b *browser) onKeyDown(event js.Value) {
-	key, target := keyName(event), b.keyTarget(event)
 	b.painters.lastPress = noPress
-	if key == "" || event.Get("defaultPrevented").Bool() || event.Get("altKey").Bool() || b.targetUsesKey(target, key) {
+	key := keyName(event)
+	if key == "" || event.Get("defaultPrevented").Bool() || event.Get("altKey").Bool() {
+		return
+	}
+	target := b.keyTarget(event)
+	if b.targetUsesKey(target, key) {
 		return
 	}
 	if e := b.embedded; e != nil && (key == "PageDown" && e.IsAtEnd(1) || key == "PageUp" && e.IsAtEnd(-1)) {
