@@ -14,6 +14,10 @@ import (
 type ActLine struct {
 	At   consensus.Time
 	Text string // at most TextMax bytes
+
+	// SameClick is set if the click that caused the sender's previous command caused this one too. A room passes it on in
+	// Did, so that all tabs undo both together.
+	SameClick bool
 }
 
 // NewActLine returns the command that does an action.

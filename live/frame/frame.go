@@ -23,7 +23,7 @@
 //	byte 0     Version
 //	byte 1     type: its position in the list in codec.go
 //	bytes 2-5  request number, little-endian: chosen for each command and repeated in its
-//	           answers; 0 in frames that answer nothing
+//	           answer, with Partial set in all but the last frame; 0 in frames that answer nothing
 //	rest       the fields of the type, as wire.Coder.Value encodes them
 //
 // So a new field needs no encoding code. It does need a new Version, because a page that was loaded yesterday may
@@ -99,7 +99,11 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 61
+const Version = 62
+
+// Partial is a bit of the request number. It is set in each frame of an answer that more frames follow. The first frame
+// without it ends the answer, whatever its type, and whether it comes from a worker or from a room.
+const Partial uint32 = 1 << 31
 
 // Bounds of a frame.
 const (

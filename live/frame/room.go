@@ -127,9 +127,10 @@ type (
 	}
 	// Did reports who did an action on the run, and why. Line is the action as a line of a script. Member 0 is the relay.
 	Did struct {
-		Member uint32
-		Why    Reason
-		Line   string
+		Member    uint32
+		Why       Reason
+		Line      string
+		SameClick bool // see ActLine; a room does not store it
 	}
 	// ConnStatus reports the state of the connection to the relay.
 	ConnStatus struct {

@@ -142,7 +142,7 @@ func (r *Room) resendRun() {
 		if c.member != nil {
 			c.eventsSent, c.textsSent, c.actionsSent = 0, 0, 0
 			c.headVersion = 0
-			c.pendingReplies = nil
+			r.sendReplies(c) // their events will never come, but each request needs its answer
 			r.sendSetup(c)
 		}
 	}

@@ -17,6 +17,7 @@ type operation struct {
 	action        scenario.Action  // opRequest
 	requestConn   *conn            // opRequest: the connection that has asked; it may be closed by now
 	requestNumber uint32           // opRequest
+	sameClick     bool             // opRequest: see frame.ActLine
 	initiator     *member          // nil for the relay
 	node          consensus.NodeID // opCrash, opRestart, opMove
 	newHolder     *member          // opMove; nil for the relay
@@ -55,7 +56,7 @@ func (r *Room) requestAction(c *conn, request uint32, f frame.ActLine) error {
 	if err == nil {
 		a.Text = strings.Clone(a.Text) // a substring would keep the whole line in memory, with any number of blanks
 		r.pendingOps = append(r.pendingOps, operation{
-			kind: opRequest, action: a, requestConn: c, requestNumber: request, initiator: c.member,
+			kind: opRequest, action: a, requestConn: c, requestNumber: request, sameClick: f.SameClick, initiator: c.member,
 		})
 	}
 	return err
@@ -208,7 +209,9 @@ func (r *Room) performRequest(op operation) {
 		r.state, r.stepping, r.stateChanged = frame.Playing, false, true
 		r.resetTarget()
 	}
-	reply := frame.Append(nil, op.requestNumber, frame.Acted{Line: r.actions[len(r.actions)-1].Line})
+	did := &r.actions[len(r.actions)-1]
+	did.SameClick = op.sameClick
+	reply := frame.Append(nil, op.requestNumber, frame.Acted{Line: did.Line})
 	op.requestConn.pendingReplies = append(op.requestConn.pendingReplies, reply)
 }
 

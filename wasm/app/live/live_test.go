@@ -86,6 +86,7 @@ func (p *page) Report(why string)  { p.t.Errorf("reported: %s", why) }
 // take handles a frame of the worker.
 func (p *page) take(b []byte) {
 	request, f, err := frame.Decode(b)
+	request &^= frame.Partial
 	if err != nil {
 		p.t.Fatal(err)
 	}

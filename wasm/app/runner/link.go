@@ -77,7 +77,7 @@ func (r *Runner) openLink(request uint32, f frame.OpenLink) (frame.Frame, error)
 	if err != nil {
 		return refuseRun(err, rec.Script.String(), linked.End), nil
 	}
-	r.send(request, linked)
+	r.send(request|frame.Partial, linked)
 	return r.replaceRun(request, opened, check), nil
 }
 

@@ -158,7 +158,7 @@ func (r *Runner) replaceRun(request uint32, opened *run, check *rerun.Check) fra
 	r.run, r.recordingCheck = opened, check
 	r.sentEvents, r.sentTexts = 0, 0
 	s := &opened.script
-	r.send(request, frame.Opened{
+	r.send(request|frame.Partial, frame.Opened{
 		Protocol: *opened.config.Algorithm.Protocol, Machine: *opened.config.Machine.Info,
 		Script: s.String(), Title: s.Title, Setup: s.Setup, Duration: s.Duration, Markers: s.Markers,
 	})
@@ -181,7 +181,7 @@ func (r *Runner) performAction(request uint32, f frame.ActLine) (frame.Frame, er
 		return nil, err
 	}
 	r.sentEvents, r.sentTexts = min(r.sentEvents, keptEvents), min(r.sentTexts, keptTexts)
-	r.send(request, frame.Acted{Line: a.String(), Forked: forked})
+	r.send(request|frame.Partial, frame.Acted{Line: a.String(), Forked: forked})
 	return r.sendEvents(request), nil
 }
 
@@ -214,7 +214,7 @@ func (r *Runner) sendEvents(request uint32) frame.Head {
 			eventCount = min(len(events), tracestream.EventsMax)
 		}
 		f.Events = events[:eventCount]
-		r.send(request, f)
+		r.send(request|frame.Partial, f)
 		r.sentEvents += eventCount
 		events = events[eventCount:]
 	}

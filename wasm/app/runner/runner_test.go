@@ -35,6 +35,7 @@ func newViewer(t *testing.T) *viewer {
 func (v *viewer) take(b []byte) {
 	v.t.Helper()
 	request, f, err := frame.Decode(b)
+	request &^= frame.Partial
 	if err != nil {
 		v.t.Fatalf("the runner said what is no frame: %v", err)
 	}

@@ -30,7 +30,7 @@ func TestTheLastTabGetsItsRunBack(t *testing.T) {
 	gone := pagetest.NewRelay()
 	gone.Refuses = frame.CloseHostGone
 	reloaded := visit(gone, "local-a", p.Stored)
-	pagetest.Expect(t, "in the playground", reloaded.IsSingleSimulation(), true)
+	pagetest.Expect(t, "in the playground", reloaded.Traits().CanSimulate, true)
 	pagetest.Expect(t, "the moment", reloaded.Player.T(), consensus.Second)
 	pagetest.Expect(t, "the events", reloaded.Side().Cursor.Events, p.Side().Cursor.Events)
 	pagetest.Expect(t, "N3 is up", reloaded.Side().Node(3).Up, false)

@@ -93,7 +93,7 @@ func (c *Classroom) beginHandover(r *live.Room, h *live.Handover) {
 // stays a member, and restarts its node if it is restored.
 func (c *Classroom) SayGoodbye() {
 	if r := c.Room(); r != nil && r.Purpose == live.ForNode {
-		r.Side().Send(frame.Leave{})
+		r.Side().Post(frame.Leave{})
 	}
 }
 

@@ -56,7 +56,7 @@ func (mode *roomMode) Traits() workspace.Traits {
 	isRestricted := r.HasStatus() && !r.IsOwner() && r.IsLive()
 	return workspace.Traits{
 		HasSidePanel: mode.room.Purpose != live.ForProjector, HasLibrary: true, HasRoomButton: true, HasShareButton: true,
-		IsInTabs: r.IsPersonal(), HasCompareButton: r.IsPersonal(), ChoosesMachine: r.IsPersonal(),
+		CanEdit: r.IsPersonal(), HasCompareButton: r.IsPersonal(), ChoosesMachine: r.IsPersonal(),
 		ChoosesAlgorithm: r.IsOwner(), IsPlayedByOthers: !r.IsOwner(), HasCaptionLine: true,
 		HidesClusterFaults: isRestricted && r.Status.Rights < frame.MayAct,
 		HidesRequests:      isRestricted && r.Status.Rights < frame.MayRequest,
@@ -99,7 +99,7 @@ func (mode *roomMode) HandleFrame(s *player.Side, f frame.Frame, requestNumber u
 
 // dispatchFrame passes a frame to the room, or to the page if the room does not handle it.
 func (mode *roomMode) dispatchFrame(s *player.Side, f frame.Frame, requestNumber uint32) {
-	request, _ := s.MatchRequest(f, requestNumber)
+	request, _ := s.MatchRequest(requestNumber)
 	mode.trackRecording(f)
 	if next, ok := f.(frame.Room); ok {
 		mode.reportFreedSeats(&next)

@@ -88,7 +88,7 @@ func (c *Popover) fillProposal(p *page.Page) {
 	if n := p.Side().Node(p.Popover.Node); n != nil && (n.Commit > 0 || n.At(1).Chosen) {
 		c.Command.Note = texts.Get("propose.decided", "node", p.Side().Run.Name(n.ID))
 	}
-	if (p.IsSingleSimulation() || p.Traits().IsInTabs) && p.Side().RequestCount() > 0 {
+	if p.CanExperiment() && p.Side().RequestCount() > 0 {
 		c.addButton("start-over", "", p.NewRuns.RestartWithSameSeed)
 	}
 }

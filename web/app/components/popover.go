@@ -228,17 +228,17 @@ func (c *Popover) fillTools(p *page.Page) {
 		{"edit-logs", p.Narrow && p.LogEditor.IsOffered()}, // a wide screen has a button under the logs
 	})
 	addGroup(texts.Get("top.tools.run"), []tool{
-		{"new-run", traits.EditsRun() && !traits.IsReadOnly},
-		{"edit-script", traits.EditsRun() && !p.Side().IsTrace},
+		{"new-run", traits.CanEdit && !traits.IsReadOnly},
+		{"edit-script", traits.CanEdit && !p.Side().IsTrace},
 		{"room", p.Narrow && traits.HasRoomButton},
 	})
 	_, hasIncident := narrate.LastIncident(&p.Side().Run, p.Side().Cursor)
 	addGroup(texts.Get("top.tools.test"), []tool{
-		{"test", traits.EditsRun()},
+		{"test", traits.CanEdit},
 		{"what-if", hasIncident},
 		{"compare", p.Narrow && traits.HasCompareButton},
-		{"load-implementation", traits.EditsRun()},
-		{"open-log", traits.EditsRun()},
+		{"load-implementation", traits.CanEdit},
+		{"open-log", traits.CanEdit},
 	})
 	addGroup(texts.Get("top.tools.help"), []tool{{"help", true}})
 }

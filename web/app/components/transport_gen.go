@@ -99,7 +99,7 @@ func (c *Transport) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn.SetInnerHTML(vugu.HTML(""))
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 			vgparent.AppendChild(vgn)
-			if c.Traits().OwnsRun && c.Player.IsSkipping() {
+			if c.Traits().CanSimulate && c.Player.IsSkipping() {
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "skipping"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "skipping"}}}
 				vgparent.AppendChild(vgn)
 				vgn.SetInnerHTML(T("time.skipping"))

@@ -41,7 +41,7 @@ func New(w *workspace.Workspace) *Course {
 				p.Exit()
 			}
 		case workspace.ModeChanged:
-			if !w.Traits().OwnsRun { // a room offers no way back to a lesson
+			if !w.Traits().CanSimulate { // a room offers no way back to a lesson
 				c.pausedLesson, c.pausedPractice = nil, nil
 			}
 		}

@@ -208,7 +208,7 @@ func (l *Lesson) handleFiles(bundle, why, step string) {
 
 // Traits returns the features of a lesson: the reader owns the run.
 func (l *Lesson) Traits() workspace.Traits {
-	return workspace.Traits{OwnsRun: true, IsNarrated: true, HasBasicFaultsOnly: true, HasLibrary: l.markers != nil}
+	return workspace.Traits{CanEdit: true, CanSimulate: true, IsNarrated: true, HasBasicFaultsOnly: true, HasLibrary: l.markers != nil}
 }
 
 // OpenFirstRun opens the run of the step, once the worker is ready and the lesson is loaded.

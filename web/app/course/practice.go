@@ -146,7 +146,7 @@ func (p *Practice) Exit() {
 
 // Traits returns the features of practice: its runs are only watched.
 func (p *Practice) Traits() workspace.Traits {
-	return workspace.Traits{OwnsRun: true, IsNarrated: true, IsWatchOnly: true}
+	return workspace.Traits{CanEdit: true, CanSimulate: true, IsNarrated: true, IsWatchOnly: true}
 }
 
 // Title returns the name of the topic or the homework.

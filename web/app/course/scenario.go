@@ -27,7 +27,8 @@ func (c *Course) playLinkedCaptions() {
 
 // OffersCaptions reports whether the run in the playground has captions that can be played as a story.
 func (c *Course) OffersCaptions() bool {
-	return len(c.ws.Player.Markers) > 0 && c.ws.Player.Phase() == player.Running && c.ws.IsSingleSimulation() && !c.ws.Share.IsRunChanged()
+	isScenario := len(c.ws.Player.Markers) > 0 && !c.ws.Share.IsRunChanged()
+	return isScenario && c.ws.Player.Phase() == player.Running && c.ws.CanExperiment() && c.ws.Traits().CanSimulate
 }
 
 // ResumeCaptions plays the captions of the run in the playground, from the last one that the run has passed.

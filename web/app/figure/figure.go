@@ -75,7 +75,7 @@ func Enter(w *workspace.Workspace, code string, look snippet.Look, send func(Mes
 
 // Traits returns the features of a figure: the reader owns the run.
 func (f *Figure) Traits() workspace.Traits {
-	return workspace.Traits{OwnsRun: true, IsFigure: true, HasCaptionLine: true, IsWatchOnly: !f.readerMayAct(), HasPaceButton: true}
+	return workspace.Traits{CanEdit: true, CanSimulate: true, IsFigure: true, HasCaptionLine: true, IsWatchOnly: !f.readerMayAct(), HasPaceButton: true}
 }
 
 // Mode returns what the reader may do: "watch" or "play".
@@ -117,7 +117,7 @@ func (f *Figure) OpenFirstRun(s *player.Side, why string) {
 
 // HandleFrame handles a frame from the worker.
 func (f *Figure) HandleFrame(s *player.Side, received frame.Frame, requestNumber uint32) {
-	request, valid := s.MatchRequest(received, requestNumber)
+	request, valid := s.MatchRequest(requestNumber)
 	if !valid {
 		return
 	}

@@ -162,7 +162,7 @@ func (p *Pool) Receive(worker int, f frame.Frame, request uint32) {
 	}
 	if _, failed := f.(frame.Failed); failed {
 		p.HandleLoss(worker, "stopped")
-	} else if r, valid := p.workers[i].MatchRequest(f, request); valid {
+	} else if r, valid := p.workers[i].MatchRequest(request); valid {
 		r.Dispatch(f)
 	}
 }

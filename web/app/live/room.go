@@ -118,7 +118,7 @@ func (r *Room) Join(site string) {
 		address = r.ID
 	}
 	token := cmp.Or(r.Token, r.OwnerKey)
-	r.joinRequest = side.Send(frame.Join{Address: address, Room: r.ID, Token: token, Name: r.VisitorName})
+	r.joinRequest = side.Post(frame.Join{Address: address, Room: r.ID, Token: token, Name: r.VisitorName})
 }
 
 // Side returns the room's run.
@@ -158,6 +158,7 @@ func (r *Room) SetWantedNode(name string) {
 // AcceptsFrame reports whether a frame belongs to this room, and not to a run that was open before. request is the
 // number of the request that the frame answers, or 0 if it answers none.
 func (r *Room) AcceptsFrame(request uint32) bool {
+	request &^= frame.Partial
 	return r.joinRequest != 0 && (request == 0 || request >= r.joinRequest)
 }
 
@@ -362,7 +363,7 @@ func (r *Room) Leave() {
 		}
 	}
 	if r.joinRequest != 0 {
-		side.Send(frame.Leave{})
+		side.Post(frame.Leave{})
 	}
 	r.removeStoredToken()
 	side.DropRequests()

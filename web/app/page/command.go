@@ -73,7 +73,7 @@ func (p *Page) askForNewNode() {
 func (p *Page) ToggleLegend() {
 	p.Selection.TogglePopover(workspace.PopoverLegend)
 	hasPlayButton := p.Course.Lesson() == nil
-	if p.Popover.Kind == workspace.PopoverLegend && p.Traits().OwnsRun && hasPlayButton {
+	if p.Popover.Kind == workspace.PopoverLegend && p.Traits().CanSimulate && hasPlayButton {
 		p.Player.Pause()
 	}
 }

@@ -45,7 +45,7 @@ func (p *Page) AskWhatIf() {
 
 // PlayRow closes the table of replays, and plays one of them. A story continues in the playground.
 func (p *Page) PlayRow(row result.Row) {
-	if !p.WhatIf.Open || !p.Traits().EditsRun() {
+	if !p.WhatIf.Open || !p.Traits().CanEdit {
 		return
 	}
 	p.WhatIf.Close()

@@ -209,7 +209,7 @@ func TestWhatIfInEachMode(t *testing.T) {
 		pagetest.Expect(t, "the button", p.Screen().Card.AsksWhatIf, true)
 		p.Acted(p.AskWhatIf)
 		p.Acted(p.Screen().Replays.Rows[1].Play)
-		pagetest.Expect(t, "a cure in the playground", p.IsSingleSimulation() && p.Broken(0) == "", true)
+		pagetest.Expect(t, "a cure in the playground", p.CanExperiment() && p.Broken(0) == "", true)
 	})
 	t.Run("trace", func(t *testing.T) {
 		p := pagetest.Open(t, nil)

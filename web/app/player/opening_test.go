@@ -106,7 +106,7 @@ func TestAVerdictAboutADroppedBranchIsIgnored(t *testing.T) {
 		if forks {
 			_ = s.Run.AddEvents(1, request[1:], 0, nil)
 		}
-		r, _ := s.MatchRequest(frame.ResponsesChecked{}, uint32(i+1))
+		r, _ := s.MatchRequest(uint32(i + 1))
 		r.Dispatch(frame.ResponsesChecked{})
 		expect(t, "all answers are judged", s.Run.AllResponsesChecked(), !forks)
 	}

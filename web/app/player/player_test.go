@@ -125,12 +125,12 @@ func TestOneAdvanceIsOpenAtATime(t *testing.T) {
 func TestTheLastFrameOfAnAnswerClosesItsRequest(t *testing.T) {
 	w := NewWorker(new(recordingLink))
 	first, second := w.Send(frame.Open{}), w.Send(frame.Open{})
-	for _, f := range []frame.Frame{frame.Linked{}, frame.Opened{}, frame.Events{}, frame.Acted{}, frame.Head{}} {
-		if _, open := w.MatchRequest(f, first); !open {
-			t.Errorf("the request is closed before %T", f)
+	for _, number := range []uint32{first | frame.Partial, first | frame.Partial, first} {
+		if _, open := w.MatchRequest(number); !open {
+			t.Errorf("the request is closed before %#x", number)
 		}
 	}
-	if _, open := w.MatchRequest(frame.Head{}, first); open || !w.IsPending(second) {
+	if _, open := w.MatchRequest(first); open || !w.IsPending(second) {
 		t.Error("the first request is still open, or the second one is closed")
 	}
 }

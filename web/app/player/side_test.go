@@ -104,7 +104,7 @@ func TestWhenTheWorkerIsAskedForDetails(t *testing.T) {
 	examine := func(node consensus.NodeID, message uint32) {
 		s.RequestDetail(node, message)
 		s.RequestDetail(5, 0) // while the answer is due
-		s.MatchRequest(frame.Detail{}, uint32(len(port.sent)))
+		s.MatchRequest(uint32(len(port.sent)))
 	}
 	examine(1, 0)
 	s.RequestDetail(1, 0)

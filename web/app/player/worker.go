@@ -60,6 +60,9 @@ func NewWorker(port Port) *Worker { return &Worker{port, map[uint32]Request{}} }
 // Send sends a command whose answer the page handles.
 func (w *Worker) Send(f frame.Frame) uint32 { return w.Request(Request{Command: f}) }
 
+// Post sends a command that has no answer to wait for, and returns its request number.
+func (w *Worker) Post(f frame.Frame) uint32 { return w.port.Send(f) }
+
 // Request sends a command and stores its callbacks until the answer arrives. It returns the request number.
 func (w *Worker) Request(r Request) uint32 {
 	n := w.port.Send(r.Command)
@@ -76,13 +79,11 @@ func (w *Worker) IsPending(request uint32) bool {
 // IsBusy reports whether the answer to any request is still to come.
 func (w *Worker) IsBusy() bool { return len(w.pending) > 0 }
 
-// MatchRequest returns the request that a frame answers, and whether that request was pending. The last frame of an
-// answer removes the request.
-func (w *Worker) MatchRequest(f frame.Frame, number uint32) (Request, bool) {
-	r, ok := w.pending[number]
-	switch f.(type) {
-	case frame.Opened, frame.Events, frame.Acted, frame.Linked: // more will follow
-	default:
+// MatchRequest returns the request that a frame with this number answers, and whether that request was pending. Unless
+// the number has [frame.Partial] set, the request is complete.
+func (w *Worker) MatchRequest(number uint32) (Request, bool) {
+	r, ok := w.pending[number&^frame.Partial]
+	if number&frame.Partial == 0 {
 		delete(w.pending, number)
 	}
 	return r, ok

@@ -52,7 +52,7 @@ func newShare() (*Share, *browser) {
 
 // answer gives the worker's answer to the request with a number.
 func answer(s *Share, request uint32, f frame.Frame) {
-	if r, waits := s.player.Sides[0].MatchRequest(f, request); waits {
+	if r, waits := s.player.Sides[0].MatchRequest(request); waits {
 		r.Dispatch(f)
 	}
 }

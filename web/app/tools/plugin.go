@@ -75,7 +75,7 @@ func (d *EngineDialog) RunsExampleEngine() bool {
 func (d *EngineDialog) OpenFile(name string, file []byte) {
 	w := d.ws
 	switch {
-	case w.Player.Phase() != player.Running && w.Traits().OwnsRun:
+	case w.Player.Phase() != player.Running && w.Traits().CanSimulate:
 		w.Opening.Choice = func() { d.OpenFile(name, file) }
 	case w.CheckCanReplace():
 		d.loadFile(name, file)

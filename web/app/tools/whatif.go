@@ -41,7 +41,7 @@ func (d *WhatIf) TryEachChange(s *player.Side) {
 	switch until := w.End(); {
 	case s.IsTrace:
 		d.Problem = texts.Get("test.not.trace")
-	case w.Traits().EditsRun():
+	case w.Traits().CanEdit:
 		d.start(frame.Job{Kind: frame.WhatIf, Script: s.Script, Until: until})
 	default: // in a class, only the worker knows everybody's actions
 		w.Share.RequestLink(until, func(link frame.Link) {

@@ -107,7 +107,7 @@ func (w *Workspace) SetRunTitle(text string) { w.Share.SetTitle(text, w.End(), w
 
 // Pause pauses the run, if the visitor owns it.
 func (w *Workspace) Pause() {
-	if w.Player.IsPlaying() && w.Traits().EditsRun() {
+	if w.Player.IsPlaying() && w.Traits().CanEdit {
 		w.TogglePlay()
 	}
 }

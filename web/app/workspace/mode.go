@@ -25,20 +25,23 @@ type Mode interface {
 	Exit()
 }
 
-// SharedMode is a mode whose run belongs to several people. Every mode without [Traits.OwnsRun] implements it.
+// SharedMode is a mode whose run belongs to several people. Every mode without [Traits.CanSimulate] implements it.
 type SharedMode interface {
 	// Load asks to replace the run for everybody. script may also be a link.
 	Load(script string)
 	// Leave continues with a private copy of the run.
 	Leave()
-	// Revise replaces the run at once, and the tabs keep their nodes. It requires [Traits.IsInTabs].
+	// Revise replaces the run at once, and the tabs keep their nodes. It requires [Traits.CanEdit].
 	Revise(Revision)
 }
 
 // Traits lists the features of a mode.
 type Traits struct {
-	OwnsRun  bool // the run is the visitor's: it is stored, and can be undone or replaced
-	IsInTabs bool // the run is in a room that has only the visitor's own tabs; never set with OwnsRun
+	// CanEdit is set if the run is the visitor's alone, in this tab or across several. They can undo, edit and replace it.
+	CanEdit bool
+	// CanSimulate is set if the World runs in this tab, and not in a room. The visitor can also open files, load plugins
+	// and run tests, and the tab stores the run. It implies CanEdit.
+	CanSimulate bool
 
 	HasSidePanel bool // the tabs and the tools are shown; otherwise an author has chosen the parts
 	HasLibrary   bool // the page offers the scenarios that come with Parley
@@ -62,9 +65,6 @@ type Traits struct {
 	HasBasicFaultsOnly               bool // menus leave out what would make a task trivial: operations, settings, pauses, wipes
 	IsReadOnly                       bool // the run is a trace from a file, so there is no cluster to act on
 }
-
-// EditsRun reports whether the visitor can undo, edit and replace the run.
-func (t Traits) EditsRun() bool { return t.OwnsRun || t.IsInTabs }
 
 // Traits returns the features of the mode, without those that the open run cannot have.
 func (w *Workspace) Traits() Traits {
@@ -106,10 +106,10 @@ func (w *Workspace) EnterMode(mode Mode, playback player.Playback) {
 	w.Publish(ModeChanged{})
 }
 
-// IsSingleSimulation reports whether the page is the playground, with one run that is not a trace from a file.
-func (w *Workspace) IsSingleSimulation() bool {
-	_, inPlayground := w.Mode.(Playground)
-	return inPlayground && !w.Player.IsComparing() && !w.Side().IsTrace
+// CanExperiment reports whether the visitor has the playground's tools for one run of their own, with or without tabs.
+func (w *Workspace) CanExperiment() bool {
+	t := w.Traits()
+	return t.CanEdit && t.HasSidePanel && !t.IsReadOnly && !w.Player.IsComparing()
 }
 
 // Playground is the mode with one run, which the visitor owns.
@@ -124,7 +124,7 @@ func (Playground) Exit() {}
 // Traits enables every tool.
 func (mode Playground) Traits() Traits {
 	return Traits{
-		OwnsRun: true, HasSidePanel: true, HasLibrary: true,
+		CanEdit: true, CanSimulate: true, HasSidePanel: true, HasLibrary: true,
 		HasCompareButton: true, HasRoomButton: true, HasShareButton: true, ChoosesAlgorithm: true, ChoosesMachine: true,
 	}
 }
@@ -151,7 +151,7 @@ func (mode Playground) OpenFirstRun(s *player.Side, _ string) {
 
 // HandleFrame applies a frame to the run, unless it answers an abandoned request.
 func (mode Playground) HandleFrame(s *player.Side, f frame.Frame, requestNumber uint32) {
-	if request, valid := s.MatchRequest(f, requestNumber); valid {
+	if request, valid := s.MatchRequest(requestNumber); valid {
 		mode.ws.HandleRunFrame(s, f, request)
 	}
 }
@@ -199,7 +199,7 @@ func (c comparison) ApplyAct(a Act) {
 // CheckCanReplace reports whether another run can be opened in place of the one that is shown. In a
 // room that is not possible, so a notice offers to leave the room.
 func (w *Workspace) CheckCanReplace() bool {
-	if w.Traits().OwnsRun {
+	if w.Traits().CanSimulate {
 		return true
 	}
 	if w.NeedsPlayground(nil) {
@@ -218,7 +218,7 @@ func (w *Workspace) loadShared(script string, retry func()) bool {
 	switch {
 	case !ok:
 		return false
-	case w.Traits().IsInTabs:
+	case w.Traits().CanEdit:
 		shared.Revise(Revision{Script: script, Playing: true, Retry: retry, OnAccepted: func() {
 			w.History.RememberRun()
 			w.History.OfferUndo(texts.Get("room.tabs.new-run"))

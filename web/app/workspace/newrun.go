@@ -78,7 +78,7 @@ func (nr *NewRuns) Start() {
 // A single decision is left to the visitor.
 func (nr *NewRuns) scriptWithFirstWrite(setup scenario.Setup) string {
 	first := nr.ws.Player.Sides[0] // both sides of a comparison get the same request
-	if setup.Clients == 0 || setup.Parameters[scenario.Pace] != 0 || !nr.ws.Traits().EditsRun() || nr.ws.Requests.IsSingleDecision() {
+	if setup.Clients == 0 || setup.Parameters[scenario.Pace] != 0 || !nr.ws.Traits().CanEdit || nr.ws.Requests.IsSingleDecision() {
 		return scenario.Script{Setup: setup}.String()
 	}
 	in := playback.Introduction{SkipsElection: !first.ElectsLeader()}
@@ -123,7 +123,7 @@ func (nr *NewRuns) RestartWithSameSeed() {
 // ChooseAlgorithm begins a run of another algorithm on a clean cluster. Nodes that lie keep lying. In a comparison it
 // replaces the first run. If the second run already has that algorithm, the two runs swap algorithms.
 func (nr *NewRuns) ChooseAlgorithm(name string) {
-	if nr.ws.Player.Phase() != player.Running && nr.ws.Traits().EditsRun() {
+	if nr.ws.Player.Phase() != player.Running && nr.ws.Traits().CanEdit {
 		nr.ws.Opening.Choice = func() { nr.ChooseAlgorithm(name) }
 		return
 	}
@@ -141,7 +141,7 @@ func (nr *NewRuns) ChooseAlgorithm(name string) {
 	if _, file := scenario.SplitAlgorithm(name); file != 0 {
 		byzantineNodes = noByzantineNodes
 	}
-	if nr.ws.Platform != nil && nr.ws.Traits().OwnsRun {
+	if nr.ws.Platform != nil && nr.ws.Traits().CanSimulate {
 		nr.ws.Platform.ShowAddress("", NewHistoryEntry) // Back returns to the previous algorithm
 	}
 	nr.beginRuns(byzantineNodes, func(s *player.Side) string {
@@ -176,7 +176,7 @@ func (nr *NewRuns) scriptKeepingByzantineNodes(s *player.Side, algorithm string,
 	fresh := nr.openingSetup(algorithm, machine.Name, seed)
 	taught := playback.SingleDecision(seed)
 	isTaught := fresh.Engine == taught.Engine && fresh.Machine == taught.Machine
-	if isTaught && nr.ws.Traits().EditsRun() && !nr.ws.Player.IsComparing() {
+	if isTaught && nr.ws.Traits().CanEdit && !nr.ws.Player.IsComparing() {
 		fresh = taught
 	}
 	if !hasByzantineNodes(s) || fresh.File != 0 { // Parley cannot make a plugin lie
@@ -185,7 +185,7 @@ func (nr *NewRuns) scriptKeepingByzantineNodes(s *player.Side, algorithm string,
 			command = machine.ExampleWrite(1, consensus.Client(1))
 		}
 		switch in := presenter.IntroductionOf(algorithm); {
-		case !nr.ws.IsSingleSimulation(), fresh.File != 0:
+		case !nr.ws.CanExperiment(), fresh.File != 0:
 			return fresh.Text()
 		case isTaught:
 			return playback.FirstDecision().String()
@@ -201,7 +201,7 @@ func (nr *NewRuns) scriptKeepingByzantineNodes(s *player.Side, algorithm string,
 
 // ChooseMachine begins a run of another state machine, on a clean cluster.
 func (nr *NewRuns) ChooseMachine(name string) {
-	if nr.ws.Player.Phase() != player.Running && nr.ws.Traits().EditsRun() {
+	if nr.ws.Player.Phase() != player.Running && nr.ws.Traits().CanEdit {
 		nr.ws.Opening.Choice = func() { nr.ChooseMachine(name) }
 		return
 	}
@@ -265,7 +265,7 @@ func (nr *NewRuns) keepModes(script *scenario.Script) {
 // conditions, and a class because it needs nodes for its members.
 func (nr *NewRuns) openingSetup(algorithm, machine string, seed uint64) scenario.Setup {
 	setup := nr.defaultSetup(algorithm, machine, scenario.Defaults().Nodes, seed)
-	if nr.ws.Traits().EditsRun() && !nr.ws.Player.IsComparing() {
+	if nr.ws.Traits().CanEdit && !nr.ws.Player.IsComparing() {
 		presenter.IntroductionOf(setup.Engine).Apply(&setup)
 	} else if algorithm == nr.ws.Player.ByzantineAlgorithm {
 		setup.Nodes = nodesToTolerateByzantineNode

@@ -104,7 +104,7 @@ func (ac *Actions) SetOptions(values []int64) {
 // is none, or if the visitor has closed the notice about it.
 func (ac *Actions) SuggestedCure() (cure narrate.Cure, ok bool) {
 	s := ac.ws.Side()
-	if !ac.ws.IsSingleSimulation() && !ac.ws.Traits().IsInTabs || ac.ws.Player.Phase() != player.Running {
+	if !ac.ws.CanExperiment() || ac.ws.Player.Phase() != player.Running {
 		return cure, false
 	}
 	cure, ok = narrate.SuggestCure(&s.Run, s.Cursor)

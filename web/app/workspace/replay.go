@@ -141,7 +141,7 @@ func hasFaults(script string) bool {
 }
 
 // PlayRow replaces the run of a side with a replay, and plays it from its first action. In the playground, it stops where
-// a guarantee breaks. Undo returns. It requires [Traits.EditsRun].
+// a guarantee breaks. Undo returns. It requires [Traits.CanEdit].
 func (r *Replay) PlayRow(side int, row result.Row) {
 	w, scripts := r.ws, r.ws.Scripts()
 	scripts[side] = row.Script
@@ -150,7 +150,7 @@ func (r *Replay) PlayRow(side int, row result.Row) {
 		goal.Cursor = max(0, actions[0].At-consensus.Millisecond)
 	}
 	r.open(scripts, goal, func() {
-		if w.Traits().OwnsRun {
+		if w.Traits().CanSimulate {
 			r.current = &replayState{side: side, outcomeAnnounced: true}
 		}
 		w.IsSheetUp = false // it would cover the run
@@ -166,7 +166,7 @@ func (r *Replay) open(scripts []string, goal player.Goal, then func()) {
 		w.Player.Goal = &goal
 		then()
 	}
-	if !w.Traits().IsInTabs {
+	if w.Traits().CanSimulate {
 		inPlayground()
 		return
 	}

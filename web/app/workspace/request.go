@@ -38,7 +38,7 @@ func (r *Requests) IsSingleDecision() bool {
 	if !s.HasRun() || r.ws.Player.IsComparing() || !s.Run.IsSingleDecision(s.State()) {
 		return false
 	}
-	return r.ws.Traits().EditsRun() || len(s.Run.Index.Requests) > 0 // in a new room, every member wants to write
+	return r.ws.Traits().CanEdit || len(s.Run.Index.Requests) > 0 // in a new room, every member wants to write
 }
 
 // Begin sends a write to a node, as SendWrite does. In a single decision it opens or closes the form for a value instead,
@@ -115,7 +115,7 @@ func (r *Requests) Submit() {
 func (r *Requests) sendWhenIdle(command func(client consensus.NodeID) string, node consensus.NodeID) {
 	w := r.ws
 	send := func() { r.sendFromIdleClient(command, node) }
-	canQueue := w.Traits().EditsRun() && len(w.Side().State().Clients) > 0 && len(r.pendingSends) != requestsMax
+	canQueue := w.Traits().CanEdit && len(w.Side().State().Clients) > 0 && len(r.pendingSends) != requestsMax
 	if !canQueue || r.hasIdleClient() && !w.Side().HasPendingAction() {
 		send()
 		return
@@ -187,7 +187,7 @@ func (r *Requests) sendFromIdleClient(command func(client consensus.NodeID) stri
 // If the single decision has been made, there is nothing left to duel for, so the run starts over first.
 func (r *Requests) StartDuel() {
 	isDecided := slices.ContainsFunc(r.ws.Side().State().Nodes, func(n trace.Node) bool { return n.Commit > 0 })
-	if !isDecided || !r.IsSingleDecision() || !r.ws.IsSingleSimulation() {
+	if !isDecided || !r.IsSingleDecision() || !r.ws.CanExperiment() || !r.ws.Traits().CanSimulate {
 		r.sendDuel()
 		return
 	}

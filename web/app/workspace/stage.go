@@ -31,7 +31,7 @@ func (w *Workspace) Stage(s *player.Side) scenario.Stage {
 // openingStage returns the preferred picture until one is chosen. Comparisons, classes and traces prefer the ring,
 // which looks the same for all algorithms.
 func (w *Workspace) openingStage(s *player.Side) scenario.Stage {
-	if w.Player.IsComparing() || !w.Traits().EditsRun() || s.IsTrace {
+	if w.Player.IsComparing() || !w.Traits().CanEdit || s.IsTrace {
 		return scenario.StageRing
 	}
 	if slices.Contains(w.Stages(s), scenario.StageCache) { // no other picture shows what the clients hold

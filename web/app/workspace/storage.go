@@ -57,7 +57,7 @@ func (st *Store) shouldStoreRun() bool { return st.showsOwnRun() && !st.ws.Playe
 // showsOwnRun reports whether the run that is shown is the one that the visitor works on. That is not the case in a
 // lesson, for the result of a search, or while another run waits for the file of its engine.
 func (st *Store) showsOwnRun() bool {
-	inPlayground := st.ws.Player.Phase() == player.Running && st.ws.Traits().OwnsRun && !st.ws.Traits().IsNarrated
+	inPlayground := st.ws.Player.Phase() == player.Running && st.ws.Traits().CanSimulate && !st.ws.Traits().IsNarrated
 	return inPlayground && st.ws.Opening.Found == nil && st.ws.Opening.NeededFile == nil
 }
 

@@ -39,7 +39,7 @@ func (w *Workspace) OfferPlayground(why string, then func()) {
 
 // NeedsPlayground reports whether the nodes are in the visitor's tabs. If so, it calls OfferPlayground.
 func (w *Workspace) NeedsPlayground(then func()) bool {
-	isInTabs := w.Traits().IsInTabs
+	isInTabs := w.Traits().CanEdit && !w.Traits().CanSimulate
 	if isInTabs {
 		w.OfferPlayground(texts.Get("room.tabs.needs-playground"), then)
 	}

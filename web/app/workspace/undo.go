@@ -149,7 +149,7 @@ func (h *History) RememberRun() {
 // isUndoable reports whether Undo can return to the run that is shown. It cannot return to the run of a class, or to a
 // trace from a file.
 func (h *History) isUndoable() bool {
-	return !h.ws.Player.Sides[0].IsTrace && h.ws.Traits().EditsRun()
+	return !h.ws.Player.Sides[0].IsTrace && h.ws.Traits().CanEdit
 }
 
 // shownVersion returns the runs that are open, at the moment that is shown.
@@ -167,12 +167,12 @@ func (h *History) shownVersion() version {
 
 // CanUndo reports whether there is an action to undo.
 func (h *History) CanUndo() bool {
-	return len(h.undoStack) > 0 && h.ws.Player.Phase() == player.Running && h.ws.Traits().EditsRun()
+	return len(h.undoStack) > 0 && h.ws.Player.Phase() == player.Running && h.ws.Traits().CanEdit
 }
 
 // CanRedo reports whether there is an action that was undone.
 func (h *History) CanRedo() bool {
-	return len(h.redoStack) > 0 && h.ws.Player.Phase() == player.Running && h.ws.Traits().EditsRun()
+	return len(h.redoStack) > 0 && h.ws.Player.Phase() == player.Running && h.ws.Traits().CanEdit
 }
 
 // Undo goes back to the run as it was before the last action, at the moment it was done.
@@ -214,7 +214,7 @@ func (h *History) openVersion(v version, commit func()) {
 	if setupOf(v.scripts[0]) != setupOf(w.Player.Sides[0].Script) { // undoing an action keeps the picture
 		w.ChosenStage = v.stage
 	}
-	if w.Traits().IsInTabs {
+	if !w.Traits().CanSimulate {
 		h.reviseTo(v, commit)
 		return
 	}

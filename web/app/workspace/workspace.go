@@ -127,7 +127,7 @@ func (w *Workspace) ReceiveOnSide(s *player.Side, f frame.Frame, requestNumber u
 func (w *Workspace) HandleRunFrame(s *player.Side, f frame.Frame, request player.Request) {
 	refused, isRefused := f.(frame.Refused)
 	lacksEngineFile := isRefused && refused.Script != ""
-	if lacksEngineFile && w.Platform != nil && w.Traits().OwnsRun {
+	if lacksEngineFile && w.Platform != nil && w.Traits().CanSimulate {
 		w.Publish(PluginMissing{s, refused, request})
 		return
 	}
@@ -202,7 +202,7 @@ func (w *Workspace) LoseSideWorker(why string) {
 
 // StartAgain replaces the workers and opens the run again where it was.
 func (w *Workspace) StartAgain() {
-	if w.Traits().OwnsRun && w.Side().HasRun() {
+	if w.Traits().CanSimulate && w.Side().HasRun() {
 		w.Player.Goal = w.Player.CurrentGoal(w.Player.IsPlaying())
 	}
 	w.Player.Restart()

@@ -58,7 +58,7 @@ func NewReplays(p *page.Page) Replays {
 		return c
 	}
 	hint := texts.Get("whatif.in-room")
-	if c.CanPlay = p.Traits().EditsRun(); c.CanPlay {
+	if c.CanPlay = p.Traits().CanEdit; c.CanPlay {
 		hint = texts.Get("whatif.choose")
 	}
 	c.Introduction = texts.Join(introduction, hint)

@@ -26,7 +26,7 @@ func NewEngine(w *workspace.Workspace, tests *tools.Tests) Engine {
 	c := Engine{
 		Workspace: w, Tests: tests, Name: s.Title(), Digest: texts.Get("own.digest", "digest", scenario.FormatFileDigest(s.Run.Setup.File)),
 	}
-	if w.Traits().OwnsRun {
+	if w.Traits().CanSimulate {
 		c.NewBuildHint = texts.Get("own.new-build.says")
 	}
 	c.Trap, _ = narrate.LastTrap(&s.Run, s.Cursor.Events, consensus.None)

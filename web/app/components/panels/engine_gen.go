@@ -63,7 +63,7 @@ func (c *Engine) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "section", Attr: []vugu.VGAttribute(nil)}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("hidden", !c.Traits().OwnsRun)
+		vgn.AddAttrInterface("hidden", !c.Traits().CanSimulate)
 		{
 			vgparent := vgn
 			_ = vgparent

@@ -198,7 +198,7 @@ func newOption(w *workspace.Workspace, i int) Parameter {
 	parameter := Parameter{ID: "option-" + info.Name, Label: label, Description: description, Text: field.Text, Problem: field.Problem}
 	parameter.Tradeoff, parameter.Source = texts.Say(info.Tradeoff), texts.Say(info.Source)
 	parameter.Question = widget.NewQuestionLink(w, info.Name)
-	if w.Traits().EditsRun() {
+	if w.Traits().CanEdit {
 		parameter.Scenario = info.Scenario
 	}
 	parameter.IsSwitch, parameter.IsOn = info.Unit == "on", s.Option(i) != 0

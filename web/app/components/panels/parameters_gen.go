@@ -260,7 +260,7 @@ func (c *Parameters) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 									vgparent.AppendChild(vgn)
 									vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "restart-run"}}}
 									vgparent.AppendChild(vgn)
-									vgn.AddAttrInterface("hidden", !c.Traits().EditsRun())
+									vgn.AddAttrInterface("hidden", !c.Traits().CanEdit)
 									vgn.SetInnerHTML(T("quorum.restart"))
 									vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 										EventType: "click",
@@ -345,7 +345,7 @@ func (c *Parameters) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 		vgparent.AppendChild(vgn)
 		vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "label", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "check"}, vugu.VGAttribute{Namespace: "", Key: "for", Val: "hurry"}}}
 		vgparent.AppendChild(vgn)
-		vgn.AddAttrInterface("hidden", !c.Traits().OwnsRun)
+		vgn.AddAttrInterface("hidden", !c.Traits().CanSimulate)
 		{
 			vgparent := vgn
 			_ = vgparent
