@@ -163,6 +163,11 @@ func TestExtendedExampleArticle(t *testing.T) {
 	p.Wait(inFigure("turn", `!root.querySelector("[data-act=crash-leader]").disabled`))
 	Eval[bool](p, inFigure("turn", `(root.querySelector("[data-act=crash-leader]").click(), true)`))
 	p.Wait(heard("turn", "action") + `.some(a => a.line.includes("crash n3"))`)
+	p.Wait(inFigure("turn", `root.querySelector("[data-role=down]") !== null && root.querySelector("[data-role=leader]") !== null`))
+	p.Wait(inFigure("turn", `["restart-all", "undo"].map(act => root.querySelector("[data-act=" + act + "]").getBoundingClientRect())
+		.every(box => box.width > 0 && box.right <= root.body.clientWidth)`))
+	p.Wait(inFigure("turn", `root.querySelector("#notices [data-kind=fork]").getBoundingClientRect().bottom <=
+		root.querySelector("#ring").getBoundingClientRect().top`))
 	p.Wait(inFigure("turn", `root.querySelector("#open").getAttribute("href").startsWith("./#1")`))
 	p.Wait(inFigure("turn", `root.querySelector("#notices [data-kind=fork] button") !== null`))
 	Eval[bool](p, inFigure("turn", `(root.querySelector("#notices [data-kind=fork] button").click(), true)`))

@@ -345,7 +345,7 @@ func (l *Lesson) Exit() {
 	}
 	l.legs, l.task = nil, nil
 	l.locatedRun = ""
-	l.player.Pause()
+	l.player.SetPlaying(false)
 	w.EnterMode(workspace.NewPlayground(w), w.Player)
 	w.Fold = l.playgroundFolds
 	if l.IsStory() {

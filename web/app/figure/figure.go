@@ -31,12 +31,12 @@ type Figure struct {
 	player         *player.Player
 	authorLink     string // the author's run, as a link without #
 	sendToArticle  func(Message)
-	authorScript   string // the author's run as a script, once it is open
+	authorScript   string        // the author's run as a script, once it is open
+	authorOrigin   *share.Origin // what it was opened from
 	pacer          *pacer
 	startMoment    *playback.NamedMoment // nil: the figure begins at playback.FigureStart
 	startCursor    view.Cursor           // where the figure begins, once that is known
 	stopMoment     *playback.NamedMoment // where playing stops; may be nil
-	editedByReader bool                  // the reader has changed the run
 	opensPaused    bool                  // the article sent "seek" before the run was open
 	playsAfterSeek bool                  // the run plays once it has reached seekTarget
 	seekTarget     *playback.NamedMoment // nil: no seek is in progress
@@ -137,14 +137,14 @@ func (f *Figure) HandleFrame(s *player.Side, received frame.Frame, requestNumber
 		f.continueRestore(s)
 	case frame.Acted:
 		f.sendToArticle(Message{"type": "action", "line": received.Line, "t": int64(request.ActionTime()), "forked": received.Forked})
-		f.markEdited()
+		f.announceEdit()
 	}
 }
 
-// updateStop makes the player stop at stopMoment, once the run has been computed that far.
+// updateStop makes the author's run stop at stopMoment, once it has been computed that far.
 func (f *Figure) updateStop(s *player.Side) {
 	f.player.Stops.FigureEnd = 0
-	if f.stopMoment != nil && playback.Includes(&s.Run, *f.stopMoment, s.Head.Time) {
+	if f.stopMoment != nil && !f.isEdited() && playback.Includes(&s.Run, *f.stopMoment, s.Head.Time) {
 		f.player.Stops.FigureEnd = playback.Cursor(&s.Run, *f.stopMoment).T
 	}
 }
@@ -154,16 +154,15 @@ func (f *Figure) handleOpened(s *player.Side) {
 	f.seekTarget = nil
 	f.lastViolationPlusOne = 0
 	f.lastMarker = NoMarker
-	f.editedByReader = f.authorScript != "" && s.Script != f.authorScript
 	origin := f.ws.Share.Origin
-	if origin != nil && !f.editedByReader && f.player.Goal == nil {
+	if origin != nil && !f.isEdited() && f.player.Goal == nil {
 		// The author's whole run is computed at once, so that the reader can drag the timeline.
 		f.player.Goal = &player.Goal{Frontier: origin.LinkInfo.End, Playing: true, AtOpening: true}
 	}
 	if f.authorScript != "" {
 		return
 	}
-	f.authorScript = s.Script
+	f.authorScript, f.authorOrigin = s.Script, origin
 	f.startMoment, f.stopMoment = f.parseMoment(f.Look.T), f.parseMoment(f.Look.Until)
 	if origin != nil {
 		f.takeDefaultsFrom(origin)
@@ -211,10 +210,10 @@ func (f *Figure) parseMoment(text string) *playback.NamedMoment {
 // showStart moves to the first moment of the figure, as soon as the opened run can be shown.
 func (f *Figure) showStart() {
 	switch {
-	case f.editedByReader, f.restoring != nil && f.restoring.isOpening:
+	case f.isEdited(), f.restoring != nil && f.restoring.isOpening:
 		return
 	case f.startMoment != nil:
-		f.player.Pause()
+		f.player.SetPlaying(false)
 		f.playsAfterSeek = !f.opensPaused
 		f.seekTarget = f.startMoment
 	default:
@@ -277,15 +276,17 @@ func (f *Figure) reportMissingEvent(s *player.Side) {
 	f.seekTarget, f.playsAfterSeek = nil, false
 }
 
-// markEdited records that the reader has changed the run, and offers to return to the author's run.
-func (f *Figure) markEdited() {
-	f.editedByReader = true
+// isEdited reports whether the reader has changed the author's run.
+func (f *Figure) isEdited() bool { return f.authorScript != "" && !f.ws.Share.ShowsOriginal() }
+
+// announceEdit announces that the reader has changed the run, and offers to return to the author's run.
+func (f *Figure) announceEdit() {
 	if f.OnEdit != nil {
 		f.makeLink(f.OnEdit)
 	}
 	f.player.Notify(player.Notice{
 		Kind: player.NoticeFork, Text: texts.Get("figure.own"),
-		Label: texts.Get("figure.back"), OnClick: f.RestoreAuthorRun,
+		Label: texts.Get("figure.back"), OnClick: f.RestoreAuthorRun, Stays: true,
 	})
 }
 
@@ -299,7 +300,7 @@ func (f *Figure) RestoreAuthorRun() {
 	if f.authorScript == "" {
 		return
 	}
-	f.editedByReader = false
+	f.ws.Share.Origin = f.authorOrigin
 	f.player.DropNotices(player.NoticeFork)
 	if f.OnEdit != nil {
 		f.OnEdit(f.authorLink)

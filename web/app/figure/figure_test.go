@@ -416,7 +416,7 @@ func TestWhatAFigureTellsAfterEachCommand(t *testing.T) {
 		{"pause", "", "time ", "250 of 1700, paused"},
 		{"seek", "260ms", "time ", "260 of 1700, paused"},
 		{"seek", "m1", "time marker ", "250 of 1700, paused"},
-		{"act", "crash n2", "action time ", "250 of 250, paused"},
+		{"act", "crash n2", "action time ", "250 of 250, playing"},
 	} {
 		f.Do(c.name, c.value)
 		pagetest.Expect(t, c.name+" "+c.value, f.Messages()+f.Moment(), c.messages+c.moment)
@@ -514,9 +514,7 @@ func TestAnArticlePlaysAndPausesTheTaskOfALesson(t *testing.T) {
 func TestAChangedFigurePlaysLikeThePlayground(t *testing.T) {
 	f := pagetest.FrameOf(t, pagetest.LeaderCrash, snippet.Look{T: "m1", Until: "260ms", Mode: "play", Loop: "1"})
 	f.Do("act", "crash n2")
-	f.Do("play", "")
-	f.PlayTo() // it does not loop
-	pagetest.Expect(t, "the end", f.Player.T(), 260*ms)
+	f.Until("passing the end of the author's loop", func() bool { return f.Player.T() > 260*ms })
 	f.Acted(f.MetricOf.RestoreAuthorRun)
 	f.Until("the end", func() bool { return f.Player.T() == 260*ms })
 	f.Until("the beginning of the author's loop", func() bool { return f.Player.T() == 250*ms })
@@ -555,4 +553,21 @@ func TestBoldWordsInACaption(t *testing.T) {
 	}
 	pagetest.Expect[any](t, "the caption for the article", f.Last("marker", "caption"), "A majority votes.")
 	pagetest.Expect(t, "the caption of a picture", playback.CaptionAt(texts.Page(), f.Player.Markers, marker.At), "A majority votes.")
+}
+
+func TestTheReadersRunPlaysBeyondTheAuthorsStop(t *testing.T) {
+	f := pagetest.FrameOf(t, "s=raft-first-election", snippet.Look{T: "m7", Mode: "play"})
+	for range 2 {
+		f.PlayTo()
+		pagetest.Expect(t, "the author's run", f.Moment(), "800 of 800, paused")
+		for range 2 {
+			crashed := f.Leader()
+			f.Acted(f.Actions.CrashLeader)
+			f.Until("another leader", func() bool { return f.Leads() && f.Leader() != crashed })
+		}
+		f.JumpTo(790 * ms)
+		f.Until("passing the author's stop", func() bool { return f.Player.T() > 800*ms })
+		f.Play(15 * second)
+		f.PressNotice("Back to the author’s run")
+	}
 }

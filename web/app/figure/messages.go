@@ -37,7 +37,7 @@ func (f *Figure) Command(name, value string) {
 			f.ws.TogglePlay()
 		}
 	case "pause":
-		f.player.Pause()
+		f.player.SetPlaying(false)
 	case "seek":
 		f.seek(value)
 	case "step":
@@ -64,7 +64,7 @@ func (f *Figure) seek(text string) {
 		f.Look.T = text
 		f.opensPaused = true
 	} else if moment := f.parseMoment(text); moment != nil {
-		f.player.Pause()
+		f.player.SetPlaying(false)
 		f.playsAfterSeek = false
 		f.seekTarget = moment
 		f.continueSeek()

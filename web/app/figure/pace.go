@@ -64,7 +64,7 @@ func CycleSpeed(w *workspace.Workspace) {
 // Tick plays the run towards its next stop. There it pauses. A looping figure waits for a while and continues.
 func (p *pacer) Tick(elapsed consensus.Duration) {
 	f, now := p.figure, p.player.T()
-	if p.player.Phase() != player.Running || !p.player.IsPlaying() || f.editedByReader {
+	if p.player.Phase() != player.Running || !p.player.IsPlaying() || f.isEdited() {
 		p.player.Tick(elapsed)
 		return
 	}
@@ -211,7 +211,7 @@ func (f *Figure) ContinueFrom(t consensus.Time, playing bool) {
 func (f *Figure) CaptionMarker() int {
 	p := f.pacer
 	switch {
-	case f.editedByReader:
+	case f.isEdited():
 		return p.player.PausedMarker()
 	case !p.player.IsPlaying(), p.player.T() != p.position: // the cursor was moved since the last tick
 		return p.markerAt(p.player.T())

@@ -40,7 +40,7 @@ func (f *Figure) save() {
 	for _, n := range state.numbers() {
 		text += strconv.FormatInt(*n, 10) + " "
 	}
-	if f.editedByReader {
+	if f.isEdited() {
 		text += "\n" + s.Script
 	}
 	f.sendToArticle(Message{"type": "saved", "state": text})
@@ -91,7 +91,7 @@ func (f *Figure) continueRestore(s *player.Side) {
 	if id := consensus.NodeID(state.node); s.Node(id) != nil {
 		s.Selected.Node = id
 	}
-	if f.editedByReader {
-		f.markEdited()
+	if f.isEdited() {
+		f.announceEdit()
 	}
 }

@@ -256,10 +256,9 @@ func (p *Player) pauseAtEnd() {
 	if slices.ContainsFunc(p.Sides, (*Side).HasPendingAction) {
 		return // the head is out of date until the last frame of the answer arrives
 	}
-	p.playing = false
+	p.SetPlaying(false)
 	key := p.endReasonKey()
-	p.isIdle = key == idleKey
-	if s := p.Side(); p.isIdle && s.waitsForMove() {
+	if s := p.Side(); key == idleKey && s.waitsForMove() {
 		p.Announcement = narrate.LastMove(&s.Run, s.Run.CursorAfter(s.Run.Len()))
 		return
 	}
@@ -293,8 +292,12 @@ func (p *Player) endReasonKey() string {
 // idleKey is the key of the text that says that the run waits for an action.
 const idleKey = "notice.quiet"
 
-// ResumeIfIdle plays the run again if it has paused itself because nothing was left to happen. Call it after an action.
-func (p *Player) ResumeIfIdle() { p.playing, p.isIdle = p.playing || p.isIdle, false }
+// ResumeUnlessHeld plays the run unless it is held. Call it after an action, so that the visitor sees the effect.
+func (p *Player) ResumeUnlessHeld() { p.playing = !p.isHeld }
+
+// IsHeld reports whether the run was paused on purpose: by Pause, Toggle or a step. A run that opened paused, or stopped by
+// itself, is not held.
+func (p *Player) IsHeld() bool { return p.isHeld }
 
 // IsAnimating reports whether the next animation frame shows another moment.
 func (p *Player) IsAnimating() bool { return p.phase == Running && p.playing }
@@ -303,17 +306,17 @@ func (p *Player) IsAnimating() bool { return p.phase == Running && p.playing }
 func (p *Player) IsPlaying() bool { return p.playing }
 
 // Play plays the run from the moment that is shown.
-func (p *Player) Play() { p.playing = true }
+func (p *Player) Play() { p.SetPlaying(true) }
 
-// Pause pauses the run at the moment that is shown.
-func (p *Player) Pause() { p.playing = false }
+// Pause pauses the run at the moment that is shown, and holds it there.
+func (p *Player) Pause() { p.playing, p.isHeld = false, true }
 
-// SetPlaying plays or pauses the run.
-func (p *Player) SetPlaying(playing bool) { p.playing = playing }
+// SetPlaying plays the run, or pauses it until the next action.
+func (p *Player) SetPlaying(playing bool) { p.playing, p.isHeld = playing, false }
 
 // Toggle plays or pauses at the visitor's request. With reduced motion, the first step follows at once.
 func (p *Player) Toggle() {
-	p.playing, p.isIdle = !p.playing, false
+	p.playing, p.isHeld = !p.playing, p.playing
 	p.timeSinceStep = stepInterval
 }
 

@@ -24,6 +24,7 @@ type Notice struct {
 	Label     string
 	OnClick   func()
 	IsHovered bool // the pointer is on it, so it does not age
+	Stays     bool // it never expires
 
 	age consensus.Duration // how long it has been shown, in real time
 }
@@ -66,11 +67,13 @@ func (ns *Notices) DropNotices(kinds ...NoticeKind) {
 func (p *Player) AgeNotices(elapsed consensus.Duration) {
 	p.List = slices.DeleteFunc(p.List, func(n Notice) bool { return n.age >= n.lifetime() })
 	for i := range p.List {
-		if n := &p.List[i]; !n.IsHovered {
+		if n := &p.List[i]; n.isAging() {
 			n.age += elapsed
 		}
 	}
 }
+
+func (n *Notice) isAging() bool { return !n.IsHovered && !n.Stays }
 
 // lifetime returns how long the notice is shown, in real time.
 func (n *Notice) lifetime() consensus.Duration {
@@ -82,7 +85,7 @@ func (n *Notice) lifetime() consensus.Duration {
 
 // HasExpiringNotice reports whether a notice will disappear by itself.
 func (ns *Notices) HasExpiringNotice() bool {
-	return slices.ContainsFunc(ns.List, func(n Notice) bool { return !n.IsHovered })
+	return slices.ContainsFunc(ns.List, func(n Notice) bool { return n.isAging() })
 }
 
 // SetHovered sets whether the pointer is on notice i.

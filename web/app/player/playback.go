@@ -64,7 +64,8 @@ func (p *Player) ShowAsLatest(t consensus.Time) {
 
 // GoLive moves the cursor to the frontier, and plays on from there.
 func (p *Player) GoLive() {
-	p.FollowsCursor, p.playing = true, true
+	p.FollowsCursor = true
+	p.Play()
 	p.Show(p.frontier)
 }
 
@@ -93,7 +94,8 @@ func (p *Player) JumpToEvent(side, i int) {
 
 // pauseForStep pauses at the moment that is shown. Later consequences of the last action no longer move the cursor.
 func (p *Player) pauseForStep() {
-	p.playing, p.FollowsCursor = false, true
+	p.Pause()
+	p.FollowsCursor = true
 	for _, s := range p.Sides {
 		s.lastActionTime = noTime
 	}

@@ -38,7 +38,7 @@ type Player struct {
 	phase    Phase
 	frontier consensus.Time // the latest moment that was shown; the World is computed ahead of it
 	playing  bool
-	isIdle   bool // the run has paused itself, and waits for an action
+	isHeld   bool // the run was paused on purpose, so an action does not resume it; never set while it plays
 
 	Speed            playback.Speed
 	SkipsQuietTime   bool              // stretches in which nothing happens pass quickly
@@ -60,6 +60,7 @@ type Goal struct {
 	Cursor, Frontier consensus.Time
 	ComputeUntil     consensus.Time // the run is computed up to this time before it is shown
 	Playing          bool
+	Held             bool // the visitor had paused the run; see Player.IsHeld
 	AtOpening        bool // ignore Cursor, and show the usual first moment of a new run
 }
 
@@ -192,7 +193,9 @@ func (p *Player) ReceiveHead(s *Side, f frame.Head, command frame.Frame) bool {
 func (p *Player) showAction(s *Side) {
 	from, wasManual := s.Cursor.Events, s.State().Manual
 	p.Show(p.T())
-	p.playing = p.playing || wasManual || s.State().Manual // each move plays by itself
+	if wasManual || s.State().Manual {
+		p.Play() // each move plays by itself
+	}
 	if !p.playing {
 		p.Announcement = narrate.Announcement(&s.Run, min(from, s.Cursor.Events), s.Cursor.Events)
 	}
@@ -251,7 +254,7 @@ func (p *Player) finishOpening(s *Side, goal Goal) {
 	}
 	p.Goal = nil
 	p.phase = Running
-	p.playing, p.isIdle = goal.Playing, false
+	p.playing, p.isHeld = goal.Playing, !goal.Playing && (goal.Held || p.isHeld)
 	p.frontier = min(goal.Frontier, end)
 	p.Show(at)
 	p.FollowsCursor = true

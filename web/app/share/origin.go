@@ -121,11 +121,17 @@ func (s *Share) reportVerdict(o *Origin) {
 	}
 }
 
+// ShowsOriginal reports whether the page shows a link, file or scenario as its author made it. Only then do the author's
+// stops apply: a changed run has another story, and the second run of a comparison may need longer.
+func (s *Share) ShowsOriginal() bool {
+	return s.Origin != nil && !s.IsRunChanged() && !s.player.IsComparing()
+}
+
 // StopTime returns the moment at which playing stops, or 0 for no stop. That is the end that the link names, or the last
-// moment at which the run matches its recording. A comparison has no stop, because the other run may need longer.
+// moment at which the run matches its recording.
 func (s *Share) StopTime() consensus.Time {
 	switch o := s.Origin; {
-	case o == nil || s.IsRunChanged() || s.player.IsComparing():
+	case !s.ShowsOriginal():
 		return 0
 	case o.Verdict.State == frame.Differs:
 		return o.Verdict.SameUntil

@@ -126,7 +126,7 @@ func (ac *Actions) SendAct(a Act) {
 func (ac *Actions) handleActed(s *player.Side, at consensus.Time, acted frame.Acted) {
 	ac.ws.Player.DropNotices(player.NoticeError, player.NoticeInfo)
 	ac.ws.Player.DropMarkersAfter(at)
-	ac.ws.Player.ResumeIfIdle()
+	ac.ws.Player.ResumeUnlessHeld()
 	if s.Selected.Step > s.Cursor.Events { // the action replaces that step
 		s.Selected = player.NoSelection
 	}

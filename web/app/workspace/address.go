@@ -105,10 +105,14 @@ func (w *Workspace) ToggleShareRun() {
 // SetRunTitle sets the title that was typed, and makes the link again.
 func (w *Workspace) SetRunTitle(text string) { w.Share.SetTitle(text, w.End(), w.Store.showsOwnRun()) }
 
-// Pause pauses the run, if the visitor owns it.
+// Pause pauses the run until the next action, if the visitor owns it.
 func (w *Workspace) Pause() {
+	wasHeld := w.Player.IsHeld()
 	if w.Player.IsPlaying() && w.Traits().CanEdit {
 		w.TogglePlay()
+	}
+	if !wasHeld && w.Player.IsHeld() {
+		w.Player.SetPlaying(false)
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 
 func TestThirtyTwoActsCanBeUndone(t *testing.T) {
 	p := pagetest.Open(t, nil)
-	p.Pause()
+	p.TogglePlay()
 	for range 33 {
 		p.Acted(func() { p.Actions.CrashOrRestart(1) })
 	}
@@ -26,7 +26,7 @@ func TestThirtyTwoActsCanBeUndone(t *testing.T) {
 
 func TestARunHasThirtyTwoBranchesAtMost(t *testing.T) {
 	p := pagetest.Open(t, nil)
-	p.Pause()
+	p.TogglePlay()
 	for range 33 {
 		p.Acted(func() { p.Actions.CrashOrRestart(1) })
 		p.Acted(p.History.Undo)
@@ -39,7 +39,7 @@ func TestARunHasThirtyTwoBranchesAtMost(t *testing.T) {
 
 func TestNinetyNineRequestsCanWait(t *testing.T) {
 	p := pagetest.Open(t, nil)
-	p.Pause()
+	p.TogglePlay()
 	for range 101 {
 		p.Acted(func() { p.Requests.SendWrite(0) })
 	}

@@ -83,6 +83,7 @@ func (w *Workspace) handleLinked(linked frame.Linked) {
 	origin.LinkInfo = linked
 	w.Player.OpeningEventsMax = linkEventsMax
 	if w.Player.Goal == nil {
+		w.Player.SetPlaying(false) // the visitor may have held the previous run, but not this one
 		w.Player.Goal = &player.Goal{
 			Cursor: linked.At, Frontier: max(linked.End, linked.At), Playing: !linked.HasAt, AtOpening: !linked.HasAt,
 		}

@@ -29,7 +29,7 @@ const (
 	storageKeyCursor       = "run.cursor"   // the moment that was shown, ns
 	storageKeyFrontier     = "run.frontier" // the latest moment that was shown, ns
 	storageKeyStage        = "run.stage"    // Workspace.ChosenStage
-	storageKeyPlaying      = "run.playing"  // "no" when it was paused
+	storageKeyPlaying      = "run.playing"  // "no" if the visitor paused it, "idle" if it waits for an action
 )
 
 // The storage keys for the visitor's preferences.
@@ -147,9 +147,11 @@ func (st *Store) SaveRun() {
 // storeMoment stores the cursor, the frontier, the speed, and whether the run plays.
 func (st *Store) storeMoment() {
 	st.sinceCursorStored = 0
-	playing := "no"
+	playing := "idle"
 	if st.ws.Player.IsPlaying() {
 		playing = "yes"
+	} else if st.ws.Player.IsHeld() {
+		playing = "no"
 	}
 	st.storeIfChanged(storageKeyCursor, strconv.FormatInt(int64(st.ws.Player.T()), 10))
 	st.storeIfChanged(storageKeyFrontier, strconv.FormatInt(int64(st.ws.Player.End()), 10))
@@ -180,10 +182,12 @@ func (st *Store) restoreRun() string {
 
 // loadGoal returns the moment of the run that is stored for this tab.
 func (st *Store) loadGoal() *player.Goal {
+	playing := st.ws.Storage.Load(storageKeyPlaying)
 	return &player.Goal{
 		Cursor:   st.loadTime(storageKeyCursor),
 		Frontier: st.loadTime(storageKeyFrontier),
-		Playing:  st.ws.Storage.Load(storageKeyPlaying) != "no",
+		Playing:  playing != "no" && playing != "idle",
+		Held:     playing == "no",
 	}
 }
 

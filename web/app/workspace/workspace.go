@@ -167,7 +167,9 @@ func (w *Workspace) ShowOpenedRun() {
 		choice()
 		return
 	}
-	w.Player.SetPlaying(w.Player.IsPlaying() && w.Opening.NeededFile == nil) // another run waits for its file
+	if w.Opening.NeededFile != nil { // another run waits for its file
+		w.Player.SetPlaying(false)
+	}
 	if do := w.Opening.Then; do != nil {
 		w.Opening.Then = nil
 		do()
