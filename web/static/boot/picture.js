@@ -90,6 +90,11 @@ function steer(picture) {
     window.parley.previewPosition = position;
 
     function show() {
+        // The picture and the slider outlast the static page, but the clock and the buttons are then the program's.
+        if (!live.isConnected) {
+            clearInterval(showing);
+            return;
+        }
         showTransport(position.at, position.playing);
         line.max = [200, 250, 300, 400].find((end) => end > from + (position.seen - from) * 1.02); // as the timeline
         line.value = position.at;
@@ -110,7 +115,7 @@ function steer(picture) {
     for (const control of document.querySelectorAll(".time :disabled")) {
         control.disabled = false;
     }
-    const showing = setInterval(() => (line.isConnected ? show() : clearInterval(showing)), 100);
+    const showing = setInterval(show, 100);
     show();
     performance.mark("steered");
 }

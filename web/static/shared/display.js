@@ -113,7 +113,8 @@ export function canvases(elements) {
         sized = null;
         width = w;
         height = h;
-        pens = elements.map((c) => c?.getContext("2d", {alpha: false}));
+        // In a worker, Firefox throws if a canvas that has been drawn is asked for its context again.
+        pens = elements.map((c, layer) => pens[layer] ?? c?.getContext("2d", {alpha: false}));
         for (const g of pens) {
             if (!g) continue;
             g.canvas.width = Math.round(w * ratio);
