@@ -99,6 +99,7 @@ func TestExtendedPageWithoutItsProgram(t *testing.T) {
 	p.Click("#headline") // this closes the menu, which would take the key
 	p.Press(" ")
 	p.WaitFor("#play.i-pause")
+	p.Wait(now + ` !== ` + quote(left))
 }
 
 func TestExtendedDroppedFileWaitsForTheProgram(t *testing.T) {

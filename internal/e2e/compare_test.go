@@ -19,6 +19,8 @@ func TestExtendedCompare(t *testing.T) {
 	p.Click(`[data-act="crash-leader"]`)
 	p.WaitFor(`#ring [data-role="down"]`)
 	p.WaitFor(`#ring-beside [data-role="down"]`)
+	p.WaitFor("#ring " + leads)
+	p.WaitFor("#ring-beside " + leads)
 	p.WaitText("#verdict", "after the last fault") // a client is sending from the start
 	p.pause()
 	if n := Eval[int](p, `document.querySelectorAll("#app *").length - document.querySelectorAll(".surface *").length`); n > 500 {

@@ -6,6 +6,8 @@
 // `make test-all` adds the tests named TestExtended…, which include Firefox, WebKit and workerd. A plain go test
 // skips them all: see [parley/internal/tier].
 //
+// After a click, a test waits for its consequence. One journey does that for the main buttons, in each browser.
+//
 // A test begins with
 //
 //	t.Parallel()

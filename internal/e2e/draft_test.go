@@ -37,7 +37,8 @@ func TestExtendedAuthor(t *testing.T) {
 	p.Click("#draft")
 	p.WaitFor("#draft-preview iframe.ready")
 	p.Type("#draft-title", "Twice\t")
-	p.Click(`[data-do="part logs"]`)
+	showedLogs := Eval[bool](p, `document.querySelector("#draft-part-logs").checked`)
+	p.Click("#draft-part-logs")
 	p.Click(`[data-do="suggest"]`)
 	p.WaitFor("#draft-caption-2")
 	const first = "This leader will not last."
@@ -52,6 +53,9 @@ func TestExtendedAuthor(t *testing.T) {
 	snippet := Eval[string](p, `copied`)
 	if !strings.Contains(snippet, `<parley-play id="twice" src="`+p.Server.URL+`/s/`) || strings.Contains(snippet, " t=") {
 		t.Fatalf("the article gets\n%s", snippet)
+	}
+	if strings.Contains(snippet, "logs") == showedLogs {
+		t.Errorf("the checkbox for the logs had no effect on\n%s", snippet)
 	}
 	p.Click(`[data-page="copy draft-links"]`)
 	p.Wait(`copied.startsWith("<a ")`)

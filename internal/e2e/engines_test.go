@@ -16,20 +16,23 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/chromedp"
 	"github.com/coder/websocket"
 	"github.com/coder/websocket/wsjson"
 
 	"parley/internal/tier"
 )
 
-// A driver controls a browser other than Chromium, through that browser's own protocol.
+// A driver controls a browser through that browser's own protocol.
 type driver interface {
 	navigate(address string) error
 	// evaluate returns the value of a JavaScript expression as a text.
 	evaluate(expression string) (string, error)
+	// resize sets the size of the window, in CSS pixels. In WebKit, that includes the toolbar.
+	resize(width, height int) error
 }
 
-// tab is a page in such a browser.
+// tab is a page in any browser.
 type tab struct {
 	*testing.T
 	driver
@@ -43,18 +46,27 @@ func (p *tab) open(path string) {
 	}
 }
 
-// wait waits until a JavaScript expression is true.
-func (p *tab) wait(expression string) {
+func (p *tab) setSize(width, height int) {
 	p.Helper()
-	var said string
+	if err := p.resize(width, height); err != nil {
+		p.Fatalf("resize: %v", err)
+	}
+}
+
+// wait waits until a JavaScript expression is truthy, and returns its value as a text. It gives up once the test has failed.
+func (p *tab) wait(expression string) string {
+	p.Helper()
+	var value string
 	var err error
-	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
-		if said, err = p.evaluate(`String(Boolean(` + expression + `))`); said == "true" {
-			return
+	for end := time.Now().Add(patience); time.Now().Before(end) && !p.Failed(); time.Sleep(50 * time.Millisecond) {
+		value, err = p.evaluate(`String((` + expression + `) || "")`)
+		if err == nil && value != "" {
+			return value
 		}
 	}
 	text, _ := p.evaluate(`location.href + "\n" + document.body.innerText`)
-	p.Fatalf("timed out waiting for %s: %q, %v; the page says\n%.2000s", expression, said, err, text)
+	p.Fatalf("gave up waiting for %s: %v; the page says\n%.2000s", expression, err, text)
+	return ""
 }
 
 // do runs JavaScript and ignores its value.
@@ -65,13 +77,23 @@ func (p *tab) do(statement string) {
 	}
 }
 
-func (p *tab) click(selector string) {
-	p.Helper()
-	p.wait(`document.querySelector(` + quote(selector) + `)?.disabled === false`)
-	p.do(`document.querySelector(` + quote(selector) + `).click()`)
+// find returns an expression for the first match of a selector in a window, which is an expression too.
+func find(window, selector string) string {
+	return window + `?.document.querySelector(` + quote(selector) + `)`
 }
 
-// The front page, a live room, a figure in an article, a plugin, a real trace and exported figures also work in
+func (p *tab) click(selector string) {
+	p.Helper()
+	p.clickIn("window", selector)
+}
+
+// clickIn clicks a button in a window, as soon as it is visible and enabled.
+func (p *tab) clickIn(window, selector string) {
+	p.Helper()
+	p.wait(`(button => button?.checkVisibility() && (button.click(), true))(` + find(window, selector+":enabled") + `)`)
+}
+
+// A class, a figure in an article, a plugin, a real trace and exported figures also work in
 // the engines of Firefox and Safari.
 func TestExtendedOtherBrowsers(t *testing.T) {
 	tier.Extended.Require(t)
@@ -86,10 +108,7 @@ func TestExtendedOtherBrowsers(t *testing.T) {
 			p := &tab{t, start(t), s.URL}
 
 			p.open("/")
-			p.wait(`document.querySelector(` + quote(leads) + `)`)
-			p.click(`[data-act="crash-leader"]`)
-			p.wait(`document.querySelector('[data-role="down"]')`)
-
+			p.wait(drawn)
 			p.click("#room")
 			p.click("#room-class")
 			p.wait(`document.querySelector('#rooming[data-kind="create"]')`)
@@ -153,6 +172,25 @@ func program(t *testing.T, env []string, name string, args ...string) *bufio.Rea
 func literal(s string) string {
 	b, _ := json.Marshal(s)
 	return string(b)
+}
+
+// chromiumDriver lets a tab drive a Page. Unlike Page.Wait, tab.wait works while the page is hidden.
+type chromiumDriver struct{ *Page }
+
+func startChromium(t *testing.T) driver { return chromiumDriver{New(t, nil)} }
+
+func (c chromiumDriver) navigate(address string) error {
+	c.do("open "+address, chromedp.Navigate(address))
+	return nil
+}
+
+func (c chromiumDriver) evaluate(expression string) (string, error) {
+	return chromedp.Run(c.Context, chromedp.Evaluate[string](expression))
+}
+
+func (c chromiumDriver) resize(width, height int) error {
+	c.Size(width, height)
+	return nil
 }
 
 // firefox is driven by WebDriver BiDi.
@@ -235,6 +273,10 @@ func (f *firefox) evaluate(expression string) (string, error) {
 	return answer.Result.Value, err
 }
 
+func (f *firefox) resize(width, height int) error {
+	return f.call("browsingContext.setViewport", fmt.Sprintf(`{"context": %q, "viewport": {"width": %d, "height": %d}}`, f.tab, width, height), nil)
+}
+
 // webkit is driven by WebDriver over HTTP.
 type webkit struct{ session string }
 
@@ -297,4 +339,8 @@ func (w *webkit) navigate(address string) error {
 func (w *webkit) evaluate(expression string) (value string, err error) {
 	err = w.call("POST", "/execute/sync", `{"args": [], "script": `+literal("return "+expression)+`}`, &value)
 	return value, err
+}
+
+func (w *webkit) resize(width, height int) error {
+	return w.call("POST", "/window/rect", fmt.Sprintf(`{"width": %d, "height": %d}`, width, height), nil)
 }

@@ -22,7 +22,7 @@ func TestExtendedKeysWhileDrawing(t *testing.T) {
 	p.Press("\x1b")
 	p.Press("3")
 	p.Press("c")
-	p.Wait(`document.querySelector("[data-act=restart-all]").hidden`) // the keys have restarted the leader, N3
+	p.WaitFor(ByTest("node-3") + `:not([data-role="down"])`) // the keys have restarted the leader, N3
 }
 
 // TestExtendedKeysBetweenFrames types faster than the page draws. Each key must go where the input before it has sent the focus.

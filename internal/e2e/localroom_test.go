@@ -20,18 +20,6 @@ import (
 // trackTabs makes a page collect the windows that it opens in the array tabs.
 const trackTabs = `(w => { const open = w.open.bind(w); window.tabs = []; w.open = address => tabs[tabs.length] = open(address) })`
 
-// chromiumDriver lets a tab drive a Page. Unlike Page.Wait, tab.wait works while the page is hidden.
-type chromiumDriver struct{ *Page }
-
-func (c chromiumDriver) navigate(address string) error {
-	c.Go(strings.TrimPrefix(address, c.Server.URL))
-	return nil
-}
-
-func (c chromiumDriver) evaluate(expression string) (string, error) {
-	return chromedp.Run(c.Context, chromedp.Evaluate[string](expression))
-}
-
 // TestExtendedThreeNodesInTabs closes and reopens the leader's tab, with and without a relay. The first tab is hidden during
 // the election, and the browser may throttle it.
 func TestExtendedThreeNodesInTabs(t *testing.T) {
@@ -240,39 +228,31 @@ func TestExtendedLocalRoom(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Setenv("PARLEY_CREATE_KEY", "secret")
 	s := Serve(t)
-	startChromium := func(t *testing.T) driver { return chromiumDriver{New(t, s)} }
 	for name, start := range map[string]func(*testing.T) driver{"Chromium": startChromium, "Firefox": startFirefox, "WebKit": startWebKit} {
 		t.Run(name, func(t *testing.T) {
 			p := &tab{t, start(t), s.URL}
-			find := func(window, selector string) string {
-				return window + `?.document.querySelector(` + quote(selector) + `)`
-			}
-			click := func(window, selector string) {
-				p.wait(find(window, selector) + `?.disabled === false`)
-				p.do(find(window, selector) + `.click()`)
-			}
 			p.open("/learn") // this page outlives the others, and operates them
 			p.do(`window.first = open("/")`)
 			p.wait(find("first", leads))
 			p.do(trackTabs + `(first)`)
-			click("first", "#room")
+			p.clickIn("first", "#room")
 			// Look at the new tab right after the click. A timer would race with its navigation: in Firefox, it can fire
 			// more than a second late.
 			p.do(`const blank = first.open; first.open = address => {
 				const tab = blank(address)
 				queueMicrotask(() => window.placeholder ??= tab.document.querySelector("body:has(progress)").textContent)
 				return tab }`)
-			click("first", `#rooming [data-act="node-tab"]`)
+			p.clickIn("first", `#rooming [data-act="node-tab"]`)
 			p.wait(`/^N\d is moving/.test(window.placeholder)`)
 			p.wait(find("tabs[0]", `.roombar[data-state="live"]`))
 
 			p.do(`tabs.pop().close(); first.focus()`)
 			p.wait(find("first", `[data-role="down"]`))
-			click("first", `.roombar [data-act="node-tab"]`)
+			p.clickIn("first", `.roombar [data-act="node-tab"]`)
 			p.wait(find("tabs[0]", "#room-mine") + `?.textContent.includes("You are N")`)
 
 			p.do(`window.address = first.location.href; first.close()`)
-			click("tabs[0]", `.roombar [data-act="pause"]`)
+			p.clickIn("tabs[0]", `.roombar [data-act="pause"]`)
 			p.wait(find("tabs[0]", `.roombar [data-act="play"]`))
 
 			// The last tab gets its run from its storage, or from the worker if the browser has not stopped it yet.

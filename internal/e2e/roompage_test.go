@@ -68,30 +68,6 @@ func (p *Page) pick(list, value string) {
 	Eval[bool](p, `(s => { s.value = `+quote(value)+`; return s.dispatchEvent(new Event("change", {bubbles: true})) })(document.querySelector(`+quote(list)+`))`)
 }
 
-// TestNodeInATab opens the leader in a new tab with one click. Closing the tab crashes the node, and the next tab restarts it.
-func TestNodeInATab(t *testing.T) {
-	t.Parallel()
-	p := New(t, Serve(t))
-	p.Go("/")
-	p.Wait(ready)
-	Eval[bool](p, `(open => (window.open = address => window.nodeTab = open(address), true))(window.open)`)
-	p.WaitFor(leads)
-	p.Click("#room")
-	p.Click(`#rooming [data-act="node-tab"]`)
-	p.Wait(`window.nodeTab?.document.title.endsWith(" leader · term 1")`)
-	name := Eval[string](p, `window.nodeTab.document.title.split(" ")[0]`)
-	node := ByTest("node-" + name[1:])
-	p.WaitFor(`.roombar[data-state="live"]`)
-
-	Eval[bool](p, `(window.nodeTab.close(), delete window.nodeTab)`)
-	p.WaitText("#room-news", name+"’s tab was closed, so "+name+" crashed")
-	p.WaitFor(node + `[data-role="down"]`)
-
-	p.Click(`.roombar [data-act="node-tab"]`)
-	p.Wait(`window.nodeTab?.document.title.startsWith("` + name + ` follower")`)
-	p.WaitFor(node + `:not([data-role="down"])`)
-}
-
 // TestRoomAcrossTabs creates a room in one tab, and joins it from another by its link. Each tab runs a node. What one
 // member does, the other sees, and a member who leaves keeps the run.
 func TestRoomAcrossTabs(t *testing.T) {

@@ -19,5 +19,5 @@ func TestFromAnEventToItsGo(t *testing.T) {
 	p.Click(".go mark a")
 	p.Wait(`document.querySelector(".go pre").textContent.includes(` + quote(") "+callee+"(") + `)`)
 	p.Click("parley-source > button")
-	p.WaitFor(".go mark")
+	p.WaitText(".go mark a", callee)
 }

@@ -75,25 +75,13 @@ func (p *Page) pause() int {
 	return p.now()
 }
 
-// TestVisit follows a first visit: an election, the leader's crash, a write and a read, a jump into the past, a fork
+// TestVisit follows a first visit: an election, a typed write and a read, a jump into the past, a fork
 // from there, and a reload.
 func TestVisit(t *testing.T) {
 	t.Parallel()
 	p := Open(t, "/")
 	p.elect()
-	first, term := p.attribute(leads, "data-node"), p.attribute(leads, "data-term")
-	old := ByTest("node-" + strconv.Itoa(first))
-
-	// It crashes, and another one leads a later term.
-	p.Click(`[data-act="crash-leader"]`)
-	p.WaitFor(old + `[data-role="down"]`)
-	p.WaitFor(leads)
-	if next := p.attribute(leads, "data-term"); next <= term {
-		t.Errorf("the next leader leads term %d, the first led term %d", next, term)
-	}
-	if next := p.attribute(leads, "data-node"); next == first {
-		t.Errorf("node %d leads although it crashed", first)
-	}
+	first := p.attribute(leads, "data-node")
 
 	// A value is written and read.
 	p.Click("#tab-state")
@@ -117,7 +105,7 @@ func TestVisit(t *testing.T) {
 	p.Wait(`document.querySelector('[data-testid="timeline"]').getAttribute("aria-valuenow") < ` + strconv.Itoa(end))
 	p.Press(kb.Home)
 	p.Wait(`document.querySelector('[data-testid="timeline"]').getAttribute("aria-valuenow") === "0"`)
-	p.Wait(`document.querySelector('[data-role="leader"], [data-role="down"]') === null`)
+	p.Wait(`document.querySelector('[data-role="leader"]') === null`)
 
 	// A screen reader hears each step.
 	p.Click("#step-on")
