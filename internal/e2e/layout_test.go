@@ -126,7 +126,7 @@ func TestExtendedKeepsContext(t *testing.T) {
 
 	p.pick("#algorithm", "multipaxos")
 	for _, step := range [][2]string{{"multipaxos", "back"}, {"raft", "forward"}, {"multipaxos", "back"}} {
-		p.Wait(`document.querySelector("#app").dataset.phase === "running" && history.state?.script.includes("engine ` + step[0] + `") &&
+		p.Wait(`document.querySelector("#app").dataset.phase === "running" &&
 			document.querySelector("#algorithm").value === ` + quote(step[0]))
 		Eval[bool](p, `history.`+step[1]+`(), true`)
 	}

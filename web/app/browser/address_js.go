@@ -10,7 +10,6 @@ import (
 	"parley/web/app/classroom"
 	"parley/web/app/course"
 	"parley/web/app/page"
-	"parley/web/app/player"
 	"parley/web/app/workspace"
 	"parley/web/internal/callback"
 	"parley/web/texts"
@@ -21,6 +20,7 @@ func (b *browser) openInitialAddress() {
 	b.connectOutside()
 	b.initialPath = b.currentPath()
 	b.shownAddress = b.currentAddress()
+	b.adoptHistoryEntry()
 	b.readRoomSize()
 	b.takeOwnerKey()
 	b.page.StartWith(b.shownAddress)
@@ -37,7 +37,7 @@ func (b *browser) takeCommand() bool {
 		if isRunAddress(b.shownAddress) {
 			address += "#" + b.shownAddress
 		}
-		js.Global().Get("history").Call("replaceState", nil, "", address)
+		replaceAddress(address)
 		b.page.RunCommand(name)
 	}
 	return ok
@@ -134,61 +134,34 @@ func (b *browser) listenAddress() {
 }
 
 func (b *browser) onAddressChange() {
-	if b.takeCommand() {
-		b.afterInput()
-		return
-	}
-	address := b.currentAddress()
-	state := js.Global().Get("history").Get("state")
-	hasSavedRun := state.Truthy() && state.Get("script").Truthy()
-	if address == b.shownAddress && !hasSavedRun {
-		return
-	}
-	b.shownAddress = address
-	if hasSavedRun {
-		b.restoreSavedRun(address, state)
-	} else {
-		b.page.RestoreHistoryEntry(address, "" /* no script */, 0 /* cursor */, 0 /* frontier */)
+	b.adoptHistoryEntry()
+	if !b.takeCommand() {
+		before := b.shownAddress
+		b.shownAddress = b.currentAddress()
+		b.page.ShowHistoryEntry(before, b.shownAddress)
 	}
 	b.afterInput()
 }
 
-// restoreSavedRun opens the run that saveHistoryEntry has stored in state.
-func (b *browser) restoreSavedRun(address string, state js.Value) {
-	script := state.Get("script").String()
-	if address == "" {
-		address = state.Get("origin").String()
+// adoptHistoryEntry tells the page which entry of the history is the current one. An entry's state is its number.
+func (b *browser) adoptHistoryEntry() {
+	history, number := js.Global().Get("history"), 0
+	if state := history.Get("state"); state.Type() == js.TypeNumber {
+		number = state.Int()
 	}
-	cursor, frontier := state.Get("cursor").Float(), state.Get("frontier").Float()
-	b.page.RestoreHistoryEntry(address, script, consensus.Time(cursor), consensus.Time(frontier))
+	history.Call("replaceState", b.page.SwitchHistoryEntry(number), "")
 }
 
-// savedScriptBytesMax bounds the script in an entry of the browser's history.
-const savedScriptBytesMax = 200_000
-
-// saveHistoryEntry stores the current run in the current entry of the history, so that Back restores it.
-func (b *browser) saveHistoryEntry() {
-	origin, script, cursor, frontier := b.page.HistoryEntry()
-	if script == "" || len(script) > savedScriptBytesMax {
-		return
-	}
-	js.Global().Get("history").Call("replaceState", map[string]any{
-		"origin": origin, "script": script, "cursor": float64(cursor), "frontier": float64(frontier),
-	}, "")
+// replaceAddress changes the URL of the current entry of the history, which keeps its number.
+func replaceAddress(url string) {
+	history := js.Global().Get("history")
+	history.Call("replaceState", history.Get("state"), "", url)
 }
 
-// updateHistoryEntry removes the address of a run from the address bar when the page shows another run. After a change
-// of the algorithm it stores the new run in the entry, so that Forward can return to it.
+// updateHistoryEntry removes the address of a run from the address bar when the page shows another run.
 func (b *browser) updateHistoryEntry() {
-	hasNoAddress := b.embedded == nil && b.page.HasNoAddress()
-	if hasNoAddress && b.shownAddress != "" {
+	if b.embedded == nil && b.shownAddress != "" && b.page.HasNoAddress() {
 		b.outside.ShowAddress("", true /* replace */)
-	}
-	if p := b.page.Player; p.Phase() == player.Running && p.Sides[0].Algorithm() != b.renderedAlgorithm {
-		if hasNoAddress && b.renderedAlgorithm != "" {
-			b.saveHistoryEntry()
-		}
-		b.renderedAlgorithm = p.Sides[0].Algorithm()
 	}
 }
 

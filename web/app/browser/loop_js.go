@@ -59,7 +59,6 @@ type browser struct {
 
 	// The state at the last render. afterRender scrolls or moves the focus only when the page differs from it.
 	renderedFolds        string // the parts of the page that are collapsed
-	renderedAlgorithm    string
 	renderedTab          string
 	renderedCardKey      string
 	renderedHighlights   string            // the highlighted lines of the pseudocode

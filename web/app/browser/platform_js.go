@@ -35,12 +35,11 @@ func (o *outside) ShowAddress(address string, replace bool) {
 		o.browser.document.Call("getElementById", "open").Set("href", "./"+address)
 		return
 	}
-	history := js.Global().Get("history")
 	if replace {
-		history.Call("replaceState", js.Null(), "", "./"+address)
+		replaceAddress("./" + address)
 	} else {
-		o.browser.saveHistoryEntry()
-		history.Call("pushState", js.Null(), "", "./"+address)
+		js.Global().Get("history").Call("pushState", nil, "", "./"+address)
+		o.browser.adoptHistoryEntry()
 	}
 	o.browser.shownAddress = o.browser.currentAddress()
 }

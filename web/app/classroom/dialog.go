@@ -122,8 +122,10 @@ func (d *Dialog) CreateRoom() {
 	if d.ws.Share.Origin == nil && setup.Clients > 0 && setup.Parameters[scenario.Pace] == 0 {
 		setup.Clients = max(setup.Clients, roomClientsMin)
 	}
-	d.requestRoom(setup, func(r *live.Room) {
-		if r != nil {
+	d.requestRoom(setup, func(id string) {
+		if id != "" {
+			d.class.goToRoom(id)
+			r := d.class.Room()
 			r.WantsNode, r.JustCreated = d.CreatorRunsNode(), true
 		}
 	})
@@ -143,8 +145,8 @@ func (d *Dialog) checkCanCreate() bool {
 	return d.class.Platform != nil && w.Player.Phase() == player.Running && d.class.Room() == nil && !d.IsCreating
 }
 
-// requestRoom creates a room with a setup, and enters it. done gets the room, or nil if the page has not entered one.
-func (d *Dialog) requestRoom(setup scenario.Setup, done func(*live.Room)) {
+// requestRoom creates a room with a setup. done gets its ID, or "" if there is none or the visitor no longer wants it.
+func (d *Dialog) requestRoom(setup scenario.Setup, done func(id string)) {
 	w := d.ws
 	d.IsCreating, d.Problem = true, ""
 	createKey := strings.TrimSpace(d.CreateKey.Text)
@@ -159,13 +161,11 @@ func (d *Dialog) requestRoom(setup scenario.Setup, done func(*live.Room)) {
 			d.Problem = created.Problem
 		}
 		if created.ID == "" || d.class.Room() != nil || !d.Open {
-			done(nil)
+			done("")
 			return
 		}
-		d.class.Platform.ShowAddress(d.class.roomAddress(created.ID), workspace.NewHistoryEntry)
 		live.StoreOwnerKey(w.Storage, created.ID, created.OwnerKey)
-		d.class.EnterRoom(created.ID)
-		done(d.class.Room())
+		done(created.ID)
 	})
 }
 

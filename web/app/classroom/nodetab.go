@@ -40,48 +40,56 @@ func (d *Dialog) OpenNodeTab() {
 	if !d.checkCanCreate() {
 		return
 	}
-	side, shown := d.ws.Side(), d.ws.Player.CurrentGoal(d.ws.Player.IsPlaying())
+	side := d.ws.Side()
 	why := whyCannotContinue(side.Script, side.Cursor.Events)
 	if why != "" && !d.OffersRestart {
 		d.Problem, d.OffersRestart = why, true
 		return
 	}
-	node, setup := cmp.Or(d.node, side.Leader(), side.ShownNode(), 1), side.Setup()
+	node := cmp.Or(d.node, side.Leader(), side.ShownNode(), 1)
 	navigate := d.class.Platform.ReserveTab(texts.Get("boot.node", "node", node.String())) // browsers allow a new tab only during the click
 	if navigate == nil {
 		d.Problem = texts.Get("room.fork-blocked")
 		return
 	}
-	handover := &live.Handover{Script: side.Script, At: side.Cursor.T, Speed: d.ws.Player.Speed, Ready: func(ok bool) {
+	ready := func(ok bool) {
 		if ok {
 			navigate(d.class.nodeTabAddress(node))
 		} else {
 			navigate("")
 		}
-	}}
-	if why != "" {
-		handover.Script, handover.At = setup.Text(), 0
-		d.ws.History.RememberRun()
 	}
-	script, restoreHistory := side.Script, d.ws.History.Checkpoint()
-	handover.OnRefusal = func(why string) {
-		d.class.returnToPlayground(script, shown)
-		d.ws.Player.Fail(why)
-	}
-	d.requestRoom(setup, func(r *live.Room) {
-		if r != nil {
-			restoreHistory() // entering a room clears it
+	d.requestRoom(side.Setup(), func(id string) {
+		if id == "" {
+			ready(false)
+			return
 		}
-		d.class.beginHandover(r, handover)
+		d.ws.WhenSettled(func() { d.class.beginHandover(id, why != "", ready) })
 	})
 }
 
-// beginHandover joins the room that was created for a handover. r is nil if there is none.
-func (c *Classroom) beginHandover(r *live.Room, h *live.Handover) {
-	if r == nil {
-		h.Ready(false)
+// beginHandover moves the run into a new room as it is now, with all that the visitor has done while waiting for the
+// server. If restarts is set, the room gets only its setup. ready is as in [live.Handover].
+func (c *Classroom) beginHandover(roomID string, restarts bool, ready func(ok bool)) {
+	w := c.ws
+	if !w.CanExperiment() || c.Room() != nil { // the visitor has moved on
+		ready(false)
 		return
 	}
+	shown := w.ShownVersion()
+	h := &live.Handover{Script: shown.Scripts[0], At: shown.Goal.Cursor, Speed: w.Player.Speed, Ready: ready}
+	h.OnRefusal = func(why string) {
+		c.returnToPlayground(shown)
+		w.Player.Fail(why)
+	}
+	if restarts {
+		setup := w.Side().Setup()
+		h.Script, h.At = setup.Text(), 0
+		w.History.RememberRun()
+		w.Requests.Clear()
+	}
+	w.HandOver(func() { c.goToRoom(roomID) })
+	r := c.Room()
 	r.Handover = h
 	if r.Membership() != live.Joining { // the visitor has never given a name
 		r.VisitorName = texts.Get("room.first-tab.name")

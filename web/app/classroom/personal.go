@@ -71,6 +71,8 @@ func (mode *roomMode) Revise(v workspace.Revision) {
 	}
 }
 
+func (mode *roomMode) IsRevising() bool { return mode.revision != nil }
+
 // applyOwnAct applies an act as the playground does: at the moment that is shown, in place of everything that came later.
 func (mode *roomMode) applyOwnAct(a workspace.Act) {
 	w, r, s := mode.ws, mode.room, mode.room.Side()
@@ -83,6 +85,10 @@ func (mode *roomMode) applyOwnAct(a workspace.Act) {
 		w.Popover = workspace.Popover{}
 	}
 	hasFuture := at < r.End() || slices.ContainsFunc(scenario.ActionsOf(s.Script), func(a scenario.Action) bool { return a.At > at })
+	if line, ok := request.Command.(frame.ActLine); ok {
+		line.SameClick = hasFuture || !w.IsSettled() // another click would have waited
+		request.Command = line
+	}
 	switch {
 	case request.Command == nil:
 		return
@@ -114,6 +120,7 @@ func (mode *roomMode) trackRecording(f frame.Frame) {
 	isShown := r.IsPersonal() && w.Player.Phase() == player.Running
 	switch f := f.(type) {
 	case frame.Opened:
+		mode.treatAsFork = nil
 		if v := mode.revision; v != nil {
 			mode.revision = nil
 			w.Player.ClearNotices()
@@ -128,11 +135,15 @@ func (mode *roomMode) trackRecording(f frame.Frame) {
 		} else if isShown && r.Handover == nil {
 			mode.catchUpCursor()
 			w.Player.DropNotices(player.NoticeFork, player.NoticeError) // their buttons refer to the old run
-			w.History.NoteRevision(f.Script)
+			mode.treatAsFork = w.History.NoteRevision(f.Script)
 		}
 		mode.unrecorded = nil
 	case frame.Did:
-		if isShown && f.Member != r.MyNumber {
+		if f.SameClick && mode.treatAsFork != nil {
+			mode.treatAsFork()
+		}
+		mode.treatAsFork = nil
+		if isShown && f.Member != r.MyNumber && !f.SameClick {
 			setup := r.Side().Run.Setup
 			setup.Nodes = len(r.Side().Run.Head().Nodes)
 			if a, err := scenario.ParseAction(f.Line, &setup); err == nil {
@@ -193,14 +204,21 @@ func (mode *roomMode) catchUpCursor() {
 	}
 }
 
-// returnToPlayground ends the room, and opens a script at a goal. The undo history stays.
-func (c *Classroom) returnToPlayground(script string, goal *player.Goal) {
+// returnToPlayground ends the room, and continues with a version of its run in this tab.
+func (c *Classroom) returnToPlayground(v workspace.Version) {
 	if r := c.Room(); r.IsConnected() {
 		r.SendRequest(frame.Conduct{Verb: frame.End})
 	}
-	restoreHistory := c.ws.History.Checkpoint()
-	c.ReleaseRoom()
-	restoreHistory()
-	c.Platform.ShowAddress("", true /* replace */)
-	c.ws.OpenHistoryScript("", script, goal)
+	c.ws.HandOver(func() {
+		c.ReleaseRoom()
+		c.Platform.ShowAddress("", true /* replace */)
+		c.ws.OpenVersion(v)
+	})
+}
+
+// latestVersion returns the version that is shown, with all that a hidden tab has yet to show.
+func (mode *roomMode) latestVersion() workspace.Version {
+	mode.catchUpCursor()
+	mode.recordActions()
+	return mode.ws.ShownVersion()
 }

@@ -34,8 +34,9 @@ type roomMode struct {
 	isLeaving       bool   // the page waits for a link with which the member continues alone
 	openedRun       uint32 // the number of the run whose events the page has; the relay announces the next one earlier
 
-	revision   *pendingRevision // nil unless this tab waits for the room to accept one
-	unrecorded []string         // the actions that the side's script still lacks, as lines
+	revision    *pendingRevision // nil unless this tab waits for the room to accept one
+	treatAsFork func()           // set between another tab's revision and the next action; see History.NoteRevision
+	unrecorded  []string         // the actions that the side's script still lacks, as lines
 
 	lesson          roomLesson
 	isReportPending bool // see reportLessonFailure
@@ -242,6 +243,12 @@ func (c *Classroom) EnterRoom(id string) {
 	c.switchToRoom(r)
 }
 
+// goToRoom enters a room in a new entry of the browser's history.
+func (c *Classroom) goToRoom(id string) {
+	c.Platform.ShowAddress(c.roomAddress(id), workspace.NewHistoryEntry)
+	c.EnterRoom(id)
+}
+
 // switchToRoom switches the page to a room. It joins at once if it needs no name from the visitor.
 func (c *Classroom) switchToRoom(r *live.Room) {
 	c.ws.LeaveRun()
@@ -273,10 +280,14 @@ func (c *Classroom) LeaveRoom() {
 	mode, ok := c.ws.Mode.(*roomMode)
 	switch {
 	case !ok || mode.isLeaving:
+	case mode.room.IsPersonal() && mode.room.IsConnected():
+		c.ws.WhenSettled(func() { // the recording may still lack the last click
+			if c.Room() == mode.room {
+				c.returnToPlayground(mode.latestVersion())
+			}
+		})
 	case mode.room.IsPersonal() && mode.room.Side().HasRun():
-		mode.catchUpCursor()
-		mode.recordActions()
-		c.returnToPlayground(mode.room.Side().Script, c.ws.Player.CurrentGoal(c.ws.Player.IsPlaying()))
+		c.returnToPlayground(mode.latestVersion())
 	case mode.ws.Player.Phase() != player.Running || mode.room.Side().Head.EventCount == 0:
 		c.leaveRoomAndOpen("")
 	default:
@@ -294,11 +305,35 @@ func (c *Classroom) LeaveRoom() {
 func (c *Classroom) ReleaseRoom() {
 	c.ws.Mode.(*roomMode).keepAwake(false)
 	c.Room().Leave()
+	c.ws.Opening.IsHandover = false
 	c.ws.CloseDialogs()
 	c.ws.EnterMode(workspace.NewPlayground(c.ws), c.ws.Player)
 	c.Dialog.dialogState = dialogState{}
 	c.ws.History.Clear()
 	c.ws.Player.ClearNotices()
+}
+
+// StepOut leaves the room because the visitor has pressed Back or Forward. The tab stays a member, so it can return as
+// after a reload. offerReturn shows a notice that says so.
+func (c *Classroom) StepOut() (offerReturn func()) {
+	r := c.Room()
+	wasInside := r.HasStatus() && r.Connection.State != frame.Closed
+	c.SaveLocalRun()
+	c.SaveHistory()
+	c.ReleaseRoom()
+	if !wasInside {
+		return func() {}
+	}
+	live.StoreToken(c.ws.Storage, r.ID, r.Token)
+	key := "room.stepped-out"
+	if r.IsPersonal() {
+		key = "room.tabs.stepped-out"
+	}
+	return func() {
+		c.ws.Player.Notify(player.Notice{
+			Kind: player.NoticeFork, Text: texts.Get(key), Label: texts.Get("room.return"), OnClick: func() { c.goToRoom(r.ID) },
+		})
+	}
 }
 
 // addressMax is the longest link that is put into the address bar, in bytes.

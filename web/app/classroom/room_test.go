@@ -528,7 +528,7 @@ func TestANewRoomHasClientsForAClass(t *testing.T) {
 func TestBackLeavesARoom(t *testing.T) {
 	r := pagetest.NewRelay()
 	p, out := pagetest.InRoom(t, r)
-	p.Acted(func() { p.RestoreHistoryEntry("", "", 0, 0) })
+	p.Acted(func() { p.RestoreHistoryEntry("", nil) })
 	if p.Classroom.Room() != nil || r.Left != 1 || out.Awake || p.Side().Run.Setup.Nodes != 5 || p.History.CanUndo() {
 		t.Errorf("after Back the room was left %d times, and the page shows\n%s", r.Left, p.Side().Script)
 	}
@@ -720,7 +720,7 @@ func TestARoomAndALessonExcludeEachOther(t *testing.T) {
 	r.P, p.Relay = p, r
 	p.Acted(func() { p.Classroom.EnterRoom("abc") })
 	pagetest.Expect(t, "the button that leads from the room to the lesson", p.Screen().Top.LessonSwitchLabel, "")
-	p.Acted(func() { p.RestoreHistoryEntry("learn/leader-crash/3", "", 0, 0) })
+	p.Acted(func() { p.RestoreHistoryEntry("learn/leader-crash/3", nil) })
 	pagetest.Expect(t, "how often Back has left the room", r.Left, 1)
 	p.Says("N3 has crashed")
 }

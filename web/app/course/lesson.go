@@ -334,6 +334,7 @@ func (l *Lesson) OpenPlayground() {
 		l.ws.History.OfferUndo(texts.Get("story.explore"))
 	}
 	l.course.Platform.ShowAddress("", workspace.NewHistoryEntry)
+	l.ws.Requests.EnsureClients()
 }
 
 // Exit switches to the playground if a lesson is open. It keeps the run. After a story, Undo leads to the

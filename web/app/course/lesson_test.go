@@ -316,7 +316,7 @@ func TestImpatientReaders(t *testing.T) {
 			case 0, 1:
 				p.Course.EnterLesson("learn/" + names[random.Below(4)] + step)
 			case 2:
-				p.RestoreHistoryEntry("learn/"+names[random.Below(4)]+step, "", 0, 0)
+				p.RestoreHistoryEntry("learn/"+names[random.Below(4)]+step, nil)
 			case 3:
 				p.PressKey(page.Key{Name: "PageDown"})
 			case 4:
@@ -328,7 +328,7 @@ func TestImpatientReaders(t *testing.T) {
 			case 6:
 				p.History.Undo()
 			case 7:
-				p.RestoreHistoryEntry("", "", 0, 0)
+				p.RestoreHistoryEntry("", nil)
 			case 8:
 				p.Actions.CrashLeader()
 			default:
@@ -427,7 +427,7 @@ func TestGoingBackOnTheWayStaysAtTheStep(t *testing.T) {
 func TestOpeningAnotherRunEndsALesson(t *testing.T) {
 	const script = "engine raft\nnodes 7\n"
 	for name, open := range map[string]func(*pagetest.Visitor){
-		"Back":   func(p *pagetest.Visitor) { p.RestoreHistoryEntry("", script, 0, 0) },
+		"Back":   func(p *pagetest.Visitor) { p.BackToScript("", script, 0, 0) },
 		"a file": func(p *pagetest.Visitor) { p.OpenText(script) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -548,7 +548,7 @@ func TestALessonThatWaitsBehindThePlayground(t *testing.T) {
 	pagetest.Expect(t, "the playground shows the lesson's future", p.Player.End(), p.Player.T())
 	p.Keys("1 c + +")
 	p.Acted(p.ToggleCompare)
-	p.Acted(func() { p.RestoreHistoryEntry("learn/leader-crash/3", "", 0, 0) })
+	p.Acted(func() { p.RestoreHistoryEntry("learn/leader-crash/3", nil) })
 	p.Says("wrong: N1")
 	if p.Player.IsComparing() || p.History.CanUndo() || p.Course.PausedLesson() != nil || p.Player.Speed != playback.SpeedDefault {
 		t.Errorf("the lesson has kept something of the playground: %+v", p.State())

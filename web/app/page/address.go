@@ -1,7 +1,6 @@
 package page
 
 import (
-	"parley/consensus"
 	"parley/web/app/classroom"
 	"parley/web/app/course"
 	"parley/web/app/player"
@@ -25,42 +24,6 @@ func (p *Page) StartWith(address string) {
 		return
 	}
 	p.StartWithLink(address)
-}
-
-// RestoreHistoryEntry restores an entry of the browser's history. If the entry has a script, it opens the script: that is a run
-// which the visitor had changed, or which had no address. Otherwise it opens the address.
-func (p *Page) RestoreHistoryEntry(address, script string, cursor, frontier consensus.Time) {
-	inRoom := p.Classroom.Room() != nil
-	if id := classroom.RoomIDOf(address); id != "" {
-		p.Classroom.EnterRoom(id)
-		return
-	}
-	if inRoom {
-		p.Classroom.ReleaseRoom()
-	}
-	if inRoom && (course.IsAddress(address) || workspace.IsTraceAddress(address)) { // they may fail, and the run of the room cannot go on
-		p.OpenHistoryScript("", "", nil)
-	}
-	switch {
-	case course.IsAddress(address):
-		p.Course.Enter(address)
-		return
-	case workspace.IsTraceAddress(address):
-		p.Traces.Read(address)
-		return
-	case script == "" && address == "" && p.Side().IsTrace:
-		p.Traces.Close()
-		return
-	case script == "" && address != "":
-		p.OpenAddress(address)
-		return
-	case script == "" && !inRoom:
-		return // there is nothing to restore
-	}
-	if p.ShowsRun() && !inRoom {
-		p.History.RememberRun()
-	}
-	p.OpenHistoryScript(address, script, &player.Goal{Cursor: cursor, Frontier: frontier})
 }
 
 // ToggleShare opens the dialog for sharing the run, or closes it.

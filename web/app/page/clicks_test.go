@@ -323,8 +323,7 @@ func (v *crowd) useBrowser(w *window) {
 		w.load()
 	case "scenario", "lesson":
 		address := map[string]string{"scenario": v.anyScenario(), "lesson": "learn/" + v.anyLessonStep()}[what]
-		w.history = append(w.history[:w.historyIndex+1], historyEntry{address: address})
-		w.navigate(1)
+		w.history.Type(w.page, address)
 	case "script":
 		w.page.OpenText(anyOf(v.internet, []string{"nodes 1\n", "engine synod\n", "engine tendermint\nnodes 4\n", "wrong"}))
 	case "trace":
@@ -367,7 +366,7 @@ func TestAMissingLessonLeavesNoRunOfARoom(t *testing.T) {
 	v.openClass(classroom.NextSameRun)
 	v.settle(10)
 	p := v.windows[1].page
-	p.RestoreHistoryEntry("learn/missing", "", 0, 0)
+	p.RestoreHistoryEntry("learn/missing", nil)
 	v.settle(10)
 	p.Course.Lesson().OpenPlayground()
 	p.ToggleCompare()

@@ -105,7 +105,7 @@ func TestWhereNoCureIsOffered(t *testing.T) {
 
 	p = pagetest.PausedAt(t, disrupted, 520*ms)
 	p.Cure().Close()
-	p.Acted(func() { p.RestoreHistoryEntry("", disrupted, 520*ms, 520*ms) })
+	p.Acted(func() { p.BackToScript("", disrupted, 520*ms, 520*ms) })
 	pagetest.Expect(t, "in the run after the one in which it was declined", offered(p), true)
 }
 

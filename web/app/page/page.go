@@ -34,11 +34,12 @@ type Page struct {
 	ScriptEditor *tools.ScriptEditor
 	LogEditor    *tools.LogEditor
 
-	platform   Platform         // nil in figures
-	viewpoint  consensus.NodeID // chosen in a node's menu; see Viewpoint
-	alarms     [2]alarm         // by side
-	dismissed  [2]dismissal     // by side
-	jobUpdates uint64           // the number of frames and failures from the workers for jobs
+	platform     Platform         // nil in figures
+	viewpoint    consensus.NodeID // chosen in a node's menu; see Viewpoint
+	alarms       [2]alarm         // by side
+	dismissed    [2]dismissal     // by side
+	historyEntry int              // the number of the current entry of the browser's history; 0 if there is none
+	jobUpdates   uint64           // the number of frames and failures from the workers for jobs
 }
 
 // New returns a page whose first worker is still loading. ports has the ports of the workers of the two sides, followed

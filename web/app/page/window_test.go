@@ -39,8 +39,7 @@ type window struct {
 	invariants *pipe // the answers of the browser and the server
 	reader     *pipe // the frames of a trace that is being read
 
-	history      []historyEntry
-	historyIndex int
+	history *pagetest.History
 
 	checkedTexts map[string]bool
 	buildEnv     *vugu.BuildEnv
@@ -55,12 +54,6 @@ type window struct {
 type embedded interface {
 	Report()
 	Command(name, value string)
-}
-
-// historyEntry is an entry of the browser's history.
-type historyEntry struct {
-	address, origin, script string
-	cursor, frontier        consensus.Time
 }
 
 // control is a handler of an element that is not disabled.
@@ -87,7 +80,7 @@ const surfaceWidth, surfaceHeight = 600, 300
 
 // newWindow returns a window whose page has not started.
 func (n *internet) newWindow(address string) *window {
-	w := &window{internet: n, storage: pagetest.Storage{}, invariants: n.newPipe(), reader: n.newPipe(), history: []historyEntry{{address: address}}}
+	w := &window{internet: n, storage: pagetest.Storage{}, invariants: n.newPipe(), reader: n.newPipe(), history: pagetest.NewHistory(address)}
 	w.checkedTexts = map[string]bool{}
 	w.EngineFiles = pagetest.EngineFiles{Given: map[uint64]pagetest.NamedFile{}, Kept: map[uint64]pagetest.NamedFile{}}
 	for i := range 3 { // two sides, and one for searches
@@ -116,35 +109,13 @@ func (w *window) newPage() {
 func (w *window) load() {
 	w.newPage()
 	w.page.SetPlatform(w)
-	entry := &w.history[w.historyIndex]
-	entry.address = w.page.Classroom.TakeOwnerKey(entry.address)
-	w.page.StartWith(entry.address)
+	w.history.Load(w.page)
 }
 
 // navigate is Back for -1, and Forward for 1.
-func (w *window) navigate(by int) {
-	if i := w.historyIndex + by; i >= 0 && i < len(w.history) {
-		before, entry := w.history[w.historyIndex], w.history[i]
-		w.historyIndex = i
-		if entry.address == "" {
-			entry.address = entry.origin
-		}
-		if entry.address != before.address || entry.script != "" {
-			w.page.RestoreHistoryEntry(entry.address, entry.script, entry.cursor, entry.frontier)
-		}
-	}
-}
+func (w *window) navigate(by int) { w.history.Go(w.page, by) }
 
-func (w *window) ShowAddress(address string, replace bool) {
-	if !replace {
-		if origin, script, cursor, frontier := w.page.HistoryEntry(); script != "" {
-			w.history[w.historyIndex] = historyEntry{w.history[w.historyIndex].address, origin, script, cursor, frontier}
-		}
-		w.historyIndex++
-		w.history = append(w.history[:w.historyIndex], historyEntry{})
-	}
-	w.history[w.historyIndex] = historyEntry{address: strings.TrimPrefix(address, "#")}
-}
+func (w *window) ShowAddress(address string, replace bool) { w.history.Show(w.page, address, replace) }
 
 func (w *window) Reload() { w.invariants.add(w.load) }
 
@@ -227,7 +198,7 @@ func (w *window) render() {
 	visit(&vugu.VGNode{Component: &w.screen})
 	if w.figure != nil {
 		w.figure.Report()
-	} else if w.history[w.historyIndex].address != "" && w.page.HasNoAddress() {
+	} else if w.page.HasNoAddress() {
 		w.ShowAddress("", true /* replace */)
 	}
 	if !w.page.Player.IsPlaying() {

@@ -70,9 +70,9 @@ func (w *Worker) Request(r Request) uint32 {
 	return n
 }
 
-// IsPending reports whether the answer to a request is still to come.
+// IsPending reports whether the answer to a request is still to come. It ignores [frame.Partial].
 func (w *Worker) IsPending(request uint32) bool {
-	_, ok := w.pending[request]
+	_, ok := w.pending[request&^frame.Partial]
 	return ok
 }
 

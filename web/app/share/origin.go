@@ -48,9 +48,11 @@ func (s *Share) RecordOpenedRun(title string) {
 
 // IsRunChanged reports whether the run differs from its origin.
 func (s *Share) IsRunChanged() bool {
-	o := s.Origin
-	return o != nil && (o.ChangedBeforeReload || o.Script != s.player.Sides[0].Script)
+	return s.Origin != nil && !s.Origin.Holds(s.player.Sides[0].Script)
 }
+
+// Holds reports whether a script is the origin's own, unchanged run.
+func (o *Origin) Holds(script string) bool { return !o.ChangedBeforeReload && o.Script == script }
 
 // StoreOrigin stores for this tab where the run came from, and whether it was changed since then. It writes only
 // new values, because writing is slow.

@@ -132,7 +132,7 @@ func (ac *Actions) handleActed(s *player.Side, at consensus.Time, acted frame.Ac
 	}
 	ac.ws.Publish(Acted{At: at})
 	if isFork := ac.ws.History.NoteFork(at); isFork && at < ac.ws.Requests.notBefore {
-		ac.ws.Requests.clear() // the waiting requests belong to the branch that the visitor has left
+		ac.ws.Requests.Clear() // the waiting requests belong to the branch that the visitor has left
 	}
 	ac.ws.Player.LimitFrontier(max(at, ac.ws.Player.T()))
 	if ac.actNotice != "" {

@@ -3,8 +3,6 @@ package workspace
 import (
 	"strings"
 
-	"parley/consensus"
-	"parley/consensus/sim/scenario"
 	"parley/live/frame"
 	"parley/web/app/player"
 	"parley/web/app/share"
@@ -24,20 +22,20 @@ func (w *Workspace) StartWithLink(address string) {
 		return
 	}
 	w.Opening.Origin = &share.Origin{Address: address}
-	if address == storedAddress && !runWasChanged && w.Storage.Load(storageKeyScript) != "" { // a reload
-		w.Player.Goal = w.Store.loadGoal()
-		w.Opening.Origin.StageBeforeReload = scenario.Stage(w.Storage.Load(storageKeyStage))
+	if v, ok := w.Store.loadVersion(); ok && address == storedAddress && !runWasChanged { // a reload
+		w.Player.Goal = v.Goal
+		w.Opening.Origin.StageBeforeReload = v.stage
 	}
 }
 
-// HasNoAddress reports whether the visitor's run has no address, because it is new or has been changed. The address bar
+// HasNoAddress reports whether the visitor's run has no address, because it is new, changed or compared. The address bar
 // must then be cleared.
 func (w *Workspace) HasNoAddress() bool {
 	showsTraceFromServer := w.Traces.address != "" && (w.Traces.AwaitsPart || w.Side().IsTrace)
 	if showsTraceFromServer || !w.Store.showsOwnRun() || w.Opening.Origin != nil {
 		return false
 	}
-	return w.Share.Origin == nil || w.Share.Origin.IsFile || w.Share.IsRunChanged()
+	return !w.linkHoldsRun()
 }
 
 // OpenAddress opens the run of an address, in place of the one that is shown.
@@ -61,32 +59,16 @@ func (w *Workspace) BackToOrigin() {
 	}
 }
 
-// OpenHistoryScript opens the script of a history entry at the goal, or the default run if script is "". address is
-// the link from which the visitor began, or "".
-func (w *Workspace) OpenHistoryScript(address, script string, goal *player.Goal) {
-	w.LeaveRun()
-	w.Opening.Origin, w.Share.Origin = nil, nil // a link that was still loading is abandoned
-	w.Player.Goal, w.ChosenStage = goal, ""
-	if script == "" {
-		script = defaultScript()
-		w.Player.Goal = nil
-	}
-	if address != "" {
-		w.Share.Origin = &share.Origin{Address: address, ChangedBeforeReload: true}
-	}
-	w.OpenScript(w.Player.Sides[0], script)
+// UnaddressedVersion returns the version that is shown, and whether it takes more than an address to open it again.
+func (w *Workspace) UnaddressedVersion() (v Version, ok bool) {
+	isOwn := w.Traits().CanSimulate && !w.Side().IsTrace && w.Opening.Origin == nil
+	return w.ShownVersion(), isOwn && !w.linkHoldsRun()
 }
 
-// HistoryEntry returns the arguments with which RestoreHistoryEntry restores the run. The script is "" if the run is
-// that of its address.
-func (w *Workspace) HistoryEntry() (origin, script string, cursor, frontier consensus.Time) {
-	if o := w.Share.Origin; (o == nil || w.Share.IsRunChanged()) && !w.Side().IsTrace {
-		script = w.Player.Sides[0].Script
-		if o != nil && !o.IsFile {
-			origin = o.Address
-		}
-	}
-	return origin, script, w.Player.T(), w.Player.End()
+// linkHoldsRun reports whether the link that the run was opened from still holds all that is shown.
+func (w *Workspace) linkHoldsRun() bool {
+	o := w.Share.Origin
+	return o != nil && !o.IsFile && !w.Share.IsRunChanged() && !w.Player.IsComparing()
 }
 
 // ToggleShareRun opens or closes the dialog that shares the run at the current moment.

@@ -20,10 +20,12 @@
 //	address.go       the address bar and sharing
 //	compare.go       a second run beside the first
 //	replay.go        the same faults again with other settings
+//	version.go       the description of the open run
 //	undo.go          Undo, Redo and branches; tabs.go: the same while nodes are in tabs
 //	storage.go       the state that survives a reload
 //
 //	act.go           actions on the cluster
+//	clicks.go        clicks that wait for the run to settle, and handovers
 //	delivery.go      manual delivery
 //	request.go       client requests
 //	operate.go       membership changes, leadership transfers, presets and cures

@@ -33,6 +33,8 @@ type SharedMode interface {
 	Leave()
 	// Revise replaces the run at once, and the tabs keep their nodes. It requires [Traits.CanEdit].
 	Revise(Revision)
+	// IsRevising reports whether the room has yet to answer Revise.
+	IsRevising() bool
 }
 
 // Traits lists the features of a mode.

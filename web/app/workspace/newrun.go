@@ -123,7 +123,7 @@ func (nr *NewRuns) RestartWithSameSeed() {
 // ChooseAlgorithm begins a run of another algorithm on a clean cluster. Nodes that lie keep lying. In a comparison it
 // replaces the first run. If the second run already has that algorithm, the two runs swap algorithms.
 func (nr *NewRuns) ChooseAlgorithm(name string) {
-	if nr.ws.Player.Phase() != player.Running && nr.ws.Traits().CanEdit {
+	if nr.ws.Player.Phase() != player.Running && nr.ws.Traits().CanEdit || nr.ws.Opening.IsHandover {
 		nr.ws.Opening.Choice = func() { nr.ChooseAlgorithm(name) }
 		return
 	}
@@ -201,7 +201,7 @@ func (nr *NewRuns) scriptKeepingByzantineNodes(s *player.Side, algorithm string,
 
 // ChooseMachine begins a run of another state machine, on a clean cluster.
 func (nr *NewRuns) ChooseMachine(name string) {
-	if nr.ws.Player.Phase() != player.Running && nr.ws.Traits().CanEdit {
+	if nr.ws.Player.Phase() != player.Running && nr.ws.Traits().CanEdit || nr.ws.Opening.IsHandover {
 		nr.ws.Opening.Choice = func() { nr.ChooseMachine(name) }
 		return
 	}

@@ -14,6 +14,8 @@ type Opening struct {
 	Origin *share.Origin // the link or file that is being opened
 	Found  *FoundRun     // the search result that is being opened, until its story begins
 
+	IsHandover bool // the open run is moving into a room, or back; see HandOver
+
 	NeededFile      *NeededFile // the plugin without which a run cannot open
 	SearchedDigests [2]uint64   // by side: the plugin that was last looked up in the browser's storage
 
@@ -60,6 +62,7 @@ func (w *Workspace) LeaveRun() {
 	w.Mode.Exit()
 	w.endComparison()
 	w.cancelStoryAndReplay()
+	w.clicks, w.Opening.IsHandover = clickQueue{}, false
 	w.Publish(RunLeft{})
 	w.Popover = Popover{}
 	w.Share.IsOpen = false
@@ -116,7 +119,9 @@ func (w *Workspace) resetRunState() {
 	w.Player.Level = 0
 	w.Actions.declinedCures = nil
 	w.Popover = Popover{}
-	w.Requests.clear()
+	if !w.Opening.IsHandover {
+		w.Requests.Clear()
+	}
 	w.Feed.PagesBack = 0
 	w.Publish(RunOpened{})
 }

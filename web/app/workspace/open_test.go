@@ -30,14 +30,14 @@ func TestTheNextRunKeepsNothingOfTheLastOne(t *testing.T) {
 	ways := map[string]func(p *pagetest.Visitor){
 		"a link":                   func(p *pagetest.Visitor) { p.OpenAddress(pagetest.LeaderCrash + "&t=450ms") },
 		"a file":                   func(p *pagetest.Visitor) { p.OpenText(saved) },
-		"Back to a changed link":   func(p *pagetest.Visitor) { p.RestoreHistoryEntry(pagetest.LeaderCrash, saved, 20*ms, 30*ms) },
-		"Back to a run of its own": func(p *pagetest.Visitor) { p.RestoreHistoryEntry("", saved, 20*ms, 30*ms) },
-		"Back to a lesson":         func(p *pagetest.Visitor) { p.RestoreHistoryEntry("learn/leader-election/2", "", 0, 0) },
+		"Back to a changed link":   func(p *pagetest.Visitor) { p.BackToScript(pagetest.LeaderCrash, saved, 20*ms, 30*ms) },
+		"Back to a run of its own": func(p *pagetest.Visitor) { p.BackToScript("", saved, 20*ms, 30*ms) },
+		"Back to a lesson":         func(p *pagetest.Visitor) { p.RestoreHistoryEntry("learn/leader-election/2", nil) },
 		"a trace":                  func(p *pagetest.Visitor) { p.DropTrace(pagetest.TwoLeaders) },
 		"Back to a room": func(p *pagetest.Visitor) {
 			p.Relay, p.Stored["run.room.abc"] = pagetest.NewRelay(), "secret"
 			p.Relay.P, p.Relay.Now = p, 50*ms
-			p.RestoreHistoryEntry("r/abc", "", 0, 0)
+			p.RestoreHistoryEntry("r/abc", nil)
 		},
 	}
 	before := map[string]func(p *pagetest.Visitor){
@@ -116,7 +116,7 @@ func TestControlsWaitForARun(t *testing.T) {
 func TestAnotherRunReplacesALostEngine(t *testing.T) {
 	for name, open := range map[string]func(p *pagetest.Visitor){
 		"a link": func(p *pagetest.Visitor) { p.OpenAddress(figure8) },
-		"Back":   func(p *pagetest.Visitor) { p.RestoreHistoryEntry("", "nodes 3\n", 0, 0) },
+		"Back":   func(p *pagetest.Visitor) { p.BackToScript("", "nodes 3\n", 0, 0) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := pagetest.PausedAt(t, pagetest.LedByN4, 100*ms)
@@ -138,7 +138,7 @@ func TestWhatThePageSaysAboutARunThatCannotBeOpened(t *testing.T) {
 		"This file could not be opened: line 1":          func() { p.OpenText("dance") },
 		"This file could not be opened: it is too large": func() { p.OpenText(strings.Repeat("#", frame.RecordingMax+1)) },
 		"This file could not be opened: it is empty":     func() { p.Traces.BeginReading(); p.Traces.Refuse("it is empty") },
-		"line 1": func() { p.RestoreHistoryEntry("", "dance", 0, 0) },
+		"line 1": func() { p.BackToScript("", "dance", 0, 0) },
 	} {
 		p.Acted(try)
 		if !strings.HasPrefix(p.Notices(), want) || p.Player.Phase() != player.Running || p.ActionsOf(0) != "timeout n4" || p.Player.T() != 100*ms {

@@ -54,7 +54,7 @@ func TestAnAddressWinsOverTheKeptRun(t *testing.T) {
 		t.Errorf("without an address the page shows\n%s", bare.Side().Script)
 	}
 
-	p.Acted(func() { p.RestoreHistoryEntry(figure8, "", 0, 0) })
+	p.Acted(func() { p.RestoreHistoryEntry(figure8, nil) })
 	comesFrom(p, "after a new address in the same tab", figure8, false)
 }
 
@@ -80,17 +80,17 @@ func TestUndoAndRedoKeepTheOrigin(t *testing.T) {
 
 func TestBackRestoresAChangedRunWithItsOrigin(t *testing.T) {
 	p := pagetest.LoadAt(t, crashRun, pagetest.Storage{})
-	origin, script, _, _ := p.HistoryEntry()
-	pagetest.Expect(t, "the entry of an unchanged run", origin+script, "")
+	_, isSaved := p.UnaddressedVersion()
+	pagetest.Expect(t, "an unchanged run is saved", isSaved, false)
 	pagetest.Expect(t, "an unchanged run has no address", p.HasNoAddress(), false)
 
 	p.Pause()
 	p.JumpTo(450 * ms)
 	p.Acted(func() { p.Actions.CrashOrRestart(1) })
 	p.JumpTo(300 * ms)
-	origin, script, cursor, frontier := p.HistoryEntry()
+	saved, _ := workspace.DecodeVersion(p.ShownVersion().Encode())
 	p.Acted(func() { p.OpenAddress(figure8) })
-	p.Acted(func() { p.RestoreHistoryEntry(origin, script, cursor, frontier) })
+	p.Acted(func() { p.RestoreHistoryEntry("", &saved) })
 	comesFrom(p, "after Back", crashRun, true)
 	pagetest.Expect(t, "the moment and the end", [2]consensus.Time{p.Player.T(), p.End()}, [2]consensus.Time{300 * ms, 450 * ms})
 	p.Acted(p.History.Undo)
@@ -103,8 +103,8 @@ func TestAFileIsNoAddress(t *testing.T) {
 	pagetest.Expect(t, "the address bar is cleared", p.HasNoAddress(), true)
 	pagetest.Expect(t, "the address that is kept", p.Stored[share.AddressKey], "")
 	p.Acted(func() { p.Actions.CrashOrRestart(1) })
-	origin, _, _, _ := p.HistoryEntry()
-	pagetest.Expect(t, "the origin in the browser's history", origin, "")
+	saved, _ := workspace.DecodeVersion(p.ShownVersion().Encode())
+	pagetest.Expect(t, "the origin in the browser's history", saved.Origin, nil)
 }
 
 func TestALinkWithAMomentOpensPausedThere(t *testing.T) {
@@ -169,7 +169,7 @@ func TestAReloadKnowsWhereTheRunComesFrom(t *testing.T) {
 		{"Redo", p.History.Redo, crashRun, true},
 		{"New run", p.NewRuns.Start, "", false},
 		{"a scenario", func() { p.OpenAddress(figure8) }, figure8, false},
-		{"Back", func() { p.RestoreHistoryEntry(crashRun, pagetest.LedByN4, 0, 0) }, crashRun, true},
+		{"Back", func() { p.BackToScript(crashRun, pagetest.LedByN4, 0, 0) }, crashRun, true},
 		{"the way to the original", p.BackToOrigin, crashRun, false},
 	} {
 		p.Acted(c.do)

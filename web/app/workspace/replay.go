@@ -64,10 +64,10 @@ func (r *Replay) DeclineOffer() { r.offer = nil }
 func (r *Replay) findOffer(s *player.Side) *Offer {
 	offer := Offer{Script: s.Script}
 	for _, v := range slices.Backward(r.ws.History.undoStack) {
-		if s.Number >= len(v.scripts) || len(addedSettings(v.scripts[s.Number], offer.Script)) == 0 {
+		if s.Number >= len(v.Scripts) || len(addedSettings(v.Scripts[s.Number], offer.Script)) == 0 {
 			break
 		}
-		offer.Script, offer.Until = v.scripts[s.Number], v.goal.Frontier
+		offer.Script, offer.Until = v.Scripts[s.Number], v.Goal.Frontier
 	}
 	settings := addedSettings(offer.Script, s.Script)
 	if len(settings) == 0 || !hasFaults(offer.Script) && len(s.Run.Setup.Disks) == 0 { // initial logs stand for earlier faults

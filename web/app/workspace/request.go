@@ -24,8 +24,21 @@ type Requests struct {
 	notBefore    consensus.Time // no request is sent before this moment, so that looking at the past does not fork the run
 }
 
-// clear drops the requests that wait.
-func (r *Requests) clear() { r.pendingSends, r.notBefore = nil, 0 }
+// Clear drops the requests that wait.
+func (r *Requests) Clear() { r.pendingSends, r.notBefore = nil, 0 }
+
+// EnsureClients reopens a run that has no clients with idle ones, so that the visitor can send requests. That changes
+// nothing that the nodes have done. It requires [Traits.CanSimulate].
+func (r *Requests) EnsureClients() {
+	w, s := r.ws, r.ws.Side()
+	if s.Run.Setup.Clients > 0 || w.Player.IsComparing() || w.Share.Origin != nil { // a link must stay as it was recorded
+		return
+	}
+	w.Player.Goal = w.ShownVersion().Goal
+	w.OpenScript(s, scenario.Edit(s.Script, func(script *scenario.Script) {
+		script.Setup.Clients, script.Setup.Parameters[scenario.Pace] = ClientsMin, 0
+	}))
+}
 
 // SendWrite lets an idle client send a write. The client asks node first, or chooses a node itself if node is None.
 func (r *Requests) SendWrite(node consensus.NodeID) {
@@ -115,8 +128,8 @@ func (r *Requests) Submit() {
 func (r *Requests) sendWhenIdle(command func(client consensus.NodeID) string, node consensus.NodeID) {
 	w := r.ws
 	send := func() { r.sendFromIdleClient(command, node) }
-	canQueue := w.Traits().CanEdit && len(w.Side().State().Clients) > 0 && len(r.pendingSends) != requestsMax
-	if !canQueue || r.hasIdleClient() && !w.Side().HasPendingAction() {
+	canQueue := (w.Traits().CanEdit || w.Opening.IsHandover) && len(w.Side().State().Clients) > 0 && len(r.pendingSends) != requestsMax
+	if !canQueue || r.hasIdleClient() && w.IsSettled() {
 		send()
 		return
 	}
@@ -149,8 +162,8 @@ func idleClient(sides ...*player.Side) consensus.NodeID {
 // sendQueued sends the request that has waited longest as soon as a client is idle.
 func (r *Requests) sendQueued() {
 	w := r.ws
-	isDue := len(r.pendingSends) > 0 && w.Player.Phase() == player.Running && w.Player.T() >= r.notBefore
-	if isDue && !w.Side().HasPendingAction() && r.hasIdleClient() {
+	isDue := len(r.pendingSends) > 0 && w.Player.T() >= r.notBefore
+	if isDue && w.IsSettled() && r.hasIdleClient() {
 		send, popover := r.pendingSends[0], w.Popover
 		r.pendingSends = r.pendingSends[1:]
 		send()
@@ -169,14 +182,14 @@ func (r *Requests) exampleWrite(number int, client consensus.NodeID) string {
 }
 
 // sendFromIdleClient sends a command that depends on the client. When two runs are compared, it prefers a client that is
-// idle in both.
+// idle in both. If all clients of one run are busy, the first one queues the command, so that both runs get it.
 func (r *Requests) sendFromIdleClient(command func(client consensus.NodeID) string, node consensus.NodeID) {
 	idleOnAllSides := idleClient(r.ws.Player.Sides...)
 	switch {
 	case slices.ContainsFunc(r.ws.Player.Sides, func(s *player.Side) bool { return idleClient(s) != consensus.None }):
 		r.ws.Actions.actOnEachSide(Act{}, func(s *player.Side) (scenario.Action, bool) {
-			id := cmp.Or(idleOnAllSides, idleClient(s))
-			return scenario.Action{Kind: scenario.Request, Node: id, Peer: node, Text: command(id)}, id != consensus.None
+			id := cmp.Or(idleOnAllSides, idleClient(s), consensus.Client(1))
+			return scenario.Action{Kind: scenario.Request, Node: id, Peer: node, Text: command(id)}, true
 		})
 	case len(r.ws.Side().State().Clients) == 0:
 		r.ws.Player.Fail(texts.Get("form.no-clients"))

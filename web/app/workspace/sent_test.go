@@ -109,20 +109,21 @@ func TestBackBeforeItIsOpen(t *testing.T) {
 		p.Until("a leader", p.Leads)
 		p.Pause()
 		p.Acted(func() { p.Actions.CrashOrRestart(1) }) // so that it is no address's run
-		_, script, cursor, frontier := p.HistoryEntry()
+		saved, isSaved := p.UnaddressedVersion()
+		script, cursor := p.Side().Script, p.Player.T()
 		state := p.Screen().Top.Headline
-		if script == "" {
+		if !isSaved {
 			t.Fatal("there is nothing to return to")
 		}
 		p.OpenAddress(address)
 		if p.Player.Phase() == player.Running {
 			t.Fatal("it is open at once: this test tests nothing")
 		}
-		p.Acted(func() { p.RestoreHistoryEntry("", script, cursor, frontier) })
+		p.Acted(func() { p.RestoreHistoryEntry("", &saved) })
 		if p.Player.Phase() != player.Running || p.Side().Cursor.T != cursor || p.Screen().Top.Headline != state {
 			t.Errorf("%s: back in phase %d, at %d with %q; it was left at %d with %q", address, p.Player.Phase(), p.Side().Cursor.T, p.Screen().Top.Headline, cursor, state)
 		}
-		if _, again, _, _ := p.HistoryEntry(); again != script {
+		if again := p.Side().Script; again != script {
 			t.Errorf("%s: back at\n%s\nit was\n%s", address, again, script)
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/sim/scenario"
 	"parley/web/app/player"
 	"parley/web/render/model/playback"
 	"parley/web/texts"
@@ -15,6 +14,7 @@ import (
 // Store saves the visitor's runs and preferences, and restores them after a reload.
 type Store struct {
 	ws                *Workspace
+	stored            Version            // the version that was stored last
 	storedValues      map[string]string  // the values that were stored last, by key
 	sinceCursorStored consensus.Duration // in real time
 }
@@ -23,11 +23,12 @@ type Store struct {
 const (
 	storageKeyScript       = "run.script"   // the recording, as text
 	storageKeySecondScript = "run.beside"   // the recording of the second run of a comparison, if any
-	storageKeyPreviousRun  = "run.earlier"  // the previous run: its cursor in ns, a newline, and its recording
+	storageKeyPreviousRun  = "run.earlier"  // the previous run, as an encoded Version
 	storageKeyAddedLoad    = "run.load"     // "yes" if Compare, not the visitor, started the built-in load
 	storageKeySetAside     = "run.aside"    // the recording that Compare replaced with a new run, if any
 	storageKeyCursor       = "run.cursor"   // the moment that was shown, ns
 	storageKeyFrontier     = "run.frontier" // the latest moment that was shown, ns
+	storageKeyEvents       = "run.events"   // the number of events up to the cursor
 	storageKeyStage        = "run.stage"    // Workspace.ChosenStage
 	storageKeyPlaying      = "run.playing"  // "no" if the visitor paused it, "idle" if it waits for an action
 )
@@ -61,50 +62,25 @@ func (st *Store) showsOwnRun() bool {
 	return inPlayground && st.ws.Opening.Found == nil && st.ws.Opening.NeededFile == nil
 }
 
-// loadVersion returns the run that is stored for this tab, or a new run if there is none. If the page was opened with a
-// story, this run is shown when the story ends.
-func (st *Store) loadVersion() version {
-	script, secondScript := st.ws.Storage.Load(storageKeyScript), st.ws.Storage.Load(storageKeySecondScript)
-	switch {
-	case script == "":
-		return version{scripts: []string{defaultScript()}, goal: &player.Goal{AtOpening: true, Playing: true}}
-	case secondScript == "":
-		return version{scripts: []string{script}, goal: st.loadGoal()}
-	}
-	return version{scripts: []string{script, secondScript}, goal: st.loadGoal()}
-}
+// loadVersion returns the run that is stored for this tab, and whether there is one.
+func (st *Store) loadVersion() (Version, bool) { return readVersion(st.ws.Storage.Load) }
 
-// storeIfChanged writes a value only if it changed, because writing is slow. It reports whether it did.
-func (st *Store) storeIfChanged(key, value string) bool {
-	old, ok := st.storedValues[key]
-	if ok && old == value {
-		return false
+// storeIfChanged writes a value only if it changed, because writing is slow.
+func (st *Store) storeIfChanged(key, value string) {
+	if old, ok := st.storedValues[key]; !ok || old != value {
+		st.storedValues[key] = value
+		st.ws.Storage.Store(key, value)
 	}
-	st.storedValues[key] = value
-	st.ws.Storage.Store(key, value)
-	return true
 }
 
 // storeInterval is how often the moment of a playing run is stored, in real time. The browser may close the page without
 // notice.
 const storeInterval = consensus.Second
 
-// storeScripts stores the recordings and their origin for this tab. When they have changed, it stores the moment too.
+// storeScripts is like SaveRun, but does nothing if the recordings and their origin are stored already.
 func (st *Store) storeScripts() {
-	if !st.shouldStoreRun() {
-		return
-	}
-	st.ws.Share.StoreOrigin()
-	secondScript := ""
-	if st.ws.Player.IsComparing() {
-		secondScript = st.ws.Player.Sides[1].Script
-	}
-	firstChanged := st.storeIfChanged(storageKeyScript, st.ws.Player.Sides[0].Script)
-	secondChanged := st.storeIfChanged(storageKeySecondScript, secondScript)
-	st.storeIfChanged(storageKeyStage, string(st.ws.ChosenStage))
-	st.storeIfChanged(storageKeyPreviousRun, st.encodePreviousRun())
-	if firstChanged || secondChanged {
-		st.storeMoment()
+	if !slices.Equal(st.stored.Scripts, st.ws.Scripts()) || st.stored.Origin != st.ws.Share.Origin {
+		st.SaveRun()
 	}
 }
 
@@ -112,8 +88,8 @@ func (st *Store) storeScripts() {
 // differs from that of the open run. It returns "" if there is none.
 func (st *Store) encodePreviousRun() string {
 	for _, past := range slices.Backward(st.ws.History.undoStack) {
-		if setupOf(past.scripts[0]) != setupOf(st.ws.Player.Sides[0].Script) {
-			return strconv.FormatInt(int64(past.goal.Cursor), 10) + "\n" + past.scripts[0]
+		if setupOf(past.Scripts[0]) != setupOf(st.ws.Player.Sides[0].Script) {
+			return past.Encode()
 		}
 	}
 	return ""
@@ -126,76 +102,42 @@ func setupOf(script string) string {
 }
 
 // loadPreviousRun returns the run before the stored one as an undo history. It returns nil if there is no such run.
-func (st *Store) loadPreviousRun() []version {
-	cursorText, script, _ := strings.Cut(st.ws.Storage.Load(storageKeyPreviousRun), "\n")
-	t, err := strconv.ParseInt(cursorText, 10, 64)
-	if err != nil || t < 0 || script == "" {
-		return nil
-	}
-	cursor := min(consensus.Time(t), scenario.RunMax)
-	return []version{{scripts: []string{script}, goal: &player.Goal{Cursor: cursor, Frontier: cursor}}}
+func (st *Store) loadPreviousRun() []Version {
+	return decodeStack(st.ws.Storage.Load(storageKeyPreviousRun))
 }
 
-// SaveRun stores the run and the moment that is shown, for this tab.
+// SaveRun stores the version that is shown, the run before it, and the speed.
 func (st *Store) SaveRun() {
-	if st.shouldStoreRun() {
-		st.storeScripts()
-		st.storeMoment()
+	if !st.shouldStoreRun() {
+		return
 	}
-}
-
-// storeMoment stores the cursor, the frontier, the speed, and whether the run plays.
-func (st *Store) storeMoment() {
-	st.sinceCursorStored = 0
-	playing := "idle"
-	if st.ws.Player.IsPlaying() {
-		playing = "yes"
-	} else if st.ws.Player.IsHeld() {
-		playing = "no"
+	st.stored, st.sinceCursorStored = st.ws.ShownVersion(), 0
+	fields := st.stored.fields()
+	for _, key := range versionKeys {
+		st.storeIfChanged(key, fields[key])
 	}
-	st.storeIfChanged(storageKeyCursor, strconv.FormatInt(int64(st.ws.Player.T()), 10))
-	st.storeIfChanged(storageKeyFrontier, strconv.FormatInt(int64(st.ws.Player.End()), 10))
-	st.storeIfChanged(storageKeyPlaying, playing)
+	st.ws.Share.StoreOrigin()
+	st.storeIfChanged(storageKeyPreviousRun, st.encodePreviousRun())
 	st.storeIfChanged(storageKeySpeed, strconv.Itoa(int(st.ws.Player.Speed)))
 }
 
 // restoreRun restores the moment, the undo history and the comparison of the run that is stored for this tab. It returns
 // the recording for the caller to open, or "" if there is none.
 func (st *Store) restoreRun() string {
-	script := st.ws.Storage.Load(storageKeyScript)
-	if script == "" {
+	v, ok := st.loadVersion()
+	if !ok {
 		return ""
 	}
 	if st.ws.Player.Goal == nil {
-		st.ws.Player.Goal = st.loadGoal()
+		st.ws.Player.Goal = v.Goal
 	}
-	st.ws.ChosenStage = scenario.Stage(st.ws.Storage.Load(storageKeyStage))
+	st.ws.ChosenStage = v.stage
 	st.ws.History.undoStack = st.loadPreviousRun()
 	if st.ws.History.undoStack != nil {
 		st.ws.History.OfferUndo(texts.Get("notice.earlier"))
 	}
-	if secondScript := st.ws.Storage.Load(storageKeySecondScript); secondScript != "" {
-		st.ws.compareWith(secondScript)
+	if len(v.Scripts) > 1 {
+		st.ws.compareWith(v.Scripts[1])
 	}
-	return script
-}
-
-// loadGoal returns the moment of the run that is stored for this tab.
-func (st *Store) loadGoal() *player.Goal {
-	playing := st.ws.Storage.Load(storageKeyPlaying)
-	return &player.Goal{
-		Cursor:   st.loadTime(storageKeyCursor),
-		Frontier: st.loadTime(storageKeyFrontier),
-		Playing:  playing != "no" && playing != "idle",
-		Held:     playing == "no",
-	}
-}
-
-// loadTime returns the time that is stored under a key, or 0 if there is no valid one.
-func (st *Store) loadTime(key string) consensus.Time {
-	v, err := strconv.ParseInt(st.ws.Storage.Load(key), 10, 64)
-	if err != nil || v < 0 {
-		return 0
-	}
-	return min(consensus.Time(v), scenario.RunMax)
+	return v.Scripts[0]
 }

@@ -2,11 +2,9 @@ package workspace
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"parley/consensus"
-	"parley/consensus/sim/scenario"
 	"parley/web/app/player"
 	"parley/web/render/text/wording"
 	"parley/web/texts"
@@ -47,15 +45,15 @@ func (w *Workspace) NeedsPlayground(then func()) bool {
 }
 
 // reviseTo is openVersion for a run in tabs.
-func (h *History) reviseTo(v version, commit func()) {
+func (h *History) reviseTo(v Version, commit func()) {
 	w := h.ws
 	retry := func() { h.openVersion(v, commit) }
-	if len(v.scripts) > 1 {
+	if len(v.Scripts) > 1 {
 		w.OfferPlayground(texts.Get("room.tabs.comparison"), retry)
 		return
 	}
 	w.Mode.(SharedMode).Revise(Revision{
-		Script: v.scripts[0], At: v.goal.Cursor, Events: v.events, Playing: v.goal.Playing, Retry: retry,
+		Script: v.Scripts[0], At: v.Goal.Cursor, Events: v.Events, Playing: v.Goal.Playing, Retry: retry,
 		OnAccepted: func() {
 			commit()
 			h.branch = v.branch
@@ -67,23 +65,31 @@ func (h *History) reviseTo(v version, commit func()) {
 func (h *History) NoteAction(at consensus.Time) {
 	h.SaveUndoPoint()
 	v := &h.undoStack[len(h.undoStack)-1] // the cursor of a hidden tab stands still
-	v.goal, v.events = &player.Goal{Cursor: at, Frontier: at}, h.ws.Side().Run.Len()
+	v.Goal, v.Events = &player.Goal{Cursor: at, Frontier: at}, h.ws.Side().Run.Len()
 }
 
 // NoteRevision is called before the run is replaced with a script from another tab. If that tab has returned to a version
 // that this one knows, the history moves there too.
-func (h *History) NoteRevision(script string) {
-	for _, stacks := range [...][2]*[]version{{&h.undoStack, &h.redoStack}, {&h.redoStack, &h.undoStack}} {
+//
+// An action in the past begins with the same replay as an Undo. If the same click turns out to have an action, call
+// treatAsFork, so that one Undo leads back to the replaced run.
+func (h *History) NoteRevision(script string) (treatAsFork func()) {
+	restore := h.Checkpoint()
+	h.RememberRun()
+	treatAsFork = h.Checkpoint()
+	restore()
+	for _, stacks := range [...][2]*[]Version{{&h.undoStack, &h.redoStack}, {&h.redoStack, &h.undoStack}} {
 		from, to := stacks[0], stacks[1]
 		for i, v := range slices.Backward(*from) {
-			if slices.Equal(v.scripts, []string{script}) {
+			if slices.Equal(v.Scripts, []string{script}) {
 				*to = append(*to, h.saveTip())
 				*from, h.branch = (*from)[:i], v.branch
-				return
+				return treatAsFork
 			}
 		}
 	}
-	h.RememberRun()
+	treatAsFork()
+	return treatAsFork
 }
 
 // NoteFork begins a new branch and offers to undo an action, if it lies before the latest moment that the visitor has
@@ -111,13 +117,10 @@ func (h *History) Decode(text string) {
 	h.undoStack, h.redoStack, h.branch = decodeStack(undo), decodeStack(redo), branchID{}
 }
 
-// encodeStack returns a line for each version, with tabs between its cursor in ns, its number of events, and its quoted scripts.
-func encodeStack(stack []version) (text string) {
+// encodeStack returns a line for each version.
+func encodeStack(stack []Version) (text string) {
 	for _, v := range slices.Backward(stack) {
-		line := strconv.FormatInt(int64(v.goal.Cursor), 10) + "\t" + strconv.Itoa(v.events)
-		for _, script := range v.scripts {
-			line += "\t" + strconv.Quote(script)
-		}
+		line := v.Encode()
 		if len(line)+len(text) >= encodedStackMax {
 			break
 		}
@@ -126,30 +129,11 @@ func encodeStack(stack []version) (text string) {
 	return text
 }
 
-func decodeStack(text string) (stack []version) {
+func decodeStack(text string) (stack []Version) {
 	for line := range strings.SplitSeq(text, "\n") {
-		if v, ok := decodeVersion(line); ok {
+		if v, ok := DecodeVersion(line); ok {
 			stack = append(stack, v)
 		}
 	}
 	return stack
-}
-
-func decodeVersion(line string) (v version, ok bool) {
-	fields := strings.SplitN(line, "\t", 4)
-	if len(fields) < 3 {
-		return version{}, false
-	}
-	for _, quoted := range fields[2:] {
-		script, err := strconv.Unquote(quoted)
-		if err != nil {
-			return version{}, false
-		}
-		v.scripts = append(v.scripts, script)
-	}
-	nanos, cursorErr := strconv.ParseUint(fields[0], 10, 63)
-	events, eventsErr := strconv.Atoi(fields[1])
-	cursor := min(consensus.Time(nanos), scenario.RunMax)
-	v.goal, v.events = &player.Goal{Cursor: cursor, Frontier: cursor}, events
-	return v, cursorErr == nil && eventsErr == nil
 }

@@ -4,35 +4,22 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/sim/scenario"
 	"parley/web/app/player"
-	"parley/web/app/share"
 	"parley/web/render/text/narrate"
 	"parley/web/texts"
 )
 
-// version is a snapshot of the open run, or of both runs of a comparison.
-type version struct {
-	scripts    []string      // the recording of each side
-	goal       *player.Goal  // the moment that was shown
-	events     int           // the number of events up to that moment
-	origin     *share.Origin // what the run was opened from
-	branch     branchID
-	stage      scenario.Stage // see Workspace.ChosenStage
-	lastAction string         // describes its last action
-}
-
 // branchID names a branch of a run. A new branch begins when the visitor goes back and does something else.
 type branchID struct {
-	tips  *[]version // the latest version of each branch, shared by all versions of a run; nil: none yet
+	tips  *[]Version // the latest version of each branch, shared by all versions of a run; nil: none yet
 	index int        // the index into tips
 }
 
 // History holds the versions that Undo and Redo restore.
 type History struct {
 	ws        *Workspace
-	undoStack []version // the versions before each action, the latest last
-	redoStack []version // the versions that Redo restores, the latest last
+	undoStack []Version // the versions before each action, the latest last
+	redoStack []Version // the versions that Redo restores, the latest last
 	branch    branchID  // the branch of the open run
 }
 
@@ -48,7 +35,7 @@ func (h *History) Clear() { h.undoStack, h.redoStack, h.branch = nil, nil, branc
 // actions change its stacks and branches in place.
 func (h *History) Checkpoint() (restore func()) {
 	undo, redo, branch := slices.Clone(h.undoStack), slices.Clone(h.redoStack), h.branch
-	var tips []version
+	var tips []Version
 	if branch.tips != nil {
 		tips = slices.Clone(*branch.tips)
 	}
@@ -61,22 +48,16 @@ func (h *History) Checkpoint() (restore func()) {
 }
 
 // push records the version before an action. Actions that begin from the same recording are undone together.
-func (h *History) push(before version) {
-	if n := len(h.undoStack); n > 0 && len(h.redoStack) == 0 && slices.Equal(h.undoStack[n-1].scripts, before.scripts) {
-		if last := &h.undoStack[n-1]; h.isSettled() { // the earlier action changed nothing, so its moment is obsolete
-			last.goal, last.events = before.goal, before.events
+func (h *History) push(before Version) {
+	if n := len(h.undoStack); n > 0 && len(h.redoStack) == 0 && slices.Equal(h.undoStack[n-1].Scripts, before.Scripts) {
+		if last := &h.undoStack[n-1]; h.ws.IsSettled() { // the earlier action changed nothing, so its moment is obsolete
+			last.Goal, last.Events = before.Goal, before.Events
 		}
 		return
 	}
 	h.redoStack = nil
 	h.undoStack = append(h.undoStack, before)
 	h.undoStack = slices.Delete(h.undoStack, 0, max(0, len(h.undoStack)-undoMax))
-}
-
-// isSettled reports whether the runs are open, and no action waits for its answer.
-func (h *History) isSettled() bool {
-	p := h.ws.Player
-	return p.Phase() == player.Running && !slices.ContainsFunc(p.Sides, (*player.Side).HasPendingAction)
 }
 
 // fork begins a new branch. The caller must have called saveTip.
@@ -88,16 +69,16 @@ func (h *History) fork() {
 }
 
 // tip returns the latest version of the branch that is open: the one that is shown, unless later actions were undone.
-func (h *History) tip(shown version) version {
+func (h *History) tip(shown Version) Version {
 	saved := (*h.branch.tips)[h.branch.index]
-	if len(h.redoStack) == 0 || saved.goal == nil || slices.Equal(saved.scripts, shown.scripts) {
+	if len(h.redoStack) == 0 || saved.Goal == nil || slices.Equal(saved.Scripts, shown.Scripts) {
 		return shown
 	}
 	return saved
 }
 
 // saveTip stores the latest version of the open branch, before the run changes. It returns the version that is shown.
-func (h *History) saveTip() (shown version) {
+func (h *History) saveTip() (shown Version) {
 	shown = h.shownVersion()
 	(*h.branch.tips)[h.branch.index] = h.tip(shown)
 	return shown
@@ -109,7 +90,7 @@ func (h *History) SaveUndoPoint() {
 		return
 	}
 	shown := h.saveTip()
-	if !slices.Equal(h.tip(shown).scripts, shown.scripts) {
+	if !slices.Equal(h.tip(shown).Scripts, shown.Scripts) {
 		h.fork()
 	}
 	h.push(shown)
@@ -117,7 +98,7 @@ func (h *History) SaveUndoPoint() {
 
 // dropUnchanged forgets the last undo point if the run is still as it was there, because the action was refused.
 func (h *History) dropUnchanged() {
-	if n := len(h.undoStack); n > 0 && h.isSettled() && slices.Equal(h.undoStack[n-1].scripts, h.ws.Scripts()) {
+	if n := len(h.undoStack); n > 0 && h.ws.IsSettled() && slices.Equal(h.undoStack[n-1].Scripts, h.ws.Scripts()) {
 		h.undoStack = h.undoStack[:n-1]
 	}
 }
@@ -129,7 +110,7 @@ func (h *History) forkIfPastChanged(actionTime consensus.Time) bool {
 		return false
 	}
 	beforeAction := h.undoStack[len(h.undoStack)-1]
-	if actionTime >= min(beforeAction.goal.Frontier, h.ws.Player.End()) {
+	if actionTime >= min(beforeAction.Goal.Frontier, h.ws.Player.End()) {
 		return false
 	}
 	if beforeAction.branch == h.branch {
@@ -152,17 +133,15 @@ func (h *History) isUndoable() bool {
 	return !h.ws.Player.Sides[0].IsTrace && h.ws.Traits().CanEdit
 }
 
-// shownVersion returns the runs that are open, at the moment that is shown.
-func (h *History) shownVersion() version {
-	w := h.ws
+// shownVersion returns the version that is shown, paused, with its place among the branches.
+func (h *History) shownVersion() Version {
 	if h.branch.tips == nil {
-		h.branch.tips = &[]version{{}}
+		h.branch.tips = &[]Version{{}}
 	}
-	lastAction := narrate.DescribeLastAction(&w.Player.Sides[0].Run, w.Player.End())
-	return version{
-		scripts: w.Scripts(), goal: w.Player.CurrentGoal(false),
-		origin: w.Share.Origin, branch: h.branch, lastAction: lastAction, events: w.Player.Sides[0].Cursor.Events, stage: w.ChosenStage,
-	}
+	v := h.ws.ShownVersion()
+	v.Goal.Playing, v.Goal.Held = false, false
+	v.branch, v.lastAction = h.branch, narrate.DescribeLastAction(&h.ws.Player.Sides[0].Run, h.ws.Player.End())
+	return v
 }
 
 // CanUndo reports whether there is an action to undo.
@@ -175,17 +154,19 @@ func (h *History) CanRedo() bool {
 	return len(h.redoStack) > 0 && h.ws.Player.Phase() == player.Running && h.ws.Traits().CanEdit
 }
 
-// Undo goes back to the run as it was before the last action, at the moment it was done.
+// Undo goes back to the run as it was before the last click, at the moment of that click.
 func (h *History) Undo() {
-	if h.CanUndo() {
+	if waiting := h.ws.clicks.waiting; len(waiting) > 0 { // the last click has had no effect yet
+		h.ws.clicks = clickQueue{waiting: waiting[:len(waiting)-1]}
+	} else if h.CanUndo() {
 		h.popAndOpen(&h.undoStack, &h.redoStack)
 	}
 }
 
 // revert undoes the part of an action that succeeded before the rest was refused. It cannot be redone.
 func (h *History) revert() {
-	h.undoStack[len(h.undoStack)-1].goal.Playing = h.ws.Player.IsPlaying()
-	h.popAndOpen(&h.undoStack, new([]version))
+	h.undoStack[len(h.undoStack)-1].Goal.Playing = h.ws.Player.IsPlaying()
+	h.popAndOpen(&h.undoStack, new([]Version))
 }
 
 // Redo goes to the run as it was before the last Undo.
@@ -196,7 +177,7 @@ func (h *History) Redo() {
 }
 
 // popAndOpen pops a version from one stack and opens it. It pushes the version that was open onto the other stack.
-func (h *History) popAndOpen(from, to *[]version) {
+func (h *History) popAndOpen(from, to *[]Version) {
 	last := len(*from) - 1
 	rest := slices.Clone((*from)[:last])
 	h.openVersion((*from)[last], func() {
@@ -209,9 +190,9 @@ func (h *History) popAndOpen(from, to *[]version) {
 }
 
 // openVersion opens the runs of a version at its moment. Just before, it calls commit to update the stacks.
-func (h *History) openVersion(v version, commit func()) {
+func (h *History) openVersion(v Version, commit func()) {
 	w := h.ws
-	if setupOf(v.scripts[0]) != setupOf(w.Player.Sides[0].Script) { // undoing an action keeps the picture
+	if setupOf(v.Scripts[0]) != setupOf(w.Player.Sides[0].Script) { // undoing an action keeps the picture
 		w.ChosenStage = v.stage
 	}
 	if !w.Traits().CanSimulate {
@@ -220,13 +201,13 @@ func (h *History) openVersion(v version, commit func()) {
 	}
 	commit()
 	w.Player.DropNotices(player.NoticeFork, player.NoticeInfo) // these notices are about the previous run
-	w.Player.Goal = v.goal
-	if isOtherLink := v.origin != nil && v.origin != w.Share.Origin && !v.origin.IsFile; isOtherLink && w.Platform != nil {
-		w.Platform.ShowAddress("#"+v.origin.Address, true /* replace */) // HasNoAddress clears it if the run was changed
+	w.Player.Goal = v.Goal
+	if isOtherLink := v.Origin != nil && v.Origin != w.Share.Origin && !v.Origin.IsFile; isOtherLink && w.Platform != nil {
+		w.Platform.ShowAddress("#"+v.Origin.Address, true /* replace */) // HasNoAddress clears it if the run was changed
 	}
-	w.Share.Origin = v.origin
+	w.Share.Origin = v.Origin
 	h.branch = v.branch
-	w.openScripts(v.scripts)
+	w.openScripts(v.Scripts)
 }
 
 // Branch is a branch of the run that is open.
@@ -251,7 +232,7 @@ func (h *History) Branches() (list []Branch) {
 		if i == h.branch.index {
 			v = h.tip(h.shownVersion())
 		}
-		list = append(list, Branch{v.lastAction, v.goal.Frontier, i == h.branch.index})
+		list = append(list, Branch{v.lastAction, v.Goal.Frontier, i == h.branch.index})
 	}
 	return list
 }
@@ -263,7 +244,7 @@ func (h *History) OpenBranch(number int) {
 	}
 	shown := h.saveTip()
 	v := (*h.branch.tips)[number]
-	v.goal = &player.Goal{Cursor: v.goal.Frontier, Frontier: v.goal.Frontier}
+	v.Goal = &player.Goal{Cursor: v.Goal.Frontier, Frontier: v.Goal.Frontier}
 	h.openVersion(v, func() { h.push(shown) })
 }
 
@@ -280,7 +261,7 @@ func (h *History) Discard() {
 }
 
 // SavedHistory is an undo stack that was set aside while a story is shown.
-type SavedHistory []version
+type SavedHistory []Version
 
 // Save returns the undo stack or, if it is empty, one that leads to the stored run or the default run. hasOwnRun is false
 // in the last case.
@@ -288,8 +269,11 @@ func (h *History) Save() (saved SavedHistory, hasOwnRun bool) {
 	if len(h.undoStack) > 0 {
 		return h.undoStack, true
 	}
-	w := h.ws
-	return append(w.Store.loadPreviousRun(), w.Store.loadVersion()), w.Storage.Load(storageKeyScript) != ""
+	stored, hasOwnRun := h.ws.Store.loadVersion()
+	if !hasOwnRun {
+		stored = DefaultVersion()
+	}
+	return append(h.ws.Store.loadPreviousRun(), stored), hasOwnRun
 }
 
 // Restore replaces the undo stack with one that Save returned.

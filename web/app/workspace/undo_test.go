@@ -86,7 +86,7 @@ func TestAReloadOffersThePreviousRun(t *testing.T) {
 	p = pagetest.Open(t, p)
 	pagetest.Expect(t, "the notice", p.Notices(), "Your previous run is saved too.")
 	p.PressNotice("Back to the previous run")
-	pagetest.Expect(t, "the run", p.ActionsOf(0)+" at "+p.Moment(), "timeout n4; crash n1 at 70 of 70, paused")
+	pagetest.Expect(t, "the run", p.ActionsOf(0)+" at "+p.Moment(), "timeout n4; crash n1 at 70 of 100, paused")
 	pagetest.Expect(t, "the notices of the run that was left", p.Notices(), "")
 }
 

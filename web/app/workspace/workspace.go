@@ -58,6 +58,7 @@ type Workspace struct {
 	HasActedOnce bool   // the latest fault was the visitor's first
 	FrameCount   uint64 // the number of frames received about the open runs
 
+	clicks      clickQueue
 	subscribers []func(Event)
 }
 
@@ -87,7 +88,7 @@ func (w *Workspace) Advance(elapsed consensus.Duration) {
 	w.Player.Stops.LinkEnd = w.Share.StopTime()
 	w.NewRuns.entropy = consensus.Mix(w.NewRuns.entropy + uint64(elapsed))
 	w.Replay.trackOutcome()
-	w.Requests.sendQueued()
+	w.applyWaitingClicks()
 	w.Playback.Tick(min(elapsed, TickMax))
 	w.Actions.dropOldRefusal()
 	w.Store.sinceCursorStored += elapsed
@@ -116,7 +117,7 @@ func (w *Workspace) ReceiveOnSide(s *player.Side, f frame.Frame, requestNumber u
 	default:
 		w.HandleFrame(s, f, requestNumber)
 	}
-	w.Requests.sendQueued()
+	w.applyWaitingClicks()
 	w.Store.storeScripts()
 	if w.Player.Phase() == player.Running {
 		w.Traces.receiveEarlyFrames()
@@ -162,6 +163,9 @@ func (w *Workspace) HandleRunFrame(s *player.Side, f frame.Frame, request player
 
 // ShowOpenedRun finishes the opening of a run, once that run is ready to be shown.
 func (w *Workspace) ShowOpenedRun() {
+	if w.Traits().CanEdit { // a new room first shows its lobby
+		w.Opening.IsHandover = false
+	}
 	if choice := w.Opening.Choice; choice != nil {
 		w.Opening.Choice = nil
 		choice()

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"testing"
 
 	"parley/consensus"
 	"parley/live/room"
@@ -33,12 +34,27 @@ func NewBrowser(first *Visitor) *Browser {
 
 // open opens a tab at an address, with a copy of the storage of another one.
 func (b *Browser) open(opener *Visitor, address string) {
-	p := NewVisitor(opener.T, maps.Clone(opener.Stored))
-	p.browser, b.Tabs = b, append(b.Tabs, p)
+	b.load(NewVisitor(opener.T, maps.Clone(opener.Stored)), NewHistory(address))
+}
+
+// load adds a tab in which a page starts at the current entry of a history.
+func (b *Browser) load(p *Visitor, history *History) {
+	p.browser, p.history, b.Tabs = b, history, append(b.Tabs, p)
 	p.SetPlatform(&tabPlatform{p: p})
-	p.StartWith(p.Classroom.TakeOwnerKey(address))
+	history.Load(p.Page)
 	p.Engines[0].Restart()
 }
+
+// Visit opens an address in a tab that shares no storage with the others, as another person would.
+func (b *Browser) Visit(t *testing.T, address string) *Visitor {
+	p := NewVisitor(t, Storage{})
+	b.load(p, NewHistory(address))
+	b.Pump()
+	return p
+}
+
+// Go presses Back for -1, and Forward for 1. The page must be a tab of a Browser.
+func (p *Visitor) Go(by int) { p.Acted(func() { p.history.Go(p.Page, by) }) }
 
 // Close closes a tab.
 func (b *Browser) Close(p *Visitor) {
@@ -49,12 +65,12 @@ func (b *Browser) Close(p *Visitor) {
 	b.Pump()
 }
 
-// Reload reloads a tab that is in a room, and returns its new page.
+// Reload reloads a tab, and returns its new page.
 func (b *Browser) Reload(p *Visitor) *Visitor {
-	address := "?room=" + p.Classroom.Room().ID
+	p.Store.SaveRun()
 	p.Classroom.SaveHistory()
 	b.Close(p)
-	b.open(p, address)
+	b.load(NewVisitor(p.T, p.Stored), p.history)
 	b.Pump()
 	return b.Tabs[len(b.Tabs)-1]
 }
@@ -77,35 +93,43 @@ func (b *Browser) Wait(real consensus.Duration) {
 
 // Pump passes frames between the pages, their workers and the room until none is left.
 func (b *Browser) Pump() {
-	for busy := true; busy; {
-		queue := b.queue
-		b.queue, busy = nil, len(queue) > 0
-		for _, call := range queue {
-			call()
-		}
-		for _, p := range b.Tabs {
-			busy = p.turn() || busy
-		}
-		if b.Room == nil {
-			continue
-		}
-		events := b.Room.Stats().Events
-		b.Room.Tick(b.now)
-		outs := b.Room.TakeOuts()
-		busy = busy || len(outs) > 0 || b.Room.Stats().Events != events
-		for _, out := range outs {
-			s := b.sockets[out.Peer-1]
-			if out.Frame != nil {
-				s.worker.Tab().ReceivedBinary(s.number, out.Frame)
-			}
-			if out.ReportDrained {
-				b.Room.Drained(b.now, out.Peer)
-			}
-			if out.Close != 0 {
-				s.worker.Tab().SocketClosed(s.number, out.Close, out.CloseReason)
-			}
+	for b.turn() {
+	}
+}
+
+// turn moves each frame one hop, and reports whether there were any.
+func (b *Browser) turn() (busy bool) {
+	queue := b.queue
+	b.queue, busy = nil, len(queue) > 0
+	for _, call := range queue {
+		call()
+	}
+	for _, p := range b.Tabs {
+		busy = p.turn() || busy
+		if p.history != nil && p.HasNoAddress() {
+			p.history.Show(p.Page, "", true /* replace */)
 		}
 	}
+	if b.Room == nil {
+		return busy
+	}
+	events := b.Room.Stats().Events
+	b.Room.Tick(b.now)
+	outs := b.Room.TakeOuts()
+	busy = busy || len(outs) > 0 || b.Room.Stats().Events != events
+	for _, out := range outs {
+		s := b.sockets[out.Peer-1]
+		if out.Frame != nil {
+			s.worker.Tab().ReceivedBinary(s.number, out.Frame)
+		}
+		if out.ReportDrained {
+			b.Room.Drained(b.now, out.Peer)
+		}
+		if out.Close != 0 {
+			s.worker.Tab().SocketClosed(s.number, out.Close, out.CloseReason)
+		}
+	}
+	return busy
 }
 
 // tabPlatform is a Platform that really creates rooms and opens tabs.
@@ -123,6 +147,10 @@ func (o *tabPlatform) CreateRoom(script, _ string, done func(classroom.CreatedRo
 		o.p.T.Fatal(err)
 	}
 	b.queue = append(b.queue, func() { done(created) })
+}
+
+func (o *tabPlatform) ShowAddress(address string, replace bool) {
+	o.p.history.Show(o.p.Page, address, replace)
 }
 
 func (o *tabPlatform) OpenTab(address string) bool {

@@ -32,6 +32,7 @@ type Visitor struct {
 	Dead    bool // no engine hears anything
 	Relay   *Relay
 	browser *Browser // nil unless the page is one of its tabs
+	history *History // of that tab
 }
 
 // engine plays the part of a browser's worker.

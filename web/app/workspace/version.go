@@ -1,0 +1,137 @@
+package workspace
+
+import (
+	"strconv"
+	"strings"
+
+	"parley/consensus"
+	"parley/consensus/sim/scenario"
+	"parley/web/app/player"
+	"parley/web/app/share"
+)
+
+// Version describes the open run, or both runs of a comparison, well enough to show it again. Undo, a reload, the
+// browser's history, a handover and Share all start from [Workspace.ShownVersion].
+type Version struct {
+	Scripts []string      // the recording of each side
+	Goal    *player.Goal  // the moment that was shown
+	Events  int           // the number of events up to that moment, on the first side
+	Origin  *share.Origin // what the run was opened from, or nil
+
+	stage      scenario.Stage // see Workspace.ChosenStage
+	branch     branchID       // set only in a History
+	lastAction string         // describes its last action; set only in a History
+}
+
+// DefaultVersion returns the run that the page opens with.
+func DefaultVersion() Version {
+	return Version{Scripts: []string{defaultScript()}, Goal: &player.Goal{AtOpening: true, Playing: true}}
+}
+
+// ShownVersion returns the runs that are open, at the moment that is shown or about to be shown.
+func (w *Workspace) ShownVersion() Version {
+	goal := w.Player.CurrentGoal(w.Player.IsPlaying())
+	goal.Held = w.Player.IsHeld()
+	if w.Player.Phase() != player.Running && w.Player.Goal != nil {
+		*goal = *w.Player.Goal
+	}
+	return Version{
+		Scripts: w.Scripts(), Goal: goal, Events: w.Player.Sides[0].Cursor.Events,
+		Origin: w.Share.Origin, stage: w.ChosenStage,
+	}
+}
+
+// OpenVersion opens a version in the playground, in place of whatever is shown or still loading.
+func (w *Workspace) OpenVersion(v Version) {
+	w.LeaveRun()
+	w.Opening.Origin = nil
+	w.Player.Goal, w.Share.Origin, w.ChosenStage = v.Goal, v.Origin, v.stage
+	w.openScripts(v.Scripts)
+}
+
+// versionKeys names the stored fields of a version, in the order in which Encode writes them.
+var versionKeys = [...]string{
+	storageKeyScript, storageKeySecondScript, storageKeyStage,
+	storageKeyCursor, storageKeyFrontier, storageKeyEvents, storageKeyPlaying,
+}
+
+// fields returns the value for each of versionKeys. The tab stores them separately, because the moment changes far more
+// often than the recordings.
+func (v Version) fields() map[string]string {
+	fields := map[string]string{
+		storageKeyScript:   v.Scripts[0],
+		storageKeyStage:    string(v.stage),
+		storageKeyCursor:   strconv.FormatInt(int64(v.Goal.Cursor), 10),
+		storageKeyFrontier: strconv.FormatInt(int64(v.Goal.Frontier), 10),
+		storageKeyEvents:   strconv.Itoa(v.Events),
+		storageKeyPlaying:  "idle",
+	}
+	if len(v.Scripts) > 1 {
+		fields[storageKeySecondScript] = v.Scripts[1]
+	}
+	if v.Goal.Playing {
+		fields[storageKeyPlaying] = "yes"
+	} else if v.Goal.Held {
+		fields[storageKeyPlaying] = "no"
+	}
+	return fields
+}
+
+// readVersion is the inverse of fields. It reads malformed numbers as 0, and reports whether there is a recording.
+func readVersion(field func(key string) string) (v Version, ok bool) {
+	number := func(key string) int64 {
+		n, err := strconv.ParseInt(field(key), 10, 64)
+		if err != nil {
+			return 0
+		}
+		return max(n, 0)
+	}
+	playing := field(storageKeyPlaying)
+	v = Version{
+		Scripts: []string{field(storageKeyScript)},
+		Goal: &player.Goal{
+			Cursor:   min(consensus.Time(number(storageKeyCursor)), scenario.RunMax),
+			Frontier: min(consensus.Time(number(storageKeyFrontier)), scenario.RunMax),
+			Playing:  playing != "no" && playing != "idle",
+			Held:     playing == "no",
+		},
+		Events: int(number(storageKeyEvents)),
+		stage:  scenario.Stage(field(storageKeyStage)),
+	}
+	if second := field(storageKeySecondScript); second != "" {
+		v.Scripts = append(v.Scripts, second)
+	}
+	return v, v.Scripts[0] != ""
+}
+
+// Encode returns the version as one line of quoted, tab-separated fields. The last one is the link that the visitor has
+// changed into this run, if any.
+func (v Version) Encode() string {
+	var line, changedLink string
+	fields := v.fields()
+	for _, key := range versionKeys {
+		line += strconv.Quote(fields[key]) + "\t"
+	}
+	if o := v.Origin; o != nil && !o.IsFile && !o.Holds(v.Scripts[0]) {
+		changedLink = o.Address
+	}
+	return line + strconv.Quote(changedLink)
+}
+
+// DecodeVersion reads the result of [Version.Encode]. It reports whether the line is well formed.
+func DecodeVersion(line string) (v Version, ok bool) {
+	fields := map[string]string{}
+	for _, key := range append(versionKeys[:], share.AddressKey) {
+		quoted, rest, _ := strings.Cut(line, "\t")
+		value, err := strconv.Unquote(quoted)
+		if err != nil {
+			return Version{}, false
+		}
+		fields[key], line = value, rest
+	}
+	v, ok = readVersion(func(key string) string { return fields[key] })
+	if changedLink := fields[share.AddressKey]; changedLink != "" {
+		v.Origin = &share.Origin{Address: changedLink, ChangedBeforeReload: true}
+	}
+	return v, ok
+}
