@@ -2,9 +2,11 @@ package workspace_test
 
 import (
 	"os"
+	"regexp"
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/sim/trace"
 	"parley/web/app/page/pagetest"
 	"parley/web/render/text/narrate"
 )
@@ -38,6 +40,27 @@ func TestNoAlgorithmOpensIdleOrWithAViolation(t *testing.T) {
 			p.Play(5 * second)
 			if violation, ok := narrate.FirstViolation(run); ok {
 				t.Errorf("%s, seed %d: %s", name, run.Setup.Seed, violation.Text)
+			}
+		}
+	}
+}
+
+func TestExampleWritesSucceedAfterEveryIntroduction(t *testing.T) {
+	success := regexp.MustCompile(`^(ok|OK|slot 1: \w+|(offset )?\d+)$`)
+	p := pagetest.Open(t, nil)
+	for _, name := range p.Player.OfferedAlgorithms {
+		p.Acted(func() { p.NewRuns.ChooseAlgorithm(name) })
+		p.SetSpeed(12)
+		p.Play(second)
+		first := p.Side().Cursor.Events
+		for range 5 { // more than the built-in loads have names
+			answered := p.Metrics(0).Answered
+			p.Acted(func() { p.Requests.SendWrite(consensus.None) })
+			p.Until(name+" responds", func() bool { return p.Metrics(0).Answered > answered })
+		}
+		for run, i := &p.Side().Run, first; i < run.Len(); i++ {
+			if e := run.Event(i); e.Kind == trace.Response && e.Node.IsClient() && !success.MatchString(run.Text(e.TextID())) {
+				t.Errorf("%s responds %q", name, run.Text(e.TextID()))
 			}
 		}
 	}

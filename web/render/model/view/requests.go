@@ -3,6 +3,7 @@ package view
 import (
 	"slices"
 	"sort"
+	"strconv"
 	"strings"
 
 	"parley/consensus"
@@ -140,6 +141,10 @@ func (run *Run) ExampleWrite(eventCount, n int, client consensus.NodeID) string 
 		words := strings.Fields(write) // timestamps only matter among writes to the same key
 		words[1] = first.Params[0].Example
 		write = strings.Join(words, " ")
+	}
+	if release == nil && len(m.MemberWrites) > 1 && first == m.Command(m.MemberWrites[0]) {
+		// A command that members send only once claims a name, and the few names of the load are soon taken.
+		return m.MemberWrite(1, "x"+strconv.Itoa(n))
 	}
 	if first == nil || release == nil && (n > 1 || !first.Overwrites) {
 		return write
