@@ -101,7 +101,7 @@ func (h *Handler) serveEmbed(w http.ResponseWriter, r *http.Request) error {
 	id := r.URL.Query().Get("s")
 	if lesson := lessonStepPattern.FindStringSubmatch(r.URL.Query().Get("lesson")); lesson != nil && id == "" && lesson[0] != "practice" {
 		nameAndStep, name := lesson[0], lesson[1]
-		page := h.embedTemplate.Fill("Parley", "", "Parley", "learn/"+nameAndStep, "learn/"+name+".svg",
+		page := h.embedTemplate.Fill("Parley", "", "Parley", "learn/"+nameAndStep, "learn/"+name+".start.en.svg",
 			"A lesson on a live cluster")
 		return h.sendResponse(w, r, respond.HTML, page, "no-cache")
 	}

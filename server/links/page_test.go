@@ -93,7 +93,7 @@ func TestPagesCarryTheLookOfTheirAddress(t *testing.T) {
 		},
 		"/s/a-story?t=m2&theme=pink":                                {`"og:url" content="https://parley.example/s/a-story"`},
 		"/embed?s=a-story&t=m2":                                     {`href="s/a-story?t=m2"`, `src="s/a-story.svg?t=m2"`, `alt="A story. It is told"`},
-		"/embed?lesson=stop/3":                                      {`src="learn/stop.svg"`},
+		"/embed?lesson=stop/3":                                      {`src="learn/stop.start.en.svg"`},
 		"/embed?lesson=stop&s=a-story":                              {`content="s=a-story"`},
 		"/oembed?maxwidth=120&url=https://parley.example/s/a-story": {`"width":120,`},
 		"/oembed?maxwidth=999&url=https://parley.example/s/a-story": {`"width":640,`},

@@ -28,6 +28,7 @@ import (
 //	learn/leader-crash.html            the page of a lesson, with its first step in all languages
 //	learn/leader-crash.zh.txt          the texts and scripts that this page downloads
 //	learn/leader-crash.svg, .zh.svg    its picture in each language
+//	learn/leader-crash.start.zh.svg    its poster in an article: the first step, because a later one may give away an answer
 //	learn/leader-crash.png             its link preview; parley.png is the preview of all other pages
 //	learn/leader-crash.first.zh.svg    the stage at the first step; also first-narrow for phones, first-logs and so on
 func (b *builder) addLessons(ctx context.Context, indexHTML string) (err error) {
@@ -105,6 +106,7 @@ func (b *builder) addLessonPage(ctx context.Context, runs *lessonRuns, indexHTML
 	for _, lang := range texts.Codes() {
 		r.View.SetLanguage(texts.For(lang))
 		document := display.Document{Title: r.World.Protocol().Title, Description: narrate.Headline(&r.View, s.Cursor)}
+		b.files[basePath+".start."+lang+".svg"] = scene.SVG("ring", s, poster.Width, poster.Height, document)
 		for _, surface := range surfaces {
 			for i, size := range surface.sizes {
 				b.files[surface.posterFile(l.Name, screenSuffixes[i], lang)] = scene.SVG(surface.picture, s, size[0], size[1], document)

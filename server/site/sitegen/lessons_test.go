@@ -40,6 +40,7 @@ func TestLessonPages(t *testing.T) {
 		"learn/a.html":                     {"<title>&lt;T&gt; · Parley</title>", `data-lesson data-mode="lesson"`, "<p>Says.</p>", "<p>有 3 个。</p>", `"/learn/a.png"`, `data-task="false"`, `href="/learn" aria-current`},
 		"learn/c.html":                     {`data-fold="panels ring diagram"`, "/learn/c.first.en.svg", "/learn/c.first-logs-narrow.zh.svg"},
 		"learn/c.first-logs-narrow.zh.svg": {"<svg"},
+		"learn/a.start.en.svg":             {"<svg"},
 		"learn/a.svg":                      {"<svg"},
 		"learn/a.en.txt":                   {"=== lesson.txt\nlesson 1 raft\n", "=== moments\nrun ", "=== next\nc\n<T>\n"},
 		"learn/d.zh.txt":                   {"=== zh.txt\ntitle: 甲\n", "=== moments\nrun ", "=== next\na\n甲\n"},

@@ -18,10 +18,7 @@ type Lesson struct {
 func (l *Lesson) figure(site string) snippet.Figure {
 	name := strings.TrimPrefix(l.Address, "learn/")
 	folder, _, _ := strings.Cut(name, "/")
-	picture := site + "/learn/" + folder + ".svg"
-	if lang := texts.Page().Code(); lang != texts.English {
-		picture = site + "/learn/" + folder + "." + lang + ".svg"
-	}
+	picture := site + "/learn/" + folder + ".start." + texts.Page().Code() + ".svg"
 	return snippet.Figure{
 		Site: site, Title: l.Title, Picture: picture,
 		Address: site + "/" + l.Address, IframeAddress: site + "/embed?lesson=" + name,

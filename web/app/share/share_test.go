@@ -174,7 +174,7 @@ func TestALessonIsOfferedInPlaceOfTheRun(t *testing.T) {
 	if best != "https://parley.example/learn/stop/3" || len(items) < 2 {
 		t.Fatalf("the dialog offers %q and %v", best, items)
 	}
-	if all := fmt.Sprint(items); !strings.Contains(all, "/learn/stop.svg") || !strings.Contains(all, "/embed?lesson=stop/3") {
+	if all := fmt.Sprint(items); !strings.Contains(all, "/learn/stop.start.en.svg") || !strings.Contains(all, "/embed?lesson=stop/3") {
 		t.Errorf("the snippets are %s", all)
 	}
 	if s.OpenForRun(0, true); s.Lesson != nil {

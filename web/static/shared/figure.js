@@ -186,7 +186,7 @@ export function defineFigure(site) {
             const poster =
                 home +
                 (lesson
-                    ? `/learn/${lesson[2]}.svg`
+                    ? `/learn/${lesson[2]}.start.en.svg`
                     : name
                       ? `/s/${name}.svg?${look}${this.hasAttribute("height") ? `&width=${this.clientWidth < 560 ? 320 : 640}` : ""}`
                       : "/poster.svg");
