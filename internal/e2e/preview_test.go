@@ -72,6 +72,28 @@ func TestExtendedPreviews(t *testing.T) {
 	}
 }
 
+func TestExtendedReplayWithoutTheProgram(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	server := Serve(t)
+	link := entryPoints(t, server)[1].path + "?t=2s"
+	s, _, release := without(t, "app.", server)
+	p := New(t, s)
+	p.Go(link)
+	p.Wait(`window.parley?.previewPosition?.at === 2000`)
+	p.Click("#play.i-replay")
+	p.Wait(`parley.previewPosition.playing && parley.previewPosition.at < 2000 && !document.querySelector("#ending")`)
+	p.Click("#play.i-pause")
+	release()
+	p.Wait(drawn)
+	p.Wait(`!!document.querySelector("#play.i-play")`)
+
+	p = New(t, server)
+	p.Go(link)
+	p.Wait(drawn)
+	p.Wait(`!!document.querySelector("#play.i-replay") && !document.querySelector("#ending")`)
+}
+
 func TestExtendedStoryWithoutTheProgram(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()

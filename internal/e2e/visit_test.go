@@ -71,7 +71,7 @@ func (p *Page) pause() int {
 	if Eval[bool](p, `document.querySelector("#play").className.includes("i-pause")`) {
 		p.Click("#play")
 	}
-	p.Wait(`document.querySelector("#play").className.includes("i-play")`)
+	p.Wait(`document.querySelector("#play").matches(".i-play, .i-replay")`)
 	return p.now()
 }
 

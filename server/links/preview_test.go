@@ -23,6 +23,7 @@ type preview struct {
 	Pace        [][2]float64
 	Captions    [][2]any
 	Stills      map[string][][2]any
+	Ending      []any
 	isAnimated  bool
 }
 
@@ -68,6 +69,12 @@ func TestAPreviewFollowsItsAddress(t *testing.T) {
 		if got := get("wide-dark-en.svg?" + query).Fold; got != want {
 			t.Errorf("?%s folds %q, want %q", query, got, want)
 		}
+	}
+	if end := get("wide-dark-en.svg?t=1700ms"); !end.isAnimated || end.Pace[0][1] > m2 || len(end.Ending) != 2 || end.Ending[0] != 1700.0 {
+		t.Errorf("a link to the end plays %v, and first shows %.20v", end.Pace, end.Ending)
+	}
+	if get("wide-dark-en.svg?t=1699ms").Ending != nil || get("figure-dark-en.svg?t=1700ms").Ending != nil {
+		t.Error("a rewound link or a figure replays")
 	}
 	if get("figure-dark-en.svg?view=logs").isAnimated {
 		t.Error("the logs are animated")

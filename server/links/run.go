@@ -32,6 +32,7 @@ type Run struct {
 	Link        string        // the fragment of its full link, without #; a Store keeps this
 	JSON        func() []byte // returns the document of /s/ID.json
 	Script      scenario.Script
+	End         consensus.Time // where the recording or the scenario ends
 	// HasOtherEpoch is true if the algorithm behaved differently when this was recorded. Then a picture
 	// that is drawn here could show what did not happen.
 	HasOtherEpoch bool
@@ -76,7 +77,7 @@ func Read(text string) (Run, error) {
 	return Run{
 		Title: title, Description: describeRun(&rec, algorithm.Protocol), Engine: algorithm.Protocol.Name, Link: link,
 		JSON:   func() []byte { return recordingJSON(&rec, phrase.English(title), link) },
-		Script: rec.Script, HasOtherEpoch: !hasSameEpoch,
+		Script: rec.Script, End: rec.End, HasOtherEpoch: !hasSameEpoch,
 	}, nil
 }
 
@@ -89,7 +90,7 @@ func FindScenario(name string) (Run, bool) {
 	}
 	script := scenarioScript(entry.Name)
 	return Run{
-		Title: script.Title, Description: entry.Summary, Engine: script.Setup.Engine, Link: link, Script: script,
+		Title: script.Title, Description: entry.Summary, Engine: script.Setup.Engine, Link: link, Script: script, End: script.Duration,
 		JSON: func() []byte {
 			return respond.MustJSON(struct {
 				Format int    `json:"format"`
@@ -214,7 +215,7 @@ func drawPoster(ctx context.Context, run Run, l Look) (svg []byte, err error) {
 		return poster.TitleSVG(phrase.English(run.Title), l.Theme), nil
 	}
 	if options := l.WithScenarioView(&run).PosterOptions(); l.previewSize.W > 0 {
-		run.Script.Title = run.Title
+		run.Script.Title, options.RunEnd = run.Title, run.End
 		if run.scenarioName() == "" {
 			run.Script.Duration = 0 // a recording plays on beyond its end
 		}

@@ -51,6 +51,8 @@ type Options struct {
 
 	Until string  // the moment at which a Preview ends at the latest; "" for the end of the script
 	Speed float64 // of a Preview, as a multiple of the default speed; 0 means 1
+	// RunEnd is where the linked run ends, or 0. In the playground, a Preview of that moment or a later one replays the run.
+	RunEnd consensus.Time
 }
 
 // OptionsError reports a mistake in the Options. The run itself may be valid.

@@ -80,7 +80,8 @@ type previewMetadata struct {
 	View      string       `json:"view,omitempty"`  // the views of a figure
 	Grids     []string     `json:"grids,omitempty"` // its [scene.Figure.Grid], narrow and wide
 
-	Stills map[string][][2]any `json:"stills"` // of the other views, by the ID of their element: virtual milliseconds and SVG
+	Ending []any               `json:"ending,omitempty"` // what a link shows until it is replayed: virtual milliseconds and SVG
+	Stills map[string][][2]any `json:"stills"`           // of the other views, by the ID of their element: virtual milliseconds and SVG
 }
 
 // Preview returns the SVG that a page plays while its program loads: the cluster, for at most
@@ -117,6 +118,13 @@ func Preview(ctx context.Context, script *scenario.Script, options Options, size
 	part, err := r.choosePart(options, &s)
 	if err != nil {
 		return nil, err
+	}
+	isStory := slices.ContainsFunc(script.Markers, func(m scenario.Marker) bool { return m.At == at.T })
+	linked, opening := s, playback.Opening(&r.View)
+	replays := !size.IsFigure && !isStory && options.RunEnd > 0 && at.T >= options.RunEnd && opening.T < at.T
+	if replays {
+		at, end = opening, at.T
+		s.Cursor = at
 	}
 	meta := previewMetadata{
 		Title: lang.Say(script.Title), Algorithm: lang.Say(r.World.Protocol().Title),
@@ -159,7 +167,7 @@ func Preview(ctx context.Context, script *scenario.Script, options Options, size
 		} else if len(places) > 1 {
 			size.H = scene.StackedRingHeight
 		}
-	} else if slices.ContainsFunc(script.Markers, func(m scenario.Marker) bool { return m.At == at.T }) {
+	} else if isStory {
 		_ = r.AdvanceToTime(ctx, script.Markers[len(script.Markers)-1].At) // over budget, the run so far decides
 		layout, meta.Fold = size.story[0], "panels logs diagram"
 		if shown, large := scene.StoryLogs(&r.View, script.Markers); large {
@@ -168,6 +176,10 @@ func Preview(ctx context.Context, script *scenario.Script, options Options, size
 			layout, meta.Fold = size.story[1], "panels diagram"
 		}
 		size.W, size.H = layout.ring.w, layout.ring.h
+	}
+	if replays && until > at.T {
+		meta.Ending = []any{milliseconds(end), string(scene.SVG(part, linked, size.W, size.H, document))}
+		moments = append(moments, linked.Cursor)
 	}
 	for name, box := range map[string]extent{"logs": layout.logs, "diagram": layout.diagram} {
 		if box.w > 0 && until > at.T {
@@ -188,7 +200,7 @@ func Preview(ctx context.Context, script *scenario.Script, options Options, size
 			return svg, nil
 		}
 	}
-	return scene.SVG(part, s, size.W, size.H, document), nil
+	return scene.SVG(part, linked, size.W, size.H, document), nil
 }
 
 // drawStills draws a view at each of the moments at which it has changed. If it exceeds a budget, the last still is

@@ -54,6 +54,8 @@ func newTransport(w *workspace.Workspace) Transport {
 	}
 	if w.Player.IsPlaying() {
 		c.PlayLabel, c.PlayHint, c.PlayIcon = texts.Get("time.pause"), texts.Get("time.pause.says"), "i-pause"
+	} else if w.IsAtEndOfLink() {
+		c.PlayLabel, c.PlayHint, c.PlayIcon = texts.Get("time.replay"), texts.Get("time.replay.says"), "i-replay"
 	}
 	return c
 }

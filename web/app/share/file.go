@@ -41,7 +41,7 @@ func (s *Share) Export(name string, scene view.Scene) {
 			from = until - (scale.Compress(until) - scale.Compress(from))
 		}
 		s.ExportStatus = texts.Get("export.making")
-		s.Platform.ExportFile(s.EncodeRun(s.player.Side()), ExportRequest{
+		s.Platform.ExportFile(s.EncodeRun(s.Side()), ExportRequest{
 			Format: format.Name, FileName: format.File, MediaType: format.Type, Scene: scene,
 			From: int64(from), Until: int64(until),
 		}, func(why string) {
@@ -57,7 +57,7 @@ func (s *Share) Export(name string, scene view.Scene) {
 func (s *Share) EncodeRun(side *player.Side) [][]byte {
 	opened := frame.Opened{
 		Protocol: *side.Run.Protocol, Machine: *side.Run.Machine, Script: side.Script, Setup: side.Run.Setup,
-		Title: s.Title, Markers: s.player.Markers,
+		Title: s.Title, Markers: s.markersOf(side),
 	}
 	const noRequest = 0 // the frames answer no request
 	frames := [][]byte{frame.Append(nil, noRequest, opened)}

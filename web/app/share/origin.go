@@ -142,10 +142,10 @@ func (s *Share) StopTime() consensus.Time {
 	}
 }
 
-// ScenarioName returns the name of the open scenario if it comes with Parley and is unchanged, otherwise "".
+// ScenarioName returns the name of the run of Side if that is an unchanged scenario that comes with Parley, otherwise "".
 func (s *Share) ScenarioName() string {
 	o := s.Origin
-	isUnchanged := o != nil && !s.IsRunChanged() && s.Title == o.Title
+	isUnchanged := o != nil && s.SideIndex == 0 && !s.IsRunChanged() && s.Title == o.Title
 	if isUnchanged && !o.LinkInfo.IsRecording {
 		if name, ok := strings.CutPrefix(o.Address, "s="); ok {
 			name, _, _ = strings.Cut(name, "&")

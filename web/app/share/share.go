@@ -49,6 +49,7 @@ type Share struct {
 	Lesson         *Lesson        // the lesson that is offered instead of the run; nil: none
 	Title          string         // the title of the run
 	TitleField     forms.Field    // the title as it is being typed
+	SideIndex      int            // the side whose run is offered; 0 unless two runs are compared
 	Stage          scenario.Stage // the picture that links and figures show
 	Link           frame.Link
 	HasLink        bool // Link is ready
@@ -73,10 +74,21 @@ type Share struct {
 // New returns the dialog for the run of a player. It is closed at first.
 func New(p *player.Player, storage player.Storage) *Share { return &Share{player: p, storage: storage} }
 
+// Side returns the side whose run the links, files and figures hold.
+func (s *Share) Side() *player.Side { return s.player.Sides[s.SideIndex] }
+
+// markersOf returns the markers of a side. They describe the first run only.
+func (s *Share) markersOf(side *player.Side) []scenario.Marker {
+	if side.Number > 0 {
+		return nil
+	}
+	return s.player.Markers
+}
+
 const titleBytesMax = 120
 
 // OpenForRun opens the dialog and makes a link of the run up to a moment. If the visitor owns the run, the address
-// bar shows the link.
+// bar shows the link, except in a comparison, of which a reload would then lose one side.
 func (s *Share) OpenForRun(until consensus.Time, isOwnRun bool) {
 	s.IsOpen = true
 	s.Lesson = nil
@@ -96,18 +108,18 @@ func (s *Share) makeLink(until consensus.Time, isOwnRun, isRenewal bool) {
 	if !s.isRenewing {
 		s.clearLinks()
 	}
-	if s.player.Sides[0].IsTrace {
+	if s.Side().IsTrace {
 		s.LinkError = texts.Get("trace.no-link")
 		return
 	}
-	title := s.Title
-	s.RequestLink(until, func(f frame.Link) {
-		if s.Title != title {
+	title, side := s.Title, s.Side()
+	s.requestLinkOf(side, until, func(f frame.Link) {
+		if s.Title != title || s.Side() != side {
 			return // another link is being made
 		}
 		s.Link, s.HasLink = f, true
 		s.IsShortening = false
-		if s.Platform != nil && f.FitsInLink && isOwnRun {
+		if s.Platform != nil && f.FitsInLink && isOwnRun && !s.player.IsComparing() {
 			s.showLinkInAddressBar(isRenewal)
 		}
 		if s.isRenewing && s.ShortLink != "" {
@@ -156,7 +168,11 @@ func (s *Share) whenRenewed(use func()) {
 // RequestLink asks the worker for a link of the first run up to a moment. onRefusal gets the reason for a refusal.
 // If onRefusal is nil, a notice shows the reason.
 func (s *Share) RequestLink(until consensus.Time, onLink func(frame.Link), onRefusal func(why string)) {
-	player.Ask(s.player.Sides[0], frame.GetLink{Until: until, Title: s.Title, Markers: s.player.Markers}, onLink, onRefusal)
+	s.requestLinkOf(s.player.Sides[0], until, onLink, onRefusal)
+}
+
+func (s *Share) requestLinkOf(side *player.Side, until consensus.Time, onLink func(frame.Link), onRefusal func(why string)) {
+	player.Ask(side, frame.GetLink{Until: until, Title: s.Title, Markers: s.markersOf(side)}, onLink, onRefusal)
 }
 
 // SetTitle sets the title that was typed, and makes the link again.
@@ -201,7 +217,8 @@ func (s *Share) shorten() {
 func (s *Share) OpenFigureEditor(isOwnRun bool) {
 	s.whenRenewed(func() {
 		s.IsOpen = false
-		s.Platform.OpenFigureEditor(s.EncodeRun(s.player.Sides[0]), s.Site(), s.Link.Code+s.Stage.LinkParameter(), s.ScenarioName(), isOwnRun)
+		reopensRun := isOwnRun && !s.player.IsComparing() // that would end the comparison
+		s.Platform.OpenFigureEditor(s.EncodeRun(s.Side()), s.Site(), s.Link.Code+s.Stage.LinkParameter(), s.ScenarioName(), reopensRun)
 	})
 }
 

@@ -80,7 +80,12 @@ func (w *Workspace) ToggleShareRun() {
 	w.Pause()
 	w.Player.RoundCursor() // the link contains the current moment
 	w.CloseDialogs()
-	w.Share.Stage = w.Stage(w.Player.Sides[0])
+	w.ShareSide(w.Side())
+}
+
+// ShareSide fills the dialog with the run of a side. A link holds one run, so in a comparison the visitor chooses.
+func (w *Workspace) ShareSide(s *player.Side) {
+	w.Share.SideIndex, w.Share.Stage = s.Number, w.Stage(s)
 	w.Share.OpenForRun(w.End(), w.Store.showsOwnRun())
 }
 

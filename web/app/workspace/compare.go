@@ -58,6 +58,7 @@ func (w *Workspace) endComparison() {
 	if w.Player.IsComparing() {
 		w.FocusSide(0)
 		w.cancelStoryAndReplay() // they may be about the second side
+		w.Share.IsOpen, w.Share.SideIndex = false, 0
 		w.Player.DropSecondSide()
 		w.Side().VariantOptions = nil
 		w.EnterMode(Playground{w}, w.Player)

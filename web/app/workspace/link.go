@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"strings"
 
+	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/live/frame"
 	"parley/web/app/player"
 	"parley/web/app/share"
+	"parley/web/render/model/playback"
 	"parley/web/texts"
 )
 
@@ -45,6 +47,7 @@ func (w *Workspace) OpenPendingOrigin() {
 }
 
 // handleRefusedLink reports why a link or file cannot be opened, and returns to the run that was open before.
+// That run is paused, so that it does not pass for the linked one.
 func (w *Workspace) handleRefusedLink(why string) {
 	s, origin := w.Player.Sides[0], w.Opening.Origin
 	if origin == nil { // the visitor has gone on to a lesson
@@ -65,8 +68,12 @@ func (w *Workspace) handleRefusedLink(why string) {
 	default:
 		w.Share.Origin = nil
 		w.OpenFirstRun(s, why)
+		w.Opening.Then = w.Pause
 	}
-	w.Player.Fail(why)
+	if !origin.IsFile && !w.Traits().IsFigure {
+		why = texts.Join(why, texts.Get("link.refused.other-run"))
+	}
+	w.Player.Notify(player.Notice{Kind: player.NoticeError, Text: why, Stays: !origin.IsFile})
 }
 
 // handleLinked handles the worker's description of a link. The run follows in later frames.
@@ -103,6 +110,20 @@ func (w *Workspace) handleLinked(linked frame.Linked) {
 		w.Opening.Then = func() { w.Publish(LinkShown{}) }
 	}
 }
+
+// IsAtEndOfLink reports whether the playground rests at the moment of a link that was shared at the end of its run. Everything
+// that the sender wanted to show then lies in the past, so the main button is Replay.
+func (w *Workspace) IsAtEndOfLink() bool {
+	p := w.Player
+	if p.IsPlaying() || !w.Store.showsOwnRun() || w.Traits().IsFigure || !w.Share.ShowsOriginal() {
+		return false
+	}
+	link := w.Share.Origin.LinkInfo
+	return link.HasAt && link.At >= link.End && p.IsLive() && w.replayStart() < p.T() && p.T() <= link.At
+}
+
+// replayStart returns the moment from which a link is replayed.
+func (w *Workspace) replayStart() consensus.Time { return playback.Opening(&w.Side().Run).T }
 
 // namesFoundRun reports whether an address names a scenario of the library that a search has found.
 func namesFoundRun(address string) bool {

@@ -80,8 +80,13 @@ func New(ports []player.Port, storage player.Storage) *Workspace {
 // TickMax limits the real time of one tick, so that the run does not jump after the browser has suspended the page.
 const TickMax = 100 * consensus.Millisecond
 
-// TogglePlay plays or pauses.
-func (w *Workspace) TogglePlay() { w.Playback.Toggle() }
+// TogglePlay plays or pauses. At the end of a link, it replays the run.
+func (w *Workspace) TogglePlay() {
+	if w.IsAtEndOfLink() {
+		w.JumpTo(w.replayStart())
+	}
+	w.Playback.Toggle()
+}
 
 // Advance plays the open runs for a span of real time, and periodically stores the cursor.
 func (w *Workspace) Advance(elapsed consensus.Duration) {

@@ -26,12 +26,12 @@ export function pictureVariant() {
     return `${size}-${theme}-${language}`;
 }
 
-// showTransport updates the clock, in milliseconds of the run, and the play button.
-export function showTransport(moment, playing) {
+// showTransport updates the clock, in milliseconds of the run, and the play button: "play", "pause" or "replay".
+export function showTransport(moment, does) {
     const play = document.getElementById("play");
     document.querySelector(".now").textContent = `${Math.floor(moment)}\u202fms`;
-    play.className = `main icon play ${playing ? "i-pause" : "i-play"}`;
-    play.setAttribute("aria-label", sentences[playing ? "time.pause" : "time.play"]);
+    play.className = `main icon play i-${does}`;
+    play.setAttribute("aria-label", sentences[`time.${does}`]);
 }
 
 // showPicture puts the picture into the page, unless the visitor wants nothing to move.
@@ -95,7 +95,7 @@ function steer(picture) {
             clearInterval(showing);
             return;
         }
-        showTransport(position.at, position.playing);
+        showTransport(position.at, position.playing ? "pause" : "play");
         line.max = [200, 250, 300, 400].find((end) => end > from + (position.seen - from) * 1.02); // as the timeline
         line.value = position.at;
         live.setAttribute("aria-pressed", watched.at >= watched.seen);

@@ -11,6 +11,7 @@ import {inSite} from "../shared/site.js";
 
 const root = document.documentElement;
 const find = (selector) => document.querySelector(selector);
+const dataURL = (svg) => `data:image/svg+xml,${encodeURIComponent(svg)}`;
 const isFoundRun = /-(without|lie)-/.test(linked?.path); // only the program knows the steps of its story
 
 // showPreview puts the title and the picture of the linked run into the page.
@@ -46,7 +47,7 @@ export async function showPreview() {
             // the server has put the picture into the page
             return;
         }
-        const src = drawing ? `data:image/svg+xml,${encodeURIComponent(drawing)}` : still;
+        const src = drawing ? dataURL(drawing) : still;
         const image = Object.assign(new Image(), {className: "static preview", alt: "", src});
         await image.decode(); // if there is no such picture, the stage keeps showing the progress
         if (figure) {
@@ -90,7 +91,9 @@ export async function showPreview() {
             redrawn = picture.isConnected && (await fetchDrawing());
         if (redrawn && variant === pictureVariant()) {
             picture.replaceChildren(...new Range().createContextualFragment(redrawn).firstElementChild.children);
-            about.stills = readMetadata(redrawn).stills;
+            const {stills, ending} = readMetadata(redrawn);
+            about.stills = stills;
+            find("#ending")?.setAttribute("src", dataURL(ending[1]));
         }
     }).observe(root, {attributeFilter: ["data-theme"]});
 }
@@ -133,7 +136,7 @@ function findMoment(name, {pace, captions}) {
 // steer plays the picture and connects the buttons. pace is a polyline of [real seconds, moment], and captions is a
 // list of [moment, text, marker]. Moments are milliseconds of the run. Only a story has a fold.
 function steer(picture, start, about) {
-    const {pace, captions, fold} = about;
+    const {pace, captions, fold, ending} = about;
     const [from, until, lasts] = ["from", "until", "lasts"].map((name) =>
         Number(picture.querySelector(".live").dataset[name]),
     );
@@ -165,7 +168,7 @@ function steer(picture, start, about) {
             caption.textContent = text;
             marker && figure?.tell({type: "marker", marker, caption: text, t: Math.round(markedAt * 1e6)});
         }
-        showTransport(at, playing);
+        showTransport(at, playing ? "pause" : find("#ending") ? "replay" : "play");
         if (isStory) {
             find("#card-back").disabled = at <= stops[0];
             Object.assign(find("#card-play"), {disabled: stops.includes(at), ariaLabel: find("#play").ariaLabel});
@@ -173,6 +176,11 @@ function steer(picture, start, about) {
         }
     }
     function play() {
+        if (find("#ending")) {
+            find("#ending").remove();
+            picture.style.display = "";
+            position.at = start;
+        }
         stop = Math.min(...[...stops, end].filter((at) => at > position.at));
         seconds = interpolate(
             pace.map(([second, at]) => [at, second]),
@@ -196,7 +204,13 @@ function steer(picture, start, about) {
     }
 
     picture.pauseAnimations();
-    show(start, false);
+    if (ending) {
+        // the link was shared at the end of its run, and keeps that picture until Replay
+        const src = dataURL(ending[1]);
+        picture.after(Object.assign(new Image(), {id: "ending", className: "static preview", alt: "", src}));
+        picture.style.display = "none";
+    }
+    show(ending?.[0] ?? start, false);
     requestAnimationFrame(animate);
     if (reducesMotion || awaitsSteps) {
         figure?.tellPreview(false);

@@ -17,6 +17,7 @@ export const sentences = {
     "learn.on": "Continue",
     "time.play": "Play",
     "time.pause": "Pause",
+    "time.replay": "Replay",
     "boot.no-wasm":
         "This browser cannot run WebAssembly, which Parley needs. Please use a current version of Firefox, Chrome, Safari or Edge.",
     "boot.load": "Parley failed to load. The network or the server may be down.",

@@ -12,6 +12,7 @@ type Sharing struct {
 	*page.Page
 	Heading          string
 	Description      string
+	SideNote         string // says which run of a comparison is offered; "" if there is only one
 	EngineFileNote   string // explains that the receiver needs the file of a plugin
 	Rows             []ShareRow
 	ShortLinkLabel   string // "" hides the button that makes a short link
@@ -38,7 +39,7 @@ func NewSharing(p *page.Page) Sharing {
 	if !dialog.IsOpen {
 		return c
 	}
-	if p.Player.Sides[0].HasPlugin() {
+	if dialog.Side().HasPlugin() {
 		c.FigureEditorHint = texts.Get("draft.offer.own")
 	}
 	c.Exports = exportChoices(p)
@@ -55,7 +56,7 @@ func NewSharing(p *page.Page) Sharing {
 // exportChoices returns the formats in which the run can be saved.
 func exportChoices(p *page.Page) (list []widget.Choice) {
 	for _, format := range share.ExportFormats {
-		if format.Name == "json" && p.Side().Run.Source.FromLogs { // our JSON cannot hold a real system's names and fields
+		if format.Name == "json" && p.Share.Side().Run.Source.FromLogs { // our JSON cannot hold a real system's names and fields
 			continue
 		}
 		list = append(list, widget.Choice{Name: format.Name, Title: texts.Get("export." + format.Name + ".says")})
@@ -65,16 +66,19 @@ func exportChoices(p *page.Page) (list []widget.Choice) {
 
 // fillRun offers the link to the run, once it is ready.
 func (c *Sharing) fillRun(p *page.Page) {
-	dialog, firstSide := p.Share, p.Player.Sides[0]
+	dialog, side := p.Share, p.Share.Side()
+	if p.Player.IsComparing() {
+		c.SideNote = texts.Get("share.side", "side", side.Title())
+	}
 	if dialog.LinkError != "" {
 		c.Description = texts.Get("share.wrong", "why", dialog.LinkError)
 	}
 	if !dialog.HasLink || dialog.Platform == nil {
 		return
 	}
-	c.Description = describeLink(dialog, firstSide.HasPlugin())
-	if firstSide.HasPlugin() {
-		c.EngineFileNote = texts.Get("share.needs-file", "name", firstSide.FileName)
+	c.Description = describeLink(dialog, side.HasPlugin())
+	if side.HasPlugin() {
+		c.EngineFileNote = texts.Get("share.needs-file", "name", side.FileName)
 		if p.EngineDialog.RunsExampleEngine() {
 			c.EngineFileNote = texts.Get("share.example-engine")
 		}
@@ -111,7 +115,7 @@ func shortLinkLabel(s *share.Share) string {
 }
 
 // Export makes a file of the scene that is shown.
-func (c *Sharing) Export(name string) { c.Share.Export(name, c.Scene(c.Side())) }
+func (c *Sharing) Export(name string) { c.Share.Export(name, c.Scene(c.Share.Side())) }
 
 // addRows adds a row for each item that can be copied.
 func (c *Sharing) addRows(s *share.Share) {
