@@ -94,8 +94,7 @@ func TestExtendedFigureInMDX(t *testing.T) {
 func TestExtendedFigureInRevealJS(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
-	host := newStaticHost(t)
-	host.publish(t)
+	host := serveStatic(t)
 	p := openEditor(t, host.Server)
 	Eval[bool](p, `(parley.outside.save = (name, type, file) => { window.saved = {[name]: new TextDecoder().decode(file)}; }, true)`)
 	p.Click(`[data-page="poster"]`)

@@ -17,6 +17,7 @@ import (
 )
 
 func TestJourney(t *testing.T) {
+	t.Parallel()
 	journey(t, startChromium, Serve(t))
 }
 
@@ -26,11 +27,7 @@ func TestExtendedJourney(t *testing.T) {
 	t.Run("Firefox", func(t *testing.T) { journey(t, startFirefox, Serve(t)) })
 	t.Run("WebKit", func(t *testing.T) { journey(t, startWebKit, Serve(t)) })
 	t.Run("workerd", func(t *testing.T) { journey(t, startChromium, serveWorker(t, t.TempDir())) })
-	t.Run("static", func(t *testing.T) {
-		host := newStaticHost(t)
-		host.publish(t)
-		journey(t, startChromium, host.Server)
-	})
+	t.Run("static", func(t *testing.T) { journey(t, startChromium, serveStatic(t).Server) })
 }
 
 // journey presses the playground's main buttons, first in one tab and then with the leader in a tab of its own.

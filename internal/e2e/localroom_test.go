@@ -24,8 +24,7 @@ const trackTabs = `(w => { const open = w.open.bind(w); window.tabs = []; w.open
 // the election, and the browser may throttle it.
 func TestExtendedThreeNodesInTabs(t *testing.T) {
 	tier.Extended.Require(t)
-	static := newStaticHost(t)
-	static.publish(t)
+	static := serveStatic(t)
 	parley := binary(t)
 	for host, server := range map[string]*Server{"relay": Serve(t), "static": static.Server} {
 		for _, engine := range []string{"raft", "multipaxos"} {
@@ -128,9 +127,7 @@ func TestExtendedPlaygroundInTabs(t *testing.T) {
 			if host == "relay" {
 				server = Serve(t)
 			} else {
-				static := newStaticHost(t)
-				static.publish(t)
-				server = static.Server
+				server = serveStatic(t).Server
 			}
 			p := New(t, server)
 			p.Go("/" + strings.TrimSpace(string(link)) + "&t=25ms")

@@ -18,8 +18,7 @@ import (
 func TestExtendedCoreHasAnEnding(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
-	host := newStaticHost(t)
-	host.publish(t)
+	host := serveStatic(t)
 	p := New(t, host.Server)
 	p.Size(390, 664)
 	p.fingers()

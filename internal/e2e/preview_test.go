@@ -231,8 +231,7 @@ func TestExtendedPreviewFallbacks(t *testing.T) {
 func TestExtendedStaticPreviews(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
-	host := newStaticHost(t)
-	host.publish(t)
+	host := serveStatic(t)
 	s, _, _ := without(t, "app.", &Server{URL: host.origin})
 	p := New(t, s)
 	p.Go("/a/b/embed?s=raft-leader-crash&t=m2&until=550ms&view=ring,logs")

@@ -13,8 +13,7 @@ import (
 func TestExtendedStaticSiteSavesPNGAndGIF(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
-	host := newStaticHost(t)
-	host.publish(t)
+	host := serveStatic(t)
 	p := New(t, host.Server)
 	p.Go("/#s=raft-leader-crash")
 	p.Wait(ready)

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -51,11 +52,36 @@ func (h *staticHost) publish(t *testing.T, flags ...string) string {
 	return string(said)
 }
 
+// defaultSite is the folder that parley site writes without flags. Tests share it, because it takes long to write.
+var defaultSite struct {
+	sync.Mutex
+	dir string // "" until it has been written
+}
+
+// serveStatic starts a file server with the default site.
+func serveStatic(t *testing.T) *staticHost {
+	t.Helper()
+	defaultSite.Lock()
+	defer defaultSite.Unlock()
+	if defaultSite.dir == "" {
+		shared := &staticHost{dir: filepath.Join(Top(), "build", "e2e", "public")}
+		if err := os.RemoveAll(shared.dir); err != nil {
+			t.Fatal(err)
+		}
+		shared.publish(t)
+		defaultSite.dir = shared.dir
+	}
+	h := newStaticHost(t)
+	if err := os.Symlink(defaultSite.dir, h.dir); err != nil {
+		t.Fatal(err)
+	}
+	return h
+}
+
 func TestExtendedStaticSite(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
-	host := newStaticHost(t)
-	host.publish(t)
+	host := serveStatic(t)
 
 	p := New(t, host.Server)
 	p.Go("/")
