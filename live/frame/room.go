@@ -43,7 +43,7 @@ type (
 	//
 	// With Continues, the run skips the lobby: the room replays it up to the moment At, and pauses there. From then on,
 	// owners can move the room's nodes to other tabs without crashing them. A run with the same setup counts as another
-	// version of the present one, which is then not kept.
+	// version of the present one, which is then not kept. If the room was playing, an owner's next action resumes it.
 	Load struct {
 		Script, Lesson string
 		Continues      bool

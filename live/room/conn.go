@@ -1,6 +1,7 @@
 package room
 
 import (
+	"parley/consensus"
 	"parley/internal/limit"
 	"parley/live/frame"
 )
@@ -9,11 +10,12 @@ import (
 type conn struct {
 	peer           Peer
 	clientAddress  ClientAddress
-	deadline       RealTime     // the time limit for its Hello, its knock, or the reply of the member's first tab
-	waitingHello   *frame.Hello // its Hello, if another tab uses the same token; see secondTab
-	knock          *frame.Hello // its name and instance, while it waits at the door of a locked room
-	member         *member      // nil: it has not been let in yet
-	workerInstance uint64       // identifies the worker of the tab
+	deadline       RealTime       // the time limit for its Hello, its knock, or the reply of the member's first tab
+	waitingHello   *frame.Hello   // its Hello, if another tab uses the same token; see secondTab
+	knock          *frame.Hello   // its name and instance, while it waits at the door of a locked room
+	member         *member        // nil: it has not been let in yet
+	workerInstance uint64         // identifies the worker of the tab
+	lastActAt      consensus.Time // the time in its latest frame.ActLine, or in a later frame.Load
 	lastReceivedAt RealTime
 	pingQueriedAt  RealTime // when the relay was asked for its last ping; 0: it was not
 

@@ -52,6 +52,7 @@ func (r *Room) loadRun(now RealTime, m *member, request frame.Load) error {
 			r.setHolder(s, nil)
 		}
 	}
+	next.awaitsAction = request.Continues && (r.state == frame.Playing || r.awaitsAction)
 	r.switchRun(next)
 	if request.Lesson != "" {
 		r.keepForClass()
@@ -142,6 +143,7 @@ func (r *Room) resendRun() {
 		if c.member != nil {
 			c.eventsSent, c.textsSent, c.actionsSent = 0, 0, 0
 			c.headVersion = 0
+			c.lastActAt = r.replayUntil // a click in the past sends a Load, and then its action
 			r.sendReplies(c) // their events will never come, but each request needs its answer
 			r.sendSetup(c)
 		}

@@ -14,16 +14,17 @@ import (
 // operation is a change of the run. It waits until all work that was sent ahead is done.
 type operation struct {
 	kind          operationKind
-	action        scenario.Action  // opRequest
-	requestConn   *conn            // opRequest: the connection that has asked; it may be closed by now
-	requestNumber uint32           // opRequest
-	sameClick     bool             // opRequest: see frame.ActLine
-	initiator     *member          // nil for the relay
-	node          consensus.NodeID // opCrash, opRestart, opMove
-	newHolder     *member          // opMove; nil for the relay
-	withoutCrash  bool             // opMove: the relay's engine continues, and the node does not crash
-	reason        frame.Reason     // opCrash, opRestart: the reason that members see
-	messageID     uint32           // opLie: the reply to invert
+	action        scenario.Action    // opRequest
+	requestConn   *conn              // opRequest: the connection that has asked; it may be closed by now
+	requestNumber uint32             // opRequest
+	sameClick     bool               // opRequest: see frame.ActLine
+	initiator     *member            // nil for the relay
+	node          consensus.NodeID   // opCrash, opRestart, opMove
+	gap           consensus.Duration // opRequest: how long after the previous action it happens, at the earliest
+	newHolder     *member            // opMove; nil for the relay
+	withoutCrash  bool               // opMove: the relay's engine continues, and the node does not crash
+	reason        frame.Reason       // opCrash, opRestart: the reason that members see
+	messageID     uint32             // opLie: the reply to invert
 }
 
 type operationKind uint8
@@ -40,6 +41,9 @@ var errRunFull = errors.New("this run has reached its size limit and cannot cont
 
 const pendingOpsMax = 256
 
+// clickGapMax limits the virtual time between two actions of one click, such as the requests of a duel.
+const clickGapMax = consensus.Second
+
 // textBytesPerRequest is how many bytes of an action's line count as another request.
 const textBytesPerRequest = 256
 
@@ -48,7 +52,13 @@ func (r *Room) requestAction(c *conn, request uint32, f frame.ActLine) error {
 	if err := r.chargeRequest(r.now, c.member, 1+len(f.Text)/textBytesPerRequest); err != nil { // parsing takes time, too
 		return err
 	}
-	f.At = 0 // The action happens when its turn comes.
+	// The action happens when its turn comes, but those of one click keep their distance. That moves the time even in a
+	// pause, which only an owner may do.
+	var gap consensus.Duration
+	if f.SameClick && c.member.isOwner {
+		gap = max(0, min(f.At-c.lastActAt, clickGapMax))
+	}
+	c.lastActAt, f.At = f.At, 0
 	a, err := f.Action(r.world.CurrentSetup(), r.protocol)
 	if err == nil {
 		err = r.checkAction(c.member, &a)
@@ -56,7 +66,7 @@ func (r *Room) requestAction(c *conn, request uint32, f frame.ActLine) error {
 	if err == nil {
 		a.Text = strings.Clone(a.Text) // a substring would keep the whole line in memory, with any number of blanks
 		r.pendingOps = append(r.pendingOps, operation{
-			kind: opRequest, action: a, requestConn: c, requestNumber: request, sameClick: f.SameClick, initiator: c.member,
+			kind: opRequest, action: a, gap: gap, requestConn: c, requestNumber: request, sameClick: f.SameClick, initiator: c.member,
 		})
 	}
 	return err
@@ -205,8 +215,9 @@ func (r *Room) performRequest(op operation) {
 		s.crashedWithTab = false
 	}
 	isMove := r.world.IsManual() || op.action.Kind == scenario.Automatic
-	if isMove && op.initiator.isOwner && r.state == frame.Paused { // as in the playground, a move plays by itself
-		r.state, r.stepping, r.stateChanged = frame.Playing, false, true
+	if (isMove || r.awaitsAction) && op.initiator.isOwner && r.state == frame.Paused { // as in the playground
+		r.state, r.stateChanged = frame.Playing, true
+		r.stepping, r.awaitsAction = false, false
 		r.resetTarget()
 	}
 	did := &r.actions[len(r.actions)-1]

@@ -17,7 +17,7 @@ type roomRecord struct {
 	EngineEpoch, WorldEpoch uint32
 	Run, Boots              uint32 // the number of the run; the highest boot number of earlier runs
 	Script, Lesson          string
-	HandsOver               bool
+	HandsOver, AwaitsAction bool
 	Actions                 []doneAction
 	ActionStream            []byte         // further actions, see actionStream; decodeRecord moves them to Actions
 	Horizon                 consensus.Time // up to where members may have seen the run
@@ -148,7 +148,7 @@ func (r *Room) makeRecord() *roomRecord {
 	rec := &roomRecord{
 		EngineEpoch: r.protocol.Epoch, WorldEpoch: sim.Epoch, Run: r.number, Boots: r.earlierBoots,
 		Script: r.script.String(), Lesson: r.lesson, ActionStream: r.storedActions.encoded.Bytes(),
-		Earlier: r.earlierRuns, HandsOver: r.handsOver,
+		Earlier: r.earlierRuns, HandsOver: r.handsOver, AwaitsAction: r.awaitsAction,
 		Horizon: r.horizon, Events: r.world.EventCount(), Digest: r.world.Digest(),
 		State: r.state, Rights: r.rights, Pace: r.pace, Hurry: r.skipsIdle,
 		Key: r.ownerKeyHash, Code: r.code, Locked: r.locked, NextMember: r.nextMemberNumber, Creator: r.creatorNumber,

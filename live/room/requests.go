@@ -108,7 +108,7 @@ func (r *Room) controlTime(verb frame.Verb) error {
 	if r.state == frame.Over {
 		return errRunFull
 	}
-	r.stepping = false
+	r.stepping, r.awaitsAction = false, false
 	if verb == frame.Step || verb == frame.Play && r.state != frame.Paused {
 		r.closeQuestions()
 	}

@@ -61,7 +61,7 @@ func (r *Room) restore(rec *roomRecord) (err error) {
 	r.earlierBoots, r.earlierRuns = rec.Boots, rec.Earlier
 	r.lesson, r.handsOver = rec.Lesson, rec.HandsOver
 	r.horizon = rec.Horizon
-	r.state = rec.State
+	r.state, r.awaitsAction = rec.State, rec.AwaitsAction
 	r.endedEarly = rec.State == frame.Over
 	r.rights = rec.Rights
 	r.pace, r.skipsIdle = rec.Pace, rec.Hurry

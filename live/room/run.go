@@ -29,6 +29,7 @@ type run struct {
 	recordingBytes int
 	sourceBytes    int  // the size of the loaded text, which stays in memory because script holds substrings of it
 	endedEarly     bool // the room or the relay has ended the run
+	awaitsAction   bool // only a replay has paused the run, so an owner's action resumes it
 	state          frame.RoomState
 	seats          []seat // by NodeID-1
 	earlierBoots   uint32 // the highest boot number of earlier runs; effects with a number up to it are stale

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/sim"
 	"parley/consensus/sim/trace"
 )
 
@@ -49,6 +50,9 @@ func (r *Room) planSkip() {
 	if r.world.InFlightCount() == 0 {
 		end, _ = r.world.NextStepTime()
 	}
+	if toBeats && r.restsUntil(end) {
+		return
+	}
 	if toBeats && now >= r.skip.nextSearch && r.world.HeldBytes() <= searchBytesMax {
 		var beat consensus.Time
 		beat, r.skip.nextSearch = r.findNextBeat()
@@ -64,6 +68,13 @@ func (r *Room) planSkip() {
 	if end-now > r.virtualSpan(takes) {
 		r.skip.until, r.skip.pace = end, uint64(float64(end-now)*float64(Second)/float64(takes))
 	}
+}
+
+// restsUntil reports whether the next step, at time next, is a distant timer of an algorithm that decides single values.
+// Such a run has no heartbeats, and hurrying from one poll to the next would bury the messages of the decision.
+func (r *Room) restsUntil(next consensus.Time) bool {
+	return r.protocol.SlotCommand != "" && next > r.world.Now()+searchSpan &&
+		slices.ContainsFunc(r.world.Lookahead(nil, next), func(w sim.Work) bool { return w.Input.Kind == consensus.InputTimer })
 }
 
 // findNextBeat runs a copy of the World up to its next beat. It returns the time at which that beat begins, or 0 if it

@@ -104,8 +104,11 @@ func (r *Room) advanceToOperation(now RealTime) {
 	if !sentAhead {
 		until = r.world.Now()
 		if r.pendingOps[0].kind != opLie { // a lie is not delayed, because its message could be delivered in the meantime
-			roundedUp := (until + actionTimeUnit - 1) / actionTimeUnit * actionTimeUnit
-			until = r.clampToQuestion(roundedUp)
+			due := (until + actionTimeUnit - 1) / actionTimeUnit * actionTimeUnit
+			if done := r.world.ActionsDone(); done > 0 {
+				due = max(due, r.world.Actions()[done-1].At+r.pendingOps[0].gap)
+			}
+			until = r.clampToQuestion(due)
 		}
 		r.extendHorizon(until)
 	}

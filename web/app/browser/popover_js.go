@@ -104,7 +104,10 @@ func (b *browser) measureSubject(ring js.Value) subject {
 			nodes = [2]consensus.NodeID{message.From, message.To}
 		}
 	default:
-		if menu.X < 0 {
+		if menu.Kind == workspace.PopoverProposal {
+			nodes[0] = b.page.Viewpoint()
+		}
+		if menu.X < 0 && nodes[0] == consensus.None {
 			return s
 		}
 	}

@@ -102,6 +102,14 @@ func newBar(p *page.Page, r *live.Room) Bar {
 		c.fillRefusal(p.Side(), ownNodes)
 	}
 	lacksTransport := r.Role() == live.RoleNode && p.Viewpoint() != consensus.None
+	if lacksTransport && r.IsPersonal() && r.IsConnected() && r.Status.State == frame.Paused {
+		c.StatusText = texts.Get("room.tabs.paused")
+		for _, m := range p.Side().State().Messages { // the node cannot see it coming, so the click would seem to be lost
+			if m.From.IsClient() && m.To == p.Viewpoint() {
+				c.StatusText = texts.Get("room.tabs.paused.request", "node", m.To.String())
+			}
+		}
+	}
 	if r.WhyCannotPlay() == "" && r.IsLive() && (!r.IsPersonal() || lacksTransport) {
 		c.Buttons = dialogs.PlayButtons(r)
 	}

@@ -84,11 +84,15 @@ func (c *Popover) fillProposal(p *page.Page) {
 		Workspace: p.Workspace, Suggestions: view.ExampleValues[:],
 		FieldLabel: texts.Get("propose.field"), TargetLabel: texts.Get("propose.target"), SubmitLabel: texts.Get("propose.submit"),
 	}
-	c.Command.addNodes(p)
+	if id := p.Viewpoint(); id != consensus.None { // the titles of its peers would reveal their state
+		c.Command.Targets = []widget.Choice{{Name: strconv.Itoa(int(id)), Title: p.Side().Run.Name(id), Chosen: true}}
+	} else {
+		c.Command.addNodes(p)
+	}
 	if n := p.Side().Node(p.Popover.Node); n != nil && (n.Commit > 0 || n.At(1).Chosen) {
 		c.Command.Note = texts.Get("propose.decided", "node", p.Side().Run.Name(n.ID))
 	}
-	if p.CanExperiment() && p.Side().RequestCount() > 0 {
+	if p.Requests.CanStartOver() && p.Side().RequestCount() > 0 {
 		c.addButton("start-over", "", p.NewRuns.RestartWithSameSeed)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"parley/web/app/components/widget"
 	"parley/web/app/page"
 	"parley/web/app/workspace"
+	"parley/web/render/model/view"
 	"parley/web/render/picture/viewpoint"
 	"parley/web/texts"
 )
@@ -20,8 +21,17 @@ func (c *Screen) adaptToViewpoint(p *page.Page, id consensus.NodeID) {
 		c.Top.Headline = situation + "\n" + conclusion
 	}
 	c.ViewpointName, c.Popover.Details, c.Announcement = id.String(), nil, ""
+	mainButton, isDecision := "timeout", p.Requests.IsSingleDecision()
+	if isDecision {
+		mainButton = "request"
+	}
+	// Each node suggests its own value. Counting backward from N1 gives the last node blue, as in the opening duel.
+	value := view.ExampleValue(1)
+	if id > 1 {
+		value = view.ExampleValue(2 + max(0, len(s.State().Nodes)-int(id)))
+	}
 	add := func(name, key string, kind scenario.ActionKind, applies bool, do func(consensus.NodeID)) {
-		b := widget.Button{Name: name, Label: texts.Get(key, "node", id.String()), Do: func() { do(id) }}
+		b := widget.Button{Name: name, Label: texts.Get(key, "node", id.String(), "value", value), Do: func() { do(id) }}
 		if !applies {
 			b.Description = texts.Get("viewpoint.not-now")
 		}
@@ -31,7 +41,7 @@ func (c *Screen) adaptToViewpoint(p *page.Page, id consensus.NodeID) {
 			}
 			b.Description = cmp.Or(room.WhyCannotAct(), b.Description)
 		}
-		if kind == scenario.Timeout {
+		if name == mainButton {
 			b.Class = "main"
 		}
 		b.Disabled = b.Description != ""
@@ -46,10 +56,19 @@ func (c *Screen) adaptToViewpoint(p *page.Page, id consensus.NodeID) {
 		if !n.Up {
 			power = "pop.restart.mine"
 		}
-		if !p.Delivery.IsManual() { // otherwise the list of moves has each timer
+		if isDecision {
+			canPropose := n.Up && s.Run.Quorums(s.State()).Eligible.Has(id)
+			add("request", "viewpoint.propose", scenario.Request, canPropose, func(consensus.NodeID) { p.Requests.Propose(id, value) })
+			add("propose", "viewpoint.other-value", scenario.Request, canPropose, p.Requests.Begin)
+		}
+		if n.Commit > 0 && p.Requests.CanStartOver() { // no timer matters any more
+			add("start-over", "viewpoint.start-over", scenario.Request, true, func(consensus.NodeID) { p.NewRuns.RestartWithSameSeed() })
+		} else if !p.Delivery.IsManual() { // otherwise the list of moves has each timer
 			add("timeout", "pop.timeout", scenario.Timeout, hasTimer, p.Actions.ExpireTimer)
 		}
-		add("request", "pop.request", scenario.Request, n.Up, p.Requests.SendWrite)
+		if !isDecision {
+			add("request", "pop.request", scenario.Request, n.Up, p.Requests.SendWrite)
+		}
 		add("offline", network, scenario.Cut, len(s.State().Nodes) > 1, p.Actions.ToggleOffline)
 		add("power", power, scenario.Crash, !s.State().Removed.Has(id), p.Actions.CrashOrRestart)
 		for _, a := range signalsFor(p, id) {

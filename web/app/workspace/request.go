@@ -45,6 +45,11 @@ func (r *Requests) SendWrite(node consensus.NodeID) {
 	r.sendWhenIdle(func(client consensus.NodeID) string { return r.exampleWrite(1, client) }, node)
 }
 
+// Propose lets an idle client ask a node to propose a value for the single decision.
+func (r *Requests) Propose(node consensus.NodeID, value string) {
+	r.sendWhenIdle(func(consensus.NodeID) string { return r.ws.Side().Run.Proposal(value) }, node)
+}
+
 // IsSingleDecision reports whether the visitor proposes values for one decision, instead of sending commands.
 func (r *Requests) IsSingleDecision() bool {
 	s := r.ws.Side()
@@ -202,34 +207,52 @@ func (r *Requests) sendFromIdleClient(command func(client consensus.NodeID) stri
 // later, so its ballot overtakes the first between the two phases. That repeats until one of them backs off.
 // If the single decision has been made, there is nothing left to duel for, so the run starts over first.
 func (r *Requests) StartDuel() {
-	isDecided := slices.ContainsFunc(r.ws.Side().State().Nodes, func(n trace.Node) bool { return n.Commit > 0 })
-	if !isDecided || !r.IsSingleDecision() || !r.ws.CanExperiment() || !r.ws.Traits().CanSimulate {
-		r.sendDuel()
-		return
-	}
-	if r.ws.NewRuns.RestartWithSameSeed(); r.ws.Player.Phase() != player.Running {
-		r.ws.Opening.Then = r.sendDuel
-	}
-}
-
-func (r *Requests) sendDuel() {
 	clients, nodes := r.duelParticipants()
 	if nodes == nil {
 		return
 	}
 	s := r.ws.Side()
+	if r.CanStartOver() && slices.ContainsFunc(s.State().Nodes, func(n trace.Node) bool { return n.Commit > 0 }) {
+		r.startOverWithDuel(clients, nodes)
+		return
+	}
 	commands := [2]string{r.exampleWrite(1, clients[0]), r.exampleWrite(2, clients[1])}
 	if s.Run.Protocol.Store == consensus.StoreRegisters { // only requests for the same key duel
 		hot := s.Run.Machine.Contended()
 		commands = [2]string{hot.ExampleWrite(1, clients[0]), hot.ExampleWrite(2, clients[1])}
 	}
 	r.ws.Player.RoundCursor() // round first, so that both requests count from the same moment
-	at, gap := r.ws.Player.T(), consensus.Time(s.Parameter(scenario.Latency)/2)
-	for n := range 2 {
-		r.ws.Actions.Act(scenario.Action{
-			At: at + consensus.Time(n)*gap, Kind: scenario.Request,
-			Node: clients[n], Peer: nodes[n], Text: commands[n],
-		})
+	for _, request := range r.duelAt(r.ws.Player.T(), clients, nodes, commands) {
+		r.ws.Actions.Act(request)
+	}
+}
+
+// CanStartOver reports whether the run is a single decision that the visitor can replace with a new one.
+func (r *Requests) CanStartOver() bool {
+	return r.IsSingleDecision() && r.ws.CanExperiment()
+}
+
+// startOverWithDuel opens a new decision with the same settings. The duel is part of its script, so it is the same run
+// wherever the nodes are, and one Undo leads back.
+func (r *Requests) startOverWithDuel(clients, nodes []consensus.NodeID) {
+	w, s := r.ws, r.ws.Side()
+	script := scenario.Script{Setup: s.Setup()}
+	w.NewRuns.keepModes(&script)
+	commands := [2]string{s.Run.Proposal(view.ExampleValue(1)), s.Run.Proposal(view.ExampleValue(2))}
+	script.Actions = append(script.Actions, r.duelAt(0, clients, nodes, commands)...)
+	w.HasPlayed = true
+	openHere := func() { w.ReplaceRuns([]string{script.String()}) }
+	if !w.loadShared(script.String(), openHere) {
+		openHere()
+	}
+}
+
+// duelAt returns the two requests of a duel that begins at a moment.
+func (r *Requests) duelAt(at consensus.Time, clients, nodes []consensus.NodeID, commands [2]string) []scenario.Action {
+	gap := consensus.Duration(r.ws.Side().Parameter(scenario.Latency) / 2)
+	return []scenario.Action{
+		{At: at, Kind: scenario.Request, Node: clients[0], Peer: nodes[0], Text: commands[0]},
+		{At: at + gap, Kind: scenario.Request, Node: clients[1], Peer: nodes[1], Text: commands[1]},
 	}
 }
 

@@ -84,6 +84,10 @@ func Headline(s *view.Scene) (situation, conclusion string) {
 		return k.say("paused"), k.say("paused.says")
 	case n.IsShuttingDown():
 		return k.say("stopping"), k.say("stopping.says")
+	case run.HidesSlots() && n.Commit > 0:
+		return k.say("decided", "value", wording.EntryLabel(run, n.At(1))), k.say("decided.says")
+	case run.HidesSlots() && n.Role == 0:
+		return k.say("undecided"), k.say("alone")
 	}
 	situation = k.say("role", "role", wording.NodeRole(run, k.moment.State, n))
 	switch missing := k.tally.Needed - k.tally.Replies.Len(); {

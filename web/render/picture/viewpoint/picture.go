@@ -50,7 +50,7 @@ func (p *Picture) Draw(l *display.List, w, h float64, s *view.Scene) {
 	}
 	d.Layer(0)
 	turns := d.conversation(int(h / 36))
-	if width := display.Clamp(w*.3, 250, 440); w >= 680 {
+	if width := display.Clamp(w*.3, 250, 440); w >= 620 { // half of a small laptop's screen is enough
 		free.W -= width + margin
 		d.drawConversation(display.Box{X: free.X + free.W + margin, Y: free.Y, W: width, H: free.H}, turns)
 	} else if h >= 380 {
@@ -137,7 +137,11 @@ func (d *drawing) drawPeers() {
 	count := float64(len(peers))
 	width := min(d.fan.W/max(count, 1), max(d.fan.H*.52, 170))
 	r := min(max(d.radius*.38, 14), width*.42)
-	top := max(d.fan.Y+2.4*d.fontSize+r, d.center.Y-4.4*d.radius)
+	tierHeight := 0.
+	if d.Run.Protocol.HasFixedTiers() {
+		tierHeight = 1.15 * d.fontSize
+	}
+	top := max(d.fan.Y+2.4*d.fontSize+tierHeight+r, d.center.Y-4.4*d.radius)
 	drop := display.Clamp(d.center.Y-top-r-3*d.fontSize, 0, max(0, d.center.Y-top)*.6)
 	for i, id := range peers {
 		column := float64(i) - (count-1)/2
@@ -171,8 +175,11 @@ func (d *drawing) drawPeers() {
 		d.Line(link, near.X, near.Y, far.X, far.Y)
 		d.Circle(disc, p, r)
 		d.write(bold(ink, max(r*.6, 11), display.Middle), p.X, p.Y+max(r*.21, 4), 1.8*r, d.Run.Name(id))
-		d.write(plain(d.Dim, d.fontSize-1, display.Middle), p.X, p.Y-r-d.fontSize*.55, width-2, status...)
-		d.write(bold(d.TextOfHue(hue), d.fontSize-1, display.Middle), p.X, p.Y-r-d.fontSize*1.7, width, belief...)
+		if tier := d.Run.Protocol.TierOf(id); tier != nil { // the node knows this from its configuration
+			d.write(plain(d.Text, d.fontSize-1, display.Middle), p.X, p.Y-r-d.fontSize*.55, width-2, d.Run.Lang.Say(tier.Name))
+		}
+		d.write(plain(d.Dim, d.fontSize-1, display.Middle), p.X, p.Y-r-tierHeight-d.fontSize*.55, width-2, status...)
+		d.write(bold(d.TextOfHue(hue), d.fontSize-1, display.Middle), p.X, p.Y-r-tierHeight-d.fontSize*1.7, width, belief...)
 		if d.drawMessage(heard, display.Lerp(far, near, .25), display.Lerp(far, near, .7), width) {
 			aside := direction.TurnRight().Times(10) // the reply passes it as a dot
 			d.drawMessage(d.last(d.mail.SentTo[id]), near.Add(aside), far.Add(aside), 0)

@@ -106,3 +106,11 @@ func TestEveryAlgorithmAtEverySize(t *testing.T) {
 		}
 	}
 }
+
+func TestPeersAreLabeledWithTheirTiers(t *testing.T) {
+	run := scenetest.Simulate(t, "engine kafka\nnodes 4\n", 100*ms)
+	drawn := scenetest.Printed(new(Picture), sceneOf(run, scenario.NodeStage(3), 100*ms))
+	if strings.Count(drawn, ">controller<") != 1 || strings.Count(drawn, ">broker<") != 2 {
+		t.Errorf("want a controller and two brokers among the peers:\n%s", drawn)
+	}
+}
