@@ -160,3 +160,12 @@ func TestAnActionInThePastOfTabsIsNotDelayed(t *testing.T) {
 	first.Acted(func() { first.Actions.CrashOrRestart(2) })
 	pagetest.Contains(t, "the recording", first.Side().Script, "at 100ms crash n2")
 }
+
+func TestATabSuggestsAValueThatNobodyHasProposed(t *testing.T) {
+	d := newDecision(t, 1, 3)
+	d.press(3, "Start over")
+	d.press(3, "Propose blue")
+	d.awaitChoice("blue")
+	d.press(1, "Other value…")
+	pagetest.Expect(t, "the suggestion", d.viewOf(1).Requests.Field().Text, "green")
+}

@@ -67,7 +67,7 @@ func (r *Requests) Begin(node consensus.NodeID) {
 		r.SendWrite(node)
 		return
 	}
-	w.Forms.Value = forms.Field{Text: view.ExampleValue(s.RequestCount() + r.WaitingCount() + 1)}
+	w.Forms.Value = forms.Field{Text: r.unusedValue()}
 	if node != consensus.None {
 		w.Popover = Popover{Kind: PopoverProposal, X: w.Popover.X, Y: w.Popover.Y, Node: node}
 		return
@@ -83,6 +83,20 @@ func (r *Requests) Begin(node consensus.NodeID) {
 			break
 		}
 	}
+}
+
+// unusedValue returns the next example value that nobody has proposed. If all are taken, they repeat.
+func (r *Requests) unusedValue() string {
+	s := r.ws.Side()
+	next := s.RequestCount() + r.WaitingCount() + 1
+	for i := range view.ExampleValues {
+		value := view.ExampleValue(next + i)
+		proposesIt := func(q view.RequestRecord) bool { return s.Run.Command(q.Client, q.Seq) == s.Run.Proposal(value) }
+		if !slices.ContainsFunc(s.Run.Index.Requests, proposesIt) {
+			return value
+		}
+	}
+	return view.ExampleValue(next)
 }
 
 // AskForCommand opens the menu of a client, preferably an idle one.
