@@ -62,29 +62,31 @@ type Verb uint8
 
 // The verbs. Every member may use Claim, Release, Rename and SetLacksLesson. Everything else is for owners.
 const (
-	Play            Verb = iota + 1 // the World runs
-	Pause                           // the World stops
-	Step                            // the World runs up to the next event that is interesting to see
-	SetPace                         // Value: virtual nanoseconds in a second of real time
-	SetSkipIdle                     // Value 1: times without messages pass quickly; 0: they do not
-	SetRights                       // Value: the Rights of all members other than owners
-	Claim                           // this member takes the seat of Node, which must be empty; Node 0: the first empty seat
-	Release                         // the seat of Node becomes empty; only its member or an owner may do this
-	GiveSeat                        // Member gets the seat of Node
-	Rename                          // this member gets the name Text
-	MakeOwner                       // Member becomes an owner too
-	End                             // the room ends for ever
-	Remove                          // Member has to leave, the relay runs their nodes, and the room is locked
-	SetLocked                       // Value 1: newcomers have to knock; 0: anybody can join, including those who are knocking
-	Admit                           // the newcomer whose Knock has the number Member joins
-	Refuse                          // that newcomer is turned away
-	ChangeCode                      // the room gets a new short code, and the old one stops working
-	ReplaceOwnerKey                 // only for the creator, who gets an OwnerKey; the old key stops working, and other owners become guests
-	SetQuestionMode                 // Value: a QuestionMode
-	AskQuestion                     // asks everybody the question of the lesson's step number Value, from 1
-	ShowStep                        // shows the text of the lesson's step number Value; the World waits for at most Millis
-	ExpectStep                      // at time Value (0: never), waits up to AnswerMillisMax for AskQuestion or ShowStep
-	SetLacksLesson                  // Value 1: this member's page could not load Room.Lesson; 0: it no longer has that problem
+	Play             Verb = iota + 1 // the World runs
+	Pause                            // the World stops
+	Step                             // the World runs up to the next event that is interesting to see
+	PauseUntilAction                 // like Pause, but the next action of an owner resumes the run
+	ResumeUnlessHeld                 // plays if an action would resume the run
+	SetPace                          // Value: virtual nanoseconds in a second of real time
+	SetSkipIdle                      // Value 1: times without messages pass quickly; 0: they do not
+	SetRights                        // Value: the Rights of all members other than owners
+	Claim                            // this member takes the seat of Node, which must be empty; Node 0: the first empty seat
+	Release                          // the seat of Node becomes empty; only its member or an owner may do this
+	GiveSeat                         // Member gets the seat of Node
+	Rename                           // this member gets the name Text
+	MakeOwner                        // Member becomes an owner too
+	End                              // the room ends for ever
+	Remove                           // Member has to leave, the relay runs their nodes, and the room is locked
+	SetLocked                        // Value 1: newcomers have to knock; 0: anybody can join, including those who are knocking
+	Admit                            // the newcomer whose Knock has the number Member joins
+	Refuse                           // that newcomer is turned away
+	ChangeCode                       // the room gets a new short code, and the old one stops working
+	ReplaceOwnerKey                  // only for the creator, who gets an OwnerKey; the old key stops working, and other owners become guests
+	SetQuestionMode                  // Value: a QuestionMode
+	AskQuestion                      // asks everybody the question of the lesson's step number Value, from 1
+	ShowStep                         // shows the text of the lesson's step number Value; the World waits for at most Millis
+	ExpectStep                       // at time Value (0: never), waits up to AnswerMillisMax for AskQuestion or ShowStep
+	SetLacksLesson                   // Value 1: this member's page could not load Room.Lesson; 0: it no longer has that problem
 	verbEnd
 )
 

@@ -144,7 +144,7 @@ func (r *Room) resendRun() {
 			c.eventsSent, c.textsSent, c.actionsSent = 0, 0, 0
 			c.headVersion = 0
 			c.lastActAt = r.replayUntil // a click in the past sends a Load, and then its action
-			r.sendReplies(c) // their events will never come, but each request needs its answer
+			r.sendReplies(c)            // their events will never come, but each request needs its answer
 			r.sendSetup(c)
 		}
 	}

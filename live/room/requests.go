@@ -40,6 +40,16 @@ func (r *Room) handleOwnerConduct(now RealTime, sender *member, request *frame.C
 	switch request.Verb {
 	case frame.Play, frame.Pause, frame.Step:
 		return r.controlTime(request.Verb)
+	case frame.PauseUntilAction:
+		if r.state == frame.Playing {
+			err := r.controlTime(frame.Pause)
+			r.awaitsAction = true
+			return err
+		}
+	case frame.ResumeUnlessHeld:
+		if r.awaitsAction {
+			return r.controlTime(frame.Play)
+		}
 	case frame.SetPace:
 		if request.Value < PaceMin || request.Value > PaceMax {
 			return phrase.Errorf("the speed must be between 0.001 and 100 times real time, not {1} ns per second",

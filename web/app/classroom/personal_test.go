@@ -23,7 +23,7 @@ func inTabs(t *testing.T) (b *pagetest.Browser, first, node *pagetest.Visitor) {
 	first = b.Tabs[0]
 	first.Acted(func() { first.Actions.CrashOrRestart(1) })
 	first.Acted(func() { first.Classroom.OpenNode(3) })
-	first.Acted(first.Pause)
+	first.Acted(first.TogglePlay)
 	return b, first, b.Tabs[1]
 }
 

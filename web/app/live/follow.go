@@ -209,6 +209,24 @@ func (r *Room) Toggle() {
 	}
 }
 
+// PauseUntilAction pauses an owner's room until the next action. In the past, it pauses only this viewer.
+func (r *Room) PauseUntilAction() {
+	if r.showsPast {
+		r.player.PauseUntilAction()
+	} else if r.IsConnected() {
+		r.sendAsOwner(frame.Conduct{Verb: frame.PauseUntilAction})
+	}
+}
+
+// ResumeUnlessHeld plays an owner's room, unless it was paused on purpose.
+func (r *Room) ResumeUnlessHeld() {
+	if r.showsPast {
+		r.player.Play()
+	} else if r.IsConnected() && r.Status.State == frame.Paused {
+		r.sendAsOwner(frame.Conduct{Verb: frame.ResumeUnlessHeld})
+	}
+}
+
 // SetSpeed sets the speed of the room. While the viewer watches the past, it sets only their own speed.
 func (r *Room) SetSpeed(s playback.Speed) {
 	if r.showsPast {

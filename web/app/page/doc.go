@@ -13,12 +13,13 @@
 //
 //	page.go          the parts, and the routing of frames and time
 //	redraw.go        what needs to be drawn again
-//	address.go       routing of addresses, and Back
+//	address.go       routing of addresses
+//	history.go       Back and Forward
 //	key.go           the keyboard
 //	command.go       the commands of the Tools menu and the search
 //	card.go          the buttons of the card, which a lesson, a room or practice fills
 //	scene.go         what the pictures show
 //	figure.go        captions and pseudocode in a figure
 //	alarm.go         the notice of a violated invariant
-//	whatif.go     the offer to replay a run that went wrong
+//	whatif.go        the offer to replay a run that went wrong
 package page

@@ -295,6 +295,9 @@ const idleKey = "notice.quiet"
 // ResumeUnlessHeld plays the run unless it is held. Call it after an action, so that the visitor sees the effect.
 func (p *Player) ResumeUnlessHeld() { p.playing = !p.isHeld }
 
+// PauseUntilAction pauses the run without holding it, as a dialog does.
+func (p *Player) PauseUntilAction() { p.playing = false }
+
 // IsHeld reports whether the run was paused on purpose: by Pause, Toggle or a step. A run that opened paused, or stopped by
 // itself, is not held.
 func (p *Player) IsHeld() bool { return p.isHeld }

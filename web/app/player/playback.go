@@ -19,6 +19,8 @@ type Playback interface {
 	JumpToEvent(side, i int)
 	Step(n int) // moves by n steps, back when n is negative
 	Toggle()    // play or pause
+	PauseUntilAction()
+	ResumeUnlessHeld()
 	SetSpeed(s playback.Speed)
 	SetSkipQuietTime(on bool)
 }

@@ -86,20 +86,18 @@ func (w *Workspace) ToggleShareRun() {
 // ShareSide fills the dialog with the run of a side. A link holds one run, so in a comparison the visitor chooses.
 func (w *Workspace) ShareSide(s *player.Side) {
 	w.Share.SideIndex, w.Share.Stage = s.Number, w.Stage(s)
-	w.Share.OpenForRun(w.End(), w.Store.showsOwnRun())
+	w.Share.OpenForRun(w.ShownVersion().Goal.Frontier, w.Store.showsOwnRun())
 }
 
 // SetRunTitle sets the title that was typed, and makes the link again.
-func (w *Workspace) SetRunTitle(text string) { w.Share.SetTitle(text, w.End(), w.Store.showsOwnRun()) }
+func (w *Workspace) SetRunTitle(text string) {
+	w.Share.SetTitle(text, w.ShownVersion().Goal.Frontier, w.Store.showsOwnRun())
+}
 
 // Pause pauses the run until the next action, if the visitor owns it.
 func (w *Workspace) Pause() {
-	wasHeld := w.Player.IsHeld()
 	if w.Player.IsPlaying() && w.Traits().CanEdit {
-		w.TogglePlay()
-	}
-	if !wasHeld && w.Player.IsHeld() {
-		w.Player.SetPlaying(false)
+		w.PauseUntilAction()
 	}
 }
 

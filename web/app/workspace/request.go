@@ -154,9 +154,7 @@ func (r *Requests) sendWhenIdle(command func(client consensus.NodeID) string, no
 	}
 	r.pendingSends = append(r.pendingSends, send)
 	r.notBefore = w.Player.T()
-	if w.Traits().CanSimulate {
-		w.Player.ResumeUnlessHeld() // no client becomes idle while time stands still
-	}
+	w.ResumeUnlessHeld() // no client becomes idle while time stands still
 	if len(r.pendingSends) == 1 && !r.hasIdleClient() {
 		w.Player.Notify(player.Notice{Kind: player.NoticeInfo, Text: texts.Get("notice.request-waits")})
 	}

@@ -30,8 +30,7 @@ func DefaultVersion() Version {
 
 // ShownVersion returns the runs that are open, at the moment that is shown or about to be shown.
 func (w *Workspace) ShownVersion() Version {
-	goal := w.Player.CurrentGoal(w.Player.IsPlaying())
-	goal.Held = w.Player.IsHeld()
+	goal := &player.Goal{Cursor: w.Player.T(), Frontier: w.End(), Playing: w.Player.IsPlaying(), Held: w.Player.IsHeld()}
 	if w.Player.Phase() != player.Running && w.Player.Goal != nil {
 		*goal = *w.Player.Goal
 	}
