@@ -53,7 +53,7 @@ func (d decision) press(id consensus.NodeID, label string) {
 	p.Acted(buttons[i].Do)
 }
 
-// awaitChoice waits until all clients have their answers, and N1 and N3 say that a value is chosen.
+// awaitChoice waits until all clients have their answers, and N1 and N2 say that a value is chosen.
 func (d decision) awaitChoice(value string) {
 	d.t.Helper()
 	knows := func(id consensus.NodeID) bool {
@@ -63,7 +63,7 @@ func (d decision) awaitChoice(value string) {
 	}
 	for range 60 {
 		d.Wait(consensus.Second)
-		if knows(1) && knows(3) {
+		if knows(1) && knows(2) {
 			return
 		}
 	}
@@ -90,7 +90,7 @@ func TestPaxosRecordsTheSameActionsWithAndWithoutTabs(t *testing.T) {
 		red       = "at 0s request c1 via n1: propose 1 red"
 		blue      = "at 5ms request c2 via n2: propose 1 blue"
 	)
-	for name, nodes := range map[string][]consensus.NodeID{"one tab": nil, "three tabs": {1, 3}} {
+	for name, nodes := range map[string][]consensus.NodeID{"one tab": nil, "three tabs": {1, 2}} {
 		t.Run(name, func(t *testing.T) {
 			d := newDecision(t, nodes...)
 			first := d.Tabs[0]
@@ -105,22 +105,22 @@ func TestPaxosRecordsTheSameActionsWithAndWithoutTabs(t *testing.T) {
 				d.awaitChoice("blue")
 				d.expectActions(red, blue)
 
-				d.press(3, startOver)
+				d.press(2, startOver)
 				first.Acted(first.Toggle)
 				d.press(1, "Propose red")
 				d.Wait(consensus.Second)
-				d.press(3, "Propose blue")
+				d.press(2, "Propose blue")
 				first.Acted(first.Toggle)
 				d.awaitChoice("blue")
-				d.expectActions(red, "at 0s request c2 via n3: propose 1 blue")
+				d.expectActions(red, "at 0s request c2 via n2: propose 1 blue")
 
 				d.press(1, startOver)
-				d.press(3, "Other value…")
-				p := d.viewOf(3)
+				d.press(2, "Other value…")
+				p := d.viewOf(2)
 				p.Requests.Field().Edit("tea")
 				p.Acted(p.Requests.Submit)
 				d.awaitChoice("tea")
-				d.expectActions("at 0s request c1 via n3: propose 1 tea")
+				d.expectActions("at 0s request c1 via n2: propose 1 tea")
 			}
 			d.Wait(60 * consensus.Second)
 			if first.Player.T() > 5*consensus.Second {
@@ -131,14 +131,14 @@ func TestPaxosRecordsTheSameActionsWithAndWithoutTabs(t *testing.T) {
 }
 
 func TestAnActionAfterUndoResumesTabsUnlessTheyWerePaused(t *testing.T) {
-	d := newDecision(t, 1, 3)
+	d := newDecision(t, 1, 2)
 	first := d.Tabs[0]
 	d.press(1, "Start over")
-	d.press(3, "Propose blue")
+	d.press(2, "Propose blue")
 	d.awaitChoice("blue")
-	d.press(3, "Propose blue")
-	d.press(3, "Undo")
-	d.press(3, "Undo")
+	d.press(2, "Propose blue")
+	d.press(2, "Undo")
+	d.press(2, "Undo")
 	d.Wait(consensus.Second)
 	pagetest.Expect(t, "the state", d.viewOf(1).Screen().Bar.StatusText, "Paused in all tabs.")
 	d.press(1, "Propose red")
@@ -162,9 +162,9 @@ func TestAnActionInThePastOfTabsIsNotDelayed(t *testing.T) {
 }
 
 func TestATabSuggestsAValueThatNobodyHasProposed(t *testing.T) {
-	d := newDecision(t, 1, 3)
-	d.press(3, "Start over")
-	d.press(3, "Propose blue")
+	d := newDecision(t, 1, 2)
+	d.press(2, "Start over")
+	d.press(2, "Propose blue")
 	d.awaitChoice("blue")
 	d.press(1, "Other value…")
 	pagetest.Expect(t, "the suggestion", d.viewOf(1).Requests.Field().Text, "green")

@@ -25,11 +25,7 @@ func (c *Screen) adaptToViewpoint(p *page.Page, id consensus.NodeID) {
 	if isDecision {
 		mainButton = "request"
 	}
-	// Each node suggests its own value. Counting backward from N1 gives the last node blue, as in the opening duel.
-	value := view.ExampleValue(1)
-	if id > 1 {
-		value = view.ExampleValue(2 + max(0, len(s.State().Nodes)-int(id)))
-	}
+	value := view.ExampleValue(int(id)) // the first two tabs propose red and blue, as in "Start a duel"
 	add := func(name, key string, kind scenario.ActionKind, applies bool, do func(consensus.NodeID)) {
 		b := widget.Button{Name: name, Label: texts.Get(key, "node", id.String(), "value", value), Do: func() { do(id) }}
 		if !applies {
