@@ -33,11 +33,15 @@ type skip struct {
 	nextSearch consensus.Time // searching for a beat is pointless before this time
 }
 
-// skipsToBeats reports whether the room fast-forwards through heartbeats. The tabs that a person opens for nodes are all
-// owners. A fast run has nothing to gain.
+// isPlayground reports whether one person uses the room, outside a lesson. The tabs that a person opens for nodes are all
+// owners.
+func (r *Room) isPlayground() bool {
+	return r.lesson == "" && !slices.ContainsFunc(r.members, func(m *member) bool { return !m.isOwner })
+}
+
+// skipsToBeats reports whether the room fast-forwards through heartbeats. A fast run has nothing to gain.
 func (r *Room) skipsToBeats() bool {
-	return r.skipsIdle && r.lesson == "" && r.pace < uint64(consensus.Second/skipSlowdown) &&
-		!slices.ContainsFunc(r.members, func(m *member) bool { return !m.isOwner })
+	return r.skipsIdle && r.pace < uint64(consensus.Second/skipSlowdown) && r.isPlayground()
 }
 
 // planSkip starts a skip if the World is in a quiet stretch.
@@ -50,7 +54,7 @@ func (r *Room) planSkip() {
 	if r.world.InFlightCount() == 0 {
 		end, _ = r.world.NextStepTime()
 	}
-	if toBeats && r.restsUntil(end) {
+	if r.isPlayground() && r.restsUntil(end) {
 		return
 	}
 	if toBeats && now >= r.skip.nextSearch && r.world.HeldBytes() <= searchBytesMax {

@@ -169,3 +169,14 @@ func TestATabSuggestsAValueThatNobodyHasProposed(t *testing.T) {
 	d.press(1, "Other value…")
 	pagetest.Expect(t, "the suggestion", d.viewOf(1).Requests.Field().Text, "green")
 }
+
+func TestTabsRestAfterADecisionAtAHighSpeed(t *testing.T) {
+	const thirdOfRealTime playback.Speed = 10
+	d := newDecision(t, 1, 2)
+	first := d.Tabs[0]
+	first.Acted(func() { first.SetSpeed(thirdOfRealTime) })
+	d.Wait(10 * consensus.Second)
+	if now := first.Player.T(); now < 2*consensus.Second || now > 5*consensus.Second {
+		t.Errorf("the run is at %s, want about a third of 10 s", first.Moment())
+	}
+}
