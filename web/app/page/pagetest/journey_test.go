@@ -252,13 +252,14 @@ func (j *journey) followLink() {
 	j.await("the shared run", func(s *player.Side) bool { return s.RequestCount() == requests })
 }
 
-// embed continues as the reader of a figure of the run, after it has played to its author's stop.
+// embed continues as the reader of a figure of the run, shortly before its author's stop.
 func (j *journey) embed() {
 	j.press("share")
 	until := strconv.Itoa(int(j.Player.T()/ms)) + "ms"
 	figure := FrameOf(j.T, j.Share.Link.Code, snippet.Look{Mode: "play", Until: until})
 	figure.Do("play", "")
 	figure.PlayTo()
+	figure.JumpTo(figure.Player.T() - ms) // the stop lies ahead of the first action
 	j.Visitor, j.browser.Tabs = figure.Visitor, []*Visitor{figure.Visitor}
 }
 
