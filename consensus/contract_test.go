@@ -97,7 +97,8 @@ func TestEffectsReuseTheirMemory(t *testing.T) {
 func TestResetForgetsTheDataOfMessages(t *testing.T) {
 	var fx consensus.Effects
 	fx.Send(consensus.Message{To: 1}, []byte("data"))
-	if fx.Reset(); fx.Messages[:1][0].Data != nil {
+	fx.Reset()
+	if fx.Messages[:1][0].Data != nil {
 		t.Error("the array of messages still refers to the data")
 	}
 }
@@ -148,7 +149,8 @@ func TestFireAndTimers(t *testing.T) {
 		t.Errorf("got %v", out.Notes)
 	}
 	out.Failure.Kind = consensus.Trapped
-	if out.Reset(); out.Failure.Kind != consensus.NoFailure {
+	out.Reset()
+	if out.Failure.Kind != consensus.NoFailure {
 		t.Error("a failure outlasts its step")
 	}
 	out.SetTimer(1, 50)

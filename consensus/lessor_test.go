@@ -47,7 +47,8 @@ func TestEachDeadlinePassesAtItsTime(t *testing.T) {
 			clone := l.Clone()
 			clone.HandleTimer(m, 1, now, new(consensus.Effects)) // this must not change the original
 			for _, q := range l.HandleTimer(m, 1, now, &out) {
-				if m.Apply(q.Command); due[q.Seq] != now || !slices.ContainsFunc(out.SelfProposed, func(own consensus.Request) bool { return own.Seq == q.Seq }) {
+				m.Apply(q.Command)
+				if due[q.Seq] != now || !slices.ContainsFunc(out.SelfProposed, func(own consensus.Request) bool { return own.Seq == q.Seq }) {
 					t.Fatalf("at %v, %q passes; it is due at %v", now, q.Command, due[q.Seq])
 				}
 				passed++

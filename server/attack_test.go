@@ -348,7 +348,8 @@ func (h *honest) responses(t *testing.T, length time.Duration) time.Duration {
 		for i := range h.bots {
 			ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 			_, err := h.bots[i].WaitUntil(ctx, func(v *bot.View) bool { return h.acted(v) == h.acts })
-			if cancel(); err != nil {
+			cancel()
+			if err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -141,7 +141,8 @@ var attackers = [...]struct {
 		for range 30 {
 			s.ask(frame.ActLine{Text: "partition " + strings.Repeat("n1 | ", 3000) + "n1"})
 		}
-		if s.rest(ctx, 2*time.Second); s.ws != nil {
+		s.rest(ctx, 2*time.Second)
+		if s.ws != nil {
 			_ = s.ws.CloseNow()
 		}
 	}},

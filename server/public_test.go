@@ -203,7 +203,8 @@ func TestOnlyRealHostsAreServed(t *testing.T) {
 		strings.Repeat("a", 300): false, "a'b": false, "\u2068": false,
 	} {
 		w := httptest.NewRecorder()
-		if h.ServeHTTP(w, &http.Request{Host: host, URL: new(url.URL)}); (w.Code == http.StatusNotFound) != isReal {
+		h.ServeHTTP(w, &http.Request{Host: host, URL: new(url.URL)})
+		if (w.Code == http.StatusNotFound) != isReal {
 			t.Errorf("%q gets the status %d", host, w.Code)
 		}
 	}

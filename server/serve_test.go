@@ -228,7 +228,8 @@ func TestTheConfigReachesTheRooms(t *testing.T) {
 		for _, c := range [][2]string{{"https://stranger.example", "Cross-site"}, {o.SiteURL, created}, {"https://friend.example", o.SiteURL + "/r/"}, {o.SiteURL, "too many attempts"}} {
 			w, r := httptest.NewRecorder(), httptest.NewRequest("POST", "/rooms", strings.NewReader("nodes 1"))
 			r.Header.Set("Origin", c[0])
-			if site.Handler(pages, h).ServeHTTP(w, r); !strings.Contains(w.Body.String(), c[1]) {
+			site.Handler(pages, h).ServeHTTP(w, r)
+			if !strings.Contains(w.Body.String(), c[1]) {
 				t.Errorf("a page of %s gets %s, want %s", c[0], w.Body, c[1])
 			}
 		}

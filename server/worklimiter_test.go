@@ -38,7 +38,8 @@ func TestWork(t *testing.T) {
 		if wait := work(requestFrom("192.0.2.2"), func() {}); wait > 0 {
 			t.Errorf("another visitor is refused for %s", wait)
 		}
-		if all.Wait(); done.Load() < 10 || done.Load() > 10+2*slots {
+		all.Wait()
+		if done.Load() < 10 || done.Load() > 10+2*slots {
 			t.Errorf("%d requests of a second each were served", done.Load())
 		}
 		time.Sleep(time.Minute)

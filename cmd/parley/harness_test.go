@@ -107,7 +107,8 @@ func TestExtendedCourseVariantsPass(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			l := newVariant(t, c.replacements...)
 			module := l["go.mod"]
-			if delete(l, "go.mod"); c.goMod != "" {
+			delete(l, "go.mod")
+			if c.goMod != "" {
 				l[c.goMod] = module
 			}
 			want := map[string]string{"A": `Elections +passed`, "B": `Figure 7 +passed`}[c.part]

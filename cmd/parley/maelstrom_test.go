@@ -172,7 +172,8 @@ func TestMaelstromServesTheRun(t *testing.T) {
 		stdout.Close()
 	}()
 	defer func() {
-		if interrupt(); <-status != statusViolated {
+		interrupt()
+		if <-status != statusViolated {
 			t.Error("the wrong answer has not decided the exit status")
 		}
 	}()

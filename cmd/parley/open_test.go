@@ -96,7 +96,8 @@ func TestOpenServesATraceWhileItGrows(t *testing.T) {
 	first, _ := bufio.NewReader(printed).ReadString('\n')
 	go io.Copy(io.Discard, printed)
 	defer func() {
-		if stop(); <-status != statusOK {
+		stop()
+		if <-status != statusOK {
 			t.Error("parley open has failed")
 		}
 	}()

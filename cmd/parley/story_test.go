@@ -98,7 +98,8 @@ func TestExtendedJudgeBuildsTheSkeleton(t *testing.T) {
 	parley("", "new", "engine", ".")
 	parley("", "run", "-engine", ".", "-for", "1s").mustMatch(t, statusOK, "recovery: has a leader, but requests were not checked")
 	r := parley("", "judge", ".")
-	if r.mustMatch(t, statusViolated, "Elections +passed", "Build the log next"); strings.Contains(r.stdout, "-part") {
+	r.mustMatch(t, statusViolated, "Elections +passed", "Build the log next")
+	if strings.Contains(r.stdout, "-part") {
 		t.Errorf("a skeleton has no parts:\n%s", r.stdout)
 	}
 	if err := os.WriteFile("typo.go", []byte("package main\nvar _ = typo\n"), 0o644); err != nil {

@@ -15,7 +15,8 @@ func restartAndPromise(disk []byte, round consensus.Term) (after []byte, promise
 	var out consensus.Effects
 	for _, in := range []consensus.Input{{Kind: consensus.InputStart, Disk: disk}, {Kind: consensus.InputMessage, Message: prepare}} {
 		out = consensus.Effects{}
-		if n.Step(&in, &out); out.Replace {
+		n.Step(&in, &out)
+		if out.Replace {
 			disk = nil
 		}
 		disk = slices.Concat(disk, out.Write)

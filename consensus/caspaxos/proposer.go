@@ -177,7 +177,8 @@ func (n *node) countPromise(p *proposal, from consensus.NodeID, report *body, ou
 	}
 	// A prepare that was resent for a later request must not revive an expired one. Rejecting that any sooner would make
 	// its client stay with a node that may be cut off.
-	if p.rejectExpired(p.sentAt, out); len(p.requests) > 0 {
+	p.rejectExpired(p.sentAt, out)
+	if len(p.requests) > 0 {
 		n.propose(p, out)
 	}
 }
@@ -216,7 +217,8 @@ func (n *node) propose(p *proposal, out *consensus.Effects) {
 }
 
 func (n *node) countAcceptance(p *proposal, from consensus.NodeID, out *consensus.Effects) {
-	if p.granted.Add(from); p.granted.Len() >= n.majority() {
+	p.granted.Add(from)
+	if p.granted.Len() >= n.majority() {
 		p.fire(ruleChosen, 0, uint32(p.granted.Len()), out)
 		n.respond(p, out)
 	}
@@ -240,7 +242,8 @@ func (n *node) abandonBallot(p *proposal, out *consensus.Effects) {
 		p.fire(ruleNoBlindRetry, blindRetryOff, 0, out)
 	default:
 		p.fire(ruleNoBlindRetry, blindRetryAvoided, 0, out)
-		if p.reply(consensus.StatusUnknown, nil, out); len(p.requests) == 0 {
+		p.reply(consensus.StatusUnknown, nil, out)
+		if len(p.requests) == 0 {
 			return
 		}
 	}

@@ -78,7 +78,8 @@ func reportsOf(t *testing.T, lines string) string {
 	var writes trace.Writes
 	_, events := w.Drain()
 	for _, e := range events {
-		if writes.Observe(&e, w.Machine(), w.Text); e.Kind == trace.Account {
+		writes.Observe(&e, w.Machine(), w.Text)
+		if e.Kind == trace.Account {
 			reports = append(reports, e.Fate().String())
 		} else if e.Kind == trace.Violation && w.Protocol().Invariants[e.Invariant()].Kind != consensus.OnePrimary {
 			reports = append(reports, w.Protocol().Invariants[e.Invariant()].ID)
@@ -114,7 +115,8 @@ func TestTheAccountAgreesWithANaiveOne(t *testing.T) {
 					total[w.fate]++
 				}
 			}
-			if t.Logf("%v: %v", trace.FateNames, total); total[trace.FateLost] == 0 || total[trace.FateUncertain] > total[trace.FateLost]/2 {
+			t.Logf("%v: %v", trace.FateNames, total)
+			if total[trace.FateLost] == 0 || total[trace.FateUncertain] > total[trace.FateLost]/2 {
 				t.Error("these runs prove little")
 			}
 		})
@@ -158,7 +160,8 @@ func lossyRun(t *testing.T, p *consensus.Protocol, seed uint64, isHarsh bool) sc
 	outage, wipes := calm/3+consensus.Time(r.Below(int64(calm/2))), !p.VolatileLog || r.Below(3) == 0
 	for _, id := range consensus.FirstNodes(s.Setup.Nodes).Members() {
 		if at := outage + consensus.Time(r.Below(int64(20*ms))); isHarsh && p.HasDuty(id, consensus.Stores) && r.Below(4) > 0 {
-			if add(at, scenario.Crash, id); wipes {
+			add(at, scenario.Crash, id)
+			if wipes {
 				add(at, scenario.Wipe, id)
 			}
 			add(at+consensus.Time(r.Below(int64(100*ms))), scenario.Restart, id)

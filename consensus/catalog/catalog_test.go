@@ -77,7 +77,8 @@ func TestEveryAlgorithmRuns(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if w.RunUntil(consensus.Second, 0); w.EventCount() < 100 {
+			w.RunUntil(consensus.Second, 0)
+			if w.EventCount() < 100 {
 				t.Errorf("%s with %s: %d events in a second", p.Name, m.Name, w.EventCount())
 			}
 		}

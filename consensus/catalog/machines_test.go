@@ -37,7 +37,8 @@ func TestMachinesDescribeThemselves(t *testing.T) {
 		own := m.New()
 		for n := 1; n <= 4; n++ {
 			before := own.Inspect()
-			if own.Apply([]byte(i.MemberWrite(n, "ada"))); slices.Equal(before, own.Inspect()) && i.Name != "lock" {
+			own.Apply([]byte(i.MemberWrite(n, "ada")))
+			if slices.Equal(before, own.Inspect()) && i.Name != "lock" {
 				t.Errorf("%s: %q changes nothing", i.Name, i.MemberWrite(n, "ada"))
 			}
 		}

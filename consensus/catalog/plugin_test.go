@@ -53,7 +53,8 @@ func TestTheLastTwoFilesThatWereFoundStayCompiled(t *testing.T) {
 	use("y")
 	r.compiled = 0
 	for i, name := range strings.Fields("a a b a c b a c b") {
-		if use(name); r.compiled != []int{1, 1, 2, 2, 3, 3, 4, 4, 5}[i] {
+		use(name)
+		if r.compiled != []int{1, 1, 2, 2, 3, 3, 4, 4, 5}[i] {
 			t.Fatalf("after use %d, of %s, %d files were compiled", i, name, r.compiled)
 		}
 	}

@@ -60,7 +60,8 @@ func checkShutdown(t *testing.T, script string, want trace.Exit) {
 	w.RunUntil(consensus.Second, 0)
 	clone, end := w.Clone(), 2*consensus.Second+w.Protocol().StopLimit
 	w.RunUntil(end, 0)
-	if clone.RunUntil(end, 0); clone.Digest() != w.Digest() {
+	clone.RunUntil(end, 0)
+	if clone.Digest() != w.Digest() {
 		t.Errorf("%q: a clone from the middle of the shutdown continues differently", script)
 	}
 	var exits []trace.Exit

@@ -139,7 +139,8 @@ func TestReadingAStoredValueIsLinearizable(t *testing.T) {
 		w.RunUntil(consensus.Second, 0)
 		_, events := w.Drain()
 		for i, e := range events {
-			if monitor.Observe(&e, uint32(i)); e.Kind == trace.Response {
+			monitor.Observe(&e, uint32(i))
+			if e.Kind == trace.Response {
 				response = w.Text(e.TextID())
 			}
 		}

@@ -309,7 +309,8 @@ func (a *Account) judge(out func(trace.Event)) {
 		if fate == w.fate {
 			continue
 		}
-		if a.setFate(w, fate, out); fate == trace.FateLost {
+		a.setFate(w, fate, out)
+		if fate == trace.FateLost {
 			var cause LossCause
 			if canExplain {
 				cause = explainer.explainLoss(w.request, int(w.failures))

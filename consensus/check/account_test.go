@@ -24,7 +24,8 @@ func TestAWriteIsLostWithItsLastDuplicate(t *testing.T) {
 		isLost := false
 		report := func(e trace.Event) { isLost = e.Fate() == trace.FateLost }
 		a.Observe(&events[i], report)
-		if a.EndStep(1, report); isLost != (i == len(events)-1) {
+		a.EndStep(1, report)
+		if isLost != (i == len(events)-1) {
 			t.Errorf("after event %d, lost is %v", i, isLost)
 		}
 	}

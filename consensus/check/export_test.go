@@ -10,7 +10,8 @@ type LosingAtOnce struct{ *InSync }
 
 func (c LosingAtOnce) Observe(e *trace.Event, out func(trace.Event)) {
 	wasAbandoned := c.writeOf(consensus.ClientFirst, 1).isAbandoned
-	if c.InSync.Observe(e, out); !wasAbandoned && c.writeOf(consensus.ClientFirst, 1).isAbandoned {
+	c.InSync.Observe(e, out)
+	if !wasAbandoned && c.writeOf(consensus.ClientFirst, 1).isAbandoned {
 		cause := c.explainLoss(request{1, consensus.ClientFirst}, 0)
 		c.report(cause.invariant(), trace.Event{Node: c.leader, D: uint32(cause)}, out)
 	}

@@ -81,7 +81,8 @@ func (a *Account) observeNode(n *holder, e *trace.Event) {
 	case trace.Crash:
 		n.isLeader, n.follows, n.applied = false, consensus.None, 0
 		a.releaseOrphans(e.Node)
-		if a.observeDisk(n, e); a.protocol.VolatileLog || !a.protocol.HasDuty(e.Node, consensus.Stores) {
+		a.observeDisk(n, e)
+		if a.protocol.VolatileLog || !a.protocol.HasDuty(e.Node, consensus.Stores) {
 			a.truncate(e.Node, n.flushed, true)
 		}
 	case trace.Wipe, trace.Removed:
@@ -173,7 +174,8 @@ func (a *Account) store(node consensus.NodeID, i consensus.Index, id writeID) {
 	if n.cells.get(i).write == id {
 		return
 	}
-	if a.drop(node, i); id == 0 {
+	a.drop(node, i)
+	if id == 0 {
 		return
 	}
 	w, c := a.write(id), cell{write: id}
@@ -226,7 +228,8 @@ func (a *Account) drop(node consensus.NodeID, i consensus.Index) *clientWrite {
 // release removes one of a node's copies of a write.
 func (a *Account) release(node consensus.NodeID, id writeID) {
 	n, w := a.node(node), a.write(id)
-	if a.noteDropped(node, id, w); n.duplicates.get(id) > 0 {
+	a.noteDropped(node, id, w)
+	if n.duplicates.get(id) > 0 {
 		*n.duplicates.writable(a.vectorOwner, id)--
 	} else {
 		w.holders.Remove(node)

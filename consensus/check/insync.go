@@ -159,7 +159,8 @@ func (c *InSync) update(n *replica, e *trace.Event) {
 		c.truncate(e.Node, e.Index()-1)
 		*n.log.writable(c.vectorOwner, e.Index()), n.lastIndex = entryOf(e), e.Index()
 		if w := c.writeOf(e.Peer, e.Seq()); w != nil {
-			if w.loggedBy.Add(e.Node); w.term == 0 || e.Term < w.term && !w.isAcknowledged {
+			w.loggedBy.Add(e.Node)
+			if w.term == 0 || e.Term < w.term && !w.isAcknowledged {
 				w.term = e.Term
 			}
 		}

@@ -46,10 +46,12 @@ func TestMonitored(t *testing.T) {
 		for i := range c.before {
 			m.Observe(&c.before[i], report)
 		}
-		if m.Clone().Observe(&c.legal, report); len(got) > 0 {
+		m.Clone().Observe(&c.legal, report)
+		if len(got) > 0 {
 			t.Errorf("%s: a legal run breaks %v", c.want, got)
 		}
-		if m.Clone().Observe(&c.illegal, report); !slices.Equal(got, []consensus.InvariantKind{c.want}) {
+		m.Clone().Observe(&c.illegal, report)
+		if !slices.Equal(got, []consensus.InvariantKind{c.want}) {
 			t.Errorf("got %v, want %s", got, c.want)
 		}
 	}

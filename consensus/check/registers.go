@@ -49,7 +49,8 @@ func (r *Registers) Observe(e *trace.Event, out func(trace.Event)) {
 	}
 	v := values.writable(r.vectorOwner, round)
 	v.base = e.BaseBallot()
-	if v.acceptedBy.Add(e.Node); v.acceptedBy.Len() != len(r.values)/2+1 {
+	v.acceptedBy.Add(e.Node)
+	if v.acceptedBy.Len() != len(r.values)/2+1 {
 		return
 	}
 	// The newest chosen value is derived from all other chosen ones, so it is enough to compare with that.

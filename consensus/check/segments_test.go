@@ -26,10 +26,12 @@ func TestFinalizedSegmentsMustMatch(t *testing.T) {
 		}
 		note(trace.Entry, 4, "abc")
 		note(trace.Chosen, 4, "abc")
-		if note(trace.Entry, 5, c.second); c.isFinalized {
+		note(trace.Entry, 5, c.second)
+		if c.isFinalized {
 			note(trace.Chosen, 5, c.second)
 		}
-		if note(trace.Send, 5, "."); got != c.differsAt {
+		note(trace.Send, 5, ".")
+		if got != c.differsAt {
 			t.Errorf("%+v: a difference is reported at %d", c, got)
 		}
 	}

@@ -379,7 +379,8 @@ func (o *slotOracle) observe(e *trace.Event) (broken []string) {
 		var before, after consensus.NodeSet // the acceptors of this proposal
 		for i, x := range o.entries {
 			if !x.WasLearned() && x.A == e.A && x.Term == e.Term && same(x, *e) {
-				if after.Add(x.Node); i < len(o.entries)-1 {
+				after.Add(x.Node)
+				if i < len(o.entries)-1 {
 					before.Add(x.Node)
 				}
 			}

@@ -161,7 +161,8 @@ func TestStrangersAreIgnored(t *testing.T) {
 			"an unknown kind":         {From: 2, To: 1, Kind: 99, Term: b(1, 2)},
 		} {
 			before := h.count(1, ruleMalformed, 0)
-			if h.put(m); h.count(1, ruleMalformed, 0) != before+1 || len(h.mail) != 0 || h.state(1).Term != 0 {
+			h.put(m)
+			if h.count(1, ruleMalformed, 0) != before+1 || len(h.mail) != 0 || h.state(1).Term != 0 {
 				t.Errorf("%s, %s: was not ignored", alg.Protocol.Name, name)
 			}
 		}

@@ -401,13 +401,15 @@ func TestRepliesThatSayNothingNewChangeNothing(t *testing.T) {
 			"a nack without a higher ballot":     nackMsg(3, 1, b(2, 1), 1, b(2, 1), 2),
 			"an acceptance in an unused slot":    acceptedMsg(3, 1, b(2, 1), 2),
 		} {
-			if h.put(m); fieldsText(h.state(1).Fields) != before || h.count(1, ruleChosen, chosenCounted) != 1 {
+			h.put(m)
+			if fieldsText(h.state(1).Fields) != before || h.count(1, ruleChosen, chosenCounted) != 1 {
 				t.Errorf("%s: %s changes N1 to:%s", alg.Protocol.Name, name, fieldsText(h.state(1).Fields))
 			}
 		}
 		h.put(nackMsg(3, 1, b(2, 2), 1, b(1, 1), 1)) // about an earlier ballot
 		h.phase2(1, 4)
-		if h.wantReply(1, consensus.StatusDone, "1"); h.count(1, ruleNack, nackReceived) > 0 {
+		h.wantReply(1, consensus.StatusDone, "1")
+		if h.count(1, ruleNack, nackReceived) > 0 {
 			t.Errorf("%s: N1 has given up its ballot", alg.Protocol.Name)
 		}
 	}

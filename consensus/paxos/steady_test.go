@@ -184,7 +184,8 @@ func TestManyPendingCommandsNeedLittleStack(t *testing.T) {
 	for id := range uint32(3000) {
 		s.queueExpiries([]consensus.Request{{Client: consensus.Clock, Seq: id + 1, Command: []byte("expire 1")}})
 	}
-	if s.executeAndPropose(new(consensus.Effects)); len(s.pendingRequests) > 0 || s.commit != 3000 {
+	s.executeAndPropose(new(consensus.Effects))
+	if len(s.pendingRequests) > 0 || s.commit != 3000 {
 		t.Errorf("%d commands are pending, and %d are chosen", len(s.pendingRequests), s.commit)
 	}
 }

@@ -63,7 +63,8 @@ func TestStory_NobodyKnowsAndANodeFindsOut(t *testing.T) {
 		t.Error("nobody found out")
 	}
 	h = course("-find-out")
-	if h.wantFired(0, ruleFindOut, findOutOff); h.chosen(2, 1) != "" {
+	h.wantFired(0, ruleFindOut, findOutOff)
+	if h.chosen(2, 1) != "" {
 		t.Error("without the rule, they know all the same")
 	}
 }

@@ -172,7 +172,8 @@ func TestSimple2_2_Phase2a_PromisesOfAnotherBallotDoNotCount(t *testing.T) {
 	h.expire(1, RetryTimer)
 	h.exchange(1, KindPrepare, KindPromise, 3)
 	h.put(late)
-	if h.wantFired(1, ruleStale, 0); h.sent[KindAccept] != 0 {
+	h.wantFired(1, ruleStale, 0)
+	if h.sent[KindAccept] != 0 {
 		t.Error("a promise of an older ballot was counted")
 	}
 }
@@ -592,7 +593,8 @@ func TestSimple3_SlowProposerIsServedToo(t *testing.T) {
 func TestANodeOfSynodPlaysOnlyItsOwnRoles(t *testing.T) {
 	h := newHand(t, Synod(), 5, "proposers=26", "acceptors=7", "learners=31").wants() // the proposers are N2, N4 and N5
 	for from, want := range map[consensus.NodeID]consensus.NodeID{1: 2, 3: 4} {
-		if h.request(from, 1, 1, "x"); h.replies[len(h.replies)-1].Leader != want {
+		h.request(from, 1, 1, "x")
+		if h.replies[len(h.replies)-1].Leader != want {
 			t.Errorf("%v does not send the client to the next proposer, %v", from, want)
 		}
 	}

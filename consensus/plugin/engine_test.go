@@ -73,7 +73,8 @@ func (p *puppet) call(line string) {
 	if f.elementSize > 0 {
 		args = append(args, 0, uint32(len(p.memory)/f.elementSize))
 	}
-	if p.host(i, args); f.resultCount > 0 {
+	p.host(i, args)
+	if f.resultCount > 0 {
 		p.result = p.read()
 	} else if f.runOnProcess != nil {
 		p.result = p.memory

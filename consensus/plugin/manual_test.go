@@ -24,7 +24,8 @@ func TestManualHasTheInterface(t *testing.T) {
 		got = append(got, fmt.Sprint(row[1], " ", len(strings.Fields(row[2])), " ", len(strings.Fields(row[3]))))
 	}
 	slices.Sort(want)
-	if slices.Sort(got); !slices.Equal(got, want) {
+	slices.Sort(got)
+	if !slices.Equal(got, want) {
 		t.Errorf("the names, parameters and results in the manual are\n%q, want\n%q", got, want)
 	}
 }

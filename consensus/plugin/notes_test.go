@@ -76,7 +76,8 @@ func TestOnlyAYesInTheTermOfACandidateIsAVote(t *testing.T) {
 	} {
 		var out consensus.Effects
 		m := consensus.Message{From: c.from, Kind: consensus.KindEngine, Term: c.term, Flags: c.flags, Data: []byte(c.calls)}
-		if e.Step(&consensus.Input{Kind: consensus.InputMessage, Message: m}, &out); spell(&out) != c.want {
+		e.Step(&consensus.Input{Kind: consensus.InputMessage, Message: m}, &out)
+		if spell(&out) != c.want {
 			t.Errorf("message %d: got %q, want %q", i, spell(&out), c.want)
 		}
 	}

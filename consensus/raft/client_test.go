@@ -230,7 +230,8 @@ func TestConfigureWhileRunning(t *testing.T) {
 	}
 	for _, option := range []int{optElectionMax, optElectionMin} { // each one alone
 		s.Options[option] = int64(900 * consensus.Millisecond)
-		if c.configure(2, s); len(c.node(2).out.Timers) != 1 {
+		c.configure(2, s)
+		if len(c.node(2).out.Timers) != 1 {
 			t.Errorf("%s does not restart the election timer", optionTable[option].Name)
 		}
 	}

@@ -180,7 +180,8 @@ func TestChaosKeepsTheProperties(t *testing.T) {
 		for range 300 {
 			c.chaos(&random, &seq)
 		}
-		if c.sound(); t.Failed() {
+		c.sound()
+		if t.Failed() {
 			t.Fatalf("with seed %d", seed)
 		}
 		leaders += len(c.leaders)

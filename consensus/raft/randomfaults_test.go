@@ -128,7 +128,8 @@ func (s *faultyRun) run(t *testing.T, observe func(*trace.Event)) {
 		for i := range events {
 			e := &events[i]
 			clients.Observe(e, w)
-			if observe(e); e.Kind == trace.Violation {
+			observe(e)
+			if e.Kind == trace.Violation {
 				t.Fatalf("%s\nThe script:\n%s", trace.Print(e, w.Protocol(), nil), s.String())
 			}
 		}

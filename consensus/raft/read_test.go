@@ -58,7 +58,8 @@ func TestReadsOfSeveralClientsWaitTogether(t *testing.T) {
 		for _, r := range c.replies {
 			got = append(got, fmt.Sprintf("%v=%s", r.Client, r.Result))
 		}
-		if slices.Sort(got); !slices.Equal(got, []string{"C1=v1", "C2=v2", "C3=v3"}) {
+		slices.Sort(got)
+		if !slices.Equal(got, []string{"C1=v1", "C2=v2", "C3=v3"}) {
 			t.Errorf("reads at %v are answered with %v", asked, got)
 		}
 	}

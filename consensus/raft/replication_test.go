@@ -21,7 +21,8 @@ func TestSection5_3_CommandGoesToAllOthers(t *testing.T) {
 			t.Fatalf("%v was sent %+v", id, q)
 		}
 		var e consensus.Entry
-		if decodeEntry(q[0].entries, &e); string(e.Command) != "set x 1" || e.Client != consensus.Client(1) || e.Seq != 1 {
+		decodeEntry(q[0].entries, &e)
+		if string(e.Command) != "set x 1" || e.Client != consensus.Client(1) || e.Seq != 1 {
 			t.Errorf("%v was sent the entry %+v", id, e)
 		}
 	}

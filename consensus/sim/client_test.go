@@ -380,7 +380,8 @@ func TestNoLoadWithoutClients(t *testing.T) {
 	s := quietSetup(1, 0)
 	s.Parameters[scenario.Pace] = 25_000
 	h := handPlayed(t, s)
-	if h.until(0); !h.w.Idle() {
+	h.until(0)
+	if !h.w.Idle() {
 		t.Error("the World waits for a load that nobody can send")
 	}
 }

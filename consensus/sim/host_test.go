@@ -208,7 +208,8 @@ func TestFailuresOfPlugins(t *testing.T) {
 	if e := events[1]; own.w.Text(e.D) != "why" || e.Sub != trace.CrashTrapped {
 		t.Errorf("the crash is %+v", e)
 	}
-	if other.until(50 * ms); other.w.Digest() != own.w.Digest() || other.w.HeldBytes() != own.w.HeldBytes() {
+	other.until(50 * ms)
+	if other.w.Digest() != own.w.Digest() || other.w.HeldBytes() != own.w.HeldBytes() {
 		t.Error("the run depends on the text of the failure, or on where the engine runs")
 	}
 	for text, why := range map[string]string{"too slow": "too slow", "": "an engine has stopped the run"} {

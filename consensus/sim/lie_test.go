@@ -137,7 +137,8 @@ func TestAResponseIsTurnedOnItsWay(t *testing.T) {
 	if e := h.act(scenario.Action{Kind: scenario.Lie, Message: 2})[0]; e != told || h.w.HeldBytes() != h.w.Recount() {
 		t.Errorf("told as %+v; the World holds %d bytes and counts %d", e, h.w.Recount(), h.w.HeldBytes())
 	}
-	if h.until(10 * ms); got.Kind != echoPong || got.Flags != consensus.FlagNo || got.Term != 7 || string(got.Data) != "no" {
+	h.until(10 * ms)
+	if got.Kind != echoPong || got.Flags != consensus.FlagNo || got.Term != 7 || string(got.Data) != "no" {
 		t.Errorf("N2 got %+v", got)
 	}
 }

@@ -164,7 +164,8 @@ func TestLookaheadAgreesWithNext(t *testing.T) {
 		ask := func() bool { return r.Below(3) > 0 }
 		for at := consensus.Time(0); at <= 6*consensus.Second; at += consensus.Time(r.Below(int64(30 * ms))) {
 			f.carry(t, w, c, ask, at, consensus.Time(r.Below(int64(20*ms))))
-			if alone.RunUntil(at, 0); r.Below(20) == 0 {
+			alone.RunUntil(at, 0)
+			if r.Below(20) == 0 {
 				alone = alone.Clone()
 			}
 			if w.Digest() != alone.Digest() || w.EventCount() != alone.EventCount() {
@@ -335,7 +336,8 @@ func TestNothingHappensBeforeTheUpcomingStep(t *testing.T) {
 				t.Fatalf("seed %d: at %d a busy World has its next step at %d (%v)", seed, w.Now(), at, more)
 			}
 			if events := w.EventCount(); at > w.Now() {
-				if w.RunUntil(at-1, 0); w.EventCount() != events {
+				w.RunUntil(at-1, 0)
+				if w.EventCount() != events {
 					t.Fatalf("seed %d: something happens before %d", seed, at)
 				}
 			}

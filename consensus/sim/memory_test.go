@@ -225,7 +225,8 @@ func TestSlowDisksEndTheRun(t *testing.T) {
 		s.Parameters[scenario.DiskTime] = int64(scenario.LatencyMax)
 		h := handPlayed(t, s)
 		h.play = play
-		if h.w.RunUntil(consensus.Second, 0); !h.w.HoldsTooMuch() || h.w.HeldBytes() > sim.HeldMax+4*consensus.MessageMax {
+		h.w.RunUntil(consensus.Second, 0)
+		if !h.w.HoldsTooMuch() || h.w.HeldBytes() > sim.HeldMax+4*consensus.MessageMax {
 			t.Errorf("%s: it holds %d MB, and the run is full: %v", name, h.w.HeldBytes()/1e6, h.w.LimitReached())
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"go/parser"
 	"go/token"
 	"io"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -145,6 +146,29 @@ func sourceFiles(t *testing.T) []sourceFile {
 		t.Fatalf("found %d source files only: is this test looking in the right folder?", len(files))
 	}
 	return files
+}
+
+// inspectFiles calls ast.Inspect for each file of the repository whose name ends in suffix, except test data.
+func inspectFiles(t *testing.T, fset *token.FileSet, suffix string, visit func(ast.Node) bool) {
+	t.Helper()
+	err := fs.WalkDir(os.DirFS(top), ".", func(name string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case d.IsDir() && (name == "build" || name == "server/site/dist" || name == ".git" || d.Name() == "testdata"):
+			return fs.SkipDir
+		case d.IsDir() || !strings.HasSuffix(name, suffix):
+			return nil
+		}
+		tree, err := parser.ParseFile(fset, filepath.Join(top, name), nil, parser.SkipObjectResolution)
+		if err == nil {
+			ast.Inspect(tree, visit)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
 }
 
 // within reports whether a package is in the list, or in a folder of the list that ends in /... .

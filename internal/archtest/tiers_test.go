@@ -2,12 +2,8 @@ package archtest
 
 import (
 	"go/ast"
-	"go/parser"
 	"go/token"
 	"go/types"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -36,22 +32,8 @@ func TestSlowTestsAreOptIn(t *testing.T) {
 		}
 		return true
 	}
-	err := fs.WalkDir(os.DirFS(top), ".", func(name string, d fs.DirEntry, err error) error {
-		switch {
-		case err != nil:
-			return err
-		case d.IsDir() && (name == "build" || name == ".git" || d.Name() == "testdata"):
-			return fs.SkipDir
-		case !strings.HasSuffix(name, "_test.go"):
-			return nil
-		}
-		tree, err := parser.ParseFile(fset, filepath.Join(top, name), nil, parser.SkipObjectResolution)
-		if err == nil {
-			ast.Inspect(tree, check)
-		}
-		return err
-	})
-	if err != nil || extended == 0 {
-		t.Fatalf("found %d extended tests: %v", extended, err)
+	inspectFiles(t, fset, "_test.go", check)
+	if extended == 0 {
+		t.Fatal("found no extended tests")
 	}
 }

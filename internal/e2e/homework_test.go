@@ -48,7 +48,8 @@ func testHomework(t *testing.T, host *Server) {
 		}
 		p.WaitText("#card-progress", strconv.Itoa(i+1)+" of 7")
 		p.answerProblem(link.Problems[i], answer)
-		if p.WaitFor("#practice-lesson"); i == 0 {
+		p.WaitFor("#practice-lesson")
+		if i == 0 {
 			p.tap("#card-back:enabled") // Move on, without an extra problem
 		} else {
 			p.tap("#card-on:enabled")

@@ -61,7 +61,8 @@ func (p *Page) checkQuestions(language string, names ...string) {
 			count++
 		}
 	}
-	if p.t.Logf("%d questions", count); count == 0 {
+	p.t.Logf("%d questions", count)
+	if count == 0 {
 		p.t.Error("the lessons have no questions")
 	}
 }

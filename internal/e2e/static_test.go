@@ -32,7 +32,8 @@ func newStaticHost(t *testing.T) *staticHost {
 	files := http.StripPrefix("/a/b", http.FileServer(http.Dir(h.dir)))
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		sent := httpsnoop.CaptureMetrics(files, w, r)
-		if h.sentBytes.Add(sent.Written); sent.Code >= 400 {
+		h.sentBytes.Add(sent.Written)
+		if sent.Code >= 400 {
 			t.Errorf("%s %s: status %d", r.Method, r.URL, sent.Code)
 		}
 	}))

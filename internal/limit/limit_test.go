@@ -23,7 +23,8 @@ func TestBucket(t *testing.T) {
 	if debt := b.Spend(now, r, 4); debt != 2*second || b.TokensLeft(now, r) != -4 {
 		t.Errorf("%d are left, and the debt is %d", b.TokensLeft(now, r), debt)
 	}
-	if b.Refund(r, 5); b.TokensLeft(now, r) != 1 {
+	b.Refund(r, 5)
+	if b.TokensLeft(now, r) != 1 {
 		t.Errorf("%d are left", b.TokensLeft(now, r))
 	}
 }
@@ -84,7 +85,8 @@ func TestUsage(t *testing.T) {
 			t.Errorf("step %d: want %+v", i, c)
 		}
 	}
-	if u.Add(1, -3); u.Of(1) != 0 || u.Of(2) != 2 || u.Total() != 2 || len(u.byClient) != 1 {
+	u.Add(1, -3)
+	if u.Of(1) != 0 || u.Of(2) != 2 || u.Total() != 2 || len(u.byClient) != 1 {
 		t.Errorf("%v is left, %d in total", u.byClient, u.Total())
 	}
 }

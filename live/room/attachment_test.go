@@ -141,7 +141,8 @@ func TestWhenAnAttachmentIsRenewed(t *testing.T) {
 	} {
 		old := attachment{state: attachedMember, eventsSent: 9, places: []frame.Place{{Node: 1}}}
 		now := attachment{state: attachedMember, eventsSent: 9, places: []frame.Place{{Node: 1}}}
-		if c.change(&now); now.differsLittleFrom(&old) == c.renews {
+		c.change(&now)
+		if now.differsLittleFrom(&old) == c.renews {
 			t.Errorf("%s: it is renewed: %t", name, !c.renews)
 		}
 	}
@@ -151,7 +152,8 @@ func TestAnAttachmentKeepsAllItsFields(t *testing.T) {
 	a := attachment{attachedMember, 1 << 60, 2, 1 << 50, -4, 5, 6, 7, 8, []frame.Place{{Node: 9, Boot: 10, Seq: 11}}, "", 0}
 	written, read := wire.Coder{}, attachment{}
 	a.code(&written)
-	if read.code(&wire.Coder{In: written.Out, Reading: true}); !reflect.DeepEqual(read, a) {
+	read.code(&wire.Coder{In: written.Out, Reading: true})
+	if !reflect.DeepEqual(read, a) {
 		t.Errorf("%+v is read as %+v", a, read)
 	}
 }

@@ -26,7 +26,8 @@ func TestASeatShowsTheLatestWayOfLeaving(t *testing.T) {
 		{ben.shut, frame.SeatGone},
 	} {
 		step.do()
-		if l.until(2 * Second); ada.room.Seats[1].State != step.want {
+		l.until(2 * Second)
+		if ada.room.Seats[1].State != step.want {
 			t.Errorf("after step %d the seat is in state %d, want %d", i+1, ada.room.Seats[1].State, step.want)
 		}
 	}
@@ -73,7 +74,8 @@ func TestATabThatSaysNothing(t *testing.T) {
 		ada.conduct(frame.Play, 0, 0)
 		l.until(Second)
 		c.do(l, ada, tabs[1])
-		if l.until(timeout + Second); l.didSince(0) != c.did || ada.room.Seats[1].State != c.seat {
+		l.until(timeout + Second)
+		if l.didSince(0) != c.did || ada.room.Seats[1].State != c.seat {
 			t.Errorf("%s: the actions are %q and the seat is in state %d, want %q and %d", name, l.didSince(0), ada.room.Seats[1].State, c.did, c.seat)
 		}
 		if len(l.room.actions) > 0 && l.room.actions[0].Why != frame.TabGone {
@@ -88,7 +90,8 @@ func heldClass(t *testing.T) (*lab, []*tab) {
 	l, tabs := class(t, "nodes 5\n", 81)
 	tabs[4].mute = true
 	tabs[0].conduct(frame.Play, 0, 0)
-	if l.pump(); l.room.currentWork == nil {
+	l.pump()
+	if l.room.currentWork == nil {
 		t.Fatal("the World waits for no tab")
 	}
 	return l, tabs
@@ -162,7 +165,8 @@ func TestWhereNodesRun(t *testing.T) {
 		} {
 			before := len(l.room.actions)
 			c.do()
-			if l.until(Second); lesson != "" && c.onlyIfNoLesson {
+			l.until(Second)
+			if lesson != "" && c.onlyIfNoLesson {
 				c.did = ""
 			}
 			if where, did := l.whereNodesRun(), l.didSince(before); where != c.where || did != c.did {
@@ -172,7 +176,8 @@ func TestWhereNodesRun(t *testing.T) {
 		l.rest(ada)
 		l.same()
 		ada.ask(frame.Load{Script: "nodes 5\n"})
-		if l.pump(); len(ada.engines) > 0 {
+		l.pump()
+		if len(ada.engines) > 0 {
 			t.Errorf("in the lobby of the next run, a tab has the engines %v", ada.engines)
 		}
 	}
@@ -188,7 +193,8 @@ func TestANodeDoesNotRunInAClosedTab(t *testing.T) {
 	l.until(2 * Second)
 	want(t, tabs[0], "crash n2", frame.TabGone)
 	tabs[1].connect()
-	if l.until(Second); l.whereNodesRun() != "Ada Ben Cleo Dan Eve" {
+	l.until(Second)
+	if l.whereNodesRun() != "Ada Ben Cleo Dan Eve" {
 		t.Errorf("the nodes run at %q", l.whereNodesRun())
 	}
 }
@@ -218,7 +224,8 @@ func TestSeatsThatAreOnTheirWay(t *testing.T) {
 		c.meanwhile(l, ada, fay)
 		l.pump()
 		tabs[4].mute = false
-		if l.until(Second); l.seatHolders() != c.want || l.whereNodesRun() != c.want {
+		l.until(Second)
+		if l.seatHolders() != c.want || l.whereNodesRun() != c.want {
 			t.Errorf("%s: the seats are held by %q, and the nodes run at %q; Gil is told %q", name, l.seatHolders(), l.whereNodesRun(), gil.why)
 		}
 		ada.answeredOnce()
@@ -244,11 +251,13 @@ func TestARunThatEndsRefusesTheActionsThatWait(t *testing.T) {
 	ada.act("crash n1")
 	l.pump()
 	l.room.EndRun(l.now)
-	if l.until(Second); ada.said() != errRunFull.Error() {
+	l.until(Second)
+	if ada.said() != errRunFull.Error() {
 		t.Errorf("the action is answered with %q", ada.acted)
 	}
 	ada.ask(give(2, ada)) // for the next run
-	if l.until(Second); l.seatHolders() != "Ada Ada Cleo Dan Eve" {
+	l.until(Second)
+	if l.seatHolders() != "Ada Ada Cleo Dan Eve" {
 		t.Errorf("the seats are held by %s", l.seatHolders())
 	}
 	ada.answeredOnce()
@@ -268,7 +277,8 @@ func TestActionsThatWaitAreBounded(t *testing.T) {
 		}
 		want = append(want, line)
 	}
-	if l.until(Second); l.didSince(0) != strings.Join(want[:pendingOpsMax], ", ") {
+	l.until(Second)
+	if l.didSince(0) != strings.Join(want[:pendingOpsMax], ", ") {
 		t.Errorf("the actions are %s", l.didSince(0))
 	}
 }
@@ -282,7 +292,8 @@ func TestSeatsMoveThoughTheRunEnds(t *testing.T) {
 	tabs[3].conduct(frame.Release, 4, 0)
 	l.pump()
 	l.room.EndRun(l.now)
-	if l.until(Second); l.seatHolders() != "Ada Ada - - Eve" {
+	l.until(Second)
+	if l.seatHolders() != "Ada Ada - - Eve" {
 		t.Errorf("the seats are held by %s", l.seatHolders())
 	}
 	l.checkTabs()
@@ -316,7 +327,8 @@ func TestWhichTabsCatchUp(t *testing.T) {
 		l.until(Second)
 		c.meanwhile(l, ben)
 		ben.connect()
-		if l.until(Second); l.didSince(0) != c.did || l.whereNodesRun() != "Ada "+c.where+" Cleo Dan Eve" || l.seatHolders() != "Ada Ben Cleo Dan Eve" {
+		l.until(Second)
+		if l.didSince(0) != c.did || l.whereNodesRun() != "Ada "+c.where+" Cleo Dan Eve" || l.seatHolders() != "Ada Ben Cleo Dan Eve" {
 			t.Errorf("%s: after %q the nodes run at %q", name, l.didSince(0), l.whereNodesRun())
 		}
 		l.rest(ada)
@@ -342,7 +354,8 @@ func TestALateLieCostsTheNode(t *testing.T) {
 	eve := tabs[4]
 	l.until(Second)
 	eve.mute, eve.lie = false, func(fx *consensus.Effects) { fx.SetTimer(7, consensus.Second); eve.lie = nil }
-	if l.until(Second); eve.code != frame.CloseWrongEffects || l.seatHolders() != "Ada Ben Cleo Dan -" {
+	l.until(Second)
+	if eve.code != frame.CloseWrongEffects || l.seatHolders() != "Ada Ben Cleo Dan -" {
 		t.Errorf("the tab is closed with %d, and the seats are held by %s", eve.code, l.seatHolders())
 	}
 }
@@ -353,7 +366,8 @@ func TestUnansweredWorkIsSentAgain(t *testing.T) {
 	eve := tabs[4]
 	eve.mute = false
 	eve.connect() // the relay has not noticed that the first connection is broken
-	if l.until(Second); l.whereNodesRun() != "Ada Ben Cleo Dan Eve" || l.didSince(0) != "" || len(l.room.conns) != 5 {
+	l.until(Second)
+	if l.whereNodesRun() != "Ada Ben Cleo Dan Eve" || l.didSince(0) != "" || len(l.room.conns) != 5 {
 		t.Errorf("after %q the nodes run at %q, with %d connections", l.didSince(0), l.whereNodesRun(), len(l.room.conns))
 	}
 }
@@ -397,7 +411,8 @@ func TestReloadsCrashANodeOnlyAFewTimes(t *testing.T) {
 			tabs[who].shut()
 			tabs[who].connect()
 		}
-		if l.until(Second); len(l.room.actions) != 2*reloads || strings.Contains(l.whereNodesRun(), "down") {
+		l.until(Second)
+		if len(l.room.actions) != 2*reloads || strings.Contains(l.whereNodesRun(), "down") {
 			t.Errorf("%s has caused %d actions, and the nodes run at %q", tabs[who].name, len(l.room.actions), l.whereNodesRun())
 		}
 	}
@@ -410,7 +425,8 @@ func TestASlowTabThatHasMissedTooMuch(t *testing.T) {
 	s := l.room.seat(5)
 	s.catchUpInputs = s.catchUpInputs[2:]
 	tabs[4].mute = false
-	if l.until(Second); l.didSince(0) != "crash n5, restart n5" || l.whereNodesRun() != "Ada Ben Cleo Dan Eve" {
+	l.until(Second)
+	if l.didSince(0) != "crash n5, restart n5" || l.whereNodesRun() != "Ada Ben Cleo Dan Eve" {
 		t.Errorf("after %q the nodes run at %q", l.didSince(0), l.whereNodesRun())
 	}
 }
@@ -424,7 +440,8 @@ func TestANodeOnItsWayIsNotFree(t *testing.T) {
 		x.conduct(frame.Claim, 0, 0)
 		l.pump()
 	}
-	if l.until(Second); l.seatHolders() != "Ada Dan Ada - Eve" {
+	l.until(Second)
+	if l.seatHolders() != "Ada Dan Ada - Eve" {
 		t.Errorf("the seats are held by %s", l.seatHolders())
 	}
 }

@@ -51,7 +51,8 @@ func TestKnocking(t *testing.T) {
 		t.Errorf("admitted: %v; refused with code %d; still waiting: %v", cy.isInside(), eve.code, late.isAtDoor())
 	}
 	ada.conduct(frame.SetLocked, 0, 0)
-	if l.until(Second); !late.isInside() || len(ada.room.Knocks) != 0 {
+	l.until(Second)
+	if !late.isInside() || len(ada.room.Knocks) != 0 {
 		t.Error("unlocking the room did not admit those who were knocking")
 	}
 }
@@ -74,7 +75,8 @@ func TestAKnockEnds(t *testing.T) {
 		l, ada, _ := lockedRoom(t)
 		eve := l.guest("Eve")
 		test.do(l, eve)
-		if l.until(Second); eve.open || eve.code != test.code || len(ada.room.Knocks) != 0 || !ada.room.Locked {
+		l.until(Second)
+		if eve.open || eve.code != test.code || len(ada.room.Knocks) != 0 || !ada.room.Locked {
 			t.Errorf("%s: open %v with code %d, and the owner sees %+v", name, eve.open, eve.code, ada.room.Knocks)
 		}
 	}
@@ -107,7 +109,8 @@ func TestAKnockOutlivesHibernation(t *testing.T) {
 	l, ada, _ := lockedRoom(t)
 	cy := l.guest("Cy")
 	l.forget(l.store)
-	if l.answerKnock(ada, frame.Admit); !cy.isInside() || ada.room.Members[2].Name != "Cy" {
+	l.answerKnock(ada, frame.Admit)
+	if !cy.isInside() || ada.room.Members[2].Name != "Cy" {
 		t.Errorf("not admitted: %d %s %q", cy.code, cy.why, ada.refused)
 	}
 }
@@ -116,11 +119,13 @@ func TestRemovingAMemberLocksTheRoom(t *testing.T) {
 	l, tabs := class(t, classScript, 2)
 	ada, eve := tabs[0], tabs[1]
 	ada.ask(frame.Conduct{Verb: frame.Remove, Member: eve.joined.Member})
-	if l.until(Second); eve.code != frame.CloseRemoved || !ada.room.Locked || ada.room.Seats[1].Member != 0 {
+	l.until(Second)
+	if eve.code != frame.CloseRemoved || !ada.room.Locked || ada.room.Seats[1].Member != 0 {
 		t.Fatalf("closed with %d, room %+v", eve.code, ada.room)
 	}
 	eve.connect()
-	if l.until(Second); eve.code != frame.CloseUnknownToken {
+	l.until(Second)
+	if eve.code != frame.CloseUnknownToken {
 		t.Errorf("the old token gets code %d", eve.code)
 	}
 	if !l.guest("Eve").isAtDoor() {
@@ -132,7 +137,8 @@ func TestAFullRoomHasAPlaceForItsOwner(t *testing.T) {
 	l, ada, _ := lockedRoom(t)
 	l.room.config.Limits.Members = 2
 	cy := l.guest("Cy")
-	if l.answerKnock(ada, frame.Admit); cy.open || ada.said() != "this room is full" {
+	l.answerKnock(ada, frame.Admit)
+	if cy.open || ada.said() != "this room is full" {
 		t.Error("a guest was admitted to a full room")
 	}
 	if !l.enter("Ada's phone", l.owner, "").isInside() {
@@ -193,7 +199,8 @@ func TestOnlyOnePersonsRoomIsDisposable(t *testing.T) {
 		l := newLab(t, classScript, 1)
 		check := func(after string, want bool) {
 			l.until(Second)
-			if l.forget(l.store); l.room.Stats().Disposable != want {
+			l.forget(l.store)
+			if l.room.Stats().Disposable != want {
 				t.Errorf("after %s, Disposable is %t", after, !want)
 			}
 		}

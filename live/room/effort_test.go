@@ -53,7 +53,8 @@ func TestHeavyRuns(t *testing.T) {
 		r.unattended, r.pace, r.state = false, PaceMax, frame.Playing
 		for now := Second; !r.runIsOver(); now += Second {
 			events, actions := r.world.EventCount(), r.world.ActionsDone()
-			if r.Tick(now); r.world.EventCount() > events+4*SliceEffort || r.world.ActionsDone() > actions+SliceEffort/actionEffort+1 {
+			r.Tick(now)
+			if r.world.EventCount() > events+4*SliceEffort || r.world.ActionsDone() > actions+SliceEffort/actionEffort+1 {
 				t.Fatalf("%s: one call makes %d events and %d actions", name, r.world.EventCount()-events, r.world.ActionsDone()-actions)
 			}
 		}
@@ -73,12 +74,14 @@ func TestEffortCountsBytes(t *testing.T) {
 	}
 	before := l.room.Effort()
 	ada.ask(frame.Load{Script: "nodes 5\n" + long.String()})
-	if l.pump(); l.room.Effort()-before < SliceEffort/2 {
+	l.pump()
+	if l.room.Effort()-before < SliceEffort/2 {
 		t.Errorf("loading a long script counts %d", l.room.Effort()-before)
 	}
 	before = l.room.Effort()
 	ada.ask(frame.Load{Script: long.String() + "wrong"})
-	if l.pump(); l.room.Effort()-before < SliceEffort/2 {
+	l.pump()
+	if l.room.Effort()-before < SliceEffort/2 {
 		t.Errorf("refusing a long script counts %d", l.room.Effort()-before)
 	}
 	ada.conduct(frame.SetPace, 0, PaceMax)
@@ -168,14 +171,16 @@ func TestACostlyStepEndsTheRun(t *testing.T) {
 			restarted = " n2\n"
 		}
 		l := newLab(t, strings.NewReplacer("nodes 1\n", setup, " n1\n", restarted).Replace(costlyScript(p.Name, 400)), 1)
-		if l.room.world.RunUntil(6*consensus.Second, 0); l.room.world.HaltReason() != consensus.TooMuchWorkText {
+		l.room.world.RunUntil(6*consensus.Second, 0)
+		if l.room.world.HaltReason() != consensus.TooMuchWorkText {
 			t.Errorf("%s: the run is at %v, and was halted with %q", p.Name, l.room.world.Now(), l.room.world.HaltReason())
 		}
 	}
 	transactions := strings.Repeat("at 2s request c1: txn"+strings.Repeat(" a?", 85)+"\n", 60)
 	l := newLab(t, "machine bank\nnodes 1\nclients 1\nlatency 12ms patience 1ms\noff raft.apply-once\nat 1s request c1: open a\n"+
 		transactions+"at 9s crash n1\nat 9s restart n1\n", 1)
-	if l.room.world.RunUntil(10*consensus.Second, 0); l.room.world.HaltReason() == "" {
+	l.room.world.RunUntil(10*consensus.Second, 0)
+	if l.room.world.HaltReason() == "" {
 		t.Error("long transactions do not end the run")
 	}
 	for renames, want := range map[int]frame.RoomState{200: frame.Playing, 400: frame.Over} {
@@ -185,7 +190,8 @@ func TestACostlyStepEndsTheRun(t *testing.T) {
 		owner.conduct(frame.SetPace, 0, uint64(consensus.Second))
 		owner.conduct(frame.Play, 0, 0)
 		l.until(8 * Second)
-		if l.forget(l.store); !owner.open || owner.room.State != want || l.room.state != want {
+		l.forget(l.store)
+		if !owner.open || owner.room.State != want || l.room.state != want {
 			t.Errorf("after %d renames the room is in state %d, and its tab was closed with %q", renames, owner.room.State, owner.why)
 		}
 	}

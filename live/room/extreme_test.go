@@ -22,7 +22,8 @@ func TestExtremeScripts(t *testing.T) {
 			l.c.Limits.Events, l.room.config.Limits.Events = 20_000, 20_000
 			ada := tabs[0]
 			ada.ask(frame.Load{Script: scripttest.Extreme(seed)})
-			if l.pump(); l.room.number != 2 {
+			l.pump()
+			if l.room.number != 2 {
 				t.Fatalf("the script was refused: %q", ada.refused)
 			}
 			ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksNever))

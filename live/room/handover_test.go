@@ -16,7 +16,8 @@ func continuedRoom(t *testing.T, at consensus.Time) (*lab, *tab) {
 	owner.connect()
 	l.pump()
 	owner.ask(frame.Load{Script: "nodes 3\nat 400ms crash n2\nat 500ms restart n2\n", Continues: true, At: at})
-	if l.until(10 * Second); owner.head.Time != at || owner.room.State != frame.Paused {
+	l.until(10 * Second)
+	if owner.head.Time != at || owner.room.State != frame.Paused {
 		t.Fatalf("the room is at %v in state %v, want it paused at %v", owner.head.Time, owner.room.State, at)
 	}
 	return l, owner
@@ -27,7 +28,8 @@ func (l *lab) openNodeTab(id consensus.NodeID) *tab {
 	x.connect()
 	l.pump()
 	x.ask(frame.Conduct{Verb: frame.GiveSeat, Node: id, Member: l.room.connByPeer[x.peer].member.number})
-	if l.until(Second); x.engines[id] == nil {
+	l.until(Second)
+	if x.engines[id] == nil {
 		l.t.Fatalf("the tab does not run %v", id)
 	}
 	return x
@@ -45,12 +47,14 @@ func TestNodesMoveToTabsWithoutChangingTheRun(t *testing.T) {
 	second := l.openNodeTab(2)
 	l.until(10 * Second)
 	l.rest(owner)
-	if l.asWritten(); l.room.Stats().TabSteps == 0 {
+	l.asWritten()
+	if l.room.Stats().TabSteps == 0 {
 		t.Error("no tab has done a step")
 	}
 
 	second.end(HungUp)
-	if l.until(200 * Millisecond); owner.room.Seats[1].State != frame.SeatAway || !l.room.world.Up(2) {
+	l.until(200 * Millisecond)
+	if owner.room.Seats[1].State != frame.SeatAway || !l.room.world.Up(2) {
 		t.Errorf("just after its tab was closed, N2 has the seat %+v", owner.room.Seats[1])
 	}
 	l.until(l.c.Limits.ReconnectTimeout)

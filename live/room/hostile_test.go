@@ -211,7 +211,8 @@ func TestALie(t *testing.T) {
 			l.rest(ada)
 			l.same()
 			l.kill()
-			if l.until(Second); ada.room.Seats[4].State != frame.SeatRelay {
+			l.until(Second)
+			if ada.room.Seats[4].State != frame.SeatRelay {
 				t.Errorf("the seat is %+v", ada.room.Seats[4])
 			}
 		})
@@ -225,7 +226,8 @@ func TestALieInTheLastStepCostsTheNode(t *testing.T) {
 		eve.lie = func(fx *consensus.Effects) { fx.Halts = false }
 		ada.conduct(frame.SetPace, 0, uint64(consensus.Second))
 		ada.conduct(frame.Play, 0, 0)
-		if l.until(3 * Second); eve.code != frame.CloseWrongEffects || l.seatHolders() != "Ada Ben Cleo Dan -" {
+		l.until(3 * Second)
+		if eve.code != frame.CloseWrongEffects || l.seatHolders() != "Ada Ben Cleo Dan -" {
 			t.Errorf("%q: the tab is closed with %d, and the seats are held by %s", actions, eve.code, l.seatHolders())
 		}
 		if isUp := l.room.world.Up(5); isUp != strings.Contains(actions, "restart") {
@@ -280,7 +282,8 @@ func TestASecondTab(t *testing.T) {
 		t.Fatalf("it was asked %d times, %+v", ben.asks, second.joined)
 	}
 	l.room.Pinged(l.now, ben.peer, l.now) // it may have been sent before
-	if l.pump(); !second.open {
+	l.pump()
+	if !second.open {
 		t.Errorf("a ping was taken for the answer: the second tab was closed with %d", second.code)
 	}
 	ben.say(frame.ProbeReply{})
@@ -436,7 +439,8 @@ func TestPartsAreLimited(t *testing.T) {
 			eve.say(&part)
 			part.Offset += step
 		}
-		if l.pump(); eve.code != frame.CloseRateLimit {
+		l.pump()
+		if eve.code != frame.CloseRateLimit {
 			t.Errorf("after 1000 parts at once, the connection is closed with %d", eve.code)
 		}
 	}

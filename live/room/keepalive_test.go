@@ -24,7 +24,8 @@ func TestSilentTabsAreNoticed(t *testing.T) {
 		ada.conduct(frame.Play, 0, 0)
 		l.until(30 * Second)
 		talks.conduct(frame.Rename, 0, 0)
-		if l.until(silence - 31*Second); !noPings.open {
+		l.until(silence - 31*Second)
+		if !noPings.open {
 			t.Fatalf("who was silent for 44 s is closed with %d", noPings.code)
 		}
 		l.until(3 * Second)
@@ -36,14 +37,16 @@ func TestSilentTabsAreNoticed(t *testing.T) {
 				t.Errorf("%s was closed with %d %s", x.name, x.code, x.why)
 			}
 		}
-		if l.until(30 * Second); talks.open || !viewer.open {
+		l.until(30 * Second)
+		if talks.open || !viewer.open {
 			t.Errorf("after 77 s who spoke at 30 is still here: %t, and who sends pings: %t", talks.open, viewer.open)
 		}
 		if len(ada.dids) > 0 {
 			t.Errorf("%q was done", ada.dids)
 		}
 		noPings.connect() // it is not sent away for good
-		if l.until(Second); !noPings.open {
+		l.until(Second)
+		if !noPings.open {
 			t.Errorf("who comes back is closed with %d %s", noPings.code, noPings.why)
 		}
 		l.rest(ada)
@@ -65,12 +68,14 @@ func TestASilentTabIsWaitedFor(t *testing.T) {
 		after RealTime
 		state frame.SeatState
 	}{{silence - 3*Second, frame.SeatInTab}, {5 * Second, frame.SeatAway}} {
-		if l.until(c.after); ada.room.Seats[4].State != c.state {
+		l.until(c.after)
+		if ada.room.Seats[4].State != c.state {
 			t.Errorf("the seat's state is %d, want %d", ada.room.Seats[4].State, c.state)
 		}
 	}
 	eve.connect()
-	if l.until(Second); ada.room.Seats[4].State != frame.SeatInTab {
+	l.until(Second)
+	if ada.room.Seats[4].State != frame.SeatInTab {
 		t.Errorf("she is back, and her seat's state is %d", ada.room.Seats[4].State)
 	}
 	l.rest(ada)
@@ -91,7 +96,8 @@ func TestARoomAtRestIsLeftAlone(t *testing.T) {
 		ada.noPings = true
 		l.until(5 * Second)
 		l.ticks = 0
-		if l.until(Hour); l.ticks > 0 || !ada.open {
+		l.until(Hour)
+		if l.ticks > 0 || !ada.open {
 			t.Errorf("in an hour the room was woken %d times; the silent one was closed with %d", l.ticks, ada.code)
 		}
 		if forgotten {
@@ -156,10 +162,12 @@ func TestARoomAsksToBeWoken(t *testing.T) {
 		l, tabs := class(t, "nodes 5\n", 24)
 		l.hibernates = true
 		happened := c.begin(l, tabs)
-		if l.until(c.after - 1); happened() {
+		l.until(c.after - 1)
+		if happened() {
 			t.Errorf("%s: too early", name)
 		}
-		if l.until(1); !happened() {
+		l.until(1)
+		if !happened() {
 			t.Errorf("%s: too late", name)
 		}
 	}

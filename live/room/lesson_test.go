@@ -61,13 +61,15 @@ func TestATeacherGoesOnAfterAText(t *testing.T) {
 	l, ada, fay, _ := lessonRoom(t)
 	ada.ask(frame.Conduct{Verb: frame.ShowStep, Value: 1, Millis: frame.ReadingMillisMax})
 	ada.conduct(frame.ShowStep, 0, 1)
-	if l.until(Second); fay.asked.LessonWait != frame.NoLessonWait {
+	l.until(Second)
+	if fay.asked.LessonWait != frame.NoLessonWait {
 		t.Errorf("after the first click: %+v", fay.asked)
 	}
 	l.pose(ada, 2)
 	for step, isOpen := range []bool{true, false} {
 		ada.conduct(frame.ShowStep, 0, uint64(step+1))
-		if l.until(Second); fay.asked.List[0].Open != isOpen || fay.room.Members[1].Excused {
+		l.until(Second)
+		if fay.asked.List[0].Open != isOpen || fay.room.Members[1].Excused {
 			t.Errorf("after step %d: %+v", step+1, fay.asked)
 		}
 	}

@@ -263,7 +263,8 @@ func TestExactLimits(t *testing.T) {
 		x := l.newTab("Eve", "")
 		x.from = limit.ClientOf("192.0.2.1")
 		x.connect()
-		if l.pump(); x.open != open {
+		l.pump()
+		if x.open != open {
 			t.Fatalf("connection %d is closed with %d", i+1, x.code)
 		}
 		tabs = append(tabs, x)
@@ -272,11 +273,13 @@ func TestExactLimits(t *testing.T) {
 		tabs[0].say(frame.ProbeReply{})
 	}
 	tabs[1].sends(make([]byte, frame.TabSizeMax))
-	if l.pump(); !tabs[0].open || tabs[1].code == closeTooBig {
+	l.pump()
+	if !tabs[0].open || tabs[1].code == closeTooBig {
 		t.Errorf("at the limits, connections are closed with %d and %d", tabs[0].code, tabs[1].code)
 	}
 	tabs[0].say(frame.ProbeReply{})
-	if l.pump(); tabs[0].code != frame.CloseRateLimit {
+	l.pump()
+	if tabs[0].code != frame.CloseRateLimit {
 		t.Errorf("after one frame too many, the connection is closed with %d", tabs[0].code)
 	}
 }
@@ -301,7 +304,8 @@ func TestRequestsAreLimitedForEachMember(t *testing.T) {
 		for range guestRequestRate.Burst + 1 {
 			x.ask(frame.Conduct{Verb: frame.Rename, Text: x.name})
 		}
-		if l.pump(); len(x.refused) != 1 {
+		l.pump()
+		if len(x.refused) != 1 {
 			t.Errorf("%s is refused %d times", x.name, len(x.refused))
 		}
 		x.answeredOnce()
@@ -311,11 +315,13 @@ func TestRequestsAreLimitedForEachMember(t *testing.T) {
 		pace++
 		ada.conduct(frame.SetPace, 0, pace)
 	}
-	if l.pump(); ada.room.Pace != pace || tabs[4].room.Pace == pace {
+	l.pump()
+	if ada.room.Pace != pace || tabs[4].room.Pace == pace {
 		t.Errorf("the owner has set the pace %d and sees %d, the others see %d", pace, ada.room.Pace, tabs[4].room.Pace)
 	}
 	ada.answeredOnce()
-	if l.until(Second); tabs[4].room.Pace != pace {
+	l.until(Second)
+	if tabs[4].room.Pace != pace {
 		t.Errorf("a second later the others see %d", tabs[4].room.Pace)
 	}
 }

@@ -150,7 +150,8 @@ func TestEarlierRunsAreBounded(t *testing.T) {
 func TestTheLimitsOfWhatIsLoaded(t *testing.T) {
 	l, ada := quiet(t, classScript)
 	ada.ask(frame.Load{Script: fmt.Sprintln("nodes", NodesMax), Lesson: "az/0-9"})
-	if l.pump(); len(ada.room.Seats) != NodesMax || ada.room.Lesson != "az/0-9" {
+	l.pump()
+	if len(ada.room.Seats) != NodesMax || ada.room.Lesson != "az/0-9" {
 		t.Errorf("the largest run is refused: %s", ada.said())
 	}
 	for _, name := range []string{"a.b", "A", "a:", "a{", "a b"} {

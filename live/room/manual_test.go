@@ -36,13 +36,15 @@ func TestManualDeliveryIsAPause(t *testing.T) {
 		}
 		l.rest(ada)
 		ben.act("deliver 1")
-		if l.until(Second); ben.said() != "" || ben.head.Time-before >= actionTimeUnit {
+		l.until(Second)
+		if ben.said() != "" || ben.head.Time-before >= actionTimeUnit {
 			t.Errorf("a restart and a guest's move in a paused room led from %v to %v", before, ben.head.Time)
 		}
 		l.refuses(ben, line("drop 1"), "you can only deliver, drop or duplicate a message that is waiting for your own node")
 		ada.conduct(frame.SetPace, 0, PaceDefault)
 		ada.act("automatic")
-		if l.until(Second); ben.room.State != frame.Playing {
+		l.until(Second)
+		if ben.room.State != frame.Playing {
 			t.Error("the room stays paused with automatic delivery")
 		}
 		l.rest(ada)
@@ -58,7 +60,8 @@ func TestManualDeliveryAsksNoQuestions(t *testing.T) {
 	l.waits(ada)
 	for _, line := range []string{"manual", "timeout n1", "timeout n1", "deliver-all", "deliver-all"} {
 		ada.act(line)
-		if l.until(5 * Second); len(ada.asked.List) > 0 || ada.asked.MillisLeft > 0 {
+		l.until(5 * Second)
+		if len(ada.asked.List) > 0 || ada.asked.MillisLeft > 0 {
 			t.Fatalf("after %q, the room asks %+v", line, ada.asked)
 		}
 	}
@@ -67,7 +70,8 @@ func TestManualDeliveryAsksNoQuestions(t *testing.T) {
 	}
 	ada.act("automatic")
 	ada.act("timeout n2")
-	if l.until(5 * Second); len(ada.asked.List) == 0 {
+	l.until(5 * Second)
+	if len(ada.asked.List) == 0 {
 		t.Error("the room asks nothing with automatic delivery")
 	}
 }

@@ -53,7 +53,8 @@ func TestASeatIsFreeAfterAMinuteOfAbsence(t *testing.T) {
 	} {
 		l.until(c.passes)
 		c.who.ask(c.do)
-		if l.pump(); l.seatHolders() != c.want {
+		l.pump()
+		if l.seatHolders() != c.want {
 			t.Errorf("after %+v of %s the seats are held by %s, want %s", c.do, c.who.name, l.seatHolders(), c.want)
 		}
 	}
@@ -66,7 +67,8 @@ func TestMembersGetTheirNodesBackInALargerRun(t *testing.T) {
 	ada.ask(frame.Conduct{Verb: frame.GiveSeat, Node: 2, Member: tabs[2].joined.Member})
 	ada.ask(frame.Conduct{Verb: frame.Remove, Member: tabs[3].joined.Member})
 	ada.ask(frame.Load{Script: "title Six\nengine synod\nnodes 6\n"})
-	if l.until(Second); l.seatHolders() != "Ada Cleo - - Eve -" {
+	l.until(Second)
+	if l.seatHolders() != "Ada Cleo - - Eve -" {
 		t.Errorf("the seats are held by %s", l.seatHolders())
 	}
 	if about := l.room.About(); about != (About{Engine: "synod", Title: "Six", Nodes: 6, Code: frame.Code(roomID)}) || len(ada.room.EarlierRuns) != 0 {
@@ -80,7 +82,8 @@ func TestEachMemberMayChangeTheirNameThreeTimesAtOnce(t *testing.T) {
 		for _, name := range []string{"A", "A", "B", "C", "D"} { // the same name again is no change
 			x.ask(frame.Conduct{Verb: frame.Rename, Text: name})
 		}
-		if l.until(Second); l.room.memberByNumber(x.joined.Member).name != "C" || len(x.refused) != 1 {
+		l.until(Second)
+		if l.room.memberByNumber(x.joined.Member).name != "C" || len(x.refused) != 1 {
 			t.Errorf("%s is called %s after the refusals %q", x.name, l.room.memberByNumber(x.joined.Member).name, x.refused)
 		}
 	}
@@ -116,7 +119,8 @@ func TestTheSlowestAndTheFastestPace(t *testing.T) {
 	l, tabs := class(t, "nodes 5\n", 5)
 	for _, pace := range []uint64{PaceMin, PaceMax} {
 		tabs[0].conduct(frame.SetPace, 0, pace)
-		if l.until(Second); tabs[1].room.Pace != pace {
+		l.until(Second)
+		if tabs[1].room.Pace != pace {
 			t.Errorf("the pace %d is refused: %s", pace, tabs[0].said())
 		}
 	}
@@ -195,7 +199,8 @@ func TestANewRunWaitsForEverybodyAgain(t *testing.T) {
 	gil.ask(frame.Choose{Choice: frame.SkipQuestions})
 	l.until(Second)
 	ada.ask(frame.Load{Script: "nodes 3\n"})
-	if l.until(Second); ada.room.Members[1].Excused || !ada.room.Members[2].Excused {
+	l.until(Second)
+	if ada.room.Members[1].Excused || !ada.room.Members[2].Excused {
 		t.Errorf("the members are %+v, want only the one who skips questions excused", ada.room.Members)
 	}
 }
@@ -204,7 +209,8 @@ func TestTheRunDoesNotWaitForAQuestionInItsPast(t *testing.T) {
 	l, ada, _, _ := lessonRoom(t)
 	l.until(Second)
 	ada.conduct(frame.ExpectStep, 0, 1)
-	if l.until(Second); ada.asked.LessonWait != frame.NoLessonWait {
+	l.until(Second)
+	if ada.asked.LessonWait != frame.NoLessonWait {
 		t.Errorf("the room waits: %+v", ada.asked)
 	}
 }
@@ -212,12 +218,14 @@ func TestTheRunDoesNotWaitForAQuestionInItsPast(t *testing.T) {
 func TestARunThatTheRelayEndsCanBeFollowedByAnother(t *testing.T) {
 	l, ada, _, _ := lessonRoom(t)
 	l.room.EndRun(l.now)
-	if l.until(Second); ada.room.State != frame.Over {
+	l.until(Second)
+	if ada.room.State != frame.Over {
 		t.Errorf("the room is in state %d", ada.room.State)
 	}
 	ada.ask(frame.Load{Script: "nodes 3\n"})
 	ada.conduct(frame.Play, 0, 0)
-	if l.until(Second); ada.room.State != frame.Playing || ada.room.Lesson != "" {
+	l.until(Second)
+	if ada.room.State != frame.Playing || ada.room.Lesson != "" {
 		t.Errorf("the room is %+v", ada.room)
 	}
 }
@@ -265,7 +273,8 @@ func TestTheOwnerSeesWhoLacksTheLesson(t *testing.T) {
 		t.Errorf("the members are %+v", m)
 	}
 	fay.conduct(frame.SetLacksLesson, 0, 0)
-	if l.until(Second); ada.room.Members[1].LacksLesson {
+	l.until(Second)
+	if ada.room.Members[1].LacksLesson {
 		t.Error("the report cannot be withdrawn")
 	}
 }
@@ -305,7 +314,8 @@ func TestAGuestTakesOneNode(t *testing.T) {
 	ada.conduct(frame.SetRights, 0, uint64(frame.MayAct))
 	l.until(Second)
 	ben.conduct(frame.Claim, 5, 0)
-	if l.until(Second); l.seatHolders() != "Ada Ben Ada Ben Ben" {
+	l.until(Second)
+	if l.seatHolders() != "Ada Ben Ada Ben Ben" {
 		t.Errorf("the seats are held by %s", l.seatHolders())
 	}
 }

@@ -100,7 +100,8 @@ func TestStep(t *testing.T) {
 			t.Fatalf("step %d showed %d events that are worth looking at; %+v", i, seen, ada.room)
 		}
 		at := l.room.world.Now()
-		if l.until(2 * Second); l.room.world.Now() != at {
+		l.until(2 * Second)
+		if l.room.world.Now() != at {
 			t.Fatal("it went on")
 		}
 	}
@@ -146,7 +147,8 @@ func TestASlowTab(t *testing.T) {
 		t.Errorf("with a slow tab %v passed in five seconds; its seat is %+v", got, ada.room.Seats[1])
 	}
 	ben.lag = 0
-	if l.until(8 * Second); ada.room.Seats[1].State != frame.SeatInTab {
+	l.until(8 * Second)
+	if ada.room.Seats[1].State != frame.SeatInTab {
 		t.Errorf("it has answered, and its seat is %+v", ada.room.Seats[1])
 	}
 	ben.lose()
@@ -155,7 +157,8 @@ func TestASlowTab(t *testing.T) {
 	}
 	ben.connect()
 	works := ben.works
-	if l.until(3 * Second); ben.works == works || ben.engines[2] == nil {
+	l.until(3 * Second)
+	if ben.works == works || ben.engines[2] == nil {
 		t.Error("a tab that is back does not catch up")
 	}
 	if len(ada.dids) != 0 {
@@ -210,7 +213,8 @@ func TestAStepWithoutAnEvent(t *testing.T) {
 	l.until(Second)
 	at := ada.head.Time
 	ada.act("restart n1")
-	if l.until(Second); l.room.stepping || ada.head.Time > at+actionTimeUnit {
+	l.until(Second)
+	if l.room.stepping || ada.head.Time > at+actionTimeUnit {
 		t.Errorf("the run has gone on from %v to %v", at, ada.head.Time)
 	}
 }
@@ -235,7 +239,8 @@ func TestTabsKeepTimeWhileTheRoomSleeps(t *testing.T) {
 		var stalled RealTime
 		heads, horizons := 0, map[consensus.Time]bool{}
 		for range seconds * Second / step {
-			if l.until(step); x.head == head {
+			l.until(step)
+			if x.head == head {
 				if clock += virtualAtPace(step, head.Pace); clock > head.QuietUntil {
 					clock, stalled = max(head.Time, head.QuietUntil), stalled+step
 				}
@@ -294,7 +299,8 @@ func TestARunDoesNotRushAfterADelay(t *testing.T) {
 	before := ada.head.QuietUntil
 	l.now += 10 * Second
 	l.room.Tick(l.now)
-	if l.pump(); ada.head.Time-before != l.room.virtualSpan(lagMax) {
+	l.pump()
+	if ada.head.Time-before != l.room.virtualSpan(lagMax) {
 		t.Errorf("the run has jumped from %v to %v", before, ada.head.Time)
 	}
 }
@@ -305,7 +311,8 @@ func TestTheLatencyOfASeat(t *testing.T) {
 	s := l.room.seat(2)
 	answerAfter := func(took RealTime, want uint32) {
 		t.Helper()
-		if l.room.updateLatency(l.now, s, &task{sentAt: l.now - took}); s.latencyMicros != want {
+		l.room.updateLatency(l.now, s, &task{sentAt: l.now - took})
+		if s.latencyMicros != want {
 			t.Errorf("after an answer in %d ms the latency is %d µs, want %d", took/Millisecond, s.latencyMicros, want)
 		}
 	}

@@ -44,7 +44,8 @@ func (l *lab) answer(tabs []*tab, c frame.Choice, viewers []*tab, leader frame.C
 func (l *lab) waits(x *tab) {
 	l.t.Helper()
 	for range 400 {
-		if l.until(50 * Millisecond); x.asked.MillisLeft > 0 || x.asked.LessonWait == frame.WaitsForPage {
+		l.until(50 * Millisecond)
+		if x.asked.MillisLeft > 0 || x.asked.LessonWait == frame.WaitsForPage {
 			return
 		}
 	}
@@ -67,7 +68,8 @@ func TestPeopleAnswerForNodes(t *testing.T) {
 	tabs[0].conduct(frame.Play, 0, 0)
 	l.waits(fay)
 	at := l.room.world.Now()
-	if l.until(3 * Second); l.room.world.Now() != at || fay.asked.MillisLeft == 0 {
+	l.until(3 * Second)
+	if l.room.world.Now() != at || fay.asked.MillisLeft == 0 {
 		t.Fatal("the World has not waited")
 	}
 	toNodes := 0
@@ -93,7 +95,8 @@ func TestPeopleAnswerForNodes(t *testing.T) {
 	l.refuses(fay, frame.Choose{QuestionNumber: 99, Choice: 1}, "this question is closed: the run has moved on")
 
 	l.answer(tabs, frame.No, []*tab{fay}, 1)
-	if l.until(Second); l.room.world.Now() != at {
+	l.until(Second)
+	if l.room.world.Now() != at {
 		t.Fatal("the World has not waited for Gil")
 	}
 	l.answer(nil, 0, []*tab{gil}, 2)
@@ -141,7 +144,8 @@ func TestTheWorldWaitsOnceForASilentMember(t *testing.T) {
 		t.Errorf("the World has waited for %v ms", waited/Millisecond)
 	}
 	for range 30 {
-		if l.until(Second); tabs[0].asked.MillisLeft > 0 {
+		l.until(Second)
+		if tabs[0].asked.MillisLeft > 0 {
 			t.Fatal("the World waits for those who sleep")
 		}
 		if led(l) {
@@ -260,12 +264,14 @@ func TestQuestionsOfTheLesson(t *testing.T) {
 	at := l.room.world.Now()
 	fay.ask(frame.Choose{QuestionNumber: q.Number, Choice: 4})
 	for _, x := range tabs[1:] { // who run nodes
-		if l.until(Second); l.room.world.Now() != at {
+		l.until(Second)
+		if l.room.world.Now() != at {
 			t.Fatalf("the World has not waited for %s", x.name)
 		}
 		x.ask(frame.Choose{QuestionNumber: q.Number, Choice: 1})
 	}
-	if l.until(Second); l.room.world.Now() <= at || fay.asked.List[0].Open || len(fay.asked.List[0].Given) != 5 {
+	l.until(Second)
+	if l.room.world.Now() <= at || fay.asked.List[0].Open || len(fay.asked.List[0].Given) != 5 {
 		t.Errorf("after the answer the room asks %+v", fay.asked)
 	}
 	ada.conduct(frame.SetQuestionMode, 0, 0)
@@ -294,7 +300,8 @@ func TestTheRunWaitsForItsQuestion(t *testing.T) {
 			}
 			l.until(Second / 10)
 		}
-		if l.until(span); l.room.world.Now() != due {
+		l.until(span)
+		if l.room.world.Now() != due {
 			t.Fatalf("the World is at %v, not at the question", l.room.world.Now())
 		}
 	}
@@ -306,7 +313,8 @@ func TestTheRunWaitsForItsQuestion(t *testing.T) {
 	ada.conduct(frame.ExpectStep, 0, uint64(due))
 	fay.ask(frame.Choose{QuestionNumber: q.Number, Choice: 1})
 	stands(15 * Second)
-	if l.until(10 * Second); l.room.world.Now() == due {
+	l.until(10 * Second)
+	if l.room.world.Now() == due {
 		t.Error("the World waits for a question that nobody asks")
 	}
 	ada.conduct(frame.SetQuestionMode, 0, 0)
@@ -516,7 +524,8 @@ func TestAStepStopsAtAQuestion(t *testing.T) {
 		t.Fatalf("the steps end at %v, with the questions %+v", ada.head.Time, ada.asked)
 	}
 	ada.conduct(frame.Step, 0, 0)
-	if l.until(Second); ada.head.Time != 11*consensus.Millisecond || ada.asked.MillisLeft != 0 {
+	l.until(Second)
+	if ada.head.Time != 11*consensus.Millisecond || ada.asked.MillisLeft != 0 {
 		t.Errorf("the next step ends at %v, with the questions %+v", ada.head.Time, ada.asked)
 	}
 }
@@ -535,7 +544,8 @@ func TestWhenAWriteHasSurvived(t *testing.T) {
 		want   frame.Choice
 	}{{2, c1, 1, frame.Yes}, {2, c1 + 1, 1, frame.No}, {2, c1, 2, frame.No}, {1, c1, 1, frame.No}, {3, c1, 1, frame.No}, {0, c1, 1, frame.No}} {
 		l.room.questions.list = []question{{Question: frame.Question{Kind: frame.QuestionWillSurvive, Index: c.index, Client: c.client, Seq: c.seq}}}
-		if l.room.onElected(1); l.room.questions.list[0].Right != c.want {
+		l.room.onElected(1)
+		if l.room.questions.list[0].Right != c.want {
 			t.Errorf("%+v: the answer is %d", c, l.room.questions.list[0].Right)
 		}
 	}
@@ -547,7 +557,8 @@ func TestAnElectionIsPredictedBeforeAnyVote(t *testing.T) {
 	fay := l.guest("Fay")
 	ada.conduct(frame.SetQuestionMode, 0, uint64(frame.AsksAndWaits))
 	ada.conduct(frame.Play, 0, 0)
-	if l.waits(fay); l.room.world.Now() != 11*consensus.Millisecond-1 {
+	l.waits(fay)
+	if l.room.world.Now() != 11*consensus.Millisecond-1 {
 		t.Errorf("the World waits at %v", l.room.world.Now())
 	}
 }

@@ -313,23 +313,27 @@ func TestARealTabThatOnlyLooksOn(t *testing.T) {
 	}
 	ada.tab.SendCommand(1, frame.Conduct{Verb: frame.Play})
 	peer := vic.peer
-	if a.until(5 * Minute); vic.peer != peer || ada.peer != 1 || !vic.tab.IsJoined() {
+	a.until(5 * Minute)
+	if vic.peer != peer || ada.peer != 1 || !vic.tab.IsJoined() {
 		t.Errorf("the connections are %d and %d, they were 1 and %d", ada.peer, vic.peer, peer)
 	}
 	vic.dead = true
 	here := func() bool { return ada.room.Members[1].Connected }
-	if a.until(20 * Second); !here() { // its last ping may have been 20 s before
+	a.until(20 * Second) // its last ping may have been 20 s before
+	if !here() {
 		t.Error("it is missed after 20 s")
 	}
 	for range 20 {
-		if a.until(2 * Second); !here() {
+		a.until(2 * Second)
+		if !here() {
 			break
 		}
 	}
 	if here() && vic.peer == peer {
 		t.Error("it is not missed after more than a minute")
 	}
-	if a.until(Minute); vic.peer == peer || !here() || !vic.tab.IsJoined() {
+	a.until(Minute)
+	if vic.peer == peer || !here() || !vic.tab.IsJoined() {
 		t.Errorf("it does not come back: it has connection %d, as before %d", vic.peer, peer)
 	}
 	ada.tab.SendCommand(2, frame.Conduct{Verb: frame.Pause})

@@ -364,7 +364,8 @@ func TestWhatStopStores(t *testing.T) {
 	ada.conduct(frame.Play, 0, 0)
 	l.until(3 * Second)
 	at := l.room.world.Now()
-	if l.stop(); l.room.world.Now() != at {
+	l.stop()
+	if l.room.world.Now() != at {
 		t.Errorf("the run was at %v, and continues at %v", at, l.room.world.Now())
 	}
 	ada.connect()

@@ -64,7 +64,8 @@ func TestRights(t *testing.T) {
 	}
 	ada.connect()
 	ada.conduct(frame.Pause, 0, 0)
-	if l.until(Second); ben.room.State != frame.Paused {
+	l.until(Second)
+	if ben.room.State != frame.Paused {
 		t.Errorf("after a long absence the owner has lost the rights: %q", ada.said())
 	}
 	l.settle()
@@ -89,7 +90,8 @@ func TestTheKey(t *testing.T) {
 		x.connect()
 		l.until(Second)
 		x.conduct(frame.SetPace, 0, PaceMin)
-		if l.until(Second); x.said() != "" || x.room.Pace != PaceMin {
+		l.until(Second)
+		if x.said() != "" || x.room.Pace != PaceMin {
 			t.Errorf("%s is no owner", x.name)
 		}
 	}
@@ -100,7 +102,8 @@ func TestTheKey(t *testing.T) {
 	back := l.newTab("Ada", l.owner)
 	back.connect()
 	other.connect()
-	if l.until(Second); phone.code != frame.CloseRemoved || !back.isInside() || !other.open {
+	l.until(Second)
+	if phone.code != frame.CloseRemoved || !back.isInside() || !other.open {
 		t.Errorf("after an owner's tab was removed, the key gets %d %s", back.code, back.why)
 	}
 	l.refuses(other, frame.Conduct{Verb: frame.Remove, Member: other.joined.Member}, "you own this room: leave it if you want to go")
@@ -117,7 +120,8 @@ func TestTheKeyOutlastsOthers(t *testing.T) {
 	phone := l.newTab("Ada's phone", l.owner)
 	phone.connect()
 	phone.conduct(frame.SetPace, 0, PaceMin)
-	if l.until(Second); !phone.open || phone.room.Pace != PaceMin {
+	l.until(Second)
+	if !phone.open || phone.room.Pace != PaceMin {
 		t.Errorf("the key makes no owner: %d %s %q", phone.code, phone.why, phone.refused)
 	}
 }

@@ -124,14 +124,16 @@ func TestEverySentence(t *testing.T) {
 		x.mute = true
 	}
 	for i := 0; l.room.currentWork == nil || l.room.seat(l.room.currentWork.Node).currentTask == nil || l.now > l.room.seat(l.room.currentWork.Node).currentTask.sentAt+freeWait/2; i++ {
-		if l.until(Millisecond); i > 9000 {
+		l.until(Millisecond)
+		if i > 9000 {
 			t.Fatal("nothing is out")
 		}
 	}
 	ada.conduct(frame.Release, 2, 0)
 	l.pump()
 	ada.ask(ask(frame.GiveSeat, 2, viewer.joined.Member, 0))
-	if l.pump(); ada.said() != "N2 is moving to another seat: try again in a moment" {
+	l.pump()
+	if ada.said() != "N2 is moving to another seat: try again in a moment" {
 		t.Error("a node that is on its way to another seat is given away")
 	}
 	for _, x := range []*tab{ada, ben, viewer} {
@@ -272,7 +274,8 @@ func TestARecordingThatIsFull(t *testing.T) {
 	}
 	l.refuses(ada, line("restart n2"), "this run has reached its limit of actions: nothing more can be done in it")
 	eve.shut()
-	if l.until(Second); len(ada.dids) != 1 || ada.room.Seats[4].State != frame.SeatAway {
+	l.until(Second)
+	if len(ada.dids) != 1 || ada.room.Seats[4].State != frame.SeatAway {
 		t.Errorf("a guest has left, and the actions are %q", ada.dids)
 	}
 	l.rest(ada)
@@ -354,7 +357,8 @@ func TestOneAddressCannotTakeAllPlaces(t *testing.T) {
 	ada := l.newTab("Ada", l.owner)
 	ada.from = 8
 	ada.connect()
-	if l.pump(); !ada.open {
+	l.pump()
+	if !ada.open {
 		t.Errorf("somebody else is closed with %d", ada.code)
 	}
 }
@@ -467,7 +471,8 @@ func TestTheBytesOfARecording(t *testing.T) {
 	l.refuses(ben, line(action), "the members have used up their share of this run's actions: only the owner can act now")
 	ben.conduct(frame.Release, 2, 0) // without a crash
 	ada.conduct(frame.Release, 1, 0)
-	if l.until(Second); l.didSince(1) != action+", crash n1, restart n1" || l.whereNodesRun() != "- - Cleo Dan Eve" {
+	l.until(Second)
+	if l.didSince(1) != action+", crash n1, restart n1" || l.whereNodesRun() != "- - Cleo Dan Eve" {
 		t.Errorf("after %q the nodes run at %q", l.didSince(1), l.whereNodesRun())
 	}
 	l.room.recordingBytes = scenario.TextMax - bytesReserved - len(ben.acted[0])
@@ -484,7 +489,8 @@ func TestARunThatTakesAllItsMemoryIsOver(t *testing.T) {
 		head  tracestream.HeadState
 	}{{1, frame.Paused, frame.Running}, {0, frame.Over, frame.TooLarge}} {
 		l.room.config.Limits.MemoryBytes = l.room.Stats().MemoryBytes + c.left
-		if l.until(Second); ada.room.State != c.state || ada.head.State != c.head {
+		l.until(Second)
+		if ada.room.State != c.state || ada.head.State != c.head {
 			t.Errorf("with %d bytes left, the room is in state %d and its head says %d", c.left, ada.room.State, ada.head.State)
 		}
 	}
@@ -516,12 +522,14 @@ func TestAMemberWithoutAName(t *testing.T) {
 	x := l.guest("")
 	x.name = "Fay\u00a0Ray"
 	x.connect()
-	if l.until(Second); ada.room.Members[1].Name != "Fay Ray" {
+	l.until(Second)
+	if ada.room.Members[1].Name != "Fay Ray" {
 		t.Errorf("the members are %+v", ada.room.Members)
 	}
 	second := l.enter("Fay", x.token, "")
 	ada.ask(frame.Conduct{Verb: frame.Remove, Member: x.joined.Member})
-	if l.pump(); second.code != frame.CloseRemoved {
+	l.pump()
+	if second.code != frame.CloseRemoved {
 		t.Errorf("the second tab is closed with %d", second.code)
 	}
 }
@@ -531,7 +539,8 @@ func TestByeCrashesTheNodeOfATab(t *testing.T) {
 	tabs[0].conduct(frame.Play, 0, 0)
 	l.until(Second)
 	tabs[1].say(frame.Bye{})
-	if l.until(Second); tabs[1].code != closeNormal || tabs[0].room.Seats[1].State != frame.SeatGone {
+	l.until(Second)
+	if tabs[1].code != closeNormal || tabs[0].room.Seats[1].State != frame.SeatGone {
 		t.Errorf("the tab is closed with %d, and its seat is %+v", tabs[1].code, tabs[0].room.Seats[1])
 	}
 	want(t, tabs[0], "crash n2", frame.TabGone)

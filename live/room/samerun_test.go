@@ -59,9 +59,12 @@ func TestTheSameRunSoloAndInARoom(t *testing.T) {
 
 	ben.lose() // and the same tab is back in time: nothing has happened
 	l.until(4 * Second)
-	if at := l.room.world.Now(); ada.room.Seats[1].State != frame.SeatAway {
+	if ada.room.Seats[1].State != frame.SeatAway {
 		t.Errorf("while Ben is away the room is %+v", ada.room)
-	} else if l.until(Second); l.room.world.Now() < at+40*consensus.Millisecond {
+	}
+	at := l.room.world.Now()
+	l.until(Second)
+	if l.room.world.Now() < at+40*consensus.Millisecond {
 		t.Errorf("while Ben is away only %v passed in a second", l.room.world.Now()-at)
 	}
 	ben.connect()

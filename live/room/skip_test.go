@@ -67,7 +67,8 @@ func TestASkipCanBeInterrupted(t *testing.T) {
 		l.until(Second / 2)
 		before := ada.head.Pace
 		ada.ask(request)
-		if l.until(tickInterval); before <= PaceDefault || ada.head.Pace != PaceDefault {
+		l.until(tickInterval)
+		if before <= PaceDefault || ada.head.Pace != PaceDefault {
 			t.Errorf("%+v changes the pace from %d to %d", request, before, ada.head.Pace)
 		}
 	}

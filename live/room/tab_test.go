@@ -63,7 +63,8 @@ func newLab(t tb, script string, seed uint64) *lab {
 		t.Fatal(err)
 	}
 	l.room = r
-	if l.save(); l.store == nil {
+	l.save()
+	if l.store == nil {
 		t.Fatal("a new room is not stored")
 	}
 	return l

@@ -147,7 +147,8 @@ func TestTextsComeInPieces(t *testing.T) {
 		late.lose()
 		claim()
 		late.connect()
-		if l.until(Second); late.opened != 1+i || late.head != ada.head || len(late.log.Texts()) != l.room.world.TextCount() || !slices.Equal(late.log.Texts(), ada.log.Texts()) {
+		l.until(Second)
+		if late.opened != 1+i || late.head != ada.head || len(late.log.Texts()) != l.room.world.TextCount() || !slices.Equal(late.log.Texts(), ada.log.Texts()) {
 			t.Errorf("case %d: the run was sent %d times, with %d of %d texts", i, late.opened, len(late.log.Texts()), l.room.world.TextCount())
 		}
 	}

@@ -40,16 +40,19 @@ func TestALessonSurvivesItsTabs(t *testing.T) {
 	ada.conduct(frame.Play, 0, 0)
 	l.until(2 * Second)
 	ben.shut()
-	if l.until(2 * Second); ada.room.Seats[1].State != frame.SeatAway {
+	l.until(2 * Second)
+	if ada.room.Seats[1].State != frame.SeatAway {
 		t.Errorf("the seat of a closed tab is %+v", ada.room.Seats[1])
 	}
 	ben.connect()
-	if l.until(2 * Second); ada.room.Seats[1].State != frame.SeatInTab || ben.engines[2] == nil {
+	l.until(2 * Second)
+	if ada.room.Seats[1].State != frame.SeatInTab || ben.engines[2] == nil {
 		t.Errorf("the tab is back, and its seat is %+v", ada.room.Seats[1])
 	}
 	works := ben.works
 	cleo.lie = func(fx *consensus.Effects) { fx.SetTimer(7, consensus.Second) }
-	if l.until(15 * Second); cleo.open || ada.room.Seats[2].State != frame.SeatRelay {
+	l.until(15 * Second)
+	if cleo.open || ada.room.Seats[2].State != frame.SeatRelay {
 		t.Errorf("the seat of a tab that lies is %+v", ada.room.Seats[2])
 	}
 	if ben.works < works+10 {
@@ -97,7 +100,8 @@ func TestAQuestionSurvivesARestart(t *testing.T) {
 	ben.ask(frame.Choose{QuestionNumber: ben.openQuestion(frame.QuestionFromLesson, 0).Number, Choice: 2})
 	l.until(100 * Millisecond)
 	back()
-	if l.until(11 * Second); l.room.world.Now() <= due || ada.asked.List[0].Open || len(ada.asked.List[0].Given) != 1 {
+	l.until(11 * Second)
+	if l.room.world.Now() <= due || ada.asked.List[0].Open || len(ada.asked.List[0].Given) != 1 {
 		t.Errorf("at %v, the room asks %+v", l.room.world.Now(), ada.asked)
 	}
 	ada.conduct(frame.SetQuestionMode, 0, 0)
@@ -118,7 +122,8 @@ func TestAClassThatMissedAQuestion(t *testing.T) {
 		ada.conduct(frame.Play, 0, 0)
 		l.waits(ada)
 		ada.ask(frame.Conduct{Verb: frame.AskQuestion, Value: 3})
-		if l.until(15 * Second); l.room.world.Now() != 100*consensus.Millisecond {
+		l.until(15 * Second)
+		if l.room.world.Now() != 100*consensus.Millisecond {
 			t.Fatalf("in run %d, the World did not wait for the class: it is at %v", run+1, l.room.world.Now())
 		}
 		l.until(10 * Second) // nobody answers
@@ -170,7 +175,8 @@ func TestALateStart(t *testing.T) {
 		l.until(10 * Second)
 	}
 	l.lag = 0
-	if l.until(10 * Second); ada.room.Seats[1].State != frame.SeatInTab {
+	l.until(10 * Second)
+	if ada.room.Seats[1].State != frame.SeatInTab {
 		t.Errorf("the seat is %+v", ada.room.Seats[1])
 	}
 	l.rest(ada)
@@ -205,7 +211,8 @@ func TestTabResponseTimeout(t *testing.T) {
 			l.pump()
 			fay.lose()
 			l.until(30 * Second)
-			if l.room.Tick(l.now); l.room.questions.deadline == 0 {
+			l.room.Tick(l.now)
+			if l.room.questions.deadline == 0 {
 				t.Error("the question has closed during the pause")
 			}
 			ada.conduct(frame.Play, 0, 0)
@@ -245,7 +252,8 @@ func TestTheTimeForAnswersPassesWhileSomebodyIsThere(t *testing.T) {
 	gil.lose()
 	l.until(3 * Second)
 	gil.connect()
-	if l.pump(); gil.asked.MillisLeft != frame.AnswerMillisMax-4000 {
+	l.pump()
+	if gil.asked.MillisLeft != frame.AnswerMillisMax-4000 {
 		t.Errorf("after 4 s, %d ms are left", gil.asked.MillisLeft)
 	}
 	for _, x := range []*tab{ada, fay, gil} {
@@ -253,7 +261,8 @@ func TestTheTimeForAnswersPassesWhileSomebodyIsThere(t *testing.T) {
 	}
 	l.until(Minute)
 	fay.connect()
-	if l.pump(); fay.asked.MillisLeft != frame.AnswerMillisMax-4000 {
+	l.pump()
+	if fay.asked.MillisLeft != frame.AnswerMillisMax-4000 {
 		t.Errorf("after the break, %d ms are left", fay.asked.MillisLeft)
 	}
 }
@@ -278,7 +287,8 @@ func TestWhenTheWorldStopsForALesson(t *testing.T) {
 		for _, x := range []*tab{fay, gil} {
 			x.ask(frame.Choose{QuestionNumber: 1, Choice: 1})
 		}
-		if l.until(3 * Second); (ada.head.Time == due) != c.stops {
+		l.until(3 * Second)
+		if (ada.head.Time == due) != c.stops {
 			t.Errorf("%s: the World is at %v", name, ada.head.Time)
 		}
 	}
@@ -298,7 +308,8 @@ func TestSlowTabsUseUpTheCredit(t *testing.T) {
 		}
 		tabs[0].conduct(frame.SetPace, 0, uint64(consensus.Second))
 		tabs[0].conduct(frame.Play, 0, 0)
-		if l.until(20 * Second); patience() >= l.c.Limits.EffectsTimeout {
+		l.until(20 * Second)
+		if patience() >= l.c.Limits.EffectsTimeout {
 			t.Errorf("after answers that take %d ms, the World still waits for %d ms", lag/Millisecond, patience()/Millisecond)
 		}
 	}
@@ -314,7 +325,8 @@ func TestReconnectingRenewsNoWait(t *testing.T) {
 		guest, before := tabs[4], l.room.world.Now()
 		guest.mute, guest.noPings = true, true
 		for end := l.now + 30*Second; l.now < end; guest.connect() {
-			if l.until(220 * Millisecond); breaksFirst {
+			l.until(220 * Millisecond)
+			if breaksFirst {
 				guest.lose()
 			}
 		}
@@ -353,7 +365,8 @@ func TestNobodyWaitsForAProjector(t *testing.T) {
 	l.pose(ada, 1)
 	l.until(Minute)
 	fay.ask(frame.Choose{QuestionNumber: l.pose(ada, 2), Choice: 1})
-	if l.until(Second); l.room.questions.deadline != 0 {
+	l.until(Second)
+	if l.room.questions.deadline != 0 {
 		t.Error("the World still waits")
 	}
 }

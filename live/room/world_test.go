@@ -62,13 +62,16 @@ func TestWorkIsSentShortlyBeforeItsTime(t *testing.T) {
 	l, ada, timer := loneNode(t)
 	ada.lag = sendAheadTime / 2
 	works := ada.works
-	if l.runToLead(sendAheadTime+tickInterval, timer); ada.works != works {
+	l.runToLead(sendAheadTime+tickInterval, timer)
+	if ada.works != works {
 		t.Fatalf("at %v the tab has got the work of %v", l.room.world.Now(), timer)
 	}
-	if l.until(tickInterval); ada.works != works+1 {
+	l.until(tickInterval)
+	if ada.works != works+1 {
 		t.Fatalf("at %v the tab has not got the work of %v", l.room.world.Now(), timer)
 	}
-	if l.until(sendAheadTime); l.room.world.Now() < timer || l.room.currentWork != nil {
+	l.until(sendAheadTime)
+	if l.room.world.Now() < timer || l.room.currentWork != nil {
 		t.Errorf("the World is at %v, and has not taken the answer for %v", l.room.world.Now(), timer)
 	}
 }
@@ -82,11 +85,13 @@ func TestWorkThatWasSentAheadHappens(t *testing.T) {
 	} {
 		l, ada, timer := loneNode(t)
 		l.runToLead(sendAheadTime, timer)
-		if l.rest(ada); l.room.world.Now() >= timer {
+		l.rest(ada)
+		if l.room.world.Now() >= timer {
 			t.Fatalf("the World has reached %v already", timer)
 		}
 		interrupt(l, ada)
-		if l.until(Second); ada.head.Time < timer || ada.engines[1].boot != 1 {
+		l.until(Second)
+		if ada.head.Time < timer || ada.engines[1].boot != 1 {
 			t.Errorf("%s: the run is at %v, before %v, or the node has restarted: %q", name, ada.head.Time, timer, ada.dids)
 		}
 		l.same()
@@ -104,7 +109,8 @@ func TestNothingIsSentAheadInARunThatStands(t *testing.T) {
 		works := ada.works
 		stop(l, ada)
 		ada.conduct(frame.SetPace, 0, uint64(consensus.Second))
-		if l.until(Second); ada.works != works {
+		l.until(Second)
+		if ada.works != works {
 			t.Errorf("%s: the tab has got work", name)
 		}
 	}
@@ -120,7 +126,8 @@ func TestNothingIsSentAheadInARunThatIsAboutToEnd(t *testing.T) {
 	l.pump()
 	l.room.EndRun(l.now)
 	ben.connect()
-	if l.pump(); l.room.currentWork == nil || ben.works > 0 {
+	l.pump()
+	if l.room.currentWork == nil || ben.works > 0 {
 		t.Errorf("the World waits for %+v, and Ben has done %d steps", l.room.currentWork, ben.works)
 	}
 }
@@ -163,7 +170,8 @@ func TestActionsHappenAtRoundTimes(t *testing.T) {
 	l.rest(ada)
 	ada.act("latency 20ms")
 	ada.act("latency 30ms")
-	if l.until(Second); len(ada.acted) != 2 || ada.acted[0] != "at 1.3ms latency 20ms" || ada.acted[1] != "at 1.3ms latency 30ms" {
+	l.until(Second)
+	if len(ada.acted) != 2 || ada.acted[0] != "at 1.3ms latency 20ms" || ada.acted[1] != "at 1.3ms latency 30ms" {
 		t.Errorf("the actions are %q", ada.acted)
 	}
 }

@@ -192,7 +192,8 @@ func TestPings(t *testing.T) {
 		t.Errorf("the alarm is set for %d ms", b.alarm)
 	}
 	b.alarm = -1
-	if b.tab.Wake(); b.pings != 0 || b.alarm != -1 {
+	b.tab.Wake()
+	if b.pings != 0 || b.alarm != -1 {
 		t.Errorf("nobody asked for pings, and %d were sent", b.pings)
 	}
 	b.cut()
@@ -207,7 +208,8 @@ func TestPings(t *testing.T) {
 		b.tab.Wake()
 	}
 	for n := 1; n <= 20; n++ {
-		if beat(); b.pings != n || b.alarm != 2_000 || !b.open {
+		beat()
+		if b.pings != n || b.alarm != 2_000 || !b.open {
 			t.Fatalf("after %d ms %d pings were sent, and the alarm is set for %d", passed, b.pings, b.alarm)
 		}
 		if n%2 == 0 {
@@ -230,7 +232,8 @@ func TestPings(t *testing.T) {
 	if len(b.reports) > 0 {
 		t.Errorf("it reports %q", b.reports)
 	}
-	if b.tab.ReceivedText(b.socket, "hello"); len(b.reports) != 1 {
+	b.tab.ReceivedText(b.socket, "hello")
+	if len(b.reports) != 1 {
 		t.Errorf("of a text that is no answer it reports %q", b.reports)
 	}
 }
@@ -251,14 +254,16 @@ func TestPingsThatGoOften(t *testing.T) {
 		enter()
 	}
 	b.tab.Wake() // a second
-	if b.cut(); b.alarm == 0 {
+	b.cut()
+	if b.alarm == 0 {
 		t.Error("a connection that lasted a second is taken for a steady one")
 	}
 	enter()
 	for range 10 {
 		b.tab.Wake()
 	}
-	if b.cut(); b.alarm != 0 {
+	b.cut()
+	if b.alarm != 0 {
 		t.Errorf("after a steady connection it waits %d ms", b.alarm)
 	}
 }
@@ -566,7 +571,8 @@ func TestEachAttemptHasTwentySecondsAndEndsOnce(t *testing.T) {
 	if l := b.lines(); len(l) != 1 || len(b.sent) > 0 {
 		t.Errorf("the page is told %+v, and %d frames were sent", l, len(b.sent))
 	}
-	if b.tab.Wake(); b.alarm != 20_000 {
+	b.tab.Wake()
+	if b.alarm != 20_000 {
 		t.Errorf("the alarm is set for %d ms", b.alarm)
 	}
 	b.tab.Leave()
@@ -615,7 +621,8 @@ func TestOnlyNumberedCommandsWaitForAnAnswer(t *testing.T) {
 	b.tab.SendCommand(5, frame.Conduct{})
 	b.tab.ReceivedBinary(b.socket, frame.Append(nil, 6, frame.Acted{}))
 	b.said = nil
-	if b.cut(); len(b.said) != 2 {
+	b.cut()
+	if len(b.said) != 2 {
 		t.Errorf("the page is told %+v, want one refusal and the loss", b.said)
 	}
 }

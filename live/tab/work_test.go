@@ -235,7 +235,8 @@ func TestWorkIsAnsweredBeforeTheRelayAnswersHello(t *testing.T) {
 	b.took()
 	b.say(start(1, 1, nil))
 	b.done()
-	if b.say(timeout(1, 1, 3)); b.open {
+	b.say(timeout(1, 1, 3))
+	if b.open {
 		t.Error("the tab goes on after a gap")
 	}
 }
@@ -255,7 +256,8 @@ func TestWorkForAnUnknownAlgorithm(t *testing.T) {
 func TestNodesEndWhenTheRoomWantsAnotherEngine(t *testing.T) {
 	b := running(t)
 	b.say(start(1, 1, nil))
-	if b.say(frame.Wanted{Engine: "synod", EngineEpoch: 1, WorldEpoch: 1}); len(b.tab.LastPlaces()) > 0 {
+	b.say(frame.Wanted{Engine: "synod", EngineEpoch: 1, WorldEpoch: 1})
+	if len(b.tab.LastPlaces()) > 0 {
 		t.Errorf("the nodes %v still run", b.tab.LastPlaces())
 	}
 }

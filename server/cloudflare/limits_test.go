@@ -234,7 +234,8 @@ func TestCostlyMessagesAreLimited(t *testing.T) {
 			}
 		})
 	}
-	if owners.Wait(); !wasClosed.Load() {
+	owners.Wait()
+	if !wasClosed.Load() {
 		t.Error("no tab was closed")
 	}
 }

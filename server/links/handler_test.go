@@ -263,7 +263,8 @@ func TestAClassSharesOneDrawing(t *testing.T) {
 			t.Errorf("%d: %s", r.StatusCode, body)
 		}
 	}
-	if get(); drawings != 1 {
+	get()
+	if drawings != 1 {
 		t.Errorf("the picture was drawn %d times", drawings)
 	}
 }

@@ -152,7 +152,8 @@ func TestAQueueShrinks(t *testing.T) {
 	for len(c.queue) > 3 {
 		c.removeFirst()
 	}
-	if runtime.GC(); array.Value() != nil || cap(c.queue) > 200 {
+	runtime.GC()
+	if array.Value() != nil || cap(c.queue) > 200 {
 		t.Errorf("the queue still holds its array, or has a capacity of %d", cap(c.queue))
 	}
 }
@@ -179,7 +180,8 @@ func TestAMessageCountsUntilItIsWritten(t *testing.T) {
 	c.enqueue(outgoingMessage{data: make([]byte, 1000)})
 	c.enqueue(outgoingMessage{data: make([]byte, 50)})
 	beingWritten, _ := c.dequeue()
-	if c.abort(&room.Closure{}); c.relay.usage.queuedBytes.Total() != beingWritten.size() {
+	c.abort(&room.Closure{})
+	if c.relay.usage.queuedBytes.Total() != beingWritten.size() {
 		t.Errorf("%d bytes count, and the writer holds %d", c.relay.usage.queuedBytes.Total(), beingWritten.size())
 	}
 }

@@ -74,11 +74,13 @@ func TestRoomsOfACreatorWorkOneAtATime(t *testing.T) {
 		first.beginSlice()
 		other.beginSlice()
 		go second.beginSlice()
-		if synctest.Wait(); second.slice != nil {
+		synctest.Wait()
+		if second.slice != nil {
 			t.Error("two rooms of a maker work at once")
 		}
 		first.endSlice(0)
-		if synctest.Wait(); second.slice == nil {
+		synctest.Wait()
+		if second.slice == nil {
 			t.Error("the second room still waits")
 		}
 	})

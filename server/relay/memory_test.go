@@ -41,7 +41,8 @@ func TestMemoryCaps(t *testing.T) {
 		t.Error("a visitor may not take a whole quarter")
 	}
 	student.reportMemory(51)
-	if class.reportMemory(200); class.evictionClosure != nil || student.evictionClosure != room.CloseNoMemory {
+	class.reportMemory(200)
+	if class.evictionClosure != nil || student.evictionClosure != room.CloseNoMemory {
 		t.Errorf("above the quarter, the class is told %v and the pupil %v", class.evictionClosure, student.evictionClosure)
 	}
 	for i := range 3 {
@@ -49,7 +50,8 @@ func TestMemoryCaps(t *testing.T) {
 			t.Errorf("room %d is told %v when all rooms take %d", i, other.evictionClosure, r.usage.memory.Total())
 		}
 	}
-	if class.reportMemory(251); class.evictionClosure != room.CloseTooLarge {
+	class.reportMemory(251)
+	if class.evictionClosure != room.CloseTooLarge {
 		t.Errorf("a room above the quarter is told %v", class.evictionClosure)
 	}
 }

@@ -101,7 +101,8 @@ func TestExpiry(t *testing.T) {
 	b.relay.removeExpired()
 	_ = b.relay.Stop(t.Context())
 	names, _ := store.Names()
-	if slices.Sort(names); len(b.relay.rooms) != 3 || fmt.Sprint(names) != "[in use new old unreadable]" {
+	slices.Sort(names)
+	if len(b.relay.rooms) != 3 || fmt.Sprint(names) != "[in use new old unreadable]" {
 		t.Errorf("%d rooms are left, and the files %q", len(b.relay.rooms), names)
 	}
 }

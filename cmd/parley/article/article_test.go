@@ -302,7 +302,8 @@ func TestOtherSitesHavePagesUnderSToo(t *testing.T) {
 		p := Parse("https://blog.example/post", []byte(page))
 		stopped, stop := context.WithCancel(t.Context())
 		stop() // so that no request is sent
-		if checker.Check(stopped, p); (len(p.Mentions) == 0) != isForeign {
+		checker.Check(stopped, p)
+		if (len(p.Mentions) == 0) != isForeign {
 			t.Errorf("%s mentions %d runs", page, len(p.Mentions))
 		}
 	}

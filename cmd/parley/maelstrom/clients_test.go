@@ -25,7 +25,8 @@ func TestClientsChangeTheKeyAtItsBounds(t *testing.T) {
 	} {
 		r, counted := idleRun(t, 1), 0
 		for range 2 * keyRequestsMax {
-			if r.generateRequest(); r.workload.currentKey.number > 1 {
+			r.generateRequest()
+			if r.workload.currentKey.number > 1 {
 				break
 			}
 			if c.counts(r.workload.clients[0].pendingOp) {
@@ -131,11 +132,13 @@ func TestATimeoutEndsOnlyItsOwnRequest(t *testing.T) {
 	r.generateRequest()
 	secondTasks := r.tasks
 	r.tasks, r.workload.isDraining = firstTasks, true
-	if r.doTasks(); c.pendingOp == nil {
+	r.doTasks()
+	if c.pendingOp == nil {
 		t.Fatal("the timeout of the first request has ended the second")
 	}
 	r.tasks = secondTasks
-	if r.doTasks(); c.pendingOp != nil || !r.workload.operations[1].response.Unknown {
+	r.doTasks()
+	if c.pendingOp != nil || !r.workload.operations[1].response.Unknown {
 		t.Errorf("after its timeout, the second request has the answer %+v", r.workload.operations[1].response)
 	}
 }
@@ -151,7 +154,8 @@ func TestARunEndsWithTheResponseToItsLastClient(t *testing.T) {
 	r.workload.isDraining = true
 	for i, want := range []error{nil, errRunOver} {
 		r.endRequest(r.workload.clients[i], logimport.Response{})
-		if r.generateRequest(); context.Cause(r.ctx) != want {
+		r.generateRequest()
+		if context.Cause(r.ctx) != want {
 			t.Errorf("after answer %d: %v", i+1, context.Cause(r.ctx))
 		}
 	}

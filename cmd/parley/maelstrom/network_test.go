@@ -78,7 +78,8 @@ func TestConstantDelaysKeepTheOrder(t *testing.T) {
 		r.route(r.nodes[0], m)
 		want += string(withID(m.line, id))
 	}
-	if r.doTasks(); r.nodes[1].takeInbox() != want {
+	r.doTasks()
+	if r.nodes[1].takeInbox() != want {
 		t.Error("the messages arrive in another order")
 	}
 }
@@ -112,7 +113,8 @@ func TestFaultsHitAMinorityAndOftenTheLeader(t *testing.T) {
 		t.Errorf("the numbers of victims are %v, and the leader is hit %d times", sizes, leaderHits)
 	}
 	r.workload.isDraining = true
-	if r.doTasks(); len(r.network.isolatedNodes) > 0 {
+	r.doTasks()
+	if len(r.network.isolatedNodes) > 0 {
 		t.Error("a fault remains after the end")
 	}
 }

@@ -128,7 +128,8 @@ func passesEachTest(t *testing.T, setup scenario.Setup) {
 func clonesGoOnAlike(t *testing.T, file uint64) {
 	const middle, end = consensus.Second, 2 * consensus.Second
 	finish := func(w *sim.World, crash bool) trace.Digest {
-		if w.RunUntil(middle, 0); crash {
+		w.RunUntil(middle, 0)
+		if crash {
 			if err := w.Act(scenario.Action{Kind: scenario.Crash, Node: 2}); err != nil {
 				t.Fatal(err)
 			}

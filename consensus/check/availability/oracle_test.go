@@ -108,7 +108,8 @@ func TestLeaderlessPeriodsMatchSampling(t *testing.T) {
 		for i := range changes {
 			for _, e := range cluster.change(r) {
 				e.T = consensus.Time(2 * i)
-				if meter.Observe(&e); IsFault(&e) {
+				meter.Observe(&e)
+				if IsFault(&e) {
 					lastFault = i
 				}
 			}

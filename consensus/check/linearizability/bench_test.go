@@ -65,7 +65,8 @@ func BenchmarkVerdict(b *testing.B) {
 				for b.Loop() {
 					c := linearizability.New(machine)
 					c.Add(all...)
-					if c.CheckPending(); c.UnknownReason != "" {
+					c.CheckPending()
+					if c.UnknownReason != "" {
 						b.Fatalf("%+v", c.Verdict)
 					}
 					odd = len(c.Anomalies)

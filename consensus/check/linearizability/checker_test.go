@@ -110,7 +110,8 @@ func TestJudgeAgreesWithPorcupine(t *testing.T) {
 			s.clients, s.commands = 6, registerCommands
 		}
 		for now := 1; now <= 50; now++ {
-			if s.step(now); now%[]int{1, 7, 50}[seed%3] == 0 {
+			s.step(now)
+			if now%[]int{1, 7, 50}[seed%3] == 0 {
 				s.checker.CheckPending()
 			}
 		}
@@ -326,7 +327,8 @@ func TestWrongResponsesCostLittle(t *testing.T) {
 				j.Add(event{Kind: linearizability.Invoke, Client: consensus.ClientFirst, Seq: n + 1, Text: command})
 				j.Add(event{Kind: linearizability.Response, Client: consensus.ClientFirst, Seq: n + 1, Text: result, Index: n})
 			}
-			if j.CheckPending(); len(j.Anomalies) != wrong {
+			j.CheckPending()
+			if len(j.Anomalies) != wrong {
 				t.Errorf("%d of %d wrong answers are found", len(j.Anomalies), wrong)
 			}
 		})
@@ -350,7 +352,8 @@ func BenchmarkJudge(b *testing.B) {
 			j.Add(event{Kind: linearizability.Invoke, Client: client, Seq: i + 1, Text: command})
 			results[i%4] = string(m.Apply([]byte(command)))
 		}
-		if j.CheckPending(); len(j.Anomalies) > 0 || j.UnknownReason != "" {
+		j.CheckPending()
+		if len(j.Anomalies) > 0 || j.UnknownReason != "" {
 			b.Fatalf("%+v", j.Anomalies)
 		}
 	}

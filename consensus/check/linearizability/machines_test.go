@@ -40,7 +40,8 @@ func TestNoRefusalOfAMachineIsAnAnomaly(t *testing.T) {
 				checker.CheckPending()
 				result := string(machine.Apply([]byte(command)))
 				checker.Add(event{Kind: linearizability.Response, Client: consensus.ClientFirst, Seq: seq, Text: result})
-				if checker.CheckPending(); len(checker.Anomalies) > 0 || checker.UnknownReason != "" {
+				checker.CheckPending()
+				if len(checker.Anomalies) > 0 || checker.UnknownReason != "" {
 					t.Fatalf("%s: %q got %q: %+v", m.Info.Name, command, result, checker.Verdict)
 				}
 			}

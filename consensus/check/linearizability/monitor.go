@@ -46,7 +46,8 @@ func (m *Monitor) Observe(e *trace.Event, index uint32) {
 // Violation checks the responses so far. It returns the invariant that they violate, with the index and time of the first
 // of the Violations. The invariant is nil if there is none, or if the algorithm does not list linearizability.
 func (m *Monitor) Violation() (invariant *consensus.Invariant, index uint32, at consensus.Time) {
-	if m.CheckPending(); m.violationCount == 0 {
+	m.CheckPending()
+	if m.violationCount == 0 {
 		return nil, 0, 0
 	}
 	index = m.Violations()[0].ResponseEvent
@@ -62,7 +63,8 @@ func (m *Monitor) Violation() (invariant *consensus.Invariant, index uint32, at 
 // returns a phrase that says why. Whoever reports that Violation found nothing must ask this too.
 func (m *Monitor) Undecided() (reason string) {
 	isListed := slices.ContainsFunc(m.protocol.Invariants, func(i consensus.Invariant) bool { return i.Kind == consensus.Linearizability })
-	if m.CheckPending(); m.violationCount > 0 || !isListed && len(m.protocol.Relaxations) == 0 {
+	m.CheckPending()
+	if m.violationCount > 0 || !isListed && len(m.protocol.Relaxations) == 0 {
 		return ""
 	}
 	return m.UnknownReason

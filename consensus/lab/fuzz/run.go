@@ -170,7 +170,8 @@ func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *
 				checker.Observe(e, uint32(first+i))
 			}
 			if seeks&seekStalls != 0 {
-				if monitor.Observe(e); e.T <= monitor.CalmAt {
+				monitor.Observe(e)
+				if e.T <= monitor.CalmAt {
 					faultEventCount = first + i
 				}
 			}

@@ -245,7 +245,8 @@ func TestUnchangedRowsGiveTheSameRun(t *testing.T) {
 				t.Errorf("seed %d: got\n%v, want\n%v, for:\n%s", seed, got, want, edited)
 			}
 		}
-		if t.Logf("%s: %d states without a caveat", a.Protocol.Name, exact); exact < 3 {
+		t.Logf("%s: %d states without a caveat", a.Protocol.Name, exact)
+		if exact < 3 {
 			t.Error("that is too few")
 		}
 	}

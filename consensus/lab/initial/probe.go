@@ -68,7 +68,8 @@ func (c cluster) exchange(id consensus.NodeID, first consensus.Input, done func(
 	supporters, inputs := consensus.SetOf(id), []consensus.Input{first}
 	for i := 0; i < min(len(inputs), stepsMax); i++ {
 		var out, replies consensus.Effects
-		if c[id].Step(&inputs[i], &out); done(&out) {
+		c[id].Step(&inputs[i], &out)
+		if done(&out) {
 			break
 		}
 		for _, m := range out.Messages {

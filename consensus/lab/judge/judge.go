@@ -207,7 +207,8 @@ func (j *Judge) shortenRun(text string, effort int) (suite.Examined, error) {
 	if err != nil {
 		return suite.Examined{}, err
 	}
-	if r.checkRecovery(); r.bug == nil {
+	r.checkRecovery()
+	if r.bug == nil {
 		return suite.Examined{}, phrase.Errorf("the failing run did not fail again when it was replayed")
 	}
 	r, err = j.replay(j.shrinkScript(r, len(script.Setup.Options), effort))

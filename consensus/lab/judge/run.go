@@ -160,7 +160,8 @@ func (r *run) trackLeaders(e *trace.Event) {
 // checkRecovery probes the cluster, and records a bug if it has stalled. If it works, checkRecovery returns how long the
 // probe had to wait.
 func (r *run) checkRecovery() consensus.Duration {
-	if r.advance(r.world.Now(), nil); r.isOver() {
+	r.advance(r.world.Now(), nil)
+	if r.isOver() {
 		return 0
 	}
 	v := r.recovery.Probe()

@@ -101,7 +101,8 @@ func (s *student) restartTimer() {
 
 func (s *student) timer(timer uint32) {
 	if timer == 0 && s.is("ticks") {
-		if s.call("set_timer", nil, 0, 20_000); s.ticks > 0 {
+		s.call("set_timer", nil, 0, 20_000)
+		if s.ticks > 0 {
 			s.ticks--
 			return
 		}

@@ -488,7 +488,8 @@ func snapshotRacesEntries(d *driver) {
 	snapshotTime := d.now()
 	d.isWithheld = func(f trace.Flight) bool { return f.To == n2 && f.SentAt <= snapshotTime }
 	snapshotFirst := d.choose(2) == 0
-	if d.waitForSnapshotMessage(); snapshotFirst {
+	d.waitForSnapshotMessage()
+	if snapshotFirst {
 		d.require(d.waitUntil(d.judge.electionTime, followerHasSnapshot), phrase.Format("a follower got no snapshot when the test needed one"))
 	}
 	d.setParameter(scenario.LossRate, n1, n2, scenario.Million) // A cut would also lose the messages in flight.

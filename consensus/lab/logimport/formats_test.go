@@ -160,9 +160,12 @@ func TestATermLogIsLikeAListOfTerms(t *testing.T) {
 		if term == 0 {
 			l.resize(index)
 			clear(terms[index+1:])
-		} else if l.put(Entry{Index: index, Term: term}); terms[index] != term {
-			clear(terms[index:])
-			terms[index] = term
+		} else {
+			l.put(Entry{Index: index, Term: term})
+			if terms[index] != term {
+				clear(terms[index:])
+				terms[index] = term
+			}
 		}
 		for i, want := range terms {
 			if got := l.termAt(uint64(i)); got != want {

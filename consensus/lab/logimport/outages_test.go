@@ -110,7 +110,8 @@ func TestEveryFormatShowsOutagesAndLostTerms(t *testing.T) {
 		file := fmt.Sprintf(strings.Repeat(line+"\n", 3), 1, 7, 2, 7, 4, 7)
 		s := read(t, Options{}, file)
 		s.mustNotMatch("went back|raising")
-		if s.mustSay("a had no leader"); format != "etcd" { // Its trace has no event for a pre-vote.
+		s.mustSay("a had no leader")
+		if format != "etcd" { // Its trace has no event for a pre-vote.
 			s.mustSay("from 08:00:01.000 to the end of its log (at least 3s), and started 3 pre-votes")
 		}
 		read(t, Options{}, file+fmt.Sprintf(line, 5, 6)).mustSay("term 7, but later went back to term 6")

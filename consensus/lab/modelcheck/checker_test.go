@@ -92,9 +92,12 @@ func TestTheShortestScheduleIsARun(t *testing.T) {
 func TestTheBoundOfStates(t *testing.T) {
 	b := modelcheck.Bounds{Requests: 1, States: 100_000}
 	all := explored(t, setup("synod"), b).StateCount
-	if x, err := modelcheck.New(setup("synod"), b); err != nil {
+	x, err := modelcheck.New(setup("synod"), b)
+	if err != nil {
 		t.Fatal(err)
-	} else if x.Run(2); x.Done || x.VisitedAll() || x.StateCount >= all {
+	}
+	x.Run(2)
+	if x.Done || x.VisitedAll() || x.StateCount >= all {
 		t.Errorf("after two states of %d, it has seen %d, and is done: %v", all, x.StateCount, x.Done)
 	}
 	for bound, want := range map[int]bool{all - 1: false, all + 1: true} {

@@ -54,7 +54,8 @@ func testStudents(t *testing.T, kind problem.Kind, problems pool, tries int) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(students)) {
 		earned := study(kind, problems, passesEasiest(students[name]), problemsMax, tries)
-		if t.Logf("%4d of %d: %s", earned, tries, name); 20*earned >= tries {
+		t.Logf("%4d of %d: %s", earned, tries, name)
+		if 20*earned >= tries {
 			t.Errorf("%q earns the skill in 5%% of the tries or more", name)
 		}
 	}

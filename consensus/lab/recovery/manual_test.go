@@ -117,7 +117,8 @@ func playRandomMoves(t *testing.T, m *Monitor) (responses int) {
 		}
 		runFor(consensus.Duration(r.Below(12)) * consensus.Millisecond)
 	}
-	if runFor(5 * consensus.Second); st.Manual && !w.Idle() {
+	runFor(5 * consensus.Second)
+	if st.Manual && !w.Idle() {
 		t.Error("the cluster does not wait for the next move")
 	}
 	allowsStaleReads := slices.ContainsFunc(w.Protocol().Relaxations, func(r consensus.Relaxation) bool { return r.When == consensus.Always })

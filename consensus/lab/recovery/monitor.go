@@ -82,12 +82,14 @@ func (m *Monitor) Observe(e *trace.Event) {
 		}
 	case trace.Role:
 		m.reportsRoles = true
-		if m.leaders.Remove(e.Node); m.cluster.RoleInfo(e.Role()).IsLeader {
+		m.leaders.Remove(e.Node)
+		if m.cluster.RoleInfo(e.Role()).IsLeader {
 			m.leaders.Add(e.Node)
 		}
 	case trace.Replicas, trace.Leader, trace.Term:
 		if m.isAppointed() { // These are the algorithm's own doing, so they are no disturbance.
-			if m.state.Apply(e); e.Kind == trace.Leader {
+			m.state.Apply(e)
+			if e.Kind == trace.Leader {
 				m.appointments[e.Node] = appointment{e.Peer, e.Term}
 			}
 		}
@@ -113,7 +115,8 @@ func (m *Monitor) Observe(e *trace.Event) {
 			m.disturb(e)
 		}
 	case trace.Crash:
-		if m.leaders.Remove(e.Node); !e.IsTrap() { // An engine's own panic is no excuse.
+		m.leaders.Remove(e.Node)
+		if !e.IsTrap() { // An engine's own panic is no excuse.
 			m.disturb(e)
 		}
 	case trace.Delay:

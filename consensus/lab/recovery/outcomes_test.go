@@ -53,7 +53,8 @@ func TestOutcomesCountNotAcknowledgments(t *testing.T) {
 			w.RunUntil(script.End(), 0)
 			_, events := w.Drain()
 			for _, e := range events {
-				if m.Observe(&e); e.Kind == trace.Violation {
+				m.Observe(&e)
+				if e.Kind == trace.Violation {
 					t.Errorf("%s is violated", w.Protocol().Invariants[e.Invariant()].ID)
 				}
 			}

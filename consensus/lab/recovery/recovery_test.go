@@ -199,7 +199,8 @@ func TestProbeWritesAndReads(t *testing.T) {
 func TestProbeSendsTwoNewRequests(t *testing.T) {
 	m := play(t, "nodes 1")
 	p := m.newProbe(false)
-	if p.advance(); p.served != 1 {
+	p.advance()
+	if p.served != 1 {
 		t.Errorf("after the write, %q remain, want the read", p.commands[p.served:])
 	}
 	if p.lastIndex != m.lastIndex+1 {
@@ -243,7 +244,8 @@ func TestRunningLongerChangesNoOutcome(t *testing.T) {
 				t.Errorf("%s: %q at first, but %q after %d s", script, first, v, seconds)
 			}
 		}
-		if unprobed.playUntil(m.world.Now()); m.world.Digest() != unprobed.world.Digest() {
+		unprobed.playUntil(m.world.Now())
+		if m.world.Digest() != unprobed.world.Digest() {
 			t.Errorf("%s: probing has changed the run", script)
 		}
 	}

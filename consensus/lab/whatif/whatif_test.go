@@ -83,7 +83,8 @@ func TestScenariosThatGoWrong(t *testing.T) {
 				t.Error("the first row is not the original run")
 			}
 			for _, row := range rows {
-				if checkHonest(t, row); row.Verdict == result.Unknown {
+				checkHonest(t, row)
+				if row.Verdict == result.Unknown {
 					t.Errorf("%s is inconclusive: %s", row.Label, row.Remarks)
 				}
 			}

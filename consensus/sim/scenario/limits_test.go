@@ -131,7 +131,8 @@ func TestEachListOfAScriptMayHaveItsLargestLengthButNoMore(t *testing.T) {
 		if err := s.Validate(); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
-		if c.add(&s, "more"); s.Validate() == nil {
+		c.add(&s, "more")
+		if s.Validate() == nil {
 			t.Errorf("%d %s are accepted", c.most+1, name)
 		}
 	}

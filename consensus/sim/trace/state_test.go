@@ -547,10 +547,12 @@ func TestClonesShareTheirLogs(t *testing.T) {
 	}
 	noteLog(1)
 	earlier, whole := s.Clone(), s.ExtraBytes(NewState(0, 0))
-	if noteLog(1); whole < 2000 || s.ExtraBytes(earlier) != 0 {
+	noteLog(1)
+	if whole < 2000 || s.ExtraBytes(earlier) != 0 {
 		t.Errorf("the same log again takes %d of %d bytes", s.ExtraBytes(earlier), whole)
 	}
-	if noteLog(2); s.ExtraBytes(earlier) != whole {
+	noteLog(2)
+	if s.ExtraBytes(earlier) != whole {
 		t.Errorf("another log takes %d of %d bytes", s.ExtraBytes(earlier), whole)
 	}
 }

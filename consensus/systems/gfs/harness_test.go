@@ -108,7 +108,8 @@ func (r run) leases() string {
 	state := trace.NewState(r.Setup().Nodes, 0)
 	isPrimary := func(n *trace.Node) bool { return r.Protocol().Roles[n.Role].IsLeader }
 	return r.list(func(e *trace.Event) string {
-		if state.Apply(e); e.Kind != trace.Role || !isPrimary(state.Node(e.Node)) {
+		state.Apply(e)
+		if e.Kind != trace.Role || !isPrimary(state.Node(e.Node)) {
 			return ""
 		}
 		if all := state.NodesWhere(isPrimary); all.Len() > 1 {

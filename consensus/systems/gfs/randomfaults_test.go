@@ -35,7 +35,8 @@ func TestRandomFaults(t *testing.T) {
 			t.Fatalf("seed %d, with small thresholds:\n%s", seed, s.String())
 		}
 	}
-	if t.Logf("%d runs confirmed %d records, and %d ended with padding", runs, confirmed, padded); confirmed < 5*runs || padded < runs/20 {
+	t.Logf("%d runs confirmed %d records, and %d ended with padding", runs, confirmed, padded)
+	if confirmed < 5*runs || padded < runs/20 {
 		t.Error("these runs prove little")
 	}
 }

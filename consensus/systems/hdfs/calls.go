@@ -61,7 +61,8 @@ func (n *nameNode) sendNext(c *channel, out *consensus.Effects) {
 	for ; len(c.queue) > 0; c.queue = c.queue[1:] {
 		m := c.queue[0].message
 		if isSkipped := n.outOfSync.Has(c.journal) && (m.kind == kindJournal || m.kind == kindFinalize); !isSkipped {
-			if n.send(c.journal, m, out); m.kind == kindJournal {
+			n.send(c.journal, m, out)
+			if m.kind == kindJournal {
 				c.noteProgress(m.segment.last+1, out)
 			}
 			return
@@ -102,7 +103,8 @@ func (n *nameNode) handleResponse(m *message, out *consensus.Effects) {
 		c.stored = call.segment.last
 		c.noteProgress(c.stored+1, out)
 	case call.kind == kindStart:
-		if c.noteProgress(call.segment.first, out); n.outOfSync.Has(c.journal) {
+		c.noteProgress(call.segment.first, out)
+		if n.outOfSync.Has(c.journal) {
 			n.fire(out, ruleOutOfSync, syncRejoins, c.journal, uint32(call.segment.first))
 			out.SetReplicas(&n.outOfSync, consensus.FencedReplicas, n.outOfSync.Minus(consensus.SetOf(c.journal)))
 		}

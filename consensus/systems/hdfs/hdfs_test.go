@@ -58,7 +58,8 @@ func (c *cluster) alsoLose(kind consensus.MessageKind, ids ...consensus.NodeID) 
 
 func (c *cluster) step(id consensus.NodeID, in consensus.Input) []consensus.Message {
 	var out consensus.Effects
-	if c.engines[id].Step(&in, &out); out.Replace {
+	c.engines[id].Step(&in, &out)
+	if out.Replace {
 		c.disks[id] = nil
 	}
 	if c.disks[id] = append(c.disks[id], out.Write...); out.Halts {
@@ -101,7 +102,8 @@ func (c *cluster) ask(id consensus.NodeID, command, want string) {
 	c.Helper()
 	c.counter, c.reply = c.counter+1, ""
 	r := consensus.Request{Client: consensus.ClientFirst, Seq: c.counter, Command: []byte(command)}
-	if c.run(id, consensus.Input{Kind: consensus.InputRequest, Request: r}); c.reply != want || (c.engines[id] == nil) != (want == exits) {
+	c.run(id, consensus.Input{Kind: consensus.InputRequest, Request: r})
+	if c.reply != want || (c.engines[id] == nil) != (want == exits) {
 		c.Fatalf("%s at %v: got %q, want %q", command, id, c.reply, want)
 	}
 }

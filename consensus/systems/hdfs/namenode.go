@@ -53,7 +53,8 @@ func (n *nameNode) Step(in *consensus.Input, out *consensus.Effects) {
 	case consensus.InputOperations:
 		n.operate(in.Operations, out)
 	}
-	if n.advance(out); !out.Halts {
+	n.advance(out)
+	if !out.Halts {
 		n.timeOldestCall(out)
 		const noDelay = 0
 		n.lessor.Update(n.machine, n.role == Active, n.epoch, in.Now, noDelay, out)
@@ -75,10 +76,12 @@ func (n *nameNode) start(out *consensus.Effects) {
 
 func (n *nameNode) reconfigure(s consensus.Settings, out *consensus.Effects) {
 	old := n.opt
-	if n.configure(s); n.opt == old {
+	n.configure(s)
+	if n.opt == old {
 		return
 	}
-	if n.ping(out); n.role == Standby {
+	n.ping(out)
+	if n.role == Standby {
 		n.setStandbyTimers(out)
 	}
 }
@@ -138,7 +141,8 @@ func (n *nameNode) handleTimer(in *consensus.Input, out *consensus.Effects) {
 		n.send(otherNameNode(n.id), message{kind: kindRoll}, out)
 		out.SetTimer(rollTimer, n.opt.rollPeriod)
 	case tailTimer:
-		if out.SetTimer(tailTimer, n.opt.tailPeriod); !n.isCalling() {
+		out.SetTimer(tailTimer, n.opt.tailPeriod)
+		if !n.isCalling() {
 			n.requestEdits(out)
 		}
 	case deadlineTimer:

@@ -49,7 +49,8 @@ func play(t *testing.T, s scenario.Script) outcome {
 	_, o.events = w.Drain()
 	for i := range o.events {
 		e := &o.events[i]
-		if o.monitor.Observe(e); e.Kind == trace.Violation {
+		o.monitor.Observe(e)
+		if e.Kind == trace.Violation {
 			o.reports = append(o.reports, w.Protocol().Invariants[e.Invariant()].ID)
 		} else if e.Kind == trace.Account {
 			o.reports = append(o.reports, e.Fate().String())
@@ -79,7 +80,8 @@ func stormyRun(seed int) string {
 	for at := int64(1); at < 2500; at += 1 + r.Below(30) {
 		nameNode, other := 2+r.Below(2), 1+r.Below(nodes)
 		add := func(format string, args ...any) { fmt.Fprintf(&b, "; at %dms %s", at, fmt.Sprintf(format, args...)) }
-		switch add("restart n%d", nameNode); r.Below(10) {
+		add("restart n%d", nameNode)
+		switch r.Below(10) {
 		case 0, 1:
 			if isManual {
 				add("operator: activate n%d", nameNode)

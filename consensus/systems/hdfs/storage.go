@@ -95,7 +95,8 @@ func (j *journal) put(s segment, from txid, edits []consensus.Entry) {
 // store is put, for the disk and the trace as well.
 func (j *journal) store(s segment, from txid, edits []consensus.Entry, out *consensus.Effects) {
 	oldLength := len(j.log)
-	if j.put(s, from, edits); len(j.log) < oldLength {
+	j.put(s, from, edits)
+	if len(j.log) < oldLength {
 		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(len(j.log)) + 1})
 	}
 	for i := range edits {
@@ -142,7 +143,8 @@ func (j *journal) restore(disk []byte, out *consensus.Effects) {
 			from, edits = id-txid(len(edits)), append(edits, edit)
 		case kind == recordUpdate:
 			var s segment
-			if j.codeUpdate(&wire.Coder{In: payload, Reading: true}, &s); s.first > 0 {
+			j.codeUpdate(&wire.Coder{In: payload, Reading: true}, &s)
+			if s.first > 0 {
 				j.put(s, from, edits)
 			}
 			edits, validBytes = edits[:0], readBytes

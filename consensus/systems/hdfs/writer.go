@@ -100,7 +100,8 @@ func (n *nameNode) applyLog(out *consensus.Effects) {
 	for int(n.applied) < len(n.log) {
 		e := &n.log[n.applied]
 		n.applied++
-		if out.NoteEntry(consensus.NoteApply, n.applied, e); e.Client == consensus.None {
+		out.NoteEntry(consensus.NoteApply, n.applied, e)
+		if e.Client == consensus.None {
 			continue
 		}
 		result, _ := n.retryCache.Apply(out.Metered(n.machine), consensus.Request{Client: e.Client, Seq: e.Seq, Command: e.Command})

@@ -125,7 +125,8 @@ func (c *controller) load(disk []byte) (found bool) {
 	_, _ = diskMark.Read("disk", disk, func(kind byte, payload []byte) error { // A disk is replaced atomically.
 		var m metadata
 		coder := wire.Coder{In: payload, Reading: true}
-		if m.code(&coder); kind == recordMetadata && coder.Problem == "" && len(m.brokers) == len(c.brokers) {
+		m.code(&coder)
+		if kind == recordMetadata && coder.Problem == "" && len(m.brokers) == len(c.brokers) {
 			c.metadata, found = m, true
 		}
 		return nil

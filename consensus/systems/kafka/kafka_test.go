@@ -352,7 +352,8 @@ func TestOldMessagesChangeNothing(t *testing.T) {
 	c.request(3, "produce c")
 	for _, m := range slices.Clone(c.delivered) {
 		before := c.engines[m.To].Inspect().Fields
-		if c.deliver(m); !slices.Equal(before, c.engines[m.To].Inspect().Fields) {
+		c.deliver(m)
+		if !slices.Equal(before, c.engines[m.To].Inspect().Fields) {
 			t.Fatalf("%v changed %v to %v", describe(m), before, c.engines[m.To].Inspect().Fields)
 		}
 	}
@@ -370,7 +371,8 @@ func TestStoppingBrokerIgnoresAnOldFetchResponse(t *testing.T) {
 	c.deliver(c.take(kindHeartbeat))
 	c.step(3, consensus.Input{Kind: consensus.InputStop})
 	c.wantPartition("N2 [N2] [N3]")
-	if c.deliver(old); c.broker(3).logEnd() != 0 {
+	c.deliver(old)
+	if c.broker(3).logEnd() != 0 {
 		t.Error("N3 appends a response from N2's earlier epoch")
 	}
 }
@@ -379,7 +381,8 @@ func TestRestartKeepsOnlyWhatWasFlushed(t *testing.T) {
 	c := newCluster(t)
 	want := func(end, watermark offset) {
 		t.Helper()
-		if c.restart(2); c.broker(2).logEnd() != end || c.broker(2).highWatermark != watermark {
+		c.restart(2)
+		if c.broker(2).logEnd() != end || c.broker(2).highWatermark != watermark {
 			t.Fatalf("got %v, want the log end %d and the high watermark %d", c.broker(2).Inspect().Fields, end, watermark)
 		}
 	}

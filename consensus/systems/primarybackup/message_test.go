@@ -75,7 +75,8 @@ func TestAnEntryThatDiffersInAnyPartOfItsNameIsReplaced(t *testing.T) {
 	other[2].Seq++
 	for _, e := range other {
 		n, _ := started(diskMark.AppendEntry(nil, recordEntry, 1, &e))
-		if n.take(copyOf(command)); !reflect.DeepEqual(n.log, []consensus.Entry{command}) {
+		n.take(copyOf(command))
+		if !reflect.DeepEqual(n.log, []consensus.Entry{command}) {
 			t.Errorf("the backup keeps %+v", n.log)
 		}
 	}

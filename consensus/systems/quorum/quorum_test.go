@@ -32,7 +32,8 @@ func (h *host) restart() {
 func (h *host) step(in consensus.Input) *consensus.Effects {
 	out := new(consensus.Effects)
 	in.Now = -consensus.Second
-	if h.engine.Step(&in, out); out.Replace {
+	h.engine.Step(&in, out)
+	if out.Replace {
 		h.disk = nil
 	}
 	h.disk = append(h.disk, out.Write...)
@@ -107,7 +108,8 @@ func TestAnAbandonedWriteLeavesTheQueue(t *testing.T) {
 		q := consensus.Request{Client: consensus.Client(1), Seq: uint32(i + 1), Command: []byte(command)}
 		n.Step(&consensus.Input{Kind: consensus.InputRequest, Now: consensus.Second, Request: q}, new(consensus.Effects))
 	}
-	if n.Step(&consensus.Input{Kind: consensus.InputTimer, Now: 2 * consensus.Second, Timer: queueTimer}, out); len(out.Messages) > 0 {
+	n.Step(&consensus.Input{Kind: consensus.InputTimer, Now: 2 * consensus.Second, Timer: queueTimer}, out)
+	if len(out.Messages) > 0 {
 		t.Errorf("sent %v", out.Messages)
 	}
 }

@@ -98,7 +98,8 @@ func (s *sentinel) handleIsDown(m *message, out *consensus.Effects) {
 	case m.primary != s.primary || m.epoch < s.epoch:
 		s.fire(out, ruleVote, voteMismatch, m.from)
 	default:
-		if s.raiseEpoch(m.epoch, out); s.vote == consensus.None {
+		s.raiseEpoch(m.epoch, out)
+		if s.vote == consensus.None {
 			s.castVote(m.from, out)
 			s.fire(out, ruleVote, voteGranted, m.from)
 		} else if s.vote != m.from {

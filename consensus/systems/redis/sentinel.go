@@ -257,7 +257,8 @@ func (s *sentinel) checkSubjectivelyDown(out *consensus.Effects) {
 			suspected.Add(r.id)
 		}
 		if suspected.Has(r.id) != s.suspected.Has(r.id) {
-			if s.fire(out, ruleSDown, outcome, r.id); outcome != downCleared {
+			s.fire(out, ruleSDown, outcome, r.id)
+			if outcome != downCleared {
 				r.downSince = s.now
 			}
 		}

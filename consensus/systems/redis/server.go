@@ -69,7 +69,8 @@ func (s *server) Step(in *consensus.Input, out *consensus.Effects) {
 		return
 	case consensus.InputConfigure:
 		before := s.options[optAppendOnly]
-		if s.configure(in.Settings); s.options[optAppendOnly] != before {
+		s.configure(in.Settings)
+		if s.options[optAppendOnly] != before {
 			s.rewriteDisk(out)
 		}
 	}

@@ -104,7 +104,8 @@ func play(t *testing.T, s scenario.Script, observe func(*trace.Event, *consensus
 		done = w.RunUntil(s.Duration, 4096) || w.LimitReached()
 		first, events := w.Drain()
 		for i := range events {
-			if checker.Observe(&events[i], uint32(first+i)); !observe(&events[i], w.Protocol()) {
+			checker.Observe(&events[i], uint32(first+i))
+			if !observe(&events[i], w.Protocol()) {
 				return checker
 			}
 		}

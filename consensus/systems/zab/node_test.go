@@ -115,7 +115,8 @@ func TestReplayedHandshakeEstablishesNoLeader(t *testing.T) {
 	p.leader.look(new(consensus.Effects))
 	p.leader.lead(new(consensus.Effects))
 	p.inFlight = handshake
-	if p.deliver(all); p.leader.stage >= promised {
+	p.deliver(all)
+	if p.leader.stage >= promised {
 		t.Errorf("copies of old messages took the leader to stage %d", p.leader.stage)
 	}
 }

@@ -40,7 +40,8 @@ func TestRandomFaults(t *testing.T) {
 			undecided++
 		}
 	}
-	if t.Logf("%d runs, %d with undecided linearizability", seeds, undecided); undecided > seeds/20 {
+	t.Logf("%d runs, %d with undecided linearizability", seeds, undecided)
+	if undecided > seeds/20 {
 		t.Error("too many runs are undecided")
 	}
 }

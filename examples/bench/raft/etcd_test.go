@@ -63,7 +63,8 @@ func (c *etcd) settle() int {
 			return c.applied
 		}
 		for _, m := range c.flying {
-			if c.encode(m); c.encodes {
+			c.encode(m)
+			if c.encodes {
 				m = new(raftpb.Message)
 				must(proto.Unmarshal(c.buffer, m))
 			}

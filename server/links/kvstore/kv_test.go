@@ -63,7 +63,8 @@ func TestStore(t *testing.T) {
 	if m.lifetime["link:1:new:one"] != UnopenedLifetime || m.kept["link:1:one"] != "a" || m.lifetime["link:1:one"] != 0 || m.writes != 3 {
 		t.Errorf("kept is %v, for %v, after %d writes", m.kept, m.lifetime, m.writes)
 	}
-	if delete(m.kept, "link:1:new:one"); s.Put(ctx, "one", []byte("a"), "") != nil || m.writes != 3 {
+	delete(m.kept, "link:1:new:one")
+	if s.Put(ctx, "one", []byte("a"), "") != nil || m.writes != 3 {
 		t.Errorf("a link that was opened costs another write")
 	}
 	if b, err := s.Get(ctx, "one"); err != nil || string(b) != "a" || m.writes != 3 {

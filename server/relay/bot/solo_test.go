@@ -52,7 +52,8 @@ func TestSoloCanFail(t *testing.T) {
 		"the same, twice": func(v *View) { v.Actions = append(v.Actions, frame.Did{Line: "at 500ms crash n1"}) },
 	} {
 		v := view()
-		if change(&v); v.VerifyReplay() == nil {
+		change(&v)
+		if v.VerifyReplay() == nil {
 			t.Errorf("%s: it is the same run all the same", name)
 		}
 	}

@@ -53,7 +53,8 @@ func testReplacingOwnerKey(t *testing.T, r Relay) {
 	c.mustDo(ownerBot, lock)
 	c.connectBot(absentThief, token)
 	for _, i := range []int{accomplice, thief, absentThief} {
-		if c.mustRefuse(i, lock); c.bots[i].View().OwnerKey != "" {
+		c.mustRefuse(i, lock)
+		if c.bots[i].View().OwnerKey != "" {
 			t.Errorf("bot %d got the new key", i+1)
 		}
 	}

@@ -331,7 +331,8 @@ func play(ctx context.Context, script scenario.Script, end consensus.Time) (*pos
 	if err != nil {
 		return nil, err
 	}
-	if r.View.CheckResponses(machine); narrate.UnknownVerdict(&r.View) != "" {
+	r.View.CheckResponses(machine)
+	if narrate.UnknownVerdict(&r.View) != "" {
 		return nil, fmt.Errorf("%s: %s", undecidedPrefix, narrate.UnknownVerdict(&r.View))
 	}
 	return r, nil

@@ -327,13 +327,15 @@ func TestManyTextsArriveInSeveralFramesBeforeTheirEvents(t *testing.T) {
 	v.open("nodes 1\nclients 4\npace 1000/s\nlatency 100us\n")
 	history := v.r.run.history
 	for at := consensus.Second; history.Head().TextCount() <= 2*tracestream.EventsMax; at += consensus.Second {
-		if history.RunUntil(at, 0); at > 100*consensus.Second {
+		history.RunUntil(at, 0)
+		if at > 100*consensus.Second {
 			t.Fatalf("the run has only %d texts", history.Head().TextCount())
 		}
 	}
 	w, before := history.Head(), v.log.Len()
 	v.r.post = func(b []byte) {
-		if v.take(b); v.log.Len() > before && len(v.log.Texts()) < w.TextCount() {
+		v.take(b)
+		if v.log.Len() > before && len(v.log.Texts()) < w.TextCount() {
 			t.Fatalf("events have arrived after only %d of %d texts", len(v.log.Texts()), w.TextCount())
 		}
 	}

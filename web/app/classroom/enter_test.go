@@ -383,7 +383,8 @@ func TestTheOwnerLink(t *testing.T) {
 		t.Errorf("the owner link is %q", got)
 	}
 	// A reload comes back as the same member.
-	if q.Classroom.TakeOwnerKey("r/abc#owner=k3y"); q.Stored["run.room.abc"] != "secret" {
+	q.Classroom.TakeOwnerKey("r/abc#owner=k3y")
+	if q.Stored["run.room.abc"] != "secret" {
 		t.Errorf("the place is given up: %v", q.Stored)
 	}
 }
@@ -402,20 +403,23 @@ func TestReplacingAndReadingTheOwnerLink(t *testing.T) {
 		return false
 	}
 	r.Owns()
-	if p.Classroom.Dialog.Toggle(); press("replace-link") {
+	p.Classroom.Dialog.Toggle()
+	if press("replace-link") {
 		t.Error("an appointed owner is offered to replace the link")
 	}
 	r.Change(func(room *frame.Room) { room.Members[r.Me-1].Creator = true })
 	p.Classroom.Dialog.ShowsOwnerLink = true
 	for _, confirmed := range []bool{false, true} {
-		if press("replace-link"); slices.Contains(r.Verbs(), frame.ReplaceOwnerKey) != confirmed {
+		press("replace-link")
+		if slices.Contains(r.Verbs(), frame.ReplaceOwnerKey) != confirmed {
 			t.Errorf("confirmed: %t; the page sent %v", confirmed, r.Verbs())
 		}
 	}
 	if p.Classroom.Dialog.ShowsOwnerLink {
 		t.Error("the new link appears on the screen unasked")
 	}
-	if r.Say(frame.OwnerKey{Key: "new"}); p.Stored["keys"] != "abc new" || p.Stored["run.room.abc"] != "secret" {
+	r.Say(frame.OwnerKey{Key: "new"})
+	if p.Stored["keys"] != "abc new" || p.Stored["run.room.abc"] != "secret" {
 		t.Errorf("a reload would lose the key or the membership: %v", p.Stored)
 	}
 	for i, want := range []string{"", "https://parley.example/r/abc#owner=new", ""} { // copied, blocked, hidden again
@@ -470,7 +474,8 @@ func TestALessonInARoom(t *testing.T) {
 	r.Room.Seats = make([]frame.Seat, 5)
 	p, _ = pagetest.InRoom(t, r)
 	r.Owns()
-	if p.Acted(func() { p.Classroom.LoadNextRun(classroom.NextSameRun) }); r.Lesson != "leader-crash" || r.Loads[0] != r.P.Side().Script || !strings.Contains(r.Loads[0], "crash n3") {
+	p.Acted(func() { p.Classroom.LoadNextRun(classroom.NextSameRun) })
+	if r.Lesson != "leader-crash" || r.Loads[0] != r.P.Side().Script || !strings.Contains(r.Loads[0], "crash n3") {
 		t.Errorf("the same lesson again is %q of %q", r.Loads, r.Lesson)
 	}
 	said := []string{}
@@ -515,7 +520,8 @@ func TestOnesOwnNode(t *testing.T) {
 	if own, other := may(1), may(2); own != "crash pause timeout cut-to isolate inspect viewpoint distance disk clock " || other != "inspect viewpoint " {
 		t.Errorf("it may %q its own node, and %q another one", own, other)
 	}
-	if p.Acted(func() { p.Actions.CrashOrRestart(2) }); !strings.Contains(p.Notices(), "only on your own node") {
+	p.Acted(func() { p.Actions.CrashOrRestart(2) })
+	if !strings.Contains(p.Notices(), "only on your own node") {
 		t.Errorf("the notices are %q", p.Notices())
 	}
 	p.Acted(func() { p.Actions.Isolate(1) })

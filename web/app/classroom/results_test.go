@@ -18,12 +18,14 @@ func TestResultsOfAClass(t *testing.T) {
 	p, _ := pagetest.InRoom(t, r)
 	tell := func(q frame.Question) { r.Say(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{q}}) }
 	q := frame.Question{Number: 1, Kind: frame.QuestionWhoLeads, Term: 1, Given: []frame.MemberAnswer{{Member: 1, Choice: 2}, {Member: 2, Choice: 1}}}
-	if tell(q); len(p.Classroom.Room().Results) > 0 {
+	tell(q)
+	if len(p.Classroom.Room().Results) > 0 {
 		t.Error("the page of a pupil collects results")
 	}
 	q.Open = true
 	tell(q)
-	if r.Owns(); len(p.Classroom.Room().Results) > 0 {
+	r.Owns()
+	if len(p.Classroom.Room().Results) > 0 {
 		t.Error("an open question has a result")
 	}
 	q.Open = false

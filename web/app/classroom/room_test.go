@@ -181,7 +181,8 @@ func TestWhoMayNotActIsToldWhy(t *testing.T) {
 		"step": func() { p.Step(1) }, "speed": func() { p.SetSpeed(9) }, "hurry": func() { p.SetSkipQuietTime(false) },
 	} {
 		p.Player.List = nil
-		if p.Acted(act); !strings.Contains(p.Notices(), "Only Anna") {
+		p.Acted(act)
+		if !strings.Contains(p.Notices(), "Only Anna") {
 			t.Errorf("%s: the notices are %q", name, p.Notices())
 		}
 	}
@@ -196,7 +197,8 @@ func TestWhoMayNotActIsToldWhy(t *testing.T) {
 		t.Error("something was done all the same")
 	}
 	// Pausing is for oneself then.
-	if p.Acted(p.TogglePlay); p.IsLive() || len(r.Asked) != asked {
+	p.Acted(p.TogglePlay)
+	if p.IsLive() || len(r.Asked) != asked {
 		t.Error("a viewer's pause is not their own")
 	}
 	p.GoLive()
@@ -220,7 +222,8 @@ func TestARoomIsNotLeftByAccident(t *testing.T) {
 		"compare": p.ToggleCompare, "trace": func() { p.Traces.BeginReading(); p.Traces.Receive(frame.Opened{}) },
 	} {
 		p.Player.List = nil
-		if p.Acted(act); !strings.Contains(p.Notices(), "Leave the room first") || p.Classroom.Room() == nil || p.Player.IsComparing() {
+		p.Acted(act)
+		if !strings.Contains(p.Notices(), "Leave the room first") || p.Classroom.Room() == nil || p.Player.IsComparing() {
 			t.Errorf("%s: the notices are %q, in the room: %v", name, p.Notices(), p.Classroom.Room() != nil)
 		}
 	}
@@ -229,7 +232,8 @@ func TestARoomIsNotLeftByAccident(t *testing.T) {
 		"file": func() { p.OpenText(pagetest.RoomScript) },
 	} {
 		p.Player.List = nil
-		if p.Acted(act); !strings.Contains(p.Notices(), "Only Anna, who owns this room") || len(r.Loads) > 0 {
+		p.Acted(act)
+		if !strings.Contains(p.Notices(), "Only Anna, who owns this room") || len(r.Loads) > 0 {
 			t.Errorf("%s: the notices are %q", name, p.Notices())
 		}
 	}
@@ -303,7 +307,8 @@ func TestEveryCloseCodeHasASentenceAndAWayOn(t *testing.T) {
 		return p, out, r
 	}
 	if p, out, _ := after(frame.CloseVersion); out != nil {
-		if press(t, p, "reload"); out.Reloads != 1 {
+		press(t, p, "reload")
+		if out.Reloads != 1 {
 			t.Error("an old page is not loaded anew")
 		}
 	}
@@ -432,7 +437,8 @@ func TestTheOwnerSendsSomebodyAway(t *testing.T) {
 	if a := act(0, "remove"); a.Label != "Remove" {
 		t.Errorf("Anna's button says %q", a.Label)
 	}
-	if r.Change(func(room *frame.Room) { room.Members[0].Creator = true }); act(0, "remove") != nil {
+	r.Change(func(room *frame.Room) { room.Members[0].Creator = true })
+	if act(0, "remove") != nil {
 		t.Error("an owner is offered to remove the creator")
 	}
 	a = act(1, "remove")
@@ -476,7 +482,8 @@ func TestWhatTheDialogAsksTheRelayFor(t *testing.T) {
 		{func() { p.Classroom.SetQuestionMode("2") }, []frame.Conduct{{Verb: frame.SetQuestionMode, Value: 2}}}, // the rights are enough
 	} {
 		r.Asked = nil
-		if p.Acted(c.do); !slices.Equal(r.Asked, c.want) {
+		p.Acted(c.do)
+		if !slices.Equal(r.Asked, c.want) {
 			t.Errorf("the relay was asked for %+v, want %+v", r.Asked, c.want)
 		}
 	}
@@ -513,7 +520,8 @@ func TestANewRoomHasClientsForAClass(t *testing.T) {
 		p.Classroom.Dialog.Toggle()
 		p.Classroom.Dialog.IsInviting = true
 		p.Classroom.Dialog.Name.Edit("Anna")
-		if p.Classroom.Dialog.Submit(); !strings.Contains(out.Script, want) {
+		p.Classroom.Dialog.Submit()
+		if !strings.Contains(out.Script, want) {
 			t.Errorf("%q becomes\n%s", script, out.Script)
 		}
 		out.Script = ""

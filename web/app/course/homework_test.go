@@ -41,7 +41,8 @@ func TestHomeworkKeepsFirstAnswers(t *testing.T) {
 	before := maps.Clone(kept)
 	want.Name, want.Answers = "Ada", []problem.Answer{1, 2}
 	h = load(want)
-	if h.Record(0, 3); !h.IsResult || h.Name != "Ada" || !slices.Equal(h.Answers, want.Answers) || !maps.Equal(kept, before) {
+	h.Record(0, 3)
+	if !h.IsResult || h.Name != "Ada" || !slices.Equal(h.Answers, want.Answers) || !maps.Equal(kept, before) {
 		t.Errorf("a classmate's result opens as %+v, and leaves %v stored", h, kept)
 	}
 	set.Title = "Another"

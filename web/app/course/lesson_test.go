@@ -460,7 +460,8 @@ func TestAStepLooksTheSameHoweverItIsReached(t *testing.T) {
 			jumper.Acted(func() { jumper.Course.EnterLesson(address) })
 			pagetest.Expect(t, "after a jump", look(jumper, jumperOut), want)
 			for presses := 0; l.StepIndex == step; presses++ {
-				if walker.Acted(l.Advance); presses > 4 {
+				walker.Acted(l.Advance)
+				if presses > 4 {
 					t.Fatalf("%s has no way on", address)
 				}
 			}

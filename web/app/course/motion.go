@@ -90,7 +90,8 @@ func (l *Lesson) Tick(elapsed consensus.Duration) {
 		l.player.Show(t)
 	case l.task != nil:
 		limit := l.player.T() + elapsed/taskSlowdownMin
-		if l.player.Tick(elapsed); l.player.T() > limit && l.player.IsPlaying() && !l.player.ReducedMotion {
+		l.player.Tick(elapsed)
+		if l.player.T() > limit && l.player.IsPlaying() && !l.player.ReducedMotion {
 			l.player.ShowAsLatest(limit)
 		}
 		l.followOutcome()

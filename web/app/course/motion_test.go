@@ -30,7 +30,8 @@ func expectStop(p *pagetest.Visitor, within consensus.Duration, fact *lesson.Fac
 	}
 	if !l.HasTask() || l.ActionsUsed > 0 { // a task that has just begun plays on
 		stop := s.Cursor
-		if p.Play(second / 10); p.Player.IsPlaying() || s.Cursor != stop {
+		p.Play(second / 10)
+		if p.Player.IsPlaying() || s.Cursor != stop {
 			p.T.Fatalf("step %d has not stopped", l.StepIndex+1)
 		}
 	}

@@ -60,7 +60,8 @@ func TestPracticeExplainsEveryKind(t *testing.T) {
 				}
 				pagetest.Expect(t, "notices", p.Notices(), "")
 				pr.Tap(0) // Move on while this finding is still opening.
-				if p.Acted(p.PressCardNext); isRight {
+				p.Acted(p.PressCardNext)
+				if isRight {
 					p.Says("1 of 1")
 				} else {
 					pagetest.Expect(t, "another of the kind", pr.IsExtra && pr.Current.Problem.Kind == kind, true)

@@ -149,7 +149,8 @@ func (l *Lesson) Advance() {
 		return
 	}
 	if l.IsMoving() {
-		if l.SkipToArrival(); l.Plan.Steps[l.StepIndex].Kind != lesson.Tell {
+		l.SkipToArrival()
+		if l.Plan.Steps[l.StepIndex].Kind != lesson.Tell {
 			return
 		}
 	}

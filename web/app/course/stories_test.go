@@ -56,7 +56,8 @@ func TestAnswerAfterALostWriteCounts(t *testing.T) {
 // Raft is compared with no consensus when the run is about a system.
 func TestPartnerOfASystem(t *testing.T) {
 	p := pagetest.Open(t, nil)
-	if p.Acted(func() { p.OpenAddress("s=raft-queue-same-faults" + pagetest.InPlayground) }); p.SecondAlgorithm() != "primary-backup" {
+	p.Acted(func() { p.OpenAddress("s=raft-queue-same-faults" + pagetest.InPlayground) })
+	if p.SecondAlgorithm() != "primary-backup" {
 		t.Errorf("Raft's queue is compared with %q", p.SecondAlgorithm())
 	}
 }

@@ -83,14 +83,16 @@ func TestAFigurePlaysFromMarkerToMarker(t *testing.T) {
 		t.Errorf("three markers were told %d times", n)
 	}
 	for range f.Player.Markers {
-		if f.PlayTo(); f.Side().Cursor.T < 1700*ms {
+		f.PlayTo()
+		if f.Side().Cursor.T < 1700*ms {
 			f.Do("play", "")
 		}
 	}
 	if at := f.Side().Cursor.T; at != 1700*ms {
 		t.Errorf("playing ends at %d, not with the author's run", at)
 	}
-	if f.Do("play", ""); f.Side().Cursor.T != f.Player.Markers[0].At {
+	f.Do("play", "")
+	if f.Side().Cursor.T != f.Player.Markers[0].At {
 		t.Errorf("from the end it plays on, at %d", f.Side().Cursor.T)
 	}
 }
@@ -108,24 +110,29 @@ func TestAFigureGoesWhereItIsTold(t *testing.T) {
 		if says := f.Screen().Acts.Caption; says != texts.Say(f.Player.Markers[2].Caption) {
 			t.Errorf("the end has the caption %q, not the last one of the author", says)
 		}
-		if f.Do("play", ""); f.Side().Cursor.T != 600*ms {
+		f.Do("play", "")
+		if f.Side().Cursor.T != 600*ms {
 			t.Errorf("it begins again at %d", f.Side().Cursor.T)
 		}
 	}
 	for to, want := range map[string]consensus.Time{"m1": 250 * ms, "1.3s": 1300 * ms, "0": 0} {
-		if f.Do("seek", to); f.Side().Cursor.T != want || f.Player.IsPlaying() {
+		f.Do("seek", to)
+		if f.Side().Cursor.T != want || f.Player.IsPlaying() {
 			t.Errorf("%s leads to %d, want %d", to, f.Side().Cursor.T, want)
 		}
 	}
-	if f.Do("seek", "e200"); f.Side().Cursor.Events != 201 {
+	f.Do("seek", "e200")
+	if f.Side().Cursor.Events != 201 {
 		t.Errorf("e200 leads behind %d events", f.Side().Cursor.Events)
 	}
 	// Beyond what was computed, and beyond what ever happens.
-	if f.Do("seek", "4s"); f.Side().Cursor.T != 4*second {
+	f.Do("seek", "4s")
+	if f.Side().Cursor.T != 4*second {
 		t.Errorf("4s leads to %d", f.Side().Cursor.T)
 	}
 	many := f.Side().Run.Len() + 100
-	if f.Do("seek", "e"+strconv.Itoa(many)); f.Side().Cursor.Events != many+1 {
+	f.Do("seek", "e"+strconv.Itoa(many))
+	if f.Side().Cursor.Events != many+1 {
 		t.Errorf("an event to come leads behind %d events, want %d", f.Side().Cursor.Events, many+1)
 	}
 	before := f.Side().Cursor
@@ -159,7 +166,8 @@ func TestAReaderWaitsSixSecondsAtMost(t *testing.T) {
 			if waited > 6*second+second/10 {
 				t.Errorf("%s: marker %d comes after %d ms", address, i+1, waited/ms)
 			}
-			if f.MetricOf.Report(); f.Last("marker", "marker") != i+1 {
+			f.MetricOf.Report()
+			if f.Last("marker", "marker") != i+1 {
 				t.Fatalf("%s: playing stops at marker %v, not at %d", address, f.Last("marker", "marker"), i+1)
 			}
 			f.Do("play", "")
@@ -201,7 +209,8 @@ func TestAFigureThatLoops(t *testing.T) {
 			if !f.Player.IsPlaying() {
 				t.Fatal("it pauses")
 			}
-			if f.Play(second); f.MetricOf.CaptionMarker() != marker-1 {
+			f.Play(second)
+			if f.MetricOf.CaptionMarker() != marker-1 {
 				t.Errorf("the caption of marker %d is gone after a second", marker)
 			}
 		}
@@ -211,7 +220,8 @@ func TestAFigureThatLoops(t *testing.T) {
 	}
 	f.Do("pause", "")
 	before := f.Side().Cursor
-	if f.Play(10 * second); f.Side().Cursor != before {
+	f.Play(10 * second)
+	if f.Side().Cursor != before {
 		t.Error("it plays on after it was paused")
 	}
 }
@@ -223,7 +233,8 @@ func TestKeysLeadToMarkers(t *testing.T) {
 		want int
 	}{{"PageDown", 4}, {"PageDown", 5}, {"PageUp", 4}, {"PageUp", 3}} {
 		f.PressKey(page.Key{Name: c.key})
-		if f.MetricOf.Report(); f.Last("marker", "marker") != c.want || f.Player.IsPlaying() {
+		f.MetricOf.Report()
+		if f.Last("marker", "marker") != c.want || f.Player.IsPlaying() {
 			t.Errorf("%s leads to marker %v, want %d; playing: %t", c.key, f.Last("marker", "marker"), c.want, f.Player.IsPlaying())
 		}
 	}
@@ -235,7 +246,8 @@ func TestAFigureTakesAMomentBeforeItIsOpen(t *testing.T) {
 	f.MetricOf.Command("seek", "m4")
 	f.Engines[0].Restart()
 	f.Pump()
-	if f.MetricOf.Report(); f.Last("marker", "marker") != 4 || f.Player.IsPlaying() {
+	f.MetricOf.Report()
+	if f.Last("marker", "marker") != 4 || f.Player.IsPlaying() {
 		t.Errorf("it stands at marker %v, playing: %t", f.Last("marker", "marker"), f.Player.IsPlaying())
 	}
 }
@@ -262,7 +274,8 @@ func TestAFigureCanBePlayedWithAndGivenBack(t *testing.T) {
 		t.Error("N2 has not crashed")
 	}
 	f.Do("seek", "m1")
-	if f.Do("seek", "m2"); f.Last("error", "text") == nil {
+	f.Do("seek", "m2")
+	if f.Last("error", "text") == nil {
 		t.Error("the markers of a future that does not come are still there")
 	}
 	f.Do("link", "")
@@ -285,7 +298,8 @@ func TestAFigureCanBePlayedWithAndGivenBack(t *testing.T) {
 	}
 	for _, line := range []string{"", "crash n9", "dance", "drop 99999999", "at 1s crash n1"} {
 		n := len(f.Told)
-		if f.Do("act", line); len(f.Told) == n || f.Last("action", "line") != "at 250ms crash n2" {
+		f.Do("act", line)
+		if len(f.Told) == n || f.Last("action", "line") != "at 250ms crash n2" {
 			t.Errorf("the action %q was not refused: %+v", line, f.Told[n:])
 		}
 	}

@@ -136,7 +136,8 @@ func (p *Pool) keepWorkersBusy() {
 		}
 		player.Ask(w, request, func(answer frame.Progress) {
 			wasRunning := p.isRunning
-			if j.record(i, request, answer); j.Done {
+			j.record(i, request, answer)
+			if j.Done {
 				p.release()
 			}
 			if wasRunning {

@@ -249,7 +249,8 @@ func (r *Room) socketsSeemBlocked() bool {
 func (r *Room) dropOfferedKey() {
 	r.storage.Store(offeredKeyPrefix+r.ID, "")
 	r.loadCredentials()
-	if r.BorrowToken(); r.Token != "" || r.OwnerKey != "" {
+	r.BorrowToken()
+	if r.Token != "" || r.OwnerKey != "" {
 		r.Join(r.site)
 	}
 }

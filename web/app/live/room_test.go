@@ -185,7 +185,8 @@ func TestWhoHasYetToAnswer(t *testing.T) {
 	} {
 		r, _ := joined(anna, storage{})
 		r.Questions.List = []frame.Question{{Kind: frame.QuestionWhoLeads, Open: true}, {Kind: frame.QuestionFromLesson, Open: true}, {Kind: frame.QuestionWillAccept, Node: 2, Open: true}}
-		if change(r); fmt.Sprint(r.AwaitedNames()) != want {
+		change(r)
+		if fmt.Sprint(r.AwaitedNames()) != want {
 			t.Errorf("the run waits for %v, want %s", r.AwaitedNames(), want)
 		}
 	}
@@ -196,7 +197,8 @@ func TestQuestionsEndWithTheirRun(t *testing.T) {
 	r.Receive(frame.Questions{Mode: frame.AsksAndWaits, List: []frame.Question{{Kind: frame.QuestionWhoLeads}}})
 	next := class()
 	for next.RunNumber = 1; next.RunNumber <= 2; next.RunNumber++ {
-		if r.Receive(next); (r.ShownQuestion() != nil) != (next.RunNumber == 1) {
+		r.Receive(next)
+		if (r.ShownQuestion() != nil) != (next.RunNumber == 1) {
 			t.Errorf("run %d has the question %v", next.RunNumber, r.ShownQuestion())
 		}
 	}
@@ -206,7 +208,8 @@ func TestOnlyTheRelayEndsTheTimeForAnswers(t *testing.T) {
 	r, _ := joined(cleo, storage{})
 	r.Questions.MillisLeft = 1500
 	for _, want := range []uint32{500, 1, 1} {
-		if r.tickQuestions(consensus.Second); r.Questions.MillisLeft != want {
+		r.tickQuestions(consensus.Second)
+		if r.Questions.MillisLeft != want {
 			t.Errorf("%d ms are left, want %d", r.Questions.MillisLeft, want)
 		}
 	}
@@ -250,7 +253,8 @@ func TestTheKeyOfARoomIsKept(t *testing.T) {
 		r, _ := joined(cleo, kept)
 		r.Receive(c.received)
 		again := New(r.player, kept, "abc")
-		if again.BorrowToken(); again.OwnerKey != c.key || again.Token != c.token || findToken(kept, ownerKeyList, "xyz") != "other" {
+		again.BorrowToken()
+		if again.OwnerKey != c.key || again.Token != c.token || findToken(kept, ownerKeyList, "xyz") != "other" {
 			t.Errorf("%s: the browser keeps %v", name, kept)
 		}
 	}
@@ -292,7 +296,8 @@ func TestWhatTheRoomSaysAboutItself(t *testing.T) {
 		texts.Get("room.looks-back"):           func(r *Room) { r.Status.State, r.showsPast = frame.Paused, true },
 	} {
 		r, _ := joined(cleo, storage{})
-		if change(r); r.StatusText() != want {
+		change(r)
+		if r.StatusText() != want {
 			t.Errorf("the room says %q, want %q", r.StatusText(), want)
 		}
 	}
@@ -302,7 +307,8 @@ func TestOnlyTheActionsOfOthersAreSpoken(t *testing.T) {
 	for member, want := range map[uint32]string{ben: "Ben: heal", cleo: ""} {
 		r, _ := joined(cleo, storage{})
 		r.player.Announcement = ""
-		if r.Receive(frame.Did{Member: member, Line: "at 1s heal"}); r.player.Announcement != want {
+		r.Receive(frame.Did{Member: member, Line: "at 1s heal"})
+		if r.player.Announcement != want {
 			t.Errorf("%q is spoken, want %q", r.player.Announcement, want)
 		}
 	}
@@ -403,7 +409,8 @@ func TestAWallIsNotCounted(t *testing.T) {
 	r, _ := joined(anna, storage{})
 	state := class()
 	state.Members = append(state.Members, frame.Member{Number: 4, Name: ProjectorName, Connected: true}, frame.Member{Number: 5, Name: "Away"})
-	if r.Receive(state); r.PresentCount() != 2 || r.NameOf(4) != texts.Get("room.wall") {
+	r.Receive(state)
+	if r.PresentCount() != 2 || r.NameOf(4) != texts.Get("room.wall") {
 		t.Errorf("%d people are there, and the wall is called %q", r.PresentCount(), r.NameOf(4))
 	}
 }

@@ -56,7 +56,8 @@ func TestAuthorMakesAFigure(t *testing.T) {
 	if d.HasCompleteSnippet() || strings.Contains(d.Snippet(), ".example/s/") {
 		t.Errorf("the old short link is used for another run: %s", d.Snippet())
 	}
-	if d.HandleCommand("undo", ""); !d.HasCompleteSnippet() || strings.Count(d.CaptionLinks(), "\n") != strings.Count(links, "\n") {
+	d.HandleCommand("undo", "")
+	if !d.HasCompleteSnippet() || strings.Count(d.CaptionLinks(), "\n") != strings.Count(links, "\n") {
 		t.Errorf("undone, there are the links %s", d.CaptionLinks())
 	}
 }
@@ -74,7 +75,8 @@ func TestCaptionsMove(t *testing.T) {
 	before := strings.Split(d.CaptionLinks(), "\n")
 	said := func(link string) string { return link[strings.Index(link, ">"):] }
 	for range 50 { // to the event that comes after the second caption
-		if d.HandleCommand("later 0", ""); said(strings.Split(d.CaptionLinks(), "\n")[0]) != said(before[0]) {
+		d.HandleCommand("later 0", "")
+		if said(strings.Split(d.CaptionLinks(), "\n")[0]) != said(before[0]) {
 			break
 		}
 	}
@@ -84,10 +86,12 @@ func TestCaptionsMove(t *testing.T) {
 	for range 50 {
 		d.HandleCommand("undo", "")
 	}
-	if d.HandleCommand("t", "600ms"); d.PreviewMoment() != "600ms" || strings.Count(d.CaptionLinks(), "\n") != 6 {
+	d.HandleCommand("t", "600ms")
+	if d.PreviewMoment() != "600ms" || strings.Count(d.CaptionLinks(), "\n") != 6 {
 		t.Errorf("from the crash on, there are the links\n%s", d.CaptionLinks())
 	}
-	if d.HandleCommand("until", "500ms"); !strings.Contains(d.Form(), `role="alert"`) || strings.Contains(d.Snippet(), "until") {
+	d.HandleCommand("until", "500ms")
+	if !strings.Contains(d.Form(), `role="alert"`) || strings.Contains(d.Snippet(), "until") {
 		t.Errorf("a figure that ends before it begins: %s", d.Snippet())
 	}
 	d.HandleCommand("add", "1000000000")

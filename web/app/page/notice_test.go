@@ -76,7 +76,8 @@ func TestAPausedPageDrawsUntilItsNoticesAreGone(t *testing.T) {
 		"an alarm":                   pagetest.PausedAt(t, broken, 100*ms),
 		"an alarm of the second run": pagetest.ComparedAt(t, pagetest.TwoCandidates, broken, 100*ms),
 	} {
-		if pagetest.Expect(t, name+": something fades at first", p.HasFadingNotices(), false); p.Notices() == "" {
+		pagetest.Expect(t, name+": something fades at first", p.HasFadingNotices(), false)
+		if p.Notices() == "" {
 			p.Player.Fail("No.")
 		}
 		var shown consensus.Duration

@@ -101,7 +101,8 @@ func TestSomethingHappensEveryThreeSeconds(t *testing.T) {
 				}
 			}
 		}
-		if t.Logf("%s: %d cases, at most %v without an event", algorithm, cases, worst); cases < 8 {
+		t.Logf("%s: %d cases, at most %v without an event", algorithm, cases, worst)
+		if cases < 8 {
 			t.Errorf("%s has too few cases", algorithm)
 		}
 	}
@@ -117,7 +118,8 @@ func TestARequestToACrashedLeaderEndsWithinFifteenSeconds(t *testing.T) {
 	untilSkip, _ := watch(p, func(*player.Side) bool { return p.Player.IsSkipping() })
 	pagetest.Contains(t, "the headline", p.Screen().Top.Headline, "is still waiting for N3, which is down.")
 	rest, _ := watch(p, isSettled)
-	if t.Logf("the election takes %v, and the request %v", election, untilSkip+rest); untilSkip+rest > 15*second {
+	t.Logf("the election takes %v, and the request %v", election, untilSkip+rest)
+	if untilSkip+rest > 15*second {
 		t.Error("the request takes too long")
 	}
 	p.Play(30 * second)
@@ -134,7 +136,8 @@ func TestIdleFetchesDoNotSlowKafkaDown(t *testing.T) {
 		p := pagetest.PausedAt(t, "engine kafka\nnodes 4\nat 1s "+faults+"\n", second)
 		p.TogglePlay()
 		total, _ := watch(p, func(s *player.Side) bool { return s.Node(1).Replicas[consensus.InSyncReplicas].Len() < 3 })
-		if t.Logf("%q: the in-sync set shrinks after %v", faults, total); total > 20*second {
+		t.Logf("%q: the in-sync set shrinks after %v", faults, total)
+		if total > 20*second {
 			t.Errorf("%q takes too long", faults)
 		}
 	}
@@ -145,7 +148,8 @@ func TestMonitoringDoesNotSlowRedisDown(t *testing.T) {
 		p := pagetest.PausedAt(t, "engine redis\nnodes 6\nlatency 6ms jitter 2ms\nat 1s "+faults+"\n", second)
 		p.TogglePlay()
 		total, idle := watch(p, func(s *player.Side) bool { return s.Node(1).Leader != 4 && !s.Run.Leaders(s.State()).Has(4) })
-		if t.Logf("%q: N4 is replaced after %v, and idle for at most %v", faults, total, idle); total > 30*second || idle > 5*second {
+		t.Logf("%q: N4 is replaced after %v, and idle for at most %v", faults, total, idle)
+		if total > 30*second || idle > 5*second {
 			t.Errorf("%q takes too long", faults)
 		}
 	}

@@ -296,10 +296,12 @@ func TestAJumpStaysWithinWhatWasSeen(t *testing.T) {
 	p.Until("a leader", p.Leads)
 	p.Pause()
 	seen := p.Player.T()
-	if p.JumpTo(-second); p.Player.T() != 0 {
+	p.JumpTo(-second)
+	if p.Player.T() != 0 {
 		t.Errorf("a jump before the beginning shows %v", p.Player.T())
 	}
-	if p.JumpTo(seen + second); p.Player.T() != seen || p.Player.End() != seen {
+	p.JumpTo(seen + second)
+	if p.Player.T() != seen || p.Player.End() != seen {
 		t.Errorf("a jump beyond %v shows %v of %v", seen, p.Player.T(), p.Player.End())
 	}
 }

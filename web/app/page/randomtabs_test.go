@@ -38,7 +38,8 @@ var tabTools = []tool{
 	{
 		"edit the logs", func(p *pagetest.Visitor, _ int) bool { return p.LogEditor.IsOffered() },
 		func(p *pagetest.Visitor, n int) {
-			if p.Acted(p.LogEditor.Toggle); !p.LogEditor.Open {
+			p.Acted(p.LogEditor.Toggle)
+			if !p.LogEditor.Open {
 				return
 			}
 			p.Acted(p.LogEditor.Clear)
@@ -97,7 +98,8 @@ func TestRandomVisitorsWithTabs(t *testing.T) {
 					p.Acted(p.Player.List[i].OnClick)
 					b.Tabs = []*pagetest.Visitor{p}
 				}
-				if p.CloseDialogs(); !p.Player.IsPlaying() && below(2) == 0 {
+				p.CloseDialogs()
+				if !p.Player.IsPlaying() && below(2) == 0 {
 					p.Acted(p.TogglePlay)
 				}
 				b.Wait(consensus.Second)

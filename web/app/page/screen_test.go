@@ -42,7 +42,8 @@ func TestTheButtonsOfTheSmallPanel(t *testing.T) {
 			if !strings.HasPrefix(pagetest.Enabled(buttons), c.buttons) {
 				t.Fatalf("%+v has the buttons %q, want %q", c.pick, pagetest.Enabled(buttons), c.buttons)
 			}
-			if p.Acted(buttons[i].Do); c.actions != nil && !strings.HasPrefix(p.ActionsOf(0)+"; ", before+"; "+c.actions[i]) {
+			p.Acted(buttons[i].Do)
+			if c.actions != nil && !strings.HasPrefix(p.ActionsOf(0)+"; ", before+"; "+c.actions[i]) {
 				t.Errorf("button %d of %+v leads to %q, want %q", i+1, c.pick, p.ActionsOf(0), c.actions[i])
 			}
 		}

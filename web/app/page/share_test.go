@@ -136,7 +136,8 @@ func TestCopyingEndsTheTypingOfATitle(t *testing.T) {
 		title := "Title " + name
 		p.Acted(func() {
 			before := len(p.Rows())
-			if p.SetRunTitle(title); len(p.Rows()) != before || p.Screen().Sharing.QRAddress == "" {
+			p.SetRunTitle(title)
+			if len(p.Rows()) != before || p.Screen().Sharing.QRAddress == "" {
 				t.Errorf("the button of %s is gone before the click", name)
 			}
 			p.Share.Copy(name, "the old one")
@@ -208,7 +209,8 @@ func TestSharingUsesTheServersAddress(t *testing.T) {
 		}
 	}
 	out.Sites, p.Share.Sites = []string{}, nil
-	if p.Acted(p.ToggleShare); !strings.HasPrefix(p.Share.WhyUnreachable(), "Others cannot open") {
+	p.Acted(p.ToggleShare)
+	if !strings.HasPrefix(p.Share.WhyUnreachable(), "Others cannot open") {
 		t.Error("nothing says that only this computer can open the link")
 	}
 	if v := p.Screen().Sharing; v.QRAddress != "" || strings.Contains(v.Description, "Everybody") {

@@ -47,7 +47,8 @@ func TestMarkersAroundAMoment(t *testing.T) {
 func TestAnActionKeepsTheMarkersOfItsMoment(t *testing.T) {
 	p := playerAt(0)
 	original := p.Markers
-	if p.DropMarkersAfter(20); len(p.Markers) != 3 || original[3].At != 30 {
+	p.DropMarkersAfter(20)
+	if len(p.Markers) != 3 || original[3].At != 30 {
 		t.Errorf("the markers are %v, and those of the original run %v", p.Markers, original)
 	}
 }
@@ -97,7 +98,8 @@ func TestPlayingEndsAtTheSlowestWorld(t *testing.T) {
 func TestTheSpeedHasLimits(t *testing.T) {
 	for asked, want := range map[playback.Speed]playback.Speed{-1: 0, playback.SpeedMax: playback.SpeedMax, playback.SpeedMax + 1: playback.SpeedMax} {
 		p := playerAt(0)
-		if p.SetSpeed(asked); p.Speed != want {
+		p.SetSpeed(asked)
+		if p.Speed != want {
 			t.Errorf("speed %d becomes %d", asked, p.Speed)
 		}
 	}
@@ -179,7 +181,8 @@ func TestErrorsAndButtonsStayLonger(t *testing.T) {
 		left   string
 	}{{NoticeLifetime - 1, "abc"}, {1, "bc"}, {NoticeLifetimeLong - NoticeLifetime - 1, "bc"}, {1, ""}} {
 		p.AgeNotices(c.passes)
-		if p.AgeNotices(0); noticeTexts(p) != c.left {
+		p.AgeNotices(0)
+		if noticeTexts(p) != c.left {
 			t.Errorf("the notices are %q, want %q", noticeTexts(p), c.left)
 		}
 	}

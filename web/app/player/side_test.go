@@ -57,7 +57,8 @@ func TestAStepWaitsForTheSlowerWorld(t *testing.T) {
 	for head, want := range map[consensus.Time]consensus.Time{9: 9, 10: 10} {
 		p, _ := playerOf(t, crashes(10), nil)
 		p.Sides[1].Head.Time = head
-		if p.Step(1); p.T() != want {
+		p.Step(1)
+		if p.T() != want {
 			t.Errorf("the other World is at %d, and the step leads to %d", head, p.T())
 		}
 	}
@@ -80,7 +81,8 @@ func TestRounding(t *testing.T) {
 		p, _ := playerOf(t, nil, c.other)
 		p.Markers = []scenario.Marker{{At: c.marker}}
 		p.Show(now)
-		if p.RoundCursor(); p.T() != c.want || p.frontier != c.want || p.Sides[1].Cursor.T != c.want {
+		p.RoundCursor()
+		if p.T() != c.want || p.frontier != c.want || p.Sides[1].Cursor.T != c.want {
 			t.Errorf("%+v: the moment is %d, and %d was seen", c, p.T(), p.frontier)
 		}
 	}
@@ -91,7 +93,8 @@ func TestEachEndOfARunHasItsNotice(t *testing.T) {
 		p, _ := playerOf(t, nil, nil)
 		p.Sides[0].Head, p.Sides[1].Head = frame.Head{Time: 5, State: state}, frame.Head{Time: 3, State: frame.Idle}
 		p.playing, p.Speed = true, playback.SpeedDefault
-		if p.Tick(consensus.Second); p.playing || p.T() != 5 || noticeTexts(p) != texts.Get(key) {
+		p.Tick(consensus.Second)
+		if p.playing || p.T() != 5 || noticeTexts(p) != texts.Get(key) {
 			t.Errorf("%s: it is at %d, playing: %t, and says %q", key, p.T(), p.playing, noticeTexts(p))
 		}
 	}
@@ -132,7 +135,8 @@ func TestAHeldNoticeStaysWhileOthersFade(t *testing.T) {
 	}{{true, "b"}, {false, ""}} {
 		p.SetHovered(len(p.List)-1, c.held)
 		p.AgeNotices(NoticeLifetimeLong)
-		if p.AgeNotices(0); noticeTexts(p) != c.left || p.HasExpiringNotice() {
+		p.AgeNotices(0)
+		if noticeTexts(p) != c.left || p.HasExpiringNotice() {
 			t.Errorf("the notices are %q, want %q", noticeTexts(p), c.left)
 		}
 	}

@@ -49,7 +49,8 @@ func TestAnExportCoversWhatWasSeenAndSaysHowItWent(t *testing.T) {
 		if o := d.order; o.FileName != "parley-moving.svg" || o.From != c.from || o.Until != c.until || s.ExportStatus != texts.Get("export.making") {
 			t.Errorf("%s from %d until %d is ordered, and the dialog says %q", o.FileName, o.From, o.Until, s.ExportStatus)
 		}
-		if d.done(c.why); s.ExportStatus != c.status {
+		d.done(c.why)
+		if s.ExportStatus != c.status {
 			t.Errorf("the dialog says %q, want %q", s.ExportStatus, c.status)
 		}
 	}

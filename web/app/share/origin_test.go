@@ -39,7 +39,8 @@ func TestADifferenceBlamesAnotherVersionOnlyIfThereIsOne(t *testing.T) {
 		s, _ := newShare()
 		s.Origin = &Origin{LinkInfo: frame.Linked{IsRecording: true, OtherEpoch: other}}
 		s.Verify()
-		if answer(s, 1, frame.Verdict{State: frame.Differs}); strings.Contains(s.player.Announcement, texts.Get("link.epoch")) != other {
+		answer(s, 1, frame.Verdict{State: frame.Differs})
+		if strings.Contains(s.player.Announcement, texts.Get("link.epoch")) != other {
 			t.Errorf("the notice is %q", s.player.Announcement)
 		}
 	}
@@ -51,7 +52,8 @@ func TestAReloadOpensTheLatestLink(t *testing.T) {
 	s.storage, s.Origin = kept, &Origin{Address: "s=minority", ChangedBeforeReload: true}
 	for _, code := range []string{"first", "second"} {
 		s.OpenForRun(0, true)
-		if answer(s, b.requests, frame.Link{Code: code, FitsInLink: true}); kept[AddressKey] != code+"&t=0s" || kept[ChangedKey] != "" {
+		answer(s, b.requests, frame.Link{Code: code, FitsInLink: true})
+		if kept[AddressKey] != code+"&t=0s" || kept[ChangedKey] != "" {
 			t.Errorf("after the %s link the tab keeps %v", code, kept)
 		}
 	}
@@ -66,7 +68,8 @@ func TestAScenarioNeedsNoServerForItsShortLink(t *testing.T) {
 	if early := s.ShortLink; early != "" {
 		t.Errorf("the short link %q came before the link", early)
 	}
-	if s.MakeShortLink(); s.ShortLink != "https://parley.example/s/minority?t=0s" || len(b.shortened) > 0 {
+	s.MakeShortLink()
+	if s.ShortLink != "https://parley.example/s/minority?t=0s" || len(b.shortened) > 0 {
 		t.Errorf("the short link is %q, and the server was asked %d times", s.ShortLink, len(b.shortened))
 	}
 }
@@ -96,7 +99,8 @@ func TestANewTitleIsCopiedOrRefused(t *testing.T) {
 func TestATraceHasNoLink(t *testing.T) {
 	s, b := newShare()
 	s.player.Sides[0].IsTrace = true
-	if s.OpenForRun(0, true); s.LinkError != texts.Get("trace.no-link") || b.requests > 0 {
+	s.OpenForRun(0, true)
+	if s.LinkError != texts.Get("trace.no-link") || b.requests > 0 {
 		t.Errorf("the dialog says %q after %d requests", s.LinkError, b.requests)
 	}
 }

@@ -87,7 +87,8 @@ func TestASecondLinkGetsItsOwnShortLink(t *testing.T) {
 	if _, best := s.Items(); best != "https://parley.example/s/two?t=0s" {
 		t.Errorf("the dialog offers %q", best)
 	}
-	if s.OpenForRun(0, true); s.ShortLink != "" {
+	s.OpenForRun(0, true)
+	if s.ShortLink != "" {
 		t.Errorf("a third link begins with the short link %q", s.ShortLink)
 	}
 }
@@ -95,7 +96,8 @@ func TestASecondLinkGetsItsOwnShortLink(t *testing.T) {
 func TestTheRunOfAnotherKeepsItsAddress(t *testing.T) {
 	s, b := newShare()
 	s.OpenForRun(0, false)
-	if answer(s, 1, frame.Link{Code: "code", FitsInLink: true}); !s.HasLink || b.address != "" || s.Origin != nil {
+	answer(s, 1, frame.Link{Code: "code", FitsInLink: true})
+	if !s.HasLink || b.address != "" || s.Origin != nil {
 		t.Errorf("the address is %q, and the origin %+v", b.address, s.Origin)
 	}
 }
@@ -103,10 +105,12 @@ func TestTheRunOfAnotherKeepsItsAddress(t *testing.T) {
 func TestTheLongestTitle(t *testing.T) {
 	s, _ := newShare()
 	longest := strings.Repeat("x", titleBytesMax)
-	if s.SetTitle(longest, 0, true); s.Title != longest || s.TitleField.Problem != "" {
+	s.SetTitle(longest, 0, true)
+	if s.Title != longest || s.TitleField.Problem != "" {
 		t.Errorf("the longest title is refused: %s", s.TitleField.Problem)
 	}
-	if s.SetTitle(longest+"x", 0, true); s.Title != longest || s.TitleField.Problem == "" {
+	s.SetTitle(longest+"x", 0, true)
+	if s.Title != longest || s.TitleField.Problem == "" {
 		t.Error("a longer title is taken")
 	}
 }
@@ -118,10 +122,12 @@ func TestAVerdictCountsOnlyForItsOwnRecording(t *testing.T) {
 		s.Verify()
 	}
 	differs := frame.Verdict{State: frame.Differs, SameUntil: 5}
-	if answer(s, 1, differs); s.StopTime() != 9 || len(s.player.List) > 0 {
+	answer(s, 1, differs)
+	if s.StopTime() != 9 || len(s.player.List) > 0 {
 		t.Errorf("after the verdict on the first recording, the second ends at %d: %v", s.StopTime(), s.player.List)
 	}
-	if answer(s, 2, differs); s.StopTime() != 5 || len(s.player.List) != 1 {
+	answer(s, 2, differs)
+	if s.StopTime() != 5 || len(s.player.List) != 1 {
 		t.Errorf("after its own verdict, it ends at %d: %v", s.StopTime(), s.player.List)
 	}
 }
@@ -130,7 +136,8 @@ func TestTheLastCopyDecidesWhatTheDialogSays(t *testing.T) {
 	s, b := newShare()
 	for _, fails := range []bool{false, true, false} {
 		b.noClipboard = fails
-		if s.Copy("link", "text"); (s.CopiedItem == "link") == fails || (s.CopyError != "") != fails {
+		s.Copy("link", "text")
+		if (s.CopiedItem == "link") == fails || (s.CopyError != "") != fails {
 			t.Errorf("copying fails: %t; the dialog has copied %q and says %q", fails, s.CopiedItem, s.CopyError)
 		}
 	}
@@ -148,7 +155,8 @@ func TestOnlyAnUnchangedScenarioIsSharedByName(t *testing.T) {
 		for i := range change {
 			s, _ := newShare()
 			s.Origin, s.Link.Code = &Origin{Address: "s=minority&t=2s"}, "code"
-			if change[i](s); s.linkFragment() != want {
+			change[i](s)
+			if s.linkFragment() != want {
 				t.Errorf("after change %d the address is %q, want %q", i, s.linkFragment(), want)
 			}
 		}
@@ -162,7 +170,8 @@ func TestALongComparisonGoesOnInSteps(t *testing.T) {
 	s.Verify() // while the first request is open
 	answer(s, 1, frame.Verdict{State: frame.Checking})
 	answer(s, 2, frame.Verdict{State: frame.Stopped})
-	if s.Verify(); b.requests != 2 || len(s.player.List) != 1 {
+	s.Verify()
+	if b.requests != 2 || len(s.player.List) != 1 {
 		t.Errorf("the worker was asked %d times, and the notices are %v", b.requests, s.player.List)
 	}
 }
@@ -177,7 +186,8 @@ func TestALessonIsOfferedInPlaceOfTheRun(t *testing.T) {
 	if all := fmt.Sprint(items); !strings.Contains(all, "/learn/stop.start.en.svg") || !strings.Contains(all, "/embed?lesson=stop/3") {
 		t.Errorf("the snippets are %s", all)
 	}
-	if s.OpenForRun(0, true); s.Lesson != nil {
+	s.OpenForRun(0, true)
+	if s.Lesson != nil {
 		t.Error("the lesson is offered in place of the next run too")
 	}
 }
@@ -187,7 +197,8 @@ func TestTheWarningAboutLocalhostNamesThePort(t *testing.T) {
 	if s.WhyUnreachable() != "" {
 		t.Error("there is a warning before the server has answered")
 	}
-	if s.FindSites(func() {}); s.WhyUnreachable() != texts.Get("share.unreachable", "port", "80") {
+	s.FindSites(func() {})
+	if s.WhyUnreachable() != texts.Get("share.unreachable", "port", "80") {
 		t.Errorf("the warning is %q", s.WhyUnreachable())
 	}
 }

@@ -85,7 +85,8 @@ func (e *LogEditor) loadHomework() {
 
 func (e *LogEditor) storeHomework(problems []string) {
 	e.ws.Storage.Store(storageKeyOwnProblems, strings.Join(problems, " "))
-	if e.loadHomework(); !slices.Equal(e.homework, problems) {
+	e.loadHomework()
+	if !slices.Equal(e.homework, problems) {
 		e.Refusal = texts.Get("initial.homework.no-storage")
 	}
 }

@@ -114,7 +114,8 @@ func TestPanelsKeepTheirElements(t *testing.T) {
 	for _, open := range []func(){func() {}, p.EngineDialog.OpenExample, func() { p.DropTrace(pagetest.TwoLeaders) }} {
 		p.Acted(open)
 		for _, p.Tab = range []workspace.Tab{workspace.TabEngine, workspace.TabTrace, workspace.TabInspect, workspace.TabRules, workspace.TabStore, workspace.TabClients} {
-			if render(); strings.Contains(render(), `["remove",`) {
+			render()
+			if strings.Contains(render(), `["remove",`) {
 				t.Errorf("the panel %q replaces elements although nothing has changed", p.VisibleTab())
 			}
 		}
@@ -158,7 +159,8 @@ func TestLinkAsksForItsEngine(t *testing.T) {
 
 		p, _ = visitWithFiles(t, author.Stored, address, map[uint64]pagetest.NamedFile{})
 		pagetest.Contains(t, "the dialog", p.Screen().Loader.Description, scenario.FormatFileDigest(consensus.FileDigest(pagetest.Build('a'))))
-		if p.Store.SaveRun(); !p.EngineDialog.Open || p.HasNoAddress() || p.Player.IsPlaying() || p.Notices() != "" || scenario.FileDigestOf(p.Stored["run.script"]) == 0 {
+		p.Store.SaveRun()
+		if !p.EngineDialog.Open || p.HasNoAddress() || p.Player.IsPlaying() || p.Notices() != "" || scenario.FileDigestOf(p.Stored["run.script"]) == 0 {
 			t.Errorf("the page does not wait for the file: %+v, %q", p.EngineDialog, p.Notices())
 		}
 		p.Drop("wrong.wasm", pagetest.Build('b'))

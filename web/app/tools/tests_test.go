@@ -72,7 +72,8 @@ func TestModelChecking(t *testing.T) {
 	pagetest.Expect(t, "the violation", p.Broken(0), "Election Safety")
 	p.PressCardNext()
 	p.Play(consensus.Second / 10) // on the way to the next step
-	if p.Acted(p.Course.Lesson().Leave); p.Course.Lesson() != nil || p.Side().Run.Setup.Nodes != 5 {
+	p.Acted(p.Course.Lesson().Leave)
+	if p.Course.Lesson() != nil || p.Side().Run.Setup.Nodes != 5 {
 		t.Error("the story does not lead back to the run before")
 	}
 }

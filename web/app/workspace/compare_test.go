@@ -303,7 +303,8 @@ func TestASecondRunThatCannotBeOpenedIsLookedAt(t *testing.T) {
 			t.Errorf("late %t: comparing %t, the page shows %q", late, p.Player.IsComparing(), p.Screen().Top.Headline)
 		}
 		at := p.Player.T()
-		if p.Play(consensus.Second); p.Player.T() <= at {
+		p.Play(consensus.Second)
+		if p.Player.T() <= at {
 			t.Errorf("late %t: the run that is shown does not go on", late)
 		}
 	}

@@ -63,7 +63,8 @@ func TestALinkOfAnEarlierEpoch(t *testing.T) {
 		t.Errorf("after an action and a reload, the run is shared as\n%s", shared)
 	}
 	p.OpenAddress("#s=raft-minority")
-	if p.Pump(); p.Side().Run.Protocol.Epoch == 77 {
+	p.Pump()
+	if p.Side().Run.Protocol.Epoch == 77 {
 		t.Error("the next run has the earlier engine")
 	}
 }

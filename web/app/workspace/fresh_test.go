@@ -89,7 +89,8 @@ func TestNoticesLeaveAfterAFewSeconds(t *testing.T) {
 	if says := p.Notices(); says != "" || p.Player.HasExpiringNotice() {
 		t.Errorf("there is still %q", says)
 	}
-	if p.TogglePlay(); !p.History.CanUndo() {
+	p.TogglePlay()
+	if !p.History.CanUndo() {
 		t.Error("there is no other way back")
 	}
 	p.Selection.TogglePopover(workspace.PopoverNewRun)

@@ -72,7 +72,8 @@ func TestPaxosOpensWithTwoProposals(t *testing.T) {
 	const tick = second / 10
 	var idle, total consensus.Duration
 	for ; p.Metrics(0).Answered < 2 && total < 30*second; total += tick {
-		if p.Play(tick); len(p.Side().State().Messages) == 0 {
+		p.Play(tick)
+		if len(p.Side().State().Messages) == 0 {
 			idle += tick
 		}
 	}

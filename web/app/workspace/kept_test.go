@@ -41,7 +41,8 @@ func TestAStoryKeepsTheOwnRun(t *testing.T) {
 		again.StartWith(name)
 		again.Engines[0].Restart()
 		again.Pump()
-		if p.Acted(p.Course.Lesson().Leave); p.Notices() != "" {
+		p.Acted(p.Course.Lesson().Leave)
+		if p.Notices() != "" {
 			t.Errorf("after the story the page still says %q", p.Notices())
 		}
 		own(t, p)
@@ -68,7 +69,8 @@ func TestTheRunBeforeThisOneIsKept(t *testing.T) {
 	if n := p.Side().Run.Setup.Nodes; n != 3 {
 		t.Fatalf("the run that is open has %d nodes", n)
 	}
-	if p.Acted(p.History.Undo); p.Side().Script != left {
+	p.Acted(p.History.Undo)
+	if p.Side().Script != left {
 		t.Errorf("the way back leads to\n%s\nnot to\n%s", p.Side().Script, left)
 	}
 	if p = pagetest.Open(t, p); p.History.CanUndo() || p.Side().Script != left {
@@ -140,13 +142,16 @@ func TestBranches(t *testing.T) {
 			t.Fatalf("in branch %d %q is down, want %q; the branches are %v", c.branch+1, down(), c.down, all)
 		}
 	}
-	if p.Acted(p.History.Undo); down() != "N2N3" || p.Player.T() != end {
+	p.Acted(p.History.Undo)
+	if down() != "N2N3" || p.Player.T() != end {
 		t.Errorf("Undo leads to a run in which %q is down, at %v", down(), p.Player.T())
 	}
-	if p.Acted(p.NewRuns.Start); p.History.HasBranches() {
+	p.Acted(p.NewRuns.Start)
+	if p.History.HasBranches() {
 		t.Error("a new run has the branches of the old one")
 	}
-	if p.Acted(p.History.Undo); len(p.History.Branches()) != 3 {
+	p.Acted(p.History.Undo)
+	if len(p.History.Branches()) != 3 {
 		t.Errorf("after the way back from a new run, the branches are %v", p.History.Branches())
 	}
 }
@@ -163,7 +168,8 @@ func TestRequestsWait(t *testing.T) {
 	}
 	p.Pause()
 	p.JumpTo(0)
-	if p.Play(consensus.Second); p.Requests.WaitingCount() != 11 {
+	p.Play(consensus.Second)
+	if p.Requests.WaitingCount() != 11 {
 		t.Errorf("%d requests wait after a look at the past", p.Requests.WaitingCount())
 	}
 	p.SetSpeed(playback.SpeedDefault + 4)
@@ -181,7 +187,8 @@ func TestQuietTime(t *testing.T) {
 		p.OpenText("nodes 3\noption election-timeout-min 60s\noption election-timeout-max 60s\noption heartbeat 50s\nat 10ms timeout n1\n")
 	})
 	p.GoLive()
-	if p.Until("a leader", p.Leads); p.Player.IsSkipping() {
+	p.Until("a leader", p.Leads)
+	if p.Player.IsSkipping() {
 		t.Error("the page says that it skips the election")
 	}
 	p.Until("skipping", p.Player.IsSkipping)
@@ -203,7 +210,8 @@ func TestARequestThatWaitsOnlyForTheWorkerNeedsNoNotice(t *testing.T) {
 	p := pagetest.Open(t, nil)
 	p.Pause()
 	p.Actions.CrashOrRestart(1) // which the worker has not confirmed yet
-	if p.Requests.SendWrite(0); p.Requests.WaitingCount() != 1 || strings.Contains(p.Notices(), "All clients are waiting") {
+	p.Requests.SendWrite(0)
+	if p.Requests.WaitingCount() != 1 || strings.Contains(p.Notices(), "All clients are waiting") {
 		t.Errorf("%d requests wait, and the page says %q", p.Requests.WaitingCount(), p.Notices())
 	}
 }
@@ -221,7 +229,8 @@ func TestWaitingRequestsStayBehind(t *testing.T) {
 	if p.Requests.WaitingCount() != 1 {
 		t.Fatalf("%d requests wait", p.Requests.WaitingCount())
 	}
-	if p.Acted(p.Actions.CrashLeader); p.Requests.WaitingCount() != 0 {
+	p.Acted(p.Actions.CrashLeader)
+	if p.Requests.WaitingCount() != 0 {
 		t.Error("a request waits in a branch in which nobody has asked for it")
 	}
 }

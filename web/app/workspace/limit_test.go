@@ -56,7 +56,8 @@ func TestANewRunHasOneToTenNodes(t *testing.T) {
 	}{{"0", 5}, {"11", 5}, {"10", 10}, {"1", 1}} {
 		p.Player.List = nil
 		p.Forms.Nodes.Edit(c.typed)
-		if p.Acted(p.NewRuns.Start); p.Side().Run.Setup.Nodes != c.nodes {
+		p.Acted(p.NewRuns.Start)
+		if p.Side().Run.Setup.Nodes != c.nodes {
 			t.Errorf("after asking for %s nodes the run has %d, want %d", c.typed, p.Side().Run.Setup.Nodes, c.nodes)
 		}
 		pagetest.Expect(t, "the form itself refuses "+c.typed, p.Forms.Nodes.Problem != "" && p.Notices() == "", c.nodes == 5)
@@ -66,7 +67,8 @@ func TestANewRunHasOneToTenNodes(t *testing.T) {
 func TestAFigureTakesAThousandStepsAtMost(t *testing.T) {
 	for steps, refused := range map[string]bool{"-1001": true, "-1000": false, "1000": false, "1001": true} {
 		f := pagetest.FrameOf(t, pagetest.LeaderCrash, snippet.Look{})
-		if f.Do("step", steps); (f.Last("error", "text") != nil) != refused {
+		f.Do("step", steps)
+		if (f.Last("error", "text") != nil) != refused {
 			t.Errorf("after %s steps the figure says %v", steps, f.Last("error", "text"))
 		}
 	}

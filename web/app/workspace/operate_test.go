@@ -283,7 +283,8 @@ func TestTheMenuOfANodeSaysIfItIsNoVoter(t *testing.T) {
 		{pagetest.LedByN1 + "at 100ms operator: demote n3\n", 1, "N1: leader, term 1"},
 	} {
 		p := pagetest.PausedAt(t, c.script, 200*ms)
-		if onNode(p, c.node); p.Screen().Popover.Title != c.title {
+		onNode(p, c.node)
+		if p.Screen().Popover.Title != c.title {
 			t.Errorf("the menu is called %q, want %q", p.Screen().Popover.Title, c.title)
 		}
 	}

@@ -73,7 +73,8 @@ func TestUndoAndRedoKeepTheOrigin(t *testing.T) {
 	p.Acted(p.History.Redo)
 	p.Acted(p.History.Redo)
 	comesFrom(p, "after two Redos", figure8, false)
-	if p.Acted(func() { p.Actions.CrashOrRestart(1) }); p.History.CanRedo() {
+	p.Acted(func() { p.Actions.CrashOrRestart(1) })
+	if p.History.CanRedo() {
 		t.Error("Redo is offered after a new act")
 	}
 }
@@ -226,7 +227,8 @@ func TestAPlayingRunIsStoredOnceASecond(t *testing.T) {
 	var storedAt []int
 	for tick := 1; tick <= 25; tick++ {
 		before := p.Stored["run.cursor"]
-		if p.Tick(second / 10); p.Stored["run.cursor"] != before {
+		p.Tick(second / 10)
+		if p.Stored["run.cursor"] != before {
 			storedAt = append(storedAt, tick)
 		}
 	}

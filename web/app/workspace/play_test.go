@@ -128,7 +128,8 @@ func TestTheWall(t *testing.T) {
 	if len(c.Answers) != 2 || c.Answers[0].State != "right" || c.Answers[0].Count != 1 {
 		t.Errorf("in the end the answers are %+v", c.Answers)
 	}
-	if p.Acted(p.PressCardBack); p.Screen().RoomPart == "wall" {
+	p.Acted(p.PressCardBack)
+	if p.Screen().RoomPart == "wall" {
 		t.Error("nothing leads back from the wall")
 	}
 }
@@ -166,7 +167,8 @@ func TestAPhoneThatIsANode(t *testing.T) {
 	if a := v.Card.Answers; a[0].State != "wrong" || a[1].State != "right" || !strings.Contains(fmt.Sprint(a[0].Explanation), "N1") {
 		t.Errorf("the run has shown %+v", a)
 	}
-	if p.Acted(p.PressCardBack); p.Screen().ViewpointName != "" {
+	p.Acted(p.PressCardBack)
+	if p.Screen().ViewpointName != "" {
 		t.Error("the cluster is not to be seen")
 	}
 }

@@ -72,7 +72,8 @@ func (r *Requests) Begin(node consensus.NodeID) {
 		w.Popover = Popover{Kind: PopoverProposal, X: w.Popover.X, Y: w.Popover.Y, Node: node}
 		return
 	}
-	if w.Selection.TogglePopover(PopoverProposal); w.Popover.Kind == PopoverNone {
+	w.Selection.TogglePopover(PopoverProposal)
+	if w.Popover.Kind == PopoverNone {
 		return
 	}
 	w.Popover.Node = 1

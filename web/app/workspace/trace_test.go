@@ -264,7 +264,8 @@ func TestAMomentOfATraceIsReadOnlyIfItIsInAnotherPart(t *testing.T) {
 		now   string
 	}{{10 * ms, false, "12:03:07.110"}, {0, false, "12:03:07.100"}, {late, true, "14:03:07.200"}, {late + 18*ms, false, "14:03:07.218"}, {10 * ms, true, "12:03:07.110"}} {
 		p.Traces.ShowAt(c.at)
-		if pagetest.Expect(t, "another part is read for "+c.now, p.Traces.AwaitsPart, c.reads); p.Traces.AwaitsPart {
+		pagetest.Expect(t, "another part is read for "+c.now, p.Traces.AwaitsPart, c.reads)
+		if p.Traces.AwaitsPart {
 			p.ReadTrace(pagetest.TwoLeaders, out.From)
 		}
 		pagetest.Expect(t, "the moment", fmt.Sprint(p.Screen().Transport.TimeText, " ", p.Player.IsPlaying()), c.now+" false")

@@ -126,7 +126,8 @@ func apply(m reflect.Value) {
 		if p, ok := peer.(interface{ CondInstallSnapshot(int, int, []byte) bool }); ok && !p.CondInstallSnapshot(term, index, snapshot) {
 			return
 		}
-		if restore(snapshot); index != int(lastApplied) {
+		restore(snapshot)
+		if index != int(lastApplied) {
 			fail("a snapshot on applyCh has SnapshotIndex %d, but it was taken at index %d", index, lastApplied)
 		}
 		return

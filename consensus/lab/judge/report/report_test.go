@@ -18,7 +18,8 @@ func TestABugWithoutAClueIsListedToo(t *testing.T) {
 	for _, key := range []string{"truncated raft.log-matching", "raft.log-matching", "truncated raft.log-matching"} {
 		r.Tests = append(r.Tests, Test{results: []*suite.Examined{{Bug: suite.Bug{Key: key}}}})
 	}
-	if r.Stop(); len(r.Bugs) != 2 || r.Tests[1].BugNumber != 2 || r.Tests[2].BugNumber != 1 {
+	r.Stop()
+	if len(r.Bugs) != 2 || r.Tests[1].BugNumber != 2 || r.Tests[2].BugNumber != 1 {
 		t.Errorf("%+v", r)
 	}
 }

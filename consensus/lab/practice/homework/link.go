@@ -98,7 +98,8 @@ func (l *Link) code(c *wire.Coder) {
 		if !c.Reading {
 			data, _ = base64.RawURLEncoding.DecodeString(p.String()) // encoding it twice would make links a third longer
 		}
-		if c.Bytes(&data, FragmentMax); c.Reading {
+		c.Bytes(&data, FragmentMax)
+		if c.Reading {
 			var err error
 			if *p, err = problem.Parse(base64.RawURLEncoding.EncodeToString(data)); err != nil {
 				c.Fail(err.Error())

@@ -39,7 +39,8 @@ func (p *Problem) codePromises(c *wire.Coder) {
 	wire.List(c, &p.Rows, Promises, func(c *wire.Coder, row *Row) {
 		row.Term = p.Ballot
 		wire.List(c, &row.Entries, SlotsMax, func(c *wire.Coder, e *Entry) {
-			if codeNumber(c, &e.Term, 0, termMax); e.Term > 0 {
+			codeNumber(c, &e.Term, 0, termMax)
+			if e.Term > 0 {
 				c.Text(&e.Value, valueMax)
 			}
 		})

@@ -31,7 +31,8 @@ func Parse(text string) (p Problem, err error) {
 	data, err := base64.RawURLEncoding.DecodeString(text)
 	c := wire.Coder{In: data, Reading: true}
 	p.code(&c)
-	if c.End(); err != nil || c.Problem != "" || !p.isWellFormed() || len(p.Options()) > OptionsMax {
+	c.End()
+	if err != nil || c.Problem != "" || !p.isWellFormed() || len(p.Options()) > OptionsMax {
 		return Problem{}, errors.New("this problem is damaged; ask for the link again")
 	}
 	return p, nil
@@ -53,7 +54,8 @@ func (p *Problem) isWellFormed() bool {
 }
 
 func (p *Problem) code(c *wire.Coder) {
-	if codeNumber(c, &p.Kind, 0, Takeover); p.Kind == Read {
+	codeNumber(c, &p.Kind, 0, Takeover)
+	if p.Kind == Read {
 		wire.List(c, &p.Ops, OpsMax, func(c *wire.Coder, op *Op) {
 			c.Byte((*byte)(&op.Client))
 			c.Flag(&op.IsWrite)
@@ -73,7 +75,8 @@ func (p *Problem) code(c *wire.Coder) {
 		entriesMax = 1
 	}
 	codeEntry := func(c *wire.Coder, e *Entry) {
-		if codeNumber(c, &e.Term, 1, termMax); isPaxos {
+		codeNumber(c, &e.Term, 1, termMax)
+		if isPaxos {
 			c.Text(&e.Value, valueMax)
 		}
 	}
@@ -95,7 +98,8 @@ func (p *Problem) code(c *wire.Coder) {
 
 func codeNumber[T ~uint8 | ~uint32 | ~uint64 | ~int](c *wire.Coder, v *T, least, most T) {
 	n := uint64(*v)
-	if c.Uint64(&n); n < uint64(least) || n > uint64(most) {
+	c.Uint64(&n)
+	if n < uint64(least) || n > uint64(most) {
 		c.Fail("a number is out of range")
 	}
 	*v = T(n)

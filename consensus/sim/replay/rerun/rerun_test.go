@@ -88,7 +88,8 @@ func TestRecordAndVerify(t *testing.T) {
 			t.Errorf("action %d: digest %s, want %s", i+1, r.Checks[i], c.Digest())
 		}
 	}
-	if w.RunUntil(r.End, 0); w.Digest() != r.Digest {
+	w.RunUntil(r.End, 0)
+	if w.Digest() != r.Digest {
 		t.Errorf("the digest is %s, want %s", r.Digest, w.Digest())
 	}
 

@@ -84,7 +84,8 @@ func TestAnEditedCaptionKeepsItsPlace(t *testing.T) {
 	d := newDraft(t)
 	d.HandleCommand("add", "50000000")
 	d.HandleCommand("add", "50000000")
-	if d.HandleCommand("caption 0", "first"); d.captions[0].Caption != "first" {
+	d.HandleCommand("caption 0", "first")
+	if d.captions[0].Caption != "first" {
 		t.Errorf("the captions are %+v", d.captions)
 	}
 }
@@ -117,7 +118,8 @@ func TestCaptionsStayInTheOrderOfTimeAndWithinTheRun(t *testing.T) {
 	if text := d.captions[2].Caption; d.FocusFieldID() != captionID(2) || !strings.HasPrefix(text, "N1 crashes") {
 		t.Errorf("the new caption says %q, and %s has the focus", text, d.FocusFieldID())
 	}
-	if d.HandleCommand("show 0", ""); d.PreviewMoment() != "11ms" {
+	d.HandleCommand("show 0", "")
+	if d.PreviewMoment() != "11ms" {
 		t.Errorf("the preview shows %s", d.PreviewMoment())
 	}
 }
@@ -134,7 +136,8 @@ func TestEachEditAddsItsSignToTheForm(t *testing.T) {
 		{"copy-failed", "", `role="alert"`},
 	} {
 		before := strings.Contains(d.Form(), c.sign)
-		if d.HandleCommand(c.what, c.value); before || !strings.Contains(d.Form(), c.sign) {
+		d.HandleCommand(c.what, c.value)
+		if before || !strings.Contains(d.Form(), c.sign) {
 			t.Errorf("%s: %q was there before (%t), or is missing", c.what, c.sign, before)
 		}
 	}
@@ -145,10 +148,12 @@ func TestUndoTakesBackEachKindOfEdit(t *testing.T) {
 		d := newDraft(t)
 		d.HandleCommand("title", "Before")
 		before := d.figure
-		if d.HandleCommand(edit[0], edit[1]); reflect.DeepEqual(d.figure, before) {
+		d.HandleCommand(edit[0], edit[1])
+		if reflect.DeepEqual(d.figure, before) {
 			t.Errorf("%q changes nothing", edit)
 		}
-		if d.HandleCommand("undo", ""); !reflect.DeepEqual(d.figure, before) {
+		d.HandleCommand("undo", "")
+		if !reflect.DeepEqual(d.figure, before) {
 			t.Errorf("%q is undone to %+v, want %+v", edit, d.figure, before)
 		}
 	}
@@ -157,7 +162,8 @@ func TestUndoTakesBackEachKindOfEdit(t *testing.T) {
 func TestARefusedEditChangesNothing(t *testing.T) {
 	d := newDraft(t)
 	d.HandleCommand("until", "50ms")
-	if d.HandleCommand("t", "60ms"); d.problem == "" || d.look.T != "" {
+	d.HandleCommand("t", "60ms")
+	if d.problem == "" || d.look.T != "" {
 		t.Errorf("the figure begins at %q, after its end; the form says %q", d.look.T, d.problem)
 	}
 }
@@ -166,10 +172,12 @@ func TestAShortLinkBelongsToTheFigureThatWasSent(t *testing.T) {
 	d := newDraft(t)
 	sent := d.LinkCode()
 	d.HandleCommand("title", "Edited meanwhile")
-	if d.HandleCommand("short "+sent, "abc"); strings.Contains(d.Form(), "/s/abc") {
+	d.HandleCommand("short "+sent, "abc")
+	if strings.Contains(d.Form(), "/s/abc") {
 		t.Error("the edited figure has the short link")
 	}
-	if d.HandleCommand("undo", ""); !strings.Contains(d.Form(), "/s/abc.svg") {
+	d.HandleCommand("undo", "")
+	if !strings.Contains(d.Form(), "/s/abc.svg") {
 		t.Error("the figure that was sent lacks the short link")
 	}
 }
@@ -177,7 +185,8 @@ func TestAShortLinkBelongsToTheFigureThatWasSent(t *testing.T) {
 func TestAFigureEndsWithinItsRun(t *testing.T) {
 	d := newDraft(t)
 	d.original.End = 99_999_000
-	if d.HandleCommand("to", "99999000"); d.look.Until != "99.999ms" {
+	d.HandleCommand("to", "99999000")
+	if d.look.Until != "99.999ms" {
 		t.Errorf("the figure ends at %s", d.look.Until)
 	}
 }
@@ -185,7 +194,8 @@ func TestAFigureEndsWithinItsRun(t *testing.T) {
 func TestTheIDOfAFigure(t *testing.T) {
 	d := newDraft(t)
 	for title, want := range map[string]string{"Raft：选举": "raft-选举", "": "run-" + d.original.Digest.String()[:6]} {
-		if d.HandleCommand("title", title); d.elementID() != want {
+		d.HandleCommand("title", title)
+		if d.elementID() != want {
 			t.Errorf("with the title %q the ID is %q", title, d.elementID())
 		}
 	}

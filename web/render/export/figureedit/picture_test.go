@@ -46,7 +46,8 @@ func TestAGIFShowsEveryFrameAndRestsAtCaptions(t *testing.T) {
 	}
 	screen := image.NewRGBA(g.Image[0].Rect)
 	for i, frame := range g.Image {
-		if draw.Draw(screen, frame.Rect, frame, frame.Rect.Min, draw.Over); !bytes.Equal(screen.Pix, drawn[i].Pix) {
+		draw.Draw(screen, frame.Rect, frame, frame.Rect.Min, draw.Over)
+		if !bytes.Equal(screen.Pix, drawn[i].Pix) {
 			t.Errorf("frame %d differs from what was drawn", i)
 		}
 		if _, _, _, alpha := frame.At(5, 5).RGBA(); i > 0 && (frame.Rect.Dx() > 3 || image.Pt(5, 5).In(frame.Rect) && alpha != 0) {
@@ -61,7 +62,8 @@ func TestAGIFShowsEveryFrameAndRestsAtCaptions(t *testing.T) {
 func TestALongGIFIsRefusedWithTheLimit(t *testing.T) {
 	d := newDraft(t)
 	d.HandleCommand("speed", "0.01")
-	if d.HandleCommand("gif", ""); d.IsEncoding() || !strings.Contains(d.problem, "at most 60 seconds") {
+	d.HandleCommand("gif", "")
+	if d.IsEncoding() || !strings.Contains(d.problem, "at most 60 seconds") {
 		t.Errorf("the editor says %q", d.problem)
 	}
 }

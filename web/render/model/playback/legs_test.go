@@ -29,7 +29,8 @@ func TestTimeThatIsLeftGoesToTheNextLeg(t *testing.T) {
 
 func TestLongLegsAreShortenedInProportion(t *testing.T) {
 	legs := []Leg{{RealTime: WaitMax}, {RealTime: 3 * WaitMax}}
-	if ShortenLegs(legs, WaitMax); legs[0].RealTime != WaitMax/4 || legs[1].RealTime != 3*WaitMax/4 {
+	ShortenLegs(legs, WaitMax)
+	if legs[0].RealTime != WaitMax/4 || legs[1].RealTime != 3*WaitMax/4 {
 		t.Errorf("the legs are %v", legs)
 	}
 }

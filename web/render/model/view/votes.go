@@ -86,7 +86,8 @@ func (run *Run) BestInformed(at Cursor, st *trace.State, b BlockVotes, kind cons
 		isPrevote := e.Outcome() == consensus.Prevote || e.Outcome() == consensus.PrevoteNil
 		if n := st.Node(e.Node); n != nil && n.Up && n.Lies == nil && e.T >= n.UpOrDownSince &&
 			e.Term == b.round && e.ValueHash() == b.hash && isPrevote == (kind == consensus.Prevote) {
-			if received[n.ID].Add(e.Signer()); received[n.ID].Len() > signers.Len() {
+			received[n.ID].Add(e.Signer())
+			if received[n.ID].Len() > signers.Len() {
 				best, signers = n.ID, received[n.ID]
 			}
 		}

@@ -304,7 +304,8 @@ func (d *Drawing) parkMessages(all []flight) {
 	}
 	lacksPill := func(m *flight) bool {
 		for _, text := range d.Layout.ParkedTexts(m.Flight, &m.label, len(all)) {
-			if d.fitPill(m, text, obstacles); text != "" && m.first < m.last && park(m, m.pillSize, obstacles) {
+			d.fitPill(m, text, obstacles)
+			if text != "" && m.first < m.last && park(m, m.pillSize, obstacles) {
 				m.pillSteps = math.MaxUint32
 				return false
 			}

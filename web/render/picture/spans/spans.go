@@ -146,7 +146,8 @@ func (d *drawing) drawCluster(x, y float64) {
 			d.Line(display.Style{Stroke: d.Danger, Width: 3, DashOn: 6, DashOff: 3}, x, y-1.7*r, x, y+1.1*r)
 		}
 		leads := d.Run.Leaders(d.State).Has(n.ID)
-		if d.DrawNode(n, display.Pt(x+step/2, y), r, 0, leads); leads {
+		d.DrawNode(n, display.Pt(x+step/2, y), r, 0, leads)
+		if leads {
 			d.DrawCrown(display.BoxAround(display.Pt(x+step/2, y-1.5*r), display.Pt(1.1*r, .7*r)), d.Dim)
 		}
 		x, previous = x+step, n.ID

@@ -167,7 +167,8 @@ func (o slow) metrics() metrics.Metrics {
 			}
 		}
 	}
-	if slices.Sort(hops); len(hops) > 0 {
+	slices.Sort(hops)
+	if len(hops) > 0 {
 		v.Hops = hops[len(hops)/2]
 	}
 	var since []consensus.Duration
@@ -176,7 +177,8 @@ func (o slow) metrics() metrics.Metrics {
 			since = append(since, all[i].since)
 		}
 	}
-	if slices.Sort(since); len(since) > 0 {
+	slices.Sort(since)
+	if len(since) > 0 {
 		v.CommitLatency = since[(len(since)-1)/2]
 	}
 	o.clients(&v)

@@ -118,7 +118,8 @@ func (t *Timeline) Seek(m Moment) {
 		}
 		switch e.Kind {
 		case trace.Role:
-			if t.active.Remove(e.Node); run.Role(e.Role()).IsLeader || !hasService && run.Role(e.Role()).CollectsVotes {
+			t.active.Remove(e.Node)
+			if run.Role(e.Role()).IsLeader || !hasService && run.Role(e.Role()).CollectsVotes {
 				t.active.Add(e.Node)
 			}
 		case trace.Crash:
@@ -332,7 +333,8 @@ func (t *Timeline) readPromises(m Moment, e *trace.Event, quorums consensus.Quor
 	case e.Kind != trace.Send || e.IsClientMessage() || run.IsHeartbeat(e.ID):
 	case e.Flags&consensus.FlagNo != 0:
 		a := t.arrow(run.Index.CauseOf(e.ID))
-		if a.refusers.Add(e.Node); !a.IsRefused && !quorums.CanDecide(all.Minus(a.refusers)) {
+		a.refusers.Add(e.Node)
+		if !a.IsRefused && !quorums.CanDecide(all.Minus(a.refusers)) {
 			a.IsRefused, a.Label = true, t.lang.Get("spans.rejected", "request", a.Label)
 		}
 	default:

@@ -212,7 +212,8 @@ func TestTalliesMatchARecount(t *testing.T) {
 					}
 				}
 			}
-			if t.Logf("%d tallies, %d of them joint", drawn, joint); drawn < 50 || hasJoint && joint < 50 {
+			t.Logf("%d tallies, %d of them joint", drawn, joint)
+			if drawn < 50 || hasJoint && joint < 50 {
 				t.Error("too few tallies to prove anything")
 			}
 		})
