@@ -27,28 +27,63 @@ func chromium() (string, error) {
 	return "", fmt.Errorf("no browser found (looked for %q): install Chromium, or name one in PARLEY_CHROMIUM", names)
 }
 
-// browser is the one Chromium of a test program; each page has a profile of its own in it.
-var browser struct {
-	sync.Mutex
+// A sharedBrowser is a Chromium that starts on first use; each page has a profile of its own in it.
+type sharedBrowser struct {
+	options []chromedp.ExecAllocatorOption
+
+	mu     sync.Mutex
 	ctx    context.Context
 	cancel context.CancelFunc
 	stop   context.CancelFunc
 	output logBuffer
 }
 
-// startBrowser starts Chromium, or returns the one that is already running.
-func startBrowser(t testing.TB) context.Context {
-	t.Helper()
-	browser.Lock()
-	defer browser.Unlock()
-	if browser.ctx != nil {
-		return browser.ctx
+var (
+	fullBrowser  = &sharedBrowser{} // as visitors have it
+	lightBrowser = &sharedBrowser{options: lightOptions()}
+)
+
+// lightOptions select V8's baseline compiler, because each new profile would optimize a large program only to discard it.
+// They also select the headless shell, if it is installed and PARLEY_CHROMIUM names no other browser.
+func lightOptions() []chromedp.ExecAllocatorOption {
+	options := []chromedp.ExecAllocatorOption{chromedp.Flag("js-flags", "--liftoff-only --wasm-lazy-validation")}
+	if shell, err := exec.LookPath("chromium-headless-shell"); err == nil && os.Getenv("PARLEY_CHROMIUM") == "" {
+		// The shell has no toolbars. A lower window gives the page the same size as in the full browser.
+		options = append(options, chromedp.ExecPath(shell), chromedp.WindowSize(1280, 657))
 	}
-	browser.ctx, browser.cancel, browser.stop = launch(t, &browser.output)
-	return browser.ctx
+	return options
 }
 
-// launch starts a Chromium. Of the functions that it returns, the first closes it, and the
+// startBrowser returns the default browser: the full one for a benchmark, and the light one for a test.
+func startBrowser(t testing.TB) context.Context {
+	t.Helper()
+	if _, isBenchmark := t.(*testing.B); isBenchmark {
+		return fullBrowser.start(t)
+	}
+	return lightBrowser.start(t)
+}
+
+// start launches the browser unless it is running, and returns it.
+func (b *sharedBrowser) start(t testing.TB) context.Context {
+	t.Helper()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.ctx == nil {
+		b.ctx, b.cancel, b.stop = launch(t, &b.output, b.options...)
+	}
+	return b.ctx
+}
+
+func (b *sharedBrowser) close() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.ctx != nil {
+		b.cancel()
+		b.stop()
+	}
+}
+
+// launch starts a Chromium, by default the full one. Of the functions that it returns, the first closes it, and the
 // second ends what is left.
 func launch(t testing.TB, output *logBuffer, more ...chromedp.ExecAllocatorOption) (ctx context.Context, cancel, stop context.CancelFunc) {
 	t.Helper()
@@ -77,24 +112,20 @@ func launch(t testing.TB, output *logBuffer, more ...chromedp.ExecAllocatorOptio
 	if err := chromedp.Do(ctx); err != nil {
 		cancel()
 		stop()
-		t.Fatalf("start %s: %v\n%s", path, err, output)
+		t.Fatalf("start the browser: %v\n%s", err, output)
 	}
 	return ctx, cancel, stop
 }
 
 // TestMain runs the tests in the top folder of the project, several at a time however few
-// processors there are, and then closes the browser.
+// processors there are, and then closes the browsers.
 func TestMain(m *testing.M) {
 	flag.Parse()
 	if err := errors.Join(os.Chdir(Top()), flag.Set("test.parallel", "3")); err != nil {
 		panic(err)
 	}
 	status := m.Run()
-	browser.Lock()
-	if browser.ctx != nil {
-		browser.cancel()
-		browser.stop()
-	}
-	browser.Unlock()
+	lightBrowser.close()
+	fullBrowser.close()
 	os.Exit(status)
 }

@@ -35,7 +35,7 @@ func TestBuilds(t *testing.T) {
 	tier.Soak.Require(t) // it builds the site twice
 	t.Parallel()
 	for name, environment := range map[string][]string{"small": nil, "plain": {"PLAIN=1"}} {
-		p := New(t, serveBuilt(t, name, environment...))
+		p := NewInFullBrowser(t, serveBuilt(t, name, environment...)) // it validates every rewritten function
 		p.Go("/")
 		p.elect()
 		first := Eval[string](p, `document.querySelector('#ring [data-role="leader"]').dataset.node`)

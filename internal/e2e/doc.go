@@ -1,4 +1,4 @@
-// Package e2e tests the real program in a real browser: the parley binary on a loopback port, and one Chromium with a
+// Package e2e tests the real program in a real browser: the parley binary on a loopback port, and Chromium with a
 // new profile for each page. The tests click and type as people do, and wait for states instead of sleeping.
 //
 // A page load costs seconds, so a test belongs here only if it needs a browser: layout, input, downloads, workers,
@@ -13,6 +13,9 @@
 //	t.Parallel()
 //	p := Open(t, "/")
 //
+// Such a page runs with V8's baseline compiler, and in chromium-headless-shell if that is installed. Benchmarks, the
+// journey and other callers of NewInFullBrowser get Chromium as visitors have it.
+//
 // Tests that assert which nodes of a room have crashed are not parallel, because the relay drops a tab that stalls.
 //
 // An error on the page's console, or anything that the Content-Security-Policy refuses, fails the test unless
@@ -21,5 +24,5 @@
 // Two environment variables choose the programs:
 //
 //	PARLEY_PROGRAM   the parley binary; by default it is built first, provided that PARLEY_TESTS is set
-//	PARLEY_CHROMIUM  the browser; by default chromium, chromium-browser, google-chrome, or Chrome in /Applications
+//	PARLEY_CHROMIUM  the browser of all tests; by default chromium, chromium-browser, google-chrome, or Chrome in /Applications
 package e2e

@@ -177,7 +177,8 @@ func literal(s string) string {
 // chromiumDriver lets a tab drive a Page. Unlike Page.Wait, tab.wait works while the page is hidden.
 type chromiumDriver struct{ *Page }
 
-func startChromium(t *testing.T) driver { return chromiumDriver{New(t, nil)} }
+// startChromium uses the full browser, so that the journey sees what visitors do.
+func startChromium(t *testing.T) driver { return chromiumDriver{NewInFullBrowser(t, nil)} }
 
 func (c chromiumDriver) navigate(address string) error {
 	c.do("open "+address, chromedp.Navigate(address))

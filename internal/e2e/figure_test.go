@@ -365,7 +365,7 @@ func TestExtendedSandboxedFrames(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
 	s := Serve(t)
-	p := New(t, s)
+	p := NewInFullBrowser(t, s) // it isolates sandboxed frames
 	p.Expect("sandboxed")
 	url := elsewhere(t, s, `<iframe sandbox="allow-scripts" width="640" height="480" src="PARLEY/embed?s=raft-first-election"></iframe>`)
 	p.visit(url)

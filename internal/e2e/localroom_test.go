@@ -129,7 +129,7 @@ func TestExtendedPlaygroundInTabs(t *testing.T) {
 			} else {
 				server = serveStatic(t).Server
 			}
-			p := New(t, server)
+			p := NewInFullBrowser(t, server) // for popups and frozen tabs
 			p.Go("/" + strings.TrimSpace(string(link)) + "&t=25ms")
 			p.WaitFor(tick)
 			p.Click(`[data-act="manual"]`)

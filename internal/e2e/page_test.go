@@ -56,7 +56,20 @@ func Open(t testing.TB, path string) *Page {
 // New makes an empty page in a new profile, for the given server.
 func New(t testing.TB, s *Server) *Page {
 	t.Helper()
-	p := newPage(t, s, startBrowser(t), chromedp.WithNewBrowserContext())
+	return newProfile(t, s, startBrowser(t))
+}
+
+// NewInFullBrowser is like New, for a test that needs Chromium as visitors have it: with popups, hidden tabs, isolated
+// frames, and all of WebAssembly's validation and optimization.
+func NewInFullBrowser(t testing.TB, s *Server) *Page {
+	t.Helper()
+	return newProfile(t, s, fullBrowser.start(t))
+}
+
+// newProfile makes a focused, empty page in a new profile of a browser.
+func newProfile(t testing.TB, s *Server, browser context.Context) *Page {
+	t.Helper()
+	p := newPage(t, s, browser, chromedp.WithNewBrowserContext())
 	p.focus()
 	return p
 }

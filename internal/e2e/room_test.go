@@ -292,7 +292,7 @@ func (c *class) share(front *Page, v bot.View, w *sim.World) {
 func TestExtendedRoomInOneTab(t *testing.T) {
 	tier.Extended.Require(t)
 	c := newClass(t, "engine raft\nnodes 3\nseed 3\npace 20/s\n", serveWorker)
-	s := c.open(startBrowser(t), chromedp.WithNewBrowserContext())
+	s := c.open(fullBrowser.start(t), chromedp.WithNewBrowserContext()) // for its back/forward cache
 	s.focus()
 	c.sit(s, "Ada")
 	c.do(frame.Conduct{Verb: frame.SetRights, Value: uint64(frame.MayAct)})
@@ -318,7 +318,7 @@ func TestExtendedRoomInOneTab(t *testing.T) {
 	s.WaitFor(leads)
 
 	token := Eval[string](s.Page, `sessionStorage.getItem("parley.run.room.`+c.room+`")`)
-	other := New(t, s.Server)
+	other := NewInFullBrowser(t, s.Server)
 	other.Go("/example.html")
 	Eval[chromedp.Void](other, `sessionStorage.setItem("parley.run.room.`+c.room+`", `+quote(token)+`)`)
 	other.Go("/r/" + c.room)

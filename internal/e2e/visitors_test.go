@@ -176,7 +176,7 @@ func (w *visitor) open(place string) {
 	s := Serve(w.t)
 	if place == "room" {
 		anna, room := makeRoom(w.t, s)
-		ben := w.enter(New(w.t, s), w.phone)
+		ben := w.enter(NewInFullBrowser(w.t, s), w.phone)
 		ben.Go(room)
 		ben.Type("#room-name", "Ben")
 		ben.Click(`#rooming [data-act="join"]`)
@@ -186,7 +186,7 @@ func (w *visitor) open(place string) {
 		w.home = room
 		return
 	}
-	p := w.enter(New(w.t, s), w.phone)
+	p := w.enter(NewInFullBrowser(w.t, s), w.phone) // visitors hide their tab
 	if len(homes[place]) == 0 {
 		w.t.Fatalf("there is no place %q", place)
 	}
