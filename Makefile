@@ -6,6 +6,10 @@ BUILD_FLAGS := -trimpath -gcflags=all=-dwarf=false
 export GOFLAGS := $(filter-out $(BUILD_FLAGS),$(GOFLAGS)) $(BUILD_FLAGS)
 export CGO_ENABLED := 0
 
+# Compilers and tests trade memory for time. Benchmarks, the soak and the server keep the default, as does the linter,
+# whose heap is already large. Tests of memory in the other tiers count live or allocated bytes, which GOGC does not affect.
+build release worker test test-extended test-race test-js generated size newest windows: export GOGC := 400
+
 GO := go
 ADDR ?= localhost:8080
 DATA ?= build/data
@@ -29,7 +33,7 @@ NODE = env -i 'PATH=$$PATH' 'HOME=$$HOME' '$$($(GO) env GOROOT)/lib/wasm/go_js_w
 COMPONENTS := $(patsubst %.vugu,%_gen.go,$(wildcard web/app/components/*.vugu web/app/components/*/*.vugu))
 
 .PHONY: help run build site release tidy test test-all test-extended test-race test-js soak check lint format biome vet vulncheck \
-	lighthouse generated imports bench newest size clean experiments pictures generate need-go need-node need-npm need-chromium need-browsers need-rust need-zookeeper need-redis need-kafka need-hadoop need-firewall need-memcached raft-rust
+	lighthouse generated imports bench newest windows size clean experiments pictures generate need-go need-node need-npm need-chromium need-browsers need-rust need-zookeeper need-redis need-kafka need-hadoop need-firewall need-memcached raft-rust
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -38,15 +42,15 @@ run: build ## build everything and serve it on http://localhost:8080 (ADDR=host:
 	@bin/parley serve -addr $(ADDR) -data $(DATA)
 
 # bin/parley embeds the site, so it is built last. Its large packages that do not need the site are compiled in the
-# meantime; the last step reports their errors. GOGC lets the compiler trade memory for time.
+# meantime; the last step reports their errors. Without -buildvcs=false, each commit would make the site stale.
 build: need-go $(COMPONENTS) ## build bin/parley with the site embedded; RELEASE=1 uses maximum compression
 	@echo "[1/3] Compiling the site generator (slow only the first time)"
-	@GOGC=400 $(GO) build -ldflags='-s -w' -o build/site ./internal/build/site
+	@$(GO) build -buildvcs=false -ldflags='-s -w' -o build/site ./internal/build/site
 	@echo "[2/3] Building the site"
-	@export GOGC=400; $(GO) build ./server/relay ./server/links ./cmd/parley/wasmhost 2>/dev/null & \
+	@$(GO) build ./server/relay ./server/links ./cmd/parley/wasmhost 2>/dev/null & \
 		build/site $(if $(RELEASE),-release); status=$$?; wait; exit $$status
 	@echo "[3/3] Compiling bin/parley"
-	@GOGC=400 $(GO) build -ldflags='-s -w' -o bin/parley ./cmd/parley
+	@$(GO) build -ldflags='-s -w' -o bin/parley ./cmd/parley
 
 site: build ## write the site as static files into build/public (SITE_FLAGS="-url URL"; see docs/hosting.md)
 	@bin/parley site $(SITE_FLAGS) build/public
@@ -93,9 +97,11 @@ $(E2E_NPM): internal/e2e/npm/package-lock.json | need-npm
 # Tests that start the program use this one instead of building another.
 test test-extended soak: export PARLEY_PROGRAM := $(CURDIR)/bin/parley
 
+# WASI's standard library is compiled first, or the tests of several packages would each compile it at the same time.
 # The browser gets the machine to itself, because a room drops tabs that stall. It needs -count=1,
 # because Go's test cache does not notice when a script or a page has changed.
 test: need-chromium build ## test every package, and the main paths in Chromium
+	@GOOS=wasip1 GOARCH=wasm $(GO) build ./cmd/parley/templates/go ./cmd/parley/wasmhost/enginetest/faulty
 	@$(TEST) $$($(GO) list $(HAS_TESTS) ./... | grep -v -e /internal/e2e -e '/server/cloudflare$$')
 	@$(EXAMPLES) $$($(GO) -C examples list -tags with_tla $(HAS_TESTS) ./...)
 	@$(REAL_SYSTEMS) ./...
@@ -157,8 +163,12 @@ lighthouse: build need-node need-npm need-chromium ## audit the example article 
 
 check: test-all lint ## run all tests and all linters, as CI does
 
-lint: tidy biome vet generated size newest ## check go.mod, the code and its spelling, generated files, sizes and the newest Go
+lint: tidy biome vet generated size ## check go.mod, the code and its spelling, generated files and sizes
 	@if git grep -nE '^(<{7}|>{7}) '; then echo "these lines are left over from a merge"; exit 1; fi
+
+# These two compile everything again, so CI runs them weekly and before a release instead of in lint.
+windows: need-go $(COMPONENTS) ## check that the program compiles for Windows
+	GOOS=windows $(GO) build -o /dev/null ./cmd/parley
 
 newest: need-go need-node need-chromium $(COMPONENTS) ## build the site with the newest release of Go, and open it in a browser
 	@release=go$$($(GO) list -m -f '{{.Version}}' go@latest); \
@@ -204,7 +214,6 @@ vet: $(LINTER) ## run only the checks in .golangci.yml
 	GOOS=wasip1 GOARCH=wasm $(LINTER) run --enable-only govet,misspell $(WASI)
 	cd examples && ../$(LINTER) run --enable-only govet,misspell
 	cd realsystems && ../$(LINTER) run --enable-only govet,misspell
-	GOOS=windows $(GO) build -o /dev/null ./cmd/parley
 
 # This is not part of lint, because its verdict can change while the code does not.
 vulncheck: need-go ## look up known vulnerabilities in Go and the dependencies (needs the network)

@@ -27,4 +27,18 @@ jobs:
       # The container runs as root, but the runner's user owns the checkout. Git refuses to read such a
       # repository, and go build asks Git for the version.
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      # A saved cache never changes, so the week in its key keeps it from falling far behind the code.
+      - id: go
+        run: |
+          echo "key=$(go env GOVERSION)-$(date +%G-%V)" >>"$GITHUB_OUTPUT"
+          echo "modules=$(go env GOMODCACHE)" >>"$GITHUB_OUTPUT"
+          echo "builds=$(go env GOCACHE)" >>"$GITHUB_OUTPUT"
+      - uses: actions/cache@v4
+        with:
+          path: |
+            ${{ steps.go.outputs.modules }}
+            ${{ steps.go.outputs.builds }}
+          key: ${{ matrix.target }}-${{ steps.go.outputs.key }}-${{ hashFiles('go.sum', '*/go.sum') }}
+      # Go's test cache does not notice changes to the programs that a test builds or starts.
+      - run: go clean -testcache
       - run: .ci/run ${{ matrix.target }}

@@ -6,7 +6,12 @@ on:
 permissions:
   contents: write
 jobs:
+  portability:
+    permissions:
+      contents: read
+    uses: ./.github/workflows/portability.yml
   release:
+    needs: portability
     runs-on: ubuntu-latest
     timeout-minutes: 45
     steps:

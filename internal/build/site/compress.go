@@ -23,8 +23,22 @@ const (
 	brotliQuickQuality = 5
 )
 
+// An effort selects the files that are compressed at the best quality.
+type effort int
+
+const (
+	bestForNone     effort = iota
+	bestForBudgeted        // the files in sizeBudgets
+	bestForAll
+)
+
+func (e effort) wantsBest(path string) bool {
+	_, hasBudget := sizeBudgets[assetName(path)]
+	return e == bestForAll || e == bestForBudgeted && hasBudget
+}
+
 // compressAll compresses the files on all processors, and returns them with the largest first.
-func compressAll(site map[string][]byte, c brotliCache) (files []builtFile, err error) {
+func compressAll(site map[string][]byte, cacheDir string, e effort) (files []builtFile, err error) {
 	for _, name := range sortedKeys(site) {
 		files = append(files, builtFile{Path: name, Content: site[name]})
 	}
@@ -36,6 +50,7 @@ func compressAll(site map[string][]byte, c brotliCache) (files []builtFile, err 
 		if len(f.Content) < compressMinBytes || alreadyCompressed {
 			continue
 		}
+		c := brotliCache{dir: cacheDir, quick: !e.wantsBest(f.Path)}
 		group.Go(func() error {
 			compressed, err := c.compress(f.Content)
 			if len(compressed) < len(f.Content) {

@@ -17,7 +17,7 @@ var sample = []byte(strings.Repeat("a page says the same thing again and again. 
 // TestCompressed checks that what is compressed comes out as it went in, and smaller.
 func TestCompressed(t *testing.T) {
 	site := map[string][]byte{"index.html": sample, "small.js": []byte("1"), "noise.wasm": noise(4000), "photo.png": sample}
-	files, err := compressAll(site, brotliCache{dir: t.TempDir()})
+	files, err := compressAll(site, t.TempDir(), bestForAll)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,6 +35,24 @@ func TestCompressed(t *testing.T) {
 	for _, name := range []string{"small.js", "noise.wasm", "photo.png"} {
 		if f := got[name]; f.Brotli != nil {
 			t.Errorf("%s was compressed, which is not worth it", name)
+		}
+	}
+}
+
+func TestEffortSelectsTheQuality(t *testing.T) {
+	best, err := brotliCache{dir: t.TempDir()}.compress(sample)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for path, least := range map[string]effort{"assets/app.0123456789ab.wasm": bestForBudgeted, "index.html": bestForAll} {
+		for e := range bestForAll + 1 {
+			files, err := compressAll(map[string][]byte{path: sample}, t.TempDir(), e)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got, want := bytes.Equal(files[0].Brotli, best), e >= least; got != want {
+				t.Errorf("%s at effort %d: best quality = %t, want %t", path, e, got, want)
+			}
 		}
 	}
 }

@@ -3,7 +3,7 @@
 //
 //	go run ./internal/build/site            the site, lightly compressed
 //	go run ./internal/build/site -release   the site, as small as it gets; this takes minutes
-//	go run ./internal/build/site -sizes     the same, then its sizes and budgets
+//	go run ./internal/build/site -sizes     the site and its sizes; only files with a budget are as small as in a release
 //
 // # Assets
 //

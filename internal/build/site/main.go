@@ -14,10 +14,12 @@ import (
 	"parley/web/app/shell"
 )
 
+const defaultOutDir = "server/site/dist"
+
 func main() {
 	release := flag.Bool("release", false, "use the best compression, which takes minutes")
-	printSizes := flag.Bool("sizes", false, "like -release, then print the sizes and fail if one is above its budget")
-	outDir := flag.String("out", "server/site/dist", "folder that the site is built into")
+	printSizes := flag.Bool("sizes", false, "print the sizes, and fail if one is above its budget")
+	outDir := flag.String("out", defaultOutDir, "folder that the site is built into")
 	workDir := flag.String("work", "build", "folder for intermediate files")
 	flag.Parse()
 	log.SetFlags(0)
@@ -26,17 +28,42 @@ func main() {
 		log.Print("unexpected arguments")
 		os.Exit(2)
 	}
-	files, err := build(*outDir, *workDir, !*release && !*printSizes)
+	var err error
+	switch {
+	case *printSizes:
+		err = checkSizes(*outDir, *workDir)
+	case *release:
+		err = update(*outDir, *workDir, bestForAll)
+	default:
+		err = update(*outDir, *workDir, bestForNone)
+	}
 	if err != nil {
 		log.Fatal(err)
 	}
-	if *printSizes {
-		table, err := sizeTable(files)
-		fmt.Print(table)
-		if err != nil {
-			log.Fatal(err)
-		}
+}
+
+// update builds the site unless it is up to date.
+func update(outDir, workDir string, e effort) error {
+	generator, err := os.Executable()
+	if err != nil {
+		return err
 	}
+	s := stamp{file: filepath.Join(workDir, "site.stamp"), generator: generator, outDir: outDir, effort: e}
+	return s.buildIfStale(func() error {
+		_, err := build(outDir, workDir, e)
+		return err
+	})
+}
+
+// checkSizes builds the site and prints the sizes of its files. It fails if one exceeds its budget.
+func checkSizes(outDir, workDir string) error {
+	files, err := build(outDir, workDir, bestForBudgeted)
+	if err != nil {
+		return err
+	}
+	table, err := sizeTable(files)
+	fmt.Print(table)
+	return err
 }
 
 // builtFile is a file of the finished site.
@@ -47,7 +74,7 @@ type builtFile struct {
 }
 
 // build makes the site and returns its files, the largest first.
-func build(outDir, workDir string, quick bool) ([]builtFile, error) {
+func build(outDir, workDir string, e effort) ([]builtFile, error) {
 	if _, err := os.Stat("go.mod"); err != nil {
 		return nil, errors.New("run this in the top folder of the project, where go.mod is")
 	}
@@ -60,8 +87,7 @@ func build(outDir, workDir string, quick bool) ([]builtFile, error) {
 		return nil, fmt.Errorf("link the site:\n%w", err)
 	}
 	log.Printf("compressing %d files", len(site))
-	c := brotliCache{dir: filepath.Join(workDir, "compressed"), quick: quick}
-	files, err := compressAll(site, c)
+	files, err := compressAll(site, filepath.Join(workDir, "compressed"), e)
 	if err != nil {
 		return nil, fmt.Errorf("compress the site: %w", err)
 	}

@@ -6,9 +6,7 @@ import (
 	"log"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"strings"
 
 	"parley/consensus"
 	"parley/internal/build/wasm"
@@ -78,11 +76,11 @@ func (s *siteSource) addPrograms(modules map[string][]byte) error {
 
 // readGoLoader returns wasm_exec.js of the installed version of Go.
 func readGoLoader() ([]byte, error) {
-	goroot, err := exec.Command("go", "env", "GOROOT").Output()
+	goroot, err := queryGo("env", "GOROOT")
 	if err != nil {
 		return nil, fmt.Errorf("ask for Go's folder: %w", err)
 	}
-	return os.ReadFile(filepath.Join(strings.TrimSpace(string(goroot)), "lib", "wasm", "wasm_exec.js"))
+	return os.ReadFile(filepath.Join(goroot[0], "lib", "wasm", "wasm_exec.js"))
 }
 
 // firstPictures returns the animated pictures of the default run, which a new visitor sees while the program loads.
