@@ -72,8 +72,8 @@ type View struct {
 	Actions             []frame.Did // the actions that the room has added to the run
 	ClientResponseCount int         // answers that the simulated clients have received in the run
 	OpenCount           int         // how often the run was sent from its beginning
-	DisconnectCount     int
-	Errors              []string // reported by the tab
+	DisconnectCount     int         // sockets that were lost or could not be opened
+	Errors              []string    // reported by the tab
 
 	answerByRequest map[uint32]frame.Frame
 }
@@ -386,7 +386,7 @@ func (b *Bot) recordFrame(f frame.Frame, encoded []byte) {
 		switch f := f.(type) {
 		case frame.ConnStatus:
 			v.Connection = f
-			if f.State == frame.Lost {
+			if f.State == frame.Lost && b.ws == nil { // The tab also reports a slow ping, but keeps its socket.
 				v.DisconnectCount++
 			}
 		case frame.Joined:
