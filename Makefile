@@ -26,8 +26,8 @@ WORKER := ./server/cloudflare/api ./server/links/kvstore
 WASI := ./server/cloudflare/room ./cmd/parley/templates/go $(addprefix ./cmd/parley/wasmhost/enginetest/,builtin faulty)
 
 # Tests for js/wasm run in Node, with a minimal environment, because Go's wasm_exec
-# rejects one larger than 8 kB.
-NODE = env -i 'PATH=$$PATH' 'HOME=$$HOME' '$$($(GO) env GOROOT)/lib/wasm/go_js_wasm_exec'
+# rejects one larger than 8 kB. Properties are slow there, and get only a few cases.
+NODE = env -i RAPID_SEED=1 RAPID_CHECKS=20 'PATH=$$PATH' 'HOME=$$HOME' '$$($(GO) env GOROOT)/lib/wasm/go_js_wasm_exec'
 
 # The Go code of the Vugu components is committed, so a fresh clone does not have to build the generator.
 COMPONENTS := $(patsubst %.vugu,%_gen.go,$(wildcard web/app/components/*.vugu web/app/components/*/*.vugu))
@@ -71,10 +71,10 @@ test bench lighthouse: export PARLEY_TESTS := basic
 test-extended test-race: export PARLEY_TESTS := extended
 soak newest measure: export PARLEY_TESTS := soak
 
-# Property tests get a fixed seed, so that unchanged code always gets the same verdict, and -short gives
-# them fewer cases. Vetting is left to `make vet`. The timeout only ends a hang: on two slow cores,
+# Property tests get a fixed seed, so that unchanged code always gets the same verdict.
+# Vetting is left to `make vet`. The timeout only ends a hang: on two slow cores,
 # the extended browser tests alone take almost 20 minutes.
-TEST := RAPID_SEED=1 $(GO) test -short -vet=off -timeout 40m
+TEST := RAPID_SEED=1 $(GO) test -vet=off -timeout 40m
 EXTENDED := -run '^TestExtended'
 
 # The examples are a separate module. The build tag enables tracing in etcd's raft.

@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/check"
 	"parley/consensus/sim/trace"
+	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
 )
@@ -123,7 +124,8 @@ func anyStory(t *rapid.T) []trace.Event {
 func TestCheckerAgreesWithTheOracle(t *testing.T) {
 	found := map[consensus.InvariantKind]int{}
 	none := 0
-	rapid.Check(t, func(t *rapid.T) {
+	const stories = 4000 // they are short, and many prove nothing
+	proptest.Check(t, stories, func(t *rapid.T) {
 		story := anyStory(t)
 		o := newOracle(nodes)
 		c := check.New(&protocol, nodes)

@@ -8,6 +8,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
 )
@@ -42,7 +43,7 @@ func TestChecksAreThoseOfARerun(t *testing.T) {
 			t.Fatalf("%v", err)
 		}
 		for range rapid.IntRange(0, 8).Draw(t, "steps") {
-			at := consensus.Time(rapid.Int64Range(0, int64(3*consensus.Second)).Draw(t, "at"))
+			at := proptest.Near(0, 3*consensus.Second, append(busyTimes(h, nil), h.Head().Now())...).Draw(t, "at")
 			if rapid.Bool().Draw(t, "act") {
 				node := consensus.NodeID(rapid.IntRange(1, 3).Draw(t, "node"))
 				kind := rapid.SampledFrom([]scenario.ActionKind{scenario.Crash, scenario.Restart, scenario.Timeout}).Draw(t, "kind")

@@ -8,6 +8,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/internal/proptest"
 	"pgregory.net/rapid"
 )
 
@@ -73,7 +74,7 @@ func TestSeekIsRunningFromTheBeginning(t *testing.T) {
 				c.drain(t, h)
 			}
 			a := drawAction(t, h.Head())
-			a.At = consensus.Time(rapid.Int64Range(0, int64(h.Head().Now())).Draw(t, "at"))
+			a.At = proptest.Near(0, h.Head().Now(), busyTimes(h, c.events)...).Draw(t, "at")
 			if rapid.Bool().Draw(t, "now") {
 				a.At = h.Head().Now()
 			}
@@ -107,14 +108,14 @@ func TestSeekIsRunningFromTheBeginning(t *testing.T) {
 			t.Fatalf("%d events were drained with digest %v, the head says %d and %v", len(c.events), c.digests[len(c.events)], head.EventCount(), head.Digest())
 		}
 		for range 6 {
-			n := rapid.IntRange(0, head.EventCount()+2).Draw(t, "seek")
+			n := proptest.Near(0, head.EventCount()+2, head.EventCount()).Draw(t, "seek")
 			w := h.Seek(n)
 			slow := slowSeek(t, config, h.Actions(), min(n, head.EventCount()))
 			if w.EventCount() != slow.EventCount() || w.Digest() != slow.Digest() || w.Digest() != c.digests[w.EventCount()] {
 				t.Fatalf("Seek(%d) gives %d events and %v, the slow way %d and %v", n, w.EventCount(), w.Digest(), slow.EventCount(), slow.Digest())
 			}
 			sameNodes(t, w, slow)
-			at := consensus.Time(rapid.Int64Range(0, int64(head.Now())).Draw(t, "time"))
+			at := proptest.Near(0, head.Now(), busyTimes(h, c.events)...).Draw(t, "time")
 			w = h.SeekTime(at)
 			before := 0
 			for before < len(c.events) && c.events[before].T <= at {
@@ -125,6 +126,17 @@ func TestSeekIsRunningFromTheBeginning(t *testing.T) {
 			}
 		}
 	})
+}
+
+// busyTimes returns the times of a history's actions and of the given events.
+func busyTimes(h *sim.History, events []trace.Event) (times []consensus.Time) {
+	for _, a := range h.Actions() {
+		times = append(times, a.At)
+	}
+	for _, e := range events {
+		times = append(times, e.T)
+	}
+	return slices.Compact(times)
 }
 
 func sameNodes(t fataler, a, b *sim.World) {

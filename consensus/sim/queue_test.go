@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/internal/proptest"
 	"pgregory.net/rapid"
 )
 
@@ -40,7 +41,7 @@ func TestBitsetIsASet(t *testing.T) {
 		slow := map[int]bool{0: true}
 		b.set(0)
 		for range rapid.IntRange(1, 60).Draw(t, "steps") {
-			i := rapid.IntRange(0, 300).Draw(t, "i")
+			i := proptest.Near(0, 300, 64, 128, 192, 256).Draw(t, "i")
 			switch rapid.IntRange(0, 3).Draw(t, "act") {
 			case 0:
 				b.removeFrom(i)
@@ -70,9 +71,9 @@ func TestClock(t *testing.T) {
 		c := clock{
 			setAt:    consensus.Time(rapid.Int64Range(0, int64(consensus.Second)).Draw(t, "base")),
 			setTo:    consensus.Time(rapid.Int64Range(-1e12, 1e12).Draw(t, "local")),
-			driftPPM: rapid.Int64Range(-100_000, 100_000).Draw(t, "drift"),
+			driftPPM: proptest.Near[int64](-100_000, 100_000, 0).Draw(t, "drift"),
 		}
-		d := consensus.Duration(rapid.Int64Range(0, int64(timerSpanMax)).Draw(t, "d"))
+		d := proptest.Near(0, timerSpanMax).Draw(t, "d")
 		wait := c.toWorld(d)
 		if wait < 0 || c.fromWorld(wait) < d-1 || wait > 0 && c.fromWorld(wait-1) > d {
 			t.Fatalf("%+v: %d on the clock is %d of the World, which is %d on the clock", c, d, wait, c.fromWorld(wait))

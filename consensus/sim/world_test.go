@@ -8,6 +8,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
 )
@@ -42,7 +43,9 @@ func drawSetup(t *rapid.T) scenario.Setup {
 		Engine: "echo", Machine: "none", Nodes: rapid.IntRange(1, 6).Draw(t, "nodes"), Clients: rapid.IntRange(0, 3).Draw(t, "clients"),
 		Seed: rapid.Uint64().Draw(t, "seed"),
 	}
-	span := rapid.OneOf(rapid.Just(int64(0)), rapid.Int64Range(0, int64(30*ms)))
+	// Durations often share a value, so that messages, writes and timers are due at the same instant.
+	common := rapid.Int64Range(1, 20).Draw(t, "common") * int64(ms)
+	span := rapid.OneOf(rapid.Just(int64(0)), proptest.Near(0, int64(30*ms), common))
 	share := rapid.OneOf(rapid.Just(int64(0)), rapid.Int64Range(0, scenario.Million))
 	for d := scenario.Latency; d.Info() != nil; d++ {
 		switch d.Info().Unit {
@@ -53,10 +56,10 @@ func drawSetup(t *rapid.T) scenario.Setup {
 		}
 	}
 	s.Parameters[scenario.Processor] = 0 // the trace does not say when a processor is busy, so the audit cannot know
-	s.Parameters[scenario.Patience] = rapid.Int64Range(int64(ms), int64(100*ms)).Draw(t, "patience")
+	s.Parameters[scenario.Patience] = proptest.Near(int64(ms), int64(100*ms), common, 2*common).Draw(t, "patience")
 	s.Parameters[scenario.Pace] = rapid.SampledFrom([]int64{0, 5_000, 100_000, scenario.PaceMax}).Draw(t, "pace")
 	s.Options = []scenario.Option{
-		option("period", rapid.Int64Range(int64(ms), int64(50*ms)).Draw(t, "period")),
+		option("period", proptest.Near(int64(ms), int64(50*ms), common).Draw(t, "period")),
 		option("spread", span.Draw(t, "spread")),
 		option("write", rapid.Int64Range(0, 1).Draw(t, "write")),
 		option("loose", rapid.Int64Range(0, 1).Draw(t, "loose")),

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/proptest"
 	"parley/internal/wire"
 
 	"pgregory.net/rapid"
@@ -53,7 +54,7 @@ func equal(a, b thing) bool {
 }
 
 func TestWhatIsWrittenIsRead(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	proptest.Check(t, proptest.CodecCases, func(t *rapid.T) {
 		x := thing{
 			rapid.Byte().Draw(t, "b"), rapid.Bool().Draw(t, "flag"), rapid.Uint64().Draw(t, "wide"), rapid.Uint32().Draw(t, "n"),
 			rapid.Int64().Draw(t, "s"), rapid.Uint64().Draw(t, "fixed"), rapid.StringN(0, -1, 30).Draw(t, "text"),

@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog/library"
 	"parley/consensus/sim/trace"
+	"parley/internal/proptest"
 	"parley/internal/tier"
 	"parley/live/frame"
 	browser "parley/live/tab"
@@ -219,7 +220,7 @@ func (a *pages) restart(b []byte) {
 // Five real tabs lose their connections and reload, and the relay is killed. The tabs reconnect by themselves, and the
 // local run of the recording equals the run that each of them was shown.
 func TestRealTabs(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	proptest.Check(t, lessonCount(), func(t *rapid.T) {
 		a := &pages{lab: newLab(t, classScript, rapid.Uint64().Draw(t, "draws"))}
 		for i := range 5 {
 			p := &page{all: a}

@@ -1,9 +1,12 @@
 package room
 
 import (
+	"math/rand/v2"
 	"testing"
 
 	"parley/consensus"
+	"parley/internal/proptest"
+	"parley/internal/tier"
 	"parley/live/frame"
 
 	"pgregory.net/rapid"
@@ -15,6 +18,15 @@ var someActs = []string{
 	"partition n1 n2 | n3", "timeout n1", "timeout n3", "request c1: set x 3", "clock n2 offset 3ms", "loss 20%", "loss 0%",
 	"latency 1ms", "latency 20ms", "off raft.vote-once", "on raft.vote-once", "drop 40", "hold 60 10ms", "nonsense", "crash n8",
 	"manual", "deliver-all", "automatic",
+}
+
+// lessonCount returns the number of cases for a property that plays a whole lesson in each. Use -rapid.checks=3000 for a
+// long run.
+func lessonCount() int {
+	if tier.Soak.Enabled() {
+		return 30
+	}
+	return 12
 }
 
 // scriptOf draws the script of a room of three.
@@ -45,7 +57,7 @@ func (l *lab) settle() {
 // Every tab is shown that run (see tab.receive), and the room never gets stuck.
 func TestAnySchedule(t *testing.T) {
 	var sum Stats
-	rapid.Check(t, func(t *rapid.T) {
+	schedule := func(t *rapid.T) {
 		l := newLab(t, scriptOf(t), rapid.Uint64().Draw(t, "draws"))
 		l.lag = RealTime(rapid.SampledFrom([]int{0, 1, 30, 400}).Draw(t, "lag")) * Millisecond
 		owner := l.newTab("Ada", l.owner)
@@ -116,9 +128,18 @@ func TestAnySchedule(t *testing.T) {
 		s := l.room.Stats()
 		sum.TabSteps, sum.SentAhead = sum.TabSteps+s.TabSteps+l.seen.TabSteps, sum.SentAhead+s.SentAhead+l.seen.SentAhead
 		sum.Actions += s.Actions
-	})
+	}
+	proptest.Check(t, lessonCount(), schedule)
+
+	// A few random schedules may never keep a tab busy. Fixed ones make up for that.
+	isCovered := func() bool { return sum.TabSteps > 0 && sum.SentAhead > 0 }
+	for seed := byte(0); seed < 50 && !isCovered(); seed++ {
+		draws := make([]byte, 1<<16)
+		_, _ = rand.NewChaCha8([32]byte{seed}).Read(draws)
+		t.Run("fixed", func(t *testing.T) { rapid.MakeFuzz(schedule)(t, draws) })
+	}
 	t.Logf("%d pieces of work, %d of them foreseen, %d actions", sum.TabSteps, sum.SentAhead, sum.Actions)
-	if sum.TabSteps == 0 || sum.SentAhead == 0 {
-		t.Error("something did not happen at all")
+	if !isCovered() {
+		t.Error("no tab did any work, or none was sent work ahead")
 	}
 }

@@ -55,7 +55,7 @@ func TestOnlyDeclaredAnomaliesOccur(t *testing.T) {
 				}
 			}
 			t.Logf("%d runs, %d without a verdict; allowed: %v", runs, unknown, allowed)
-			if unknown > runs/4 || !p.IsSafe() && len(allowed) == 0 {
+			if unknown > runs/20 || !p.IsSafe() && len(allowed) == 0 {
 				t.Error("these runs prove little")
 			}
 		})

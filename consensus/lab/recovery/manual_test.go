@@ -123,8 +123,8 @@ func playRandomMoves(t *testing.T, m *Monitor) (responses int) {
 	}
 	allowsStaleReads := slices.ContainsFunc(w.Protocol().Relaxations, func(r consensus.Relaxation) bool { return r.When == consensus.Always })
 	isLinearizable := w.Protocol().IsSafe() && !allowsStaleReads && !w.Protocol().AllowsDuplicates()
-	if isLinearizable && oracle.Check(history.Ops(), oracle.ModelOf(w.MachineType())).Outcome == oracle.Broken {
-		t.Error("the responses are not linearizable")
+	if isLinearizable && oracle.Check(history.Ops(), oracle.ModelOf(w.MachineType())).Outcome != oracle.Linearizable {
+		t.Error("the responses are not linearizable, or that is undecided")
 	}
 	return responses
 }

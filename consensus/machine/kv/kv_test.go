@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"parley/consensus"
+	"parley/internal/proptest"
 )
 
 func TestKVCommands(t *testing.T) {
@@ -200,7 +201,7 @@ func FuzzKV(f *testing.F) {
 
 // Any store can be saved and loaded again. Other bytes are refused and change nothing.
 func TestSaveAndLoad(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	proptest.Check(t, proptest.CodecCases, func(t *rapid.T) {
 		var kv KV
 		for range rapid.IntRange(0, 20).Draw(t, "keys") {
 			key, value := rapid.StringMatching(`[a-zé]{1,8}`).Draw(t, "key"), rapid.StringMatching(`[a-z0-9]{1,300}`).Draw(t, "value")

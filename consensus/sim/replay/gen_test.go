@@ -6,6 +6,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/scenario/scenariotest"
 	"parley/consensus/sim/trace"
+	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
 )
@@ -29,7 +30,7 @@ func anyRecording() *rapid.Generator[replay.Recording] {
 		if n := len(r.Script.Actions); n > 0 {
 			last = r.Script.Actions[n-1].At
 		}
-		r.End = consensus.Time(rapid.Int64Range(int64(last), int64(scenario.RunMax)).Draw(t, "end"))
+		r.End = proptest.Near(last, scenario.RunMax, r.Script.Duration).Draw(t, "end")
 		for range r.Script.Actions {
 			r.Checks = append(r.Checks, trace.Digest(rapid.Uint64().Draw(t, "check")))
 		}

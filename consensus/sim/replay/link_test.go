@@ -11,6 +11,7 @@ import (
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
 )
@@ -153,7 +154,7 @@ func TestAddresses(t *testing.T) {
 
 func TestAddressesReadBack(t *testing.T) {
 	moment := rapid.Int64Range(0, int64(scenario.RunMax))
-	rapid.Check(t, func(t *rapid.T) {
+	proptest.Check(t, proptest.CodecCases, func(t *rapid.T) {
 		a := replay.Address{HasAt: rapid.Bool().Draw(t, "timed"), Until: consensus.Time(moment.Draw(t, "until"))}
 		if a.HasAt {
 			a.At = consensus.Time(moment.Draw(t, "at"))

@@ -10,6 +10,7 @@ import (
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
 )
@@ -29,7 +30,7 @@ func same(a, b replay.Recording) bool {
 
 // A recording can be read from each of its forms. A link has two digits of each check.
 func TestEveryFormReadsBack(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	proptest.Check(t, proptest.CodecCases, func(t *rapid.T) {
 		r := anyRecording().Draw(t, "recording")
 		if err := r.Validate(); err != nil {
 			t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/scenario/scenariotest"
+	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
 )
@@ -38,7 +39,7 @@ func TestLooksLikeScript(t *testing.T) {
 
 // Parse reads every valid script back unchanged.
 func TestParseReadsBackWhatStringWrote(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	proptest.Check(t, proptest.CodecCases, func(t *rapid.T) {
 		s := scenariotest.Script().Draw(t, "script")
 		if err := s.Validate(); err != nil {
 			t.Fatalf("the generated script is not valid: %v\n%s", err, s)
@@ -54,7 +55,7 @@ func TestParseReadsBackWhatStringWrote(t *testing.T) {
 }
 
 func TestParseActionReadsBackWhatStringWrote(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	proptest.Check(t, proptest.CodecCases, func(t *rapid.T) {
 		setup := scenariotest.Setup().Draw(t, "setup")
 		a := scenariotest.Action(&setup).Draw(t, "action")
 		got, err := scenario.ParseAction(a.String(), &setup)

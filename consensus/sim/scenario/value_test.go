@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/scenario/scenariotest"
+	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
 )
@@ -21,7 +22,7 @@ func TestSpansAreExact(t *testing.T) {
 			t.Errorf("%d: got %s, want %s", v, got, want)
 		}
 	}
-	rapid.Check(t, func(t *rapid.T) {
+	proptest.Check(t, proptest.CodecCases, func(t *rapid.T) {
 		v := consensus.Duration(rapid.Int64Range(-1<<62, 1<<62).Draw(t, "span"))
 		got, err := scenario.ParseSpan(scenario.FormatSpan(v))
 		if err != nil || got != v {
@@ -106,7 +107,7 @@ func TestOnlyDurationsNeedAUnitInForms(t *testing.T) {
 }
 
 func TestParametersReadBack(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	proptest.Check(t, proptest.CodecCases, func(t *rapid.T) {
 		d := scenario.Parameter(rapid.IntRange(1, len(scenario.ParameterTable)-1).Draw(t, "dial"))
 		v := scenariotest.Parameter(d).Draw(t, "value")
 		got, err := scenario.ParseParameter(d, scenario.FormatParameter(d, v))

@@ -7,6 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
 )
@@ -114,7 +115,7 @@ func TestLogRefusesWhatIsNotThere(t *testing.T) {
 }
 
 func TestEventsReadBack(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	proptest.Check(t, proptest.CodecCases, func(t *rapid.T) {
 		e := anyEvent().Draw(t, "event")
 		b := e.Append(nil)
 		if len(b) != trace.EventSize {
@@ -140,7 +141,7 @@ func TestEventsReadBack(t *testing.T) {
 
 // Every field and the order of events change the digest. Violations do not.
 func TestDigestDependsOnEveryField(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	proptest.Check(t, proptest.CodecCases, func(t *rapid.T) {
 		e := anyEvent().Draw(t, "event")
 		if e.Kind.IsReport() {
 			if trace.Digest(1).Add(&e) != 1 {
@@ -169,7 +170,7 @@ func TestDigestDependsOnEveryField(t *testing.T) {
 }
 
 func TestWideAndNodeSet(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	proptest.Check(t, proptest.CodecCases, func(t *rapid.T) {
 		v := rapid.Int64().Draw(t, "value")
 		if lo, hi := trace.Halves(v); trace.Wide(lo, hi) != v {
 			t.Fatalf("%d comes back as %d", v, trace.Wide(lo, hi))

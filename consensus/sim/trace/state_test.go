@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
 )
@@ -618,7 +619,8 @@ func TestPlaceGoesForward(t *testing.T) {
 		start := rapid.Int64Range(0, 1<<50).Draw(t, "start")
 		long := rapid.Int64Range(1, 1<<62).Draw(t, "long")
 		f := Flight{Start: consensus.Time(start), Due: consensus.Time(start + long), StartPosition: uint16(rapid.IntRange(0, Whole).Draw(t, "from"))}
-		a, b := rapid.Int64Range(0, long).Draw(t, "a"), rapid.Int64Range(0, long).Draw(t, "b")
+		a := proptest.Near(0, long).Draw(t, "a")
+		b := proptest.Near(0, long, a).Draw(t, "b")
 		p, q := f.Position(f.Start+consensus.Time(min(a, b))), f.Position(f.Start+consensus.Time(max(a, b)))
 		if p > q || p < f.StartPosition {
 			t.Fatalf("it goes from %d back to %d", p, q)

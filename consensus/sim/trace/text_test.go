@@ -9,6 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
 )
@@ -162,7 +163,7 @@ func TestLinesOfEveryKind(t *testing.T) {
 
 // Every event is one line of text, with and without names.
 func TestAnyEventIsOneLine(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	proptest.Check(t, proptest.CodecCases, func(t *rapid.T) {
 		e := anyEvent().Draw(t, "event")
 		texts := rapid.SliceOfN(rapid.OneOf(rapid.String(), rapid.Just("\xff\r\n")), 0, 6).Draw(t, "texts")
 		for _, s := range []string{trace.Print(&e, nil, texts), trace.Print(&e, &told, texts)} {

@@ -168,6 +168,9 @@ func TestTheFuzzerFindsNothing(t *testing.T) {
 	if f.WorkingRuns < f.RunCount*3/4 {
 		t.Error("too few runs have recovered")
 	}
+	if f.UnknownRuns > f.RunCount/20 {
+		t.Error("too many runs are undecided")
+	}
 }
 
 func TestEachSwitchableRuleIsNeeded(t *testing.T) {

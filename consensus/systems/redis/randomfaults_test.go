@@ -26,7 +26,7 @@ func TestRandomFaults(t *testing.T) {
 	for i, options := range []string{"option quorum 2", "option quorum 1; option save off; " + preferN5, "option quorum 3; option appendonly on", everySafeguard} {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
 			t.Parallel()
-			var lossy, failovers, stuck, checked uint64
+			var lossy, failovers, stuck, checked, undecided uint64
 			for seed := range runs {
 				r := play(t, faultyScript(t, options, seed<<8|uint64(i)))
 				if !r.hasConverged() { // The vote can split several times in a row.
@@ -51,12 +51,14 @@ func TestRandomFaults(t *testing.T) {
 					}
 					if v.UnknownReason == "" {
 						checked++
+					} else {
+						undecided++
 					}
 				}
 			}
 			t.Logf("%d runs: %d with a failover, %d with lost writes, %d without an eligible replica, %d checked for anomalies", runs, failovers, lossy, stuck, checked)
 			// With quorum 3, one Sentinel that is down or in TILT mode prevents a failover.
-			if failovers < runs/5 || lossy == 0 || stuck > runs/50 || checked == 0 {
+			if failovers < runs/5 || lossy == 0 || stuck > runs/50 || undecided > checked/4 {
 				t.Error("these runs prove little")
 			}
 		})

@@ -12,6 +12,7 @@ import (
 	"parley/consensus/raft"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
+	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
 )
@@ -161,13 +162,11 @@ func byHand(ops []oracle.Op, m consensus.Machine) bool {
 
 func TestCheckAgreesWithTryingEverything(t *testing.T) {
 	outcomes := map[oracle.Outcome]int{}
-	for range 100 {
-		rapid.Check(t, agrees(outcomes))
-		if outcomes[oracle.Broken] >= 400 && outcomes[oracle.Linearizable] >= 400 {
-			return
-		}
+	proptest.Check(t, 2000, agrees(outcomes))
+	broken, linearizable := outcomes[oracle.Broken], outcomes[oracle.Linearizable]
+	if min(broken, linearizable) < (broken+linearizable)/10 {
+		t.Errorf("nearly all histories have the same outcome: %v", outcomes)
 	}
-	t.Errorf("nearly all histories have the same outcome: %v", outcomes)
 }
 
 func agrees(outcomes map[oracle.Outcome]int) func(*rapid.T) {

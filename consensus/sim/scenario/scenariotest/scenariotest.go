@@ -1,5 +1,5 @@
 // Package scenariotest generates random valid scenarios for tests. Difficult cases are frequent:
-// empty texts, texts that need quotes, values at their bounds.
+// empty texts, texts that need quotes, values at their bounds, equal times.
 package scenariotest
 
 import (
@@ -8,6 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
 )
@@ -36,13 +37,13 @@ func Text(maxBytes int) *rapid.Generator[string] {
 // Parameter generates a value of a parameter.
 func Parameter(d scenario.Parameter) *rapid.Generator[int64] {
 	info := d.Info()
-	return rapid.OneOf(rapid.Int64Range(info.Min, info.Max), rapid.SampledFrom([]int64{info.Min, info.Max, info.Default}))
+	return proptest.Near(info.Min, info.Max, info.Default)
 }
 
 // OptionValue generates option values.
 func OptionValue() *rapid.Generator[int64] {
 	return rapid.OneOf(
-		rapid.Int64Range(-scenario.OptionValueMax, scenario.OptionValueMax),
+		proptest.Near[int64](-scenario.OptionValueMax, scenario.OptionValueMax),
 		rapid.Map(rapid.Int64Range(-60_000, 60_000), func(v int64) int64 { return v * int64(consensus.Millisecond) }),
 		rapid.Int64Range(-10, 2_000_000),
 	)
@@ -136,7 +137,7 @@ func Action(setup *scenario.Setup) *rapid.Generator[scenario.Action] {
 				action.Node = drawClient(t, setup)
 			}
 			if action.Kind == scenario.Pause {
-				action.Value = rapid.Int64Range(1, int64(scenario.RunMax)).Draw(t, "pause")
+				action.Value = proptest.Near(1, int64(scenario.RunMax)).Draw(t, "pause")
 			}
 		case scenario.Cut:
 			action.Node, action.Peer = drawLink(t, setup)
@@ -154,7 +155,7 @@ func Action(setup *scenario.Setup) *rapid.Generator[scenario.Action] {
 				action.Message = rapid.Uint32Min(1).Draw(t, "message")
 			}
 			if action.Kind == scenario.Hold {
-				action.Value = rapid.Int64Range(1, int64(scenario.LatencyMax)).Draw(t, "longer")
+				action.Value = proptest.Near(1, int64(scenario.LatencyMax)).Draw(t, "longer")
 			}
 		case scenario.Byzantine:
 			action.Node = drawNode(t, setup)
@@ -173,8 +174,8 @@ func Action(setup *scenario.Setup) *rapid.Generator[scenario.Action] {
 			}
 		case scenario.SetClock:
 			action.Node = drawNode(t, setup)
-			action.Value = rapid.Int64Range(-int64(scenario.OffsetMax), int64(scenario.OffsetMax)).Draw(t, "offset")
-			action.Drift = rapid.Int32Range(-scenario.DriftMax, scenario.DriftMax).Draw(t, "drift")
+			action.Value = proptest.Near(-int64(scenario.OffsetMax), int64(scenario.OffsetMax)).Draw(t, "offset")
+			action.Drift = proptest.Near[int32](-scenario.DriftMax, scenario.DriftMax).Draw(t, "drift")
 		case scenario.SetOption:
 			action.Text, action.Value = Name().Draw(t, "option"), OptionValue().Draw(t, "value")
 		case scenario.SwitchOff, scenario.SwitchOn:
@@ -229,12 +230,23 @@ func Script() *rapid.Generator[scenario.Script] {
 		if probe := (scenario.Script{Title: title, Setup: scenario.Defaults()}); probe.Validate() == nil {
 			s.Title = title
 		}
+		times := []consensus.Time{s.Duration}
+		oftenTied := func(at consensus.Time) consensus.Time {
+			if rapid.Bool().Draw(t, "tied") {
+				at = proptest.Near(0, scenario.RunMax, times...).Draw(t, "at")
+			}
+			times = append(times, at)
+			return at
+		}
 		if actions := rapid.SliceOfN(Action(&s.Setup), 0, 12).Draw(t, "actions"); len(actions) > 0 {
+			for i := range actions {
+				actions[i].At = oftenTied(actions[i].At)
+			}
 			slices.SortStableFunc(actions, func(a, b scenario.Action) int { return cmp.Compare(a.At, b.At) })
 			s.Actions = actions
 		}
 		for range rapid.IntRange(0, 3).Draw(t, "markers") {
-			m := scenario.Marker{At: Moment().Draw(t, "at"), Caption: Text(scenario.CaptionMax).Draw(t, "caption")}
+			m := scenario.Marker{At: oftenTied(Moment().Draw(t, "at")), Caption: Text(scenario.CaptionMax).Draw(t, "caption")}
 			if m.Validate() == nil {
 				s.Markers = append(s.Markers, m)
 			}
