@@ -79,8 +79,12 @@ type interruptedCluster struct {
 	counts *interruptionCounts
 	events []trace.Event // the whole trace
 
-	held     []trace.Event   // the Send events of the messages that are held
-	released map[uint32]bool // by send number
+	// Each run draws from only a few disturbances, so that it often repeats one.
+	disturbances []disturbance
+
+	held     []trace.Event                          // the Send events of the messages that are held
+	released map[uint32]bool                        // by send number
+	bootedAt [consensus.NodesMax + 1]consensus.Time // by node
 
 	busy        map[consensus.NodeID]bool // by client
 	requestGap  consensus.Duration        // the longest time between two requests
@@ -102,6 +106,9 @@ func startInterruptedCluster(t *testing.T, a consensus.Algorithm, seed uint64, c
 	c := &interruptedCluster{
 		rand: consensus.Rand(seed), counts: counts,
 		released: map[uint32]bool{}, busy: map[consensus.NodeID]bool{}, clocks: map[consensus.NodeID]scenario.Action{},
+	}
+	for range 2 + c.rand.Below(5) {
+		c.disturbances = append(c.disturbances, disturbance(c.rand.Below(int64(disturbanceCount))))
 	}
 	p := a.Protocol
 	setup := fmt.Sprintf("nodes %d\nclients %d\nseed %d\n", cmp.Or(p.UsualNodes(), pick(&c.rand, 3, 3, 5)), interruptedClients, seed)
@@ -154,6 +161,9 @@ func (c *interruptedCluster) interrupt() {
 		return
 	}
 	c.hold(m)
+	if c.oneIn(2) {
+		c.holdBroadcast(m)
+	}
 	if c.oneIn(2) { // The rest of a broadcast arrives, and may be answered.
 		c.wait(consensus.Duration(c.rand.Below(int64(roundTrip))))
 	}
@@ -174,40 +184,62 @@ func (c *interruptedCluster) isTarget(e *trace.Event) bool {
 	return c.oneIn(2 + c.counts.sent[class]*int64(len(c.counts.sent))/c.counts.rounds)
 }
 
+type disturbance int
+
+const (
+	isolateNode disturbance = iota
+	isolateLeader
+	isolateLeaders
+	leaveBehind
+	restartNode
+	upsetClock
+	abandonRequests
+	transferLead
+	restartAndIsolate
+	endFaults
+	disturbanceCount
+)
+
 // disturb causes one fault. The node is the sender or the receiver of the message that was just held.
 func (c *interruptedCluster) disturb(id consensus.NodeID) {
-	switch c.rand.Below(12) {
-	case 0, 1, 2:
+	switch pick(&c.rand, c.disturbances...) {
+	case isolateNode:
 		c.isolate(id)
-	case 3:
+	case isolateLeader:
 		c.isolate(c.leader())
-	case 4: // The second change of leader may bring back the first.
+	case isolateLeaders: // Each is left with entries of its own, and the first may come back.
+		c.requestGap, c.nextRequest = 4*roundTrip, c.Now()
 		c.isolate(c.leader())
-		c.advance(failoverTime, func(e *trace.Event) bool { return e.Kind == trace.Role && c.Protocol().Roles[e.Sub].IsLeader })
-		c.wait(pick(&c.rand, 0, roundTrip, 8*roundTrip))
-		c.isolate(c.leader())
-	case 5: // It falls behind, and is then needed for a quorum.
+		for range 1 + c.rand.Below(3) {
+			c.advance(failoverTime, func(e *trace.Event) bool { return e.Kind == trace.Role && c.Protocol().Roles[e.Sub].IsLeader })
+			c.wait(pick(&c.rand, 0, 0, roundTrip, 8*roundTrip))
+			c.isolate(c.leader())
+		}
+	case leaveBehind: // It falls behind, and is then needed for a quorum.
 		c.isolate(id)
 		c.wait(failoverTime)
 		c.isolate(c.leader())
-	case 6, 7:
+	case restartNode:
 		c.restart(id)
-	case 8:
+	case upsetClock:
 		c.repair()
 		c.changeDrift(id)
 		if !c.trustsClock && !c.Protocol().HasFixedTiers() {
 			c.try(scenario.Action{Kind: scenario.Timeout, Node: id})
 		}
-	case 9: // Clients give up, and send their next requests.
+	case abandonRequests: // Clients give up, and send their next requests.
 		c.isolate(id)
 		c.act("patience 1ms")
 		c.wait(15 * roundTrip)
 		c.act("patience 100ms")
 		c.repair()
-	case 10:
+	case transferLead:
 		c.repair()
 		c.operate(id)
-	default:
+	case restartAndIsolate: // Its next attempt finds another quorum.
+		c.restart(id)
+		c.isolate(c.anyNode())
+	case endFaults:
 		c.repair()
 	}
 }
@@ -278,6 +310,21 @@ func (c *interruptedCluster) hold(m trace.Event) {
 	c.held = append(c.held, m)
 }
 
+// holdBroadcast holds the messages that were sent together with m, except one. So only a minority takes the step.
+func (c *interruptedCluster) holdBroadcast(m trace.Event) {
+	var others []trace.Event
+	for i := len(c.events) - 1; i >= 0 && c.events[i].T == m.T; i-- {
+		if e := c.events[i]; e.Kind == trace.Send && e.Node == m.Node && e.Sub == m.Sub && e.ID != m.ID {
+			others = append(others, e)
+		}
+	}
+	for len(others) > 1 {
+		i := int(c.rand.Below(int64(len(others))))
+		c.hold(others[i])
+		others = slices.Delete(others, i, i+1)
+	}
+}
+
 // release sends held[i] on its way. A delay cannot be shortened, so a copy takes its place.
 func (c *interruptedCluster) release(i int) {
 	c.try(scenario.Action{Kind: scenario.Copy, Message: c.held[i].ID})
@@ -317,12 +364,14 @@ func (c *interruptedCluster) observe(e *trace.Event) {
 	case trace.Send:
 		// A held message is most easily mistaken for a newer one of its kind, so it overtakes that one.
 		isOlder := func(m trace.Event) bool {
-			return m.Sub == e.Sub && m.Peer == e.Peer && (m.Term != e.Term || e.T > m.T+failoverTime/2)
+			return m.Sub == e.Sub && m.Peer == e.Peer && (m.Term != e.Term || c.bootedAt[m.Peer] >= m.T || e.T > m.T+failoverTime/2)
 		}
 		if i := slices.IndexFunc(c.held, isOlder); i >= 0 && c.oneIn(2) {
 			c.try(scenario.Action{Kind: scenario.Hold, Message: e.ID, Value: int64(roundTrip)})
 			c.release(i)
 		}
+	case trace.Boot:
+		c.bootedAt[e.Node] = e.T
 	case trace.Duplicate:
 		c.released[e.ID] = true
 	case trace.Deliver:
