@@ -259,6 +259,7 @@ func (j *journey) embed() {
 	figure := FrameOf(j.T, j.Share.Link.Code, snippet.Look{Mode: "play", Until: until})
 	figure.Do("play", "")
 	figure.PlayTo()
+	Expect(j.T, "where the figure has stopped", figure.Player.T(), figure.Player.Stops.FigureEnd)
 	figure.JumpTo(figure.Player.T() - ms) // the stop lies ahead of the first action
 	j.Visitor, j.browser.Tabs = figure.Visitor, []*Visitor{figure.Visitor}
 }
