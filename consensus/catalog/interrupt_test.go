@@ -304,10 +304,11 @@ func (c *interruptedCluster) changeDrift(id consensus.NodeID) {
 	c.clocks[id] = a
 }
 
-// hold delays the message of a Send event beyond the end of the run.
+// hold delays the message of a Send event by a minute, if it is still in flight.
 func (c *interruptedCluster) hold(m trace.Event) {
-	c.act("hold %d 60s", m.ID)
-	c.held = append(c.held, m)
+	if c.try(scenario.Action{Kind: scenario.Hold, Message: m.ID, Value: int64(60 * consensus.Second)}) {
+		c.held = append(c.held, m)
+	}
 }
 
 // holdBroadcast holds the messages that were sent together with m, except one. So only a minority takes the step.
