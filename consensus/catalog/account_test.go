@@ -397,3 +397,25 @@ func (n *naiveAccount) checkEngines() error {
 	}
 	return nil
 }
+
+// C1's write is never confirmed, so it may have replaced C2's, whose fate does not change. The loss must still be reported,
+// or a read that reveals it would count as a bug in Kafka.
+func TestAnAllowedLossBehindAConcurrentWriteIsReported(t *testing.T) {
+	a, err := catalog.Algorithm("kafka")
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := startCluster(t, a, "nodes 4\nclients 2\n")
+	c.run(consensus.Second)
+	leader, brokers := c.leaderAmong(c.nodes()), a.Protocol.NodesWith(consensus.Stores, 4, nil)
+	c.act("request c1 via n%d: set x 1", leader)
+	c.act("pause c1 60s")
+	c.run(2200 * consensus.Millisecond) // until it is flushed
+	c.act("request c2 via n%d: set x 2", leader)
+	c.run(50 * consensus.Millisecond)
+	c.actOn(brokers, "crash")
+	c.actOn(brokers, "restart")
+	if !c.await(func(e trace.Event) bool { return e.Kind == trace.Violation }) {
+		c.fatalf("no loss was reported")
+	}
+}

@@ -52,6 +52,7 @@ type Account struct {
 	hiddenUntil moment      // the latest droppedAt of a write that has been uncertain
 
 	entryNoteCount uint32
+	hasReported    bool // any change of a fate
 	isShared       bool // a clone also uses parts
 	vectorOwner    *owner
 }
@@ -106,6 +107,7 @@ func (p partID) change() changeSet { return 1 << (p % 63) }
 type lossExplainer interface {
 	endStep(out func(trace.Event))
 	explainLoss(r request, failures int) LossCause
+	reportDeferredGap(out func(trace.Event))
 }
 
 // NewAccount returns an Account for a run of the protocol and the machine with the given number of nodes.
@@ -319,6 +321,10 @@ func (a *Account) judge(out func(trace.Event)) {
 		}
 	}
 	a.touched = a.touched[:0]
+	if canExplain && !a.hasReported {
+		// Every write that the leader lacks may count as replaced by a concurrent one. A reader can still notice the loss.
+		explainer.reportDeferredGap(out)
+	}
 	for cause, loss := range losses {
 		if loss.A > 0 {
 			a.report(LossCause(cause).invariant(), loss, out)
@@ -333,7 +339,7 @@ func (a *Account) setFate(w *clientWrite, fate trace.Fate, out func(trace.Event)
 	if fate == trace.FateMissing || w.holders.Has(a.leader) {
 		e.Node = a.leader
 	}
-	w.fate = fate
+	w.fate, a.hasReported = fate, true
 	out(e)
 }
 

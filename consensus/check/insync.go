@@ -46,6 +46,7 @@ type InSync struct {
 	lossCause   LossCause
 	forcedEpoch consensus.Term // the last one whose leader only an unclean election could appoint
 	forkEpoch   consensus.Term // lossEpoch, once its leader has taken office
+	deferredGap trace.Event    // an allowed loss of committed entries that was left to the Account, if A > 0
 
 	committed      vector[consensus.Index, entry]
 	committedUpTo  consensus.Index
@@ -340,16 +341,28 @@ func (c *InSync) takeOffice(id consensus.NodeID, out func(trace.Event)) {
 			}
 		})
 	}
+	isComplete := c.isComplete(n)
+	gap := trace.Event{Node: id, Term: n.term, A: uint32(c.committedUpTo - n.completeUpTo)}
 	switch cause := c.causeOfLoss(write{term: previousEpoch}); {
-	case c.isComplete(n):
+	case isComplete:
 	case cause == 0:
 		c.reportGap(consensus.EligibleCompleteness, id, out)
 	case !lacksAcknowledged[cause]:
-		c.report(consensus.UnprotectedWrites, trace.Event{Node: id, Term: n.term, A: uint32(c.committedUpTo - n.completeUpTo)}, out)
+		c.report(consensus.UnprotectedWrites, gap, out)
+	default:
+		c.deferredGap = gap
 	}
 	c.committedUpTo = n.completeUpTo
 	for i := range c.nodes {
 		c.nodes[i].completeUpTo = min(c.nodes[i].completeUpTo, c.committedUpTo)
+	}
+}
+
+// reportDeferredGap reports the loss that takeOffice has left to the Account, if there is one.
+func (c *InSync) reportDeferredGap(out func(trace.Event)) {
+	if c.deferredGap.A > 0 {
+		c.report(consensus.UnprotectedWrites, c.deferredGap, out)
+		c.deferredGap = trace.Event{}
 	}
 }
 
