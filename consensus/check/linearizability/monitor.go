@@ -43,6 +43,9 @@ func (m *Monitor) Observe(e *trace.Event, index uint32) {
 	}
 }
 
+// ResponseTime returns the time of the response at an index of the trace.
+func (m *Monitor) ResponseTime(index uint32) consensus.Time { return m.responseTimes[index] }
+
 // Violation checks the responses so far. It returns the invariant that they violate, with the index and time of the first
 // of the Violations. The invariant is nil if there is none, or if the algorithm does not list linearizability.
 func (m *Monitor) Violation() (invariant *consensus.Invariant, index uint32, at consensus.Time) {

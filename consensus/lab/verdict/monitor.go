@@ -1,0 +1,52 @@
+package verdict
+
+import (
+	"parley/consensus/check/linearizability"
+	"parley/consensus/lab/recovery"
+	"parley/consensus/sim"
+	"parley/consensus/sim/trace"
+)
+
+// Monitor collects the Evidence from a World while it runs.
+type Monitor struct {
+	Cluster   *recovery.Monitor
+	Responses *linearizability.Monitor
+	Writes    trace.Writes
+
+	world      *sim.World
+	eventCount int
+	violations []Violation
+}
+
+// NewMonitor returns a Monitor for a World that has just begun.
+func NewMonitor(w *sim.World) *Monitor {
+	return &Monitor{Cluster: recovery.NewMonitor(w), Responses: linearizability.NewMonitor(w), world: w}
+}
+
+// Observe takes the next event. It must get every event of the run.
+func (m *Monitor) Observe(e *trace.Event) {
+	m.Cluster.Observe(e)
+	m.Responses.Observe(e, uint32(m.eventCount))
+	m.Writes.Observe(e, m.world.Machine(), m.world.Text)
+	if e.Kind == trace.Violation {
+		m.violations = append(m.violations, Violation{e.Invariant(), m.eventCount, e.T})
+	}
+	m.eventCount++
+}
+
+// Verdict returns the verdict on the events so far. Recovery is NotRun.
+func (m *Monitor) Verdict() Verdict { return m.VerdictWith(recovery.Verdict{}) }
+
+// Probe returns the verdict on the events so far, after probing a copy of the cluster. See [recovery.Monitor.Probe].
+func (m *Monitor) Probe() Verdict { return m.VerdictWith(m.Cluster.Probe()) }
+
+// VerdictWith returns the verdict on the events so far and on an earlier probe.
+func (m *Monitor) VerdictWith(probe recovery.Verdict) Verdict {
+	m.Responses.CheckPending()
+	return Of(Evidence{
+		Protocol: m.world.Protocol(), Violations: m.violations,
+		History: m.Responses.Verdict, ResponseTime: m.Responses.ResponseTime,
+		Missing: m.Writes.Count(trace.FateMissing), Uncertain: m.Writes.Count(trace.FateUncertain), Lost: m.Writes.Count(trace.FateLost),
+		Probe: probe, IsCutShort: m.world.HoldsTooMuch() || m.world.HaltReason() != "",
+	})
+}
