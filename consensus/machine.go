@@ -57,6 +57,34 @@ type MachineType struct {
 	// a command that overwrites an empty part gets FullResponse and changes nothing. Parts interact in no other way.
 	PartsMax     int
 	FullResponse string
+	// ChangeOf returns what a client's command changes if it succeeds.
+	ChangeOf func(command string) Change
+	// WithPureReads is set if reading has a side effect, such as marking a key as used. It returns the machine without that
+	// effect, for replicas that serve all reads on their own.
+	WithPureReads func() MachineType
+}
+
+// For returns the machine as the nodes of a protocol run it.
+func (m MachineType) For(p *Protocol) MachineType {
+	if p.CommitsLocally && m.WithPureReads != nil {
+		return m.WithPureReads()
+	}
+	return m
+}
+
+// Change is the effect of a command that clients rely on, and that a cluster must not lose until it is replaced or expires.
+// It is zero for a read and for an invalid command.
+type Change struct {
+	// IsConfirmedBy reports whether a response says that the change was made.
+	IsConfirmedBy func(response string) bool
+	// Item names what changes, such as a key. If it is empty, nothing replaces the change.
+	Item string
+	// Replaces means that earlier changes of Item no longer matter after the command, whatever its response.
+	// ReplacesIfConfirmed is the same for a command that the state can make fail.
+	Replaces, ReplacesIfConfirmed bool
+	// ExpiresWith names the item whose time limit, if it has one, ends the change. A positive TTL starts or renews that limit.
+	ExpiresWith string
+	TTL         Duration
 }
 
 // MachineInfo describes a state machine. It is data only, so that it can be sent to a page that has no machine.
@@ -131,11 +159,12 @@ type GroupInfo struct {
 	Description string // what the names and values are: "each key with its value"
 }
 
-// Command returns the description of the command that a text begins with, nil if there is none.
+// Command returns the description of the command that a text begins with, nil if there is none. An upper-case name may
+// also be written in lower case.
 func (m *MachineInfo) Command(text string) *CommandInfo {
 	name, _ := cutWord(text)
 	for i := range m.Commands {
-		if m.Commands[i].Name == name {
+		if known := m.Commands[i].Name; known == name || strings.EqualFold(known, name) && known == strings.ToUpper(name) {
 			return &m.Commands[i]
 		}
 	}

@@ -29,6 +29,7 @@ func TestTheFateOfAWrite(t *testing.T) {
 		down    = "at 2s crash n1; at 2s crash n2; at 2s crash n3"
 		wiped   = down + "; at 3s wipe n1; at 3s wipe n2; at 3s wipe n3"
 		alone   = "engine redis; at 190ms partition n4; at 200ms request c1 via n4: set a 1"
+		again   = "engine redis; at 500ms crash n4; at 1500ms request c1 via n5: set b 2; at 2500ms crash n5; at 2500ms crash n6; at 3500ms restart n4"
 		backup  = "engine primary-backup; nodes 3; at 1ms timeout n1; at 990ms partition n1; at 1s request c1 via n1: set a 1; at 1100ms crash n1"
 	)
 	for name, c := range map[string]struct{ script, want string }{
@@ -47,6 +48,9 @@ func TestTheFateOfAWrite(t *testing.T) {
 		"a primary is cut off":         {alone, "missing"},
 		"and returns":                  {alone + "; at 2s heal all", "missing, lost, redis.no-loss"},
 		"after the key was rewritten":  {alone + "; at 1500ms request c2 via n5: set a 2; at 2s heal all", "missing, confirmed"},
+		"a primary is promoted again":  {"option appendonly on; " + again, "missing"},
+		"after a partition":            {"option appendonly on; " + strings.NewReplacer("crash n4", "partition n4", "restart n4", "heal all").Replace(again), "missing"},
+		"with no copy left":            {again, "lost, redis.no-loss"},
 		"a node that is down has it":   {backup, "missing"},
 		"and deletes it":               {backup + "; at 3s heal all; at 3s restart n1", "missing, lost, primary-backup.durability"},
 	} {
@@ -65,7 +69,10 @@ func TestTheFateOfAWrite(t *testing.T) {
 // reportsOf returns the fates and violations in a run. Semicolons separate the lines of its script.
 func reportsOf(t *testing.T, lines string) string {
 	t.Helper()
-	s, err := scenario.ParseFor(strings.ReplaceAll("machine kv; clients 2; for 5s; "+lines, "; ", "\n"), catalog.Known())
+	if !strings.Contains(lines, "machine ") {
+		lines = "machine kv; " + lines
+	}
+	s, err := scenario.ParseFor(strings.ReplaceAll("clients 2; for 9s; "+lines, "; ", "\n"), catalog.Known())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -189,12 +196,13 @@ type naiveAccount struct {
 type naiveData map[uint32]*naiveWrite // by index, or by the hash of the key
 
 type naiveNode struct {
-	data     naiveData
-	applied  naiveData
-	flushed  uint32
-	term     consensus.Term
-	isLeader bool
-	wasUp    bool // it has had a role since it started
+	data      naiveData
+	applied   naiveData
+	flushed   uint32
+	term      consensus.Term
+	appointed consensus.NodeID // by this elector
+	isLeader  bool
+	wasUp     bool // it has had a role since it started
 }
 
 type naiveWrite struct {
@@ -297,6 +305,10 @@ func (n *naiveAccount) update(node *naiveNode, e *trace.Event) {
 			n.snapshots[e.A] = node.data.upTo(e.A)
 		}
 		maps.Copy(node.data, n.snapshots[e.A])
+	case trace.Leader:
+		if p := n.Protocol(); p.ElectsAppointer() && p.HasDuty(e.Node, consensus.Elects) {
+			node.appointed = e.Peer
+		}
 	case trace.Term:
 		node.term = e.Term
 	case trace.Role:
@@ -361,11 +373,17 @@ func (n *naiveAccount) possibleFates(w *naiveWrite) (fates []trace.Fate) {
 		return append(fates, trace.FateConfirmed, trace.FateMissing, trace.FateUncertain, trace.FateLost)
 	}
 	leader, p := &n.nodes[n.lastPromoted], n.Protocol()
+	isDisputed := false
+	if p.ElectsAppointer() {
+		first := n.nodes[1].appointed
+		leader = &n.nodes[first]
+		isDisputed = slices.ContainsFunc(n.nodes, func(node naiveNode) bool { return node.appointed != consensus.None && node.appointed != first })
+	}
 	switch isHeld := n.isHeld(w); {
 	case !isHeld && !slices.ContainsFunc(n.nodes, func(node naiveNode) bool { return node.data.replaces(w) }):
 		return append(fates, trace.FateUncertain, trace.FateLost)
 	case !isHeld || p.Leadership == consensus.LeaderNone || p.Leadership == consensus.LeaderRotating:
-	case !leader.isLeader || leader.term < n.highestLeaderTerm || p.Store == consensus.StoreSlots:
+	case isDisputed || !leader.isLeader || leader.term < n.highestLeaderTerm || p.Store == consensus.StoreSlots:
 		fates = append(fates, trace.FateMissing)
 	case !leader.has(w) && !leader.data.replaces(w):
 		return append(fates, trace.FateMissing)

@@ -36,7 +36,7 @@ type Row struct {
 }
 
 // checks returns the row's checker together with the account of writes, which every algorithm has.
-func (r Row) checks(p *consensus.Protocol, m *consensus.MachineInfo, s *scenario.Setup) trace.Watcher {
+func (r Row) checks(p *consensus.Protocol, m consensus.MachineType, s *scenario.Setup) trace.Watcher {
 	return check.NewAccount(p, m, s.Nodes, r.Watch(p, s))
 }
 
@@ -258,6 +258,7 @@ func Config(setup scenario.Setup) (sim.Config, error) {
 	if err != nil {
 		return sim.Config{}, err
 	}
+	machine = machine.For(algorithm.Protocol)
 	if err := scenario.CheckMachine(algorithm.Protocol, machine.Info); err != nil {
 		return sim.Config{}, err
 	}
@@ -266,7 +267,7 @@ func Config(setup scenario.Setup) (sim.Config, error) {
 			return sim.Config{}, err
 		}
 	}
-	watcher := row.checks(algorithm.Protocol, machine.Info, &setup)
+	watcher := row.checks(algorithm.Protocol, machine, &setup)
 	return sim.Config{Setup: setup, Algorithm: algorithm, Machine: machine, Watch: watcher}, nil
 }
 

@@ -128,6 +128,7 @@ func TestMachines(t *testing.T) {
 				before := m.Clone().(consensus.Saver).Save(nil)
 				response := string(m.Apply([]byte(command)))
 				after := m.(consensus.Saver).Save(nil)
+				checkChange(t, of, command, response, !slices.Equal(before, after))
 				if !slices.Equal(before, after) {
 					changes++
 					if !mayChange {

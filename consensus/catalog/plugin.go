@@ -113,7 +113,7 @@ func ConfigWithoutFile(setup scenario.Setup) (sim.Config, error) {
 	if err == nil && len(setup.Disks) > 0 {
 		err = errPluginDisk
 	}
-	c := sim.Config{Setup: setup, Algorithm: PluginAlgorithm(), Machine: m, Watch: pluginRow.checks(pluginProtocol(), m.Info, &setup)}
+	c := sim.Config{Setup: setup, Algorithm: PluginAlgorithm(), Machine: m, Watch: pluginRow.checks(pluginProtocol(), m, &setup)}
 	c.Host = sim.NewHost(&c) // this host runs no steps; it only handles crashes
 	return c, err
 }

@@ -21,7 +21,8 @@ import (
 // None of this applies to a write that has been replaced by one that overwrites the same part of the state. That is
 // permanent if the other write began after the confirmation, and was confirmed too. If clients cannot tell which came
 // first, it lasts while the other write is the current value: at the leader or, once no node has the first, anywhere.
-// A command that no node ever stores has changed nothing, and stays confirmed.
+// Nor does it apply to a write that has expired, whose response confirms no change, or that no node ever stores. The
+// machine describes all this with a [consensus.Change].
 //
 // Lost writes violate Durability: Node had the last copy of A writes, such as request C of client B. If the design
 // allows the loss, they violate Unprotected Writes instead, and D is the [LossCause].
@@ -31,20 +32,25 @@ type Account struct {
 
 	reporter
 	protocol *consensus.Protocol
-	machine  *consensus.MachineInfo
+	machine  consensus.MachineType
 	now      moment
+	time     consensus.Time
 
 	writes     vector[writeID, clientWrite]
 	lastWrite  writeID
 	clients    []writer               // by client, from 0
 	parts      map[uint64]partID      // by the hash of the name, and for registers also by its consensus.KeyHash
 	replacedAt vector[partID, moment] // writes that were confirmed before this are replaced permanently
+	lastOfPart vector[partID, writeID]
+	limits     vector[partID, timeLimit]
+	nextExpiry consensus.Time // of an unsettled write, or 0
 
-	nodes      []holder // by NodeID-1
-	leader     consensus.NodeID
-	leaderTerm consensus.Term
-	history    appliedHistory
-	flights    flights
+	nodes        []holder // by NodeID-1
+	leader       consensus.NodeID
+	leaderTerm   consensus.Term
+	appointments Appointments
+	history      appliedHistory
+	flights      flights
 
 	touched     []writeID   // to be judged after this step
 	unsettled   []unsettled // to be judged again after certain changes
@@ -67,18 +73,23 @@ type (
 type clientWrite struct {
 	request
 	holders, formerHolders consensus.NodeSet
+	destroyedDisks         consensus.NodeSet // the nodes that lost it with their disks, and have not stored it since
+	endsAt                 consensus.Time    // its time limit when it was confirmed, or 0
 	proposers              consensus.NodeSet // without a leader: the nodes that got an attempt, and propose it until they have applied it
 	requestedAt            moment            // when the last of them got it
 	beganAt, confirmedAt   moment
 	droppedAt              moment // when a node last gave up a copy
 	textID, hash           uint32
-	part                   partID
+	part, expiresWith      partID
+	previous               writeID         // the last write to the same part that began before it
 	index                  consensus.Index // where it was first applied or, until then, last stored
 	timestamp              consensus.Term  // with consensus.TermTimestamp
 	lastHolder             consensus.NodeID
 	failures               uint8 // how many copies crashes and wipes have destroyed
 	fate                   trace.Fate
 	overwrites, isApplied  bool
+	changedNothing         bool // according to its response
+	hasReplaced            bool // its confirmation has replaced the earlier writes to its part
 	isListed               bool // in Account.touched or Account.unsettled
 	mayBeInSnapshot        bool // it was an orphan when its node took or loaded one
 }
@@ -87,7 +98,8 @@ type clientWrite struct {
 type writer struct {
 	writes       vector[uint32, writeID] // by request number
 	last         attempt
-	preloadedSeq uint32 // the initial disks use its request numbers up to here, so these identify no write
+	change       consensus.Change // of the last request
+	preloadedSeq uint32           // the initial disks use its request numbers up to here, so these identify no write
 }
 
 // unsettled is a write whose fate depends on more than its own copies.
@@ -99,9 +111,12 @@ type unsettled struct {
 // changeSet is a set of reasons to judge writes again. Parts share its bits.
 type changeSet uint64
 
-const hidingPlaceGone changeSet = 1 << 63
+const (
+	limitChanged    changeSet = 1 << 62
+	hidingPlaceGone changeSet = 1 << 63
+)
 
-func (p partID) change() changeSet { return 1 << (p % 63) }
+func (p partID) change() changeSet { return 1 << (p % 62) }
 
 // lossExplainer is a checker that knows which losses the design allows.
 type lossExplainer interface {
@@ -111,7 +126,7 @@ type lossExplainer interface {
 }
 
 // NewAccount returns an Account for a run of the protocol and the machine with the given number of nodes.
-func NewAccount(p *consensus.Protocol, m *consensus.MachineInfo, nodeCount int, invariants trace.Watcher) *Account {
+func NewAccount(p *consensus.Protocol, m consensus.MachineType, nodeCount int, invariants trace.Watcher) *Account {
 	return &Account{
 		Invariants: invariants, reporter: reporter{invariants: p.Invariants}, protocol: p, machine: m,
 		nodes: make([]holder, max(0, min(nodeCount, consensus.NodesMax))), parts: map[uint64]partID{}, vectorOwner: new(owner),
@@ -120,7 +135,7 @@ func NewAccount(p *consensus.Protocol, m *consensus.MachineInfo, nodeCount int, 
 
 // ObserveCommand implements trace.StepWatcher.
 func (a *Account) ObserveCommand(invoke trace.Event, command string) {
-	part := a.machine.Part(command)
+	part := a.machine.Info.Part(command)
 	switch c := a.Invariants.(type) {
 	case *Registers:
 		c.ObserveKey(invoke, part)
@@ -130,23 +145,34 @@ func (a *Account) ObserveCommand(invoke trace.Event, command string) {
 	if !invoke.Node.IsClient() || invoke.Seq() > IndexMax {
 		return
 	}
-	c, info, id := a.writer(invoke.Node), a.machine.Command(command), a.partNamed(part)
+	c, info, id := a.writer(invoke.Node), a.machine.Info.Command(command), a.partNamed(part)
 	c.last = attempt{invoke.Seq(), id, a.now, info != nil && info.ReadOnly}
 	if info == nil || info.ReadOnly || invoke.Peer == consensus.Service || invoke.Seq() <= c.preloadedSeq {
 		return
+	}
+	c.change = a.machine.ChangeOf(command)
+	if id == 0 {
+		id = a.partNamed(c.change.Item)
 	}
 	a.lastWrite++
 	*c.writes.writable(a.vectorOwner, invoke.Seq()) = a.lastWrite
 	*a.write(a.lastWrite) = clientWrite{
 		request: request{invoke.Seq(), invoke.Node}, beganAt: a.now + 1, textID: invoke.TextID(), hash: uint32(consensus.Hash([]byte(command))),
-		part: id, overwrites: id != 0 && (info.Overwrites || a.hasRegisters()),
+		part: id, overwrites: id != 0 && (c.change.Replaces || a.hasRegisters()),
+		expiresWith: a.partNamed(c.change.ExpiresWith), previous: a.lastOfPart.get(id),
 	}
+	*a.lastOfPart.writable(a.vectorOwner, id) = a.lastWrite
 }
 
 // ObserveResponse implements trace.StepWatcher.
 func (a *Account) ObserveResponse(response trace.Event, result []byte) {
 	if c, ok := a.Invariants.(*Appends); ok {
 		c.observeText(response, string(result))
+	}
+	// A register that names a request holds the value of its key, whatever the response says.
+	if id := a.find(response.Node, response.Seq()); id != 0 && !a.hasRegisters() {
+		isConfirmedBy := a.writer(response.Node).change.IsConfirmedBy
+		a.write(id).changedNothing = isConfirmedBy == nil || !isConfirmedBy(string(result))
 	}
 }
 
@@ -201,6 +227,7 @@ func (a *Account) node(id consensus.NodeID) *holder {
 func (a *Account) Observe(e *trace.Event, out func(trace.Event)) {
 	a.Invariants.Observe(e, out)
 	a.now++
+	a.time = e.T
 	switch e.Kind {
 	case trace.Send, trace.Duplicate, trace.Deliver, trace.Loss:
 		a.observeMessage(e)
@@ -236,7 +263,12 @@ func (a *Account) confirm(id writeID) {
 	}
 	w := a.write(id)
 	w.confirmedAt, w.fate = a.now, trace.FateConfirmed
-	if w.overwrites && w.lastHolder != consensus.None {
+	if !w.changedNothing && w.lastHolder != consensus.None {
+		change := &a.writer(w.client).change
+		w.hasReplaced = w.overwrites || change.ReplacesIfConfirmed
+		a.updateLimit(w, change.TTL)
+	}
+	if w.hasReplaced {
 		*a.replacedAt.writable(a.vectorOwner, w.part) = max(a.replacedAt.get(w.part), w.beganAt)
 	}
 	a.touch(id, w)
@@ -244,7 +276,7 @@ func (a *Account) confirm(id writeID) {
 
 // touch has a write judged after this step, together with those that it may replace.
 func (a *Account) touch(id writeID, w *clientWrite) {
-	if w.overwrites || w.isListed {
+	if w.overwrites || w.hasReplaced || w.isListed {
 		a.changes |= w.part.change()
 	}
 	if w.confirmedAt != 0 && !w.isListed {
@@ -253,24 +285,17 @@ func (a *Account) touch(id writeID, w *clientWrite) {
 	}
 }
 
-// updateLeader finds the latest leader after a step of a node: that of the highest term or, where terms do not order
-// leaders, the last to be promoted. A deposed leader that restarts in its old role has not been promoted.
+// updateLeader finds the latest leader after a step of a node. If one has taken office, the writes that it lacks are judged.
 func (a *Account) updateLeader(id consensus.NodeID, n *holder) {
-	if !n.hasNewRole {
-		return
+	var hasTakenOffice bool
+	if latest := a.appointee(); latest != consensus.None {
+		hasTakenOffice = latest != a.leader || latest == id && n.hasNewRole
+		a.leader = latest
+	} else {
+		hasTakenOffice = n.hasNewRole && a.followRole(id, n)
 	}
 	n.hasNewRole = false
-	p := a.protocol
-	if p.Leadership == consensus.LeaderNone || p.Leadership == consensus.LeaderRotating || !p.HasDuty(id, consensus.Leads) {
-		return
-	}
-	mayBeLatest := !n.isStarting || a.leader == id || a.leader == consensus.None
-	switch followed := a.node(n.follows); {
-	case n.isLeader && mayBeLatest && (n.term >= a.leaderTerm || p.ComparesClocks):
-		a.leader, a.leaderTerm = id, n.term
-	case id == a.leader && followed != nil && followed.isLeader && followed.term >= max(n.term, a.leaderTerm): // It has yielded.
-		a.leader, a.leaderTerm = n.follows, followed.term
-	default:
+	if !hasTakenOffice {
 		return
 	}
 	a.changes = ^changeSet(0)
@@ -281,8 +306,43 @@ func (a *Account) updateLeader(id consensus.NodeID, n *holder) {
 	}
 }
 
+// appointee returns the primary that is not deposed, or None if there are no Appointments. Of two, it prefers one in office.
+func (a *Account) appointee() consensus.NodeID {
+	newest, backed := a.appointments.Latest()
+	isInOffice := func(id consensus.NodeID) bool { return a.node(id) != nil && a.node(id).isLeader }
+	switch {
+	case a.node(newest) == nil:
+		return consensus.None
+	case !isInOffice(newest) && isInOffice(backed):
+		return backed
+	}
+	return newest
+}
+
+// followRole reports whether a node's new role puts a latest leader in office: that of the highest term or, where terms do
+// not order leaders, the last to be promoted. A deposed leader that restarts in its old role has not been promoted.
+func (a *Account) followRole(id consensus.NodeID, n *holder) bool {
+	p := a.protocol
+	if p.Leadership == consensus.LeaderNone || p.Leadership == consensus.LeaderRotating || !p.HasDuty(id, consensus.Leads) {
+		return false
+	}
+	mayBeLatest := !n.isStarting || a.leader == id || a.leader == consensus.None
+	switch followed := a.node(n.follows); {
+	case n.isLeader && mayBeLatest && (n.term >= a.leaderTerm || p.ComparesClocks):
+		a.leader, a.leaderTerm = id, n.term
+	case id == a.leader && followed != nil && followed.isLeader && followed.term >= max(n.term, a.leaderTerm): // It has yielded.
+		a.leader, a.leaderTerm = n.follows, followed.term
+	default:
+		return false
+	}
+	return true
+}
+
 // judge reports the fates that have changed.
 func (a *Account) judge(out func(trace.Event)) {
+	if a.nextExpiry != 0 && a.nextExpiry <= a.time {
+		a.changes, a.nextExpiry = a.changes|limitChanged, 0
+	}
 	if a.changes != 0 {
 		a.unsettled = slices.DeleteFunc(a.unsettled, func(u unsettled) bool {
 			isDue := u.awaits&a.changes != 0
@@ -300,7 +360,7 @@ func (a *Account) judge(out func(trace.Event)) {
 	if canExplain {
 		explainer.endStep(out)
 	}
-	var losses [PowerFailures + 1]trace.Event // by cause
+	var losses [DestroyedDisk + 1]trace.Event // by cause
 	slices.Sort(a.touched)
 	for _, id := range a.touched {
 		w := a.write(id)
@@ -316,6 +376,9 @@ func (a *Account) judge(out func(trace.Event)) {
 			var cause LossCause
 			if canExplain {
 				cause = explainer.explainLoss(w.request, int(w.failures))
+			}
+			if cause == PowerFailures && w.destroyedDisks.Len() > 0 {
+				cause = DestroyedDisk
 			}
 			losses[cause] = trace.Event{Node: w.lastHolder, A: losses[cause].A + 1, B: uint32(w.client), C: w.seq, D: uint32(cause)}
 		}
@@ -345,10 +408,24 @@ func (a *Account) setFate(w *clientWrite, fate trace.Fate, out func(trace.Event)
 
 // fateOf returns the fate of a confirmed write, and the changes after which it must be judged again.
 func (a *Account) fateOf(w *clientWrite) (trace.Fate, changeSet) {
-	switch {
-	case w.fate == trace.FateLost:
+	if w.fate == trace.FateLost {
 		return trace.FateLost, 0
-	case w.lastHolder == consensus.None, w.confirmedAt < a.replacedAt.get(w.part):
+	}
+	fate, awaits := a.fateOfLasting(w)
+	switch {
+	case fate == trace.FateConfirmed || w.expiresWith == 0:
+	case a.hasExpired(w) && !a.uncoversOlderValue(w):
+		return trace.FateConfirmed, 0
+	case fate != trace.FateLost:
+		awaits |= limitChanged
+	}
+	return fate, awaits
+}
+
+// fateOfLasting is fateOf without regard to time limits.
+func (a *Account) fateOfLasting(w *clientWrite) (trace.Fate, changeSet) {
+	switch {
+	case w.changedNothing, w.lastHolder == consensus.None, w.confirmedAt < a.replacedAt.get(w.part):
 		return trace.FateConfirmed, 0
 	case a.history.isAmbiguous(w.index):
 		return trace.FateUncertain, w.part.change()

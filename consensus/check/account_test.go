@@ -13,7 +13,7 @@ import (
 func TestAWriteIsLostWithItsLastDuplicate(t *testing.T) {
 	const command = "delete a"
 	p := guaranteeing()
-	a := check.NewAccount(p, kv.Type().Info, 1, check.NewCopies(p, 1))
+	a := check.NewAccount(p, kv.Type(), 1, check.NewCopies(p, 1))
 	a.ObserveCommand(invoke(1), command)
 	entry := func(i uint32) trace.Event {
 		return trace.Event{Kind: trace.Entry, Node: 1, Peer: c1, A: i, B: 1, C: uint32(consensus.Hash([]byte(command)))}

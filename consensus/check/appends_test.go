@@ -41,7 +41,7 @@ func TestAppends(t *testing.T) {
 		"a second primary":              {[]trace.Event{role(3, gfs.Primary)}, "", consensus.ElectionSafety},
 	} {
 		p := gfs.Algorithm().Protocol
-		a := check.NewAccount(p, chunk.Type().Info, 4, check.NewAppends(p, 4, chunk.Syntax{}))
+		a := check.NewAccount(p, chunk.Type(), 4, check.NewAppends(p, 4, chunk.Syntax{}))
 		a.ObserveCommand(invoke(1), command)
 		var got consensus.InvariantKind
 		for _, e := range append(start, c.events...) {

@@ -74,6 +74,7 @@ func (a *Account) observeNode(n *holder, e *trace.Event) {
 		n.term, n.hasNewRole = e.Term, true
 	case trace.Leader:
 		n.follows, n.hasNewRole = e.Peer, true
+		a.appointments.Observe(e, a.protocol)
 	case trace.Boot:
 		n.isStarting, n.isStale = true, a.hasRegisters()
 	case trace.Write, trace.Sync, trace.WriteLost:
@@ -86,6 +87,9 @@ func (a *Account) observeNode(n *holder, e *trace.Event) {
 			a.truncate(e.Node, n.flushed, true)
 		}
 	case trace.Wipe, trace.Removed:
+		for i := range n.lastIndex {
+			a.write(n.cells.get(i + 1).write).destroyedDisks.Add(e.Node)
+		}
 		a.truncate(e.Node, 0, true)
 		n.hidingPlaces = hidingPlaces{sentPayloadAt: n.sentPayloadAt}
 		a.changes |= hidingPlaceGone
@@ -188,6 +192,7 @@ func (a *Account) store(node consensus.NodeID, i consensus.Index, id writeID) {
 		*n.duplicates.writable(a.vectorOwner, id)++
 	}
 	w.holders.Add(node)
+	w.destroyedDisks.Remove(node)
 	if w.lastHolder = node; !w.isApplied && !a.hasRegisters() {
 		w.index = i
 	}

@@ -10,7 +10,8 @@
 //     student writes in a live room (MemberWrites), and the groups of fields that show its state
 //     (Groups). Forms, scripts and Command.Parse read this description. Declare each sentence that
 //     it can answer with, and write it with ResponseBuffer.Reply:
-//     noAccount = info.Responses.Declare("there is no account {1}").
+//     noAccount = info.Responses.Declare("there is no account {1}"). With Changes, say which responses
+//     confirm a change, and what replaces or expires it.
 //  3. Implement consensus.Saver, which is a consensus.Machine that can save its state. Save and
 //     Load of this package do that for a state in exported fields; a method "Check() error" can
 //     refuse a loaded state that is impossible. If a part of the state can expire,
@@ -27,6 +28,7 @@
 //
 //	command.go  parsing of commands
 //	response.go writing responses, and those that all machines have
+//	change.go   describing what a command changes
 //	table.go    sorted rows that are cheap to copy
 //	summary.go  choosing the rows of a summary
 //	picture.go  optional interfaces that tell pictures more

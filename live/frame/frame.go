@@ -99,7 +99,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 62
+const Version = 63
 
 // Partial is a bit of the request number. It is set in each frame of an answer that more frames follow. The first frame
 // without it ends the answer, whatever its type, and whether it comes from a worker or from a room.
@@ -148,6 +148,7 @@ type (
 	// CheckResponses asks whether a single machine could have given the answers that clients got. ClientEvents has the
 	// events since the last CheckResponses. If FromStart is set, it has those from the beginning of the run.
 	CheckResponses struct {
+		Algorithm    string
 		Machine      string
 		FromStart    bool
 		ClientEvents []linearizability.Event

@@ -33,6 +33,7 @@ func newEngine(algorithm consensus.Algorithm, id consensus.NodeID, config frame.
 	if err != nil {
 		return nil, err
 	}
+	machine = machine.For(algorithm.Protocol)
 	return algorithm.New(consensus.Config{
 		ID: id, Nodes: config.Nodes, Wiped: config.Wiped, Seed: config.Seed, Settings: config.Settings,
 		Machine: machine.New(), Info: machine.Info,

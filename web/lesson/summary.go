@@ -48,6 +48,10 @@ func Summary(run *view.Run, end view.Cursor, limit int) (lines []SummaryLine, om
 	slices.SortFunc(lines, inOrder)
 	for i := range lines {
 		lines[i].score = importance(run, &lines[i])
+		reason := narrate.AbortReason(run, lines[i].Event)
+		if k, ok := sort.Find(i, func(k int) int { return reason - lines[k].Event }); ok {
+			lines[k].score = lines[i].score
+		}
 	}
 
 	// Each repetition is worth less than the one before. Counting goes back from the violation, or else starts at the first

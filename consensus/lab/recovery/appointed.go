@@ -66,30 +66,10 @@ func (m *Monitor) sessionReason(group consensus.NodeSet) cause {
 	return cause{}
 }
 
-// appointment is the primary that an elector names, and the term in which it was appointed.
-type appointment struct {
-	primary consensus.NodeID
-	term    consensus.Term
-}
-
-// isDeposed reports whether a primary that commits on its own has been replaced: the latest appointment is another node's,
-// and no quorum of the electors still names this one. It will discard its writes when it finds out.
+// isDeposed reports whether the electors have replaced a primary. It will discard its writes when it finds out.
 func (m *Monitor) isDeposed(id consensus.NodeID) bool {
-	if !m.cluster.Protocol.CommitsLocally {
-		return false
-	}
-	q, latest := m.cluster.Quorums(m.state, m.members), appointment{primary: id}
-	var loyal consensus.NodeSet
-	for _, elector := range q.Electors.Members() {
-		a := m.appointments[elector]
-		if a.term > latest.term {
-			latest = a
-		}
-		if a.primary == id {
-			loyal.Add(elector)
-		}
-	}
-	return latest.primary != id && !q.CanElect(loyal)
+	newest, backed := m.appointments.Latest()
+	return newest != consensus.None && id != newest && id != backed
 }
 
 // findMonitored is findQuorum for a primary that electors watch from outside. A write takes a primary and enough replicas

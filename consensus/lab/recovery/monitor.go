@@ -2,6 +2,7 @@ package recovery
 
 import (
 	"parley/consensus"
+	"parley/consensus/check"
 	"parley/consensus/check/availability"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
@@ -38,7 +39,7 @@ type Monitor struct {
 	lastIndex    consensus.Index // the highest index in any log
 	leaders      consensus.NodeSet
 	reportsRoles bool
-	appointments [consensus.NodesMax + 1]appointment // by elector
+	appointments check.Appointments
 
 	busyUntil    consensus.Time // when all messages so far will have arrived, and all writes will be durable
 	longestTimer consensus.Duration
@@ -89,9 +90,7 @@ func (m *Monitor) Observe(e *trace.Event) {
 	case trace.Replicas, trace.Leader, trace.Term:
 		if m.isAppointed() { // These are the algorithm's own doing, so they are no disturbance.
 			m.state.Apply(e)
-			if e.Kind == trace.Leader {
-				m.appointments[e.Node] = appointment{e.Peer, e.Term}
-			}
+			m.appointments.Observe(e, p)
 		}
 	case trace.Invoke:
 		m.wasAsked, m.isWaiting = true, true

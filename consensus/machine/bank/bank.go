@@ -29,7 +29,9 @@ const TotalBalance = InitialBalance * int64(len(initialAccounts))
 
 // Type returns the bank as a kind of machine.
 func Type() consensus.MachineType {
-	return consensus.MachineType{Info: &info, New: func() consensus.Machine { return New() }}
+	return consensus.MachineType{
+		Info: &info, New: func() consensus.Machine { return New() }, ChangeOf: machine.Changes(&info, changeOf),
+	}
 }
 
 var (
@@ -110,6 +112,20 @@ func New() *Bank {
 		*machine.Edit(&b.Balances, []byte(name)) = InitialBalance
 	}
 	return b
+}
+
+// changeOf describes a write. A balance depends on all transfers, so nothing replaces one.
+func changeOf(c machine.Command) consensus.Change {
+	if c.Name != "txn" {
+		return consensus.Change{IsConfirmedBy: machine.IsOK}
+	}
+	steps, _ := parseSteps(c.Words[0])
+	for _, s := range steps {
+		if netChange(steps, s.account) != 0 {
+			return consensus.Change{IsConfirmedBy: machine.HasFormat(machine.OK, machine.OK+" {account}={balances…}")}
+		}
+	}
+	return consensus.Change{}
 }
 
 // Apply carries out one command.

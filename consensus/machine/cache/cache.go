@@ -30,7 +30,21 @@ const None = "(nil)"
 
 // Type returns the cache as a kind of machine.
 func Type() consensus.MachineType {
-	return consensus.MachineType{Info: &info, New: func() consensus.Machine { return new(Cache) }}
+	return consensus.MachineType{
+		Info: &info, New: func() consensus.Machine { return new(Cache) }, ChangeOf: machine.Changes(&info, changeOf),
+		WithPureReads: withPureReads,
+	}
+}
+
+// withPureReads returns a cache whose GET marks nothing, so it evicts the least recently written key.
+func withPureReads() consensus.MachineType {
+	pure := info
+	pure.Commands = slices.Clone(info.Commands)
+	get := pure.Command("GET")
+	get.ReadOnly, get.Description = true, "Returns the key's value."
+	return consensus.MachineType{
+		Info: &pure, New: func() consensus.Machine { return &Cache{hasPureReads: true} }, ChangeOf: machine.Changes(&pure, changeOf),
+	}
 }
 
 var keyParam = consensus.ParamInfo{Name: "key", Example: "x", Max: KeyMax, Description: "a key"}
@@ -93,12 +107,36 @@ type Cache struct {
 	machine.Leases
 	Items  []item // the most recently used first
 	shared bool   // Items is shared with a copy: copy it before the first write
+
+	hasPureReads bool
 }
 
 // item is a key with its value.
 type item struct {
 	Key, Value string
 	DeadlineID uint32 // 0 if the key does not expire
+}
+
+// changeOf describes a write. SET with NX replaces nothing: if it succeeds because a key was lost, two clients hold one lock.
+func changeOf(c machine.Command) consensus.Change {
+	key := string(c.Words[0])
+	switch c.Name {
+	case "GET":
+		return consensus.Change{}
+	case "INCR":
+		return consensus.Change{IsConfirmedBy: machine.IsWord, Item: key, ExpiresWith: key}
+	case "DEL":
+		return consensus.Change{IsConfirmedBy: machine.HasFormat("1"), Item: key, Replaces: true}
+	}
+	ttl, problem := timeToLive(&c)
+	if problem != "" {
+		return consensus.Change{}
+	}
+	change := consensus.Change{IsConfirmedBy: machine.IsOK, Item: key, Replaces: c.Words[paramNX] == nil}
+	if ttl > 0 {
+		change.ExpiresWith, change.TTL = key, ttl
+	}
+	return change
 }
 
 // Apply carries out one command.
@@ -148,22 +186,35 @@ func (c *Cache) get(i int) []byte {
 		return c.Reply(None)
 	}
 	used := c.Items[i]
-	c.putInFront(i, &used)
+	if !c.hasPureReads {
+		c.putInFront(i, &used)
+	}
 	return c.Reply(used.Value)
+}
+
+// The positions of the optional parameters of SET.
+const paramEX, paramPX, paramNX = 2, 3, 4
+
+// timeToLive returns the time limit of a SET, 0 if it has none, or what is wrong with it.
+func timeToLive(c *machine.Command) (ttl consensus.Duration, problem string) {
+	hasEX, hasPX := c.Words[paramEX] != nil, c.Words[paramPX] != nil
+	ttl = consensus.Duration(c.Numbers[paramEX])*consensus.Second + consensus.Duration(c.Numbers[paramPX])*consensus.Millisecond
+	switch {
+	case hasEX && hasPX:
+		return 0, twoTimesToLive
+	case (hasEX || hasPX) && ttl == 0:
+		return 0, zeroTimeToLive
+	}
+	return ttl, ""
 }
 
 // set carries out SET. The key is at index i, or i is -1.
 func (c *Cache) set(i int, parsed *machine.Command) []byte {
-	const ex, px, nx = 2, 3, 4 // the positions of these parameters of SET
-	hasEX, hasPX, hasNX := parsed.Words[ex] != nil, parsed.Words[px] != nil, parsed.Words[nx] != nil
-	seconds, milliseconds := consensus.Duration(parsed.Numbers[ex]), consensus.Duration(parsed.Numbers[px])
-	ttl := seconds*consensus.Second + milliseconds*consensus.Millisecond
+	ttl, problem := timeToLive(parsed)
 	switch {
-	case hasEX && hasPX:
-		return c.Reply(twoTimesToLive)
-	case (hasEX || hasPX) && ttl == 0:
-		return c.Reply(zeroTimeToLive)
-	case hasNX && i >= 0:
+	case problem != "":
+		return c.Reply(problem)
+	case parsed.Words[paramNX] != nil && i >= 0:
 		return c.Reply(None)
 	}
 	entry := item{Key: string(parsed.Words[0]), Value: string(parsed.Words[1])}
@@ -248,14 +299,19 @@ func (c *Cache) Check() error {
 // Clone returns an independent copy.
 func (c *Cache) Clone() consensus.Machine {
 	c.shared = true
-	return &Cache{Leases: c.Share(), Items: c.Items, shared: true}
+	return &Cache{Leases: c.Share(), Items: c.Items, shared: true, hasPureReads: c.hasPureReads}
 }
 
 // Save appends the state to data.
 func (c *Cache) Save(data []byte) []byte { return machine.Save(data, c) }
 
 // Load replaces the state with what Save wrote.
-func (c *Cache) Load(data []byte) bool { return machine.Load(data, c) }
+func (c *Cache) Load(data []byte) bool {
+	hasPureReads := c.hasPureReads
+	ok := machine.Load(data, c)
+	c.hasPureReads = hasPureReads
+	return ok
+}
 
 // Inspect returns the keys, the most recently used first, and the times to live.
 func (c *Cache) Inspect() []consensus.Field {

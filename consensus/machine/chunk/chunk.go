@@ -19,7 +19,9 @@ const (
 
 // Type returns the chunk as a kind of machine.
 func Type() consensus.MachineType {
-	return consensus.MachineType{Info: &info, New: func() consensus.Machine { return new(Chunk) }}
+	return consensus.MachineType{
+		Info: &info, New: func() consensus.Machine { return new(Chunk) }, ChangeOf: machine.Changes(&info, changeOf),
+	}
 }
 
 var info = consensus.MachineInfo{
@@ -58,6 +60,11 @@ type Chunk struct {
 type Record struct {
 	Offset uint32
 	Text   string
+}
+
+// changeOf describes a write. Nothing replaces a record.
+func changeOf(machine.Command) consensus.Change {
+	return consensus.Change{IsConfirmedBy: machine.HasFormat(appended)}
 }
 
 // Apply executes one command. It responds to "append x" with "offset 0", and to "read" with the records: "x y x".

@@ -22,7 +22,9 @@ const (
 
 // Type returns the file system as a kind of machine.
 func Type() consensus.MachineType {
-	return consensus.MachineType{Info: &info, New: func() consensus.Machine { return new(Files) }}
+	return consensus.MachineType{
+		Info: &info, New: func() consensus.Machine { return new(Files) }, ChangeOf: machine.Changes(&info, changeOf),
+	}
 }
 
 var (
@@ -102,6 +104,14 @@ type Files struct {
 type entry struct {
 	IsFolder bool
 	Chunks   []string
+}
+
+// changeOf describes a write. A rename affects at least two paths, so deleting one does not replace it.
+func changeOf(c machine.Command) consensus.Change {
+	if c.Name == "rename" {
+		return consensus.Change{IsConfirmedBy: machine.IsOK}
+	}
+	return consensus.Change{IsConfirmedBy: machine.IsWord, Item: string(c.Words[0]), ReplacesIfConfirmed: c.Name == "delete"}
 }
 
 // Apply carries out one command.

@@ -22,7 +22,7 @@ const OK = machine.OK
 // Type returns the key-value machine.
 func Type() consensus.MachineType {
 	return consensus.MachineType{
-		Info: &info, New: func() consensus.Machine { return new(KV) },
+		Info: &info, New: func() consensus.Machine { return new(KV) }, ChangeOf: machine.Changes(&info, changeOf),
 		PartsMax: KeysMax, FullResponse: string(consensus.AppendFormat(nil, storeFull, machine.FormatNumber(KeysMax))),
 	}
 }
@@ -82,6 +82,11 @@ var (
 type KV struct {
 	machine.ResponseBuffer
 	Pairs machine.Table[string]
+}
+
+// changeOf describes a write. A swap builds on the earlier value, so it does not make up for the loss of that.
+func changeOf(c machine.Command) consensus.Change {
+	return consensus.Change{IsConfirmedBy: machine.IsOK, Item: string(c.Words[0]), Replaces: c.Name != "cas"}
 }
 
 // Apply executes one command and returns its response, which is valid until the next Apply.

@@ -30,7 +30,9 @@ const (
 
 // Type returns the service as a kind of machine.
 func Type() consensus.MachineType {
-	return consensus.MachineType{Info: &info, New: func() consensus.Machine { return new(Lock) }}
+	return consensus.MachineType{
+		Info: &info, New: func() consensus.Machine { return new(Lock) }, ChangeOf: machine.Changes(&info, changeOf),
+	}
 }
 
 var (
@@ -161,6 +163,35 @@ const (
 	watchTriggered = 1 // the node was removed, and the session has not been notified yet
 )
 
+// changeOf describes a write. A grant does not replace an earlier one, whose holder still relies on it.
+func changeOf(c machine.Command) consensus.Change {
+	sessionIn := func(i int) string { return "\x00" + string(c.Words[i]) } // The prefix sets a session apart from any node.
+	change := consensus.Change{IsConfirmedBy: machine.IsWord, Item: string(c.Words[0])}
+	switch c.Name {
+	case "session":
+		return consensus.Change{
+			IsConfirmedBy: machine.HasFormat(machine.OK, "ok, {names…} was freed"), Item: sessionIn(0), ReplacesIfConfirmed: true,
+			ExpiresWith: sessionIn(0), TTL: sessionTimeout(&c),
+		}
+	case "lock":
+		change.IsConfirmedBy, change.ExpiresWith = machine.HasFormat(granted), sessionIn(1)
+	case "watch":
+		change.Item, change.ExpiresWith = "", sessionIn(1)
+	case "create":
+		if c.Words[2] != nil {
+			change.ExpiresWith = sessionIn(2)
+		}
+		if c.Words[3] != nil { // The name of a sequential node is not known yet.
+			change.Item = ""
+		}
+	case "unlock":
+		change.ReplacesIfConfirmed, change.ExpiresWith = true, sessionIn(1)
+	case "delete":
+		change.ReplacesIfConfirmed = true
+	}
+	return change
+}
+
 // Apply carries out one command.
 func (l *Lock) Apply(command []byte) []byte {
 	var c machine.Command
@@ -253,13 +284,17 @@ func (l *Lock) removeWatches(session string, all bool) (names []string) {
 	return names
 }
 
+// sessionTimeout returns the duration that a session command asks for.
+func sessionTimeout(c *machine.Command) consensus.Duration {
+	if c.Words[1] == nil {
+		return DefaultTimeout
+	}
+	return consensus.Duration(c.Numbers[1]) * consensus.Millisecond
+}
+
 // renewSession starts a session, or gives it a new deadline. The response names the watched nodes that were freed.
 func (l *Lock) renewSession(c *machine.Command) []byte {
-	session := c.Words[0]
-	timeout := DefaultTimeout
-	if c.Words[1] != nil {
-		timeout = consensus.Duration(c.Numbers[1]) * consensus.Millisecond
-	}
+	session, timeout := c.Words[0], sessionTimeout(c)
 	oldDeadline := l.Sessions.Get(session)
 	switch {
 	case timeout == 0:

@@ -23,7 +23,9 @@ const (
 
 // Type returns the look-aside cache as a kind of machine. The database starts with the value "blue", and the cache empty.
 func Type() consensus.MachineType {
-	return consensus.MachineType{Info: &info, New: func() consensus.Machine { return &State{Database: "blue"} }}
+	return consensus.MachineType{
+		Info: &info, New: func() consensus.Machine { return &State{Database: "blue"} }, ChangeOf: machine.Changes(&info, changeOf),
+	}
 }
 
 var (
@@ -114,6 +116,24 @@ type Client struct {
 	Token      uint32 // 0 unless it won a lease
 	UsesLeases bool
 	CanFill    bool // Value is from the database, and has not been sent to the cache
+}
+
+// changeOf describes a write. What a client remembers of its reads is not one.
+func changeOf(c machine.Command) consensus.Change {
+	switch c.Name {
+	case "update":
+		return consensus.Change{IsConfirmedBy: machine.IsOK, Item: "database", Replaces: true}
+	case "delete", "restart", "invalidate":
+		return consensus.Change{IsConfirmedBy: machine.IsOK, Item: key, Replaces: c.Name != "invalidate"}
+	case "lease":
+		return consensus.Change{IsConfirmedBy: machine.HasFormat(won, staleWon), Item: key, ExpiresWith: key, TTL: leaseTTL}
+	case "fill", "add":
+		return consensus.Change{
+			IsConfirmedBy: machine.HasFormat(stored), Item: key, ReplacesIfConfirmed: c.Name == "fill",
+			ExpiresWith: key, TTL: consensus.Duration(c.Numbers[1]) * consensus.Millisecond,
+		}
+	}
+	return consensus.Change{}
 }
 
 // Apply carries out one command.

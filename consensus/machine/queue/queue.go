@@ -28,7 +28,9 @@ const (
 
 // Type returns the queue as a kind of machine.
 func Type() consensus.MachineType {
-	return consensus.MachineType{Info: &info, New: func() consensus.Machine { return new(Queue) }}
+	return consensus.MachineType{
+		Info: &info, New: func() consensus.Machine { return new(Queue) }, ChangeOf: machine.Changes(&info, changeOf),
+	}
 }
 
 var (
@@ -120,6 +122,15 @@ type group struct {
 type delivery struct {
 	Number     uint32
 	DeadlineID uint32 // 0 after the deadline has expired: the next fetch delivers the message again
+}
+
+// changeOf describes a write. A group's deliveries matter until the last of them is due again.
+func changeOf(c machine.Command) consensus.Change {
+	if c.Name != "fetch" {
+		return consensus.Change{IsConfirmedBy: machine.IsWord}
+	}
+	isDelivery := func(response string) bool { return response != "" && '0' <= response[0] && response[0] <= '9' }
+	return consensus.Change{IsConfirmedBy: isDelivery, ExpiresWith: string(c.Words[0]) + " " + string(c.Words[1]), TTL: AckTimeout}
 }
 
 // Apply carries out one command.

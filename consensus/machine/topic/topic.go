@@ -18,7 +18,9 @@ const (
 
 // Type returns the topic as a kind of machine.
 func Type() consensus.MachineType {
-	return consensus.MachineType{Info: &info, New: func() consensus.Machine { return new(Topic) }}
+	return consensus.MachineType{
+		Info: &info, New: func() consensus.Machine { return new(Topic) }, ChangeOf: machine.Changes(&info, changeOf),
+	}
 }
 
 var info = consensus.MachineInfo{
@@ -55,6 +57,11 @@ type Topic struct {
 	machine.ResponseBuffer
 	StartOffset uint32   // of Records[0]
 	Records     []string // clones share the elements, so they are never overwritten
+}
+
+// changeOf describes a write. Nothing replaces a record: even after its retention, later offsets depend on it.
+func changeOf(machine.Command) consensus.Change {
+	return consensus.Change{IsConfirmedBy: machine.IsWord}
 }
 
 // Apply executes one command. It responds to "produce book" with the offset, "0", and to "fetch 0" with "0: book".

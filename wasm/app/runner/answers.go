@@ -18,6 +18,9 @@ func (a *responseChecker) check(f frame.CheckResponses) (frame.Frame, error) {
 		if err != nil {
 			return nil, err
 		}
+		if algorithm, err := catalog.Algorithm(f.Algorithm); err == nil { // That of imported logs may not be in the catalog.
+			machine = machine.For(algorithm.Protocol)
+		}
 		a.checker = linearizability.New(machine)
 	}
 	if a.checker == nil {

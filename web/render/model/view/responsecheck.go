@@ -32,7 +32,7 @@ func (run *Run) NextResponseCheck() (command frame.CheckResponses, progress Chec
 	if run.checksNoResponses() {
 		return command, progress, false
 	}
-	command = frame.CheckResponses{Machine: run.Machine.Name, FromStart: run.responseCheck.scannedEvents == 0}
+	command = frame.CheckResponses{Algorithm: run.Protocol.Name, Machine: run.Machine.Name, FromStart: run.responseCheck.scannedEvents == 0}
 	progress = run.responseCheck.CheckProgress
 	if command.FromStart && run.Len() > 0 {
 		progress.filter = linearizability.NewFilter(run.Protocol, &run.Setup)
@@ -60,7 +60,7 @@ func (run *Run) checksNoResponses() bool {
 
 // CheckResponses checks all responses in the trace, for programs that have no worker.
 func (run *Run) CheckResponses(machine consensus.MachineType) {
-	checker := linearizability.New(machine)
+	checker := linearizability.New(machine.For(run.Protocol))
 	run.responseCheck = responseCheck{}
 	for command, progress, ok := run.NextResponseCheck(); ok; command, progress, ok = run.NextResponseCheck() {
 		checker.Add(command.ClientEvents...)

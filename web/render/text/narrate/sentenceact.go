@@ -21,6 +21,9 @@ func actionSentence(run *view.Run, i int, e *trace.Event) string {
 	case trace.Crash:
 		switch e.Exit() {
 		case trace.ExitStopped:
+			if isAbort(run, i) {
+				return run.Lang.Get("event.aborted", args...)
+			}
 			return run.Lang.Get("event.stopped", args...)
 		case trace.ExitKilled:
 			return run.Lang.Get("event.killed", args...)
@@ -161,4 +164,33 @@ func describeOperations(run *view.Run, text string) string {
 		labels = append(labels, label)
 	}
 	return view.List(run.Lang, labels)
+}
+
+// isAbort reports whether event i is the exit of a node that nobody has told to stop.
+func isAbort(run *view.Run, i int) bool {
+	exit := run.Event(i)
+	if exit.Kind != trace.Crash || exit.Exit() != trace.ExitStopped {
+		return false
+	}
+	for i--; i >= 0 && run.Protocol.HandlesSignals(); i-- {
+		if e := run.Event(i); e.Node == exit.Node && (e.Kind == trace.Signal || e.Kind == trace.Boot) {
+			return e.Kind == trace.Boot
+		}
+	}
+	return true
+}
+
+// AbortReason returns the event that says why a node aborts at event i: the last rule of its last step. It returns -1 if
+// there is none, or if i is not an abort.
+func AbortReason(run *view.Run, i int) int {
+	if !isAbort(run, i) {
+		return -1
+	}
+	exit := run.Event(i)
+	for i--; i >= 0 && run.Event(i).T == exit.T; i-- {
+		if e := run.Event(i); e.Kind == trace.Rule && e.Node == exit.Node {
+			return i
+		}
+	}
+	return -1
 }
