@@ -409,12 +409,6 @@ func (p *Protocol) SendsOnce(m *MachineInfo, command string) bool {
 // HandlesSignals reports whether the engine takes InputStop and InputKill.
 func (p *Protocol) HandlesSignals() bool { return p.StopLimit > 0 }
 
-// IsModelCheckable reports whether package modelcheck can try every order of events. It cannot if nodes compare clocks. It
-// cannot if they gossip, or have a volatile log or fixed tiers, because there are too many states.
-func (p *Protocol) IsModelCheckable() bool {
-	return !p.ComparesClocks && !p.Gossips && !p.VolatileLog && !p.HasFixedTiers()
-}
-
 // Defaults returns the default value of every option.
 func (p *Protocol) Defaults() []int64 {
 	values := make([]int64, len(p.Options))

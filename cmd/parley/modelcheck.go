@@ -11,6 +11,7 @@ import (
 
 	"parley/consensus/catalog"
 	"parley/consensus/lab/modelcheck"
+	"parley/consensus/lab/scope"
 	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
 )
@@ -77,7 +78,7 @@ type modelcheckResult struct {
 }
 
 func (o *modelcheckOptions) run(ctx context.Context, c *invocation) error {
-	if a, err := catalog.Algorithm(o.engine); err == nil && !a.Protocol.IsModelCheckable() {
+	if a, err := catalog.Algorithm(o.engine); err == nil && scope.Model(a.Protocol) != nil {
 		o.nodes = max(o.nodes, a.Protocol.NodesMin()) // so that the error gives the real reason
 	}
 	setup, err := o.setup()

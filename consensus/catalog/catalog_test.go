@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/check"
+	"parley/consensus/lab/scope"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 )
@@ -35,8 +36,8 @@ func TestProtocolsAreComplete(t *testing.T) {
 					}
 				}
 			}
-			if p.IsModelCheckable() != (p.Search.Requests > 0) {
-				t.Errorf("IsModelCheckable() = %t, but Search = %+v", p.IsModelCheckable(), p.Search)
+			if err := scope.Model(p); (err == nil) != (p.Search.Requests > 0) {
+				t.Errorf("scope.Model() = %v, but Search = %+v", err, p.Search)
 			}
 			if p.IsByzantine() != (p.Byzantine != consensus.ByzantineInfo{}) {
 				t.Errorf("IsByzantine() = %t, but Byzantine = %+v", p.IsByzantine(), p.Byzantine)

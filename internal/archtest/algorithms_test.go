@@ -52,7 +52,7 @@ func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 		{"Store", `^consensus\.Store($|[A-Z])|[pP]rotocol(\(\))?\.Store$`, []string{
 			"consensus/check/account.go", "consensus/check/hidden.go",
 			"consensus/lab/fuzz/draw.go", "consensus/lab/initial/initial.go", "consensus/lab/modelcheck/node.go", "consensus/sim/scenario/log.go",
-			"consensus/sim/scenario/validate.go", "consensus/sim/trace/text.go", "wasm/app/runner/runner.go",
+			"consensus/lab/scope", "consensus/sim/scenario/validate.go", "consensus/sim/trace/text.go", "wasm/app/runner/runner.go",
 			"web/app/workspace/request.go", "web/render/text/shape", "web/render/model/view/traits.go",
 		}},
 		{"Leadership", `^consensus\.Leader(Elected|Rotating|None|Appointed)$|\.Leadership$`, []string{
@@ -84,7 +84,7 @@ func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 			"web/render/model/playback/opening.go", "web/render/text/shape", "web/render/picture/diagram/names.go",
 			"web/render/picture/cluster/labels.go", "web/render/text/inspect/node.go",
 			"web/render/text/narrate/headline.go", "web/render/text/narrate/leadership.go", "web/render/text/narrate/sentence.go",
-			"web/render/text/narrate/wait.go",
+			"web/render/text/narrate/wait.go", "consensus/lab/scope",
 		}},
 		{"names", `^"(` + strings.Join(names, "|") + `)"$`, []string{
 			"cmd/parley/course/course.go",          // a directory name

@@ -146,6 +146,7 @@ func prose(s string) bool {
 }
 
 // speakers are the folders whose code makes sentences that visitors read, apart from those of state machines.
+	"consensus/lab/scope",
 var speakers = []string{
 	"consensus/lab/modelcheck", "consensus/lab/logimport", "consensus/plugin", "live/tab", "consensus/sim/trace/journal", "consensus/lab/judge", "consensus/lab/fuzz", "consensus/lab/recovery", "consensus/machine",
 	"consensus/paxos", "consensus/caspaxos", "consensus/raft", "consensus/check/linearizability", "consensus/lab/practice",

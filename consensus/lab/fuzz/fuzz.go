@@ -27,6 +27,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/lab/modelcheck"
 	"parley/consensus/lab/recovery"
+	"parley/consensus/lab/scope"
 	"parley/consensus/sim/scenario"
 )
 
@@ -83,7 +84,7 @@ func New(setup scenario.Setup, seed uint64) (*Fuzzer, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.usesWalker = s.protocol.IsModelCheckable() && !s.setup.NeedsAccurateClocks(s.protocol)
+	s.usesWalker = scope.Model(s.protocol) == nil && !s.setup.NeedsAccurateClocks(s.protocol)
 	canViolateInvariant := len(setup.RulesOff) == 0
 	canStall := false
 	for _, id := range setup.RulesOff {

@@ -30,6 +30,7 @@ import (
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/lab/judge/suite"
 	"parley/consensus/lab/recovery"
+	"parley/consensus/lab/scope"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/internal/phrase"
@@ -65,7 +66,7 @@ type Judge struct {
 }
 
 // New returns a judge for the engine of a setup, with its options and the rules that are off. It measures the engine
-// in a first run.
+// in a first run. It refuses the algorithms that [scope.TestSuite] excludes.
 func New(s scenario.Setup) (*Judge, error) {
 	j := &Judge{setup: scenario.Defaults()}
 	j.setup.Engine, j.setup.File, j.setup.EarlierEpochs = s.Engine, s.File, s.EarlierEpochs
@@ -75,6 +76,9 @@ func New(s scenario.Setup) (*Judge, error) {
 		return nil, err
 	}
 	j.protocol = config.Algorithm.Protocol
+	if err := scope.TestSuite(j.protocol); err != nil {
+		return nil, err
+	}
 	j.isLikeRaft = slices.ContainsFunc(j.protocol.Invariants, func(i consensus.Invariant) bool {
 		return i.Kind == consensus.ElectionSafety
 	})

@@ -19,10 +19,10 @@
 package modelcheck
 
 import (
-	"errors"
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/lab/scope"
 	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
 )
@@ -119,20 +119,8 @@ func New(setup scenario.Setup, bounds Bounds) (*Checker, error) {
 	if err != nil {
 		return nil, err
 	}
-	if m.config.Algorithm.Protocol.ComparesClocks {
-		return nil, errors.New("this algorithm's nodes compare clocks, so the state space is infinite: use fuzzing instead")
-	}
-	if m.config.Algorithm.Protocol.Gossips {
-		return nil, errors.New("this algorithm's nodes gossip their votes, so there are too many states: use fuzzing instead")
-	}
-	if m.config.Algorithm.Protocol.VolatileLog {
-		return nil, errors.New("this algorithm's nodes can lose unflushed writes at any time, so there are too many states: use fuzzing instead")
-	}
-	if m.config.Algorithm.Protocol.HasFixedTiers() {
-		return nil, errors.New("this algorithm needs several kinds of nodes, so there are too many states: use fuzzing instead")
-	}
-	if o := m.config.Setup.ClockOption(m.config.Algorithm.Protocol); o != nil {
-		return nil, phrase.Errorf("the option {1} depends on clocks, and the model checker has none: use fuzzing instead", o.Name)
+	if err := scope.ModelChecker(m.config.Algorithm.Protocol, &m.config.Setup); err != nil {
+		return nil, err
 	}
 	if len(setup.RulesOff) > 0 && len(m.operationKinds) > 0 {
 		bounds.Operations = max(bounds.Operations, neededOperationsMin)

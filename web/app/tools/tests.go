@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/lab/scope"
 	"parley/consensus/sim/scenario"
 	"parley/live/frame"
 	"parley/web/app/jobs"
@@ -95,26 +96,20 @@ func (t *Tests) WhyNot(kind frame.JobKind) string {
 		return why
 	}
 	s := t.ws.Side()
+	var err error
 	switch kind {
 	case frame.RandomFaults:
 		if off := t.RulesOff(); len(off) > 0 && !slices.ContainsFunc(off, CanBreak) {
 			return texts.Get("test.not.slower")
 		}
 	case frame.ModelChecking:
-		switch {
-		case s.HasPlugin():
-			return texts.Get("test.not.states")
-		case s.Run.Protocol.ComparesClocks:
-			return texts.Get("test.not.clocks")
-		case s.Run.Protocol.Gossips:
-			return texts.Get("test.not.gossip")
-		case s.Run.Protocol.VolatileLog:
-			return texts.Get("test.not.volatile")
-		}
 		setup := s.Setup()
-		if o := setup.ClockOption(s.Run.Protocol); o != nil {
-			return texts.Get("test.not.option", "option", texts.Say(o.Label))
-		}
+		err = scope.ModelChecker(s.Run.Protocol, &setup)
+	case frame.TestSuite:
+		err = scope.TestSuite(s.Run.Protocol)
+	}
+	if err != nil {
+		return texts.Get("test.not.handled", "why", texts.Error(err))
 	}
 	return ""
 }

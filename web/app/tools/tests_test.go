@@ -6,8 +6,13 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/catalog/catalogtest"
+	"parley/consensus/lab/fuzz"
+	"parley/consensus/lab/judge"
 	"parley/consensus/lab/judge/report"
 	"parley/consensus/lab/judge/suite"
+	"parley/consensus/lab/modelcheck"
 	"parley/internal/tier"
 	"parley/live/frame"
 	"parley/web/app/page"
@@ -37,7 +42,7 @@ func TestRandomFaultsFindWhatBreaks(t *testing.T) {
 
 func TestModelCheckingAdmitsWhatItCannotCheck(t *testing.T) {
 	p, _ := pagetest.PausedAt(t, "option lease-reads on\n", 10*ms).Connect()
-	pagetest.Contains(t, "the reason", pagetest.TestButton(p, "model").Description, "“Lease reads” depends on clocks")
+	pagetest.Contains(t, "the reason", pagetest.TestButton(p, "model").Description, "lease-reads depends on clocks")
 
 	p, _ = pagetest.PausedAt(t, "engine caspaxos\noff caspaxos.read-writes-back\n", 10*ms).Connect()
 	result := pagetest.RunTest(p, "model")
@@ -151,7 +156,7 @@ func TestRandomFaultsFindWhatPrimaryBackupLoses(t *testing.T) {
 	p, _ := pagetest.PausedAt(t, "engine primary-backup\n", 10*ms).Connect()
 	model := pagetest.TestButton(p, "model")
 	pagetest.Expect(t, "model checking is disabled", model.Disabled, true)
-	pagetest.Contains(t, "the reason", model.Description, "compare their clocks")
+	pagetest.Contains(t, "the reason", model.Description, "compare clocks")
 	pagetest.FindRun(p)
 	p.Until("the story", p.TellsStory)
 	pagetest.Expect(t, "an invariant is violated", p.Broken(0) != "", true)
@@ -184,4 +189,25 @@ func TestTheTestSuitePassesTheExampleEngine(t *testing.T) {
 	p, _ := firstVisit(t)
 	p.Acted(p.EngineDialog.OpenExample)
 	pagetest.Expect(t, "the verdict", pagetest.RunTest(p, "suite").Verdict, report.Holds)
+}
+
+func TestThePageOffersExactlyTheTestsThatTheToolsAccept(t *testing.T) {
+	offered := map[frame.JobKind][]string{}
+	for _, protocol := range catalog.Known().Protocols {
+		setup := catalogtest.Setup(protocol)
+		p := pagetest.PausedAt(t, setup.Text(), 0)
+		_, suiteErr := judge.New(setup)
+		_, modelErr := modelcheck.New(setup, modelcheck.Bounds{})
+		_, fuzzErr := fuzz.NewCampaign(setup, 1)
+		for kind, err := range map[frame.JobKind]error{frame.TestSuite: suiteErr, frame.ModelChecking: modelErr, frame.RandomFaults: fuzzErr} {
+			if why := p.Tests.WhyNot(kind); (why == "") != (err == nil) {
+				t.Errorf("%s, job %d: the page says %q, and the tool says %v", protocol.Name, kind, why, err)
+			} else if err == nil {
+				offered[kind] = append(offered[kind], protocol.Name)
+			}
+		}
+	}
+	names := func(kind frame.JobKind) string { return strings.Join(slices.Sorted(slices.Values(offered[kind])), " ") }
+	pagetest.Expect(t, "the test suite", names(frame.TestSuite), "multipaxos primary-backup raft synod tendermint")
+	pagetest.Expect(t, "the model checker", names(frame.ModelChecking), "caspaxos multipaxos raft synod")
 }
