@@ -519,7 +519,7 @@ at 210ms request c1: set d 22
 at 210ms request c1: set d 27
 at 210ms request c1: get d
 `
-	says := "raft.linearizability is violated: at 676.087898ms"
+	says := "the responses are not linearizable\nat 676.087898ms"
 	if r := parley(script, "run", "-script", "-"); r.status != 3 || !strings.Contains(r.stderr, says) || !strings.Contains(r.stdout, ", 1 violations, ") {
 		t.Errorf("run: status %d, %q", r.status, r.stderr)
 	}

@@ -24,7 +24,7 @@ Exit status:
   2 the command, script or link is invalid
   3 the run violated an invariant, or the cluster stalled
   4 the run does not match the recording
-  5 the verdict is unknown: no violation was found, but a check could not finish
+  5 the verdict is unknown: no violation was found, but a check could not decide
 `
 
 func init() {

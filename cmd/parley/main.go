@@ -25,7 +25,7 @@ const (
 	statusUsage    = 2 // the command line, the script or the link is wrong
 	statusViolated = 3 // the run broke an invariant, or stalled
 	statusDiffers  = 4 // the run is not the one that was recorded
-	statusUnknown  = 5 // a check could not finish, and no other one found a violation
+	statusUnknown  = 5 // a check could not decide, and no other one found a violation
 )
 
 func main() {

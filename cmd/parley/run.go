@@ -17,8 +17,8 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/recovery"
+	"parley/consensus/lab/verdict"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
@@ -109,13 +109,13 @@ func (o *runOptions) run(ctx context.Context, c *invocation) error {
 // printRun runs and prints a script. A story ends with how to see more.
 func (o *runOptions) printRun(ctx context.Context, c *invocation, script scenario.Script) error {
 	incomplete, err := runAndPrint(ctx, script, o.format, c.stdout, c.stderr)
-	verdict, ok := errors.AsType[*exitError](err)
-	hasVerdict := err == nil || ok && verdict.status != statusUsage
+	exit, ok := errors.AsType[*exitError](err)
+	hasVerdict := err == nil || ok && exit.status != statusUsage
 	if o.format != "story" || incomplete != nil || !hasVerdict {
 		return errors.Join(err, incomplete) // the first exit status counts
 	}
 	if ok {
-		verdict.err = nil // The story has reported it.
+		exit.err = nil // The story has reported it.
 	}
 	if script.Setup.Nodes > scenario.ShownNodesMax {
 		fmt.Fprintf(c.stdout, "\nThe page shows at most %d nodes. For all events, use -format text.\n", scenario.ShownNodesMax)
@@ -221,9 +221,8 @@ func checkScript(s *scenario.Script) error {
 // eventsPerBatch is the number of events after which a run prints them, and checks whether it should stop.
 const eventsPerBatch = 4096
 
-// runAndPrint runs a script until s.Duration. It prints the trace as a story, text or json, and then the runNotes. If the run
-// breaks an invariant or stalls, err has statusViolated, and if that is undecided, statusUnknown. incomplete
-// is the result of checkComplete.
+// runAndPrint runs a script until s.Duration. It prints the trace as a story, text or json, and then the runNotes. The verdict
+// becomes err; see exitErrorOf. incomplete is the result of checkComplete.
 func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, stderr io.Writer) (incomplete, err error) {
 	world, err := catalog.Start(s)
 	if err != nil {
@@ -232,93 +231,34 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 	p := newPrinter(world, format)
 	out := bufio.NewWriterSize(stdout, 64<<10) // it keeps its first error until Flush
 	out.Write(p.header(s))
-	observer := runObserver{responseChecker: linearizability.NewMonitor(world), recovery: recovery.NewMonitor(world)}
+	monitor := verdict.NewMonitor(world)
+	var notes runNotes
+	var ending runEnding
 	for done := false; !done; {
 		if ctx.Err() != nil {
 			return nil, fmt.Errorf("stopped at %s of %s", world.Now(), s.Duration)
 		}
 		done = world.RunUntil(s.Duration, eventsPerBatch) || world.LimitReached()
-		firstEvent, events := world.Drain()
+		_, events := world.Drain()
 		for i := range events {
-			observer.observe(&events[i], uint32(firstEvent+i))
-			observer.writes.Observe(&events[i], world.Machine(), world.Text)
+			monitor.Observe(&events[i])
+			notes.observe(&events[i])
+			ending.observe(&events[i])
 			out.Write(p.Event(out.AvailableBuffer(), &events[i]))
 		}
 		if err := out.Flush(); err != nil {
 			return nil, err
 		}
 	}
-	violations, verdict := observer.verdict()
-	probed := observer.recovery.Probe()
-	if probed.Violation != "" {
-		violations++
-		verdict = errors.Join(verdict, errors.New(phrase.English(probed.Violation)))
-	}
-	if probed.Outcome == recovery.Stalled {
-		verdict = errors.Join(verdict, errors.New(probed.String()))
-	}
+	v := monitor.Probe()
 	if format == "text" {
-		out.WriteString(observer.ending.summary())
+		out.WriteString(ending.summary())
 	}
-	unknown, unknownReason := "linearizability", observer.responseChecker.Undecided()
-	out.Write(p.footer(violations, &observer.writes, countAnomalies(observer.responseChecker.Anomalies), unknownReason, probed))
-	if unknownReason == "" && probed.Outcome == recovery.Unknown && !world.HoldsTooMuch() && world.HaltReason() == "" {
-		unknown, unknownReason = "recovery", probed.Why
-	}
-	if err := errors.Join(out.Flush(), observer.notes.print(world, stderr)); err != nil {
+	out.Write(p.footer(&v, &monitor.Writes))
+	if err := errors.Join(out.Flush(), notes.print(world, stderr)); err != nil {
 		return nil, err
 	}
-	if verdict != nil {
-		err = &exitError{status: statusViolated, err: verdict}
-	} else if unknownReason != "" {
-		err = &exitError{status: statusUnknown, err: errors.New(unknown + " is unknown: " + phrase.English(unknownReason))}
-	}
-	return checkComplete(world, s.Duration), err
-}
-
-// runObserver collects from the events of a run what is reported at its end.
-type runObserver struct {
-	notes           runNotes
-	ending          runEnding
-	recovery        *recovery.Monitor
-	responseChecker *linearizability.Monitor
-	writes          trace.Writes
-	violationEvents int
-}
-
-func (o *runObserver) observe(e *trace.Event, eventNumber uint32) {
-	if e.Kind == trace.Violation {
-		o.violationEvents++
-	}
-	o.notes.observe(e)
-	o.ending.observe(e)
-	o.recovery.Observe(e)
-	o.responseChecker.Observe(e, eventNumber)
-}
-
-// verdict returns the number of violations, and an error that describes them, or nil if there are none. All wrong
-// responses to clients together count as one violation.
-func (o *runObserver) verdict() (violations int, description error) {
-	invariant, event, at := o.responseChecker.Violation()
-	if wrong := o.responseChecker.Violations(); len(wrong) > 0 {
-		name := string(consensus.Linearizability)
-		if invariant != nil {
-			name = invariant.ID
-		}
-		return o.violationEvents + 1, fmt.Errorf(
-			"%s is violated: at %s, in event %d, a client got a response that a single copy of the "+
-				"data could not give (%s)", name, at, event, describeAnomaly(wrong[0].Kind.String(), wrong[0].IsAllowed))
-	}
-	switch o.violationEvents {
-	case 0:
-		if o.writes.Count(trace.FateLost) > 0 { // not every algorithm lists Durability
-			return 1, errors.New("a confirmed write is lost")
-		}
-		return 0, nil
-	case 1:
-		return 1, errors.New("an invariant was violated")
-	}
-	return o.violationEvents, fmt.Errorf("invariants were violated %d times", o.violationEvents)
+	return checkComplete(world, s.Duration), exitErrorOf(&v)
 }
 
 // checkComplete returns an error if a run has halted or reached a size limit before its end, or if an action still waits
@@ -343,7 +283,7 @@ func checkComplete(w *sim.World, end consensus.Time) error {
 type printer interface {
 	header(scenario.Script) []byte
 	Event(line []byte, e *trace.Event) []byte // appends to line
-	footer(violations int, writes *trace.Writes, anomalies []journal.AnomalyCount, unknownReason string, probed recovery.Verdict) []byte
+	footer(v *verdict.Verdict, writes *trace.Writes) []byte
 }
 
 func newPrinter(w *sim.World, format string) printer {
@@ -402,28 +342,28 @@ func (p *textPrinter) Event(line []byte, e *trace.Event) []byte {
 	return append(p.eventPrinter.Append(line, e), '\n')
 }
 
-func (p *textPrinter) footer(violations int, writes *trace.Writes, anomalies []journal.AnomalyCount, unknownReason string, probed recovery.Verdict) []byte {
-	w, verdict := p.world, fmt.Sprint(violations, " violations")
-	if violations == 0 && unknownReason != "" {
-		verdict = "verdict unknown"
+func (p *textPrinter) footer(v *verdict.Verdict, writes *trace.Writes) []byte {
+	w, summary := p.world, fmt.Sprint(countViolations(v), " violations")
+	if countViolations(v) == 0 && describeUnknown(v) != "" {
+		summary = "verdict unknown"
 	}
-	switch probed.Outcome {
+	switch v.Probe.Outcome {
 	case recovery.Stalled, recovery.Allowed:
-		verdict += " but stalled"
+		summary += " but stalled"
 	case recovery.Unknown:
-		verdict += ", recovery unknown"
+		summary += ", recovery unknown"
 	}
 	var text []byte
 	if fates := describeFates(writes); fates != "" {
 		text = fmt.Appendf(text, "# writes: %s\n", fates)
 	}
-	for _, a := range anomalies {
+	for _, a := range countAnomalies(v.History.Anomalies) {
 		text = fmt.Appendf(text, "# %s: %d, first in event %d\n", describeAnomaly(a.Kind, a.Allowed), a.Count, a.First)
 	}
 	if checks := describeChecks(w.Protocol()); checks != "" {
 		text = fmt.Appendf(text, "# checked: %s\n", checks)
 	}
-	return fmt.Appendf(text, "# recovery: %s\n# %d events, %s, until %s\ndigest %s\n", probed, w.EventCount(), verdict, w.Now(), w.Digest())
+	return fmt.Appendf(text, "# recovery: %s\n# %d events, %s, until %s\ndigest %s\n", v.Probe, w.EventCount(), summary, w.Now(), w.Digest())
 }
 
 // jsonPrinter makes a journal, for programs.
@@ -434,14 +374,17 @@ type jsonPrinter struct {
 
 func (p jsonPrinter) header(s scenario.Script) []byte { return p.Begin(nil, s.String()) }
 
-func (p jsonPrinter) footer(violations int, writes *trace.Writes, anomalies []journal.AnomalyCount, unknownReason string, probed recovery.Verdict) []byte {
+func (p jsonPrinter) footer(v *verdict.Verdict, writes *trace.Writes) []byte {
 	end := journal.End{
-		Time: p.world.Now(), Violations: violations, Anomalies: anomalies,
-		Missing: writes.Count(trace.FateMissing), Uncertain: writes.Count(trace.FateUncertain), Lost: writes.Count(trace.FateLost),
-		Unknown: phrase.English(unknownReason), Checked: describeChecks(p.world.Protocol()), Digest: p.world.Digest().String(),
+		Time: p.world.Now(), Violations: countViolations(v), Anomalies: countAnomalies(v.History.Anomalies),
+		Missing: v.Missing, Uncertain: v.Uncertain, Lost: v.Lost,
+		Checked: describeChecks(p.world.Protocol()), Digest: p.world.Digest().String(),
 	}
-	if probed.Outcome != recovery.Works {
-		end.Recovery, end.Reason = probed.Name(), phrase.English(probed.Why)
+	if v.Responses.Status == verdict.Unknown {
+		end.Unknown = phrase.English(v.Responses.Why)
+	}
+	if v.Probe.Outcome != recovery.Works {
+		end.Recovery, end.Reason = v.Probe.Name(), phrase.English(v.Probe.Why)
 	}
 	return p.End(nil, end)
 }

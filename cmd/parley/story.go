@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -10,10 +11,10 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/lab/recovery"
+	"parley/consensus/lab/verdict"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/consensus/sim/trace/journal"
 	"parley/internal/phrase"
 	"parley/server/picture/poster"
 	"parley/web/lesson"
@@ -77,9 +78,8 @@ func checkedView(w *sim.World, events []trace.Event) (*view.Run, error) {
 
 // storyPrinter prints a summary when the run is over.
 type storyPrinter struct {
-	world    *sim.World
-	events   []trace.Event // the first ones, within poster.LocalBudget
-	violated []string      // names of invariants, in the whole run
+	world  *sim.World
+	events []trace.Event // the first ones, within poster.LocalBudget
 }
 
 func (p *storyPrinter) header(s scenario.Script) (text []byte) {
@@ -97,15 +97,10 @@ func (p *storyPrinter) Event(line []byte, e *trace.Event) []byte {
 	if len(p.events) < poster.LocalBudget.Events {
 		p.events = append(p.events, *e)
 	}
-	if e.Kind == trace.Violation {
-		if name := p.world.Protocol().Invariants[e.Invariant()].Name; !slices.Contains(p.violated, name) {
-			p.violated = append(p.violated, name)
-		}
-	}
 	return line
 }
 
-func (p *storyPrinter) footer(violations int, writes *trace.Writes, anomalies []journal.AnomalyCount, unknownReason string, probed recovery.Verdict) []byte {
+func (p *storyPrinter) footer(v *verdict.Verdict, writes *trace.Writes) []byte {
 	var text bytes.Buffer
 	out := terminalWriter{&text} // Commands and responses can contain any bytes.
 	if run, err := checkedView(p.world, p.events); err != nil {
@@ -123,26 +118,15 @@ func (p *storyPrinter) footer(violations int, writes *trace.Writes, anomalies []
 	if fates := describeFates(writes); fates != "" {
 		fmt.Fprintf(out, "Writes: %s.\n", fates)
 	}
-	for _, a := range anomalies {
+	for _, a := range countAnomalies(v.History.Anomalies) {
 		fmt.Fprintf(out, "Anomaly: %s (%d in all).\n", describeAnomaly(a.Kind, a.Allowed), a.Count)
 	}
 	if checks := describeChecks(p.world.Protocol()); checks != "" {
 		fmt.Fprintf(out, "Checked: %s.\n", checks)
 	}
-	verdict := fmt.Sprintf("the cluster violated no invariant in %d events", p.world.EventCount())
-	switch {
-	case len(p.violated) > 0:
-		verdict = "the run violates " + strings.Join(p.violated, ", ")
-	case probed.Violation != "":
-		verdict = phrase.English(probed.Violation)
-	case writes.Count(trace.FateLost) > 0:
-		verdict = "a confirmed write is lost"
-	case violations > 0:
-		verdict = "the responses are not linearizable"
-	case unknownReason != "":
-		verdict = "linearizability is unknown: " + phrase.English(unknownReason)
-	}
-	fmt.Fprintf(out, "Verdict: %s.\nRecovery: %s.\n", verdict, probed)
+	summary := cmp.Or(describeViolations(v), phrase.English(v.Probe.Violation), describeUnknown(v),
+		fmt.Sprintf("the cluster violated no invariant in %d events", p.world.EventCount()))
+	fmt.Fprintf(out, "Verdict: %s.\nRecovery: %s.\n", summary, v.Probe)
 	return text.Bytes()
 }
 
@@ -171,10 +155,10 @@ func (o *clusterOptions) describeFinding(script scenario.Script, failure, foundB
 	bug := judgedBug{Title: "The cluster stalls", Advice: "Liveness: once the faults end, the cluster must serve requests again."}
 	if i := slices.IndexFunc(invariants, func(inv consensus.Invariant) bool { return inv.ID == failure }); i >= 0 {
 		f.Broke, bug.Title, bug.Advice = failure, "“"+invariants[i].Name+"” is violated", invariants[i].Name+": "+invariants[i].Description
-		if last := slices.IndexFunc(events, func(e trace.Event) bool { return e.Kind == trace.Violation && e.Invariant() == i }); last >= 0 {
-			end = run.CursorAfter(last + 1)
-		} else if wrong := run.WrongResponses(end); len(wrong) > 0 {
-			end = run.CursorAfter(int(wrong[0].ResponseEvent) + 1)
+		for _, b := range run.Verdict(end).Broken {
+			if b.Invariant == i {
+				end = run.CursorAfter(b.Event + 1)
+			}
 		}
 	}
 	if trap, ok := narrate.LastTrap(run, end.Events, consensus.None); ok {

@@ -144,7 +144,8 @@ func TestReadingAStoredValueIsLinearizable(t *testing.T) {
 				response = w.Text(e.TextID())
 			}
 		}
-		if violated, _, _ := monitor.Violation(); response != "old" || violated != nil {
+		monitor.CheckPending()
+		if violated := monitor.Violations(); response != "old" || violated != nil {
 			t.Errorf("%s: the read returned %q; violated: %v", engine, response, violated)
 		}
 	}

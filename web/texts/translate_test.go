@@ -146,7 +146,6 @@ func prose(s string) bool {
 }
 
 // speakers are the folders whose code makes sentences that visitors read, apart from those of state machines.
-	"consensus/lab/scope",
 var speakers = []string{
 	"consensus/lab/modelcheck", "consensus/lab/logimport", "consensus/plugin", "live/tab", "consensus/sim/trace/journal", "consensus/lab/judge", "consensus/lab/fuzz", "consensus/lab/recovery", "consensus/machine",
 	"consensus/paxos", "consensus/caspaxos", "consensus/raft", "consensus/check/linearizability", "consensus/lab/practice",
@@ -155,7 +154,7 @@ var speakers = []string{
 	"wasm/app", "wasm/app/live", "wasm/app/runner", "wasm/internal/webworker", "wasm/tools/tester",
 	"web/render/picture/cluster", "web/render/model/view",
 	"web/render/model/playback", "web/render/export", "web/render/export/slide", "consensus/lab/initial",
-	"consensus/lab/whatif", "consensus/lab/whatif/result",
+	"consensus/lab/whatif", "consensus/lab/whatif/result", "consensus/lab/scope", "consensus/lab/verdict",
 }
 
 var (

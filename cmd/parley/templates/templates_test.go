@@ -96,7 +96,7 @@ func load(t *testing.T, file string) *plugin.Module { return catalog.Module(engi
 type outcome struct {
 	*sim.World
 	events []trace.Event
-	broken *consensus.Invariant // by the answers
+	broken []linearizability.Anomaly // by the answers
 	sent   []consensus.Message
 }
 
@@ -130,7 +130,8 @@ func play(lines string, until consensus.Time, modules ...*plugin.Module) *outcom
 	for i := range o.events {
 		checker.Observe(&o.events[i], uint32(i))
 	}
-	o.broken, _, _ = checker.Violation()
+	checker.CheckPending()
+	o.broken = checker.Violations()
 	return o
 }
 

@@ -94,7 +94,8 @@ func survivesFaultyRun(t *testing.T, file uint64) map[trace.Kind]int {
 		state.Apply(&events[i])
 		count[events[i].Kind]++
 	}
-	if broken, _, _ := checker.Violation(); broken != nil || count[trace.Violation] > 0 || count[trace.Response] < 20 || w.LimitReached() {
+	checker.CheckPending()
+	if broken := checker.Violations(); broken != nil || count[trace.Violation] > 0 || count[trace.Response] < 20 || w.LimitReached() {
 		t.Fatalf("broken: %v; %d violations; %d answers; %s", broken, count[trace.Violation], count[trace.Response], w.HaltReason())
 	}
 	for id := consensus.NodeID(1); id <= 5; id++ {

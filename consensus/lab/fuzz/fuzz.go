@@ -35,7 +35,7 @@ import (
 type Fuzzer struct {
 	// RunCount and EventCount are the totals of all runs so far.
 	RunCount, EventCount int
-	// UnknownRuns counts the runs whose linearizability or recovery is unknown. UnknownReason says why, for the last of them.
+	// UnknownRuns counts the runs that have neither passed nor given a Finding. UnknownReason says why, for the last of them.
 	UnknownRuns   int
 	UnknownReason string
 	// WorkingRuns counts the runs after which the cluster worked, and AllowedStalls those after which it stalled as their

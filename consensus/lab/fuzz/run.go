@@ -5,8 +5,8 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/recovery"
+	"parley/consensus/lab/verdict"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
@@ -36,9 +36,12 @@ func (f *Finding) Size() int {
 	return n
 }
 
-// newFinding describes a broken invariant of a script. It returns nil if the violation does not count: rules are off,
-// none of them protects the invariant, and the algorithm does not guarantee it.
+// newFinding describes a broken invariant of a script. It returns nil if the invariant is unlisted, or if the violation
+// does not count: rules are off, none of them protects the invariant, and the algorithm does not guarantee it.
 func newFinding(script scenario.Script, p *consensus.Protocol, invariant int, at consensus.Time, events int) *Finding {
+	if invariant == verdict.Unlisted {
+		return nil
+	}
 	i := &p.Invariants[invariant]
 	f := &Finding{Script: script, Failure: i.ID, InvariantNumber: uint8(invariant + 1), At: at, EventCount: events}
 	f.UnrelatedInvariant = len(script.Setup.RulesOff) > 0 && !slices.ContainsFunc(p.Rules, func(r consensus.Rule) bool {
@@ -142,7 +145,8 @@ func runScript(script scenario.Script, seeks goal) (result runResult, err error)
 
 // find runs the World, and returns the first failure of the kinds that it seeks, or nil.
 func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *Finding {
-	checker, monitor := linearizability.NewMonitor(world), recovery.NewMonitor(world)
+	checks := verdict.NewMonitor(world)
+	monitor := checks.Cluster
 	faultEventCount := 0
 	for isLast := false; !isLast; {
 		batchSize := eventsPerCheck
@@ -167,19 +171,16 @@ func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *
 				return found
 			}
 			if seeks&seekViolations != 0 {
-				checker.Observe(e, uint32(first+i))
-			}
-			if seeks&seekStalls != 0 {
+				checks.Observe(e)
+			} else {
 				monitor.Observe(e)
-				if e.T <= monitor.CalmAt {
-					faultEventCount = first + i
-				}
+			}
+			if e.T <= monitor.CalmAt {
+				faultEventCount = first + i
 			}
 		}
-		if violated, event, at := checker.Violation(); violated != nil {
-			p := world.Protocol()
-			invariant := slices.IndexFunc(p.Invariants, func(i consensus.Invariant) bool { return i.ID == violated.ID })
-			if found := newFinding(script, p, invariant, at, int(event)); found != nil {
+		for _, b := range checks.Verdict().Broken { // A wrong response has no Violation event.
+			if found := newFinding(script, world.Protocol(), b.Invariant, b.At, b.Event); found != nil {
 				return found
 			}
 		}
@@ -194,12 +195,10 @@ func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *
 			isLast = monitor.IsServing() || world.Now() > monitor.CalmAt+calmTimeouts*monitor.Timeout()
 		}
 	}
-	r.unknownReason = checker.Undecided()
-	if seeks&seekStalls == 0 {
-		return nil
+	if seeks&seekStalls != 0 {
+		r.recovery = monitor.Probe()
+		r.eventCount += r.recovery.Events
 	}
-	r.recovery = monitor.Probe()
-	r.eventCount += r.recovery.Events
 	if r.recovery.Violation != "" && seeks&seekViolations != 0 {
 		// A finding must show its violation when it is replayed, so the run's own clients have to reproduce it.
 		longer := script
@@ -207,14 +206,17 @@ func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *
 		if again, err := runScript(longer, seekViolations); err == nil && again.finding != nil {
 			return again.finding
 		}
-		r.unknownReason = r.recovery.Violation
 	}
-	switch r.recovery.Outcome {
-	case recovery.Stalled:
+	if r.recovery.Outcome == recovery.Stalled {
 		script.Duration, script.Actions = world.Now(), world.Actions()[:world.ActionsDone()]
 		return &Finding{Script: script, Failure: r.recovery.Symptom, At: world.Now(), EventCount: faultEventCount}
-	case recovery.Unknown:
-		r.unknownReason = r.recovery.Why
+	}
+	v := checks.VerdictWith(r.recovery)
+	r.unknownReason = v.UnknownReason()
+	for _, c := range v.Checks() {
+		if c.IsViolation && !c.IsAllowed && seeks&seekViolations != 0 { // No Finding can name it, but the run has not passed.
+			r.unknownReason = c.Why
+		}
 	}
 	return nil
 }

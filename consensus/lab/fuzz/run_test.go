@@ -68,8 +68,9 @@ func wantFoundAt(t *testing.T, f *Finding) {
 	}
 	e := events[f.EventCount]
 	shown := e.Kind == trace.Violation && e.Sub == f.InvariantNumber-1
-	if invariant, event, at := j.Violation(); w.Protocol().InvariantKind(f.Failure) == consensus.Linearizability {
-		shown = invariant != nil && invariant.ID == f.Failure && int(event) == f.EventCount && at == f.At
+	j.CheckPending()
+	if w.Protocol().InvariantKind(f.Failure) == consensus.Linearizability {
+		shown = len(j.Violations()) > 0 && int(j.Violations()[0].ResponseEvent) == f.EventCount
 	}
 	if !shown || e.T != f.At || w.Protocol().Invariants[f.InvariantNumber-1].ID != f.Failure {
 		t.Errorf("%s, number %d, is said to break at %d, but event %d is %+v", f.Failure, f.InvariantNumber, f.At, f.EventCount, e)

@@ -420,7 +420,7 @@ type requestHistory struct {
 // responseClue explains a wrong response by what the nodes have applied. It returns nil if that explains nothing.
 func (r *run) responseClue() *clue {
 	isApply := func(e trace.Event) bool { return e.Kind == trace.Apply }
-	if len(r.responseChecker.Anomalies) == 0 || !slices.ContainsFunc(r.events, isApply) {
+	if len(r.checks.Responses.Anomalies) == 0 || !slices.ContainsFunc(r.events, isApply) {
 		return nil
 	}
 	histories := map[requestID]*requestHistory{}

@@ -29,8 +29,8 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/lab/judge/suite"
-	"parley/consensus/lab/recovery"
 	"parley/consensus/lab/scope"
+	"parley/consensus/lab/verdict"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/internal/phrase"
@@ -180,17 +180,21 @@ func (j *Judge) Do(task suite.Examine) (suite.Examined, error) {
 	if d.err != nil {
 		return suite.Examined{}, d.err
 	}
-	result := suite.Examined{MissReason: d.missReason, UnknownReason: d.responseChecker.Undecided()}
-	if d.bug != nil {
+	// The account of writes relies on the engine's notes, so the driver reads all keys instead.
+	result, v := suite.Examined{MissReason: d.missReason}, d.checks.VerdictWith(d.probe)
+	switch {
+	case d.bug != nil:
 		result.Bug = d.bugWithStory() // The user may interrupt the judge before the run is shortened.
-	} else if d.probeViolation != "" { // The run did not reproduce it, so there is no story to tell.
-		result.UnknownReason = d.probeViolation
-	} else if d.isOver() {
+	case v.Recovery.IsViolation: // The run did not reproduce it, so there is no story to tell.
+		result.UnknownReason = v.Recovery.Why
+	case d.isOver():
 		result.UnknownReason = phrase.Format("the run had too many events")
-	} else if d.verdict.Outcome == recovery.Unknown {
-		result.UnknownReason = d.verdict.Why
-	} else if d.verdict.Outcome == recovery.Allowed {
-		result.MissReason = phrase.Format("the cluster stalled, as these settings allow: {1}", d.verdict.Why)
+	case v.Recovery.Status == verdict.Unknown:
+		result.UnknownReason = v.Recovery.Why
+	case v.Responses.Status == verdict.Unknown:
+		result.UnknownReason = v.Responses.Why
+	case v.Recovery.IsAllowed:
+		result.MissReason = phrase.Format("the cluster stalled, as these settings allow: {1}", v.Probe.Why)
 	}
 	return result, nil
 }
@@ -237,7 +241,7 @@ func (j *Judge) shrinkScript(faulty *run, optionCount, effort int) scenario.Scri
 		if faulty.bug.isStall() && r.looksStalled() {
 			r.checkRecovery()
 		}
-		return r.bugForShrinker(), len(r.events) + r.verdict.Events, nil
+		return r.bugForShrinker(), len(r.events) + r.probe.Events, nil
 	})
 	runsLeft := shortenRunsMax * effort
 	if faulty.bug.isStall() { // Each such run is long.

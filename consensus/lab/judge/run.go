@@ -6,9 +6,9 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/lab/recovery"
+	"parley/consensus/lab/verdict"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
@@ -44,15 +44,13 @@ func (b *bug) isStall() bool { return b.id == bugNoLeader || b.id == bugUnanswer
 
 // run is a World with the state that the judge derives from its events. A replay of its script has the same bug.
 type run struct {
-	judge           *Judge
-	world           *sim.World
-	events          []trace.Event
-	state           *trace.State
-	responseChecker *linearizability.Monitor
-	recovery        *recovery.Monitor
-	verdict         recovery.Verdict // of the last probe that did not find the cluster working
-	probeViolation  string           // the first recovery.Verdict.Violation
-	bug             *bug
+	judge  *Judge
+	world  *sim.World
+	events []trace.Event
+	state  *trace.State
+	checks *verdict.Monitor
+	probe  recovery.Verdict // the last that did not find the cluster working, with the first Violation of any
+	bug    *bug
 
 	// These come from the notes of the engine. If it notes no roles, see trackLeaders.
 	leaders           consensus.NodeSet
@@ -69,9 +67,9 @@ func (j *Judge) newRun(script scenario.Script) (*run, error) {
 		return nil, err
 	}
 	state := trace.NewState(script.Setup.Nodes, script.Setup.Clients)
-	monitor := recovery.NewMonitor(w)
-	monitor.FixedTimeout = j.electionTime
-	return &run{judge: j, world: w, state: state, responseChecker: linearizability.NewMonitor(w), recovery: monitor}, nil
+	checks := verdict.NewMonitor(w)
+	checks.Cluster.FixedTimeout = j.electionTime
+	return &run{judge: j, world: w, state: state, checks: checks}, nil
 }
 
 // isOver reports whether the run has a bug or too many events.
@@ -103,10 +101,9 @@ func (r *run) observeEvents() {
 	_, events := r.world.Drain()
 	for i := range events {
 		e := &events[i]
-		r.recovery.Observe(e)
+		r.checks.Observe(e)
 		r.events = append(r.events, *e)
 		r.state.Apply(e)
-		r.responseChecker.Observe(e, uint32(len(r.events)-1))
 		r.trackLeaders(e)
 		if e.Kind == trace.Compact {
 			r.nodesWithSnapshot.Add(e.Node)
@@ -130,8 +127,11 @@ func (r *run) recordBug(id string, at consensus.Time) {
 
 // checkResponses looks for a response that is not linearizable. Call it at the end of the run.
 func (r *run) checkResponses() {
-	if invariant, event, at := r.responseChecker.Violation(); invariant != nil && (r.bug == nil || at < r.bug.time) {
-		r.bug = &bug{invariant.ID, at, int(event)}
+	v := r.checks.Verdict()
+	for _, b := range v.Broken {
+		if b.Invariant != verdict.Unlisted && (r.bug == nil || b.At < r.bug.time) {
+			r.bug = &bug{v.Invariant(b).ID, b.At, b.Event}
+		}
 	}
 }
 
@@ -164,17 +164,18 @@ func (r *run) checkRecovery() consensus.Duration {
 	if r.isOver() {
 		return 0
 	}
-	v := r.recovery.Probe()
-	r.probeViolation = cmp.Or(r.probeViolation, v.Violation)
+	v := r.checks.Cluster.Probe()
+	v.Violation = cmp.Or(r.probe.Violation, v.Violation)
 	switch {
 	case v.Outcome == recovery.Works:
+		r.probe.Violation = v.Violation
 		return v.Waited
 	case v.Outcome == recovery.Stalled && v.Symptom == recovery.NoLeader:
 		r.recordBug(bugNoLeader, r.world.Now())
 	case v.Outcome == recovery.Stalled:
 		r.recordBug(bugUnanswered, r.world.Now())
 	}
-	r.verdict = v
+	r.probe = v
 	return 0
 }
 
@@ -189,14 +190,14 @@ func (r *run) checkStability(e *trace.Event) {
 		r.responseCount++
 	}
 	switch {
-	case e.Kind == trace.Response || e.T <= r.recovery.CalmAt:
+	case e.Kind == trace.Response || e.T <= r.checks.Cluster.CalmAt:
 		r.electionCount = 0
 	case e.Kind == trace.Role && r.judge.isLikeRaft && r.leaders.Has(e.Node) && len(r.state.Groups) == 0:
-		if r.electionCount++; r.electionCount > electionsMax && !r.recovery.MayStall() {
+		if r.electionCount++; r.electionCount > electionsMax && !r.checks.Cluster.MayStall() {
 			r.recordBug(bugUnstableLeader, e.T)
 		}
 	}
-	if e.Kind == trace.Send && len(r.state.Messages) > inFlightMax && !r.recovery.MayStall() {
+	if e.Kind == trace.Send && len(r.state.Messages) > inFlightMax && !r.checks.Cluster.MayStall() {
 		r.recordBug(bugFlood, e.T)
 	}
 }

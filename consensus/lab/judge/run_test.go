@@ -40,7 +40,7 @@ func TestResponsesAndFaultsExcuseElections(t *testing.T) {
 		for i, letter := range c[1] {
 			e := events[letter]
 			e.T = consensus.Time(i+1) * j.electionTime
-			r.recovery.Observe(&e)
+			r.checks.Cluster.Observe(&e)
 			r.trackLeaders(&e)
 			r.checkStability(&e)
 		}

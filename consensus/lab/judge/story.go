@@ -139,11 +139,9 @@ func (r *run) bugLine() suite.StoryLine {
 
 // missedWrite returns a command that a wrong response ignores, or "".
 func (r *run) missedWrite() string {
-	if len(r.responseChecker.Anomalies) == 0 {
-		return ""
-	}
-	anomaly := r.responseChecker.Anomalies[0]
-	if int(anomaly.ResponseEvent) != r.bug.eventIndex || len(anomaly.Contradicted) == 0 {
+	v := r.checks.Verdict()
+	anomaly := v.FirstWrongResponse()
+	if anomaly == nil || int(anomaly.ResponseEvent) != r.bug.eventIndex || len(anomaly.Contradicted) == 0 {
 		return ""
 	}
 	response := &r.events[anomaly.Contradicted[0]]
@@ -171,7 +169,7 @@ func abridge(story []suite.StoryLine) (short []suite.StoryLine) {
 
 // describeBug returns the name of the bug, the last sentence of its story, and advice about its usual cause.
 func (r *run) describeBug() (title, sentence, advice string) {
-	stall := phrase.Format("The cluster has stalled: {1}.", r.verdict.Why)
+	stall := phrase.Format("The cluster has stalled: {1}.", r.probe.Why)
 	switch r.bug.id {
 	case bugNoLeader:
 		return phrase.Format("Stalled: no leader"), stall,

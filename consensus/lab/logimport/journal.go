@@ -9,6 +9,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/check/linearizability"
+	"parley/consensus/lab/verdict"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
@@ -126,22 +127,54 @@ func endsStep(events []trace.Event) bool {
 	return (isEffect(e.Kind) || e.Kind == trace.Deliver) && !continues
 }
 
-// journalVerdicts returns the verdict on each invariant, according to the Violation events and the responses to clients.
-func journalVerdicts(p *consensus.Protocol, events []trace.Event, config *sim.Config, texts []string) (verdicts []tracestream.Check) {
-	for i, invariant := range p.Invariants {
-		verdict := tracestream.Check{Name: invariant.Name}
-		violationAt := slices.IndexFunc(events, func(e trace.Event) bool { return e.Kind == trace.Violation && e.Invariant() == i })
-		if violationAt >= 0 {
-			verdict.ViolatedAt, verdict.Violation = events[violationAt].T, []string{events[violationAt].Sentence(p)}
-		} else if invariant.Kind == consensus.Linearizability {
-			responses := linearizability.CheckTrace(events, p, config.Machine, func(id uint32) string { return texts[id] }, &config.Setup)
-			if verdict.UnknownReason = responses.UnknownReason; len(responses.Violations()) > 0 {
-				wrong := &events[responses.Violations()[0].ResponseEvent]
-				verdict.UnknownReason, verdict.ViolatedAt = "", wrong.T
-				verdict.Violation = []string{phrase.Format("No order of the requests explains the response to {1}.", wrong.Node.String())}
-			}
-		}
-		verdicts = append(verdicts, verdict)
+// journalVerdicts returns the verdict on each invariant. It adds linearizability and durability if the algorithm does not list
+// them and they may not hold.
+func journalVerdicts(p *consensus.Protocol, events []trace.Event, config *sim.Config, texts []string) []tracestream.Check {
+	text := func(id uint32) string { return texts[id] }
+	evidence := verdict.Evidence{
+		Protocol: p, History: linearizability.CheckTrace(events, p, config.Machine, text, &config.Setup),
+		ResponseTime: func(event uint32) consensus.Time { return events[event].T },
 	}
-	return verdicts
+	var writes trace.Writes
+	for i := range events {
+		e := &events[i]
+		writes.Observe(e, config.Machine.Info, text)
+		if e.Kind == trace.Violation && e.Invariant() < len(p.Invariants) {
+			evidence.Violations = append(evidence.Violations, verdict.Violation{Invariant: e.Invariant(), Event: i, At: e.T})
+		}
+	}
+	evidence.Uncertain, evidence.Lost = writes.Count(trace.FateUncertain), writes.Count(trace.FateLost)
+	v := verdict.Of(evidence)
+
+	checks := make([]tracestream.Check, len(p.Invariants))
+	for i, invariant := range p.Invariants {
+		checks[i].Name = invariant.Name
+	}
+	findOrAdd := func(kind consensus.InvariantKind, name string) *tracestream.Check {
+		i := slices.IndexFunc(p.Invariants, func(listed consensus.Invariant) bool { return listed.Kind == kind })
+		if i < 0 {
+			i, checks = len(checks), append(checks, tracestream.Check{Name: name})
+		}
+		return &checks[i]
+	}
+	for _, b := range v.Broken {
+		if e := &events[b.Event]; e.Kind == trace.Violation {
+			checks[b.Invariant].ViolatedAt, checks[b.Invariant].Violation = b.At, []string{e.Sentence(p)}
+		} else {
+			c := findOrAdd(consensus.Linearizability, linearizableName)
+			c.ViolatedAt, c.Violation = b.At, []string{phrase.Format("No order of the requests explains the response to {1}.", e.Node.String())}
+		}
+	}
+	if v.Responses.Status == verdict.Unknown {
+		findOrAdd(consensus.Linearizability, linearizableName).UnknownReason = v.Responses.Why
+	}
+	switch {
+	case v.Writes.Status == verdict.Unknown:
+		findOrAdd(consensus.Durability, "Durability").UnknownReason = v.Writes.Why
+	case v.Writes.IsViolation && !v.Invariants.IsViolation:
+		lost := writes.All[slices.IndexFunc(writes.All, func(w trace.ClientWrite) bool { return w.Fate == trace.FateLost })]
+		c := findOrAdd(consensus.Durability, "Durability")
+		c.ViolatedAt, c.Violation = lost.Since, []string{phrase.Format("A confirmed write of {1} is lost.", lost.Client.String())}
+	}
+	return checks
 }

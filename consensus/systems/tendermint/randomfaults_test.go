@@ -161,10 +161,11 @@ func TestRandomFaults(t *testing.T) {
 			}
 			return e.T <= enough
 		})
-		if broken, _, _ := checker.Violation(); broken != nil {
+		checker.CheckPending()
+		if len(checker.Violations()) > 0 {
 			fail("clients got answers that no single machine gives")
 		}
-		if checker.Undecided() != "" {
+		if checker.UnknownReason != "" {
 			fail("the linearizability check ran out of budget")
 		}
 		runs++

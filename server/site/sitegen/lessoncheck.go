@@ -13,11 +13,12 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/lab/verdict"
 	"parley/consensus/sim/scenario"
 	"parley/server/picture/poster"
 	"parley/web/lesson"
 	"parley/web/render/model/playback"
-	"parley/web/render/text/narrate"
+	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 	"parley/web/texts"
 )
@@ -332,8 +333,8 @@ func play(ctx context.Context, script scenario.Script, end consensus.Time) (*pos
 		return nil, err
 	}
 	r.View.CheckResponses(machine)
-	if narrate.UnknownVerdict(&r.View) != "" {
-		return nil, fmt.Errorf("%s: %s", undecidedPrefix, narrate.UnknownVerdict(&r.View))
+	if c := r.View.Verdict(view.Cursor{Events: r.View.Len()}).Responses; c.Status == verdict.Unknown {
+		return nil, fmt.Errorf("%s: %s", undecidedPrefix, r.View.Lang.Get("seen.unknown", "why", r.View.Lang.Sentence(c.Why)))
 	}
 	return r, nil
 }

@@ -31,7 +31,7 @@ func (c *Course) PollFoundRun() {
 	case run.AllResponsesChecked():
 		c.ws.Opening.Found = nil
 		c.ws.FocusSide(found.Side)
-		c.ws.Player.Notify(player.Notice{Text: cmp.Or(narrate.UnknownVerdict(run), texts.Get("replay.off.holds"))})
+		c.ws.Player.Notify(player.Notice{Text: cmp.Or(narrate.Caveat(run), texts.Get("replay.off.holds"))})
 	}
 }
 

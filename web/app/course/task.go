@@ -109,7 +109,7 @@ func (l *Lesson) lookAhead(s *player.Side) {
 
 // judgeTask finds the outcome of the task in the computed part of the run.
 func (l *Lesson) judgeTask(s *player.Side) {
-	extent := runExtent{s.Head.Time, len(s.Run.Verdict().Anomalies)}
+	extent := runExtent{s.Head.Time, len(s.Run.CheckedResponses().Anomalies)}
 	if s.Head.State == frame.Idle { // time still passes for a goal such as "no node is leader for 1s"
 		extent.until += solutionDurationMax
 	}

@@ -65,7 +65,7 @@ func (s *Share) EncodeRun(side *player.Side) [][]byte {
 		frames = append(frames, frame.Append(nil, noRequest, side.Run.Source))
 	}
 	frames = append(frames, view.EncodeFrames(side.Run.Trace())...)
-	return append(frames, frame.Append(nil, noRequest, side.Run.Verdict()))
+	return append(frames, frame.Append(nil, noRequest, side.Run.CheckedResponses()))
 }
 
 // SaveRecording offers the recording as a file.

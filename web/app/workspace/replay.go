@@ -225,7 +225,7 @@ func (r *Replay) outcomeNotice(violation narrate.Violation, hasViolation bool) p
 	case !hasViolation && s.HaltReason() != "":
 		return player.Notice{Kind: player.NoticeError, Text: s.HaltReason()}
 	case !hasViolation:
-		return player.Notice{Text: cmp.Or(narrate.UnknownVerdict(&s.Run), texts.Get(key+".holds", "file", s.FileName))}
+		return player.Notice{Text: cmp.Or(narrate.Caveat(&s.Run), texts.Get(key+".holds", "file", s.FileName))}
 	}
 	return player.Notice{
 		Text:  texts.Get(key+".breaks", "file", s.FileName, "name", violation.Name, "time", wording.FormatDuration(violation.T)),

@@ -4,10 +4,10 @@ import (
 	"slices"
 	"strconv"
 
+	"parley/consensus/lab/verdict"
 	"parley/web/app/workspace"
 	"parley/web/render/model/view"
 	"parley/web/render/text/inspect"
-	"parley/web/render/text/narrate"
 	"parley/web/render/text/wording"
 	"parley/web/texts"
 )
@@ -68,11 +68,11 @@ func NewClients(w *workspace.Workspace) Clients {
 	if s.Run.Source.FromLogs && s.Run.Machine.Name == "" {
 		c.Verdict = texts.Get("trace.not-judged")
 	}
-	if history.WrongResponses > 0 || history.HasWrongRecords {
+	if history.Check.IsViolation {
 		c.State = "wrong"
-	} else if narrate.UnknownVerdict(&s.Run) != "" {
+	} else if history.Check.Status == verdict.Unknown {
 		c.State = "unknown"
-	} else if len(history.Anomalies) > 0 {
+	} else if history.Check.Status == verdict.Failed {
 		c.State = "stale"
 	}
 	c.Numbers = clientTotals(&history)

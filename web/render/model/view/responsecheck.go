@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/check/linearizability"
+	"parley/consensus/lab/verdict"
 	"parley/consensus/sim/trace"
 	"parley/live/frame"
 )
@@ -109,5 +110,22 @@ func anomaliesBefore(all []linearizability.Anomaly, at Cursor) []linearizability
 	return all[:sort.Search(len(all), func(i int) bool { return int(all[i].ResponseEvent) >= at.Events })]
 }
 
-// Verdict returns the result of the linearizability check so far. Its anomalies are in trace order.
-func (run *Run) Verdict() frame.ResponsesChecked { return run.responseCheck.ResponsesChecked }
+// CheckedResponses returns the result of the linearizability check so far. Its anomalies are in trace order.
+func (run *Run) CheckedResponses() frame.ResponsesChecked { return run.responseCheck.ResponsesChecked }
+
+// Verdict returns the verdict on the events before the cursor, with the responses that have been checked so far.
+func (run *Run) Verdict(at Cursor) verdict.Verdict {
+	absent := run.CountAbsentWrites(at.Events)
+	evidence := verdict.Evidence{
+		Protocol:     run.protocol(),
+		History:      linearizability.Verdict{Anomalies: run.Anomalies(at), UnknownReason: run.responseCheck.UnknownReason},
+		ResponseTime: func(event uint32) consensus.Time { return run.Event(int(event)).T },
+		Missing:      absent.MissingWrites, Uncertain: absent.UncertainWrites, Lost: absent.LostWrites,
+	}
+	violations := run.Index.EventsByMark[MarkViolation]
+	for _, i := range violations[:CountBefore(violations, at.Events)] {
+		e := run.Event(int(i))
+		evidence.Violations = append(evidence.Violations, verdict.Violation{Invariant: e.Invariant(), Event: int(i), At: e.T})
+	}
+	return verdict.Of(evidence)
+}

@@ -5,6 +5,7 @@ import (
 	"sort"
 
 	"parley/consensus"
+	"parley/consensus/lab/verdict"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/text/metrics"
@@ -40,12 +41,12 @@ type WrongResponse struct {
 // ClientHistory holds the requests and responses that clients observed, and whether they are linearizable.
 type ClientHistory struct {
 	metrics.Metrics
-	Verdict         string
-	WrongResponses  int                // how many anomalies are violations
-	HasWrongRecords bool               // the check that replaces linearizability has failed
-	Anomalies       []WrongResponse    // those violations or, without any, the last allowed stale reads; the latest first
-	Lanes           []Lane             // one for each client
-	Span            consensus.Duration // the time range of the lanes
+	Verdict        string
+	WrongResponses int                // how many anomalies are violations
+	Check          verdict.Check      // what Verdict describes
+	Anomalies      []WrongResponse    // those violations or, without any, the last allowed stale reads; the latest first
+	Lanes          []Lane             // one for each client
+	Span           consensus.Duration // the time range of the lanes
 }
 
 // History returns what clients saw before the cursor. The lanes show at most the last limit operations.
@@ -60,7 +61,14 @@ func History(run *view.Run, at view.Cursor, limit int) ClientHistory {
 		isWrong[int(a.ResponseEvent)] = a.IsViolation()
 		history.Anomalies = append(history.Anomalies, WrongResponse{int(a.ResponseEvent), narrate.DescribeWrongResponse(run, a)})
 	}
-	history.HasWrongRecords = run.Protocol.AllowsDuplicates() && run.State(at.Events).ViolationCount+history.LostWrites > 0
+	v := run.Verdict(at)
+	history.Check = v.Responses
+	if run.Protocol.AllowsDuplicates() { // its other checks take the place of linearizability
+		history.Check = v.Invariants
+		if v.Writes.IsViolation {
+			history.Check = v.Writes
+		}
+	}
 	history.Verdict = historyVerdict(run, &history, len(all))
 	if ops := Operations(run, at, limit); len(ops) > 0 {
 		history.Span = max(at.T-ops[0].InvokedAt, laneSpanMin)
@@ -72,12 +80,12 @@ func History(run *view.Run, at view.Cursor, limit int) ClientHistory {
 // historyVerdict returns a sentence about whether the responses are linearizable, or about the check that ran instead.
 func historyVerdict(run *view.Run, history *ClientHistory, staleReads int) string {
 	switch {
-	case history.HasWrongRecords:
+	case history.Check.IsViolation && run.Protocol.AllowsDuplicates():
 		return run.Lang.Get("seen.records.broken")
-	case history.WrongResponses > 0:
+	case history.Check.IsViolation:
 		return run.Lang.Count("seen.odd", history.WrongResponses)
-	case narrate.UnknownVerdict(run) != "":
-		return narrate.UnknownVerdict(run)
+	case history.Check.Status == verdict.Unknown:
+		return run.Lang.Get("seen.unknown", "why", run.Lang.Sentence(history.Check.Why))
 	case staleReads > 0:
 		return run.Lang.Count("seen.stale", staleReads)
 	case history.Answered == 0:

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/check/linearizability"
+	"parley/consensus/lab/verdict"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/text/shape"
@@ -93,21 +94,17 @@ func AlarmingViolation(run *view.Run, at view.Cursor) (b Violation, isAlarming b
 // FirstViolation returns the first broken guarantee in the known part of the run: a violated invariant, or a response
 // that is not linearizable.
 func FirstViolation(run *view.Run) (b Violation, ok bool) {
-	for _, i := range run.Index.EventsByMark[view.MarkViolation] {
-		if !view.BlamesByzantineNode(run, run.Event(int(i))) {
-			b, ok = violationAt(run, int(i)), true
-			break
+	v := run.Verdict(view.Cursor{Events: run.Len()})
+	for _, first := range v.Broken {
+		if run.Event(first.Event).Kind != trace.Violation {
+			text := DescribeWrongResponse(run, *v.FirstWrongResponse())
+			return Violation{Event: first.Event, T: first.At, Name: run.Lang.Get("seen.promise"), Text: text}, true
+		}
+		if !v.Invariant(first).IdentifiesByzantineNode {
+			return violationAt(run, first.Event), true
 		}
 	}
-	anomalies := run.WrongResponses(view.Cursor{Events: run.Len()})
-	if len(anomalies) == 0 {
-		return b, ok
-	}
-	i := int(anomalies[0].ResponseEvent)
-	if ok && b.Event <= i {
-		return b, true
-	}
-	return Violation{Event: i, T: run.Event(i).T, Name: run.Lang.Get("seen.promise"), Text: DescribeWrongResponse(run, anomalies[0])}, true
+	return b, false
 }
 
 // describeViolation returns the name of the invariant that a Violation event is about, its place in the
@@ -131,12 +128,16 @@ func InvariantName(run *view.Run, i uint8) string {
 	return name
 }
 
-// UnknownVerdict returns a sentence that says why some responses could not be checked, or "" if all could.
-func UnknownVerdict(run *view.Run) string {
-	if run.Verdict().UnknownReason == "" || len(run.WrongResponses(view.Cursor{Events: run.Len()})) > 0 {
+// Caveat returns a sentence that says why a run without a FirstViolation has not passed, or "" if it has.
+func Caveat(run *view.Run) string {
+	switch v := run.Verdict(view.Cursor{Events: run.Len()}); {
+	case v.Status() == verdict.Passed:
 		return ""
+	case v.Responses.Status == verdict.Unknown && !v.Writes.IsViolation:
+		return run.Lang.Get("seen.unknown", "why", run.Lang.Sentence(v.Responses.Why))
+	default:
+		return run.Lang.Get("replay.caveat", "why", run.Lang.Sentence(v.Writes.Why))
 	}
-	return run.Lang.Get("seen.unknown", "why", run.Lang.Sentence(run.Verdict().UnknownReason))
 }
 
 // DescribeWrongResponse returns a sentence that explains why a response is not linearizable.
