@@ -13,7 +13,7 @@ import (
 	"parley/internal/phrase"
 )
 
-// printWhatIf replays a script once for each single change, and prints the table.
+// printWhatIf replays a script with each single change, and prints the table.
 func printWhatIf(ctx context.Context, s scenario.Script, out io.Writer) error {
 	changes, err := whatif.Changes(s)
 	if err != nil {
@@ -23,9 +23,13 @@ func printWhatIf(ctx context.Context, s scenario.Script, out io.Writer) error {
 	if err != nil {
 		return wrongInput(err)
 	}
-	for !table.Advance() {
+	for !table.Done() {
 		if ctx.Err() != nil {
-			return fmt.Errorf("stopped after %d of %d replays", len(table.Rows), table.Len())
+			count, total := table.Progress()
+			return fmt.Errorf("stopped after %d%% of the replays", 100*count/total)
+		}
+		if _, err := table.Advance(); err != nil {
+			return wrongInput(err)
 		}
 	}
 	_, err = io.WriteString(out, formatWhatIf(table.Rows))
@@ -39,14 +43,15 @@ func formatWhatIf(rows []replayed.Row) string {
 	headings := replayed.Headings()
 	fmt.Fprintln(columns, "\t"+strings.Join(headings[:], "\t"))
 	var notes []string
-	for _, row := range rows {
+	shown, folded := replayed.Arrange(rows)
+	for _, row := range shown {
 		label, cells := row.Label, row.Cells()
 		if len(row.Remarks) > 0 {
 			mark := fmt.Sprintf("[%d]", len(notes)+1)
 			label += " " + mark
 			notes = append(notes, mark+" "+strings.Join(row.Remarks, "\n    ")+"\n")
 		}
-		for i := range max(len(cells[0]), len(cells[1]), len(cells[2])) {
+		for i := range max(len(cells[0]), len(cells[1])) {
 			line := label
 			for _, cell := range cells {
 				if line += "\t"; i < len(cell) {
@@ -61,6 +66,13 @@ func formatWhatIf(rows []replayed.Row) string {
 	text := replayed.Title() + "\n\n"
 	for line := range strings.Lines(grid.String()) {
 		text += strings.TrimRight(line, " \n") + "\n"
+	}
+	if len(folded) > 0 {
+		var labels []string
+		for _, row := range folded {
+			labels = append(labels, row.Label)
+		}
+		text += "\n" + replayed.FoldedLine(len(folded)) + " (" + strings.Join(labels, "; ") + ")."
 	}
 	return phrase.English(text + "\n" + strings.Join(notes, "") + replayed.Conclusion(rows) + "\n")
 }

@@ -24,7 +24,7 @@ func TestWhatWouldHavePreventedThis(t *testing.T) {
 	p.Press("i")
 	p.WaitFor(whatIfDone)
 	p.Press(kb.Tab + kb.Tab + kb.Tab) // past Close and the original run
-	p.Wait(`document.activeElement.dataset.replay === "safe"`)
+	p.Wait(`document.activeElement.dataset.replay === "prevents"`)
 	p.Press(kb.Enter)
 	p.Wait(minimum + ` === "2"`)
 	p.Click(`.notice [data-do="fork"]`)
@@ -34,11 +34,12 @@ func TestWhatWouldHavePreventedThis(t *testing.T) {
 	p.Click(whatIfButton)
 	p.WaitFor(whatIfDone)
 	p.Wait(`document.querySelector("#replays").scrollWidth <= innerWidth`)
-	p.Click(`[data-replay="safe"]`)
+	p.Click(`[data-replay="prevents"]`)
 	p.Wait(minimum + ` === "2" && !document.querySelector("#replays")`)
 }
 
-// BenchmarkWhatIf measures the time from the click to the complete table. It includes loading and starting the worker.
+// BenchmarkWhatIf measures the time from the click to the first table, and to the confirmed one.
+// It includes loading and starting the worker.
 func BenchmarkWhatIf(b *testing.B) {
 	for _, c := range []struct{ scenario, end string }{
 		{"kafka-minimum-one", "1500ms"}, {"redis-empty-restart", "600ms"}, {"quorum-stale-read", "210ms"}, {"raft-figure-8-broken", "4s"},
@@ -49,8 +50,11 @@ func BenchmarkWhatIf(b *testing.B) {
 				p.Wait(ready)
 				p.WaitFor(whatIfButton)
 				start := Eval[float64](p, `(document.querySelector(`+quote(whatIfButton)+`).click(), performance.now())`)
-				p.WaitFor(whatIfDone)
+				// Confirmation begins once every change has its row.
+				p.WaitFor(`#replays ul[aria-busy="false"] li`)
 				b.ReportMetric(Eval[float64](p, `performance.now()`)-start, "ms-to-table")
+				p.WaitFor(whatIfDone)
+				b.ReportMetric(Eval[float64](p, `performance.now()`)-start, "ms-to-confirm")
 				b.ReportMetric(Eval[float64](p, `document.querySelectorAll("[data-replay]").length`), "rows")
 				b.ReportMetric(0, "ns/op")
 				p.Leave()

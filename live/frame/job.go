@@ -40,7 +40,7 @@ type Progress struct {
 	Exhausted     bool   // ModelChecking: every reachable state was visited
 	Bounds        string // ModelChecking: a phrase that lists the bounds
 	Result        suite.Examined
-	NewRows       []result.Row // WhatIf: the rows since the previous answer
+	NewRows       []result.Row // WhatIf: all rows, if any has changed since the previous answer
 
 	// RandomFaults: the runs after which the cluster worked, and those after which it stalled as their settings allow.
 	WorkingRuns, AllowedStalls uint64

@@ -13,6 +13,8 @@ const (
 	// timeoutMin is the longest election timeout of the Raft paper. It stands in for the timeout of an engine that counts
 	// ticks.
 	timeoutMin = 300 * consensus.Millisecond
+	// idleTimeoutMax bounds the timeouts of a failover while nobody is waiting for them. A real system's are minutes.
+	idleTimeoutMax = 3 * consensus.Second
 	// roundTripsPerTimeout leaves room for the client's round trip and two phases.
 	roundTripsPerTimeout = 4
 	// A response makes up for failuresPerResponse requests that clients gave up, of the last failuresMax. Even a livelock
@@ -43,6 +45,7 @@ type Monitor struct {
 
 	busyUntil    consensus.Time // when all messages so far will have arrived, and all writes will be durable
 	longestTimer consensus.Duration
+	wasDisputed  bool               // a probe has had to wait for a failover, so its timeout must not shrink afterward
 	roundTrip    consensus.Duration // cached until the next disturbance; 0 if it is not known
 
 	violation trace.Event // the first one of an invariant that the algorithm guarantees
@@ -153,7 +156,7 @@ func (m *Monitor) disturb(e *trace.Event) {
 }
 
 // Timeout returns the unit in which a probe waits: the longest timer that a node has set, but at least 300 ms, any
-// failover timeout, and four round trips between the nodes that are up.
+// failover timeout, and four round trips between the nodes that are up. See also idleTimeoutMax.
 func (m *Monitor) Timeout() consensus.Duration {
 	if m.roundTrip == 0 {
 		up := m.state.NodesWhere(func(n *trace.Node) bool { return n.Up })
@@ -163,8 +166,33 @@ func (m *Monitor) Timeout() consensus.Duration {
 	timer := m.FixedTimeout
 	if timer == 0 {
 		timer = max(timeoutMin, m.longestTimer, consensus.Duration(m.option(m.cluster.Protocol.Liveness.FailoverTimeout)))
+		if timer > idleTimeoutMax && !m.wasDisputed && m.hasUndisputedLeader() {
+			liveness := &m.cluster.Protocol.Liveness
+			timer = min(timer, max(idleTimeoutMax, consensus.Duration(max(m.option(liveness.WaitTimeout), m.option(liveness.ReplicaLag)))))
+		}
 	}
 	return max(timer, roundTripsPerTimeout*m.roundTrip)
+}
+
+// hasUndisputedLeader reports whether electors that watch the leader from outside have nothing to do: it reaches a quorum
+// of them, and every node that it reaches follows it.
+func (m *Monitor) hasUndisputedLeader() bool {
+	if !m.cluster.Protocol.ElectsAppointer() {
+		return false
+	}
+	q, running := m.cluster.Quorums(m.state, m.members), m.state.NodesWhere(availability.IsRunning)
+	for _, id := range m.leaders.Intersect(running).Members() {
+		reachable := m.cluster.Reachable(m.state, id).Intersect(running)
+		if q.CanElect(reachable) && !m.anyNode(func(n *trace.Node) bool { return reachable.Has(n.ID) && n.Leader != id }) {
+			return true
+		}
+	}
+	return false
+}
+
+// Latency returns the present latency of a link, or the common one if both nodes are None.
+func (m *Monitor) Latency(from, to consensus.NodeID) consensus.Duration {
+	return consensus.Duration(m.cluster.Parameter(m.state, scenario.Latency, from, to))
 }
 
 // ReactionTime returns how long after CalmAt a leader may still serve as if nothing had happened.

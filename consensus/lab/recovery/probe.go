@@ -181,6 +181,7 @@ func (p *probe) advance() {
 
 // runUntil stops early at a response that counts, or when the budget is spent.
 func (p *probe) runUntil(end consensus.Time) {
+	p.wasDisputed = p.wasDisputed || !p.hasUndisputedLeader()
 	for served, isOver := p.served, false; !isOver && p.served == served && !p.isSpent(); {
 		isOver = p.fork.RunUntil(end, eventsPerBatch)
 		_, events := p.fork.Drain()

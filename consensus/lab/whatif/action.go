@@ -43,7 +43,7 @@ func (r *replay) repeat(a scenario.Action, t *target) {
 		return
 	}
 	w := r.world
-	if r.isOriginal {
+	if r.isOriginal() {
 		*t = r.targetOf(a)
 	} else if a.Message != 0 {
 		if t.wasImpossible {
@@ -63,10 +63,13 @@ func (r *replay) repeat(a scenario.Action, t *target) {
 		return
 	}
 	r.checkAim(a, t)
+	if a.Kind == scenario.SetParameter && a.Parameter == scenario.Latency && a.AppliesEverywhere() {
+		r.varyLatencies() // The action has made all links alike again.
+	}
 }
 
 func (r *replay) targetOf(a scenario.Action) target {
-	t := target{leaders: r.cluster.Leaders()}
+	t := target{leaders: r.checks.Cluster.Leaders()}
 	if m, ok := r.world.Message(a.Message); ok {
 		t.route = route{m.Kind, m.From, m.To, r.world.HeldFor(a.Message) != consensus.None}
 		t.rank = slices.Index(r.inFlight(t.route), a.Message)
@@ -93,7 +96,7 @@ func (r *replay) checkAim(a scenario.Action, t *target) {
 		sides = append(slices.Clone(a.Groups), rest)
 	}
 	for _, side := range sides {
-		if former := side.Intersect(t.leaders); former.Len() > 0 && side.Intersect(r.cluster.Leaders()).Len() == 0 {
+		if former := side.Intersect(t.leaders); former.Len() > 0 && side.Intersect(r.checks.Cluster.Leaders()).Len() == 0 {
 			r.misaimed.add(phrase.Format("At {1}, “{2}” hit the leader in your run, but here {3} does not lead.",
 				timeText(a.At), r.actionText(a), former.Members()[0].String()))
 			return
@@ -104,7 +107,7 @@ func (r *replay) checkAim(a scenario.Action, t *target) {
 // noteImpossible records that the World's action with this number, from 1, did not happen. why is a phrase.
 func (r *replay) noteImpossible(number uint32, why string) {
 	switch a, t := r.world.Actions()[number-1], r.done[number-1]; {
-	case r.isOriginal:
+	case r.isOriginal():
 		t.wasImpossible = true
 	case !t.wasImpossible:
 		r.impossible.add(phrase.Format("At {1}, “{2}” is not possible: {3}.", timeText(a.At), r.actionText(a), why))

@@ -38,12 +38,49 @@ func Changes(s scenario.Script) ([]Change, error) {
 				persistence = slices.Concat(persistence, c)
 				c = persistence
 			}
-			if _, err := c.apply(s, p); err == nil { // Another option may require the present value.
+			// Another option may require the present value.
+			if setup, err := c.apply(s, p); err == nil && isSatisfiable(p, &setup) {
 				changes = append(changes, c)
 			}
 		}
 	}
 	return changes, nil
+}
+
+// isSatisfiable reports whether the healthy cluster has enough nodes to confirm a write.
+func isSatisfiable(p *consensus.Protocol, setup *scenario.Setup) bool {
+	settings := setup.Settings(p)
+	q := p.Quorums(setup.Nodes, func(i int) int64 { return settings.Options[i] }, settings.Off)
+	return q.DecisionSize <= q.Acceptors.Len()
+}
+
+// warningFor returns a clause on why the settings after some actions are unsafe whatever the timing, or "".
+func warningFor(p *consensus.Protocol, setup *scenario.Setup, actions []scenario.Action) string {
+	values, rulesOff := setup.Settings(p).Options, slices.Clone(setup.RulesOff)
+	for _, a := range actions {
+		switch a.Kind {
+		case scenario.SetOption:
+			values[p.OptionIndex(a.Text)] = a.Value
+		case scenario.SwitchOff:
+			rulesOff = append(rulesOff, a.Text)
+		case scenario.SwitchOn:
+			rulesOff = slices.DeleteFunc(rulesOff, func(id string) bool { return id == a.Text })
+		}
+	}
+	for _, r := range p.RelaxationsInForce(setup.Nodes, func(i int) int64 { return values[i] }) {
+		if r.When == consensus.DisjointQuorums {
+			return "R + W ≤ N"
+		}
+	}
+	for i, o := range p.Options {
+		if o.BreaksInvariant != "" && !o.AssumesBoundedClockDrift && values[i] != 0 {
+			return phrase.Format("“{1}” is still on", o.Label)
+		}
+	}
+	if len(rulesOff) > 0 {
+		return phrase.Format("a rule is still off")
+	}
+	return ""
 }
 
 func rulesEverOff(s *scenario.Script, p *consensus.Protocol) consensus.RuleSet {
@@ -56,14 +93,31 @@ func rulesEverOff(s *scenario.Script, p *consensus.Protocol) consensus.RuleSet {
 	return off
 }
 
-// holdsThroughout reports whether an option has a value from the first request or fault on. On the page, the run has
-// already started when the visitor chooses its settings.
+// openingLength returns the number of actions before the first fault or the second request. On the page, the run has
+// already started, and sent one request, when the visitor chooses its settings.
+func openingLength(s *scenario.Script) int {
+	requests := 0
+	for i, a := range s.Actions {
+		if a.Kind == scenario.Request {
+			requests++
+		}
+		if isFault(a) || requests > 1 {
+			return i
+		}
+	}
+	if s.Setup.Parameters[scenario.Pace] > 0 { // Without a fault, any request of the load may be the one that went wrong.
+		return 0
+	}
+	return len(s.Actions)
+}
+
+// holdsThroughout reports whether an option has a value from the end of the script's opening on.
 func holdsThroughout(s *scenario.Script, p *consensus.Protocol, option string, value int64) bool {
-	initial, rest := s.Setup.OptionValue(p, option), s.Actions
-	hasLoad := s.Setup.Parameters[scenario.Pace] > 0
-	for ; !hasLoad && len(rest) > 0 && rest[0].Kind == scenario.SetOption; rest = rest[1:] {
-		if rest[0].Text == option {
-			initial = rest[0].Value
+	opening := openingLength(s)
+	initial, rest := s.Setup.OptionValue(p, option), s.Actions[opening:]
+	for _, a := range s.Actions[:opening] {
+		if a.Kind == scenario.SetOption && a.Text == option {
+			initial = a.Value
 		}
 	}
 	return initial == value && !slices.ContainsFunc(rest, func(a scenario.Action) bool {
@@ -157,7 +211,7 @@ func (c Change) label(p *consensus.Protocol) string {
 		return phrase.Format("Your run")
 	}
 	if len(c) > 1 {
-		return c[:1].label(p) + ", " + c[1:].label(p)
+		return phrase.Format("{1}, {2}", c[:1].label(p), c[1:].label(p))
 	}
 	a := c[0]
 	rule, _ := p.Rule(a.Text)
@@ -169,5 +223,12 @@ func (c Change) label(p *consensus.Protocol) string {
 	case scenario.SetParameter:
 		return a.Parameter.String() + ": " + scenario.FormatParameter(a.Parameter, a.Value)
 	}
-	return a.Text + ": " + scenario.FormatOption(&p.Options[p.OptionIndex(a.Text)], a.Value)
+	o := &p.Options[p.OptionIndex(a.Text)]
+	switch {
+	case o.Unit != "on":
+		return phrase.Format("{1}: {2}", o.Label, scenario.FormatOption(o, a.Value))
+	case a.Value == 0:
+		return phrase.Format("{1}: off", o.Label)
+	}
+	return phrase.Format("{1}: on", o.Label)
 }

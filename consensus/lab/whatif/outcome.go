@@ -6,55 +6,52 @@ import (
 	"parley/consensus"
 	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/recovery"
-	"parley/consensus/lab/whatif/result"
+	"parley/consensus/lab/verdict"
 	"parley/consensus/sim"
 	"parley/consensus/sim/trace"
 	"parley/internal/phrase"
 )
 
-// notableWait is the time for a response beyond which a row reports it. Clients retry, so an outage often shows only as that.
-const notableWait = 500 * consensus.Millisecond
-
 // outcome collects what a row reports from the events of a World.
 type outcome struct {
-	world     *sim.World
-	cluster   *recovery.Monitor
-	responses *linearizability.Monitor
+	world  *sim.World
+	checks *verdict.Monitor
 
-	broken             []string // names of invariants
-	writes             trace.Writes
-	reads, servedReads int
-	refusedAtFirst     int                // requests that succeeded after a refusal
-	longestWait        consensus.Duration // for a response
-	changedAt          consensus.Time     // the last event that can change the report
+	requests  []request      // in the order in which they were sent
+	broken    map[int]bool   // by invariant
+	changedAt consensus.Time // the last event that can change the report
 
-	open   map[consensus.NodeID]request // by client
-	paused map[consensus.NodeID]bool    // nodes and clients
+	open   map[consensus.NodeID]int  // by client: an index in requests
+	paused map[consensus.NodeID]bool // nodes and clients
 }
 
+// request is a client's request, and how it ended.
 type request struct {
-	sentAt     consensus.Time
-	isRead     bool
-	wasRefused bool // for lack of replicas
+	client          consensus.NodeID
+	seq             uint32
+	isRead          bool
+	sentAt, endedAt consensus.Time
+
+	isServed, isRefused bool
+	response            string
 }
+
+func (r request) wait() consensus.Duration { return r.endedAt - r.sentAt }
 
 func newOutcome(w *sim.World) outcome {
 	return outcome{
-		world: w, cluster: recovery.NewMonitor(w), responses: linearizability.NewMonitor(w),
-		open: map[consensus.NodeID]request{}, paused: map[consensus.NodeID]bool{},
+		world: w, checks: verdict.NewMonitor(w),
+		broken: map[int]bool{}, open: map[consensus.NodeID]int{}, paused: map[consensus.NodeID]bool{},
 	}
 }
 
-// observe takes the next event, which is at the given index.
-func (o *outcome) observe(e *trace.Event, index uint32) {
-	w := o.world
-	o.cluster.Observe(e)
-	o.responses.Observe(e, index)
-	o.writes.Observe(e, w.Machine(), w.Text)
+// observe takes the next event.
+func (o *outcome) observe(e *trace.Event) {
+	o.checks.Observe(e)
 	switch e.Kind {
 	case trace.Violation:
-		if o.addBroken(&w.Protocol().Invariants[e.Invariant()]) {
-			o.changedAt = e.T
+		if !o.broken[e.Invariant()] {
+			o.broken[e.Invariant()], o.changedAt = true, e.T
 		}
 	case trace.Account:
 		o.changedAt = e.T
@@ -62,7 +59,7 @@ func (o *outcome) observe(e *trace.Event, index uint32) {
 		o.paused[e.Node] = true
 	case trace.Wake, trace.Crash:
 		delete(o.paused, e.Node)
-	case trace.Invoke, trace.Refuse, trace.Response, trace.GiveUp:
+	case trace.Invoke, trace.Response, trace.GiveUp:
 		if e.Node.IsClient() && e.Peer != consensus.Service {
 			o.observeClient(e)
 		}
@@ -70,78 +67,69 @@ func (o *outcome) observe(e *trace.Event, index uint32) {
 }
 
 func (o *outcome) observeClient(e *trace.Event) {
-	r := o.open[e.Node]
-	delete(o.open, e.Node)
-	switch {
-	case e.Kind == trace.Invoke:
-		r = request{sentAt: e.T, isRead: o.world.Machine().IsRead(o.world.Text(e.TextID()))}
-		if o.open[e.Node] = r; r.isRead {
-			o.reads++
-		}
-	case e.Kind == trace.Refuse:
-		r.wasRefused = r.wasRefused || e.Status() == consensus.StatusTooFewReplicas
-		o.open[e.Node] = r
+	w := o.world
+	if e.Kind == trace.Invoke {
+		o.open[e.Node], o.changedAt = len(o.requests), e.T
+		o.requests = append(o.requests, request{client: e.Node, seq: e.Seq(), sentAt: e.T, isRead: w.Machine().IsRead(w.Text(e.TextID()))})
 		return
-	case e.Kind == trace.Response:
-		if r.wasRefused {
-			o.refusedAtFirst++
-		}
-		if o.longestWait = max(o.longestWait, e.T-r.sentAt); r.isRead {
-			o.servedReads++
-		}
-	case !e.IsRefusal():
-		return // The request was unanswered before the client gave up.
 	}
-	o.changedAt = e.T
+	i, isOpen := o.open[e.Node]
+	if !isOpen {
+		return
+	}
+	delete(o.open, e.Node)
+	r := &o.requests[i]
+	r.endedAt, r.isServed, r.isRefused = e.T, e.Kind == trace.Response, e.IsRefusal()
+	if r.isServed {
+		r.response = w.Text(e.TextID())
+	}
+	if r.isServed || r.isRefused { // Otherwise the request was just as unanswered before the client gave up.
+		o.changedAt = e.T
+	}
 }
 
-func (o *outcome) addBroken(i *consensus.Invariant) (isNew bool) {
-	if isNew = !slices.Contains(o.broken, i.Name); isNew {
-		o.broken = append(o.broken, i.Name)
+// describeHarm returns what has gone wrong, whether or not the settings allow it, except for a stall. It names invariants
+// only if the clients have noticed nothing.
+func (o *outcome) describeHarm(v *verdict.Verdict) (lines []string) {
+	writes := &o.checks.Writes
+	confirmed := writes.Count(trace.FateConfirmed) + v.Lost + v.Missing + v.Uncertain
+	if v.Lost > 0 {
+		lines = append(lines, phrase.Format("Confirmed writes lost: {1} of {2}", v.Lost, confirmed))
 	}
-	return isNew
+	if v.Missing > 0 {
+		lines = append(lines, phrase.Format("Confirmed writes missing: {1} of {2}", v.Missing, confirmed))
+	}
+	lines = append(lines, describeAnomalies(v.History.Anomalies)...)
+	if len(lines) > 0 {
+		return lines
+	}
+	for _, name := range v.BrokenNames() {
+		lines = append(lines, phrase.Format("Violates “{1}”", name))
+	}
+	if len(lines) == 0 && v.Probe.Violation != "" {
+		return []string{v.Probe.Violation}
+	}
+	return lines
 }
 
-// report returns a row with its cells, and remarks on what the checks could not decide.
-func (o *outcome) report() (row result.Row) {
-	if invariant, _, _ := o.responses.Violation(); invariant != nil {
-		o.addBroken(invariant)
+// firstHarm returns when the first thing that describeHarm reports happened during the run, or 0.
+func (o *outcome) firstHarm(v *verdict.Verdict) consensus.Time {
+	var times []consensus.Time
+	for _, b := range v.Broken {
+		times = append(times, b.At)
 	}
-	row.Broken = o.broken
-
-	writes, refused, unanswered := len(o.writes.All), o.writes.Count(trace.FateRefused), o.writes.Count(trace.FateUnanswered)
-	confirmed := writes - refused - unanswered
-	if n := o.writes.Count(trace.FateLost); n > 0 {
-		row.Harm = append(row.Harm, phrase.Format("confirmed writes lost: {1} of {2}", n, confirmed))
+	for _, a := range v.History.Anomalies {
+		times = append(times, v.ResponseTime(a.ResponseEvent))
 	}
-	if n := o.writes.Count(trace.FateMissing); n > 0 {
-		row.Harm = append(row.Harm, phrase.Format("confirmed writes missing: {1} of {2}", n, confirmed))
+	for _, w := range o.checks.Writes.All {
+		if w.Fate == trace.FateMissing || w.Fate == trace.FateLost {
+			times = append(times, w.Since)
+		}
 	}
-	row.Harm = append(row.Harm, describeAnomalies(o.responses.Anomalies)...)
-
-	if refused > 0 {
-		row.Price = append(row.Price, phrase.Format("writes refused: {1} of {2}", refused, writes))
+	if len(times) == 0 {
+		return 0
 	}
-	if unanswered > 0 {
-		row.Price = append(row.Price, phrase.Format("writes unconfirmed: {1} of {2}", unanswered, writes))
-	}
-	if n := o.reads - o.servedReads; n > 0 {
-		row.Price = append(row.Price, phrase.Format("reads not served: {1} of {2}", n, o.reads))
-	}
-	if o.refusedAtFirst > 0 {
-		row.Price = append(row.Price, phrase.Format("refused, then retried: {1}", o.refusedAtFirst))
-	}
-	if o.longestWait > notableWait {
-		row.Price = append(row.Price, phrase.Format("longest wait: {1}", timeText(o.longestWait)))
-	}
-
-	if o.writes.Count(trace.FateUncertain) > 0 {
-		row.Remarks = append(row.Remarks, phrase.Format("The trace cannot tell whether every confirmed write has survived."))
-	}
-	if why := o.responses.Undecided(); why != "" {
-		row.Remarks = append(row.Remarks, phrase.Format("Not all responses could be checked: {1}.", why))
-	}
-	return row
+	return slices.Min(times)
 }
 
 func describeAnomalies(anomalies []linearizability.Anomaly) (lines []string) {
@@ -152,10 +140,21 @@ func describeAnomalies(anomalies []linearizability.Anomaly) (lines []string) {
 		}
 	}
 	if stale > 0 {
-		lines = append(lines, phrase.Format("stale responses: {1}", stale))
+		lines = append(lines, phrase.Format("Stale responses: {1}", stale))
 	}
 	if n := len(anomalies) - stale; n > 0 {
-		lines = append(lines, phrase.Format("inconsistent responses: {1}", n))
+		lines = append(lines, phrase.Format("Inconsistent responses: {1}", n))
 	}
 	return lines
+}
+
+// describeStall returns what no longer works at the end of a run, or "".
+func describeStall(probe recovery.Verdict) string {
+	switch {
+	case probe.Outcome != recovery.Stalled && probe.Outcome != recovery.Allowed:
+		return ""
+	case probe.Symptom == recovery.NoLeader:
+		return phrase.Format("Stays offline, without a leader")
+	}
+	return phrase.Format("New requests stall")
 }

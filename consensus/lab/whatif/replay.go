@@ -1,7 +1,11 @@
 package whatif
 
 import (
+	"cmp"
+	"slices"
+
 	"parley/consensus"
+	"parley/consensus/lab/verdict"
 	"parley/consensus/lab/whatif/result"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
@@ -19,19 +23,30 @@ const (
 // eventBudget is the number of events that each replay may simulate. Tests lower it.
 var eventBudget = 1_000_000
 
-// replay is the run of one row. Its World gets the script's actions one by one, as their time comes.
+// replay is one run with a change and a timing. Its World gets the script's actions one by one, as their time comes.
 type replay struct {
 	outcome
 	script     *scenario.Script // unchanged
 	change     Change
-	isOriginal bool
-	targets    []target // by action; the original fills them in for the others
+	timing     timing
+	firstFault int      // the index of the action from which on the timing differs, or -1
+	original   *replay  // the unchanged run, which may be this one
+	targets    []target // by action; only the original has them
 
 	nextAction           int
-	done                 []*target // for each of the script's actions that the World has got
+	done                 []*target // for each action that the World has got before the script's end
 	hasEnded, hasSettled bool      // it has passed the script's end, and the time to settle
 	impossible, misaimed remark
+	isUnvaried           bool // the timing could not be applied
+
+	// These are set by row.
+	harm       []string
+	harmedAt   consensus.Time
+	stall      string // see describeStall
+	onlyStalls bool   // nothing else went wrong
 }
+
+func (r *replay) isOriginal() bool { return r == r.original }
 
 // advance does one batch of work, and reports whether the replay is over.
 func (r *replay) advance() (isOver bool) {
@@ -45,7 +60,10 @@ func (r *replay) advance() (isOver bool) {
 		switch {
 		case r.nextAction < len(r.script.Actions):
 			if a := r.script.Actions[r.nextAction]; r.runUntil(a.At) {
-				r.repeat(a, &r.targets[r.nextAction])
+				if r.nextAction == r.firstFault {
+					r.varyLatencies()
+				}
+				r.repeat(a, &r.original.targets[r.nextAction])
 				r.nextAction++
 			}
 		case !r.hasEnded:
@@ -55,18 +73,18 @@ func (r *replay) advance() (isOver bool) {
 		case w.Now() < r.quietUntil():
 			r.runUntil(r.quietUntil())
 		case len(r.open)+len(r.paused) > 0:
-			r.runUntil(w.Now() + r.cluster.Timeout())
+			r.runUntil(w.Now() + r.checks.Cluster.Timeout())
 		default:
 			r.hasSettled = true
 		}
 	}
-	r.responses.CheckPending() // so that the last call is no longer than the others
+	r.checks.Responses.CheckPending() // so that the last call is no longer than the others
 	return false
 }
 
 // quietUntil returns how long nothing more must happen for the outcome to count as final.
 func (r *replay) quietUntil() consensus.Time {
-	return max(r.script.End(), r.changedAt, r.cluster.CalmAt) + r.cluster.ReactionTime() + settleTimeouts*r.cluster.Timeout()
+	return max(r.script.End(), r.changedAt, r.checks.Cluster.CalmAt) + r.checks.Cluster.ReactionTime() + settleTimeouts*r.checks.Cluster.Timeout()
 }
 
 // runUntil reports whether it has reached the time within one batch.
@@ -77,10 +95,10 @@ func (r *replay) runUntil(t consensus.Time) bool {
 }
 
 func (r *replay) observeEvents() {
-	first, events := r.world.Drain()
+	_, events := r.world.Drain()
 	for i := range events {
 		e := &events[i]
-		r.observe(e, uint32(first+i))
+		r.observe(e)
 		if e.Kind == trace.Refused {
 			r.noteImpossible(e.ID, r.world.Text(e.TextID()))
 		}
@@ -90,7 +108,7 @@ func (r *replay) observeEvents() {
 // letSettle ends manual delivery and the load. Both would keep requests open.
 func (r *replay) letSettle() {
 	// These fail only if the run has no room for more actions. It then never settles, and its row says so.
-	if r.cluster.HasLoad() {
+	if r.checks.Cluster.HasLoad() {
 		_ = r.world.Act(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.Pace})
 	}
 	if r.world.IsManual() {
@@ -98,30 +116,62 @@ func (r *replay) letSettle() {
 	}
 }
 
-// row returns the result of a replay that is over.
-func (r *replay) row() result.Row {
+// row returns the result of a replay that is over, and whether its faults struck differently than in the original run.
+// Call it once.
+func (r *replay) row() (row result.Row, hasDiverged bool) {
 	w := r.world
-	row := r.report()
-	row.Label = r.change.label(w.Protocol())
-	row.End = max(r.script.End(), r.changedAt) // Nobody wants to watch the idle time after that.
-	if !r.hasSettled || w.IsManual() {
-		row.End = w.Now()
+	row = r.judge()
+	differences := r.differences()
+	isManual := slices.ContainsFunc(r.script.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Manual })
+	switch {
+	case len(r.harm) > 0 && !r.isOriginal() && slices.Equal(r.harm, r.original.harm):
+		row.Effect = result.NoDifference
+	case len(r.harm) > 0:
+		row.Effect = result.Fails
+	case len(row.Remarks) > 0:
+		row.Effect = result.Unknown
+	case len(r.original.harm) == 0:
+		row.Effect = result.Harmless
+	case len(differences) > 0 || isManual:
+		row.Effect = result.Helped
+	default:
+		row.Effect = result.Unconfirmed
+	}
+	if row.Effect.Helps() {
+		row.Warning = warningFor(w.Protocol(), w.CurrentSetup(), w.Actions())
+		row.DiffersAt = cmp.Or(firstDifference(r.requests, r.original.requests), r.original.harmedAt)
+	}
+	row.Label, row.Remarks = r.change.label(w.Protocol()), append(row.Remarks, differences...)
+	row.End = max(row.End, row.DiffersAt)
+	row.Script = scenario.Script{Setup: *w.Setup(), Actions: w.Actions(), Duration: row.End}.String()
+	return row, len(differences) > 0 || r.isUnvaried
+}
+
+// judge returns a row with the harm, the price, the end, and remarks on what the checks could not decide.
+func (r *replay) judge() (row result.Row) {
+	var v verdict.Verdict
+	if w := r.world; r.hasSettled && !w.IsManual() {
+		v, row.End = r.checks.Probe(), max(r.script.End(), r.changedAt) // Nobody wants to watch the idle time after that.
+	} else {
+		v, row.End = r.checks.Verdict(), w.Now()
 		row.Remarks = append(row.Remarks, phrase.Format("The replay reached its limit at {1}, before the cluster had settled.", timeText(w.Now())))
 	}
-	row.Script = scenario.Script{Setup: *w.Setup(), Actions: w.Actions(), Duration: row.End}.String()
-
-	differences := r.differences()
-	switch {
-	case len(row.Broken)+len(row.Harm) > 0:
-		row.Verdict = result.Failed
-	case len(row.Remarks) > 0:
-		row.Verdict = result.Unknown
-	case len(differences) > 0:
-		row.Verdict = result.Diverged
-	default:
-		row.Verdict = result.Safe
+	if why := v.UnknownReason(); why != "" {
+		row.Remarks = append(row.Remarks, phrase.Format("Not everything could be checked: {1}.", why))
 	}
-	row.Remarks = append(row.Remarks, differences...)
+	r.harm, r.harmedAt, r.stall = r.describeHarm(&v), r.firstHarm(&v), describeStall(v.Probe)
+	r.onlyStalls = r.stall != "" && len(r.harm) == 0
+	row.Price = describePrice(r.requests, r.original.requests)
+
+	// A stall that the settings allow is the price of safety, unless it is the very thing to prevent.
+	switch {
+	case r.stall == "":
+	case !v.Recovery.IsAllowed || r.original.onlyStalls:
+		r.harm = append(r.harm, r.stall)
+	case r.stall != r.original.stall:
+		row.Price = append(row.Price, r.stall)
+	}
+	row.Harm = r.harm
 	return row
 }
 

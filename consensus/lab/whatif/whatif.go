@@ -5,6 +5,8 @@
 // Actions keep their times and their nodes, and a row says where that makes them a different fault. After the last one,
 // the load stops, delivery becomes automatic, and the cluster gets time to settle. Nothing is restarted or healed.
 //
+// A change that seems to help is then replayed with other timings, until one of them fails.
+//
 // The experiments of package recovery ask a similar question about a stall, but change a copy from the end of the run on.
 //
 // Where to look:
@@ -12,7 +14,9 @@
 //	change.go   which changes are tried, and how one is applied
 //	replay.go   one replay, and when it has settled
 //	action.go   how an action carries over to a run that has diverged
-//	outcome.go  what a row reports
+//	outcome.go  what went wrong
+//	price.go    what works worse than before
+//	timing.go   how a cure is told from luck
 package whatif
 
 import (
@@ -25,9 +29,15 @@ import (
 
 // Table computes its rows in small steps, so that the caller can show each at once, and can stop at any time.
 type Table struct {
-	Rows []result.Row // those that are complete; the first is the unchanged run
+	// Rows has the unchanged run, and then the changes that have been replayed. An Unconfirmed row changes once more.
+	Rows []result.Row
 
-	pending []*replay
+	script  scenario.Script
+	changes []Change         // by row
+	setups  []scenario.Setup // by row
+
+	original, current *replay
+	unconfirmed       []confirmation
 }
 
 // New returns the table for a script, which lasts until its End. It returns an error for the user if the script is
@@ -37,29 +47,83 @@ func New(s scenario.Script, changes []Change) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	t, targets := &Table{}, make([]target, len(s.Actions))
-	for i, c := range slices.Concat([]Change{nil}, changes) {
+	t := &Table{script: s, changes: slices.Concat([]Change{nil}, changes)}
+	for _, c := range t.changes {
 		setup, err := c.apply(s, config.Algorithm.Protocol)
 		if err != nil {
 			return nil, err
 		}
-		world, err := catalog.Start(scenario.Script{Setup: setup})
-		if err != nil {
-			return nil, err
-		}
-		t.pending = append(t.pending, &replay{outcome: newOutcome(world), script: &s, change: c, targets: targets, isOriginal: i == 0})
+		t.setups = append(t.setups, setup)
 	}
 	return t, nil
 }
 
-// Len returns the number of rows of the complete table.
-func (t *Table) Len() int { return len(t.Rows) + len(t.pending) }
-
-// Advance simulates a few thousand events, and adds at most one row. It reports whether the table is complete.
-func (t *Table) Advance() (done bool) {
-	if len(t.pending) > 0 && t.pending[0].advance() {
-		t.Rows = append(t.Rows, t.pending[0].row())
-		t.pending = slices.Delete(t.pending, 0, 1)
+// Progress returns how many replays are over or have become unnecessary, and how many there can be.
+func (t *Table) Progress() (count, total int) {
+	count = len(t.Rows) * result.ReplaysPerRow
+	for _, c := range t.unconfirmed {
+		count -= result.Timings - c.tried
 	}
-	return len(t.pending) == 0
+	return count, len(t.changes) * result.ReplaysPerRow
+}
+
+// Done reports whether all rows are final.
+func (t *Table) Done() bool { return len(t.Rows) == len(t.changes) && len(t.unconfirmed) == 0 }
+
+// Advance simulates a few thousand events, and probes the cluster if a replay ends. It reports whether Rows has changed.
+// Every change gets its row before any is confirmed. It fails if the catalog cannot start a replay.
+func (t *Table) Advance() (hasChanged bool, err error) {
+	switch {
+	case t.Done():
+		return false, nil
+	case t.current != nil:
+	case len(t.Rows) < len(t.changes):
+		t.current, err = t.start(len(t.Rows), timing{})
+	default:
+		t.current, err = t.start(t.unconfirmed[0].row, t.unconfirmed[0].nextTiming())
+	}
+	if err != nil || !t.current.advance() {
+		return false, err
+	}
+	r := t.current
+	t.current = nil
+	if r.timing.number == 0 {
+		t.addRow(r)
+		return true, nil
+	}
+	c := &t.unconfirmed[0]
+	if !c.record(&t.Rows[c.row], r) {
+		return false, nil
+	}
+	t.unconfirmed = t.unconfirmed[1:]
+	return true, nil
+}
+
+// start begins a replay for the row with the given index.
+func (t *Table) start(row int, timing timing) (*replay, error) {
+	setup := t.setups[row]
+	if timing.hasNewSeed {
+		setup.Seed ^= uint64(timing.number)
+	}
+	world, err := catalog.Start(scenario.Script{Setup: setup})
+	if err != nil {
+		return nil, err
+	}
+	r := &replay{outcome: newOutcome(world), script: &t.script, change: t.changes[row], timing: timing, firstFault: firstFault(&t.script)}
+	if row == 0 {
+		t.original, r.targets = r, make([]target, len(t.script.Actions))
+	}
+	r.original = t.original
+	if r.firstFault < 0 {
+		r.varyLatencies()
+	}
+	return r, nil
+}
+
+func (t *Table) addRow(r *replay) {
+	row, _ := r.row()
+	if row.Effect == result.Unconfirmed {
+		t.unconfirmed = append(t.unconfirmed, confirmation{row: len(t.Rows)})
+	}
+	t.Rows = append(t.Rows, row)
 }

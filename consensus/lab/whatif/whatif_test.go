@@ -35,14 +35,18 @@ func changeOf(s scenario.Script, line string) Change {
 	return Change{must(scenario.ParseActionFor("at 0s "+line, &s.Setup, must(catalog.Algorithm(s.Setup.Engine)).Protocol))}
 }
 
-func rowsOf(s scenario.Script, changes ...Change) []result.Row {
+// firstTable returns a table that has all its rows, but has confirmed none.
+func firstTable(s scenario.Script, changes ...Change) *Table {
 	table := must(New(s, changes))
-	for !table.Advance() {
+	for len(table.Rows) <= len(changes) {
+		must(table.Advance())
 	}
-	return table.Rows
+	return table
 }
 
-func cells(r result.Row) string { return phrase.English(fmt.Sprint(r.Broken, r.Harm, r.Price)) }
+func rowsOf(s scenario.Script, changes ...Change) []result.Row { return firstTable(s, changes...).Rows }
+
+func cells(r result.Row) string { return phrase.English(fmt.Sprint(r.Harm, r.Price)) }
 
 func play(s scenario.Script, until consensus.Time) *sim.World {
 	w := must(catalog.Start(s))
@@ -50,21 +54,25 @@ func play(s scenario.Script, until consensus.Time) *sim.World {
 	return w
 }
 
-// checkHonest plays a row's script from its text. It must show the row at its end, and still do so a minute later.
+// checkHonest plays a row's script from its text. It must show the row's harm at its end, and still do so a minute later.
 func checkHonest(t *testing.T, row result.Row) {
 	t.Helper()
 	s := parse(row.Script)
+	harm := slices.DeleteFunc(slices.Clone(row.Harm), func(line string) bool { // Only a probe shows these.
+		return strings.Contains(line, "stall") || strings.Contains(line, "offline") || strings.Contains(line, "in a copy")
+	})
 	o := newOutcome(must(catalog.Start(s)))
 	for _, until := range []consensus.Time{s.End(), row.End + 60*consensus.Second} {
 		for done := false; !done; {
 			done = o.world.RunUntil(until, eventsPerAdvance) || o.world.LimitReached()
-			first, events := o.world.Drain()
+			_, events := o.world.Drain()
 			for i := range events {
-				o.observe(&events[i], uint32(first+i))
+				o.observe(&events[i])
 			}
 		}
-		if got := cells(o.report()); got != cells(row) {
-			t.Errorf("%s says %s, but at %s its script shows %s", row.Label, cells(row), until, got)
+		v := o.checks.Verdict()
+		if got := o.describeHarm(&v); !slices.Equal(got, harm) {
+			t.Errorf("%s says %s, but at %s its script shows %s", row.Label, harm, until, got)
 		}
 	}
 }
@@ -74,24 +82,25 @@ func TestScenariosThatGoWrong(t *testing.T) {
 	for _, entry := range library.All() {
 		t.Run(entry.Name, func(t *testing.T) {
 			s := parse(entry.Name)
-			if original := rowsOf(s)[0]; original.Verdict == result.Safe {
+			if original := rowsOf(s)[0]; original.Effect == result.Harmless {
 				return
 			}
 			failed++
-			rows := rowsOf(s, must(Changes(s))...)
+			table := firstTable(s, must(Changes(s))...)
+			rows := table.Rows
 			if play(parse(rows[0].Script), s.End()-1).Digest() != play(s, s.End()-1).Digest() {
 				t.Error("the first row is not the original run")
 			}
 			for _, row := range rows {
 				checkHonest(t, row)
-				if row.Verdict == result.Unknown {
+				if row.Effect == result.Unknown {
 					t.Errorf("%s is inconclusive: %s", row.Label, row.Remarks)
 				}
 			}
-			isBeyondSettings := slices.ContainsFunc(s.Actions, func(a scenario.Action) bool {
+			isBeyondSettings := table.original.onlyStalls && len(s.Setup.RulesOff) == 0 || slices.ContainsFunc(s.Actions, func(a scenario.Action) bool {
 				return a.Kind == scenario.Byzantine || a.Kind == scenario.Lie || a.Kind == scenario.Wipe
 			})
-			if !isBeyondSettings && !slices.ContainsFunc(rows, func(r result.Row) bool { return r.Verdict != result.Failed }) {
+			if !isBeyondSettings && !slices.ContainsFunc(rows, func(r result.Row) bool { return r.Effect.Helps() }) {
 				t.Error("no change helps")
 			}
 		})
@@ -117,14 +126,17 @@ func TestRowsAreHonestUnderRandomFaults(t *testing.T) {
 func TestChanges(t *testing.T) {
 	for script, want := range map[string]string{
 		"engine raft": "",
-		"at 1s off raft.vote-once\nat 1s option local-reads on": "Rule on: One vote per term; local-reads: off",
+		"engine zab\nat 0s request c1: set x 1\nat 1s option local-reads off\nat 2s crash n1":          "",
+		"engine zab\nat 0s request c1: set x 1\nat 1s request c1: get x\nat 2s option local-reads off": "Local reads: off",
+		"at 1s off raft.vote-once\nat 1s option local-reads on":                                        "Rule on: One vote per term; Local reads (unsafe): off",
 		"engine kafka\noption unclean.leader.election.enable on\nat 1s crash n2\nat 1s option acks 1": "acks: 1; acks: all; " +
 			"min.insync.replicas: 1; min.insync.replicas: 3; unclean.leader.election.enable: off; log.flush.interval.ms: 1ms",
 		"engine zab\nat 1s option local-reads off":           "",
-		"engine zab\npace 5/s\nat 1s option local-reads off": "local-reads: off",
-		"engine redis": "wait: 1; wait: 2; min-replicas-to-write: 1; min-replicas-to-write: 2; " +
+		"engine zab\npace 5/s\nat 1s option local-reads off": "Local reads: off",
+		"engine redis": "WAIT: 1; WAIT: 2; min-replicas-to-write: 1; min-replicas-to-write: 2; " +
 			"appendonly: on; appendonly: on, appendfsync: always",
-		"engine primary-backup\nnodes 50": "copies: 2; copies: 26; copies: 50; votes: 2; votes: 26; votes: 50; count: on",
+		"engine primary-backup\nnodes 50": "Copies before responding: 2; Copies before responding: 26; Copies before responding: 50; " +
+			"Votes needed to take over: 2; Votes needed to take over: 26; Votes needed to take over: 50; Number the views: on",
 	} {
 		s := parse(script)
 		var labels []string
@@ -146,31 +158,31 @@ func TestRows(t *testing.T) {
 	)
 	for name, c := range map[string]struct {
 		script, change string
-		verdict        result.Verdict
+		effect         result.Effect
 		want           string
 	}{
-		"a failover after the end":   {split, "option min-replicas-to-write 1", result.Failed, "[confirmed writes missing: 1 of 1] []"},
-		"a cure and its price":       {split, "option wait 1", result.Safe, "[] [] [writes unconfirmed: 1 of 1]"},
-		"a loss":                     {"kafka-minimum-one", "option acks 1", result.Failed, "confirmed writes lost: 1 of"},
-		"a price that retries hide":  {"kafka-minimum-one", "option min.insync.replicas 2", result.Safe, "[refused, then retried: 1 longest wait: 2."},
-		"a later change is replaced": {stale, "option read-level all", result.Safe, "[] [] [reads not served: 1 of 1]"},
-		"another one is kept":        {stale, "option write-level one", result.Failed, "[Linearizability] [stale responses: 1] []"},
-		"the load stops":             {"pace 50/s\n" + raft + "at 1s crash n2", "option pre-vote on", result.Safe, "[] [] []"},
-		"manual delivery ends":       {raft + "at 50ms manual\nat 60ms request c1 via n1: set x 1", "off raft.vote-once", result.Safe, "[] [] []"},
-		"a long pause ends":          {raft + "at 1s pause c1 30s\nat 1s request c1: set x 1\nat 1s partition n1 | n2", "disk 1ms", result.Safe, "1 of 1"},
-		"a crash misses the leader":  {raft + "at 30ms crash n1", "option pre-vote on", result.Diverged, "“crash n1” hit the leader"},
-		"so does a partition":        {raft + "at 30ms partition n2 n3", "option pre-vote on", result.Diverged, "N1 does not lead"},
-		"it never hit the leader":    {raft + "at 30ms crash n2", "option pre-vote on", result.Safe, ""},
-		"it was never possible":      {raft + "at 30ms restart n2\nat 30ms drop 999", "option pre-vote on", result.Safe, ""},
-		"it is no longer possible":   {raft + "at 30ms timeout n1 2", "latency 40ms", result.Diverged, "“timeout n1 2” is not possible"},
-		"the message is gone":        {raft + "at 5ms drop 1\nat 5ms drop 2", "latency 1ms", result.Diverged, "N1 to N2 is not in flight. In all, 2"},
-		"the message never comes":    {raft + "at 5ms drop next RequestVote n1 > n2", "latency 1ms", result.Diverged, "no such message"},
+		"a failover after the end":   {split, "option min-replicas-to-write 1", result.NoDifference, "[Confirmed writes missing: 1 of 1] []"},
+		"a cure and its price":       {split, "option wait 1", result.Unconfirmed, "[] [Writes not confirmed: 1 of 1]"},
+		"a loss":                     {"kafka-minimum-one", "option acks 1", result.NoDifference, "Confirmed writes lost: 1 of"},
+		"a price that retries hide":  {"kafka-minimum-one", "option min.insync.replicas 2", result.Unconfirmed, "[A write waits 2."},
+		"a later change is replaced": {stale, "option read-level all", result.Unconfirmed, "[] [Reads not served: 1 of 1 New requests stall]"},
+		"another one is kept":        {stale, "option write-level one", result.NoDifference, "[Stale responses: 1] []"},
+		"the load stops":             {"pace 50/s\n" + raft + "at 1s crash n2", "option pre-vote on", result.Harmless, "[] [][]"},
+		"manual delivery ends":       {raft + "at 50ms manual\nat 60ms request c1 via n1: set x 1", "off raft.vote-once", result.Harmless, "[] [][]"},
+		"a long pause ends":          {raft + "at 1s pause c1 30s\nat 1s request c1: set x 1\nat 1s partition n1 | n2", "disk 1ms", result.NoDifference, "] [][]"},
+		"a crash misses the leader":  {raft + "at 30ms crash n1", "option pre-vote on", result.Harmless, "“crash n1” hit the leader"},
+		"so does a partition":        {raft + "at 30ms partition n2 n3", "option pre-vote on", result.Harmless, "N1 does not lead"},
+		"it never hit the leader":    {raft + "at 30ms crash n2", "option pre-vote on", result.Harmless, "[] [][]"},
+		"it was never possible":      {raft + "at 30ms restart n2\nat 30ms drop 999", "option pre-vote on", result.Harmless, "[] [][]"},
+		"it is no longer possible":   {raft + "at 30ms timeout n1 2", "latency 40ms", result.Harmless, "“timeout n1 2” is not possible"},
+		"the message is gone":        {raft + "at 5ms drop 1\nat 5ms drop 2", "latency 1ms", result.Harmless, "N1 to N2 is not in flight. In all, 2"},
+		"the message never comes":    {raft + "at 5ms drop next RequestVote n1 > n2", "latency 1ms", result.Harmless, "no such message"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := parse(c.script)
 			row := rowsOf(s, changeOf(s, c.change))[1]
-			if got := cells(row) + phrase.English(fmt.Sprint(row.Remarks)); row.Verdict != c.verdict || !strings.Contains(got, c.want) {
-				t.Errorf("got verdict %d and %s, want %d and %s", row.Verdict, got, c.verdict, c.want)
+			if got := cells(row) + phrase.English(fmt.Sprint(row.Remarks)); row.Effect != c.effect || !strings.Contains(got, c.want) {
+				t.Errorf("got effect %d and %s, want %d and %s", row.Effect, got, c.effect, c.want)
 			}
 			checkHonest(t, row)
 		})
@@ -198,7 +210,7 @@ func TestAReplayThatIsCutShortClaimsNothing(t *testing.T) {
 	eventBudget = 10_000
 	s := parse("off raft.vote-once\nfor 3000s\nat 0s timeout n1")
 	rows := rowsOf(s, must(Changes(s))...)
-	if r := rows[1]; r.Verdict != result.Unknown || play(parse(r.Script), r.End).EventCount() > 2*eventBudget {
+	if r := rows[1]; r.Effect != result.Unknown || play(parse(r.Script), r.End).EventCount() > 2*eventBudget {
 		t.Errorf("got %+v", r)
 	}
 	if got := result.Conclusion(rows); !strings.Contains(got, "inconclusive") {

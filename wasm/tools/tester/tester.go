@@ -166,9 +166,13 @@ func beginWhatIf(request frame.Job) (jobStep, error) {
 	}
 	table, err := whatif.New(script, changes)
 	return func(suite.Examine) (frame.Progress, error) {
-		sent := len(table.Rows)
-		done := table.Advance()
-		return frame.Progress{Count: uint64(len(table.Rows)), Total: uint64(table.Len()), Done: done, NewRows: table.Rows[sent:]}, nil
+		hasChanged, err := table.Advance()
+		count, total := table.Progress()
+		progress := frame.Progress{Count: uint64(count), Total: uint64(total), Done: table.Done()}
+		if hasChanged {
+			progress.NewRows = table.Rows
+		}
+		return progress, err
 	}, err
 }
 

@@ -36,7 +36,9 @@ func (j *Job) record(worker int, request frame.Job, answer frame.Progress) {
 		j.Count, j.Total, j.Done = uint64(count), uint64(total), j.Report.Done()
 		return
 	}
-	j.Rows = append(j.Rows, answer.NewRows...)
+	if len(answer.NewRows) > 0 {
+		j.Rows = answer.NewRows
+	}
 	merged, previous := answer, j.shares[worker]
 	merged.Count += j.Count - previous.Count
 	merged.WorkingRuns += j.WorkingRuns - previous.WorkingRuns

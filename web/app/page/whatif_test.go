@@ -1,11 +1,11 @@
 package page_test
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/sim/trace"
 	"parley/web/app/components"
 	"parley/web/app/components/dialogs"
 	"parley/web/app/jobs"
@@ -61,9 +61,8 @@ func TestACureIsTwoClicksAway(t *testing.T) {
 			before := p.Version()
 			p.Wait(2 * player.NoticeLifetimeLong) // a slow reader
 			rows := askWhatIf(p).Rows
-			pagetest.Expect(t, "the first two rows", rows[0].Verdict+" "+rows[1].Verdict, "original safe")
-			isBad := func(c dialogs.ReplayCell) bool { return c.Tone == "bad" }
-			pagetest.Expect(t, "the original run is marked", slices.ContainsFunc(rows[0].Cells, isBad), true)
+			pagetest.Expect(t, "the first two rows", rows[0].Effect+" "+rows[1].Effect, "original prevents")
+			pagetest.Expect(t, "the original run is marked", rows[0].IsHarmed, true)
 
 			p.Acted(rows[1].Play)
 			pagetest.Expect(t, "it plays, without the dialog", p.Player.IsPlaying() && !p.WhatIf.Open, true)
@@ -79,6 +78,29 @@ func TestACureIsTwoClicksAway(t *testing.T) {
 			pagetest.Expect(t, "the rows that are there at once", len(p.Screen().Replays.Rows), len(rows))
 		})
 	}
+}
+
+func TestARowRestsWhereTheAnswerDiffers(t *testing.T) {
+	p := atEndOf(t, "kafka-minimum-one")
+	p.Acted(askWhatIf(p).Rows[1].Play)
+	start := p.Player.T()
+	p.Until("the replay rests", func() bool { return !p.Player.IsPlaying() })
+	run, now := &p.Side().Run, p.Player.T()
+	isAnswered := false
+	for i := run.CountEventsUntil(now - 1); i < run.CountEventsUntil(now); i++ {
+		isAnswered = isAnswered || run.Event(i).Kind == trace.Response
+	}
+	if !isAnswered || now < 2*consensus.Second || now-start > 100*ms {
+		t.Errorf("it plays from %v to %v, want the moments before the delayed response", start, now)
+	}
+}
+
+func TestChangesThatMakeNoDifferenceAreFolded(t *testing.T) {
+	p := atEndOf(t, "quorum-stale-read")
+	table := askWhatIf(p)
+	pagetest.Expect(t, "the line", table.FoldLabel, "2 changes make no difference")
+	p.WhatIf.ToggleFold()
+	pagetest.Expect(t, "the unfolded rows", len(p.Screen().Replays.Rows), len(table.Rows)+2)
 }
 
 func TestAMissingWriteIsAnIncident(t *testing.T) {
@@ -110,7 +132,7 @@ func TestReplaysCanBeStopped(t *testing.T) {
 		p.Acted(c.stop)
 		pagetest.Expect(t, "done after "+c.name, job.Done, false)
 		p.Acted(c.resume)
-		pagetest.Expect(t, "the rows after "+c.name, len(p.Screen().Replays.Rows), max(2, int(p.WhatIf.Job.Total)))
+		pagetest.Expect(t, "a complete table after "+c.name, p.WhatIf.Job.Done && len(p.Screen().Replays.Rows) > 1, true)
 	}
 }
 
@@ -138,7 +160,7 @@ func TestChangingASettingOffersAReplay(t *testing.T) {
 		pagetest.Expect(t, "the notice of the earlier loss", whatIfNotice(p).Text, "")
 		p.PressNotice("Replay my faults with it")
 		rows := p.Screen().Replays.Rows
-		if len(rows) != 2 || rows[0].Cells[1].Tone != "bad" || rows[1].Verdict != "safe" || !strings.HasSuffix(rows[1].Label, ": 2") {
+		if len(rows) != 2 || !rows[0].IsHarmed || rows[1].Effect != "prevents" || !strings.HasSuffix(rows[1].Label, ": 2") {
 			t.Fatalf("after a change at %v, the rows are %+v", at, rows)
 		}
 		p.Acted(func() { p.Actions.CrashOrRestart(3) })

@@ -338,11 +338,11 @@ func (p *Player) DropMarkersAfter(after consensus.Time) {
 type Stops struct {
 	LinkEnd   consensus.Time // the end time in the link that the run was opened from
 	FigureEnd consensus.Time // the end of a figure
-	Violation consensus.Time // the broken guarantee that is being replayed
+	Replay    consensus.Time // what a replay is meant to show
 	AtMarkers bool           // playing also stops at each marker
 }
 
 // All returns the moments as a list.
 func (s Stops) All() [3]consensus.Time {
-	return [...]consensus.Time{s.LinkEnd, s.FigureEnd, s.Violation}
+	return [...]consensus.Time{s.LinkEnd, s.FigureEnd, s.Replay}
 }

@@ -66,7 +66,7 @@ func TestPlayingStopsAtTheFirstStopOnItsWay(t *testing.T) {
 		{10, 19, 19, Stops{AtMarkers: true}, false},
 		{10, 99, 15, Stops{LinkEnd: 15, FigureEnd: 16}, true},
 		{10, 99, 14, Stops{LinkEnd: 15, FigureEnd: 14}, true},
-		{10, 99, 13, Stops{Violation: 13}, true},
+		{10, 99, 13, Stops{Replay: 13}, true},
 		{30, 99, 99, Stops{LinkEnd: 30, FigureEnd: 100}, false},
 	} {
 		p := playerAt(c.from)

@@ -10,10 +10,11 @@ import (
 
 // WhatIf is the dialog that replays the faults of a run with other settings. The replays run only while it is open.
 type WhatIf struct {
-	Open    bool
-	Side    int       // whose run is replayed
-	Job     *jobs.Job // nil while a room's recording is on its way, or if there is a Problem
-	Problem string    // why the run cannot be replayed
+	Open       bool
+	Side       int       // whose run is replayed
+	Job        *jobs.Job // nil while a room's recording is on its way, or if there is a Problem
+	Problem    string    // why the run cannot be replayed
+	IsUnfolded bool      // the changes that make no difference are shown
 
 	ws   *workspace.Workspace
 	pool *jobs.Pool
@@ -86,10 +87,13 @@ func (d *WhatIf) StopOrContinue() {
 	}
 }
 
+// ToggleFold shows or hides the changes that make no difference.
+func (d *WhatIf) ToggleFold() { d.IsUnfolded = !d.IsUnfolded }
+
 // Close closes the dialog, and stops the replays.
 func (d *WhatIf) Close() {
 	if d.IsRunning() {
 		d.pool.Stop()
 	}
-	d.Open, d.Job, d.Problem = false, nil, ""
+	d.Open, d.Job, d.Problem, d.IsUnfolded = false, nil, "", false
 }

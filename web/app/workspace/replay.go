@@ -25,8 +25,9 @@ type Replay struct {
 
 // replayState is the state of a replay.
 type replayState struct {
-	side             int    // the side that was changed
-	changeKey        string // what was changed, as a part of the keys of texts: "on" for rules, or "file"
+	side             int            // the side that was changed
+	changeKey        string         // what was changed, as a part of the keys of texts: "on" for rules, or "file"
+	restAt           consensus.Time // where playing stops; 0: where a guarantee breaks
 	outcomeAnnounced bool
 	violationReached bool
 }
@@ -140,18 +141,24 @@ func hasFaults(script string) bool {
 	return timeouts > 1 || asked.Len() > 1
 }
 
-// PlayRow replaces the run of a side with a replay, and plays it from its first action. In the playground, it stops where
-// a guarantee breaks. Undo returns. It requires [Traits.CanEdit].
+// leadIn is how long before its difference a row begins to play: about a round trip with the default latency.
+const leadIn = 40 * consensus.Millisecond
+
+// PlayRow replaces the run of a side with a replay, and plays it from shortly before its difference, or else from its first
+// action. In the playground, it stops at that difference, or else where a guarantee breaks. Undo returns.
+// It requires [Traits.CanEdit].
 func (r *Replay) PlayRow(side int, row result.Row) {
 	w, scripts := r.ws, r.ws.Scripts()
 	scripts[side] = row.Script
 	goal := player.Goal{Frontier: row.End, Playing: true}
-	if actions := scenario.ActionsOf(row.Script); len(actions) > 0 {
+	if row.DiffersAt > 0 {
+		goal.Cursor = max(0, row.DiffersAt-leadIn)
+	} else if actions := scenario.ActionsOf(row.Script); len(actions) > 0 {
 		goal.Cursor = max(0, actions[0].At-consensus.Millisecond)
 	}
 	r.open(scripts, goal, func() {
 		if w.Traits().CanSimulate {
-			r.current = &replayState{side: side, outcomeAnnounced: true}
+			r.current = &replayState{side: side, restAt: row.DiffersAt, outcomeAnnounced: true}
 		}
 		w.IsSheetUp = false // it would cover the run
 		w.History.OfferUndo(texts.Get("whatif.playing", "change", texts.Sentence(row.Label)))
@@ -193,17 +200,18 @@ func (r *Replay) StartWithFile(scripts []string, side int, digest uint64, latest
 	r.current = &replayState{side: side, changeKey: "file"}
 }
 
-// trackOutcome announces the outcome of a replay, and stops it where a guarantee breaks.
+// trackOutcome announces the outcome of a replay, and stops it at its difference or where a guarantee breaks.
 func (r *Replay) trackOutcome() {
 	runPlayer, state := r.ws.Player, r.current
-	runPlayer.Stops.Violation = 0
+	runPlayer.Stops.Replay = 0
 	if state == nil || runPlayer.Phase() != player.Running {
 		return
 	}
 	s := runPlayer.Sides[state.side]
 	violation, hasViolation := narrate.FirstViolation(&s.Run)
+	runPlayer.Stops.Replay = state.restAt
 	if hasViolation {
-		runPlayer.Stops.Violation = violation.T
+		runPlayer.Stops.Replay = cmp.Or(state.restAt, violation.T)
 	}
 	isAtViolation := hasViolation && runPlayer.T() >= violation.T
 	switch {

@@ -187,7 +187,7 @@ func TestTheAnnouncementOfAReplayLeadsToTheViolation(t *testing.T) {
 	p = replay()
 	p.Acted(p.Actions.Heal)
 	p.Tick(0)
-	pagetest.Expect(t, "the stop of a replay that was changed", p.Player.Stops.Violation, 0)
+	pagetest.Expect(t, "the stop of a replay that was changed", p.Player.Stops.Replay, 0)
 }
 
 func TestWhenAReplayIsOffered(t *testing.T) {

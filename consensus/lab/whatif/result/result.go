@@ -3,76 +3,132 @@
 package result
 
 import (
+	"cmp"
 	"slices"
 
 	"parley/consensus"
 	"parley/internal/phrase"
 )
 
-// Verdict sums up a row.
-type Verdict uint8
+// Timings is the number of other timings with which an apparent cure is replayed.
+const Timings = 20
 
-// The verdicts.
+// ReplaysPerRow is what each row contributes to the total of a table's progress.
+const ReplaysPerRow = 1 + Timings
+
+// Effect is what a change did about the failure of the original run.
+type Effect uint8
+
+// The effects, from the best to the worst. The original run is Harmless, Unknown or Fails.
 const (
-	Unknown  Verdict = iota // nothing was seen to go wrong, but the replay or a check is incomplete
-	Failed                  // an invariant broke, or something went wrong for clients
-	Diverged                // nothing went wrong, but the faults did not strike as in the original run
-	Safe                    // nothing went wrong under the same faults
+	Harmless     Effect = iota + 1 // nothing went wrong, but there was no failure to prevent
+	Prevents                       // nothing went wrong, with other timings either
+	Unconfirmed                    // nothing went wrong, and other timings are still to be tried
+	Helped                         // nothing went wrong, but the same faults could not be repeated often enough
+	Lucky                          // something went wrong with another timing
+	Unknown                        // nothing was seen to go wrong, but the replay or a check is incomplete
+	Fails                          // something went wrong
+	NoDifference                   // the same went wrong as in the original run
 )
 
-// Row is the outcome of one replay.
-type Row struct {
-	Label   string // the change, such as "acks: all", or "Your run"
-	Verdict Verdict
+// Helps reports whether the failure was absent from every replay that counts.
+func (e Effect) Helps() bool { return e == Prevents || e == Unconfirmed || e == Helped }
 
-	Broken  []string // the names of the invariants that broke
-	Harm    []string // what went wrong for clients: "confirmed writes lost: 2 of 3"
-	Price   []string // what was refused or left unanswered: "writes refused: 2 of 3"
+// Row is the outcome of one change. If it is Lucky, all but the Price describes the timing that failed.
+type Row struct {
+	Label  string // the change, such as "acks: all", or "Your run"
+	Effect Effect
+
+	Harm    []string // what went wrong: "Confirmed writes lost: 2 of 3"
+	Warning string   // if the change helps: a clause on why the settings are still unsafe, or ""
+	Price   []string // what works worse than in the original run: "Writes refused: 2 of 3"
 	Remarks []string // sentences on how the replay differs from the original run, or what is unknown
 
 	// Script plays the replay. The row describes it at End, which includes the time to settle.
 	Script string
 	End    consensus.Time
+	// DiffersAt is when the replay shows the difference, usually in a client's answer. It is 0 if no moment does.
+	DiffersAt consensus.Time
 }
 
 // Title returns the question that a table answers.
 func Title() string { return phrase.Format("What would have prevented this?") }
 
 // Headings returns the headings of Cells.
-func Headings() [3]string {
-	return [...]string{phrase.Format("Broken invariants"), phrase.Format("Harm to clients"), phrase.Format("Refused or unanswered")}
+func Headings() [2]string { return [...]string{phrase.Format("Result"), phrase.Format("Price")} }
+
+// Cells returns the lines of the result and of the price.
+func (r *Row) Cells() [2][]string {
+	price := r.Price
+	if len(price) == 0 && (r.Effect.Helps() || r.Effect == Lucky) {
+		price = []string{phrase.Format("Nothing in this run")}
+	}
+	if r.Effect == Fails || r.Effect == NoDifference {
+		return [...][]string{r.Harm, price}
+	}
+	return [...][]string{{r.summary()}, price}
 }
 
-// Cells returns the lines of Broken, Harm and Price, with a placeholder for an empty list.
-func (r *Row) Cells() [3][]string {
-	cells := [...][]string{r.Broken, r.Harm, r.Price}
-	for i := range cells {
-		switch {
-		case len(cells[i]) > 0:
-		case r.Verdict == Unknown:
-			cells[i] = []string{phrase.Format("none seen")}
-		default:
-			cells[i] = []string{phrase.Format("none")}
-		}
+func (r *Row) summary() string {
+	if r.Warning != "" {
+		return phrase.Format("Helps here, but {1}", r.Warning)
 	}
-	return cells
+	switch r.Effect {
+	case Harmless:
+		return phrase.Format("Nothing goes wrong")
+	case Prevents:
+		return phrase.Format("Prevents it")
+	case Unconfirmed:
+		return phrase.Format("Helps, not yet confirmed")
+	case Helped:
+		return phrase.Format("Helped in this run")
+	case Lucky:
+		return phrase.Format("Only by luck")
+	}
+	return phrase.Format("Inconclusive")
+}
+
+// rank is lower for a better row. One with a warning comes after all others that help.
+func (r *Row) rank() int {
+	if r.Warning != "" {
+		return 2*int(Helped) + 1
+	}
+	return 2 * int(r.Effect)
+}
+
+// Arrange returns the original run, which must be the first row, followed by the changes from the best to the worst.
+// Those that make no difference are returned separately, unless there is only one change.
+func Arrange(rows []Row) (shown, folded []Row) {
+	rows = slices.Clone(rows)
+	slices.SortStableFunc(rows[1:], func(a, b Row) int { return cmp.Compare(a.rank(), b.rank()) })
+	i := slices.IndexFunc(rows, func(r Row) bool { return r.Effect == NoDifference })
+	if i < 0 || len(rows) == 2 {
+		return rows, nil
+	}
+	return rows[:i:i], rows[i:]
+}
+
+// FoldedLine returns the line that stands for a number of folded rows.
+func FoldedLine(count int) string {
+	if count == 1 {
+		return phrase.Format("1 change makes no difference")
+	}
+	return phrase.Format("{1} changes make no difference", count)
 }
 
 // Conclusion returns the text below a complete table, whose first row is the original run.
 func Conclusion(rows []Row) string {
-	anyChange := func(v Verdict) bool {
-		return slices.ContainsFunc(rows[1:], func(r Row) bool { return r.Verdict == v })
-	}
+	has := func(e Effect) bool { return slices.ContainsFunc(rows, func(r Row) bool { return r.Effect == e }) }
 	switch {
 	case len(rows) <= 1:
 		return phrase.Format("There is no setting to try for this run.")
-	case rows[0].Verdict == Safe:
+	case rows[0].Effect == Harmless:
 		return phrase.Format("Nothing went wrong in your run. Other faults may give other results.")
-	case anyChange(Safe):
-		return phrase.Format("This holds for these faults only.")
-	case anyChange(Diverged):
-		return phrase.Format("Where a change helped, your actions also played out differently. This holds for these replays only.")
-	case anyChange(Unknown):
+	case has(Prevents):
+		return phrase.Format("For these faults only, with up to {1} other timings each.", Timings)
+	case has(Helped):
+		return phrase.Format("Your faults could not be repeated with enough other timings. This holds for these replays only.")
+	case has(Unknown):
 		return phrase.Format("No single change is known to help, but some replays were inconclusive.")
 	}
 	return phrase.Format("None of these changes would have prevented all of it on its own.")

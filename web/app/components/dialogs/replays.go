@@ -16,6 +16,8 @@ type Replays struct {
 	Title, Introduction string
 	Headings            []string
 	Rows                []ReplayRow // the original run, and then the best changes first
+	FoldLabel           string      // of the button that shows or hides the changes that make no difference; "" hides it
+	AwaitsRows          bool        // some changes have no row yet
 	CanPlay             bool
 
 	Status    string // the progress, the conclusion, or why there is none
@@ -26,7 +28,8 @@ type Replays struct {
 // ReplayRow is the outcome of one replay.
 type ReplayRow struct {
 	Label, Remarks string
-	Verdict        string // "original", or one of replayVerdicts
+	Effect         string // "original", "warned", or one of effectNames
+	IsHarmed       bool   // the result says what went wrong
 	Cells          []ReplayCell
 	Play           func()
 }
@@ -35,10 +38,12 @@ type ReplayRow struct {
 type ReplayCell struct {
 	Heading string
 	Lines   []string
-	Tone    string // "bad", "price", "good" or "none"
 }
 
-var replayVerdicts = [...]string{result.Unknown: "unknown", result.Failed: "failed", result.Diverged: "diverged", result.Safe: "safe"}
+var effectNames = [...]string{
+	result.Harmless: "harmless", result.Prevents: "prevents", result.Unconfirmed: "unconfirmed", result.Helped: "helped",
+	result.Lucky: "lucky", result.Unknown: "unknown", result.Fails: "fails", result.NoDifference: "same",
+}
 
 // NewReplays returns the dialog with the rows that are known so far.
 func NewReplays(p *page.Page) Replays {
@@ -65,6 +70,10 @@ func NewReplays(p *page.Page) Replays {
 	switch {
 	case d.IsRunning():
 		c.StopLabel = texts.Get("test.stop")
+		c.AwaitsRows = len(j.Rows) == 0 || uint64(len(j.Rows))*result.ReplaysPerRow < j.Total
+		if !c.AwaitsRows {
+			c.Status = texts.Get("whatif.confirming")
+		}
 	case !j.Done:
 		c.Status, c.StopLabel = cmp.Or(j.Problem, texts.Get("whatif.stopped")), texts.Get("test.continue")
 	case j.Change != "":
@@ -82,34 +91,35 @@ func (c *Replays) fillTable(p *page.Page, rows []result.Row) {
 	for _, heading := range result.Headings() {
 		c.Headings = append(c.Headings, texts.Sentence(heading))
 	}
-	c.addRow(p, rows[0], "original")
-	for _, verdict := range [...]result.Verdict{result.Safe, result.Diverged, result.Unknown, result.Failed} {
-		for _, row := range rows[1:] {
-			if row.Verdict == verdict {
-				c.addRow(p, row, replayVerdicts[verdict])
-			}
-		}
+	shown, folded := result.Arrange(rows)
+	if len(folded) > 0 {
+		c.FoldLabel = texts.Sentence(result.FoldedLine(len(folded)))
 	}
+	if c.Dialog.IsUnfolded {
+		shown = append(shown, folded...)
+	}
+	for _, row := range shown {
+		c.addRow(p, row)
+	}
+	c.Rows[0].Effect = "original"
 }
 
-func (c *Replays) addRow(p *page.Page, row result.Row, verdict string) {
-	shown := ReplayRow{Label: texts.Sentence(row.Label), Verdict: verdict, Play: func() { p.PlayRow(row) }}
+func (c *Replays) addRow(p *page.Page, row result.Row) {
+	shown := ReplayRow{
+		Label: texts.Sentence(row.Label), Effect: effectNames[row.Effect], Play: func() { p.PlayRow(row) },
+		IsHarmed: row.Effect == result.Fails || row.Effect == result.NoDifference,
+	}
+	if row.Warning != "" {
+		shown.Effect = "warned"
+	}
 	for _, remark := range row.Remarks {
 		shown.Remarks = texts.Join(shown.Remarks, texts.Sentence(remark))
 	}
-	tones := [...]string{"none", "none", "none"}
-	for i, damage := range [...][]string{row.Broken, row.Harm} {
-		if len(damage) > 0 {
-			tones[i] = "bad"
-		} else if row.Verdict == result.Safe {
-			tones[i] = "good"
-		}
-	}
-	if len(row.Price) > 0 {
-		tones[2] = "price"
-	}
 	for i, lines := range row.Cells() {
-		cell := ReplayCell{Heading: c.Headings[i], Tone: tones[i]}
+		if len(lines) == 0 {
+			continue
+		}
+		cell := ReplayCell{Heading: c.Headings[i]}
 		for _, line := range lines {
 			cell.Lines = append(cell.Lines, texts.Sentence(line))
 		}

@@ -87,7 +87,7 @@ func (c *Replays) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "ul", Attr: []vugu.VGAttribute(nil)}
 				vgparent.AppendChild(vgn)
-				vgn.AddAttrInterface("aria-busy", ariaBool(c.Dialog.IsRunning()))
+				vgn.AddAttrInterface("aria-busy", ariaBool(c.AwaitsRows))
 				{
 					vgparent := vgn
 					_ = vgparent
@@ -108,7 +108,8 @@ func (c *Replays) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 							vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "icon i-play"}}}
 							vgparent.AppendChild(vgn)
 							vgn.AddAttrInterface("aria-disabled", ariaBool(!c.CanPlay))
-							vgn.AddAttrInterface("data-replay", r.Verdict)
+							vgn.AddAttrInterface("data-harmed", r.IsHarmed)
+							vgn.AddAttrInterface("data-replay", r.Effect)
 							vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 								EventType: "click",
 								Func:      func(event vugu.DOMEvent) { r.Play() },
@@ -129,9 +130,8 @@ func (c *Replays) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 									_ = vgiterkey
 									cell := cell
 									_ = cell
-									vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute(nil)}
+									vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "span", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "cell"}}}
 									vgparent.AppendChild(vgn)
-									vgn.AddAttrInterface("data-tone", cell.Tone)
 									{
 										vgparent := vgn
 										_ = vgparent
@@ -181,6 +181,19 @@ func (c *Replays) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					_ = vgparent
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
+					if c.FoldLabel != "" {
+						vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain unfold"}}}
+						vgparent.AppendChild(vgn)
+						vgn.AddAttrInterface("aria-expanded", ariaBool(c.Dialog.IsUnfolded))
+						vgn.SetInnerHTML(c.FoldLabel)
+						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
+							EventType: "click",
+							Func:      func(event vugu.DOMEvent) { c.Dialog.ToggleFold() },
+							// TODO: implement capture, etc. mostly need to decide syntax
+						})
+					}
+					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
+					vgparent.AppendChild(vgn)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "p", Attr: []vugu.VGAttribute{{Namespace: "", Key: "role", Val: "status"}}}
 					vgparent.AppendChild(vgn)
 					vgn.SetInnerHTML(c.Status)
@@ -191,7 +204,7 @@ func (c *Replays) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgparent.AppendChild(vgn)
 						vgn.AddAttrInterface("aria-label", c.Status)
 						vgn.AddAttrInterface("max", int(c.Dialog.Job.Total))
-						vgn.AddAttrInterface("value", len(c.Rows))
+						vgn.AddAttrInterface("value", int(c.Dialog.Job.Count))
 					}
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
 					vgparent.AppendChild(vgn)
