@@ -1,0 +1,173 @@
+package main
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/consensus/catalog/catalogtest"
+	"parley/consensus/lab/fuzz"
+	"parley/consensus/lab/verdict"
+	"parley/consensus/lab/whatif"
+	replayed "parley/consensus/lab/whatif/result"
+	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace/journal"
+	"parley/internal/phrase"
+	"parley/internal/tier"
+	"parley/web/render/model/view"
+	"parley/web/render/text/narrate"
+)
+
+func TestVerdictAfterWipingEveryDisk(t *testing.T) {
+	for _, c := range []struct {
+		engine, says, page string
+		status             int
+	}{
+		{"tendermint", "durability is unknown", "cannot tell", statusUnknown},
+		{"caspaxos", "a confirmed write is lost", "is lost", statusViolated}, // An invariant breaks too, but only in the copy.
+	} {
+		script := "engine " + c.engine + "\nnodes 3\nfor 3s\nat 1s request c1: set a 1\n"
+		for _, action := range []string{"crash", "wipe", "restart"} {
+			script += fmt.Sprintf("at 2s %[1]s n1\nat 2s %[1]s n2\nat 2s %[1]s n3\n", action)
+		}
+		parley(script, "run", "-format", "story", "-").mustMatch(t, c.status, "Verdict: "+c.says)
+		printed := parley(script, "run", "-format", "json", "-")
+		printed.mustMatch(t, c.status, c.says)
+		parley(printed.stdout, "open", "-check", "-").mustMatch(t, c.status, "Durability")
+		if got := narrate.Caveat(pageOf(t, script)); !strings.Contains(got, c.page) {
+			t.Errorf("%s: the page says %q", c.engine, got)
+		}
+	}
+}
+
+func TestCommandLinePageAndWhatIfAgree(t *testing.T) {
+	runs := 1
+	if tier.Soak.Enabled() {
+		runs = 20
+	}
+	seed, seen := uint64(0), map[verdict.Status]int{}
+	for _, p := range catalog.Known().Protocols {
+		for _, m := range catalog.Known().Machines {
+			if scenario.CheckMachine(p, m) != nil {
+				continue
+			}
+			setup := catalogtest.Setup(p)
+			setup.Machine = m.Name
+			for range runs {
+				seed++
+				script := harshRun(t, p, setup, seed)
+				t.Run(fmt.Sprint(p.Name, "/", m.Name, "/", seed), func(t *testing.T) { seen[compareVerdicts(t, script)]++ })
+			}
+		}
+	}
+	t.Logf("%d passed, %d unknown, %d failed", seen[verdict.Passed], seen[verdict.Unknown], seen[verdict.Failed])
+	if min(seen[verdict.Passed], seen[verdict.Failed]) < int(seed)/10 {
+		t.Error("these runs prove little")
+	}
+}
+
+// harshRun returns a second of the fuzzer's faults. With an odd seed, most nodes also lose their disks.
+func harshRun(t *testing.T, p *consensus.Protocol, setup scenario.Setup, seed uint64) scenario.Script {
+	s, err := fuzz.RandomFaults(setup, seed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Duration = consensus.Second
+	s.Actions = slices.DeleteFunc(s.Actions, func(a scenario.Action) bool { return a.At >= s.Duration })
+	r := consensus.Rand(seed)
+	for _, id := range consensus.FirstNodes(s.Setup.Nodes).Members() {
+		if seed%2 == 1 && p.HasDuty(id, consensus.Stores) && r.Below(8) > 0 {
+			for _, kind := range []scenario.ActionKind{scenario.Crash, scenario.Wipe, scenario.Restart} {
+				s.Actions = append(s.Actions, scenario.Action{At: 700 * consensus.Millisecond, Kind: kind, Node: id})
+			}
+		}
+	}
+	slices.SortStableFunc(s.Actions, func(a, b scenario.Action) int { return cmp.Compare(a.At, b.At) })
+	return s
+}
+
+// compareVerdicts checks what the three report about a run, after what-if has let it settle. It returns the page's status.
+func compareVerdicts(t *testing.T, s scenario.Script) verdict.Status {
+	table, err := whatif.New(s, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for !table.Done() {
+		if _, err := table.Advance(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	row := table.Rows[0]
+	run := pageOf(t, row.Script)
+	page := run.Verdict(view.Cursor{Events: run.Len()})
+	printed := parley(row.Script, "run", "-format", "json", "-")
+	lines := strings.Split(strings.TrimSpace(printed.stdout), "\n")
+	var end journal.End
+	if err := json.Unmarshal([]byte(lines[len(lines)-1]), &end); err != nil {
+		t.Fatal(err, printed.stderr)
+	}
+	expect := func(what string, got, onPage any) {
+		t.Helper()
+		if fmt.Sprint(got) != fmt.Sprint(onPage) {
+			t.Fatalf("%s: %v, but on the page %v\n%s\n%+v", what, got, onPage, printed.stderr, row)
+		}
+	}
+
+	expect("absent writes", []int{end.Missing, end.Uncertain, end.Lost}, []int{page.Missing, page.Uncertain, page.Lost})
+	anomalies := 0
+	for _, a := range end.Anomalies {
+		anomalies += a.Count
+	}
+	expect("anomalies", anomalies, len(page.History.Anomalies))
+	expect("unchecked responses", end.Unknown != "", page.Responses.Status == verdict.Unknown)
+	expect("names the violations", strings.Contains(printed.stderr, describeViolations(&page)), true)
+	// The page does not probe recovery.
+	if page.Status() == verdict.Failed || !strings.Contains(printed.stderr, "recovery") {
+		statuses := map[verdict.Status]int{verdict.Passed: statusOK, verdict.Unknown: statusUnknown, verdict.Failed: statusViolated}
+		expect("exit status", printed.status, statuses[page.Status()])
+	}
+
+	harm := phrase.English(strings.Join(row.Harm, "\n"))
+	expect("what-if counts the lost writes", strings.Contains(harm, fmt.Sprintf("lost: %d of", page.Lost)), page.Lost > 0)
+	expect("what-if counts the missing writes", strings.Contains(harm, fmt.Sprintf("missing: %d of", page.Missing)), page.Missing > 0)
+	expect("what-if reports anomalies", strings.Contains(harm, "responses: "), anomalies > 0)
+	if page.Lost+page.Missing+anomalies == 0 {
+		for _, name := range page.BrokenNames() {
+			expect("what-if names "+name, strings.Contains(harm, name), true)
+		}
+	}
+	checks := page.Checks()
+	hasFailure := slices.ContainsFunc(checks[:], func(c verdict.Check) bool { return c.Status == verdict.Failed })
+	// What-if probes recovery some time after row.End, when a barely working cluster may give another result.
+	if hasFailure || len(row.Harm) == 0 || strings.Contains(harm, "Violates") {
+		expect("what-if finds a failure", row.Effect == replayed.Fails, hasFailure)
+	}
+	if page.Status() == verdict.Unknown {
+		expect("what-if calls it harmless", row.Effect == replayed.Harmless, false)
+	}
+	return page.Status()
+}
+
+// pageOf returns the page's model of a script's run.
+func pageOf(t *testing.T, text string) *view.Run {
+	script, err := scenario.ParseFor(text, catalog.Known())
+	if err != nil {
+		t.Fatal(err)
+	}
+	world, err := catalog.Start(script)
+	if err != nil {
+		t.Fatal(err)
+	}
+	world.RunUntil(script.End(), 0)
+	_, events := world.Drain()
+	run, err := checkedView(world, events)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return run
+}
