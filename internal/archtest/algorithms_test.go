@@ -77,11 +77,11 @@ func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 			"web/render/text/metrics/metrics.go", "web/render/text/narrate/presenter.go", "web/render/text/wording/algorithm.go",
 		}},
 		{"HasCoordinators", `\.HasCoordinators$`, []string{
-			"web/render/text/shape", "web/render/picture/diagram/names.go", "web/render/text/inspect/clienthistory.go",
+			"web/render/text/shape", "web/render/picture/timeline/names.go", "web/render/text/inspect/clienthistory.go",
 			"web/render/text/narrate/leadership.go", "web/render/text/narrate/presenter.go", "web/render/text/narrate/wait.go",
 		}},
 		{"VotesChange", `\.(VotesChange|ChangesVote)$`, []string{
-			"web/render/model/playback/opening.go", "web/render/text/shape", "web/render/picture/diagram/names.go",
+			"web/render/model/playback/opening.go", "web/render/text/shape", "web/render/picture/timeline/names.go",
 			"web/render/picture/cluster/labels.go", "web/render/text/inspect/node.go",
 			"web/render/text/narrate/headline.go", "web/render/text/narrate/leadership.go", "web/render/text/narrate/sentence.go",
 			"web/render/text/narrate/wait.go", "consensus/lab/scope",

@@ -51,7 +51,7 @@ var groups = []group{
 		because: "it gets its connection from the caller"},
 
 	{name: "display", pkgs: []string{"web/render/picture/display"}, mayImport: "contract", because: "a display list knows nothing about runs"},
-	{name: "pictures", pkgs: []string{"web/render/picture/ring", "web/render/picture/rows", "web/render/picture/logs", "web/render/picture/diagram", "web/render/picture/timeline", "web/render/picture/spans",
+	{name: "pictures", pkgs: []string{"web/render/picture/ring", "web/render/picture/rows", "web/render/picture/logs", "web/render/picture/timeline", "web/render/picture/scrubber", "web/render/picture/spans",
 		"web/render/picture/chain", "web/render/picture/cache", "web/render/picture/flow",
 		"web/render/picture/viewpoint"},
 		mayImport: "contract trace display render", independent: true, because: "a picture knows no other picture: scene arranges them"},

@@ -27,8 +27,8 @@ var programs = []string{"app", "tools"}
 var programFlags = []string{
 	"-tags=texts_apart", "-gcflags=parley/web/...=-l", "-gcflags=github.com/vugu/...=-l",
 	"-gcflags=parley/web/render/picture/display=", "-gcflags=parley/web/render/picture=", "-gcflags=parley/web/render/text/shape=",
-	"-gcflags=parley/web/render/picture/ring=", "-gcflags=parley/web/render/picture/logs=", "-gcflags=parley/web/render/picture/diagram=",
-	"-gcflags=parley/web/render/picture/timeline=", "-gcflags=parley/web/render/picture/cluster=", "-gcflags=parley/web/render/picture/rows=",
+	"-gcflags=parley/web/render/picture/ring=", "-gcflags=parley/web/render/picture/logs=", "-gcflags=parley/web/render/picture/timeline=",
+	"-gcflags=parley/web/render/picture/scrubber=", "-gcflags=parley/web/render/picture/cluster=", "-gcflags=parley/web/render/picture/rows=",
 }
 
 // exampleEngine is the asset with which visitors can try loading an engine of their own.

@@ -11,10 +11,10 @@ import (
 	"parley/web/app/workspace"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
-	"parley/web/render/picture/diagram"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/logs"
 	"parley/web/render/picture/scene"
+	"parley/web/render/picture/scrubber"
 	"parley/web/render/picture/surface"
 	"parley/web/render/picture/timeline"
 )
@@ -26,15 +26,15 @@ var noPress = display.Point{X: -1, Y: -1}
 // empty.
 type painters struct {
 	sides     [2]sidePainters
-	timeline  *timeline.Painter
+	scrubber  *scrubber.Painter
 	lastPress display.Point // where the window was pressed last, or noPress
 }
 
 // sidePainters are the painters of one side. The page has two sides while it compares two runs.
 type sidePainters struct {
-	ring    *cluster.Painter
-	logs    *logs.Painter
-	diagram *diagram.Painter
+	ring     *cluster.Painter
+	logs     *logs.Painter
+	timeline *timeline.Painter
 }
 
 // clearSurface removes the static picture from the element with an ID, and returns the element.
@@ -54,15 +54,15 @@ func (b *browser) createNextPainter() bool {
 			sidePainter.ring = b.newRing(side, b.clearSurface("ring"+suffix))
 		case sidePainter.logs == nil && b.page.IsPanelVisible(workspace.TabLogs):
 			sidePainter.logs = logs.NewPainter(b.clearSurface("logs"+suffix), b.inputHandlers(side))
-		case sidePainter.diagram == nil && b.page.IsPanelVisible(workspace.TabDiagram):
-			sidePainter.diagram = diagram.NewPainter(b.clearSurface("diagram"+suffix), b.inputHandlers(side))
+		case sidePainter.timeline == nil && b.page.IsPanelVisible(workspace.TabDiagram):
+			sidePainter.timeline = timeline.NewPainter(b.clearSurface("diagram"+suffix), b.inputHandlers(side))
 		default:
 			continue
 		}
 		return true
 	}
-	if b.painters.timeline == nil {
-		b.painters.timeline = timeline.NewPainter(b.clearSurface("timeline"), surface.Events{Seek: b.inputHandlers(0).Seek})
+	if b.painters.scrubber == nil {
+		b.painters.scrubber = scrubber.NewPainter(b.clearSurface("timeline"), surface.Events{Seek: b.inputHandlers(0).Seek})
 		return true
 	}
 	return false
@@ -122,38 +122,38 @@ func (b *browser) paint(withStrips bool) bool {
 			logs.Title = title
 			logs.Paint(s)
 		}
-		if diagram := sidePainter.diagram; diagram != nil && p.IsPanelVisible(workspace.TabDiagram) {
+		if timeline := sidePainter.timeline; timeline != nil && p.IsPanelVisible(workspace.TabDiagram) {
 			isLastSide := i == len(p.Player.Sides)-1
-			diagram.Title = title
-			diagram.HideTimeAxis = !isLastSide
-			diagram.Milestones = milestones[i]
-			if withStrips || !sidePainter.canDiagramWait(&s) {
-				diagram.Paint(s)
+			timeline.Title = title
+			timeline.HideTimeAxis = !isLastSide
+			timeline.Milestones = milestones[i]
+			if withStrips || !sidePainter.canTimelineWait(&s) {
+				timeline.Paint(s)
 			}
 		}
 	}
 	if withStrips {
-		b.paintTimeline()
+		b.paintScrubber()
 	}
 	return createdPainter
 }
 
-// canDiagramWait reports whether the diagram may keep its drawing instead of showing s. It must move smoothly if it
+// canTimelineWait reports whether the timeline may keep its drawing instead of showing s. It must move smoothly if it
 // scrolls fast, or if a figure or a lesson hides the ring.
-func (p *sidePainters) canDiagramWait(s *view.Scene) bool {
+func (p *sidePainters) canTimelineWait(s *view.Scene) bool {
 	const stepsPerWidth = 200
-	return p.ring.H > 0 && s.Cursor.T-p.diagram.Scene.Cursor.T < s.DiagramSpan/stepsPerWidth
+	return p.ring.H > 0 && s.Cursor.T-p.timeline.Scene.Cursor.T < s.DiagramSpan/stepsPerWidth
 }
 
-func (b *browser) paintTimeline() {
-	p, timeline := b.page, b.painters.timeline
-	if timeline == nil {
+func (b *browser) paintScrubber() {
+	p, scrubber := b.page, b.painters.scrubber
+	if scrubber == nil {
 		return
 	}
-	timeline.OtherRuns = nil
+	scrubber.OtherRuns = nil
 	for _, side := range p.Player.Sides[1:] {
-		timeline.OtherRuns = append(timeline.OtherRuns, &side.Run)
+		scrubber.OtherRuns = append(scrubber.OtherRuns, &side.Run)
 	}
-	timeline.Markers = p.Player.Markers
-	timeline.Paint(p.Scene(p.Player.Sides[0]))
+	scrubber.Markers = p.Player.Markers
+	scrubber.Paint(p.Scene(p.Player.Sides[0]))
 }

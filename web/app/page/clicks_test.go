@@ -283,14 +283,14 @@ func (v *crowd) point(w *window) {
 	case 0:
 		if side == 0 {
 			v.note(w, "seeks")
-			w.page.JumpTo(w.timeline.MomentAt(at.X, &s.scene))
+			w.page.JumpTo(w.scrubber.MomentAt(at.X, &s.scene))
 		}
 		return
 	case 1:
 		pick = s.logs.Pick(at, &s.scene)
 		s.logs.TooltipAt(at, surfaceWidth, surfaceHeight, &s.scene)
 	case 2:
-		pick = s.diagram.Pick(at, reach, &s.scene)
+		pick = s.timeline.Pick(at, reach, &s.scene)
 	default:
 		at.X = surfaceWidth/2 + (at.X-surfaceWidth/2)/2
 		pick = s.ring.Pick(at, reach, surfaceWidth, surfaceHeight, &s.scene)

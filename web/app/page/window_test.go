@@ -21,9 +21,9 @@ import (
 	"parley/web/app/share"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
-	"parley/web/render/picture/diagram"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/logs"
+	"parley/web/render/picture/scrubber"
 	"parley/web/render/picture/timeline"
 )
 
@@ -47,7 +47,7 @@ type window struct {
 	controls     []control      // of the last render
 	situation    page.Situation // of the last render
 	surfaces     [2]surfaces
-	timeline     timeline.Timeline
+	scrubber     scrubber.Scrubber
 }
 
 // embedded is a figure, or a lesson in an article.
@@ -71,7 +71,7 @@ func (c control) kind() string {
 type surfaces struct {
 	ring      cluster.Picture
 	logs      logs.Logs
-	diagram   diagram.Diagram
+	timeline  timeline.Timeline
 	scene     view.Scene
 	forkCount int
 }
@@ -265,20 +265,20 @@ func (w *window) paint() {
 	for i, side := range p.Player.Sides {
 		s := &w.surfaces[i]
 		s.scene, s.forkCount = p.Scene(side), side.Run.Forks()
-		if s.diagram.EventIndex == nil {
-			s.diagram.EventIndex = new(diagram.EventIndex)
+		if s.timeline.EventIndex == nil {
+			s.timeline.EventIndex = new(timeline.EventIndex)
 		}
-		s.ring.Seats, s.diagram.Milestones = components.SeatStatuses(p), milestones[i]
+		s.ring.Seats, s.timeline.Milestones = components.SeatStatuses(p), milestones[i]
 		s.ring.Draw(&list, surfaceWidth, surfaceHeight, &s.scene)
 		s.logs.Draw(&list, surfaceWidth, surfaceHeight, &s.scene)
-		s.diagram.Draw(&list, surfaceWidth, surfaceHeight, &s.scene)
+		s.timeline.Draw(&list, surfaceWidth, surfaceHeight, &s.scene)
 	}
-	w.timeline.OtherRuns = nil
+	w.scrubber.OtherRuns = nil
 	for _, side := range p.Player.Sides[1:] {
-		w.timeline.OtherRuns = append(w.timeline.OtherRuns, &side.Run)
+		w.scrubber.OtherRuns = append(w.scrubber.OtherRuns, &side.Run)
 	}
-	w.timeline.Markers = p.Player.Markers
-	w.timeline.Draw(&list, surfaceWidth, 40, &w.surfaces[0].scene)
+	w.scrubber.Markers = p.Player.Markers
+	w.scrubber.Draw(&list, surfaceWidth, 40, &w.surfaces[0].scene)
 }
 
 // isDrawn reports whether the pointer can find something on the surfaces.

@@ -3,15 +3,15 @@ package workspace
 import (
 	"parley/consensus"
 	"parley/web/render/model/view"
-	"parley/web/render/picture/diagram"
+	"parley/web/render/picture/timeline"
 )
 
 // Diagram is the time range that the space-time diagram shows.
 type Diagram struct {
 	ws             *Workspace
-	Scale          view.Scale     // shortens quiet periods; Window keeps it up to date
-	window         diagram.Window // on that scale
-	lastWantedSpan consensus.Time // the diagram's span that suits the speed, without the visitor's zoom
+	Scale          view.Scale      // shortens quiet periods; Window keeps it up to date
+	window         timeline.Window // on that scale
+	lastWantedSpan consensus.Time  // the diagram's span that suits the speed, without the visitor's zoom
 }
 
 // spanDefault is the initial time range of the diagram. It is about ten message latencies.
@@ -56,12 +56,12 @@ func (d *Diagram) spanForSpeed() consensus.Time {
 func (d *Diagram) ResetWindow() { d.window.Start = d.cursor() - d.window.Span/4 }
 
 // Window returns the time range that the diagram shows, after adjusting it to the speed and the cursor.
-func (d *Diagram) Window() diagram.Window {
+func (d *Diagram) Window() timeline.Window {
 	cursor := d.cursor()
 	if span := d.spanForSpeed(); span != d.lastWantedSpan {
 		if d.lastWantedSpan > 0 || span != spanDefault { // the visitor's zoom stays until the speed needs another range
 			// The cursor is at three quarters of the width. A zoom by the factor 1 only applies the limits of a window.
-			d.window = diagram.Window{Start: cursor - span*3/4, Span: span}.Zoom(0, 1)
+			d.window = timeline.Window{Start: cursor - span*3/4, Span: span}.Zoom(0, 1)
 		}
 		d.lastWantedSpan = span
 	}
@@ -81,7 +81,7 @@ func (d *Diagram) Zoom(factor float64) {
 
 // ShowWindow stores the window to which the visitor moved or zoomed the diagram.
 func (d *Diagram) ShowWindow(left, span consensus.Time) {
-	d.window = diagram.Window{Start: left, Span: max(span, diagram.SpanMin)}.Map(d.Scale.Compress)
+	d.window = timeline.Window{Start: left, Span: max(span, timeline.SpanMin)}.Map(d.Scale.Compress)
 	t := d.ws.Player.T()
 	d.ws.Player.FollowsCursor = t >= left && t <= left+span
 }

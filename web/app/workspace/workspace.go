@@ -6,7 +6,7 @@ import (
 	"parley/live/frame"
 	"parley/web/app/player"
 	"parley/web/app/share"
-	"parley/web/render/picture/diagram"
+	"parley/web/render/picture/timeline"
 	"parley/web/texts"
 )
 
@@ -70,7 +70,7 @@ func New(ports []player.Port, storage player.Storage) *Workspace {
 	w.NewRuns.ws, w.Replay.ws, w.Traces.ws, w.Feed.ws = w, w, w, w
 	w.Delivery.ws = w
 	w.Store = Store{ws: w, storedValues: map[string]string{}}
-	w.Diagram = Diagram{ws: w, window: diagram.Window{Span: spanDefault}}
+	w.Diagram = Diagram{ws: w, window: timeline.Window{Span: spanDefault}}
 	w.EnterMode(Playground{w}, w.Player)
 	w.Store.restorePreferences()
 	w.Forms.reset(scenario.Defaults(), nil)

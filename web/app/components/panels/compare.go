@@ -8,7 +8,7 @@ import (
 	"parley/consensus"
 	"parley/web/app/player"
 	"parley/web/app/workspace"
-	"parley/web/render/picture/diagram"
+	"parley/web/render/picture/timeline"
 	"parley/web/render/text/metrics"
 	"parley/web/texts"
 )
@@ -96,11 +96,11 @@ func describeRulesOff(p *player.Player) (text string) {
 
 // Milestones returns the moments that the diagrams of a comparison mark: the first leader and the first answer since the
 // last fault, or since the beginning. Each diagram shows the moments of both sides.
-func Milestones(w *workspace.Workspace) (byDiagram [2][]diagram.Milestone) {
+func Milestones(w *workspace.Workspace) (byDiagram [2][]timeline.Milestone) {
 	if !w.Player.IsComparing() {
 		return byDiagram
 	}
-	var bySide [2][]diagram.Milestone
+	var bySide [2][]timeline.Milestone
 	for i, s := range w.Player.Sides {
 		bySide[i] = sideMilestones(s)
 	}
@@ -115,11 +115,11 @@ func Milestones(w *workspace.Workspace) (byDiagram [2][]diagram.Milestone) {
 }
 
 // sideMilestones returns the milestones that one side has reached.
-func sideMilestones(s *player.Side) (list []diagram.Milestone) {
+func sideMilestones(s *player.Side) (list []timeline.Milestone) {
 	metrics := metrics.At(&s.Run, s.Cursor)
 	addMilestone := func(delay consensus.Time, start consensus.Time, key string) {
 		if delay >= 0 && start >= 0 {
-			list = append(list, diagram.Milestone{T: start + delay, Text: s.Run.Lang.Get(key, "leaderword", s.Run.LeaderWord())})
+			list = append(list, timeline.Milestone{T: start + delay, Text: s.Run.Lang.Get(key, "leaderword", s.Run.LeaderWord())})
 		}
 	}
 	if metrics.FaultAt >= 0 {

@@ -11,10 +11,10 @@ import (
 	"parley/consensus"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
-	"parley/web/render/picture/diagram"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/logs"
 	"parley/web/render/picture/scene/scenetest"
+	"parley/web/render/picture/scrubber"
 	"parley/web/render/picture/surface"
 	"parley/web/render/picture/timeline"
 	"parley/web/texts"
@@ -375,7 +375,7 @@ func TestRealRunsCanBeDrawnAtEveryMoment(t *testing.T) {
 	ring := &cluster.Picture{}
 	painters := []interface {
 		Draw(*display.List, float64, float64, *view.Scene)
-	}{ring, &logs.Logs{}, &diagram.Diagram{EventIndex: new(diagram.EventIndex)}, &timeline.Timeline{}}
+	}{ring, &logs.Logs{}, &timeline.Timeline{EventIndex: new(timeline.EventIndex)}, &scrubber.Scrubber{}}
 	lists := make([]display.List, len(painters))
 	roles := map[string]bool{}
 	for at := consensus.Time(0); at <= 3500*consensus.Millisecond; at += 7 * consensus.Millisecond {

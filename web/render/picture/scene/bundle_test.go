@@ -6,10 +6,10 @@ import (
 
 	"parley/consensus"
 	"parley/web/render/model/view"
-	"parley/web/render/picture/diagram"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/logs"
 	"parley/web/render/picture/scene/scenetest"
+	"parley/web/render/picture/timeline"
 )
 
 // Nine nodes under load, on a small laptop: all rows of the logs are seen, and a diagram of some seconds
@@ -40,7 +40,7 @@ func TestNineNodesUnderLoadStayLegible(t *testing.T) {
 
 	count := func(span consensus.Time) (lines int, bars map[float64]int) {
 		bars = map[float64]int{}
-		for _, shape := range draw(&diagram.Diagram{EventIndex: new(diagram.EventIndex)}, 620, 124, span) {
+		for _, shape := range draw(&timeline.Timeline{EventIndex: new(timeline.EventIndex)}, 620, 124, span) {
 			switch shape.Op {
 			case display.OpLine:
 				lines++

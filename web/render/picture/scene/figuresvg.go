@@ -10,7 +10,7 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
-	"parley/web/render/picture/timeline"
+	"parley/web/render/picture/scrubber"
 	"parley/web/render/text/inspect"
 	"parley/web/render/text/narrate"
 )
@@ -66,7 +66,7 @@ func sectionsSVG(s view.Scene, sections []section, w, h float64, markers []scena
 	})
 }
 
-// DrawSlide draws a wide figure without its timeline. Enlarged by scale, the drawing fills w by h pixels. parts is a
+// DrawSlide draws a wide figure without its scrubber. Enlarged by scale, the drawing fills w by h pixels. parts is a
 // list as in Figure.View. It leaves room for the longest caption of the markers.
 func DrawSlide(s view.Scene, parts, title, caption string, markers []scenario.Marker, w, h float64) (d display.Drawing, scale float64) {
 	const wide, canAct = true, false
@@ -85,7 +85,7 @@ func DrawSlide(s view.Scene, parts, title, caption string, markers []scenario.Ma
 }
 
 // section is the rectangle of one part of a figure. The part is one of Figure.View, or "head", "name", "caption",
-// "time" (the background of the timeline) or "bar" (the timeline itself).
+// "time" (the background of the scrubber) or "bar" (the scrubber itself).
 type section struct {
 	part       string
 	namedPart  string // in a "name" section: the part that it names
@@ -96,7 +96,7 @@ type section struct {
 const startButtonWidth = 56
 
 // sections returns the rectangles of all parts, as embed.css arranges them. A picture has no buttons, so the
-// timeline takes their place. It leaves space for the start button that the article adds.
+// scrubber takes their place. It leaves space for the start button that the article adds.
 func (f *Figure) sections(width int) []section {
 	wide := width >= FigureWide
 	w, bottom := float64(width), float64(f.Height(width))
@@ -165,7 +165,7 @@ func (sec *section) draw(s *view.Scene, markers []scenario.Marker, title, captio
 		case "time":
 			l.Line(display.Style{Stroke: theme.Faint, Width: 1}, 0, .5, sec.w, .5)
 		case "bar": // the run so far
-			(&timeline.Timeline{Markers: markers}).Draw(l, sec.w, sec.h, s)
+			(&scrubber.Scrubber{Markers: markers}).Draw(l, sec.w, sec.h, s)
 		default:
 			part.write(&w, s)
 		}

@@ -8,11 +8,11 @@ import (
 	"parley/web/render/picture/cache"
 	"parley/web/render/picture/chain"
 	"parley/web/render/picture/cluster"
-	"parley/web/render/picture/diagram"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/flow"
 	"parley/web/render/picture/logs"
 	"parley/web/render/picture/spans"
+	"parley/web/render/picture/timeline"
 	"parley/web/render/picture/viewpoint"
 	"parley/web/render/text/wording"
 )
@@ -41,7 +41,7 @@ var parts = []part{
 		height: func(f *Figure) int { return int(logs.HeightOf(f.NodeCount, f.HasChoices)) },
 	},
 	{
-		name: "diagram", picture: func() picture.Picture { return &diagram.Diagram{EventIndex: new(diagram.EventIndex)} },
+		name: "diagram", picture: func() picture.Picture { return &timeline.Timeline{EventIndex: new(timeline.EventIndex)} },
 		title:  func(run *view.Run) string { return run.Lang.Get("diagram.title") },
 		height: func(f *Figure) int { return diagramAxisAndMargin + figureLaneHeight*(f.NodeCount+f.ClientCount) },
 	},

@@ -7,12 +7,12 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
 	"parley/web/render/picture/scene/scenetest"
-	"parley/web/render/picture/timeline"
+	"parley/web/render/picture/scrubber"
 	"parley/web/render/presenter"
 )
 
 func painters() map[string]picture.Picture {
-	all := map[string]picture.Picture{"timeline": &timeline.Timeline{}}
+	all := map[string]picture.Picture{"timeline": &scrubber.Scrubber{}}
 	for _, name := range Pictures() {
 		all[name] = partNamed(name).picture()
 	}

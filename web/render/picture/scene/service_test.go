@@ -8,9 +8,9 @@ import (
 	"parley/consensus/catalog/library"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
-	"parley/web/render/picture/diagram"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/scene/scenetest"
+	"parley/web/render/picture/timeline"
 )
 
 const ms = consensus.Millisecond
@@ -20,7 +20,7 @@ const ms = consensus.Millisecond
 func TestAPausedClientAndTheStorageAreDrawn(t *testing.T) {
 	_, script, _ := library.Find("raft-lock-paused")
 	run := scenetest.Simulate(t, script, 800*ms)
-	ring, diagram := &cluster.Picture{}, &diagram.Diagram{EventIndex: new(diagram.EventIndex)}
+	ring, diagram := &cluster.Picture{}, &timeline.Timeline{EventIndex: new(timeline.EventIndex)}
 	for _, c := range []struct {
 		at       consensus.Time
 		ring     []string

@@ -1,2 +1,2 @@
-// Package timeline draws the strip that shows the whole run and lets a visitor seek in it.
+// Package timeline draws the Timeline, a space-time diagram of a run. A lane is the line of one node or client.
 package timeline

@@ -2,213 +2,342 @@ package timeline
 
 import (
 	"math"
+	"strings"
 
 	"parley/consensus"
-	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
 	"parley/web/render/picture/display"
+	"parley/web/render/text/inspect"
 )
 
-// Timeline draws the whole run so far as a strip in the colors of its terms, with marks for
-// elections, faults, commits and violations.
+// Timeline is Lamport's space-time diagram: a lane for each node and client, time from left to
+// right, and a line for each message from where it was sent to where it arrived or was lost
+// (Lamport, "Time, clocks, and the ordering of events in a distributed system", 1978).
 type Timeline struct {
-	OtherRuns []*view.Run // each is drawn as a strip below that of the scene's run
+	Title        string // in the corner; "" for none
+	HideTimeAxis bool   // for a diagram that is above another one with the same time range
+	Milestones   []Milestone
+	EventIndex   *EventIndex // must not be nil; diagrams of the same run may share it
 
-	Markers []scenario.Marker // drawn as circles on the strip
-
-	model      view.Timeline // what the strip of the scene's run shows
-	stripLeft  float64       // in pixels
-	stripWidth float64       // in pixels
+	axes        axes
+	lines       []messageLine // messages that can be pointed at
+	eventMarks  []eventMark
+	lineBatches []lineBatch // kept between drawings to reuse their memory
 }
 
-// timelineMargin keeps the ends of the strip inside the surface, so that a finger can reach them.
-const timelineMargin = 12.
-
-// stripEnd returns the time at the right end of the strip: a round number at least 2 % above latest.
-// Rounding means that the strip is rescaled only rarely.
-func stripEnd(latest consensus.Time) consensus.Time {
-	for power := 100 * consensus.Millisecond; ; power *= 10 {
-		for _, step := range [...]consensus.Time{10, 12, 15, 20, 25, 30, 40, 50, 60, 80} {
-			if t := step * power / 10; t >= latest+latest/50 {
-				return t
-			}
-		}
-	}
+// eventMark is an event with its position.
+type eventMark struct {
+	eventNumber int
+	position    display.Point
 }
 
-// Draw appends the timeline to an open display list.
-func (tl *Timeline) Draw(l *display.List, w, h float64, s *view.Scene) {
-	theme := display.PanelTheme(s.Dark)
-	seenUntil := picture.LatestSeen(s)
-	tl.stripLeft, tl.stripWidth = timelineMargin, max(1, w-2*timelineMargin)
-	l.Layer(0)
-	scale := view.NewScale(seenUntil, s.Run, tl.OtherRuns...)
-	for i, run := range append([]*view.Run{s.Run}, tl.OtherRuns...) {
-		model := run.Timeline(int(tl.stripWidth), scale, stripEnd(scale.Compress(seenUntil)))
-		tl.drawStrip(l, theme, run, &model, tl.layOutStrip(i, h), float64(model.X(seenUntil)))
-		if i == 0 {
-			tl.model = model
-		}
-	}
-	if h >= heightForTimesMin {
-		tl.drawTimes(l, theme, s.Run, w, h-4)
-	}
-	first, last := tl.layOutStrip(0, h), tl.layOutStrip(len(tl.OtherRuns), h)
-	top, bottom := first.barTop, last.barTop+last.barHeight
-	tl.drawMarkers(l, theme, top+first.barHeight/2, seenUntil)
-	l.Line(display.Style{Stroke: theme.Dim, Width: 1}, tl.xOfMoment(seenUntil), top-3, tl.xOfMoment(seenUntil), bottom+3)
-	tl.drawCursor(l, theme, scale.Compress(s.Cursor.T), top, bottom)
-}
-
-// Heights in pixels.
+// Bounds of one drawing, so that it costs the same however much happened. Above drawnLinesMax only
+// every second, fourth, … message is drawn; above drawnEventsMax the lanes are drawn without the
+// marks of events.
 const (
-	timesHeight       = 16 // the row of times below the strips
-	heightForTimesMin = 40 // a surface of less height has no such row
+	drawnLinesMax  = 3000
+	drawnEventsMax = 24_000
+	lineBatchesMax = 64 // above it, the batches are not reused
 )
 
-// stripBox is the vertical position of the strip of one run, in pixels.
-type stripBox struct {
-	barTop, barHeight float64
-	top, bottom       float64 // the marks around the bar stay between them
+// drawing is one drawing of a Timeline.
+type drawing struct {
+	picture.Context
+	*axes
+	*Timeline
+	latestSeen  consensus.Time // nothing later is shown
+	showsDetail bool           // there is space for arrowheads and small marks
+	isBundled   bool           // bars show the number of messages, in place of their lines
 }
 
-// layOutStrip returns the position of a strip on a surface of height h. Row 0 is that of the scene's run.
-func (tl *Timeline) layOutStrip(row int, h float64) stripBox {
-	hasTimes := h >= heightForTimesMin
-	if len(tl.OtherRuns) == 0 {
-		barHeight := display.Clamp(h*.3, 8, 14)
-		middle := h / 2
-		if hasTimes {
-			middle = h * .44
-		}
-		return stripBox{barTop: math.Round(middle - barHeight/2), barHeight: barHeight, top: 2, bottom: h - 2}
+// Draw appends the diagram to an open display list.
+func (d *Timeline) Draw(l *display.List, w, h float64, s *view.Scene) {
+	d.EventIndex.CatchUp(s.Run)
+	st := s.Run.State(s.Cursor.Events)
+	d.axes = d.newAxes(w, h, s, st)
+	d.clearLastDrawing()
+	painter := drawing{
+		Context: picture.Context{List: l, Theme: display.PanelTheme(s.Dark), Scene: s, Run: s.Run}, axes: &d.axes, Timeline: d,
+		latestSeen: picture.LatestSeen(s),
 	}
-	stripsHeight := h
-	if hasTimes {
-		stripsHeight -= timesHeight
-	}
-	rowHeight := stripsHeight / float64(1+len(tl.OtherRuns))
-	barHeight := display.Clamp(rowHeight-14, 3, 12)
-	return stripBox{
-		barTop: math.Round(rowHeight*(float64(row)+.5)-barHeight/2) + 1, barHeight: barHeight,
-		top: rowHeight*float64(row) + 1, bottom: rowHeight*float64(row+1) - 1,
-	}
-}
-
-// drawMarkers draws the markers of the scenario that the visitor has reached.
-func (tl *Timeline) drawMarkers(l *display.List, theme *display.Theme, y float64, seenUntil consensus.Time) {
-	style := display.Style{Fill: theme.Paper, Stroke: theme.Accent, Width: 2}
-	for _, marker := range tl.Markers {
-		if marker.At <= seenUntil {
-			l.Circle(style, display.Pt(tl.xOfMoment(marker.At), y), 4)
-		}
-	}
-}
-
-// drawCursor draws the cursor across all strips. It is not rounded to whole pixels, so that it moves smoothly.
-func (tl *Timeline) drawCursor(l *display.List, theme *display.Theme, compressed view.CompressedTime, top, bottom float64) {
-	x := tl.stripLeft + float64(compressed)/float64(max(1, tl.model.CompressedEnd))*tl.stripWidth
-	l.Line(display.Style{Stroke: theme.Paper, Width: 5}, x, top-5, x, bottom+5)
-	l.Line(display.Style{Stroke: theme.Accent, Width: 2}, x, top-7, x, bottom+7)
-	l.Circle(display.Style{Fill: theme.Accent, Stroke: theme.Paper, Width: 2}, display.Pt(x, (top+bottom)/2), 7)
-}
-
-// xOfMoment returns the position of a moment, in whole pixels.
-func (tl *Timeline) xOfMoment(t consensus.Time) float64 { return tl.stripLeft + float64(tl.model.X(t)) }
-
-// drawTimes writes round times below the strips, where there is space. w is the width of the surface.
-func (tl *Timeline) drawTimes(l *display.List, theme *display.Theme, run *view.Run, w, baseline float64) {
-	m := &tl.model
-	const tickGapMin = 96 // in pixels
-	step := picture.TickStep(m.CompressedEnd, tl.stripWidth, tickGapMin)
-	nextLabelX := 0.
-	for compressed := consensus.Time(0); compressed <= m.CompressedEnd; compressed += step {
-		t := picture.FirstTickFrom(run, m.Scale.Expand(compressed), step)
-		text := picture.ClockTickLabel(run, t, step)
-		x, halfWidth := tl.xOfMoment(t), display.TextWidth(text, 10, display.Mono)/2
-		if x-halfWidth > nextLabelX && x+halfWidth < w && m.Scale.Compress(t) <= m.CompressedEnd {
-			l.Label(display.Style{Fill: theme.Dim, FontSize: 10, Mono: true, Align: display.Middle}, x, baseline, text)
-			nextLabelX = x + halfWidth + 12
-		}
-	}
-}
-
-// drawStrip draws one run as a bar with its marks. seenWidth is the width of the part that the visitor has seen.
-func (tl *Timeline) drawStrip(l *display.List, theme *display.Theme, run *view.Run, model *view.Timeline, box stripBox, seenWidth float64) {
-	y, barHeight := box.barTop, box.barHeight
-	surfaceX := func(offset int) float64 { return tl.stripLeft + float64(offset) }
-	l.Rect(display.Style{Fill: theme.Faint.WithAlpha(.55)}, tl.stripLeft, y, tl.stripWidth, barHeight, 3)
-	l.Clip(tl.stripLeft, 0, seenWidth, box.bottom)
-	for _, span := range model.Spans {
-		fill, _ := theme.ColorsOfHue(run.HueIndex(span.Term))
-		if span.Leader == consensus.None { // without a leader the color is pale
-			fill = fill.WithAlpha(.3)
-		}
-		l.Rect(display.Style{Fill: fill}, surfaceX(span.X0), y, float64(span.X1-span.X0), barHeight, 0)
-	}
-	for _, offset := range model.QuietXs { // two slashes mark a quiet period that is shortened
-		for _, markX := range [...]float64{surfaceX(offset) - 2.5, surfaceX(offset) + 2.5} {
-			l.Line(display.Style{Stroke: theme.Paper, Width: 2}, markX-2, y+barHeight, markX+2, y)
-		}
-	}
+	l.Layer(0)
+	l.Clip(painter.gutter, 0, w-painter.gutter, h)
+	painter.drawMessages()
+	painter.drawHighlight(s.Hover.Message, painter.Accent.WithAlpha(.5))
+	painter.drawHighlight(s.Selected.Message, painter.Accent)
+	painter.drawLanes()
+	painter.drawPauses()
+	painter.drawEvents()
+	painter.drawMilestones()
+	painter.drawCursor()
 	l.Unclip()
-	tl.drawEventMarks(l, theme, model, box, seenWidth)
-}
-
-// drawEventMarks draws the marks of commits, elections, faults, repairs and violations around the bar of a run.
-func (tl *Timeline) drawEventMarks(l *display.List, theme *display.Theme, model *view.Timeline, box stripBox, seenWidth float64) {
-	y := box.barTop
-	for _, mark := range model.Marks {
-		if float64(mark.X) > seenWidth {
-			continue
-		}
-		markX := tl.stripLeft + float64(mark.X) + .5
-		switch mark.Kind {
-		case view.MarkCommit:
-			tickTop := y + box.barHeight + 2
-			l.Line(display.Style{Stroke: theme.Dim.WithAlpha(.8), Width: 1}, markX, tickTop, markX, tickTop+min(6, 2+float64(mark.Count)))
-		case view.MarkElection:
-			l.Poly(display.Style{Fill: theme.Text}, display.Closed, display.Pt(markX-4, y-8), display.Pt(markX+4, y-8), display.Pt(markX, y-2))
-		case view.MarkFault:
-			l.Cross(display.Style{Stroke: theme.Danger, Width: 1.75, RoundEnds: true}, display.Pt(markX, y-5), 3)
-		case view.MarkRepair:
-			l.Circle(display.Style{Stroke: theme.Dim, Width: 1.5}, display.Pt(markX, y-5), 2.6)
-		case view.MarkViolation:
-			l.Rect(display.Style{Fill: theme.Danger}, markX-1.5, box.top, 3, box.bottom-box.top, 1)
-		}
+	painter.drawNameRow()
+	painter.drawNames(st)
+	if d.Title != "" {
+		title := display.Shorten(d.Title, w/3, 11, display.Sans)
+		l.Label(display.Style{Fill: painter.Text, Stroke: painter.Paper, Width: 3, FontSize: 11, Bold: true}, 6, 12, title)
 	}
 }
 
-// MomentAt returns the moment at a horizontal position, but no later moment than the visitor has seen.
-func (tl *Timeline) MomentAt(x float64, s *view.Scene) consensus.Time {
-	t := tl.model.Scale.Expand(consensus.Time((x - tl.stripLeft) / max(1, tl.stripWidth) * float64(tl.model.CompressedEnd)))
-	return max(0, min(t, picture.LatestSeen(s)))
+// clearLastDrawing forgets the lines and marks of the last drawing, but keeps their memory.
+func (d *Timeline) clearLastDrawing() {
+	d.lines, d.eventMarks = d.lines[:0], d.eventMarks[:0]
+	if len(d.lineBatches) > lineBatchesMax {
+		d.lineBatches = nil
+	}
+	for i := range d.lineBatches {
+		d.lineBatches[i].lines = d.lineBatches[i].lines[:0]
+	}
 }
 
-// Pick returns the moment at a point. It snaps to a nearby marker of the scenario, or else to the mark of an event.
-func (tl *Timeline) Pick(p display.Point, reach float64, s *view.Scene) view.Pick {
-	pick := view.Pick{T: tl.MomentAt(p.X, s)}
-	const markerReach, eventReach = 12, 6 // in pixels
-	markerDistance := min(reach, markerReach)
-	for _, marker := range tl.Markers {
-		if d := math.Abs(tl.xOfMoment(marker.At) - p.X); d < markerDistance && marker.At <= picture.LatestSeen(s) {
-			markerDistance, pick.T = d, marker.At
-		}
+func (d *drawing) drawLanes() {
+	for i := range d.nodeLaneCount {
+		d.drawNodeLane(consensus.NodeID(i + 1))
 	}
-	if markerDistance < min(reach, markerReach) {
-		return pick
+	for i := range d.clientLaneCount {
+		d.drawClientLane(consensus.Client(i + 1))
 	}
-	eventDistance := min(reach, eventReach)
-	for _, m := range tl.model.Marks {
-		if m.Kind == view.MarkCommit {
-			continue
+	if y, ok := d.y(consensus.Service); ok {
+		d.Line(display.Style{Stroke: d.Faint, Width: 4}, d.x(max(0, d.Start)), y, d.x(d.rightEdgeTime()), y)
+	}
+}
+
+// drawEvents draws the marks of the events in the window, unless there are too many.
+func (d *drawing) drawEvents() {
+	first, end := d.Run.CountEventsUntil(d.Start-1), d.Run.CountEventsUntil(d.rightEdgeTime())
+	if end-first > drawnEventsMax {
+		return
+	}
+	for i := first; i < end; i++ {
+		d.drawEvent(i, d.Run.Event(i))
+	}
+}
+
+// rightEdgeTime returns the latest moment that is drawn.
+func (d *drawing) rightEdgeTime() consensus.Time { return min(d.latestSeen, d.Start+d.Span) }
+
+// drawClientLane draws the lane of a client. The lane is thick while the client waits for an answer.
+func (d *drawing) drawClientLane(id consensus.NodeID) {
+	y, _ := d.y(id)
+	d.Line(display.Style{Stroke: d.Faint, Width: 1.5}, d.x(max(0, d.Start)), y, d.x(d.rightEdgeTime()), y)
+	for _, wait := range inspect.Waits(d.Run, id, d.Start, d.rightEdgeTime()) {
+		color := d.Faint
+		if wait.Incorrect {
+			color = d.Danger
 		}
-		if d := math.Abs(tl.stripLeft + float64(m.X) - p.X); d < eventDistance {
-			if e := s.Run.Event(m.FirstEvent); e.T <= picture.LatestSeen(s) {
-				eventDistance, pick.T, pick.Event = d, e.T, m.FirstEvent+1
+		d.Line(display.Style{Stroke: color, Width: 6}, d.x(wait.From), y, d.x(wait.To), y)
+	}
+}
+
+// drawNames writes the lanes' names in the gutter, which is the column to their left.
+func (d *drawing) drawNames(st *trace.State) {
+	for i := range st.Nodes {
+		n := &st.Nodes[i]
+		y, _ := d.y(n.ID)
+		d.DrawRowName(n, y, min(12, d.laneHeight-1), d.w)
+	}
+	for i := range d.clientLaneCount {
+		id := consensus.Client(i + 1)
+		y, _ := d.y(id)
+		d.Label(display.Style{Fill: d.Dim, FontSize: 12}, picture.RowNameX, y+4, picture.RowLabel(d.Run, id, d.w))
+	}
+	if y, ok := d.y(consensus.Service); ok {
+		first, rest, _ := strings.Cut(d.Run.ServiceName(), " ")
+		style := display.Style{Fill: d.Dim, FontSize: 10}
+		if rest != "" {
+			d.Label(style, 4, y+9, rest)
+			y -= 5
+		}
+		d.Label(style, 4, y+4, first)
+	}
+}
+
+// drawNodeLane draws a node's lane in the color of its term: thick while the node leads, dashed while it
+// asks for votes, with a gap while it is down.
+func (d *drawing) drawNodeLane(id consensus.NodeID) {
+	y, _ := d.y(id)
+	changes := d.EventIndex.nodeChanges[id-1]
+	right := d.rightEdgeTime()
+	labelEnd := math.Inf(-1) // the right end of the last label
+	for i := max(0, d.EventIndex.changeIndexAt(id, d.Start)); i < len(changes) && changes[i].since <= right; i++ {
+		change := changes[i]
+		until := right
+		if i+1 < len(changes) {
+			until = min(until, changes[i+1].since)
+		}
+		start := display.Pt(d.x(max(change.since, d.Start)), y)
+		beginsInWindow := change.since >= d.Start
+		if !change.isUp {
+			if isCrash := i > 0 && changes[i-1].isUp; isCrash && beginsInWindow {
+				d.Cross(display.Style{Stroke: d.Danger, Width: 1.75, RoundEnds: true}, start, 4)
 			}
+			dotted := display.Style{Stroke: d.Dim.WithAlpha(.45), Width: 1, DashOn: 1, DashOff: 6, RoundEnds: true}
+			d.Line(dotted, start.X+8, y, d.x(until), y)
+			continue
+		}
+		if endX := d.x(until); endX > start.X {
+			d.Line(d.upLaneStyle(change), start.X, y, endX, y)
+		}
+		if beginsInWindow {
+			labelEnd = d.drawChangeMarks(changes, i, start, labelEnd)
 		}
 	}
-	return pick
+}
+
+// upLaneStyle returns the style of the lane of a node that is up.
+func (d *drawing) upLaneStyle(change nodeChange) display.Style {
+	fill, _ := d.TermColors(change.term)
+	switch role := d.Run.Role(change.role); {
+	case role.IsLeader:
+		return display.Style{Stroke: fill, Width: float32(display.Clamp(d.laneHeight/3, 3.5, 5))}
+	case role.CollectsVotes:
+		return display.Style{Stroke: fill, Width: 3, DashOn: 3, DashOff: 3}
+	}
+	return display.Style{Stroke: fill, Width: 1.25}
+}
+
+// drawChangeMarks draws a mark at p if changes[i] is a new leadership or a restart. labelEnd is the right end
+// of the last term label on the lane, and the result is its new value.
+func (d *drawing) drawChangeMarks(changes []nodeChange, i int, p display.Point, labelEnd float64) float64 {
+	change := changes[i]
+	fill, _ := d.TermColors(change.term)
+	ledBefore := i > 0 && changes[i-1].isUp && d.Run.Role(changes[i-1].role).IsLeader
+	if d.Run.Role(change.role).IsLeader && !ledBefore {
+		d.Circle(display.Style{Fill: fill}, p, 4)
+		text := d.Run.TermWord() + " " + d.Run.TermText(change.term)
+		if d.laneHeight >= 22 && p.X > labelEnd && change.term > 0 && !d.Scene.Simplified && !d.Shape().Traits().HidesTerms {
+			d.Label(display.Style{Fill: fill, Stroke: d.Paper, Width: 3, FontSize: 10, Bold: true}, p.X+3, p.Y-6, text)
+			labelEnd = p.X + 4 + display.BoldWidthFactor*display.TextWidth(text, 10, display.Sans)
+		}
+	}
+	if isRestart := i > 0 && !changes[i-1].isUp; isRestart {
+		d.Circle(display.Style{Fill: d.Paper, Stroke: fill, Width: 1.75}, p, 3.5)
+	}
+	return labelEnd
+}
+
+// drawEvent draws the mark of an event, if that kind of event has one.
+func (d *drawing) drawEvent(eventNumber int, e *trace.Event) {
+	y, ok := d.y(e.Node)
+	if !ok || d.isBundled && e.Kind != trace.Violation {
+		return
+	}
+	p := display.Pt(d.x(e.T), y)
+	size := display.Clamp(d.laneHeight/4, 3, 6)
+	switch e.Kind {
+	case trace.Commit, trace.Chosen:
+		if !d.showsDetail || !e.Node.IsNode() {
+			return
+		}
+		fill, _ := d.TermColors(d.EventIndex.termAt(e.Node, e.T))
+		d.Diamond(display.Style{Fill: fill, Stroke: d.Paper, Width: 1}, p, min(size, 4)+1)
+	case trace.TimerFire:
+		if int(e.Timer()) >= len(d.Run.Protocol.Timers) || !d.Run.Protocol.Timers[e.Timer()].DrawnAsArc {
+			return
+		}
+		d.Circle(display.Style{Fill: d.Paper, Stroke: d.Text, Width: 1.5}, p, min(size, 4))
+		d.Line(display.Style{Stroke: d.Text, Width: 1.25}, p.X, y, p.X, y-min(size, 4)+1)
+	case trace.Invoke:
+		d.Rect(display.Style{Fill: d.Text}, p.X-3, y-3, 6, 6, 1)
+	case trace.Response:
+		d.Rect(display.Style{Fill: d.Paper, Stroke: d.Text, Width: 1.5}, p.X-3, y-3, 6, 6, 1)
+	case trace.Served:
+		d.drawServiceWrite(e, p)
+	case trace.GiveUp:
+		d.Cross(display.Style{Stroke: d.Danger, Width: 1.5}, p, 3)
+	case trace.Violation:
+		d.Line(display.Style{Stroke: d.Danger, Width: 2}, p.X, 0, p.X, d.h-d.timeAxisHeight)
+	case trace.Wipe:
+		d.Cross(display.Style{Stroke: d.Danger, Width: 2.5}, p, size+1)
+	case trace.Crash, trace.Boot, trace.Role, trace.Term:
+		// drawNodeLane has drawn these
+	default:
+		return
+	}
+	d.eventMarks = append(d.eventMarks, eventMark{eventNumber, p})
+	if d.Scene.Selected.Event == eventNumber+1 { // Pick.Event counts from 1
+		d.Circle(display.Style{Stroke: d.Accent, Width: 2}, p, 8)
+	}
+}
+
+// drawCursor draws the current moment, and fades what comes after it.
+func (d *drawing) drawCursor() {
+	x := d.x(d.Scene.Cursor.T)
+	if x < d.w && d.latestSeen > d.Scene.Cursor.T {
+		from := max(x, d.gutter)
+		d.Rect(display.Style{Fill: d.Paper.WithAlpha(.62)}, from, 0, d.w-from, d.h-d.timeAxisHeight, 0)
+	}
+	if x >= d.gutter-1 && x <= d.w {
+		d.Line(display.Style{Stroke: d.Accent, Width: 1.5}, x, 0, x, d.h-d.timeAxisHeight+3)
+	}
+}
+
+// Pick returns what is at a point: the node of a name, an event or a message within reach, or else the moment.
+func (d *Timeline) Pick(p display.Point, reach float64, s *view.Scene) view.Pick {
+	if p.X < d.axes.gutter {
+		return view.Pick{Node: d.axes.nodeAtY(p.Y), T: picture.NoTime}
+	}
+	mark, markDistance := d.nearestMark(p, reach)
+	line, lineDistance := d.nearestLine(p, reach)
+	const markRadius = 8 // within it, a mark has priority over the lines that end at the mark
+	prefersLine := mark == nil || markDistance > markRadius && lineDistance < markDistance
+	switch {
+	case line != nil && prefersLine:
+		return line.pickNearerEnd(p, s)
+	case mark != nil:
+		e := s.Run.Event(mark.eventNumber)
+		return view.Pick{Node: e.Node, Event: mark.eventNumber + 1, T: e.T} // Pick.Event counts from 1
+	case p.Y <= d.axes.h:
+		return view.Pick{T: max(0, min(d.axes.timeAt(p.X), picture.LatestSeen(s)))}
+	}
+	return view.Pick{T: picture.NoTime}
+}
+
+// nearestMark returns the mark that is nearest to p, or nil if none is within reach. In a tie the later event wins.
+func (d *Timeline) nearestMark(p display.Point, reach float64) (mark *eventMark, distance float64) {
+	distance = reach
+	for i := len(d.eventMarks) - 1; i >= 0; i-- {
+		if gap := p.DistanceTo(d.eventMarks[i].position); gap < distance {
+			mark, distance = &d.eventMarks[i], gap
+		}
+	}
+	return mark, distance
+}
+
+// nearestLine returns the line that is nearest to p, or nil if none is within reach.
+func (d *Timeline) nearestLine(p display.Point, reach float64) (line *messageLine, distance float64) {
+	distance = reach
+	for i := range d.lines {
+		if gap := display.DistanceToSegment(p, d.lines[i].from, d.lines[i].to); gap < distance {
+			line, distance = &d.lines[i], gap
+		}
+	}
+	return line, distance
+}
+
+// pickNearerEnd selects the message of a line, and the event at the end of the line that is nearer to p.
+func (l *messageLine) pickNearerEnd(p display.Point, s *view.Scene) view.Pick {
+	event, endEvent := s.Run.MessageEvents(l.id)
+	if endEvent >= 0 && p.DistanceTo(l.to) < p.DistanceTo(l.from) && s.Run.Event(endEvent).T <= s.Frontier {
+		event = endEvent
+	}
+	if event < 0 {
+		return view.Pick{Message: l.id, T: picture.NoTime}
+	}
+	return view.Pick{Message: l.id, Event: event + 1, T: s.Run.Event(event).T}
+}
+
+// drawServiceWrite draws the mark of a write at the service. An accepted write is a square, and a refused one is a cross. A
+// large red square is a write that was accepted although its client had lost the lock.
+func (d *drawing) drawServiceWrite(e *trace.Event, p display.Point) {
+	switch e.Outcome() {
+	case trace.ServedAccepted:
+		d.Rect(display.Style{Fill: d.Text}, p.X-3, p.Y-3, 6, 6, 1)
+	case trace.ServedStale:
+		d.Rect(display.Style{Fill: d.Danger}, p.X-5, p.Y-5, 10, 10, 1)
+	default:
+		d.Cross(display.Style{Stroke: d.Danger, Width: 2}, p, 4)
+	}
 }

@@ -1,4 +1,4 @@
-package diagram
+package timeline
 
 import (
 	"math"
@@ -35,7 +35,7 @@ const (
 const clientLanesMax = 4
 
 // newAxes returns the axes of the diagram for a surface of w by h pixels. st is the state at the cursor.
-func (d *Diagram) newAxes(w, h float64, s *view.Scene, st *trace.State) axes {
+func (d *Timeline) newAxes(w, h float64, s *view.Scene, st *trace.State) axes {
 	a := axes{
 		Window: Window{s.DiagramStart, max(s.DiagramSpan, SpanMin)}, w: w, h: h,
 		timeAxisHeight: 18,
