@@ -354,7 +354,7 @@ func (p *textPrinter) footer(v *verdict.Verdict, writes *trace.Writes) []byte {
 		summary += ", recovery unknown"
 	}
 	var text []byte
-	if fates := describeFates(writes); fates != "" {
+	if fates := describeFates(writes, v.Confirmed); fates != "" {
 		text = fmt.Appendf(text, "# writes: %s\n", fates)
 	}
 	for _, a := range countAnomalies(v.History.Anomalies) {

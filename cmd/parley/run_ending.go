@@ -42,13 +42,18 @@ func (r *runEnding) summary() string {
 }
 
 // describeFates counts the writes by fate, as in "2 confirmed, 1 lost". It returns "" unless a confirmed write is absent.
-func describeFates(writes *trace.Writes) string {
+// confirmed leaves out the writes that changed nothing.
+func describeFates(writes *trace.Writes, confirmed int) string {
 	if !slices.ContainsFunc(writes.All, func(w trace.ClientWrite) bool { return view.IsAbsent(w.Fate) }) {
 		return ""
 	}
 	var counts []string
 	for fate, name := range trace.FateNames {
-		if n := writes.Count(trace.Fate(fate)); n > 0 {
+		n := writes.Count(trace.Fate(fate))
+		if trace.Fate(fate) == trace.FateConfirmed {
+			n = confirmed
+		}
+		if n > 0 {
 			counts = append(counts, fmt.Sprint(n, " ", name))
 		}
 	}

@@ -71,6 +71,39 @@ func TestCommandLinePageAndWhatIfAgree(t *testing.T) {
 	}
 }
 
+// This cluster barely works, so the result of a probe depends on when it begins.
+func TestTheScriptOfAStalledRowStalls(t *testing.T) {
+	s, err := scenario.ParseFor(`engine gfs
+machine kv
+nodes 5
+clients 2
+seed 591089
+latency 10ms jitter 131.899553ms loss 0% copies 0% reorder 100%
+disk 200us torn 0%
+patience 388.246343ms pace 94.109/s
+for 1s
+at 389.679409ms crash n1
+at 399.744802ms restart n1
+at 422.68789ms timeout n2
+at 786.661988ms partition n2 n3
+at 803.69303ms heal all
+at 1s pace 0/s`, catalog.Known())
+	if err != nil {
+		t.Fatal(err)
+	}
+	compareVerdicts(t, s)
+}
+
+func TestOnlyChangesCountAsConfirmedWrites(t *testing.T) {
+	const script = "engine redis\nclients 1\nfor 3s\nat 100ms request c1 via n4: set a 1\nat 200ms request c1 via n4: cas a 7 8\n" +
+		"at 300ms partition n4\nat 400ms request c1 via n4: set b 1\nat 2s crash n4\n"
+	for format, want := range map[string]string{"story": "Writes: 1 confirmed, 1 lost.", "what-if": "lost: 1 of 2"} {
+		if got := parley(script, "run", "-format", format, "-"); !strings.Contains(got.stdout, want) {
+			t.Errorf("%q is missing in\n%s%s", want, got.stdout, got.stderr)
+		}
+	}
+}
+
 // harshRun returns a second of the fuzzer's faults. With an odd seed, most nodes also lose their disks.
 func harshRun(t *testing.T, p *consensus.Protocol, setup scenario.Setup, seed uint64) scenario.Script {
 	s, err := fuzz.RandomFaults(setup, seed)
@@ -143,9 +176,10 @@ func compareVerdicts(t *testing.T, s scenario.Script) verdict.Status {
 	}
 	checks := page.Checks()
 	hasFailure := slices.ContainsFunc(checks[:], func(c verdict.Check) bool { return c.Status == verdict.Failed })
-	// What-if probes recovery some time after row.End, when a barely working cluster may give another result.
-	if hasFailure || len(row.Harm) == 0 || strings.Contains(harm, "Violates") {
-		expect("what-if finds a failure", row.Effect == replayed.Fails, hasFailure)
+	// The page does not probe, and beside other harm a row omits a stall that the settings allow.
+	probeFails := strings.HasPrefix(end.Recovery, "stalled") || strings.Contains(printed.stderr, "in a copy")
+	if (row.Effect == replayed.Fails) != (hasFailure || probeFails) {
+		t.Fatalf("what-if reports %q, but the page has %+v, and recovery is %q\n%s", harm, checks, end.Recovery, row.Script)
 	}
 	if page.Status() == verdict.Unknown {
 		expect("what-if calls it harmless", row.Effect == replayed.Harmless, false)

@@ -115,7 +115,7 @@ func (p *storyPrinter) footer(v *verdict.Verdict, writes *trace.Writes) []byte {
 		printStory(out, append(story, last))
 	}
 	fmt.Fprintln(out)
-	if fates := describeFates(writes); fates != "" {
+	if fates := describeFates(writes, v.Confirmed); fates != "" {
 		fmt.Fprintf(out, "Writes: %s.\n", fates)
 	}
 	for _, a := range countAnomalies(v.History.Anomalies) {

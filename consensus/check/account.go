@@ -169,10 +169,24 @@ func (a *Account) ObserveResponse(response trace.Event, result []byte) {
 	if c, ok := a.Invariants.(*Appends); ok {
 		c.observeText(response, string(result))
 	}
+	if id := a.find(response.Node, response.Seq()); id != 0 {
+		a.write(id).changedNothing = !ConfirmsChange(a.protocol, a.writer(response.Node).change, string(result))
+	}
+}
+
+// ConfirmsChange reports whether the response to a write confirms something that the cluster could lose.
+func ConfirmsChange(p *consensus.Protocol, change consensus.Change, response string) bool {
 	// A register that names a request holds the value of its key, whatever the response says.
-	if id := a.find(response.Node, response.Seq()); id != 0 && !a.hasRegisters() {
-		isConfirmedBy := a.writer(response.Node).change.IsConfirmedBy
-		a.write(id).changedNothing = isConfirmedBy == nil || !isConfirmedBy(string(result))
+	return p.Store == consensus.StoreRegisters || change.IsConfirmedBy != nil && change.IsConfirmedBy(response)
+}
+
+// ObserveDiskLoss notes that a node is about to lose its disk. A running node crashes first, but flushing would not have
+// saved what it loses in that crash.
+func (a *Account) ObserveDiskLoss(id consensus.NodeID) {
+	if n := a.node(id); n != nil {
+		for i := range n.lastIndex {
+			a.write(n.cells.get(i + 1).write).destroyedDisks.Add(id)
+		}
 	}
 }
 

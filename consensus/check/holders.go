@@ -87,9 +87,7 @@ func (a *Account) observeNode(n *holder, e *trace.Event) {
 			a.truncate(e.Node, n.flushed, true)
 		}
 	case trace.Wipe, trace.Removed:
-		for i := range n.lastIndex {
-			a.write(n.cells.get(i + 1).write).destroyedDisks.Add(e.Node)
-		}
+		a.ObserveDiskLoss(e.Node)
 		a.truncate(e.Node, 0, true)
 		n.hidingPlaces = hidingPlaces{sentPayloadAt: n.sentPayloadAt}
 		a.changes |= hidingPlaceGone

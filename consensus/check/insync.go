@@ -68,7 +68,7 @@ const (
 	// PowerFailures means that a candidate has lost entries in a crash, and that at least as many candidates have shut down
 	// uncleanly as must be in sync. The others need not have lost anything: the controller cannot tell, so it trusts none.
 	PowerFailures
-	// DestroyedDisk is PowerFailures for a write that had been flushed to a disk that was then wiped or removed.
+	// DestroyedDisk is PowerFailures for a write that a node had, flushed or not, when it was wiped or removed.
 	DestroyedDisk
 )
 

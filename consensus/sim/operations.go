@@ -42,6 +42,9 @@ func (w *World) resumeNode(n *node, cause uint32) {
 	w.unblockNode(n)
 }
 
+// diskWatcher is a watcher that needs to know, before a node's Crash event, that its disk is lost too.
+type diskWatcher interface{ ObserveDiskLoss(id consensus.NodeID) }
+
 // prepareWipeOrRemove prepares to wipe a node's disk or to remove the node.
 func (w *World) prepareWipeOrRemove(a *scenario.Action) (performer, error) {
 	n := w.node(a.Node)
@@ -51,6 +54,9 @@ func (w *World) prepareWipeOrRemove(a *scenario.Action) (performer, error) {
 	return func(cause uint32) {
 		wasUp := n.up
 		if wasUp {
+			if watcher, ok := w.watcher.(diskWatcher); ok {
+				watcher.ObserveDiskLoss(n.id)
+			}
 			w.crashNode(n, cause)
 		}
 		if a.Kind == scenario.Remove {

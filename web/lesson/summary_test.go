@@ -22,6 +22,8 @@ func TestOnlyCausesInTheTraceAreNamed(t *testing.T) {
 		{hdfs + "at 1s partition n4 n5; at 1100ms request c1: mkdir /b", "N2 exits: 2 of 3 JournalNodes did not respond", "cleanly"},
 		{flushed + "at 4s remove n2", "the disk was destroyed", "uncleanly"},
 		{flushed + "at 2s stop n2; at 4s wipe n2", "the disk was destroyed", "uncleanly"},
+		{kafka + "at 1100ms wipe n2", "the disk was destroyed", "before they had flushed"},
+		{kafka + "at 1100ms remove n2", "the disk was destroyed", "uncleanly"},
 		{kafka + "at 1100ms crash n2; at 4s wipe n2", "before they had flushed", "was destroyed"},
 		{kafka + "at 2s stop n2", "N2 has shut down cleanly", "aborted"},
 		{hdfs + "at 1s wipe n4", "its promised epoch", "vote twice"},

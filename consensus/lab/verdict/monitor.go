@@ -1,6 +1,8 @@
 package verdict
 
 import (
+	"parley/consensus"
+	"parley/consensus/check"
 	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/recovery"
 	"parley/consensus/sim"
@@ -16,22 +18,42 @@ type Monitor struct {
 	world      *sim.World
 	eventCount int
 	violations []Violation
+	lastWrites map[consensus.NodeID]trace.ClientWrite // by client
+	unchanged  int                                    // the answered writes that changed nothing
 }
 
 // NewMonitor returns a Monitor for a World that has just begun.
 func NewMonitor(w *sim.World) *Monitor {
-	return &Monitor{Cluster: recovery.NewMonitor(w), Responses: linearizability.NewMonitor(w), world: w}
+	return &Monitor{
+		Cluster: recovery.NewMonitor(w), Responses: linearizability.NewMonitor(w),
+		world: w, lastWrites: map[consensus.NodeID]trace.ClientWrite{},
+	}
 }
 
 // Observe takes the next event. It must get every event of the run.
 func (m *Monitor) Observe(e *trace.Event) {
 	m.Cluster.Observe(e)
 	m.Responses.Observe(e, uint32(m.eventCount))
+	next := len(m.Writes.All)
 	m.Writes.Observe(e, m.world.Machine(), m.world.Text)
+	if next < len(m.Writes.All) {
+		m.lastWrites[e.Node] = m.Writes.All[next]
+	}
 	if e.Kind == trace.Violation {
 		m.violations = append(m.violations, Violation{e.Invariant(), m.eventCount, e.T})
 	}
+	if e.Kind == trace.Response && m.changedNothing(e) {
+		m.unchanged++
+	}
 	m.eventCount++
+}
+
+// changedNothing reports whether a response is to a write that had no effect, such as a failed compare-and-set.
+func (m *Monitor) changedNothing(response *trace.Event) bool {
+	w := m.world
+	write, ok := m.lastWrites[response.Node]
+	return ok && write.Seq == response.Seq() &&
+		!check.ConfirmsChange(w.Protocol(), w.MachineType().ChangeOf(w.Text(write.TextID)), w.Text(response.TextID()))
 }
 
 // Verdict returns the verdict on the events so far. Recovery is NotRun.
@@ -47,6 +69,7 @@ func (m *Monitor) VerdictWith(probe recovery.Verdict) Verdict {
 		Protocol: m.world.Protocol(), Violations: m.violations,
 		History: m.Responses.Verdict, ResponseTime: m.Responses.ResponseTime,
 		Missing: m.Writes.Count(trace.FateMissing), Uncertain: m.Writes.Count(trace.FateUncertain), Lost: m.Writes.Count(trace.FateLost),
-		Probe: probe, IsCutShort: m.world.HoldsTooMuch() || m.world.HaltReason() != "",
+		Confirmed: m.Writes.Count(trace.FateConfirmed) - m.unchanged,
+		Probe:     probe, IsCutShort: m.world.HoldsTooMuch() || m.world.HaltReason() != "",
 	})
 }

@@ -57,6 +57,8 @@ type Evidence struct {
 	ResponseTime func(event uint32) consensus.Time // of an anomaly in History
 
 	Missing, Uncertain, Lost int // the confirmed writes that have each trace.Fate
+	// Confirmed counts the other confirmed writes, except those that changed nothing. Only a Monitor sets it.
+	Confirmed int
 
 	Probe      recovery.Verdict // zero if there was none
 	IsCutShort bool             // the World has halted or is too large, so that a copy of it cannot continue either

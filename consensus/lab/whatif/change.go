@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/lab/verdict"
 	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
 )
@@ -67,13 +68,13 @@ func warningFor(p *consensus.Protocol, setup *scenario.Setup, actions []scenario
 			rulesOff = slices.DeleteFunc(rulesOff, func(id string) bool { return id == a.Text })
 		}
 	}
-	for _, r := range p.RelaxationsInForce(setup.Nodes, func(i int) int64 { return values[i] }) {
-		if r.When == consensus.DisjointQuorums {
-			return "R + W ≤ N"
-		}
+	// The other warnings would be on nearly every row, so they would not tell the cures apart.
+	warnings := verdict.WarningsFor(p, setup.Nodes, func(i int) int64 { return values[i] })
+	if warnings.DisjointQuorums {
+		return "R + W ≤ N"
 	}
-	for i, o := range p.Options {
-		if o.BreaksInvariant != "" && !o.AssumesBoundedClockDrift && values[i] != 0 {
+	for _, o := range warnings.On {
+		if !o.AssumesBoundedClockDrift {
 			return phrase.Format("“{1}” is still on", o.Label)
 		}
 	}

@@ -91,8 +91,7 @@ func (o *outcome) observeClient(e *trace.Event) {
 // describeHarm returns what has gone wrong, whether or not the settings allow it, except for a stall. It names invariants
 // only if the clients have noticed nothing.
 func (o *outcome) describeHarm(v *verdict.Verdict) (lines []string) {
-	writes := &o.checks.Writes
-	confirmed := writes.Count(trace.FateConfirmed) + v.Lost + v.Missing + v.Uncertain
+	confirmed := v.Confirmed + v.Lost + v.Missing + v.Uncertain
 	if v.Lost > 0 {
 		lines = append(lines, phrase.Format("Confirmed writes lost: {1} of {2}", v.Lost, confirmed))
 	}

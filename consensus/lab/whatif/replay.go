@@ -151,7 +151,11 @@ func (r *replay) row() (row result.Row, hasDiverged bool) {
 func (r *replay) judge() (row result.Row) {
 	var v verdict.Verdict
 	if w := r.world; r.hasSettled && !w.IsManual() {
-		v, row.End = r.checks.Probe(), max(r.script.End(), r.changedAt) // Nobody wants to watch the idle time after that.
+		v, row.End = r.checks.Probe(), w.Now()
+		// Nobody wants to watch idle time. But a stall may begin in it, so then the script must end where it was probed.
+		if v.Recovery.Status == verdict.Passed {
+			row.End = max(r.script.End(), r.changedAt)
+		}
 	} else {
 		v, row.End = r.checks.Verdict(), w.Now()
 		row.Remarks = append(row.Remarks, phrase.Format("The replay reached its limit at {1}, before the cluster had settled.", timeText(w.Now())))

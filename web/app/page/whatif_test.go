@@ -200,6 +200,20 @@ func TestWhatIfInEachMode(t *testing.T) {
 		p.PressNotice("Replay my faults with it")
 		pagetest.Expect(t, "the rows", len(p.Screen().Replays.Rows), 2)
 	})
+	t.Run("a row rests in tabs", func(t *testing.T) {
+		b := pagetest.NewBrowser(pagetest.PausedAt(t, twoLeaders, 100*ms))
+		p := b.Tabs[0]
+		p.Acted(func() { p.Classroom.OpenNode(3) })
+		p.Acted(askWhatIf(p).Rows[1].Play)
+		p.Tick(0)
+		stop := p.Player.Stops.Replay
+		pagetest.Expect(t, "playing before the difference", p.Player.IsPlaying() && p.Player.T() < stop, true)
+		b.Wait(10 * consensus.Second)
+		pagetest.Expect(t, "playing in the other tab", b.Tabs[1].Player.IsPlaying(), false)
+		if at := p.Player.T(); at < stop || at > stop+10*ms {
+			t.Errorf("it rests at %s, want just after %s", at, stop)
+		}
+	})
 	t.Run("class", func(t *testing.T) {
 		r := pagetest.NewRelay()
 		r.Script, r.Now = twoLeaders, 100*ms

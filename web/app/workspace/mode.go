@@ -222,6 +222,7 @@ func (w *Workspace) loadShared(script string, retry func()) bool {
 		return false
 	case w.Traits().CanEdit:
 		shared.Revise(Revision{Script: script, Playing: true, Retry: retry, OnAccepted: func() {
+			w.Replay.cancel()
 			w.History.RememberRun()
 			w.History.OfferUndo(texts.Get("room.tabs.new-run"))
 		}})

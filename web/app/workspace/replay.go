@@ -145,7 +145,7 @@ func hasFaults(script string) bool {
 const leadIn = 40 * consensus.Millisecond
 
 // PlayRow replaces the run of a side with a replay, and plays it from shortly before its difference, or else from its first
-// action. In the playground, it stops at that difference, or else where a guarantee breaks. Undo returns.
+// action. It stops at that difference, or else where a guarantee breaks. Undo returns.
 // It requires [Traits.CanEdit].
 func (r *Replay) PlayRow(side int, row result.Row) {
 	w, scripts := r.ws, r.ws.Scripts()
@@ -157,9 +157,7 @@ func (r *Replay) PlayRow(side int, row result.Row) {
 		goal.Cursor = max(0, actions[0].At-consensus.Millisecond)
 	}
 	r.open(scripts, goal, func() {
-		if w.Traits().CanSimulate {
-			r.current = &replayState{side: side, restAt: row.DiffersAt, outcomeAnnounced: true}
-		}
+		r.current = &replayState{side: side, restAt: row.DiffersAt, outcomeAnnounced: true}
 		w.IsSheetUp = false // it would cover the run
 		w.History.OfferUndo(texts.Get("whatif.playing", "change", texts.Sentence(row.Label)))
 	})
@@ -212,6 +210,12 @@ func (r *Replay) trackOutcome() {
 	runPlayer.Stops.Replay = state.restAt
 	if hasViolation {
 		runPlayer.Stops.Replay = cmp.Or(state.restAt, violation.T)
+	}
+	// A room ignores the player's stops. It is slightly ahead of the cursor, so it rests just after the moment.
+	if stop := runPlayer.Stops.Replay; !r.ws.Traits().CanSimulate && stop > 0 && runPlayer.T() >= stop {
+		r.ws.Pause()
+		r.cancel()
+		return
 	}
 	isAtViolation := hasViolation && runPlayer.T() >= violation.T
 	switch {

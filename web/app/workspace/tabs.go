@@ -55,6 +55,7 @@ func (h *History) reviseTo(v Version, commit func()) {
 	w.Mode.(SharedMode).Revise(Revision{
 		Script: v.Scripts[0], At: v.Goal.Cursor, Events: v.Events, Playing: v.Goal.Playing, Retry: retry,
 		OnAccepted: func() {
+			w.Replay.cancel()
 			commit()
 			h.branch = v.branch
 		},
@@ -63,6 +64,7 @@ func (h *History) reviseTo(v Version, commit func()) {
 
 // NoteAction saves an undo point for an action at the room's time, before the script has it.
 func (h *History) NoteAction(at consensus.Time) {
+	h.ws.Replay.cancel()
 	h.SaveUndoPoint()
 	v := &h.undoStack[len(h.undoStack)-1] // the cursor of a hidden tab stands still
 	v.Goal, v.Events = &player.Goal{Cursor: at, Frontier: at}, h.ws.Side().Run.Len()

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/lab/verdict"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
@@ -23,26 +24,25 @@ func LostGuarantees(run *view.Run, at view.Cursor) (lost []LostGuarantee) {
 		operation := describeOperations(run, run.Text(e.TextID()))
 		lost = append(lost, LostGuarantee{run.Lang.Get("promise.all"), run.Lang.Get("promise.forced", "operation", operation)})
 	}
-	return slices.Concat(lost, guaranteesLostByOptions(run, st, risks), unmetConditions(run, st))
+	warnings := verdict.WarningsFor(run.Protocol, len(st.Nodes), func(i int) int64 { return run.Option(st, i) })
+	return slices.Concat(lost, guaranteesLostByOptions(run, st, warnings.On, risks), unmetConditions(run, warnings))
 }
 
 // unmetConditions returns linearizability if it needs certain options and consistency levels, and lacks some of them.
-func unmetConditions(run *view.Run, st *trace.State) (lost []LostGuarantee) {
+func unmetConditions(run *view.Run, warnings verdict.Warnings) (lost []LostGuarantee) {
 	for _, invariant := range run.Protocol.Invariants {
 		if invariant.Kind != consensus.Linearizability {
 			continue
 		}
-		p, name, why := run.Protocol, run.Lang.Say(invariant.Name), ""
-		for _, r := range p.RelaxationsInForce(len(st.Nodes), func(i int) int64 { return run.Option(st, i) }) {
-			switch {
-			case r.When == consensus.DisjointQuorums:
-				why = run.Lang.Join(why, run.Lang.Get("promise.disjoint-levels"))
-			case r.When == consensus.DisjointReads && why == "":
-				why = run.Lang.Get("promise.disjoint-reads")
-			case r.When == consensus.OptionOff:
-				label := run.Lang.Say(p.Options[p.OptionIndex(r.Option)].Label)
-				why = run.Lang.Join(why, run.Lang.Get("promise.option-off", "name", name, "option", label))
-			}
+		name, why := run.Lang.Say(invariant.Name), ""
+		switch {
+		case warnings.DisjointQuorums:
+			why = run.Lang.Get("promise.disjoint-levels")
+		case warnings.DisjointReads:
+			why = run.Lang.Get("promise.disjoint-reads")
+		}
+		for _, o := range warnings.Off {
+			why = run.Lang.Join(why, run.Lang.Get("promise.option-off", "name", name, "option", run.Lang.Say(o.Label)))
 		}
 		if why != "" {
 			lost = append(lost, LostGuarantee{run.Lang.Get("promise.one", "name", name), why})
@@ -64,11 +64,10 @@ func findUnsafeOperation(run *view.Run, events []uint32) *trace.Event {
 
 // guaranteesLostByOptions returns a lost guarantee for each option that is on and can break an invariant. An option that
 // relies on clocks counts only if a fault of a clock is among the events in risks.
-func guaranteesLostByOptions(run *view.Run, st *trace.State, risks []uint32) (lost []LostGuarantee) {
-	for i := range run.Protocol.Options {
-		o := &run.Protocol.Options[i]
+func guaranteesLostByOptions(run *view.Run, st *trace.State, on []*consensus.OptionInfo, risks []uint32) (lost []LostGuarantee) {
+	for _, o := range on {
 		invariant := run.Invariant(o.BreaksInvariant)
-		if invariant == nil || run.Option(st, i) == 0 {
+		if invariant == nil {
 			continue
 		}
 		key, node := "promise.option", consensus.None
