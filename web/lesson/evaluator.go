@@ -192,7 +192,7 @@ func (ev *Evaluator) matchesEvent(c *clause, e *trace.Event) bool {
 		return e.Kind == trace.Deliver && ev.isMessage(c.object, e)
 	case "used":
 		r, _ := ev.run.Protocol.Rule(c.object)
-		return e.Kind == trace.Rule && (c.object == "" || e.Rule == r)
+		return e.Kind == trace.Rule && (c.object == "" || e.RuleNumber() == r)
 	case "asked":
 		return (e.Kind == trace.Invoke || e.Kind == trace.Retry) && (c.object == "" || ev.run.Command(e.Node, e.Seq()) == c.object)
 	case "got":

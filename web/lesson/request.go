@@ -96,7 +96,7 @@ func (r *Request) Explanation(run *view.Run) string {
 	first, end := run.StepEvents(r.replyEvent)
 	for i := end - 1; i >= first; i-- {
 		if e := run.Event(i); e.Kind == trace.Rule && run.InSynopsis(i) {
-			return run.Lang.Join(narrate.Sentence(run, i), wording.RuleDescription(run, e.Rule))
+			return run.Lang.Join(narrate.Sentence(run, i), wording.RuleDescription(run, e.RuleNumber()))
 		}
 	}
 	return ""

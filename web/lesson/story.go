@@ -49,7 +49,7 @@ type topic struct {
 }
 
 // topicOf returns the topic of an event.
-func topicOf(e *trace.Event) topic { return topic{e.Node, e.Peer, e.Rule, e.Outcome()} }
+func topicOf(e *trace.Event) topic { return topic{e.Node, e.Peer, e.RuleNumber(), e.Outcome()} }
 
 // Story returns the files of a lesson that explains the end of a run: which nodes led, what failed, and where a rule
 // that is off would have made a difference. It also returns the cursor of each step, because many events can have

@@ -64,7 +64,7 @@ func isWrongResponseFromOtherNode(run *view.Run, outcome *Outcome, event int) bo
 	if answer == nil || answer.Peer == e.Node {
 		return false
 	}
-	return inspect.Rule(run, outcome.End, e.Rule).Protects == outcome.Violation.Name
+	return inspect.Rule(run, outcome.End, e.RuleNumber()).Protects == outcome.Violation.Name
 }
 
 // commitsOnlyOtherIndexes reports whether a node commits entries at a Rule event, but not the entry at which the logs
@@ -239,7 +239,7 @@ func suspectRules(run *view.Run, outcome *Outcome) (suspects []suspectRule) {
 	lastSkipByRule := map[consensus.RuleNumber]int{}
 	for i := range outcome.End.Events {
 		if isSkippedCheck(run, i) {
-			lastSkipByRule[run.Event(i).Rule] = i
+			lastSkipByRule[run.Event(i).RuleNumber()] = i
 		}
 	}
 	for i := range run.Protocol.Rules {

@@ -85,7 +85,7 @@ func electionTitle(run *view.Run, event int, withAttempts bool) (title string, w
 // decisionTitle returns a title and its weight if e is the rule by which a Byzantine algorithm decides a value.
 // Otherwise the weight is 0.
 func decisionTitle(run *view.Run, e *trace.Event) (title string, weight int) {
-	if decides, _ := run.Protocol.Rule(run.Protocol.Byzantine.DecisionRule); e.Rule == decides {
+	if decides, _ := run.Protocol.Rule(run.Protocol.Byzantine.DecisionRule); e.RuleNumber() == decides {
 		return run.Lang.Get("story.decides", "node", e.Node.String()), weightVote
 	}
 	return "", 0
@@ -94,7 +94,7 @@ func decisionTitle(run *view.Run, e *trace.Event) (title string, weight int) {
 // isSkippedCheck reports whether a node skips a check at an event: a rule is off that would have made it act differently.
 func isSkippedCheck(run *view.Run, event int) bool {
 	e := run.Event(event)
-	return e.Kind == trace.Rule && run.State(event).RulesOff.Has(e.Rule) && run.Protocol.Rules[e.Rule-1].IsDecisive(e.Outcome())
+	return e.Kind == trace.Rule && run.State(event).RulesOff.Has(e.RuleNumber()) && run.Protocol.Rules[e.RuleNumber()-1].IsDecisive(e.Outcome())
 }
 
 // minorTitle returns a title for a line to which titleOf gives no weight.

@@ -136,6 +136,14 @@ func (e *Event) SetNodeSet(s consensus.NodeSet) {
 
 // Rules and invariants.
 
+// RuleNumber returns the rule of a Rule or a Switch. It returns 0 for other kinds, which use the field for other values.
+func (e *Event) RuleNumber() consensus.RuleNumber {
+	if e.Kind != Rule && e.Kind != Switch {
+		return 0
+	}
+	return e.Rule
+}
+
 // Outcome returns the outcome of a Rule, as an index into its Sentences, or the ServedOutcome of a Served event.
 func (e *Event) Outcome() uint8 { return e.Sub }
 

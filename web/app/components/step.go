@@ -31,7 +31,7 @@ func (c *Popover) fillStep(p *page.Page) {
 	var listed consensus.RuleSet
 	for _, i := range explainingEvents(run, first, end) {
 		c.Details = append(c.Details, narrate.Sentence(run, i))
-		rule := run.Event(i).Rule
+		rule := run.Event(i).RuleNumber()
 		if run.Rule(rule) == nil || listed.Has(rule) {
 			continue
 		}
@@ -53,7 +53,7 @@ func explainingEvents(run *view.Run, first, end int) []int {
 	var notable, routine, others []int
 	for i := first; i < end; i++ {
 		e := run.Event(i)
-		switch rule := run.Rule(e.Rule); {
+		switch rule := run.Rule(e.RuleNumber()); {
 		case e.Kind != trace.Rule || rule == nil:
 			others = append(others, i)
 		case rule.QuietOutcomes>>e.Outcome()&1 == 1:

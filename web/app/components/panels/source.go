@@ -28,20 +28,20 @@ func NewSource(w *workspace.Workspace) Source {
 	var seen consensus.RuleSet
 	for _, i := range inspect.LastRuleEvents(&s.Run, s.Cursor, s.Selected.Node) {
 		e := s.Run.Event(i)
-		if !seen.Has(e.Rule) {
-			seen, c.Fired = seen.With(e.Rule), append(c.Fired, inspect.Rule(&s.Run, s.Cursor, e.Rule))
+		if !seen.Has(e.RuleNumber()) {
+			seen, c.Fired = seen.With(e.RuleNumber()), append(c.Fired, inspect.Rule(&s.Run, s.Cursor, e.RuleNumber()))
 		}
-		isQuiet := s.Run.Rule(e.Rule).QuietOutcomes>>e.Sub&1 == 1
-		if chosen == e.Rule && i == clicked {
+		isQuiet := s.Run.Rule(e.RuleNumber()).QuietOutcomes>>e.Sub&1 == 1
+		if chosen == e.RuleNumber() && i == clicked {
 			shown, isShownQuiet = i, false
-		} else if (chosen == 0 || chosen == e.Rule) && (shown < 0 || isShownQuiet && !isQuiet) {
+		} else if (chosen == 0 || chosen == e.RuleNumber()) && (shown < 0 || isShownQuiet && !isQuiet) {
 			shown, isShownQuiet = i, isQuiet
 		}
 	}
 	slices.Reverse(c.Fired)
 	if shown >= 0 {
 		e := s.Run.Event(shown)
-		c.Rule, c.Outcome = inspect.Rule(&s.Run, s.Cursor, e.Rule), int(e.Sub)
+		c.Rule, c.Outcome = inspect.Rule(&s.Run, s.Cursor, e.RuleNumber()), int(e.Sub)
 		c.Sentence = c.Rule.Description
 		query := narrate.FeedQuery{LinesBefore: 1, Level: view.Everything, SeparatesNodes: true}
 		for _, l := range narrate.Feed(&s.Run, view.Cursor{T: e.T, Events: shown + 1}, query) {

@@ -46,11 +46,12 @@ func (s *Slide) PNG(at view.Cursor) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-func (s *Slide) render(at view.Cursor, caption string, w, h int, isPaused bool) *image.RGBA {
+func (s *Slide) render(at view.Cursor, caption string, w, h int, isStill bool) *image.RGBA {
 	nothing, from := view.Pick{T: -1}, min(s.From, at.T)
 	_, stage := scenario.SplitViews(s.View)
 	moment := view.Scene{
-		Run: s.Run, Cursor: at, Frontier: at.T, Selected: nothing, Hover: nothing, Dark: s.Dark, Stage: stage, Motionless: isPaused,
+		Run: s.Run, Cursor: at, Frontier: at.T, Selected: nothing, Hover: nothing, Dark: s.Dark, Stage: stage,
+		Motionless: isStill, IsStill: isStill,
 		// A scrolling diagram would change most pixels in every frame.
 		DiagramStart: from, DiagramSpan: max(max(s.Until, at.T)-from, consensus.Millisecond),
 	}

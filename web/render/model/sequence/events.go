@@ -29,7 +29,7 @@ func (d *Diagram) addEvent(i int) {
 		if d.endsMessage(i) {
 			d.inputs[e.Node] = input{event: i, message: e.ID}
 		}
-		if !continuesStep(d.run, i+1) {
+		if !continuesInput(d.run, i+1) {
 			d.closeInput(e.Node, i)
 		}
 	case trace.TimerFire:
@@ -114,7 +114,7 @@ func (d *Diagram) isSentToNode(e *trace.Event) bool {
 
 // addEffects reads the effects of one step of a node, which begin at event first, and returns their end.
 func (d *Diagram) addEffects(first int) (end int) {
-	_, end = Effects(d.run, first)
+	_, end = d.run.StepEvents(first)
 	node := d.run.Event(first).Node
 	in := d.inputs[node]
 	d.inputs[node] = input{}

@@ -94,11 +94,11 @@ type input struct {
 // With a focus other than None, it has only the exchanges of that node. Update reports whether it had to start over.
 func (d *Diagram) Update(run *view.Run, eventCount int, focus consensus.NodeID) (isNew bool) {
 	// Events arrive in batches, and the last one may have ended in the middle of a step.
-	isNew = run != d.run || !d.IsCurrent() || focus != d.focus || continuesStep(run, d.eventCount)
+	isNew = run != d.run || !d.IsCurrent() || focus != d.focus || continuesInput(run, d.eventCount)
 	if isNew {
 		*d = Diagram{run: run, forkCount: run.Forks(), focus: focus, state: run.Cluster().NewState()}
 	}
-	for d.eventCount < min(eventCount, run.Len()) || continuesStep(run, d.eventCount) {
+	for d.eventCount < min(eventCount, run.Len()) || continuesInput(run, d.eventCount) {
 		if isEffect(run.Event(d.eventCount)) {
 			d.eventCount = d.addEffects(d.eventCount)
 		} else {
@@ -112,40 +112,16 @@ func (d *Diagram) Update(run *view.Run, eventCount int, focus consensus.NodeID) 
 // IsCurrent reports whether the diagram has a run, which has not forked since Update.
 func (d *Diagram) IsCurrent() bool { return d.run != nil && d.run.Forks() == d.forkCount }
 
-// isEffect reports whether an event comes from an engine's step.
-func isEffect(e *trace.Event) bool {
-	return e.Node.IsNode() && (e.Kind.IsNote() || e.Kind == trace.Send || e.Kind == trace.TimerSet || e.Kind == trace.TimerCancel)
-}
+// isEffect reports whether an event comes from a node's step, as opposed to a client's.
+func isEffect(e *trace.Event) bool { return e.Node.IsNode() && view.IsEffect(e.Kind) }
 
-// continuesStep reports whether event i exists, and belongs to the same step as the one before it.
-func continuesStep(run *view.Run, i int) bool {
-	if i == 0 || i >= run.Len() {
-		return false
+// continuesInput reports whether event i continues a step, or begins the step for the delivery just before it.
+func continuesInput(run *view.Run, i int) bool {
+	if i > 0 && i < run.Len() && run.Event(i-1).Kind == trace.Deliver {
+		e := run.Event(i)
+		return e.Node == run.Event(i-1).Node && (isEffect(e) || e.Kind == trace.Write)
 	}
-	previous, e := run.Event(i-1), run.Event(i)
-	if previous.Kind == trace.Deliver {
-		return e.Node == previous.Node && (isEffect(e) || e.Kind == trace.Write)
-	}
-	// A violation is reported right after the effect that causes it, in the middle of a step.
-	const violationsMax = 32
-	for k := i - 2; k >= max(0, i-violationsMax) && previous.Kind.IsReport(); k-- {
-		previous = run.Event(k)
-	}
-	return isEffect(previous) && e.T == previous.T && (e.Kind.IsReport() || isEffect(e) && e.Node == previous.Node)
-}
-
-// Effects returns the range of the events of the step that has event i. Unlike [view.Run.StepEvents], it does not stop
-// at a violation.
-func Effects(run *view.Run, i int) (first, end int) {
-	continues := func(k int) bool { return continuesStep(run, k) && run.Event(k-1).Kind != trace.Deliver }
-	first, end = i, i+1
-	for continues(first) {
-		first--
-	}
-	for continues(end) {
-		end++
-	}
-	return first, end
+	return view.ContinuesStep(run, i)
 }
 
 // CountAt returns how many steps are shown after eventCount events.
@@ -190,7 +166,7 @@ func (d *Diagram) LullAfter(stepCount int, at view.Cursor) (Lull, bool) {
 		return Lull{}, false
 	}
 	last := d.Steps[stepCount-1].ShownAt
-	_, end := Effects(d.run, last)
+	_, end := d.run.StepEvents(last)
 	l := Lull{
 		Duration:   at.T - d.run.Event(last).T,
 		HasTraffic: view.CountBefore(d.sendEvents, at.Events) > view.CountBefore(d.sendEvents, end),
@@ -249,7 +225,7 @@ func (d *Diagram) fitsLatestRow(s *Step) bool {
 // reveal gives a start to the routine message of event sent, which has turned out to matter. The step that sent it is
 // added now, unless that would put it below something that happened to its node later.
 func (d *Diagram) reveal(sent, now int) {
-	first, end := Effects(d.run, sent)
+	first, end := d.run.StepEvents(sent)
 	sender, from := d.run.Event(sent).Node, NoStep
 	for i := len(d.Steps) - 1; i >= 0 && d.Steps[i].ShownAt > sent; i-- {
 		if s := &d.Steps[i]; s.Event > sent && (s.Column == sender || s.IsBand()) {

@@ -47,7 +47,7 @@ func (x *accessIndex) add(run *Run, i int, e *trace.Event) {
 		return
 	}
 	n, registers := run.headState.Node(e.Node), &run.Index.registers
-	x.isOpening = x.isOpening && ContinuesBlock(run, i)
+	x.isOpening = x.isOpening && ContinuesStep(run, i)
 	begin := func(key trace.KeyID, value, needed int) {
 		x.all, x.isOpening = append(x.all, accessRecord{e.Peer, key, int32(value), needed, []uint32{uint32(i)}}), true
 	}

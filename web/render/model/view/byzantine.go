@@ -18,7 +18,7 @@ func (x *byzantineNodeIndex) add(i int, e *trace.Event, after *trace.State) {
 	case n == nil:
 	case e.Kind == trace.Byzantine:
 		x.ByzantineNodeEvents = append(x.ByzantineNodeEvents, uint32(i))
-	case e.Kind == trace.Rule && e.Rule == x.evidenceRule && x.evidenceRule != 0 && !n.WasByzantine:
+	case e.Kind == trace.Rule && e.RuleNumber() == x.evidenceRule && x.evidenceRule != 0 && !n.WasByzantine:
 		x.EvidenceEvents = append(x.EvidenceEvents, uint32(i))
 	}
 }

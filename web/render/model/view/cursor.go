@@ -50,6 +50,7 @@ type Scene struct {
 	HidesOverrides bool              // hides the settings of single nodes and links, which a lesson uses only to order events
 	HidesAnswers   bool              // a question is open, so tallies don't say what it takes to decide
 	Motionless     bool              // the run is paused, or the visitor prefers reduced motion
+	IsStill        bool              // the picture stands alone, as in a file, so its reader knows no present moment
 	Frontier       consensus.Time    // the latest moment that the visitor has seen; painters must not show later events
 	Quorums        [2]NamedQuorum    // drawn instead of the quorums of the moment, unless they are empty
 	Pointer        Pointer

@@ -17,9 +17,9 @@ func (x *Index) trackMechanisms(run *Run, i int, e *trace.Event) {
 	switch {
 	case e.Kind == trace.Added && len(run.headState.Nodes) > len(run.checkpoints[0].Nodes)+len(x.AddedNodeEvents):
 		x.AddedNodeEvents = append(x.AddedNodeEvents, uint32(i))
-	case e.Kind == trace.Rule && e.Rule > 0 && e.Rule <= RuleSetSize:
-		x.firedRules = x.firedRules.With(e.Rule)
-		if e.Rule == x.RetentionRule && run.Rule(e.Rule).IsDecisive(e.Outcome()) {
+	case e.Kind == trace.Rule && e.RuleNumber() > 0 && e.RuleNumber() <= RuleSetSize:
+		x.firedRules = x.firedRules.With(e.RuleNumber())
+		if e.RuleNumber() == x.RetentionRule && run.Rule(e.RuleNumber()).IsDecisive(e.Outcome()) {
 			x.DiscardEvents = append(x.DiscardEvents, uint32(i))
 		}
 	case e.Kind == trace.TimerFire && e.ID > 0: // an action made the timer expire early
@@ -45,10 +45,10 @@ type attempt struct {
 // asAttempt returns the attempt that an event of the latest step records. ok is false if it records none.
 func asAttempt(run *Run, e *trace.Event) (a attempt, ok bool) {
 	if run.Presenter.Polls() {
-		a = attempt{rule: e.Rule, outcome: e.Outcome(), node: e.Node, peer: e.Peer, term: e.Term, index: e.Index()}
+		a = attempt{rule: e.RuleNumber(), outcome: e.Outcome(), node: e.Node, peer: e.Peer, term: e.Term, index: e.Index()}
 		return a, e.Kind == trace.Rule && e.Peer.IsNode() && run.Index.block.class <= ClassRule && !run.headState.Manual
 	}
-	if r := run.Rule(e.Rule); e.Kind != trace.Rule || r == nil || r.Option == "" {
+	if r := run.Rule(e.RuleNumber()); e.Kind != trace.Rule || r == nil || r.Option == "" {
 		return attempt{}, false
 	}
 	members := run.Members(run.headState)
@@ -56,7 +56,7 @@ func asAttempt(run *Run, e *trace.Event) (a attempt, ok bool) {
 	if members.All().Has(e.Node) && (peer == nil || members.All().Has(e.Peer)) {
 		return attempt{}, false
 	}
-	a = attempt{rule: e.Rule, outcome: e.Outcome(), node: e.Node, peer: e.Peer, term: e.Term}
+	a = attempt{rule: e.RuleNumber(), outcome: e.Outcome(), node: e.Node, peer: e.Peer, term: e.Term}
 	if peer != nil {
 		a.peerTerm = peer.Term
 	}

@@ -41,7 +41,7 @@ type transfer struct{ offset, total, chunk uint32 }
 // trackPayload records what the message of a Send event carries, and whether it is a heartbeat.
 func (x *Index) trackPayload(run *Run, i int, e *trace.Event) {
 	c := &x.payload
-	if !ContinuesBlock(run, i) {
+	if !ContinuesStep(run, i) {
 		c.stepStart, c.nextRule, c.batches = i, i, c.batches[:0]
 	}
 	if link := (NetworkLink{e.Node, e.Peer}); e.Kind == trace.Progress {
@@ -139,7 +139,7 @@ func (c *payloadIndex) entries(run *Run, e *trace.Event, info *consensus.Message
 func (c *payloadIndex) nextRuleOf(run *Run, i int, info *consensus.MessageInfo) *trace.Event {
 	for k := c.nextRule; k < i; k++ {
 		e := run.Event(k)
-		if r := run.Rule(e.Rule); e.Kind == trace.Rule && r != nil && slices.Contains(info.Rules, r.ID[strings.IndexByte(r.ID, '.')+1:]) {
+		if r := run.Rule(e.RuleNumber()); e.Kind == trace.Rule && r != nil && slices.Contains(info.Rules, r.ID[strings.IndexByte(r.ID, '.')+1:]) {
 			c.nextRule = k + 1
 			return e
 		}
@@ -186,7 +186,7 @@ func (c *payloadIndex) statement(run *Run, i int, info *consensus.MessageInfo) p
 	for k := c.stepStart; k < i; k++ {
 		s := run.Event(k)
 		isOwn := s.Kind == trace.Rule && s.Signer() == e.Node && s.Outcome() == wanted && (s.Term == e.Term || IsLyingSend(e))
-		if r := run.Rule(s.Rule); isOwn && r != nil && r.ID == run.Protocol.Byzantine.StatementRule {
+		if r := run.Rule(s.RuleNumber()); isOwn && r != nil && r.ID == run.Protocol.Byzantine.StatementRule {
 			return payload{s.ValueHash(), s.Seq(), 1, s.Peer}
 		}
 	}

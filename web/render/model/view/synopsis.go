@@ -44,7 +44,7 @@ type SynopsisLine struct {
 }
 
 // block collects the events of one step of one node: notes, timers that it set, messages that it
-// sent.
+// sent. A report of the checks divides a step into two blocks, so that the lines stay in the order of the trace.
 type block struct {
 	at             consensus.Time
 	followsBoot    bool // this is the node's first step after a Boot
@@ -60,26 +60,12 @@ type block struct {
 	previewLines int // how many lines at the end of the synopsis come from previewBlock
 }
 
-// isBlockKind reports whether events of that kind are part of a block.
-func isBlockKind(k trace.Kind) bool {
-	return k.IsNote() || k == trace.TimerSet || k == trace.TimerCancel || k == trace.Send
-}
-
-// ContinuesBlock reports whether event i is in the same block as the event before it.
-func ContinuesBlock(run *Run, i int) bool {
-	if i <= 0 || i >= run.Len() {
-		return false
-	}
-	previous, current := run.Event(i-1), run.Event(i)
-	return isBlockKind(previous.Kind) && isBlockKind(current.Kind) && previous.Node == current.Node && previous.T == current.T
-}
-
 // addToSynopsis adds a line for event i to the synopsis, unless the event is routine. Most events of a block get their
 // lines only when the block is closed.
 func (x *Index) addToSynopsis(run *Run, i int, e *trace.Event) {
 	b := &x.block
 	x.removePreview()
-	if !isBlockKind(e.Kind) {
+	if !IsEffect(e.Kind) {
 		x.closeBlock(run)
 		if c := x.classOutsideBlock(run, i, e); c != ClassDetail {
 			x.addLine(run, i, c)
@@ -92,7 +78,7 @@ func (x *Index) addToSynopsis(run *Run, i int, e *trace.Event) {
 		}
 		return
 	}
-	if !ContinuesBlock(run, i) {
+	if !ContinuesStep(run, i) || run.Event(i-1).Kind.IsReport() {
 		x.closeBlock(run)
 		b.at, b.followsBoot = e.T, isFirstAfterBoot(run, i)
 	}
@@ -110,9 +96,9 @@ func (x *Index) addToBlock(run *Run, i int, e *trace.Event) {
 	switch e.Kind {
 	case trace.Rule:
 		b.pendingEvents = append(b.pendingEvents, uint32(i))
-		isNotableRule := x.synopsisRules.Has(e.Rule) || x.mechanismRules.Has(e.Rule) && !isRoutineRule(run, e)
-		r := run.Rule(e.Rule)
-		skipsCheck := r != nil && r.DecisiveOutcomes != 0 && r.IsDecisive(e.Outcome()) && run.headState.RulesOff.Has(e.Rule)
+		isNotableRule := x.synopsisRules.Has(e.RuleNumber()) || x.mechanismRules.Has(e.RuleNumber()) && !isRoutineRule(run, e)
+		r := run.Rule(e.RuleNumber())
+		skipsCheck := r != nil && r.DecisiveOutcomes != 0 && r.IsDecisive(e.Outcome()) && run.headState.RulesOff.Has(e.RuleNumber())
 		if isNotableRule || skipsCheck || b.followsBoot { // the feed shows with which state a node starts
 			b.hasChanges, b.hasNotableRule = true, true
 		}
@@ -220,7 +206,7 @@ func (x *Index) addBlockLines(run *Run) {
 	for _, i := range b.pendingEvents {
 		e := run.Event(int(i))
 		// At time 0, one line covers the start of all nodes, so the restart rule gets no line.
-		isInitialStart := b.followsBoot && e.T <= 0 && e.Rule == x.restartRule
+		isInitialStart := b.followsBoot && e.T <= 0 && e.RuleNumber() == x.restartRule
 		if e.Kind == trace.Send {
 			x.addLine(run, int(i), ClassFault)
 		} else if !isRoutineRule(run, e) && !isInitialStart {
@@ -235,7 +221,7 @@ func (x *Index) addBlockLines(run *Run) {
 
 // isRoutineRule reports whether the outcome of a rule is routine.
 func isRoutineRule(run *Run, e *trace.Event) bool {
-	r := run.Rule(e.Rule)
+	r := run.Rule(e.RuleNumber())
 	return r != nil && r.QuietOutcomes&(1<<e.Outcome()) != 0
 }
 
@@ -335,11 +321,11 @@ func isRepetition(run *Run, a, b *trace.Event) bool {
 	switch a.Kind {
 	case trace.Rule:
 		sameSlot := a.Slot() == b.Slot() || !run.traits.decidesSlotsSeparately
-		sameOutcome := a.Rule == b.Rule && a.Outcome() == b.Outcome()
+		sameOutcome := a.RuleNumber() == b.RuleNumber() && a.Outcome() == b.Outcome()
 		sameNodes := a.Node == b.Node && a.Peer == b.Peer
 		return sameOutcome && sameNodes && a.Term == b.Term && sameSlot
 	case trace.Loss:
-		return a.Rule == b.Rule && a.Peer == b.Peer
+		return a.Cause() == b.Cause() && a.Peer == b.Peer
 	case trace.Cut, trace.Heal:
 		return a.T == b.T
 	case trace.Retry, trace.Refuse:
@@ -350,22 +336,6 @@ func isRepetition(run *Run, a, b *trace.Event) bool {
 		return a.T == b.T && a.Fate() == b.Fate()
 	}
 	return false
-}
-
-// StepEvents returns the range of events that belong to the same step of a node as event i. An event
-// outside such steps forms a range of its own.
-func (run *Run) StepEvents(i int) (first, end int) {
-	if i < 0 || i >= run.Len() {
-		return 0, 0
-	}
-	first, end = i, i+1
-	for ContinuesBlock(run, first) {
-		first--
-	}
-	for ContinuesBlock(run, end) {
-		end++
-	}
-	return first, end
 }
 
 // Level selects how much the feed shows, and at which events the step buttons stop.

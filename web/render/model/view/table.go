@@ -118,7 +118,7 @@ func (run *Run) deletingRule(eventCount int, id consensus.NodeID) consensus.Rule
 	for i := eventCount - 1; i > max(0, eventCount-searchMax); i-- {
 		if e := run.Event(i); e.Node == id && (e.Kind == trace.Entry || e.Kind == trace.Truncate) {
 			if cause := run.Event(i - 1); e.Kind == trace.Truncate && cause.Kind == trace.Rule && cause.Node == id {
-				return cause.Rule
+				return cause.RuleNumber()
 			}
 			break
 		}

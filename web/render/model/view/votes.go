@@ -36,12 +36,12 @@ func (x *voteIndex) add(run *Run, i int, e *trace.Event) {
 	case e.Kind == trace.Role && run.Role(e.Role()).IsLeader && x.lastTally.Node == e.Node && run.traits.holdsElections:
 		x.wonElections = append(x.wonElections, Election{e.T, e.Node, x.lastTally.NodeSet()})
 		x.winEvents = append(x.winEvents, uint32(i))
-	case e.Kind != trace.Rule || e.Rule == 0:
-	case e.Rule == x.acceptanceRule && e.Peer.IsNode():
+	case e.Kind != trace.Rule || e.RuleNumber() == 0:
+	case e.RuleNumber() == x.acceptanceRule && e.Peer.IsNode():
 		x.replyEvents = append(x.replyEvents, uint32(i))
-	case e.Rule == x.decisionRule:
+	case e.RuleNumber() == x.decisionRule:
 		x.signedEvents = append(x.signedEvents, uint32(i))
-	case e.Rule == x.StatementRule && e.Outcome() != consensus.Proposal:
+	case e.RuleNumber() == x.StatementRule && e.Outcome() != consensus.Proposal:
 		x.replyEvents = append(x.replyEvents, uint32(i))
 		// An honest vote counts when it is signed. How a Byzantine node has voted is known only to those that it told.
 		if signer := run.headState.Node(consensus.NodeID(e.A)); signer != nil && signer.WasByzantine != (signer.ID == e.Node) {
@@ -157,7 +157,7 @@ func (run *Run) RoundVotes(at Cursor, st *trace.State) (blocks []BlockVotes, las
 	var round consensus.Term
 	for _, i := range events {
 		e := run.Event(int(i))
-		if e.Term <= round || e.Rule != x.StatementRule || consensus.NodeID(e.A) != e.Node { // a liar may claim any round
+		if e.Term <= round || e.RuleNumber() != x.StatementRule || consensus.NodeID(e.A) != e.Node { // a liar may claim any round
 			continue
 		}
 		// One node that has decided alone and gone ahead must not hide the round that the others are in.
@@ -179,7 +179,7 @@ func (run *Run) RoundVotes(at Cursor, st *trace.State) (blocks []BlockVotes, las
 		b, kind := &blocks[k], e.Outcome()
 		b.IsNil, last = kind == consensus.PrevoteNil || kind == consensus.PrecommitNil, e.T
 		switch {
-		case e.Rule == x.decisionRule:
+		case e.RuleNumber() == x.decisionRule:
 			b.IsDecided = true
 			b.Deciders.Add(e.Node)
 		case kind == consensus.Prevote || kind == consensus.PrevoteNil:

@@ -132,7 +132,7 @@ func messageHue(run *view.Run, message uint32) int {
 
 // addMessages names what a step sends, once for a whole broadcast.
 func (c *caption) addMessages(run *view.Run, d *sequence.Diagram, s *sequence.Step) {
-	for i, end := sequence.Effects(run, s.Event); i < end; i++ {
+	for i, end := run.StepEvents(s.Event); i < end; i++ {
 		switch e := run.Event(i); {
 		case e.Kind != trace.Send && e.Kind != trace.Duplicate:
 		case e.Peer.IsClient():
@@ -218,7 +218,7 @@ func countKey(run *view.Run, role consensus.RoleInfo) string {
 // addRules adds the reasons that the algorithm gives for a step; see consensus.Rule.Labels.
 func (c *caption) addRules(run *view.Run, s *sequence.Step) {
 	isLate := s.IsLate
-	for i, end := sequence.Effects(run, s.Event); i < end; i++ {
+	for i, end := run.StepEvents(s.Event); i < end; i++ {
 		e := run.Event(i)
 		if e.Kind == trace.Flush && c.title == "" && s.Cause == 0 {
 			c.addDetail(run.Lang.Get(flushKey(run, end)))

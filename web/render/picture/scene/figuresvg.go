@@ -22,7 +22,7 @@ const StillDiagramSpan = 160 * consensus.Millisecond
 func Still(run *view.Run, at view.Cursor) view.Scene {
 	nothing := view.Pick{T: -1} // -1 means no time
 	return view.Scene{
-		Run: run, Cursor: at, Frontier: at.T, Motionless: true,
+		Run: run, Cursor: at, Frontier: at.T, Motionless: true, IsStill: true,
 		Selected: nothing, Hover: nothing,
 		DiagramSpan: StillDiagramSpan, DiagramStart: max(0, at.T-StillDiagramSpan*3/4),
 	}

@@ -60,7 +60,7 @@ func (p *Presenter) Observe(run *view.Run, i int, e *trace.Event) {
 			txid := consensus.Index(len(p.commits) + 1)
 			p.commits = append(p.commits, commit{i, n.At(txid), view.NodesWithEntry(run.Head(), n.At(txid), txid)})
 		}
-	case e.Kind == trace.Rule && run.Rule(e.Rule) != nil && run.Rule(e.Rule).ID == "hdfs.exit":
+	case e.Kind == trace.Rule && run.Rule(e.RuleNumber()) != nil && run.Rule(e.RuleNumber()).ID == "hdfs.exit":
 		x := exit{hasExited: true, epoch: n.Term, skipped: n.Replicas[consensus.FencedReplicas]}
 		if e.Outcome() == fenced {
 			x.fencedBy = consensus.Term(e.A)

@@ -29,7 +29,7 @@ const firedRulesLookback = 512
 // LastFiredRules returns the rules of [LastRuleEvents].
 func LastFiredRules(run *view.Run, at view.Cursor, node consensus.NodeID) (set consensus.RuleSet) {
 	for _, i := range LastRuleEvents(run, at, node) {
-		set = set.With(run.Event(i).Rule)
+		set = set.With(run.Event(i).RuleNumber())
 	}
 	return set
 }
@@ -59,7 +59,7 @@ func LastRuleEvents(run *view.Run, at view.Cursor, node consensus.NodeID) (event
 		}
 		first, _ := run.StepEvents(i)
 		for ; i >= first; i-- {
-			if e := run.Event(i); e.Kind == trace.Rule && run.Rule(e.Rule) != nil && e.Rule <= view.RuleSetSize {
+			if e := run.Event(i); e.Kind == trace.Rule && run.Rule(e.RuleNumber()) != nil && e.RuleNumber() <= view.RuleSetSize {
 				events = append(events, i)
 			}
 		}

@@ -65,10 +65,10 @@ func LastMove(run *view.Run, at view.Cursor) string {
 		case e.Kind == trace.Manual:
 			return run.Lang.Get("manual.hint")
 		case e.Kind == trace.Deliver, e.Kind == trace.Loss, e.Kind == trace.Duplicate, e.Kind == trace.TimerFire,
-			e.Kind == trace.Refuse, e.Kind == trace.GiveUp, run.InSynopsis(i) && !view.ContinuesBlock(run, i):
+			e.Kind == trace.Refuse, e.Kind == trace.GiveUp, run.InSynopsis(i) && !view.ContinuesStep(run, i):
 			return Sentence(run, i)
 		}
-		if rules != nil && !view.ContinuesBlock(run, i) {
+		if rules != nil && !view.ContinuesStep(run, i) {
 			break
 		}
 	}

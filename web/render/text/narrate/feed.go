@@ -201,8 +201,8 @@ func feedLine(run *view.Run, i int, class view.Class, mergedLines int, currentSt
 			l.Text, l.MergedLines = text, 1
 		}
 	}
-	if r := run.Rule(e.Rule); r != nil && (e.Kind == trace.Rule || e.Kind == trace.Switch) {
-		l.Rule, l.RuleName, l.Source = e.Rule, wording.RuleName(run, e.Rule), run.Lang.Say(r.Source)
+	if r := run.Rule(e.RuleNumber()); r != nil && (e.Kind == trace.Rule || e.Kind == trace.Switch) {
+		l.Rule, l.RuleName, l.Source = e.RuleNumber(), wording.RuleName(run, e.RuleNumber()), run.Lang.Say(r.Source)
 	}
 	if e.Kind == trace.Violation {
 		_, l.Source, _ = describeViolation(run, e)

@@ -291,9 +291,9 @@ func followsRefusal(run *view.Run, i int) bool {
 
 // ruleSentence returns the sentence of a Rule event.
 func ruleSentence(run *view.Run, e *trace.Event) string {
-	r := run.Rule(e.Rule)
+	r := run.Rule(e.RuleNumber())
 	if r == nil || int(e.Outcome()) >= len(r.Sentences) {
-		return run.Lang.Get("event.rule", "node", run.Name(e.Node), "n", strconv.Itoa(int(e.Rule)))
+		return run.Lang.Get("event.rule", "node", run.Name(e.Node), "n", strconv.Itoa(int(e.RuleNumber())))
 	}
 	values := e.SentenceValues(run.Protocol)
 	values.Entry = wording.EntryText(run, e.Peer, e.Seq())

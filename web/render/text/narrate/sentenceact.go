@@ -61,9 +61,9 @@ func actionSentence(run *view.Run, i int, e *trace.Event) string {
 		return run.Lang.Get("event.option", "option", label, "value", wording.FormatOption(run, int(e.Setting()), e.Value()))
 	case trace.Switch:
 		if e.IsOff() {
-			return run.Lang.Get("event.switch-off", "rule", wording.RuleName(run, e.Rule), "says", wording.RuleDescription(run, e.Rule))
+			return run.Lang.Get("event.switch-off", "rule", wording.RuleName(run, e.RuleNumber()), "says", wording.RuleDescription(run, e.RuleNumber()))
 		}
-		return run.Lang.Get("event.switch-on", "rule", wording.RuleName(run, e.Rule), "says", wording.RuleDescription(run, e.Rule))
+		return run.Lang.Get("event.switch-on", "rule", wording.RuleName(run, e.RuleNumber()), "says", wording.RuleDescription(run, e.RuleNumber()))
 	}
 	return run.Lang.Get("event.refused", "why", run.Lang.Sentence(run.Text(e.TextID())))
 }

@@ -35,8 +35,8 @@ func (c *Chain) Seek(m Moment) {
 	decisionRule, _ := m.Run.Protocol.Rule(m.Run.Protocol.Byzantine.DecisionRule)
 	for ; c.next < m.Cursor.Events; c.next++ {
 		e := m.Run.Event(c.next)
-		if e.Kind == trace.Rule && e.Rule != 0 && (e.Rule == decisionRule || e.Rule == m.Run.Index.StatementRule) {
-			c.read(m, e, e.Rule == decisionRule)
+		if e.Kind == trace.Rule && e.RuleNumber() != 0 && (e.RuleNumber() == decisionRule || e.RuleNumber() == m.Run.Index.StatementRule) {
+			c.read(m, e, e.RuleNumber() == decisionRule)
 		}
 	}
 }

@@ -17,12 +17,12 @@ func Evidence(run *view.Run, at view.Cursor, holder consensus.NodeID) (signer co
 		if proof.Node != holder {
 			continue
 		}
-		for end < run.Len() && view.ContinuesBlock(run, end) {
+		for end < run.Len() && view.ContinuesStep(run, end) {
 			end++
 		}
 		for k, missing := end-1, len(statements); k >= 0; k-- {
 			e := run.Event(k)
-			if e.Kind != trace.Rule || e.Rule != run.Index.StatementRule || e.Node != holder || e.Signer() != proof.Peer || e.Term != proof.Term {
+			if e.Kind != trace.Rule || e.RuleNumber() != run.Index.StatementRule || e.Node != holder || e.Signer() != proof.Peer || e.Term != proof.Term {
 				continue
 			}
 			if kind, label := statementLabel(run, e); kind == proof.Outcome() && label.Text != statements[1].Text {
