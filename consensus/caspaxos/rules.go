@@ -62,6 +62,7 @@ var ruleTable = [...]consensus.Rule{
 			requestRepeated: "{node} ignores {entry}: it has already seen that request or a later one.",
 			requestDropped:  "{node} drops {entry}: the client has moved on.",
 		},
+		Labels: []string{requestQueued: "request waits"},
 	},
 	rulePrepare - 1: {
 		ID: "caspaxos.prepare", Title: "Every request starts with phase 1", Source: paper,
@@ -108,6 +109,7 @@ var ruleTable = [...]consensus.Rule{
 			writeBackOff:  "{node} responds to {entry} right after phase 1, without writing the value back.",
 		},
 		DecisiveOutcomes: 1 << writeBackOff,
+		Labels:           []string{writeBackDone: "writes back first"},
 	},
 	ruleFailedCompareWritesBack - 1: {
 		ID: "caspaxos.failed-compare-writes-back", Title: "A failed compare writes back too", Source: steroids,
@@ -119,6 +121,7 @@ var ruleTable = [...]consensus.Rule{
 			writeBackOff:  "{entry} changes nothing, and {node} responds right after phase 1, without writing the value back.",
 		},
 		DecisiveOutcomes: 1 << writeBackOff,
+		Labels:           []string{writeBackDone: "writes back first"},
 	},
 	ruleAccept - 1: {
 		ID: "caspaxos.accept", Title: "Accept, and overwrite the register", Source: paper,
@@ -153,6 +156,7 @@ var ruleTable = [...]consensus.Rule{
 			blindRetryOff:     "{node} abandons phase 2 of ballot {term} and will retry {entry}, although a rival may build on the first attempt.",
 		},
 		DecisiveOutcomes: 1 << blindRetryOff,
+		Labels:           []string{blindRetryAvoided: "unsafe to retry"},
 	},
 	ruleBackoff - 1: {
 		ID: "caspaxos.back-off", Title: "Back off before a new ballot", Source: notInPaper,
@@ -164,6 +168,7 @@ var ruleTable = [...]consensus.Rule{
 			backoffOff:   "{node} starts a ballot for {entry} at once: backoff is off.",
 		},
 		DecisiveOutcomes: 1 << backoffOff,
+		Labels:           []string{backoffWaits: "backs off {a} ms"},
 	},
 	ruleContentionTimeout - 1: {
 		ID: "caspaxos.contention-timeout", Title: "Reject requests that wait too long", Source: notInPaper,
@@ -172,11 +177,13 @@ var ruleTable = [...]consensus.Rule{
 			timeoutRejects:        "{node} rejects {entry}: it has waited longer than the contention timeout.",
 			timeoutStopsResending: "{node} stops resending ballot {term}: {entry} has waited longer than the contention timeout.",
 		},
+		Labels: []string{timeoutRejects: "waited too long", timeoutStopsResending: "waited too long"},
 	},
 	ruleRetransmit - 1: {
 		ID: "caspaxos.retransmit", Title: "Resend to silent acceptors", Source: notInPaper,
 		Description: "A proposer without a majority resends its prepare or accept, with the same ballot, to the acceptors that have not replied.",
 		Sentences:   []string{"{node} resends ballot {term} to the acceptors that have not replied."},
+		Labels:      []string{"no quorum yet"},
 	},
 	ruleIgnore - 1: {
 		ID: "caspaxos.ignore", Title: "Ignore late and invalid messages", Source: notInPaper,
@@ -186,6 +193,6 @@ var ruleTable = [...]consensus.Rule{
 			ignoredInvalid: "{node} ignores an invalid message from {peer}.",
 		},
 		QuietOutcomes: 1 << ignoredLate,
-		Labels:        []string{ignoredLate: consensus.LabelLate},
+		Labels:        []string{ignoredLate: consensus.LabelLate, ignoredInvalid: "invalid message"},
 	},
 }

@@ -83,11 +83,18 @@ var mechanismRules = []consensus.Rule{
 			leaseOutbids:  "{node} learns that {peer} has promised the higher ballot {term}. It still holds the lease, so it runs phase 1 again instead of yielding.",
 		},
 		QuietOutcomes: 1<<leaseGranted | 1<<leaseExtended,
+		Labels: []string{
+			leaseGained:  "holds the lease",
+			leaseOver:    "lease expired",
+			leaseRefuses: "{a:node} holds the lease",
+			leaseWaits:   "{a:node} holds the lease",
+		},
 	},
 	{
 		ID: "check-quorum", Title: "Step down without a quorum", Source: raftThesis + "section 6.2", Option: "leader-lease",
 		Description: "A leader that cannot renew its lease for an election timeout steps down. Otherwise the acceptors that still hear it would refuse everyone else forever.",
 		Sentences:   []string{"{node} steps down: no quorum has acknowledged its heartbeats for {a} ms."},
+		Labels:      []string{"too few replies"},
 	},
 	{
 		ID: "lease-after-restart", Title: "Honor leases after a restart", Source: "PaxosLease (arXiv 1209.4187)", Option: "lease-reads",
@@ -99,6 +106,7 @@ var mechanismRules = []consensus.Rule{
 			afterRestartOff:   "{node} forgets any lease that it granted {peer} before it crashed: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << afterRestartOff,
+		Labels:           []string{afterRestartWaits: "a lease may hold"},
 	},
 	{
 		ID: "lease-from-request", Title: "Count a lease from the request", Source: raftThesis + "section 6.4.1", Option: "lease-reads",
@@ -115,6 +123,7 @@ var mechanismRules = []consensus.Rule{
 			readConfirming: "{node} holds {peer}'s read {a} and sends heartbeats: a quorum must confirm that it is still the leader.",
 			readAnswered:   "{node} serves {peer}'s read {a} from its state at slot {b}: a quorum has confirmed its leadership.",
 		},
+		Labels: []string{readConfirming: "read waits for a quorum", readAnswered: "a quorum confirms it leads"},
 	},
 	{
 		ID: "read-after-recovery", Title: "Finish old slots before serving reads", Source: raftThesis + "section 6.4", Option: "read-index",
@@ -126,16 +135,19 @@ var mechanismRules = []consensus.Rule{
 			recoveryOff:   "{node} does not wait for slot {b} before it serves {peer}'s read {a}: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << recoveryOff,
+		Labels:           []string{recoveryHolds: "read waits for slot {b}"},
 	},
 	{
 		ID: "lease-read", Title: "Serve reads under a lease", Source: paperLive + "section 5.2", Option: "lease-reads",
 		Description: "While its lease lasts by its own clock, the leader serves reads without asking anyone.",
 		Sentences:   []string{"{node} serves {peer}'s read {a} locally, from its state at slot {b}: by its own clock, its lease has {c} ms left."},
+		Labels:      []string{"holds the lease"},
 	},
 	{
 		ID: "local-read", Title: "Read locally (unsafe)", Source: paperLive + "section 5.2", Option: "local-reads",
 		Description: "A node serves a read from its own state immediately. It cannot know whether that state is current.",
 		Sentences:   []string{"{node} serves {peer}'s read {a} from its own state at slot {b}, without checking with anyone. This is unsafe: the state may be stale."},
+		Labels:      []string{"reads its own copy"},
 	},
 	{
 		ID: "compact", Title: "Compact the log with snapshots", Source: paperLive + "section 5.5", Option: "snapshot-every",
@@ -156,6 +168,7 @@ var mechanismRules = []consensus.Rule{
 			installDeposes:   "{node} stops leading: {peer}'s snapshot reaches slot {a}, so it may contradict {node}'s own proposals.",
 		},
 		QuietOutcomes: 1 << installNextChunk,
+		Labels:        []string{installBegins: "slot {a} is compacted", installDone: "installs the snapshot"},
 	},
 	{
 		ID: "report-compacted", Title: "Report compacted slots as chosen", Source: paperModerate + "section 4.2", Option: "snapshot-every",
@@ -183,5 +196,6 @@ var mechanismRules = []consensus.Rule{
 			fenceHolds:    "{node} queues {peer}'s request {a}: it must put up its fence first.",
 			fenceIgnores:  "{node} ignores {entry} from ballot {term} in slot {a}: that slot is after the fence of ballot {c:term}.",
 		},
+		Labels: []string{fenceIgnores: "slot {a} is fenced off", fenceHolds: "request waits"},
 	},
 }

@@ -86,7 +86,8 @@ var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleNumber]
 		"{node} leaves slot {a} open: filling gaps is off.",
 	},
 }, map[consensus.RuleNumber][]string{
-	rulePromise: {promiseWithVotes: "reports its values"},
+	rulePromise:  {promiseWithVotes: "reports its values"},
+	ruleFillGaps: {"fills the gap in slot {a}"},
 }, slices.Concat(leaderRules, mechanismRules)...)
 
 var leaderRules = []consensus.Rule{
@@ -124,6 +125,7 @@ var leaderRules = []consensus.Rule{
 		Source:      paperSimple + "section 3, α; " + paperModerate + "section 2.1, WINDOW",
 		Description: "A leader proposes only within a limited window of slots beyond the chosen prefix of the log.",
 		Sentences:   []string{"{node} queues {peer}'s request {a}: all {b} slots in its window are in use."},
+		Labels:      []string{"waits for a free slot"},
 	},
 	{
 		ID: "heartbeat", Title: "Heartbeats", Source: paperModerate + "section 3",
@@ -144,6 +146,7 @@ var leaderRules = []consensus.Rule{
 			sameBallotOff:      "{node} treats its own value from ballot {b:term} in slot {a} as chosen, although {peer} leads with ballot {term}: the ballot check is off.",
 		},
 		DecisiveOutcomes: 1 << sameBallotOff,
+		Labels:           []string{sameBallotMismatch: "slot {a} has another ballot"},
 	},
 	{
 		ID: "catch-up", Title: "New leaders catch up", Source: paperModerate + "section 4.2",
@@ -152,6 +155,7 @@ var leaderRules = []consensus.Rule{
 			catchUpAsks:     "{node} is missing the chosen values of slots {a} to {b} and asks {peer} for them.",
 			catchUpRestarts: "{node} cannot get the chosen values from slot {a} on and starts phase 1 again.",
 		},
+		Labels: []string{catchUpAsks: "lacks slot {a}"},
 	},
 	{
 		ID: "announce", Title: "Announce decisions immediately",

@@ -261,7 +261,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 			adoptOff:      "{node} does not re-propose the value from ballot {b:term} in slot {a}: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << adoptOff,
-		Labels:           []string{adoptRequired: "adopts the value of {b:term}"},
+		Labels:           []string{adoptRequired: "adopts the value of {b:term} in slot {a}"},
 	},
 	ruleAdoptHighest - 1: {
 		ID: "adopt-highest", Title: "Adopt the value with the highest ballot", Source: paperSimple + "section 2.2, P2c; " + paperModerate + "Figure 7, pmax",
@@ -377,6 +377,11 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 			onceOff:        "{node} executes {peer}'s request {b} again, in slot {a}: deduplication is off.",
 		},
 		DecisiveOutcomes: 1 << onceOff,
+		Labels: []string{
+			onceSkipped:    "duplicate request",
+			onceRemembered: "duplicate request",
+			onceWaits:      "already in progress",
+		},
 	},
 	ruleRespond - 1: {
 		ID: "answer-after-execution", Title: "Respond after executing", Source: paperSimple + "section 3; " + paperModerate + "section 2.1",
@@ -388,6 +393,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		ID: "propose-command", Title: "Propose in a free slot", Source: paperSimple + "section 3; " + paperModerate + "section 2.1",
 		Description: "A proposer proposes a client's command in the first slot that it knows to be free.",
 		Sentences:   []string{requestTaken: "{node} picks slot {a} for {peer}'s request {b}."},
+		Labels:      []string{requestTaken: "picks slot {a}"},
 	},
 	ruleRedirect - 1: {
 		ID: "redirect", Title: "Redirect clients", Source: paperSimple + "section 3",
@@ -398,6 +404,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		ID: "bounded-pending", Title: "Limit pending requests", Source: "Parley: every queue is bounded",
 		Description: "A node accepts a limited number of pending requests, and tells further clients to retry later.",
 		Sentences:   []string{"{node} is busy and rejects {peer}'s request {a}: {b} requests are pending."},
+		Labels:      []string{"too many requests"},
 	},
 	ruleFillGaps - 1: {
 		ID: "fill-gaps", Title: "Fill gaps with no-ops", Source: paperSimple + "section 3",
@@ -413,6 +420,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 			retransmitPrepare: "{node} has no quorum of promises for ballot {term} yet, and resends its request to the {b} that have not replied.",
 			retransmitAccept:  "{node} has no quorum for slot {a} with ballot {term} yet, and resends its request to the {b} that have not replied.",
 		},
+		Labels: []string{retransmitPrepare: "no quorum yet", retransmitAccept: "no quorum yet"},
 	},
 	ruleStale - 1: {
 		ID: "stale-answer-ignored", Title: "Ignore late messages", Source: paperSimple + "section 2.1, messages may be late or duplicated",
@@ -424,10 +432,12 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		ID: "bounded-slots", Title: "Ignore slots too far ahead", Source: "Parley: every log is bounded; " + paperSimple + "section 3, the window α",
 		Description: "A node ignores slots too far beyond the first one that it does not know to be chosen. It has to catch up first.",
 		Sentences:   []string{"{node} ignores {peer}'s request for slot {a}: it handles slots up to {b} and has to catch up first."},
+		Labels:      []string{"slot {a} is too far ahead"},
 	},
 	ruleMalformed - 1: {
 		ID: "malformed-ignored", Title: "Ignore invalid messages", Source: "Parley: messages can come from untrusted programs",
 		Description: "A node ignores invalid messages and requests.",
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
+		Labels:      []string{"invalid message"},
 	},
 }

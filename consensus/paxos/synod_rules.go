@@ -76,7 +76,9 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleNumber][]string{
 		"{node} proposes in the open slot {a}, because a later command is waiting for it.",
 	},
 }, map[consensus.RuleNumber][]string{
-	rulePromise: {promiseWithVotes: "has a value from {b:term}"},
+	rulePromise:   {promiseWithVotes: "has a value from {b:term}"},
+	ruleFillGaps:  {"fills the gap in slot {a}"},
+	ruleOneBallot: {oneBallotStale: consensus.LabelLate},
 },
 	consensus.Rule{
 		ID: "back-off", Title: "Back off before a new ballot", Source: paperSimple + "section 2.4; " + paperModerate + "section 3",
@@ -88,6 +90,7 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleNumber][]string{
 			backOffOff:   "{node} retries slot {a} immediately: backoff is off.",
 		},
 		DecisiveOutcomes: 1 << backOffOff,
+		Labels:           []string{backOffWaits: "backs off {b} ms"},
 	},
 	consensus.Rule{
 		ID: "pass-on", Title: "Broadcast decisions", Source: paperSimple + "section 2.3",
@@ -117,6 +120,7 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleNumber][]string{
 			findOutOff:     "{node} does not find out whether a value is chosen in slot {a}: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << findOutOff,
+		Labels:           []string{findOutNothing: "nothing is chosen"},
 	},
 	consensus.Rule{
 		ID: "forget", Title: "Delete what is no longer needed", Source: paperModerate + "section 4.2",

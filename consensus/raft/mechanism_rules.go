@@ -156,6 +156,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			stalePreVoteOff:      "{node} drops {peer}'s PreVote from the stale term {a}, so {peer} does not learn about term {term}: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << stalePreVoteOff,
+		Labels:           []string{stalePreVoteAnswered: "term {a} is over"},
 	},
 	ruleStickiness - basicRulesEnd: {
 		ID: "raft.leader-stickiness", Title: "Ignore candidates if the leader is up", Source: thesis + "section 4.2.3", Option: "leader-stickiness",
@@ -179,6 +180,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			quorumLost:   "{node} steps down: it has not heard from a majority for {a} ms.",
 		},
 		QuietOutcomes: 1 << quorumActive,
+		Labels:        []string{quorumLost: "no majority"},
 	},
 	ruleTransfer - basicRulesEnd: {
 		ID: "raft.transfer", Title: "Transfer leadership", Source: thesis + "section 3.10", Operation: "transfer",
@@ -190,6 +192,11 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			transferAborted: "{node} aborts the transfer to {peer} and accepts commands again.",
 			transferLate:    "{node} ignores {peer}'s late TimeoutNow from term {a}.",
 		},
+		Labels: []string{
+			transferWaits:   "{peer} must catch up",
+			transferBusy:    "handing over to {b:node}",
+			transferAborted: "aborts the transfer",
+		},
 	},
 	ruleConfig - basicRulesEnd: {
 		ID: "raft.latest-configuration", Title: "Use the latest configuration", Source: paper + "section 6", Operation: "remove",
@@ -200,6 +207,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			configReverted: "{node} reverts to its previous configuration: the one at index {a} is no longer in its log.",
 			configRefused:  "{node} drops the operator's request: it is no longer possible.",
 		},
+		Labels: []string{configAppended: "majority is now {c} of {b}", configReverted: "reverts its configuration"},
 	},
 	ruleChangeAfterCommit - basicRulesEnd: {
 		ID: "raft.change-after-commit", Title: "Commit before changing membership", Source: "Ongaro on the raft-dev mailing list, July 2015", Operation: "remove",
@@ -218,6 +226,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			jointWon:       "{node} becomes the leader of term {term} with votes from {a} of {b} old voters and {c} of {d} new voters.",
 			jointCommitted: "{node} commits everything up to index {a}: {b} old voters and {c} new voters have it, a majority of both.",
 		},
+		Labels: []string{jointEntered: "needs old and new majorities"},
 	},
 	ruleJointCommitted - basicRulesEnd: {
 		ID: "raft.leave-joint-after-commit", Title: "Commit the joint configuration first", Source: paper + "section 6 and Figure 11",
@@ -230,6 +239,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			jointLeftEarly: "{node} leaves the joint configuration at index {b} before it is committed: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << jointLeftEarly,
+		Labels:           []string{jointLeft: "next: new voters only"},
 	},
 	ruleVotersOnly - basicRulesEnd: {
 		ID: "raft.only-voters-lead", Title: "Only voters lead", Source: thesis + "section 4.2.1", Operation: "add-learner",
@@ -238,21 +248,25 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			votersOnlyNonMember: "{node} does not start an election: as far as it knows, it is not a member.",
 			votersOnlyLearner:   "{node} does not start an election: it is a learner.",
 		},
+		Labels: []string{votersOnlyNonMember: "not a voter", votersOnlyLearner: "not a voter"},
 	},
 	ruleLeaderRemoved - basicRulesEnd: {
 		ID: "raft.removed-leader-steps-down", Title: "A removed leader finishes the change", Source: thesis + "section 4.2.2", Operation: "remove",
 		Description: "A leader that removes itself keeps leading, without counting itself, until the new configuration is committed. Then it steps down.",
 		Sentences:   []string{"{node} steps down: the configuration at index {a} is committed, and {node} is not a voter in it."},
+		Labels:      []string{"not a voter"},
 	},
 	ruleLostLog - basicRulesEnd: {
 		ID: "raft.lost-log", Title: "Resend the log to a wiped follower", Source: "openraft: allow_log_reversion; in the paper, disks lose nothing", Operation: "wipe",
 		Description: "A follower reports that its disk was wiped. The leader forgets what that follower had acknowledged, and sends it all again.",
 		Sentences:   []string{"{node} learns that {peer} has lost its disk. {peer} had acknowledged index {a}, but now needs everything from index {b} on."},
+		Labels:      []string{"{peer} lost its disk"},
 	},
 	ruleForce - basicRulesEnd: {
 		ID: "raft.force-new-cluster", Title: "Force a new cluster", Source: "etcd: --force-new-cluster; hashicorp/raft: RecoverCluster", Operation: "force-new-cluster",
 		Description: "An operator can make one node the only voter. This is not part of Raft, and none of Raft's guarantees hold afterward.",
 		Sentences:   []string{"The operator forces {node} to become the only voter. Anything committed beyond its index {a} is lost."},
+		Labels:      []string{"forced to be the only voter"},
 	},
 	ruleCompact - basicRulesEnd: {
 		ID: "raft.compact", Title: "Compact the log with snapshots", Source: paper + "section 7 and Figure 12", Option: "snapshot-every",
@@ -284,6 +298,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			installAlreadyHave: "{node} does not need {peer}'s snapshot: it has everything up to index {a}.",
 		},
 		QuietOutcomes: 1<<installNextChunk | 1<<installAlreadyHave,
+		Labels:        []string{installBegins: "entry {a} is compacted", installDone: "installs the snapshot"},
 	},
 	ruleReadIndex - basicRulesEnd: {
 		ID: "raft.read-index", Title: "Confirm leadership before a read", Source: thesis + "section 6.4", Option: "read-index",
@@ -293,6 +308,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			readConfirming: "{node} holds {peer}'s read {a} and sends heartbeats: a majority must confirm that it is still the leader.",
 			readAnswered:   "{node} serves {peer}'s read {a} from its state at index {b}: a majority has confirmed its leadership.",
 		},
+		Labels: []string{readConfirming: "read waits for a quorum", readAnswered: "a quorum confirms it leads"},
 	},
 	ruleReadAfterCommit - basicRulesEnd: {
 		ID: "raft.read-after-commit", Title: "Commit before serving reads", Source: paper + "section 8", Option: "read-index",
@@ -304,6 +320,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			readTooEarly: "{node} relies on its commit index {b} for {peer}'s read {a}, although it has committed nothing in term {term}: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << readTooEarly,
+		Labels:           []string{readHeld: "read waits for a commit"},
 	},
 	ruleLease - basicRulesEnd: {
 		ID: "raft.lease", Title: "Serve reads under a lease", Source: thesis + "section 6.4.1", Option: "lease-reads",
@@ -316,6 +333,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			leaseForfeited: "{node} gives up its lease for this term: the others will vote for {peer} without waiting.",
 		},
 		QuietOutcomes: 1 << leaseExtended,
+		Labels:        []string{leaseGained: "holds the lease", leaseResponds: "holds the lease", leaseOver: "lease expired"},
 	},
 	ruleFollowerRead - basicRulesEnd: {
 		ID: "raft.follower-read", Title: "Read from a follower", Source: thesis + "section 6.4", Option: "follower-reads",
@@ -328,11 +346,13 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			followerResponds: "{node} serves {peer}'s read {a} itself, from its state at index {b}.",
 			followerLate:     "{node} ignores a late message from {peer} about a read.",
 		},
+		Labels: []string{followerWaits: "read waits for index {b}"},
 	},
 	ruleLocalRead - basicRulesEnd: {
 		ID: "raft.local-read", Title: "Read locally (unsafe)", Source: thesis + "section 6.4", Option: "local-reads",
 		Description: "A node serves a read from its own state immediately. It cannot know whether that state is current.",
 		Sentences:   []string{"{node} serves {peer}'s read {a} from its own state at index {b}, without checking with anyone. This is unsafe: the state may be stale."},
+		Labels:      []string{"reads its own copy"},
 	},
 	ruleParallelWrite - basicRulesEnd: {
 		ID: "raft.parallel-write", Title: "Write while sending", Source: thesis + "section 10.2.1", Option: "parallel-write",

@@ -195,6 +195,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			restartDamaged:  "{node} restarts with a corrupt disk and cannot read {b} bytes. It recovers what comes before them: term {term}, log up to index {a}.",
 			restartSnapshot: "{node} restarts as a follower and recovers from disk: term {term}, a snapshot up to index {b}, and the log up to index {a}.",
 		},
+		Labels: []string{restartDamaged: "corrupt disk"},
 	},
 	ruleTermNewer - 1: {
 		ID: "raft.term-newer-step-down", Title: "Step down for a newer term", Source: paper + "section 5.1; Figure 2, All Servers",
@@ -206,6 +207,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			Leader:       "{node} sees the newer term {term} from {peer} and steps down to follower.",
 			PreCandidate: "{node} sees the newer term {term} from {peer} and stops asking for pre-votes.",
 		},
+		Labels: []string{Candidate: "sees term {term}", Leader: "sees term {term}"},
 	},
 	ruleTermStale - 1: {
 		ID: "raft.term-stale-reject", Title: "Reject stale terms", Source: paper + "section 5.1; Figure 2, RequestVote 1 and AppendEntries 1",
@@ -241,6 +243,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			staleElection:     consensus.LabelLate,
 			staleRejection:    consensus.LabelLate,
 			staleDeposed:      consensus.LabelLate,
+			staleNonMember:    "{peer} is not a member",
 			stalePreVoteReply: consensus.LabelLate,
 		},
 	},
@@ -253,6 +256,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			electionPreVoted: "{node} has pre-votes from a majority: it starts an election in term {term} and votes for itself.",
 			electionTransfer: "{node} starts an election in term {term} immediately, because the leader is transferring leadership to it.",
 		},
+		Labels: []string{electionAgain: "no winner in time"},
 	},
 	ruleRandomized - 1: {
 		ID: "raft.randomized-timeout", Title: "Randomized election timeouts", Source: paper + "sections 5.2 and 9.3",
@@ -309,6 +313,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		ID: "raft.candidate-step-down", Title: "Follow an elected leader", Source: paper + "section 5.2; Figure 2, Candidates",
 		Description: "A candidate becomes a follower when it hears from a leader of its own term.",
 		Sentences:   []string{"{node} abandons its election and becomes a follower: {peer} already leads term {term}."},
+		Labels:      []string{"{peer} has won"},
 	},
 	ruleHeartbeat - 1: {
 		ID: "raft.heartbeat", Title: "Heartbeats", Source: paper + "section 5.2; Figure 2, Leaders",
@@ -444,6 +449,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			currentTermOff:   "{node} counts the replicas of index {a}, although it is from term {b} and the current term is {term}: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << currentTermOff,
+		Labels:           []string{currentTermWaits: "can't commit index {a}: from old term {b}"},
 	},
 	ruleFollowerCommit - 1: {
 		ID: "raft.follower-commit", Title: "Followers learn what is committed", Source: paper + "section 5.3; Figure 2, AppendEntries 5",
@@ -473,6 +479,11 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			onceOff:             "{node} applies {peer}'s request {b} again, at index {a}: deduplication is off.",
 		},
 		DecisiveOutcomes: 1 << onceOff,
+		Labels: []string{
+			onceSkipped:         "duplicate request",
+			onceRepeatsResponse: "duplicate request",
+			onceWaits:           "already in progress",
+		},
 	},
 	ruleRespondApplied - 1: {
 		ID: "raft.answer-after-apply", Title: "Respond after applying", Source: paper + "section 5.3; Figure 2, Leaders",
@@ -489,16 +500,19 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			redirectDeposed:  "{node} is no longer the leader and rejects {peer}'s request {a}. It cannot know whether the request will be committed.",
 			redirectRead:     "{node} rejects {peer}'s read {a}: the leader that was supposed to confirm it is gone.",
 		},
+		Labels: []string{redirectNoLeader: "knows no leader"},
 	},
 	ruleBusy - 1: {
 		ID: "raft.bounded-pending", Title: "Limit pending requests", Source: "Parley: every queue is bounded",
 		Description: "A leader accepts a limited number of pending requests, and tells further clients to retry later.",
 		Sentences:   []string{"{node} is busy and rejects {peer}'s request {a}: {b} requests are pending."},
+		Labels:      []string{"too many requests"},
 	},
 	ruleMalformed - 1: {
 		ID: "raft.malformed-ignored", Title: "Ignore invalid messages", Source: "Parley: messages can come from untrusted programs",
 		Description: "A node ignores invalid messages and requests.",
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
+		Labels:      []string{"invalid message"},
 	},
 	ruleTimeThroughLog - 1: consensus.TimeRule("raft.time-through-log"),
 }

@@ -94,6 +94,7 @@ var ruleTable = [...]consensus.Rule{
 			locateFound:  "{node} sends {peer} to {a:node}.",
 			locateNobody: "{node} has no primary to name, so {peer} must ask again.",
 		},
+		Labels: []string{locateNobody: "no lease"},
 	},
 	ruleRaiseVersion: {
 		ID: "gfs.raise-version", Title: "Raise the version for each lease", Source: versionSection,
@@ -115,6 +116,7 @@ var ruleTable = [...]consensus.Rule{
 			leaseExpired: "{node} has waited out the old lease, and may grant a new one.",
 			leaseRevoked: "{node} has taken the lease back from {peer}.",
 		},
+		Labels: []string{leaseExpired: "lease expired"},
 	},
 	ruleAppend: {
 		ID: "gfs.append", Title: "The primary picks the offset", Source: appendSection,
@@ -134,7 +136,7 @@ var ruleTable = [...]consensus.Rule{
 			offsetPadded:      "{node} has missed the record for offset {c}, and pads the gap.",
 			offsetOverwritten: "{node} overwrites the record at offset {c} with {entry}.",
 		},
-		Labels: []string{offsetPadded: "padding"},
+		Labels: []string{offsetPadded: "padding", offsetOverwritten: "overwrites offset {c}"},
 	},
 	ruleAllReplicas: {
 		ID: "gfs.all-replicas", Title: "Success needs every replica", Source: leaseSection,
@@ -157,11 +159,13 @@ var ruleTable = [...]consensus.Rule{
 		ID: "gfs.read", Title: "Any replica serves reads", Source: modelSection,
 		Description: "A read shows one replica as it is, with duplicates and failed appends. A cached location can lead to a stale replica, which ends early.",
 		Sentences:   []string{"{node} serves {peer} from its own replica, which has version {term}."},
+		Labels:      []string{"reads its own copy"},
 	},
 	ruleHeartbeat: {
 		ID: "gfs.heartbeat", Title: "Track replicas by heartbeat", Source: metadataSection,
 		Description: "The master learns where the replicas are from heartbeats, and leaves a silent chunkserver out of the next lease.",
 		Sentences:   []string{"{node} has not heard from {peer}, and presumes it down."},
+		Labels:      []string{"{peer} is silent"},
 	},
 	ruleStale: {
 		ID: "gfs.stale", Title: "Hide stale replicas", Source: versionSection,
@@ -171,6 +175,7 @@ var ruleTable = [...]consensus.Rule{
 			staleFound:  "{node} finds that {peer} is stale: it has version {a} instead of {term}.",
 			staleHigher: "{node} accepts {peer} as current: its version {a} is from a grant that was never completed.",
 		},
+		Labels: []string{staleFound: "{peer} is stale"},
 	},
 	ruleReplicate: {
 		ID: "gfs.re-replicate", Title: "Replace stale replicas", Source: "The Google File System, section 4.3",
@@ -187,6 +192,7 @@ var ruleTable = [...]consensus.Rule{
 			restartReplica:         "{node} restarts with a replica of version {term}.",
 			restartWithoutMetadata: "{node} has lost the file system's metadata, and no longer knows the chunk.",
 		},
+		Labels: []string{restartWithoutMetadata: "metadata lost"},
 	},
 	ruleReserveVersion: {
 		ID: "gfs.reserve-version", Title: "Reserve a version before sending it", Source: ownRule,
@@ -199,6 +205,7 @@ var ruleTable = [...]consensus.Rule{
 		Description: "If a replica does not confirm a version, the master raises it again without that replica. Otherwise a lost reply would leave it looking current.",
 		Protects:    "gfs.at-offset",
 		Sentences:   []string{"{node} abandons version {term}, because {peer} has not confirmed it."},
+		Labels:      []string{"{peer} is silent"},
 	},
 	ruleCloneBetweenLeases: {
 		ID: "gfs.clone-between-leases", Title: "Clone between leases", Source: ownRule,
@@ -216,10 +223,12 @@ var ruleTable = [...]consensus.Rule{
 			clockPrimaryStops: "{node}'s lease has expired, so it stops appending.",
 			clockMasterWaits:  "{node} has forgotten who holds the lease, and waits until it must have expired.",
 		},
+		Labels: []string{clockPrimaryStops: "lease expired", clockMasterWaits: "a lease may hold"},
 	},
 	ruleIgnore: {
 		ID: "gfs.ignore", Title: "Ignore invalid messages", Source: "Parley",
 		Description: "A node ignores messages that are malformed or out of place.",
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
+		Labels:      []string{"invalid message"},
 	},
 }

@@ -105,7 +105,7 @@ var ruleTable = [...]consensus.Rule{
 			lockExpired: "{peer}'s session has expired, so {node} releases the lock.",
 			lockLost:    "{node} learns that it has lost the lock, and tries to end its segment.",
 		},
-		Labels: []string{lockExpired: "session expired"},
+		Labels: []string{lockExpired: "session expired", lockLost: "lost the lock"},
 	},
 	ruleTakeOver: {
 		ID: "hdfs.take-over", Title: "Take over with a new epoch", Source: sourceManager,
@@ -127,7 +127,11 @@ var ruleTable = [...]consensus.Rule{
 			fencingRefusesCall:  "{node} refuses {peer}: “IPC's epoch {a} is less than the last promised epoch {term}”.",
 			fencingOff:          "{node} takes {peer}'s call of epoch {a}, although it has already promised epoch {term}.",
 		},
-		Labels: []string{fencingRefusesEpoch: "promised {term}", fencingRefusesCall: "promised {term}"},
+		Labels: []string{
+			fencingRefusesEpoch: "promised {term}",
+			fencingRefusesCall:  "promised {term}",
+			fencingOff:          "rule off: accepts epoch {a} < {term}",
+		},
 	},
 	ruleBestCopy: {
 		ID: "hdfs.best-copy", Title: "Recover the best copy", Source: sourceComparator,
@@ -139,6 +143,7 @@ var ruleTable = [...]consensus.Rule{
 			copyAbsent: "A majority has nothing of segment {a}, so {node} has nothing to recover.",
 			copyOff:    "{node} takes {peer}'s copy, txids {a}–{b}, although there is a better one.",
 		},
+		Labels: []string{copyChosen: "{peer}'s copy is best"},
 	},
 	ruleAcceptRecovery: {
 		ID: "hdfs.accept-recovery", Title: "Adopt the chosen copy", Source: sourceJournal,
@@ -178,7 +183,11 @@ var ruleTable = [...]consensus.Rule{
 			refuseUnformatted: "{node} refuses {peer}, because it is not formatted.",
 			refuseLate:        "{node} refuses a repeated or late call from {peer}.",
 		},
-		Labels:        []string{refuseNotOpen: "segment not open"},
+		Labels: []string{
+			refuseNotOpen:     "segment not open",
+			refuseOtherCopy:   "lacks segment {a}",
+			refuseUnformatted: "not formatted",
+		},
 		QuietOutcomes: 1 << refuseLate,
 	},
 	ruleOutOfSync: {
@@ -220,6 +229,7 @@ var ruleTable = [...]consensus.Rule{
 		ID: "hdfs.read", Title: "Read from memory", Source: sourceNamesystem,
 		Description: "An active NameNode serves reads without asking anyone. If it has been replaced, they can be stale.",
 		Sentences:   []string{"{node} answers {peer}'s read from memory, as of txid {b}."},
+		Labels:      []string{"reads its own copy"},
 	},
 	ruleStandby: {
 		ID: "hdfs.standby", Title: "Only an active NameNode serves", Source: sourceNamesystem,
@@ -231,6 +241,7 @@ var ruleTable = [...]consensus.Rule{
 		ID: "hdfs.retry-cache", Title: "Recognize retries", Source: sourceNamesystem,
 		Description: "Edits carry the ID of their request, so either NameNode can answer a retry without executing it again.",
 		Sentences:   []string{"{node} answers {peer}'s request {a} from its retry cache."},
+		Labels:      []string{"duplicate request"},
 	},
 	ruleRestart: {
 		ID: "hdfs.restart", Title: "A restart closes the segment", Source: sourceJournal,
@@ -239,11 +250,13 @@ var ruleTable = [...]consensus.Rule{
 			restartJournal:     "{node} restarts with its promise of epoch {term}, but with no open segment.",
 			restartUnformatted: "{node} has lost its disk, and is no longer formatted.",
 		},
+		Labels: []string{restartUnformatted: "not formatted"},
 	},
 	ruleIgnore: {
 		ID: "hdfs.ignore", Title: "Ignore invalid messages", Source: "Parley",
 		Description: "A node ignores messages that are malformed or out of place.",
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
+		Labels:      []string{"invalid message"},
 	},
 	ruleTimeThroughLog: consensus.TimeRule("hdfs.time-through-log"),
 }

@@ -128,6 +128,7 @@ var ruleTable = [...]consensus.Rule{
 			restartWithoutMetadata: "{node} has lost the cluster's metadata, and can no longer manage the partition.",
 			restartKilled:          "{node}'s log survives in the page cache, but its shutdown is unclean.",
 		},
+		Labels: []string{restartBroker: "log end offset {a}", restartWithoutMetadata: "metadata lost"},
 	},
 	ruleFlush: {
 		ID: "kafka.flush", Title: "Flush in the background", Source: kip966,
@@ -142,6 +143,7 @@ var ruleTable = [...]consensus.Rule{
 			registerDone:     "{node} registers {peer} with broker epoch {a}.",
 			registerTimedOut: "{node} exits, because it could not register within initial.broker.registration.timeout.ms.",
 		},
+		Labels: []string{registerTimedOut: "could not register"},
 	},
 	ruleFence: {
 		ID: "kafka.fence", Title: "Fence silent brokers", Source: kip631,
@@ -150,6 +152,7 @@ var ruleTable = [...]consensus.Rule{
 			fenceSilent: "{node} fences {peer}, whose session has expired.",
 			fenceLifted: "{node} hears from {peer} again, and unfences it.",
 		},
+		Labels: []string{fenceSilent: "{peer} is silent", fenceLifted: "{peer} is back"},
 	},
 	ruleRestartLeavesISR: {
 		ID: "kafka.restart-leaves-isr", Title: "Distrust a restarted broker", Source: kip966,
@@ -161,7 +164,7 @@ var ruleTable = [...]consensus.Rule{
 			leavesELR:       "{node} no longer considers {peer} eligible, because its shutdown was unclean.",
 			leavesOff:       "{node} still trusts {peer} to have every committed record, although it has restarted.",
 		},
-		Labels: []string{leavesDuplicate: "old session still open"},
+		Labels: []string{leavesDuplicate: "old session still open", leavesELR: "{peer} may have lost records"},
 	},
 	ruleEligibleReplicas: {
 		ID: "kafka.eligible-replicas", Title: "Track eligible leader replicas", Source: kip966,
@@ -172,6 +175,7 @@ var ruleTable = [...]consensus.Rule{
 			eligibleStays: "{node} keeps {peer} eligible to lead, because the ISR is now too small to commit anything.",
 			eligibleOff:   "{node} keeps {peer} in the ISR as its last member, whatever it may lose.",
 		},
+		Labels: []string{eligibleStays: "{peer} stays eligible"},
 	},
 	ruleElect: {
 		ID: "kafka.elect", Title: "Appoint an in-sync replica", Source: controllerCode,
@@ -182,6 +186,11 @@ var ruleTable = [...]consensus.Rule{
 			electFromELR: "{node} appoints {peer}, an eligible replica, to lead epoch {term}.",
 			electNobody:  "{node} has no safe replica to appoint, so the partition is offline.",
 		},
+		Labels: []string{
+			electFromISR: "appoints {peer}",
+			electFromELR: "appoints {peer}",
+			electNobody:  "no replica qualifies",
+		},
 	},
 	ruleUncleanElection: {
 		ID: "kafka.unclean-election", Title: "Unclean election as a last resort", Source: controllerCode,
@@ -190,6 +199,7 @@ var ruleTable = [...]consensus.Rule{
 			uncleanLastLeader: "{node} falls back on {peer}, the last known leader, for epoch {term}. It may have lost committed records.",
 			uncleanAnyReplica: "{node} appoints {peer} to lead epoch {term} in an unclean election. It may lack committed records.",
 		},
+		Labels: []string{uncleanLastLeader: "falls back on {peer}", uncleanAnyReplica: "falls back on {peer}"},
 	},
 	ruleAlterPartition: {
 		ID: "kafka.alter-partition", Title: "Only the controller changes the ISR", Source: "Apache Kafka, KIP-497 and KIP-903",
@@ -224,7 +234,7 @@ var ruleTable = [...]consensus.Rule{
 			minRejects: "{node} rejects {peer}'s record with NOT_ENOUGH_REPLICAS: the ISR has {a} of the {b} replicas that it needs.",
 			minFreezes: "{node} cannot show the record to consumers: the ISR has {a} of the {b} replicas that it needs.",
 		},
-		Labels: []string{minRejects: "ISR has {a}, needs {b}"},
+		Labels: []string{minRejects: "ISR has {a}, needs {b}", minFreezes: "ISR has {a}, needs {b}"},
 	},
 	ruleAppend: {
 		ID: "kafka.append", Title: "Append with the leader epoch", Source: partitionCode,
@@ -244,6 +254,7 @@ var ruleTable = [...]consensus.Rule{
 			acksOne: "{node} acknowledges {entry} without waiting for a follower.",
 			acksAll: "{node} acknowledges {entry}, which every in-sync replica has.",
 		},
+		Labels: []string{acksOne: "no other copy yet"},
 	},
 	ruleConsume: {
 		ID: "kafka.consume", Title: "Read below the high watermark", Source: partitionCode,
@@ -294,22 +305,26 @@ var ruleTable = [...]consensus.Rule{
 			watermarkRaised:  "{node} raises the high watermark to {a}: the whole ISR has the records below it.",
 			watermarkLearned: "{node} learns from {peer} that the high watermark has reached {a}.",
 		},
+		Labels: []string{watermarkRaised: "the whole ISR has it"},
 	},
 	ruleShrinkISR: {
 		ID: "kafka.shrink-isr", Title: "Drop a lagging follower", Source: partitionCode,
 		Description: "The leader regularly looks for followers that have not caught up within replica.lag.time.max.ms, and asks the controller to remove them all in one change.",
 		Sentences:   []string{"{node} asks the controller to remove {peer} from the ISR, because it has been behind for too long."},
+		Labels:      []string{"{peer} lags"},
 	},
 	ruleExpandISR: {
 		ID: "kafka.expand-isr", Title: "Readmit a follower that has caught up", Source: partitionCode,
 		Description: "The leader asks the controller to add an unfenced follower that has reached both the high watermark and the start of the current epoch.",
 		Protects:    "kafka.completeness",
 		Sentences:   []string{"{node} asks the controller to add {peer} to the ISR, because it has caught up."},
+		Labels:      []string{"{peer} has caught up"},
 	},
 	ruleIgnore: {
 		ID: "kafka.ignore", Title: "Ignore invalid messages", Source: "Parley",
 		Description: "A node ignores messages that are malformed or out of place.",
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
+		Labels:      []string{"invalid message"},
 	},
 	ruleTimeThroughLog: consensus.TimeRule("kafka.time-through-log"),
 	ruleShutdown: {

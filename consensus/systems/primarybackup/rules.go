@@ -104,6 +104,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			respondUnreplicated: "{node} responds to {peer}'s request {b}. It does not know whether any backup has the write.",
 			respondReplicated:   "{node} responds to {peer}'s request {b}: {c} nodes have the write.",
 		},
+		Labels: []string{respondUnreplicated: "no other copy yet"},
 	},
 	ruleReplicate - 1: {
 		ID: "primary-backup.copy", Title: "Replicate entries to the backups", Source: "Redis documentation, Replication: partial and full resynchronization",
@@ -124,6 +125,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			viewChangeFirst:    "{node} has not heard from a primary since it started, and becomes the primary of view {term}.",
 			viewChangeReplaces: "{node} timed out waiting for {peer}, and replaces it as the primary of view {term}.",
 		},
+		Labels: []string{viewChangeReplaces: "{peer} is silent"},
 	},
 	ruleElection - 1: {
 		ID: "primary-backup.ask", Title: "Ask others before taking over", Source: "Gray and Cheriton, Leases, 1989",
@@ -137,7 +139,11 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			electionQuorumLost:  "{node} steps down as primary: fewer than {a} nodes still follow it.",
 			electionTooEarly:    "{node} does not try to take over: it recently heard from the primary or agreed to a new view.",
 		},
-		Labels: []string{electionVoteDenied: "supports another node"},
+		Labels: []string{
+			electionVoteDenied: "supports another node",
+			electionQuorumLost: "too few replies",
+			electionTooEarly:   "supports another node",
+		},
 	},
 	ruleLaterWins - 1: {
 		ID: "primary-backup.later-clock", Title: "The later view wins", Source: "last write wins, as in Apache Cassandra; here for the whole log",
@@ -147,7 +153,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			laterYields:  "{node} yields to {peer}: view {a:term} is later than its own, {term}.",
 			laterIgnored: "{node} ignores {peer}: view {a:term} is earlier than its current view, {term}.",
 		}, QuietOutcomes: 1 << laterIgnored,
-		Labels: []string{laterIgnored: "view {a:term} is over"},
+		Labels: []string{laterYields: "sees view {a:term}", laterIgnored: "view {a:term} is over"},
 	},
 	ruleDiscard - 1: {
 		ID: "primary-backup.discard", Title: "Delete what the primary doesn't have", Source: "Redis documentation, Replication: a full resynchronization deletes the replica's data",
@@ -162,6 +168,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		ID: "primary-backup.read", Title: "The primary serves reads", Source: "common practice",
 		Description: "The primary serves reads from its own state. A primary that does not know it has been replaced returns stale data.",
 		Sentences:   []string{"{node} serves {peer}'s read {a} from its own state."},
+		Labels:      []string{"reads its own copy"},
 	},
 	ruleAtMostOnce - 1: {
 		ID: "primary-backup.once", Title: "Execute each request once", Source: "Birrell and Nelson, Implementing Remote Procedure Calls, 1984",
@@ -174,6 +181,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			duplicateRuleOff:  "{node} executes {peer}'s request {a} again, at index {b}: deduplication is off.",
 		},
 		DecisiveOutcomes: 1 << duplicateRuleOff,
+		Labels:           []string{duplicateAnswered: "duplicate request", duplicatePending: "already in progress"},
 	},
 	ruleRedirect - 1: {
 		ID: "primary-backup.redirect", Title: "Redirect clients to the primary", Source: "common practice",
@@ -188,6 +196,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		ID: "primary-backup.busy", Title: "Limit pending requests", Source: "common practice",
 		Description: "The primary rejects requests when too many are waiting to be replicated.",
 		Sentences:   []string{"{node} is busy and rejects {peer}'s request {a}."},
+		Labels:      []string{"too many requests"},
 	},
 	ruleTimeThroughLog - 1: consensus.TimeRule("primary-backup.time-through-log"),
 	ruleIgnore - 1: {
@@ -197,6 +206,6 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			ignoredInvalid: "{node} ignores an invalid message from {peer}.",
 			ignoredLate:    "{node} ignores a reply from {peer} that belongs to another view.",
 		}, QuietOutcomes: 1 << ignoredLate,
-		Labels: []string{ignoredLate: consensus.LabelLate},
+		Labels: []string{ignoredInvalid: "invalid message", ignoredLate: consensus.LabelLate},
 	},
 }

@@ -62,6 +62,7 @@ var ruleTable = [...]consensus.Rule{
 		ID: "quorum.refuse", Title: "Only plain reads and writes", Source: "Herlihy, Wait-Free Synchronization, 1991",
 		Description: "A command that reads and writes in one step, such as compare-and-swap, needs consensus. Quorums alone cannot stop two of them from both succeeding.",
 		Sentences:   []string{"{node} refuses {entry}: reading and writing in one step takes consensus. Try CASPaxos."},
+		Labels:      []string{"needs consensus"},
 	},
 	ruleClockTimestamp - 1: {
 		ID: "quorum.clock-timestamp", Title: "Take the timestamp from the clock", Source: cassandra,
@@ -70,6 +71,7 @@ var ruleTable = [...]consensus.Rule{
 			writeBegins: "{node} sends {entry} to all replicas with timestamp {term}, from its own clock. It needs {a} acks.",
 			writeQueued: "{node} queues {entry}: it issues only one timestamp per millisecond.",
 		},
+		Labels: []string{writeQueued: "request waits"},
 	},
 	ruleAskFirst - 1: {
 		ID: "quorum.ask-first", Title: "Ask for timestamps first", Source: manyWriters, Option: "ask-first",
@@ -88,6 +90,7 @@ var ruleTable = [...]consensus.Rule{
 			storedBefore: "{node} already has {entry}, and acknowledges it again.",
 		},
 		QuietOutcomes: 1 << storedBefore,
+		Labels:        []string{ignoredOlder: "discards it: {term} < {a:term}"},
 	},
 	ruleAcknowledge - 1: {
 		ID: "quorum.acknowledge", Title: "A write waits for W replicas", Source: cassandra,
@@ -116,6 +119,7 @@ var ruleTable = [...]consensus.Rule{
 			newestUnrepaired: "The replies differ. {node} answers {entry} with the value from timestamp {term}, and repairs nothing.",
 			newestNone:       "{node} answers {entry}: it found no value.",
 		},
+		Labels: []string{newestUnrepaired: "replies differ"},
 	},
 	ruleReadRepair - 1: {
 		ID: "quorum.read-repair", Title: "Repair before responding", Source: "Cassandra documentation, Read repair", Option: "read-repair",
@@ -124,11 +128,13 @@ var ruleTable = [...]consensus.Rule{
 			repairBegins: "The replies differ. Before {node} answers {entry}, it writes back the value from timestamp {term}.",
 			repairDone:   "The value is now on {a} of the replicas, so {node} answers {entry}.",
 		},
+		Labels: []string{repairBegins: "replies differ"},
 	},
 	ruleRetransmit - 1: {
 		ID: "quorum.retransmit", Title: "Resend until enough replicas reply", Source: ownChoice,
 		Description: "Messages can be lost, so the coordinator resends its request. A write keeps its timestamp.",
 		Sentences:   []string{"{node} resends its request for {entry} to the replicas that have not replied."},
+		Labels:      []string{"no quorum yet"},
 	},
 	ruleTimeout - 1: {
 		ID: "quorum.timeout", Title: "A timeout undoes nothing", Source: ownChoice,
@@ -137,6 +143,7 @@ var ruleTable = [...]consensus.Rule{
 			timeoutWriting: "{node} stops resending {entry}. The write is not undone, so its outcome is unknown.",
 			timeoutOther:   "{node} stops asking about {entry}: too few replicas have replied.",
 		},
+		Labels: []string{timeoutWriting: "too few replies", timeoutOther: "too few replies"},
 	},
 	ruleIgnore - 1: {
 		ID: "quorum.ignore", Title: "Ignore late replies", Source: ownChoice,
@@ -146,5 +153,6 @@ var ruleTable = [...]consensus.Rule{
 			ignoredInvalid: "{node} ignores an invalid message from {peer}.",
 		},
 		QuietOutcomes: 1 << ignoredLate,
+		Labels:        []string{ignoredInvalid: "invalid message"},
 	},
 }

@@ -60,11 +60,13 @@ var ruleTable = [...]consensus.Rule{
 			Replica: "{node} starts as a replica of {peer}. Writes loaded from disk: {a}.",
 			Primary: "{node} starts as a primary. Writes loaded from disk: {a}.",
 		},
+		Labels: []string{Replica: "writes on disk: {a}", Primary: "writes on disk: {a}"},
 	},
 	ruleRead: {
 		ID: "redis.read", Title: "Read locally", Source: replicationCode,
 		Description: "Any server answers a read from its own data, however old.",
 		Sentences:   []string{"{node} answers {peer}'s read from its own data."},
+		Labels:      []string{"reads its own copy"},
 	},
 	ruleReplicaOf: {
 		ID: "redis.replicaof", Title: "Obey any REPLICAOF", Source: replicationCode,
@@ -73,6 +75,7 @@ var ruleTable = [...]consensus.Rule{
 			Replica: "{node} obeys {peer} and becomes a replica of {a:node}.",
 			Primary: "{node} obeys {peer} and becomes a primary.",
 		},
+		Labels: []string{Replica: "follows {a:node}"},
 	},
 	ruleLink: {
 		ID: "redis.link", Title: "Close a dead link", Source: replicationCode,
@@ -81,6 +84,7 @@ var ruleTable = [...]consensus.Rule{
 			linkSilent: "{node} closes its silent link to {peer}.",
 			linkReset:  "{node} finds that {peer} has dropped their link.",
 		},
+		Labels: []string{linkSilent: "{peer} is silent", linkReset: "{peer} has disconnected"},
 	},
 	ruleMinReplicas: {
 		ID: "redis.min-replicas", Title: "Refuse writes without replicas", Source: replicationCode, Option: "min-replicas-to-write",
@@ -92,6 +96,7 @@ var ruleTable = [...]consensus.Rule{
 		ID: "redis.write", Title: "Apply first, replicate later", Source: replicationCode,
 		Description: "A primary applies a write and responds without asking anyone.",
 		Sentences:   []string{"{node} applies {entry} at offset {a}, before any replica has it."},
+		Labels:      []string{"no other copy yet"},
 	},
 	ruleWait: {
 		ID: "redis.wait", Title: "WAIT counts copies", Source: replicationCode, Option: "wait",
@@ -100,6 +105,7 @@ var ruleTable = [...]consensus.Rule{
 			waitConfirmed: "{node} confirms {peer}'s write: WAIT returns {a}.",
 			waitFailed:    "{node} cannot confirm {peer}'s write: WAIT returns {a} instead of {c}. The write is not undone.",
 		},
+		Labels: []string{waitConfirmed: "WAIT returns {a}", waitFailed: "WAIT returns {a}, needs {c}"},
 	},
 	ruleReadOnly: {
 		ID: "redis.readonly", Title: "Only a primary accepts writes", Source: replicationCode,
@@ -122,6 +128,7 @@ var ruleTable = [...]consensus.Rule{
 			fullLoads:    "{node} loads all of {peer}'s data, up to offset {a}.",
 			fullDiscards: "{node} replaces its data with {peer}'s, which erases {b} of its writes.",
 		},
+		Labels: []string{fullDiscards: "takes {peer}'s data"},
 	},
 	ruleReplicate: {
 		ID: "redis.replicate", Title: "Follow the stream", Source: replicationCode,
@@ -136,11 +143,13 @@ var ruleTable = [...]consensus.Rule{
 			downWrongRole: "{node} suspects {peer} (SDOWN), which should be the primary but calls itself a replica.",
 			downCleared:   "{node} no longer suspects {peer}.",
 		},
+		Labels: []string{downSilent: "suspects {peer}", downWrongRole: "suspects {peer}", downCleared: "{peer} is back"},
 	},
 	ruleODown: {
 		ID: "redis.odown", Title: "Agree that the primary is down", Source: sentinelCode,
 		Description: aboutODown,
 		Sentences:   []string{"{node} declares {peer} down (ODOWN): {a} of the Sentinels suspected it, and the quorum is {b}."},
+		Labels:      []string{"declares {peer} down"},
 	},
 	ruleMajority: {
 		ID: "redis.majority", Title: "A quorum is not enough", Source: sentinelCode, Protects: "redis.election-safety",
@@ -150,6 +159,7 @@ var ruleTable = [...]consensus.Rule{
 			majorityWins:  "{node} wins epoch {term} with {a} votes, and runs the failover.",
 			majorityFails: "{node} abandons the failover of epoch {term}: it has {a} of the {b} votes that it needs.",
 		},
+		Labels: []string{majorityFails: "too few votes"},
 	},
 	ruleVote: {
 		ID: "redis.vote", Title: "One vote per epoch", Source: sentinelCode, Protects: "redis.election-safety",
@@ -181,6 +191,7 @@ var ruleTable = [...]consensus.Rule{
 			selectBest:   "{node} chooses {peer}, which has priority {a} and offset {b}.",
 			selectNobody: "{node} abandons the failover: no replica qualifies.",
 		},
+		Labels: []string{selectBest: "appoints {peer}", selectNobody: "no replica qualifies"},
 	},
 	rulePromote: {
 		ID: "redis.promote", Title: "Announce a confirmed promotion", Source: sentinelCode, Protects: "redis.one-configuration",
@@ -189,11 +200,13 @@ var ruleTable = [...]consensus.Rule{
 			promoteDone:     "{node} announces {peer} as the primary of config epoch {a}.",
 			promoteTimesOut: "{node} abandons the failover: {peer} has not confirmed its promotion.",
 		},
+		Labels: []string{promoteTimesOut: "{peer} is silent"},
 	},
 	ruleIgnore: {
 		ID: "redis.ignore", Title: "Ignore invalid messages", Source: "Parley",
 		Description: "A node ignores messages that are malformed or out of place.",
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
+		Labels:      []string{"invalid message"},
 	},
 	ruleTimeThroughLog: consensus.TimeRule("redis.time-through-log"),
 	ruleShutdown: {
@@ -203,6 +216,7 @@ var ruleTable = [...]consensus.Rule{
 			shutdownWaits: "{node} pauses writes, and waits for its replicas to catch up.",
 			shutdownExits: "{node} exits. Writes on disk: {a} of {b}.",
 		},
+		Labels: []string{shutdownWaits: "waits for its replicas"},
 	},
 	ruleTilt: {
 		ID: "redis.tilt", Title: "Distrust the clock after a pause", Source: sentinelCode,
@@ -211,5 +225,6 @@ var ruleTable = [...]consensus.Rule{
 			tiltEnters: "{node} notices a jump in time, and enters TILT mode.",
 			tiltLeaves: "{node} leaves TILT mode.",
 		},
+		Labels: []string{tiltEnters: "enters TILT mode", tiltLeaves: "leaves TILT mode"},
 	},
 }

@@ -110,6 +110,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			validValueIgnored:  "{node} proposes a new block with {entry} instead of its valid value from round {a:term}: the rule is off.",
 		},
 		QuietOutcomes: 1 << validValueNoted, DecisiveOutcomes: 1 << validValueIgnored,
+		Labels: []string{validValueProposed: "keeps its valid value"},
 	},
 	rulePrevote - 1: {
 		ID: "tendermint.prevote", Title: "Prevote for the proposal", Source: linesSource + "22 to 27",
@@ -128,6 +129,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Description: "A node never votes for a block that is too large, or that contains a command no client could have sent.",
 		Protects:    invariantValidity,
 		Sentences:   []string{"{node} prevotes for nil in round {term}: {a:node}'s block is invalid."},
+		Labels:      []string{"invalid block"},
 	},
 	ruleLock - 1: {
 		ID: "tendermint.lock", Title: "Keep the lock", Source: linesSource + "23, 29, 38 and 39",
@@ -184,21 +186,25 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		ID: "tendermint.skip-rounds", Title: "Skip to a later round", Source: linesSource + "55 and 56",
 		Description: "A node skips to a later round once more nodes are in it than can be Byzantine, so Byzantine nodes alone cannot lure it there.",
 		Sentences:   []string{"{node} skips to round {term}, because {a} nodes are already there."},
+		Labels:      []string{"{a} nodes are ahead"},
 	},
 	ruleTimeoutPropose - 1: {
 		ID: "tendermint.timeout-propose", Title: "No proposal: prevote for nil", Source: linesSource + "57 to 60",
 		Description: "A node that gets no usable proposal in time prevotes for nil, which means no block.",
 		Sentences:   []string{"{node} prevotes for nil: it has no usable proposal from {a:node} in round {term}."},
+		Labels:      []string{"no proposal in time"},
 	},
 	ruleTimeoutPrevote - 1: {
 		ID: "tendermint.timeout-prevote", Title: "No quorum: precommit nil", Source: linesSource + "61 to 64",
 		Description: "A node that sees no quorum of prevotes for a proposed block in time precommits nil.",
 		Sentences:   []string{"{node} precommits nil: it has no block with a quorum of prevotes in round {term}."},
+		Labels:      []string{"no quorum for a block"},
 	},
 	ruleTimeoutPrecommit - 1: {
 		ID: "tendermint.timeout-precommit", Title: "No decision: start the next round", Source: linesSource + "65 to 67",
 		Description: "A node that cannot decide in time starts the next round, which has a different proposer.",
 		Sentences:   []string{"{node} gives up on round {term} and starts round {a:term}."},
+		Labels:      []string{"round fails"},
 	},
 	ruleGrowingTimeouts - 1: {
 		ID: "tendermint.growing-timeouts", Title: "Timeouts grow with the round", Source: paperSource + "section III",
@@ -242,6 +248,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			prevote:   "{node} has two conflicting prevotes for round {term}. {peer} has signed both.",
 			precommit: "{node} has two conflicting precommits for round {term}. {peer} has signed both.",
 		},
+		Labels: []string{propose: "{peer} signed twice", prevote: "{peer} signed twice", precommit: "{peer} signed twice"},
 	},
 	ruleRespond - 1: {
 		ID: "tendermint.answer", Title: "All nodes respond to the client",
@@ -256,6 +263,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Source:      "Parley: messages can come from untrusted programs",
 		Description: "A node ignores invalid messages, and proposals made out of turn.",
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
+		Labels:      []string{"invalid message"},
 	},
 	ruleTimeThroughLog - 1: consensus.TimeRule("tendermint.time-through-log"),
 }

@@ -158,6 +158,12 @@ var ruleTable = [...]consensus.Rule{
 			latestOff:           "{node} ignores how recent {peer}'s history is, because the rule is off.",
 		},
 		DecisiveOutcomes: 1 << latestOff,
+		Labels: []string{
+			latestByEpoch:       "{peer} is ahead",
+			latestByZxid:        "{peer} is ahead",
+			latestByID:          "higher ID wins",
+			latestFollowerAhead: "{peer} is ahead",
+		},
 	},
 	ruleElect: {
 		ID: "zab.elect", Title: "End the election with a majority", Source: electionCode,
@@ -185,6 +191,7 @@ var ruleTable = [...]consensus.Rule{
 			epochChosen:   "{node} has heard from a majority, and proposes epoch {term}.",
 			epochOutdated: "{node} gives up epoch {term}, because {peer} has already accepted epoch {a}.",
 		},
+		Labels: []string{epochOutdated: "{peer} promised {a}"},
 	},
 	rulePromiseOnce: {
 		ID: "zab.promise-once", Title: "Promise each epoch once", Source: "ZooKeeper, Learner.java", Protects: oneLeader,
@@ -195,6 +202,7 @@ var ruleTable = [...]consensus.Rule{
 			promiseRefused:  "{node} rejects {peer}'s epoch {a}, because it has accepted epoch {term}.",
 			promiseMajority: "{node} has promises for epoch {term} from a majority.",
 		},
+		Labels: []string{promiseRepeated: "promised {term}", promiseRefused: "promised {term}"},
 	},
 	ruleStoreEpoch: {
 		ID: "zab.store-epoch", Title: "Store the new epoch", Source: "ZOOKEEPER-335", Protects: oneLeader,
@@ -214,6 +222,7 @@ var ruleTable = [...]consensus.Rule{
 			synchronizeDiscards: "{node} deletes its entries from index {a} on, because {peer} does not have them.",
 		},
 		QuietOutcomes: 1 << synchronizeNothing,
+		Labels:        []string{synchronizeTrunc: "logs diverge", synchronizeSnap: "logs diverge"},
 	},
 	ruleHistoryBeforeEpoch: {
 		ID: "zab.history-before-epoch", Title: "Store the history before the epoch", Source: "ZOOKEEPER-4643, ZOOKEEPER-4785", Protects: primaryIntegrity,
@@ -282,6 +291,7 @@ var ruleTable = [...]consensus.Rule{
 		ID: "zab.local-read", Title: "Read locally", Source: servicePaper, Option: "local-reads",
 		Description: "A leader or follower serves reads from its own state, without asking any other node. The result may be stale.",
 		Sentences:   []string{"{node} serves {peer}'s read from its own state, as of index {b}."},
+		Labels:      []string{"reads its own copy"},
 	},
 	ruleSync: {
 		ID: "zab.sync", Title: "Sync before reading", Source: servicePaper, Option: "sync-before-read",
@@ -290,6 +300,7 @@ var ruleTable = [...]consensus.Rule{
 			syncAtFollower: "{node} syncs with {a:node} before it serves {peer}'s read.",
 			syncAtLeader:   "{node} waits for any open proposals before it serves {peer}'s read.",
 		},
+		Labels: []string{syncAtFollower: "read waits for sync", syncAtLeader: "read waits for sync"},
 	},
 	ruleApplyOnce: {
 		ID: "zab.apply-once", Title: "Apply each request once", Source: "Parley", Protects: linearizability,
@@ -299,11 +310,13 @@ var ruleTable = [...]consensus.Rule{
 			onceIgnored:         "{node} ignores {peer}'s request {a}, which is a duplicate or out of date.",
 		},
 		QuietOutcomes: 1 << onceIgnored,
+		Labels:        []string{onceRepeatsResponse: "duplicate request"},
 	},
 	ruleNotServing: {
 		ID: "zab.not-serving", Title: "No service without a leader", Source: peerCode,
 		Description: "A node serves neither reads nor writes until it has synchronized with an established leader.",
 		Sentences:   []string{"{node} turns {peer} away, because it has no established leader."},
+		Labels:      []string{"knows no leader"},
 	},
 	rulePing: {
 		ID: "zab.ping", Title: "Detect failures", Source: "ZooKeeper, Leader.java",
@@ -313,6 +326,12 @@ var ruleTable = [...]consensus.Rule{
 			pingSilentFollower: "{node} disconnects {peer}, which has not responded in time.",
 			pingNoQuorum:       "{node} has lost its majority, and steps down.",
 			pingNotEstablished: "{node} gives up leading, because no majority has joined it in time.",
+		},
+		Labels: []string{
+			pingSilentLeader:   "{peer} is silent",
+			pingSilentFollower: "{peer} is silent",
+			pingNoQuorum:       "no majority",
+			pingNotEstablished: "no majority",
 		},
 	},
 	ruleConnection: {
@@ -325,16 +344,19 @@ var ruleTable = [...]consensus.Rule{
 			connectionClosed:  "{node} learns that {peer} has closed their connection.",
 		},
 		QuietOutcomes: 1<<connectionResends | 1<<connectionUnknown,
+		Labels:        []string{connectionHolds: "waits for an earlier message", connectionClosed: "{peer} has disconnected"},
 	},
 	ruleIgnore: {
 		ID: "zab.ignore", Title: "Ignore invalid messages", Source: "Parley",
 		Description: "A node ignores messages that are malformed or out of place.",
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
+		Labels:      []string{"invalid message"},
 	},
 	ruleTimeThroughLog: consensus.TimeRule("zab.time-through-log"),
 	ruleSessionOrder: {
 		ID: "zab.session-order", Title: "Turn away a client that is ahead", Source: "ZooKeeper, ZooKeeperServer.java",
 		Description: "A response carries the node's last applied zxid. A node turns away a client that has seen a later one, so the client reads its own writes and never goes back in time.",
 		Sentences:   []string{"{node} turns {peer} away: the client has seen zxid ({a}, {b}), which {node} has not applied."},
+		Labels:      []string{"behind the client"},
 	},
 }
