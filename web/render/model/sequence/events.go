@@ -127,7 +127,7 @@ func (d *Diagram) addEffects(first int) (end int) {
 			cause = delivery
 		}
 	}
-	isShown := cause != nil || s.changesState && (d.focus == consensus.None || d.focus == node)
+	isShown := cause != nil || (s.changesState || s.hasReason) && (d.focus == consensus.None || d.focus == node)
 	for i := first; i < end; i++ {
 		if e := d.run.Event(i); e.Kind == trace.Send && d.isInFocus(e) && d.isNews(e, &s, cause) {
 			isShown = true

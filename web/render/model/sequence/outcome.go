@@ -3,6 +3,7 @@ package sequence
 import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/web/render/model/view"
 )
 
 // Outcome is what a step of a node has achieved, as far as its events do not tell without the state before them.
@@ -17,56 +18,105 @@ type Outcome struct {
 	Revealed   uint32 // the routine message for whose sake the step is shown, or 0
 
 	Decided, Deleted Entries
+	Compacted        consensus.Index   // its new snapshot ends here; 0 if it has none
+	InSync           consensus.NodeSet // if ChangesInSync
+	ChangesInSync    bool              // the node, which leads or appoints the leader, has a new set of in-sync replicas
+	RulesOff         consensus.RuleSet
 
 	changesState bool
+	hasReason    bool             // a notable rule has a label, so the step matters even if it changes nothing
 	repliesTo    consensus.NodeID // the last client that it answers
 }
 
 // Entries describes some entries of a log.
 type Entries struct {
-	Len  int
-	Last trace.Cell
+	Len       int
+	Last      trace.Cell
+	LastIndex consensus.Index
 }
 
 // Count is the state of a node's tally after it has counted a reply. It is zero if the step counted none.
 type Count struct {
-	Have, Of int
-	Role     uint8 // in which it counted
-	IsQuorum bool  // this reply has completed it
+	Have, Of       int             // voters; in a joint configuration, the new ones
+	HaveOld, OfOld int             // the old voters of a joint configuration
+	Index          consensus.Index // of the entry whose copies are counted; 0 for a tally
+	IsNil          bool            // the votes are for no value
+	Role           uint8           // in which it counted
+	IsQuorum       bool            // this reply has completed it
 }
 
 // applyEffects applies the events of a step to the state.
 func (d *Diagram) applyEffects(first, end int, in input) Outcome {
 	n := d.state.Node(d.run.Event(first).Node)
-	o := Outcome{TimedOut: in.isTimeout}
+	o := Outcome{TimedOut: in.isTimeout, RulesOff: d.state.RulesOff}
 	cause, role := d.run.Event(in.event), n.Role
 	isFromPeer := in.message != 0 && cause.Peer.IsNode()
 	// A node that starts reports what is on its disk, which is not a change.
 	isStart := in == input{} && d.run.Event(first).T == n.UpOrDownSince
+	var acked consensus.Index // the last uncommitted entry that the cause acknowledges for the first time
 	for i := first; i < end; i++ {
 		e := d.run.Event(i)
+		if label, isOff := RuleLabel(d.run, e, o.RulesOff); isOff || label != "" && label != consensus.LabelLate {
+			o.hasReason = o.hasReason || e.T > 0 && d.run.Rule(e.RuleNumber()).QuietOutcomes>>e.Outcome()&1 == 0
+		}
 		if !isStart {
 			o.addChange(d, n, e)
 		}
 		switch {
 		case e.Kind == trace.Send && e.Peer.IsClient():
 			o.repliesTo = e.Peer
+		case e.Kind == trace.Send:
+			d.trackNilVote(e)
 		case !isFromPeer:
-		case e.Kind == trace.Tally && o.Count.Have == 0 && d.run.Role(role).CollectsVotes:
+		case e.Kind == trace.Tally && o.Count.Of == 0 && d.run.Role(role).CollectsVotes:
 			o.Count = d.countTally(n, role, cause.Peer, e.NodeSet())
 		case e.Kind == trace.Progress && e.Peer == cause.Peer && cause.Flags&consensus.FlagYes != 0:
 			o.IsLate = !o.changesState && e.MatchIndex() <= n.Commit && !d.run.IsHeartbeat(cause.ID)
-		case d.run.Presenter.IsDecision(e) && o.Count.Have == 0 && d.run.Role(role).IsLeader && !d.run.Source.FromLogs:
-			q, acks := d.run.QuorumsFor(d.state, n), d.run.Acks(d.run.CursorAfter(end), n, e.Index())
-			if acks.Has(cause.Peer) && q.CanDecide(acks) {
-				o.Count = Count{Have: acks.Intersect(q.Voters()).Len(), Of: q.Voters().Len(), Role: role, IsQuorum: true}
+			if k := int(e.Peer) - 1; k < len(n.Peers) && e.MatchIndex() > max(n.Commit, n.Peers[k].Match) {
+				acked = e.MatchIndex()
+			}
+		case d.run.Presenter.IsDecision(e) && o.Count.Of == 0:
+			if count := d.countCopies(n, role, cause.Peer, e.Index(), end); count.IsQuorum {
+				o.Count = count
 			}
 		}
 		d.state.Apply(e)
 	}
+	if acked > n.Commit && o.Count.Of == 0 && o.Decided.Len == 0 {
+		// If a quorum has the entry, then a rule holds it back, and its label says why.
+		if count := d.countCopies(n, role, cause.Peer, acked, end); !count.IsQuorum {
+			o.Count = count
+		}
+	}
+	o.Count.IsNil = o.Count.Of > 0 && d.nilVoters.Has(n.ID)
 	o.Term = n.Term
-	o.IsLate = o.IsLate && !o.changesState
+	o.IsLate = o.IsLate && !o.changesState && !o.hasReason
 	return o
+}
+
+// RuleLabel returns the label of the outcome that an event reports, if any, and whether the outcome is due to its rule
+// being off. See consensus.Rule.Labels.
+func RuleLabel(run *view.Run, e *trace.Event, off consensus.RuleSet) (label string, isOff bool) {
+	rule := run.Rule(e.RuleNumber())
+	if rule == nil || e.Kind != trace.Rule {
+		return "", false
+	}
+	if int(e.Outcome()) < len(rule.Labels) {
+		label = rule.Labels[e.Outcome()]
+	}
+	return label, off.Has(e.RuleNumber()) && rule.IsDecisive(e.Outcome())
+}
+
+// trackNilVote records whether the vote that a node signs is for nil. Its tally has the nodes that vote as it does.
+func (d *Diagram) trackNilVote(send *trace.Event) {
+	info := d.run.MessageInfo(send.MessageKind())
+	switch {
+	case info == nil || info.Payload != consensus.PayloadStatement || send.Lie() != consensus.Honest:
+	case send.Flags&consensus.FlagNo != 0:
+		d.nilVoters.Add(send.Node)
+	default:
+		d.nilVoters.Remove(send.Node)
+	}
 }
 
 // addChange records what an event is about to change at node n.
@@ -80,9 +130,18 @@ func (o *Outcome) addChange(d *Diagram, n *trace.Node, e *trace.Event) {
 		led, leads := isLeading(d.run.Role(n.Role)), isLeading(d.run.Role(e.Role()))
 		o.Leads = leads && !led
 		o.StepsDown = !leads && (led || o.StepsDown)
+	case trace.Replicas:
+		if e.ReplicaSet() == consensus.InSyncReplicas && (d.run.Role(n.Role).IsLeader || d.run.QuorumsFor(d.state, n).Electors.Has(n.ID)) {
+			o.InSync, o.ChangesInSync = e.NodeSet(), true
+		}
+	case trace.Compact:
+		o.Compacted = e.Index()
+		if o.Deleted.LastIndex <= o.Compacted { // The snapshot takes their place.
+			o.Deleted = Entries{}
+		}
 	case trace.Truncate:
 		if n.At(e.Index()).HasEntry {
-			o.Deleted = Entries{Len: int(n.LastIndex()-e.Index()) + 1, Last: n.At(n.LastIndex())}
+			o.Deleted = Entries{Len: int(n.LastIndex()-e.Index()) + 1, Last: n.At(n.LastIndex()), LastIndex: n.LastIndex()}
 		}
 	}
 	o.changesState = true
@@ -95,7 +154,7 @@ func (o *Outcome) addChange(d *Diagram, n *trace.Node, e *trace.Event) {
 	}
 	for i := from; i <= min(e.Index(), n.LastIndex()); i++ {
 		if c := n.At(i); c.HasEntry && !c.Chosen {
-			o.Decided = Entries{Len: o.Decided.Len + 1, Last: c}
+			o.Decided = Entries{Len: o.Decided.Len + 1, Last: c, LastIndex: i}
 		}
 	}
 }
@@ -113,5 +172,28 @@ func (d *Diagram) countTally(n *trace.Node, role uint8, sender consensus.NodeID,
 	if n.Tally.Has(sender) || !tally.Has(sender) || isQuorum(n.Tally) {
 		return Count{}
 	}
-	return Count{Have: tally.Intersect(q.Voters()).Len(), Of: q.Voters().Len(), Role: role, IsQuorum: isQuorum(tally)}
+	return newCount(q, tally, role, isQuorum(tally))
+}
+
+// countCopies returns how many voters a leader knows to have an entry before event end, if sender is one of them.
+// It counts nothing where a decision takes certain replicas rather than a number of them.
+func (d *Diagram) countCopies(n *trace.Node, role uint8, sender consensus.NodeID, index consensus.Index, end int) Count {
+	if !d.run.Role(role).IsLeader || d.run.Source.FromLogs || n.Replicas[consensus.AwaitedReplicas].Len() > 0 {
+		return Count{}
+	}
+	q, acks := d.run.QuorumsFor(d.state, n), d.run.Acks(d.run.CursorAfter(end), n, index)
+	if !acks.Intersect(q.Voters()).Has(sender) {
+		return Count{}
+	}
+	count := newCount(q, acks, role, q.CanDecide(acks))
+	count.Index = index
+	return count
+}
+
+func newCount(q consensus.Quorums, nodes consensus.NodeSet, role uint8, isQuorum bool) Count {
+	return Count{
+		Have: nodes.Intersect(q.Acceptors).Len(), Of: q.Acceptors.Len(),
+		HaveOld: nodes.Intersect(q.Outgoing).Len(), OfOld: q.Outgoing.Len(),
+		Role: role, IsQuorum: isQuorum,
+	}
 }

@@ -76,6 +76,7 @@ type Diagram struct {
 	state     *trace.State // after eventCount events
 
 	eventCount int
+	nilVoters  consensus.NodeSet // the nodes whose latest vote is for nil
 	rowStarts  []int
 	arrows     []Arrow                       // by send number
 	inputs     [consensus.NodesMax + 1]input // by node: the input whose effects have not appeared yet

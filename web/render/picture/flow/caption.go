@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,8 +17,9 @@ import (
 
 // A caption is what the diagram says about a step. A step without a title is a dot.
 type caption struct {
+	causes         []string // what led to the title, in order; empty without a title
 	title          string
-	details        []string
+	details        []string // what else the step does
 	request, reply note
 	hue            int
 	isDecision     bool
@@ -32,15 +34,19 @@ type note struct {
 	hue  int
 }
 
-// detailsMax bounds the details of a step. A Multi-Paxos leader may adopt a value in each of many slots.
+// detailsMax bounds the causes, and the details, of a step. A Multi-Paxos leader may adopt a value in each of many slots.
 const detailsMax = 4
 
 var faultKeys = map[trace.Kind]string{
 	trace.Boot: "flow.starts", trace.Crash: "flow.crashes", trace.Pause: "flow.pauses", trace.Wake: "flow.resumes", trace.Wipe: "flow.wiped",
 }
 
-func faultKey(e *trace.Event) string {
+// faultKey returns the key for event i. A node that is removed crashes first.
+func faultKey(run *view.Run, i int) string {
+	e := run.Event(i)
 	switch {
+	case e.Kind == trace.Crash && i+1 < run.Len() && run.Event(i+1).Kind == trace.Removed && run.Event(i+1).Node == e.Node:
+		return "flow.removed"
 	case e.Kind == trace.Signal && e.Exit() == trace.ExitKilled:
 		return "flow.killed"
 	case e.Kind == trace.Signal:
@@ -61,16 +67,16 @@ func captionOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) caption {
 	case sequence.Violation:
 		c.title = narrate.Sentence(run, s.Event)
 	case sequence.Fault:
-		c.title = run.Lang.Get(faultKey(run.Event(s.Event)))
+		c.title = run.Lang.Get(faultKey(run, s.Event))
 	case sequence.Loss:
 		c.addRequest(run, s.Cause)
 	case sequence.Work:
 		c.hue = run.HueIndex(s.Term)
 		c.addRequest(run, s.Cause)
 		c.addMessages(run, d, s)
-		last := c.addOutcome(run, s)
-		c.addRules(run, s)
-		c.addDetail(last)
+		isLate := c.addCauses(run, s)
+		c.addOutcome(run, s)
+		c.finish(run, s, isLate)
 	}
 	return c
 }
@@ -99,6 +105,12 @@ func lullText(run *view.Run, l sequence.Lull) string {
 func (c *caption) addDetail(text string) {
 	if text != "" && text != c.title && len(c.details) < detailsMax && !slices.Contains(c.details, text) {
 		c.details = append(c.details, text)
+	}
+}
+
+func (c *caption) addCause(text string) {
+	if len(c.causes) < detailsMax && !slices.Contains(c.causes, text) {
+		c.causes = append(c.causes, text)
 	}
 }
 
@@ -155,44 +167,104 @@ func termText(run *view.Run, term consensus.Term) string {
 	return run.TermWord() + " " + run.TermText(term)
 }
 
-// addOutcome says what a step decides. It returns the detail that belongs after the reasons: the title that a
-// decision has replaced, or a decision that the node only hears of.
-func (c *caption) addOutcome(run *view.Run, s *sequence.Step) (last string) {
-	if decided := s.Decided; decided.Len > 0 {
-		value := entriesText(run, decided)
-		decision := run.Lang.Get("flow.decided", "value", value)
-		if strings.HasSuffix(c.title, value) { // the message only passes the decision on
-			c.title = ""
-		}
-		if c.title == "" || s.Count.IsQuorum {
-			last = c.title
-			c.title, c.hue, c.isDecision = decision, run.EntryHue(decided.Last), true
-		} else { // a follower hears of it in passing
-			last = decision
+// addCauses says why a step happens: the quorum that it completes, and the reasons that the algorithm gives. It reports
+// whether the step's message came too late to count.
+func (c *caption) addCauses(run *view.Run, s *sequence.Step) (isLate bool) {
+	if s.Count.IsQuorum {
+		c.causes = countTexts(run, s.Count)
+	}
+	isExplained := false
+	for i, end := run.StepEvents(s.Event); i < end; i++ {
+		e := run.Event(i)
+		switch label, isOff := sequence.RuleLabel(run, e, s.RulesOff); {
+		case label == consensus.LabelLate:
+			isLate = true
+		case label != "":
+			c.addCause(wording.ProtocolSentence(run, label, e.SentenceValues(run.Protocol)))
+			isExplained = true
+		case isOff:
+			c.addCause(run.Lang.Get("flow.rule-off", "rule", run.Lang.Say(run.Rule(e.RuleNumber()).Title)))
+		case e.Kind == trace.Flush && c.title == "" && s.Cause == 0:
+			c.addDetail(run.Lang.Get(flushKey(run, end)))
 		}
 	}
-	if s.TimedOut {
-		c.addDetail(run.Lang.Get("flow.timed-out"))
+	if s.TimedOut && !isExplained {
+		c.causes = slices.Insert(c.causes, 0, run.Lang.Get("flow.timed-out"))
 	}
-	if n := s.Count; n.Have > 0 {
-		text := run.Lang.Get(countKey(run, run.Role(n.Role)), "n", strconv.Itoa(n.Have), "all", strconv.Itoa(n.Of))
-		if n.IsQuorum {
-			c.addAction(text)
-		} else {
-			c.addDetail(text)
-			c.addDetail(run.Lang.Get("flow.too-few"))
-		}
+	return isLate || s.IsLate
+}
+
+// addOutcome says what a step achieves.
+func (c *caption) addOutcome(run *view.Run, s *sequence.Step) {
+	if s.Decided.Len > 0 {
+		c.addDecision(run, s)
 	}
 	if s.StepsDown {
 		c.addAction(run.Lang.Get("flow.steps-down"))
 	}
 	if s.Leads {
-		c.addAction(run.Lang.Get("flow.leads", "leader", run.LeaderWord()))
+		if text := run.Lang.Get("flow.leads", "leader", run.LeaderWord()); c.isDecision {
+			c.addDetail(text)
+		} else { // It sends its messages as the leader.
+			c.causes = append(c.causes, text)
+		}
 	}
 	if s.Deleted.Len > 0 {
-		c.addAction(run.Lang.Get("flow.deletes", "value", entriesText(run, s.Deleted)))
+		c.causes = append(c.causes, run.Lang.Get("flow.deletes", "value", entriesText(run, s.Deleted)))
 	}
-	return last
+	if s.Compacted > 0 {
+		c.addAction(run.Lang.Get("flow.compacts", "index", strconv.Itoa(int(s.Compacted))))
+	}
+	if s.ChangesInSync {
+		c.addAction(run.Lang.Get("flow.in-sync", "nodes", cmp.Or(run.Names(s.InSync), run.Lang.Get("flow.no-nodes"))))
+	}
+}
+
+// addDecision makes a decision the title, unless the node only hears of it in passing.
+func (c *caption) addDecision(run *view.Run, s *sequence.Step) {
+	value := entriesText(run, s.Decided)
+	decision := run.Lang.Get("flow.decided", "value", value)
+	if run.Protocol.Store == consensus.StoreSlots && !run.HidesSlots() && s.Decided.Len == 1 {
+		decision = run.Lang.Get("flow.in-slot", "slot", strconv.Itoa(int(s.Decided.LastIndex)), "text", decision)
+	}
+	if strings.HasSuffix(c.title, value) { // the message only passes the decision on
+		c.title = ""
+	}
+	if c.title != "" && !s.Count.IsQuorum {
+		c.addDetail(decision)
+		return
+	}
+	sent := c.title
+	c.title, c.hue, c.isDecision = decision, run.EntryHue(s.Decided.Last), true
+	c.addDetail(sent)
+}
+
+// finish says why a step goes no further. If it does nothing, its last cause becomes the title.
+func (c *caption) finish(run *view.Run, s *sequence.Step, isLate bool) {
+	if last := len(c.causes) - 1; c.title == "" && last >= 0 {
+		c.title, c.causes = c.causes[last], c.causes[:last]
+	}
+	if s.Count.Of > 0 && !s.Count.IsQuorum {
+		c.details = slices.Concat(c.details, countTexts(run, s.Count), []string{run.Lang.Get("flow.too-few")})
+	}
+	c.isLate = isLate && c.title == ""
+	if c.isLate {
+		c.addDetail(run.Lang.Say(consensus.LabelLate))
+	}
+}
+
+// countTexts returns a line for each majority that a count needs.
+func countTexts(run *view.Run, n sequence.Count) []string {
+	text := func(have, of int) string {
+		return run.Lang.Get(countKey(run, n), "n", strconv.Itoa(have), "all", strconv.Itoa(of))
+	}
+	if n.OfOld == 0 {
+		return []string{text(n.Have, n.Of)}
+	}
+	return []string{
+		run.Lang.Get("flow.old-voters", "count", text(n.HaveOld, n.OfOld)),
+		run.Lang.Get("flow.new-voters", "count", text(n.Have, n.Of)),
+	}
 }
 
 func entriesText(run *view.Run, entries sequence.Entries) string {
@@ -202,9 +274,11 @@ func entriesText(run *view.Run, entries sequence.Entries) string {
 	return run.Lang.Count("flow.entries", entries.Len)
 }
 
-// countKey returns the key of the text for the replies that a node counts in a role.
-func countKey(run *view.Run, role consensus.RoleInfo) string {
-	switch {
+// countKey returns the key of the text for the replies that a node counts.
+func countKey(run *view.Run, n sequence.Count) string {
+	switch role := run.Role(n.Role); {
+	case n.IsNil:
+		return "flow.count.nil"
 	case role.IsLeader:
 		return "flow.count.copies"
 	case role.IsPreVote:
@@ -213,30 +287,6 @@ func countKey(run *view.Run, role consensus.RoleInfo) string {
 		return "flow.count.promises"
 	}
 	return "flow.count.votes"
-}
-
-// addRules adds the reasons that the algorithm gives for a step; see consensus.Rule.Labels.
-func (c *caption) addRules(run *view.Run, s *sequence.Step) {
-	isLate := s.IsLate
-	for i, end := run.StepEvents(s.Event); i < end; i++ {
-		e := run.Event(i)
-		if e.Kind == trace.Flush && c.title == "" && s.Cause == 0 {
-			c.addDetail(run.Lang.Get(flushKey(run, end)))
-		}
-		rule := run.Rule(e.Rule)
-		if e.Kind != trace.Rule || rule == nil || int(e.Outcome()) >= len(rule.Labels) {
-			continue
-		}
-		if label := rule.Labels[e.Outcome()]; label == consensus.LabelLate {
-			isLate = true
-		} else if label != "" {
-			c.addDetail(wording.ProtocolSentence(run, label, e.SentenceValues(run.Protocol)))
-		}
-	}
-	c.isLate = isLate && c.title == ""
-	if c.isLate {
-		c.addDetail(run.Lang.Say(consensus.LabelLate))
-	}
 }
 
 // flushKey returns the key for a flush in the step that ends before event end. A killed process flushes nothing itself.
@@ -260,7 +310,7 @@ func describeStep(run *view.Run, d *sequence.Diagram, s *sequence.Step) string {
 	if sent, _ := run.MessageEvents(s.Cause); sent >= 0 {
 		subject = run.Lang.Get("flow.receives", "node", subject, "label", wording.SentLabel(run, s.Cause).Text, "from", run.Name(run.Event(sent).Node))
 	}
-	return run.Lang.Clauses(subject, slices.Concat([]string{c.title}, c.details, []string{c.reply.text})...)
+	return run.Lang.Clauses(subject, slices.Concat(c.causes, []string{c.title}, c.details, []string{c.reply.text})...)
 }
 
 // Describe returns the last steps of a scene in words, for screen readers.

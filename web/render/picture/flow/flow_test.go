@@ -81,13 +81,13 @@ func TestLabelsSayWhy(t *testing.T) {
 		}},
 		{playback.FirstDecision().String(), 300 * ms, map[string]int{"prepare": 2, "blue chosen": 3}},
 		{"at 400ms request c1: set x 1", 600 * ms, map[string]int{
-			"3 of 5 in favor": 1, "not enough": 1, "now leader": 1,
+			"3 of 5 in favor": 1, "not enough": 3, "now leader": 1,
 			"3 of 5 have it": 2, "commits x=1": 5, "too late": 6, "append": 2,
 		}},
 		{"nodes 3\nat 1ms timeout n1\nat 1ms timeout n2", 40 * ms, map[string]int{"voted for": 3, "term 1": 2}},
 		{
 			"nodes 3\nat 1ms timeout n1\nat 90ms partition n1 | n2 n3\nat 90ms request c1 via n1: set x 1\nat 450ms heal all", 560 * ms,
-			map[string]int{"ack|deletes x=1": 1, "partitioned": 1, "steps down": 1},
+			map[string]int{"deletes x=1|ack": 1, "partitioned": 1, "steps down": 1},
 		},
 		{"nodes 9", 300 * ms, map[string]int{"Too many messages": 1}},
 	} {

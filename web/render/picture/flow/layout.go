@@ -210,7 +210,11 @@ func (c *cell) placeBand(g *grid) {
 func (c *cell) place(g *grid, column consensus.NodeID, s span) {
 	const paddingMin, paddingY, margin = 2, 3, 7
 	x, room := g.x(column), s.width()-2*paddingMin
-	inside := g.wrap(line{text: c.title, size: g.fontSize, isBold: true}, room)
+	var inside []line
+	for _, text := range c.causes {
+		inside = append(inside, g.wrap(line{text: text, size: g.detailSize()}, room)...)
+	}
+	inside = append(inside, g.wrap(line{text: c.title, size: g.fontSize, isBold: true}, room)...)
 	request := g.wrap(line{text: c.request.text, hue: c.request.hue, size: g.detailSize(), isBold: true, isNote: true}, room)
 	reply := g.wrap(line{text: c.reply.text, hue: c.reply.hue, size: g.detailSize(), isBold: true, isNote: true}, room)
 	var details []line
