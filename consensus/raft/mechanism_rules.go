@@ -239,7 +239,6 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			jointLeftEarly: "{node} leaves the joint configuration at index {b} before it is committed: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << jointLeftEarly,
-		Labels:           []string{jointLeft: "next: new voters only"},
 	},
 	ruleVotersOnly - basicRulesEnd: {
 		ID: "raft.only-voters-lead", Title: "Only voters lead", Source: thesis + "section 4.2.1", Operation: "add-learner",

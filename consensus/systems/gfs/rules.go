@@ -136,7 +136,7 @@ var ruleTable = [...]consensus.Rule{
 			offsetPadded:      "{node} has missed the record for offset {c}, and pads the gap.",
 			offsetOverwritten: "{node} overwrites the record at offset {c} with {entry}.",
 		},
-		Labels: []string{offsetPadded: "padding", offsetOverwritten: "overwrites offset {c}"},
+		Labels: []string{offsetPadded: "padding"},
 	},
 	ruleAllReplicas: {
 		ID: "gfs.all-replicas", Title: "Success needs every replica", Source: leaseSection,

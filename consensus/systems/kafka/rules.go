@@ -128,7 +128,7 @@ var ruleTable = [...]consensus.Rule{
 			restartWithoutMetadata: "{node} has lost the cluster's metadata, and can no longer manage the partition.",
 			restartKilled:          "{node}'s log survives in the page cache, but its shutdown is unclean.",
 		},
-		Labels: []string{restartBroker: "log end offset {a}", restartWithoutMetadata: "metadata lost"},
+		Labels: []string{restartWithoutMetadata: "metadata lost"},
 	},
 	ruleFlush: {
 		ID: "kafka.flush", Title: "Flush in the background", Source: kip966,
@@ -254,7 +254,7 @@ var ruleTable = [...]consensus.Rule{
 			acksOne: "{node} acknowledges {entry} without waiting for a follower.",
 			acksAll: "{node} acknowledges {entry}, which every in-sync replica has.",
 		},
-		Labels: []string{acksOne: "no other copy yet"},
+		Labels: []string{acksOne: "waits for no copy"},
 	},
 	ruleConsume: {
 		ID: "kafka.consume", Title: "Read below the high watermark", Source: partitionCode,

@@ -104,7 +104,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			respondUnreplicated: "{node} responds to {peer}'s request {b}. It does not know whether any backup has the write.",
 			respondReplicated:   "{node} responds to {peer}'s request {b}: {c} nodes have the write.",
 		},
-		Labels: []string{respondUnreplicated: "no other copy yet"},
+		Labels: []string{respondUnreplicated: "waits for no copy"},
 	},
 	ruleReplicate - 1: {
 		ID: "primary-backup.copy", Title: "Replicate entries to the backups", Source: "Redis documentation, Replication: partial and full resynchronization",

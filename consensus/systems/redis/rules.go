@@ -60,7 +60,6 @@ var ruleTable = [...]consensus.Rule{
 			Replica: "{node} starts as a replica of {peer}. Writes loaded from disk: {a}.",
 			Primary: "{node} starts as a primary. Writes loaded from disk: {a}.",
 		},
-		Labels: []string{Replica: "writes on disk: {a}", Primary: "writes on disk: {a}"},
 	},
 	ruleRead: {
 		ID: "redis.read", Title: "Read locally", Source: replicationCode,

@@ -173,6 +173,7 @@ var ruleTable = [...]consensus.Rule{
 			electLeads:   "{node} wins the election, and waits for followers to connect.",
 			electFollows: "{node} ends the election and connects to {peer}.",
 		},
+		Labels:        []string{electLeads: "no better vote", electFollows: "no better vote"},
 		QuietOutcomes: 1 << electWaits,
 	},
 	ruleJoin: {

@@ -18,13 +18,15 @@ type Outcome struct {
 	Revealed   uint32 // the routine message for whose sake the step is shown, or 0
 
 	Decided, Deleted Entries
+	Lost             Entries           // not on its disk when it restarts
+	Replaced         Entries           // overwritten with other values
 	Compacted        consensus.Index   // its new snapshot ends here; 0 if it has none
 	InSync           consensus.NodeSet // if ChangesInSync
 	ChangesInSync    bool              // the node, which leads or appoints the leader, has a new set of in-sync replicas
 	RulesOff         consensus.RuleSet
 
 	changesState bool
-	hasReason    bool             // a notable rule has a label, so the step matters even if it changes nothing
+	hasReason    bool             // it has a label that matters even if it changes nothing
 	repliesTo    consensus.NodeID // the last client that it answers
 }
 
@@ -42,7 +44,7 @@ type Count struct {
 	Index          consensus.Index // of the entry whose copies are counted; 0 for a tally
 	IsNil          bool            // the votes are for no value
 	Role           uint8           // in which it counted
-	IsQuorum       bool            // this reply has completed it
+	IsQuorum       bool            // the replies are enough
 }
 
 // applyEffects applies the events of a step to the state.
@@ -61,12 +63,16 @@ func (d *Diagram) applyEffects(first, end int, in input) Outcome {
 		}
 		if !isStart {
 			o.addChange(d, n, e)
+		} else if e.Kind == trace.Truncate && e.IsRecovery() {
+			o.Lost = entriesFrom(n, e.Index())
+			o.hasReason = o.hasReason || o.Lost.Len > 0
 		}
 		switch {
 		case e.Kind == trace.Send && e.Peer.IsClient():
 			o.repliesTo = e.Peer
 		case e.Kind == trace.Send:
 			d.trackNilVote(e)
+			o.hasReason = o.hasReason && e.Flags&consensus.FlagNo == 0 // a refusal is shown only if it is news
 		case !isFromPeer:
 		case e.Kind == trace.Tally && o.Count.Of == 0 && d.run.Role(role).CollectsVotes:
 			o.Count = d.countTally(n, role, cause.Peer, e.NodeSet())
@@ -83,8 +89,8 @@ func (d *Diagram) applyEffects(first, end int, in input) Outcome {
 		d.state.Apply(e)
 	}
 	if acked > n.Commit && o.Count.Of == 0 && o.Decided.Len == 0 {
-		// If a quorum has the entry, then a rule holds it back, and its label says why.
-		if count := d.countCopies(n, role, cause.Peer, acked, end); !count.IsQuorum {
+		// A quorum that decides nothing is shown only with the label of the rule that holds the entry back.
+		if count := d.countCopies(n, role, cause.Peer, acked, end); !count.IsQuorum || o.hasReason {
 			o.Count = count
 		}
 	}
@@ -140,8 +146,12 @@ func (o *Outcome) addChange(d *Diagram, n *trace.Node, e *trace.Event) {
 			o.Deleted = Entries{}
 		}
 	case trace.Truncate:
-		if n.At(e.Index()).HasEntry {
-			o.Deleted = Entries{Len: int(n.LastIndex()-e.Index()) + 1, Last: n.At(n.LastIndex()), LastIndex: n.LastIndex()}
+		if deleted := entriesFrom(n, e.Index()); deleted.Len > 0 {
+			o.Deleted = deleted
+		}
+	case trace.Entry:
+		if old := n.At(e.Index()); old.HasEntry && old.Hash != e.ValueHash() {
+			o.Replaced = Entries{Len: o.Replaced.Len + 1, Last: old, LastIndex: e.Index()}
 		}
 	}
 	o.changesState = true
@@ -157,6 +167,14 @@ func (o *Outcome) addChange(d *Diagram, n *trace.Node, e *trace.Event) {
 			o.Decided = Entries{Len: o.Decided.Len + 1, Last: c, LastIndex: i}
 		}
 	}
+}
+
+// entriesFrom describes a node's entries from an index on.
+func entriesFrom(n *trace.Node, first consensus.Index) Entries {
+	if !n.At(first).HasEntry {
+		return Entries{}
+	}
+	return Entries{Len: int(n.LastIndex()-first) + 1, Last: n.At(n.LastIndex()), LastIndex: n.LastIndex()}
 }
 
 // isLeading tells a leader from a proposer, which has to collect replies for each value anew.

@@ -1,7 +1,6 @@
 package flow
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -203,20 +202,30 @@ func (c *caption) addOutcome(run *view.Run, s *sequence.Step) {
 		c.addAction(run.Lang.Get("flow.steps-down"))
 	}
 	if s.Leads {
-		if text := run.Lang.Get("flow.leads", "leader", run.LeaderWord()); c.isDecision {
+		switch text := run.Lang.Get("flow.leads", "leader", run.LeaderWord()); {
+		case c.isDecision:
 			c.addDetail(text)
-		} else { // It sends its messages as the leader.
+		case s.Count.IsQuorum: // It follows the other rules as the leader.
+			c.causes = slices.Insert(c.causes, len(countTexts(run, s.Count)), text)
+		default:
 			c.causes = append(c.causes, text)
 		}
 	}
-	if s.Deleted.Len > 0 {
-		c.causes = append(c.causes, run.Lang.Get("flow.deletes", "value", entriesText(run, s.Deleted)))
-	}
+	c.addRemoval(run, "flow.loses", s.Lost)
+	c.addRemoval(run, "flow.deletes", s.Deleted)
+	c.addRemoval(run, "flow.overwrites", s.Replaced)
 	if s.Compacted > 0 {
 		c.addAction(run.Lang.Get("flow.compacts", "index", strconv.Itoa(int(s.Compacted))))
 	}
 	if s.ChangesInSync {
-		c.addAction(run.Lang.Get("flow.in-sync", "nodes", cmp.Or(run.Names(s.InSync), run.Lang.Get("flow.no-nodes"))))
+		c.addAction(run.Lang.Get("flow.in-sync", "nodes", run.Names(s.InSync)))
+	}
+}
+
+// addRemoval names the entries that leave a node's log before it sends anything.
+func (c *caption) addRemoval(run *view.Run, key string, entries sequence.Entries) {
+	if entries.Len > 0 {
+		c.causes = append(c.causes, run.Lang.Get(key, "value", entriesText(run, entries)))
 	}
 }
 

@@ -1,0 +1,36 @@
+package flow_test
+
+import (
+	"strings"
+	"testing"
+
+	"parley/consensus/catalog"
+	"parley/consensus/catalog/library"
+	"parley/web/render/picture/flow"
+)
+
+func TestScenariosShowTheirCause(t *testing.T) {
+	for name, want := range map[string][]string{
+		"raft-figure-8":          {"timed out vote?", "rule off: “Start each term with a no-op”", "3 of 5 have it can't commit index 2"},
+		"raft-minority":          {"2 of 5 have it not enough"},
+		"raft-joint-consensus":   {"old: 2 of 5 have it new: 4 of 5 have it not enough", "is removed"},
+		"raft-read-index":        {"read waits for a quorum"},
+		"raft-snapshot":          {"entry 2 is compacted", "installs the snapshot ack snapshot up to 4"},
+		"multipaxos-new-leader":  {"adopts the value of 1.N1 in slot 1", "slot 2: x=2 chosen"},
+		"tendermint-first-block": {"no proposal in time prevote nil", "3 of 4 for nil"},
+		"kafka-minimum-one":      {"ISR: N2 and N4", "loses book", "falls back on N2"},
+		"hdfs-without-fencing":   {"accepts epoch 1 < 2 overwrites"},
+	} {
+		script, ok := library.Script(name, catalog.Known())
+		if !ok {
+			t.Fatal("there is no scenario", name)
+		}
+		scene := sceneAt(t, script.StringFor(catalog.Known()), script.Duration)
+		got := strings.ReplaceAll(textOf(draw(new(flow.Picture), 1400, 8000, scene)), "|", " ")
+		for _, text := range want {
+			if !strings.Contains(got, text) {
+				t.Errorf("%s: want %q in %s", name, text, got)
+			}
+		}
+	}
+}
