@@ -152,8 +152,9 @@ func (r *replay) judge() (row result.Row) {
 	var v verdict.Verdict
 	if w := r.world; r.hasSettled && !w.IsManual() {
 		v, row.End = r.checks.Probe(), w.Now()
-		// Nobody wants to watch idle time. But a stall may begin in it, so then the script must end where it was probed.
-		if v.Recovery.Status == verdict.Passed {
+		// Nobody wants to watch idle time. But if a stall may begin or end in it, the script must end where it was probed.
+		leftClientsWaiting := v.Probe.Why != ""
+		if v.Recovery.Status == verdict.Passed && !leftClientsWaiting && !r.checks.Cluster.MayStall() {
 			row.End = max(r.script.End(), r.changedAt)
 		}
 	} else {
