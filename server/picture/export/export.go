@@ -149,6 +149,7 @@ func playPast(
 func (o *Options) encode(
 	ctx context.Context, r *poster.Run, script *scenario.Script, from, until *playback.NamedMoment, end consensus.Time,
 ) ([]byte, error) {
+	r.CheckResponsesFor(o.View)
 	run := &r.View
 	cursor := playback.FigureStart(run, script.Markers)
 	timeRange := web.Range{Until: end}

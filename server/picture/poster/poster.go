@@ -115,6 +115,7 @@ func runToFigureStart(ctx context.Context, script *scenario.Script, budget Budge
 // draw returns the SVG of a moment: a whole figure if options.Width is set, and otherwise one part.
 func (r *Run) draw(script *scenario.Script, options Options, at view.Cursor) ([]byte, error) {
 	r.View.SetLanguage(texts.For(options.Lang))
+	r.CheckResponsesFor(options.View)
 	s := scene.Still(&r.View, at)
 	part, err := r.choosePart(options, &s)
 	if err != nil {
@@ -214,6 +215,7 @@ func FindMoment(ctx context.Context, script *scenario.Script, options Options, b
 		return nil, err
 	}
 	r.View.SetLanguage(texts.For(options.Lang))
+	r.CheckResponsesFor(options.View)
 	m := &Moment{Title: r.View.Lang.Say(script.Title), Description: narrate.Headline(&r.View, at), Scene: scene.Still(&r.View, at)}
 	m.Scene.Dark = options.Theme == "dark"
 	m.Description = cmp.Or(playback.CaptionAt(r.View.Lang, script.Markers, at.T), m.Description)

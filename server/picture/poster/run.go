@@ -141,6 +141,14 @@ func (r *Run) AdvanceTo(ctx context.Context, moment playback.NamedMoment) error 
 	return &OptionsError{fmt.Errorf("the run has %d events, numbered from 0: there is no event %d", r.View.Len(), moment.Event)}
 }
 
+// CheckResponsesFor checks the clients' responses so far if a comma-separated list of views has the message flow, which
+// shows the wrong ones. Other views are spared the cost.
+func (r *Run) CheckResponsesFor(views string) {
+	if _, stage := scenario.SplitViews(views); stage == scenario.StageFlow {
+		r.View.CheckResponses(r.World.MachineType())
+	}
+}
+
 // addEvents adds events of the World to r.View, together with all texts that r.View lacks.
 func (r *Run) addEvents(firstEventIndex int, events []trace.Event) error {
 	firstText := len(r.View.Trace().Texts())

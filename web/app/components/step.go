@@ -28,6 +28,9 @@ func (c *Popover) fillStep(p *page.Page) {
 	if start.Node != consensus.None {
 		c.Title = texts.Get("pop.step", "node", run.Name(start.Node), "time", c.Title)
 	}
+	if picked := s.Selected.Step - 1; picked > first && run.Event(picked).Kind.IsReport() { // a band, which its step explains
+		c.Details = append(c.Details, narrate.Sentence(run, picked))
+	}
 	var listed consensus.RuleSet
 	for _, i := range explainingEvents(run, first, end) {
 		c.Details = append(c.Details, narrate.Sentence(run, i))

@@ -1,8 +1,6 @@
 package sequence
 
 import (
-	"slices"
-
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 )
@@ -14,13 +12,10 @@ func (d *Diagram) addEvent(i int) {
 		d.closeInput(e.Node, i)
 	}
 	d.state.Apply(e)
-	if e.Kind == trace.Partition || e.Kind == trace.Cut || e.Kind == trace.Heal {
-		d.addNetworkChange(i)
-		return
+	if e.Kind == trace.Partition || e.Kind == trace.Added {
+		d.partitions = append(d.partitions, partitionOf(d.state))
 	}
-	if e.Kind == trace.Violation {
-		d.addViolation(i)
-	}
+	d.addBand(i)
 	if !e.Node.IsNode() {
 		return
 	}
@@ -44,6 +39,9 @@ func (d *Diagram) addEvent(i int) {
 	case trace.Loss:
 		if d.endsMessage(i) && (d.isShown(e) || e.Cause() == trace.CauseDropped && d.isInFocus(e)) {
 			d.add(Step{Kind: Loss, Column: d.lossColumn(e), Event: i, ShownAt: i, Cause: e.ID})
+			if e.Peer.IsNode() {
+				d.behind[e.Peer].Add(e.Node)
+			}
 		}
 	case trace.Boot, trace.Crash, trace.Signal, trace.Pause, trace.Wake, trace.Wipe:
 		if e.Kind != trace.Boot || e.T > 0 {
@@ -58,37 +56,23 @@ func (d *Diagram) endsMessage(i int) bool {
 	return ended == i && sent < i
 }
 
-// addNetworkChange adds one band for the events of an action, which has an event for each group or link.
-func (d *Diagram) addNetworkChange(i int) {
-	if e := d.run.Event(i); i > 0 && d.run.Event(i-1).Kind == e.Kind && d.run.Event(i-1).T == e.T {
-		return
-	}
-	d.add(Step{Kind: Network, Event: i, ShownAt: i})
-}
-
-// addViolation adds a band for the first violation of each invariant that the algorithm guarantees.
-func (d *Diagram) addViolation(i int) {
-	k, invariants := d.run.Event(i).Invariant(), d.run.Protocol.Invariants
-	if k < len(invariants) && !invariants[k].NotGuaranteed && !slices.Contains(d.violated, k) {
-		d.violated = append(d.violated, k)
-		d.add(Step{Kind: Violation, Event: i, ShownAt: i})
-	}
-}
-
 // lossColumn returns the receiver of a lost message, or the first node behind the wall that stopped it.
 func (d *Diagram) lossColumn(e *trace.Event) consensus.NodeID {
 	if e.Cause() != trace.CausePartition || !e.Peer.IsNode() {
 		return e.Node
 	}
-	column := e.Peer
-	for column != e.Node && !d.state.Partitioned(e.Peer, column) {
-		if column < e.Node {
-			column++
-		} else {
-			column--
+	walls := d.partitions[len(d.partitions)-1].Walls
+	for column := e.Peer; column < e.Node; column++ {
+		if walls.Has(column + 1) {
+			return column + 1
 		}
 	}
-	return column
+	for column := e.Peer; column > e.Node; column-- {
+		if walls.Has(column) {
+			return column - 1
+		}
+	}
+	return e.Node
 }
 
 // closeInput ends a node's step that had no effects, or whose effects were lost in a crash.
@@ -119,6 +103,7 @@ func (d *Diagram) addEffects(first int) (end int) {
 	in := d.inputs[node]
 	d.inputs[node] = input{}
 	s := Step{Column: node, Event: first, ShownAt: first, Outcome: d.applyEffects(first, end, in)}
+	d.dropEcho(&s, in)
 
 	var cause *trace.Event // nil unless the step is shown for its sake
 	if delivery := d.run.Event(in.event); in.message != 0 && d.isInFocus(delivery) {
@@ -144,8 +129,8 @@ func (d *Diagram) addEffects(first int) (end int) {
 		if e := d.run.Event(i); d.isSentToNode(e) {
 			d.arrow(e.ID).From = index
 			d.sendEvents = append(d.sendEvents, uint32(i))
-		} else if e.Kind == trace.Violation {
-			d.addViolation(i)
+		} else if e.Kind.IsReport() {
+			d.addBand(i)
 		}
 	}
 	return end

@@ -5,6 +5,7 @@
 // and rows are only ever appended, so the diagram at a cursor is a prefix of the diagram at any later one.
 //
 // Routine messages are left out. Whether one matters is known only when it arrives, so its arrow is added then.
+// Steps that add nothing to a label share its place; see brief.go.
 package sequence
 
 import (
@@ -12,6 +13,7 @@ import (
 	"sort"
 
 	"parley/consensus"
+	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
@@ -20,13 +22,15 @@ import (
 // Kind classifies a Step.
 type Kind uint8
 
-// The kinds of steps. Network, Violation and Quiet are bands, which fill a row.
+// The kinds of steps. Those from Network on are bands, which fill a row.
 const (
 	Work      Kind = iota // a node handles a message or a timer
 	Loss                  // a message ends without arriving
 	Fault                 // a node crashes, restarts, pauses or resumes, or its disk is wiped
 	Network               // links are cut or healed
 	Violation             // an invariant is violated for the first time
+	Account               // confirmed writes go missing, are lost, or are back
+	Anomaly               // a client gets a response that is not linearizable, such as a stale read
 	Quiet                 // time passes without a step
 )
 
@@ -41,12 +45,17 @@ type Step struct {
 	Outcome
 	Lull // only for Quiet
 
-	Down  consensus.NodeSet // after the step
-	Walls consensus.NodeSet // the nodes that a partition separates from the node before them
+	IsMinor    bool // it only receives a message, and has nothing to say about it
+	IsRepeat   bool // it sends the same as the node's previous step, whose label it shares
+	ReplacedBy int  // the step whose count replaces this one's, or 0
+	onlyCounts bool // it is minor except for its count
+
+	Down      consensus.NodeSet // after the step
+	partition int               // after the step; an index into Diagram.partitions
 }
 
 // IsBand reports whether the step fills its row.
-func (s *Step) IsBand() bool { return s.Kind == Network || s.Kind == Violation || s.Kind == Quiet }
+func (s *Step) IsBand() bool { return s.Kind >= Network }
 
 // A Lull is a period without steps.
 type Lull struct {
@@ -69,6 +78,8 @@ const NoStep = -1
 // A Diagram holds the steps of a run. The zero value is ready for Update.
 type Diagram struct {
 	Steps []Step
+	// Words returns what is worth saying about a step of kind Work. If it is nil, no steps share a place.
+	Words func(*view.Run, *Diagram, *Step) []string
 
 	run       *view.Run
 	forkCount int
@@ -78,10 +89,14 @@ type Diagram struct {
 	eventCount int
 	nilVoters  consensus.NodeSet // the nodes whose latest vote is for nil
 	rowStarts  []int
-	arrows     []Arrow                       // by send number
-	inputs     [consensus.NodesMax + 1]input // by node: the input whose effects have not appeared yet
-	sendEvents []uint32                      // of all messages between nodes
-	violated   []int                         // the invariants that have a band
+	arrows     []Arrow                                   // by send number
+	inputs     [consensus.NodesMax + 1]input             // by node: the input whose effects have not appeared yet
+	sendEvents []uint32                                  // of all messages between nodes
+	violated   []int                                     // the invariants that have a band
+	anomalies  []linearizability.Anomaly                 // those that have a band
+	partitions []Partition                               // the last one is in force
+	counting   [consensus.NodesMax + 1]int               // by node: its latest step with a count if that is short of a quorum, or 0
+	behind     [consensus.NodesMax + 1]consensus.NodeSet // by node: the peers that have refused or missed a message, until they acknowledge one
 }
 
 // input is what began a node's step.
@@ -97,7 +112,8 @@ func (d *Diagram) Update(run *view.Run, eventCount int, focus consensus.NodeID) 
 	// Events arrive in batches, and the last one may have ended in the middle of a step.
 	isNew = run != d.run || !d.IsCurrent() || focus != d.focus || continuesInput(run, d.eventCount)
 	if isNew {
-		*d = Diagram{run: run, forkCount: run.Forks(), focus: focus, state: run.Cluster().NewState()}
+		*d = Diagram{Words: d.Words, run: run, forkCount: run.Forks(), focus: focus, state: run.Cluster().NewState()}
+		d.partitions = []Partition{{}}
 	}
 	for d.eventCount < min(eventCount, run.Len()) || continuesInput(run, d.eventCount) {
 		if isEffect(run.Event(d.eventCount)) {
@@ -110,19 +126,21 @@ func (d *Diagram) Update(run *view.Run, eventCount int, focus consensus.NodeID) 
 	return isNew
 }
 
-// IsCurrent reports whether the diagram has a run, which has not forked since Update.
-func (d *Diagram) IsCurrent() bool { return d.run != nil && d.run.Forks() == d.forkCount }
+// IsCurrent reports whether the diagram has a run, which has neither forked nor changed its verdict since Update.
+func (d *Diagram) IsCurrent() bool {
+	return d.run != nil && d.run.Forks() == d.forkCount && !d.hasOldVerdict()
+}
 
 // isEffect reports whether an event comes from a node's step, as opposed to a client's.
 func isEffect(e *trace.Event) bool { return e.Node.IsNode() && view.IsEffect(e.Kind) }
 
-// continuesInput reports whether event i continues a step, or begins the step for the delivery just before it.
+// continuesInput reports whether event i continues a step or a band, or begins the step for the delivery just before it.
 func continuesInput(run *view.Run, i int) bool {
 	if i > 0 && i < run.Len() && run.Event(i-1).Kind == trace.Deliver {
 		e := run.Event(i)
 		return e.Node == run.Event(i-1).Node && (isEffect(e) || e.Kind == trace.Write)
 	}
-	return view.ContinuesStep(run, i)
+	return view.ContinuesStep(run, i) || continuesBand(run, i)
 }
 
 // CountAt returns how many steps are shown after eventCount events.
@@ -160,7 +178,7 @@ func (d *Diagram) Latency() consensus.Duration {
 	return max(cmp.Or(2*d.run.Source.Latency, consensus.Duration(p[scenario.Latency]+p[scenario.Jitter])), consensus.Millisecond)
 }
 
-// LullAfter returns the period from the last of stepCount steps to a cursor, and whether it is long enough for a band.
+// LullAfter returns the period from the last of stepCount steps to a cursor, and whether it is longer than a round trip.
 func (d *Diagram) LullAfter(stepCount int, at view.Cursor) (Lull, bool) {
 	const latenciesMin = 2
 	if stepCount == 0 {
@@ -182,12 +200,13 @@ func (d *Diagram) add(s Step) int {
 	if hasArrow && d.Arrow(s.Cause).From == NoStep {
 		d.reveal(sent, s.ShownAt)
 	}
-	if lull, isLong := d.LullAfter(len(d.Steps), view.Cursor{Events: s.Event, T: d.run.Event(s.Event).T}); isLong {
+	if lull, isLong := d.LullAfter(len(d.Steps), view.Cursor{Events: s.Event, T: d.run.Event(s.Event).T}); isLong && d.isTelling(lull, &s) {
 		last := &d.Steps[len(d.Steps)-1]
-		d.place(Step{Kind: Quiet, Event: s.Event, ShownAt: s.ShownAt, Lull: lull, Down: last.Down, Walls: last.Walls})
+		d.place(Step{Kind: Quiet, Event: s.Event, ShownAt: s.ShownAt, Lull: lull, Down: last.Down, partition: last.partition})
 	}
 	s.Down = d.state.NodesWhere(func(n *trace.Node) bool { return !n.Up })
-	s.Walls = d.state.NodesWhere(func(n *trace.Node) bool { return d.state.Partitioned(n.ID-1, n.ID) })
+	s.partition = len(d.partitions) - 1
+	d.abridge(&s)
 	d.place(s)
 	if hasArrow {
 		d.arrow(s.Cause).To = len(d.Steps) - 1
@@ -198,6 +217,7 @@ func (d *Diagram) add(s Step) int {
 // place appends a step to the latest row or a new one.
 func (d *Diagram) place(s Step) {
 	if !d.fitsLatestRow(&s) {
+		s.IsRepeat = false
 		d.rowStarts = append(d.rowStarts, len(d.Steps))
 	}
 	s.Row = len(d.rowStarts) - 1
@@ -216,7 +236,7 @@ func (d *Diagram) fitsLatestRow(s *Step) bool {
 		sharesCross := s.Kind == Loss && other.Kind == Loss && d.Arrow(s.Cause).From != NoStep &&
 			d.Arrow(s.Cause).From == d.Arrow(other.Cause).From
 		followsReply := sent > other.Event && other.repliesTo == d.run.Event(sent).Node // a client is a cause too
-		if other.IsBand() || followsReply || other.Column == s.Column && !sharesCross {
+		if other.IsBand() || followsReply || other.Column == s.Column && !sharesCross && !d.sharesPlace(other, s) {
 			return false
 		}
 	}

@@ -26,10 +26,11 @@ func TestRandomRuns(t *testing.T) {
 				}
 				run := viewtest.Open(t, s.StringFor(catalog.Known())).Until(s.Duration).Run
 				for _, focus := range []consensus.NodeID{consensus.None, 2} {
-					var d sequence.Diagram
+					d := sequence.Diagram{Words: func(*view.Run, *sequence.Diagram, *sequence.Step) []string { return nil }}
 					d.Update(run, run.Len(), focus)
 					checkOrder(t, &d)
 					checkMessages(t, run, &d, focus)
+					checkWalls(t, run, &d)
 				}
 			})
 		}
@@ -46,7 +47,9 @@ func checkOrder(t *testing.T, d *sequence.Diagram) {
 		if s.IsBand() || s.Kind == sequence.Loss {
 			continue
 		}
-		if before, ok := last[s.Column]; ok && (before.Row >= s.Row || before.Event >= s.Event) {
+		before, ok := last[s.Column]
+		mayShare := s.IsSilent(len(d.Steps)) || before.IsSilent(len(d.Steps))
+		if ok && (before.Row == s.Row && !mayShare || before.Event >= s.Event) {
 			t.Fatalf("%+v follows %+v", s, before)
 		}
 		last[s.Column] = s
@@ -62,6 +65,9 @@ func checkMessages(t *testing.T, run *view.Run, d *sequence.Diagram, focus conse
 			inputs[e.Node] = e
 		case trace.Role, trace.Term, trace.Vote, trace.Entry, trace.Truncate, trace.Commit, trace.Chosen, trace.Register:
 			in := inputs[e.Node]
+			if in != nil && (e.Kind == trace.Commit || e.Kind == trace.Chosen) && in.Peer.IsNode() && run.State(i).Node(in.Peer).Commit >= e.Index() {
+				continue // an echo
+			}
 			if in != nil && in.Kind == trace.Deliver && in.Peer.IsNode() && focus == consensus.None && d.Arrow(in.ID).To == sequence.NoStep {
 				t.Fatalf("message %d caused event %d, but is left out", in.ID, i)
 			}
@@ -83,6 +89,46 @@ func checkMessages(t *testing.T, run *view.Run, d *sequence.Diagram, focus conse
 			if focus != consensus.None && e.Node != focus && e.Peer != focus {
 				t.Fatalf("message %+v is not one of %v", e, focus)
 			}
+		}
+	}
+}
+
+// checkWalls checks that no arrow crosses a wall that stands in all of its rows.
+func checkWalls(t *testing.T, run *view.Run, d *sequence.Diagram) {
+	for i, s := range d.Steps {
+		a := d.Arrow(s.Cause)
+		if a.StartsAbove {
+			a.From--
+		}
+		if s.Kind != sequence.Work || a.From < 0 {
+			continue
+		}
+		walls := d.PartitionAfter(&s).Walls
+		for k := a.From; k < i; k++ {
+			walls = walls.Intersect(d.PartitionAfter(&d.Steps[k]).Walls)
+		}
+		sent, _ := run.MessageEvents(s.Cause)
+		e := run.Event(sent)
+		for column := min(e.Node, e.Peer) + 1; column <= max(e.Node, e.Peer); column++ {
+			if walls.Has(column) {
+				t.Fatalf("message %+v crosses the wall before %v", e, column)
+			}
+		}
+	}
+}
+
+func TestWallsOrSides(t *testing.T) {
+	set := consensus.SetOf
+	for groups, want := range map[string]sequence.Partition{
+		"n1 n2 | n3 | n4 n5": {Walls: set(3, 4)},
+		"n2 n3 | n1 n4 n5":   {Sides: []consensus.NodeSet{set(1, 4, 5), set(2, 3)}},
+		"n1 n3 | n2 | n4 n5": {Walls: set(4), Sides: []consensus.NodeSet{set(1, 3), set(2), set(4, 5)}},
+	} {
+		run := viewtest.Open(t, "at 1ms partition "+groups).Until(2 * consensus.Millisecond).Run
+		var d sequence.Diagram
+		d.Update(run, run.Len(), consensus.None)
+		if got := d.PartitionAfter(&d.Steps[len(d.Steps)-1]); got.Walls != want.Walls || !slices.Equal(got.Sides, want.Sides) {
+			t.Errorf("%s: got %v, want %v", groups, got, want)
 		}
 	}
 }

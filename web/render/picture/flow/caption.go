@@ -62,7 +62,15 @@ func captionOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) caption {
 	case sequence.Quiet:
 		c.title = lullText(run, s.Lull)
 	case sequence.Network:
-		c.title = narrate.LastSentence(run, run.CursorAfter(actionEnd(run, s.Event)))
+		c.title = narrate.LastSentence(run, run.CursorAfter(d.BandEnd(s)))
+	case sequence.Account:
+		c.title = narrate.Sentence(run, s.Event)
+		if others := d.BandEnd(s) - s.Event - 1; others > 0 {
+			c.title = run.Lang.Join(c.title, run.Lang.Count("flow.same-fate", others))
+		}
+	case sequence.Anomaly:
+		anomalies := run.Anomalies(run.CursorAfter(s.Event + 1))
+		c.title = narrate.DescribeWrongResponse(run, anomalies[len(anomalies)-1])
 	case sequence.Violation:
 		c.title = narrate.Sentence(run, s.Event)
 	case sequence.Fault:
@@ -78,15 +86,6 @@ func captionOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) caption {
 		c.finish(run, s, isLate)
 	}
 	return c
-}
-
-// actionEnd returns the end of the events of the same kind and time that begin with event first.
-func actionEnd(run *view.Run, first int) int {
-	end := first + 1
-	for end < run.Len() && run.Event(end).Kind == run.Event(first).Kind && run.Event(end).T == run.Event(first).T {
-		end++
-	}
-	return end
 }
 
 func lullText(run *view.Run, l sequence.Lull) string {

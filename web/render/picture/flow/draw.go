@@ -10,7 +10,6 @@ import (
 	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
-	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/text/wording"
 )
@@ -60,9 +59,11 @@ func (p *Picture) Draw(l *display.List, w, h float64, s *view.Scene) {
 	top += notice.bottom
 	d.window = display.Box{Y: top, W: w, H: max(1, d.placeMoves(h)-top)}
 	d.placeRows()
+	heads := d.headsAtTop()
 	d.state = s.Run.State(s.Cursor.Events) // the sentence of a band may have looked at another moment
 
 	d.Clip(d.window.X, d.window.Y, d.window.W, d.window.H)
+	d.drawPartitions()
 	d.drawLifelines()
 	arrows := d.arrows()
 	d.drawShafts(arrows)
@@ -71,14 +72,18 @@ func (p *Picture) Draw(l *display.List, w, h float64, s *view.Scene) {
 	d.drawEdge()
 	d.drawRoutine()
 	d.Unclip()
+	if heads == nil {
+		heads = d.headsAt(s.Cursor)
+		d.drawPresent(top - notice.bottom)
+	}
 
 	d.Layer(1)
 	d.drawWalker() // elements are reused in order, so only the first keeps the focus when a node is added
-	for i := range d.state.Nodes {
-		d.drawNode(&d.state.Nodes[i])
+	for i := range heads {
+		d.drawHead(&heads[i])
 	}
 	d.drawMoves()
-	if p.isScrolled && p.top.isAbove(p.latest) {
+	if p.isScrolledBack() {
 		text := s.Run.Lang.Get("flow.latest")
 		b := display.Box{X: w - 96, Y: d.bottom() - 36, W: 88, H: 30}
 		d.drawButton(&move{target: target{Box: b, action: p.follow}, testID: "flow-latest", text: text, description: text})
@@ -132,16 +137,49 @@ func (d *drawing) scrollLag() (lag float64) {
 	return lag
 }
 
-// drawLifelines draws each node's line, dashed while the node is down, and the walls of partitions between the lines.
+// drawPartitions draws the walls between columns, and tints the columns by side where walls cannot separate them.
+func (d *drawing) drawPartitions() {
+	partitionOf := func(r placedRow) *sequence.Partition {
+		return d.diagram.PartitionAfter(&d.diagram.Steps[r.firstStep])
+	}
+	top := d.window.Y
+	for i, r := range d.placed {
+		bottom := d.bottom()
+		if i+1 < len(d.placed) {
+			if partitionOf(d.placed[i+1]) == partitionOf(r) {
+				continue
+			}
+			bottom = min(bottom, d.placed[i+1].y+rowGap)
+		}
+		if bottom > top {
+			d.drawPartition(partitionOf(r), top, bottom)
+			top = bottom
+		}
+	}
+}
+
+func (d *drawing) drawPartition(p *sequence.Partition, top, bottom float64) {
+	hues := [...]int{1, 4, 2, 5, 0, 7, 3, 6} // blue and orange first, which most color-blind readers can tell apart
+	for i := range d.state.Nodes {
+		id := d.state.Nodes[i].ID
+		left := d.x(id) - d.grid.pitch/2
+		if side := slices.IndexFunc(p.Sides, func(s consensus.NodeSet) bool { return s.Has(id) }); side >= 0 {
+			color, _ := d.ColorsOfHue(hues[side%len(hues)])
+			d.Rect(display.Style{Fill: color.WithAlpha(.11)}, left, top, d.grid.pitch, bottom-top, 0)
+		}
+		if p.Walls.Has(id) {
+			d.Line(display.Style{Stroke: d.Danger.WithAlpha(.4), Width: 3}, left, top, left, bottom)
+		}
+	}
+}
+
+// drawLifelines draws each node's line, dashed while the node is down.
 func (d *drawing) drawLifelines() {
 	up := display.Style{Stroke: d.Dim.WithAlpha(.3), Width: 1.5}
 	down := display.Style{Stroke: d.Dim.WithAlpha(.45), Width: 1, DashOn: 3, DashOff: 5}
-	wall := display.Style{Stroke: d.Danger.WithAlpha(.4), Width: 3}
 	for i := range d.state.Nodes {
 		n := &d.state.Nodes[i]
 		d.drawVertical(d.x(n.ID), up, down, !n.Up, func(s *sequence.Step) bool { return s.Down.Has(n.ID) })
-		d.drawVertical(d.x(n.ID)-d.grid.pitch/2, display.Style{}, wall, d.state.Partitioned(n.ID-1, n.ID),
-			func(s *sequence.Step) bool { return s.Walls.Has(n.ID) })
 	}
 }
 
@@ -157,7 +195,7 @@ func (d *drawing) drawVertical(x float64, off, on display.Style, isOnNow bool, i
 		if wasOn {
 			style = on
 		}
-		if y > from && style.Width > 0 {
+		if y > from {
 			d.Line(style, x, from, x, y)
 		}
 		from, wasOn = y, turnsOn
@@ -191,8 +229,13 @@ func (d *drawing) drawStep(index int, c *cell, y float64) {
 	s, b := &d.diagram.Steps[index], d.boxOf(index)
 	origin := display.Pt(-d.left, y)
 	switch {
+	case c.isGuest:
+	case s.Kind == sequence.Account:
+		d.drawBand(c, y, view.IsAbsent(d.Run.Event(s.Event).Fate()))
 	case s.IsBand():
 		d.drawBand(c, y, s.Kind != sequence.Quiet)
+	case s.IsMinor && c.isLate:
+		d.Circle(display.Style{Fill: d.Dim.WithAlpha(.3)}, b.Center(), dotRadius)
 	case s.Kind == sequence.Loss:
 		d.Cross(display.Style{Stroke: d.Danger, Width: 2, RoundEnds: true}, b.Center(), dotRadius+.5)
 		d.drawLines(c.lines, origin, d.Text)
@@ -204,7 +247,10 @@ func (d *drawing) drawStep(index int, c *cell, y float64) {
 	}
 	isMarked := d.walkedStep == index+1
 	if s.Kind != sequence.Quiet && b.Overlaps(d.window) {
-		d.targets = append(d.targets, target{Box: b, pick: view.Pick{Step: s.Event + 1}})
+		// Of the steps that share a label, a tap picks the one that the keyboard is at, or else the label's own.
+		if isMarked || !c.isGuest && (d.walkedStep == 0 || d.boxOf(d.walkedStep-1) != b) {
+			d.targets = append(d.targets, target{Box: b, pick: view.Pick{Step: s.Event + 1}})
+		}
 		isMarked = isMarked || d.Scene.Selected.Step == s.Event+1 || d.Scene.Hover.Step == s.Event+1
 	}
 	if isMarked {
@@ -271,47 +317,6 @@ func (d *drawing) drawEdge() {
 	} else if d.stepCount == 0 {
 		d.drawNotice(d.Run.Lang.Get("flow.empty"), d.end)
 	}
-}
-
-// drawNode draws the head of a column as the node is at the cursor.
-func (d *drawing) drawNode(n *trace.Node) {
-	at := display.Pt(d.x(n.ID), headerHeight-nodeRadius-2)
-	if at.X < 0 || at.X > d.window.W {
-		return
-	}
-	name := picture.CutName(d.Run, n.ID, max(3, int(d.grid.pitch/10)))
-	b := display.BoxAround(at, display.Pt(max(2*nodeRadius, textWidth(name, 12, true)+8), 2*nodeRadius))
-	color, inkOnColor := d.ColorsOfHue(d.Run.NodeHue(d.Scene.Cursor, n))
-	style, ink := display.Style{Fill: d.Paper, Stroke: color, Width: 2}, d.Text
-	role, status := d.Run.Role(n.Role), wording.NodeRole(d.Run, d.state, n)
-	leads := n.Up && role.IsLeader && !role.CollectsVotes
-	if leads {
-		style.Fill, ink = color, inkOnColor
-	} else if !n.Up {
-		style.Stroke, style.DashOn, style.DashOff, ink = d.Dim, 4, 3, d.Dim
-		role.Name, status = "down", d.Run.Lang.Get("scene.down")
-	}
-	var seat cluster.SeatStatus
-	if int(n.ID) <= len(d.seats) {
-		seat = d.seats[n.ID-1]
-	}
-	status = cmp.Or(seat.GoneLabel, seat.AwayLabel, status)
-	d.BeginTarget(n.ID, d.Run.Lang.Clauses(status, seat.PersonName), "data-role", role.Name)
-	if halo := b.Grown(3); d.IsMarked(n.ID) || d.focus == n.ID {
-		d.Rect(display.Style{Stroke: d.Accent, Width: 2}, halo.X, halo.Y, halo.W, halo.H, halo.H/2)
-	}
-	d.Rect(style, b.X, b.Y, b.W, b.H, nodeRadius)
-	d.Label(display.Style{Fill: ink, FontSize: 12, Bold: true, Align: display.Middle}, at.X, at.Y+4, name)
-	if leads {
-		d.DrawCrown(display.Box{X: at.X - 8, Y: b.Y - 13, W: 16, H: 10}, color)
-	} else if textWidth(status, fontSizeMin, false) < d.grid.pitch {
-		d.Label(display.Style{Fill: d.Dim, FontSize: fontSizeMin, Align: display.Middle}, at.X, b.Y-6, status)
-	}
-	if person := display.Shorten(seat.PersonName, d.grid.pitch/display.BoldWidthFactor, fontSizeMin, display.Sans); person != "" {
-		d.Label(display.Style{Fill: d.Text, FontSize: fontSizeMin, Bold: seat.IsLocal, Align: display.Middle}, at.X, headerHeight+fontSizeMin, person)
-	}
-	d.Ungroup()
-	d.targets = append(d.targets, target{Box: b, pick: view.Pick{Node: n.ID}})
 }
 
 // drawWalker adds the element with which the keyboard and screen readers walk the steps; see Picture.Walk. The steps

@@ -6,7 +6,7 @@
 //	flow.go     the picture, scrolling and picking
 //	caption.go  what is said about a step
 //	layout.go   columns, and the texts within a row
-//	draw.go     nodes, lifelines and steps; arrows.go: messages; route.go: their way around labels
+//	draw.go     lifelines and steps; heads.go: nodes; arrows.go: messages; route.go: their way around labels
 //	moves.go    the messages and timers that wait for manual delivery
 package flow
 
@@ -112,6 +112,7 @@ func Size(s *view.Scene, from consensus.Time, widthMin, heightMax float64) (w, h
 // update brings the diagram up to a scene, and drops what no longer applies.
 func (p *Picture) update(s *view.Scene, w float64) {
 	p.focus = focusOf(s, p.focus)
+	p.diagram.Words = wordsOf
 	isNew := p.diagram.Update(s.Run, s.Cursor.Events, p.focus)
 	g, key := newGrid(w, s.Run.NodesAfter(s.Cursor.Events)), textKey{s.Run, s.Run.Lang, s.Run.IsColoredByValue()}
 	if isNew || g != p.grid || key != p.key {
@@ -130,6 +131,8 @@ func (p *Picture) update(s *view.Scene, w float64) {
 }
 
 func (p *Picture) follow() { p.isScrolled, p.walkedStep = false, 0 }
+
+func (p *Picture) isScrolledBack() bool { return p.isScrolled && p.top.isAbove(p.latest) }
 
 // moved returns the position dy pixels further down, but not above the first row.
 func (p *Picture) moved(at position, dy float64) position {

@@ -77,12 +77,12 @@ func TestLabelsSayWhy(t *testing.T) {
 		want   map[string]int
 	}{
 		{duel, 80 * ms, map[string]int{
-			"prepare 1.N1": 1, "no: promised 1.N3": 1, "too late": 3, "2 of 3 promised": 1, "2 of 3 accepted": 1, "blue chosen": 1,
+			"prepare 1.N1": 1, "no: promised 1.N3": 1, "too late": 1, "2 of 3 promised": 1, "2 of 3 accepted": 1, "blue chosen": 1,
 		}},
 		{playback.FirstDecision().String(), 300 * ms, map[string]int{"prepare": 2, "blue chosen": 3}},
 		{"at 400ms request c1: set x 1", 600 * ms, map[string]int{
-			"3 of 5 in favor": 1, "not enough": 3, "now leader": 1,
-			"3 of 5 have it": 2, "commits x=1": 5, "too late": 6, "append": 2,
+			"3 of 5 in favor": 1, "not enough": 0, "now leader": 1,
+			"3 of 5 have it": 2, "commits x=1": 1, "too late": 0, "append": 2,
 		}},
 		{"nodes 3\nat 1ms timeout n1\nat 1ms timeout n2", 40 * ms, map[string]int{"voted for": 3, "term 1": 2}},
 		{
@@ -109,8 +109,10 @@ func TestRandomRunsAreLegibleAndSeekable(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				run := viewtest.Open(t, script.StringFor(catalog.Known())).Until(script.Duration).Run
+				sim := viewtest.Open(t, script.StringFor(catalog.Known())).Until(script.Duration)
+				run := sim.Run
 				run.SetLanguage(texts.For([]string{"en", "zh"}[seed%2]))
+				run.CheckResponses(sim.World.MachineType())
 				width := []float64{390, 942}[seed/2]
 				var playing, seeking flow.Picture
 				var played [40][]display.Shape

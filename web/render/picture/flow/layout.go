@@ -1,10 +1,12 @@
 package flow
 
 import (
+	"slices"
 	"strings"
 
 	"parley/consensus"
 	"parley/web/render/model/sequence"
+	"parley/web/render/model/view"
 	"parley/web/render/picture/display"
 )
 
@@ -48,10 +50,12 @@ func (g *grid) detailSize() float64           { return max(fontSizeMin, g.fontSi
 
 // A row is the layout of a row of the diagram. Vertical positions are relative to its top.
 type row struct {
-	firstStep int
-	cells     []cell
-	height    float64 // including the gap below it
-	traceLen  int     // if not 0, the row must be laid out again when the trace has another length
+	firstStep     int
+	cells         []cell
+	height        float64 // including the gap below it
+	traceLen      int     // if not 0, the row must be laid out again when the trace has another length
+	replacedCount int     // of its steps whose counts later ones have replaced
+	heads         []head  // the nodes before its first step; computed on demand
 }
 
 // A cell is the layout of a step.
@@ -61,6 +65,7 @@ type cell struct {
 	lines    []line
 	bottom   float64
 	causeHue int
+	isGuest  bool             // it is drawn as part of another cell, whose box it has
 	sender   consensus.NodeID // of the arrow that ends here, or None
 
 	description string // for screen readers; computed on demand
@@ -150,19 +155,30 @@ func (p *Picture) row(number int) *row {
 	run := p.key.run
 	first, end := p.diagram.Row(number)
 	steps := p.diagram.Steps[first:min(end, p.stepCount)]
-	if r := p.rows[number]; r != nil && len(r.cells) == len(steps) && (r.traceLen == 0 || r.traceLen == run.Len()) {
-		return r
-	}
 	var taken consensus.NodeSet
+	replacedCount := 0
 	for i := range steps {
 		if !steps[i].IsBand() {
 			taken.Add(steps[i].Column)
 		}
+		if steps[i].IsReplaced(p.stepCount) {
+			replacedCount++
+		}
 	}
-	r := &row{firstStep: first}
+	r := p.rows[number]
+	if r != nil && len(r.cells) == len(steps) && r.replacedCount == replacedCount && (r.traceLen == 0 || r.traceLen == run.Len()) {
+		return r
+	}
+	r = &row{firstStep: first, replacedCount: replacedCount}
 	for i := range steps {
 		s := &steps[i]
+		if s.IsReplaced(p.stepCount) {
+			s = s.WithoutCount()
+		}
 		c := cell{caption: captionOf(run, &p.diagram, s)}
+		if s.IsSilent(p.stepCount) {
+			c.causes, c.title, c.details = nil, "", nil
+		}
 		if p.diagram.Arrow(s.Cause).From != sequence.NoStep {
 			sent, _ := run.MessageEvents(s.Cause)
 			c.causeHue, c.sender = messageHue(run, s.Cause), run.Event(sent).Node
@@ -181,11 +197,33 @@ func (p *Picture) row(number int) *row {
 		}
 		r.cells = append(r.cells, c)
 	}
+	p.shareLabels(r, steps)
 	if len(p.rows) >= cachedMax {
 		clear(p.rows)
 	}
 	p.rows[number] = r
 	return r
+}
+
+// shareLabels moves the silent steps of a row to the label of their node, if it has one there.
+func (p *Picture) shareLabels(r *row, steps []sequence.Step) {
+	for i := range steps {
+		if !steps[i].IsSilent(p.stepCount) {
+			continue
+		}
+		host := slices.IndexFunc(steps, func(s sequence.Step) bool { return s.Column == steps[i].Column && !s.IsSilent(p.stepCount) })
+		if c := &r.cells[i]; host >= 0 {
+			c.box, c.isGuest = r.cells[host].box, true
+			// A later message must not look like a cause of the label, or a part of its quorum.
+			c.isLate = c.isLate || host < i && (steps[i].IsMinor || steps[host].Count.Of > 0)
+		}
+	}
+}
+
+// wordsOf implements [sequence.Diagram.Words]. A faded arrow is enough to say that a message is late.
+func wordsOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) []string {
+	c, late := captionOf(run, d, s), run.Lang.Say(consensus.LabelLate)
+	return slices.DeleteFunc(slices.Concat(c.causes, []string{c.title}, c.details), func(text string) bool { return text == "" || text == late })
 }
 
 // stack adds lines below the cell's contents, centered on x.

@@ -1,0 +1,121 @@
+package flow
+
+import (
+	"cmp"
+	"slices"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/view"
+	"parley/web/render/picture"
+	"parley/web/render/picture/cluster"
+	"parley/web/render/picture/display"
+	"parley/web/render/text/wording"
+)
+
+// A head is a node at the top of its column, as it is at some moment.
+type head struct {
+	id           consensus.NodeID
+	hue          int
+	role, status string // the role's name, and what the visitor reads
+	isUp, leads  bool
+}
+
+// headsAt returns a head for each column. That of a node that has not been added yet has only a name.
+func (d *drawing) headsAt(at view.Cursor) []head {
+	heads := make([]head, d.grid.nodeCount)
+	for i := range heads {
+		h, st := &heads[i], d.Run.State(at.Events)
+		h.id = consensus.NodeID(i + 1)
+		n := st.Node(h.id)
+		if n == nil {
+			continue
+		}
+		h.role, h.status = "down", d.Run.Lang.Get("scene.down")
+		if n.Up {
+			role := d.Run.Role(n.Role)
+			h.isUp, h.leads = true, role.IsLeader && !role.CollectsVotes
+			h.role, h.status, h.hue = role.Name, wording.NodeRole(d.Run, st, n), d.Run.NodeHue(at, n)
+		}
+	}
+	return heads
+}
+
+// headsAtTop returns the nodes as they are before the first visible row, or nil if the picture follows playback.
+func (d *drawing) headsAtTop() []head {
+	if !d.Scene.IsStill && !d.isScrolledBack() {
+		return nil
+	}
+	top := slices.IndexFunc(d.placed, d.isVisible)
+	if top < 0 {
+		return d.headsAt(d.Scene.Cursor)
+	}
+	r := d.placed[top]
+	if r.heads == nil {
+		eventCount := d.diagram.Steps[r.firstStep].Event
+		for eventCount < d.Run.Len() && isStartup(d.Run.Event(eventCount)) {
+			eventCount++
+		}
+		r.heads = d.headsAt(d.Run.CursorAfter(eventCount))
+	}
+	return r.heads
+}
+
+// isStartup reports whether an event can be part of the nodes' start at time 0, before which they have no roles.
+func isStartup(e *trace.Event) bool {
+	return e.T == 0 && e.Kind != trace.Deliver && e.Kind != trace.TimerFire && e.Kind != trace.Crash
+}
+
+// drawPresent sets the heads apart from the rows, which are in their past. The heads end at bottom.
+func (d *drawing) drawPresent(bottom float64) {
+	d.Rect(display.Style{Fill: d.Dim.WithAlpha(.08)}, 0, 0, d.window.W, bottom+1, 0)
+	d.Rect(display.Style{Fill: d.Dim.WithAlpha(.5)}, 0, bottom+1, d.window.W, 1, 0)
+	text := d.Run.Lang.Get("flow.now")
+	if room := d.x(1) - d.headWidth(1)/2 - textWidth(text, fontSizeMin, false); room > 0 {
+		d.Label(display.Style{Fill: d.Dim, FontSize: fontSizeMin}, min(10, room/2), headerHeight-3, text)
+	}
+}
+
+func (d *drawing) headName(id consensus.NodeID) string {
+	return picture.CutName(d.Run, id, max(3, int(d.grid.pitch/10)))
+}
+
+func (d *drawing) headWidth(id consensus.NodeID) float64 {
+	return max(2*nodeRadius, textWidth(d.headName(id), 12, true)+8)
+}
+
+func (d *drawing) drawHead(h *head) {
+	at := display.Pt(d.x(h.id), headerHeight-nodeRadius-2)
+	if at.X < 0 || at.X > d.window.W {
+		return
+	}
+	b := display.BoxAround(at, display.Pt(d.headWidth(h.id), 2*nodeRadius))
+	color, inkOnColor := d.ColorsOfHue(h.hue)
+	style, ink := display.Style{Fill: d.Paper, Stroke: color, Width: 2}, d.Text
+	if h.leads {
+		style.Fill, ink = color, inkOnColor
+	} else if !h.isUp {
+		style.Stroke, style.DashOn, style.DashOff, ink = d.Dim, 4, 3, d.Dim
+	}
+	var seat cluster.SeatStatus
+	if int(h.id) <= len(d.seats) {
+		seat = d.seats[h.id-1]
+	}
+	status := cmp.Or(seat.GoneLabel, seat.AwayLabel, h.status)
+	d.BeginTarget(h.id, d.Run.Lang.Clauses(status, seat.PersonName), "data-role", h.role)
+	if halo := b.Grown(3); d.IsMarked(h.id) || d.focus == h.id {
+		d.Rect(display.Style{Stroke: d.Accent, Width: 2}, halo.X, halo.Y, halo.W, halo.H, halo.H/2)
+	}
+	d.Rect(style, b.X, b.Y, b.W, b.H, nodeRadius)
+	d.Label(display.Style{Fill: ink, FontSize: 12, Bold: true, Align: display.Middle}, at.X, at.Y+4, d.headName(h.id))
+	if h.leads {
+		d.DrawCrown(display.Box{X: at.X - 8, Y: b.Y - 13, W: 16, H: 10}, color)
+	} else if textWidth(status, fontSizeMin, false) < d.grid.pitch {
+		d.Label(display.Style{Fill: d.Dim, FontSize: fontSizeMin, Align: display.Middle}, at.X, b.Y-6, status)
+	}
+	if person := display.Shorten(seat.PersonName, d.grid.pitch/display.BoldWidthFactor, fontSizeMin, display.Sans); person != "" {
+		d.Label(display.Style{Fill: d.Text, FontSize: fontSizeMin, Bold: seat.IsLocal, Align: display.Middle}, at.X, headerHeight+fontSizeMin, person)
+	}
+	d.Ungroup()
+	d.targets = append(d.targets, target{Box: b, pick: view.Pick{Node: h.id}})
+}
