@@ -73,20 +73,21 @@ func (d *Diagram) abridge(s *Step) {
 		return
 	}
 	cause := d.causeOf(s)
-	if d.trackRepair(s, &cause) || d.state.Manual {
+	isRepair := d.trackRepair(s, &cause)
+	if d.state.Manual {
 		return
 	}
+	if i := d.counting[s.Column]; i != 0 && d.continuesCount(&d.Steps[i], s) {
+		d.Steps[i].ReplacedBy, d.counting[s.Column] = len(d.Steps), 0
+	}
 	if s.Count.Of > 0 {
-		if i := d.counting[s.Column]; i != 0 && d.isSameRound(&d.Steps[i], s) {
-			d.Steps[i].ReplacedBy = len(d.Steps)
-		}
 		d.counting[s.Column] = 0
 		if !s.Count.IsQuorum {
 			d.counting[s.Column] = len(d.Steps)
 		}
 	}
 	if cause.Node.IsNode() && !s.Count.IsQuorum && d.hasOnly(s, trace.Tally) {
-		if len(d.Words(d.run, d, s.WithoutCount())) == 0 {
+		if !isRepair && len(d.Words(d.run, d, s.WithoutCount())) == 0 {
 			s.IsMinor, s.onlyCounts = s.Count.Of == 0, s.Count.Of > 0
 		}
 		return
@@ -94,10 +95,18 @@ func (d *Diagram) abridge(s *Step) {
 	s.IsRepeat = !cause.Node.IsClient() && s.repliesTo == consensus.None && d.repeatsLabel(s)
 }
 
-// isSameRound reports whether the count of a later step continues that of an earlier one.
-func (d *Diagram) isSameRound(earlier, later *Step) bool {
+// continuesCount reports whether a later step of a node adds to the count of an earlier one.
+func (d *Diagram) continuesCount(earlier, later *Step) bool {
 	a, b := earlier.Count, later.Count
-	return a.Role == b.Role && a.Index == b.Index && a.Have+a.HaveOld < b.Have+b.HaveOld && d.causeOf(earlier).Term == d.causeOf(later).Term
+	first, next := d.causeOf(earlier), d.causeOf(later)
+	switch {
+	case first.Term != next.Term:
+		return false
+	case b.Of > 0:
+		return a.Role == b.Role && a.Index == b.Index && a.Have+a.HaveOld < b.Have+b.HaveOld
+	}
+	// A node that begins its next phase at once never reports the full tally.
+	return a.Index == 0 && later.changesState && next.Node.IsNode() && first.MessageKind() == next.MessageKind() && first.Flags == next.Flags
 }
 
 // trackRepair reports whether a step handles a refusal, or the acknowledgment that ends the repair after a refusal or a loss.
@@ -107,14 +116,14 @@ func (d *Diagram) trackRepair(s *Step, cause *trace.Event) bool {
 		*behind = consensus.NodeSet{}
 	}
 	switch {
-	case !cause.Node.IsNode():
+	case !cause.Node.IsNode() || cause.Flags&consensus.FlagReply == 0:
 	case cause.Flags&consensus.FlagNo != 0:
 		behind.Add(cause.Node)
 		return true
 	case cause.Flags&consensus.FlagYes != 0 && behind.Has(cause.Node) && !d.run.IsHeartbeat(cause.ID):
 		behind.Remove(cause.Node)
 		s.IsLate = false
-		return s.Count.Of == 0
+		return true
 	}
 	return false
 }
@@ -133,9 +142,13 @@ func (d *Diagram) repeatsLabel(s *Step) bool {
 	return false
 }
 
-// sharesPlace reports whether s, which is about to be appended, can be drawn at an earlier step of the same node.
+// sharesPlace reports whether s, which is about to be appended, can be drawn at an earlier step in its column.
 func (d *Diagram) sharesPlace(earlier, s *Step) bool {
 	switch {
+	case earlier.Kind == Loss && s.Kind == Loss: // one cross ends a broadcast at a wall, or all arrows to a node that is down
+		a, b := d.Arrow(earlier.Cause).From, d.Arrow(s.Cause).From
+		isDown := d.run.Event(earlier.Event).Cause() == trace.CauseDown && d.run.Event(s.Event).Cause() == trace.CauseDown
+		return a != NoStep && b != NoStep && (a == b || isDown)
 	case earlier.Kind != Work || s.Kind != Work:
 		return false
 	case s.IsMinor || s.IsRepeat:

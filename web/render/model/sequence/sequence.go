@@ -232,11 +232,8 @@ func (d *Diagram) fitsLatestRow(s *Step) bool {
 	sent, _ := d.run.MessageEvents(s.Cause)
 	for i := first; i < len(d.Steps); i++ {
 		other := &d.Steps[i]
-		// The messages of one broadcast end at a wall together.
-		sharesCross := s.Kind == Loss && other.Kind == Loss && d.Arrow(s.Cause).From != NoStep &&
-			d.Arrow(s.Cause).From == d.Arrow(other.Cause).From
 		followsReply := sent > other.Event && other.repliesTo == d.run.Event(sent).Node // a client is a cause too
-		if other.IsBand() || followsReply || other.Column == s.Column && !sharesCross && !d.sharesPlace(other, s) {
+		if other.IsBand() || followsReply || other.Column == s.Column && !d.sharesPlace(other, s) {
 			return false
 		}
 	}

@@ -91,6 +91,21 @@ func TestHeadsAgreeWithTheRows(t *testing.T) {
 	check("scrolled back", 250, false)
 }
 
+func TestScenariosRepeatNothing(t *testing.T) {
+	for _, c := range []struct {
+		file, text string
+		count      int
+	}{
+		{"raft-figure-8.txt", "append k2=t3", 1}, // the answer to three refusals
+		{"tendermint-first-block.txt", "not enough", 0},
+	} {
+		got := textOf(draw(new(flow.Picture), 1400, 4000, sceneAt(t, readScenario(t, c.file), 400*ms)))
+		if strings.Count(got, c.text) != c.count {
+			t.Errorf("want %q %d times in %s", c.text, c.count, got)
+		}
+	}
+}
+
 func TestOnlyNewsIsLabeled(t *testing.T) {
 	const election = "nodes 7\nat 1ms timeout n1\n"
 	for script, want := range map[string]map[string]int{
