@@ -95,12 +95,14 @@ func (d *Diagram) abridge(s *Step) {
 	s.IsRepeat = !cause.Node.IsClient() && s.repliesTo == consensus.None && d.repeatsLabel(s)
 }
 
-// continuesCount reports whether a later step of a node adds to the count of an earlier one.
+// continuesCount reports whether a later step of a node adds to the count of an earlier one. A count that stands for
+// more than two round trips has fallen short, even if it grows later.
 func (d *Diagram) continuesCount(earlier, later *Step) bool {
+	const latenciesMax = 4
 	a, b := earlier.Count, later.Count
 	first, next := d.causeOf(earlier), d.causeOf(later)
 	switch {
-	case first.Term != next.Term:
+	case first.Term != next.Term || d.run.Event(later.Event).T-d.run.Event(earlier.Event).T > latenciesMax*d.Latency():
 		return false
 	case b.Of > 0:
 		return a.Role == b.Role && a.Index == b.Index && a.Have+a.HaveOld < b.Have+b.HaveOld
