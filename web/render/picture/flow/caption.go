@@ -232,7 +232,7 @@ func (c *caption) addRemoval(run *view.Run, key string, entries sequence.Entries
 func (c *caption) addDecision(run *view.Run, s *sequence.Step) {
 	value := entriesText(run, s.Decided)
 	decision := run.Lang.Get("flow.decided", "value", value)
-	if run.Protocol.Store == consensus.StoreSlots && !run.HidesSlots() && s.Decided.Len == 1 {
+	if traits := shape.Of(run).Traits(); traits.HasChoices && traits.HasPromises && !run.HidesSlots() && s.Decided.Len == 1 {
 		decision = run.Lang.Get("flow.in-slot", "slot", strconv.Itoa(int(s.Decided.LastIndex)), "text", decision)
 	}
 	if strings.HasSuffix(c.title, value) { // the message only passes the decision on
