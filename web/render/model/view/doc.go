@@ -18,7 +18,7 @@
 //
 // The other files each maintain a part of the index:
 //
-//	synopsis.go       the events that change something
+//	synopsis.go       the events that change something; step.go: the events of one step
 //	payload.go        what each message carries; mail.go: what each node has sent and received
 //	requests.go       client requests; ghost.go: failed writes that take effect later
 //	account.go        confirmed writes that are missing or lost
