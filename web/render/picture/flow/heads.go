@@ -68,8 +68,8 @@ func isStartup(e *trace.Event) bool {
 
 // drawPresent sets the heads apart from the rows, which are in their past. The heads end at bottom.
 func (d *drawing) drawPresent(bottom float64) {
-	d.Rect(display.Style{Fill: d.Dim.WithAlpha(.08)}, 0, 0, d.window.W, bottom+1, 0)
-	d.Rect(display.Style{Fill: d.Dim.WithAlpha(.5)}, 0, bottom+1, d.window.W, 1, 0)
+	d.Rect(display.Style{Fill: d.Dim.WithAlpha(.08)}, 0, 0, d.window.W, bottom, 0)
+	d.Rect(display.Style{Fill: d.Dim.WithAlpha(.5)}, 0, bottom, d.window.W, 1, 0)
 	text := d.Run.Lang.Get("flow.now")
 	if room := d.x(1) - d.headWidth(1)/2 - textWidth(text, fontSizeMin, false); room > 0 {
 		d.Label(display.Style{Fill: d.Dim, FontSize: fontSizeMin}, min(10, room/2), headerHeight-3, text)
