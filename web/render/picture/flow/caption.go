@@ -252,7 +252,8 @@ func (c *caption) finish(run *view.Run, s *sequence.Step, isLate bool) {
 	if last := len(c.causes) - 1; c.title == "" && last >= 0 {
 		c.title, c.causes = c.causes[last], c.causes[:last]
 	}
-	if s.Count.Of > 0 && !s.Count.IsQuorum {
+	// Below a message that carries the next entry, a count of copies would seem to be about that one.
+	if s.Count.Of > 0 && !s.Count.IsQuorum && (s.Count.Index == 0 || len(c.messages) == 0) {
 		c.details = slices.Concat(c.details, countTexts(run, s.Count), []string{run.Lang.Get("flow.too-few")})
 	}
 	c.isLate = isLate && c.title == ""
