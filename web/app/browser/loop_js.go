@@ -364,7 +364,7 @@ func (b *browser) renderFirst() {
 
 // applyFolds writes the list of collapsed parts to the root element, where the style sheets read them.
 func (b *browser) applyFolds() {
-	if fold := b.page.Fold.String(); fold != b.renderedFolds {
+	if fold := b.page.VisibleFolds().String(); fold != b.renderedFolds {
 		b.renderedFolds = fold
 		b.html.Get("dataset").Set("fold", fold)
 	}

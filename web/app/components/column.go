@@ -25,7 +25,8 @@ func (c *Screen) arrangeColumn(p *page.Page) {
 		c.Moves = panels.NewMoves(p.Workspace, p.Narrow && p.Scene(p.Side()).Stage == scenario.StageFlow)
 	}
 	isFree := !c.Moves.IsShown && !c.Card.Open && len(c.Notices) == 0
-	c.InvitesToLesson = isFree && p.Traits().HasSidePanel && p.VisibleTab() == workspace.TabLogs && p.Course.IsOffered()
+	showsFirstTab := p.VisibleTab() == workspace.TabLogs || p.VisibleTab() == p.DefaultTab()
+	c.InvitesToLesson = isFree && p.Traits().HasSidePanel && showsFirstTab && p.Course.IsOffered()
 }
 
 // listsMoves reports whether the screen lists the messages and timers that wait during manual delivery.

@@ -83,13 +83,15 @@ func statusNotice(p *page.Page) (notice Notice, ok bool) {
 func incidentNotice(p *page.Page, s *player.Side) (notice Notice, ok bool) {
 	violation, isAlarming := p.Alarm(s)
 	incident, hasIncident := p.Reminder(s)
+	// The headline reports a loss that the design allows. On a phone, saying it again would take a third of the picture.
+	isBrief := p.Narrow && hasIncident && isAlarming && narrate.IsAllowedLoss(&s.Run, s.Cursor, violation)
 	switch offer := p.Replay.Offer(); {
 	case offer != nil && s == p.Side() && incident.T <= offer.At:
 		return Notice{
 			Kind: "replay", AriaRole: "status", Text: texts.Get("whatif.offer"),
 			ButtonLabel: texts.Get("whatif.offer.do"), Do: p.WhatIf.TryOffer, CanClose: true, Close: p.Replay.DeclineOffer,
 		}, true
-	case isAlarming:
+	case isAlarming && !isBrief:
 		notice = violationNotice(p, s, violation)
 	case hasIncident:
 		notice = Notice{

@@ -33,6 +33,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 	vgn.AddAttrInterface("data-quiz", c.HasQuizLayout)
 	vgn.AddAttrInterface("data-sheet-up", c.IsSheetUp)
 	vgn.AddAttrInterface("data-side-panel", c.Traits().HasSidePanel)
+	vgn.AddAttrInterface("data-stage", omitEmpty(string(c.PlaygroundStage())))
 	vgn.AddAttrInterface("data-tab", string(c.Page.VisibleTab()))
 	vgn.AddAttrInterface("data-traced", c.Side().IsTrace)
 	vgn.AddAttrInterface("data-viewpoint", omitEmpty(c.ViewpointName))

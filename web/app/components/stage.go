@@ -49,10 +49,10 @@ func newStage(p *page.Page) Stage {
 		return c
 	}
 	shown := p.Stage(s)
-	if stages := p.Stages(s); len(stages) > 1 {
+	if stages := p.PickerStages(s); len(stages) > 1 {
 		for i, stage := range stages {
 			name, title := string(stage), texts.Get("stage."+string(stage))
-			if i == 0 { // the ring, or the picture that always replaces it
+			if i == 0 { // the ring, or the picture that replaces it
 				title = texts.Get("stage.ring")
 			}
 			c.Pictures = append(c.Pictures, widget.Choice{Name: name, Title: title, Chosen: stage == shown})

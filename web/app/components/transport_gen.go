@@ -168,11 +168,11 @@ func (c *Transport) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain opens wide-only"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "fold-diagram"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("aria-expanded", ariaBool(!c.Fold.Diagram))
+			vgn.AddAttrInterface("aria-expanded", ariaBool(!c.VisibleFolds().Diagram))
 			vgn.SetInnerHTML(T("diagram.title"))
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
-				Func:      func(event vugu.DOMEvent) { c.ToggleFold("diagram") },
+				Func:      func(event vugu.DOMEvent) { c.ToggleTimeline() },
 				// TODO: implement capture, etc. mostly need to decide syntax
 			})
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n    "}

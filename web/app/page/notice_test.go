@@ -136,3 +136,14 @@ func TestWhereARoomShowsTheAlarm(t *testing.T) {
 		pagetest.Expect(t, fmt.Sprintf("%+v", c), shown, c.shown)
 	}
 }
+
+func TestAPhoneShortensTheNoticeOfAnAllowedLoss(t *testing.T) {
+	const loss = "engine kafka\nmachine topic\nnodes 4\nlatency 10ms jitter 0s\noption acks 1\n" +
+		"at 205ms partition n2\nat 210ms request c1 via n2: produce book\nat 240ms crash n2\n"
+	for script, want := range map[string]string{loss: "incident", pagetest.WithoutMajority + pagetest.TwoCandidates: "violation"} {
+		p := pagetest.PausedAt(t, script, 300*ms)
+		pagetest.Expect(t, "on a laptop", p.Screen().Notices[0].Kind, "violation")
+		p.Narrow = true
+		pagetest.Expect(t, "on a phone", p.Screen().Notices[0].Kind, want)
+	}
+}

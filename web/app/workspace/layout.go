@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"parley/consensus/sim/scenario"
 	"parley/web/app/player"
 )
 
@@ -82,8 +83,9 @@ type Layout struct {
 	// On a narrow screen, the side panel is a sheet. While it is down, it shows only its tabs, or the moves of manual delivery.
 	IsSheetUp bool
 
-	systemIsDark bool // the system prefers the dark theme
-	storage      player.Storage
+	opensTimelineUnderFlow bool // the visitor asked for both
+	systemIsDark           bool // the system prefers the dark theme
+	storage                player.Storage
 }
 
 // restore reads the tab and the theme of an earlier visit from the storage.
@@ -107,6 +109,25 @@ func (l *Layout) ToggleFold(name string) {
 		}
 	}
 	l.storage.Store(storageKeyFold, l.Fold.String())
+}
+
+// VisibleFolds returns Fold as it applies to the picture on the stage. The Timeline repeats the message flow, so it is
+// closed under the flow until the visitor opens it there.
+func (w *Workspace) VisibleFolds() Folds {
+	folds := w.Fold
+	if w.PlaygroundStage() == scenario.StageFlow {
+		folds.Diagram = !w.opensTimelineUnderFlow
+	}
+	return folds
+}
+
+// ToggleTimeline opens or closes the Timeline, either under the message flow or under all other pictures.
+func (w *Workspace) ToggleTimeline() {
+	if w.PlaygroundStage() == scenario.StageFlow {
+		w.opensTimelineUnderFlow = !w.opensTimelineUnderFlow
+	} else {
+		w.ToggleFold("diagram")
+	}
 }
 
 // SetSystemDark records whether the system prefers the dark theme.
@@ -199,6 +220,14 @@ func (w *Workspace) VisibleTab() Tab {
 			return t
 		}
 	}
+	return w.DefaultTab()
+}
+
+// DefaultTab returns the page that is shown until the visitor chooses one: the logs, unless the picture has them already.
+func (w *Workspace) DefaultTab() Tab {
+	if w.PlaygroundStage() == scenario.StageRows {
+		return TabEvents
+	}
 	return TabLogs
 }
 
@@ -210,5 +239,5 @@ func (w *Workspace) IsPanelVisible(t Tab) bool {
 	case t == TabLogs:
 		return !w.Fold.Logs
 	}
-	return !w.Fold.Diagram
+	return !w.VisibleFolds().Diagram
 }

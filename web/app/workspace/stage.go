@@ -28,6 +28,29 @@ func (w *Workspace) Stage(s *player.Side) scenario.Stage {
 	return stages[0]
 }
 
+// PlaygroundStage returns the picture around which the page is laid out. It returns "" without a run, and in lessons and
+// figures, whose authors choose the layout.
+func (w *Workspace) PlaygroundStage() scenario.Stage {
+	if !w.Traits().HasSidePanel || !w.Side().HasRun() {
+		return ""
+	}
+	return w.Stage(w.Side())
+}
+
+// PickerStages returns those of Stages that get a button, beginning with the picture of the cluster. An algorithm that
+// opens on rows needs only one such picture: the rows, or the ring while a link or a story asks for it.
+func (w *Workspace) PickerStages(s *player.Side) []scenario.Stage {
+	stages := slices.Clone(w.Stages(s))
+	rows := slices.Index(stages, scenario.StageRows)
+	if rows <= 0 || w.openingStage(s) != scenario.StageRows {
+		return stages
+	}
+	if w.Stage(s) != scenario.StageRing {
+		stages[0] = scenario.StageRows
+	}
+	return slices.Delete(stages, rows, rows+1)
+}
+
 // openingStage returns the preferred picture until one is chosen. Comparisons, classes and traces prefer the ring,
 // which looks the same for all algorithms.
 func (w *Workspace) openingStage(s *player.Side) scenario.Stage {

@@ -21,8 +21,8 @@ func shownStage(p *pagetest.Visitor) scenario.Stage { return p.Scene(p.Side()).S
 func TestEachAlgorithmOpensOnItsBestPicture(t *testing.T) {
 	want := map[string]string{
 		"raft": "5 ring [ring flow]", "multipaxos": "3 ring [ring flow]", "synod": "3 flow [ring flow]",
-		"caspaxos": "3 ring [ring flow]", "zab": "3 rows [ring flow rows]", "tendermint": "4 chain [ring flow chain]",
-		"primary-backup": "3 rows [ring flow rows]", "quorum": "3 rows [ring flow rows]", "kafka": "4 rows [rows flow]",
+		"caspaxos": "3 ring [ring flow]", "zab": "3 rows [rows flow]", "tendermint": "4 chain [ring flow chain]",
+		"primary-backup": "3 rows [rows flow]", "quorum": "3 rows [rows flow]", "kafka": "4 rows [rows flow]",
 		"redis": "6 rows [rows flow]", "hdfs": "6 rows [rows flow]", "gfs": "4 rows [rows flow]",
 	}
 	p := pagetest.Open(t, nil)
@@ -31,7 +31,7 @@ func TestEachAlgorithmOpensOnItsBestPicture(t *testing.T) {
 		s, bar := p.Side(), p.Screen().StageBar
 		isChosen := func(c widget.Choice) bool { return c.Chosen && c.Name == string(shownStage(p)) }
 		pagetest.Expect(t, name+" has a picker", slices.ContainsFunc(bar.Pictures, isChosen), len(p.Stages(s)) > 1)
-		pagetest.Expect(t, name, fmt.Sprintf("%d %s %v", s.Run.Setup.Nodes, shownStage(p), p.Stages(s)), want[name])
+		pagetest.Expect(t, name, fmt.Sprintf("%d %s %v", s.Run.Setup.Nodes, shownStage(p), p.PickerStages(s)), want[name])
 		pagetest.Expect(t, name+" has at most two defining options", len(bar.Options) <= 2, true)
 		pagetest.Expect(t, name+" cannot be compared", workspace.WhyIncomparable(name) != "", s.Run.Protocol.HasFixedTiers())
 		if name == "zab" {
@@ -151,4 +151,23 @@ func TestRedisOpensWithWritesAndRefusesCompare(t *testing.T) {
 	pagetest.Expect(t, "Compare has a button", p.Traits().HasCompareButton, false)
 	p.Acted(p.ToggleCompare)
 	pagetest.Contains(t, "the notice", p.Notices(), "its nodes have different jobs")
+}
+
+func TestThePageDoesNotRepeatThePicture(t *testing.T) {
+	p := pagetest.Open(t, nil)
+	p.Acted(func() { p.NewRuns.ChooseAlgorithm("zab") })
+	expect := func(stage scenario.Stage, want string) { // the picker, the panel, and whether the Timeline is open
+		t.Helper()
+		p.ChooseStage(stage)
+		got := fmt.Sprintf("%v %s %t", p.PickerStages(p.Side()), p.VisibleTab(), p.IsPanelVisible(workspace.TabDiagram))
+		pagetest.Expect(t, string(stage), got, want)
+	}
+	expect(scenario.StageRows, "[rows flow] events true")
+	expect(scenario.StageFlow, "[rows flow] logs false")
+	p.ToggleTimeline()
+	expect(scenario.StageRing, "[ring flow] logs true")
+	p.ToggleTimeline()
+	expect(scenario.StageFlow, "[rows flow] logs true")
+	p.ShowTab(workspace.TabLogs)
+	expect(scenario.StageRows, "[rows flow] logs false")
 }

@@ -107,7 +107,8 @@ func reason(run *view.Run, i int) string {
 func (d *drawing) drawConversation(b display.Box, turns []turn) {
 	d.drawPanel(b)
 	size, row, lineHeight, linesMax := 12., 24., 14., 2
-	if b.H < 200 { // a strip on a phone
+	isCompact := b.H < 300 || b.H < 400 && b.W < 300 // the large format would fit only a few turns
+	if isCompact {
 		b = b.Grown(-7)
 		turns = slices.DeleteFunc(slices.Clone(turns), func(t turn) bool { return t.event == nil })
 	} else {
@@ -121,7 +122,9 @@ func (d *drawing) drawConversation(b display.Box, turns []turn) {
 	}
 	reasons, first, previous := make([][]string, len(turns)), len(turns), ""
 	for free := b.H; first > 0; first-- {
-		if t := turns[first-1]; t.event != nil && t.event.Kind == trace.Send {
+		// A compact box explains only the last step, which leaves room for the replies before it.
+		explains := !isCompact || first == len(turns)
+		if t := turns[first-1]; explains && t.event != nil && t.event.Kind == trace.Send {
 			if text := reason(d.Run, t.index); text != "" && text != previous {
 				lines := display.Wrap(text, b.W-8, size-1, display.Sans)
 				last := min(len(lines), linesMax) - 1

@@ -35,7 +35,7 @@ type drawing struct {
 
 // Draw appends the picture to an open display list. A small surface omits the conversation, and then the disk.
 func (p *Picture) Draw(l *display.List, w, h float64, s *view.Scene) {
-	const gap, tallyHeight = 8, 30
+	const gap, tallyHeight, heightWithDiskMin = 8, 30, 250
 	d := &drawing{
 		Context:   picture.Context{List: l, Theme: display.PageTheme(s.Dark), Scene: s, Run: s.Run},
 		knowledge: knowledgeOf(s), panel: display.PanelTheme(s.Dark).Paper,
@@ -49,16 +49,16 @@ func (p *Picture) Draw(l *display.List, w, h float64, s *view.Scene) {
 		return display.Box{X: free.X, Y: free.Y + free.H + gap, W: free.W, H: height}
 	}
 	d.Layer(0)
-	turns := d.conversation(int(h / 36))
+	turns := d.conversation(int(h / 24))
 	if width := display.Clamp(w*.3, 250, 440); w >= 620 { // half of a small laptop's screen is enough
 		free.W -= width + margin
 		d.drawConversation(display.Box{X: free.X + free.W + margin, Y: free.Y, W: width, H: free.H}, turns)
 	} else if h >= 380 {
-		d.drawConversation(takeBottom(max(92, (h-300)/2)), turns)
+		d.drawConversation(takeBottom(min(free.H-gap-heightWithDiskMin, h/3)), turns)
 	}
 	if free.H >= 440 && free.W >= picture.NarrowWidth {
 		d.drawDisk(takeBottom(112), 16)
-	} else if free.H >= 250 {
+	} else if free.H >= heightWithDiskMin {
 		d.drawDisk(takeBottom(68), 13)
 	}
 	d.radius = display.Clamp(min(free.H*.165, free.W*.125), 22, 104)

@@ -114,3 +114,15 @@ func TestPeersAreLabeledWithTheirTiers(t *testing.T) {
 		t.Errorf("want a controller and two brokers among the peers:\n%s", drawn)
 	}
 }
+
+func TestASmallPictureShowsThePromises(t *testing.T) {
+	s := sceneOf(simulate(t, "synod", ""), "node", 140*ms)
+	for _, size := range [][2]float64{{800, 280}, {390, 390}} {
+		labels := scenetest.LabelsOf(scenetest.Shapes(t, new(Picture), size[0], size[1], s))
+		for _, turn := range knowledgeOf(&s).conversation(4) {
+			if _, ok := labels[turn.label.Text]; !ok {
+				t.Errorf("at %v, %q is missing", size, turn.label.Text)
+			}
+		}
+	}
+}

@@ -104,8 +104,15 @@ func isStillCurrent(run *view.Run, at view.Cursor, b Violation) bool {
 	case invariants[i].Kind == consensus.OnePrimary:
 		return run.Leaders(run.State(at.Events)).Len() > 1
 	}
-	absent := run.AbsentWrites(at.Events) // absentWriteHeadline says more about those
-	return isNews(run, at, b.T) && (len(absent) == 0 || absent[0].T < b.T)
+	return isNews(run, at, b.T) && !IsAllowedLoss(run, at, b)
+}
+
+// IsAllowedLoss reports whether a violation is one that the design allows, and a write has gone missing since. The
+// headline then describes that write instead.
+func IsAllowedLoss(run *view.Run, at view.Cursor, b Violation) bool {
+	invariants, i := run.Protocol.Invariants, run.Event(b.Event).Invariant()
+	absent := run.AbsentWrites(at.Events)
+	return i < len(invariants) && invariants[i].NotGuaranteed && len(absent) > 0 && absent[0].T >= b.T
 }
 
 // isNews reports whether no request, fault or change of settings lies between time t and the cursor. After one of those, a
