@@ -256,7 +256,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			electionPreVoted: "{node} has pre-votes from a majority: it starts an election in term {term} and votes for itself.",
 			electionTransfer: "{node} starts an election in term {term} immediately, because the leader is transferring leadership to it.",
 		},
-		Labels: []string{electionAgain: "no winner in time"},
+		Labels: []string{electionAgain: "not elected in time"},
 	},
 	ruleRandomized - 1: {
 		ID: "raft.randomized-timeout", Title: "Randomized election timeouts", Source: paper + "sections 5.2 and 9.3",
@@ -365,7 +365,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		DecisiveOutcomes: 1 << consistencyOff,
 		Labels: []string{
 			consistencyShortLog:  "has no entry {a}",
-			consistencyWrongTerm: "index {a}: term {b} ≠ leader’s term {c}",
+			consistencyWrongTerm: "index {a}: term {b}, expected {c}",
 		},
 	},
 	ruleTruncate - 1: {
@@ -380,8 +380,8 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		},
 		DecisiveOutcomes: 1 << truncateOff,
 		Labels: []string{
-			truncateOne:  "index {a}: term {b} ≠ leader’s term {c}",
-			truncateMany: "index {a}: term {b} ≠ leader’s term {c}",
+			truncateOne:  "index {a}: term {b}, expected {c}",
+			truncateMany: "index {a}: term {b}, expected {c}",
 		},
 	},
 	ruleAppendNew - 1: {

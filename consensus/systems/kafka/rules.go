@@ -199,7 +199,7 @@ var ruleTable = [...]consensus.Rule{
 			uncleanLastLeader: "{node} falls back on {peer}, the last known leader, for epoch {term}. It may have lost committed records.",
 			uncleanAnyReplica: "{node} appoints {peer} to lead epoch {term} in an unclean election. It may lack committed records.",
 		},
-		Labels: []string{uncleanLastLeader: "falls back on {peer}", uncleanAnyReplica: "falls back on {peer}"},
+		Labels: []string{uncleanLastLeader: "falls back on {peer}", uncleanAnyReplica: "unclean election: {peer}"},
 	},
 	ruleAlterPartition: {
 		ID: "kafka.alter-partition", Title: "Only the controller changes the ISR", Source: "Apache Kafka, KIP-497 and KIP-903",
@@ -214,7 +214,7 @@ var ruleTable = [...]consensus.Rule{
 		},
 		Labels: []string{
 			alterOldLeader:  "{peer} no longer leads",
-			alterOldVersion: "partition has changed",
+			alterOldVersion: "request is outdated",
 			alterIneligible: "{peer} is not eligible",
 		},
 	},

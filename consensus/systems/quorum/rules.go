@@ -96,11 +96,13 @@ var ruleTable = [...]consensus.Rule{
 		ID: "quorum.acknowledge", Title: "A write waits for W replicas", Source: cassandra,
 		Description: "The coordinator responds once W replicas have acknowledged the write. The others may get it later, or never.",
 		Sentences:   []string{"{node} has {a} acks, and confirms {entry}."},
+		Labels:      []string{"W = {a} reached"},
 	},
 	ruleRead - 1: {
 		ID: "quorum.read", Title: "A read waits for R replicas", Source: cassandra,
 		Description: "The coordinator collects the values of R replicas, starting with its own. If R + W > N, at least one of them has acknowledged each finished write.",
 		Sentences:   []string{"{node} collects values from {a} of the replicas for {entry}, starting with its own."},
+		Labels:      []string{"reads with R = {a}"},
 	},
 	ruleReport - 1: {
 		ID: "quorum.report", Title: "Report the value, promise nothing", Source: abd,

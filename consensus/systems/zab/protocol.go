@@ -156,7 +156,7 @@ var messageTable = []consensus.MessageInfo{
 	{Kind: kindTrunc, Name: "TRUNC", Description: "A leader tells a follower to delete the entries beyond the end of its history."},
 	{Kind: kindSnap, Name: "SNAP", Description: "A leader sends its whole history to a follower whose log has diverged."},
 	{
-		Kind: kindNewLeader, Name: "NEWLEADER", ReplyKind: kindNewLeaderAck, Label: "new leader",
+		Kind: kindNewLeader, Name: "NEWLEADER", ReplyKind: kindNewLeaderAck, Label: "synced?",
 		Description: "A leader asks a follower to store the history that it has just sent.",
 	},
 	{

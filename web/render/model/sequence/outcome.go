@@ -1,6 +1,8 @@
 package sequence
 
 import (
+	"slices"
+
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
@@ -179,6 +181,9 @@ func entriesFrom(n *trace.Node, first consensus.Index) Entries {
 
 // isLeading tells a leader from a proposer, which has to collect replies for each value anew.
 func isLeading(role consensus.RoleInfo) bool { return role.IsLeader && !role.CollectsVotes }
+
+// HasLeader reports whether the run's algorithm has a leader, rather than only proposers.
+func HasLeader(run *view.Run) bool { return slices.ContainsFunc(run.Protocol.Roles, isLeading) }
 
 // countTally returns the count of a node whose tally is about to change, if that adds the sender of its input.
 func (d *Diagram) countTally(n *trace.Node, role uint8, sender consensus.NodeID, tally consensus.NodeSet) Count {

@@ -187,7 +187,7 @@ func (c *caption) addCauses(run *view.Run, s *sequence.Step) (isLate bool) {
 		}
 	}
 	if s.TimedOut && !isExplained {
-		c.causes = slices.Insert(c.causes, 0, run.Lang.Get("flow.timed-out"))
+		c.causes = slices.Insert(c.causes, 0, run.Lang.Get(timeoutKey(run)))
 	}
 	return isLate || s.IsLate
 }
@@ -296,6 +296,15 @@ func countKey(run *view.Run, n sequence.Count) string {
 		return "flow.count.promises"
 	}
 	return "flow.count.votes"
+}
+
+// timeoutKey returns the key for a timeout that no rule explains. Without a leader to wait for, a proposer's timer only
+// delays its next attempt.
+func timeoutKey(run *view.Run) string {
+	if !sequence.HasLeader(run) && shape.Of(run).Traits().HasPromises {
+		return "flow.retries"
+	}
+	return "flow.timed-out"
 }
 
 // flushKey returns the key for a flush in the step that ends before event end. A killed process flushes nothing itself.
