@@ -36,9 +36,9 @@ var systems = map[string]struct {
 	introduction playback.Introduction
 	newPresenter func() Presenter // nil for the standard one
 }{
-	"raft":           {introduction: playback.Introduction{Stage: scenario.StageRing, Nodes: 5, Lesson: "leader-election"}},
-	"multipaxos":     {introduction: playback.Introduction{Stage: scenario.StageRing, Nodes: 3, Lesson: "paxos-log"}},
-	"synod":          {introduction: playback.Introduction{Stage: scenario.StageFlow, Nodes: 3, Lesson: "paxos-one-value", SkipsElection: true}},
+	"raft":           {playback.Introduction{Stage: scenario.StageRing, Nodes: 5, Lesson: "leader-election"}, newRaft},
+	"multipaxos":     {playback.Introduction{Stage: scenario.StageRing, Nodes: 3, Lesson: "paxos-log"}, newMultiPaxos},
+	"synod":          {playback.Introduction{Stage: scenario.StageFlow, Nodes: 3, Lesson: "paxos-one-value", SkipsElection: true}, newSynod},
 	"caspaxos":       {introduction: playback.Introduction{Stage: scenario.StageRing, Nodes: 3, Lesson: "no-leader", SkipsElection: true}},
 	"tendermint":     {introduction: playback.Introduction{Stage: scenario.StageChain, Nodes: 4, Lesson: "tendermint-lock", SkipsElection: true}},
 	"primary-backup": {introduction: playback.Introduction{Stage: scenario.StageRows, Nodes: 3, Lesson: "two-copies", FirstLeader: 1}},

@@ -1,0 +1,125 @@
+package rounds
+
+import (
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+)
+
+// scope returns the slot that an election for a slot covers, or 0 for all.
+func (d *reader) scope(slot consensus.Index) consensus.Index {
+	if d.grammar.PreparesEachSlot {
+		return slot
+	}
+	return 0
+}
+
+func (d *reader) electionKey(n *trace.Node, slot consensus.Index) key {
+	return key{kind: Election, node: n.ID, slot: d.scope(slot)}
+}
+
+func (d *reader) beginElection(n *trace.Node, term consensus.Term, slot consensus.Index) {
+	d.abandon(n, d.scope(slot), nil)
+	r := d.add(&round{
+		kind: Election, slot: slot, isPreVote: d.run.Role(n.Role).IsPreVote,
+		facts: facts{owner: n.ID, term: term, voters: d.quorums(n), isOpen: true},
+	})
+	d.latest[d.electionKey(n, slot)], d.steps[n.ID].subject = r, r
+}
+
+// tally counts votes as the candidate does. One that never reaches it has no mark, and what it reports has no effect.
+func (d *reader) tally(n *trace.Node) {
+	s := &d.steps[n.ID]
+	if !d.grammar.HasPhases && d.run.Role(n.Role).CollectsVotes && n.Tally == consensus.SetOf(n.ID) {
+		d.beginElection(n, n.Term, 0)
+	}
+	var slot consensus.Index
+	if s.subject != nil && s.subject.kind == Election {
+		slot = s.subject.slot
+	}
+	r := d.find(d.electionKey(n, slot))
+	if r == nil || !r.isOpen || n.Tally.Minus(r.nodes).Len() == 0 {
+		return
+	}
+	if r.first < d.lastFault {
+		// A candidate that had only its own vote has nothing to show above the fault.
+		before := r
+		r = d.resume(r)
+		before.isHidden = before.nodes.Union(before.refusers).Len() <= 1
+	}
+	voter, reported := s.input.Peer, d.message(s.input.ID).reported
+	if n.Tally.Minus(r.nodes).Has(n.ID) {
+		voter, reported = n.ID, d.reportOf(n, r, consensus.Honest)
+	}
+	d.edit(r).nodes = n.Tally
+	if reported != nil {
+		r.reporters.Add(voter)
+		r.reported.add(*reported)
+	}
+	if r.voters.CanElect(r.nodes) {
+		d.win(r)
+	}
+}
+
+// A report summarizes the values in some promises.
+type report struct {
+	highest     trace.Cell      // by ballot
+	first, last consensus.Index // their slots
+	differ      bool
+}
+
+func (p *report) add(other report) {
+	if !p.highest.HasEntry {
+		*p = other
+	}
+	p.first, p.last = min(p.first, other.first), max(p.last, other.last)
+	p.differ = p.differ || p.highest.Hash != other.highest.Hash
+	if other.highest.Term > p.highest.Term {
+		p.highest = other.highest
+	}
+}
+
+// reportOf returns what a node reports when it promises the ballot of r, or nil.
+func (d *reader) reportOf(n *trace.Node, r *round, lie consensus.Lie) *report {
+	if !d.grammar.HasPhases {
+		return nil
+	}
+	last := n.LastIndex()
+	if d.grammar.PreparesEachSlot {
+		last = min(last, r.slot)
+	}
+	var p report
+	for i := max(r.slot, n.SnapshotIndex+1); i <= last; i++ {
+		if c := n.At(i); c.HasEntry {
+			p.add(report{highest: c, first: i, last: i})
+		}
+	}
+	if !p.highest.HasEntry {
+		return nil
+	}
+	if c := &p.highest; lie == consensus.Bluff && c.Client.IsClient() {
+		c.Term, c.Hash = r.term, uint32(consensus.Hash(consensus.Forge([]byte(d.run.Command(c.Client, c.Seq)))))
+	}
+	return &p
+}
+
+// win ends an election, if it exists and is open. The real election that follows a pre-vote takes its place.
+func (d *reader) win(r *round) {
+	if r == nil || !r.isOpen {
+		return
+	}
+	d.edit(r)
+	r.isSolid, r.isOpen, r.isHidden = true, false, r.isPreVote
+	if scope := d.scope(r.slot); !r.isPreVote {
+		d.lastElection[scope] = max(d.lastElection[scope], r.first)
+	}
+}
+
+func (d *reader) changeRole(n *trace.Node) {
+	switch role := d.run.Role(n.Role); {
+	case d.grammar.PreparesEachSlot: // One role stands for many slots.
+	case role.IsLeader:
+		d.win(d.find(d.electionKey(n, 0)))
+	case !role.CollectsVotes:
+		d.abandon(n, 0, d.steps[n.ID].reason)
+	}
+}

@@ -1,0 +1,179 @@
+package rounds
+
+import (
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/view"
+)
+
+func entryKey(kind Kind, slot consensus.Index, c trace.Cell) key {
+	return key{kind: kind, slot: slot, term: c.Term, node: c.Client, seq: c.Seq, hash: c.Hash}
+}
+
+// carrierKey is the key of the latest round whose entry has a request.
+func carrierKey(client consensus.NodeID, seq uint32) key {
+	return key{kind: Replication, node: client, seq: seq}
+}
+
+func isNoOp(c trace.Cell) bool { return c.Client == consensus.None && c.Seq == consensus.SeqNoOp }
+
+// isPast reports whether a fault or a successful election has a place below a round.
+func (d *reader) isPast(r *round) bool {
+	return r.first < max(d.lastFault, d.lastElection[d.scope(r.slot)])
+}
+
+// source returns the node on whose behalf n changes its log.
+func (d *reader) source(n *trace.Node) *trace.Node {
+	in := &d.steps[n.ID].input
+	if sender := d.state.Node(in.Peer); sender != nil && in.Kind == trace.Deliver && in.Flags&consensus.FlagReply == 0 {
+		return sender
+	}
+	return n
+}
+
+func (d *reader) beginReplication(owner *trace.Node, slot consensus.Index, c trace.Cell) *round {
+	r := d.add(&round{kind: Replication, slot: slot, facts: facts{
+		owner: owner.ID, term: c.Term, cell: c, voters: d.quorums(owner), isOpen: true, isHidden: isNoOp(c) && !d.grammar.HasPhases,
+	}})
+	d.latest[entryKey(Replication, slot, c)], d.latest[carrierKey(c.Client, c.Seq)] = r, r
+	d.dropRead(c.Client, c.Seq)
+	return r
+}
+
+// propose begins a phase 2. It cannot wait for an entry, because every acceptor may refuse.
+func (d *reader) propose(n *trace.Node, e *trace.Event) {
+	if r := d.steps[n.ID].subject; r != nil && r.kind == Replication && r.slot == e.Slot() && r.term == e.Term {
+		return // The proposer has accepted the value first.
+	}
+	phase1 := d.find(d.electionKey(n, e.Slot()))
+	d.win(phase1)
+	r := d.beginReplication(n, e.Slot(), trace.Cell{Term: e.Term, Client: e.Peer, Seq: e.Seq()})
+	if d.grammar.PreparesEachSlot {
+		r.phase1 = phase1
+	}
+	d.steps[n.ID].subject = r
+}
+
+// replication returns the round to which news about a node's entry belongs, ready for changes.
+func (d *reader) replication(n *trace.Node, slot consensus.Index) *round {
+	c, owner := n.At(slot), d.source(n)
+	k := entryKey(Replication, slot, c)
+	r := d.find(k)
+	if r == nil { // A proposal lacks the hash of its value until somebody accepts it.
+		r = d.find(entryKey(Replication, slot, trace.Cell{Term: c.Term, Client: c.Client, Seq: c.Seq}))
+		if r == nil || r.cell.HasEntry {
+			r = d.beginReplication(owner, slot, c)
+		}
+	}
+	deletion := d.find(entryKey(Deletion, slot, c))
+	if d.isPast(r) || deletion != nil && deletion.first > r.first {
+		r = d.resume(r)
+		if r.isKnown {
+			r.hadIt = r.nodes.Minus(consensus.SetOf(n.ID))
+		}
+	}
+	d.latest[k] = r
+	d.edit(r).cell = c
+	if !d.grammar.HasPhases {
+		r.nodes = view.NodesWithEntry(d.state, c, slot)
+		if r.first == d.now {
+			d.takeOver(r, owner, n)
+		}
+	}
+	return r
+}
+
+// takeOver gives a new round to the leader that has sent its entry to n. The entry may be another leader's.
+func (d *reader) takeOver(r *round, leader, n *trace.Node) {
+	r.owner, r.term, r.voters, r.refusers, r.reason = leader.ID, n.Term, d.quorums(leader), consensus.NodeSet{}, nil
+	isOpen := !r.isSolid && leader.Up && d.run.Role(leader.Role).IsLeader
+	if isOpen && !r.isOpen {
+		d.open = append(d.open, r)
+	}
+	r.isOpen = isOpen
+}
+
+// store records that a node has appended or accepted an entry.
+func (d *reader) store(n *trace.Node, slot consensus.Index) {
+	if !n.At(slot).HasEntry {
+		return
+	}
+	r := d.replication(n, slot)
+	r.nodes.Add(n.ID)
+	d.steps[n.ID].subject = r
+	if d.grammar.HasPhases && r.voters.CanDecide(r.nodes) {
+		d.succeed(r)
+	}
+}
+
+func (d *reader) succeed(r *round) {
+	r.isSolid, r.isOpen = true, false
+	if r.phase1 != nil {
+		d.edit(r.phase1).sequel = unique
+		if r.isKnown && r.phase1.reporters.Len() == 0 {
+			r.phase1.sequel = success
+		}
+	}
+}
+
+// learn records a decision, which ends any ballot of the node for that slot alone.
+func (d *reader) learn(n *trace.Node, slot consensus.Index, e *trace.Event) {
+	d.decide(n, slot)
+	if d.grammar.PreparesEachSlot {
+		d.abandon(n, slot, e)
+	}
+}
+
+// decide records that a node takes its entry as committed or chosen.
+func (d *reader) decide(n *trace.Node, slot consensus.Index) {
+	c := n.At(slot)
+	r := d.find(entryKey(Replication, slot, c))
+	if !c.HasEntry || r != nil && r.isKnown || d.steps[n.ID].input.Kind == trace.Boot {
+		return
+	}
+	if r == nil || !r.isSolid {
+		r = d.replication(n, slot)
+	}
+	d.edit(r).isKnown = true
+	if r.owner == n.ID {
+		r.voters = d.quorums(n)
+	}
+	d.succeed(r)
+	d.latest[carrierKey(c.Client, c.Seq)] = r
+}
+
+// truncate records the entries that a node is about to delete.
+func (d *reader) truncate(n *trace.Node, e *trace.Event) {
+	source := d.source(n)
+	for i := max(e.Index(), 1); i <= n.LastIndex(); i++ {
+		c := n.At(i)
+		isInSnapshot := source != n && i <= source.SnapshotIndex && (!source.At(i).HasEntry || source.At(i).Term == c.Term)
+		if !c.HasEntry || isInSnapshot {
+			continue
+		}
+		k := entryKey(Deletion, i, c)
+		r, copies := d.find(k), d.find(entryKey(Replication, i, c))
+		if r == nil || d.isPast(r) || r.owner != source.ID || copies != nil && copies.first > r.first {
+			r = d.add(&round{kind: Deletion, slot: i, facts: facts{
+				owner: source.ID, cell: c, isHidden: isNoOp(c) && (copies == nil || copies.isHidden), isKnown: copies != nil && copies.isKnown,
+			}})
+			d.latest[k] = r
+		}
+		d.edit(r).nodes.Add(n.ID)
+		if copies != nil && copies.isOpen {
+			d.edit(copies).isOpen = false
+		}
+	}
+}
+
+// revealEntries gives lines to the no-ops that a violation is about.
+func (d *reader) revealEntries(violation *trace.Event) {
+	if !view.IsAboutLogIndex(d.run, violation) {
+		return
+	}
+	for _, r := range d.rounds {
+		if r.isHidden && (r.kind == Replication || r.kind == Deletion) && r.slot == violation.Index() {
+			d.edit(r).isHidden = false
+		}
+	}
+}

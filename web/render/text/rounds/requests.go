@@ -1,0 +1,77 @@
+package rounds
+
+import (
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+)
+
+func readKey(client consensus.NodeID, seq uint32) key { return key{kind: Read, node: client, seq: seq} }
+
+// beginRead gives a request a new line, in place of any earlier attempt's.
+func (d *reader) beginRead(client consensus.NodeID, seq uint32, node consensus.NodeID) *round {
+	d.dropRead(client, seq)
+	r := d.add(&round{kind: Read, facts: facts{cell: trace.Cell{Client: client, Seq: seq}, isOpen: true}})
+	if node.IsNode() {
+		r.owner, r.nodes = node, consensus.SetOf(node)
+	}
+	d.latest[readKey(client, seq)] = r
+	return r
+}
+
+// dropRead ends a request's own round. Its line stays only if it tells why a node has held the request back.
+func (d *reader) dropRead(client consensus.NodeID, seq uint32) {
+	if r := d.find(readKey(client, seq)); r != nil && r.isOpen {
+		d.edit(r)
+		r.isOpen, r.isHidden = false, r.reason == nil || r.isKnown
+	}
+}
+
+// trackRead reads a delivery, which may be a read or confirm the leader for one.
+func (d *reader) trackRead(n *trace.Node, e *trace.Event) {
+	s := &d.steps[n.ID]
+	if client := d.state.Client(e.Peer); client != nil {
+		if !client.HasRequest || !d.run.Machine.IsRead(d.run.Text(client.CommandTextID)) {
+			return
+		}
+		s.subject = d.find(readKey(e.Peer, client.Seq))
+		if r := s.subject; r == nil || !r.isOpen || r.owner != n.ID {
+			s.subject = d.beginRead(e.Peer, client.Seq, n.ID)
+		}
+	} else if r := s.subject; r != nil && r.kind == Read && r.owner == n.ID && r.isOpen && !r.isKnown && e.Flags&consensus.FlagYes != 0 {
+		d.edit(r).nodes.Add(e.Peer)
+	}
+}
+
+// answer records on what grounds a node replies to a read.
+func (d *reader) answer(n *trace.Node, e *trace.Event) {
+	client := d.state.Client(e.Peer)
+	if client == nil || e.Flags&consensus.FlagNo != 0 {
+		return
+	}
+	if r := d.find(carrierKey(e.Peer, client.Seq)); r != nil {
+		r.repliesLate = r.first < d.lastFault
+	}
+	if r := d.find(readKey(e.Peer, client.Seq)); r != nil && r.isOpen && r.owner == n.ID {
+		if d.isPast(r) && !r.isKnown {
+			r = d.resume(r)
+		}
+		d.edit(r)
+		r.isKnown, r.reason = true, d.steps[n.ID].reason
+	}
+}
+
+// endRequest adds a Response or GiveUp to the line of its entry. If that is out of date, the request gets its own.
+func (d *reader) endRequest(e *trace.Event) {
+	isAnswered := e.Kind == trace.Response
+	if r := d.find(carrierKey(e.Node, e.Seq())); r != nil && r.isSolid == isAnswered && r.hadIt.Len() == 0 && !r.repliesLate {
+		d.dropRead(e.Node, e.Seq())
+		d.edit(r).response = e
+		return
+	}
+	r := d.find(readKey(e.Node, e.Seq()))
+	if r == nil || !r.isOpen || isAnswered && r.owner != e.Peer {
+		r = d.beginRead(e.Node, e.Seq(), e.Peer)
+	}
+	d.edit(r)
+	r.response, r.isSolid, r.isOpen = e, isAnswered, false
+}

@@ -1,0 +1,87 @@
+// Package rounds summarizes the start of a trace in one line for each round: an election or a phase 1, the replication
+// of an entry or a phase 2, a deletion, or a read. Package flow draws the lines above its fold, between the bands of
+// package sequence.
+//
+// The lines depend only on the events before the fold. They are in the order in which their rounds began.
+package rounds
+
+import (
+	"parley/consensus"
+	"parley/web/render/model/view"
+)
+
+// Kind classifies a Line.
+type Kind uint8
+
+// The kinds of lines.
+const (
+	Election    Kind = iota // or a phase 1; it chooses no value
+	Replication             // or a phase 2
+	Deletion
+	Read // or another request that is answered without an entry
+	Note // something else that explains the run: a lie, a rule that is off, an operation
+)
+
+// A Line is a round, or several that repeat each other, as it stood at the fold.
+type Line struct {
+	Kind        Kind
+	First, Last int // its first and latest events
+	Rounds      int // how many it stands for; the marks are those of the last
+
+	Owner     consensus.NodeID  // the candidate, leader or proposer, or None; it need not be in Nodes
+	Nodes     consensus.NodeSet // they have voted, promised, stored, accepted, deleted or confirmed
+	Refusers  consensus.NodeSet // they have said no; none of them is in Nodes
+	Reporters consensus.NodeSet // those of Nodes whose promises report an earlier value
+
+	IsSolid      bool // the round has succeeded
+	IsUnfinished bool // it still may
+	Hue          int  // see view.HueCount
+	ReportedHue  int  // of the latest value that Reporters report
+
+	Sentence Sentence
+	Brief    Sentence // for a phone
+}
+
+// A Sentence describes a Line. Head is emphasized. Tail follows it directly, and begins with any space between them.
+type Sentence struct{ Head, Tail string }
+
+func (s Sentence) String() string { return s.Head + s.Tail }
+
+// Presenter is the part of a run's presenter that this package needs.
+type Presenter interface {
+	// Grammar returns nil if lines cannot tell the truth about the algorithm.
+	Grammar() *Grammar
+}
+
+// A Grammar says how to find the rounds of an algorithm.
+type Grammar struct {
+	// HasPhases is set if a value is chosen as soon as a quorum has accepted it in one ballot. Otherwise a leader commits it.
+	HasPhases bool
+	// PreparesEachSlot is set if a phase 1 covers only one slot.
+	PreparesEachSlot bool
+	// Rules is keyed by the ID of a rule, without the algorithm's prefix.
+	Rules map[string]Meaning
+}
+
+// Meaning is what the firing of a rule means for a round.
+type Meaning uint8
+
+// The meanings. For the first four, the event has the slot.
+const (
+	Prepares Meaning = iota + 1 // a phase 1 begins
+	Proposes                    // a phase 2 begins
+	Resends                     // the requests of a phase are sent again
+	Yields                      // the proposer abandons its ballot
+	Ignores                     // an outcome with a label refuses a candidate without a reply
+	Explains                    // an outcome with a label deserves a Note
+)
+
+// Folds reports whether lines tell the truth about a run. If not, its Story is empty.
+func Folds(run *view.Run) bool { return grammarOf(run) != nil }
+
+func grammarOf(run *view.Run) *Grammar {
+	if p, ok := run.Presenter.(Presenter); ok && !run.Source.FromLogs && !run.HasPlugin() {
+		return p.Grammar()
+	}
+	return nil
+}

@@ -1,0 +1,232 @@
+package rounds
+
+import (
+	"cmp"
+	"strconv"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/sequence"
+	"parley/web/render/model/view"
+	"parley/web/render/text/wording"
+	"parley/web/texts"
+)
+
+// A description has the parts of a sentence: "HEAD: COUNT, RESULT. DETAIL". All but the head may be empty.
+type description struct{ head, count, result, detail string }
+
+// sentences returns the whole sentence, and one that fits a phone. The count goes first, because the marks show it.
+func (p description) sentences(lang *texts.Language) (whole, brief Sentence) {
+	const briefBytes = 54 // A Chinese character has three bytes, and is a little narrower than three letters.
+	join := func(clauses, detail string) Sentence {
+		tail := cmp.Or(clauses, detail)
+		if clauses != "" && detail != "" {
+			tail = lang.Get("round.detail", "text", clauses, "detail", detail)
+		}
+		if tail != "" {
+			tail = lang.Get("round.tail", "text", tail)
+		}
+		return Sentence{p.head, tail}
+	}
+	whole = join(p.result, p.detail)
+	if p.count != "" {
+		whole = join(lang.Clauses(p.count, p.result), p.detail)
+	}
+	brief = whole
+	if len(brief.String()) > briefBytes && p.result+p.detail != "" {
+		brief = join(p.result, p.detail)
+	}
+	if len(brief.String()) > briefBytes && p.result != "" {
+		brief = join(p.result, "")
+	}
+	return whole, brief
+}
+
+func (s *Story) describe(g *group) description {
+	r, lang := g.last, s.run.Lang
+	switch {
+	case g.isSummary && s.patternOf(r) == failure && g.attempts > 0:
+		return description{head: lang.Count("round.more-failures", g.attempts), detail: s.whyNot(r)}
+	case g.isSummary && g.attempts > 1 && r.kind != Election:
+		return description{
+			head: lang.Count("round.more-requests", g.attempts), result: lang.Get("round.last", "value", s.value(r)), detail: s.response(r),
+		}
+	case g.isSummary && g.attempts > 0 && r.kind == Election:
+		return description{head: lang.Count("round.more-requests", g.attempts)}
+	case r.kind == Election:
+		return s.describeElection(r)
+	case r.kind == Note:
+		return s.describeNote(r)
+	case r.kind == Read:
+		waits := lang.Get("round.waits", "client", s.run.Name(r.cell.Client))
+		command := wording.CommandText(s.run, s.run.Command(r.cell.Client, r.cell.Seq))
+		return description{head: command, result: cmp.Or(s.response(r), waits), detail: s.reason(r)}
+	}
+	value := s.value(r)
+	switch {
+	case g.isSummary:
+	case g.size == 2:
+		value = view.List(lang, []string{s.value(g.first), value})
+	case g.size > 2:
+		value = lang.Count("round.batch", g.size-1, "value", value)
+	}
+	if r.kind == Deletion {
+		return s.describeDeletion(r, value)
+	}
+	return s.describeReplication(r, value, g.size == 1)
+}
+
+func (d *reader) describeElection(r *round) description {
+	run, head, count := d.run, "round.fails", "round.votes"
+	switch {
+	case r.isPreVote:
+		head, count = "round.pre-vote", "round.pre-votes"
+	case d.grammar.PreparesEachSlot:
+		head = "round.prepare"
+	case r.isSolid:
+		head = "round.wins"
+	case r.isOpen || r.isContinued:
+		head = "round.runs"
+	}
+	p := description{head: run.Lang.Get(head, "node", run.Name(r.owner), "term", run.TermText(r.term)), count: d.count(r, count)}
+	if d.grammar.PreparesEachSlot {
+		p.head = d.inSlot(r, p.head)
+	}
+	switch value := wording.EntryLabel(run, r.reported.highest); {
+	case !r.isSolid:
+		p.detail = d.whyNot(r)
+	case r.reported.first != r.reported.last:
+		p.detail = run.Lang.Count("round.reports", r.reporters.Len(), "nodes", run.Names(r.reporters), "value", run.Lang.Get("round.values"))
+	case r.reported.differ:
+		p.detail = run.Lang.Get("round.latest-report", "value", value)
+	case r.reporters.Len() > 0:
+		p.detail = run.Lang.Count("round.reports", r.reporters.Len(), "nodes", run.Names(r.reporters), "value", value)
+	}
+	return p
+}
+
+func (d *reader) describeReplication(r *round, value string, isSingle bool) description {
+	run, result := d.run, "round.undecided"
+	p := description{head: value, count: d.count(r, "round.copies"), detail: d.response(r)}
+	if d.grammar.HasPhases {
+		p.head = run.Lang.Get("round.accept", "term", run.TermText(r.term), "value", value)
+		if isSingle {
+			p.head = d.inSlot(r, p.head)
+		}
+	}
+	isQuorum := r.voters.CanDecide(r.nodes)
+	switch late := r.nodes.Minus(r.hadIt); {
+	case r.hadIt.Len() > 0:
+		p.result = run.Lang.Count("round.catches-up", late.Len(), "nodes", run.Names(late))
+		return p
+	case r.isKnown && !isQuorum:
+		result = "round.without-quorum"
+	case r.isKnown:
+		result = "round.decided"
+	case r.isSolid:
+		result = "round.unknown"
+	case isQuorum && r.cell.Term < r.term:
+		result = "round.old-term"
+	case isQuorum && !r.isOpen && r.response == nil:
+		p.detail = run.Lang.Get("round.no-acks", "node", run.Name(r.owner))
+	default:
+		p.detail = cmp.Or(d.reason(r), p.detail)
+	}
+	p.result = run.Lang.Get(result, "term", run.TermText(r.cell.Term))
+	return p
+}
+
+func (d *reader) describeDeletion(r *round, value string) description {
+	lang, result := d.run.Lang, "round.deleted"
+	switch {
+	case r.nodes.Has(r.owner):
+		result = "round.not-on-disk"
+	case r.isKnown:
+		result = "round.deleted-decided"
+	}
+	return description{head: value, result: lang.Get(result, "node", d.run.Name(r.owner))}
+}
+
+// inSlot adds a round's slot to a text. The first slot goes without saying where it is often the only one.
+func (d *reader) inSlot(r *round, text string) string {
+	if d.grammar.PreparesEachSlot && r.slot == 1 {
+		return text
+	}
+	return d.run.Lang.Get("round.in-slot", "text", text, "slot", strconv.Itoa(int(r.slot)))
+}
+
+func (d *reader) value(r *round) string { return wording.EntryLabel(d.run, r.cell) }
+
+// count fills the text of a key with how many of the voters have a mark.
+func (d *reader) count(r *round, key string) string {
+	lang := d.run.Lang
+	among := func(voters consensus.NodeSet) string {
+		return lang.Get("round.count", "n", strconv.Itoa(r.nodes.Intersect(voters).Len()), "all", strconv.Itoa(voters.Len()))
+	}
+	count := among(r.voters.Acceptors)
+	if r.voters.IsJoint() {
+		count = lang.Get("round.joint", "old", among(r.voters.Outgoing), "new", count)
+	}
+	count = lang.Get(key, "count", count)
+	if r.isOpen {
+		count = lang.Get("round.so-far", "count", count)
+	}
+	needed := r.voters.DecisionSize
+	if r.kind == Election {
+		needed = r.voters.ElectionSize
+	}
+	if needed != r.voters.Acceptors.Len()/2+1 { // Readers assume a majority.
+		count = lang.Get("round.needed", "count", count, "n", strconv.Itoa(needed))
+	}
+	return count
+}
+
+// whyNot explains a round that has not succeeded.
+func (d *reader) whyNot(r *round) string {
+	if r.reason == nil && !r.isOpen && !r.isContinued {
+		return d.run.Lang.Get("round.too-few")
+	}
+	return d.reason(r)
+}
+
+func (d *reader) reason(r *round) string {
+	run, e := d.run, r.reason
+	if e == nil || e.Node != r.owner && r.nodes.Has(e.Node) { // It has said yes after all.
+		return ""
+	}
+	key, text := "round.says", ""
+	switch e.Kind {
+	case trace.Crash:
+		key = "round.crashes"
+	case trace.Chosen, trace.Commit:
+		key = "round.learns"
+	case trace.Send:
+		key, text = "round.promised", run.BallotLabel(run.Index.Message(e.ID))
+		if !d.grammar.HasPhases || text == "" {
+			key = "round.refuses"
+		}
+	default:
+		text = d.label(e)
+		if d.meaning(e) == Yields {
+			key, text = "round.yields", run.TermText(e.Term)
+		}
+	}
+	return run.Lang.Get(key, "node", run.Name(e.Node), "text", text)
+}
+
+func (d *reader) label(rule *trace.Event) string {
+	var allOn consensus.RuleSet
+	label, _ := sequence.RuleLabel(d.run, rule, allOn)
+	return wording.ProtocolSentence(d.run, label, rule.SentenceValues(d.run.Protocol))
+}
+
+func (d *reader) response(r *round) string {
+	run, e := d.run, r.response
+	switch {
+	case e == nil:
+		return ""
+	case e.Kind == trace.GiveUp:
+		return run.Lang.Get("round.gives-up", "client", run.Name(e.Node))
+	}
+	return run.Lang.Get("round.gets", "client", run.Name(e.Node), "text", wording.QuoteText(run.TranslateResponse(run.Text(e.TextID()))))
+}
