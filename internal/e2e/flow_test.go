@@ -59,3 +59,21 @@ func TestDuelInTheFlow(t *testing.T) {
 	Eval[bool](other, `document.activeElement.dispatchEvent(new MouseEvent("click", {bubbles: true}))`) // as a screen reader does
 	other.WaitFor(`#pop[data-kind="step"]`)
 }
+
+func TestKeyboardOpensARound(t *testing.T) {
+	t.Parallel()
+	p := New(t, Serve(t))
+	p.Size(390, 664)
+	p.keep("nodes 3\nat 1ms timeout n1\nat 100ms request c1: set x 1\nat 200ms crash n1\n", "1000000", "1000000", "no")
+	p.Go("/")
+	p.Wait(drawn)
+	p.Click(`[data-picture="flow"]`)
+	round := ByTest("flow-round")
+	p.WaitFor(round)
+	Eval[bool](p, `(document.querySelector(`+quote(round)+`).focus(), true)`)
+	p.Press(kb.Enter)
+	p.WaitFor(ByTest("flow-steps") + ":focus")
+	p.WaitFor(ByTest("flow-latest"))
+	p.Click(ByTest("flow-latest"))
+	p.WaitFor(round)
+}

@@ -47,8 +47,8 @@ func Picture(part string, s view.Scene, size Size, scheme display.Scheme) []byte
 // without a full stop.
 func FlowStretch(s view.Scene, r Range, width float64) (view.Scene, Size, error) {
 	s.Cursor, s.Motionless = s.Run.CursorAt(r.Until), true
-	w, h := flow.Size(&s, r.From, Size{W: width}.clamped().W, SizeMax)
-	if h > SizeMax {
+	w, h, isWhole := flow.Still{From: r.From, Detail: flow.Messages}.Size(&s, Size{W: width}.clamped().W, SizeMax)
+	if !isWhole {
 		return s, Size{}, errors.New("this time range has too many steps for one picture: choose a shorter one")
 	}
 	return s, Size{w, h}, nil

@@ -131,6 +131,9 @@ func (r *Painter) listenKeyboard() {
 		if p, ok := targetPoint(e); ok {
 			e.Call("preventDefault")
 			e.Call("stopPropagation")
+			if e.Get("target").Call("closest", "[aria-expanded]").Truthy() { // it gives way to the steps that it stands for
+				e.Get("target").Call("closest", "svg").Call("querySelector", "[role=slider]").Call("focus")
+			}
 			if pick := r.PickAt(p, 0); pick.Kind() == view.PickStep && r.IsCurrent() && r.Events.Menu != nil {
 				at := r.WindowPoint(p) // a step has no element beside which its menu could open
 				r.Events.Menu(pick, at.X, at.Y)

@@ -56,6 +56,9 @@ func (d *drawing) startOf(message uint32, x float64) display.Point {
 	if a.From == sequence.NoStep || a.From >= d.stepCount { // a routine message, caught by manual delivery
 		return display.Pt(d.x(d.Run.Event(sent).Node), d.end)
 	}
+	if d.diagram.Steps[a.From].Row < d.fold {
+		return display.Pt(d.x(d.Run.Event(sent).Node), d.window.Y)
+	}
 	b := d.boxOf(a.From)
 	if a.StartsAbove {
 		return display.Pt(d.x(d.Run.Event(sent).Node), b.Y-rowGap)

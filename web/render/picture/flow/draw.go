@@ -26,11 +26,12 @@ const (
 type drawing struct {
 	picture.Context
 	*Picture
-	state  *trace.State
-	window display.Box // the part of the surface that scrolls
-	placed []placedRow // the rows in and near the window
-	end    float64     // the bottom of the last row
-	moves  []move
+	state    *trace.State
+	window   display.Box // the part of the surface that scrolls
+	placed   []placedRow // the rows in and near the window
+	end      float64     // the bottom of the last row
+	moves    []move
+	evidence []int // the steps that a lesson points at
 }
 
 type placedRow struct {
@@ -49,19 +50,70 @@ func (p *Picture) Draw(l *display.List, w, h float64, s *view.Scene) {
 		Picture: p, state: s.Run.State(s.Cursor.Events),
 	}
 	d.Layer(0)
-	top, notice := headerHeight, p.focusNotice()
+	top := headerHeight
 	if p.seats != nil {
 		top += seatHeight
 	}
+	d.evidence = p.evidenceOf(s.Pointer)
+	notice, isBehind := d.frame(display.Box{Y: top, W: w, H: d.placeMoves(h) - top})
 	if notice.title != "" {
 		d.drawBand(&notice, top, false)
 	}
-	top += notice.bottom
-	d.window = display.Box{Y: top, W: w, H: max(1, d.placeMoves(h)-top)}
+	var strips summary
+	if p.summaryHeight > 0 {
+		strips = p.summaryAbove(p.fold).last(p.summaryHeight)
+	}
 	d.placeRows()
 	heads := d.headsAtTop()
 	d.state = s.Run.State(s.Cursor.Events) // the sentence of a band may have looked at another moment
 
+	d.drawSummary(strips)
+	if !p.isAllFolded() {
+		d.drawWindow()
+	}
+	if heads == nil {
+		heads = d.headsAt(s.Cursor)
+		d.drawPresent(top)
+	}
+
+	d.Layer(1)
+	d.drawWalker() // elements are reused in order, so only the first keeps the focus when a node is added
+	for i := range heads {
+		d.drawHead(&heads[i])
+	}
+	d.drawMoves()
+	if !s.IsStill {
+		d.drawOpeners(strips)
+	}
+	if isBehind {
+		text := s.Run.Lang.Get("flow.latest")
+		b := display.Box{X: w - 96, Y: d.bottom() - 36, W: 88, H: 30}
+		d.drawButton(&move{target: target{Box: b, action: p.follow}, testID: "flow-latest", text: text, description: text})
+	}
+}
+
+// frame divides an area among a notice, the summary and the window. isBehind is set if the visitor holds the picture
+// at another framing than the one that follows the cursor.
+func (d *drawing) frame(area display.Box) (notice cell, isBehind bool) {
+	if d.Scene.IsStill {
+		notice, _ = d.frameStill(d.Scene, area.W, area.H)
+	} else {
+		notice = d.notice("")
+		d.height = max(1, area.H-notice.bottom)
+		lag := d.lag(func(row int) float64 { return d.row(row).height })
+		d.latest = d.moved(position{row: d.rowCount}, edgeHeight+rowGap-d.height-lag)
+		following := d.following()
+		if !d.isScrolled && !d.isFrozen {
+			d.framing = following
+		}
+		isBehind = d.framing != following
+	}
+	above := notice.bottom + d.summaryHeight
+	d.window = display.Box{Y: area.Y + above, W: area.W, H: max(1, area.H-above)}
+	return notice, isBehind
+}
+
+func (d *drawing) drawWindow() {
 	d.Clip(d.window.X, d.window.Y, d.window.W, d.window.H)
 	d.drawPartitions()
 	d.drawLifelines()
@@ -72,22 +124,6 @@ func (p *Picture) Draw(l *display.List, w, h float64, s *view.Scene) {
 	d.drawEdge()
 	d.drawRoutine()
 	d.Unclip()
-	if heads == nil {
-		heads = d.headsAt(s.Cursor)
-		d.drawPresent(top - notice.bottom)
-	}
-
-	d.Layer(1)
-	d.drawWalker() // elements are reused in order, so only the first keeps the focus when a node is added
-	for i := range heads {
-		d.drawHead(&heads[i])
-	}
-	d.drawMoves()
-	if p.isScrolledBack() {
-		text := s.Run.Lang.Get("flow.latest")
-		b := display.Box{X: w - 96, Y: d.bottom() - 36, W: 88, H: 30}
-		d.drawButton(&move{target: target{Box: b, action: p.follow}, testID: "flow-latest", text: text, description: text})
-	}
 }
 
 func (d *drawing) x(id consensus.NodeID) float64 { return d.grid.x(id) - d.left }
@@ -97,18 +133,11 @@ func (d *drawing) isVisible(r placedRow) bool {
 	return r.y+r.height-rowGap > d.window.Y && r.y < d.bottom()
 }
 
-// placeRows positions the window, and the rows in and around it.
+// placeRows positions the rows in and around the window.
 func (d *drawing) placeRows() {
 	const margin = 12 // rows, whose arrows may cross the window
-	d.latest = d.moved(position{row: d.rowCount}, edgeHeight+rowGap-d.window.H-d.scrollLag())
-	if !d.isScrolled {
-		d.top = d.latest
-	}
-	first := max(0, d.top.row-margin)
-	d.end = d.window.Y + rowGap - d.top.offset
-	for i := first; i < d.top.row; i++ {
-		d.end -= d.row(i).height
-	}
+	first := max(d.fold, d.top.row-margin)
+	d.end = d.window.Y + d.gap() - d.top.offset - d.heightOf(first, d.top.row)
 	for i, below := first, 0; i < d.rowCount && below < margin; i++ {
 		r := d.row(i)
 		d.placed = append(d.placed, placedRow{r, d.end})
@@ -119,20 +148,22 @@ func (d *drawing) placeRows() {
 	}
 }
 
-// scrollLag returns how far the window is behind the last row, so that new rows slide in. It depends only on the cursor.
-func (d *drawing) scrollLag() (lag float64) {
+// lag returns how far the window is behind the last row, so that new rows slide in. It depends only on the cursor.
+// shift returns how far a new row moves the others up.
+func (d *drawing) lag(shift func(row int) float64) (lag float64) {
 	if d.Scene.Motionless || d.state.Manual {
 		return 0
 	}
+	const rowsMax = 16
 	slide := d.diagram.Latency() / 6
-	for i := d.rowCount - 1; i >= 0 && lag < d.window.H; i-- {
+	for i := d.rowCount - 1; i >= max(0, d.rowCount-rowsMax) && lag < d.height; i-- {
 		r := d.row(i)
 		age := d.Scene.Cursor.T - d.Run.Event(d.diagram.Steps[r.firstStep].ShownAt).T
 		if age >= slide {
 			break
 		}
 		remaining := 1 - float64(age)/float64(slide)
-		lag += r.height * remaining * remaining
+		lag += shift(i) * remaining * remaining
 	}
 	return lag
 }
@@ -216,11 +247,11 @@ func (d *drawing) drawSteps() {
 			d.drawStep(r.firstStep+i, &r.cells[i], r.y)
 		}
 		labeled := slices.IndexFunc(r.cells, func(c cell) bool { return c.title != "" })
-		if labeled < 0 || d.grid.gutter == 0 {
+		if labeled < 0 || d.grid.gutter == 0 && d.grid.aside == 0 {
 			continue
 		}
 		if s := &d.diagram.Steps[r.firstStep+labeled]; !s.IsBand() && s.Revealed == 0 {
-			d.Label(display.Style{Fill: d.Dim, FontSize: fontSizeMin}, 10, r.y+15, wording.Clock(d.Run, d.Run.Event(s.Event).T))
+			d.Label(display.Style{Fill: d.Dim, FontSize: fontSizeMin}, d.grid.sentenceSpan().left, r.y+15, wording.Clock(d.Run, d.Run.Event(s.Event).T))
 		}
 	}
 }
@@ -230,10 +261,8 @@ func (d *drawing) drawStep(index int, c *cell, y float64) {
 	origin := display.Pt(-d.left, y)
 	switch {
 	case c.isGuest:
-	case s.Kind == sequence.Account:
-		d.drawBand(c, y, view.IsAbsent(d.Run.Event(s.Event).Fate()))
 	case s.IsBand():
-		d.drawBand(c, y, s.Kind != sequence.Quiet)
+		d.drawBand(c, y, d.isAlarming(s))
 	case s.IsMinor && c.isLate:
 		d.Circle(display.Style{Fill: d.Dim.WithAlpha(.3)}, b.Center(), dotRadius)
 	case s.Kind == sequence.Loss:
@@ -253,7 +282,7 @@ func (d *drawing) drawStep(index int, c *cell, y float64) {
 		}
 		isMarked = isMarked || d.Scene.Selected.Step == s.Event+1 || d.Scene.Hover.Step == s.Event+1
 	}
-	if isMarked {
+	if isMarked || slices.Contains(d.evidence, index) {
 		d.drawBox(display.Style{Stroke: d.Accent, Width: 2}, b.Grown(3))
 	}
 }
@@ -293,14 +322,27 @@ func (d *drawing) drawLines(lines []line, origin display.Point, ink display.RGBA
 	}
 }
 
-func (d *drawing) drawBand(c *cell, y float64, isFault bool) {
-	b, ink := c.box, d.Dim
-	if isFault {
+// isAlarming reports whether a step's band is red.
+func (p *Picture) isAlarming(s *sequence.Step) bool {
+	if s.Kind == sequence.Account {
+		return view.IsAbsent(p.key.run.Event(s.Event).Fate())
+	}
+	return s.Kind != sequence.Quiet
+}
+
+func (d *drawing) drawBand(c *cell, y float64, isAlarming bool) {
+	d.drawLines(c.lines, display.Pt(0, y), d.drawBandBox(c.box, y, isAlarming))
+}
+
+// drawBandBox draws the background of a band, and returns the color for its text.
+func (d *drawing) drawBandBox(b display.Box, y float64, isAlarming bool) display.RGBA {
+	ink := d.Dim
+	if isAlarming {
 		ink = d.Danger
 	}
 	d.Rect(display.Style{Fill: d.Paper.WithAlpha(.85)}, b.X, y+b.Y, b.W, b.H, 5)
 	d.Rect(display.Style{Fill: ink.WithAlpha(.1)}, b.X, y+b.Y, b.W, b.H, 5)
-	d.drawLines(c.lines, display.Pt(0, y), ink)
+	return ink
 }
 
 // drawNotice draws a band that is not a step.
@@ -322,7 +364,7 @@ func (d *drawing) drawEdge() {
 // drawWalker adds the element with which the keyboard and screen readers walk the steps; see Picture.Walk. The steps
 // themselves are on the canvas, because they move.
 func (d *drawing) drawWalker() {
-	if d.stepCount == 0 {
+	if len(d.placed) == 0 {
 		d.Group() // keeps its place among the elements
 		d.Ungroup()
 		return

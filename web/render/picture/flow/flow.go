@@ -7,10 +7,13 @@
 //	caption.go  what is said about a step
 //	layout.go   columns, and the texts within a row
 //	draw.go     lifelines and steps; heads.go: nodes; arrows.go: messages; route.go: their way around labels
+//	fold.go     which rows are folded; summary.go: the lines that replace them; still.go: pictures that stand alone
 //	moves.go    the messages and timers that wait for manual delivery
 package flow
 
 import (
+	"math"
+
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/web/render/model/sequence"
@@ -18,6 +21,7 @@ import (
 	"parley/web/render/picture"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
+	"parley/web/render/text/rounds"
 	"parley/web/texts"
 )
 
@@ -28,16 +32,26 @@ type Picture struct {
 	rows    map[int]*row // a cache, valid for grid and key
 	key     textKey
 	seats   []cluster.SeatStatus
+	still   Still
+
+	story        rounds.Story
+	summaries    map[summaryKey]summary // a cache like rows
+	bands        []int                  // those of the first indexedCount steps that are shown above the fold
+	indexedCount int
 
 	// The last drawing.
-	stepCount, rowCount int
-	latest              position // the top of the window that shows the last row
-	targets             []target
+	framing
+	stepCount, rowCount   int
+	fromEvent, eventCount int      // fromEvent is 0 except in a still
+	height                float64  // of the summary and the window together
+	latest                position // the top of the window that shows the last row, if nothing is folded
+	targets               []target
 
 	// What the visitor has changed.
 	focus      consensus.NodeID // see focusOf
-	top        position
-	isScrolled bool // top stays in place
+	isScrolled bool             // nothing is folded, and top stays in place
+	isFrozen   bool             // the framing stays as it was when selected was picked
+	selected   view.Pick        // only a step or a message: a node stays selected for as long as a visitor runs it
 	left       float64
 	walkedStep int // the step that the keyboard is at, from 1; 0: the last one, without a mark
 	movePages  [consensus.NodesMax + 1]int
@@ -85,28 +99,23 @@ func focusOf(s *view.Scene, previous consensus.NodeID) consensus.NodeID {
 	return 1
 }
 
-// focusNotice returns the band that says whose exchanges are shown. It is empty if all are.
-func (p *Picture) focusNotice() (c cell) {
+// notice returns the band below the heads. It has a text, and says whose exchanges are shown. It may be empty.
+func (p *Picture) notice(text string) (c cell) {
+	c.title = text
 	if run := p.key.run; p.focus != consensus.None {
-		c.title = run.Lang.Get("flow.focus", "node", run.Name(p.focus))
+		c.title = run.Lang.Join(text, run.Lang.Get("flow.focus", "node", run.Name(p.focus)))
+	}
+	if c.title != "" {
 		c.placeBand(&p.grid)
 	}
 	return c
 }
 
-// Size returns the size at which a still picture shows all nodes, and the rows from a moment to the scene's cursor. The
-// width is at least widthMin. It stops measuring once the height exceeds heightMax.
-func Size(s *view.Scene, from consensus.Time, widthMin, heightMax float64) (w, h float64) {
-	var p Picture
-	w = newGrid(widthMin, s.Run.NodesAfter(s.Cursor.Events)).width
-	p.update(s, w)
-	h = headerHeight + p.focusNotice().bottom + rowGap + edgeHeight
-	if first := p.diagram.CountAt(s.Run.CountEventsUntil(from - 1)); first < p.stepCount {
-		for i := p.diagram.Steps[first].Row; i < p.rowCount && h <= heightMax; i++ {
-			h += p.row(i).height
-		}
+// setGrid drops the layouts that were made for another grid.
+func (p *Picture) setGrid(g grid) {
+	if g != p.grid {
+		p.grid, p.rows, p.summaries = g, map[int]*row{}, map[summaryKey]summary{}
 	}
-	return w, h
 }
 
 // update brings the diagram up to a scene, and drops what no longer applies.
@@ -115,9 +124,20 @@ func (p *Picture) update(s *view.Scene, w float64) {
 	p.diagram.Words = wordsOf
 	isNew := p.diagram.Update(s.Run, s.Cursor.Events, p.focus)
 	g, key := newGrid(w, s.Run.NodesAfter(s.Cursor.Events)), textKey{s.Run, s.Run.Lang, s.Run.IsColoredByValue()}
-	if isNew || g != p.grid || key != p.key {
-		p.grid, p.key, p.rows = g, key, map[int]*row{}
+	if isNew {
+		p.bands, p.indexedCount = nil, 0
 	}
+	if isNew || key != p.key {
+		p.grid, p.key = grid{}, key
+	}
+	if rounds.Folds(s.Run) {
+		g = g.withAside(labelPitchMin)
+	}
+	p.setGrid(g)
+	if selected := (view.Pick{Step: s.Selected.Step, Message: s.Selected.Message}); selected != p.selected {
+		p.selected, p.isFrozen = selected, selected != view.Pick{}
+	}
+	p.fromEvent, p.eventCount = 0, s.Cursor.Events
 	count := p.diagram.CountAt(s.Cursor.Events)
 	if isNew || count < p.stepCount {
 		p.follow()
@@ -130,7 +150,7 @@ func (p *Picture) update(s *view.Scene, w float64) {
 	p.targets = p.targets[:0]
 }
 
-func (p *Picture) follow() { p.isScrolled, p.walkedStep = false, 0 }
+func (p *Picture) follow() { p.isScrolled, p.isFrozen, p.walkedStep = false, false, 0 }
 
 func (p *Picture) isScrolledBack() bool { return p.isScrolled && p.top.isAbove(p.latest) }
 
@@ -149,29 +169,35 @@ func (p *Picture) moved(at position, dy float64) position {
 	return at
 }
 
-// scrollTo moves the top of the window. At the end of the diagram, it follows the cursor again.
-func (p *Picture) scrollTo(top position) {
-	p.top, p.isScrolled = top, top.isAbove(p.latest)
-	if !p.isScrolled {
-		p.top = p.latest
+// openAt unfolds all rows, and holds the window at a position, or at the end of the diagram.
+func (p *Picture) openAt(top position) {
+	if p.latest.isAbove(top) {
+		top = p.latest
 	}
+	p.framing, p.isScrolled = framing{top: top}, true
 }
 
-// Scroll moves the window by some pixels, and reports whether it could move.
+// Scroll moves the window by some pixels, and reports whether it could move. Scrolling up opens the fold. At the end of
+// the diagram, the window follows the cursor again.
 func (p *Picture) Scroll(dx, dy float64) bool {
 	if !p.diagram.IsCurrent() {
 		return false
 	}
-	top, left := p.top, p.left
-	p.scrollTo(p.moved(top, dy))
+	before, left, wasScrolled := p.framing, p.left, p.isScrolled
+	if math.Abs(dy) > math.Abs(dx) && (dy < 0 || p.isFrozen) || p.summaryHeight == 0 && dy != 0 {
+		p.openAt(p.moved(p.top, rowGap-p.gap()-p.summaryHeight)) // the open rows stay where they are
+		p.openAt(p.moved(p.top, dy))
+		if !p.isScrolledBack() {
+			p.follow()
+		}
+	}
 	p.left = display.Clamp(left+dx, 0, p.grid.width-p.grid.surfaceWidth)
 	p.walkedStep = 0
-	return p.top != top || p.left != left
+	return p.framing != before || p.left != left || p.isScrolled != wasScrolled
 }
 
 // Walk moves the keyboard's mark by some steps, and scrolls to it. Past the last step, the mark disappears.
 func (p *Picture) Walk(steps int) {
-	const context = 40 // pixels above the step
 	if !p.diagram.IsCurrent() {
 		return
 	}
@@ -183,9 +209,15 @@ func (p *Picture) Walk(steps int) {
 		p.follow()
 		return
 	}
-	s := &p.diagram.Steps[p.walkedStep-1]
-	p.scrollTo(p.moved(position{row: s.Row}, -context))
-	p.isScrolled = true // playback must not carry the step away
+	p.walkTo(p.walkedStep - 1)
+}
+
+// walkTo marks a step, and holds it in view.
+func (p *Picture) walkTo(step int) {
+	const context = 40 // pixels above the step
+	s := &p.diagram.Steps[step]
+	p.walkedStep = step + 1
+	p.openAt(p.moved(position{row: s.Row}, -context))
 	p.left = display.Clamp(p.grid.x(s.Column)-p.grid.surfaceWidth/2, 0, p.grid.width-p.grid.surfaceWidth)
 }
 

@@ -46,6 +46,14 @@ func draw(p *flow.Picture, w, h float64, s view.Scene) []display.Shape {
 	return l.Shapes()
 }
 
+func drawStill(still flow.Still, width, heightMax float64, s view.Scene) (shapes []display.Shape, isWhole bool) {
+	var p flow.Picture
+	p.SetStill(still)
+	s.IsStill = true
+	w, h, isWhole := still.Size(&s, width, heightMax)
+	return draw(&p, w, h, s), isWhole
+}
+
 func textOf(shapes []display.Shape) string {
 	var labels []string
 	for _, s := range shapes {
@@ -167,10 +175,13 @@ func TestDamagedTracesDoNotPanic(t *testing.T) {
 	}
 }
 
-// checkLabels checks the labels of the part that scrolls.
+// checkLabels checks the labels of the summary and the rows.
 func checkLabels(t *testing.T, shapes []display.Shape, width float64, mayScroll bool) {
 	var boxes []display.Box
-	for _, s := range shapes[slices.IndexFunc(shapes, func(s display.Shape) bool { return s.Op == display.OpClip }):] {
+	for _, s := range shapes {
+		if s.Op == display.OpClip { // a row may reach under a notice
+			boxes = nil
+		}
 		if s.Op == display.OpUnclip {
 			return
 		}
@@ -215,8 +226,8 @@ func TestScrollingAndWalking(t *testing.T) {
 
 func TestSizeFitsAStretch(t *testing.T) {
 	s := sceneAt(t, duel, 80*ms)
-	w, h := flow.Size(&s, 52*ms, 800, 4000)
-	if got := textOf(draw(new(flow.Picture), w, h, s)); !strings.Contains(got, "2 of 3 promised") || strings.Contains(got, "no: promised") {
+	shapes, _ := drawStill(flow.Still{From: 52 * ms}, 800, 4000, s)
+	if got := textOf(shapes); !strings.Contains(got, "2 of 3 promised") || strings.Contains(got, "no: promised") {
 		t.Errorf("the stretch from 52 ms shows %s", got)
 	}
 }

@@ -46,6 +46,13 @@ func (d *drawing) headsAtTop() []head {
 	if !d.Scene.IsStill && !d.isScrolledBack() {
 		return nil
 	}
+	if d.summaryHeight > 0 { // no role lasts through a whole story
+		heads := make([]head, d.grid.nodeCount)
+		for i := range heads {
+			heads[i] = head{id: consensus.NodeID(i + 1), isUp: true}
+		}
+		return heads
+	}
 	top := slices.IndexFunc(d.placed, d.isVisible)
 	if top < 0 {
 		return d.headsAt(d.Scene.Cursor)

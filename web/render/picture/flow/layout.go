@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -14,7 +15,8 @@ import (
 const (
 	fontSizeMin                    = 11
 	columnWidthMin, columnWidthMax = 64., 250.
-	gutterWidth                    = 84. // for times, on a wide surface
+	gutterWidth                    = 84.       // for times, on a wide surface
+	labelPitchMin, markPitchMin    = 104., 48. // of columns beside sentences: with labels, and with marks only
 	dotRadius                      = 3.5
 	rowGap                         = 5.
 )
@@ -24,6 +26,7 @@ type grid struct {
 	surfaceWidth float64
 	width        float64 // more than surfaceWidth if the diagram scrolls sideways
 	gutter       float64
+	aside        float64 // where the columns end and the sentences of rounds begin; 0 if those are above their marks
 	first, pitch float64 // the position of N1's column, and the distance to the next
 	nodeCount    int
 	fontSize     float64 // of titles; details are smaller if there is room for a difference
@@ -42,6 +45,18 @@ func newGrid(w float64, nodeCount int) grid {
 	g.pitch = min((g.width-g.gutter)/columns, columnWidthMax)
 	g.first = (g.gutter+g.width)/2 - g.pitch*(columns-1)/2
 	return g
+}
+
+// withAside returns the grid with room for sentences on the right, if columns of at least pitchMin leave enough.
+// The times move there too.
+func (g *grid) withAside(pitchMin float64) grid {
+	const asideMin, asideWanted, margin = 280, 400, 16
+	narrowed, columns := *g, float64(max(g.nodeCount, 1))
+	if room := g.surfaceWidth - 2*margin; room >= columns*pitchMin+asideMin {
+		narrowed.pitch = display.Clamp((room-asideWanted)/columns, pitchMin, 1.75*pitchMin)
+		narrowed.gutter, narrowed.first, narrowed.aside = 0, margin+narrowed.pitch/2, 2*margin+columns*narrowed.pitch
+	}
+	return narrowed
 }
 
 func (g *grid) x(id consensus.NodeID) float64 { return g.first + g.pitch*(float64(id)-1) }
@@ -139,7 +154,7 @@ func (g *grid) spanOf(column consensus.NodeID, taken consensus.NodeSet) span {
 		}
 		return g.pitch * .9
 	}
-	s := span{g.gutter + 1, g.width - 1}
+	s := span{g.gutter + 1, cmp.Or(g.aside, g.width) - 1}
 	if column > 1 {
 		s.left = g.x(column) - reach(column-1)
 	}

@@ -34,7 +34,7 @@ func TestScenariosAreLegibleAndShowTheHarm(t *testing.T) {
 			run, end := viewtest.Play(t, readScenario(t, file.Name()))
 			s := scene.Still(run, run.CursorAt(end))
 			drawAll := func(width float64) []display.Shape {
-				w, h := flow.Size(&s, 0, width, 20_000)
+				w, h, _ := flow.Still{}.Size(&s, width, 20_000)
 				shapes := draw(new(flow.Picture), w, h, s)
 				checkLabels(t, shapes, w, false)
 				return shapes

@@ -1,0 +1,87 @@
+package flow
+
+import (
+	"parley/consensus"
+	"parley/web/render/model/view"
+	"parley/web/render/text/rounds"
+)
+
+// Detail says how much of a still is folded into rounds. Runs without rounds always show every message.
+type Detail uint8
+
+// The levels of detail.
+const (
+	Auto     Detail = iota // fold only as far as the height requires
+	Messages               // fold nothing
+	Rounds                 // fold everything
+)
+
+// A Still selects what a still picture shows: the steps from a moment to the scene's cursor. The zero value shows the
+// run from its start. If the steps do not fit, the picture shows their end, and says so.
+type Still struct {
+	From   consensus.Time
+	Detail Detail
+}
+
+// SetStill sets what the picture shows of scenes that are stills.
+func (p *Picture) SetStill(still Still) { p.still = still }
+
+// Size returns the size in pixels that a still needs: at least widthMin wide, and at most heightMax high. isWhole is
+// false if it lacks its beginning at that size.
+func (still Still) Size(s *view.Scene, widthMin, heightMax float64) (w, h float64, isWhole bool) {
+	p := Picture{still: still}
+	w = newGrid(widthMin, s.Run.NodesAfter(s.Cursor.Events)).width
+	p.update(s, w)
+	notice, isWhole := p.frameStill(s, w, heightMax-headerHeight)
+	h = headerHeight + notice.bottom + p.summaryHeight + rowGap
+	if !p.isAllFolded() {
+		h += p.gap() - rowGap + p.heightOf(p.fold, p.rowCount) + edgeHeight
+	}
+	if !isWhole {
+		return w, heightMax, false
+	}
+	return w, min(h, heightMax), true
+}
+
+func (p *Picture) isAllFolded() bool { return p.summaryHeight > 0 && p.fold == p.rowCount }
+
+// frameStill chooses the grid and the framing of a still, with h pixels below the heads. It returns the band at its top.
+func (p *Picture) frameStill(s *view.Scene, w, h float64) (notice cell, isWhole bool) {
+	p.fromEvent = s.Run.CountEventsUntil(p.still.From - 1)
+	notice = p.notice("")
+	if p.fitStill(w, h-notice.bottom) {
+		return notice, true
+	}
+	notice = p.notice(s.Run.Lang.Get("flow.only-end"))
+	p.fitStill(w, h-notice.bottom)
+	return notice, false
+}
+
+// fitStill tries every message, then a fold between two rounds, and then only lines. It reports whether all fits.
+func (p *Picture) fitStill(w, h float64) bool {
+	first := p.rowCount
+	if step := p.diagram.CountAt(p.fromEvent); step < p.stepCount {
+		first = p.diagram.Steps[step].Row
+	}
+	plain, room := newGrid(w, p.grid.nodeCount), h-rowGap-edgeHeight
+	p.height = h
+	p.setGrid(plain)
+	top := p.firstFitting(first, p.rowCount, room)
+	if rounds.Folds(p.key.run) && first < p.rowCount && (p.still.Detail == Rounds || p.still.Detail == Auto && top > first) {
+		if p.still.Detail == Auto {
+			p.setGrid(plain.withAside(labelPitchMin))
+			if fold, ok := p.findFold(first, p.rowCount, room-foldGap, h); ok {
+				p.framing = p.foldAt(fold, h)
+				return true
+			}
+		}
+		p.setGrid(plain.withAside(markPitchMin))
+		p.framing = p.foldAt(p.rowCount, h-rowGap)
+		if p.summaryHeight > 0 {
+			return p.summaryHeight == p.summaryAbove(p.fold).height()
+		}
+		p.setGrid(plain)
+	}
+	p.framing = framing{fold: top, top: position{row: top}}
+	return top == first
+}

@@ -1,0 +1,316 @@
+package flow
+
+import (
+	"slices"
+	"strings"
+
+	"parley/consensus"
+	"parley/web/render/model/sequence"
+	"parley/web/render/picture/display"
+	"parley/web/render/text/rounds"
+)
+
+// A summary is what stands above the fold, oldest first.
+type summary []*strip
+
+// A strip is the layout of a round's line, or of a band between lines. It is a row with one cell, and its step is the
+// one whose partition and crashed nodes it shows.
+type strip struct {
+	row
+	round  *rounds.Line // nil for a band
+	marksY float64
+	opens  int  // the step that a tap leads to
+	isHarm bool // the band reports what faults have led to
+}
+
+// summaryKey holds what a summary depends on, apart from the grid and the texts.
+type summaryKey struct {
+	fold, fromEvent, eventCount int
+	height                      float64
+}
+
+func (s summary) height() (h float64) {
+	for _, st := range s {
+		h += st.height
+	}
+	return h
+}
+
+func (s summary) endsUnfinished() bool {
+	return len(s) > 0 && s[len(s)-1].round != nil && s[len(s)-1].round.IsUnfinished
+}
+
+// last returns the newest strips that fit into height h.
+func (s summary) last(h float64) summary {
+	for excess := s.height() - h; excess > 0 && len(s) > 0; s = s[1:] {
+		excess -= s[0].height
+	}
+	return s
+}
+
+// keepsBand reports whether a step is shown above the fold.
+func keepsBand(s *sequence.Step) bool {
+	return s.Kind == sequence.Fault || s.IsBand() && s.Kind != sequence.Quiet
+}
+
+func isFault(s *sequence.Step) bool { return s.Kind == sequence.Fault || s.Kind == sequence.Network }
+
+// bandsAbove returns the steps above a fold that keep their bands.
+func (p *Picture) bandsAbove(fold int) []int {
+	for ; p.indexedCount < p.stepCount; p.indexedCount++ {
+		if keepsBand(&p.diagram.Steps[p.indexedCount]) {
+			p.bands = append(p.bands, p.indexedCount)
+		}
+	}
+	end := p.stepCount
+	if fold < p.rowCount {
+		end, _ = p.diagram.Row(fold)
+	}
+	from, _ := slices.BinarySearch(p.bands, min(end, p.diagram.CountAt(p.fromEvent)))
+	to, _ := slices.BinarySearch(p.bands, end)
+	return p.bands[from:to]
+}
+
+// summaryAbove returns the summary of the rows above a fold. It goes back only until it is higher than the picture.
+func (p *Picture) summaryAbove(fold int) summary {
+	const cachedMax = 64
+	eventCount, _ := p.foldEvent(fold)
+	key := summaryKey{fold, p.fromEvent, eventCount, p.height}
+	s, ok := p.summaries[key]
+	if !ok {
+		if len(p.summaries) >= cachedMax {
+			clear(p.summaries)
+		}
+		p.story.Update(p.key.run, key.eventCount)
+		s = p.summarize(p.bandsAbove(fold))
+		p.summaries[key] = s
+	}
+	return s
+}
+
+// summarize interleaves the lines of the story with bands.
+func (p *Picture) summarize(bands []int) (s summary) {
+	const skippedMax = 8 // of the rounds that end before a still begins; an older one may reach into it
+	for i, h, skipped := p.story.Len()-1, 0., 0; h <= p.height && skipped < skippedMax && (i >= 0 || len(bands) > 0); {
+		begins := -1
+		if i >= 0 {
+			begins = p.story.First(i)
+		}
+		if n := p.countSharingBand(bands, begins); n > 0 {
+			s, bands = append(s, p.bandStrip(bands[len(bands)-n:])), bands[:len(bands)-n]
+		} else {
+			round := p.story.Line(i)
+			i--
+			if round.Last < p.fromEvent {
+				skipped++
+				continue
+			}
+			s = append(s, p.roundStrip(&round))
+		}
+		h += s[len(s)-1].height
+	}
+	slices.Reverse(s)
+	return s
+}
+
+// countSharingBand returns how many of the last steps form one band after an event. Only faults share a band.
+func (p *Picture) countSharingBand(steps []int, event int) (n int) {
+	const faultsMax = 3
+	for _, i := range slices.Backward(steps) {
+		s := &p.diagram.Steps[i]
+		if s.Event <= event || n == faultsMax {
+			break
+		}
+		if !isFault(s) {
+			return max(n, 1)
+		}
+		n++
+	}
+	return n
+}
+
+// addSentence lays out a strip's text in a span. Its first boldLen bytes are emphasized.
+func (c *cell) addSentence(g *grid, text string, boldLen int, s span) {
+	size, head := g.detailSize(), text[:boldLen]
+	c.description = text
+	extra := min(textWidth(head, size, true)-textWidth(head, size, false), s.width()*(1-1/display.BoldWidthFactor))
+	for _, l := range g.wrap(line{text: text, size: size}, s.width()-extra) {
+		n := 0
+		if strings.HasPrefix(l.text, head) || strings.HasPrefix(head, l.text) {
+			n = min(len(head), len(l.text))
+		}
+		head = strings.TrimLeft(head[n:], " ·")
+		x := s.left
+		for i, part := range []string{l.text[:n], l.text[n:]} {
+			l.text, l.isBold = strings.TrimLeft(part, " "), i == 0
+			x += textWidth(part, size, l.isBold)
+			l.box.W = textWidth(l.text, size, l.isBold)
+			l.box.X, l.box.Y = x-l.box.W, c.bottom
+			if l.text != "" {
+				c.lines = append(c.lines, l)
+			}
+		}
+		c.bottom += l.box.H
+	}
+}
+
+// sentenceSpan returns where sentences are: beside the columns, or else across them.
+func (g *grid) sentenceSpan() span {
+	const margin = 10
+	return span{g.aside + margin, g.surfaceWidth - margin}
+}
+
+func (p *Picture) newStrip(c *cell, step int) *strip {
+	const margin = 4
+	c.box = display.Box{X: margin, Y: 2, W: max(0, p.grid.surfaceWidth-2*margin), H: c.bottom - 4}
+	return &strip{row: row{firstStep: step, cells: []cell{*c}, height: c.bottom}, opens: step}
+}
+
+func (p *Picture) bandStrip(steps []int) *strip {
+	const padding = 5
+	run, last := p.key.run, steps[len(steps)-1]
+	var texts []string
+	for _, i := range steps {
+		s := &p.diagram.Steps[i]
+		text := strings.TrimSuffix(captionOf(run, &p.diagram, s).title, run.Lang.Get("list.stop"))
+		if s.Kind == sequence.Fault {
+			text = run.Name(s.Column) + " " + text
+		}
+		texts = append(texts, text)
+	}
+	c, text, s := cell{bottom: padding}, strings.Join(texts, " · "), p.grid.sentenceSpan()
+	// A band has no marks, so a long text can reach across the columns.
+	s.left = max(s.left-p.grid.aside, min(s.left, s.right-textWidth(text, p.grid.detailSize(), false)-1))
+	c.addSentence(&p.grid, text, 0, s)
+	c.bottom += padding
+	st := p.newStrip(&c, last)
+	st.opens, st.isHarm = steps[0], !isFault(&p.diagram.Steps[last]) && p.isAlarming(&p.diagram.Steps[last])
+	return st
+}
+
+func (p *Picture) roundStrip(round *rounds.Line) *strip {
+	const marksHeight = 19
+	sentence, above, below := round.Sentence, 5., 5.
+	if p.grid.aside == 0 {
+		above, below = 1, marksHeight
+		if textWidth(sentence.String(), p.grid.detailSize(), true) > p.grid.sentenceSpan().width() {
+			sentence = round.Brief
+		}
+	}
+	c := cell{bottom: above}
+	// Widths are estimates, so punctuation must be in one piece with the word before it.
+	text := sentence.String()
+	c.addSentence(&p.grid, text, len(text)-len(strings.TrimLeft(sentence.Tail, ":,.：，。")), p.grid.sentenceSpan())
+	c.bottom += below
+	c.description = p.key.run.Lang.Clauses(round.Sentence.String(), p.key.run.Names(round.Nodes))
+	st := p.newStrip(&c, max(0, p.diagram.CountAt(round.First+1)-1))
+	st.round, st.marksY = round, c.bottom/2
+	if p.grid.aside == 0 {
+		st.marksY = c.bottom - marksHeight/2 - 1
+	}
+	return st
+}
+
+// drawSummary draws the strips above the window, and the fold.
+func (d *drawing) drawSummary(s summary) {
+	if len(s) == 0 {
+		return
+	}
+	above := *d
+	above.window.Y, above.window.H = d.window.Y-s.height(), s.height()
+	above.placed, above.end = make([]placedRow, len(s)), above.window.Y
+	for i, st := range s {
+		above.placed[i] = placedRow{&st.row, above.end}
+		above.end += st.height
+	}
+	above.drawPartitions()
+	above.drawLifelines()
+	for i, st := range s {
+		d.drawStrip(st, above.placed[i].y)
+	}
+	if d.fold < d.rowCount {
+		d.Line(display.Style{Stroke: d.Dim.WithAlpha(.45), Width: 1, DashOn: 4, DashOff: 4}, 0, d.window.Y, d.window.W, d.window.Y)
+	}
+}
+
+func (d *drawing) drawStrip(st *strip, y float64) {
+	c, ink := &st.cells[0], d.Dim
+	switch {
+	case st.round != nil:
+		d.drawMarks(st.round, y+st.marksY)
+	case st.isHarm:
+		d.Rect(display.Style{Fill: d.Danger}, c.box.X, y+c.box.Y, c.box.W, c.box.H, 5)
+		ink = d.Paper
+	default:
+		ink = d.drawBandBox(c.box, y, d.isAlarming(&d.diagram.Steps[st.firstStep]))
+	}
+	for i := range c.lines {
+		l := &c.lines[i]
+		style, x := display.Style{Fill: ink, FontSize: uint8(l.size)}, l.box.X
+		if l.isBold {
+			style.Fill, style.Bold = d.TextOfHue(st.round.Hue), true
+		}
+		if st.round != nil && d.grid.aside == 0 { // lifelines would cross the words
+			d.Rect(display.Style{Fill: d.Paper.WithAlpha(.85)}, x, y+l.box.Y, l.box.W, l.box.H, 0)
+		}
+		d.Label(style, x, y+l.box.Center().Y+l.size*.35, l.text)
+	}
+}
+
+// drawMarks draws a mark for each node that took part in a round, and the line that joins them.
+func (d *drawing) drawMarks(round *rounds.Line, y float64) {
+	color, _ := d.ColorsOfHue(round.Hue)
+	joint := display.Style{Stroke: color, Width: 1.2, DashOn: 4, DashOff: 3}
+	if round.IsSolid {
+		joint = display.Style{Stroke: color, Width: 2.5}
+	}
+	if nodes := round.Nodes.Members(); len(nodes) > 1 && round.Kind != rounds.Deletion {
+		d.Line(joint, d.x(nodes[0]), y, d.x(nodes[len(nodes)-1]), y)
+	}
+	for _, id := range round.Nodes.Members() {
+		d.drawMark(round, id, display.Pt(d.x(id), y))
+	}
+	for _, id := range round.Refusers.Members() {
+		text := d.Run.Lang.Get("flow.no")
+		d.drawBox(display.Style{Fill: d.Paper}, display.BoxAround(display.Pt(d.x(id), y), display.Pt(textWidth(text, fontSizeMin, true)+6, 14)))
+		d.Label(display.Style{Fill: d.Dim, FontSize: fontSizeMin, Bold: true, Align: display.Middle}, d.x(id), y+fontSizeMin*.35, text)
+	}
+}
+
+// drawMark draws a square for an entry, as in the logs, and a circle for anything else.
+func (d *drawing) drawMark(round *rounds.Line, id consensus.NodeID, at display.Point) {
+	color, _ := d.ColorsOfHue(round.Hue)
+	style, r := display.Style{Fill: d.Paper, Stroke: color, Width: 1.5}, 5.
+	if round.IsSolid && round.Kind != rounds.Deletion {
+		style.Fill = color
+	}
+	if round.Reporters.Has(id) {
+		reported, _ := d.ColorsOfHue(round.ReportedHue)
+		d.Circle(display.Style{Fill: d.Paper, Stroke: reported, Width: 2}, at, 8.5)
+		r = 4.5
+	} else if id == round.Owner {
+		r = 7
+	}
+	if round.Kind != rounds.Replication && round.Kind != rounds.Deletion {
+		d.Circle(style, at, r)
+		return
+	}
+	d.Rect(style, at.X-r, at.Y-r, 2*r, 2*r, 2.5)
+	if round.Kind == rounds.Deletion {
+		d.Line(display.Style{Stroke: d.Danger, Width: 2, RoundEnds: true}, at.X-r-2, at.Y+r+2, at.X+r+2, at.Y-r-2)
+	}
+}
+
+// drawOpeners lays a button over each strip, which opens its messages and passes the focus to the walker.
+func (d *drawing) drawOpeners(s summary) {
+	y := d.window.Y - s.height()
+	for _, st := range s {
+		b := display.Box{Y: y, W: d.window.W, H: st.height}
+		d.Group("data-testid", "flow-round", "role", "button", "tabindex", "0", "aria-label", st.cells[0].description,
+			"aria-expanded", "false", "data-at", pointAttribute(b.Center()), "style", "cursor:pointer;outline-offset:-2px")
+		d.Rect(display.Style{Fill: d.Paper.WithAlpha(.004)}, b.X, b.Y, b.W, b.H, 0)
+		d.Ungroup()
+		d.targets = append(d.targets, target{Box: b, action: func() { d.walkTo(st.opens) }})
+		y += st.height
+	}
+}
