@@ -7,6 +7,7 @@ import (
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
 	"parley/web/render/presenter/standard"
+	"parley/web/render/text/rounds"
 	"parley/web/texts"
 )
 
@@ -33,3 +34,7 @@ func (*Presenter) TextVariants(*view.Run) []texts.Variant {
 func (*Presenter) Stages(run *view.Run) []scenario.Stage {
 	return standard.StagesWithoutRing(run)
 }
+
+var grammar = rounds.Grammar{HasInSyncSet: true}
+
+func (*Presenter) Grammar() *rounds.Grammar { return &grammar }

@@ -40,7 +40,8 @@ func (d *reader) tally(n *trace.Node) {
 	if r == nil || !r.isOpen || n.Tally.Minus(r.nodes).Len() == 0 {
 		return
 	}
-	if r.first < d.lastFault {
+	// A vote stays above a fault if it was cast before it, because the fault may have made the voter forget it.
+	if cast, _ := d.run.MessageEvents(s.input.ID); r.first < d.lastFault && d.lastFault < cast {
 		// A candidate that had only its own vote has nothing to show above the fault.
 		before := r
 		r = d.resume(r)
@@ -122,4 +123,20 @@ func (d *reader) changeRole(n *trace.Node) {
 	case !role.CollectsVotes:
 		d.abandon(n, 0, d.steps[n.ID].reason)
 	}
+}
+
+// appoint adds a line if a node leads in a new term, or with other in-sync replicas. Those have the marks.
+func (d *reader) appoint(n *trace.Node) {
+	inSync, k := n.Replicas[consensus.InSyncReplicas], d.electionKey(n, 0)
+	r := d.find(k)
+	if !d.run.Role(n.Role).IsLeader || r != nil && r.term == n.Term && r.nodes == inSync {
+		return
+	}
+	// The role and the set are separate events of one step.
+	if r == nil || d.run.Event(r.first).T != d.state.T {
+		r = d.add(&round{kind: Election, facts: facts{owner: n.ID, isSolid: true}})
+		d.latest[k], d.lastElection[0] = r, r.first
+	}
+	d.edit(r)
+	r.term, r.nodes = n.Term, inSync
 }

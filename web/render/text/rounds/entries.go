@@ -10,6 +10,12 @@ func entryKey(kind Kind, slot consensus.Index, c trace.Cell) key {
 	return key{kind: kind, slot: slot, term: c.Term, node: c.Client, seq: c.Seq, hash: c.Hash}
 }
 
+// chosenKey is the key of the latest phase 2 that has chosen a value, in any ballot.
+func chosenKey(slot consensus.Index, c trace.Cell) key {
+	c.Term = 0
+	return entryKey(Replication, slot, c)
+}
+
 // carrierKey is the key of the latest round whose entry has a request.
 func carrierKey(client consensus.NodeID, seq uint32) key {
 	return key{kind: Replication, node: client, seq: seq}
@@ -25,6 +31,9 @@ func (d *reader) isPast(r *round) bool {
 // source returns the node on whose behalf n changes its log.
 func (d *reader) source(n *trace.Node) *trace.Node {
 	in := &d.steps[n.ID].input
+	if leader := d.state.Node(n.Leader); d.grammar.HasInSyncSet && leader != nil && in.Kind != trace.Boot {
+		return leader
+	}
 	if sender := d.state.Node(in.Peer); sender != nil && in.Kind == trace.Deliver && in.Flags&consensus.FlagReply == 0 {
 		return sender
 	}
@@ -35,7 +44,10 @@ func (d *reader) beginReplication(owner *trace.Node, slot consensus.Index, c tra
 	r := d.add(&round{kind: Replication, slot: slot, facts: facts{
 		owner: owner.ID, term: c.Term, cell: c, voters: d.quorums(owner), isOpen: true, isHidden: isNoOp(c) && !d.grammar.HasPhases,
 	}})
-	d.latest[entryKey(Replication, slot, c)], d.latest[carrierKey(c.Client, c.Seq)] = r, r
+	d.latest[entryKey(Replication, slot, c)] = r
+	if earlier := d.find(carrierKey(c.Client, c.Seq)); earlier == nil || !earlier.isSolid {
+		d.latest[carrierKey(c.Client, c.Seq)] = r
+	}
 	d.dropRead(c.Client, c.Seq)
 	return r
 }
@@ -102,6 +114,7 @@ func (d *reader) store(n *trace.Node, slot consensus.Index) {
 	r.nodes.Add(n.ID)
 	d.steps[n.ID].subject = r
 	if d.grammar.HasPhases && r.voters.CanDecide(r.nodes) {
+		d.latest[chosenKey(slot, r.cell)] = r
 		d.succeed(r)
 	}
 }
@@ -128,6 +141,10 @@ func (d *reader) learn(n *trace.Node, slot consensus.Index, e *trace.Event) {
 func (d *reader) decide(n *trace.Node, slot consensus.Index) {
 	c := n.At(slot)
 	r := d.find(entryKey(Replication, slot, c))
+	// A node may learn of a value that it has accepted in another ballot than the one that chose it.
+	if chosen := d.find(chosenKey(slot, c)); chosen != nil && (r == nil || !r.isSolid) {
+		r = chosen
+	}
 	if !c.HasEntry || r != nil && r.isKnown || d.steps[n.ID].input.Kind == trace.Boot {
 		return
 	}

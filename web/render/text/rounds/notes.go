@@ -21,7 +21,10 @@ func (d *reader) readNote(e *trace.Event) {
 		}
 	case trace.Switch:
 		delete(d.latest, key{kind: Note, hash: uint32(e.RuleNumber())})
-	case trace.Lie, trace.Operate, trace.Served, trace.Clock:
+		if !e.IsOff() {
+			d.addNote(e)
+		}
+	case trace.Option, trace.Lie, trace.Operate, trace.Served, trace.Clock:
 		d.addNote(e)
 	case trace.Pause:
 		if e.Node.IsClient() {
@@ -42,7 +45,7 @@ func (d *reader) addNote(e *trace.Event) *round {
 func (d *reader) noteRule(e *trace.Event, isOff bool) {
 	k := key{kind: Note, hash: uint32(e.RuleNumber())}
 	if !isOff {
-		k.node, k.seq = e.Node, uint32(e.Outcome())
+		k.seq = uint32(e.Outcome()) + 1
 	}
 	switch r := d.latest[k]; {
 	case r == nil || !isOff && d.isPast(r):
@@ -61,9 +64,14 @@ func (d *reader) describeNote(r *round) description {
 	switch e.Kind {
 	case trace.Rule:
 		if r.isRuleOff {
-			return say("round.rule-off", wording.QuoteText(run.Lang.Say(run.Rule(e.RuleNumber()).Title)))
+			return say("round.rule-off", wording.QuoteText(wording.RuleName(run, e.RuleNumber())))
 		}
-		return description{head: run.Name(e.Node), result: d.label(e)}
+		return description{head: run.Names(r.nodes), result: d.label(e)}
+	case trace.Switch:
+		return say("round.rule-on", wording.QuoteText(wording.RuleName(run, e.RuleNumber())))
+	case trace.Option:
+		label, _ := wording.OptionLabel(run, int(e.Setting()))
+		return description{head: label, result: wording.FormatOption(run, int(e.Setting()), e.Value())}
 	case trace.Lie:
 		return say("round.lies", run.Lang.Get("round.inverts", "node", run.Name(e.Peer)))
 	case trace.Operate:

@@ -121,7 +121,10 @@ func (d *reader) readUntil(end int) {
 		switch {
 		case n != nil:
 			d.readAfter(n, e)
-		case e.Kind == trace.Response || e.Kind == trace.GiveUp:
+			if d.grammar.HasInSyncSet && (e.Kind == trace.Role || e.Kind == trace.Replicas) {
+				d.appoint(n)
+			}
+		case e.Kind == trace.Response && e.Peer != consensus.Service || e.Kind == trace.GiveUp:
 			d.endRequest(e)
 		}
 	}
@@ -242,7 +245,7 @@ func (d *reader) fire(n *trace.Node, e *trace.Event) {
 		}
 	}
 	meaning := d.meaning(e)
-	if isOff || meaning == Explains && label != "" {
+	if isOff || meaning == Explains && label != "" && !s.input.Peer.IsClient() {
 		d.noteRule(e, isOff)
 	}
 	switch meaning {

@@ -57,13 +57,17 @@ func (d *reader) answer(n *trace.Node, e *trace.Event) {
 		}
 		d.edit(r)
 		r.isKnown, r.reason = true, d.steps[n.ID].reason
+		if e.Lie() != consensus.Honest {
+			r.reason = nil
+		}
 	}
 }
 
 // endRequest adds a Response or GiveUp to the line of its entry. If that is out of date, the request gets its own.
 func (d *reader) endRequest(e *trace.Event) {
 	isAnswered := e.Kind == trace.Response
-	if r := d.find(carrierKey(e.Node, e.Seq())); r != nil && r.isSolid == isAnswered && r.hadIt.Len() == 0 && !r.repliesLate {
+	mayAnswerEarly := isAnswered && d.grammar.HasInSyncSet
+	if r := d.find(carrierKey(e.Node, e.Seq())); r != nil && (r.isSolid == isAnswered || mayAnswerEarly) && r.hadIt.Len() == 0 && !r.repliesLate {
 		d.dropRead(e.Node, e.Seq())
 		d.edit(r).response = e
 		return

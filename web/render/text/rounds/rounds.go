@@ -59,6 +59,8 @@ type Grammar struct {
 	HasPhases bool
 	// PreparesEachSlot is set if a phase 1 covers only one slot.
 	PreparesEachSlot bool
+	// HasInSyncSet is set if leaders are appointed, and commit what their in-sync replicas have fetched. Nothing takes a quorum.
+	HasInSyncSet bool
 	// Rules is keyed by the ID of a rule, without the algorithm's prefix.
 	Rules map[string]Meaning
 }

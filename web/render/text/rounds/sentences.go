@@ -13,9 +13,12 @@ import (
 )
 
 // A description has the parts of a sentence: "HEAD: COUNT, RESULT. DETAIL". All but the head may be empty.
-type description struct{ head, count, result, detail string }
+type description struct {
+	head, count, result, detail string
+	briefHead                   string // replaces the head where space is short
+}
 
-// sentences returns the whole sentence, and one that fits a phone. The count goes first, because the marks show it.
+// sentences returns the whole sentence, and one that fits a phone. That drops the count first, because the marks show it.
 func (p description) sentences(lang *texts.Language) (whole, brief Sentence) {
 	const briefBytes = 54 // A Chinese character has three bytes, and is a little narrower than three letters.
 	join := func(clauses, detail string) Sentence {
@@ -36,6 +39,10 @@ func (p description) sentences(lang *texts.Language) (whole, brief Sentence) {
 	if len(brief.String()) > briefBytes && p.result+p.detail != "" {
 		brief = join(p.result, p.detail)
 	}
+	if len(brief.String()) > briefBytes && p.briefHead != "" {
+		p.head = p.briefHead
+		brief.Head = p.head
+	}
 	if len(brief.String()) > briefBytes && p.result != "" {
 		brief = join(p.result, "")
 	}
@@ -45,14 +52,14 @@ func (p description) sentences(lang *texts.Language) (whole, brief Sentence) {
 func (s *Story) describe(g *group) description {
 	r, lang := g.last, s.run.Lang
 	switch {
-	case g.isSummary && s.patternOf(r) == failure && g.attempts > 0:
+	case g.isSummary && s.patternOf(r) == failure && g.attempts > 1:
 		return description{head: lang.Count("round.more-failures", g.attempts), detail: s.whyNot(r)}
-	case g.isSummary && g.attempts > 1 && r.kind != Election:
+	case g.isSummary && g.attempts > 1:
 		return description{
 			head: lang.Count("round.more-requests", g.attempts), result: lang.Get("round.last", "value", s.value(r)), detail: s.response(r),
 		}
-	case g.isSummary && g.attempts > 0 && r.kind == Election:
-		return description{head: lang.Count("round.more-requests", g.attempts)}
+	case r.kind == Election && s.grammar.HasInSyncSet:
+		return description{head: lang.Get("round.leads", "node", s.run.Name(r.owner)), result: lang.Get("round.in-sync", "nodes", s.run.Names(r.nodes))}
 	case r.kind == Election:
 		return s.describeElection(r)
 	case r.kind == Note:
@@ -62,18 +69,29 @@ func (s *Story) describe(g *group) description {
 		command := wording.CommandText(s.run, s.run.Command(r.cell.Client, r.cell.Seq))
 		return description{head: command, result: cmp.Or(s.response(r), waits), detail: s.reason(r)}
 	}
-	value := s.value(r)
-	switch {
-	case g.isSummary:
-	case g.size == 2:
-		value = view.List(lang, []string{s.value(g.first), value})
-	case g.size > 2:
-		value = lang.Count("round.batch", g.size-1, "value", value)
-	}
 	if r.kind == Deletion {
-		return s.describeDeletion(r, value)
+		return s.describeDeletion(r, s.values(g))
 	}
-	return s.describeReplication(r, value, g.size == 1)
+	p := s.describeReplication(r, s.values(g), g.attempts)
+	if request := s.run.Index.FindRequest(r.cell.Client, r.cell.Seq); r.isOpen && request != nil && !request.EndsBefore(s.fold) {
+		p.detail = cmp.Or(p.detail, lang.Get("round.waits", "client", s.run.Name(r.cell.Client)))
+	}
+	return p
+}
+
+// values names the entries of a group.
+func (s *Story) values(g *group) string {
+	const namesMax = 3
+	if g.attempts > namesMax {
+		return s.run.Lang.Count("round.batch", g.attempts-1, "value", s.value(g.first))
+	}
+	var names []string
+	for _, r := range s.rounds[g.first.number : g.last.number+1] {
+		if !r.isHidden && r.kind != Election {
+			names = append(names, s.value(r))
+		}
+	}
+	return view.List(s.run.Lang, names)
 }
 
 func (d *reader) describeElection(r *round) description {
@@ -81,14 +99,15 @@ func (d *reader) describeElection(r *round) description {
 	switch {
 	case r.isPreVote:
 		head, count = "round.pre-vote", "round.pre-votes"
-	case d.grammar.PreparesEachSlot:
-		head = "round.prepare"
-	case r.isSolid:
+	case r.isSolid && !d.grammar.PreparesEachSlot:
 		head = "round.wins"
-	case r.isOpen || r.isContinued:
+	case r.isSolid || r.isOpen || r.isContinued:
 		head = "round.runs"
 	}
 	p := description{head: run.Lang.Get(head, "node", run.Name(r.owner), "term", run.TermText(r.term)), count: d.count(r, count)}
+	if d.grammar.HasPhases {
+		p.briefHead = run.Lang.Get("round.runs", "term", run.TermText(r.term))
+	}
 	if d.grammar.PreparesEachSlot {
 		p.head = d.inSlot(r, p.head)
 	}
@@ -105,16 +124,22 @@ func (d *reader) describeElection(r *round) description {
 	return p
 }
 
-func (d *reader) describeReplication(r *round, value string, isSingle bool) description {
+func (d *reader) describeReplication(r *round, value string, slotCount int) description {
 	run, result := d.run, "round.undecided"
 	p := description{head: value, count: d.count(r, "round.copies"), detail: d.response(r)}
 	if d.grammar.HasPhases {
+		p.briefHead = value
 		p.head = run.Lang.Get("round.accept", "term", run.TermText(r.term), "value", value)
-		if isSingle {
+		if last := int(r.slot); slotCount > 1 {
+			p.head = run.Lang.Get("round.in-slots", "text", p.head, "first", strconv.Itoa(last-slotCount+1), "last", strconv.Itoa(last))
+		} else {
 			p.head = d.inSlot(r, p.head)
 		}
 	}
 	isQuorum := r.voters.CanDecide(r.nodes)
+	if d.grammar.HasInSyncSet {
+		isQuorum = r.isKnown
+	}
 	switch late := r.nodes.Minus(r.hadIt); {
 	case r.hadIt.Len() > 0:
 		p.result = run.Lang.Count("round.catches-up", late.Len(), "nodes", run.Names(late))
@@ -155,7 +180,13 @@ func (d *reader) inSlot(r *round, text string) string {
 	return d.run.Lang.Get("round.in-slot", "text", text, "slot", strconv.Itoa(int(r.slot)))
 }
 
-func (d *reader) value(r *round) string { return wording.EntryLabel(d.run, r.cell) }
+func (d *reader) value(r *round) string {
+	label := wording.EntryLabel(d.run, r.cell)
+	if isNoOp(r.cell) && !d.grammar.HasPhases { // Only their terms tell no-ops apart.
+		return d.run.Lang.Get("round.of-term", "value", label, "term", d.run.TermText(r.cell.Term))
+	}
+	return label
+}
 
 // count fills the text of a key with how many of the voters have a mark.
 func (d *reader) count(r *round, key string) string {
@@ -175,7 +206,7 @@ func (d *reader) count(r *round, key string) string {
 	if r.kind == Election {
 		needed = r.voters.ElectionSize
 	}
-	if needed != r.voters.Acceptors.Len()/2+1 { // Readers assume a majority.
+	if needed != r.voters.Acceptors.Len()/2+1 && !d.grammar.HasInSyncSet { // Readers assume a majority.
 		count = lang.Get("round.needed", "count", count, "n", strconv.Itoa(needed))
 	}
 	return count
@@ -201,9 +232,9 @@ func (d *reader) reason(r *round) string {
 	case trace.Chosen, trace.Commit:
 		key = "round.learns"
 	case trace.Send:
-		key, text = "round.promised", run.BallotLabel(run.Index.Message(e.ID))
-		if !d.grammar.HasPhases || text == "" {
-			key = "round.refuses"
+		key = "round.refuses"
+		if d.grammar.HasPhases && e.Term > r.term {
+			key, text = "round.promised", run.TermText(e.Term)
 		}
 	default:
 		text = d.label(e)

@@ -10,6 +10,7 @@ import (
 type Story struct {
 	reader
 
+	fold         int // the number of events before it
 	forkCount    int
 	anomalyCount int
 	applied      int     // how many of the changes are before the fold
@@ -37,6 +38,7 @@ func (s *Story) Update(run *view.Run, eventCount int) {
 	if !Folds(run) {
 		return
 	}
+	s.fold = eventCount
 	unchanged := len(s.lastGroups)
 	for ; s.applied > 0 && s.changes[s.applied-1].event >= eventCount; s.applied-- {
 		unchanged = min(unchanged, s.changes[s.applied-1].toggle())
@@ -112,21 +114,26 @@ func (s *Story) groupAfter(g group, r *round) group {
 	if s.grammar.PreparesEachSlot {
 		examples = 4
 	}
+	isAttempt := r.kind != Election || !r.isSolid // a successful phase 1 is counted with its phase 2
 	next, p := group{number: g.number + 1, first: r, streak: 1}, s.patternOf(r)
 	switch {
 	case g.last == nil || g.last.bands != r.bands || s.anomaliesBefore(g.last.first) != s.anomaliesBefore(r.first):
-	case !g.isSummary && isSameBatch(g.last, r):
+	case !g.isSummary && isSameBatch(g.last, r) && (!s.grammar.HasPhases || r.slot == g.last.slot+1):
 		next = g
 	case p == unique || p != s.patternOf(g.last):
-	case g.streak > examples:
+	case p == failure && s.scope(r.slot) != s.scope(g.last.slot):
+	case g.streak > examples && (g.attempts > 0 || isAttempt):
 		next = g
 		next.isSummary = true
 	default:
 		next.streak = g.streak + 1
 	}
-	next.last, next.lastEvent = r, max(next.lastEvent, r.last)
+	next.lastEvent = max(next.lastEvent, r.last)
 	next.size++
-	if (r.kind == Election) == (p == failure) {
+	if isAttempt || next.last == nil {
+		next.last = r
+	}
+	if isAttempt {
 		next.attempts++
 	}
 	return next
