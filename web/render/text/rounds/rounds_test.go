@@ -100,6 +100,7 @@ func TestSentences(t *testing.T) {
 		"synod-duelling":        {"Rule off: “Back off", "N1 has promised 2.N1", "more ballots fail", "red: 5 of 5, chosen"},
 		"synod-lie-forget":      {"accept 2.N2 · c=1 in slot 2: 1 of 3, not chosen"},
 
+		"raft-without-append-new":        {"on 2 of 3, not committed", "deleted", "on 1 of 3, committed without a quorum"},
 		"synod-without-count-one-ballot": {"1 of 3 (3 needed), wrongly taken as chosen"},
 	} {
 		run := play(t, name)
