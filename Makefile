@@ -259,6 +259,8 @@ pictures: build ## regenerate the exported images in README.md and docs/embed.md
 		$$export -view diagram -t 560ms -until 800ms /s/raft-leader-crash >diagram.svg && \
 		$$export -t 744ms -until 790ms /s/raft-leader-crash >moving.svg && \
 		$$export -format gif -view flow -t 20ms -until 98ms -width 616 -height 560 duel.txt >duel.gif && \
+		$$export -view flow -detail rounds /s/raft-figure-8 >figure-8.svg && \
+		$$export -view flow -detail rounds '/s/raft-figure-8?lang=zh' >figure-8.zh.svg && \
 		$$export -format png -t m4 /s/raft-leader-crash >chat.png
 
 # The built file is committed, so that the site and the examples need no Rust.

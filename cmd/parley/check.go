@@ -204,7 +204,7 @@ func (o *checkOptions) newChecker(ctx context.Context, transcript io.Writer) *ar
 
 // writePosters writes the pictures of a figure, as SVG and as PNG.
 func (o *checkOptions) writePosters(ctx context.Context, page, id string, run *article.Run) error {
-	look := run.Look.PosterOptions()
+	look := run.Look.PosterOptions(run.End)
 	svg, err := poster.Draw(ctx, &run.Script, look, poster.LocalBudget)
 	if err != nil {
 		return err

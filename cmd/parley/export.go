@@ -14,6 +14,7 @@ import (
 	"parley/server/links"
 	"parley/server/picture/export"
 	"parley/server/picture/poster"
+	"parley/web/render/picture/scene"
 )
 
 const exportUsage = `Writes a run to standard output as an image (svg, png or gif), a Mermaid sequence diagram, a journal (json, see
@@ -30,8 +31,9 @@ A lesson can be exported as a standalone page too, with all its languages. Pass 
 or /learn/leader-crash/3 to start at step 3, or the directory of a lesson of your own.
 
 By default, an image is the one that a server returns for /s/ID.svg. With -until, the cluster is animated,
-and flow and diagram cover the time from -t to -until. For the other formats, -t and -until select part of the
-run. A journal always starts at the beginning, because its digest covers all events.
+and flow and diagram cover the time from -t to -until. Otherwise, flow shows the run up to -t, or all of it.
+For the other formats, -t and -until select part of the run.
+A journal always starts at the beginning, because its digest covers all events.
 
 For slides and chats, a gif plays the run with its title and captions, for up to 60 seconds plus pauses.
 A png with -captions shows one moment of it. Both accept several views: -view ring,logs. For Chinese, use a
@@ -56,6 +58,7 @@ func newExportFlags(o *exportOptions) *pflag.FlagSet {
 		"`MOMENT` to show: 1.84s, e40 (event 40) or m2 (marker 2) (default: a typical moment, or the start of the run)")
 	f.StringVar(&o.Until, "until", "", "`MOMENT` at which the exported part ends")
 	f.StringVar(&o.View, "view", "", "`VIEW` to draw: "+strings.Join(export.Views, ", "))
+	f.StringVar(&o.Detail, "detail", "", "`LEVEL` of a flow image: messages, rounds (default: as many messages as fit)")
 	f.StringVar(&o.Theme, "theme", "", "color `THEME` of the image: "+strings.Join(export.Themes, ", "))
 	f.StringVar(&o.dir, "dir", "", "write the pages (html) of several runs to `DIR`")
 	f.StringVar(&o.siteURL, "site", "",
@@ -103,6 +106,7 @@ func (o *exportOptions) applyLinkDefaults(look links.Look) {
 		look.Until = ""
 	}
 	o.From, o.Theme, o.Lang = cmp.Or(o.From, look.T), cmp.Or(o.Theme, look.Theme), look.Lang
+	o.Detail = cmp.Or(o.Detail, look.Detail)
 	if o.IsSlide() {
 		o.View = cmp.Or(o.View, look.View)
 	}
@@ -113,7 +117,7 @@ func (o *exportOptions) applyLinkDefaults(look links.Look) {
 	}
 	isPicture := o.Format == "svg" || o.Format == "png"
 	canMove := o.Format == "svg" && o.From != ""
-	if !isPicture || canMove || o.View == "diagram" { // other pictures show only one moment
+	if !isPicture || canMove || o.View == "diagram" || scene.HasFlow(o.View) { // other pictures show only one moment
 		o.Until = cmp.Or(o.Until, look.Until)
 	}
 }

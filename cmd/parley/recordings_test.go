@@ -308,12 +308,12 @@ func TestExport(t *testing.T) {
 	if f := out("-view", "flow", "-t", "0s", "-until", "200ms"); !strings.Contains(f, ">vote?<") || !strings.Contains(f, ">now leader<") {
 		t.Errorf("the message flow lacks the election:\n%s", f)
 	}
-	if m := out("-format", "mermaid", "-until", "60ms"); !strings.HasPrefix(m, "sequenceDiagram\n") || !strings.Contains(m, "RequestVote") {
+	if m := out("-format", "mermaid", "-until", "60ms"); !strings.HasPrefix(m, "sequenceDiagram\n") || !strings.Contains(m, ": vote?") {
 		t.Errorf("%.300s", m)
 	}
 	for _, view := range export.Views {
 		b := out("-format", "png", "-t", "80ms", "-view", view, "-width", "500", "-height", "300")
-		if size, err := png.DecodeConfig(strings.NewReader(b)); err != nil || size.Width != 1000 || size.Height != 600 {
+		if size, err := png.DecodeConfig(strings.NewReader(b)); err != nil || size.Width != 1000 || size.Height > 600 || size.Height < 600 && view != "flow" {
 			t.Errorf("%s as png is %v, %v", view, size, err)
 		}
 	}
@@ -324,6 +324,10 @@ func TestExport(t *testing.T) {
 	// The journal of all of it is what parley run prints.
 	if got, want := out("-format", "json"), parley("", "run", "-script", link, "-format", "json").stdout; got != want {
 		t.Error("the journal is another one than parley run prints")
+	}
+	if with := parley("", "export", "-format", "png", "/embed?s=raft-minority&view=flow&t=60ms&until=200ms&detail=rounds"); with.stdout !=
+		out("-format", "png", "-view", "flow", "-t", "60ms", "-until", "200ms", "-detail", "rounds") {
+		t.Error("a PNG of the message flow ignores the range or the detail of its link")
 	}
 	// What the link says of the moment counts where the flags say nothing.
 	with := parley("", "export", "-view", "ring", link+"&t=150ms&view=logs")

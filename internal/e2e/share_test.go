@@ -224,8 +224,7 @@ func TestExtendedFiles(t *testing.T) {
 	q := New(t, p.Server)
 	p.Click("#more-formats")
 	for _, c := range []struct{ name, begins, has string }{
-		{"ring", "<svg", "</svg>"}, {"diagram", "<svg", "</svg>"}, {"moving", "<svg", "animate"},
-		{"flow", "<svg", "</svg>"}, {"flow-png", "PNG", "IEND"},
+		{"moving", "<svg", "animate"},
 		{"mermaid", "sequenceDiagram", "participant"}, {"json", `{"kind":"begin"`, `"kind":"end"`},
 	} {
 		if text := saved(`[data-export="` + c.name + `"]`); !strings.Contains(text[:min(len(text), 400)], c.begins) || !strings.Contains(text, c.has) {
@@ -236,6 +235,14 @@ func TestExtendedFiles(t *testing.T) {
 	}
 	state, here := p.cluster(), p.now()
 	recording, journal := saved("#save-recording"), saved(`[data-export="json"]`)
+	p.Click("#save-picture:enabled")
+	standsAlone(q, write("ring.svg", saved(`[data-page="picture svg"]`)))
+	p.Click("#draft-part-flow")
+	p.WaitFor("#draft-detail")
+	standsAlone(q, write("flow.svg", saved(`[data-page="picture svg"]`)))
+	if file := saved(`[data-page="picture png"]`); !strings.Contains(file, "IEND") {
+		t.Errorf("the message flow is not a PNG: %.100q", file)
+	}
 	open := func(q *Page, file string) {
 		t.Helper()
 		q.Wait(ready)

@@ -7,25 +7,28 @@ import (
 	"strconv"
 	"strings"
 
+	"parley/consensus"
 	"parley/consensus/catalog/library"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
 	"parley/server/picture/poster"
 	"parley/web/render/export/snippet"
+	"parley/web/render/picture/scene"
 )
 
-// Look holds the URL parameters that choose how a run is shown: those of a figure, and the width of its picture.
+// Look holds the URL parameters that choose how a run is shown: those of a figure, and those of its picture.
 type Look struct {
 	snippet.Look
-	Width string // "320" or "640" to draw the whole figure at that width in pixels; "" to draw one part of it
+	Width  string // "320" or "640" to draw the whole figure at that width in pixels; "" to draw one part of it
+	Detail string // of the message flow; see scene.Excerpt
 
 	previewSize poster.PreviewSize // zero for a still picture
 }
 
 // allFields returns the fields of the look with the names of their parameters.
 func (l *Look) allFields() []snippet.Field {
-	return append(l.Fields(), snippet.Field{Name: "width", Value: &l.Width})
+	return append(l.Fields(), snippet.Field{Name: "width", Value: &l.Width}, snippet.Field{Name: "detail", Value: &l.Detail})
 }
 
 // The values that the parameters may have.
@@ -86,7 +89,7 @@ func (l *Look) checkChoices() error {
 		known       []string
 	}{
 		{"mode", l.Mode, modes}, {"theme", l.Theme, themes}, {"speed", l.Speed, speeds},
-		{"loop", l.Loop, loops}, {"width", l.Width, widths},
+		{"loop", l.Loop, loops}, {"width", l.Width, widths}, {"detail", l.Detail, scene.Details},
 	} {
 		if param.value != "" && !slices.Contains(param.known, param.value) {
 			return phrase.Errorf("The {1} must be one of: {2}.", param.name, strings.Join(param.known, ", "))
@@ -117,12 +120,12 @@ func (l Look) WithScenarioView(run *Run) Look {
 	return l
 }
 
-// PosterOptions returns the options for a picture with this look.
-func (l Look) PosterOptions() poster.Options {
+// PosterOptions returns the options for a picture with this look, of a run that ends at runEnd.
+func (l Look) PosterOptions(runEnd consensus.Time) poster.Options {
 	width, _ := strconv.Atoi(l.Width)
 	speed, _ := strconv.ParseFloat(l.Speed, 64)
 	return poster.Options{
-		Moment: l.T, Until: l.Until, Speed: speed,
+		Moment: l.T, Until: l.Until, RunEnd: runEnd, Detail: l.Detail, Speed: speed,
 		View: l.View, Theme: l.Theme, Lang: l.Lang, Width: width, Interactive: l.Mode == "play",
 	}
 }

@@ -214,8 +214,8 @@ func drawPoster(ctx context.Context, run Run, l Look) (svg []byte, err error) {
 	if run.needsEngineFile() {
 		return poster.TitleSVG(phrase.English(run.Title), l.Theme), nil
 	}
-	if options := l.WithScenarioView(&run).PosterOptions(); l.previewSize.W > 0 {
-		run.Script.Title, options.RunEnd = run.Title, run.End
+	if options := l.WithScenarioView(&run).PosterOptions(run.End); l.previewSize.W > 0 {
+		run.Script.Title = run.Title
 		if run.scenarioName() == "" {
 			run.Script.Duration = 0 // a recording plays on beyond its end
 		}
@@ -249,7 +249,7 @@ func findCardMoment(ctx context.Context, run *Run, look Look) (*poster.Moment, e
 	if run.HasOtherEpoch || run.needsEngineFile() {
 		return run.placeholderMoment(), nil
 	}
-	options := look.PosterOptions()
+	options := look.PosterOptions(run.End)
 	moment, err := poster.FindMoment(ctx, &run.Script, options, poster.ServerBudget)
 	if err != nil || options.Lang == "" || raster.HasGlyphs(moment.Title+moment.Description) {
 		return moment, err

@@ -3,9 +3,7 @@
 package main
 
 import (
-	"bytes"
 	"image"
-	"image/png"
 	"syscall/js"
 
 	"parley/consensus"
@@ -45,7 +43,6 @@ func makeFile(args []js.Value) any {
 	span := export.Range{From: max(0, timeField("from")), Until: max(timeField("until"), timeField("from")+consensus.Millisecond)}
 	s := scene.Still(run, view.Cursor{T: timeField("at"), Events: min(max(order.Get("events").Int(), 0), run.Len())})
 	s.Dark, s.Frontier = order.Get("dark").Bool(), timeField("frontier")
-	s.DiagramStart, s.DiagramSpan = span.From, span.Until-span.From
 	file := export.File{
 		Kind: order.Get("kind").String(), Scene: s, Range: span, Size: export.Size{W: 800, H: 600}, Scheme: display.Light,
 		Script: opened.Script, Annotations: export.Annotations{Title: opened.Title, Markers: opened.Markers},
@@ -56,32 +53,18 @@ func makeFile(args []js.Value) any {
 	switch file.Kind {
 	case "ring", "moving":
 		file.Scene.Stage = scenario.Stage(order.Get("stage").String())
-	case "flow", "flow-png":
-		if file.Scene, file.Size, err = export.FlowStretch(s, span, file.Size.W); err != nil {
-			return phrase.Of(err)
-		}
-	case "diagram":
-		file.Size = export.Size{W: 1200, H: 480}
+	case "flow":
+		file.Size, file.Scheme = export.Size{}, display.Light
+	case "mermaid":
+		file.Range = export.Range{Until: s.Cursor.T}
 	case "json":
 		file.Range.Until = s.Frontier
 	}
-	b, err := encode(&file)
+	b, err := file.Encode()
 	if err != nil {
 		return phrase.Of(err)
 	}
 	return webworker.ArrayOf(b)
-}
-
-// encode is like File.Encode, and also knows the kind "flow-png", which needs the browser's canvas.
-func encode(file *export.File) ([]byte, error) {
-	if file.Kind != "flow-png" {
-		return file.Encode()
-	}
-	const scale = 2 // sharp on a projector
-	w, h := file.Size.W, file.Size.H
-	var b bytes.Buffer
-	err := png.Encode(&b, rasterize(scene.Draw("flow", file.Scene, w, h), int(scale*w), int(scale*h), scale))
-	return b.Bytes(), err
 }
 
 func openEditor(args []js.Value) any {

@@ -181,7 +181,7 @@ async function save() {
     edit(`saved ${address}`, /<!--.*\n(.*)\n-->/.exec(file)[1]);
 }
 
-// picture saves the figure as a "png" or a "gif". A GIF is encoded a few frames at a time, so that Cancel gets through.
+// picture saves the figure as "svg", "png" or "gif". A GIF is encoded a few frames at a time, so Cancel gets through.
 async function picture(format) {
     const editor = dialog;
     const theme =
@@ -192,7 +192,7 @@ async function picture(format) {
         answer = await edit("encode", "");
     }
     if (answer?.picture.length) {
-        outside.save(`parley.${format}`, `image/${format}`, answer.picture);
+        outside.save(`parley.${format}`, format === "svg" ? "image/svg+xml" : `image/${format}`, answer.picture);
     }
 }
 

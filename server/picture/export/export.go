@@ -40,6 +40,7 @@ type Options struct {
 	From   string // the moment, or the beginning of the time range: see playback.ParseNamedMoment
 	Until  string // the end of the time range
 	View   string // one of Views; "": the cluster
+	Detail string // of a still of the message flow; see scene.Excerpt
 	Theme  string // one of Themes; "": auto
 	Lang   string // of a picture, such as "zh"; "": English
 	Width  int    // of a picture, in pixels; 0: a size that suits the view
@@ -71,6 +72,9 @@ func (o *Options) Check() error {
 	if _, ok := display.Schemes[o.Theme]; !ok {
 		return fmt.Errorf("-theme must be one of %s, not %q", strings.Join(Themes, ", "), o.Theme)
 	}
+	if o.Detail != "" && !slices.Contains(scene.Details, o.Detail) {
+		return fmt.Errorf("-detail must be one of %s, not %q", strings.Join(scene.Details, ", "), o.Detail)
+	}
 	for _, n := range []int{o.Width, o.Height} {
 		if n != 0 && (n < web.SizeMin || n > web.SizeMax) {
 			return fmt.Errorf("width and height must be %d to %d pixels, not %d", int(web.SizeMin), int(web.SizeMax), n)
@@ -88,7 +92,7 @@ func Make(ctx context.Context, script *scenario.Script, end consensus.Time, o Op
 	isStillSVG := o.Format == "svg" && o.Until == ""
 	hasDefaultSize := o.Width == 0 && o.Height == 0
 	if isStillSVG && hasDefaultSize {
-		look := poster.Options{Moment: o.From, View: o.View, Theme: o.Theme, Lang: o.Lang}
+		look := poster.Options{Moment: o.From, RunEnd: end, Detail: o.Detail, View: o.View, Theme: o.Theme, Lang: o.Lang}
 		return poster.Draw(ctx, script, look, poster.LocalBudget)
 	}
 	from, err := parseOptionalMoment(o.From, script.Markers)
@@ -149,7 +153,11 @@ func playPast(
 func (o *Options) encode(
 	ctx context.Context, r *poster.Run, script *scenario.Script, from, until *playback.NamedMoment, end consensus.Time,
 ) ([]byte, error) {
-	r.CheckResponsesFor(o.View)
+	if scene.HasFlow(o.View) || o.Format == "mermaid" {
+		if err := r.CheckResponses(ctx); err != nil {
+			return nil, err
+		}
+	}
 	run := &r.View
 	cursor := playback.FigureStart(run, script.Markers)
 	timeRange := web.Range{Until: end}
@@ -160,13 +168,22 @@ func (o *Options) encode(
 	if until != nil {
 		timeRange.Until = playback.Cursor(run, *until).T
 	}
-	switch {
-	case timeRange.Until < timeRange.From:
+	if timeRange.Until < timeRange.From {
 		return nil, errors.New("-until is before -t")
+	}
+	still := scene.Still(run, cursor)
+	if scene.HasFlow(o.View) && o.Format != "gif" {
+		var err error
+		excerpt := scene.Excerpt{T: o.From, Until: o.Until, RunEnd: end, Detail: o.Detail}
+		if still, err = excerpt.Still(run, script.Markers); err != nil {
+			return nil, err
+		}
+	}
+	switch {
 	case o.IsSlide():
-		return o.drawSlide(ctx, run, script, cursor, timeRange)
+		return o.drawSlide(ctx, still, script, timeRange)
 	case o.Format == "svg", o.Format == "png":
-		return o.drawPicture(run, script.Markers, cursor, timeRange, from != nil, until != nil)
+		return o.drawPicture(still, script.Markers, timeRange, from != nil, until != nil)
 	}
 	file := web.File{
 		Kind: o.Format, Scene: view.Scene{Run: run}, Range: timeRange,
@@ -175,10 +192,11 @@ func (o *Options) encode(
 	return file.Encode()
 }
 
-// drawSlide returns a PNG of the moment at the cursor, or a GIF of the time range.
+// drawSlide returns a PNG of the still, or a GIF of the time range.
 func (o *Options) drawSlide(
-	ctx context.Context, run *view.Run, script *scenario.Script, cursor view.Cursor, timeRange web.Range,
+	ctx context.Context, still view.Scene, script *scenario.Script, timeRange web.Range,
 ) (file []byte, err error) {
+	run, cursor := still.Run, still.Cursor
 	run.SetLanguage(texts.For(o.Lang))
 	words := narrate.Headline(run, cursor) + script.Title
 	for _, marker := range script.Markers {
@@ -192,7 +210,7 @@ func (o *Options) drawSlide(
 		Dark: o.Theme == "dark", Width: cmp.Or(o.Width, slide.Width), Height: cmp.Or(o.Height, slide.Height), Rasterize: raster.Image,
 	}
 	if o.Format == "png" {
-		return s.PNG(cursor)
+		return s.PNG(still)
 	}
 	if cursor.T < s.Until { // start where the figure does
 		s.From = cursor.T
@@ -206,21 +224,22 @@ func (o *Options) drawSlide(
 	return file, err
 }
 
-// drawPicture draws the run at a cursor. If hasUntil is set, the timeline and the flow show the time range, and
-// the cluster is animated.
+// drawPicture draws a still. If hasUntil is set, the timeline shows the time range, and the cluster is animated.
 func (o *Options) drawPicture(
-	run *view.Run, markers []scenario.Marker, cursor view.Cursor, timeRange web.Range, hasFrom, hasUntil bool,
+	picture view.Scene, markers []scenario.Marker, timeRange web.Range, hasFrom, hasUntil bool,
 ) ([]byte, error) {
+	run, cursor := picture.Run, picture.Cursor
 	run.SetLanguage(texts.For(o.Lang))
 	if o.Format == "png" && !raster.HasGlyphs(narrate.Headline(run, cursor)) {
 		run.SetLanguage(texts.For(texts.English))
 	}
 	viewName := cmp.Or(o.View, "ring")
-	picture := scene.Still(run, cursor)
 	picture.Dark = o.Theme == "dark"
 	size := o.pictureSize(viewName, run)
 	switch {
-	case !hasUntil || viewName == "logs": // a still picture at the cursor
+	case viewName == "flow" && o.Format == "png":
+		return slide.FlowPNG(picture, size.W, size.H, raster.Image)
+	case !hasUntil || viewName == "logs" || viewName == "flow": // the still as it is
 	case viewName == "diagram":
 		if !hasFrom {
 			timeRange.From = max(0, timeRange.Until-picture.DiagramSpan)
@@ -229,11 +248,6 @@ func (o *Options) drawPicture(
 		picture.DiagramSpan = max(timeRange.Until-timeRange.From, consensus.Millisecond)
 		// With the cursor at its end, the whole range is drawn as past.
 		picture.Cursor, picture.Frontier = run.CursorAt(timeRange.Until), timeRange.Until
-	case viewName == "flow":
-		var err error
-		if picture, size, err = web.FlowStretch(picture, timeRange, size.W); err != nil {
-			return nil, err
-		}
 	case o.Format == "png":
 		return nil, errors.New("only svg and gif can be animated: omit -until for png")
 	case !hasFrom:
@@ -258,6 +272,8 @@ func (o *Options) pictureSize(viewName string, run *view.Run) web.Size {
 	switch viewName {
 	case "logs":
 		h = int(logs.Height(run))
+	case "flow":
+		w, h = 0, 0 // its contents decide
 	case "diagram":
 		w, h = diagramWidth, diagramHeight
 	}

@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/server/picture/poster"
 	web "parley/web/render/export"
 )
 
@@ -18,10 +19,10 @@ func TestWhatTheOptionsSelect(t *testing.T) {
 		options    Options
 		has, lacks string // in the file, or in the error
 	}{
-		{Options{Format: "mermaid"}, "N2 crashes", "N3 crashes"},
-		{Options{Format: "mermaid", From: "150ms"}, "N2 crashes", "N1 crashes"},
-		{Options{Format: "mermaid", Until: "150ms"}, "N1 crashes", "N2 crashes"},
-		{Options{Format: "mermaid", Until: "3s"}, "N3 crashes", "ends before"},
+		{Options{Format: "mermaid"}, "N2: crashes", "N3: crashes"},
+		{Options{Format: "mermaid", From: "150ms"}, "N2: crashes", "N1: crashes"},
+		{Options{Format: "mermaid", Until: "150ms"}, "N1: crashes", "N2: crashes"},
+		{Options{Format: "mermaid", Until: "3s"}, "N3: crashes", "ends before"},
 		{Options{Format: "json", Until: "150ms"}, `"kind":"end","time":150000000`, `"time":200000000`},
 		{Options{Format: "svg", Width: 500}, `width="500" height="480"`, "<animate"},
 		{Options{Format: "svg", From: "2s", Width: 500}, `width="500"`, "is before"}, // a moment after the end
@@ -35,13 +36,14 @@ func TestWhatTheOptionsSelect(t *testing.T) {
 		{Options{Format: "svg", Width: web.SizeMax + 1}, "width and height must be", "<svg"},
 		{Options{Format: "svg", View: "feed"}, "-view must be one of", "<svg"},
 		{Options{Format: "svg", Theme: "pink"}, "-theme must be one of", "<svg"},
+		{Options{Format: "svg", Detail: "some"}, "-detail must be one of", "<svg"},
 		{Options{Format: "bmp"}, "-format must be one of", "<svg"},
 		{Options{Format: "gif", View: "ring,feed", From: "99ms", Until: "100ms"}, "GIF89a", "<svg"},
 		{Options{Format: "gif", View: "ring,cinema"}, `not "cinema"`, "GIF89a"},
 		{Options{Format: "png", Captions: true, View: "ring,logs", Width: 320, Height: 240}, "PNG", "must"},
 		{Options{Format: "svg", Captions: true}, "-captions requires", "<svg"},
 		{Options{Format: "svg", View: "logs", From: "0s", Until: "1s"}, "<svg", "<animate"},
-		{Options{Format: "mermaid", From: "100ms", Until: "100ms"}, "N1 crashes", "N2 crashes"},
+		{Options{Format: "mermaid", From: "100ms", Until: "100ms"}, "N1: crashes", "N2: crashes"},
 		{Options{Format: "svg", Height: 1}, "pixels, not 1", "<svg"},
 	} {
 		file, err := Make(t.Context(), &script, consensus.Second, c.options)
@@ -110,5 +112,47 @@ func TestSlideDiagramShowsThePast(t *testing.T) {
 	}
 	if draw("at 5ms crash n1\nat 10ms restart n1\n") == draw("at 1ms crash n1\nat 10ms restart n1\n") {
 		t.Error("the diagram does not show when N1 crashed")
+	}
+}
+
+func TestEveryStillOfTheFlowShowsTheSameRange(t *testing.T) {
+	const ms = consensus.Millisecond
+	script, err := scenario.Parse("nodes 3\nat 1ms pause n1 1s\nat 3ms crash n1\nat 5ms restart n1\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ from, until, want string }{
+		{"", "", "crashes pauses starts"}, {"4ms", "", "crashes pauses"}, {"", "2ms", "pauses"}, {"2ms", "4ms", "crashes"},
+	} {
+		check := func(svg []byte, err error) {
+			t.Helper()
+			var shown []string
+			for _, label := range []string{"crashes", "pauses", "starts"} {
+				if strings.Contains(string(svg), label+"</text>") {
+					shown = append(shown, label)
+				}
+			}
+			if got := strings.Join(shown, " "); err != nil || got != c.want {
+				t.Errorf("%+v shows %q, %v", c, got, err)
+			}
+		}
+		for _, width := range []int{0, 640} {
+			check(Make(t.Context(), &script, 6*ms, Options{Format: "svg", View: "flow", From: c.from, Until: c.until, Width: width}))
+			options := poster.Options{View: "flow", Moment: c.from, Until: c.until, RunEnd: 6 * ms, Width: width}
+			check(poster.Draw(t.Context(), &script, options, poster.ServerBudget))
+		}
+	}
+}
+
+func TestRoundsTakeThePlaceOfMessages(t *testing.T) {
+	script, err := scenario.Parse("nodes 3\nat 1ms timeout n1\n")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for detail, want := range map[string]bool{"": true, "messages": true, "rounds": false} {
+		svg, err := Make(t.Context(), &script, consensus.Second, Options{Format: "svg", View: "flow", Detail: detail})
+		if got := strings.Contains(string(svg), ">vote?<"); err != nil || got != want {
+			t.Errorf("detail %q shows the request for votes: %t, %v", detail, got, err)
+		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
+	"parley/web/render/export"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
@@ -49,8 +50,9 @@ type Options struct {
 	Width       int
 	Interactive bool // the figure has controls with which its reader can act
 
-	Until string  // the moment at which a Preview ends at the latest; "" for the end of the script
-	Speed float64 // of a Preview, as a multiple of the default speed; 0 means 1
+	Detail string  // of the message flow, whose range Moment, Until and RunEnd select; see scene.Excerpt
+	Until  string  // the moment at which the message flow ends, and a Preview at the latest; may be ""
+	Speed  float64 // of a Preview, as a multiple of the default speed; 0 means 1
 	// RunEnd is where the linked run ends, or 0. In the playground, a Preview of that moment or a later one replays the run.
 	RunEnd consensus.Time
 }
@@ -64,11 +66,33 @@ func (e *OptionsError) Error() string { return e.Err.Error() }
 // Draw returns the poster of a run. The error is a sentence without a full stop: an
 // *OptionsError if the options are wrong, or an error that wraps ErrBudget.
 func Draw(ctx context.Context, script *scenario.Script, options Options, budget Budget) ([]byte, error) {
-	r, at, err := runToMoment(ctx, script, options, budget)
+	r, s, err := runToStill(ctx, script, options, budget)
 	if err != nil {
 		return nil, err
 	}
-	return r.draw(script, options, at)
+	return r.draw(script, options, s)
+}
+
+// runToStill runs a script as far as its picture needs, and returns the scene: a moment, or an excerpt of the message flow.
+func runToStill(ctx context.Context, script *scenario.Script, options Options, budget Budget) (*Run, view.Scene, error) {
+	excerpt := scene.Excerpt{T: options.Moment, Until: options.Until, RunEnd: cmp.Or(options.RunEnd, script.End()), Detail: options.Detail}
+	hasFlow := scene.HasFlow(options.View)
+	if hasFlow {
+		options.Moment = excerpt.LastMoment()
+	}
+	r, at, err := runToMoment(ctx, script, options, budget)
+	if err != nil {
+		return nil, view.Scene{}, err
+	}
+	r.View.SetLanguage(texts.For(options.Lang))
+	if !hasFlow {
+		return r, scene.Still(&r.View, at), nil
+	}
+	s, err := excerpt.Still(&r.View, script.Markers)
+	if err != nil {
+		return nil, s, &OptionsError{err}
+	}
+	return r, s, r.CheckResponses(ctx)
 }
 
 // runToMoment runs a script up to the moment that the options name.
@@ -113,10 +137,8 @@ func runToFigureStart(ctx context.Context, script *scenario.Script, budget Budge
 }
 
 // draw returns the SVG of a moment: a whole figure if options.Width is set, and otherwise one part.
-func (r *Run) draw(script *scenario.Script, options Options, at view.Cursor) ([]byte, error) {
-	r.View.SetLanguage(texts.For(options.Lang))
-	r.CheckResponsesFor(options.View)
-	s := scene.Still(&r.View, at)
+func (r *Run) draw(script *scenario.Script, options Options, s view.Scene) ([]byte, error) {
+	at := s.Cursor
 	part, err := r.choosePart(options, &s)
 	if err != nil {
 		return nil, err
@@ -129,6 +151,9 @@ func (r *Run) draw(script *scenario.Script, options Options, at view.Cursor) ([]
 		picture.Title = r.View.Lang.Say(script.Title)
 		f := scene.FigureOf(&r.View, script.Markers, options.View, options.Interactive)
 		return scene.FigureSVG(s, f, options.Width, script.Markers, picture), nil
+	}
+	if part == "ring" && s.Stage == scenario.StageFlow {
+		return export.Picture("flow", s, export.Size{}, picture.Scheme), nil
 	}
 	return scene.SVG(part, s, Width, Height, picture), nil
 }
@@ -207,18 +232,16 @@ func (r *Run) Moment(at view.Cursor, title, description string) *Moment {
 
 // FindMoment runs a script and returns the moment that the options name. It returns the same errors as Draw.
 func FindMoment(ctx context.Context, script *scenario.Script, options Options, budget Budget) (*Moment, error) {
-	if options.Moment == "" && len(script.Markers) > 0 {
+	if options.Moment == "" && len(script.Markers) > 0 && !scene.HasFlow(options.View) {
 		options.Moment = "m1" // the picture shows the caption of the first marker
 	}
-	r, at, err := runToMoment(ctx, script, options, budget)
+	r, s, err := runToStill(ctx, script, options, budget)
 	if err != nil {
 		return nil, err
 	}
-	r.View.SetLanguage(texts.For(options.Lang))
-	r.CheckResponsesFor(options.View)
-	m := &Moment{Title: r.View.Lang.Say(script.Title), Description: narrate.Headline(&r.View, at), Scene: scene.Still(&r.View, at)}
+	m := &Moment{Title: r.View.Lang.Say(script.Title), Description: narrate.Headline(&r.View, s.Cursor), Scene: s}
 	m.Scene.Dark = options.Theme == "dark"
-	m.Description = cmp.Or(playback.CaptionAt(r.View.Lang, script.Markers, at.T), m.Description)
+	m.Description = cmp.Or(playback.CaptionAt(r.View.Lang, script.Markers, s.Cursor.T), m.Description)
 	m.Part, err = r.choosePart(options, &m.Scene)
 	return m, err
 }

@@ -305,3 +305,18 @@ func TestARunGoesOnBeyondItsPicture(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckingResponsesStopsAtTheDeadline(t *testing.T) {
+	r, _, err := runToMoment(t.Context(), parse(t, "at 500ms request c1: set x 1\n"), Options{Moment: "1s"}, ServerBudget)
+	if err != nil {
+		t.Fatal(err)
+	}
+	expired, cancel := context.WithTimeout(t.Context(), 0)
+	defer cancel()
+	if err := r.CheckResponses(expired); !errors.Is(err, ErrBudget) || r.View.AllResponsesChecked() {
+		t.Errorf("the check ignored the deadline: %v", err)
+	}
+	if err := r.CheckResponses(t.Context()); err != nil || !r.View.AllResponsesChecked() {
+		t.Errorf("the check did not finish: %v", err)
+	}
+}

@@ -141,12 +141,11 @@ func (r *Run) AdvanceTo(ctx context.Context, moment playback.NamedMoment) error 
 	return &OptionsError{fmt.Errorf("the run has %d events, numbered from 0: there is no event %d", r.View.Len(), moment.Event)}
 }
 
-// CheckResponsesFor checks the clients' responses so far if a comma-separated list of views has the message flow, which
-// shows the wrong ones. Other views are spared the cost.
-func (r *Run) CheckResponsesFor(views string) {
-	if _, stage := scenario.SplitViews(views); stage == scenario.StageFlow {
-		r.View.CheckResponses(r.World.MachineType())
-	}
+// CheckResponses checks the clients' responses so far, because the message flow shows the wrong ones. It returns the
+// same errors as AdvanceUntil.
+func (r *Run) CheckResponses(ctx context.Context) error {
+	r.View.CheckResponsesWhile(r.World.MachineType(), func() bool { return ctx.Err() == nil })
+	return r.checkBudget(ctx)
 }
 
 // addEvents adds events of the World to r.View, together with all texts that r.View lacks.

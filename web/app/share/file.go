@@ -12,8 +12,6 @@ import (
 var ExportFormats = [...]struct{ Name, File, Type string }{
 	{"ring", "parley-ring.svg", "image/svg+xml"},
 	{"flow", "parley-flow.svg", "image/svg+xml"},
-	{"flow-png", "parley-flow.png", "image/png"},
-	{"diagram", "parley-diagram.svg", "image/svg+xml"},
 	{"moving", "parley-moving.svg", "image/svg+xml"},
 	{"mermaid", "parley.mmd", "text/plain"},
 	{"json", "parley.jsonl", "application/json"},

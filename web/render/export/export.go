@@ -87,8 +87,3 @@ func oneLine(text string) string {
 func (r Range) String() string {
 	return wording.FormatTime(r.From) + " – " + wording.FormatTime(r.Until)
 }
-
-// eventRange returns the events of a time range, as a half-open range of their numbers.
-func (r Range) eventRange(run *view.Run) (first, end int) {
-	return run.CountEventsUntil(r.From - 1), run.CountEventsUntil(r.Until)
-}

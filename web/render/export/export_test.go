@@ -8,7 +8,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/catalog/library"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
@@ -122,31 +121,10 @@ func TestMermaidIsInItsGrammar(t *testing.T) {
 	}
 }
 
-// Each message that was sent in the range is an arrow. It ends in a cross if the message was lost in the range.
-func TestMermaidTellsEachMessage(t *testing.T) {
-	run, log, _, _ := run(t, faultyRun, 600*ms)
-	r := export.Range{From: 100 * ms, Until: 450 * ms}
-	text := string(export.Mermaid(run, r, annotations))
-	sent, lost := 0, 0
-	gone := map[uint32]bool{}
-	for i := range log.Len() {
-		if e := log.At(i); e.Kind == trace.Loss && e.T <= r.Until {
-			gone[e.ID] = true
-		}
-	}
-	for i := range log.Len() {
-		if e := log.At(i); e.Kind == trace.Send && e.T >= r.From && e.T <= r.Until {
-			sent++
-			if gone[e.ID] {
-				lost++
-			}
-		}
-	}
-	arrows, crosses := len(regexp.MustCompile(`(?m)^ {4}[NC]\d+--?[)x]`).FindAllString(text, -1)), len(regexp.MustCompile(`(?m)^ {4}[NC]\d+--?x`).FindAllString(text, -1))
-	if arrows != sent || crosses != lost || lost == 0 {
-		t.Errorf("%d arrows and %d crosses for %d messages of which %d were lost", arrows, crosses, sent, lost)
-	}
-	for _, want := range []string{"title A #60;b#62;storm#60;/b#62;#59; #35;1\n", "disk.\n    Note over N1,N3: N1 crashes: #123;why#125;?\n"} {
+func TestMermaidEscapesAnnotations(t *testing.T) {
+	run, _, _, _ := run(t, faultyRun, 600*ms)
+	text := string(export.Mermaid(run, export.Range{From: 100 * ms, Until: 450 * ms}, annotations))
+	for _, want := range []string{"title A #60;b#62;storm#60;/b#62;#59; #35;1\n", "crashes\n    Note over N1,N3: N1 crashes: #123;why#125;?\n"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("there is no %q in\n%s", want, text)
 		}
@@ -157,7 +135,7 @@ func TestMermaidTellsEachMessage(t *testing.T) {
 func TestEntriesHaveNames(t *testing.T) {
 	run, _, _, _ := run(t, "engine raft\nnodes 3\nseed 7\nat 400ms request c1: set x 1", 600*ms)
 	text := string(export.Mermaid(run, export.Range{Until: 600 * ms}, export.Annotations{}))
-	if !strings.Contains(text, "is committed. (set x 1)\n") || !strings.Contains(text, "title Raft, ") {
+	if !strings.Contains(text, "commits x=1") || !strings.Contains(text, "title Raft, ") {
 		t.Errorf("the command has no name in\n%s", text)
 	}
 }
@@ -219,13 +197,12 @@ func TestMermaidOfAShortRange(t *testing.T) {
     participant N1
     participant N2
     participant N3
-    actor C1
-    Note over N2,N3: 1.000 ms · The link from N2 to N3 is cut.
+    Note over N1,N3: The link from N2 to N3 is cut.
     Note over N1,N3: first
-    Note over N2: 3.000 ms · N2 has a new role: candidate.
-    N2-)N1: RequestVote, term 1
-    N2-xN3: RequestVote, term 1 (the link is cut)
-    N1--)N2: RequestVote reply, term 1
+    Note over N2: timed out, term 1
+    N2-xN3: vote?
+    N2-)N1: vote?
+    Note over N1: yes
     Note over N1,N3: last
 `
 	got := string(export.Mermaid(run, export.Range{From: ms, Until: 15 * ms}, export.Annotations{Markers: markers}))
@@ -245,49 +222,30 @@ func TestAddedNodesAreExported(t *testing.T) {
 // calm has N1 as its leader from 20 ms on.
 const calm = "nodes 3\nclients 4\nlatency 10ms jitter 0s disk 0s\nat 0s timeout n1\n"
 
-func TestMermaidNotesEachChangeOnce(t *testing.T) {
-	run, _, _, _ := run(t, calm+"at 100ms cut n2 > n3\nat 110ms heal n2 > n3\nat 120ms request c1 via n1: get a\n", 300*ms)
-	note := regexp.MustCompile(`Note over (\S+): (\d+)`)
-	for from, want := range map[consensus.Time]string{
-		0:        "N1 0, N1 20, N1 40, N2,N3 100, N2,N3 110, C1 120, N1 150, C1 160", // candidate, leader, commit, cut, heal, request, commit, answer
-		151 * ms: "C1 160",                                                           // the followers learn of a commit before the range
-	} {
-		var notes []string
-		text := string(export.Mermaid(run, export.Range{From: from, Until: 300 * ms}, export.Annotations{Markers: []scenario.Marker{{At: 200 * ms}}}))
-		for _, m := range note.FindAllStringSubmatch(text, -1) {
-			notes = append(notes, m[1]+" "+m[2])
-		}
-		if got := strings.Join(notes, ", "); got != want || strings.Count(text, "Note over") != len(notes) {
-			t.Errorf("from %v the notes are %s, want %s, in\n%s", from, got, want, text)
+func TestMermaidLeavesOutHeartbeats(t *testing.T) {
+	run, _, _, _ := run(t, calm+"at 900ms request c1 via n1: set x 1\n", consensus.Second)
+	text := string(export.Mermaid(run, export.Range{From: 200 * ms, Until: 940 * ms}, export.Annotations{}))
+	for _, want := range []string{"actor", "C1-)N1: ", "N1-)N2: ", "N2--)N1: ", "N1--)C1: "} {
+		if strings.Count(text, want) != 1 {
+			t.Errorf("want one %q in\n%s", want, text)
 		}
 	}
 }
 
 func TestALongMermaidDiagramSaysWhatItLeavesOut(t *testing.T) {
-	run, _, _, _ := run(t, calm+"at 0s pace 200/s\n", 2*consensus.Second)
-	_, body, _ := strings.Cut(string(export.Mermaid(run, export.Range{Until: 2 * consensus.Second}, export.Annotations{})), "actor C4\n")
-	lines := slices.Collect(strings.Lines(body))
-	if last := lines[len(lines)-1]; len(lines) != export.MermaidMax+1 || !strings.HasPrefix(last, "    Note over N1,N3: … ") {
-		t.Errorf("%d lines end with %q", len(lines), last)
+	run, _, _, _ := run(t, calm+"at 0s pace 200/s\nat 2s crash n2\n", 2*consensus.Second)
+	_, body, _ := strings.Cut(string(export.Mermaid(run, export.Range{Until: 2 * consensus.Second}, export.Annotations{})), "Not shown: ")
+	if strings.Count(body, "\n") != export.MermaidMax+1 || !strings.Contains(body, "N2: crashes") {
+		t.Errorf("after the note comes\n%s", body)
 	}
 }
 
 func TestMermaidCrossesOnlyWhatIsLostWithinItsRange(t *testing.T) {
 	run, _, _, _ := run(t, calm+"at 5ms crash n3\n", 20*ms)
-	for until, want := range map[consensus.Time]string{10*ms - 1: "N1-)N3", 10 * ms: "N1-xN3"} {
+	for until, want := range map[consensus.Time]string{10*ms - 1: "vote?", 10 * ms: "N1-xN3"} {
 		if text := string(export.Mermaid(run, export.Range{Until: until}, export.Annotations{})); !strings.Contains(text, want) {
 			t.Errorf("until %v there is no %s in\n%s", until, want, text)
 		}
-	}
-}
-
-func TestTheServiceOutsideTheClusterIsExported(t *testing.T) {
-	s, _ := library.Script("raft-lock-fenced", catalog.Known())
-	run, log, _, _ := run(t, s.String(), s.Duration)
-	i := slices.IndexFunc(log.Events(0, log.Len()), func(e trace.Event) bool { return e.Kind == trace.Served })
-	r := export.Range{From: log.At(i).T - 50*ms, Until: log.At(i).T}
-	if text := string(export.Mermaid(run, r, export.Annotations{})); !strings.Contains(text, "participant Service as ") || !strings.Contains(text, ")Service: ") {
-		t.Errorf("the service takes no part in\n%s", text)
 	}
 }
 

@@ -1,14 +1,13 @@
 package export
 
 import (
+	"slices"
 	"strconv"
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
-	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
-	"parley/web/render/text/narrate"
-	"parley/web/render/text/wording"
+	"parley/web/render/picture/flow"
 	"parley/web/texts"
 )
 
@@ -16,26 +15,28 @@ import (
 // refuse larger diagrams, and nobody could read them.
 const MermaidMax = 400
 
-// Mermaid returns a time range of a run as a Mermaid sequence diagram. It has an arrow for each
-// message at the time when it was sent: dotted for a reply, with a cross at its end if it was
-// lost. Notes describe changes, and show the author's captions. After MermaidMax messages and notes
-// the diagram ends with a note about the time range that is left out. See mermaid.js.org/syntax/sequenceDiagram.
+// Mermaid returns the message flow of a time range as a Mermaid sequence diagram. An arrow is dotted for a reply, and ends
+// in a cross if the message was lost. Labels, bands and the author's captions are notes. A range with more than MermaidMax
+// statements shows its end, after a note about what is left out. See mermaid.js.org/syntax/sequenceDiagram.
 func Mermaid(run *view.Run, r Range, annotations Annotations) []byte {
-	first, end := r.eventRange(run)
 	title := run.Protocol.Title + ", " + r.String()
 	if annotations.Title != "" {
 		title = run.Lang.Say(annotations.Title)
 	}
-	nodeCount := run.NodesAfter(end)
-	initialState := run.State(first)
-	m := mermaidWriter{
-		run:             run,
-		allNodes:        nodeSpan(nodeCount),
-		highestCommit:   highestCommitOf(initialState),
-		pendingCaptions: markersFrom(annotations.Markers, r.From),
+	statements, isWhole := flow.Transcript(run, r.From, r.Until, MermaidMax)
+	nodeCount := run.NodesAfter(run.CountEventsUntil(r.Until))
+	m := mermaidWriter{run: run, allNodes: nodeSpan(nodeCount)}
+	m.writeHeader(title, nodeCount, statements)
+	if !isWhole {
+		m.writeNoteOver(m.allNodes, run.Lang.Get("export.omitted", "range", Range{r.From, statements[0].At}.String()))
+		r.From = statements[0].At
 	}
-	m.writeHeader(title, nodeCount, initialState)
-	m.writeEvents(first, end, r.Until)
+	m.pendingCaptions = markersFrom(annotations.Markers, r.From)
+	for _, s := range statements {
+		m.writeCaptions(s.At - 1)
+		m.writeStatement(s)
+	}
+	m.writeCaptions(r.Until)
 	return m.output
 }
 
@@ -45,14 +46,6 @@ func nodeSpan(nodeCount int) string {
 		return "N1,N" + strconv.Itoa(nodeCount)
 	}
 	return "N1"
-}
-
-// highestCommitOf returns the highest index that any node knows to be committed.
-func highestCommitOf(st *trace.State) (index consensus.Index) {
-	for i := range st.Nodes {
-		index = max(index, st.Nodes[i].Commit)
-	}
-	return index
 }
 
 // markersFrom returns the markers at a moment and after it.
@@ -68,7 +61,6 @@ type mermaidWriter struct {
 	run             *view.Run
 	output          []byte
 	allNodes        string            // for notes over all nodes
-	highestCommit   consensus.Index   // commits up to this index get no further note
 	pendingCaptions []scenario.Marker // not written yet; in the order of time
 }
 
@@ -80,51 +72,27 @@ func (m *mermaidWriter) writeLine(parts ...string) {
 	m.output = append(m.output, '\n')
 }
 
-// writeHeader writes the title and the participants. st is the state at the beginning of the time range.
-func (m *mermaidWriter) writeHeader(title string, nodeCount int, st *trace.State) {
+// writeHeader writes the title and the participants: all nodes, and the clients that the statements name.
+func (m *mermaidWriter) writeHeader(title string, nodeCount int, statements []flow.Statement) {
 	m.writeLine("sequenceDiagram")
 	m.writeLine("    title ", escapeMermaid(title))
 	for i := range nodeCount {
 		m.writeLine("    participant ", consensus.NodeID(i+1).String())
 	}
-	for i := range st.Clients {
-		id, alias := consensus.Client(i+1), ""
-		if name := m.run.Setup.ClientName(id); name != "" {
-			alias = " as " + escapeMermaid(name)
-		}
-		m.writeLine("    actor ", id.String(), alias)
-	}
-	if exists, _ := m.run.HasService(st); exists {
-		m.writeLine("    participant ", participantName(consensus.Service), " as ", escapeMermaid(m.run.ServiceName()))
-	}
-}
-
-// writeEvents writes the events from first up to, but not including, end, with the captions between them. until is
-// the end of the time range.
-func (m *mermaidWriter) writeEvents(first, end int, until consensus.Time) {
-	itemCount := 0
-	for i := first; i < end; i++ {
-		e := m.run.Event(i)
-		m.writeCaptions(e.T - 1)
-		isSend := e.Kind == trace.Send
-		if !isSend && !m.needsNote(e) {
-			continue
-		}
-		if itemCount == MermaidMax {
-			m.writeNoteOver(m.allNodes, "… "+wording.FormatTime(e.T)+" – "+wording.FormatTime(until))
-			return
-		}
-		itemCount++
-		if isSend {
-			m.writeMessage(e, until)
-		} else {
-			m.writeNote(e, describeEvent(m.run, i))
-		}
-		if e.Kind == trace.Commit || e.Kind == trace.Chosen {
-			m.highestCommit = e.Index()
+	var clients []consensus.NodeID
+	for _, s := range statements {
+		for _, id := range []consensus.NodeID{s.From, s.To} {
+			if !id.IsClient() || slices.Contains(clients, id) {
+				continue
+			}
+			clients = append(clients, id)
+			alias := ""
+			if name := m.run.Setup.ClientName(id); name != "" {
+				alias = " as " + escapeMermaid(name)
+			}
+			m.writeLine("    actor ", id.String(), alias)
 		}
 	}
-	m.writeCaptions(until)
 }
 
 // writeCaptions writes the pending captions up to a moment.
@@ -137,76 +105,22 @@ func (m *mermaidWriter) writeCaptions(until consensus.Time) {
 	}
 }
 
-// needsNote reports whether an event gets a note. Only the first commit of an index gets one.
-func (m *mermaidWriter) needsNote(e *trace.Event) bool {
-	switch e.Kind {
-	case trace.Role:
-		role := m.run.Role(e.Role())
-		return role.IsLeader || role.CollectsVotes
-	case trace.Commit, trace.Chosen:
-		return e.Index() > m.highestCommit
-	case trace.Boot:
-		return e.T > 0
-	case trace.Crash, trace.Signal, trace.Cut, trace.Heal, trace.Invoke, trace.Response, trace.GiveUp, trace.Violation, trace.Switch,
-		trace.Pause, trace.Wake, trace.Served, trace.Byzantine, trace.Lie, trace.Wipe, trace.Added, trace.Removed, trace.Operate:
-		return true
-	case trace.Partition:
-		return e.Group() == 0 // a partition has one event for each group, and only the first gets a note
-	}
-	return false
-}
-
-// describeEvent returns the sentence about event i. For a commit, the command follows in parentheses.
-func describeEvent(run *view.Run, i int) string {
-	if e := run.Event(i); e.Kind == trace.Commit || e.Kind == trace.Chosen {
-		if n := run.State(i + 1).Node(e.Node); n != nil {
-			entry := n.At(e.Index())
-			if command := run.Command(entry.Client, entry.Seq); entry.Client != consensus.None && command != "" {
-				return run.Lang.Get("list.aside", "before", narrate.Sentence(run, i), "aside", command)
-			}
-		}
-	}
-	return narrate.Sentence(run, i)
-}
-
-// writeMessage writes the arrow of a Send.
-func (m *mermaidWriter) writeMessage(e *trace.Event, until consensus.Time) {
-	arrow := "-)"
-	text := wording.MessageName(m.run, e.MessageKind())
-	if e.Flags&consensus.FlagReply != 0 {
-		arrow = "--)"
-	}
-	if !e.IsClientMessage() && m.run.Presenter.IsTerm(e.Term) {
-		text = m.run.Lang.Clauses(text, m.run.TermWord()+" "+m.run.TermText(e.Term))
-	}
-	if _, endIndex := m.run.MessageEvents(e.ID); endIndex >= 0 {
-		if end := m.run.Event(endIndex); end.Kind == trace.Loss && end.T <= until {
-			arrow = arrow[:len(arrow)-1] + "x"
-			text = m.run.Lang.Get("list.aside", "before", text, "aside", wording.CauseText(m.run, end.Cause(), e.Peer))
-		}
-	}
-	m.writeLine("    ", participantName(e.Node), arrow, participantName(e.Peer), ": ", escapeMermaid(text))
-}
-
-// participantName returns one word for a node, a client, or the service outside the cluster.
-func participantName(id consensus.NodeID) string {
-	if id == consensus.Service {
-		return "Service"
-	}
-	return id.String()
-}
-
-// writeNote writes a note over the node or link of an event, or else over all nodes.
-func (m *mermaidWriter) writeNote(e *trace.Event, text string) {
-	over := m.allNodes
+func (m *mermaidWriter) writeStatement(s flow.Statement) {
 	switch {
-	case e.Node == consensus.None: // the event belongs to no node
-	case e.Kind == trace.Cut || e.Kind == trace.Heal:
-		over = e.Node.String() + "," + e.Peer.String()
+	case s.From == consensus.None:
+		m.writeNoteOver(m.allNodes, s.Text)
+	case s.To == consensus.None:
+		m.writeNoteOver(s.From.String(), s.Text)
 	default:
-		over = participantName(e.Node)
+		shaft, head := "-", ")"
+		if s.IsReply {
+			shaft = "--"
+		}
+		if s.IsLost {
+			head = "x"
+		}
+		m.writeLine("    ", s.From.String(), shaft, head, s.To.String(), ": ", escapeMermaid(s.Text))
 	}
-	m.writeNoteOver(over, wording.FormatTime(e.T)+" · "+text)
 }
 
 func (m *mermaidWriter) writeNoteOver(participants, text string) {

@@ -8,7 +8,6 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
-	"parley/web/render/picture/flow"
 	"parley/web/render/picture/scene"
 	"parley/web/render/text/wording"
 )
@@ -32,26 +31,19 @@ func describePicture(s *view.Scene, scheme display.Scheme, timeLabel string) dis
 	return display.Document{Title: s.Run.Protocol.Title + ", " + timeLabel, Scheme: scheme}
 }
 
-// Picture returns a part of the page ("ring", "logs" or "diagram") as a standalone SVG file. The ring and the logs show the
-// scene's moment, and the diagram shows the scene's time range.
+// Picture returns one of scene.Pictures as a standalone SVG file. The diagram and the message flow show the scene's time
+// range, and the others its moment. For the message flow, size is as in scene.FlowForPrint.
 func Picture(part string, s view.Scene, size Size, scheme display.Scheme) []byte {
+	if part == "flow" {
+		printed, w, h := scene.FlowForPrint(s, size.W, size.H)
+		return scene.SVG(part, printed, w, h, describePicture(&s, scheme, Range{s.FlowStart, s.Cursor.T}.String()))
+	}
 	size = size.clamped()
 	timeLabel := wording.Time(s.Run, s.Cursor.T)
 	if part == "diagram" {
 		timeLabel = Range{s.DiagramStart, s.DiagramStart + s.DiagramSpan}.String()
 	}
 	return scene.SVG(part, s, size.W, size.H, describePicture(&s, scheme, timeLabel))
-}
-
-// FlowStretch returns the scene and the size with which the message flow shows a time range. The error is a sentence
-// without a full stop.
-func FlowStretch(s view.Scene, r Range, width float64) (view.Scene, Size, error) {
-	s.Cursor, s.Motionless = s.Run.CursorAt(r.Until), true
-	w, h, isWhole := flow.Still{From: r.From, Detail: flow.Messages}.Size(&s, Size{W: width}.clamped().W, SizeMax)
-	if !isWhole {
-		return s, Size{}, errors.New("this time range has too many steps for one picture: choose a shorter one")
-	}
-	return s, Size{w, h}, nil
 }
 
 // MovingPicture returns the cluster over a time range as a standalone SVG file that moves without a

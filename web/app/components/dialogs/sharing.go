@@ -42,7 +42,6 @@ func NewSharing(p *page.Page) Sharing {
 	if dialog.Side().HasPlugin() {
 		c.FigureEditorHint = texts.Get("draft.offer.own")
 	}
-	c.Exports = exportChoices(p)
 	if dialog.Lesson != nil {
 		c.SharesLesson = true
 		c.Heading, c.Description = texts.Get("share.lesson.title"), texts.Get("share.lesson")
@@ -50,12 +49,16 @@ func NewSharing(p *page.Page) Sharing {
 	} else {
 		c.fillRun(p)
 	}
+	c.Exports = exportChoices(p, dialog.HasLink && c.EngineFileNote == "")
 	return c
 }
 
-// exportChoices returns the formats in which the run can be saved.
-func exportChoices(p *page.Page) (list []widget.Choice) {
+// exportChoices returns the formats in which the run can be saved. Stills are left to the figure editor, if it can open the run.
+func exportChoices(p *page.Page, hasEditor bool) (list []widget.Choice) {
 	for _, format := range share.ExportFormats {
+		if hasEditor && (format.Name == "ring" || format.Name == "flow") {
+			continue
+		}
 		if format.Name == "json" && p.Share.Side().Run.Source.FromLogs { // our JSON cannot hold a real system's names and fields
 			continue
 		}

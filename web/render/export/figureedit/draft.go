@@ -24,7 +24,7 @@ type Draft struct {
 	IsStatic bool
 	// Rasterize renders PNGs and the frames of GIFs.
 	Rasterize slide.Rasterizer
-	// File is the PNG, GIF or poster that the last command finished, or nil.
+	// File is the picture or poster that the last command finished, or nil.
 	File []byte
 
 	animation *slide.GIF // nil unless one is being encoded
@@ -56,6 +56,7 @@ type figure struct {
 	title    string
 	captions []scenario.Marker // in the order of time; copied on change, because undoStack shares it
 	look     snippet.Look
+	detail   string // of stills of the message flow; see scene.Excerpt
 }
 
 // New returns a draft that shows a run from the beginning to the end. scenarioName is "" unless the run
@@ -83,12 +84,13 @@ func (d *Draft) Resume(previous *Draft) {
 		return
 	}
 	d.look, d.phonePreview, d.snippetFormat = previous.look, previous.phonePreview, previous.snippetFormat
+	d.detail = previous.detail
 	if from, until := d.timeRange(); from >= until || until > d.original.End {
 		d.look.T, d.look.Until = "", ""
 	}
 }
 
-// editsByName holds the edits of the title, the captions and the time range.
+// editsByName holds the edits of the title, the captions, the detail and the time range.
 var editsByName = map[string]func(d *Draft, captionIndex int, value string) error{
 	"title":   (*Draft).setTitle,
 	"caption": (*Draft).editCaption,
@@ -97,6 +99,7 @@ var editsByName = map[string]func(d *Draft, captionIndex int, value string) erro
 	"delete":  (*Draft).deleteCaption,
 	"add":     (*Draft).addCaption,
 	"suggest": (*Draft).suggestCaptions,
+	"detail":  (*Draft).setDetail,
 	"from":    func(d *Draft, _ int, value string) error { return d.setAttribute("t", d.momentAttribute(value)) },
 	"to":      func(d *Draft, _ int, value string) error { return d.setAttribute("until", d.momentAttribute(value)) },
 }
@@ -117,7 +120,7 @@ func (d *Draft) HandleCommand(command, value string) {
 		d.problem = ""
 	}
 	switch name {
-	case "png", "gif", "encode":
+	case "svg", "png", "gif", "encode":
 		d.exportPicture(name, value)
 	case "poster":
 		saved := d.figure
@@ -189,7 +192,7 @@ func (d *Draft) previewCaption(indexText string) {
 
 // figureEquals reports whether the figure equals an earlier state.
 func (d *Draft) figureEquals(old *figure) bool {
-	return d.title == old.title && d.look == old.look && slices.Equal(d.captions, old.captions)
+	return d.title == old.title && d.look == old.look && d.detail == old.detail && slices.Equal(d.captions, old.captions)
 }
 
 // setAttribute sets an attribute of the look. If it is an end of the time range, the preview moves to that moment.

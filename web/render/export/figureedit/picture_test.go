@@ -67,3 +67,21 @@ func TestALongGIFIsRefusedWithTheLimit(t *testing.T) {
 		t.Errorf("the editor says %q", d.problem)
 	}
 }
+
+func TestPicturesOfTheFlowRunFromTheChosenStartToTheEnd(t *testing.T) {
+	d := newDraft(t)
+	for _, c := range [][2]string{
+		{"part flow", "yes"}, {"t", "50ms"}, {"detail", "messages"}, {"form", "markdown"}, {"short " + d.LinkCode(), "abc"},
+	} {
+		d.HandleCommand(c[0], c[1])
+	}
+	if got := d.Snippet(); !strings.Contains(got, "/s/abc.svg?view=flow&t=50ms&until=100ms&detail=messages)") {
+		t.Errorf("the Markdown is %s", got)
+	}
+	for _, command := range []string{"svg", "poster"} {
+		d.HandleCommand(command, "0 light")
+		if svg := string(d.File); !strings.Contains(svg, ">crashes<") || strings.Contains(svg, ">vote?<") {
+			t.Errorf("the %s lacks the crash, or has the election", command)
+		}
+	}
+}

@@ -37,7 +37,7 @@ func (d *Draft) LinkCode() string {
 func (d *Draft) address() (address, id string) {
 	code := d.LinkCode()
 	switch {
-	case d.scenarioName != "" && d.figureEquals(&figure{d.original.Script.Title, d.original.Script.Markers, d.look}):
+	case d.scenarioName != "" && d.figureEquals(&figure{d.original.Script.Title, d.original.Script.Markers, d.look, d.detail}):
 		return d.siteURL + "/s/" + d.scenarioName, d.scenarioName
 	case d.shortID != "" && d.shortenedCode == code:
 		return d.siteURL + "/s/" + d.shortID, d.shortID
@@ -63,9 +63,25 @@ func (d *Draft) OfflineAddress() string {
 
 // query returns the attributes of the look as the query of a URL. firstParam is put before them, and may be "". The
 // values of attributes need no escaping.
-func (d *Draft) query(firstParam string) string {
+func (d *Draft) query(firstParam string) string { return queryOf(firstParam, d.look.Attributes()) }
+
+// pictureQuery is like query, for the address of the figure's picture.
+func (d *Draft) pictureQuery(firstParam string) string {
+	if !scene.HasFlow(d.look.View) {
+		return d.query(firstParam)
+	}
+	look := d.look
+	look.Until = d.excerpt().Until
+	attributes := look.Attributes()
+	if d.detail != "" {
+		attributes = append(attributes, snippet.Attribute{Name: "detail", Value: d.detail})
+	}
+	return queryOf(firstParam, attributes)
+}
+
+func queryOf(firstParam string, attributes []snippet.Attribute) string {
 	params := firstParam
-	for _, a := range d.look.Attributes() {
+	for _, a := range attributes {
 		params += "&" + a.Name + "=" + a.Value
 	}
 	if params = strings.TrimPrefix(params, "&"); params == "" {
@@ -118,8 +134,10 @@ func (d *Draft) Snippet() string {
 		Attributes: append(d.look.Attributes(), snippet.Attribute{Name: "height", Value: d.heightAttribute()}),
 	}
 	switch {
+	case id != "" && !d.IsStatic && d.snippetFormat == "markdown" && d.look.View == "flow":
+		f.Picture = page + ".svg" + d.pictureQuery("") // no figure takes its place, so it can be as high as the story
 	case id != "" && !d.IsStatic:
-		f.Picture, f.PhonePicture = page+".svg"+d.query("width=640"), page+".svg"+d.query("width=320")
+		f.Picture, f.PhonePicture = page+".svg"+d.pictureQuery("width=640"), page+".svg"+d.pictureQuery("width=320")
 	case d.hasPosterFile():
 		f.Picture = "./" + d.PosterName()
 	case d.snippetFormat == "html", d.snippetFormat == "mdx": // Markdown renderers commonly reject SVG in data URLs
@@ -141,17 +159,16 @@ func (d *Draft) hasPosterFile() bool { return d.posterOf != nil && d.figureEqual
 // posterBytesMax limits the SVG that a snippet contains. A busy diagram can be far larger than an article.
 const posterBytesMax = 250_000
 
-// poster returns the figure at its first moment as SVG. width is in pixels. A picture that exceeds
+// poster returns the figure before it plays, as SVG. width is in pixels. A picture that exceeds
 // posterBytesMax is replaced by the title.
 func (d *Draft) poster(width int) []byte {
 	at := playback.FigureStart(d.run, d.captions)
 	if moment, err := playback.ParseNamedMoment(d.look.T, d.captions); err == nil {
 		at = playback.Cursor(d.run, moment)
 	}
-	s := scene.Still(d.run, at)
-	_, s.Stage = scenario.SplitViews(d.look.View)
+	s := d.still(at)
 	f := scene.FigureOf(d.run, d.captions, d.look.View, d.look.Mode == "play")
-	doc := display.Document{Title: d.displayTitle(), Description: narrate.Headline(d.run, at), Scheme: display.Schemes[d.look.Theme]}
+	doc := display.Document{Title: d.displayTitle(), Description: narrate.Headline(d.run, s.Cursor), Scheme: display.Schemes[d.look.Theme]}
 	svg := scene.FigureSVG(s, f, width, d.captions, doc)
 	if len(svg) > posterBytesMax {
 		svg = scene.TitleSVG(doc.Title, float64(width), float64(f.Height(width)), doc.Scheme)

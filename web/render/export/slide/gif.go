@@ -120,7 +120,7 @@ const (
 // Step encodes the next frame. After the last one it returns the file, and must not be called again.
 func (g *GIF) Step() (file []byte, err error) {
 	s, f := &g.slide, g.frames[g.done]
-	picture := s.render(s.Run.CursorAt(f.at), f.caption, s.Width, s.Height, f.rest > 0)
+	picture := s.renderFrame(s.Run.CursorAt(f.at), f.caption, f.rest > 0)
 	changes := picture
 	if g.previous != nil {
 		changes = findChanges(g.previous, picture)

@@ -34,27 +34,47 @@ type Slide struct {
 	Rasterize     Rasterizer
 }
 
-// PNG returns one moment at twice the slide's size, which is sharp on a projector.
-func (s *Slide) PNG(at view.Cursor) ([]byte, error) {
-	still := *s
-	if at.T <= s.From { // the diagram draws only the past, so it would be empty
-		around := scene.Still(s.Run, at)
-		still.From, still.Until = around.DiagramStart, around.DiagramStart+around.DiagramSpan
+// pngScale makes a PNG sharp on a projector.
+const pngScale = 2
+
+// PNG returns a still of the slide's run at twice the slide's size.
+func (s *Slide) PNG(still view.Scene) ([]byte, error) {
+	if still.Cursor.T > s.From { // otherwise the diagram would be empty, because it draws only the past
+		s.coverRange(&still)
 	}
+	return encodePNG(s.render(still, scene.StillCaption(s.Run, still.Cursor, s.Markers), pngScale))
+}
+
+// FlowPNG returns a still of the message flow alone, without a title or a caption; see scene.FlowForPrint.
+func FlowPNG(still view.Scene, width, heightMax float64, rasterize Rasterizer) ([]byte, error) {
+	still, w, h := scene.FlowForPrint(still, width, heightMax)
+	return encodePNG(rasterize(scene.Draw("flow", still, w, h), int(pngScale*w), int(pngScale*h), pngScale))
+}
+
+func encodePNG(picture image.Image) ([]byte, error) {
 	var b bytes.Buffer
-	err := png.Encode(&b, still.render(at, scene.StillCaption(s.Run, at, s.Markers), 2*s.Width, 2*s.Height, true))
+	err := png.Encode(&b, picture)
 	return b.Bytes(), err
 }
 
-func (s *Slide) render(at view.Cursor, caption string, w, h int, isStill bool) *image.RGBA {
-	nothing, from := view.Pick{T: -1}, min(s.From, at.T)
-	_, stage := scenario.SplitViews(s.View)
-	moment := view.Scene{
-		Run: s.Run, Cursor: at, Frontier: at.T, Selected: nothing, Hover: nothing, Dark: s.Dark, Stage: stage,
-		Motionless: isStill, IsStill: isStill,
-		// A scrolling diagram would change most pixels in every frame.
-		DiagramStart: from, DiagramSpan: max(max(s.Until, at.T)-from, consensus.Millisecond),
-	}
+// renderFrame returns a frame of an animation.
+func (s *Slide) renderFrame(at view.Cursor, caption string, isPause bool) *image.RGBA {
+	moment := scene.Still(s.Run, at)
+	moment.Motionless, moment.IsStill = isPause, false
+	s.coverRange(&moment) // a scrolling diagram would change most pixels in every frame
+	return s.render(moment, caption, 1)
+}
+
+// coverRange makes a scene's diagram cover the slide's time range, and the cursor.
+func (s *Slide) coverRange(moment *view.Scene) {
+	moment.DiagramStart = min(s.From, moment.Cursor.T)
+	moment.DiagramSpan = max(max(s.Until, moment.Cursor.T)-moment.DiagramStart, consensus.Millisecond)
+}
+
+func (s *Slide) render(moment view.Scene, caption string, zoom int) *image.RGBA {
+	w, h := zoom*s.Width, zoom*s.Height
+	moment.Dark = s.Dark
+	_, moment.Stage = scenario.SplitViews(s.View)
 	drawing, scale := scene.DrawSlide(moment, s.View, s.Run.Lang.Say(s.Title), caption, s.Markers, float64(w), float64(h))
 	return s.Rasterize(drawing, w, h, scale)
 }

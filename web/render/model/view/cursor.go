@@ -51,12 +51,15 @@ type Scene struct {
 	HidesAnswers   bool              // a question is open, so tallies don't say what it takes to decide
 	Motionless     bool              // the run is paused, or the visitor prefers reduced motion
 	IsStill        bool              // the picture stands alone, as in a file, so its reader knows no present moment
+	IsForPrint     bool              // the message flow is a file of its own, whose light background is white
 	Frontier       consensus.Time    // the latest moment that the visitor has seen; painters must not show later events
 	Quorums        [2]NamedQuorum    // drawn instead of the quorums of the moment, unless they are empty
 	Pointer        Pointer
 	DiagramSpan    consensus.Time
 	DiagramScale   *Scale // shortens quiet periods within the diagram's time range; nil for a linear axis
 	DiagramStart   consensus.Time
+	FlowStart      consensus.Time // where a still of the message flow begins
+	FlowDetail     string         // how far that still is folded; see scene.Excerpt
 }
 
 // NamedQuorum is a group of nodes that a lesson points at.

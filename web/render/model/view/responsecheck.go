@@ -61,9 +61,14 @@ func (run *Run) checksNoResponses() bool {
 
 // CheckResponses checks all responses in the trace, for programs that have no worker.
 func (run *Run) CheckResponses(machine consensus.MachineType) {
+	run.CheckResponsesWhile(machine, func() bool { return true })
+}
+
+// CheckResponsesWhile is like CheckResponses, but asks hasTime before each batch of responses, and stops if it is false.
+func (run *Run) CheckResponsesWhile(machine consensus.MachineType, hasTime func() bool) {
 	checker := linearizability.New(machine.For(run.Protocol))
 	run.responseCheck = responseCheck{}
-	for command, progress, ok := run.NextResponseCheck(); ok; command, progress, ok = run.NextResponseCheck() {
+	for command, progress, ok := run.NextResponseCheck(); ok && hasTime(); command, progress, ok = run.NextResponseCheck() {
 		checker.Add(command.ClientEvents...)
 		checker.CheckPending()
 		run.StoreVerdict(frame.ResponsesChecked(checker.Verdict), progress)

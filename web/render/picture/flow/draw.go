@@ -49,6 +49,9 @@ func (p *Picture) Draw(l *display.List, w, h float64, s *view.Scene) {
 		Context: picture.Context{List: l, Theme: display.PageTheme(s.Dark), Scene: s, Run: s.Run},
 		Picture: p, state: s.Run.State(s.Cursor.Events),
 	}
+	if s.IsForPrint {
+		d.Theme = display.PanelTheme(s.Dark)
+	}
 	d.Layer(0)
 	top := headerHeight
 	if p.seats != nil {

@@ -4,7 +4,7 @@
 // the screen are ever laid out, and the cost of a frame does not grow with the run.
 //
 //	flow.go     the picture, scrolling and picking
-//	caption.go  what is said about a step
+//	caption.go  what is said about a step; transcript.go: the same without a layout
 //	layout.go   columns, and the texts within a row
 //	draw.go     lifelines and steps; heads.go: nodes; arrows.go: messages; route.go: their way around labels
 //	fold.go     which rows are folded; summary.go: the lines that replace them; still.go: pictures that stand alone

@@ -102,12 +102,17 @@ func Draw(name string, s view.Scene, w, h float64) display.Drawing {
 		s.Stage = scenario.Stage(name)
 	}
 	p, theme := partNamed(name), display.PanelTheme(s.Dark)
-	if p.onPage {
+	if p.onPage && !s.IsForPrint {
 		theme = display.PageTheme(s.Dark)
 	}
 	return display.NewDrawing(theme, func(l *display.List) {
-		if p.picture != nil {
-			p.picture().Draw(l, w, h, &s)
+		if p.picture == nil {
+			return
 		}
+		drawn := p.picture()
+		if f, ok := drawn.(*flow.Picture); ok {
+			f.SetStill(flowStill(&s))
+		}
+		drawn.Draw(l, w, h, &s)
 	})
 }
