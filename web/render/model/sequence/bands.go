@@ -18,6 +18,10 @@ func (d *Diagram) addBand(i int) {
 	switch e := d.run.Event(i); e.Kind {
 	case trace.Partition, trace.Cut, trace.Heal:
 		d.add(Step{Kind: Network, Event: i, ShownAt: i})
+	case trace.Option, trace.Switch:
+		if e.T > 0 {
+			d.add(Step{Kind: Setting, Event: i, ShownAt: i})
+		}
 	case trace.Account:
 		d.add(Step{Kind: Account, Event: i, ShownAt: i})
 	case trace.Violation:
@@ -45,7 +49,8 @@ func continuesBand(run *view.Run, i int) bool {
 	if e.Kind != previous.Kind || e.T != previous.T {
 		return false
 	}
-	return e.Kind == trace.Partition || e.Kind == trace.Cut || e.Kind == trace.Heal || e.Kind == trace.Account && e.Fate() == previous.Fate()
+	isSetting := (e.Kind == trace.Option || e.Kind == trace.Switch) && e.T > 0
+	return isSetting || e.Kind == trace.Partition || e.Kind == trace.Cut || e.Kind == trace.Heal || e.Kind == trace.Account && e.Fate() == previous.Fate()
 }
 
 // BandEnd returns the end of the events that a band stands for.

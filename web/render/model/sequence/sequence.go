@@ -28,6 +28,7 @@ const (
 	Loss                  // a message ends without arriving
 	Fault                 // a node crashes, restarts, pauses or resumes, or its disk is wiped
 	Network               // links are cut or healed
+	Setting               // options or rules change during the run
 	Violation             // an invariant is violated for the first time
 	Account               // confirmed writes go missing, are lost, or are back
 	Anomaly               // a client gets a response that is not linearizable, such as a stale read
@@ -229,10 +230,14 @@ func (d *Diagram) fitsLatestRow(s *Step) bool {
 		return false
 	}
 	first := d.rowStarts[len(d.rowStarts)-1]
-	sent, _ := d.run.MessageEvents(s.Cause)
+	// A row has one time, so whatever has a label must be close to it.
+	if !s.IsSilent(len(d.Steps)+1) && !d.state.Manual && d.run.Event(s.Event).T-d.run.Event(d.Steps[first].Event).T > d.Latency() {
+		return false
+	}
+	isRequest := d.causeOf(s).Node.IsClient()
 	for i := first; i < len(d.Steps); i++ {
 		other := &d.Steps[i]
-		followsReply := sent > other.Event && other.repliesTo == d.run.Event(sent).Node // a client is a cause too
+		followsReply := isRequest && other.repliesTo != consensus.None // side by side, the two operations would look concurrent
 		if other.IsBand() || followsReply || other.Column == s.Column && !d.sharesPlace(other, s) {
 			return false
 		}

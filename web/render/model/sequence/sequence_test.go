@@ -30,6 +30,7 @@ func TestRandomRuns(t *testing.T) {
 					d.Update(run, run.Len(), focus)
 					checkOrder(t, &d)
 					checkMessages(t, run, &d, focus)
+					checkTimes(t, run, &d)
 					checkWalls(t, run, &d)
 				}
 			})
@@ -53,6 +54,27 @@ func checkOrder(t *testing.T, d *sequence.Diagram) {
 			t.Fatalf("%+v follows %+v", s, before)
 		}
 		last[s.Column] = s
+	}
+}
+
+// checkTimes checks that a row's time fits its labels, and that no request is drawn beside an earlier response.
+func checkTimes(t *testing.T, run *view.Run, d *sequence.Diagram) {
+	for i, s := range d.Steps {
+		first, _ := d.Row(s.Row)
+		delay := run.Event(s.Event).T - run.Event(d.Steps[first].Event).T
+		if delay > d.Latency() && !s.IsSilent(len(d.Steps)) && !run.State(s.ShownAt).Manual {
+			t.Fatalf("event %d is %v later than its row", s.Event, delay)
+		}
+		if sent, _ := run.MessageEvents(s.Cause); sent < 0 || !run.Event(sent).Node.IsClient() {
+			continue
+		}
+		for _, other := range d.Steps[first:i] {
+			for k, end := run.StepEvents(other.Event); k < end && other.Kind == sequence.Work; k++ {
+				if e := run.Event(k); e.Kind == trace.Send && e.Peer.IsClient() {
+					t.Fatalf("the request of event %d is beside the response of event %d", s.Event, k)
+				}
+			}
+		}
 	}
 }
 

@@ -61,7 +61,7 @@ func captionOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) caption {
 	switch s.Kind {
 	case sequence.Quiet:
 		c.title = lullText(run, s.Lull)
-	case sequence.Network:
+	case sequence.Network, sequence.Setting:
 		c.title = narrate.LastSentence(run, run.CursorAfter(d.BandEnd(s)))
 	case sequence.Account:
 		c.title = narrate.Sentence(run, s.Event)

@@ -48,9 +48,9 @@ func (s summary) last(h float64) summary {
 	return s
 }
 
-// keepsBand reports whether a step is shown above the fold.
+// keepsBand reports whether a step is shown above the fold. Settings have their notes among the rounds.
 func keepsBand(s *sequence.Step) bool {
-	return s.Kind == sequence.Fault || s.IsBand() && s.Kind != sequence.Quiet
+	return s.Kind == sequence.Fault || s.IsBand() && s.Kind != sequence.Quiet && s.Kind != sequence.Setting
 }
 
 func isFault(s *sequence.Step) bool { return s.Kind == sequence.Fault || s.Kind == sequence.Network }
