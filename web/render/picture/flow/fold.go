@@ -73,14 +73,29 @@ func (p *Picture) foldEvent(row int) (eventCount int, isBeginning bool) {
 	return eventCount, false
 }
 
+// isAftermath reports whether a summary ends with the last band before row end, after which no round has begun.
+func (p *Picture) isAftermath(s summary, end int) bool {
+	bands := p.bandsAbove(end)
+	if len(s) == 0 || s[len(s)-1].round != nil || s[len(s)-1].firstStep != bands[len(bands)-1] {
+		return false
+	}
+	p.story.Update(p.key.run, p.eventsAbove(end))
+	return p.story.Len() == 0 || p.story.First(p.story.Len()-1) < p.diagram.Steps[bands[len(bands)-1]].Event
+}
+
 // findFold returns the first fold at which a summary and the rows up to end fit into height h, or end if there is none.
-// A summary claims at most claimMax of the height. A fold at the beginning of a round is preferred: it frees room for
+// A summary claims at most claimMax of the height, and is whole if claimMax is at least h.
+// A fold at the beginning of a round is preferred: it frees room for
 // many rows at once, so the picture rarely moves. The next best is one after the end of a round.
 func (p *Picture) findFold(first, end int, h, claimMax float64) (fold int, isBeginning bool) {
 	within, after := end, end
 	for i := p.firstFitting(first, end, h); i < end; i++ {
 		s := p.summaryAbove(i)
-		if min(s.height(), claimMax)+p.heightOf(i, end) > h {
+		claim := min(s.height(), claimMax)
+		if claimMax < h && p.isAftermath(s, end) { // no line would tell of these rows, so the older lines give way
+			claim = min(claim, s[len(s)-1].height)
+		}
+		if claim+p.heightOf(i, end) > h {
 			continue
 		}
 		within = min(within, i)

@@ -52,6 +52,8 @@ func TestScenariosAreLegibleAndShowTheHarm(t *testing.T) {
 				run.SetLanguage(texts.For(lang))
 				wide := textOf(drawAll(3000)) // long commands are abbreviated at any width
 				for _, width := range []float64{390, 800} {
+					folded, _ := drawStill(flow.Still{Detail: flow.Rounds}, width, 600, s)
+					checkLabels(t, folded, width, len(run.Head().Nodes) > 5)
 					for _, label := range drawAll(width) {
 						if strings.HasSuffix(label.Text, "…") && !strings.Contains(wide, viewtest.Plain(label.Text)) {
 							t.Errorf("%q is clipped at a width of %v", label.Text, width)

@@ -178,7 +178,7 @@ func (p *Picture) bandStrip(steps []int) *strip {
 		}
 		texts = append(texts, text)
 	}
-	c, text, s := cell{bottom: padding}, strings.Join(texts, " · "), p.grid.sentenceSpan()
+	c, text, s := cell{bottom: padding}, strings.Join(slices.Compact(texts), " · "), p.grid.sentenceSpan()
 	// A band has no marks, so a long text can reach across the columns.
 	s.left = max(s.left-p.grid.aside, min(s.left, s.right-textWidth(text, p.grid.detailSize(), false)-1))
 	c.addSentence(&p.grid, text, 0, s)

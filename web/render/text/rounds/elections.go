@@ -21,9 +21,22 @@ func (d *reader) beginElection(n *trace.Node, term consensus.Term, slot consensu
 	d.abandon(n, d.scope(slot), nil)
 	r := d.add(&round{
 		kind: Election, slot: slot, isPreVote: d.run.Role(n.Role).IsPreVote,
-		facts: facts{owner: n.ID, term: term, voters: d.quorums(n), isOpen: true},
+		facts: facts{owner: n.ID, term: term, cell: d.wantedBy(n), voters: d.quorums(n), isOpen: true},
 	})
 	d.latest[d.electionKey(n, slot)], d.steps[n.ID].subject = r, r
+}
+
+// wantedBy returns the oldest request that waits at a node, if there is one.
+func (d *reader) wantedBy(n *trace.Node) (request trace.Cell) {
+	var oldest *trace.ClientState
+	for i := range d.state.Clients {
+		c := &d.state.Clients[i]
+		wasLostInCrash := c.EarlierAttempts == 0 && c.InvokedAt < n.UpOrDownSince
+		if c.HasRequest && c.AskedNode == n.ID && !wasLostInCrash && (oldest == nil || c.InvokedAt < oldest.InvokedAt) {
+			oldest, request = c, trace.Cell{Client: consensus.Client(i + 1), Seq: c.Seq}
+		}
+	}
+	return request
 }
 
 // tally counts votes as the candidate does. One that never reaches it has no mark, and what it reports has no effect.

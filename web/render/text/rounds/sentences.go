@@ -109,6 +109,9 @@ func (d *reader) describeElection(r *round) description {
 		p.briefHead = run.Lang.Get("round.runs", "term", run.TermText(r.term))
 	}
 	if d.grammar.PreparesEachSlot {
+		if r.cell.Client.IsClient() && (!r.isSolid || r.reporters.Len() > 0) { // no phase 2 may ever name this value
+			p.head = run.Lang.Get("round.wants", "text", p.head, "value", wording.EntryLabel(run, r.cell))
+		}
 		p.head = d.inSlot(r, p.head)
 	}
 	switch value := wording.EntryLabel(run, r.reported.highest); {
