@@ -36,7 +36,7 @@ func (d *Draft) exportPicture(command, value string) {
 	switch {
 	case command == "svg":
 		d.File = d.svg(still)
-	case command == "png" && d.look.View == "flow":
+	case command == "png" && scene.HasFlow(d.look.View):
 		d.File, err = slide.FlowPNG(still, 0, 0, d.Rasterize)
 	case command == "png":
 		d.File, err = s.PNG(still)
