@@ -32,7 +32,7 @@ func TestExtendedCoreHasAnEnding(t *testing.T) {
 	p.WaitText("#card-title", "Your turn")
 	p.Click("[data-phase=running] #card-on:enabled")
 
-	skipped, shown := problem.Loss.Cases()[2], map[problem.Case]bool{}
+	skipped, shown := problem.Append.Cases()[2], map[problem.Case]bool{}
 	for _, stop := range stops {
 		p.tap("#card-all:not([hidden])")
 		p.Wait(`location.href.startsWith(` + quote(stop) + `)`)
@@ -40,7 +40,7 @@ func TestExtendedCoreHasAnEnding(t *testing.T) {
 		for _, c := range lessonformat.PracticeTopics()[path.Base(stop)].Cases {
 			if c == skipped {
 				p.WaitText("#card-progress", "Problem 1")
-				p.Click(Eval[string](p, `document.querySelector("#practice-skip") ? "#practice-skip" : "#card-back"`))
+				p.Click("#practice-skip")
 			} else if !shown[c] {
 				seed++
 				p.solveTry(t, practice.Generate(c, consensus.Mix(seed)))
@@ -54,7 +54,7 @@ func TestExtendedCoreHasAnEnding(t *testing.T) {
 	p.WaitText("#card-title", score)
 	p.Reload()
 	p.WaitText("#card-title", score)
-	p.WaitText("#card-back", "what can be lost")
+	p.WaitText("#card-back", "repairing a log")
 	p.tap("#card-all")
 	p.WaitText(".comparison table", "Who can lead")
 	p.Wait(`document.documentElement.scrollWidth <= 390`)

@@ -63,7 +63,10 @@ func PracticeTopics() map[string]PracticeTopic {
 	for level := range problem.Levels {
 		for _, k := range problem.Kinds {
 			c, kind := k.Cases()[level], ProblemKinds[k]
-			names := []string{kind.Topic, kind.Part}
+			names := []string{kind.Topic}
+			if !c.IsOptional() {
+				names = append(names, kind.Part)
+			}
 			if name, _ := TaughtIn(c); level == 0 {
 				names = append(names, TopicAfter(name))
 			}

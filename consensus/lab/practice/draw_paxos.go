@@ -114,12 +114,14 @@ func drawOneBallot(r *consensus.Rand) []problem.Problem {
 }
 
 // drawSharedRound is like drawOneBallot, but the ballots of the majority differ only in their proposers. A fourth
-// acceptor holds the value from another ballot, so the holders never all agree.
+// acceptor holds the value from a later ballot, which some of the majority have promised. Neither undoes a choice.
 func drawSharedRound(r *consensus.Rand) []problem.Problem {
 	v := drawValues(r)
 	e := drawProposals(r, v[0], v[0], v[1], v[0])
 	e[1].Term, e[2].Term = drawBallot(r, roundOf(e[0].Term)), drawBallot(r, roundOf(e[0].Term))
-	e[3] = pick(r, e[1], e[3], e[3])
+	if e[3].Term < e[0].Term {
+		return nil
+	}
 	return splitMajority(r, e)
 }
 

@@ -266,14 +266,33 @@ func drawMatchingPrefix(r *consensus.Rand) []problem.Problem {
 	return nil
 }
 
-// drawConflict draws one request for two logs, only one of which matches at prevLogIndex.
+// drawConflict draws one request for two logs, only one of which matches at prevLogIndex. Both go beyond the request,
+// so the conflict also deletes an entry that nothing replaces.
 func drawConflict(r *consensus.Rand) []problem.Problem {
-	return contrastWithConflict(drawRequest(r), wrongPrevious)
+	problems := drawRequest(r)
+	length := int(problems[0].Request.PrevIndex) + len(problems[0].Request.Entries) + 1
+	if length > logMax {
+		return nil
+	}
+	for _, p := range problems {
+		// Such logs are too rare to wait for, but the leader of a diverged log could have sent it more entries.
+		if c, _ := classify(&p); c == wrongPrevious || c == conflicts {
+			for row := &p.Rows[0]; len(row.Entries) < length; {
+				row.Entries = append(slices.Clip(row.Entries), problem.Entry{Term: lastTerm(*row)})
+			}
+		}
+	}
+	return contrastWithConflict(problems, wrongPrevious)
 }
 
-// drawDelayedRequest draws one request for two logs that go beyond it, only one of which conflicts with it.
+// drawDelayedRequest draws one request for two logs that go beyond it, and that it must not shorten. One already has its
+// entries. The other conflicts with them, but its node is in a later term than the sender.
 func drawDelayedRequest(r *consensus.Rand) []problem.Problem {
-	return contrastWithConflict(drawRequest(r), keepsTail)
+	pair := contrastWithConflict(drawRequest(r), keepsTail)
+	if pair != nil {
+		pair[1].Rows[0].Term += consensus.Term(between(r, 1, 2))
+	}
+	return pair
 }
 
 // contrastWithConflict picks a problem of the given case, and one with an equally long log that the request overwrites.

@@ -25,7 +25,7 @@ func drawEmptyPromises(r *consensus.Rand) (problem.Problem, oldLeader) {
 		node:       between(r, problem.Promises+1, clusterSize),
 		firstColor: between(r, 0, len(colors)-1),
 	}
-	round := old.round + 3 // leaves room for a rival
+	round := old.round + 4 // leaves room for the ballots of drawBallotPerSlot
 	p := problem.Problem{Kind: problem.Takeover, Ballot: consensus.Term(round*consensus.BallotsPerRound + between(r, 1, problem.Promises))}
 	for range problem.Promises {
 		p.Rows = append(p.Rows, problem.Row{Term: p.Ballot, Entries: make([]problem.Entry, problem.SlotsMax)})
@@ -70,7 +70,8 @@ func drawGap(r *consensus.Rand) []problem.Problem {
 
 // drawBallotPerSlot returns two problems that differ in which of two earlier leaders had the higher ballot. They
 // compete for one slot, and each has another to itself. No node holds proposals of both, so either could have been
-// elected without hearing of the other's.
+// elected without hearing of the other's. One was then elected again, and only its proposal for a later slot arrived. So
+// a row's last ballot says nothing about its other slots.
 func drawBallotPerSlot(r *consensus.Rand) []problem.Problem {
 	p, old := drawEmptyPromises(r)
 	rows := shuffle(r, []int{0, 1, 2})
@@ -84,11 +85,13 @@ func drawBallotPerSlot(r *consensus.Rand) []problem.Problem {
 			rival.reach(&p, follower, slot)
 		}
 	}
+	reelected := old
+	reelected.round = rival.round + 2
 	pair := []problem.Problem{p, cloneSlots(p)}
 	for i, round := range []int{rival.round - 1, rival.round + pick(r, 0, 1)} { // in the same round, old has the higher node
 		old.round = round
 		old.reach(&pair[i], other, contested)
-		old.reach(&pair[i], other, beyond)
+		reelected.reach(&pair[i], other, beyond)
 	}
 	return pair
 }

@@ -124,6 +124,9 @@ func solveChosen(p *problem.Problem) (s problem.Solution, err error) {
 			voters := a.voters(chosen.Term)
 			f.Title, f.Marks = phrase.Format("The value {1} is chosen", chosen.Value), markProposals(voters)
 			f.Why = phrase.Format("A majority ({1}) accepted it in the same ballot, {2}. Nobody has to know that yet: every later proposer hears from one of them, and must propose {3} again.", voters.String(), ballotText(chosen.Term), chosen.Value)
+			if slices.ContainsFunc(a, func(row problem.Row) bool { return row.Term > chosen.Term }) {
+				f.Why = phrase.Format("A majority ({1}) accepted it in the same ballot, {2}. A higher promise or ballot doesn’t undo that: every later proposer hears from one of them, and must propose {3} again.", voters.String(), ballotText(chosen.Term), chosen.Value)
+			}
 		}
 		s.Findings = append(s.Findings, f)
 		if holders.Len() > most {

@@ -15,14 +15,14 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// acceptorsShape ignores promises, and the names of nodes, ballots and values.
+// acceptorsShape ignores the names of nodes, ballots and values. Of a promise, it keeps whether it is above the acceptance.
 func acceptorsShape(p problem.Problem) string {
 	a := acceptors(p.Rows)
 	ids := a.all().Members()
 	slices.SortFunc(ids, func(x, y consensus.NodeID) int { return int(a.accepted(x).Term) - int(a.accepted(y).Term) })
 	var rows []string
 	for _, id := range ids {
-		rows = append(rows, fmt.Sprint(p.Promised.Has(id), len(a[id-1].Entries),
+		rows = append(rows, fmt.Sprint(p.Promised.Has(id), len(a[id-1].Entries), a[id-1].Term > a.accepted(id).Term,
 			slices.IndexFunc(ids, func(o consensus.NodeID) bool { return a.accepted(o).Term == a.accepted(id).Term }),
 			slices.IndexFunc(ids, func(o consensus.NodeID) bool { return a.accepted(o).Value == a.accepted(id).Value })))
 	}

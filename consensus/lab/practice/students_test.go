@@ -1,6 +1,7 @@
 package practice
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"testing"
@@ -57,6 +58,21 @@ func testStudents(t *testing.T, kind problem.Kind, problems pool, tries int) {
 		t.Logf("%4d of %d: %s", earned, tries, name)
 		if 20*earned >= tries {
 			t.Errorf("%q earns the skill in 5%% of the tries or more", name)
+		}
+	}
+	for _, c := range kind.Cases() {
+		for name, selects := range refutedBy[c.Name()] {
+			isWrong := func(s solved) bool {
+				return s.Right != selectOptions(&s.Problem, func(o problem.Option) bool { return selects(s.Problem, o) })
+			}
+			if !slices.ContainsFunc(problems[0], func(try []solved) bool { return !isWrong(try[0]) }) {
+				t.Errorf("%q solves no warm-up, so refuting it proves nothing", name)
+			}
+			for seed, pair := range problems[c.Level] {
+				if !slices.ContainsFunc(pair, isWrong) {
+					t.Errorf("%s, seed %d: %q solves the pair", c.Name(), seed, name)
+				}
+			}
 		}
 	}
 	// Luck has no such bound: a pair with two plausible answers is a coin toss, and a missed case comes back.
@@ -131,6 +147,44 @@ func (s solved) selectAs(other solved) problem.Answer {
 // shortcuts are wrong rules by name. Each reports whether to select an option.
 type shortcuts map[string]func(p problem.Problem, o problem.Option) bool
 
+// refutedBy has, by the name of a case, nearly correct rules that each of its pairs must refute.
+var refutedBy = map[string]shortcuts{
+	"two-elections": {"looks one election ahead": func(p problem.Problem, o problem.Option) bool { return isExposed(p.Rows, o) }},
+	"delayed-request": {"never reads the sender's term": func(p problem.Problem, o problem.Option) bool {
+		return isHeldAfter(p, o, matchesPrevious(p) && bringsNewEntries(p))
+	}},
+	"shared-round": {
+		"a higher promise cancels an acceptance": choosesAmong(func(_ acceptors, row problem.Row) consensus.Term { return row.Term }),
+		"only the highest ballot can be chosen":  choosesAmong(func(a acceptors, _ problem.Row) consensus.Term { return a.highest().Term }),
+	},
+	"ballot-per-slot": {"settles a slot by each row's last ballot": func(p problem.Problem, o problem.Option) bool {
+		p = cloneSlots(p)
+		for _, row := range p.Rows {
+			var last consensus.Term
+			for i, e := range slices.Backward(row.Entries) {
+				if e.Term > 0 {
+					last = cmp.Or(last, e.Term)
+					row.Entries[i].Term = last
+				}
+			}
+		}
+		return recoversBy(hasHigherBallot)(p, o)
+	}},
+}
+
+// choosesAmong returns the shortcut that counts a row's acceptance only if it has the given ballot.
+func choosesAmong(ballot func(acceptors, problem.Row) consensus.Term) func(problem.Problem, problem.Option) bool {
+	return func(p problem.Problem, o problem.Option) bool {
+		counted := problem.Problem{Rows: make([]problem.Row, len(p.Rows))}
+		for i, row := range p.Rows {
+			if lastTerm(row) == ballot(p.Rows, row) {
+				counted.Rows[i] = row
+			}
+		}
+		return choosesBy(func(row problem.Row) int { return int(lastTerm(row)) })(counted, o)
+	}
+}
+
 // winsBy returns the shortcut in which votes follow a test.
 func winsBy(grants func(voter, candidate problem.Row) bool) func(problem.Problem, problem.Option) bool {
 	return func(p problem.Problem, o problem.Option) bool {
@@ -156,8 +210,7 @@ var lossShortcuts = shortcuts{
 	"on a minority, or its column has a later term": func(p problem.Problem, o problem.Option) bool {
 		return !isOnMajority(p.Rows, o) || hasLaterRival(p.Rows, o)
 	},
-	"looks one election ahead": func(p problem.Problem, o problem.Option) bool { return isExposed(p.Rows, o) },
-	"on at most three nodes":   func(p problem.Problem, o problem.Option) bool { return copies(p.Rows, int(o.Index), o.Term) <= 3 },
+	"on at most three nodes": func(p problem.Problem, o problem.Option) bool { return copies(p.Rows, int(o.Index), o.Term) <= 3 },
 }
 
 func isHeld(p problem.Problem, o problem.Option) bool {

@@ -40,7 +40,7 @@ func TestCasesAreAskedAfterTheirLessons(t *testing.T) {
 	}
 	topics := lesson.PracticeTopics()
 	for _, k := range problem.Kinds {
-		for _, c := range k.Cases() {
+		for _, c := range k.RequiredCases() {
 			name, _ := lesson.TaughtIn(c)
 			taught := slices.IndexFunc(units, func(u unit) bool { return u.Kind == "lesson" && u.Name == name })
 			asked := slices.IndexFunc(units, func(u unit) bool { return u.Kind == "practice" && slices.Contains(topics[u.Name].Cases, c) })

@@ -21,7 +21,7 @@ type Practice struct {
 	Lesson, LessonLabel string // the step that teaches the case, below learn/; "" until the answer is checked
 	HasOtherFindings    bool
 	OffersPlayground    bool
-	OffersSkip          bool // the second button is taken, so moving on is a link
+	OffersSkip          bool
 }
 
 // adaptToPractice shows a problem, the score of homework, or a list of skills.
@@ -43,6 +43,9 @@ func (c *Screen) adaptToPractice(p *page.Page, pr *course.Practice) {
 		} else {
 			q.Solution = &pr.Current.Solution
 			card.fillFinding(pr)
+		}
+		if twin := pr.Twin(); twin != nil {
+			q.Twin = &twin.Problem
 		}
 		q.Move, q.Run = pr.Move(), &p.Side().Run
 		c.Board = board.New(q)

@@ -181,7 +181,7 @@ func (c *Practice) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			if c.OffersSkip {
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "practice-skip"}}}
 				vgparent.AppendChild(vgn)
-				vgn.SetInnerHTML(T("practice.skip"))
+				vgn.SetInnerHTML(T("practice.skip-all"))
 				vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 					EventType: "click",
 					Func:      func(event vugu.DOMEvent) { c.Course.Practice().EndRound() },

@@ -13,10 +13,10 @@ import (
 // Skill is a row in a list of skills. It leads to the skill's topic.
 type Skill struct {
 	Topic, Title string
-	Shown        []bool // by case
+	Shown        []bool // by required case
 	ShownText    string // the same in words
 	IsEarned     bool
-	Status       string // that it is earned, or else which case comes next
+	Status       string // how many tries it took to earn, or else which case comes next
 }
 
 func caseTitle(c problem.Case) string { return texts.Get("practice.case." + c.Name()) }
@@ -26,15 +26,21 @@ func (c *Card) fillSkills(kinds []problem.Kind) string {
 	progress, earned := c.Course.Skills, 0
 	for _, k := range kinds {
 		topic := lesson.ProblemKinds[k].Topic
-		s := Skill{Topic: topic, Title: texts.Get("practice.topic." + topic), IsEarned: progress.IsEarned(k), Status: "✓"}
-		s.ShownText = texts.Get("practice.cases", "n", strconv.Itoa(progress.Shown(k)), "all", strconv.Itoa(problem.Levels))
-		for _, each := range k.Cases() {
+		s := Skill{Topic: topic, Title: texts.Get("practice.topic." + topic), IsEarned: progress.IsEarned(k)}
+		cases := k.RequiredCases()
+		s.ShownText = texts.Get("practice.cases", "n", strconv.Itoa(len(cases)-progress.Remaining(k)), "all", strconv.Itoa(len(cases)))
+		for _, each := range cases {
 			s.Shown = append(s.Shown, progress.IsShown(each))
 		}
-		if next, ok := progress.Next(k.Cases()); ok {
+		if next, ok := progress.Next(cases); ok {
 			s.Status = texts.Get("practice.up-next", "case", caseTitle(next))
 		} else {
 			earned++
+			s.Status = texts.Get("practice.first-try")
+			hardest := slices.MaxFunc(cases, func(a, b problem.Case) int { return progress.Tries(a) - progress.Tries(b) })
+			if tries := progress.Tries(hardest); tries > 1 {
+				s.Status = texts.Get("practice.tries", "n", strconv.Itoa(tries), "case", caseTitle(hardest))
+			}
 		}
 		c.Practice.Skills = append(c.Practice.Skills, s)
 	}
@@ -80,11 +86,14 @@ func (c *Card) fillRound(pr *course.Practice) {
 		c.StepStates = append(c.StepStates, state)
 	}
 	n, isPair := strconv.Itoa(pr.Index+1), pr.Case.Size() > 1
-	c.Practice.OffersSkip = c.BackLabel != texts.Get("practice.skip") && len(r.Open) > 0 && !pr.IsLoading()
+	c.Practice.OffersSkip = len(r.Open) > 0 && !pr.IsLoading()
 	if pr.Verdict == nil { // the name of the case would give the answer away
 		c.ProgressText = texts.Get("practice.single")
 		if isPair {
 			c.ProgressText, c.NextLabel = texts.Get("practice.pair."+n), texts.Get("practice.check-both")
+		}
+		if pr.Case.IsOptional() {
+			c.ProgressText = texts.Get("practice.optional", "n", n)
 		}
 		if pr.IsFirstOfPair() {
 			c.NextLabel = texts.Get("practice.next")
@@ -93,13 +102,17 @@ func (c *Card) fillRound(pr *course.Practice) {
 	}
 	c.ProgressText, c.NextLabel = texts.Get("practice.shown", "case", caseTitle(pr.Case)), texts.Get("practice.next")
 	if slices.Contains(r.Open, pr.Case) {
-		c.ProgressText = texts.Get("practice.missed", "case", caseTitle(pr.Case))
+		key := "practice.missed"
+		if c.Course.Skills.IsHalfway(pr.Case) {
+			key = "practice.halfway"
+		}
+		c.ProgressText = texts.Get(key, "case", caseTitle(pr.Case))
 	}
 	if isPair {
 		c.ProgressText = texts.Get("practice.answer", "n", n) + " · " + c.ProgressText
 	}
 	if pr.IsFirstOfPair() {
-		c.NextLabel = texts.Get("practice.second-answer")
+		c.NextLabel = texts.Get("practice.other-answer")
 	} else if len(r.Open) == 0 {
 		c.NextLabel = texts.Get("practice.see-skills")
 	}

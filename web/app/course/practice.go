@@ -226,7 +226,7 @@ func (p *Practice) Advance() {
 	case p.Verdict == nil:
 		p.check()
 	case p.IsFirstOfPair():
-		p.review(1)
+		p.reviewTwin()
 	case p.Round != nil:
 		p.startTry()
 	case p.IsWrong():
@@ -285,8 +285,10 @@ func (p *Practice) check() {
 // explain shows the feedback on the selected answer.
 func (p *Practice) explain() {
 	s := &p.Current.Solution
-	// A right answer is explained by its only option, or else by the trap that it has avoided.
-	p.Verdict = s.Refute(p.Selected)
+	// An option whose answer flips within the pair is its point, but a mistake comes first.
+	wrong, flipped := p.Selected^s.Right, p.flipped()
+	p.Verdict = s.Refute(s.Right ^ cmp.Or(wrong&flipped, wrong, flipped))
+	// Any other right answer is explained by its only option, or else by the trap that it has avoided.
 	if bits.OnesCount64(uint64(s.Right)) != 1 {
 		for _, m := range s.Mistakes {
 			p.Verdict = cmp.Or(p.Verdict, s.Refute(m.Answer))

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus/lab/practice/problem"
 	"parley/consensus/lab/practice/skill"
+	"parley/live/frame"
 	"parley/web/lesson"
 	"parley/web/texts"
 )
@@ -29,9 +30,15 @@ type Round struct {
 func (r *Round) IsGraded() bool { return len(r.Answered) == r.Case.Size() }
 
 // IsMissed reports whether some answer of the try is wrong.
-func (r *Round) IsMissed() bool {
-	return slices.ContainsFunc(r.Answered, func(a Attempt) bool { return a.Selected != a.Current.Solution.Right })
+func (r *Round) IsMissed() bool { return r.firstMiss() >= 0 }
+
+// firstMiss returns the position of the try's first wrong answer, or -1.
+func (r *Round) firstMiss() int {
+	return slices.IndexFunc(r.Answered, func(a Attempt) bool { return a.Selected != a.Current.Solution.Right })
 }
+
+// opening returns the position of the problem with which the feedback begins.
+func (r *Round) opening() int { return max(0, r.firstMiss()) }
 
 // loadSkills picks up what other tabs have stored. If the browser stores nothing, progress lasts as long as the page.
 func (c *Course) loadSkills() {
@@ -45,7 +52,7 @@ func (p *Practice) startRound() {
 	p.Round = &Round{Open: slices.DeleteFunc(slices.Clone(p.Topic.Cases), p.course.Skills.IsShown)}
 	if !p.Topic.IsSkill {
 		p.ws.Storage.Store(storageKeyLastLesson, practiceProgressPrefix+p.Topic.Name)
-	} else if len(p.Round.Open) == 0 {
+	} else if p.course.Skills.IsEarned(p.Topic.Cases[0].Kind) {
 		p.Round.Open = slices.Clone(p.Topic.Cases)
 	}
 	p.startTry()
@@ -58,14 +65,14 @@ func (p *Practice) startTry() {
 		return
 	}
 	next, ok := p.course.Skills.Next(r.Open)
-	if !ok { // a review
+	if !ok { // a review, or an optional case
 		next = r.Open[0]
 	}
 	r.Case, r.Answered, r.seed = next, nil, p.course.newSeed()
 	p.await(nextProblem)
 }
 
-// answerInRound takes the answer, and then asks the other problem of the pair or explains the first.
+// answerInRound takes the answer, and then asks the other problem of the pair or begins the feedback.
 func (p *Practice) answerInRound() {
 	r, c := p.Round, p.course
 	wasMissed := r.IsMissed()
@@ -83,7 +90,7 @@ func (p *Practice) answerInRound() {
 	if r.IsMissed() || !c.Skills.IsShown(r.Case) {
 		r.Open = append(r.Open, r.Case)
 	}
-	p.review(0)
+	p.review(r.opening())
 }
 
 // review shows a problem of the graded try, with its feedback.
@@ -93,15 +100,43 @@ func (p *Practice) review(index int) {
 }
 
 // IsFirstOfPair reports whether another problem of the same try follows the one on the screen.
-func (p *Practice) IsFirstOfPair() bool { return p.Round != nil && p.Index+1 < p.Case.Size() }
+func (p *Practice) IsFirstOfPair() bool {
+	if p.Twin() != nil {
+		return p.Index == p.Round.opening()
+	}
+	return p.Round != nil && p.Index+1 < p.Case.Size()
+}
+
+// Twin returns the other problem of the graded pair on the screen, or nil if there is none.
+func (p *Practice) Twin() *frame.Solved {
+	if p.Round == nil || p.Current == nil || len(p.Round.Answered) < 2 {
+		return nil
+	}
+	return p.Round.Answered[1-p.Index].Current
+}
+
+func (p *Practice) reviewTwin() { p.review(1 - p.Index) }
+
+// flipped returns the options that both problems of a graded pair have, and that are right in only one.
+func (p *Practice) flipped() (options problem.Answer) {
+	twin := p.Twin()
+	if twin == nil {
+		return 0
+	}
+	others := twin.Problem.Options()
+	for i, o := range p.Current.Problem.Options() {
+		if k := slices.Index(others, o); k >= 0 && twin.Solution.Right.Has(k) != p.Current.Solution.Right.Has(i) {
+			options |= 1 << i
+		}
+	}
+	return options
+}
 
 func (p *Practice) roundAlternative() (label string, do func()) {
-	switch isOpen := len(p.Round.Open) > 0; {
-	case p.Verdict != nil && p.Index > 0:
-		return texts.Get("learn.back"), func() { p.review(0) }
-	case p.Current != nil && isOpen:
-		return texts.Get("practice.skip"), p.EndRound
-	case p.Current == nil && (isOpen || p.Topic.IsSkill):
+	switch {
+	case p.Twin() != nil && !p.IsFirstOfPair():
+		return texts.Get("learn.back"), p.reviewTwin
+	case p.Current == nil && (len(p.Round.Open) > 0 || p.Topic.IsSkill):
 		return texts.Get("practice.again"), p.startRound
 	}
 	return "", func() {}

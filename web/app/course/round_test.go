@@ -7,6 +7,7 @@ import (
 
 	"parley/consensus/lab/practice/problem"
 	"parley/consensus/lab/practice/skill"
+	"parley/web/app/components/board"
 	"parley/web/app/page"
 	"parley/web/app/page/pagetest"
 	"parley/web/lesson"
@@ -44,16 +45,39 @@ func TestPracticeGradesAPairAfterBothAnswers(t *testing.T) {
 		p, _ := pagetest.Learn(t, "practice/elections", shownExcept(c))
 		answerProblem(p, answers[0])
 		card := p.Screen().Card
+		pagetest.Expect(t, "changes marked before the answer", countCells(p.Screen().Board, isChanged), 0)
 		pagetest.Expect(t, "feedback between the two", fmt.Sprint(card.Grade, card.StepStates), "[right now right]")
 		answerProblem(p, answers[1])
 		stored := skill.Parse(p.Stored["skills"])
 		pagetest.Expect(t, "shown", stored.IsShown(c), answers[0] && answers[1])
 		pagetest.Expect(t, "missed once", stored.Misses(c) == 1, !stored.IsShown(c))
+		opening := max(0, slices.Index(answers[:], false))
 		for i, press := range []func(){p.PressCardNext, p.PressCardBack, p.PressCardNext, p.PressCardNext} {
-			pagetest.Expect(t, "the grade", p.Screen().Card.Grade == "right", answers[i%2])
+			pagetest.Expect(t, "the grade", p.Screen().Card.Grade == "right", answers[(opening+i)%2])
 			p.Acted(press)
 		}
 		pagetest.Expect(t, "it comes back", p.Course.Practice().Case == c, !stored.IsShown(c))
+	}
+}
+
+func isChanged(_ int, c board.Cell) bool { return c.IsChanged }
+
+func TestPracticeShowsTheContrastOfAPair(t *testing.T) {
+	p, _ := pagetest.Learn(t, "practice/elections", shownExcept(problem.Election.Cases()[1]))
+	pr := p.Course.Practice()
+	for range 5 {
+		answerProblem(p, true)
+		answerProblem(p, false)
+		p.Acted(p.PressCardNext) // from the miss to the right answer
+		own, twin, added := pr.Current, pr.Twin(), 0
+		for i, row := range own.Problem.Rows { // only the length of one log differs
+			added += len(row.Entries) - len(twin.Problem.Rows[i].Entries)
+			if pr.Verdict == &own.Solution.Findings[i] {
+				pagetest.Expect(t, "the explained answer flips", own.Solution.Right.Has(i), !twin.Solution.Right.Has(i))
+			}
+		}
+		pagetest.Expect(t, "marked cells", countCells(p.Screen().Board, isChanged), max(added, -added))
+		p.Acted(p.PressCardNext)
 	}
 }
 
@@ -71,12 +95,14 @@ func TestPracticeReloadGivesNoSecondTry(t *testing.T) {
 func TestPracticeRepeatsAMissedCaseAfterTheOthers(t *testing.T) {
 	p, _ := pagetest.Learn(t, "practice/proposals", pagetest.Storage{"skills": "\x00:damaged"})
 	otherTab, _ := pagetest.Learn(t, "practice/reads", p.Stored)
-	for range 2 { // the second round is a review
-		for i, level := range []uint8{0, 1, 2, 1} {
+	for _, levels := range [][]uint8{{0, 1, 2, 1, 1}, {0, 1, 2, 1}} { // the second round is a review
+		for i, level := range levels {
 			pagetest.Expect(t, "the level", p.Course.Practice().Case.Level, level)
 			tryCase(p, i != 1)
 		}
 		p.Says("Skills shown: 1 of")
+		status := p.Screen().Card.Practice.Skills[slices.Index(problem.Kinds, problem.Proposal)].Status
+		pagetest.Expect(t, "the status", status, "✓ 3 tries for the highest ballot")
 		p.PressCardBack()
 		p.LoseWorker(0, "stopped")
 		p.StartAgain()
@@ -100,10 +126,13 @@ func TestPracticeLinksEachCaseToItsStep(t *testing.T) {
 			for _, key := range []string{"case." + c.Name(), "topic." + kind.Topic, "weakest." + kind.Name} {
 				pagetest.Expect(t, "a text for "+key, texts.Or("practice."+key, "") != "", true)
 			}
-			p, _ := pagetest.Learn(t, "practice/"+kind.Part, shownExcept(c))
+			p, _ := pagetest.Learn(t, "practice/"+kind.Topic, shownExcept(c))
+			for p.Course.Practice().Case != c { // an optional case ends a review
+				tryCase(p, true)
+			}
 			for range c.Size() {
 				card := p.Screen().Card
-				pagetest.Expect(t, "one way to move on", card.BackLabel == "Move on", !card.Practice.OffersSkip)
+				pagetest.Expect(t, "one way to move on", card.Practice.OffersSkip && !card.CanGoBack, true)
 				answerProblem(p, true)
 			}
 			p, _ = pagetest.Learn(t, "learn/"+p.Screen().Card.Practice.Lesson, p.Stored)
@@ -117,14 +146,14 @@ func TestPracticeEndsTheCore(t *testing.T) {
 	loss, all := problem.Loss.Cases(), len(problem.Kinds)
 	p, out := pagetest.Learn(t, "practice/paxos", shownExcept(loss[1], loss[2], problem.Chosen.Cases()[2]))
 	pagetest.Expect(t, "progress before moving on", p.Stored["practice.paxos"], "")
-	p.Acted(p.PressCardBack)
+	p.Acted(p.Course.Practice().EndRound)
 	pagetest.Expect(t, "after moving on", p.Stored["practice.paxos"]+" "+out.Address, "done practice/core")
 	p.Says(fmt.Sprintf("%d of %d", all-2, all))
 	pagetest.Expect(t, "the weakest", p.Screen().Card.BackLabel, "Practice what can be lost")
 	p.Acted(p.PressCardBack)
 	pagetest.Expect(t, "its next case", p.Course.Practice().Case, loss[1])
 
-	p, _ = pagetest.Learn(t, "practice/paxos", shownExcept())
+	p, _ = pagetest.Learn(t, "practice/paxos", shownExcept(loss[2]))
 	p.Says(fmt.Sprintf("%d of %d", all, all))
 	pagetest.Expect(t, "something to practice", p.Screen().Card.CanGoBack, false)
 }

@@ -15,7 +15,7 @@ const count = (text, links) => fill(text, links.filter(isDone).length, links.len
 function isShown(name) {
     const records = stored("parley.skills").split(" ");
     return (
-        records.every((record) => /^[\w-]+:(open|shown):\d+$/.test(record)) &&
+        records.every((record) => /^[\w-]+:(open|halfway|shown)(:\d+){1,2}$/.test(record)) &&
         records.some((record) => record.startsWith(`${name}:shown:`))
     );
 }

@@ -1,5 +1,7 @@
 package problem
 
+import "slices"
+
 // Kinds lists the kinds of problem in the order of the course.
 var Kinds = []Kind{Read, Election, Append, Loss, Chosen, Proposal, Takeover}
 
@@ -29,6 +31,12 @@ func (k Kind) Cases() (cases []Case) {
 	}
 	return cases
 }
+
+// RequiredCases returns the cases of a kind that are not optional, from easy to hard.
+func (k Kind) RequiredCases() []Case { return slices.DeleteFunc(k.Cases(), Case.IsOptional) }
+
+// IsOptional reports whether the case goes beyond the core of the course. Its skill is earned without it.
+func (c Case) IsOptional() bool { return c.Name() == "two-elections" }
 
 // IsValid reports whether the case exists.
 func (c Case) IsValid() bool { return int(c.Kind) < len(caseNames) && c.Level < Levels }

@@ -1,5 +1,5 @@
 // Package skill tracks what a student has shown in practice. A skill is a kind of problem, and is earned by showing each
-// of its cases.
+// of its required cases.
 package skill
 
 import (
@@ -15,11 +15,19 @@ type Progress struct{ records []record }
 
 type record struct {
 	problem.Case
-	isShown bool
-	misses  uint8
+	state  string
+	misses uint8
+	tries  uint8 // until the case was shown
 }
 
-const missesMax = 255
+// The states of a case, as they are stored.
+const (
+	open    = "open"
+	halfway = "halfway" // it has been missed, but the last try was right
+	shown   = "shown"
+)
+
+const countMax = 255
 
 func (p Progress) find(c problem.Case) record {
 	for _, r := range p.records {
@@ -27,7 +35,7 @@ func (p Progress) find(c problem.Case) record {
 			return r
 		}
 	}
-	return record{Case: c}
+	return record{Case: c, state: open}
 }
 
 func (p *Progress) put(r record) {
@@ -35,68 +43,81 @@ func (p *Progress) put(r record) {
 	p.records = append(others, r)
 }
 
-// Record adds a try, which is right if the first answer to each of its problems was. A case stays shown after a miss.
+// Record adds a try, which is right if the first answer to each of its problems was. A case is shown by its first try, or
+// else by two right tries in a row, because one can be luck. It stays shown after a miss.
 func (p *Progress) Record(c problem.Case, isRight bool) {
 	r := p.find(c)
-	if isRight {
-		r.isShown = true
-	} else if r.misses < missesMax {
+	if !isRight && r.misses < countMax {
 		r.misses++
+	}
+	if r.state != shown && r.tries < countMax {
+		r.tries++
+	}
+	switch {
+	case r.state == shown:
+	case !isRight:
+		r.state = open
+	case r.misses > 0 && r.state == open:
+		r.state = halfway
+	default:
+		r.state = shown
 	}
 	p.put(r)
 }
 
-// IsShown reports whether some try of a case was right.
-func (p Progress) IsShown(c problem.Case) bool { return p.find(c).isShown }
+// IsShown reports whether a case is shown, as [Progress.Record] defines it.
+func (p Progress) IsShown(c problem.Case) bool { return p.find(c).state == shown }
+
+// IsHalfway reports whether a missed case needs just one more right try.
+func (p Progress) IsHalfway(c problem.Case) bool { return p.find(c).state == halfway }
+
+// Tries returns how many tries it took to show a case, or has taken so far, up to 255.
+func (p Progress) Tries(c problem.Case) int { return int(p.find(c).tries) }
 
 // Misses returns the number of wrong tries of a case, up to 255.
 func (p Progress) Misses(c problem.Case) int { return int(p.find(c).misses) }
 
-// Shown returns how many cases of a kind are shown, from 0 to [problem.Levels].
-func (p Progress) Shown(k problem.Kind) int {
-	return problem.Levels - len(slices.DeleteFunc(k.Cases(), p.IsShown))
+// Remaining returns how many required cases of a kind are not shown yet.
+func (p Progress) Remaining(k problem.Kind) int {
+	return len(slices.DeleteFunc(k.RequiredCases(), p.IsShown))
 }
 
-// IsEarned reports whether every case of a kind is shown.
-func (p Progress) IsEarned(k problem.Kind) bool { return p.Shown(k) == problem.Levels }
+// IsEarned reports whether every required case of a kind is shown.
+func (p Progress) IsEarned(k problem.Kind) bool { return p.Remaining(k) == 0 }
 
-// Next returns the case to ask, or false if all are shown. It is the first with the fewest misses, so a missed case comes
-// back after the others.
+// Next returns the required case to ask, or false if all are shown. It is the first with the fewest misses, so a missed
+// case comes back after the others.
 func (p Progress) Next(cases []problem.Case) (next problem.Case, ok bool) {
 	for _, c := range cases {
-		if !p.IsShown(c) && (!ok || p.Misses(c) < p.Misses(next)) {
+		if !c.IsOptional() && !p.IsShown(c) && (!ok || p.Misses(c) < p.Misses(next)) {
 			next, ok = c, true
 		}
 	}
 	return next, ok
 }
 
-// Weakest returns the first skill with the fewest cases shown and then the most misses, or false if all are earned.
+// Weakest returns the first skill with the most cases remaining and then the most misses, or false if all are earned.
 func (p Progress) Weakest() (problem.Kind, bool) {
 	misses := func(k problem.Kind) (n int) {
-		for _, c := range k.Cases() {
+		for _, c := range k.RequiredCases() {
 			n += p.Misses(c)
 		}
 		return n
 	}
 	weakest := problem.Kinds[0]
 	for _, k := range problem.Kinds {
-		if lead := p.Shown(k) - p.Shown(weakest); lead < 0 || lead == 0 && misses(k) > misses(weakest) {
+		if lead := p.Remaining(weakest) - p.Remaining(k); lead < 0 || lead == 0 && misses(k) > misses(weakest) {
 			weakest = k
 		}
 	}
 	return weakest, !p.IsEarned(weakest)
 }
 
-// String returns the name, state and misses of each case that was tried, as in "last-term:shown:0 log-length:open:2".
+// String returns the name, state, misses and tries of each case that was tried, as in "gap:shown:0:1 conflict:open:2:3".
 func (p Progress) String() string {
 	var words []string
 	for _, r := range p.records {
-		state := "open"
-		if r.isShown {
-			state = "shown"
-		}
-		words = append(words, r.Name()+":"+state+":"+strconv.Itoa(int(r.misses)))
+		words = append(words, r.Name()+":"+r.state+":"+strconv.Itoa(int(r.misses))+":"+strconv.Itoa(int(r.tries)))
 	}
 	return strings.Join(words, " ")
 }
@@ -105,18 +126,35 @@ func (p Progress) String() string {
 func Parse(text string) (p Progress) {
 	for word := range strings.FieldsSeq(text) {
 		name, rest, _ := strings.Cut(word, ":")
-		state, count, _ := strings.Cut(rest, ":")
-		misses, err := strconv.ParseUint(count, 10, 8)
-		if err != nil || state != "open" && state != "shown" {
+		r, ok := parseRecord(rest)
+		if !ok {
 			return Progress{}
 		}
 		for _, k := range problem.Kinds {
 			for _, c := range k.Cases() {
 				if c.Name() == name {
-					p.put(record{c, state == "shown", uint8(misses)})
+					r.Case = c
+					p.put(r)
 				}
 			}
 		}
 	}
 	return p
+}
+
+// parseRecord parses what follows the name of a case.
+func parseRecord(text string) (record, bool) {
+	state, counts, _ := strings.Cut(text, ":")
+	missesText, triesText, hasTries := strings.Cut(counts, ":")
+	misses, err := strconv.ParseUint(missesText, 10, 8)
+	if err != nil || state != open && state != halfway && state != shown {
+		return record{}, false
+	}
+	tries := misses
+	if hasTries {
+		tries, err = strconv.ParseUint(triesText, 10, 8)
+	} else if state == shown { // stored when one right try was enough
+		tries = min(misses+1, countMax)
+	}
+	return record{state: state, misses: uint8(misses), tries: uint8(tries)}, err == nil
 }

@@ -11,16 +11,22 @@ func TestMissedCaseComesBack(t *testing.T) {
 	for i, step := range []struct {
 		level   uint8
 		isRight bool
-	}{{0, true}, {1, false}, {2, false}, {1, false}, {2, true}, {1, true}} {
-		c, ok := p.Next(problem.Loss.Cases())
-		if !ok || c.Level != step.level || p.IsEarned(problem.Loss) {
+	}{{0, true}, {1, false}, {2, false}, {1, false}, {2, true}, {2, true}, {1, true}, {1, false}, {1, true}, {1, true}} {
+		c, ok := p.Next(problem.Append.Cases())
+		if !ok || c.Level != step.level || p.IsEarned(problem.Append) {
 			t.Fatalf("step %d: got level %d after %q, want %d", i, c.Level, p, step.level)
 		}
 		p.Record(c, step.isRight)
+		p = Parse(p.String())
 	}
-	p.Record(problem.Case{Kind: problem.Loss}, false)
-	if _, ok := p.Next(problem.Loss.Cases()); ok || !p.IsEarned(problem.Loss) {
+	p.Record(problem.Case{Kind: problem.Append}, false)
+	if _, ok := p.Next(problem.Append.Cases()); ok || !p.IsEarned(problem.Append) {
 		t.Errorf("%q has not earned the skill", p)
+	}
+	for level, want := range []int{1, 6, 3} {
+		if got := p.Tries(problem.Append.Cases()[level]); got != want {
+			t.Errorf("level %d took %d tries, want %d", level, got, want)
+		}
 	}
 }
 
@@ -28,8 +34,8 @@ func TestWeakest(t *testing.T) {
 	for text, want := range map[string]problem.Kind{
 		"":                                   problem.Read,
 		"no-overlap:shown:9":                 problem.Election,
-		"conflict:open:1 old-entry:open:2":   problem.Loss,
-		"conflict:open:1 old-entry:shown:2":  problem.Append,
+		"conflict:open:1 one-ballot:open:2":  problem.Chosen,
+		"conflict:open:1 one-ballot:shown:2": problem.Append,
 		"retired:shown:0 one-ballot:open:30": problem.Chosen,
 	} {
 		if got, ok := Parse(text).Weakest(); got != want || !ok {
@@ -46,10 +52,10 @@ func TestEveryCaseSurvivesStorage(t *testing.T) {
 				t.Errorf("two cases are named %q", c.Name())
 			}
 			p.Record(c, true)
-			for range missesMax + 1 {
+			for range countMax + 1 {
 				p.Record(c, false)
 			}
-			if p = Parse(p.String()); !p.IsShown(c) || p.Misses(c) != missesMax {
+			if p = Parse(p.String()); !p.IsShown(c) || p.Misses(c) != countMax {
 				t.Errorf("%s is damaged in %q", c.Name(), p)
 			}
 		}
@@ -60,9 +66,19 @@ func TestEveryCaseSurvivesStorage(t *testing.T) {
 }
 
 func TestDamagedTextStartsAfresh(t *testing.T) {
-	for _, damage := range []string{"4/5", "conflict:shown", "conflict:yes:0", "conflict:open:-1", "conflict:open:256"} {
+	for _, damage := range []string{"4/5", "conflict:shown", "conflict:yes:0", "conflict:open:-1", "conflict:open:256", "conflict:open:1:x"} {
 		if got := Parse("minority:shown:0 " + damage).String(); got != "" {
 			t.Errorf("%q leaves %q", damage, got)
 		}
+	}
+}
+
+func TestProgressWithoutTriesStillLoads(t *testing.T) {
+	p := Parse("minority:shown:0 old-entry:shown:2 two-elections:open:3")
+	if want := "minority:shown:0:1 old-entry:shown:2:3 two-elections:open:3:3"; p.String() != want {
+		t.Errorf("got %q, want %q", p, want)
+	}
+	if _, ok := p.Next(problem.Loss.Cases()); ok || !p.IsEarned(problem.Loss) {
+		t.Error("the optional case holds up the skill")
 	}
 }

@@ -19,19 +19,22 @@ type Board struct {
 	History     *History // instead of Rows
 	Chips       []Cell   // the values to choose from
 	Choices     [][]Cell // the same, under each column
+
+	hasChanges bool // it marks what differs in the other problem of the pair
 }
 
 // Row is a node, or a request that carries entries.
 type Row struct {
-	Name, Term string
-	Hue        int    // of a leader or a candidate
-	State      string // "leader", "candidate", "down", "silent" (it has not replied), "request" or ""
-	Caption    string // a line above the cells
-	IsMarked   bool   // it is evidence
-	Cells      []Cell
-	Note       string
-	NoteKind   string // "yes", "no" or ""
-	Target     *Target
+	Name, Term    string
+	Hue           int    // of a leader or a candidate
+	State         string // "leader", "candidate", "down", "silent" (it has not replied), "request" or ""
+	Caption       string // a line above the cells
+	IsMarked      bool   // it is evidence
+	IsTermChanged bool   // it differs in the other problem of the pair
+	Cells         []Cell
+	Note          string
+	NoteKind      string // "yes", "no" or ""
+	Target        *Target
 }
 
 // Cell is an entry, an accepted proposal or a value.
@@ -40,9 +43,10 @@ type Cell struct {
 	Hue         int
 	// State is "gap" (invisible), "empty", "previous" (named by a request, but not in it), "invalid",
 	// "safe", "chosen", "losable", "undecided" or "". Only safe and chosen cells are solid.
-	State    string
-	IsMarked bool // it is evidence
-	Target   *Target
+	State     string
+	IsMarked  bool // it is evidence
+	IsChanged bool // it differs in the other problem of the pair
+	Target    *Target
 }
 
 // Target is a button that covers a row or a cell.
@@ -106,7 +110,7 @@ func (c *Board) style() string {
 
 // grades returns the grades that the picture shows, for its legend.
 func (c *Board) grades() (shown []string) {
-	seen := map[string]bool{}
+	seen := map[string]bool{"changed": c.hasChanges}
 	for _, row := range append([]Row{{Cells: c.Chips}, {Cells: slices.Concat(c.Choices...)}}, c.Rows...) {
 		for _, cell := range append([]Cell{{Target: row.Target}}, row.Cells...) {
 			if seen[cell.State] = true; cell.Target != nil {
@@ -114,7 +118,7 @@ func (c *Board) grades() (shown []string) {
 			}
 		}
 	}
-	for _, grade := range []string{"right", "missed", "wrong", "safe", "chosen", "losable", "undecided"} {
+	for _, grade := range []string{"right", "missed", "wrong", "safe", "chosen", "losable", "undecided", "changed"} {
 		if seen[grade] {
 			shown = append(shown, grade)
 		}

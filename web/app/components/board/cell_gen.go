@@ -20,6 +20,7 @@ func (c *Cell) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 	vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute(nil)}
 	vgout.Out = append(vgout.Out, vgn) // root for output
 	vgn.AddAttrInterface("class", "board-cell hue-"+itoa(c.Hue))
+	vgn.AddAttrInterface("data-changed", c.IsChanged)
 	vgn.AddAttrInterface("data-marked", c.IsMarked)
 	vgn.AddAttrInterface("data-state", omitEmpty(c.State))
 	{

@@ -23,13 +23,13 @@ type clientLine struct {
 }
 
 type bar struct {
-	label, description string
-	kind               string // "write", "read" or "asked"
-	state              string // in a lesson: "waiting", "wrong" or ""
-	hue                int
-	isMarked           bool
-	step               int // its place in the finding's order, from 1; 0 if there is no order
-	style, pointStyle  string
+	label, description  string
+	kind                string // "write", "read" or "asked"
+	state               string // in a lesson: "waiting", "wrong" or ""
+	hue                 int
+	isMarked, isChanged bool
+	step                int // its place in the finding's order, from 1; 0 if there is no order
+	style, pointStyle   string
 }
 
 // Distances on the time axis, in arbitrary units. Only the order of events matters, so a bar can stretch to fit its label.
@@ -54,6 +54,7 @@ func newHistory(q *Question, states map[int]string, lanes int) *History {
 			isMarked: slices.Contains(f.Marks, problem.Mark{Row: uint32(i)}), step: 1 + slices.Index(f.Order, uint32(i)),
 			style: "left:" + percent(x[op.Start]) + ";width:" + percent(x[op.End]-x[op.Start]),
 		}
+		b.isChanged = q.Twin != nil && q.Move == nil && !slices.Contains(q.Twin.Ops, op)
 		if op.IsWrite {
 			b.label, b.kind = T("board.write", "value", op.Value), "write"
 		} else if i == q.Problem.Asked {

@@ -17,6 +17,7 @@ type Question struct {
 	Selected problem.Answer
 	Solution *problem.Solution // nil until the answer is graded
 	Finding  *problem.Finding  // the one being explained, or nil
+	Twin     *problem.Problem  // the other problem of a graded pair, or nil
 	Tap      func(option int)  // also called after grading
 
 	Move *feedback.Move // shown instead of the answer and its grades; may be nil
@@ -80,6 +81,8 @@ func New(q Question) *Board {
 	}
 	if q.Move != nil {
 		c.showMove(&q)
+	} else if q.Twin != nil {
+		c.showChanges(p, q.Twin)
 	}
 	if q.Solution != nil {
 		c.showDecided(&q)
@@ -178,6 +181,22 @@ func (c *Board) showDecided(q *Question) {
 				if len(alike) > len(p.Rows)/2 {
 					cell.State = "chosen"
 				}
+			}
+		}
+	}
+}
+
+// showChanges marks the terms and entries that differ in the twin, including those that only the twin has.
+func (c *Board) showChanges(p, twin *problem.Problem) {
+	c.hasChanges = true
+	for i, row := range p.Rows {
+		own, other := row.Entries, twin.Rows[i].Entries
+		c.Rows[i].IsTermChanged = row.Term != twin.Rows[i].Term
+		for k := range max(len(own), len(other)) {
+			cell := c.extend(i, k+1)
+			cell.IsChanged = k >= min(len(own), len(other)) || own[k] != other[k]
+			if k >= len(own) {
+				cell.State = "empty"
 			}
 		}
 	}

@@ -49,9 +49,10 @@ func Assign(title string, kinds []problem.Kind, count int, seed uint64, own ...p
 	}
 	seen := map[string]bool{}
 	for i := range uint64(count + repeatsMax) {
-		// Each kind's share is divided among its cases in turn. A problem takes the case at its middle.
-		at := (2*len(set.Problems) + 1) * len(kinds) * problem.Levels / (2 * count)
-		p := practice.Generate(kinds[at/problem.Levels].Cases()[at%problem.Levels], seed+i)[0]
+		// Each kind's share is divided among its required cases in turn. A problem takes the case at its middle.
+		at, share := (2*len(set.Problems)+1)*len(kinds), 2*count
+		cases := kinds[at/share].RequiredCases()
+		p := practice.Generate(cases[at%share*len(cases)/share], seed+i)[0]
 		if seen[p.String()] {
 			continue
 		}
