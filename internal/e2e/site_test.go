@@ -96,6 +96,8 @@ func TestExtendedSearch(t *testing.T) {
 		{"ballot", "/learn/highest-ballot"}, {"term", "/learn/glossary#term"},
 		{"Redis cache", "/why/stale-cache"}, {"memcached lease", "/why/stale-cache"}, {"6.824", "/docs/your-raft"},
 		{"A majority has accepted the same value. Is it chosen?", "/learn/highest-ballot"}, {"stop the cluster", "/learn/majority"},
+		{"votedFor", "#s=raft-without-vote-once"}, {"prevLogTerm", "#s=raft-without-consistency-check"},
+		{"votedFor not persisted", "#s=raft-without-persist-before-reply"}, {"always truncate", "#s=raft-without-append-new"},
 		{"split brain", "/why/two-leaders"}, {"paxos fsync", "/why/paxos-empty-disk"},
 		{"embed", "/docs/embed"}, {"docker", "/docs/hosting#docker"}, {"-client-rooms", "/docs/hosting#limits"},
 	})
@@ -105,6 +107,7 @@ func TestExtendedSearch(t *testing.T) {
 	p.Wait(`document.readyState === "complete"`)
 	expect("/zh", [][2]string{
 		{"Redis 缓存", "/why/zh/stale-cache"}, {"memcached lease", "/why/zh/stale-cache"}, {"6.824", "/docs/zh/your-raft"},
+		{"prevLogTerm", "#s=raft-without-consistency-check"}, {"重复投票", "#s=raft-without-vote-once"},
 		{"添加节点", "/#do=add-node"}, {"脑裂", "/why/zh/two-leaders"}, {"stale read", "/why/zh/stale-read"}, {"prevote", "&show=pre-vote"},
 	})
 
@@ -112,6 +115,17 @@ func TestExtendedSearch(t *testing.T) {
 	p.Click(`#search-results a[href$="&show=pre-vote"]`)
 	p.WaitFor("#option-pre-vote")
 	p.Wait(`document.body.firstElementChild.matches(".site")`) // also now that the program has replaced the static page
+}
+
+func TestLessonEndingOpensABrokenRun(t *testing.T) {
+	tier.Basic.Require(t)
+	t.Parallel()
+	p := Open(t, "/learn/leader-election/99")
+	p.WaitText(".breaks a", "One vote per term")
+	Eval[string](p, `document.querySelector(".breaks a").target = "_self"`) // the test controls only this tab
+	p.Click(".breaks a")
+	p.Wait(`location.pathname === "/"`)
+	p.WaitText("#card .told", "One vote per term")
 }
 
 func TestExtendedEmbeddingGuideUsesItsOwnSite(t *testing.T) {

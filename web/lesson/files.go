@@ -36,6 +36,10 @@ const ExitFile = "exit"
 // entry and then the words. Authors do not write it.
 const TermsFile = "terms"
 
+// BreaksFile is the file of a bundle that lists the runs for [Lesson.Breaks]. Each line has the name of a scenario and then
+// the title of the rule that is off in it. Authors do not write it.
+const BreaksFile = "breaks"
+
 // MomentsFile is the file of a bundle that holds the times of the steps. They are valid until the reader changes the run.
 // Each line has the name of a run, and the Start and End of a step's Place. Authors do not write it.
 const MomentsFile = "moments"

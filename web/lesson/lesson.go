@@ -18,6 +18,7 @@ type Lesson struct {
 	Part        string   // its part of the course: one of Parts
 	ReadingURL  string   // further reading; "" for none
 	Explains    []string // rules, options and operations of the first run's algorithm, which the playground links to this lesson
+	Breaks      []string // IDs of rules; for each, the ending offers the run that fails without it
 	Steps       []Step
 	Text        Text
 }

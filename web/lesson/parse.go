@@ -78,6 +78,8 @@ func (p *parser) readLine(line string) {
 		p.readHeading(word, rest)
 	case "explains":
 		l.Explains = append(l.Explains, strings.Fields(rest)...)
+	case "breaks":
+		l.Breaks = append(l.Breaks, strings.Fields(rest)...)
 	case "plain":
 		p.simplified = true
 	case "options":

@@ -168,3 +168,6 @@ func firstLie(run *view.Run, outcome *Outcome) (title, sentence string) {
 	}
 	return "", ""
 }
+
+// ScenarioWithout returns the name of the shortest run in which the invariant that a rule protects is violated.
+func ScenarioWithout(ruleID string) string { return strings.Replace(ruleID, ".", "-without-", 1) }

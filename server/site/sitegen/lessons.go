@@ -78,6 +78,9 @@ func (b *builder) bundleLesson(l *lesson.Lesson, files lesson.Files, laterLesson
 			bundle[name] = text
 		}
 	}
+	if len(l.Breaks) > 0 {
+		bundle[lesson.BreaksFile] = b.breaksFile(l)
+	}
 	if len(laterLessons) > 0 {
 		next := laterLessons[0]
 		bundle[lesson.NextFile] = next.Name + "\n" + next.Text.Title

@@ -29,13 +29,16 @@ func TestLessonPages(t *testing.T) {
 	}
 	c := Content{Lessons: map[string]lesson.Files{"a": files, "b": numbered("lesson 3 raft"), "c": numbered("lesson 2 raft"), "d": numbered("lesson 9 why")}}
 	c.Lessons["c"]["lesson.txt"] += "\nshow large-logs\n" // in its last step, and so in all
+	c.Lessons["d"]["lesson.txt"] += "\nbreaks raft.vote-once\n"
 	site, err := c.Build(t.Context(), page)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for name, parts := range map[string][]string{
 		"learn/index.html":                 {`href="/learn/a"`, "&lt;T&gt;", `src="/learn/a.svg"`},
-		"learn/search.en.json":             {"/#s=raft-figure-8"},
+		"learn/search.en.json":             {"/#s=raft-figure-8", "/#s=raft-without-vote-once", "prevLogTerm", "maxVBal"},
+		"learn/search.zh.json":             {"prevLogTerm", "重复投票"},
+		"learn/d.en.txt":                   {"=== breaks\nraft-without-vote-once One vote per term\n"},
 		"learn/b.en.txt":                   {"=== exit\npractice/raft\n"},
 		"learn/a.html":                     {"<title>&lt;T&gt; · Parley</title>", `data-lesson data-mode="lesson"`, "<p>Says.</p>", "<p>有 3 个。</p>", `"/learn/a.png"`, `data-task="false"`, `href="/learn" aria-current`},
 		"learn/c.html":                     {`data-fold="panels ring diagram"`, "/learn/c.first.en.svg", "/learn/c.first-logs-narrow.zh.svg"},

@@ -11,6 +11,7 @@
 //	library.go      /learn/topics: everything by topic
 //	systems.go      /learn/systems: what real systems run
 //	search.go       the index of the search
+//	brokenruns.go   the runs in which a rule is off, for the search and the endings of lessons
 //	lesson*.go      the lessons; docs/lessons.md describes the format
 //	practice.go     /practice, its topics, the list of challenges, and Raft beside Paxos
 //	question*.go    /why, where each page is a short lesson in one file; see docs/questions.md

@@ -125,9 +125,14 @@ func (q *Question) checkRuns(require requireFunc) {
 	require(q.IsFailure() == hasCure, `each failure has a run "`+cureRunName+`", and no question has one`)
 }
 
-// checkExplainedControls checks the lines "explains" of the lessons.
+// checkExplainedControls checks the lines "explains" and "breaks" of the lessons.
 func (c *Content) checkExplainedControls() (mistakes []lesson.Diagnostic) {
 	for _, l := range parseCourse(c.Lessons, texts.English) {
+		for _, id := range l.Breaks {
+			if _, ok := findBrokenRun(id); !ok {
+				mistakes = append(mistakes, lesson.Diagnostic{File: path.Join(l.Name, "lesson.txt"), Why: noBrokenRun + id})
+			}
+		}
 		for _, id := range l.Explains {
 			if controlLabel(c.lessonProtocol(l), id) == "" {
 				mistakes = append(mistakes, lesson.Diagnostic{File: path.Join(l.Name, "lesson.txt"), Why: unknownControl + id})

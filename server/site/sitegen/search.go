@@ -102,6 +102,7 @@ func (b *builder) addAlgorithmItems() error {
 		}
 		for _, r := range p.Rules {
 			add("rule", r.ID, r.Title, r.Description)
+			b.addBrokenRunItem(r.ID, algorithm)
 		}
 	}
 	return nil

@@ -58,6 +58,8 @@ type Card struct {
 	CompareLabel          string // the label of the button that compares with all rules on; "" hides it
 	AsksWhatIf            bool   // a button opens the table of replays
 
+	BrokenRuns []course.BrokenRun // each opens in a new tab, so that the reader keeps their place in the course
+
 	Submission *Submission // nil except at the end of a homework set
 
 	SignalButtons []widget.Button // kill or stop the node of a room's member
@@ -195,6 +197,7 @@ func (c *Card) fillSummary(p *page.Page, l *course.Lesson) {
 	if plan.Text.PaperSection != "" {
 		c.ReadMore, c.ReadMoreURL = texts.Get("learn.read", "section", plan.Text.PaperSection), plan.ReadingURL
 	}
+	c.BrokenRuns = l.BrokenRuns()
 	_, next := l.NextLesson()
 	c.NextLabel = texts.Get("learn.next", "title", next)
 	path, label := l.ExitLink()

@@ -99,6 +99,19 @@ func (l *Lesson) GlossaryEntry(words string) string {
 	return ""
 }
 
+// BrokenRun is a scenario in which a rule is off, and a guarantee breaks.
+type BrokenRun struct{ Scenario, RuleTitle string }
+
+// BrokenRuns returns the runs that the lesson's ending offers.
+func (l *Lesson) BrokenRuns() (runs []BrokenRun) {
+	for line := range strings.SplitSeq(l.files[lesson.BreaksFile], "\n") {
+		if name, title, ok := strings.Cut(line, " "); ok {
+			runs = append(runs, BrokenRun{Scenario: name, RuleTitle: title})
+		}
+	}
+	return runs
+}
+
 // NextLesson returns the name and the title of the next lesson, "" if there is none.
 func (l *Lesson) NextLesson() (name, title string) {
 	name, title, _ = strings.Cut(strings.TrimSpace(l.files[lesson.NextFile]), "\n")

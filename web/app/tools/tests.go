@@ -2,7 +2,6 @@ package tools
 
 import (
 	"slices"
-	"strings"
 
 	"parley/consensus"
 	"parley/consensus/lab/scope"
@@ -11,6 +10,7 @@ import (
 	"parley/web/app/jobs"
 	"parley/web/app/player"
 	"parley/web/app/workspace"
+	"parley/web/lesson"
 	"parley/web/render/model/view"
 	"parley/web/texts"
 )
@@ -171,7 +171,7 @@ func (t *Tests) ShowWhatBreaks(id consensus.RuleNumber) {
 	r := &t.ws.Side().Run.Protocol.Rules[id-1]
 	t.close()
 	if r.Protects != "" {
-		t.ws.PlayScenario(scenarioWithout(r))
+		t.ws.PlayScenario(lesson.ScenarioWithout(r.ID))
 		return
 	}
 	t.Toggle()
@@ -179,15 +179,12 @@ func (t *Tests) ShowWhatBreaks(id consensus.RuleNumber) {
 	t.Start(frame.RandomFaults)
 }
 
-// scenarioWithout returns the name of the shortest run in which the invariant that a rule protects is violated.
-func scenarioWithout(r *consensus.Rule) string { return strings.Replace(r.ID, ".", "-without-", 1) }
-
 // KnownScenario returns the name of the library's shortest run that violates an invariant because of a rule that is off,
 // or else because of a current lie. It returns "" if there is none.
 func (t *Tests) KnownScenario() string {
 	for _, r := range t.RulesOff() {
 		if r.Protects != "" {
-			return scenarioWithout(r)
+			return lesson.ScenarioWithout(r.ID)
 		}
 	}
 	s := t.ws.Side()
