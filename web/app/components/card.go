@@ -45,6 +45,7 @@ type Card struct {
 
 	// The task.
 	HasTask, HasMoreHints bool
+	HintLabel             string
 	CanRestart, CanSolve  bool
 	Hints                 []string
 	ResultText            []Span // the text after the task is solved, or the number of answers
@@ -122,7 +123,7 @@ func (c *Card) fillLesson(p *page.Page, l *course.Lesson) {
 	default:
 		c.Heading, c.HeadingURL = plan.Heading(texts.Page()), lesson.IndexPath(plan.Part)
 	}
-	c.ContentKey = plan.Text.Title + strconv.Itoa(l.StepIndex) + " " + strconv.FormatBool(l.AnswerRevealed) + strconv.Itoa(l.HintsShown) + l.Setback()
+	c.ContentKey = plan.Text.Title + strconv.Itoa(l.StepIndex) + " " + strconv.FormatBool(l.AnswerRevealed) + l.Setback()
 	c.fillProgress(l.StepIndex, stepCount)
 	c.fillNavigation(p, l)
 	if l.StepIndex >= stepCount-1 && !c.IsAdvancing {
@@ -235,13 +236,20 @@ func (c *Card) fillTask(l *course.Lesson, s *lesson.Step) {
 	text := &s.Text
 	c.HasTask, c.HasFailed, c.Setback = l.HasTask(), l.HasFailed(), parseSpans(l.Setback())
 	c.HasMoreHints = l.HintsShown < len(text.Hints) && !l.AnswerRevealed
-	for _, h := range text.Hints[:l.HintsShown] {
-		c.Hints = append(c.Hints, l.Fill(h))
+	c.HintLabel = texts.Get("learn.hint")
+	if l.HasLeftStart() {
+		c.HintLabel = texts.Get("learn.hint.again")
 	}
+	if c.HasTask && !c.HasFailed { // after a failure, the hints are no longer true
+		for _, h := range text.Hints[:l.HintsShown] {
+			c.Hints = append(c.Hints, l.Fill(h))
+		}
+	}
+	c.ContentKey += strconv.Itoa(len(c.Hints))
 	if !l.AnswerRevealed && !c.IsAdvancing {
 		c.NextLabel, c.AwaitsAnswer = texts.Get("learn.skip-task"), true
 	}
-	c.CanRestart = l.AnswerRevealed || c.HasFailed || l.ActionsUsed > 0
+	c.CanRestart = l.AnswerRevealed || l.HasLeftStart()
 	c.CanSolve = !c.HasMoreHints && !l.AnswerRevealed || l.Solution != ""
 	if l.AnswerRevealed {
 		c.ResultText = parseSpans(l.FillRevealed(text.SolvedText))

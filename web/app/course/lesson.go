@@ -100,7 +100,7 @@ func (c *Course) EnterLesson(address string) {
 		step, solution = solution, ""
 	}
 	if l := c.Lesson(); l != nil && l.Name == name && l.Plan != nil {
-		l.StepIndex, l.Solution = l.findStep(step), solution
+		l.StepIndex, l.Solution, l.HintsShown = l.findStep(step), solution, 0
 		l.GoTo(l.StepIndex)
 		return
 	}

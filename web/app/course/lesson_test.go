@@ -359,7 +359,7 @@ func TestALessonIsDoneForGoodOnceItsTaskIsSolved(t *testing.T) {
 	pagetest.Expect(t, "the progress in another lesson", kept["lesson.stop"], "2")
 }
 
-func TestHintsEndAndBeginAgain(t *testing.T) {
+func TestHintsLastUntilTheStepIsLeft(t *testing.T) {
 	p, _ := pagetest.Learn(t, "learn/leader-crash/8", pagetest.Storage{})
 	l := p.Course.Lesson()
 	for range 9 {
@@ -367,7 +367,9 @@ func TestHintsEndAndBeginAgain(t *testing.T) {
 	}
 	pagetest.Expect(t, "the open hints", l.HintsShown, len(l.Plan.Steps[l.StepIndex].Text.Hints))
 	p.Acted(l.RestartTask)
-	pagetest.Expect(t, "the open hints of a new try", l.HintsShown, 0)
+	pagetest.Expect(t, "the open hints of a new try", l.HintsShown, len(l.Plan.Steps[l.StepIndex].Text.Hints))
+	p.Acted(l.GoBack)
+	pagetest.Expect(t, "the open hints of another step", l.HintsShown, 0)
 }
 
 func TestUndoInATaskTakesBackTheAction(t *testing.T) {

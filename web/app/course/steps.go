@@ -30,7 +30,7 @@ func (l *Lesson) GoTo(step int) {
 func (l *Lesson) enterStep(step int) {
 	steps := l.Plan.Steps
 	if step != l.StepIndex {
-		l.Solution = ""
+		l.Solution, l.HintsShown = "", 0
 	}
 	l.StepIndex = max(0, min(step, len(steps)))
 	l.legs = nil
@@ -72,7 +72,6 @@ func (l *Lesson) openRunOfStep() {
 // showStep shows the text of the current step. After Continue, the run then plays to the step from the previous one.
 func (l *Lesson) showStep() {
 	l.player.Pause()
-	l.HintsShown = 0
 	l.AnswerRevealed = l.AnswerByStep[l.StepIndex] != ""
 	_, stop := l.motionSpan()
 	l.player.Show(stop) // a screen reader hears the events of the whole step at once

@@ -171,12 +171,24 @@ func (l *Lesson) Setback() string {
 	case t.hasFailed:
 		return l.Fill(l.Plan.Steps[l.StepIndex].Text.FailedText)
 	case l.ActionsUsed > 0 && t.judged != runExtent{} && !t.showsSolution:
+		if l.HintsShown > 0 {
+			return texts.Get("learn.not-yet.hinted")
+		}
 		return texts.Get("learn.not-yet")
 	}
 	return ""
 }
 
-// RestartTask begins the task again.
+// HasLeftStart reports whether the task is no longer in the state that its text and hints describe: the reader has
+// made a move, or has let time pass where the moment matters.
+func (l *Lesson) HasLeftStart() bool {
+	if l.task == nil {
+		return false
+	}
+	return l.ActionsUsed > 0 || l.task.hasFailed || l.Plan.Steps[l.StepIndex].StartsPaused && l.player.T() > l.Place().Start
+}
+
+// RestartTask begins the task again. The hints stay open, so that the reader can follow them.
 func (l *Lesson) RestartTask() {
 	l.Solution = ""
 	l.GoTo(l.StepIndex)
@@ -220,7 +232,10 @@ func (l *Lesson) usedActions() int {
 // HasTask reports whether the reader can act on the cluster.
 func (l *Lesson) HasTask() bool { return l.task != nil }
 
-// ShowHint shows the next hint of the task.
+// ShowHint shows the next hint of the task. Hints describe the start of the task, so it returns there first.
 func (l *Lesson) ShowHint() {
+	if l.HasLeftStart() {
+		l.RestartTask()
+	}
 	l.HintsShown = min(l.HintsShown+1, len(l.Plan.Steps[l.StepIndex].Text.Hints))
 }

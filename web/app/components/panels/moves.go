@@ -47,6 +47,9 @@ func tabStop(i int) int { return -min(i, 1) }
 func NewMoves(w *workspace.Workspace, isBrief bool) Moves {
 	s, waiting := w.Side(), w.Delivery.Waiting()
 	c := Moves{Workspace: w, IsShown: true, IsBrief: isBrief, Title: texts.Count("manual.waiting", len(waiting)), Empty: texts.Get("manual.empty")}
+	if w.Mode.Traits().IsNarrated { // a task may have no button that sends a request
+		c.Empty = texts.Get("manual.empty.task")
+	}
 	node := w.Delivery.Node()
 	if node != consensus.None {
 		name := s.Run.Name(node)
