@@ -33,10 +33,10 @@ func (b *browser) scrollRules() {
 }
 
 // explanationSelector finds the visible explanation of an answer, except on the teacher's screen and the projector.
-// In a task that is not solved, it finds the buttons below a setback, or else the latest hint.
+// In a task that is not solved, it finds the latest hint, and the buttons below a setback.
 const explanationSelector = ".page:not([data-play=lead], [data-play=wall]) " +
 	":is(.done:not([hidden]), .setback:not([hidden]) + .help, .answers button[aria-pressed=true]:has(.because:not([hidden]))), " +
-	".page[data-mode=task] .hints:has(+ .done[hidden] + .setback[hidden]) li:last-child"
+	".page[data-mode=task] .hints:has(+ .done[hidden]) li:last-child"
 
 // updateCard sets the link of the card and scrolls it, when its content has changed.
 func (b *browser) updateCard() {
@@ -59,10 +59,11 @@ func (b *browser) updateCard() {
 
 // scrollCard scrolls the card to the explanation of an answer, or else to the top, where the question is.
 func (b *browser) scrollCard() {
-	explanation := b.document.Call("querySelector", explanationSelector)
-	if explanation.Truthy() {
-		explanation.Call("scrollIntoView", map[string]any{"block": "nearest"})
-	} else {
+	parts := b.document.Call("querySelectorAll", explanationSelector)
+	for i := parts.Length() - 1; i >= 0; i-- { // backwards, so that the first part is visible if not all of them fit
+		parts.Index(i).Call("scrollIntoView", map[string]any{"block": "nearest"})
+	}
+	if parts.Length() == 0 {
 		b.document.Call("getElementById", "card-text").Set("scrollTop", 0)
 	}
 }
