@@ -70,6 +70,7 @@ func (c *canvas) drawShapes(shapes []display.Shape, x, y, scale float64) {
 	c.Translate(x, y)
 	c.Scale(scale, scale)
 	labelArea := c.image // the part of the picture that labels may cover
+	labelX := 0.
 	for i := range shapes {
 		shape := &shapes[i]
 		args := shape.Operands
@@ -100,7 +101,12 @@ func (c *canvas) drawShapes(shapes []display.Shape, x, y, scale float64) {
 			width, height, radius := args[2], args[3], args[4]
 			c.DrawRoundedRectangle(args[0], args[1], width, height, min(radius, width/2, height/2))
 		case display.OpLabel:
-			c.drawLabel(labelArea, shape, x+args[0]*scale, y+args[1]*scale, scale)
+			if shape.Style.Continues && i > 0 {
+				labelX += c.labelWidth(&shapes[i-1], scale)
+			} else {
+				labelX = x + args[0]*scale
+			}
+			c.drawLabel(labelArea, shape, labelX, y+args[1]*scale, scale)
 			continue
 		case display.OpClip:
 			left, top, width, height := args[0], args[1], args[2], args[3]
@@ -159,15 +165,19 @@ func (c *canvas) paintPath(s *display.Shape, scale float64) {
 	c.ClearPath()
 }
 
+func (c *canvas) labelWidth(s *display.Shape, scale float64) float64 {
+	return c.measureText(s.Text, float64(s.Style.FontSize)*scale, typeface{s.Style.Mono, s.Style.Bold})
+}
+
 // drawLabel draws the text of a shape. The stroke is drawn as a halo behind the letters.
 func (c *canvas) drawLabel(dst *image.RGBA, s *display.Shape, x, y, scale float64) {
 	style := &s.Style
 	face, size := typeface{style.Mono, style.Bold}, float64(style.FontSize)*scale
 	switch style.Align {
 	case display.Middle:
-		x -= c.measureText(s.Text, size, face) / 2
+		x -= c.labelWidth(s, scale) / 2
 	case display.End:
-		x -= c.measureText(s.Text, size, face)
+		x -= c.labelWidth(s, scale)
 	}
 	if style.Stroke != 0 {
 		const directions = 8

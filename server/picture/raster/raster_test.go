@@ -131,3 +131,20 @@ func BenchmarkCard(b *testing.B) {
 		}
 	}
 }
+
+func TestContinuedLabelIgnoresItsEstimatedPlace(t *testing.T) {
+	pixels := func(x float64, continues bool) []byte {
+		var l display.List
+		l.Begin()
+		style := display.Style{Fill: display.Opaque(0), FontSize: 12}
+		l.Label(style, 5, 15, "head")
+		style.Continues = continues
+		l.Label(style, x, 15, "tail")
+		c := newCanvas(120, 20, display.Opaque(0xffffff))
+		c.drawShapes(l.Shapes(), 0, 0, 1)
+		return c.image.Pix
+	}
+	if got := pixels(80, true); !bytes.Equal(got, pixels(60, true)) || bytes.Equal(got, pixels(5, false)) {
+		t.Error("the tail does not follow the head")
+	}
+}

@@ -37,6 +37,7 @@ function style(U, F, i) {
         font: `${(look >>> 17) & 1 ? 600 : 400} ${size}px ${FACES[(look >>> 16) & 1]}`,
         align: ["start", "middle", "end"][(look >>> 8) & 255],
         cap: (look >>> 18) & 1 ? "round" : "butt",
+        continues: Boolean((look >>> 19) & 1),
     };
 }
 
@@ -146,6 +147,8 @@ export function canvases(elements) {
     function layer(g, U, F, i) {
         let current = -1,
             s = null,
+            labelX = 0,
+            labelText = "",
             open = 0;
         const flush = () => {
             if (open === 0) return;
@@ -170,6 +173,11 @@ export function canvases(elements) {
                 continue;
             }
             const look = U[i] >>> 8;
+            if (op === LABEL) {
+                // The pen still has the font of the previous label.
+                labelX = lists.styles[look & 0xffff].continues ? labelX + g.measureText(labelText).width : F[i + 1];
+                labelText = lists.texts[U[i + 3]];
+            }
             if (look !== current) {
                 flush();
                 current = look;
@@ -189,9 +197,8 @@ export function canvases(elements) {
                 }
             }
             if (op === LABEL) {
-                const t = lists.texts[U[i + 3]];
-                if (s.stroke !== "none") g.strokeText(t, F[i + 1], F[i + 2]);
-                if (s.fill !== "none") g.fillText(t, F[i + 1], F[i + 2]);
+                if (s.stroke !== "none") g.strokeText(labelText, labelX, F[i + 2]);
+                if (s.fill !== "none") g.fillText(labelText, labelX, F[i + 2]);
                 continue;
             }
             // Shapes with fill and stroke must be drawn in order. Long paths are slow to paint.

@@ -53,12 +53,16 @@ type Style struct {
 	Mono, Bold      bool
 	Align           Align
 	RoundEnds       bool
+
+	// Continues starts a label exactly where the previous shape ends, which must be a label that is aligned at its
+	// Start. The label's own x is an estimate of that place, which only the page's SVG layers use.
+	Continues bool
 }
 
 // packTextAndEnds packs the settings for text and line ends into one word.
 func (s Style) packTextAndEnds() uint32 {
 	v := uint32(s.FontSize) | uint32(s.Align)<<8
-	for i, on := range [...]bool{s.Mono, s.Bold, s.RoundEnds} {
+	for i, on := range [...]bool{s.Mono, s.Bold, s.RoundEnds, s.Continues} {
 		if on {
 			v |= 1 << (16 + i)
 		}

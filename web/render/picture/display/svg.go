@@ -1,6 +1,7 @@
 package display
 
 import (
+	"bytes"
 	"math"
 	"strconv"
 )
@@ -91,6 +92,11 @@ func (p *SVGPrinter) PrintShape(s *Shape) {
 			p.Attribute("rx", args[4])
 		}
 	case OpLabel:
+		if open, ok := bytes.CutSuffix(p.buf, []byte(textEnd)); ok && s.Style.Continues {
+			p.buf = open
+			p.printContinuation(s)
+			return
+		}
 		p.Text("<text").Attribute("x", args[0]).Attribute("y", args[1])
 	case OpClip:
 		p.beginClip(args[0], args[1], args[2], args[3])
@@ -106,10 +112,21 @@ func (p *SVGPrinter) PrintShape(s *Shape) {
 	}
 	p.printStyle(s)
 	if s.Op == OpLabel {
-		p.Text(">").escaped(s.Text).Text("</text>\n")
+		p.Text(">").escaped(s.Text).Text(textEnd)
 		return
 	}
 	p.Text("/>\n")
+}
+
+const textEnd = "</text>\n"
+
+// printContinuation prints a label within the open text element, and closes that element.
+func (p *SVGPrinter) printContinuation(s *Shape) {
+	p.Text("<tspan").printStyle(s)
+	if !s.Style.Bold { // the weight is inherited
+		p.Text(` font-weight="400"`)
+	}
+	p.Text(">").escaped(s.Text).Text("</tspan>").Text(textEnd)
 }
 
 // beginClip defines a clipping rectangle, and prints the opening tag of a group that uses it.

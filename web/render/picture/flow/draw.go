@@ -101,7 +101,7 @@ func (d *drawing) frame(area display.Box) (notice cell, isBehind bool) {
 	if d.Scene.IsStill {
 		notice, _ = d.frameStill(d.Scene, area.W, area.H)
 	} else {
-		notice = d.notice("")
+		notice = d.notice("", d.focus)
 		d.height = max(1, area.H-notice.bottom)
 		lag := d.lag(func(row int) float64 { return d.row(row).height })
 		d.latest = d.moved(position{row: d.rowCount}, edgeHeight+rowGap-d.height-lag)

@@ -99,11 +99,12 @@ func focusOf(s *view.Scene, previous consensus.NodeID) consensus.NodeID {
 	return 1
 }
 
-// notice returns the band below the heads. It has a text, and says whose exchanges are shown. It may be empty.
-func (p *Picture) notice(text string) (c cell) {
+// notice returns the band below the heads. It has a text, and says that only the exchanges of focus are shown, unless
+// that is None. It may be empty.
+func (p *Picture) notice(text string, focus consensus.NodeID) (c cell) {
 	c.title = text
-	if run := p.key.run; p.focus != consensus.None {
-		c.title = run.Lang.Join(text, run.Lang.Get("flow.focus", "node", run.Name(p.focus)))
+	if run := p.key.run; focus != consensus.None {
+		c.title = run.Lang.Join(text, run.Lang.Get("flow.focus", "node", run.Name(focus)))
 	}
 	if c.title != "" {
 		c.placeBand(&p.grid)

@@ -122,3 +122,26 @@ func TestOnlyCommittedEntriesAreSolid(t *testing.T) {
 		t.Errorf("got %v, want 5 solid squares and 2 hollow ones", bySolidity)
 	}
 }
+
+func TestASentenceIsOneRunOfText(t *testing.T) {
+	for _, width := range []float64{390, 900} {
+		shapes, _ := drawStill(flow.Still{Detail: flow.Rounds}, width, 600, sceneAt(t, failover, 90*ms))
+		var p display.SVGPrinter
+		for i := range shapes {
+			p.PrintShape(&shapes[i])
+		}
+		if !regexp.MustCompile(`N1 wins[^<]*<tspan[^>]*"400"> 3[^<]*</tspan></text>`).MatchString(p.String()) {
+			t.Errorf("at a width of %v: %s", width, p.String())
+		}
+	}
+}
+
+func TestOnlyStillsWithMessagesHaveAFocus(t *testing.T) {
+	s := sceneAt(t, "nodes 9\nat 1ms timeout n2", 90*ms)
+	for detail, want := range map[flow.Detail]bool{flow.Messages: true, flow.Rounds: false} {
+		shapes, _ := drawStill(flow.Still{Detail: detail}, 900, 600, s)
+		if got := textOf(shapes); strings.Contains(got, "Too many") != want || strings.Contains(got, "Too long") {
+			t.Errorf("detail %d: %s", detail, got)
+		}
+	}
+}

@@ -110,7 +110,7 @@ func (d *drawing) drawHead(h *head) {
 	}
 	status := cmp.Or(seat.GoneLabel, seat.AwayLabel, h.status)
 	d.BeginTarget(h.id, d.Run.Lang.Clauses(status, seat.PersonName), "data-role", h.role)
-	if halo := b.Grown(3); d.IsMarked(h.id) || d.focus == h.id {
+	if halo := b.Grown(3); d.IsMarked(h.id) || d.focus == h.id && (!d.Scene.IsStill || !d.isAllFolded()) {
 		d.Rect(display.Style{Stroke: d.Accent, Width: 2}, halo.X, halo.Y, halo.W, halo.H, halo.H/2)
 	}
 	d.Rect(style, b.X, b.Y, b.W, b.H, nodeRadius)

@@ -48,13 +48,21 @@ func (p *Picture) isAllFolded() bool { return p.summaryHeight > 0 && p.fold == p
 // frameStill chooses the grid and the framing of a still, with h pixels below the heads. It returns the band at its top.
 func (p *Picture) frameStill(s *view.Scene, w, h float64) (notice cell, isWhole bool) {
 	p.fromEvent = s.Run.CountEventsUntil(p.still.From - 1)
-	notice = p.notice("")
-	if p.fitStill(w, h-notice.bottom) {
-		return notice, true
+	if p.focus != consensus.None && p.fitStill(w, h) && p.isAllFolded() {
+		return cell{}, true
 	}
-	notice = p.notice(s.Run.Lang.Get("flow.only-end"))
-	p.fitStill(w, h-notice.bottom)
-	return notice, false
+	text := ""
+	notice = p.notice(text, p.focus)
+	isWhole = p.fitStill(w, h-notice.bottom)
+	if !isWhole {
+		text = s.Run.Lang.Get("flow.only-end")
+		notice = p.notice(text, p.focus)
+		p.fitStill(w, h-notice.bottom)
+	}
+	if p.isAllFolded() { // lines cover all nodes
+		notice = p.notice(text, consensus.None)
+	}
+	return notice, isWhole
 }
 
 // fitStill tries every message, then a fold between two rounds, and then only lines. It reports whether all fits.

@@ -142,10 +142,10 @@ func (c *cell) addSentence(g *grid, text string, boldLen int, s span) {
 		head = strings.TrimLeft(head[n:], " ·")
 		x := s.left
 		for i, part := range []string{l.text[:n], l.text[n:]} {
-			l.text, l.isBold = strings.TrimLeft(part, " "), i == 0
-			x += textWidth(part, size, l.isBold)
+			l.text, l.isBold = part, i == 0
 			l.box.W = textWidth(l.text, size, l.isBold)
-			l.box.X, l.box.Y = x-l.box.W, c.bottom
+			l.box.X, l.box.Y = x, c.bottom
+			x += l.box.W
 			if l.text != "" {
 				c.lines = append(c.lines, l)
 			}
@@ -198,7 +198,7 @@ func (p *Picture) roundStrip(round *rounds.Line) *strip {
 		}
 	}
 	c := cell{bottom: above}
-	// Widths are estimates, so punctuation must be in one piece with the word before it.
+	// Punctuation has the style of the word before it.
 	text := sentence.String()
 	c.addSentence(&p.grid, text, len(text)-len(strings.TrimLeft(sentence.Tail, ":,.：，。")), p.grid.sentenceSpan())
 	c.bottom += below
@@ -244,15 +244,19 @@ func (d *drawing) drawStrip(st *strip, y float64) {
 	default:
 		ink = d.drawBandBox(c.box, y, d.isAlarming(&d.diagram.Steps[st.firstStep]))
 	}
+	if st.round != nil && d.grid.aside == 0 { // lifelines would cross the words
+		for i := range c.lines {
+			b := c.lines[i].box
+			d.Rect(display.Style{Fill: d.Paper.WithAlpha(.85)}, b.X, y+b.Y, b.W, b.H, 0)
+		}
+	}
 	for i := range c.lines {
 		l := &c.lines[i]
 		style, x := display.Style{Fill: ink, FontSize: uint8(l.size)}, l.box.X
 		if l.isBold {
 			style.Fill, style.Bold = d.TextOfHue(st.round.Hue), true
 		}
-		if st.round != nil && d.grid.aside == 0 { // lifelines would cross the words
-			d.Rect(display.Style{Fill: d.Paper.WithAlpha(.85)}, x, y+l.box.Y, l.box.W, l.box.H, 0)
-		}
+		style.Continues = i > 0 && c.lines[i-1].box.Y == l.box.Y
 		d.Label(style, x, y+l.box.Center().Y+l.size*.35, l.text)
 	}
 }

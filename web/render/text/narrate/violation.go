@@ -67,8 +67,13 @@ func withConflictingValues(run *view.Run, i int, sentence string) string {
 		return sentence
 	}
 	e := run.Event(i)
-	values := run.Lang.Get("violation.values", "node", run.Name(e.Node), "value", wording.EntryLabel(run, entries[0]),
-		"peer", run.Name(e.Peer), "other", wording.EntryLabel(run, entries[1]), "indexword", run.IndexWord(), "index", wording.FormatInt(run.OriginalIndex(e.Index())))
+	value, other := wording.EntryLabel(run, entries[0]), wording.EntryLabel(run, entries[1])
+	isSameRequest := entries[0].Client == entries[1].Client && entries[0].Seq == entries[1].Seq
+	if value == other && !isSameRequest {
+		other = run.Lang.Get("violation.other-request", "value", other)
+	}
+	values := run.Lang.Get("violation.values", "node", run.Name(e.Node), "value", value,
+		"peer", run.Name(e.Peer), "other", other, "indexword", run.IndexWord(), "index", wording.FormatInt(run.OriginalIndex(e.Index())))
 	if shape.Of(run).Traits().HidesTerms { // its sentence names no terms
 		return run.Lang.Join(sentence, values)
 	}
