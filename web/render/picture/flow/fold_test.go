@@ -145,3 +145,28 @@ func TestOnlyStillsWithMessagesHaveAFocus(t *testing.T) {
 		}
 	}
 }
+
+func TestStillShowsWhatFollowsItsLastBand(t *testing.T) {
+	const script = `engine raft
+nodes 3
+clients 2
+seed 1
+latency 10ms jitter 0s disk 1ms patience 10s
+option election-timeout-min 10s
+option election-timeout-max 20s
+option heartbeat 100ms
+option read-index on
+at 10ms timeout n1
+at 60ms request c1 via n1: set x old
+at 140ms request c2 via n1: get x
+at 200ms partition n1
+at 210ms timeout n2
+at 260ms request c1 via n2: set x new
+at 340ms request c2 via n1: get x
+at 400ms heal all
+`
+	shapes, _ := drawStill(flow.Still{}, 900, 600, sceneAt(t, script, 560*ms))
+	if got := textOf(shapes); !regexp.MustCompile(`N1 wins.*heals.*steps down`).MatchString(got) {
+		t.Errorf("the old leader does not step down: %s", got)
+	}
+}

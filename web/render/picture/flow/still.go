@@ -79,7 +79,7 @@ func (p *Picture) fitStill(w, h float64) bool {
 		if p.still.Detail == Auto {
 			p.setGrid(plain.withAside(labelPitchMin))
 			if fold, ok := p.findFold(first, p.rowCount, room-foldGap, h); ok {
-				p.framing = p.foldAt(fold, h)
+				p.framing = p.foldAt(p.reopenAftermath(first, fold, room-foldGap), h)
 				return true
 			}
 		}
@@ -92,4 +92,16 @@ func (p *Picture) fitStill(w, h float64) bool {
 	}
 	p.framing = framing{fold: top, top: position{row: top}}
 	return top == first
+}
+
+// reopenAftermath moves a fold up toward the band that ends its summary, as far as row first and height h allow. No
+// line tells of the rows in between.
+func (p *Picture) reopenAftermath(first, fold int, h float64) int {
+	for count := len(p.summaryAbove(fold)); count > 0 && fold > first; fold-- {
+		s := p.summaryAbove(fold - 1)
+		if len(s) != count || s[count-1].round != nil || s.height()+p.heightOf(fold-1, p.rowCount) > h {
+			break
+		}
+	}
+	return fold
 }
