@@ -35,12 +35,13 @@ func readLessons(t *testing.T, lang string) map[string]*lesson.Lesson {
 	return lessons
 }
 
-// TestCore checks that the core takes about 75 minutes, and introduces the terms of the papers where every reader sees them.
+// TestCore checks that the core's lessons take about 75 minutes without practice, and introduce
+// the terms of the papers where every reader sees them.
 func TestCore(t *testing.T) {
-	const messages = "RequestVote,AppendEntries,prevLogIndex,prevLogTerm,nextIndex,matchIndex,Multi-Paxos,prepare,"
+	const messages = "RequestVote,AppendEntries,prevLogIndex,prevLogTerm,nextIndex,matchIndex,ReadIndex,Multi-Paxos,prepare,"
 	for lang, terms := range map[string]string{
-		"en": "promise,accept,consensus,state machine,safety,liveness,commit index,Log Matching,proposer,acceptor,phase 1,phase 2,followers,learner,split brain,Two-phase commit",
-		"zh": "承诺,接受,共识,状态机,安全性,活性,提交索引,日志匹配,提案者,接受者,第一阶段,第二阶段,跟随者,学习者,脑裂,两阶段提交",
+		"en": "promise,accept,consensus,state machine,safety,liveness,commit index,applies,Log Matching,proposer,acceptor,phase 1,phase 2,followers,learner,split brain,Two-phase commit",
+		"zh": "承诺,接受,共识,状态机,安全性,活性,提交索引,应用,日志匹配,提案者,接受者,第一阶段,第二阶段,跟随者,学习者,脑裂,两阶段提交",
 	} {
 		lessons, minutes := readLessons(t, lang), 0
 		var paragraphs []string

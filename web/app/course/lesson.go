@@ -110,9 +110,6 @@ func (c *Course) EnterLesson(address string) {
 	}
 	l := c.newLesson(name)
 	l.Solution = solution
-	if step == "" {
-		step = c.ws.Storage.Load(lessonProgressPrefix + name)
-	}
 	c.Platform.FetchLesson(name, func(text, why string) {
 		if c.ws.Mode == l {
 			l.handleFiles(text, why, step)
@@ -189,6 +186,7 @@ func (l *Lesson) resetPage() {
 }
 
 // handleFiles handles the fetched files of the lesson, or the reason why they are missing, and goes to a step.
+// If step is "", it resumes at the saved one.
 func (l *Lesson) handleFiles(bundle, why, step string) {
 	l.files = lesson.Unbundle(bundle)
 	if why == "" && l.files["lesson.txt"] == "" {
@@ -200,6 +198,10 @@ func (l *Lesson) handleFiles(bundle, why, step string) {
 	}
 	l.Plan, _ = lesson.ParseBundle(l.Name, bundle)
 	l.StepIndex = min(l.findStep(step), len(l.Plan.Steps))
+	if step == "" { // the lesson may have become shorter, and resuming must not skip to its summary
+		saved := l.ws.Storage.Load(lessonProgressPrefix + l.Name)
+		l.StepIndex = min(l.findStep(saved), max(0, len(l.Plan.Steps)-1))
+	}
 	l.showParts()
 	if s := l.player.Sides[0]; s.WorkerReady || s.Script != "" { // otherwise OpenFirstRun would open the script of the run before
 		l.GoTo(l.StepIndex)

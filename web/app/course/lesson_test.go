@@ -304,6 +304,12 @@ func TestNobodyWaitsLongForAnElection(t *testing.T) {
 	}
 }
 
+func TestProgressBeyondTheEndResumesAtTheLastStep(t *testing.T) {
+	kept := pagetest.Storage{"lesson.paxos-chosen-unknown": "8"}
+	p, _ := pagetest.Learn(t, "learn/paxos-chosen-unknown", kept)
+	pagetest.Expect(t, "the step", p.Course.Lesson().StepIndex+1, 6)
+}
+
 // TestImpatientReaders goes to other steps and lessons at any moment, also while a run is being opened.
 func TestImpatientReaders(t *testing.T) {
 	names := []string{"leader-election", "leader-crash", "two-leaders", "all-candidates"}

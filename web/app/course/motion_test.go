@@ -152,7 +152,7 @@ func TestAStepIsReadPausedAndReplayed(t *testing.T) {
 }
 
 func TestATaskStopsWhereItFails(t *testing.T) {
-	p, _ := pagetest.Learn(t, "learn/paxos-chosen-unknown/8", pagetest.Storage{})
+	p, _ := pagetest.Learn(t, "learn/paxos-chosen-unknown/6", pagetest.Storage{})
 	l, start := p.Course.Lesson(), p.Side().Cursor
 	p.Play(second)
 	pagetest.Expect(t, "the moment before the first move", p.Side().Cursor, start)

@@ -385,6 +385,9 @@ func TestAPhoneShowsWhatWentWrong(t *testing.T) {
 		{"three-of-five", "early", true, []string{"not on leader"}},
 		{"three-of-five", "three", true, []string{"can’t commit"}},
 		{"three-of-five", "why", false, []string{"overwrote"}},
+		{"repair", "check", false, []string{"N1 → N2: prevLogIndex 10, prevLogTerm 6"}},
+		{"repair", "next", false, []string{"nextIndex 4, ▲ matchIndex 0"}},
+		{"repair", "late", false, []string{"prevLogIndex 1, prevLogTerm 1"}},
 		{"leader-election", "enough", true, []string{"I’m the leader"}},
 		{"majority", "rule", false, []string{"2"}}, // the term of N4, although the logs leave the ring little space
 		{"gfs", "readers", false, []string{"padding", "failed", "offset 2", "N3: x y x", "N4: y x"}},
@@ -420,6 +423,20 @@ func TestAPhoneShowsWhatWentWrong(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestTheLogsKeepTheRequestThatArrivedLast(t *testing.T) {
+	p, _ := pagetest.Learn(t, "learn/repair/10", pagetest.Storage{})
+	p.Player.ReducedMotion = true
+	l := p.Course.Lesson()
+	p.Until("the step", func() bool { return l.Place() != nil && !l.IsMoving() })
+	p.Acted(l.Advance)
+	labels := map[string]int{}
+	for _, s := range scene.Draw("logs", p.Scene(p.Side()), 390, 230).Shapes {
+		labels[s.Text]++
+	}
+	pagetest.Expect(t, "x=1 in five logs and the request", labels["x=1"], 6)
+	pagetest.Expect(t, "x=2 only in the logs", labels["x=2"], 5)
 }
 
 func TestTheTwoSilencesOfALessonLookTheSame(t *testing.T) {

@@ -12,13 +12,14 @@ import (
 // payload is what a message carries. The trace has only the size and hash of its data, so the index works this out from
 // the step that sent it; see consensus.PayloadKind.
 type payload struct {
-	Hash, Seq uint32 // of the first entry. For a snapshot, seq is the number of the chunk, from 1; for a refusal, the promise.
-	Count     uint16 // of the entries, or of the snapshot's chunks; 0: unknown
+	Hash, Seq uint32          // of the first entry. For a snapshot, seq is the number of the chunk, from 1; for a refusal, the promise.
+	First     consensus.Index // the index of the first of consecutive entries; 0: unknown
+	Count     uint16          // of the entries, or of the snapshot's chunks; 0: unknown
 	Client    consensus.NodeID
 }
 
 func payloadOf(c trace.Cell, count int) payload {
-	return payload{c.Hash, c.Seq, uint16(min(count, 1<<16-1)), c.Client}
+	return payload{Hash: c.Hash, Seq: c.Seq, Count: uint16(min(count, 1<<16-1)), Client: c.Client}
 }
 
 // payloadIndex is the part of Index that finds the payload of messages.
@@ -124,15 +125,18 @@ func (c *payloadIndex) entries(run *Run, e *trace.Event, info *consensus.Message
 		return payload{}
 	}
 	entries := sender.Log[b.first-1:]
-	if b.end > 0 {
-		return payloadOf(entries[0], int(b.end-b.first))
-	}
-	// A probe leaves the next index where it is, so only its size tells how many entries it has.
 	count := 0
-	for left := int(e.MessageSize()) - info.HeadBytes; left >= info.EntryBytes && count < len(entries); count++ {
-		left -= info.EntryBytes + len(run.Command(entries[count].Client, entries[count].Seq))
+	if b.end > 0 {
+		count = int(b.end - b.first)
+	} else {
+		// A probe leaves the next index where it is, so only its size tells how many entries it has.
+		for left := int(e.MessageSize()) - info.HeadBytes; left >= info.EntryBytes && count < len(entries); count++ {
+			left -= info.EntryBytes + len(run.Command(entries[count].Client, entries[count].Seq))
+		}
 	}
-	return payloadOf(entries[0], count)
+	carried := payloadOf(entries[0], count)
+	carried.First = b.first
+	return carried
 }
 
 // nextRuleOf returns the next event before the Send event i in which one of the message's rules fired; nil for none.
@@ -187,7 +191,7 @@ func (c *payloadIndex) statement(run *Run, i int, info *consensus.MessageInfo) p
 		s := run.Event(k)
 		isOwn := s.Kind == trace.Rule && s.Signer() == e.Node && s.Outcome() == wanted && (s.Term == e.Term || IsLyingSend(e))
 		if r := run.Rule(s.RuleNumber()); isOwn && r != nil && r.ID == run.Protocol.Byzantine.StatementRule {
-			return payload{s.ValueHash(), s.Seq(), 1, s.Peer}
+			return payload{Hash: s.ValueHash(), Seq: s.Seq(), Count: 1, Client: s.Peer}
 		}
 	}
 	if IsLyingSend(e) { // the opposite of a vote for nil

@@ -19,6 +19,7 @@ type grid struct {
 	headerBottom         float64 // the indexes are above it
 	cellWidth, rowHeight float64
 	rowCount             int
+	exchange             exchange        // shown below the rows, unless it is zero
 	showsRoles           bool            // below the names
 	lastIndex            consensus.Index // the highest index of any log, or the number of keys
 	scrollX, scrollY     float64         // in pixels
@@ -56,8 +57,19 @@ func (g *grid) visibleHeight() float64 { return g.h - g.cellsTop }
 
 // fullWidth and fullHeight return the size of the whole table. It has some space after the last entry, because a
 // leader's next index can point there.
-func (g *grid) fullWidth() float64  { return float64(g.lastIndex)*g.cellWidth + logsMarginRight }
-func (g *grid) fullHeight() float64 { return float64(g.rowCount)*g.rowHeight + 2 }
+func (g *grid) fullWidth() float64 { return float64(g.lastIndex)*g.cellWidth + logsMarginRight }
+func (g *grid) fullHeight() float64 {
+	rows, extraHeight := g.extent()
+	return rows*g.rowHeight + extraHeight
+}
+
+// extent returns the number of rows, including that of an exchange, and the pixels that the table needs besides them.
+func (g *grid) extent() (rows, extraHeight float64) {
+	if g.exchange.leader == consensus.None {
+		return float64(g.rowCount), 2
+	}
+	return float64(g.rowCount + 1), 2 + exchangeCaptionHeight
+}
 
 // x returns the left edge of the cell of an index, and y the top of a row.
 func (g *grid) x(i consensus.Index) float64 { return g.gutter + (float64(i)-1)*g.cellWidth - g.scrollX }
@@ -81,7 +93,11 @@ func (l *Logs) computeGrid(w, h float64, s *view.Scene, st *trace.State) *grid {
 	if hasChoices {
 		g.cellsTop += quorumRowHeight
 	}
-	g.rowHeight = display.Clamp((h-g.cellsTop-2)/max(1, float64(g.rowCount)), rowHeightMin, rowHeightMax)
+	if g.visibleHeight() >= float64(g.rowCount+1)*exchangeRowHeightMin+exchangeCaptionHeight {
+		g.exchange = pointedExchange(s, st)
+	}
+	rows, extraHeight := g.extent()
+	g.rowHeight = display.Clamp((g.visibleHeight()-extraHeight)/max(1, rows), rowHeightMin, rowHeightMax)
 	if spare := g.visibleHeight() - g.fullHeight(); spare > 0 {
 		g.headerBottom += spare / 2
 		g.cellsTop += spare / 2

@@ -70,6 +70,7 @@ func (l *Logs) Draw(list *display.List, w, h float64, s *view.Scene) {
 	d.drawRowNames()
 	list.Clip(d.gutter-2, d.cellsTop-8, w-d.gutter+2, h-d.cellsTop+8)
 	d.drawRows()
+	d.drawExchange()
 	list.Unclip()
 	d.drawHoveredCommand()
 	list.Unclip()
@@ -107,7 +108,7 @@ func (d *drawing) drawRowNames() {
 	}
 }
 
-// inspectedLeader returns the leader if it is selected, and otherwise nil. Only then are its next and match indexes marked.
+// inspectedLeader returns the leader if it is selected, and otherwise nil. Its next and match indexes are marked.
 func (d *drawing) inspectedLeader() *trace.Node {
 	if _, id := d.Run.Leader(d.state); id == d.Scene.Selected.Node && !d.Scene.Simplified {
 		return d.state.Node(id)
@@ -266,7 +267,9 @@ func (d *drawing) drawProgressMarks(leader, peer *trace.Node, y float64) {
 	}
 	peerProgress := leader.Peers[peer.ID-1]
 	size := 4.
-	if d.rowHeight < 32 {
+	if peer.ID == d.exchange.follower {
+		size = 7
+	} else if d.rowHeight < 32 {
 		size = 3
 	}
 	if peerProgress.Next > 0 && d.traits.HasNextIndex {

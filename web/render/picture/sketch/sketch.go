@@ -109,7 +109,7 @@ func (d *Drawing) DrawClients() {
 	for i, client := range d.State.Clients {
 		id, status := consensus.Client(i+1), ""
 		if client.HasRequest {
-			status = d.Run.Command(id, client.Seq)
+			status = wording.CommandText(d.Run, d.Run.Command(id, client.Seq))
 		}
 		b := display.BoxAround(display.Pt(d.W/2+(float64(i)-(count-1)/2)*step, d.H+1.5*d.Em), display.Pt(.92*step, 2.5*d.Em))
 		d.AddTarget(id, b, status, func() { d.Card(b, d.Outline(d.Faint, false), d.Text, d.Run.Name(id), status) })
