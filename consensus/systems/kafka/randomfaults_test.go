@@ -46,7 +46,14 @@ func TestRandomFaults(t *testing.T) {
 			for seed := range runs {
 				s := faultyScript(t, c.option, c.crashing, seed<<8|uint64(i))
 				a, err := auditRun(t, s)
-				if err != nil || slices.ContainsFunc(a.causes, func(cause check.LossCause) bool { return c.cause == 0 || cause != 0 && cause != c.cause }) {
+				wipes := slices.ContainsFunc(s.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Wipe })
+				isUnexpected := func(cause check.LossCause) bool {
+					if cause == check.DestroyedDisk && wipes { // the same settings allow both
+						cause = check.PowerFailures
+					}
+					return c.cause == 0 || cause != 0 && cause != c.cause
+				}
+				if err != nil || slices.ContainsFunc(a.causes, isUnexpected) {
 					t.Fatalf("seed %d: %v, losses %v:\n%s", seed, err, a.causes, s.String())
 				}
 				if records += a.confirmed; a.missing > 0 {
