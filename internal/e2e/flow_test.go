@@ -14,7 +14,7 @@ func TestDuelInTheFlow(t *testing.T) {
 	p := New(t, Serve(t))
 	p.Size(390, 664)
 	p.fingers()
-	p.keep("engine synod\nnodes 3\nclients 2\n", "1000000", "1000000", "no")
+	p.keep("engine synod\nnodes 3\nclients 2\n", "1000000000", "1000000000", "no")
 	p.Go("/")
 	p.Wait(drawn)
 	move := func(selector string) {
@@ -64,7 +64,7 @@ func TestKeyboardOpensARound(t *testing.T) {
 	t.Parallel()
 	p := New(t, Serve(t))
 	p.Size(390, 664)
-	p.keep("nodes 3\nat 1ms timeout n1\nat 100ms request c1: set x 1\nat 200ms crash n1\n", "1000000", "1000000", "no")
+	p.keep("nodes 3\nat 1ms timeout n1\nat 100ms request c1: set x 1\nat 200ms crash n1\n", "1000000000", "1000000000", "no")
 	p.Go("/")
 	p.Wait(drawn)
 	p.Click(`[data-picture="flow"]`)

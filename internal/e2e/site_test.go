@@ -15,6 +15,7 @@ import (
 func TestHeader(t *testing.T) {
 	t.Parallel()
 	p := Open(t, "/learn")
+	p.Size(1440, 900) // in a low window, the playground's header is shorter
 	p.Click("#theme")
 	const look = `[...document.querySelectorAll(".site, .site :is(a, button)")].filter((e) => e.checkVisibility())
 		.map((e) => e.matches(".site") ? e.offsetHeight : e.innerText.replace(/\s/g, "")).join(" ") + " " + document.documentElement.dataset.theme`

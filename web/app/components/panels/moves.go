@@ -50,6 +50,9 @@ func NewMoves(w *workspace.Workspace, isBrief bool) Moves {
 	if w.Mode.Traits().IsNarrated { // a task may have no button that sends a request
 		c.Empty = texts.Get("manual.empty.task")
 	}
+	if w.Player.IsPlaying() && s.Cursor.Events < s.Run.Len() { // the last move may yet lead to messages
+		c.Empty = ""
+	}
 	node := w.Delivery.Node()
 	if node != consensus.None {
 		name := s.Run.Name(node)
