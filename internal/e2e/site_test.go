@@ -141,7 +141,8 @@ func TestExtendedEmbeddingGuideUsesItsOwnSite(t *testing.T) {
 func TestExtendedBareClickStartsALesson(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
-	p := Open(t, "/learn/zookeeper")
+	p := NewInFullBrowser(t, Serve(t)) // in the headless shell, the lesson starts before the test touches it
+	p.Go("/learn/zookeeper")
 	p.WaitFor("html[data-waits]")
 	Eval[bool](p, `(document.getElementById("card-on").click(), true)`)
 	p.WaitText("#card-title", "Votes can change")
