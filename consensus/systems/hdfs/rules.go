@@ -239,7 +239,7 @@ var ruleTable = [...]consensus.Rule{
 	},
 	ruleRetryCache: {
 		ID: "hdfs.retry-cache", Title: "Recognize retries", Source: sourceNamesystem,
-		Description: "Edits carry the ID of their request, so either NameNode can answer a retry without executing it again.",
+		Description: "Edits carry the ID of their request, so either NameNode can answer a retry without executing it again. Hadoop does this only for calls such as create and rename, and simply repeats idempotent ones such as mkdirs.",
 		Sentences:   []string{"{node} answers {peer}'s request {a} from its retry cache."},
 		Labels:      []string{"duplicate request"},
 	},
