@@ -234,8 +234,7 @@ func (p *Protocol) UnmetRequirement(values []int64) (option, required *OptionInf
 
 // Preset is a set of values for the options. Unlisted options keep their defaults.
 type Preset struct {
-	Name, Title, Description string   // "etcd", its title, and where its values come from
-	Differences              []string // how the algorithm behaves differently from the real system, even with these values
+	Name, Title, Description string // "etcd", its title, and where its values come from
 	Values                   []PresetValue
 }
 

@@ -10,13 +10,6 @@ var presets = []consensus.Preset{
 	{Name: "paper", Title: "Paper", Description: "Raft as described in the paper, with election timeouts of 150 to 300 ms."},
 	{
 		Name: "etcd", Title: "etcd defaults", Description: "The defaults of etcd 3.6, capped at Parley's limits.",
-		Differences: []string{ // Parley follows the thesis.
-			"A configuration takes effect as soon as it is appended. In etcd, it takes effect when it is applied.",
-			"A removed node never learns of its removal. etcd keeps replicating to it until the change is applied, so it usually does.",
-			"A leader that removes itself steps down once the change is committed. In etcd's Raft library, it stays the leader and drops proposals, unless StepDownOnRemoval is set.",
-			"A node that hears from a leader refuses pre-votes. In etcd, it does so only if CheckQuorum is on too.",
-			"Followers learn of a commit with the next AppendEntries or heartbeat. etcd sends them a message immediately.",
-		},
 		Values: []consensus.PresetValue{
 			{Option: "election-timeout-min", Value: 1000 * ms, Source: "--election-timeout=1000"},
 			{Option: "election-timeout-max", Value: 2000 * ms, Source: "2 × --election-timeout"},

@@ -11,7 +11,7 @@
 // timestamps before each write fixes the second. Together they give the ABD algorithm (Attiya, Bar-Noy and Dolev, "Sharing
 // Memory Robustly in Message-Passing Systems", 1995), in the form for several writers (Lynch and Shvartsman, 1997).
 //
-// The preset "cassandra" lists the differences from the real system.
+// The page lists the known differences from Cassandra beside the settings. See differences.quorum in web/texts/en.txt.
 //
 // The files:
 //

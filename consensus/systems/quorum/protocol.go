@@ -109,21 +109,11 @@ var presets = []consensus.Preset{
 	{
 		Name: "cassandra", Title: "Cassandra at QUORUM",
 		Description: "Timestamps from clocks, and blocking read repair. In Cassandra, the client picks a level for each request.",
-		Differences: []string{
-			"Every node is a replica of every key. There is no hinted handoff or anti-entropy repair, so only requests update a stale replica.",
-			"A read asks all replicas for the value. Cassandra asks only as many as it needs, and all but one of them for a digest.",
-			"Timestamps are the coordinator's milliseconds, and its ID breaks ties. Cassandra's are microseconds, often from the client, and the value breaks ties.",
-			"A coordinator starts one write per millisecond, so a burst waits. Cassandra adds a microsecond to each timestamp instead.",
-			"There is no failure detector, so a write is stored even if too few replicas are up. Once Cassandra knows that they are down, it refuses the write as unavailable and stores nothing.",
-			"A replica syncs its disk before it acknowledges. By default, Cassandra syncs its commit log every 10 seconds.",
-			"There are no tombstones. Parley's delete reports whether the key existed, like DELETE IF EXISTS, so it is refused.",
-		},
-		Values: []consensus.PresetValue{{Option: "read-repair", Value: 1, Source: "read_repair = 'BLOCKING'"}},
+		Values:      []consensus.PresetValue{{Option: "read-repair", Value: 1, Source: "read_repair = 'BLOCKING'"}},
 	},
 	{
 		Name: "abd", Title: "ABD",
-		Description: "Majorities, read repair, and timestamps from a quorum. Reads and writes are linearizable, whatever the clocks show.",
-		Differences: []string{"A read skips the write-back if all its replies agree."},
+		Description: "Majorities, read repair, and timestamps from a quorum. Reads and writes are linearizable, whatever the clocks show. Unlike in the paper, a read skips the write-back if all its replies agree.",
 		Values:      []consensus.PresetValue{{Option: "ask-first", Value: 1, Source: manyWriters}},
 	},
 }

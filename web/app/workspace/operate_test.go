@@ -218,7 +218,7 @@ func TestPresetsAndKindsOfReads(t *testing.T) {
 		pagetest.Expect(t, "the preset", preset, presets[i].Name)
 		pagetest.Expect(t, "PreVote and its source", preVote, want)
 		listsDifferences := slices.ContainsFunc(p.Screen().Parameters.Groups, func(g panels.ParameterGroup) bool { return g.Differences != nil })
-		pagetest.Expect(t, "differences are listed", listsDifferences, preset == "etcd")
+		pagetest.Expect(t, "differences are listed", listsDifferences, true)
 	}
 	for _, kind := range slices.Backward(p.Screen().Parameters.Machine.ReadModes) {
 		form := p.Screen().Parameters.Machine
@@ -370,6 +370,21 @@ func TestSettingsListDifferencesFromRealSystems(t *testing.T) {
 			return strings.Contains(g.Description, release) && len(g.Differences) > 0
 		})
 		pagetest.Expect(t, "differences from "+release+" are listed", isListed, true)
+	}
+}
+
+// A link keeps only the values of the options, so the list must not depend on the preset that they came from.
+func TestDifferencesOutliveThePreset(t *testing.T) {
+	for system, script := range map[string]string{
+		"etcd":      "engine raft\npreset etcd\noption heartbeat 70ms\n",
+		"Cassandra": "engine quorum\npreset cassandra\noption read-level ONE\n",
+		"Kafka":     "engine kafka\noption acks 1\n",
+	} {
+		p := pagetest.PausedAt(t, script, 0)
+		isListed := slices.ContainsFunc(panels.NewParameters(p.Workspace).Groups, func(g panels.ParameterGroup) bool {
+			return g.System == system && len(g.Differences) > 1 && strings.Contains(g.Differences[len(g.Differences)-1], "healed link")
+		})
+		pagetest.Expect(t, "differences from "+system+" are listed", isListed, true)
 	}
 }
 

@@ -28,7 +28,8 @@ type ParameterGroup struct {
 	StartsClosed       bool
 	HasLinkedOption    bool // the run's link names an option of this group, so the group is open
 	Presets            []widget.Button
-	Differences        []string // from the real system that the algorithm or its active preset models
+	System             string   // the real system that the algorithm models
+	Differences        []string // from that system, whatever the options are
 	Parameters         []Parameter
 }
 
@@ -92,13 +93,14 @@ func optionGroups(w *workspace.Workspace) []ParameterGroup {
 		Title:       texts.Get("dials.timing", "algorithm", player.AlgorithmTitle(protocol.Name)),
 		Description: texts.Or(differencesKey, ""),
 		Presets:     buttons,
-		Differences: texts.Page().Items(differencesKey),
 	}}
+	if differences := texts.Page().Items(differencesKey); differences != nil {
+		groups[0].System = texts.Or("algorithm."+protocol.Name+".system", player.AlgorithmTitle(protocol.Name))
+		differences = append(differences, texts.Get("differences.all"))
+		groups[0].Differences = differences
+	}
 	if activePreset != nil {
 		groups[0].Description = texts.Join(texts.Say(activePreset.Description), groups[0].Description)
-		for _, d := range activePreset.Differences {
-			groups[0].Differences = append(groups[0].Differences, texts.Say(d))
-		}
 	}
 	ungrouped := ParameterGroup{Title: texts.Get("dials.options"), StartsClosed: true}
 	for i, o := range protocol.Options {
