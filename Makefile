@@ -33,7 +33,7 @@ NODE = env -i RAPID_SEED=1 RAPID_CHECKS=20 'PATH=$$PATH' 'HOME=$$HOME' '$$($(GO)
 COMPONENTS := $(patsubst %.vugu,%_gen.go,$(wildcard web/app/components/*.vugu web/app/components/*/*.vugu))
 
 .PHONY: help run build site release tidy test test-all test-extended test-race test-js soak check lint format biome vet vulncheck \
-	lighthouse generated imports bench newest windows size clean experiments pictures generate need-go need-node need-npm need-chromium need-browsers need-rust need-zookeeper need-redis need-kafka need-hadoop need-firewall need-memcached raft-rust
+	lighthouse generated imports bench newest windows size clean experiments pictures generate need-go need-node need-npm need-chromium need-browsers need-rust need-zookeeper need-redis need-kafka need-hadoop need-etcd need-firewall need-memcached raft-rust
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -129,11 +129,11 @@ test-js: need-go need-node
 	@node --test --test-reporter=dot npm/figure.test.mjs
 
 # Packages run one at a time, because the load tests of the relay need the machine to themselves.
-soak: $(E2E_NPM) worker need-browsers need-rust need-zookeeper need-redis need-kafka need-hadoop need-memcached ## run the long tests too: more random faults, many rooms, ten thousand classes, random visitors, hibernation, ZooKeeper, Redis, Kafka, Hadoop, an attack
+soak: $(E2E_NPM) worker need-browsers need-rust need-zookeeper need-redis need-kafka need-hadoop need-etcd need-memcached ## run the long tests too: more random faults, many rooms, ten thousand classes, random visitors, hibernation, ZooKeeper, Redis, Kafka, Hadoop, etcd, an attack
 	PARLEY_SOAK="100 2m" $(GO) test -count=1 -p 1 -timeout 2h ./...
 	$(EXAMPLES) -count=1 -timeout 1h ./...
 	PARLEY_KAFKA="$${PARLEY_KAFKA:-$(CURDIR)/build/kafka/*}" PARLEY_HADOOP="$${PARLEY_HADOOP:-$(CURDIR)/build/hadoop/*}" \
-		$(REAL_SYSTEMS) -count=1 -p 1 -timeout 2h ./...
+		PARLEY_ETCD="$${PARLEY_ETCD:-$(CURDIR)/$(ETCD)}" $(REAL_SYSTEMS) -count=1 -p 1 -timeout 2h ./...
 	PARLEY_ATTACK=10m $(GO) test -count=1 -v -run TestAttack -timeout 30m ./server
 
 # build/worker holds the Cloudflare Worker, ready to deploy or to run locally. Only
@@ -313,6 +313,19 @@ need-hadoop: need-firewall
 	@[ "$$(uname)" != Linux ] || [ -n "$$PARLEY_HADOOP" ] || { \
 		.ci/need mvn maven "to download Hadoop (or give its class path in PARLEY_HADOOP)" && rm -rf build/hadoop && \
 		mvn -q -f realsystems/hdfs/pom.xml dependency:copy-dependencies -DoutputDirectory="$(CURDIR)/build/hadoop"; }
+
+ETCD_VERSION := 3.6.17
+ETCD := build/etcd-$(ETCD_VERSION)/etcd
+
+need-etcd: need-firewall
+	@[ "$$(uname)" != Linux ] || [ -n "$$PARLEY_ETCD" ] || $(MAKE) --no-print-directory $(ETCD)
+
+# `go install` refuses etcd because of its replace directives, so a scratch module builds it.
+$(ETCD): | need-go
+	@echo "Building etcd into $(@D) (or give its path in PARLEY_ETCD)"
+	@mkdir -p $(@D) && echo 'module scratch' >$(@D)/go.mod
+	@$(GO) -C $(@D) get go.etcd.io/etcd/server/v3@v$(ETCD_VERSION)
+	@$(GO) -C $(@D) build -o etcd go.etcd.io/etcd/server/v3
 
 need-firewall:
 	@why="to cut the links between real servers"; [ "$$(uname)" != Linux ] || \

@@ -51,6 +51,7 @@ type Cluster struct {
 	Up     map[consensus.NodeID]*exec.Cmd // including paused nodes
 
 	t       *testing.T
+	network int // the first byte of every address
 	crashed map[consensus.NodeID]bool
 }
 
@@ -58,16 +59,25 @@ var clusters atomic.Int32
 
 // NewCluster returns a cluster without processes. Call KillAll when done with it.
 func NewCluster(t *testing.T) *Cluster {
-	return &Cluster{Number: int(clusters.Add(1)), Up: map[consensus.NodeID]*exec.Cmd{}, t: t, crashed: map[consensus.NodeID]bool{}}
+	return &Cluster{Number: int(clusters.Add(1)), Up: map[consensus.NodeID]*exec.Cmd{}, t: t, network: 127, crashed: map[consensus.NodeID]bool{}}
+}
+
+// UsePrivateAddresses moves a new cluster to 10.0.0.0/8, for programs that will not connect from a loopback address of
+// their own. It needs [InNamespace].
+func (c *Cluster) UsePrivateAddresses() {
+	Execute(c.t, "ip", "route", "replace", "local", "10.0.0.0/8", "dev", "lo", "src", "127.0.0.1")
+	c.network = 10
 }
 
 // Host returns a node's IP address.
-func (c *Cluster) Host(id consensus.NodeID) string { return fmt.Sprintf("127.0.%d.%d", c.Number, id) }
+func (c *Cluster) Host(id consensus.NodeID) string {
+	return fmt.Sprintf("%d.0.%d.%d", c.network, c.Number, id)
+}
 
 // Alias returns another address of peer, connections to which come from the address of id. It serves programs that
 // cannot choose their source address. The peer must listen on all addresses.
 func (c *Cluster) Alias(id, peer consensus.NodeID) string {
-	alias := fmt.Sprintf("127.%d.%d.%d", id, c.Number, peer)
+	alias := fmt.Sprintf("%d.%d.%d.%d", c.network, id, c.Number, peer)
 	Execute(c.t, "ip", "route", "replace", "local", alias, "dev", "lo", "src", c.Host(id))
 	return alias
 }
