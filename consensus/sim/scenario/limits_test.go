@@ -159,6 +159,25 @@ func TestWhatAnOperatorCanAskFor(t *testing.T) {
 	}
 }
 
+func TestARefusedStopPointsToAHandover(t *testing.T) {
+	handover := consensus.OperationInfo{Name: "yield", MakesLeader: true}
+	for _, c := range []struct {
+		action    Action
+		operation consensus.OperationInfo
+		ending    string
+	}{
+		{Action{Kind: Stop, Node: 2}, handover, "write crash n2, and if it leads, hand over first with operator: yield NODE"},
+		{Action{Kind: Kill, Node: 2}, handover, "write crash n2"},
+		{Action{Kind: Stop, Node: 2}, consensus.OperationInfo{Name: "seize", MakesLeader: true, RunsOnNode: true}, "write crash n2"},
+		{Action{Kind: Stop, Node: 2}, consensus.OperationInfo{Name: "rest"}, "write crash n2"},
+	} {
+		err := c.action.ValidateFor(&consensus.Protocol{Title: "Loom", Operations: []consensus.OperationInfo{c.operation}})
+		if err == nil || !strings.HasSuffix(err.Error(), c.ending) {
+			t.Errorf("with %s: %v, want the ending %q", c.operation.Name, err, c.ending)
+		}
+	}
+}
+
 func TestAnOptionHasItsDefaultUnlessTheSetupNamesIt(t *testing.T) {
 	p := &consensus.Protocol{Options: []consensus.OptionInfo{{Name: "a", Default: 1}, {Name: "b", Default: 2}}}
 	s := Setup{Options: []Option{{Name: "a", Value: 7}}}

@@ -273,6 +273,21 @@ func (a *Action) checkGroups(setup *Setup) error {
 	return nil
 }
 
+// checkSignal returns an error if the algorithm cannot be stopped or killed. The error says what to write instead.
+func (a *Action) checkSignal(p *consensus.Protocol) error {
+	if p.HandlesSignals() {
+		return nil
+	}
+	for _, o := range p.Operations {
+		// A crash alone would cost a timeout, which a leader that is stopped avoids by handing over.
+		if a.Kind == Stop && o.MakesLeader && !o.RunsOnNode {
+			return phrase.Errorf("{1} has no clean shutdown; write crash {2}, and if it leads, hand over first with operator: {3} NODE",
+				p.Title, endpointName(a.Node), o.Name)
+		}
+	}
+	return phrase.Errorf("{1} does not distinguish a stop or a kill from a crash; write crash {2}", p.Title, endpointName(a.Node))
+}
+
 // ValidateFor returns an error if the algorithm does not have the option, rule, timer or message of the action.
 // The error lists the valid names.
 func (a *Action) ValidateFor(p *consensus.Protocol) error {
@@ -288,9 +303,7 @@ func (a *Action) ValidateFor(p *consensus.Protocol) error {
 	case Add:
 		return checkMembersCanChange(p)
 	case Stop, Kill:
-		if !p.HandlesSignals() {
-			return phrase.Errorf("{1} does not distinguish a stop or a kill from a crash; write crash {2}", p.Title, endpointName(a.Node))
-		}
+		return a.checkSignal(p)
 	case Operate:
 		_, err := a.Operations(p)
 		return err
