@@ -122,11 +122,14 @@ func (c *simulation) advance(d time.Duration) []trace.Event {
 }
 
 func (c *simulation) apply(verb string, id consensus.NodeID) {
+	c.partition() // in case the controller goes down
 	switch verb {
 	case "stop":
 		c.act("stop n%d", id)
-		c.advance(stopLimit)
-		if _, up := c.world.Inspect(id); up {
+		for deadline := c.world.Now() + scale(stopLimit); c.isUp(id) && c.world.Now() < deadline; {
+			c.advance(100 * time.Millisecond)
+		}
+		if c.isUp(id) {
 			c.act("kill n%d", id)
 		}
 	case "start":
@@ -140,9 +143,16 @@ func (c *simulation) apply(verb string, id consensus.NodeID) {
 	case "flush":
 		c.act("timeout n%d 5", id)
 		c.advance(time.Second)
+	case "wait":
+		c.advance(sessionTimeout / 2)
 	default:
 		c.act("%s n%d", verb, id)
 	}
+}
+
+func (c *simulation) isUp(id consensus.NodeID) bool {
+	_, up := c.world.Inspect(id)
+	return up
 }
 
 func (c *simulation) Cut(left, right []consensus.NodeID) {

@@ -78,22 +78,33 @@ const (
 	metadataLog   = "data/__cluster_metadata-0/00000000000000000000.log"
 )
 
-// The short socket timeouts replace a connection soon after a cut. The last five settings only save resources.
+// commonConfig is what all nodes have in their configFile.
 const commonConfig = `node.id=%d
 log.dirs=%s
 controller.quorum.voters=1@N1:%d
 controller.listener.names=CONTROLLER
+
+# The engine has these options, and gets the same times, scaled. A starting broker never gives up in either.
 broker.heartbeat.interval.ms=%d
 broker.session.timeout.ms=%d
 replica.lag.time.max.ms=%d
-auto.leader.rebalance.enable=false
 initial.broker.registration.timeout.ms=3600000
+
+# The engine never restores the preferred leader. See differences.kafka.c in web/texts/en.txt.
+auto.leader.rebalance.enable=false
+
+# These replace a connection soon after a cut, so that a step settles in time. See differences.kafka.f.
 request.timeout.ms=4000
 replica.socket.timeout.ms=4000
 controller.socket.timeout.ms=4000
 socket.connection.setup.timeout.ms=2000
 socket.connection.setup.timeout.max.ms=2000
+
+# An idle controller writes no empty records. Broker epochs are offsets in its log, so this can change the odds of a
+# race, which are not compared.
 metadata.max.idle.interval.ms=0
+
+# These only save resources: nothing is compacted, there are no groups, and a waiting request occupies no thread.
 log.cleaner.enable=false
 num.network.threads=1
 num.io.threads=2
@@ -184,6 +195,9 @@ func (c *liveCluster) apply(verb string, id consensus.NodeID) {
 		c.Wake(id)
 	case "flush":
 		c.flush(id)
+	case "wait":
+		c.awaitStart(id)
+		time.Sleep(sessionTimeout / 2)
 	default:
 		c.t.Fatalf("unknown step %q", verb)
 	}

@@ -29,9 +29,14 @@ const (
 //	produce X     sends X2 to N2, X3 to N3 and X4 to N4, if they are running, with acks=all and no retries
 //	cut A B C     cuts A from both B and C
 //	flush NODES   a crash keeps what a broker had at its last flush or start
+//	wait NODE     lets half a session pass, from when the node answers
+//	STEP, STEP    takes the second step before the cluster has settled
 type sequence struct{ name, script string }
 
-const recordedSeeds = 20
+const (
+	recordedSeeds = 20
+	siteOutage    = "crash N1, crash N2, crash N3, crash N4"
+)
 
 // repeatedRace shows the outcomes of isolating the controller. Repeating a pause would show little: Kafka then fences
 // the same broker every time, until one restarts. See [sequence.isRace].
@@ -45,6 +50,13 @@ func sequences() []sequence {
 		{"kill-every-broker", fmt.Sprintf(everyBroker, "kill")},
 		{"both-followers-behind", "cut N2 N3 N4; produce a; crash N3; crash N2; heal"},
 		{"two-unclean-shutdowns", "produce a; flush N3 N4; isolate N4; kill N3; crash N2; start N2; start N3; heal; produce b"},
+		// Each broker has flushed a different amount, so the race decides which records survive.
+		{"site-outage", "produce a; flush N2 N3 N4; produce b; flush N3 N4; produce c; flush N4; " + siteOutage + "; start N1; start N2, start N3, start N4; produce d"},
+		// In the next two, killing the controller preserves a state that an expiring session would overwrite.
+		// A leader has handed over by the time it exits, and for that it waits until a silent follower is fenced.
+		{"handover", "produce a; stop N2, kill N1; produce b; start N1; start N2; pause N4, stop N3, kill N1; produce c"},
+		// N2 is already asking to register when the controller renews its old session.
+		{"early-registration", "produce a; kill N1, crash N2, start N2; start N1, wait N1, kill N1; produce b; start N1; produce c"},
 	}
 	for seed := consensus.Rand(1); seed <= recordedSeeds; seed++ {
 		script := "produce a; flush N2 N3 N4; produce b"
@@ -61,12 +73,12 @@ func (s sequence) steps() []string { return strings.Split(s.script, "; ") }
 // isRace reports whether all sessions expire at once, so that the order of fencing decides who leads. In Kafka, it
 // depends on the last heartbeats, and within one check on a hash of the broker epochs.
 func (s sequence) isRace() bool {
-	return strings.Contains(s.script, "isolate N1") || strings.Contains(s.script, "pause N1")
+	return strings.Contains(s.script, "isolate N1") || strings.Contains(s.script, "pause N1") || strings.Contains(s.script, siteOutage)
 }
 
 // A cluster is real or simulated.
 type cluster interface {
-	// apply carries out stop, kill, crash, start, pause, wake or flush.
+	// apply carries out stop, kill, crash, start, pause, wake, flush or wait.
 	apply(verb string, id consensus.NodeID)
 	Cut(left, right []consensus.NodeID)
 	Heal()
@@ -119,26 +131,18 @@ func (s sequence) run(t *testing.T, c cluster) (rows []harness.Row) {
 
 func (d *driver) do(step string) (replies []string) {
 	words := strings.Fields(step)
-	verb := words[0]
-	nodes, others := harness.Nodes(words, lastBroker)
-	switch verb {
+	switch verb := words[0]; verb {
 	case "produce":
 		return d.produce(words[1])
 	case "flush":
+		nodes, _ := harness.Nodes(words, lastBroker)
 		for _, id := range nodes {
 			d.cluster.apply(verb, id)
 		}
 		return nil
-	case "isolate":
-		d.cut(nodes[0], others)
-	case "cut":
-		d.cut(nodes[0], nodes[1:])
-	case "heal":
-		d.cluster.Heal()
-		clear(d.cutOff[:])
-	default:
-		d.cluster.apply(verb, nodes[0])
-		d.halted[nodes[0]] = verb != "start" && verb != "wake"
+	}
+	for part := range strings.SplitSeq(step, ", ") {
+		d.apply(strings.Fields(part))
 	}
 	var connected []consensus.NodeID
 	for id := controller; id <= lastBroker; id++ {
@@ -148,6 +152,23 @@ func (d *driver) do(step string) (replies []string) {
 	}
 	d.cluster.settle(connected)
 	return nil
+}
+
+// apply carries out a fault or a repair, and does not wait for its effects.
+func (d *driver) apply(words []string) {
+	nodes, others := harness.Nodes(words, lastBroker)
+	switch verb := words[0]; verb {
+	case "isolate":
+		d.cut(nodes[0], others)
+	case "cut":
+		d.cut(nodes[0], nodes[1:])
+	case "heal":
+		d.cluster.Heal()
+		clear(d.cutOff[:])
+	default:
+		d.cluster.apply(verb, nodes[0])
+		d.halted[nodes[0]] = verb != "start" && verb != "wake" && verb != "wait"
+	}
 }
 
 func (d *driver) produce(prefix string) (replies []string) {

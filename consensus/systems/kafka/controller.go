@@ -12,6 +12,7 @@ type controller struct {
 	node
 	isWiped    bool           // it has lost the metadata, and with it the topic
 	sessions   []session      // by NodeID
+	seed       uint64         `disk:"-"`
 	nextExpiry deadline       `disk:"-"`
 	notedEpoch consensus.Term // as in the trace
 }
@@ -49,6 +50,7 @@ func (c *controller) Step(in *consensus.Input, out *consensus.Effects) {
 			c.nextExpiry = c.earliestExpiry()
 		}
 		if in.Timer == sessionTimer && c.nextExpiry.broker != consensus.None {
+			c.nextExpiry.broker = c.breakTie(c.nextExpiry)
 			c.expireSession(c.nextExpiry.broker, out)
 		}
 	case consensus.InputRequest:
@@ -68,6 +70,20 @@ func (c *controller) earliestExpiry() (next deadline) {
 		}
 	}
 	return next
+}
+
+// breakTie returns the broker to fence first among those whose sessions end together, as all do after a restart. Kafka
+// takes them in the order of a hash table. If all brokers are down, the last one becomes the last known leader, so the
+// order can decide which log survives.
+func (c *controller) breakTie(due deadline) consensus.NodeID {
+	rank := func(id consensus.NodeID) uint64 { return consensus.Mix(c.seed + uint64(id)) }
+	first := due.broker
+	for _, id := range c.replicas {
+		if s := c.sessions[id]; s.isOpen && s.end == due.at && rank(id) < rank(first) {
+			first = id
+		}
+	}
+	return first
 }
 
 // start loads the metadata, or creates the topic. Sessions are not stored, so every unfenced broker gets a full one.

@@ -41,7 +41,7 @@ var invariants = []consensus.Invariant{
 		Variants: []string{ // by check.LossCause
 			"{node} has lost the last copy of {b:node}'s acknowledged request {c} (records lost: {a}). The design allows this: with acks=1, the leader acknowledges before any follower has a copy.",
 			"{node} has lost the last copy of {b:node}'s acknowledged request {c} (records lost: {a}). The design allows this: an unclean election chose a replica that was not in sync.",
-			"{node} has lost the last copy of {b:node}'s acknowledged request {c} (records lost: {a}). The design allows this: too many brokers shut down uncleanly before they had flushed their logs.",
+			"{node} has lost the last copy of {b:node}'s acknowledged request {c} (records lost: {a}). The design allows this: too many brokers shut down uncleanly, at least one of them with unflushed records.",
 			"{node} has lost the last copy of {b:node}'s acknowledged request {c} (records lost: {a}). The design allows this: the disk was destroyed, and too few other replicas were in sync.",
 		},
 		NotGuaranteed: true,

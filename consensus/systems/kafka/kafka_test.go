@@ -101,7 +101,7 @@ func (c *cluster) fire(id consensus.NodeID, timer consensus.TimerID) {
 // expire ends the sessions of brokers, in order.
 func (c *cluster) expire(ids ...consensus.NodeID) {
 	for _, id := range ids {
-		c.controller().nextExpiry.broker = id
+		c.controller().nextExpiry = deadline{id, c.now} // earlier than the others, so there is no tie
 		c.fire(controllerID, sessionTimer)
 	}
 }

@@ -80,7 +80,7 @@ func newNode(c consensus.Config) consensus.Engine {
 	n.configure(c.Settings)
 	n.brokers = make([]registration, max(slices.Max(c.Nodes.Members()), c.ID)+1)
 	if c.ID == controllerID {
-		return &controller{node: n, isWiped: c.Wiped, sessions: make([]session, len(n.brokers))}
+		return &controller{node: n, isWiped: c.Wiped, seed: c.Seed, sessions: make([]session, len(n.brokers))}
 	}
 	return &broker{
 		node: n, incarnation: consensus.Mix(c.Seed) | 1,

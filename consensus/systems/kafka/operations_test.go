@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/check"
 	"parley/consensus/sim/trace"
 )
 
@@ -36,6 +37,34 @@ func TestEveryBrokerGoesDown(t *testing.T) {
 		if got := outcomes(t, topicScript(t, strings.ReplaceAll(script, "DOWN", way))); got != want {
 			t.Errorf("%s: got %q, want %q", way, got, want)
 		}
+	}
+}
+
+// Each broker has flushed a different amount when all nodes lose power. The restarted controller fences all three at
+// once, and the last one leads. The others truncate their logs to match, although they had flushed more.
+func TestARaceDecidesWhatSurvivesASiteOutage(t *testing.T) {
+	s := topicScript(t, "clients 2; for 3s; "+
+		"at 200ms request c1 via n2: produce a; at 300ms timeout n2 5; at 300ms timeout n3 5; at 300ms timeout n4 5; "+
+		"at 400ms request c1 via n2: produce b; at 500ms timeout n3 5; at 500ms timeout n4 5; "+
+		"at 600ms request c1 via n2: produce c; at 700ms timeout n4 5; "+
+		"at 800ms crash n1; at 800ms crash n2; at 800ms crash n3; at 800ms crash n4; at 900ms restart n1; "+
+		"at 1600ms restart n2; at 1600ms restart n3; at 1600ms restart n4; at 2500ms request c2: "+lastWrite)
+	lostUnder := map[consensus.NodeID]int{2: 2, 3: 1, 4: 0}
+	var leaders consensus.NodeSet
+	for s.Setup.Seed = 1; s.Setup.Seed <= 20; s.Setup.Seed++ {
+		w, _ := playScript(t, s)
+		controller, _ := w.Inspect(1)
+		leaders.Add(controller.Leader)
+		var causes []check.LossCause
+		if lostUnder[controller.Leader] > 0 {
+			causes = append(causes, check.PowerFailures)
+		}
+		if a, err := auditRun(t, s); err != nil || a.missing != lostUnder[controller.Leader] || !slices.Equal(slices.Compact(a.causes), causes) {
+			t.Errorf("seed %d, in which %v leads: %+v, %v", s.Setup.Seed, controller.Leader, a, err)
+		}
+	}
+	if leaders != consensus.SetOf(2, 3, 4) {
+		t.Errorf("only %v ever won the race", leaders)
 	}
 }
 
