@@ -34,7 +34,7 @@ func TestAppends(t *testing.T) {
 		"confirmed too early":           {[]trace.Event{{Kind: trace.Chosen, Node: 2, A: 1}}, "", consensus.AtLeastOnce},
 		"a complete copy":               {[]trace.Event{x(4, 2), version(4, 3)}, "", ""},
 		"a copy at another offset":      {[]trace.Event{x(4, 1), version(4, 3)}, "", consensus.AtLeastOnce},
-		"padding over the record":       {[]trace.Event{{Kind: trace.Entry, Node: 3, Term: 2, A: 2}}, "", consensus.AtLeastOnce},
+		"a gap over the record":         {[]trace.Event{{Kind: trace.Entry, Node: 3, Term: 2, A: 2}}, "", consensus.AtLeastOnce},
 		"a current replica is cut":      {[]trace.Event{truncation}, "", consensus.AtLeastOnce},
 		"a stale replica is cut":        {[]trace.Event{version(1, 3), truncation}, "", ""},
 		"a forged record":               {[]trace.Event{{Kind: trace.Entry, Node: 3, Peer: c1, A: 3, B: 1, C: 7}}, "", consensus.Validity},

@@ -131,7 +131,7 @@ var stories = map[string]struct {
 		"but first writes the value back"}, responses: []string{"C1 set x blue: ok", "C2 get x: blue"}},
 	"quorum-stale-read": {shows: []string{"N1 has 2 acks, and confirms C1's request 2", "N3 answers C2's request 1 with the only value"},
 		responses: []string{"C1 set x red: ok", "C1 set x blue: ok", "C2 get x: red"}},
-	"gfs-duplicate": {shows: []string{"failed, because N4 has not confirmed it", "pads the gap", "every replica has it at offset 2"}},
+	"gfs-duplicate": {shows: []string{"failed, because N4 has not confirmed it", "leaves a gap", "every replica has it at offset 2"}},
 	"gfs-stale-replica": {shows: []string{
 		"N1 has waited out the old lease", "every replica has it at offset 1", "own replica, which has version 1", "N2 replaces its replica"}},
 	"kafka-acks-one": {shows: []string{"N2 acknowledges C1's request 2 without waiting", "N1 appoints N3, an in-sync replica"},

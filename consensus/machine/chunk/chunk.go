@@ -34,7 +34,7 @@ var info = consensus.MachineInfo{
 			Description: "Appends the record and returns its offset. Offsets start at 0.",
 			Refusals:    "a record that is too long",
 		},
-		{Name: "read", ReadOnly: true, Description: "Returns the last 16 records, including duplicates but not padding."},
+		{Name: "read", ReadOnly: true, Description: "Returns the last 16 records, including duplicates but not gaps."},
 	},
 	Groups:       []consensus.GroupInfo{{Description: "each offset with its record"}},
 	Responses:    machine.CommonResponses(),

@@ -62,14 +62,14 @@ func (c *chunkserver) handleApply(from consensus.NodeID, m *message, out *consen
 	reply := message{kind: kindApplyReply, version: m.version, offset: m.offset, isRefusal: !c.checkVersion(from, m, out)}
 	if !reply.isRefusal {
 		if c.end() < m.offset {
-			c.fire(out, ruleSameOffset, offsetPadded, from, uint32(c.end().index()), 0, uint32(c.end()))
+			c.fire(out, ruleSameOffset, offsetSkipped, from, uint32(c.end().index()), 0, uint32(c.end()))
 		}
 		for c.end() < m.offset {
 			c.write(c.end(), consensus.Entry{Term: c.version}, out)
 		}
 		record, outcome := m.records[0], offsetWritten
 		if m.offset < c.end() {
-			if old := c.records[m.offset]; !isPadding(old) && (old.Client != record.Client || old.Seq != record.Seq) {
+			if old := c.records[m.offset]; !isGap(old) && (old.Client != record.Client || old.Seq != record.Seq) {
 				outcome = offsetOverwritten
 			}
 		}

@@ -14,7 +14,7 @@ type chunkserver struct {
 	lastReading  consensus.Time
 	emptyMachine consensus.Machine // never changes
 
-	records  []consensus.Entry // on disk, by offset; padding has no client
+	records  []consensus.Entry // on disk, by offset; a gap has no client
 	isShared bool              // a clone also uses the elements of records
 	reader   reader            `disk:"-"`
 	incoming partialCopy

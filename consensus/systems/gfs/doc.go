@@ -5,7 +5,7 @@
 //
 //   - The master leases the chunk to a primary, which picks the offset of each record.
 //   - An append succeeds only if every replica of the lease has written it. A failed one is not undone, and its retry gets
-//     a new offset. So replicas differ: some have a duplicate where others have padding.
+//     a new offset. So replicas differ: some have a duplicate where others have a gap.
 //   - Each lease has a new version, which is a node's [consensus.Term]. A replica is current if its version is at least
 //     the master's. Otherwise it is stale, and is replaced by a copy.
 //

@@ -119,7 +119,7 @@ func (r run) leases() string {
 	})
 }
 
-// replicas lists each chunkserver's version and records, with "_" for padding.
+// replicas lists each chunkserver's version and records, with "_" for a gap.
 func (r run) replicas() string {
 	var all []string
 	for _, id := range consensus.FirstNodes(r.Setup().Nodes).Members()[1:] {

@@ -31,8 +31,8 @@ func describe(envelope consensus.Message) []consensus.Field {
 	}
 	for i, r := range m.records[:min(len(m.records), listedRecordsMax)] {
 		text := r.String()
-		if isPadding(r) {
-			text = phrase.Format("padding")
+		if isGap(r) {
+			text = phrase.Format("gap")
 		}
 		list.AddText(phrase.Format("offset {1}", int(m.offset)+i), text)
 	}

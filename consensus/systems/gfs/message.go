@@ -59,7 +59,7 @@ func (m *message) code(c *wire.Coder) {
 			c.Byte((*byte)(&e.Client))
 			c.Uint32(&e.Seq)
 			c.Bytes(&e.Command, consensus.CommandMax)
-			if !e.Client.IsClient() && !isPadding(*e) {
+			if !e.Client.IsClient() && !isGap(*e) {
 				c.Fail("it holds an invalid entry")
 			}
 		})

@@ -50,7 +50,7 @@ func TestConcurrentAppendsHaveOneOrder(t *testing.T) {
 }
 
 // Section 3.3: an append that fails at any replica is retried, so replicas can have duplicates and need not be identical.
-func TestARetryLeavesADuplicateAndPadding(t *testing.T) {
+func TestARetryLeavesADuplicateAndAGap(t *testing.T) {
 	r := play(t, "for 2s", n4Misses, appendX, "at 300ms request c2: append y; at 1s request c2 via n3: read; at 1100ms request c2 via n4: read")
 	r.expect("replicas", r.replicas(), "v1 x y x, v1 x y x, v1 _ y x")
 	r.expect("responses", r.responses(), "offset 1, failed, offset 2, x y x, y x")

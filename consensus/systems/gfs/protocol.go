@@ -109,7 +109,7 @@ var messageTable = []consensus.MessageInfo{
 	{Kind: kindApplyReply, Name: "Apply reply", Label: "ack", Refusal: "no", Description: aboutApplyReply},
 	{Kind: kindClone, Name: "Clone", Label: "clone", Description: aboutClone},
 	{Kind: kindCopy, Name: "Copy", ReplyKind: kindCopyReply, Label: "copy?", Description: "A chunkserver asks a current replica for its records."},
-	{Kind: kindCopyReply, Name: "Copy reply", Label: "records", Description: "A replica returns its records, with any duplicates and padding."},
+	{Kind: kindCopyReply, Name: "Copy reply", Label: "records", Description: "A replica returns its records, with any duplicates and gaps."},
 }
 
 var roleTable = [...]consensus.RoleInfo{

@@ -19,7 +19,7 @@ import (
 // After the faults, the cluster works, and every chunkserver has every confirmed record at its offset.
 func TestRandomFaults(t *testing.T) {
 	threshold.Shrink(t)
-	runs, confirmed, padded := 200, 0, 0
+	runs, confirmed, withGaps := 200, 0, 0
 	if tier.Soak.Enabled() {
 		runs = 10_000
 	}
@@ -29,14 +29,14 @@ func TestRandomFaults(t *testing.T) {
 		r.expect("reports", r.reports(), "")
 		r.expect("recovery", r.probe().Name(), recovery.Works.String())
 		if confirmed += r.auditOffsets(); strings.Contains(r.replicas(), "_") {
-			padded++
+			withGaps++
 		}
 		if t.Failed() {
 			t.Fatalf("seed %d, with small thresholds:\n%s", seed, s.String())
 		}
 	}
-	t.Logf("%d runs confirmed %d records, and %d ended with padding", runs, confirmed, padded)
-	if confirmed < 5*runs || padded < runs/20 {
+	t.Logf("%d runs confirmed %d records, and %d ended with a gap", runs, confirmed, withGaps)
+	if confirmed < 5*runs || withGaps < runs/20 {
 		t.Error("these runs prove little")
 	}
 }

@@ -17,7 +17,7 @@ const recordsMax offset = 1 << 20
 
 func (o offset) index() consensus.Index { return consensus.Index(o + 1) }
 
-func isPadding(e consensus.Entry) bool { return e.Client == consensus.None }
+func isGap(e consensus.Entry) bool { return e.Client == consensus.None }
 
 // reader is a state machine that has applied the records before an offset, duplicates included.
 type reader struct {
@@ -31,7 +31,7 @@ func (r *reader) catchUp(records []consensus.Entry, out *consensus.Effects) (res
 		if m, ok := r.machine.(interface{ PadTo(offset uint32) }); ok {
 			m.PadTo(uint32(r.next))
 		}
-		if e := records[r.next]; !isPadding(e) {
+		if e := records[r.next]; !isGap(e) {
 			response = out.Metered(r.machine).Apply(e.Command)
 		}
 	}
@@ -40,7 +40,7 @@ func (r *reader) catchUp(records []consensus.Entry, out *consensus.Effects) (res
 
 func (c *chunkserver) end() offset { return offset(len(c.records)) }
 
-// write stores a record or padding at an offset, which is at most the end.
+// write stores a record or a gap at an offset, which is at most the end.
 func (c *chunkserver) write(at offset, e consensus.Entry, out *consensus.Effects) {
 	c.put(at, e)
 	out.Write = diskMark.AppendEntry(out.Write, recordEntry, at.index(), &e)

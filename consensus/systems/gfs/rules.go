@@ -48,7 +48,7 @@ const (
 )
 const (
 	offsetWritten uint8 = iota
-	offsetPadded
+	offsetSkipped
 	offsetOverwritten
 )
 const (
@@ -129,14 +129,14 @@ var ruleTable = [...]consensus.Rule{
 	},
 	ruleSameOffset: {
 		ID: "gfs.same-offset", Title: "Write at the primary's offset", Source: appendSection,
-		Description: "A secondary writes a record exactly where the primary did. If it has missed earlier ones, it leaves padding.",
+		Description: "A secondary writes a record exactly where the primary did. If it has missed earlier ones, it leaves a gap: an inconsistent region.",
 		Protects:    "gfs.at-offset",
 		Sentences: []string{
 			offsetWritten:     "{node} writes {entry} at offset {c}.",
-			offsetPadded:      "{node} has missed the record for offset {c}, and pads the gap.",
+			offsetSkipped:     "{node} has missed the record for offset {c}, and leaves a gap.",
 			offsetOverwritten: "{node} overwrites the record at offset {c} with {entry}.",
 		},
-		Labels: []string{offsetPadded: "padding"},
+		Labels: []string{offsetSkipped: "gap"},
 	},
 	ruleAllReplicas: {
 		ID: "gfs.all-replicas", Title: "Success needs every replica", Source: leaseSection,

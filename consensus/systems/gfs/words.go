@@ -14,7 +14,7 @@ var pseudocode = []consensus.CodeLine{
 	{Block: "Primary", Text: "all have written it: return the offset; otherwise an error", Rules: []string{"gfs.all-replicas"}},
 	{Block: "Primary", Text: "lease not extended in time: stop", Rules: []string{"gfs.lease-clock"}},
 	{Block: "Every chunkserver", Text: "Apply for another version: reject it", Rules: []string{"gfs.check-version", "gfs.ignore"}},
-	{Block: "Every chunkserver", Text: "Apply: pad up to the offset, write the record there", Rules: []string{"gfs.same-offset"}},
+	{Block: "Every chunkserver", Text: "Apply: write the record at its offset, even after a gap", Rules: []string{"gfs.same-offset"}},
 	{Block: "Every chunkserver", Text: "read: return my records", Rules: []string{"gfs.read"}},
 }
 
@@ -45,8 +45,8 @@ var words = []consensus.Word{
 	{Concept: consensus.ConceptDecidedUpTo, Description: onlyClientKnows},
 	{Concept: consensus.ConceptBound, Name: "current replicas", Description: "Each has every confirmed record, so any of them can be the primary."},
 	{Concept: consensus.ConceptRepair, Name: "Clone", Description: aboutClone},
-	{Concept: consensus.ConceptNoOp, Name: "padding", Description: "Fills the place of a record that a replica has missed."},
-	{Concept: consensus.ConceptExecute, Name: "read", Description: "Readers skip padding, and must cope with duplicates."},
+	{Concept: consensus.ConceptNoOp, Name: "gap", Description: "Where a replica has missed a record. The paper calls such a region inconsistent."},
+	{Concept: consensus.ConceptExecute, Name: "read", Description: "Readers skip gaps, and must cope with duplicates."},
 	{Concept: consensus.ConceptQuorum, Name: "current replicas", Description: "All of them must have a record, but the set can shrink."},
 	{Concept: consensus.ConceptPersist, Name: "version and records", Description: "A chunkserver stores both before it replies."},
 	{Concept: consensus.ConceptRoundTrips, Name: "one round trip", Description: "From the primary to all secondaries and back."},

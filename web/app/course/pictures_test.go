@@ -390,8 +390,8 @@ func TestAPhoneShowsWhatWentWrong(t *testing.T) {
 		{"repair", "late", false, []string{"prevLogIndex 1, prevLogTerm 1"}},
 		{"leader-election", "enough", true, []string{"I’m the leader"}},
 		{"majority", "rule", false, []string{"2"}}, // the term of N4, although the logs leave the ring little space
-		{"gfs", "readers", false, []string{"padding", "failed", "offset 2", "N3: x y x", "N4: y x"}},
-		{"gfs", "stale", true, []string{"padding", "z", "stale", "version 1", "current: version 2", "N2: x y x"}},
+		{"gfs", "readers", false, []string{"gap", "failed", "offset 2", "N3: x y x", "N4: y x"}},
+		{"gfs", "stale", true, []string{"gap", "z", "stale", "version 1", "current: version 2", "N2: x y x"}},
 		{"kafka", "found", false, []string{"book (no. 2)"}},
 		{"database", "lost", false, []string{"Bob 100", "not 150"}},
 		{"redis", "empty", false, []string{"Alice", "lost"}},

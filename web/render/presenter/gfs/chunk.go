@@ -51,7 +51,7 @@ func oldestOpenAppend(m shape.Moment, primary *trace.Node) consensus.Index {
 		return 0
 	}
 	for i := max(primary.LastIndex(), recentMax) - recentMax + 1; i <= primary.LastIndex(); i++ {
-		if r := primary.At(i); r.Term == primary.Term && !isPadding(r) && outcomeOf(m, r, i) == unanswered {
+		if r := primary.At(i); r.Term == primary.Term && !isGap(r) && outcomeOf(m, r, i) == unanswered {
 			return i
 		}
 	}
@@ -101,7 +101,7 @@ func (c *chunk) record(n *trace.Node, i consensus.Index) rows.Cell {
 	switch o := outcomeOf(c.Moment, entry, i); {
 	case !entry.HasEntry:
 		return rows.Cell{}
-	case isPadding(entry):
+	case isGap(entry):
 		cell.Entry = trace.Cell{} // gray
 	case o == confirmed:
 		cell.State = rows.Decided

@@ -22,7 +22,7 @@ type Presenter struct {
 	results map[consensus.Index][]result // oldest first
 }
 
-// TextVariants returns the wording for records and padding.
+// TextVariants returns the wording for records and gaps.
 func (*Presenter) TextVariants(*view.Run) []texts.Variant { return []texts.Variant{{Prefix: "chunk."}} }
 
 // Stages omits the ring, because the master and the chunkservers are not peers.

@@ -60,4 +60,4 @@ func outcomeOf(m shape.Moment, record trace.Cell, i consensus.Index) (o outcome)
 	return o
 }
 
-func isPadding(c trace.Cell) bool { return c.HasEntry && c.Client == consensus.None }
+func isGap(c trace.Cell) bool { return c.HasEntry && c.Client == consensus.None }

@@ -145,8 +145,8 @@ func (l *layout) Symbols() []picture.Symbol {
 		n := &l.State.Nodes[k]
 		for column, c := range l.row(n).Cells {
 			switch b := l.CellBox(n.ID, column); {
-			case isPadding(n.At(l.first + consensus.Index(column))):
-				all = append(all, cluster.BoxSymbol("padding", b))
+			case isGap(n.At(l.first + consensus.Index(column))):
+				all = append(all, cluster.BoxSymbol("gap", b))
 			case c.State == rows.Stored:
 				all = append(all, cluster.BoxSymbol("open", b))
 			case c.State == rows.Decided:

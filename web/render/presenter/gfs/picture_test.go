@@ -48,7 +48,7 @@ at 2500ms request c2: append y
 		{"", 90, 1, "N2’s lease", "N2 is the primary of version 1", "current: version 1"},
 		{duplicate, 300, 3, "x", "at offset 0, and waits for N4.", "no ack"},
 		{duplicate, 450, 3, "x failed", "stays on N2 and N3", "x: failed"},
-		{duplicate, 525, 4, "padding, y", "Every replica has “y”", "padding"},
+		{duplicate, 525, 4, "gap, y", "Every replica has “y”", "gap"},
 		{duplicate, 800, 2, "x failed, y, x", "offset 2. Elsewhere, the replicas differ", "read N4: y x"},
 		{"at 100ms request c1: append x\n", 200, 4, "x", "every current replica has it at offset 0", "x: offset 0"},
 		{cutOff, 900, 2, "x failed, x", "lost touch with primary N2", "N2’s lease"},
