@@ -227,19 +227,25 @@ func TestAnAllowedLossExplainsLaterResponses(t *testing.T) {
 func TestFuzzerFindsLosses(t *testing.T) {
 	for option, want := range map[string]check.LossCause{"acks 1": check.LeaderOnlyAck, "unclean.leader.election.enable on": check.UncleanElection} {
 		t.Run(option, func(t *testing.T) {
-			c, err := fuzz.NewCampaign(topicScript(t, "option "+option).Setup, 1)
-			for err == nil && c.Best == nil && c.RunCount < 1000 {
-				err = c.Next()
+			// A campaign may end with the loss of a record that was committed but not yet acknowledged, which names no cause.
+			for seed := uint64(1); seed <= 3; seed++ {
+				c, err := fuzz.NewCampaign(topicScript(t, "option "+option).Setup, seed)
+				for err == nil && c.Best == nil && c.RunCount < 1000 {
+					err = c.Next()
+				}
+				if err != nil || c.Best == nil {
+					t.Fatalf("seed %d: nothing was found: %v", seed, err)
+				}
+				if c.Best.Failure != "kafka.no-loss" {
+					t.Fatalf("seed %d: found %s:\n%s", seed, c.Best.Failure, c.Best.Script.String())
+				}
+				t.Logf("seed %d: found after %d runs", seed, c.RunCount)
+				_, events := playScript(t, c.Best.Script)
+				if slices.ContainsFunc(events, func(e trace.Event) bool { return e.Kind == trace.Violation && check.LossCause(e.Variant()) == want }) {
+					return
+				}
 			}
-			if err != nil || c.Best == nil {
-				t.Fatalf("nothing was found: %v", err)
-			}
-			t.Logf("found after %d runs", c.RunCount)
-			_, events := playScript(t, c.Best.Script)
-			found := slices.DeleteFunc(events, func(e trace.Event) bool { return e.Kind != trace.Violation })
-			if !slices.ContainsFunc(found, func(e trace.Event) bool { return check.LossCause(e.Variant()) == want }) {
-				t.Errorf("found %s: %+v", c.Best.Failure, found)
-			}
+			t.Error("no campaign lost an acknowledged record because of this setting")
 		})
 	}
 }
