@@ -12,5 +12,5 @@
 //
 // The comparison does not cover random sequences, one-way cuts, packet loss, snapshots, power failures, or faults during
 // an election. It ignores removed members, and which of two equal followers wins. A split vote costs an extra term, so
-// the live test may need its second try.
+// the live test may need its second try. No sequence depends on leader stickiness, because PreVote refuses a candidate first.
 package etcd
