@@ -42,7 +42,7 @@ func TestWhatWouldHavePreventedThis(t *testing.T) {
 // It includes loading and starting the worker.
 func BenchmarkWhatIf(b *testing.B) {
 	for _, c := range []struct{ scenario, end string }{
-		{"kafka-minimum-one", "1500ms"}, {"redis-empty-restart", "600ms"}, {"quorum-stale-read", "210ms"}, {"raft-figure-8-broken", "4s"},
+		{"kafka-minimum-one", "1500ms"}, {"redis-empty-restart", "1s"}, {"quorum-stale-read", "210ms"}, {"raft-figure-8-broken", "4s"},
 	} {
 		b.Run(c.scenario, func(b *testing.B) {
 			for b.Loop() {

@@ -1,7 +1,7 @@
 // Package redis compares Parley's Redis engine with real Redis. It consists of tests.
 //
 // Both run the same sequences of stops, kills, crashes, pauses, partitions and requests on three Sentinels and three
-// servers: 20 written by hand, and 20 random ones. They must agree on the replies, the primaries and their keys. Those that
+// servers: 26 written by hand, and 20 random ones. They must agree on the replies, the primaries and their keys. Those that
 // settle also compare which replicas needed a full resync. The page lists the known differences beside the settings.
 //
 // [parley/realsystems/harness] says how to run and record them.

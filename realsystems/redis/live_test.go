@@ -43,7 +43,9 @@ type liveCluster struct {
 	wait int
 }
 
-// Without bind-source-addr, all connections would come from 127.0.0.1.
+// The common settings cannot affect an outcome: they only say where a process logs, and let the others reach it. Without
+// bind-source-addr, all connections would come from 127.0.0.1. Each of the other settings is an option of the engine,
+// which newSimulation sets to match.
 const (
 	commonConfig = `bind %[1]s
 bind-source-addr %[1]s
@@ -55,13 +57,14 @@ logfile log.txt
 sentinel down-after-milliseconds m 3000
 sentinel failover-timeout m 10000
 `
-	serverConfig = `repl-diskless-sync-delay 0
-min-replicas-max-lag 2
+	serverConfig = `min-replicas-max-lag 2
 min-replicas-to-write %d
 replica-priority %d
 `
 )
 
+// The engine has these options too, except rdb-del-sync-files. It always behaves as if that were on, which the page lists
+// as a difference.
 var persistenceConfig = map[persistence]string{
 	none:     "save \"\"\nrdb-del-sync-files yes\n", // or a full resync would leave a snapshot
 	everysec: "appendonly yes\n",
@@ -83,7 +86,9 @@ func runRedis(t *testing.T, s sequence) []harness.Row {
 		}
 		create(id, config)
 	}
-	c.await(firstServer, "INFO replication", "connected_slaves:2")
+	for id := firstServer + 1; id <= lastServer; id++ { // The engine's first full resync does not wait.
+		c.await(id, "INFO replication", "master_link_status:up")
+	}
 	for id := consensus.NodeID(1); id < firstServer; id++ {
 		create(id, fmt.Sprintf(sentinelConfig, c.Host(firstServer), cmp.Or(s.quorum, 2)))
 	}

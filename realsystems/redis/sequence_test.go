@@ -51,6 +51,7 @@ func sequences() []sequence {
 	const (
 		splitBrain = "isolate N1 N4; set c 1 N4; sleep 5s; settle; ask N1; set d 1 N4; set b 1 N5; heal; sleep 3s; set e 1 N4; settle; set f 1 N4"
 		oneBehind  = "cut N4 N5; set c 1 N4; kill N4; settle"
+		oneWaiting = "kill N5; start N5; sleep 1500ms; set c 1 N4; sleep 500ms"
 	)
 	all := []sequence{
 		{name: "killed-primary", script: "kill N4; settle; set b 1 N5; start N4; get a N4; set c 1 N4; settle"},
@@ -74,6 +75,13 @@ func sequences() []sequence {
 		{name: "idle-old-primary", script: "pause N4; settle; wake N4; settle"},
 		{name: "two-failovers", persistence: everysec, wait: 1, script: "pause N4; sleep 35s; probe b; crash N5; sleep 35s; probe c; " +
 			"start N5; wake N4; sleep 45s; probe d; crash N3; sleep 35s; probe e; stop N6; start N6; sleep 35s; probe f"},
+		// These act while a replica waits for a full resync, which takes 4 to 6 seconds.
+		{name: "crash-loop", persistence: snapshots, script: "kill N4; start N4; sleep 2s; kill N4; settle; get a N5"},
+		{name: "kill-before-resync", persistence: everysec, script: oneWaiting + "; kill N4; settle"},
+		{name: "stop-before-resync", persistence: everysec, script: oneWaiting + "; stop N4; settle"},
+		{name: "empty-stop", script: "kill N4; start N4; sleep 3500ms; stop N4; settle"},
+		{name: "waiting-replicas", minReplicas: 1, script: "kill N4; start N4; sleep 2s; get a N4; get a N5; set b 1 N4; settle; get a N5"},
+		{name: "shared-resync", script: "kill N5 N6; start N5; sleep 3s; start N6; get a N5; sleep 3500ms; get a N5; get a N6"},
 	}
 	for seed := 1; seed <= 20; seed++ {
 		all = append(all, sequence{

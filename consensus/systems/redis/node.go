@@ -43,6 +43,7 @@ const (
 	demotionDelay   = 4 * helloPeriod
 	replPingPeriod  = 10 * second
 	shutdownTimeout = 10 * second
+	syncDelay       = 5 * second // repl-diskless-sync-delay
 	tiltTrigger     = 2 * second
 	tiltPeriod      = 30 * second
 

@@ -19,6 +19,7 @@ const (
 	everySafeguard = "option appendonly on; option appendfsync always; option wait 1; option min-replicas-to-write 1; option min-replicas-max-lag 200ms; "
 	n5LacksB       = "at 400ms cut n4 > n5; at 500ms request c1 via n4: set b 1; "
 	onlyN6HasB     = n5LacksB + "at 700ms crash n4; "
+	n5WaitsForB    = preferN5 + "option appendonly on; at 1s kill n5; at 1100ms restart n5; at 1200ms request c1 via n4: set b 1; "
 	unsyncedB      = "option appendonly on; latency 1ms jitter 0s; at 1s request c1 via n4: set b 1; "
 )
 
@@ -97,6 +98,12 @@ func TestStories(t *testing.T) {
 	}{
 		{"failover", preferN5 + "at 1s crash n4", "N5 a", "N6 keeps its data", "last copy"},
 		{"empty restart", "at 1s crash n4; at 1s restart n4", "N4", "erases 1", "suspects"},
+		{"a crash loop spares the replicas", preferN5 + "at 500ms kill n4; at 520ms restart n4; at 720ms kill n4", "N5 a", "full resync by about", "last copy"},
+		{"a waiting replica gets no writes", n5WaitsForB + "at 1300ms kill n4", "N5 a", "N6 replaces", "chooses N6"},
+		{"a waiting replica does not count", "option min-replicas-to-write 2; " + n5WaitsForB + "at 1300ms kill n5", "N4 a", "NOREPLICAS", "last copy"},
+		{"a stop waits for a full resync", n5WaitsForB + "at 1300ms stop n4", "N5 a b", "pauses writes", "erases"},
+		{"even an empty primary's stop does", preferN5 + "at 500ms kill n4; at 520ms restart n4; at 800ms stop n4", "N5", "pauses writes", "chooses N6"},
+		{"a lost full resync is retransmitted", n5WaitsForB + "at 1400ms cut n4 > n5; at 2s heal all", "N4 a b", "", "closes"},
 		{"restart with appendonly", "option appendonly on; at 1s crash n4; at 1s restart n4", "N4 a", "from disk: 1", "keeps its data"},
 		{"appendonly switched on", "at 500ms option appendonly on; at 1s crash n4; at 1s restart n4", "N4 a", "from disk: 1", "last copy"},
 		{"appendonly switched off", "option appendonly on; at 1s crash n4; at 1s option appendonly off; at 1s restart n4", "N4", "last copy", "from disk: 1"},
@@ -163,6 +170,18 @@ func TestStories(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// N5 asks at 1 s, and N6 at 1.3 s. The replica that has waited the longest decides, as long as it is connected.
+func TestFullResyncDelay(t *testing.T) {
+	const ms = consensus.Millisecond
+	for fault, want := range map[string]consensus.Time{"": 1500 * ms, "at 1400ms kill n5": 1800 * ms} {
+		r := play(t, parse(t, "for 3s; latency 1ms jitter 0s; option save off; at 500ms kill n5; at 500ms kill n6; "+
+			"at 1s restart n5; at 1300ms restart n6; "+fault))
+		if got := r.times("N6 loads all"); len(got) != 2 || got[0] > 10*ms || got[1] < want-50*ms || got[1] > want+60*ms {
+			t.Errorf("%q: N6 resyncs at %v, want at the start and at about %v", fault, got, want)
+		}
 	}
 }
 

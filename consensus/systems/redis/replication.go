@@ -15,11 +15,16 @@ type link struct {
 	isOnline  bool // the resync has finished
 	lastHeard consensus.Time
 
+	quietUntil consensus.Time // at the replica only: it waits for a full resync, and need not repeat PSYNC before then
+
 	// At the primary only.
 	replica     consensus.NodeID
 	ackedOffset uint32
-	overdue     uint32 // the last packet that was sent before the replica's previous report
+	overdue     uint32         // the last packet that was sent before the replica's previous report
+	resyncAt    consensus.Time // when the replica's full resync is due; 0 unless it is waiting for one
 }
+
+func (l link) isWaiting() bool { return l.resyncAt != 0 }
 
 // replicationCron keeps the links alive, and closes those that have been silent for repl-timeout.
 func (s *server) replicationCron(out *consensus.Effects) {
@@ -40,13 +45,14 @@ func (s *server) replicationCron(out *consensus.Effects) {
 		s.beats, s.lastBeat = s.beats+1, s.now
 		s.feedAll(s.offset(), out)
 	}
+	s.serveWaitingReplicas(out)
 	if s.upstream.IsEstablished() && s.now-s.upstream.lastHeard > s.duration(optReplTimeout) {
 		s.fire(out, ruleLink, linkSilent, s.primary)
 		s.disconnect()
 	}
 	if s.upstream.isOnline {
 		s.report(kindAck, out)
-	} else if s.role == Replica {
+	} else if s.role == Replica && s.now >= s.upstream.quietUntil {
 		s.connect(out)
 	}
 }
@@ -86,7 +92,8 @@ func (s *server) report(kind consensus.MessageKind, out *consensus.Effects) {
 	s.send(s.primary, message{kind: kind, header: s.upstream.Header(0), replID: s.replID, offset: s.offset(), beats: s.beats}, out)
 }
 
-// handlePsync sends a replica what it is missing if its stream is a prefix of the primary's, and otherwise everything.
+// handlePsync sends a replica what it is missing if its stream is a prefix of the primary's, and otherwise schedules a
+// full resync.
 func (s *server) handlePsync(m *message, out *consensus.Effects) {
 	if m.header.ToPort != 0 || s.linkOf(m) >= 0 {
 		s.handleAck(m, out)
@@ -101,12 +108,52 @@ func (s *server) handlePsync(m *message, out *consensus.Effects) {
 	isPrefixOf := func(replID, offset, beats uint32) bool {
 		return replID != 0 && m.replID == replID && m.offset <= offset && m.beats <= beats
 	}
-	if isPrefixOf(s.replID, s.offset(), s.beats) || isPrefixOf(s.previousID, s.previousEnd, s.previousBeats) {
+	s.links = slices.DeleteFunc(s.links, func(old link) bool { return old.replica == m.from })
+	switch {
+	case isPrefixOf(s.replID, s.offset(), s.beats) || isPrefixOf(s.previousID, s.previousEnd, s.previousBeats):
 		s.feed(&l, kindContinue, m.offset, out)
-	} else {
+	case s.newcomers.Has(m.from):
 		s.feed(&l, kindFullResync, 0, out)
+	default:
+		s.delayFullResync(&l, out)
 	}
-	s.links = append(slices.DeleteFunc(s.links, func(old link) bool { return old.replica == m.from }), l)
+	s.newcomers.Remove(m.from)
+	s.links = append(s.links, l)
+}
+
+// delayFullResync makes a new link wait for repl-diskless-sync-delay. Redis sends one snapshot to all waiting replicas, as
+// soon as any of them has waited that long.
+func (s *server) delayFullResync(l *link, out *consensus.Effects) {
+	if i := slices.IndexFunc(s.links, link.isWaiting); i >= 0 {
+		s.fire(out, ruleSyncDelay, delayShared, l.replica, uint32(s.links[i].replica))
+	} else {
+		s.fire(out, ruleSyncDelay, delayBegins, l.replica)
+	}
+	// Only the cron starts a resync. Redis compares whole seconds there, so on average the nearest tick does.
+	l.resyncAt = s.now + syncDelay - second/2
+	s.keepWaiting(l, out)
+	s.noteProgress(l, out)
+}
+
+// serveWaitingReplicas sends all of them the current data if the resync of any is due.
+func (s *server) serveWaitingReplicas(out *consensus.Effects) {
+	isDue := slices.ContainsFunc(s.links, func(l link) bool { return l.isWaiting() && s.now >= l.resyncAt })
+	for i := range s.links {
+		switch l := &s.links[i]; {
+		case l.isWaiting() && isDue:
+			l.resyncAt = 0
+			s.feed(l, kindFullResync, 0, out)
+		case l.isWaiting():
+			s.keepWaiting(l, out)
+		}
+	}
+}
+
+// keepWaiting sends a blank heartbeat, which stands for the newline that Redis sends a waiting replica every second.
+func (s *server) keepWaiting(l *link, out *consensus.Effects) {
+	m := message{kind: kindStream}
+	m.header = l.Header(l.Send(m))
+	s.send(l.replica, m, out)
 }
 
 // feed sends a replica the writes after an offset. Without any, a kindStream is a heartbeat.
@@ -124,7 +171,9 @@ func (s *server) feed(l *link, kind consensus.MessageKind, after uint32, out *co
 
 func (s *server) feedAll(after uint32, out *consensus.Effects) {
 	for i := range s.links {
-		s.feed(&s.links[i], kindStream, after, out)
+		if l := &s.links[i]; !l.isWaiting() {
+			s.feed(l, kindStream, after, out)
+		}
 	}
 }
 
@@ -179,6 +228,10 @@ func (s *server) handleStream(m *message, out *consensus.Effects) {
 		if p.kind == kindReset {
 			s.reconnect(out)
 			return
+		}
+		if p.kind == kindStream && !l.isOnline { // See keepWaiting. The next packet is due in a second.
+			l.quietUntil = s.now + 2*second
+			continue
 		}
 		s.publish(p.hello)
 		if p.kind != kindFullResync {

@@ -27,6 +27,7 @@ const (
 	ruleTimeThroughLog
 	ruleShutdown
 	ruleTilt
+	ruleSyncDelay
 )
 
 // The outcomes, as positions in Rule.Sentences. Those of ruleRestart and ruleReplicaOf are the server's role.
@@ -45,6 +46,7 @@ const (
 	promoteDone, promoteTimesOut              uint8 = 0, 1
 	shutdownWaits, shutdownExits              uint8 = 0, 1
 	tiltEnters, tiltLeaves                    uint8 = 0, 1
+	delayBegins, delayShared                  uint8 = 0, 1
 )
 
 const (
@@ -225,5 +227,14 @@ var ruleTable = [...]consensus.Rule{
 			tiltLeaves: "{node} leaves TILT mode.",
 		},
 		Labels: []string{tiltEnters: "enters TILT mode", tiltLeaves: "leaves TILT mode"},
+	},
+	ruleSyncDelay: {
+		ID: "redis.sync-delay", Title: "Wait before a full resync", Source: replicationCode, Operation: "restart",
+		Description: "A primary waits for repl-diskless-sync-delay, so that one snapshot can serve several replicas. Meanwhile they keep their old data, and get no writes. Redis's default of 5 seconds is 500 ms here.",
+		Sentences: []string{
+			delayBegins: "{node} delays {peer}'s full resync by about 500 ms, in case other replicas need one too. Until then, {peer}'s data stays as it is.",
+			delayShared: "{node} makes {peer} wait for the same full resync as {a:node}.",
+		},
+		Labels: []string{delayBegins: "delays {peer}'s resync", delayShared: "{peer} waits too"},
 	},
 }

@@ -35,6 +35,10 @@ type server struct {
 	links   []link // to its replicas, which a replica can have too
 	waiters []waiter
 
+	// newcomers have not synced since the cluster first started. They are spared syncDelay, so that a run begins with
+	// working replicas.
+	newcomers consensus.NodeSet
+
 	upstream      link              // of a replica: to its primary
 	loading       []consensus.Entry // the parts of a full resync so far
 	linkDownSince consensus.Time    // 0 if the link is up, or never was
@@ -46,6 +50,9 @@ func (s *server) Step(in *consensus.Input, out *consensus.Effects) {
 	switch in.Kind {
 	case consensus.InputStart:
 		s.start(in.Disk, out)
+		if in.Now == 0 && s.role == Primary { // An empty disk would not tell the first start from a restart.
+			s.newcomers = s.servers
+		}
 	case consensus.InputMessage:
 		if m, ok := s.accept(&in.Message, out); ok {
 			s.receive(&m, out)

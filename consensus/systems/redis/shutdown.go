@@ -21,8 +21,9 @@ func (s *server) beginShutdown(out *consensus.Effects) {
 
 func (s *server) isStopping() bool { return s.stopBy != 0 }
 
+// hasLaggingReplica includes one that waits for a full resync. Heartbeats put even an empty primary ahead of it.
 func (s *server) hasLaggingReplica() bool {
-	return slices.ContainsFunc(s.links, func(l link) bool { return l.ackedOffset < s.offset() })
+	return slices.ContainsFunc(s.links, func(l link) bool { return l.ackedOffset < s.offset() || !l.isOnline && s.beats > 0 })
 }
 
 // advanceShutdown saves and exits once the replicas have caught up, or shutdown-timeout has passed.

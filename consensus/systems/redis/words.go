@@ -11,6 +11,7 @@ var pseudocode = []consensus.CodeLine{
 	{Block: "Primary", Text: "write, too few replicas heard from: NOREPLICAS", Rules: []string{"redis.min-replicas"}},
 	{Block: "Primary", Text: "write: apply it, respond, send it to the replicas", Rules: []string{"redis.write"}},
 	{Block: "Primary", Text: "WAIT: block until enough replicas have the write, or time is up", Rules: []string{"redis.wait"}},
+	{Block: "Primary", Text: "a replica needs all my data: wait for others, then send it to all of them", Rules: []string{"redis.sync-delay"}},
 	{Block: "Primary", Text: "deadline passed on my clock: write a command to expire it", Rules: []string{"redis.time-through-log"}},
 	{Block: "Every replica", Text: "write: READONLY", Rules: []string{"redis.readonly"}},
 	{Block: "Every replica", Text: "PSYNC, my history is part of the primary's: get the rest", Rules: []string{"redis.partial-resync"}},

@@ -12,7 +12,7 @@ import (
 // At every event, the page has the same account as the command line.
 func TestFatesAgreeWithTheTrace(t *testing.T) {
 	const redis = "engine redis\nnodes 6\nclients 4\npace 20/s\noption min-replicas-to-write 1\noption min-replicas-max-lag 400ms\n"
-	run := viewtest.Open(t, redis+"at 200ms partition n1 n4\nat 1.5s heal all\n").Until(4 * consensus.Second).Run
+	run := viewtest.Open(t, redis+"at 200ms partition n1 n4\nat 1.5s heal all\nat 1.5s pace 0/s\n").Until(4 * consensus.Second).Run
 	var writes trace.Writes
 	seen := map[trace.Fate]bool{}
 	for i := range run.Len() {

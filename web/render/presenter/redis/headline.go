@@ -58,6 +58,9 @@ func (*Presenter) Headline(m shape.Moment) string {
 		return n.Up && n.LastIndex() > 0 && !holdersOf(m, n.At(n.LastIndex()), n.LastIndex()).Has(primary.ID)
 	})
 	replicas := watchers(func(n *trace.Node) bool { return n != primary && servers.Has(n.ID) && reached.Has(n.ID) })
+	waiting := watchers(func(n *trace.Node) bool {
+		return replicas.Has(n.ID) && presenterOf(run).waitingSince[n.ID].After(m.Cursor.Events) > n.UpOrDownSince
+	})
 	last, minimum := primary.LastIndex(), run.Option(st, run.OptionIndex(run.Protocol.Quorum.MinReplicasOption))
 	switch {
 	case ahead.Len() > 0 && last == 0:
@@ -68,6 +71,8 @@ func (*Presenter) Headline(m shape.Moment) string {
 		return say("too-few", replicas, "error", run.Protocol.StatusText(consensus.StatusTooFewReplicas))
 	case !canElect:
 		return say("unwatched", replicas)
+	case waiting.Len() > 0:
+		return say("waiting", waiting)
 	case last > 0 && run.Parameter(st, scenario.Pace, consensus.None, consensus.None) == 0:
 		return say("copies", holdersOf(m, primary.At(last), last), "command", wording.HeadlineCommand(run, primary.At(last)), "servers", strconv.Itoa(servers.Len()))
 	case replicas.Len() == 0:

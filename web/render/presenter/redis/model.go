@@ -19,6 +19,13 @@ func (p *Presenter) Reset(*view.Run) {
 func (p *Presenter) Observe(run *view.Run, i int, e *trace.Event) {
 	switch n := run.Head().Node(e.Node); {
 	case n == nil:
+	case e.Kind == trace.Rule && run.Rule(e.RuleNumber()) != nil && e.Peer.IsNode():
+		switch run.Rule(e.RuleNumber()).ID {
+		case "redis.sync-delay":
+			p.waitingSince[e.Peer].Add(i, e.T)
+		case "redis.full-resync", "redis.partial-resync":
+			p.waitingSince[n.ID].Add(i, 0)
+		}
 	case e.Kind == trace.Leader && e.Peer.IsNode() && isMonitor(run, n.ID):
 		if last := p.appointments.After(i); e.Term > last.Term {
 			p.appointments.Add(i, appointment{Primary: e.Peer, By: n.ID, Term: e.Term, Votes: n.Tally})

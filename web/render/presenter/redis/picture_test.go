@@ -39,10 +39,12 @@ func TestMonitorsTellTheirStory(t *testing.T) {
 		{empty, 220, 4, "lost power, a=1 erased", "N4 is down", "a=1"},
 		{empty, 255, 5, "a=1 not on N4", "is missing: N4 leads without it", "erased"},
 		{empty + "at 252ms request c2 via n5: get a\n", 255, 5, "a=1 not on N4", "will empty N5 and N6 too", "but missing"},
-		{empty, 900, 5, "a=1 lost", "“set a 1” is lost", "but lost"},
+		{empty, 1000, 5, "a=1 lost", "“set a 1” is lost", "but lost"},
 		{"at 50ms option appendonly on\nat 50ms option appendfsync always\n" + empty, 220, 4, "lost power, a=1", "N4 is down", "a=1"},
 		{"at 200ms stop n4\n", 300, 4, "stopped, a=1", "N4 is down", "stopped"},
 		{"at 200ms kill n4\n", 300, 4, "killed, a=1 erased", "N4 is down", "killed"},
+		{"at 200ms crash n5\nat 200ms wipe n5\nat 250ms restart n5\nat 300ms request c1 via n4: set b 2\n", 600, 4, "a=1, b=2", "waits before a full resync of N5.", "b=2"},
+		{"at 200ms crash n5\nat 200ms wipe n5\nat 250ms restart n5\n", 900, 5, "a=1", "3 of 3 servers", "a=1"},
 		{lone, 900, 1, "N4: ODOWN, 1 of 3 votes", "no Sentinel can get 2 of 3 votes", "erased"},
 		{"at 50ms option min-replicas-to-write 1\nat 200ms crash n5\nat 200ms crash n6\nat 2s request c1 via n4: set b 2\n", 2100, 4, "refuses writes, a=1 only here", "too few replicas", "NOREPLICAS"},
 	} {

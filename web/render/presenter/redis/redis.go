@@ -21,7 +21,8 @@ type Presenter struct {
 	standard.Presenter
 	appointments view.History[appointment]
 	tails        view.Tails
-	acks         map[view.NetworkLink]*view.History[consensus.Time] // when a server last got a replica's report
+	acks         map[view.NetworkLink]*view.History[consensus.Time]   // when a server last got a replica's report
+	waitingSince [consensus.NodesMax + 1]view.History[consensus.Time] // by replica: for a full resync, or 0
 }
 
 // TextVariants returns the wording for servers and Sentinels.
