@@ -293,11 +293,18 @@ const (
 	NoteReplicas
 	// NoteFlush: the entries up to index A would survive a crash. Only for Protocol.VolatileLog.
 	NoteFlush
+	// NoteHint: outside its registers, the node keeps write B of client Peer, with timestamp Term, on disk for replica A. If A
+	// is None, the write is in memory until the node knows who has missed it. Sub is 0, or HintRemoved when that ends. A node
+	// repeats the hints on its disk when it restarts. Only for TermTimestamp.
+	NoteHint
 	noteKindEnd
 )
 
 // TruncateRecovery is the Sub of the NoteTruncate that Effects.NoteRecovered adds.
 const TruncateRecovery = 1
+
+// HintRemoved is the Sub of a NoteHint about a write that the node no longer keeps.
+const HintRemoved = 1
 
 // The values of Sub in a NoteApply that executes no new command.
 const (

@@ -143,6 +143,9 @@ const (
 	// StatusFailed means that a write has reached only some replicas, and stays there; try again. It requires
 	// Protocol.AllowsDuplicates.
 	StatusFailed Status = 9
+	// StatusUnavailable ends a request that the node has not begun, because it considers too many replicas to be down. It
+	// requires Protocol.LacksSessions.
+	StatusUnavailable Status = 10
 )
 
 // String returns the name of the status.
@@ -166,6 +169,8 @@ func (s Status) String() string {
 		return "disconnected"
 	case StatusFailed:
 		return "failed"
+	case StatusUnavailable:
+		return "unavailable"
 	}
 	return "unknown"
 }

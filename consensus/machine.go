@@ -62,12 +62,18 @@ type MachineType struct {
 	// WithPureReads is set if reading has a side effect, such as marking a key as used. It returns the machine without that
 	// effect, for replicas that serve all reads on their own.
 	WithPureReads func() MachineType
+	// WithBlindDeletes is set if a delete reports whether its part had contents. It returns the machine in which a delete
+	// Overwrites instead, for replicas that cannot read and write in one step.
+	WithBlindDeletes func() MachineType
 }
 
 // For returns the machine as the nodes of a protocol run it.
 func (m MachineType) For(p *Protocol) MachineType {
 	if p.CommitsLocally && m.WithPureReads != nil {
 		return m.WithPureReads()
+	}
+	if p.TermFormat == TermTimestamp && m.WithBlindDeletes != nil {
+		return m.WithBlindDeletes()
 	}
 	return m
 }

@@ -10,7 +10,7 @@ import (
 
 // Account follows the confirmed writes of any algorithm, and reports each change of a [trace.Fate] as a trace.Account event.
 //
-// A node has a write if it is in the node's log, snapshot, register or state machine. A node that is down has what is
+// A node has a write if it is in the node's log, snapshot, register, hint or state machine. A node that is down has what is
 // on its disk. A write is
 //
 //   - missing if the latest leader is in office without it, but another node has it. With consensus.StoreSlots, that leader
@@ -92,6 +92,8 @@ type clientWrite struct {
 	hasReplaced            bool // its confirmation has replaced the earlier writes to its part
 	isListed               bool // in Account.touched or Account.unsettled
 	mayBeInSnapshot        bool // it was an orphan when its node took or loaded one
+
+	hintsOnDisk, hintsInMemory int8 // see consensus.NoteHint
 }
 
 // writer is the state of one client.
@@ -443,7 +445,7 @@ func (a *Account) fateOfLasting(w *clientWrite) (trace.Fate, changeSet) {
 		return trace.FateConfirmed, 0
 	case a.history.isAmbiguous(w.index):
 		return trace.FateUncertain, w.part.change()
-	case w.holders.Has(a.leader):
+	case w.holders.Has(a.leader), w.hintsOnDisk > 0:
 		return trace.FateConfirmed, 0
 	case w.holders.Len() > 0:
 		return a.fateOfHeld(w)
@@ -453,7 +455,7 @@ func (a *Account) fateOfLasting(w *clientWrite) (trace.Fate, changeSet) {
 			return trace.FateConfirmed, w.part.change()
 		}
 	}
-	if w.mayBeInSnapshot || a.mayBeHidden(w) {
+	if w.mayBeInSnapshot || w.hintsInMemory > 0 || a.mayBeHidden(w) {
 		a.hiddenUntil = max(a.hiddenUntil, w.droppedAt, w.confirmedAt)
 		return trace.FateUncertain, w.part.change() | hidingPlaceGone
 	}
@@ -488,6 +490,7 @@ func (a *Account) Clone() trace.Watcher {
 	clone.touched, clone.unsettled = slices.Clone(a.touched), slices.Clone(a.unsettled)
 	for i := range clone.nodes {
 		clone.nodes[i].orphans = slices.Clip(a.nodes[i].orphans)
+		clone.nodes[i].hints = slices.Clone(a.nodes[i].hints)
 	}
 	a.vectorOwner, clone.vectorOwner = new(owner), new(owner)
 	a.isShared, clone.isShared = true, true

@@ -13,6 +13,7 @@ type holder struct {
 	duplicates vector[writeID, uint32]         // how many cells and orphans are the write, besides the first
 	// orphans have left the log after they were applied, so the state machine still has them.
 	orphans []writeID
+	hints   []hint
 
 	lastIndex, flushed, applied, compacted consensus.Index
 
@@ -22,7 +23,7 @@ type holder struct {
 	isLeader   bool
 	hasNewRole bool // this step has noted its role, term or leader
 	isStarting bool // its first step has not ended
-	isStale    bool // its registers are those from before it started
+	isStale    bool // its registers and hints are those from before it started
 
 	hidingPlaces
 }
@@ -50,12 +51,15 @@ func (a *Account) observeNode(n *holder, e *trace.Event) {
 	if n.isStale && e.Kind.IsNote() {
 		n.isStale = false
 		a.truncate(e.Node, 0, false)
+		a.removeHints(e.Node, anyHint)
 	}
 	switch e.Kind {
 	case trace.Entry:
 		a.setEntry(n, e)
 	case trace.Register:
 		a.setRegister(e)
+	case trace.Hint:
+		a.observeHint(n, e)
 	case trace.Truncate:
 		a.truncate(e.Node, e.Index()-1, e.IsRecovery())
 	case trace.Flush:
@@ -82,6 +86,7 @@ func (a *Account) observeNode(n *holder, e *trace.Event) {
 	case trace.Crash:
 		n.isLeader, n.follows, n.applied = false, consensus.None, 0
 		a.releaseOrphans(e.Node)
+		a.removeHints(e.Node, hint.isInMemory)
 		a.observeDisk(n, e)
 		if a.protocol.VolatileLog || !a.protocol.HasDuty(e.Node, consensus.Stores) {
 			a.truncate(e.Node, n.flushed, true)
@@ -89,6 +94,7 @@ func (a *Account) observeNode(n *holder, e *trace.Event) {
 	case trace.Wipe, trace.Removed:
 		a.ObserveDiskLoss(e.Node)
 		a.truncate(e.Node, 0, true)
+		a.removeHints(e.Node, anyHint)
 		n.hidingPlaces = hidingPlaces{sentPayloadAt: n.sentPayloadAt}
 		a.changes |= hidingPlaceGone
 	}

@@ -165,6 +165,10 @@ func (w *World) handleReply(m consensus.Message, version uint64) {
 	case status == consensus.StatusDone:
 		c.seen = max(c.seen, version)
 		w.handleResponse(c, m.From, result)
+	case status == consensus.StatusUnavailable:
+		w.emit(trace.Event{Kind: trace.GiveUp, Node: c.id, Peer: m.From, Sub: uint8(status), B: c.seq})
+		c.leader = consensus.None // that node may be cut off
+		w.endCommand(c)
 	case status == consensus.StatusUnknown || c.retries.Once && !invitesRetry:
 		e := trace.Event{Kind: trace.GiveUp, Node: c.id, Peer: m.From, Sub: uint8(status), B: c.seq}
 		if status == consensus.StatusUnknown { // otherwise every attempt was refused; see Event.IsRefusal

@@ -40,6 +40,9 @@ const (
 	IgnoreValue // that register has kept another value
 	Truncate    // the entries from LogIndex on are gone; 0 erases the disk
 	Compact     // the node has a snapshot up to LogIndex
+	StoreHint   // the node keeps the request for one more replica
+	RemoveHint  // it keeps the request for one fewer
+	ResetHints  // the node restarts, and a StoreHint follows for each hint that it still has
 )
 
 // Filter extracts the history from a trace. A copy is independent of the original. The zero value permits no anomalies.
@@ -49,6 +52,7 @@ type Filter struct {
 	// Once a guaranteed invariant has broken, the design explains nothing, and nodes may apply commands in different orders.
 	sawViolation bool
 	sawWipe      bool // no setting is to blame for a write that was erased
+	sawHint      bool
 
 	isNeverDurable bool                                    // the design permits lost writes whatever the settings become, so a wipe changes nothing
 	flushed        [consensus.NodesMax + 1]consensus.Index // by node
@@ -132,6 +136,15 @@ func (f *Filter) Next(e *trace.Event, index uint32, p *consensus.Protocol, text 
 	case trace.Entry, trace.Register, trace.Truncate, trace.Compact, trace.Wipe, trace.Removed:
 		f.sawWipe = f.sawWipe || e.Kind == trace.Wipe && !f.isNeverDurable
 		return diskChange(e)
+	case trace.Hint:
+		f.sawHint = true
+		event := Event{Kind: StoreHint, Node: e.Node, Client: e.Peer, Seq: e.Seq()}
+		if e.IsHintRemoved() {
+			event.Kind = RemoveHint
+		}
+		return event, e.HintedReplica() != consensus.None
+	case trace.Boot:
+		return Event{Kind: ResetHints, Node: e.Node}, f.sawHint
 	case trace.Flush:
 		if e.Node.IsNode() {
 			f.flushed[e.Node] = e.Index()

@@ -11,6 +11,7 @@ import (
 type disk struct {
 	writes    []*op // by log index, or by part.number for registers; nil for anything but a client's write
 	compacted int   // writes[:compacted] are in a snapshot
+	hints     []*op // once for each replica that is to get the write
 }
 
 // formerDisksMax bounds Checker.formerDisks.
@@ -37,7 +38,18 @@ func (c *Checker) store(e Event) {
 		if w.isForRegister = true; e.Kind == StoreValue {
 			d.put(w.part.number, w, c.now)
 		}
+	case StoreHint:
+		d.hints = append(d.hints, w)
+		w.addCopies(1, c.now)
+	case RemoveHint:
+		if i := slices.Index(d.hints, w); i >= 0 {
+			d.hints = slices.Delete(d.hints, i, i+1)
+			w.addCopies(-1, c.now)
+		}
+	case ResetHints:
+		d.removeHints(c.now)
 	case Truncate:
+		d.removeHints(c.now) // A disk with hints has no log, so it is being erased.
 		if slices.ContainsFunc(d.writes[min(at, len(d.writes)):], func(w *op) bool { return w != nil && w.copies == 1 }) {
 			c.formerDisks = append(c.formerDisks[max(len(c.formerDisks)+1-formerDisksMax, 0):], disk{writes: slices.Clone(d.writes)})
 		}
@@ -61,17 +73,27 @@ func (d *disk) put(i int, w *op, now int) {
 	for len(d.writes) <= i {
 		d.writes = append(d.writes, nil)
 	}
-	if w != nil {
-		if w.copies++; w.copies == 1 {
-			w.storedSpans = append(w.storedSpans, now)
-		}
-	}
-	if old := d.writes[i]; old != nil {
-		if old.copies--; old.copies == 0 {
-			old.storedSpans = append(old.storedSpans, now)
-		}
-	}
+	w.addCopies(1, now)
+	d.writes[i].addCopies(-1, now)
 	d.writes[i] = w
+}
+
+func (d *disk) removeHints(now int) {
+	for _, w := range d.hints {
+		w.addCopies(-1, now)
+	}
+	d.hints = nil
+}
+
+// addCopies changes how often nodes store the write, which may be nil.
+func (o *op) addCopies(change, now int) {
+	if o == nil {
+		return
+	}
+	if o.copies == 0 || o.copies+change == 0 {
+		o.storedSpans = append(o.storedSpans, now)
+	}
+	o.copies += change
 }
 
 // isStored reports whether some node had the write at a moment.

@@ -2,6 +2,8 @@
 package kv
 
 import (
+	"slices"
+
 	"parley/consensus"
 	"parley/consensus/machine"
 )
@@ -24,7 +26,17 @@ func Type() consensus.MachineType {
 	return consensus.MachineType{
 		Info: &info, New: func() consensus.Machine { return new(KV) }, ChangeOf: machine.Changes(&info, changeOf),
 		PartsMax: KeysMax, FullResponse: string(consensus.AppendFormat(nil, storeFull, machine.FormatNumber(KeysMax))),
+		WithBlindDeletes: withBlindDeletes,
 	}
+}
+
+func withBlindDeletes() consensus.MachineType {
+	t, blind := Type(), info
+	blind.Commands = slices.Clone(info.Commands)
+	command := blind.Command("delete")
+	command.Overwrites, command.Refusals = true, ""
+	t.Info, t.New = &blind, func() consensus.Machine { return &KV{deletesBlindly: true} }
+	return t
 }
 
 var (
@@ -82,6 +94,8 @@ var (
 type KV struct {
 	machine.ResponseBuffer
 	Pairs machine.Table[string]
+
+	deletesBlindly bool // deleting an unknown key succeeds
 }
 
 // changeOf describes a write. A swap builds on the earlier value, so it does not make up for the loss of that.
@@ -103,6 +117,9 @@ func (kv *KV) Apply(command []byte) []byte {
 		return kv.compareAndSwap(key, c.Words[1], c.Words[2])
 	}
 	i, found := kv.Pairs.Find(key)
+	if !found && c.Name == "delete" && kv.deletesBlindly {
+		return kv.Reply(OK)
+	}
 	if !found {
 		return kv.Reply(NoKey)
 	}
@@ -137,13 +154,20 @@ func (kv *KV) compareAndSwap(key, expected, value []byte) []byte {
 }
 
 // Clone returns an independent copy. The two share the contents until one of them writes.
-func (kv *KV) Clone() consensus.Machine { return &KV{Pairs: kv.Pairs.Share()} }
+func (kv *KV) Clone() consensus.Machine {
+	return &KV{Pairs: kv.Pairs.Share(), deletesBlindly: kv.deletesBlindly}
+}
 
 // Save appends the state to data.
 func (kv *KV) Save(data []byte) []byte { return machine.Save(data, kv) }
 
 // Load replaces the state with what Save wrote.
-func (kv *KV) Load(data []byte) bool { return machine.Load(data, kv) }
+func (kv *KV) Load(data []byte) bool {
+	deletesBlindly := kv.deletesBlindly // not part of the state
+	ok := machine.Load(data, kv)
+	kv.deletesBlindly = deletesBlindly
+	return ok
+}
 
 // Inspect returns a field for each key, ascending by key.
 func (kv *KV) Inspect() []consensus.Field {

@@ -138,6 +138,8 @@ const (
 	// A is its index in the log of a node that has or had it, or 0.
 	Account
 
+	Hint // a note of the engine, see consensus.NoteHint
+
 	kindCount
 )
 
@@ -152,13 +154,15 @@ func KindOfNote(k consensus.NoteKind) Kind {
 		return Replicas
 	case consensus.NoteFlush:
 		return Flush
+	case consensus.NoteHint:
+		return Hint
 	}
 	return Rule + Kind(k-consensus.NoteRule)
 }
 
 // IsNote reports whether events of this kind are notes of an engine.
 func (k Kind) IsNote() bool {
-	return k >= Rule && k <= Compact || k == Members || k == Register || k == Replicas || k == Flush
+	return k >= Rule && k <= Compact || k == Members || k == Register || k == Replicas || k == Flush || k == Hint
 }
 
 // IsReport reports whether events of this kind come from the checks. They can appear between the events of one step.

@@ -121,6 +121,12 @@ func (e *Event) IsAcceptance() bool { return e.Sub == consensus.RegisterAccepted
 // IsIgnoredValue reports whether a Register event leaves the register unchanged, because it has a newer value.
 func (e *Event) IsIgnoredValue() bool { return e.Sub == consensus.RegisterIgnored }
 
+// HintedReplica returns the replica for which a Hint is on disk, or None if the write is only in memory.
+func (e *Event) HintedReplica() consensus.NodeID { return consensus.NodeID(e.A) }
+
+// IsHintRemoved reports whether the node of a Hint event no longer keeps the write.
+func (e *Event) IsHintRemoved() bool { return e.Sub == consensus.HintRemoved }
+
 // BaseBallot returns the ballot of the value from which the value of a Register event is derived, or 0.
 func (e *Event) BaseBallot() consensus.Term { return consensus.Term(e.C) }
 

@@ -14,7 +14,7 @@ var kindNames = [kindCount]string{
 	Parameter: "dial", Option: "option", Switch: "switch", Refused: "refused", Violation: "violation",
 	Pause: "pause", Wake: "wake", Served: "served", Lie: "lie",
 	Members: "members", Wipe: "wipe", Added: "added", Removed: "removed", Operate: "operate", Byzantine: "liar", Remark: "remark",
-	Register: "register", Manual: "manual", Automatic: "automatic", Replicas: "replicas", Flush: "flush", Signal: "signal",
+	Register: "register", Manual: "manual", Automatic: "automatic", Replicas: "replicas", Flush: "flush", Signal: "signal", Hint: "hint",
 	Account: "account",
 }
 

@@ -158,6 +158,12 @@ func (p *Printer) describeNote(e *Event) string {
 			textIf(e.Kind == Apply && e.IsRepeated(), ", repeated") +
 			textIf(e.Kind == Apply && e.IsRebuilt(), ", rebuilt") +
 			textIf(e.Kind == Entry && e.WasLearned(), origin)
+	case Hint:
+		place := " in memory"
+		if e.HintedReplica() != consensus.None {
+			place = " for " + e.HintedReplica().String()
+		}
+		return textIf(e.IsHintRemoved(), "no longer ") + "keeps " + p.requestText(e.Peer, e.Seq()) + place
 	case Register:
 		if e.IsIgnoredValue() {
 			return "ignored " + p.termText(e.Term) + ", written by " + p.requestText(e.Peer, e.Seq())

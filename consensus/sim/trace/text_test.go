@@ -120,6 +120,7 @@ func oneOfEach() []trace.Event {
 	add(trace.Event{Kind: trace.GiveUp, Node: consensus.Client(1), Peer: 1, Sub: uint8(consensus.StatusUnknown), A: 1, B: 2})
 	add(trace.Event{Kind: trace.Replicas, Node: 1, Sub: uint8(consensus.EligibleReplicas), A: 0b1100})
 	add(trace.Event{Kind: trace.Flush, Node: 2, A: 3})
+	add(trace.Event{Kind: trace.Hint, Node: 2, Peer: consensus.Client(1), A: 3, B: 1})
 	add(trace.Event{Kind: trace.Truncate, Node: 2, Sub: consensus.TruncateRecovery, A: 4})
 	add(trace.Event{Kind: trace.Signal, Node: 2, ID: 14, A: uint32(trace.ExitStopped)})
 	add(trace.Event{Kind: trace.Crash, Node: 2, A: uint32(trace.ExitKilled)})

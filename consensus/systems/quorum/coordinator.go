@@ -31,6 +31,10 @@ func (n *node) handleRequest(q consensus.Request, now consensus.Time, out *conse
 	lastWrite, isRead := &n.lastWrites[q.Client-consensus.ClientFirst], n.machineInfo.IsRead(string(q.Command))
 	switch earlier := n.operationOf(q.Client); {
 	case earlier != nil && earlier.Seq == q.Seq && earlier.hasTimedOut && isRead:
+		if n.refuseUnavailable(q, isRead, out) {
+			earlier.phase = idle
+			return
+		}
 		earlier.fire(ruleRetransmit, 0, 0, out)
 		n.beginPhase(earlier, earlier.phase, earlier.replied, out)
 		return
@@ -49,6 +53,9 @@ func (n *node) handleRequest(q consensus.Request, now consensus.Time, out *conse
 	if !isRead {
 		*lastWrite = q.Seq
 		n.writeRecord(recordRequest, body{client: q.Client, seq: q.Seq}, out)
+	}
+	if n.refuseUnavailable(q, isRead, out) { // after lastWrites, so that no copy of a refused write can take effect
+		return
 	}
 	// A timestamp ahead of the clock would beat later writes through other nodes. A clock that was set back is not worth
 	// waiting for, because that could take hours.
@@ -97,21 +104,37 @@ func (n *node) beginOperation(q consensus.Request, now consensus.Time, out *cons
 	n.beginPhase(op, asking, self, out)
 }
 
-// reject responds to a command that is invalid or needs consensus, and reports whether it did.
+// reject responds to a command that is invalid or unsupported, and reports whether it did.
 func (n *node) reject(q consensus.Request, out *consensus.Effects) bool {
-	command, machine := n.machineInfo.Command(string(q.Command)), n.emptyMachine.Clone()
-	result := machine.Apply(q.Command)
-	hasNoEffect := bytes.Equal(consensus.AppendContents(nil, machine), consensus.AppendContents(nil, n.emptyMachine))
+	command, client := n.machineInfo.Command(string(q.Command)), q.Client-consensus.ClientFirst
+	result, isEmpty := n.tryCommand(q.Command)
+	isValid, isDelete := n.machineInfo.Part(string(q.Command)) != "", false
+	if isValid && command.Overwrites && isEmpty {
+		// Only the response tells a delete from an invalid write.
+		success, _ := n.tryCommand([]byte(command.Example()))
+		isDelete = bytes.Equal(result, success)
+		isValid = isDelete
+	}
+	// A copy of a request must get the same treatment, even if the option has changed.
+	mayDelete := q.Seq == n.lastWrites[client] || n.option(optTombstones) == 1 && q.Seq > n.lastRefusals[client]
 	switch {
-	case n.machineInfo.Part(string(q.Command)) == "" || command.Overwrites && hasNoEffect: // the result says what is wrong
+	case !isValid: // the result says what is wrong
 		out.Respond(consensus.Reply{Client: q.Client, Seq: q.Seq, Status: consensus.StatusDone}, result)
-	case !command.ReadOnly && !command.Overwrites:
+	case !command.ReadOnly && !command.Overwrites, isDelete && !mayDelete:
+		n.lastRefusals[client] = max(n.lastRefusals[client], q.Seq)
 		out.Fire(ruleRefuse, 0, q.Client, 0, 0, q.Seq)
 		out.Respond(consensus.Reply{Client: q.Client, Seq: q.Seq, Status: consensus.StatusUnsupported}, nil)
 	default:
 		return false
 	}
 	return true
+}
+
+// tryCommand applies a command to an empty state machine. It returns the result, and whether the machine is still empty.
+func (n *node) tryCommand(command []byte) (result []byte, isEmpty bool) {
+	m := n.emptyMachine.Clone()
+	result = m.Apply(command)
+	return result, len(m.Inspect()) == 0
 }
 
 // operationOf returns a client's operation, or nil.
@@ -142,6 +165,9 @@ func (n *node) beginWrite(op *operation, time int64, rule consensus.RuleNumber, 
 	op.value = write{op.value.key, n.lastIssued, op.Request}
 	op.fire(rule, writeBegins, n.needed(writing), out)
 	n.store(&op.value, out)
+	if n.option(optHintedHandoff) == 1 {
+		n.awaitAcks(&op.value, out)
+	}
 	n.beginPhase(op, writing, consensus.SetOf(n.id), out)
 }
 
@@ -151,7 +177,7 @@ func (n *node) beginPhase(op *operation, phase uint8, replied consensus.NodeSet,
 	if slices.ContainsFunc(n.operations, func(other operation) bool { return other.Client != op.Client && other.isActive() }) {
 		op.waited = -1 // Restarting the timer could starve the others, so its current period does not count.
 	} else if replied.Len() < n.needed(phase) {
-		n.isTimerRunning = false // so that Step restarts it
+		n.isRunning[retryTimer] = false // so that Step restarts it
 	}
 	if phase == writing || replied.Len() < n.needed(phase) {
 		n.broadcast(op, out)
@@ -159,13 +185,13 @@ func (n *node) beginPhase(op *operation, phase uint8, replied consensus.NodeSet,
 	n.advance(op, out)
 }
 
-// broadcast sends the request of the current phase to the replicas that have not replied.
+// broadcast sends the request of the current phase to the replicas that are up and have not replied.
 func (n *node) broadcast(op *operation, out *consensus.Effects) {
 	b, flags := body{op.Client, op.Seq, op.value}, consensus.FlagPayload
 	if op.phase == reading || op.phase == asking {
 		b.value, flags = write{key: op.value.key}, 0
 	}
-	for _, to := range n.nodes.Minus(op.replied).Members() {
+	for _, to := range n.nodes.Minus(op.replied).Minus(n.down).Members() {
 		n.send(to, phaseMessages[op.phase].request, flags, b, out)
 	}
 }
@@ -173,10 +199,13 @@ func (n *node) broadcast(op *operation, out *consensus.Effects) {
 // handleReply counts a reply. It may be from an earlier attempt at the same read, before a restart. Such a value is recent
 // enough, because the read had already begun, but such an ack can be for an older value.
 func (n *node) handleReply(m *consensus.Message, b *body, out *consensus.Effects) {
+	wasHinted := m.Kind == kindAck && n.settleHint(&b.value, m.From, out)
 	op := n.operationOf(b.client)
 	if op == nil || op.Seq != b.seq || m.Kind != phaseMessages[op.phase].reply || op.replied.Has(m.From) ||
 		m.Kind == kindAck && b.value.timestamp != op.value.timestamp {
-		out.Fire(ruleIgnore, ignoredLate, m.From, m.Term)
+		if !wasHinted {
+			out.Fire(ruleIgnore, ignoredLate, m.From, m.Term)
+		}
 		return
 	}
 	if b.value.timestamp > op.value.timestamp {

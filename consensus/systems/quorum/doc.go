@@ -11,6 +11,9 @@
 // timestamps before each write fixes the second. Together they give the ABD algorithm (Attiya, Bar-Noy and Dolev, "Sharing
 // Memory Robustly in Message-Passing Systems", 1995), in the form for several writers (Lynch and Shvartsman, 1997).
 //
+// Three options add what Cassandra does besides: deletes as tombstones, a failure detector that makes a coordinator refuse
+// requests as Unavailable, and hinted handoff. None of them changes the guarantees. Their times are a tenth of Cassandra's.
+//
 // The page lists the known differences from Cassandra beside the settings. See differences.quorum in web/texts/en.txt.
 //
 // The files:
@@ -18,6 +21,8 @@
 //	quorum.go       the state of a node, and Step
 //	coordinator.go  reads, read repair, writes and their timestamps
 //	replica.go      last write wins, and the contents of the disk
+//	detector.go     gossip, and Unavailable
+//	hints.go        hinted handoff
 //	message.go      the bytes and the fields of messages
 //	rules.go        the table of rules
 //	protocol.go     options, presets and the rest of the Protocol

@@ -15,13 +15,15 @@ const (
 	kindWrite
 	kindRepair
 	kindAck
+	kindHint
+	kindGossip // its data is node.silences, and it has no term
 )
 
 var phaseMessages = [...]struct{ request, reply consensus.MessageKind }{
 	reading: {kindRead, kindValue}, repairing: {kindRepair, kindAck}, asking: {kindAsk, kindTimestamp}, writing: {kindWrite, kindAck},
 }
 
-// body is the content of every message, and of every record on the disk. Unused fields are zero.
+// body is the content of every message but gossip, and of every record on the disk. Unused fields are zero.
 type body struct {
 	client consensus.NodeID // with seq, the request that the coordinator serves
 	seq    uint32
@@ -55,12 +57,21 @@ func decodeBody(data []byte) (b body, ok bool) {
 // describe returns the fields of a message.
 func describe(m consensus.Message) []consensus.Field {
 	var list consensus.FieldList
+	if m.Kind == kindGossip && len(m.Data) > 0 && len(m.Data) <= consensus.NodesMax {
+		list.Group = "Rounds without news"
+		for i, rounds := range m.Data {
+			list.AddNumber(consensus.NodeID(i+1).String(), uint32(rounds))
+		}
+		return list.Fields
+	}
 	b, ok := decodeBody(m.Data)
-	if !ok || m.Kind < kindRead || m.Kind > kindAck {
+	if !ok || m.Kind < kindRead || m.Kind > kindHint {
 		list.AddText("data", phrase.Format("{1} bytes, not a valid message", len(m.Data)))
 		return list.Fields
 	}
-	list.AddText("on behalf of", phrase.Format("{1}, request {2}", b.client.String(), int(b.seq)))
+	if b.client != consensus.None {
+		list.AddText("on behalf of", phrase.Format("{1}, request {2}", b.client.String(), int(b.seq)))
+	}
 	list.AddText("key", b.value.key)
 	if m.Kind != kindRead && m.Kind != kindAsk {
 		list.AddText("timestamp", protocol.TermText(b.value.timestamp))

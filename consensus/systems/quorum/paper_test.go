@@ -31,11 +31,12 @@ func play(t *testing.T, lines string) (*sim.World, []trace.Event) {
 	if !strings.HasPrefix(lines, "nodes") {
 		lines = "nodes 3; " + lines
 	}
-	w, err := catalog.Start(parse(t, "clients 4; latency 10ms jitter 0s disk 1ms; "+lines))
+	script := parse(t, "clients 4; latency 10ms jitter 0s disk 1ms; "+lines)
+	w, err := catalog.Start(script)
 	if err != nil {
 		t.Fatal(err)
 	}
-	w.RunUntil(10*consensus.Second, 0)
+	w.RunUntil(max(script.Duration, 10*consensus.Second), 0)
 	_, events := w.Drain()
 	return w, events
 }
@@ -48,6 +49,27 @@ const (
 	// In slowClock, the second write comes from a clock that is behind.
 	slowClock = "at 0s clock n1 offset 5s drift 0ppm; at 0s request c1 via n1: set x 1; at 100ms request c2 via n2: set x 2; at 200ms request c2 via n2: get x"
 )
+
+// outcomesOf returns how the requests of a script end, and whether their responses are wrong.
+func outcomesOf(t *testing.T, lines string) string {
+	t.Helper()
+	w, events := play(t, lines)
+	var outcomes []string
+	for _, e := range events {
+		switch {
+		case e.Kind == trace.Response:
+			outcomes = append(outcomes, w.Text(e.TextID()))
+		case e.IsRefusal():
+			outcomes = append(outcomes, e.Status().String())
+		case e.Kind == trace.GiveUp:
+			outcomes = append(outcomes, "timeout")
+		}
+	}
+	if verdict := linearizability.CheckTrace(events, w.Protocol(), w.MachineType(), w.Text, w.Setup()); len(verdict.Anomalies) > 0 {
+		outcomes = append(outcomes, "not linearizable")
+	}
+	return strings.Join(outcomes, ", ")
+}
 
 func TestOutcomes(t *testing.T) {
 	const twoReads = unfinished + "at 2s request c2 via n1: get x; at 3s crash n1; at 3s request c2 via n3: get x"
@@ -78,8 +100,8 @@ func TestOutcomes(t *testing.T) {
 		{"the higher node breaks a tie",
 			"at 0s request c1 via n2: set x 1; at 0s request c2 via n1: set x 2; at 100ms request c3 via n1: get x", "ok, ok, 1"},
 		{"a clock may be negative", "at 0s clock n1 offset -5s drift 0ppm; at 0s request c1 via n1: set x 1; at 0s request c1 via n2: get x", "ok, 1"},
-		{"unlike in Cassandra, a write is stored although the other replicas have long been down",
-			"preset cassandra; at 0s request c1 via n1: set x 1; at 100ms crash n2; at 100ms crash n3; at 8s request c1 via n1: set x 2; " +
+		{"without a failure detector, a write is stored although the other replicas have long been down",
+			"at 0s request c1 via n1: set x 1; at 100ms crash n2; at 100ms crash n3; at 8s request c1 via n1: set x 2; " +
 				"at 9s restart n2; at 9s restart n3; at 9500ms request c1 via n1: get x", "ok, timeout, 2"},
 		{"a lost write is resent", "at 0s partition n1; at 0s request c1 via n1: set x 1; at 150ms heal all", "ok"},
 		{"replies still count after the request timeout",
@@ -94,22 +116,7 @@ func TestOutcomes(t *testing.T) {
 		{"a single node is its own quorum", "nodes 1; preset abd; at 0s request c1: set x 1; at 0s request c1: get x", "ok, 1"},
 	} {
 		t.Run(c.claim, func(t *testing.T) {
-			w, events := play(t, c.script)
-			var outcomes []string
-			for _, e := range events {
-				switch {
-				case e.Kind == trace.Response:
-					outcomes = append(outcomes, w.Text(e.TextID()))
-				case e.IsRefusal():
-					outcomes = append(outcomes, e.Status().String())
-				case e.Kind == trace.GiveUp:
-					outcomes = append(outcomes, "timeout")
-				}
-			}
-			if verdict := linearizability.CheckTrace(events, w.Protocol(), w.MachineType(), w.Text, w.Setup()); len(verdict.Anomalies) > 0 {
-				outcomes = append(outcomes, "not linearizable")
-			}
-			if got := strings.Join(outcomes, ", "); got != c.want {
+			if got := outcomesOf(t, c.script); got != c.want {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})

@@ -26,6 +26,7 @@ var protocol = consensus.Protocol{
 	DefiningOptions: []consensus.DefiningOption{{Option: "write-level", Label: "Write"}, {Option: "read-level", Label: "Read"}},
 
 	Liveness:   consensus.LivenessInfo{Retry: "retry"},
+	ErrorNames: []consensus.ErrorName{{Status: consensus.StatusUnavailable, Name: "Unavailable"}},
 	Rules:      ruleTable[:],
 	Invariants: invariantTable,
 	Messages:   messageTable,
@@ -58,6 +59,11 @@ const (
 	optAskFirst
 	optRetry
 	optRequestTimeout
+	optTombstones
+	optFailureDetector
+	optGossipInterval
+	optHintedHandoff
+	optHintInterval
 )
 
 // ms is a millisecond as the value of an option.
@@ -103,13 +109,39 @@ var optionTable = [...]consensus.OptionInfo{
 		Name: "request-timeout", Label: "Request timeout", Unit: "ms", Default: 300 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "A coordinator stops resending after this long. Replicas that have stored a write keep it.",
 	},
+	optTombstones: {
+		Name: "tombstones", Label: "Tombstones", Unit: "on", Max: 1,
+		Description: "A delete writes a marker with a timestamp, and succeeds whether or not the key exists. Without this, it is refused.",
+	},
+	optFailureDetector: {
+		Name: "failure-detector", Label: "Detect failures", Unit: "on", Max: 1,
+		Description: "Once a coordinator considers too many replicas down, it refuses requests as Unavailable and stores nothing. Without this, they time out.",
+	},
+	optGossipInterval: {
+		Name: "gossip-interval", Label: "Gossip interval", Unit: "ms", Default: 100 * ms, Min: ms, Max: 60_000 * ms,
+		Description: "The failure detector considers a node down after 18 intervals without news. Cassandra's interval is 1 second.",
+	},
+	optHintedHandoff: {
+		Name: "hinted-handoff", Label: "Hinted handoff", Unit: "on", Max: 1,
+		Description: "A coordinator keeps the writes that a replica has missed, and delivers them later. Without this, only requests update a stale replica.",
+	},
+	optHintInterval: {
+		Name: "hint-interval", Label: "Hint interval", Unit: "ms", Default: 1000 * ms, Min: ms, Max: 60_000 * ms,
+		Description: "A node sends its hints at this interval to the replicas that it considers up. Cassandra's interval is 10 seconds.",
+	},
 }
 
 var presets = []consensus.Preset{
 	{
 		Name: "cassandra", Title: "Cassandra at QUORUM",
-		Description: "Timestamps from clocks, and blocking read repair. In Cassandra, the client picks a level for each request.",
-		Values:      []consensus.PresetValue{{Option: "read-repair", Value: 1, Source: "read_repair = 'BLOCKING'"}},
+		Description: "Timestamps from clocks, read repair, tombstones, a failure detector and hints, ten times as fast as in Cassandra. There, the client picks a level for each request.",
+		Values: []consensus.PresetValue{
+			{Option: "read-repair", Value: 1, Source: "read_repair = 'BLOCKING'"},
+			{Option: "request-timeout", Value: 200 * ms, Source: "write_request_timeout: 2000ms"},
+			{Option: "tombstones", Value: 1, Source: tombstoneDocs},
+			{Option: "failure-detector", Value: 1, Source: "phi_convict_threshold: 8"},
+			{Option: "hinted-handoff", Value: 1, Source: "hinted_handoff_enabled: true"},
+		},
 	},
 	{
 		Name: "abd", Title: "ABD",
@@ -157,6 +189,14 @@ var messageTable = []consensus.MessageInfo{
 		Kind: kindAck, Name: "write ack", Label: "ack",
 		Description: "A replica has this value, or one with a higher timestamp. It does not say which.",
 	},
+	{
+		Kind: kindHint, Name: "hint", ReplyKind: kindAck, Label: "hint", LabelWithValue: "hint {value}", Payload: consensus.PayloadProposal,
+		Description: "A coordinator delivers a write that the replica has missed, with its original timestamp.",
+	},
+	{
+		Kind: kindGossip, Name: "gossip", IsHeartbeat: true, Label: "heartbeat",
+		Description: "A node shows that it is up, and says how recently it has had news of the others.",
+	},
 }
 
 var roleTable = [...]consensus.RoleInfo{
@@ -187,5 +227,17 @@ var timerTable = []consensus.TimerInfo{
 	queueTimer: {
 		Name: "next millisecond", Effects: []consensus.TimerEffect{{Label: "start the next write"}},
 		Description: "When it expires, the oldest queued write gets its timestamp.",
+	},
+	gossipTimer: {
+		Name: "gossip", Effects: []consensus.TimerEffect{{Label: "send heartbeats"}},
+		Description: "When it expires, a node sends heartbeats, and checks who has been silent for too long.",
+	},
+	ackTimer: {
+		Name: "missing acks", Effects: []consensus.TimerEffect{{Label: "store hints"}},
+		Description: "When it expires, a coordinator stores hints for the replicas that have not acknowledged a write.",
+	},
+	hintTimer: {
+		Name: "hint delivery", Effects: []consensus.TimerEffect{{Label: "send hints"}},
+		Description: "When it expires, a node sends its hints to the replicas that it considers up.",
 	},
 }

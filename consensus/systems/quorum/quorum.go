@@ -16,6 +16,7 @@ type node struct {
 
 	// On disk.
 	registers []write // ascending by key
+	hints     hints   // at most one for each replica and key
 	// lastIssued is the last timestamp that this node has given to a write, for any key. Replicas could not tell two writes
 	// with the same timestamp apart.
 	lastIssued consensus.Term
@@ -24,9 +25,17 @@ type node struct {
 	lastWrites  [consensus.ClientsMax]uint32
 	recordCount int `disk:"-"` // see compactDisk
 
-	operations     []operation         // at most one for each client, oldest first
-	queue          []consensus.Request // writes that wait for an unused millisecond; their clients have no operation
-	isTimerRunning bool                // retryTimer
+	operations []operation               // at most one for each client, oldest first
+	queue      []consensus.Request       // writes that wait for an unused millisecond; their clients have no operation
+	awaited    hints                     // writes that become hints unless their acks arrive in time
+	isRunning  [consensus.TimersMax]bool // see runTimer
+	// lastRefusals has the number of each client's last unsupported command. A late copy of a refused delete must not take
+	// effect once tombstones are on.
+	lastRefusals [consensus.ClientsMax]uint32
+
+	// The failure detector. Both are zero while it is off.
+	silences []byte // by NodeID-1: the gossip rounds since the last news of that node, at most downAfter
+	down     consensus.NodeSet
 
 	// What the trace shows; see noteActivity.
 	role             uint8
@@ -34,8 +43,8 @@ type node struct {
 	tally            consensus.NodeSet
 }
 
-// write is a client's command that overwrites a key. It is also the value of a register. Its timestamp is 0 if the key was
-// never written.
+// write is a client's command that overwrites a key. It is also the value of a register, where a delete is a tombstone. Its
+// timestamp is 0 if the key was never written.
 type write struct {
 	key               string
 	timestamp         consensus.Term // see consensus.TermTimestamp
@@ -55,6 +64,9 @@ const (
 const (
 	retryTimer consensus.TimerID = iota // all operations share it
 	queueTimer
+	gossipTimer
+	ackTimer // all of node.awaited share it
+	hintTimer
 )
 
 func newNode(c consensus.Config) consensus.Engine {
@@ -69,16 +81,12 @@ func (n *node) Step(in *consensus.Input, out *consensus.Effects) {
 	case consensus.InputMessage:
 		n.receive(&in.Message, out)
 	case consensus.InputTimer:
-		if in.Timer == queueTimer {
-			n.dequeue(in.Now, out)
-		} else {
-			n.isTimerRunning = false
-			n.retransmit(out)
-		}
+		n.handleTimer(in.Timer, in.Now, out)
 	case consensus.InputRequest:
 		n.handleRequest(in.Request, in.Now, out)
 	case consensus.InputConfigure:
 		n.options = slices.Clone(in.Settings.Options)
+		n.configureDetector(downAfter, out)
 		for i := range n.operations { // a lower level may already be met
 			n.advance(&n.operations[i], out)
 		}
@@ -91,24 +99,54 @@ func (n *node) Step(in *consensus.Input, out *consensus.Effects) {
 			newest = op
 		}
 	}
-	switch {
-	case newest.isActive() && !n.isTimerRunning:
-		out.SetTimer(retryTimer, consensus.Duration(n.option(optRetry)))
-	case !newest.isActive() && n.isTimerRunning:
-		out.CancelTimer(retryTimer)
-	}
-	n.isTimerRunning = newest.isActive()
+	n.runTimer(retryTimer, newest.isActive(), optRetry, out)
+	n.runTimer(ackTimer, len(n.awaited) > 0, optRequestTimeout, out)
+	n.runTimer(hintTimer, n.hasHintsToSend(), optHintInterval, out)
 	n.noteActivity(newest, out)
 	n.compactDisk(out)
+}
+
+// runTimer keeps a timer running for as long as it is needed. The option is its period.
+func (n *node) runTimer(timer consensus.TimerID, isNeeded bool, option int, out *consensus.Effects) {
+	switch {
+	case isNeeded && !n.isRunning[timer]:
+		out.SetTimer(timer, consensus.Duration(n.option(option)))
+	case !isNeeded && n.isRunning[timer]:
+		out.CancelTimer(timer)
+	}
+	n.isRunning[timer] = isNeeded
+}
+
+func (n *node) handleTimer(timer consensus.TimerID, now consensus.Time, out *consensus.Effects) {
+	switch timer {
+	case retryTimer:
+		n.retransmit(out)
+	case queueTimer:
+		n.dequeue(now, out)
+	case gossipTimer:
+		n.endGossipRound(out)
+	case ackTimer:
+		n.expireAcks(out)
+	case hintTimer:
+		n.sendHints(out)
+	default:
+		return
+	}
+	n.isRunning[timer] = false
 }
 
 // receive passes a message to its handler. It ignores invalid ones.
 func (n *node) receive(m *consensus.Message, out *consensus.Effects) {
 	b, ok := decodeBody(m.Data)
-	switch ok = ok && n.nodes.Has(m.From) && m.From != n.id; {
+	if m.Kind == kindGossip {
+		ok = len(m.Data) == n.nodes.Len()
+	}
+	switch ok = ok && n.peers().Has(m.From); {
+	case ok && m.Kind == kindGossip:
+		n.handleGossip(m, out)
 	case ok && (m.Kind == kindRead || m.Kind == kindAsk):
 		n.report(m, b, out)
-	case ok && (m.Kind == kindWrite || m.Kind == kindRepair) && b.value.timestamp != 0:
+	case ok && (m.Kind == kindWrite || m.Kind == kindRepair || m.Kind == kindHint) && b.value.timestamp != 0:
 		n.store(&b.value, out)
 		b.value.Request = consensus.Request{}
 		n.send(m.From, kindAck, consensus.FlagReply, b, out)
@@ -155,11 +193,14 @@ func (n *node) Inspect() consensus.State {
 	for i := range n.registers {
 		state.Machine = append(state.Machine, n.machineOf(&n.registers[i]).Inspect()...)
 	}
-	list := consensus.FieldList{Group: "On disk"} // the trace has the registers
+	list := consensus.FieldList{Group: "On disk"} // the trace has the registers and the hints
 	list.AddText("last timestamp issued", protocol.TermText(n.lastIssued))
 	list.Group = "In memory"
 	list.AddText("role", roleTable[n.role].Name)
 	list.AddNumber("pending requests", uint32(len(n.operations)+len(n.queue)))
+	if n.down.Len() > 0 {
+		list.AddText("considered down", n.down.String())
+	}
 	state.Fields = list.Fields
 	return state
 }
@@ -168,6 +209,7 @@ func (n *node) Inspect() consensus.State {
 func (n *node) Clone() consensus.Engine {
 	c := *n
 	c.emptyMachine, c.registers, c.operations = n.emptyMachine.Clone(), slices.Clone(n.registers), slices.Clone(n.operations)
-	c.queue = slices.Clone(n.queue)
+	c.queue, c.silences = slices.Clone(n.queue), slices.Clone(n.silences)
+	c.hints, c.awaited = slices.Clone(n.hints), slices.Clone(n.awaited)
 	return &c
 }

@@ -23,8 +23,9 @@ func newHost(askFirst int64) *host {
 }
 
 func (h *host) restart() {
+	machine := kv.Type().For(&protocol)
 	h.engine = newNode(consensus.Config{
-		ID: 1, Nodes: consensus.FirstNodes(3), Settings: consensus.Settings{Options: h.options}, Machine: kv.Type().New(), Info: kv.Type().Info,
+		ID: 1, Nodes: consensus.FirstNodes(3), Settings: consensus.Settings{Options: h.options}, Machine: machine.New(), Info: machine.Info,
 	})
 	h.step(consensus.Input{Kind: consensus.InputStart, Disk: h.disk})
 }
@@ -94,7 +95,7 @@ func TestAckForAnEarlierRepairDoesNotCount(t *testing.T) {
 }
 
 func TestInvalidCommandsOverwriteNothing(t *testing.T) {
-	for _, command := range []string{"", "frob x", "set", "set x", "set x " + strings.Repeat("1", kv.ValueMax+1)} {
+	for _, command := range []string{"", "frob x", "set", "set x", "delete", "delete x y", "set x " + strings.Repeat("1", kv.ValueMax+1)} {
 		out, want := newHost(0).request(1, 1, command), kv.Type().New().Apply([]byte(command))
 		if len(out.Messages)+len(out.Write) > 0 || len(out.Replies) != 1 || string(out.Replies[0].Result) != string(want) {
 			t.Errorf("%q: got %+v, want only the response %q", command, out, want)
@@ -111,5 +112,49 @@ func TestAnAbandonedWriteLeavesTheQueue(t *testing.T) {
 	n.Step(&consensus.Input{Kind: consensus.InputTimer, Now: 2 * consensus.Second, Timer: queueTimer}, out)
 	if len(out.Messages) > 0 {
 		t.Errorf("sent %v", out.Messages)
+	}
+}
+
+func (h *host) configure(option int, value int64) {
+	h.options[option] = value
+	h.step(consensus.Input{Kind: consensus.InputConfigure, Settings: consensus.Settings{Options: h.options}})
+}
+
+func (h *host) fire(timer consensus.TimerID) *consensus.Effects {
+	return h.step(consensus.Input{Kind: consensus.InputTimer, Timer: timer})
+}
+
+func TestACopyOfADeleteIgnoresAChangedOption(t *testing.T) {
+	for before := range int64(2) {
+		h := newHost(0)
+		h.configure(optTombstones, before)
+		first := h.request(1, 1, "delete x")
+		h.configure(optTombstones, 1-before)
+		if out := h.request(1, 1, "delete x"); len(out.Messages) > 0 || len(out.Replies) != len(first.Replies) {
+			t.Errorf("tombstones %d at first: the copy sends %v and responds %v", before, out.Messages, out.Replies)
+		}
+	}
+}
+
+// N2 acknowledges each hint, and N3 none. The run is long enough to compact the disk.
+func TestTheDiskKeepsExactlyTheUndeliveredHints(t *testing.T) {
+	h := newHost(0)
+	h.configure(optHintedHandoff, 1)
+	for seq := uint32(1); seq <= 100; seq++ {
+		timestamp := h.request(1, seq, "set x 1").Messages[0].Term
+		h.fire(ackTimer)
+		ack, _ := decodeBody(h.fire(hintTimer).Messages[0].Data)
+		out := h.step(consensus.Input{Kind: consensus.InputMessage, Message: consensus.Message{From: 2, To: 1, Kind: kindAck, Data: ack.appendTo(nil)}})
+		if len(out.Replies) > 0 {
+			t.Fatal("the ack of a hint counts toward W")
+		}
+		if seq == 90 {
+			h.disk = append(h.disk, byte(diskMark)) // a torn record
+			h.restart()
+		}
+		h.restart()
+		if sent := h.fire(hintTimer).Messages; len(sent) != 1 || sent[0].To != 3 || sent[0].Term != timestamp {
+			t.Fatalf("after write %d, sent %+v, want its hint for N3", seq, sent)
+		}
 	}
 }

@@ -30,7 +30,11 @@ func (n *node) store(w *write, out *consensus.Effects) {
 	case w.timestamp > current:
 		n.put(w)
 		n.writeRecord(recordValue, body{value: *w}, out)
-		out.Fire(ruleLastWriteWins, storedNewer, w.Client, w.timestamp, 0, w.Seq)
+		if _, isDelete := n.tryCommand(w.Command); isDelete {
+			out.Fire(ruleTombstone, 0, w.Client, w.timestamp, 0, w.Seq)
+		} else {
+			out.Fire(ruleLastWriteWins, storedNewer, w.Client, w.timestamp, 0, w.Seq)
+		}
 		w.note(consensus.RegisterAccepted, out)
 	case w.timestamp < current:
 		out.Fire(ruleLastWriteWins, ignoredOlder, w.Client, w.timestamp, uint32(current), w.Seq)
@@ -71,6 +75,7 @@ const (
 	recordValue   = 5 // the value of a register
 	recordIssued  = 6 // the timestamp in node.lastIssued
 	recordRequest = 7 // a client and its number in node.lastWrites
+	recordHint    = 8 // the arguments of putHint, with the replica in place of the client
 )
 
 func (n *node) writeRecord(kind byte, b body, out *consensus.Effects) {
@@ -79,7 +84,7 @@ func (n *node) writeRecord(kind byte, b body, out *consensus.Effects) {
 	n.recordCount++
 }
 
-// start restores the registers. The requests that the node was coordinating are lost.
+// start restores the registers and the hints. The requests that the node was coordinating are lost.
 func (n *node) start(disk []byte, out *consensus.Effects) {
 	validBytes, _ := diskMark.Read("disk", disk, func(kind byte, payload []byte) error {
 		switch b, ok := decodeBody(payload); {
@@ -89,6 +94,8 @@ func (n *node) start(disk []byte, out *consensus.Effects) {
 			n.lastIssued = b.value.timestamp
 		case ok && kind == recordRequest && b.client.IsClient():
 			n.lastWrites[b.client-consensus.ClientFirst] = b.seq
+		case ok && kind == recordHint && n.peers().Has(b.client):
+			n.putHint(&b.value, b.client)
 		default:
 			return errors.New("is invalid")
 		}
@@ -103,13 +110,24 @@ func (n *node) start(disk []byte, out *consensus.Effects) {
 		n.registers[i].note(consensus.RegisterAccepted, out)
 		outcome = restartWithData
 	}
+	for _, h := range n.hints {
+		for _, id := range h.replicas.Members() {
+			h.noteHint(id, 0, out)
+		}
+	}
 	out.Fire(rulePersist, outcome, consensus.None, 0, uint32(len(n.registers)))
+	if len(disk) > 0 {
+		n.configureDetector(settleRounds, out)
+	} else {
+		n.configureDetector(downAfter, out)
+	}
 }
 
 // compactDisk rewrites the disk once most of its records are obsolete.
 func (n *node) compactDisk(out *consensus.Effects) {
 	const slack = 256
-	if n.recordCount > 2*len(n.registers)+threshold.Of(slack, 8) {
+	neededMax := len(n.registers) + len(n.hints)*n.peers().Len()
+	if n.recordCount > 2*neededMax+threshold.Of(slack, 8) {
 		n.rewriteDisk(out)
 	}
 }
@@ -119,6 +137,11 @@ func (n *node) rewriteDisk(out *consensus.Effects) {
 	n.writeRecord(recordIssued, body{value: write{timestamp: n.lastIssued}}, out)
 	for _, w := range n.registers {
 		n.writeRecord(recordValue, body{value: w}, out)
+	}
+	for _, h := range n.hints {
+		for _, id := range h.replicas.Members() {
+			n.writeRecord(recordHint, body{client: id, value: h.write}, out)
+		}
 	}
 	for i, seq := range n.lastWrites {
 		if seq > 0 {

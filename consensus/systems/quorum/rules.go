@@ -18,6 +18,11 @@ const (
 	ruleRetransmit
 	ruleTimeout
 	ruleIgnore
+	ruleTombstone
+	ruleDetect
+	ruleUnavailable
+	ruleStoreHint
+	ruleHandOff
 )
 
 // The outcomes of the rules that have several, as positions in Rule.Sentences.
@@ -31,14 +36,20 @@ const (
 	repairBegins, repairDone                    uint8 = 0, 1
 	timeoutWriting, timeoutOther                uint8 = 0, 1
 	ignoredLate, ignoredInvalid                 uint8 = 0, 1
+	gossipSent, gossipReceived                  uint8 = 0, 1
+	markedDown, markedUp                        uint8 = 2, 3
+	hintForDown, hintForSilent                  uint8 = 0, 1
+	hintSent, hintDeleted                       uint8 = 0, 1
 )
 
 // The sources of rules.
 const (
-	cassandra   = "Cassandra documentation, Dynamo"
-	abd         = "Attiya, Bar-Noy and Dolev, 1995"
-	manyWriters = "Lynch and Shvartsman, 1997"
-	ownChoice   = "specific to Parley"
+	cassandra     = "Cassandra documentation, Dynamo"
+	tombstoneDocs = "Cassandra documentation, Tombstones"
+	hintDocs      = "Cassandra documentation, Hints"
+	abd           = "Attiya, Bar-Noy and Dolev, 1995"
+	manyWriters   = "Lynch and Shvartsman, 1997"
+	ownChoice     = "specific to Parley"
 )
 
 var ruleTable = [...]consensus.Rule{
@@ -61,8 +72,8 @@ var ruleTable = [...]consensus.Rule{
 	ruleRefuse - 1: {
 		ID: "quorum.refuse", Title: "Only plain reads and writes", Source: "Herlihy, Wait-Free Synchronization, 1991",
 		Description: "A command that reads and writes in one step, such as compare-and-swap, needs consensus. Quorums alone cannot stop two of them from both succeeding.",
-		Sentences:   []string{"{node} refuses {entry}: reading and writing in one step takes consensus. Try CASPaxos."},
-		Labels:      []string{"needs consensus"},
+		Sentences:   []string{"{node} refuses {entry}. A delete needs the option “Tombstones”, and a conditional write needs consensus, as in CASPaxos."},
+		Labels:      []string{"unsupported"},
 	},
 	ruleClockTimestamp - 1: {
 		ID: "quorum.clock-timestamp", Title: "Take the timestamp from the clock", Source: cassandra,
@@ -156,5 +167,47 @@ var ruleTable = [...]consensus.Rule{
 		},
 		QuietOutcomes: 1 << ignoredLate,
 		Labels:        []string{ignoredInvalid: "invalid message"},
+	},
+	ruleTombstone - 1: {
+		ID: "quorum.tombstone", Title: "A delete writes a tombstone", Source: tombstoneDocs, Option: "tombstones",
+		Description: "A replica stores a delete like any write, with its timestamp. If it just forgot the key, a replica that missed the delete would bring the old value back.",
+		Sentences:   []string{"{node} stores a tombstone for {entry}, with timestamp {term}."},
+		Labels:      []string{"tombstone"},
+	},
+	ruleDetect - 1: {
+		ID: "quorum.detect", Title: "Gossip shows who is up", Source: cassandra, Option: "failure-detector",
+		Description: "Nodes send heartbeats, and pass on what they have heard. Each decides for itself that a silent node is down, and sends it no more requests.",
+		Sentences: []string{
+			gossipSent:     "{node} tells the others that it is up.",
+			gossipReceived: "{node} hears that {peer} is still up.",
+			markedDown:     "{node} has had no news of {peer} for too long, and considers it down.",
+			markedUp:       "{node} hears from {peer} again, and considers it up.",
+		},
+		QuietOutcomes: 1<<gossipSent | 1<<gossipReceived,
+		Labels:        []string{markedDown: "{peer} seems down", markedUp: "{peer} is back"},
+	},
+	ruleUnavailable - 1: {
+		ID: "quorum.unavailable", Title: "Unavailable stores nothing", Source: cassandra, Option: "failure-detector",
+		Description: "A coordinator refuses a request at once if it considers too few replicas up. Unlike after a timeout, the client knows that its write has no effect.",
+		Sentences:   []string{"{node} refuses {peer}'s request as Unavailable: it needs {a} replicas, and considers only {c} up."},
+		Labels:      []string{"{c} up, {a} needed"},
+	},
+	ruleStoreHint - 1: {
+		ID: "quorum.store-hint", Title: "Keep a missed write as a hint", Source: hintDocs, Option: "hinted-handoff",
+		Description: "If a replica is down or does not acknowledge in time, the coordinator keeps the write on disk for it. A hint never counts toward W, and no read sees it.",
+		Sentences: []string{
+			hintForDown:   "{node} considers {a:node} down, and keeps {entry} for it as a hint.",
+			hintForSilent: "{node} has no ack from {a:node}, and keeps {entry} for it as a hint.",
+		},
+		Labels: []string{hintForDown: "hint for {a:node}", hintForSilent: "hint for {a:node}"},
+	},
+	ruleHandOff - 1: {
+		ID: "quorum.hand-off", Title: "Deliver hints when a replica is back", Source: hintDocs, Option: "hinted-handoff",
+		Description: "A node sends a hint until the replica acknowledges it, even if the write timed out. The hint keeps its timestamp, so it cannot replace a newer value.",
+		Sentences: []string{
+			hintSent:    "{node} sends {a:node} its hint: {entry}, still with timestamp {term}.",
+			hintDeleted: "{a:node} has acknowledged {entry}, so {node} deletes the hint.",
+		},
+		Labels: []string{hintSent: "{a:node} seems up", hintDeleted: "hint delivered"},
 	},
 }

@@ -6,16 +6,21 @@ var pseudocode = []consensus.CodeLine{
 	{Block: "Replica", Text: "on disk, for each key: (timestamp, value)", Rules: []string{"quorum.persist"}},
 	{Block: "Replica", Text: "read(key): send (timestamp, value)", Rules: []string{"quorum.report"}},
 	{Block: "Replica", Text: "write(key, t, v): store (t, v) if t > timestamp; always send ack", Rules: []string{"quorum.last-write-wins"}},
+	{Block: "Replica", Text: "for a delete, v is a tombstone", Indent: 1, Rules: []string{"quorum.tombstone"}},
 
 	{Block: "Coordinator, write", Text: "t ← my clock, send write(key, t, v) to all", Rules: []string{"quorum.clock-timestamp"}},
 	{Block: "Coordinator, write", Text: "ABD instead: t ← higher than the timestamps of R replicas", Indent: 1, Rules: []string{"quorum.ask-first"}},
 	{Block: "Coordinator, write", Text: "W acks: respond", Rules: []string{"quorum.acknowledge"}},
+	{Block: "Coordinator, write", Text: "a replica is down or sends no ack: store a hint (key, t, v)", Rules: []string{"quorum.store-hint"}},
+	{Block: "Coordinator, write", Text: "it is up: send the hint, and delete it after the ack", Indent: 1, Rules: []string{"quorum.hand-off"}},
 
 	{Block: "Coordinator, read", Text: "send read(key), wait for R replies", Rules: []string{"quorum.read"}},
 	{Block: "Coordinator, read", Text: "they differ: write the newest back, until R replicas have it", Indent: 1, Rules: []string{"quorum.read-repair"}},
 	{Block: "Coordinator, read", Text: "respond with the newest value", Rules: []string{"quorum.newest", "quorum.read-repair"}},
 
 	{Block: "Coordinator", Text: "a command that both reads and writes: refuse it", Rules: []string{"quorum.refuse"}},
+	{Block: "Coordinator", Text: "no gossip about a replica for too long: consider it down", Rules: []string{"quorum.detect"}},
+	{Block: "Coordinator", Text: "too few replicas are up: respond Unavailable, store nothing", Rules: []string{"quorum.unavailable"}},
 	{Block: "Coordinator", Text: "too few replies: resend until the timeout, undo nothing", Rules: []string{"quorum.retransmit", "quorum.timeout"}},
 	{Block: "Coordinator", Text: "a duplicate request or a late reply: ignore it", Rules: []string{"quorum.request", "quorum.ignore"}},
 }
@@ -30,7 +35,7 @@ var conceptWords = []consensus.Word{
 	{Concept: consensus.ConceptRefusal, Description: "A replica promises nothing, so it never refuses."},
 	{Concept: consensus.ConceptPropose, Name: "write", Description: "A coordinator sends a client's write, with a new timestamp."},
 	{Concept: consensus.ConceptAccept, Name: "write ack", Description: "A replica has this value, or one with a higher timestamp. It does not say which."},
-	{Concept: consensus.ConceptHeartbeat, Description: "An idle cluster sends nothing."},
+	{Concept: consensus.ConceptHeartbeat, Name: "gossip", Description: "Only the failure detector sends heartbeats. Without it, an idle cluster is silent."},
 	{Concept: consensus.ConceptLog, Description: "There is none. Replicas can get the same writes in different orders."},
 	{Concept: consensus.ConceptIndex, Name: "key", Description: "Each key has its own register. There is no order between different keys."},
 	{Concept: consensus.ConceptValue, Name: "value", Description: "The state of one key after a command."},
@@ -39,7 +44,7 @@ var conceptWords = []consensus.Word{
 	{Concept: consensus.ConceptQuorum, Name: "consistency level", Description: "R replicas for a read, and W for a write. They need not overlap."},
 	{Concept: consensus.ConceptPersist, Name: "timestamp and value of each key", Description: "Written to disk before the replica acknowledges."},
 	{Concept: consensus.ConceptRoundTrips, Name: "one round trip per request", Description: "Read repair or asking for timestamps adds a second one."},
-	{Concept: consensus.ConceptMissing, Name: "not in Parley", Description: "Partitioning, hinted handoff, anti-entropy repair, digest reads and tombstones."},
+	{Concept: consensus.ConceptMissing, Name: "not in Parley", Description: "Partitioning, anti-entropy repair, digest reads, and the expiry of tombstones and hints."},
 }
 
 var headlines = consensus.Headlines{

@@ -153,6 +153,10 @@ func lineFormats(p *consensus.Protocol, textByNumber func(n uint32) string) *[tr
 			number("key", "a hash of the key", inA), term,
 			endpoint("client", "the client whose request last changed the value", inPeer), requestNumber,
 			number("base", "the ballot of the value that it is derived from", inC)}},
+		trace.Hint: {"node keeps a write for a replica that may have missed it", []field{
+			enum("state", "kept or removed", inSub, nameTable{"kept", "removed"}),
+			endpoint("replica", "for whom it is on disk; none while it is in memory", inA), term,
+			endpoint("client", "the client that wrote it", inPeer), requestNumber}},
 
 		trace.Invoke: {"a client has a new command; of the clock: peer proposes it, because a deadline has passed", []field{
 			peer, requestNumber, action, text("command", "the command"), textNumber}},

@@ -47,7 +47,7 @@ var (
 	lieNames       = nameTable(consensus.LieNames[:])
 	causeNames     = newNameTable(int(trace.CauseSilent)+1, func(n int) string { return trace.Cause(n).String() })
 	parameterNames = newNameTable(len(scenario.Parameters{}), func(n int) string { return scenario.Parameter(n).String() })
-	statusNames    = newNameTable(int(consensus.StatusFailed)+1, func(n int) string { return consensus.Status(n).String() })
+	statusNames    = newNameTable(int(consensus.StatusUnavailable)+1, func(n int) string { return consensus.Status(n).String() })
 )
 
 // messageNames returns the names of the kinds of messages of an algorithm.

@@ -18,6 +18,7 @@ type registerIndex struct {
 	values      []registerValue                  // value 0 is that of a register that was never written
 	valueEvents []uint32                         // the first event of each value but 0
 	byBallot    map[consensus.Term]int32
+	hints       [consensus.NodesMax + 1]hintHistory
 }
 
 type registerID struct {
@@ -60,11 +61,15 @@ func (x *registerIndex) add(run *Run, i int, e *trace.Event) {
 		x.keyIDs.ObserveKey(*e, run.Machine.Part(run.Text(e.TextID())))
 	case e.Kind == trace.Rule:
 		x.keyIDs.ObserveBallot(e)
+	case !e.Node.IsNode():
+	case e.Kind == trace.Boot, e.Kind == trace.Hint && e.HintedReplica().IsNode():
+		x.hints[e.Node].add(run, i, e)
 	case e.Kind == trace.Wipe:
+		x.hints[e.Node].add(run, i, e)
 		for _, key := range x.keys {
 			x.record(registerID{e.Node, key}, i, registerState{})
 		}
-	case e.Kind == trace.Register && e.Node.IsNode():
+	case e.Kind == trace.Register:
 		key := x.keyIDs.Of(e)
 		if !slices.Contains(x.keys, key) {
 			x.keys, x.keyEvents = append(x.keys, key), append(x.keyEvents, uint32(i))
@@ -138,7 +143,7 @@ type Register struct {
 	trace.Cell
 	Key       string
 	Value     string            // with its key: "x = 2"; "" if there is no entry
-	IsEmpty   bool              // the key has no value
+	IsEmpty   bool              // the key has no value; with timestamps, such an entry is a tombstone
 	Acceptors consensus.NodeSet // the nodes that have ever accepted the value in that ballot, or acknowledged and ignored it
 }
 
@@ -210,13 +215,18 @@ func (run *Run) RegisterValue(number int32, eventCount int) Register {
 	return r
 }
 
+// isStored reports whether a register has a value or a tombstone.
+func (run *Run) isStored(r Register) bool {
+	return !r.IsEmpty || r.HasEntry && run.traits.hasTimestamps
+}
+
 // registerCopy returns the values that a node has accepted as its copy of the data. If there are too many, it prefers the
 // keys among the topics.
 func registerCopy(run *Run, eventCount int, node consensus.NodeID, topics []string, lineCount int) Copy {
 	x, c := &run.Index.registers, Copy{IsKnown: true}
 	var shown []int
 	show := func(keyNumber int) {
-		if keyNumber >= 0 && len(shown) < lineCount && !slices.Contains(shown, keyNumber) && !run.Register(eventCount, node, keyNumber).IsEmpty {
+		if keyNumber >= 0 && len(shown) < lineCount && !slices.Contains(shown, keyNumber) && run.isStored(run.Register(eventCount, node, keyNumber)) {
 			shown = append(shown, keyNumber)
 		}
 	}

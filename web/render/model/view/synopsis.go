@@ -113,6 +113,10 @@ func (x *Index) addToBlock(run *Run, i int, e *trace.Event) {
 		b.recordChange(ClassLog)
 		b.onlyFlushes = onlyFlushes
 		b.fallbackEvent = uint32(i) + 1
+	case trace.Hint:
+		if e.HintedReplica() != consensus.None {
+			b.recordChange(ClassLog)
+		}
 	case trace.Commit, trace.Chosen, trace.Apply:
 		b.recordChange(ClassCommit)
 		if e.Kind == trace.Commit {
@@ -245,7 +249,7 @@ func (x *Index) classOutsideBlock(run *Run, i int, e *trace.Event) Class {
 	case trace.Lie, trace.Byzantine:
 		return ClassFault
 	case trace.Invoke, trace.Retry, trace.Response, trace.Refuse, trace.GiveUp:
-		isRefusal := e.Kind == trace.Refuse || e.Kind == trace.GiveUp && e.Status() == consensus.StatusUnsupported
+		isRefusal := e.Kind == trace.Refuse || e.Kind == trace.GiveUp && (e.Status() == consensus.StatusUnsupported || e.Status() == consensus.StatusUnavailable)
 		if !isRefusal || !x.hasToldReply(run, i) {
 			return ClassClient
 		}

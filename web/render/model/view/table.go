@@ -35,6 +35,7 @@ type Item struct {
 	IsPending   bool   // the value is in the log, but not applied
 	IsInitial   bool   // the value is that of a new machine
 	IsDelivered bool   // see machine.Pipeline
+	IsTombstone bool   // the value marks a deleted key
 	Timestamp   int    // of a register in which the highest one wins; otherwise 0
 	Hue         int    // of such a register's value
 	key         string
@@ -130,8 +131,8 @@ func (run *Run) deletingRule(eventCount int, id consensus.NodeID) consensus.Rule
 func (run *Run) storedItems(eventCount int, id consensus.NodeID, applied Copy, topics []string) (items []Item) {
 	if run.traits.hasTimestamps {
 		for key := range min(run.RegisterCount(eventCount), itemsMax) {
-			if r := run.Register(eventCount, id, key); !r.IsEmpty {
-				items = append(items, Item{Value: r.Value, Timestamp: TimeOf(r.Term), Hue: run.EntryHue(r.Cell), key: r.Key})
+			if r := run.Register(eventCount, id, key); run.isStored(r) {
+				items = append(items, Item{Value: r.Value, Timestamp: TimeOf(r.Term), Hue: run.EntryHue(r.Cell), IsTombstone: r.IsEmpty, key: r.Key})
 			}
 		}
 		return items

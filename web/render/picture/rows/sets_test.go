@@ -63,3 +63,20 @@ at 500ms request c1 via n1: set y 3
 		}
 	}
 }
+
+func TestTraysShowTombstonesAndWaitingHints(t *testing.T) {
+	run := scenetest.Simulate(t, strings.Replace(quorumScript, "nodes 3", "nodes 3\npreset cassandra", 1)+`at 100ms crash n3
+at 100ms request c1 via n1: delete x
+at 500ms crash n1
+at 600ms restart n1
+at 700ms restart n3
+`, 2*consensus.Second)
+	for ms, wantsHint := range map[consensus.Time]bool{200: false, 400: true, 550: true, 800: true, 2000: false} {
+		s := scenetest.SceneAt(run, ms*consensus.Millisecond)
+		s.Stage = scenario.StageRows
+		printed := scenetest.Printed(new(cluster.Picture), s)
+		if !strings.Contains(printed, "x: tombstone") || strings.Contains(printed, "for N3") != wantsHint || strings.Contains(printed, "hints") {
+			t.Errorf("at %d ms, want a tombstone, and one hint: %t; got\n%s", ms, wantsHint, printed)
+		}
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/text/shape"
+	"parley/web/render/text/wording"
 )
 
 // Trays returns the plan that puts each node beside a tray with the data of its state machine.
@@ -117,6 +118,11 @@ func (l *trays) DrawCard(n *trace.Node) {
 		}
 	}
 	gap, isEmpty := min(4*scale, tray.H/10), true
+	if hints := l.Run.Hints(l.Scene.Cursor.Events, n.ID); len(hints) > 0 {
+		width := (tray.W - gap) / float64(len(table.Columns)+1)
+		tray.W -= width
+		l.drawHints(hints, display.Box{X: tray.X + tray.W, Y: tray.Y + gap, W: width - gap, H: tray.H - 2*gap})
+	}
 	step := (tray.W - gap) / float64(l.Columns)
 	if table.HasTimestamps { // they need the width
 		step = (tray.W - gap) / float64(max(len(table.Columns), 1))
@@ -140,7 +146,19 @@ func (l *trays) DescribeCard(n *trace.Node) (clauses []string) {
 		text, problem := l.itemTexts(column.Items[n.ID-1])
 		clauses = append(clauses, strings.TrimSpace(text+" "+problem))
 	}
+	if hints := l.Run.Hints(l.Scene.Cursor.Events, n.ID); len(hints) > 0 {
+		clauses = append(clauses, wording.HintsText(l.Run, hints))
+	}
 	return clauses
+}
+
+// drawHints draws a node's hints as one item, in the color of the newest. It is dashed, because no read can see it.
+func (l *trays) drawHints(hints []view.Hint, b display.Box) {
+	color, _ := l.ColorsOfHue(l.Run.EntryHue(hints[len(hints)-1].Cell))
+	l.Rect(display.Style{Fill: color.WithAlpha(.12), Stroke: color, Width: 1.5, DashOn: 4, DashOff: 3}, b.X, b.Y, b.W, b.H, 5*l.Scale)
+	what := l.Run.Lang.Count("rows.hints", len(hints))
+	whom := l.Run.Lang.Get("rows.hints-for", "names", l.Run.Names(view.ReplicasOf(hints)))
+	l.writeItem(what, what, whom, b, l.Text)
 }
 
 // itemTexts returns what an item is, and what is wrong with it, if anything.
@@ -170,6 +188,9 @@ func (l *trays) drawItem(item view.Item, b display.Box, atLeader bool) {
 		}
 		frame = display.Style{Fill: ink.WithAlpha(.06), Stroke: ink, Width: 1.5, DashOn: 4, DashOff: 3}
 	case item.Timestamp > 0:
+		if item.IsTombstone {
+			frame, ink = display.Style{Fill: l.Dim.WithAlpha(.2), Stroke: blue, Width: 1.5}, l.Text
+		}
 		upper, lower = text, l.Run.Lang.Get("rows.timestamp", "time", strconv.Itoa(item.Timestamp))
 		if line := text + " · " + lower; b.H < 24 && display.TextWidth(line, 12, display.Sans) < b.W {
 			text = line
@@ -182,6 +203,12 @@ func (l *trays) drawItem(item view.Item, b display.Box, atLeader bool) {
 		frame.Fill, ink = l.Dim.WithAlpha(.14), l.Text
 	}
 	l.Rect(frame, b.X, b.Y, b.W, b.H, 5*scale)
+	l.writeItem(text, upper, lower, b, ink)
+}
+
+// writeItem writes an upper and a lower line into a box, or only text if it is too low for both.
+func (l *trays) writeItem(text, upper, lower string, b display.Box, ink display.RGBA) {
+	scale := l.Scale
 	if upper == "" || b.H < 24 {
 		l.WriteCentered(text, b, display.Style{Fill: ink, Bold: true}, min(13*scale, b.H*.8))
 		return

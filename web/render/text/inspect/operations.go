@@ -75,7 +75,9 @@ func describeRequest(run *view.Run, request view.RequestRecord, at view.Cursor) 
 		case !end.IsRefusal():
 			row.State, row.Outcome = OpUnknown, run.Lang.Get("op.unknown")
 		case end.Status() == consensus.StatusUnsupported:
-			row.State, row.Outcome = OpRefused, run.Lang.Get("op.unsupported")
+			row.State, row.Outcome = OpRefused, run.Lang.Get("op."+wording.UnsupportedKey(run, row.Command))
+		case end.Status() == consensus.StatusUnavailable:
+			row.State, row.Outcome = OpRefused, run.Protocol.StatusText(end.Status())
 		case text == "":
 			row.State, row.Outcome = OpRefused, run.Lang.Get("op.refused")
 		default:

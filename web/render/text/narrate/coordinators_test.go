@@ -32,6 +32,7 @@ func TestCoordinatorHeadlinesAndTallies(t *testing.T) {
 		{"option read-level all\nat 1ms partition n1\n", 5 * ms, "No read can finish: it needs 3 replicas, but a node reaches at most 2."},
 		{"at 1ms crash n1\nat 1ms crash n2\n", 5 * ms, "No request can finish: R is 2 and W is 2, but a node reaches at most 1."},
 		{"at 0s request c1: cas x 1 2\n", 30 * ms, "“cas x 1 2” was refused: it takes consensus. Try CASPaxos."},
+		{"at 0s request c1: delete x\n", 30 * ms, "“delete x” was refused. Turn on “Tombstones” in Settings."},
 	} {
 		r := viewtest.Open(t, quorumSetup+c.script).Until(c.at)
 		at := r.Run.CursorAt(c.at)

@@ -10,6 +10,7 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/text/shape"
+	"parley/web/render/text/wording"
 )
 
 // leadership holds what narration needs to know about one way of choosing a leader.
@@ -108,7 +109,8 @@ func coordinatorHeadline(run *view.Run, at view.Cursor, st *trace.State) string 
 	requests := run.Index.Requests
 	if n := sort.Search(len(requests), func(i int) bool { return int(requests[i].InvokeEvent) >= at.Events }); n > 0 && requests[n-1].EndsBefore(at.Events) {
 		if e := run.Event(int(requests[n-1].EndEvent) - 1); e.IsRefusal() && e.Status() == consensus.StatusUnsupported {
-			return run.Lang.Get("status.unsupported", "command", run.Command(e.Node, e.Seq()))
+			command := run.Command(e.Node, e.Seq())
+			return run.Lang.Get("status."+wording.UnsupportedKey(run, command), "command", command)
 		}
 	}
 	idle := h.Idle

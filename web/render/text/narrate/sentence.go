@@ -35,6 +35,8 @@ func Sentence(run *view.Run, i int) string {
 		return ruleSentence(run, e)
 	case trace.Register:
 		return registerSentence(run, i, e)
+	case trace.Hint:
+		return hintSentence(run, e)
 	case trace.Violation:
 		name, _, broken := describeViolation(run, e)
 		broken = withConflictingValues(run, i, broken)
@@ -251,7 +253,7 @@ func clientSentence(run *view.Run, i int, e *trace.Event) string {
 			return run.Lang.Get("event.outcome-unknown", args...)
 		}
 		if e.Status() == consensus.StatusUnsupported {
-			return run.Lang.Get("event.unsupported", args...)
+			return run.Lang.Get("event."+wording.UnsupportedKey(run, command), args...)
 		}
 		if e.IsRefusal() {
 			return run.Lang.Get("event.rejected", args...)
@@ -314,4 +316,16 @@ func registerSentence(run *view.Run, i int, e *trace.Event) string {
 	}
 	r := run.RegisterAfter(i)
 	return run.Lang.Get(key, "node", run.Name(e.Node), "term", run.TermText(e.Term), "key", r.Key, "value", r.Value)
+}
+
+// hintSentence describes a Hint event.
+func hintSentence(run *view.Run, e *trace.Event) string {
+	key := "event.hint"
+	if e.HintedReplica() == consensus.None {
+		key = "event.hint-in-memory"
+	}
+	if e.IsHintRemoved() {
+		key += ".removed"
+	}
+	return run.Lang.Get(key, "node", run.Name(e.Node), "replica", run.Name(e.HintedReplica()), "command", wording.EntryText(run, e.Peer, e.Seq()))
 }

@@ -55,9 +55,11 @@ func (r *registers) tallies(f tallyFinder) []Tally {
 	return f.found
 }
 
+// fieldsMax bounds a list of registers or hints.
+const fieldsMax = 32
+
 // Fields lists the node's first registers.
 func (*registers) Fields(m Moment, n *trace.Node) (fields []consensus.Field) {
-	const fieldsMax = 32
 	run := m.Run
 	for keyNumber := range min(run.RegisterCount(m.Cursor.Events), fieldsMax) {
 		r, key := run.Register(m.Cursor.Events, n.ID, keyNumber), "register.promised"

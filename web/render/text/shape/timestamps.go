@@ -19,7 +19,20 @@ func newTimestamps(base log) *timestamps {
 	return &timestamps{registers{base}}
 }
 
-func (*timestamps) Activity(Moment, *trace.Node) string { return "" }
+// Activity names the replicas for which the node has hints.
+func (*timestamps) Activity(m Moment, n *trace.Node) string {
+	return wording.HintsText(m.Run, m.Run.Hints(m.Cursor.Events, n.ID))
+}
+
+// Fields adds the node's first hints to its registers.
+func (t *timestamps) Fields(m Moment, n *trace.Node) []consensus.Field {
+	fields, hints := t.registers.Fields(m, n), m.Run.Hints(m.Cursor.Events, n.ID)
+	for i, h := range hints[:min(len(hints), fieldsMax)] {
+		value := m.Run.Lang.Get("register.row", "value", h.Value, "term", m.Run.TermText(h.Term))
+		fields = append(fields, consensus.Field{Name: wording.HintsText(m.Run, hints[i:i+1]), Value: value})
+	}
+	return fields
+}
 
 // Sets returns the quorums of the last write, and of a read that followed it.
 func (*timestamps) Sets(m Moment) (sets [2]Set) {
@@ -38,7 +51,11 @@ func (*timestamps) Sets(m Moment) (sets [2]Set) {
 		case a.IsIgnored:
 			key = "rows.set.ignored"
 		}
-		sets[i] = Set{a.Replicas, m.Run.Lang.Get(key, "client", m.Run.Name(a.Client), "value", strings.TrimPrefix(a.Written.Value, a.Written.Key+" = "),
+		value := strings.TrimPrefix(a.Written.Value, a.Written.Key+" = ")
+		if a.Written.IsEmpty {
+			value = m.Run.Lang.Get("rows.set.tombstone")
+		}
+		sets[i] = Set{a.Replicas, m.Run.Lang.Get(key, "client", m.Run.Name(a.Client), "value", value,
 			"n", strconv.Itoa(a.Replicas.Len()), "needed", strconv.Itoa(a.Needed), "time", strconv.Itoa(view.TimeOf(a.Written.Term))), hues[i]}
 	}
 	return sets

@@ -75,3 +75,20 @@ func ByzantineShare(run *view.Run, st *trace.State) string {
 	}
 	return run.Lang.Count(key, count, "nodes", strconv.Itoa(len(st.Nodes)))
 }
+
+// UnsupportedKey returns the last part of the keys of the texts that explain a consensus.StatusUnsupported. A command that
+// overwrites needs no consensus, so it was a delete without tombstones.
+func UnsupportedKey(run *view.Run, command string) string {
+	if info := run.Machine.Command(command); info != nil && info.Overwrites {
+		return "no-tombstones"
+	}
+	return "unsupported"
+}
+
+// HintsText says for whom some hints wait: "hint for N3". It is empty if there are none.
+func HintsText(run *view.Run, hints []view.Hint) string {
+	if len(hints) == 0 {
+		return ""
+	}
+	return run.Lang.Count("register.hints", len(hints), "names", run.Names(view.ReplicasOf(hints)))
+}

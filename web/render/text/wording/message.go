@@ -123,6 +123,8 @@ func replyLabel(run *view.Run, f *trace.Flight, m *view.MessageRecord, sent *tra
 				return run.Lang.Get("label.disconnected")
 			case e.Kind == trace.Refuse && e.Status() == consensus.StatusFailed:
 				return run.Lang.Get("label.failed")
+			case e.Kind == trace.GiveUp && e.Status() == consensus.StatusUnavailable:
+				return run.Protocol.StatusText(e.Status())
 			case e.IsReportedUnknown():
 				return run.Lang.Get("op.unknown")
 			}
