@@ -65,6 +65,8 @@ func TestAdvice(t *testing.T) {
 		"a stall of five":     {"nodes 5\n" + splitVotes, stall, "Nothing goes wrong"},
 		"an allowed stall": {"engine quorum\nnodes 3\noption write-level all\nat 1s crash n1",
 			[]string{"Your run | New requests stall", "(W): QUORUM | Prevents it", "(R): ALL | New requests stall"}, "luck"},
+		"a hint arrives in time": {strings.NewReplacer("for 1s", "for 4s", "800ms", "3s").Replace(oneAndOne),
+			[]string{"Hinted handoff: on | Helps here, but R + W ≤ N"}, "Tombstones"},
 		"another rule is off": {"nodes 3\noff raft.apply-once\n" + splitVotes, []string{"Helps here, but a rule is still off"}, "Prevents"},
 		"manual delivery":     {oneAndOne + "at 900ms manual", []string{"(R): ALL | Helped in this run"}, "Prevents"},
 		"an old primary":      {promotedAgain + "at 3500ms restart n4", missing, "Inconclusive"},

@@ -122,7 +122,7 @@ var optionTable = [...]consensus.OptionInfo{
 		Description: "The failure detector considers a node down after 18 intervals without news. Cassandra's interval is 1 second.",
 	},
 	optHintedHandoff: {
-		Name: "hinted-handoff", Label: "Hinted handoff", Unit: "on", Max: 1,
+		Name: "hinted-handoff", Label: "Hinted handoff", Unit: "on", Max: 1, Purpose: consensus.PurposePersistence,
 		Description: "A coordinator keeps the writes that a replica has missed, and delivers them later. Without this, only requests update a stale replica.",
 	},
 	optHintInterval: {

@@ -119,7 +119,7 @@ func (l *trays) DrawCard(n *trace.Node) {
 	}
 	gap, isEmpty := min(4*scale, tray.H/10), true
 	if hints := l.Run.Hints(l.Scene.Cursor.Events, n.ID); len(hints) > 0 {
-		width := (tray.W - gap) / float64(len(table.Columns)+1)
+		width := tray.W / 3
 		tray.W -= width
 		l.drawHints(hints, display.Box{X: tray.X + tray.W, Y: tray.Y + gap, W: width - gap, H: tray.H - 2*gap})
 	}
@@ -157,7 +157,8 @@ func (l *trays) drawHints(hints []view.Hint, b display.Box) {
 	color, _ := l.ColorsOfHue(l.Run.EntryHue(hints[len(hints)-1].Cell))
 	l.Rect(display.Style{Fill: color.WithAlpha(.12), Stroke: color, Width: 1.5, DashOn: 4, DashOff: 3}, b.X, b.Y, b.W, b.H, 5*l.Scale)
 	what := l.Run.Lang.Count("rows.hints", len(hints))
-	whom := l.Run.Lang.Get("rows.hints-for", "names", l.Run.Names(view.ReplicasOf(hints)))
+	replicas := view.ReplicasOf(hints)
+	whom := l.Run.Lang.Count("rows.hints-for", replicas.Len(), "node", l.Run.Name(hints[0].Replica))
 	l.writeItem(what, what, whom, b, l.Text)
 }
 
@@ -192,6 +193,9 @@ func (l *trays) drawItem(item view.Item, b display.Box, atLeader bool) {
 			frame, ink = display.Style{Fill: l.Dim.WithAlpha(.2), Stroke: blue, Width: 1.5}, l.Text
 		}
 		upper, lower = text, l.Run.Lang.Get("rows.timestamp", "time", strconv.Itoa(item.Timestamp))
+		if display.TextWidth(lower, 9, display.Sans) > b.W-4 {
+			lower = "t = " + strconv.Itoa(item.Timestamp)
+		}
 		if line := text + " · " + lower; b.H < 24 && display.TextWidth(line, 12, display.Sans) < b.W {
 			text = line
 		}
