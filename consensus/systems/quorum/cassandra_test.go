@@ -72,6 +72,7 @@ func TestAWriteInAHintIsNotLost(t *testing.T) {
 		"at 1s crash n2; at 2s restart n2":                   "uncertain, confirmed, stale read",
 		"at 1s crash n2; at 2s restart n2; at 3s restart n3": "uncertain, confirmed, lost, lost write",
 		"at 300ms crash n2; at 2s restart n2":                "uncertain, lost, lost write",
+		"at 300ms crash n2":                                  "uncertain, lost",
 		"at 1s crash n2; at 1s wipe n2; at 2s restart n2":    "uncertain, confirmed, lost, lost write",
 	} {
 		w, events := play(t, script+faults+"; at 8s request c3 via n1: get x")
