@@ -135,7 +135,7 @@ func (c *Cluster) end(id consensus.NodeID, signal syscall.Signal) {
 // Crash cuts a node off until its next start, and kills it, so that no peer sees a connection close. To complete the
 // power failure, the caller removes what the node had not flushed.
 func (c *Cluster) Crash(id consensus.NodeID) {
-	c.addRules(id.String(), fmt.Sprintf(from+"%[1]s drop; "+to+"%[1]s drop; ", c.Host(id)))
+	c.addRules(id.String(), c.dropAll(id))
 	c.crashed[id] = true
 	c.Kill(id)
 }
@@ -161,7 +161,19 @@ func (c *Cluster) Cut(left, right []consensus.NodeID) {
 	c.addRules("cuts", rules.String())
 }
 
-// Heal undoes every Cut.
+// Isolate drops all packets from and to a node until Heal. Unlike Cut, it works whatever address its peers connect from.
+func (c *Cluster) Isolate(id consensus.NodeID) { c.addRules("cuts", c.dropAll(id)) }
+
+func (c *Cluster) dropAll(id consensus.NodeID) string {
+	return fmt.Sprintf(from+"%[1]s drop; "+to+"%[1]s drop; ", c.Host(id))
+}
+
+// Mute drops the data that a node sends until Heal. It still accepts connections and receives requests.
+func (c *Cluster) Mute(id consensus.NodeID) {
+	c.addRules("cuts", from+c.Host(id)+" tcp flags & psh == psh drop; ")
+}
+
+// Heal undoes every Cut, Isolate and Mute.
 func (c *Cluster) Heal() { c.deleteTable("cuts") }
 
 // These begin the conditions of a firewall rule. The mask makes a node's address match its aliases too.

@@ -35,6 +35,8 @@ type simulation struct {
 	world  *sim.World
 	script string          // of the run so far
 	client int             // replaced when a request gets no reply
+	reply  string          // to the last step or request
+	cuts   map[string]bool // by link, such as "n2 > n4"
 	disks  map[string]disk // as of when each journal was last up
 }
 
@@ -43,22 +45,24 @@ machine files
 latency 2ms jitter 2ms patience 10s
 option dfs.ha.automatic-failover.enabled off
 option dfs.ha.log-roll.period 3600s
-option dfs.qjournal.write-txns.timeout.ms 200ms
 clients %d
 seed %d
 `
 
-// settleTime lets the calls to a journal that is down time out.
-const settleTime = 400 * consensus.Millisecond
+const (
+	speedup    = 20                   // of the engine's default times over Hadoop's
+	settleTime = 7 * consensus.Second // lets the calls to a journal that is down time out
+	readTime   = 100 * consensus.Millisecond
+)
 
 func newSimulation(t *testing.T, seed int) *simulation {
-	c := &simulation{t: t, script: fmt.Sprintf(setup, consensus.ClientsMax, seed), client: 1, disks: map[string]disk{}}
+	c := &simulation{t: t, script: fmt.Sprintf(setup, consensus.ClientsMax, seed), client: 1, cuts: map[string]bool{}, disks: map[string]disk{}}
 	script, err := scenario.ParseFor(c.script, catalog.Known())
 	harness.Must(t, err)
 	c.world, err = catalog.Start(script)
 	harness.Must(t, err)
 	c.advance(settleTime)
-	c.do("kill", "B")
+	c.do(fault{}, "kill", "B")
 	return c
 }
 
@@ -74,14 +78,21 @@ func (c *simulation) act(format string, args ...any) {
 	}
 }
 
-func (c *simulation) advance(d consensus.Duration) []trace.Event {
+// advance runs the cluster, and notes any reply to the client in the words of Client.java.
+func (c *simulation) advance(d consensus.Duration) {
 	c.world.RunUntil(c.world.Now()+d, 0)
 	_, events := c.world.Drain()
-	return events
+	for _, e := range events {
+		if e.Kind == trace.Response {
+			c.reply = strings.NewReplacer("ok", "OK", "nothing", "").Replace(c.world.Text(e.TextID()))
+		}
+	}
 }
 
-func (c *simulation) do(verb, node string, args ...string) (reply string) {
+func (c *simulation) do(f fault, verb, node string, args ...string) string {
 	id := idOf(node)
+	c.setFault(f, true)
+	c.reply = ""
 	switch verb {
 	case "kill":
 		c.act("crash n%d", id)
@@ -89,36 +100,61 @@ func (c *simulation) do(verb, node string, args ...string) (reply string) {
 		c.act("restart n%d", id)
 	case "activate":
 		c.act("operator: activate n%d", id)
-		reply = "OK"
+		c.reply = "OK"
 	case "roll":
 		c.act("operator via n%d: roll", id)
-		reply = "OK"
+		c.reply = "OK"
 	case "mkdir":
-		reply = c.request(id, "mkdir /"+args[0])
+		c.request(id, "mkdir /"+args[0])
 	}
+	c.advance(consensus.Duration(f.duration / speedup))
+	c.setFault(f, false)
 	c.advance(settleTime)
-	if _, up := c.world.Inspect(id); !up && reply == noReply {
+	if c.reply == noReply { // The client must not try again after a restart.
+		c.setCut(consensus.Client(c.client), id, true)
+		c.client++
+	}
+	if _, up := c.world.Inspect(id); !up && (c.reply == noReply || verb == "activate") {
 		return "exit"
 	}
-	return reply
+	return c.reply
+}
+
+// setFault begins or ends a fault. A pause ends by itself.
+func (c *simulation) setFault(f fault, on bool) {
+	for _, id := range f.journals {
+		if on && f.kind == "pause" {
+			c.act("pause n%d %s", id, scenario.FormatSpan(consensus.Duration(f.duration/speedup)))
+		}
+		for _, peer := range nodes {
+			if idOf(peer) != id {
+				c.setCut(id, idOf(peer), on && f.kind != "pause")
+				c.setCut(idOf(peer), id, on && f.kind == "isolate")
+			}
+		}
+	}
+}
+
+func (c *simulation) setCut(from, to consensus.NodeID, isCut bool) {
+	link := strings.ToLower(from.String() + " > " + to.String())
+	switch {
+	case isCut && !c.cuts[link]:
+		c.act("cut %s", link)
+	case !isCut && c.cuts[link]:
+		c.act("heal %s", link)
+	}
+	c.cuts[link] = isCut
 }
 
 const noReply = "no reply"
 
-// request returns the reply to a command in the words of Client.java, and keeps the client from trying again.
-func (c *simulation) request(id consensus.NodeID, command string) string {
-	c.act("request c%d via n%d: %s", c.client, id, command)
-	other := idOf("A") + idOf("B") - id
-	c.act("cut c%d > n%d", c.client, other)
-	defer c.act("heal all")
-	for _, e := range c.advance(settleTime) {
-		if e.Kind == trace.Response {
-			return strings.NewReplacer("ok", "OK", "nothing", "").Replace(string(c.world.Text(e.D)))
-		}
+// request sends a command to a NameNode, and keeps the client from trying the other one.
+func (c *simulation) request(id consensus.NodeID, command string) {
+	for _, nameNode := range nameNodes {
+		c.setCut(consensus.Client(c.client), idOf(nameNode), idOf(nameNode) != id)
 	}
-	c.act("pause c%d 60s", c.client)
-	c.client++
-	return noReply
+	c.act("request c%d via n%d: %s", c.client, id, command)
+	c.reply = noReply
 }
 
 func (c *simulation) list(nameNode string) string {
@@ -128,7 +164,9 @@ func (c *simulation) list(nameNode string) string {
 	case node.Role == hdfs.Standby:
 		return listStandby
 	}
-	return c.request(idOf(nameNode), "list /")
+	c.request(idOf(nameNode), "list /")
+	c.advance(readTime)
+	return c.reply
 }
 
 func (c *simulation) disk(journal string) (d disk) {

@@ -13,7 +13,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -52,28 +51,15 @@ func TestLive(t *testing.T) {
 type installation struct {
 	classPath string
 	archive   string // of loaded classes, which makes a JVM start faster
-
-	mu       sync.Mutex // held during a call
-	requests io.Writer  // to Client.java
-	replies  *bufio.Reader
 }
 
-// install compiles testdata/java, and starts the client.
+// install compiles testdata/java.
 func install(t *testing.T) *installation {
 	dir, classes, hadoop := t.TempDir(), t.TempDir(), os.Getenv("PARLEY_HADOOP")
 	jar := filepath.Join(dir, "test.jar")
 	harness.Execute(t, "javac", "-proc:none", "-cp", hadoop, "-d", classes, "testdata/java/Client.java")
 	harness.Execute(t, "jar", "cf", jar, "-C", classes, ".", "-C", "testdata/java", ".")
-	h := &installation{classPath: jar + ":" + hadoop, archive: filepath.Join(dir, "classes.jsa")}
-
-	client := exec.CommandContext(t.Context(), "java", h.java("Client")...)
-	requests, err := client.StdinPipe()
-	harness.Must(t, err)
-	replies, err := client.StdoutPipe()
-	harness.Must(t, err)
-	harness.Must(t, client.Start())
-	h.requests, h.replies = requests, bufio.NewReader(replies)
-	return h
+	return &installation{classPath: jar + ":" + hadoop, archive: filepath.Join(dir, "classes.jsa")}
 }
 
 // java returns the arguments for a JVM that starts quickly.
@@ -88,7 +74,9 @@ func (h *installation) java(args ...string) []string {
 type liveCluster struct {
 	*harness.Cluster
 	*installation
-	t *testing.T
+	t        *testing.T
+	requests io.Writer // to Client.java
+	replies  *bufio.Reader
 }
 
 const (
@@ -100,7 +88,8 @@ const (
 )
 
 func (h *installation) newCluster(t *testing.T) *liveCluster {
-	c := &liveCluster{harness.NewCluster(t), h, t}
+	c := &liveCluster{Cluster: harness.NewCluster(t), installation: h, t: t}
+	c.startClient()
 	machine, err := os.Hostname()
 	harness.Must(t, err)
 	hosts := "127.0.0.1 localhost " + machine + "\n"
@@ -114,6 +103,17 @@ func (h *installation) newCluster(t *testing.T) *liveCluster {
 		}
 	}
 	return c
+}
+
+// startClient gives the cluster its own client, because a call can block it for minutes.
+func (c *liveCluster) startClient() {
+	client := exec.CommandContext(c.t.Context(), "java", c.java("-XX:SharedArchiveFile="+c.archive, "-Xlog:disable", "Client")...)
+	requests, err := client.StdinPipe()
+	harness.Must(c.t, err)
+	replies, err := client.StdoutPipe()
+	harness.Must(c.t, err)
+	harness.Must(c.t, client.Start())
+	c.requests, c.replies = requests, bufio.NewReader(replies)
 }
 
 // format prepares the disks that the other clusters copy, and the archive of classes.
@@ -175,14 +175,18 @@ func (c *liveCluster) awaitStart(node string) {
 	})
 }
 
-func (c *liveCluster) do(verb, node string, args ...string) (reply string) {
+func (c *liveCluster) do(f fault, verb, node string, args ...string) (reply string) {
 	switch verb {
 	case "kill":
 		c.Kill(idOf(node))
 	case "start":
 		c.start(node)
 	default:
-		reply = c.call(node, verb, args...)
+		c.inflict(f)
+		c.send(node, verb, args...)
+		time.Sleep(f.duration)
+		c.repair(f)
+		reply = c.receive()
 	}
 	if reply == "java.io.EOFException" {
 		c.t.Logf("%s: %v", node, c.Up[idOf(node)].Wait())
@@ -193,12 +197,33 @@ func (c *liveCluster) do(verb, node string, args ...string) (reply string) {
 	return reply
 }
 
+func (c *liveCluster) inflict(f fault) {
+	for _, id := range f.journals {
+		switch f.kind {
+		case "pause":
+			c.Pause(id)
+		case "isolate":
+			c.Isolate(id)
+		case "mute":
+			c.Mute(id)
+		}
+	}
+}
+
+func (c *liveCluster) repair(f fault) {
+	c.Heal()
+	for _, id := range f.journals {
+		c.Wake(id)
+	}
+}
+
 // settle waits for the slowest journal, which the NameNode does not. A connection lasts only as long as its calls.
 func (c *liveCluster) settle() {
+	filter := fmt.Sprintf("state syn-sent state established state close-wait src %[1]s or dst %[1]s", c.Host(0)+"/24:"+journalPort)
 	c.Await("settling", func() error {
 		for range 4 {
 			time.Sleep(100 * time.Millisecond)
-			open := harness.Execute(c.t, "ss", "-Htn", "state", "established", "state", "close-wait", "src", c.Host(0)+"/24:"+journalPort)
+			open := harness.Execute(c.t, "ss", strings.Fields("-Htn "+filter)...)
 			if open != "" {
 				return errors.New("calls are in progress:\n" + open)
 			}
@@ -207,17 +232,19 @@ func (c *liveCluster) settle() {
 	})
 }
 
-func (c *liveCluster) call(nameNode, verb string, args ...string) string {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+func (c *liveCluster) send(nameNode, verb string, args ...string) {
 	fmt.Fprintln(c.requests, c.Host(idOf(nameNode)), verb, strings.Join(args, " "))
+}
+
+func (c *liveCluster) receive() string {
 	reply, err := c.replies.ReadString('\n')
 	harness.Must(c.t, err)
 	return strings.TrimSpace(reply)
 }
 
 func (c *liveCluster) list(nameNode string) string {
-	switch reply := c.call(nameNode, "list"); reply {
+	c.send(nameNode, "list")
+	switch reply := c.receive(); reply {
 	case "java.net.ConnectException":
 		return listDown
 	case "org.apache.hadoop.ipc.StandbyException":

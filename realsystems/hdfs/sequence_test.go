@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"parley/consensus"
 	"parley/realsystems/harness"
@@ -26,6 +27,7 @@ func idOf(node string) consensus.NodeID { return consensus.NodeID(2 + slices.Ind
 //	activate NAMENODE       makes it take over, without telling the other one
 //	mkdir NAMENODE NAME
 //	roll NAMENODE
+//	FAULT JOURNALS for DURATION: STEP   begins a [fault] just before the step, and waits for the end of both
 type sequence struct {
 	name  string
 	steps []string
@@ -42,7 +44,47 @@ func sequences() []sequence {
 	for seed := consensus.Rand(1); seed <= recordedSeeds; seed++ {
 		all = append(all, sequence{fmt.Sprintf("seed-%02d", seed), randomSteps(seed)})
 	}
+	for _, s := range timedSequences {
+		all = append(all, sequence{s.name, strings.Split("activate A; mkdir A a; "+s.steps, "; ")})
+	}
 	return all
+}
+
+// timedSequences have faults on either side of Hadoop's limits: 20 s for a majority to store an edit, and 120 s for a
+// single call or a step of a recovery.
+var timedSequences = []struct{ name, steps string }{
+	{"paused-journal", "pause J3 for 30s: mkdir A b; mkdir A c; kill J2; mkdir A d"},
+	{"isolated-journal", "isolate J3 for 24s: mkdir A b; mkdir A c; kill J2; mkdir A d"},
+	{"slow-recovery", "kill A; start B; pause J2 J3 for 30s: activate B; mkdir B b; " +
+		"kill B; start A; isolate J2 J3 for 24s: activate A; mkdir A c"},
+	{"majority-limits", "pause J2 J3 for 17s: mkdir A b; mute J2 J3 for 23s: mkdir A c; " +
+		"start B; pause J2 J3 for 110s: activate B; kill B; start A; pause J2 J3 for 130s: activate A"},
+	// J3 stores d, and would accept e. So A exits only because it no longer asks J3.
+	{"skipped-journal", "pause J3 for 110s: mkdir A b; roll A; mkdir A c; mute J3 for 130s: mkdir A d; kill J2; mkdir A e"},
+}
+
+// A fault holds up some journals for a while. The zero value is no fault.
+type fault struct {
+	kind     string // pause, isolate, or mute, which loses only their responses
+	journals []consensus.NodeID
+	duration time.Duration // in Hadoop's time
+}
+
+// parseStep returns a step's fault, and its other words.
+func parseStep(t *testing.T, step string) (f fault, words []string) {
+	prefix, rest, hasFault := strings.Cut(step, ": ")
+	if !hasFault {
+		return fault{}, strings.Fields(step)
+	}
+	subject, span, _ := strings.Cut(prefix, " for ")
+	kind, names, _ := strings.Cut(subject, " ")
+	duration, err := time.ParseDuration(span)
+	harness.Must(t, err)
+	f = fault{kind: kind, duration: duration}
+	for name := range strings.FieldsSeq(names) {
+		f.journals = append(f.journals, idOf(name))
+	}
+	return f, strings.Fields(rest)
 }
 
 // A generator writes a sequence. It predicts exits only to choose useful steps.
@@ -115,7 +157,7 @@ func (g *generator) failOver() {
 // A cluster is real or simulated.
 type cluster interface {
 	// do carries out a step and waits for its effects. It returns "OK" or "exit", or "" for kill and start.
-	do(verb, node string, args ...string) string
+	do(f fault, verb, node string, args ...string) string
 	// list returns the directories that a NameNode serves, or listStandby or listDown.
 	list(nameNode string) string
 	// disk returns what a journal has stored, even if it is down.
@@ -136,8 +178,8 @@ var columns = slices.Concat(harness.Row{"step", "reply", "promised", "writer"}, 
 
 func (s sequence) run(t *testing.T, c cluster) (rows []harness.Row) {
 	for _, step := range s.steps {
-		words := strings.Fields(step)
-		reply := c.do(words[0], words[1], words[2:]...)
+		f, words := parseStep(t, step)
+		reply := c.do(f, words[0], words[1], words[2:]...)
 		var promised, writer, segments []string
 		for _, journal := range journals {
 			d := c.disk(journal)

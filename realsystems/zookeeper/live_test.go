@@ -90,8 +90,14 @@ const (
 // Ports are allocated below the ephemeral range, where an outgoing connection could take that of a stopped server.
 const firstPort = 21800
 
-// Local sessions use no zxids, so reading a server's data does not affect the next election. The limits are generous
-// because of busy machines. A killed server is still noticed at once, when its connections close.
+// commonConfig departs from ZooKeeper's sample configuration as follows:
+//
+//   - Local sessions use no zxids, so reading a server's data does not affect the next election. The engine's sessions use
+//     none either, which it lists among its differences.
+//   - A short tick makes a leader notice sooner that its majority is gone. Only settled states are compared.
+//   - No sequence lets initLimit, syncLimit or a session expire, so they are generous because of busy machines. A killed
+//     server is noticed at once, when its connections close.
+//   - preAllocSize only sets how far a log file is padded, and the admin server only serves diagnostics.
 const commonConfig = `tickTime=250
 initLimit=80
 syncLimit=80

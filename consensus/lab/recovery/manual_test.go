@@ -15,7 +15,7 @@ import (
 	"parley/internal/tier"
 )
 
-func TestManualSchedules(t *testing.T) { testManualSchedules(t, 8) }
+func TestManualSchedules(t *testing.T) { testManualSchedules(t, 12) }
 func TestExtendedManualSchedules(t *testing.T) {
 	tier.Extended.Require(t)
 	testManualSchedules(t, 200)

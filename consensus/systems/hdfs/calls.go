@@ -15,7 +15,7 @@ type channel struct {
 
 type queuedCall struct {
 	message
-	deadline consensus.Time
+	deadline consensus.Time // counts from when it was queued, which bounds the queue of a journal that is down
 }
 
 // quorumCall is a call to all journals, for which the NameNode awaits a majority. The zero value means that there is none.
@@ -32,7 +32,8 @@ func (n *nameNode) isCalling() bool { return n.call.kind != 0 }
 
 // resetChannels abandons all calls.
 func (n *nameNode) resetChannels(out *consensus.Effects) {
-	n.call, n.channels = quorumCall{}, nil
+	n.endCall(out)
+	n.channels = nil
 	for _, id := range n.journals.Members() {
 		n.channels = append(n.channels, channel{journal: id})
 	}
@@ -48,12 +49,30 @@ func (n *nameNode) nextCallID() callID {
 func (n *nameNode) callAll(m message, out *consensus.Effects) {
 	m.callID = n.nextCallID()
 	n.call = quorumCall{message: m}
+	out.SetTimer(majorityTimer, n.majorityTimeout(m.kind))
 	for i := range n.channels {
 		c := &n.channels[i]
 		if c.queue = append(c.queue, queuedCall{m, n.now + n.opt.callTimeout}); len(c.queue) == 1 {
 			n.sendNext(c, out)
 		}
 	}
+}
+
+// majorityTimeout returns how long the NameNode waits for a majority. Hadoop has a setting for each kind of call, but only
+// two defaults. Finalizing a segment has the longer one even during a roll.
+func (n *nameNode) majorityTimeout(kind consensus.MessageKind) consensus.Duration {
+	if kind == kindJournal || kind == kindStart || kind == kindManifest {
+		return n.opt.writeTimeout
+	}
+	return n.opt.recoveryTimeout
+}
+
+// endCall stops waiting for a majority. The calls to slower journals go on, so those can catch up and stay in sync.
+func (n *nameNode) endCall(out *consensus.Effects) {
+	if n.isCalling() {
+		out.CancelTimer(majorityTimer)
+	}
+	n.call = quorumCall{}
 }
 
 // sendNext sends the first call of a queue. If the journal is out of sync, calls about the current segment fail instead.
@@ -137,8 +156,13 @@ func (n *nameNode) resend(out *consensus.Effects) {
 	out.SetTimer(resendTimer, resendInterval)
 }
 
-// timeOut fails the oldest call. It does not read the clock, so that the timer can be fired by hand.
-func (n *nameNode) timeOut(out *consensus.Effects) {
+// timeOutMajority counts every journal that has not answered the quorum call as a failure.
+func (n *nameNode) timeOutMajority() {
+	n.call.hasTimedOut, n.call.failures = true, len(n.channels)-len(n.call.responses)
+}
+
+// timeOutCall fails the oldest call. It does not read the clock, so that the timer can be fired by hand.
+func (n *nameNode) timeOutCall(out *consensus.Effects) {
 	n.call.hasTimedOut = n.call.serial == n.timedSerial
 	for i := range n.channels {
 		if c := &n.channels[i]; len(c.queue) > 0 && c.queue[0].serial == n.timedSerial {

@@ -135,7 +135,9 @@ func (n *nameNode) handleTimer(in *consensus.Input, out *consensus.Effects) {
 	case resendTimer:
 		n.resend(out)
 	case callTimer:
-		n.timeOut(out)
+		n.timeOutCall(out)
+	case majorityTimer:
+		n.timeOutMajority()
 	case rollTimer:
 		n.fire(out, ruleRoll, rollRequested, otherNameNode(n.id))
 		n.send(otherNameNode(n.id), message{kind: kindRoll}, out)
@@ -160,12 +162,12 @@ func (n *nameNode) advance(out *consensus.Effects) {
 		}
 		switch call := n.call; {
 		case len(call.responses) >= majority:
-			n.call = quorumCall{}
+			n.endCall(out)
 			n.continueAfter(&call, out)
 		case len(call.responses)+call.failures < len(n.channels) && call.failures <= majority:
 			return // Like Hadoop, it waits for the third journal even if two have failed.
 		case n.role == Standby: // It was only reading, and will try again.
-			n.call = quorumCall{}
+			n.endCall(out)
 			return
 		default:
 			n.exit(out)

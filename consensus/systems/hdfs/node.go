@@ -29,6 +29,7 @@ const (
 	rollTimer
 	tailTimer
 	deadlineTimer
+	majorityTimer
 )
 
 // txid is the position of an edit in the log, from 1.

@@ -52,9 +52,11 @@ var protocol = consensus.Protocol{
 const (
 	optAutomaticFailover = iota
 	optSessionTimeout
-	optCallTimeout
+	optWriteTimeout
 	optRollPeriod
 	optTailPeriod
+	optRecoveryTimeout
+	optCallTimeout
 )
 
 const (
@@ -75,10 +77,10 @@ var optionTable = [...]consensus.OptionInfo{
 		Default: 10_000 * ms / speedup, Min: 3 * ms, Max: 60_000 * ms,
 		Description: "ZooKeeper releases the lock if its holder has been silent for this long. Hadoop's default is 10 seconds.",
 	},
-	optCallTimeout: {
+	optWriteTimeout: {
 		Name: "dfs.qjournal.write-txns.timeout.ms", Label: "dfs.qjournal.write-txns.timeout.ms", Unit: "ms", ImpliedUnit: "ms",
 		Default: 20_000 * ms / speedup, Min: ms, Max: 60_000 * ms,
-		Description: "A NameNode exits if a majority of the JournalNodes has not responded within this time. Hadoop's default is 20 seconds.",
+		Description: "A NameNode exits if a majority of the JournalNodes has not stored an edit within this time. Hadoop's default is 20 seconds.",
 	},
 	optRollPeriod: {
 		Name: "dfs.ha.log-roll.period", Label: "dfs.ha.log-roll.period", Unit: "ms", ImpliedUnit: "s",
@@ -90,13 +92,24 @@ var optionTable = [...]consensus.OptionInfo{
 		Default: 60_000 * ms / speedup, Min: ms, Max: 3_600_000 * ms,
 		Description: "The standby reads newly finalized segments at this interval. Hadoop's default is 1 minute.",
 	},
+	optRecoveryTimeout: {
+		Name: "dfs.qjournal.prepare-recovery.timeout.ms", Label: "dfs.qjournal.prepare-recovery.timeout.ms", Unit: "ms", ImpliedUnit: "ms",
+		Default: 120_000 * ms / speedup, Min: ms, Max: 600_000 * ms,
+		Description: "How long a NameNode waits for a majority in each step of a recovery, or to finalize a segment. Hadoop has a setting for each step, all 2 minutes by default.",
+	},
+	optCallTimeout: {
+		Name: "ipc.client.rpc-timeout.ms", Label: "ipc.client.rpc-timeout.ms", Unit: "ms", ImpliedUnit: "ms",
+		Default: 120_000 * ms / speedup, Min: ms, Max: 600_000 * ms,
+		Description: "A call to one JournalNode fails after this long. Until then, a slow JournalNode can catch up without being skipped. Hadoop's default is 2 minutes.",
+	},
 }
 
 // options are the values of optionTable, by name.
 type options struct {
 	automaticFailover bool
 
-	sessionTimeout, callTimeout, rollPeriod, tailPeriod consensus.Duration
+	sessionTimeout, rollPeriod, tailPeriod     consensus.Duration
+	writeTimeout, recoveryTimeout, callTimeout consensus.Duration
 }
 
 func readOptions(values []int64) options {
@@ -104,6 +117,8 @@ func readOptions(values []int64) options {
 	return options{
 		automaticFailover: value(optAutomaticFailover) == 1,
 		sessionTimeout:    consensus.Duration(value(optSessionTimeout)),
+		writeTimeout:      consensus.Duration(value(optWriteTimeout)),
+		recoveryTimeout:   consensus.Duration(value(optRecoveryTimeout)),
 		callTimeout:       consensus.Duration(value(optCallTimeout)),
 		rollPeriod:        consensus.Duration(value(optRollPeriod)),
 		tailPeriod:        consensus.Duration(value(optTailPeriod)),
@@ -252,7 +267,7 @@ var timerTable = [...]consensus.TimerInfo{
 		Description: "When it expires, the NameNode repeats its unanswered calls.",
 	},
 	callTimer: {
-		Name: "call timeout", DrawnAsArc: true, Effects: []consensus.TimerEffect{{Label: "give up on a call"}},
+		Name: "call timeout", Effects: []consensus.TimerEffect{{Label: "give up on a call"}},
 		Description: "When it expires, the oldest unanswered call fails.",
 	},
 	rollTimer: {
@@ -264,6 +279,10 @@ var timerTable = [...]consensus.TimerInfo{
 		Description: "When it expires, the standby reads the finalized segments that it lacks.",
 	},
 	deadlineTimer: consensus.DeadlineTimer,
+	majorityTimer: {
+		Name: "majority timeout", DrawnAsArc: true, Effects: []consensus.TimerEffect{{Label: "give up on a majority"}},
+		Description: "When it expires, the NameNode exits, unless it is a standby.",
+	},
 }
 
 var invariants = []consensus.Invariant{

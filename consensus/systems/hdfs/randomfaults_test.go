@@ -73,6 +73,7 @@ func stormyRun(seed int) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "seed %d; nodes %d; for 7s; latency 2ms jitter 3ms; loss %d%%; copies 5%%; reorder 10%%; patience 50ms", seed+1, nodes, r.Below(6))
 	fmt.Fprintf(&b, "; option dfs.qjournal.write-txns.timeout.ms %dms; option dfs.ha.tail-edits.period 400ms", 70+r.Below(200))
+	fmt.Fprintf(&b, "; option dfs.qjournal.prepare-recovery.timeout.ms %dms; option ipc.client.rpc-timeout.ms %dms", 70+r.Below(400), 70+r.Below(400))
 	b.WriteString("; option dfs.ha.log-roll.period 700ms")
 	if isManual {
 		b.WriteString("; option dfs.ha.automatic-failover.enabled off")

@@ -15,6 +15,7 @@ public class Client {
   private static final HdfsConfiguration CONFIG = new HdfsConfiguration();
 
   public static void main(String[] args) {
+    CONFIG.setInt("ipc.client.rpc-timeout.ms", 0); // so that the NameNode gives up first
     for (var input = new Scanner(System.in); input.hasNextLine(); ) {
       try {
         System.out.println(call(input.nextLine().split(" ")));
