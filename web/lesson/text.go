@@ -13,12 +13,13 @@ import (
 
 // Text holds the texts about a whole lesson, in one language.
 type Text struct {
-	File         string // "en.txt"
-	Title        string
-	About        string // what the reader will understand, for the catalog
-	Summary      string // one sentence for the end of the lesson
-	PaperSection string // what to read about the subject
-	Keywords     string // what else finds the lesson in the search, separated by commas
+	File           string // "en.txt"
+	Title          string
+	About          string // what the reader will understand, for the catalog
+	Summary        string // one sentence for the end of the lesson
+	Simplification string // how the runs differ most from the real system; may be ""
+	PaperSection   string // what to read about the subject
+	Keywords       string // what else finds the lesson in the search, separated by commas
 }
 
 // Section holds the texts of a step. Paragraphs can have **bold** words and {placeholders}.
@@ -154,12 +155,14 @@ func (p *parser) readHeaderLine(t *Text, line string) {
 		t.About = text
 	case "learned":
 		t.Summary = text
+	case "simplified":
+		t.Simplification = text
 	case "words":
 		t.Keywords = text
 	case "read":
 		t.PaperSection = text
 	default:
-		p.reportDiagnostic("only the lines title:, about:, learned:, read: and words: may come before the first section")
+		p.reportDiagnostic("only the lines title:, about:, learned:, simplified:, read: and words: may come before the first section")
 	}
 }
 

@@ -75,7 +75,7 @@ func (c *Content) Build(ctx context.Context, indexHTML string) (map[string][]byt
 		if err := b.addLibrary(); err != nil {
 			return nil, err
 		}
-		if err := errors.Join(b.addSystems(), b.addComparison(), b.addHomework(), b.addManual()); err != nil {
+		if err := errors.Join(b.addSystems(ctx), b.addComparison(), b.addHomework(), b.addManual()); err != nil {
 			return nil, err
 		}
 		if err := b.addSearchIndex(english); err != nil {

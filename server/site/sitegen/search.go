@@ -78,7 +78,7 @@ func (b *builder) addScenarioItems() {
 func (b *builder) addAlgorithmItems() error {
 	for _, a := range catalog.Algorithms() {
 		p := a.Protocol
-		code, err := newRunFragment(p.Name)
+		code, err := newRunFragment(p.Name, "" /* preset */)
 		if err != nil {
 			return err
 		}
@@ -109,9 +109,13 @@ func (b *builder) addAlgorithmItems() error {
 }
 
 // newRunFragment returns the part after the # of a link that opens a new run of an algorithm, on its best stage.
-func newRunFragment(algorithm string) (string, error) {
+// The preset may be "".
+func newRunFragment(algorithm, preset string) (string, error) {
 	intro := presenter.IntroductionOf(algorithm)
 	text := fmt.Sprintf("engine %s\nnodes %d\nclients 2\n", algorithm, intro.Nodes)
+	if preset != "" {
+		text += "preset " + preset + "\n"
+	}
 	if intro.Machine != "" {
 		text += "machine " + intro.Machine + "\n"
 	}

@@ -1,30 +1,34 @@
 package sitegen
 
 import (
+	"context"
+	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
+	"parley/consensus/catalog"
+	"parley/consensus/catalog/library"
 	"parley/content"
+	"parley/server/picture/poster"
 	"parley/web/lesson"
 )
 
 // system is a section of content/systems.txt in one language. A comment in that file explains the fields.
 type system struct {
-	ID, Name, Match                      string
-	Runs, Keywords, How, Survives, Model string
-	Settings                             []setting
-	Sources                              []link
-	Run                                  item
-	Questions, Related                   []item
-	Algorithm                            string // its name in scripts; "" if the playground does not have it
-	Playground                           string // the address of a new run of Algorithm
+	ID, Name                                 string
+	Runs, OK, Keywords, How, Survives, Model string
+	Settings                                 []setting
+	Sources                                  []link
+	Run                                      item
+	Questions, Related                       []item
+	Algorithm                                string // its name in scripts; "" if the playground does not have it
+	Playground                               string // the address of a new run of Algorithm
+	PlaygroundTitle                          string // names the settings of that run
+	Moment                                   string
+	Picture                                  string // its address; "" if the site does not have Run
 }
 
 type setting struct{ Name, Text string }
-
-// systemMatches are the ways in which a run can relate to a real system, from the closest to the loosest.
-var systemMatches = []string{"protocol", "relative", "idea"}
 
 // parseSystems reads a file in the format of content/systems.txt. The items that it returns have only a kind and a name.
 func parseSystems(text, lang string) (systems []*system, err error) {
@@ -33,7 +37,7 @@ func parseSystems(text, lang string) (systems []*system, err error) {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), ": ")
 		prefix, name, _ := strings.Cut(key, " ")
 		first, rest, _ := strings.Cut(value, " ")
-		field := map[string]*string{"runs": &s.Runs, "words": &s.Keywords, "how": &s.How, "survives": &s.Survives, "model": &s.Model}[name]
+		field := map[string]*string{"runs": &s.Runs, "ok": &s.OK, "words": &s.Keywords, "how": &s.How, "survives": &s.Survives, "model": &s.Model}[name]
 		switch {
 		case key == "" || prefix == "#" || prefix != lang && languageNames[prefix] != "":
 		case prefix == "==":
@@ -49,8 +53,8 @@ func parseSystems(text, lang string) (systems []*system, err error) {
 			s.Questions = append(s.Questions, item{Kind: first, Name: rest})
 		case key == "see":
 			s.Related = append(s.Related, item{Kind: first, Name: rest})
-		case key == "match" && slices.Contains(systemMatches, value):
-			s.Match = value
+		case key == "moment":
+			s.Moment = value
 		case key == lang+" setting" && strings.Contains(value, " | "):
 			name, text, _ := strings.Cut(value, " | ")
 			s.Settings = append(s.Settings, setting{name, text})
@@ -64,7 +68,7 @@ func parseSystems(text, lang string) (systems []*system, err error) {
 }
 
 // addSystems adds learn/systems.html. Call it after the items that it links to were added.
-func (b *builder) addSystems() error {
+func (b *builder) addSystems(ctx context.Context) error {
 	systems, err := parseSystems(content.Systems, b.code)
 	if err != nil {
 		return err
@@ -78,12 +82,8 @@ func (b *builder) addSystems() error {
 	for _, s := range systems {
 		s.Run, _ = b.findItem(s.Run.Kind, s.Run.Name)
 		s.Questions, s.Related = b.findItems(s.Questions), b.findItems(s.Related)
-		if s.Algorithm != "" {
-			code, err := newRunFragment(s.Algorithm)
-			if err != nil {
-				return err
-			}
-			s.Playground = playground(code)
+		if err := errors.Join(b.linkPlayground(s), b.addSystemPicture(ctx, s)); err != nil {
+			return fmt.Errorf("add the system %s: %w", s.Name, err)
 		}
 		keywords := s.Keywords
 		for _, setting := range s.Settings {
@@ -94,4 +94,46 @@ func (b *builder) addSystems() error {
 		})
 	}
 	return b.addPage("systems", p)
+}
+
+// linkPlayground links to a new run with the system's preset. If the algorithm has presets only for other systems, the
+// title says that the run is a plain one.
+func (b *builder) linkPlayground(s *system) error {
+	if s.Algorithm == "" {
+		return nil
+	}
+	algorithm, err := catalog.Algorithm(s.Algorithm)
+	if err != nil {
+		return err
+	}
+	title, preset := b.lang.Get("algorithm."+s.Algorithm), ""
+	if algorithm.Protocol.Presets != nil {
+		title = b.lang.Get("site.systems.plain", "algorithm", title)
+	}
+	for _, p := range algorithm.Protocol.Presets {
+		if p.Name == s.ID {
+			title, preset = b.lang.Say(p.Title), p.Name
+		}
+	}
+	code, err := newRunFragment(s.Algorithm, preset)
+	s.Playground, s.PlaygroundTitle = playground(code), title
+	return err
+}
+
+// addSystemPicture finds the cover of the system's run in the course. A scenario has none, so it is drawn here.
+func (b *builder) addSystemPicture(ctx context.Context, s *system) (err error) {
+	if script, ok := library.Script(s.Run.Name, catalog.Known()); ok && s.Run.Kind == "scenario" {
+		file := b.filePath(lesson.IndexPath(lesson.Systems)) + "." + s.ID + ".svg"
+		s.Picture = fileAddress(file)
+		b.files[file], err = poster.Draw(ctx, &script, poster.Options{Moment: s.Moment, Lang: b.code}, poster.LocalBudget)
+		return err
+	}
+	for _, part := range b.parts {
+		for _, u := range part.Units {
+			if u.Kind == s.Run.Kind && u.Name == s.Run.Name {
+				s.Picture = u.Cover
+			}
+		}
+	}
+	return nil
 }

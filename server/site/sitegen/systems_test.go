@@ -1,11 +1,15 @@
 package sitegen
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 
+	"parley/consensus/catalog"
 	"parley/consensus/catalog/library"
+	"parley/consensus/sim/replay"
+	"parley/consensus/sim/scenario"
 	"parley/content"
 	"parley/web/lesson"
 	"parley/web/texts"
@@ -23,7 +27,7 @@ func TestSystemsAreComplete(t *testing.T) {
 			t.Fatalf("%s: got %d systems: %v", code, len(systems), err)
 		}
 		for i, s := range systems {
-			if slices.Contains([]string{s.Match, s.Runs, s.Keywords, s.How, s.Survives, s.Model}, "") || s.Sources == nil || s.Settings == nil {
+			if slices.Contains([]string{s.OK, s.Runs, s.Keywords, s.How, s.Survives, s.Model}, "") || s.Sources == nil || s.Settings == nil {
 				t.Errorf("%s: a line is missing in %+v", code, s)
 			}
 			if !slices.EqualFunc(s.Settings, english[i].Settings, func(a, b setting) bool { return a.Name == b.Name }) {
@@ -50,12 +54,15 @@ func TestSystemsLeadToTheirLessons(t *testing.T) {
 	}
 	c := published(t)
 	for _, s := range systems {
-		if s.Run.Kind != "lesson" || s.Match != "protocol" {
+		if s.Run.Kind != "lesson" {
 			continue
 		}
 		for _, code := range texts.Codes() {
 			if l, _ := c.pageLink("learn/"+s.Run.Name, code); !strings.Contains(l.Text, s.Name) || !strings.Contains(l.Address, s.ID) {
 				t.Errorf("the lesson %+v needs %s in its title and address", l, s.Name)
+			}
+			if l, _ := lesson.Parse(s.Run.Name, c.Lessons[s.Run.Name], code); l.Text.Simplification == "" {
+				t.Errorf(`%s/%s.txt needs a line "simplified:"`, s.Run.Name, code)
 			}
 		}
 	}
@@ -75,9 +82,9 @@ func TestSystemsPage(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range [][]string{
-		{"learn/systems.html", "rabbitmq", "Its protocol", `href="/#s=raft-queue-same-faults"`, "x-queue-type", `href="https://www.rabbitmq.com/`},
-		{"learn/systems.html", "kafka", "Its protocol", "Playground: Kafka", "compared with Kafka 4.1.2", `href="/#s=kafka-minimum-one"`},
-		{"learn/systems.html", "memcached", "Its protocol", "no protocol between servers"},
+		{"learn/systems.html", "rabbitmq", "Playground: plain Raft", `src="/learn/systems.rabbitmq.svg"`, `href="/#s=raft-queue-same-faults"`, "x-queue-type", `href="https://www.rabbitmq.com/`},
+		{"learn/systems.html", "kafka", "Playground: Kafka", "compared with Kafka 4.1.2", `href="/#s=kafka-minimum-one"`},
+		{"learn/systems.html", "memcached", "no protocol between servers"},
 		{"learn/zh/systems.html", "hdfs", "日志段", "流水线", "Hadoop 3.4.2"},
 	} {
 		section := between(string(site[c[0]]), `id="`+c[1]+`"`, "</section>")
@@ -88,6 +95,33 @@ func TestSystemsPage(t *testing.T) {
 		}
 		if strings.Contains(section, `href=""`) {
 			t.Errorf("%s#%s links to a page that this site does not have", c[0], c[1])
+		}
+	}
+}
+
+func TestSystemsHaveTheirPresetsAndPictures(t *testing.T) {
+	b := &builder{Content: published(t), files: map[string][]byte{}, code: texts.English, lang: texts.For(texts.English)}
+	b.parts = b.arrangeCourse()
+	presets := map[string]string{"etcd": "preset etcd\n", "Cassandra": "preset cassandra\n"}
+	systems, _ := parseSystems(content.Systems, b.code)
+	for _, s := range systems {
+		if err := errors.Join(b.linkPlayground(s), b.addSystemPicture(t.Context(), s)); err != nil {
+			t.Fatal(err)
+		}
+		if !strings.Contains(s.Picture, s.ID) && !strings.Contains(s.Picture, s.Run.Name) {
+			t.Errorf("%s has the picture %q", s.Name, s.Picture)
+		}
+		if s.Algorithm == "" {
+			continue
+		}
+		code, _, _ := strings.Cut(strings.TrimPrefix(s.Playground, "/#"), "&")
+		recording, linkErr := replay.ReadLink(code)
+		want, err := scenario.ParseFor("engine "+s.Algorithm+"\n"+presets[s.Name], catalog.Known())
+		if err != nil || linkErr != nil {
+			t.Fatal(err, linkErr)
+		}
+		if got := recording.Script.Setup; got.Engine != s.Algorithm || !slices.Equal(got.Options, want.Setup.Options) {
+			t.Errorf("%s opens %s with %v, want %v", s.Name, got.Engine, got.Options, want.Setup.Options)
 		}
 	}
 }

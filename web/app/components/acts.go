@@ -28,8 +28,9 @@ type Acts struct {
 	NodeButtons []widget.Button // replace the other buttons while the page shows what one node knows
 
 	// Which buttons are enabled.
-	CanRequest, CanDuel, CanCrash, CanSplit, CanHeal, CanRestart bool
+	CanRequest, CanRead, CanDuel, CanCrash, CanSplit, CanHeal, CanRestart bool
 
+	ReadHint                   string
 	RequestHint, SplitHint     string
 	RequestLabel, RestartLabel string
 	RequestPopup               string // "dialog" if the button opens a form; otherwise ""
@@ -50,13 +51,19 @@ func (c *Acts) SplitAct() string {
 	return "minority"
 }
 
-// SplitOrHeal heals the network, or separates a minority with the leader in it from the others.
+// SplitOrHeal does what SplitAct names.
 func (c *Acts) SplitOrHeal() {
 	if c.SplitAct() == "heal" {
 		c.Actions.Heal()
 	} else {
-		c.Actions.PartitionBy(player.SplitMinority)
+		c.Actions.Split()
 	}
+}
+
+// HasRead reports whether Read takes the place of the button that crashes the leader. A task keeps the buttons that it names.
+func (c *Acts) HasRead() bool {
+	command, _ := c.Requests.ExampleRead()
+	return command != "" && c.TaskButtons == ""
 }
 
 // overflowButtons returns the buttons that come and go. A phone has them in a menu, so that its row never changes.
@@ -89,6 +96,7 @@ func newActs(p *page.Page) Acts {
 	c := Acts{
 		Page: p, Caption: caption(p), HasCaptions: p.Traits().HasCaptionLine && len(p.Player.Markers) > 0, IsAuthorCaption: p.CaptionMarker() >= 0,
 		RequestLabel: texts.Get("acts.request"), RequestShortLabel: texts.Get("acts.request.short"), RequestHint: texts.Get("acts.request.says"),
+		ReadHint:   texts.Get("acts.read.none"),
 		CrashLabel: texts.Get("acts.crash-leader", "leaderword", s.Run.LeaderWord()),
 		CrashHint:  texts.Get("acts.crash-leader.none", "leaderword", s.Run.LeaderWord()),
 	}
@@ -132,7 +140,12 @@ func (c *Acts) enableButtons(p *page.Page) {
 	if id := s.Leader(); id != consensus.None {
 		c.CanCrash, c.CrashHint = true, texts.Get("acts.crash-leader.says", "node", id.String())
 	}
-	if g := s.Groups(player.SplitMinority); g != nil {
+	if command, node := p.Requests.ExampleRead(); node != consensus.None {
+		c.CanRead, c.ReadHint = true, texts.Get("acts.read.says", "command", command, "node", node.String())
+	}
+	if peers := s.CutPeers(); peers.Len() > 0 {
+		c.CanSplit, c.SplitHint = true, texts.Get("acts.cut.says", "node", s.Leader().String(), "names", s.Run.Names(peers))
+	} else if g := s.Groups(player.SplitMinority); g != nil {
 		c.CanSplit, c.SplitHint = true, texts.Get("acts.minority.says", "nodes", formatGroups(g[0]))
 	}
 	c.CanHeal, c.CanRestart = p.Actions.CanHeal(), p.Actions.CanRestartAll()
@@ -187,6 +200,7 @@ func needsHint(p *page.Page) bool {
 }
 
 // nextMoveHint suggests a restart if the visitor's first fault was a crash. Another fault could leave no majority.
+// After a split, an algorithm may have a suggestion of its own.
 func nextMoveHint(p *page.Page) string {
 	if s := p.Side(); p.HasActedOnce && p.Course.IsOffered() {
 		for id := consensus.NodeID(1); s.Node(id) != nil; id++ {
@@ -194,6 +208,9 @@ func nextMoveHint(p *page.Page) string {
 				return texts.Get("acts.hint-restart", "node", id.String())
 			}
 		}
+	}
+	if p.Actions.CanHeal() && !p.Actions.CanRestartAll() && !p.Player.IsComparing() {
+		return texts.Or("acts.hint-split."+p.Side().Algorithm(), "")
 	}
 	return ""
 }

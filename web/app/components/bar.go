@@ -79,7 +79,7 @@ func (c *Screen) restrictActions(p *page.Page, r *live.Room) {
 		c.Acts.Caption = texts.Get("room.fork-hint")
 	case why != "":
 		c.Acts = Acts{
-			Page: p, CannotAct: true, Caption: why, RequestHint: why, DuelHint: why, CrashHint: why, SplitHint: why,
+			Page: p, CannotAct: true, Caption: why, RequestHint: why, ReadHint: why, DuelHint: why, CrashHint: why, SplitHint: why,
 			RequestLabel: c.Acts.RequestLabel, DuelLabel: c.Acts.DuelLabel, CrashLabel: c.Acts.CrashLabel,
 			RequestShortLabel: c.Acts.RequestShortLabel, DuelShortLabel: c.Acts.DuelShortLabel,
 		}

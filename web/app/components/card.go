@@ -55,6 +55,7 @@ type Card struct {
 	CopyLabel             string // the label of the button that copies a link to the solution
 
 	// The end of a lesson or a story.
+	Simplification        []Span // how the lesson differs from the real system
 	ReadMore, ReadMoreURL string // a suggestion for further reading, and its address if it has one
 	CompareLabel          string // the label of the button that compares with all rules on; "" hides it
 	AsksWhatIf            bool   // a button opens the table of replays
@@ -197,6 +198,9 @@ func (c *Card) fillSummary(p *page.Page, l *course.Lesson) {
 	}
 	if plan.Text.PaperSection != "" {
 		c.ReadMore, c.ReadMoreURL = texts.Get("learn.read", "section", plan.Text.PaperSection), plan.ReadingURL
+	}
+	if plan.Text.Simplification != "" {
+		c.Simplification = parseSpans(plan.Text.Simplification)
 	}
 	c.BrokenRuns = l.BrokenRuns()
 	_, next := l.NextLesson()

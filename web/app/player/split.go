@@ -62,3 +62,11 @@ func (s *Side) Groups(split Split) []consensus.NodeSet {
 	groups[groupCount-1] = groups[groupCount-1].Union(rest)
 	return groups
 }
+
+// CutPeers returns the nodes from which the main button cuts the leader. If there are none, it makes a partition instead.
+func (s *Side) CutPeers() (peers consensus.NodeSet) {
+	if leader := s.Node(s.Leader()); leader != nil {
+		peers = s.Run.Presenter.CutPeers(leader)
+	}
+	return peers
+}

@@ -240,11 +240,21 @@ func (ac *Actions) PartitionBy(preset player.Split) {
 	}
 }
 
+// Split separates a minority with the leader in it from the others, unless the algorithm has a cut of its own.
+func (ac *Actions) Split() {
+	s := ac.ws.Side()
+	if peers := s.CutPeers(); peers.Len() > 0 {
+		ac.setNetworkLinks(s.Leader(), peers, true)
+	} else {
+		ac.PartitionBy(player.SplitMinority)
+	}
+}
+
 // Isolate separates a node from all others. Existing groups stay apart. In a live room, a member who may act only on
 // this node cuts its network links instead.
 func (ac *Actions) Isolate(id consensus.NodeID) {
 	if ac.ws.Traits().HidesClusterFaults {
-		ac.setNetworkLinks(id, true)
+		ac.setNetworkLinks(id, ac.peersOf(id), true)
 		return
 	}
 	alone := consensus.SetOf(id)
@@ -265,16 +275,18 @@ func (ac *Actions) IsOffline(id consensus.NodeID) bool {
 }
 
 // ToggleOffline cuts all links between a node and its peers, or heals them if it is offline.
-func (ac *Actions) ToggleOffline(id consensus.NodeID) { ac.setNetworkLinks(id, !ac.IsOffline(id)) }
+func (ac *Actions) ToggleOffline(id consensus.NodeID) {
+	ac.setNetworkLinks(id, ac.peersOf(id), !ac.IsOffline(id))
+}
 
-// setNetworkLinks cuts or heals the network links from and to a node.
-func (ac *Actions) setNetworkLinks(id consensus.NodeID, isCut bool) {
+func (ac *Actions) peersOf(id consensus.NodeID) consensus.NodeSet {
+	return consensus.FirstNodes(len(ac.ws.Side().State().Nodes)).Minus(consensus.SetOf(id))
+}
+
+// setNetworkLinks cuts or heals the network links between a node and some peers, in both directions.
+func (ac *Actions) setNetworkLinks(id consensus.NodeID, peers consensus.NodeSet, isCut bool) {
 	st := ac.ws.Side().State()
-	for i := range st.Nodes {
-		peer := consensus.NodeID(i + 1)
-		if peer == id {
-			continue
-		}
+	for _, peer := range peers.Members() {
 		if st.Cuts[id].Has(peer) != isCut {
 			ac.ToggleNetworkLink(id, peer)
 		}

@@ -40,9 +40,28 @@ func (r *Requests) EnsureClients() {
 	}))
 }
 
-// SendWrite lets an idle client send a write. The client asks node first, or chooses a node itself if node is None.
+// SendWrite lets an idle client send a write. The client asks node first. If that is None, the presenter or the client chooses.
 func (r *Requests) SendWrite(node consensus.NodeID) {
+	if s := r.ws.Side(); node == consensus.None && s.HasRun() && !r.ws.Player.IsComparing() {
+		node = s.Run.Presenter.WriteTarget(&s.Run, s.State())
+	}
 	r.sendWhenIdle(func(client consensus.NodeID) string { return r.exampleWrite(1, client) }, node)
+}
+
+// ExampleRead returns what SendRead would send, and to which node. The command is "" if the page has no button for it.
+func (r *Requests) ExampleRead() (command string, node consensus.NodeID) {
+	s := r.ws.Side()
+	if !s.HasRun() || s.IsTrace || r.ws.Player.IsComparing() {
+		return "", consensus.None
+	}
+	return s.Run.ExampleRead(s.Cursor.Events, s.State())
+}
+
+// SendRead lets an idle client read the key that was written last.
+func (r *Requests) SendRead() {
+	if command, node := r.ExampleRead(); command != "" {
+		r.sendWhenIdle(func(consensus.NodeID) string { return command }, node)
+	}
 }
 
 // Propose lets an idle client ask a node to propose a value for the single decision.

@@ -2,6 +2,7 @@ package view
 
 import (
 	"parley/consensus"
+	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/texts"
@@ -25,6 +26,11 @@ type Presenter interface {
 	QuorumsFor(run *Run, st *trace.State, n *trace.Node) consensus.Quorums
 	// Site returns a node that votes or leads, and the nodes that stay with it when the page splits the network.
 	Site(run *Run, voter consensus.NodeID) consensus.NodeSet
+	// CutPeers returns the nodes from which the page cuts the leader, if that shows more than a partition would. Otherwise
+	// it returns the empty set.
+	CutPeers(leader *trace.Node) consensus.NodeSet
+	// WriteTarget returns the node to which the main button sends a write, or None to let the client choose.
+	WriteTarget(run *Run, st *trace.State) consensus.NodeID
 
 	// IsTerm reports whether the term of a node or message is a real one, which may be shown.
 	IsTerm(term consensus.Term) bool
@@ -96,6 +102,23 @@ func (DefaultModel) QuorumsFor(run *Run, st *trace.State, n *trace.Node) consens
 
 func (DefaultModel) Site(_ *Run, voter consensus.NodeID) consensus.NodeSet {
 	return consensus.SetOf(voter)
+}
+
+func (DefaultModel) CutPeers(*trace.Node) (none consensus.NodeSet) { return none }
+
+// WriteTarget picks the larger side of a partition if the highest timestamp wins. A client sends such a write only once,
+// and a read can be stale only after a write has succeeded.
+func (DefaultModel) WriteTarget(run *Run, st *trace.State) (target consensus.NodeID) {
+	if !run.traits.hasTimestamps || IsNetworkIntact(st) {
+		return consensus.None
+	}
+	most := 0
+	for _, id := range st.NodesWhere(availability.IsRunning).Members() {
+		if reached := run.Cluster().Reachable(st, id).Len(); reached > most {
+			target, most = id, reached
+		}
+	}
+	return target
 }
 
 func (DefaultModel) IsTerm(consensus.Term) bool { return true }

@@ -1,12 +1,14 @@
 package view
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 	"strconv"
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 )
@@ -126,6 +128,25 @@ func findServiceWrite(run *Run, client consensus.NodeID, seq uint32) *trace.Even
 		return nil
 	}
 	return run.Event(int(writes[i]))
+}
+
+// ExampleRead returns a read of the key that was written last, and the node to ask: one that has missed the write if
+// possible, and None if no node is running. The command is "" unless the highest timestamp wins and the machine can read.
+func (run *Run) ExampleRead(eventCount int, st *trace.State) (command string, node consensus.NodeID) {
+	if !run.traits.hasTimestamps {
+		return "", consensus.None
+	}
+	i := slices.IndexFunc(run.Machine.Commands, func(c consensus.CommandInfo) bool { return c.ReadOnly && len(c.Params) == 1 })
+	if i < 0 {
+		return "", consensus.None
+	}
+	read, newest := &run.Machine.Commands[i], run.NewestValue(eventCount)
+	for _, node = range st.NodesWhere(availability.IsRunning).Members() {
+		if !newest.Acceptors.Has(node) {
+			break
+		}
+	}
+	return read.Name + " " + cmp.Or(newest.Key, read.Params[0].Example), node
 }
 
 // ExampleWrite returns the n-th write that a visitor sends without choosing a command, from 1. eventCount is the moment.

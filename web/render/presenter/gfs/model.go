@@ -29,6 +29,17 @@ func (p *Presenter) Observe(run *view.Run, i int, e *trace.Event) {
 	}
 }
 
+// CutPeers returns the last secondary. The master still hears from it and keeps it in the lease, so appends fail, and
+// each retry leaves a duplicate.
+func (*Presenter) CutPeers(primary *trace.Node) (last consensus.NodeSet) {
+	for _, id := range primary.Replicas[consensus.AwaitedReplicas].Members() {
+		if id != primary.ID {
+			last = consensus.SetOf(id)
+		}
+	}
+	return last
+}
+
 // resultsAt returns the results for index i so far. There can be several, because a new primary may reuse an offset.
 func resultsAt(m shape.Moment, i consensus.Index) []result {
 	all := m.Run.Presenter.(*Presenter).results[i]

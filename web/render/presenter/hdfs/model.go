@@ -80,6 +80,23 @@ func (*Presenter) Site(run *view.Run, id consensus.NodeID) consensus.NodeSet {
 	return site
 }
 
+// CutPeers makes the active NameNode lose the lock, out of its successor's reach. It keeps its links to the JournalNodes,
+// so only their promises stop it.
+func (*Presenter) CutPeers(active *trace.Node) consensus.NodeSet {
+	return consensus.SetOf(zooKeeper, nameNodes[0], nameNodes[1]).Minus(consensus.SetOf(active.ID))
+}
+
+// WriteTarget picks the older of two active NameNodes, which learns that it is fenced only when it writes.
+func (*Presenter) WriteTarget(run *view.Run, st *trace.State) consensus.NodeID {
+	_, newest := run.Leader(st)
+	for _, id := range run.Leaders(st).Members() {
+		if id != newest && !st.Node(id).Pause.IsSet() {
+			return id
+		}
+	}
+	return consensus.None
+}
+
 // IsTerm excludes the zero of ZooKeeper and of a NameNode that has not taken over.
 func (*Presenter) IsTerm(term consensus.Term) bool { return term > 0 }
 
