@@ -175,14 +175,14 @@ func checkReload(p *pagetest.Visitor) {
 	}
 }
 
-// checkLink checks that the link of the run opens it for somebody else, and that their page finds it the same.
+// checkLink checks that the link of the focused run opens it for somebody else, and that their page finds it the same.
 func checkLink(p *pagetest.Visitor) {
 	p.T.Helper()
 	p.Acted(p.ToggleShare)
 	other := pagetest.NewVisitor(p.T, pagetest.Storage{})
 	other.StartWith(p.Share.Link.Code + "&t=" + scenario.FormatSpan(p.Player.T()))
 	other.Load()
-	s := p.Player.Sides[0]
+	s := p.Side()
 	want := s.Run.CursorAt(p.Player.T())
 	if s.State().Manual { // the clock of a link stops once the last move has played out
 		want.T = min(want.T, max(other.Player.T(), s.Run.CursorAfter(want.Events).T+trace.MoveTime))
