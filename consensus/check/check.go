@@ -4,7 +4,7 @@
 // and on a trace from another system. A node "notes" a change when its engine reports it as a consensus.Note, which becomes
 // an event of the trace.
 //
-//	account.go    Account, for the confirmed writes of any algorithm; holders.go and hidden.go: where their copies are;
+//	account.go    Account, for the confirmed writes of any algorithm; holders.go, hints.go and hidden.go: where their copies are;
 //	              expiry.go: how long they matter; appointments.go: which primary must have them
 //	check.go      Checker; raft.go: the rules of Raft that it checks
 //	slots.go      Slots, for algorithms that decide each slot independently

@@ -305,7 +305,11 @@ func (d *drawing) drawDisk(b display.Box, size float64) {
 	indent, baseline := display.TextWidth(title, size, display.Sans)*display.BoldWidthFactor+8, b.Y+b.H*.26
 	d.Label(bold(d.Text, size, display.Start), x, baseline, title)
 	if !d.Scene.Simplified {
-		d.write(plain(d.Dim, size-1, display.Start), x+indent, baseline, width-indent, strings.Join(d.promises(), " · "))
+		stored := d.promises()
+		if hints := d.Run.Hints(d.Scene.Cursor.Events, d.self.ID); len(hints) > 0 {
+			stored = append(stored, wording.HintsText(d.Run, hints))
+		}
+		d.write(plain(d.Dim, size-1, display.Start), x+indent, baseline, width-indent, strings.Join(stored, " · "))
 	}
 	note, noteWidth := d.Run.Lang.Get("entry.open"), 0.
 	if width >= picture.NarrowWidth {

@@ -126,3 +126,13 @@ func TestASmallPictureShowsThePromises(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyItsHolderSeesAHint(t *testing.T) {
+	run := simulate(t, "quorum\npreset cassandra", "at 105ms crash n3\n")
+	for id, want := range map[consensus.NodeID]bool{1: true, 2: false} {
+		printed := scenetest.Printed(new(Picture), sceneOf(run, scenario.NodeStage(id), 500*ms))
+		if got := strings.Contains(printed, "hint for N3"); got != want {
+			t.Errorf("%v shows the hint: %t, want %t", id, got, want)
+		}
+	}
+}
