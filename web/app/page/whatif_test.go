@@ -98,9 +98,9 @@ func TestARowRestsWhereTheAnswerDiffers(t *testing.T) {
 func TestChangesThatMakeNoDifferenceAreFolded(t *testing.T) {
 	p := atEndOf(t, "quorum-stale-read")
 	table := askWhatIf(p)
-	pagetest.Expect(t, "the line", table.FoldLabel, "2 changes make no difference")
+	pagetest.Expect(t, "the line", table.FoldLabel, "3 changes make no difference")
 	p.WhatIf.ToggleFold()
-	pagetest.Expect(t, "the unfolded rows", len(p.Screen().Replays.Rows), len(table.Rows)+2)
+	pagetest.Expect(t, "the unfolded rows", len(p.Screen().Replays.Rows), len(table.Rows)+3)
 }
 
 func TestAMissingWriteIsAnIncident(t *testing.T) {
