@@ -66,6 +66,10 @@ func (x *Index) addToSynopsis(run *Run, i int, e *trace.Event) {
 	b := &x.block
 	x.removePreview()
 	if !IsEffect(e.Kind) {
+		// The step in which a node exits gives the reason, even if it changes nothing else.
+		if e.Kind == trace.Crash && e.Exit() == trace.ExitStopped && len(b.pendingEvents) > 0 && run.Event(i-1).Node == e.Node {
+			b.hasChanges, b.hasNotableRule = true, true
+		}
 		x.closeBlock(run)
 		if c := x.classOutsideBlock(run, i, e); c != ClassDetail {
 			x.addLine(run, i, c)
@@ -310,7 +314,7 @@ func (x *Index) addLine(run *Run, i int, c Class) {
 	line := SynopsisLine{Event: uint32(i), Class: c}
 	if len(x.Synopsis) > 0 {
 		previous := x.Synopsis[len(x.Synopsis)-1]
-		if isRepetition(run, run.Event(int(previous.Event)), run.Event(i)) && previous.RepeatCount < repeatsMax {
+		if isRepetition(run.Event(int(previous.Event)), run.Event(i)) && previous.RepeatCount < repeatsMax {
 			line.RepeatCount = previous.RepeatCount + 1
 		}
 	}
@@ -318,22 +322,22 @@ func (x *Index) addLine(run *Run, i int, c Class) {
 }
 
 // isRepetition reports whether the feed shows two neighboring events as one line.
-func isRepetition(run *Run, a, b *trace.Event) bool {
+func isRepetition(a, b *trace.Event) bool {
 	if a.Kind != b.Kind {
 		return false
 	}
 	switch a.Kind {
 	case trace.Rule:
-		sameSlot := a.Slot() == b.Slot() || !run.traits.decidesSlotsSeparately
 		sameOutcome := a.RuleNumber() == b.RuleNumber() && a.Outcome() == b.Outcome()
 		sameNodes := a.Node == b.Node && a.Peer == b.Peer
-		return sameOutcome && sameNodes && a.Term == b.Term && sameSlot
+		sameValues := a.Term == b.Term && a.A == b.A && a.B == b.B && a.C == b.C && a.D == b.D
+		return sameOutcome && sameNodes && sameValues
 	case trace.Loss:
 		return a.Cause() == b.Cause() && a.Peer == b.Peer
 	case trace.Cut, trace.Heal:
 		return a.T == b.T
 	case trace.Retry, trace.Refuse:
-		return a.Node == b.Node && a.Peer == b.Peer
+		return a.Node == b.Node && a.Peer == b.Peer && a.Seq() == b.Seq()
 	case trace.Violation:
 		return a.Invariant() == b.Invariant()
 	case trace.Account:

@@ -88,7 +88,8 @@ func mergeNodes(run *view.Run, lines []Line) (merged []Line) {
 		nodes := consensus.SetOf(node)
 		for k := i + 1; predicate != "" && k < min(len(lines), i+burstLinesMax) && lines[k].T-line.T <= burstDurationMax; k++ {
 			next := &lines[k]
-			if strings.HasSuffix(next.Text, predicate) && !isMerged[k] {
+			isLaterFault := next.Class == view.ClassFault && next.T != line.T // the order of faults can decide a run
+			if strings.HasSuffix(next.Text, predicate) && !isMerged[k] && !isLaterFault {
 				if other, says := splitSubject(run, next); says == predicate && !nodes.Has(other) {
 					nodes.Add(other)
 					isMerged[k], line.InCurrentStep = true, line.InCurrentStep || next.InCurrentStep
@@ -220,6 +221,8 @@ func repeatedSentence(run *view.Run, e *trace.Event, count int) string {
 		return run.Lang.Count("feed.heal", count)
 	case trace.Loss:
 		return run.Lang.Count("feed.loss", count, "from", run.Name(e.Peer), "cause", wording.CauseTextForMany(run, e.Cause()))
+	case trace.Account:
+		return run.Lang.Count("feed.fate", count-1, "fate", FateSentence(run, e))
 	}
 	return ""
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/consensus/catalog"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
@@ -291,6 +292,41 @@ func TestTheLastStepOfATraceIsToldAtOnce(t *testing.T) {
 					t.Fatalf("at %v the feed ends with\n%swant\n%s", at.T, told(got), told(want))
 				}
 			}
+		}
+	}
+}
+
+// A line that is shown with a count stands only for events that say the same.
+func TestRepeatedRulesHaveOneSentence(t *testing.T) {
+	setups := []string{"engine quorum\npreset cassandra"}
+	for _, p := range catalog.Known().Protocols {
+		setups = append(setups, "engine "+p.Name)
+	}
+	for _, setup := range setups {
+		run := viewtest.Open(t, setup+"\nclients 2\npace 20/s\nloss 10%\nat 400ms partition n2 n3\nat 1s heal all\n").Until(2000 * ms).Run
+		for k, line := range run.Index.Synopsis {
+			if line.RepeatCount == 0 || run.Event(int(line.Event)).Kind != trace.Rule {
+				continue
+			}
+			if a, b := narrate.Sentence(run, int(run.Index.Synopsis[k-1].Event)), narrate.Sentence(run, int(line.Event)); a != b {
+				t.Errorf("%s: %q counts as a repetition of %q", run.Protocol.Name, b, a)
+			}
+		}
+	}
+}
+
+func TestFeedKeepsWhatDecidesARun(t *testing.T) {
+	const takeover = "engine hdfs\nat 300ms crash n5\nat 300ms crash n6\nat 350ms crash n2\n"
+	const emptyRestart = "engine redis\nat 100ms request c1 via n4: set a 1\nat 200ms request c1 via n4: set b 2\n" +
+		"at 500ms kill n4\nat 520ms restart n4\n"
+	for want, script := range map[string]string{
+		"\nN2 crashes.": takeover,
+		"N3 exits: 2 of 3 JournalNodes did not respond": takeover,
+		"is lost. The same goes for one other write.":   emptyRestart,
+	} {
+		r := viewtest.Open(t, script).Until(7000 * ms)
+		if feed := told(narrate.Feed(r.Run, r.End(), narrate.FeedQuery{LinesBefore: 500})); !strings.Contains(feed, want) {
+			t.Errorf("want %q in\n%s", want, feed)
 		}
 	}
 }
