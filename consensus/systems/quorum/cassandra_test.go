@@ -32,6 +32,10 @@ func TestCassandra(t *testing.T) {
 		{"hints deliver a write that timed out",
 			"at 1s partition n1; at 1s request c1 via n1: set x new; at 2s heal all; at 5s crash n1; at 6s request c2 via n2: get x", "timeout, new"},
 
+		// Cassandra would answer WriteTimeout; see differences.quorum.h in web/texts/en.txt.
+		{"acks count after the timeout", "at 1s latency n2 150ms; at 1s latency n3 150ms; at 1s request c1 via n1: set x new", "ok"},
+		{"a lost write is resent", alone + "at 1s request c1 via n1: set x new; at 1080ms restart n2", "ok"},
+
 		{"a delete succeeds without a key", "at 1s request c1: delete y; at 1s request c1: delete y; at 1s request c1: get y", "ok, ok, no such key"},
 		{"a tombstone beats the value on a replica that missed it",
 			"at 1s cut n1 > n3; at 1s request c1 via n1: delete x; at 1100ms request c2 via n3: get x", "ok, no such key"},
@@ -60,6 +64,38 @@ func TestCassandra(t *testing.T) {
 	} {
 		if got := outcomesOf(t, start+c.script); got != "ok, "+c.want {
 			t.Errorf("%s: got %q, want %q", c.claim, got, "ok, "+c.want)
+		}
+	}
+}
+
+func TestSentencesMatchWhatHappens(t *testing.T) {
+	const (
+		write   = "at 3s request c1 via n1: set x 1"
+		deleted = "at 1s request c1 via n1: delete x; at 1100ms request c2 via n3: get x"
+		cut     = "at 1s cut n1 > n3; at 1s cut n3 > n1; "
+	)
+	for _, c := range []struct{ script, want, unwanted string }{
+		{write, "to all replicas", "considers up"},
+		{"at 0s crash n3; " + write, "to the replicas that it considers up", "all replicas"},
+		{"option ask-first on; at 0s crash n3; " + write, "to the replicas that it considers up", "all replicas"},
+		{"at 3s partition n1; " + write, "that have not replied", "but not to"},
+		{"at 0s crash n3; at 3s crash n2; " + write, "but not to the replicas that it considers down", "have not replied"},
+		{"at 0s crash n3; at 3s crash n2; at 3s request c1 via n1: get x", "but not to the replicas", "have not replied"},
+		{"option request-timeout 3s; at 3s partition n1; " + write, "does not resend", "but not to"},
+		{"at 0s latency n1 150ms; " + write, "late acks can still confirm it", "outcome is unknown"},
+		{deleted, "found only a tombstone", "only value"},
+		{cut + deleted, "writes back the tombstone", "The value is now"},
+		{"option read-repair off; " + cut + deleted, "and the tombstone from", "with the value"},
+	} {
+		w, events := play(t, "preset cassandra; "+c.script)
+		var sentences []string
+		for _, e := range events {
+			if e.Kind == trace.Rule {
+				sentences = append(sentences, trace.Print(&e, w.Protocol(), nil))
+			}
+		}
+		if story := strings.Join(sentences, "\n"); !strings.Contains(story, c.want) || strings.Contains(story, c.unwanted) {
+			t.Errorf("%s: want a sentence with %q, and none with %q", c.script, c.want, c.unwanted)
 		}
 	}
 }

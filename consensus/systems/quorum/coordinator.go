@@ -35,7 +35,7 @@ func (n *node) handleRequest(q consensus.Request, now consensus.Time, out *conse
 			earlier.phase = idle
 			return
 		}
-		earlier.fire(ruleRetransmit, 0, 0, out)
+		earlier.fire(ruleRetransmit, n.resendOutcome(earlier), 0, out)
 		n.beginPhase(earlier, earlier.phase, earlier.replied, out)
 		return
 	case q.Seq <= *lastWrite || earlier != nil && earlier.Seq >= q.Seq:
@@ -154,7 +154,7 @@ func (n *node) needed(phase uint8) int {
 	return consensus.LevelSize(n.option(level), n.nodes.Len())
 }
 
-// beginWrite gives a write an unused timestamp of at least the given time, and sends it to all replicas.
+// beginWrite gives a write an unused timestamp of at least the given time, and sends it to the replicas that are up.
 func (n *node) beginWrite(op *operation, time int64, rule consensus.RuleNumber, out *consensus.Effects) {
 	if time = max(time, int64(n.lastIssued/consensus.BallotsPerRound)+1); time > timeMax {
 		op.phase = idle
@@ -163,7 +163,11 @@ func (n *node) beginWrite(op *operation, time int64, rule consensus.RuleNumber, 
 	n.lastIssued = consensus.Term(time)*consensus.BallotsPerRound + consensus.Term(n.id)
 	n.writeRecord(recordIssued, body{value: write{timestamp: n.lastIssued}}, out)
 	op.value = write{op.value.key, n.lastIssued, op.Request}
-	op.fire(rule, writeBegins, n.needed(writing), out)
+	outcome := writeBegins
+	if n.down.Len() > 0 {
+		outcome = writeSkipsDown
+	}
+	op.fire(rule, outcome, n.needed(writing), out)
 	n.store(&op.value, out)
 	if n.option(optHintedHandoff) == 1 {
 		n.awaitAcks(&op.value, out)
@@ -227,21 +231,29 @@ func (n *node) advance(op *operation, out *consensus.Effects) {
 	case op.phase == writing:
 		n.respond(op, ruleAcknowledge, 0, out)
 	case op.phase == repairing:
-		n.respond(op, ruleReadRepair, repairDone, out)
+		n.respond(op, ruleReadRepair, n.readOutcome(op, repairDone, tombstoneRepaired), out)
 	case op.value.timestamp == 0:
 		n.respond(op, ruleNewest, newestNone, out)
 	case op.holders.Len() >= needed:
-		n.respond(op, ruleNewest, newestAgreed, out)
+		n.respond(op, ruleNewest, n.readOutcome(op, newestAgreed, tombstoneAgreed), out)
 	case n.option(optReadRepair) == 0:
-		n.respond(op, ruleNewest, newestUnrepaired, out)
+		n.respond(op, ruleNewest, n.readOutcome(op, newestUnrepaired, tombstoneUnrepaired), out)
 	default:
-		op.fire(ruleReadRepair, repairBegins, needed, out)
+		op.fire(ruleReadRepair, n.readOutcome(op, repairBegins, tombstoneRepair), needed, out)
 		if !op.holders.Has(n.id) {
 			n.store(&op.value, out)
 			op.holders.Add(n.id)
 		}
 		n.beginPhase(op, repairing, op.holders, out)
 	}
+}
+
+// readOutcome picks the outcome that names what a read has found.
+func (n *node) readOutcome(op *operation, forValue, forTombstone uint8) uint8 {
+	if _, isDelete := n.tryCommand(op.value.Command); isDelete {
+		return forTombstone
+	}
+	return forValue
 }
 
 // respond ends an operation with its result. The rule gives the reason.
@@ -265,7 +277,7 @@ func (n *node) retransmit(out *consensus.Effects) {
 		op.waited += consensus.Duration(n.option(optRetry))
 		switch op.hasTimedOut = op.waited >= consensus.Duration(n.option(optRequestTimeout)); {
 		case !op.hasTimedOut:
-			op.fire(ruleRetransmit, 0, 0, out)
+			op.fire(ruleRetransmit, n.resendOutcome(op), 0, out)
 			n.broadcast(op, out)
 		case op.phase == writing:
 			op.fire(ruleTimeout, timeoutWriting, 0, out)
@@ -273,6 +285,17 @@ func (n *node) retransmit(out *consensus.Effects) {
 			op.fire(ruleTimeout, timeoutOther, 0, out)
 		}
 	}
+}
+
+// resendOutcome says how many of the replicas that have not replied get the request again.
+func (n *node) resendOutcome(op *operation) uint8 {
+	switch silent := n.nodes.Minus(op.replied); silent.Intersect(n.down).Len() {
+	case 0:
+		return resentToAll
+	case silent.Len():
+		return resentToNone
+	}
+	return resentToSome
 }
 
 func (op *operation) isActive() bool { return op.phase != idle && !op.hasTimedOut }

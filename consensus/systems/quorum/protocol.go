@@ -214,7 +214,7 @@ var roleTable = [...]consensus.RoleInfo{
 		WaitSentence: "{node} cannot pick a timestamp yet: {have} of {nodes} replicas replied, and it needs {need}.",
 	},
 	writing: {
-		Name: "writing", IsLeader: true, CollectsVotes: true, Description: "A coordinator that has sent a write to all replicas.",
+		Name: "writing", IsLeader: true, CollectsVotes: true, Description: "A coordinator that has sent a write, and waits for acks.",
 		WaitSentence: "{node} cannot confirm the write yet: {have} of {nodes} replicas acknowledged it, and it needs {need}.",
 	},
 }

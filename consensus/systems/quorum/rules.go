@@ -30,10 +30,14 @@ const (
 	restartEmpty, restartWithData               uint8 = 0, 1
 	requestRepeated, requestDropped             uint8 = 0, 1
 	writeBegins, askBegins, writeQueued         uint8 = 0, 1, 1
+	writeSkipsDown                              uint8 = 2
 	storedNewer, ignoredOlder, storedBefore     uint8 = 0, 1, 2
 	reportValue, reportTimestamp, reportNothing uint8 = 0, 1, 2
 	newestAgreed, newestUnrepaired, newestNone  uint8 = 0, 1, 2
+	tombstoneAgreed, tombstoneUnrepaired        uint8 = 3, 4
 	repairBegins, repairDone                    uint8 = 0, 1
+	tombstoneRepair, tombstoneRepaired          uint8 = 2, 3
+	resentToAll, resentToSome, resentToNone     uint8 = 0, 1, 2
 	timeoutWriting, timeoutOther                uint8 = 0, 1
 	ignoredLate, ignoredInvalid                 uint8 = 0, 1
 	gossipSent, gossipReceived                  uint8 = 0, 1
@@ -77,10 +81,11 @@ var ruleTable = [...]consensus.Rule{
 	},
 	ruleClockTimestamp - 1: {
 		ID: "quorum.clock-timestamp", Title: "Take the timestamp from the clock", Source: cassandra,
-		Description: "The coordinator stamps a write with its own clock, and sends it to all replicas. Its timestamps always increase, but another node's may be ahead.",
+		Description: "The coordinator stamps a write with its own clock, and sends it to the replicas. Its timestamps always increase, but another node's may be ahead.",
 		Sentences: []string{
-			writeBegins: "{node} sends {entry} to all replicas with timestamp {term}, from its own clock. It needs {a} acks.",
-			writeQueued: "{node} queues {entry}: it issues only one timestamp per millisecond.",
+			writeBegins:    "{node} sends {entry} to all replicas with timestamp {term}, from its own clock. It needs {a} acks.",
+			writeQueued:    "{node} queues {entry}: it issues only one timestamp per millisecond.",
+			writeSkipsDown: "{node} sends {entry} to the replicas that it considers up, with timestamp {term} from its clock. It needs {a} acks.",
 		},
 		Labels: []string{writeQueued: "request waits"},
 	},
@@ -88,8 +93,9 @@ var ruleTable = [...]consensus.Rule{
 		ID: "quorum.ask-first", Title: "Ask for timestamps first", Source: manyWriters, Option: "ask-first",
 		Description: "The coordinator asks R replicas for their timestamps, and picks a higher one. If R + W > N, the write then beats every write that finished before it began.",
 		Sentences: []string{
-			writeBegins: "{node} sends {entry} to all replicas with timestamp {term}, higher than any reported. It needs {a} acks.",
-			askBegins:   "{node} collects timestamps from {a} of the replicas before it writes {entry}.",
+			writeBegins:    "{node} sends {entry} to all replicas with timestamp {term}, higher than any reported. It needs {a} acks.",
+			askBegins:      "{node} collects timestamps from {a} of the replicas before it writes {entry}.",
+			writeSkipsDown: "{node} sends {entry} to the replicas that it considers up, with a higher timestamp, {term}. It needs {a} acks.",
 		},
 	},
 	ruleLastWriteWins - 1: {
@@ -128,32 +134,40 @@ var ruleTable = [...]consensus.Rule{
 		ID: "quorum.newest", Title: "Return the newest value", Source: cassandra,
 		Description: "A read returns the reported value with the highest timestamp, even if only one replica has it.",
 		Sentences: []string{
-			newestAgreed:     "{node} answers {entry} with the only value that it found, from timestamp {term}.",
-			newestUnrepaired: "The replies differ. {node} answers {entry} with the value from timestamp {term}, and repairs nothing.",
-			newestNone:       "{node} answers {entry}: it found no value.",
+			newestAgreed:        "{node} answers {entry} with the only value that it found, from timestamp {term}.",
+			newestUnrepaired:    "The replies differ. {node} answers {entry} with the value from timestamp {term}, and repairs nothing.",
+			newestNone:          "{node} answers {entry}: it found no value.",
+			tombstoneAgreed:     "{node} answers {entry}: it found only a tombstone, from timestamp {term}.",
+			tombstoneUnrepaired: "The replies differ, and the tombstone from timestamp {term} wins. {node} answers {entry}, and repairs nothing.",
 		},
-		Labels: []string{newestUnrepaired: "replies differ"},
+		Labels: []string{newestUnrepaired: "replies differ", tombstoneAgreed: "tombstone", tombstoneUnrepaired: "replies differ"},
 	},
 	ruleReadRepair - 1: {
 		ID: "quorum.read-repair", Title: "Repair before responding", Source: "Cassandra documentation, Read repair", Option: "read-repair",
 		Description: "If the replies differ, the coordinator writes the newest value back until R replicas have it. If R is a majority, no later read can return an older one.",
 		Sentences: []string{
-			repairBegins: "The replies differ. Before {node} answers {entry}, it writes back the value from timestamp {term}.",
-			repairDone:   "The value is now on {a} of the replicas, so {node} answers {entry}.",
+			repairBegins:      "The replies differ. Before {node} answers {entry}, it writes back the value from timestamp {term}.",
+			repairDone:        "The value is now on {a} of the replicas, so {node} answers {entry}.",
+			tombstoneRepair:   "The replies differ. Before {node} answers {entry}, it writes back the tombstone from timestamp {term}.",
+			tombstoneRepaired: "The tombstone is now on {a} of the replicas, so {node} answers {entry}.",
 		},
-		Labels: []string{repairBegins: "replies differ"},
+		Labels: []string{repairBegins: "replies differ", tombstoneRepair: "replies differ"},
 	},
 	ruleRetransmit - 1: {
 		ID: "quorum.retransmit", Title: "Resend until enough replicas reply", Source: ownChoice,
 		Description: "Messages can be lost, so the coordinator resends its request. A write keeps its timestamp.",
-		Sentences:   []string{"{node} resends its request for {entry} to the replicas that have not replied."},
-		Labels:      []string{"no quorum yet"},
+		Sentences: []string{
+			resentToAll:  "{node} resends its request for {entry} to the replicas that have not replied.",
+			resentToSome: "{node} resends its request for {entry}, but not to the replicas that it considers down.",
+			resentToNone: "{node} does not resend its request for {entry}: it considers the remaining replicas down.",
+		},
+		Labels: []string{resentToAll: "no quorum yet", resentToSome: "no quorum yet", resentToNone: "no quorum yet"},
 	},
 	ruleTimeout - 1: {
 		ID: "quorum.timeout", Title: "A timeout undoes nothing", Source: ownChoice,
 		Description: "After the request timeout, the coordinator stops resending. A write stays on the replicas that have it, and a later read may find it.",
 		Sentences: []string{
-			timeoutWriting: "{node} stops resending {entry}. The write is not undone, so its outcome is unknown.",
+			timeoutWriting: "{node} stops resending {entry}. The write is not undone, and late acks can still confirm it.",
 			timeoutOther:   "{node} stops asking about {entry}: too few replicas have replied.",
 		},
 		Labels: []string{timeoutWriting: "too few replies", timeoutOther: "too few replies"},

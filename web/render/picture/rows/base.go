@@ -125,6 +125,9 @@ func (l *Base) WriteCentered(text string, b display.Box, style display.Style, si
 		room /= display.BoldWidthFactor
 	}
 	size = max(9, math.Floor(min(size, room/display.TextWidth(text, 1, display.Sans))))
+	if display.TextWidth(text, size, display.Sans)*display.BoldWidthFactor > b.W {
+		style.Bold = false // Shorten measures regular text
+	}
 	style.FontSize, style.Align = uint8(size), display.Middle
 	l.Label(style, b.Center().X, b.Center().Y+size*.35, display.Shorten(text, b.W, size, display.Sans))
 }

@@ -8,6 +8,7 @@ import (
 	"parley/consensus/machine/kv"
 	"parley/consensus/sim/scenario"
 	"parley/web/render/picture/cluster"
+	"parley/web/render/picture/display"
 	"parley/web/render/picture/rows"
 	"parley/web/render/picture/scene/scenetest"
 )
@@ -77,6 +78,31 @@ at 700ms restart n3
 		printed := scenetest.Printed(new(cluster.Picture), s)
 		if !strings.Contains(printed, "x: tombstone") || strings.Contains(printed, "for N3") != wantsHint || strings.Contains(printed, "hints") {
 			t.Errorf("at %d ms, want a tombstone, and one hint: %t; got\n%s", ms, wantsHint, printed)
+		}
+	}
+}
+
+func TestItemsFitBesideAHintOnAPhone(t *testing.T) {
+	for command, want := range map[string]string{"delete x": "x: deleted", "set x aquamarine": "x = aqua"} {
+		script := strings.Replace(quorumScript, "nodes 3", "nodes 3\npreset cassandra", 1) + "at 100ms crash n3\nat 100ms request c1 via n1: " + command
+		s := scenetest.SceneAt(scenetest.Simulate(t, script+"\n", consensus.Second), consensus.Second)
+		s.Stage = scenario.StageRows
+		shapes, isFound := scenetest.Shapes(t, new(cluster.Picture), 390, 340, s), false
+		for i, label := range shapes {
+			if !strings.HasPrefix(label.Text, want) || shapes[i-1].Op != display.OpRect {
+				continue
+			}
+			isFound = true
+			width := display.TextWidth(label.Text, float64(label.Style.FontSize), display.Sans)
+			if label.Style.Bold {
+				width *= display.BoldWidthFactor
+			}
+			if room := shapes[i-1].Operands[2]; width > room {
+				t.Errorf("%q is %.0f px wide, in a box of %.0f px", label.Text, width, room)
+			}
+		}
+		if !isFound {
+			t.Errorf("no item begins with %q", want)
 		}
 	}
 }

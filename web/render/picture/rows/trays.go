@@ -191,6 +191,10 @@ func (l *trays) drawItem(item view.Item, b display.Box, atLeader bool) {
 	case item.Timestamp > 0:
 		if item.IsTombstone {
 			frame, ink = display.Style{Fill: l.Dim.WithAlpha(.2), Stroke: blue, Width: 1.5}, l.Text
+			if display.TextWidth(text, 9, display.Sans)*display.BoldWidthFactor > b.W-4 {
+				key := strings.TrimSuffix(text, l.Run.Lang.Get("register.empty", "key", ""))
+				text = l.Run.Lang.Get("rows.tombstone.short", "key", key)
+			}
 		}
 		upper, lower = text, l.Run.Lang.Get("rows.timestamp", "time", strconv.Itoa(item.Timestamp))
 		if display.TextWidth(lower, 9, display.Sans) > b.W-4 {

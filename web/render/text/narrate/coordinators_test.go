@@ -46,6 +46,38 @@ func TestCoordinatorHeadlinesAndTallies(t *testing.T) {
 	}
 }
 
+func TestHeadlinesTellRefusalsAndHints(t *testing.T) {
+	const (
+		write   = "at 3010ms request c1 via n1: set x b\n"
+		healed  = "at 100ms partition n1\nat 3001ms heal all\n" + write
+		alone   = "at 100ms crash n2\nat 100ms crash n3\n" + write
+		hinted  = "at 100ms crash n3\n" + write
+		refused = "N1 refused C1’s request as Unavailable: too few replicas seemed up."
+	)
+	for _, c := range []struct {
+		script string
+		at     consensus.Time
+		want   string
+	}{
+		{healed, 3025 * ms, refused},
+		{healed, 4000 * ms, refused},
+		{"at 100ms partition n1\nat 3s manual\nat 3001ms heal all\n" + write, 4000 * ms, refused},
+		{alone, 3050 * ms, refused},
+		{alone + "at 4s restart n2\n", 5000 * ms, "Nothing has been written yet: any node can coordinate a request."},
+		{healed + "at 4s request c1 via n1: set x c\n", 5000 * ms, "The last write, “x = c”, is on 3 of 3 replicas."},
+		{hinted, 4000 * ms, "N1 keeps “set x b” as a hint until N3 acknowledges it."},
+		{hinted + "at 4s request c1 via n1: delete x\n", 5000 * ms, "N1 keeps “delete x” as a hint until N3 acknowledges it."},
+		{hinted + "at 4s request c2 via n2: set y c\n", 5000 * ms, "2 hints for N3 are waiting on N1 and N2."},
+		{hinted + "at 4s restart n3\n", 6000 * ms, "“set x b” has reached N3, so N1 has deleted its hint."},
+		{hinted + "at 4s restart n3\nat 6s crash n2\n", 6100 * ms, "No node is coordinating a request."},
+	} {
+		r := viewtest.Open(t, quorumSetup+"preset cassandra\n"+c.script).Until(c.at)
+		if got := viewtest.Plain(narrate.Headline(r.Run, r.Run.CursorAt(c.at))); got != c.want {
+			t.Errorf("%sat %v:\n got %q\nwant %q", c.script, c.at, got, c.want)
+		}
+	}
+}
+
 func TestAnomalyHeadlines(t *testing.T) {
 	const (
 		missed  = "preset abd\nat 0s cut n1 > n3\nat 0s request c1 via n1: set x 1\n"

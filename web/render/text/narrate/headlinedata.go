@@ -76,6 +76,68 @@ func (c *clusterFacts) describeSlot() string {
 	return ""
 }
 
+// latestOptionalRule returns the last event of an option's rule for which matches is true, if it is still news.
+func (c *clusterFacts) latestOptionalRule(matches func(event int) bool) (event int, ok bool) {
+	end := c.Index.SynopsisCountBefore(c.cursor.Events)
+	for k := end - 1; k >= max(0, end-newsLinesMax); k-- {
+		i := int(c.Index.Synopsis[k].Event)
+		e := c.Event(i)
+		if e.Kind == trace.Invoke {
+			break
+		}
+		if r := c.Rule(e.RuleNumber()); e.Kind == trace.Rule && r != nil && r.Option != "" && matches(i) {
+			return i, isLatestNews(c.Run, i, c.cursor)
+		}
+	}
+	return 0, false
+}
+
+// describeUnavailable reports the request that a coordinator has just refused for lack of replicas, or returns "".
+func (c *clusterFacts) describeUnavailable() string {
+	if c.Parameter(c.state, scenario.Pace, consensus.None, consensus.None) > 0 {
+		return "" // a sentence for each request would change too fast to be read
+	}
+	i, ok := c.latestOptionalRule(func(i int) bool { return sendsNegativeReply(c.Run, i) || c.settlesHint(i) })
+	if !ok || c.settlesHint(i) { // a later delivery takes its place
+		return ""
+	}
+	e := c.Event(i)
+	return c.Lang.Get("status.unavailable", "node", c.Name(e.Node), "client", c.Name(e.Peer))
+}
+
+// settlesHint reports whether Rule event i deletes a hint after its ack. A hint that a newer one replaces has no such rule.
+func (c *clusterFacts) settlesHint(i int) bool {
+	if i+1 >= c.cursor.Events {
+		return false
+	}
+	next := c.Event(i + 1)
+	return next.Kind == trace.Hint && next.IsHintRemoved() && next.HintedReplica().IsNode() && next.Term == c.Event(i).Term
+}
+
+// describeHints reports the hints that are waiting, or else the one that was just delivered, or returns "".
+func (c *clusterFacts) describeHints() string {
+	var waiting []view.Hint
+	var holders consensus.NodeSet
+	for i := range c.state.Nodes {
+		id := c.state.Nodes[i].ID
+		if hints := c.Hints(c.cursor.Events, id); len(hints) > 0 {
+			waiting = append(waiting, hints...)
+			holders.Add(id)
+		}
+	}
+	if len(waiting) > 0 {
+		return c.Lang.Count("status.hints", len(waiting), "holders", c.Names(holders), "names", c.Names(view.ReplicasOf(waiting)),
+			"command", wording.HeadlineCommand(c.Run, waiting[0].Cell))
+	}
+	i, ok := c.latestOptionalRule(c.settlesHint)
+	if !ok {
+		return ""
+	}
+	hint := c.Event(i + 1)
+	return c.Lang.Get("status.hint-delivered", "node", c.Name(hint.Node), "replica", c.Name(hint.HintedReplica()),
+		"command", wording.HeadlineCommand(c.Run, trace.Cell{Client: hint.Peer, Seq: hint.Seq()}))
+}
+
 // recentDecision returns the last decision before the cursor. It returns nil if a fault, a repair or an election came later.
 func recentDecision(run *view.Run, at view.Cursor) *view.Decision {
 	decisions := run.Index.Decisions

@@ -91,7 +91,9 @@ func coordinatorHeadline(run *view.Run, at view.Cursor, st *trace.State) string 
 	args := []string{
 		"names", run.Names(coordinators), "reach", strconv.Itoa(reach), "r", strconv.Itoa(readSize), "w", strconv.Itoa(writeSize),
 	}
-	switch {
+	switch refusal := c.describeUnavailable(); {
+	case refusal != "":
+		return refusal
 	case reach < min(readSize, writeSize):
 		return run.Lang.Get("status.no-level", args...)
 	case reach < readSize:
@@ -117,7 +119,7 @@ func coordinatorHeadline(run *view.Run, at view.Cursor, st *trace.State) string 
 	if run.RegisterCount(at.Events) == 0 {
 		idle = h.Beginning
 	}
-	return cmp.Or(DescribeStrandedClient(run, st), DescribeDecision(run, at, st), run.Lang.Say(idle))
+	return cmp.Or(DescribeStrandedClient(run, st), c.describeHints(), DescribeDecision(run, at, st), run.Lang.Say(idle))
 }
 
 // LeaderSentence says that a node leads a term, or that it proposes with a ballot.
