@@ -154,3 +154,16 @@ func TestButtonsHoldStill(t *testing.T) {
 		}
 	}
 }
+
+// A warning and the origin are both readable beside the longest name of an algorithm.
+func TestTwoBadgesFitOnALaptop(t *testing.T) {
+	t.Parallel()
+	p := Open(t, "/learn/systems")
+	p.Size(1366, 650)
+	p.Go("/" + Eval[string](p, `[...document.links].find(a => a.text.includes("Cassandra at QUORUM")).hash`))
+	p.Wait(ready)
+	p.Click(`[data-act="minority"]`)
+	p.WaitText("#origin", "Changed")
+	p.WaitText("#rules-off", "Not guaranteed")
+	p.Wait(`[...document.querySelectorAll(".badges button")].every(e => e.scrollWidth <= e.clientWidth && e.scrollHeight <= e.clientHeight)`)
+}

@@ -30,6 +30,8 @@ type Acts struct {
 	// Which buttons are enabled.
 	CanRequest, CanRead, CanDuel, CanCrash, CanSplit, CanHeal, CanRestart bool
 
+	SplitAwaitsLeader bool // disables the main button, but not the menu of partitions
+
 	ReadHint                   string
 	RequestHint, SplitHint     string
 	RequestLabel, RestartLabel string
@@ -151,6 +153,8 @@ func (c *Acts) enableButtons(p *page.Page) {
 	c.CanHeal, c.CanRestart = p.Actions.CanHeal(), p.Actions.CanRestartAll()
 	if c.SplitAct() == "heal" {
 		c.CanSplit, c.SplitHint = true, texts.Get("acts.heal.says")
+	} else if s.CutAwaitsLeader() {
+		c.SplitAwaitsLeader, c.SplitHint = true, c.CrashHint
 	}
 	var down []string
 	for _, n := range s.State().Nodes {
@@ -209,7 +213,7 @@ func nextMoveHint(p *page.Page) string {
 			}
 		}
 	}
-	if p.Actions.CanHeal() && !p.Actions.CanRestartAll() && !p.Player.IsComparing() {
+	if p.Side().HasMainSplit() && !p.Actions.CanRestartAll() && !p.Player.IsComparing() {
 		return texts.Or("acts.hint-split."+p.Side().Algorithm(), "")
 	}
 	return ""

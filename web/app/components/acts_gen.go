@@ -258,7 +258,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "split"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("data-act", c.SplitAct())
-			vgn.AddAttrInterface("disabled", !c.CanSplit)
+			vgn.AddAttrInterface("disabled", !c.CanSplit || c.SplitAwaitsLeader)
 			vgn.AddAttrInterface("hidden", c.HidesClusterFaults)
 			vgn.AddAttrInterface("title", c.SplitHint)
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{

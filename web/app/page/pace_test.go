@@ -19,7 +19,7 @@ var mainButtons = []struct {
 	{"duel", func(p *pagetest.Visitor) bool { return pressIf(p, p.Requests.CanDuel(), p.Requests.StartDuel) }},
 	{"crash", func(p *pagetest.Visitor) bool { return pressIf(p, p.Leads(), p.Actions.CrashLeader) }},
 	{"split", func(p *pagetest.Visitor) bool {
-		return pressIf(p, p.Side().Groups(player.SplitMinority) != nil, p.Actions.Split)
+		return pressIf(p, p.Side().Groups(player.SplitMinority) != nil && !p.Side().CutAwaitsLeader(), p.Actions.Split)
 	}},
 	{"restart", func(p *pagetest.Visitor) bool { return pressIf(p, p.Actions.CanRestartAll(), p.Actions.RestartAll) }},
 	{"heal", func(p *pagetest.Visitor) bool { return pressIf(p, p.Actions.CanHeal(), p.Actions.Heal) }},

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/web/render/presenter"
 )
 
 // Split is a way to divide the cluster into groups.
@@ -69,4 +70,20 @@ func (s *Side) CutPeers() (peers consensus.NodeSet) {
 		peers = s.Run.Presenter.CutPeers(leader)
 	}
 	return peers
+}
+
+// CutAwaitsLeader reports whether the main button would cut the leader's links, but no node leads.
+func (s *Side) CutAwaitsLeader() bool {
+	return presenter.IntroductionOf(s.Algorithm()).HasCut && s.Leader() == consensus.None
+}
+
+// HasMainSplit reports whether the network is split as the main button does it. A cut counts only while its node leads.
+func (s *Side) HasMainSplit() bool {
+	st := s.State()
+	if !presenter.IntroductionOf(s.Algorithm()).HasCut {
+		return len(st.Groups) > 0
+	}
+	return len(st.Groups) == 0 && slices.ContainsFunc(s.Run.Leaders(st).Members(), func(id consensus.NodeID) bool {
+		return st.Cuts[id].Len() > 0 && st.Cuts[id] == s.Run.Presenter.CutPeers(st.Node(id))
+	})
 }

@@ -3,6 +3,7 @@ package workspace
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"parley/consensus"
@@ -218,6 +219,18 @@ func (r *Requests) exampleWrite(number int, client consensus.NodeID) string {
 	return s.Run.ExampleWrite(s.Cursor.Events, s.RequestCount()+number, client)
 }
 
+// contendedWrite is like exampleWrite, but all its commands have the same key.
+func (r *Requests) contendedWrite(number int, client consensus.NodeID) string {
+	s := r.ws.Side()
+	number += s.RequestCount()
+	write := s.Run.Machine.Contended().ExampleWrite(uint32(number), client)
+	if c := s.Run.Machine.Command(write); c != nil && c.Overwrites {
+		// The load repeats its values, so a refused write could seem to be stored.
+		return c.Format([]string{strings.Fields(write)[1], strconv.Itoa(number)})
+	}
+	return write
+}
+
 // sendFromIdleClient sends a command that depends on the client. When two runs are compared, it prefers a client that is
 // idle in both. If all clients of one run are busy, the first one queues the command, so that both runs get it.
 func (r *Requests) sendFromIdleClient(command func(client consensus.NodeID) string, node consensus.NodeID) {
@@ -250,8 +263,7 @@ func (r *Requests) StartDuel() {
 	}
 	commands := [2]string{r.exampleWrite(1, clients[0]), r.exampleWrite(2, clients[1])}
 	if s.Run.Protocol.Store == consensus.StoreRegisters { // only requests for the same key duel
-		hot := s.Run.Machine.Contended()
-		commands = [2]string{hot.ExampleWrite(1, clients[0]), hot.ExampleWrite(2, clients[1])}
+		commands = [2]string{r.contendedWrite(1, clients[0]), r.contendedWrite(2, clients[1])}
 	}
 	r.ws.Player.RoundCursor() // round first, so that both requests count from the same moment
 	for _, request := range r.duelAt(r.ws.Player.T(), clients, nodes, commands) {

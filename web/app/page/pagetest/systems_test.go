@@ -1,12 +1,17 @@
 package pagetest
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/web/app/components/panels"
+	"parley/web/app/components/widget"
 	"parley/web/app/player"
+	"parley/web/render/presenter"
 	"parley/web/render/text/inspect"
 )
 
@@ -78,7 +83,7 @@ func TestMainButtonsReachFencing(t *testing.T) {
 		old := j.Side().Leader()
 		j.split()
 		j.awaitHeadline("Two NameNodes are active")
-		Contains(t, "the hint", j.Screen().Acts.Caption, "Send a request")
+		Contains(t, "the hint", j.Screen().Acts.Caption, "send a request")
 		before := j.Side().RequestCount()
 		j.Acted(func() { j.Requests.SendWrite(j.Side().Leader()) }) // left to itself, the client would now stay there
 		j.await("an answer", func(s *player.Side) bool { return s.RequestCount() > before && isAnswered(j.lastOperation()) })
@@ -97,16 +102,106 @@ func TestMainButtonsReachADuplicate(t *testing.T) {
 	for range 2 {
 		j.split()
 		j.browser.Wait(60 * second) // by now, the master would have dropped a replica behind a partition
-		hasAnswer := j.send()
-		j.awaitHeadline("failed")
-		j.press("heal")
-		j.await("the retry's answer", hasAnswer)
-		s := j.Side()
-		primary := s.Node(s.Leader())
-		for _, i := range []consensus.Index{primary.LastIndex() - 1, primary.LastIndex()} {
-			record := primary.At(i)
-			Expect(t, "the record", s.Run.Command(record.Client, record.Seq), j.lastOperation().Command)
+		j.appendDuplicate()
+	}
+}
+
+// appendDuplicate follows the hint after a split in GFS.
+func (j *journey) appendDuplicate() {
+	Contains(j.T, "the hint", j.Screen().Acts.Caption, "If it fails, heal")
+	hasAnswer := j.send()
+	j.awaitHeadline("failed")
+	j.press("heal")
+	j.await("the retry's answer", hasAnswer)
+	s := j.Side()
+	primary := s.Node(s.Leader())
+	for _, i := range []consensus.Index{primary.LastIndex() - 1, primary.LastIndex()} {
+		record := primary.At(i)
+		Expect(j.T, "the record", s.Run.Command(record.Client, record.Seq), j.lastOperation().Command)
+	}
+}
+
+// fenceWriter sends a request at once, and then follows the hint after a split in HDFS.
+func (j *journey) fenceWriter() {
+	hasAnswer := j.send()
+	j.await("an answer or an exit", func(s *player.Side) bool { return hasAnswer(s) || downNode(s) != consensus.None })
+	if downNode(j.Side()) == consensus.None {
+		Contains(j.T, "the hint", j.Screen().Acts.Caption, "Wait for two active")
+		j.awaitHeadline("Two NameNodes are active")
+		j.send()
+	}
+	j.awaitHeadline("was fenced")
+}
+
+// idleRun returns the script of a new run without requests, as the Systems page links to it.
+func idleRun(algorithm string) string {
+	intro, script := presenter.IntroductionOf(algorithm), scenario.Script{Setup: scenario.Defaults()}
+	script.Setup.Engine, script.Setup.Machine, script.Setup.Clients = algorithm, intro.Machine, 2
+	intro.Apply(&script.Setup)
+	return script.String()
+}
+
+func TestSplitAndSendAtAnyMoment(t *testing.T) {
+	for algorithm, finish := range map[string]func(*journey){"hdfs": (*journey).fenceWriter, "gfs": (*journey).appendDuplicate} {
+		for _, at := range []consensus.Time{ms, 25 * ms, 60 * ms, 900 * ms} {
+			for _, delay := range []consensus.Duration{0, 20 * ms, 480 * ms, 540 * ms, second} {
+				t.Run(fmt.Sprint(algorithm, "/", at, "/", delay), func(t *testing.T) {
+					browser := NewBrowser(PausedAt(t, idleRun(algorithm), at))
+					j := &journey{Visitor: browser.Tabs[0], browser: browser}
+					j.Press("play")
+					j.await("an enabled Split", func(*player.Side) bool { return j.HasButton("minority") })
+					j.split()
+					due := j.Player.T() + delay
+					j.await("the moment to send", func(*player.Side) bool { return j.Player.T() >= due })
+					finish(j)
+				})
+			}
 		}
+	}
+}
+
+func TestOtherFaultsGetNoHintAboutTheCut(t *testing.T) {
+	for _, algorithm := range []string{"hdfs", "gfs"} {
+		for _, fault := range []string{"at 1ms partition n2\n", "at 100ms partition n4\n", "at 100ms cut n2 > n3\n"} {
+			p := PausedAt(t, idleRun(algorithm)+fault, 200*ms)
+			p.HasActed = true
+			Expect(t, "the network is broken after "+fault, p.Actions.CanHeal(), true)
+			Expect(t, algorithm+"'s hint after "+fault, p.Screen().Acts.Caption, "")
+		}
+	}
+}
+
+func TestEachRaceWritesNewValues(t *testing.T) {
+	j := beginJourney(t, "quorum")
+	var commands []string
+	for range 3 {
+		before := j.Side().RequestCount()
+		j.press("duel")
+		j.await("both answers", func(s *player.Side) bool { return s.RequestCount() == before+2 && j.Requests.CanDuel() })
+		for _, op := range operations(j.Side())[before:] {
+			Contains(t, "the command", op.Command, "set a ")
+			Expect(t, op.Command+" is repeated", slices.Contains(commands, op.Command), false)
+			commands = append(commands, op.Command)
+		}
+	}
+}
+
+func TestDifferencesNameTheirPreset(t *testing.T) {
+	for script, preset := range map[string]string{
+		"engine quorum\n": "cassandra", "engine raft\n": "etcd", "engine raft\npreset hashicorp\n": "etcd",
+	} {
+		groups := panels.NewParameters(PausedAt(t, script, 0).Workspace).Groups
+		g := groups[slices.IndexFunc(groups, func(g panels.ParameterGroup) bool { return g.Differences != nil })]
+		button := g.Presets[slices.IndexFunc(g.Presets, func(b widget.Button) bool { return b.Name == preset })]
+		Expect(t, preset+" is pressed", button.Pressed, false)
+		Contains(t, "the introduction", g.Description, "“"+button.Label+"”")
+	}
+}
+
+func TestANewRunHasARoundJitter(t *testing.T) {
+	for algorithm, want := range map[string]string{"hdfs": "1.3ms", "gfs": "1.6ms", "redis": "2ms"} {
+		jitter := PausedAt(t, idleRun(algorithm), 0).Side().Parameter(scenario.Jitter)
+		Expect(t, algorithm+"'s jitter", scenario.FormatParameter(scenario.Jitter, jitter), want)
 	}
 }
 

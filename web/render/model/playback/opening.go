@@ -78,6 +78,7 @@ type Introduction struct {
 	Machine  string // the state machine that replaces the default one; may be empty
 	Requests string // script lines that demonstrate Machine
 	HasTiers bool   // see consensus.Protocol.HasFixedTiers; the page needs this before it has the protocol
+	HasCut   bool   // the main button cuts some of the leader's links instead of making a partition; see view.Presenter
 
 	ClientNames []string           // nil for those of FirstRun
 	Latency     consensus.Duration // 0 for the default network
@@ -92,7 +93,8 @@ func (in Introduction) Apply(setup *scenario.Setup) {
 		setup.ClientNames = FirstRun().Setup.ClientNames
 	}
 	if in.Latency > 0 {
-		setup.Parameters[scenario.Latency], setup.Parameters[scenario.Jitter] = int64(in.Latency), int64(in.Latency/3)
+		const step = consensus.Millisecond / 10 // more digits would not fit into the setting's field
+		setup.Parameters[scenario.Latency], setup.Parameters[scenario.Jitter] = int64(in.Latency), int64(in.Latency/3/step*step)
 	}
 }
 

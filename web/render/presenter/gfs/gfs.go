@@ -12,7 +12,7 @@ import (
 
 // Introduction has two clients append a record each, and one of them read both.
 var Introduction = playback.Introduction{
-	Stage: scenario.StageRows, Nodes: 4, HasTiers: true, Lesson: "gfs", Latency: 5 * consensus.Millisecond, Machine: "chunk",
+	Stage: scenario.StageRows, Nodes: 4, HasTiers: true, HasCut: true, Lesson: "gfs", Latency: 5 * consensus.Millisecond, Machine: "chunk",
 	Requests: "at 26ms request c1 via n2: append x\nat 52ms request c2 via n2: append y\nat 80ms request c2 via n4: read\n",
 }
 

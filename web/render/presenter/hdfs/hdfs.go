@@ -12,7 +12,7 @@ import (
 
 // Introduction creates two folders, and lists them. Its network is fast, because the first takeover needs six round trips.
 var Introduction = playback.Introduction{
-	Stage: scenario.StageRows, Nodes: 6, HasTiers: true, Lesson: "hdfs", Latency: 4 * consensus.Millisecond, Machine: "files",
+	Stage: scenario.StageRows, Nodes: 6, HasTiers: true, HasCut: true, Lesson: "hdfs", Latency: 4 * consensus.Millisecond, Machine: "files",
 	Requests: "at 70ms request c1 via n2: mkdir /a\nat 95ms request c1: mkdir /b\nat 120ms request c2 via n2: list /\n",
 }
 
