@@ -159,11 +159,11 @@ func (p *Printer) describeNote(e *Event) string {
 			textIf(e.Kind == Apply && e.IsRebuilt(), ", rebuilt") +
 			textIf(e.Kind == Entry && e.WasLearned(), origin)
 	case Hint:
-		place := " in memory"
-		if e.HintedReplica() != consensus.None {
-			place = " for " + e.HintedReplica().String()
+		negation, request := textIf(e.IsHintRemoved(), "no longer "), p.requestText(e.Peer, e.Seq())
+		if e.HintedReplica() == consensus.None {
+			return negation + "awaits acks for " + request
 		}
-		return textIf(e.IsHintRemoved(), "no longer ") + "keeps " + p.requestText(e.Peer, e.Seq()) + place
+		return negation + "keeps " + request + " for " + e.HintedReplica().String()
 	case Register:
 		if e.IsIgnoredValue() {
 			return "ignored " + p.termText(e.Term) + ", written by " + p.requestText(e.Peer, e.Seq())

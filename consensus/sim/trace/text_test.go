@@ -174,3 +174,10 @@ func TestAnyEventIsOneLine(t *testing.T) {
 		}
 	})
 }
+
+func TestAWriteThatAwaitsAcksIsNotToldAsKept(t *testing.T) {
+	e := trace.Event{Kind: trace.Hint, Node: 2, Peer: consensus.Client(1), B: 1}
+	if got := trace.Print(&e, nil, nil); !strings.Contains(got, "awaits acks for C1") {
+		t.Errorf("got %q", got)
+	}
+}
