@@ -126,7 +126,7 @@ func (j *journey) fenceWriter() {
 	hasAnswer := j.send()
 	j.await("an answer or an exit", func(s *player.Side) bool { return hasAnswer(s) || downNode(s) != consensus.None })
 	if downNode(j.Side()) == consensus.None {
-		Contains(j.T, "the hint", j.Screen().Acts.Caption, "Wait for two active")
+		Contains(j.T, "the hint", j.Screen().Acts.Caption, "Once two NameNodes are active")
 		j.awaitHeadline("Two NameNodes are active")
 		j.send()
 	}
