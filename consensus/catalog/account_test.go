@@ -66,6 +66,22 @@ func TestTheFateOfAWrite(t *testing.T) {
 	}
 }
 
+// The retry of the first write reaches the new primary after the second write, so it enters the log but has no effect.
+func TestASkippedRetryDoesNotRestoreAWrite(t *testing.T) {
+	const overtaken = "engine primary-backup; nodes 3; patience 150ms; reorder 100%; at 1ms timeout n1; at 200ms partition n1; " +
+		"at 300ms timeout n2; at 900ms latency n1 > c1 200ms; at 900ms latency c1 > n2 500ms; at 1s request c1 via n1: set a 1; " +
+		"at 1300ms latency c1 > n2 10ms"
+	for ending, want := range map[string]string{
+		"; at 1310ms request c1 via n2: set b 2":                 "missing",
+		"; at 1310ms request c1 via n2: set b 2; at 3s heal all": "missing, lost, primary-backup.durability",
+		"; at 3s request c1 via n2: set b 2":                     "missing, confirmed",
+	} {
+		if got := reportsOf(t, overtaken+ending); strings.ReplaceAll(got, "uncertain, ", "") != want {
+			t.Errorf("%s: got %q, want %q", ending, got, want)
+		}
+	}
+}
+
 // reportsOf returns the fates and violations in a run. Semicolons separate the lines of its script.
 func reportsOf(t *testing.T, lines string) string {
 	t.Helper()
@@ -209,6 +225,7 @@ type naiveWrite struct {
 	key, value       string
 	began, confirmed int
 	fate             trace.Fate // as reported
+	wasSkipped       bool       // a log has it as an entry without effect
 }
 
 func auditAccount(s scenario.Script) (*naiveAccount, error) {
@@ -269,7 +286,7 @@ func (n *naiveAccount) observe(e *trace.Event) error {
 		}
 	case trace.Entry, trace.Register:
 		if w := n.writes[requestID{e.Peer, e.Seq()}]; e.Kind == trace.Entry || e.IsAcceptance() {
-			if n.nodes[e.Node].data[e.A] = w; w != nil && w.fate == trace.FateLost {
+			if n.nodes[e.Node].data[e.A] = w; w != nil && w.fate == trace.FateLost && !w.wasSkipped {
 				return fmt.Errorf("a lost write is back: %s", trace.Print(e, n.Protocol(), nil))
 			}
 		}
@@ -293,7 +310,7 @@ func (n *naiveAccount) update(node *naiveNode, e *trace.Event) {
 		if e.IsRebuilt() {
 			node.applied = node.applied.upTo(e.A)
 		} else if e.A > 0 {
-			node.applied[e.A] = n.writes[requestID{e.Peer, e.Seq()}]
+			node.apply(e, n.writes[requestID{e.Peer, e.Seq()}])
 		}
 	case trace.Crash:
 		clear(node.applied)
@@ -317,6 +334,15 @@ func (n *naiveAccount) update(node *naiveNode, e *trace.Event) {
 		}
 		node.wasUp = true
 	}
+}
+
+func (n *naiveNode) apply(e *trace.Event, w *naiveWrite) {
+	if w != nil && e.IsRepeated() && !n.data.upTo(e.A-1).has(w) && !n.applied.has(w) {
+		w.wasSkipped = true
+		delete(n.data, e.A)
+		return
+	}
+	n.applied[e.A] = w
 }
 
 func (d naiveData) upTo(last uint32) naiveData {
@@ -409,7 +435,7 @@ func (n *naiveAccount) checkEngines() error {
 	all := slices.Collect(maps.Values(n.writes))
 	for _, w := range all {
 		has := func(v *naiveWrite) bool { return v.mayFollow(w) && isPresent["set "+v.key+" "+v.value] }
-		if w.fate == trace.FateLost && has(w) || w.fate == trace.FateConfirmed && !n.isObsolete(w) && !slices.ContainsFunc(all, has) {
+		if w.fate == trace.FateLost && has(w) && !w.wasSkipped || w.fate == trace.FateConfirmed && !n.isObsolete(w) && !slices.ContainsFunc(all, has) {
 			return fmt.Errorf("%s=%s is called %v, but the engines disagree", w.key, w.value, w.fate)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 // Account follows the confirmed writes of any algorithm, and reports each change of a [trace.Fate] as a trace.Account event.
 //
 // A node has a write if it is in the node's log, snapshot, register, hint or state machine. A node that is down has what is
-// on its disk. A write is
+// on its disk. An entry that the state machine has skipped does not count. A write is
 //
 //   - missing if the latest leader is in office without it, but another node has it. With consensus.StoreSlots, that leader
 //     must also have executed its slot. It stays missing while there is no leader.

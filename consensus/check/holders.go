@@ -145,6 +145,10 @@ func (a *Account) apply(n *holder, e *trace.Event) {
 	if i == 0 || i > indexLimit(a.entryNoteCount) {
 		return
 	}
+	// A retry that the client's next request has overtaken is skipped, although this node never executed it.
+	if e.IsRepeated() && n.cells.get(i).write == id && n.duplicates.get(id) == 0 {
+		a.drop(e.Node, i)
+	}
 	n.applied = i
 	switch first := h.writes.get(i); {
 	case i > h.upTo:
