@@ -22,10 +22,11 @@ var programs = []string{"app", "tools"}
 // programFlags are the same for both programs, so that the packages they share are compiled once.
 //
 // The tag texts_apart leaves out the texts, which visitors download for their language only. The flag -l turns inlining
-// off in the page's code, where it adds a lot of size and little speed. The pictures keep it, because they run in every
-// animation frame.
+// off in the page's code, and in that for scripts, links and practice, where it adds a lot of size and little speed. The
+// pictures keep it, because they run in every animation frame.
 var programFlags = []string{
 	"-tags=texts_apart", "-gcflags=parley/web/...=-l", "-gcflags=github.com/vugu/...=-l",
+	"-gcflags=parley/consensus/sim/scenario=-l", "-gcflags=parley/consensus/sim/replay/...=-l", "-gcflags=parley/consensus/lab/practice/...=-l",
 	"-gcflags=parley/web/render/picture/display=", "-gcflags=parley/web/render/picture=", "-gcflags=parley/web/render/text/shape=",
 	"-gcflags=parley/web/render/picture/ring=", "-gcflags=parley/web/render/picture/logs=", "-gcflags=parley/web/render/picture/timeline=",
 	"-gcflags=parley/web/render/picture/scrubber=", "-gcflags=parley/web/render/picture/cluster=", "-gcflags=parley/web/render/picture/rows=",
