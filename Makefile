@@ -77,8 +77,8 @@ soak newest measure: export PARLEY_TESTS := soak
 TEST := RAPID_SEED=1 $(GO) test -vet=off -timeout 40m
 EXTENDED := -run '^TestExtended'
 
-# The examples are a separate module. The build tag enables tracing in etcd's raft.
-EXAMPLES := $(GO) -C examples test -vet=off -tags with_tla
+# The examples are a separate module.
+EXAMPLES := $(GO) -C examples test -vet=off
 
 # So are the comparisons with real systems.
 REAL_SYSTEMS := $(GO) -C realsystems test -vet=off
@@ -103,7 +103,7 @@ test test-extended soak: export PARLEY_PROGRAM := $(CURDIR)/bin/parley
 test: need-chromium build ## test every package, and the main paths in Chromium
 	@GOOS=wasip1 GOARCH=wasm $(GO) build ./cmd/parley/templates/go ./cmd/parley/wasmhost/enginetest/faulty
 	@$(TEST) $$($(GO) list $(HAS_TESTS) ./... | grep -v -e /internal/e2e -e '/server/cloudflare$$')
-	@$(EXAMPLES) $$($(GO) -C examples list -tags with_tla $(HAS_TESTS) ./...)
+	@$(EXAMPLES) $$($(GO) -C examples list $(HAS_TESTS) ./...)
 	@$(REAL_SYSTEMS) ./...
 	@$(TEST) -count=1 ./internal/e2e
 

@@ -68,7 +68,7 @@ func TestHelp(t *testing.T) {
 	for name, args := range map[string][]string{
 		"help.txt": {"help"}, "help-serve.txt": {"help", "serve"}, "help-run.txt": {"help", "run"}, "help-events.txt": {"help", "events"},
 		"help-replay.txt": {"help", "replay"}, "help-link.txt": {"help", "link"}, "help-export.txt": {"help", "export"}, "help-scenarios.txt": {"help", "scenarios"},
-		"help-judge.txt": {"help", "judge"}, "help-new.txt": {"help", "new", "engine"}, "help-check.txt": {"help", "check"}, "help-open.txt": {"help", "open"}, "help-maelstrom.txt": {"help", "maelstrom"},
+		"help-judge.txt": {"help", "judge"}, "help-new.txt": {"help", "new", "engine"}, "help-check.txt": {"help", "check"},
 		"help-fuzz.txt": {"help", "fuzz"}, "help-modelcheck.txt": {"help", "modelcheck"},
 	} {
 		r := parley("", args...)
@@ -481,9 +481,6 @@ func TestNoFlagIsNegative(t *testing.T) {
 			for _, value := range []string{"-1", "-3s"} {
 				tried++
 				args := []string{name, "-" + f.Name, value}
-				if name == "maelstrom" {
-					args = append(args, "program")
-				}
 				var stderr bytes.Buffer
 				if status := runCommandLine(ctx, args, nil, io.Discard, &stderr); status != 2 || !strings.Contains(stderr.String(), "-"+f.Name) {
 					t.Errorf("parley %s -%s %s: %d, %q", name, f.Name, value, status, &stderr)

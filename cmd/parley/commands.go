@@ -61,12 +61,9 @@ func newRootCommand() *cobra.Command {
 		commandWithFlags("modelcheck [flags]", "Check every state of a small cluster", modelcheckUsage, newModelcheckFlags),
 		withEngineFlag(commandWithFlags("sweep [flags] LINK|FILE",
 			"Run an experiment with many seeds and settings", sweepUsage+docs.Experiments, newSweepFlags)))
-	group("Test your own system",
+	group("Test your own Raft",
 		commandWithFlags("new engine [flags] DIR", "Create a skeleton for your own Raft", newUsage, newNewFlags),
-		commandWithFlags("judge [flags] FILE|DIR\n  parley judge --engine NAME [flags]", "Test your own implementation", judgeUsage, newJudgeFlags),
-		commandWithFlags("maelstrom [flags] PROGRAM [ARG…]\n  parley maelstrom test -w lin-kv --bin PROGRAM [flags]",
-			"Run and check a program written for Maelstrom", maelstromUsage, newMaelstromFlags),
-		commandWithFlags("open [flags] FILE…", "View and check the logs or a trace of a real system", openUsage, newOpenFlags))
+		commandWithFlags("judge [flags] FILE|DIR\n  parley judge --engine NAME [flags]", "Test your own implementation", judgeUsage, newJudgeFlags))
 	root.AddCommand(
 		command("licenses", "Print the licenses of Parley and its dependencies", "", licensesCommand),
 		command("version", "Print the version", "", versionCommand))
@@ -186,9 +183,6 @@ func explainFlagError(c *cobra.Command, err error) error {
 		c.Flags().VisitAll(func(f *pflag.Flag) { names = append(names, "-"+f.Name) })
 		name := unknown.GetSpecifiedName()
 		err = fmt.Errorf("unknown flag -%s%s", name, didYouMean("-"+name, names))
-		if c.Name() == "maelstrom" {
-			err = explainMaelstromFlag(name, err)
-		}
 	}
 	return wrongUsage(err)
 }

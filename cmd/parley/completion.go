@@ -2,7 +2,6 @@ package main
 
 import (
 	"io"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -10,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"parley/cmd/parley/maelstrom"
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/catalog/library"
@@ -112,8 +110,6 @@ func flagValues(c *cobra.Command, f *pflag.Flag) (names []string) {
 		return scenarioNames()
 	case "lie":
 		return consensus.LieNames[:]
-	case "nemesis":
-		return slices.Sorted(maps.Keys(maelstrom.Faults))
 	case "view":
 		return export.Views
 	case "theme":

@@ -11,7 +11,6 @@ import (
 	"parley/consensus/paxos"
 	"parley/consensus/plugin"
 	"parley/consensus/raft"
-	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
 )
@@ -102,21 +101,6 @@ func (e *MissingFileError) Error() string { return phrase.English(e.Phrase()) }
 
 // errPluginDisk means that a setup gives a stored disk to a plugin.
 var errPluginDisk = errors.New("only your implementation knows its disk format, so its nodes must start with empty disks")
-
-// ConfigWithoutFile is like Config, but needs no file for plugins. Such a World has no engines, so the caller
-// must supply the effects of each input.
-func ConfigWithoutFile(setup scenario.Setup) (sim.Config, error) {
-	if setup.Engine != scenario.PluginEngine {
-		return Config(setup)
-	}
-	m, err := Machine(setup.Machine)
-	if err == nil && len(setup.Disks) > 0 {
-		err = errPluginDisk
-	}
-	c := sim.Config{Setup: setup, Algorithm: PluginAlgorithm(), Machine: m, Watch: pluginRow.checks(pluginProtocol(), m, &setup)}
-	c.Host = sim.NewHost(&c) // this host runs no steps; it only handles crashes
-	return c, err
-}
 
 // pluginRow is the row of all plugins. Its algorithm cannot make engines: see withModule.
 var pluginRow = Row{PluginAlgorithm, WatchLogs}

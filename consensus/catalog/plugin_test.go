@@ -72,11 +72,6 @@ func TestRunsWithoutTheirFile(t *testing.T) {
 	if missing, ok := errors.AsType[*catalog.MissingFileError](err); !ok || missing.Digest != 12345 {
 		t.Errorf("an unknown file: %v", err)
 	}
-	for _, setup := range []scenario.Setup{pluginSetup(12345), scenario.Defaults()} {
-		if c, err := catalog.ConfigWithoutFile(setup); err != nil || c.Algorithm.Protocol.Name != setup.Engine {
-			t.Errorf("%s without a file: %v", setup.Engine, err)
-		}
-	}
 }
 
 func TestAllThatAnOwnEngineCanUseIsDescribed(t *testing.T) {

@@ -1,8 +1,7 @@
 // Package check checks the invariants of a run while it happens. A [Checker] checks Raft, a
 // [Slots] checks Paxos, a [Registers] checks CASPaxos, a [Blocks] checks Tendermint, an [InSync] checks Kafka, and a [Copies]
-// checks primary-backup. They only read the events of a trace and never call an engine. So they work in a World, on a recording
-// and on a trace from another system. A node "notes" a change when its engine reports it as a consensus.Note, which becomes
-// an event of the trace.
+// checks primary-backup. They only read the events of a trace and never call an engine. So they work with any engine,
+// even a plugin. A node "notes" a change when its engine reports it as a consensus.Note, which becomes an event of the trace.
 //
 //	account.go    Account, for the confirmed writes of any algorithm; holders.go, hints.go and hidden.go: where their copies are;
 //	              expiry.go: how long they matter; appointments.go: which primary must have them

@@ -45,7 +45,7 @@ func TestChosenValuesFormOneChain(t *testing.T) {
 	}
 }
 
-// An imported trace can contain anything. A value that is its own base would make the search for ancestors endless.
+// A faulty engine can note anything. A value that is its own base would make the search for ancestors endless.
 func TestRegistersIgnoresImpossibleAcceptances(t *testing.T) {
 	p := caspaxos.Algorithm().Protocol
 	for name, c := range map[string]struct{ ballot, base uint32 }{

@@ -89,7 +89,6 @@ func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 		{"names", `^"(` + strings.Join(names, "|") + `)"$`, []string{
 			"cmd/parley/course/course.go",          // a directory name
 			"consensus/lab/initial/rehearsal.go",   // runs that show Raft's elections and lost entries
-			"consensus/lab/logimport/source.go",    // imported logs come from Raft systems
 			"consensus/lab/practice",               // problems are about Raft and Paxos
 			"consensus/sim/scenario/text.go",       // the default algorithm
 			"examples/kv/main.go",                  // the values of its -engine flag

@@ -169,7 +169,7 @@ type restriction struct {
 var restrictions = []restriction{
 	{
 		pkgs:   []string{"consensus/...", "live/frame", "internal/phrase", "live/tab", "internal/threshold", "internal/wire"},
-		except: []string{"consensus/lab/logimport", "consensus/sim/scenario/scenariotest", "consensus/check/linearizability/oracle"},
+		except: []string{"consensus/sim/scenario/scenariotest", "consensus/check/linearizability/oracle"},
 		only: []string{
 			"bytes", "cmp", "compress/flate", "encoding/base64", "encoding/binary", "encoding/hex", "encoding/json", "errors", "hash/crc32",
 			"io", "io/fs", "iter", "maps", "math", "math/bits", "reflect", "runtime", "slices", "sort", "strconv", "strings", "sync",
@@ -179,7 +179,7 @@ var restrictions = []restriction{
 	},
 	{
 		pkgs:    []string{"consensus/..."},
-		except:  []string{"consensus/lab/logimport", "consensus/plugin/...", "consensus/catalog/..."},
+		except:  []string{"consensus/plugin/...", "consensus/catalog/..."},
 		never:   []string{"runtime", "sync"},
 		because: "runs on several processors share nothing but compiled plugins",
 	},
@@ -235,7 +235,7 @@ func TestRestrictions(t *testing.T) {
 // TestFirstDownload checks that no large package reaches the page's program through the imports of another.
 func TestFirstDownload(t *testing.T) {
 	large := []string{"crypto/tls", "encoding/json", "html/template", "net", "net/http", "text/template", "github.com/anishathalye/porcupine"}
-	for _, name := range []string{"fuzz", "judge", "logimport", "modelcheck", "sweep"} { // these belong in wasm/tools
+	for _, name := range []string{"fuzz", "judge", "modelcheck", "sweep"} { // these belong in wasm/tools
 		large = append(large, "parley/consensus/lab/"+name)
 	}
 	for _, p := range list(t, browser, "./wasm/app") {

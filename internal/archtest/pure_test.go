@@ -29,7 +29,7 @@ func TestPure(t *testing.T) {
 	compiled := importer.ForCompiler(fset, "gc", func(path string) (io.ReadCloser, error) { return os.Open(exports[path]) })
 	checked := 0
 	for _, p := range packages {
-		if folder := folderOf(p.ImportPath); folder == "" || folder == "consensus/lab/logimport" { // which is part of no run
+		if folderOf(p.ImportPath) == "" {
 			continue
 		}
 		checked++

@@ -109,10 +109,9 @@ func TestExtendedDroppedFileWaitsForTheProgram(t *testing.T) {
 	p := New(t, s)
 	p.Go("/")
 	awaitRequest(t, asked)
-	p.drop("web/static/root/traces/etcd.txt")
+	p.drop("content/scenarios/zab-epoch-reused.txt")
 	release()
-	p.WaitText("#trace-checks", "Election Safety holds")
-	p.WaitText("#live", "End")
+	p.Wait(`document.body.innerText.includes("Zab")`)
 }
 
 // TestExtendedRingStaysInPlace compares where the nodes stand in the first picture and in the ring that replaces it.
@@ -161,9 +160,12 @@ func TestExtendedToolsLoadOnDemand(t *testing.T) {
 	if len(asked) > 0 {
 		t.Error("the page requested the tools before it needed them")
 	}
-	p.drop("web/static/root/traces/etcd.txt")
+	Eval[bool](p, `(HTMLAnchorElement.prototype.click = function () { window.savedName = this.download }, true)`)
+	p.Click("#share")
+	p.Click("#more-formats")
+	p.Click(`[data-export="mermaid"]`)
 	p.WaitText("#tools-progress:popover-open", "Loading: 0")
 	release()
-	p.WaitText("#trace-checks", "Election Safety holds")
+	p.Wait(`window.savedName`)
 	p.Wait(`!document.querySelector("#tools-progress")`)
 }

@@ -93,7 +93,7 @@ func (p *tab) clickIn(window, selector string) {
 	p.wait(`(button => button?.checkVisibility() && (button.click(), true))(` + find(window, selector+":enabled") + `)`)
 }
 
-// A class, a figure in an article, a plugin, a real trace and exported figures also work in
+// A class, a figure in an article, a plugin and exported figures also work in
 // the engines of Firefox and Safari.
 func TestExtendedOtherBrowsers(t *testing.T) {
 	tier.Extended.Require(t)
@@ -127,9 +127,6 @@ func TestExtendedOtherBrowsers(t *testing.T) {
 
 			p.open("/" + strings.TrimSpace(string(ownRun)) + "&t=400ms")
 			p.wait(`document.querySelector(` + quote(tick) + `)`) // the same digest as in wazero
-
-			p.open("/#trace=etcd")
-			p.wait(`document.querySelector("#trace-checks")?.textContent.includes("Election Safety holds")`)
 
 			p.url = "file://" + exported
 			p.open("/raft-leader-crash.html")

@@ -3,7 +3,6 @@ package e2e
 import (
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -233,7 +232,6 @@ func TestExtendedFiles(t *testing.T) {
 			standsAlone(q, write(c.name+".svg", text))
 		}
 	}
-	state, here := p.cluster(), p.now()
 	recording, journal := saved("#save-recording"), saved(`[data-export="json"]`)
 	p.Click("#save-picture:enabled")
 	standsAlone(q, write("ring.svg", saved(`[data-page="picture svg"]`)))
@@ -257,27 +255,12 @@ func TestExtendedFiles(t *testing.T) {
 	q.WaitFor(tick)
 	q.Press(kb.Escape)
 
-	// The trace shows the same, and cannot be changed.
+	// Other files are refused, and the run stays.
 	open(q, write("trace.jsonl", journal))
-	q.WaitText("#caption", "watch it but not change it")
-	q.Wait(`document.querySelector("#app").dataset.phase === "running"`)
-	q.pause()
-	Eval[bool](q, `(document.querySelector('[data-testid="timeline"]').focus(), true)`)
-	q.Press(kb.End)
-	q.Wait(`document.querySelector('[data-testid="timeline"]')?.getAttribute("aria-valuenow") === "` + strconv.Itoa(here) + `" && document.querySelector("#play").className.includes("i-play")`)
-	if again := q.cluster(); again != state {
-		t.Errorf("the trace ends at %d ms with %s; it was saved at %d ms with %s", q.now(), again, here, state)
-	}
-	q.Press("c")
-	q.WaitText("#notices", "no cluster is running")
-
-	// The trace of a real system is read from its address too.
-	q.Go("/#trace=etcd")
-	q.WaitText("#trace-checks", "Election Safety holds.")
-
-	// A file in no known format gets the list of formats, and a script with a mistake gets its line.
+	q.WaitText("#notices", "parley link")
 	q.drop(write("notes.txt", "a won\nb lost\n"))
-	q.WaitText("#notices", "and journals. The first line is “a won”")
+	q.WaitText("#notices", "recordings, scripts and .wasm")
+	q.WaitFor(tick)
 	q.drop(write("script.txt", "nods 3\nat 1s crash n1\n"))
 	q.WaitText("#notices", "unknown word")
 }

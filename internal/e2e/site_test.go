@@ -93,7 +93,7 @@ func TestExtendedSearch(t *testing.T) {
 		{"paxos", "/learn/topics#paxos"}, {"split vote", "/learn/split-vote"}, {"stale read", "/why/stale-read"},
 		{"prevote", "&show=pre-vote"}, {"add node", "/#do=add-node"},
 		{"timeout", "/experiments/my-timeout"}, {"round trip", "/experiments/my-timeout"}, {"latency", "/#do=slow-link"},
-		{"embed", "/#do=embed"}, {"log file", "/#do=open-log"}, {"slow link", "/#do=slow-link"}, {"tab", "/#do=room"},
+		{"embed", "/#do=embed"}, {"recording", "/#do=open-file"}, {"slow link", "/#do=slow-link"}, {"tab", "/#do=room"},
 		{"ballot", "/learn/highest-ballot"}, {"term", "/learn/glossary#term"},
 		{"Redis cache", "/why/stale-cache"}, {"memcached lease", "/why/stale-cache"}, {"6.824", "/docs/your-raft"},
 		{"A majority has accepted the same value. Is it chosen?", "/learn/highest-ballot"}, {"stop the cluster", "/learn/majority"},

@@ -20,7 +20,7 @@ var frameTypes = wire.Union{
 	Job{}, LoadFile{}, Generate{}, Solve{},
 	Join{}, Leave{}, Conduct{}, Load{}, GetRun{}, Choose{},
 	// Answers.
-	Ready{}, Opened{}, Source{}, Events{}, Head{}, Acted{}, Refused{}, Failed{}, Detail{}, Wanted{}, Linked{}, ScriptChecked{}, Verdict{},
+	Ready{}, Opened{}, Events{}, Head{}, Acted{}, Refused{}, Failed{}, Detail{}, Wanted{}, Linked{}, ScriptChecked{}, Verdict{},
 	Link{}, Library{}, LogsChecked{}, ResponsesChecked{}, Progress{}, Solved{},
 	Joined{}, Room{}, Did{}, ConnStatus{}, Past{}, Questions{}, OwnerKey{},
 }

@@ -99,7 +99,7 @@ import (
 )
 
 // Version is the version of the protocol. Decode refuses all others.
-const Version = 65
+const Version = 66
 
 // Partial is a bit of the request number. It is set in each frame of an answer that more frames follow. The first frame
 // without it ends the answer, whatever its type, and whether it comes from a worker or from a room.
@@ -173,10 +173,9 @@ type (
 	Solve struct{ Problem string }
 )
 
-// Answers whose producers do not know this protocol.
+// Answers that other packages declare.
 type (
 	Opened      = tracestream.Opened
-	Source      = tracestream.Source
 	Events      = tracestream.Events
 	Head        = tracestream.Head
 	LogsChecked = logtable.Analysis

@@ -3,11 +3,10 @@
 // Command tools holds what few visitors need, so the site downloads it on demand (web/static/shared/tools.js). Each tool
 // runs in a Web Worker of its own. The only argument selects it:
 //
-//	export     makes files and figures of a run (web/static/files.js)
-//	lab        runs and plots experiments, and creates and grades homework (web/static/lab.js)
-//	logimport  reads a trace or journal (web/static/traces.js)
-//	room       hosts a room for the tabs of one browser (web/static/host.js)
-//	tester     runs the test suite, fuzzing and model checking (web/static/worker.js)
+//	export  makes files and figures of a run (web/static/files.js)
+//	lab     runs and plots experiments, and creates and grades homework (web/static/lab.js)
+//	room    hosts a room for the tabs of one browser (web/static/host.js)
+//	tester  runs the test suite, fuzzing and model checking (web/static/worker.js)
 package main
 
 import (
@@ -32,9 +31,6 @@ func main() {
 		select {} // it needs no texts
 	case "tester":
 		webworker.NewQueue().Serve(tester.New(webworker.Post).Receive)
-		return
-	case "logimport":
-		importLog()
 		return
 	}
 	texts.SetPage("", js.Global().Get("parleyTexts").String())

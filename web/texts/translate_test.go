@@ -147,7 +147,7 @@ func prose(s string) bool {
 
 // speakers are the folders whose code makes sentences that visitors read, apart from those of state machines.
 var speakers = []string{
-	"consensus/lab/modelcheck", "consensus/lab/logimport", "consensus/plugin", "live/tab", "consensus/sim/trace/journal", "consensus/lab/judge", "consensus/lab/fuzz", "consensus/lab/recovery", "consensus/machine",
+	"consensus/lab/modelcheck", "consensus/plugin", "live/tab", "consensus/sim/trace/journal", "consensus/lab/judge", "consensus/lab/fuzz", "consensus/lab/recovery", "consensus/machine",
 	"consensus/paxos", "consensus/caspaxos", "consensus/raft", "consensus/check/linearizability", "consensus/lab/practice",
 	"consensus/catalog", "consensus/catalog/library", "consensus/sim/replay", "consensus/sim/scenario", "consensus/sim",
 	"server/internal/respond", "server/links", "live/room", "server/roomhttp", "server/site", "consensus/lab/practice/homework", "web/render/export/gradebook",

@@ -172,7 +172,7 @@ func (c Cluster) UsableLeaders(st *trace.State) consensus.NodeSet {
 	return st.NodesWhere(func(n *trace.Node) bool { return c.RoleInfo(n.Role).IsLeader && c.CanDecide(st, n) })
 }
 
-// RoleInfo describes a role. It tolerates unknown roles, which a plugin or an imported log can report.
+// RoleInfo describes a role. It tolerates unknown roles, which a plugin can report.
 func (c Cluster) RoleInfo(role uint8) consensus.RoleInfo {
 	if int(role) >= len(c.Protocol.Roles) {
 		return consensus.RoleInfo{}

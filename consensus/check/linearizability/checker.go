@@ -2,8 +2,7 @@
 // command after the other could have given them (Herlihy and Wing, 1990).
 //
 // Every check takes the same route: a history of [Event] values goes into a [Checker], which has the [Verdict]. A [Filter]
-// extracts the history from a trace, and a [Monitor] joins the two for a running World. Histories of real systems are
-// built directly.
+// extracts the history from a trace, and a [Monitor] joins the two for a running World.
 //
 // The Checker first tries the order in which nodes applied the commands. If a single machine gives the same responses in
 // that order, the responses are right.

@@ -2,6 +2,7 @@ package linearizability_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strconv"
 	"strings"
@@ -231,6 +232,7 @@ func TestCommandsWithoutAResponse(t *testing.T) {
 		"a refused write was applied":      {"1 ask set x 1, 1 apply, 1 refuse, " + none + ", " + one, []uint32{6}},
 		"a write happens long after":       {"1 ask set x 1, 1 leave, " + strings.Repeat(none+", ", 600) + one, nil},
 		"it happens only once":             {"1 ask set x 1, 1 leave, " + one + ", 2 ask delete x, 2 answer ok, " + one, []uint32{7}},
+		"the older value comes back":       {set + "1 ask set x 2, 1 leave, 2 ask get x, 2 answer 2, " + one, []uint32{7}},
 		"a second answer is ignored":       {set + "1 answer no, 1 refuse, " + one, nil},
 	} {
 		for _, runOften := range []bool{false, true} {
@@ -258,6 +260,57 @@ func TestManyWritesAtOnce(t *testing.T) {
 				t.Errorf("the reads return %s: %+v", reads, j.Verdict)
 			}
 		}
+	}
+}
+
+// A long history gets a verdict even without Apply events, if all clients are busy, their requests take effect in any
+// order, and some are given up. The states grow exponentially with the open requests of a key, so those are bounded.
+func TestABusyHistoryGetsAVerdict(t *testing.T) {
+	const requests, keyRequestsMax, keyOpenMax = 5000, 40, 8
+	type request struct {
+		event
+		key       int
+		isApplied bool
+	}
+	var (
+		store                    kv.KV
+		pending                  [consensus.ClientsMax]*request
+		key, keyRequests, newest int // newest is the last confirmed value of key
+		open                     = map[int]int{}
+	)
+	checker, random := linearizability.New(kv.Type()), rand.New(rand.NewPCG(1, 2))
+	for seq := 1; seq <= requests; {
+		if i := slices.Index(pending[:], nil); i >= 0 {
+			if keyRequests == keyRequestsMax || open[key] == keyOpenMax {
+				key, keyRequests, newest = key+1, 0, 0
+			}
+			get, set := fmt.Sprint("get k", key), fmt.Sprint("set k", key, seq)
+			command := []string{get, get, get, set, set, fmt.Sprint("cas k", key, newest, seq)}[random.IntN(6)]
+			pending[i] = &request{event: event{Kind: linearizability.Invoke, Client: consensus.Client(i + 1), Seq: uint32(seq), Text: command}, key: key}
+			checker.Add(pending[i].event)
+			seq, keyRequests = seq+1, keyRequests+1
+			open[key]++
+		}
+		i := random.IntN(len(pending))
+		switch r := pending[i]; {
+		case r == nil:
+		case random.IntN(20) == 0: // the request stays open
+			checker.Add(event{Kind: linearizability.Abandon, Client: r.Client, Seq: r.Seq})
+			pending[i] = nil
+		case !r.isApplied:
+			r.Kind, r.Text, r.isApplied = linearizability.Response, string(store.Apply([]byte(r.Text))), true
+		default:
+			checker.Add(r.event)
+			if r.key == key && r.Text == "ok" {
+				newest = int(r.Seq)
+			}
+			pending[i] = nil
+			open[r.key]--
+		}
+	}
+	checker.CheckPending()
+	if checker.UnknownReason != "" || len(checker.Anomalies) > 0 {
+		t.Errorf("%+v", checker.Verdict)
 	}
 }
 

@@ -112,12 +112,12 @@ const (
 
 	// More actions. ID is the number of the action.
 	Wipe      // the disk of Node, which is down, is empty now
-	Added     // Node is new; its number is the next one. Sub is 0 or AddedService.
+	Added     // Node is new; its number is the next one
 	Removed   // Node, which is down, is removed permanently
 	Operate   // an operator asks Node for the operations in text D; Sub is the first, an index into Protocol.Operations
 	Byzantine // from now on, Node sends the consensus.Lie Sub to the nodes in A-D; see consensus.Lies.With
 
-	Remark // a real system or a user's engine has logged text D at Node
+	Remark // a user's engine has logged text D at Node
 
 	Register // a note of the engine, see consensus.NoteRegister
 
@@ -172,7 +172,6 @@ func (k Kind) IsReport() bool { return k == Violation || k == Account }
 const (
 	BootFromDisk = 1 // the disk was not empty
 	CrashTrapped = 1 // a bug in the engine has caused the crash
-	AddedService = 1 // the node is a service that the nodes of a real system use; it is never a member
 	SwitchedOff  = 1 // the rule is off now
 	EntryLearned = 1 // the node has learned the entry or read it from disk, and not accepted it (Paxos)
 )

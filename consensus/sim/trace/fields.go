@@ -171,7 +171,6 @@ func (e *Event) FormerFate() Fate { return Fate(min(e.C, uint32(FateLost))) }
 // Clients.
 
 // TextID returns the number of the text (see Log.Text) of an Invoke, Response, Served, Operate, Refused, Remark or trap.
-// In an imported trace, a Send and a GiveUp have a text too.
 func (e *Event) TextID() uint32 { return e.D }
 
 // Attempts returns how often the client has sent its request before a Retry or GiveUp.
@@ -212,9 +211,6 @@ func (e *Event) Exit() Exit { return Exit(min(e.A, uint32(ExitKilled))) }
 
 // IsTrap reports whether the event, of any kind, is a Crash caused by a bug in the engine.
 func (e *Event) IsTrap() bool { return e.Kind == Crash && e.Sub == CrashTrapped }
-
-// IsService reports whether the node of an Added event is a service that a real system uses, and never a member.
-func (e *Event) IsService() bool { return e.Sub == AddedService }
 
 // Group returns the number of the group of a Partition event. Each partition begins with group 0.
 func (e *Event) Group() int { return int(e.Sub) }

@@ -61,7 +61,7 @@ var (
 // the tools and their workers, the workers that only speed
 // up the page, live rooms, the pictures of the first run, and the example of a plugin.
 var unusedAsset = regexp.MustCompile(
-	`^/assets/(?:tools|files|draft|traces|rehearse|canvas|room|first-[a-z-]+|listing-[^.]+)\.|^/assets/example\.[0-9a-f]+\.wasm`)
+	`^/assets/(?:tools|files|draft|rehearse|canvas|room|first-[a-z-]+|listing-[^.]+)\.|^/assets/example\.[0-9a-f]+\.wasm`)
 
 // securityPolicy is the Content-Security-Policy of a page. It forbids all connections, so the page cannot depend on one
 // by mistake. %s is replaced by further sources of scripts.

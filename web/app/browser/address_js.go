@@ -6,11 +6,9 @@ import (
 	"syscall/js"
 
 	"parley/consensus"
-	"parley/consensus/sim/scenario"
 	"parley/web/app/classroom"
 	"parley/web/app/course"
 	"parley/web/app/page"
-	"parley/web/app/workspace"
 	"parley/web/internal/callback"
 	"parley/web/texts"
 )
@@ -62,28 +60,13 @@ func (b *browser) takeOwnerKey() {
 // listenFiles passes the files that the visitor opens to the page.
 func (b *browser) listenFiles() {
 	b.outside.Call("files", callback.Func(func(args []js.Value) {
-		switch kind := args[0].String(); kind {
+		switch args[0].String() {
 		case "text":
-			if text := args[1].String(); scenario.LooksLikeScript(text) {
-				b.page.OpenText(text)
-			} else {
-				b.page.Traces.BeginReading()
-				args[2].Invoke()
-			}
+			b.page.OpenFile(args[1].String())
 		case "engine":
 			b.page.EngineDialog.OpenFile(args[1].String(), engineFileOf(args[2]))
 		case "large engine":
 			b.page.EngineDialog.RefuseFile(args[1].String(), texts.Get("own.large"))
-		case "reading":
-			b.page.Traces.BeginReading()
-		case "frame":
-			b.receiveTrace(args[1])
-			b.requestFrame()
-			return
-		case "refused":
-			b.page.Traces.Refuse(texts.Sentence(args[1].String()))
-		default:
-			b.page.Traces.Refuse(texts.Get("link.file." + kind))
 		}
 		b.afterInput()
 	}))
@@ -168,5 +151,5 @@ func (b *browser) updateHistoryEntry() {
 // isRunAddress reports whether a fragment, without its #, may be the address of a run. Others are anchors on the page.
 func isRunAddress(fragment string) bool {
 	startsWithDigit := fragment != "" && fragment[0] >= '0' && fragment[0] <= '9' // as the code of a recording does
-	return strings.HasPrefix(fragment, "s=") || workspace.IsTraceAddress(fragment) || startsWithDigit
+	return strings.HasPrefix(fragment, "s=") || startsWithDigit
 }

@@ -4,9 +4,7 @@ import (
 	"strings"
 	"syscall/js"
 
-	"parley/consensus"
 	"parley/consensus/sim/scenario"
-	"parley/live/frame"
 	"parley/web/app/classroom"
 	"parley/web/app/share"
 	"parley/web/internal/callback"
@@ -103,11 +101,6 @@ func (o *outside) ReserveTab(title string) func(address string) {
 }
 
 func (o *outside) ChooseFile() { o.Call("chooseFile") }
-func (o *outside) ReadTrace(name string, from consensus.Time) {
-	o.Call("readTrace", name, float64(from))
-}
-func (o *outside) StopTrace() { o.Call("stopTrace") }
-
 func (o *outside) ExportFile(frames [][]byte, request share.ExportRequest, done func(why string)) {
 	onResult := func(args []js.Value) { done(texts.Sentence(args[0].String())) }
 	o.callAsync("make", onResult, arraysOf(frames), map[string]any{
@@ -166,13 +159,4 @@ func (o *outside) callAsync(name string, done func(args []js.Value), args ...any
 		o.browser.afterInput()
 	})
 	o.Call(name, append(args, f)...)
-}
-
-// receiveTrace passes to the page a frame from the worker that reads trace files (wasm/tools).
-func (b *browser) receiveTrace(array js.Value) {
-	if _, f, err := frame.Decode(bytesOf(array)); err != nil {
-		b.page.ReportMalformed(err)
-	} else {
-		b.page.Traces.Receive(f)
-	}
 }

@@ -134,10 +134,6 @@ func (d *Dialog) CreateRoom() {
 // checkCanCreate reports whether a room can be made of the run that is shown.
 func (d *Dialog) checkCanCreate() bool {
 	w := d.ws
-	if w.Side().IsTrace {
-		d.Problem = texts.Get("room.no-trace")
-		return false
-	}
 	if w.Side().Run.HasPlugin() {
 		d.Problem = texts.Sentence("a live room cannot run your implementation: choose a built-in algorithm")
 		return false

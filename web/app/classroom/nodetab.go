@@ -17,8 +17,7 @@ func (c *Classroom) CanOpenNode(id consensus.NodeID) bool {
 	if r := c.Room(); r != nil {
 		return r.IsConnected() && r.NodeForNewTab(id) == id
 	}
-	side := c.ws.Side()
-	return c.Platform != nil && c.ws.Traits().HasRoomButton && !side.IsTrace && !side.Run.HasPlugin()
+	return c.Platform != nil && c.ws.Traits().HasRoomButton && !c.ws.Side().Run.HasPlugin()
 }
 
 // OpenNode opens a node in a new tab. The dialog shows the progress, and any problem.

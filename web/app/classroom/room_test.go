@@ -219,7 +219,7 @@ func TestARoomIsNotLeftByAccident(t *testing.T) {
 	p, out := pagetest.InRoom(t, r)
 	r.Run(second)
 	for name, act := range map[string]func(){
-		"compare": p.ToggleCompare, "trace": func() { p.Traces.BeginReading(); p.Traces.Receive(frame.Opened{}) },
+		"compare": p.ToggleCompare,
 	} {
 		p.Player.List = nil
 		p.Acted(act)
@@ -744,9 +744,8 @@ func TestAFrameOfTheOwnRunDoesNotReachTheRoom(t *testing.T) {
 	p.Engines[0].Turn()
 	pagetest.Expect(t, "the page shows a run before the relay has sent one", p.Player.Phase() == player.Running, false)
 	p.Pump()
-	p.Traces.Open("xyz")
-	pagetest.Contains(t, "the notice about a trace", p.Notices(), "Leave the room first")
-	pagetest.Expect(t, "the trace is read", p.Traces.AwaitsPart, false)
+	p.ToggleCompare()
+	pagetest.Contains(t, "the notice about Compare", p.Notices(), "Leave the room first")
 }
 
 func TestWhetherTheOwnerRunsANodeIsRemembered(t *testing.T) {

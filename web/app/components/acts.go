@@ -21,7 +21,6 @@ type Acts struct {
 
 	CannotAct          bool // this member of a live room may not act now
 	HidesClusterFaults bool
-	IsTrace            bool   // the run is a trace from a file
 	TaskButtons        string // the buttons that a task needs, with spaces between them; "" for all
 	OpenMenu           string // the kind of the menu that is open, as in Popover.Kind
 
@@ -76,7 +75,7 @@ func (c *Acts) overflowButtons() (buttons []widget.Button) {
 		}
 	}
 	add(c.CanRestart && !c.HidesClusterFaults, "restart-all", c.RestartLabel, c.Actions.RestartAll)
-	add(c.History.CanUndo() && !c.IsTrace, "undo", texts.Get("acts.undo"), c.History.Undo)
+	add(c.History.CanUndo(), "undo", texts.Get("acts.undo"), c.History.Undo)
 	add(c.History.CanRedo(), "redo", texts.Get("acts.redo"), c.History.Redo)
 	add(c.History.HasBranches(), "branches", texts.Get("acts.branches"), func() { c.Selection.TogglePopover(popoverBranches) })
 	return buttons
@@ -116,9 +115,6 @@ func newActs(p *page.Page) Acts {
 	if !isLessonOrFigure(p) && !p.Share.IsRunChanged() {
 		c.Title = p.Classroom.RunTitle(p.Share.Title)
 	}
-	if s.IsTrace {
-		c.adaptToTrace()
-	}
 	if p.Player.Phase() == player.Running {
 		c.enableButtons(p)
 	}
@@ -131,7 +127,7 @@ func (c *Acts) enableButtons(p *page.Page) {
 	c.CanDuel = p.Requests.CanDuel()
 	traits := p.Traits()
 	c.CanRequest = !traits.HidesRequests // without clients, a click says why nothing is sent
-	c.HidesClusterFaults = c.HidesClusterFaults || traits.HidesClusterFaults
+	c.HidesClusterFaults = traits.HidesClusterFaults
 	if n := s.Node(traits.OwnNode); n != nil && traits.HidesClusterFaults {
 		key := "pop.crash"
 		if !n.Up {
@@ -243,10 +239,4 @@ func visitorHint(p *page.Page) string {
 		return texts.Join(texts.Get("acts.hint"), texts.Get("acts.hint-client"))
 	}
 	return texts.Get("acts.hint")
-}
-
-// adaptToTrace replaces the buttons that need a simulation with the buttons for a trace.
-func (c *Acts) adaptToTrace() {
-	c.IsTrace, c.HidesClusterFaults = true, true
-	c.Caption = texts.Get("trace.says")
 }

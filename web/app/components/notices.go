@@ -3,7 +3,6 @@ package components
 import (
 	"cmp"
 
-	"parley/web/app/components/panels"
 	"parley/web/app/page"
 	"parley/web/app/player"
 	"parley/web/render/text/narrate"
@@ -66,11 +65,6 @@ func statusNotice(p *page.Page) (notice Notice, ok bool) {
 		return Notice{
 			Kind: "lost", AriaRole: "alert", Text: texts.Join(texts.Get("lost."+p.LossReason), texts.Get("lost.kept")),
 			ButtonLabel: texts.Get("lost.again"), Do: p.StartAgain,
-		}, true
-	case p.Traces.AwaitsPart:
-		return Notice{
-			Kind: "note", AriaRole: "status", Text: panels.ReadingPercentText(p.Traces.PercentRead),
-			CanClose: true, Close: p.Traces.StopReading,
 		}, true
 	case p.Player.Phase() == player.Opening && p.Player.Goal != nil && p.Player.Goal.Frontier > 0:
 		return Notice{Kind: "note", AriaRole: "status", Text: texts.Get("notice.restoring")}, true

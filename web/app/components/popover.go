@@ -20,7 +20,7 @@ type Popover struct {
 	*page.Page
 	Open bool
 	// Kind selects the layout: "node", "client", "propose", "message", "link", "link-to", "partition", "lie", "looked" (a description of the
-	// selected object), "step", "operate", "add", "voters", "variants", "new", "branches", "tools", "traces", "help" or "legend".
+	// selected object), "step", "operate", "add", "voters", "variants", "new", "branches", "tools", "file", "help" or "legend".
 	Kind               string
 	Title, Description string
 	Details            []string        // lines below Description: what the selected object waits for, or stores
@@ -89,8 +89,9 @@ func newPopover(p *page.Page) Popover {
 		c.fillBranches(p)
 	case workspace.PopoverTools:
 		c.fillTools(p)
-	case workspace.PopoverTraces:
-		c.fillTraces(p)
+	case workspace.PopoverOpenFile: // a browser shows its file dialog only after a click, and the site's search leads here too
+		c.Kind, c.Title, c.Description = "file", texts.Get("command.open-file"), texts.Get("share.open-file.says")
+		c.addButton("choose-file", "", p.ChooseFile)
 	case workspace.PopoverHelp:
 		c.Kind, c.Title, c.Description, c.Shortcuts = "help", texts.Get("help.title"), texts.Get("help.says"), page.KeyHelpRows()
 	case workspace.PopoverLegend:
@@ -203,7 +204,7 @@ func (c *Popover) fillBranches(p *page.Page) {
 func (c *Popover) fillTools(p *page.Page) {
 	c.Kind, c.Title = "tools", texts.Get("top.tools")
 	traits := p.Traits()
-	hasLinks := !traits.IsReadOnly && len(p.Side().State().Nodes) > 1
+	hasLinks := len(p.Side().State().Nodes) > 1
 	type tool struct {
 		command   string
 		isOffered bool
@@ -228,8 +229,9 @@ func (c *Popover) fillTools(p *page.Page) {
 		{"edit-logs", p.Narrow && p.LogEditor.IsOffered()}, // a wide screen has a button under the logs
 	})
 	addGroup(texts.Get("top.tools.run"), []tool{
-		{"new-run", traits.CanEdit && !traits.IsReadOnly},
-		{"edit-script", traits.CanEdit && !p.Side().IsTrace},
+		{"new-run", traits.CanEdit},
+		{"edit-script", traits.CanEdit},
+		{"open-file", traits.CanEdit},
 		{"room", p.Narrow && traits.HasRoomButton},
 	})
 	_, hasIncident := narrate.LastIncident(&p.Side().Run, p.Side().Cursor)
@@ -238,14 +240,6 @@ func (c *Popover) fillTools(p *page.Page) {
 		{"what-if", hasIncident},
 		{"compare", p.Narrow && traits.HasCompareButton},
 		{"load-implementation", traits.CanEdit},
-		{"open-log", traits.CanEdit},
 	})
 	addGroup(texts.Get("top.tools.help"), []tool{{"help", true}})
-}
-
-// fillTraces explains how to watch a real system.
-func (c *Popover) fillTraces(p *page.Page) {
-	c.Kind, c.Title, c.Description = "traces", texts.Get("trace.invite"), texts.Get("trace.invite.says")
-	c.addButton("choose-file", "", p.ChooseFile)
-	c.addButton("example-trace", "", func() { p.Traces.Open(workspace.ExampleTrace) })
 }

@@ -50,7 +50,6 @@ type Screen struct {
 	Why            panels.Why
 	Moves          panels.Moves
 	Inspector      panels.Inspector
-	Trace          panels.Trace
 	Engine         panels.Engine
 	Rules          []panels.RuleRow
 	Code           []inspect.CodeBlock
@@ -92,7 +91,6 @@ func Show(p *page.Page) Screen {
 		StageBar: newStage(p),
 		Testing:  dialogs.NewTesting(p),
 		Replays:  dialogs.NewReplays(p),
-		Trace:    panels.Trace{Workspace: p.Workspace}, // its slider may report a change when it is removed during a drag
 	}
 	c.Acts.OpenMenu, c.Announcement = c.Popover.Kind, p.Player.Announcement
 	if p.Traits().HasSidePanel {
@@ -232,8 +230,6 @@ func (c *Screen) fillPanels(p *page.Page, panel workspace.Tab) {
 		c.Inspector = panels.NewInspector(p.Workspace)
 	case workspace.TabEngine:
 		c.Engine = panels.NewEngine(p.Workspace, p.Tests)
-	case workspace.TabTrace:
-		c.Trace = panels.NewTrace(p.Workspace)
 	case workspace.TabRules:
 		c.Rules = panels.RuleRows(p.Workspace, p.Tests)
 	case workspace.TabSource:

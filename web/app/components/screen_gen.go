@@ -35,7 +35,6 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 	vgn.AddAttrInterface("data-side-panel", c.Traits().HasSidePanel)
 	vgn.AddAttrInterface("data-stage", omitEmpty(string(c.PlaygroundStage())))
 	vgn.AddAttrInterface("data-tab", string(c.Page.VisibleTab()))
-	vgn.AddAttrInterface("data-traced", c.Side().IsTrace)
 	vgn.AddAttrInterface("data-viewpoint", omitEmpty(c.ViewpointName))
 	{
 		vgparent := vgn
@@ -468,19 +467,6 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				if c.Panel == "engine" {
 					{
 						var vgcomp vugu.Builder = &c.Engine
-						if vgcomp != nil {
-							vgin.BuildEnv.WireComponent(vgcomp)
-							vgout.Components = append(vgout.Components, vgcomp)
-							vgn = &vugu.VGNode{Component: vgcomp}
-							vgparent.AppendChild(vgn)
-						}
-					}
-				}
-				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n            "}
-				vgparent.AppendChild(vgn)
-				if c.Panel == "trace" {
-					{
-						var vgcomp vugu.Builder = &c.Trace
 						if vgcomp != nil {
 							vgin.BuildEnv.WireComponent(vgcomp)
 							vgout.Components = append(vgout.Components, vgcomp)

@@ -61,7 +61,7 @@ func newStage(p *page.Page) Stage {
 	if r := p.Classroom.Room(); r != nil {
 		c.WhyDisabled = r.WhyForbidden(scenario.Action{Kind: scenario.SetOption})
 	}
-	if !s.IsTrace && shown != scenario.StageCache { // that picture is not about replication
+	if shown != scenario.StageCache { // that picture is not about replication
 		c.addOptions(s)
 	}
 	lacksCorner := p.Narrow || p.Player.IsComparing()

@@ -24,7 +24,7 @@ func (c *Popover) fillStep(p *page.Page) {
 		return
 	}
 	start := run.Event(first)
-	c.Kind, c.Title = "step", wording.Time(run, start.T)
+	c.Kind, c.Title = "step", wording.FormatTime(start.T)
 	if start.Node != consensus.None {
 		c.Title = texts.Get("pop.step", "node", run.Name(start.Node), "time", c.Title)
 	}

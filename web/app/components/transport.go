@@ -21,15 +21,15 @@ type Transport struct {
 	Speed                         playback.Speed
 	SpeedHint                     string
 	SpeedDisabled                 bool
+	ToEndHint                     string // of the button that jumps to the latest moment
 	AtEnd                         bool   // the cursor follows the latest moment
-	ToEndLabel, ToEndHint         string // of the button that jumps to the latest moment
 	PaceLabel, PaceHint           string // how fast a figure plays, "" for none
 }
 
 // speedDefault is for the template.
 const speedDefault = playback.SpeedDefault
 
-// Speeds returns the choices of the speed list, slowest first. Keys, traces and rooms can set a speed between the usual
+// Speeds returns the choices of the speed list, slowest first. Keys and rooms can set a speed between the usual
 // ones, which is then listed too.
 func (c *Transport) Speeds() []playback.Speed {
 	list := []playback.Speed{2, 4, 6, 8, 10, 12, 16, c.Speed} // 1/300, 1/100, 1/30, 1/10, 1/3, 1 and 10
@@ -42,11 +42,8 @@ func newTransport(w *workspace.Workspace) Transport {
 		Workspace: w, PlayLabel: texts.Get("time.play"), PlayHint: texts.Get("time.play.says"), PlayIcon: "i-play",
 		TimeText: wording.Clock(&w.Side().Run, w.Player.T()),
 		Speed:    w.Player.Speed, SpeedHint: texts.Get("time.speed.says"),
-		AtEnd:      w.IsLive() && w.Player.Phase() == player.Running && w.Side().Head.State == frame.Running,
-		ToEndLabel: texts.Get("time.live"), ToEndHint: texts.Get("time.live.says"),
-	}
-	if s := w.Side(); s.IsTrace && !s.Run.Source.Growing {
-		c.ToEndLabel, c.ToEndHint = texts.Get("time.end"), texts.Get("time.end.says")
+		AtEnd:     w.IsLive() && w.Player.Phase() == player.Running && w.Side().Head.State == frame.Running,
+		ToEndHint: texts.Get("time.live.says"),
 	}
 	if w.Traits().HasPaceButton {
 		c.PaceLabel = figure.SpeedLabel(w)

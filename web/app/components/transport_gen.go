@@ -120,7 +120,7 @@ func (c *Transport) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("aria-pressed", ariaBool(c.AtEnd))
 			vgn.AddAttrInterface("title", c.ToEndHint)
-			vgn.SetInnerHTML(c.ToEndLabel)
+			vgn.SetInnerHTML(T("time.live"))
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
 				Func:      func(event vugu.DOMEvent) { c.GoLive() },

@@ -10,7 +10,7 @@ import (
 
 // addPartialFaults adds the faults of partial connectivity to the menu of partitions, and a button that opens their table.
 func (c *Popover) addPartialFaults(p *page.Page) {
-	if !p.Mode.Traits().HasCompareButton || p.Side().IsTrace { // the table is a comparison too, of other runs
+	if !p.Mode.Traits().HasCompareButton { // the table is a comparison too, of other runs
 		return
 	}
 	section := Section{Heading: texts.Get("partial.title")}

@@ -43,7 +43,7 @@ func (c *Screen) adaptToViewpoint(p *page.Page, id consensus.NodeID) {
 		b.Disabled = b.Description != ""
 		c.Acts.NodeButtons = append(c.Acts.NodeButtons, b)
 	}
-	if n := s.Node(id); n != nil && !s.IsTrace {
+	if n := s.Node(id); n != nil {
 		_, hasTimer := s.RunningTimer(n)
 		network, power := "viewpoint.offline", "pop.crash.mine"
 		if p.Actions.IsOffline(id) {
@@ -72,7 +72,7 @@ func (c *Screen) adaptToViewpoint(p *page.Page, id consensus.NodeID) {
 			add(name, "pop."+name, a.Kind, workspace.CanSignal(s, a), func(consensus.NodeID) { p.Actions.Act(a) })
 		}
 	}
-	if p.History.CanUndo() && !s.IsTrace && !p.Narrow {
+	if p.History.CanUndo() && !p.Narrow {
 		c.Acts.NodeButtons = append(c.Acts.NodeButtons, widget.Button{
 			Name: "undo", Label: texts.Get("acts.undo"), Description: texts.Get("acts.undo.says"), Class: "plain", Do: p.History.Undo,
 		})

@@ -137,7 +137,7 @@ const firstLesson = "two-copies"
 // came from elsewhere or the page already offers a way back to a lesson.
 func (c *Course) IsOffered() bool {
 	_, inPlayground := c.ws.Mode.(workspace.Playground)
-	isDefaultRun := !c.ws.Side().IsTrace && c.ws.PluginSide() == nil && c.ws.Share.Origin == nil
+	isDefaultRun := c.ws.PluginSide() == nil && c.ws.Share.Origin == nil
 	return inPlayground && c.pausedPractice == nil && isDefaultRun && c.pausedLesson == nil
 }
 

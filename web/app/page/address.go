@@ -5,7 +5,6 @@ import (
 	"parley/web/app/course"
 	"parley/web/app/player"
 	"parley/web/app/share"
-	"parley/web/app/workspace"
 )
 
 // StartWith records the address with which the page was opened: the part of a link after #, or "". It is called before
@@ -17,10 +16,6 @@ func (p *Page) StartWith(address string) {
 	}
 	if course.IsAddress(address) {
 		p.Course.Enter(address)
-		return
-	}
-	if workspace.IsTraceAddress(address) {
-		p.Traces.Read(address)
 		return
 	}
 	p.StartWithLink(address)

@@ -36,7 +36,7 @@ var unfinishedText = regexp.MustCompile(`‹[a-z]+\.|\{[a-z0-9]+\}`)
 // signOfABug matches what the page says when it disagrees with its worker, or has sent a wrong line of a script.
 var signOfABug = regexp.MustCompile(`ignored a message|another run than the room|is missing$|name a message by`)
 
-// Impatient visitors use every control of the real templates: in the playground, in lessons, in figures, with traces, and
+// Impatient visitors use every control of the real templates: in the playground, in lessons, in figures, and
 // together in rooms. They do not wait for answers or for the next render, and their workers and connections fail. No page
 // may panic, show an unfinished text, or wait without an end.
 //
@@ -311,7 +311,7 @@ func (v *crowd) commandFigure(w *window) {
 
 // useBrowser does something outside of the page.
 func (v *crowd) useBrowser(w *window) {
-	what := v.anyWord("back back forward reload scenario lesson script trace engine resize lose-worker lose-socket")
+	what := v.anyWord("back back forward reload scenario lesson script file engine resize lose-worker lose-socket")
 	v.note(w, what)
 	switch what {
 	case "back":
@@ -326,8 +326,8 @@ func (v *crowd) useBrowser(w *window) {
 		w.history.Type(w.page, address)
 	case "script":
 		w.page.OpenText(anyOf(v.internet, []string{"nodes 1\n", "engine synod\n", "engine tendermint\nnodes 4\n", "wrong"}))
-	case "trace":
-		w.ReadTrace("", 0)
+	case "file":
+		w.page.OpenFile(anyOf(v.internet, []string{"nodes 3\n", "some notes\n", `{"kind":"begin"}`}))
 	case "engine":
 		w.page.EngineDialog.OpenFile("mine.wasm", pagetest.Build('a'))
 	case "resize":

@@ -23,7 +23,7 @@ func commands() map[string]func(*Page) {
 		"load-implementation": inPlayground(func(p *Page) { p.EngineDialog.Toggle() }),
 		"manual":              func(p *Page) { p.Delivery.Toggle() },
 		"new-run":             func(p *Page) { p.Selection.TogglePopover(workspace.PopoverNewRun) },
-		"open-log":            inPlayground(func(p *Page) { p.Selection.TogglePopover(workspace.PopoverTraces) }),
+		"open-file":           inPlayground(func(p *Page) { p.Selection.TogglePopover(workspace.PopoverOpenFile) }),
 		"own-problem":         inPlayground(func(p *Page) { p.LogEditor.Show() }),
 		"practice":            inPlayground(func(p *Page) { p.Course.OpenPractice("") }),
 		"request":             func(p *Page) { p.Requests.SendWrite(consensus.None) },

@@ -68,7 +68,7 @@ func (p *Page) RestoreHistoryEntry(address string, saved *workspace.Version) {
 		offerReturn := p.Classroom.StepOut()
 		defer offerReturn() // opening a run clears the notices
 	}
-	if inRoom && (course.IsAddress(address) || workspace.IsTraceAddress(address)) { // they may fail, and the run of the room cannot go on
+	if inRoom && course.IsAddress(address) { // it may fail, and the run of the room cannot go on
 		p.OpenVersion(workspace.DefaultVersion())
 	}
 	switch {
@@ -76,8 +76,6 @@ func (p *Page) RestoreHistoryEntry(address string, saved *workspace.Version) {
 		p.Classroom.EnterRoom(nextRoomID)
 	case course.IsAddress(address):
 		p.Course.Enter(address)
-	case workspace.IsTraceAddress(address):
-		p.Traces.Read(address)
 	case saved != nil:
 		if p.ShowsRun() && !inRoom {
 			p.History.RememberRun()
@@ -85,8 +83,6 @@ func (p *Page) RestoreHistoryEntry(address string, saved *workspace.Version) {
 		p.OpenVersion(*saved)
 	case address != "":
 		p.OpenAddress(address)
-	case p.Side().IsTrace:
-		p.Traces.Close()
 	case inRoom:
 		p.OpenVersion(workspace.DefaultVersion())
 	}

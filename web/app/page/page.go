@@ -115,7 +115,6 @@ type Situation struct {
 	mode                  workspace.Mode
 	sideCount, lessonStep int
 	algorithm, machine    string // of the side that has the focus
-	isTrace               bool
 	problem               *frame.Solved
 }
 
@@ -125,7 +124,7 @@ func (p *Page) Situation() Situation {
 		return Situation{mode: p.Mode, problem: practice.Current}
 	}
 	side := p.Side()
-	s := Situation{mode: p.Mode, sideCount: len(p.Player.Sides), isTrace: side.IsTrace}
+	s := Situation{mode: p.Mode, sideCount: len(p.Player.Sides)}
 	s.algorithm, s.machine = side.Run.Setup.Engine, side.Run.Setup.Machine
 	if l := p.Course.Lesson(); l != nil {
 		s.lessonStep = l.StepIndex

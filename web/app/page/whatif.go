@@ -14,9 +14,9 @@ type dismissal struct {
 }
 
 // OffersWhatIf reports whether the notices of a side ask what would have prevented an incident. A figure has no space for
-// the answer, and a trace cannot be replayed.
+// the answer.
 func (p *Page) OffersWhatIf(s *player.Side) bool {
-	return p.Traits().HasSidePanel && !p.hasNarratingCard() && !s.IsTrace && p.Player.Phase() == player.Running
+	return p.Traits().HasSidePanel && !p.hasNarratingCard() && p.Player.Phase() == player.Running
 }
 
 // Reminder returns the incident that a one-line notice asks about. Unlike an alarm, that notice stays until it is closed.

@@ -247,11 +247,4 @@ func TestWhatIfInEachMode(t *testing.T) {
 		p.Acted(p.Screen().Replays.Rows[1].Play)
 		pagetest.Expect(t, "a cure in the playground", p.CanExperiment() && p.Broken(0) == "", true)
 	})
-	t.Run("trace", func(t *testing.T) {
-		p := pagetest.Open(t, nil)
-		p.DropTrace(pagetest.TwoLeaders)
-		pagetest.Expect(t, "the offer", whatIfNotice(p).Text, "")
-		p.RunCommand("what-if")
-		pagetest.Contains(t, "the reason", p.Screen().Replays.Status, "comes from a log")
-	})
 }

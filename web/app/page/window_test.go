@@ -8,8 +8,6 @@ import (
 
 	"github.com/vugu/vugu"
 
-	"parley/consensus"
-	"parley/consensus/lab/logimport"
 	"parley/live/frame"
 	"parley/web/app/classroom"
 	"parley/web/app/components"
@@ -37,7 +35,6 @@ type window struct {
 	storage    pagetest.Storage
 	workers    []*webWorker
 	invariants *pipe // the answers of the browser and the server
-	reader     *pipe // the frames of a trace that is being read
 
 	history *pagetest.History
 
@@ -80,7 +77,7 @@ const surfaceWidth, surfaceHeight = 600, 300
 
 // newWindow returns a window whose page has not started.
 func (n *internet) newWindow(address string) *window {
-	w := &window{internet: n, storage: pagetest.Storage{}, invariants: n.newPipe(), reader: n.newPipe(), history: pagetest.NewHistory(address)}
+	w := &window{internet: n, storage: pagetest.Storage{}, invariants: n.newPipe(), history: pagetest.NewHistory(address)}
 	w.checkedTexts = map[string]bool{}
 	w.EngineFiles = pagetest.EngineFiles{Given: map[uint64]pagetest.NamedFile{}, Kept: map[uint64]pagetest.NamedFile{}}
 	for i := range 3 { // two sides, and one for searches
@@ -98,7 +95,7 @@ func (w *window) newPage() {
 		worker.lastRequest = 0
 		ports = append(ports, worker)
 	}
-	*w.invariants, *w.reader = nil, nil
+	*w.invariants = nil
 	w.page, w.controls, w.surfaces = page.New(ports, w.storage), nil, [2]surfaces{}
 	w.page.Narrow = w.internet.below(3) == 0
 	w.buildEnv, _ = vugu.NewBuildEnv()
@@ -154,20 +151,6 @@ func (w *window) CreateRoom(script, _ string, done func(classroom.CreatedRoom)) 
 
 func (w *window) HostRoom(script string, done func(classroom.CreatedRoom)) {
 	w.CreateRoom(script, "", done)
-}
-
-func (w *window) StopTrace() { *w.reader = nil }
-
-func (w *window) ReadTrace(_ string, from consensus.Time) {
-	w.StopTrace()
-	w.reader.add(w.page.Traces.BeginReading)
-	receive := func(f frame.Frame) {
-		_, f, _ = frame.Decode(frame.Append(nil, 0, f))
-		w.reader.add(func() { w.page.Traces.Receive(f) })
-	}
-	if _, err := logimport.Read(strings.NewReader(pagetest.ExampleTrace(w.internet.t)), logimport.Options{From: from}, receive); err != nil {
-		w.internet.t.Fatal(err)
-	}
 }
 
 // render builds the templates, collects their controls, checks their texts, and paints.

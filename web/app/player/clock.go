@@ -187,7 +187,7 @@ func (p *Player) ComputeAhead() {
 
 // Advance asks the World to compute the run up to a time, unless such a request is already pending.
 func (s *Side) Advance(until consensus.Time) {
-	if !s.advancePending && !s.IsTrace {
+	if !s.advancePending {
 		s.advancePending = true
 		s.Send(frame.Advance{Until: until, EventLimit: tracestream.EventsMax})
 	}
@@ -276,15 +276,11 @@ func (p *Player) endReasonKey() string {
 	anySideIs := func(state tracestream.HeadState) bool {
 		return slices.ContainsFunc(p.Sides, func(s *Side) bool { return s.Head.State == state })
 	}
-	switch first := p.Sides[0]; {
+	switch {
 	case anySideIs(frame.TooLarge):
 		return "notice.heavy"
 	case anySideIs(frame.Full):
 		return "notice.full"
-	case first.IsTrace && first.Run.Source.Truncated:
-		return "trace.end-of-part"
-	case first.IsTrace:
-		return "trace.end"
 	}
 	return idleKey
 }

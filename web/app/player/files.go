@@ -43,8 +43,8 @@ func (p *Player) Title(algorithm string) string {
 // Algorithm returns the algorithm of the side, as scenario.AlgorithmOf names it.
 func (s *Side) Algorithm() string { return scenario.AlgorithmOf(s.Script) }
 
-// HasPlugin reports whether the side runs a plugin. It is false for a trace that such an engine has written.
-func (s *Side) HasPlugin() bool { return s.HasRun() && s.Run.Setup.File != 0 && !s.IsTrace }
+// HasPlugin reports whether the side runs a plugin.
+func (s *Side) HasPlugin() bool { return s.HasRun() && s.Run.HasPlugin() }
 
 // HaltReason returns why an engine has ended the run. It returns "" if none has.
 func (s *Side) HaltReason() string {

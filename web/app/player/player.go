@@ -160,7 +160,7 @@ func (p *Player) Open(s *Side, script string, command frame.Frame, onRefusal fun
 func (p *Player) Reset(s *Side) {
 	p.RestartIfLost()
 	s.DropRequests()
-	s.reachedGoal, s.IsTrace = false, false
+	s.reachedGoal = false
 	s.Head = frame.Head{}
 	p.phase = Opening
 }
@@ -227,7 +227,7 @@ func (p *Player) AdvanceToGoal(s *Side) bool {
 	// A new run is computed ahead before it is shown, so that the beginning of its synopsis is known.
 	until := max(goal.Frontier, goal.ComputeUntil, openingLookahead)
 	tooManyEvents := p.OpeningEventsMax > 0 && s.Head.EventCount >= p.OpeningEventsMax
-	canAdvance := s.Head.State == frame.Running && !s.IsTrace && !tooManyEvents
+	canAdvance := s.Head.State == frame.Running && !tooManyEvents
 	if s.Head.Time < until && canAdvance {
 		s.Advance(until)
 		return false

@@ -28,7 +28,6 @@ type Side struct {
 	Selected view.Pick
 	Hover    view.Pick
 	Detail   frame.Detail // the worker's latest answer to RequestDetail
-	IsTrace  bool         // the run is a trace from a file, which can only be watched
 
 	TitleKey       string   // the key of its title, when it is compared with a run of the same algorithm
 	VariantOptions []string // the labels of the options that are on here, and off in the run that it is compared with

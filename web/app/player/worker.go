@@ -108,8 +108,7 @@ func Ask[Answer frame.Frame](
 // RequestVerdict asks the worker to check the new answers to clients, and stores the verdict. Only one such request is
 // pending at a time.
 func (s *Side) RequestVerdict() {
-	// The answers in a real system's logs can be checked only if its state machine is known.
-	if s.IsPending(s.verdictRequest) || s.Run.Source.FromLogs && s.Run.Machine.Name == "" {
+	if s.IsPending(s.verdictRequest) {
 		return
 	}
 	command, progress, hasNewAnswers := s.Run.NextResponseCheck()
@@ -139,7 +138,7 @@ func (s *Side) DropRequests() {
 func (s *Side) RequestDetail(node consensus.NodeID, message uint32) {
 	query := frame.Inspect{AfterEvents: uint32(s.Cursor.Events), Node: node, MessageID: message}
 	isNewQuery := (node.IsNode() || message != 0) && query != s.detailQuery
-	if s.IsPending(s.detailRequest) || s.IsTrace || !isNewQuery {
+	if s.IsPending(s.detailRequest) || !isNewQuery {
 		return
 	}
 	s.detailQuery = query

@@ -39,7 +39,7 @@ func (s *Share) Export(name string, scene view.Scene) {
 			from = until - (scale.Compress(until) - scale.Compress(from))
 		}
 		s.ExportStatus = texts.Get("export.making")
-		s.Platform.ExportFile(s.EncodeRun(s.Side()), ExportRequest{
+		s.Platform.ExportFile(s.encodeRun(s.Side()), ExportRequest{
 			Format: format.Name, FileName: format.File, MediaType: format.Type, Scene: scene,
 			From: int64(from), Until: int64(until),
 		}, func(why string) {
@@ -51,17 +51,14 @@ func (s *Share) Export(name string, scene view.Scene) {
 	}
 }
 
-// EncodeRun encodes a run as the frames that a worker would send for it.
-func (s *Share) EncodeRun(side *player.Side) [][]byte {
+// encodeRun encodes a run as the frames that a worker would send for it.
+func (s *Share) encodeRun(side *player.Side) [][]byte {
 	opened := frame.Opened{
 		Protocol: *side.Run.Protocol, Machine: *side.Run.Machine, Script: side.Script, Setup: side.Run.Setup,
 		Title: s.Title, Markers: s.markersOf(side),
 	}
 	const noRequest = 0 // the frames answer no request
 	frames := [][]byte{frame.Append(nil, noRequest, opened)}
-	if side.IsTrace {
-		frames = append(frames, frame.Append(nil, noRequest, side.Run.Source))
-	}
 	frames = append(frames, view.EncodeFrames(side.Run.Trace())...)
 	return append(frames, frame.Append(nil, noRequest, side.Run.CheckedResponses()))
 }

@@ -95,12 +95,3 @@ func TestANewTitleIsCopiedOrRefused(t *testing.T) {
 		t.Errorf("after a refusal the dialog offers %v and says %q", items, s.LinkError)
 	}
 }
-
-func TestATraceHasNoLink(t *testing.T) {
-	s, b := newShare()
-	s.player.Sides[0].IsTrace = true
-	s.OpenForRun(0, true)
-	if s.LinkError != texts.Get("trace.no-link") || b.requests > 0 {
-		t.Errorf("the dialog says %q after %d requests", s.LinkError, b.requests)
-	}
-}

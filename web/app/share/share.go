@@ -108,10 +108,6 @@ func (s *Share) makeLink(until consensus.Time, isOwnRun, isRenewal bool) {
 	if !s.isRenewing {
 		s.clearLinks()
 	}
-	if s.Side().IsTrace {
-		s.LinkError = texts.Get("trace.no-link")
-		return
-	}
 	title, side := s.Title, s.Side()
 	s.requestLinkOf(side, until, func(f frame.Link) {
 		if s.Title != title || s.Side() != side {
@@ -218,7 +214,7 @@ func (s *Share) OpenFigureEditor(isOwnRun bool) {
 	s.whenRenewed(func() {
 		s.IsOpen = false
 		reopensRun := isOwnRun && !s.player.IsComparing() // that would end the comparison
-		s.Platform.OpenFigureEditor(s.EncodeRun(s.Side()), s.Site(), s.Link.Code+s.Stage.LinkParameter(), s.ScenarioName(), reopensRun)
+		s.Platform.OpenFigureEditor(s.encodeRun(s.Side()), s.Site(), s.Link.Code+s.Stage.LinkParameter(), s.ScenarioName(), reopensRun)
 	})
 }
 

@@ -52,7 +52,7 @@ type LogEditor struct {
 // IsOffered reports whether the page has a button for the editor. If the algorithm does not support it, the button says so.
 func (e *LogEditor) IsOffered() bool {
 	s, p := e.ws.Side(), e.ws.Player
-	return s.HasRun() && !s.IsTrace && !p.IsComparing() && e.ws.Traits().CanEdit && e.ws.Traits().HasSidePanel
+	return s.HasRun() && !p.IsComparing() && e.ws.Traits().CanEdit && e.ws.Traits().HasSidePanel
 }
 
 func (e *LogEditor) canOpen() bool {

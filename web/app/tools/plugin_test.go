@@ -111,9 +111,9 @@ func TestPanelsKeepTheirElements(t *testing.T) {
 		screen = p.Screen()
 		return tree.Update(&screen, env.RunBuild(&screen))
 	}
-	for _, open := range []func(){func() {}, p.EngineDialog.OpenExample, func() { p.DropTrace(pagetest.TwoLeaders) }} {
+	for _, open := range []func(){func() {}, p.EngineDialog.OpenExample} {
 		p.Acted(open)
-		for _, p.Tab = range []workspace.Tab{workspace.TabEngine, workspace.TabTrace, workspace.TabInspect, workspace.TabRules, workspace.TabStore, workspace.TabClients} {
+		for _, p.Tab = range []workspace.Tab{workspace.TabEngine, workspace.TabInspect, workspace.TabRules, workspace.TabStore, workspace.TabClients} {
 			render()
 			if strings.Contains(render(), `["remove",`) {
 				t.Errorf("the panel %q replaces elements although nothing has changed", p.VisibleTab())
@@ -220,15 +220,6 @@ func TestExtendedFaultyEngine(t *testing.T) {
 	}
 	p.Acted(p.Player.List[0].OnClick)
 	pagetest.Contains(t, "the address", out.Address, "#1")
-}
-
-// A journal has all events, so it is shown without the file.
-func TestJournalOfAnOwnEngine(t *testing.T) {
-	p, _ := firstVisit(t)
-	p.DropTrace(`{"kind":"begin","version":1,"engine":"own","epoch":1,"script":"engine own 0000000000000abc\nnodes 1\n"}
-{"kind":"boot","event":0,"time":0,"node":"N1","disk":"new","bytes":0}
-`)
-	pagetest.Expect(t, "the trace is shown", p.Side().IsTrace && !p.EngineDialog.Open, true)
 }
 
 func TestAFileOfAnEngineAtAnAwkwardMoment(t *testing.T) {

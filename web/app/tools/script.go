@@ -26,7 +26,7 @@ type ScriptEditor struct {
 
 // Toggle opens or closes the dialog.
 func (e *ScriptEditor) Toggle() {
-	if e.Open || e.ws.Side().IsTrace || !e.ws.Traits().CanEdit && !e.ws.CheckCanReplace() {
+	if e.Open || !e.ws.Traits().CanEdit && !e.ws.CheckCanReplace() {
 		e.Open = false
 		return
 	}

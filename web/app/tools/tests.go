@@ -81,11 +81,8 @@ func (t *Tests) handleProgress(j *jobs.Job) {
 
 // WhyNotTestable explains why the run cannot be tested at all, or returns "".
 func (t *Tests) WhyNotTestable() string {
-	switch s := t.ws.Side(); {
-	case !s.HasRun() || !t.ws.Traits().CanSimulate:
+	if !t.ws.Side().HasRun() || !t.ws.Traits().CanSimulate {
 		return texts.Get("test.not.own")
-	case s.IsTrace:
-		return texts.Get("test.not.trace")
 	}
 	return ""
 }

@@ -5,7 +5,6 @@ import (
 	"parley/web/app/jobs"
 	"parley/web/app/player"
 	"parley/web/app/workspace"
-	"parley/web/texts"
 )
 
 // WhatIf is the dialog that replays the faults of a run with other settings. The replays run only while it is open.
@@ -39,18 +38,17 @@ func (d *WhatIf) TryEachChange(s *player.Side) {
 		return
 	}
 	d.show(s)
-	switch until := w.End(); {
-	case s.IsTrace:
-		d.Problem = texts.Get("test.not.trace")
-	case w.Traits().CanEdit:
+	until := w.End()
+	if w.Traits().CanEdit {
 		d.start(frame.Job{Kind: frame.WhatIf, Script: s.Script, Until: until})
-	default: // in a class, only the worker knows everybody's actions
-		w.Share.RequestLink(until, func(link frame.Link) {
-			if d.Open {
-				d.start(frame.Job{Kind: frame.WhatIf, Script: link.Text, Until: until})
-			}
-		}, func(why string) { d.Problem = why })
+		return
 	}
+	// In a class, only the worker knows everybody's actions.
+	w.Share.RequestLink(until, func(link frame.Link) {
+		if d.Open {
+			d.start(frame.Job{Kind: frame.WhatIf, Script: link.Text, Until: until})
+		}
+	}, func(why string) { d.Problem = why })
 }
 
 // TryOffer opens the dialog, and replays the focused run with the settings that the visitor has just changed.

@@ -3,6 +3,7 @@ package workspace
 import (
 	"strings"
 
+	"parley/consensus/sim/scenario"
 	"parley/live/frame"
 	"parley/web/app/player"
 	"parley/web/app/share"
@@ -31,20 +32,43 @@ func (w *Workspace) StartWithLink(address string) {
 // HasNoAddress reports whether the visitor's run has no address, because it is new, changed or compared. The address bar
 // must then be cleared.
 func (w *Workspace) HasNoAddress() bool {
-	showsTraceFromServer := w.Traces.address != "" && (w.Traces.AwaitsPart || w.Side().IsTrace)
-	if showsTraceFromServer || !w.Store.showsOwnRun() || w.Opening.Origin != nil {
-		return false
-	}
-	return !w.linkHoldsRun()
+	return w.Store.showsOwnRun() && w.Opening.Origin == nil && !w.linkHoldsRun()
 }
 
 // OpenAddress opens the run of an address, in place of the one that is shown.
 func (w *Workspace) OpenAddress(address string) { w.OpenOrigin(&share.Origin{Address: address}) }
 
+// ChooseFile lets the visitor choose a file to open.
+func (w *Workspace) ChooseFile() {
+	w.Popover = Popover{}
+	if w.Platform != nil {
+		w.Platform.ChooseFile()
+	}
+}
+
+// journalPrefix begins every journal, which is what the export as JSON writes.
+const journalPrefix = `{"kind":"begin"`
+
+// OpenFile opens a file that the visitor has chosen or dropped, if it is a recording or a script. Of a large file, text
+// need only hold the first [frame.RecordingMax] bytes and one more.
+func (w *Workspace) OpenFile(text string) {
+	switch trimmed := strings.TrimSpace(scenario.TrimByteOrderMark(text)); {
+	case strings.HasPrefix(trimmed, journalPrefix):
+		w.Refuse(texts.Get("link.file.journal"))
+	case trimmed == "" || !scenario.LooksLikeScript(text):
+		w.Refuse(texts.Get("link.file.unknown"))
+	default:
+		w.OpenText(text)
+	}
+}
+
+// Refuse shows a notice with the reason why a file cannot be opened. The open run stays.
+func (w *Workspace) Refuse(why string) { w.Player.Fail(texts.Get("link.refused-file", "why", why)) }
+
 // OpenText opens a recording, or a script, as text.
 func (w *Workspace) OpenText(text string) {
 	if len(text) > frame.RecordingMax {
-		w.Traces.Refuse(texts.Get("link.file.large"))
+		w.Refuse(texts.Get("link.file.large"))
 		return
 	}
 	if !w.loadShared(text, func() { w.OpenText(text) }) {
@@ -61,7 +85,7 @@ func (w *Workspace) BackToOrigin() {
 
 // UnaddressedVersion returns the version that is shown, and whether it takes more than an address to open it again.
 func (w *Workspace) UnaddressedVersion() (v Version, ok bool) {
-	isOwn := w.Traits().CanSimulate && !w.Side().IsTrace && w.Opening.Origin == nil
+	isOwn := w.Traits().CanSimulate && w.Opening.Origin == nil
 	return w.ShownVersion(), isOwn && !w.linkHoldsRun()
 }
 

@@ -31,8 +31,7 @@ func (d *Delivery) Node() consensus.NodeID {
 
 // IsManual reports whether messages and timers wait for the visitor at the moment that is shown.
 func (d *Delivery) IsManual() bool {
-	traits := d.ws.Traits()
-	return d.ws.Side().State().Manual && !traits.IsWatchOnly && !traits.IsReadOnly
+	return d.ws.Side().State().Manual && !d.ws.Traits().IsWatchOnly
 }
 
 // Movers returns the nodes of a side whose waiting messages and timers the visitor may move now.
@@ -62,7 +61,7 @@ func (d *Delivery) move(pick view.Pick) {
 // and in a room, its owners.
 func (d *Delivery) CanSwitch() bool {
 	traits := d.ws.Traits()
-	return !traits.IsPlayedByOthers && !traits.IsNarrated && !traits.IsReadOnly
+	return !traits.IsPlayedByOthers && !traits.IsNarrated
 }
 
 // Toggle switches between manual and automatic delivery.

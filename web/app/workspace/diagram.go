@@ -25,7 +25,7 @@ const spanStory = 720 * consensus.Millisecond
 // axis, because they may be about heartbeats and timeouts. So does manual delivery, whose moves are only milliseconds apart.
 func (d *Diagram) shortensQuietTime() bool {
 	p := d.ws.Player
-	return p.SkipsQuietTime && d.ws.Traits().HasSidePanel && !p.Side().IsTrace && !d.ws.Delivery.IsManual() &&
+	return p.SkipsQuietTime && d.ws.Traits().HasSidePanel && !d.ws.Delivery.IsManual() &&
 		p.Speed.VirtualDuration(4*consensus.Second) < spanStory
 }
 
@@ -45,11 +45,7 @@ func (d *Diagram) spanForSpeed() consensus.Time {
 	if d.shortensQuietTime() {
 		return spanStory
 	}
-	spanMin := spanDefault
-	if latency := d.ws.Side().Run.Source.Latency; latency > 0 {
-		spanMin = min(spanMin, 10*latency)
-	}
-	return max(spanMin, d.ws.Player.Speed.VirtualDuration(4*consensus.Second))
+	return max(spanDefault, d.ws.Player.Speed.VirtualDuration(4*consensus.Second))
 }
 
 // ResetWindow moves the diagram's window so that the cursor of a newly opened run is at a quarter of its width.

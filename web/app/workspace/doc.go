@@ -16,7 +16,6 @@
 //	open.go          opening and replacing runs
 //	newrun.go        new runs
 //	link.go          runs from links and files
-//	trace.go         traces from files, which have no World
 //	address.go       the address bar and sharing
 //	compare.go       a second run beside the first
 //	replay.go        the same faults again with other settings

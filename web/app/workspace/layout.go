@@ -17,7 +17,6 @@ const (
 	TabEvents     Tab = "events"
 	TabDiagram    Tab = "diagram" // only on a narrow screen; a wide one has the diagram below the cluster
 	TabCompare    Tab = "compare" // the metrics of two runs
-	TabTrace      Tab = "trace"   // the verdicts on a trace from a file, and what it lacks
 	TabStore      Tab = "store"
 	TabInspect    Tab = "inspect"
 	TabClients    Tab = "clients"
@@ -171,19 +170,7 @@ func (w *Workspace) Tabs() []TabGroup {
 	if w.Narrow {
 		events = append(events, TabDiagram)
 	}
-	switch {
-	case s.IsTrace:
-		state, rules, settings = []Tab{TabTrace, TabInspect}, nil, nil
-		if s.Run.Source.LacksLogs {
-			logs = nil
-		}
-		if s.Run.Setup.Clients > 0 {
-			state = append(state, TabClients)
-		}
-		if !s.Run.Source.FromLogs && s.Run.Setup.File == 0 {
-			rules = []Tab{TabCode}
-		}
-	case s.HasPlugin():
+	if s.HasPlugin() {
 		rules = []Tab{TabEngine}
 	}
 	if w.OffersSource(s) {
@@ -215,7 +202,7 @@ func (w *Workspace) VisibleTab() Tab {
 		candidates = append(candidates, TabEvents)
 	}
 	tabs := w.Tabs()
-	for _, t := range append(candidates, TabTrace) {
+	for _, t := range candidates {
 		if slices.ContainsFunc(tabs, func(g TabGroup) bool { return slices.Contains(g.Pages, t) }) {
 			return t
 		}

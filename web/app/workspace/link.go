@@ -18,14 +18,12 @@ const linkEventsMax = 200_000
 
 // OpenOrigin begins to open a link or a file.
 func (w *Workspace) OpenOrigin(origin *share.Origin) {
-	w.Traces.StopReading()
 	if w.ShowsRun() {
 		w.Store.SaveRun()
 		w.History.RememberRun()
 	}
 	w.Player.RestartIfLost()
 	w.LeaveRun()
-	w.Traces.saveShown()
 	w.Opening.Origin = origin
 	w.Player.Goal = nil
 	if w.Player.Sides[0].WorkerReady {
@@ -59,13 +57,10 @@ func (w *Workspace) handleRefusedLink(why string) {
 		key = "link.refused-file"
 	}
 	why = texts.Get(key, "why", why)
-	switch {
-	case w.Traces.previous != nil:
-		w.Traces.restorePrevious()
-	case s.HasRun():
+	if s.HasRun() {
 		w.Player.Goal = w.Player.CurrentGoal(false /* playing */)
 		w.OpenScript(s, s.Script)
-	default:
+	} else {
 		w.Share.Origin = nil
 		w.OpenFirstRun(s, why)
 		w.Opening.Then = w.Pause

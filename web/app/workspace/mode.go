@@ -65,15 +65,11 @@ type Traits struct {
 
 	ChoosesAlgorithm, ChoosesMachine bool // the visitor can begin a run of another algorithm, or state machine
 	HasBasicFaultsOnly               bool // menus leave out what would make a task trivial: operations, settings, pauses, wipes
-	IsReadOnly                       bool // the run is a trace from a file, so there is no cluster to act on
 }
 
 // Traits returns the features of the mode, without those that the open run cannot have.
 func (w *Workspace) Traits() Traits {
 	t := w.Mode.Traits()
-	if w.Side().IsTrace {
-		t.IsReadOnly, t.HasCompareButton, t.ChoosesAlgorithm = true, false, false
-	}
 	if !w.Player.IsComparing() && presenter.IntroductionOf(w.Side().Run.Setup.Engine).HasTiers {
 		t.HasCompareButton = false
 	}
@@ -111,7 +107,7 @@ func (w *Workspace) EnterMode(mode Mode, playback player.Playback) {
 // CanExperiment reports whether the visitor has the playground's tools for one run of their own, with or without tabs.
 func (w *Workspace) CanExperiment() bool {
 	t := w.Traits()
-	return t.CanEdit && t.HasSidePanel && !t.IsReadOnly && !w.Player.IsComparing()
+	return t.CanEdit && t.HasSidePanel && !w.Player.IsComparing()
 }
 
 // Playground is the mode with one run, which the visitor owns.
@@ -134,9 +130,6 @@ func (mode Playground) Traits() Traits {
 // OpenFirstRun opens the run that was open, or the one that was stored for this tab, or a new one.
 func (mode Playground) OpenFirstRun(s *player.Side, _ string) {
 	w := mode.ws
-	if s.IsTrace && w.Player.Phase() == player.Running { // it was opened while the worker was loading
-		return
-	}
 	if w.Opening.Origin != nil && s.Number == 0 {
 		w.OpenPendingOrigin()
 		return
@@ -161,11 +154,7 @@ func (mode Playground) HandleFrame(s *player.Side, f frame.Frame, requestNumber 
 // ApplyAct saves an undo point, and sends the act to the workers.
 func (mode Playground) ApplyAct(a Act) {
 	w := mode.ws
-	switch {
-	case w.Player.Phase() != player.Running:
-		return
-	case w.Side().IsTrace:
-		w.Player.Fail(texts.Get("trace.only"))
+	if w.Player.Phase() != player.Running {
 		return
 	}
 	w.Player.RoundCursor()

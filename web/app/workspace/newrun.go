@@ -50,7 +50,7 @@ func (nr *NewRuns) defaultSetup(algorithm, machine string, nodes int, seed uint6
 		}
 	}
 	setup.Engine, setup.File = scenario.SplitAlgorithm(algorithm)
-	setup.Machine = cmp.Or(machine, setup.Machine) // a trace may have no machine
+	setup.Machine = cmp.Or(machine, setup.Machine)
 	setup.Nodes, setup.Seed = nodes, seed
 	setup.Clients = max(setup.Clients, ClientsMin)
 	return setup
@@ -129,8 +129,7 @@ func (nr *NewRuns) ChooseAlgorithm(name string) {
 	}
 	firstSide := nr.ws.Player.Sides[0]
 	oldAlgorithm := firstSide.Algorithm()
-	isAlreadyRunning := name == oldAlgorithm && !firstSide.IsTrace
-	if !firstSide.HasRun() || isAlreadyRunning || !nr.ws.Player.Offers(name) {
+	if !firstSide.HasRun() || name == oldAlgorithm || !nr.ws.Player.Offers(name) {
 		return
 	}
 	machine := nr.MachineFor(name)

@@ -89,7 +89,6 @@ func (w *Workspace) openScripts(scripts []string) {
 func (w *Workspace) ReplaceRuns(scripts []string) {
 	w.Player.ClearNotices()
 	w.History.RememberRun()
-	w.Traces.saveShown()
 	w.Player.Goal, w.Share.Origin = nil, nil
 	w.openScripts(scripts)
 }
@@ -107,7 +106,6 @@ func (w *Workspace) handleOpened(s *player.Side, opened frame.Opened) {
 	}
 	w.setSideTitles()
 	if s.Number == 0 {
-		w.Traces.previous = nil
 		w.Player.Markers = opened.Markers
 		w.Share.RecordOpenedRun(opened.Title)
 	}
@@ -137,11 +135,6 @@ func (w *Workspace) handleRefusedScript(s *player.Side, why string) {
 		return
 	}
 	w.Player.Goal = nil
-	if w.Traces.previous != nil {
-		w.Traces.restorePrevious()
-		w.Player.Fail(why)
-		return
-	}
 	if s.HasRun() {
 		w.Player.ShowRun()
 		s.Script = w.Storage.Load(storageKeyScript)

@@ -12,6 +12,7 @@ import (
 	"parley/live/frame"
 	"parley/web/app/page/pagetest"
 	"parley/web/app/player"
+	"parley/web/render/export"
 	"parley/web/render/export/snippet"
 	"parley/web/render/model/view"
 )
@@ -33,7 +34,6 @@ func TestTheNextRunKeepsNothingOfTheLastOne(t *testing.T) {
 		"Back to a changed link":   func(p *pagetest.Visitor) { p.BackToScript(pagetest.LeaderCrash, saved, 20*ms, 30*ms) },
 		"Back to a run of its own": func(p *pagetest.Visitor) { p.BackToScript("", saved, 20*ms, 30*ms) },
 		"Back to a lesson":         func(p *pagetest.Visitor) { p.RestoreHistoryEntry("learn/leader-election/2", nil) },
-		"a trace":                  func(p *pagetest.Visitor) { p.DropTrace(pagetest.TwoLeaders) },
 		"Back to a room": func(p *pagetest.Visitor) {
 			p.Relay, p.Stored["run.room.abc"] = pagetest.NewRelay(), "secret"
 			p.Relay.P, p.Relay.Now = p, 50*ms
@@ -70,7 +70,6 @@ func TestTheNextRunKeepsNothingOfTheLastOne(t *testing.T) {
 		"practice":                       func(p *pagetest.Visitor) { p.Course.OpenPractice("proposals") },
 		"a story":                        func(p *pagetest.Visitor) { p.Acted(func() { p.OpenAddress(pagetest.ShortStory) }); p.Tick(0) },
 		"a lesson":                       func(p *pagetest.Visitor) { p.Course.EnterLesson("learn/leader-crash/3") },
-		"a trace":                        func(p *pagetest.Visitor) { p.DropTrace(pagetest.TwoLeaders) },
 	}
 	after := func(busy, way func(p *pagetest.Visitor)) map[string]string {
 		p, _ := pagetest.PausedAt(t, pagetest.LedByN4, 100*ms).Connect()
@@ -137,7 +136,6 @@ func TestWhatThePageSaysAboutARunThatCannotBeOpened(t *testing.T) {
 		"The link could not be opened: ":                 func() { p.OpenAddress("s=nothing") },
 		"This file could not be opened: line 1":          func() { p.OpenText("dance") },
 		"This file could not be opened: it is too large": func() { p.OpenText(strings.Repeat("#", frame.RecordingMax+1)) },
-		"This file could not be opened: it is empty":     func() { p.Traces.BeginReading(); p.Traces.Refuse("it is empty") },
 		"line 1": func() { p.BackToScript("", "dance", 0, 0) },
 	} {
 		p.Acted(try)
@@ -208,14 +206,26 @@ func TestANewRunEndsWhatWasGoingOn(t *testing.T) {
 	pagetest.Expect(t, "the story of the run before begins, or is given up aloud", p.Course.Lesson() != nil || len(p.Player.List) != 0, false)
 }
 
-func TestARefusedLinkLeadsBackToTheLatestRun(t *testing.T) {
+func TestOnlyRecordingsAndScriptsOpenFromAFile(t *testing.T) {
 	p := pagetest.PausedAt(t, pagetest.LedByN4, 100*ms)
-	p.DropTrace(pagetest.TwoLeaders)
-	for _, traced := range []bool{true, false} {
-		p.Acted(func() { p.OpenAddress("s=nothing") })
-		pagetest.Expect(t, "the trace is shown", p.Side().IsTrace, traced)
-		p.Acted(p.Traces.Close)
+	journal := string(export.Journal(&p.Side().Run, p.Side().Script, 100*ms))
+	const formats, link = "recordings, scripts and .wasm", "parley link"
+	for name, c := range map[string]struct{ file, want string }{
+		"an empty file":  {" \n", formats},
+		"a server's log": {`{"level":"info","msg":"became leader at term 2"}` + "\n", formats},
+		"a large log":    {strings.Repeat("2026-01-02 raft: entering follower state\n", frame.RecordingMax/20), formats},
+		"a picture":      {"\x89PNG\r\n\x1a\n", formats},
+		"our own export": {journal, link},
+		"a large export": {"\ufeff" + journal + strings.Repeat("{}\n", frame.RecordingMax), link},
+		"a typo":         {"nods 3\nat 1s crash n1\n", "line 1"},
+	} {
+		p.Player.ClearNotices()
+		p.Acted(func() { p.OpenFile(c.file) })
+		pagetest.Contains(t, "the notice about "+name, p.Notices(), c.want)
+		pagetest.Expect(t, "the run after "+name, p.ActionsOf(0)+" at "+p.Moment(), "timeout n4 at 100 of 100, paused")
 	}
+	p.Acted(func() { p.OpenFile("nodes 3\nat 0s crash n2\n") })
+	pagetest.Expect(t, "the run of a script", p.ActionsOf(0), "crash n2")
 }
 
 func TestEachModeComesBackAfterItsEngineWasLost(t *testing.T) {

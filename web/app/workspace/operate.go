@@ -132,10 +132,10 @@ func (ac *Actions) ApplyCure(cure narrate.Cure) {
 	ac.ws.Replay.open([]string{cured}, player.Goal{Cursor: since, Frontier: since, Playing: true}, func() {})
 }
 
-// CanAddNode reports whether the run is simulated, and its algorithm can add a member.
+// CanAddNode reports whether the run's algorithm can add a member.
 func (ac *Actions) CanAddNode() bool {
 	s := ac.ws.Side()
-	return s.HasRun() && !ac.ws.Traits().IsReadOnly && slices.ContainsFunc(s.Run.Protocol.Operations, func(o consensus.OperationInfo) bool {
+	return s.HasRun() && slices.ContainsFunc(s.Run.Protocol.Operations, func(o consensus.OperationInfo) bool {
 		return slices.Contains(o.AppliesTo, consensus.NonMember)
 	})
 }

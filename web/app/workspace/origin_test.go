@@ -192,12 +192,10 @@ func TestAReloadKnowsWhereTheRunComesFrom(t *testing.T) {
 func TestTheAddressStaysWhereTheRunIsNotTheVisitors(t *testing.T) {
 	inLesson, _ := pagetest.Learn(t, "learn/leader-crash/3", pagetest.Storage{})
 	member, _ := pagetest.InRoom(t, pagetest.NewRelay())
-	opening, reading := pagetest.PausedAt(t, pagetest.LedByN4, 0), pagetest.PausedAt(t, pagetest.LedByN4, 0)
+	opening := pagetest.PausedAt(t, pagetest.LedByN4, 0)
 	opening.OpenAddress(figure8)
-	reading.Connect()
-	reading.Traces.Open("abc")
 	for name, p := range map[string]*pagetest.Visitor{
-		"a lesson": inLesson, "a room": member, "a link that is being opened": opening, "a trace that is being read": reading,
+		"a lesson": inLesson, "a room": member, "a link that is being opened": opening,
 		"a run that waits for its story": pagetest.LoadAt(t, pagetest.ShortStory, pagetest.Storage{}), "a page that loads": pagetest.NewVisitor(t, pagetest.Storage{}),
 	} {
 		pagetest.Expect(t, name+" has no address", p.HasNoAddress(), false)
@@ -206,7 +204,6 @@ func TestTheAddressStaysWhereTheRunIsNotTheVisitors(t *testing.T) {
 
 func TestOnlyTheOwnRunIsStored(t *testing.T) {
 	for name, leave := range map[string]func(p *pagetest.Visitor){
-		"a trace":  func(p *pagetest.Visitor) { p.DropTrace(pagetest.TwoLeaders) },
 		"a lesson": func(p *pagetest.Visitor) { p.Course.EnterLesson("learn/leader-crash/3") },
 		"a story":  func(p *pagetest.Visitor) { p.OpenAddress(pagetest.ShortStory) },
 	} {

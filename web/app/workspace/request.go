@@ -52,7 +52,7 @@ func (r *Requests) SendWrite(node consensus.NodeID) {
 // ExampleRead returns what SendRead would send, and to which node. The command is "" if the page has no button for it.
 func (r *Requests) ExampleRead() (command string, node consensus.NodeID) {
 	s := r.ws.Side()
-	if !s.HasRun() || s.IsTrace || r.ws.Player.IsComparing() {
+	if !s.HasRun() || r.ws.Player.IsComparing() {
 		return "", consensus.None
 	}
 	return s.Run.ExampleRead(s.Cursor.Events, s.State())

@@ -60,7 +60,7 @@ const (
 	PopoverNewRun      // the form for a new run
 	PopoverBranches    // the branches of the run
 	PopoverTools       // the menu of commands
-	PopoverTraces      // how to watch a real system
+	PopoverOpenFile    // which files the page opens
 	PopoverHelp
 	PopoverLegend // what the symbols on the scene mean
 )
@@ -127,14 +127,7 @@ func (sel *Selection) chooseObject(pick view.Pick, x, y float64) {
 		return
 	}
 	s.Selected = pick
-	switch {
-	case !s.IsTrace || pick.Step > 0:
-		sel.ws.Popover = popoverFor(pick, x, y)
-	case pick.Kind() != view.PickNothing: // the other popovers offer actions, and a trace allows none
-		sel.Inspect()
-	default:
-		sel.ws.Popover = Popover{}
-	}
+	sel.ws.Popover = popoverFor(pick, x, y)
 }
 
 // popoverFor returns the popover for an object that was clicked at x and y.

@@ -8,7 +8,6 @@ import (
 	"parley/consensus/sim/replay"
 	"parley/web/app/page/pagetest"
 	"parley/web/app/player"
-	"parley/web/render/export"
 )
 
 // TestARecordingIsCompared opens a correct recording, changes it, and goes back.
@@ -126,38 +125,5 @@ func TestBackBeforeItIsOpen(t *testing.T) {
 		if again := p.Side().Script; again != script {
 			t.Errorf("%s: back at\n%s\nit was\n%s", address, again, script)
 		}
-	}
-}
-
-// A trace from a file cannot be run again, so it must stay when the next file cannot be opened. Going back leads to the
-// run before it.
-func TestATraceStays(t *testing.T) {
-	from := pagetest.Open(t, nil)
-	from.Acted(func() { r := pagetest.Recorded(t); from.OpenText(r.Text()) })
-	from.Pause()
-	journal := export.Journal(&from.Side().Run, from.Side().Script, second)
-
-	p := pagetest.Open(t, nil)
-	p.Until("a leader", p.Leads)
-	p.Pause()
-	script := p.Stored["run.script"]
-	p.DropTrace(string(journal))
-	p.Pause()
-	p.JumpTo(500 * ms)
-	for range 2 { // once more: it is whole again
-		at, events, state := p.Side().Cursor, p.Side().Run.Len(), p.Screen().Top.Headline
-		p.Acted(func() { p.OpenText("at noon crash n1\n") })
-		if !strings.Contains(p.Notices(), "line 1") || p.Player.Phase() != player.Running || p.Side().Cursor != at || p.Side().Run.Len() != events || p.Screen().Top.Headline != state {
-			t.Errorf("after a bad file: phase %d, %d events, at %+v %q; before: %d events, at %+v %q; it says %q",
-				p.Player.Phase(), p.Side().Run.Len(), p.Side().Cursor, p.Screen().Top.Headline, events, at, state, p.Notices())
-		}
-		p.Acted(func() { p.Actions.CrashOrRestart(1) })
-		if !strings.Contains(p.Notices(), "no cluster is running") {
-			t.Errorf("the trace can be changed: %q", p.Notices())
-		}
-	}
-	p.Acted(p.History.Undo)
-	if p.Stored["run.script"] != script || p.Player.Phase() != player.Running || !p.Leads() {
-		t.Errorf("the way back leads to phase %d, %q", p.Player.Phase(), p.Screen().Top.Headline)
 	}
 }

@@ -16,7 +16,7 @@ type sourceChoice struct {
 
 // OffersSource reports whether the page can show the Go of a side's engine.
 func (w *Workspace) OffersSource(s *player.Side) bool {
-	return w.Traits().HasSidePanel && !s.IsTrace && !s.HasPlugin()
+	return w.Traits().HasSidePanel && !s.HasPlugin()
 }
 
 // ShowSourceAt pauses after an event, and shows the Go of a rule. If rule is 0, the panel picks one from that step.

@@ -51,10 +51,10 @@ func (w *Workspace) PickerStages(s *player.Side) []scenario.Stage {
 	return slices.Delete(stages, rows, rows+1)
 }
 
-// openingStage returns the preferred picture until one is chosen. Comparisons, classes and traces prefer the ring,
+// openingStage returns the preferred picture until one is chosen. Comparisons and classes prefer the ring,
 // which looks the same for all algorithms.
 func (w *Workspace) openingStage(s *player.Side) scenario.Stage {
-	if w.Player.IsComparing() || !w.Traits().CanEdit || s.IsTrace {
+	if w.Player.IsComparing() || !w.Traits().CanEdit {
 		return scenario.StageRing
 	}
 	if slices.Contains(w.Stages(s), scenario.StageCache) { // no other picture shows what the clients hold

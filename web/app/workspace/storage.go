@@ -52,9 +52,6 @@ func (st *Store) restorePreferences() {
 	st.ws.HasActed = st.ws.Storage.Load(storageKeyHasActed) != ""
 }
 
-// shouldStoreRun reports whether the open run should be stored, so that a reload opens it again.
-func (st *Store) shouldStoreRun() bool { return st.showsOwnRun() && !st.ws.Player.Sides[0].IsTrace }
-
 // showsOwnRun reports whether the run that is shown is the one that the visitor works on. That is not the case in a
 // lesson, for the result of a search, or while another run waits for the file of its engine.
 func (st *Store) showsOwnRun() bool {
@@ -108,7 +105,7 @@ func (st *Store) loadPreviousRun() []Version {
 
 // SaveRun stores the version that is shown, the run before it, and the speed.
 func (st *Store) SaveRun() {
-	if !st.shouldStoreRun() {
+	if !st.showsOwnRun() {
 		return
 	}
 	st.stored, st.sinceCursorStored = st.ws.ShownVersion(), 0

@@ -127,11 +127,8 @@ func (h *History) RememberRun() {
 	h.branch = branchID{}
 }
 
-// isUndoable reports whether Undo can return to the run that is shown. It cannot return to the run of a class, or to a
-// trace from a file.
-func (h *History) isUndoable() bool {
-	return !h.ws.Player.Sides[0].IsTrace && h.ws.Traits().CanEdit
-}
+// isUndoable reports whether Undo can return to the run that is shown. It cannot return to the run of a class.
+func (h *History) isUndoable() bool { return h.ws.Traits().CanEdit }
 
 // shownVersion returns the version that is shown, paused, with its place among the branches.
 func (h *History) shownVersion() Version {
@@ -183,9 +180,7 @@ func (h *History) popAndOpen(from, to *[]Version) {
 	h.openVersion((*from)[last], func() {
 		shown := h.saveTip()
 		*from = rest
-		if !h.ws.Player.Sides[0].IsTrace {
-			*to = append(*to, shown)
-		}
+		*to = append(*to, shown)
 	})
 }
 

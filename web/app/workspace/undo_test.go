@@ -65,16 +65,6 @@ func TestUndoEndsAndRestoresAComparison(t *testing.T) {
 	pagetest.Expect(t, "a room can be made of two runs", p.Traits().HasRoomButton, false)
 }
 
-func TestATraceHasNoBranchesAndNoRedo(t *testing.T) {
-	p := pagetest.PausedAt(t, pagetest.LedByN4, 100*ms)
-	p.Keys("1 c z 2 c")
-	p.DropTrace(pagetest.TwoLeaders)
-	pagetest.Expect(t, "the branches of the trace", p.History.HasBranches(), false)
-	p.Acted(p.Traces.Close)
-	pagetest.Expect(t, "Redo leads to the trace", p.History.CanRedo(), false)
-	pagetest.Expect(t, "the branches after the trace", len(p.History.Branches()), 2)
-}
-
 // The storage has the last run with another setup, at the moment at which it was left.
 func TestAReloadOffersThePreviousRun(t *testing.T) {
 	p := pagetest.PausedAt(t, pagetest.LedByN4, 100*ms)

@@ -15,11 +15,6 @@ type Platform interface {
 	share.Platform
 	// ChooseFile lets the visitor choose a file to open.
 	ChooseFile()
-	// ReadTrace reads the server's trace with the given name, or the last trace again if name is "". It passes the
-	// frames of the part that begins at from to Traces.Receive.
-	ReadTrace(name string, from consensus.Time)
-	// StopTrace cancels ReadTrace.
-	StopTrace()
 }
 
 // Workspace holds the open runs and the parts that operate on them. It must not be copied.
@@ -41,7 +36,6 @@ type Workspace struct {
 	History   History
 	NewRuns   NewRuns
 	Replay    Replay
-	Traces    Traces
 	Store     Store
 	Diagram   Diagram
 	Feed      Feed
@@ -67,8 +61,7 @@ func New(ports []player.Port, storage player.Storage) *Workspace {
 	w := &Workspace{Player: player.New(ports), Storage: storage}
 	w.Share = share.New(w.Player, storage)
 	w.Actions.ws, w.Requests.ws, w.Selection.ws, w.History.ws = w, w, w, w
-	w.NewRuns.ws, w.Replay.ws, w.Traces.ws, w.Feed.ws = w, w, w, w
-	w.Delivery.ws = w
+	w.NewRuns.ws, w.Replay.ws, w.Delivery.ws, w.Feed.ws = w, w, w, w
 	w.Store = Store{ws: w, storedValues: map[string]string{}}
 	w.Diagram = Diagram{ws: w, window: timeline.Window{Span: spanDefault}}
 	w.EnterMode(Playground{w}, w.Player)
@@ -104,7 +97,7 @@ func (w *Workspace) Advance(elapsed consensus.Duration) {
 
 // IsLoading reports whether the run that the visitor has asked for cannot be shown yet.
 func (w *Workspace) IsLoading() bool {
-	return w.Opening.Origin != nil || w.Player.Phase() == player.Opening || w.Traces.AwaitsPart && !w.Side().IsTrace
+	return w.Opening.Origin != nil || w.Player.Phase() == player.Opening
 }
 
 // Side returns the side that has the focus.
@@ -124,9 +117,6 @@ func (w *Workspace) ReceiveOnSide(s *player.Side, f frame.Frame, requestNumber u
 	}
 	w.applyWaitingClicks()
 	w.Store.storeScripts()
-	if w.Player.Phase() == player.Running {
-		w.Traces.receiveEarlyFrames()
-	}
 }
 
 // HandleRunFrame handles a frame that is about the run that is open, or being opened.

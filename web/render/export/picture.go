@@ -39,7 +39,7 @@ func Picture(part string, s view.Scene, size Size, scheme display.Scheme) []byte
 		return scene.SVG(part, printed, w, h, describePicture(&s, scheme, Range{s.FlowStart, s.Cursor.T}.String()))
 	}
 	size = size.clamped()
-	timeLabel := wording.Time(s.Run, s.Cursor.T)
+	timeLabel := wording.FormatTime(s.Cursor.T)
 	if part == "diagram" {
 		timeLabel = Range{s.DiagramStart, s.DiagramStart + s.DiagramSpan}.String()
 	}

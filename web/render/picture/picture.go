@@ -1,9 +1,6 @@
 package picture
 
 import (
-	"slices"
-	"strings"
-
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
@@ -60,44 +57,15 @@ func (d *Context) DrawRowName(n *trace.Node, y, fontSize, surfaceWidth float64) 
 	d.Label(style, RowNameX, y+float64(style.FontSize)/3, RowLabel(d.Run, n.ID, surfaceWidth))
 }
 
-// RowLabel returns the name of a node or a client for its row.
+// RowLabel returns the name of a node or a client for its row. It keeps the end of a long name, because names
+// usually differ there.
 func RowLabel(run *view.Run, id consensus.NodeID, surfaceWidth float64) string {
+	name, lettersMax := []rune(run.Name(id)), 16
 	if surfaceWidth < NarrowWidth {
-		return CutName(run, id, 7)
-	}
-	return CutName(run, id, 16)
-}
-
-// CutName returns the name of a node or a client in at most lettersMax letters. It keeps the end of a long name,
-// because the names of a cluster usually differ there.
-func CutName(run *view.Run, id consensus.NodeID, lettersMax int) string {
-	name := []rune(run.Name(id))
-	if names := run.Source.Nodes; len(name) > lettersMax && len(names) > 1 && id.IsNode() {
-		// A port or a domain that all of them have would leave nothing to tell them apart.
-		for i := 1; i < len(name); i++ {
-			suffix := string(name[i:])
-			if !slices.ContainsFunc(names, func(other string) bool { return !strings.HasSuffix(other, suffix) }) {
-				name = name[:i]
-			}
-		}
+		lettersMax = 7
 	}
 	if len(name) > lettersMax {
 		return "…" + string(name[len(name)-lettersMax+1:])
 	}
 	return string(name)
-}
-
-// ExtraNameWidth returns how many more pixels the names of a real system need in a row than "N1" does.
-func ExtraNameWidth(run *view.Run, surfaceWidth float64) (extra float64) {
-	const safetyFactor, usualNameWidth = 1.25, 22
-	extraFor := func(id consensus.NodeID) float64 {
-		return safetyFactor*display.TextWidth(RowLabel(run, id, surfaceWidth), 12, display.Sans) - usualNameWidth
-	}
-	for i := range run.Source.Nodes {
-		extra = max(extra, extraFor(consensus.NodeID(i+1)))
-	}
-	for i := range run.Source.Clients {
-		extra = max(extra, extraFor(consensus.Client(i+1)))
-	}
-	return extra
 }

@@ -22,8 +22,8 @@ func TestTicksAreRoundAndApart(t *testing.T) {
 		{12_500_000, 500 * consensus.Microsecond, "12.5"}, {12_050_000, 50 * consensus.Microsecond, "12.05"},
 		{12_005_000, 5 * consensus.Microsecond, "12.005"},
 	} {
-		if got := tickLabel(c.t, c.step); got != c.want {
-			t.Errorf("tickLabel(%d, %d) = %q, want %q", c.t, c.step, got, c.want)
+		if got := TickLabel(c.t, c.step); got != c.want {
+			t.Errorf("TickLabel(%d, %d) = %q, want %q", c.t, c.step, got, c.want)
 		}
 	}
 }

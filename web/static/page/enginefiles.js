@@ -96,7 +96,7 @@ export async function findEngine(digest, done) {
         (kept) => kept.digest === digest,
     );
     if (!file && servedName) {
-        const response = await fetch(inSite(`/traces/${encodeURIComponent(servedName)}.txt`)).catch(() => null);
+        const response = await fetch(inSite(`/engines/${encodeURIComponent(servedName)}.wasm`)).catch(() => null);
         file = response?.ok ? {name: "raft.wasm", blob: response} : null;
     }
     const bytes = await file?.blob.arrayBuffer().catch(() => null);

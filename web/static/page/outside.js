@@ -8,7 +8,7 @@ import {reserveTab} from "./newtab.js";
 import {inSite, serverURL} from "../shared/site.js";
 import {startWorker} from "../shared/update.js";
 
-const textMax = 2 << 20; // bytes of a script or a recording
+const textMax = 3 << 20; // bytes; more than frame.RecordingMax, so that the program can tell that a file is too large
 
 export const outside = {
     giveEngine,
@@ -225,34 +225,27 @@ export const outside = {
         });
     },
 
-    // files reads the files that are chosen or dropped onto the page, and calls take("text", a small file's content, a
-    // function that reads it as a trace instead), or what readEngine says, or take("reading") and then what readTrace says.
+    // files reads the file that is chosen or dropped onto the page. It calls take("text", the content up to textMax), or
+    // what readEngine says.
     files(take) {
-        this.take = take;
-        const read = async (files) => {
-            const [file] = files;
+        this.readFiles = async ([file]) => {
             if (!file) {
                 return;
             }
-            const beginning = await file.slice(0, 64 << 10).text();
-            const readTrace = () => this.readTrace(files, 0);
-            if (isEngine(file.name, beginning)) {
+            const text = await file.slice(0, textMax).text();
+            if (isEngine(file.name, text)) {
                 readEngine(file, take);
-            } else if (files.length > 1 || file.size > textMax) {
-                take("reading");
-                readTrace();
             } else {
-                take("text", await file.text(), readTrace);
+                take("text", text);
             }
         };
-        this.readFiles = read;
         addEventListener("change", (event) => {
             if (event.target.id === "import") {
-                read([...event.target.files]);
+                this.readFiles([...event.target.files]);
                 event.target.value = "";
             }
         });
-        window.parley.readDropped(read);
+        window.parley.readDropped(this.readFiles);
     },
 
     // loadTools returns the compiled wasm/tools. boot.js calls it too, so that the page compiles the program once.
@@ -260,40 +253,9 @@ export const outside = {
 
     // chooseFile lets the visitor choose what files reads.
     chooseFile() {
-        const input = Object.assign(document.createElement("input"), {type: "file", multiple: true});
+        const input = Object.assign(document.createElement("input"), {type: "file"});
         input.onchange = () => this.readFiles([...input.files]);
         input.click();
-    },
-
-    // readTrace reads a trace from a time on: Files, the one that the server has under a name, or with "" the last one
-    // that was shown. It calls take("frame", bytes) many times, or take("refused", why), or take("missing") when the tools
-    // could not be loaded.
-    readTrace(trace, from) {
-        const files = typeof trace === "string" ? trace && [inSite(`/traces/${encodeURIComponent(trace)}.txt`)] : trace;
-        this.stopTrace();
-        const reader = startWorker("/assets/traces.js");
-        this.reader = reader;
-        reader.onmessage = reader.onerror = ({data = {}}) => {
-            if (data.frame) {
-                this.trace = files || this.trace;
-                this.take("frame", data.frame);
-            } else {
-                this.take(data.why ? "refused" : "missing", data.why);
-            }
-        };
-        const request = {files: files || this.trace, from};
-        this.loadTools().then(
-            (program) => reader.postMessage({program, ...request}),
-            () => reader.onmessage?.({}),
-        );
-    },
-
-    // stopTrace ends the reading of a trace.
-    stopTrace() {
-        if (this.reader) {
-            this.reader.onmessage = null;
-            this.reader.terminate();
-        }
     },
 
     // draw shows a QR code in an element (see copyCode). A size of 0 hides the element.

@@ -1,5 +1,5 @@
 // Package journal writes and reads a run as lines of JSON, for other programs. `parley run -format
-// json` prints a journal, and the page can export and open one.
+// json` prints a journal, the page exports one, and `parley link` reads one.
 //
 // A journal is UTF-8 text with one JSON object on each line: the first line begins it, the last one
 // ends it, and each line between them is one event:
@@ -14,8 +14,7 @@
 // algorithm has ballots instead of terms, the line also has the field ballots: a ballot is round*ballots + the number
 // of the proposer. In the last line, time is the end of the run, events the number of events,
 // violations the number of violations among them, and digest their trace.Digest. A journal without a
-// last line is not complete. The page shows it as imported (see package logimport), so a journal that is written by hand
-// needs no digest. It may leave out the numbers of the events too.
+// last line is not complete.
 //
 // In an event, kind is its name (see package trace), event its number from 0, time the virtual time
 // in nanoseconds, and node the node or client where it happened. [Kinds] lists the other fields. Times and
@@ -120,8 +119,7 @@ func (e *Error) Phrase() string {
 // ErrDigest is the error of Check for events that were changed.
 var ErrDigest = errors.New("the events do not match the digest in the last line: the journal was modified, or written by another version of Parley")
 
-// Check returns an error for users if the journal is incomplete or was changed. Such a journal
-// can still be shown.
+// Check returns an error for users if the journal is incomplete or was changed.
 func (j *Journal) Check() error {
 	switch {
 	case j.End == nil:

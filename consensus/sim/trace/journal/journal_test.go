@@ -203,6 +203,7 @@ func TestBadJournalsAreRefusedWithAReason(t *testing.T) {
 		{begin + begin, "line 2: only the first line can have the kind"},
 		{begin + strings.Replace(boot, `"boot"`, `"boat"`, 1), `line 2: unknown event kind "boat"; the journal may be from a later version`},
 		{begin + strings.Replace(boot, `"event":0`, `"event":1`, 1), "line 2: its number is not 0"},
+		{begin + strings.Replace(boot, `"event":0,`, "", 1), "line 2: its number is not 0"},
 		{begin + strings.Replace(boot, `"N1"`, `"N4"`, 1), "line 2: it names a node that the run does not have"},
 		{begin + strings.Replace(boot, `"N1"`, `"C2"`, 1), "line 2: it names a node that the run does not have"},
 		{begin + strings.Replace(boot, `"N1"`, `"N01"`, 1), `line 2: its field "node" has an invalid value`},
@@ -220,7 +221,7 @@ func TestBadJournalsAreRefusedWithAReason(t *testing.T) {
 		{begin + `{"kind":"invoke","event":0,"time":0,"node":"C1","command":"x","text":0}` + "\n" +
 			`{"kind":"invoke","event":1,"time":0,"node":"C1","command":"y","text":0}` + "\n", "line 3: text 0 had a different value earlier"},
 		{begin + `{"kind":"end","time":5,"events":0,"violations":0,"digest":"0000000000000000"}` + "\n" + boot, "line 3: it comes after the last line of the journal"},
-		{begin + `{"kind":"apply","time":0,"node":"N1","index":1,"repeated":true,"rebuilt":true}` + "\n", `line 2: its field "rebuilt" has an invalid value`},
+		{begin + `{"kind":"apply","event":0,"time":0,"node":"N1","index":1,"repeated":true,"rebuilt":true}` + "\n", `line 2: its field "rebuilt" has an invalid value`},
 		{begin + strings.Repeat(" ", journal.LineMax+1) + "x\n", "line 2: it is longer than 262144 bytes"},
 		{begin + `{"kind":"tally","event":0,"time":0,"node":"N1","nodes":` + strings.Repeat("[", 100) + "\n", "line 2:"},
 	} {

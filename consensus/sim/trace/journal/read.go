@@ -136,7 +136,7 @@ func (r *reader) readEvent(k trace.Kind, values map[string]json.RawMessage) erro
 	if j.Log.Len() == EventsMax {
 		return phrase.Errorf("a journal can have at most {1} events", EventsMax)
 	}
-	if number, given := values["event"]; given && string(number) != strconv.Itoa(j.Log.Len()) {
+	if string(values["event"]) != strconv.Itoa(j.Log.Len()) {
 		return phrase.Errorf("its number is not {1}", j.Log.Len())
 	}
 	e := trace.Event{Kind: k, T: -1} // checkEvent refuses this time, so the line must have one.

@@ -59,9 +59,6 @@ func exportChoices(p *page.Page, hasEditor bool) (list []widget.Choice) {
 		if hasEditor && (format.Name == "ring" || format.Name == "flow") {
 			continue
 		}
-		if format.Name == "json" && p.Share.Side().Run.Source.FromLogs { // our JSON cannot hold a real system's names and fields
-			continue
-		}
 		list = append(list, widget.Choice{Name: format.Name, Title: texts.Get("export." + format.Name + ".says")})
 	}
 	return list

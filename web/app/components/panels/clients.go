@@ -65,9 +65,6 @@ func NewClients(w *workspace.Workspace) Clients {
 	history := inspect.History(&s.Run, s.Cursor, maxLaneBars)
 	c := Clients{Workspace: w, Verdict: history.Verdict, State: "fine", Ops: lastOperations(w, maxOpsBelowLanes)}
 	c.SuspectResponses = history.Anomalies[:min(len(history.Anomalies), maxSuspectResponses)]
-	if s.Run.Source.FromLogs && s.Run.Machine.Name == "" {
-		c.Verdict = texts.Get("trace.not-judged")
-	}
 	if history.Check.IsViolation {
 		c.State = "wrong"
 	} else if history.Check.Status == verdict.Unknown {

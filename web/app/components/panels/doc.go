@@ -3,7 +3,6 @@
 //	why.go        the events: what happened, and by which rule
 //	moves.go      manual delivery: the messages and timers that wait
 //	inspector.go  every field of what is selected
-//	trace.go      the verdicts on a trace from a file, and what it lacks
 //	rules.go      the rules and their switches
 //	code.go       the pseudocode
 //	source.go     the Go behind the current step

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"sync"
 
-	"parley/consensus"
 	"parley/server/site/sitegen"
 	"parley/web/app/classroom"
 	"parley/web/app/share"
@@ -31,21 +30,12 @@ type Platform struct {
 		frames              [][]byte
 		Site, code, example string
 	}
-	Reading bool // a trace is being read, with these arguments:
-	Trace   string
-	From    consensus.Time
 	Sites   []string // at which other devices reach the server; nil: that of the page
 	Slow    bool     // a lesson arrives only when the test calls its entry in fetches
 	Fetches []func()
 }
 
 func (o *Platform) ChooseFile() {}
-func (o *Platform) StopTrace()  { o.Reading = false }
-
-func (o *Platform) ReadTrace(name string, from consensus.Time) {
-	o.Reading, o.Trace, o.From = true, name, from
-}
-
 func (o *Platform) CreateRoom(script, _ string, done func(classroom.CreatedRoom)) {
 	o.Script, o.Made = script, done
 }

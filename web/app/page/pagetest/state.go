@@ -20,7 +20,7 @@ func (p *Visitor) State() map[string]string {
 	for name, value := range map[string]any{
 		"traits": p.Traits(), "lesson": p.Course.Lesson() != nil, "practice": p.Course.Practice() != nil,
 		"scripts": p.Version().Scripts, "moment": p.Moment(), "phase": p.Player.Phase(), "stops": p.Player.Stops,
-		"side": s.Title(), "traced": s.IsTrace, "reading": p.Traces.AwaitsPart, "markers": p.Player.Markers,
+		"side": s.Title(), "markers": p.Player.Markers,
 		"origin": origin.Address, "changed": p.Share.IsRunChanged(), "title": p.Share.Title, "no address": p.HasNoAddress(),
 		"selection": s.Selected, "popover": p.Popover, "own dialog": p.EngineDialog.Open, "share dialog": p.Share.IsOpen,
 		"feed": [2]int{p.Feed.PagesBack, int(p.Player.Level)}, "rules": p.Rules,

@@ -2,15 +2,12 @@ package pagetest
 
 import (
 	"maps"
-	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/consensus/lab/logimport"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
@@ -143,37 +140,6 @@ func Recorded(t *testing.T) replay.Recording {
 }
 
 func (p *Visitor) Origin() components.Origin { return p.Screen().Top.Origin }
-
-// ReadTrace does the work of the worker that reads a trace.
-func (p *Visitor) ReadTrace(file string, from consensus.Time) {
-	p.T.Helper()
-	if _, err := logimport.Read(strings.NewReader(file), logimport.Options{From: from}, p.Traces.Receive); err != nil {
-		p.T.Fatal(err)
-	}
-	p.Pump()
-}
-
-func (p *Visitor) DropTrace(file string) {
-	p.T.Helper()
-	p.Traces.BeginReading()
-	p.ReadTrace(file, 0)
-}
-
-// ExampleTrace returns the trace of etcd's raft that comes with the site. Its nodes are called srv-1 to srv-5.
-func ExampleTrace(t *testing.T) string {
-	file, err := os.ReadFile("../../static/root/traces/" + workspace.ExampleTrace + ".txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return regexp.MustCompile(`"([1-5])"`).ReplaceAllString(string(file), `"srv-$1"`)
-}
-
-const TwoLeaders = `{"about":{"note":"A test has written this."}}
-{"time":"2026-01-31T12:03:07.100Z","node":"bea","term":2,"vote":"al"}
-{"time":"2026-01-31T12:03:07.110Z","node":"al","term":2,"role":"leader"}
-{"time":"2026-01-31T14:03:07.200Z","node":"bea","vote":"cy"}
-{"time":"2026-01-31T14:03:07.218Z","node":"cy","term":2,"role":"leader"}
-`
 
 // Rule returns the row of a rule.
 func (p *Visitor) Rule(id string) (row panels.RuleRow, place int) {

@@ -50,7 +50,7 @@ func (d *Diagram) addEvent(i int) {
 	}
 }
 
-// endsMessage reports whether event i is the end of an earlier message. An imported trace may lack its start.
+// endsMessage reports whether event i is the end of an earlier message. A damaged trace may lack its start.
 func (d *Diagram) endsMessage(i int) bool {
 	sent, ended := d.run.MessageEvents(d.run.Event(i).ID)
 	return ended == i && sent < i
@@ -145,7 +145,7 @@ func (d *Diagram) isNews(send *trace.Event, s *Step, cause *trace.Event) bool {
 		return true
 	case d.run.IsHeartbeat(send.ID): // it may announce a leader, or confirm one for a read
 		return s.Leads || cause != nil && (cause.Peer.IsClient() || isReply && cause.Peer == send.Peer)
-	case s.changesState || cause != nil || d.run.Source.FromLogs:
+	case s.changesState || cause != nil:
 		return true
 	}
 	// A node keeps retransmitting to one that is down or cut off.

@@ -201,7 +201,7 @@ func (d *Diagram) countTally(n *trace.Node, role uint8, sender consensus.NodeID,
 // countCopies returns how many voters a leader knows to have an entry before event end, if sender is one of them.
 // It counts nothing where a decision takes certain replicas rather than a number of them.
 func (d *Diagram) countCopies(n *trace.Node, role uint8, sender consensus.NodeID, index consensus.Index, end int) Count {
-	if !d.run.Role(role).IsLeader || d.run.Source.FromLogs || n.Replicas[consensus.AwaitedReplicas].Len() > 0 {
+	if !d.run.Role(role).IsLeader || n.Replicas[consensus.AwaitedReplicas].Len() > 0 {
 		return Count{}
 	}
 	q, acks := d.run.QuorumsFor(d.state, n), d.run.Acks(d.run.CursorAfter(end), n, index)

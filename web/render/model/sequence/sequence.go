@@ -9,7 +9,6 @@
 package sequence
 
 import (
-	"cmp"
 	"sort"
 
 	"parley/consensus"
@@ -176,7 +175,7 @@ func (d *Diagram) arrow(message uint32) *Arrow {
 // Latency returns the longest time that a message usually takes.
 func (d *Diagram) Latency() consensus.Duration {
 	p := &d.run.Setup.Parameters
-	return max(cmp.Or(2*d.run.Source.Latency, consensus.Duration(p[scenario.Latency]+p[scenario.Jitter])), consensus.Millisecond)
+	return max(consensus.Duration(p[scenario.Latency]+p[scenario.Jitter]), consensus.Millisecond)
 }
 
 // LullAfter returns the period from the last of stepCount steps to a cursor, and whether it is longer than a round trip.

@@ -223,7 +223,7 @@ func (run *Run) Copies(eventCount, lineCount int) []Copy {
 	st := run.State(eventCount)
 	copies := make([]Copy, len(st.Nodes))
 	x.cachedCopies[lineCount] = copies
-	if x.versions == nil || run.Source.FromLogs {
+	if x.versions == nil {
 		return copies
 	}
 	topics := recentTopics(run, eventCount)

@@ -10,7 +10,7 @@
 //	cursor.go         Cursor, Pick and Scene: what is shown, selected and painted
 //	cluster.go        the leader, members, quorums and settings in a state
 //	names.go          the names of nodes, and lookups in the protocol's tables
-//	imported.go       traces of real systems and plugins
+//	plugin.go         what differs in a run of plugins
 //	responsecheck.go  the linearizability verdict; responsetext.go translates responses
 //	traits.go         what depends on the kind of algorithm; presenter.go: on the particular system
 //	history.go        values over time, for a presenter's own index

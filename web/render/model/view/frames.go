@@ -52,8 +52,6 @@ func DecodeFrames(frames [][]byte, presenterFor func(*consensus.Protocol) Presen
 		case frame.Opened:
 			run.Open(&f.Protocol, &f.Machine, f.Setup, presenterFor)
 			opened = f
-		case frame.Source:
-			run.SetSource(f)
 		case frame.ResponsesChecked:
 			run.StoreVerdict(f, CheckProgress{})
 		case frame.Events:

@@ -46,7 +46,7 @@ func (run *Run) Invariant(id string) *consensus.Invariant {
 	return nil
 }
 
-// ListNodes lists nodes by their IDs: "N1, N2 and N3". Run.Names also knows the names in the trace of a real system.
+// ListNodes lists nodes by their IDs: "N1, N2 and N3".
 func ListNodes(lang *texts.Language, set consensus.NodeSet) string {
 	return List(lang, NamesOf(set, consensus.NodeID.String))
 }
@@ -88,11 +88,19 @@ func (run *Run) Name(id consensus.NodeID) string {
 	if id == consensus.Service {
 		return run.Lang.Get("service.the", "service", run.ServiceName())
 	}
-	return cmp.Or(importedName(run, id), run.Setup.ClientName(id), id.String())
+	return cmp.Or(run.Setup.ClientName(id), id.String())
 }
 
 // Names lists nodes in words: "N1, N2 and N3".
 func (run *Run) Names(set consensus.NodeSet) string { return List(run.Lang, NamesOf(set, run.Name)) }
+
+// OriginalIndex converts a log index in the trace to the algorithm's own numbering, which may count from 0.
+func (run *Run) OriginalIndex(i consensus.Index) int64 {
+	if i > 0 && run.Protocol.CountsFromZero {
+		return int64(i) - 1
+	}
+	return int64(i)
+}
 
 // ServiceName returns the name of the service, such as "storage".
 func (run *Run) ServiceName() string {

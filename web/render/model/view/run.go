@@ -10,7 +10,6 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/internal/phrase"
 	"parley/internal/threshold"
-	"parley/live/frame"
 	"parley/web/texts"
 )
 
@@ -28,7 +27,6 @@ type Run struct {
 	Protocol *consensus.Protocol
 	Machine  *consensus.MachineInfo
 	Setup    scenario.Setup
-	Source   frame.Source    // describes the trace if it comes from a file
 	Lang     *texts.Language // of all texts about the run, in the algorithm's own wording; see SetLanguage
 
 	Presenter Presenter // nil before Open

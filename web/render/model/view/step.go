@@ -10,7 +10,7 @@ func IsEffect(k trace.Kind) bool {
 // ContinuesStep reports whether event i exists, and is in the same step as the event before it. A step consists of the
 // effects of one input at one node, and the reports of the checks, which directly follow the effect that causes them.
 func ContinuesStep(run *Run, i int) bool {
-	const reportsMax = 256 // in a row; an imported trace may have any number
+	const reportsMax = 256 // in a row; a damaged trace may have any number
 	if i <= 0 || i >= run.Len() {
 		return false
 	}

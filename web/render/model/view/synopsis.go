@@ -86,7 +86,7 @@ func (x *Index) addToSynopsis(run *Run, i int, e *trace.Event) {
 		x.closeBlock(run)
 		b.at, b.followsBoot = e.T, isFirstAfterBoot(run, i)
 	}
-	if run.Source.FromLogs || run.HasPlugin() && !b.followsBoot {
+	if run.HasPlugin() && !b.followsBoot {
 		if c := classWithoutRules(run, e); c != ClassDetail {
 			x.addLine(run, i, c)
 		}
@@ -222,7 +222,7 @@ func (x *Index) addBlockLines(run *Run) {
 		}
 	}
 	needsFallback := len(b.pendingEvents) == 0 && b.fallbackEvent > 0 && !b.followsBoot
-	if needsFallback && !run.Source.FromLogs && !run.HasPlugin() {
+	if needsFallback && !run.HasPlugin() {
 		x.addLine(run, int(b.fallbackEvent)-1, class)
 	}
 }

@@ -69,11 +69,8 @@ func (DefaultModel) TextVariants(run *Run) []texts.Variant {
 
 // Stages returns the ring, and the pictures that show something that the ring and the logs don't.
 func (DefaultModel) Stages(run *Run) []scenario.Stage {
-	stages := []scenario.Stage{scenario.StageRing}
-	if !run.Source.FromLogs || len(run.Source.Messages) > 0 {
-		stages = append(stages, scenario.StageFlow)
-	}
-	if run.Source.FromLogs || run.Machine.Name == "" {
+	stages := []scenario.Stage{scenario.StageRing, scenario.StageFlow}
+	if run.Machine.Name == "" { // no run is open yet
 		return stages
 	}
 	// Rows show the anomalies that clients see, and data that is more than keys and values.

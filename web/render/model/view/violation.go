@@ -16,7 +16,7 @@ func IsAboutLogIndex(run *Run, e *trace.Event) bool {
 // trackConflict records the two entries of a violation, if their terms do not tell them apart, and a committed entry
 // that a leader lacks.
 func (x *Index) trackConflict(run *Run, i int, e *trace.Event) {
-	if e.Kind != trace.Violation || run.Source.FromLogs || !IsAboutLogIndex(run, e) {
+	if e.Kind != trace.Violation || !IsAboutLogIndex(run, e) {
 		return
 	}
 	if node, peer := run.headState.Node(e.Node), run.headState.Node(e.Peer); node != nil && peer != nil {

@@ -6,7 +6,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
-	"parley/web/render/picture"
 	"parley/web/render/picture/display"
 	"parley/web/render/text/wording"
 )
@@ -196,11 +195,8 @@ func (d *Drawing) drawDiscText(n *trace.Node, p display.Point, nameInk, detailIn
 			details, detailSize = append(details, detail), min(detailSize, math.Floor(r*.3))
 		}
 	}
-	name, nameWidth := picture.RowLabel(d.Run, n.ID, d.W), 1.7*r
-	if d.Run.Source.Imported && display.TextWidth(d.Run.Name(n.ID), 9, display.Sans) > 2*r { // such as the ID of an etcd member
-		name, nameWidth = picture.CutName(d.Run, n.ID, max(5, int(r/4.5))), 1.4*r // Bold digits are wider than TextWidth says.
-	}
-	nameSize := math.Round(display.Clamp(min(r*.56, nameWidth/display.TextWidth(name, 1, display.Sans)), 9, 24))
+	name := d.Run.Name(n.ID)
+	nameSize := math.Round(display.Clamp(min(r*.56, 1.7*r/display.TextWidth(name, 1, display.Sans)), 9, 24))
 	if r < 22 && len(name) <= 2 {
 		nameSize = min(math.Round(r*.9), 12)
 	}

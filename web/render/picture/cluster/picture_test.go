@@ -4,7 +4,6 @@ import (
 	"math"
 	"reflect"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -59,25 +58,6 @@ func TestEachNodeIsNamedForTestsAndScreenReaders(t *testing.T) {
 		}
 		if attribute(n, "role") != "button" || attribute(n, "tabindex") != "0" {
 			t.Errorf("node %d cannot be focused or is no button: %q", i+1, n.Attributes)
-		}
-	}
-}
-
-func TestLongNamesFitTheirDiscsAndDiffer(t *testing.T) {
-	for pattern, want := range map[string]string{"4579a26da22b3e9#": "3e9#", "192.168.100.10#:8300": ".10#"} {
-		s := scenetest.SceneOf(t, "faults")
-		s.Run.Source.Imported = true
-		for i := range 5 {
-			s.Run.Source.Nodes = append(s.Run.Source.Nodes, strings.Replace(pattern, "#", strconv.Itoa(i+1), 1))
-		}
-		list := scenetest.Shapes(t, &cluster.Picture{}, 900, 400, s)
-		for i := range 5 {
-			end := strings.Replace(want, "#", strconv.Itoa(i+1), 1)
-			if !slices.ContainsFunc(list, func(shape display.Shape) bool {
-				return strings.HasSuffix(shape.Text, end) && len([]rune(shape.Text)) <= 10
-			}) {
-				t.Errorf("%s: no short label ends with %s", pattern, end)
-			}
 		}
 	}
 }

@@ -108,7 +108,7 @@ func (d *drawing) arrows() (all []arrow) {
 	return all
 }
 
-// isBetweenNodes reports whether a message has a column at each end. An imported trace may lack its start.
+// isBetweenNodes reports whether a message has a column at each end. A damaged trace may lack its start.
 func (d *drawing) isBetweenNodes(f *trace.Flight) bool {
 	sent, _ := d.Run.MessageEvents(f.ID)
 	return sent >= 0 && f.From.IsNode() && f.To.IsNode()

@@ -89,15 +89,11 @@ func captionOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) caption {
 }
 
 func lullText(run *view.Run, l sequence.Lull) string {
-	duration := wording.FormatDurationTruncated(l.Duration)
-	if run.Source.FromLogs { // logs omit most messages
-		return duration
-	}
 	key := "flow.quiet"
 	if l.HasTraffic {
 		key = "flow.routine"
 	}
-	return run.Lang.Get(key, "duration", duration)
+	return run.Lang.Get(key, "duration", wording.FormatDurationTruncated(l.Duration))
 }
 
 func (c *caption) addDetail(text string) {

@@ -141,7 +141,7 @@ func TestRandomRunsAreLegibleAndSeekable(t *testing.T) {
 	}
 }
 
-// An imported trace may lack events, or contradict itself.
+// The page does not check that the events from a relay are complete and consistent.
 func TestDamagedTracesDoNotPanic(t *testing.T) {
 	const script = "nodes 3\ncopies 10%\nloss 10%\nat 1ms timeout n1\nat 50ms request c1: set x 1\nat 90ms partition n1 | n2 n3\nat 300ms crash n2"
 	whole := viewtest.Open(t, script).Until(500 * ms).Run
@@ -164,7 +164,6 @@ func TestDamagedTracesDoNotPanic(t *testing.T) {
 			}
 			events = append(events, e)
 		}
-		run.Source.FromLogs = seed%2 == 0
 		if err := run.AddEvents(0, events, 0, whole.Trace().Texts()); err != nil {
 			t.Fatal(err)
 		}

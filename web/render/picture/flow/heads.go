@@ -7,7 +7,6 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
-	"parley/web/render/picture"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/text/wording"
@@ -83,12 +82,8 @@ func (d *drawing) drawPresent(bottom float64) {
 	}
 }
 
-func (d *drawing) headName(id consensus.NodeID) string {
-	return picture.CutName(d.Run, id, max(3, int(d.grid.pitch/10)))
-}
-
 func (d *drawing) headWidth(id consensus.NodeID) float64 {
-	return max(2*nodeRadius, textWidth(d.headName(id), 12, true)+8)
+	return max(2*nodeRadius, textWidth(d.Run.Name(id), 12, true)+8)
 }
 
 func (d *drawing) drawHead(h *head) {
@@ -114,7 +109,7 @@ func (d *drawing) drawHead(h *head) {
 		d.Rect(display.Style{Stroke: d.Accent, Width: 2}, halo.X, halo.Y, halo.W, halo.H, halo.H/2)
 	}
 	d.Rect(style, b.X, b.Y, b.W, b.H, nodeRadius)
-	d.Label(display.Style{Fill: ink, FontSize: 12, Bold: true, Align: display.Middle}, at.X, at.Y+4, d.headName(h.id))
+	d.Label(display.Style{Fill: ink, FontSize: 12, Bold: true, Align: display.Middle}, at.X, at.Y+4, d.Run.Name(h.id))
 	if h.leads {
 		d.DrawCrown(display.Box{X: at.X - 8, Y: b.Y - 13, W: 16, H: 10}, color)
 	} else if textWidth(status, fontSizeMin, false) < d.grid.pitch {

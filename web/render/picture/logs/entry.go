@@ -70,7 +70,7 @@ func (d *drawing) drawFate(n *trace.Node, cell display.Box, isLacked bool) {
 		text, ink = d.Run.Lang.Get("scene.entry-lacked"), d.Danger
 	case !d.Scene.HidesAnswers && d.moment().IsTooOld(n, n.LastIndex()):
 		text = d.Run.Lang.Get("scene.entry-too-old")
-	case old.HasEntry && !d.Run.Source.FromLogs:
+	case old.HasEntry:
 		text = d.Run.Lang.Get("scene.entry-overwrote", "value", wording.EntryLabel(d.Run, old))
 	default:
 		return
@@ -106,9 +106,6 @@ func (d *drawing) drawEntryFrames(node *trace.Node, index consensus.Index, x, to
 // drawEntryText writes the term and the command of an entry, as far as they fit.
 func (d *drawing) drawEntryText(cell shape.Cell, ink display.RGBA, box display.Box) {
 	term, command := cmp.Or(cell.ID, d.Run.TermText(cell.Term)), cell.Text
-	if cell.Term == 0 && d.Run.Source.FromLogs {
-		term = "?"
-	}
 	size, termSize := d.fontSize(), d.termFontSize()
 	left, right := box.X+2, box.X+box.W-2
 	if display.BoldWidthFactor*display.TextWidth(term+"  "+command, size, display.Sans) <= right-left {

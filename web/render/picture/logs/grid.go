@@ -106,7 +106,6 @@ func (l *Logs) computeGrid(w, h float64, s *view.Scene, st *trace.State) *grid {
 		g.lastIndex = max(g.lastIndex, store.Len(shape.Moment{Run: run, Cursor: s.Cursor, State: st}, &st.Nodes[i]))
 	}
 	narrowest, widest := g.cellWidthRange(run, st)
-	g.gutter += picture.ExtraNameWidth(run, w)
 	const roleRowHeightMin, roleWidthMin, roleWidthMax = 32, 24.0, 48.0
 	roleWidth := roleWidthMin
 	for _, role := range run.Protocol.Roles {

@@ -124,8 +124,8 @@ func (sc *Scrubber) drawTimes(l *display.List, theme *display.Theme, run *view.R
 	step := picture.TickStep(m.CompressedEnd, sc.stripWidth, tickGapMin)
 	nextLabelX := 0.
 	for compressed := consensus.Time(0); compressed <= m.CompressedEnd; compressed += step {
-		t := picture.FirstTickFrom(run, m.Scale.Expand(compressed), step)
-		text := picture.ClockTickLabel(run, t, step)
+		t := picture.FirstTickFrom(m.Scale.Expand(compressed), step)
+		text := picture.TickLabel(t, step)
 		x, halfWidth := sc.xOfMoment(t), display.TextWidth(text, 10, display.Mono)/2
 		if x-halfWidth > nextLabelX && x+halfWidth < w && m.Scale.Compress(t) <= m.CompressedEnd {
 			l.Label(display.Style{Fill: theme.Dim, FontSize: 10, Mono: true, Align: display.Middle}, x, baseline, text)

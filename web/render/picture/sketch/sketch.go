@@ -136,6 +136,6 @@ func (d *Drawing) DrawNode(n *trace.Node, p display.Point, r float64, hue int, i
 	}
 	d.AddTarget(n.ID, display.BoxAround(p, display.Pt(2*r, 2*r)), status, func() {
 		d.Circle(disc, p, r)
-		d.Write(picture.CutName(d.Run, n.ID, 4), p, 2*r, d.Em, display.Style{Fill: ink, Bold: true})
+		d.Write(d.Run.Name(n.ID), p, 2*r, d.Em, display.Style{Fill: ink, Bold: true})
 	})
 }

@@ -45,7 +45,7 @@ func (d *Timeline) newAxes(w, h float64, s *view.Scene, st *trace.State) axes {
 		a.scale = *s.DiagramScale
 	}
 	a.compressed = a.Map(a.scale.Compress)
-	a.gutter = 40 + picture.ExtraNameWidth(s.Run, w)
+	a.gutter = 40
 	for i, name := range s.Run.Setup.ClientNames {
 		if len(name) > len("Alice") {
 			a.gutter = max(a.gutter, 2*picture.RowNameX+display.TextWidth(picture.RowLabel(s.Run, consensus.Client(i+1), w), 12, display.Sans))

@@ -113,14 +113,11 @@ func (d *drawing) drawNameRow() {
 	const squeezeMax = 50       // bounds the ticks that are tried when most of the window is folded
 	const tickDistanceMin = 130 // in pixels
 	step := picture.TickStep(max(d.compressed.Span, d.Span/squeezeMax), d.w-d.gutter, tickDistanceMin)
-	for t := picture.FirstTickFrom(d.Run, max(0, d.Start), step); t <= d.Start+d.Span; t += step {
+	for t := picture.FirstTickFrom(max(0, d.Start), step); t <= d.Start+d.Span; t += step {
 		if d.scale.IsQuiet(t) && d.x(t+step)-d.x(t-step) < 2*tickDistanceMin {
 			continue
 		}
-		text, x := picture.ClockTickLabel(d.Run, t, step), d.x(t)
-		if d.Run.Source.Date == "" {
-			text += "\u202fms"
-		}
+		text, x := picture.TickLabel(t, step)+"\u202fms", d.x(t)
 		d.Line(display.Style{Stroke: d.Faint.WithAlpha(.6), Width: 1}, x, 0, x, d.h-d.timeAxisHeight+2)
 		write(x, text, d.Dim)
 	}

@@ -1,4 +1,4 @@
-// Package standard presents any algorithm from its properties, including plugins and imported logs.
+// Package standard presents any algorithm from its properties, including plugins.
 package standard
 
 import (

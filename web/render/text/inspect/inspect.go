@@ -3,7 +3,6 @@ package inspect
 import (
 	"slices"
 	"strconv"
-	"strings"
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
@@ -116,16 +115,13 @@ func inspectMessage(run *view.Run, inspection *Inspection, at view.Cursor, id ui
 	inspection.Description = wording.MessageDescription(run, send.MessageKind())
 	flight := run.State(at.Events).Flight(id)
 	journey := RowGroup{Title: run.Lang.Get("group.way")}
-	journey.add(run.Lang.Get("field.sent"), wording.Time(run, send.T))
+	journey.add(run.Lang.Get("field.sent"), wording.FormatTime(send.T))
 	if flight != nil {
 		addFlightRows(run, &journey, flight, at.T)
 	} else if ended >= 0 && ended < at.Events {
 		addOutcomeRows(run, &journey, send, run.Event(ended))
 	}
 	inspection.Groups = append(inspection.Groups, envelopeRows(run, send, flight), journey)
-	if run.Source.FromLogs {
-		inspection.Groups = append(inspection.Groups, importedMessageFields(run, send))
-	}
 	if detail != nil {
 		inspection.Groups = append(inspection.Groups, groupFields(run, detail, run.Lang.Get("group.contents"))...)
 	}
@@ -143,9 +139,7 @@ func envelopeRows(run *view.Run, send *trace.Event, flight *trace.Flight) RowGro
 	if flight == nil {
 		return envelope
 	}
-	if !run.Source.FromLogs {
-		envelope.add(run.Lang.Get("field.size"), wording.FormatSize(int64(flight.Size)))
-	}
+	envelope.add(run.Lang.Get("field.size"), wording.FormatSize(int64(flight.Size)))
 	if flight.CopyOf != 0 {
 		envelope.add(run.Lang.Get("field.copy"), strconv.Itoa(int(flight.CopyOf)))
 	}
@@ -163,19 +157,19 @@ func addFlightRows(run *view.Run, journey *RowGroup, flight *trace.Flight, now c
 		return
 	}
 	timeLeft := wording.FormatDuration(wording.TruncateToMicros(flight.Due - now))
-	journey.add(run.Lang.Get("field.arrives"), run.Lang.Get("arrives.in", "time", wording.Time(run, flight.Due), "left", timeLeft))
+	journey.add(run.Lang.Get("field.arrives"), run.Lang.Get("arrives.in", "time", wording.FormatTime(flight.Due), "left", timeLeft))
 	journey.add(run.Lang.Get("field.place"), strconv.FormatInt(int64(flight.Position(now))*100/trace.Whole, 10)+"%")
 }
 
 // addOutcomeRows adds when a message arrived, or when and why it was lost. end is its Deliver or Loss event.
 func addOutcomeRows(run *view.Run, journey *RowGroup, send, end *trace.Event) {
 	if end.Kind == trace.Loss {
-		journey.add(run.Lang.Get("field.lost"), wording.Time(run, end.T))
+		journey.add(run.Lang.Get("field.lost"), wording.FormatTime(end.T))
 		journey.add(run.Lang.Get("field.cause"), wording.CauseText(run, end.Cause(), send.Peer))
 		return
 	}
 	travelTime := wording.FormatDuration(wording.TruncateToMicros(end.T - send.T))
-	journey.add(run.Lang.Get("field.arrived"), run.Lang.Get("arrived.after", "time", wording.Time(run, end.T), "span", travelTime))
+	journey.add(run.Lang.Get("field.arrived"), run.Lang.Get("arrived.after", "time", wording.FormatTime(end.T), "span", travelTime))
 }
 
 // inspectLink fills in the state and the parameters of a link, in both directions.
@@ -205,7 +199,7 @@ func linkRows(run *view.Run, st *trace.State, from, to consensus.NodeID) RowGrou
 	}
 	g.add(run.Lang.Get("field.flying"), strconv.Itoa(inFlight))
 	for d := scenario.Latency; d.Info() != nil; d++ {
-		if d.Info().Scope == scenario.PerLink && !run.Source.FromLogs {
+		if d.Info().Scope == scenario.PerLink {
 			label, _ := wording.ParameterLabel(run.Lang, d)
 			g.add(label, wording.FormatParameter(run.Lang, d, run.Parameter(st, d, from, to)))
 		}
@@ -261,19 +255,9 @@ func inspectEvent(run *view.Run, inspection *Inspection, i int) {
 		return
 	}
 	e := run.Event(i)
-	inspection.Title = run.Lang.Get("inspect.event", "time", wording.Time(run, e.T))
+	inspection.Title = run.Lang.Get("inspect.event", "time", wording.FormatTime(e.T))
 	inspection.Description = narrate.Sentence(run, i)
 	if e.IsTrap() {
 		inspection.TrapReport = narrate.TranslateTrapReport(run.Lang, run.Text(e.TextID()))
 	}
-}
-
-// importedMessageFields returns the fields of a real system's message.
-func importedMessageFields(run *view.Run, send *trace.Event) RowGroup {
-	g := RowGroup{Title: run.Lang.Get("group.contents")}
-	for line := range strings.Lines(run.Text(send.TextID())) {
-		name, value, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
-		g.add(name, value)
-	}
-	return g
 }

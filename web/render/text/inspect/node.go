@@ -83,14 +83,8 @@ func inspectNode(run *view.Run, inspection *Inspection, at view.Cursor, id conse
 		return
 	}
 	fillNodeHeading(run, inspection, at, node)
-	if hasNoState := run.LacksRoles() && node.Term == 0 && node.LastIndex() == 0; hasNoState {
-		if run.Source.FromLogs {
-			inspection.Description = run.Lang.Get("real.no-state")
-			return
-		}
-		if node.Up {
-			inspection.Description = run.Lang.Get("status.no-notes")
-		}
+	if hasNoState := run.LacksRoles() && node.Term == 0 && node.LastIndex() == 0; hasNoState && node.Up {
+		inspection.Description = run.Lang.Get("status.no-notes")
 	}
 	inspection.Groups = nodeGroups(run, at, node, detail)
 }
@@ -107,7 +101,7 @@ func fillNodeHeading(run *view.Run, inspection *Inspection, at view.Cursor, node
 		return
 	}
 	inspection.Title = run.Lang.Get("inspect.down", "node", run.Name(node.ID))
-	inspection.Description = run.Lang.Get(exitKeys[node.Exit], "time", wording.Time(run, node.UpOrDownSince))
+	inspection.Description = run.Lang.Get(exitKeys[node.Exit], "time", wording.FormatTime(node.UpOrDownSince))
 	if trap, ok := narrate.LastTrap(run, at.Events, node.ID); ok && trap.T == node.UpOrDownSince {
 		inspection.Description = trap.Headline
 		inspection.TrapReport = trap.Report
@@ -131,10 +125,7 @@ func nodeGroups(run *view.Run, at view.Cursor, node *trace.Node, detail *frame.D
 		stored.add(f.Name, f.Value)
 	}
 	groups = slices.Insert(groups, 0, stored)
-	if !run.Source.FromLogs {
-		groups = append(groups, timerRows(run, node, at), hostRows(run, node, at))
-	}
-	return append(groups, lastEntryRows(run, node, shape.Of(run).Len(moment, node)))
+	return append(groups, timerRows(run, node, at), hostRows(run, node, at), lastEntryRows(run, node, shape.Of(run).Len(moment, node)))
 }
 
 // mergeGroups adds the fields that only the engine knows to those from the trace. If both have a field, it keeps the
@@ -198,9 +189,7 @@ func volatileRows(run *view.Run, node *trace.Node) RowGroup {
 		memory.add(fieldName(run, "leader"), run.Name(node.Leader))
 	}
 	memory.add(fieldName(run, "commit"), strconv.FormatInt(run.OriginalIndex(node.Commit), 10))
-	if !run.Source.FromLogs {
-		memory.add(fieldName(run, "applied"), strconv.Itoa(int(node.Applied)))
-	}
+	memory.add(fieldName(run, "applied"), strconv.Itoa(int(node.Applied)))
 	return memory
 }
 

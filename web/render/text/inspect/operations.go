@@ -69,19 +69,17 @@ func describeRequest(run *view.Run, request view.RequestRecord, at view.Cursor) 
 		row.LastEvent = int(request.EndEvent) - 1
 		end := run.Event(row.LastEvent)
 		row.Duration = end.T - e.T
-		switch text := run.Text(end.TextID()); {
+		switch {
 		case end.Kind == trace.Response:
-			row.State, row.Outcome = OpDone, run.TranslateResponse(text)
+			row.State, row.Outcome = OpDone, run.TranslateResponse(run.Text(end.TextID()))
 		case !end.IsRefusal():
 			row.State, row.Outcome = OpUnknown, run.Lang.Get("op.unknown")
 		case end.Status() == consensus.StatusUnsupported:
 			row.State, row.Outcome = OpRefused, run.Lang.Get("op."+wording.UnsupportedKey(run, row.Command))
 		case end.Status() == consensus.StatusUnavailable:
 			row.State, row.Outcome = OpRefused, run.Protocol.StatusText(end.Status())
-		case text == "":
-			row.State, row.Outcome = OpRefused, run.Lang.Get("op.refused")
 		default:
-			row.State, row.Outcome = OpRefused, run.Lang.Get("op.refused-why", "why", text)
+			row.State, row.Outcome = OpRefused, run.Lang.Get("op.refused")
 		}
 	}
 	row.DurationText = wording.FormatDuration(wording.TruncateToMicros(row.Duration))

@@ -8,7 +8,6 @@
 //	violation.go     violated guarantees; trap.go: plugin crashes; incident.go: the latest thing that went wrong
 //	byzantine.go     lies, and whether the cluster tolerates them
 //	service.go       paused clients and the external service
-//	imported.go      traces of real systems
 //
 // Where things stand, and why:
 //

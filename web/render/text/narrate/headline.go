@@ -34,9 +34,6 @@ func Headline(run *view.Run, at view.Cursor) string {
 	if problem := cmp.Or(absentWriteHeadline(run, at, st), anomalyHeadline(run, at)); problem != "" {
 		return problem
 	}
-	if run.Source.FromLogs {
-		return importedHeadline(run, st)
-	}
 	if cache := cacheHeadline(run, at, st); cache != "" {
 		return cache
 	}

@@ -109,14 +109,6 @@ func TestAPartitionNamesEveryGroup(t *testing.T) {
 	}
 }
 
-func TestAnImportedLeaderInTheMinority(t *testing.T) {
-	r := viewtest.Open(t, "at 250ms partition n3 n4\n").Until(260 * ms)
-	r.Run.Source.FromLogs, r.Run.Source.HasRoles = true, true
-	if got := narrate.Headline(r.Run, r.End()); got != "N3 still leads term 1 but cannot reach a majority." {
-		t.Errorf("the headline is %q", got)
-	}
-}
-
 func TestHeadlines(t *testing.T) {
 	r := viewtest.Open(t, `nodes 5
 seed 7

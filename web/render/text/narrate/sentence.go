@@ -19,11 +19,6 @@ func Sentence(run *view.Run, i int) string {
 		return ""
 	}
 	e := run.Event(i)
-	if run.Source.FromLogs {
-		if sentence := importedSentence(run, i, e); sentence != "" {
-			return sentence
-		}
-	}
 	switch e.Kind {
 	case trace.Manual:
 		return run.Lang.Get("event.manual")
@@ -86,7 +81,7 @@ func networkSentence(run *view.Run, e *trace.Event) string {
 	case trace.Lie:
 		return run.Lang.Get("event.lie", args...)
 	case trace.Delay:
-		return run.Lang.Get("event.delay", append(args, "time", wording.Time(run, e.Arrival()))...)
+		return run.Lang.Get("event.delay", append(args, "time", wording.FormatTime(e.Arrival()))...)
 	}
 	switch e.MessageKind() {
 	case consensus.KindRequest:
@@ -158,7 +153,7 @@ func noteSentence(run *view.Run, i int, e *trace.Event) string {
 		// A plugin has no Rule event whose sentence names the term, so this sentence names it.
 		if role := run.Role(e.Role()); run.HasPlugin() && (role.CollectsVotes || role.IsLeader) {
 			term := lastReportedTerm(run, i, e.Node)
-			return run.Lang.Get("real.role", "node", node, "role", wording.RoleName(run, e.Role()), "term", run.TermText(term))
+			return run.Lang.Get("event.role.term", "node", node, "role", wording.RoleName(run, e.Role()), "term", run.TermText(term))
 		}
 		return run.Lang.Get("event.role", append(args, "role", wording.RoleName(run, e.Role()))...)
 	case trace.Term:

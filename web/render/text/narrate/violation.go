@@ -121,9 +121,6 @@ func describeViolation(run *view.Run, e *trace.Event) (name, source, howBroken s
 	}
 	info := &run.Protocol.Invariants[e.Invariant()]
 	name, source = run.Lang.Say(info.Name), run.Lang.Say(info.Source)
-	if run.Source.FromLogs {
-		return name, source, importedViolationText(run, e)
-	}
 	return name, source, wording.ProtocolSentence(run, info.Sentence(e.Variant()), e.SentenceValues(run.Protocol))
 }
 

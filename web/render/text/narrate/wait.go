@@ -15,7 +15,7 @@ import (
 // WaitsFor returns one sentence for each thing that a node, client or entry is waiting for, or nil. The sentences for
 // roles come from consensus.RoleInfo.WaitSentence.
 func WaitsFor(run *view.Run, at view.Cursor, p view.Pick) []string {
-	if at.Events == 0 || run.Source.FromLogs { // the trace of a real system may lack the reasons
+	if at.Events == 0 {
 		return nil
 	}
 	if p.Node.IsClient() {

@@ -82,7 +82,7 @@ const (
 func Folds(run *view.Run) bool { return grammarOf(run) != nil }
 
 func grammarOf(run *view.Run) *Grammar {
-	if p, ok := run.Presenter.(Presenter); ok && !run.Source.FromLogs && !run.HasPlugin() {
+	if p, ok := run.Presenter.(Presenter); ok && !run.HasPlugin() {
 		return p.Grammar()
 	}
 	return nil

@@ -44,7 +44,7 @@ func Tallies(s *view.Scene, st *trace.State, shorten func(string) string) []Tall
 	switch {
 	case s.Quorums[0].Nodes.Len() > 0:
 		f.addNamed(s)
-	case len(st.Nodes) < 2 || f.Run.Source.FromLogs: // the logs of a real system do not say who has what
+	case len(st.Nodes) < 2:
 	default:
 		f.hidesAnswers = s.HidesAnswers
 		f.found = Of(s.Run).tallies(f)
@@ -133,7 +133,7 @@ func withoutThreshold(count string) string {
 // IsTooOld reports whether n is a leader that may not commit entry i although a quorum has acknowledged it, because
 // it is from an earlier term (section 5.4.2 of the Raft paper).
 func (m Moment) IsTooOld(n *trace.Node, i consensus.Index) bool {
-	if !n.Up || i <= n.Commit || n.At(i).Term == n.Term || m.Run.Source.FromLogs {
+	if !n.Up || i <= n.Commit || n.At(i).Term == n.Term {
 		return false
 	}
 	rule, ok := m.Run.Protocol.Rule(m.Run.Role(n.Role).CommitDelayRule)
@@ -305,7 +305,7 @@ func (f *tallyFinder) addNamed(s *view.Scene) {
 
 func (*log) OwnTally(m Moment, n *trace.Node) Tally {
 	run, role, traits := m.Run, m.Run.Role(n.Role), Of(m.Run).Traits()
-	if !n.Up || run.Source.FromLogs {
+	if !n.Up {
 		return Tally{}
 	}
 	sizes := run.QuorumsFor(m.State, n)

@@ -11,11 +11,8 @@ import (
 	"parley/web/render/model/view"
 )
 
-// CellText describes the command of a log entry, including forged and imported entries.
+// CellText describes the command of a log entry, including forged entries.
 func CellText(run *view.Run, c trace.Cell) string {
-	if run.Source.FromLogs {
-		return importedEntryText(run, c)
-	}
 	if c.Client != consensus.None && run.IsForged(c) {
 		return run.Lang.Get("entry.forged", "client", run.Name(c.Client), "command", QuoteText(run.CellCommand(c)))
 	}
@@ -47,20 +44,9 @@ func RequestText(run *view.Run, client consensus.NodeID, command string) string 
 	return run.Lang.Say(c.Own, args...)
 }
 
-// importedEntryText describes an entry in the log of a real system.
-func importedEntryText(run *view.Run, c trace.Cell) string {
-	if data := run.Text(c.Hash); data != "" {
-		return QuoteText(data)
-	}
-	return run.Lang.Get("real.entry")
-}
-
 // EntryLabel returns the short form of an entry's command, such as "x=2". For a single-slot command such as "propose 1
 // red", it returns the value.
 func EntryLabel(run *view.Run, c trace.Cell) string {
-	if run.Source.FromLogs {
-		return run.Text(c.Hash)
-	}
 	if c.Client == consensus.None && !run.IsForged(c) {
 		return run.Lang.Get("scene." + EntryKind(c.Seq))
 	}

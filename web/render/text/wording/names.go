@@ -11,7 +11,7 @@ import (
 // RoleName returns the name of a role: "leader".
 func RoleName(run *view.Run, role uint8) string {
 	if run.LacksRoles() {
-		return run.Lang.Get("real.runs")
+		return run.Lang.Get("role.running")
 	}
 	if int(role) >= len(run.Protocol.Roles) {
 		return run.Lang.Get("role.unknown", "n", strconv.Itoa(int(role)))
@@ -134,24 +134,14 @@ func CauseTextForMany(run *view.Run, c trace.Cause) string {
 // MembershipSymbol returns the name of the symbol for a node, or "" for a plain voter of the configuration in force.
 // An "unaware" node was removed, but is still a voter in its own configuration.
 func MembershipSymbol(run *view.Run, st *trace.State, n *trace.Node) string {
-	if isAddedService(run, n.ID) {
-		return "service"
-	}
 	m := run.Members(st)
 	kind := m.Kind(n.ID)
-	isConfigAssumed := run.Source.FromLogs && n.MembersIndex == 0 // the trace does not contain the node's configuration
-	if kind == consensus.NonMember && n.Members.HasVote(n.ID) && !isConfigAssumed {
+	if kind == consensus.NonMember && n.Members.HasVote(n.ID) {
 		return "unaware"
 	}
 	return [...]string{
 		consensus.NonMember: "outside", consensus.Learner: "learner", consensus.Voter: "",
 	}[kind]
-}
-
-// isAddedService reports whether a node in the trace of a real system is a service that the members use.
-func isAddedService(run *view.Run, id consensus.NodeID) bool {
-	i := int(id) - 1 - run.Setup.Nodes
-	return i >= 0 && i < len(run.Index.AddedNodeEvents) && run.Event(int(run.Index.AddedNodeEvents[i])).IsService()
 }
 
 // LogsTitle returns the title of the panel that shows logs or registers.
