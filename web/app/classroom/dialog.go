@@ -119,7 +119,7 @@ func (d *Dialog) CreateRoom() {
 		return
 	}
 	setup := d.ws.Side().Setup()
-	if d.ws.Share.Origin == nil && setup.Clients > 0 && setup.Parameters[scenario.Pace] == 0 {
+	if d.ws.Share.Origin() == nil && setup.Clients > 0 && setup.Parameters[scenario.Pace] == 0 {
 		setup.Clients = max(setup.Clients, roomClientsMin)
 	}
 	d.requestRoom(setup, func(id string) {

@@ -254,7 +254,7 @@ func (c *Classroom) switchToRoom(r *live.Room) {
 	c.ws.LeaveRun()
 	c.ws.Player.Reset(c.ws.Player.Sides[0])
 	c.ws.Player.AwaitWorker()
-	c.ws.Opening.Origin, c.ws.Share.Origin = nil, nil
+	c.ws.ForgetOrigin()
 	c.ws.History.Clear()
 	c.restoreHistory(r.ID)
 	c.ws.EnterMode(&roomMode{room: r, ws: c.ws, class: c}, r)
@@ -353,8 +353,7 @@ func (c *Classroom) leaveRoomAndOpen(link string) {
 		c.Platform.ShowAddress(address, true /* replace */)
 	}
 	if link != "" {
-		c.ws.OpenOrigin(&share.Origin{Address: link, IsFile: isFile})
-		c.ws.Player.Goal = &player.Goal{Cursor: cursor, Frontier: end}
+		c.ws.OpenOrigin(&share.Origin{Address: link, IsFile: isFile}, &player.Goal{Cursor: cursor, Frontier: end})
 		c.ws.History.Clear()
 		return
 	}

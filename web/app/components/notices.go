@@ -66,7 +66,7 @@ func statusNotice(p *page.Page) (notice Notice, ok bool) {
 			Kind: "lost", AriaRole: "alert", Text: texts.Join(texts.Get("lost."+p.LossReason), texts.Get("lost.kept")),
 			ButtonLabel: texts.Get("lost.again"), Do: p.StartAgain,
 		}, true
-	case p.Player.Phase() == player.Opening && p.Player.Goal != nil && p.Player.Goal.Frontier > 0:
+	case p.Player.Phase() == player.Opening && p.Player.Goal() != nil && p.Player.Goal().Frontier > 0:
 		return Notice{Kind: "note", AriaRole: "status", Text: texts.Get("notice.restoring")}, true
 	}
 	return Notice{}, false

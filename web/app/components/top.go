@@ -207,7 +207,7 @@ type Origin struct {
 }
 
 func newOrigin(p *page.Page) (origin Origin) {
-	o, phase := p.Share.Origin, p.Player.Phase()
+	o, phase := p.Share.Origin(), p.Player.Phase()
 	switch {
 	case o == nil || isLessonOrFigure(p): // there is no origin to show
 	case !p.Side().HasRun() || phase == player.Opening: // the run is not known yet

@@ -28,8 +28,7 @@ func (p *Practice) show(f *problem.Finding) {
 	} else if f != nil {
 		p.findMoves()
 	}
-	p.ws.Player.Goal = &player.Goal{}
-	p.ws.OpenScript(p.ws.Side(), script)
+	p.ws.OpenScript(p.ws.Side(), script, &player.Goal{}, nil)
 }
 
 // HasRun reports whether the finding comes with a run.
@@ -45,7 +44,7 @@ func (p *Practice) HandleFrame(s *player.Side, f frame.Frame, requestNumber uint
 	wasOpening := p.ws.Player.Phase() != player.Running
 	if opened, ok := f.(frame.Opened); ok && s.IsPending(requestNumber) {
 		p.runEnd = opened.Duration
-		p.ws.Player.Goal = &player.Goal{ComputeUntil: p.runEnd}
+		p.ws.Player.Retarget(&player.Goal{ComputeUntil: p.runEnd})
 	}
 	p.Playground.HandleFrame(s, f, requestNumber)
 	if wasOpening && p.ws.Player.Phase() == player.Running && p.HasRun() && !p.IsLoading() {

@@ -108,7 +108,7 @@ func (c *Course) EnterLesson(address string) {
 		c.BackToLesson()
 		return
 	}
-	l := c.newLesson(name)
+	l := c.newLesson(name, false /* keepsOrigin */)
 	l.Solution = solution
 	c.Platform.FetchLesson(name, func(text, why string) {
 		if c.ws.Mode == l {
@@ -117,13 +117,16 @@ func (c *Course) EnterLesson(address string) {
 	})
 }
 
-// newLesson enters a lesson that has no steps yet. name is "" for a story.
-func (c *Course) newLesson(name string) *Lesson {
+// newLesson enters a lesson that has no steps yet. name is "" for a story. keepsOrigin is set for a story about the link
+// that is open.
+func (c *Course) newLesson(name string, keepsOrigin bool) *Lesson {
 	c.ws.LeaveRun()
-	c.ws.Opening.Origin, c.ws.Share.Origin = nil, nil
+	if !keepsOrigin {
+		c.ws.ForgetOrigin()
+	}
 	l := &Lesson{
 		Playground: workspace.NewPlayground(c.ws), ws: c.ws, course: c, player: c.ws.Player, Playback: c.ws.Player,
-		Name: name, AnswerByStep: map[int]string{}, playgroundFolds: c.ws.Fold,
+		Name: name, AnswerByStep: map[int]string{}, playgroundFolds: c.ws.Fold, origin: c.ws.Share.Origin(),
 	}
 	c.ws.EnterMode(l, l)
 	l.resetPage()
@@ -137,7 +140,7 @@ const firstLesson = "two-copies"
 // came from elsewhere or the page already offers a way back to a lesson.
 func (c *Course) IsOffered() bool {
 	_, inPlayground := c.ws.Mode.(workspace.Playground)
-	isDefaultRun := c.ws.PluginSide() == nil && c.ws.Share.Origin == nil
+	isDefaultRun := c.ws.PluginSide() == nil && c.ws.Share.Origin() == nil
 	return inPlayground && c.pausedPractice == nil && isDefaultRun && c.pausedLesson == nil
 }
 
@@ -221,7 +224,7 @@ func (l *Lesson) OpenFirstRun(s *player.Side, why string) {
 		l.Failure = why
 	case l.Plan == nil:
 	case s.Script != "":
-		l.ws.OpenScript(s, s.Script) // the worker is ready now
+		l.ws.ResumeOpening(s)
 	default:
 		l.GoTo(l.StepIndex)
 	}

@@ -129,7 +129,7 @@ func (p *Practice) enter() {
 	w := p.ws
 	w.Store.SaveRun()
 	w.LeaveRun()
-	w.Opening.Origin, w.Share.Origin = nil, nil
+	w.ForgetOrigin()
 	w.EnterMode(p, p)
 	w.History.Clear()
 	p.playgroundFolds, w.Fold = w.Fold, lessonFolds

@@ -19,7 +19,7 @@ import (
 // to a moment without a marker stays in the playground.
 func (c *Course) playLinkedCaptions() {
 	step := 0
-	if link := c.ws.Share.Origin.LinkInfo; link.HasAt {
+	if link := c.ws.Share.Origin().LinkInfo; link.HasAt {
 		step = c.ws.Player.MarkerAt(link.At)
 	}
 	c.playCaptions(step)
@@ -42,7 +42,7 @@ func (c *Course) ResumeCaptions() {
 // playCaptions turns the open run into a story with one step for each marker, and shows a step. It does nothing if there
 // is no such step.
 func (c *Course) playCaptions(step int) {
-	s, origin, markers := c.ws.Player.Sides[0], c.ws.Share.Origin, c.ws.Player.Markers
+	s, origin, markers := c.ws.Player.Sides[0], c.ws.Share.Origin(), c.ws.Player.Markers
 	if step < 0 || step >= len(markers) {
 		return
 	}
@@ -55,9 +55,8 @@ func (c *Course) playCaptions(step int) {
 		origin.LinkInfo.Until = 0 // a visitor who takes over plays on beyond the end of the scenario
 	}
 
-	l := c.newStory()
+	l := c.newStory(true /* keepsOrigin */)
 	l.Plan, l.files, l.markers, l.StepIndex = plan, lesson.Files{"run.txt": s.Script}, markers, step
-	l.origin, c.ws.Share.Origin = origin, origin
 	if s.Head.Time >= markers[len(markers)-1].At { // otherwise GoTo opens the run again, and computes more of it
 		l.locateSteps(s)
 	}

@@ -99,9 +99,8 @@ func (l *Lesson) arriveAtStep() {
 // OpenScript opens a script in place of the current run, and takes the new run to the goal.
 func (l *Lesson) openScript(script string, goal player.Goal) {
 	l.ws.History.Clear()
-	l.ws.Share.Origin = l.origin
-	l.player.Goal, l.awaitsVerdict = &goal, false
-	l.ws.OpenScript(l.player.Sides[0], script)
+	l.awaitsVerdict = false
+	l.ws.OpenScript(l.player.Sides[0], script, &goal, l.origin)
 }
 
 // Address returns the address of the step.

@@ -43,7 +43,7 @@ func (c *Course) openStory(f *workspace.FoundRun, violation narrate.Violation) {
 	if violation.Name != "" {
 		outcome.End = view.Cursor{T: violation.T, Events: violation.Event + 1}
 	}
-	l := c.newStory()
+	l := c.newStory(false /* keepsOrigin */)
 	l.violationTime = violation.T
 	files, cursors := lesson.Story(&s.Run, outcome)
 	l.stepCursors = cursors
@@ -52,9 +52,9 @@ func (c *Course) openStory(f *workspace.FoundRun, violation narrate.Violation) {
 
 // newStory enters a story that has no steps yet, and keeps the undo history that leads back to the visitor's own run. If
 // the page was opened with the story, that history is made of the runs that are stored for this tab.
-func (c *Course) newStory() *Lesson {
+func (c *Course) newStory(keepsOrigin bool) *Lesson {
 	ownHistory, hasOwnRun := c.ws.History.Save()
-	l := c.newLesson("")
+	l := c.newLesson("", keepsOrigin)
 	l.playgroundHistory, l.HasOwnRun = ownHistory, hasOwnRun
 	return l
 }
@@ -92,9 +92,9 @@ func (l *Lesson) Compare() {
 		from = 0
 	}
 	l.OpenPlayground()
-	w.ReplaceRuns([]string{script, secondScript})
+	goal := &player.Goal{Cursor: from, Frontier: from, ComputeUntil: l.violationTime + workspace.ReplayAhead, Playing: true}
+	w.ReplaceRuns([]string{script, secondScript}, goal)
 	w.History.Restore(l.playgroundHistory)
-	w.Player.Goal = &player.Goal{Cursor: from, Frontier: from, ComputeUntil: l.violationTime + workspace.ReplayAhead, Playing: true}
 	if tolerant == "" {
 		w.Replay.TrackRulesOn(1)
 	}
@@ -126,8 +126,7 @@ func (c *Course) OpenBug(f *suite.Bug, at consensus.Time) {
 	c.ws.Store.SaveRun()
 	scripts := c.ws.Scripts()
 	scripts[c.ws.Side().Number] = script.String()
-	c.ws.ReplaceRuns(scripts)
-	c.ws.Player.Goal = &player.Goal{Cursor: at, Frontier: script.Duration, ComputeUntil: script.Duration}
+	c.ws.ReplaceRuns(scripts, &player.Goal{Cursor: at, Frontier: script.Duration, ComputeUntil: script.Duration})
 	if !c.ws.Player.IsComparing() {
 		c.ws.Opening.Then = func() { c.playCaptions(max(0, c.ws.Player.LastMarkerBetween(0, at))) }
 	}

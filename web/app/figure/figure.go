@@ -103,8 +103,7 @@ func (f *Figure) OpenFirstRun(s *player.Side, why string) {
 		f.Playground.OpenFirstRun(s, "")
 		return
 	case why == "" && f.authorLink != "":
-		f.ws.Opening.Origin = &share.Origin{Address: f.authorLink}
-		f.ws.OpenPendingOrigin()
+		f.ws.RequestOrigin(&share.Origin{Address: f.authorLink}, nil)
 		return
 	case why == "":
 		why = texts.Get("figure.nothing")
@@ -121,11 +120,9 @@ func (f *Figure) HandleFrame(s *player.Side, received frame.Frame, requestNumber
 	if !valid {
 		return
 	}
-	phase, goal := f.player.Phase(), f.player.Goal
+	phase := f.player.Phase()
 	f.ws.HandleRunFrame(s, received, request)
 	switch received := received.(type) {
-	case frame.Linked:
-		f.player.Goal = goal // the figure, not the link, decides the first moment
 	case frame.Opened:
 		f.handleOpened(s)
 	case frame.Head:
@@ -154,10 +151,10 @@ func (f *Figure) handleOpened(s *player.Side) {
 	f.seekTarget = nil
 	f.lastViolationPlusOne = 0
 	f.lastMarker = NoMarker
-	origin := f.ws.Share.Origin
-	if origin != nil && !f.isEdited() && f.player.Goal == nil {
+	origin := f.ws.Share.Origin()
+	if origin != nil && !f.isEdited() && f.player.Goal() == nil {
 		// The author's whole run is computed at once, so that the reader can drag the timeline.
-		f.player.Goal = &player.Goal{Frontier: origin.LinkInfo.End, Playing: true, AtOpening: true}
+		f.player.Retarget(&player.Goal{Frontier: origin.LinkInfo.End, Playing: true, AtOpening: true})
 	}
 	if f.authorScript != "" {
 		return
@@ -300,12 +297,11 @@ func (f *Figure) RestoreAuthorRun() {
 	if f.authorScript == "" {
 		return
 	}
-	f.ws.Share.Origin = f.authorOrigin
 	f.player.DropNotices(player.NoticeFork)
 	if f.OnEdit != nil {
 		f.OnEdit(f.authorLink)
 	}
-	f.ws.OpenScript(f.player.Sides[0], f.authorScript)
+	f.ws.OpenScript(f.player.Sides[0], f.authorScript, nil, f.authorOrigin)
 }
 
 // parseFigureParts returns the known parts in a comma-separated list, in their order on the page. The default is the ring.

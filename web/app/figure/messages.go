@@ -73,7 +73,7 @@ func (f *Figure) seek(text string) {
 
 // Title returns the author's title of the run, or else names its algorithm. It stays the same while the run plays.
 func (f *Figure) Title() string {
-	if origin := f.ws.Share.Origin; origin != nil && origin.Title != "" {
+	if origin := f.ws.Share.Origin(); origin != nil && origin.Title != "" {
 		return texts.Say(origin.Title)
 	}
 	run := &f.player.Sides[0].Run
@@ -113,7 +113,7 @@ func (f *Figure) reportReady(s *player.Side) {
 }
 
 func (f *Figure) reportVerdict() {
-	origin := f.ws.Share.Origin
+	origin := f.ws.Share.Origin()
 	if origin == nil || origin.Verdict.State == f.lastVerdict {
 		return
 	}

@@ -75,11 +75,11 @@ func (f *Figure) continueRestore(s *player.Side) {
 	if !state.isOpening {
 		state.isOpening = true
 		t := consensus.Time(state.t)
-		p.Goal = &player.Goal{Cursor: t, Frontier: max(t, consensus.Time(state.frontier))}
+		goal := &player.Goal{Cursor: t, Frontier: max(t, consensus.Time(state.frontier))}
 		if state.script == "" {
-			p.Goal.Frontier = max(p.Goal.Frontier, p.End())
+			goal.Frontier = max(goal.Frontier, p.End())
 		}
-		f.ws.OpenScript(s, cmp.Or(state.script, f.authorScript))
+		f.ws.OpenScript(s, cmp.Or(state.script, f.authorScript), goal, f.ws.Share.Origin())
 		p.OpeningEventsMax = 0 // the reader has already been this far
 		return
 	}

@@ -4,8 +4,8 @@
 // A [Side] is one run. A [Player] has one side, or two that are compared and move together. The package is plain Go: a
 // [Port] abstracts the worker, so everything is tested without a browser.
 //
-// Only the methods of a Player change its [Phase], its frontier and whether it plays. Rooms, lessons and figures hold a
-// Player, and implement [Playback] to move it at their own pace.
+// Only the methods of a Player change its [Phase], its [Goal], its frontier and whether it plays. Rooms, lessons and figures
+// hold a Player, and implement [Playback] to move it at their own pace.
 //
 //	player.go        the runs, how they are opened, and the answers to actions
 //	clock.go         playing: pace, how far the World is computed ahead, where playing stops

@@ -40,9 +40,9 @@ func TestARunIsShownWhenItHasReachedItsGoal(t *testing.T) {
 		{frame.Head{Time: second, State: frame.Idle}, second},
 	} {
 		earlier := s.Send(frame.Inspect{})
-		p.Open(s, "nodes 5", frame.Open{}, nil)
+		p.Open(s, "nodes 5", frame.Open{}, &Goal{Cursor: 2 * second, Frontier: 3 * second}, nil)
 		expect(t, "after Open", fmt.Sprint(p.phase == Opening, s.IsPending(earlier), " ", s.Script), "true false nodes 5")
-		p.Goal, p.FollowsCursor, port.sent = &Goal{Cursor: 2 * second, Frontier: 3 * second}, false, nil
+		p.FollowsCursor, port.sent = false, nil
 		if ready := p.ReceiveHead(s, c.head, frame.Open{}); c.shown == 0 {
 			expect(t, "the requests", port.sent, []frame.Frame{frame.Advance{Until: 3 * second, EventLimit: tracestream.EventsMax}})
 			expect(t, "ready", ready || p.ReceiveHead(s, frame.Head{Time: 3 * second}, frame.Verify{}), false)
@@ -57,12 +57,12 @@ func TestARunWaitsForAllWorkers(t *testing.T) {
 	p, port := playerOf(t, nil, nil)
 	p.Sides[0].WorkerReady, p.Sides[1].WorkerReady, p.Sides[0].reachedGoal = true, true, true
 	request := p.Sides[0].Send(frame.Inspect{})
-	p.Restart()
+	p.Restart(nil)
 	expect(t, "after a restart", []any{p.phase, p.Sides[0].IsPending(request), p.Sides[0].reachedGoal}, []any{Waiting, false, false})
 	p.HandleReady(p.Sides[0], frame.Ready{})
 	port.sent = nil
 	for _, s := range p.Sides {
-		p.Open(s, "", frame.Open{}, nil)
+		p.Open(s, "", frame.Open{}, nil, nil)
 		expect(t, "the phase and the requests", []any{p.phase, len(port.sent)}, []any{Waiting, 1})
 	}
 	p.FocusedIndex, p.Sides[0].TitleKey = 1, "left"

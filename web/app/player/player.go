@@ -36,6 +36,7 @@ type Player struct {
 	lastFileDigest     uint64                  // the file that was added last; 0: none
 
 	phase    Phase
+	goal     *Goal          // the moment to show when the run is open; nil: the usual first moment
 	frontier consensus.Time // the latest moment that was shown; the World is computed ahead of it
 	playing  bool
 	isHeld   bool // the run was paused on purpose, so an action does not resume it; never set while it plays
@@ -46,7 +47,6 @@ type Player struct {
 	Level            view.Level        // the events that a step counts
 	Markers          []scenario.Marker // the markers of the first run
 	Stops            Stops             // playing stops here too
-	Goal             *Goal             // the moment to show when the run is open; nil: the usual first moment
 	OpeningEventsMax uint32            // opening computes ahead only until the run has this many events; 0: no limit
 
 	FollowsCursor bool // the time range of the diagram moves with the cursor
@@ -75,14 +75,21 @@ func New(ports []Port) *Player {
 // Phase returns how far the player has come in opening its runs.
 func (p *Player) Phase() Phase { return p.phase }
 
+// Goal returns the goal of the runs that are being opened, or nil if they have none.
+func (p *Player) Goal() *Goal { return p.goal }
+
+// Retarget replaces the goal of a run that is being opened. It is for goals that depend on the worker's answer, such as the
+// moment that a link names. Any other goal is an argument of Open.
+func (p *Player) Retarget(goal *Goal) { p.goal = goal }
+
 // AwaitWorker enters the phase Waiting and drops the Goal, because there is no run to open yet.
-func (p *Player) AwaitWorker() { p.phase, p.Goal = Waiting, nil }
+func (p *Player) AwaitWorker() { p.phase, p.goal = Waiting, nil }
 
 // AwaitRun enters the phase Opening, for a run that needs more than the player knows of. ShowRun ends the wait.
 func (p *Player) AwaitRun() { p.phase = Opening }
 
-// ShowRun enters the phase Running, and leaves the cursor where it is.
-func (p *Player) ShowRun() { p.phase = Running }
+// ShowRun enters the phase Running. It drops the Goal, and leaves the cursor where it is.
+func (p *Player) ShowRun() { p.phase, p.goal = Running, nil }
 
 // LoseWorker enters the phase Lost, and drops the requests that will never be answered. Restart recovers from it.
 func (p *Player) LoseWorker() {
@@ -122,8 +129,9 @@ func (p *Player) WithSideTitle(s *Side, text string) string {
 	return text
 }
 
-// AddSecondSide opens the run of a script beside the first one.
-func (p *Player) AddSecondSide(script string) {
+// AddSecondSide opens the run of a script beside the first one, and takes both to a goal.
+func (p *Player) AddSecondSide(script string, goal *Goal) {
+	p.goal = goal
 	s := newSide(p.ports[1], 1)
 	s.Script = script
 	p.Sides = append(p.Sides, s)
@@ -142,10 +150,10 @@ func (p *Player) DropSecondSide() {
 	}
 }
 
-// Open sends the command that opens a script on a side. If the worker is not ready, it only stores the script. onRefusal
-// gets the reason for a refusal.
-func (p *Player) Open(s *Side, script string, command frame.Frame, onRefusal func(why string)) {
-	s.Script = script
+// Open sends the command that opens a script on a side. If the worker is not ready, it only stores the script and the goal.
+// A nil goal stands for the usual first moment. onRefusal gets the reason for a refusal.
+func (p *Player) Open(s *Side, script string, command frame.Frame, goal *Goal, onRefusal func(why string)) {
+	s.Script, p.goal = script, goal
 	p.Reset(s)
 	if s.WorkerReady {
 		s.Request(Request{Command: command, OnRefusal: onRefusal})
@@ -221,8 +229,8 @@ func (p *Player) AdvanceToGoal(s *Side) bool {
 		return false
 	}
 	goal := Goal{Playing: true, AtOpening: true}
-	if p.Goal != nil {
-		goal = *p.Goal
+	if p.goal != nil {
+		goal = *p.goal
 	}
 	// A new run is computed ahead before it is shown, so that the beginning of its synopsis is known.
 	until := max(goal.Frontier, goal.ComputeUntil, openingLookahead)
@@ -252,8 +260,7 @@ func (p *Player) finishOpening(s *Side, goal Goal) {
 	} else {
 		at = min(at, end)
 	}
-	p.Goal = nil
-	p.phase = Running
+	p.ShowRun()
 	p.playing, p.isHeld = goal.Playing, !goal.Playing && (goal.Held || p.isHeld)
 	p.frontier = min(goal.Frontier, end)
 	p.Show(at)

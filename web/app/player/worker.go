@@ -164,8 +164,9 @@ func (p *Player) restartWorker(s *Side) {
 	s.port.Restart()
 }
 
-// Restart replaces all workers. The page opens its runs again when they are ready.
-func (p *Player) Restart() {
+// Restart replaces all workers. The page opens its runs again when they are ready, and takes them to a goal.
+func (p *Player) Restart(goal *Goal) {
+	p.goal = goal
 	for _, s := range p.Sides {
 		s.reachedGoal = false
 		p.restartWorker(s)
@@ -176,7 +177,7 @@ func (p *Player) Restart() {
 // for a dead worker.
 func (p *Player) RestartIfLost() {
 	if p.phase == Lost {
-		p.Restart()
+		p.Restart(p.goal)
 	}
 }
 

@@ -38,17 +38,28 @@ type Origin struct {
 // eventsPerVerifyStep is how many events are compared at once. Between two steps, the worker answers other commands.
 const eventsPerVerifyStep = 20_000
 
+// Origin returns what the run was opened from, or nil if that was not a link, a file or a scenario.
+func (s *Share) Origin() *Origin { return s.origin }
+
+// ForgetOrigin records that the run no longer stands for a link, a file or a scenario.
+func (s *Share) ForgetOrigin() { s.origin = nil }
+
+// RecordLink records that the worker has accepted the address of an origin, and what it has read from it.
+func (s *Share) RecordLink(origin *Origin, linked frame.Linked) {
+	s.origin, origin.LinkInfo = origin, linked
+}
+
 // RecordOpenedRun stores the title of the run that has just been opened, and its script if it is the unchanged origin.
 func (s *Share) RecordOpenedRun(title string) {
 	s.Title = title
-	if o := s.Origin; o != nil && o.Script == "" && !o.ChangedBeforeReload {
+	if o := s.origin; o != nil && o.Script == "" && !o.ChangedBeforeReload {
 		o.Script, o.Title = s.player.Sides[0].Script, title
 	}
 }
 
 // IsRunChanged reports whether the run differs from its origin.
 func (s *Share) IsRunChanged() bool {
-	return s.Origin != nil && !s.Origin.Holds(s.player.Sides[0].Script)
+	return s.origin != nil && !s.origin.Holds(s.player.Sides[0].Script)
 }
 
 // Holds reports whether a script is the origin's own, unchanged run.
@@ -58,8 +69,8 @@ func (o *Origin) Holds(script string) bool { return !o.ChangedBeforeReload && o.
 // new values, because writing is slow.
 func (s *Share) StoreOrigin() {
 	address, changed := "", ""
-	if s.Origin != nil && !s.Origin.IsFile {
-		address = s.Origin.Address
+	if s.origin != nil && !s.origin.IsFile {
+		address = s.origin.Address
 	}
 	if s.IsRunChanged() {
 		changed = "yes"
@@ -71,10 +82,11 @@ func (s *Share) StoreOrigin() {
 	}
 }
 
-// OpenCommand returns the command that opens a script as the player's first run. An unchanged recording is
-// opened by its link, so that the worker verifies it again.
-func (s *Share) OpenCommand(script string) frame.Frame {
-	if o := s.Origin; o != nil && script == o.Script && o.LinkInfo.IsRecording {
+// BeginRun records the origin of a script, which may be nil, and returns the command that opens the script as the player's
+// first run. An unchanged recording is opened by its link, so that the worker verifies it again.
+func (s *Share) BeginRun(script string, origin *Origin) frame.Frame {
+	s.origin = origin
+	if o := origin; o != nil && script == o.Script && o.LinkInfo.IsRecording {
 		o.Verdict, o.isVerifying = frame.Verdict{}, false
 		return frame.OpenLink{Link: o.Address}
 	}
@@ -83,7 +95,7 @@ func (s *Share) OpenCommand(script string) frame.Frame {
 
 // Verify checks the next events of the run against the recording, and repeats that until there is a verdict.
 func (s *Share) Verify() {
-	o := s.Origin
+	o := s.origin
 	if o == nil || s.player.Phase() != player.Running || o.isVerifying {
 		return
 	}
@@ -93,7 +105,7 @@ func (s *Share) Verify() {
 	}
 	o.isVerifying = true
 	player.Ask(s.player.Sides[0], frame.Verify{EventLimit: eventsPerVerifyStep}, func(v frame.Verdict) {
-		if s.Origin == o && !s.IsRunChanged() {
+		if s.origin == o && !s.IsRunChanged() {
 			o.isVerifying, o.Verdict = false, v
 			if v.State == frame.Checking {
 				s.Verify()
@@ -126,13 +138,13 @@ func (s *Share) reportVerdict(o *Origin) {
 // ShowsOriginal reports whether the page shows a link, file or scenario as its author made it. Only then do the author's
 // stops apply: a changed run has another story, and the second run of a comparison may need longer.
 func (s *Share) ShowsOriginal() bool {
-	return s.Origin != nil && !s.IsRunChanged() && !s.player.IsComparing()
+	return s.origin != nil && !s.IsRunChanged() && !s.player.IsComparing()
 }
 
 // StopTime returns the moment at which playing stops, or 0 for no stop. That is the end that the link names, or the last
 // moment at which the run matches its recording.
 func (s *Share) StopTime() consensus.Time {
-	switch o := s.Origin; {
+	switch o := s.origin; {
 	case !s.ShowsOriginal():
 		return 0
 	case o.Verdict.State == frame.Differs:
@@ -144,7 +156,7 @@ func (s *Share) StopTime() consensus.Time {
 
 // ScenarioName returns the name of the run of Side if that is an unchanged scenario that comes with Parley, otherwise "".
 func (s *Share) ScenarioName() string {
-	o := s.Origin
+	o := s.origin
 	isUnchanged := o != nil && s.SideIndex == 0 && !s.IsRunChanged() && s.Title == o.Title
 	if isUnchanged && !o.LinkInfo.IsRecording {
 		if name, ok := strings.CutPrefix(o.Address, "s="); ok {
@@ -167,8 +179,8 @@ func (s *Share) linkFragment() string {
 // recordAddressBar records that the address bar shows the link of the current run. That link becomes the origin,
 // unless the run still equals the link or file that it was opened from.
 func (s *Share) recordAddressBar(address string) {
-	if o := s.Origin; o == nil || s.IsRunChanged() || o.fromAddressBar {
-		s.Origin = &Origin{Address: address, fromAddressBar: true, Script: s.player.Sides[0].Script, Title: s.Title}
+	if o := s.origin; o == nil || s.IsRunChanged() || o.fromAddressBar {
+		s.origin = &Origin{Address: address, fromAddressBar: true, Script: s.player.Sides[0].Script, Title: s.Title}
 	}
 	s.StoreOrigin()
 }

@@ -16,13 +16,13 @@ func (s storage) Load(key string) string  { return s[key] }
 func TestARecordingCountsOnlyWhileItIsUnchanged(t *testing.T) {
 	s, b := newShare()
 	kept := storage{}
-	s.storage, s.Origin = kept, &Origin{Address: "code", LinkInfo: frame.Linked{IsRecording: true, Until: 9}}
+	s.storage, s.origin = kept, &Origin{Address: "code", LinkInfo: frame.Linked{IsRecording: true, Until: 9}}
 	s.player.Sides[0].Script = "recorded"
 	s.RecordOpenedRun("Title")
 	for _, script := range []string{"changed", "recorded", "changed", "recorded"} {
 		s.player.Sides[0].Script = script
 		before := b.requests
-		_, byLink := s.OpenCommand(script).(frame.OpenLink)
+		_, byLink := s.BeginRun(script, s.origin).(frame.OpenLink)
 		s.Verify()
 		answer(s, b.requests, frame.Verdict{State: frame.Stopped})
 		s.StoreOrigin()
@@ -37,7 +37,7 @@ func TestARecordingCountsOnlyWhileItIsUnchanged(t *testing.T) {
 func TestADifferenceBlamesAnotherVersionOnlyIfThereIsOne(t *testing.T) {
 	for _, other := range []bool{false, true} {
 		s, _ := newShare()
-		s.Origin = &Origin{LinkInfo: frame.Linked{IsRecording: true, OtherEpoch: other}}
+		s.origin = &Origin{LinkInfo: frame.Linked{IsRecording: true, OtherEpoch: other}}
 		s.Verify()
 		answer(s, 1, frame.Verdict{State: frame.Differs})
 		if strings.Contains(s.player.Announcement, texts.Get("link.epoch")) != other {
@@ -49,7 +49,7 @@ func TestADifferenceBlamesAnotherVersionOnlyIfThereIsOne(t *testing.T) {
 func TestAReloadOpensTheLatestLink(t *testing.T) {
 	s, b := newShare()
 	kept := storage{}
-	s.storage, s.Origin = kept, &Origin{Address: "s=minority", ChangedBeforeReload: true}
+	s.storage, s.origin = kept, &Origin{Address: "s=minority", ChangedBeforeReload: true}
 	for _, code := range []string{"first", "second"} {
 		s.OpenForRun(0, true)
 		answer(s, b.requests, frame.Link{Code: code, FitsInLink: true})
@@ -61,7 +61,7 @@ func TestAReloadOpensTheLatestLink(t *testing.T) {
 
 func TestAScenarioNeedsNoServerForItsShortLink(t *testing.T) {
 	s, b := newShare()
-	s.Origin = &Origin{Address: "s=minority"}
+	s.origin = &Origin{Address: "s=minority"}
 	s.OpenForRun(0, false)
 	s.MakeShortLink() // there is no link yet
 	answer(s, 1, frame.Link{Code: "code", FitsInLink: true})

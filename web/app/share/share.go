@@ -44,7 +44,6 @@ type Platform interface {
 // Share is the dialog that offers the run to others. It also holds the origin of the run.
 type Share struct {
 	Platform       Platform // nil: nothing is copied, saved or shown in the address bar
-	Origin         *Origin  // nil if the run was not opened from a link, a file or a scenario
 	IsOpen         bool
 	Lesson         *Lesson        // the lesson that is offered instead of the run; nil: none
 	Title          string         // the title of the run
@@ -66,6 +65,7 @@ type Share struct {
 
 	player       *player.Player
 	storage      player.Storage
+	origin       *Origin
 	storedOrigin *[2]string // the address and the change flag that StoreOrigin wrote last; nil: none
 	isRenewing   bool       // the title has changed, and the links are being made again
 	afterRenewal func()     // what the visitor has asked for meanwhile; nil: nothing

@@ -97,8 +97,8 @@ func TestTheRunOfAnotherKeepsItsAddress(t *testing.T) {
 	s, b := newShare()
 	s.OpenForRun(0, false)
 	answer(s, 1, frame.Link{Code: "code", FitsInLink: true})
-	if !s.HasLink || b.address != "" || s.Origin != nil {
-		t.Errorf("the address is %q, and the origin %+v", b.address, s.Origin)
+	if !s.HasLink || b.address != "" || s.origin != nil {
+		t.Errorf("the address is %q, and the origin %+v", b.address, s.origin)
 	}
 }
 
@@ -118,7 +118,7 @@ func TestTheLongestTitle(t *testing.T) {
 func TestAVerdictCountsOnlyForItsOwnRecording(t *testing.T) {
 	s, _ := newShare()
 	for range 2 {
-		s.Origin = &Origin{LinkInfo: frame.Linked{IsRecording: true, Until: 9}}
+		s.origin = &Origin{LinkInfo: frame.Linked{IsRecording: true, Until: 9}}
 		s.Verify()
 	}
 	differs := frame.Verdict{State: frame.Differs, SameUntil: 5}
@@ -148,13 +148,13 @@ func TestOnlyAnUnchangedScenarioIsSharedByName(t *testing.T) {
 		"#s=minority&t=0s": {func(*Share) {}},
 		"#code&t=0s": {
 			func(s *Share) { s.Title = "Another title" },
-			func(s *Share) { s.Origin.ChangedBeforeReload = true },
+			func(s *Share) { s.origin.ChangedBeforeReload = true },
 			func(s *Share) { s.player.Sides[0].Script = "at 1s heal\n" },
 		},
 	} {
 		for i := range change {
 			s, _ := newShare()
-			s.Origin, s.Link.Code = &Origin{Address: "s=minority&t=2s"}, "code"
+			s.origin, s.Link.Code = &Origin{Address: "s=minority&t=2s"}, "code"
 			change[i](s)
 			if s.linkFragment() != want {
 				t.Errorf("after change %d the address is %q, want %q", i, s.linkFragment(), want)
@@ -165,7 +165,7 @@ func TestOnlyAnUnchangedScenarioIsSharedByName(t *testing.T) {
 
 func TestALongComparisonGoesOnInSteps(t *testing.T) {
 	s, b := newShare()
-	s.Origin = &Origin{LinkInfo: frame.Linked{IsRecording: true}}
+	s.origin = &Origin{LinkInfo: frame.Linked{IsRecording: true}}
 	s.Verify()
 	s.Verify() // while the first request is open
 	answer(s, 1, frame.Verdict{State: frame.Checking})

@@ -66,7 +66,7 @@ func (e *LogEditor) Show() {
 		return
 	}
 	e.ws.LeaveRun()
-	e.ws.ReplaceRuns([]string{playback.FirstRun().String()})
+	e.ws.ReplaceRuns([]string{playback.FirstRun().String()}, nil)
 	e.ws.Opening.Then = e.Toggle
 }
 
@@ -178,17 +178,18 @@ func (e *LogEditor) Start() {
 		if e.ws.Side().State().Manual {
 			script += "at 0s manual\n"
 		}
-		e.Play(script)
-		e.ws.Player.Goal.Playing = false
+		e.open(script, &player.Goal{})
 	})
 }
 
 // Play closes the dialog, and plays a script of the analysis from its beginning.
-func (e *LogEditor) Play(script string) {
+func (e *LogEditor) Play(script string) { e.open(script, &player.Goal{Playing: true}) }
+
+// open closes the dialog, and opens a script beside its logs.
+func (e *LogEditor) open(script string, goal *player.Goal) {
 	e.Open, e.editedFor, e.played = false, e.ws.Side().Algorithm(), script
-	e.ws.OpenText(script)
+	e.ws.OpenTextAt(script, goal)
 	e.ws.ShowTab(workspace.TabLogs)
-	e.ws.Player.Goal = &player.Goal{Playing: true}
 }
 
 // check asks the worker about the cells. It then calls ifRunnable, unless that is nil, if a run can start from them.

@@ -207,7 +207,6 @@ func (t *Tests) openFoundRun(f frame.Found) {
 	side := t.ws.Side().Number
 	scripts := t.ws.Scripts()
 	scripts[side] = f.Script
-	t.ws.ReplaceRuns(scripts)
-	t.ws.Player.Goal = &player.Goal{ComputeUntil: f.End + spanAfterViolation}
+	t.ws.ReplaceRuns(scripts, &player.Goal{ComputeUntil: f.End + spanAfterViolation})
 	t.ws.Opening.Found = &workspace.FoundRun{Found: f, Side: side}
 }

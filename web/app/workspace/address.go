@@ -15,18 +15,16 @@ const NewHistoryEntry = false
 
 // StartWithLink sets the link to open once the worker is ready. If address is "", the stored run is opened.
 func (w *Workspace) StartWithLink(address string) {
-	storedAddress, runWasChanged := w.Storage.Load(share.AddressKey), w.Storage.Load(share.ChangedKey) != ""
 	if address == "" {
-		if runWasChanged && storedAddress != "" {
-			w.Share.Origin = &share.Origin{Address: storedAddress, ChangedBeforeReload: true}
-		}
 		return
 	}
-	w.Opening.Origin = &share.Origin{Address: address}
+	storedAddress, runWasChanged := w.Store.loadAddress()
+	origin := &share.Origin{Address: address}
+	var goal *player.Goal
 	if v, ok := w.Store.loadVersion(); ok && address == storedAddress && !runWasChanged { // a reload
-		w.Player.Goal = v.Goal
-		w.Opening.Origin.StageBeforeReload = v.stage
+		goal, origin.StageBeforeReload = v.Goal, v.stage
 	}
+	w.RequestOrigin(origin, goal)
 }
 
 // HasNoAddress reports whether the visitor's run has no address, because it is new, changed or compared. The address bar
@@ -36,7 +34,7 @@ func (w *Workspace) HasNoAddress() bool {
 }
 
 // OpenAddress opens the run of an address, in place of the one that is shown.
-func (w *Workspace) OpenAddress(address string) { w.OpenOrigin(&share.Origin{Address: address}) }
+func (w *Workspace) OpenAddress(address string) { w.OpenOrigin(&share.Origin{Address: address}, nil) }
 
 // ChooseFile lets the visitor choose a file to open.
 func (w *Workspace) ChooseFile() {
@@ -66,20 +64,23 @@ func (w *Workspace) OpenFile(text string) {
 func (w *Workspace) Refuse(why string) { w.Player.Fail(texts.Get("link.refused-file", "why", why)) }
 
 // OpenText opens a recording, or a script, as text.
-func (w *Workspace) OpenText(text string) {
+func (w *Workspace) OpenText(text string) { w.OpenTextAt(text, nil) }
+
+// OpenTextAt is like OpenText, but takes the run to a goal, unless it opens in a room.
+func (w *Workspace) OpenTextAt(text string, goal *player.Goal) {
 	if len(text) > frame.RecordingMax {
 		w.Refuse(texts.Get("link.file.large"))
 		return
 	}
-	if !w.loadShared(text, func() { w.OpenText(text) }) {
-		w.OpenOrigin(&share.Origin{Address: strings.TrimRight(text, "\n") + "\n", IsFile: true})
+	if !w.loadShared(text, func() { w.OpenTextAt(text, goal) }) {
+		w.OpenOrigin(&share.Origin{Address: strings.TrimRight(text, "\n") + "\n", IsFile: true}, goal)
 	}
 }
 
 // BackToOrigin opens the link or file again, without the visitor's changes.
 func (w *Workspace) BackToOrigin() {
-	if o := w.Share.Origin; w.Share.IsRunChanged() && w.Player.Phase() == player.Running {
-		w.OpenOrigin(&share.Origin{Address: o.Address, IsFile: o.IsFile})
+	if o := w.Share.Origin(); w.Share.IsRunChanged() && w.Player.Phase() == player.Running {
+		w.OpenOrigin(&share.Origin{Address: o.Address, IsFile: o.IsFile}, nil)
 	}
 }
 
@@ -91,7 +92,7 @@ func (w *Workspace) UnaddressedVersion() (v Version, ok bool) {
 
 // linkHoldsRun reports whether the link that the run was opened from still holds all that is shown.
 func (w *Workspace) linkHoldsRun() bool {
-	o := w.Share.Origin
+	o := w.Share.Origin()
 	return o != nil && !o.IsFile && !w.Share.IsRunChanged() && !w.Player.IsComparing()
 }
 

@@ -10,10 +10,10 @@ import (
 	"parley/web/texts"
 )
 
-// compareWith opens the run of a script beside the first one.
-func (w *Workspace) compareWith(script string) {
+// compareWith opens the run of a script beside the first one, and takes both to a goal.
+func (w *Workspace) compareWith(script string, goal *player.Goal) {
 	w.Replay.cancel() // it would stop both runs
-	w.Player.AddSecondSide(script)
+	w.Player.AddSecondSide(script, goal)
 	w.EnterMode(comparison{Playground{w}}, w.Player)
 }
 
@@ -156,13 +156,11 @@ func (w *Workspace) SetSecondAlgorithm(name string) {
 // openSecondRun compares the run that is shown with another algorithm, at the same moment. Algorithms are compared by how they
 // answer clients, so it starts the built-in load on both sides, unless the run is an author's or has a load already.
 func (w *Workspace) openSecondRun(algorithm string) {
-	s := w.Side()
-	if len(s.State().Clients) == 0 || len(w.Player.Markers) > 0 || w.Share.Origin != nil || s.Parameter(scenario.Pace) > 0 {
-		w.Player.Goal = w.Player.CurrentGoal(w.Player.IsPlaying())
-		w.compareWith(w.ScriptForComparison(s, algorithm))
+	s, goal := w.Side(), w.Player.CurrentGoal(w.Player.IsPlaying())
+	if len(s.State().Clients) == 0 || len(w.Player.Markers) > 0 || w.Share.Origin() != nil || s.Parameter(scenario.Pace) > 0 {
+		w.compareWith(w.ScriptForComparison(s, algorithm), goal)
 		return
 	}
-	goal := w.Player.CurrentGoal(w.Player.IsPlaying())
 	w.Storage.Store(storageKeyAddedLoad, "yes")
 	load := []scenario.Action{{Kind: scenario.SetParameter, Parameter: scenario.Pace, Value: comparisonPace}}
 	// No other algorithm understands the proposals of a single decision, and its options don't suit a load, so both start over.
@@ -170,17 +168,16 @@ func (w *Workspace) openSecondRun(algorithm string) {
 		w.Storage.Store(storageKeySetAside, s.Script)
 		setup := w.NewRuns.defaultSetup(s.Algorithm(), s.Run.Machine.Name, s.Run.Setup.Nodes, s.Run.Setup.Seed)
 		script := scenario.Script{Setup: setup, Actions: load}.String()
-		w.ReplaceRuns([]string{script, scenario.Edit(script, func(other *scenario.Script) { other.ConvertTo(algorithm) })})
+		w.ReplaceRuns([]string{script, scenario.Edit(script, func(other *scenario.Script) { other.ConvertTo(algorithm) })}, nil)
 		return
 	}
 	addLoad := func(script *scenario.Script) { script.Insert(w.Player.End(), load...) } // what the visitor has seen stays as it was
-	w.ReplaceRuns([]string{scenario.Edit(s.Script, addLoad), scenario.Edit(w.ScriptForComparison(s, algorithm), addLoad)})
-	w.Player.Goal = goal
+	w.ReplaceRuns([]string{scenario.Edit(s.Script, addLoad), scenario.Edit(w.ScriptForComparison(s, algorithm), addLoad)}, goal)
 }
 
 // hasAddedLoad reports whether two runs are compared under the load that openSecondRun started.
 func (w *Workspace) hasAddedLoad() bool {
-	if !w.Player.IsComparing() || w.Share.Origin != nil || w.Storage.Load(storageKeyAddedLoad) == "" {
+	if !w.Player.IsComparing() || w.Share.Origin() != nil || w.Storage.Load(storageKeyAddedLoad) == "" {
 		return false
 	}
 	run := &w.Player.Sides[0].Run
@@ -210,8 +207,7 @@ func (w *Workspace) leaveComparison() {
 		goal.Cursor = actions[len(actions)-1].At
 		goal.Frontier = goal.Cursor
 	}
-	w.ReplaceRuns([]string{text})
-	w.Player.Goal = goal
+	w.ReplaceRuns([]string{text}, goal)
 }
 
 // comparisonPace is the load of a comparison, in commands per 1000 seconds.
@@ -305,6 +301,5 @@ func (nr *NewRuns) PlayContrast() {
 	if Contrast(p) == "short-log" { // the other faults differ in what clients see, which the verdict tells
 		nr.ws.ShowTab(TabLogs)
 	}
-	nr.ws.ReplaceRuns(scripts)
-	p.Goal = &player.Goal{Cursor: contrastStart, Frontier: contrastStart, Playing: true}
+	nr.ws.ReplaceRuns(scripts, &player.Goal{Cursor: contrastStart, Frontier: contrastStart, Playing: true})
 }

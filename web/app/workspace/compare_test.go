@@ -39,8 +39,8 @@ func TestOnlyMachinesThatFitAreOffered(t *testing.T) {
 
 func TestTitlesForgetThePreviousComparison(t *testing.T) {
 	p := pagetest.Open(t, nil)
-	p.Acted(func() { p.ReplaceRuns([]string{"engine raft\n", "engine synod\n"}) })
-	p.Acted(func() { p.ReplaceRuns([]string{"engine synod\noff synod.count-one-ballot\n", "engine raft\n"}) })
+	p.Acted(func() { p.ReplaceRuns([]string{"engine raft\n", "engine synod\n"}, nil) })
+	p.Acted(func() { p.ReplaceRuns([]string{"engine synod\noff synod.count-one-ballot\n", "engine raft\n"}, nil) })
 	for _, s := range p.Player.Sides {
 		pagetest.Expect(t, "the title", s.Title(), player.AlgorithmTitle(s.Algorithm()))
 	}

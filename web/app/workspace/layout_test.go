@@ -96,7 +96,7 @@ func TestALinkShowsNoOtherRunWhileItLoads(t *testing.T) {
 	for p.OpenAddress(code); p.IsLoading(); p.Engines[0].Turn() {
 		pagetest.Expect(t, "the headline", p.Screen().Top.Headline, "Loading…")
 	}
-	pagetest.Expect(t, "the link is open when the loading ends", p.Share.Origin != nil && p.Player.Phase() == player.Running, true)
+	pagetest.Expect(t, "the link is open when the loading ends", p.Share.Origin() != nil && p.Player.Phase() == player.Running, true)
 }
 
 func TestAnAddressChoosesTheParts(t *testing.T) {

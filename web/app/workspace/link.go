@@ -16,19 +16,15 @@ import (
 // linkEventsMax limits how many events of a link's run are computed before the run is shown.
 const linkEventsMax = 200_000
 
-// OpenOrigin begins to open a link or a file.
-func (w *Workspace) OpenOrigin(origin *share.Origin) {
+// OpenOrigin begins to open a link or a file. A goal that is not nil overrides the moment that the link names.
+func (w *Workspace) OpenOrigin(origin *share.Origin, goal *player.Goal) {
 	if w.ShowsRun() {
 		w.Store.SaveRun()
 		w.History.RememberRun()
 	}
 	w.Player.RestartIfLost()
 	w.LeaveRun()
-	w.Opening.Origin = origin
-	w.Player.Goal = nil
-	if w.Player.Sides[0].WorkerReady {
-		w.OpenPendingOrigin()
-	}
+	w.RequestOrigin(origin, goal)
 }
 
 // ShowsRun reports whether a run is open, or was open when its worker was lost.
@@ -36,12 +32,11 @@ func (w *Workspace) ShowsRun() bool {
 	return w.Player.Phase() == player.Running || w.Player.Phase() == player.Lost && w.Player.Sides[0].HasRun()
 }
 
-// OpenPendingOrigin asks the worker to open the link or file.
-func (w *Workspace) OpenPendingOrigin() {
+// RequestOrigin asks the worker to open a link or a file. If the worker is not ready, OpenFirstRun asks again.
+func (w *Workspace) RequestOrigin(origin *share.Origin, goal *player.Goal) {
 	s := w.Player.Sides[0]
-	w.Player.Reset(s)
-	w.Opening.SearchedDigests[0] = 0
-	s.Request(player.Request{Command: frame.OpenLink{Link: w.Opening.Origin.Address}, OnRefusal: w.handleRefusedLink})
+	w.Opening.Origin, w.Opening.SearchedDigests[0] = origin, 0
+	w.Player.Open(s, s.Script, frame.OpenLink{Link: origin.Address}, goal, w.handleRefusedLink)
 }
 
 // handleRefusedLink reports why a link or file cannot be opened, and returns to the run that was open before.
@@ -51,17 +46,17 @@ func (w *Workspace) handleRefusedLink(why string) {
 	if origin == nil { // the visitor has gone on to a lesson
 		return
 	}
-	w.Opening.Origin, w.Player.Goal = nil, nil
+	w.Opening.Origin = nil
 	key := "link.refused"
 	if origin.IsFile {
 		key = "link.refused-file"
 	}
 	why = texts.Get(key, "why", why)
 	if s.HasRun() {
-		w.Player.Goal = w.Player.CurrentGoal(false /* playing */)
-		w.OpenScript(s, s.Script)
+		w.OpenScript(s, s.Script, w.Player.CurrentGoal(false /* playing */), w.Share.Origin())
 	} else {
-		w.Share.Origin = nil
+		w.Share.ForgetOrigin()
+		w.Player.Retarget(nil)
 		w.OpenFirstRun(s, why)
 		w.Opening.Then = w.Pause
 	}
@@ -75,19 +70,20 @@ func (w *Workspace) handleRefusedLink(why string) {
 func (w *Workspace) handleLinked(linked frame.Linked) {
 	origin := w.Opening.Origin
 	if origin == nil {
-		if w.Share.Origin != nil {
-			w.Share.Origin.LinkInfo = linked
+		if reopened := w.Share.Origin(); reopened != nil {
+			w.Share.RecordLink(reopened, linked)
 		}
 		return
 	}
-	w.Share.Origin = origin
 	w.Opening.Origin = nil
-	origin.LinkInfo = linked
+	w.Share.RecordLink(origin, linked)
 	w.Player.OpeningEventsMax = linkEventsMax
-	if w.Player.Goal == nil {
+	if w.Player.Goal() == nil {
 		w.Player.SetPlaying(false) // the visitor may have held the previous run, but not this one
-		w.Player.Goal = &player.Goal{
-			Cursor: linked.At, Frontier: max(linked.End, linked.At), Playing: !linked.HasAt, AtOpening: !linked.HasAt,
+		if !w.Traits().IsFigure {  // a figure decides its first moment itself
+			w.Player.Retarget(&player.Goal{
+				Cursor: linked.At, Frontier: max(linked.End, linked.At), Playing: !linked.HasAt, AtOpening: !linked.HasAt,
+			})
 		}
 	}
 	views := strings.Join(linked.View, ",")
@@ -113,7 +109,7 @@ func (w *Workspace) IsAtEndOfLink() bool {
 	if p.IsPlaying() || !w.Store.showsOwnRun() || w.Traits().IsFigure || !w.Share.ShowsOriginal() {
 		return false
 	}
-	link := w.Share.Origin.LinkInfo
+	link := w.Share.Origin().LinkInfo
 	return link.HasAt && link.At >= link.End && p.IsLive() && w.replayStart() < p.T() && p.T() <= link.At
 }
 

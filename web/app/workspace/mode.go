@@ -130,18 +130,16 @@ func (mode Playground) Traits() Traits {
 // OpenFirstRun opens the run that was open, or the one that was stored for this tab, or a new one.
 func (mode Playground) OpenFirstRun(s *player.Side, _ string) {
 	w := mode.ws
-	if w.Opening.Origin != nil && s.Number == 0 {
-		w.OpenPendingOrigin()
-		return
+	switch {
+	case w.Opening.Origin != nil && s.Number == 0:
+		w.RequestOrigin(w.Opening.Origin, w.Player.Goal())
+	case s.Script != "":
+		w.ResumeOpening(s)
+	default:
+		if !w.Store.restoreRun() {
+			w.OpenScript(s, defaultScript(), nil, nil)
+		}
 	}
-	if s.Script == "" && s.Number == 0 {
-		s.Script = w.Store.restoreRun()
-	}
-	if s.Script == "" {
-		w.Player.Goal = nil
-		s.Script = defaultScript()
-	}
-	w.OpenScript(s, s.Script)
 }
 
 // HandleFrame applies a frame to the run, unless it answers an abandoned request.

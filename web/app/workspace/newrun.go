@@ -239,10 +239,10 @@ func (nr *NewRuns) beginRuns(byzantineNodes consensus.NodeSet, scriptFor func(*p
 			scripts = append(scripts, text)
 		}
 	}
-	if nr.ws.loadShared(scripts[0], func() { nr.ws.ReplaceRuns(scripts) }) {
+	if nr.ws.loadShared(scripts[0], func() { nr.ws.ReplaceRuns(scripts, nil) }) {
 		return
 	}
-	nr.ws.ReplaceRuns(scripts)
+	nr.ws.ReplaceRuns(scripts, nil)
 	if n := byzantineNodes.Len(); n > 0 {
 		nr.ws.History.OfferUndo(texts.Count("notice.still-lies", n, "names", view.ListNodes(texts.Page(), byzantineNodes)))
 	}

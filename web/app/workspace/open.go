@@ -36,18 +36,30 @@ func (w *Workspace) Scripts() (all []string) {
 	return all
 }
 
-// OpenScript opens a script on a side.
-func (w *Workspace) OpenScript(s *player.Side, script string) {
+// OpenScript opens a script on a side, and takes it to a goal. origin is what the first side's run was opened from. Both
+// may be nil.
+func (w *Workspace) OpenScript(s *player.Side, script string, goal *player.Goal, origin *share.Origin) {
 	command := frame.Frame(frame.Open{Script: script})
 	if s.Number == 0 {
-		command = w.Share.OpenCommand(script)
+		command = w.Share.BeginRun(script, origin)
 	}
 	w.Opening.SearchedDigests[s.Number] = 0
 	w.Player.OpeningEventsMax = 0
-	if w.Share.Origin != nil {
+	if origin != nil {
 		w.Player.OpeningEventsMax = linkEventsMax
 	}
-	w.Player.Open(s, script, command, func(why string) { w.handleRefusedScript(s, why) })
+	w.Player.Open(s, script, command, goal, func(why string) { w.handleRefusedScript(s, why) })
+}
+
+// ResumeOpening opens the script that a side has kept while its worker was not ready.
+func (w *Workspace) ResumeOpening(s *player.Side) {
+	w.OpenScript(s, s.Script, w.Player.Goal(), w.Share.Origin())
+}
+
+// ForgetOrigin drops the link or file that is open or being opened, because a lesson, practice or a room brings its own run.
+func (w *Workspace) ForgetOrigin() {
+	w.Opening.Origin = nil
+	w.Share.ForgetOrigin()
 }
 
 // cancelStoryAndReplay is called when the open run is changed or replaced.
@@ -69,8 +81,8 @@ func (w *Workspace) LeaveRun() {
 	w.Player.ClearNotices()
 }
 
-// openScripts opens scripts, one for each side.
-func (w *Workspace) openScripts(scripts []string) {
+// openScripts opens scripts, one for each side, as OpenScript does.
+func (w *Workspace) openScripts(scripts []string, goal *player.Goal, origin *share.Origin) {
 	w.cancelStoryAndReplay()
 	w.Publish(RunReplaced{})
 	if len(scripts) < len(w.Player.Sides) {
@@ -78,19 +90,19 @@ func (w *Workspace) openScripts(scripts []string) {
 	}
 	for i, script := range scripts {
 		if i == len(w.Player.Sides) {
-			w.compareWith(script)
+			w.compareWith(script, goal)
 		} else {
-			w.OpenScript(w.Player.Sides[i], script)
+			w.OpenScript(w.Player.Sides[i], script, goal, origin)
 		}
 	}
 }
 
-// ReplaceRuns opens new runs in place of those that are open. Undo returns to the old ones.
-func (w *Workspace) ReplaceRuns(scripts []string) {
+// ReplaceRuns opens new runs in place of those that are open, and takes them to a goal, which may be nil. Undo returns to
+// the old ones.
+func (w *Workspace) ReplaceRuns(scripts []string, goal *player.Goal) {
 	w.Player.ClearNotices()
 	w.History.RememberRun()
-	w.Player.Goal, w.Share.Origin = nil, nil
-	w.openScripts(scripts)
+	w.openScripts(scripts, goal, nil)
 }
 
 // handleOpened handles a run that a worker has opened.
@@ -134,7 +146,6 @@ func (w *Workspace) handleRefusedScript(s *player.Side, why string) {
 		w.Player.Fail(why)
 		return
 	}
-	w.Player.Goal = nil
 	if s.HasRun() {
 		w.Player.ShowRun()
 		s.Script = w.Storage.Load(storageKeyScript)
@@ -143,7 +154,7 @@ func (w *Workspace) handleRefusedScript(s *player.Side, why string) {
 	}
 	if fresh := defaultScript(); s.Script != fresh {
 		w.Player.Fail(texts.Get("notice.not-opened", "why", why))
-		w.OpenScript(s, fresh)
+		w.OpenScript(s, fresh, nil, nil)
 		return
 	}
 	w.LoseSideWorker("stopped")
@@ -160,16 +171,15 @@ type NeededFile struct {
 }
 
 // ReopenFunc returns a function that tries again to open what the page is opening now: a link if there is one, or else
-// script. It keeps the moment to jump to (Player.Goal).
+// script. It keeps the moment to jump to.
 func (w *Workspace) ReopenFunc(script string) func() {
-	origin, goal := w.Opening.Origin, w.Player.Goal
+	origin, goal := w.Opening.Origin, w.Player.Goal()
 	return func() {
 		if origin != nil {
-			w.OpenOrigin(&share.Origin{Address: origin.Address, IsFile: origin.IsFile})
+			w.OpenOrigin(&share.Origin{Address: origin.Address, IsFile: origin.IsFile}, nil)
 			return
 		}
-		w.ReplaceRuns([]string{script})
-		w.Player.Goal = goal
+		w.ReplaceRuns([]string{script}, goal)
 	}
 }
 

@@ -391,7 +391,7 @@ func TestDifferencesOutliveThePreset(t *testing.T) {
 func TestStopsAndKillsReachBothSidesOfAComparison(t *testing.T) {
 	const script = "engine kafka\n"
 	p := pagetest.PausedAt(t, script, 0)
-	p.Acted(func() { p.ReplaceRuns([]string{script, script + "off kafka.truncate-by-epoch\n"}) })
+	p.Acted(func() { p.ReplaceRuns([]string{script, script + "off kafka.truncate-by-epoch\n"}, nil) })
 	p.Acted(func() { p.JumpTo(100 * ms) })
 	p.Acted(func() { p.Actions.Act(scenario.Action{Kind: scenario.Stop, Node: 2}) })
 	p.Acted(func() { p.Actions.ActLine("kill n3") })

@@ -17,8 +17,8 @@ const figure8, crashRun = "s=raft-figure-8" + pagetest.InPlayground, pagetest.Le
 func comesFrom(p *pagetest.Visitor, when, address string, changed bool) {
 	p.T.Helper()
 	got := share.Origin{}
-	if p.Share.Origin != nil {
-		got = *p.Share.Origin
+	if p.Share.Origin() != nil {
+		got = *p.Share.Origin()
 	}
 	if got.Address != address || p.Share.IsRunChanged() != changed {
 		p.T.Errorf("%s the run comes from %q, changed: %t; want %q, %t", when, got.Address, p.Share.IsRunChanged(), address, changed)

@@ -167,8 +167,7 @@ func (r *Replay) PlayRow(side int, row result.Row) {
 func (r *Replay) open(scripts []string, goal player.Goal, then func()) {
 	w := r.ws
 	inPlayground := func() {
-		w.ReplaceRuns(scripts)
-		w.Player.Goal = &goal
+		w.ReplaceRuns(scripts, &goal)
 		then()
 	}
 	if w.Traits().CanSimulate {
@@ -193,8 +192,7 @@ func (r *Replay) StartWithFile(scripts []string, side int, digest uint64, latest
 		script.SetRulesOff(nil)
 		script.Setup.File, script.Title = digest, "" // the title describes another run
 	})
-	w.ReplaceRuns(scripts)
-	w.Player.Goal = &player.Goal{Playing: true, AtOpening: true, ComputeUntil: min(latestSeen+ReplayAhead, scenario.RunMax)}
+	w.ReplaceRuns(scripts, &player.Goal{Playing: true, AtOpening: true, ComputeUntil: min(latestSeen+ReplayAhead, scenario.RunMax)})
 	r.current = &replayState{side: side, changeKey: "file"}
 }
 

@@ -32,13 +32,13 @@ func (r *Requests) Clear() { r.pendingSends, r.notBefore = nil, 0 }
 // nothing that the nodes have done. It requires [Traits.CanSimulate].
 func (r *Requests) EnsureClients() {
 	w, s := r.ws, r.ws.Side()
-	if s.Run.Setup.Clients > 0 || w.Player.IsComparing() || w.Share.Origin != nil { // a link must stay as it was recorded
+	if s.Run.Setup.Clients > 0 || w.Player.IsComparing() || w.Share.Origin() != nil { // a link must stay as it was recorded
 		return
 	}
-	w.Player.Goal = w.ShownVersion().Goal
-	w.OpenScript(s, scenario.Edit(s.Script, func(script *scenario.Script) {
+	withClients := scenario.Edit(s.Script, func(script *scenario.Script) {
 		script.Setup.Clients, script.Setup.Parameters[scenario.Pace] = ClientsMin, 0
-	}))
+	})
+	w.OpenScript(s, withClients, w.ShownVersion().Goal, nil)
 }
 
 // SendWrite lets an idle client send a write. The client asks node first. If that is None, the presenter or the client chooses.
@@ -285,7 +285,7 @@ func (r *Requests) startOverWithDuel(clients, nodes []consensus.NodeID) {
 	commands := [2]string{s.Run.Proposal(view.ExampleValue(1)), s.Run.Proposal(view.ExampleValue(2))}
 	script.Actions = append(script.Actions, r.duelAt(0, clients, nodes, commands)...)
 	w.HasPlayed = true
-	openHere := func() { w.ReplaceRuns([]string{script.String()}) }
+	openHere := func() { w.ReplaceRuns([]string{script.String()}, nil) }
 	if !w.loadShared(script.String(), openHere) {
 		openHere()
 	}

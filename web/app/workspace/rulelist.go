@@ -55,7 +55,7 @@ const showParameter = "&show="
 // showNamedByLink opens the panel with the rule or option that the link of the run names.
 func (w *Workspace) showNamedByLink() {
 	w.NamedByLink = ""
-	if origin := w.Share.Origin; origin != nil && !origin.IsFile && !w.Share.IsRunChanged() && !w.Traits().IsFigure {
+	if origin := w.Share.Origin(); origin != nil && !origin.IsFile && !w.Share.IsRunChanged() && !w.Traits().IsFigure {
 		_, w.NamedByLink, _ = strings.Cut(origin.Address, showParameter)
 	}
 	run := &w.Side().Run

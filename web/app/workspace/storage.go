@@ -7,6 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/web/app/player"
+	"parley/web/app/share"
 	"parley/web/render/model/playback"
 	"parley/web/texts"
 )
@@ -62,6 +63,11 @@ func (st *Store) showsOwnRun() bool {
 // loadVersion returns the run that is stored for this tab, and whether there is one.
 func (st *Store) loadVersion() (Version, bool) { return readVersion(st.ws.Storage.Load) }
 
+// loadAddress returns the link that the stored run was opened from, if any, and whether the visitor has changed that run.
+func (st *Store) loadAddress() (address string, isChanged bool) {
+	return st.ws.Storage.Load(share.AddressKey), st.ws.Storage.Load(share.ChangedKey) != ""
+}
+
 // storeIfChanged writes a value only if it changed, because writing is slow.
 func (st *Store) storeIfChanged(key, value string) {
 	if old, ok := st.storedValues[key]; !ok || old != value {
@@ -76,7 +82,7 @@ const storeInterval = consensus.Second
 
 // storeScripts is like SaveRun, but does nothing if the recordings and their origin are stored already.
 func (st *Store) storeScripts() {
-	if !slices.Equal(st.stored.Scripts, st.ws.Scripts()) || st.stored.Origin != st.ws.Share.Origin {
+	if !slices.Equal(st.stored.Scripts, st.ws.Scripts()) || st.stored.Origin != st.ws.Share.Origin() {
 		st.SaveRun()
 	}
 }
@@ -118,15 +124,15 @@ func (st *Store) SaveRun() {
 	st.storeIfChanged(storageKeySpeed, strconv.Itoa(int(st.ws.Player.Speed)))
 }
 
-// restoreRun restores the moment, the undo history and the comparison of the run that is stored for this tab. It returns
-// the recording for the caller to open, or "" if there is none.
-func (st *Store) restoreRun() string {
+// restoreRun opens the run that is stored for this tab, with its undo history and its comparison. It reports whether there
+// is one.
+func (st *Store) restoreRun() bool {
 	v, ok := st.loadVersion()
 	if !ok {
-		return ""
+		return false
 	}
-	if st.ws.Player.Goal == nil {
-		st.ws.Player.Goal = v.Goal
+	if address, isChanged := st.loadAddress(); isChanged && address != "" {
+		v.Origin = &share.Origin{Address: address, ChangedBeforeReload: true}
 	}
 	st.ws.ChosenStage = v.stage
 	st.ws.History.undoStack = st.loadPreviousRun()
@@ -134,7 +140,8 @@ func (st *Store) restoreRun() string {
 		st.ws.History.OfferUndo(texts.Get("notice.earlier"))
 	}
 	if len(v.Scripts) > 1 {
-		st.ws.compareWith(v.Scripts[1])
+		st.ws.compareWith(v.Scripts[1], v.Goal)
 	}
-	return v.Scripts[0]
+	st.ws.OpenScript(st.ws.Player.Sides[0], v.Scripts[0], v.Goal, v.Origin)
+	return true
 }

@@ -196,13 +196,11 @@ func (h *History) openVersion(v Version, commit func()) {
 	}
 	commit()
 	w.Player.DropNotices(player.NoticeFork, player.NoticeInfo) // these notices are about the previous run
-	w.Player.Goal = v.Goal
-	if isOtherLink := v.Origin != nil && v.Origin != w.Share.Origin && !v.Origin.IsFile; isOtherLink && w.Platform != nil {
+	if isOtherLink := v.Origin != nil && v.Origin != w.Share.Origin() && !v.Origin.IsFile; isOtherLink && w.Platform != nil {
 		w.Platform.ShowAddress("#"+v.Origin.Address, true /* replace */) // HasNoAddress clears it if the run was changed
 	}
-	w.Share.Origin = v.Origin
 	h.branch = v.branch
-	w.openScripts(v.Scripts)
+	w.openScripts(v.Scripts, v.Goal, v.Origin)
 }
 
 // Branch is a branch of the run that is open.

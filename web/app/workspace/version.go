@@ -31,21 +31,20 @@ func DefaultVersion() Version {
 // ShownVersion returns the runs that are open, at the moment that is shown or about to be shown.
 func (w *Workspace) ShownVersion() Version {
 	goal := &player.Goal{Cursor: w.Player.T(), Frontier: w.End(), Playing: w.Player.IsPlaying(), Held: w.Player.IsHeld()}
-	if w.Player.Phase() != player.Running && w.Player.Goal != nil {
-		*goal = *w.Player.Goal
+	if w.Player.Phase() != player.Running && w.Player.Goal() != nil {
+		*goal = *w.Player.Goal()
 	}
 	return Version{
 		Scripts: w.Scripts(), Goal: goal, Events: w.Player.Sides[0].Cursor.Events,
-		Origin: w.Share.Origin, stage: w.ChosenStage,
+		Origin: w.Share.Origin(), stage: w.ChosenStage,
 	}
 }
 
 // OpenVersion opens a version in the playground, in place of whatever is shown or still loading.
 func (w *Workspace) OpenVersion(v Version) {
 	w.LeaveRun()
-	w.Opening.Origin = nil
-	w.Player.Goal, w.Share.Origin, w.ChosenStage = v.Goal, v.Origin, v.stage
-	w.openScripts(v.Scripts)
+	w.Opening.Origin, w.ChosenStage = nil, v.stage
+	w.openScripts(v.Scripts, v.Goal, v.Origin)
 }
 
 // versionKeys names the stored fields of a version, in the order in which Encode writes them.

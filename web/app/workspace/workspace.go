@@ -203,10 +203,11 @@ func (w *Workspace) LoseSideWorker(why string) {
 
 // StartAgain replaces the workers and opens the run again where it was.
 func (w *Workspace) StartAgain() {
+	goal := w.Player.Goal()
 	if w.Traits().CanSimulate && w.Side().HasRun() {
-		w.Player.Goal = w.Player.CurrentGoal(w.Player.IsPlaying())
+		goal = w.Player.CurrentGoal(w.Player.IsPlaying())
 	}
-	w.Player.Restart()
+	w.Player.Restart(goal)
 }
 
 // PluginSide returns the side that runs a plugin, or nil.

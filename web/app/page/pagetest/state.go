@@ -14,8 +14,8 @@ import (
 func (p *Visitor) State() map[string]string {
 	s, values := p.Side(), map[string]string{}
 	origin := share.Origin{}
-	if p.Share.Origin != nil {
-		origin = *p.Share.Origin
+	if p.Share.Origin() != nil {
+		origin = *p.Share.Origin()
 	}
 	for name, value := range map[string]any{
 		"traits": p.Traits(), "lesson": p.Course.Lesson() != nil, "practice": p.Course.Practice() != nil,
