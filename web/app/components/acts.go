@@ -46,7 +46,7 @@ type Acts struct {
 // SplitAct names what the network button does. In the playground it turns into Heal, so that no other button has to move.
 // Tasks and figures have a button for each.
 func (c *Acts) SplitAct() string {
-	if c.CanHeal && c.Traits().HasSidePanel {
+	if c.Actions.CanHeal() && c.Traits().HasSidePanel {
 		return "heal"
 	}
 	return "minority"
@@ -54,11 +54,13 @@ func (c *Acts) SplitAct() string {
 
 // SplitOrHeal does what SplitAct names.
 func (c *Acts) SplitOrHeal() {
-	if c.SplitAct() == "heal" {
-		c.Actions.Heal()
-	} else {
-		c.Actions.Split()
-	}
+	c.InTurn(func() {
+		if c.SplitAct() == "heal" {
+			c.Actions.Heal()
+		} else {
+			c.Actions.Split()
+		}
+	})
 }
 
 // HasRead reports whether Read takes the place of the button that crashes the leader. A task keeps the buttons that it names.

@@ -215,8 +215,10 @@ func (c *Popover) fillNetworkLink(p *page.Page) {
 			name = "heal-both"
 		}
 		c.addButton(name, "", func() {
-			p.Actions.ToggleNetworkLink(a, b)
-			p.Actions.ToggleNetworkLink(b, a)
+			p.InTurn(func() {
+				p.Actions.ToggleNetworkLink(a, b)
+				p.Actions.ToggleNetworkLink(b, a)
+			})
 		}, "one", a.String(), "other", b.String())
 	}
 }

@@ -222,6 +222,14 @@ func (p *Player) showConsequences(s *Side) {
 	}
 }
 
+// IsActing reports whether the effect of an action is yet to be shown: its answer, or what showConsequences adds to it.
+func (p *Player) IsActing() bool {
+	return !p.allSides(func(s *Side) bool {
+		awaitsConsequences := s.advancePending && s.lastActionTime == s.Cursor.T && !p.playing
+		return !s.HasPendingAction() && !awaitsConsequences
+	})
+}
+
 // AdvanceToGoal moves a newly opened run to its goal, and reports whether all runs have now reached it.
 func (p *Player) AdvanceToGoal(s *Side) bool {
 	isOpening := p.phase != Running && p.phase != Lost

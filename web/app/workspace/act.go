@@ -143,15 +143,17 @@ func (ac *Actions) handleActed(s *player.Side, at consensus.Time, acted frame.Ac
 
 // CrashOrRestart crashes a node that is up and restarts one that is down.
 func (ac *Actions) CrashOrRestart(id consensus.NodeID) {
-	n := ac.ws.Side().Node(id)
-	if n == nil {
-		return
-	}
-	kind := scenario.Restart
-	if n.Up {
-		kind = scenario.Crash
-	}
-	ac.Act(scenario.Action{Kind: kind, Node: id})
+	ac.ws.InTurn(func() {
+		n := ac.ws.Side().Node(id)
+		if n == nil {
+			return
+		}
+		kind := scenario.Restart
+		if n.Up {
+			kind = scenario.Crash
+		}
+		ac.Act(scenario.Action{Kind: kind, Node: id})
+	})
 }
 
 // CrashLeader crashes the node that leads. In a comparison, a leaderless algorithm in which no node is proposing loses the
@@ -188,29 +190,33 @@ func (ac *Actions) CanRestartAll() bool {
 
 // RestartAll restarts every node that is down.
 func (ac *Actions) RestartAll() {
-	nodeCount := 0
-	for _, s := range ac.ws.Player.Sides {
-		nodeCount = max(nodeCount, len(s.State().Nodes))
-	}
-	for i := range nodeCount {
-		restart := scenario.Action{Kind: scenario.Restart, Node: consensus.NodeID(i + 1)}
-		ac.actOnEachSide(Act{}, func(s *player.Side) (scenario.Action, bool) { return restart, hasEffect(s, restart) })
-	}
+	ac.ws.InTurn(func() {
+		nodeCount := 0
+		for _, s := range ac.ws.Player.Sides {
+			nodeCount = max(nodeCount, len(s.State().Nodes))
+		}
+		for i := range nodeCount {
+			restart := scenario.Action{Kind: scenario.Restart, Node: consensus.NodeID(i + 1)}
+			ac.actOnEachSide(Act{}, func(s *player.Side) (scenario.Action, bool) { return restart, hasEffect(s, restart) })
+		}
+	})
 }
 
 // ExpireTimer expires the timer that is drawn around a node, or else any running timer of the node.
 func (ac *Actions) ExpireTimer(id consensus.NodeID) {
-	s := ac.ws.Side()
-	n := s.Node(id)
-	if n == nil || !n.Up {
-		return
-	}
-	timer, ok := s.RunningTimer(n)
-	if !ok {
-		ac.ws.Player.Fail(texts.Get("notice.no-timer", "node", id.String()))
-		return
-	}
-	ac.Act(scenario.Action{Kind: scenario.Timeout, Node: id, Timer: timer})
+	ac.ws.InTurn(func() {
+		s := ac.ws.Side()
+		n := s.Node(id)
+		if n == nil || !n.Up {
+			return
+		}
+		timer, ok := s.RunningTimer(n)
+		if !ok {
+			ac.ws.Player.Fail(texts.Get("notice.no-timer", "node", id.String()))
+			return
+		}
+		ac.Act(scenario.Action{Kind: scenario.Timeout, Node: id, Timer: timer})
+	})
 }
 
 // CanHeal reports whether the network is partitioned or a network link is cut.
@@ -221,11 +227,13 @@ func (ac *Actions) Heal() { ac.Act(scenario.Action{Kind: scenario.Heal}) }
 
 // ToggleNetworkLink cuts or heals the network link from one node to another.
 func (ac *Actions) ToggleNetworkLink(from, to consensus.NodeID) {
-	kind := scenario.Cut
-	if ac.ws.Side().State().Cuts[from].Has(to) {
-		kind = scenario.Heal
-	}
-	ac.Act(scenario.Action{Kind: kind, Node: from, Peer: to})
+	ac.ws.InTurn(func() {
+		kind := scenario.Cut
+		if ac.ws.Side().State().Cuts[from].Has(to) {
+			kind = scenario.Heal
+		}
+		ac.Act(scenario.Action{Kind: kind, Node: from, Peer: to})
+	})
 }
 
 // Partition separates groups of nodes from one another.
@@ -235,37 +243,43 @@ func (ac *Actions) Partition(groups ...consensus.NodeSet) {
 
 // PartitionBy partitions the cluster by a preset.
 func (ac *Actions) PartitionBy(preset player.Split) {
-	if groups := ac.ws.Side().Groups(preset); groups != nil {
-		ac.Partition(groups...)
-	}
+	ac.ws.InTurn(func() {
+		if groups := ac.ws.Side().Groups(preset); groups != nil {
+			ac.Partition(groups...)
+		}
+	})
 }
 
 // Split separates a minority with the leader in it from the others, unless the algorithm has a cut of its own.
 func (ac *Actions) Split() {
-	s := ac.ws.Side()
-	if peers := s.CutPeers(); peers.Len() > 0 {
-		ac.setNetworkLinks(s.Leader(), peers, true)
-	} else {
-		ac.PartitionBy(player.SplitMinority)
-	}
+	ac.ws.InTurn(func() {
+		s := ac.ws.Side()
+		if peers := s.CutPeers(); peers.Len() > 0 {
+			ac.setNetworkLinks(s.Leader(), peers, true)
+		} else {
+			ac.PartitionBy(player.SplitMinority)
+		}
+	})
 }
 
 // Isolate separates a node from all others. Existing groups stay apart. In a live room, a member who may act only on
 // this node cuts its network links instead.
 func (ac *Actions) Isolate(id consensus.NodeID) {
-	if ac.ws.Traits().HidesClusterFaults {
-		ac.setNetworkLinks(id, ac.peersOf(id), true)
-		return
-	}
-	alone := consensus.SetOf(id)
-	groups := []consensus.NodeSet{alone}
-	for _, g := range ac.ws.Side().State().Groups {
-		g.Remove(id)
-		if g.Len() > 0 {
-			groups = append(groups, g)
+	ac.ws.InTurn(func() {
+		if ac.ws.Traits().HidesClusterFaults {
+			ac.setNetworkLinks(id, ac.peersOf(id), true)
+			return
 		}
-	}
-	ac.Partition(groups...) // all other nodes form one more group
+		alone := consensus.SetOf(id)
+		groups := []consensus.NodeSet{alone}
+		for _, g := range ac.ws.Side().State().Groups {
+			g.Remove(id)
+			if g.Len() > 0 {
+				groups = append(groups, g)
+			}
+		}
+		ac.Partition(groups...) // all other nodes form one more group
+	})
 }
 
 // IsOffline reports whether a node has peers, and its links to all of them are cut.
@@ -276,7 +290,9 @@ func (ac *Actions) IsOffline(id consensus.NodeID) bool {
 
 // ToggleOffline cuts all links between a node and its peers, or heals them if it is offline.
 func (ac *Actions) ToggleOffline(id consensus.NodeID) {
-	ac.setNetworkLinks(id, ac.peersOf(id), !ac.IsOffline(id))
+	ac.ws.InTurn(func() {
+		ac.setNetworkLinks(id, ac.peersOf(id), !ac.IsOffline(id))
+	})
 }
 
 func (ac *Actions) peersOf(id consensus.NodeID) consensus.NodeSet {
@@ -301,14 +317,16 @@ func (ac *Actions) DropMessage(id uint32) { ac.Act(scenario.Action{Kind: scenari
 
 // SwitchRule switches a rule off or on again.
 func (ac *Actions) SwitchRule(id consensus.RuleNumber, off bool) {
-	protocol := ac.ws.Side().Run.Protocol
-	if protocol == nil || id == 0 || int(id) > len(protocol.Rules) {
-		return
-	}
-	kind := scenario.SwitchOn
-	if off {
-		kind = scenario.SwitchOff
-	}
-	ac.Act(scenario.Action{Kind: kind, Text: protocol.Rules[id-1].ID})
-	ac.ws.Rules.OpenRule = id
+	ac.ws.inTurnOfAlgorithm(func() {
+		protocol := ac.ws.Side().Run.Protocol
+		if protocol == nil || id == 0 || int(id) > len(protocol.Rules) {
+			return
+		}
+		kind := scenario.SwitchOn
+		if off {
+			kind = scenario.SwitchOff
+		}
+		ac.Act(scenario.Action{Kind: kind, Text: protocol.Rules[id-1].ID})
+		ac.ws.Rules.OpenRule = id
+	})
 }

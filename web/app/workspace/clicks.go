@@ -1,8 +1,6 @@
 package workspace
 
 import (
-	"slices"
-
 	"parley/web/app/player"
 	"parley/web/texts"
 )
@@ -12,11 +10,14 @@ import (
 
 // clickQueue holds what the visitor has done while the run was not settled.
 type clickQueue struct {
-	waiting [][]func() // the steps of each click, the oldest click first
+	waiting    []click // the oldest first
+	isHandling bool    // a handler is running, so whatever it does belongs to its click
+}
 
-	// A click may have several steps, such as one action for each link of a node. It ends when the page next hears from a
-	// worker or draws a frame. Until then, one of these is set.
-	isQueuing, isApplying bool
+// click is something that the visitor has asked for.
+type click struct {
+	handle   func()
+	isAction bool // Undo cancels it for as long as it waits
 }
 
 // waitingClicksMax bounds clickQueue.waiting.
@@ -27,39 +28,66 @@ func (w *Workspace) IsSettled() bool {
 	if shared, ok := w.Mode.(SharedMode); ok && shared.IsRevising() {
 		return false
 	}
-	hasPendingAction := slices.ContainsFunc(w.Player.Sides, (*player.Side).HasPendingAction)
-	return w.Player.Phase() == player.Running && !w.Opening.IsHandover && !hasPendingAction
+	return w.Player.Phase() == player.Running && !w.Opening.IsHandover && !w.Player.IsActing()
 }
 
-// WhenSettled calls step once the run has settled and all earlier clicks have had their turn, which may be at once.
-func (w *Workspace) WhenSettled(step func()) {
+// InTurn calls the handler of an action when its turn comes, which may be at once. The handler must read the run itself,
+// because earlier clicks may still change it. But what the visitor has selected or typed must be read before.
+func (w *Workspace) InTurn(handle func()) { w.submit(click{handle: handle, isAction: true}) }
+
+// WhenSettled is like InTurn, for a handler that Undo must not cancel.
+func (w *Workspace) WhenSettled(handle func()) { w.submit(click{handle: handle}) }
+
+// inTurnOfAlgorithm is like InTurn, for a handler that names an option, a rule or an operation by its number. It is dropped
+// if another algorithm is shown by then.
+func (w *Workspace) inTurnOfAlgorithm(handle func()) {
+	shown := w.Side().Run.Setup // the script may already be that of the next run
+	w.InTurn(func() {
+		if now := w.Side().Run.Setup; now.Engine == shown.Engine && now.File == shown.File {
+			handle()
+		}
+	})
+}
+
+// submit handles a click, or queues it until the run has settled and all earlier clicks have had their turn.
+func (w *Workspace) submit(c click) {
 	switch q := &w.clicks; {
-	case q.isQueuing:
-		last := &q.waiting[len(q.waiting)-1]
-		*last = append(*last, step)
-	case q.isApplying && w.Player.Phase() == player.Running, w.IsSettled() && len(q.waiting) == 0:
-		q.isApplying = true
-		step()
+	case q.isHandling || !w.keepsClicks():
+		c.handle()
+	case w.IsSettled() && len(q.waiting) == 0:
+		q.run(c)
 	case len(q.waiting) == waitingClicksMax:
 		w.Player.Fail(texts.Get("room.tabs.busy"))
 	default:
-		q.waiting, q.isQueuing = append(q.waiting, []func(){step}), true
+		q.waiting = append(q.waiting, c)
 	}
 }
 
-// applyWaitingClicks ends the current click, and applies those that wait for as long as the run stays settled.
-func (w *Workspace) applyWaitingClicks() {
-	q := &w.clicks
-	for len(q.waiting) > 0 && w.IsSettled() {
-		steps := q.waiting[0]
-		*q = clickQueue{waiting: q.waiting[1:], isApplying: true}
-		for _, step := range steps {
-			w.WhenSettled(step) // the step before may have replaced the run
-		}
+// run calls the handler of a click whose turn has come.
+func (q *clickQueue) run(c click) {
+	q.isHandling = true
+	c.handle()
+	q.isHandling = false
+}
+
+// cancelLastAction drops the latest click that waits, provided that it is an action. It reports whether it did.
+func (q *clickQueue) cancelLastAction() bool {
+	last := len(q.waiting) - 1
+	if last < 0 || !q.waiting[last].isAction {
+		return false
 	}
-	q.isQueuing, q.isApplying = false, false
+	q.waiting = q.waiting[:last]
+	return true
+}
+
+// applyWaitingClicks handles the clicks that wait, for as long as the run stays settled.
+func (w *Workspace) applyWaitingClicks() {
+	for q := &w.clicks; len(q.waiting) > 0 && w.IsSettled(); {
+		next := q.waiting[0]
+		q.waiting = q.waiting[1:]
+		q.run(next)
+	}
 	w.Requests.sendQueued()
-	q.isApplying = false
 }
 
 // keepsClicks reports whether clicks wait for the run to settle. In a class they go to the relay at once, and in a lesson
@@ -70,13 +98,7 @@ func (w *Workspace) keepsClicks() bool {
 }
 
 // ApplyAct passes an act to the mode that the page is in once the run has settled.
-func (w *Workspace) ApplyAct(a Act) {
-	if w.keepsClicks() {
-		w.WhenSettled(func() { w.Mode.ApplyAct(a) })
-	} else {
-		w.Mode.ApplyAct(a)
-	}
-}
+func (w *Workspace) ApplyAct(a Act) { w.InTurn(func() { w.Mode.ApplyAct(a) }) }
 
 // HandOver calls move, which begins to move the open run into a room or back. Unlike when another run is opened, the undo
 // history and the waiting requests and clicks stay. The handover ends when the visitor can edit the run again.
@@ -84,5 +106,5 @@ func (w *Workspace) HandOver(move func()) {
 	restoreHistory, clicks := w.History.Checkpoint(), w.clicks.waiting
 	move()
 	restoreHistory()
-	w.clicks, w.Opening.IsHandover = clickQueue{waiting: clicks}, true
+	w.clicks.waiting, w.Opening.IsHandover = clicks, true
 }

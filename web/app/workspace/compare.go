@@ -120,20 +120,22 @@ func (w *Workspace) checkComparable(algorithm string) bool {
 
 // ToggleCompare begins or ends a comparison. The second algorithm gets the same nodes, seed, parameters and actions.
 func (w *Workspace) ToggleCompare() {
-	if w.Player.Phase() != player.Running || w.NeedsPlayground(w.ToggleCompare) || !w.CheckCanReplace() {
-		return
-	}
-	if w.Player.IsComparing() {
-		w.leaveComparison()
-		return
-	}
-	if other := w.SecondAlgorithm(); other != "" && w.checkComparable(w.Side().Algorithm()) {
-		w.Player.DropNotices(player.NoticeFork, player.NoticeInfo) // they would cover the titles of the rings
-		w.Storage.Store(storageKeyAddedLoad, "")
-		w.Storage.Store(storageKeySetAside, "")
-		w.openSecondRun(other)
-		w.ShowTab(TabCompare)
-	}
+	w.InTurn(func() {
+		if w.Player.Phase() != player.Running || w.NeedsPlayground(w.ToggleCompare) || !w.CheckCanReplace() {
+			return
+		}
+		if w.Player.IsComparing() {
+			w.leaveComparison()
+			return
+		}
+		if other := w.SecondAlgorithm(); other != "" && w.checkComparable(w.Side().Algorithm()) {
+			w.Player.DropNotices(player.NoticeFork, player.NoticeInfo) // they would cover the titles of the rings
+			w.Storage.Store(storageKeyAddedLoad, "")
+			w.Storage.Store(storageKeySetAside, "")
+			w.openSecondRun(other)
+			w.ShowTab(TabCompare)
+		}
+	})
 }
 
 // SetSecondAlgorithm compares the first run with that of another algorithm.

@@ -66,14 +66,16 @@ func (d *Delivery) CanSwitch() bool {
 
 // Toggle switches between manual and automatic delivery.
 func (d *Delivery) Toggle() {
-	switch {
-	case !d.CanSwitch():
-	case d.IsManual():
-		d.ws.Actions.Act(scenario.Action{Kind: scenario.Automatic})
-	default:
-		d.ws.IsSheetUp = false // it would cover the list of moves
-		d.ws.Actions.Act(scenario.Action{Kind: scenario.Manual})
-	}
+	d.ws.InTurn(func() {
+		switch {
+		case !d.CanSwitch():
+		case d.IsManual():
+			d.ws.Actions.Act(scenario.Action{Kind: scenario.Automatic})
+		default:
+			d.ws.IsSheetUp = false // it would cover the list of moves
+			d.ws.Actions.Act(scenario.Action{Kind: scenario.Manual})
+		}
+	})
 }
 
 // Waiting returns the messages that wait on the focused side, the oldest first. See also [Delivery.Node].
@@ -86,20 +88,25 @@ func (d *Delivery) Waiting() []trace.Flight {
 
 // DeliverNext delivers the selected message if it waits, and otherwise the oldest one that does.
 func (d *Delivery) DeliverNext() {
-	if waiting := d.Waiting(); len(waiting) > 0 {
-		i := slices.IndexFunc(waiting, func(f trace.Flight) bool { return f.ID == d.ws.Side().Selected.Message })
-		d.ws.Actions.Act(scenario.Action{Kind: scenario.Deliver, Message: waiting[max(i, 0)].ID})
-	}
+	selected := d.ws.Side().Selected.Message
+	d.ws.InTurn(func() {
+		if waiting := d.Waiting(); len(waiting) > 0 {
+			i := slices.IndexFunc(waiting, func(f trace.Flight) bool { return f.ID == selected })
+			d.ws.Actions.Act(scenario.Action{Kind: scenario.Deliver, Message: waiting[max(i, 0)].ID})
+		}
+	})
 }
 
 // DeliverAll delivers the messages that wait now, but not the replies to them.
 func (d *Delivery) DeliverAll() {
-	switch waiting := d.Waiting(); {
-	case d.Node() != consensus.None:
-		for _, f := range waiting {
-			d.ws.Actions.Act(scenario.Action{Kind: scenario.Deliver, Message: f.ID})
+	d.ws.InTurn(func() {
+		switch waiting := d.Waiting(); {
+		case d.Node() != consensus.None:
+			for _, f := range waiting {
+				d.ws.Actions.Act(scenario.Action{Kind: scenario.Deliver, Message: f.ID})
+			}
+		case len(waiting) > 0:
+			d.ws.Actions.Act(scenario.Action{Kind: scenario.DeliverAll})
 		}
-	case len(waiting) > 0:
-		d.ws.Actions.Act(scenario.Action{Kind: scenario.DeliverAll})
-	}
+	})
 }

@@ -47,27 +47,31 @@ func showRefusalAt(f *forms.Field) func(why string) { return func(why string) { 
 
 // ChangeParameter sets a parameter to what was typed.
 func (ac *Actions) ChangeParameter(d scenario.Parameter, text string) {
-	value, err := forms.ParseParameter(texts.Page(), d, text)
-	action := scenario.Action{Kind: scenario.SetParameter, Parameter: d, Value: value}
-	ac.applyField(&ac.ws.Forms.Parameters[d], text, err, value != ac.ws.Side().Parameter(d), action)
+	ac.ws.InTurn(func() {
+		value, err := forms.ParseParameter(texts.Page(), d, text)
+		action := scenario.Action{Kind: scenario.SetParameter, Parameter: d, Value: value}
+		ac.applyField(&ac.ws.Forms.Parameters[d], text, err, value != ac.ws.Side().Parameter(d), action)
+	})
 }
 
 // SetOption sets an option of the algorithm to what was typed.
 func (ac *Actions) SetOption(i int, text string) {
-	s := ac.ws.Side()
-	value, err := forms.ParseOption(&s.Run, i, text)
-	values := forms.Options(&s.Run, s.State())
-	values[i] = value
-	if problem := forms.RequirementProblem(&s.Run, values); err == nil && problem != "" {
-		ac.ws.Forms.Options[i] = forms.Field{Problem: problem}
-		return
-	}
-	for k := range ac.ws.Forms.Options { // the new value may be what another option was refused for
-		if field := &ac.ws.Forms.Options[k]; !field.Dirty {
-			field.Problem = ""
+	ac.ws.inTurnOfAlgorithm(func() {
+		s := ac.ws.Side()
+		value, err := forms.ParseOption(&s.Run, i, text)
+		values := forms.Options(&s.Run, s.State())
+		values[i] = value
+		if problem := forms.RequirementProblem(&s.Run, values); err == nil && problem != "" {
+			ac.ws.Forms.Options[i] = forms.Field{Problem: problem}
+			return
 		}
-	}
-	ac.ws.Forms.OptionsProblem = ""
-	action := scenario.Action{Kind: scenario.SetOption, Text: s.Run.Protocol.Options[i].Name, Value: value}
-	ac.applyField(&ac.ws.Forms.Options[i], text, err, value != s.Option(i), action)
+		for k := range ac.ws.Forms.Options { // the new value may be what another option was refused for
+			if field := &ac.ws.Forms.Options[k]; !field.Dirty {
+				field.Problem = ""
+			}
+		}
+		ac.ws.Forms.OptionsProblem = ""
+		action := scenario.Action{Kind: scenario.SetOption, Text: s.Run.Protocol.Options[i].Name, Value: value}
+		ac.applyField(&ac.ws.Forms.Options[i], text, err, value != s.Option(i), action)
+	})
 }

@@ -211,8 +211,12 @@ func TestARequestThatWaitsOnlyForTheWorkerNeedsNoNotice(t *testing.T) {
 	p.Pause()
 	p.Actions.CrashOrRestart(1) // which the worker has not confirmed yet
 	p.Requests.SendWrite(0)
-	if p.Requests.WaitingCount() != 1 || strings.Contains(p.Notices(), "All clients are waiting") {
-		t.Errorf("%d requests wait, and the page says %q", p.Requests.WaitingCount(), p.Notices())
+	if p.Requests.WaitingCount() != 0 || strings.Contains(p.Notices(), "All clients are waiting") {
+		t.Errorf("%d requests wait for a client, and the page says %q", p.Requests.WaitingCount(), p.Notices())
+	}
+	p.Pump()
+	if actions := p.ActionsOf(0); !strings.Contains(actions, "crash n1; request") {
+		t.Errorf("the actions are %q, want the request after the crash", actions)
 	}
 }
 

@@ -74,7 +74,7 @@ func (w *Workspace) LeaveRun() {
 	w.Mode.Exit()
 	w.endComparison()
 	w.cancelStoryAndReplay()
-	w.clicks, w.Opening.IsHandover = clickQueue{}, false
+	w.clicks.waiting, w.Opening.IsHandover = nil, false
 	w.Publish(RunLeft{})
 	w.Popover = Popover{}
 	w.Share.IsOpen = false

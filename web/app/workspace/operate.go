@@ -14,7 +14,13 @@ import (
 // Operate sends several operations to the cluster as one request. It first adds the nodes that they name, if those do not
 // exist yet. If the cluster refuses, those nodes are taken back, and the menu opens again and shows the reason.
 func (ac *Actions) Operate(operations ...consensus.Operation) {
-	s, menu := ac.ws.Side(), ac.ws.Popover
+	menu := ac.ws.Popover
+	ac.ws.inTurnOfAlgorithm(func() { ac.operateFrom(menu, operations) })
+}
+
+// operateFrom sends operations that were chosen in a menu.
+func (ac *Actions) operateFrom(menu Popover, operations []consensus.Operation) {
+	s := ac.ws.Side()
 	menu.Problem = ""
 	nodesBefore, scripts := len(s.State().Nodes), ac.ws.Scripts()
 	act := Act{OnRefusal: func(why string) {
@@ -91,13 +97,15 @@ func (ac *Actions) VoterChanges() (operations []consensus.Operation) {
 
 // SetOptions sets the algorithm's options. values is indexed like its table of options. The popover stays open.
 func (ac *Actions) SetOptions(values []int64) {
-	if ac.ws.Forms.OptionsProblem = forms.RequirementProblem(&ac.ws.Side().Run, values); ac.ws.Forms.OptionsProblem != "" {
-		return
-	}
-	for _, a := range forms.OptionChanges(&ac.ws.Side().Run, ac.ws.Side().State(), values) {
-		ac.ActInPopover(a)
-	}
-	clear(ac.ws.Forms.Options)
+	ac.ws.inTurnOfAlgorithm(func() {
+		if ac.ws.Forms.OptionsProblem = forms.RequirementProblem(&ac.ws.Side().Run, values); ac.ws.Forms.OptionsProblem != "" {
+			return
+		}
+		for _, a := range forms.OptionChanges(&ac.ws.Side().Run, ac.ws.Side().State(), values) {
+			ac.ActInPopover(a)
+		}
+		clear(ac.ws.Forms.Options)
+	})
 }
 
 // SuggestedCure returns an option or operation that solves a problem of the visitor's own run. ok is false if there

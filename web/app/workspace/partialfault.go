@@ -26,18 +26,20 @@ func (ac *Actions) CanCutPartly() bool { return partialCuts(ac.ws.Side(), scenar
 
 // CutPartly causes a fault of partial connectivity. In a comparison, each run gets the cuts that fit its leader.
 func (ac *Actions) CutPartly(fault scenario.PartialFault) {
-	ac.ws.Player.RoundCursor()
-	if fault == scenario.ConstrainedElection {
-		if ac.ws.NeedsPlayground(func() { ac.CutPartly(fault) }) { // some cuts come later, and a room acts only now
-			return
+	ac.ws.InTurn(func() {
+		ac.ws.Player.RoundCursor()
+		if fault == scenario.ConstrainedElection {
+			if ac.ws.NeedsPlayground(func() { ac.CutPartly(fault) }) { // some cuts come later, and a room acts only now
+				return
+			}
+			ac.ws.Requests.SendWrite(ac.ws.Side().Leader())
 		}
-		ac.ws.Requests.SendWrite(ac.ws.Side().Leader())
-	}
-	for _, side := range ac.ws.Player.Sides {
-		for _, cut := range partialCuts(side, fault) {
-			ac.actOnEachSide(Act{}, func(s *player.Side) (scenario.Action, bool) {
-				return cut, s == side && !s.State().Cuts[cut.Node].Has(cut.Peer)
-			})
+		for _, side := range ac.ws.Player.Sides {
+			for _, cut := range partialCuts(side, fault) {
+				ac.actOnEachSide(Act{}, func(s *player.Side) (scenario.Action, bool) {
+					return cut, s == side && !s.State().Cuts[cut.Node].Has(cut.Peer)
+				})
+			}
 		}
-	}
+	})
 }

@@ -43,10 +43,12 @@ func (r *Requests) EnsureClients() {
 
 // SendWrite lets an idle client send a write. The client asks node first. If that is None, the presenter or the client chooses.
 func (r *Requests) SendWrite(node consensus.NodeID) {
-	if s := r.ws.Side(); node == consensus.None && s.HasRun() && !r.ws.Player.IsComparing() {
-		node = s.Run.Presenter.WriteTarget(&s.Run, s.State())
-	}
-	r.sendWhenIdle(func(client consensus.NodeID) string { return r.exampleWrite(1, client) }, node)
+	r.ws.InTurn(func() {
+		if s := r.ws.Side(); node == consensus.None && s.HasRun() && !r.ws.Player.IsComparing() {
+			node = s.Run.Presenter.WriteTarget(&s.Run, s.State())
+		}
+		r.sendWhenIdle(func(client consensus.NodeID) string { return r.exampleWrite(1, client) }, node)
+	})
 }
 
 // ExampleRead returns what SendRead would send, and to which node. The command is "" if the page has no button for it.
@@ -60,14 +62,18 @@ func (r *Requests) ExampleRead() (command string, node consensus.NodeID) {
 
 // SendRead lets an idle client read the key that was written last.
 func (r *Requests) SendRead() {
-	if command, node := r.ExampleRead(); command != "" {
-		r.sendWhenIdle(func(consensus.NodeID) string { return command }, node)
-	}
+	r.ws.InTurn(func() {
+		if command, node := r.ExampleRead(); command != "" {
+			r.sendWhenIdle(func(consensus.NodeID) string { return command }, node)
+		}
+	})
 }
 
 // Propose lets an idle client ask a node to propose a value for the single decision.
 func (r *Requests) Propose(node consensus.NodeID, value string) {
-	r.sendWhenIdle(func(consensus.NodeID) string { return r.ws.Side().Run.Proposal(value) }, node)
+	r.ws.InTurn(func() {
+		r.sendWhenIdle(func(consensus.NodeID) string { return r.ws.Side().Run.Proposal(value) }, node)
+	})
 }
 
 // IsSingleDecision reports whether the visitor proposes values for one decision, instead of sending commands.
@@ -157,19 +163,19 @@ func (r *Requests) Submit() {
 	switch menu.Kind {
 	case PopoverProposal:
 		r.ws.Popover = Popover{}
-		r.sendWhenIdle(func(consensus.NodeID) string { return command }, menu.Node)
+		r.ws.InTurn(func() { r.sendWhenIdle(func(consensus.NodeID) string { return command }, menu.Node) })
 	case PopoverClient:
 		r.ws.Actions.Act(scenario.Action{Kind: scenario.Request, Node: s.Selected.Node, Peer: menu.Node, Text: command})
 	}
 }
 
 // sendWhenIdle queues a request until a client is idle. It sends at once if a client is idle already, or if the
-// request cannot be queued.
+// request cannot be queued. Call it in the turn of a click: a request that is queued here holds up no later click.
 func (r *Requests) sendWhenIdle(command func(client consensus.NodeID) string, node consensus.NodeID) {
 	w := r.ws
 	send := func() { r.sendFromIdleClient(command, node) }
-	canQueue := (w.Traits().CanEdit || w.Opening.IsHandover) && len(w.Side().State().Clients) > 0 && len(r.pendingSends) != requestsMax
-	if !canQueue || r.hasIdleClient() && w.IsSettled() {
+	canQueue := w.Traits().CanEdit && len(w.Side().State().Clients) > 0 && len(r.pendingSends) != requestsMax
+	if !canQueue || r.hasIdleClient() && w.IsSettled() { // in a lesson, the previous click may still take that client
 		send()
 		return
 	}
@@ -252,23 +258,25 @@ func (r *Requests) sendFromIdleClient(command func(client consensus.NodeID) stri
 // later, so its ballot overtakes the first between the two phases. That repeats until one of them backs off.
 // If the single decision has been made, there is nothing left to duel for, so the run starts over first.
 func (r *Requests) StartDuel() {
-	clients, nodes := r.duelParticipants()
-	if nodes == nil {
-		return
-	}
-	s := r.ws.Side()
-	if r.CanStartOver() && slices.ContainsFunc(s.State().Nodes, func(n trace.Node) bool { return n.Commit > 0 }) {
-		r.startOverWithDuel(clients, nodes)
-		return
-	}
-	commands := [2]string{r.exampleWrite(1, clients[0]), r.exampleWrite(2, clients[1])}
-	if s.Run.Protocol.Store == consensus.StoreRegisters { // only requests for the same key duel
-		commands = [2]string{r.contendedWrite(1, clients[0]), r.contendedWrite(2, clients[1])}
-	}
-	r.ws.Player.RoundCursor() // round first, so that both requests count from the same moment
-	for _, request := range r.duelAt(r.ws.Player.T(), clients, nodes, commands) {
-		r.ws.Actions.Act(request)
-	}
+	r.ws.InTurn(func() {
+		clients, nodes := r.duelParticipants()
+		if nodes == nil {
+			return
+		}
+		s := r.ws.Side()
+		if r.CanStartOver() && slices.ContainsFunc(s.State().Nodes, func(n trace.Node) bool { return n.Commit > 0 }) {
+			r.startOverWithDuel(clients, nodes)
+			return
+		}
+		commands := [2]string{r.exampleWrite(1, clients[0]), r.exampleWrite(2, clients[1])}
+		if s.Run.Protocol.Store == consensus.StoreRegisters { // only requests for the same key duel
+			commands = [2]string{r.contendedWrite(1, clients[0]), r.contendedWrite(2, clients[1])}
+		}
+		r.ws.Player.RoundCursor() // round first, so that both requests count from the same moment
+		for _, request := range r.duelAt(r.ws.Player.T(), clients, nodes, commands) {
+			r.ws.Actions.Act(request)
+		}
+	})
 }
 
 // CanStartOver reports whether the run is a single decision that the visitor can replace with a new one.

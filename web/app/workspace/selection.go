@@ -306,6 +306,17 @@ func (sel *Selection) SelectedNodeOrLeader() consensus.NodeID {
 	return sel.ws.Side().Leader()
 }
 
+// ActOnNodeOrLeader calls act, in its turn, with the node that is selected now, or else with the one that leads then.
+func (sel *Selection) ActOnNodeOrLeader(act func(consensus.NodeID)) {
+	id := sel.ws.Side().Selected.Node
+	sel.ws.InTurn(func() {
+		if !id.IsNode() {
+			id = sel.ws.Side().Leader()
+		}
+		act(id)
+	})
+}
+
 // CycleMessage selects the next or the previous message in flight.
 func (sel *Selection) CycleMessage(forward bool) {
 	s := sel.ws.Side()

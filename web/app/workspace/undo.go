@@ -151,11 +151,17 @@ func (h *History) CanRedo() bool {
 	return len(h.redoStack) > 0 && h.ws.Player.Phase() == player.Running && h.ws.Traits().CanEdit
 }
 
-// Undo goes back to the run as it was before the last click, at the moment of that click.
+// Undo goes back to the run as it was before the last click, at the moment of that click. If that click is an action
+// that still waits, it only cancels it.
 func (h *History) Undo() {
-	if waiting := h.ws.clicks.waiting; len(waiting) > 0 { // the last click has had no effect yet
-		h.ws.clicks = clickQueue{waiting: waiting[:len(waiting)-1]}
-	} else if h.CanUndo() {
+	if !h.ws.clicks.cancelLastAction() {
+		h.ws.WhenSettled(h.undoNow)
+	}
+}
+
+// undoNow is Undo without regard to the clicks that wait.
+func (h *History) undoNow() {
+	if h.CanUndo() {
 		h.popAndOpen(&h.undoStack, &h.redoStack)
 	}
 }
@@ -168,9 +174,11 @@ func (h *History) revert() {
 
 // Redo goes to the run as it was before the last Undo.
 func (h *History) Redo() {
-	if h.CanRedo() {
-		h.popAndOpen(&h.redoStack, &h.undoStack)
-	}
+	h.ws.WhenSettled(func() {
+		if h.CanRedo() {
+			h.popAndOpen(&h.redoStack, &h.undoStack)
+		}
+	})
 }
 
 // popAndOpen pops a version from one stack and opens it. It pushes the version that was open onto the other stack.
@@ -247,9 +255,9 @@ func (h *History) OfferUndo(text string) {
 	h.ws.Player.Notify(player.Notice{Kind: player.NoticeFork, Text: text, Label: label, OnClick: h.Undo})
 }
 
-// Discard is like Undo, but leaves nothing to redo.
+// Discard is like Undo, but does not wait, and leaves nothing to redo.
 func (h *History) Discard() {
-	h.Undo()
+	h.undoNow()
 	h.redoStack = nil
 }
 
