@@ -1,11 +1,6 @@
 package trace
 
-import (
-	"maps"
-	"slices"
-
-	"parley/consensus"
-)
+import "parley/consensus"
 
 // Fate is what has become of a client's write. The first three follow from the client's own events. A confirmed write
 // gets the others from Account events; package check has the exact definitions.
@@ -75,6 +70,3 @@ func (w *Writes) Count(fate Fate) (count int) {
 	}
 	return count
 }
-
-// Clone returns an independent copy.
-func (w *Writes) Clone() Writes { return Writes{slices.Clone(w.All), maps.Clone(w.position)} }

@@ -8,7 +8,7 @@ import (
 
 // The methods in this file name the values that each kind of event packs into A, B, C, D, Sub and Rule. Each comment
 // names the kinds that have the value. The methods do not check the kind unless they say so: for another kind, the
-// result is meaningless. The numbers may come from a file, so check them before using them as indexes.
+// result is meaningless. The numbers may come from a plugin or a relay, so check them before using them as indexes.
 
 // Messages.
 

@@ -12,7 +12,7 @@ import (
 // the first download; what few visitors need belongs in tools.wasm.
 var sizeBudgets = map[string]int{
 	"app.wasm":   2_570_000,
-	"tools.wasm": 2_535_000, // only for testing, exports, grading, experiments, log import and rooms without a relay
+	"tools.wasm": 2_535_000, // only for testing, exports, grading, experiments and rooms without a relay
 }
 
 // hashPart matches the hash in the name of an asset, and the extension after it.

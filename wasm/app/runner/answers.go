@@ -8,8 +8,8 @@ import (
 	"parley/live/frame"
 )
 
-// responseChecker answers frame.CheckResponses. The page sends the history, because the worker has no World for a run that
-// was imported from logs.
+// responseChecker answers frame.CheckResponses. The page sends the history, because the World of a live room is on the
+// relay.
 type responseChecker struct{ checker *linearizability.Checker }
 
 func (a *responseChecker) check(f frame.CheckResponses) (frame.Frame, error) {
@@ -18,7 +18,7 @@ func (a *responseChecker) check(f frame.CheckResponses) (frame.Frame, error) {
 		if err != nil {
 			return nil, err
 		}
-		if algorithm, err := catalog.Algorithm(f.Algorithm); err == nil { // That of imported logs may not be in the catalog.
+		if algorithm, err := catalog.Algorithm(f.Algorithm); err == nil { // A plugin is not in the catalog.
 			machine = machine.For(algorithm.Protocol)
 		}
 		a.checker = linearizability.New(machine)

@@ -78,7 +78,7 @@ func (b *browser) inputHandlers(side int) surface.Events {
 		},
 		Hover:  func(pick view.Pick) { p.Selection.HoverOnSide(side, pick); b.requestPaint() },
 		Window: func(left, span consensus.Time) { p.Diagram.ShowWindow(left, span); b.requestPaint() },
-		Seek:   func(t consensus.Time) { p.JumpTo(t); b.afterInput() },
+		Seek:   func(t consensus.Time) { p.Seek(t); b.afterInput() },
 	}
 }
 

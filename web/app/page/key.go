@@ -39,7 +39,7 @@ var shortcuts = []shortcut{
 	{"ArrowLeft", "", "", func(p *Page, shift bool) { p.Step(-arrowSteps(shift)) }},
 	{"", "⇧← ⇧→", "leap", nil},
 	{"End", "End", "live", func(p *Page, _ bool) { p.GoLive() }},
-	{"Home", "", "", func(p *Page, _ bool) { p.Player.Pause(); p.JumpTo(0) }},
+	{"Home", "", "", func(p *Page, _ bool) { p.Player.Pause(); p.Seek(0) }},
 	{"PageDown", "PgUp PgDn", "marker", func(p *Page, _ bool) { p.jumpToMarker(1) }},
 	{"PageUp", "", "", func(p *Page, _ bool) { p.jumpToMarker(-1) }},
 	{"+ =", "+ −", "speed", func(p *Page, _ bool) { p.changeSpeed(1) }},
@@ -76,7 +76,7 @@ func arrowSteps(shift bool) int {
 // jumpToMarker shows the next marker, or the previous one when dir is negative.
 func (p *Page) jumpToMarker(dir int) {
 	if i := p.Player.AdjacentMarker(dir); i >= 0 {
-		p.JumpTo(p.Player.Markers[i].At)
+		p.Seek(p.Player.Markers[i].At)
 	}
 }
 

@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"parley/consensus"
 	"parley/web/app/player"
 	"parley/web/texts"
 )
@@ -18,6 +19,7 @@ type clickQueue struct {
 type click struct {
 	handle   func()
 	isAction bool // Undo cancels it for as long as it waits
+	isSeek   bool // the next seek replaces it, so that a drag does not fill the queue
 }
 
 // waitingClicksMax bounds clickQueue.waiting.
@@ -37,6 +39,16 @@ func (w *Workspace) InTurn(handle func()) { w.submit(click{handle: handle, isAct
 
 // WhenSettled is like InTurn, for a handler that Undo must not cancel.
 func (w *Workspace) WhenSettled(handle func()) { w.submit(click{handle: handle}) }
+
+// Seek shows the moment that the visitor has chosen. It waits for its turn, because an action applies at the moment that
+// is shown.
+func (w *Workspace) Seek(t consensus.Time) {
+	q := &w.clicks
+	if last := len(q.waiting) - 1; last >= 0 && q.waiting[last].isSeek {
+		q.waiting = q.waiting[:last]
+	}
+	w.submit(click{handle: func() { w.JumpTo(t) }, isSeek: true})
+}
 
 // inTurnOfAlgorithm is like InTurn, for a handler that names an option, a rule or an operation by its number. It is dropped
 // if another algorithm is shown by then.

@@ -107,7 +107,7 @@ func (sel *Selection) Choose(pick view.Pick, x, y float64) {
 		sel.ws.JumpToEvent(sel.ws.Side().Number, pick.Event-1)
 		sel.chooseObject(pick, x, y)
 	case pick.T >= 0 && isSameObject(pick, view.Pick{}): // a time without an object
-		sel.ws.JumpTo(pick.T)
+		sel.ws.Seek(pick.T)
 	default:
 		sel.chooseObject(pick, x, y)
 	}

@@ -1,4 +1,4 @@
-// Loads the program for testing, exports, experiments and log import (wasm/tools) when it is first needed.
+// Loads the program for testing, exports and experiments (wasm/tools) when it is first needed.
 import {download} from "./download.js";
 import {inSite} from "./site.js";
 import {checkForUpdate} from "./update.js";

@@ -46,7 +46,7 @@ var gestures = map[string]gesture{
 	"undo":            key("z"),
 	"redo":            key("y"),
 	"compare":         button("compare"),
-	"act in the past": func(p *Visitor) func() { return func() { p.JumpTo(95 * ms); p.Actions.Split() } },
+	"act in the past": func(p *Visitor) func() { return func() { p.Seek(95 * ms); p.Actions.Split() } },
 	"toggle n5":       func(p *Visitor) func() { return func() { p.Actions.CrashOrRestart(5) } },
 	"toggle link":     func(p *Visitor) func() { return func() { p.Actions.ToggleNetworkLink(1, 2) } },
 	"offline n2":      func(p *Visitor) func() { return func() { p.Actions.ToggleOffline(2) } },
@@ -73,9 +73,6 @@ func TestQuickClicksRecordTheSameAsSlowOnes(t *testing.T) {
 	history := model.History.Encode()
 	for _, first := range names {
 		for _, second := range names {
-			if second == "act in the past" && slices.Contains([]string{"undo", "redo", "compare"}, first) {
-				continue // a seek does not wait, and a run that is being replayed has no past to go to
-			}
 			record := func(between func(*Visitor)) string {
 				p := PausedAt(t, model.Side().Script, 100*ms)
 				p.History.Decode(history)
@@ -110,6 +107,17 @@ func TestKeysTypedBeforeTheWorkerAnswers(t *testing.T) {
 		p.Pump()
 		Expect(t, keys, p.ActionsOf(0), want)
 	}
+}
+
+func TestADragDuringAReplayEndsWhereItWasReleased(t *testing.T) {
+	p := pausedWithHistory(t)
+	p.History.Undo()
+	for at := range consensus.Time(200) {
+		p.Seek(at * ms / 4)
+	}
+	p.Pump()
+	Expect(t, "the moment", p.Player.T(), 199*ms/4)
+	Expect(t, "the notices", p.Notices(), "")
 }
 
 // An option is named by its number, which means something else in another algorithm, or nothing.
