@@ -149,6 +149,14 @@ func TestRunNotes(t *testing.T) {
 	}
 }
 
+// The page sends whoever opens a journal to parley link.
+func TestAJournalWithInitialLogsBecomesALink(t *testing.T) {
+	for _, name := range []string{"raft-figure-7", "raft-figure-8"} {
+		journal := parley("", "export", "-format", "json", name)
+		parley(journal.stdout, "link", "-").mustMatch(t, statusOK, "#")
+	}
+}
+
 // TestRunJSON reads every line back, and checks that both formats describe the same run.
 func TestRunJSON(t *testing.T) {
 	text := parley("", "run", "-for", "2s", "-nodes", "4", "-seed", "7")

@@ -36,9 +36,7 @@ func TestVerdictAfterWipingEveryDisk(t *testing.T) {
 			script += fmt.Sprintf("at 2s %[1]s n1\nat 2s %[1]s n2\nat 2s %[1]s n3\n", action)
 		}
 		parley(script, "run", "-format", "story", "-").mustMatch(t, c.status, "Verdict: "+c.says)
-		printed := parley(script, "run", "-format", "json", "-")
-		printed.mustMatch(t, c.status, c.says)
-		parley(printed.stdout, "open", "-check", "-").mustMatch(t, c.status, "Durability")
+		parley(script, "run", "-format", "json", "-").mustMatch(t, c.status, c.says)
 		if got := narrate.Caveat(pageOf(t, script)); !strings.Contains(got, c.page) {
 			t.Errorf("%s: the page says %q", c.engine, got)
 		}

@@ -117,7 +117,7 @@ const (
 	Operate   // an operator asks Node for the operations in text D; Sub is the first, an index into Protocol.Operations
 	Byzantine // from now on, Node sends the consensus.Lie Sub to the nodes in A-D; see consensus.Lies.With
 
-	Remark // a user's engine has logged text D at Node
+	Remark // a plugin has logged text D at Node
 
 	Register // a note of the engine, see consensus.NoteRegister
 

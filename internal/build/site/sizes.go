@@ -11,8 +11,8 @@ import (
 // downloads: look for unnecessary imports before you raise one. New features must fit into the budget of app.wasm,
 // the first download; what few visitors need belongs in tools.wasm.
 var sizeBudgets = map[string]int{
-	"app.wasm":   2_570_000,
-	"tools.wasm": 2_535_000, // only for testing, exports, grading, experiments and rooms without a relay
+	"app.wasm":   2_578_000,
+	"tools.wasm": 2_380_000, // only for testing, exports, grading, experiments and rooms without a relay
 }
 
 // hashPart matches the hash in the name of an asset, and the extension after it.

@@ -217,7 +217,7 @@ func TestARoomAndAnOwnRun(t *testing.T) {
 	if !ok || len(d.Fields) < 5 {
 		t.Errorf("Inspect was answered with %.300v", p.answers[p.n])
 	}
-	if _, ok := p.send(frame.CheckResponses{Machine: "kv", FromStart: true}).(frame.ResponsesChecked); !ok {
+	if _, ok := p.send(frame.CheckResponses{Algorithm: "raft", Machine: "kv", FromStart: true}).(frame.ResponsesChecked); !ok {
 		t.Errorf("Judge was answered with %.300v", p.answers[p.n])
 	}
 	l, ok := p.send(frame.GetLink{Until: p.head.Time, Title: "A class"}).(frame.Link)

@@ -18,10 +18,11 @@ func (a *responseChecker) check(f frame.CheckResponses) (frame.Frame, error) {
 		if err != nil {
 			return nil, err
 		}
-		if algorithm, err := catalog.Algorithm(f.Algorithm); err == nil { // A plugin is not in the catalog.
-			machine = machine.For(algorithm.Protocol)
+		algorithm, err := catalog.Algorithm(f.Algorithm)
+		if err != nil {
+			return nil, err
 		}
-		a.checker = linearizability.New(machine)
+		a.checker = linearizability.New(machine.For(algorithm.Protocol))
 	}
 	if a.checker == nil {
 		return nil, errors.New("the start of the run is missing")

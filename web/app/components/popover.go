@@ -91,7 +91,7 @@ func newPopover(p *page.Page) Popover {
 		c.fillTools(p)
 	case workspace.PopoverOpenFile: // a browser shows its file dialog only after a click, and the site's search leads here too
 		c.Kind, c.Title, c.Description = "file", texts.Get("command.open-file"), texts.Get("share.open-file.says")
-		c.addButton("choose-file", "", p.ChooseFile)
+		c.addButton("choose-file", "", p.ChooseFile).Class = "main"
 	case workspace.PopoverHelp:
 		c.Kind, c.Title, c.Description, c.Shortcuts = "help", texts.Get("help.title"), texts.Get("help.says"), page.KeyHelpRows()
 	case workspace.PopoverLegend:

@@ -38,7 +38,7 @@ var shortcuts = []shortcut{
 	{"ArrowRight", "← →", "step", func(p *Page, shift bool) { p.Step(arrowSteps(shift)) }},
 	{"ArrowLeft", "", "", func(p *Page, shift bool) { p.Step(-arrowSteps(shift)) }},
 	{"", "⇧← ⇧→", "leap", nil},
-	{"End", "End", "live", func(p *Page, _ bool) { p.GoLive() }},
+	{"End", "End", "live", func(p *Page, _ bool) { p.WhenSettled(func() { p.GoLive() }) }},
 	{"Home", "", "", func(p *Page, _ bool) { p.Player.Pause(); p.Seek(0) }},
 	{"PageDown", "PgUp PgDn", "marker", func(p *Page, _ bool) { p.jumpToMarker(1) }},
 	{"PageUp", "", "", func(p *Page, _ bool) { p.jumpToMarker(-1) }},

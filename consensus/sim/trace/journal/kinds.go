@@ -219,7 +219,7 @@ func lineFormats(p *consensus.Protocol, textByNumber func(n uint32) string) *[tr
 			enum("was", "its fate until now", inC, trace.FateNames[:]),
 			text("command", "the write"), textNumber}},
 
-		trace.Remark: {"a user's engine has logged something at node", []field{
+		trace.Remark: {"a plugin has logged something at node", []field{
 			text("says", "what it has logged"), textNumber}},
 
 		trace.Pause: {"a client or a node is paused", []field{

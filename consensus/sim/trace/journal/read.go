@@ -190,10 +190,16 @@ func (r *reader) checkEvent(e *trace.Event) error {
 		return errors.New("it is earlier than the event before it")
 	case e.T > scenario.RunMax:
 		return errors.New("it is later than any run can last")
-	case !r.hasEndpoint(e.Node) || e.Kind != trace.Rule && !r.hasEndpoint(e.Peer):
+	case !r.hasEndpoint(e.Node) || !r.hasEndpoint(e.Peer) && e.Kind != trace.Rule && !r.isAuthorOfInitialEntry(e.Peer):
 		return errors.New("it names a node that the run does not have")
 	}
 	return nil
+}
+
+// isAuthorOfInitialEntry reports whether id may be the client of an entry in an initial log. Such a client takes no part
+// in the run.
+func (r *reader) isAuthorOfInitialEntry(id consensus.NodeID) bool {
+	return id.IsClient() && len(r.journal.Setup.Disks) > 0
 }
 
 // hasEndpoint reports whether the run has the node or client.
