@@ -21,8 +21,7 @@
 //     line or two that the page draws beside each node.
 //  4. Add its Type to the end of the list in package builtin. The tests of package catalog then run
 //     it under faults. Package machinetest helps to test its responses.
-//  5. Translate its sentences in web/texts/zh.txt. "go test ./web/texts" prints the lines
-//     to add.
+//  5. Translate its sentences in web/texts/zh.txt; see "Chinese" in CONTRIBUTING.md.
 //
 // The files:
 //
