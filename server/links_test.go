@@ -191,7 +191,7 @@ func TestFiguresOfScenariosAboutLogs(t *testing.T) {
 	for _, e := range library.All() {
 		_, script, _ := library.Find(e.Name)
 		if 2*len(aboutLogs.FindAllString(script, -1)) > strings.Count(script, " mark ") && !strings.Contains(library.DefaultView(e.Name), "logs") {
-			t.Errorf("a figure of %s does not show the logs", e.Name)
+			t.Errorf(`most captions of %s are about logs: add "ring,logs" to its line in content/scenarios.txt`, e.Name)
 		}
 	}
 	s := linkServer(t, "")

@@ -164,7 +164,7 @@ func TestMechanismsUnderRandomFaults(t *testing.T) {
 	}
 	for _, r := range p.Rules {
 		if !fired[r.ID] && !r.Switchable {
-			t.Errorf("%s never fired", r.ID)
+			t.Errorf("%s never fired; call Raft.fire for it, and make sure that drawOption and addFaults can lead there", r.ID)
 		}
 	}
 }

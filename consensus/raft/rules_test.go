@@ -15,14 +15,14 @@ func TestTableOfRulesIsComplete(t *testing.T) {
 	seen := map[string]bool{}
 	for i, r := range ruleTable {
 		if !strings.HasPrefix(r.ID, "raft.") || seen[r.ID] {
-			t.Errorf("rule %d has the ID %q", i+1, r.ID)
+			t.Errorf(`rule %d has the ID %q; give it a row with a unique ID that begins with "raft."`, i+1, r.ID)
 		}
 		seen[r.ID] = true
 		if r.Source == "" || len(r.Sentences) == 0 || !strings.HasSuffix(r.Description, ".") {
-			t.Errorf("%s lacks its source, its sentence or what it tells", r.ID)
+			t.Errorf("%s needs a Source, Sentences, and a Description that ends in a period", r.ID)
 		}
 		if r.Switchable != (r.WhenOff != "") {
-			t.Errorf("%s: what happens without it belongs to rules that can be switched off", r.ID)
+			t.Errorf("%s: set both Switchable and WhenOff, or neither", r.ID)
 		}
 		if r.Protects != "" && !slices.ContainsFunc(invariantTable, func(v consensus.Invariant) bool { return v.ID == r.Protects }) {
 			t.Errorf("%s protects %q, which is no invariant", r.ID, r.Protects)
@@ -43,7 +43,7 @@ func TestTableOfRulesIsComplete(t *testing.T) {
 // checkSentence accepts the placeholders of the contract and no others.
 func checkSentence(t *testing.T, id, s string) {
 	if !strings.HasSuffix(s, ".") || !strings.Contains(s, "{node}") {
-		t.Errorf("%s tells %q, which is no sentence about a node", id, s)
+		t.Errorf("%s: %q must contain {node} and end in a period", id, s)
 	}
 	if bad := consensus.FillSentence(s, consensus.SentenceValues{}); strings.ContainsAny(bad, "{}") {
 		t.Errorf("%s tells %q: %s is no placeholder", id, s, bad)
@@ -76,7 +76,7 @@ func TestPseudocodeNamesTheRules(t *testing.T) {
 	}
 	for _, r := range ruleTable {
 		if !lit[r.ID] {
-			t.Errorf("%s lights no line", r.ID)
+			t.Errorf("add %s to the Rules of a line in pseudocode.go", r.ID)
 		}
 	}
 }
@@ -93,7 +93,7 @@ func TestProtocolIsWhole(t *testing.T) {
 	names := map[string]bool{}
 	for _, o := range p.Options {
 		if o.Default < o.Min || o.Default > o.Max || o.Description == "" || o.Label == "" || names[o.Name] {
-			t.Errorf("option %+v", o)
+			t.Errorf("an option needs a unique Name, a Label, a Description, and a Default from Min to Max: %+v", o)
 		}
 		names[o.Name] = true
 	}

@@ -242,30 +242,36 @@ func run(t *testing.T, s scenario.Script) (told, broken, responses []string) {
 func TestTheStoriesAreTrue(t *testing.T) {
 	for _, e := range library.All() {
 		s, ok := library.Script(e.Name, catalog.Known())
-		story, told := stories[e.Name]
-		if !ok || !told {
-			t.Errorf("%s: there is no such script, or nothing that it has to show", e.Name)
-			continue
+		if !ok {
+			continue // TestIndexNamesScenariosAndViews reports it
 		}
 		sentences, broken, responses := run(t, s)
+		story, told := stories[e.Name]
+		if !told {
+			t.Errorf("add a row for %q to stories in this file, with parts of the sentences that it must show. Its run says:\n%s",
+				e.Name, strings.Join(sentences, "\n"))
+			continue
+		}
 		at := 0
 		for _, want := range story.shows {
 			i := slices.IndexFunc(sentences[at:], func(s string) bool { return strings.Contains(s, want) })
 			if i < 0 {
-				t.Errorf("%s: nothing says %q behind %q", e.Name, want, sentences[max(at-1, 0)])
+				t.Errorf("%s: nothing says %q after %q; correct the script, or shows in its row of stories", e.Name, want, sentences[max(at-1, 0)])
 				break
 			}
 			at += i + 1
 		}
 		if !slices.Equal(broken, story.breaks) {
-			t.Errorf("%s: %q broke, want %q", e.Name, broken, story.breaks)
+			t.Errorf("%s: %q broke, want %q; correct the script, or breaks in its row of stories", e.Name, broken, story.breaks)
 		}
 		if story.responses != nil && !slices.Equal(responses, story.responses) {
-			t.Errorf("%s: the answers are %q, want %q", e.Name, responses, story.responses)
+			t.Errorf("%s: the responses are %q, want %q; correct the script, or its row of stories", e.Name, responses, story.responses)
 		}
 	}
-	if len(stories) != len(library.All()) {
-		t.Errorf("there are %d scenarios and %d stories", len(library.All()), len(stories))
+	for name := range stories {
+		if !slices.ContainsFunc(library.All(), func(e library.Entry) bool { return e.Name == name }) {
+			t.Errorf("%s is not offered: add it to content/scenarios.txt, or delete its row of stories", name)
+		}
 	}
 }
 
@@ -279,7 +285,7 @@ func TestRulesPreventTheirViolations(t *testing.T) {
 		t.Run(e.Name, func(t *testing.T) {
 			s.Setup.RulesOff = nil
 			if _, broken, _ := run(t, s); len(broken) > 0 {
-				t.Errorf("%q broke with all rules on", broken)
+				t.Errorf("%q broke with all rules on; change the script so that only the missing rule causes that", broken)
 			}
 		})
 	}
@@ -305,7 +311,7 @@ func TestRaftGoesThroughTheSameFaults(t *testing.T) {
 				s.Setup.Engine, s.Setup.Options = "", nil
 			}
 			if !reflect.DeepEqual(on.Setup, without.Setup) || !reflect.DeepEqual(on.Actions, without.Actions) {
-				t.Errorf("%s does something else than %s", e.Name, other.Name)
+				t.Errorf("give %s the same setup and actions as %s, apart from the engine and its options", e.Name, other.Name)
 			}
 		}
 	}
@@ -318,23 +324,31 @@ func TestRaftGoesThroughTheSameFaults(t *testing.T) {
 // engine, no more nodes than a page shows.
 func TestEachIsWhole(t *testing.T) {
 	for _, e := range library.All() {
-		_, text, _ := library.Find(e.Name)
+		_, text, ok := library.Find(e.Name)
+		if !ok {
+			continue // TestIndexNamesScenariosAndViews reports it
+		}
 		s, err := scenario.ParseFor(text, catalog.Known())
 		if err != nil {
 			t.Errorf("%s: %v", e.Name, err)
 			continue
 		}
-		namesEngine := strings.HasPrefix(e.Name, e.Engine+"-")
-		if e.Title == "" || e.Title != s.Title || e.Summary == "" || !strings.HasSuffix(e.Summary, ".") || e.Engine != s.Setup.Engine || !namesEngine {
-			t.Errorf("%+v", e)
-		}
-		if s.Duration == 0 || s.Setup.Nodes > 9 || len(s.Markers) < 4 {
-			t.Errorf("%s: for %v, %d nodes, %d markers", e.Name, s.Duration, s.Setup.Nodes, len(s.Markers))
-		}
-		for _, m := range s.Markers {
-			if m.At > s.Duration || !strings.HasSuffix(m.Caption, ".") && !strings.HasSuffix(m.Caption, "?") {
-				t.Errorf("%s: the caption at %v ends late or without a full stop: %s", e.Name, m.At, m.Caption)
+		require := func(isMet bool, advice string) {
+			t.Helper()
+			if !isMet {
+				t.Errorf("content/scenarios/%s.txt: %s", e.Name, advice)
 			}
+		}
+		require(strings.HasSuffix(e.Summary, "."), `begin the file with a summary that ends in a period: "# What happens."`)
+		require(e.Title != "" && e.Title == s.Title, `give it one line "title TEXT"`)
+		require(e.Engine == s.Setup.Engine, `give it the line "engine `+s.Setup.Engine+`", with nothing else on it`)
+		require(strings.HasPrefix(e.Name, s.Setup.Engine+"-"), `begin the file's name with "`+s.Setup.Engine+`-"`)
+		require(s.Duration > 0, `say how long it runs, with a line such as "for 500ms"`)
+		require(s.Setup.Nodes <= 9, "use at most 9 nodes")
+		require(len(s.Markers) >= 4, `write at least four captions, such as "at 20ms mark N1 times out."`)
+		for _, m := range s.Markers {
+			require(m.At <= s.Duration, `raise the time in the line "for", or the run ends before this caption: `+m.Caption)
+			require(strings.HasSuffix(m.Caption, ".") || strings.HasSuffix(m.Caption, "?"), "end this caption with a period or a question mark: "+m.Caption)
 		}
 	}
 	if _, ok := library.Script("nothing", catalog.Known()); ok {
@@ -352,16 +366,13 @@ func TestEveryFileIsListed(t *testing.T) {
 		t.Fatal(err)
 	}
 	listed := map[string]bool{}
-	for i, e := range library.All() {
-		if e.Name == "" {
-			t.Errorf("scenario %d of content/scenarios.txt has no file", i)
-		}
+	for _, e := range library.All() {
 		listed[e.Name] = true
 	}
 	for _, file := range files {
 		name := strings.TrimSuffix(file.Name(), ".txt")
 		if !listed[name] && !strings.Contains(name, "-without-") && !strings.Contains(name, "-lie-") {
-			t.Errorf("%s is missing from content/scenarios.txt", name)
+			t.Errorf("add %s to content/scenarios.txt", name)
 		}
 	}
 }
@@ -372,12 +383,14 @@ func TestIndexNamesScenariosAndViews(t *testing.T) {
 		if name == "" || name == "#" || name == "==" {
 			continue
 		}
-		if _, _, ok := library.Find(name); !ok || library.DefaultView(name) != view {
-			t.Errorf("%q: exists = %t, default view = %q", line, ok, library.DefaultView(name))
+		if _, _, ok := library.Find(name); !ok {
+			t.Errorf("write content/scenarios/%s.txt, or delete its line in content/scenarios.txt", name)
+		} else if got := library.DefaultView(name); got != view {
+			t.Errorf("%s has the default view %q, want %q; list it only once in content/scenarios.txt", name, got, view)
 		}
 		for part := range strings.SplitSeq(view, ",") {
 			if view != "" && !slices.Contains(scenario.Views[:], part) {
-				t.Errorf("%s: unknown view %q", name, part)
+				t.Errorf("%s: unknown view %q in content/scenarios.txt; use one of %q", name, part, scenario.Views)
 			}
 		}
 	}

@@ -40,7 +40,7 @@ func TestNotableOutcomesHaveLabels(t *testing.T) {
 			}
 			unlabeled = append(unlabeled, line)
 			if line != rule.ID && !slices.Contains(declared, line) {
-				t.Errorf("label these outcomes, or list them in %s: %s", file, line)
+				t.Errorf("give these outcomes Labels in their rule, or list them in %s: %s", file, line)
 			}
 		}
 	}

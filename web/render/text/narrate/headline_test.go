@@ -94,7 +94,8 @@ func TestHeadlinesOfScenariosFitOneLine(t *testing.T) {
 			got := narrate.Headline(s, s.CursorAt(marker.At))
 			isStale := strings.Contains(marker.Caption, "There was no election") && strings.Contains(got, "election")
 			if utf8.RuneCountInString(got) > runesMax || strings.ContainsAny(got, "{‹") || isStale {
-				t.Errorf("%s at %v: %q", entry.Name, marker.At, got)
+				t.Errorf("%s at %v: the headline %q is too long, has a placeholder or contradicts the caption; reword it, or move the caption",
+					entry.Name, marker.At, got)
 			}
 		}
 	}
