@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"parley/content"
+	"parley/internal/tier"
 	"parley/web/lesson"
 )
 
@@ -35,34 +36,38 @@ func readLessons(t *testing.T, lang string) map[string]*lesson.Lesson {
 	return lessons
 }
 
-// TestCore checks that the core's lessons take about 75 minutes without practice, and introduce
-// the terms of the papers where every reader sees them.
 func TestCore(t *testing.T) {
+	checkCore(t, "en", "promise,accept,consensus,state machine,safety,liveness,commit index,applies,Log Matching,proposer,acceptor,phase 1,phase 2,followers,learner,split brain,Two-phase commit")
+}
+
+func TestExtendedCoreInChinese(t *testing.T) {
+	tier.Extended.Require(t)
+	checkCore(t, "zh", "承诺,接受,共识,状态机,安全性,活性,提交索引,应用,日志匹配,提案者,接受者,第一阶段,第二阶段,跟随者,学习者,脑裂,两阶段提交")
+}
+
+// checkCore checks that the core's lessons take about 75 minutes without practice, and introduce
+// the terms of the papers where every reader sees them.
+func checkCore(t *testing.T, lang, terms string) {
 	const messages = "RequestVote,AppendEntries,prevLogIndex,prevLogTerm,nextIndex,matchIndex,ReadIndex,Multi-Paxos,prepare,"
-	for lang, terms := range map[string]string{
-		"en": "promise,accept,consensus,state machine,safety,liveness,commit index,applies,Log Matching,proposer,acceptor,phase 1,phase 2,followers,learner,split brain,Two-phase commit",
-		"zh": "承诺,接受,共识,状态机,安全性,活性,提交索引,应用,日志匹配,提案者,接受者,第一阶段,第二阶段,跟随者,学习者,脑裂,两阶段提交",
-	} {
-		lessons, minutes := readLessons(t, lang), 0
-		var paragraphs []string
-		for _, l := range lessons {
-			if !slices.Contains(lesson.CoreParts, l.Part) {
-				continue
-			}
-			minutes += l.Minutes()
-			for _, step := range l.Steps {
-				paragraphs = append(paragraphs, step.Text.Paragraphs...)
-			}
+	lessons, minutes := readLessons(t, lang), 0
+	var paragraphs []string
+	for _, l := range lessons {
+		if !slices.Contains(lesson.CoreParts, l.Part) {
+			continue
 		}
-		t.Logf("%s: %d minutes", lang, minutes)
-		if minutes > 80 {
-			t.Errorf("%s: the core takes %d minutes, want about 75", lang, minutes)
+		minutes += l.Minutes()
+		for _, step := range l.Steps {
+			paragraphs = append(paragraphs, step.Text.Paragraphs...)
 		}
-		text := strings.Join(paragraphs, "\n")
-		for term := range strings.SplitSeq(messages+terms, ",") {
-			if !strings.Contains(text, "**"+term+"**") {
-				t.Errorf("%s: the core does not introduce %q", lang, term)
-			}
+	}
+	t.Logf("%s: %d minutes", lang, minutes)
+	if minutes > 80 {
+		t.Errorf("%s: the core takes %d minutes, want about 75", lang, minutes)
+	}
+	text := strings.Join(paragraphs, "\n")
+	for term := range strings.SplitSeq(messages+terms, ",") {
+		if !strings.Contains(text, "**"+term+"**") {
+			t.Errorf("%s: the core does not introduce %q", lang, term)
 		}
 	}
 }
@@ -110,9 +115,11 @@ func TestCoreExplainsItsCommands(t *testing.T) {
 // TestLessonReferences checks that texts refer to lessons by titles that exist, so that the course can be reordered.
 func TestLessonReferences(t *testing.T) {
 	titles := map[string]bool{}
-	for _, lang := range []string{"en", "zh"} {
-		for _, l := range readLessons(t, lang) {
-			titles[l.Text.Title] = true
+	files, _ := fs.Glob(content.Lessons, "lessons/*/??.txt")
+	for _, file := range files { // not parsed, because an incomplete translation would get the English title
+		text, _ := content.Lessons.ReadFile(file)
+		if match := regexp.MustCompile(`(?m)^title: (.+)`).FindSubmatch(text); match != nil {
+			titles[string(match[1])] = true
 		}
 	}
 	// A backquote precedes the first line of a lesson.txt in the documentation.

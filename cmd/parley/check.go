@@ -132,6 +132,11 @@ func checkLessons(ctx context.Context, folder *sitegen.Content, stdout, transcri
 			status = statusUnknown
 		}
 	}
+	for _, lang := range folder.Languages() {
+		for _, gap := range folder.MissingTranslations(lang) {
+			fmt.Fprintln(stdout, "warning:", gap)
+		}
+	}
 	printSummary(stdout, formatCount(len(folder.Lessons)+len(folder.Questions), "lesson", "lessons"), len(mistakes))
 	return status
 }

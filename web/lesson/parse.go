@@ -28,8 +28,8 @@ func (m Diagnostic) Error() string {
 // stepsFile is the name of the file with the steps of a lesson.
 const stepsFile = "lesson.txt"
 
-// Parse reads a lesson in a language, or in English if the lesson does not have that language. It returns as much of
-// the lesson as it could read, and all mistakes.
+// Parse reads a lesson in a language, or in English if that translation is missing or lacks a step or an answer.
+// It returns as much of the lesson as it could read, and all mistakes.
 func Parse(name string, files Files, lang string) (*Lesson, []Diagnostic) {
 	p := parser{lesson: &Lesson{Name: name}, files: files, runName: "run", fileName: stepsFile}
 	for line := range strings.Lines(files[stepsFile]) {
@@ -42,11 +42,13 @@ func Parse(name string, files Files, lang string) (*Lesson, []Diagnostic) {
 	if p.lesson.Part != "" { // a question page is not part of the course, and has a figure for each run
 		p.lesson.sharePictures()
 	}
-	file := lang + ".txt"
-	if files[file] == "" {
-		file = "en.txt"
+	stepMistakes := len(p.mistakes)
+	p.lesson.Text = p.readTexts(lang+".txt", files[lang+".txt"])
+	// A translation that only lags behind the steps gives way to English. Any other mistake in it is reported.
+	if p.gapCount > 0 && p.gapCount == len(p.mistakes)-stepMistakes {
+		p.mistakes = p.mistakes[:stepMistakes]
+		p.lesson.Text = p.readTexts("en.txt", files["en.txt"])
 	}
-	p.lesson.Text = p.readTexts(file, files[file])
 	return p.lesson, p.mistakes
 }
 
@@ -61,11 +63,18 @@ type parser struct {
 	fileName   string         // the file that is being read
 	lineNumber int            // the line for which mistakes are reported
 	mistakes   []Diagnostic
+	gapCount   int // how many of the mistakes are from reportGap
 }
 
 // reportDiagnostic records a mistake in the current line.
 func (p *parser) reportDiagnostic(why string) {
 	p.mistakes = append(p.mistakes, Diagnostic{p.fileName, p.lineNumber, why})
+}
+
+// reportGap records that a file of texts is missing, or lacks a step or an answer.
+func (p *parser) reportGap(why string) {
+	p.gapCount++
+	p.reportDiagnostic(why)
 }
 
 // readLine reads a line of lesson.txt.

@@ -72,7 +72,7 @@ func (p *parser) readTexts(file, text string) (header Text) {
 	p.fileName, p.lineNumber = file, 0
 	header.File = file
 	if text == "" {
-		p.reportDiagnostic("the file is missing")
+		p.reportGap("the file is missing")
 		return header
 	}
 	sections := map[string]*Section{}
@@ -124,7 +124,7 @@ func (p *parser) assignSections(sections map[string]*Section) {
 		delete(sections, step.ID)
 		if section == nil {
 			p.lineNumber = 0
-			p.reportDiagnostic("the section of the step " + step.ID + " is missing: \"== " + step.ID + "\"")
+			p.reportGap("the section of the step " + step.ID + " is missing: \"== " + step.ID + "\"")
 			continue
 		}
 		step.Text = *section
@@ -227,7 +227,7 @@ func (p *parser) checkAnswerTexts(step *Step) {
 	section := &step.Text
 	for _, a := range step.Answers {
 		if text := section.Answer(a.Key); text.Text == "" || text.Why == "" {
-			p.reportDiagnostic("the answer " + a.Key + " needs its text and an explanation: " +
+			p.reportGap("the answer " + a.Key + " needs its text and an explanation: " +
 				"\"- " + a.Key + ": N4\" and \"> Its timer ran out first.\"")
 		}
 	}

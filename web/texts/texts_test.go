@@ -206,26 +206,20 @@ func placeholders(text string) string {
 	return strings.Join(slices.Compact(all), " ")
 }
 
-// Every language has the texts of English, with the same placeholders.
-func TestLanguagesAreComplete(t *testing.T) {
+// A translation has the placeholders of its English text.
+func TestTranslationsFitTheirKeys(t *testing.T) {
 	english := read(t, English)
 	for _, code := range Codes() {
 		texts := read(t, code)
 		for _, key := range slices.Sorted(maps.Keys(english)) {
 			text, own := english[key], texts[key]
-			if own == "" {
-				if !strings.HasSuffix(key, ".1") { // a language need not distinguish singular and plural
-					t.Errorf("%s.txt lacks: %s = %s", code, key, text)
-				}
-				continue
-			}
-			if a, b := placeholders(text), placeholders(own); a != b && !counted(key) {
-				t.Errorf("%s.txt: %s has the placeholders %s, in English %s", code, key, b, a)
+			if a, b := placeholders(text), placeholders(own); own != "" && a != b && !counted(key) {
+				t.Errorf("%s.txt: %s has the placeholders %s, in English %s; correct or delete its line", code, key, b, a)
 			}
 		}
 		for key := range texts {
 			if english[key] == "" && !ofEngine(key) && !counted(key) {
-				t.Errorf("%s.txt: the page never uses %s", code, key)
+				t.Errorf("%s.txt: the page never uses %s; delete its line", code, key)
 			}
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"maps"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -19,11 +20,39 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
+	"parley/internal/tier"
 )
 
-// TestLanguagesSayEverything finds every English text of an engine, a machine, a scenario or the
-// server that a language does not translate. It prints the lines that the language needs.
-func TestLanguagesSayEverything(t *testing.T) {
+// TestExtendedEverythingIsTranslated prints the lines that a language lacks: for the texts of the page, and for those of
+// engines, machines, scenarios and the server. It also finds the lines whose English text has changed.
+func TestExtendedEverythingIsTranslated(t *testing.T) {
+	tier.Extended.Require(t)
+	needed, english := said(t), read(t, English)
+	for _, code := range Codes() {
+		if code == English {
+			continue
+		}
+		texts := read(t, code)
+		for _, key := range slices.Sorted(maps.Keys(english)) {
+			if texts[key] == "" && !strings.HasSuffix(key, ".1") { // a language need not distinguish singular and plural
+				t.Errorf("%s.txt lacks: %s = %s", code, key, english[key])
+			}
+		}
+		for _, text := range needed {
+			if texts[`"`+text] == "" {
+				t.Errorf("%s.txt lacks: \"%s\" = ", code, text)
+			}
+		}
+		for key := range texts {
+			if key[0] == '"' && !slices.Contains(needed, key[1:]) {
+				t.Errorf("%s.txt: nothing says %s\" any more", code, key)
+			}
+		}
+	}
+}
+
+// TestTranslationsFitTheSource checks the translations of the English texts in the source, as far as they exist.
+func TestTranslationsFitTheSource(t *testing.T) {
 	needed, english := said(t), read(t, English)
 	for _, code := range Codes() {
 		if code == English {
@@ -31,22 +60,16 @@ func TestLanguagesSayEverything(t *testing.T) {
 		}
 		texts := read(t, code)
 		for _, text := range needed {
-			if own := texts[`"`+text]; own == "" {
-				t.Errorf("%s.txt lacks: \"%s\" = ", code, text)
-			} else if a, b := placeholders(text), placeholders(own); a != b && !strings.Contains(a, "{1}") {
+			own := texts[`"`+text]
+			if a, b := placeholders(text), placeholders(own); own != "" && a != b && !strings.Contains(a, "{1}") {
 				t.Errorf("%s.txt: the translation of %q has the placeholders %s", code, text, b)
 			}
 		}
 		// The inspector puts together fields of the page and of the engine that have the same name.
 		for key, text := range english {
 			own, other := texts[key], texts[`"`+text]
-			if other != "" && own != other && (strings.HasPrefix(key, "field.raft.") || strings.Contains(key, "group.")) {
+			if own != "" && other != "" && own != other && (strings.HasPrefix(key, "field.raft.") || strings.Contains(key, "group.")) {
 				t.Errorf("%s.txt: %s is %q, and the engine's %q is %q", code, key, own, text, other)
-			}
-		}
-		for key := range texts {
-			if key[0] == '"' && !slices.Contains(needed, key[1:]) {
-				t.Errorf("%s.txt: nothing says %s\" any more", code, key)
 			}
 		}
 	}

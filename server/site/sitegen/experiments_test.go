@@ -13,6 +13,7 @@ import (
 
 	"parley/consensus/lab/sweep"
 	"parley/content"
+	"parley/internal/tier"
 	"parley/web/texts"
 )
 
@@ -67,8 +68,10 @@ func TestExperimentPages(t *testing.T) {
 // untranslated matches numbers, and names that are the same in all languages.
 var untranslated = regexp.MustCompile(`^([0-9].*|Raft|Multi-Paxos|CASPaxos|VR|Omni-Paxos|PreVote|CheckQuorum|)$`)
 
-// TestTranslations finds the keys and the English words that a language lacks, and translations that nothing uses.
-func TestTranslations(t *testing.T) {
+// TestExtendedExperimentsAreTranslated finds the keys and the English words that a language lacks,
+// and translations that nothing uses.
+func TestExtendedExperimentsAreTranslated(t *testing.T) {
+	tier.Extended.Require(t)
 	needed := slices.Concat(sentencesIn(t, "../../../web/render/picture/plot"), sentencesIn(t, "../../../consensus/lab/sweep"))
 	for _, m := range sweep.Measures {
 		needed = append(needed, m.Label)

@@ -173,6 +173,7 @@ func (c *Content) glossaryTables(lang string) (tables []glossaryTable, err error
 	if err != nil || len(rows) == 0 {
 		return nil, err
 	}
+	const englishColumn = 1 // stands in for an empty cell of another language
 	header := rows[0]
 	for _, row := range rows {
 		if row[0] == "page" {
@@ -189,7 +190,7 @@ func (c *Content) glossaryTables(lang string) (tables []glossaryTable, err error
 		case len(row) != len(header):
 			return nil, fmt.Errorf("the row %q must have %d columns", strings.Join(row, " | "), len(header))
 		case row[0] == "table":
-			t := glossaryTable{Title: row[langColumn]}
+			t := glossaryTable{Title: cmp.Or(row[langColumn], row[englishColumn])}
 			for i := firstSystemColumn; i < len(row); i++ {
 				t.Systems = append(t.Systems, link{header[i], row[i]})
 			}
@@ -198,7 +199,7 @@ func (c *Content) glossaryTables(lang string) (tables []glossaryTable, err error
 			return nil, errors.New(`a row must begin with "table" or, after that, with the name of a page, not with ` + row[0])
 		default:
 			t := &tables[len(tables)-1]
-			t.Rows = append(t.Rows, glossaryRow{link{row[langColumn], explanation.Address}, row[firstSystemColumn:]})
+			t.Rows = append(t.Rows, glossaryRow{link{cmp.Or(row[langColumn], row[englishColumn]), explanation.Address}, row[firstSystemColumn:]})
 		}
 	}
 	return tables, nil

@@ -26,31 +26,15 @@ import (
 // goalTimeout is the virtual time within which a solution must reach its goal, counted from its last action.
 const goalTimeout = 5 * consensus.Second
 
-// languagesOf returns the languages in which at least one lesson has texts. English is the first.
-func languagesOf(lessons map[string]lesson.Files) []string {
-	codes := []string{texts.English}
-	for _, files := range lessons {
-		for _, code := range files.Languages() {
-			if !slices.Contains(codes, code) {
-				codes = append(codes, code)
-			}
-		}
-	}
-	slices.Sort(codes[1:])
-	return codes
-}
-
 // checkLessons is the part of Content.Check for lessons.
 func checkLessons(ctx context.Context, lessons map[string]lesson.Files, transcript io.Writer) (mistakes []lesson.Diagnostic) {
-	languages := languagesOf(lessons)
 	for _, name := range slices.Sorted(maps.Keys(lessons)) {
 		c := checker{ctx: ctx, files: lessons[name], transcript: transcript}
-		for _, lang := range languages {
-			if lessons[name][lang+".txt"] == "" && lang != texts.English {
-				c.addDiagnostic(lang+".txt", 0, "the file is missing; other lessons have it")
-				continue
+		c.checkLanguage(name, texts.English)
+		for _, lang := range lessons[name].Languages() {
+			if lang != texts.English {
+				c.checkLanguage(name, lang)
 			}
-			c.checkLanguage(name, lang)
 		}
 		slices.SortStableFunc(c.mistakes, func(a, b lesson.Diagnostic) int {
 			return cmp.Or(cmp.Compare(a.File, b.File), a.Line-b.Line)

@@ -5,8 +5,6 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
-
-	"parley/web/lesson"
 )
 
 // Parts of a lesson without mistakes.
@@ -115,16 +113,5 @@ func TestLessonMistakes(t *testing.T) {
 		if !ok {
 			t.Errorf("%q instead of %q: want %q, got %v", c.new, c.old, c.says, found)
 		}
-	}
-}
-
-// TestLanguages checks that a lesson without texts in a language that others have is a mistake.
-func TestLanguages(t *testing.T) {
-	files := func(zh string) lesson.Files {
-		return lesson.Files{"lesson.txt": steps, "run.txt": run, "en.txt": english, "zh.txt": zh}
-	}
-	found := checkLessons(context.Background(), map[string]lesson.Files{"a": files(english), "b": files("")}, nil)
-	if len(found) != 1 || found[0].Error() != "b/zh.txt: the file is missing; other lessons have it" {
-		t.Errorf("%v", found)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"parley/content"
+	"parley/web/texts"
 )
 
 // item is something that the search finds, and that a topic of the library can list.
@@ -64,7 +65,7 @@ type shelf struct {
 	Items []item
 }
 
-// parseTopics reads a file in the format of content/topics.txt.
+// parseTopics reads a file in the format of content/topics.txt. A topic without a translation is in English.
 func parseTopics(text, lang string) (topics []*topic, err error) {
 	for i, line := range strings.Split(text, "\n") {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
@@ -78,7 +79,7 @@ func parseTopics(text, lang string) (topics []*topic, err error) {
 			topics[last].namesByKind[key] = append(topics[last].namesByKind[key], strings.Fields(value)...)
 		case last < 0 || languageNames[key] == "" || len(parts) != 3:
 			return nil, fmt.Errorf(`topics.txt:%d: expected "== NAME", "KIND: NAME…" or "LANGUAGE: title | description | keywords"`, i+1)
-		case key == lang:
+		case key == lang || key == texts.English && topics[last].Title == "":
 			topics[last].Title, topics[last].About, topics[last].Keywords = parts[0], parts[1], parts[2]
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"parley/consensus/lab/sweep"
 	"parley/consensus/sim/scenario"
 	"parley/docs"
+	"parley/internal/tier"
 )
 
 func manualIn(t *testing.T, code string, repository fs.FS) *builder {
@@ -59,7 +60,8 @@ func TestManualIsIndexedWithoutTheRepository(t *testing.T) {
 	}
 }
 
-func TestTranslationsReplaceTheEnglishAndKeepItsAnchors(t *testing.T) {
+func TestExtendedTranslationsReplaceTheEnglishAndKeepItsAnchors(t *testing.T) {
+	tier.Extended.Require(t)
 	b := manualIn(t, "zh", os.DirFS("../../.."))
 	for name, anchor := range map[string]string{"zh": "get-parley", "zh/teaching": "assign-homework", "zh/your-raft": "what-you-see"} {
 		page := string(b.files["docs/"+name+".html"])

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"testing"
 
+	"parley/internal/tier"
 	"parley/web/texts"
 )
 
@@ -32,8 +33,15 @@ func TestPublishedContent(t *testing.T) {
 	}
 }
 
-// Every language has each text that the English file, the templates or the glossary name.
-func TestTextsAreComplete(t *testing.T) {
+func TestTextsAreComplete(t *testing.T) { checkTexts(t, texts.English) }
+
+func TestExtendedTextsAreTranslated(t *testing.T) {
+	tier.Extended.Require(t)
+	checkTexts(t, texts.Codes()...)
+}
+
+// checkTexts checks that the languages have each text that the English file, the templates or the glossary name.
+func checkTexts(t *testing.T, codes ...string) {
 	find := func(file, pattern string) (keys []string) {
 		text, err := embedded.ReadFile(file)
 		if err != nil {
@@ -52,7 +60,7 @@ func TestTextsAreComplete(t *testing.T) {
 	for _, m := range regexp.MustCompile(`\| (\(\S*\))`).FindAllStringSubmatch(published(t).glossaryText, -1) {
 		needed = append(needed, glossaryNote(m[1]))
 	}
-	for _, code := range texts.Codes() {
+	for _, code := range codes {
 		defined := find("texts/"+code+".txt", definition)
 		for _, key := range needed {
 			if !slices.Contains(defined, key) {

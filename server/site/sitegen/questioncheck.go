@@ -84,7 +84,7 @@ func (c *Content) checkHeader(q *Question, require requireFunc) {
 	}
 }
 
-// checkNotes checks that each language has the required notes, with as many lines as in English.
+// checkNotes checks that the required notes exist in English, and that no translation of them has more lines.
 func (q *Question) checkNotes(require requireFunc) {
 	requiredNotes := []string{"words", "advice"}
 	if q.IsFailure() {
@@ -93,12 +93,11 @@ func (q *Question) checkNotes(require requireFunc) {
 	if q.notesByLanguage[texts.English]["order"] != nil {
 		requiredNotes = append(requiredNotes, "order")
 	}
-	for _, lang := range texts.Codes() {
-		for _, name := range requiredNotes {
-			lineCount := len(q.notesByLanguage[lang][name])
-			require(lineCount > 0, lang+`.txt has no line "`+name+`:"`)
-			require(lineCount == 0 || lineCount == len(q.notesByLanguage[texts.English][name]),
-				lang+`.txt and en.txt differ in their number of lines "`+name+`:"`)
+	for _, name := range requiredNotes {
+		lineCount := len(q.notesByLanguage[texts.English][name])
+		require(lineCount > 0, `en.txt has no line "`+name+`:"`)
+		for _, lang := range texts.Codes() {
+			require(len(q.notesByLanguage[lang][name]) <= lineCount, lang+`.txt has more lines "`+name+`:" than en.txt`)
 		}
 	}
 }

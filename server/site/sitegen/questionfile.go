@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"parley/web/lesson"
+	"parley/web/texts"
 )
 
 // Question is a page under /why. It answers a frequent question, or explains a known failure.
@@ -138,6 +139,18 @@ func (q *Question) readPartLine(part, line string) {
 		line = ""
 	}
 	q.Parts[part] += line + "\n"
+}
+
+// notes returns the notes in a language, by name. A note whose translation lacks lines is in English.
+func (q *Question) notes(lang string) map[string][]string {
+	notes := map[string][]string{}
+	for name, english := range q.notesByLanguage[texts.English] {
+		notes[name] = english
+		if translated := q.notesByLanguage[lang][name]; len(translated) >= len(english) {
+			notes[name] = translated
+		}
+	}
+	return notes
 }
 
 func (q *Question) addNote(part, name, text string) {

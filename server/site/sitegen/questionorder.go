@@ -62,7 +62,7 @@ func (o *ordering) JSON() (string, error) {
 
 // orderings plays the runs that the page's "order:" lines name. The names of their pictures begin with basePath.
 func (q *Question) orderings(ctx context.Context, lang, basePath string) (all []*ordering, err error) {
-	for _, line := range q.notesByLanguage[lang]["order"] {
+	for _, line := range q.notes(lang)["order"] {
 		fields := strings.SplitN(line, " | ", 3)
 		if len(fields) < 3 || q.Parts[fields[0]+".txt"] == "" {
 			return nil, fmt.Errorf(`%s.txt: expected "order: RUN | LABEL | TASK" with a run of this page, not %q`, lang, line)
@@ -85,7 +85,7 @@ func (q *Question) orderings(ctx context.Context, lang, basePath string) (all []
 
 // note returns the text of the line "name: key | text".
 func (o *ordering) note(name, key string) (string, error) {
-	for _, line := range o.question.notesByLanguage[o.lang][name] {
+	for _, line := range o.question.notes(o.lang)[name] {
 		if text, ok := strings.CutPrefix(line, key+" | "); ok {
 			return text, nil
 		}

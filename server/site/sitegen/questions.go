@@ -76,7 +76,7 @@ func (b *builder) addQuestion(ctx context.Context, q *Question) (*questionView, 
 	}
 	v := &questionView{
 		Question: q, Title: parsed.Text.Title, Description: parsed.Text.About, basePath: b.filePath("why/" + q.Name),
-		Conclusion: parsed.Text.Summary, FurtherReading: parsed.Text.PaperSection, Notes: q.notesByLanguage[b.code],
+		Conclusion: parsed.Text.Summary, FurtherReading: parsed.Text.PaperSection, Notes: q.notes(b.code),
 		Family: b.familyOf(q), PlaygroundIDs: b.playgroundIDs(q.protocol(), q.Explains), Onward: b.after("question", q.Name),
 	}
 	v.Symptoms = parseSymptoms(v.Notes["seen"])

@@ -61,7 +61,7 @@ func TestEachPartOfRaftHasAPage(t *testing.T) {
 	}
 	for _, id := range all {
 		if pages["raft/"+id] == "" && !slices.Contains(exempt, id) {
-			t.Errorf(`no page has the line "explains %s"`, id)
+			t.Errorf(`add the line "explains %s" to the lesson or the question in content that comes closest`, id)
 		}
 	}
 }
@@ -75,7 +75,7 @@ func TestPlaygroundLinksOfPaxos(t *testing.T) {
 	}
 	for _, r := range synod.Protocol.Rules {
 		if r.Protects == "paxos.agreement" && pages["synod/"+r.ID] == "" {
-			t.Errorf(`no page has the line "explains %s"`, r.ID)
+			t.Errorf(`add the line "explains %s" to the lesson or the question in content that comes closest`, r.ID)
 		}
 	}
 	for id, want := range map[string]string{
@@ -148,8 +148,8 @@ func TestQuestionMistakes(t *testing.T) {
 		{"see odd", "see learn/odd", "there is no page learn/odd", false},
 		{"see odd", "see even", "there is no page even", false},
 		{"see odd", "explains add-judge\nsee odd", "no rule, option or operation add-judge", false},
-		{"advice: An even number is fine", "words: An even number is fine", `differ in their number of lines "advice:"`, false},
-		{"=== zh.txt", "=== chinese.txt", `zh.txt has no line "words:"`, false},
+		{"advice: An even number is fine", "words: An even number is fine", `zh.txt has more lines "advice:"`, false},
+		{"\nwords: ", "\nadvice: ", `en.txt has no line "words:"`, false},
 	} {
 		f, line := changed(t, "odd", c.old, c.new)
 		mistakes, found := f.Check(t.Context(), nil), false

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"parley/consensus/catalog"
@@ -11,6 +12,7 @@ import (
 	"parley/content"
 	"parley/server/picture/poster"
 	"parley/web/lesson"
+	"parley/web/texts"
 )
 
 // system is a section of content/systems.txt in one language. A comment in that file explains the fields.
@@ -31,6 +33,7 @@ type system struct {
 type setting struct{ Name, Text string }
 
 // parseSystems reads a file in the format of content/systems.txt. The items that it returns have only a kind and a name.
+// A line without a translation is in English.
 func parseSystems(text, lang string) (systems []*system, err error) {
 	s := new(system)
 	for i, line := range strings.Split(text, "\n") {
@@ -38,8 +41,9 @@ func parseSystems(text, lang string) (systems []*system, err error) {
 		prefix, name, _ := strings.Cut(key, " ")
 		first, rest, _ := strings.Cut(value, " ")
 		field := map[string]*string{"runs": &s.Runs, "ok": &s.OK, "words": &s.Keywords, "how": &s.How, "survives": &s.Survives, "model": &s.Model}[name]
+		isRead := prefix == lang || prefix == texts.English
 		switch {
-		case key == "" || prefix == "#" || prefix != lang && languageNames[prefix] != "":
+		case key == "" || prefix == "#" || !isRead && languageNames[prefix] != "":
 		case prefix == "==":
 			s = &system{ID: strings.ToLower(name), Name: name}
 			systems = append(systems, s)
@@ -55,11 +59,17 @@ func parseSystems(text, lang string) (systems []*system, err error) {
 			s.Related = append(s.Related, item{Kind: first, Name: rest})
 		case key == "moment":
 			s.Moment = value
-		case key == lang+" setting" && strings.Contains(value, " | "):
+		case isRead && name == "setting" && strings.Contains(value, " | "):
 			name, text, _ := strings.Cut(value, " | ")
-			s.Settings = append(s.Settings, setting{name, text})
-		case prefix == lang && field != nil:
-			*field = value
+			if at := slices.IndexFunc(s.Settings, func(other setting) bool { return other.Name == name }); at < 0 {
+				s.Settings = append(s.Settings, setting{name, text})
+			} else if prefix == lang {
+				s.Settings[at].Text = text
+			}
+		case isRead && field != nil:
+			if prefix == lang || *field == "" {
+				*field = value
+			}
 		default:
 			return nil, fmt.Errorf("systems.txt:%d: invalid line %q; see the comment at the top of the file", i+1, key)
 		}
