@@ -73,9 +73,12 @@ soak newest measure: export PARLEY_TESTS := soak
 
 # Property tests get a fixed seed, so that unchanged code always gets the same verdict.
 # Vetting is left to `make vet`. The timeout only ends a hang: on two slow cores,
-# the extended browser tests alone take almost 20 minutes.
+# the extended browser tests alone take about 20 minutes.
 TEST := RAPID_SEED=1 $(GO) test -vet=off -timeout 40m
-EXTENDED := -run '^TestExtended'
+
+# The extended tier runs the tests with these names (see internal/tier).
+EXTENDED_NAMES := Test(Extended|Sampled)
+EXTENDED := -run '^$(EXTENDED_NAMES)'
 
 # The examples are a separate module.
 EXAMPLES := $(GO) -C examples test -vet=off
@@ -85,7 +88,7 @@ REAL_SYSTEMS := $(GO) -C realsystems test -vet=off
 
 # These list the packages that have tests, and those that have extended tests.
 HAS_TESTS := -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}'
-HAS_EXTENDED = $(sort $(dir $(shell find . -name '*_test.go' ! -path './examples/*' | xargs grep -l '^func TestExtended')))
+HAS_EXTENDED = $(sort $(dir $(shell find . -name '*_test.go' ! -path './examples/*' | xargs grep -lE '^func $(EXTENDED_NAMES)')))
 
 # The npm packages of the browser tests: axe, MDX with React, and reveal.js.
 E2E_NPM := build/e2e/node_modules/.package-lock.json
@@ -101,13 +104,18 @@ test test-extended soak: export PARLEY_PROGRAM := $(CURDIR)/bin/parley
 # The browser gets the machine to itself, because a room drops tabs that stall. It needs -count=1,
 # because Go's test cache does not notice when a script or a page has changed.
 test: need-chromium build ## test every package, and the main paths in Chromium
+	@echo "[1/5] Compiling the plugins that tests load, for WASI"
 	@GOOS=wasip1 GOARCH=wasm $(GO) build ./cmd/parley/templates/go ./cmd/parley/wasmhost/enginetest/faulty
+	@echo "[2/5] Compiling and testing every package (the longest step)"
 	@$(TEST) $$($(GO) list $(HAS_TESTS) ./... | grep -v -e /internal/e2e -e '/server/cloudflare$$')
+	@echo "[3/5] Testing the examples"
 	@$(EXAMPLES) $$($(GO) -C examples list $(HAS_TESTS) ./...)
+	@echo "[4/5] Comparing the engines with recordings of real systems"
 	@$(REAL_SYSTEMS) ./...
+	@echo "[5/5] Testing the main paths in Chromium"
 	@$(TEST) -count=1 ./internal/e2e
 
-test-all: test ## also test js/wasm, data races, Firefox, WebKit, workerd, Rust and the other browser paths
+test-all: test ## also run the slow tests, and test js/wasm, data races, Firefox, WebKit, workerd, Rust and the other browser paths
 	@$(MAKE) --no-print-directory test-extended
 
 test-extended: need-browsers need-rust $(E2E_NPM) worker test-js test-race ## run only what test-all adds to test
@@ -134,7 +142,7 @@ soak: $(E2E_NPM) worker need-browsers need-rust need-zookeeper need-redis need-k
 	$(EXAMPLES) -count=1 -timeout 1h ./...
 	PARLEY_KAFKA="$${PARLEY_KAFKA:-$(CURDIR)/build/kafka/*}" PARLEY_HADOOP="$${PARLEY_HADOOP:-$(CURDIR)/build/hadoop/*}" \
 		PARLEY_ETCD="$${PARLEY_ETCD:-$(CURDIR)/$(ETCD)}" $(REAL_SYSTEMS) -count=1 -p 1 -timeout 2h ./...
-	PARLEY_ATTACK=10m $(GO) test -count=1 -v -run TestAttack -timeout 30m ./server
+	PARLEY_ATTACK=10m $(GO) test -count=1 -v -run TestExtendedAttack -timeout 30m ./server
 
 # build/worker holds the Cloudflare Worker, ready to deploy or to run locally. Only
 # these targets need npm. It installs the versions in the lock file.

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"parley/consensus"
+	"parley/internal/tier"
 	"parley/live/frame"
 	"parley/server/relay/bot"
 )
@@ -27,12 +28,13 @@ import (
 // it: the system counts memory that Go has given back, too.
 const memoryLimit = 400
 
-// TestAttack attacks the real program from one address while a class has its lesson in a locked room, whose ID the
+// TestExtendedAttack attacks the real program from one address while a class has its lesson in a locked room, whose ID the
 // attackers know. The program stays up, other teachers get rooms, and the class reaches the end of its lesson. PARLEY_ATTACK
 // sets the duration. Without it the attack is short, and latency and memory are only printed.
 //
-//	PARLEY_ATTACK=10m go test -v -run TestAttack -timeout 30m ./server
-func TestAttack(t *testing.T) {
+//	PARLEY_TESTS=extended PARLEY_ATTACK=10m go test -v -run TestExtendedAttack -timeout 30m ./server
+func TestExtendedAttack(t *testing.T) {
+	tier.Extended.Require(t)
 	length, err := time.ParseDuration(os.Getenv("PARLEY_ATTACK"))
 	judged := err == nil
 	if !judged {
@@ -46,7 +48,7 @@ func TestAttack(t *testing.T) {
 	h := v.honest(t)
 	before := v.memory(t)
 	calm := h.responses(t, min(length/6, time.Minute))
-	command := []string{os.Args[0], "-test.run", "TestAttack$", "-test.v"}
+	command := []string{os.Args[0], "-test.run", "TestExtendedAttack$", "-test.v"}
 	if judged { // Real attackers would not take the server's processors. In a short attack, other tests would starve them.
 		command = append([]string{"nice", "-n", "19"}, command...)
 	}

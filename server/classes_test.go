@@ -17,12 +17,13 @@ import (
 	"parley/server/relay/bot"
 )
 
-// TestClasses runs many classes at once on the real program, which must serve them all within its default limits. Each
+// TestExtendedClasses runs many classes at once on the real program, which must serve them all within its default limits. Each
 // room holds one election after another: five bots answer for their nodes, and the others vote on who wins.
 //
 // Latency is only logged. Its tail says little about the relay, because most slow votes are waiting for the garbage
 // collector in the bots' own process.
-func TestClasses(t *testing.T) {
+func TestExtendedClasses(t *testing.T) {
+	tier.Extended.Require(t)
 	rooms, bots, length, think := 2, 8, time.Second, 100*time.Millisecond
 	if tier.Soak.Enabled() {
 		rooms, bots, length, think = 40, 30, time.Minute, 3*time.Second

@@ -106,7 +106,8 @@ func (r result) mustMatch(t *testing.T, status int, patterns ...string) {
 	}
 }
 
-func TestCourseRaftRuns(t *testing.T) {
+func TestExtendedCourseRaftRuns(t *testing.T) {
+	tier.Extended.Require(t)
 	l := newLab(t, "raft1", "raft1", "harness")
 	// Commands would build it for each run.
 	content, err := readEngine(l.write(t), 0)

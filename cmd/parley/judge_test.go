@@ -13,9 +13,10 @@ import (
 	"parley/internal/tier"
 )
 
-// TestJudgePasses judges complete engines as files. Only make soak has the time for those from Go; otherwise, package
+// TestExtendedJudgePasses judges complete engines as files. Only make soak has the time for those from Go; otherwise, package
 // wasmhost gives them one run of each test.
-func TestJudgePasses(t *testing.T) {
+func TestExtendedJudgePasses(t *testing.T) {
+	tier.Extended.Require(t)
 	files, effort := []string{"../../examples/raft-rust/raft.wasm"}, "1"
 	if tier.Soak.Enabled() {
 		files, effort = append(files, enginetest.BuildAlgorithm(t, "raft", "option snapshot-every 50"), enginetest.BuildAlgorithm(t, "multipaxos")), "5"

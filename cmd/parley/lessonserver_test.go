@@ -16,8 +16,9 @@ import (
 	"parley/server/site"
 )
 
-// TestLessonsOfAnAuthor serves a folder of lessons, and changes a file in it.
-func TestLessonsOfAnAuthor(t *testing.T) {
+// TestExtendedLessonsOfAnAuthor serves a folder of lessons, and changes a file in it.
+func TestExtendedLessonsOfAnAuthor(t *testing.T) {
+	tier.Extended.Require(t)
 	pages, err := site.Embedded()
 	if errors.Is(err, site.ErrNotBuilt) {
 		tier.Basic.Missing(t, err)

@@ -15,14 +15,15 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/internal/tier"
 )
 
 // A lost promise breaks an invariant only if the node crashes at the right moment and the right messages follow. This
 // test needs no such luck: throughout a run, it starts a second node from each node's disk and compares the two. It also
 // compares every variable of a node that starts from a rewritten disk with one that starts from the appended records.
-func TestARestartKeepsPromises(t *testing.T) {
+func TestSampledARestartKeepsPromises(t *testing.T) {
 	for _, a := range catalog.Algorithms() {
-		forRandomRuns(t, a.Protocol, 30, func(t *testing.T, c sim.Config, s scenario.Script) {
+		forRandomRuns(t, a.Protocol, tier.Sample[uint64](10, 30), func(t *testing.T, c sim.Config, s scenario.Script) {
 			// The World forges a Byzantine node's statements, so they are not on that node's disk.
 			s.Actions = slices.DeleteFunc(slices.Clone(s.Actions), func(a scenario.Action) bool { return a.Kind == scenario.Byzantine })
 			audits, r := 0, consensus.Rand(s.Setup.Seed)

@@ -22,9 +22,9 @@ import (
 //
 // Only the World's actions are used, so a failure prints a script; it needs the small thresholds. Engines that assume TCP
 // restore the order of their messages themselves, with package stream.
-func TestInterruptWhatIsHalfDone(t *testing.T) {
+func TestSampledInterruptWhatIsHalfDone(t *testing.T) {
 	threshold.Shrink(t)
-	runs := 200
+	runs := tier.Sample(20, 200)
 	if tier.Soak.Enabled() {
 		runs *= 10
 	}
@@ -46,7 +46,8 @@ func TestInterruptWhatIsHalfDone(t *testing.T) {
 				events = c.events
 			}
 			for _, m := range a.Protocol.Messages {
-				if m.Kind >= consensus.KindEngine && counts.deliveredLate[m.Kind] == 0 {
+				// The sample is too small to hold the rarest messages.
+				if tier.Extended.Enabled() && m.Kind >= consensus.KindEngine && counts.deliveredLate[m.Kind] == 0 {
 					t.Errorf("no %s was held and then delivered", m.Name)
 				}
 			}

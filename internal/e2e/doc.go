@@ -2,8 +2,8 @@
 // new profile for each page. The tests click and type as people do, and wait for states instead of sleeping.
 //
 // A page load costs seconds, so a test belongs here only if it needs a browser: layout, input, downloads, workers,
-// frames or sockets. The page's logic is tested in the packages of web/app. `make test` runs the main paths, and
-// `make test-all` adds the tests named TestExtended…, which include Firefox, WebKit and workerd. A plain go test
+// frames or sockets. The page's logic is tested in the packages of web/app. `make test` runs only four main paths.
+// All others are named TestExtended…, and `make test-all` adds them, with Firefox, WebKit and workerd. A plain go test
 // skips them all: see [parley/internal/tier].
 //
 // After a click, a test waits for its consequence. One journey does that for the main buttons, in each browser.

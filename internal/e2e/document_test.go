@@ -12,9 +12,9 @@ import (
 	"parley/internal/tier"
 )
 
-// TestDocument runs the tests of packages that need a real document: the renderer.
-func TestDocument(t *testing.T) {
-	tier.Basic.Require(t)
+// TestExtendedDocument runs the tests of packages that need a real document: the renderer.
+func TestExtendedDocument(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	for _, pkg := range []string{"web/internal/dom"} {
 		program := filepath.Join(Top(), "build", "e2e", filepath.Base(pkg)+".wasm")

@@ -6,10 +6,13 @@ import (
 
 	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp/kb"
+
+	"parley/internal/tier"
 )
 
 // A finger plays a Paxos duel in the message flow. Its link shows the same steps, and the keyboard walks them.
-func TestDuelInTheFlow(t *testing.T) {
+func TestExtendedDuelInTheFlow(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	p := New(t, Serve(t))
 	p.Size(390, 664)
@@ -60,7 +63,8 @@ func TestDuelInTheFlow(t *testing.T) {
 	other.WaitFor(`#pop[data-kind="step"]`)
 }
 
-func TestKeyboardOpensARound(t *testing.T) {
+func TestExtendedKeyboardOpensARound(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	p := New(t, Serve(t))
 	p.Size(390, 664)

@@ -8,9 +8,11 @@ import (
 	"parley/consensus/lab/practice"
 	"parley/consensus/lab/practice/homework"
 	"parley/consensus/lab/practice/problem"
+	"parley/internal/tier"
 )
 
-func TestHomework(t *testing.T) {
+func TestExtendedHomework(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	testHomework(t, Serve(t))
 }
@@ -75,7 +77,8 @@ func testHomework(t *testing.T, host *Server) {
 	p.Wait(`document.documentElement.scrollWidth <= 390`)
 }
 
-func TestFigure7AsHomework(t *testing.T) {
+func TestExtendedFigure7AsHomework(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	p := New(t, Serve(t))
 	p.Size(390, 664)

@@ -67,13 +67,6 @@ func (p *Page) checkQuestions(language string, names ...string) {
 	}
 }
 
-// TestAnswersInView is a sample of TestExtendedAnswersInView.
-func TestAnswersInView(t *testing.T) {
-	t.Parallel()
-	p := Open(t, "/")
-	p.checkQuestions("en", "two-copies", "generals")
-}
-
 // TestExtendedAnswersInView checks that nobody has to scroll to see a question and its answers in any lesson.
 func TestExtendedAnswersInView(t *testing.T) {
 	tier.Extended.Require(t)
@@ -134,7 +127,8 @@ func TestExtendedKeepsContext(t *testing.T) {
 }
 
 // The buttons below the cluster stay in place, whatever they have done to it.
-func TestButtonsHoldStill(t *testing.T) {
+func TestExtendedButtonsHoldStill(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	const boxes = `[...document.querySelectorAll(".buttons > button")].map(e => JSON.stringify(e.getBoundingClientRect())).join()`
 	server := Serve(t)
@@ -156,7 +150,8 @@ func TestButtonsHoldStill(t *testing.T) {
 }
 
 // A warning and the origin are both readable beside the longest name of an algorithm.
-func TestTwoBadgesFitOnALaptop(t *testing.T) {
+func TestExtendedTwoBadgesFitOnALaptop(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	p := Open(t, "/learn/systems")
 	p.Size(1366, 650)

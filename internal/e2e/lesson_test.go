@@ -24,8 +24,9 @@ func (p *Page) begin() {
 	p.ClickAt(5, 300)
 }
 
-// TestLesson takes the first lesson from the catalog to its end.
-func TestLesson(t *testing.T) {
+// TestExtendedLesson takes the first lesson from the catalog to its end.
+func TestExtendedLesson(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	Open(t, "/learn").finishElectionLesson(func() {})
 }

@@ -18,8 +18,9 @@ const ready = `document.documentElement.dataset.ready === "yes"`
 // drawn is true once the ring shows the run, which is soon after that.
 const drawn = ready + ` && document.querySelector("#ring [data-node]") !== null`
 
-// TestLoad opens the page as a new visitor does. Any error on the console fails it; see Page.
-func TestLoad(t *testing.T) {
+// TestExtendedLoad opens the page as a new visitor does. Any error on the console fails it; see Page.
+func TestExtendedLoad(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	p := Open(t, "/")
 	p.Wait(ready)
@@ -61,7 +62,8 @@ func TestLoad(t *testing.T) {
 }
 
 // The Content-Security-Policy is in force: the browser refuses things that the page never needs to do.
-func TestPolicy(t *testing.T) {
+func TestExtendedPolicy(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	p := Open(t, "/")
 	p.Wait(ready)
@@ -149,8 +151,9 @@ func TestExtendedFirstPaint(t *testing.T) {
 	p.Wait(ready)
 }
 
-// TestCanFail checks that the helpers of this package detect errors.
-func TestCanFail(t *testing.T) {
+// TestExtendedCanFail checks that the helpers of this package detect errors.
+func TestExtendedCanFail(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	p := New(t, Serve(t))
 	Eval[chromedp.Void](p, `console.error("a fault of this test")`)

@@ -4,10 +4,13 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp/kb"
+
+	"parley/internal/tier"
 )
 
 // A visitor deposes the leader by hand, with the mouse and the keyboard, and the run survives a reload.
-func TestManualDelivery(t *testing.T) {
+func TestExtendedManualDelivery(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	p := New(t, Serve(t))
 	p.Size(1366, 650)

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp/kb"
+
+	"parley/internal/tier"
 )
 
 // makeRoom makes a live room from the playground and returns its owner's page, and the
@@ -68,9 +70,10 @@ func (p *Page) pick(list, value string) {
 	Eval[bool](p, `(s => { s.value = `+quote(value)+`; return s.dispatchEvent(new Event("change", {bubbles: true})) })(document.querySelector(`+quote(list)+`))`)
 }
 
-// TestRoomAcrossTabs creates a room in one tab, and joins it from another by its link. Each tab runs a node. What one
+// TestExtendedRoomAcrossTabs creates a room in one tab, and joins it from another by its link. Each tab runs a node. What one
 // member does, the other sees, and a member who leaves keeps the run.
-func TestRoomAcrossTabs(t *testing.T) {
+func TestExtendedRoomAcrossTabs(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	s := Serve(t)
 	anna, room := makeRoom(t, s)

@@ -10,9 +10,10 @@ import (
 	"parley/internal/tier"
 )
 
-// TestHeader finds the same header on every kind of page, with the page's section marked. A theme that is chosen on one
+// TestExtendedHeader finds the same header on every kind of page, with the page's section marked. A theme that is chosen on one
 // page holds on the others.
-func TestHeader(t *testing.T) {
+func TestExtendedHeader(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	p := Open(t, "/learn")
 	p.Size(1440, 900) // in a low window, the playground's header is shorter
@@ -118,8 +119,8 @@ func TestExtendedSearch(t *testing.T) {
 	p.Wait(`document.body.firstElementChild.matches(".site")`) // also now that the program has replaced the static page
 }
 
-func TestLessonEndingOpensABrokenRun(t *testing.T) {
-	tier.Basic.Require(t)
+func TestExtendedLessonEndingOpensABrokenRun(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	p := Open(t, "/learn/leader-election/99")
 	p.WaitText(".breaks a", "One vote per term")

@@ -1,8 +1,13 @@
 package e2e
 
-import "testing"
+import (
+	"testing"
 
-func TestFromAnEventToItsGo(t *testing.T) {
+	"parley/internal/tier"
+)
+
+func TestExtendedFromAnEventToItsGo(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	p := New(t, Serve(t))
 	p.Size(1440, 900)

@@ -46,7 +46,8 @@ func (p *Page) middle(selector string) [2]float64 {
 }
 
 // A long press on a node opens its menu, which stays when the finger is lifted. A tap selects, and a drag does not.
-func TestTouch(t *testing.T) {
+func TestExtendedTouch(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	p := New(t, Serve(t))
 	p.Size(390, 844)
@@ -91,7 +92,8 @@ func TestTouch(t *testing.T) {
 }
 
 // A finger pulls the sheet up and down, and delivers the messages of a Paxos duel.
-func TestDuelOnPhone(t *testing.T) {
+func TestExtendedDuelOnPhone(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	p := New(t, Serve(t))
 	p.Size(390, 664)

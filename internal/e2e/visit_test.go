@@ -75,9 +75,10 @@ func (p *Page) pause() int {
 	return p.now()
 }
 
-// TestVisit follows a first visit: an election, a typed write and a read, a jump into the past, a fork
+// TestExtendedVisit follows a first visit: an election, a typed write and a read, a jump into the past, a fork
 // from there, and a reload.
-func TestVisit(t *testing.T) {
+func TestExtendedVisit(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	p := Open(t, "/")
 	p.elect()

@@ -13,9 +13,9 @@ const (
 	whatIfDone   = `#replays .question`
 )
 
-// TestWhatWouldHavePreventedThis finds and plays the cure for a lost record: by keyboard, and then on a phone.
-func TestWhatWouldHavePreventedThis(t *testing.T) {
-	tier.Basic.Require(t)
+// TestExtendedWhatWouldHavePreventedThis finds and plays the cure for a lost record: by keyboard, and then on a phone.
+func TestExtendedWhatWouldHavePreventedThis(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel()
 	const minimum = `document.getElementById("stage-min.insync.replicas")?.value`
 	p := Open(t, "/#s=kafka-minimum-one&t=1500ms&show=playground")

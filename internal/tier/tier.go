@@ -1,5 +1,9 @@
 // Package tier makes slow tests, and tests that need more than Go, opt-in. The environment variable PARLEY_TESTS selects
 // a tier, which includes the ones before it. If it is unset, only the quick tests run.
+//
+// A test that takes more than about two seconds belongs to the extended tier. Either it is named TestExtended… and
+// begins with Extended.Require, or it is named TestSampled… and takes its size from [Sample]. The Makefile selects
+// both kinds by name, and package archtest checks the names.
 package tier
 
 import (
@@ -14,7 +18,7 @@ type Tier string
 // The tiers, in ascending order.
 const (
 	Basic    Tier = "basic"    // needs the built site and Chromium
-	Extended Tier = "extended" // the tests named TestExtended…
+	Extended Tier = "extended" // the tests named TestExtended…, and those named TestSampled… at full size
 	Soak     Tier = "soak"     // long random runs, and waiting in real time
 )
 
@@ -27,6 +31,14 @@ func (tr Tier) Enabled() bool {
 		panic("PARLEY_TESTS must be basic, extended, soak or unset")
 	}
 	return selected >= slices.Index(order, tr)
+}
+
+// Sample returns full in the extended tier and above, and small otherwise. The small case should be a part of the full one.
+func Sample[T any](small, full T) T {
+	if Extended.Enabled() {
+		return full
+	}
+	return small
 }
 
 // Require skips the test unless tr is enabled.

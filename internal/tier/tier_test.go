@@ -38,6 +38,15 @@ func TestMissingFailsOnlyInAnEnabledTier(t *testing.T) {
 	}
 }
 
+func TestOnlyTheLowerTiersGetASample(t *testing.T) {
+	for selected, want := range map[string]int{"": 20, "basic": 20, "extended": 200, "soak": 200} {
+		t.Setenv("PARLEY_TESTS", selected)
+		if got := Sample(20, 200); got != want {
+			t.Errorf("PARLEY_TESTS=%s: got %d, want %d", selected, got, want)
+		}
+	}
+}
+
 func TestAnUnknownTierIsRefused(t *testing.T) {
 	t.Setenv("PARLEY_TESTS", "all")
 	defer func() {

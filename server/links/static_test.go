@@ -5,9 +5,11 @@ import (
 	"testing"
 
 	"parley/consensus/catalog/library"
+	"parley/internal/tier"
 )
 
-func TestStaticFilesHaveAPageAndPicturesForEachScenario(t *testing.T) {
+func TestExtendedStaticFilesHaveAPageAndPicturesForEachScenario(t *testing.T) {
+	tier.Extended.Require(t)
 	files, err := StaticFiles(t.Context(), nil, func(string) []byte { return []byte(testPage) }, "https://a.example")
 	if err != nil {
 		t.Fatal(err)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/tier"
 	"parley/live/frame"
 	"parley/server/roomhttp"
 )
@@ -30,9 +31,10 @@ func TestAPanicEndsOneRoomOnly(t *testing.T) {
 	}
 }
 
-// TestStop checks that those in a room are told, that it is stored, and that nobody comes
+// TestExtendedStop checks that those in a room are told, that it is stored, and that nobody comes
 // in any more.
-func TestStop(t *testing.T) {
+func TestExtendedStop(t *testing.T) {
+	tier.Extended.Require(t)
 	t.Parallel() // the relay waits for clients that do not answer
 	b := start(t, Config{})
 	id := b.create()

@@ -108,7 +108,7 @@ func survivesFaultyRun(t *testing.T, file uint64) map[trace.Kind]int {
 	return count
 }
 
-// passesEachTest does the first run of each test of the judge. TestJudgePasses in package main does all.
+// passesEachTest does the first run of each test of the judge. TestExtendedJudgePasses in package main does all.
 func passesEachTest(t *testing.T, setup scenario.Setup) {
 	j, err := judge.New(setup)
 	if err != nil {
@@ -167,8 +167,9 @@ func linksNeedTheFile(t *testing.T, file uint64) {
 	}
 }
 
-// TestFaultyEngine is the only test outside the extended tier that compiles for another target.
-func TestFaultyEngine(t *testing.T) {
+// TestExtendedFaultyEngine is the only test outside the extended tier that compiles for another target.
+func TestExtendedFaultyEngine(t *testing.T) {
+	tier.Extended.Require(t)
 	file := enginetest.Load(t, enginetest.BuildFaulty(t))
 	asking := func(seed string, commands ...string) *sim.World {
 		lines := "nodes 2\nclients 1\nseed " + seed + "\n"

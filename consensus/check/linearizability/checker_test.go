@@ -368,7 +368,8 @@ func TestAJudgeSaysThatItGaveUp(t *testing.T) {
 
 // A stranger's engine answers correctly for long, and then gives wrong responses that nothing explains. Allocations
 // stand for the time.
-func TestWrongResponsesCostLittle(t *testing.T) {
+func TestExtendedWrongResponsesCostLittle(t *testing.T) {
+	tier.Extended.Require(t)
 	allocations := func(wrong int) float64 {
 		return testing.AllocsPerRun(1, func() {
 			j := linearizability.New(kv.Type())

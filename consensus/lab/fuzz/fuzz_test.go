@@ -12,10 +12,11 @@ import (
 // actionsMax is how many actions a run may have that shows what a rule is for.
 const actionsMax = 20
 
-// TestEachRuleIsNeeded finds a short run for each rule that protects a guarantee, in which the guarantee
+// TestExtendedEachRuleIsNeeded finds a short run for each rule that protects a guarantee, in which the guarantee
 // breaks without the rule. With the rule, the same run breaks nothing. If only clients notice, each machine
 // shows what breaks: a queue delivers twice, a lock has two holders.
-func TestEachRuleIsNeeded(t *testing.T) {
+func TestExtendedEachRuleIsNeeded(t *testing.T) {
+	tier.Extended.Require(t)
 	runs, soak := 1000, tier.Soak.Enabled()
 	if soak {
 		runs = 100_000

@@ -66,7 +66,8 @@ func TestRecovery(t *testing.T) {
 
 // No stall is unexplained with an appointed leader either. Its settings may permit data loss, which would end the campaigns
 // of TestRecovery early, so these runs look only for stalls. Half of them keep damage that could explain one.
-func TestRecoveryWithAppointedLeader(t *testing.T) {
+func TestExtendedRecoveryWithAppointedLeader(t *testing.T) {
+	tier.Extended.Require(t)
 	runs := cmp.Or(*recoveries, 10_000)
 	if *recoveries == 0 && !tier.Soak.Enabled() {
 		runs = 200

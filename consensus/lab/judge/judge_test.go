@@ -150,8 +150,9 @@ func TestRaftWithoutARule(t *testing.T) {
 	}
 }
 
-// TestStudents finds each mistake. If the engine notes nothing, the same test finds it, but without the cause.
-func TestStudents(t *testing.T) {
+// TestExtendedStudents finds each mistake. If the engine notes nothing, the same test finds it, but without the cause.
+func TestExtendedStudents(t *testing.T) {
+	tier.Extended.Require(t)
 	for traits, want := range map[string]finding{
 		"forgets-all":                   {"persistence", "nothing-stored", 8},
 		"forgets-term":                  {"elections", "term-not-stored", 8},

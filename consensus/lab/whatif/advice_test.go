@@ -44,7 +44,8 @@ func complete(table *Table) []result.Row {
 	return table.Rows
 }
 
-func TestAdvice(t *testing.T) {
+func TestExtendedAdvice(t *testing.T) {
+	tier.Extended.Require(t)
 	levels := []string{
 		"(R): ALL | Prevents it", "(W): ALL | Prevents it | Writes not confirmed: 1 of 1.",
 		"(W): QUORUM | Helps here, but R + W ≤ N", "(R): QUORUM | Only by luck", "first: on | Stale responses: 1",

@@ -14,6 +14,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
+	"parley/internal/tier"
 )
 
 func must[T any](value T, err error) T {
@@ -77,7 +78,8 @@ func checkHonest(t *testing.T, row result.Row) {
 	}
 }
 
-func TestScenariosThatGoWrong(t *testing.T) {
+func TestExtendedScenariosThatGoWrong(t *testing.T) {
+	tier.Extended.Require(t)
 	failed := 0
 	for _, entry := range library.All() {
 		t.Run(entry.Name, func(t *testing.T) {

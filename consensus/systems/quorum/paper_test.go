@@ -188,7 +188,8 @@ func TestABDIsLinearizableAndRecovers(t *testing.T) {
 	}
 }
 
-func TestFuzzerFindsEachMissingCondition(t *testing.T) {
+func TestExtendedFuzzerFindsEachMissingCondition(t *testing.T) {
+	tier.Extended.Require(t)
 	for _, change := range []string{"ask-first off", "read-repair off", "write-level one", "read-level one; option write-level all"} {
 		finding := search(t, "preset abd; option "+change, 2000)
 		if finding == nil || finding.Failure != "quorum.linearizability" {

@@ -5,9 +5,12 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"parley/internal/tier"
 )
 
-func TestOnlyAStaleSiteIsBuilt(t *testing.T) {
+func TestExtendedOnlyAStaleSiteIsBuilt(t *testing.T) {
+	tier.Extended.Require(t)
 	must := func(err error) {
 		t.Helper()
 		if err != nil {

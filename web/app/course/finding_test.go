@@ -8,6 +8,7 @@ import (
 
 	"parley/consensus/lab/practice"
 	"parley/consensus/lab/practice/problem"
+	"parley/internal/tier"
 	"parley/web/app/components/board"
 	"parley/web/app/page/pagetest"
 	"parley/web/render/text/feedback"
@@ -32,11 +33,11 @@ func countCells(b *board.Board, test func(index int, cell board.Cell) bool) (n i
 	return n
 }
 
-func TestMovesProveEveryFinding(t *testing.T) {
+func TestSampledMovesProveEveryFinding(t *testing.T) {
 	for _, kind := range problem.Kinds {
 		for _, c := range kind.Cases() {
 			t.Run(c.Name(), func(t *testing.T) {
-				for seed := range uint64(3) {
+				for seed := range tier.Sample[uint64](1, 3) {
 					for _, asked := range practice.Generate(c, seed) {
 						p, _ := openSet(t, pagetest.Storage{}, asked)
 						pagetest.Expect(t, "there is something to select", p.Course.Practice().Current.Solution.Right != 0, true)

@@ -15,6 +15,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/machine/builtin"
 	"parley/consensus/sim/scenario"
+	"parley/internal/tier"
 	"parley/server/site/sitegen"
 	"parley/web/app/page/pagetest"
 	"parley/web/app/workspace"
@@ -29,7 +30,7 @@ import (
 )
 
 var (
-	picturesFolder = flag.String("pictures", "", "write the picture of each lesson step into this `folder`, as SVG")
+	picturesFolder = flag.String("pictures", "", "write the picture of each lesson step into this `folder`, as SVG (needs PARLEY_TESTS=extended)")
 	picturesDark   = flag.Bool("dark", false, "use the dark theme for -pictures")
 )
 
@@ -179,9 +180,10 @@ type oneLesson struct {
 
 func (o *oneLesson) FetchLesson(_ string, done func(files, why string)) { done(o.bundle, "") }
 
-// TestLabelsOfAllSteps draws each step of each lesson and question, before and after its answer. With -pictures FOLDER
+// TestExtendedLabelsOfAllSteps draws each step of each lesson and question, before and after its answer. With -pictures FOLDER
 // it also writes these pictures, each with the text of its step.
-func TestLabelsOfAllSteps(t *testing.T) {
+func TestExtendedLabelsOfAllSteps(t *testing.T) {
+	tier.Extended.Require(t)
 	published, err := sitegen.Published()
 	if err != nil {
 		t.Fatal(err)
@@ -223,9 +225,10 @@ var playgroundStage = map[string][]stagePart{
 	"laptop-controls": {{"ring", 0, 36, 941, 359}},
 }
 
-// TestLabelsOfAllAlgorithms opens each algorithm and each state machine as the playground does, and draws all of its
+// TestExtendedLabelsOfAllAlgorithms opens each algorithm and each state machine as the playground does, and draws all of its
 // stages at several moments of a run with requests and faults, which ends in manual delivery.
-func TestLabelsOfAllAlgorithms(t *testing.T) {
+func TestExtendedLabelsOfAllAlgorithms(t *testing.T) {
+	tier.Extended.Require(t)
 	const faults = "at 0s pace 10/s\nat 1s crash n1\nat 2s restart n1\nat 2.5s crash n3\nat 3s restart n3\nat 3s cut n1 > n2\n" +
 		"at 3.5s manual\nat 3.6s timeout n2\nat 3.6s timeout n3\nat 3.7s deliver-all\n"
 	check := func(name string, choose func(*workspace.NewRuns, string)) {

@@ -185,7 +185,7 @@ func TestTheTestSuiteExplainsABugAndOpensItsRun(t *testing.T) {
 }
 
 func TestTheTestSuitePassesTheExampleEngine(t *testing.T) {
-	tier.Soak.Require(t) // TestJudgePasses in cmd/parley judges the same engine
+	tier.Soak.Require(t) // TestExtendedJudgePasses in cmd/parley judges the same engine
 	p, _ := firstVisit(t)
 	p.Acted(p.EngineDialog.OpenExample)
 	pagetest.Expect(t, "the verdict", pagetest.RunTest(p, "suite").Verdict, report.Holds)

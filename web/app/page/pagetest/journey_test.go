@@ -9,6 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/internal/tier"
 	"parley/live/frame"
 	"parley/web/app/player"
 	"parley/web/app/workspace"
@@ -95,9 +96,11 @@ func pressIfOffered(button string) func(*journey) bool {
 	}
 }
 
-func TestJourney(t *testing.T) {
-	for _, algorithm := range presenter.MainAlgorithms("synod") {
-		for _, name := range slices.Sorted(maps.Keys(modes)) {
+func TestSampledJourney(t *testing.T) {
+	// Each journey goes on to a second mode, so the sample visits six.
+	firstModes := tier.Sample([]string{"compare", "lesson", "one tab"}, slices.Sorted(maps.Keys(modes)))
+	for _, algorithm := range tier.Sample([]string{"raft"}, presenter.MainAlgorithms("synod")) {
+		for _, name := range firstModes {
 			t.Run(algorithm+"/"+name, func(t *testing.T) { travel(t, algorithm, name, allSteps) })
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/internal/tier"
 	"parley/web/app/page"
 )
 
@@ -68,11 +69,15 @@ func pausedWithHistory(t *testing.T) *Visitor {
 func recordings(p *Visitor) string { return strings.Join(p.Scripts(), "beside\n") }
 
 // The clock is held: nothing here lets real time pass.
-func TestQuickClicksRecordTheSameAsSlowOnes(t *testing.T) {
+func TestSampledQuickClicksRecordTheSameAsSlowOnes(t *testing.T) {
 	names, model := slices.Sorted(maps.Keys(gestures)), pausedWithHistory(t)
 	history := model.History.Encode()
-	for _, first := range names {
-		for _, second := range names {
+	stride := tier.Sample(5, 1) // The sample still has each gesture in both places.
+	for i, first := range names {
+		for j, second := range names {
+			if (i+j)%stride != 0 {
+				continue
+			}
 			record := func(between func(*Visitor)) string {
 				p := PausedAt(t, model.Side().Script, 100*ms)
 				p.History.Decode(history)

@@ -13,6 +13,7 @@ import (
 	"parley/consensus/catalog/catalogtest"
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/sim/trace"
+	"parley/internal/tier"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
@@ -108,9 +109,9 @@ func TestLabelsSayWhy(t *testing.T) {
 	}
 }
 
-func TestRandomRunsAreLegibleAndSeekable(t *testing.T) {
+func TestSampledRandomRunsAreLegibleAndSeekable(t *testing.T) {
 	for _, a := range catalog.Algorithms() {
-		for seed := range uint64(4) {
+		for seed := range tier.Sample[uint64](2, 4) {
 			t.Run(fmt.Sprint(a.Protocol.Name, "/", seed), func(t *testing.T) {
 				setup := catalogtest.Setup(a.Protocol)
 				script, err := fuzz.RandomFaults(setup, seed)
