@@ -295,4 +295,5 @@ func (run *Run) Head() *trace.State { return run.headState }
 // the page, and opening another run keeps the language.
 func (run *Run) SetLanguage(lang *texts.Language) {
 	run.Lang = lang.WithVariants(run.Presenter.TextVariants(run))
+	run.Index.data.cachedCopies, run.Index.data.cachedTable = nil, nil // they hold translated texts
 }
