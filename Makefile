@@ -8,7 +8,7 @@ export CGO_ENABLED := 0
 
 # Compilers and tests trade memory for time. Benchmarks, the soak and the server keep the default, as does the linter,
 # whose heap is already large. Tests of memory in the other tiers count live or allocated bytes, which GOGC does not affect.
-build release worker test test-extended test-race test-js generated size newest windows: export GOGC := 400
+dev build release worker test test-extended test-race test-js generated size newest windows: export GOGC := 400
 
 GO := go
 ADDR ?= localhost:8080
@@ -32,7 +32,7 @@ NODE = env -i RAPID_SEED=1 RAPID_CHECKS=20 'PATH=$$PATH' 'HOME=$$HOME' '$$($(GO)
 # The Go code of the Vugu components is committed, so a fresh clone does not have to build the generator.
 COMPONENTS := $(patsubst %.vugu,%_gen.go,$(wildcard web/app/components/*.vugu web/app/components/*/*.vugu))
 
-.PHONY: help run build site release tidy test test-all test-extended test-race test-js soak check lint format biome vet vulncheck \
+.PHONY: help run dev build site release tidy test test-all test-extended test-race test-js soak check lint format biome vet vulncheck \
 	lighthouse generated imports bench newest windows size clean experiments pictures generate need-go need-node need-npm need-chromium need-browsers need-rust need-zookeeper need-redis need-kafka need-hadoop need-etcd need-firewall need-memcached raft-rust
 
 help: ## list the targets
@@ -41,13 +41,21 @@ help: ## list the targets
 run: build ## build everything and serve it on http://localhost:8080 (ADDR=host:port)
 	@bin/parley serve -addr $(ADDR) -data $(DATA)
 
-# bin/parley embeds the site, so it is built last. Its large packages that do not need the site are compiled in the
-# meantime; the last step reports their errors. Without -buildvcs=false, each commit would make the site stale.
+# Without -buildvcs=false, each commit would make the site stale.
+BUILD_GENERATOR := $(GO) build -buildvcs=false -ldflags='-s -w' -o build/site ./internal/build/site
+
+dev: need-go $(COMPONENTS) ## serve the site from the sources, and reload pages when you save CSS, JavaScript or content
+	@echo "Compiling the site generator (slow only the first time)"
+	@$(BUILD_GENERATOR)
+	@build/site -serve $(ADDR) -data $(DATA)
+
+# bin/parley embeds the site, so it is built last. Its largest package that does not need the site is compiled in the
+# meantime; the last step reports its errors.
 build: need-go $(COMPONENTS) ## build bin/parley with the site embedded; RELEASE=1 uses maximum compression
 	@echo "[1/3] Compiling the site generator (slow only the first time)"
-	@$(GO) build -buildvcs=false -ldflags='-s -w' -o build/site ./internal/build/site
+	@$(BUILD_GENERATOR)
 	@echo "[2/3] Building the site"
-	@$(GO) build ./server/relay ./server/links ./cmd/parley/wasmhost 2>/dev/null & \
+	@$(GO) build ./cmd/parley/wasmhost 2>/dev/null & \
 		build/site $(if $(RELEASE),-release); status=$$?; wait; exit $$status
 	@echo "[3/3] Compiling bin/parley"
 	@$(GO) build -ldflags='-s -w' -o bin/parley ./cmd/parley
@@ -285,7 +293,7 @@ generate: need-go ## run all code generators
 
 clean: ## remove build output
 	rm -rf bin build
-	find server/site/dist -mindepth 1 ! -name README.md -delete
+	find server/site/dist -mindepth 1 ! -name dist.go -delete
 
 need-go:
 	@command -v $(GO) >/dev/null || { echo "go is missing: get Go 1.26 or newer from https://go.dev/dl/ and try again." >&2; exit 1; }

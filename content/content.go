@@ -1,42 +1,20 @@
-// Package content embeds the text files that the site and the programs are built from.
+// Package content embeds the text files that the site's pages are generated from. The site generator does not import it,
+// and reads the same files from disk.
 package content
 
 import "embed"
 
-// Lessons has a folder under lessons/ for each lesson. docs/lessons.md describes the format.
+// Files has the layout of this folder:
 //
-//go:embed lessons
-var Lessons embed.FS
-
-// Questions has a file under questions/ for each page of /why. docs/questions.md describes the format.
+//   - lessons has a folder for each lesson. docs/lessons.md describes the format.
+//   - questions has a file for each page of /why. docs/questions.md describes the format.
+//   - experiments has the sweeps, their stored results and the texts of their pages. docs/experiments.md describes the format.
+//   - article has "Write it in Go" as LANGUAGE.md. A paragraph is Markdown, "@listing FILE FUNCTION" or "@figure SCENARIO".
+//   - course.txt is the order of the course at /learn.
+//   - topics.txt sorts the lessons, scenarios, challenges, questions and experiments into /learn/topics.
+//   - systems.txt says what real systems run, for /learn/systems.
 //
-//go:embed questions
-var Questions embed.FS
-
-// Article has "Write it in Go" as article/LANGUAGE.md. A paragraph is Markdown, "@listing FILE FUNCTION" or
-// "@figure SCENARIO".
+// Each of the last three describes its format in a comment.
 //
-//go:embed article
-var Article embed.FS
-
-// Course is the order of the course at /learn. A comment in the file describes its format.
-//
-//go:embed course.txt
-var Course string
-
-// Topics sorts the lessons, scenarios, challenges, questions and experiments into /learn/topics. A comment in the
-// file describes its format.
-//
-//go:embed topics.txt
-var Topics string
-
-// Systems says what real systems run, for /learn/systems. A comment in the file describes its format.
-//
-//go:embed systems.txt
-var Systems string
-
-// Experiments has the sweeps under experiments/, with their stored results and the texts of their pages.
-// docs/experiments.md describes the format.
-//
-//go:embed experiments
-var Experiments embed.FS
+//go:embed lessons questions experiments article course.txt topics.txt systems.txt
+var Files embed.FS

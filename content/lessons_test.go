@@ -19,12 +19,12 @@ import (
 func readLessons(t *testing.T, lang string) map[string]*lesson.Lesson {
 	t.Helper()
 	lessons := map[string]*lesson.Lesson{}
-	folders, _ := fs.Glob(content.Lessons, "lessons/*")
+	folders, _ := fs.Glob(content.Files, "lessons/*")
 	for _, folder := range folders {
 		files := lesson.Files{}
-		names, _ := fs.Glob(content.Lessons, folder+"/*")
+		names, _ := fs.Glob(content.Files, folder+"/*")
 		for _, name := range names {
-			text, _ := content.Lessons.ReadFile(name)
+			text, _ := content.Files.ReadFile(name)
 			files[path.Base(name)] = string(text)
 		}
 		l, diagnostics := lesson.Parse(path.Base(folder), files, lang)
@@ -92,7 +92,7 @@ func TestCoreExplainsItsCommands(t *testing.T) {
 			}
 			for run, text := range textByRun {
 				file := path.Join("lessons", name, run+".txt")
-				script, err := content.Lessons.ReadFile(file)
+				script, err := content.Files.ReadFile(file)
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -19,7 +19,7 @@ import (
 	"parley/consensus"
 	"parley/live/frame"
 	"parley/server/relay/bot"
-	"parley/server/site"
+	"parley/server/site/dist"
 )
 
 // attackers are what strangers do, again and again. many is how many do it at once.
@@ -109,7 +109,7 @@ var attackers = [...]struct {
 		s.rest(ctx, 100*time.Millisecond)
 	}},
 	{"asks for each file of the site in each encoding", 1, func(ctx context.Context, s *stranger) {
-		if pages, err := site.Embedded(); err == nil {
+		if pages, err := dist.Site(); err == nil {
 			for _, name := range pages.Names() {
 				s.fetch(ctx, "HEAD", "/"+name, "") // Go asks for the plain form with HEAD
 				s.rest(ctx, 10*time.Millisecond)

@@ -28,10 +28,11 @@ type Config struct {
 	RelayLimits    relay.Limits
 
 	// These are for commands that show something of their own in the site.
-	WrapSite   func(*site.Site) (http.Handler, error) // serves the site's files; it gets them before Site.At; may be nil
-	ExtraParts []site.Part                            // handlers for further URLs
-	LocalOnly  bool                                   // answer only requests for this machine, see refuseOtherHosts
-	PrintURL   func(url string)                       // prints the site's URL instead of the default message; may be nil
+	WrapSite     func(*site.Site) (http.Handler, error) // serves the site's files; it gets them before Site.At; may be nil
+	ReadSiteFile func(name string) ([]byte, error)      // reads them for downloads, if they can change; may be nil
+	ExtraParts   []site.Part                            // handlers for further URLs
+	LocalOnly    bool                                   // answer only requests for this machine, see refuseOtherHosts
+	PrintURL     func(url string)                       // prints the site's URL instead of the default message; may be nil
 }
 
 // DefaultConfig returns the configuration of a server on localhost:8080, with limits that fit GOMEMLIMIT.

@@ -19,12 +19,13 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/internal/tier"
 	"parley/server/site"
+	"parley/server/site/dist"
 )
 
 // linkServer is what the server answers, with its links in a folder.
 func linkServer(t *testing.T, dir string) *httptest.Server {
 	t.Helper()
-	pages, err := site.Embedded()
+	pages, err := dist.Site()
 	if err != nil {
 		tier.Basic.Missing(t, err)
 	}
@@ -191,7 +192,7 @@ func TestFiguresOfScenariosAboutLogs(t *testing.T) {
 	for _, e := range library.All() {
 		_, script, _ := library.Find(e.Name)
 		if 2*len(aboutLogs.FindAllString(script, -1)) > strings.Count(script, " mark ") && !strings.Contains(library.DefaultView(e.Name), "logs") {
-			t.Errorf(`most captions of %s are about logs: add "ring,logs" to its line in content/scenarios.txt`, e.Name)
+			t.Errorf(`most captions of %s are about logs: add "ring,logs" to its line in content/scenarios/INDEX`, e.Name)
 		}
 	}
 	s := linkServer(t, "")

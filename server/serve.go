@@ -23,12 +23,11 @@ import (
 )
 
 // Serve answers requests until ctx ends. It prints the address of the site to stdout when it is ready.
-func (c *Config) Serve(ctx context.Context, log *slog.Logger, stdout io.Writer) error {
-	pages, err := site.Embedded()
-	if err != nil {
-		return err
-	}
+func (c *Config) Serve(ctx context.Context, pages *site.Site, log *slog.Logger, stdout io.Writer) (err error) {
 	asBuilt := pages
+	if c.ReadSiteFile == nil {
+		c.ReadSiteFile = asBuilt.ReadFile
+	}
 	pages = pages.At(c.SiteURL)
 	var files http.Handler = pages
 	if c.WrapSite != nil {
@@ -131,7 +130,7 @@ func tuneRuntime(memoryBytes int64) (undo func()) {
 func (c *Config) openLinks(pages *site.Site, log *slog.Logger) (h *links.Handler, err error) {
 	limiter := newWorkLimiter(c.clientOf)
 	config := links.Config{
-		PlaygroundHTML: pages.File("index.html"), EmbedHTML: pages.File("embed.html"), ReadSiteFile: site.Content, Gzip: site.Gzip,
+		PlaygroundHTML: pages.File("index.html"), EmbedHTML: pages.File("embed.html"), ReadSiteFile: c.ReadSiteFile, Gzip: site.Gzip,
 		Address: c.siteAddress(), Origins: c.Origins, ClientOf: c.clientOf, CreateLimit: &client.Limit{Burst: 60, Every: 10 * time.Second},
 		LongWork: limiter.withSlots(longWorkSlots(runtime.GOMAXPROCS(0), c.MemoryBytes)), ShortWork: limiter.withSlots(1),
 		OnError: func(err error) { log.Error("request failed", "error", err) },

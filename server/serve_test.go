@@ -21,6 +21,7 @@ import (
 
 	"parley/internal/tier"
 	"parley/server/site"
+	"parley/server/site/dist"
 )
 
 func listen(t *testing.T) net.Listener {
@@ -142,7 +143,7 @@ func program(t *testing.T) string {
 	if built := os.Getenv("PARLEY_PROGRAM"); built != "" {
 		return built
 	}
-	if _, err := site.Embedded(); errors.Is(err, site.ErrNotBuilt) {
+	if _, err := dist.Site(); errors.Is(err, site.ErrNotBuilt) {
 		tier.Basic.Missing(t, err)
 	}
 	file := filepath.Join(programDir, "parley")

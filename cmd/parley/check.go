@@ -15,9 +15,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"parley/cmd/parley/article"
+	"parley/content"
 	"parley/server/picture/poster"
 	"parley/server/picture/raster"
-	"parley/server/site"
+	"parley/server/site/dist"
 	"parley/server/site/sitegen"
 )
 
@@ -78,7 +79,7 @@ func (o *checkOptions) checkArgument(ctx context.Context, arg string, stdout io.
 	folder, err := readLessons(arg)
 	hasLessons := err == nil
 	if hasLessons {
-		published, err := sitegen.Published()
+		published, err := sitegen.Published(content.Files)
 		if err != nil {
 			return err
 		}
@@ -201,7 +202,7 @@ func (o *checkOptions) newChecker(ctx context.Context, transcript io.Writer) *ar
 	if o.posterDir != "" {
 		c.OnFigure = func(page, id string, run *article.Run) error { return o.writePosters(ctx, page, id, run) }
 	}
-	if pages, err := site.Embedded(); err == nil {
+	if pages, err := dist.Site(); err == nil {
 		c.HasLesson = func(name string) bool { return pages.File("learn/"+name+".html") != nil }
 	}
 	return c

@@ -186,7 +186,7 @@ func TestNoPosterReplacesAnother(t *testing.T) {
 // exampleLesson returns the files of a lesson that comes with Parley.
 func exampleLesson(t *testing.T) fs.FS {
 	t.Helper()
-	files, err := fs.Sub(content.Lessons, "lessons/leader-crash")
+	files, err := fs.Sub(content.Files, "lessons/leader-crash")
 	if err != nil {
 		t.Fatal(err)
 	}

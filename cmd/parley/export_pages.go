@@ -21,6 +21,7 @@ import (
 	"parley/server/picture/offline"
 	"parley/server/picture/poster"
 	"parley/server/site"
+	"parley/server/site/dist"
 	"parley/web/render/export/snippet"
 )
 
@@ -62,7 +63,7 @@ func (o *exportOptions) figureOf(ctx context.Context, c *invocation, arg string)
 	lesson, query := article.ParseLesson(arg)
 	info, err := os.Stat(arg)
 	if isDir := err == nil && info.IsDir(); isDir || err != nil && lesson != "" {
-		pages, err := site.Embedded()
+		pages, err := dist.Site()
 		if err == nil && isDir {
 			pages, lesson, err = withOwnLesson(ctx, pages, arg)
 		}
@@ -185,7 +186,7 @@ func (s *source) offlineFigure(ctx context.Context, o exportOptions) (offline.Fi
 	if err != nil {
 		return offline.Figure{}, err
 	}
-	return links.Figure(ctx, site.Content, run, look, strings.TrimSuffix(o.siteURL, "/"), poster.LocalBudget)
+	return links.Figure(ctx, dist.ReadFile, run, look, strings.TrimSuffix(o.siteURL, "/"), poster.LocalBudget)
 }
 
 // runForCurrentEngine returns the source as a run of the engine's current version, because an exported page contains no

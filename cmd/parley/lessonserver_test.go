@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
@@ -14,12 +13,13 @@ import (
 
 	"parley/internal/tier"
 	"parley/server/site"
+	"parley/server/site/dist"
 )
 
 // TestExtendedLessonsOfAnAuthor serves a folder of lessons, and changes a file in it.
 func TestExtendedLessonsOfAnAuthor(t *testing.T) {
 	tier.Extended.Require(t)
-	pages, err := site.Embedded()
+	pages, err := dist.Site()
 	if errors.Is(err, site.ErrNotBuilt) {
 		tier.Basic.Missing(t, err)
 	}
@@ -57,12 +57,11 @@ func TestExtendedLessonsOfAnAuthor(t *testing.T) {
 			t.Errorf("the overview of questions has %s %d times, want %d", link, got, want)
 		}
 	}
-	if get("/learn/reload.js", "192.0.2.1") != "" || !strings.Contains(get("/learn/changes", "192.0.2.1"), "no page") {
+	if get("/learn/reload.js", "192.0.2.1") != "" || !strings.Contains(get("/learn/version", "192.0.2.1"), "no page") {
 		t.Error("a student gets live reload")
 	}
 
-	changed := make(chan string)
-	go func() { changed <- get("/learn/changes") }()
+	version := get("/learn/version")
 	text := filepath.Join(dir, "en.txt")
 	b, err := os.ReadFile(text)
 	if err != nil {
@@ -72,7 +71,9 @@ func TestExtendedLessonsOfAnAuthor(t *testing.T) {
 	if err := errors.Join(os.WriteFile(text, b, 0o644), os.Chtimes(text, time.Time{}, time.Now().Add(time.Hour))); err != nil {
 		t.Fatal(err)
 	}
-	<-changed
+	if get("/learn/version") == version {
+		t.Error("the page does not reload")
+	}
 	if page := get("/learn/mine"); !strings.Contains(page, "Another title") {
 		t.Error("the page has the old title")
 	}
@@ -82,7 +83,7 @@ func TestExtendedLessonsOfAnAuthor(t *testing.T) {
 }
 
 func TestEditingABuiltInLesson(t *testing.T) {
-	pages, err := site.Embedded()
+	pages, err := dist.Site()
 	if err != nil {
 		tier.Basic.Missing(t, err)
 	}
@@ -95,23 +96,5 @@ func TestEditingABuiltInLesson(t *testing.T) {
 	files.ServeHTTP(w, httptest.NewRequest("GET", "/learn/list.en.txt", nil))
 	if !strings.Contains(w.Body.String(), "split-vote more The leader crashes") || !strings.Contains(told.String(), "Replacing 1 built-in page") {
 		t.Errorf("it printed %q, and lists\n%s", &told, w.Body)
-	}
-}
-
-// The poll outlasts the write timeout. It ends when the server stops, with a status that reloads no page.
-func TestThePollForChangesEndsWithTheServer(t *testing.T) {
-	ctx, stop := context.WithTimeout(t.Context(), 100*time.Millisecond)
-	defer stop()
-	server := httptest.NewUnstartedServer(&lessonServer{dir: t.TempDir(), stopping: ctx.Done()})
-	server.Config.WriteTimeout = time.Nanosecond
-	server.Start()
-	defer server.Close()
-	response, err := (&http.Client{Timeout: 10 * time.Second}).Get(server.URL + "/learn/changes")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer response.Body.Close()
-	if response.StatusCode != http.StatusServiceUnavailable {
-		t.Errorf("the status is %s", response.Status)
 	}
 }

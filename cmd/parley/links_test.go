@@ -12,12 +12,13 @@ import (
 
 	"parley/internal/tier"
 	"parley/server/site"
+	"parley/server/site/dist"
 )
 
 // needSite skips the test if the site has not been built.
 func needSite(t *testing.T) {
 	t.Helper()
-	if _, err := site.Embedded(); errors.Is(err, site.ErrNotBuilt) {
+	if _, err := dist.Site(); errors.Is(err, site.ErrNotBuilt) {
 		tier.Basic.Missing(t, err)
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"syscall"
 
 	"parley/consensus/catalog"
-	"parley/server/site"
+	"parley/server/site/dist"
 )
 
 // Exit statuses.
@@ -79,7 +79,7 @@ func reportError(stderr io.Writer, name string, err error) int {
 
 // licensesCommand prints the licenses of Parley and of everything that it contains.
 func licensesCommand(_ context.Context, c *invocation) error {
-	text, err := site.Content("licenses.txt")
+	text, err := dist.ReadFile("licenses.txt")
 	if err == nil {
 		_, err = c.stdout.Write(text)
 	}

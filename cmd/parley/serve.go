@@ -16,6 +16,7 @@ import (
 	"parley/live/frame"
 	"parley/server"
 	"parley/server/site"
+	"parley/server/site/dist"
 )
 
 const serveUsage = `Serves the site until it is stopped (Ctrl-C, SIGTERM). Tabs in live rooms reconnect after a restart.
@@ -37,7 +38,11 @@ func (o *serveOptions) run(ctx context.Context, inv *invocation) error {
 		return wrongUsage(err)
 	}
 	o.WrapSite = func(pages *site.Site) (http.Handler, error) { return o.withLessons(ctx, pages, inv.stdout) }
-	return o.Serve(ctx, server.NewLog(inv.stderr, o.logFormat, o.logLevel), inv.stdout)
+	pages, err := dist.Site()
+	if err != nil {
+		return err
+	}
+	return o.Serve(ctx, pages, server.NewLog(inv.stderr, o.logFormat, o.logLevel), inv.stdout)
 }
 
 // newServeFlags sets the options to their defaults, and returns the flags that change them.

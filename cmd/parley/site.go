@@ -13,8 +13,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"parley/consensus/catalog/library"
+	"parley/content"
 	"parley/server/links"
 	"parley/server/site"
+	"parley/server/site/dist"
 	"parley/server/site/sitegen"
 )
 
@@ -47,23 +49,27 @@ func (o *siteOptions) run(ctx context.Context, c *invocation) error {
 	if err != nil {
 		return wrongInput(err)
 	}
-	pages, err := site.Embedded()
+	pages, err := dist.Site()
 	if err != nil {
 		return err
 	}
 	if o.contentDir != "" {
+		fmt.Fprintln(c.stderr, "Checking", o.contentDir, "and generating its pages")
 		if pages, err = o.withContent(ctx, pages, c); err != nil {
 			return err
 		}
 	}
+	fmt.Fprintln(c.stderr, "Drawing the pictures of the scenarios")
 	scenarios, err := links.StaticFiles(ctx, pages.Names(), pages.File, o.siteURL)
 	if err != nil {
 		return err
 	}
+	fmt.Fprintln(c.stderr, "Drawing their animated previews (the slowest step)")
 	files, err := links.StaticPreviews(ctx, library.All())
 	if err != nil {
 		return err
 	}
+	fmt.Fprintln(c.stderr, "Writing the files")
 	maps.Copy(files, pages.WithFiles(scenarios).Static(o.siteURL, o.relayURL))
 	files[".nojekyll"] = nil // GitHub Pages then publishes the files as they are
 	if err := writeSite(dir, old, files); err != nil {
@@ -84,7 +90,7 @@ func (o *siteOptions) withContent(ctx context.Context, pages *site.Site, c *invo
 	if err != nil {
 		return nil, wrongInput(fmt.Errorf("read %s: %w", o.contentDir, err))
 	}
-	all, err := sitegen.Published()
+	all, err := sitegen.Published(content.Files)
 	if err != nil {
 		return nil, err
 	}

@@ -10,12 +10,13 @@ import (
 
 	"parley/internal/tier"
 	"parley/server/site"
+	"parley/server/site/dist"
 )
 
 // runSite runs parley site, and returns its exit status and its output.
 func runSite(t *testing.T, args ...string) (int, string) {
 	t.Helper()
-	if _, err := site.Embedded(); errors.Is(err, site.ErrNotBuilt) {
+	if _, err := dist.Site(); errors.Is(err, site.ErrNotBuilt) {
 		tier.Basic.Missing(t, err)
 	}
 	var out bytes.Buffer

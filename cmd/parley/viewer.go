@@ -13,6 +13,7 @@ import (
 
 	"parley/server"
 	"parley/server/site"
+	"parley/server/site/dist"
 )
 
 // viewer serves the site to show one run.
@@ -48,7 +49,11 @@ func (v *viewer) showRun(ctx context.Context, inv *invocation, address string, e
 			openBrowser(url)
 		}
 	}
-	return o.Serve(ctx, server.NewLog(inv.stderr, "text", slog.LevelError), inv.stdout)
+	pages, err := dist.Site()
+	if err != nil {
+		return err
+	}
+	return o.Serve(ctx, pages, server.NewLog(inv.stderr, "text", slog.LevelError), inv.stdout)
 }
 
 // openBrowser asks the system to open an address. If that fails, the user still has the printed address.

@@ -27,7 +27,7 @@ var groups = []group{
 
 	{name: "contract", pkgs: []string{"consensus", "internal/phrase", "internal/wire", "consensus/record", "consensus/stream", "internal/threshold"},
 		because: "everything else imports it"},
-	{name: "content", pkgs: []string{"content", "docs"}, because: "it only embeds text files"},
+	{name: "content", pkgs: []string{"content/...", "docs"}, because: "it only embeds text files"},
 	{name: "algorithms", pkgs: []string{"consensus/raft", "consensus/paxos", "consensus/caspaxos", "consensus/systems/...", "consensus/plugin"},
 		mayImport: "contract", independent: true, because: "an engine knows no World, no trace and no other engine"},
 	{name: "machines", pkgs: []string{"consensus/machine/..."}, mayImport: "contract", because: "a state machine knows no algorithm"},
@@ -152,7 +152,7 @@ func TestPackageNamesDifferByMoreThanAnS(t *testing.T) {
 		folderByName[path.Base(f.pkg)] = f.pkg
 	}
 	for name, folder := range folderByName {
-		if plural := folderByName[name+"s"]; plural != "" {
+		if plural := folderByName[name+"s"]; plural != "" && !within(plural, []string{"content/..."}) { // data, not code
 			t.Errorf("%s and %s are easily confused", folder, plural)
 		}
 	}

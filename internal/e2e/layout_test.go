@@ -71,7 +71,7 @@ func (p *Page) checkQuestions(language string, names ...string) {
 func TestExtendedAnswersInView(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
-	folders, err := fs.ReadDir(content.Lessons, "lessons")
+	folders, err := fs.ReadDir(content.Files, "lessons")
 	if err != nil {
 		t.Fatal(err)
 	}

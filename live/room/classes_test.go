@@ -53,12 +53,12 @@ func TestRandomClasses(t *testing.T) {
 
 // raftLessons returns the scripts of all runs of lessons that use Raft, as the tabs of these tests do.
 func raftLessons(t *testing.T) (scripts []string) {
-	files, err := fs.Glob(content.Lessons, "lessons/*/*.txt")
+	files, err := fs.Glob(content.Files, "lessons/*/*.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range files {
-		b, err := content.Lessons.ReadFile(name)
+		b, err := content.Files.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -20,6 +20,7 @@ import (
 	"parley/server/links"
 	"parley/server/links/filestore"
 	"parley/server/site"
+	"parley/server/site/dist"
 )
 
 var folder = filepath.Join("..", "..", "build", "worker")
@@ -95,7 +96,7 @@ func ownWith(t *testing.T, options Options) *Local {
 // native serves the same site with the native program.
 func native(t *testing.T) *httptest.Server {
 	t.Helper()
-	pages, err := site.Embedded()
+	pages, err := dist.Site()
 	if err != nil {
 		tier.Basic.Missing(t, err)
 	}
@@ -105,7 +106,7 @@ func native(t *testing.T) *httptest.Server {
 	if err != nil {
 		t.Fatal(err)
 	}
-	short, err := links.New(links.Config{Store: store, ReadSiteFile: site.Content, PlaygroundHTML: pages.File("index.html"), EmbedHTML: pages.File("embed.html")})
+	short, err := links.New(links.Config{Store: store, ReadSiteFile: dist.ReadFile, PlaygroundHTML: pages.File("index.html"), EmbedHTML: pages.File("embed.html")})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -218,7 +219,7 @@ func sameHead(t *testing.T, what string, got, want http.Header) {
 func TestExtendedSameFiles(t *testing.T) {
 	tier.Extended.Require(t)
 	w, n := start(t), native(t)
-	pages, err := site.Embedded()
+	pages, err := dist.Site()
 	if err != nil {
 		t.Fatal(err)
 	}

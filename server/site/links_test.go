@@ -72,7 +72,7 @@ func linksOfPlayground(t *testing.T, s *Site) (links []string) {
 
 // TestNoBrokenLinks follows every internal link of the built site, on a server and as static files, both under a path.
 func TestNoBrokenLinks(t *testing.T) {
-	built, err := Embedded()
+	built, err := New(os.DirFS("dist"))
 	if err != nil {
 		tier.Basic.Missing(t, err)
 	}
@@ -102,7 +102,7 @@ func TestNoBrokenLinks(t *testing.T) {
 
 // TestIndexByTopic keeps the library small, and each of its titles unique.
 func TestIndexByTopic(t *testing.T) {
-	built, err := Embedded()
+	built, err := New(os.DirFS("dist"))
 	if err != nil {
 		tier.Basic.Missing(t, err)
 	}

@@ -69,6 +69,15 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		NotFound.ServeHTTP(w, r)
 		return
 	}
+	isDraft := f.load != nil
+	if isDraft {
+		_ = http.NewResponseController(w).SetWriteDeadline(time.Time{}) // the file may have to be compiled
+		var err error
+		if f, err = f.load(); err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError)
+			return
+		}
+	}
 	h := w.Header()
 	var content sizedReader
 	switch {
@@ -86,6 +95,9 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	for _, fileHeader := range headersOf(f.name) {
 		h.Set(fileHeader.name, fileHeader.value)
+	}
+	if isDraft {
+		h.Set("Cache-Control", cacheRevalidate)
 	}
 	h.Add("Vary", "Accept-Encoding")
 	h.Set("ETag", `"`+f.etag+h.Get("Content-Encoding")+`"`)

@@ -1,4 +1,4 @@
-// Package site serves the files that the build put into the folder dist. That folder has each file once: compressed with
+// Package site serves the files that the build put into package dist. Its folder has each file once: compressed with
 // brotli, or as it is where that would save nothing. Browsers that do not accept brotli get gzip or the plain file;
 // these encodings are made on the first request. The headers set how long browsers may cache a file, and forbid the
 // browser features that the site does not use (headers.go). Handler adds the other parts of the server.
@@ -8,7 +8,6 @@ package site
 import (
 	"bytes"
 	"crypto/sha256"
-	"embed"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -25,39 +24,6 @@ import (
 	"github.com/klauspost/compress/gzip"
 )
 
-//go:embed all:dist
-var dist embed.FS
-
-// embedded is the site that was built into this binary. It does not use sync.OnceValues, because the linker would then
-// keep the files even in programs that never use them.
-var embedded struct {
-	once sync.Once
-	site *Site
-	err  error
-}
-
-// Embedded returns the site that was built into this binary, or ErrNotBuilt.
-func Embedded() (*Site, error) {
-	embedded.once.Do(func() {
-		files, err := fs.Sub(dist, "dist")
-		if err != nil {
-			panic(err) // the folder exists, or this file would not have compiled
-		}
-		embedded.site, embedded.err = New(files)
-	})
-	return embedded.site, embedded.err
-}
-
-// Content returns the content of a file of the embedded site as [Site.File] does, or ErrNotBuilt.
-func Content(name string) ([]byte, error) {
-	if s, err := Embedded(); err == nil {
-		if b := s.File(name); b != nil {
-			return b, nil
-		}
-	}
-	return nil, ErrNotBuilt
-}
-
 // ErrNotBuilt means that there is no index.html among the files.
 var ErrNotBuilt = errors.New("the site was not built before this binary; run `make build`, which builds both")
 
@@ -71,6 +37,8 @@ type Site struct {
 type file struct {
 	name, etag          string        // etag is a hash of the content
 	plain, gzip, brotli func() []byte // return the content in that encoding; gzip and brotli may be nil
+
+	load func() (*file, error) // only in a draft, where it replaces the other fields
 }
 
 // New reads the files of a site. Those whose names end with .br are compressed. The error is ErrNotBuilt if there is
@@ -78,7 +46,7 @@ type file struct {
 func New(files fs.FS) (*Site, error) {
 	s := &Site{files: map[string]*file{}}
 	err := fs.WalkDir(files, ".", func(name string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || name == "README.md" {
+		if err != nil || d.IsDir() || name == "dist.go" {
 			return err
 		}
 		content, err := fs.ReadFile(files, name)
@@ -101,11 +69,35 @@ func New(files fs.FS) (*Site, error) {
 	return s, nil
 }
 
-// add adds a file that is sent as it is.
-func (s *Site) add(name string, content []byte) *file {
+// Draft returns a site that is being edited. Browsers ask each time whether a file has changed, even an asset.
+// The postponed files are made on first use, and replace those of the same name.
+func Draft(files map[string][]byte, postponed map[string]func() ([]byte, error)) *Site {
+	s := &Site{files: map[string]*file{}}
+	add := func(name string, content func() ([]byte, error)) {
+		s.files[name] = &file{load: sync.OnceValues(func() (*file, error) {
+			b, err := content()
+			return newFile(name, b), err
+		})}
+	}
+	for name, content := range files {
+		add(name, func() ([]byte, error) { return content, nil })
+	}
+	for name, content := range postponed {
+		add(name, content)
+	}
+	return s
+}
+
+// newFile returns a file that is sent as it is.
+func newFile(name string, content []byte) *file {
 	const etagBytes = 12
 	sum := sha256.Sum256(content)
-	s.files[name] = &file{name: name, etag: hex.EncodeToString(sum[:etagBytes]), plain: func() []byte { return content }}
+	return &file{name: name, etag: hex.EncodeToString(sum[:etagBytes]), plain: func() []byte { return content }}
+}
+
+// add adds a file that is sent as it is.
+func (s *Site) add(name string, content []byte) *file {
+	s.files[name] = newFile(name, content)
 	return s.files[name]
 }
 
@@ -154,17 +146,29 @@ func (s *Site) Names() []string {
 	return slices.Sorted(maps.Keys(s.files))
 }
 
-// File returns the content of a file, nil if there is none of that name. If name ends with .gz, File returns the gzip
-// form of the file, if it has one.
-func (s *Site) File(name string) []byte {
+// ReadFile returns the content of a file, or ErrNotBuilt if there is none of that name. If name ends with .gz, ReadFile
+// returns the gzip form of the file, if it has one.
+func (s *Site) ReadFile(name string) (content []byte, err error) {
 	name, wantsGzip := strings.CutSuffix(name, ".gz")
-	switch f := s.files[name]; {
-	case f != nil && !wantsGzip:
-		return f.plain()
-	case f != nil && f.gzip != nil:
-		return f.gzip()
+	f := s.files[name]
+	if f != nil && f.load != nil {
+		if f, err = f.load(); err != nil {
+			return nil, err
+		}
 	}
-	return nil
+	switch {
+	case f != nil && !wantsGzip:
+		return f.plain(), nil
+	case f != nil && f.gzip != nil:
+		return f.gzip(), nil
+	}
+	return nil, ErrNotBuilt
+}
+
+// File is like [Site.ReadFile], but returns nil instead of an error.
+func (s *Site) File(name string) []byte {
+	content, _ := s.ReadFile(name)
+	return content
 }
 
 // WithFiles returns a copy of the site with more files. They replace files of the same name. Pages among them may name
@@ -195,9 +199,9 @@ func (s *Site) addAssetHashes(page []byte) []byte {
 // become absolute, because some chat programs show them only then. With "", the site stays as it is.
 func (s *Site) At(siteURL string) *Site {
 	site := &Site{files: maps.Clone(s.files)}
-	for name, f := range s.files {
+	for name := range s.files {
 		if path.Ext(name) == ".html" && siteURL != "" {
-			content := relocate(f.plain(), PathOf(siteURL)+"/", siteURL+"/")
+			content := relocate(s.File(name), PathOf(siteURL)+"/", siteURL+"/")
 			site.add(name, content).gzip = lazyGzip(func() []byte { return content })
 		}
 	}

@@ -23,7 +23,7 @@ const (
 func testFiles() fstest.MapFS {
 	file := func(s string) *fstest.MapFile { return &fstest.MapFile{Data: []byte(s)} }
 	return fstest.MapFS{
-		"README.md":              file("not of the site"),
+		"dist.go":                file("not of the site"),
 		"index.html.br":          file(packed("<!doctype html>index")),
 		wasm[1:] + ".br":         file(packed("\x00asm")),
 		css[1:]:                  file("body{}"),
@@ -176,7 +176,7 @@ func TestRefusals(t *testing.T) {
 		says                 string
 	}{
 		{"GET", "/nothing", "", 404, "There is no page at this URL."},
-		{"GET", "/README.md", "", 404, "no page"},
+		{"GET", "/dist.go", "", 404, "no page"},
 		{"GET", "/assets/", "", 404, "no page"},
 		{"GET", "/assets", "", 404, "no page"},
 		{"GET", wasm + ".br", "", 404, "no page"},
@@ -245,7 +245,7 @@ func TestHeaders(t *testing.T) {
 
 // TestBrokenSites checks what New refuses.
 func TestBrokenSites(t *testing.T) {
-	if _, err := New(fstest.MapFS{"README.md": {}}); !errors.Is(err, ErrNotBuilt) {
+	if _, err := New(fstest.MapFS{"dist.go": {}}); !errors.Is(err, ErrNotBuilt) {
 		t.Errorf("a site without index.html: %v", err)
 	}
 	if _, err := New(brokenFS{}); err == nil {

@@ -8,14 +8,14 @@
 // list them. The page offers such a run when its rule is off.
 //
 // The scripts are the files in content/scenarios. The comment at the top of a file is its summary.
-// content/scenarios.txt has their order and default views.
+// content/scenarios/INDEX has their order and default views.
 package library
 
 import (
 	"strings"
 
 	"parley/consensus/sim/scenario"
-	"parley/content"
+	"parley/content/scenarios"
 )
 
 // Entry is a scenario of the library.
@@ -29,12 +29,12 @@ type Entry struct {
 
 // DefaultView returns the parts of the page that an embedded figure of the scenario shows by default. The result is a
 // value for the parameter "view" of a link. "" means the cluster alone.
-func DefaultView(name string) string { return setupValue(content.ScenarioIndex, name) }
+func DefaultView(name string) string { return setupValue(scenarios.Index, name) }
 
 // All returns all scenarios, in the order in which they are offered.
 func All() []Entry {
 	var list []Entry
-	offered, _, _ := strings.Cut(content.ScenarioIndex, "\n== unlisted")
+	offered, _, _ := strings.Cut(scenarios.Index, "\n== unlisted")
 	for line := range strings.Lines(offered) {
 		if words := strings.Fields(line); len(words) > 0 && line[0] != '#' {
 			e, _, _ := Find(words[0])
@@ -46,7 +46,7 @@ func All() []Entry {
 
 // Find returns the scenario with that name and the text of its script. ok is false if there is no such scenario.
 func Find(name string) (e Entry, script string, ok bool) {
-	if file, err := content.Scenarios.ReadFile("scenarios/" + name + ".txt"); err == nil {
+	if file, err := scenarios.Files.ReadFile(name + ".txt"); err == nil {
 		summary, script := cutSummary(string(file))
 		return Entry{
 			Name: name, Engine: setupValue(script, "engine"), Machine: setupValue(script, "machine"),

@@ -12,7 +12,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/content"
+	"parley/content/scenarios"
 )
 
 // stories say what each scenario has to show: the last moments at which these rules fired
@@ -270,7 +270,7 @@ func TestTheStoriesAreTrue(t *testing.T) {
 	}
 	for name := range stories {
 		if !slices.ContainsFunc(library.All(), func(e library.Entry) bool { return e.Name == name }) {
-			t.Errorf("%s is not offered: add it to content/scenarios.txt, or delete its row of stories", name)
+			t.Errorf("%s is not offered: add it to content/scenarios/INDEX, or delete its row of stories", name)
 		}
 	}
 }
@@ -361,7 +361,7 @@ func TestEachIsWhole(t *testing.T) {
 
 // Every file is offered, except for the runs that the fuzzer has found.
 func TestEveryFileIsListed(t *testing.T) {
-	files, err := content.Scenarios.ReadDir("scenarios")
+	files, err := scenarios.Files.ReadDir(".")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -372,25 +372,25 @@ func TestEveryFileIsListed(t *testing.T) {
 	for _, file := range files {
 		name := strings.TrimSuffix(file.Name(), ".txt")
 		if !listed[name] && !strings.Contains(name, "-without-") && !strings.Contains(name, "-lie-") {
-			t.Errorf("add %s to content/scenarios.txt", name)
+			t.Errorf("add %s to content/scenarios/INDEX", name)
 		}
 	}
 }
 
 func TestIndexNamesScenariosAndViews(t *testing.T) {
-	for line := range strings.Lines(content.ScenarioIndex) {
+	for line := range strings.Lines(scenarios.Index) {
 		name, view, _ := strings.Cut(strings.TrimSpace(line), " ")
 		if name == "" || name == "#" || name == "==" {
 			continue
 		}
 		if _, _, ok := library.Find(name); !ok {
-			t.Errorf("write content/scenarios/%s.txt, or delete its line in content/scenarios.txt", name)
+			t.Errorf("write content/scenarios/%s.txt, or delete its line in content/scenarios/INDEX", name)
 		} else if got := library.DefaultView(name); got != view {
-			t.Errorf("%s has the default view %q, want %q; list it only once in content/scenarios.txt", name, got, view)
+			t.Errorf("%s has the default view %q, want %q; list it only once in content/scenarios/INDEX", name, got, view)
 		}
 		for part := range strings.SplitSeq(view, ",") {
 			if view != "" && !slices.Contains(scenario.Views[:], part) {
-				t.Errorf("%s: unknown view %q in content/scenarios.txt; use one of %q", name, part, scenario.Views)
+				t.Errorf("%s: unknown view %q in content/scenarios/INDEX; use one of %q", name, part, scenario.Views)
 			}
 		}
 	}

@@ -8,13 +8,13 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/content"
+	"parley/content/scenarios"
 )
 
 // Each run loses an acknowledged record. Switching on just that one rule saves it, and breaks nothing else.
 func TestHistoricalBugs(t *testing.T) {
 	for _, rule := range []string{"kafka.truncate-by-epoch", "kafka.eligible-replicas", "kafka.restart-leaves-isr"} {
-		text, err := content.Scenarios.ReadFile("scenarios/" + strings.Replace(rule, ".", "-without-", 1) + ".txt")
+		text, err := scenarios.Files.ReadFile(strings.Replace(rule, ".", "-without-", 1) + ".txt")
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -8,16 +9,19 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log"
 	"maps"
 	"os"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"parley/consensus/catalog"
 	"parley/internal/build/listing"
 	"parley/server/site/sitegen"
+	"parley/web/app/shell"
 )
 
 // siteSource holds the files that a site is built from: assets, whose names get a hash, and pages,
@@ -25,20 +29,49 @@ import (
 type siteSource struct {
 	Assets map[string][]byte // by name, without /assets/
 	Pages  map[string][]byte // by path from the root of the site
+
+	// Only the sources of a draft have these.
+	postponed map[string]func() ([]byte, error) // the files that are made on first use, by path without a hash
+	fixedHash string                            // replaces the hashes of the assets
 }
 
-// addStaticFiles adds index.html and the files of the folder web/static, except for those that addScripts adds.
-func (s *siteSource) addStaticFiles(root fs.FS) error {
-	page, err := fs.ReadFile(root, "index.html")
-	if err != nil {
-		return err
+func newSiteSource() *siteSource {
+	return &siteSource{Assets: map[string][]byte{}, Pages: map[string][]byte{}}
+}
+
+// assemble adds web/static and the generated parts, and returns the files of the site by their paths.
+func (s *siteSource) assemble(parts ...*siteSource) (map[string][]byte, error) {
+	log.Print("bundling the scripts and style sheets, and linking the site")
+	if err := s.addStaticFiles(os.DirFS(".")); err != nil {
+		return nil, fmt.Errorf("collect the site's files: %w", err)
 	}
-	s.Pages["index.html"] = page
-	return fs.WalkDir(root, "web/static", func(file string, d fs.DirEntry, err error) error {
+	for _, part := range parts {
+		for name, content := range part.Assets {
+			if s.Assets[name] != nil {
+				return nil, fmt.Errorf("rename the file under web that is served as %q: the build makes an asset of that name", name)
+			}
+			s.Assets[name] = content
+		}
+		maps.Copy(s.Pages, part.Pages)
+		maps.Copy(s.postponed, part.postponed)
+	}
+	if err := s.addScripts(staticFolder); err != nil {
+		return nil, fmt.Errorf("bundle the scripts:\n%w", err)
+	}
+	files, err := s.linkAssets()
+	if err != nil {
+		return nil, fmt.Errorf("link the site:\n%w", err)
+	}
+	return files, nil
+}
+
+// addStaticFiles adds the files of the folder web/static, except for those that addScripts adds.
+func (s *siteSource) addStaticFiles(root fs.FS) error {
+	return fs.WalkDir(root, staticFolder, func(file string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
-		name := strings.TrimPrefix(file, "web/static/")
+		name := strings.TrimPrefix(file, staticFolder+"/")
 		target := s.Assets
 		if page, ok := strings.CutPrefix(name, "root/"); ok {
 			name, target = page, s.Pages
@@ -50,11 +83,16 @@ func (s *siteSource) addStaticFiles(root fs.FS) error {
 	})
 }
 
-// addContent adds the pages of the lessons, questions and experiments, and the assets that they need.
-func (s *siteSource) addContent() error {
-	published, err := sitegen.Published()
+// addPages adds the playground, the pages of the content, and the assets that they need.
+func (s *siteSource) addPages(published *sitegen.Content) error {
+	log.Print("generating the pages of lessons, questions and experiments")
+	index, err := renderIndex()
 	if err != nil {
-		return err
+		return fmt.Errorf("render the page: %w", err)
+	}
+	s.Pages["index.html"] = []byte(index)
+	if s.postponed != nil {
+		published.Postpone = func(file string, draw func() ([]byte, error)) { s.postponed[file] = sync.OnceValues(draw) }
 	}
 	published.SourceURL = os.Getenv("SOURCE_URL")
 	if u := published.SourceURL; u != "" && !strings.HasPrefix(u, "https://") && !strings.HasPrefix(u, "http://") {
@@ -64,7 +102,10 @@ func (s *siteSource) addContent() error {
 	published.Quote = func(file, function string) (string, error) {
 		return listing.Quote(published.Repository, file, function)
 	}
-	files, err := published.Build(context.Background(), string(s.Pages["index.html"]))
+	files, err := published.Build(context.Background(), index)
+	if err != nil {
+		return fmt.Errorf("generate the pages of the content: %w", err)
+	}
 	for file, data := range files {
 		if name, isAsset := strings.CutPrefix(file, "assets/"); isAsset {
 			s.Assets[name] = data
@@ -72,17 +113,33 @@ func (s *siteSource) addContent() error {
 			s.Pages[file] = data
 		}
 	}
-	return err
+	return nil
+}
+
+// renderIndex returns index.html with the header, and with the page as it looks before the program runs.
+func renderIndex() (string, error) {
+	template, err := os.ReadFile("index.html")
+	if err != nil {
+		return "", err
+	}
+	index, err := shell.Render(string(template))
+	if err != nil {
+		return "", err
+	}
+	return sitegen.AddHeader(index)
 }
 
 // addListings adds the Go of each algorithm.
 func (s *siteSource) addListings(root fs.FS) error {
 	for _, a := range catalog.Algorithms() {
-		l, err := listing.Extract(root, a)
+		err := s.addSlowAsset("listing-"+a.Protocol.Name+".json", func() ([]byte, error) {
+			l, err := listing.Extract(root, a)
+			if err != nil {
+				return nil, fmt.Errorf("extract the source of %s: %w", a.Protocol.Name, err)
+			}
+			return json.Marshal(l)
+		})
 		if err != nil {
-			return err
-		}
-		if s.Assets["listing-"+a.Protocol.Name+".json"], err = json.Marshal(l); err != nil {
 			return err
 		}
 	}
@@ -149,7 +206,7 @@ func (l *linker) linkAsset(name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	hashedPath := "assets/" + hashedName(name, content)
+	hashedPath := "assets/" + withHash(name, cmp.Or(l.source.fixedHash, contentHash(content)))
 	l.hashedPaths[name], l.linkedFiles[hashedPath] = hashedPath, content
 	return hashedPath, nil
 }
@@ -173,12 +230,16 @@ func (l *linker) replaceReferences(name string, content []byte) ([]byte, error) 
 	return []byte(strings.Join(lines, "\n")), errors.Join(problems...)
 }
 
-// hashedName inserts a hash of the content before the extension: page.0123456789ab.css.
-func hashedName(name string, content []byte) string {
+func contentHash(content []byte) string {
 	const hashBytes = 6
 	sum := sha256.Sum256(content)
+	return hex.EncodeToString(sum[:hashBytes])
+}
+
+// withHash inserts a hash before the extension: page.0123456789ab.css.
+func withHash(name, hash string) string {
 	ext := path.Ext(name)
-	return strings.TrimSuffix(name, ext) + "." + hex.EncodeToString(sum[:hashBytes]) + ext
+	return strings.TrimSuffix(name, ext) + "." + hash + ext
 }
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

@@ -22,7 +22,6 @@ func files(names map[string]string) fstest.MapFS {
 func TestCollect(t *testing.T) {
 	s := siteSource{Assets: map[string][]byte{}, Pages: map[string][]byte{}}
 	err := s.addStaticFiles(files(map[string]string{
-		"index.html":                         "",
 		"README.md":                          "",
 		"web/static/favicon.svg":             "",
 		"web/static/fonts/mono.woff2":        "",
@@ -37,7 +36,7 @@ func TestCollect(t *testing.T) {
 	if got, want := sortedKeys(s.Assets), []string{"favicon.svg", "fonts/mono.woff2"}; !slices.Equal(got, want) {
 		t.Errorf("the assets are %q, want %q", got, want)
 	}
-	if got, want := sortedKeys(s.Pages), []string{"index.html", "robots.txt"}; !slices.Equal(got, want) {
+	if got, want := sortedKeys(s.Pages), []string{"robots.txt"}; !slices.Equal(got, want) {
 		t.Errorf("the pages are %q, want %q", got, want)
 	}
 }
@@ -154,7 +153,7 @@ func TestLinkRefuses(t *testing.T) {
 // TestInstall checks that the folder has what was built and nothing else.
 func TestInstall(t *testing.T) {
 	out := t.TempDir()
-	keep := filepath.Join(out, "README.md")
+	keep := filepath.Join(out, "dist.go")
 	stale := filepath.Join(out, "assets", "old.js")
 	for _, file := range []string{keep, stale} {
 		if err := writeFile(file, []byte("x")); err != nil {

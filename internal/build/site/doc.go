@@ -5,6 +5,9 @@
 //	go run ./internal/build/site -release   the site, as small as it gets; this takes minutes
 //	go run ./internal/build/site -sizes     the site and its sizes; only files with a budget are as small as in a release
 //
+// With -serve, which is `make dev`, it serves a draft of the same site from memory instead. A draft is not compressed,
+// makes pictures and listings on request and tools.wasm in the background, and follows changes to web/static and content.
+//
 // # Assets
 //
 // The files of the site whose names carry a hash of their content are assets:

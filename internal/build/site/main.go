@@ -1,26 +1,36 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"log"
 	"os"
+	"os/signal"
 	"path/filepath"
+	"syscall"
 
 	"golang.org/x/sync/errgroup"
 
+	"parley/server"
 	"parley/server/site/sitegen"
-	"parley/web/app/shell"
 )
 
-const defaultOutDir = "server/site/dist"
+const (
+	contentFolder = "content"
+	staticFolder  = "web/static"
+	defaultOutDir = "server/site/dist"
+)
 
 func main() {
 	release := flag.Bool("release", false, "use the best compression, which takes minutes")
 	printSizes := flag.Bool("sizes", false, "print the sizes, and fail if one is above its budget")
 	outDir := flag.String("out", defaultOutDir, "folder that the site is built into")
 	workDir := flag.String("work", "build", "folder for intermediate files")
+	config := server.DefaultConfig()
+	flag.StringVar(&config.Addr, "serve", "", "serve the site from the sources at this address, instead of building it")
+	flag.StringVar(&config.DataDir, "data", "", "folder for the short links and rooms of -serve")
 	flag.Parse()
 	log.SetFlags(0)
 	log.SetPrefix("build/site: ")
@@ -30,6 +40,10 @@ func main() {
 	}
 	var err error
 	switch {
+	case config.Addr != "":
+		ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+		err = serveDraft(ctx, config, *workDir)
+		stop()
 	case *printSizes:
 		err = checkSizes(*outDir, *workDir)
 	case *release:
@@ -78,76 +92,42 @@ func build(outDir, workDir string, e effort) ([]builtFile, error) {
 	if _, err := os.Stat("go.mod"); err != nil {
 		return nil, errors.New("run this in the top folder of the project, where go.mod is")
 	}
-	src, err := collectSource(workDir)
+	content, err := sitegen.Published(os.DirFS(contentFolder))
 	if err != nil {
 		return nil, err
 	}
-	site, err := src.linkAssets()
+	programs, pages := newSiteSource(), newSiteSource()
+	if err := inParallel(func() error { return programs.addPrograms(workDir) }, func() error { return pages.addPages(content) }); err != nil {
+		return nil, err
+	}
+	site, err := newSiteSource().assemble(programs, pages)
 	if err != nil {
-		return nil, fmt.Errorf("link the site:\n%w", err)
+		return nil, err
 	}
 	log.Printf("compressing %d files", len(site))
 	files, err := compressAll(site, filepath.Join(workDir, "compressed"), e)
 	if err != nil {
 		return nil, fmt.Errorf("compress the site: %w", err)
 	}
+	log.Print("writing them to ", outDir)
 	if err := install(outDir, files); err != nil {
 		return nil, fmt.Errorf("install the site: %w", err)
 	}
 	return files, nil
 }
 
-// collectSource reads or generates all pages and assets of the site.
-func collectSource(workDir string) (*siteSource, error) {
-	// The pages are generated on one core, so the compiler runs at the same time.
+// inParallel compiles and generates at the same time, because the pages are generated on one core.
+func inParallel(compile, generate func() error) error {
 	var compiler errgroup.Group
-	var modules map[string][]byte
-	compiler.Go(func() (err error) {
-		modules, err = buildPrograms(workDir)
-		return err
-	})
-	log.Print("generating the pages of lessons, questions and experiments")
-	src, err := collectPages()
-	if err := errors.Join(err, compiler.Wait()); err != nil {
-		return nil, err
-	}
-	if err := src.addPrograms(modules); err != nil {
-		return nil, err
-	}
-	if err := src.addScripts("web/static"); err != nil {
-		return nil, fmt.Errorf("bundle the scripts:\n%w", err)
-	}
-	return src, nil
+	compiler.Go(compile)
+	return errors.Join(generate(), compiler.Wait())
 }
 
-// collectPages reads the static files and generates the pages.
-func collectPages() (*siteSource, error) {
-	src := &siteSource{Assets: map[string][]byte{}, Pages: map[string][]byte{}}
-	if err := src.addStaticFiles(os.DirFS(".")); err != nil {
-		return nil, fmt.Errorf("collect the site's files: %w", err)
-	}
-	if err := src.addListings(os.DirFS(".")); err != nil {
-		return nil, fmt.Errorf("extract the source of the engines: %w", err)
-	}
-	index, err := shell.Render(string(src.Pages["index.html"]))
-	if err == nil {
-		index, err = sitegen.AddHeader(index)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("render the page: %w", err)
-	}
-	src.Pages["index.html"] = []byte(index)
-	if err := src.addContent(); err != nil {
-		return nil, fmt.Errorf("generate the pages of the content: %w", err)
-	}
-	return src, nil
-}
-
-// install replaces the content of the folder out with the files, each in its smallest form. It keeps README.md.
+// install replaces the content of the folder out with the files, each in its smallest form. It keeps dist.go.
 func install(out string, files []builtFile) error {
 	old, _ := filepath.Glob(filepath.Join(out, "*"))
 	for _, file := range old {
-		if filepath.Base(file) == "README.md" {
+		if filepath.Base(file) == "dist.go" {
 			continue
 		}
 		if err := os.RemoveAll(file); err != nil {

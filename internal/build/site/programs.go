@@ -7,6 +7,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"parley/consensus"
 	"parley/internal/build/wasm"
@@ -16,8 +17,8 @@ import (
 	"parley/web/texts"
 )
 
-// programs are the folders below wasm. Each becomes an asset, NAME.wasm.
-var programs = []string{"app", "tools"}
+// The programs are compiled from the folders of the same names below wasm.
+const appProgram, toolsProgram = "app.wasm", "tools.wasm"
 
 // programFlags are the same for both programs, so that the packages they share are compiled once.
 //
@@ -35,44 +36,38 @@ var programFlags = []string{
 // exampleEngine is the asset with which visitors can try loading an engine of their own.
 const exampleEngine = "example.wasm"
 
-// buildPrograms compiles the programs, and returns them by the names of their assets.
-func buildPrograms(workDir string) (map[string][]byte, error) {
-	modules := map[string][]byte{}
-	for _, name := range programs {
-		log.Printf("compiling wasm/%s to WebAssembly", name)
-		module, err := wasm.Program{GOOS: "js", Package: "./wasm/" + name, Flags: programFlags}.Build(filepath.Join(workDir, "linked"))
-		if err != nil {
-			return nil, err
-		}
-		modules[name+".wasm"] = module
-	}
-	return modules, nil
+// compile returns a program, given the name of its asset.
+func compile(name, workDir string) ([]byte, error) {
+	folder := "wasm/" + strings.TrimSuffix(name, ".wasm")
+	log.Printf("compiling %s to WebAssembly", folder)
+	return wasm.Program{GOOS: "js", Package: "./" + folder, Flags: programFlags}.Build(filepath.Join(workDir, "linked"))
 }
 
-// addPrograms adds the compiled programs to the assets, together with what they need: Go's loader, the pictures of the
-// first run, and the texts of each language.
-func (s *siteSource) addPrograms(modules map[string][]byte) error {
-	assets, err := firstPictures()
+// addPrograms compiles the programs and adds them to the assets, together with what they need: Go's loader, the pictures
+// of the first run, the listings, and the texts of each language.
+func (s *siteSource) addPrograms(workDir string) (err error) {
+	if s.Assets[appProgram], err = compile(appProgram, workDir); err != nil {
+		return err
+	}
+	if err := s.addSlowAsset(toolsProgram, func() ([]byte, error) { return compile(toolsProgram, workDir) }); err != nil {
+		return err
+	}
+	log.Print("adding the pictures of the first run, and the source of the engines")
+	pictures, err := firstPictures()
 	if err != nil {
 		return fmt.Errorf("draw the first run: %w", err)
 	}
-	maps.Copy(assets, modules)
+	maps.Copy(s.Assets, pictures)
 	for _, code := range texts.Codes() {
-		assets[code+".txt"] = []byte(texts.File(code))
+		s.Assets[code+".txt"] = []byte(texts.File(code))
 	}
-	if assets["wasm_exec.js"], err = readGoLoader(); err != nil {
+	if s.Assets["wasm_exec.js"], err = readGoLoader(); err != nil {
 		return err
 	}
-	if assets[exampleEngine], err = os.ReadFile("examples/raft-rust/raft.wasm"); err != nil {
+	if s.Assets[exampleEngine], err = os.ReadFile("examples/raft-rust/raft.wasm"); err != nil {
 		return err
 	}
-	for _, name := range sortedKeys(assets) {
-		if s.Assets[name] != nil {
-			return fmt.Errorf("rename the file under web that is served as %q: the build makes an asset of that name", name)
-		}
-		s.Assets[name] = assets[name]
-	}
-	return nil
+	return s.addListings(os.DirFS("."))
 }
 
 // readGoLoader returns wasm_exec.js of the installed version of Go.

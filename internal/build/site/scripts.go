@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -76,7 +77,7 @@ func (s *siteSource) siteFacts() (map[string]string, error) {
 		} else if file, ok := strings.CutPrefix(name, "listing-"); ok {
 			listings[strings.TrimSuffix(file, ".json")] = address
 		} else if filepath.Ext(name) == ".wasm" {
-			sizes[name] = len(content)
+			sizes[name] = cmp.Or(len(content), len(s.Assets[appProgram])) // for a postponed program, a guess will do
 		}
 	}
 	exampleDigest := scenario.FormatFileDigest(consensus.FileDigest(s.Assets[exampleEngine]))

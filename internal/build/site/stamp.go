@@ -30,6 +30,7 @@ type stamp struct {
 
 // buildIfStale calls build, unless the inputs and the output are the same as after the last successful call.
 func (s stamp) buildIfStale(build func() error) error {
+	log.Print("looking for changes since the last build")
 	inputs, err := s.digestInputs()
 	if err != nil {
 		log.Printf("cannot tell whether the site is up to date: %v", err)

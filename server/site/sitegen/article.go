@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"html/template"
+	"io/fs"
 	"strings"
 
 	"github.com/yuin/goldmark"
@@ -11,7 +12,6 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
-	"parley/content"
 	"parley/web/lesson"
 )
 
@@ -31,14 +31,14 @@ func (b *builder) articleItem() item {
 	}
 }
 
-// addArticle adds "Write it in Go". See content.Article for its format.
+// addArticle adds "Write it in Go". See content.Files for its format.
 func (b *builder) addArticle(ctx context.Context) error {
 	it := b.articleItem()
 	b.items = append(b.items, it)
 	if b.Quote == nil {
 		return nil
 	}
-	text, err := content.Article.ReadFile("article/" + b.code + ".md")
+	text, err := fs.ReadFile(b.article, b.code+".md")
 	if err != nil {
 		return err
 	}
@@ -86,5 +86,5 @@ func (b *builder) addScenarioFigure(ctx context.Context, name string) (*figure, 
 		return nil, err
 	}
 	r.Figure.Title = script.Title
-	return &r.Figure, r.drawPictures(ctx, b.files, b.filePath(articlePath)+"."+name, r.Figure.From)
+	return &r.Figure, r.drawPictures(ctx, b, b.filePath(articlePath)+"."+name, r.Figure.From)
 }

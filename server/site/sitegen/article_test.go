@@ -14,7 +14,7 @@ func quote(file, name string) (string, error) { return listing.Quote(os.DirFS(".
 func TestArticleQuotesTheSource(t *testing.T) {
 	for _, code := range texts.Codes() {
 		b := publishedCourse(t, code)
-		b.Content = &Content{Quote: quote}
+		b.Content = &Content{Quote: quote, article: b.article}
 		if err := b.addArticle(t.Context()); err != nil {
 			t.Fatal(err)
 		}

@@ -9,7 +9,7 @@ import (
 )
 
 func TestCoreLessonsOfferBrokenRuns(t *testing.T) {
-	for _, l := range parseCourse(published(t).Lessons, texts.English) {
+	for _, l := range published(t).parseCourse(texts.English) {
 		if (l.Part == "raft" || l.Part == "paxos") && !l.IsChallenge && len(l.Breaks) == 0 {
 			t.Errorf(`%s has no line "breaks"`, l.Name)
 		}

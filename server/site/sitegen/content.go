@@ -8,12 +8,12 @@ import (
 	"io/fs"
 	"maps"
 	"path"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
 
 	"parley/consensus/sim/scenario"
-	"parley/content"
 	"parley/web/lesson"
 )
 
@@ -31,22 +31,47 @@ type Content struct {
 	// SourceURL is where readers get Parley's source and releases. The manual and the article link to it, unless it is "".
 	SourceURL string
 
+	// Postpone, if it is not nil, receives a function that draws a picture, and Build leaves that file out.
+	Postpone func(file string, draw func() ([]byte, error))
+
 	own            *Content                // what Add has added; nil if it was not called
 	otherQuestions []*Question             // which Questions may refer to, see Add
 	otherLessons   map[string]lesson.Files // likewise
 	glossaryText   string                  // the content of glossaryFile
 	experiments    fs.FS                   // laid out like content/experiments; nil if there are none
+	article        fs.FS                   // laid out like content/article
+
+	courseText, topicsText, systemsText string // content/course.txt and so on
 }
 
-// Published returns the content that comes with Parley.
-func Published() (*Content, error) {
-	lessons, lessonsErr := fs.Sub(content.Lessons, "lessons")
-	experiments, experimentsErr := fs.Sub(content.Experiments, "experiments")
-	if err := errors.Join(lessonsErr, experimentsErr); err != nil {
-		return nil, err
+// Published returns the content that comes with Parley, given a folder that is laid out like content.Files.
+func Published(folder fs.FS) (*Content, error) {
+	var problems []error
+	sub := func(name string) fs.FS {
+		dir, err := fs.Sub(folder, name)
+		problems = append(problems, err)
+		return dir
 	}
-	c := &Content{experiments: experiments}
-	return c, errors.Join(c.read(lessons, ""), c.read(content.Questions, ""))
+	text := func(name string) string {
+		data, err := fs.ReadFile(folder, name)
+		problems = append(problems, err)
+		return string(data)
+	}
+	c := &Content{
+		experiments: sub("experiments"), article: sub("article"),
+		courseText: text("course.txt"), topicsText: text("topics.txt"), systemsText: text("systems.txt"),
+	}
+	lessons, questions := sub("lessons"), sub("questions")
+	return c, errors.Join(append(problems, c.read(lessons, ""), c.read(questions, ""))...)
+}
+
+// ChangedSince returns, for Check, the lessons and questions that old lacks or has in another form.
+func (c *Content) ChangedSince(old *Content) *Content {
+	changed := &Content{Lessons: maps.Clone(c.Lessons), otherLessons: c.Lessons, otherQuestions: c.Questions, glossaryText: c.glossaryText}
+	maps.DeleteFunc(changed.Lessons, func(name string, files lesson.Files) bool { return maps.Equal(files, old.Lessons[name]) })
+	isSame := func(q *Question) bool { return reflect.DeepEqual(q, old.question(q.Name)) }
+	changed.Questions = slices.DeleteFunc(slices.Clone(c.Questions), isSame)
+	return changed
 }
 
 // Read returns the lessons and questions in a folder and its subfolders. If the folder itself is a single lesson, that

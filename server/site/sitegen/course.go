@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"parley/content"
 	"parley/web/lesson"
 	"parley/web/texts"
 )
@@ -44,9 +43,9 @@ func (p part) Ladder() []unit {
 type outlineEntry struct{ part, kind, name string }
 
 // courseOutline returns the entries of content/course.txt in order.
-func courseOutline() (entries []outlineEntry) {
+func (c *Content) courseOutline() (entries []outlineEntry) {
 	partName := ""
-	for line := range strings.Lines(content.Course) {
+	for line := range strings.Lines(c.courseText) {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
 		if key == "==" {
 			partName = value
@@ -76,13 +75,13 @@ func lessonKind(l *lesson.Lesson) string {
 
 // parseCourse returns the lessons in a language, in the order of the course. It leaves out lessons that cannot be parsed;
 // Check reports their mistakes.
-func parseCourse(lessons map[string]lesson.Files, lang string) (course []*lesson.Lesson) {
-	for _, name := range slices.Sorted(maps.Keys(lessons)) {
-		if l, problems := lesson.Parse(name, lessons[name], lang); len(problems) == 0 && len(l.Steps) > 0 {
+func (c *Content) parseCourse(lang string) (course []*lesson.Lesson) {
+	for _, name := range slices.Sorted(maps.Keys(c.Lessons)) {
+		if l, problems := lesson.Parse(name, c.Lessons[name], lang); len(problems) == 0 && len(l.Steps) > 0 {
 			course = append(course, l)
 		}
 	}
-	outline := courseOutline()
+	outline := c.courseOutline()
 	slices.SortStableFunc(course, func(a, b *lesson.Lesson) int {
 		return cmp.Or(slices.Index(lesson.Parts, a.Part)-slices.Index(lesson.Parts, b.Part),
 			position(outline, lessonKind(a), a.Name)-position(outline, lessonKind(b), b.Name), a.Number-b.Number)
@@ -92,8 +91,8 @@ func parseCourse(lessons map[string]lesson.Files, lang string) (course []*lesson
 
 // arrangeCourse returns the parts of the course that have any pages.
 func (b *builder) arrangeCourse() (parts []part) {
-	outline, unitsByPart := courseOutline(), map[string][]unit{}
-	for _, l := range parseCourse(b.Lessons, b.code) {
+	outline, unitsByPart := b.courseOutline(), map[string][]unit{}
+	for _, l := range b.parseCourse(b.code) {
 		it := item{Kind: lessonKind(l), Name: l.Name, Title: l.Text.Title, About: l.Text.About, Address: fileAddress("learn/" + l.Name)}
 		cover := strings.TrimSuffix(it.Address+"."+b.code, "."+texts.English) + ".svg"
 		unitsByPart[l.Part] = append(unitsByPart[l.Part], unit{item: it, Cover: cover, Plan: l})

@@ -28,7 +28,7 @@ func TestCourseFollowsItsOutline(t *testing.T) {
 			}
 		}
 	}
-	if want := courseOutline(); !slices.Equal(got, want) {
+	if want := published(t).courseOutline(); !slices.Equal(got, want) {
 		t.Errorf("the course is\n%v\nbut content/course.txt lists\n%v", got, want)
 	}
 }

@@ -84,7 +84,7 @@ func TestExtendedExperimentsAreTranslated(t *testing.T) {
 		}
 	}
 	keys := func(lang, pattern string) (all []string) {
-		file, _ := content.Experiments.ReadFile("experiments/texts/" + lang + ".txt")
+		file, _ := content.Files.ReadFile("experiments/texts/" + lang + ".txt")
 		for _, m := range regexp.MustCompile("(?m)^"+pattern+" = ").FindAllStringSubmatch(string(file), -1) {
 			all = append(all, m[1])
 		}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"html/template"
 	"strings"
+	"sync"
 
 	"parley/web/lesson"
 	"parley/web/texts"
@@ -68,14 +69,23 @@ func withHeader(indexHTML, current string) (string, error) {
 	if !found {
 		return "", errors.New("index.html has no " + start)
 	}
-	h := header{Current: current}
+	builders, err := headerBuilders()
+	if err != nil {
+		return "", err
+	}
+	html, err := builders[0].render("header", header{Current: current, builders: builders})
+	return before + html + after, err
+}
+
+// headerBuilders returns a builder for each language. They are shared, because each lesson needs a header, and parsing
+// the templates is slow.
+var headerBuilders = sync.OnceValues(func() (builders []*builder, err error) {
 	for _, code := range texts.Codes() {
 		b, err := builder{Content: new(Content)}.inLanguage(code)
 		if err != nil {
-			return "", err
+			return nil, err
 		}
-		h.builders = append(h.builders, b)
+		builders = append(builders, b)
 	}
-	html, err := h.builders[0].render("header", h)
-	return before + html + after, err
-}
+	return builders, nil
+})

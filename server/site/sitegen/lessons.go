@@ -39,7 +39,7 @@ func (b *builder) addLessons(ctx context.Context, indexHTML string) (err error) 
 			return err
 		}
 	}
-	course, list := parseCourse(b.Lessons, b.code), ""
+	course, list := b.parseCourse(b.code), ""
 	for i, l := range course {
 		files := b.Lessons[l.Name]
 		needsPage := b.own == nil || b.own.Lessons[l.Name] != nil
@@ -107,12 +107,10 @@ func (b *builder) addLessonPage(ctx context.Context, runs *lessonRuns, indexHTML
 	s.Stage, s.Simplified, s.HidesOverrides, s.Quorums, s.Pointer = first.Stage, first.Simplified, first.Kind != lesson.Do, first.Quorums, first.Pointer
 	surfaces, _ := lessonLayout(first)
 	for _, lang := range texts.Codes() {
-		r.View.SetLanguage(texts.For(lang))
-		document := display.Document{Title: r.World.Protocol().Title, Description: narrate.Headline(&r.View, s.Cursor)}
-		b.files[basePath+".start."+lang+".svg"] = scene.SVG("ring", s, poster.Width, poster.Height, document)
+		b.addStill(basePath+".start."+lang+".svg", lang, "ring", s, poster.Width, poster.Height)
 		for _, surface := range surfaces {
 			for i, size := range surface.sizes {
-				b.files[surface.posterFile(l.Name, screenSuffixes[i], lang)] = scene.SVG(surface.picture, s, size[0], size[1], document)
+				b.addStill(surface.posterFile(l.Name, screenSuffixes[i], lang), lang, surface.picture, s, size[0], size[1])
 			}
 		}
 	}
@@ -146,13 +144,21 @@ func (b *builder) addCover(ctx context.Context, basePath string, runs *lessonRun
 		if lang == texts.English {
 			file = basePath + ".svg"
 		}
-		r.View.SetLanguage(texts.For(lang))
-		picture := display.Document{Title: r.World.Protocol().Title, Description: narrate.Headline(&r.View, s.Cursor)}
-		b.files[file] = scene.SVG(preview.Part, *s, poster.Width, poster.Height, picture)
+		b.addStill(file, lang, preview.Part, *s, poster.Width, poster.Height)
 	}
-	r.View.SetLanguage(texts.For(texts.English))
-	b.files[basePath+".png"], err = raster.Card(preview, "")
-	return err
+	return b.addPicture(basePath+".png", func() ([]byte, error) {
+		r.View.SetLanguage(texts.For(texts.English))
+		return raster.Card(preview, "")
+	})
+}
+
+// addStill adds one of scene.Pictures as SVG.
+func (b *builder) addStill(file, lang, picture string, s view.Scene, w, h float64) {
+	_ = b.addPicture(file, func() ([]byte, error) { // which cannot fail
+		s.Run.SetLanguage(texts.For(lang))
+		document := display.Document{Title: s.Run.Protocol.Title, Description: narrate.Headline(s.Run, s.Cursor)}
+		return scene.SVG(picture, s, w, h, document), nil
+	})
 }
 
 // cursorAfter returns the moment that is delay after the start of the last step in places. Without places, it returns the

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"parley/content"
 	"parley/web/texts"
 )
 
@@ -92,7 +91,7 @@ func (b *builder) learnSection() section {
 
 // addLibrary adds the page learn/topics. Call it after the pages that it lists were added.
 func (b *builder) addLibrary() error {
-	topics, err := parseTopics(content.Topics, b.code)
+	topics, err := parseTopics(b.topicsText, b.code)
 	if err != nil {
 		return err
 	}

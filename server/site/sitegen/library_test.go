@@ -7,7 +7,6 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
-	"parley/content"
 	"parley/web/texts"
 )
 
@@ -15,7 +14,7 @@ import (
 func publishedItems(t *testing.T) (all []string) {
 	t.Helper()
 	c := published(t)
-	for _, l := range parseCourse(c.Lessons, texts.English) {
+	for _, l := range c.parseCourse(texts.English) {
 		if l.IsChallenge {
 			all = append(all, "challenge: "+l.Name)
 		} else {
@@ -38,7 +37,7 @@ func TestEverythingHasATopic(t *testing.T) {
 	all := publishedItems(t)
 	var listed []string
 	for _, code := range texts.Codes() {
-		topics, err := parseTopics(content.Topics, code)
+		topics, err := parseTopics(published(t).topicsText, code)
 		if err != nil {
 			t.Fatal(err)
 		}

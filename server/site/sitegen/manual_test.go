@@ -73,7 +73,7 @@ func TestExtendedTranslationsReplaceTheEnglishAndKeepItsAnchors(t *testing.T) {
 
 func TestPagesSayWhereToGetParley(t *testing.T) {
 	for _, source := range []string{"", "https://code.example/parley"} {
-		content := &Content{Repository: os.DirFS("../../.."), Quote: quote, SourceURL: source}
+		content := &Content{Repository: os.DirFS("../../.."), Quote: quote, SourceURL: source, article: published(t).article}
 		b, err := builder{Content: content, files: map[string][]byte{}}.inLanguage("en")
 		if err == nil {
 			err = errors.Join(b.addManual(), b.addArticle(t.Context()))

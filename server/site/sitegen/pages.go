@@ -32,6 +32,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"parley/web/lesson"
 	"parley/web/texts"
@@ -48,7 +49,7 @@ var languageNames = map[string]string{"en": "English", "zh": "中文"}
 // Build returns all pages in all languages, and the files that they load, by their paths from the root of the site. It does
 // not verify what the pages claim; Check does that. indexHTML is the playground, which the page of each lesson adapts.
 func (c *Content) Build(ctx context.Context, indexHTML string) (map[string][]byte, error) {
-	shared := builder{Content: c, files: map[string][]byte{}, moments: map[string]string{}}
+	shared := builder{Content: c, files: map[string][]byte{}, moments: map[string]string{}, drawing: new(sync.Mutex)}
 	var english []item
 	for _, code := range texts.Codes() {
 		b, err := shared.inLanguage(code)
@@ -93,6 +94,7 @@ type builder struct {
 	*Content
 	files   map[string][]byte // the output, by path
 	moments map[string]string // the result of Moments for each lesson, which is the same in all languages
+	drawing *sync.Mutex       // held by a postponed picture, because pictures share their runs
 
 	code        string
 	lang        *texts.Language
@@ -207,6 +209,20 @@ func (b *builder) addPage(bodyTemplate string, p page) error {
 	}{p, header{Current: p.Name, Path: p.Path, builders: []*builder{b}}, template.HTML(body)})
 	b.files[b.filePath(p.Path)+".html"] = []byte(document)
 	return err
+}
+
+// addPicture draws a picture, or postpones that. draw must not depend on what is drawn before it.
+func (b *builder) addPicture(file string, draw func() ([]byte, error)) (err error) {
+	if b.Postpone == nil {
+		b.files[file], err = draw()
+		return err
+	}
+	b.Postpone(file, func() ([]byte, error) {
+		b.drawing.Lock()
+		defer b.drawing.Unlock()
+		return draw()
+	})
+	return nil
 }
 
 func (b *builder) render(templateName string, data any) (string, error) {

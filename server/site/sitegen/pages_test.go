@@ -6,11 +6,12 @@ import (
 	"sync"
 	"testing"
 
+	"parley/content"
 	"parley/internal/tier"
 	"parley/web/texts"
 )
 
-var readPublished = sync.OnceValues(Published)
+var readPublished = sync.OnceValues(func() (*Content, error) { return Published(content.Files) })
 
 // published returns the content of the repository. Tests share it, so they must not change it.
 func published(t *testing.T) *Content {

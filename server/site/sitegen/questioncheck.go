@@ -126,7 +126,7 @@ func (q *Question) checkRuns(require requireFunc) {
 
 // checkExplainedControls checks the lines "explains" and "breaks" of the lessons.
 func (c *Content) checkExplainedControls() (mistakes []lesson.Diagnostic) {
-	for _, l := range parseCourse(c.Lessons, texts.English) {
+	for _, l := range c.parseCourse(texts.English) {
 		for _, id := range l.Breaks {
 			if _, ok := findBrokenRun(id); !ok {
 				mistakes = append(mistakes, lesson.Diagnostic{File: path.Join(l.Name, "lesson.txt"), Why: noBrokenRun + id})

@@ -172,13 +172,14 @@ func encodeLink(script scenario.Script, end consensus.Time) (string, error) {
 }
 
 // drawPictures adds two pictures of the figure to the site: one for phones, and one for wider screens.
-func (r *questionRun) drawPictures(ctx context.Context, files map[string][]byte, basePath, pictureTime string) (err error) {
+func (r *questionRun) drawPictures(ctx context.Context, b *builder, basePath, pictureTime string) error {
 	f := &r.Figure
 	f.Picture, f.PictureTime = "/"+basePath, pictureTime
 	for _, width := range []int{narrowFigureWidth, wideFigureWidth} {
 		options := poster.Options{Moment: pictureTime, View: f.View, Lang: f.Lang, Width: width}
 		file := fmt.Sprintf("%s.%d.svg", basePath, width)
-		if files[file], err = poster.Draw(ctx, &r.markedScript, options, poster.LocalBudget); err != nil {
+		draw := func() ([]byte, error) { return poster.Draw(ctx, &r.markedScript, options, poster.LocalBudget) }
+		if err := b.addPicture(file, draw); err != nil {
 			return err
 		}
 	}

@@ -92,7 +92,7 @@ func (b *builder) addQuestion(ctx context.Context, q *Question) (*questionView, 
 		if err == nil {
 			// On a page about a state machine, the playground would narrate an algorithm that the system does not have.
 			r.Figure.OffersPlayground = v.Family == b.family(q.protocol())
-			err = v.addRun(ctx, b.files, r)
+			err = v.addRun(ctx, b, r)
 		}
 		if err != nil {
 			return nil, err
@@ -106,11 +106,10 @@ func (b *builder) addQuestion(ctx context.Context, q *Question) (*questionView, 
 		}
 		v.Related = append(v.Related, related)
 	}
-	preview, err := v.drawPreview(ctx, b.code)
+	err := b.addPicture(v.basePath+".png", func() ([]byte, error) { return v.drawPreview(ctx, b.code) })
 	if err != nil {
 		return nil, err
 	}
-	b.files[v.basePath+".png"] = preview
 	if v.Orderings, err = q.orderings(ctx, b.code, v.basePath); err != nil {
 		return nil, err
 	}
@@ -164,10 +163,10 @@ func (q *Question) title(lang string) string {
 
 // addRun stores the first run in FirstRun and later ones in Variants, and draws their pictures. On a page about a
 // failure, the first run is also copied to Comparison, and the cure run (see cureRunName) goes only there.
-func (v *questionView) addRun(ctx context.Context, files map[string][]byte, r *questionRun) error {
+func (v *questionView) addRun(ctx context.Context, b *builder, r *questionRun) error {
 	basePath := v.basePath + "." + r.Name
 	if v.IsFailure() && (v.FirstRun == nil || r.Name == cureRunName) {
-		if err := v.addToComparison(ctx, files, basePath+"-end", *r); err != nil {
+		if err := v.addToComparison(ctx, b, basePath+"-end", *r); err != nil {
 			return err
 		}
 		r.Timeline = nil // the comparison shows it
@@ -180,16 +179,16 @@ func (v *questionView) addRun(ctx context.Context, files map[string][]byte, r *q
 	default:
 		v.Variants = append(v.Variants, r)
 	}
-	return r.drawPictures(ctx, files, basePath, r.Figure.From)
+	return r.drawPictures(ctx, b, basePath, r.Figure.From)
 }
 
 // addToComparison adds a copy of the failing run or of the cure run to Comparison, with pictures of its end.
-func (v *questionView) addToComparison(ctx context.Context, files map[string][]byte, basePath string, r questionRun) error {
+func (v *questionView) addToComparison(ctx context.Context, b *builder, basePath string, r questionRun) error {
 	r.Figure.ID += "-end"
 	if r.Choices != nil {
 		r.Timeline = append([]timelineItem{r.answerItem}, r.Timeline...)
 	}
-	if err := r.drawPictures(ctx, files, basePath, r.Figure.Until); err != nil {
+	if err := r.drawPictures(ctx, b, basePath, r.Figure.Until); err != nil {
 		return err
 	}
 	v.Comparison = append(v.Comparison, r)

@@ -115,7 +115,7 @@ func TestOverviewSeparatesRaftFromPaxos(t *testing.T) {
 // changed returns a folder with one page of the repository, in which a text is replaced once.
 func changed(t *testing.T, name, old, replacement string) (f *Content, line int) {
 	t.Helper()
-	file, err := content.Questions.ReadFile("questions/" + name + ".txt")
+	file, err := content.Files.ReadFile("questions/" + name + ".txt")
 	if err != nil {
 		t.Fatal(err)
 	}

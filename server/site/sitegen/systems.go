@@ -9,7 +9,6 @@ import (
 
 	"parley/consensus/catalog"
 	"parley/consensus/catalog/library"
-	"parley/content"
 	"parley/server/picture/poster"
 	"parley/web/lesson"
 	"parley/web/texts"
@@ -79,7 +78,7 @@ func parseSystems(text, lang string) (systems []*system, err error) {
 
 // addSystems adds learn/systems.html. Call it after the items that it links to were added.
 func (b *builder) addSystems(ctx context.Context) error {
-	systems, err := parseSystems(content.Systems, b.code)
+	systems, err := parseSystems(b.systemsText, b.code)
 	if err != nil {
 		return err
 	}

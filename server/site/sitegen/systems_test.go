@@ -10,7 +10,6 @@ import (
 	"parley/consensus/catalog/library"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
-	"parley/content"
 	"parley/web/lesson"
 	"parley/web/texts"
 )
@@ -20,9 +19,9 @@ func TestSystemsAreComplete(t *testing.T) {
 	for _, s := range library.All() {
 		all = append(all, "scenario: "+s.Name)
 	}
-	english, _ := parseSystems(content.Systems, texts.English)
+	english, _ := parseSystems(published(t).systemsText, texts.English)
 	for _, code := range texts.Codes() {
-		systems, err := parseSystems(content.Systems, code)
+		systems, err := parseSystems(published(t).systemsText, code)
 		if err != nil || len(systems) < 11 {
 			t.Fatalf("%s: got %d systems: %v", code, len(systems), err)
 		}
@@ -44,8 +43,8 @@ func TestSystemsAreComplete(t *testing.T) {
 
 // The course does not list the lessons about systems, so the Systems page must.
 func TestSystemsLeadToTheirLessons(t *testing.T) {
-	systems, _ := parseSystems(content.Systems, texts.English)
-	for _, e := range courseOutline() {
+	systems, _ := parseSystems(published(t).systemsText, texts.English)
+	for _, e := range published(t).courseOutline() {
 		it := item{Kind: e.kind, Name: e.name}
 		leadsThere := func(s *system) bool { return s.Run == it || slices.Contains(slices.Concat(s.Questions, s.Related), it) }
 		if e.part == lesson.Systems && !slices.ContainsFunc(systems, leadsThere) {
@@ -77,7 +76,7 @@ func TestSystemMistakes(t *testing.T) {
 }
 
 func TestSystemsPage(t *testing.T) {
-	site, err := new(Content).Build(t.Context(), "")
+	site, err := (&Content{systemsText: published(t).systemsText}).Build(t.Context(), "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,7 +102,7 @@ func TestSystemsHaveTheirPresetsAndPictures(t *testing.T) {
 	b := &builder{Content: published(t), files: map[string][]byte{}, code: texts.English, lang: texts.For(texts.English)}
 	b.parts = b.arrangeCourse()
 	presets := map[string]string{"etcd": "preset etcd\n", "Cassandra": "preset cassandra\n"}
-	systems, _ := parseSystems(content.Systems, b.code)
+	systems, _ := parseSystems(published(t).systemsText, b.code)
 	for _, s := range systems {
 		if err := errors.Join(b.linkPlayground(s), b.addSystemPicture(t.Context(), s)); err != nil {
 			t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/content"
 	"parley/live/frame"
 	"parley/server/site/sitegen"
 	"parley/web/app/page/pagetest"
@@ -176,7 +177,7 @@ func TestATaskLeavesTimeBetweenMoves(t *testing.T) {
 }
 
 func TestThePositionOfAnAnswerGivesNothingAway(t *testing.T) {
-	published, err := sitegen.Published()
+	published, err := sitegen.Published(content.Files)
 	if err != nil {
 		t.Fatal(err)
 	}

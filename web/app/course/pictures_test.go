@@ -15,6 +15,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/machine/builtin"
 	"parley/consensus/sim/scenario"
+	"parley/content"
 	"parley/internal/tier"
 	"parley/server/site/sitegen"
 	"parley/web/app/page/pagetest"
@@ -184,7 +185,7 @@ func (o *oneLesson) FetchLesson(_ string, done func(files, why string)) { done(o
 // it also writes these pictures, each with the text of its step.
 func TestExtendedLabelsOfAllSteps(t *testing.T) {
 	tier.Extended.Require(t)
-	published, err := sitegen.Published()
+	published, err := sitegen.Published(content.Files)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -342,7 +343,7 @@ func writeStage(t *testing.T, file, caption string, stage []stagePart, s view.Sc
 }
 
 func TestAStepPointsAtItsSubject(t *testing.T) {
-	published, err := sitegen.Published()
+	published, err := sitegen.Published(content.Files)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -370,7 +371,7 @@ func TestAStepPointsAtItsSubject(t *testing.T) {
 }
 
 func TestAPhoneShowsWhatWentWrong(t *testing.T) {
-	published, err := sitegen.Published()
+	published, err := sitegen.Published(content.Files)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -454,7 +455,7 @@ func TestTheTwoSilencesOfALessonLookTheSame(t *testing.T) {
 }
 
 func TestATallyDoesNotAnswerTheQuestion(t *testing.T) {
-	published, err := sitegen.Published()
+	published, err := sitegen.Published(content.Files)
 	if err != nil {
 		t.Fatal(err)
 	}

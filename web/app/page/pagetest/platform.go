@@ -5,6 +5,7 @@ import (
 	"maps"
 	"sync"
 
+	"parley/content"
 	"parley/server/site/sitegen"
 	"parley/web/app/classroom"
 	"parley/web/app/share"
@@ -80,7 +81,7 @@ func (o *Platform) FetchLesson(name string, done func(files, why string)) {
 
 // AllLessons returns the files of the lessons, by name.
 var AllLessons = sync.OnceValues(func() (map[string]lesson.Files, error) {
-	published, err := sitegen.Published()
+	published, err := sitegen.Published(content.Files)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package flow_test
 
 import (
+	"io/fs"
 	"os"
 	"strings"
 	"testing"
@@ -25,13 +26,13 @@ func readScenario(t *testing.T, name string) string {
 }
 
 func TestScenariosAreLegibleAndShowTheHarm(t *testing.T) {
-	files, err := os.ReadDir(scenarioDir)
+	files, err := fs.Glob(os.DirFS(scenarioDir), "*.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, file := range files {
-		t.Run(file.Name(), func(t *testing.T) {
-			run, end := viewtest.Play(t, readScenario(t, file.Name()))
+		t.Run(file, func(t *testing.T) {
+			run, end := viewtest.Play(t, readScenario(t, file))
 			s := scene.Still(run, run.CursorAt(end))
 			drawAll := func(width float64) []display.Shape {
 				w, h, _ := flow.Still{}.Size(&s, width, 20_000)

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/content"
+	"parley/content/scenarios"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/flow"
@@ -15,7 +15,7 @@ import (
 )
 
 func TestNineInTenScenariosFitAPage(t *testing.T) {
-	files, err := fs.Glob(content.Scenarios, "scenarios/*.txt")
+	files, err := fs.Glob(scenarios.Files, "*.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,7 +25,7 @@ func TestNineInTenScenariosFitAPage(t *testing.T) {
 	})
 	var tooLong []string
 	for _, file := range files {
-		text, err := content.Scenarios.ReadFile(file)
+		text, err := scenarios.Files.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
