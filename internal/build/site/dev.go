@@ -40,15 +40,21 @@ func serveDraft(ctx context.Context, config server.Config, workDir string) error
 	}
 	config.WrapSite = func(*site.Site) (http.Handler, error) { return reloader, nil }
 	config.ReadSiteFile = func(name string) ([]byte, error) { return reloader.Site().ReadFile(name) }
-	go func() {
-		if _, err := d.programs.postponed["assets/"+toolsProgram](); err != nil {
-			log.Print(err)
-		} else {
-			log.Print(toolsProgram, " is ready")
-		}
-	}()
+	go finish(ctx, d.programs, d.content)
 	log.Print("pages reload when you save in web/static or content; for anything else, or a scenario, start again")
 	return config.Serve(ctx, reloader.Site(), server.NewLog(os.Stderr, "text", slog.LevelWarn), os.Stdout)
+}
+
+// finish does what the first page need not wait for.
+func finish(ctx context.Context, programs *siteSource, content *sitegen.Content) {
+	if _, err := programs.postponed["assets/"+toolsProgram](); err != nil {
+		log.Print(err)
+		return
+	}
+	log.Print(toolsProgram, " is ready; checking the lessons and questions")
+	if err := check(ctx, content); err != nil && ctx.Err() == nil {
+		log.Print(err)
+	}
 }
 
 // newDraftSource returns a source that postpones the files that are slow to make.
@@ -90,7 +96,7 @@ func (d *draft) updatePages(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// Checking everything would slow each start, so the first version is checked only to explain a failure.
+	// Checking everything would slow each start, so the first version is checked in the background, or to explain a failure.
 	if d.content != nil {
 		if err := check(ctx, content.ChangedSince(d.content)); err != nil {
 			return err

@@ -18,7 +18,7 @@ var sizeBudgets = map[string]int{
 // hashPart matches the hash in the name of an asset, and the extension after it.
 var hashPart = regexp.MustCompile(`\.[0-9a-f]{12}(\.[^.]*)?$`)
 
-// assetName undoes hashedName for a path of the site.
+// assetName undoes withHash for a path of the site.
 func assetName(p string) string {
 	name, ok := strings.CutPrefix(p, "assets/")
 	if !ok {
