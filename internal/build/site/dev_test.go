@@ -4,9 +4,11 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"math/rand/v2"
 	"net/http"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -80,8 +82,10 @@ func TestExtendedDraft(t *testing.T) {
 	index, _ := get("/")
 	hash := hashes.FindString(index)
 
-	// The build draws English first. Pictures that are drawn on request must not depend on the order.
-	for _, name := range slices.Backward(built.Names()) {
+	// Pictures that are drawn on request must not depend on the order.
+	names := built.Names()
+	rand.New(rand.NewPCG(1, 1)).Shuffle(len(names), reflect.Swapper(names))
+	for _, name := range names {
 		got, _ := get("/" + hashes.ReplaceAllString(name, hash))
 		got, want := strings.TrimSuffix(got, `<script src="/learn/reload.js"></script>`), string(built.File(name))
 		if isText(name) {
