@@ -64,7 +64,7 @@ func (o *siteOptions) run(ctx context.Context, c *invocation) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(c.stderr, "Drawing their animated previews (the slowest step)")
+	fmt.Fprintln(c.stderr, "Drawing their animated previews")
 	files, err := links.StaticPreviews(ctx, library.All())
 	if err != nil {
 		return err
