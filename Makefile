@@ -108,19 +108,16 @@ $(E2E_NPM): internal/e2e/npm/package-lock.json | need-npm
 # Tests that start the program use this one instead of building another.
 test test-extended soak: export PARLEY_PROGRAM := $(CURDIR)/bin/parley
 
-# WASI's standard library is compiled first, or the tests of several packages would each compile it at the same time.
 # The browser gets the machine to itself, because a room drops tabs that stall. It needs -count=1,
 # because Go's test cache does not notice when a script or a page has changed.
 test: need-chromium build ## test every package, and the main paths in Chromium
-	@echo "[1/5] Compiling the plugins that tests load, for WASI"
-	@GOOS=wasip1 GOARCH=wasm $(GO) build ./cmd/parley/templates/go ./cmd/parley/wasmhost/enginetest/faulty
-	@echo "[2/5] Compiling and testing every package (the longest step)"
+	@echo "[1/4] Compiling and testing every package (the longest step)"
 	@$(TEST) $$($(GO) list $(HAS_TESTS) ./... | grep -v -e /internal/e2e -e '/server/cloudflare$$')
-	@echo "[3/5] Testing the examples"
+	@echo "[2/4] Testing the examples"
 	@$(EXAMPLES) $$($(GO) -C examples list $(HAS_TESTS) ./...)
-	@echo "[4/5] Comparing the engines with recordings of real systems"
+	@echo "[3/4] Comparing the engines with recordings of real systems"
 	@$(REAL_SYSTEMS) ./...
-	@echo "[5/5] Testing the main paths in Chromium"
+	@echo "[4/4] Testing the main paths in Chromium"
 	@$(TEST) -count=1 ./internal/e2e
 
 test-all: test ## also run the slow tests, and test js/wasm, data races, Firefox, WebKit, workerd, Rust and the other browser paths

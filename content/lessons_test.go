@@ -115,9 +115,9 @@ func TestCoreExplainsItsCommands(t *testing.T) {
 // TestLessonReferences checks that texts refer to lessons by titles that exist, so that the course can be reordered.
 func TestLessonReferences(t *testing.T) {
 	titles := map[string]bool{}
-	files, _ := fs.Glob(content.Lessons, "lessons/*/??.txt")
+	files, _ := fs.Glob(content.Files, "lessons/*/??.txt")
 	for _, file := range files { // not parsed, because an incomplete translation would get the English title
-		text, _ := content.Lessons.ReadFile(file)
+		text, _ := content.Files.ReadFile(file)
 		if match := regexp.MustCompile(`(?m)^title: (.+)`).FindSubmatch(text); match != nil {
 			titles[string(match[1])] = true
 		}

@@ -30,7 +30,7 @@ func linkServer(t *testing.T, dir string) *httptest.Server {
 		tier.Basic.Missing(t, err)
 	}
 	o := defaults()
-	o.DataDir = dir
+	o.DataDir, o.ReadSiteFile = dir, pages.ReadFile
 	short, err := o.openLinks(pages, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)

@@ -84,7 +84,7 @@ func DigestFolders(folders ...string) string {
 	for _, folder := range folders {
 		// A file that cannot be read counts as removed. Editors remove their temporary files at any moment.
 		_ = filepath.WalkDir(folder, func(file string, d fs.DirEntry, err error) error {
-			if err == nil && !d.IsDir() {
+			if err == nil && !d.IsDir() && !site.IsEditorFile(file) {
 				if info, err := d.Info(); err == nil {
 					fmt.Fprintln(h, file, info.Size(), info.ModTime())
 				}

@@ -15,6 +15,7 @@ import (
 	"io/fs"
 	"maps"
 	"path"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -236,3 +237,6 @@ func relocate(page []byte, root, previewRoot string) []byte {
 
 // hashedAssetPattern captures the parts of an asset's path before and after its hash.
 var hashedAssetPattern = regexp.MustCompile(`^(/assets/.*)\.[0-9a-f]{12}(\.[a-z]+)$`)
+
+// IsEditorFile reports whether a file among the site's sources is a lock or a swap file, which editors hide with a dot.
+func IsEditorFile(name string) bool { return strings.HasPrefix(filepath.Base(name), ".") }

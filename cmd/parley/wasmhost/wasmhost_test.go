@@ -167,7 +167,6 @@ func linksNeedTheFile(t *testing.T, file uint64) {
 	}
 }
 
-// TestExtendedFaultyEngine is the only test outside the extended tier that compiles for another target.
 func TestExtendedFaultyEngine(t *testing.T) {
 	tier.Extended.Require(t)
 	file := enginetest.Load(t, enginetest.BuildFaulty(t))

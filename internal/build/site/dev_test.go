@@ -40,6 +40,11 @@ func startDraft(t *testing.T) (get func(path string) (string, *http.Response)) {
 			t.Fatal(err)
 		}
 	}
+	for _, lock := range []string{"web/static/.#page.css", "web/static/.#icon.svg", "content/lessons/leader-crash/.#en.txt"} {
+		if err := os.Symlink("user@host", lock); err != nil { // as Emacs marks a file with unsaved changes
+			t.Fatal(err)
+		}
+	}
 	config, ready, stopped := server.DefaultConfig(), make(chan string), make(chan struct{})
 	config.Addr, config.RequestRate, config.PrintURL = "127.0.0.1:0", 1_000_000, func(url string) { ready <- url }
 	ctx, stop := context.WithCancel(t.Context())

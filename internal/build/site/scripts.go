@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/evanw/esbuild/pkg/api"
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/server/site"
 	"parley/web/texts"
 )
 
@@ -25,7 +27,7 @@ func (s *siteSource) addScripts(folder string) error {
 		if err != nil {
 			return err
 		}
-		entries = append(entries, files...)
+		entries = append(entries, slices.DeleteFunc(files, site.IsEditorFile)...)
 	}
 	facts, err := s.siteFacts()
 	if err != nil {

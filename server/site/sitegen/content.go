@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"parley/consensus/sim/scenario"
+	"parley/server/site"
 	"parley/web/lesson"
 )
 
@@ -118,7 +119,7 @@ func (c *Content) read(dir fs.FS, rootName string) error {
 		c.Lessons = map[string]lesson.Files{}
 	}
 	err := fs.WalkDir(dir, ".", func(file string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || path.Ext(file) != ".txt" {
+		if err != nil || d.IsDir() || path.Ext(file) != ".txt" || site.IsEditorFile(file) {
 			return err
 		}
 		data, err := fs.ReadFile(dir, file)

@@ -5,6 +5,7 @@
 // reader loads a program only to change or repeat one.
 //
 //	content.go      reads and checks a folder of content
+//	translation.go  what is not translated yet
 //	pages.go        what all pages share: addresses, texts, and templates/base.html
 //	header.go       the header of every page, including the playground
 //	course.go       /learn: the core and the tracks, and what follows each page

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"parley/content"
 	"parley/internal/tier"
 	"parley/web/lesson"
 	"parley/web/texts"
@@ -20,7 +19,7 @@ func TestExtendedContentIsTranslated(t *testing.T) {
 		for _, gap := range c.MissingTranslations(code) {
 			t.Error(gap)
 		}
-		for file, text := range map[string]string{"topics.txt": content.Topics, "systems.txt": content.Systems} {
+		for file, text := range map[string]string{"topics.txt": c.topicsText, "systems.txt": c.systemsText} {
 			for section := range strings.SplitSeq(text, "\n== ") {
 				if got, want := keysIn(section, code), keysIn(section, texts.English); !slices.Equal(got, want) {
 					name, _, _ := strings.Cut(section, "\n")
