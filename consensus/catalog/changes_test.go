@@ -117,15 +117,12 @@ func TestFinalReadsAgreeWithTheAccount(t *testing.T) {
 			}
 			for seed := range seeds {
 				r := startReader(t, p, machine, seed)
-				if !r.settle(5 * consensus.Second) {
-					continue
-				}
+				r.advance(5 * consensus.Second)
 				r.compare(&before)
 				r.actOn(r.state.NodesWhere(func(n *trace.Node) bool { return n.Up }), "crash")
 				r.actOn(r.nodes().Minus(r.state.Removed), "restart")
-				if r.settle(3 * consensus.Second) {
-					r.compare(&after)
-				}
+				r.advance(3 * consensus.Second)
+				r.compare(&after)
 			}
 		}
 		t.Logf("%s, %v: %v before the restart, %v after it", machine, trace.FateNames, before, after)
@@ -178,16 +175,6 @@ func startReader(t *testing.T, p *consensus.Protocol, machine string, seed uint6
 		r.act("heal all")
 	}
 	return r
-}
-
-// settle advances by d, and reports whether the guarantees still hold. It stops early if not: Raft's nodes can then reject
-// each other's logs forever, and a network that duplicates messages multiplies them until the run reaches its size limit.
-func (r *reader) settle(d consensus.Duration) bool {
-	const step = 100 * consensus.Millisecond
-	for ; d > 0 && !r.isBroken; d -= step {
-		r.advance(step)
-	}
-	return !r.isBroken
 }
 
 func (r *reader) advance(d consensus.Duration) {

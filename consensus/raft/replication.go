@@ -151,6 +151,10 @@ func (r *Raft) handleAppendReply(peer consensus.NodeID, reply *appendReply, out 
 		r.replicate(peer, &lastEncoded, out)
 	case p.isStaleRejection(reply.prevIndex):
 		r.fire(out, ruleStaleReply, staleRejection, peer, uint32(reply.prevIndex))
+	case reply.prevIndex <= p.match:
+		// The follower may have forgotten entries, but the leader cannot go back any further. Repeating the probe
+		// would start an endless exchange, and each heartbeat or duplicate would add another.
+		r.fire(out, ruleStaleReply, staleAcknowledged, peer, uint32(reply.prevIndex))
 	default:
 		r.backtrack(peer, reply, out)
 		r.replicate(peer, &lastEncoded, out)

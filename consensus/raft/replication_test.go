@@ -555,6 +555,29 @@ func TestSection5_3_NextIndexStartsBehindTheLog(t *testing.T) {
 	}
 }
 
+// N3 has forgotten what it acknowledged, and does not know it. Only a new disk lets the leader go back below matchIndex.
+func TestALeaderDoesNotRepeatAProbeAtMatchIndex(t *testing.T) {
+	c := led(t, 3, nil)
+	c.nodes[2] = &node{id: 3}
+	c.start(3)
+	c.request(1, 1, 1, "set x 1")
+	c.exchange(1, 3)
+	c.heartbeat(1)
+	c.exchange(1, 3)
+	c.wantSaid(1, "N1 moves nextIndex for N3 back to 2")
+	c.exchange(1, 3)
+	c.wantSaid(1, "N1 ignores N3's rejection at index 1", "matchIndex never decreases")
+	if sent := c.sent(1, 3); len(sent) > 0 {
+		t.Fatalf("N1 answers the rejection with %v", sent)
+	}
+
+	c.nodes[2] = &node{id: 3, wiped: true}
+	c.start(3)
+	c.heartbeat(1)
+	c.flush()
+	c.wantTerms(3, c.terms(1)...)
+}
+
 func TestALeaderStartsAgainWhereTheLogOfAWipedFollowerEnds(t *testing.T) {
 	c := led(t, 3, nil)
 	for _, entries := range []int{0, 2} { // also the second time

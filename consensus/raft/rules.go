@@ -68,6 +68,7 @@ const ( // of ruleStaleReply
 	staleNonMember
 	stalePreVoteReply
 	staleChunk
+	staleAcknowledged
 )
 const ( // of ruleElectionTimeout
 	electionFirst uint8 = iota
@@ -237,6 +238,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			staleNonMember:    "{node} ignores a reply from {peer}, which is no longer a member.",
 			stalePreVoteReply: "{node} ignores a late reply from {peer} to its PreVote.",
 			staleChunk:        "{node} ignores {peer}'s reply to a snapshot chunk: it reports nothing new.",
+			staleAcknowledged: "{node} ignores {peer}'s rejection at index {a}: {peer} has already acknowledged that entry, and matchIndex never decreases.",
 		},
 		Labels: []string{
 			staleTerm:         consensus.LabelLate,
@@ -245,6 +247,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			staleDeposed:      consensus.LabelLate,
 			staleNonMember:    "{peer} is not a member",
 			stalePreVoteReply: consensus.LabelLate,
+			staleAcknowledged: "already acknowledged",
 		},
 	},
 	ruleElectionTimeout - 1: {
@@ -415,7 +418,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		Switchable:  true,
 		WhenOff:     "The leader moves nextIndex back by one for each rejection. This is correct, but slow when a follower is far behind.",
 		Sentences: []string{
-			backtrackShortLog:   "{node} moves nextIndex for {peer} back to {a}, where {peer}'s log ends.",
+			backtrackShortLog:   "{node} moves nextIndex for {peer} back to {a}, toward the end of {peer}'s log.",
 			backtrackSharedTerm: "{node} moves nextIndex for {peer} back to {a}, just after its own last entry of term {c}.",
 			backtrackSkipTerm:   "{node} moves nextIndex for {peer} back to {a}: it has no entry of term {c} and skips that term.",
 			backtrackOff:        "{node} moves nextIndex for {peer} back by one, to {a}.",
