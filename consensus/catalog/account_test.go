@@ -82,16 +82,23 @@ func TestASkippedRetryDoesNotRestoreAWrite(t *testing.T) {
 	}
 }
 
+// parseLines parses a script whose lines are separated by semicolons.
+func parseLines(t *testing.T, lines string) scenario.Script {
+	t.Helper()
+	s, err := scenario.ParseFor(strings.ReplaceAll(lines, "; ", "\n"), catalog.Known())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
 // reportsOf returns the fates and violations in a run. Semicolons separate the lines of its script.
 func reportsOf(t *testing.T, lines string) string {
 	t.Helper()
 	if !strings.Contains(lines, "machine ") {
 		lines = "machine kv; " + lines
 	}
-	s, err := scenario.ParseFor(strings.ReplaceAll("clients 2; for 9s; "+lines, "; ", "\n"), catalog.Known())
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := parseLines(t, "clients 2; for 9s; "+lines)
 	w, err := catalog.Start(s)
 	if err != nil {
 		t.Fatal(err)
@@ -143,6 +150,52 @@ func TestTheAccountAgreesWithANaiveOne(t *testing.T) {
 				t.Error("these runs prove little")
 			}
 		})
+	}
+}
+
+// Clocks differ, so writes lose to earlier ones, while replicas miss them, stay down or lose their disks.
+func TestTheAccountsAgreeAboutHints(t *testing.T) {
+	for seed := range uint64(60) {
+		r := consensus.Rand(seed)
+		lines := fmt.Sprintf("engine quorum; preset cassandra; nodes 3; clients 3; seed %d; for 6s; option hint-interval 100ms; ", seed) +
+			"at 0s clock n1 offset 2s drift 0ppm; at 0s clock n2 offset 1s drift 0ppm"
+		for at := 100; at < 3000; at += 150 {
+			lines += fmt.Sprintf("; at %dms request c%d via n%d: set k%d %d", at, 1+r.Below(3), 1+r.Below(3), r.Below(3), at)
+			if r.Below(3) == 0 {
+				lines += fmt.Sprintf("; at %dms %s n%d", at+100, []string{"crash", "crash", "restart", "wipe"}[r.Below(4)], 2+r.Below(2))
+			}
+		}
+		s := parseLines(t, lines+"; at 5s crash n3")
+		if _, err := auditAccount(s); err != nil {
+			t.Fatalf("%v:\n%s", err, s.String())
+		}
+	}
+}
+
+// N1's clock is fast, so the replicas that have its value ignore C2's write. N3 is down, and N2 has a hint for it.
+func TestAHintCountsOnlyIfItCanWin(t *testing.T) {
+	const (
+		start = "engine quorum; preset cassandra; nodes 3; at 0s clock n1 offset 5s drift 0ppm; "
+		write = "; at 1500ms request c2 via n2: set x 1"
+	)
+	for name, c := range map[string]struct {
+		script string
+		isLost bool
+	}{
+		"N3 has a tombstone":   {"at 500ms request c1 via n1: delete x; at 1s crash n3" + write, true},
+		"N3 has a newer value": {"at 500ms request c1 via n1: set x 0; at 1s crash n3" + write, true},
+		"N3 has missed it":     {"at 400ms crash n3; at 500ms request c1 via n1: delete x; at 600ms crash n1; at 700ms restart n1" + write, false},
+		"N3 has lost it":       {"at 500ms request c1 via n1: delete x; at 1s crash n3; at 1s wipe n3" + write, false},
+	} {
+		// Restarting N3 delivers the hint, which shows what it was worth.
+		for _, ending := range []string{"", "; at 4s restart n3"} {
+			if got := reportsOf(t, start+c.script+ending); strings.Contains(got, "lost") != c.isLost {
+				t.Errorf("%s%s: got %q", name, ending, got)
+			}
+		}
+		if got := reportsOf(t, start+"at 0s option hinted-handoff off; "+c.script); !strings.Contains(got, "lost") {
+			t.Errorf("%s, without hints: got %q", name, got)
+		}
 	}
 }
 
@@ -214,10 +267,13 @@ type naiveData map[uint32]*naiveWrite // by index, or by the hash of the key
 type naiveNode struct {
 	data      naiveData
 	applied   naiveData
+	stamps    map[string][]consensus.Term // by key: of all values that it has stored on this disk
+	hints     []trace.Event               // on its disk
 	flushed   uint32
 	term      consensus.Term
 	appointed consensus.NodeID // by this elector
 	isLeader  bool
+	wasWiped  bool
 	wasUp     bool // it has had a role since it started
 }
 
@@ -226,6 +282,7 @@ type naiveWrite struct {
 	began, confirmed int
 	fate             trace.Fate // as reported
 	wasSkipped       bool       // a log has it as an entry without effect
+	wasHinted        bool       // a replica that loses its newer value may still get it
 }
 
 func auditAccount(s scenario.Script) (*naiveAccount, error) {
@@ -235,7 +292,7 @@ func auditAccount(s scenario.Script) (*naiveAccount, error) {
 	}
 	n := &naiveAccount{World: w, writes: map[requestID]*naiveWrite{}, snapshots: map[uint32]naiveData{}}
 	for range s.Setup.Nodes + 1 {
-		n.nodes = append(n.nodes, naiveNode{data: naiveData{}, applied: naiveData{}})
+		n.nodes = append(n.nodes, naiveNode{data: naiveData{}, applied: naiveData{}, stamps: map[string][]consensus.Term{}})
 	}
 	for at := consensus.Time(0); at <= s.Duration; at += 50 * consensus.Millisecond {
 		if at == s.Duration/4 { // The future of the original must not affect its clone.
@@ -286,7 +343,12 @@ func (n *naiveAccount) observe(e *trace.Event) error {
 		}
 	case trace.Entry, trace.Register:
 		if w := n.writes[requestID{e.Peer, e.Seq()}]; e.Kind == trace.Entry || e.IsAcceptance() {
-			if n.nodes[e.Node].data[e.A] = w; w != nil && w.fate == trace.FateLost && !w.wasSkipped {
+			node := &n.nodes[e.Node]
+			if node.data[e.A] = w; w == nil {
+				break
+			}
+			node.stamps[w.key] = append(node.stamps[w.key], e.Term)
+			if w.fate == trace.FateLost && !w.wasSkipped && !(w.wasHinted && node.wasWiped) {
 				return fmt.Errorf("a lost write is back: %s", trace.Print(e, n.Protocol(), nil))
 			}
 		}
@@ -306,6 +368,14 @@ func (n *naiveAccount) update(node *naiveNode, e *trace.Event) {
 		node.flushed = e.A
 	case trace.Wipe:
 		clear(node.data)
+		clear(node.stamps)
+		node.hints, node.wasWiped = nil, true
+	case trace.Hint:
+		n.writes[requestID{e.Peer, e.Seq()}].wasHinted = true
+		node.hints = slices.DeleteFunc(node.hints, func(h trace.Event) bool { return h.A == e.A && h.Term == e.Term })
+		if !e.IsHintRemoved() && e.HintedReplica() != consensus.None {
+			node.hints = append(node.hints, *e)
+		}
 	case trace.Apply:
 		if e.IsRebuilt() {
 			node.applied = node.applied.upTo(e.A)
@@ -381,6 +451,18 @@ func (n *naiveAccount) isHeld(w *naiveWrite) bool {
 	return slices.ContainsFunc(n.nodes, func(node naiveNode) bool { return node.has(w) })
 }
 
+// winsByHint tries each hint for w: it adds the hint to all that its replica has ever stored, and lets the last write win.
+func (n *naiveAccount) winsByHint(w *naiveWrite) bool {
+	for _, node := range n.nodes {
+		for _, h := range node.hints {
+			if n.writes[requestID{h.Peer, h.Seq()}] == w && slices.Max(slices.Concat(n.nodes[h.A].stamps[w.key], []consensus.Term{h.Term})) == h.Term {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 func (n *naiveAccount) isObsolete(w *naiveWrite) bool {
 	for _, other := range n.writes {
 		if other.began > w.confirmed && other.confirmed > 0 && other.key == w.key {
@@ -406,6 +488,7 @@ func (n *naiveAccount) possibleFates(w *naiveWrite) (fates []trace.Fate) {
 		isDisputed = slices.ContainsFunc(n.nodes, func(node naiveNode) bool { return node.appointed != consensus.None && node.appointed != first })
 	}
 	switch isHeld := n.isHeld(w); {
+	case !isHeld && n.winsByHint(w):
 	case !isHeld && !slices.ContainsFunc(n.nodes, func(node naiveNode) bool { return node.data.replaces(w) }):
 		return append(fates, trace.FateUncertain, trace.FateLost)
 	case !isHeld || p.Leadership == consensus.LeaderNone || p.Leadership == consensus.LeaderRotating:

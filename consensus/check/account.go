@@ -11,7 +11,8 @@ import (
 // Account follows the confirmed writes of any algorithm, and reports each change of a [trace.Fate] as a trace.Account event.
 //
 // A node has a write if it is in the node's log, snapshot, register, hint or state machine. A node that is down has what is
-// on its disk. An entry that the state machine has skipped does not count. A write is
+// on its disk. An entry that the state machine has skipped does not count, nor does a hint that its replica would ignore.
+// A write is
 //
 //   - missing if the latest leader is in office without it, but another node has it. With consensus.StoreSlots, that leader
 //     must also have executed its slot. It stays missing while there is no leader.
@@ -92,8 +93,6 @@ type clientWrite struct {
 	hasReplaced            bool // its confirmation has replaced the earlier writes to its part
 	isListed               bool // in Account.touched or Account.unsettled
 	mayBeInSnapshot        bool // it was an orphan when its node took or loaded one
-
-	hintsOnDisk, hintsInMemory int8 // see consensus.NoteHint
 }
 
 // writer is the state of one client.
@@ -445,7 +444,7 @@ func (a *Account) fateOfLasting(w *clientWrite) (trace.Fate, changeSet) {
 		return trace.FateConfirmed, 0
 	case a.history.isAmbiguous(w.index):
 		return trace.FateUncertain, w.part.change()
-	case w.holders.Has(a.leader), w.hintsOnDisk > 0:
+	case w.holders.Has(a.leader):
 		return trace.FateConfirmed, 0
 	case w.holders.Len() > 0:
 		return a.fateOfHeld(w)
@@ -455,7 +454,11 @@ func (a *Account) fateOfLasting(w *clientWrite) (trace.Fate, changeSet) {
 			return trace.FateConfirmed, w.part.change()
 		}
 	}
-	if w.mayBeInSnapshot || w.hintsInMemory > 0 || a.mayBeHidden(w) {
+	hasHintOnDisk, hasHintInMemory := a.findHints(w)
+	if hasHintOnDisk {
+		return trace.FateConfirmed, w.part.change()
+	}
+	if w.mayBeInSnapshot || hasHintInMemory || a.mayBeHidden(w) {
 		a.hiddenUntil = max(a.hiddenUntil, w.droppedAt, w.confirmedAt)
 		return trace.FateUncertain, w.part.change() | hidingPlaceGone
 	}

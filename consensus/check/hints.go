@@ -1,14 +1,17 @@
 package check
 
 import (
+	"slices"
+
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 )
 
 // hint is a write that a node keeps for a replica; see consensus.NoteHint.
 type hint struct {
-	write   writeID
-	replica consensus.NodeID
+	write     writeID
+	replica   consensus.NodeID
+	timestamp consensus.Term // a write that was retried has several
 }
 
 func (h hint) isInMemory() bool { return h.replica == consensus.None }
@@ -16,14 +19,14 @@ func (h hint) isInMemory() bool { return h.replica == consensus.None }
 func anyHint(hint) bool { return true }
 
 func (a *Account) observeHint(n *holder, e *trace.Event) {
-	switch h := (hint{a.find(e.Peer, e.Seq()), e.HintedReplica()}); {
+	switch h := (hint{a.find(e.Peer, e.Seq()), e.HintedReplica(), e.Term}); {
 	case h.write == 0:
 	case e.IsHintRemoved():
 		a.removeHints(e.Node, func(other hint) bool { return other == h })
 	default:
 		n.hints = append(n.hints, h)
 		a.write(h.write).timestamp = e.Term
-		a.countHint(h, 1)
+		a.touch(h.write, a.write(h.write))
 	}
 }
 
@@ -33,7 +36,6 @@ func (a *Account) removeHints(node consensus.NodeID, matches func(hint) bool) {
 	kept := n.hints[:0]
 	for _, h := range n.hints {
 		if matches(h) {
-			a.countHint(h, -1)
 			a.noteDropped(node, h.write, a.write(h.write))
 		} else {
 			kept = append(kept, h)
@@ -42,12 +44,20 @@ func (a *Account) removeHints(node consensus.NodeID, matches func(hint) bool) {
 	n.hints = kept
 }
 
-func (a *Account) countHint(h hint, change int8) {
-	w := a.write(h.write)
-	if h.isInMemory() {
-		w.hintsInMemory += change
-	} else {
-		w.hintsOnDisk += change
+// findHints reports where there are hints whose delivery could store a write. A replica ignores one that is older than its value.
+func (a *Account) findHints(w *clientWrite) (onDisk, inMemory bool) {
+	for i := range a.nodes {
+		for _, h := range a.nodes[i].hints {
+			if a.writes.get(h.write).request != w.request {
+				continue
+			}
+			wouldStore := func(n holder) bool { return n.timestamps.get(w.part) < h.timestamp }
+			if h.isInMemory() {
+				inMemory = inMemory || slices.ContainsFunc(a.nodes, wouldStore)
+			} else if replica := a.node(h.replica); replica != nil && wouldStore(*replica) {
+				onDisk = true
+			}
+		}
 	}
-	a.touch(h.write, w)
+	return onDisk, inMemory
 }

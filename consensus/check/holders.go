@@ -12,8 +12,9 @@ type holder struct {
 	current    vector[partID, consensus.Index] // the last cell that overwrites the part
 	duplicates vector[writeID, uint32]         // how many cells and orphans are the write, besides the first
 	// orphans have left the log after they were applied, so the state machine still has them.
-	orphans []writeID
-	hints   []hint
+	orphans    []writeID
+	hints      []hint
+	timestamps vector[partID, consensus.Term] // of the registers
 
 	lastIndex, flushed, applied, compacted consensus.Index
 
@@ -52,12 +53,13 @@ func (a *Account) observeNode(n *holder, e *trace.Event) {
 		n.isStale = false
 		a.truncate(e.Node, 0, false)
 		a.removeHints(e.Node, anyHint)
+		n.timestamps = vector[partID, consensus.Term]{}
 	}
 	switch e.Kind {
 	case trace.Entry:
 		a.setEntry(n, e)
 	case trace.Register:
-		a.setRegister(e)
+		a.setRegister(n, e)
 	case trace.Hint:
 		a.observeHint(n, e)
 	case trace.Truncate:
@@ -95,6 +97,7 @@ func (a *Account) observeNode(n *holder, e *trace.Event) {
 		a.ObserveDiskLoss(e.Node)
 		a.truncate(e.Node, 0, true)
 		a.removeHints(e.Node, anyHint)
+		n.timestamps = vector[partID, consensus.Term]{}
 		n.hidingPlaces = hidingPlaces{sentPayloadAt: n.sentPayloadAt}
 		a.changes |= hidingPlaceGone
 	}
@@ -120,7 +123,7 @@ func (a *Account) setEntry(n *holder, e *trace.Event) {
 	}
 }
 
-func (a *Account) setRegister(e *trace.Event) {
+func (a *Account) setRegister(n *holder, e *trace.Event) {
 	id := a.find(e.Peer, e.Seq())
 	if id == 0 {
 		if e.IsAcceptance() {
@@ -133,6 +136,7 @@ func (a *Account) setRegister(e *trace.Event) {
 		a.noteDropped(e.Node, id, w)
 	} else if e.IsAcceptance() && w.part != 0 {
 		a.store(e.Node, consensus.Index(w.part), id)
+		*n.timestamps.writable(a.vectorOwner, w.part) = e.Term
 	}
 }
 

@@ -18,7 +18,7 @@ import (
 //     on a disk when the run starts count as sent. A trace has only the number of a request, so the command is
 //     compared with other values of that number.
 //   - Promise Monotonicity: Node promised or accepted ballot Term in slot A (0: in all slots),
-//     although it had promised the higher ballot B.
+//     although it had promised the higher ballot B. Forgetting a promise in a restart is not yet a violation.
 //   - One Value a Ballot: Node and Peer, which may be the same node, stored different values in slot A in ballot Term.
 //   - No Gap Executed: Node executed slot A before slot B.
 //
@@ -202,16 +202,17 @@ func (s *Slots) handleCommit(n *slotNode, e *trace.Event, out func(trace.Event))
 
 // handlePromise records a promise for one slot, or for all slots if the slot is 0. It checks Promise Monotonicity.
 func (s *Slots) handlePromise(n *slotNode, e *trace.Event, out func(trace.Event)) {
-	promised := n.globalPromise
+	promised := &n.globalPromise
 	if e.Slot() > 0 {
-		promised = n.slotPromises.get(e.Slot())
-		*n.slotPromises.writable(s.vectorOwner, e.Slot()) = e.Term
-	} else {
-		n.globalPromise = e.Term
+		promised = n.slotPromises.writable(s.vectorOwner, e.Slot())
 	}
-	if e.Term < promised {
-		s.reportViolation(consensus.PromiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: uint32(e.Slot()), B: uint32(promised)}, out)
+	if e.Term < *promised {
+		if n.isRestoring {
+			return // The node only notes what its disk has. It is still bound by the promise that it has forgotten.
+		}
+		s.reportViolation(consensus.PromiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: uint32(e.Slot()), B: uint32(*promised)}, out)
 	}
+	*promised = e.Term
 }
 
 // setEntry stores a new value in a slot of a node, and checks the invariants that it can break.

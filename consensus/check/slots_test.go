@@ -29,6 +29,11 @@ func boot(node consensus.NodeID) []trace.Event {
 	return []trace.Event{{Kind: trace.Boot, Node: node}, {Kind: trace.Rule, Node: node, Rule: r}}
 }
 
+// bootWith is a start from a disk that has a promise for all slots.
+func bootWith(node consensus.NodeID, b consensus.Term) []trace.Event {
+	return slices.Insert(boot(node), 1, promised(node, b, 0))
+}
+
 func promised(node consensus.NodeID, b consensus.Term, slot uint32) trace.Event {
 	return trace.Event{Kind: trace.Term, Node: node, Term: b, A: slot}
 }
@@ -141,6 +146,13 @@ func TestSlotsFindsWhatIsBroken(t *testing.T) {
 			invoke(3), executed(1, 1, one, 1), executed(1, 3, one, 3), executed(1, 2, one, 2), executed(1, 4, one, 0),
 		}, []string{"N1 executed slot 3 before slot 2."}},
 		"accepted below the promise of its slot, after a restart": {story(promised(1, two, 3), boot(1), accepted(1, 2, one, 0), accepted(1, 3, one, 0)),
+			[]string{"N1 used ballot 1.N1 after it had promised the higher ballot 2.N2 (slot 3; 0 means all slots)."}},
+		"a promise is forgotten": {story(promised(1, two, 0), bootWith(1, 0), promised(1, two, 0)), nil},
+		"and then undercut": {story(promised(1, two, 0), bootWith(1, 0), promised(1, one, 0)),
+			[]string{"N1 used ballot 1.N1 after it had promised the higher ballot 2.N2 (slot 0; 0 means all slots)."}},
+		"accepted below a forgotten promise": {story(promised(1, two, 0), bootWith(1, one), accepted(1, 3, one, 0)),
+			[]string{"N1 used ballot 1.N1 after it had promised the higher ballot 2.N2 (slot 3; 0 means all slots)."}},
+		"accepted below a promise that only the disk shows": {story(bootWith(1, two), accepted(1, 3, one, 0)),
 			[]string{"N1 used ballot 1.N1 after it had promised the higher ballot 2.N2 (slot 3; 0 means all slots)."}},
 		"the same promise again":        {story(promised(1, two, 0), promised(1, two, 0)), nil},
 		"the number of another client":  {story(trace.Event{Kind: trace.Invoke, Node: c1 + 1, B: 1}, accepted(1, 1, one, 1), is(trace.Chosen, 1, 1)), invented},
@@ -339,6 +351,7 @@ type slotOracle struct {
 	chosen   map[uint32]trace.Event
 	entries  []trace.Event
 	quorums  consensus.Quorums
+	started  map[consensus.NodeID]bool // it has had an input since its Boot
 }
 
 func (o *slotOracle) observe(e *trace.Event) (broken []string) {
@@ -356,12 +369,16 @@ func (o *slotOracle) observe(e *trace.Event) (broken []string) {
 	}
 	switch e.Kind {
 	case trace.Boot:
-		o.commit[e.Node] = 0
+		o.commit[e.Node], o.started[e.Node] = 0, false
+	case trace.Deliver, trace.TimerFire:
+		o.started[e.Node] = true
 	case trace.Term:
-		if e.Term < o.promises[e.Node][e.A] {
+		if o.started[e.Node] && e.Term < o.promises[e.Node][e.A] {
 			broken = append(broken, fmt.Sprint(consensus.PromiseMonotonicity, e.Node, e.A))
 		}
-		o.promises[e.Node][e.A] = e.Term
+		if o.started[e.Node] || e.Term > o.promises[e.Node][e.A] {
+			o.promises[e.Node][e.A] = e.Term
+		}
 	case trace.Entry:
 		for _, x := range o.entries {
 			if x.A == e.A && x.Term == e.Term { // the first of this ballot
@@ -420,6 +437,7 @@ func TestSlotsAgreesWithTheOracle(t *testing.T) {
 				map[consensus.NodeID]map[uint32]trace.Event{}, map[consensus.NodeID]map[uint32]consensus.Term{},
 				map[consensus.NodeID]uint32{}, map[uint32]trace.Event{}, nil,
 				p.Quorums(s.Setup.Nodes, func(i int) int64 { return s.Setup.Settings(p).Options[i] }, 0),
+				map[consensus.NodeID]bool{},
 			}
 			want, got, clone := map[string]bool{}, map[string]bool{}, map[string]bool{}
 			into := func(set map[string]bool) func(trace.Event) {

@@ -106,7 +106,7 @@ func TestAWriteInAHintIsNotLost(t *testing.T) {
 		"at 200ms request c2 via n2: set x 2; "
 	for faults, want := range map[string]string{
 		"at 1s crash n2; at 2s restart n2":                   "uncertain, confirmed, stale read",
-		"at 1s crash n2; at 2s restart n2; at 3s restart n3": "uncertain, confirmed, lost, lost write",
+		"at 1s crash n2; at 2s restart n2; at 3s restart n3": "uncertain, confirmed, uncertain, lost, lost write",
 		"at 300ms crash n2; at 2s restart n2":                "uncertain, lost, lost write",
 		"at 300ms crash n2":                                  "uncertain, lost",
 		"at 1s crash n2; at 1s wipe n2; at 2s restart n2":    "uncertain, confirmed, lost, lost write",
@@ -158,7 +158,7 @@ func TestCassandraKeepsItsGuarantees(t *testing.T) {
 				lost[writer] = append(lost[writer], e.Seq())
 			case e.Kind == trace.Register && e.IsAcceptance(), e.Kind == trace.Hint && !e.IsHintRemoved():
 				stored[writer] = append(stored[writer], e.Seq())
-				if slices.Contains(lost[writer], e.Seq()) {
+				if e.Kind == trace.Register && slices.Contains(lost[writer], e.Seq()) {
 					t.Fatalf("a lost write is back: %s\n%s", trace.Print(&e, w.Protocol(), nil), s.String())
 				}
 			case e.Kind == trace.Hint && e.HintedReplica() != consensus.None:
