@@ -182,10 +182,11 @@ func TestAHintCountsOnlyIfItCanWin(t *testing.T) {
 		script string
 		isLost bool
 	}{
-		"N3 has a tombstone":   {"at 500ms request c1 via n1: delete x; at 1s crash n3" + write, true},
-		"N3 has a newer value": {"at 500ms request c1 via n1: set x 0; at 1s crash n3" + write, true},
-		"N3 has missed it":     {"at 400ms crash n3; at 500ms request c1 via n1: delete x; at 600ms crash n1; at 700ms restart n1" + write, false},
-		"N3 has lost it":       {"at 500ms request c1 via n1: delete x; at 1s crash n3; at 1s wipe n3" + write, false},
+		"N3 has a tombstone":     {"at 500ms request c1 via n1: delete x; at 1s crash n3" + write, true},
+		"N3 has a newer value":   {"at 500ms request c1 via n1: set x 0; at 1s crash n3" + write, true},
+		"N3 is known to be down": {"at 500ms request c1 via n1: delete x; at 1s crash n3; at 3500ms request c2 via n2: set x 1", true},
+		"N3 has missed it":       {"at 400ms crash n3; at 500ms request c1 via n1: delete x; at 600ms crash n1; at 700ms restart n1" + write, false},
+		"N3 has lost it":         {"at 500ms request c1 via n1: delete x; at 1s crash n3; at 1s wipe n3" + write, false},
 	} {
 		// Restarting N3 delivers the hint, which shows what it was worth.
 		for _, ending := range []string{"", "; at 4s restart n3"} {
