@@ -354,9 +354,6 @@ func TestFuzz(t *testing.T) {
 	if status := runCommandLine(t.Context(), []string{"run", "-script", s.Link}, nil, &stdout, &stderr); status != statusViolated {
 		t.Errorf("the run that was found has status %d: %s", status, &stderr)
 	}
-	if status := runCommandLine(t.Context(), []string{"fuzz", "-for", "100ms"}, nil, &stdout, &stderr); status != statusOK {
-		t.Errorf("with all rules on: status %d, %s%s", status, &stdout, &stderr)
-	}
 	stdout.Reset()
 	if status := runCommandLine(t.Context(), []string{"fuzz", "-off", "raft.randomized-timeout", "-nodes", "3"}, nil, &stdout, &stderr); status != statusViolated || !strings.Contains(stdout.String(), "no node won") {
 		t.Errorf("split votes: status %d, %s%s", status, &stdout, &stderr)

@@ -179,7 +179,7 @@ func newFuzzFlags(o *fuzzOptions) *pflag.FlagSet {
 	f.DurationVar(&o.timeLimit, "for", 30*time.Second, "give up after this much `TIME`")
 	f.IntVar(&o.byzantineNodes.Count, "byzantine", 0, "number of Byzantine nodes")
 	f.Func("lie", "`NAME` of a Byzantine behavior to use (default: all); implies at least one Byzantine node", o.addLie)
-	f.BoolVar(&o.allowWipes, "wipes", false, "also wipe disks, which voids most algorithms' guarantees")
+	f.BoolVar(&o.allowWipes, "wipes", false, "also wipe or destroy any disk, which voids most algorithms' guarantees")
 	f.Uint64Var(&o.seed, "seed", 1, "seed of the fuzzer")
 	return f
 }
@@ -200,7 +200,7 @@ type fuzzResult struct {
 	OtherRuns     int    // the rest of Runs: recovery was not tested or is unknown, or the run failed
 	Stalled       string `json:",omitempty"` // the symptom of a stall that nothing explains
 	UnknownRuns   int    `json:",omitempty"` // runs without a verdict
-	Unknown       string `json:",omitempty"` // why, for one of them
+	Unknown       string `json:",omitempty"` // why, for one of them; without a finding, Script and Link are that run
 	finding
 }
 
@@ -230,11 +230,14 @@ func (o *fuzzOptions) run(ctx context.Context, c *invocation) error {
 func (o *fuzzOptions) summarizeCampaigns(campaigns []*fuzz.Campaign) (result fuzzResult, text string, err error) {
 	var best *fuzz.Finding
 	var allowedReason string
+	var unknownScript scenario.Script
 	for _, h := range campaigns {
 		result.Runs += h.RunCount
 		result.Events += h.EventCount
 		result.UnknownRuns += h.UnknownRuns
-		result.Unknown = cmp.Or(result.Unknown, phrase.English(h.UnknownReason))
+		if h.UnknownRuns > 0 {
+			result.Unknown, unknownScript = phrase.English(h.UnknownReason), h.UnknownScript
+		}
 		result.Recoveries += h.WorkingRuns
 		result.AllowedStalls += h.AllowedStalls
 		allowedReason = cmp.Or(allowedReason, phrase.English(h.AllowedReason))
@@ -245,8 +248,10 @@ func (o *fuzzOptions) summarizeCampaigns(campaigns []*fuzz.Campaign) (result fuz
 	result.OtherRuns = result.Runs - result.Recoveries - result.AllowedStalls
 	switch {
 	case best == nil && result.UnknownRuns > 0:
-		text = fmt.Sprintf("The verdict is unknown in %d of %d runs: %s. No other invariant was violated.",
-			result.UnknownRuns, result.Runs, result.Unknown)
+		result.Script = unknownScript.StringFor(catalog.Known())
+		result.Link, err = o.urlOf(unknownScript)
+		text = fmt.Sprintf("No violation was found, but the verdict is unknown in %d of %d runs. In this one, %s:\n%s\n%s",
+			result.UnknownRuns, result.Runs, result.Unknown, result.Link, `"parley link" prints its script.`)
 	case best == nil:
 		text = fmt.Sprintf("No violation in %d runs with %d events.", result.Runs, result.Events)
 		if a, err := catalog.Algorithm(o.engine); err == nil && a.Protocol.AllowsDuplicates() {
@@ -256,7 +261,7 @@ func (o *fuzzOptions) summarizeCampaigns(campaigns []*fuzz.Campaign) (result fuz
 		if best.IsStall() {
 			result.Stalled = best.Failure
 		}
-		result.finding, text, err = o.describeFinding(best.Script, best.Failure, fmt.Sprintf("random faults, by run %d", result.Runs))
+		result.finding, text, err = o.describeFinding(best.Script, best.Failure, best.IsStall(), fmt.Sprintf("random faults, by run %d", result.Runs))
 	}
 	if best == nil && result.OtherRuns < result.Runs {
 		text += fmt.Sprintf("\nRecovery after the faults:\n%8d  %s", result.Recoveries, recovery.Works)

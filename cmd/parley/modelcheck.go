@@ -183,7 +183,7 @@ func (o *modelcheckOptions) checkBounds(
 	switch {
 	case found != nil:
 		foundBy := fmt.Sprintf("model checking, in %d moves. No shorter schedule violates an invariant.", found.MoveCount)
-		result.finding, result.text, err = o.describeFinding(found.Script, found.Invariant, foundBy+bounds)
+		result.finding, result.text, err = o.describeFinding(found.Script, found.Invariant, false /* isStall */, foundBy+bounds)
 		return result, err
 	case result.UnknownReason != "":
 		result.text = fmt.Sprintf("Unknown: no violation was found, but %s.", result.UnknownReason)

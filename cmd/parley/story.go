@@ -132,15 +132,15 @@ func (p *storyPrinter) footer(v *verdict.Verdict, writes *trace.Writes) []byte {
 
 // finding describes the run that parley fuzz or modelcheck has found. It is empty if there is none.
 type finding struct {
-	Broke        string      `json:",omitempty"` // ID of the broken invariant
+	Broke        string      `json:",omitempty"` // ID of the broken invariant, or else what the violation is
 	Actions      int         `json:",omitempty"`
 	Story        []storyLine `json:",omitempty"`
 	Script, Link string      `json:",omitempty"`
 }
 
 // describeFinding returns a failing run for the formats json and text, the latter as the judge reports a bug. failure is
-// the ID of an invariant, or the symptom of a stall.
-func (o *clusterOptions) describeFinding(script scenario.Script, failure, foundBy string) (f finding, text string, err error) {
+// a fuzz.Finding.Failure.
+func (o *clusterOptions) describeFinding(script scenario.Script, failure string, isStall bool, foundBy string) (f finding, text string, err error) {
 	world, err := catalog.Start(script)
 	if err != nil {
 		return f, "", err
@@ -160,13 +160,16 @@ func (o *clusterOptions) describeFinding(script scenario.Script, failure, foundB
 				end = run.CursorAfter(b.Event + 1)
 			}
 		}
+	} else if !isStall {
+		f.Broke = phrase.English(failure)
+		bug.Title, bug.Advice = "The run fails: "+f.Broke, "The settings of this run do not allow that."
 	}
 	if trap, ok := narrate.LastTrap(run, end.Events, consensus.None); ok {
 		bug.Output = trap.Report
 	}
 	script.Title = bug.Title
 	bug.Story, script.Markers = tell(run, end)
-	if f.Broke == "" {
+	if isStall {
 		bug.Story = append(bug.Story, newStoryLine(world.Now(), "The cluster has stalled: "+phrase.English(recovery.Describe(failure))+".", true))
 	}
 	if bug.Link, err = o.urlOf(script); err != nil {

@@ -86,8 +86,8 @@ func wipeDisk(s *Fuzzer, at consensus.Time, run *scenario.Script) {
 	run.Actions = append(run.Actions, scenario.Action{At: at, Kind: scenario.Wipe, Node: s.drawNode(run)})
 }
 
-// AllowWipes lets the fuzzer erase disks. Few algorithms keep their guarantees then, so the fuzzer shows how they break.
-// Call it before the first run, and after SetByzantineNodes.
+// AllowWipes lets the fuzzer erase disks, and remove nodes that a quorum needs. Few algorithms keep their guarantees then,
+// so the fuzzer shows how they break. Call it before the first run, and after SetByzantineNodes.
 func (s *Fuzzer) AllowWipes() {
 	s.faults, s.wipesDisks = append(s.faults, wipeDisk), true
 	s.usesWalker = false // A modelcheck.Walker cannot erase disks.

@@ -35,8 +35,10 @@ import (
 type Fuzzer struct {
 	// RunCount and EventCount are the totals of all runs so far.
 	RunCount, EventCount int
-	// UnknownRuns counts the runs that have neither passed nor given a Finding. UnknownReason says why, for the last of them.
+	// UnknownRuns counts the runs that have neither passed nor given a Finding. UnknownScript is the last of them, and
+	// UnknownReason says why it has no verdict.
 	UnknownRuns   int
+	UnknownScript scenario.Script
 	UnknownReason string
 	// WorkingRuns counts the runs after which the cluster worked, and AllowedStalls those after which it stalled as their
 	// settings allow. AllowedReason is a phrase that explains the last such stall.
@@ -147,6 +149,9 @@ func (s *Fuzzer) Next() (*Finding, *modelcheck.Schedule, error) {
 	} else if s.checksRecovery() {
 		played, goal = s.withCalm(script), seekViolations|seekStalls|repairIfNeeded
 	}
+	if !s.wipesDisks {
+		goal |= spareQuorum
+	}
 	result, err := runScript(played, goal)
 	if err != nil {
 		return nil, nil, err
@@ -154,7 +159,7 @@ func (s *Fuzzer) Next() (*Finding, *modelcheck.Schedule, error) {
 	s.RunCount++
 	s.EventCount += result.eventCount
 	if result.unknownReason != "" {
-		s.UnknownRuns, s.UnknownReason = s.UnknownRuns+1, result.unknownReason
+		s.UnknownRuns, s.UnknownScript, s.UnknownReason = s.UnknownRuns+1, result.played, result.unknownReason
 	}
 	switch result.recovery.Outcome {
 	case recovery.Works:
@@ -164,7 +169,7 @@ func (s *Fuzzer) Next() (*Finding, *modelcheck.Schedule, error) {
 	}
 	maps.Copy(s.coveredPairs, result.firedPairs.firstTimes)
 	s.keepForMutation(script, &result)
-	if result.finding == nil || result.finding.IsStall() || !s.usesWalker {
+	if result.finding == nil || result.finding.InvariantNumber == 0 || !s.usesWalker {
 		return result.finding, nil, nil
 	}
 	schedule, err := modelcheck.Follow(result.finding.Script)

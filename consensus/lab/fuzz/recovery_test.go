@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"flag"
 	"slices"
-	"strings"
 	"testing"
 
 	"parley/consensus"
@@ -45,9 +44,6 @@ func TestRecovery(t *testing.T) {
 				}
 				if h.Best != nil {
 					t.Errorf("seed %d: %s at %s:\n%s", seed, h.Best.Failure, h.Best.At, h.Best.Script.String())
-				}
-				if strings.Contains(h.UnknownReason, "was violated") {
-					t.Errorf("seed %d: %s", seed, h.UnknownReason)
 				}
 				if h.UnknownRuns > 0 {
 					unknown += h.UnknownRuns

@@ -12,19 +12,23 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// Finding is a run that breaks an invariant, or that stalls.
+// Finding is a run that has a violation, or that stalls.
 type Finding struct {
-	Script          scenario.Script
-	Failure         string // ID of the invariant, or the symptom of a stall, such as recovery.NoLeader
-	InvariantNumber uint8  // in the protocol's list, from 1; 0 for a stall
+	Script scenario.Script
+	// Failure is the ID of an invariant, or the symptom of a stall, such as recovery.NoLeader. For any other violation,
+	// such as a lost write, it is the phrase in verdict.Check.Why.
+	Failure         string
+	InvariantNumber uint8 // in the protocol's list, from 1; 0 if Failure is not an invariant
 	At              consensus.Time
 	EventCount      int // the number of events before the violation, or until the faults before a stall ended
 	// UnrelatedInvariant is true if none of the rules that are off protects the broken guarantee.
 	UnrelatedInvariant bool
+
+	goal goal // what runScript needs to find it again; an invariant implies seekViolations
 }
 
-// IsStall reports whether the run stalls, instead of breaking an invariant.
-func (f *Finding) IsStall() bool { return f.InvariantNumber == 0 }
+// IsStall reports whether the run stalls, instead of having a violation.
+func (f *Finding) IsStall() bool { return f.InvariantNumber == 0 && f.goal&seekViolations == 0 }
 
 // Size estimates how hard the run is to understand, in events. A smaller run is easier.
 func (f *Finding) Size() int {
@@ -79,10 +83,13 @@ type runResult struct {
 	finding       *Finding
 	recovery      recovery.Verdict // zero if the run was not probed
 	eventCount    int
-	unknownReason string           // why a run without a finding has no verdict
-	firedPairs    pairLog          // only pairs of rules that fired
-	guidingPairs  pairLog          // also includes losses and lies; used to choose the next runs
-	nearMissTimes []consensus.Time // when a rule that is off would have made a difference
+	unknownReason string            // why a run without a finding has no verdict
+	played        scenario.Script   // the run as far as it went, if it has reached its end
+	excessRemoval int               // the number of the action, from 1, that spareQuorum forbids; 0: none
+	firstLoss     verdict.Violation // when a confirmed write was first lost
+	firedPairs    pairLog           // only pairs of rules that fired
+	guidingPairs  pairLog           // also includes losses and lies; used to choose the next runs
+	nearMissTimes []consensus.Time  // when a rule that is off would have made a difference
 	rulesOff      consensus.RuleSet
 }
 
@@ -125,6 +132,9 @@ const (
 	// repairIfNeeded repairs the damage that remains after the last action if it would explain a stall. Otherwise the run
 	// could reveal no liveness bug.
 	repairIfNeeded
+	// spareQuorum leaves out each action that removes a node, with its disk, if the remaining nodes would be no quorum. No
+	// algorithm survives that. It cannot be decided when the run is drawn, because any change of membership may fail.
+	spareQuorum
 )
 
 // runScript runs a script until it finds what it seeks. If that includes stalls, the run ends soon after its last action,
@@ -140,6 +150,13 @@ func runScript(script scenario.Script, seeks goal) (result runResult, err error)
 		}
 	}
 	result.finding = result.find(world, script, seeks)
+	if n := result.excessRemoval; n > 0 {
+		script.Actions = slices.Delete(slices.Clone(script.Actions), n-1, n)
+		return runScript(script, seeks)
+	}
+	if result.finding != nil {
+		result.finding.goal |= seeks & spareQuorum
+	}
 	return result, nil
 }
 
@@ -175,6 +192,13 @@ func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *
 			} else {
 				monitor.Observe(e)
 			}
+			if e.Kind == trace.Removed && seeks&spareQuorum != 0 && !monitor.QuorumRemains() {
+				r.excessRemoval = int(e.ID)
+				return nil
+			}
+			if e.Kind == trace.Account && e.Fate() == trace.FateLost && r.firstLoss.Event == 0 {
+				r.firstLoss = verdict.Violation{Event: first + i, At: e.T}
+			}
 			if e.T <= monitor.CalmAt {
 				faultEventCount = first + i
 			}
@@ -200,23 +224,42 @@ func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *
 		r.eventCount += r.recovery.Events
 	}
 	if r.recovery.Violation != "" && seeks&seekViolations != 0 {
-		// A finding must show its violation when it is replayed, so the run's own clients have to reproduce it.
+		// A replay does not show the probe, so it is better if the run's own clients reproduce the violation.
 		longer := script
 		longer.Duration = min(world.Now()+r.recovery.Waited+calmTimeouts*monitor.Timeout(), scenario.RunMax)
 		if again, err := runScript(longer, seekViolations); err == nil && again.finding != nil {
 			return again.finding
 		}
 	}
+	r.played = script
+	r.played.Duration, r.played.Actions = world.Now(), world.Actions()[:world.ActionsDone()]
 	if r.recovery.Outcome == recovery.Stalled {
-		script.Duration, script.Actions = world.Now(), world.Actions()[:world.ActionsDone()]
-		return &Finding{Script: script, Failure: r.recovery.Symptom, At: world.Now(), EventCount: faultEventCount}
+		return &Finding{Script: r.played, Failure: r.recovery.Symptom, At: world.Now(), EventCount: faultEventCount, goal: seekStalls}
 	}
 	v := checks.VerdictWith(r.recovery)
-	r.unknownReason = v.UnknownReason()
-	for _, c := range v.Checks() {
-		if c.IsViolation && !c.IsAllowed && seeks&seekViolations != 0 { // No Finding can name it, but the run has not passed.
-			r.unknownReason = c.Why
-		}
+	if found := r.otherViolation(&v); found != nil && seeks&seekViolations != 0 {
+		return found
 	}
+	r.unknownReason = v.UnknownReason()
 	return nil
+}
+
+// otherViolation returns a violation that the settings do not allow, and that the run does not show as a broken invariant.
+// It returns nil if there is none.
+func (r *runResult) otherViolation(v *verdict.Verdict) *Finding {
+	f := &Finding{Script: r.played, UnrelatedInvariant: len(r.played.Setup.RulesOff) > 0, goal: seekViolations}
+	isForbidden := func(c verdict.Check) bool { return c.IsViolation && !c.IsAllowed }
+	switch {
+	case isForbidden(v.Responses):
+		event := v.FirstWrongResponse().ResponseEvent
+		f.Failure, f.At, f.EventCount = v.Responses.Why, v.ResponseTime(event), int(event)
+	case isForbidden(v.Writes):
+		f.Failure, f.At, f.EventCount = v.Writes.Why, r.firstLoss.At, r.firstLoss.Event
+	case isForbidden(v.Recovery):
+		f.Failure, f.At, f.EventCount = v.Recovery.Why, r.played.Duration, r.eventCount-r.recovery.Events
+		f.goal |= seekStalls // Only the probe shows it.
+	default:
+		return nil
+	}
+	return f
 }

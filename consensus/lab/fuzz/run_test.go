@@ -2,6 +2,7 @@ package fuzz
 
 import (
 	"maps"
+	"strings"
 	"testing"
 
 	"parley/consensus"
@@ -10,6 +11,7 @@ import (
 	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/internal/phrase"
 )
 
 // runScript tells which guarantee broke first and when. With a rule off, it ignores what the algorithm never guaranteed.
@@ -74,5 +76,44 @@ func wantFoundAt(t *testing.T, f *Finding) {
 	}
 	if !shown || e.T != f.At || w.Protocol().Invariants[f.InvariantNumber-1].ID != f.Failure {
 		t.Errorf("%s, number %d, is said to break at %d, but event %d is %+v", f.Failure, f.InvariantNumber, f.At, f.EventCount, e)
+	}
+}
+
+// A node is removed only if the members of that moment can do without it. Otherwise, a write that is lost with the node is
+// a finding, which shrinks like any other.
+func TestRemovalsSpareAQuorum(t *testing.T) {
+	const start = "clients 1\nfor 2s\nat 1ms timeout n1\nat 400ms request c1 via n1: set x 1\n"
+	for name, c := range map[string]struct {
+		nodes, actions string
+		removed        int  // with spareQuorum
+		isLost         bool // without it
+	}{
+		"the only member":     {"1", "at 600ms add n2\nat 1s remove n1\n", 0, true},
+		"the last member":     {"2", "at 500ms operator: remove n2\nat 700ms request c1 via n1: set y 1\nat 1s remove n1\n", 0, true},
+		"no member":           {"1", "at 600ms add n2\nat 1s remove n2\n", 1, false},
+		"a former member":     {"2", "at 500ms operator: remove n2\nat 1s remove n2\n", 1, false},
+		"a learner":           {"1", "at 600ms add n2\nat 700ms operator: add-learner n2\nat 1s remove n2\n", 1, false},
+		"one of two":          {"2", "at 1s remove n2\n", 0, false},
+		"one after the other": {"3", "at 1s remove n1\nat 1s remove n2\nat 1s remove n3\n", 1, true},
+		"uncommitted removal": {"3", "at 600ms partition n1\nat 601ms operator: remove n3\nat 700ms remove n2\n", 0, false},
+	} {
+		script := parse(t, "nodes "+c.nodes+"\n"+start+c.actions)
+		spared, err := runScript(script, seekViolations|spareQuorum)
+		if text := spared.played.String(); err != nil || spared.finding != nil || spared.unknownReason != "" || strings.Count(text, "s remove n") != c.removed {
+			t.Errorf("%s: %+v, %q, %v:\n%s", name, spared.finding, spared.unknownReason, err, text)
+		}
+		run, err := runScript(script, seekViolations)
+		if err != nil || (run.finding != nil) != c.isLost || run.unknownReason != "" {
+			t.Errorf("%s, unspared: %+v, %q, %v", name, run.finding, run.unknownReason, err)
+		}
+		if run.finding == nil {
+			continue
+		}
+		s := NewShrinker(*run.finding)
+		for s.Next() {
+		}
+		if f := s.Best; f.IsStall() || phrase.English(f.Failure) != "a confirmed write is lost" || f.Script.Duration >= consensus.Second {
+			t.Errorf("%s: %+v:\n%s", name, f, f.Script.String())
+		}
 	}
 }

@@ -30,9 +30,12 @@ type RunFunc func(scenario.Script) (found *Finding, events int, err error)
 // NewShrinker returns a Shrinker for a run that a fuzzer has found.
 func NewShrinker(f Finding) *Shrinker {
 	return NewShrinkerWith(f, func(run scenario.Script) (*Finding, int, error) {
-		goal := seekViolations
-		if f.IsStall() { // A change to the run can change its timeouts.
-			goal, run.Duration = seekStalls, run.Duration+recoveryTimeMax
+		goal := f.goal
+		if !f.IsStall() {
+			goal |= seekViolations
+		}
+		if goal&seekStalls != 0 { // A change to the run can change its timeouts.
+			run.Duration += recoveryTimeMax
 		}
 		result, err := runScript(run, goal)
 		return result.finding, result.eventCount, err

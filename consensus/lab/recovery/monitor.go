@@ -220,6 +220,16 @@ func (m *Monitor) Leaders() consensus.NodeSet {
 // Earlier responses may come from a leader that is about to be deposed.
 func (m *Monitor) IsServing() bool { return m.respondedAt > m.CalmAt+m.Timeout() }
 
+// QuorumRemains reports whether the nodes that have not been removed are a quorum, in the committed configuration and in
+// any newer one that a node has.
+func (m *Monitor) QuorumRemains() bool {
+	remaining := m.state.NodesWhere(func(n *trace.Node) bool { return !m.state.Removed.Has(n.ID) })
+	suffice := func(members consensus.Membership) bool {
+		return canElectAndDecide(m.cluster.Quorums(m.state, members), remaining)
+	}
+	return suffice(m.members) && !m.anyNode(func(n *trace.Node) bool { return n.MembersIndex > m.membersIndex && !suffice(n.Members) })
+}
+
 // needsLeader reports whether the algorithm keeps a leader even while it is idle.
 func (m *Monitor) needsLeader() bool {
 	return m.cluster.Protocol.Leadership == consensus.LeaderElected || m.isAppointed()

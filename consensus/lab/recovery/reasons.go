@@ -82,6 +82,10 @@ func (p *probe) suspect() cause {
 	return c
 }
 
+func canElectAndDecide(q consensus.Quorums, s consensus.NodeSet) bool {
+	return q.CanElect(s) && q.CanDecide(s)
+}
+
 // findQuorum returns connected nodes that are enough for progress, or a phrase that says why none is guaranteed.
 func (m *Monitor) findQuorum() (quorum consensus.NodeSet, why string) {
 	if m.isAppointed() && m.liars.Len() == 0 {
@@ -92,7 +96,6 @@ func (m *Monitor) findQuorum() (quorum consensus.NodeSet, why string) {
 	sound := m.state.NodesWhere(func(n *trace.Node) bool {
 		return running.Has(n.ID) && n.Lies == nil && !(m.state.Wiped.Has(n.ID) && protocol.HasDuty(n.ID, consensus.Stores))
 	})
-	canElectAndDecide := func(q consensus.Quorums, s consensus.NodeSet) bool { return q.CanElect(s) && q.CanDecide(s) }
 	quorum = m.findGroup(sound, canElectAndDecide)
 	all, tolerated := consensus.FirstNodes(len(m.state.Nodes)), 0
 	if protocol.IsByzantine() {
