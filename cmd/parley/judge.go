@@ -15,6 +15,7 @@ import (
 
 	"parley/cmd/parley/course"
 	"parley/cmd/parley/templates"
+	"parley/consensus/catalog"
 	"parley/consensus/lab/judge"
 	"parley/consensus/lab/judge/report"
 	"parley/consensus/lab/judge/suite"
@@ -77,6 +78,7 @@ type judgedTest struct {
 	Why                   string `json:",omitempty"` // see report.Test.Verdict
 	Runs, Reached         int    // Reached counts the runs that got into the situation of the test
 	Bug                   int    `json:"Fault,omitempty"` // position in judgement.Bugs, from 1; 0: no bug
+	Script, Link          string `json:",omitempty"`      // a run that has no verdict
 }
 
 // judgedBug is a bug of the engine, with a short run that shows it.
@@ -241,10 +243,21 @@ func (o *judgeOptions) judgementOf(r *report.Report) (judgement, error) {
 	for _, t := range r.Tests {
 		verdict, why := t.Verdict()
 		runs, reached, _ := t.Tally()
-		result.Tests = append(result.Tests, judgedTest{
+		test := judgedTest{
 			ID: t.ID, Name: t.Name, Description: t.Description, Verdict: verdict, Why: phrase.English(why),
 			Runs: runs, Reached: reached, Bug: t.BugNumber,
-		})
+		}
+		if verdict == report.Unknown {
+			test.Script = t.UnknownRun().UnknownScript
+			script, err := scenario.ParseFor(test.Script, catalog.Known())
+			if err == nil {
+				test.Link, err = o.urlOf(script)
+			}
+			if err != nil {
+				return result, err
+			}
+		}
+		result.Tests = append(result.Tests, test)
 	}
 	for _, f := range r.Bugs {
 		bug, err := o.describeBug(f)
@@ -291,6 +304,11 @@ func (j *judgement) text() string {
 		}
 		fmt.Fprintf(&b, "\nBug %d: %s\nFound by: %s\n\n", i+1, f.Title, strings.Join(foundBy, ", "))
 		f.print(&b)
+	}
+	for _, t := range j.Tests {
+		if t.Link != "" {
+			fmt.Fprintf(&b, "\n%s: this run has no verdict.\n%s\n", t.Name, t.Link)
+		}
 	}
 	if j.Hint != "" {
 		fmt.Fprintf(&b, "\n%s\n", j.Hint)

@@ -45,6 +45,8 @@ type Progress struct {
 	// RandomFaults: the runs after which the cluster worked, and those after which it stalled as their settings allow.
 	WorkingRuns, AllowedStalls uint64
 	AllowedReason              string // a phrase that explains one of those stalls
+
+	UnknownRun Found // RandomFaults: the run that UnknownReason is about
 }
 
 // Found is a run in which something goes wrong. The zero value is no run.

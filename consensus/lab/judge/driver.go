@@ -406,6 +406,7 @@ func (d *driver) finish() {
 	d.endDisturbances()
 	d.readAllKeys()
 	d.checkResponses()
+	d.bug = cmp.Or(d.bug, d.probeBug)
 	d.missReason = cmp.Or(missReason, d.doubtReason)
 	d.require(!d.isOver(), phrase.Format("the run had too many events"))
 }

@@ -185,8 +185,6 @@ func (j *Judge) Do(task suite.Examine) (suite.Examined, error) {
 	switch {
 	case d.bug != nil:
 		result.Bug = d.bugWithStory() // The user may interrupt the judge before the run is shortened.
-	case v.Recovery.IsViolation: // The run did not reproduce it, so there is no story to tell.
-		result.UnknownReason = v.Recovery.Why
 	case d.isOver():
 		result.UnknownReason = phrase.Format("the run had too many events")
 	case v.Recovery.Status == verdict.Unknown:
@@ -195,6 +193,10 @@ func (j *Judge) Do(task suite.Examine) (suite.Examined, error) {
 		result.UnknownReason = v.Responses.Why
 	case v.Recovery.IsAllowed:
 		result.MissReason = phrase.Format("the cluster stalled, as these settings allow: {1}", v.Probe.Why)
+	}
+	if result.UnknownReason != "" {
+		script := scenario.Script{Setup: *d.world.Setup(), Actions: d.world.Actions(), Duration: d.world.Now()}
+		result.UnknownScript = script.String()
 	}
 	return result, nil
 }
@@ -215,7 +217,7 @@ func (j *Judge) shortenRun(text string, effort int) (suite.Examined, error) {
 	if err != nil {
 		return suite.Examined{}, err
 	}
-	r.checkRecovery()
+	r.checkEnd()
 	if r.bug == nil {
 		return suite.Examined{}, phrase.Errorf("the failing run did not fail again when it was replayed")
 	}
@@ -223,7 +225,7 @@ func (j *Judge) shortenRun(text string, effort int) (suite.Examined, error) {
 	if err != nil {
 		return suite.Examined{}, err
 	}
-	r.checkRecovery()
+	r.checkEnd()
 	return suite.Examined{Bug: r.bugWithStory()}, nil
 }
 
@@ -238,13 +240,13 @@ func (j *Judge) shrinkScript(faulty *run, optionCount, effort int) scenario.Scri
 		if err != nil {
 			return nil, 0, err
 		}
-		if faulty.bug.isStall() && r.looksStalled() {
-			r.checkRecovery()
+		if faulty.bug.id == bugInProbe || faulty.bug.needsProbe() && r.looksStalled() {
+			r.checkEnd()
 		}
 		return r.bugForShrinker(), len(r.events) + r.probe.Events, nil
 	})
 	runsLeft := shortenRunsMax * effort
-	if faulty.bug.isStall() { // Each such run is long.
+	if faulty.bug.needsProbe() { // Each such run is long.
 		runsLeft /= 5
 	}
 	for runsLeft > 0 && shrinker.EventCount < shortenEventsMax*effort && shrinker.Next() {

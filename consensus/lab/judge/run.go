@@ -14,13 +14,14 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// The bugs that break no invariant.
+// The bugs that break no invariant in the run.
 const (
 	bugNoLeader       = "no-leader"
 	bugUnanswered     = "unanswered"
 	bugUnstableLeader = "restless" // leaders replace each other although nothing is broken
 	bugFlood          = "flood"    // the number of messages grows without a bound
 	bugHalted         = "halted"   // a step did not end
+	bugInProbe        = "in-probe" // an invariant broke in a probe's copy of the cluster, but not in the run
 )
 
 const (
@@ -40,17 +41,21 @@ type bug struct {
 	eventIndex int // the event that shows the bug, or the last event before it
 }
 
-func (b *bug) isStall() bool { return b.id == bugNoLeader || b.id == bugUnanswered }
+// needsProbe reports whether only a probe shows the bug.
+func (b *bug) needsProbe() bool {
+	return b.id == bugNoLeader || b.id == bugUnanswered || b.id == bugInProbe
+}
 
 // run is a World with the state that the judge derives from its events. A replay of its script has the same bug.
 type run struct {
-	judge  *Judge
-	world  *sim.World
-	events []trace.Event
-	state  *trace.State
-	checks *verdict.Monitor
-	probe  recovery.Verdict // the last that did not find the cluster working, with the first Violation of any
-	bug    *bug
+	judge    *Judge
+	world    *sim.World
+	events   []trace.Event
+	state    *trace.State
+	checks   *verdict.Monitor
+	probe    recovery.Verdict // the last that did not find the cluster working, with the first Violation of any
+	bug      *bug
+	probeBug *bug // the first bugInProbe; it counts if the run ends without another bug
 
 	// These come from the notes of the engine. If it notes no roles, see trackLeaders.
 	leaders           consensus.NodeSet
@@ -165,6 +170,9 @@ func (r *run) checkRecovery() consensus.Duration {
 		return 0
 	}
 	v := r.checks.Cluster.Probe()
+	if v.Violation != "" && r.probeBug == nil {
+		r.probeBug = &bug{bugInProbe, r.world.Now(), len(r.events) - 1}
+	}
 	v.Violation = cmp.Or(r.probe.Violation, v.Violation)
 	switch {
 	case v.Outcome == recovery.Works:
@@ -177,6 +185,12 @@ func (r *run) checkRecovery() consensus.Duration {
 	}
 	r.probe = v
 	return 0
+}
+
+// checkEnd probes the cluster at the end of a replay.
+func (r *run) checkEnd() {
+	r.checkRecovery()
+	r.bug = cmp.Or(r.bug, r.probeBug)
 }
 
 // looksStalled reports whether the run itself shows a stall, so that it is worth watching.
@@ -205,7 +219,7 @@ func (r *run) checkStability(e *trace.Event) {
 func (r *run) scriptUntilBug() scenario.Script {
 	actions := slices.DeleteFunc(slices.Clone(r.world.Actions()), func(a scenario.Action) bool { return a.At > r.bug.time })
 	script := scenario.Script{Setup: *r.world.Setup(), Actions: actions, Duration: r.bug.time + 1}
-	if r.bug.isStall() { // The probe has to start at the same moment.
+	if r.bug.needsProbe() { // The probe has to start at the same moment.
 		script.Duration = r.bug.time
 	}
 	return script

@@ -119,3 +119,13 @@ created by 6.5840/raft.Make
 		}
 	}
 }
+
+// The run ends before its two candidates have won, so only the probe's copy has two leaders.
+func TestAViolationInAProbeIsABug(t *testing.T) {
+	j := must(New(ours("")))
+	const script = "nodes 3\njitter 0s\ndisk 0s\noff raft.vote-once\nfor 3ms\nat 1ms timeout n1\nat 2ms timeout n2\n"
+	bug := must(j.Do(suite.Examine{Task: suite.ShortenRun, Script: script})).Bug
+	if bug.Kind != bugInProbe || !strings.Contains(phrase.English(bug.Title), "raft.election-safety") {
+		t.Errorf("%+v", bug)
+	}
+}

@@ -190,6 +190,8 @@ func (r *run) describeBug() (title, sentence, advice string) {
 	case bugFlood:
 		return phrase.Format("Too many messages"), phrase.Format("More than {1} messages are in flight.", inFlightMax),
 			phrase.Format("Look for a message that triggers several others, whose replies do the same.")
+	case bugInProbe:
+		return r.probe.Violation, r.probe.Violation, ""
 	case bugHalted:
 		return phrase.Format("A step never returns"), r.world.HaltReason(),
 			phrase.Format("That node's last message or timer shows which input caused it.")

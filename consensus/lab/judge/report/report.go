@@ -72,22 +72,22 @@ func (t *Test) Verdict() (v Verdict, reason string) {
 		return Fails, ""
 	case runs < int(t.RunCount):
 		return Open, ""
-	case t.unknownReason() != "":
-		return Unknown, t.unknownReason()
+	case t.UnknownRun() != nil:
+		return Unknown, t.UnknownRun().UnknownReason
 	case reachedRuns == 0:
 		return Unreached, lastResult.MissReason
 	}
 	return Holds, ""
 }
 
-// unknownReason returns the reason of the first run that has no verdict, or "".
-func (t *Test) unknownReason() string {
+// UnknownRun returns the first run that has no verdict, or nil.
+func (t *Test) UnknownRun() *suite.Examined {
 	for _, result := range t.results {
 		if result != nil && result.UnknownReason != "" {
-			return result.UnknownReason
+			return result
 		}
 	}
-	return ""
+	return nil
 }
 
 // HasUnknown reports whether the verdict of a test is Unknown.

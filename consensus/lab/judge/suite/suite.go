@@ -19,6 +19,7 @@ type (
 		Tests         []Test // for ListTests
 		MissReason    string // why the run did not reach the situation of its test; "": it did
 		UnknownReason string // why the run has no verdict; "": it has one
+		UnknownScript string // the run, if it has no verdict
 		Bug           Bug
 	}
 )
