@@ -122,6 +122,9 @@ func beginFuzzing(script *scenario.Script) (jobStep, error) {
 			Count: uint64(c.RunCount), Done: c.Done, UnknownReason: c.UnknownReason,
 			WorkingRuns: uint64(c.WorkingRuns), AllowedStalls: uint64(c.AllowedStalls), AllowedReason: c.AllowedReason,
 		}
+		if run := &c.UnknownScript; c.UnknownRuns > 0 {
+			progress.UnknownRun = frame.Found{Script: run.String(), End: run.Duration}
+		}
 		if best := c.Best; best != nil {
 			progress.Found = frame.Found{
 				Script: best.Script.String(), End: best.At, Length: uint32(len(best.Script.Actions)),

@@ -22,7 +22,7 @@ func (c *Course) PollFoundRun() {
 	}
 	run := &c.ws.Player.Sides[found.Side].Run
 	switch violation, isViolated := narrate.FirstViolation(run); {
-	case run.Setup.File != 0 && (isViolated || !found.ViolatesInvariant):
+	case run.Setup.File != 0 && (isViolated || !found.ViolatesInvariant), !found.ViolatesInvariant && found.StallReason == "":
 		c.showMistake(found)
 	case !found.ViolatesInvariant: // the search was not for a violation, so a later one is ignored
 		c.openStory(found, narrate.Violation{})
@@ -133,7 +133,8 @@ func (c *Course) OpenBug(f *suite.Bug, at consensus.Time) {
 }
 
 // showMistake shows the end of a run of a plugin that a search has found. Such a run gets no story, because a story
-// explains rules. The engine's author needs the inspector instead.
+// explains rules. The engine's author needs the inspector instead. Nor is there a story for a failure that is neither a
+// broken invariant nor a stall, such as a lost write.
 func (c *Course) showMistake(found *workspace.FoundRun) {
 	c.ws.Opening.Found = nil
 	c.ws.FocusSide(found.Side)
@@ -144,7 +145,9 @@ func (c *Course) showMistake(found *workspace.FoundRun) {
 		c.ws.JumpToEvent(found.Side, broken.Event)
 	} else {
 		c.ws.JumpTo(found.End)
-		text = texts.Join(texts.Get("own.found-stall"), texts.Get("stall."+found.StallReason))
+		if found.StallReason != "" {
+			text = texts.Join(texts.Get("own.found-stall"), texts.Get("stall."+found.StallReason))
+		}
 	}
 	notice := player.Notice{Text: text}
 	if found.Side == 0 { // a link holds only the run of the first side

@@ -44,7 +44,9 @@ func (j *Job) record(worker int, request frame.Job, answer frame.Progress) {
 	merged.WorkingRuns += j.WorkingRuns - previous.WorkingRuns
 	merged.AllowedStalls += j.AllowedStalls - previous.AllowedStalls
 	merged.AllowedReason = cmp.Or(j.AllowedReason, answer.AllowedReason)
-	merged.UnknownReason = cmp.Or(j.UnknownReason, answer.UnknownReason)
+	if j.UnknownReason != "" {
+		merged.UnknownReason, merged.UnknownRun = j.UnknownReason, j.UnknownRun
+	}
 	hasShorterRun := j.Found.Script != "" && (answer.Found.Script == "" || answer.Found.Length > j.Found.Length)
 	if hasShorterRun && !answer.Done { // a worker that is done has finished shrinking its run; the others have not
 		merged.Found = j.Found

@@ -162,6 +162,12 @@ func (t *Tests) OpenRun(f frame.Found) {
 	t.openFoundRun(f)
 }
 
+// OpenUnknownRun is OpenRun for a run without a verdict, which has no failure to explain.
+func (t *Tests) OpenUnknownRun(f frame.Found) {
+	t.OpenRun(f)
+	t.ws.Opening.Found = nil
+}
+
 // ShowWhatBreaks shows why a rule is needed. The library has the shortest run for each rule that protects an invariant.
 // For a rule that liveness needs, random faults find one.
 func (t *Tests) ShowWhatBreaks(id consensus.RuleNumber) {

@@ -211,3 +211,16 @@ func TestThePageOffersExactlyTheTestsThatTheToolsAccept(t *testing.T) {
 	pagetest.Expect(t, "the test suite", names(frame.TestSuite), "multipaxos primary-backup raft synod tendermint")
 	pagetest.Expect(t, "the model checker", names(frame.ModelChecking), "caspaxos multipaxos raft synod")
 }
+
+// A story needs a broken invariant or a stall to end with. Other runs open without one.
+func TestOpeningARunThatBreaksNoInvariant(t *testing.T) {
+	found := frame.Found{Script: "nodes 1\nclients 1\nfor 2s\nat 400ms request c1 via n1: set x 1\nat 1s remove n1\n", End: 1000 * ms}
+	p, _ := pagetest.PausedAt(t, pagetest.LedByN1, 100*ms).Connect()
+	for _, open := range []func(frame.Found){p.Tests.OpenRun, p.Tests.OpenUnknownRun} {
+		p.Acted(func() { p.OpenText("nodes 3") })
+		p.Acted(func() { open(found) })
+		p.Until("the run", func() bool { return p.Opening.Found == nil })
+		pagetest.Expect(t, "the nodes", p.Side().Run.Setup.Nodes, 1)
+		pagetest.Expect(t, "there is a story", p.TellsStory(), false)
+	}
+}

@@ -163,6 +163,7 @@ func (c *Testing) addResults(j *jobs.Job, title string) {
 		r.Verdict, r.Text = report.Unknown, texts.Get("test.model.unknown", "states", count, "why", texts.Sentence(j.UnknownReason))
 	case j.UnknownReason != "":
 		r.Verdict, r.Text = report.Unknown, texts.Get("test.faults.unknown", "runs", count, "why", texts.Sentence(j.UnknownReason))
+		r.Open = func() { c.Tests.OpenUnknownRun(j.UnknownRun) }
 	case j.Kind == frame.RandomFaults:
 		r.Text = texts.Get("test.faults.none", "runs", count)
 	case j.Exhausted:
