@@ -331,6 +331,8 @@ type Protocol struct {
 	Relaxations []Relaxation
 	// DefiningOptions has at most two options, in display order.
 	DefiningOptions []DefiningOption
+	// Mitigations lists the options that make a failure less likely, but cannot prevent it.
+	Mitigations []Mitigation
 
 	Byzantine ByzantineInfo
 	Lies      []LieInfo

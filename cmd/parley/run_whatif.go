@@ -15,11 +15,7 @@ import (
 
 // printWhatIf replays a script with each single change, and prints the table.
 func printWhatIf(ctx context.Context, s scenario.Script, out io.Writer) error {
-	changes, err := whatif.Changes(s)
-	if err != nil {
-		return wrongInput(err)
-	}
-	table, err := whatif.New(s, changes)
+	table, err := whatif.Advise(s)
 	if err != nil {
 		return wrongInput(err)
 	}

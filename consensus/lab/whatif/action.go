@@ -51,7 +51,7 @@ func (r *replay) repeat(a scenario.Action, t *target) {
 		}
 		candidates := r.inFlight(t.route)
 		if len(candidates) == 0 {
-			r.impossible.add(phrase.Format("At {1}, the message from {2} to {3} is not in flight.", timeText(a.At), t.route.from.String(), t.route.to.String()))
+			r.impossible++
 			return
 		}
 		a.Message = candidates[min(t.rank, len(candidates)-1)]
@@ -104,28 +104,32 @@ func (r *replay) checkAim(a scenario.Action, t *target) {
 	}
 }
 
-// noteImpossible records that the World's action with this number, from 1, did not happen. why is a phrase.
-func (r *replay) noteImpossible(number uint32, why string) {
-	switch a, t := r.world.Actions()[number-1], r.done[number-1]; {
+// noteImpossible records that the World's action with this number, from 1, did not happen.
+func (r *replay) noteImpossible(number uint32) {
+	switch t := r.done[number-1]; {
 	case r.isOriginal():
 		t.wasImpossible = true
 	case !t.wasImpossible:
-		r.impossible.add(phrase.Format("At {1}, “{2}” is not possible: {3}.", timeText(a.At), r.actionText(a), why))
+		r.impossible++
 	}
 }
 
 // differences returns sentences on the actions that did not do what they did in the original run. Call it once, at the end.
 func (r *replay) differences() (sentences []string) {
 	for _, number := range r.world.WaitingActions() {
-		r.noteImpossible(number, phrase.Format("no such message is sent"))
+		r.noteImpossible(number)
 	}
-	for _, m := range []remark{r.misaimed, r.impossible} {
-		switch {
-		case m.count == 1:
-			sentences = append(sentences, m.first)
-		case m.count > 1:
-			sentences = append(sentences, phrase.Format("{1} In all, {2} actions are affected.", m.first, m.count))
-		}
+	switch m := r.misaimed; {
+	case m.count == 1:
+		sentences = append(sentences, m.first)
+	case m.count > 1:
+		sentences = append(sentences, phrase.Format("{1} In all, {2} actions are affected.", m.first, m.count))
+	}
+	switch {
+	case r.impossible == 1:
+		sentences = append(sentences, phrase.Format("1 action no longer applies."))
+	case r.impossible > 1:
+		sentences = append(sentences, phrase.Format("{1} actions no longer apply.", r.impossible))
 	}
 	return sentences
 }

@@ -31,7 +31,7 @@ const (
 // adviceFor returns the complete table of a script, with a line for each row in the order in which they are shown.
 func adviceFor(script string) (text string) {
 	s := parse(script)
-	for _, row := range slices.Concat(result.Arrange(complete(must(New(s, must(Changes(s))))))) {
+	for _, row := range slices.Concat(result.Arrange(complete(must(Advise(s))))) {
 		text += phrase.English(fmt.Sprintln(row.Label, row.Cells()))
 	}
 	return strings.NewReplacer("[[", "| ", "] [", " | ", "]]", ".").Replace(text)
@@ -76,18 +76,24 @@ func TestExtendedAdvice(t *testing.T) {
 		"two replicas":        {"nodes 6\n" + emptyRestart, []string{"WAIT: 2", "to-write: 2"}, ": 3 |"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := adviceFor(c.script)
-			if strings.Contains(got, c.absent) {
-				t.Errorf("%q is in\n%s", c.absent, got)
-			}
-			rest := got
-			for _, want := range c.want {
-				var found bool
-				if _, rest, found = strings.Cut(rest, want); !found {
-					t.Fatalf("%q is missing or out of order in\n%s", want, got)
-				}
-			}
+			checkAdvice(t, c.script, c.want, c.absent)
 		})
+	}
+}
+
+// checkAdvice checks that the table of a script has some texts in order, and lacks another.
+func checkAdvice(t *testing.T, script string, wants []string, absent string) {
+	t.Helper()
+	got := adviceFor(script)
+	if strings.Contains(got, absent) {
+		t.Errorf("%q is in\n%s", absent, got)
+	}
+	rest := got
+	for _, want := range wants {
+		var found bool
+		if _, rest, found = strings.Cut(rest, want); !found {
+			t.Fatalf("%q is missing or out of order in\n%s", want, got)
+		}
 	}
 }
 
@@ -150,7 +156,7 @@ func TestCuresHoldWithFurtherTimings(t *testing.T) {
 			continue
 		}
 		failing++
-		table := must(New(s, must(Changes(s))))
+		table := must(Advise(s))
 		for i, row := range complete(table) {
 			if row.Effect != result.Prevents || row.Warning != "" {
 				continue

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"parley/consensus"
-	"parley/consensus/catalog"
 	"parley/consensus/lab/verdict"
 	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
@@ -15,37 +14,37 @@ import (
 // Their times are ignored. There is more than one only if a setting has no effect without another.
 type Change []scenario.Action
 
-// Changes returns the changes that are worth trying for a script: each disabled rule, the options that decide the
-// algorithm's guarantees, and persistence. It fails if the catalog cannot run the script.
-func Changes(s scenario.Script) ([]Change, error) {
-	config, err := catalog.Config(s.Setup)
-	if err != nil {
-		return nil, err
-	}
-	p := config.Algorithm.Protocol
-	var changes []Change
-	for _, a := range scenario.SwitchRulesOn(p, rulesEverOff(&s, p)) {
+// ruleChanges returns a change for each rule that is off at some time.
+func ruleChanges(s *scenario.Script, p *consensus.Protocol) (changes []Change) {
+	for _, a := range scenario.SwitchRulesOn(p, rulesEverOff(s, p)) {
 		changes = append(changes, Change{a})
 	}
+	return changes
+}
+
+// optionChanges returns a change for each remedy against some trouble that the script lacks, and can run with.
+func optionChanges(s *scenario.Script, p *consensus.Protocol, against consensus.Trouble) (changes []Change) {
 	var persistence Change
-	for i := range p.Options {
-		o := &p.Options[i]
-		for _, value := range valuesToTry(p, o, &s.Setup) {
-			if holdsThroughout(&s, p, o.Name, value) {
-				continue
-			}
-			c := Change{{Kind: scenario.SetOption, Text: o.Name, Value: value}}
-			if o.Purpose&consensus.PurposePersistence != 0 {
-				persistence = slices.Concat(persistence, c)
-				c = persistence
-			}
-			// Another option may require the present value.
-			if setup, err := c.apply(s, p); err == nil && isSatisfiable(p, &setup) {
-				changes = append(changes, c)
-			}
+	for _, remedy := range p.Remedies(s.Setup.Nodes) {
+		o := &p.Options[remedy.Option]
+		if remedy.Against != against || holdsThroughout(s, p, o.Name, remedy.Value) {
+			continue
+		}
+		c := setOption(o.Name, remedy.Value)
+		if o.Purpose&consensus.PurposePersistence != 0 {
+			persistence = slices.Concat(persistence, c)
+			c = persistence
+		}
+		// Another option may require the present value.
+		if setup, err := c.apply(*s, p); err == nil && isSatisfiable(p, &setup) {
+			changes = append(changes, c)
 		}
 	}
-	return changes, nil
+	return changes
+}
+
+func setOption(name string, value int64) Change {
+	return Change{{Kind: scenario.SetOption, Text: name, Value: value}}
 }
 
 // isSatisfiable reports whether the healthy cluster has enough nodes to confirm a write.
@@ -55,10 +54,11 @@ func isSatisfiable(p *consensus.Protocol, setup *scenario.Setup) bool {
 	return q.DecisionSize <= q.Acceptors.Len()
 }
 
-// warningFor returns a clause on why the settings after some actions are unsafe whatever the timing, or "".
-func warningFor(p *consensus.Protocol, setup *scenario.Setup, actions []scenario.Action) string {
+// warning returns a clause on why the settings at the end of a replay are unsafe whatever the timing, or "".
+func (r *replay) warning() string {
+	p, setup := r.world.Protocol(), r.world.CurrentSetup()
 	values, rulesOff := setup.Settings(p).Options, slices.Clone(setup.RulesOff)
-	for _, a := range actions {
+	for _, a := range r.world.Actions() {
 		switch a.Kind {
 		case scenario.SetOption:
 			values[p.OptionIndex(a.Text)] = a.Value
@@ -80,6 +80,27 @@ func warningFor(p *consensus.Protocol, setup *scenario.Setup, actions []scenario
 	}
 	if len(rulesOff) > 0 {
 		return phrase.Format("a rule is still off")
+	}
+	// An option that only mitigates the harm to clients may well restore an invariant, or end a stall.
+	if slices.ContainsFunc(r.original.harm, harm.isSeenByClients) {
+		return r.change.mitigationWarning(p, values)
+	}
+	return ""
+}
+
+// mitigationWarning returns a clause if the change only narrows a window, given the values of all options, or else "".
+func (c Change) mitigationWarning(p *consensus.Protocol, values []int64) string {
+	for _, m := range p.Mitigations {
+		isRaised := slices.ContainsFunc(c, func(a scenario.Action) bool {
+			return a.Kind == scenario.SetOption && a.Text == m.Option && a.Value > p.Options[p.OptionIndex(m.Option)].Min
+		})
+		switch {
+		case !isRaised:
+		case m.While == "":
+			return phrase.Format("it only narrows the window")
+		case values[p.OptionIndex(m.While)] == m.Value:
+			return phrase.Format("with “{1}”, it only narrows the window", setOption(m.While, m.Value).label(p))
+		}
 	}
 	return ""
 }
@@ -124,40 +145,6 @@ func holdsThroughout(s *scenario.Script, p *consensus.Protocol, option string, v
 	return initial == value && !slices.ContainsFunc(rest, func(a scenario.Action) bool {
 		return a.Kind == scenario.SetOption && a.Text == option && a.Value != value
 	})
-}
-
-// valuesToTry returns the usual values of a defining option, the safe value of another that affects safety, or nil.
-func valuesToTry(p *consensus.Protocol, o *consensus.OptionInfo, setup *scenario.Setup) []int64 {
-	relaxes := func(when consensus.Condition) bool {
-		return slices.ContainsFunc(p.Relaxations, func(r consensus.Relaxation) bool { return r.Option == o.Name && r.When == when })
-	}
-	isDefining := slices.ContainsFunc(p.DefiningOptions, func(d consensus.DefiningOption) bool { return d.Option == o.Name })
-	persists := o.Purpose&consensus.PurposePersistence != 0
-	switch {
-	case isDefining, relaxes(consensus.OptionIs):
-		return usualValues(o, int64(p.NodesWith(consensus.Stores, setup.Nodes, nil).Len()))
-	case relaxes(consensus.OptionOn), o.BreaksInvariant != "", persists && o.Unit == "ms":
-		return []int64{o.Min}
-	case relaxes(consensus.OptionOff), persists:
-		return []int64{o.Max}
-	}
-	return nil
-}
-
-// usualValues returns an option's choices, or else the numbers up to two, a majority of the replicas, and all of them.
-func usualValues(o *consensus.OptionInfo, replicas int64) (values []int64) {
-	for _, c := range o.Choices {
-		values = append(values, c.Value)
-	}
-	if values != nil {
-		return values
-	}
-	for v := o.Min; v <= min(o.Max, replicas); v++ {
-		if v <= 2 || v == replicas/2+1 || v == replicas {
-			values = append(values, v)
-		}
-	}
-	return values
 }
 
 // replaces reports whether an action sets something that the change holds fixed.

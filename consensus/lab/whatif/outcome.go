@@ -88,30 +88,65 @@ func (o *outcome) observeClient(e *trace.Event) {
 	}
 }
 
-// describeHarm returns what has gone wrong, whether or not the settings allow it, except for a stall. It names invariants
-// only if the clients have noticed nothing.
-func (o *outcome) describeHarm(v *verdict.Verdict) (lines []string) {
-	confirmed := v.Confirmed + v.Lost + v.Missing + v.Uncertain
-	if v.Lost > 0 {
-		lines = append(lines, phrase.Format("Confirmed writes lost: {1} of {2}", v.Lost, confirmed))
-	}
-	if v.Missing > 0 {
-		lines = append(lines, phrase.Format("Confirmed writes missing: {1} of {2}", v.Missing, confirmed))
-	}
-	lines = append(lines, describeAnomalies(v.History.Anomalies)...)
-	if len(lines) > 0 {
-		return lines
-	}
-	for _, name := range v.BrokenNames() {
-		lines = append(lines, phrase.Format("Violates “{1}”", name))
-	}
-	if len(lines) == 0 && v.Probe.Violation != "" {
-		return []string{v.Probe.Violation}
+// harm is one thing that went wrong in a run.
+type harm struct {
+	kind      harmKind
+	invariant string // for a violation: its name, or "" if only the probe has seen it
+	line      string // a phrase
+}
+
+type harmKind uint8
+
+const (
+	lostWrite harmKind = iota // or a missing one
+	wrongResponse
+	violation
+	stall
+)
+
+func (h harm) isSeenByClients() bool { return h.kind == lostWrite || h.kind == wrongResponse }
+
+// isAmong reports whether a list has the same kind of harm, in any amount. An unnamed violation could be of any invariant.
+func (h harm) isAmong(list []harm) bool {
+	return slices.ContainsFunc(list, func(other harm) bool {
+		return h.kind == other.kind && (h.invariant == other.invariant || h.invariant == "" || other.invariant == "")
+	})
+}
+
+func linesOf(list []harm) (lines []string) {
+	for _, h := range list {
+		lines = append(lines, h.line)
 	}
 	return lines
 }
 
-// firstHarm returns when the first thing that describeHarm reports happened during the run, or 0.
+// findHarm returns what has gone wrong, whether or not the settings allow it, except for a stall. A row shows
+// violations only if the clients have noticed nothing; otherwise they are returned as hidden.
+func findHarm(v *verdict.Verdict) (shown, hidden []harm) {
+	confirmed := v.Confirmed + v.Lost + v.Missing + v.Uncertain
+	if v.Lost > 0 {
+		shown = append(shown, harm{kind: lostWrite, line: phrase.Format("Confirmed writes lost: {1} of {2}", v.Lost, confirmed)})
+	}
+	if v.Missing > 0 {
+		shown = append(shown, harm{kind: lostWrite, line: phrase.Format("Confirmed writes missing: {1} of {2}", v.Missing, confirmed)})
+	}
+	for _, line := range describeAnomalies(v.History.Anomalies) {
+		shown = append(shown, harm{kind: wrongResponse, line: line})
+	}
+	var violations []harm
+	for _, name := range v.BrokenNames() {
+		violations = append(violations, harm{kind: violation, invariant: name, line: phrase.Format("Violates “{1}”", name)})
+	}
+	if len(violations) == 0 && v.Probe.Violation != "" {
+		violations = []harm{{kind: violation, line: v.Probe.Violation}}
+	}
+	if len(shown) == 0 {
+		return violations, nil
+	}
+	return shown, violations
+}
+
+// firstHarm returns when the first thing that findHarm reports happened during the run, or 0.
 func (o *outcome) firstHarm(v *verdict.Verdict) consensus.Time {
 	var times []consensus.Time
 	for _, b := range v.Broken {
@@ -148,12 +183,14 @@ func describeAnomalies(anomalies []linearizability.Anomaly) (lines []string) {
 }
 
 // describeStall returns what no longer works at the end of a run, or "".
-func describeStall(probe recovery.Verdict) string {
+func (o *outcome) describeStall(probe recovery.Verdict) string {
 	switch {
 	case probe.Outcome != recovery.Stalled && probe.Outcome != recovery.Allowed:
 		return ""
-	case probe.Symptom == recovery.NoLeader:
-		return phrase.Format("Stays offline, without a leader")
+	case probe.Symptom != recovery.NoLeader:
+		return phrase.Format("New requests stall")
+	case o.checks.Cluster.Leaders().Len() > 0: // The probe counts only a leader that can commit.
+		return phrase.Format("Stays offline, with a leader that cannot commit")
 	}
-	return phrase.Format("New requests stall")
+	return phrase.Format("Stays offline, without a leader")
 }

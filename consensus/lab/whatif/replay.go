@@ -36,14 +36,15 @@ type replay struct {
 	nextAction           int
 	done                 []*target // for each action that the World has got before the script's end
 	hasEnded, hasSettled bool      // it has passed the script's end, and the time to settle
-	impossible, misaimed remark
+	impossible           int       // the number of actions that could be done only in the original run
+	misaimed             remark
 	isUnvaried           bool // the timing could not be applied
 
 	// These are set by row.
-	harm       []string
-	harmedAt   consensus.Time
-	stall      string // see describeStall
-	onlyStalls bool   // nothing else went wrong
+	harm, hiddenHarm []harm // see findHarm
+	harmedAt         consensus.Time
+	stall            string // see describeStall
+	onlyStalls       bool   // nothing else went wrong
 }
 
 func (r *replay) isOriginal() bool { return r == r.original }
@@ -100,7 +101,7 @@ func (r *replay) observeEvents() {
 		e := &events[i]
 		r.observe(e)
 		if e.Kind == trace.Refused {
-			r.noteImpossible(e.ID, r.world.Text(e.TextID()))
+			r.noteImpossible(e.ID)
 		}
 	}
 }
@@ -116,6 +117,11 @@ func (r *replay) letSettle() {
 	}
 }
 
+// repeatsHarm reports whether a kind of harm that the original run's row shows has happened in this replay too.
+func (r *replay) repeatsHarm() bool {
+	return slices.ContainsFunc(r.original.harm, func(h harm) bool { return h.isAmong(r.harm) || h.isAmong(r.hiddenHarm) })
+}
+
 // row returns the result of a replay that is over, and whether its faults struck differently than in the original run.
 // Call it once.
 func (r *replay) row() (row result.Row, hasDiverged bool) {
@@ -123,10 +129,12 @@ func (r *replay) row() (row result.Row, hasDiverged bool) {
 	row = r.judge()
 	differences := r.differences()
 	isManual := slices.ContainsFunc(r.script.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Manual })
+	// Harm of another kind does not disprove a cure, but a cure needs something to prevent, and complete checks.
+	mayBeCure := len(r.original.harm) > 0 && !r.repeatsHarm() && len(row.Remarks) == 0
 	switch {
 	case len(r.harm) > 0 && !r.isOriginal() && slices.Equal(r.harm, r.original.harm):
 		row.Effect = result.NoDifference
-	case len(r.harm) > 0:
+	case len(r.harm) > 0 && !mayBeCure:
 		row.Effect = result.Fails
 	case len(row.Remarks) > 0:
 		row.Effect = result.Unknown
@@ -138,7 +146,7 @@ func (r *replay) row() (row result.Row, hasDiverged bool) {
 		row.Effect = result.Unconfirmed
 	}
 	if row.Effect.Helps() {
-		row.Warning = warningFor(w.Protocol(), w.CurrentSetup(), w.Actions())
+		row.Warning, row.OtherHarm = r.warning(), row.Harm
 		row.DiffersAt = cmp.Or(firstDifference(r.requests, r.original.requests), r.original.harmedAt)
 	}
 	row.Label, row.Remarks = r.change.label(w.Protocol()), append(row.Remarks, differences...)
@@ -164,7 +172,8 @@ func (r *replay) judge() (row result.Row) {
 	if why := v.UnknownReason(); why != "" {
 		row.Remarks = append(row.Remarks, phrase.Format("Not everything could be checked: {1}.", why))
 	}
-	r.harm, r.harmedAt, r.stall = r.describeHarm(&v), r.firstHarm(&v), describeStall(v.Probe)
+	r.harm, r.hiddenHarm = findHarm(&v)
+	r.harmedAt, r.stall = r.firstHarm(&v), r.describeStall(v.Probe)
 	r.onlyStalls = r.stall != "" && len(r.harm) == 0
 	row.Price = describePrice(r.requests, r.original.requests)
 
@@ -172,11 +181,11 @@ func (r *replay) judge() (row result.Row) {
 	switch {
 	case r.stall == "":
 	case !v.Recovery.IsAllowed || r.original.onlyStalls:
-		r.harm = append(r.harm, r.stall)
+		r.harm = append(r.harm, harm{kind: stall, line: r.stall})
 	case r.stall != r.original.stall:
 		row.Price = append(row.Price, r.stall)
 	}
-	row.Harm = r.harm
+	row.Harm = linesOf(r.harm)
 	return row
 }
 

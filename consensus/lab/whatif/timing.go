@@ -30,6 +30,7 @@ type confirmation struct {
 	row int // its index in Table.Rows
 
 	tried, counted int
+	otherHarm      []harm // the first of each kind that the original run did not have
 }
 
 // nextTiming prefers new seeds, which expose more. But they may elect another leader, which the faults then miss, so it
@@ -44,12 +45,19 @@ func (c *confirmation) record(cure *result.Row, r *replay) (isFinal bool) {
 	c.tried++
 	switch row, hasDiverged := r.row(); {
 	case hasDiverged || row.Effect == result.Unknown: // It does not count.
-	case len(row.Harm) > 0:
+	case r.repeatsHarm():
 		row.Effect, row.Price, row.DiffersAt = result.Lucky, cure.Price, r.harmedAt
 		*cure = row
 		return true
 	default:
-		c.counted++
+		if row.Effect.Helps() { // Otherwise a check is incomplete, and may have missed the original harm.
+			c.counted++
+		}
+		for _, h := range r.harm {
+			if !h.isAmong(c.otherHarm) {
+				c.otherHarm = append(c.otherHarm, h)
+			}
+		}
 	}
 	switch {
 	case c.tried < result.Timings:
@@ -59,6 +67,7 @@ func (c *confirmation) record(cure *result.Row, r *replay) (isFinal bool) {
 	default:
 		cure.Effect = result.Prevents
 	}
+	cure.OtherHarm = linesOf(c.otherHarm)
 	return true
 }
 

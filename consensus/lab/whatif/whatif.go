@@ -5,7 +5,7 @@
 // Actions keep their times and their nodes, and a row says where that makes them a different fault. After the last one,
 // the load stops, delivery becomes automatic, and the cluster gets time to settle. Nothing is restarted or healed.
 //
-// A change that seems to help is then replayed with other timings, until one of them fails.
+// A change that seems to help is then replayed with other timings, until the same kind of harm returns in one of them.
 //
 // The experiments of package recovery ask a similar question about a stall, but change a copy from the end of the run on.
 //
@@ -22,6 +22,7 @@ package whatif
 import (
 	"slices"
 
+	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/lab/whatif/result"
 	"parley/consensus/sim/scenario"
@@ -32,33 +33,54 @@ type Table struct {
 	// Rows has the unchanged run, and then the changes that have been replayed. An Unconfirmed row changes once more.
 	Rows []result.Row
 
-	script  scenario.Script
-	changes []Change         // by row
-	setups  []scenario.Setup // by row
+	script    scenario.Script
+	protocol  *consensus.Protocol
+	changes   []Change         // by row
+	setups    []scenario.Setup // by row
+	ifStalled []Change         // further changes, which get rows only if the unchanged run stalls
 
 	original, current *replay
 	unconfirmed       []confirmation
 }
 
-// New returns the table for a script, which lasts until its End. It returns an error for the user if the script is
-// invalid, or a change makes it so.
+// New returns the table of some changes to a script, which lasts until its End. It returns an error for the user if the
+// script is invalid, or a change makes it so.
 func New(s scenario.Script, changes []Change) (*Table, error) {
 	config, err := catalog.Config(s.Setup)
 	if err != nil {
 		return nil, err
 	}
-	t := &Table{script: s, changes: slices.Concat([]Change{nil}, changes)}
-	for _, c := range t.changes {
-		setup, err := c.apply(s, config.Algorithm.Protocol)
-		if err != nil {
-			return nil, err
-		}
-		t.setups = append(t.setups, setup)
+	t := &Table{script: s, protocol: config.Algorithm.Protocol}
+	if err := t.add(slices.Concat([]Change{nil}, changes)); err != nil {
+		return nil, err
 	}
 	return t, nil
 }
 
-// Progress returns how many replays are over or have become unnecessary, and how many there can be.
+// Advise is like New, but chooses the changes: each disabled rule, the algorithm's remedies for safety, and, if the run
+// turns out to stall, those for liveness. See [consensus.Protocol.Remedies].
+func Advise(s scenario.Script) (*Table, error) {
+	t, err := New(s, nil)
+	if err != nil {
+		return nil, err
+	}
+	t.ifStalled = optionChanges(&s, t.protocol, consensus.TroubleLiveness)
+	return t, t.add(slices.Concat(ruleChanges(&s, t.protocol), optionChanges(&s, t.protocol, consensus.TroubleSafety)))
+}
+
+func (t *Table) add(changes []Change) error {
+	for _, c := range changes {
+		setup, err := c.apply(t.script, t.protocol)
+		if err != nil {
+			return err
+		}
+		t.changes, t.setups = append(t.changes, c), append(t.setups, setup)
+	}
+	return nil
+}
+
+// Progress returns how many replays are over or have become unnecessary, and how many there can be. The total may grow
+// with the first row.
 func (t *Table) Progress() (count, total int) {
 	count = len(t.Rows) * result.ReplaysPerRow
 	for _, c := range t.unconfirmed {
@@ -88,8 +110,7 @@ func (t *Table) Advance() (hasChanged bool, err error) {
 	r := t.current
 	t.current = nil
 	if r.timing.number == 0 {
-		t.addRow(r)
-		return true, nil
+		return true, t.addRow(r)
 	}
 	c := &t.unconfirmed[0]
 	if !c.record(&t.Rows[c.row], r) {
@@ -120,10 +141,14 @@ func (t *Table) start(row int, timing timing) (*replay, error) {
 	return r, nil
 }
 
-func (t *Table) addRow(r *replay) {
+func (t *Table) addRow(r *replay) error {
 	row, _ := r.row()
 	if row.Effect == result.Unconfirmed {
-		t.unconfirmed = append(t.unconfirmed, confirmation{row: len(t.Rows)})
+		t.unconfirmed = append(t.unconfirmed, confirmation{row: len(t.Rows), otherHarm: r.harm})
 	}
 	t.Rows = append(t.Rows, row)
+	if r.isOriginal() && (harm{kind: stall}).isAmong(r.harm) {
+		return t.add(t.ifStalled)
+	}
+	return nil
 }

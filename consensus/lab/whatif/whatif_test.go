@@ -38,8 +38,11 @@ func changeOf(s scenario.Script, line string) Change {
 
 // firstTable returns a table that has all its rows, but has confirmed none.
 func firstTable(s scenario.Script, changes ...Change) *Table {
-	table := must(New(s, changes))
-	for len(table.Rows) <= len(changes) {
+	return withAllRows(must(New(s, changes)))
+}
+
+func withAllRows(table *Table) *Table {
+	for len(table.Rows) < len(table.changes) {
 		must(table.Advance())
 	}
 	return table
@@ -72,8 +75,8 @@ func checkHonest(t *testing.T, row result.Row) {
 			}
 		}
 		v := o.checks.Verdict()
-		if got := o.describeHarm(&v); !slices.Equal(got, harm) {
-			t.Errorf("%s says %s, but at %s its script shows %s", row.Label, harm, until, got)
+		if got, _ := findHarm(&v); !slices.Equal(linesOf(got), harm) {
+			t.Errorf("%s says %s, but at %s its script shows %s", row.Label, harm, until, linesOf(got))
 		}
 	}
 }
@@ -88,7 +91,7 @@ func TestExtendedScenariosThatGoWrong(t *testing.T) {
 				return
 			}
 			failed++
-			table := firstTable(s, must(Changes(s))...)
+			table := withAllRows(must(Advise(s)))
 			rows := table.Rows
 			if play(parse(rows[0].Script), s.End()-1).Digest() != play(s, s.End()-1).Digest() {
 				t.Error("the first row is not the original run")
@@ -142,7 +145,7 @@ func TestChanges(t *testing.T) {
 	} {
 		s := parse(script)
 		var labels []string
-		for _, c := range must(Changes(s)) {
+		for _, c := range must(Advise(s)).changes[1:] {
 			labels = append(labels, phrase.English(c.label(must(catalog.Algorithm(s.Setup.Engine)).Protocol)))
 		}
 		if got := strings.Join(labels, "; "); got != want {
@@ -176,9 +179,9 @@ func TestRows(t *testing.T) {
 		"so does a partition":        {raft + "at 30ms partition n2 n3", "option pre-vote on", result.Harmless, "N1 does not lead"},
 		"it never hit the leader":    {raft + "at 30ms crash n2", "option pre-vote on", result.Harmless, "[] [][]"},
 		"it was never possible":      {raft + "at 30ms restart n2\nat 30ms drop 999", "option pre-vote on", result.Harmless, "[] [][]"},
-		"it is no longer possible":   {raft + "at 30ms timeout n1 2", "latency 40ms", result.Harmless, "“timeout n1 2” is not possible"},
-		"the message is gone":        {raft + "at 5ms drop 1\nat 5ms drop 2", "latency 1ms", result.Harmless, "N1 to N2 is not in flight. In all, 2"},
-		"the message never comes":    {raft + "at 5ms drop next RequestVote n1 > n2", "latency 1ms", result.Harmless, "no such message"},
+		"it is no longer possible":   {raft + "at 30ms timeout n1 2", "latency 40ms", result.Harmless, "[1 action no longer applies.]"},
+		"the message is gone":        {raft + "at 5ms drop 1\nat 5ms drop 2", "latency 1ms", result.Harmless, "[2 actions no longer apply.]"},
+		"the message never comes":    {raft + "at 5ms drop next RequestVote n1 > n2", "latency 1ms", result.Harmless, "[1 action no longer applies.]"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := parse(c.script)
@@ -211,7 +214,7 @@ func TestAReplayThatIsCutShortClaimsNothing(t *testing.T) {
 	defer func(budget int) { eventBudget = budget }(eventBudget)
 	eventBudget = 10_000
 	s := parse("off raft.vote-once\nfor 3000s\nat 0s timeout n1")
-	rows := rowsOf(s, must(Changes(s))...)
+	rows := withAllRows(must(Advise(s))).Rows
 	if r := rows[1]; r.Effect != result.Unknown || play(parse(r.Script), r.End).EventCount() > 2*eventBudget {
 		t.Errorf("got %+v", r)
 	}

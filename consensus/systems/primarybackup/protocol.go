@@ -16,6 +16,8 @@ var protocol = consensus.Protocol{
 	Quorum: consensus.QuorumInfo{ElectionOption: "votes", DecisionOption: "copies"},
 
 	DefiningOptions: []consensus.DefiningOption{{Option: "copies", Label: "Copies"}, {Option: "votes", Label: "Votes"}},
+	// Whoever votes, a write with a single copy is lost if its primary is replaced before passing it on.
+	Mitigations: []consensus.Mitigation{{Option: "votes", While: "copies", Value: 1}},
 
 	Liveness: consensus.LivenessInfo{
 		ElectionTimeoutMin: "failover-timeout", Heartbeat: "heartbeat",

@@ -31,6 +31,10 @@ var protocol = consensus.Protocol{
 		ElectionTimeoutMin: "down-after-milliseconds", FailoverTimeout: "failover-timeout", WaitTimeout: "wait-timeout", ReplicaLag: "min-replicas-max-lag",
 	},
 	DefiningOptions: []consensus.DefiningOption{{Option: "wait", Label: "WAIT"}, {Option: "min-replicas-to-write", Label: "min-replicas"}},
+	Mitigations: []consensus.Mitigation{
+		{Option: "min-replicas-to-write"}, // A primary that is cut off accepts writes until min-replicas-max-lag has passed.
+		{Option: "appendonly", While: "appendfsync", Value: fsyncEverySecond},
+	},
 	ErrorNames: []consensus.ErrorName{
 		{Status: consensus.StatusNotLeader, Name: "READONLY"}, {Status: consensus.StatusTooFewReplicas, Name: "NOREPLICAS"},
 	},

@@ -163,11 +163,7 @@ func beginWhatIf(request frame.Job) (jobStep, error) {
 	}
 	script := recording.Script
 	script.Duration = max(script.Duration, request.Until)
-	changes, err := changesToTry(script, request.Change)
-	if err != nil {
-		return nil, err
-	}
-	table, err := whatif.New(script, changes)
+	table, err := newTable(script, request.Change)
 	return func(suite.Examine) (frame.Progress, error) {
 		hasChanged, err := table.Advance()
 		count, total := table.Progress()
@@ -179,11 +175,14 @@ func beginWhatIf(request frame.Job) (jobStep, error) {
 	}, err
 }
 
-// changesToTry interprets [frame.Job.Change].
-func changesToTry(script scenario.Script, lines string) ([]whatif.Change, error) {
+// newTable interprets [frame.Job.Change].
+func newTable(script scenario.Script, lines string) (*whatif.Table, error) {
 	if lines == "" {
-		return whatif.Changes(script)
+		return whatif.Advise(script)
 	}
 	parsed, err := scenario.Parse(script.Setup.Text() + lines)
-	return []whatif.Change{parsed.Actions}, err
+	if err != nil {
+		return nil, err
+	}
+	return whatif.New(script, []whatif.Change{parsed.Actions})
 }

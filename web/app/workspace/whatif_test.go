@@ -7,6 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/web/app/page"
 	"parley/web/app/page/pagetest"
 	"parley/web/app/player"
 	"parley/web/render/text/narrate"
@@ -239,5 +240,18 @@ func TestAReplayEndsWhenAComparisonBeginsOrEnds(t *testing.T) {
 	for rule := range consensus.RuleNumber(10) {
 		p.Acted(func() { p.Actions.SwitchRule(rule, true) })
 		p.Replay.Offer()
+	}
+}
+
+func TestTheTableHasTheSuggestedCure(t *testing.T) {
+	const deafLeader = "nodes 3\nclients 1\nfor 4s\nat 0s timeout n1\nat 300ms cut n2 > n1\nat 300ms cut n3 > n1\nat 500ms request c1: set x 1"
+	for engine, option := range map[string]string{"raft": "CheckQuorum", "multipaxos": "Leader lease"} {
+		p := pagetest.PausedAt(t, "engine "+engine+"\n"+deafLeader, 1000*ms)
+		pagetest.Expect(t, "the suggestion", p.Cure().ButtonLabel, "Switch on “"+option+"”")
+		p.Acted(func() { p.PressKey(page.Key{Name: "i"}) })
+		rows := p.Screen().Replays.Rows
+		if len(rows) < 2 || rows[1].Label != option+": on" || rows[1].Effect != "prevents" {
+			t.Errorf("%s: got %+v", engine, rows)
+		}
 	}
 }

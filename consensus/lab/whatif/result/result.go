@@ -22,10 +22,10 @@ type Effect uint8
 // The effects, from the best to the worst. The original run is Harmless, Unknown or Fails.
 const (
 	Harmless     Effect = iota + 1 // nothing went wrong, but there was no failure to prevent
-	Prevents                       // nothing went wrong, with other timings either
-	Unconfirmed                    // nothing went wrong, and other timings are still to be tried
-	Helped                         // nothing went wrong, but the same faults could not be repeated often enough
-	Lucky                          // something went wrong with another timing
+	Prevents                       // the original harm is absent, with other timings too
+	Unconfirmed                    // it is absent, and other timings are still to be tried
+	Helped                         // it is absent, but the same faults could not be repeated often enough
+	Lucky                          // the same kind of harm returned with another timing
 	Unknown                        // nothing was seen to go wrong, but the replay or a check is incomplete
 	Fails                          // something went wrong
 	NoDifference                   // the same went wrong as in the original run
@@ -39,10 +39,11 @@ type Row struct {
 	Label  string // the change, such as "acks: all", or "Your run"
 	Effect Effect
 
-	Harm    []string // what went wrong: "Confirmed writes lost: 2 of 3"
-	Warning string   // if the change helps: a clause on why the settings are still unsafe, or ""
-	Price   []string // what works worse than in the original run: "Writes refused: 2 of 3"
-	Remarks []string // sentences on how the replay differs from the original run, or what is unknown
+	Harm      []string // what went wrong: "Confirmed writes lost: 2 of 3"
+	OtherHarm []string // if the change helps: what else went wrong, with any timing
+	Warning   string   // if the change helps: a clause on why the settings are still unsafe, or ""
+	Price     []string // what works worse than in the original run: "Writes refused: 2 of 3"
+	Remarks   []string // sentences on how the replay differs from the original run, or what is unknown
 
 	// Script plays the replay. The row describes it at End, which includes the time to settle.
 	Script string
@@ -66,8 +67,15 @@ func (r *Row) Cells() [2][]string {
 	if r.Effect == Fails || r.Effect == NoDifference {
 		return [...][]string{r.Harm, price}
 	}
-	return [...][]string{{r.summary()}, price}
+	lines := []string{r.summary()}
+	for _, harm := range r.OtherHarm {
+		lines = append(lines, phrase.Format("Can still happen: {1}", harm))
+	}
+	return [...][]string{lines, price}
 }
+
+// HasCaveat reports whether the change helps, but leaves the cluster unsafe.
+func (r *Row) HasCaveat() bool { return r.Warning != "" || len(r.OtherHarm) > 0 }
 
 func (r *Row) summary() string {
 	if r.Warning != "" {
@@ -88,12 +96,17 @@ func (r *Row) summary() string {
 	return phrase.Format("Inconclusive")
 }
 
-// rank is lower for a better row. One with a warning comes after all others that help.
+// rank is lower for a better row. Those with a caveat come after all others that help. A warning is the worse caveat,
+// because the original harm itself may return.
 func (r *Row) rank() int {
-	if r.Warning != "" {
-		return 2*int(Helped) + 1
+	const step = 3 // leaves room for the caveats
+	switch {
+	case r.Warning != "":
+		return step*int(Helped) + 2
+	case r.HasCaveat():
+		return step*int(Helped) + 1
 	}
-	return 2 * int(r.Effect)
+	return step * int(r.Effect)
 }
 
 // Arrange returns the original run, which must be the first row, followed by the changes from the best to the worst.
@@ -120,10 +133,10 @@ func FoldedLine(count int) string {
 func Conclusion(rows []Row) string {
 	has := func(e Effect) bool { return slices.ContainsFunc(rows, func(r Row) bool { return r.Effect == e }) }
 	switch {
+	case len(rows) > 0 && rows[0].Effect == Harmless:
+		return phrase.Format("Nothing went wrong in your run. Other faults may give other results.")
 	case len(rows) <= 1:
 		return phrase.Format("There is no setting to try for this run.")
-	case rows[0].Effect == Harmless:
-		return phrase.Format("Nothing went wrong in your run. Other faults may give other results.")
 	case has(Prevents):
 		return phrase.Format("For these faults only, with up to {1} other timings each.", Timings)
 	case has(Helped):

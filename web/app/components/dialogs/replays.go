@@ -109,7 +109,7 @@ func (c *Replays) addRow(p *page.Page, row result.Row) {
 		Label: texts.Sentence(row.Label), Effect: effectNames[row.Effect], Play: func() { p.PlayRow(row) },
 		IsHarmed: row.Effect == result.Fails || row.Effect == result.NoDifference,
 	}
-	if row.Warning != "" {
+	if row.HasCaveat() {
 		shown.Effect = "warned"
 	}
 	for _, remark := range row.Remarks {

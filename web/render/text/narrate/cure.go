@@ -23,13 +23,12 @@ type Cure struct {
 
 // SuggestCure returns a fix for the problem at the cursor. ok is false if there is no problem, or no fix left to try.
 func SuggestCure(run *view.Run, at view.Cursor) (c Cure, ok bool) {
-	st, p := run.State(at.Events), run.Protocol
-	isOff := func(purpose consensus.Purpose) bool {
-		return p.OptionIndexByPurpose(purpose) >= 0 && !run.IsOptionOn(st, purpose)
-	}
+	st := run.State(at.Events)
+	lacks := func(purpose consensus.Purpose) bool { return lacksRemedy(run, st, purpose) }
 	now := func() consensus.Time { return at.T }
 
-	if wrong := run.WrongResponses(at); len(wrong) > 0 && readsUnsafely(run, st) {
+	// The remedy is to leave an unsafe kind of read, which switching on the first kind does.
+	if wrong := run.WrongResponses(at); len(wrong) > 0 && lacks(consensus.PurposeReadMode) {
 		responseEvent := int(wrong[0].ResponseEvent)
 		response := run.Event(responseEvent)
 		beforeRequest := lazyTimeBefore(run, responseEvent, trace.Invoke, response.Node)
@@ -38,16 +37,16 @@ func SuggestCure(run *view.Run, at view.Cursor) (c Cure, ok bool) {
 	if isQuorumLostForever(run, st) {
 		return lastResortCure(run, st)
 	}
-	if id := diskBoundLeader(run, st, at.T); id != consensus.None && isOff(consensus.PurposeTolerateSlowDisk) {
+	if id := diskBoundLeader(run, st, at.T); id != consensus.None && lacks(consensus.PurposeTolerateSlowDisk) {
 		return optionCure(run, "slow-disk", consensus.PurposeTolerateSlowDisk, id, lazyTimeBefore(run, at.Events, trace.Write, id)), true
 	}
-	if id := disruptor(run, st); id != consensus.None && isOff(consensus.PurposePreventDisruption) {
+	if id := disruptor(run, st); id != consensus.None && lacks(consensus.PurposePreventDisruption) {
 		return optionCure(run, "disruption", consensus.PurposePreventDisruption, id, now), true
 	}
-	if id := stuckLeader(run, st); id != consensus.None && isOff(consensus.PurposeCheckQuorum) {
+	if id := stuckLeader(run, st); id != consensus.None && lacks(consensus.PurposeCheckQuorum) {
 		return optionCure(run, "stuck-leader", consensus.PurposeCheckQuorum, id, now), true
 	}
-	if d, ok := lastDeposal(run, at); ok && isOff(consensus.PurposePreventDisruption) {
+	if d, ok := lastDeposal(run, at); ok && lacks(consensus.PurposePreventDisruption) {
 		_, wasCutOff := slices.BinarySearch(run.Index.CutOffEvents, uint32(d.candidacyEvent))
 		faults := run.Index.EventsByMark[view.MarkFault]
 		if wasCutOff && view.CountBefore(faults, at.Events) == view.CountBefore(faults, d.electionEvent) {
@@ -61,7 +60,7 @@ func SuggestCure(run *view.Run, at view.Cursor) (c Cure, ok bool) {
 			return optionCure(run, "bridge", consensus.PurposePreventDisruption, d.challenger, beforeFault, "old", run.Name(d.oldLeader)), true
 		}
 	}
-	if ghosts := run.Index.GhostsBefore(at.Events); len(ghosts) > 0 && isOff(consensus.PurposeFence) {
+	if ghosts := run.Index.GhostsBefore(at.Events); len(ghosts) > 0 && lacks(consensus.PurposeFence) {
 		write := &run.Index.Requests[ghosts[0].Write]
 		beforeWrite := lazyTimeBefore(run, int(write.InvokeEvent)+1, trace.Invoke, write.Client)
 		return optionCure(run, "ghost", consensus.PurposeFence, write.Client, beforeWrite, ghostTextArgs(run, ghosts[0])...), true
@@ -119,14 +118,11 @@ func lazyTimeBefore(run *view.Run, eventCount int, kind trace.Kind, node consens
 	}
 }
 
-// readsUnsafely reports whether an option is on with which reads can give stale responses.
-func readsUnsafely(run *view.Run, st *trace.State) bool {
-	for i := range run.Protocol.Options {
-		if o := &run.Protocol.Options[i]; o.Purpose == consensus.PurposeReadMode && o.BreaksInvariant != "" && run.Option(st, i) != 0 {
-			return true
-		}
-	}
-	return false
+// lacksRemedy reports whether the algorithm has a remedy with a purpose that is not in force.
+func lacksRemedy(run *view.Run, st *trace.State, purpose consensus.Purpose) bool {
+	return slices.ContainsFunc(run.Protocol.Remedies(len(st.Nodes)), func(r consensus.Remedy) bool {
+		return run.Protocol.Options[r.Option].Purpose&purpose != 0 && run.Option(st, r.Option) != r.Value
+	})
 }
 
 // lastResortCure returns the unsafe operation that makes a new cluster of the survivor with the best log.

@@ -1,0 +1,90 @@
+package whatif
+
+import (
+	"strings"
+	"testing"
+
+	"parley/consensus/catalog"
+	"parley/consensus/lab/whatif/result"
+	"parley/internal/phrase"
+)
+
+const (
+	deafLeader = "nodes 3\nclients 1\nfor 4s\nat 0s timeout n1\nat 300ms cut n2 > n1\nat 300ms cut n3 > n1\nat 500ms request c1: set x 1\n"
+	cutOff     = "engine redis\nclients 1\nfor 5s\nat 500ms partition n4\nat 1600ms request c1 via n4: set a 1\nat 3s heal all\n"
+	onlyCopy   = "engine primary-backup\nnodes 3\nclients 1\nfor 3s\nat 1ms timeout n1\nat 500ms partition n1\n" +
+		"at 510ms request c1 via n1: set x 1\nat 560ms remove n1\n"
+)
+
+func TestAdviceForAStall(t *testing.T) {
+	const stuck, leaderless = "Your run | Stays offline, with a leader that cannot commit", "Your run | Stays offline, without a leader"
+	checkAdvice(t, deafLeader, []string{stuck, "CheckQuorum: on | Prevents it", "PreVote: on | Stays offline"}, "without a leader")
+	checkAdvice(t, "engine multipaxos\n"+deafLeader, []string{stuck, "Leader lease: on | Prevents it"}, "Fence")
+	checkAdvice(t, deafLeader+"at 600ms crash n1\nat 600ms crash n2", []string{leaderless}, "Prevents")
+	checkAdvice(t, "engine hdfs\noption dfs.ha.automatic-failover.enabled off\nfor 1s",
+		[]string{leaderless, "automatic-failover.enabled: on | Prevents it"}, "luck")
+	checkAdvice(t, deafLeader+"at 600ms heal all", []string{"Your run | Nothing goes wrong"}, "CheckQuorum")
+}
+
+func TestARunWithoutHarmDeniesNoSetting(t *testing.T) {
+	rows := complete(must(Advise(parse(deafLeader + "at 600ms heal all"))))
+	if got := result.Conclusion(rows); !strings.HasPrefix(phrase.English(got), "Nothing went wrong") {
+		t.Error(got)
+	}
+}
+
+func TestOtherHarmIsNotLuck(t *testing.T) {
+	want := []string{"Your run | Confirmed writes lost", "responding: 2 | Prevents it Can still happen: Violates “One primary” |"}
+	// With some seeds, the two primaries appear in the first replay already.
+	for _, seed := range []string{"", "seed 2\n", "seed 3\n", "seed 4\n"} {
+		checkAdvice(t, seed+onlyCopy, want, "luck")
+	}
+}
+
+func TestAHiddenViolationIsStillTheSameHarm(t *testing.T) {
+	s := parse("engine primary-backup\nnodes 3\nclients 1\noption copies 2\nfor 2s\nat 1ms timeout n1\nat 500ms partition n1\n" +
+		"at 510ms request c1 via n1: set x 1\nat 1500ms heal all")
+	rows := rowsOf(s, changeOf(s, "option copies 1"), changeOf(s, "option votes 3"))
+	if !strings.HasPrefix(cells(rows[0]), "[Violates “One primary”]") || !strings.Contains(cells(rows[1]), "writes lost") {
+		t.Fatalf("got %s and %s", cells(rows[0]), cells(rows[1]))
+	}
+	if rows[1].Effect != result.Fails || !rows[2].Effect.Helps() {
+		t.Errorf("got %s and %s", rows[1].Cells(), rows[2].Cells())
+	}
+}
+
+func TestMitigationsCarryAWarning(t *testing.T) {
+	const (
+		narrows = "it only narrows the window"
+		restart = "engine redis\nclients 1\nfor 2s\nat 200ms request c1 via n4: set a 1\nat 500ms crash n4\nat 550ms restart n4\n"
+		split   = "engine primary-backup\nnodes 3\nclients 1\nfor 2s\nat 1ms timeout n1\nat 500ms partition n1\n"
+		write   = "at 510ms request c1 via n1: set x 1\nat 1500ms heal all"
+		backup  = "engine primary-backup\nnodes 3\nclients 1\nfor 2s\nat 1ms timeout n1\nat 500ms partition n3\n"
+	)
+	for _, c := range []struct{ script, change, want string }{
+		{cutOff, "option min-replicas-to-write 1", narrows},
+		{strings.Replace(cutOff, "1600ms", "1900ms", 1), "option min-replicas-to-write 2", narrows},
+		{cutOff, "option wait 1", ""},
+		{"option min-replicas-to-write 1\n" + strings.Replace(cutOff, "1600ms", "600ms", 1), "option wait 1", ""},
+		{restart, "option appendonly on", "with “appendfsync: everysec”, " + narrows},
+		{"option appendfsync always\n" + restart, "option appendonly on", ""},
+		{split + write, "option votes 3", "with “Copies before responding: 1”, " + narrows},
+		{backup, "option votes 2", ""}, // No write is at stake, and a majority does prevent two primaries.
+	} {
+		s := parse(c.script)
+		if row := rowsOf(s, changeOf(s, c.change))[1]; !row.Effect.Helps() || phrase.English(row.Warning) != c.want {
+			t.Errorf("%s%s: got %s, want the warning %q", c.script, c.change, row.Cells(), c.want)
+		}
+	}
+	checkAdvice(t, cutOff, []string{"WAIT: 1 | Prevents it", "to-write: 1 | Helps here, but " + narrows}, "luck")
+}
+
+func TestMitigationsNameOptions(t *testing.T) {
+	for _, p := range catalog.Known().Protocols {
+		for _, m := range p.Mitigations {
+			if p.OptionIndex(m.Option) < 0 || m.While != "" && p.OptionIndex(m.While) < 0 {
+				t.Errorf("%s: %+v", p.Name, m)
+			}
+		}
+	}
+}

@@ -1,0 +1,80 @@
+package consensus
+
+import "slices"
+
+// Trouble is what a Remedy is meant to prevent.
+type Trouble uint8
+
+// The kinds of trouble.
+const (
+	TroubleSafety   Trouble = iota + 1 // a lost write, a wrong response or a violated invariant
+	TroubleLiveness                    // a stall, or a needless change of the leader
+	TroubleSurprise                    // a legal outcome that people do not expect; it fails no run
+)
+
+// Remedy is a value of an option that is worth trying after some trouble.
+type Remedy struct {
+	Option  int // an index in Protocol.Options
+	Value   int64
+	Against Trouble
+}
+
+// Mitigation declares that raising an option only narrows the window in which a fault harms clients. Replays with nearly
+// the same timing cannot tell such an option from a cure.
+type Mitigation struct {
+	Option string // an OptionInfo.Name
+	// If While names another option, the limitation applies only while that one has the Value.
+	While string
+	Value int64
+}
+
+// Remedies returns the settings that Parley may advise for a cluster, in the order of the options. The page's
+// suggestion and the table of replays both choose from this list.
+func (p *Protocol) Remedies(nodeCount int) (remedies []Remedy) {
+	for i := range p.Options {
+		against, values := p.remedialValues(&p.Options[i], nodeCount)
+		for _, value := range values {
+			remedies = append(remedies, Remedy{Option: i, Value: value, Against: against})
+		}
+	}
+	return remedies
+}
+
+// remedialValues returns the usual values of a defining option, the helpful value of another, or none.
+func (p *Protocol) remedialValues(o *OptionInfo, nodeCount int) (Trouble, []int64) {
+	relaxes := func(when Condition) bool {
+		return slices.ContainsFunc(p.Relaxations, func(r Relaxation) bool { return r.Option == o.Name && r.When == when })
+	}
+	isDefining := slices.ContainsFunc(p.DefiningOptions, func(d DefiningOption) bool { return d.Option == o.Name })
+	persists := o.Purpose&PurposePersistence != 0
+	const keepsLeader = PurposePreventDisruption | PurposeCheckQuorum | PurposeTolerateSlowDisk
+	switch {
+	case isDefining, relaxes(OptionIs):
+		return TroubleSafety, usualValues(o, int64(p.NodesWith(Stores, nodeCount, nil).Len()))
+	case relaxes(OptionOn), o.BreaksInvariant != "", persists && o.Unit == "ms":
+		return TroubleSafety, []int64{o.Min}
+	case relaxes(OptionOff), persists:
+		return TroubleSafety, []int64{o.Max}
+	case o.Purpose&keepsLeader != 0, o.Name == p.Liveness.AutomaticFailover, slices.Contains(p.Liveness.StickyLeader, o.Name):
+		return TroubleLiveness, []int64{o.Max}
+	case o.Purpose&PurposeFence != 0:
+		return TroubleSurprise, []int64{o.Max}
+	}
+	return 0, nil
+}
+
+// usualValues returns an option's choices, or else the numbers up to two, a majority of the replicas, and all of them.
+func usualValues(o *OptionInfo, replicas int64) (values []int64) {
+	for _, c := range o.Choices {
+		values = append(values, c.Value)
+	}
+	if values != nil {
+		return values
+	}
+	for v := o.Min; v <= min(o.Max, replicas); v++ {
+		if v <= 2 || v == replicas/2+1 || v == replicas {
+			values = append(values, v)
+		}
+	}
+	return values
+}
