@@ -343,8 +343,8 @@ func (p *textPrinter) Event(line []byte, e *trace.Event) []byte {
 }
 
 func (p *textPrinter) footer(v *verdict.Verdict, writes *trace.Writes) []byte {
-	w, summary := p.world, fmt.Sprint(countViolations(v), " violations")
-	if countViolations(v) == 0 && describeUnknown(v) != "" {
+	w, summary := p.world, fmt.Sprint(v.CountViolations(), " violations")
+	if v.CountViolations() == 0 && describeUnknown(v) != "" {
 		summary = "verdict unknown"
 	}
 	switch v.Probe.Outcome {
@@ -376,7 +376,7 @@ func (p jsonPrinter) header(s scenario.Script) []byte { return p.Begin(nil, s.St
 
 func (p jsonPrinter) footer(v *verdict.Verdict, writes *trace.Writes) []byte {
 	end := journal.End{
-		Time: p.world.Now(), Violations: countViolations(v), Anomalies: countAnomalies(v.History.Anomalies),
+		Time: p.world.Now(), Violations: v.CountViolations(), Anomalies: countAnomalies(v.History.Anomalies),
 		Missing: v.Missing, Uncertain: v.Uncertain, Lost: v.Lost,
 		Checked: describeChecks(p.world.Protocol()), Digest: p.world.Digest().String(),
 	}

@@ -56,16 +56,3 @@ func describeUnknown(v *verdict.Verdict) string {
 	}
 	return ""
 }
-
-// countViolations returns the number for the end of a trace. All wrong responses together count as one. Lost writes count
-// only if nothing else in the run does, because they usually violate an invariant too.
-func countViolations(v *verdict.Verdict) int {
-	count := len(v.Violations)
-	if v.Responses.IsViolation || count == 0 && v.Writes.IsViolation {
-		count++
-	}
-	if v.Probe.Violation != "" {
-		count++
-	}
-	return count
-}

@@ -172,6 +172,19 @@ func (v *Verdict) Status() Status {
 	return status
 }
 
+// CountViolations returns the number for the end of a trace. All wrong responses together count as one. Lost writes count
+// only if nothing else in the run does, because they usually violate an invariant too.
+func (v *Verdict) CountViolations() int {
+	count := len(v.Violations)
+	if v.Responses.IsViolation || count == 0 && v.Writes.IsViolation {
+		count++
+	}
+	if v.Probe.Violation != "" {
+		count++
+	}
+	return count
+}
+
 // UnknownReason returns the Why of the first check that is Unknown, or "".
 func (v *Verdict) UnknownReason() string {
 	for _, c := range v.Checks() {

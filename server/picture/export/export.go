@@ -153,7 +153,7 @@ func playPast(
 func (o *Options) encode(
 	ctx context.Context, r *poster.Run, script *scenario.Script, from, until *playback.NamedMoment, end consensus.Time,
 ) ([]byte, error) {
-	if scene.HasFlow(o.View) || o.Format == "mermaid" {
+	if scene.HasFlow(o.View) || o.Format == "mermaid" || o.Format == "json" {
 		if err := r.CheckResponses(ctx); err != nil {
 			return nil, err
 		}

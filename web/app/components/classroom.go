@@ -203,7 +203,7 @@ func (c *Card) addClassOverview(p *page.Page, r *live.Room) {
 	c.addJoinAddress(p, r)
 	q := r.ShownQuestion()
 	if !p.Classroom.IsLessonRunning() && (q == nil || !q.Open) {
-		for _, violation := range narrate.Violations(run, p.Side().Cursor, 1) { // perhaps because a node has lied
+		if violation, ok := narrate.Failure(run, p.Side().Cursor); ok { // perhaps because a node has lied
 			c.addParagraph("**" + violation.Name + "**: " + violation.Text)
 		}
 	}

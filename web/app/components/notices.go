@@ -103,7 +103,7 @@ func incidentNotice(p *page.Page, s *player.Side) (notice Notice, ok bool) {
 	return notice, true
 }
 
-// violationNotice reports a broken invariant, and offers to jump to that moment.
+// violationNotice reports a broken guarantee, and offers to jump to that moment.
 func violationNotice(p *page.Page, s *player.Side, violation narrate.Violation) Notice {
 	jumpLabel := ""
 	if s.Cursor.T != violation.T {

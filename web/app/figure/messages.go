@@ -144,9 +144,8 @@ func (f *Figure) reportMarker() {
 }
 
 func (f *Figure) reportViolation(s *player.Side) {
-	violations := narrate.Violations(&s.Run, s.Cursor, 1)
-	if len(violations) > 0 && f.lastViolationPlusOne != violations[0].Event+1 {
-		v := violations[0]
+	v, hasFailed := narrate.Failure(&s.Run, s.Cursor)
+	if hasFailed && f.lastViolationPlusOne != v.Event+1 {
 		f.lastViolationPlusOne = v.Event + 1
 		f.sendToArticle(Message{"type": "violation", "name": v.Name, "text": v.Text, "t": int64(v.T), "event": v.Event})
 	}

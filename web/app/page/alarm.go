@@ -7,7 +7,7 @@ import (
 	"parley/web/render/text/narrate"
 )
 
-// alarm is the notice that a run has broken an invariant. It can fade like other notices, because the
+// alarm is the notice that a run has failed. It can fade like other notices, because the
 // headline and the feed keep reporting the violation.
 type alarm struct {
 	eventPlusOne int                // identifies the violation's event; 0: there is no violation
@@ -27,10 +27,13 @@ func (p *Page) Alarm(s *player.Side) (violation narrate.Violation, ok bool) {
 	if p.hasNarratingCard() {
 		return violation, false
 	}
-	violation, ok = narrate.AlarmingViolation(&s.Run, s.Cursor)
+	violation, ok = narrate.Failure(&s.Run, s.Cursor)
 	a := &p.alarms[s.Number]
-	if !ok {
-		*a = alarm{}
+	if !ok || violation.IsCalm {
+		// After a fork, the responses are checked anew. An alarm that was closed must not return with their verdict.
+		if s.Run.AllResponsesChecked() || s.Cursor.Events < a.eventPlusOne {
+			*a = alarm{}
+		}
 		return violation, false
 	}
 	if violation.Event+1 != a.eventPlusOne {

@@ -26,7 +26,7 @@ func (p *Page) Reminder(s *player.Side) (incident narrate.Incident, ok bool) {
 	}
 	incident, ok = narrate.LastIncident(&s.Run, s.Cursor)
 	closed := &p.dismissed[s.Number]
-	if !ok {
+	if !ok && (s.Run.AllResponsesChecked() || s.Cursor.T < closed.incident.T) { // see Alarm
 		*closed = dismissal{}
 	}
 	return incident, ok && incident != closed.incident && s.Script != closed.script

@@ -54,22 +54,19 @@ func (f *File) Encode() ([]byte, error) {
 }
 
 // Journal returns the journal of the run up to a moment. script is the text of the recording. The
-// last line has the digest of the journal.
+// last line has the digest of the journal, and counts the violations, so the responses must have been checked.
 func Journal(run *view.Run, script string, until consensus.Time) []byte {
 	eventCount := run.CountEventsUntil(until)
 	w := journal.NewWriter(run.Protocol, run.Text)
 	b := w.Begin(nil, script)
 	var digest trace.Digest
-	violations := 0
 	for i := range eventCount {
 		e := run.Event(i)
-		if e.Kind == trace.Violation {
-			violations++
-		}
 		digest = digest.Add(e)
 		b = w.Event(b, e)
 	}
-	return w.End(b, journal.End{Time: until, Violations: violations, Digest: digest.String()})
+	v := run.Verdict(view.Cursor{T: until, Events: eventCount})
+	return w.End(b, journal.End{Time: until, Violations: v.CountViolations(), Digest: digest.String()})
 }
 
 // oneLine replaces line breaks and other control characters with spaces.

@@ -2,6 +2,7 @@ package pagetest
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -208,6 +209,24 @@ func (p *Visitor) Notices() string {
 		all = append(all, n.Text)
 	}
 	return strings.Join(all, "\n")
+}
+
+// NoticeKinds returns the kinds of the notices, separated by spaces.
+func (p *Visitor) NoticeKinds() string {
+	var all []string
+	for _, n := range p.Screen().Notices {
+		all = append(all, n.Kind)
+	}
+	return strings.Join(all, " ")
+}
+
+// AwaitVerdict renders the page until the responses of each side have been checked.
+func (p *Visitor) AwaitVerdict() {
+	p.T.Helper()
+	p.Until("a verdict", func() bool {
+		p.Screen()
+		return !slices.ContainsFunc(p.Player.Sides[:], func(s *player.Side) bool { return !s.Run.AllResponsesChecked() })
+	})
 }
 
 // Acted calls a function, and handles all frames that follow from it.

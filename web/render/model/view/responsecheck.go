@@ -134,3 +134,43 @@ func (run *Run) Verdict(at Cursor) verdict.Verdict {
 	}
 	return verdict.Of(evidence)
 }
+
+// A Harm is an event that fails a run, but is no trace.Violation: a wrong response, or the loss of a confirmed write.
+type Harm struct {
+	Event     int
+	IsAllowed bool                     // by the algorithm, under its settings
+	Response  *linearizability.Anomaly // nil for a lost write
+}
+
+// Harms returns the harms before the cursor, in trace order. Under load, what the design allows happens all the time, so
+// an allowed wrong response counts only if it is the first. So does a lost write, unless a violation has reported it.
+func (run *Run) Harms(at Cursor) (harms []Harm) {
+	wrong := run.WrongResponses(at)
+	for k := range wrong {
+		if a := &wrong[k]; k == 0 || !a.IsAllowed {
+			harms = append(harms, Harm{Event: int(a.ResponseEvent), IsAllowed: a.IsAllowed, Response: a})
+		}
+	}
+	if loss, ok := run.firstUnreportedLoss(at); ok && (len(harms) == 0 || loss.Event < harms[0].Event) {
+		harms = append([]Harm{loss}, harms...)
+	}
+	return harms
+}
+
+// firstUnreportedLoss returns the first loss of a write before the cursor, if no invariant was violated by that time.
+func (run *Run) firstUnreportedLoss(at Cursor) (loss Harm, ok bool) {
+	if run.CountAbsentWrites(at.Events).LostWrites == 0 {
+		return loss, false
+	}
+	violations := run.Index.EventsByMark[MarkViolation]
+	for _, i := range run.Index.account.events {
+		e := run.Event(int(i))
+		if len(violations) > 0 && run.Event(int(violations[0])).T <= e.T {
+			break
+		}
+		if e.Fate() == trace.FateLost {
+			return Harm{Event: int(i), IsAllowed: run.Verdict(Cursor{Events: int(i) + 1}).Writes.IsAllowed}, true
+		}
+	}
+	return loss, false
+}

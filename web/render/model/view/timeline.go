@@ -25,7 +25,7 @@ const (
 	MarkFault                     // something broke, or was lost in a crash
 	MarkRepair                    // something was repaired: restarted, healed
 	MarkCommit                    // the highest committed index grew
-	MarkViolation                 // an invariant was broken
+	MarkViolation                 // an invariant was broken; a Timeline also marks the Harms
 	markKindCount
 )
 
@@ -135,9 +135,23 @@ func (run *Run) Timeline(width int, scale Scale, compressedEnd CompressedTime) T
 	t.QuietXs = slices.Compact(t.QuietXs)
 	t.addSpans(run.Index.LeaderSpans)
 	for kind, events := range run.Index.EventsByMark {
+		if MarkKind(kind) == MarkViolation {
+			events = run.withHarms(events)
+		}
 		t.addMarks(run, MarkKind(kind), events)
 	}
 	return t
+}
+
+// withHarms merges the events of the Harms into a sorted list. The index cannot hold them, because the verdict on a
+// response arrives after its event.
+func (run *Run) withHarms(events []uint32) (merged []uint32) {
+	for _, harm := range run.Harms(Cursor{Events: run.Len()}) {
+		n := CountBefore(events, harm.Event)
+		merged = append(append(merged, events[:n]...), uint32(harm.Event))
+		events = events[n:]
+	}
+	return append(merged, events...)
 }
 
 // addSpans converts the spans of a run to pixels. Each pixel shows the span that contains its first moment.

@@ -94,11 +94,10 @@ func anomalyHeadline(run *view.Run, at view.Cursor) string {
 // isStillCurrent reports whether a violation describes the cluster at the cursor. A broken guarantee stays broken. An
 // algorithm carries on after breaking a property that it never promised.
 func isStillCurrent(run *view.Run, at view.Cursor, b Violation) bool {
-	invariants, i := run.Protocol.Invariants, run.Event(b.Event).Invariant()
 	switch {
-	case i >= len(invariants) || !invariants[i].NotGuaranteed:
+	case !isUnpromised(run, b):
 		return true
-	case invariants[i].Kind == consensus.OnePrimary:
+	case run.Protocol.Invariants[run.Event(b.Event).Invariant()].Kind == consensus.OnePrimary:
 		return run.Leaders(run.State(at.Events)).Len() > 1
 	}
 	return isNews(run, at, b.T) && !IsAllowedLoss(run, at, b)
@@ -107,9 +106,8 @@ func isStillCurrent(run *view.Run, at view.Cursor, b Violation) bool {
 // IsAllowedLoss reports whether a violation is one that the design allows, and a write has gone missing since. The
 // headline then describes that write instead.
 func IsAllowedLoss(run *view.Run, at view.Cursor, b Violation) bool {
-	invariants, i := run.Protocol.Invariants, run.Event(b.Event).Invariant()
 	absent := run.AbsentWrites(at.Events)
-	return i < len(invariants) && invariants[i].NotGuaranteed && len(absent) > 0 && absent[0].T >= b.T
+	return isUnpromised(run, b) && len(absent) > 0 && absent[0].T >= b.T
 }
 
 // isNews reports whether no request, fault or change of settings lies between time t and the cursor. After one of those, a

@@ -7,8 +7,8 @@ import (
 	"parley/web/render/text/wording"
 )
 
-// Incident is something that went wrong in a run, whether or not its settings allow that: a violation, an anomaly or a
-// missing or lost write.
+// Incident is something that went wrong in a run, whether or not its settings allow that: a violation, an anomaly, or a
+// write that is missing, lost or possibly lost.
 type Incident struct {
 	T    consensus.Time
 	Text string // a few words, with the time
@@ -23,8 +23,11 @@ func LastIncident(run *view.Run, at view.Cursor) (last Incident, ok bool) {
 	}
 	if reports := run.AbsentWrites(at.Events); len(reports) > 0 {
 		key := "incident.missing"
-		if reports[0].Fate() == trace.FateLost {
+		switch reports[0].Fate() {
+		case trace.FateLost:
 			key = "incident.lost"
+		case trace.FateUncertain:
+			key = "incident.uncertain"
 		}
 		consider(reports[0].T, key)
 	}

@@ -1,6 +1,7 @@
 package narrate
 
 import (
+	"slices"
 	"strconv"
 
 	"parley/consensus"
@@ -12,13 +13,15 @@ import (
 	"parley/web/render/text/wording"
 )
 
-// Violation is a broken guarantee: a violated invariant, or a response that is not linearizable.
+// Violation is a broken guarantee: a violated invariant, a response that is not linearizable, or a lost write.
 type Violation struct {
 	Event int
 	T     consensus.Time
 	Name  string // "Election Safety"
 	Text  string // what happened
 	Trap  Trap   // the crash of a plugin (one that a visitor supplies); empty for other violations
+	// IsCalm is set by Failure if the violation deserves no alarm.
+	IsCalm bool
 
 	// Index and Nodes locate where two logs contradict each other. Index is 0 if the invariant is not about a position
 	// in the log.
@@ -28,8 +31,8 @@ type Violation struct {
 	Lacked trace.Cell
 }
 
-// Violations returns at most limit violations before the cursor, newest first. It omits those that only identify a
-// Byzantine node.
+// Violations returns at most limit violations of invariants before the cursor, newest first. It omits those that only
+// identify a Byzantine node. To ask whether the run has failed, use [Failure].
 func Violations(run *view.Run, at view.Cursor, limit int) []Violation {
 	var all []Violation
 	events := run.Index.EventsByMark[view.MarkViolation]
@@ -80,7 +83,39 @@ func withConflictingValues(run *view.Run, i int, sentence string) string {
 	return run.Lang.Join(values, run.Lang.Get("violation.same-term", "termword", run.TermWord(), "term", run.TermText(entries[0].Term)))
 }
 
-// AlarmingViolation returns the last violation up to the cursor, and whether it deserves an alarm. A violation is harmless
+// Failure returns the violation to report if the run has failed before the cursor. That is the last violation of an
+// invariant, which is usually the cause of any harm to clients, unless the harm is more serious.
+func Failure(run *view.Run, at view.Cursor) (b Violation, hasFailed bool) {
+	b, isAlarming := AlarmingViolation(run, at)
+	if harms := run.Harms(at); len(harms) > 0 {
+		// Later harms would raise the alarm again and again.
+		harm := harms[max(0, slices.IndexFunc(harms, func(h view.Harm) bool { return !h.IsAllowed }))]
+		if !isAlarming || isUnpromised(run, b) && !harm.IsAllowed {
+			return describeHarm(run, harm), true
+		}
+	}
+	b.IsCalm = !isAlarming
+	return b, b.Name != ""
+}
+
+func describeHarm(run *view.Run, harm view.Harm) Violation {
+	e := run.Event(harm.Event)
+	b := Violation{Event: harm.Event, T: e.T, IsCalm: harm.IsAllowed}
+	if harm.Response != nil {
+		b.Name, b.Text = run.Lang.Get("seen.promise"), DescribeWrongResponse(run, *harm.Response)
+	} else {
+		b.Name, b.Text = run.Lang.Get("fate.promise"), FateSentence(run, e)
+	}
+	return b
+}
+
+// isUnpromised reports whether b violates an invariant that the algorithm never guaranteed.
+func isUnpromised(run *view.Run, b Violation) bool {
+	invariants, e := run.Protocol.Invariants, run.Event(b.Event)
+	return e.Kind == trace.Violation && e.Invariant() < len(invariants) && invariants[e.Invariant()].NotGuaranteed
+}
+
+// AlarmingViolation returns the last of the Violations, and whether it deserves an alarm. A violation is harmless
 // if the algorithm never guaranteed the invariant and no fault or request came before it. For example, two nodes may both
 // become the leader at the start.
 func AlarmingViolation(run *view.Run, at view.Cursor) (b Violation, isAlarming bool) {
@@ -89,11 +124,9 @@ func AlarmingViolation(run *view.Run, at view.Cursor) (b Violation, isAlarming b
 		return b, false
 	}
 	b = latest[0]
-	invariants, invariantIndex := run.Protocol.Invariants, run.Event(b.Event).Invariant()
-	unpromised := invariantIndex < len(invariants) && invariants[invariantIndex].NotGuaranteed
 	afterRequest := len(run.Index.Requests) > 0 && int(run.Index.Requests[0].InvokeEvent) < b.Event
 	afterFault := view.CountBefore(run.Index.EventsByMark[view.MarkFault], b.Event) > 0
-	return b, !unpromised || afterRequest || afterFault
+	return b, !isUnpromised(run, b) || afterRequest || afterFault
 }
 
 // FirstViolation returns the first broken guarantee in the known part of the run: a violated invariant, or a response
@@ -102,8 +135,7 @@ func FirstViolation(run *view.Run) (b Violation, ok bool) {
 	v := run.Verdict(view.Cursor{Events: run.Len()})
 	for _, first := range v.Broken {
 		if run.Event(first.Event).Kind != trace.Violation {
-			text := DescribeWrongResponse(run, *v.FirstWrongResponse())
-			return Violation{Event: first.Event, T: first.At, Name: run.Lang.Get("seen.promise"), Text: text}, true
+			return describeHarm(run, view.Harm{Event: first.Event, Response: v.FirstWrongResponse()}), true
 		}
 		if !v.Invariant(first).IdentifiesByzantineNode {
 			return violationAt(run, first.Event), true

@@ -1,0 +1,67 @@
+package page_test
+
+import (
+	"strings"
+	"testing"
+
+	"parley/consensus/catalog"
+	"parley/consensus/catalog/library"
+	"parley/web/app/page/pagetest"
+)
+
+// driftingLease returns a script in which no invariant breaks, but a read at 1225 ms is stale.
+func driftingLease() string {
+	script, _ := library.Script("raft-lease-drift", catalog.Known())
+	return script.String()
+}
+
+func TestTheAlarmOfAWrongResponse(t *testing.T) {
+	p := pagetest.PausedAt(t, driftingLease(), 1250*ms)
+	for _, c := range []struct {
+		after string
+		do    func()
+		shown bool
+	}{
+		{"the response", func() {}, true},
+		{"a look at the past", func() { p.JumpTo(1224 * ms) }, false},
+		{"the return to the response", func() { p.JumpTo(1225 * ms) }, true},
+		{"a click on its cross", func() { p.CloseAlarm(p.Side()) }, false},
+		{"a fork after the response", func() { p.Actions.ActLine("crash n3") }, false},
+		{"another look at the past", func() { p.JumpTo(1200 * ms) }, false},
+		{"another return", func() { p.JumpTo(1225 * ms) }, true},
+	} {
+		p.Acted(c.do)
+		p.AwaitVerdict()
+		pagetest.Expect(t, "the alarm after "+c.after, strings.Contains(p.NoticeKinds(), "violation"), c.shown)
+	}
+	pagetest.Contains(t, "the alarm", p.Notices(), "“Linearizability” is violated")
+}
+
+func TestOnlyTheSideWithTheWrongResponseHasAnAlarm(t *testing.T) {
+	p := pagetest.ComparedAt(t, pagetest.LedByN4, driftingLease(), 1250*ms)
+	p.AwaitVerdict()
+	for i, want := range []bool{false, true} {
+		_, shown := p.Alarm(p.Player.Sides[i])
+		pagetest.Expect(t, "the alarm of a side", shown, want)
+	}
+}
+
+func TestARoomHasAnAlarmForAWrongResponse(t *testing.T) {
+	r := pagetest.NewRelay()
+	r.Script, r.Now = driftingLease(), 1250*ms
+	p, _ := pagetest.InRoom(t, r)
+	p.AwaitVerdict()
+	pagetest.Contains(t, "the notices", p.NoticeKinds(), "violation")
+}
+
+func TestTheNoticeOfAWipedWrite(t *testing.T) {
+	for engine, want := range map[string]string{"tendermint": "Write possibly lost", "caspaxos": "“Durability” is violated"} {
+		script := "engine " + engine + "\nnodes 3\nat 1s request c1: set a 1\n"
+		for _, action := range []string{"crash", "wipe", "restart"} {
+			for _, node := range []string{"n1", "n2", "n3"} {
+				script += "at 2s " + action + " " + node + "\n"
+			}
+		}
+		pagetest.Contains(t, "the notices of "+engine, pagetest.PausedAt(t, script, 3*second).Notices(), want)
+	}
+}
