@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"io/fs"
 	"slices"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"parley/consensus/catalog/library"
 	"parley/consensus/lab/verdict"
 	"parley/consensus/sim/trace/journal"
+	"parley/content/scenarios"
 	"parley/internal/tier"
 	"parley/web/app/page/pagetest"
 	"parley/web/render/export/snippet"
@@ -18,9 +20,12 @@ import (
 )
 
 func TestSampledEverythingAgreesOnWhetherAScenarioFails(t *testing.T) {
-	var all []string
-	for _, e := range library.All() {
-		all = append(all, e.Name)
+	all, err := fs.Glob(scenarios.Files, "*.txt") // including the unlisted ones
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i := range all {
+		all[i] = strings.TrimSuffix(all[i], ".txt")
 	}
 	for _, name := range tier.Sample([]string{"raft-leader-crash", "raft-figure-8-broken", "raft-lease-drift"}, all) {
 		t.Run(name, func(t *testing.T) {

@@ -65,3 +65,23 @@ func TestTheNoticeOfAWipedWrite(t *testing.T) {
 		pagetest.Contains(t, "the notices of "+engine, pagetest.PausedAt(t, script, 3*second).Notices(), want)
 	}
 }
+
+func TestAnAllowedWrongResponseHasNoAlarm(t *testing.T) {
+	script, _ := library.Script("quorum-stale-read", catalog.Known())
+	p := pagetest.PausedAt(t, script.String(), 10*second)
+	p.AwaitVerdict()
+	pagetest.Expect(t, "the notices", p.NoticeKinds(), "incident")
+}
+
+func TestAStoryHasNoAlarmForAWrongResponse(t *testing.T) {
+	p := pagetest.Open(t, nil)
+	p.SetPlatform(&pagetest.Platform{})
+	p.Acted(func() { p.OpenAddress("s=raft-lease-drift") })
+	p.Until("the story", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
+	for range len(p.Course.Lesson().Plan.Steps) - 1 {
+		p.GoOn()
+	}
+	p.AwaitVerdict()
+	pagetest.Expect(t, "the wrong responses", len(p.Side().Run.WrongResponses(p.Side().Cursor)), 1)
+	pagetest.Expect(t, "the notices", p.NoticeKinds(), "")
+}
