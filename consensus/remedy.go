@@ -19,8 +19,8 @@ type Remedy struct {
 	Against Trouble
 }
 
-// Mitigation declares that raising an option only narrows the window in which a fault harms clients. Replays with nearly
-// the same timing cannot tell such an option from a cure.
+// Mitigation declares that an option, at any value but 0, only narrows the window in which a fault harms clients.
+// Replays with nearly the same timing cannot tell such an option from a cure.
 type Mitigation struct {
 	Option string // an OptionInfo.Name
 	// If While names another option, the limitation applies only while that one has the Value.

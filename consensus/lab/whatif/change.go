@@ -91,15 +91,15 @@ func (r *replay) warning() string {
 // mitigationWarning returns a clause if the change only narrows a window, given the values of all options, or else "".
 func (c Change) mitigationWarning(p *consensus.Protocol, values []int64) string {
 	for _, m := range p.Mitigations {
-		isRaised := slices.ContainsFunc(c, func(a scenario.Action) bool {
-			return a.Kind == scenario.SetOption && a.Text == m.Option && a.Value > p.Options[p.OptionIndex(m.Option)].Min
+		isEnabled := slices.ContainsFunc(c, func(a scenario.Action) bool {
+			return a.Kind == scenario.SetOption && a.Text == m.Option && a.Value != 0
 		})
 		switch {
-		case !isRaised:
+		case !isEnabled:
 		case m.While == "":
 			return phrase.Format("it only narrows the window")
 		case values[p.OptionIndex(m.While)] == m.Value:
-			return phrase.Format("with “{1}”, it only narrows the window", setOption(m.While, m.Value).label(p))
+			return phrase.Format("it only narrows the window as long as “{1}” is set", setOption(m.While, m.Value).label(p))
 		}
 	}
 	return ""

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"parley/consensus/catalog"
+	"parley/consensus/catalog/library"
 	"parley/consensus/lab/whatif/result"
 	"parley/internal/phrase"
 )
@@ -66,9 +67,9 @@ func TestMitigationsCarryAWarning(t *testing.T) {
 		{strings.Replace(cutOff, "1600ms", "1900ms", 1), "option min-replicas-to-write 2", narrows},
 		{cutOff, "option wait 1", ""},
 		{"option min-replicas-to-write 1\n" + strings.Replace(cutOff, "1600ms", "600ms", 1), "option wait 1", ""},
-		{restart, "option appendonly on", "with “appendfsync: everysec”, " + narrows},
+		{restart, "option appendonly on", narrows + " as long as “appendfsync: everysec” is set"},
 		{"option appendfsync always\n" + restart, "option appendonly on", ""},
-		{split + write, "option votes 3", "with “Copies before responding: 1”, " + narrows},
+		{split + write, "option votes 3", narrows + " as long as “Copies before responding: 1” is set"},
 		{backup, "option votes 2", ""}, // No write is at stake, and a majority does prevent two primaries.
 	} {
 		s := parse(c.script)
@@ -76,6 +77,8 @@ func TestMitigationsCarryAWarning(t *testing.T) {
 			t.Errorf("%s%s: got %s, want the warning %q", c.script, c.change, row.Cells(), c.want)
 		}
 	}
+	_, minimumOne, _ := library.Find("kafka-minimum-one")
+	checkAdvice(t, minimumOne, []string{"log.flush.interval.ms: 1ms | Helps here, but " + narrows}, "luck")
 	checkAdvice(t, cutOff, []string{"WAIT: 1 | Prevents it", "to-write: 1 | Helps here, but " + narrows}, "luck")
 }
 

@@ -25,7 +25,9 @@ var protocol = consensus.Protocol{
 		{Name: "controller", Plural: "controllers", Size: 1, Duties: consensus.Elects},
 		{Name: "broker", Plural: "brokers", Size: 3, Duties: consensus.Stores | consensus.Serves | consensus.Leads | consensus.Acknowledges},
 	},
-	Quorum: consensus.QuorumInfo{DecisionOption: "min.insync.replicas", AcksOption: "acks", UncleanOption: "unclean.leader.election.enable"},
+	Quorum:      consensus.QuorumInfo{DecisionOption: "min.insync.replicas", AcksOption: "acks", UncleanOption: "unclean.leader.election.enable"},
+	Mitigations: []consensus.Mitigation{{Option: "log.flush.interval.ms"}}, // An acknowledgment does not wait for the flush.
+
 	Liveness: consensus.LivenessInfo{
 		ElectionTimeoutMin: "broker.session.timeout.ms", Heartbeat: "broker.heartbeat.interval.ms", ReplicaLag: "replica.lag.time.max.ms",
 	},
