@@ -24,6 +24,9 @@ func (d *reader) beginElection(n *trace.Node, term consensus.Term, slot consensu
 		facts: facts{owner: n.ID, term: term, cell: d.wantedBy(n), voters: d.quorums(n), isOpen: true},
 	})
 	d.latest[d.electionKey(n, slot)], d.steps[n.ID].subject = r, r
+	if d.grammar.PreparesEachSlot { // The line says what the node wants.
+		d.dropRead(r.cell.Client, r.cell.Seq)
+	}
 }
 
 // wantedBy returns the oldest request that waits at a node, if there is one.
@@ -39,7 +42,39 @@ func (d *reader) wantedBy(n *trace.Node) (request trace.Cell) {
 	return request
 }
 
-// tally counts votes as the candidate does. One that never reaches it has no mark, and what it reports has no effect.
+// support records that a node votes for the subject of its step, or promises its ballot.
+func (d *reader) support(n *trace.Node) {
+	if r := d.steps[n.ID].subject.newest(); !r.isSolid && !r.supporters.Has(n.ID) {
+		d.edit(d.electionAt(r, n)).supporters.Add(n.ID)
+	}
+}
+
+// electionAt returns the line of an election to which the step of a node belongs.
+func (d *reader) electionAt(r *round, n *trace.Node) *round {
+	if !d.followsFault(r, n) {
+		return r
+	}
+	next := d.resume(r)
+	// A candidate that had only its own vote has nothing to show above the fault.
+	r.isHidden = r.isContinued && !r.isCutOff && r.nodes.Union(r.refusers).Len() <= 1
+	return next
+}
+
+// hasFailed reports whether an election is over, and lost.
+func (r *round) hasFailed() bool {
+	return r.kind == Election && !r.isSolid && !r.isOpen && !r.isContinued
+}
+
+// marks returns the nodes that have a mark on a round's line. A failed election shows all its votes, since they explain
+// later refusals. Any other shows those that are counted, since the first quorum determines the value.
+func (r *round) marks() consensus.NodeSet {
+	if r.hasFailed() {
+		return r.nodes.Union(r.supporters)
+	}
+	return r.nodes
+}
+
+// tally counts votes as the candidate does. What a promise reports has no effect unless it is counted.
 func (d *reader) tally(n *trace.Node) {
 	s := &d.steps[n.ID]
 	if !d.grammar.HasPhases && d.run.Role(n.Role).CollectsVotes && n.Tally == consensus.SetOf(n.ID) {
@@ -53,13 +88,7 @@ func (d *reader) tally(n *trace.Node) {
 	if r == nil || !r.isOpen || n.Tally.Minus(r.nodes).Len() == 0 {
 		return
 	}
-	// A vote stays above a fault if it was cast before it, because the fault may have made the voter forget it.
-	if cast, _ := d.run.MessageEvents(s.input.ID); r.first < d.lastFault && d.lastFault < cast {
-		// A candidate that had only its own vote has nothing to show above the fault.
-		before := r
-		r = d.resume(r)
-		before.isHidden = before.nodes.Union(before.refusers).Len() <= 1
-	}
+	r = d.electionAt(r, n)
 	voter, reported := s.input.Peer, d.message(s.input.ID).reported
 	if n.Tally.Minus(r.nodes).Has(n.ID) {
 		voter, reported = n.ID, d.reportOf(n, r, consensus.Honest)
@@ -136,6 +165,18 @@ func (d *reader) changeRole(n *trace.Node) {
 	case !role.CollectsVotes:
 		d.abandon(n, 0, d.steps[n.ID].reason)
 	}
+}
+
+// noteStepDown adds a line if a Role event ends a node's leadership.
+func (d *reader) noteStepDown(n *trace.Node, e *trace.Event) {
+	if d.grammar.PreparesEachSlot || !d.run.Role(n.Role).IsLeader || d.run.Role(e.Role()).IsLeader {
+		return
+	}
+	reason := d.steps[n.ID].reason
+	if last := len(d.rounds) - 1; last >= 0 && d.rounds[last].kind == Note && d.rounds[last].reason == reason && !d.rounds[last].isRuleOff {
+		d.edit(d.rounds[last]).isHidden = true // The new line says the same, and more.
+	}
+	d.add(&round{kind: Note, topic: stepDown, facts: facts{owner: n.ID, nodes: consensus.SetOf(n.ID), reason: reason}})
 }
 
 // appoint adds a line if a node leads in a new term, or with other in-sync replicas. Those have the marks.

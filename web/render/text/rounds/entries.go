@@ -78,7 +78,7 @@ func (d *reader) replication(n *trace.Node, slot consensus.Index) *round {
 		}
 	}
 	deletion := d.find(entryKey(Deletion, slot, c))
-	if d.isPast(r) || deletion != nil && deletion.first > r.first {
+	if d.followsFault(r, n) || r.first < d.lastElection[d.scope(slot)] || deletion != nil && deletion.first > r.first {
 		r = d.resume(r)
 		if r.isKnown {
 			r.hadIt = r.nodes.Minus(consensus.SetOf(n.ID))
@@ -86,7 +86,7 @@ func (d *reader) replication(n *trace.Node, slot consensus.Index) *round {
 	}
 	d.latest[k] = r
 	d.edit(r).cell = c
-	if !d.grammar.HasPhases {
+	if !d.grammar.HasPhases && r.first > d.lastFault { // A line above a fault does not show what that has destroyed.
 		r.nodes = view.NodesWithEntry(d.state, c, slot)
 		if r.first == d.now {
 			d.takeOver(r, owner, n)
@@ -102,7 +102,7 @@ func (d *reader) takeOver(r *round, leader, n *trace.Node) {
 	if isOpen && !r.isOpen {
 		d.open = append(d.open, r)
 	}
-	r.isOpen = isOpen
+	r.isOpen, r.isCutOff = isOpen, isOpen && d.isCutOff(r)
 }
 
 // store records that a node has appended or accepted an entry.
@@ -117,6 +117,46 @@ func (d *reader) store(n *trace.Node, slot consensus.Index) {
 		d.latest[chosenKey(slot, r.cell)] = r
 		d.succeed(r)
 	}
+}
+
+// preload records an entry that a node has when the run begins.
+func (d *reader) preload(n *trace.Node, slot consensus.Index) {
+	c := n.At(slot)
+	if !c.HasEntry {
+		return
+	}
+	k := entryKey(Replication, slot, c)
+	k.topic = initialEntry
+	if d.latest[k] == nil {
+		r := &round{kind: Replication, topic: initialEntry, slot: slot, facts: facts{cell: c, voters: d.quorums(n), isContinued: true}}
+		if d.grammar.HasPhases { // Without a term, entries of all terms can share a line.
+			r.term = c.Term
+		}
+		d.latest[k] = d.add(r)
+	}
+	d.edit(d.latest[k]).nodes.Add(n.ID)
+}
+
+// catchUp records that a node is told a chosen value. That deserves a line if the node has missed it across a fault.
+func (d *reader) catchUp(n *trace.Node, slot consensus.Index) {
+	c := n.At(slot)
+	k := chosenKey(slot, c)
+	if chosen := d.find(k); !c.HasEntry || chosen != nil && (chosen.nodes.Has(n.ID) || !d.followsFault(chosen, n)) {
+		return
+	}
+	k.topic = learnedEntry
+	r := d.latest[k]
+	if r == nil || d.followsFault(r, n) {
+		holders := d.state.NodesWhere(func(other *trace.Node) bool {
+			return other.At(slot).HasEntry && view.EqualCommand(other.At(slot), c) || slot <= other.SnapshotIndex
+		})
+		r = d.add(&round{kind: Replication, topic: learnedEntry, slot: slot, facts: facts{
+			cell: c, nodes: holders, hadIt: holders, voters: d.quorums(n), isSolid: true, isKnown: true,
+		}})
+		d.latest[k] = r
+	}
+	d.edit(r).nodes.Add(n.ID)
+	r.hadIt.Remove(n.ID)
 }
 
 func (d *reader) succeed(r *round) {

@@ -21,6 +21,7 @@ func CheckAgainstTrace(t *testing.T, s *Story) {
 				t.Fatalf("%q merges rounds across the fault at %d", l.Sentence, k)
 			}
 		}
+		checkSentence(t, s, g, l)
 		var want Line
 		switch {
 		case r.kind == Election && s.grammar.HasInSyncSet:
@@ -29,7 +30,11 @@ func CheckAgainstTrace(t *testing.T, s *Story) {
 			}
 			continue
 		case r.kind == Election && !r.isPreVote:
-			want = naiveElection(s, r)
+			if want = naiveElection(s, r); strings.Contains(l.Sentence.Head, "fail") {
+				want.Nodes = votersOf(s, r)
+			}
+		case r.topic != attempt:
+			continue
 		case r.kind == Replication && s.grammar.HasPhases:
 			want = naivePhase2(s, r)
 		case r.kind == Replication:
@@ -57,6 +62,16 @@ func end(s *Story, r *round) int {
 	return s.fold
 }
 
+// firstLine returns the round that r continues, or r.
+func firstLine(s *Story, r *round) *round {
+	for _, earlier := range slices.Backward(s.rounds[:r.number]) {
+		if earlier.next == r {
+			r = earlier
+		}
+	}
+	return r
+}
+
 func isMajority(run *view.Run, nodes consensus.NodeSet) bool { return 2*nodes.Len() > run.Setup.Nodes }
 
 // naiveElection collects the first majority of the votes that reach a candidate while it runs.
@@ -74,12 +89,7 @@ func naiveElection(s *Story, r *round) (l Line) {
 			}
 		}
 	}
-	start := r
-	for _, earlier := range slices.Backward(s.rounds[:r.number]) {
-		if earlier.next == start {
-			start = earlier
-		}
-	}
+	start := firstLine(s, r)
 	add(r.owner, start.first)
 	var input *trace.Event
 	for i := start.first; i < end(s, r); i++ {
@@ -120,10 +130,22 @@ func naiveReplication(s *Story, r *round) (l Line) {
 		st.Apply(e)
 		commits := !l.IsSolid && held && e.Kind == trace.Commit && e.Index() >= r.slot
 		if commits || !held && holds(st.Node(e.Node)) && e.T > st.Node(e.Node).UpOrDownSince {
-			l.Nodes, l.IsSolid = st.NodesWhere(holds), l.IsSolid || commits
+			if i <= r.first || !hasFaultBetween(s.run, r.first, i) { // A line above a fault keeps its marks.
+				l.Nodes = consensus.NodeSet{}
+			}
+			l.Nodes, l.IsSolid = l.Nodes.Union(st.NodesWhere(holds)), l.IsSolid || commits
 		}
 	}
 	return l
+}
+
+func hasFaultBetween(run *view.Run, from, to int) bool {
+	for i := from; i < to; i++ {
+		if kind := run.Event(i).Kind; kind == trace.Crash || kind == trace.Partition || kind == trace.Boot {
+			return true
+		}
+	}
+	return false
 }
 
 func naiveDeletion(run *view.Run, r *round) (l Line) {

@@ -1,6 +1,7 @@
 package rounds
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -19,6 +20,7 @@ type round struct {
 	first     int // event
 	bands     int // reader.bands at that event
 	slot      consensus.Index
+	topic     topic
 	isPreVote bool
 	isRuleOff bool   // of a Note
 	phase1    *round // of a phase 2, if each slot has its own
@@ -26,6 +28,16 @@ type round struct {
 
 	repliesLate bool // the last reply to its client was sent after a later fault
 }
+
+// A topic sets a line apart from the attempts of its kind.
+type topic uint8
+
+const (
+	attempt      topic = iota
+	initialEntry       // a Replication: the nodes have the entry when the run begins
+	learnedEntry       // a Replication: nodes that did not accept a value learn that it is chosen
+	stepDown           // a Note: its owner no longer leads
+)
 
 // facts are the part of a round that depends on the fold.
 type facts struct {
@@ -36,12 +48,17 @@ type facts struct {
 
 	nodes, refusers, reporters consensus.NodeSet
 	hadIt                      consensus.NodeSet // if the entry was decided before the round, the nodes that had it then
+	supporters                 consensus.NodeSet // they have voted or promised, whether or not the owner has heard of it
 	voters                     *consensus.Quorums
 
-	reason   *trace.Event // a Rule with a label, the Send of a refusal, or what has ended the round; a Note's subject
+	reason   *trace.Event // a Rule with a label, or the Send of a refusal; a Note's subject
+	ending   *trace.Event // what has made the owner abandon the round
 	response *trace.Event // a Response or GiveUp
 
 	isSolid, isOpen, isHidden, isContinued bool
+
+	isCutOff     bool // the owner has not been able to reach a quorum since the line began
+	isFromRecord bool // of a request: the answer repeats what an earlier line has decided
 
 	reported report
 	isKnown  bool    // some node takes the entry as decided, or has answered the read
@@ -64,6 +81,7 @@ func (c *change) toggle() int {
 // A key identifies a round while it is being read.
 type key struct {
 	kind      Kind
+	topic     topic
 	node      consensus.NodeID
 	slot      consensus.Index
 	term      consensus.Term
@@ -75,12 +93,18 @@ type step struct {
 	input   trace.Event  // a Deliver, TimerFire or Boot
 	subject *round       // what its messages are about
 	reason  *trace.Event // its last Rule with a label
+
+	// lastFault is the latest fault that precedes the step on the lines. A request and its reply belong to the time at
+	// which the request was sent. Otherwise what was in flight at a partition would seem to pass through it.
+	lastFault int
 }
 
 // A message is what the reader knows about a message in flight.
 type message struct {
-	subject  *round
-	reported *report // by a promise
+	subject   *round
+	reported  *report      // by a promise
+	refusal   *trace.Event // why it says no
+	lastFault int          // see step
 }
 
 // A reader finds the rounds in a trace. It never looks ahead.
@@ -98,6 +122,9 @@ type reader struct {
 	messages []message          // by send number
 	voters   *consensus.Quorums // the last result of quorums, which rounds share
 
+	awokeAt      [consensus.NodesMax + 1]int // each node's latest Boot or Wake
+	mayReconnect bool                        // an event of this moment may have brought a quorum within reach
+
 	bands        int // counts the events that may have a band
 	violated     [256]bool
 	lastFault    int
@@ -111,6 +138,7 @@ func (d *reader) readUntil(end int) {
 	}
 	for ; d.now < end; d.now++ {
 		e := d.run.Event(d.now)
+		d.watchReach(e)
 		n := d.state.Node(e.Node)
 		if n != nil {
 			d.readBefore(n, e)
@@ -126,6 +154,8 @@ func (d *reader) readUntil(end int) {
 			}
 		case e.Kind == trace.Response && e.Peer != consensus.Service || e.Kind == trace.GiveUp:
 			d.endRequest(e)
+		case e.Kind == trace.Retry && e.Peer != consensus.Service:
+			d.retry(e)
 		}
 	}
 }
@@ -135,6 +165,8 @@ func (d *reader) readBefore(n *trace.Node, e *trace.Event) {
 	switch {
 	case e.Kind == trace.Truncate && !d.grammar.HasPhases:
 		d.truncate(n, e)
+	case e.Kind == trace.Role:
+		d.noteStepDown(n, e)
 	case e.Kind == trace.Commit:
 		for i := n.Commit; i < min(e.Index(), n.LastIndex()); i++ {
 			d.learn(n, i+1, e)
@@ -144,10 +176,15 @@ func (d *reader) readBefore(n *trace.Node, e *trace.Event) {
 
 func (d *reader) readAfter(n *trace.Node, e *trace.Event) {
 	switch e.Kind {
-	case trace.Boot, trace.TimerFire:
-		d.steps[n.ID] = step{input: *e}
+	case trace.Boot:
+		d.awokeAt[n.ID] = d.now
+		fallthrough
+	case trace.TimerFire:
+		d.steps[n.ID] = step{input: *e, lastFault: d.lastFault}
+	case trace.Wake:
+		d.awokeAt[n.ID] = d.now
 	case trace.Deliver:
-		d.steps[n.ID] = step{input: *e, subject: d.message(e.ID).subject.newest()}
+		d.deliver(n, e)
 		d.trackRead(n, e)
 	case trace.Duplicate:
 		original := *d.message(e.OriginalID())
@@ -163,7 +200,13 @@ func (d *reader) readAfter(n *trace.Node, e *trace.Event) {
 	case trace.Crash:
 		d.abandon(n, 0, e)
 	case trace.Entry:
-		if !e.WasLearned() && d.steps[n.ID].input.Kind != trace.Boot {
+		switch isBoot := d.steps[n.ID].input.Kind == trace.Boot; {
+		case isBoot && e.T == 0:
+			d.preload(n, e.Index())
+		case isBoot:
+		case e.WasLearned():
+			d.catchUp(n, e.Index())
+		default:
 			d.store(n, e.Index())
 		}
 	case trace.Members:
@@ -191,45 +234,76 @@ func (d *reader) readBand(e *trace.Event) {
 	}
 }
 
+func (d *reader) deliver(n *trace.Node, e *trace.Event) {
+	m, s := d.message(e.ID), &d.steps[n.ID]
+	*s = step{input: *e, subject: m.subject.newest(), lastFault: d.lastFault}
+	if e.Peer.IsNode() {
+		s.lastFault = max(m.lastFault, d.awokeAt[n.ID])
+	}
+	if m.refusal != nil {
+		d.blame(s.subject, m.refusal)
+	}
+}
+
 func (d *reader) send(n *trace.Node, e *trace.Event) {
 	if e.Peer.IsClient() {
 		d.answer(n, e)
 		return
 	}
-	r := d.steps[n.ID].subject
+	s, m := &d.steps[n.ID], d.message(e.ID)
+	m.lastFault = d.lastFault
+	if e.Flags&consensus.FlagReply != 0 && s.input.Kind == trace.Deliver && s.input.Peer == e.Peer {
+		m.lastFault = s.lastFault
+	}
+	r := s.subject
 	if r == nil || r.owner != n.ID && r.owner != e.Peer {
 		return
 	}
-	d.message(e.ID).subject = r
+	m.subject = r
 	switch {
 	case r.owner == n.ID:
 	case e.Flags&consensus.FlagNo != 0:
-		d.refuse(n, e)
-	case r.kind == Election && (e.Lie() == consensus.Honest || e.Lie() != consensus.Forget && e.Flags&consensus.FlagPayload != 0):
-		d.message(e.ID).reported = d.reportOf(n, r, e.Lie())
+		d.refuse(n)
+		// A proposer gives up when a refusal arrives, so one that is under way is no reason yet. In Raft, nobody gives up
+		// for a refusal: it only leaves too few others.
+		if d.grammar.HasPhases {
+			m.refusal = cmp.Or(s.reason, e)
+		} else {
+			d.blame(r, cmp.Or(s.reason, e))
+		}
+	case r.kind == Election:
+		if e.Lie() == consensus.Honest || e.Lie() != consensus.Forget && e.Flags&consensus.FlagPayload != 0 {
+			m.reported = d.reportOf(n, r, e.Lie())
+		}
+		if e.Flags&consensus.FlagYes != 0 && e.Term == s.input.Term { // A node that knows the decision sends that instead.
+			d.support(n)
+		}
 	}
 }
 
-// refuse records that a node says no, with event e, to the subject of its step.
-func (d *reader) refuse(n *trace.Node, e *trace.Event) {
-	s := &d.steps[n.ID]
-	r := s.subject
-	if r == nil || r.owner == n.ID || r.isSolid || r.nodes.Union(r.refusers).Has(n.ID) {
+// followsFault reports whether a fault has its place between a round's line and the step of a node.
+func (d *reader) followsFault(r *round, n *trace.Node) bool { return r.first < d.steps[n.ID].lastFault }
+
+// refuse records that a node says no to the subject of its step.
+func (d *reader) refuse(n *trace.Node) {
+	r := d.steps[n.ID].subject.newest()
+	if r.owner == n.ID || r.isSolid || r.nodes.Union(r.supporters).Union(r.refusers).Has(n.ID) {
 		return
 	}
-	if r.isOpen && r.first < d.lastFault && r.kind == Election {
+	if d.followsFault(r, n) {
+		if !r.isOpen || r.kind != Election {
+			return // Above the fault, the node may be down or out of reach.
+		}
 		r = d.resume(r)
 	}
-	if r.first < d.lastFault && !d.grammar.HasPhases {
-		return
+	d.edit(r).refusers.Add(n.ID)
+}
+
+// blame takes a refusal as the reason of a round, unless that has one already.
+func (d *reader) blame(r *round, refusal *trace.Event) {
+	if r = r.newest(); r.ending == nil && r.reason == nil && r.refusers.Has(refusal.Node) {
+		d.edit(r).reason = refusal
 	}
-	if s.reason != nil {
-		e = s.reason
-	}
-	if d.edit(r).refusers.Len() == 0 {
-		r.reason = e
-	}
-	r.refusers.Add(n.ID)
 }
 
 func (d *reader) fire(n *trace.Node, e *trace.Event) {
@@ -263,7 +337,8 @@ func (d *reader) fire(n *trace.Node, e *trace.Event) {
 		d.abandon(n, d.scope(e.Slot()), e)
 	case Ignores:
 		if label != "" && s.subject != nil && s.subject.kind == Election {
-			d.refuse(n, e)
+			d.refuse(n)
+			d.blame(s.subject, e)
 		}
 	}
 }
@@ -298,6 +373,7 @@ func (d *reader) add(r *round) *round {
 	r.number, r.first, r.last, r.bands = len(d.rounds), d.now, d.now, d.bands
 	d.rounds = append(d.rounds, r)
 	if r.isOpen && r.kind != Read {
+		r.isCutOff = d.isCutOff(r)
 		d.open = append(slices.DeleteFunc(d.open, func(r *round) bool { return !r.isOpen }), r)
 	}
 	return r
@@ -316,8 +392,12 @@ func (d *reader) edit(r *round) *round {
 func (d *reader) resume(r *round) *round {
 	next := *r
 	next.response = nil
+	next.refusers = r.refusers.Intersect(d.state.NodesWhere(func(n *trace.Node) bool { return n.Up }))
+	if r.kind != Read && r.reason != nil && !next.refusers.Has(r.reason.Node) {
+		next.reason = nil
+	}
 	d.edit(r)
-	r.isOpen, r.isContinued = false, true
+	r.isOpen, r.isContinued = false, r.isOpen || r.kind != Election
 	r.next = d.add(&next)
 	return r.next
 }
@@ -339,8 +419,8 @@ func (d *reader) abandon(n *trace.Node, slot consensus.Index, reason *trace.Even
 			continue
 		}
 		d.edit(r).isOpen = false
-		if r.reason == nil && (r.kind == Election || d.grammar.HasPhases) {
-			r.reason = reason
+		if r.kind == Election || d.grammar.HasPhases {
+			r.ending = reason
 		}
 		if r.phase1 != nil {
 			d.edit(r.phase1).sequel = failure

@@ -1,6 +1,8 @@
 package rounds
 
 import (
+	"slices"
+
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 )
@@ -23,6 +25,17 @@ func (d *reader) dropRead(client consensus.NodeID, seq uint32) {
 	if r := d.find(readKey(client, seq)); r != nil && r.isOpen {
 		d.edit(r)
 		r.isOpen, r.isHidden = false, r.reason == nil || r.isKnown
+	}
+}
+
+// retry gives a line to a request that still waits, unless another line tells of it.
+func (d *reader) retry(e *trace.Event) {
+	own, carrier := d.find(readKey(e.Node, e.Seq())), d.find(carrierKey(e.Node, e.Seq()))
+	isWanted := d.grammar.PreparesEachSlot && slices.ContainsFunc(d.open, func(r *round) bool {
+		return r.isOpen && r.cell.Client == e.Node && r.cell.Seq == e.Seq()
+	})
+	if !isWanted && (own == nil || !own.isOpen) && (carrier == nil || !carrier.isOpen && !carrier.isSolid) {
+		d.beginRead(e.Node, e.Seq(), consensus.None)
 	}
 }
 
@@ -49,7 +62,7 @@ func (d *reader) answer(n *trace.Node, e *trace.Event) {
 		return
 	}
 	if r := d.find(carrierKey(e.Peer, client.Seq)); r != nil {
-		r.repliesLate = r.first < d.lastFault
+		r.repliesLate = d.followsFault(r, n)
 	}
 	if r := d.find(readKey(e.Peer, client.Seq)); r != nil && r.isOpen && r.owner == n.ID {
 		if d.isPast(r) && !r.isKnown {
@@ -67,7 +80,8 @@ func (d *reader) answer(n *trace.Node, e *trace.Event) {
 func (d *reader) endRequest(e *trace.Event) {
 	isAnswered := e.Kind == trace.Response
 	mayAnswerEarly := isAnswered && d.grammar.HasInSyncSet
-	if r := d.find(carrierKey(e.Node, e.Seq())); r != nil && (r.isSolid == isAnswered || mayAnswerEarly) && r.hadIt.Len() == 0 && !r.repliesLate {
+	carrier := d.find(carrierKey(e.Node, e.Seq()))
+	if r := carrier; r != nil && (r.isSolid == isAnswered || mayAnswerEarly) && r.hadIt.Len() == 0 && !r.repliesLate {
 		d.dropRead(e.Node, e.Seq())
 		d.edit(r).response = e
 		return
@@ -78,4 +92,9 @@ func (d *reader) endRequest(e *trace.Event) {
 	}
 	d.edit(r)
 	r.response, r.isSolid, r.isOpen = e, isAnswered, false
+	// One mark would suggest that the node has decided alone. Where slots are prepared, a rival's value may be the answer.
+	isWrite := !d.run.Machine.IsRead(d.run.Command(e.Node, e.Seq()))
+	if isAnswered && (carrier != nil && carrier.isSolid || isWrite && d.grammar.PreparesEachSlot) {
+		r.isFromRecord, r.nodes = true, consensus.NodeSet{}
+	}
 }

@@ -37,7 +37,7 @@ func TestRandomRuns(t *testing.T) {
 		if _, folds := presenter.For(a.Protocol).(rounds.Presenter); !folds {
 			continue
 		}
-		for seed := range uint64(8) {
+		for seed := range uint64(12) {
 			t.Run(fmt.Sprint(a.Protocol.Name, "/", seed), func(t *testing.T) {
 				script, err := fuzz.RandomFaults(catalogtest.Setup(a.Protocol), seed)
 				if err != nil {
@@ -90,14 +90,14 @@ func TestSentences(t *testing.T) {
 			"N5 fails in term 4: 2 of 5 votes. N2: “voted for N1”", "k2=t2: deleted, in conflict with N5’s log",
 		},
 		"kafka-acks-one":        {"N2 leads", "lamp: on 3 of 3, committed", "book: on 1 of 3, not committed. Shop gets", "N3 leads"},
-		"raft-minority":         {"x=old: on 2 of 5, not committed", "x=new: on 3 of 5, committed. C2 gets “ok”", "N1 and N2 catch up"},
+		"raft-minority":         {"x=old: on 2 of 5, not committed. N1 can’t reach a quorum", "x=new: on 3 of 5, committed. C2 gets “ok”", "N1 steps down: sees term 2", "N1 and N2 catch up"},
 		"raft-joint-consensus":  {"on 2 of 5 old and 4 of 5 new, not committed"},
 		"raft-read-index":       {"get x: C2 gets “old”", "get x: C2 waits. N1: “read waits for a quorum”"},
 		"raft-snapshot":         {"2 more requests: the last is d=4", "N3: installs the snapshot"},
 		"raft-lie-bluff":        {"no-op of term 1: on 2 of 3, committed", "N3 lies: “Claim a longer log”"},
 		"raft-pre-vote":         {"N3 fails in term 3", "N2’s pre-vote: 1 of 3 would vote. N1: “still has a leader”"},
 		"multipaxos-new-leader": {"3 of 5, chosen, but nobody knows", "N2 and N3 report x=1", "4 of 5, chosen"},
-		"synod-duelling":        {"Rule off: “Back off", "N1 has promised 2.N1", "more ballots fail", "red: 5 of 5, chosen"},
+		"synod-duelling":        {"Rule off: “Back off", "N5 yields to 2.N1", "more ballots fail", "red: 5 of 5, chosen"},
 		"synod-lie-forget":      {"accept 2.N2 · c=1 in slot 2: 1 of 3, not chosen"},
 
 		"raft-without-append-new":        {"on 2 of 3, not committed", "deleted", "on 1 of 3, committed without a quorum"},

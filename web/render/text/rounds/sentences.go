@@ -12,9 +12,10 @@ import (
 	"parley/web/texts"
 )
 
-// A description has the parts of a sentence: "HEAD: COUNT, RESULT. DETAIL". All but the head may be empty.
+// A description has the parts of a sentence: "HEAD: COUNT, RESULT. DETAIL. CLIENT". All but the head may be empty.
 type description struct {
 	head, count, result, detail string
+	client                      string // what has become of the request
 	briefHead                   string // replaces the head where space is short
 }
 
@@ -31,13 +32,17 @@ func (p description) sentences(lang *texts.Language) (whole, brief Sentence) {
 		}
 		return Sentence{p.head, tail}
 	}
-	whole = join(p.result, p.detail)
+	details := cmp.Or(p.detail, p.client)
+	if p.detail != "" && p.client != "" {
+		details = lang.Get("round.detail", "text", p.detail, "detail", p.client)
+	}
+	whole = join(p.result, details)
 	if p.count != "" {
-		whole = join(lang.Clauses(p.count, p.result), p.detail)
+		whole = join(lang.Clauses(p.count, p.result), details)
 	}
 	brief = whole
-	if len(brief.String()) > briefBytes && p.result+p.detail != "" {
-		brief = join(p.result, p.detail)
+	if len(brief.String()) > briefBytes && p.result+details != "" {
+		brief = join(p.result, cmp.Or(p.detail, p.client))
 	}
 	if len(brief.String()) > briefBytes && p.briefHead != "" {
 		p.head = p.briefHead
@@ -62,19 +67,25 @@ func (s *Story) describe(g *group) description {
 		return description{head: lang.Get("round.leads", "node", s.run.Name(r.owner)), result: lang.Get("round.in-sync", "nodes", s.run.Names(r.nodes))}
 	case r.kind == Election:
 		return s.describeElection(r)
+	case r.topic == stepDown:
+		return s.describeStepDown(r)
 	case r.kind == Note:
 		return s.describeNote(r)
 	case r.kind == Read:
 		waits := lang.Get("round.waits", "client", s.run.Name(r.cell.Client))
 		command := wording.CommandText(s.run, s.run.Command(r.cell.Client, r.cell.Seq))
-		return description{head: command, result: cmp.Or(s.response(r), waits), detail: s.reason(r)}
+		p := description{head: command, result: cmp.Or(s.response(r), waits), detail: s.explain(r, r.reason)}
+		if r.isFromRecord {
+			p.detail = lang.Get("round.decided-earlier")
+		}
+		return p
 	}
 	if r.kind == Deletion {
 		return s.describeDeletion(r, s.values(g))
 	}
 	p := s.describeReplication(r, s.values(g), g.attempts)
 	if request := s.run.Index.FindRequest(r.cell.Client, r.cell.Seq); r.isOpen && request != nil && !request.EndsBefore(s.fold) {
-		p.detail = cmp.Or(p.detail, lang.Get("round.waits", "client", s.run.Name(r.cell.Client)))
+		p.client = cmp.Or(p.client, lang.Get("round.waits", "client", s.run.Name(r.cell.Client)))
 	}
 	return p
 }
@@ -105,6 +116,9 @@ func (d *reader) describeElection(r *round) description {
 		head = "round.runs"
 	}
 	p := description{head: run.Lang.Get(head, "node", run.Name(r.owner), "term", run.TermText(r.term)), count: d.count(r, count)}
+	if r.marks() != r.nodes {
+		p.count = run.Lang.Get("round.in-time", "count", p.count, "node", run.Name(r.owner), "n", strconv.Itoa(r.nodes.Len()))
+	}
 	if d.grammar.HasPhases {
 		p.briefHead = run.Lang.Get("round.runs", "term", run.TermText(r.term))
 	}
@@ -127,12 +141,26 @@ func (d *reader) describeElection(r *round) description {
 	return p
 }
 
+func (d *reader) describeStepDown(r *round) description {
+	p := description{head: d.run.Lang.Get("round.steps-down", "node", d.run.Name(r.owner))}
+	switch e := r.reason; {
+	case e == nil:
+	case d.meaning(e) == Yields:
+		p.result = d.run.Lang.Get("round.sees", "text", d.run.TermText(e.Term))
+	default:
+		p.result = d.label(e)
+	}
+	return p
+}
+
 func (d *reader) describeReplication(r *round, value string, slotCount int) description {
 	run, result := d.run, "round.undecided"
-	p := description{head: value, count: d.count(r, "round.copies"), detail: d.response(r)}
+	p := description{head: value, count: d.count(r, "round.copies"), client: d.response(r)}
 	if d.grammar.HasPhases {
 		p.briefHead = value
-		p.head = run.Lang.Get("round.accept", "term", run.TermText(r.term), "value", value)
+		if r.topic != learnedEntry {
+			p.head = run.Lang.Get("round.accept", "term", run.TermText(r.term), "value", value)
+		}
 		if last := int(r.slot); slotCount > 1 {
 			p.head = run.Lang.Get("round.in-slots", "text", p.head, "first", strconv.Itoa(last-slotCount+1), "last", strconv.Itoa(last))
 		} else {
@@ -144,6 +172,11 @@ func (d *reader) describeReplication(r *round, value string, slotCount int) desc
 		isQuorum = r.isKnown
 	}
 	switch late := r.nodes.Minus(r.hadIt); {
+	case r.topic == initialEntry:
+		result = "round.initial"
+	case r.topic == learnedEntry:
+		p.count, p.result = "", run.Lang.Count("round.learn", late.Len(), "nodes", run.Names(late))
+		return p
 	case r.hadIt.Len() > 0:
 		p.result = run.Lang.Count("round.catches-up", late.Len(), "nodes", run.Names(late))
 		return p
@@ -158,7 +191,7 @@ func (d *reader) describeReplication(r *round, value string, slotCount int) desc
 	case isQuorum && !r.isOpen && r.response == nil:
 		p.detail = run.Lang.Get("round.no-acks", "node", run.Name(r.owner))
 	default:
-		p.detail = cmp.Or(d.reason(r), p.detail)
+		p.detail = d.whyNot(r)
 	}
 	p.result = run.Lang.Get(result, "term", run.TermText(r.cell.Term))
 	return p
@@ -195,7 +228,7 @@ func (d *reader) value(r *round) string {
 func (d *reader) count(r *round, key string) string {
 	lang := d.run.Lang
 	among := func(voters consensus.NodeSet) string {
-		return lang.Get("round.count", "n", strconv.Itoa(r.nodes.Intersect(voters).Len()), "all", strconv.Itoa(voters.Len()))
+		return lang.Get("round.count", "n", strconv.Itoa(r.marks().Intersect(voters).Len()), "all", strconv.Itoa(voters.Len()))
 	}
 	count := among(r.voters.Acceptors)
 	if r.voters.IsJoint() {
@@ -217,15 +250,22 @@ func (d *reader) count(r *round, key string) string {
 
 // whyNot explains a round that has not succeeded.
 func (d *reader) whyNot(r *round) string {
-	if r.reason == nil && !r.isOpen && !r.isContinued {
-		return d.run.Lang.Get("round.too-few")
+	lang, refusal, ending := d.run.Lang, d.explain(r, r.reason), d.explain(r, r.ending)
+	switch {
+	case r.isCutOff:
+		return lang.Get("round.cut-off", "node", d.run.Name(r.owner))
+	case !r.hasFailed():
+		return cmp.Or(refusal, ending)
+	case r.isQuorum(r.marks()): // The refusals alone would not have stopped it.
+		return cmp.Or(ending, lang.Get("round.too-late"))
 	}
-	return d.reason(r)
+	return cmp.Or(refusal, ending, lang.Get("round.too-few"))
 }
 
-func (d *reader) reason(r *round) string {
-	run, e := d.run, r.reason
-	if e == nil || e.Node != r.owner && r.nodes.Has(e.Node) { // It has said yes after all.
+// explain describes an event that has decided the fate of a round. The event may be nil.
+func (d *reader) explain(r *round, e *trace.Event) string {
+	run := d.run
+	if e == nil || e.Node != r.owner && r.marks().Has(e.Node) { // It has said yes after all.
 		return ""
 	}
 	key, text := "round.says", ""

@@ -72,7 +72,7 @@ func (s *Story) Line(i int) Line {
 	r := g.last
 	l := Line{
 		Kind: r.kind, First: g.first.first, Last: g.lastEvent, Rounds: g.size,
-		Owner: r.owner, Nodes: r.nodes, Refusers: r.refusers.Minus(r.nodes), Reporters: r.reporters,
+		Owner: r.owner, Nodes: r.marks(), Refusers: r.refusers.Minus(r.marks()), Reporters: r.reporters,
 		IsSolid: r.isSolid, IsUnfinished: r.isOpen,
 	}
 	switch r.kind {
@@ -145,7 +145,8 @@ func isSameBatch(a, b *round) bool {
 		return false
 	}
 	return a.nodes == b.nodes && a.owner == b.owner && a.term == b.term && a.slot != b.slot && a.voters == b.voters &&
-		a.isSolid == b.isSolid && a.isKnown == b.isKnown && a.isOpen == b.isOpen && a.hadIt == b.hadIt
+		a.isSolid == b.isSolid && a.isKnown == b.isKnown && a.isOpen == b.isOpen && a.hadIt == b.hadIt &&
+		a.topic == b.topic && a.isCutOff == b.isCutOff
 }
 
 // A pattern is a way in which rounds repeat each other.

@@ -1,0 +1,92 @@
+package rounds_test
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"parley/consensus"
+	"parley/consensus/catalog"
+	"parley/web/render/model/playback"
+	"parley/web/render/model/view/viewtest"
+	"parley/web/render/text/rounds"
+	"parley/web/texts"
+)
+
+// expectLines checks that a run's lines include the wanted ones in order. Each is a sentence, its marks and its refusers.
+func expectLines(t *testing.T, script string, wanted ...string) {
+	t.Helper()
+	run, _ := viewtest.Play(t, script)
+	var s rounds.Story
+	var got []string
+	for _, l := range linesAt(&s, run, run.Len()) {
+		got = append(got, fmt.Sprintf("%s [%v] no [%v] | %s", l.Sentence, l.Nodes, l.Refusers, l.Brief))
+	}
+	rounds.CheckAgainstTrace(t, &s)
+	rest := got
+	for _, want := range wanted {
+		i := slices.IndexFunc(rest, func(line string) bool { return strings.Contains(line, want) })
+		if i < 0 {
+			t.Fatalf("%q is missing, or out of order, in\n%s", want, strings.Join(got, "\n"))
+		}
+		rest = rest[i+1:]
+	}
+	run.SetLanguage(texts.For("zh"))
+	for _, l := range linesAt(&s, run, run.Len()) {
+		if text := l.Sentence.String() + l.Brief.String(); strings.Contains(text, "{") || strings.Contains(text, "round.") {
+			t.Errorf("untranslated: %s", text)
+		}
+	}
+}
+
+func TestLinesGiveTheTrueReason(t *testing.T) {
+	for name, wanted := range map[string][]string{
+		"minority-looks-like-a-duel": {"set y 7: C1 waits [nobody]", "| prepare 2.N5 fails: N5 can’t reach a quorum", "more ballots fail: N4 can’t reach"},
+		"promises-without-marks":     {"5 of 5 promise, but N5 hears only 1 in time. N5 goes down [N1, N2, N3, N4, N5]", "N1 yields to 2.N5"},
+		"a-down-node-says-no":        {"N1 goes down [N1, N2] no [nobody]"},
+		"minority-seems-to-commit":   {"y=7: on 5 of 5, committed. C1 gets “ok”"},
+		"heal-has-no-result":         {"N1 steps down: sees ballot 2.N5", "y=7 in slot 1: N1 and N2 learn that it is chosen"},
+		"initial-logs-are-invisible": {"y=7: on 3 of 5, there from the start [N1, N2, N5]", "N1 wins"},
+		"stall-loses-its-cause":      {"N5 fails in term 2: 2 of 5 votes. N5 can’t reach a quorum"},
+
+		"one-node-seems-to-acknowledge": {"[nobody] no [nobody] | set y 7: C1 gets “ok”. It was committed earlier"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			script, err := os.ReadFile("testdata/" + name + ".txt")
+			if err != nil {
+				t.Fatal(err)
+			}
+			expectLines(t, string(script), wanted...)
+		})
+	}
+}
+
+func TestTheOpeningDuelAgreesWithItsArrows(t *testing.T) {
+	script := playback.FirstDecision()
+	script.Duration = consensus.Second
+	expectLines(t, script.StringFor(catalog.Known()),
+		"prepare 1.N1 fails (wants red): 2 of 3 promise, but N1 hears only 1 in time. N1 yields to 1.N3 [N1, N2] no [N3]")
+}
+
+func TestARepairEndsTheLackOfAQuorum(t *testing.T) {
+	const script = "engine synod\nnodes 3\nclients 1\nfor 50ms\nat 1ms partition n1\nat 10ms request c1 via n1: propose 1 red\n"
+	expectLines(t, script+"at 30ms crash n1\n", "1 of 3 promise. N1 can’t reach a quorum")
+	expectLines(t, script+"at 29ms heal all\nat 30ms crash n1\n", "1 of 3 promise. N1 goes down")
+}
+
+// Whenever a partition comes, what succeeds across it was sent before it, and so has its line above it.
+func TestNoSolidLineCrossesAPartition(t *testing.T) {
+	for _, engine := range []string{"raft", "multipaxos"} {
+		for at := 205; at < 245; at += 3 {
+			run, _ := viewtest.Play(t, fmt.Sprintf("engine %s\nnodes 5\nclients 1\nlatency 10ms jitter 3ms\nfor 300ms\n"+
+				"at 10ms timeout n1\nat 200ms request c1 via n1: set y 7\nat %dms partition n1 n2\n", engine, at))
+			for _, l := range linesAt(new(rounds.Story), run, run.Len()) {
+				if l.IsSolid && l.Owner == 1 && len(run.State(l.First).Groups) > 0 {
+					t.Errorf("%s, split at %d ms: %s", engine, at, l.Sentence)
+				}
+			}
+		}
+	}
+}
