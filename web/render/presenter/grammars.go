@@ -33,6 +33,6 @@ func paxosRules() map[string]rounds.Meaning {
 	return map[string]rounds.Meaning{
 		"prepare": rounds.Prepares, "accept": rounds.Proposes, "retransmit": rounds.Resends, "give-way": rounds.Yields,
 		"install-snapshot": rounds.Explains, "check-quorum": rounds.Explains, "fence": rounds.Explains,
-		"lease": rounds.Ignores, "lease-after-restart": rounds.Ignores,
+		"promise": rounds.Promises, "lease": rounds.Ignores, "lease-after-restart": rounds.Ignores,
 	}
 }

@@ -174,6 +174,9 @@ func (d *drawing) lag(shift func(row int) float64) (lag float64) {
 // drawPartitions draws the walls between columns, and tints the columns by side where walls cannot separate them.
 func (d *drawing) drawPartitions() {
 	partitionOf := func(r placedRow) *sequence.Partition {
+		if r.isPrologue {
+			return &sequence.Partition{}
+		}
 		return d.diagram.PartitionAfter(&d.diagram.Steps[r.firstStep])
 	}
 	top := d.window.Y
@@ -235,7 +238,7 @@ func (d *drawing) drawVertical(x float64, off, on display.Style, isOnNow bool, i
 		from, wasOn = y, turnsOn
 	}
 	for _, r := range d.placed {
-		change(r.y, isOn(&d.diagram.Steps[r.firstStep+len(r.cells)-1]))
+		change(r.y, !r.isPrologue && isOn(&d.diagram.Steps[r.firstStep+len(r.cells)-1]))
 	}
 	change(d.end, isOnNow)
 	change(d.bottom(), !wasOn)

@@ -66,6 +66,7 @@ func (g *grid) detailSize() float64           { return max(fontSizeMin, g.fontSi
 // A row is the layout of a row of the diagram. Vertical positions are relative to its top.
 type row struct {
 	firstStep     int
+	isPrologue    bool // it is a line about what precedes every step, so the faults of firstStep do not apply yet
 	cells         []cell
 	height        float64 // including the gap below it
 	traceLen      int     // if not 0, the row must be laid out again when the trace has another length

@@ -204,7 +204,7 @@ func (p *Picture) roundStrip(round *rounds.Line) *strip {
 	c.bottom += below
 	c.description = p.key.run.Lang.Clauses(round.Sentence.String(), p.key.run.Names(round.Nodes))
 	st := p.newStrip(&c, max(0, p.diagram.CountAt(round.First+1)-1))
-	st.round, st.marksY = round, c.bottom/2
+	st.round, st.marksY, st.isPrologue = round, c.bottom/2, p.diagram.CountAt(round.First+1) == 0
 	if p.grid.aside == 0 {
 		st.marksY = c.bottom - marksHeight/2 - 1
 	}
@@ -268,7 +268,7 @@ func (d *drawing) drawMarks(round *rounds.Line, y float64) {
 	if round.IsSolid {
 		joint = display.Style{Stroke: color, Width: 2.5}
 	}
-	if nodes := round.Nodes.Members(); len(nodes) > 1 && round.Kind != rounds.Deletion {
+	if nodes := round.Nodes.Minus(round.Apart).Members(); len(nodes) > 1 && round.Kind != rounds.Deletion {
 		d.Line(joint, d.x(nodes[0]), y, d.x(nodes[len(nodes)-1]), y)
 	}
 	for _, id := range round.Nodes.Members() {

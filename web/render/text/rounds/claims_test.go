@@ -53,8 +53,6 @@ func votersOf(s *Story, r *round) (voters consensus.NodeSet) {
 	w.ever(firstLine(s, r).first, last, func(e *trace.Event, st *trace.State) bool {
 		n := st.Node(e.Node)
 		isCast := n != nil && (e.Kind == trace.Term && s.grammar.HasPhases || e.Kind == trace.Vote) && e.T > n.UpOrDownSince
-		// A promise that reached the disk in a crash is known only once the node has acted on it.
-		isCast = isCast || n != nil && e.Kind == trace.Send && e.Peer == r.owner && e.Term == r.term && e.Flags&consensus.FlagYes != 0
 		if isCast && w.promise(n) == r.term && (s.grammar.HasPhases || n.Vote == r.owner) {
 			voters.Add(n.ID)
 		}

@@ -86,6 +86,9 @@ func (d *reader) replication(n *trace.Node, slot consensus.Index) *round {
 	}
 	d.latest[k] = r
 	d.edit(r).cell = c
+	if r.first == d.now {
+		r.apart = d.apartFrom(n)
+	}
 	if !d.grammar.HasPhases && r.first > d.lastFault { // A line above a fault does not show what that has destroyed.
 		r.nodes = view.NodesWithEntry(d.state, c, slot)
 		if r.first == d.now {
@@ -150,7 +153,7 @@ func (d *reader) catchUp(n *trace.Node, slot consensus.Index) {
 		holders := d.state.NodesWhere(func(other *trace.Node) bool {
 			return other.At(slot).HasEntry && view.EqualCommand(other.At(slot), c) || slot <= other.SnapshotIndex
 		})
-		r = d.add(&round{kind: Replication, topic: learnedEntry, slot: slot, facts: facts{
+		r = d.add(&round{kind: Replication, topic: learnedEntry, slot: slot, apart: d.apartFrom(n), facts: facts{
 			cell: c, nodes: holders, hadIt: holders, voters: d.quorums(n), isSolid: true, isKnown: true,
 		}})
 		d.latest[k] = r

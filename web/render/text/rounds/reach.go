@@ -45,3 +45,8 @@ func (d *reader) nodesPast(r *round) consensus.NodeSet {
 		return n.Term > r.term
 	})
 }
+
+// apartFrom returns the nodes that a partition separates from a node.
+func (d *reader) apartFrom(n *trace.Node) consensus.NodeSet {
+	return d.state.NodesWhere(func(other *trace.Node) bool { return d.state.Partitioned(n.ID, other.ID) })
+}

@@ -21,6 +21,7 @@ type round struct {
 	bands     int // reader.bands at that event
 	slot      consensus.Index
 	topic     topic
+	apart     consensus.NodeSet // of a Replication: the nodes behind a partition when the line began
 	isPreVote bool
 	isRuleOff bool   // of a Note
 	phase1    *round // of a phase 2, if each slot has its own
@@ -275,7 +276,8 @@ func (d *reader) send(n *trace.Node, e *trace.Event) {
 		if e.Lie() == consensus.Honest || e.Lie() != consensus.Forget && e.Flags&consensus.FlagPayload != 0 {
 			m.reported = d.reportOf(n, r, e.Lie())
 		}
-		if e.Flags&consensus.FlagYes != 0 && e.Term == s.input.Term { // A node that knows the decision sends that instead.
+		// A yes in another term is about something else, such as a decision that the node knows.
+		if e.Flags&consensus.FlagYes != 0 && e.Term == s.input.Term && (e.Term == r.term || r.isPreVote) {
 			d.support(n)
 		}
 	}
@@ -332,6 +334,10 @@ func (d *reader) fire(n *trace.Node, e *trace.Event) {
 			if r.isOpen && r.owner == n.ID && r.slot == e.Slot() {
 				s.subject = r
 			}
+		}
+	case Promises: // One step may resend the requests of several slots, and then their subject is that of the last.
+		if r := d.find(key{kind: Election, node: e.Peer, slot: d.scope(e.Slot())}); r != nil && r.term == e.Term {
+			s.subject = r
 		}
 	case Yields:
 		d.abandon(n, d.scope(e.Slot()), e)

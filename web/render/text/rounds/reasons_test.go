@@ -90,3 +90,11 @@ func TestNoSolidLineCrossesAPartition(t *testing.T) {
 		}
 	}
 }
+
+func TestACopyBehindAPartitionIsNotJoined(t *testing.T) {
+	run, _ := viewtest.Play(t, "nodes 3\nlog n1: 1 set y 7\nlog n3: 1 set y 7\nfor 100ms\nat 2ms partition n3\nat 10ms timeout n1\n")
+	lines := linesAt(new(rounds.Story), run, run.Len())
+	if first, last := lines[0], lines[len(lines)-1]; first.Apart.Len() > 0 || last.Apart != consensus.SetOf(3) || last.Nodes.Len() != 3 {
+		t.Errorf("got %+v", lines)
+	}
+}

@@ -32,6 +32,7 @@ type Line struct {
 	Nodes     consensus.NodeSet // they have voted, promised, stored, accepted, deleted or confirmed
 	Refusers  consensus.NodeSet // they have said no; none of them is in Nodes
 	Reporters consensus.NodeSet // those of Nodes whose promises report an earlier value
+	Apart     consensus.NodeSet // those of Nodes that have the entry from earlier, and are now behind a partition
 
 	IsSolid      bool // the round has succeeded
 	IsUnfinished bool // it still may
@@ -68,11 +69,12 @@ type Grammar struct {
 // Meaning is what the firing of a rule means for a round.
 type Meaning uint8
 
-// The meanings. For the first four, the event has the slot.
+// The meanings. For the first five, the event has the slot.
 const (
 	Prepares Meaning = iota + 1 // a phase 1 begins
 	Proposes                    // a phase 2 begins
 	Resends                     // the requests of a phase are sent again
+	Promises                    // an acceptor promises a ballot
 	Yields                      // the proposer abandons its ballot
 	Ignores                     // an outcome with a label refuses a candidate without a reply
 	Explains                    // an outcome with a label deserves a Note

@@ -79,7 +79,7 @@ func (s *Story) Line(i int) Line {
 	case Election:
 		l.Hue, l.ReportedHue = s.run.BallotHue(r.term), s.run.EntryHue(r.reported.highest)
 	case Replication, Deletion:
-		l.Hue = s.run.EntryHue(r.cell)
+		l.Hue, l.Apart = s.run.EntryHue(r.cell), r.nodes.Intersect(r.apart)
 	}
 	l.Sentence, l.Brief = s.describe(g).sentences(s.run.Lang)
 	return l
