@@ -150,9 +150,10 @@ func (o *ordering) explore(ctx context.Context, basePath, order, text string) er
 	for i := range o.Clients {
 		o.Clients[i].Name = run.Name(consensus.Client(i + 1))
 	}
+	const width, height = 380, 296
 	s, file := view.Scene{Run: run, Cursor: run.CursorAt(end), Stage: o.stage}, basePath+"."+o.run+"-order"+order+".svg"
-	o.pictures[file] = scene.SVG("ring", s, 380, 296, display.Document{Title: o.Label})
-	o.States[order] = &orderState{Picture: "/" + file, Description: scene.Describe("ring", &s)}
+	o.pictures[file] = scene.SVG("ring", s, width, height, display.Document{Title: o.Label})
+	o.States[order] = &orderState{Picture: "/" + file, Description: scene.Describe("ring", &s, width, height)}
 	if !isComplete {
 		return nil
 	}

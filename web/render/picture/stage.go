@@ -24,6 +24,8 @@ type Scroller interface {
 	Scroll(dx, dy float64) (moved bool)
 	// Walk moves the keyboard's place by a number of steps, backward if it is negative.
 	Walk(steps int)
+	// Follow undoes Scroll and Walk.
+	Follow()
 	// Tap operates the picture's own control at p, if there is one.
 	Tap(p display.Point) (handled bool)
 }

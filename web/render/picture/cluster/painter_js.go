@@ -118,6 +118,11 @@ func (r *Painter) listenScrolling() {
 	pick := r.Tap
 	r.Tap = func(p display.Point, reach float64) {
 		if s := r.scroller(); s != nil && s.Tap(p) {
+			// A line gives way to the steps that it stands for, which take over the keyboard.
+			svg := r.JsSurface.Get("layers").Index(nodeLayer).Get("svg")
+			if svg.Call("querySelector", "[aria-expanded]:focus").Truthy() {
+				svg.Call("querySelector", "[role=slider]").Call("focus", map[string]any{"preventScroll": true})
+			}
 			r.Repaint()
 		} else {
 			pick(p, reach)
@@ -131,9 +136,6 @@ func (r *Painter) listenKeyboard() {
 		if p, ok := targetPoint(e); ok {
 			e.Call("preventDefault")
 			e.Call("stopPropagation")
-			if e.Get("target").Call("closest", "[aria-expanded]").Truthy() { // it gives way to the steps that it stands for
-				e.Get("target").Call("closest", "svg").Call("querySelector", "[role=slider]").Call("focus")
-			}
 			if pick := r.PickAt(p, 0); pick.Kind() == view.PickStep && r.IsCurrent() && r.Events.Menu != nil {
 				at := r.WindowPoint(p) // a step has no element beside which its menu could open
 				r.Events.Menu(pick, at.X, at.Y)
@@ -153,6 +155,11 @@ func (r *Painter) listenKeyboard() {
 			r.walk(e, -1)
 		case "ArrowDown":
 			r.walk(e, 1)
+		case "Escape":
+			if s := r.scroller(); s != nil {
+				s.Follow()
+				r.Repaint()
+			}
 		case "ContextMenu":
 			if id := targetNode(e); id != consensus.None && r.Events.Menu != nil {
 				e.Call("preventDefault")

@@ -68,10 +68,6 @@ func (d *drawing) startOf(message uint32, x float64) display.Point {
 
 // arrows returns the messages that begin or end near the window, and those that wait for manual delivery.
 func (d *drawing) arrows() (all []arrow) {
-	if len(d.placed) == 0 {
-		return nil
-	}
-	last := d.placed[len(d.placed)-1]
 	for _, r := range d.placed {
 		for i := range r.cells {
 			c, s := &r.cells[i], &d.diagram.Steps[r.firstStep+i]
@@ -79,6 +75,7 @@ func (d *drawing) arrows() (all []arrow) {
 				all = append(all, d.closedArrow(s.Cause, r.firstStep+i, c.causeHue, c.isLate))
 			}
 			for _, message := range c.messages {
+				last := d.placed[len(d.placed)-1]
 				switch to := d.diagram.Arrow(message).To; {
 				case to >= last.firstStep+len(last.cells) && to < d.stepCount:
 					all = append(all, d.closedArrow(message, to, c.hue, false))

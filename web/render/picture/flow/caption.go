@@ -9,6 +9,7 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
+	"parley/web/render/picture/display"
 	"parley/web/render/text/narrate"
 	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
@@ -327,14 +328,26 @@ func describeStep(run *view.Run, d *sequence.Diagram, s *sequence.Step) string {
 	return run.Lang.Clauses(subject, slices.Concat(c.causes, []string{c.title}, c.details, []string{c.reply.text})...)
 }
 
-// Describe returns the last steps of a scene in words, for screen readers.
-func Describe(s *view.Scene) (descriptions []string) {
-	const stepsMax = 12
-	var d sequence.Diagram
-	d.Update(s.Run, s.Cursor.Events, focusOf(s, consensus.None))
-	count := d.CountAt(s.Cursor.Events)
-	for i := max(0, count-stepsMax); i < count; i++ {
-		descriptions = append(descriptions, strings.TrimSuffix(describeStep(s.Run, &d, &d.Steps[i]), s.Run.Lang.Get("list.stop")))
+// Describe returns in words what Draw shows at a size, for screen readers: the lines, and then the steps.
+func (p *Picture) Describe(w, h float64, s *view.Scene) (descriptions []string) {
+	if s.Run.Protocol == nil {
+		return nil
+	}
+	var l display.List
+	l.Begin()
+	d := p.draw(&l, w, h, s)
+	add := func(text string) {
+		descriptions = append(descriptions, strings.TrimSuffix(text, s.Run.Lang.Get("list.stop")))
+	}
+	for _, st := range p.shownSummary() {
+		add(st.cells[0].description)
+	}
+	for _, r := range d.placed {
+		for i := range r.cells {
+			if d.isVisible(r) {
+				add(describeStep(s.Run, &p.diagram, &p.diagram.Steps[r.firstStep+i]))
+			}
+		}
 	}
 	return descriptions
 }

@@ -29,7 +29,7 @@ func TestScenariosShowTheirCause(t *testing.T) {
 			t.Fatal("there is no scenario", name)
 		}
 		scene := sceneAt(t, script.StringFor(catalog.Known()), script.Duration)
-		got := strings.ReplaceAll(textOf(draw(new(flow.Picture), 1400, 8000, scene)), "|", " ")
+		got := strings.ReplaceAll(textOf(draw(new(flow.Picture), 1400, 30_000, scene)), "|", " ")
 		for _, text := range want {
 			if !strings.Contains(got, text) {
 				t.Errorf("%s: want %q in %s", name, text, got)

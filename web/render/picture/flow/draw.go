@@ -41,9 +41,12 @@ type placedRow struct {
 
 // Draw appends the picture to an open display list.
 func (p *Picture) Draw(l *display.List, w, h float64, s *view.Scene) {
-	if s.Run.Protocol == nil {
-		return
+	if s.Run.Protocol != nil {
+		p.draw(l, w, h, s)
 	}
+}
+
+func (p *Picture) draw(l *display.List, w, h float64, s *view.Scene) *drawing {
 	p.update(s, w)
 	d := &drawing{
 		Context: picture.Context{List: l, Theme: display.PageTheme(s.Dark), Scene: s, Run: s.Run},
@@ -62,10 +65,7 @@ func (p *Picture) Draw(l *display.List, w, h float64, s *view.Scene) {
 	if notice.title != "" {
 		d.drawBand(&notice, top, false)
 	}
-	var strips summary
-	if p.summaryHeight > 0 {
-		strips = p.summaryAbove(p.fold).last(p.summaryHeight)
-	}
+	strips := p.shownSummary()
 	d.placeRows()
 	heads := d.headsAtTop()
 	d.state = s.Run.State(s.Cursor.Events) // the sentence of a band may have looked at another moment
@@ -91,8 +91,9 @@ func (p *Picture) Draw(l *display.List, w, h float64, s *view.Scene) {
 	if isBehind {
 		text := s.Run.Lang.Get("flow.latest")
 		b := display.Box{X: w - 96, Y: d.bottom() - 36, W: 88, H: 30}
-		d.drawButton(&move{target: target{Box: b, action: p.follow}, testID: "flow-latest", text: text, description: text})
+		d.drawButton(&move{target: target{Box: b, action: p.Follow}, testID: "flow-latest", text: text, description: text})
 	}
+	return d
 }
 
 // frame divides an area among a notice, the summary and the window. isBehind is set if the visitor holds the picture
@@ -180,6 +181,9 @@ func (d *drawing) drawPartitions() {
 		return d.diagram.PartitionAfter(&d.diagram.Steps[r.firstStep])
 	}
 	top := d.window.Y
+	if len(d.placed) == 0 && d.stepCount > 0 {
+		d.drawPartition(d.diagram.PartitionAfter(&d.diagram.Steps[d.stepCount-1]), top, d.bottom())
+	}
 	for i, r := range d.placed {
 		bottom := d.bottom()
 		if i+1 < len(d.placed) {
@@ -236,6 +240,9 @@ func (d *drawing) drawVertical(x float64, off, on display.Style, isOnNow bool, i
 			d.Line(style, x, from, x, y)
 		}
 		from, wasOn = y, turnsOn
+	}
+	if len(d.placed) == 0 {
+		change(from, isOnNow)
 	}
 	for _, r := range d.placed {
 		change(r.y, !r.isPrologue && isOn(&d.diagram.Steps[r.firstStep+len(r.cells)-1]))
@@ -370,7 +377,7 @@ func (d *drawing) drawEdge() {
 // drawWalker adds the element with which the keyboard and screen readers walk the steps; see Picture.Walk. The steps
 // themselves are on the canvas, because they move.
 func (d *drawing) drawWalker() {
-	if len(d.placed) == 0 {
+	if d.stepCount == 0 || d.isAllFolded() {
 		d.Group() // keeps its place among the elements
 		d.Ungroup()
 		return
@@ -382,10 +389,14 @@ func (d *drawing) drawWalker() {
 	if c.description == "" {
 		c.description = describeStep(d.Run, &d.diagram, s)
 	}
+	at := d.window.Center()
+	if len(d.placed) > 0 {
+		at = d.boxOf(number - 1).Center()
+	}
 	d.Group("data-testid", "flow-steps", "role", "slider", "tabindex", "0", "aria-orientation", "vertical",
 		"aria-label", d.Run.Lang.Get("flow.steps"), "aria-valuetext", c.description,
 		"aria-valuemin", "1", "aria-valuemax", strconv.Itoa(d.stepCount), "aria-valuenow", strconv.Itoa(number),
-		"data-at", pointAttribute(d.boxOf(number-1).Center()), "style", "pointer-events:none;outline-offset:-3px")
+		"data-at", pointAttribute(at), "style", "pointer-events:none;outline-offset:-3px")
 	d.Rect(display.Style{Fill: d.Paper.WithAlpha(.004)}, d.window.X, d.window.Y, d.window.W, d.window.H, 0)
 	d.Ungroup()
 }

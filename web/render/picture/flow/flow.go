@@ -36,6 +36,7 @@ type Picture struct {
 
 	story        rounds.Story
 	summaries    map[summaryKey]summary // a cache like rows
+	framings     map[framingKey]framing // another one
 	bands        []int                  // those of the first indexedCount steps that are shown above the fold
 	indexedCount int
 
@@ -46,6 +47,8 @@ type Picture struct {
 	height                float64  // of the summary and the window together
 	latest                position // the top of the window that shows the last row, if nothing is folded
 	targets               []target
+	now                   consensus.Time
+	isStill               bool
 
 	// What the visitor has changed.
 	focus      consensus.NodeID // see focusOf
@@ -115,7 +118,7 @@ func (p *Picture) notice(text string, focus consensus.NodeID) (c cell) {
 // setGrid drops the layouts that were made for another grid.
 func (p *Picture) setGrid(g grid) {
 	if g != p.grid {
-		p.grid, p.rows, p.summaries = g, map[int]*row{}, map[summaryKey]summary{}
+		p.grid, p.rows, p.summaries, p.framings = g, map[int]*row{}, map[summaryKey]summary{}, map[framingKey]framing{}
 	}
 }
 
@@ -138,10 +141,10 @@ func (p *Picture) update(s *view.Scene, w float64) {
 	if selected := (view.Pick{Step: s.Selected.Step, Message: s.Selected.Message}); selected != p.selected {
 		p.selected, p.isFrozen = selected, selected != view.Pick{}
 	}
-	p.fromEvent, p.eventCount = 0, s.Cursor.Events
+	p.fromEvent, p.eventCount, p.now, p.isStill = 0, s.Cursor.Events, s.Cursor.T, false
 	count := p.diagram.CountAt(s.Cursor.Events)
 	if isNew || count < p.stepCount {
-		p.follow()
+		p.Follow()
 	}
 	p.stepCount, p.rowCount = count, 0
 	if count > 0 {
@@ -151,7 +154,8 @@ func (p *Picture) update(s *view.Scene, w float64) {
 	p.targets = p.targets[:0]
 }
 
-func (p *Picture) follow() { p.isScrolled, p.isFrozen, p.walkedStep = false, false, 0 }
+// Follow lets the picture follow the cursor again.
+func (p *Picture) Follow() { p.isScrolled, p.isFrozen, p.walkedStep = false, false, 0 }
 
 func (p *Picture) isScrolledBack() bool { return p.isScrolled && p.top.isAbove(p.latest) }
 
@@ -189,7 +193,7 @@ func (p *Picture) Scroll(dx, dy float64) bool {
 		p.openAt(p.moved(p.top, rowGap-p.gap()-p.summaryHeight)) // the open rows stay where they are
 		p.openAt(p.moved(p.top, dy))
 		if !p.isScrolledBack() {
-			p.follow()
+			p.Follow()
 		}
 	}
 	p.left = display.Clamp(left+dx, 0, p.grid.width-p.grid.surfaceWidth)
@@ -207,7 +211,7 @@ func (p *Picture) Walk(steps int) {
 	}
 	p.walkedStep = max(1, p.walkedStep+steps)
 	if p.walkedStep > p.stepCount {
-		p.follow()
+		p.Follow()
 		return
 	}
 	p.walkTo(p.walkedStep - 1)

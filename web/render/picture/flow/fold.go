@@ -5,6 +5,8 @@ import (
 	"sort"
 
 	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
 	"parley/web/render/text/rounds"
 )
@@ -36,7 +38,20 @@ func (p *Picture) eventsAbove(row int) int {
 		return p.eventCount
 	}
 	first, _ := p.diagram.Row(row)
-	return p.diagram.Steps[first].ShownAt
+	count := p.diagram.Steps[first].ShownAt
+	if count > 0 && p.key.run.Event(count-1).Kind == trace.Deliver { // a request's round begins when it arrives
+		count--
+	}
+	return count
+}
+
+// stepsAbove returns the number of steps before a row.
+func (p *Picture) stepsAbove(row int) int {
+	if row >= p.rowCount {
+		return p.stepCount
+	}
+	first, _ := p.diagram.Row(row)
+	return first
 }
 
 // heightOf returns the height of the rows from first to end, exclusive.
@@ -73,65 +88,156 @@ func (p *Picture) foldEvent(row int) (eventCount int, isBeginning bool) {
 	return eventCount, false
 }
 
-// isAftermath reports whether a summary ends with the last band before row end, after which no round has begun.
-func (p *Picture) isAftermath(s summary, end int) bool {
-	bands := p.bandsAbove(end)
-	if len(s) == 0 || s[len(s)-1].round != nil || s[len(s)-1].firstStep != bands[len(bands)-1] {
-		return false
+// isAwaited reports whether a message that was sent shortly before a step ends only at that step, or later.
+func (p *Picture) isAwaited(step int) bool {
+	const stepsMax = 32
+	for i := step - 1; i >= max(0, step-stepsMax); {
+		r := p.row(p.diagram.Steps[i].Row)
+		for ; i >= r.firstStep; i-- {
+			for _, message := range r.cells[i-r.firstStep].messages {
+				if to := p.diagram.Arrow(message).To; to == sequence.NoStep || to >= step {
+					return true
+				}
+			}
+		}
 	}
-	p.story.Update(p.key.run, p.eventsAbove(end))
-	return p.story.Len() == 0 || p.story.First(p.story.Len()-1) < p.diagram.Steps[bands[len(bands)-1]].Event
+	return false
 }
 
-// findFold returns the first fold at which a summary and the rows up to end fit into height h, or end if there is none.
-// A summary claims at most claimMax of the height, and is whole if claimMax is at least h.
-// A fold at the beginning of a round is preferred: it frees room for
-// many rows at once, so the picture rarely moves. The next best is one after the end of a round.
-func (p *Picture) findFold(first, end int, h, claimMax float64) (fold int, isBeginning bool) {
-	within, after := end, end
-	for i := p.firstFitting(first, end, h); i < end; i++ {
-		s := p.summaryAbove(i)
-		claim := min(s.height(), claimMax)
-		if claimMax < h && p.isAftermath(s, end) { // no line would tell of these rows, so the older lines give way
-			claim = min(claim, s[len(s)-1].height)
+// restsAfter reports whether the run comes to rest while a row is the last one: only routine messages are in flight.
+// That must last for a round trip, so that there is time to see how a round ends.
+func (p *Picture) restsAfter(row int) bool {
+	for next, end := p.stepsAbove(row)+1, p.stepsAbove(row+1); next <= end; next++ { // a dot may join the row much later
+		at := view.Cursor{Events: p.eventCount, T: p.now}
+		if next < p.stepCount {
+			at.T = p.key.run.Event(p.diagram.Steps[next].ShownAt).T
 		}
-		if claim+p.heightOf(i, end) > h {
+		if _, isLong := p.diagram.LullAfter(next, at); isLong && !p.isAwaited(next) {
+			return true
+		}
+	}
+	return false
+}
+
+// cutsArrow reports whether a fold parts a message from the step that sent it, when the rows before end are shown.
+func (p *Picture) cutsArrow(fold, end int) bool {
+	first := p.stepsAbove(fold)
+	for i := range p.stepsAbove(end) - first {
+		if from := p.diagram.Arrow(p.diagram.Steps[first+i].Cause).From; from != sequence.NoStep && from < first {
+			return true
+		}
+	}
+	return fold < end && p.isAwaited(first)
+}
+
+// nextBreak returns the first fold, from row first on, that leaves each round wholly open or wholly folded. At worst,
+// that is end.
+func (p *Picture) nextBreak(first, end int) int {
+	for fold := first; fold < end; fold++ {
+		if p.cutsArrow(fold, end) {
 			continue
 		}
-		within = min(within, i)
+		event, _ := p.foldEvent(fold)
+		p.story.Update(p.key.run, p.eventsAbove(end))
+		if !p.story.ContinuesAfter(event) {
+			return fold
+		}
+	}
+	return end
+}
+
+// nextBeginning returns the first row, from first on, in which a round or a fault begins, or else first. A fold there
+// frees room for many rows at once, so the picture rarely moves.
+func (p *Picture) nextBeginning(first, end int) int {
+	for i := first; i < end; i++ {
 		if !slices.ContainsFunc(p.row(i).cells, func(c cell) bool { return c.title != "" }) {
 			continue
 		}
 		if _, begins := p.foldEvent(i); begins {
-			return i, true
-		}
-		if !s.endsUnfinished() {
-			after = min(after, i)
+			return i
 		}
 	}
-	if after < end {
-		return after, false
-	}
-	return within, false
+	return first
 }
 
-// foldAt returns the framing with a fold, and as much of its summary as fits into height h.
-func (p *Picture) foldAt(fold int, h float64) framing {
-	return framing{fold: fold, summaryHeight: p.summaryAbove(fold).last(h).height(), top: position{row: fold}}
+// A budget divides the height of a picture.
+type budget struct {
+	total float64 // for the summary and the rows together
+	lines float64 // the most that the summary takes
+}
+
+// pageBudget returns the budget of a picture that is not a still. If the lines took whatever the rows leave, old ones
+// would return whenever a round is folded.
+func (p *Picture) pageBudget() budget {
+	const summaryShare = .5
+	h := p.height - rowGap - foldGap - edgeHeight
+	return budget{h, max(0, min(summaryShare*h, h-openHeightMin+edgeHeight))}
+}
+
+// fit moves a fold down until its summary and the rows before end are within a budget. next chooses among the rows
+// from a given one on.
+func (p *Picture) fit(fold, end int, b budget, next func(first, end int) int) int {
+	fold = next(p.firstFitting(fold, end, b.total), end)
+	for fold < end {
+		first := p.firstFitting(fold, end, b.total-min(p.summaryAbove(fold, end).height(), b.lines))
+		if first == fold {
+			break
+		}
+		fold = next(first, end)
+	}
+	return fold
+}
+
+// findFold returns the fold for the rows before end, or 0 if they all fit. It cuts no round that came before the latest
+// rest. No state is needed to keep it from moving back up: the rows that fit, and the latest rest, only move down.
+func (p *Picture) findFold(end int) int {
+	b := p.pageBudget()
+	if p.firstFitting(0, end, b.total+foldGap) == 0 {
+		return 0
+	}
+	fold, rest := min(p.fit(0, end, b, p.nextBeginning), end-1), end
+	for rest > fold && !p.restsAfter(rest-1) {
+		rest--
+	}
+	if rest == fold {
+		return fold
+	}
+	return p.fit(fold, end, b, func(first, end int) int {
+		if first < rest {
+			return p.nextBreak(first, rest)
+		}
+		return p.nextBeginning(first, end)
+	})
+}
+
+// framingKey holds what folded depends on, apart from the grid and the texts.
+type framingKey struct {
+	end, eventCount, traceLen int
+	isLull                    bool
+	height                    float64
 }
 
 // folded returns the framing for the rows before end. It has no summary if they all fit, or if no line does.
 func (p *Picture) folded(end int) framing {
-	const summaryShare = .62
-	h := p.height - rowGap - edgeHeight
-	if p.firstFitting(0, end, h) == 0 {
-		return framing{}
+	const cachedMax = 64
+	_, isLull := p.diagram.LullAfter(p.stepCount, view.Cursor{Events: p.eventCount, T: p.now})
+	key := framingKey{end, p.eventCount, p.key.run.Len(), isLull, p.height}
+	f, ok := p.framings[key]
+	if !ok {
+		if len(p.framings) >= cachedMax {
+			clear(p.framings)
+		}
+		if fold := p.findFold(end); fold > 0 {
+			f = p.foldAt(fold, end, p.pageBudget().lines)
+		}
+		p.framings[key] = f
 	}
-	h -= foldGap
-	claimMax := min(summaryShare*h, h-openHeightMin+edgeHeight)
-	fold, _ := p.findFold(0, end, h, max(0, claimMax))
-	fold = min(fold, end-1)
-	return p.foldAt(fold, h-p.heightOf(fold, end))
+	return f
+}
+
+// foldAt returns the framing with a fold among the rows before end, and as much of its summary as fits into height h.
+func (p *Picture) foldAt(fold, end int, h float64) framing {
+	return framing{fold: fold, summaryHeight: p.summaryAbove(fold, end).last(h).height(), top: position{row: fold}}
 }
 
 // following returns the framing that follows the cursor. It depends only on the scene and the size.
@@ -144,7 +250,8 @@ func (d *drawing) following() framing {
 	for _, step := range d.evidence { // the lines give way to it
 		row := d.diagram.Steps[step].Row
 		if row < f.fold && !(position{row: row}).isAbove(d.latest) {
-			f = d.foldAt(row, d.height-rowGap-foldGap-edgeHeight-d.heightOf(row, d.rowCount))
+			b := d.pageBudget()
+			f = d.foldAt(row, d.rowCount, min(b.lines, b.total-d.heightOf(row, d.rowCount)))
 		}
 	}
 	if f.summaryHeight == 0 {

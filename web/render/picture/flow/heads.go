@@ -52,7 +52,7 @@ func (d *drawing) headsAtTop() []head {
 		}
 		return heads
 	}
-	top := slices.IndexFunc(d.placed, d.isVisible)
+	top := slices.IndexFunc(d.placed, func(r placedRow) bool { return r.y+r.height/3 > d.window.Y }) // a sliver cannot be read
 	if top < 0 {
 		return d.headsAt(d.Scene.Cursor)
 	}

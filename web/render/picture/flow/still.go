@@ -17,7 +17,7 @@ const (
 )
 
 // A Still selects what a still picture shows: the steps from a moment to the scene's cursor. The zero value shows the
-// run from its start. If the steps do not fit, the picture shows their end, and says so.
+// run from its start. If the steps do not fit, the picture leaves out repeated failures and then its beginning, and says so.
 type Still struct {
 	From   consensus.Time
 	Detail Detail
@@ -27,7 +27,7 @@ type Still struct {
 func (p *Picture) SetStill(still Still) { p.still = still }
 
 // Size returns the size in pixels that a still needs: at least widthMin wide, and at most heightMax high. isWhole is
-// false if it lacks its beginning at that size.
+// false if it leaves something out at that size.
 func (still Still) Size(s *view.Scene, widthMin, heightMax float64) (w, h float64, isWhole bool) {
 	p := Picture{still: still}
 	w = newGrid(widthMin, s.Run.NodesAfter(s.Cursor.Events)).width
@@ -43,19 +43,23 @@ func (still Still) Size(s *view.Scene, widthMin, heightMax float64) (w, h float6
 	return w, min(h, heightMax), true
 }
 
-func (p *Picture) isAllFolded() bool { return p.summaryHeight > 0 && p.fold == p.rowCount }
+// isAllFolded reports whether the picture has only lines. On the page, the window stays for what happens next.
+func (p *Picture) isAllFolded() bool { return p.isStill && p.summaryHeight > 0 && p.fold == p.rowCount }
 
 // frameStill chooses the grid and the framing of a still, with h pixels below the heads. It returns the band at its top.
 func (p *Picture) frameStill(s *view.Scene, w, h float64) (notice cell, isWhole bool) {
-	p.fromEvent = s.Run.CountEventsUntil(p.still.From - 1)
+	p.isStill, p.fromEvent = true, s.Run.CountEventsUntil(p.still.From-1)
 	if p.focus != consensus.None && p.fitStill(w, h) && p.isAllFolded() {
 		return cell{}, true
 	}
 	text := ""
 	notice = p.notice(text, p.focus)
 	isWhole = p.fitStill(w, h-notice.bottom)
-	if !isWhole {
-		text = s.Run.Lang.Get("flow.only-end")
+	for _, key := range []string{"flow.no-repeats", "flow.only-end"} {
+		if isWhole || text != "" && p.hasBeginning() {
+			break
+		}
+		text = s.Run.Lang.Get(key)
 		notice = p.notice(text, p.focus)
 		p.fitStill(w, h-notice.bottom)
 	}
@@ -63,6 +67,12 @@ func (p *Picture) frameStill(s *view.Scene, w, h float64) (notice cell, isWhole 
 		notice = p.notice(text, consensus.None)
 	}
 	return notice, isWhole
+}
+
+// hasBeginning reports whether the first line of a still is shown.
+func (p *Picture) hasBeginning() bool {
+	shown := p.shownSummary()
+	return len(shown) > 0 && shown[0] == p.summaryAbove(p.fold, p.rowCount)[0]
 }
 
 // fitStill tries every message, then a fold between two rounds, and then only lines. It reports whether all fits.
@@ -78,30 +88,20 @@ func (p *Picture) fitStill(w, h float64) bool {
 	if rounds.Folds(p.key.run) && first < p.rowCount && (p.still.Detail == Rounds || p.still.Detail == Auto && top > first) {
 		if p.still.Detail == Auto {
 			p.setGrid(plain.withAside(labelPitchMin))
-			if fold, ok := p.findFold(first, p.rowCount, room-foldGap, h); ok {
-				p.framing = p.foldAt(p.reopenAftermath(first, fold, room-foldGap), h)
+			b := budget{total: room - foldGap, lines: h}
+			if p.framing = p.foldAt(p.fit(first, p.rowCount, b, p.nextBreak), p.rowCount, h); p.fold < p.rowCount && p.summaryHeight > 0 {
 				return true
 			}
 		}
 		p.setGrid(plain.withAside(markPitchMin))
-		p.framing = p.foldAt(p.rowCount, h-rowGap)
+		all := p.summaryAbove(p.rowCount, p.rowCount)
+		p.framing = framing{fold: p.rowCount, top: position{row: p.rowCount}}
+		p.summaryHeight = all.withoutRepeats(h - rowGap).last(h - rowGap).height()
 		if p.summaryHeight > 0 {
-			return p.summaryHeight == p.summaryAbove(p.fold).height()
+			return p.summaryHeight == all.height()
 		}
 		p.setGrid(plain)
 	}
 	p.framing = framing{fold: top, top: position{row: top}}
 	return top == first
-}
-
-// reopenAftermath moves a fold up toward the band that ends its summary, as far as row first and height h allow. No
-// line tells of the rows in between.
-func (p *Picture) reopenAftermath(first, fold int, h float64) int {
-	for count := len(p.summaryAbove(fold)); count > 0 && fold > first; fold-- {
-		s := p.summaryAbove(fold - 1)
-		if len(s) != count || s[count-1].round != nil || s.height()+p.heightOf(fold-1, p.rowCount) > h {
-			break
-		}
-	}
-	return fold
 }

@@ -25,8 +25,10 @@ type strip struct {
 
 // summaryKey holds what a summary depends on, apart from the grid and the texts.
 type summaryKey struct {
-	fold, fromEvent, eventCount int
-	height                      float64
+	fold, foldEvent, fromEvent int
+	version                    int // of the story
+	cutsArrow, isStill         bool
+	height                     float64
 }
 
 func (s summary) height() (h float64) {
@@ -36,8 +38,19 @@ func (s summary) height() (h float64) {
 	return h
 }
 
-func (s summary) endsUnfinished() bool {
-	return len(s) > 0 && s[len(s)-1].round != nil && s[len(s)-1].round.IsUnfinished
+// withoutRepeats leaves out failures that follow another one, oldest first, as far as height h requires.
+func (s summary) withoutRepeats(h float64) (kept summary) {
+	excess, followsFailure := s.height()-h, false
+	for _, st := range s {
+		isFailure := st.round != nil && st.round.IsFailure
+		if isFailure && followsFailure && excess > 0 {
+			excess -= st.height
+		} else {
+			kept = append(kept, st)
+		}
+		followsFailure = isFailure || followsFailure && st.round != nil && !st.round.IsSolid
+	}
+	return kept
 }
 
 // last returns the newest strips that fit into height h.
@@ -62,36 +75,51 @@ func (p *Picture) bandsAbove(fold int) []int {
 			p.bands = append(p.bands, p.indexedCount)
 		}
 	}
-	end := p.stepCount
-	if fold < p.rowCount {
-		end, _ = p.diagram.Row(fold)
-	}
+	end := p.stepsAbove(fold)
 	from, _ := slices.BinarySearch(p.bands, min(end, p.diagram.CountAt(p.fromEvent)))
 	to, _ := slices.BinarySearch(p.bands, end)
 	return p.bands[from:to]
 }
 
-// summaryAbove returns the summary of the rows above a fold. It goes back only until it is higher than the picture.
-func (p *Picture) summaryAbove(fold int) summary {
+// summaryAbove returns the summary of the rows above a fold, as it reads when the rows before end are shown. It goes
+// back only as far as the picture can need.
+func (p *Picture) summaryAbove(fold, end int) summary {
 	const cachedMax = 64
-	eventCount, _ := p.foldEvent(fold)
-	key := summaryKey{fold, p.fromEvent, eventCount, p.height}
+	event, _ := p.foldEvent(fold)
+	p.story.Update(p.key.run, p.eventsAbove(end))
+	key := summaryKey{fold, event, p.fromEvent, p.story.Version(), p.cutsArrow(fold, end), p.isStill, p.height}
 	s, ok := p.summaries[key]
 	if !ok {
 		if len(p.summaries) >= cachedMax {
 			clear(p.summaries)
 		}
-		p.story.Update(p.key.run, key.eventCount)
+		p.story.Cut(event, key.cutsArrow)
 		s = p.summarize(p.bandsAbove(fold))
 		p.summaries[key] = s
 	}
 	return s
 }
 
+// shownSummary returns the strips of the framing.
+func (p *Picture) shownSummary() summary {
+	if p.summaryHeight == 0 {
+		return nil
+	}
+	s := p.summaryAbove(p.fold, p.rowCount)
+	if p.isStill {
+		s = s.withoutRepeats(p.summaryHeight)
+	}
+	return s.last(p.summaryHeight)
+}
+
 // summarize interleaves the lines of the story with bands.
 func (p *Picture) summarize(bands []int) (s summary) {
 	const skippedMax = 8 // of the rounds that end before a still begins; an older one may reach into it
-	for i, h, skipped := p.story.Len()-1, 0., 0; h <= p.height && skipped < skippedMax && (i >= 0 || len(bands) > 0); {
+	reach := p.height
+	if p.isStill { // it may leave out most of its lines
+		reach *= 16
+	}
+	for i, h, skipped := p.story.Len()-1, 0., 0; h <= reach && skipped < skippedMax && (i >= 0 || len(bands) > 0); {
 		begins := -1
 		if i >= 0 {
 			begins = p.story.First(i)
@@ -228,7 +256,7 @@ func (d *drawing) drawSummary(s summary) {
 	for i, st := range s {
 		d.drawStrip(st, above.placed[i].y)
 	}
-	if d.fold < d.rowCount {
+	if !d.isAllFolded() {
 		d.Line(display.Style{Stroke: d.Dim.WithAlpha(.45), Width: 1, DashOn: 4, DashOff: 4}, 0, d.window.Y, d.window.W, d.window.Y)
 	}
 }

@@ -27,7 +27,7 @@ func TestPicturesForgetTheLanguage(t *testing.T) {
 		draw := func(run *view.Run, lang, picture string) string {
 			run.SetLanguage(texts.For(lang))
 			s := scene.Still(run, run.CursorAt(end))
-			return narrate.Headline(run, s.Cursor) + scene.Describe(picture, &s) + string(scene.SVG(picture, s, 960, 600, display.Document{}))
+			return narrate.Headline(run, s.Cursor) + scene.Describe(picture, &s, 960, 600) + string(scene.SVG(picture, s, 960, 600, display.Document{}))
 		}
 		for _, picture := range scene.Pictures() {
 			draw(switched, "en", picture)

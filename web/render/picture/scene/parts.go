@@ -45,7 +45,7 @@ var parts = []part{
 		title:  func(run *view.Run) string { return run.Lang.Get("diagram.title") },
 		height: func(f *Figure) int { return diagramAxisAndMargin + figureLaneHeight*(f.NodeCount+f.ClientCount) },
 	},
-	{name: "flow", picture: func() picture.Picture { return new(flow.Picture) }, onPage: true, describe: flow.Describe},
+	{name: "flow", picture: func() picture.Picture { return new(flow.Picture) }, onPage: true},
 	{name: "rows", picture: func() picture.Picture { return new(cluster.Picture) }, onPage: true, describe: cluster.Describe},
 	{name: "spans", picture: func() picture.Picture { return new(spans.Spans) }, onPage: true, describe: cluster.Describe},
 	{name: "chain", picture: func() picture.Picture { return new(chain.Chain) }, onPage: true, describe: cluster.Describe},

@@ -1,15 +1,17 @@
 package scene
 
 import (
+	"parley/consensus/sim/scenario"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/display"
+	"parley/web/render/picture/flow"
 )
 
 // SVG returns one of [Pictures] as a standalone document of w by h pixels. If p has no description, the picture
 // supplies its own, if it has one.
 func SVG(part string, s view.Scene, w, h float64, p display.Document) []byte {
 	if p.Description == "" {
-		p.Description = Describe(part, &s)
+		p.Description = Describe(part, &s, w, h)
 	}
 	return display.RenderSVG(w, h, p, func(out *display.SVGPrinter, dark bool) {
 		s.Dark = dark
@@ -17,15 +19,21 @@ func SVG(part string, s view.Scene, w, h float64, p display.Document) []byte {
 	})
 }
 
-// Describe returns one of [Pictures] in words, or "" if it has no description.
-func Describe(part string, s *view.Scene) (text string) {
+// Describe returns one of [Pictures] in words, or "" if it has no description. What the flow shows depends on its size.
+func Describe(part string, s *view.Scene, w, h float64) (text string) {
 	if part == "ring" {
 		part = string(view.ResolveStage(s.Run, s.Stage))
 	}
+	var sentences []string
 	if describe := partNamed(part).describe; describe != nil {
-		for _, node := range describe(s) {
-			text = s.Run.Lang.Join(text, node+s.Run.Lang.Get("list.stop"))
-		}
+		sentences = describe(s)
+	} else if part == string(scenario.StageFlow) {
+		var p flow.Picture
+		p.SetStill(flowStill(s))
+		sentences = p.Describe(w, h, s)
+	}
+	for _, sentence := range sentences {
+		text = s.Run.Lang.Join(text, sentence+s.Run.Lang.Get("list.stop"))
 	}
 	return text
 }

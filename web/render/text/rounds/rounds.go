@@ -2,7 +2,7 @@
 // of an entry or a phase 2, a deletion, or a read. Package flow draws the lines above its fold, between the bands of
 // package sequence.
 //
-// The lines depend only on the events before the fold. They are in the order in which their rounds began.
+// The lines say what is true at one moment, and depend on no later event. They are in the order in which their rounds began.
 package rounds
 
 import (
@@ -22,7 +22,7 @@ const (
 	Note // something else that explains the run: a lie, a rule that is off, an operation
 )
 
-// A Line is a round, or several that repeat each other, as it stood at the fold.
+// A Line is a round, or several that repeat each other.
 type Line struct {
 	Kind        Kind
 	First, Last int // its first and latest events
@@ -36,6 +36,7 @@ type Line struct {
 
 	IsSolid      bool // the round has succeeded
 	IsUnfinished bool // it still may
+	IsFailure    bool // an election or a ballot has come to nothing, or a client has given up
 	Hue          int  // see view.HueCount
 	ReportedHue  int  // of the latest value that Reporters report
 

@@ -1,8 +1,11 @@
 package rounds
 
 import (
+	"slices"
 	"sort"
 
+	"parley/consensus"
+	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 )
 
@@ -16,6 +19,8 @@ type Story struct {
 	applied      int     // how many of the changes are before the fold
 	groups       []group // one for each line
 	lastGroups   []group // for each round before the fold, the last group as it was after that round
+
+	continuing []*round // see Cut
 }
 
 // A group is the rounds of one line.
@@ -25,12 +30,13 @@ type group struct {
 	lastEvent   int
 	size        int
 	attempts    int  // requests or ballots; unlike size, it counts two phases once
+	givenUp     int  // requests that were given up; they are not attempts
 	streak      int  // how many lines in a row have its pattern
 	isSummary   bool // its rounds have only their pattern in common, and not their marks
 }
 
-// Update sets the fold after the first eventCount events. Each event is read only once, so moving the fold back, or
-// forward again, costs almost nothing.
+// Update tells the story of the first eventCount events. Each event is read only once, so going back, or forward again,
+// costs almost nothing.
 func (s *Story) Update(run *view.Run, eventCount int) {
 	if run != s.run || run.Forks() != s.forkCount {
 		*s = Story{reader: reader{run: run}, forkCount: run.Forks()}
@@ -38,7 +44,7 @@ func (s *Story) Update(run *view.Run, eventCount int) {
 	if !Folds(run) {
 		return
 	}
-	s.fold = eventCount
+	s.fold, s.continuing = eventCount, s.continuing[:0]
 	unchanged := len(s.lastGroups)
 	for ; s.applied > 0 && s.changes[s.applied-1].event >= eventCount; s.applied-- {
 		unchanged = min(unchanged, s.changes[s.applied-1].toggle())
@@ -56,11 +62,47 @@ func (s *Story) Update(run *view.Run, eventCount int) {
 	if count := s.anomaliesBefore(run.Len()); count != s.anomalyCount {
 		s.anomalyCount, unchanged = count, 0
 	}
-	begun := sort.Search(len(s.rounds), func(i int) bool { return s.rounds[i].first >= eventCount })
+	begun := s.countBegun(eventCount)
 	s.regroup(min(unchanged, begun), begun)
 }
 
-// Len returns the number of lines. It can shrink as the fold advances, when a round turns out to be a repetition.
+func (s *Story) countBegun(eventCount int) int {
+	return sort.Search(len(s.rounds), func(i int) bool { return s.rounds[i].first >= eventCount })
+}
+
+// Version returns a number that differs between two moments of a run if their lines do.
+func (s *Story) Version() int { return s.applied + s.countBegun(s.fold) }
+
+// Cut leaves out the rounds that begin at an event or later, until the next Update. A picture shows the steps from
+// there on, so a round that continues among them is only named. If hasTraffic is set, messages cross the cut, and the
+// last round continues even if none of them has changed it yet.
+func (s *Story) Cut(event int, hasTraffic bool) {
+	begun := min(s.countBegun(event), len(s.lastGroups))
+	s.regroup(begun, begun)
+	s.continuing = s.roundsAcross(event)
+	if n := len(s.groups); hasTraffic && n > 0 && s.groups[n-1].last.isOpen {
+		s.continuing = append(s.continuing, s.groups[n-1].last)
+	}
+}
+
+// ContinuesAfter reports whether a round that began before an event has advanced since.
+func (s *Story) ContinuesAfter(event int) bool { return len(s.roundsAcross(event)) > 0 }
+
+// roundsAcross returns the rounds that began before an event, and have advanced since. It is no advance if a round is
+// only abandoned, or if its client hears of it.
+func (s *Story) roundsAcross(event int) (across []*round) {
+	for i := s.applied - 1; i >= 0 && s.changes[i].event >= event; i-- {
+		r, before := s.changes[i].round, &s.changes[i].other
+		hasAdvanced := r.nodes != before.nodes || r.refusers != before.refusers || r.isKnown != before.isKnown ||
+			r.isSolid != before.isSolid && r.kind != Read
+		if r.first < event && !r.isHidden && hasAdvanced {
+			across = append(across, r)
+		}
+	}
+	return across
+}
+
+// Len returns the number of lines. It can shrink as the run goes on, when a round turns out to be a repetition.
 func (s *Story) Len() int { return len(s.groups) }
 
 // First returns Line(i).First, without the cost of the sentences. It never decreases with i.
@@ -73,7 +115,7 @@ func (s *Story) Line(i int) Line {
 	l := Line{
 		Kind: r.kind, First: g.first.first, Last: g.lastEvent, Rounds: g.size,
 		Owner: r.owner, Nodes: r.marks(), Refusers: r.refusers.Minus(r.marks()), Reporters: r.reporters,
-		IsSolid: r.isSolid, IsUnfinished: r.isOpen,
+		IsSolid: r.isSolid, IsUnfinished: r.isOpen, IsFailure: s.patternOf(r) == failure,
 	}
 	switch r.kind {
 	case Election:
@@ -81,8 +123,28 @@ func (s *Story) Line(i int) Line {
 	case Replication, Deletion:
 		l.Hue, l.Apart = s.run.EntryHue(r.cell), r.nodes.Intersect(r.apart)
 	}
-	l.Sentence, l.Brief = s.describe(g).sentences(s.run.Lang)
+	p := s.describe(g)
+	switch lang := s.run.Lang; {
+	case !g.isSummary && slices.Contains(s.continuing, r):
+		p = s.name(*g)
+		l.Nodes, l.Refusers, l.Reporters = r.nodes.Intersect(consensus.SetOf(r.owner)), consensus.NodeSet{}, consensus.NodeSet{}
+		l.IsSolid, l.IsUnfinished, l.IsFailure = false, true, false
+	case g.givenUp > 1 && g.attempts == 0:
+		p = description{head: lang.Count("round.given-up", g.givenUp)}
+	case g.givenUp > 0 && g.attempts > 0:
+		p.result = lang.Count("round.given-up", g.givenUp)
+	}
+	l.Sentence, l.Brief = p.sentences(s.run.Lang)
 	return l
+}
+
+// name describes a group without a count or a verdict.
+func (s *Story) name(g group) description {
+	undecided := *g.last
+	undecided.isSolid, undecided.isOpen = false, true
+	g.last = &undecided
+	p := s.describe(&g)
+	return description{head: p.head, briefHead: p.briefHead, result: s.run.Lang.Get("round.continues")}
 }
 
 func (s *Story) anomaliesBefore(eventCount int) int {
@@ -114,15 +176,15 @@ func (s *Story) groupAfter(g group, r *round) group {
 	if s.grammar.PreparesEachSlot {
 		examples = 4
 	}
-	isAttempt := r.kind != Election || !r.isSolid // a successful phase 1 is counted with its phase 2
+	isAttempt := (r.kind != Election || !r.isSolid) && !r.isGivenUp() // a successful phase 1 is counted with its phase 2
 	next, p := group{number: g.number + 1, first: r, streak: 1}, s.patternOf(r)
 	switch {
 	case g.last == nil || g.last.bands != r.bands || s.anomaliesBefore(g.last.first) != s.anomaliesBefore(r.first):
 	case !g.isSummary && isSameBatch(g.last, r) && (!s.grammar.HasPhases || r.slot == g.last.slot+1):
 		next = g
 	case p == unique || p != s.patternOf(g.last):
-	case p == failure && s.scope(r.slot) != s.scope(g.last.slot):
-	case g.streak > examples && (g.attempts > 0 || isAttempt):
+	case p == failure && !r.isGivenUp() && !g.last.isGivenUp() && s.scope(r.slot) != s.scope(g.last.slot):
+	case g.streak > examples && (g.attempts > 0 || isAttempt || r.isGivenUp() && g.last.isGivenUp()):
 		next = g
 		next.isSummary = true
 	default:
@@ -136,7 +198,15 @@ func (s *Story) groupAfter(g group, r *round) group {
 	if isAttempt {
 		next.attempts++
 	}
+	if r.isGivenUp() {
+		next.givenUp++
+	}
 	return next
+}
+
+// isGivenUp reports whether a round is only a request that its client has given up.
+func (r *round) isGivenUp() bool {
+	return r.kind == Read && r.response != nil && r.response.Kind == trace.GiveUp
 }
 
 // isSameBatch reports whether two entries have met the same fate, so that one sentence describes both.
@@ -155,12 +225,14 @@ type pattern uint8
 const (
 	unique  pattern = iota
 	success         // requests are served
-	failure         // elections or ballots come to nothing
+	failure         // elections, ballots or requests come to nothing
 )
 
 func (s *Story) patternOf(r *round) pattern {
 	switch {
 	case r.isOpen || r.kind == Note || r.kind == Deletion:
+	case r.isGivenUp():
+		return failure
 	case r.kind == Election && r.isSolid:
 		return r.sequel
 	case r.isSolid:
