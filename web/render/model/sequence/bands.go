@@ -15,16 +15,12 @@ func (d *Diagram) addBand(i int) {
 		d.Steps[len(d.Steps)-1].partition = len(d.partitions) - 1
 		return
 	}
-	switch e := d.run.Event(i); e.Kind {
-	case trace.Partition, trace.Cut, trace.Heal:
-		d.add(Step{Kind: Network, Event: i, ShownAt: i})
-	case trace.Option, trace.Switch:
-		if e.T > 0 {
-			d.add(Step{Kind: Setting, Event: i, ShownAt: i})
-		}
-	case trace.Account:
+	switch e := d.run.Event(i); {
+	case ChangeAt(d.run, i) != NoChange && kindOfChange(e) == Condition:
+		d.add(Step{Kind: Condition, Event: i, ShownAt: i})
+	case e.Kind == trace.Account:
 		d.add(Step{Kind: Account, Event: i, ShownAt: i})
-	case trace.Violation:
+	case e.Kind == trace.Violation:
 		// If the design allows a violation, what matters is the harm to clients, which has its own band.
 		k, invariants := e.Invariant(), d.run.Protocol.Invariants
 		if k < len(invariants) && !invariants[k].NotGuaranteed && !slices.Contains(d.violated, k) {
@@ -49,8 +45,11 @@ func continuesBand(run *view.Run, i int) bool {
 	if e.Kind != previous.Kind || e.T != previous.T {
 		return false
 	}
-	isSetting := (e.Kind == trace.Option || e.Kind == trace.Switch) && e.T > 0
-	return isSetting || e.Kind == trace.Partition || e.Kind == trace.Cut || e.Kind == trace.Heal || e.Kind == trace.Account && e.Fate() == previous.Fate()
+	if e.Kind == trace.Account {
+		return e.Fate() == previous.Fate()
+	}
+	change := ChangeAt(run, i)
+	return change != NoChange && change == ChangeAt(run, i-1) && kindOfChange(e) == Condition && kindOfChange(previous) == Condition
 }
 
 // BandEnd returns the end of the events that a band stands for.

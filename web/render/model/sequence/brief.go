@@ -44,7 +44,7 @@ func (d *Diagram) dropEcho(s *Step, in input) {
 		return
 	}
 	n, sender := d.state.Node(s.Column), d.state.Node(d.run.Event(in.event).Peer)
-	if sender == nil || !isLeading(d.run.Role(sender.Role)) || sender.Commit < n.Commit {
+	if sender == nil || !IsLeading(d.run.Role(sender.Role)) || sender.Commit < n.Commit {
 		return
 	}
 	if d.hasOnly(s, trace.Commit, trace.Chosen, trace.Apply, trace.Send, trace.Entry) {

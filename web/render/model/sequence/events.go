@@ -15,6 +15,9 @@ func (d *Diagram) addEvent(i int) {
 	if e.Kind == trace.Partition || e.Kind == trace.Added {
 		d.partitions = append(d.partitions, partitionOf(d.state))
 	}
+	if kindOfChange(e) == Lifecycle && ChangeAt(d.run, i) != NoChange {
+		d.add(Step{Kind: Lifecycle, Column: e.Node, Event: i, ShownAt: i})
+	}
 	d.addBand(i)
 	if !e.Node.IsNode() {
 		return
@@ -42,10 +45,6 @@ func (d *Diagram) addEvent(i int) {
 			if e.Peer.IsNode() {
 				d.behind[e.Peer].Add(e.Node)
 			}
-		}
-	case trace.Boot, trace.Crash, trace.Signal, trace.Pause, trace.Wake, trace.Wipe:
-		if e.Kind != trace.Boot || e.T > 0 {
-			d.add(Step{Kind: Fault, Column: e.Node, Event: i, ShownAt: i})
 		}
 	}
 }

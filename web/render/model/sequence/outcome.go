@@ -135,7 +135,7 @@ func (o *Outcome) addChange(d *Diagram, n *trace.Node, e *trace.Event) {
 	case trace.Term:
 		o.RaisesTerm = o.RaisesTerm || e.Term > n.Term
 	case trace.Role:
-		led, leads := isLeading(d.run.Role(n.Role)), isLeading(d.run.Role(e.Role()))
+		led, leads := IsLeading(d.run.Role(n.Role)), IsLeading(d.run.Role(e.Role()))
 		o.Leads = leads && !led
 		o.StepsDown = !leads && (led || o.StepsDown)
 	case trace.Replicas:
@@ -179,11 +179,12 @@ func entriesFrom(n *trace.Node, first consensus.Index) Entries {
 	return Entries{Len: int(n.LastIndex()-first) + 1, Last: n.At(n.LastIndex()), LastIndex: n.LastIndex()}
 }
 
-// isLeading tells a leader from a proposer, which has to collect replies for each value anew.
-func isLeading(role consensus.RoleInfo) bool { return role.IsLeader && !role.CollectsVotes }
+// IsLeading tells a leader from a proposer, which has to collect replies for each value anew.
+// IsLeading reports whether a role is that of a leader, rather than a proposer or coordinator of one request.
+func IsLeading(role consensus.RoleInfo) bool { return role.IsLeader && !role.CollectsVotes }
 
 // HasLeader reports whether the run's algorithm has a leader, rather than only proposers.
-func HasLeader(run *view.Run) bool { return slices.ContainsFunc(run.Protocol.Roles, isLeading) }
+func HasLeader(run *view.Run) bool { return slices.ContainsFunc(run.Protocol.Roles, IsLeading) }
 
 // countTally returns the count of a node whose tally is about to change, if that adds the sender of its input.
 func (d *Diagram) countTally(n *trace.Node, role uint8, sender consensus.NodeID, tally consensus.NodeSet) Count {

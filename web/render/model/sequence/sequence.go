@@ -21,13 +21,12 @@ import (
 // Kind classifies a Step.
 type Kind uint8
 
-// The kinds of steps. Those from Network on are bands, which fill a row.
+// The kinds of steps. Those from Condition on are bands, which fill a row.
 const (
 	Work      Kind = iota // a node handles a message or a timer
 	Loss                  // a message ends without arriving
-	Fault                 // a node crashes, restarts, pauses or resumes, or its disk is wiped
-	Network               // links are cut or healed
-	Setting               // options or rules change during the run
+	Lifecycle             // a node crashes, restarts, pauses or resumes, or its disk is wiped
+	Condition             // any other Change: to the network, a clock, a setting or a client, or an operator's request
 	Violation             // an invariant is violated for the first time
 	Account               // confirmed writes go missing, are lost, or are back
 	Anomaly               // a client gets a response that is not linearizable, such as a stale read
@@ -37,6 +36,7 @@ const (
 // A Step is an element of the diagram. It has no pointers, because a long run has many.
 type Step struct {
 	Kind    Kind
+	Change  Change           // of its first event
 	Column  consensus.NodeID // its node; for a Loss, the first node that the message did not reach; None for a band
 	Row     int
 	Event   int    // its first event; for Quiet, that of the next step
@@ -55,7 +55,7 @@ type Step struct {
 }
 
 // IsBand reports whether the step fills its row.
-func (s *Step) IsBand() bool { return s.Kind >= Network }
+func (s *Step) IsBand() bool { return s.Kind >= Condition }
 
 // A Lull is a period without steps.
 type Lull struct {
@@ -204,7 +204,8 @@ func (d *Diagram) add(s Step) int {
 		last := &d.Steps[len(d.Steps)-1]
 		d.place(Step{Kind: Quiet, Event: s.Event, ShownAt: s.ShownAt, Lull: lull, Down: last.Down, partition: last.partition})
 	}
-	s.Down = d.state.NodesWhere(func(n *trace.Node) bool { return !n.Up })
+	s.Down = d.state.NodesWhere(func(n *trace.Node) bool { return !n.Up && n.BootCount > 0 })
+	s.Change = ChangeAt(d.run, s.Event)
 	s.partition = len(d.partitions) - 1
 	d.abridge(&s)
 	d.place(s)

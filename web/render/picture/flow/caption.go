@@ -37,12 +37,13 @@ type note struct {
 // detailsMax bounds the causes, and the details, of a step. A Multi-Paxos leader may adopt a value in each of many slots.
 const detailsMax = 4
 
-var faultKeys = map[trace.Kind]string{
+var lifecycleKeys = map[trace.Kind]string{
 	trace.Boot: "flow.starts", trace.Crash: "flow.crashes", trace.Pause: "flow.pauses", trace.Wake: "flow.resumes", trace.Wipe: "flow.wiped",
+	trace.Removed: "flow.removed",
 }
 
-// faultKey returns the key for event i. A node that is removed crashes first.
-func faultKey(run *view.Run, i int) string {
+// lifecycleKey returns the key for event i. A node that is removed crashes first.
+func lifecycleKey(run *view.Run, i int) string {
 	e := run.Event(i)
 	switch {
 	case e.Kind == trace.Crash && i+1 < run.Len() && run.Event(i+1).Kind == trace.Removed && run.Event(i+1).Node == e.Node:
@@ -54,7 +55,7 @@ func faultKey(run *view.Run, i int) string {
 	case e.Kind == trace.Crash && e.Exit() != trace.ExitCrashed:
 		return "flow.exits"
 	}
-	return faultKeys[e.Kind]
+	return lifecycleKeys[e.Kind]
 }
 
 func captionOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) caption {
@@ -62,8 +63,8 @@ func captionOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) caption {
 	switch s.Kind {
 	case sequence.Quiet:
 		c.title = lullText(run, s.Lull)
-	case sequence.Network, sequence.Setting:
-		c.title = narrate.LastSentence(run, run.CursorAfter(d.BandEnd(s)))
+	case sequence.Condition:
+		c.title = conditionText(run, s.Event, d.BandEnd(s))
 	case sequence.Account:
 		c.title = narrate.Sentence(run, s.Event)
 		if others := d.BandEnd(s) - s.Event - 1; others > 0 {
@@ -74,8 +75,8 @@ func captionOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) caption {
 		c.title = narrate.DescribeWrongResponse(run, anomalies[len(anomalies)-1])
 	case sequence.Violation:
 		c.title = narrate.Sentence(run, s.Event)
-	case sequence.Fault:
-		c.title = run.Lang.Get(faultKey(run, s.Event))
+	case sequence.Lifecycle:
+		c.title = run.Lang.Get(lifecycleKey(run, s.Event))
 	case sequence.Loss:
 		c.addRequest(run, s.Cause)
 	case sequence.Work:
@@ -87,6 +88,37 @@ func captionOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) caption {
 		c.finish(run, s, isLate)
 	}
 	return c
+}
+
+// conditionText describes the events of a band, from first to end, which are all of one kind.
+func conditionText(run *view.Run, first, end int) string {
+	const sentencesMax = 3
+	kind := run.Event(first).Kind
+	if kind == trace.Partition || kind == trace.Heal || kind == trace.Cut && end-first > sentencesMax {
+		return narrate.LastSentence(run, run.CursorAfter(end)) // the feed has one sentence for all groups or links
+	}
+	text := changeText(run, first)
+	for i := first + 1; i < end; i++ {
+		if i-first == sentencesMax-1 && end-first > sentencesMax {
+			return run.Lang.Join(text, run.Lang.Count("flow.more-changes", end-i))
+		}
+		text = run.Lang.Join(text, changeText(run, i))
+	}
+	return text
+}
+
+// changeText describes event i as the feed does, but names a lie or a rule without explaining it.
+func changeText(run *view.Run, i int) string {
+	switch e := run.Event(i); {
+	case e.Kind == trace.Byzantine && e.Lie() != consensus.Honest:
+		title, _ := wording.DescribeLie(run, e.Lie())
+		return run.Lang.Get("flow.lies", "node", run.Name(e.Node), "names", narrate.LieAudience(run, e), "lie", wording.QuoteText(title))
+	case e.Kind == trace.Switch && e.IsOff():
+		return run.Lang.Get("flow.switch-off", "rule", wording.RuleName(run, e.RuleNumber()))
+	case e.Kind == trace.Switch:
+		return run.Lang.Get("flow.switch-on", "rule", wording.RuleName(run, e.RuleNumber()))
+	}
+	return narrate.Sentence(run, i)
 }
 
 func lullText(run *view.Run, l sequence.Lull) string {

@@ -285,7 +285,7 @@ func (d *drawing) drawStep(index int, c *cell, y float64) {
 		d.Circle(display.Style{Fill: d.Dim}, b.Center(), dotRadius)
 		d.drawLines(c.lines, origin, d.Text)
 	default:
-		d.drawLines(c.lines, origin, d.drawLabel(c, b, s.Kind == sequence.Fault))
+		d.drawLines(c.lines, origin, d.drawLabel(c, b, s.Change == sequence.Fault))
 	}
 	isMarked := d.walkedStep == index+1
 	if s.Kind != sequence.Quiet && b.Overlaps(d.window) {
@@ -340,7 +340,7 @@ func (p *Picture) isAlarming(s *sequence.Step) bool {
 	if s.Kind == sequence.Account {
 		return view.IsAbsent(p.key.run.Event(s.Event).Fate())
 	}
-	return s.Kind != sequence.Quiet
+	return s.Change == sequence.Fault || s.Kind == sequence.Violation || s.Kind == sequence.Anomaly
 }
 
 func (d *drawing) drawBand(c *cell, y float64, isAlarming bool) {

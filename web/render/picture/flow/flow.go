@@ -134,10 +134,7 @@ func (p *Picture) update(s *view.Scene, w float64) {
 	if isNew || key != p.key {
 		p.grid, p.key = grid{}, key
 	}
-	if rounds.Folds(s.Run) {
-		g = g.withAside(labelPitchMin)
-	}
-	p.setGrid(g)
+	p.setGrid(g.withAside(labelPitchMin))
 	if selected := (view.Pick{Step: s.Selected.Step, Message: s.Selected.Message}); selected != p.selected {
 		p.selected, p.isFrozen = selected, selected != view.Pick{}
 	}

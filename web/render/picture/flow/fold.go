@@ -143,6 +143,9 @@ func (p *Picture) nextBreak(first, end int) int {
 			return fold
 		}
 	}
+	if rounds.IsOutlined(p.key.run) { // an outline does not stand for the messages, so as many as fit stay open
+		return first
+	}
 	return end
 }
 
@@ -243,7 +246,7 @@ func (p *Picture) foldAt(fold, end int, h float64) framing {
 // following returns the framing that follows the cursor. It depends only on the scene and the size.
 func (d *drawing) following() framing {
 	// A line may say that a value is chosen before any node knows, which would give an answer away.
-	if !rounds.Folds(d.Run) || d.Scene.HidesAnswers && len(d.evidence) == 0 {
+	if d.Scene.HidesAnswers && len(d.evidence) == 0 {
 		return framing{top: d.latest}
 	}
 	f := d.folded(d.rowCount)

@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
@@ -33,7 +34,7 @@ func (d *drawing) headsAt(at view.Cursor) []head {
 		h.role, h.status = "down", d.Run.Lang.Get("scene.down")
 		if n.Up {
 			role := d.Run.Role(n.Role)
-			h.isUp, h.leads = true, role.IsLeader && !role.CollectsVotes
+			h.isUp, h.leads = true, sequence.IsLeading(role)
 			h.role, h.status, h.hue = role.Name, wording.NodeRole(d.Run, st, n), d.Run.NodeHue(at, n)
 		}
 	}
@@ -45,10 +46,13 @@ func (d *drawing) headsAtTop() []head {
 	if !d.Scene.IsStill && !d.isScrolledBack() {
 		return nil
 	}
-	if d.summaryHeight > 0 { // no role lasts through a whole story
+	if d.summaryHeight > 0 { // no role lasts through a whole story, but a duty does
 		heads := make([]head, d.grid.nodeCount)
 		for i := range heads {
 			heads[i] = head{id: consensus.NodeID(i + 1), isUp: true}
+			if tier := d.Run.Protocol.TierOf(heads[i].id); tier != nil {
+				heads[i].status = display.Shorten(d.Run.Lang.Say(tier.Name), d.grid.pitch-1, fontSizeMin, display.Sans)
+			}
 		}
 		return heads
 	}

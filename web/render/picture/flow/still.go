@@ -3,10 +3,9 @@ package flow
 import (
 	"parley/consensus"
 	"parley/web/render/model/view"
-	"parley/web/render/text/rounds"
 )
 
-// Detail says how much of a still is folded into rounds. Runs without rounds always show every message.
+// Detail says how much of a still is folded into rounds.
 type Detail uint8
 
 // The levels of detail.
@@ -85,7 +84,7 @@ func (p *Picture) fitStill(w, h float64) bool {
 	p.height = h
 	p.setGrid(plain)
 	top := p.firstFitting(first, p.rowCount, room)
-	if rounds.Folds(p.key.run) && first < p.rowCount && (p.still.Detail == Rounds || p.still.Detail == Auto && top > first) {
+	if first < p.rowCount && (p.still.Detail == Rounds || p.still.Detail == Auto && top > first) {
 		if p.still.Detail == Auto {
 			p.setGrid(plain.withAside(labelPitchMin))
 			b := budget{total: room - foldGap, lines: h}

@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/web/render/model/sequence"
 	"parley/web/render/picture/display"
+	"parley/web/render/text/narrate"
 	"parley/web/render/text/rounds"
 )
 
@@ -61,12 +62,12 @@ func (s summary) last(h float64) summary {
 	return s
 }
 
-// keepsBand reports whether a step is shown above the fold. Settings have their notes among the rounds.
+// keepsBand reports whether a step is shown above the fold.
 func keepsBand(s *sequence.Step) bool {
-	return s.Kind == sequence.Fault || s.IsBand() && s.Kind != sequence.Quiet && s.Kind != sequence.Setting
+	return isChange(s) || s.IsBand() && s.Kind != sequence.Quiet
 }
 
-func isFault(s *sequence.Step) bool { return s.Kind == sequence.Fault || s.Kind == sequence.Network }
+func isChange(s *sequence.Step) bool { return s.Change != sequence.NoChange }
 
 // bandsAbove returns the steps above a fold that keep their bands.
 func (p *Picture) bandsAbove(fold int) []int {
@@ -141,15 +142,15 @@ func (p *Picture) summarize(bands []int) (s summary) {
 	return s
 }
 
-// countSharingBand returns how many of the last steps form one band after an event. Only faults share a band.
+// countSharingBand returns how many of the last steps form one band after an event. Only changes of one color share a band.
 func (p *Picture) countSharingBand(steps []int, event int) (n int) {
-	const faultsMax = 3
+	const changesMax = 3
 	for _, i := range slices.Backward(steps) {
 		s := &p.diagram.Steps[i]
-		if s.Event <= event || n == faultsMax {
+		if s.Event <= event || n == changesMax || n > 0 && s.Change != p.diagram.Steps[steps[len(steps)-1]].Change {
 			break
 		}
-		if !isFault(s) {
+		if !isChange(s) {
 			return max(n, 1)
 		}
 		n++
@@ -200,11 +201,14 @@ func (p *Picture) bandStrip(steps []int) *strip {
 	var texts []string
 	for _, i := range steps {
 		s := &p.diagram.Steps[i]
-		text := strings.TrimSuffix(captionOf(run, &p.diagram, s).title, run.Lang.Get("list.stop"))
-		if s.Kind == sequence.Fault {
+		text := captionOf(run, &p.diagram, s).title
+		switch s.Kind {
+		case sequence.Lifecycle:
 			text = run.Name(s.Column) + " " + text
+		case sequence.Loss:
+			text = narrate.Sentence(run, s.Event)
 		}
-		texts = append(texts, text)
+		texts = append(texts, strings.TrimSuffix(text, run.Lang.Get("list.stop")))
 	}
 	c, text, s := cell{bottom: padding}, strings.Join(slices.Compact(texts), " · "), p.grid.sentenceSpan()
 	// A band has no marks, so a long text can reach across the columns.
@@ -212,7 +216,7 @@ func (p *Picture) bandStrip(steps []int) *strip {
 	c.addSentence(&p.grid, text, 0, s)
 	c.bottom += padding
 	st := p.newStrip(&c, last)
-	st.opens, st.isHarm = steps[0], !isFault(&p.diagram.Steps[last]) && p.isAlarming(&p.diagram.Steps[last])
+	st.opens, st.isHarm = steps[0], !isChange(&p.diagram.Steps[last]) && p.isAlarming(&p.diagram.Steps[last])
 	return st
 }
 
@@ -303,15 +307,39 @@ func (d *drawing) drawMarks(round *rounds.Line, y float64) {
 		d.drawMark(round, id, display.Pt(d.x(id), y))
 	}
 	for _, id := range round.Refusers.Members() {
-		text := d.Run.Lang.Get("flow.no")
-		d.drawBox(display.Style{Fill: d.Paper}, display.BoxAround(display.Pt(d.x(id), y), display.Pt(textWidth(text, fontSizeMin, true)+6, 14)))
-		d.Label(display.Style{Fill: d.Dim, FontSize: fontSizeMin, Bold: true, Align: display.Middle}, d.x(id), y+fontSizeMin*.35, text)
+		d.drawWord(display.Pt(d.x(id), y), d.Run.Lang.Get("flow.no"))
 	}
 }
 
-// drawMark draws a square for an entry, as in the logs, and a circle for anything else.
+// drawWord draws a word on a lifeline, in place of a mark.
+func (d *drawing) drawWord(at display.Point, text string) {
+	d.drawBox(display.Style{Fill: d.Paper}, display.BoxAround(at, display.Pt(textWidth(text, fontSizeMin, true)+6, 14)))
+	d.Label(display.Style{Fill: d.Dim, FontSize: fontSizeMin, Bold: true, Align: display.Middle}, at.X, at.Y+fontSizeMin*.35, text)
+}
+
+// drawOffice draws a crown, which is struck out if the node no longer leads.
+func (d *drawing) drawOffice(at display.Point, leads bool) {
+	b, color := display.BoxAround(at, display.Pt(18, 12)), d.Text
+	if !leads {
+		color = d.Dim.WithAlpha(.45)
+	}
+	d.DrawCrown(b, color)
+	if !leads {
+		d.Line(display.Style{Stroke: d.Dim, Width: 1.5, RoundEnds: true}, b.X, b.Y+b.H+1, b.X+b.W, b.Y-1)
+	}
+}
+
+// drawMark draws a square for an entry, as in the logs, and a circle for a vote or a note.
 func (d *drawing) drawMark(round *rounds.Line, id consensus.NodeID, at display.Point) {
 	color, _ := d.ColorsOfHue(round.Hue)
+	switch round.Kind {
+	case rounds.Office:
+		d.drawOffice(at, round.IsSolid)
+		return
+	case rounds.Request: // a dot would look like the only copy
+		d.drawWord(at, display.Shorten(d.Run.Name(round.Client), d.grid.pitch, fontSizeMin, display.Sans))
+		return
+	}
 	style, r := display.Style{Fill: d.Paper, Stroke: color, Width: 1.5}, 5.
 	if round.IsSolid && round.Kind != rounds.Deletion {
 		style.Fill = color

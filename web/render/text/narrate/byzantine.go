@@ -15,18 +15,23 @@ import (
 
 // byzantineNodeChangeSentence describes an event with which a node starts or stops lying.
 func byzantineNodeChangeSentence(run *view.Run, e *trace.Event) string {
-	lie := e.Lie()
-	audience := run.Names(e.NodeSet())
-	if lie == consensus.Invent {
-		audience = run.Lang.Get("lie.clients")
-	} else if e.NodeSet().Len() == 0 {
-		audience = run.Lang.Get("lie.everybody")
-	}
+	lie, audience := e.Lie(), LieAudience(run, e)
 	if lie == consensus.Honest {
 		return run.Lang.Get("event.honest", "node", run.Name(e.Node), "names", audience)
 	}
 	_, description := wording.DescribeLie(run, lie)
 	return run.Lang.Join(run.Lang.Get("event.liar", "node", run.Name(e.Node), "names", audience), description)
+}
+
+// LieAudience names those whom a Byzantine event concerns.
+func LieAudience(run *view.Run, e *trace.Event) string {
+	switch {
+	case e.Lie() == consensus.Invent:
+		return run.Lang.Get("lie.clients")
+	case e.NodeSet().Len() == 0:
+		return run.Lang.Get("lie.everybody")
+	}
+	return run.Names(e.NodeSet())
 }
 
 // lyingMessageSentence describes the message of event i, which is a lie, and what the lie needs to succeed.

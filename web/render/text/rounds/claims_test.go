@@ -45,8 +45,8 @@ func (w witness) promise(n *trace.Node) consensus.Term {
 
 // votersOf returns the nodes whose own state has had a vote for an election, or a promise.
 func votersOf(s *Story, r *round) (voters consensus.NodeSet) {
-	w, last := witness{Story: s, r: r}, s.fold
-	if end(s, r) < s.fold {
+	w, last := witness{Story: s, r: r}, s.present
+	if end(s, r) < s.present {
 		last, _ = s.run.StepEvents(end(s, r) - 1)
 	}
 	voters.Add(r.owner)
@@ -103,12 +103,12 @@ var claims = map[*regexp.Regexp]func(w witness, m []string) bool{
 		return n.Up && w.run.TermText(n.Term) == m[2]+m[4]
 	},
 	regexp.MustCompile(`^(?:prepare|accept) (\d+\.(N\d))`): func(w witness, m []string) bool {
-		return w.r.topic == initialEntry || w.ever(0, w.fold, func(_ *trace.Event, st *trace.State) bool {
+		return w.r.topic == initialEntry || w.ever(0, w.present, func(_ *trace.Event, st *trace.State) bool {
 			return w.run.TermText(w.promise(st.Node(w.node(m[2])))) == m[1] && w.node(m[2]) == w.line.Owner
 		})
 	},
 	regexp.MustCompile(`^accept (\S+) · (.+?)(?: in slot \d+)?:`): func(w witness, m []string) bool {
-		return w.line.Rounds > 1 || w.line.Nodes.Len() == 0 || w.ever(0, w.fold, func(e *trace.Event, st *trace.State) bool {
+		return w.line.Rounds > 1 || w.line.Nodes.Len() == 0 || w.ever(0, w.present, func(e *trace.Event, st *trace.State) bool {
 			if e.Kind != trace.Entry || e.Index() != w.r.slot {
 				return false
 			}
@@ -200,7 +200,7 @@ var claims = map[*regexp.Regexp]func(w witness, m []string) bool{
 	},
 	regexp.MustCompile(`(C\d) (waits|gives up|gets)`): func(w witness, m []string) bool {
 		outcome := "waits"
-		for i := range w.fold {
+		for i := range w.present {
 			if e := w.run.Event(i); w.run.Name(e.Node) == m[1] && e.Seq() == w.r.cell.Seq && e.Kind == trace.Response {
 				outcome = "gets"
 			} else if w.run.Name(e.Node) == m[1] && e.Seq() == w.r.cell.Seq && e.Kind == trace.GiveUp {
@@ -221,7 +221,7 @@ func (w witness) closedAt(r *round) int {
 		}
 	}
 	if r.isOpen {
-		return w.fold - 1
+		return w.present - 1
 	}
 	return at
 }
@@ -232,7 +232,7 @@ func checkSentence(t *testing.T, s *Story, g group, l Line) {
 	w, text := witness{s, g.last, l}, l.Sentence.String()
 	for pattern, isTrue := range claims {
 		if m := pattern.FindStringSubmatch(text); m != nil && !isTrue(w, m) {
-			t.Errorf("fold %d, event %d: %q is false in %q", s.fold, w.r.first, m[0], text)
+			t.Errorf("fold %d, event %d: %q is false in %q", s.present, w.r.first, m[0], text)
 		}
 	}
 	before := s.run.State(w.r.first)
@@ -243,7 +243,7 @@ func checkSentence(t *testing.T, s *Story, g group, l Line) {
 	}
 	if l.Kind == Election && !l.IsSolid && firstLine(s, w.r) == w.r && !strings.Contains(text, "can’t reach") {
 		anyone := func(*trace.Node) bool { return true }
-		if !w.ever(w.r.first, s.fold, func(_ *trace.Event, st *trace.State) bool { return w.reaches(st, anyone) }) {
+		if !w.ever(w.r.first, s.present, func(_ *trace.Event, st *trace.State) bool { return w.reaches(st, anyone) }) {
 			t.Errorf("event %d: %q never had a quorum", w.r.first, text)
 		}
 	}

@@ -45,7 +45,7 @@ func CheckAgainstTrace(t *testing.T, s *Story) {
 			continue
 		}
 		if l.Nodes != want.Nodes || l.IsSolid != want.IsSolid || l.Reporters != want.Reporters || l.IsSolid && l.IsUnfinished {
-			t.Fatalf("fold %d: got %+v, want nodes %v, reporters %v, solid %v", s.fold, l, want.Nodes, want.Reporters, want.IsSolid)
+			t.Fatalf("fold %d: got %+v, want nodes %v, reporters %v, solid %v", s.present, l, want.Nodes, want.Reporters, want.IsSolid)
 		}
 		count := fmt.Sprint(want.Nodes.Len(), " of ", s.run.Quorums(s.run.Head()).Acceptors.Len())
 		if r.kind != Deletion && !g.isSummary && !strings.Contains(l.Sentence.Tail, count) {
@@ -57,9 +57,9 @@ func CheckAgainstTrace(t *testing.T, s *Story) {
 // end returns the end of the events that a round's line covers.
 func end(s *Story, r *round) int {
 	if r.next != nil {
-		return min(s.fold, r.next.first)
+		return min(s.present, r.next.first)
 	}
-	return s.fold
+	return s.present
 }
 
 // firstLine returns the round that r continues, or r.

@@ -104,12 +104,14 @@ type step struct {
 type message struct {
 	subject   *round
 	reported  *report      // by a promise
-	refusal   *trace.Event // why it says no
+	reason    *trace.Event // why it says no; in an outline, the rule behind a reply to a client
 	lastFault int          // see step
 }
 
 // A reader finds the rounds in a trace. It never looks ahead.
 type reader struct {
+	outlineState
+
 	run     *view.Run
 	grammar *Grammar
 	now     int          // the event being read
@@ -139,6 +141,10 @@ func (d *reader) readUntil(end int) {
 	}
 	for ; d.now < end; d.now++ {
 		e := d.run.Event(d.now)
+		if d.grammar == outline {
+			d.readOutline(e)
+			continue
+		}
 		d.watchReach(e)
 		n := d.state.Node(e.Node)
 		if n != nil {
@@ -220,10 +226,13 @@ func (d *reader) readAfter(n *trace.Node, e *trace.Event) {
 }
 
 func (d *reader) readBand(e *trace.Event) {
-	switch e.Kind {
-	case trace.Partition, trace.Cut, trace.Heal, trace.Boot, trace.Crash, trace.Signal, trace.Pause, trace.Wake, trace.Wipe:
-		d.lastFault = d.now
+	if sequence.ChangeAt(d.run, d.now) != sequence.NoChange {
 		d.bands++
+		if e.Kind != trace.Loss && e.Kind != trace.Lie { // What happens to one message is part of its round.
+			d.lastFault = d.now
+		}
+	}
+	switch e.Kind {
 	case trace.Account:
 		d.bands++
 	case trace.Violation:
@@ -241,8 +250,8 @@ func (d *reader) deliver(n *trace.Node, e *trace.Event) {
 	if e.Peer.IsNode() {
 		s.lastFault = max(m.lastFault, d.awokeAt[n.ID])
 	}
-	if m.refusal != nil {
-		d.blame(s.subject, m.refusal)
+	if m.reason != nil {
+		d.blame(s.subject, m.reason)
 	}
 }
 
@@ -268,7 +277,7 @@ func (d *reader) send(n *trace.Node, e *trace.Event) {
 		// A proposer gives up when a refusal arrives, so one that is under way is no reason yet. In Raft, nobody gives up
 		// for a refusal: it only leaves too few others.
 		if d.grammar.HasPhases {
-			m.refusal = cmp.Or(s.reason, e)
+			m.reason = cmp.Or(s.reason, e)
 		} else {
 			d.blame(r, cmp.Or(s.reason, e))
 		}
@@ -378,7 +387,7 @@ func (d *reader) quorums(n *trace.Node) *consensus.Quorums {
 func (d *reader) add(r *round) *round {
 	r.number, r.first, r.last, r.bands = len(d.rounds), d.now, d.now, d.bands
 	d.rounds = append(d.rounds, r)
-	if r.isOpen && r.kind != Read {
+	if r.isOpen && r.kind != Read && d.grammar != outline {
 		r.isCutOff = d.isCutOff(r)
 		d.open = append(slices.DeleteFunc(d.open, func(r *round) bool { return !r.isOpen }), r)
 	}

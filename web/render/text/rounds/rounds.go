@@ -1,6 +1,6 @@
 // Package rounds summarizes the start of a trace in one line for each round: an election or a phase 1, the replication
 // of an entry or a phase 2, a deletion, or a read. Package flow draws the lines above its fold, between the bands of
-// package sequence.
+// package sequence. An algorithm without a Grammar gets an outline instead, with lines for leaders and requests.
 //
 // The lines say what is true at one moment, and depend on no later event. They are in the order in which their rounds began.
 package rounds
@@ -18,8 +18,10 @@ const (
 	Election    Kind = iota // or a phase 1; it chooses no value
 	Replication             // or a phase 2
 	Deletion
-	Read // or another request that is answered without an entry
-	Note // something else that explains the run: a lie, a rule that is off, an operation
+	Read    // or another request that is answered without an entry
+	Note    // something else that explains the run: a rule that matters, or a write to the service
+	Office  // in an outline, a node begins to lead (IsSolid) or ceases to
+	Request // in an outline, what a client asks and is told; its only mark is at the node that it talks to
 )
 
 // A Line is a round, or several that repeat each other.
@@ -33,6 +35,8 @@ type Line struct {
 	Refusers  consensus.NodeSet // they have said no; none of them is in Nodes
 	Reporters consensus.NodeSet // those of Nodes whose promises report an earlier value
 	Apart     consensus.NodeSet // those of Nodes that have the entry from earlier, and are now behind a partition
+
+	Client consensus.NodeID // of a Request
 
 	IsSolid      bool // the round has succeeded
 	IsUnfinished bool // it still may
@@ -51,7 +55,6 @@ func (s Sentence) String() string { return s.Head + s.Tail }
 
 // Presenter is the part of a run's presenter that this package needs.
 type Presenter interface {
-	// Grammar returns nil if lines cannot tell the truth about the algorithm.
 	Grammar() *Grammar
 }
 
@@ -81,12 +84,9 @@ const (
 	Explains                    // an outcome with a label deserves a Note
 )
 
-// Folds reports whether lines tell the truth about a run. If not, its Story is empty.
-func Folds(run *view.Run) bool { return grammarOf(run) != nil }
-
 func grammarOf(run *view.Run) *Grammar {
 	if p, ok := run.Presenter.(Presenter); ok && !run.HasPlugin() {
 		return p.Grammar()
 	}
-	return nil
+	return outline
 }

@@ -63,9 +63,6 @@ func TestRandomRuns(t *testing.T) {
 func TestPlayingEqualsSeekingInEveryScenario(t *testing.T) {
 	for _, entry := range library.All() {
 		run := play(t, entry.Name)
-		if !rounds.Folds(run) {
-			continue
-		}
 		run.SetLanguage(texts.For("zh"))
 		var playing, seeking rounds.Story
 		for fold := 0; fold < run.Len(); fold += 7 {
@@ -94,7 +91,7 @@ func TestSentences(t *testing.T) {
 		"raft-joint-consensus":  {"on 2 of 5 old and 4 of 5 new, not committed"},
 		"raft-read-index":       {"get x: C2 gets “old”", "get x: C2 waits. N1: “read waits for a quorum”"},
 		"raft-snapshot":         {"2 more requests: the last is d=4", "N3: installs the snapshot"},
-		"raft-lie-bluff":        {"no-op of term 1: on 2 of 3, committed", "N3 lies: “Claim a longer log”"},
+		"raft-lie-bluff":        {"no-op of term 1: on 2 of 3, committed"},
 		"raft-pre-vote":         {"N3 fails in term 3", "N2’s pre-vote: 1 of 3 would vote. N1: “still has a leader”"},
 		"multipaxos-new-leader": {"3 of 5, chosen, but nobody knows", "N2 and N3 report x=1", "4 of 5, chosen"},
 		"synod-duelling":        {"Rule off: “Back off", "N5 yields to 2.N1", "more ballots fail", "red: 5 of 5, chosen"},

@@ -57,6 +57,8 @@ func (p description) sentences(lang *texts.Language) (whole, brief Sentence) {
 func (s *Story) describe(g *group) description {
 	r, lang := g.last, s.run.Lang
 	switch {
+	case r.kind == Office || r.kind == Request:
+		return s.describeOutline(g)
 	case g.isSummary && s.patternOf(r) == failure && g.attempts > 1:
 		return description{head: lang.Count("round.more-failures", g.attempts), detail: s.whyNot(r)}
 	case g.isSummary && g.attempts > 1:
@@ -84,7 +86,7 @@ func (s *Story) describe(g *group) description {
 		return s.describeDeletion(r, s.values(g))
 	}
 	p := s.describeReplication(r, s.values(g), g.attempts)
-	if request := s.run.Index.FindRequest(r.cell.Client, r.cell.Seq); r.isOpen && request != nil && !request.EndsBefore(s.fold) {
+	if request := s.run.Index.FindRequest(r.cell.Client, r.cell.Seq); r.isOpen && request != nil && !request.EndsBefore(s.present) {
 		p.client = cmp.Or(p.client, lang.Get("round.waits", "client", s.run.Name(r.cell.Client)))
 	}
 	return p

@@ -13,7 +13,7 @@ import (
 type Story struct {
 	reader
 
-	fold         int // the number of events before it
+	present      int // the number of events that the lines describe
 	forkCount    int
 	anomalyCount int
 	applied      int     // how many of the changes are before the fold
@@ -41,10 +41,7 @@ func (s *Story) Update(run *view.Run, eventCount int) {
 	if run != s.run || run.Forks() != s.forkCount {
 		*s = Story{reader: reader{run: run}, forkCount: run.Forks()}
 	}
-	if !Folds(run) {
-		return
-	}
-	s.fold, s.continuing = eventCount, s.continuing[:0]
+	s.present, s.continuing = eventCount, s.continuing[:0]
 	unchanged := len(s.lastGroups)
 	for ; s.applied > 0 && s.changes[s.applied-1].event >= eventCount; s.applied-- {
 		unchanged = min(unchanged, s.changes[s.applied-1].toggle())
@@ -71,7 +68,7 @@ func (s *Story) countBegun(eventCount int) int {
 }
 
 // Version returns a number that differs between two moments of a run if their lines do.
-func (s *Story) Version() int { return s.applied + s.countBegun(s.fold) }
+func (s *Story) Version() int { return s.applied + s.countBegun(s.present) }
 
 // Cut leaves out the rounds that begin at an event or later, until the next Update. A picture shows the steps from
 // there on, so a round that continues among them is only named. If hasTraffic is set, messages cross the cut, and the
@@ -93,8 +90,8 @@ func (s *Story) ContinuesAfter(event int) bool { return len(s.roundsAcross(event
 func (s *Story) roundsAcross(event int) (across []*round) {
 	for i := s.applied - 1; i >= 0 && s.changes[i].event >= event; i-- {
 		r, before := s.changes[i].round, &s.changes[i].other
-		hasAdvanced := r.nodes != before.nodes || r.refusers != before.refusers || r.isKnown != before.isKnown ||
-			r.isSolid != before.isSolid && r.kind != Read
+		hasAdvanced := r.nodes != before.nodes || r.supporters != before.supporters || r.refusers != before.refusers || r.isKnown != before.isKnown ||
+			r.isSolid != before.isSolid && r.kind != Read && r.kind != Request
 		if r.first < event && !r.isHidden && hasAdvanced {
 			across = append(across, r)
 		}
@@ -122,6 +119,11 @@ func (s *Story) Line(i int) Line {
 		l.Hue, l.ReportedHue = s.run.BallotHue(r.term), s.run.EntryHue(r.reported.highest)
 	case Replication, Deletion:
 		l.Hue, l.Apart = s.run.EntryHue(r.cell), r.nodes.Intersect(r.apart)
+	case Office, Request:
+		l.Client = r.cell.Client
+		if r.owner.IsNode() {
+			l.Nodes.Add(r.owner)
+		}
 	}
 	p := s.describe(g)
 	switch lang := s.run.Lang; {
@@ -173,7 +175,7 @@ func (s *Story) regroup(first, end int) {
 // groupAfter returns g with one more round, or the next group if that round needs its own line.
 func (s *Story) groupAfter(g group, r *round) group {
 	examples := 2 // the lines that show a pattern before the rest is summarized
-	if s.grammar.PreparesEachSlot {
+	if s.grammar.PreparesEachSlot || s.grammar == outline {
 		examples = 4
 	}
 	isAttempt := (r.kind != Election || !r.isSolid) && !r.isGivenUp() // a successful phase 1 is counted with its phase 2
@@ -230,7 +232,9 @@ const (
 
 func (s *Story) patternOf(r *round) pattern {
 	switch {
-	case r.isOpen || r.kind == Note || r.kind == Deletion:
+	case r.kind == Request: // whatever its outcome, because under load the outcomes alternate
+		return success
+	case r.isOpen || r.kind == Note || r.kind == Deletion || r.kind == Office:
 	case r.isGivenUp():
 		return failure
 	case r.kind == Election && r.isSolid:

@@ -1,0 +1,169 @@
+package rounds
+
+import (
+	"cmp"
+
+	"parley/consensus"
+	"parley/consensus/sim/trace"
+	"parley/web/render/model/sequence"
+	"parley/web/render/model/view"
+	"parley/web/render/text/wording"
+)
+
+// outline stands in for the grammar of an algorithm that has none. An outline counts nothing, so it is true of any
+// algorithm: it tells who leads, and what clients ask and are told. Its only reasons are the labels of the rules.
+var outline = new(Grammar)
+
+// IsOutlined reports whether a run's lines are an outline, and not rounds.
+func IsOutlined(run *view.Run) bool { return grammarOf(run) == outline }
+
+// outlineState is what a reader remembers only for an outline.
+type outlineState struct {
+	lastOffice  int     // the event of the latest change of leader
+	lastReplied int     // the first event of the latest request that a node has replied to
+	reply       message // the last one that a client has received
+}
+
+// readOutline reads an event, and applies it to the state.
+func (d *reader) readOutline(e *trace.Event) {
+	n := d.state.Node(e.Node)
+	led := n != nil && d.holdsOffice(n)
+	d.state.Apply(e)
+	d.readBand(e)
+	d.readNote(e)
+	switch {
+	case n != nil:
+		d.outlineNode(n, e, led)
+	case e.Kind == trace.Deliver:
+		d.reply = *d.message(e.ID)
+	case e.Kind == trace.Response && e.Peer != consensus.Service || e.Kind == trace.GiveUp:
+		d.outlineResponse(e)
+	}
+}
+
+// holdsOffice reports whether a node leads. One that coordinates a request, or takes its turn to propose, does not.
+func (d *reader) holdsOffice(n *trace.Node) bool {
+	return sequence.IsLeading(d.run.Role(n.Role)) && d.run.Protocol.Leadership != consensus.LeaderRotating
+}
+
+// outlineNode reads an event of a node, which may have led before it.
+func (d *reader) outlineNode(n *trace.Node, e *trace.Event, led bool) {
+	s := &d.steps[n.ID]
+	switch e.Kind {
+	case trace.Boot, trace.TimerFire:
+		*s = step{}
+	case trace.Deliver:
+		*s = step{}
+		if r := d.requestOf(e); r != nil && !d.isInterrupted(r) {
+			d.edit(r).owner = n.ID
+		}
+	case trace.Loss:
+		d.requestOf(e)
+	case trace.Rule:
+		label, isOff := sequence.RuleLabel(d.run, e, d.state.RulesOff)
+		if isOff {
+			d.noteRule(e, true)
+		}
+		if label != "" {
+			s.reason = e
+		}
+	case trace.Role:
+		if leads := d.holdsOffice(n); leads != led {
+			d.add(&round{kind: Office, facts: facts{owner: n.ID, isSolid: leads, reason: s.reason}})
+			d.lastOffice = d.now
+		}
+	case trace.Crash:
+		if e.Exit() == trace.ExitStopped && s.reason != nil && s.reason.T == e.T { // why the node has exited
+			d.addNote(s.reason)
+		}
+	case trace.Send:
+		if r := d.requestOf(e); r != nil && e.Flags&consensus.FlagNo == 0 {
+			r = d.bringUpToDate(r)
+			d.edit(r).owner, d.lastReplied = n.ID, r.first
+			*d.message(e.ID) = message{subject: r, reason: s.reason}
+		} else if r != nil {
+			d.message(e.ID).reason = s.reason
+		}
+	}
+}
+
+// requestOf returns the line of the request that a message's client waits for, and begins it if necessary. It returns
+// nil if the event's peer is not a client that waits.
+func (d *reader) requestOf(e *trace.Event) *round {
+	if client := d.state.Client(e.Peer); client != nil && client.HasRequest {
+		return d.request(e.Peer, client.Seq)
+	}
+	return nil
+}
+
+func (d *reader) request(client consensus.NodeID, seq uint32) *round {
+	k := key{kind: Request, node: client} // A client has one request at a time.
+	if r := d.find(k); r == nil || r.cell.Seq != seq {
+		d.latest[k] = d.add(&round{kind: Request, facts: facts{cell: trace.Cell{Client: client, Seq: seq}, isOpen: true}})
+	}
+	return d.find(k)
+}
+
+// isInterrupted reports whether a band or a change of leader has come after the beginning of a request's line.
+func (d *reader) isInterrupted(r *round) bool { return r.bands != d.bands || r.first < d.lastOffice }
+
+// bringUpToDate returns the line that can tell how a request ends now: a new one, unless that keeps the order of events.
+// The old line stays only if it shows that the client waited through an interruption.
+func (d *reader) bringUpToDate(r *round) *round {
+	isInterrupted := d.isInterrupted(r)
+	if !isInterrupted && r.first >= d.lastReplied {
+		return r
+	}
+	next := d.resume(r)
+	r.isHidden = !isInterrupted
+	return next
+}
+
+// outlineResponse reads a Response or GiveUp. A response stands where it was sent, because its node may be down by now.
+func (d *reader) outlineResponse(e *trace.Event) {
+	r, isAnswered := d.request(e.Node, e.Seq()), e.Kind == trace.Response
+	switch sent := d.reply.subject; {
+	case !isAnswered || sent == nil || sent.cell != r.cell:
+		r = d.bringUpToDate(r)
+	case sent != r: // The reply to an earlier attempt has arrived first.
+		for later := sent.next; later != nil; later = later.next {
+			d.edit(later).isHidden = true
+		}
+		r = sent
+	}
+	d.edit(r)
+	r.response, r.isSolid, r.owner = e, isAnswered, consensus.None
+	r.isOpen, r.isHidden = false, false
+	if isAnswered {
+		r.owner = e.Peer
+	}
+	if isAnswered || e.IsRefusal() {
+		r.reason = d.reply.reason
+	}
+}
+
+func (s *Story) describeOutline(g *group) description {
+	run, r := s.run, g.last
+	if r.kind == Office {
+		key := "round.leaves-office"
+		if r.isSolid {
+			key = "round.takes-office"
+		}
+		p := description{head: run.Lang.Get(key, "node", run.Name(r.owner), "leader", run.LeaderWord())}
+		if r.reason != nil {
+			p.detail = s.label(r.reason)
+		}
+		return p
+	}
+	p := description{
+		head:   wording.CommandText(run, run.Command(r.cell.Client, r.cell.Seq)),
+		result: cmp.Or(s.response(r), run.Lang.Get("round.waits", "client", run.Name(r.cell.Client))),
+	}
+	if g.attempts > 1 {
+		return description{head: run.Lang.Count("round.more-requests", g.attempts), result: run.Lang.Get("round.last", "value", p.head), detail: p.result}
+	}
+	if r.reason != nil {
+		p.detail = run.Lang.Get("round.says", "node", run.Name(r.reason.Node), "text", s.label(r.reason))
+	}
+	return p
+}
