@@ -33,6 +33,7 @@
 //	properties.go  how algorithms differ: store, leadership, term format and fault model
 //	invariant.go   safety properties and their kinds
 //	guarantee.go   the kinds of anomalies, and which of them an algorithm permits
+//	remedy.go      the settings that may prevent a failure
 //	machine.go     state machines, and their descriptions
 //	service.go     writes to a service outside the cluster, with fencing tokens
 //	session.go     each request is applied once, even if a client repeats it

@@ -78,7 +78,7 @@ func journey(t *testing.T, engine string, seed int) (run *view.Run, rests []cons
 	return viewtest.Open(t, script).Until(at).Run, rests
 }
 
-func TestTheJourneyIsCalm(t *testing.T) {
+func TestSampledJourneysAreCalm(t *testing.T) {
 	journeyCount, returnCounts := 0, make([]int, len(screens))
 	for _, engine := range []string{"multipaxos", "raft"} {
 		for _, seed := range tier.Sample([]int{1, 5}, []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15}) {

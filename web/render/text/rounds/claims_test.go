@@ -24,7 +24,8 @@ func (w witness) ever(first, end int, holds func(*trace.Event, *trace.State) boo
 	st := w.run.State(first).Clone()
 	for i := first; i < end; i++ {
 		e := w.run.Event(i)
-		if st.Apply(e); holds(e, st) {
+		st.Apply(e)
+		if holds(e, st) {
 			return true
 		}
 	}
