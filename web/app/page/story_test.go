@@ -38,7 +38,7 @@ func TestActionAndResultShareTheRestingFlow(t *testing.T) {
 	const elected = `.*(wins|now leader|promise)`
 	withLeader := map[string]string{
 		"request": `(commits a=3|a=3.*(committed|hosen))`, "crash": "crashes" + elected, "split": "partitioned" + elected,
-		"crash restart": `starts.*(ack|commit|hosen)`, "split heal": `heals.*steps down`,
+		"crash restart": `starts.*(ack|commit|hosen|rejoins: +follows N)`, "split heal": `heals.*steps down`,
 	}
 	for algorithm, cases := range map[string]map[string]string{
 		"raft" + history: withLeader, "multipaxos" + history: withLeader,

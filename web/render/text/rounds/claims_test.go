@@ -139,8 +139,16 @@ var claims = map[*regexp.Regexp]func(w witness, m []string) bool{
 				r = earlier
 			}
 		}
+		last := end(w.Story, r)
+		if r.kind == Replication && last < w.present { // What follows the repair is on the next line.
+			for i := r.first + 1; i < end(w.Story, r); i++ {
+				if slices.Contains([]trace.Kind{trace.Boot, trace.Wake, trace.Heal, trace.Partition, trace.Parameter}, w.run.Event(i).Kind) {
+					last = i
+				}
+			}
+		}
 		// The round lasted at least as long as its owner heard of it.
-		return w.node(m[1]) == w.line.Owner && !w.ever(r.first, end(w.Story, r), func(e *trace.Event, st *trace.State) bool {
+		return w.node(m[1]) == w.line.Owner && !w.ever(r.first, last, func(e *trace.Event, st *trace.State) bool {
 			isAlive := e.T < w.run.Event(w.closedAt(r)).T || e == w.run.Event(r.first)
 			return isAlive && (e.Kind == trace.Deliver || e.Kind == trace.Send) &&
 				w.reaches(st, func(n *trace.Node) bool { return w.promise(n) <= r.term })

@@ -3,6 +3,7 @@ package rounds
 import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/web/render/model/view"
 )
 
 // scope returns the slot that an election for a slot covers, or 0 for all.
@@ -55,6 +56,9 @@ func (d *reader) electionAt(r *round, n *trace.Node) *round {
 		return r
 	}
 	next := d.resume(r)
+	if next.hasFailed() && !r.isPreVote {
+		next.topic = lateSupport
+	}
 	// A candidate that had only its own vote has nothing to show above the fault.
 	r.isHidden = r.isContinued && !r.isCutOff && r.nodes.Union(r.refusers).Len() <= 1
 	return next
@@ -177,6 +181,25 @@ func (d *reader) noteStepDown(n *trace.Node, e *trace.Event) {
 		d.edit(d.rounds[last]).isHidden = true // The new line says the same, and more.
 	}
 	d.add(&round{kind: Note, topic: stepDown, facts: facts{owner: n.ID, nodes: consensus.SetOf(n.ID), reason: reason}})
+}
+
+// noteRejoin adds a line if a restarted node finds a leader, and no election or missed command will show that it is back.
+func (d *reader) noteRejoin(n *trace.Node) {
+	leader, boot := d.state.Node(n.Leader), d.awokeAt[n.ID]
+	if leader == nil || leader.ID == n.ID || d.grammar.HasInSyncSet || d.run.Event(boot).Kind != trace.Boot {
+		return
+	}
+	k := key{kind: Note, topic: rejoin, node: n.ID}
+	election, earlier := d.find(d.electionKey(leader, 0)), d.find(k)
+	if election == nil || election.first > boot || earlier != nil && earlier.first > boot {
+		return
+	}
+	for i := n.SnapshotIndex + 1; i <= leader.LastIndex(); i++ {
+		if c := leader.At(i); !isNoOp(c) && !(n.At(i).HasEntry && view.EqualCommand(n.At(i), c)) {
+			return
+		}
+	}
+	d.latest[k] = d.add(&round{kind: Note, topic: rejoin, facts: facts{owner: n.ID, nodes: consensus.SetOf(n.ID)}, leader: leader.ID})
 }
 
 // appoint adds a line if a node leads in a new term, or with other in-sync replicas. Those have the marks.

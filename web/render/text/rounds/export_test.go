@@ -30,7 +30,7 @@ func CheckAgainstTrace(t *testing.T, s *Story) {
 			}
 			continue
 		case r.kind == Election && !r.isPreVote:
-			if want = naiveElection(s, r); strings.Contains(l.Sentence.Head, "fail") {
+			if want = naiveElection(s, r); strings.Contains(l.Sentence.Head, "fail") || strings.HasPrefix(l.Sentence.Head, "late ") {
 				want.Nodes = votersOf(s, r)
 			}
 		case r.topic != attempt:

@@ -27,6 +27,9 @@ func (d *reader) watchReach(e *trace.Event) {
 			// A repair changes nothing for a round that the others have left behind in the meantime.
 			if r.isOpen && r.isCutOff && r.isQuorum(d.run.Cluster().Reachable(d.state, r.owner).Minus(d.nodesPast(r))) {
 				d.edit(r).isCutOff = false
+				if d.run.Event(d.lastFault).T == d.state.T {
+					r.repairedAt = d.lastFault
+				}
 			}
 		}
 	}

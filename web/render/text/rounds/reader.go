@@ -15,17 +15,19 @@ import (
 type round struct {
 	facts
 
-	kind      Kind
-	number    int // its index in reader.rounds
-	first     int // event
-	bands     int // reader.bands at that event
-	slot      consensus.Index
-	topic     topic
-	apart     consensus.NodeSet // of a Replication: the nodes behind a partition when the line began
-	isPreVote bool
-	isRuleOff bool   // of a Note
-	phase1    *round // of a phase 2, if each slot has its own
-	next      *round // its continuation
+	kind       Kind
+	number     int // its index in reader.rounds
+	first      int // event
+	bands      int // reader.bands at that event
+	slot       consensus.Index
+	topic      topic
+	apart      consensus.NodeSet // of a Replication: the nodes behind a partition when the line began
+	leader     consensus.NodeID  // of a rejoin
+	isPreVote  bool
+	isRuleOff  bool   // of a Note
+	phase1     *round // of a phase 2, if each slot has its own
+	next       *round // its continuation
+	repairedAt int    // the event that has ended isCutOff, or 0
 
 	repliesLate bool // the last reply to its client was sent after a later fault
 }
@@ -38,6 +40,8 @@ const (
 	initialEntry       // a Replication: the nodes have the entry when the run begins
 	learnedEntry       // a Replication: nodes that did not accept a value learn that it is chosen
 	stepDown           // a Note: its owner no longer leads
+	rejoin             // a Note: its owner has restarted, and follows the leader without having missed a command
+	lateSupport        // an Election: a vote or promise is given after a fault, when the round has already failed
 )
 
 // facts are the part of a round that depends on the fold.
@@ -204,6 +208,8 @@ func (d *reader) readAfter(n *trace.Node, e *trace.Event) {
 		d.tally(n)
 	case trace.Role:
 		d.changeRole(n)
+	case trace.Leader:
+		d.noteRejoin(n)
 	case trace.Crash:
 		d.abandon(n, 0, e)
 	case trace.Entry:
@@ -412,6 +418,9 @@ func (d *reader) resume(r *round) *round {
 		next.reason = nil
 	}
 	d.edit(r)
+	if r.kind == Replication && r.isOpen && r.first < r.repairedAt && r.repairedAt == d.lastFault {
+		r.isCutOff = true // The old line now tells only of the time before the repair.
+	}
 	r.isOpen, r.isContinued = false, r.isOpen || r.kind != Election
 	r.next = d.add(&next)
 	return r.next

@@ -67,7 +67,25 @@ func TestTheOpeningDuelAgreesWithItsArrows(t *testing.T) {
 	script := playback.FirstDecision()
 	script.Duration = consensus.Second
 	expectLines(t, script.StringFor(catalog.Known()),
-		"prepare 1.N1 fails (wants red): 2 of 3 promise, but N1 hears only 1 in time. N1 yields to 1.N3 [N1, N2] no [N3]")
+		"prepare 1.N1 fails (wants red): 2 of 3 promise, but N1 hears only 1 in time. N1 yields to 1.N3 [N1, N2] no [N3]"+
+			" | prepare 1.N1 fails: The replies don’t arrive in time")
+}
+
+func TestARestartHasAResult(t *testing.T) {
+	for _, engine := range []string{"raft", "multipaxos"} {
+		expectLines(t, "engine "+engine+"\nnodes 3\nfor 1500ms\nat 0s timeout n1\nat 200ms crash n1\nat 1s restart n1\n", "N1 rejoins: follows N")
+	}
+}
+
+func TestALatePromiseIsNoSecondAttempt(t *testing.T) {
+	expectLines(t, "engine multipaxos\nnodes 3\nclients 1\nfor 2s\nat 0s timeout n1\nat 200ms pause n1 900ms\nat 700ms request c1 via n3: set p 1\n",
+		"prepare 2.N2 fails", "N1 steps down", "late promise for 2.N2: 2 of 3 promise, but N2 hears only 1 in time. That attempt is already over")
+}
+
+func TestAStalledWriteKeepsItsReasonAfterTheRepair(t *testing.T) {
+	expectLines(t, "nodes 3\nclients 1\nfor 1500ms\nat 0s timeout n2\nat 400ms crash n1\nat 450ms crash n3\n"+
+		"at 600ms request c1 via n2: set k 9\nat 1s restart n3\n",
+		"k=9: on 1 of 3, not committed. N2 can’t reach a quorum", "k=9: on 2 of 3, committed")
 }
 
 func TestARepairEndsTheLackOfAQuorum(t *testing.T) {

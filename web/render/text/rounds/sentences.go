@@ -17,6 +17,7 @@ type description struct {
 	head, count, result, detail string
 	client                      string // what has become of the request
 	briefHead                   string // replaces the head where space is short
+	briefDetail                 string // replaces the detail where the count is dropped
 }
 
 // sentences returns the whole sentence, and one that fits a phone. That drops the count first, because the marks show it.
@@ -42,7 +43,7 @@ func (p description) sentences(lang *texts.Language) (whole, brief Sentence) {
 	}
 	brief = whole
 	if len(brief.String()) > briefBytes && p.result+details != "" {
-		brief = join(p.result, cmp.Or(p.detail, p.client))
+		brief = join(p.result, cmp.Or(p.briefDetail, p.detail, p.client))
 	}
 	if len(brief.String()) > briefBytes && p.briefHead != "" {
 		p.head = p.briefHead
@@ -71,6 +72,8 @@ func (s *Story) describe(g *group) description {
 		return s.describeElection(r)
 	case r.topic == stepDown:
 		return s.describeStepDown(r)
+	case r.topic == rejoin:
+		return description{head: lang.Get("round.rejoins", "node", s.run.Name(r.owner)), result: lang.Get("round.follows", "node", s.run.Name(r.leader))}
 	case r.kind == Note:
 		return s.describeNote(r)
 	case r.kind == Read:
@@ -112,6 +115,8 @@ func (d *reader) describeElection(r *round) description {
 	switch {
 	case r.isPreVote:
 		head, count = "round.pre-vote", "round.pre-votes"
+	case r.topic == lateSupport:
+		head = "round.late-vote"
 	case r.isSolid && !d.grammar.PreparesEachSlot:
 		head = "round.wins"
 	case r.isSolid || r.isOpen || r.isContinued:
@@ -124,6 +129,9 @@ func (d *reader) describeElection(r *round) description {
 	if d.grammar.HasPhases {
 		p.briefHead = run.Lang.Get("round.runs", "term", run.TermText(r.term))
 	}
+	if r.hasFailed() && r.isQuorum(r.marks()) && !r.isCutOff { // The marks alone would suggest that it has won.
+		p.briefHead, p.briefDetail = p.head, run.Lang.Get("round.too-late")
+	}
 	if d.grammar.PreparesEachSlot {
 		if r.cell.Client.IsClient() && (!r.isSolid || r.reporters.Len() > 0) { // no phase 2 may ever name this value
 			p.head = run.Lang.Get("round.wants", "text", p.head, "value", wording.EntryLabel(run, r.cell))
@@ -131,6 +139,8 @@ func (d *reader) describeElection(r *round) description {
 		p.head = d.inSlot(r, p.head)
 	}
 	switch value := wording.EntryLabel(run, r.reported.highest); {
+	case r.topic == lateSupport:
+		p.briefHead, p.detail = run.Lang.Get(head, "node", run.Name(r.owner), "term", run.TermText(r.term)), run.Lang.Get("round.over")
 	case !r.isSolid:
 		p.detail = d.whyNot(r)
 	case r.reported.first != r.reported.last:
