@@ -34,6 +34,9 @@ func traitsOf(p *consensus.Protocol) traits {
 	}
 }
 
+// LeadersTakeTurns reports whether a node leads only because it is its turn.
+func (run *Run) LeadersTakeTurns() bool { return !run.traits.holdsElections }
+
 // TermText formats a term for display after TermWord: "7", the ballot "2.N3", or the round "0 of height 3".
 func (run *Run) TermText(term consensus.Term) string {
 	if run.protocol().TermFormat != consensus.TermHeightRound || term == 0 {

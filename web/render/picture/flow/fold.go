@@ -8,7 +8,6 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
-	"parley/web/render/text/rounds"
 )
 
 // Sizes in pixels.
@@ -142,9 +141,6 @@ func (p *Picture) nextBreak(first, end int) int {
 		if !p.story.ContinuesAfter(event) {
 			return fold
 		}
-	}
-	if rounds.IsOutlined(p.key.run) { // an outline does not stand for the messages, so as many as fit stay open
-		return first
 	}
 	return end
 }

@@ -170,3 +170,21 @@ at 400ms heal all
 		t.Errorf("the old leader does not step down: %s", got)
 	}
 }
+
+func TestAnOutlinedStillCutsNoArrow(t *testing.T) {
+	s := sceneAt(t, "engine tendermint\nnodes 4\nclients 1\nat 100ms request c1 via n1: set t 1\nat 600ms partition n1 n2\n"+
+		"at 700ms request c1 via n1: set t 2\nat 1600ms heal all", 2500*ms)
+	s.IsStill = true
+	for h := 400.; h < 1200; h += 80 {
+		shapes, _ := drawStill(flow.Still{}, 900, h, s)
+		foldY := -1.
+		for _, shape := range shapes {
+			if shape.Op == display.OpClip {
+				foldY = shape.Operands[1]
+			}
+			if shape.Op == display.OpCircle && shape.Operands[1] == foldY {
+				t.Fatalf("at a height of %v, an arrow starts at the fold: %s", h, textOf(shapes))
+			}
+		}
+	}
+}

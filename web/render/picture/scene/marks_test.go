@@ -20,6 +20,9 @@ var phoneAndLaptop = [][2]float64{{390, 278}, {390, 365}, {941, 546}}
 // drawStill draws a stage, or the logs.
 func drawStill(name string, run *view.Run, at consensus.Time, size [2]float64) []display.Shape {
 	s := Still(run, run.CursorAt(at))
+	if run.Protocol.Store == consensus.StoreBlocks { // An outline has no values, and would hide the messages that do.
+		s.FlowDetail = "messages"
+	}
 	if scenario.IsStage(name) {
 		name, s.Stage = "ring", scenario.Stage(name)
 	}

@@ -6,16 +6,12 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/sequence"
-	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 )
 
 // outline stands in for the grammar of an algorithm that has none. An outline counts nothing, so it is true of any
 // algorithm: it tells who leads, and what clients ask and are told. Its only reasons are the labels of the rules.
 var outline = new(Grammar)
-
-// IsOutlined reports whether a run's lines are an outline, and not rounds.
-func IsOutlined(run *view.Run) bool { return grammarOf(run) == outline }
 
 // outlineState is what a reader remembers only for an outline.
 type outlineState struct {
@@ -43,7 +39,7 @@ func (d *reader) readOutline(e *trace.Event) {
 
 // holdsOffice reports whether a node leads. One that coordinates a request, or takes its turn to propose, does not.
 func (d *reader) holdsOffice(n *trace.Node) bool {
-	return sequence.IsLeading(d.run.Role(n.Role)) && d.run.Protocol.Leadership != consensus.LeaderRotating
+	return sequence.IsLeading(d.run.Role(n.Role)) && !d.run.LeadersTakeTurns()
 }
 
 // outlineNode reads an event of a node, which may have led before it.
