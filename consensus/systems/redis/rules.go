@@ -97,7 +97,7 @@ var ruleTable = [...]consensus.Rule{
 		ID: "redis.write", Title: "Apply first, replicate later", Source: replicationCode,
 		Description: "A primary applies a write and responds without asking anyone.",
 		Sentences:   []string{"{node} applies {entry} at offset {a}, before any replica has it."},
-		Labels:      []string{"no other copy yet"},
+		Labels:      []string{"answers before copying"},
 	},
 	ruleWait: {
 		ID: "redis.wait", Title: "WAIT counts copies", Source: replicationCode, Option: "wait",
