@@ -22,6 +22,7 @@ type round struct {
 	slot       consensus.Index
 	topic      topic
 	apart      consensus.NodeSet // of a Replication: the nodes behind a partition when the line began
+	down       consensus.NodeSet // those of nodes that were down when the line began
 	leader     consensus.NodeID  // of a rejoin
 	isPreVote  bool
 	isRuleOff  bool   // of a Note
@@ -392,6 +393,7 @@ func (d *reader) quorums(n *trace.Node) *consensus.Quorums {
 // add begins a round at the current event.
 func (d *reader) add(r *round) *round {
 	r.number, r.first, r.last, r.bands = len(d.rounds), d.now, d.now, d.bands
+	r.down = r.nodes.Intersect(d.state.NodesWhere(func(n *trace.Node) bool { return !n.Up }))
 	d.rounds = append(d.rounds, r)
 	if r.isOpen && r.kind != Read && d.grammar != outline {
 		r.isCutOff = d.isCutOff(r)

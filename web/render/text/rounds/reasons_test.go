@@ -116,3 +116,17 @@ func TestACopyBehindAPartitionIsNotJoined(t *testing.T) {
 		t.Errorf("got %+v", lines)
 	}
 }
+
+func TestACopyOnANodeThatIsDownIsNotJoined(t *testing.T) {
+	run, _ := viewtest.Play(t, "nodes 5\nclients 1\nlatency 10ms jitter 0s\nfor 600ms\nat 10ms timeout n1\n"+
+		"at 200ms request c1 via n1: set y 7\nat 225ms crash n1\nat 260ms timeout n2\n")
+	var apart []consensus.NodeSet
+	for _, l := range linesAt(new(rounds.Story), run, run.Len()) {
+		if l.Kind == rounds.Replication && l.Nodes.Has(1) {
+			apart = append(apart, l.Apart)
+		}
+	}
+	if want := []consensus.NodeSet{{}, consensus.SetOf(1)}; !slices.Equal(apart, want) {
+		t.Errorf("got %v, want %v", apart, want)
+	}
+}

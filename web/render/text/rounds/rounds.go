@@ -34,7 +34,7 @@ type Line struct {
 	Nodes     consensus.NodeSet // they have voted, promised, stored, accepted, deleted or confirmed
 	Refusers  consensus.NodeSet // they have said no; none of them is in Nodes
 	Reporters consensus.NodeSet // those of Nodes whose promises report an earlier value
-	Apart     consensus.NodeSet // those of Nodes that have the entry from earlier, and are now behind a partition
+	Apart     consensus.NodeSet // those of Nodes that have the entry from earlier, and are now down or behind a partition
 
 	Client consensus.NodeID // of a Request
 

@@ -118,7 +118,7 @@ func (s *Story) Line(i int) Line {
 	case Election:
 		l.Hue, l.ReportedHue = s.run.BallotHue(r.term), s.run.EntryHue(r.reported.highest)
 	case Replication, Deletion:
-		l.Hue, l.Apart = s.run.EntryHue(r.cell), r.nodes.Intersect(r.apart)
+		l.Hue, l.Apart = s.run.EntryHue(r.cell), r.nodes.Intersect(r.apart.Union(r.down))
 	case Office, Request:
 		l.Client = r.cell.Client
 		if r.owner.IsNode() {
