@@ -28,14 +28,19 @@ const steadyFrames = `{
 	};
 }`
 
-// During playback, a phone paints the cluster in every other frame, and all devices paint the strips in every sixth.
+// During playback, the cluster is painted in every other frame on a phone or at rest, and the strips in every sixth.
 func TestExtendedPlaybackSkipsPaints(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
 	const stripPaints, slack = 10, 5 // a change of layout causes an extra paint
-	for _, c := range []struct{ width, clusterPaints int }{{1440, 60}, {390, 30}} {
+	const idle, busy = "at 0s timeout n1\n", "at 0s timeout n1\nat 0s pace 200/s\n"
+	for _, c := range []struct {
+		script               string
+		width, clusterPaints int
+	}{{busy, 1440, 60}, {idle, 1440, 30}, {busy, 390, 30}} {
 		p := New(t, Serve(t))
 		p.before(steadyFrames)
+		p.keep(c.script, "500000000", "500000000", "yes")
 		p.Size(c.width, 800)
 		p.Go("/")
 		p.Wait(ready)
@@ -45,7 +50,7 @@ func TestExtendedPlaybackSkipsPaints(t *testing.T) {
 		slices.Reverse(paints)
 		isNear := func(got, want int) bool { return want-slack <= got && got <= want+slack }
 		if len(paints) < 2 || !isNear(paints[0], c.clusterPaints) || !isNear(paints[1], stripPaints) {
-			t.Errorf("at a width of %d, 60 frames had %v paints; want about %d and %d", c.width, paints, c.clusterPaints, stripPaints)
+			t.Errorf("%q, %d wide: 60 frames had %v paints; want about %d and %d", c.script, c.width, paints, c.clusterPaints, stripPaints)
 		}
 		p.Leave()
 	}

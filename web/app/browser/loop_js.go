@@ -24,7 +24,7 @@ const (
 	renderIntervalMs        = 95
 	playingRenderIntervalMs = 195
 	stripsIntervalMs        = 95 // between two paints of the strips during playback
-	slowFrameIntervalMs     = 29 // between two frames of playback on a phone or in an article
+	slowFrameIntervalMs     = 29 // between two frames of playback on a phone, in an article, or at rest
 )
 
 // browser connects a page.Page to the document, and drives it with animation frames. To render is to update the
@@ -244,7 +244,7 @@ func (b *browser) onFrame(now float64) {
 // skipsFrame reports whether to leave out an animation frame to save power. It never skips the frame after an input, so
 // dragging stays smooth.
 func (b *browser) skipsFrame(now float64) bool {
-	savesPower := b.isHandheld || b.embedded != nil
+	savesPower := b.isHandheld || b.embedded != nil || b.page.Player.IsAtRest()
 	isPaintRequested := b.painted == page.Snapshot{}
 	return savesPower && !isPaintRequested && b.page.IsAnimating() && now-b.lastFrameAtMs < slowFrameIntervalMs
 }

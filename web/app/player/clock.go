@@ -175,6 +175,9 @@ func (p *Player) IsSkipping() bool {
 	return leg.IsQuiet && leg.RealTime >= skipLabelTimeMin || pacer.Speed > p.Speed
 }
 
+// IsAtRest reports whether only heartbeats and timers move at the moment that is shown.
+func (p *Player) IsAtRest() bool { return p.pacer().IsAtRest(p.T()) }
+
 // ComputeAhead asks the Worlds for more events when the cursor comes near the end of what they have computed.
 func (p *Player) ComputeAhead() {
 	ahead := max(lookaheadMin, p.Speed.VirtualDuration(lookaheadRealTime))

@@ -91,6 +91,15 @@ func (p Pacer) LegAt(t consensus.Time) Leg {
 	return p.newLeg(leg.From, leg.To, leg.IsQuiet)
 }
 
+// IsAtRest reports whether only heartbeats and timers move at moment t, in all runs.
+func (p Pacer) IsAtRest(t consensus.Time) bool {
+	linger := p.Speed.VirtualDuration(lingerTime)
+	return !slices.ContainsFunc(p.Runs, func(run *view.Run) bool {
+		last, next, hasNext := run.BeatsAround(t)
+		return t < max(last.BusyUntil, last.At+linger) || hasNext && t >= next-linger
+	})
+}
+
 // beatsAround returns the last beat of any run up to time t, and the time of the next one, or End.
 func (p Pacer) beatsAround(t consensus.Time) (last view.Beat, next consensus.Time) {
 	next = p.End

@@ -83,3 +83,23 @@ func TestThePacerLeavesTimeToLoseAWrite(t *testing.T) {
 		}
 	}
 }
+
+func TestRunsAreAtRestWhileOnlyHeartbeatsMove(t *testing.T) {
+	const crash = 400 * ms
+	idle := viewtest.Open(t, election).Until(1000 * ms).Run
+	busy := viewtest.Open(t, election+"at 200ms request c1 via n1: set x 1\nat 400ms crash n1\n").Until(1000 * ms).Run
+	alone := playback.Pacer{Runs: []*view.Run{idle}, Speed: playback.SpeedDefault, End: 1000 * ms}
+	both := playback.Pacer{Runs: []*view.Run{idle, busy}, Speed: playback.SpeedDefault, End: 1000 * ms}
+	for at := 150 * ms; at <= 1000*ms; at += ms { // up to the very end, where a room always is
+		if !alone.IsAtRest(at) {
+			t.Fatalf("an idle cluster is not at rest at %v", at)
+		}
+	}
+	for at, want := range map[consensus.Time]bool{
+		5 * ms: false, 190 * ms: true, 205 * ms: false, crash - 5*ms: true, crash - ms: false, crash + ms: false, crash + 50*ms: true,
+	} {
+		if got := both.IsAtRest(at); got != want {
+			t.Errorf("IsAtRest(%v) = %t, want %t", at, got, want)
+		}
+	}
+}
