@@ -234,11 +234,12 @@ func TestExtendedFiles(t *testing.T) {
 	}
 	recording, journal := saved("#save-recording"), saved(`[data-export="json"]`)
 	p.Click("#save-picture:enabled")
-	standsAlone(q, write("ring.svg", saved(`[data-page="picture svg"]`)))
+	standsAlone(q, write("ring.svg", saved(savePicture)))
 	p.Click("#draft-part-flow")
 	p.WaitFor("#draft-detail")
-	standsAlone(q, write("flow.svg", saved(`[data-page="picture svg"]`)))
-	if file := saved(`[data-page="picture png"]`); !strings.Contains(file, "IEND") {
+	standsAlone(q, write("flow.svg", saved(savePicture)))
+	p.choosePictureFormat("png")
+	if file := saved(savePicture); !strings.Contains(file, "IEND") {
 		t.Errorf("the message flow is not a PNG: %.100q", file)
 	}
 	open := func(q *Page, file string) {

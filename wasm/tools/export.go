@@ -21,9 +21,9 @@ import (
 
 // web/static/files.js calls these functions:
 //
-//	parleyMake(frames, order)                 makes a file; see makeFile
-//	parleyDraft(frames, site, code, example)  opens the editor of figures, see figureedit.New
-//	parleyEdit(what, value)                   changes the figure in the editor, see Draft.HandleCommand
+//	parleyMake(frames, order)                                 makes a file; see makeFile
+//	parleyDraft(frames, site, code, example, static, format)  opens the editor of figures, see figureedit.New
+//	parleyEdit(what, value)                                   changes the figure in the editor, see Draft.HandleCommand
 //
 // Frames and files are Uint8Arrays. parleyDraft and parleyEdit return an object that draft.js shows. After an error, a
 // function returns the message as a string.
@@ -80,6 +80,7 @@ func openEditor(args []js.Value) any {
 	editedFigure.Rasterize = rasterize
 	editedFigure.Resume(previous)
 	editedFigure.IsStatic = args[4].Bool()
+	editedFigure.HandleCommand("format", args[5].String())
 	return editorState(editedFigure)
 }
 
@@ -94,6 +95,7 @@ func editorState(d *figureedit.Draft) any {
 		"form": d.Form(), "preview": d.PreviewAddress(), "shown": d.PreviewMoment(), "focus": d.FocusFieldID(),
 		"known": d.HasCompleteSnippet(), "code": d.LinkCode(), "whole": d.OfflineAddress(),
 		"encoding": d.IsEncoding(), "picture": webworker.ArrayOf(d.File), "posterName": d.PosterName(),
+		"format": d.PictureFormat(),
 	}
 }
 

@@ -100,6 +100,10 @@ let shown, coming;
 let moment = "";
 
 function preview(element) {
+    if (!element) {
+        shown = coming = null; // a still has taken its place
+        return;
+    }
     const moved = now.shown !== moment;
     moment = now.shown;
     if ((coming || shown)?.getAttribute("src") === inSite(now.preview)) {
@@ -181,17 +185,16 @@ async function save() {
     edit(`saved ${address}`, /<!--.*\n(.*)\n-->/.exec(file)[1]);
 }
 
-// picture saves the figure as "svg", "png" or "gif". A GIF is encoded a few frames at a time, so Cancel gets through.
-async function picture(format) {
+// picture saves the still that the preview shows, or a GIF. That is encoded a few frames at a time, so Cancel gets through.
+async function picture() {
     const editor = dialog;
-    const theme =
-        document.documentElement.dataset.theme ||
-        (matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light");
-    let answer = await edit(format, `${here} ${theme}`);
-    while (format === "gif" && answer?.encoding && editor.open) {
+    await last;
+    const {format} = now;
+    let answer = format === "gif" ? await edit("gif", "") : now;
+    while (answer?.encoding && editor.open) {
         answer = await edit("encode", "");
     }
-    if (answer?.picture.length) {
+    if (answer?.format === format && answer.picture.length) {
         outside.save(`parley.${format}`, format === "svg" ? "image/svg+xml" : `image/${format}`, answer.picture);
     }
 }
@@ -276,7 +279,7 @@ function type(event) {
 
 // parleyDraft opens the editor with a run, see share.Outside. says has the texts "loading", "failed" and
 // "close".
-window.parleyDraft = (frames, site, code, example, own, says) => {
+window.parleyDraft = (frames, site, code, example, own, format, says) => {
     dialog = document.createElement("dialog");
     dialog.className = "draft";
     dialog.toggleAttribute("data-own", own);
@@ -291,5 +294,6 @@ window.parleyDraft = (frames, site, code, example, own, says) => {
     dialog.showModal();
     [first, keeps, words, moment] = [code.split("&")[0], own, says, ""];
     say(words.loading);
-    ask({draft: [frames, site, code, example, Boolean(document.querySelector("meta[name=parley-relay]"))]});
+    const isStatic = Boolean(document.querySelector("meta[name=parley-relay]"));
+    ask({draft: [frames, site, code, example, isStatic, format]});
 };

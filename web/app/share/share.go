@@ -38,7 +38,8 @@ type Platform interface {
 	// OpenFigureEditor opens the editor of figures (package figureedit) with a run. scenarioName is "" unless the run is in
 	// the library of scenarios. If isOwnRun is true, the page opens the run with its new captions when the editor is
 	// closed. The figure's addresses begin with siteURL. linkCode may be followed by a view parameter.
-	OpenFigureEditor(frames [][]byte, siteURL, linkCode, scenarioName string, isOwnRun bool)
+	// pictureFormat is that of the picture to show first, or "" to make a figure for an article.
+	OpenFigureEditor(frames [][]byte, siteURL, linkCode, scenarioName string, isOwnRun bool, pictureFormat string)
 }
 
 // Share is the dialog that offers the run to others. It also holds the origin of the run.
@@ -210,11 +211,17 @@ func (s *Share) shorten() {
 }
 
 // OpenFigureEditor opens the editor of figures, and closes the dialog.
-func (s *Share) OpenFigureEditor(isOwnRun bool) {
+func (s *Share) OpenFigureEditor(isOwnRun bool) { s.openEditor(isOwnRun, "") }
+
+// OpenPictureEditor is like OpenFigureEditor, but the editor shows a picture and saves it as a file.
+func (s *Share) OpenPictureEditor(isOwnRun bool) { s.openEditor(isOwnRun, "svg") }
+
+func (s *Share) openEditor(isOwnRun bool, pictureFormat string) {
 	s.whenRenewed(func() {
 		s.IsOpen = false
 		reopensRun := isOwnRun && !s.player.IsComparing() // that would end the comparison
-		s.Platform.OpenFigureEditor(s.encodeRun(s.Side()), s.Site(), s.Link.Code+s.Stage.LinkParameter(), s.ScenarioName(), reopensRun)
+		code := s.Link.Code + s.Stage.LinkParameter()
+		s.Platform.OpenFigureEditor(s.encodeRun(s.Side()), s.Site(), code, s.ScenarioName(), reopensRun, pictureFormat)
 	})
 }
 

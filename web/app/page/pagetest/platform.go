@@ -45,7 +45,7 @@ func (o *Platform) HostRoom(script string, done func(classroom.CreatedRoom)) {
 	o.Script, o.Hosted = script, done
 }
 
-func (o *Platform) OpenFigureEditor(frames [][]byte, site, code, example string, _ bool) {
+func (o *Platform) OpenFigureEditor(frames [][]byte, site, code, example string, _ bool, _ string) {
 	o.Draft.frames, o.Draft.Site, o.Draft.code, o.Draft.example = frames, site, code, example
 }
 

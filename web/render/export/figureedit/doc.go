@@ -4,6 +4,6 @@
 //	draft.go     the figure, and what the author does to it ([Draft.HandleCommand])
 //	caption.go   captions: they are the markers of the recording
 //	snippet.go   what the author copies: HTML for the article, links for its text
-//	picture.go   the figure as a PNG or a GIF
+//	picture.go   the figure as an SVG, a PNG or a GIF
 //	form.go      the form as HTML
 package figureedit

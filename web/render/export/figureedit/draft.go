@@ -24,7 +24,7 @@ type Draft struct {
 	IsStatic bool
 	// Rasterize renders PNGs and the frames of GIFs.
 	Rasterize slide.Rasterizer
-	// File is the picture or poster that the last command finished, or nil.
+	// File is the still in the preview, or the GIF or poster that the last command finished, or nil.
 	File []byte
 
 	animation *slide.GIF // nil unless one is being encoded
@@ -38,6 +38,7 @@ type Draft struct {
 	undoStack []figure // the state before each change, the latest last
 	posterOf  *figure  // the state whose poster was saved as a file, or nil
 
+	pictureFormat string // one of pictureFormats; "" for a figure in an article
 	phonePreview  bool   // the preview is as narrow as a phone
 	snippetFormat string // one of snippet.Forms, or scriptFormat
 	copiedFieldID string // the field that was copied last; the next command resets it to ""
@@ -120,8 +121,12 @@ func (d *Draft) HandleCommand(command, value string) {
 		d.problem = ""
 	}
 	switch name {
-	case "svg", "png", "gif", "encode":
-		d.exportPicture(name, value)
+	case "format":
+		d.setPictureFormat(value)
+	case "gif":
+		d.startGIF()
+	case "encode":
+		d.continueGIF()
 	case "poster":
 		saved := d.figure
 		d.File, d.posterOf = d.poster(640), &saved
@@ -149,6 +154,9 @@ func (d *Draft) HandleCommand(command, value string) {
 		d.problem = texts.Get("share.not-copied")
 	default:
 		d.editFigure(name, argument, value)
+	}
+	if d.isStill() {
+		d.drawStill()
 	}
 }
 
@@ -183,10 +191,15 @@ func (d *Draft) undo() {
 	}
 }
 
-// previewCaption moves the preview to the moment of a caption.
+// previewCaption moves the preview to the moment of a caption. A still shows the end of the time range, so that moves.
 func (d *Draft) previewCaption(indexText string) {
-	if index, _ := strconv.Atoi(indexText); index < len(d.captions) {
-		d.previewMoment = scenario.FormatSpan(d.captions[index].At)
+	index, _ := strconv.Atoi(indexText)
+	if index >= len(d.captions) {
+		return
+	}
+	d.previewMoment = scenario.FormatSpan(d.captions[index].At)
+	if d.isStill() {
+		d.editFigure("until", "", d.previewMoment)
 	}
 }
 

@@ -49,40 +49,46 @@ func dropDown(name, label, chosen string, choices []choice) string {
 
 // lookChoices holds the attributes that are chosen from a list. Here the title of a choice is the key of a translated
 // text. The value "" is the default.
-var lookChoices = [...]struct {
-	name   string
-	values []choice
-}{
-	{"mode", []choice{{"", "draft.mode.watch"}, {"play", "draft.mode.play"}}},
-	{"loop", []choice{{"", "draft.loop.no"}, {"1", "draft.loop.yes"}}},
-	{"speed", []choice{{"0.5", "draft.speed.half"}, {"", "draft.speed.usual"}, {"2", "draft.speed.double"}}},
-	{"theme", []choice{{"", "draft.theme.auto"}, {"light", "draft.theme.light"}, {"dark", "draft.theme.dark"}}},
-	{"lang", []choice{{"", "draft.lang.auto"}, {"en", "draft.lang.en"}, {"zh", "draft.lang.zh"}}},
+var lookChoices = map[string][]choice{
+	"mode":  {{"", "draft.mode.watch"}, {"play", "draft.mode.play"}},
+	"loop":  {{"", "draft.loop.no"}, {"1", "draft.loop.yes"}},
+	"speed": {{"0.5", "draft.speed.half"}, {"", "draft.speed.usual"}, {"2", "draft.speed.double"}},
+	"theme": {{"", "draft.theme.auto"}, {"light", "draft.theme.light"}, {"dark", "draft.theme.dark"}},
+	"lang":  {{"", "draft.lang.auto"}, {"en", "draft.lang.en"}, {"zh", "draft.lang.zh"}},
 }
 
 // Form returns the form as HTML. draft.js puts the preview into #draft-preview, and reads these attributes:
 //
 //	data-do     the command that draft.js passes to HandleCommand, with the value of the element
 //	data-here   pass the moment of the preview as the value instead
-//	data-page   an action that draft.js handles itself: "close", "save", "script", "picture" and a format,
+//	data-page   an action that draft.js handles itself: "close", "save", "script", "picture",
 //	            or "copy" and the ID of a field
 func (d *Draft) Form() string {
+	if d.pictureFormat != "" {
+		return d.pictureForm()
+	}
+	copyButton := fillHTML(`<button type="button" class="main" data-page="copy draft-snippet">{copy}</button>`,
+		"copy", d.copyLabel("draft-snippet", "draft.copy.figure"))
+	return d.header("draft.title", copyButton) + d.partsSection() + d.previewSection() + d.rangeSection() +
+		d.captionsSection() + d.lookSection() + d.exportSection()
+}
+
+// header returns the heading with the buttons that stay in view, and the problem with the last command.
+func (d *Draft) header(titleKey, mainButton string) string {
 	disabled := ""
 	if len(d.undoStack) == 0 {
 		disabled = " disabled"
 	}
-	html := fillHTML(`<header><h2 id="draft-heading">{draft.title}</h2><button type="button" data-do="undo"`) + disabled +
-		fillHTML(`>{notice.undo}</button><button type="button" class="main" data-page="copy draft-snippet">{copy}</button>
-<button type="button" class="plain icon i-close" data-page="close" aria-label="{pop.close}" title="{pop.close}">`+
-			`</button></header>`,
-			"copy", d.copyLabel("draft-snippet", "draft.copy.figure"))
+	html := fillHTML(`<header><h2 id="draft-heading">{title}</h2><button type="button" data-do="undo"`, "title", texts.Get(titleKey)) +
+		disabled + fillHTML(`>{notice.undo}</button>`) + mainButton +
+		fillHTML(`<button type="button" class="plain icon i-close" data-page="close" aria-label="{pop.close}" title="{pop.close}">`+
+			`</button></header>`)
 	if d.problem != "" {
 		html += fillHTML(`<p class="wrong" role="alert">{problem}</p>`, "problem", d.problem)
 	} else {
 		html += `<p class="wrong"></p>` // draft.js finds the preview by its position
 	}
-	return html + d.partsSection() + d.previewSection() + d.rangeSection() + d.pictureSection() +
-		d.captionsSection() + d.lookSection() + d.exportSection()
+	return html
 }
 
 // partsSection returns a check box for each part of a figure.
@@ -107,25 +113,29 @@ func (d *Draft) heightAttribute() string {
 	return f.Heights()
 }
 
-// previewSection returns the container of the preview, and buttons for the moment that it shows.
+// previewSection returns the choice of a width, and the preview.
 func (d *Draft) previewSection() string {
+	return fillHTML(`<section class="shown" aria-label="{draft.preview}">`+
+		`<div class="forms widths" role="group" aria-label="{draft.width}">
+<button type="button" data-do="phone" value="" aria-pressed="{wide}">{draft.wide}</button>
+<button type="button" data-do="phone" value="yes" aria-pressed="{phone}">{draft.phone}</button></div>`,
+		"wide", strconv.FormatBool(!d.phonePreview), "phone", strconv.FormatBool(d.phonePreview)) + d.liveFigure() + `</section>`
+}
+
+// liveFigure returns the container of the figure, and buttons for the moment that it shows.
+func (d *Draft) liveFigure() string {
 	narrow, wide, _ := strings.Cut(d.heightAttribute(), " ")
 	size := "width:640px;padding-top:" + snippet.HeightCSS(narrow, wide, "100%") // a column of text
 	if d.phonePreview {
 		size = "width:320px;height:" + narrow + "px"
 	}
-	return fillHTML(`<section class="shown" aria-label="{draft.preview}">`+
-		`<div class="forms" role="group" aria-label="{draft.width}">
-<button type="button" data-do="phone" value="" aria-pressed="{wide}">{draft.wide}</button>
-<button type="button" data-do="phone" value="yes" aria-pressed="{phone}">{draft.phone}</button></div>
-<div id="draft-preview" style="{size}"></div>
+	return fillHTML(`<div id="draft-preview" style="{size}"></div>
 <div class="here"><button type="button" data-do="from" data-here>{draft.from-here}</button>
 <button type="button" data-do="add" data-here class="main">{draft.add}</button>
-<button type="button" data-do="to" data-here>{draft.to-here}</button></div></section>`,
-		"wide", strconv.FormatBool(!d.phonePreview), "phone", strconv.FormatBool(d.phonePreview), "size", size)
+<button type="button" data-do="to" data-here>{draft.to-here}</button></div>`, "size", size)
 }
 
-// rangeSection returns the lists for the first and the last moment.
+// rangeSection returns the lists for the first and the last moment, and for the detail of the message flow.
 func (d *Draft) rangeSection() string {
 	from := []choice{{"", texts.Get("draft.first")}, {"0s", texts.Get("draft.beginning")}}
 	to := []choice{{"", texts.Get("draft.end")}}
@@ -133,9 +143,20 @@ func (d *Draft) rangeSection() string {
 		c := choice{scenario.FormatSpan(moment.At), wording.FormatDuration(moment.At) + "  " + moment.Caption}
 		from, to = append(from, c), append(to, c)
 	}
-	return fillHTML(`<section><h3>{draft.where}</h3>`) +
+	html := fillHTML(`<section><h3>{draft.where}</h3>`) +
 		dropDown("t", texts.Get("draft.from"), d.look.T, from) +
-		dropDown("until", texts.Get("draft.to"), d.look.Until, to) + `</section>`
+		dropDown("until", texts.Get("draft.to"), d.look.Until, to)
+	if scene.HasFlow(d.look.View) && d.pictureFormat != "gif" {
+		details := []choice{{"", texts.Get("draft.detail.auto")}}
+		for _, detail := range scene.Details {
+			details = append(details, choice{detail, texts.Get("draft.detail." + detail)})
+		}
+		html += dropDown("detail", texts.Get("draft.detail"), d.detail, details)
+		if !d.isStill() {
+			html += fillHTML(`<p class="aside">{draft.detail.says}</p>`)
+		}
+	}
+	return html + `</section>`
 }
 
 // captionsSection returns the fields for the title and the captions.
@@ -167,16 +188,21 @@ func (d *Draft) captionsSection() string {
 // lookSection returns a list for each attribute in lookChoices.
 func (d *Draft) lookSection() string {
 	html := fillHTML(`<section><h3>{draft.look}</h3>`)
-	fields := d.look.Fields()
-	for _, l := range lookChoices {
-		var choices []choice
-		for _, c := range l.values {
-			choices = append(choices, choice{c.value, texts.Get(c.title)})
-		}
-		chosen := fields[slices.IndexFunc(fields, func(f snippet.Field) bool { return f.Name == l.name })].Value
-		html += dropDown(l.name, texts.Get("draft."+l.name), *chosen, choices)
+	for _, name := range [...]string{"mode", "loop", "speed", "theme", "lang"} {
+		html += d.lookDropDown(name)
 	}
 	return html + `</section>`
+}
+
+// lookDropDown returns the list for an attribute in lookChoices.
+func (d *Draft) lookDropDown(name string) string {
+	var choices []choice
+	for _, c := range lookChoices[name] {
+		choices = append(choices, choice{c.value, texts.Get(c.title)})
+	}
+	fields := d.look.Fields()
+	chosen := fields[slices.IndexFunc(fields, func(f snippet.Field) bool { return f.Name == name })].Value
+	return dropDown(name, texts.Get("draft."+name), *chosen, choices)
 }
 
 // exportSection returns the snippets that the author can copy, and the button that saves the figure.

@@ -2,6 +2,7 @@ package figureedit
 
 import (
 	"cmp"
+	"encoding/base64"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,36 +21,67 @@ import (
 // framesPerCommand is small enough for Cancel to respond at once.
 const framesPerCommand = 4
 
-// exportPicture handles the commands svg, png, gif and encode. For the first three, value is the moment of the preview in
-// nanoseconds, a space, and the page's theme.
-func (d *Draft) exportPicture(command, value string) {
-	ns, theme, _ := strings.Cut(value, " ")
+// pictureFormats are the formats in which a figure can be saved as a picture.
+var pictureFormats = [...]string{"svg", "png", "gif"}
+
+// isStill reports whether the author makes an SVG or a PNG. The preview is then the file itself.
+func (d *Draft) isStill() bool { return d.pictureFormat == "svg" || d.pictureFormat == "png" }
+
+// PictureFormat returns "svg", "png" or "gif", or "" if the author makes a figure for an article.
+func (d *Draft) PictureFormat() string { return d.pictureFormat }
+
+func (d *Draft) setPictureFormat(format string) {
+	d.pictureFormat, d.animation = format, nil
+	if format != "" { // a file cannot follow the reader's system, so its preview must not either
+		d.look.Theme = cmp.Or(d.look.Theme, "light")
+	}
+}
+
+func (d *Draft) slide() slide.Slide {
 	s := slide.Slide{
-		Run: d.run, Title: d.title, Markers: d.captions, View: d.look.View, Dark: cmp.Or(d.look.Theme, theme) == "dark",
+		Run: d.run, Title: d.title, Markers: d.captions, View: d.look.View, Dark: d.look.Theme == "dark",
 		Width: slide.Width, Height: slide.Height, Rasterize: d.Rasterize,
 	}
 	s.From, s.Until = d.timeRange()
+	return s
+}
+
+// drawStill sets File to the SVG or the PNG.
+func (d *Draft) drawStill() {
+	s := d.slide()
+	still := d.still(d.run.CursorAt(s.Until))
+	still.Dark = s.Dark
 	var err error
-	t, _ := strconv.ParseInt(ns, 10, 64)
-	still := d.still(d.run.CursorAt(min(consensus.Time(t), d.original.End)))
-	still.Dark = d.look.Theme == "dark" // unlike a slide, a file for print does not follow the page
 	switch {
-	case command == "svg":
+	case d.pictureFormat == "svg":
 		d.File = d.svg(still)
-	case command == "png" && scene.HasFlow(d.look.View):
+	case scene.HasFlow(d.look.View):
 		d.File, err = slide.FlowPNG(still, 0, 0, d.Rasterize)
-	case command == "png":
-		d.File, err = s.PNG(still)
-	case command == "gif":
-		speedup, _ := strconv.ParseFloat(d.look.Speed, 64)
-		d.animation, err = slide.NewGIF(s, cmp.Or(speedup, 1))
 	default:
-		for i := 0; i < framesPerCommand && d.IsEncoding(); i++ {
-			if d.File, err = d.animation.Step(); d.File != nil || err != nil {
-				d.animation = nil
-			}
-		}
+		d.File, err = s.PNG(still)
 	}
+	d.reportExportError(err)
+}
+
+func (d *Draft) startGIF() {
+	speedup, _ := strconv.ParseFloat(d.look.Speed, 64)
+	var err error
+	d.animation, err = slide.NewGIF(d.slide(), cmp.Or(speedup, 1))
+	d.reportExportError(err)
+}
+
+// continueGIF encodes the next frames, and sets File after the last one.
+func (d *Draft) continueGIF() {
+	for i := 0; i < framesPerCommand && d.IsEncoding(); i++ {
+		var err error
+		if d.File, err = d.animation.Step(); d.File != nil || err != nil {
+			d.animation = nil
+		}
+		d.reportExportError(err)
+	}
+}
+
+func (d *Draft) reportExportError(err error) {
 	if err != nil {
 		d.problem = texts.Get("export.wrong", "why", texts.Error(err))
 	}
@@ -90,7 +122,6 @@ func (d *Draft) svg(still view.Scene) []byte {
 		part, size.H = "logs", logs.Height(d.run)
 	case slices.Contains(places, "diagram"):
 		from, until := d.timeRange()
-		still = scene.Still(d.run, d.run.CursorAt(until))
 		still.DiagramStart, still.DiagramSpan = from, max(until-from, consensus.Millisecond)
 		part, size = "diagram", export.Size{W: 1200, H: 480}
 	}
@@ -100,25 +131,47 @@ func (d *Draft) svg(still view.Scene) []byte {
 // IsEncoding reports whether a GIF is unfinished. The command encode continues it.
 func (d *Draft) IsEncoding() bool { return d.animation != nil }
 
-// pictureSection returns the buttons that save an SVG, a PNG or a GIF, and the progress of the GIF.
-func (d *Draft) pictureSection() string {
-	html := fillHTML(`<section><h3>{draft.picture}</h3>`)
-	if scene.HasFlow(d.look.View) {
-		choices := []choice{{"", texts.Get("draft.detail.auto")}}
-		for _, detail := range scene.Details {
-			choices = append(choices, choice{detail, texts.Get("draft.detail." + detail)})
-		}
-		html += dropDown("detail", texts.Get("draft.detail"), d.detail, choices) + fillHTML(`<p class="aside">{draft.picture.flow}</p>`)
-	} else {
-		html += fillHTML(`<p class="aside">{draft.picture.says}</p>`)
+// pictureForm returns the form for a picture. It leaves out the settings that do not affect the file.
+func (d *Draft) pictureForm() string {
+	html := d.header("draft.picture.title", d.saveButton()) + d.pictureSection() + d.rangeSection() + d.partsSection()
+	if d.pictureFormat == "gif" || d.pictureFormat == "png" && !scene.HasFlow(d.look.View) {
+		html += d.captionsSection()
 	}
-	html += fillHTML(`<button type="button" data-page="picture svg">{draft.picture.svg}</button>
-<button type="button" data-page="picture png">{draft.picture.png}</button> `)
+	html += fillHTML(`<section><h3>{draft.look}</h3>`) + dropDown("theme", texts.Get("draft.theme"), d.look.Theme,
+		[]choice{{"light", texts.Get("draft.theme.light")}, {"dark", texts.Get("draft.theme.dark")}})
+	if d.pictureFormat == "gif" {
+		html += d.lookDropDown("speed")
+	}
+	return html + `</section>`
+}
+
+// saveButton returns the button that saves the picture, or the progress of a GIF and the button that cancels it.
+func (d *Draft) saveButton() string {
 	if !d.IsEncoding() {
-		return html + fillHTML(`<button type="button" data-page="picture gif">{draft.picture.gif}</button></section>`)
+		return fillHTML(`<button type="button" class="main" data-page="picture">{draft.picture.save}</button>`)
 	}
 	done, total := d.animation.Progress()
-	return html + fillHTML(`<button type="button" data-do="cancel">{draft.picture.cancel}</button>
-<progress value="{done}" max="{total}" aria-label="{export.making}"></progress></section>`,
+	return fillHTML(`<button type="button" data-do="cancel">{draft.picture.cancel}</button>`+
+		`<progress value="{done}" max="{total}" aria-label="{export.making}"></progress>`,
 		"done", strconv.Itoa(done), "total", strconv.Itoa(total))
+}
+
+// pictureSection returns the choice of a format, and the preview. A GIF takes too long to encode after every edit, so the
+// live figure stands in for it.
+func (d *Draft) pictureSection() string {
+	html := fillHTML(`<section class="shown" aria-label="{draft.preview}"><div class="forms" role="group" aria-label="{draft.form}">`)
+	for _, format := range pictureFormats {
+		html += fillHTML(`<button type="button" data-do="format" value="{format}" aria-pressed="{on}">{title}</button>`,
+			"format", format, "on", strconv.FormatBool(format == d.pictureFormat), "title", strings.ToUpper(format))
+	}
+	html += `</div>`
+	if !d.isStill() {
+		return html + d.liveFigure() + `</section>`
+	}
+	mediaType := "image/png"
+	if d.pictureFormat == "svg" {
+		mediaType = "image/svg+xml"
+	}
+	return html + fillHTML(`<figure tabindex="0"><img id="draft-still" alt="{draft.preview}" src="{address}"></figure></section>`,
+		"address", "data:"+mediaType+";base64,"+base64.StdEncoding.EncodeToString(d.File))
 }

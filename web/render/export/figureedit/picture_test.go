@@ -2,10 +2,13 @@ package figureedit
 
 import (
 	"bytes"
+	"encoding/base64"
+	"html"
 	"image"
 	"image/color"
 	"image/draw"
 	"image/gif"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -78,10 +81,49 @@ func TestPicturesOfTheFlowRunFromTheChosenStartToTheEnd(t *testing.T) {
 	if got := d.Snippet(); !strings.Contains(got, "/s/abc.svg?view=flow&t=50ms&until=100ms&detail=messages)") {
 		t.Errorf("the Markdown is %s", got)
 	}
-	for _, command := range []string{"svg", "poster"} {
-		d.HandleCommand(command, "0 light")
+	for _, command := range []string{"poster", "format"} {
+		d.HandleCommand(command, "svg")
 		if svg := string(d.File); !strings.Contains(svg, ">crashes<") || strings.Contains(svg, ">vote?<") {
-			t.Errorf("the %s lacks the crash, or has the election", command)
+			t.Errorf("after %q, the file lacks the crash, or has the election", command)
 		}
+	}
+}
+
+func TestThePreviewOfAStillIsItsFileAndFollowsEveryEdit(t *testing.T) {
+	source := regexp.MustCompile(`<img [^>]*src="data:image/(svg|png)[^,]*,([^"]+)"`)
+	for _, format := range []string{"svg", "png"} {
+		d := newDraft(t)
+		d.Rasterize = func(drawing display.Drawing, _, _ int, _ float64) *image.RGBA { // one row of pixels that spells the texts
+			var pixels []byte
+			for _, s := range drawing.Shapes {
+				for _, b := range []byte(s.Text + "|") {
+					pixels = append(pixels, b, 0, 0, 255)
+				}
+			}
+			return &image.RGBA{Pix: pixels, Stride: len(pixels), Rect: image.Rect(0, 0, len(pixels)/4, 1)}
+		}
+		var previous []byte
+		for _, c := range [][2]string{
+			{"format", format}, {"until", "90ms"}, {"part flow", "yes"}, {"detail", "rounds"}, {"detail", "messages"},
+			{"t", "50ms"}, {"until", ""}, {"undo", ""},
+		} {
+			d.HandleCommand(c[0], c[1])
+			match := source.FindStringSubmatch(html.UnescapeString(d.Form()))
+			if match == nil || match[1] != format || match[2] != base64.StdEncoding.EncodeToString(d.File) {
+				t.Fatalf("after %q, the preview is not the %s", c, format)
+			}
+			if bytes.Equal(d.File, previous) {
+				t.Errorf("%q does not change the %s", c, format)
+			}
+			previous = d.File
+		}
+	}
+}
+
+func TestThePreviewOfAGIFHasItsColors(t *testing.T) {
+	d := newDraft(t)
+	d.HandleCommand("format", "gif")
+	if got := d.PreviewAddress(); !strings.Contains(got, "theme=light") {
+		t.Errorf("the preview is %s", got)
 	}
 }
