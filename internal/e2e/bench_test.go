@@ -26,7 +26,7 @@ func openKept(t testing.TB, script, cursor, frontier, playing string) *Page {
 // keep lets the next page that is opened find a run that was kept in its tab.
 func (p *Page) keep(script, cursor, frontier, playing string) {
 	p.t.Helper()
-	p.before(`if (!sessionStorage.getItem("parley.bench")) {
+	p.before(`if (location.protocol !== "about:" && !sessionStorage.getItem("parley.bench")) {
 		sessionStorage.setItem("parley.bench", "once");
 		sessionStorage.setItem("parley.run.script", ` + quote(script) + `);
 		sessionStorage.setItem("parley.run.cursor", ` + quote(cursor) + `);
