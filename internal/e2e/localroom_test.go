@@ -136,8 +136,8 @@ func TestExtendedPlaygroundInTabs(t *testing.T) {
 			deliver(p, "N1 → N2") // N2 rejects the lower ballot
 
 			p.Click("#room")
-			n2 := p.openNodeTab(`#rooming [data-act="node-tab"]`, "N2") // it has the higher ballot
-			n1 := p.openNodeTab(`.roombar [data-act="node-tab"]`, "N1")
+			n1 := p.openNodeTab(`#rooming [data-act="node-tab"]`, "N1")
+			n2 := p.openNodeTab(`.roombar [data-act="node-tab"]`, "N2")
 			if isLocal := strings.Contains(p.address(), "room=local-"); isLocal != (host == "static") {
 				t.Fatalf("the room is at %s", p.address())
 			}

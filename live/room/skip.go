@@ -54,7 +54,7 @@ func (r *Room) planSkip() {
 	if r.world.InFlightCount() == 0 {
 		end, _ = r.world.NextStepTime()
 	}
-	if r.isPlayground() && r.restsUntil(end) {
+	if r.lesson == "" && r.restsUntil(end) {
 		return
 	}
 	if toBeats && now >= r.skip.nextSearch && r.world.HeldBytes() <= searchBytesMax {

@@ -102,10 +102,6 @@ func (d *Dialog) checkName() bool {
 	return true
 }
 
-// roomClientsMin is the minimum number of clients in a new room, unless the room is made from a scenario or a recording.
-// The members without a node share the clients, and each client waits for one answer at a time.
-const roomClientsMin = 8
-
 // CreatedRoom is the server's answer to a request for a room.
 type CreatedRoom struct {
 	ID, OwnerKey string // "" if no room was created
@@ -120,7 +116,7 @@ func (d *Dialog) CreateRoom() {
 	}
 	setup := d.ws.Side().Setup()
 	if d.ws.Share.Origin() == nil && setup.Clients > 0 && setup.Parameters[scenario.Pace] == 0 {
-		setup.Clients = max(setup.Clients, roomClientsMin)
+		setup.Clients = max(setup.Clients, workspace.ClassClientsMin)
 	}
 	d.requestRoom(setup, func(id string) {
 		if id != "" {

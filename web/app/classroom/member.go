@@ -10,6 +10,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/live/frame"
 	"parley/web/app/live"
+	"parley/web/render/model/view"
 	"parley/web/render/text/inspect"
 )
 
@@ -21,13 +22,27 @@ const memberNameRunesMax = 8
 // shownOperationsMax bounds how old a write may be that a member still sees, in operations of all clients.
 const shownOperationsMax = 500
 
+// actsAsClient reports whether this tab's member sends requests in place of running a node. Nobody does during a lesson,
+// because that would change its run.
+func (c *Classroom) actsAsClient() bool {
+	r, s := c.Room(), c.ws.Side()
+	return s.HasRun() && len(s.State().Clients) > 0 && r.MyNumber != 0 && r.MyNode() == consensus.None && !c.IsLessonRunning()
+}
+
+// MemberProposal returns the value that this tab's member proposes in a single decision, or "" if they have none.
+func (c *Classroom) MemberProposal() string {
+	if !c.actsAsClient() || !c.ws.Requests.IsSingleDecision() {
+		return ""
+	}
+	return view.ExampleValue(c.ws.Traits().MemberIndex + 1)
+}
+
 // MemberWrites returns the recent writes of this tab's member in order, and the command of their next write. That is
 // "" if they cannot write.
-// Members share clients, so each command contains its writer's name. Nobody writes during a lesson, because that would
-// change its run.
+// Members share clients, so each command contains its writer's name.
 func (c *Classroom) MemberWrites() (writes []inspect.Bar, nextCommand string) {
 	r, s := c.Room(), c.ws.Side()
-	if !s.HasRun() || r.NextClient() == consensus.None || c.IsLessonRunning() {
+	if !c.actsAsClient() || c.ws.Requests.IsSingleDecision() {
 		return nil, ""
 	}
 	name := uniqueMemberName(r)
@@ -72,7 +87,7 @@ func uniqueMemberName(r *live.Room) string {
 }
 
 // DoMemberAction does the action of this member's role. The teacher continues the lesson, a member with a node
-// crashes or restarts it, and other members write a value.
+// crashes or restarts it, and other members propose or write a value.
 func (c *Classroom) DoMemberAction() {
 	r := c.Room()
 	switch {
@@ -80,9 +95,11 @@ func (c *Classroom) DoMemberAction() {
 		c.StartNextRun()
 	case r.MyNode() != consensus.None:
 		c.ws.Actions.CrashOrRestart(r.MyNode())
+	case c.MemberProposal() != "":
+		c.ws.Requests.Propose(c.ws.Requests.SuggestedProposer(), c.MemberProposal())
 	default:
 		if _, next := c.MemberWrites(); next != "" {
-			c.ws.Actions.Act(scenario.Action{Kind: scenario.Request, Node: r.NextClient(), Text: next})
+			c.ws.Actions.Act(scenario.Action{Kind: scenario.Request, Node: c.ws.Requests.NextClient(), Text: next})
 		}
 	}
 }

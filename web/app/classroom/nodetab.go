@@ -46,6 +46,9 @@ func (d *Dialog) OpenNodeTab() {
 		return
 	}
 	node := cmp.Or(d.node, side.Leader(), side.ShownNode(), 1)
+	if d.ws.Requests.IsSingleDecision() { // nobody leads for long, and N1 and N2 have the colors of a duel
+		node = cmp.Or(d.node, 1)
+	}
 	navigate := d.class.Platform.ReserveTab(texts.Get("boot.node", "node", node.String())) // browsers allow a new tab only during the click
 	if navigate == nil {
 		d.Problem = texts.Get("room.fork-blocked")

@@ -62,7 +62,17 @@ func (mode *roomMode) Traits() workspace.Traits {
 		HidesClusterFaults: isRestricted && r.Status.Rights < frame.MayAct,
 		HidesRequests:      isRestricted && r.Status.Rights < frame.MayRequest,
 		OwnNode:            r.MyNode(), IsOnProjector: r.Purpose == live.ForProjector,
+		LeadsClass:  r.IsOwner() && !r.IsPersonal() && r.Status.Lesson == "",
+		MemberIndex: memberIndex(r),
 	}
+}
+
+// memberIndex returns [workspace.Traits.MemberIndex]. One person's tabs count by node, because they come and go.
+func memberIndex(r *live.Room) int {
+	if r.IsPersonal() {
+		return max(int(r.MyNode())-1, 0)
+	}
+	return max(int(r.MyNumber)-1, 0)
 }
 
 // OpenFirstRun joins the room, if the visitor wants to be in it.
@@ -366,6 +376,8 @@ func (c *Classroom) leaveRoomAndOpen(link string) {
 var _ workspace.SharedMode = (*roomMode)(nil)
 
 func (mode *roomMode) Load(script string) { mode.room.Load(script) }
+
+func (mode *roomMode) Start() { mode.room.SetPlaying(true) }
 
 func (mode *roomMode) Leave() { mode.class.LeaveRoom() }
 

@@ -107,7 +107,10 @@ func newActs(p *page.Page) Acts {
 		c.DuelLabel, c.DuelHint = s.Run.Lang.Get("acts.duel"), s.Run.Lang.Get("acts.duel.says")
 		c.DuelShortLabel = s.Run.Lang.Get("acts.duel.short")
 	}
-	if p.Requests.IsSingleDecision() {
+	if p.Requests.OffersNewDecision() {
+		c.RequestLabel, c.RequestHint = texts.Get("acts.new-decision"), texts.Get("acts.new-decision.says")
+		c.RequestShortLabel = texts.Get("acts.new-decision.short")
+	} else if p.Requests.IsSingleDecision() {
 		c.RequestLabel, c.RequestHint, c.RequestPopup = texts.Get("pop.propose"), texts.Get("acts.propose.says"), "dialog"
 		c.RequestShortLabel = texts.Get("propose.submit")
 	}
@@ -202,8 +205,16 @@ func needsHint(p *page.Page) bool {
 }
 
 // nextMoveHint suggests a restart if the visitor's first fault was a crash. Another fault could leave no majority.
-// After a split, an algorithm may have a suggestion of its own.
+// After a split, an algorithm may have a suggestion of its own. A node that has restarted without the chosen value polls
+// for it too rarely to watch, so the hint says how to tell it.
 func nextMoveHint(p *page.Page) string {
+	if p.Requests.IsSingleDecision() && p.Requests.IsDecided() && !p.Traits().HidesRequests {
+		for _, id := range p.Requests.UninformedProposers().Members() {
+			if p.Side().Node(id).BootCount > 1 {
+				return texts.Get("acts.hint-learn", "node", id.String())
+			}
+		}
+	}
 	if s := p.Side(); p.HasActedOnce && p.Course.IsOffered() {
 		for id := consensus.NodeID(1); s.Node(id) != nil; id++ {
 			if !s.Node(id).Up {

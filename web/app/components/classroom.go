@@ -213,7 +213,7 @@ func (c *Card) addClassOverview(p *page.Page, r *live.Room) {
 		return
 	}
 	c.addTeacherButtons(p, r)
-	if c.Question == "" && !p.Classroom.IsLessonRunning() {
+	if c.Question == "" && !p.Classroom.IsLessonRunning() && !p.Requests.IsSingleDecision() {
 		c.addClientTotals(p.Side())
 	}
 }
@@ -320,6 +320,10 @@ func (c *Card) addJoinAddress(p *page.Page, r *live.Room) {
 func (c *Card) addMemberActions(p *page.Page, r *live.Room) {
 	if id := r.MyNode(); id != consensus.None {
 		c.addNodeButtons(p, r, id)
+	} else if value := p.Classroom.MemberProposal(); value != "" {
+		if !p.Traits().HidesRequests {
+			c.enableNext(texts.Get("viewpoint.propose", "value", value))
+		}
 	} else {
 		c.addOwnWrites(p, r)
 	}
@@ -361,7 +365,7 @@ func (c *Card) addOwnWrites(p *page.Page, r *live.Room) {
 		}
 		c.Hints = append(c.Hints, texts.Get(key, "command", run.Machine.Short(op.Command)))
 	}
-	c.CanGoNext = r.WhyForbidden(scenario.Action{Kind: scenario.Request, Node: r.NextClient()}) == ""
+	c.CanGoNext = r.WhyForbidden(scenario.Action{Kind: scenario.Request, Node: p.Requests.NextClient()}) == ""
 	c.HidesNext = !c.CanGoNext
 	c.NextLabel = texts.Get("play.write", "command", run.Machine.Short(nextCommand))
 }

@@ -89,10 +89,10 @@ func (c *Popover) fillProposal(p *page.Page) {
 	} else {
 		c.Command.addNodes(p)
 	}
-	if n := p.Side().Node(p.Popover.Node); n != nil && (n.Commit > 0 || n.At(1).Chosen) {
+	if n := p.Side().Node(p.Popover.Node); n != nil && workspace.KnowsDecision(n) {
 		c.Command.Note = texts.Get("propose.decided", "node", p.Side().Run.Name(n.ID))
 	}
 	if p.Requests.CanStartOver() && p.Side().RequestCount() > 0 {
-		c.addButton("start-over", "", p.NewRuns.RestartWithSameSeed)
+		c.addButton("start-over", "", p.Requests.StartOver)
 	}
 }

@@ -58,7 +58,7 @@ func (c *Screen) adaptToViewpoint(p *page.Page, id consensus.NodeID) {
 			add("propose", "viewpoint.other-value", scenario.Request, canPropose, p.Requests.Begin)
 		}
 		if n.Commit > 0 && p.Requests.CanStartOver() { // no timer matters any more
-			add("start-over", "viewpoint.start-over", scenario.Request, true, func(consensus.NodeID) { p.NewRuns.RestartWithSameSeed() })
+			add("start-over", "viewpoint.start-over", scenario.Request, true, func(consensus.NodeID) { p.Requests.StartOver() })
 		} else if !p.Delivery.IsManual() { // otherwise the list of moves has each timer
 			add("timeout", "pop.timeout", scenario.Timeout, hasTimer, p.Actions.ExpireTimer)
 		}

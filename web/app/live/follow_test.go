@@ -80,14 +80,6 @@ func TestAnActionInAPausedRoomIsShownAndSpoken(t *testing.T) {
 	expect(t, "spoken", r.player.Announcement, narrate.Sentence(&s.Run, 2))
 }
 
-func TestAMemberWithoutANodeGetsAnIdleClient(t *testing.T) {
-	for me, want := range map[uint32]consensus.NodeID{0: consensus.None, ben: consensus.None, cleo: consensus.Client(2), 4: consensus.Client(2)} {
-		r, _ := joined(me, storage{})
-		open(t, r)
-		expect(t, "the client", r.NextClient(), want)
-	}
-}
-
 func TestLeavingForgetsThePlaceAndFreesNodesOnlyInTheLobby(t *testing.T) {
 	kept := storage{}
 	r, port := joined(ben, kept)

@@ -79,7 +79,7 @@ func (r *Room) NodeForNewTab(wanted consensus.NodeID) consensus.NodeID {
 			return id
 		case seat.State == frame.SeatGone:
 			closed = append(closed, id)
-		case id == side.Leader():
+		case id == side.Leader() && !side.Run.HidesSlots(): // in a single decision, nobody leads for long
 			free = slices.Insert(free, 0, id)
 		default:
 			free = append(free, id)

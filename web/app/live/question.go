@@ -248,22 +248,6 @@ func (r *Room) Role() Role {
 	return RoleTeacher
 }
 
-// NextClient returns the client that sends this member's next request, and prefers an idle one. It returns None if the
-// run has no clients, or if the member runs a node.
-func (r *Room) NextClient() consensus.NodeID {
-	clients := r.Side().State().Clients
-	if len(clients) == 0 || r.MyNumber == 0 || r.MyNode() != consensus.None {
-		return consensus.None
-	}
-	first := int(r.MyNumber) % len(clients)
-	for i := range clients {
-		if n := (first + i) % len(clients); !clients[n].HasRequest {
-			return consensus.Client(n + 1)
-		}
-	}
-	return consensus.Client(first + 1)
-}
-
 const (
 	millisPerSecond = 1000
 	// countdownMinMillis is the value at which the countdown for answers stops. Only the relay sets it to 0.

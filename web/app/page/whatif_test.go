@@ -210,8 +210,25 @@ func TestWhatIfInEachMode(t *testing.T) {
 		pagetest.Expect(t, "playing before the difference", p.Player.IsPlaying() && p.Player.T() < stop, true)
 		b.Wait(10 * consensus.Second)
 		pagetest.Expect(t, "playing in the other tab", b.Tabs[1].Player.IsPlaying(), false)
-		if at := p.Player.T(); at < stop || at > stop+10*ms {
-			t.Errorf("it rests at %s, want just after %s", at, stop)
+		pagetest.Expect(t, "where it rests", p.Player.T(), stop)
+	})
+	t.Run("a row rests in a tab that draws too late", func(t *testing.T) {
+		b := pagetest.NewBrowser(pagetest.PausedAt(t, twoLeaders, 100*ms))
+		p := b.Tabs[0]
+		p.Acted(func() { p.Classroom.OpenNode(3) })
+		for range 2 {
+			p.Acted(askWhatIf(p).Rows[1].Play)
+			p.Tick(0)
+			stop, tabs := p.Player.Stops.Replay, b.Tabs
+			b.Tabs = tabs[1:] // the room plays on while the first tab is stalled
+			b.Wait(5 * consensus.Second)
+			b.Tabs = tabs
+			b.Wait(10 * consensus.Second)
+			pagetest.Expect(t, "where it rests", p.Player.T(), stop)
+			p.Acted(p.Toggle)
+			b.Wait(consensus.Second)
+			pagetest.Expect(t, "it plays on", p.Player.T() > stop, true)
+			p.Acted(p.History.Undo)
 		}
 	})
 	t.Run("class", func(t *testing.T) {

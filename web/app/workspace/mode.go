@@ -29,6 +29,8 @@ type Mode interface {
 type SharedMode interface {
 	// Load asks to replace the run for everybody. script may also be a link.
 	Load(script string)
+	// Start plays the run that Load has asked for, which otherwise waits in the lobby.
+	Start()
 	// Leave continues with a private copy of the run.
 	Leave()
 	// Revise replaces the run at once, and the tabs keep their nodes. It requires [Traits.CanEdit].
@@ -62,6 +64,8 @@ type Traits struct {
 	HidesRequests      bool             // the visitor may not act as a client
 	OwnNode            consensus.NodeID // the node that runs in this tab, or None
 	IsOnProjector      bool
+	LeadsClass         bool // the visitor owns the room of a class, outside a lesson
+	MemberIndex        int  // from 0; members differ in it, so that they prefer different clients, proposers and values
 
 	ChoosesAlgorithm, ChoosesMachine bool // the visitor can begin a run of another algorithm, or state machine
 	HasBasicFaultsOnly               bool // menus leave out what would make a task trivial: operations, settings, pauses, wipes

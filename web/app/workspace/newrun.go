@@ -177,6 +177,8 @@ func (nr *NewRuns) scriptKeepingByzantineNodes(s *player.Side, algorithm string,
 	isTaught := fresh.Engine == taught.Engine && fresh.Machine == taught.Machine
 	if isTaught && nr.ws.Traits().CanEdit && !nr.ws.Player.IsComparing() {
 		fresh = taught
+	} else if isTaught && !nr.ws.Player.IsComparing() { // a class keeps its nodes and clients
+		fresh.Options = taught.Options
 	}
 	if !hasByzantineNodes(s) || fresh.File != 0 { // Parley cannot make a plugin lie
 		command := s.Run.ExampleWrite(0, 1, consensus.Client(1))
@@ -261,7 +263,7 @@ func (nr *NewRuns) keepModes(script *scenario.Script) {
 }
 
 // openingSetup returns the setup with which an algorithm opens. A comparison keeps the defaults because it needs equal
-// conditions, and a class because it needs nodes for its members.
+// conditions, and a class because it needs nodes and clients for its members.
 func (nr *NewRuns) openingSetup(algorithm, machine string, seed uint64) scenario.Setup {
 	setup := nr.defaultSetup(algorithm, machine, scenario.Defaults().Nodes, seed)
 	if nr.ws.Traits().CanEdit && !nr.ws.Player.IsComparing() {
@@ -271,8 +273,15 @@ func (nr *NewRuns) openingSetup(algorithm, machine string, seed uint64) scenario
 	} else {
 		setup.Nodes = max(setup.Nodes, presenter.IntroductionOf(setup.Engine).Nodes)
 	}
+	if !nr.ws.Traits().CanEdit {
+		setup.Clients = max(setup.Clients, ClassClientsMin)
+	}
 	return setup
 }
+
+// ClassClientsMin is the minimum number of clients in a class, unless its run is a scenario or a recording. The members
+// share the clients, and each client waits for one answer at a time.
+const ClassClientsMin = 8
 
 // ClientsMin is the number of clients that concurrent requests need. Some delays appear only with those.
 const ClientsMin = 2

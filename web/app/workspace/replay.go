@@ -209,10 +209,11 @@ func (r *Replay) trackOutcome() {
 	if hasViolation {
 		runPlayer.Stops.Replay = cmp.Or(state.restAt, violation.T)
 	}
-	// A room ignores the player's stops. It is slightly ahead of the cursor, so it rests just after the moment.
+	// A room ignores the player's stops. It is ahead of the cursor, by far if this tab has stalled, so the cursor returns.
 	if stop := runPlayer.Stops.Replay; !r.ws.Traits().CanSimulate && stop > 0 && runPlayer.T() >= stop {
 		r.ws.Pause()
 		r.cancel()
+		r.ws.JumpTo(stop)
 		return
 	}
 	isAtViolation := hasViolation && runPlayer.T() >= violation.T

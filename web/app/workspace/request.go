@@ -79,18 +79,59 @@ func (r *Requests) Propose(node consensus.NodeID, value string) {
 // IsSingleDecision reports whether the visitor proposes values for one decision, instead of sending commands.
 func (r *Requests) IsSingleDecision() bool {
 	s := r.ws.Side()
-	if !s.HasRun() || r.ws.Player.IsComparing() || !s.Run.IsSingleDecision(s.State()) {
-		return false
+	return s.HasRun() && !r.ws.Player.IsComparing() && s.Run.IsSingleDecision(s.State())
+}
+
+// KnowsDecision reports whether a node knows which value is chosen in a single decision.
+func KnowsDecision(n *trace.Node) bool { return n.Commit > 0 || n.At(1).Chosen }
+
+// IsDecided reports whether any node knows the outcome of the single decision.
+func (r *Requests) IsDecided() bool { return r.ws.Side().State().NodesWhere(KnowsDecision).Len() > 0 }
+
+// UninformedProposers returns the running proposers that know of no chosen value. Only they answer a proposal by running
+// the algorithm.
+func (r *Requests) UninformedProposers() consensus.NodeSet {
+	return r.runningProposers().Minus(r.ws.Side().State().NodesWhere(KnowsDecision))
+}
+
+func (r *Requests) runningProposers() consensus.NodeSet {
+	s := r.ws.Side()
+	return s.State().NodesWhere(func(n *trace.Node) bool { return n.Up }).Intersect(s.Run.Quorums(s.State()).Eligible)
+}
+
+// SuggestedProposer returns the node at which a proposal shows the most: one that knows of no chosen value, and
+// preferably is not proposing yet.
+func (r *Requests) SuggestedProposer() consensus.NodeID {
+	s, uninformed := r.ws.Side(), r.UninformedProposers()
+	proposing := s.State().NodesWhere(func(n *trace.Node) bool { return s.Run.Role(n.Role).CollectsVotes })
+	// The last request may not have reached its node yet, so each request starts one node further.
+	first, count := s.RequestCount()+r.ws.Traits().MemberIndex, len(s.State().Nodes)
+	for _, candidates := range []consensus.NodeSet{uninformed.Minus(proposing), uninformed, r.runningProposers()} {
+		for i := range count {
+			if id := consensus.NodeID((first+i)%count + 1); candidates.Has(id) {
+				return id
+			}
+		}
 	}
-	return r.ws.Traits().CanEdit || len(s.Run.Index.Requests) > 0 // in a new room, every member wants to write
+	return 1
+}
+
+// OffersNewDecision reports whether the main button starts over, because every node would just return the chosen value.
+func (r *Requests) OffersNewDecision() bool {
+	return r.CanStartOver() && r.IsDecided() && r.UninformedProposers().Len() == 0
 }
 
 // Begin sends a write to a node, as SendWrite does. In a single decision it opens or closes the form for a value instead,
-// with the next unused example filled in. If node is None, the form suggests one that is not proposing yet.
+// with the next unused example filled in. If node is None, the form suggests one, or a new decision begins if
+// OffersNewDecision says so.
 func (r *Requests) Begin(node consensus.NodeID) {
-	w, s := r.ws, r.ws.Side()
+	w := r.ws
 	if !r.IsSingleDecision() {
 		r.SendWrite(node)
+		return
+	}
+	if node == consensus.None && r.OffersNewDecision() {
+		r.StartOver()
 		return
 	}
 	w.Forms.Value = forms.Field{Text: r.unusedValue()}
@@ -99,23 +140,15 @@ func (r *Requests) Begin(node consensus.NodeID) {
 		return
 	}
 	w.Selection.TogglePopover(PopoverProposal)
-	if w.Popover.Kind == PopoverNone {
-		return
-	}
-	w.Popover.Node = 1
-	nodes, proposers := s.State().Nodes, s.Run.Quorums(s.State()).Eligible
-	for i := range nodes { // the last request may not have reached its node yet, so each request starts one node further
-		if n := &nodes[(i+s.RequestCount())%len(nodes)]; n.Up && proposers.Has(n.ID) && !s.Run.Role(n.Role).CollectsVotes {
-			w.Popover.Node = n.ID
-			break
-		}
+	if w.Popover.Kind != PopoverNone {
+		w.Popover.Node = r.SuggestedProposer()
 	}
 }
 
 // unusedValue returns the next example value that nobody has proposed. If all are taken, they repeat.
 func (r *Requests) unusedValue() string {
 	s := r.ws.Side()
-	next := s.RequestCount() + r.WaitingCount() + 1
+	next := s.RequestCount() + r.WaitingCount() + r.ws.Traits().MemberIndex + 1
 	for i := range view.ExampleValues {
 		value := view.ExampleValue(next + i)
 		proposesIt := func(q view.RequestRecord) bool { return s.Run.Command(q.Client, q.Seq) == s.Run.Proposal(value) }
@@ -128,12 +161,11 @@ func (r *Requests) unusedValue() string {
 
 // AskForCommand opens the menu of a client, preferably an idle one.
 func (r *Requests) AskForCommand() {
-	s := r.ws.Side()
-	if len(s.State().Clients) == 0 {
+	if len(r.ws.Side().State().Clients) == 0 {
 		r.ws.Player.Fail(texts.Get("form.no-clients"))
 		return
 	}
-	r.ws.Selection.Choose(view.Pick{Node: cmp.Or(idleClient(s), consensus.Client(1)), T: -1}, noPosition, noPosition)
+	r.ws.Selection.Choose(view.Pick{Node: r.NextClient(), T: -1}, noPosition, noPosition)
 }
 
 // Field returns the text field of the open popover: a value or a command.
@@ -191,11 +223,20 @@ func (r *Requests) sendWhenIdle(command func(client consensus.NodeID) string, no
 func (r *Requests) WaitingCount() int { return len(r.pendingSends) }
 
 // hasIdleClient reports whether a client of the focused side can send a request.
-func (r *Requests) hasIdleClient() bool { return idleClient(r.ws.Side()) != consensus.None }
+func (r *Requests) hasIdleClient() bool { return r.idleClient(r.ws.Side()) != consensus.None }
 
-// idleClient returns the first client that is idle on all these sides, or None.
-func idleClient(sides ...*player.Side) consensus.NodeID {
-	for i := range sides[0].State().Clients {
+// NextClient returns the client for the visitor's next request, preferably an idle one. The run must have clients.
+func (r *Requests) NextClient() consensus.NodeID {
+	s := r.ws.Side()
+	return cmp.Or(r.idleClient(s), consensus.Client(r.ws.Traits().MemberIndex%len(s.State().Clients)+1))
+}
+
+// idleClient returns a client that is idle on all these sides, or None. Each member of a room begins the search at
+// another client, because simultaneous requests would queue at a shared one.
+func (r *Requests) idleClient(sides ...*player.Side) consensus.NodeID {
+	first, count := r.ws.Traits().MemberIndex, len(sides[0].State().Clients)
+	for offset := range count {
+		i := (first + offset) % count
 		if !slices.ContainsFunc(sides, func(s *player.Side) bool { return !s.IsClientIdle(i) }) {
 			return consensus.Client(i + 1)
 		}
@@ -240,11 +281,11 @@ func (r *Requests) contendedWrite(number int, client consensus.NodeID) string {
 // sendFromIdleClient sends a command that depends on the client. When two runs are compared, it prefers a client that is
 // idle in both. If all clients of one run are busy, the first one queues the command, so that both runs get it.
 func (r *Requests) sendFromIdleClient(command func(client consensus.NodeID) string, node consensus.NodeID) {
-	idleOnAllSides := idleClient(r.ws.Player.Sides...)
+	idleOnAllSides := r.idleClient(r.ws.Player.Sides...)
 	switch {
-	case slices.ContainsFunc(r.ws.Player.Sides, func(s *player.Side) bool { return idleClient(s) != consensus.None }):
+	case slices.ContainsFunc(r.ws.Player.Sides, func(s *player.Side) bool { return r.idleClient(s) != consensus.None }):
 		r.ws.Actions.actOnEachSide(Act{}, func(s *player.Side) (scenario.Action, bool) {
-			id := cmp.Or(idleOnAllSides, idleClient(s), consensus.Client(1))
+			id := cmp.Or(idleOnAllSides, r.idleClient(s), consensus.Client(1))
 			return scenario.Action{Kind: scenario.Request, Node: id, Peer: node, Text: command(id)}, true
 		})
 	case len(r.ws.Side().State().Clients) == 0:
@@ -256,7 +297,8 @@ func (r *Requests) sendFromIdleClient(command func(client consensus.NodeID) stri
 
 // StartDuel lets two nodes propose different values at once, each for an idle client. The second client asks half a latency
 // later, so its ballot overtakes the first between the two phases. That repeats until one of them backs off.
-// If the single decision has been made, there is nothing left to duel for, so the run starts over first.
+// If the single decision has been made, there is nothing left to duel for, so the run starts over first. So does a run
+// in which nothing has happened, which lets the duel begin without a wait.
 func (r *Requests) StartDuel() {
 	r.ws.InTurn(func() {
 		clients, nodes := r.duelParticipants()
@@ -264,8 +306,10 @@ func (r *Requests) StartDuel() {
 			return
 		}
 		s := r.ws.Side()
-		if r.CanStartOver() && slices.ContainsFunc(s.State().Nodes, func(n trace.Node) bool { return n.Commit > 0 }) {
-			r.startOverWithDuel(clients, nodes)
+		isUntouched := r.ws.Traits().CanEdit && len(scenario.ActionsOf(s.Script)) == 0 // a class keeps no script
+		if r.CanStartOver() && (r.IsDecided() || isUntouched) {
+			colors := [2]string{s.Run.Proposal(view.ExampleValue(1)), s.Run.Proposal(view.ExampleValue(2))}
+			r.startOverWith(r.duelAt(0, clients, nodes, colors))
 			return
 		}
 		commands := [2]string{r.exampleWrite(1, clients[0]), r.exampleWrite(2, clients[1])}
@@ -281,21 +325,25 @@ func (r *Requests) StartDuel() {
 
 // CanStartOver reports whether the run is a single decision that the visitor can replace with a new one.
 func (r *Requests) CanStartOver() bool {
-	return r.IsSingleDecision() && r.ws.CanExperiment()
+	return r.IsSingleDecision() && (r.ws.CanExperiment() || r.ws.Traits().LeadsClass)
 }
 
-// startOverWithDuel opens a new decision with the same settings. The duel is part of its script, so it is the same run
-// wherever the nodes are, and one Undo leads back.
-func (r *Requests) startOverWithDuel(clients, nodes []consensus.NodeID) {
+// StartOver opens a new decision with the same settings.
+func (r *Requests) StartOver() { r.ws.WhenSettled(func() { r.startOverWith(nil) }) }
+
+// startOverWith opens a new decision with the same settings, and plays it. The requests are part of its script, so it is
+// the same run wherever the nodes are, and one Undo leads back.
+func (r *Requests) startOverWith(requests []scenario.Action) {
 	w, s := r.ws, r.ws.Side()
 	script := scenario.Script{Setup: s.Setup()}
 	w.NewRuns.keepModes(&script)
-	commands := [2]string{s.Run.Proposal(view.ExampleValue(1)), s.Run.Proposal(view.ExampleValue(2))}
-	script.Actions = append(script.Actions, r.duelAt(0, clients, nodes, commands)...)
+	script.Actions = append(script.Actions, requests...)
 	w.HasPlayed = true
 	openHere := func() { w.ReplaceRuns([]string{script.String()}, nil) }
 	if !w.loadShared(script.String(), openHere) {
 		openHere()
+	} else if w.Traits().LeadsClass {
+		w.Mode.(SharedMode).Start() // the members are there already, so they need no lobby
 	}
 }
 
@@ -327,11 +375,7 @@ func (r *Requests) duelParticipants() (clients, nodes []consensus.NodeID) {
 			clients = append(clients, consensus.Client(i+1))
 		}
 	}
-	for i := range st.Nodes {
-		if st.Nodes[i].Up && s.Run.Quorums(st).Eligible.Has(st.Nodes[i].ID) {
-			nodes = append(nodes, st.Nodes[i].ID)
-		}
-	}
+	nodes = r.runningProposers().Members()
 	if len(clients) < 2 || len(nodes) < 2 {
 		return nil, nil
 	}

@@ -9,6 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/sim/trace"
 	"parley/internal/tier"
 	"parley/live/frame"
 	"parley/web/app/player"
@@ -16,6 +17,7 @@ import (
 	"parley/web/render/export/snippet"
 	"parley/web/render/presenter"
 	"parley/web/render/text/inspect"
+	"parley/web/render/text/wording"
 )
 
 // A journey is one visitor's way through the page. Each step presses buttons, and waits for what the visitor should see
@@ -109,6 +111,136 @@ func TestSampledJourney(t *testing.T) {
 func TestMainButtonsOfEveryAlgorithm(t *testing.T) {
 	for _, p := range catalog.Known().Protocols {
 		t.Run(p.Name, func(t *testing.T) { travel(t, p.Name, "one tab", mainSteps) })
+	}
+}
+
+// chosenValues returns each value that a node has committed, in any slot, or that a client was told.
+func chosenValues(s *player.Side) []string {
+	var values []string
+	for _, n := range s.State().Nodes {
+		for i := range n.Commit {
+			values = append(values, wording.EntryLabel(&s.Run, n.At(i+1)))
+		}
+	}
+	for _, op := range operations(s) {
+		values = append(values, strings.TrimPrefix(op.Outcome, "chosen: "))
+	}
+	slices.Sort(values)
+	return slices.Compact(values)
+}
+
+// awaitDecision waits until a number of proposals are answered and all nodes know the outcome, which it returns.
+func (j *journey) awaitDecision(proposals int) string {
+	j.T.Helper()
+	j.await("a decision", func(s *player.Side) bool {
+		ops := operations(s)
+		return len(ops) == proposals && !slices.ContainsFunc(ops, isOpen) &&
+			!slices.ContainsFunc(s.State().Nodes, func(n trace.Node) bool { return n.Commit == 0 })
+	})
+	values := chosenValues(j.Side())
+	if len(values) != 1 {
+		j.T.Fatalf("the chosen values are %q, want exactly one", values)
+	}
+	return values[0]
+}
+
+// startNewDecision presses the main button after a decision.
+func (j *journey) startNewDecision() {
+	j.T.Helper()
+	Expect(j.T, "the main button", j.Screen().Acts.RequestLabel, "New decision")
+	j.press("request")
+	j.await("an empty run", func(s *player.Side) bool { return s.Node(1).Up && len(chosenValues(s)) == 0 })
+	Expect(j.T, "the main button", j.Screen().Acts.RequestLabel, "Propose a value…")
+}
+
+func TestJourneyThroughASingleDecision(t *testing.T) {
+	t.Run("one tab", func(t *testing.T) {
+		j := beginJourney(t, "synod")
+		j.awaitDecision(2)
+		for range 2 {
+			j.startNewDecision()
+			j.press("duel")
+			j.browser.Wait(200 * ms)
+			Expect(t, "a node proposes at once", j.Side().State().NodesWhere(func(n *trace.Node) bool { return n.Role != 0 }).Len() > 0, true)
+			j.Acted(func() { j.Actions.CrashOrRestart(3) })
+			j.await("the answers", func(s *player.Side) bool {
+				return len(operations(s)) == 2 && !slices.ContainsFunc(operations(s), isOpen)
+			})
+			chosen := chosenValues(j.Side())[0]
+			j.press("restart-all")
+			j.browser.Wait(second)
+			Contains(t, "the hint", j.Screen().Acts.Caption, "N3 doesn’t know")
+			j.SetViewpoint(3)
+			Contains(t, "the node's headline", j.Screen().Top.Headline, "Propose any value")
+			j.SetViewpoint(consensus.None)
+			j.request()
+			Expect(t, "the value that comes back", j.awaitDecision(3), chosen)
+		}
+	})
+	t.Run("tabs", func(t *testing.T) {
+		j := beginJourney(t, "synod")
+		j.awaitDecision(2)
+		j.press("duel")
+		j.await("a second proposer", func(s *player.Side) bool { return s.Leader() == 2 })
+		j.openNode()
+		j.Acted(j.Classroom.Dialog.OpenNodeTab)
+		j.browser.Wait(second)
+		for i, label := range []string{"Propose red", "Propose blue"} {
+			Expect(t, "the main button of a tab", j.browser.Tabs[i+1].Screen().Acts.NodeButtons[0].Label, label)
+		}
+		j.awaitDecision(2)
+		for range 2 {
+			j.startNewDecision()
+			j.race(j.browser.Tabs[1], j.browser.Tabs[2])
+		}
+	})
+	for _, first := range []string{"synod", "raft"} {
+		t.Run("class that begins with "+first, func(t *testing.T) {
+			j := beginJourney(t, first)
+			j.inviteClass()
+			withNode, withoutNode := j.admit("Ben", true /* wantsNode */), j.admit("Cleo", false /* wantsNode */)
+			j.Acted(func() { j.NewRuns.ChooseAlgorithm("synod") })
+			j.Acted(func() { j.Classroom.Room().SetPlaying(true) })
+			j.browser.Wait(second)
+			for range 2 {
+				j.race(withNode, withoutNode)
+				j.startNewDecision()
+			}
+			j.press("duel")
+			j.awaitDecision(2)
+			j.press("duel") // starts over by itself
+			j.await("a new duel", func(s *player.Side) bool { return slices.ContainsFunc(operations(s), isOpen) })
+			j.awaitDecision(2)
+			j.browser.Wait(30 * second)
+			Expect(t, "the run rests after the decision", j.End() < 10*second, true)
+			Expect(t, "a guest can start over", withoutNode.Screen().Acts.RequestLabel == "New decision", false)
+		})
+	}
+}
+
+// race lets two tabs press their main buttons before either hears of the other.
+func (j *journey) race(tabs ...*Visitor) {
+	j.T.Helper()
+	for _, tab := range tabs {
+		button := "own-request"
+		if tab.Viewpoint() == consensus.None {
+			button = "card-on"
+		}
+		tab.findButton(button)(nil)
+	}
+	j.await("two open proposals", func(s *player.Side) bool {
+		ops := operations(s)
+		return len(ops) == 2 && !slices.ContainsFunc(ops, isAnswered) && ops[0].Command != ops[1].Command
+	})
+	j.await("two proposers", func(s *player.Side) bool {
+		return s.State().NodesWhere(func(n *trace.Node) bool { return n.Role != 0 }).Len() == 2
+	})
+	chosen := j.awaitDecision(2)
+	for _, tab := range tabs {
+		j.await("the value in every tab", func(*player.Side) bool {
+			headline := tab.Screen().Top.Headline
+			return strings.Contains(headline, chosen) && strings.Contains(headline, "is chosen")
+		})
 	}
 }
 
@@ -209,18 +341,28 @@ func (j *journey) goToNode() {
 	j.Visitor = j.browser.Tabs[len(j.browser.Tabs)-1]
 }
 
+func (j *journey) inviteClass() {
+	j.Press("room")
+	j.Classroom.Dialog.IsInviting = true
+	j.Classroom.Dialog.Name.Edit("Anna")
+	j.Acted(j.Classroom.Dialog.Submit)
+}
+
+// admit returns the page of a new guest in the visitor's class.
+func (j *journey) admit(name string, wantsNode bool) *Visitor {
+	guest := j.browser.Visit(j.T, j.history.Address())
+	guest.Classroom.Dialog.Name.Edit(name)
+	guest.Acted(func() { guest.Classroom.Dialog.JoinRoom(wantsNode) })
+	return guest
+}
+
 // joinClass lets the visitor invite a class that may do anything, and continues as one of its guests.
 func (j *journey) joinClass() {
 	owner := j.Classroom
-	j.Press("room")
-	owner.Dialog.IsInviting = true
-	owner.Dialog.Name.Edit("Anna")
-	j.Acted(owner.Dialog.Submit)
+	j.inviteClass()
 	owner.Room().SetQuestionMode(frame.AsksNever)
 	owner.SetRights(strconv.Itoa(int(frame.MayAct)))
-	j.Visitor = j.browser.Visit(j.T, j.history.Address())
-	j.Classroom.Dialog.Name.Edit("Ben")
-	j.Acted(func() { j.Classroom.Dialog.JoinRoom(false /* wantsNode */) })
+	j.Visitor = j.admit("Ben", false /* wantsNode */)
 	owner.Room().SetPlaying(true)
 	j.await("the start", func(s *player.Side) bool { return s.Node(1).Up })
 }
@@ -308,7 +450,12 @@ func (j *journey) send() (hasAnswer func(*player.Side) bool) {
 	for _, s := range j.Player.Sides {
 		before[s.Number] = s.Cursor.Events
 	}
-	j.press("request")
+	if j.Viewpoint() == consensus.None && j.Screen().Acts.RequestLabel == "New decision" {
+		// That would end the run, faults and all. The visitor asks a node instead.
+		j.Acted(func() { j.Requests.Begin(j.Requests.SuggestedProposer()) })
+	} else {
+		j.press("request")
+	}
 	if j.Popover.Kind == workspace.PopoverProposal {
 		j.Acted(j.Requests.Submit)
 	}
@@ -379,7 +526,7 @@ func (j *journey) crashAndRestart() {
 	})
 	j.press("restart-all")
 	if j.Requests.IsSingleDecision() { // there are no heartbeats, so the node learns the value by proposing
-		j.Acted(func() { j.Requests.SendWrite(crashed[0]) })
+		j.request()
 	}
 	j.await("a log that has caught up", func(s *player.Side) bool {
 		n := s.Node(crashed[s.Number])

@@ -120,14 +120,19 @@ const PosterLoopDuration = 15 * consensus.Second
 
 // Opening returns the moment at which a new run starts to play: shortly before the first election timeout, or
 // another timer that is drawn as an arc, expires. Nothing happens before that, unless the nodes vote at once
-// or start with an appointed leader.
+// or start with an appointed leader. A single decision that starts with a request opens when that arrives, because
+// the flow is empty until then.
 func Opening(run *view.Run) view.Cursor {
 	if run.Cluster().Protocol.HasFixedTiers() {
 		return run.CursorAt(0)
 	}
 	firstExpiry := firstArcExpiry(run)
+	startsWithRequest := run.HidesSlots() && len(run.Index.Requests) > 0 && run.Event(int(run.Index.Requests[0].InvokeEvent)).T == 0
 	for i := range min(run.Len(), openingEventsMax) {
 		e := run.Event(i)
+		if startsWithRequest && e.Kind == trace.Deliver {
+			return run.CursorAt(e.T)
+		}
 		if e.Kind == trace.TimerFire && hasArc(run, e.Timer()) || e.Kind == trace.Role && run.Role(e.Role()).ChangesVote {
 			firstExpiry = e.T
 			break

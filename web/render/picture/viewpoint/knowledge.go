@@ -86,6 +86,8 @@ func Headline(s *view.Scene) (situation, conclusion string) {
 		return k.say("stopping"), k.say("stopping.says")
 	case run.HidesSlots() && n.Commit > 0:
 		return k.say("decided", "value", wording.EntryLabel(run, n.At(1))), k.say("decided.says")
+	case run.HidesSlots() && n.Role == 0 && n.BootCount > 1 && run.Quorums(k.moment.State).Eligible.Has(n.ID):
+		return k.say("undecided"), k.say("undecided.says")
 	case run.HidesSlots() && n.Role == 0:
 		return k.say("undecided"), k.say("alone")
 	}
