@@ -114,13 +114,13 @@ func TestPaxosRecordsTheSameActionsWithAndWithoutTabs(t *testing.T) {
 				d.awaitChoice("blue")
 				d.expectActions(red, "at 0s request c2 via n2: propose 1 blue")
 
-				d.press(1, startOver)
-				d.press(2, "Other value…")
-				p := d.viewOf(2)
+				d.press(2, startOver)
+				d.press(1, "Other value…")
+				p := d.viewOf(1)
 				p.Requests.Field().Edit("tea")
 				p.Acted(p.Requests.Submit)
 				d.awaitChoice("tea")
-				d.expectActions("at 0s request c1 via n2: propose 1 tea")
+				d.expectActions("at 0s request c1 via n1: propose 1 tea")
 			}
 			d.Wait(60 * consensus.Second)
 			if first.Player.T() > 5*consensus.Second {

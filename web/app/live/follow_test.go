@@ -231,3 +231,16 @@ func TestCountdown(t *testing.T) {
 	r.Tick(consensus.Second)
 	expect(t, "seconds without a question", r.SecondsLeft(), 0)
 }
+
+func TestAQuestionForANodeWaitsUntilTheLessonsAnswerIsRead(t *testing.T) {
+	r, _ := joined(ben, storage{})
+	open(t, r)
+	r.Questions = frame.Questions{Mode: frame.AsksAndAppliesAnswers, List: []frame.Question{
+		{Number: 1, Kind: frame.QuestionFromLesson},
+		{Number: 2, Kind: frame.QuestionWillAccept, Node: r.MyNode(), Open: true},
+	}}
+	for wait, want := range map[frame.LessonWait]uint32{frame.WaitsForPage: 1, frame.WaitsForReaders: 1, frame.NoLessonWait: 2} {
+		r.Questions.LessonWait = wait
+		expect(t, "the question", r.ShownQuestion().Number, want)
+	}
+}

@@ -120,6 +120,9 @@ func (r *Room) currentQuestion() *frame.Question {
 		if isAnswering && !r.IsForMe(q) && !r.IsOwner() { // an owner with a node also sees the questions for others
 			continue
 		}
+		if isAnswering && q.Open && q.Kind != frame.QuestionFromLesson && r.WaitsForLesson() {
+			continue // it comes after the lesson's text, and must not displace the answer that the text explains
+		}
 		if isAnswering && r.awaitsAnswer(q, r.MyNumber) {
 			return q
 		}

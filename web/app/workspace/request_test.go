@@ -33,7 +33,7 @@ func TestSingleDecreePaxosOpensAsItIsTaught(t *testing.T) {
 		pagetest.Expect(t, "the decisions of "+n.ID.String(), n.Commit, 1)
 	}
 
-	p.Requests.Begin(consensus.None)
+	p.Requests.Begin(1)
 	pagetest.Contains(t, "the note", p.Screen().Popover.Command.Note, "already knows")
 	p.Click("start-over")
 	p.Acted(p.Requests.StartDuel)
