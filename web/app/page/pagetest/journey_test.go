@@ -526,8 +526,7 @@ func (j *journey) crashAndRestart() {
 	})
 	j.press("restart-all")
 	if j.Requests.IsSingleDecision() { // there are no heartbeats, so the node learns the value by proposing
-		j.await("the restart", func(s *player.Side) bool { return s.Node(crashed[0]).Up })
-		j.request()
+		j.Acted(func() { j.Requests.SendWrite(crashed[0]) })
 	}
 	j.await("a log that has caught up", func(s *player.Side) bool {
 		n := s.Node(crashed[s.Number])
