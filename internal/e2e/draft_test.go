@@ -51,7 +51,8 @@ func TestExtendedAuthor(t *testing.T) {
 	p.Click(`[data-page="copy draft-snippet"]`)
 	p.Wait(`window.copied !== undefined`)
 	snippet := Eval[string](p, `copied`)
-	if !strings.Contains(snippet, `<parley-play id="twice" src="`+p.Server.URL+`/s/`) || strings.Contains(snippet, " t=") {
+	id, _, _ := strings.Cut(strings.TrimPrefix(snippet, `<parley-play id="`), `"`)
+	if !strings.HasPrefix(id, "twice") || !strings.Contains(snippet, id+`" src="`+p.Server.URL+`/s/`) || strings.Contains(snippet, " t=") {
 		t.Fatalf("the article gets\n%s", snippet)
 	}
 	if strings.Contains(snippet, "logs") == showedLogs {
@@ -80,14 +81,14 @@ func TestExtendedAuthor(t *testing.T) {
 	q.Expect("style-src-attr")
 	q.Size(320, 640)
 	q.visit(elsewhere(t, p.Server, snippet+links))
-	q.Wait(`document.getElementById("twice")?.shadowRoot && document.querySelector("parley-play img").naturalWidth > 0`)
+	q.Wait(`document.getElementById("` + id + `")?.shadowRoot && document.querySelector("parley-play img").naturalWidth > 0`)
 	Eval[bool](q, `(() => {`+hearFigures+`; return true })()`)
-	q.Click(`[data-parley-goto="twice#m1"]`)
-	told := heard("twice", "marker")
+	q.Click(`[data-parley-goto="` + id + `#m1"]`)
+	told := heard(id, "marker")
 	q.Wait(told + `.at(-1)?.caption === ` + quote(first))
 	// The figure begins at its first marker and plays, so it may tell of a marker again after the jump.
 	last := strconv.Itoa(strings.Count(links, "\n"))
-	q.Wait(told + `.at(-1).marker === ` + last + ` || (document.getElementById("twice").send({type: "play"}), false)`)
+	q.Wait(told + `.at(-1).marker === ` + last + ` || (document.getElementById("` + id + `").send({type: "play"}), false)`)
 	if heard := Eval[string](q, `String(new Set(`+told+`.map(m => m.marker)).size)`); heard != last {
 		t.Errorf("the figure has told of %s of its %s markers", heard, last)
 	}

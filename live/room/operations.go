@@ -168,6 +168,20 @@ func (r *Room) performOperation(op operation) {
 	case opMove:
 		r.moveSeat(s, op)
 	}
+	// Among one person's tabs, closing or opening one is an action. In a class, a guest's phone must not end the owner's pause.
+	isTabAction := op.kind == opCrash || op.kind == opRestart || op.kind == opMove && op.newHolder != nil
+	if isTabAction && r.awaitsAction && r.handsOver && r.neverShared {
+		r.resumeAfterAction()
+	}
+}
+
+// resumeAfterAction plays a paused run, as the playground does after an action.
+func (r *Room) resumeAfterAction() {
+	if r.state == frame.Paused {
+		r.state, r.stateChanged = frame.Playing, true
+		r.stepping, r.awaitsAction = false, false
+		r.resetTarget()
+	}
 }
 
 // settlePendingOps ends the operations that wait when a run ends. Requests are refused. Seats still get their new holders,
@@ -215,10 +229,8 @@ func (r *Room) performRequest(op operation) {
 		s.crashedWithTab = false
 	}
 	isMove := r.world.IsManual() || op.action.Kind == scenario.Automatic
-	if (isMove || r.awaitsAction) && op.initiator.isOwner && r.state == frame.Paused { // as in the playground
-		r.state, r.stateChanged = frame.Playing, true
-		r.stepping, r.awaitsAction = false, false
-		r.resetTarget()
+	if (isMove || r.awaitsAction) && op.initiator.isOwner {
+		r.resumeAfterAction()
 	}
 	did := &r.actions[len(r.actions)-1]
 	did.SameClick = op.sameClick

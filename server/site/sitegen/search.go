@@ -78,7 +78,7 @@ func (b *builder) addScenarioItems() {
 func (b *builder) addAlgorithmItems() error {
 	for _, a := range catalog.Algorithms() {
 		p := a.Protocol
-		code, err := newRunFragment(p.Name, "" /* preset */)
+		code, err := newRunFragment(p.Name)
 		if err != nil {
 			return err
 		}
@@ -86,7 +86,7 @@ func (b *builder) addAlgorithmItems() error {
 		for system := range strings.SplitSeq(b.lang.Or("algorithm."+p.Name+".closest-to", ""), ", ") {
 			if system != "" {
 				b.items = append(b.items, item{
-					Kind: "system", Name: system, Title: system, Algorithm: algorithm, Address: playground(code),
+					Kind: "system", Name: system, Title: system, Algorithm: algorithm, Address: openingAddress(p.Name),
 					About: b.lang.Get("top.closest", "system", system, "algorithm", algorithm),
 				})
 			}
@@ -109,13 +109,9 @@ func (b *builder) addAlgorithmItems() error {
 }
 
 // newRunFragment returns the part after the # of a link that opens a new run of an algorithm, on its best stage.
-// The preset may be "".
-func newRunFragment(algorithm, preset string) (string, error) {
+func newRunFragment(algorithm string) (string, error) {
 	intro := presenter.IntroductionOf(algorithm)
 	text := fmt.Sprintf("engine %s\nnodes %d\nclients 2\n", algorithm, intro.Nodes)
-	if preset != "" {
-		text += "preset " + preset + "\n"
-	}
 	if intro.Machine != "" {
 		text += "machine " + intro.Machine + "\n"
 	}

@@ -115,19 +115,21 @@ func (b *builder) linkPlayground(s *system) error {
 	if err != nil {
 		return err
 	}
-	title, preset := b.lang.Get("algorithm."+s.Algorithm), ""
+	title, address := b.lang.Get("algorithm."+s.Algorithm), openingAddress(s.Algorithm)
 	if algorithm.Protocol.Presets != nil {
 		title = b.lang.Get("site.systems.plain", "algorithm", title)
 	}
 	for _, p := range algorithm.Protocol.Presets {
 		if p.Name == s.ID {
-			title, preset = b.lang.Say(p.Title), p.Name
+			title, address = b.lang.Say(p.Title), address+"/"+p.Name
 		}
 	}
-	code, err := newRunFragment(s.Algorithm, preset)
-	s.Playground, s.PlaygroundTitle = playground(code), title
-	return err
+	s.Playground, s.PlaygroundTitle = address, title
+	return nil
 }
+
+// openingAddress returns the address at which the playground opens an algorithm as its menu does.
+func openingAddress(algorithm string) string { return playground("do=open/" + algorithm) }
 
 // addSystemPicture finds the cover of the system's run in the course. A scenario has none, so it is drawn here.
 func (b *builder) addSystemPicture(ctx context.Context, s *system) (err error) {

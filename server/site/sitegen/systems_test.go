@@ -6,10 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"parley/consensus/catalog"
 	"parley/consensus/catalog/library"
-	"parley/consensus/sim/replay"
-	"parley/consensus/sim/scenario"
 	"parley/web/lesson"
 	"parley/web/texts"
 )
@@ -101,7 +98,7 @@ func TestSystemsPage(t *testing.T) {
 func TestSystemsHaveTheirPresetsAndPictures(t *testing.T) {
 	b := &builder{Content: published(t), files: map[string][]byte{}, code: texts.English, lang: texts.For(texts.English)}
 	b.parts = b.arrangeCourse()
-	presets := map[string]string{"etcd": "preset etcd\n", "Cassandra": "preset cassandra\n"}
+	presets := map[string]string{"etcd": "/etcd", "Cassandra": "/cassandra"}
 	systems, _ := parseSystems(published(t).systemsText, b.code)
 	for _, s := range systems {
 		if err := errors.Join(b.linkPlayground(s), b.addSystemPicture(t.Context(), s)); err != nil {
@@ -113,14 +110,8 @@ func TestSystemsHaveTheirPresetsAndPictures(t *testing.T) {
 		if s.Algorithm == "" {
 			continue
 		}
-		code, _, _ := strings.Cut(strings.TrimPrefix(s.Playground, "/#"), "&")
-		recording, linkErr := replay.ReadLink(code)
-		want, err := scenario.ParseFor("engine "+s.Algorithm+"\n"+presets[s.Name], catalog.Known())
-		if err != nil || linkErr != nil {
-			t.Fatal(err, linkErr)
-		}
-		if got := recording.Script.Setup; got.Engine != s.Algorithm || !slices.Equal(got.Options, want.Setup.Options) {
-			t.Errorf("%s opens %s with %v, want %v", s.Name, got.Engine, got.Options, want.Setup.Options)
+		if want := "/#do=open/" + s.Algorithm + presets[s.Name]; s.Playground != want {
+			t.Errorf("%s opens %s, want %s", s.Name, s.Playground, want)
 		}
 	}
 }

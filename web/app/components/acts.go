@@ -7,6 +7,7 @@ import (
 	"parley/web/app/components/widget"
 	"parley/web/app/page"
 	"parley/web/app/player"
+	"parley/web/render/model/view"
 	"parley/web/render/text/narrate"
 	"parley/web/texts"
 )
@@ -206,7 +207,7 @@ func needsHint(p *page.Page) bool {
 
 // nextMoveHint suggests a restart if the visitor's first fault was a crash. Another fault could leave no majority.
 // After a split, an algorithm may have a suggestion of its own. A node that has restarted without the chosen value polls
-// for it too rarely to watch, so the hint says how to tell it.
+// for it too rarely to watch, so the hint says how to tell it. Where only a request shows a fault's effect, it suggests one.
 func nextMoveHint(p *page.Page) string {
 	if p.Requests.IsSingleDecision() && p.Requests.IsDecided() && !p.Traits().HidesRequests {
 		for _, id := range p.Requests.UninformedProposers().Members() {
@@ -215,6 +216,14 @@ func nextMoveHint(p *page.Page) string {
 			}
 		}
 	}
+	if p.Side().HasMainSplit() && !p.Actions.CanRestartAll() && !p.Player.IsComparing() {
+		if hint := texts.Or("acts.hint-split."+p.Side().Algorithm(), ""); hint != "" {
+			return hint
+		}
+	}
+	if faultAwaitsRequest(p) {
+		return texts.Get("acts.hint-send")
+	}
 	if s := p.Side(); p.HasActedOnce && p.Course.IsOffered() {
 		for id := consensus.NodeID(1); s.Node(id) != nil; id++ {
 			if !s.Node(id).Up {
@@ -222,10 +231,19 @@ func nextMoveHint(p *page.Page) string {
 			}
 		}
 	}
-	if p.Side().HasMainSplit() && !p.Actions.CanRestartAll() && !p.Player.IsComparing() {
-		return texts.Or("acts.hint-split."+p.Side().Algorithm(), "")
-	}
 	return ""
+}
+
+// faultAwaitsRequest reports whether a node is down or the network is split, in an algorithm that elects no leader, and no
+// request has been sent since the last fault. Until one is, the nodes have no reason to react.
+func faultAwaitsRequest(p *page.Page) bool {
+	s := p.Side()
+	if s.ElectsLeader() || p.Requests.IsSingleDecision() || !p.Actions.CanHeal() && !p.Actions.CanRestartAll() {
+		return false
+	}
+	faults := s.Run.Index.EventsByMark[view.MarkFault]
+	faultCount, requestCount := view.CountBefore(faults, s.Cursor.Events), s.RequestCount()
+	return faultCount > 0 && (requestCount == 0 || s.Run.Index.Requests[requestCount-1].InvokeEvent < faults[faultCount-1])
 }
 
 // visitorHint suggests what a new visitor can do first.

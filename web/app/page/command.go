@@ -1,6 +1,8 @@
 package page
 
 import (
+	"strings"
+
 	"parley/consensus"
 	"parley/web/app/player"
 	"parley/web/app/workspace"
@@ -48,9 +50,14 @@ func inPlayground(command func(*Page)) func(*Page) {
 	}
 }
 
-// RunCommand runs a command as soon as a run is open. It reports whether there is a command with that name.
+// RunCommand runs a command as soon as a run is open. It reports whether there is a command with that name. Besides those of
+// the menu, there are "open/ALGORITHM" and "open/ALGORITHM/PRESET", to which the site's systems link.
 func (p *Page) RunCommand(name string) bool {
 	command, ok := commands()[name]
+	if system, opens := strings.CutPrefix(name, "open/"); opens {
+		algorithm, preset, _ := strings.Cut(system, "/")
+		command, ok = inPlayground(func(p *Page) { p.NewRuns.OpenSystem(algorithm, preset) }), true
+	}
 	p.Popover, p.Opening.Command = workspace.Popover{}, nil
 	if ok && p.Player.Phase() == player.Running {
 		command(p)

@@ -32,10 +32,12 @@ func (s *Side) Groups(split Split) []consensus.NodeSet {
 		return nil
 	}
 	leaderIndex := max(slices.Index(voters, s.Leader()), 0)
-	groupCount, firstGroupSize := 2, 0 // a size of 0 means that all groups have the same size
+	voters = slices.Concat(voters[leaderIndex:], voters[:leaderIndex]) // in the order of the ring, so that a group's nodes are neighbors
+	groupCount, firstGroupSize := 2, 0                                 // a size of 0 means that all groups have the same size
 	switch split {
 	case SplitMinority:
 		firstGroupSize = max(1, (voterCount-1)/2)
+		voters = s.downNodesFirst(voters)
 	case SplitLeader:
 		firstGroupSize = 1
 	case SplitThirds:
@@ -46,8 +48,7 @@ func (s *Side) Groups(split Split) []consensus.NodeSet {
 	}
 	groups := make([]consensus.NodeSet, groupCount)
 	rest := consensus.FirstNodes(len(s.State().Nodes))
-	for i := range voterCount {
-		id := voters[(leaderIndex+i)%voterCount] // in the order of the ring, so that a group's nodes are neighbors
+	for i, id := range voters {
 		nodes := s.Run.Presenter.Site(&s.Run, id)
 		if split == SplitLeader {
 			nodes = consensus.SetOf(id)
@@ -62,6 +63,20 @@ func (s *Side) Groups(split Split) []consensus.NodeSet {
 	}
 	groups[groupCount-1] = groups[groupCount-1].Union(rest)
 	return groups
+}
+
+// downNodesFirst moves the nodes that are down to the front, behind an elected leader. A minority that is filled in this
+// order leaves as many running nodes as possible on the other side.
+func (s *Side) downNodesFirst(nodes []consensus.NodeID) []consensus.NodeID {
+	var front, back []consensus.NodeID
+	for _, id := range nodes {
+		if n := s.Node(id); n == nil || !n.Up || id == s.Leader() && s.ElectsLeader() {
+			front = append(front, id)
+		} else {
+			back = append(back, id)
+		}
+	}
+	return append(front, back...)
 }
 
 // CutPeers returns the nodes from which the main button cuts the leader. If there are none, it makes a partition instead.

@@ -105,12 +105,20 @@ func (w *Workspace) handleLinked(linked frame.Linked) {
 // IsAtEndOfLink reports whether the playground rests at the moment of a link that was shared at the end of its run. Everything
 // that the sender wanted to show then lies in the past, so the main button is Replay.
 func (w *Workspace) IsAtEndOfLink() bool {
-	p := w.Player
-	if p.IsPlaying() || !w.Store.showsOwnRun() || w.Traits().IsFigure || !w.Share.ShowsOriginal() {
-		return false
+	p, end := w.Player, w.sharedEnd()
+	return end > 0 && !p.IsPlaying() && p.IsLive() && w.replayStart() < p.T()
+}
+
+// sharedEnd returns the moment of a link that was shared at the end of its run, which is where its replay rests. It returns 0
+// if the playground shows no such link, or if the visitor has gone past that moment.
+func (w *Workspace) sharedEnd() consensus.Time {
+	if !w.Store.showsOwnRun() || w.Traits().IsFigure || !w.Share.ShowsOriginal() {
+		return 0
 	}
-	link := w.Share.Origin().LinkInfo
-	return link.HasAt && link.At >= link.End && p.IsLive() && w.replayStart() < p.T() && p.T() <= link.At
+	if link := w.Share.Origin().LinkInfo; link.HasAt && link.At >= link.End && w.Player.End() <= link.At {
+		return link.At
+	}
+	return 0
 }
 
 // replayStart returns the moment from which a link is replayed.

@@ -159,45 +159,76 @@ func (nr *NewRuns) ChooseAlgorithm(name string) {
 // MachineFor returns the state machine with which ChooseAlgorithm opens an algorithm: the current one if the visitor chose
 // it, and otherwise the algorithm's own. The first side must have a run.
 func (nr *NewRuns) MachineFor(algorithm string) *consensus.MachineInfo {
-	own := func(name string) string {
-		return cmp.Or(presenter.IntroductionOf(name).Machine, scenario.Defaults().Machine)
-	}
 	s, machines := nr.ws.Player.Sides[0], nr.ws.Player.Machines
-	i := slices.IndexFunc(machines, func(m consensus.MachineInfo) bool { return m.Name == own(algorithm) })
-	if i < 0 || s.Run.Machine.Name != own(s.Algorithm()) {
+	i := slices.IndexFunc(machines, func(m consensus.MachineInfo) bool { return m.Name == ownMachine(algorithm) })
+	if i < 0 || s.Run.Machine.Name != ownMachine(s.Algorithm()) {
 		return s.Run.Machine
 	}
 	return &machines[i]
 }
 
+// OpenSystem begins the run with which ChooseAlgorithm opens an algorithm, but keeps nothing of the open runs, and adds no
+// entry to the browser's history. If preset is not "", it names the system whose settings the run has.
+func (nr *NewRuns) OpenSystem(algorithm, preset string) {
+	w, in := nr.ws, presenter.IntroductionOf(algorithm)
+	i := slices.IndexFunc(w.Player.Machines, func(m consensus.MachineInfo) bool { return m.Name == ownMachine(algorithm) })
+	if i < 0 || !w.Player.Offers(algorithm) {
+		return
+	}
+	if preset != "" && preset != in.Preset {
+		in.System, in.Preset = preset, preset
+	}
+	w.endComparison()
+	w.ReplaceRuns([]string{nr.introductionScript(algorithm, in, &w.Player.Machines[i], nr.newSeed())}, nil)
+	w.ChosenStage = ""
+}
+
+// ownMachine returns the name of the state machine with which an algorithm is introduced.
+func ownMachine(algorithm string) string {
+	return cmp.Or(presenter.IntroductionOf(algorithm).Machine, scenario.Defaults().Machine)
+}
+
 // scriptKeepingByzantineNodes returns the script of a clean cluster, in which the nodes that lie on a side still lie.
 func (nr *NewRuns) scriptKeepingByzantineNodes(s *player.Side, algorithm string, machine *consensus.MachineInfo, seed uint64) string {
-	fresh := nr.openingSetup(algorithm, machine.Name, seed)
+	fresh, _ := nr.introductionSetup(algorithm, machine.Name, seed)
+	if !hasByzantineNodes(s) || fresh.File != 0 { // Parley cannot make a plugin lie
+		return nr.introductionScript(algorithm, presenter.IntroductionOf(algorithm), machine, seed)
+	}
+	fresh.Nodes = max(fresh.Nodes, len(s.State().Nodes))
+	return fresh.Text() + s.ByzantineLines()
+}
+
+// introductionSetup is like openingSetup, but sets up single-decree Paxos as it is taught. isTaught reports that algorithm.
+func (nr *NewRuns) introductionSetup(algorithm, machine string, seed uint64) (fresh scenario.Setup, isTaught bool) {
+	fresh = nr.openingSetup(algorithm, machine, seed)
 	taught := playback.SingleDecision(seed)
-	isTaught := fresh.Engine == taught.Engine && fresh.Machine == taught.Machine
+	isTaught = fresh.Engine == taught.Engine && fresh.Machine == taught.Machine
 	if isTaught && nr.ws.Traits().CanEdit && !nr.ws.Player.IsComparing() {
 		fresh = taught
 	} else if isTaught && !nr.ws.Player.IsComparing() { // a class keeps its nodes and clients
 		fresh.Options = taught.Options
 	}
-	if !hasByzantineNodes(s) || fresh.File != 0 { // Parley cannot make a plugin lie
-		command := s.Run.ExampleWrite(0, 1, consensus.Client(1))
-		if machine.Name != s.Run.Machine.Name {
-			command = machine.ExampleWrite(1, consensus.Client(1))
-		}
-		switch in := presenter.IntroductionOf(algorithm); {
-		case !nr.ws.CanExperiment(), fresh.File != 0:
-			return fresh.Text()
-		case isTaught:
-			return playback.FirstDecision().String()
-		case in.Machine == fresh.Machine:
-			return fresh.Text() + in.Requests
-		default:
-			return in.Script(fresh, command).String()
-		}
+	return fresh, isTaught
+}
+
+// introductionScript returns the script that introduces an algorithm.
+func (nr *NewRuns) introductionScript(algorithm string, in playback.Introduction, machine *consensus.MachineInfo, seed uint64) string {
+	fresh, isTaught := nr.introductionSetup(algorithm, machine.Name, seed)
+	switch {
+	case !nr.ws.CanExperiment(), fresh.File != 0:
+		return fresh.Text()
+	case isTaught:
+		return playback.FirstDecision().String()
+	case in.Machine == fresh.Machine:
+		return fresh.Text() + in.Requests
 	}
-	fresh.Nodes = max(fresh.Nodes, len(s.State().Nodes))
-	return fresh.Text() + s.ByzantineLines()
+	empty := view.Run{Machine: machine} // the first write does not depend on the run that was open
+	script := in.Script(fresh, empty.ExampleWrite(0, 1, consensus.Client(1)))
+	script.Title = in.System
+	if in.Preset == "" {
+		return script.String()
+	}
+	return "preset " + in.Preset + "\n" + script.String() // only the worker knows its values
 }
 
 // ChooseMachine begins a run of another state machine, on a clean cluster.

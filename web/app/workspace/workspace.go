@@ -1,6 +1,7 @@
 package workspace
 
 import (
+	"cmp"
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/live/frame"
@@ -83,7 +84,7 @@ func (w *Workspace) TogglePlay() {
 
 // Advance plays the open runs for a span of real time, and periodically stores the cursor.
 func (w *Workspace) Advance(elapsed consensus.Duration) {
-	w.Player.Stops.LinkEnd = w.Share.StopTime()
+	w.Player.Stops.LinkEnd = cmp.Or(w.Share.StopTime(), w.sharedEnd())
 	w.NewRuns.entropy = consensus.Mix(w.NewRuns.entropy + uint64(elapsed))
 	w.Replay.trackOutcome()
 	w.applyWaitingClicks()

@@ -42,7 +42,7 @@ var systems = map[string]struct {
 	"caspaxos":       {introduction: playback.Introduction{Stage: scenario.StageRing, Nodes: 3, Lesson: "no-leader", SkipsElection: true}},
 	"tendermint":     {introduction: playback.Introduction{Stage: scenario.StageChain, Nodes: 4, Lesson: "tendermint-lock", SkipsElection: true}},
 	"primary-backup": {introduction: playback.Introduction{Stage: scenario.StageRows, Nodes: 3, Lesson: "two-copies", FirstLeader: 1}},
-	"quorum":         {introduction: playback.Introduction{Stage: scenario.StageRows, Nodes: 3, Lesson: "cassandra", SkipsElection: true}},
+	"quorum":         {introduction: playback.Introduction{Stage: scenario.StageRows, Nodes: 3, Lesson: "cassandra", SkipsElection: true, System: "Cassandra", Preset: "cassandra"}},
 	"gfs":            {gfs.Introduction, func() Presenter { return new(gfs.Presenter) }},
 	"kafka":          {kafka.Introduction, func() Presenter { return new(kafka.Presenter) }},
 	"hdfs":           {hdfs.Introduction, func() Presenter { return new(hdfs.Presenter) }},

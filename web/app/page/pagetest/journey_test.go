@@ -1,6 +1,7 @@
 package pagetest
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -9,6 +10,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/internal/tier"
 	"parley/live/frame"
@@ -244,6 +246,108 @@ func (j *journey) race(tabs ...*Visitor) {
 	}
 }
 
+// With a node down, the other buttons must still lead to an answer.
+func TestMainButtonsAfterACrash(t *testing.T) {
+	t.Run("split", func(t *testing.T) {
+		j := beginJourney(t, "raft")
+		for range 6 { // the crashed node is at various distances from its successor
+			j.await("a leader", hasLeader)
+			j.press("crash-leader")
+			j.await("another leader", func(s *player.Side) bool {
+				Expect(t, "a crash is taken for a cut link", strings.Contains(j.Cure().Text, "cannot hear"), false)
+				return downNode(s) != consensus.None && hasLeader(s)
+			})
+			cutOff := j.Side().Leader()
+			j.split()
+			j.await("a leader of the majority", func(s *player.Side) bool { return hasLeader(s) && s.Leader() != cutOff })
+			j.heal()
+			j.press("restart-all")
+		}
+	})
+	for _, algorithm := range []string{"quorum", "caspaxos", "tendermint"} {
+		t.Run("send/"+algorithm, func(t *testing.T) {
+			j := beginJourney(t, algorithm)
+			for id := range consensus.NodeID(3) {
+				j.Acted(func() { j.Actions.CrashOrRestart(id + 1) })
+				j.awaitCaption("Send a request to see", true)
+				for range 2 {
+					j.request()
+					j.awaitCaption("Send a request to see", false)
+					Contains(t, "the answer", j.lastOperation().Outcome, "ok")
+					Expect(t, "the request names a node", strings.Contains(lastRequest(j.Side().Script), " via "), j.Side().IsLeaderless())
+				}
+				j.press("restart-all")
+				j.browser.Wait(30 * second)
+			}
+		})
+	}
+	t.Run("unavailable", func(t *testing.T) {
+		j := beginJourney(t, "quorum")
+		j.Acted(func() { j.Actions.CrashOrRestart(1) })
+		j.Acted(func() { j.Actions.CrashOrRestart(2) })
+		for presses := 1; j.lastOperation().State != inspect.OpRefused; presses++ {
+			if presses > 12 {
+				t.Fatalf("no write is refused:\n%s", j.Side().Script)
+			}
+			before := j.Side().RequestCount()
+			j.send()
+			Contains(t, "the request", lastRequest(j.Side().Script), "via n3")
+			j.await("an outcome", func(s *player.Side) bool { return s.RequestCount() > before && s.IsClientIdle(0) })
+		}
+	})
+}
+
+func (j *journey) awaitCaption(part string, isShown bool) {
+	j.T.Helper()
+	j.await("the right hint", func(*player.Side) bool { return strings.Contains(j.Screen().Acts.Caption, part) == isShown })
+}
+
+func TestASystemOpensAsFromTheMenu(t *testing.T) {
+	// open follows a link of the Systems page, in a tab that has kept another run.
+	open := func(system string) *journey {
+		j := &journey{browser: NewBrowser(ComparedAt(t, "machine bank\nnodes 7\n", "engine multipaxos\nmachine bank\nnodes 7\n", second))}
+		j.Visitor = j.browser.Tabs[0]
+		j.Acted(func() { j.RunCommand("open/" + system) })
+		j.awaitIntroduction()
+		return j
+	}
+	describe := func(j *journey) string {
+		script := scenario.Edit(j.Side().Script, func(s *scenario.Script) { s.Setup.Seed = 1 })
+		return fmt.Sprintln(script, j.Screen().Acts.Title, j.Stage(j.Side()), j.Course.IsOffered(), j.Origin().Label, len(j.Player.Sides))
+	}
+	for _, p := range catalog.Known().Protocols {
+		if p.Name != "raft" { // the page begins with it
+			Expect(t, p.Name, describe(open(p.Name)), describe(beginJourney(t, p.Name)))
+		}
+	}
+	for system, want := range map[string][2]string{
+		"raft/etcd": {"etcd", "option pre-vote"}, "quorum": {"Cassandra", "option hinted-handoff"},
+		"quorum/cassandra": {"Cassandra", "option tombstones"}, "zab": {"ZooKeeper", "engine zab"},
+	} {
+		j := open(system)
+		Expect(t, "the title of "+system, j.Screen().Acts.Title, want[0])
+		Contains(t, "the script of "+system, j.Side().Script, want[1])
+	}
+}
+
+func TestATabEndsThePauseOfShare(t *testing.T) {
+	j := beginJourney(t, "raft")
+	j.openNode()
+	for range 2 {
+		tab := j.browser.Tabs[len(j.browser.Tabs)-1]
+		for _, act := range []func(){func() { j.browser.Close(tab) }, j.openNode} {
+			j.press("share")
+			j.CloseDialogs()
+			j.browser.Wait(second)
+			paused := j.Player.T()
+			j.browser.Wait(second)
+			Expect(t, "the moment after Share", j.Player.T(), paused)
+			act()
+			j.await("a run that goes on", func(*player.Side) bool { return j.Player.T() > paused+10*ms })
+		}
+	}
+}
+
 // travel takes each step twice in a mode, and twice more in the next one.
 func travel(t *testing.T, algorithm, first string, steps []step) {
 	j := beginJourney(t, algorithm)
@@ -395,6 +499,15 @@ func (j *journey) followLink() {
 	j.Visitor = j.browser.Visit(j.T, j.history.Address())
 	j.closeOtherTabs()
 	j.await("the shared run", func(s *player.Side) bool { return s.RequestCount() == requests })
+	shared := j.Player.T()
+	for range 2 {
+		Expect(j.T, "the main button", j.Screen().Transport.PlayLabel, "Replay")
+		j.Press("play")
+		j.await("a rewind", func(*player.Side) bool { return j.Player.T() < shared })
+		j.JumpTo(shared - 20*ms)
+		j.await("the end of the replay", func(*player.Side) bool { return !j.Player.IsPlaying() })
+		Expect(j.T, "where the replay rests", j.Player.T(), shared)
+	}
 }
 
 // embed continues as the reader of a figure of the run, shortly before its author's stop.

@@ -201,6 +201,25 @@ func TestTheIDOfAFigure(t *testing.T) {
 	}
 }
 
+func TestFiguresOfOneRunHaveTheirOwnIDsAndLinks(t *testing.T) {
+	ids := map[string]bool{}
+	for _, c := range []struct{ command, value, linkEnd string }{
+		{"speed", "2", ")"}, {"part flow", "yes", "&view=flow)"}, {"t", "50ms", "&t=50ms)"}, {"t", "60ms", "&t=60ms)"}, {"until", "60ms", "&until=60ms)"},
+	} {
+		d := newDraft(t)
+		d.HandleCommand("title", "One run")
+		d.HandleCommand("form", "markdown")
+		d.HandleCommand(c.command, c.value)
+		if ids[d.elementID()] {
+			t.Errorf("with %s %s, the ID %q is repeated", c.command, c.value, d.elementID())
+		}
+		ids[d.elementID()] = true
+		if got := d.Snippet(); !strings.HasSuffix(got, "/#"+d.LinkCode()+c.linkEnd) {
+			t.Errorf("with %s %s, the Markdown is %s", c.command, c.value, got)
+		}
+	}
+}
+
 func TestTheFormOffersTheStagesOfTheRun(t *testing.T) {
 	form := newDraft(t).Form()
 	for part, want := range map[string]bool{"ring": true, "flow": true, "node": true, "logs": true, "rows": false, "spans": false, "chain": false} {

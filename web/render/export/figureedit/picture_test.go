@@ -78,7 +78,8 @@ func TestPicturesOfTheFlowRunFromTheChosenStartToTheEnd(t *testing.T) {
 	} {
 		d.HandleCommand(c[0], c[1])
 	}
-	if got := d.Snippet(); !strings.Contains(got, "/s/abc.svg?view=flow&t=50ms&until=100ms&detail=messages)") {
+	if got := d.Snippet(); !strings.Contains(got, "/s/abc.svg?view=flow&t=50ms&until=100ms&detail=messages)](") ||
+		!strings.HasSuffix(got, "/s/abc?view=flow&t=50ms)") {
 		t.Errorf("the Markdown is %s", got)
 	}
 	for _, command := range []string{"poster", "format"} {

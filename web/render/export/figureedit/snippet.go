@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode"
 
+	"parley/consensus/catalog/library"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 	"parley/web/render/export/snippet"
@@ -111,15 +112,34 @@ func (d *Draft) displayTitle() string {
 }
 
 // elementID returns the ID of the figure's element, which is made of the first words of the title. Without a title, the
-// digest tells the figures of an article apart.
+// digest tells the runs of an article apart. The view and the time range that the author has chosen tell those of one run apart.
 func (d *Draft) elementID() string {
 	const wordsMax, digestDigits = 4, 6
 	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && (r < '0' || r > '9') }
 	words := strings.FieldsFunc(strings.ToLower(d.title), isSeparator)
-	if len(words) == 0 {
-		return "run-" + d.original.Digest.String()[:digestDigits]
+	if words = words[:min(len(words), wordsMax)]; len(words) == 0 {
+		words = []string{"run", d.original.Digest.String()[:digestDigits]}
 	}
-	return strings.Join(words[:min(len(words), wordsMax)], "-")
+	if d.look.View != library.DefaultView(d.scenarioName) {
+		words = append(words, strings.FieldsFunc(d.look.View, isSeparator)...)
+	}
+	if d.look.T != "" {
+		words = append(words, strings.FieldsFunc("from "+d.look.T, isSeparator)...)
+	}
+	if d.look.Until != "" {
+		words = append(words, strings.FieldsFunc("to "+d.look.Until, isSeparator)...)
+	}
+	return strings.Join(words, "-")
+}
+
+// withViewAndRange adds the figure's view and time range to the address of its run. A full link takes them after its code.
+func (d *Draft) withViewAndRange(address string) string {
+	look := snippet.Look{View: d.look.View, T: d.look.T, Until: d.look.Until}
+	query := queryOf("", look.Attributes())
+	if strings.Contains(address, "#") {
+		query = strings.Replace(query, "?", "&", 1)
+	}
+	return address + query
 }
 
 // Snippet returns what the author puts into the article.
@@ -146,6 +166,9 @@ func (d *Draft) Snippet() string {
 		f.PhonePicture = prefix + base64.StdEncoding.EncodeToString(d.poster(320))
 	case id != "":
 		f.Picture = page + ".svg"
+	}
+	if d.snippetFormat == "markdown" { // the other formats have attributes for these
+		f.Address = d.withViewAndRange(page)
 	}
 	return f.Snippet(d.snippetFormat)
 }

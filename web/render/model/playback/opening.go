@@ -72,6 +72,9 @@ type Introduction struct {
 	Nodes  int            // the fewest that show its idea
 	Lesson string         // the name of the lesson that explains it
 
+	System string // the title of the run, if the system that it stands for is not named like the algorithm
+	Preset string // the name of the preset with that system's settings; may be empty
+
 	SkipsElection bool             // it serves requests from the start
 	FirstLeader   consensus.NodeID // times out at once, where a race between timers would produce two leaders; may be None
 

@@ -106,15 +106,18 @@ func (DefaultModel) Site(_ *Run, voter consensus.NodeID) consensus.NodeSet {
 
 func (DefaultModel) CutPeers(*trace.Node) (none consensus.NodeSet) { return none }
 
-// WriteTarget picks the larger side of a partition if the highest timestamp wins. A client sends such a write only once,
-// and a read can be stale only after a write has succeeded.
+// WriteTarget picks a running node on the larger side, if there is no leader for the client to find and a node is not running.
+// If the highest timestamp wins, a broken network is reason enough: a client sends such a write only once, and a read can be
+// stale only after a write has succeeded.
 func (DefaultModel) WriteTarget(run *Run, st *trace.State) (target consensus.NodeID) {
-	if !run.traits.hasTimestamps || IsNetworkIntact(st) {
+	running := st.NodesWhere(availability.IsRunning)
+	mayMiss := running.Len() < len(st.Nodes) || run.traits.hasTimestamps && !IsNetworkIntact(st)
+	if !mayMiss || run.Cluster().Protocol.Leadership != consensus.LeaderNone {
 		return consensus.None
 	}
-	most := 0
-	for _, id := range st.NodesWhere(availability.IsRunning).Members() {
-		if reached := run.Cluster().Reachable(st, id).Len(); reached > most {
+	most, eligible := 0, run.Quorums(st).Eligible
+	for _, id := range running.Members() {
+		if reached := run.Cluster().Reachable(st, id).Len(); reached > most && eligible.Has(id) {
 			target, most = id, reached
 		}
 	}

@@ -10,7 +10,9 @@ import (
 )
 
 // Introduction has a fast network: Zab needs seven message delays to establish a leader, where Raft needs two.
-var Introduction = playback.Introduction{Stage: scenario.StageRows, Nodes: 3, Lesson: "zookeeper", Latency: 6 * consensus.Millisecond}
+var Introduction = playback.Introduction{
+	Stage: scenario.StageRows, Nodes: 3, Lesson: "zookeeper", System: "ZooKeeper", Latency: 6 * consensus.Millisecond,
+}
 
 // Presenter presents one run of Zab.
 type Presenter struct {

@@ -54,7 +54,8 @@ func SuggestCure(run *view.Run, at view.Cursor) (c Cure, ok bool) {
 			return optionCure(run, "rejoin", consensus.PurposePreventDisruption, d.challenger, beforeTimeout), true
 		}
 		isBridged := !run.Cluster().CanSend(st, d.oldLeader, d.challenger) && run.Cluster().Electable(st).Has(d.oldLeader)
-		if n := view.CountBefore(faults, d.candidacyEvent); isBridged && n > 0 {
+		// After a later fault, such as the challenger's crash, the present network is not the one that caused the election.
+		if n := view.CountBefore(faults, d.candidacyEvent); isBridged && n > 0 && n == view.CountBefore(faults, at.Events) {
 			fault := run.Event(int(faults[n-1]))
 			beforeFault := lazyTimeBefore(run, int(faults[n-1])+1, fault.Kind, fault.Node)
 			return optionCure(run, "bridge", consensus.PurposePreventDisruption, d.challenger, beforeFault, "old", run.Name(d.oldLeader)), true
