@@ -2,6 +2,7 @@ package components
 
 import (
 	"cmp"
+	"slices"
 
 	"parley/consensus"
 	"parley/web/app/components/widget"
@@ -242,8 +243,10 @@ func faultAwaitsRequest(p *page.Page) bool {
 		return false
 	}
 	faults := s.Run.Index.EventsByMark[view.MarkFault]
-	faultCount, requestCount := view.CountBefore(faults, s.Cursor.Events), s.RequestCount()
-	return faultCount > 0 && (requestCount == 0 || s.Run.Index.Requests[requestCount-1].InvokeEvent < faults[faultCount-1])
+	faultCount := view.CountBefore(faults, s.Cursor.Events)
+	return faultCount > 0 && !slices.ContainsFunc(s.Run.Index.Requests, func(r view.RequestRecord) bool {
+		return r.InvokeEvent > faults[faultCount-1] && int(r.InvokeEvent) < s.Cursor.Events
+	})
 }
 
 // visitorHint suggests what a new visitor can do first.

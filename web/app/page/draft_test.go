@@ -31,7 +31,7 @@ func TestAuthorMakesAFigure(t *testing.T) {
 	}
 	t.Log(links)
 	d.HandleCommand("caption 0", `The first <election>`)
-	if line, _, _ := strings.Cut(d.CaptionLinks(), "\n"); line != `<a href="#two-leaders-one-term" data-parley-goto="two-leaders-one-term#m1">The first &lt;election&gt;</a>` {
+	if line, _, _ := strings.Cut(d.CaptionLinks(), "\n"); line != `<a href="#two-leaders-one-term-ring-logs" data-parley-goto="two-leaders-one-term-ring-logs#m1">The first &lt;election&gt;</a>` {
 		t.Errorf("the first link is %s", line)
 	}
 	rec, err := replay.ReadLink(d.LinkCode())
@@ -153,7 +153,7 @@ func TestTheLinksOfADraftKeepTheNumbersOfTheirMarkers(t *testing.T) {
 	d.HandleCommand("t", "500ms")
 	d.HandleCommand("until", "600ms")
 	targets := regexp.MustCompile(`goto="(.*?)"`).FindAllString(d.CaptionLinks(), -1)
-	pagetest.Expect(t, "the targets", strings.Join(targets, " "), `goto="one-two-three-four#m2" goto="one-two-three-four#m3"`)
+	pagetest.Expect(t, "the targets", strings.Join(targets, " "), `goto="one-two-three-four-from-500ms-to-600ms#m2" goto="one-two-three-four-from-500ms-to-600ms#m3"`)
 
 	d.HandleCommand("suggest", "")
 	once := d.LinkCode()

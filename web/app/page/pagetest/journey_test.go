@@ -335,14 +335,15 @@ func TestATabEndsThePauseOfShare(t *testing.T) {
 	j.openNode()
 	for range 2 {
 		tab := j.browser.Tabs[len(j.browser.Tabs)-1]
-		for _, act := range []func(){func() { j.browser.Close(tab) }, j.openNode} {
+		node := tab.Viewpoint()
+		for _, act := range []func(){func() { j.browser.Close(tab) }, func() { j.Classroom.OpenNode(node) }} {
 			j.press("share")
 			j.CloseDialogs()
 			j.browser.Wait(second)
 			paused := j.Player.T()
 			j.browser.Wait(second)
 			Expect(t, "the moment after Share", j.Player.T(), paused)
-			act()
+			j.Acted(act)
 			j.await("a run that goes on", func(*player.Side) bool { return j.Player.T() > paused+10*ms })
 		}
 	}

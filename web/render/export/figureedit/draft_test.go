@@ -74,7 +74,7 @@ func TestAStaticSiteSuppliesThePosterThatAServerWouldDraw(t *testing.T) {
 		if base64.StdEncoding.EncodeToString(d.File) != pictures[1][1] {
 			t.Errorf("after %q, the file differs from the inline poster", edit)
 		}
-		if got := d.Snippet(); len(got) > 1500 || !strings.Contains(got, `<img src="./three-nodes.svg"`) {
+		if got := d.Snippet(); len(got) > 1500 || !strings.Contains(got, `<img src="./`+d.elementID()+`.svg"`) {
 			t.Errorf("after %q and saving the poster, the snippet is %s", edit, got)
 		}
 	}
