@@ -29,7 +29,7 @@ for (const type of ["loading", "ready", "time", "marker", "action", "violation",
 
 // heard returns an expression for a figure's messages of one type.
 func heard(id, kind string) string {
-	return `(window.heard?.` + id + ` || []).filter(m => m.type === "` + kind + `")`
+	return `(window.heard?.[` + quote(id) + `] || []).filter(m => m.type === "` + kind + `")`
 }
 
 // captioned is true once a figure shows the caption of a marker of its scenario, counted from 1.

@@ -112,7 +112,7 @@ func (DefaultModel) CutPeers(*trace.Node) (none consensus.NodeSet) { return none
 func (DefaultModel) WriteTarget(run *Run, st *trace.State) (target consensus.NodeID) {
 	running := st.NodesWhere(availability.IsRunning)
 	mayMiss := running.Len() < len(st.Nodes) || run.traits.hasTimestamps && !IsNetworkIntact(st)
-	if !mayMiss || run.Cluster().Protocol.Leadership != consensus.LeaderNone {
+	if !mayMiss || !run.traits.anyNodeProposes {
 		return consensus.None
 	}
 	most, eligible := 0, run.Quorums(st).Eligible
