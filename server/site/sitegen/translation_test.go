@@ -55,7 +55,7 @@ func TestUntranslatedLessonIsInEnglish(t *testing.T) {
 		{"no file", "", "T", false},
 		{"no step", withoutLastStep, "T", false},
 		{"no answer", regexp.MustCompile(`(?m)^- .*\n> .*\n`).ReplaceAllString(translated, ""), "T", false},
-		{"misspelled step", strings.Replace(translated, "== start", "== strat", 1), "甲", true},
+		{"renamed step", strings.Replace(translated, "== start", "== other", 1), "甲", true},
 	} {
 		files := lesson.Files{"lesson.txt": steps, "run.txt": run, "en.txt": english}
 		if c.zh != "" {
