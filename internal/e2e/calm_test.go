@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/chromedp/chromedp/kb"
+
 	"parley/internal/tier"
 )
 
@@ -15,7 +17,7 @@ const firstScreen = `(() => {
 		const box = e.getBoundingClientRect();
 		return e.checkVisibility({visibilityProperty: true, opacityProperty: true}) && box.width > 1 && box.bottom > 0 && box.top < innerHeight;
 	};
-	const controls = [...document.querySelectorAll('a[href], button:not(.segmented *), .segmented, input, select:not(.segmented *), textarea, summary, [role=slider], [data-testid^="node-"], [data-testid^="client-"]')]
+	const controls = [...document.querySelectorAll('a[href], button:not(.segmented *), .segmented, input, select:not(.segmented *), textarea, summary, [role=slider], #story, [data-testid^="node-"], [data-testid^="client-"]')]
 		.filter(isShown).map((e) => e.id || e.dataset.testid || e.dataset.act || e.textContent.trim() || e.outerHTML);
 	const words = [];
 	for (const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT); walker.nextNode();) {
@@ -34,7 +36,7 @@ func TestFirstScreen(t *testing.T) {
 	p.Size(1440, 900)
 	p.Go("/")
 	p.elect()
-	p.WaitFor("#latest li:nth-child(3)")
+	p.WaitFor("[data-testid=story-line]")
 	p.pause()
 	for _, limit := range []struct{ width, height, controls int }{{1440, 900, 40}, {390, 664, 24}} {
 		p.Size(limit.width, limit.height)
@@ -99,5 +101,27 @@ func TestExtendedAccessibility(t *testing.T) {
 	for _, path := range []string{"/learn", "/learn/raft-and-paxos", "/why", "/why/odd", "/experiments"} {
 		p.Go(path)
 		check(path)
+	}
+}
+
+// A line of the story opens its messages, by mouse and by keyboard, and the flow takes the focus.
+func TestExtendedStoryOpensTheFlow(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	p := New(t, Serve(t))
+	p.Size(1366, 650)
+	p.Go("/")
+	p.elect()
+	p.pause()
+	const line = `[data-testid="story-line"][tabindex="0"]`
+	byKeyboard := func(selector string) {
+		p.Wait(`(document.querySelector('` + selector + `').focus(), document.activeElement.matches('` + selector + `'))`)
+		p.Press(kb.Enter)
+	}
+	for _, open := range []func(string){p.Click, byKeyboard, p.Click, byKeyboard} {
+		p.WaitFor(line)
+		open(line)
+		p.Wait(`document.activeElement.dataset.testid === "flow-steps" && !document.querySelector("#story").checkVisibility()`)
+		p.Click(`[data-picture="ring"]`)
 	}
 }

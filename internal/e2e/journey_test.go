@@ -63,6 +63,7 @@ func journey(t *testing.T, start func(*testing.T) driver, s *Server) {
 	see(leads)
 	see("#play.i-pause")
 	p.click("#tab-state")
+	p.click("#page-clients")
 	p.wait(writeAnswered(writeCount))
 	sendTwice(firstTab, `[data-act="request"]`)
 

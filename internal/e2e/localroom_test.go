@@ -39,6 +39,7 @@ func TestExtendedThreeNodesInTabs(t *testing.T) {
 				write := func(value string) {
 					p.front()
 					p.Click("#tab-state")
+					p.Click("#page-clients")
 					p.Click(`[data-testid="client-1"]`)
 					p.Wait(`document.activeElement.id === "typed"`)
 					p.Type("#typed", "set x "+value)

@@ -37,6 +37,7 @@ func sendable(t *testing.T) *Page {
 	p := Open(t, "/")
 	p.elect()
 	p.Click("#tab-state")
+	p.Click("#page-clients")
 	p.Wait(writeAnswered(1))
 	p.Click(`[data-act="crash-leader"]`)
 	p.WaitFor(`[data-role="down"]`)

@@ -167,7 +167,7 @@ func TestExtendedLowScreen(t *testing.T) {
 	for range 12 {
 		p.Press(kb.ArrowRight)
 	}
-	p.Wait(`document.querySelector("#latest li:nth-child(3)") !== null`)
+	p.Wait(`document.querySelector("[data-testid=story-line]") !== null`)
 	const inSight = `(() => {
 		const ring = document.querySelector("#ring").getBoundingClientRect();
 		return ring.top >= 0 && ring.bottom <= document.querySelector(".time").getBoundingClientRect().top + 1;

@@ -86,6 +86,7 @@ func TestExtendedVisit(t *testing.T) {
 
 	// A value is written and read.
 	p.Click("#tab-state")
+	p.Click("#page-clients")
 	p.Click(`[data-testid="client-1"]`)
 	p.Type("#typed", "set x <b>3</b>")
 	p.Click("#send")

@@ -49,10 +49,10 @@ type extent struct{ w, h float64 }
 // PreviewSizes returns the sizes in which pages request previews, by name.
 func PreviewSizes() map[string]PreviewSize {
 	sizes := map[string]PreviewSize{ // as in page.css and lesson.css, for windows of 1440×900, 1366×650 and 390×664
-		"wide": {playground: previewLayout{logs: extent{422, 201}, diagram: extent{1440, 152}}, story: [3]previewLayout{
+		"wide": {playground: previewLayout{logs: extent{422, 198}, diagram: extent{1440, 152}}, story: [3]previewLayout{
 			{ring: extent{1008, 796}}, {ring: extent{625, 796}, logs: extent{382, 783}}, {ring: extent{403, 796}, logs: extent{604, 783}},
 		}},
-		"low": {playground: previewLayout{logs: extent{399, 139}, diagram: extent{1366, 123}}, story: [3]previewLayout{
+		"low": {playground: previewLayout{logs: extent{399, 143}, diagram: extent{1366, 123}}, story: [3]previewLayout{
 			{ring: extent{956, 546}}, {ring: extent{593, 546}, logs: extent{362, 533}}, {ring: extent{382, 546}, logs: extent{573, 533}},
 		}},
 		"narrow": {story: [3]previewLayout{

@@ -12,6 +12,7 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
+	"parley/web/render/picture/flow"
 	"parley/web/render/picture/logs"
 	"parley/web/render/picture/scene"
 	"parley/web/render/picture/scrubber"
@@ -27,6 +28,7 @@ var noPress = display.Point{X: -1, Y: -1}
 type painters struct {
 	sides     [2]sidePainters
 	scrubber  *scrubber.Painter
+	story     *flow.LinesPainter
 	lastPress display.Point // where the window was pressed last, or noPress
 }
 
@@ -65,7 +67,26 @@ func (b *browser) createNextPainter() bool {
 		b.painters.scrubber = scrubber.NewPainter(b.clearSurface("timeline"), surface.Events{Seek: b.inputHandlers(0).Seek})
 		return true
 	}
+	if b.painters.story == nil && b.showsStory() {
+		b.painters.story = flow.NewLinesPainter(b.clearSurface("story"), b.openLine)
+		return true
+	}
 	return false
+}
+
+func (b *browser) showsStory() bool {
+	return b.screen.ShowsStory && b.page.IsPanelVisible(workspace.TabLogs)
+}
+
+// openLine shows the messages of a line of the story. The line disappears, so the flow takes over the keyboard.
+func (b *browser) openLine(pick view.Pick) {
+	b.inputHandlers(0).Pick(pick)
+	b.render()
+	b.painters.sides[0].ring.Resize()
+	b.paint(true)
+	if steps := b.document.Call("querySelector", "#ring [role=slider]"); steps.Truthy() {
+		steps.Call("focus", map[string]any{"preventScroll": true})
+	}
 }
 
 // inputHandlers returns the handlers for the visitor's input on the surfaces of a side.
@@ -134,6 +155,9 @@ func (b *browser) paint(withStrips bool) bool {
 	}
 	if withStrips {
 		b.paintScrubber()
+		if story := b.painters.story; story != nil && b.showsStory() {
+			story.Paint(p.Scene(p.Side()))
+		}
 	}
 	return createdPainter
 }

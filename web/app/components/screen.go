@@ -34,6 +34,8 @@ type Screen struct {
 	Panel            workspace.Tab   // the panel beside the scene; "" for none
 	TabButtons       []widget.Button // the tabs of the side panel
 	PageButtons      []widget.Button // the pages of the chosen tab
+	ShowsStory       bool            // the lines of the message flow are below the logs
+	StoryKey         string          // explains their marks
 	InvitesToLesson  bool
 	LessonSuggestion string          // the line to which the invitation has shrunk; "" before that
 	Partners         []widget.Choice // the algorithms with which the first run can be compared

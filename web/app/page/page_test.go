@@ -56,12 +56,12 @@ func TestCrashingTheLeaderBringsAnother(t *testing.T) {
 func TestWhatIsWrittenCanBeRead(t *testing.T) {
 	p := pagetest.Open(t, nil)
 	p.Until("a leader", p.Leads)
-	p.ShowTab(workspace.TabStore)
+	p.ShowTab(workspace.TabClients)
 	p.Command("set", "color", "grün")
-	done := func() bool { o := p.Screen().Data.Ops; return len(o) > 0 && o[0].State == "done" }
+	done := func() bool { o := p.Screen().Clients.Ops; return len(o) > 0 && o[0].State == "done" }
 	p.Until("an answer", done)
 	p.Command("get", "color")
-	p.Until("the value", func() bool { o := p.Screen().Data.Ops; return len(o) == 2 && o[0].Outcome == "grün" })
+	p.Until("the value", func() bool { o := p.Screen().Clients.Ops; return len(o) == 2 && o[0].Outcome == "grün" })
 }
 
 // Each machine suggests a valid example of each of its commands and runs under its own load. Its answers are linearizable.
@@ -123,7 +123,7 @@ func TestTheLossOfAWriteIsNoticed(t *testing.T) {
 
 func TestFormsRefuseBesideTheField(t *testing.T) {
 	p := pagetest.Open(t, nil)
-	p.ShowTab(workspace.TabStore)
+	p.ShowTab(workspace.TabClients)
 	for _, c := range []struct{ key, value, wrong string }{
 		{"", "1", "set KEY VALUE"},
 		{"two words", "1", "set KEY VALUE"},
@@ -134,7 +134,7 @@ func TestFormsRefuseBesideTheField(t *testing.T) {
 	} {
 		p.Command("set", c.key, c.value)
 		pagetest.Contains(t, c.key+" = "+c.value, p.Forms.Command.Problem, c.wrong)
-		if len(p.Screen().Data.Ops) != 0 {
+		if len(p.Screen().Clients.Ops) != 0 {
 			t.Fatalf("%q = %q was sent", c.key, c.value)
 		}
 	}

@@ -147,7 +147,8 @@ func TestTheDataPanelShowsTheSelectedNodeOnly(t *testing.T) {
 		p.Pump()
 		pagetest.Expect(t, "the keys of "+c.node.String(), len(p.Screen().Data.Contents[0].Rows), c.rows)
 	}
-	op := p.Screen().Data.Ops[0]
+	p.ShowTab(workspace.TabClients)
+	op := p.Screen().Clients.Ops[0]
 	pagetest.Expect(t, "the event to which a request leads", p.Side().Run.Event(op.LastEvent).Kind.String(), "answer")
 }
 

@@ -71,9 +71,9 @@ Replication without consensus: [Redis] [GFS] [Primary-backup] [Quorum replicatio
 		t.Errorf("it has %d nodes and the seed %d, want a clean cluster with a new seed", s.Nodes, s.Seed)
 	}
 	p.Until("the first write", func() bool { return p.Metrics(0).Answered == 1 })
-	p.ShowTab(workspace.TabStore)
+	p.ShowTab(workspace.TabClients)
 	p.Command("set", "color", "red")
-	p.Until("an answer", func() bool { o := p.Screen().Data.Ops; return len(o) == 2 && p.Metrics(0).Answered == 2 })
+	p.Until("an answer", func() bool { o := p.Screen().Clients.Ops; return len(o) == 2 && p.Metrics(0).Answered == 2 })
 
 	q := pagetest.Open(t, p)
 	if q.Title() != "Multi-Paxos" || q.Side().Cursor != p.Side().Cursor {
@@ -271,9 +271,9 @@ func TestTwoProposersDuelUntilTheyBackOff(t *testing.T) {
 	p.Acted(func() { p.Actions.ChangeParameter(scenario.Patience, "10s") }) // or a third proposer joins
 	p.Acted(func() { p.Actions.SwitchRule(backOff, true) })
 	p.Acted(p.Requests.StartDuel)
-	p.ShowTab(workspace.TabStore)
+	p.ShowTab(workspace.TabClients)
 	done := func() bool {
-		o := p.Screen().Data.Ops
+		o := p.Screen().Clients.Ops
 		return len(o) == 2 && o[0].State == "done" && o[1].State == "done"
 	}
 	start := p.Side().Cursor.T

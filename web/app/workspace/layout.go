@@ -13,7 +13,7 @@ type Tab string
 
 // The pages of the side panel. Lessons name some of them in their scripts.
 const (
-	TabLogs       Tab = "logs" // the logs, and the latest events
+	TabLogs       Tab = "logs" // the logs, and the story so far
 	TabEvents     Tab = "events"
 	TabDiagram    Tab = "diagram" // only on a narrow screen; a wide one has the diagram below the cluster
 	TabCompare    Tab = "compare" // the metrics of two runs

@@ -20,7 +20,7 @@ func TestTheHolderOfALockIsPaused(t *testing.T) {
 	p.Until("a leader", p.Leads)
 	p.SetSpeed(12)
 	done := func(result string) func() bool {
-		return func() bool { o := p.Screen().Data.Ops; return len(o) > 0 && o[0].Outcome == result }
+		return func() bool { o := p.Screen().Clients.Ops; return len(o) > 0 && o[0].Outcome == result }
 	}
 	choose := func(id consensus.NodeID) []string {
 		p.Selection.Deselect()
@@ -42,7 +42,7 @@ func TestTheHolderOfALockIsPaused(t *testing.T) {
 		p.Acted(p.Screen().Popover.Buttons[len(names)-1-i].Do)
 	}
 	c1 := consensus.Client(1)
-	p.ShowTab(workspace.TabStore)
+	p.ShowTab(workspace.TabClients)
 	p.Command("session", "one")
 	p.Until("a session", done("ok"))
 	p.Command("lock", "report", "one")

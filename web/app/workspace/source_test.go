@@ -5,17 +5,31 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/web/app/components/panels"
 	"parley/web/app/page/pagetest"
 	"parley/web/app/workspace"
 	"parley/web/render/model/view"
 )
+
+// selectLine clicks a line of the feed, and returns it as it is shown then.
+func selectLine(p *pagetest.Visitor, line panels.FeedRow) panels.FeedRow {
+	p.ShowTab(workspace.TabEvents)
+	why := p.Screen().Why
+	p.Acted(func() { why.ShowLine(line) })
+	for _, l := range p.Screen().Why.Lines {
+		if l.Side == line.Side && l.Event == line.Event {
+			return l
+		}
+	}
+	return panels.FeedRow{}
+}
 
 func TestEachEventLeadsToItsGoOnEitherSide(t *testing.T) {
 	p := pagetest.ComparedAt(t, "engine raft", "engine multipaxos", 600*consensus.Millisecond)
 	p.ShowTab(workspace.TabEvents)
 	var clicked [2]bool
 	for _, line := range p.Screen().Why.Lines {
-		if line.SourceRule != 0 {
+		if line = selectLine(p, line); line.SourceRule != 0 {
 			clicked[line.Side] = true
 			p.ShowSourceAt(line.Side, line.Event, line.SourceRule)
 			source := p.Screen().Source
@@ -46,7 +60,8 @@ func TestAnEventLeadsToItsGoInTabs(t *testing.T) {
 	p.Acted(func() { p.Classroom.OpenNode(3) })
 	p.ShowTab(workspace.TabEvents)
 	lines := p.Screen().Why.Lines
-	line := lines[len(lines)/2]
+	pagetest.Expect(t, "a rule is offered by an earlier line", lines[len(lines)/2].SourceRule != 0, false)
+	line := selectLine(p, lines[len(lines)/2])
 	p.Acted(func() { p.ShowSourceAt(line.Side, line.Event, line.SourceRule) })
 	pagetest.Expect(t, "a rule is offered", line.SourceRule != 0, true)
 	pagetest.Expect(t, "the rule", p.Screen().Source.Rule.ID, line.SourceRule)

@@ -12,12 +12,6 @@ import (
 	"parley/web/texts"
 )
 
-// Requests lists the last requests of clients.
-type Requests struct {
-	*workspace.Workspace
-	Ops []Operation
-}
-
 // Clients shows what clients saw: each request with its answer, and whether a single machine could
 // have answered like this.
 type Clients struct {
@@ -55,7 +49,6 @@ type Operation struct {
 const (
 	maxLaneBars         = 32
 	maxOpsBelowLanes    = 12
-	maxOpsAboveData     = 5 // in the panel Data
 	maxSuspectResponses = 6
 )
 
@@ -63,7 +56,7 @@ const (
 func NewClients(w *workspace.Workspace) Clients {
 	s := w.Side()
 	history := inspect.History(&s.Run, s.Cursor, maxLaneBars)
-	c := Clients{Workspace: w, Verdict: history.Verdict, State: "fine", Ops: lastOperations(w, maxOpsBelowLanes)}
+	c := Clients{Workspace: w, Verdict: history.Verdict, State: "fine", Ops: lastOperations(w)}
 	c.SuspectResponses = history.Anomalies[:min(len(history.Anomalies), maxSuspectResponses)]
 	if history.Check.IsViolation {
 		c.State = "wrong"
@@ -130,9 +123,9 @@ func formatPercent(fraction float64) string {
 }
 
 // lastOperations returns the last operations, the latest first.
-func lastOperations(w *workspace.Workspace, limit int) (list []Operation) {
+func lastOperations(w *workspace.Workspace) (list []Operation) {
 	s := w.Side()
-	for _, o := range slices.Backward(inspect.Operations(&s.Run, s.Cursor, limit)) {
+	for _, o := range slices.Backward(inspect.Operations(&s.Run, s.Cursor, maxOpsBelowLanes)) {
 		list = append(list, Operation{o, texts.Clauses(s.Run.Name(o.Client), o.DurationText)})
 	}
 	return list

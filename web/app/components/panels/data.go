@@ -7,10 +7,9 @@ import (
 	"parley/web/texts"
 )
 
-// Data is the panel with the clients' latest requests and the contents of one node's state machine.
+// Data is the panel with the contents of one node's state machine.
 type Data struct {
 	*workspace.Workspace
-	Ops           []Operation
 	ContentsTitle string // the heading of Contents, which names the node
 	Contents      []inspect.RowGroup
 }
@@ -18,7 +17,7 @@ type Data struct {
 // NewData returns the panel at the cursor. The focused side must have a run.
 func NewData(w *workspace.Workspace) Data {
 	s := w.Side()
-	c := Data{Workspace: w, Ops: lastOperations(w, maxOpsAboveData)}
+	c := Data{Workspace: w}
 	if id := s.ShownNode(); id != consensus.None {
 		s.RequestDetail(id, 0) // the reply is shown with the next render
 		if s.Detail.Node == id {

@@ -16,7 +16,6 @@ import (
 // The numbers of lines that the feed shows at once.
 const (
 	feedLines         = 18 // about events up to the cursor
-	feedLinesBrief    = 3  // below the logs
 	feedLinesAhead    = 3  // about later events, when the cursor is in the past
 	feedLinesCompared = 10 // in place of feedLines when runs are compared: their lines are longer
 )
@@ -27,7 +26,7 @@ type Why struct {
 	Lines    []FeedRow
 	Notice   string // a text that is shown in place of the lines, or above them
 	HasOlder bool
-	IsBrief  bool // it has only the latest lines, and no controls
+	IsBrief  bool // it has only the current sentence
 }
 
 // FeedRow is a line of the feed.
@@ -59,16 +58,25 @@ func NewWhy(w *workspace.Workspace, isBrief bool) Why {
 		// A merged line keeps the place of its first event, so a step that only joined one would seem to do nothing.
 		s := w.Side()
 		isAtStep := !w.Player.IsPlaying() && s.Run.CursorAfter(s.Cursor.Events) == s.Cursor
-		lines = mergedFeed(w, narrate.FeedQuery{LinesBefore: feedLinesBrief, Until: w.Player.End(), SeparatesNodes: isAtStep})
-		lines = lines[max(0, len(lines)-feedLinesBrief):]
+		lines = mergedFeed(w, narrate.FeedQuery{LinesBefore: 1, Until: w.Player.End(), SeparatesNodes: isAtStep})
+		lines = lines[max(0, len(lines)-1):]
 	} else {
 		lines, c.HasOlder = visibleFeed(w)
 	}
 	if len(lines) == 0 && w.Player.Phase() == player.Running {
 		c.Notice = emptyFeedNotice(w)
 	}
-	for i := len(lines) - 1; i >= 0; i-- {
-		c.Lines = append(c.Lines, newFeedRow(w, &lines[i]))
+	var hasCurrent [2]bool // by side
+	for _, l := range slices.Backward(lines) {
+		row := newFeedRow(w, &l)
+		// Selecting a line makes it current. Between two steps, the latest line is.
+		if !l.AfterCursor && (l.InCurrentStep || !hasCurrent[row.Side] && (isBrief || w.Feed.PagesBack == 0)) {
+			hasCurrent[row.Side] = true
+			if w.OffersSource(l.side) {
+				row.SourceRule = l.Rule
+			}
+		}
+		c.Lines = append(c.Lines, row)
 	}
 	return c
 }
@@ -149,9 +157,6 @@ func newFeedRow(w *workspace.Workspace, l *sideLine) FeedRow {
 		line.Timing = "later"
 	case l.InCurrentStep:
 		line.Timing = "now"
-	}
-	if w.OffersSource(l.side) {
-		line.SourceRule = l.Rule
 	}
 	if l.MergedLines > 1 {
 		line.Text = texts.Join(line.Text, texts.Get("why.times", "n", strconv.Itoa(l.MergedLines)))

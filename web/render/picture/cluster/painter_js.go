@@ -3,7 +3,6 @@ package cluster
 import (
 	"cmp"
 	"strconv"
-	"strings"
 	"syscall/js"
 
 	"parley/consensus"
@@ -59,18 +58,6 @@ func targetNode(e js.Value) consensus.NodeID {
 	}
 	n, _ := strconv.Atoi(el.Call("getAttribute", "data-node").String())
 	return consensus.NodeID(n)
-}
-
-// targetPoint returns the point in the attribute data-at="x y" of the element that received an event.
-func targetPoint(e js.Value) (p display.Point, ok bool) {
-	el := e.Get("target").Call("closest", "[data-at]")
-	if !el.Truthy() {
-		return p, false
-	}
-	xText, yText, _ := strings.Cut(el.Call("getAttribute", "data-at").String(), " ")
-	x, errX := strconv.ParseFloat(xText, 64)
-	y, errY := strconv.ParseFloat(yText, 64)
-	return display.Pt(x, y), errX == nil && errY == nil
 }
 
 // scroller returns the stage if it scrolls and its drawing is current, and otherwise nil.
@@ -133,7 +120,7 @@ func (r *Painter) listenScrolling() {
 // listenKeyboard handles keys, and the clicks that assistive technology makes without a pointer.
 func (r *Painter) listenKeyboard() {
 	selectTarget := func(e js.Value) {
-		if p, ok := targetPoint(e); ok {
+		if p, ok := surface.TargetPoint(e); ok {
 			e.Call("preventDefault")
 			e.Call("stopPropagation")
 			if pick := r.PickAt(p, 0); pick.Kind() == view.PickStep && r.IsCurrent() && r.Events.Menu != nil {

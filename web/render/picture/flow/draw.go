@@ -106,6 +106,7 @@ func (d *drawing) frame(area display.Box) (notice cell, isBehind bool) {
 		d.height = max(1, area.H-notice.bottom)
 		lag := d.lag(func(row int) float64 { return d.row(row).height })
 		d.latest = d.moved(position{row: d.rowCount}, edgeHeight+rowGap-d.height-lag)
+		d.openLine(d.Scene.Selected.Line)
 		following := d.following()
 		if !d.isScrolled && !d.isFrozen {
 			d.framing = following

@@ -8,6 +8,7 @@
 //	layout.go   columns, and the texts within a row
 //	draw.go     lifelines and steps; heads.go: nodes; arrows.go: messages; route.go: their way around labels
 //	fold.go     which rows are folded; summary.go: the lines that replace them; still.go: pictures that stand alone
+//	lines.go    the lines alone, beside another picture
 //	moves.go    the messages and timers that wait for manual delivery
 package flow
 
@@ -55,6 +56,7 @@ type Picture struct {
 	isScrolled bool             // nothing is folded, and top stays in place
 	isFrozen   bool             // the framing stays as it was when selected was picked
 	selected   view.Pick        // only a step or a message: a node stays selected for as long as a visitor runs it
+	openedLine int              // see view.Pick.Line
 	left       float64
 	walkedStep int // the step that the keyboard is at, from 1; 0: the last one, without a mark
 	movePages  [consensus.NodesMax + 1]int
@@ -122,21 +124,17 @@ func (p *Picture) setGrid(g grid) {
 	}
 }
 
-// update brings the diagram up to a scene, and drops what no longer applies.
-func (p *Picture) update(s *view.Scene, w float64) {
+// index brings the diagram up to a scene, and drops what no longer applies.
+func (p *Picture) index(s *view.Scene) {
 	p.focus = focusOf(s, p.focus)
 	p.diagram.Words = wordsOf
 	isNew := p.diagram.Update(s.Run, s.Cursor.Events, p.focus)
-	g, key := newGrid(w, s.Run.NodesAfter(s.Cursor.Events)), textKey{s.Run, s.Run.Lang, s.Run.IsColoredByValue()}
+	key := textKey{s.Run, s.Run.Lang, s.Run.IsColoredByValue()}
 	if isNew {
 		p.bands, p.indexedCount = nil, 0
 	}
 	if isNew || key != p.key {
 		p.grid, p.key = grid{}, key
-	}
-	p.setGrid(g.withAside(labelPitchMin))
-	if selected := (view.Pick{Step: s.Selected.Step, Message: s.Selected.Message}); selected != p.selected {
-		p.selected, p.isFrozen = selected, selected != view.Pick{}
 	}
 	p.fromEvent, p.eventCount, p.now, p.isStill = 0, s.Cursor.Events, s.Cursor.T, false
 	count := p.diagram.CountAt(s.Cursor.Events)
@@ -147,8 +145,29 @@ func (p *Picture) update(s *view.Scene, w float64) {
 	if count > 0 {
 		p.rowCount = p.diagram.Steps[count-1].Row + 1
 	}
+}
+
+// update prepares a drawing of a scene that is w pixels wide.
+func (p *Picture) update(s *view.Scene, w float64) {
+	if line := s.Selected.Line; line != p.openedLine && line > 0 && line <= s.Cursor.Events {
+		p.focus = s.Run.Event(line - 1).Node // if there must be a focus, it is the node that began the round
+	}
+	p.index(s)
+	g := newGrid(w, s.Run.NodesAfter(s.Cursor.Events))
+	p.setGrid(g.withAside(labelPitchMin))
+	if selected := (view.Pick{Step: s.Selected.Step, Message: s.Selected.Message}); selected != p.selected {
+		p.selected, p.isFrozen = selected, selected != view.Pick{}
+	}
 	p.left = min(p.left, g.width-w)
 	p.targets = p.targets[:0]
+}
+
+// openLine shows the messages of a line that has just been selected in Lines.
+func (p *Picture) openLine(line int) {
+	if line != p.openedLine && line > 0 && p.stepCount > 0 {
+		p.walkTo(max(0, min(p.diagram.CountAt(line), p.stepCount)-1))
+	}
+	p.openedLine = line
 }
 
 // Follow lets the picture follow the cursor again.
@@ -248,4 +267,12 @@ func (p *Picture) Pick(at display.Point, reach float64) view.Pick {
 	pick := p.targetAt(at, reach).pick
 	pick.T = picture.NoTime
 	return pick
+}
+
+// Symbols returns the kinds of things that the picture consists of, for the legend.
+func (p *Picture) Symbols(s *view.Scene) []picture.Symbol {
+	return []picture.Symbol{
+		{Name: "lifeline"}, {Name: "arrow"}, {Name: "routine"}, {Name: "band"},
+		{Name: "round", Placeholders: []string{"text", rounds.Key(s.Run)}},
+	}
 }

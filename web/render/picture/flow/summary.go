@@ -261,8 +261,13 @@ func (d *drawing) drawSummary(s summary) {
 		d.drawStrip(st, above.placed[i].y)
 	}
 	if !d.isAllFolded() {
-		d.Line(display.Style{Stroke: d.Dim.WithAlpha(.45), Width: 1, DashOn: 4, DashOff: 4}, 0, d.window.Y, d.window.W, d.window.Y)
+		d.drawFold(d.window.Y)
 	}
+}
+
+// drawFold marks the place where something is left out.
+func (d *drawing) drawFold(y float64) {
+	d.Line(display.Style{Stroke: d.Dim.WithAlpha(.45), Width: 1, DashOn: 4, DashOff: 4}, 0, y, d.window.W, y)
 }
 
 func (d *drawing) drawStrip(st *strip, y float64) {
@@ -365,12 +370,18 @@ func (d *drawing) drawMark(round *rounds.Line, id consensus.NodeID, at display.P
 func (d *drawing) drawOpeners(s summary) {
 	y := d.window.Y - s.height()
 	for _, st := range s {
-		b := display.Box{Y: y, W: d.window.W, H: st.height}
-		d.Group("data-testid", "flow-round", "role", "button", "tabindex", "0", "aria-label", st.cells[0].description,
-			"aria-expanded", "false", "data-at", pointAttribute(b.Center()), "style", "cursor:pointer;outline-offset:-2px")
-		d.Rect(display.Style{Fill: d.Paper.WithAlpha(.004)}, b.X, b.Y, b.W, b.H, 0)
-		d.Ungroup()
+		b := d.drawOpener(st, y, "data-testid", "flow-round", "tabindex", "0", "aria-expanded", "false")
 		d.targets = append(d.targets, target{Box: b, action: func() { d.walkTo(st.opens) }})
 		y += st.height
 	}
+}
+
+// drawOpener lays a button over a strip, and returns its place.
+func (d *drawing) drawOpener(st *strip, y float64, attributes ...string) display.Box {
+	b := display.Box{Y: y, W: d.window.W, H: st.height}
+	d.Group(append(attributes, "role", "button", "aria-label", st.cells[0].description,
+		"data-at", pointAttribute(b.Center()), "style", "cursor:pointer;outline-offset:-2px")...)
+	d.Rect(display.Style{Fill: d.Paper.WithAlpha(.004)}, b.X, b.Y, b.W, b.H, 0)
+	d.Ungroup()
+	return b
 }

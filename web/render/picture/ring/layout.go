@@ -32,7 +32,7 @@ type layout struct {
 var FirstPictures = [...]struct {
 	Name string
 	W, H float64
-}{{"wide", 993, 448}, {"low", 942, 427}, {"narrow", 390, 361}}
+}{{"wide", 993, 601}, {"low", 942, 427}, {"narrow", 390, 361}}
 
 // cardSize is the size of a card: the label with a node's role, and its data below that.
 type cardSize struct {

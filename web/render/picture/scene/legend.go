@@ -6,6 +6,7 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
 	"parley/web/render/picture/cluster"
+	"parley/web/render/picture/flow"
 	"parley/web/render/picture/logs"
 	"parley/web/render/text/wording"
 )
@@ -16,10 +17,16 @@ type LegendRow struct{ Name, Label, Description string }
 // legendOrder lists the symbols that the legend begins with.
 var legendOrder = []string{"leads", "data", "unequal", "term", "timer", "quorum", "seeks", "down", "wall", "cut"}
 
-// Legend explains each kind of symbol that the ring shows at a moment, and also those of the logs if withLogs is set.
+// Legend explains each kind of symbol that the stage shows at a moment, and also those of the logs if withLogs is set.
 func Legend(s *view.Scene, withLogs bool) (rows []LegendRow) {
 	const w, h = 1000, 600 // large enough for every symbol to be drawn
-	symbols := new(cluster.Picture).Symbols(w, h, s)
+	var symbols []picture.Symbol
+	stage := NewStage(view.ResolveStage(s.Run, s.Stage))
+	if stage == nil { // package cluster draws it
+		symbols = new(cluster.Picture).Symbols(w, h, s)
+	} else if f, ok := stage.(*flow.Picture); ok { // the other stages label what they draw
+		symbols = f.Symbols(s)
+	}
 	rank := func(s picture.Symbol) int {
 		if i := slices.Index(legendOrder, s.Name); i >= 0 {
 			return i

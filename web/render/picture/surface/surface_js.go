@@ -2,6 +2,8 @@ package surface
 
 import (
 	"bytes"
+	"strconv"
+	"strings"
 	"syscall/js"
 
 	"parley/consensus"
@@ -91,6 +93,18 @@ func (s *Surface) MakeFocusable(role, label string, keyActions map[string]func()
 func (s *Surface) EventPoint(e js.Value) display.Point {
 	corner, zoom := s.placeInWindow()
 	return display.Pt((e.Get("clientX").Float()-corner.X)/zoom, (e.Get("clientY").Float()-corner.Y)/zoom)
+}
+
+// TargetPoint returns the point in the attribute data-at="x y" of the element that received an event.
+func TargetPoint(e js.Value) (p display.Point, ok bool) {
+	el := e.Get("target").Call("closest", "[data-at]")
+	if !el.Truthy() {
+		return p, false
+	}
+	xText, yText, _ := strings.Cut(el.Call("getAttribute", "data-at").String(), " ")
+	x, errX := strconv.ParseFloat(xText, 64)
+	y, errY := strconv.ParseFloat(yText, 64)
+	return display.Pt(x, y), errX == nil && errY == nil
 }
 
 // WindowPoint returns where a point of the list is in the window.

@@ -84,6 +84,19 @@ const (
 	Explains                    // an outcome with a label deserves a Note
 )
 
+// Key explains the marks of a run's lines in a few words.
+func Key(run *view.Run) string {
+	switch g := grammarOf(run); {
+	case g == outline:
+		return run.Lang.Get("round.key.outline")
+	case g.HasInSyncSet:
+		return run.Lang.Get("round.key.in-sync")
+	case g.HasPhases:
+		return run.Lang.Get("round.key.phases")
+	}
+	return run.Lang.Get("round.key")
+}
+
 func grammarOf(run *view.Run) *Grammar {
 	if p, ok := run.Presenter.(Presenter); ok && !run.HasPlugin() {
 		return p.Grammar()

@@ -1,0 +1,129 @@
+package flow
+
+import (
+	"slices"
+
+	"parley/web/render/model/sequence"
+	"parley/web/render/model/view"
+	"parley/web/render/picture"
+	"parley/web/render/picture/display"
+)
+
+// Lines draws only the lines and bands of the message flow, as they read at the cursor. It stands beside another picture
+// of the cluster. The zero value is ready to use. It indexes the run, so reuse it for every frame.
+type Lines struct {
+	flow  Picture
+	drawn linesKey
+}
+
+// linesKey holds what a drawing of Lines depends on, apart from its size.
+type linesKey struct {
+	textKey
+	forkCount, nodeCount, version    int
+	bandCount, bandEnd, anomalyCount int
+	isDark                           bool
+}
+
+// update brings the lines up to a scene.
+func (ls *Lines) update(s view.Scene, w float64) linesKey {
+	p := &ls.flow
+	s.Selected = view.Pick{} // the lines cover all nodes, so no focus is worth indexing the run again
+	p.index(&s)
+	g := grid{surfaceWidth: w, width: w, nodeCount: s.Run.NodesAfter(s.Cursor.Events), fontSize: 13}
+	g.pitch = w / float64(max(g.nodeCount, 1))
+	g.first = g.pitch / 2
+	p.setGrid(g)
+	p.story.Update(s.Run, s.Cursor.Events)
+	bands := p.bandsAbove(p.rowCount)
+	key := linesKey{
+		textKey: p.key, forkCount: s.Run.Forks(), nodeCount: g.nodeCount, version: p.story.Version(),
+		bandCount: len(bands), anomalyCount: len(s.Run.Anomalies(s.Cursor)), isDark: s.Dark,
+	}
+	if len(bands) > 0 {
+		key.bandEnd = p.diagram.BandEnd(&p.diagram.Steps[bands[len(bands)-1]])
+	}
+	return key
+}
+
+// Shows reports whether the last drawing is also that of a scene. Most events, such as heartbeats, change no line.
+func (ls *Lines) Shows(s *view.Scene) bool {
+	return ls.drawn == ls.update(*s, ls.flow.grid.surfaceWidth)
+}
+
+// Draw appends the picture to an open display list.
+func (ls *Lines) Draw(l *display.List, w, h float64, s *view.Scene) {
+	const headsHeight, reach = 28, 4 // the latest fault is looked for within reach times the height
+	p := &ls.flow
+	ls.drawn, p.targets, p.height = ls.update(*s, w), p.targets[:0], reach*h
+	d := &drawing{
+		Context: picture.Context{List: l, Theme: display.PanelTheme(s.Dark), Scene: s, Run: s.Run},
+		Picture: p, window: display.Box{Y: headsHeight, W: w, H: h - headsHeight}, end: headsHeight,
+	}
+	all := p.summarize(p.bandsAbove(p.rowCount))
+	shown := p.abridge(all, d.window.H)
+	for _, st := range shown {
+		d.placed = append(d.placed, placedRow{&st.row, d.end})
+		d.end += st.height
+	}
+	d.state = s.Run.State(s.Cursor.Events)
+
+	d.Layer(0)
+	d.drawPartitions()
+	d.drawLifelines()
+	for i := range d.state.Nodes {
+		id := d.state.Nodes[i].ID
+		name := display.Shorten(s.Run.Name(id), (p.grid.pitch-8)/display.BoldWidthFactor, fontSizeMin, display.Sans)
+		b := display.BoxAround(display.Pt(d.x(id), headsHeight/2-1), display.Pt(max(28, textWidth(name, fontSizeMin, true)+8), headsHeight-6))
+		d.Rect(display.Style{Fill: d.Paper, Stroke: d.Dim, Width: 1}, b.X, b.Y, b.W, b.H, b.H/2)
+		d.Label(display.Style{Fill: d.Text, FontSize: fontSizeMin, Bold: true, Align: display.Middle}, d.x(id), b.Center().Y+4, name)
+	}
+	for i, st := range shown {
+		if at := slices.Index(all, st); at > 0 && !slices.Contains(shown, all[at-1]) {
+			d.drawFold(d.placed[i].y)
+		}
+		d.drawStrip(st, d.placed[i].y)
+	}
+
+	d.Layer(1)
+	for i, st := range shown {
+		tabIndex, event := "-1", 0 // the lines are one stop of the Tab key
+		if i == len(shown)-1 {
+			tabIndex = "0"
+		}
+		if st.round != nil {
+			event = st.round.First
+		} else {
+			event = p.diagram.Steps[st.opens].ShownAt
+		}
+		b := d.drawOpener(st, d.placed[i].y, "data-testid", "story-line", "tabindex", tabIndex)
+		p.targets = append(p.targets, target{Box: b, pick: view.Pick{Line: event + 1}})
+	}
+}
+
+// abridge leaves out the oldest strips, as far as height h requires. The latest fault and its result go last, except for
+// the newest strip.
+func (p *Picture) abridge(all summary, h float64) summary {
+	var fault, result *strip
+	for _, st := range all {
+		switch {
+		case st.round == nil && p.diagram.Steps[st.firstStep].Change == sequence.Fault:
+			fault, result = st, nil
+		case fault != nil && (result == nil || !result.isOutcome() && st.isOutcome()):
+			result = st
+		}
+	}
+	excess := all.height() - h
+	return slices.DeleteFunc(slices.Clone(all), func(st *strip) bool {
+		if excess <= 0 || st == fault || st == result || st == all[len(all)-1] {
+			return false
+		}
+		excess -= st.height
+		return true
+	}).last(h)
+}
+
+// isOutcome reports whether a strip tells of a round that has succeeded, or of harm that was done.
+func (st *strip) isOutcome() bool { return st.isHarm || st.round != nil && st.round.IsSolid }
+
+// Pick returns the line at a point in the last drawing.
+func (ls *Lines) Pick(at display.Point) view.Pick { return ls.flow.Pick(at, 0) }
