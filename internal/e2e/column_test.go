@@ -18,7 +18,7 @@ const obstructions = `(() => {
 	const shown = selector => [...document.querySelectorAll(selector)].filter(e => e.checkVisibility({visibilityProperty: true}));
 	const name = e => e ? e.localName + "#" + e.id + "." + e.classList + " " + e.textContent.trim().slice(0, 30) : "the window's edge";
 	const found = [];
-	for (const [selector, least] of [["#moves .lists", 60], ["#panel", 120], [".why", 120], [".card:has(.answers button) .text", 90]]) {
+	for (const [selector, least] of [["#moves .lists", 60], ["#panel", 120], [".why:not([data-brief])", 120], [".why[data-brief]", 60], [".card:has(.answers button) .text", 90]]) {
 		found.push(...shown(selector).filter(e => e.offsetHeight < least).map(e => selector + " has " + e.offsetHeight + " px"));
 	}
 	for (const control of shown(":is(button, select, input):enabled, #app a[href]:not(.skip)")) {

@@ -102,7 +102,7 @@ func journey(t *testing.T, start func(*testing.T) driver, s *Server) {
 	see(node + `[data-role="follower"]`)
 }
 
-// writeAnswered returns an expression that is true if the State panel's latest request is the nth write, and has its answer.
+// writeAnswered returns an expression that is true if the Clients panel's latest request is the nth write, and has its answer.
 // "Send a request" writes n as the value.
 func writeAnswered(n int) string {
 	return fmt.Sprintf(`document.querySelector("#operations li:first-child[data-state=done] code")?.textContent.endsWith(" %d")`, n)

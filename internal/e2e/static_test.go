@@ -213,8 +213,8 @@ func TestExtendedOwnLessonByCode(t *testing.T) {
 	anna.startRoom()
 	ben.WaitFor("#card .answers button")
 	anna.WaitFor(`.page[data-play="lead"]`)
-	if !Eval[bool](anna, box(".why h2")+`.bottom <= `+box(".why")+`.bottom`) {
-		t.Error("the latest events overflow the teacher's side panel")
+	if !Eval[bool](anna, box("#latest")+`.bottom <= `+box(".why")+`.bottom`) {
+		t.Error("the current sentence overflows the teacher's side panel")
 	}
 }
 

@@ -96,9 +96,6 @@ func TestTheStoryIsDrawnOnlyWhenItChanges(t *testing.T) {
 				shown = drawScene(p, &lines, 400, 300)
 				drawCount++
 			}
-			if event%7 != 0 {
-				continue
-			}
 			if want := drawScene(p, new(flow.Lines), 400, 300); !reflect.DeepEqual(shown, want) {
 				t.Fatalf("%s at %s shows %q, want %q", engine, p.Moment(), attributesOf(shown, "aria-label"), attributesOf(want, "aria-label"))
 			}

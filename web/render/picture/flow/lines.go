@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"parley/consensus"
 	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
@@ -21,6 +22,7 @@ type linesKey struct {
 	textKey
 	forkCount, nodeCount, version    int
 	bandCount, bandEnd, anomalyCount int
+	up                               consensus.NodeSet // nodes start without a band
 	isDark                           bool
 }
 
@@ -38,6 +40,12 @@ func (ls *Lines) update(s view.Scene, w float64) linesKey {
 	key := linesKey{
 		textKey: p.key, forkCount: s.Run.Forks(), nodeCount: g.nodeCount, version: p.story.Version(),
 		bandCount: len(bands), anomalyCount: len(s.Run.Anomalies(s.Cursor)), isDark: s.Dark,
+	}
+	nodes := s.Run.State(s.Cursor.Events).Nodes
+	for i := range nodes {
+		if nodes[i].Up {
+			key.up.Add(nodes[i].ID)
+		}
 	}
 	if len(bands) > 0 {
 		key.bandEnd = p.diagram.BandEnd(&p.diagram.Steps[bands[len(bands)-1]])
