@@ -167,7 +167,7 @@ func TestExtendedLowScreen(t *testing.T) {
 	for range 12 {
 		p.Press(kb.ArrowRight)
 	}
-	p.Wait(`document.querySelector("[data-testid=story-line]") !== null`)
+	p.Wait(`document.querySelector("#latest p") !== null`)
 	const inSight = `(() => {
 		const ring = document.querySelector("#ring").getBoundingClientRect();
 		return ring.top >= 0 && ring.bottom <= document.querySelector(".time").getBoundingClientRect().top + 1;
