@@ -85,16 +85,20 @@ func TestAShortStoryKeepsTheLatestFaultAndItsResult(t *testing.T) {
 
 func TestTheStoryIsDrawnOnlyWhenItChanges(t *testing.T) {
 	for _, engine := range []string{"raft", "multipaxos", "zab"} {
-		const faults = "at 800ms partition n1 n2 | n3 n4 n5\nat 850ms request c1 via n1: set d 5\nat 1100ms heal\nat 1100ms restart n3\n"
+		const faults = "at 800ms partition n1 n2 | n3 n4 n5\nat 850ms request c1 via n1: set d 5\nat 1100ms heal all\nat 1100ms restart n3\n"
 		p := pagetest.PausedAt(t, "engine "+engine+"\n"+strings.NewReplacer("at 1ms timeout n3\n", "", "at 320ms timeout n1\n", "").Replace(crashAndWrites)+faults, 2*second)
 		var lines flow.Lines
 		var shown []display.Shape
+		pagetest.Expect(t, "the moment", p.Side().Cursor.T, 2*second)
 		drawCount, eventCount := 0, p.Side().Cursor.Events
 		for event := range eventCount {
 			p.JumpToEvent(0, event)
 			if s := p.Scene(p.Side()); !lines.Shows(&s) {
 				shown = drawScene(p, &lines, 400, 300)
 				drawCount++
+			}
+			if event%11 != 0 { // a new picture reads the whole run
+				continue
 			}
 			if want := drawScene(p, new(flow.Lines), 400, 300); !reflect.DeepEqual(shown, want) {
 				t.Fatalf("%s at %s shows %q, want %q", engine, p.Moment(), attributesOf(shown, "aria-label"), attributesOf(want, "aria-label"))

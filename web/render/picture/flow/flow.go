@@ -8,7 +8,7 @@
 //	layout.go   columns, and the texts within a row
 //	draw.go     lifelines and steps; heads.go: nodes; arrows.go: messages; route.go: their way around labels
 //	fold.go     which rows are folded; summary.go: the lines that replace them; still.go: pictures that stand alone
-//	lines.go    the lines alone, beside another picture
+//	lines.go    the lines alone, beside another picture; lines_js.go: their painter on the page
 //	moves.go    the messages and timers that wait for manual delivery
 package flow
 
