@@ -32,8 +32,7 @@ func (c *Screen) arrangeColumn(p *page.Page) {
 		c.StoryKey = rounds.Key(&p.Side().Run)
 	}
 	isFree := !c.Moves.IsShown && !c.Card.Open && len(c.Notices) == 0
-	showsFirstTab := p.VisibleTab() == workspace.TabLogs || p.VisibleTab() == p.DefaultTab()
-	c.InvitesToLesson = isFree && p.Traits().HasSidePanel && showsFirstTab && p.Course.IsOffered()
+	c.InvitesToLesson = isFree && p.Traits().HasSidePanel && p.VisibleTab() == workspace.TabLogs && p.Course.IsOffered()
 }
 
 // hasRoomForStory reports whether the lines of the message flow belong below the logs: the stage could show the flow of

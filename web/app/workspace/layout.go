@@ -207,14 +207,6 @@ func (w *Workspace) VisibleTab() Tab {
 			return t
 		}
 	}
-	return w.DefaultTab()
-}
-
-// DefaultTab returns the page that is shown until the visitor chooses one: the logs, unless the picture has them already.
-func (w *Workspace) DefaultTab() Tab {
-	if w.PlaygroundStage() == scenario.StageRows {
-		return TabEvents
-	}
 	return TabLogs
 }
 

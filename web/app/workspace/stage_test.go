@@ -162,12 +162,11 @@ func TestThePageDoesNotRepeatThePicture(t *testing.T) {
 		got := fmt.Sprintf("%v %s %t", p.PickerStages(p.Side()), p.VisibleTab(), p.IsPanelVisible(workspace.TabDiagram))
 		pagetest.Expect(t, string(stage), got, want)
 	}
-	expect(scenario.StageRows, "[rows flow] events true")
+	expect(scenario.StageRows, "[rows flow] logs true") // rows repeat a part of the logs, but the story is in that panel
 	expect(scenario.StageFlow, "[rows flow] logs false")
 	p.ToggleTimeline()
 	expect(scenario.StageRing, "[ring flow] logs true")
 	p.ToggleTimeline()
 	expect(scenario.StageFlow, "[rows flow] logs true")
-	p.ShowTab(workspace.TabLogs)
 	expect(scenario.StageRows, "[rows flow] logs false")
 }

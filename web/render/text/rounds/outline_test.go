@@ -137,3 +137,12 @@ func TestPluginGetsAnOutline(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestTheKeyHasACrownOnlyWhereNodesLead(t *testing.T) {
+	for engine, want := range map[string]bool{"caspaxos": false, "quorum": false, "tendermint": false, "redis": true, "zab": true} {
+		key := rounds.Key(viewtest.Open(t, "engine "+engine+"\n").Until(0).Run)
+		if strings.Contains(key, "Crown") != want {
+			t.Errorf("the key of %s is %q", engine, key)
+		}
+	}
+}

@@ -7,6 +7,7 @@ package rounds
 
 import (
 	"parley/consensus"
+	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
 )
 
@@ -87,6 +88,8 @@ const (
 // Key explains the marks of a run's lines in a few words.
 func Key(run *view.Run) string {
 	switch g := grammarOf(run); {
+	case g == outline && (!sequence.HasLeader(run) || run.LeadersTakeTurns()):
+		return run.Lang.Get("round.key.leaderless")
 	case g == outline:
 		return run.Lang.Get("round.key.outline")
 	case g.HasInSyncSet:
