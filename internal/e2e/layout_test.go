@@ -3,6 +3,8 @@ package e2e
 import (
 	"fmt"
 	"io/fs"
+	"os/exec"
+	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp/kb"
@@ -153,9 +155,15 @@ func TestExtendedButtonsHoldStill(t *testing.T) {
 func TestExtendedTwoBadgesFitOnALaptop(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
-	p := Open(t, "/learn/systems")
+	record := exec.Command(binary(t), "run", "-script", "-", "-format", "link")
+	record.Stdin = strings.NewReader("engine quorum\npreset cassandra\nnodes 3\nfor 10ms\n")
+	link, err := record.Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := New(t, Serve(t))
 	p.Size(1366, 650)
-	p.Go("/" + Eval[string](p, `[...document.links].find(a => a.text.includes("Cassandra at QUORUM")).hash`))
+	p.Go("/" + strings.TrimSpace(string(link)))
 	p.Wait(ready)
 	p.Click(`[data-act="minority"]`)
 	p.WaitText("#origin", "Changed")
