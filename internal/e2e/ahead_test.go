@@ -161,7 +161,7 @@ func TestExtendedToolsLoadOnDemand(t *testing.T) {
 		t.Error("the page requested the tools before it needed them")
 	}
 	Eval[bool](p, `(HTMLAnchorElement.prototype.click = function () { window.savedName = this.download }, true)`)
-	p.Click("#share")
+	p.share()
 	p.Click("#more-formats")
 	p.Click(`[data-export="mermaid"]`)
 	p.WaitText("#tools-progress:popover-open", "Loading: 0")

@@ -42,7 +42,7 @@ func openEditor(t *testing.T, s *Server) *Page {
 	p := New(t, s)
 	p.Go("/#s=raft-leader-crash&t=1.65s")
 	p.Wait(ready)
-	p.Click("#share")
+	p.share()
 	p.Click("#draft")
 	p.WaitFor("#draft-preview iframe.ready")
 	for _, field := range []string{"#draft-caption-0", "#draft-title"} {

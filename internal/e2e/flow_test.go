@@ -46,7 +46,7 @@ func TestExtendedDuelInTheFlow(t *testing.T) {
 	step := `document.querySelector(` + quote(steps) + `)?.getAttribute("aria-valuetext")`
 	last, headline := Eval[string](p, step), p.Text("#headline")
 	Eval[bool](p, `(parley.outside.sites = async (own, done) => done(await own), true)`) // as if others could reach the server
-	p.Click("#share")
+	p.share()
 	p.WaitFor("#share-link")
 	link := p.value("#share-link")
 

@@ -87,6 +87,7 @@ func TestExtendedFigure7AsHomework(t *testing.T) {
 	p.WaitFor("#setup-log")
 	p.Click(`[data-example="7"]`)
 	p.WaitText("#setup-board", "N7")
+	p.WaitText("#setup-answers", "N7") // the answers come after the board, and push the buttons down
 	p.Click("#setup-homework button")
 	p.WaitText("#setup-homework a", "(1)")
 	p.Click("#setup-homework a")

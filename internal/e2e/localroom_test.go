@@ -84,7 +84,7 @@ func TestExtendedThreeNodesInTabs(t *testing.T) {
 
 				p.Click("#play.i-pause")
 				p.WaitFor(`.roombar[data-state="wait"]`)
-				p.Click("#share")
+				p.share()
 				shared, cluster := p.value("#share-link"), p.cluster()
 				fresh := newPage(t, server, browser, chromedp.WithNewBrowserContext())
 				fresh.Go(strings.TrimPrefix(shared, server.URL))
@@ -173,7 +173,7 @@ func TestExtendedPlaygroundInTabs(t *testing.T) {
 				tab.WaitText("#room-says", "no longer run in tabs")
 			}
 			p.Wait(`!document.querySelector(".roombar")?.checkVisibility() && document.querySelector("#app").dataset.phase === "running"`)
-			p.Click("#share")
+			p.share()
 			fresh := New(t, server)
 			fresh.Go(strings.TrimPrefix(p.value("#share-link"), server.URL))
 			fresh.WaitFor(tick)

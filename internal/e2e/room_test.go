@@ -266,7 +266,7 @@ func (c *class) share(front *Page, v bot.View, w *sim.World) {
 	if Eval[bool](s.Page, `document.querySelector("#rooming") !== null`) {
 		s.Click("#room-close")
 	}
-	s.Click("#share")
+	s.share()
 	link := s.value("#share-link")
 	front.Server = s.Server
 	front.front()

@@ -18,6 +18,13 @@ func (p *Page) picture() string {
 		.map(e => e.outerHTML.replace(/ (id|style|tabindex|aria-[a-z]+)="[^"]*"/g, "")).sort().join("\n")`)
 }
 
+// share opens the Share dialog and waits for the run's link, whose arrival moves and replaces the dialog's buttons.
+func (p *Page) share() {
+	p.t.Helper()
+	p.Click("#share")
+	p.WaitFor("#save-recording:enabled")
+}
+
 // value returns the content of a field.
 func (p *Page) value(selector string) string {
 	p.t.Helper()
@@ -50,7 +57,7 @@ func sendable(t *testing.T) *Page {
 	}
 	// The server listens on this computer only. The page is told that others reach it.
 	Eval[bool](p, `(parley.outside.sites = async (own, done) => done(await own), true)`)
-	p.Click("#share")
+	p.share()
 	p.WaitFor("#share-link")
 	return p
 }
@@ -247,7 +254,7 @@ func TestExtendedFiles(t *testing.T) {
 		t.Helper()
 		q.Wait(ready)
 		if !Eval[bool](q, `document.querySelector("#sharing") !== null`) {
-			q.Click("#share")
+			q.share()
 		}
 		q.WaitFor("#import")
 		q.Upload("#import", file)

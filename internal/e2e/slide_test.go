@@ -27,7 +27,7 @@ func TestExtendedPictureShowsWhatItSaves(t *testing.T) {
 		p := New(t, Serve(t))
 		p.Go("/#s=raft-leader-crash&view=flow")
 		p.Wait(ready)
-		p.Click("#share")
+		p.share()
 		p.Click("#save-picture:enabled")
 		p.Size(size[0], size[1])
 		p.Wait(still + `?.naturalWidth > 0`)
@@ -69,7 +69,7 @@ func TestExtendedStaticSiteSavesPNGAndGIF(t *testing.T) {
 	p := New(t, host.Server)
 	p.Go("/#s=raft-leader-crash")
 	p.Wait(ready)
-	p.Click("#share")
+	p.share()
 	p.Click("#save-picture:enabled")
 	save := func(format string) *bytes.Reader {
 		Eval[bool](p, `(window.saved = null, parley.outside.save = (name, type, file) => { window.saved = file; }, true)`)

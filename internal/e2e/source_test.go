@@ -18,7 +18,12 @@ func TestExtendedFromAnEventToItsGo(t *testing.T) {
 		t.Error("the source was fetched before it was needed")
 	}
 	p.Click("#tab-events")
-	p.Click("#feed .to-go")
+	// Only the current event offers its Go, and the pause may have come after an event that follows no rule.
+	p.WaitText("#feed", "becomes the leader")
+	event := Eval[string](p, `[...document.querySelectorAll("#feed .line")].find(e => e.textContent.includes("becomes the leader")).dataset.event`)
+	line := `#feed [data-event="` + event + `"]`
+	p.Click(line)
+	p.Click(line + " + .to-go")
 	p.Wait(`/rule[A-Z]/.test(document.querySelector(".go mark")?.textContent)`)
 	callee := p.Text(".go mark a")
 	p.Click(".go mark a")

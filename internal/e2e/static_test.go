@@ -98,7 +98,7 @@ func TestExtendedStaticSite(t *testing.T) {
 	p.Click("#room")
 	p.WaitText("#room-no-server", "this copy of Parley has none")
 	p.Click("#room-close")
-	p.Click("#share")
+	p.share()
 	link, ok := strings.CutPrefix(p.value("#share-link"), host.URL)
 	if !ok || !Eval[bool](p, `document.querySelector("#make-short").hidden`) {
 		t.Errorf("Share offers %s, or a short link", link)
@@ -159,7 +159,7 @@ func TestExtendedStaticSiteWithRelay(t *testing.T) {
 	anna := New(t, host.Server)
 	anna.Go("/")
 	anna.elect()
-	anna.Click("#share")
+	anna.share()
 	anna.Click("#make-short")
 	if short := anna.value("#share-short"); !strings.HasPrefix(short, relay.URL+"/s/") {
 		t.Errorf("the short link is %s", short)
@@ -276,7 +276,7 @@ func TestExtendedUpdateUnderAnOpenTab(t *testing.T) {
 			p.Click(`[data-act="crash-leader"]`)
 			p.WaitFor(`[data-role="down"]`)
 			p.pause()
-			p.Click("#share")
+			p.share()
 			p.Click("#draft")
 			p.WaitFor("#updated[open]")
 			p.Wait(`window.isOld = true`)
