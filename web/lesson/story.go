@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/text/inspect"
@@ -24,19 +25,41 @@ const (
 	storyStepGap     = 15 * consensus.Millisecond // a longer pause between events begins a new step
 )
 
+// unusualFactor is how many times its default a parameter may be before a story names it.
+const unusualFactor = 10
+
 // Whether a story includes the attempts of nodes to become leader.
 const (
 	includeAttempts = true
 	omitAttempts    = false
 )
 
-// Outcome is what a story explains: a run that a search found, and how it ends.
+// Outcome is what a story explains: a run that fails, and how it ends.
 type Outcome struct {
 	Script      string
 	End         view.Cursor
 	Violation   narrate.Violation // the invariant that breaks at the end; the zero value if none does
+	Precursor   narrate.Violation // an invariant that breaks earlier and leads to Violation; the zero value if none does
 	StallReason string            // why the cluster makes no progress at the end; "" if it makes progress
 }
+
+// ViolationOutcome returns the outcome of a run that breaks a guarantee. If that guarantee is internal to the algorithm,
+// and harm follows before limit, the outcome is that harm. ok is false if the run breaks no guarantee.
+func ViolationOutcome(run *view.Run, script string, limit consensus.Time) (outcome Outcome, ok bool) {
+	first, ok := narrate.FirstViolation(run)
+	if !ok {
+		return outcome, false
+	}
+	outcome = Outcome{Script: script, Violation: first}
+	if harm, isHarmed := narrate.FirstHarm(run, run.CursorAt(limit)); isHarmed && harm.Event > first.Event {
+		outcome.Violation, outcome.Precursor = harm, first
+	}
+	outcome.End = run.CursorAfter(outcome.Violation.Event + 1)
+	return outcome, true
+}
+
+// hasPrecursor reports whether another invariant breaks before the one at the end of the run.
+func (o *Outcome) hasPrecursor() bool { return o.Precursor.Name != "" }
 
 // violatesInvariant reports whether a guarantee breaks at the end of the run.
 func (o *Outcome) violatesInvariant() bool { return o.Violation.Name != "" }
@@ -57,6 +80,12 @@ func topicOf(e *trace.Event) topic { return topic{e.Node, e.Peer, e.RuleNumber()
 func Story(run *view.Run, outcome Outcome) (Files, []view.Cursor) {
 	steps := middleSteps(run, &outcome)
 	header, first := firstStep(run, &outcome)
+	if settings := unusualSettings(run); len(settings) > 0 {
+		first.sentences = append(first.sentences, run.Lang.Get("story.settings", "settings", view.List(run.Lang, settings)))
+	}
+	if len(run.Setup.Disks) > 0 {
+		first.sentences = append(first.sentences, run.Lang.Get("story.disks"))
+	}
 	steps = slices.Insert(steps, 0, first)
 	steps = appendEnding(steps, run, &outcome)
 	stepsText, sections, cursors := formatSteps(run, steps)
@@ -85,7 +114,7 @@ func appendEnding(steps []storyStep, run *view.Run, outcome *Outcome) []storySte
 	title := run.Lang.Get("story.broken", "name", outcome.Violation.Name)
 	text := run.Lang.Join(outcome.Violation.Text, describeConflict(run, outcome))
 	last := &steps[len(steps)-1]
-	if len(steps) > 1 && last.end.T == outcome.End.T && last.titleWeight != weightSkippedCheck {
+	if len(steps) > 1 && last.end.T == outcome.End.T && last.titleWeight < weightSkippedCheck {
 		// The guarantee breaks at the time of the last step, so that step also describes the violation.
 		last.addSentence(outcome.End, text, title, weightViolation)
 		return steps
@@ -157,6 +186,32 @@ func disabledRuleStep(lang *texts.Language, rule *inspect.RuleView, otherRules [
 	return storyStep{title: lang.Get("story.off"), sentences: sentences}
 }
 
+// unusualSettings describes the settings with which a run starts, and which a reader would not assume: each option
+// that differs from its default, and each parameter that makes faults much more likely.
+func unusualSettings(run *view.Run) (settings []string) {
+	add := func(label, value string) {
+		settings = append(settings, run.Lang.Get("story.setting", "name", label, "value", value))
+	}
+	for _, option := range run.Setup.Options {
+		if i := run.Protocol.OptionIndex(option.Name); i >= 0 && option.Value != run.Protocol.Options[i].Default {
+			label, _ := wording.OptionLabel(run, i)
+			add(label, wording.FormatOption(run, i, option.Value))
+		}
+	}
+	for _, info := range scenario.ParameterTable[1:] {
+		value := run.Setup.Parameters[info.Parameter]
+		isUnusual := value > unusualFactor*info.Default
+		if info.Parameter == scenario.Patience { // only an impatient client changes a run
+			isUnusual = value < info.Default
+		}
+		if isUnusual {
+			label, _ := wording.ParameterLabel(run.Lang, info.Parameter)
+			add(label, wording.FormatParameter(run.Lang, info.Parameter, value))
+		}
+	}
+	return settings
+}
+
 // firstLie returns the title of the first kind of lie that was assigned to a node, and a sentence about it. Both are ""
 // if no node lies.
 func firstLie(run *view.Run, outcome *Outcome) (title, sentence string) {
@@ -169,5 +224,5 @@ func firstLie(run *view.Run, outcome *Outcome) (title, sentence string) {
 	return "", ""
 }
 
-// ScenarioWithout returns the name of the shortest run in which the invariant that a rule protects is violated.
+// ScenarioWithout returns the name of the run in which the invariant that a rule protects is violated.
 func ScenarioWithout(ruleID string) string { return strings.Replace(ruleID, ".", "-without-", 1) }

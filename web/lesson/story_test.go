@@ -48,9 +48,9 @@ func play(t *testing.T, text string) (run *view.Run, end view.Cursor) {
 // sentence of a step. If no guarantee breaks, the story is about a stall.
 func outline(t *testing.T, script string) string {
 	run, end := play(t, script)
-	outcome := Outcome{Script: script, End: end, StallReason: "no-leader"}
-	if broken, ok := narrate.FirstViolation(run); ok {
-		outcome = Outcome{Script: script, End: run.CursorAfter(broken.Event + 1), Violation: broken}
+	outcome, ok := ViolationOutcome(run, script, end.T)
+	if !ok {
+		outcome = Outcome{Script: script, End: end, StallReason: "no-leader"}
 	}
 	files, cursors := Story(run, outcome)
 	l, _ := Parse("", files, "en")
@@ -60,7 +60,8 @@ func outline(t *testing.T, script string) string {
 	}
 	text := l.Text.Title
 	for i, step := range l.Steps {
-		if places[i].Start != cursors[i].T || i < len(l.Steps)-1 && len(narrate.Violations(run, cursors[i], 1)) > 0 {
+		_, showsHarm := narrate.FirstHarm(run, cursors[i])
+		if places[i].Start != cursors[i].T || i < len(l.Steps)-1 && showsHarm {
 			t.Errorf("step %d begins at %v, and shows %+v", i, places[i].Start, cursors[i])
 		}
 		text += "\n" + scenario.FormatSpan(places[i].Start) + " " + step.Text.Title + " " + strings.Repeat(".", len(step.Text.Paragraphs))

@@ -207,7 +207,7 @@ func describeConflict(run *view.Run, outcome *Outcome) string {
 type suspectRule struct {
 	inspect.RuleView
 	lastSkipEvent     int  // the last event at which its check was skipped; -1: none
-	protectsInvariant bool // the rule protects the guarantee that breaks; in a stall, it protects no guarantee
+	protectsInvariant bool // the rule protects the guarantee that breaks first; in a stall, it protects no guarantee
 }
 
 func (r suspectRule) wasSkipped() bool { return r.lastSkipEvent >= 0 }
@@ -247,7 +247,8 @@ func suspectRules(run *view.Run, outcome *Outcome) (suspects []suspectRule) {
 		if !rule.Off {
 			continue
 		}
-		suspect := suspectRule{RuleView: rule, lastSkipEvent: -1, protectsInvariant: rule.Protects == outcome.Violation.Name}
+		firstBroken := cmp.Or(outcome.Precursor.Name, outcome.Violation.Name)
+		suspect := suspectRule{RuleView: rule, lastSkipEvent: -1, protectsInvariant: rule.Protects == firstBroken}
 		if event, ok := lastSkipByRule[rule.ID]; ok {
 			suspect.lastSkipEvent = event
 		}

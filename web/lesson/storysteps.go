@@ -1,6 +1,8 @@
 package lesson
 
 import (
+	"slices"
+
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
@@ -33,7 +35,7 @@ func collectSteps(run *view.Run, outcome *Outcome, withAttempts bool) (steps []s
 		e := run.Event(line.Event)
 		role, _ := roleAfter(run, line.Event)
 		isMinorRule := e.Kind == trace.Rule && !role.IsLeader && !changesLog(run, line.Event)
-		if e.Kind == trace.Send || isMinorRule { // a story mentions these once for each topic
+		if e.Kind == trace.Send || e.Kind == trace.Retry || isMinorRule { // a story mentions these once for each topic
 			if mentioned[topicOf(e)] {
 				continue
 			}
@@ -82,7 +84,8 @@ func (s *storyStep) endsBefore(run *view.Run, at view.Cursor, weight int) bool {
 		return true
 	}
 	isFirstCrash := weight == weightCrash && s.titleWeight != weightCrash
-	return isFirstCrash || isDeposed(run, s.leader, at)
+	involvesViolation := weight == weightViolation || s.titleWeight == weightViolation // it gets a step of its own
+	return isFirstCrash || involvesViolation || isDeposed(run, s.leader, at)
 }
 
 // titledLine is a line of the feed, with the title that it proposes for its step.
@@ -100,7 +103,7 @@ func selectLines(run *view.Run, outcome *Outcome, withAttempts bool) (selected [
 	decisive, elected := decisiveSkippedChecks(run, outcome), electedCandidates(run, outcome)
 	for _, line := range lines {
 		reachesViolation := outcome.violatesInvariant() && line.Event >= outcome.Violation.Event
-		if line.T <= from || reachesViolation {
+		if line.T <= from || reachesViolation || run.Event(line.Event).Kind == trace.Violation { // see withPrecursor
 			continue
 		}
 		title, weight := titleOf(run, line, withAttempts, decisive[line.Event])
@@ -112,27 +115,50 @@ func selectLines(run *view.Run, outcome *Outcome, withAttempts bool) (selected [
 			line.Text = run.Lang.Join(line.Text, explainVoteByLogs(run, line.Event))
 			voter := run.Event(line.Event).Node
 			title, weight = run.Lang.Get("story.votes", "node", voter.String(), "peer", c.node.String()), weightVote
-		case relevantAnswers[line.Event], isAboutLogs(run, outcome) && changesLog(run, line.Event):
+		case relevantAnswers[line.Event], sendsWronglyAnswered(run, outcome, line.Event), isAboutLogs(run, outcome) && changesLog(run, line.Event):
 			title, weight = minorTitle(run, line.Event), weightMinor
 		default:
 			continue
 		}
 		selected = append(selected, titledLine{line, title, weight})
 	}
-	return selected
+	return withPrecursor(run, outcome, selected)
+}
+
+// withPrecursor inserts a line about the invariant that breaks on the way to the outcome, if there is one. The line
+// follows all others of its step, because the trace notes a change before the rule that explains it.
+func withPrecursor(run *view.Run, outcome *Outcome, lines []titledLine) []titledLine {
+	if !outcome.hasPrecursor() {
+		return lines
+	}
+	broken := &outcome.Precursor
+	_, end := run.StepEvents(broken.Event)
+	at := slices.IndexFunc(lines, func(l titledLine) bool { return l.Event >= max(end, broken.Event) })
+	if at < 0 {
+		at = len(lines)
+	}
+	line := narrate.Line{Event: broken.Event, T: broken.T, Text: broken.Text}
+	return slices.Insert(lines, at, titledLine{line, run.Lang.Get("story.broken", "name", broken.Name), weightViolation})
+}
+
+// sendsWronglyAnswered reports whether, at an event, a client sends or repeats the request whose wrong answer ends the run.
+func sendsWronglyAnswered(run *view.Run, outcome *Outcome, event int) bool {
+	e, answer := run.Event(event), wrongResponseOf(run, outcome)
+	isRequest := e.Kind == trace.Invoke || e.Kind == trace.Retry
+	return isRequest && answer != nil && e.Node == answer.Node && e.Seq() == answer.Seq()
 }
 
 // isAboutLogs reports whether a story describes how the logs change. It does not if the outcome is a stall or a wrong
-// answer, because then the logs are correct.
+// answer without a precursor, because then the logs are correct.
 func isAboutLogs(run *view.Run, outcome *Outcome) bool {
 	if outcome.StallReason != "" {
 		return false
 	}
-	return !outcome.violatesInvariant() || run.Event(outcome.Violation.Event).Kind == trace.Violation
+	return !outcome.violatesInvariant() || outcome.hasPrecursor() || run.Event(outcome.Violation.Event).Kind == trace.Violation
 }
 
-// selectAnswers returns the indexes of the Answer events that a story includes: none for a stall, the last one for a
-// story about logs, and otherwise all.
+// selectAnswers returns the indexes of the Answer events that a story includes: none for a stall, all if the run ends
+// with a wrong answer, and otherwise the last one.
 func selectAnswers(run *view.Run, outcome *Outcome, lines []narrate.Line) map[int]bool {
 	if outcome.StallReason != "" {
 		return nil
@@ -142,7 +168,7 @@ func selectAnswers(run *view.Run, outcome *Outcome, lines []narrate.Line) map[in
 		if run.Event(line.Event).Kind != trace.Response {
 			continue
 		}
-		if isAboutLogs(run, outcome) {
+		if wrongResponseOf(run, outcome) == nil {
 			clear(answers)
 		}
 		answers[line.Event] = true

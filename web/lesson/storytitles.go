@@ -12,7 +12,7 @@ import (
 
 // The weights of titles, from the least to the most important. A step gets the title with the highest weight.
 const (
-	weightMinor        = iota + 1 // entries, answers
+	weightMinor        = iota + 1 // entries, requests, answers
 	weightFault                   // a node or a link fails, or works again
 	weightVote                    // a node votes for the last leader
 	weightCandidacy               // a node wants to lead
@@ -46,6 +46,8 @@ func titleOf(run *view.Run, line narrate.Line, withAttempts, isDecisiveSkip bool
 		}
 	case trace.Partition, trace.Cut:
 		return run.Lang.Get("story.cut"), weightFault
+	case trace.Delay:
+		return run.Lang.Get("story.delay"), weightFault
 	case trace.Send: // the feed shows a Send event only if it is a lie
 		return run.Lang.Get("story.lies", "node", node), weightLie
 	case trace.Wipe:
@@ -103,6 +105,8 @@ func minorTitle(run *view.Run, event int) string {
 	switch {
 	case run.Event(event).Kind == trace.Response:
 		key = "story.answer"
+	case run.Event(event).Kind == trace.Invoke, run.Event(event).Kind == trace.Retry:
+		key = "story.asks"
 	case removesEntries(run, event), occursBeforeRule(run, event, trace.Truncate):
 		key = "story.removes"
 	case occursBeforeRule(run, event, trace.Commit):

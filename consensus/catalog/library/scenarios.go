@@ -2,10 +2,10 @@
 // title, a summary, and markers that explain the run. The name of a scenario is also its address:
 // #s=raft-first-election.
 //
-// For each rule that protects a guarantee, the library also has the shortest run that breaks it when the rule is off,
-// such as raft-without-vote-once. For each lie, it has the shortest run in which that lie breaks a guarantee, such as
-// raft-lie-two-faced. The search finds these runs (go test ./consensus/lab/fuzz -run TestKnown -find 2000). [All] does not
-// list them. The page offers such a run when its rule is off.
+// For each rule that protects a guarantee, the library also has a run that breaks it when the rule is off, such as
+// raft-without-vote-once. For each lie, it has a run in which that lie breaks a guarantee, such as raft-lie-two-faced.
+// Those that lessons offer are written by hand. A search adds any that are missing (go test ./consensus/lab/fuzz -run
+// TestKnown -find 2000). [All] does not list these runs. The page offers one when its rule is off.
 //
 // The scripts are the files in content/scenarios. The comment at the top of a file is its summary.
 // content/scenarios/INDEX has their order and default views.

@@ -1,8 +1,9 @@
 package fuzz
 
 import (
-	"cmp"
+	"errors"
 	"flag"
+	"io/fs"
 	"os"
 	"slices"
 	"strings"
@@ -14,11 +15,11 @@ import (
 	"parley/consensus/sim/scenario"
 )
 
-var find = flag.Int("find", 0, "try so many runs for each rule, and keep shorter ones in the library")
+var find = flag.Int("find", 0, "try so many runs for each rule that has no run in the library, and add the shortest")
 
 var seeds = flag.Uint64("seeds", 3, "with -find: search at most so often for each rule")
 
-// known is the folder of the scenario library with the shortest run for each rule.
+// known is the folder of the scenario library with a run for each rule.
 const known = "../../../content/scenarios/"
 
 // wanted returns the setups that the scenario library has a run for, by name: each algorithm without each rule that a
@@ -39,12 +40,12 @@ func wanted() map[string]scenario.Setup {
 }
 
 // TestKnown plays the runs of the scenario library: each breaks a guarantee without its rule, and none with it.
-// With -find it looks for shorter ones.
+// With -find it adds those that are missing.
 func TestKnown(t *testing.T) {
 	for name, setup := range wanted() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			x := shortest(t, name, setup, ByzantineNodes{})
+			x := knownRun(t, name, setup, ByzantineNodes{})
 			x.Setup.RulesOff = nil
 			if with, err := runScript(x, seekViolations); err != nil || with.finding != nil {
 				t.Errorf("with the rule: %+v, %v", with.finding, err)
@@ -67,7 +68,7 @@ func TestKnownLies(t *testing.T) {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
 				setup := catalogtest.Setup(p)
-				x := shortest(t, name, setup, ByzantineNodes{1, []consensus.Lie{info.Lie}})
+				x := knownRun(t, name, setup, ByzantineNodes{1, []consensus.Lie{info.Lie}})
 				honest, tolerant := x, x
 				honest.Actions = slices.DeleteFunc(slices.Clone(x.Actions), func(a scenario.Action) bool { return a.Kind == scenario.Byzantine })
 				tolerant.Setup.Engine, tolerant.Setup.Options, tolerant.Setup.Nodes = "tendermint", nil, max(4, x.Setup.Nodes)
@@ -82,20 +83,31 @@ func TestKnownLies(t *testing.T) {
 	}
 }
 
-// shortest returns the scenario library's run with a name, and fails unless that breaks a guarantee. With -find it
-// first looks for a shorter one.
-func shortest(t *testing.T, name string, setup scenario.Setup, byzantineNodes ByzantineNodes) scenario.Script {
+// knownRun returns the scenario library's run with a name, and fails unless that breaks a guarantee. With -find it adds
+// the run if it is missing. It never replaces one, because a run that was written by hand is clearer than the shortest.
+func knownRun(t *testing.T, name string, setup scenario.Setup, byzantineNodes ByzantineNodes) scenario.Script {
 	file := known + name + ".txt"
-	text, _ := os.ReadFile(file)
-	x, err := scenario.ParseFor(string(text), catalog.Known())
+	text, err := os.ReadFile(file)
+	if errors.Is(err, fs.ErrNotExist) && *find > 0 {
+		text = written(searchShortest(t, setup, byzantineNodes), byzantineNodes)
+		err = os.WriteFile(file, text, 0o644)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, err := runScript(parse(t, string(text)), seekViolations)
+	if err != nil || r.finding == nil {
+		t.Fatalf("the run breaks no guarantee (error: %v); repair it, or delete it and use -find", err)
+	}
+	if n := len(r.finding.Script.Actions); n > actionsMax {
+		t.Errorf("the run has %d actions", n)
+	}
+	return r.finding.Script
+}
+
+// searchShortest returns the shortest failing run that it finds within the bounds of -find and -seeds.
+func searchShortest(t *testing.T, setup scenario.Setup, byzantineNodes ByzantineNodes) scenario.Script {
 	var best *Finding
-	if err == nil {
-		if r, err := runScript(x, seekViolations); err == nil {
-			best = r.finding
-		}
-	}
-	for s := NewShrinker(*cmp.Or(best, &Finding{})); *find > 0 && best != nil && s.Next(); best = &s.Best {
-	}
 	for seed, runs := uint64(1), 0; runs < *find && seed <= *seeds; seed++ {
 		h, err := NewCampaign(setup, seed)
 		if err == nil {
@@ -111,16 +123,10 @@ func shortest(t *testing.T, name string, setup scenario.Setup, byzantineNodes By
 		if h.Best != nil && (best == nil || h.Best.Size() < best.Size()) {
 			best = h.Best
 			t.Logf("%s with %d actions after %d events, in %d runs", best.Failure, len(best.Script.Actions), best.EventCount, runs)
-			if err := os.WriteFile(file, written(best.Script, byzantineNodes), 0o644); err != nil {
-				t.Error(err)
-			}
 		}
 	}
 	if best == nil {
-		t.Fatalf("the library has no run that breaks a promise, %v", err)
-	}
-	if n := len(best.Script.Actions); n > actionsMax {
-		t.Errorf("the run has %d actions", n)
+		t.Fatal("the search found no run that breaks a guarantee")
 	}
 	return best.Script
 }

@@ -9,7 +9,6 @@ import (
 	"parley/web/app/player"
 	"parley/web/app/workspace"
 	"parley/web/lesson"
-	"parley/web/render/model/view"
 	"parley/web/render/text/narrate"
 	"parley/web/texts"
 )
@@ -20,15 +19,17 @@ func (c *Course) PollFoundRun() {
 	if found == nil || c.ws.Player.Phase() != player.Running {
 		return
 	}
-	run := &c.ws.Player.Sides[found.Side].Run
-	switch violation, isViolated := narrate.FirstViolation(run); {
+	side := c.ws.Player.Sides[found.Side]
+	run := &side.Run
+	switch outcome, isViolated := lesson.ViolationOutcome(run, side.Script, found.End); {
 	case run.Setup.File != 0 && (isViolated || !found.ViolatesInvariant), !found.ViolatesInvariant && found.StallReason == "":
 		c.showMistake(found)
 	case !found.ViolatesInvariant: // the search was not for a violation, so a later one is ignored
-		c.openStory(found, narrate.Violation{})
+		c.openStory(found, lesson.Outcome{Script: side.Script, End: run.CursorAt(found.End), StallReason: found.StallReason})
+	case !run.AllResponsesChecked(): // a wrong answer may still turn out to be the harm
 	case isViolated:
-		c.openStory(found, violation)
-	case run.AllResponsesChecked():
+		c.openStory(found, outcome)
+	default:
 		c.ws.Opening.Found = nil
 		c.ws.FocusSide(found.Side)
 		c.ws.Player.Notify(player.Notice{Text: cmp.Or(narrate.Caveat(run), texts.Get("replay.off.holds"))})
@@ -36,15 +37,11 @@ func (c *Course) PollFoundRun() {
 }
 
 // openStory opens a story, which explains step by step how a run reached its end or broke a guarantee.
-func (c *Course) openStory(f *workspace.FoundRun, violation narrate.Violation) {
+func (c *Course) openStory(f *workspace.FoundRun, outcome lesson.Outcome) {
 	s := c.ws.Player.Sides[f.Side]
 	c.ws.Opening.Found = nil
-	outcome := lesson.Outcome{Script: s.Script, End: s.Run.CursorAt(f.End), Violation: violation, StallReason: f.StallReason}
-	if violation.Name != "" {
-		outcome.End = view.Cursor{T: violation.T, Events: violation.Event + 1}
-	}
 	l := c.newStory(false /* keepsOrigin */)
-	l.violationTime = violation.T
+	l.violationTime = outcome.Violation.T
 	files, cursors := lesson.Story(&s.Run, outcome)
 	l.stepCursors = cursors
 	l.handleFiles(lesson.Bundle(files), "", "1")

@@ -168,7 +168,7 @@ func (t *Tests) OpenUnknownRun(f frame.Found) {
 	t.ws.Opening.Found = nil
 }
 
-// ShowWhatBreaks shows why a rule is needed. The library has the shortest run for each rule that protects an invariant.
+// ShowWhatBreaks shows why a rule is needed. The library has a run for each rule that protects an invariant.
 // For a rule that liveness needs, random faults find one.
 func (t *Tests) ShowWhatBreaks(id consensus.RuleNumber) {
 	r := &t.ws.Side().Run.Protocol.Rules[id-1]
@@ -182,7 +182,7 @@ func (t *Tests) ShowWhatBreaks(id consensus.RuleNumber) {
 	t.Start(frame.RandomFaults)
 }
 
-// KnownScenario returns the name of the library's shortest run that violates an invariant because of a rule that is off,
+// KnownScenario returns the name of the library's run that violates an invariant because of a rule that is off,
 // or else because of a current lie. It returns "" if there is none.
 func (t *Tests) KnownScenario() string {
 	for _, r := range t.RulesOff() {

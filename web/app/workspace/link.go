@@ -96,7 +96,7 @@ func (w *Workspace) handleLinked(linked frame.Linked) {
 	switch {
 	case w.Traits().IsFigure: // a figure shows what its author has chosen, and no story
 	case namesFoundRun(origin.Address):
-		w.Opening.Found = &FoundRun{Found: frame.Found{ViolatesInvariant: true}}
+		w.Opening.Found = &FoundRun{Found: frame.Found{ViolatesInvariant: true, End: linked.End}}
 	case !origin.IsFile && !strings.Contains(origin.Address, showParameter):
 		w.Opening.Then = func() { w.Publish(LinkShown{}) }
 	}
@@ -124,7 +124,7 @@ func (w *Workspace) sharedEnd() consensus.Time {
 // replayStart returns the moment from which a link is replayed.
 func (w *Workspace) replayStart() consensus.Time { return playback.Opening(&w.Side().Run).T }
 
-// namesFoundRun reports whether an address names a scenario of the library that a search has found.
+// namesFoundRun reports whether an address names a scenario of the library that fails because of a missing rule or a lie.
 func namesFoundRun(address string) bool {
 	return strings.Contains(address, "-without-") || strings.Contains(address, "-lie-")
 }

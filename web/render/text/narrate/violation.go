@@ -144,6 +144,27 @@ func FirstViolation(run *view.Run) (b Violation, ok bool) {
 	return b, false
 }
 
+// harmfulKinds are the invariants whose violation is a harm in itself: two leaders, two decisions, or a lost write.
+// Most others are steps in the proof of these.
+var harmfulKinds = []consensus.InvariantKind{
+	consensus.ElectionSafety, consensus.Agreement, consensus.StateMachineSafety, consensus.Durability,
+}
+
+// FirstHarm returns the first broken guarantee before the cursor that a user of the cluster would recognize: one of the
+// harmfulKinds, or a response that is not linearizable.
+func FirstHarm(run *view.Run, at view.Cursor) (b Violation, ok bool) {
+	v := run.Verdict(at)
+	for _, first := range v.Broken {
+		if run.Event(first.Event).Kind != trace.Violation {
+			return describeHarm(run, view.Harm{Event: first.Event, Response: v.FirstWrongResponse()}), true
+		}
+		if invariant := v.Invariant(first); slices.Contains(harmfulKinds, invariant.Kind) && !invariant.NotGuaranteed {
+			return violationAt(run, first.Event), true
+		}
+	}
+	return b, false
+}
+
 // describeViolation returns the name of the invariant that a Violation event is about, its place in the
 // paper, and how it was broken.
 func describeViolation(run *view.Run, e *trace.Event) (name, source, howBroken string) {
