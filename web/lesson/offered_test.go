@@ -65,6 +65,9 @@ func TestOfferedRuns(t *testing.T) {
 			if !strings.Contains(files["en.txt"], texts.Get("story.missing")) {
 				t.Error("no step shows where the rule was missing")
 			}
+			if n := len(collectSteps(run, &outcome, omitAttempts)); n > storyStepsMax {
+				t.Errorf("the story needs %d steps, so it loses its beginning", n)
+			}
 			checkSettingsAreNamed(t, run, files)
 			if harmBefore(run, cursors[len(cursors)-1], outcome.Violation.Index) == "" {
 				t.Error("the story ends without harm")

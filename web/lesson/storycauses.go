@@ -53,7 +53,7 @@ func isHarmless(run *view.Run, outcome *Outcome, event int) bool {
 	if write := writeOf(run, event); write >= 0 {
 		return !isWriteInterrupted(run, outcome, write)
 	}
-	return commitsOnlyOtherIndexes(run, outcome, event)
+	return isHarmlessCommit(run, outcome, event)
 }
 
 // isWrongResponseFromOtherNode reports whether the rule of an event protects against the wrong answer that ends the run,
@@ -67,12 +67,15 @@ func isWrongResponseFromOtherNode(run *view.Run, outcome *Outcome, event int) bo
 	return inspect.Rule(run, outcome.End, e.RuleNumber()).Protects == outcome.Violation.Name
 }
 
-// commitsOnlyOtherIndexes reports whether a node commits entries at a Rule event, but not the entry at which the logs
-// contradict each other in the end. It returns false if the outcome is not about such an entry.
-func commitsOnlyOtherIndexes(run *view.Run, outcome *Outcome, event int) bool {
+// isHarmlessCommit reports whether a node commits entries at a Rule event, but not the entry at which the logs contradict
+// each other in the end, or only after the damage is done. It returns false if the outcome is not about such an entry.
+func isHarmlessCommit(run *view.Run, outcome *Outcome, event int) bool {
 	commits := occursBeforeRule(run, event, trace.Commit) || findAfterRule(run, event, trace.Commit) >= 0
 	if outcome.Violation.Index == 0 || !commits {
 		return false
+	}
+	if outcome.hasPrecursor() && event > outcome.Precursor.Event { // the rule would only postpone the harm
+		return true
 	}
 	node := run.Event(event).Node
 	first, end := run.StepEvents(event)
@@ -196,11 +199,19 @@ func describeConflict(run *view.Run, outcome *Outcome) string {
 	if index == 0 || !hasEntry(node) || !hasEntry(peer) {
 		return ""
 	}
-	nodeCommand, peerCommand := wording.CellText(run, node.At(index)), wording.CellText(run, peer.At(index))
+	nodeCommand, peerCommand := describeEntry(run, node.At(index)), describeEntry(run, peer.At(index))
 	if nodeCommand == peerCommand {
 		return ""
 	}
 	return run.Lang.Get("story.rivals", "node", node.ID.String(), "own", nodeCommand, "peer", peer.ID.String(), "other", peerCommand)
+}
+
+// describeEntry describes an entry. One that was on a disk at the start has no client that a reader would know.
+func describeEntry(run *view.Run, entry trace.Cell) string {
+	if entry.Client.IsClient() && int(entry.Client-consensus.ClientFirst) >= run.Setup.Clients && len(run.Setup.Disks) > 0 {
+		return wording.QuoteText(wording.CommandText(run, run.CellCommand(entry)))
+	}
+	return wording.CellText(run, entry)
 }
 
 // suspectRule is a rule that is off, with the evidence that it caused the outcome.

@@ -45,6 +45,9 @@ func titleOf(run *view.Run, line narrate.Line, withAttempts, isDecisiveSkip bool
 			return run.Lang.Get("story.boot", "node", node), weightFault
 		}
 	case trace.Partition, trace.Cut:
+		if e.Kind == trace.Partition && e.NodeSet().Len() == 0 { // the partition ends
+			return run.Lang.Get("story.heal"), weightMinor
+		}
 		return run.Lang.Get("story.cut"), weightFault
 	case trace.Delay:
 		return run.Lang.Get("story.delay"), weightFault
