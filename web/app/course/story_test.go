@@ -58,9 +58,9 @@ func TestAStoryTellsWhatBreaks(t *testing.T) {
 // came later at the same moment.
 func TestAStoryShowsTheDecisiveStep(t *testing.T) {
 	for _, c := range []struct{ example, says, ends string }{
-		{"raft-without-commit-only-current-term", "N2 votes for N3 in term 5. N3’s last entry is from term 2, but N2’s is only from term 1.", "which N1 has committed."},
-		{"raft-without-persist-before-reply", "N1 votes for N3 in term 1.", "N1 and N3 were both elected leader of term 1."},
-		{"raft-without-consistency-check", "the consistency check is off", "N2 has C4's “set a 4” there, and N3 has C3's “set a 3”."},
+		{"raft-without-commit-only-current-term", "N1 counts the replicas of index 2", "N3 has “set x 3” there, and N1 has “set x 2”."},
+		{"raft-without-persist-before-reply", "N2 votes for N1 in term 1.", "N3 and N1 were both elected leader of term 1."},
+		{"raft-without-consistency-check", "the consistency check is off", "N3 has Bert's “set x 2” there, and N1 has Ann's “set x 1”."},
 	} {
 		p := pagetest.Open(t, nil)
 		p.SetPlatform(&pagetest.Platform{})
@@ -68,10 +68,11 @@ func TestAStoryShowsTheDecisiveStep(t *testing.T) {
 		p.OpenAddress("s=" + c.example)
 		p.Pump()
 		p.Until("the story", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
-		marked := 0
+		marked, isBroken := 0, false
 		for i, s := range p.Course.Lesson().Plan.Steps {
 			last := i == len(p.Course.Lesson().Plan.Steps)-1
-			if is := len(narrate.Violations(&p.Side().Run, p.Side().Cursor, 1)) > 0; is != last {
+			isBroken = isBroken || strings.HasSuffix(s.Text.Title, "is violated")
+			if is := len(narrate.Violations(&p.Side().Run, p.Side().Cursor, 1)) > 0; is != isBroken {
 				t.Errorf("%s: in the picture of step %d, %q, a promise is broken: %v", c.example, i+1, s.Text.Title, is)
 			}
 			said := strings.Join(s.Text.Paragraphs, "\n")
@@ -108,20 +109,20 @@ func TestAStoryExplainsTheRuleThatIsMissed(t *testing.T) {
 	}
 }
 
-// A link and a button lead to the shortest run that shows the purpose of a rule.
-func TestTheShortestStory(t *testing.T) {
+// A link and a button lead to the run that shows the purpose of a rule.
+func TestTheStoryOfARule(t *testing.T) {
 	tells := func(p *pagetest.Visitor) {
 		t.Helper()
 		p.Until("the story", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
 		said := p.Story()
 		for _, want := range []string{ // as in Figure 8 of the paper
 			"A leader commits by counting replicas only for entries from its own term.",
-			"N1 starts its term 1 with a no-op at index 1.",
-			"N3 starts its term 2 with a no-op at index 1.",
-			"N2 appends entry 1 from N1 to its log.",
+			"Unusual settings in this run: “Entries per message” is 1.",
+			"N2 appends entry 2 from N1 to its log.",
 			"the rule is off",
-			"N1 commits everything up to index 1",
+			"N1 commits everything up to index 2",
 			"“Leader Completeness” is violated",
+			"“State Machine Safety” is violated",
 		} {
 			if !strings.Contains(said, want) {
 				t.Errorf("the story does not say %q:\n%s", want, said)
