@@ -55,9 +55,13 @@ func collectSteps(run *view.Run, outcome *Outcome, withAttempts bool) (steps []s
 	return steps
 }
 
-// cursorAfterLine returns the cursor after the events of a line. It is never past the event that breaks the guarantee.
+// cursorAfterLine returns the cursor after the events of a line. It is never past an event that breaks a guarantee,
+// unless the story has told of that event.
 func cursorAfterLine(run *view.Run, outcome *Outcome, line narrate.Line) view.Cursor {
-	_, end := run.StepEvents(line.Event)
+	first, end := run.StepEvents(line.Event)
+	if precursor := outcome.Precursor.Event; outcome.hasPrecursor() && first <= precursor && line.Event != precursor {
+		end = min(end, precursor)
+	}
 	if outcome.violatesInvariant() {
 		end = min(end, outcome.Violation.Event)
 	}

@@ -27,6 +27,7 @@ func (c *Course) PollFoundRun() {
 	case !found.ViolatesInvariant: // the search was not for a violation, so a later one is ignored
 		c.openStory(found, lesson.Outcome{Script: side.Script, End: run.CursorAt(found.End), StallReason: found.StallReason})
 	case !run.AllResponsesChecked(): // a wrong answer may still turn out to be the harm
+		side.RequestVerdict()
 	case isViolated:
 		c.openStory(found, outcome)
 	default:
