@@ -99,7 +99,7 @@ func TestScenariosRepeatNothing(t *testing.T) {
 		file, text string
 		count      int
 	}{
-		{"raft-figure-8.txt", "append k2=t3", 1}, // the answer to three refusals
+		{"raft-figure-8.txt", "append x=3", 1}, // the answer to three refusals
 		{"tendermint-first-block.txt", "not enough", 0},
 	} {
 		got := textOf(draw(new(flow.Picture), 1400, 4000, sceneAt(t, readScenario(t, c.file), 400*ms)))

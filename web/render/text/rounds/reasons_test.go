@@ -52,6 +52,7 @@ func TestLinesGiveTheTrueReason(t *testing.T) {
 		"stall-loses-its-cause":      {"N5 fails in term 2: 2 of 5 votes. N5 can’t reach a quorum"},
 
 		"one-node-seems-to-acknowledge": {"[nobody] no [nobody] | set y 7: C1 gets “ok”. It was committed earlier"},
+		"a-deleted-copy-is-counted":     {"on 2 of 3, not committed", "deleted", "on 1 of 3, committed without a quorum"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			script, err := os.ReadFile("testdata/" + name + ".txt")

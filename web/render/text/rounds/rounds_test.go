@@ -83,8 +83,8 @@ func TestPlayingEqualsSeekingInEveryScenario(t *testing.T) {
 func TestSentences(t *testing.T) {
 	for name, wanted := range map[string][]string{
 		"raft-figure-8": {
-			"N1 wins term 4: 3 of 5 votes", "k2=t2: on 3 of 5, from old term 2, so not committed",
-			"N5 fails in term 4: 2 of 5 votes. N2: “voted for N1”", "k2=t2: deleted, in conflict with N5’s log",
+			"N1 wins term 4: 3 of 5 votes", "x=2: on 3 of 5, from old term 2, so not committed",
+			"N5 fails in term 4: 2 of 5 votes. N2: “voted for N1”", "x=2: deleted, in conflict with N5’s log",
 		},
 		"kafka-acks-one":        {"N2 leads", "lamp: on 3 of 3, committed", "book: on 1 of 3, not committed. Shop gets", "N3 leads"},
 		"raft-minority":         {"x=old: on 2 of 5, not committed. N1 can’t reach a quorum", "x=new: on 3 of 5, committed. C2 gets “ok”", "N1 steps down: sees term 2", "N1 and N2 catch up"},
@@ -97,7 +97,6 @@ func TestSentences(t *testing.T) {
 		"synod-duelling":        {"Rule off: “Back off", "N5 yields to 2.N1", "more ballots fail", "red: 5 of 5, chosen"},
 		"synod-lie-forget":      {"accept 2.N2 · c=1 in slot 2: 1 of 3, not chosen"},
 
-		"raft-without-append-new":        {"on 2 of 3, not committed", "deleted", "on 1 of 3, committed without a quorum"},
 		"synod-without-count-one-ballot": {"1 of 3 (3 needed), wrongly taken as chosen"},
 	} {
 		run := play(t, name)
