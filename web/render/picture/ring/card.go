@@ -101,9 +101,17 @@ func (l *layout) nodeCard(n *trace.Node) (c card) {
 
 func (l *layout) noteLineHeight() float64 { return l.card.fontSize + 2 }
 
-// cardTextWidth returns the width of a text in a card.
+// cardTextWidth returns the width of a bold text in a card.
 func (l *layout) cardTextWidth(text string) float64 {
-	return display.TextWidth(text, l.card.fontSize, display.Sans)
+	return display.BoldWidthFactor * display.TextWidth(text, l.card.fontSize, display.Sans)
+}
+
+// drawFitted draws a value within a width. It first shrinks the font, then gives up bold letters, and only then cuts the value.
+func (l *layout) drawFitted(style display.Style, x, y, width float64, value string) {
+	boldWidth := width / display.BoldWidthFactor
+	size := display.FittedSize(value, boldWidth, l.card.fontSize)
+	style.FontSize, style.Bold = uint8(size), style.Bold && display.TextWidth(value, size, display.Sans) <= boldWidth
+	l.Label(style, x, y, display.ShortenCommand(value, width, size))
 }
 
 // nodeData returns the lines of a node's data box. An empty machine has a box only if somebody could write to it.
@@ -196,7 +204,7 @@ func (l *layout) drawData(n *trace.Node, c *card, border display.Style) {
 	padding := size * .55
 	for i, line := range c.data {
 		y := b.Y + l.card.lineHeight()/2 + size*.35 + float64(i)*(size+4)
-		style := display.Style{Fill: l.Text, FontSize: uint8(size), Bold: true, Align: display.Middle}
+		style := display.Style{Fill: l.Text, Bold: true, Align: display.Middle}
 		switch hue := view.NamedHue(line.Value); {
 		case !n.Up:
 			style.Fill = l.Dim
@@ -207,15 +215,17 @@ func (l *layout) drawData(n *trace.Node, c *card, border display.Style) {
 		case line.Disagrees:
 			style.Fill = l.Danger
 		}
-		x, value := b.X+b.W/2, display.ShortenCommand(line.Value, b.W-padding, size)
+		value := display.ShortenCommand(line.Value, b.W-padding, size)
 		room, valueEms := b.W-2*padding, display.BoldWidthFactor*display.TextWidth(value, 1, display.Sans)
 		size := display.Clamp(math.Floor(room/(display.TextWidth(line.Name, 1, display.Sans)+valueEms)), 10, size)
 		// A lone value is clearer without the stump of its name.
 		if name := display.Shorten(line.Name, room-valueEms*size, size, display.Sans); name != "" && (name == line.Name || len(c.data) > 1) {
-			x, style.Align, style.FontSize = b.X+b.W-padding, display.End, uint8(size)
+			style.Align, style.FontSize = display.End, uint8(size)
 			l.Label(display.Style{Fill: l.Dim, FontSize: uint8(size)}, b.X+padding, y, name)
+			l.Label(style, b.X+b.W-padding, y, value)
+		} else {
+			l.drawFitted(style, b.Center().X, y, b.W-4, line.Value)
 		}
-		l.Label(style, x, y, value)
 	}
 	if c.hiddenLines > 0 && !l.Scene.Simplified {
 		text, size := "+"+strconv.Itoa(c.hiddenLines), max(9, size-4)

@@ -37,9 +37,7 @@ func (l *layout) drawChip(c *shape.Chip, b display.Box, isUp bool) {
 		l.Poly(display.Style{Stroke: ink, Width: float32(size / 7), RoundEnds: true}, display.Open,
 			icon.Add(display.Pt(-size*.3, 0)), icon.Add(display.Pt(-size*.08, size*.25)), icon.Add(display.Pt(size*.32, -size*.28)))
 	}
-	room := b.W - iconWidth - size*.5
-	size = display.FittedSize(c.Text, room, size)
-	text := display.ShortenCommand(c.Text, room, size)
-	l.Label(display.Style{Fill: ink, FontSize: uint8(size), Bold: true, Align: display.Middle}, b.Center().X+iconWidth/2, icon.Y+size*.35, text)
+	style = display.Style{Fill: ink, Bold: true, Align: display.Middle}
+	l.drawFitted(style, b.Center().X+iconWidth/2, icon.Y+size*.35, b.W-iconWidth-size*.5, c.Text)
 	l.Alpha(1)
 }

@@ -157,3 +157,27 @@ func TestADataBoxCountsTheRowsThatItOmits(t *testing.T) {
 		t.Errorf("the box accounts for %d rows, want 6", rows)
 	}
 }
+
+func TestAValueStaysInItsBoxInAWideFont(t *testing.T) {
+	ems := map[string]float64{"seat = bert": 6.33, "seat=bert": 5.63} // in DejaVu Sans Bold
+	run := scenetest.Simulate(t, scenetest.SteadyNetwork+"nodes 3\nat 1ms timeout n1\nat 100ms request c1 via n1: set seat bert\n", consensus.Second)
+	checked := map[string]bool{}
+	for at := 100 * consensus.Millisecond; at < 200*consensus.Millisecond; at += 10 * consensus.Millisecond {
+		for w := 300.; w < 900; w += 30 {
+			boxWidth := 0.
+			for _, s := range scenetest.Shapes(t, new(cluster.Picture), w, w*.7, scenetest.SceneAt(run, at)) {
+				if s.Op == display.OpRect {
+					boxWidth = s.Operands[2]
+				} else if width := ems[s.Text] * float64(s.Style.FontSize); width > 0 && s.Style.Bold {
+					checked[s.Text] = true
+					if width > boxWidth-2 {
+						t.Fatalf("at %v on %v pixels, %q is %.0f wide, and its box %.0f", at, w, s.Text, width, boxWidth)
+					}
+				}
+			}
+		}
+	}
+	if len(checked) != len(ems) {
+		t.Errorf("found only %v", checked)
+	}
+}
