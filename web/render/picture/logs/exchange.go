@@ -53,7 +53,8 @@ func (d *drawing) drawExchangeCaption(key string, args ...string) {
 	d.Label(display.Style{Fill: d.Text, FontSize: uint8(size)}, d.gutter, d.y(d.rowCount)+exchangeCaptionHeight-4, text)
 }
 
-// drawRequest draws the entries of a request in their columns, after an outline of the entry that must precede them.
+// drawRequest draws the entries of a request in their columns, after a dashed outline of the entry that must precede them,
+// as in practice. The entries are only tinted, because a filled one would be committed.
 func (d *drawing) drawRequest(leader *trace.Node) {
 	m := d.request(leader.Term)
 	if m == nil {
@@ -68,11 +69,13 @@ func (d *drawing) drawRequest(leader *trace.Node) {
 		box.X = d.x(i) + 1
 		if i == previous {
 			cell.Text = "" // the request has only its term
-			d.Rect(display.Style{Stroke: d.Dim, Width: 1}, box.X, box.Y, box.W, box.H, d.cellRadius())
+			d.Rect(display.Style{Stroke: d.Dim, Width: 1, DashOn: 4, DashOff: 2.5}, box.X, box.Y, box.W, box.H, d.cellRadius())
 			d.drawEntryText(cell, d.Dim, box)
 			continue
 		}
-		d.drawEntryText(cell, d.drawCell(cell.Cell, false /* isSolid */, box), box)
+		color, _ := d.EntryColors(cell.Cell)
+		d.Rect(display.Style{Fill: color.WithAlpha(.3), Stroke: color, Width: 1.5}, box.X, box.Y, box.W, box.H, d.cellRadius())
+		d.drawEntryText(cell, d.Text, box)
 	}
 }
 
