@@ -122,7 +122,7 @@ var claims = map[*regexp.Regexp]func(w witness, m []string) bool{
 			return n.At(w.r.slot).HasEntry && wording.EntryLabel(w.run, n.At(w.r.slot)) == m[1]
 		})
 	},
-	regexp.MustCompile(`(?:N\d reports?|The latest value reported is) (.+)$`): func(w witness, m []string) bool {
+	regexp.MustCompile(`(?:N\d reports?|The highest ballot reported has) (.+)$`): func(w witness, m []string) bool {
 		return m[1] == "earlier values" || w.ever(0, w.r.last+1, func(e *trace.Event, st *trace.State) bool {
 			return e.Kind == trace.Entry && w.line.Reporters.Has(e.Node) && e.Index() >= w.r.slot &&
 				wording.EntryLabel(w.run, st.Node(e.Node).At(e.Index())) == m[1]

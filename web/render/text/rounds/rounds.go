@@ -43,7 +43,7 @@ type Line struct {
 	IsUnfinished bool // it still may
 	IsFailure    bool // an election or a ballot has come to nothing, or a client has given up
 	Hue          int  // see view.HueCount
-	ReportedHue  int  // of the latest value that Reporters report
+	ReportedHue  int  // of the value with the highest ballot that Reporters report
 
 	Sentence Sentence
 	Brief    Sentence // for a phone

@@ -146,7 +146,7 @@ func (d *reader) describeElection(r *round) description {
 	case r.reported.first != r.reported.last:
 		p.detail = run.Lang.Count("round.reports", r.reporters.Len(), "nodes", run.Names(r.reporters), "value", run.Lang.Get("round.values"))
 	case r.reported.differ:
-		p.detail = run.Lang.Get("round.latest-report", "value", value)
+		p.detail = run.Lang.Get("round.highest-report", "value", value)
 	case r.reporters.Len() > 0:
 		p.detail = run.Lang.Count("round.reports", r.reporters.Len(), "nodes", run.Names(r.reporters), "value", value)
 	}
