@@ -131,7 +131,7 @@ func LessonFigure(readSiteFile offline.ReadFileFunc, nameAndStep string, look Lo
 	query.Set("lesson", nameAndStep)
 	siteLinks := `<base target="_blank">` // the site refuses to be shown in an article's iframe
 	if homeURL == "" {
-		siteLinks = `<style>.course a, #card-all { display: none !important; }</style>`
+		siteLinks = `<style>.course a, #card-all, #card-link[href^="./"] { display: none !important; }</style>`
 	}
 	page, err := readEmbedPage(readSiteFile)
 	title := html.EscapeString(figure.Title)

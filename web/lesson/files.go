@@ -24,6 +24,9 @@ func (f Files) Languages() (codes []string) {
 	return codes
 }
 
+// PapersPath is the page of the site that reproduces figures of papers.
+const PapersPath = "/papers"
+
 // NextFile is the file of a bundle (see Bundle) that names the next lesson. Its first line is the folder, and its second
 // line is the title. Authors do not write it.
 const NextFile = "next"

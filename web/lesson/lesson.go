@@ -16,7 +16,7 @@ type Lesson struct {
 	Number      int    // orders a teacher's lessons; 0 for those that content/course.txt orders
 	IsChallenge bool
 	Part        string   // its part of the course: one of Parts
-	ReadingURL  string   // further reading; "" for none
+	ReadingURL  string   // further reading, on another site or in a section of PapersPath; "" for none
 	Explains    []string // rules, options and operations of the first run's algorithm, which the playground links to this lesson
 	Breaks      []string // IDs of rules; for each, the ending offers the run that fails without it
 	Steps       []Step

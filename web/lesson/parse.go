@@ -106,7 +106,7 @@ func (p *parser) readLine(line string) {
 		}
 	case "read":
 		l.ReadingURL = rest
-		if !strings.HasPrefix(rest, "https://") {
+		if !strings.HasPrefix(rest, "https://") && !strings.HasPrefix(rest, PapersPath+"#") {
 			p.reportDiagnostic("write an address after \"read\": read https://raft.github.io/raft.pdf")
 		}
 	case "run":

@@ -71,7 +71,7 @@ func (b *browser) scrollCard() {
 // setCardLink sets the href of the card's link, because templates may not set an href from data.
 func (b *browser) setCardLink() {
 	if link := b.document.Call("getElementById", "card-link"); link.Truthy() {
-		if address := link.Get("dataset").Get("link").String(); strings.HasPrefix(address, "https://") {
+		if address := link.Get("dataset").Get("link").String(); strings.HasPrefix(address, "https://") || strings.HasPrefix(address, "./") {
 			link.Set("href", address)
 		}
 	}

@@ -197,7 +197,7 @@ func (c *Card) fillSummary(p *page.Page, l *course.Lesson) {
 		c.Setback = parseSpans(texts.Get("learn.skipped", "n", strconv.Itoa(step+1)))
 	}
 	if plan.Text.PaperSection != "" {
-		c.ReadMore, c.ReadMoreURL = texts.Get("learn.read", "section", plan.Text.PaperSection), plan.ReadingURL
+		c.ReadMore, c.ReadMoreURL = texts.Get("learn.read", "section", plan.Text.PaperSection), readingAddress(plan.ReadingURL)
 	}
 	if plan.Text.Simplification != "" {
 		c.Simplification = parseSpans(plan.Text.Simplification)
@@ -211,6 +211,19 @@ func (c *Card) fillSummary(p *page.Page, l *course.Lesson) {
 	if l.Name == "" {
 		c.NextLabel, c.HidesNext = cmp.Or(c.LeaveLabel, texts.Get("learn.explore")), false
 	}
+}
+
+// readingAddress returns the address of a lesson's further reading. The site's own page is in the visitor's language, and
+// its address is relative, because the site may be in a folder.
+func readingAddress(url string) string {
+	section, isOwn := strings.CutPrefix(url, lesson.PapersPath)
+	if !isOwn {
+		return url
+	}
+	if code := texts.Page().Code(); code != texts.English {
+		section = "/" + code + section
+	}
+	return "." + lesson.PapersPath + section
 }
 
 // fillStep fills in the text, the question or the task of the current step.

@@ -304,6 +304,27 @@ func TestNobodyWaitsLongForAnElection(t *testing.T) {
 	}
 }
 
+// TestTheConfirmedReadPlays resumes from saved progress, which is the number of a step.
+func TestTheConfirmedReadPlays(t *testing.T) {
+	p, _ := pagetest.Learn(t, "learn/two-leaders", pagetest.Storage{"lesson.two-leaders": "8"})
+	l := p.Course.Lesson()
+	p.Until("the question", l.AwaitsAnswer)
+	p.Says("What does N1 tell Ann?")
+	asked := p.Player.T()
+	p.Acted(func() { l.SubmitAnswer("old") })
+	p.Play(playback.WaitMax + second)
+	p.Says("Ann tries N2")
+	if waited := p.Player.T() - asked; waited < 150*second/1000 || !l.CanReplay() {
+		t.Errorf("the answer played %v, want all of Ann's timeout; it can be replayed: %t", waited, l.CanReplay())
+	}
+}
+
+func TestTheLessonOnElectionsLinksToFigure16(t *testing.T) {
+	p, _ := pagetest.Learn(t, "learn/leader-election/99", pagetest.Storage{})
+	p.Play(second / 10)
+	pagetest.Expect(t, "the link", p.Screen().Card.ReadMoreURL, "./papers#raft")
+}
+
 func TestProgressBeyondTheEndResumesAtTheLastStep(t *testing.T) {
 	kept := pagetest.Storage{"lesson.paxos-chosen-unknown": "8"}
 	p, _ := pagetest.Learn(t, "learn/paxos-chosen-unknown", kept)
