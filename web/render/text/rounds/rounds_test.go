@@ -97,7 +97,8 @@ func TestSentences(t *testing.T) {
 		"synod-duelling":        {"Rule off: “Back off", "N5 yields to 2.N1", "more ballots fail", "red: 5 of 5, chosen"},
 		"synod-lie-forget":      {"accept 2.N2 · c=1 in slot 2: 1 of 3, not chosen"},
 
-		"synod-without-count-one-ballot": {"1 of 3 (3 needed), wrongly taken as chosen"},
+		"synod-without-count-one-ballot": {"2 of 5, wrongly taken as chosen"},
+		"synod-without-quorums-meet":     {"red: 2 of 4 (2 needed), chosen", "blue: 2 of 4 (2 needed)"},
 	} {
 		run := play(t, name)
 		lines := linesAt(new(rounds.Story), run, run.Len())
