@@ -95,3 +95,18 @@ func TestTheStoryOfAStallBeginsAfterTheLastAnswer(t *testing.T) {
 		t.Errorf("the story is\n%s\nwant\n%s", got, want)
 	}
 }
+
+func TestTheStoryOfASingleDecisionNamesTheAcceptedValues(t *testing.T) {
+	_, script, _ := library.Find("synod-without-accept-raises-promise")
+	run, end := play(t, script)
+	outcome, _ := ViolationOutcome(run, script, end.T)
+	files, _ := Story(run, outcome)
+	for _, want := range []string{
+		"the rule is off.\nN2 accepts Bob's “propose blue” in ballot 2.N5.",
+		"# N2 accepts a proposal\nN2 accepts Alice's “propose red” in ballot 1.N1.",
+	} {
+		if !strings.Contains(files["en.txt"], want) {
+			t.Errorf("%q is missing in\n%s", want, files["en.txt"])
+		}
+	}
+}

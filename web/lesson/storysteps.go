@@ -124,6 +124,9 @@ func selectLines(run *view.Run, outcome *Outcome, withAttempts bool) (selected [
 		default:
 			continue
 		}
+		if entry := findBeforeRule(run, line.Event, trace.Entry); entry >= 0 && run.HidesSlots() && !decisive[line.Event] {
+			line.Text = narrate.Sentence(run, entry) // unlike the rule's sentence, this one names the value
+		}
 		selected = append(selected, titledLine{line, title, weight})
 	}
 	return withPrecursor(run, outcome, selected)

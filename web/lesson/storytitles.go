@@ -160,6 +160,11 @@ func removesEntries(run *view.Run, event int) bool {
 // occursBeforeRule reports whether a node has an event of a kind between a Rule event and the previous rule at the
 // same time.
 func occursBeforeRule(run *view.Run, event int, kind trace.Kind) bool {
+	return findBeforeRule(run, event, kind) >= 0
+}
+
+// findBeforeRule returns the last event that occursBeforeRule looks for, or -1.
+func findBeforeRule(run *view.Run, event int, kind trace.Kind) int {
 	e := run.Event(event)
 	for i := event - 1; i >= 0; i-- {
 		earlier := run.Event(i)
@@ -167,10 +172,10 @@ func occursBeforeRule(run *view.Run, event int, kind trace.Kind) bool {
 			break
 		}
 		if earlier.Kind == kind {
-			return true
+			return i
 		}
 	}
-	return false
+	return -1
 }
 
 // candidacyKey returns the key of the title for a node that asks for votes, or "" if leaders take turns without elections.
