@@ -28,4 +28,6 @@
 //
 // The differences from the paper: all nodes have the same voting power, heights count from 1, a height begins only when
 // there is something to decide, and a node can crash and start again from its disk.
+//
+// The page lists the known differences from CometBFT beside the settings. See differences.tendermint in web/texts/en.txt.
 package tendermint

@@ -364,6 +364,8 @@ func TestSettingsListDifferencesFromRealSystems(t *testing.T) {
 		"engine kafka\nmachine topic\nnodes 4\n": "Kafka 4.1",
 		"engine redis\nnodes 6\n":                "Redis 7.0",
 		"engine zab\n":                           "ZooKeeper 3.8",
+		"engine quorum\n":                        "Cassandra 5.0",
+		"engine tendermint\nnodes 4\n":           "CometBFT 0.38",
 	} {
 		p := pagetest.PausedAt(t, script, 0)
 		isListed := slices.ContainsFunc(panels.NewParameters(p.Workspace).Groups, func(g panels.ParameterGroup) bool {
