@@ -304,8 +304,8 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		Description: "The leader serves a read from its own state, once a majority has acknowledged heartbeats sent after the read arrived.",
 		Protects:    linearizability,
 		Sentences: []string{
-			readConfirming: "{node} holds {peer}'s read {a} and sends heartbeats: a majority must confirm that it is still the leader.",
-			readAnswered:   "{node} serves {peer}'s read {a} from its state at index {b}: a majority has confirmed its leadership.",
+			readConfirming: "{node} holds {peer}'s read request {a} and sends heartbeats: a majority must confirm that it is still the leader.",
+			readAnswered:   "{node} serves {peer}'s read request {a} from its state at index {b}: a majority has confirmed its leadership.",
 		},
 		Labels: []string{readConfirming: "read waits for a quorum", readAnswered: "a quorum confirms it leads"},
 	},
@@ -315,8 +315,8 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		Protects:    linearizability, Switchable: true,
 		WhenOff: "A new leader serves a read before applying everything that the previous leader committed, so the result is stale.",
 		Sentences: []string{
-			readHeld:     "{node} cannot serve {peer}'s read {a} until it has committed an entry from term {term}.",
-			readTooEarly: "{node} relies on its commit index {b} for {peer}'s read {a}, although it has committed nothing in term {term}: the rule is off.",
+			readHeld:     "{node} cannot serve {peer}'s read request {a} until it has committed an entry from term {term}.",
+			readTooEarly: "{node} relies on its commit index {b} for {peer}'s read request {a}, although it has committed nothing in term {term}: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << readTooEarly,
 		Labels:           []string{readHeld: "read waits for a commit"},
@@ -327,7 +327,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		Sentences: []string{
 			leaseGained:    "{node} holds a lease for {a} ms by its own clock: a majority has acknowledged its heartbeats.",
 			leaseExtended:  "{node} extends its lease: {a} ms remain.",
-			leaseResponds:  "{node} serves {peer}'s read {a} locally, from its state at index {b}: by its own clock, its lease has {c} ms left.",
+			leaseResponds:  "{node} serves {peer}'s read request {a} locally, from its state at index {b}: by its own clock, its lease has {c} ms left.",
 			leaseOver:      "{node}'s lease has expired: it did not hear from a majority in time.",
 			leaseForfeited: "{node} gives up its lease for this term: the others will vote for {peer} without waiting.",
 		},
@@ -339,10 +339,10 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		Description: "A follower asks the leader for a confirmed commit index, and serves the read once it has applied its log that far.",
 		Protects:    linearizability,
 		Sentences: []string{
-			followerAsks:     "{node} asks the leader {b:node} how far it must apply its log before serving {peer}'s read {a}.",
+			followerAsks:     "{node} asks the leader {b:node} how far it must apply its log before serving {peer}'s read request {a}.",
 			followerIndexed:  "{node} tells {peer} to serve its read at index {a} or later.",
-			followerWaits:    "{node} holds {peer}'s read {a}: it needs index {b}, but has applied only up to {c}.",
-			followerResponds: "{node} serves {peer}'s read {a} itself, from its state at index {b}.",
+			followerWaits:    "{node} holds {peer}'s read request {a}: it needs index {b}, but has applied only up to {c}.",
+			followerResponds: "{node} serves {peer}'s read request {a} itself, from its state at index {b}.",
 			followerLate:     "{node} ignores a late message from {peer} about a read.",
 		},
 		Labels: []string{followerWaits: "read waits for index {b}"},
@@ -350,7 +350,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 	ruleLocalRead - basicRulesEnd: {
 		ID: "raft.local-read", Title: "Read locally (unsafe)", Source: thesis + "section 6.4", Option: "local-reads",
 		Description: "A node serves a read from its own state immediately. It cannot know whether that state is current.",
-		Sentences:   []string{"{node} serves {peer}'s read {a} from its own state at index {b}, without checking with anyone. This is unsafe: the state may be stale."},
+		Sentences:   []string{"{node} serves {peer}'s read request {a} from its own state at index {b}, without checking with anyone. This is unsafe: the state may be stale."},
 		Labels:      []string{"reads its own copy"},
 	},
 	ruleParallelWrite - basicRulesEnd: {

@@ -65,7 +65,7 @@ var mechanisms = []struct{ claim, setup, actions, want string }{
 		"at 100ms add n4\nat 100ms operator: add-voter n4\nat 101ms operator: remove n2", `
 		N1 appends a new configuration at index 2 and uses it immediately: a majority is now 3 of 4 voters.
 		the change at index 2 is not committed yet
-		N1 commits everything up to index 2: it has 3 acks, a majority of 4.
+		N1 commits everything up to index 2: it has acks from 3 of 4 nodes, a majority.
 		N4 switches to the configuration at index 2.`},
 	{"4.1: a configuration that is removed from the log is undone", "nodes 3",
 		"at 100ms partition n1\nat 101ms operator: remove n3\nat 110ms timeout n2\nat 200ms heal all", `
@@ -80,15 +80,15 @@ var mechanisms = []struct{ claim, setup, actions, want string }{
 		at 200ms timeout n2
 		at 201ms operator: transfer n2
 		at 202ms operator: promote n2`, `
-		N1 commits everything up to index 2: it has 1 ack, a majority of 1.
+		N1 commits everything up to index 2: it has acks from 1 of 1 node
 		N2 has not caught up yet: it has 0 of 2 committed entries
 		N2 does not start an election: it is a learner.
 		N2 is a learner, and only a voter can lead
-		N1 commits everything up to index 3: it has 2 acks, a majority of 2.`},
+		N1 commits everything up to index 3: it has acks from 2 of 2 nodes, a majority.`},
 	{"4.2.2: a leader that removes itself does not count itself, and steps down after the commit", "nodes 3",
 		"at 100ms cut n3 > n1\nat 100ms operator: remove n1\nat 200ms heal all\nat 400ms timeout n1", `
 		link to N1 (action 4)
-		N1 commits everything up to index 2: it has 2 acks, a majority of 2.
+		N1 commits everything up to index 2: it has acks from 2 of 2 nodes, a majority.
 		N1 steps down: the configuration at index 2 is committed
 		N1 does not start an election: as far as it knows, it is not a member.`},
 	{"4.2.2: a removed server campaigns while the change may not be committed", "nodes 2",
@@ -108,7 +108,7 @@ var mechanisms = []struct{ claim, setup, actions, want string }{
 		ends (action 6)
 		N1 commits everything up to index 2: 2 old voters and 3 new voters have it
 		N1 leaves the joint configuration, which is now committed.
-		N1 commits everything up to index 3: it has 2 acks, a majority of 3.`},
+		N1 commits everything up to index 3: it has acks from 2 of 3 nodes, a majority.`},
 	{"6: an election in a joint configuration needs both majorities, and the operator can end it", "nodes 3\noption joint-consensus on\noption auto-leave off", `
 		at 100ms operator: remove n3
 		at 200ms operator: remove n2
@@ -181,44 +181,44 @@ var mechanisms = []struct{ claim, setup, actions, want string }{
 
 	{"6.4: ReadIndex needs a round of heartbeats, and no entry", "nodes 3\noption read-index on",
 		"at 100ms request c1 via n1: set x 1\nat 200ms request c1: get x", `
-		N1 holds C1's read 2
-		0.230000000s  N1    rule          raft.read-index: N1 serves C1's read 2 from its state at index 2
+		N1 holds C1's read request 2
+		0.230000000s  N1    rule          raft.read-index: N1 serves C1's read request 2 from its state at index 2
 		not at index 3`},
 	{"6.4: a deposed leader answers no read", "nodes 3\noption read-index on",
 		"at 100ms partition n1\nat 100ms timeout n2\nat 200ms request c1 via n1: get x\nat 400ms heal all", `
-		N1 rejects C1's read 1
+		N1 rejects C1's read request 1
 		not N1 answers read`},
 	{"8: a new leader answers reads only after a commit of its term", "nodes 3\noption read-index on\noff raft.noop-at-start",
 		"at 100ms request c1 via n1: get x\nat 300ms request c2 via n1: set x 1", `
-		N1 cannot serve C1's read 1 until it has committed an entry from term 1.
+		N1 cannot serve C1's read request 1 until it has committed an entry from term 1.
 		N1 commits everything up to index 1
-		N1 serves C1's read 1`},
+		N1 serves C1's read request 1`},
 	{"6.4: a follower answers when it has applied the readIndex", "nodes 3\noption follower-reads on\noption heartbeat 1s",
 		"at 100ms latency n1 > n3 30ms\nat 100ms request c1 via n1: set x 1\nat 145ms request c2 via n3: get x", `
 		N3 asks the leader N1
 		N1 tells N3 to serve its read at index 2 or later.
-		N3 serves C2's read 1 itself, from its state at index 2.`},
+		N3 serves C2's read request 1 itself, from its state at index 2.`},
 	{"6.4.1: a lease counts from the heartbeat, less the drift, and ends", "nodes 3\noption lease-reads on",
 		"at 100ms request c1 via n1: get x\nat 100ms partition n1\nat 9.9s request c2 via n1: get x\nat 10s heal all", `
 		N1 holds a lease for 9781 ms
-		0.110000000s  N1    rule          raft.lease: N1 serves C1's read 1 locally
+		0.110000000s  N1    rule          raft.lease: N1 serves C1's read request 1 locally
 		N1's lease has expired
-		N1 holds C2's read 1`},
+		N1 holds C2's read request 1`},
 	{"6.4.1: a server that restarts keeps the lease that it may have confirmed", "nodes 3\noption lease-reads on",
 		"at 100ms partition n1\nat 100ms crash n2\nat 101ms restart n2\nat 110ms timeout n3", `
 		N2 ignores N3's vote request: it may have confirmed a leader's lease 19 ms ago.`},
 	{"6.4.1: a transfer ends the lease", "nodes 3\noption lease-reads on",
 		"at 100ms cut n1 > n2\nat 100ms operator: transfer n2\nat 300ms request c1 via n1: get x", `
 		N1 gives up its lease
-		N1 holds C1's read 1`},
+		N1 holds C1's read request 1`},
 	{"6.4: a local read can be stale", "nodes 3\noption local-reads on",
 		"at 100ms partition n3\nat 100ms request c1 via n1: set x 1\nat 200ms request c2 via n3: get x", `
 		N1 responds to C1's request 1
-		N3 serves C2's read 1 from its own state at index 1`},
+		N3 serves C2's read request 1 from its own state at index 1`},
 
 	{"10.2.1: followers can commit an entry without the leader's disk", "nodes 3\noption parallel-write on",
 		"at 90ms disk n1 500ms\nat 100ms request c1 via n1: set x 1", `
-		0.130000000s  N1    rule          raft.commit-majority: N1 commits everything up to index 2: it has 2 acks, a majority of 3
+		0.130000000s  N1    rule          raft.commit-majority: N1 commits everything up to index 2: it has acks from 2 of 3 nodes, a majority
 		0.610000000s  N1    rule          raft.parallel-write: N1 now has its log on disk up to index 2`},
 	{"10.2.1: the leader counts itself only when its write is durable", "nodes 3\noption parallel-write on",
 		"at 90ms disk n1 500ms\nat 90ms crash n3\nat 100ms request c1 via n1: set x 1", `

@@ -73,7 +73,7 @@ func TestOnlyALaterRoundConfirmsARead(t *testing.T) {
 	c.deliver(1, 2)
 	early := c.intercept(2, 1)
 	c.request(1, 1, 1, "get k2")
-	c.wantSaid(1, "N1 holds C1's read 1", "not until it has committed")
+	c.wantSaid(1, "N1 holds C1's read request 1", "not until it has committed")
 	c.exchange(1, 3) // the heartbeats from before the read
 	c.exchange(1, 4)
 	c.message(consensus.Message{From: 5, To: 1, Kind: KindAppendEntriesReply, Term: 1, Data: (&appendReply{success: true, round: 2}).append(nil)}) // no such round has begun
@@ -146,7 +146,7 @@ func TestAFollowerAnswersEachReadWhenItHasAppliedItsReadIndex(t *testing.T) {
 	}
 	c.drop(nil)
 	readIndex(3, 2)
-	c.wantSaid(2, "N2 holds C3's read 1: it needs index 2, but has applied only up to 1.")
+	c.wantSaid(2, "N2 holds C3's read request 1: it needs index 2, but has applied only up to 1.")
 	readIndex(3, 1)
 	c.wantSaid(2, "N2 ignores a late message from N1 about a read.")
 	c.message(consensus.Message{From: 3, To: 2, Kind: KindReadIndex, Term: 1, Data: readMessage{client: consensus.Client(2), seq: 1}.append(nil)})
@@ -203,7 +203,7 @@ func TestWithoutItsRuleANewLeaderAnswersAReadTooEarly(t *testing.T) {
 		t.Error("N1 holds the read although the rule is off")
 	}
 	c.exchange(1, 2)
-	c.wantSaid(1, "N1 relies on its commit index 0 for C1's read 1")
+	c.wantSaid(1, "N1 relies on its commit index 0 for C1's read request 1")
 	c.wantReplies("C1 #1 done no such key")
 }
 

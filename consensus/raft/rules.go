@@ -389,14 +389,14 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 	},
 	ruleAppendNew - 1: {
 		ID: "raft.append-new", Title: "Append only new entries", Source: paper + "Figure 2, AppendEntries 4; section 5.5",
-		Description: "A follower appends only entries that it does not already have, so a duplicate message is harmless.",
+		Description: "A follower appends only entries that it does not already have, so a late or duplicate message is harmless.",
 		Protects:    leaderCompleteness, Switchable: true,
 		WhenOff: "A follower truncates its log after every AppendEntries. A delayed message then deletes entries that it has already acknowledged.",
 		Sentences: []string{
 			appendNewOne:       "{node} appends entry {a} from {peer} to its log.",
 			appendNewMany:      "{node} appends entries {a} to {b} from {peer} to its log.",
 			appendNewDuplicate: "{node} already has all the entries that {peer} sent, up to index {b}.",
-			appendNewOff:       "{node} truncates its log after {peer}'s message and loses entries {a} to {b}, although nothing conflicts: the rule is off.",
+			appendNewOff:       "{node} deletes its entries from index {a} on, only because {peer}'s message ends before them: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << appendNewOff,
 	},
@@ -437,7 +437,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		Protects:    leaderCompleteness, Switchable: true,
 		WhenOff: "The leader commits an entry as soon as it is in its own log. If the leader fails, the entry is lost.",
 		Sentences: []string{
-			commitMajority:    "{node} commits everything up to index {a}: it has {b} acks, a majority of {c}.",
+			commitMajority:    "{node} commits everything up to index {a}: it has acks from {b} of {c} nodes, a majority.",
 			commitMajorityOff: "{node} commits everything up to index {a} with only {b} of {c} replicas: the majority rule is off.",
 		},
 		DecisiveOutcomes: 1 << commitMajorityOff,
@@ -473,7 +473,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		ID: "raft.apply-once", Title: "Apply each request once", Source: paper + "section 8",
 		Description: "A retried request is applied only once, and the client gets the same response each time.",
 		Protects:    linearizability, Switchable: true,
-		WhenOff: "If a response is lost and the client retries, the request is applied twice.",
+		WhenOff: "If a response is lost and the client retries, the request is applied twice. A client that has just booked a seat is then told that the seat is taken.",
 		Sentences: []string{
 			onceSkipped:         "{node} skips index {a}: it has already applied {peer}'s request {b}.",
 			onceRepeatsResponse: "{node} has already applied {peer}'s request {a} and resends the response.",
@@ -501,7 +501,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			redirectLeader:   "{node} redirects {peer}'s request {a} to the leader, {b:node}.",
 			redirectNoLeader: "{node} rejects {peer}'s request {a}: it is not the leader and does not know who is.",
 			redirectDeposed:  "{node} is no longer the leader and rejects {peer}'s request {a}. It cannot know whether the request will be committed.",
-			redirectRead:     "{node} rejects {peer}'s read {a}: the leader that was supposed to confirm it is gone.",
+			redirectRead:     "{node} rejects {peer}'s read request {a}: the leader that was supposed to confirm it is gone.",
 		},
 		Labels: []string{redirectNoLeader: "knows no leader"},
 	},

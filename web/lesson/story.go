@@ -112,7 +112,11 @@ func appendEnding(steps []storyStep, run *view.Run, outcome *Outcome) []storySte
 		return append(steps, storyStep{end: outcome.End, title: run.Lang.Get("story.stall"), sentences: sentences})
 	}
 	title := run.Lang.Get("story.broken", "name", outcome.Violation.Name)
-	text := run.Lang.Join(outcome.Violation.Text, describeConflict(run, outcome))
+	text := outcome.Violation.Text
+	if text == outcome.Precursor.Text {
+		text = run.Lang.Get("story.same-conflict")
+	}
+	text = run.Lang.Join(text, describeConflict(run, outcome))
 	last := &steps[len(steps)-1]
 	if len(steps) > 1 && last.end.T == outcome.End.T && last.titleWeight < weightSkippedCheck {
 		// The guarantee breaks at the time of the last step, so that step also describes the violation.
@@ -165,7 +169,7 @@ func disabledRuleHeader(lang *texts.Language, rule *inspect.RuleView) string {
 	return "title: " + lang.Get("story.title", "rule", rule.Name) + "\n" +
 		"about: " + consequence + "\n" +
 		"read: " + rule.Source + "\n" +
-		"learned: " + lang.Join(consequence, lang.Get("story.learned", "says", rule.Description)) + "\n"
+		"learned: " + consequence + "\n"
 }
 
 // disabledRuleStep returns the first step of a story about a rule that is off.

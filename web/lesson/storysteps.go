@@ -7,6 +7,7 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/text/narrate"
+	"parley/web/render/text/wording"
 	"parley/web/texts"
 )
 
@@ -127,9 +128,69 @@ func selectLines(run *view.Run, outcome *Outcome, withAttempts bool) (selected [
 		if entry := findBeforeRule(run, line.Event, trace.Entry); entry >= 0 && run.HidesSlots() && !decisive[line.Event] {
 			line.Text = narrate.Sentence(run, entry) // unlike the rule's sentence, this one names the value
 		}
+		if decisive[line.Event] {
+			line.Text = run.Lang.Join(describeTrigger(run, line.Event), line.Text)
+		}
 		selected = append(selected, titledLine{line, title, weight})
 	}
-	return withPrecursor(run, outcome, selected)
+	return withPrecursor(run, outcome, withLostResponse(run, outcome, selected))
+}
+
+// describeTrigger returns a sentence about the message that a node handles at a Rule event, if a reader would not expect
+// it: the message was delayed, or it is the first from a leader. Otherwise it returns "".
+func describeTrigger(run *view.Run, event int) string {
+	node := run.Event(event).Node
+	isInput := func(e *trace.Event) bool {
+		return e.Node == node && (e.Kind == trace.Deliver || e.Kind == trace.TimerFire)
+	}
+	input := event
+	for input > 0 && !isInput(run.Event(input)) {
+		input--
+	}
+	delivery := run.Event(input)
+	if delivery.Kind != trace.Deliver {
+		return ""
+	}
+	args := []string{"node", run.Name(delivery.Node), "peer", run.Name(delivery.Peer), "message", wording.MessageName(run, delivery.MessageKind())}
+	for i := range input {
+		if e := run.Event(i); e.Kind == trace.Delay && e.ID == delivery.ID {
+			return run.Lang.Get("story.late", args...)
+		}
+	}
+	if i := findAfterRule(run, event, trace.Leader); i >= 0 && run.Event(i).Peer == delivery.Peer {
+		return run.Lang.Get("story.hears", args...)
+	}
+	return ""
+}
+
+// withLostResponse inserts a line if the request whose wrong answer ends the run had been applied before, and the
+// response to it was lost.
+func withLostResponse(run *view.Run, outcome *Outcome, lines []titledLine) []titledLine {
+	answer := wrongResponseOf(run, outcome)
+	if answer == nil {
+		return lines
+	}
+	for i := range outcome.Violation.Event {
+		e := run.Event(i)
+		if e.Kind != trace.Loss || e.MessageKind() != consensus.KindReply || e.Node != answer.Node {
+			continue
+		}
+		sender := run.State(i).Node(e.Peer)
+		if applied := sender.At(sender.Applied); applied.Client == answer.Node && applied.Seq == answer.Seq() {
+			text := run.Lang.Get("story.lost-response", "node", run.Name(e.Peer), "client", run.Name(e.Node), "command", run.Command(e.Node, answer.Seq()))
+			return insertLine(lines, i, titledLine{narrate.Line{Event: i, T: e.T, Text: text}, run.Lang.Get("story.lost"), weightLostResponse})
+		}
+	}
+	return lines
+}
+
+// insertLine inserts a line before the first one that is about the given event or a later one.
+func insertLine(lines []titledLine, event int, line titledLine) []titledLine {
+	at := slices.IndexFunc(lines, func(l titledLine) bool { return l.Event >= event })
+	if at < 0 {
+		at = len(lines)
+	}
+	return slices.Insert(lines, at, line)
 }
 
 // withPrecursor inserts a line about the invariant that breaks on the way to the outcome, if there is one. The line
@@ -140,12 +201,8 @@ func withPrecursor(run *view.Run, outcome *Outcome, lines []titledLine) []titled
 	}
 	broken := &outcome.Precursor
 	_, end := run.StepEvents(broken.Event)
-	at := slices.IndexFunc(lines, func(l titledLine) bool { return l.Event >= max(end, broken.Event) })
-	if at < 0 {
-		at = len(lines)
-	}
 	line := narrate.Line{Event: broken.Event, T: broken.T, Text: broken.Text}
-	return slices.Insert(lines, at, titledLine{line, run.Lang.Get("story.broken", "name", broken.Name), weightViolation})
+	return insertLine(lines, max(end, broken.Event), titledLine{line, run.Lang.Get("story.broken", "name", broken.Name), weightViolation})
 }
 
 // sendsWronglyAnswered reports whether, at an event, a client sends or repeats the request whose wrong answer ends the run.

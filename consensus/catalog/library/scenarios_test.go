@@ -78,12 +78,12 @@ var stories = map[string]struct {
 		"N1 is transferring leadership to N2, which must catch up first", "sends TimeoutNow", "N2 starts an election in term 2 immediately", "N2 becomes the leader of term 2"}},
 	"raft-learner": {shows: []string{
 		"a majority is now 2 of 3 voters", "N1 commits everything up to index 3", "N4 appends entries 1 to 3", "a majority is now 3 of 4 voters",
-		"N1 commits everything up to index 5: it has 3 acks, a majority of 4"}},
+		"N1 commits everything up to index 5: it has acks from 3 of 4 nodes, a majority"}},
 	"raft-joint-consensus": {shows: []string{
 		"N1 appends a joint configuration at index 2", "N7 appends entries 1 to 2", "N3 appends entry 2", "3 old voters and 5 new voters have it",
 		"N1 leaves the joint configuration", "N1 commits everything up to index 3"}},
 	"raft-leader-removed": {shows: []string{
-		"N1 commits everything up to index 2: it has 2 acks, a majority of 3", "N1 steps down: the configuration at index 2 is committed", "N1 does not start an election", "N2 becomes the leader of term 2"}},
+		"N1 commits everything up to index 2: it has acks from 2 of 3 nodes, a majority", "N1 steps down: the configuration at index 2 is committed", "N1 does not start an election", "N2 becomes the leader of term 2"}},
 	"raft-removed-server": {shows: []string{
 		"N1 sees the newer term 2 from N4 and steps down", "N1 becomes the leader of term 3", "N1 ignores N4's vote request",
 		"N2 ignores N4's vote request", "N3 ignores N4's vote request"}},
@@ -91,16 +91,16 @@ var stories = map[string]struct {
 		"N1 takes a snapshot of 35 bytes, which replaces its log up to index 4", "N1 no longer has entry 2, which N3 needs", "N3 has received 16 of", "N3 has received 32 of",
 		"N3 replaces its log and state", "N3 appends entry 5"}},
 	"raft-read-index": {shows: []string{
-		"N1 holds C2's read 1", "N1 serves C2's read 1", "N2 responds to C1's request 2", "N1 holds C2's read 2", "N1 rejects C2's read 2"},
+		"N1 holds C2's read request 1", "N1 serves C2's read request 1", "N2 responds to C1's request 2", "N1 holds C2's read request 2", "N1 rejects C2's read request 2"},
 		responses: []string{"C1 set x old: ok", "C2 get x: old", "C1 set x new: ok"}},
 	"raft-lease-drift": {shows: []string{
-		"N1 serves C2's read 1 locally", "N2 becomes the leader of term 2", "N1 serves C2's read 2 locally", "N1's lease has expired"},
+		"N1 serves C2's read request 1 locally", "N2 becomes the leader of term 2", "N1 serves C2's read request 2 locally", "N1's lease has expired"},
 		responses: []string{"C1 set x old: ok", "C2 get x: old", "C1 set x new: ok", "C2 get x: old"}},
 	"raft-paused-leader": {shows: []string{
 		"N3 becomes the leader of term 2", "N1 appends C1's request 1", "N1 sees the newer term 2 from N3 and steps down", "N1 deletes entry 2"},
 		responses: []string{"C2 set x new: ok"}},
 	"raft-wiped-disk": {shows: []string{
-		"N1 commits everything up to index 2: it has 3 acks, a majority of 5", "N3 starts as a follower with an empty disk", "N3 votes for N5", "N5 becomes the leader of term 2"},
+		"N1 commits everything up to index 2: it has acks from 3 of 5 nodes, a majority", "N3 starts as a follower with an empty disk", "N3 votes for N5", "N5 becomes the leader of term 2"},
 		breaks:    []string{"raft.leader-completeness", "raft.state-machine-safety"},
 		responses: []string{"C1 set x 1: ok", "C2 get x: no such key"}},
 	"raft-lock-paused": {shows: []string{

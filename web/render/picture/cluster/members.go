@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"math"
+	"slices"
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
@@ -56,9 +57,11 @@ func (d *Drawing) drawJointHalfLabel(id consensus.NodeID, p display.Point) {
 	d.Label(display.Style{Fill: ink, FontSize: uint8(size), Align: display.Middle}, p.X, y+size*.33, text)
 }
 
-// HasLease reports whether a node is an elected leader with a running timer, in a protocol that supports leases.
+// HasLease reports whether a node is an elected leader with a running lease timer. Not just any timer will do: a
+// story can stop in the middle of a step, when a new leader has not yet canceled its election timer.
 func (d *Drawing) HasLease(n *trace.Node) bool {
-	_, hasTimer := d.Run.ArcTimer(n)
+	i := slices.IndexFunc(d.Run.Protocol.Timers, func(t consensus.TimerInfo) bool { return t.Name == "lease" })
+	hasTimer := i >= 0 && i < len(n.Timers) && n.Timers[i].IsSet()
 	role := d.Run.Role(n.Role)
 	return hasTimer && role.IsLeader && !role.CollectsVotes && d.Shape().Traits().HasLeases
 }

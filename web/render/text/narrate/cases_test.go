@@ -90,7 +90,7 @@ func TestCases(t *testing.T) {
 		},
 		{
 			name: "02-delayed-short-append", with: "off raft.append-new",
-			happens: []string{"N1 commits everything up to index 3", "N2 truncates its log after N1's message and loses entries 3 to 3"},
+			happens: []string{"N1 commits everything up to index 3", "N2 deletes its entries from index 3 on"},
 		},
 		{
 			name: "05-stale-promise", with: "off synod.count-current-promises", broken: true,
@@ -106,11 +106,11 @@ func TestCases(t *testing.T) {
 		},
 		{
 			name: "09-stale-read-old-leader", with: "option local-reads on", broken: true,
-			happens: []string{"N3 serves C2's read 1 from its own state"},
+			happens: []string{"N3 serves C2's read request 1 from its own state"},
 		},
 		{
 			name: "09-stale-read-old-leader", with: "option read-index on",
-			happens: []string{"N3 holds C2's read 1", "N4 serves C2's read 1 from", "“new”"},
+			happens: []string{"N3 holds C2's read request 1", "N4 serves C2's read request 1 from", "“new”"},
 		},
 		{
 			name: "12-leader-disk-stall", with: "option parallel-write on", never: "starts an election in term 2",

@@ -81,7 +81,7 @@ func networkSentence(run *view.Run, e *trace.Event) string {
 	case trace.Lie:
 		return run.Lang.Get("event.lie", args...)
 	case trace.Delay:
-		return run.Lang.Get("event.delay", append(args, "time", wording.FormatTime(e.Arrival()))...)
+		return run.Lang.Get("event.delay", append(args, "span", wording.FormatDuration(e.Arrival()-e.T))...)
 	}
 	switch e.MessageKind() {
 	case consensus.KindRequest:

@@ -38,7 +38,7 @@ func TestSentencesNameTheRightNodesAndValues(t *testing.T) {
 		"N2 writes 13 B to disk.",
 		"N2 sends N1 RequestVote in term 1.",
 		"RequestVote from N2 to N1 is duplicated: message 3 is a copy of message 1.",
-		"RequestVote from N2 to N3 is delayed: it arrives at 15.000 ms.",
+		"RequestVote from N2 to N3 is delayed: it will arrive in 10 ms.",
 		"RequestVote from N2 reaches N1.",
 		"N1 sends N2 RequestVote reply (yes) in term 1.",
 		"N2 knows that everything up to index 1 is committed.",

@@ -67,7 +67,7 @@ type Traits struct {
 	HasPromises     bool // a candidate collects promises rather than votes
 	HasCoordinators bool // nodes collect replies for reads and writes, and do not compete
 	VotesChange     bool // see consensus.RoleInfo.ChangesVote; the winner then collects replies before it leads
-	HasLeases       bool // a leader's running timer is its lease
+	HasLeases       bool // a leader can hold a lease: its timer named "lease"
 	HidesTerms      bool // every entry has its own term and vote, as in Tendermint, or none, as in Redis
 	ShowsEmptyData  bool // a card says so when its node has no data
 	CardsShareSlot  bool // all cards follow the current slot, so one node's entry can change them all
