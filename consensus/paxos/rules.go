@@ -200,7 +200,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		ID: "quorums-meet", Title: "Quorums overlap", Source: paperFlexible + "sections 3 and 4, simple quorums",
 		Description: "Every phase-1 quorum shares an acceptor with every phase-2 quorum. Two quorums of the same phase don't have to overlap.",
 		Protects:    agreement, Switchable: true,
-		WhenOff: "The quorum sizes are used exactly as configured. A proposer can miss a chosen value and get a second value chosen in the same slot.",
+		WhenOff: "The quorum sizes are used exactly as configured. A proposer can miss a chosen value and get a second value chosen.",
 		Sentences: []string{
 			overlapRefused:      "{node} rejects quorums of {a} for phase 1 and {b} for phase 2: with {c} acceptors, they may not overlap. It uses majorities instead, {d} for both.",
 			overlapKeepsInitial: "{node} keeps its quorums of {c} for phase 1 and {d} for phase 2, because values may have been chosen with them. To use {a} and {b}, start a new cluster.",
@@ -214,7 +214,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		Protects:    oneValuePerBallot, Switchable: true,
 		WhenOff: "Ballots do not contain the proposer's ID. Two proposers use the same ballot for different values, and acceptors cannot tell them apart.",
 		Sentences: []string{
-			uniqueOff:       "{node} uses a ballot without its own ID in slot {a}: another proposer may use the same ballot.",
+			uniqueOff:       "{node} uses a ballot without its own ID in slot {a}: another proposer may use the same ballot, and an acceptor would promise it to both.",
 			uniqueExhausted: "{node} has run out of ballots for slot {a}.",
 		},
 		DecisiveOutcomes: 1 << uniqueOff,

@@ -65,6 +65,9 @@ func TestOfferedRuns(t *testing.T) {
 			if !strings.Contains(files["en.txt"], texts.Get("story.missing")) {
 				t.Error("no step shows where the rule was missing")
 			}
+			if run.Setup.Engine == "synod" && strings.Contains(strings.ToLower(files["en.txt"]), "slot") {
+				t.Error("the story of a single decision speaks of slots")
+			}
 			if n := len(collectSteps(run, &outcome, omitAttempts)); n > storyStepsMax {
 				t.Errorf("the story needs %d steps, so it loses its beginning", n)
 			}

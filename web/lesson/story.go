@@ -117,6 +117,7 @@ func appendEnding(steps []storyStep, run *view.Run, outcome *Outcome) []storySte
 		text = run.Lang.Get("story.same-conflict")
 	}
 	text = run.Lang.Join(text, describeConflict(run, outcome))
+	text = run.Lang.Join(text, recallResponse(run, outcome))
 	last := &steps[len(steps)-1]
 	if len(steps) > 1 && last.end.T == outcome.End.T && last.titleWeight < weightSkippedCheck {
 		// The guarantee breaks at the time of the last step, so that step also describes the violation.

@@ -110,3 +110,26 @@ func TestTheStoryOfASingleDecisionNamesTheAcceptedValues(t *testing.T) {
 		}
 	}
 }
+
+func TestPaxosStoriesTellTheirCauses(t *testing.T) {
+	for name, sentences := range map[string][]string{
+		"synod-without-count-one-ballot": {
+			"N1 starts phase 1 with ballot 3.N1.",
+			"N1 counts N1, N2 and N3 as a quorum, although N2 accepted only an earlier ballot",
+			"the highest is 2.N5, which N5 accepted.",
+		},
+		"synod-without-unique-ballots":           {"Two different values are chosen", "N2 has just overwritten Alice's “propose red”."},
+		"multipaxos-without-execute-in-order":    {"Earlier, Bob got “no such key” for “cas x 1 2”.", "# N2 learns what is chosen"},
+		"multipaxos-without-read-after-recovery": {"N3 recovers slot 1 from N2"},
+	} {
+		_, script, _ := library.Find(name)
+		run, end := play(t, script)
+		outcome, _ := ViolationOutcome(run, script, end.T)
+		files, _ := Story(run, outcome)
+		for _, want := range sentences {
+			if !strings.Contains(files["en.txt"], want) {
+				t.Errorf("%s: %q is missing in\n%s", name, want, files["en.txt"])
+			}
+		}
+	}
+}

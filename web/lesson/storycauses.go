@@ -8,6 +8,7 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/text/inspect"
+	"parley/web/render/text/narrate"
 	"parley/web/render/text/wording"
 )
 
@@ -193,6 +194,9 @@ func findAfterRule(run *view.Run, event int, kind trace.Kind) int {
 // describeConflict names the commands that two nodes have where their logs contradict each other. It returns "" if
 // the violation is not about two different commands.
 func describeConflict(run *view.Run, outcome *Outcome) string {
+	if entries, areNamed := run.Index.Conflicts[outcome.Violation.Event]; areNamed {
+		return describeReplacement(run, &outcome.Violation, entries[0])
+	}
 	index, st := outcome.Violation.Index, run.State(outcome.End.Events)
 	node, peer := st.Node(outcome.Violation.Nodes[0]), st.Node(outcome.Violation.Nodes[1])
 	hasEntry := func(n *trace.Node) bool { return n != nil && n.At(index).HasEntry }
@@ -204,6 +208,32 @@ func describeConflict(run *view.Run, outcome *Outcome) string {
 		return ""
 	}
 	return run.Lang.Get("story.rivals", "node", node.ID.String(), "own", nodeCommand, "peer", peer.ID.String(), "other", peerCommand)
+}
+
+// describeReplacement names the command that a node has overwritten with an entry in the step of a violation, if any.
+func describeReplacement(run *view.Run, violation *narrate.Violation, entry trace.Cell) string {
+	first, _ := run.StepEvents(violation.Event)
+	old := run.State(first).Node(violation.Nodes[0]).At(violation.Index)
+	if !old.HasEntry || view.EqualCommand(old, entry) {
+		return ""
+	}
+	return run.Lang.Get("story.replaced", "node", violation.Nodes[0].String(), "other", describeEntry(run, old))
+}
+
+// recallResponse repeats what the client with the wrong answer was last told after the precursor, because that answer
+// may only be wrong together with the earlier one. It returns "" if there is no such response.
+func recallResponse(run *view.Run, outcome *Outcome) string {
+	wrong := wrongResponseOf(run, outcome)
+	if wrong == nil || !outcome.hasPrecursor() {
+		return ""
+	}
+	for i := outcome.Violation.Event - 1; i > outcome.Precursor.Event; i-- {
+		if e := run.Event(i); e.Kind == trace.Response && e.Node == wrong.Node {
+			return run.Lang.Get("story.earlier", "client", run.Name(e.Node), "command", run.Command(e.Node, e.Seq()),
+				"result", run.TranslateResponse(run.Text(e.TextID())))
+		}
+	}
+	return ""
 }
 
 // describeEntry describes an entry. One that was on a disk at the start has no client that a reader would know.

@@ -112,10 +112,13 @@ func selectLines(run *view.Run, outcome *Outcome, withAttempts bool) (selected [
 			continue
 		}
 		title, weight := titleOf(run, line, withAttempts, decisive[line.Event])
+		mixedQuorum := describeMixedQuorum(run, line.Event)
 		switch c, isVote := voteOf(run, line.Event); {
 		case weight > 0: // the line has a title already
 		case run.Event(line.Event).Kind == trace.Boot: // the start of the run explains nothing
 			continue
+		case mixedQuorum != "":
+			line.Text, title, weight = mixedQuorum, run.Lang.Get("story.missing"), weightSkippedCheck
 		case isVote && elected[c]:
 			line.Text = run.Lang.Join(line.Text, explainVoteByLogs(run, line.Event))
 			voter := run.Event(line.Event).Node
@@ -128,6 +131,7 @@ func selectLines(run *view.Run, outcome *Outcome, withAttempts bool) (selected [
 		if entry := findBeforeRule(run, line.Event, trace.Entry); entry >= 0 && run.HidesSlots() && !decisive[line.Event] {
 			line.Text = narrate.Sentence(run, entry) // unlike the rule's sentence, this one names the value
 		}
+		line.Text = explainPaxosLine(run, line)
 		if decisive[line.Event] {
 			line.Text = run.Lang.Join(describeTrigger(run, line.Event), line.Text)
 		}

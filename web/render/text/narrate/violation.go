@@ -77,7 +77,9 @@ func withConflictingValues(run *view.Run, i int, sentence string) string {
 	}
 	values := run.Lang.Get("violation.values", "node", run.Name(e.Node), "value", value,
 		"peer", run.Name(e.Peer), "other", other, "indexword", run.IndexWord(), "index", wording.FormatInt(run.OriginalIndex(e.Index())))
-	if shape.Of(run).Traits().HidesTerms { // its sentence names no terms
+	traits := shape.Of(run).Traits()
+	isAboutChoice := traits.HasChoices && run.Protocol.Invariants[e.Invariant()].Kind == consensus.Agreement
+	if traits.HidesTerms || isAboutChoice { // the sentence names no terms, or is needed to say that both values are chosen
 		return run.Lang.Join(sentence, values)
 	}
 	return run.Lang.Join(values, run.Lang.Get("violation.same-term", "termword", run.TermWord(), "term", run.TermText(entries[0].Term)))

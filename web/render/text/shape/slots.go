@@ -80,6 +80,9 @@ func acceptorActivity(run *view.Run, n *trace.Node, hasAccepted bool) string {
 	if hasAccepted {
 		return run.Lang.Get("scene.accepted")
 	}
+	if run.Protocol.Proposer(n.Term) == consensus.None { // ballots are not unique
+		return run.Lang.Get("logs.promised", "term", run.TermText(n.Term))
+	}
 	return run.Lang.Get("scene.promised", "node", run.Name(run.Protocol.Proposer(n.Term)))
 }
 
