@@ -9,6 +9,7 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/text/inspect"
 	"parley/web/render/text/narrate"
+	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
 )
 
@@ -194,7 +195,7 @@ func findAfterRule(run *view.Run, event int, kind trace.Kind) int {
 // describeConflict names the commands that two nodes have where their logs contradict each other. It returns "" if
 // the violation is not about two different commands.
 func describeConflict(run *view.Run, outcome *Outcome) string {
-	if entries, areNamed := run.Index.Conflicts[outcome.Violation.Event]; areNamed {
+	if entries, areNamed := run.Index.Conflicts[outcome.Violation.Event]; areNamed && shape.Of(run).Traits().HasChoices {
 		return describeReplacement(run, &outcome.Violation, entries[0])
 	}
 	index, st := outcome.Violation.Index, run.State(outcome.End.Events)
