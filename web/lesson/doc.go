@@ -16,5 +16,6 @@
 //	story.go         a lesson that explains a run that a search has found
 //	storysteps.go    which events form the steps of a story; storytitles.go: their titles
 //	storycauses.go   which votes and skipped checks led to the end of a story
+//	storypaxos.go    what a story adds about ballots and adopted values
 //	summary.go       a run in a screenful, for the command line
 package lesson

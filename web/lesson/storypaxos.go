@@ -11,7 +11,7 @@ import (
 // isPaxosRule reports whether an event is about a rule that Synod and Multi-Paxos share, such as "adopt".
 func isPaxosRule(run *view.Run, event int, name string) bool {
 	e := run.Event(event)
-	if e.Kind != trace.Rule || run.Protocol.Store != consensus.StoreSlots {
+	if e.Kind != trace.Rule {
 		return false
 	}
 	rule := run.Rule(e.RuleNumber())
