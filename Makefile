@@ -32,7 +32,7 @@ NODE = env -i RAPID_SEED=1 RAPID_CHECKS=20 'PATH=$$PATH' 'HOME=$$HOME' '$$($(GO)
 # The Go code of the Vugu components is committed, so a fresh clone does not have to build the generator.
 COMPONENTS := $(patsubst %.vugu,%_gen.go,$(wildcard web/app/components/*.vugu web/app/components/*/*.vugu))
 
-.PHONY: help run dev build site release tidy test test-all test-extended test-race test-js soak check lint format biome vet vulncheck \
+.PHONY: help run dev build site release tidy test test-all test-extended test-race test-js soak test-real check lint format biome vet vulncheck \
 	lighthouse generated imports bench newest windows size clean experiments pictures generate need-go need-node need-npm need-chromium need-browsers need-rust need-zookeeper need-redis need-kafka need-hadoop need-etcd need-firewall need-memcached raft-rust
 
 help: ## list the targets
@@ -78,6 +78,7 @@ release: build ## cross-compile for the supported platforms into build/release, 
 test bench lighthouse: export PARLEY_TESTS := basic
 test-extended test-race: export PARLEY_TESTS := extended
 soak newest measure: export PARLEY_TESTS := soak
+test-real: export PARLEY_TESTS := real
 
 # Property tests get a fixed seed, so that unchanged code always gets the same verdict.
 # Vetting is left to `make vet`. The timeout only ends a hang: on two slow cores,
@@ -141,13 +142,29 @@ test-js: need-go need-node
 	@$(JS) $(TEST) -exec="$(NODE)" ./consensus/sim ./consensus/sim/replay/...
 	@node --test --test-reporter=dot npm/figure.test.mjs
 
-# Packages run one at a time, because the load tests of the relay need the machine to themselves.
-soak: $(E2E_NPM) worker need-browsers need-rust need-zookeeper need-redis need-kafka need-hadoop need-etcd need-memcached ## run the long tests too: more random faults, many rooms, ten thousand classes, random visitors, hibernation, ZooKeeper, Redis, Kafka, Hadoop, etcd, an attack
-	PARLEY_SOAK="100 2m" $(GO) test -count=1 -p 1 -timeout 2h ./...
-	$(EXAMPLES) -count=1 -timeout 1h ./...
+# SCALE multiplies the random runs and the durations of loads (see tier.Scaled). Property tests and the visitors in the
+# browser draw from SEED, which is new each time unless you give one.
+SCALE := 1
+SEED := $(shell date +%s)
+SOAK = PARLEY_SCALE=$(SCALE) RAPID_SEED=$(SEED) $(GO) -C $(1) test -vet=off -count=1 -timeout $$(awk 'BEGIN { print 1 + $(SCALE) }')h
+
+# The servers and the browser get the machine to themselves, because a room drops tabs that stall.
+soak: $(E2E_NPM) worker need-browsers need-rust ## run all tests with many more random runs, visitors and rooms, and an attack: about 90 minutes on two cores (SCALE=10 for more)
+	@echo "Property tests and visitors in the browser use seed $(SEED). All other seeds count up from a fixed one, and a failure names its own."
+	@echo "To repeat this soak: make soak SEED=$(SEED) SCALE=$(SCALE)"
+	@echo "[1/4] Playing random runs and random visitors"
+	@$(call SOAK,.) $$($(GO) list $(HAS_TESTS) ./... | grep -v -e '^parley/server' -e /internal/e2e)
+	@echo "[2/4] Testing the examples"
+	@$(call SOAK,examples) $$($(GO) -C examples list $(HAS_TESTS) ./...)
+	@echo "[3/4] Putting the servers under load, and attacking one"
+	@$(call SOAK,.) -p 1 $$($(GO) list $(HAS_TESTS) ./server/...)
+	@echo "[4/4] Testing the page in browsers"
+	@$(call SOAK,.) ./internal/e2e
+
+test-real: need-zookeeper need-redis need-kafka need-hadoop need-etcd need-memcached ## compare the engines with running etcd, ZooKeeper, Kafka, Redis, Hadoop and Memcached
+	$(GO) test -vet=off -count=1 -run Memcached ./consensus/machine/lookaside
 	PARLEY_KAFKA="$${PARLEY_KAFKA:-$(CURDIR)/build/kafka/*}" PARLEY_HADOOP="$${PARLEY_HADOOP:-$(CURDIR)/build/hadoop/*}" \
 		PARLEY_ETCD="$${PARLEY_ETCD:-$(CURDIR)/$(ETCD)}" $(REAL_SYSTEMS) -count=1 -p 1 -timeout 2h ./...
-	PARLEY_ATTACK=10m $(GO) test -count=1 -v -run TestExtendedAttack -timeout 30m ./server
 
 # build/worker holds the Cloudflare Worker, ready to deploy or to run locally. Only
 # these targets need npm. It installs the versions in the lock file.

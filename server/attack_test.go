@@ -29,17 +29,11 @@ import (
 const memoryLimit = 400
 
 // TestExtendedAttack attacks the real program from one address while a class has its lesson in a locked room, whose ID the
-// attackers know. The program stays up, other teachers get rooms, and the class reaches the end of its lesson. PARLEY_ATTACK
-// sets the duration. Without it the attack is short, and latency and memory are only printed.
-//
-//	PARLEY_TESTS=extended PARLEY_ATTACK=10m go test -v -run TestExtendedAttack -timeout 30m ./server
+// attackers know. The program stays up, other teachers get rooms, and the class reaches the end of its lesson.
+// Below the soak tier the attack is short, and memory is only logged. Latency always is, because it depends on the machine.
 func TestExtendedAttack(t *testing.T) {
 	tier.Extended.Require(t)
-	length, err := time.ParseDuration(os.Getenv("PARLEY_ATTACK"))
-	judged := err == nil
-	if !judged {
-		length = 3 * time.Second
-	}
+	length, judged := tier.Scaled(t, 3*time.Second, 10*time.Minute), tier.Soak.Enabled()
 	if url := os.Getenv("PARLEY_VICTIM"); url != "" {
 		(&victim{url: url, class: os.Getenv("PARLEY_CLASS")}).attack(t, length)
 		return
@@ -53,7 +47,7 @@ func TestExtendedAttack(t *testing.T) {
 		command = append([]string{"nice", "-n", "19"}, command...)
 	}
 	attack := exec.Command(command[0], command[1:]...)
-	attack.Env = append(os.Environ(), "PARLEY_VICTIM="+v.url, "PARLEY_CLASS="+v.class, "PARLEY_ATTACK="+length.String(), "GOMAXPROCS=1")
+	attack.Env = append(os.Environ(), "PARLEY_VICTIM="+v.url, "PARLEY_CLASS="+v.class, "GOMAXPROCS=1")
 	said := new(bytes.Buffer)
 	attack.Stdout, attack.Stderr = said, said
 	if err := attack.Start(); err != nil {
@@ -74,13 +68,7 @@ func TestExtendedAttack(t *testing.T) {
 	if n := v.figure(t, "parley_rooms_failed_total"); n > 0 {
 		t.Errorf("%d rooms have failed because of a bug:\n%s", n, v.said(t))
 	}
-	if !judged {
-		return
-	}
-	if busy > 50*time.Millisecond {
-		t.Errorf("99 %% of the actions took up to %v", busy)
-	}
-	if peak > memoryLimit {
+	if judged && peak > memoryLimit {
 		t.Errorf("the program took up to %d MiB of memory", peak)
 	}
 }

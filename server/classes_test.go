@@ -26,7 +26,7 @@ func TestExtendedClasses(t *testing.T) {
 	tier.Extended.Require(t)
 	rooms, bots, length, think := 2, 8, time.Second, 100*time.Millisecond
 	if tier.Soak.Enabled() {
-		rooms, bots, length, think = 40, 30, time.Minute, 3*time.Second
+		rooms, bots, length, think = 40, 30, tier.Scaled(t, length, time.Minute), 3*time.Second
 	}
 	url := "http://" + startProgram(t, "-behind-proxy").address
 	ctx, cancel := context.WithTimeout(t.Context(), length+10*time.Minute)

@@ -44,10 +44,7 @@ func TestVerdictAfterWipingEveryDisk(t *testing.T) {
 }
 
 func TestCommandLinePageAndWhatIfAgree(t *testing.T) {
-	runs := 1
-	if tier.Soak.Enabled() {
-		runs = 20
-	}
+	runs := tier.Scaled(t, 1, 20)
 	seed, seen := uint64(0), map[verdict.Status]int{}
 	for _, p := range catalog.Known().Protocols {
 		for _, m := range catalog.Known().Machines {

@@ -105,10 +105,7 @@ func TestRedisServesGETAsARead(t *testing.T) {
 }
 
 func TestFinalReadsAgreeWithTheAccount(t *testing.T) {
-	seeds := uint64(12)
-	if tier.Soak.Enabled() {
-		seeds = 1000
-	}
+	seeds := tier.Scaled(t, uint64(12), 1000)
 	for _, machine := range []string{"kv", "cache", "topic"} {
 		var before, after [trace.FateLost + 1]int
 		for _, p := range catalog.Known().Protocols {

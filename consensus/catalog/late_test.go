@@ -16,10 +16,7 @@ import (
 // can look like the one that it waits for. The World's duplicates never arrive that late. Here they do, while the lead
 // changes hands. The test also stops the run regularly, and tries all old messages on a clone of the leader.
 func TestVeryLateMessagesDecideNothing(t *testing.T) {
-	seeds := uint64(4)
-	if tier.Soak.Enabled() {
-		seeds = 40
-	}
+	seeds := tier.Scaled(t, uint64(4), 40)
 	for _, a := range catalog.Algorithms() {
 		for _, v := range variants(a.Protocol) {
 			t.Run(a.Protocol.Name+"/"+v.Name, func(t *testing.T) {

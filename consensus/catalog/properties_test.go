@@ -20,9 +20,7 @@ import (
 // forRandomRuns calls test for some runs of an algorithm with random faults, random safe options and small thresholds.
 func forRandomRuns(t *testing.T, p *consensus.Protocol, seeds uint64, test func(*testing.T, sim.Config, scenario.Script)) {
 	threshold.Shrink(t)
-	if tier.Soak.Enabled() {
-		seeds *= 20
-	}
+	seeds = tier.Scaled(t, seeds, 20*seeds)
 	for seed := range seeds {
 		t.Run(fmt.Sprint(p.Name, "/", seed), func(t *testing.T) {
 			setup, r := catalogtest.Setup(p), consensus.Rand(seed)

@@ -152,10 +152,7 @@ func (config configuration) checkElection(c cluster, v variant, up consensus.Nod
 // with an option for this must show such a ghost while the option is off.
 func TestEachLeaderFencesItsPredecessors(t *testing.T) {
 	threshold.Shrink(t)
-	seeds := uint64(40)
-	if tier.Soak.Enabled() {
-		seeds = 2000
-	}
+	seeds := tier.Scaled(t, uint64(40), 2000)
 	for _, a := range catalog.Algorithms() {
 		p := a.Protocol
 		losesWrites := func(r consensus.Relaxation) bool { return r.Permits&consensus.LostWrite != 0 }

@@ -60,11 +60,9 @@ func TestMachinesUnderRandomFaults(t *testing.T) {
 		if m.Info.Service.Name != "" {
 			seeds = 40 // a client must pause at the right moment
 		}
-		switch {
-		case runtime.GOOS == "js":
+		seeds = tier.Scaled(t, seeds, 400)
+		if runtime.GOOS == "js" {
 			seeds = 1
-		case tier.Soak.Enabled():
-			seeds = 400
 		}
 		for _, p := range catalog.Known().Protocols {
 			if !p.IsSafe() || p.IsByzantine() || p.LacksSessions || p.HasFixedTiers() {

@@ -2,7 +2,6 @@ package paxos
 
 import (
 	"container/heap"
-	"runtime"
 	"slices"
 	"strconv"
 	"testing"
@@ -344,10 +343,7 @@ var algorithms = []consensus.Algorithm{Synod(), MultiPaxos()}
 const settleWithin = 10 * consensus.Second
 
 func TestFaultyRunsKeepAgreementAndEnd(t *testing.T) {
-	seeds := uint64(60)
-	if !tier.Soak.Enabled() || runtime.GOOS == "js" {
-		seeds = 15
-	}
+	seeds := tier.Scaled(t, uint64(15), 60)
 	for _, alg := range algorithms {
 		t.Run(alg.Protocol.Name, func(t *testing.T) {
 			for seed := uint64(1); seed <= seeds; seed++ {

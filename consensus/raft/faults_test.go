@@ -85,11 +85,9 @@ func faults(seed uint64) (s scenario.Script, calm consensus.Time) {
 // event, and the clients' history is linearizable. When the faults end, one server leads
 // and all have applied the same entries.
 func TestFaults(t *testing.T) {
-	seeds := uint64(2000)
+	seeds := tier.Scaled(t, uint64(300), 2000)
 	if runtime.GOOS == "js" {
 		seeds = 120
-	} else if !tier.Soak.Enabled() {
-		seeds = 300
 	}
 	model := oracle.ModelOf(kv.Type())
 	counts := map[trace.Kind]int{}

@@ -72,10 +72,7 @@ func busyRun(seed uint64) string {
 
 // On a healthy network, the target of a transfer wins the next term, whatever clients and the operator do meanwhile.
 func TestTransfersSucceedUnderRandomActivity(t *testing.T) {
-	a, seeds := raft.Algorithm(), uint64(100)
-	if tier.Soak.Enabled() {
-		seeds = 3000
-	}
+	a, seeds := raft.Algorithm(), tier.Scaled(t, uint64(100), 3000)
 	transferRule, _ := a.Protocol.Rule("raft.transfer")
 	const lastOutcomeOfBeginning = 1 // the leader waits for the successor, or sends TimeoutNow
 	succeeded := uint64(0)

@@ -2,7 +2,6 @@ package raft
 
 import (
 	"fmt"
-	"runtime"
 	"slices"
 	"testing"
 
@@ -105,10 +104,7 @@ func TestChaosWithMechanisms(t *testing.T) {
 
 // A server survives messages and disks that are almost right, whatever they make it do.
 func TestAlteredInputsCauseNoPanic(t *testing.T) {
-	seeds := uint64(10)
-	if tier.Soak.Enabled() {
-		seeds = 20
-	}
+	seeds := tier.Scaled(t, uint64(10), 20)
 	for seed := uint64(1); seed <= seeds; seed++ {
 		random, seq := consensus.Rand(seed), uint32(0)
 		c := newCluster(t, 3)
@@ -162,10 +158,7 @@ func (c *cluster) crashInAWrite(id consensus.NodeID, random *consensus.Rand) {
 
 // The properties of Figure 3 hold in every run.
 func TestChaosKeepsTheProperties(t *testing.T) {
-	leaders, commits, torn, seeds := 0, 0, 0, uint64(200)
-	if !tier.Soak.Enabled() || runtime.GOOS == "js" {
-		seeds = 80
-	}
+	leaders, commits, torn, seeds := 0, 0, 0, tier.Scaled(t, uint64(80), 200)
 	for seed := uint64(1); seed <= seeds; seed++ {
 		random, seq := consensus.Rand(seed), uint32(0)
 		c := newCluster(t, 3+int(seed%3))

@@ -142,10 +142,7 @@ func (s *faultyRun) run(t *testing.T, observe func(*trace.Event)) {
 // All guarantees hold with any options, operations and faults. That includes reads with ReadIndex, at followers, and
 // under leases. Each rule of a mechanism fires in these runs.
 func TestMechanismsUnderRandomFaults(t *testing.T) {
-	p, seeds := raft.Algorithm().Protocol, uint64(400)
-	if tier.Soak.Enabled() {
-		seeds = 20_000
-	}
+	p, seeds := raft.Algorithm().Protocol, tier.Scaled(t, uint64(400), 20_000)
 	fired := map[string]bool{"raft.malformed-ignored": true, "raft.time-through-log": true, "raft.lost-log": true, "raft.force-new-cluster": true, "raft.local-read": true}
 	for seed := range seeds {
 		s := newFaultyRun(seed, 150*ms)
@@ -174,10 +171,7 @@ func TestMechanismsUnderRandomFaults(t *testing.T) {
 const recoveryTimeouts = 3
 
 func TestPresetsRecover(t *testing.T) {
-	p, seeds := raft.Algorithm().Protocol, uint64(100)
-	if tier.Soak.Enabled() {
-		seeds = 10_000
-	}
+	p, seeds := raft.Algorithm().Protocol, tier.Scaled(t, uint64(100), 10_000)
 	for _, preset := range p.Presets {
 		var options []scenario.Option
 		shortest := consensus.Duration(p.Options[0].Default)

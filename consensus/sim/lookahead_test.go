@@ -114,10 +114,7 @@ func (f *seer) carry(t *testing.T, w *sim.World, c sim.Config, ask func() bool, 
 // With many faults, the work of Lookahead equals the work of Next, bit by bit. Lookahead does not
 // change the run.
 func TestLookaheadAgreesWithNext(t *testing.T) {
-	seeds := uint64(5)
-	if tier.Soak.Enabled() {
-		seeds = 40
-	}
+	seeds := tier.Scaled(t, uint64(5), 40)
 	kinds := map[consensus.InputKind]int{}
 	all := 0
 	for seed := uint64(1); seed <= seeds; seed++ {

@@ -137,10 +137,7 @@ func TestMemoryFollowsTheCount(t *testing.T) {
 	if runtime.GOOS == "js" {
 		return // the memory of a browser is better spent
 	}
-	seeds := uint64(4)
-	if tier.Soak.Enabled() {
-		seeds = 8
-	}
+	seeds := tier.Scaled(t, uint64(4), 8)
 	for seed := uint64(1); seed <= seeds; seed++ {
 		before := heap()
 		g := gluttonous(t, seed)
@@ -280,10 +277,7 @@ func TestMemoryFollowsTheEstimateWithAnyEffects(t *testing.T) {
 		return
 	}
 	data := make([]byte, 20<<10)
-	seeds := uint64(5)
-	if tier.Soak.Enabled() {
-		seeds = 12
-	}
+	seeds := tier.Scaled(t, uint64(5), 12)
 	for seed := uint64(1); seed <= seeds; seed++ {
 		random, before := consensus.Rand(seed), heap()
 		pick := func(values ...int) int { return values[random.Below(int64(len(values)))] }

@@ -80,7 +80,7 @@ func TestTheExtendedTierMissesNothing(t *testing.T) {
 		switch {
 		case within(pkg, racePackages):
 		case within(pkg, []string{"examples/...", "realsystems/..."}):
-			t.Errorf("%v: make test-extended does not test this module; use tier.Soak", at)
+			t.Errorf("%v: make test-extended does not test this module; use tier.Soak or tier.Real", at)
 		case !isFunction || !selected.MatchString(function.Name.Name):
 			t.Errorf("%v: CI would never run this in full; use tier.Sample and tier.Extended only in the body of a test "+
 				"named TestSampled… or TestExtended…", at)

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -50,10 +51,10 @@ var (
 // seed, among what can be seen. It fails when a page crashes, writes an error to its console, or no longer
 // answers.
 //
-// There are three short visits with a fixed seed. With PARLEY_SOAK="ROOMS DURATION" there are
-// long visits with new seeds for that time:
+// There are three short visits with a fixed seed. In the soak tier there are long visits for two minutes times
+// PARLEY_SCALE, whose seeds count up from RAPID_SEED:
 //
-//	PARLEY_TESTS=extended PARLEY_SOAK="1 1h" go test -v -run TestExtendedVisitors -timeout 2h ./internal/e2e
+//	PARLEY_TESTS=soak PARLEY_SCALE=30 RAPID_SEED=7 go test -v -run TestExtendedVisitors -timeout 2h ./internal/e2e
 //
 // With -v it prints each action. PARLEY_VISIT repeats a visit that failed, by its place, device, seed and number
 // of actions:
@@ -70,14 +71,12 @@ func TestExtendedVisitors(t *testing.T) {
 		v.run(t)
 		return
 	}
-	if asked := os.Getenv("PARLEY_SOAK"); asked != "" {
-		var rooms int
-		var span string
-		_, err := fmt.Sscan(asked, &rooms, &span)
-		length, wrong := time.ParseDuration(span)
-		if err := errors.Join(err, wrong); err != nil {
-			t.Fatalf("PARLEY_SOAK=%q: %v", asked, err)
+	if tier.Soak.Enabled() {
+		firstSeed, err := strconv.ParseUint(cmp.Or(os.Getenv("RAPID_SEED"), "1"), 10, 64)
+		if err != nil {
+			t.Fatalf("RAPID_SEED: %v", err)
 		}
+		length := tier.Scaled(t, 10*time.Second, 2*time.Minute)
 		begin := time.Now()
 		var visits atomic.Int64
 		for lane := range 2 {
@@ -85,7 +84,7 @@ func TestExtendedVisitors(t *testing.T) {
 				t.Parallel()
 				for time.Since(begin) < length {
 					i := int(visits.Add(1)) - 1
-					v := visit{places[i%len(places)], []string{"laptop", "phone"}[i/len(places)%2], uint64(begin.Unix()) + uint64(i), longVisit}
+					v := visit{places[i%len(places)], []string{"laptop", "phone"}[i/len(places)%2], firstSeed + uint64(i), longVisit}
 					t.Run(v.String(), v.run)
 				}
 			})

@@ -12,10 +12,7 @@ import (
 
 // Whatever script an owner loads, the room does not fail, it can be restored, and its run is that of its recording.
 func TestExtremeScripts(t *testing.T) {
-	seeds := uint64(6)
-	if tier.Soak.Enabled() {
-		seeds = 20
-	}
+	seeds := tier.Scaled(t, uint64(6), 20)
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			l, tabs := class(t, classScript, seed)

@@ -12,10 +12,7 @@ import (
 
 // Whatever an owner does to the machines, and whenever the relay is killed, the room does not fail and its run is that of its recording.
 func TestRandomMachines(t *testing.T) {
-	seeds := uint64(6)
-	if tier.Soak.Enabled() {
-		seeds = 12
-	}
+	seeds := tier.Scaled(t, uint64(6), 12)
 	for seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 1))

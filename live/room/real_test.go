@@ -220,7 +220,7 @@ func (a *pages) restart(b []byte) {
 // Five real tabs lose their connections and reload, and the relay is killed. The tabs reconnect by themselves, and the
 // local run of the recording equals the run that each of them was shown.
 func TestRealTabs(t *testing.T) {
-	proptest.Check(t, lessonCount(), func(t *rapid.T) {
+	proptest.Check(t, lessonCount(t), func(t *rapid.T) {
 		a := &pages{lab: newLab(t, classScript, rapid.Uint64().Draw(t, "draws"))}
 		for i := range 5 {
 			p := &page{all: a}
@@ -276,10 +276,7 @@ func TestRealTabs(t *testing.T) {
 // While a phone sleeps, an action has to wait for the work that it was sent ahead. A page that starts again in that time
 // has no engine until its node has moved to it, and gets no work (its Report method fails the test).
 func TestAPageStartsAnewWhileAPhoneSleeps(t *testing.T) {
-	seeds := uint64(10)
-	if tier.Soak.Enabled() {
-		seeds = 40
-	}
+	seeds := tier.Scaled(t, uint64(10), 40)
 	for seed := range seeds {
 		a := &pages{lab: newLab(t, classScript, seed)}
 		for i := range 5 {

@@ -22,12 +22,7 @@ var someActs = []string{
 
 // lessonCount returns the number of cases for a property that plays a whole lesson in each. Use -rapid.checks=3000 for a
 // long run.
-func lessonCount() int {
-	if tier.Soak.Enabled() {
-		return 30
-	}
-	return 12
-}
+func lessonCount(t *testing.T) int { return tier.Scaled(t, 12, 30) }
 
 // scriptOf draws the script of a room of three.
 func scriptOf(t *rapid.T) string {
@@ -129,7 +124,7 @@ func TestAnySchedule(t *testing.T) {
 		sum.TabSteps, sum.SentAhead = sum.TabSteps+s.TabSteps+l.seen.TabSteps, sum.SentAhead+s.SentAhead+l.seen.SentAhead
 		sum.Actions += s.Actions
 	}
-	proptest.Check(t, lessonCount(), schedule)
+	proptest.Check(t, lessonCount(t), schedule)
 
 	// A few random schedules may never keep a tab busy. Fixed ones make up for that.
 	isCovered := func() bool { return sum.TabSteps > 0 && sum.SentAhead > 0 }

@@ -23,7 +23,7 @@ import (
 var program = os.Getenv("PARLEY_ETCD")
 
 func TestLive(t *testing.T) {
-	tier.Soak.Require(t) // waits minutes for real timeouts
+	tier.Real.Require(t) // waits minutes for real timeouts
 	if program == "" {
 		t.Fatal("PARLEY_ETCD must be the path of an etcd 3.6 server; make need-etcd builds one")
 	}

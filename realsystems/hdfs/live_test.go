@@ -21,7 +21,7 @@ import (
 )
 
 func TestLive(t *testing.T) {
-	tier.Soak.Require(t) // starts dozens of JVMs
+	tier.Real.Require(t) // starts dozens of JVMs
 	if os.Getenv("PARLEY_HADOOP") == "" {
 		t.Fatal("set PARLEY_HADOOP to the class path of Hadoop, or run make soak")
 	}

@@ -27,7 +27,7 @@ import (
 )
 
 func TestLive(t *testing.T) {
-	tier.Soak.Require(t) // waits minutes for real timeouts
+	tier.Real.Require(t) // waits minutes for real timeouts
 	if os.Getenv("PARLEY_KAFKA") == "" {
 		t.Fatal("set PARLEY_KAFKA to the class path of Kafka, or run make soak")
 	}

@@ -1,4 +1,4 @@
-<!-- The release of Kafka that make soak runs. -->
+<!-- The release of Kafka that make test-real runs. -->
 <project>
   <modelVersion>4.0.0</modelVersion>
   <groupId>parley</groupId>

@@ -23,7 +23,7 @@ import (
 )
 
 func TestLive(t *testing.T) {
-	tier.Soak.Require(t)                              // waits minutes for real timeouts
+	tier.Real.Require(t)                              // waits minutes for real timeouts
 	if !harness.InNamespace(t, "-test.parallel=16") { // the clusters mostly wait
 		return
 	}

@@ -30,7 +30,7 @@ import (
 var classPath = cmp.Or(os.Getenv("PARLEY_ZOOKEEPER"), "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar")
 
 func TestLive(t *testing.T) {
-	tier.Soak.Require(t) // starts hundreds of Java processes
+	tier.Real.Require(t) // starts hundreds of Java processes
 	banner, err := exec.Command("java", "-cp", classPath, "org.apache.zookeeper.version.VersionInfoMain").CombinedOutput()
 	if err != nil {
 		t.Fatalf("install Debian's zookeeper package, or set PARLEY_ZOOKEEPER to a class path: %v\n%s", err, banner)

@@ -99,10 +99,7 @@ func TestJudgeAgreesWithPorcupine(t *testing.T) {
 	info.Commands = slices.Clone(info.Commands)
 	info.Commands[0].Part = ""
 	whole.Info = &info
-	histories := 3000
-	if tier.Soak.Enabled() {
-		histories = 30_000
-	}
+	histories := tier.Scaled(t, 3000, 30_000)
 	broken := 0
 	for seed := range histories {
 		m := []consensus.MachineType{kv.Type(), whole}[seed%2]

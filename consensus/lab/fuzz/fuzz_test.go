@@ -57,10 +57,7 @@ func TestExtendedEachRuleIsNeeded(t *testing.T) {
 
 // TestRulesSuffice finds nothing while all rules are on.
 func TestRulesSuffice(t *testing.T) {
-	runs := 40
-	if tier.Soak.Enabled() {
-		runs = 100_000
-	}
+	runs := tier.Scaled(t, 40, 100_000)
 	for _, p := range catalog.Known().Protocols {
 		if !p.IsSafe() {
 			continue

@@ -13,10 +13,7 @@ import (
 
 // Under random faults, each algorithm shows only the anomalies that it declares for its options.
 func TestOnlyDeclaredAnomaliesOccur(t *testing.T) {
-	runs := uint64(20)
-	if tier.Soak.Enabled() {
-		runs = 10_000
-	}
+	runs := tier.Scaled(t, uint64(20), 10_000)
 	for _, p := range catalog.Known().Protocols {
 		t.Run(p.Name, func(t *testing.T) {
 			t.Parallel()

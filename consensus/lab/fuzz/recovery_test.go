@@ -1,7 +1,6 @@
 package fuzz
 
 import (
-	"cmp"
 	"flag"
 	"slices"
 	"testing"
@@ -13,17 +12,11 @@ import (
 	"parley/internal/tier"
 )
 
-var (
-	recoveries = flag.Int("recoveries", 0, "let TestRecovery see this many runs of each algorithm recover")
-	firstSeed  = flag.Uint64("first-seed", 1, "the seed of the first search in TestRecovery")
-)
+var firstSeed = flag.Uint64("first-seed", 1, "the seed of the first search in TestRecovery")
 
 // Under random faults, options and operators, no invariant breaks, and no stall is unexplained.
 func TestRecovery(t *testing.T) {
-	wanted := cmp.Or(*recoveries, 1000)
-	if *recoveries == 0 && !tier.Soak.Enabled() {
-		wanted = 80
-	}
+	wanted := tier.Scaled(t, 80, 1000)
 	for _, p := range catalog.Known().Protocols {
 		if !p.IsSafe() {
 			continue
@@ -64,10 +57,7 @@ func TestRecovery(t *testing.T) {
 // of TestRecovery early, so these runs look only for stalls. Half of them keep damage that could explain one.
 func TestExtendedRecoveryWithAppointedLeader(t *testing.T) {
 	tier.Extended.Require(t)
-	runs := cmp.Or(*recoveries, 10_000)
-	if *recoveries == 0 && !tier.Soak.Enabled() {
-		runs = 200
-	}
+	runs := tier.Scaled(t, 200, 10_000)
 	for _, p := range catalog.Known().Protocols {
 		if p.Leadership != consensus.LeaderAppointed {
 			continue

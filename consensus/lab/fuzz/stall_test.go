@@ -45,10 +45,7 @@ func stalls(t *testing.T, engine string, r *consensus.Rule, why string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	runs := 5
-	if tier.Soak.Enabled() {
-		runs = 100
-	}
+	runs := tier.Scaled(t, 5, 100)
 	if why != "" {
 		runs = 5000
 	}

@@ -58,10 +58,7 @@ func TestNoFalseAlarm(t *testing.T) {
 	for name, setup := range correctEngines(t) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			j, rounds := must(New(setup)), 10
-			if !tier.Soak.Enabled() {
-				rounds = 1
-			}
+			j, rounds := must(New(setup)), tier.Scaled(t, 1, 10)
 			for i, info := range j.listTests(rounds) {
 				if wanted := info.ID != "snapshots" || strings.Contains(name, "snapshot"); wanted != (info.SkipReason == "") {
 					t.Errorf("%s: skipped because %q", info.ID, info.SkipReason)

@@ -42,7 +42,7 @@ func TestAgreesWithRecordedMemcached(t *testing.T) {
 }
 
 func TestAgreesWithLiveMemcached(t *testing.T) {
-	tier.Soak.Require(t)
+	tier.Real.Require(t)
 	commands := strings.Split(strings.Join([]string{
 		"lease a,lease b,get b,fetch a,expire color@1,lease b,fill a,fetch b,fill b ttl 5000,get a,expire color@3,get a",
 		"get a,fetch a,update green,delete,fill a,get b",                               // a stale set

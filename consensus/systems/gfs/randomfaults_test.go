@@ -19,10 +19,7 @@ import (
 // After the faults, the cluster works, and every chunkserver has every confirmed record at its offset.
 func TestRandomFaults(t *testing.T) {
 	threshold.Shrink(t)
-	runs, confirmed, withGaps := 200, 0, 0
-	if tier.Soak.Enabled() {
-		runs = 10_000
-	}
+	runs, confirmed, withGaps := tier.Scaled(t, 200, 10_000), 0, 0
 	for seed := range runs {
 		s := faultyScript(t, uint64(seed))
 		r := playScript(t, s)

@@ -59,12 +59,7 @@ func play(t *testing.T, s scenario.Script) outcome {
 	return o
 }
 
-func runCount() int {
-	if tier.Soak.Enabled() {
-		return 10_000
-	}
-	return 100
-}
+func runCount(t *testing.T) int { return tier.Scaled(t, 100, 10_000) }
 
 // stormyRun has far more takeovers and rolls than the fuzzer's runs, and interrupts them. It ends with a calm period.
 func stormyRun(seed int) string {
@@ -114,7 +109,7 @@ func stormyRun(seed int) string {
 // Independently of the checkers, each folder that a client has created must exist in the end, and the cluster must work.
 func TestStormyRuns(t *testing.T) {
 	fired, p := map[string]int{}, hdfs.Algorithm().Protocol
-	for seed := range runCount() {
+	for seed := range runCount(t) {
 		s := parse(t, stormyRun(seed))
 		s.Setup.Parameters[scenario.TornTail] = scenario.Million / 2
 		o, commands := play(t, s), map[consensus.NodeID]string{}
@@ -156,7 +151,7 @@ func TestStormyRuns(t *testing.T) {
 
 func TestTheFuzzerFindsNothing(t *testing.T) {
 	f, err := fuzz.New(parse(t, "").Setup, 1)
-	for err == nil && f.RunCount < runCount() {
+	for runs := runCount(t); err == nil && f.RunCount < runs; {
 		var found *fuzz.Finding
 		if found, _, err = f.Next(); found != nil {
 			t.Fatalf("%s:\n%s", found.Failure, found.Script.String())
@@ -199,7 +194,7 @@ func TestEachSwitchableRuleIsNeeded(t *testing.T) {
 			t.Fatalf("without %s, the fuzzer finds nothing: %v", rule, err)
 		}
 		t.Logf("%s: found after %d runs", rule, campaign.RunCount)
-		for seed := range runCount() / 5 { // A broken log must not make a node panic.
+		for seed := range runCount(t) / 5 { // A broken log must not make a node panic.
 			s = parse(t, stormyRun(seed))
 			s.Setup.RulesOff = setup.RulesOff
 			play(t, s)

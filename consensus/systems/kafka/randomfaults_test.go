@@ -22,10 +22,7 @@ import (
 
 // Each setup loses records for the causes that it allows, and for no others. Afterward the cluster recovers completely.
 func TestRandomFaults(t *testing.T) {
-	seeds := uint64(50)
-	if tier.Soak.Enabled() {
-		seeds = 1250
-	}
+	seeds := tier.Scaled(t, uint64(50), 1250)
 	for i, c := range []struct {
 		name, option string
 		crashing     int // how many different brokers may be killed, or lose power or their disks; all may stop

@@ -98,10 +98,7 @@ var losses = []struct {
 
 // Random faults find each documented loss within 1,000 runs. With its repair they do not.
 func TestEachLossHasItsRepair(t *testing.T) {
-	seeds := uint64(40)
-	if tier.Soak.Enabled() {
-		seeds = 1000
-	}
+	seeds := tier.Scaled(t, uint64(40), 1000)
 	for _, loss := range losses {
 		found := uint64(0)
 		for seed := uint64(1); seed <= 1000 && found == 0; seed++ {

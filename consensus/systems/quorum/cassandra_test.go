@@ -130,10 +130,7 @@ func TestAWriteInAHintIsNotLost(t *testing.T) {
 // Half of the runs ask for timestamps first, and so permit no anomaly at all.
 func TestCassandraKeepsItsGuarantees(t *testing.T) {
 	threshold.Shrink(t)
-	runs := uint64(60)
-	if tier.Soak.Enabled() {
-		runs = 10_000
-	}
+	runs := tier.Scaled(t, uint64(60), 10_000)
 	refusalCount, hintCount := 0, 0
 	for seed := range runs {
 		s := randomRun(t, seed)

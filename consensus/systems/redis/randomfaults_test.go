@@ -19,10 +19,7 @@ import (
 // No guaranteed invariant breaks, the checker reports every lost write, and all nodes converge once the faults end. Each
 // setup loses writes in some runs.
 func TestRandomFaults(t *testing.T) {
-	runs := uint64(50)
-	if tier.Soak.Enabled() {
-		runs = 2500
-	}
+	runs := tier.Scaled(t, uint64(50), 2500)
 	for i, options := range []string{"option quorum 2", "option quorum 1; option save off; " + preferN5, "option quorum 3; option appendonly on", everySafeguard} {
 		t.Run(fmt.Sprint(i), func(t *testing.T) {
 			t.Parallel()

@@ -2,7 +2,6 @@ package tendermint_test
 
 import (
 	"cmp"
-	"flag"
 	"slices"
 	"testing"
 
@@ -13,8 +12,6 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/internal/tier"
 )
-
-var eventsWanted = flag.Int("events", 0, "TestRandomFaults runs until it has seen so many events")
 
 const (
 	ms = consensus.Millisecond
@@ -116,10 +113,7 @@ func play(t *testing.T, s scenario.Script, observe func(*trace.Event, *consensus
 // With up to f Byzantine nodes, agreement and validity hold after every event, clients get the responses of one
 // machine, and no honest node is accused. After the faults, every honest node goes on deciding.
 func TestRandomFaults(t *testing.T) {
-	wanted := cmp.Or(*eventsWanted, 2_000_000)
-	if *eventsWanted == 0 && tier.Soak.Enabled() {
-		wanted = 100_000_000
-	}
+	wanted := tier.Scaled(t, 2_000_000, 100_000_000)
 	var runs, events, lies, proofs, decisions int
 	var longest consensus.Duration
 	for seed := uint64(1); events < wanted; seed++ {
@@ -179,7 +173,7 @@ func TestRandomFaults(t *testing.T) {
 // With f+1 Byzantine nodes agreement can break. Then the votes of all nodes prove f+1 nodes guilty, and no honest one.
 func TestMoreByzantineNodesAreFoundOut(t *testing.T) {
 	for _, nodes := range []int{4, 7} {
-		broken, wanted := 0, 3+*eventsWanted/1_000_000
+		broken, wanted := 0, tier.Scaled(t, 3, 30)
 		for seed := uint64(1); broken < wanted; seed++ {
 			if seed > 300*uint64(wanted) {
 				t.Fatalf("%d nodes: agreement broke only %d times", nodes, broken)

@@ -17,10 +17,7 @@ import (
 
 // The fuzzer is satisfied once a majority serves clients. This test also requires that every node rejoins.
 func TestRandomFaults(t *testing.T) {
-	seeds := uint64(100)
-	if tier.Soak.Enabled() {
-		seeds = 20_000
-	}
+	seeds := tier.Scaled(t, uint64(100), 20_000)
 	options := [][]scenario.Option{nil, {{Name: "local-reads", Value: 0}}, {{Name: "sync-before-read", Value: 1}}}
 	undecided := uint64(0)
 	for seed := range seeds {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"os"
 	"runtime"
 	"runtime/debug"
 	"strconv"
@@ -21,31 +20,13 @@ import (
 	"parley/server/relay/bot"
 )
 
-// The soak's size, unless PARLEY_SOAK asks for more: "ROOMS DURATION".
-const (
-	soakRooms = 20
-	soakTime  = 10 * time.Second
-)
-
 // TestSoak has many rooms of five bots play at once, whose connections break now and then:
 // no room diverges, and the relay holds no more memory at the end than after a third of
 // the time, but for what the rooms themselves have to keep.
-//
-//	PARLEY_SOAK="200 3m" go test -v -run TestSoak -timeout 20m ./server/relay/conformance
 func TestSoak(t *testing.T) {
-	rooms, length := soakRooms, soakTime
-	if asked := os.Getenv("PARLEY_SOAK"); asked != "" {
-		var span string
-		if _, err := fmt.Sscan(asked, &rooms, &span); err != nil {
-			t.Fatal(err)
-		}
-		var err error
-		if length, err = time.ParseDuration(span); err != nil {
-			t.Fatal(err)
-		}
-	} else {
-		tier.Soak.Require(t)
-	}
+	tier.Soak.Require(t)
+	const rooms = 100
+	length := tier.Scaled(t, 10*time.Second, 2*time.Minute)
 	store, err := datadir.OpenPairs(t.TempDir(), slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)

@@ -86,10 +86,7 @@ var moves = []deed{
 // Random visitors change runs, go back in them, compare and replace them. The page must keep nothing of a run or a
 // future that was left: it shows what a page shows that has just opened the same script at the same moment.
 func TestRandomVisitors(t *testing.T) {
-	visitors := uint64(3)
-	if tier.Soak.Enabled() {
-		visitors = 300
-	}
+	visitors := tier.Scaled(t, uint64(3), 300)
 	for seed := range visitors {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			random := consensus.Rand(consensus.Mix(seed))

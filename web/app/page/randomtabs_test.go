@@ -68,10 +68,7 @@ var openTab = tool{
 
 // Random visitors move nodes into tabs and back, and use the tools of the playground from any tab.
 func TestRandomVisitorsWithTabs(t *testing.T) {
-	protocols, rounds := catalog.Known().Protocols, 1
-	if tier.Soak.Enabled() {
-		rounds = 20
-	}
+	protocols, rounds := catalog.Known().Protocols, tier.Scaled(t, 1, 20)
 	for seed := range rounds * len(protocols) {
 		engine := protocols[seed%len(protocols)].Name
 		t.Run(fmt.Sprint(seed, "-", engine), func(t *testing.T) {
