@@ -284,13 +284,12 @@ experiments: need-go ## run the sweeps in content/experiments, and store their r
 	@$(GO) build -o build/sweep ./cmd/parley
 	@for file in content/experiments/*.txt; do build/sweep sweep -results content/experiments/results/$${file##*/} $$file >/dev/null || exit 1; done
 
-pictures: build ## regenerate the exported images in README.md and docs/embed.md
+pictures: need-chromium build ## regenerate the playground's film and the exported images in README.md and docs/embed.md
+	@PARLEY_PROGRAM="$(CURDIR)/bin/parley" PARLEY_PICTURES=docs/pictures $(TEST) -count=1 -run '^TestFilmPlayground$$' ./internal/e2e
 	@cd docs/pictures && export="../../bin/parley export" && \
 		$$export -view diagram -t 560ms -until 800ms /s/raft-leader-crash >diagram.svg && \
 		$$export -t 744ms -until 790ms /s/raft-leader-crash >moving.svg && \
-		$$export -format gif -view flow -t 20ms -until 98ms -width 616 -height 560 duel.txt >duel.gif && \
-		$$export -view flow -detail rounds /s/raft-figure-8 >figure-8.svg && \
-		$$export -view flow -detail rounds '/s/raft-figure-8?lang=zh' >figure-8.zh.svg && \
+		$$export -view flow -t 98ms -width 616 duel.txt >duel.svg && \
 		$$export -format png -t m4 /s/raft-leader-crash >chat.png
 
 # The built file is committed, so that the site and the examples need no Rust.

@@ -349,10 +349,14 @@ func (p *Page) Screenshot(file string) {
 	}
 }
 
-func (p *Page) screenshot(file string) error {
+func (p *Page) capturePNG() ([]byte, error) {
 	ctx, cancel := context.WithTimeout(p.Context, patience)
 	defer cancel()
-	png, err := chromedp.Run(ctx, chromedp.CaptureScreenshot())
+	return chromedp.Run(ctx, chromedp.CaptureScreenshot())
+}
+
+func (p *Page) screenshot(file string) error {
+	png, err := p.capturePNG()
 	if err != nil {
 		return err
 	}

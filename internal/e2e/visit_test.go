@@ -41,8 +41,10 @@ func (p *Page) attribute(selector, name string) int {
 
 // Values of the speed list. At the default, 1/100, a test would spend most of its time watching.
 const (
-	tenthSpeed = 8
-	thirdSpeed = 10
+	hundredthSpeed = 4
+	thirtiethSpeed = 6
+	tenthSpeed     = 8
+	thirdSpeed     = 10
 )
 
 // elect speeds the run up, and waits until a node leads.

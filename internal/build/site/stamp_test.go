@@ -45,7 +45,7 @@ func TestExtendedOnlyAStaleSiteIsBuilt(t *testing.T) {
 
 	for _, file := range []string{
 		"index.html", "web/static/page.css", "web/static/boot/program.js", "web/texts/zh.txt", "content/lessons/raft.md",
-		"GLOSSARY.md", "docs/pictures/duel.gif", "consensus/raft/raft.go", "internal/build/site/main.go",
+		"GLOSSARY.md", "docs/pictures/duel.svg", "consensus/raft/raft.go", "internal/build/site/main.go",
 		"examples/raft-rust/raft.wasm", "../fork/embedded.txt", s.generator, page,
 	} {
 		write(file, "one")

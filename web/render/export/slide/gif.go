@@ -123,7 +123,7 @@ func (g *GIF) Step() (file []byte, err error) {
 	picture := s.renderFrame(s.Run.CursorAt(f.at), f.caption, f.rest > 0)
 	changes := picture
 	if g.previous != nil {
-		changes = findChanges(g.previous, picture)
+		changes = FindChanges(g.previous, picture)
 	}
 	// Package gif wants all frames at once, which would take hundreds of megabytes. So each is encoded as a file of its
 	// own, and the files are joined.
@@ -146,9 +146,9 @@ func (g *GIF) Step() (file []byte, err error) {
 	return append(g.file, trailer), nil
 }
 
-// findChanges returns the pixels of next that differ from old, cropped to their bounds, on a transparent background. If
+// FindChanges returns the pixels of next that differ from old, cropped to their bounds, on a transparent background. If
 // there are none, it returns one transparent pixel, since a frame cannot be empty.
-func findChanges(old, next *image.RGBA) *image.RGBA {
+func FindChanges(old, next *image.RGBA) *image.RGBA {
 	var changed []image.Point
 	var bounds image.Rectangle
 	for y := range next.Rect.Dy() {
