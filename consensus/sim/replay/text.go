@@ -82,7 +82,7 @@ func readText(text string, catalog *scenario.Catalog) (r Recording, isRecording 
 	if catalog != nil {
 		reader.recording.Script, err = scenario.ParseFor(script, *catalog)
 	} else {
-		reader.recording.Script, err = scenario.Parse(script)
+		reader.recording.Script, err = scenario.ParseCanonical(script)
 	}
 	if err != nil || !reader.isRecording {
 		return reader.recording, reader.isRecording, err

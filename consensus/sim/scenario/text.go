@@ -64,9 +64,19 @@ func (e *Error) Phrase() string {
 	return e.Why
 }
 
-// Parse reads a script that Script.String wrote. It knows no algorithm's options or defaults, so use ParseFor for what
-// people write. An error is an *Error.
-func Parse(text string) (Script, error) { return parse(text, nil) }
+// ParseCanonical reads a script that Script.String wrote. It knows no algorithm's options or defaults, so use ParseFor for
+// what people write. An error is an *Error.
+func ParseCanonical(text string) (Script, error) { return parse(text, nil) }
+
+// Parse is ParseCanonical for programmers: its error also points to [ParseFor], which accepts the scripts that the command
+// line accepts. Code whose errors reach users must not call it.
+func Parse(text string) (Script, error) {
+	s, err := ParseCanonical(text)
+	if e, ok := err.(*Error); ok {
+		e.Why += " (for a handwritten script, use scenario.ParseFor with catalog.Known)"
+	}
+	return s, err
+}
 
 // Catalog lists the algorithms and state machines that a program has.
 type Catalog struct {
@@ -88,8 +98,8 @@ func (c *Catalog) Protocol(name string) *consensus.Protocol {
 	return nil
 }
 
-// ParseFor reads a script like Parse. It also returns an error if the script uses an engine,
-// machine, option, rule or timer that does not exist.
+// ParseFor reads a script as people write it, with the options and defaults of its algorithm. It returns an error if the
+// script uses an engine, machine, option, rule or timer that does not exist.
 func ParseFor(text string, catalog Catalog) (Script, error) { return parse(text, &catalog) }
 
 func parse(text string, catalog *Catalog) (Script, error) {

@@ -344,7 +344,7 @@ func TestRefusals(t *testing.T) {
 		{strings.Repeat("#", scenario.TextMax+1), `the script is 1048577 bytes; the limit is 1048576`},
 		{strings.Repeat("at 1s crash n1\n", scenario.ActionsMax+1), `line 10001: "at 1s crash n1": a script can have at most 10000 actions`},
 	} {
-		s, err := scenario.Parse(c.text)
+		s, err := scenario.ParseCanonical(c.text)
 		var e *scenario.Error
 		switch {
 		case err == nil:
@@ -551,5 +551,15 @@ func TestEnd(t *testing.T) {
 		if s, err := scenario.Parse(text); err != nil || s.End().String() != want {
 			t.Errorf("%q ends at %v, want %s (%v)", text, s.End(), want, err)
 		}
+	}
+}
+
+func TestOnlyParsePointsToParseFor(t *testing.T) {
+	const text = "option local-reads on"
+	if _, err := scenario.Parse(text); err == nil || !strings.Contains(err.Error(), "scenario.ParseFor") {
+		t.Errorf("Parse: %v", err)
+	}
+	if _, err := scenario.ParseCanonical(text); err == nil || strings.Contains(err.Error(), "ParseFor") {
+		t.Errorf("ParseCanonical: %v", err)
 	}
 }

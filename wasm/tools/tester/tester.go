@@ -180,7 +180,7 @@ func newTable(script scenario.Script, lines string) (*whatif.Table, error) {
 	if lines == "" {
 		return whatif.Advise(script)
 	}
-	parsed, err := scenario.Parse(script.Setup.Text() + lines)
+	parsed, err := scenario.ParseCanonical(script.Setup.Text() + lines)
 	if err != nil {
 		return nil, err
 	}

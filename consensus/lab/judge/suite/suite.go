@@ -75,7 +75,7 @@ func (l *StoryLine) Sentence(translate func(string) string) string {
 // MarkedScript returns the script of the run, with a marker for each important line of the story. The first marker is
 // the moment to show. The error is that of scenario.Parse.
 func (f *Bug) MarkedScript(translate func(string) string) (scenario.Script, error) {
-	script, err := scenario.Parse(f.Script)
+	script, err := scenario.ParseCanonical(f.Script)
 	script.Title = translate(f.Title)
 	for _, line := range f.Story {
 		marker := scenario.Marker{At: line.At, Caption: line.Sentence(translate)}

@@ -112,7 +112,7 @@ func (r *reader) readBegin(b []byte) error {
 	if j.Version < 1 {
 		return errors.New("it has no version")
 	}
-	script, err := scenario.Parse(j.Script)
+	script, err := scenario.ParseCanonical(j.Script)
 	if err != nil {
 		return phrase.Errorf("its script: {1}", err)
 	}
