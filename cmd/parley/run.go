@@ -17,6 +17,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/lab"
 	"parley/consensus/lab/recovery"
 	"parley/consensus/lab/verdict"
 	"parley/consensus/sim"
@@ -218,11 +219,8 @@ func checkScript(s *scenario.Script) error {
 	return s.ValidateFor(config.Algorithm.Protocol)
 }
 
-// eventsPerBatch is the number of events after which a run prints them, and checks whether it should stop.
-const eventsPerBatch = 4096
-
 // runAndPrint runs a script until s.Duration. It prints the trace as a story, text or json, and then the runNotes. The verdict
-// becomes err; see exitErrorOf. incomplete is the result of checkComplete.
+// becomes err; see exitErrorOf. incomplete is the result of lab.CheckComplete.
 func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, stderr io.Writer) (incomplete, err error) {
 	world, err := catalog.Start(s)
 	if err != nil {
@@ -238,10 +236,9 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 		if ctx.Err() != nil {
 			return nil, fmt.Errorf("stopped at %s of %s", world.Now(), s.Duration)
 		}
-		done = world.RunUntil(s.Duration, eventsPerBatch) || world.LimitReached()
-		_, events := world.Drain()
+		var events []trace.Event
+		events, done = monitor.Advance(s.Duration)
 		for i := range events {
-			monitor.Observe(&events[i])
 			notes.observe(&events[i])
 			ending.observe(&events[i])
 			out.Write(p.Event(out.AvailableBuffer(), &events[i]))
@@ -258,25 +255,11 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 	if err := errors.Join(out.Flush(), notes.print(world, stderr)); err != nil {
 		return nil, err
 	}
-	return checkComplete(world, s.Duration), exitErrorOf(&v)
-}
-
-// checkComplete returns an error if a run has halted or reached a size limit before its end, or if an action still waits
-// for the message that triggers it.
-func checkComplete(w *sim.World, end consensus.Time) error {
-	switch waiting := w.WaitingActions(); {
-	case w.HaltReason() != "":
-		return fmt.Errorf("the run ends at %s: %s", w.Now(), phrase.English(w.HaltReason()))
-	case w.HoldsTooMuch():
-		return fmt.Errorf("the run hit a limit at %s: its messages and disks exceed %d MiB; use a shorter run (-for), or "+
-			"fewer and smaller messages", w.Now(), sim.HeldMax>>20)
-	case w.Now() < end:
-		return fmt.Errorf("the run hit a limit at %s: it has %d events; use a shorter run (-for) or a lighter load",
-			w.Now(), w.EventCount())
-	case len(waiting) > 0:
-		return wrongInput(fmt.Errorf("%q never happened: no such message was sent by %s", w.Actions()[waiting[0]-1], end))
+	incomplete = lab.CheckComplete(world, s.Duration)
+	if reachedEnd := !v.IsCutShort && world.Now() >= s.Duration; reachedEnd && incomplete != nil {
+		incomplete = wrongInput(incomplete) // An action never happened, which is the script's fault.
 	}
-	return nil
+	return incomplete, exitErrorOf(&v)
 }
 
 // printer makes the lines of a trace in some format.

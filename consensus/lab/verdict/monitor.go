@@ -30,6 +30,20 @@ func NewMonitor(w *sim.World) *Monitor {
 	}
 }
 
+// eventsPerBatch bounds the events that a run holds in memory, and the time until its caller can stop it.
+const eventsPerBatch = 4096
+
+// Advance runs the World for one batch of events, and observes them. They are valid until the World changes.
+// done reports whether the World has reached end, or one of its limits.
+func (m *Monitor) Advance(end consensus.Time) (events []trace.Event, done bool) {
+	done = m.world.RunUntil(end, eventsPerBatch) || m.world.LimitReached()
+	_, events = m.world.Drain()
+	for i := range events {
+		m.Observe(&events[i])
+	}
+	return events, done
+}
+
 // Observe takes the next event. It must get every event of the run.
 func (m *Monitor) Observe(e *trace.Event) {
 	m.Cluster.Observe(e)

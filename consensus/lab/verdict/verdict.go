@@ -1,8 +1,8 @@
 // Package verdict decides whether something went wrong in a run.
 //
 // There are four checks: the invariants, the responses to clients, the account of writes, and recovery. [Of] turns their
-// results into a [Verdict]. Programs that run a World collect those results with a [Monitor]. The page has them in its
-// index of the trace, and does not probe recovery.
+// results into a [Verdict]. Programs that run a World collect those results with a [Monitor], as lab.Run does for a script.
+// The page has them in its index of the trace, and does not probe recovery.
 package verdict
 
 import (
