@@ -20,11 +20,11 @@ import (
 	"parley/internal/tier"
 )
 
-// lab is a student's directory src for MIT 6.5840: the contents of its files by their paths.
-type lab map[string]string
+// courseLab is a student's directory src for MIT 6.5840: the contents of its files by their paths.
+type courseLab map[string]string
 
 // newLab returns a lab with our own Raft in the package dir, and with the files of some layouts in testdata/course.
-func newLab(t *testing.T, dir string, layouts ...string) lab {
+func newLab(t *testing.T, dir string, layouts ...string) courseLab {
 	read := func(name string) string {
 		content, err := os.ReadFile(name)
 		if err != nil {
@@ -32,7 +32,7 @@ func newLab(t *testing.T, dir string, layouts ...string) lab {
 		}
 		return string(content)
 	}
-	l := lab{dir + "/raft.go": read("testdata/course/raft.go.txt")}
+	l := courseLab{dir + "/raft.go": read("testdata/course/raft.go.txt")}
 	for _, layout := range layouts {
 		for _, section := range strings.Split(read("testdata/course/layout-"+layout+".txt"), "\n-- ")[1:] {
 			name, content, _ := strings.Cut(section, " --\n")
@@ -53,7 +53,7 @@ func newLab(t *testing.T, dir string, layouts ...string) lab {
 }
 
 // write stores the lab as src in a new directory, and returns that. The test fails if anything in it changes.
-func (l lab) write(t *testing.T) string {
+func (l courseLab) write(t *testing.T) string {
 	root := t.TempDir()
 	src := filepath.Join(root, "src")
 	for name, content := range l {
@@ -92,7 +92,7 @@ func contentsOf(t *testing.T, root string) map[string]string {
 }
 
 // place returns a pattern for the file and the line at which a text is.
-func (l lab) place(name, text string) string {
+func (l courseLab) place(name, text string) string {
 	before, _, _ := strings.Cut(l[name], text)
 	return fmt.Sprintf(`%s:%d\b`, regexp.QuoteMeta(name), 1+strings.Count(before, "\n"))
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // newVariant returns a lab with the small Raft for parts A and B, after replacing pairs of old and new texts in it.
-func newVariant(t *testing.T, replacements ...string) lab {
+func newVariant(t *testing.T, replacements ...string) courseLab {
 	content, err := os.ReadFile("testdata/course/small.go.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -21,7 +21,7 @@ func newVariant(t *testing.T, replacements ...string) lab {
 		}
 		code = strings.ReplaceAll(code, replacements[i], replacements[i+1])
 	}
-	return lab{
+	return courseLab{
 		"go.mod":            "module 6.5840\n\ngo 1.22\n",
 		"raft/raft.go":      code,
 		"raft/persister.go": "package raft\n\ntype Persister struct{ raftstate, snapshot []byte }\n",
