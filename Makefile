@@ -1,7 +1,7 @@
 # Parley. `make` lists the targets.
 
-# These settings make builds reproducible: the same sources produce the same bytes in any
-# directory. No C compiler is required. The linker would discard DWARF, so the compiler need not generate it.
+# These settings make builds reproducible: the same sources and the same Chinese font (see need-font) produce the same
+# bytes in any directory. No C compiler is required. The linker would discard DWARF, so the compiler need not generate it.
 BUILD_FLAGS := -trimpath -gcflags=all=-dwarf=false
 export GOFLAGS := $(filter-out $(BUILD_FLAGS),$(GOFLAGS)) $(BUILD_FLAGS)
 export CGO_ENABLED := 0
@@ -33,7 +33,7 @@ NODE = env -i RAPID_SEED=1 RAPID_CHECKS=20 'PATH=$$PATH' 'HOME=$$HOME' '$$($(GO)
 COMPONENTS := $(patsubst %.vugu,%_gen.go,$(wildcard web/app/components/*.vugu web/app/components/*/*.vugu))
 
 .PHONY: help run dev build site release tidy test test-all test-extended test-race test-js soak test-real check lint format biome vet vulncheck \
-	lighthouse generated imports bench newest windows size clean experiments pictures generate need-go need-node need-npm need-chromium need-browsers need-rust need-zookeeper need-redis need-kafka need-hadoop need-etcd need-firewall need-memcached raft-rust
+	lighthouse generated imports bench newest windows size clean experiments pictures generate need-go need-font need-node need-npm need-chromium need-browsers need-rust need-zookeeper need-redis need-kafka need-hadoop need-etcd need-firewall need-memcached raft-rust
 
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## /{printf "  make %-13s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -66,7 +66,7 @@ site: build ## write the site as static files into build/public (SITE_FLAGS="-ur
 PLATFORMS := linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 
 release: RELEASE := 1
-release: build ## cross-compile for the supported platforms into build/release, with checksums
+release: need-font build ## cross-compile for the supported platforms into build/release, with checksums
 	@rm -rf build/release && mkdir -p build/release
 	@for platform in $(PLATFORMS); do \
 		file=parley-$${platform%/*}-$${platform#*/}; [ $${platform%/*} != windows ] || file=$$file.exe; \
@@ -310,6 +310,11 @@ clean: ## remove build output
 
 need-go:
 	@command -v $(GO) >/dev/null || { echo "go is missing: get Go 1.26 or newer from https://go.dev/dl/ and try again." >&2; exit 1; }
+
+# Previews take Chinese characters from a font of the system. macOS and Windows come with one.
+need-font:
+	@[ "$$(uname)" != Linux ] || \
+		.ci/need /usr/share/fonts/opentype/noto/NotoSansCJK-Regular.ttc fonts-noto-cjk "to draw the Chinese previews"
 
 need-node:
 	@.ci/need node nodejs "to run tests and benchmarks as js/wasm"

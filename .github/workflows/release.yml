@@ -28,6 +28,7 @@ jobs:
           cache: false
       - run: make release site
         env:
+          PARLEY_SUDO: 1
           SOURCE_URL: ${{ github.server_url }}/${{ github.repository }}
       # Go records the tag only if it is a valid version of this module, and adds +dirty if a file has changed.
       - name: Check that the program reports the tag

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"parley/server"
+	"parley/server/picture/raster"
 	"parley/server/site/sitegen"
 )
 
@@ -62,7 +63,10 @@ func update(outDir, workDir string, e effort) error {
 	if err != nil {
 		return err
 	}
-	s := stamp{file: filepath.Join(workDir, "site.stamp"), generator: generator, outDir: outDir, effort: e}
+	s := stamp{
+		file: filepath.Join(workDir, "site.stamp"), generator: generator, outDir: outDir, effort: e,
+		fonts: raster.SystemFontFiles(),
+	}
 	return s.buildIfStale(func() error {
 		_, err := build(outDir, workDir, e)
 		return err

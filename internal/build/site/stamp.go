@@ -26,6 +26,7 @@ type stamp struct {
 	generator string // the executable, which may be older than its sources
 	outDir    string
 	effort    effort
+	fonts     []string // the system's font files, with which previews are drawn
 }
 
 // buildIfStale calls build, unless the inputs and the output are the same as after the last successful call.
@@ -73,8 +74,10 @@ func (s stamp) digestInputs() (string, error) {
 	for _, name := range siteVariables {
 		fmt.Fprintf(h, "%q\n", os.Getenv(name))
 	}
-	if err := hashFile(h, s.generator); err != nil {
-		return "", err
+	for _, file := range append([]string{s.generator}, s.fonts...) {
+		if err := hashFile(h, file); err != nil {
+			return "", err
+		}
 	}
 	for _, dir := range slices.Compact(modules) {
 		digest, err := digestTree(dir, ignoredPaths)

@@ -27,6 +27,8 @@ func TestExtendedOnlyAStaleSiteIsBuilt(t *testing.T) {
 	write("../fork/fork.go", "package fork")
 	s := stamp{file: "build/site.stamp", generator: "build/site", outDir: defaultOutDir}
 	write(s.generator, "generator")
+	s.fonts = []string{"../font.ttc"}
+	write(s.fonts[0], "font")
 
 	const page = defaultOutDir + "/index.html"
 	expectBuild := func(after string, want bool) {
@@ -46,7 +48,7 @@ func TestExtendedOnlyAStaleSiteIsBuilt(t *testing.T) {
 	for _, file := range []string{
 		"index.html", "web/static/page.css", "web/static/boot/program.js", "web/texts/zh.txt", "content/lessons/raft.md",
 		"GLOSSARY.md", "docs/pictures/duel.svg", "consensus/raft/raft.go", "internal/build/site/main.go",
-		"examples/raft-rust/raft.wasm", "../fork/embedded.txt", s.generator, page,
+		"examples/raft-rust/raft.wasm", "../fork/embedded.txt", s.generator, s.fonts[0], page,
 	} {
 		write(file, "one")
 		expectBuild("writing "+file, true)
@@ -63,6 +65,8 @@ func TestExtendedOnlyAStaleSiteIsBuilt(t *testing.T) {
 		t.Setenv(name, "-tags=other")
 		expectBuild("setting "+name, true)
 	}
+	s.fonts = nil
+	expectBuild("removing the font", true)
 	s.effort = bestForAll
 	expectBuild("asking for a release", true)
 

@@ -6,6 +6,7 @@ import (
 	"image/draw"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 
@@ -42,15 +43,24 @@ var builtinFonts = sync.OnceValue(func() map[typeface]*sfnt.Font {
 
 // systemFont returns the system's font for letters that the built-in fonts lack, or nil.
 func systemFont(style typeface) *sfnt.Font {
+	find := systemRegular
 	if style.bold {
-		return systemBold()
+		find = systemBold
 	}
-	return systemRegular()
+	f, _ := find()
+	return f
+}
+
+// SystemFontFiles returns the files outside this program on which its pictures depend.
+func SystemFontFiles() []string {
+	_, regular := systemRegular()
+	_, bold := systemBold()
+	return slices.DeleteFunc([]string{regular, bold}, func(file string) bool { return file == "" })
 }
 
 var (
-	systemRegular = sync.OnceValue(func() *sfnt.Font { return findSystemFont("Regular") })
-	systemBold    = sync.OnceValue(func() *sfnt.Font { return findSystemFont("Bold") })
+	systemRegular = sync.OnceValues(func() (*sfnt.Font, string) { return findSystemFont("Regular") })
+	systemBold    = sync.OnceValues(func() (*sfnt.Font, string) { return findSystemFont("Bold") })
 )
 
 // cjkFontFiles are the files in which systems have fonts with Chinese, Japanese and Korean letters. WEIGHT is replaced
@@ -61,8 +71,8 @@ var cjkFontFiles = []string{
 	"msyh.tt[cf]", // Windows
 }
 
-// findSystemFont returns the first of cjkFontFiles that the system has, or nil.
-func findSystemFont(weight string) *sfnt.Font {
+// findSystemFont returns the first of cjkFontFiles that the system has and its path, or nil and "".
+func findSystemFont(weight string) (*sfnt.Font, string) {
 	folders := []string{
 		"/usr/share/fonts", "/usr/local/share/fonts", "/System/Library/Fonts", "/Library/Fonts", `C:\Windows\Fonts`,
 	}
@@ -75,13 +85,13 @@ func findSystemFont(weight string) *sfnt.Font {
 				files, _ := filepath.Glob(filepath.Join(folder, subfolder, strings.Replace(name, "WEIGHT", weight, 1)))
 				for _, file := range files {
 					if f := openFont(file); f != nil {
-						return f
+						return f, file
 					}
 				}
 			}
 		}
 	}
-	return nil
+	return nil, ""
 }
 
 // openFont returns the font of a file, or nil.
