@@ -267,7 +267,7 @@ type CodeLine struct {
 type Protocol struct {
 	Name  string // "raft": in scripts, links and flags
 	Title string // "Raft"
-	Epoch uint32 // raised by a deliberate change of behavior, but not by a bug fix
+	Epoch uint32 // raised by a deliberate change to Raft or Paxos, but not by a bug fix
 
 	TermWord   string // "term" or "ballot"
 	IndexWord  string // "index" or "slot"

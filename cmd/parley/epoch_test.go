@@ -30,3 +30,15 @@ func TestALinkOfAnEarlierEpoch(t *testing.T) {
 		t.Error("parley export does not draw the run of the link's own epoch")
 	}
 }
+
+// A link of a model that has changed opens, and is said to differ.
+func TestALinkOfAChangedModel(t *testing.T) {
+	for change, code := range catalogtest.ChangedModelLinks() {
+		if r := parley("", "replay", "#"+code); r.status != statusDiffers || !strings.Contains(r.stdout, "the run differs") {
+			t.Errorf("%s: parley replay: %+v", change, r)
+		}
+		if r := parley("", "export", "-view", "diagram", "#"+code); !strings.Contains(r.stderr, "the run differs") {
+			t.Errorf("%s: parley export: %s", change, r.stderr)
+		}
+	}
+}

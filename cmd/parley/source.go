@@ -99,7 +99,7 @@ func (inv *invocation) readSource(ctx context.Context, arg string, override over
 		return nil, wrongInput(&scriptError{s.displayName, err})
 	}
 	if override.engine == "" {
-		catalog.PinEpochs(&s.recording.Script.Setup, s.recording.Epochs)
+		catalog.Adapt(&s.recording)
 	}
 	return s, nil
 }

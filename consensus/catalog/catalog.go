@@ -5,6 +5,7 @@ package catalog
 
 import (
 	"errors"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -291,4 +292,10 @@ func FullName(name string) string {
 		return paxos.MultiPaxos().Protocol.Name
 	}
 	return name
+}
+
+// IsModel reports whether an engine models another system than Raft or Paxos. A model may follow its system without a
+// new epoch. Its old links still open, and say that they differ.
+func IsModel(engine string) bool {
+	return !slices.Contains([]string{"raft", "synod", "multipaxos", "caspaxos", scenario.PluginEngine}, engine)
 }

@@ -4,12 +4,13 @@ import (
 	"slices"
 
 	"parley/consensus/sim"
+	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
 )
 
 // Earlier has the algorithms of earlier epochs. Old links run them, but users cannot choose them. Only a deliberate
-// change of behavior gets a new epoch: a bug fix does not preserve the bug for old links. For a small
+// change to Raft or Paxos gets a new epoch: neither a bug nor a model's old behavior is kept for old links. For a small
 // change, keep the old behavior inside the engine. Before a large change, copy the engine's folder, for example to
 // consensus/raft1, and add the copy to the import test.
 var Earlier []Row
@@ -43,4 +44,30 @@ func PinEpochs(setup *scenario.Setup, recorded scenario.Epochs) bool {
 		setup.EarlierEpochs = recorded
 	}
 	return true
+}
+
+// Adapt prepares a recording for this program, and returns the result of PinEpochs. If its engine is a model, Adapt
+// also removes the settings and actions that the model no longer accepts. The digests then show whether they mattered.
+func Adapt(r *replay.Recording) bool {
+	setup := &r.Script.Setup
+	hasEpochs := PinEpochs(setup, r.Epochs)
+	algorithm, err := Algorithm(setup.Engine)
+	if err != nil || !IsModel(setup.Engine) {
+		return hasEpochs
+	}
+	p := algorithm.Protocol
+	isObsolete := func(a scenario.Action) bool { return a.ValidateFor(p) != nil }
+	setup.RulesOff = slices.DeleteFunc(setup.RulesOff, func(rule string) bool {
+		return isObsolete(scenario.Action{Kind: scenario.SwitchOff, Text: rule})
+	})
+	setup.Options = slices.DeleteFunc(setup.Options, func(o scenario.Option) bool {
+		return isObsolete(scenario.Action{Kind: scenario.SetOption, Text: o.Name, Value: o.Value})
+	})
+	for i := len(r.Checks) - 1; i >= 0; i-- { // A plain script has no checks, and keeps its actions.
+		if isObsolete(r.Script.Actions[i]) {
+			r.Script.Actions = slices.Delete(r.Script.Actions, i, i+1)
+			r.Checks = slices.Delete(r.Checks, i, i+1)
+		}
+	}
+	return hasEpochs
 }

@@ -72,7 +72,7 @@ func Read(text string) (Run, error) {
 	if err != nil {
 		return Run{}, err
 	}
-	hasSameEpoch := catalog.PinEpochs(&rec.Script.Setup, rec.Epochs)
+	hasSameEpoch := catalog.Adapt(&rec)
 	title := cmp.Or(rec.Script.Title, defaultTitle(&rec.Script.Setup, algorithm.Protocol))
 	return Run{
 		Title: title, Description: describeRun(&rec, algorithm.Protocol), Engine: algorithm.Protocol.Name, Link: link,
@@ -155,7 +155,7 @@ func readRecordingLink(text string) (rec replay.Recording, link string, err erro
 	if rec, err = replay.ReadLink(a.Code); err != nil {
 		return rec, "", err
 	}
-	catalog.PinEpochs(&rec.Script.Setup, rec.Epochs)
+	catalog.Adapt(&rec)
 	// The names in a link (engine, rules, options) may not be known here.
 	_, err = scenario.ParseFor(rec.Script.String(), catalog.Known())
 	return rec, a.Code, err

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/catalog"
 	"parley/consensus/lab/practice/homework"
 	"parley/consensus/lab/sweep"
 	"parley/consensus/sim/replay"
@@ -276,7 +277,7 @@ func (r *Run) open(ctx context.Context, a *replay.Address) (err error) {
 			return err
 		}
 		r.end = rec.End
-		rec.Script = r.Script // r.Script selects the engine version that made the recording
+		catalog.Adapt(&rec)
 		if err := checkUnchanged(ctx, &rec); err != nil {
 			return err
 		}

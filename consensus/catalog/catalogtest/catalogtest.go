@@ -5,7 +5,9 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/raft"
+	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/sim/trace"
 )
 
 // Setup returns the default setup for an algorithm, with enough nodes to fill its tiers. Five nodes would leave HDFS only two
@@ -33,4 +35,30 @@ func KeepEarlierRaft() {
 		}
 		return a
 	}})
+}
+
+// ChangedModelLinks returns links that an earlier model of Kafka could have made, by what has changed since. Each differs
+// from today's run.
+func ChangedModelLinks() map[string]string {
+	links := map[string]string{}
+	// any order: the result is a map too.
+	for change, lines := range map[string]string{
+		"behavior": "",
+		"option":   "option gone 1\n",
+		"rule":     "off gone\n",
+		"actions":  "at 100ms option gone 1\nat 100ms off gone\nat 200ms drop next Gone n1 > n2\nat 300ms operator: gone n1\n",
+	} {
+		script, err := scenario.Parse("engine kafka\n" + lines + "at 700ms crash n2\n")
+		if err != nil {
+			panic(err)
+		}
+		r := replay.Recording{
+			Epochs: replay.Epochs{Engine: 1, World: 1}, Script: script, End: consensus.Second,
+			Checks: make([]trace.Digest, len(script.Actions)), KnownDigits: replay.DigestDigits,
+		}
+		if links[change], err = r.Link(); err != nil {
+			panic(err)
+		}
+	}
+	return links
 }

@@ -17,10 +17,10 @@
 //
 // # Epochs
 //
-// A recording has the behavior epoch of its engine and that of the World. A deliberate change of
-// behavior raises an epoch, and package catalog keeps the earlier engine. A bug fix does not preserve
-// the bug: a recording that ran into it plays on the fixed engine and reports that it differs. All
-// other recordings must keep their digests, which the golden recordings of package rerun test.
+// A recording has the behavior epoch of its engine and that of the World. A deliberate change to
+// runs of Raft or Paxos raises an epoch, and package catalog keeps the earlier engine. A bug fix raises
+// none, nor does a change to a model of another system: an affected recording plays on today's engine
+// and reports that it differs. The golden recordings of package rerun catch accidental changes.
 //
 // A recording leaves out settings with their default value. The defaults of each epoch of the World
 // are in epoch.go and never change, so a link keeps its meaning for ever.

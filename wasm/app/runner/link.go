@@ -68,7 +68,7 @@ func (r *Runner) openLink(request uint32, f frame.OpenLink) (frame.Frame, error)
 	if err != nil {
 		return nil, err
 	}
-	linked.OtherEpoch = !catalog.PinEpochs(&rec.Script.Setup, rec.Epochs)
+	linked.OtherEpoch = !catalog.Adapt(&rec)
 	opened, err := newRun(rec.Script.String())
 	var check *rerun.Check
 	if err == nil && linked.IsRecording {
@@ -85,7 +85,7 @@ func (r *Runner) openLink(request uint32, f frame.OpenLink) (frame.Frame, error)
 func checkScript(text string) (checked frame.ScriptChecked) {
 	rec, linked, err := readRunText(text)
 	if err == nil {
-		catalog.PinEpochs(&rec.Script.Setup, rec.Epochs)
+		catalog.Adapt(&rec)
 		checked.Canonical, checked.Readable = rec.Script.String(), rec.Script.StringFor(catalog.Known())
 		if !linked.IsRecording {
 			err = scenario.CheckCommandNames(text, catalog.Known())

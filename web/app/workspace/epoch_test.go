@@ -77,3 +77,20 @@ func TestAnUnknownEpoch(t *testing.T) {
 		t.Errorf("the run is said to be %q: %s", verdict, p.Notices())
 	}
 }
+
+// A link of a model that has changed opens with the actions that still apply, and the page says that it differs.
+func TestALinkOfAChangedModel(t *testing.T) {
+	for change, code := range catalogtest.ChangedModelLinks() {
+		rec, err := replay.ReadLink(code)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p := pagetest.Open(t, nil)
+		if verdict := verdictOf(p, rec); verdict != "differs" || !strings.Contains(p.Notices(), "diverges from the recording") {
+			t.Errorf("%s: the run is said to be %q: %s", change, verdict, p.Notices())
+		}
+		if script := p.Side().Script; !strings.Contains(script, "engine kafka") || !strings.Contains(script, "crash n2") {
+			t.Errorf("%s: the page runs\n%s", change, script)
+		}
+	}
+}

@@ -2,8 +2,8 @@
 // engine: the caller gives it the Config of the World.
 //
 // Its tests have golden recordings of each scenario of the library. They fail when the same
-// recording gives a different run although no epoch was raised. After a bug fix, only the recordings that
-// ran into the bug may differ; they are recorded again, under the same epoch.
+// recording gives a different run although no epoch was raised. After a bug fix, or a change to a model of another
+// system than Raft or Paxos, the affected ones are recorded again, under the same epoch.
 package rerun
 
 import (
