@@ -294,8 +294,10 @@ func FullName(name string) string {
 	return name
 }
 
-// IsModel reports whether an engine models another system than Raft or Paxos. A model may follow its system without a
+// IsModel reports whether an engine models a system other than Raft or Paxos. A model may follow its system without a
 // new epoch. Its old links still open, and say that they differ.
 func IsModel(engine string) bool {
-	return !slices.Contains([]string{"raft", "synod", "multipaxos", "caspaxos", scenario.PluginEngine}, engine)
+	exact := []consensus.Algorithm{raft.Algorithm(), paxos.Synod(), paxos.MultiPaxos(), caspaxos.Algorithm()}
+	isExact := slices.ContainsFunc(exact, func(a consensus.Algorithm) bool { return a.Protocol.Name == engine })
+	return !isExact && engine != scenario.PluginEngine
 }
