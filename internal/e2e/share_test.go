@@ -195,7 +195,7 @@ func TestExtendedShareDialog(t *testing.T) {
 	p.Press("s")
 	p.WaitFor("#sharing")
 
-	// A server without a folder for short links, or none at all: a sentence.
+	// A server that does not answer: a sentence.
 	p.Expect("Failed to load resource")
 	Eval[bool](p, `(window.fetch = () => Promise.reject(new Error("no")), true)`)
 	p.Click("#make-short")

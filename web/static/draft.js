@@ -294,6 +294,7 @@ window.parleyDraft = (frames, site, code, example, own, format, says) => {
     dialog.showModal();
     [first, keeps, words, moment] = [code.split("&")[0], own, says, ""];
     say(words.loading);
-    const isStatic = Boolean(document.querySelector("meta[name=parley-relay]"));
+    // A server that stores no new runs is of no more use to a figure than a static copy.
+    const isStatic = outside.refusesShortLinks || Boolean(document.querySelector("meta[name=parley-relay]"));
     ask({draft: [frames, site, code, example, isStatic, format]});
 };

@@ -51,6 +51,10 @@ func (o *outside) CopyQRCode(text string, done func(ok bool)) {
 	o.callAsync("copyCode", func(args []js.Value) { done(args[0].Bool()) }, width, path)
 }
 
+func (o *outside) AskShortLinks(done func(refused bool)) {
+	o.callAsync("askShortLinks", func(args []js.Value) { done(args[0].Bool()) })
+}
+
 func (o *outside) Shorten(code string, done func(id, why string)) {
 	onResult := func(args []js.Value) { done(args[0].String(), texts.Sentence(args[1].String())) }
 	o.callAsync("shorten", onResult, code, texts.Get("share.short-failed"))

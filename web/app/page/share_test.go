@@ -157,6 +157,21 @@ func TestCopyingEndsTheTypingOfATitle(t *testing.T) {
 	}
 }
 
+func TestNoShortLinkIsOfferedIfTheServerRefusesThem(t *testing.T) {
+	p := pagetest.Open(t, nil)
+	p.Until("a leader", p.Leads)
+	out := &pagetest.Platform{}
+	p.SetPlatform(out)
+	p.Acted(p.Actions.CrashLeader)
+	for _, out.NoShortLinks = range []bool{true, false, true} {
+		p.Acted(p.ToggleShare)
+		if label, link := p.Screen().Sharing.ShortLinkLabel, p.Rows()["link"]; (label == "") != out.NoShortLinks || !strings.Contains(link, "#1") {
+			t.Errorf("refused: %t; the button says %q, and the link is %q", out.NoShortLinks, label, link)
+		}
+		p.Acted(p.ToggleShare)
+	}
+}
+
 // The dialog offers the full link, whether the server has made a short one or not.
 func TestTheFullLinkIsBesideTheShortOne(t *testing.T) {
 	p := pagetest.Open(t, nil)

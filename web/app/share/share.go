@@ -28,6 +28,8 @@ type Platform interface {
 	Copy(text string, done func(ok bool))
 	// CopyQRCode puts the QR code of a text on the clipboard, as a picture.
 	CopyQRCode(text string, done func(ok bool))
+	// AskShortLinks asks the server whether it refuses all new short links.
+	AskShortLinks(done func(refused bool))
 	// Shorten stores a recording on the server. done gets the ID of the short link, or the reason for a failure.
 	Shorten(code string, done func(id, why string))
 	// SaveFile offers a file for download.
@@ -68,6 +70,7 @@ type Share struct {
 	storage      player.Storage
 	origin       *Origin
 	storedOrigin *[2]string // the address and the change flag that StoreOrigin wrote last; nil: none
+	linksRefused bool       // the server creates no short links
 	isRenewing   bool       // the title has changed, and the links are being made again
 	afterRenewal func()     // what the visitor has asked for meanwhile; nil: nothing
 }
@@ -95,6 +98,9 @@ func (s *Share) OpenForRun(until consensus.Time, isOwnRun bool) {
 	s.Lesson = nil
 	s.HasLink = false
 	s.TitleField = forms.Field{Text: texts.Say(s.Title)}
+	if s.Platform != nil && s.HasServer() {
+		s.Platform.AskShortLinks(func(refused bool) { s.linksRefused = refused })
+	}
 	s.FindSites(func() { s.makeLink(until, isOwnRun, firstLink) })
 }
 
@@ -182,6 +188,9 @@ func (s *Share) SetTitle(text string, until consensus.Time, isOwnRun bool) {
 	s.Title = strings.TrimSpace(text)
 	s.makeLink(until, isOwnRun, renewedLink)
 }
+
+// CanShorten reports whether the run can get a short link. A scenario needs no server for that.
+func (s *Share) CanShorten() bool { return s.ScenarioName() != "" || s.HasServer() && !s.linksRefused }
 
 // MakeShortLink asks the server for a short link.
 func (s *Share) MakeShortLink() { s.whenRenewed(s.shorten) }

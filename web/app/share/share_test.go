@@ -29,6 +29,8 @@ func (b *browser) FetchSites(done func([]string)) { done(nil) }
 func (b *browser) Store(_, _ string)              {}
 func (b *browser) Load(string) string             { return "" }
 
+func (b *browser) AskShortLinks(func(bool)) {}
+
 func (b *browser) Shorten(_ string, done func(id, why string)) {
 	b.shortened = append(b.shortened, done)
 }

@@ -50,6 +50,17 @@ export const outside = {
         );
     },
 
+    // refusesShortLinks is the last answer to askShortLinks.
+    refusesShortLinks: false,
+
+    // askShortLinks calls done(whether the server refuses all new short links).
+    async askShortLinks(done) {
+        try {
+            outside.refusesShortLinks = (await (await fetch(`${serverURL()}/s`)).json()).enabled === false;
+        } catch {} // shorten reports a server that does not answer
+        done(outside.refusesShortLinks);
+    },
+
     // shorten stores a recording on the server and calls done(its ID, why it failed).
     async shorten(code, otherwise, done) {
         try {

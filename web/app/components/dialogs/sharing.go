@@ -90,6 +90,8 @@ func (c *Sharing) fillRun(p *page.Page) {
 // describeLink explains what the link contains, or that the run is too long for a link.
 func describeLink(s *share.Share, hasPlugin bool) string {
 	switch {
+	case !s.Link.FitsInLink && !s.CanShorten():
+		return texts.Get("share.long-file")
 	case !s.Link.FitsInLink:
 		return texts.Get("share.long")
 	case s.ScenarioName() != "":
@@ -106,7 +108,7 @@ func shortLinkLabel(s *share.Share) string {
 	switch {
 	case s.ShortLink != "" || s.Link.Code == "": // there is nothing to shorten
 		return ""
-	case !s.HasServer() && s.ScenarioName() == "":
+	case !s.CanShorten():
 		return ""
 	case s.IsShortening:
 		return texts.Get("share.asking")

@@ -23,6 +23,7 @@ type Platform struct {
 	Opened         []string                    // in other tabs
 	Blocked        bool                        // the browser opens none
 	NoClipboard    bool                        // the browser copies nothing
+	NoShortLinks   bool                        // the server creates none
 	FullScreen     bool
 	Reloads        int
 	Order          share.ExportRequest // of the file that was made last
@@ -112,6 +113,7 @@ func (o *Platform) Site() string                             { return "https://p
 func (o *Platform) Server() string                           { return o.Site() }
 func (o *Platform) ShowAddress(address string, _ bool)       { o.Address = address }
 func (o *Platform) SaveFile(_, _, text string)               { o.Saved = text }
+func (o *Platform) AskShortLinks(done func(bool))            { done(o.NoShortLinks) }
 func (o *Platform) Shorten(_ string, done func(_, _ string)) { o.Short = done }
 func (o *Platform) Copy(text string, done func(ok bool)) {
 	o.Copied = append(o.Copied, text)
