@@ -24,7 +24,7 @@ type Config struct {
 
 	MemoryBytes    int64 // GOMEMLIMIT
 	RequestRate    int   // per client and second
-	LinkSpaceBytes int
+	LinkSpaceBytes int   // 0 refuses new links
 	RelayLimits    relay.Limits
 
 	// These are for commands that show something of their own in the site.

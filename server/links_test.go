@@ -8,8 +8,11 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 
 	"parley/consensus"
@@ -31,7 +34,7 @@ func linkServer(t *testing.T, dir string) *httptest.Server {
 	}
 	o := defaults()
 	o.DataDir, o.ReadSiteFile = dir, pages.ReadFile
-	short, err := o.openLinks(pages, slog.New(slog.DiscardHandler))
+	short, _, err := o.openLinks(pages, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -147,6 +150,92 @@ func TestShortLinks(t *testing.T) {
 		}
 		t.Error("one client can create 100 links in a row")
 	})
+}
+
+// TestAnOperatorControlsLinks follows docs/hosting.md with the real program: it removes a link, restores a backup, and
+// switches new links off.
+func TestAnOperatorControlsLinks(t *testing.T) {
+	p := startProgram(t, "-metrics", "/figures")
+	p.signals = []os.Signal{syscall.SIGTERM}
+	expect := func(method, path, body string, status int, text string) string {
+		t.Helper()
+		r, got := fetch(t, method, "http://"+p.address+path, body)
+		if r.StatusCode != status || !strings.Contains(got, text) {
+			t.Fatalf("%s %s: %d %.200q, want %d and %q", method, path, r.StatusCode, got, status, text)
+		}
+		if cache := r.Header.Get("Cache-Control"); !regexp.MustCompile(`^(no-store|no-cache|public, max-age=(3600|86400))$`).MatchString(cache) {
+			t.Errorf("%s may be cached for more than a day: %q", path, cache)
+		}
+		return got
+	}
+	create := func(link string) string {
+		var made struct{ ID string }
+		if err := json.Unmarshal([]byte(expect("POST", "/s", link, 201, "")), &made); err != nil {
+			t.Fatal(err)
+		}
+		return made.ID
+	}
+	expectAllForms := func(id string, status int) {
+		t.Helper()
+		for _, form := range []string{"/s/ID.png", "/s/ID.svg", "/s/ID.wide-dark-en.svg", "/s/ID", "/s/ID.json", "/s/ID.html", "/embed?s=ID", "/oembed?url=http://" + p.address + "/s/ID"} {
+			expect("GET", strings.Replace(form, "ID", id, 1), "", status, "")
+		}
+	}
+	other, err := os.ReadFile("../cmd/parley/testdata/short.link")
+	if err != nil {
+		t.Fatal(err)
+	}
+	expect("GET", "/s", "", 200, `"enabled":true`)
+	bad, good := create(crashLink(t)), create(string(other))
+	expectAllForms(bad, 200)
+	expect("GET", "/figures", "", 200, "parley_link_bytes 8192\n")
+	backup := t.TempDir()
+	if err := os.CopyFS(backup, os.DirFS(p.dir)); err != nil {
+		t.Fatal(err)
+	}
+
+	if err := os.WriteFile(filepath.Join(p.dir, "removed", bad), nil, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	expectAllForms(bad, 410)
+	expect("POST", "/s", crashLink(t), 410, "removed")
+	expect("GET", "/figures", "", 200, "parley_link_bytes 4096\n")
+	if files, _ := os.ReadDir(filepath.Join(p.dir, "links")); len(files) != 1 {
+		t.Errorf("the files of links are %v", files)
+	}
+	expect("POST", "/s", "x\nlevel=ERROR msg=forged", 422, "")
+
+	if err := os.CopyFS(filepath.Join(backup, "removed"), os.DirFS(filepath.Join(p.dir, "removed"))); err != nil {
+		t.Fatal(err)
+	}
+	p.dir, p.flags = backup, []string{"-link-space", "0"}
+	p.restart(t)
+	expectAllForms(bad, 410)
+	expectAllForms(good, 200)
+	expect("GET", "/s", "", 200, `"enabled":false`)
+	expect("POST", "/s", string(other), 403, "no new short links")
+	expect("POST", "/rooms", "nodes 3\n", 201, "")
+
+	_ = p.cmd.Process.Signal(syscall.SIGTERM)
+	_ = p.cmd.Wait() // the log is complete only then
+	log := p.stderr.String()
+	for _, line := range []string{`created" id=` + bad + " client=127.0.0.1", `refused" status=410`, `refused" status=403`} {
+		if !strings.Contains(log, line) || strings.Contains(log, "forged") {
+			t.Errorf("want %s, and no text of a visitor, in the log:\n%s", line, log)
+		}
+	}
+}
+
+func TestRefusalsHideNoCreationInTheLog(t *testing.T) {
+	var logged strings.Builder
+	logLink := newLinkLog(NewLog(&logged, "text", slog.LevelInfo))
+	for range 5000 {
+		logLink("192.0.2.1", "", 429)
+	}
+	logLink("192.0.2.2", "AAAAAAAAAAA", 201)
+	if n := strings.Count(logged.String(), "refused"); n < 60 || n > 100 || !strings.Contains(logged.String(), "id=AAAAAAAAAAA") {
+		t.Errorf("the log has %d refusals, and ends with %q", n, logged.String()[max(0, logged.Len()-100):])
+	}
 }
 
 // TestPicturesAreCompressed asks as a browser does.

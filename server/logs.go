@@ -19,6 +19,19 @@ func NewLog(w io.Writer, format string, level slog.Level) *slog.Logger {
 	return slog.New(rateLimitedLog{h, &client.Limit{Burst: 1000, Every: time.Second}})
 }
 
+// newLinkLog returns a links.Config.OnCreate that logs. Refusals cost a client nothing, so they have a rate of their own,
+// which is too low for them to crowd out other lines.
+func newLinkLog(log *slog.Logger) func(address, id string, status int) {
+	refusals := &client.Limit{Burst: 60, Every: 10 * time.Second}
+	return func(address, id string, status int) {
+		if id != "" {
+			log.Info("short link created", "id", id, "client", address)
+		} else if refusals.Take("") == 0 {
+			log.Info("short link refused", "status", status, "client", address)
+		}
+	}
+}
+
 // rateLimitedLog drops lines when there are too many, so that attackers cannot fill the disk. Each level has its own
 // rate, so a flood of warnings hides no errors. The level debug has no limit.
 type rateLimitedLog struct {

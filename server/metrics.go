@@ -11,15 +11,16 @@ import (
 	"github.com/felixge/httpsnoop"
 )
 
-// metricsHandler answers with the metrics of requests, of rooms and of the program, for Prometheus.
+// metricsHandler answers with the metrics of requests, of rooms, of links and of the program, for Prometheus.
 type metricsHandler struct {
 	requestMetrics   *metrics.Set
 	writeRoomMetrics func(io.Writer)
+	linkBytes        func() int
 	log              *slog.Logger
 }
 
-func newMetricsHandler(writeRoomMetrics func(io.Writer), log *slog.Logger) *metricsHandler {
-	return &metricsHandler{metrics.NewSet(), writeRoomMetrics, log}
+func newMetricsHandler(writeRoomMetrics func(io.Writer), linkBytes func() int, log *slog.Logger) *metricsHandler {
+	return &metricsHandler{metrics.NewSet(), writeRoomMetrics, linkBytes, log}
 }
 
 // ServeHTTP writes all metrics.
@@ -27,6 +28,7 @@ func (h *metricsHandler) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
 	w.Header().Set("Cache-Control", "no-store")
 	h.writeRoomMetrics(w)
+	metrics.WriteGaugeUint64(w, "parley_link_bytes", uint64(h.linkBytes()))
 	h.requestMetrics.WritePrometheus(w)
 	metrics.WriteProcessMetrics(w)
 }

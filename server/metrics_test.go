@@ -15,7 +15,7 @@ import (
 // TestRequests asks for addresses, and reads what the log and the metrics say about the responses.
 func TestRequests(t *testing.T) {
 	var logged strings.Builder
-	q := newMetricsHandler(func(io.Writer) {}, NewLog(&logged, "json", slog.LevelDebug))
+	q := newMetricsHandler(func(io.Writer) {}, nil, NewLog(&logged, "json", slog.LevelDebug))
 	h := q.instrument(site.Handler(http.NotFoundHandler()))
 	for _, path := range []string{"/healthz", "/healthz", "/secret"} {
 		h.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", path, nil))

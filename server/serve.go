@@ -47,7 +47,7 @@ func (c *Config) Serve(ctx context.Context, pages *site.Site, log *slog.Logger, 
 		return err
 	}
 	defer listener.Close()
-	shortLinks, err := c.openLinks(pages, log)
+	shortLinks, linkBytes, err := c.openLinks(pages, log)
 	if err != nil {
 		return err
 	}
@@ -55,7 +55,7 @@ func (c *Config) Serve(ctx context.Context, pages *site.Site, log *slog.Logger, 
 	if err != nil {
 		return err
 	}
-	metrics := newMetricsHandler(rooms.WriteMetrics, log)
+	metrics := newMetricsHandler(rooms.WriteMetrics, linkBytes, log)
 	parts := append(c.ExtraParts, shortLinks, rooms, roomPages)
 	if strings.HasPrefix(c.MetricsAddr, "/") {
 		parts = append(parts, site.Route{Pattern: "GET " + c.MetricsAddr, Handler: metrics})
@@ -126,21 +126,27 @@ func tuneRuntime(memoryBytes int64) (undo func()) {
 	}
 }
 
-// openLinks returns the handler of short links. Without a data folder no links are stored.
-func (c *Config) openLinks(pages *site.Site, log *slog.Logger) (h *links.Handler, err error) {
+// openLinks returns the handler of short links, and a function that returns the disk space they take. Without a data
+// folder no links are stored.
+func (c *Config) openLinks(pages *site.Site, log *slog.Logger) (h *links.Handler, usedBytes func() int, err error) {
 	limiter := newWorkLimiter(c.clientOf)
 	config := links.Config{
 		PlaygroundHTML: pages.File("index.html"), EmbedHTML: pages.File("embed.html"), ReadSiteFile: c.ReadSiteFile, Gzip: site.Gzip,
 		Address: c.siteAddress(), Origins: c.Origins, ClientOf: c.clientOf, CreateLimit: &client.Limit{Burst: 60, Every: 10 * time.Second},
 		LongWork: limiter.withSlots(longWorkSlots(runtime.GOMAXPROCS(0), c.MemoryBytes)), ShortWork: limiter.withSlots(1),
-		OnError: func(err error) { log.Error("request failed", "error", err) },
+		OnError: func(err error) { log.Error("request failed", "error", err) }, OnCreate: newLinkLog(log),
+		ReadOnly: c.LinkSpaceBytes == 0,
 	}
+	usedBytes = func() int { return 0 }
 	if c.DataDir != "" {
-		if config.Store, err = filestore.Open(c.DataDir, c.LinkSpaceBytes, log); err != nil {
-			return nil, fmt.Errorf("open the short links: %w", err)
+		store, err := filestore.Open(c.DataDir, c.LinkSpaceBytes, log)
+		if err != nil {
+			return nil, nil, fmt.Errorf("open the short links: %w", err)
 		}
+		config.Store, usedBytes = store, store.UsedBytes
 	}
-	return links.New(config)
+	h, err = links.New(config)
+	return h, usedBytes, err
 }
 
 // openRooms starts the relay, and returns it with the handler of its pages. Without a data folder, rooms are in memory.

@@ -40,13 +40,13 @@ func (f *checkedFlag) Set(text string) error {
 	return f.set(text)
 }
 
-// numberFlag defines a flag for *p, which holds the default. The flag takes a number from 1 to highest, and *p gets
-// that number times unit.
-func numberFlag(flags *pflag.FlagSet, p *int, name string, unit, highest int, usage string) {
+// numberFlag defines a flag for *p, which holds the default. The flag takes a number from lowest to highest, and *p
+// gets that number times unit.
+func numberFlag(flags *pflag.FlagSet, p *int, name string, unit, lowest, highest int, usage string) {
 	flags.Var(&checkedFlag{strconv.Itoa(*p / unit), func(text string) error {
 		n, err := strconv.Atoi(text)
-		if err != nil || n < 1 || n > highest {
-			return fmt.Errorf("must be a number from 1 to %d", highest)
+		if err != nil || n < lowest || n > highest {
+			return fmt.Errorf("must be a number from %d to %d", lowest, highest)
 		}
 		*p = n * unit
 		return nil

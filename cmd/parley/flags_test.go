@@ -10,7 +10,7 @@ import (
 func TestValuesThatFlagsOfServeTake(t *testing.T) {
 	for name, c := range map[string]struct{ taken, refused []string }{
 		"rooms":      {[]string{"1", "1000000"}, []string{"0", "1000001", "many"}},
-		"link-space": {[]string{"1"}, []string{"0"}},
+		"link-space": {[]string{"0", "1"}, []string{"-1"}},
 		"room-idle":  {[]string{"1m", "10000h"}, []string{"59s", "10001h", "5"}},
 		"addr":       {[]string{":0", "[::1]:65535"}, []string{"localhost", "localhost:65536", "localhost:http"}},
 		"url":        {[]string{"", "http://a.example", "https://a.example:8443", "https://a.example/b/"}, []string{"a.example", "ftp://a.example", "https://", "https://a.example/?b"}},

@@ -55,7 +55,7 @@ func newJudgeFlags(o *judgeOptions) *pflag.FlagSet {
 	partFlag(f, &o.part)
 	o.addReportFlags(f)
 	const effortUnit, effortMax = 1, 1000
-	numberFlag(f, &o.effort, "effort", effortUnit, effortMax,
+	numberFlag(f, &o.effort, "effort", effortUnit, 1, effortMax,
 		"try `N` times as many runs, and spend N times as long shrinking them")
 	return f
 }

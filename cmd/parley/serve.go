@@ -65,16 +65,17 @@ func newServeFlags(o *serveOptions) *pflag.FlagSet {
 	textFlag(f, &o.logFormat, "log-format", checkLogFormat, "log `FORMAT` on standard error: text or json")
 	f.TextVar(&o.logLevel, "log-level", slog.LevelInfo, "lowest `LEVEL` to log: debug (every request), info, warn or error")
 
-	numberFlag(f, &o.RequestRate, "request-rate", 1, million,
+	numberFlag(f, &o.RequestRate, "request-rate", 1, 1, million,
 		"`NUMBER` of requests per second per client; each 128 KiB sent counts as one")
-	numberFlag(f, &o.LinkSpaceBytes, "link-space", mib, million, "`MiB` of disk for short links; one client may use a tenth")
-	numberFlag(f, &allRooms.Rooms, "rooms", 1, million, "maximum `NUMBER` of live rooms, including empty ones")
-	numberFlag(f, &allRooms.RoomsPerClient, "client-rooms", 1, million, "maximum `NUMBER` of rooms created by one client")
-	numberFlag(f, &allRooms.Connections, "connections", 1, million, "maximum `NUMBER` of tabs in all rooms")
-	numberFlag(f, &allRooms.ConnsPerClient, "client-connections", 1, million, "maximum `NUMBER` of tabs per client in all rooms")
-	numberFlag(f, &allRooms.EffortPerSecond, "client-events", 1, 100*million,
+	numberFlag(f, &o.LinkSpaceBytes, "link-space", mib, 0, million,
+		"`MiB` of disk for short links; one client may use a tenth; 0 allows no new ones")
+	numberFlag(f, &allRooms.Rooms, "rooms", 1, 1, million, "maximum `NUMBER` of live rooms, including empty ones")
+	numberFlag(f, &allRooms.RoomsPerClient, "client-rooms", 1, 1, million, "maximum `NUMBER` of rooms created by one client")
+	numberFlag(f, &allRooms.Connections, "connections", 1, 1, million, "maximum `NUMBER` of tabs in all rooms")
+	numberFlag(f, &allRooms.ConnsPerClient, "client-connections", 1, 1, million, "maximum `NUMBER` of tabs per client in all rooms")
+	numberFlag(f, &allRooms.EffortPerSecond, "client-events", 1, 1, 100*million,
 		"`NUMBER` of events per second that one client's rooms may simulate")
-	numberFlag(f, &room.Members, "room-members", 1, frame.MembersMax, "maximum `NUMBER` of members per room")
+	numberFlag(f, &room.Members, "room-members", 1, 1, frame.MembersMax, "maximum `NUMBER` of members per room")
 	durationFlag(f, &room.EmptyRetention, "room-idle", time.Minute, 10_000*time.Hour, "`TIME` after which an empty room is removed")
 	return f
 }

@@ -272,6 +272,56 @@ func recording(t *testing.T) string {
 	return strings.TrimPrefix(strings.TrimSpace(string(b)), "#")
 }
 
+// TestExtendedAnOperatorControlsLinks follows docs/hosting.md: it switches new links off, and removes one with Wrangler.
+func TestExtendedAnOperatorControlsLinks(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	state := t.TempDir()
+	data := filepath.Join(state, "v3") // where Wrangler looks
+	expect := func(method, address, body string, status int, text string) {
+		t.Helper()
+		if r, got := ask(t, method, address, body); r.StatusCode != status || !strings.Contains(got, text) {
+			t.Errorf("%s %s: %d %.200q, want %d and %q", method, address, r.StatusCode, got, status, text)
+		}
+	}
+	var id string
+	t.Run("on", func(t *testing.T) {
+		l := ownWith(t, Options{Folder: folder, DataFolder: data})
+		id = strings.TrimPrefix(makesLink(t, l.URL), l.URL+"/s/")
+		expect("GET", l.URL+"/s", "", 200, `"enabled":true`)
+	})
+	t.Run("off", func(t *testing.T) {
+		l := ownWith(t, Options{Folder: editedBuild(t, "wrangler.jsonc", `"NEW_LINKS": true`, `"NEW_LINKS": false`), DataFolder: data})
+		expect("GET", l.URL+"/s", "", 200, `"enabled":false`)
+		expect("POST", l.URL+"/s", recording(t), 403, "no new short links")
+		expect("POST", l.URL+"/rooms", "nodes 3\n", 201, "")
+		knowsLink(t, l.URL+"/s/"+id)
+	})
+	cmd := exec.Command("node", "node_modules/wrangler/bin/wrangler.js", "kv", "key", "put", "link:1:removed:"+id, "1",
+		"--namespace-id", "LINKS", "--local", "--persist-to", state)
+	cmd.Dir = folder
+	cmd.Env = append(os.Environ(), "WRANGLER_SEND_METRICS=false", "CI=1")
+	if said, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("wrangler kv key put: %v\n%s", err, said)
+	}
+	l := ownWith(t, Options{Folder: folder, DataFolder: data})
+	expect("POST", l.URL+"/s", recording(t), 410, "removed")
+	for _, extension := range []string{"", ".png", ".svg", ".json"} {
+		expect("GET", l.URL+"/s/"+id+extension, "", 410, "removed")
+	}
+	logs, _ := filepath.Glob(filepath.Join(data, "log*")) // of all three Workers
+	var logged []byte
+	for _, file := range logs {
+		content, _ := os.ReadFile(file)
+		logged = append(logged, content...)
+	}
+	for _, line := range []string{"short link created id=" + id, "short link refused status=403"} {
+		if !strings.Contains(string(logged), line) {
+			t.Errorf("the log has no %q:\n%s", line, logged)
+		}
+	}
+}
+
 // TestExtendedDeploys lets Wrangler bundle what it would upload. The bundle has the modules that run here, and every binding
 // that the code uses.
 func TestExtendedDeploys(t *testing.T) {
@@ -286,7 +336,7 @@ func TestExtendedDeploys(t *testing.T) {
 	if err != nil {
 		t.Fatalf("wrangler deploy --dry-run: %v\n%s", err, said)
 	}
-	for _, binding := range []string{"env.ROOMS (Room)", "env.LINKS ", "env.LINK_LIMIT ", "env.ROOM_LIMIT ", "env.SOCKET_LIMIT ", "env.WORK_LIMIT ", "env.ASSETS ", "env.SITE_URL ", "env.ORIGINS "} {
+	for _, binding := range []string{"env.ROOMS (Room)", "env.LINKS ", "env.LINK_LIMIT ", "env.ROOM_LIMIT ", "env.SOCKET_LIMIT ", "env.WORK_LIMIT ", "env.LOG_LIMIT ", "env.NEW_LINKS ", "env.ASSETS ", "env.SITE_URL ", "env.ORIGINS "} {
 		if !strings.Contains(string(said), binding) {
 			t.Errorf("there is no %s in\n%s", binding, said)
 		}

@@ -23,6 +23,8 @@ import (
 type Config struct {
 	// Store keeps the links. If it is nil, no short links can be made.
 	Store Store
+	// ReadOnly refuses new links. Those in the store keep working.
+	ReadOnly bool
 	// Read reads a recording, as a text or as a link. Its error is a sentence without a full
 	// stop. Tests replace it and the next four fields. If it is nil, New sets all five.
 	Read func(text string) (Run, error)
@@ -50,6 +52,9 @@ type Config struct {
 	LongWork, ShortWork Work
 	// OnError gets the errors that concern the operator, such as a full disk. If it is nil, they are dropped.
 	OnError func(error)
+	// OnCreate is told how each request for a new link ended. id is "" if it was refused. None of the arguments is text
+	// that the client wrote, so they are safe to log. It may be nil.
+	OnCreate func(client, id string, status int)
 	// ClientOf identifies the client that sent a request. If it is nil, the connection's address is used.
 	ClientOf func(*http.Request) string
 	// Gzip compresses a response. It is nil if a proxy in front of the server does that.
@@ -105,44 +110,68 @@ func New(c Config) (*Handler, error) {
 // Mount adds the handler's addresses to a mux.
 func (h *Handler) Mount(mux *http.ServeMux) {
 	for pattern, handle := range map[string]respond.Handler{
-		"/s": h.createLink, "/s/{name}": respond.ReadOnly(h.serveLink), "/embed": respond.ReadOnly(h.serveEmbed),
+		"/s": h.serveCreation, "/s/{name}": respond.ReadOnly(h.serveLink), "/embed": respond.ReadOnly(h.serveEmbed),
 		"/oembed": respond.ReadOnly(h.serveOEmbed), "/poster.svg": respond.ReadOnly(h.servePlaceholder),
 	} {
 		mux.Handle(pattern, handle)
 	}
 }
 
+// serveCreation answers /s. POST creates a link. GET says whether this server creates any, so that the page offers
+// them only then. The page has to ask, because it may be a static file on another host.
+func (h *Handler) serveCreation(w http.ResponseWriter, r *http.Request) error {
+	if r.Method == http.MethodGet {
+		respond.AllowAnyOrigin(w.Header())
+		respond.Send(w, r, http.StatusOK, respond.MustJSON(map[string]bool{"enabled": h.config.Store != nil && !h.config.ReadOnly}))
+		return nil
+	}
+	id, err := h.createLink(w, r)
+	status := http.StatusCreated
+	if refusal, ok := errors.AsType[*respond.Refusal](err); ok {
+		status = refusal.Status
+	}
+	if h.config.OnCreate != nil {
+		h.config.OnCreate(h.config.ClientOf(r), id, status)
+	}
+	return err
+}
+
 // createLink answers POST /s: a recording in the body, as a text or a link, gets a short
-// address.
-func (h *Handler) createLink(w http.ResponseWriter, r *http.Request) error {
+// address. The error is a *respond.Refusal.
+func (h *Handler) createLink(w http.ResponseWriter, r *http.Request) (id string, err error) {
 	if origin := r.Header.Get("Origin"); slices.Contains(h.config.Origins, origin) {
 		w.Header().Set("Access-Control-Allow-Origin", origin)
 	}
 	if h.config.Store == nil {
-		return respond.Refuse(http.StatusServiceUnavailable,
+		return "", respond.Refuse(http.StatusServiceUnavailable,
 			"Short links are disabled, because this server was started without -data. The full link works everywhere.")
+	}
+	if h.config.ReadOnly {
+		return "", respond.Refuse(http.StatusForbidden, "This server creates no new short links. The full link works everywhere.")
 	}
 	text, err := h.recordingPost.Read(w, r)
 	if err != nil {
-		return err
+		return "", err
 	}
 	run, err := h.readRun(r, text, http.StatusUnprocessableEntity, "This is not a recording: {1}.")
 	if err != nil {
-		return err
+		return "", err
 	}
 	if len(run.Link) > RecordingBytesMax {
-		return respond.Refuse(http.StatusRequestEntityTooLarge, phrase.Format(
+		return "", respond.Refuse(http.StatusRequestEntityTooLarge, phrase.Format(
 			"This recording's link has {1} characters, and short links are limited to {2}. Save it as a file.",
 			len(run.Link), RecordingBytesMax))
 	}
-	id, err := Save(r.Context(), h.config.Store, []byte(run.Link), h.config.ClientOf(r))
+	id, err = Save(r.Context(), h.config.Store, []byte(run.Link), h.config.ClientOf(r))
 	switch {
+	case errors.Is(err, ErrRemoved):
+		return "", removedRefusal()
 	case errors.Is(err, ErrFull):
-		return respond.Refuse(http.StatusInsufficientStorage,
+		return "", respond.Refuse(http.StatusInsufficientStorage,
 			"This server has no space for more short links. The full link works everywhere.")
 	case err != nil:
 		h.reportFailure("store a short link", err)
-		return respond.Refuse(http.StatusInternalServerError,
+		return "", respond.Refuse(http.StatusInternalServerError,
 			"The server failed to store the link. The full link works everywhere.")
 	}
 	address := h.config.Address.OriginOf(r) + "/s/" + id
@@ -151,7 +180,7 @@ func (h *Handler) createLink(w http.ResponseWriter, r *http.Request) error {
 		ID  string `json:"id"`
 		URL string `json:"url"`
 	}{id, address}))
-	return nil
+	return id, nil
 }
 
 // serveLink answers GET /s/ID, and the same with .svg, .png, .json or .html.
@@ -178,7 +207,7 @@ func (h *Handler) serveLink(w http.ResponseWriter, r *http.Request) error {
 // serveJSON answers GET /s/ID.json.
 func (h *Handler) serveJSON(w http.ResponseWriter, r *http.Request, id string) error {
 	var document []byte
-	cacheControl := "public, max-age=31536000, immutable"
+	cacheControl := cacheForADay
 	err := h.workOnRun(h.config.LongWork, r, id, func(_ context.Context, run Run) {
 		document = run.JSON()
 		if run.scenarioName() != "" {
@@ -197,6 +226,11 @@ func (h *Handler) reportFailure(action string, err error) {
 	if h.config.OnError != nil {
 		h.config.OnError(fmt.Errorf("%s: %w", action, err))
 	}
+}
+
+// removedRefusal returns the refusal for a link that the operator has removed.
+func removedRefusal() error {
+	return respond.Refuse(http.StatusGone, "The operator of this server has removed this short link.")
 }
 
 // busyRefusal returns the refusal for a request that has to be repeated after some time.
@@ -286,6 +320,8 @@ func (h *Handler) loadRecording(r *http.Request, id string) ([]byte, error) {
 	}
 	content, err := h.config.Store.Get(r.Context(), id)
 	switch {
+	case errors.Is(err, ErrRemoved):
+		return nil, removedRefusal()
 	case errors.Is(err, ErrNotFound):
 		return nil, respond.Refuse(http.StatusNotFound,
 			"This short link does not exist here. It may be mistyped, come from another server, or name a scenario that was removed.")

@@ -25,12 +25,12 @@ func TestKeepAndShow(t *testing.T) {
 	}
 	for _, c := range []struct{ path, mime, caching, body string }{
 		{"/s/" + id, "text/html; charset=utf-8", "no-cache", "<title>one – Parley</title>"},
-		{"/s/" + id + ".json", "application/json", "public, max-age=31536000, immutable", `{"title":"one"}`},
-		{"/s/" + id + ".svg", "image/svg+xml", "public, max-age=86400, stale-while-revalidate=604800", "<svg></svg>"},
-		{"/s/" + id + ".svg?t=1.5s&view=diagram&x=y", "image/svg+xml", "public, max-age=86400, stale-while-revalidate=604800", "<svg>1.5sdiagram</svg>"},
+		{"/s/" + id + ".json", "application/json", "public, max-age=86400", `{"title":"one"}`},
+		{"/s/" + id + ".svg", "image/svg+xml", "public, max-age=86400", "<svg></svg>"},
+		{"/s/" + id + ".svg?t=1.5s&view=diagram&x=y", "image/svg+xml", "public, max-age=86400", "<svg>1.5sdiagram</svg>"},
 		{"/embed?s=" + id, "text/html; charset=utf-8", "no-cache", `<meta name="parley-recording" content="xone">`},
 		{"/s/a-story", "text/html; charset=utf-8", "no-cache", `<meta name="parley-recording" content="s=a-story">`},
-		{"/s/a-story.svg?t=e4", "image/svg+xml", "public, max-age=86400, stale-while-revalidate=604800", "<svg>e4</svg>"},
+		{"/s/a-story.svg?t=e4", "image/svg+xml", "public, max-age=86400", "<svg>e4</svg>"},
 		{"/s/a-story.json", "application/json", "no-cache", "{}"},
 		{"/embed?lesson=leader-crash/3", "text/html; charset=utf-8", "no-cache", `href="learn/leader-crash/3"`},
 		{"/embed?lesson=%22%3E", "text/html; charset=utf-8", "no-cache", testEmbed},
@@ -41,7 +41,7 @@ func TestKeepAndShow(t *testing.T) {
 		{"/oembed?url=https://parley.example%23s=a-story", "application/json", "public, max-age=3600", "/embed#s=a-story"},
 		{"/embed?lang=" + strings.Repeat("x", wordBytesMax) + "&view=ring" + strings.Repeat(",ring", viewBytesMax/5), "text/html; charset=utf-8", "no-cache", testEmbed},
 		{"/embed", "text/html; charset=utf-8", "no-cache", testEmbed},
-		{"/poster.svg", "image/svg+xml", "public, max-age=86400, stale-while-revalidate=604800", "<svg>plain</svg>"},
+		{"/poster.svg", "image/svg+xml", "public, max-age=86400", "<svg>plain</svg>"},
 	} {
 		r, body := ask(h, "GET", c.path, "")
 		if r.StatusCode != 200 || !strings.Contains(body, c.body) {
@@ -91,7 +91,7 @@ func TestRefusals(t *testing.T) {
 		status             int
 		says               string
 	}{
-		{&c, "GET", "/s", "", 405, "POST a"},
+		{&c, "PUT", "/s", "", 405, "POST a"},
 		{&c, "POST", "/s/" + id, "run one", 405, "accepts only GET and HEAD"},
 		{&c, "POST", "/s", "", 400, "The request contains no recording"},
 		{&c, "POST", "/s", " \n", 400, "The request contains no recording"},

@@ -46,6 +46,7 @@ type Store interface {
 	// Put keeps content under an ID. When it returns nil, the content survives a crash as far as the store can do that.
 	// If the ID has other content, Put returns ErrIDTaken. A full store may evict links, and returns ErrFull if it cannot
 	// make space. creator identifies the client, so that one client cannot take all the space.
+	// Put and Get return ErrRemoved for an ID that the operator has removed, which may happen at any time.
 	Put(ctx context.Context, id string, content []byte, creator string) error
 	// Get returns the content of an ID, or ErrNotFound. The link then counts as opened. The caller
 	// may change the bytes.
@@ -57,6 +58,7 @@ var (
 	ErrNotFound = errors.New("nothing is stored under this ID")
 	ErrIDTaken  = errors.New("a different recording is stored under this ID")
 	ErrFull     = errors.New("the store is full")
+	ErrRemoved  = errors.New("the link was removed")
 )
 
 // Save puts content into a store and returns its ID: the beginning of its hash, long enough to differ from all other

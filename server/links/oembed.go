@@ -19,8 +19,9 @@ const (
 	embedSizeMin = 120 // the smallest maxwidth and maxheight
 )
 
-// oembedCacheSeconds is how long other sites may cache an oEmbed answer.
-const oembedCacheSeconds = 24 * 60 * 60
+// oembedCacheSeconds is how long other sites may cache an oEmbed answer. It may have spent an hour in an HTTP cache before,
+// and a removed link's title must be gone within a day.
+const oembedCacheSeconds = 23 * 60 * 60
 
 // richResponse is an oEmbed answer (oembed.com, section 2.3.4.4).
 type richResponse struct {

@@ -41,9 +41,12 @@ func (h *Handler) serveRunPicture(w http.ResponseWriter, r *http.Request, id, ex
 	key := name + "?" + look.Query().Encode()
 	picture, ok := h.pictures.get(key)
 	if !ok {
-		if picture, err = h.drawPicture(r, key, id, extension, look); err != nil {
-			return err
-		}
+		picture, err = h.drawPicture(r, key, id, extension, look)
+	} else if _, isScenario := h.config.FindScenario(id); !isScenario {
+		_, err = h.loadRecording(r, id) // the link may have been removed since the picture was drawn
+	}
+	if err != nil {
+		return err
 	}
 	return h.sendPicture(w, r, extension, picture)
 }
@@ -103,7 +106,7 @@ func (h *Handler) sendPicture(w http.ResponseWriter, r *http.Request, extension 
 	respond.AllowAnyOrigin(w.Header())
 	// A picture that is opened by itself is a document. If a bug lets a script into it, this policy stops the script.
 	w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; sandbox")
-	cacheControl := "public, max-age=86400, stale-while-revalidate=604800"
+	cacheControl := cacheForADay
 	if !picture.expires.IsZero() {
 		cacheControl = "public, max-age=" + strconv.Itoa(int(timedOutPictureLifetime.Seconds()))
 	}

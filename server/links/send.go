@@ -17,6 +17,9 @@ const (
 	totalBytesMax         = 32 << 20
 )
 
+// cacheForADay is the longest that others may cache anything of a link, because the operator may remove it.
+const cacheForADay = "public, max-age=86400"
+
 // compressedTypes are the media types that are sent with gzip.
 var compressedTypes = []string{respond.HTML, respond.JSON, pictureTypes["svg"]}
 

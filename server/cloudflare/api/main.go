@@ -30,10 +30,12 @@ const (
 	bindingLinks      = "LINKS"
 	bindingLinkLimit  = "LINK_LIMIT"
 	bindingWorkLimit  = "WORK_LIMIT"
+	bindingLogLimit   = "LOG_LIMIT"
 	bindingRooms      = "ROOMS"
 	bindingRoomLimit  = "ROOM_LIMIT"
 	variableURL       = "SITE_URL"
 	variableOrigins   = "ORIGINS"
+	variableNewLinks  = "NEW_LINKS"
 	secretCreateKey   = "CREATE_KEY"
 	variableIndexPage = "PAGE_INDEX"
 	variableEmbedPage = "PAGE_EMBED"
@@ -61,6 +63,7 @@ func newHandler() (http.Handler, error) {
 		PlaygroundHTML: []byte(cloudflare.Getenv(variableIndexPage)), EmbedHTML: []byte(cloudflare.Getenv(variableEmbedPage)),
 		Address: siteAddress(), Origins: origins, CreateLimit: rateLimit{bindingLinkLimit},
 		LongWork: rateLimit{bindingWorkLimit}.runLimited, ShortWork: rateLimit{bindingWorkLimit}.runLimited,
+		ReadOnly: js.Global().Call("String", cloudflare.GetBinding(variableNewLinks)).String() == "false", OnCreate: logLink,
 	})
 	if err != nil {
 		return nil, err
@@ -75,6 +78,16 @@ func newHandler() (http.Handler, error) {
 	}
 	refuseSockets := site.Route{Pattern: "/rooms/{id}/socket", Handler: roomhttp.RefuseSocket}
 	return site.Handler(site.NotFound, shortLinks, roomPages, refuseSockets), nil
+}
+
+// logLink is a links.Config.OnCreate. Each kind of line has its own rate, which all clients share.
+func logLink(address, id string, status int) {
+	limit := rateLimit{bindingLogLimit}
+	if id != "" && limit.Take("created") == 0 {
+		log.Printf("short link created id=%s client=%s", id, address)
+	} else if id == "" && limit.Take("refused") == 0 {
+		log.Printf("short link refused status=%d client=%s", status, address)
+	}
 }
 
 // createKey returns the key that is needed to create a room, or "" if the secret is not set. Getenv would then

@@ -1,5 +1,7 @@
 // Package filestore keeps each short link in a file of the data folder. One client may use a tenth of the space. When all
 // of it is used, a new link replaces the oldest ones that nobody has opened. A link that was opened stays.
+//
+// The operator removes a link by creating a file with its ID as the name in the folder "removed", even while the server runs.
 package filestore
 
 import (
@@ -8,6 +10,7 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"os"
 	"path/filepath"
 	"sync"
 
@@ -42,6 +45,7 @@ func creatorOf(client string) limit.Client { return limit.ClientOf(client) & 0xf
 // Store is a links.Store in a folder.
 type Store struct {
 	files                     *datadir.Folder
+	removedDir                string
 	bytesMax, creatorBytesMax int
 
 	mu           sync.Mutex
@@ -60,7 +64,11 @@ func Open(dir string, bytesMax int, log *slog.Logger) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Store{files: files, bytesMax: bytesMax, creatorBytesMax: bytesMax / 10, byID: map[string]*link{}}
+	removedDir := filepath.Join(dir, "removed")
+	if err := os.MkdirAll(removedDir, 0o755); err != nil {
+		return nil, err
+	}
+	s := &Store{files: files, removedDir: removedDir, bytesMax: bytesMax, creatorBytesMax: bytesMax / 10, byID: map[string]*link{}}
 	for _, name := range names {
 		l := new(link)
 		if _, err := fmt.Sscanf(name, fileNameFormat, &l.sequence, &l.creator, &l.diskBytes, &l.wasOpened, &l.id); err == nil {
@@ -104,12 +112,27 @@ func (s *Store) makeSpace(l *link) error {
 		if victim == nil {
 			return links.ErrFull
 		}
-		if err := s.files.Remove(victim.fileName()); err != nil {
+		if err := s.delete(victim); err != nil {
 			return err
 		}
-		s.removeFromIndex(victim)
 	}
 	return nil
+}
+
+// delete removes a link from the disk and from the index.
+func (s *Store) delete(l *link) error {
+	if err := s.files.Remove(l.fileName()); err != nil {
+		return err
+	}
+	s.removeFromIndex(l)
+	return nil
+}
+
+// UsedBytes returns the disk space that all links take.
+func (s *Store) UsedBytes() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.diskBytes.Total()
 }
 
 // Get returns the content of an ID, and notes that the link was opened.
@@ -133,10 +156,18 @@ func (s *Store) markOpened(l *link) {
 }
 
 // read returns the content of an ID. If the file is missing or damaged, the link leaves the index, so that it can be
-// made again.
+// made again. If the operator has removed the link, read deletes its file.
 func (s *Store) read(id string) ([]byte, error) {
 	l := s.byID[id]
-	if l == nil {
+	switch _, err := os.Lstat(filepath.Join(s.removedDir, id)); {
+	case err == nil:
+		if l != nil {
+			_ = s.delete(l) // if that fails, the next read tries again
+		}
+		return nil, links.ErrRemoved
+	case !errors.Is(err, fs.ErrNotExist):
+		return nil, err
+	case l == nil:
 		return nil, links.ErrNotFound
 	}
 	content, err := s.files.Read(l.fileName())

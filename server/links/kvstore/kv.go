@@ -4,6 +4,7 @@
 package kvstore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -22,6 +23,9 @@ type Namespace interface {
 const (
 	openedPrefix   = "link:1:"     // for links that were opened
 	unopenedPrefix = "link:1:new:" // for links that nobody has opened
+	// The operator removes a link by writing this key, with any value. It is a key of its own, because a replica that has
+	// not seen the removal yet may still write the other two.
+	removedPrefix = "link:1:removed:"
 )
 
 // UnopenedLifetime is how long a link is kept if nobody opens it. A Namespace reports neither how full it is
@@ -61,8 +65,11 @@ func (s Store) Get(_ context.Context, id string) ([]byte, error) {
 	return []byte(value), err
 }
 
-// lookUp looks for an ID among the opened links, and then among the others.
+// lookUp looks for an ID among the removed links, the opened ones, and then the others.
 func (s Store) lookUp(id string) (value string, unopened bool, err error) {
+	if _, err = s.Namespace.Get(removedPrefix + id); !errors.Is(err, links.ErrNotFound) {
+		return "", false, cmp.Or(err, links.ErrRemoved)
+	}
 	if value, err = s.Namespace.Get(openedPrefix + id); !errors.Is(err, links.ErrNotFound) {
 		return value, false, err
 	}
