@@ -23,7 +23,7 @@ import (
 func TestLive(t *testing.T) {
 	tier.Real.Require(t) // starts dozens of JVMs
 	if os.Getenv("PARLEY_HADOOP") == "" {
-		t.Fatal("set PARLEY_HADOOP to the class path of Hadoop, or run make soak")
+		t.Fatal("set PARLEY_HADOOP to the class path of Hadoop, or run make test-real")
 	}
 	if !harness.InNamespace(t, "-test.parallel=2") {
 		return

@@ -29,7 +29,7 @@ import (
 func TestLive(t *testing.T) {
 	tier.Real.Require(t) // waits minutes for real timeouts
 	if os.Getenv("PARLEY_KAFKA") == "" {
-		t.Fatal("set PARLEY_KAFKA to the class path of Kafka, or run make soak")
+		t.Fatal("set PARLEY_KAFKA to the class path of Kafka, or run make test-real")
 	}
 	if !harness.InNamespace(t, "-test.parallel=4") { // a cluster mostly waits, but needs a gigabyte
 		return

@@ -19,7 +19,7 @@ import (
 	"parley/internal/tier"
 )
 
-var update = flag.Bool("update", false, "record the transcript from memcached; needs PARLEY_TESTS=soak")
+var update = flag.Bool("update", false, "record the transcript from memcached; needs PARLEY_TESTS=real")
 
 // Each line of the transcript is "command = response", followed by the exchange with the server as a comment. It was
 // recorded from Debian's memcached 1.6.18.
