@@ -152,14 +152,14 @@ SOAK = PARLEY_SCALE=$(SCALE) RAPID_SEED=$(SEED) $(GO) -C $(1) test -vet=off -cou
 soak: $(E2E_NPM) worker need-browsers need-rust ## run all tests with many more random runs, visitors and rooms, and an attack: about 90 minutes on two cores (SCALE=10 for more)
 	@echo "Property tests and visitors in the browser use seed $(SEED). All other seeds count up from a fixed one, and a failure names its own."
 	@echo "To repeat this soak: make soak SEED=$(SEED) SCALE=$(SCALE)"
-	@echo "[1/4] Playing random runs and random visitors"
-	@$(call SOAK,.) $$($(GO) list $(HAS_TESTS) ./... | grep -v -e '^parley/server' -e /internal/e2e)
-	@echo "[2/4] Testing the examples"
-	@$(call SOAK,examples) $$($(GO) -C examples list $(HAS_TESTS) ./...)
-	@echo "[3/4] Putting the servers under load, and attacking one"
-	@$(call SOAK,.) -p 1 $$($(GO) list $(HAS_TESTS) ./server/...)
-	@echo "[4/4] Testing the page in browsers"
+	@echo "[1/4] Testing the page in browsers"
 	@$(call SOAK,.) ./internal/e2e
+	@echo "[2/4] Putting the servers under load, and attacking one"
+	@$(call SOAK,.) -p 1 $$($(GO) list $(HAS_TESTS) ./server/...)
+	@echo "[3/4] Playing random runs and random visitors"
+	@$(call SOAK,.) $$($(GO) list $(HAS_TESTS) ./... | grep -v -e '^parley/server' -e /internal/e2e)
+	@echo "[4/4] Testing the examples"
+	@$(call SOAK,examples) $$($(GO) -C examples list $(HAS_TESTS) ./...)
 
 test-real: need-zookeeper need-redis need-kafka need-hadoop need-etcd need-memcached ## compare the engines with running etcd, ZooKeeper, Kafka, Redis, Hadoop and Memcached
 	$(GO) test -vet=off -count=1 -run Memcached ./consensus/machine/lookaside

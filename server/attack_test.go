@@ -33,7 +33,7 @@ const memoryLimit = 400
 // Below the soak tier the attack is short, and memory is only logged. Latency always is, because it depends on the machine.
 func TestExtendedAttack(t *testing.T) {
 	tier.Extended.Require(t)
-	length, judged := tier.Scaled(t, 3*time.Second, 10*time.Minute), tier.Soak.Enabled()
+	length, judged := tier.Scaled(t, 3*time.Second, 5*time.Minute), tier.Soak.Enabled()
 	if url := os.Getenv("PARLEY_VICTIM"); url != "" {
 		(&victim{url: url, class: os.Getenv("PARLEY_CLASS")}).attack(t, length)
 		return

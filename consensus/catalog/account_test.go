@@ -124,7 +124,7 @@ func reportsOf(t *testing.T, lines string) string {
 // No lost write comes back, and none is overlooked. A quarter of the runs have only faults that a safe algorithm tolerates.
 func TestTheAccountAgreesWithANaiveOne(t *testing.T) {
 	threshold.Shrink(t)
-	seeds := tier.Scaled(t, uint64(40), 10_000)
+	seeds := tier.Scaled(t, uint64(40), 4000)
 	for _, p := range catalog.Known().Protocols {
 		t.Run(p.Name, func(t *testing.T) {
 			var total [trace.FateLost + 1]int

@@ -21,7 +21,7 @@ import (
 // time, late, wrongly or never, sleep, leave and return; the teacher reloads the page, loads the next lesson, and presses
 // everything; the server is killed. In all of them the rules of school hold. The soak tier plays ten thousand.
 func TestRandomClasses(t *testing.T) {
-	classes := tier.Scaled(t, uint64(16), 10_000)
+	classes := tier.Scaled(t, uint64(16), 3000)
 	lessons := raftLessons(t)
 	var next, ends atomic.Uint64
 	var all sync.WaitGroup

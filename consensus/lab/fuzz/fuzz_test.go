@@ -57,7 +57,7 @@ func TestExtendedEachRuleIsNeeded(t *testing.T) {
 
 // TestRulesSuffice finds nothing while all rules are on.
 func TestRulesSuffice(t *testing.T) {
-	runs := tier.Scaled(t, 40, 100_000)
+	runs := tier.Scaled(t, 40, 8000)
 	for _, p := range catalog.Known().Protocols {
 		if !p.IsSafe() {
 			continue

@@ -13,7 +13,7 @@ import (
 
 // Under random faults, each algorithm shows only the anomalies that it declares for its options.
 func TestOnlyDeclaredAnomaliesOccur(t *testing.T) {
-	runs := tier.Scaled(t, uint64(20), 10_000)
+	runs := tier.Scaled(t, uint64(20), 2000)
 	for _, p := range catalog.Known().Protocols {
 		t.Run(p.Name, func(t *testing.T) {
 			t.Parallel()

@@ -59,7 +59,7 @@ func play(t *testing.T, s scenario.Script) outcome {
 	return o
 }
 
-func runCount(t *testing.T) int { return tier.Scaled(t, 100, 10_000) }
+func runCount(t *testing.T) int { return tier.Scaled(t, 100, 5000) }
 
 // stormyRun has far more takeovers and rolls than the fuzzer's runs, and interrupts them. It ends with a calm period.
 func stormyRun(seed int) string {

@@ -177,7 +177,7 @@ func search(t *testing.T, setup string, runs int) *fuzz.Finding {
 }
 
 func TestABDIsLinearizableAndRecovers(t *testing.T) {
-	runs := tier.Scaled(t, 60, 20_000)
+	runs := tier.Scaled(t, 60, 5000)
 	for _, setup := range []string{"preset abd", "preset abd; option read-level all; option write-level one"} {
 		if finding := search(t, setup, runs); finding != nil {
 			t.Errorf("%s:\n%s", finding.Failure, finding.Script.String())

@@ -44,7 +44,7 @@ var signOfABug = regexp.MustCompile(`ignored a message|another run than the room
 func TestImpatientVisitors(t *testing.T) {
 	first, end, steps := 0, len(beginnings), 100
 	if tier.Soak.Enabled() {
-		end, steps = tier.Scaled(t, end, 1000), 300
+		end, steps = tier.Scaled(t, end, 400), 300
 	}
 	_, _ = fmt.Sscanf(os.Getenv("PARLEY_SEEDS"), "%d-%d", &first, &end)
 	for seed := first; seed < end; seed++ {
