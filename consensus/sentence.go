@@ -52,7 +52,8 @@ func FillSentence(template string, values SentenceValues) string {
 // countedNouns has the singular and the plural of what sentences count. The last match wins.
 var countedNouns = [...][2]string{
 	{"acceptance", "acceptances"}, {"acceptor", "acceptors"}, {"ack", "acks"}, {"byte", "bytes"}, {"chosen value", "chosen values"},
-	{"entry", "entries"}, {"promise", "promises"}, {"proposal or vote", "proposals and votes"}, {"request", "requests"}, {"request is", "requests are"},
+	{"entry", "entries"}, {"node", "nodes"}, {"node agrees", "nodes agree"}, {"node has", "nodes have"}, {"node is", "nodes are"},
+	{"promise", "promises"}, {"proposal or vote", "proposals and votes"}, {"request", "requests"}, {"request is", "requests are"},
 	{"slot", "slots"}, {"time", "times"}, {"vote", "votes"}, {"voter", "voters"},
 }
 

@@ -80,7 +80,7 @@ var mechanisms = []struct{ claim, setup, actions, want string }{
 		at 200ms timeout n2
 		at 201ms operator: transfer n2
 		at 202ms operator: promote n2`, `
-		N1 commits everything up to index 2: it has acks from 1 of 1 node
+		N1 commits everything up to index 2: it has acks from 1 of 1 node, a majority.
 		N2 has not caught up yet: it has 0 of 2 committed entries
 		N2 does not start an election: it is a learner.
 		N2 is a learner, and only a voter can lead
