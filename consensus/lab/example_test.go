@@ -5,7 +5,6 @@ import (
 	"log"
 
 	"parley/consensus/lab"
-	"parley/consensus/lab/verdict"
 )
 
 func ExampleRun() {
@@ -17,6 +16,6 @@ func ExampleRun() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	fmt.Println(v.Status() == verdict.Failed, v.BrokenNames())
-	// Output: true [Linearizability]
+	fmt.Println(v.Status(), v.BrokenNames())
+	// Output: failed [Linearizability]
 }

@@ -26,6 +26,11 @@ const (
 	Failed
 )
 
+// String returns "not run", "passed", "unknown" or "failed".
+func (s Status) String() string {
+	return [...]string{NotRun: "not run", Passed: "passed", Unknown: "unknown", Failed: "failed"}[s]
+}
+
 // Check is the verdict of one check.
 type Check struct {
 	Status Status
