@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -302,12 +303,23 @@ func (p *Page) Text(selector string) string {
 	return Eval[string](p, `document.querySelector(`+quote(selector)+`).textContent`)
 }
 
+// replacedNode matches the errors for an element that has left the page or its layout.
+var replacedNode = regexp.MustCompile(`find node with given id|Node is detached|does not have a layout object|content quads|invalid dimensions`)
+
 // Click clicks at an element with the mouse, as soon as it can be seen and pressed.
 func (p *Page) Click(selector string) {
 	p.t.Helper()
 	p.WaitFor(selector)
 	p.Wait(`!document.querySelector(` + quote(selector) + `)?.disabled`)
-	p.do("click "+selector, chromedp.Click(chromedp.CSS(selector)))
+	p.do("click "+selector, chromedp.Func(func(ctx context.Context, tab *chromedp.Target) error {
+		for {
+			// A render may replace the element after it is found and before it is measured. The mouse is not pressed then.
+			_, err := chromedp.Click(chromedp.CSS(selector))(ctx, tab)
+			if err == nil || ctx.Err() != nil || !replacedNode.MatchString(err.Error()) {
+				return err
+			}
+		}
+	}))
 }
 
 // ClickAt clicks with the mouse at a point of the window, in CSS pixels.

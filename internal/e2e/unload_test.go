@@ -73,6 +73,7 @@ func TestExtendedInterruptedFigureKeepsTheRun(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
 	p := New(t, Serve(t))
+	p.Expect("parley: load") // removing the iframe may abort its download
 	p.visitLongArticle()
 	for i := range 3 {
 		p.readFigure(i)
