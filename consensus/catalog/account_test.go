@@ -150,6 +150,25 @@ func TestTheAccountAgreesWithANaiveOne(t *testing.T) {
 	}
 }
 
+// After most disks are wiped, a write returns in two slots, and every node skips both. Neither copy vouches for the other.
+func TestAWriteThatIsSkippedTwiceIsLost(t *testing.T) {
+	threshold.Shrink(t)
+	for engine, seed := range map[string]uint64{"synod": 2558, "multipaxos": 1622} {
+		a, err := catalog.Algorithm(engine)
+		if err != nil {
+			t.Fatal(err)
+		}
+		n, err := auditAccount(lossyRun(t, a.Protocol, seed, true))
+		if err != nil {
+			t.Fatalf("%s: %v", engine, err)
+		}
+		isSkippedAndLost := func(w *naiveWrite) bool { return w.wasSkipped && w.fate == trace.FateLost }
+		if !slices.ContainsFunc(slices.Collect(maps.Values(n.writes)), isSkippedAndLost) {
+			t.Errorf("%s: no skipped write is lost", engine)
+		}
+	}
+}
+
 // Clocks differ, so writes lose to earlier ones, while replicas miss them, stay down or lose their disks.
 func TestTheAccountsAgreeAboutHints(t *testing.T) {
 	for seed := range uint64(60) {

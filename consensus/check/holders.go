@@ -1,6 +1,8 @@
 package check
 
 import (
+	"slices"
+
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 )
@@ -150,7 +152,7 @@ func (a *Account) apply(n *holder, e *trace.Event) {
 		return
 	}
 	// A retry that the client's next request has overtaken is skipped, although this node never executed it.
-	if e.IsRepeated() && n.cells.get(i).write == id && n.duplicates.get(id) == 0 {
+	if e.IsRepeated() && n.cells.get(i).write == id && !n.hasCopyBefore(i, id) {
 		a.drop(e.Node, i)
 	}
 	n.applied = i
@@ -168,6 +170,19 @@ func (a *Account) apply(n *holder, e *trace.Event) {
 	if w := a.write(id); !w.isApplied {
 		w.index, w.isApplied = i, true
 	}
+}
+
+// hasCopyBefore reports whether a node has the write of cell i in an earlier cell too, or as an orphan.
+func (n *holder) hasCopyBefore(i consensus.Index, id writeID) bool {
+	if n.duplicates.get(id) == 0 {
+		return false
+	}
+	for i--; i > 0; i-- { // A retry is usually close to its original.
+		if n.cells.get(i).write == id {
+			return true
+		}
+	}
+	return slices.Contains(n.orphans, id)
 }
 
 // compact fills in the part of a snapshot that the node has not applied itself.
