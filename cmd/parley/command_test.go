@@ -32,6 +32,8 @@ type result struct {
 // parley carries out a command line.
 func parley(stdin string, args ...string) result {
 	var stdout, stderr bytes.Buffer
+	// Cobra's table of completions keeps every command alive, and so its streams. Thousands of traces would fill the memory.
+	defer func() { stdout, stderr = bytes.Buffer{}, bytes.Buffer{} }()
 	status := runCommandLine(context.Background(), args, strings.NewReader(stdin), &stdout, &stderr)
 	return result{status, stdout.String(), stderr.String()}
 }
