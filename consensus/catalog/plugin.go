@@ -37,6 +37,10 @@ func LoadModule(runtime plugin.Runtime, file []byte) (*plugin.Module, error) {
 	if modules.byDigest == nil {
 		modules.byDigest = map[uint64]*plugin.Module{}
 	}
+	// The instances of a Go engine can take hundreds of megabytes, and whoever loads a new build is usually done with the old ones.
+	for _, earlier := range modules.byDigest {
+		earlier.CloseIdle()
+	}
 	modules.byDigest[m.Digest] = m
 	return m, nil
 }
