@@ -38,7 +38,7 @@ func LoadModule(runtime plugin.Runtime, file []byte) (*plugin.Module, error) {
 		modules.byDigest = map[uint64]*plugin.Module{}
 	}
 	// The instances of a Go engine can take hundreds of megabytes, and whoever loads a new build is usually done with the old ones.
-	for _, earlier := range modules.byDigest {
+	for _, earlier := range modules.byDigest { // any order: the modules are independent
 		earlier.CloseIdle()
 	}
 	modules.byDigest[m.Digest] = m
