@@ -300,8 +300,15 @@ func (b *Bot) dialAndRead(ctx context.Context, socket uint32, address string) {
 	}
 	ws.SetReadLimit(frame.SizeMax + frame.DiskMax)
 	defer func() { _ = ws.CloseNow() }()
-	b.post(func() { b.adoptSocket(ctx, socket, ws) })
-	b.readLoop(socket, ws)
+	// If the bot ends before its loop sees the socket, nobody would close it, and reading would never end.
+	var wasSeen atomic.Bool
+	b.postAndWait(func() {
+		wasSeen.Store(true)
+		b.adoptSocket(ctx, socket, ws)
+	})
+	if wasSeen.Load() {
+		b.readLoop(socket, ws)
+	}
 }
 
 // adoptSocket gives a new socket to the tab, or closes it if it was canceled meanwhile. It runs in the loop.
