@@ -130,6 +130,7 @@ func useTool(b *pagetest.Browser, p *pagetest.Visitor, c tool, n int) {
 func checkTabs(b *pagetest.Browser, p *pagetest.Visitor) {
 	p.T.Helper()
 	p.Acted(p.Pause)
+	p.Acted(func() { p.Tick(0) }) // The frame that draws the pause sends a waiting request, if its client has just become idle.
 	for _, tab := range b.Tabs {
 		tab.Screen()
 		tab.Player.Show(tab.Player.T())
