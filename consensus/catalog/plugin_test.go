@@ -1,6 +1,7 @@
 package catalog_test
 
 import (
+	"crypto/rand"
 	"errors"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/machine/kv"
 	"parley/consensus/plugin"
 	"parley/consensus/sim/scenario"
 )
@@ -64,6 +66,39 @@ func TestAFileIsLoadedOnce(t *testing.T) {
 	first, err := catalog.LoadModule(new(countingRuntime), emptyEngine("once"))
 	if again, _ := catalog.LoadModule(new(countingRuntime), emptyEngine("once")); err != nil || again != first {
 		t.Errorf("the second load gives another module; %v", err)
+	}
+}
+
+// idleRuntime counts the open instances of its program, whose functions do nothing.
+type idleRuntime struct{ open int }
+
+func (r *idleRuntime) Compile([]byte, []plugin.Import) (plugin.Program, error) { return r, nil }
+
+func (r *idleRuntime) Instantiate(plugin.Host) (plugin.Instance, error) {
+	r.open++
+	return r, nil
+}
+
+func (r *idleRuntime) Close()                     { r.open-- }
+func (*idleRuntime) Call(string, ...uint32) error { return nil }
+func (*idleRuntime) Read(uint32, []byte) bool     { return true }
+func (*idleRuntime) Write(uint32, []byte) bool    { return true }
+func (*idleRuntime) Fuel() int32                  { return 1 }
+func (*idleRuntime) SetFuel(int32)                {}
+
+func TestLoadingAFileFreesTheInstancesOfOthers(t *testing.T) {
+	var r idleRuntime
+	name := rand.Text() // Files stay loaded, also when the test is repeated.
+	m, err := catalog.LoadModule(&r, emptyEngine(name))
+	if err != nil {
+		t.Fatal(err)
+	}
+	m.New(consensus.Config{Machine: new(kv.KV)}).Step(&consensus.Input{Kind: consensus.InputStart}, new(consensus.Effects))
+	if _, err := catalog.LoadModule(&r, emptyEngine(name)); err != nil || r.open != 1 {
+		t.Fatalf("after loading the same file, %d instances are open, want 1; %v", r.open, err)
+	}
+	if _, err := catalog.LoadModule(&r, emptyEngine(name+" again")); err != nil || r.open != 0 {
+		t.Errorf("after loading another file, %d instances are open, want 0; %v", r.open, err)
 	}
 }
 
