@@ -19,7 +19,8 @@ const (
 	// compressMinBytes is the smallest size that is compressed. Below it the headers cost more than compression saves.
 	compressMinBytes = 256
 
-	brotliWindowBits   = 24 // the largest window that the format allows
+	brotliWindowBits   = 24      // the largest window that the format allows
+	brotliBlockBytes   = 1 << 24 // the largest meta-block (RFC 7932, section 9.2)
 	brotliQuickQuality = 5
 )
 
@@ -80,15 +81,33 @@ func (c brotliCache) compress(content []byte) ([]byte, error) {
 	if c.quick {
 		options.Quality = brotliQuickQuality
 	}
-	var compressed bytes.Buffer
-	w := brotli.NewWriterOptions(&compressed, options)
-	_, err := w.Write(content)
-	if err = errors.Join(err, w.Close()); err != nil || c.quick {
-		return compressed.Bytes(), err
+	compressed, err := encodeBrotli(content, options)
+	if err != nil || c.quick {
+		return compressed, err
 	}
 	tempFile := file + "." + rand.Text() // a build that is interrupted must not leave half a file in the cache
-	if err := writeFile(tempFile, compressed.Bytes()); err != nil {
+	if err := writeFile(tempFile, compressed); err != nil {
 		return nil, err
 	}
-	return compressed.Bytes(), os.Rename(tempFile, file)
+	return compressed, os.Rename(tempFile, file)
+}
+
+// encodeBrotli compresses a file. If it needs several meta-blocks, the last one is full instead of the first.
+//
+// The encoder models a meta-block as text if three quarters of it are valid UTF-8. That is true of WebAssembly code, but
+// the model suits it badly. The data at the end of a program keeps the block below that share, which saves app.wasm 20 to
+// 40 kB, and keeps its size from jumping between builds.
+func encodeBrotli(content []byte, options brotli.WriterOptions) ([]byte, error) {
+	var compressed bytes.Buffer
+	w := brotli.NewWriterOptions(&compressed, options)
+	if front := len(content) - brotliBlockBytes; front > 0 {
+		_, err := w.Write(content[:front])
+		if err = errors.Join(err, w.Flush()); err != nil {
+			return nil, err
+		}
+		content = content[front:]
+	}
+	_, err := w.Write(content)
+	err = errors.Join(err, w.Close())
+	return compressed.Bytes(), err
 }

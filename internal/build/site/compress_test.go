@@ -39,6 +39,21 @@ func TestCompressed(t *testing.T) {
 	}
 }
 
+func TestFilesOfSeveralBlocksComeBackWhole(t *testing.T) {
+	for _, size := range []int{brotliBlockBytes, brotliBlockBytes + 1} {
+		file := make([]byte, size)
+		copy(file, "first")
+		copy(file[size-len("last"):], "last")
+		compressed, err := brotliCache{dir: t.TempDir(), quick: true}.compress(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := io.ReadAll(brotli.NewReader(bytes.NewReader(compressed))); err != nil || !bytes.Equal(got, file) {
+			t.Errorf("%d bytes come back as %d others; %v", size, len(got), err)
+		}
+	}
+}
+
 func TestEffortSelectsTheQuality(t *testing.T) {
 	best, err := brotliCache{dir: t.TempDir()}.compress(sample)
 	if err != nil {

@@ -23,13 +23,14 @@ const appProgram, toolsProgram = "app.wasm", "tools.wasm"
 // programFlags are the same for both programs, so that the packages they share are compiled once.
 //
 // The tag texts_apart leaves out the texts, which visitors download for their language only. The flag -l turns inlining
-// off in the page's code, and in that for scripts, links, practice, initial logs and QR codes, where it adds a lot of size
-// and little speed. Package log is linked only because Vugu's generated code imports it. The pictures keep inlining,
-// because they run in every animation frame.
+// off in the page's code, and in that for scripts, links, practice, initial logs, the catalog and QR codes, where it adds a
+// lot of size and little speed. Packages log, os and time are linked mostly because others import them. The pictures keep
+// inlining, because they run in every animation frame.
 var programFlags = []string{
 	"-tags=texts_apart", "-gcflags=parley/web/...=-l", "-gcflags=github.com/vugu/...=-l",
 	"-gcflags=parley/consensus/sim/scenario=-l", "-gcflags=parley/consensus/sim/replay/...=-l", "-gcflags=parley/consensus/lab/practice/...=-l",
 	"-gcflags=parley/consensus/lab/initial/...=-l", "-gcflags=parley/wasm/app/...=-l", "-gcflags=rsc.io/qr/...=-l", "-gcflags=log=-l",
+	"-gcflags=parley/consensus/catalog/...=-l", "-gcflags=time=-l", "-gcflags=os=-l",
 	"-gcflags=parley/web/render/picture/display=", "-gcflags=parley/web/render/picture=", "-gcflags=parley/web/render/text/shape=",
 	"-gcflags=parley/web/render/picture/ring=", "-gcflags=parley/web/render/picture/logs=", "-gcflags=parley/web/render/picture/timeline=",
 	"-gcflags=parley/web/render/picture/scrubber=", "-gcflags=parley/web/render/picture/cluster=", "-gcflags=parley/web/render/picture/rows=",
