@@ -80,7 +80,10 @@ func (c *checker) checkLanguage(name, lang string) {
 	for _, steps := range stepsByRun(l) {
 		c.checkRun(l, steps)
 	}
-	c.printLine("\nUnderstood: %s\nRead: %s", l.Text.Summary, l.Text.PaperSection)
+	c.printLine("\nUnderstood: %s", l.Text.Summary)
+	if l.Text.PaperSection != "" {
+		c.printLine("Read: %s", l.Text.PaperSection)
+	}
 }
 
 // stepsByRun returns the steps of a lesson, with one list for each run.
