@@ -87,15 +87,26 @@ func (p *progress) recordMatch(match consensus.Index) {
 	}
 }
 
-// isStaleRejection reports whether a rejection of entries after prevIndex is outdated.
-func (p *progress) isStaleRejection(prevIndex consensus.Index) bool {
+// isStaleRejection reports whether a rejection of entries after prevIndex is outdated. The leader's log is compacted
+// up to logBase.
+func (p *progress) isStaleRejection(prevIndex, logBase consensus.Index) bool {
 	if p.snapshot != nil {
 		return true
 	}
 	if p.isProbing {
-		return prevIndex != p.next-1
+		// Each compaction moves nextIndex forward. If that happens more than once per round trip, no reply is about the
+		// latest probe. The reply to an earlier one still shows that the follower needs a snapshot.
+		needsSnapshot := p.match < prevIndex && prevIndex < logBase
+		return prevIndex != p.next-1 && !needsSnapshot
 	}
 	return prevIndex <= p.match || prevIndex >= p.next
+}
+
+// contradictsMatch reports whether a rejection shows that the follower lacks an entry that it has acknowledged: its log
+// ends before that entry, or has another one in its place.
+func (p *progress) contradictsMatch(rejection *appendReply) bool {
+	isShort := rejection.conflictTerm == 0
+	return rejection.conflictIndex <= p.match && (isShort || rejection.prevIndex <= p.match)
 }
 
 // becomeProbe enters the state Probe and forgets the messages in flight. The leader tries again from next.
