@@ -113,8 +113,8 @@ func (n *node) proposal(key string) *proposal {
 func (n *node) prepare(p *proposal, out *consensus.Effects) {
 	p.rejectExpired(n.now, out)
 	round := n.highestBallot/ballotsPerRound + 1
-	if round > roundMax {
-		p.requests = nil
+	for round > roundMax && len(p.requests) > 0 {
+		p.reply(consensus.StatusBusy, nil, out)
 	}
 	if len(p.requests) == 0 {
 		return
