@@ -222,7 +222,10 @@ type Config struct {
 	Wiped    bool    // the node's disk has been erased at least once
 	Seed     uint64  // seeds this node's random number generator
 	Settings Settings
-	Machine  Machine // empty; the engine owns it and applies committed commands to it
+	// InitialOptions are the options with which the cluster started; if empty, they are Settings.Options. An engine
+	// reads from them what must be the same at all nodes forever, because it may restart before its disk has that.
+	InitialOptions []int64
+	Machine        Machine // empty; the engine owns it and applies committed commands to it
 	// Info describes Machine; it may be nil, except with StoreRegisters. An engine can use it to answer reads without
 	// its log.
 	Info *MachineInfo

@@ -98,14 +98,15 @@ func NewSlots(p *consensus.Protocol, nodeCount int, settings consensus.Settings)
 		otherProposals: map[proposalKey]proposal{}, vectorOwner: new(owner),
 	}
 	s.restartRule, _ = p.Rule(p.Name + ".restart")
-	s.quorums = s.configuredQuorums()
-	s.initialQuorums = s.quorums
+	const allRulesOn consensus.RuleSet = 0
+	s.initialQuorums = s.configuredQuorums(allRulesOn)
+	s.quorums = s.configuredQuorums(settings.Off)
 	return s
 }
 
-// configuredQuorums returns the quorums of a cluster that starts with the current settings.
-func (s *Slots) configuredQuorums() consensus.Quorums {
-	return s.protocol.Quorums(len(s.nodes), func(i int) int64 { return s.settings.Options[i] }, s.settings.Off)
+// configuredQuorums returns the quorums of a cluster that starts with the current options, and with some rules off.
+func (s *Slots) configuredQuorums(off consensus.RuleSet) consensus.Quorums {
+	return s.protocol.Quorums(len(s.nodes), func(i int) int64 { return s.settings.Options[i] }, off)
 }
 
 // Observe handles the next event of the run and passes each resulting violation to out.
@@ -136,7 +137,7 @@ func (s *Slots) changeSettings(e *trace.Event) {
 	}
 	s.quorums = s.initialQuorums
 	if rule, ok := s.protocol.Rule(s.protocol.Quorum.OverlapRule); ok && s.settings.Off.Has(rule) {
-		s.quorums = s.configuredQuorums()
+		s.quorums = s.configuredQuorums(s.settings.Off)
 	}
 }
 

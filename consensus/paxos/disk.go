@@ -20,8 +20,8 @@ type Disk struct {
 	// slots, or 0. Synod has a promise for each slot; see Slot.
 	Promised consensus.Term
 	// Acceptors, Phase1 and Phase2 are the acceptors and the sizes of the quorums with
-	// which the node first ran. They never change: quorums of other sizes may not overlap
-	// the earlier ones. If they are not set, the next start takes them from the options.
+	// which the cluster started. They never change: quorums of other sizes may not overlap
+	// the earlier ones. If they are not set, the next start takes them from the initial options.
 	Acceptors      consensus.NodeSet
 	Phase1, Phase2 int
 	// Only Multi-Paxos has a Fence and a Snapshot.

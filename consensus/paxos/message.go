@@ -42,6 +42,10 @@ const (
 	chosenMaskBits = 64
 )
 
+// aheadMax is AheadMax, unless a test has shrunk it so that short runs reach it. Package threshold cannot do that for all
+// tests, because it must be at least the option window: a leader has to learn what it gets chosen.
+var aheadMax consensus.Index = AheadMax
+
 // messageBody is the decoded body of a message of any kind. Numbers are little-endian; sizes are in bytes.
 // The parts in brackets are present only if an option of Multi-Paxos needs them.
 //

@@ -94,6 +94,7 @@ const (
 // newMulti returns a node of Multi-Paxos that waits for InputStart.
 func newMulti(c consensus.Config) consensus.Engine {
 	m := &multi{replica: newReplica(&c), opt: readMultiOptions(c.Settings.Options, c.Nodes), machineInfo: c.Info}
+	m.initialQuorums = readMultiOptions(initialOptions(&c), c.Nodes).quorums.orMajorities()
 	m.lessor = consensus.Lessor{Timer: DeadlineTimer, Rule: ruleMultiDeadline}
 	return m
 }

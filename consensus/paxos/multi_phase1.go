@@ -146,11 +146,12 @@ func (m *multi) collectVotes(from consensus.NodeID, body *messageBody, out *cons
 		v := body.nextVote()
 		switch {
 		case v.slot < m.preparedFrom: // not asked for
-		case v.chosen:
-			if m.learn(v.slot, v.entry, out) {
-				out.Fire(ruleLearn, learnNew, from, v.entry.Term, uint32(v.slot), v.entry.Seq)
-			}
+		case v.chosen && m.isChosen(v.slot): // nothing new
+		case v.chosen && m.learn(v.slot, v.entry, out):
+			out.Fire(ruleLearn, learnNew, from, v.entry.Term, uint32(v.slot), v.entry.Seq)
 		default:
+			// This includes a chosen value that is too far ahead to store. The promise counts toward the quorum, so
+			// dropping its vote would make the slot look free.
 			m.considerVote(from, v.slot, v.entry, out)
 		}
 	}

@@ -130,8 +130,8 @@ func (m *multi) handleAccept(msg *consensus.Message, body *messageBody, out *con
 		return
 	case m.isChosen(body.slot):
 		out.Fire(ruleAccepted, acceptedAgain, msg.From, msg.Term, uint32(body.slot))
-	case body.slot > m.commit+AheadMax:
-		m.fire(out, ruleTooFarAhead, onlyOutcome, msg.From, uint32(body.slot), uint32(m.commit+AheadMax))
+	case body.slot > m.commit+aheadMax:
+		m.fire(out, ruleTooFarAhead, onlyOutcome, msg.From, uint32(body.slot), uint32(m.commit+aheadMax))
 		m.learnUpToCommit(msg, body.commit, out)
 		return
 	default:

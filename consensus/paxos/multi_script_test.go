@@ -11,10 +11,10 @@ import (
 	"parley/consensus/sim/trace"
 )
 
-// responsesAfter runs a Multi-Paxos script, and returns the responses that clients get after a time.
+// responsesAfter runs a script, and returns the responses that clients get after a time.
 func responsesAfter(t *testing.T, after consensus.Time, text string) (responses []string) {
 	t.Helper()
-	script, err := scenario.ParseFor("engine multipaxos\n"+text, catalog.Known())
+	script, err := scenario.ParseFor(text, catalog.Known())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,6 +37,7 @@ func responsesAfter(t *testing.T, after consensus.Time, text string) (responses 
 
 func TestALaggingLeaderGetsItsSnapshotHoweverManyHeartbeatsAChunkTakes(t *testing.T) {
 	const script = `
+		engine multipaxos
 		nodes 3
 		clients 2
 		latency 120ms jitter 0s
@@ -61,6 +62,7 @@ func TestALaggingLeaderGetsItsSnapshotHoweverManyHeartbeatsAChunkTakes(t *testin
 
 func TestSettingAnAcceptorsClockBackCausesNoStaleRead(t *testing.T) {
 	got := responsesAfter(t, consensus.Second, `
+		engine multipaxos
 		nodes 3
 		clients 2
 		latency 1ms jitter 0s
@@ -85,6 +87,7 @@ func TestSettingAnAcceptorsClockBackCausesNoStaleRead(t *testing.T) {
 // quorums, that can take more nodes than it needed to keep leading.
 func TestOvertakingABallotNeedsAPhase1Quorum(t *testing.T) {
 	const script = `
+		engine multipaxos
 		nodes 5
 		clients 2
 		pace 5/s

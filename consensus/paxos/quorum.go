@@ -38,6 +38,14 @@ func (q quorums) arePossible() bool {
 // overlap reports whether every phase 1 quorum overlaps every phase 2 quorum.
 func (q quorums) overlap() bool { return q.phase1+q.phase2 > q.acceptors.Len() }
 
+// orMajorities returns q if its quorums are possible and overlap, and otherwise majorities of its acceptors.
+func (q quorums) orMajorities() quorums {
+	if q.arePossible() && q.overlap() {
+		return q
+	}
+	return majorities(q.acceptors)
+}
+
 // countAcceptors returns how many of the nodes are acceptors.
 func (q quorums) countAcceptors(nodes consensus.NodeSet) int {
 	return nodes.Intersect(q.acceptors).Len()

@@ -19,7 +19,7 @@ type replica struct {
 
 	quorums           quorums // the quorums in use
 	configuredQuorums quorums // the quorums that the options ask for
-	initialQuorums    quorums // the quorums with which the node first ran; zero before its first start
+	initialQuorums    quorums // the quorums with which the cluster started, or would have with all rules on
 	quorumsSaved      bool    `disk:"-"` // initialQuorums are on disk or in a pending write
 
 	role           uint8
@@ -91,32 +91,37 @@ func (r *replica) decodeAndValidate(m *consensus.Message) (messageBody, bool) {
 
 // Quorums.
 
-// setQuorums sets the quorums in use. A node keeps those with which it first ran: other sizes
-// could miss a chosen value. It replaces sizes whose quorums may not overlap with majorities
-// (Flexible Paxos, section 3). If the rule is off, it uses the options as they are.
-func (r *replica) setQuorums(wanted quorums, out *consensus.Effects) {
-	changed := wanted != r.configuredQuorums
-	r.configuredQuorums = wanted
-	oldQuorums := r.quorums
-	switch {
-	case r.disabledRules.Has(ruleQuorumsOverlap) && wanted.arePossible():
-		r.quorums = wanted
-		if !wanted.overlap() && oldQuorums != r.quorums {
-			r.fireOverlapRule(overlapOff, wanted, out)
-		}
-	case r.initialQuorums.phase1 > 0: // the node has run before
-		r.quorums = r.initialQuorums
-		if wanted != r.initialQuorums && (changed || oldQuorums != r.quorums) {
-			r.fireOverlapRule(overlapKeepsInitial, wanted, out)
-		}
-	case !wanted.arePossible() || !wanted.overlap():
-		r.quorums = majorities(wanted.acceptors)
-		r.fireOverlapRule(overlapRefused, wanted, out)
-	default:
-		r.quorums = wanted
+// initialOptions returns the options with which the cluster started.
+func initialOptions(c *consensus.Config) []int64 {
+	if len(c.InitialOptions) == 0 {
+		return c.Settings.Options
 	}
-	if r.initialQuorums.phase1 == 0 {
-		r.initialQuorums = r.quorums
+	return c.InitialOptions
+}
+
+// setQuorums sets the quorums in use. A node keeps those with which the cluster started: other sizes
+// could miss a chosen value. It replaces sizes whose quorums may not overlap with majorities
+// (Flexible Paxos, section 3). While the rule is off, it uses any sizes for which there are enough acceptors.
+func (r *replica) setQuorums(wanted quorums, out *consensus.Effects) {
+	oldWanted, oldQuorums := r.configuredQuorums, r.quorums
+	r.configuredQuorums = wanted
+	switch {
+	case !r.disabledRules.Has(ruleQuorumsOverlap):
+		r.quorums = r.initialQuorums
+	case wanted.arePossible():
+		r.quorums = wanted
+	default:
+		r.quorums = majorities(wanted.acceptors)
+	}
+
+	switch {
+	case wanted == oldWanted && r.quorums == oldQuorums: // nothing new to report
+	case !r.quorums.overlap():
+		r.fireOverlapRule(overlapOff, wanted, out)
+	case r.quorums != wanted.orMajorities():
+		r.fireOverlapRule(overlapKeepsInitial, wanted, out)
+	case r.quorums != wanted:
+		r.fireOverlapRule(overlapRefused, wanted, out)
 	}
 }
 
@@ -134,8 +139,10 @@ func (r *replica) fireOverlapRule(outcome uint8, wanted quorums, out *consensus.
 // restore loads the state from the disk, notes it, and executes the chosen values. The
 // caller has noted the promises before.
 func (r *replica) restore(d *Disk, out *consensus.Effects) {
-	r.initialQuorums = quorums{d.Acceptors, d.Phase1, d.Phase2}
 	r.quorumsSaved = d.Phase1 > 0
+	if r.quorumsSaved {
+		r.initialQuorums = quorums{d.Acceptors, d.Phase1, d.Phase2}.orMajorities()
+	}
 	r.loadSlots(d.Slots)
 	r.noteSlots(r.firstUnchosen(), out)
 	r.executeInOrder(out)

@@ -15,10 +15,10 @@ func (r *replica) isChosen(slot consensus.Index) bool {
 // firstUnchosen returns the first slot that is not known to be chosen.
 func (r *replica) firstUnchosen() consensus.Index { return r.commit + 1 }
 
-// learn stores that a value is chosen in a slot, and reports whether this is new. Call
-// executeChosen after the last value of a step.
+// learn stores that a value is chosen in a slot, and reports whether it did. It does nothing if it knows that already,
+// or if the slot is too far ahead. Call executeChosen after the last value of a step.
 func (r *replica) learn(slot consensus.Index, e consensus.Entry, out *consensus.Effects) bool {
-	if r.isChosen(slot) || slot > max(r.commit, r.inheritedCommit)+AheadMax {
+	if r.isChosen(slot) || slot > max(r.commit, r.inheritedCommit)+aheadMax {
 		return false
 	}
 	r.storeChosenValue(slot, e, out)
@@ -161,7 +161,7 @@ func (r *replica) sendChosen(peer consensus.NodeID, body *messageBody, out *cons
 	for slot := body.slot; slot <= r.lastChosen(); slot++ {
 		offset := slot - body.slot
 		isFull := valueCount >= threshold.Of(learnValuesMax, 2) || commandBytes >= learnBytesMax
-		if isFull || offset >= AheadMax {
+		if isFull || offset >= aheadMax {
 			break
 		}
 		peerKnows := offset < chosenMaskBits && body.chosenMask>>offset&1 == 1

@@ -63,6 +63,7 @@ func newSynod(c consensus.Config) consensus.Engine {
 	s.allowsSlotRequests = true
 	s.lessor = consensus.Lessor{Timer: SynodDeadlineTimer, Rule: ruleSynodDeadline}
 	s.opt = readSynodOptions(c.Settings.Options, c.Nodes)
+	s.initialQuorums = readSynodOptions(initialOptions(&c), c.Nodes).quorums.orMajorities()
 	s.isLearner = s.opt.learners.Has(s.id)
 	return s
 }
@@ -201,10 +202,10 @@ func (s *synod) ensureInstance(slot consensus.Index) *instance {
 
 // isInReach reports whether a slot is at most AheadMax beyond the commit index. If not, it fires ruleTooFarAhead.
 func (s *synod) isInReach(slot consensus.Index, from consensus.NodeID, out *consensus.Effects) bool {
-	if slot <= s.commit+AheadMax {
+	if slot <= s.commit+aheadMax {
 		return true
 	}
-	s.fire(out, ruleTooFarAhead, onlyOutcome, from, uint32(slot), uint32(s.commit+AheadMax))
+	s.fire(out, ruleTooFarAhead, onlyOutcome, from, uint32(slot), uint32(s.commit+aheadMax))
 	return false
 }
 

@@ -111,7 +111,7 @@ func (s *synod) redirectTarget() consensus.NodeID {
 // decision.
 func (s *synod) handleSlotRequest(request *consensus.Request, out *consensus.Effects) {
 	slot, _, err := parseSlotCommand(request.Command)
-	if err == nil && slot > s.commit+AheadMax {
+	if err == nil && slot > s.commit+aheadMax {
 		err = errors.New(consensus.FillFormat(slotTooFarAhead, strconv.Itoa(int(slot)), strconv.Itoa(int(s.firstUnchosen()))))
 	}
 	switch {
@@ -184,7 +184,7 @@ func (s *synod) findFreeSlot(losses uint8) (consensus.Index, bool) {
 	if losses > lossesBeforeSkip {
 		first += consensus.Index(losses - lossesBeforeSkip)
 	}
-	for slot := first; slot <= min(s.commit+AheadMax, SlotMax); slot++ {
+	for slot := first; slot <= min(s.commit+aheadMax, SlotMax); slot++ {
 		if s.isChosen(slot) {
 			continue
 		}
@@ -206,7 +206,8 @@ func (s *synod) proposeRequest(i int, slot consensus.Index, out *consensus.Effec
 	w := &s.pendingRequests[i]
 	ownValue := consensus.Entry{Client: w.client, Seq: w.seq, Command: w.command}
 	if p := s.proposerStateAt(slot); p != nil {
-		if !p.hasOwnValue && p.phase != phaseTwo {
+		// Keep the value even in phase 2: that ballot may be preempted, and the next one may find the slot empty.
+		if !p.hasOwnValue {
 			p.ownValue, p.hasOwnValue = ownValue, true
 		}
 		return false

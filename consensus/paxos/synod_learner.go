@@ -212,7 +212,7 @@ func (s *synod) highestSeenSlot() consensus.Index {
 // replyToAsk sends a node the decisions that it missed, and stores which slots that node has
 // seen.
 func (s *synod) replyToAsk(m *consensus.Message, body *messageBody, out *consensus.Effects) {
-	for slot := s.firstUnchosen(); slot <= min(body.highestSlot, s.commit+AheadMax); slot++ {
+	for slot := s.firstUnchosen(); slot <= min(body.highestSlot, s.commit+aheadMax); slot++ {
 		s.ensureInstance(slot).mayBeDecided = true
 	}
 	if n := s.sendChosen(m.From, body, out); n > 0 {

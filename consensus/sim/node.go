@@ -159,7 +159,7 @@ func (w *World) takeReadyInput() {
 func (w *World) configOf(n *node, boot uint32) consensus.Config {
 	return consensus.Config{
 		ID: n.id, Nodes: consensus.FirstNodes(w.config.Setup.Nodes), Wiped: n.wiped,
-		Settings: w.settings, Info: w.config.Machine.Info,
+		Settings: w.settings, InitialOptions: w.initialOptions, Info: w.config.Machine.Info,
 		Seed: consensus.Mix(w.seeds.node ^ uint64(n.id)<<32 ^ uint64(boot)),
 	}
 }

@@ -45,13 +45,14 @@ type World struct {
 	watcher    trace.Watcher
 	reportFunc func(trace.Event) // addReport, kept here so that no event allocates a closure
 
-	now          consensus.Time
-	timeLimit    consensus.Time // scenario.RunMax, except in a Fork
-	queue        queue
-	nodes        []node             // by NodeID-1
-	readyNodes   []consensus.NodeID // nodes that are not blocked and have an input in the inbox
-	removedNodes consensus.NodeSet  // nodes that are shut down permanently
-	settings     consensus.Settings // of all engines; Options is never changed in place
+	now            consensus.Time
+	timeLimit      consensus.Time // scenario.RunMax, except in a Fork
+	queue          queue
+	nodes          []node             // by NodeID-1
+	readyNodes     []consensus.NodeID // nodes that are not blocked and have an input in the inbox
+	removedNodes   consensus.NodeSet  // nodes that are shut down permanently
+	settings       consensus.Settings // of all engines; Options is never changed in place
+	initialOptions []int64            // settings.Options before the first action
 
 	clients   []client // by number-1
 	load      load
@@ -96,7 +97,7 @@ func New(config Config) (*World, error) {
 		config: &config, protocol: config.Algorithm.Protocol, host: config.Host, watcher: config.Watch,
 		nodes: make([]node, setup.Nodes), clients: make([]client, setup.Clients),
 		endpointCount: setup.Nodes + setup.Clients + 1, partitionGroups: make([]uint8, setup.Nodes),
-		settings: settings, seeds: seedsOf(setup.Seed), timeLimit: scenario.RunMax,
+		settings: settings, initialOptions: settings.Options, seeds: seedsOf(setup.Seed), timeLimit: scenario.RunMax,
 	}
 	if w.host == nil {
 		w.host = NewHost(&config)

@@ -79,11 +79,12 @@ type (
 	}
 	// Config describes a new engine.
 	Config struct {
-		Nodes    consensus.NodeSet
-		Wiped    bool
-		Seed     uint64
-		Settings consensus.Settings
-		Machine  string // the name of the state machine
+		Nodes          consensus.NodeSet
+		Wiped          bool
+		Seed           uint64
+		Settings       consensus.Settings
+		InitialOptions []int64
+		Machine        string // the name of the state machine
 	}
 	// Done answers a Work with the effects of the step, as AppendEffects encodes them. A long answer takes several frames.
 	Done struct {

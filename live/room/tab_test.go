@@ -325,7 +325,8 @@ func (x *tab) newEngine(w *frame.Work) consensus.Engine {
 		x.l.t.Fatal(err)
 	}
 	return c.Algorithm.New(consensus.Config{
-		ID: w.Node, Nodes: w.Config.Nodes, Wiped: w.Config.Wiped, Seed: w.Config.Seed, Settings: w.Config.Settings,
+		ID: w.Node, Nodes: w.Config.Nodes, Wiped: w.Config.Wiped, Seed: w.Config.Seed,
+		Settings: w.Config.Settings, InitialOptions: w.Config.InitialOptions,
 		Machine: c.Machine.New(), Info: c.Machine.Info,
 	})
 }

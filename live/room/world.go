@@ -267,7 +267,10 @@ func (r *Room) transmitTask(now RealTime, s *seat) {
 func (r *Room) encodeWork(w *sim.Work, place frame.Place, noReply bool) []byte {
 	f := frame.Work{Place: place, NoReply: noReply, At: w.At, Input: w.Input}
 	if c := &w.Config; w.Input.Kind == consensus.InputStart {
-		f.Config = frame.Config{Nodes: c.Nodes, Wiped: c.Wiped, Seed: c.Seed, Settings: c.Settings, Machine: r.script.Setup.Machine}
+		f.Config = frame.Config{
+			Nodes: c.Nodes, Wiped: c.Wiped, Seed: c.Seed,
+			Settings: c.Settings, InitialOptions: c.InitialOptions, Machine: r.script.Setup.Machine,
+		}
 	}
 	return frame.Append(nil, 0, &f)
 }

@@ -35,7 +35,8 @@ func newEngine(algorithm consensus.Algorithm, id consensus.NodeID, config frame.
 	}
 	machine = machine.For(algorithm.Protocol)
 	return algorithm.New(consensus.Config{
-		ID: id, Nodes: config.Nodes, Wiped: config.Wiped, Seed: config.Seed, Settings: config.Settings,
+		ID: id, Nodes: config.Nodes, Wiped: config.Wiped, Seed: config.Seed,
+		Settings: config.Settings, InitialOptions: config.InitialOptions,
 		Machine: machine.New(), Info: machine.Info,
 	}), nil
 }
