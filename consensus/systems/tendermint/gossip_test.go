@@ -133,3 +133,20 @@ func TestARoundHoldsFewStatementsOfASigner(t *testing.T) {
 		t.Errorf("the round has %d statements", len(log[0].statements))
 	}
 }
+
+// N4's precommit reaches only N3, which leaves round 0 without a precommit of its own. Then N4 fails for good. The
+// others cannot follow N3 without that precommit.
+func TestARestartKeepsTheVotesThatEndedARound(t *testing.T) {
+	n, behind := newNode(t, 3), newNode(t, 2)
+	behind.proposal(0, "bad", noRound)
+	behind.votes(KindPrevote, 0, "nil", 1, 4)
+	behind.votes(KindPrecommit, 0, "nil", 1)
+	n.votes(KindPrecommit, 0, "nil", 1, 2, 4)
+	n.timeout(PrecommitTimer)
+	n.timeout(ProposeTimer)
+	n.restart()
+	n.asks(behind)
+	behind.asks(n)
+	behind.timeout(PrecommitTimer)
+	behind.shows("round = 1")
+}

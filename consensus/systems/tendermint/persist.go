@@ -2,6 +2,7 @@ package tendermint
 
 import (
 	"errors"
+	"slices"
 
 	"parley/consensus"
 	"parley/consensus/record"
@@ -15,7 +16,7 @@ const recordMark record.Mark = 0x7e
 
 // The kinds of records. Each payload is a list of statements.
 const (
-	recordSigned  = 5 // a statement of the node itself
+	recordSigned  = 5 // a statement of the node itself, followed by its roundProof
 	recordValid   = 6 // the proposal of the node's valid value, and the prevotes for it
 	recordDecided = 7 // the proposal that the node has decided, and the precommits for it
 )
@@ -26,6 +27,20 @@ func (t *Tendermint) writeRecord(kind byte, statements []statement, out *consens
 	out.Write = recordMark.Open(out.Write, kind, len(payload))
 	out.Write = append(out.Write, payload...)
 	out.Write = record.Close(out.Write, recordStart)
+}
+
+// roundProof returns the statements that brought the node into its round, to be stored with its first statement there.
+// A node that left the previous round without a precommit will never cast one, so the others may need these statements
+// to follow it. If their signers fail, nobody else may have a copy.
+func (t *Tendermint) roundProof() []statement {
+	if t.round == 0 {
+		return nil
+	}
+	previous, current := t.messageLog.ofTerm(t.term()-1), t.currentRound()
+	if previous.voters(KindPrecommit).Has(t.id) || current.signers().Has(t.id) {
+		return nil
+	}
+	return slices.Concat(previous.statements, current.statements)
 }
 
 // start starts the node with the state on its disk. With an empty disk, it starts in round 0 of the first height

@@ -162,7 +162,7 @@ func (t *Tendermint) handleTimer(timer consensus.TimerID, now consensus.Time, ou
 // also adds it to its own message log.
 func (t *Tendermint) broadcast(s statement, out *consensus.Effects) {
 	s.signer, s.term = t.id, t.term()
-	t.writeRecord(recordSigned, []statement{s}, out)
+	t.writeRecord(recordSigned, append([]statement{s}, t.roundProof()...), out)
 	t.acceptStatement(s, out)
 	t.sendToAll(s.message(), out)
 }
