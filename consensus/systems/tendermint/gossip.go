@@ -17,6 +17,9 @@ const (
 	pastHeightsKept = 4
 	// futureHeightsKept is the number of later heights for which a node stores statements in advance.
 	futureHeightsKept = 16
+	// gossipDecisionsMax is the largest number of decisions in a gossip message. A node catches up only if the others
+	// decide fewer heights than this in a round trip, and in a gossip interval.
+	gossipDecisionsMax = 256
 	// gossipBytesLimit is the size at which no further round is added to a gossip message.
 	gossipBytesLimit = 128 << 10
 )
@@ -114,7 +117,7 @@ func (t *Tendermint) responseStatus(peer consensus.NodeID, peerHeight int, peerS
 			bodyBytes += len((&messageBody{statements: statements}).encode())
 		}
 	}
-	for h := peerHeight; h < min(t.height, peerHeight+futureHeightsKept); h++ {
+	for h := peerHeight; h < min(t.height, peerHeight+gossipDecisionsMax); h++ {
 		add(t.decision[h-1])
 	}
 	for _, r := range t.messageLog.ofHeights(peerHeight-pastHeightsKept, peerHeight) {

@@ -60,12 +60,12 @@ func TestANodeThatIsBehindGetsDecisionsWithTheirPrecommitsOnly(t *testing.T) {
 	n, peer := newNode(t, 3), newNode(t, 4)
 	peer.votes(KindPrevote, 0, "blue", 1)
 	peer.votes(KindPrecommit, 0, "nil", 1)
-	for range futureHeightsKept + 2 {
+	for range gossipDecisionsMax + 2 {
 		peer.learns(blocks["blue"])
 	}
 	passed := n.asks(peer)
 	want := []string{"proposal 1.0 blue -1", "precommit 1.0 blue", "precommit 1.0 blue", "precommit 1.0 blue", "proposal 2.0 blue -1"}
-	if !slices.Equal(passed[:len(want)], want) || n.height != 1+futureHeightsKept {
+	if !slices.Equal(passed[:len(want)], want) || n.height != 1+gossipDecisionsMax {
 		t.Fatalf("it gets %q, and reaches height %d", passed, n.height)
 	}
 	n.asks(peer)

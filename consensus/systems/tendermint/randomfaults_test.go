@@ -225,3 +225,30 @@ func TestProgressNeedsItsRules(t *testing.T) {
 		}
 	}
 }
+
+// The others decide more than futureHeightsKept heights during each round trip to N7.
+func TestADistantNodeCatchesUpUnderLoad(t *testing.T) {
+	s, err := scenario.ParseFor(`engine tendermint
+nodes 7
+clients 2
+latency 1ms jitter 0s pace 200/s
+for 5s
+at 0s crash n7
+at 0s latency n7 400ms
+at 2s restart n7`, catalog.Known())
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got, want consensus.Index
+	play(t, s, func(e *trace.Event, _ *consensus.Protocol) bool {
+		if e.Kind == trace.Commit && e.Node == 7 {
+			got = e.Index()
+		} else if e.Kind == trace.Commit && e.T < s.Duration-consensus.Second {
+			want = e.Index()
+		}
+		return true
+	})
+	if got < want {
+		t.Errorf("N7 is at index %d, but the others were at %d a second ago", got, want)
+	}
+}

@@ -136,6 +136,9 @@ func (t *Tendermint) handleMessage(m *consensus.Message, out *consensus.Effects)
 		t.responseStatus(m.From, heightOf(m.Term), body.summaries, out)
 	default:
 		for _, s := range body.statements {
+			if heightOf(s.term) > t.height+futureHeightsKept {
+				t.applyRules(out) // Decide the earlier heights of the message first, or s would be dropped.
+			}
 			t.acceptStatement(s, out)
 		}
 	}
