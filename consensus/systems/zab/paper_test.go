@@ -145,6 +145,30 @@ func TestClaims(t *testing.T) {
 	}
 }
 
+func TestTimingChangesApplyAtOnce(t *testing.T) {
+	for _, c := range []struct{ claim, script string }{
+		{"a leader does not wait out the old heartbeat interval",
+			"option heartbeat 1s; option sync-limit 10s; at 1100ms option heartbeat 50ms; at 1200ms option sync-limit 250ms"},
+		{"missed pings are not measured in the new heartbeat interval",
+			"option heartbeat 10ms; at 1s partition n3; at 1040ms heal all; at 1040ms option heartbeat 100ms"},
+		{"a looking node does not wait out the old sync limit",
+			"option sync-limit 60s; at 0s partition n1; at 500ms option sync-limit 250ms; at 1s heal all"},
+		{"a follower waits for the new sync limit", "at 500ms partition n3; at 520ms option sync-limit 10s; at 1s heal all"},
+		{"a leader-elect and its followers wait for the new init limit",
+			"at 75ms partition n3; at 100ms option init-limit 10s; at 1s heal all"},
+	} {
+		t.Run(c.claim, func(t *testing.T) {
+			r := play(t, c.script+"; at 1300ms request c1 via n3: set x 1")
+			if got, want := r.story(), "N3 leads 1, ok"; got != want {
+				t.Errorf("got %q, want %q", got, want)
+			}
+			if err := r.check("set x 1"); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+}
+
 // Each script has a power failure. No moment for it does harm while the rule is on, and some moment does without it.
 func TestHistoricalBugs(t *testing.T) {
 	for _, c := range []struct{ rule, script, breaks string }{

@@ -112,10 +112,38 @@ func (n *node) Step(in *consensus.Input, out *consensus.Effects) {
 			n.deliver(n.leader, out)
 		}
 	case consensus.InputConfigure:
-		n.opt, n.rulesOff = readOptions(in.Settings.Options), in.Settings.Off
+		n.configure(&in.Settings, out)
 	}
 	const noDelay = 0
 	n.lessor.Update(n.machine, n.role == Leader, n.acceptedEpoch, in.Now, noDelay, out)
+}
+
+// configure applies new settings, and restarts the timers that depend on them. Otherwise one end of a connection would
+// keep the old timing while the other enforces the new one.
+func (n *node) configure(s *consensus.Settings, out *consensus.Effects) {
+	oldHeartbeat, oldTimeout := n.opt.heartbeat, n.timeout()
+	n.opt, n.rulesOff = readOptions(s.Options), s.Off
+	if n.role != Leader && n.timeout() != oldTimeout {
+		out.SetTimer(timeoutTimer, n.timeout())
+	}
+	if n.opt.heartbeat != oldHeartbeat {
+		for i := range n.connections {
+			n.connections[i].silentTicks = 0 // They were ticks of the old length.
+		}
+		n.tick(out)
+	}
+}
+
+// timeout returns the length of timeoutTimer at a node that is not an established leader.
+func (n *node) timeout() consensus.Duration {
+	switch {
+	case n.role != Looking:
+		return n.opt.limit(n.role == Follower)
+	case n.isMajority(n.tally.Len()):
+		return n.opt.finalizeWait
+	default:
+		return n.opt.syncLimit
+	}
 }
 
 func (n *node) handleTimeout(out *consensus.Effects) {
