@@ -16,9 +16,10 @@ const recordMark record.Mark = 0x7e
 
 // The kinds of records. Each payload is a list of statements.
 const (
-	recordSigned  = 5 // a statement of the node itself, followed by its roundProof
+	recordSigned  = 5 // a statement of the node itself
 	recordValid   = 6 // the proposal of the node's valid value, and the prevotes for it
 	recordDecided = 7 // the proposal that the node has decided, and the precommits for it
+	recordProof   = 8 // one statement of a roundProof, which may have more proposals than fit into a record
 )
 
 func (t *Tendermint) writeRecord(kind byte, statements []statement, out *consensus.Effects) {
@@ -29,7 +30,7 @@ func (t *Tendermint) writeRecord(kind byte, statements []statement, out *consens
 	out.Write = record.Close(out.Write, recordStart)
 }
 
-// roundProof returns the statements that brought the node into its round, to be stored with its first statement there.
+// roundProof returns the statements that brought the node into its round, to be stored before its first statement there.
 // A node that left the previous round without a precommit will never cast one, so the others may need these statements
 // to follow it. If their signers fail, nobody else may have a copy.
 func (t *Tendermint) roundProof() []statement {
@@ -86,6 +87,7 @@ func (t *Tendermint) replayRecord(kind byte, statements []statement, out *consen
 		t.addToMessageLog(recorded)
 	}
 	switch {
+	case kind == recordProof: // only for the message log
 	case kind == recordSigned:
 		t.round, t.step = roundOf(first.term), stepAfter(first.kind)
 		t.lastVote = first.value

@@ -165,7 +165,10 @@ func (t *Tendermint) handleTimer(timer consensus.TimerID, now consensus.Time, ou
 // also adds it to its own message log.
 func (t *Tendermint) broadcast(s statement, out *consensus.Effects) {
 	s.signer, s.term = t.id, t.term()
-	t.writeRecord(recordSigned, append([]statement{s}, t.roundProof()...), out)
+	for _, heard := range t.roundProof() {
+		t.writeRecord(recordProof, []statement{heard}, out)
+	}
+	t.writeRecord(recordSigned, []statement{s}, out)
 	t.acceptStatement(s, out)
 	t.sendToAll(s.message(), out)
 }
