@@ -19,6 +19,9 @@ func TestRaftSendsAtASteadyRate(t *testing.T) {
 		wipes      = "nodes 3; clients 2; seed 290; pace 5/s; copies 50%; reorder 30%; for 7s; option snapshot-every 4; " +
 			"at 911ms crash n1; at 961ms restart n1; at 1051ms partition n1; at 1101ms heal all; at 1385ms wipe n3; at 1470ms wipe n2; " +
 			"at 1858ms wipe n3; at 1923ms wipe n1; at 2142ms pause n2 800ms; at 3200ms pace 0/s"
+		keptConflict = "off raft.truncate-conflict; option max-entries 1; for 5s; at 10ms timeout n1; at 100ms partition n1; " +
+			"at 110ms request c1 via n1: set x 1; at 130ms timeout n2; at 300ms partition n1 n3; at 300ms wipe n3; at 500ms heal all; " +
+			"at 2s request c1 via n2: set y 1"
 	)
 	for name, c := range map[string]struct {
 		script       string
@@ -29,6 +32,7 @@ func TestRaftSendsAtASteadyRate(t *testing.T) {
 		"duplicates truncate a log": {duplicates, 300},
 		"more duplicates":           {strings.Replace(duplicates, "10%", "30%", 1), 300},
 		"every disk is wiped":       {wipes, 200},
+		"a conflict that stays":     {keptConflict, 400},
 		"and the load continues":    {strings.TrimSuffix(wipes, "; at 3200ms pace 0/s"), 200},
 	} {
 		s := parseLines(t, c.script)

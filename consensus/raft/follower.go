@@ -68,6 +68,10 @@ func (r *Raft) rejectEntries(leader consensus.NodeID, request *appendRequest, ow
 		r.fire(out, ruleConsistency, consistencyShortLog, leader, uint32(request.prevIndex), uint32(r.log.lastIndex()))
 	} else {
 		rejection.conflictIndex = r.firstIndexOfTerm(request.prevIndex)
+		// The leader resends its log to a wiped follower. If that cannot remove the conflict, the exchange would never end.
+		if request.prevIndex <= r.snapshot.index || r.rulesOff.Has(ruleTruncate) {
+			rejection.wiped = false
+		}
 		r.fire(out, ruleConsistency, consistencyWrongTerm, leader,
 			uint32(request.prevIndex), uint32(ownTerm), uint32(request.prevTerm))
 	}

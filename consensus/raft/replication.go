@@ -147,7 +147,8 @@ func (r *Raft) handleAppendReply(peer consensus.NodeID, reply *appendReply, out 
 	case reply.success:
 		r.advanceMatch(peer, reply.match, out)
 	case reply.wiped && p.contradictsMatch(reply):
-		r.forgetMatch(peer, reply, out)
+		r.forgetMatch(peer, reply.conflictIndex, out)
+		r.replicate(peer, &lastEncoded, out)
 	case p.isStaleRejection(reply.prevIndex, r.log.base):
 		r.fire(out, ruleStaleReply, staleRejection, peer, uint32(reply.prevIndex))
 	case reply.prevIndex <= p.match:
@@ -162,23 +163,12 @@ func (r *Raft) handleAppendReply(peer consensus.NodeID, reply *appendReply, out 
 
 // forgetMatch: in the paper, matchIndex never decreases, because disks lose nothing. A follower whose
 // disk was wiped would never catch up, so the leader starts again where that follower's log ends or differs.
-//
-// If it differs, the next heartbeat is the probe. After most disks were wiped, the conflict may lie in the follower's
-// snapshot, where nothing can resolve it, and an immediate probe would start an endless exchange.
-func (r *Raft) forgetMatch(peer consensus.NodeID, rejection *appendReply, out *consensus.Effects) {
+func (r *Raft) forgetMatch(peer consensus.NodeID, next consensus.Index, out *consensus.Effects) {
 	p := &r.progress[peer]
-	next := rejection.conflictIndex
-	differs := rejection.conflictTerm != 0
-	if differs {
-		next = max(next, r.log.base+1) // a heartbeat cannot probe compacted entries
-	}
 	r.fire(out, ruleLostLog, onlyOutcome, peer, uint32(p.match), uint32(next))
 	p.match = 0
 	p.becomeProbe(next)
 	r.noteProgress(out, peer)
-	if !differs {
-		r.replicate(peer, new(batch), out)
-	}
 }
 
 // advanceMatch: a success advances nextIndex and matchIndex of the follower (Figure 2,
