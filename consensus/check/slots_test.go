@@ -474,3 +474,20 @@ func TestSlotsAgreesWithTheOracle(t *testing.T) {
 		t.Errorf("only %d violations in all: that proves little", total)
 	}
 }
+
+func TestQuorumsThatNeedTheOverlapRuleOffEndWithIt(t *testing.T) {
+	p := paxos.Synod().Protocol
+	setup := scenario.Setup{
+		Options:  []scenario.Option{{Name: "phase1-quorum", Value: 1}, {Name: "phase2-quorum", Value: 1}},
+		RulesOff: []string{p.Quorum.OverlapRule},
+	}
+	watch := func() trace.Watcher { return check.NewSlots(p, 3, setup.Settings(p)) }
+	rivals := story(invoke(2), accepted(1, 1, ballot(1, 1), 1), accepted(2, 1, ballot(2, 2), 2))
+	if found := reports(t, "off", watch, rivals); len(found) != 1 {
+		t.Errorf("with the rule off, found %v", found)
+	}
+	overlap, _ := p.Rule(p.Quorum.OverlapRule)
+	if found := reports(t, "on", watch, story(trace.Event{Kind: trace.Switch, Rule: overlap}, rivals)); len(found) != 0 {
+		t.Errorf("with the rule back on, found %v", found)
+	}
+}

@@ -20,7 +20,8 @@ func TestSampledSuccessiveLeadersThatLag(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 0))
 			nodeCount := min(3+r.IntN(5), 5)
 			s := succession{hand: newHand(t, MultiPaxos(), nodeCount, "window=2", options[r.IntN(len(options))]), rand: r}
-			for range 8 {
+			s.leaveMinorityBehind()
+			for range 6 {
 				s.playBallot()
 			}
 			s.wantRecovery()
@@ -31,17 +32,29 @@ func TestSampledSuccessiveLeadersThatLag(t *testing.T) {
 // succession is a cluster in which random nodes lead random majorities.
 type succession struct {
 	*hand
-	rand *rand.Rand
-	seq  uint32              // of the latest request
-	late []consensus.Message // withheld so far
+	rand     *rand.Rand
+	upToDate consensus.NodeSet   // the majority of the first ballot
+	seq      uint32              // of the latest request
+	late     []consensus.Message // withheld so far
 }
 
-// playBallot lets a node run phase 1 with one majority, and phase 2 with another.
+func (s *succession) leaveMinorityBehind() {
+	s.upToDate = s.majorityWith(1)
+	s.seq = s.rand.Uint32N(12)
+	s.lead(1)
+	s.writeAmong(1, s.seq, 1, s.upToDate.Members()...)
+	s.heartbeat(1, s.upToDate.Members()...)
+}
+
+// playBallot lets a node run phase 1 with one majority, and phase 2 with the same or another.
 func (s *succession) playBallot() {
-	leader := s.randomNode()
+	leader := s.laggingNode()
 	withholdsCatchUp := s.rand.IntN(5) > 0
-	s.takeOver(leader, s.majorityWith(leader), withholdsCatchUp)
 	acceptors := s.majorityWith(leader)
+	s.takeOver(leader, acceptors, withholdsCatchUp)
+	if s.rand.IntN(2) == 0 {
+		acceptors = s.upToDate.Union(consensus.SetOf(leader))
+	}
 	for range 1 + s.rand.IntN(5) {
 		s.seq++
 		s.request(leader, 1, s.seq, fmt.Sprint("command ", s.seq))
@@ -107,6 +120,15 @@ func (s *succession) restart(id consensus.NodeID) {
 }
 
 func (s *succession) randomNode() consensus.NodeID { return consensus.NodeID(1 + s.rand.IntN(s.n)) }
+
+// laggingNode returns the one of two random nodes that knows fewer slots to be chosen.
+func (s *succession) laggingNode() consensus.NodeID {
+	first, second := s.randomNode(), s.randomNode()
+	if s.state(first).Commit < s.state(second).Commit {
+		return first
+	}
+	return second
+}
 
 func (s *succession) majorityWith(id consensus.NodeID) consensus.NodeSet {
 	majority := consensus.SetOf(id)
