@@ -216,6 +216,23 @@ func TestAHintCountsOnlyIfItCanWin(t *testing.T) {
 	}
 }
 
+// The write loses to a tombstone from N1's fast clock, so all that remains of it is a hint for N3.
+func TestAHintForARemovedNodeIsNoCopy(t *testing.T) {
+	const (
+		start     = "engine quorum; preset cassandra; nodes 3; at 0s clock n1 offset 5s drift 0ppm; "
+		tombstone = "at 500ms request c1 via n1: delete x; "
+		write     = "at 1500ms request c1 via n2: set x 1"
+	)
+	for name, script := range map[string]string{
+		"removed before the write":               tombstone + "at 1s remove n3; " + write,
+		"removed while the hint could still win": tombstone + "at 1s crash n3; at 1s wipe n3; " + write + "; at 4500ms remove n3",
+	} {
+		if got := reportsOf(t, start+script); !strings.Contains(got, "lost") {
+			t.Errorf("%s: got %q, want a lost write", name, got)
+		}
+	}
+}
+
 // lossyRun returns the fuzzer's faults, and a calm period after all nodes have restarted. Each write has its own value.
 // A harsh run also has weak options, and an outage that may wipe disks.
 func lossyRun(t *testing.T, p *consensus.Protocol, seed uint64, isHarsh bool) scenario.Script {
@@ -291,6 +308,7 @@ type naiveNode struct {
 	appointed consensus.NodeID // by this elector
 	isLeader  bool
 	wasWiped  bool
+	isRemoved bool
 	wasUp     bool // it has had a role since it started
 }
 
@@ -383,7 +401,8 @@ func (n *naiveAccount) update(node *naiveNode, e *trace.Event) {
 		node.data, node.flushed = node.data.upTo(e.A-1), min(node.flushed, e.A-1)
 	case trace.Flush:
 		node.flushed = e.A
-	case trace.Wipe:
+	case trace.Wipe, trace.Removed:
+		node.isRemoved = e.Kind == trace.Removed
 		clear(node.data)
 		clear(node.stamps)
 		node.hints, node.wasWiped = nil, true
@@ -472,6 +491,9 @@ func (n *naiveAccount) isHeld(w *naiveWrite) bool {
 func (n *naiveAccount) winsByHint(w *naiveWrite) bool {
 	for _, node := range n.nodes {
 		for _, h := range node.hints {
+			if n.nodes[h.A].isRemoved {
+				continue
+			}
 			if n.writes[requestID{h.Peer, h.Seq()}] == w && slices.Max(slices.Concat(n.nodes[h.A].stamps[w.key], []consensus.Term{h.Term})) == h.Term {
 				return true
 			}

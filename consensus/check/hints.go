@@ -51,7 +51,7 @@ func (a *Account) findHints(w *clientWrite) (onDisk, inMemory bool) {
 			if a.writes.get(h.write).request != w.request {
 				continue
 			}
-			wouldStore := func(n holder) bool { return n.timestamps.get(w.part) < h.timestamp }
+			wouldStore := func(n holder) bool { return !n.isRemoved && n.timestamps.get(w.part) < h.timestamp }
 			if h.isInMemory() {
 				inMemory = inMemory || slices.ContainsFunc(a.nodes, wouldStore)
 			} else if replica := a.node(h.replica); replica != nil && wouldStore(*replica) {

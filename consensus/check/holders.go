@@ -27,6 +27,7 @@ type holder struct {
 	hasNewRole bool // this step has noted its role, term or leader
 	isStarting bool // its first step has not ended
 	isStale    bool // its registers and hints are those from before it started
+	isRemoved  bool // it is gone for good, so no hint can reach it
 
 	hidingPlaces
 }
@@ -102,6 +103,10 @@ func (a *Account) observeNode(n *holder, e *trace.Event) {
 		n.timestamps = vector[partID, consensus.Term]{}
 		n.hidingPlaces = hidingPlaces{sentPayloadAt: n.sentPayloadAt}
 		a.changes |= hidingPlaceGone
+		if e.Kind == trace.Removed {
+			n.isRemoved = true
+			a.changes = ^changeSet(0) // A write to any part may depend on a hint for this node.
+		}
 	}
 }
 
