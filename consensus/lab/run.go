@@ -18,7 +18,8 @@ import (
 // Run parses a script, runs it and returns its verdict, as parley run does, and within the same limits.
 //
 // A violation is not an error: see [verdict.Verdict.Status]. An error means that the script is invalid, or that the run is
-// incomplete. In the second case, the verdict covers what did happen.
+// incomplete. The status is then never Passed: it is NotRun for an invalid script, and Unknown for an incomplete run,
+// unless the part that did run has Failed.
 func Run(script string) (verdict.Verdict, error) {
 	s, err := scenario.ParseFor(script, catalog.Known())
 	if err != nil {
@@ -35,7 +36,12 @@ func Run(script string) (verdict.Verdict, error) {
 	for done := false; !done; {
 		_, done = m.Advance(s.End())
 	}
-	return m.Probe(), CheckComplete(w, s.End())
+	v := m.Probe()
+	err = CheckComplete(w, s.End())
+	if err != nil && v.Invariants.Status == verdict.Passed { // The rest of the run could have violated one.
+		v.Invariants = verdict.Check{Status: verdict.Unknown, Why: err.Error()}
+	}
+	return v, err
 }
 
 // CheckComplete returns an error if a run has halted or reached a size limit before its end, or if an action still waits

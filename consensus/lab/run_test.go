@@ -48,6 +48,21 @@ func TestRunErrors(t *testing.T) {
 	}
 }
 
+func TestARunWithAnErrorHasNotPassed(t *testing.T) {
+	const neverHappens = "at 9s drop next InstallSnapshot n1 > n2"
+	for script, want := range map[string]verdict.Status{
+		"option locl-reads on":       verdict.NotRun,
+		"at 1s request c1: sett x 1": verdict.NotRun,
+		"engine plugin":              verdict.NotRun,
+		neverHappens:                 verdict.Unknown,
+		"off raft.majority-wins\nat 0s timeout n1\nat 0s timeout n2\nat 0s partition n1 n3 | n2 n4 n5\n" + neverHappens: verdict.Failed,
+	} {
+		if v, err := lab.Run(script); err == nil || v.Status() != want {
+			t.Errorf("%q: got %q and %v, want %q and an error", script, v.Status(), err, want)
+		}
+	}
+}
+
 // TestREADMEsShowTheExample checks that the program in each README is ExampleRun, which go test compiles and runs.
 func TestREADMEsShowTheExample(t *testing.T) {
 	read := func(name string) string {

@@ -164,7 +164,11 @@ func (v *Verdict) Checks() [4]Check {
 }
 
 // Status sums up the run: Failed if a check has found a violation, or else Unknown if a check is, or else Passed.
+// The zero Verdict is NotRun.
 func (v *Verdict) Status() Status {
+	if v.Checks() == [4]Check{} {
+		return NotRun
+	}
 	status := Passed
 	for _, c := range v.Checks() {
 		if c.IsViolation {
