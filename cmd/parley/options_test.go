@@ -158,6 +158,13 @@ func TestStockSentinelFailsOverAfterThirtySeconds(t *testing.T) {
 	}
 }
 
+func TestCommandsAreCheckedDespiteOverrides(t *testing.T) {
+	const script = "at 1s request c1: set x=1"
+	parley(script, "run", "-", "-engine", "multipaxos").mustMatch(t, statusUsage, "set KEY VALUE")
+	parley(script, "run", "-", "-machine", "cache").mustMatch(t, statusUsage, "SET KEY VALUE")
+	parley(script, "run", "-", "-machine", "loom").mustMatch(t, statusUsage, "loom")
+}
+
 func TestAnAlgorithmStartsWithASuitableMachine(t *testing.T) {
 	const produce = "for 1s\nat 200ms request c1: produce a\n"
 	parley("engine kafka\n"+produce, "run", "-").mustMatch(t, statusOK, "machine topic", `"produce a" by N2: 0\n`)

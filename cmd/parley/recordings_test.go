@@ -36,9 +36,6 @@ func TestLinkAndText(t *testing.T) {
 		t.Fatalf("parley link: %+v", text)
 	}
 	golden(t, "short.recording", text.stdout)
-	if r := parley("", "link", "testdata/short.link"); r != text {
-		t.Errorf("parley link of a link that an earlier version has made: %+v", r)
-	}
 	dir := t.TempDir()
 	write := func(name, content string) string {
 		t.Helper()
@@ -78,6 +75,14 @@ func TestLinkAndText(t *testing.T) {
 		if r := parley("", "run", "-script", script); r != want {
 			t.Errorf("parley run -script %s prints something else: %d, %s", script, r.status, r.stderr)
 		}
+	}
+}
+
+// An earlier version made this link. It has a malformed command, which a script may not have.
+func TestAnEarlierLinkStillReplays(t *testing.T) {
+	golden(t, "earlier.recording", parley("", "link", "testdata/short.link").stdout)
+	for _, file := range []string{"testdata/short.link", "testdata/earlier.recording"} {
+		parley("", "replay", file).mustMatch(t, statusOK, "the run is the same")
 	}
 }
 

@@ -111,12 +111,14 @@ func (s *source) parse(ctx context.Context, text string, override overrides) (er
 		err = s.readJournal([]byte(text))
 	case looksLikeLink(trimmed):
 		err = s.readLink(ctx, trimmed)
-	case override.engine != "" && override.engine != scenario.EngineOf(text):
-		s.recording, s.isRecorded, err = replay.ReadTextFor(text, catalogWithOverride(scenario.EngineOf(text), override.engine))
 	default:
-		s.recording, s.isRecorded, err = replay.ReadTextFor(text, catalog.Known())
-		if err == nil && !s.isRecorded && override.machine == "" {
-			err = scenario.CheckCommandNames(text, catalog.Known())
+		known := catalog.Known()
+		if named := scenario.EngineOf(text); override.engine != "" && override.engine != named {
+			known = catalogWithOverride(named, override.engine)
+		}
+		s.recording, s.isRecorded, err = replay.ReadTextFor(text, known)
+		if err == nil && !s.isRecorded && !isEngineFile(override.engine) { // A plugin may have commands of its own.
+			err = scenario.CheckCommandNamesOn(text, known, override.machine)
 		}
 	}
 	return err
@@ -136,7 +138,9 @@ func catalogWithOverride(named, override string) scenario.Catalog {
 	own := cmp.Or(known.Protocol(named), known.PluginProtocol)
 	merged := *p
 	merged.Name, merged.Machine, merged.Tiers = named, own.Machine, own.Tiers
-	return scenario.Catalog{Protocols: []*consensus.Protocol{&merged}, PluginProtocol: &merged, Machines: known.Machines}
+	return scenario.Catalog{
+		Protocols: []*consensus.Protocol{&merged}, PluginProtocol: &merged, Machines: known.Machines, CheckArguments: known.CheckArguments,
+	}
 }
 
 // readFile returns the name of a file for messages, and its content; - is standard input. If the file is too long, it

@@ -12,6 +12,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/caspaxos"
 	"parley/consensus/check"
+	"parley/consensus/machine"
 	"parley/consensus/machine/builtin"
 	"parley/consensus/machine/chunk"
 	"parley/consensus/paxos"
@@ -148,7 +149,9 @@ func findRow(name string) (Row, error) {
 
 // Known returns the catalog of the algorithms and state machines that a script may use.
 func Known() scenario.Catalog {
-	catalog := scenario.Catalog{EncodeDisk: encodeDisk, DecodeDisk: inspectDisk, PluginProtocol: pluginProtocol()}
+	catalog := scenario.Catalog{
+		EncodeDisk: encodeDisk, DecodeDisk: inspectDisk, PluginProtocol: pluginProtocol(), CheckArguments: machine.CheckArguments,
+	}
 	for _, m := range builtin.Types {
 		catalog.Machines = append(catalog.Machines, m().Info)
 	}

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"parley/consensus"
+	"parley/internal/phrase"
 )
 
 // ParamsMax is the largest number of parameters of a command.
@@ -34,6 +35,28 @@ func (c *Command) Parse(info *consensus.MachineInfo, command []byte) (problem st
 		}
 	}
 	return consensus.FillFormat(unknownCommand, commandNames(info))
+}
+
+// CheckArguments returns an error that shows the right form if Parse would refuse the arguments of a command. Unlike a
+// response, the error is a phrase, so it can be translated without a run.
+func CheckArguments(info *consensus.CommandInfo, command string) error {
+	var c Command
+	_, arguments := CutWord([]byte(command))
+	if rest, ok := c.parseRequired(info.Params, arguments); !ok || !c.parseOptional(info.Params, rest) {
+		return phrase.Errorf("write this command as {1}", info.Usage())
+	}
+	for i := range info.Params {
+		p := &info.Params[i]
+		if c.parseValue(i, p) == "" {
+			continue
+		}
+		usage, name, limit := info.Usage(), strings.ToUpper(p.Name), FormatNumber(p.Max)
+		if p.Kind == consensus.ParamNumber {
+			return phrase.Errorf("in {1}, {2} must be a whole number up to {3}", usage, name, limit)
+		}
+		return phrase.Errorf("in {1}, {2} must be text of at most {3} bytes", usage, name, limit)
+	}
+	return nil
 }
 
 // parseArguments reads and checks the arguments of a command.

@@ -88,6 +88,8 @@ type Catalog struct {
 	// inverse, for StringFor.
 	EncodeDisk func(engine string, d consensus.Disk) ([]byte, error)
 	DecodeDisk func(engine string, disk []byte) consensus.Disk
+	// CheckArguments returns an error if a state machine cannot parse a command's arguments. Only CheckCommandNames needs it.
+	CheckArguments func(info *consensus.CommandInfo, command string) error
 }
 
 // Protocol returns the current epoch of the algorithm with this name, or nil.
@@ -183,7 +185,8 @@ type parser struct {
 	defersLines   bool                // lines that need a catalog are collected instead of refused
 	deferredLines string
 
-	checksCommands bool // see CheckCommandNames
+	checksCommands  bool   // see CheckCommandNames
+	machineOverride string // see CheckCommandNamesOn
 }
 
 // sourceLine is a line of the script. The parser keeps it so that an error that is found later can point to it.

@@ -1,7 +1,9 @@
 package scenario
 
 import (
+	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"parley/consensus"
@@ -45,31 +47,61 @@ func CheckCommandName(p *consensus.Protocol, m *consensus.MachineInfo, command s
 	return checkTypo(word, names)
 }
 
-// checkCommand returns an error if a command is misspelled, or belongs to a state machine other than the script's.
+// checkCommand returns an error if the run's state machine cannot parse a command.
 func (p *parser) checkCommand(command string) error {
-	machines := p.catalog.Machines
-	current := machines[slices.IndexFunc(machines, func(m *consensus.MachineInfo) bool { return m.Name == p.script.Setup.Machine })]
-	if current.Command(command) != nil || current.Command(strings.ToUpper(command)) != nil {
+	if arguments, ok := p.protocol.CutSlotCommand(command); ok {
+		slot, _, hasValue := strings.Cut(trimBlanks(arguments), " ")
+		if _, err := strconv.ParseUint(slot, 10, 64); err != nil || !hasValue {
+			return phrase.Errorf("write this command as {1}", p.protocol.SlotCommand+" SLOT VALUE")
+		}
 		return nil
 	}
+	name := cmp.Or(p.machineOverride, p.script.Setup.Machine)
+	i := slices.IndexFunc(p.catalog.Machines, func(m *consensus.MachineInfo) bool { return m.Name == name })
+	if i < 0 {
+		return nil // The caller reports an unknown override.
+	}
+	current := p.catalog.Machines[i]
+	if info := current.Command(command); info != nil {
+		return p.catalog.CheckArguments(info, command)
+	}
+	return p.unknownCommandError(current, command)
+}
+
+// unknownCommandError suggests a similar name, or else the machines that have the command, or else the current one's commands.
+func (p *parser) unknownCommandError(current *consensus.MachineInfo, command string) error {
 	if err := CheckCommandName(p.protocol, current, command); err != nil {
 		return err
 	}
 	var lines []string
-	for _, m := range machines {
-		if m.Command(command) != nil && CheckMachine(p.protocol, m) == nil {
+	for _, m := range p.catalog.Machines {
+		if info := m.Command(command); info != nil && CheckMachine(p.protocol, m) == nil && p.catalog.CheckArguments(info, command) == nil {
 			lines = append(lines, quote("machine "+m.Name))
 		}
 	}
-	if lines == nil {
-		return nil
+	if lines != nil {
+		return phrase.Errorf("the state machine {1} has no such command; choose one that does: {2}", current.Name, strings.Join(lines, ", "))
 	}
-	return phrase.Errorf("the state machine {1} has no such command; choose one that does: {2}", current.Name, strings.Join(lines, ", "))
+	var usages []string
+	for i := range current.Commands {
+		if c := &current.Commands[i]; !c.FromClock {
+			usages = append(usages, c.Usage())
+		}
+	}
+	if p.protocol.SlotCommand != "" {
+		usages = append(usages, p.protocol.SlotCommand+" SLOT VALUE")
+	}
+	return phrase.Errorf("the state machine {1} has no such command; use one of these: {2}", current.Name, strings.Join(usages, ", "))
 }
 
-// CheckCommandNames checks that the requests of a script that ParseFor accepts suit its state machine. An error is an *Error.
-// ParseFor itself allows any command, so that a recorded typo still replays.
+// CheckCommandNames checks that the state machine can parse the name and arguments of each request in a script that ParseFor
+// accepts. An error is an *Error. ParseFor itself allows any command, so that a recorded typo still replays.
 func CheckCommandNames(text string, catalog Catalog) error {
-	p := parser{catalog: &catalog, checksCommands: true}
+	return CheckCommandNamesOn(text, catalog, "")
+}
+
+// CheckCommandNamesOn is CheckCommandNames for a script that will run on the named machine, or on its own if the name is empty.
+func CheckCommandNamesOn(text string, catalog Catalog, machine string) error {
+	p := parser{catalog: &catalog, checksCommands: true, machineOverride: machine}
 	return p.parseLines(text)
 }

@@ -36,3 +36,30 @@ func TestScriptTypos(t *testing.T) {
 		}
 	}
 }
+
+func TestCommandsMustParse(t *testing.T) {
+	for _, c := range []struct{ setup, command, want string }{
+		{"machine kv", "put x 1", "use one of these: set KEY VALUE, get KEY"},
+		{"machine kv", "set x=1", "as set KEY VALUE"},
+		{"machine kv", "get x y", "as get KEY"},
+		{"machine bank", "balance " + strings.Repeat("x", 100), "must be text of at most"},
+		{"machine bank", "transfer a b ten", "AMOUNT must be a whole number"},
+		{"machine cache", "set x 1 PX", "as SET KEY VALUE ["},
+		{"machine cache", "set x 1 px 10", ""},
+		{"engine raft", "propose 1 red", "no such command"},
+		{"engine synod", "red", ", propose SLOT VALUE"},
+		{"engine synod", "propose 1", "as propose SLOT VALUE"},
+		{"engine synod", "propose dark red", "as propose SLOT VALUE"},
+		{"engine synod", "propose 1 put x=1", ""},
+	} {
+		script := c.setup + "\nat 1s request c1: " + c.command + "\n"
+		checked := checkScript(script)
+		why := phrase.English(checked.Why)
+		if (why == "") != (c.want == "") || !strings.Contains(why, c.want) || why != "" && checked.Line != 2 {
+			t.Errorf("%q: got %q on line %d, want %q", script, why, checked.Line, c.want)
+		}
+		if _, err := newRun(script); err != nil {
+			t.Errorf("%q does not replay: %v", script, err)
+		}
+	}
+}
