@@ -213,7 +213,10 @@ func (o *fuzzOptions) run(ctx context.Context, c *invocation) error {
 		return wrongUsage(err)
 	}
 	if err := o.runCampaigns(ctx, campaigns, newProgressBar(c.stderr)); err != nil {
-		return err
+		if !slices.ContainsFunc(campaigns, func(h *fuzz.Campaign) bool { return h.Best != nil }) {
+			return err
+		}
+		fmt.Fprintln(terminalWriter{c.stderr}, "The search ended early:", err)
 	}
 	result, text, err := o.summarizeCampaigns(campaigns)
 	if err != nil {

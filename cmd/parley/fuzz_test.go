@@ -46,6 +46,17 @@ func TestSampledDefaultFuzzingAccusesNobody(t *testing.T) {
 	}
 }
 
+func TestFuzzReportsAFindingThatItHadNoTimeToShrink(t *testing.T) {
+	o, h := firstCampaign(t, "--engine", "multipaxos", "--options", "local-reads=on", "--seed", "11")
+	if err := h.Next(); err != nil {
+		t.Fatal(err)
+	}
+	result, text, err := o.summarizeCampaigns([]*fuzz.Campaign{h})
+	if err != nil || result.Broke == "" || !strings.HasPrefix(text, "“Linearizability” is violated") {
+		t.Errorf("got %q and %v", text, err)
+	}
+}
+
 func TestFuzzPrintsTheRunOfALostWriteOrAnUnknownVerdict(t *testing.T) {
 	script, err := scenario.ParseFor("nodes 1\nclients 1\nfor 2s\nat 400ms request c1 via n1: set x 1\nat 1s remove n1\n", catalog.Known())
 	if err != nil {

@@ -3,6 +3,7 @@ package fuzz
 import (
 	"parley/consensus/lab/modelcheck"
 	"parley/consensus/sim/scenario"
+	"parley/internal/phrase"
 )
 
 const (
@@ -15,7 +16,7 @@ const (
 // Campaign searches for failing runs, shortens each of them, and keeps the shortest.
 type Campaign struct {
 	Fuzzer
-	Best           *Finding // nil: nothing was found yet
+	Best           *Finding // set as soon as a run fails, because the caller may stop at any time
 	ShrinkAttempts int
 	Done           bool
 
@@ -40,15 +41,15 @@ func (h *Campaign) Next() (err error) {
 	switch {
 	case h.Done:
 	case h.eventOrder != nil:
-		h.ShrinkAttempts++
-		h.EventCount += h.eventOrder.Len()
-		if !h.eventOrder.Shorten() {
-			err = h.beginShrinking()
-		}
+		h.shortenEventOrder()
 	case h.shrinker != nil:
 		h.shrinkOnce()
 	default:
 		h.lastFinding, h.eventOrder, err = h.Fuzzer.Next()
+		if h.lastFinding == nil && h.eventOrder != nil {
+			h.confirmWalk()
+		}
+		h.keepIfBest(h.lastFinding)
 		if h.lastFinding != nil && h.eventOrder == nil {
 			h.shrinker = NewShrinker(*h.lastFinding)
 		}
@@ -56,24 +57,59 @@ func (h *Campaign) Next() (err error) {
 	return err
 }
 
-// beginShrinking turns the shortened eventOrder into a run, and gives it to a Shrinker. If that run does not fail (the
-// failure may depend on timing) or is not smaller than lastFinding, the Shrinker gets lastFinding instead.
-func (h *Campaign) beginShrinking() error {
-	script, err := h.eventOrder.Script()
-	h.eventOrder = nil
-	if err == nil {
-		var result runResult
-		if result, err = runScript(script, seekViolations); err != nil {
-			return err
-		}
-		if result.finding != nil && (h.lastFinding == nil || result.finding.Size() < h.lastFinding.Size()) {
-			h.lastFinding = result.finding
-		}
+// confirmWalk replays a violation that the walker has found. If the replay does not show it, the run counts as unknown:
+// shortening often helps, but the campaign must not look clean if it doesn't.
+func (h *Campaign) confirmWalk() {
+	played := h.replayEventOrder()
+	if h.lastFinding == nil {
+		h.UnknownRuns++
+		h.UnknownScript = played
+		h.UnknownReason = phrase.Format("an order of events violated an invariant, but the replay does not show it")
 	}
+}
+
+// shortenEventOrder makes one attempt to shorten eventOrder. After the last one, it gives lastFinding to a Shrinker.
+func (h *Campaign) shortenEventOrder() {
+	length := h.eventOrder.Len()
+	h.ShrinkAttempts++
+	h.EventCount += length
+	more := h.eventOrder.Shorten()
+	mayReplayNow := h.lastFinding == nil && h.eventOrder.Len() < length
+	if !more || mayReplayNow {
+		h.replayEventOrder()
+		h.keepIfBest(h.lastFinding)
+	}
+	if more {
+		return
+	}
+	h.eventOrder = nil
 	if h.lastFinding != nil {
 		h.shrinker = NewShrinker(*h.lastFinding)
 	}
-	return nil
+}
+
+// replayEventOrder turns eventOrder into a run, which replaces lastFinding if it fails and is smaller. Not every order
+// makes a valid script, and the failure may depend on timing. It returns the run, or only the setup if there is none.
+func (h *Campaign) replayEventOrder() scenario.Script {
+	script, err := h.eventOrder.Script()
+	if err != nil {
+		return scenario.Script{Setup: h.setup}
+	}
+	result, err := runScript(script, seekViolations)
+	if err != nil {
+		return scenario.Script{Setup: h.setup}
+	}
+	if result.finding != nil && (h.lastFinding == nil || result.finding.Size() < h.lastFinding.Size()) {
+		h.lastFinding = result.finding
+	}
+	return script
+}
+
+// keepIfBest keeps a finding, which may be nil. It wins a tie, because a Shrinker also simplifies what Size does not count.
+func (h *Campaign) keepIfBest(f *Finding) {
+	if f != nil && (h.Best == nil || f.Size() <= h.Best.Size()) {
+		h.Best = f
+	}
 }
 
 // shrinkOnce lets the Shrinker try one run, and keeps the best run so far.
@@ -82,10 +118,7 @@ func (h *Campaign) shrinkOnce() {
 	more := h.shrinker.Next()
 	h.ShrinkAttempts++
 	h.EventCount += h.shrinker.EventCount - eventsBefore
-	best := &h.shrinker.Best
-	if h.Best == nil || best.Size() < h.Best.Size() {
-		h.Best = best
-	}
+	h.keepIfBest(&h.shrinker.Best)
 	if !more {
 		h.shrinker = nil
 		h.findingCount++

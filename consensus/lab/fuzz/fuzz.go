@@ -169,11 +169,18 @@ func (s *Fuzzer) Next() (*Finding, *modelcheck.Schedule, error) {
 	}
 	maps.Copy(s.coveredPairs, result.firedPairs.firstTimes)
 	s.keepForMutation(script, &result)
-	if result.finding == nil || result.finding.InvariantNumber == 0 || !s.usesWalker {
-		return result.finding, nil, nil
+	found := result.finding
+	if found == nil || found.InvariantNumber == 0 {
+		return found, nil, nil
 	}
-	schedule, err := modelcheck.Follow(result.finding.Script)
-	return result.finding, schedule, err
+	if result.stoppedAt != 0 { // Otherwise every replay would continue through the minutes allowed for recovery.
+		endAfter(&found.Script, result.stoppedAt)
+	}
+	if !s.usesWalker || s.protocol.InvariantKind(found.Failure) == consensus.Linearizability { // A schedule has no responses.
+		return found, nil, nil
+	}
+	schedule, err := modelcheck.Follow(found.Script)
+	return found, schedule, err
 }
 
 // keepForMutation keeps a run that has a new pair of rules or a near miss, and marks its pairs as seen.

@@ -133,5 +133,53 @@ func TestACampaignEndsWithItsShortestRun(t *testing.T) {
 	}
 }
 
+// firstFailure returns a campaign that has just met its first failure, and has not tried to shorten it.
+func firstFailure(t *testing.T, setup string, seed uint64) *Campaign {
+	t.Helper()
+	h, err := NewCampaign(parse(t, setup+"\n").Setup, seed)
+	for err == nil && !h.IsShortening() && h.RunCount < 1000 {
+		err = h.Next()
+	}
+	if err != nil || !h.IsShortening() {
+		t.Fatalf("nothing was found: %v", err)
+	}
+	return h
+}
+
+func TestAFindingIsKeptBeforeItIsShortened(t *testing.T) {
+	for name, c := range map[string]struct {
+		setup string
+		seed  uint64
+	}{
+		"a wrong response":            {"engine multipaxos\noption local-reads on", 11},
+		"an invariant in a timed run": {"off raft.vote-once", 6},
+		"an invariant in a walk":      {"off raft.vote-once", 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := firstFailure(t, c.setup, c.seed)
+			if h.Best == nil {
+				t.Fatal("a caller that stops now gets no finding")
+			}
+			if h.Best.Script.Duration >= recoveryTimeMax {
+				t.Fatalf("the run fails at %s, but lasts %s", h.Best.At, h.Best.Script.Duration)
+			}
+			wantFoundAt(t, h.Best)
+		})
+	}
+}
+
+func TestAWalkThatDoesNotReplayIsUnknown(t *testing.T) {
+	h := firstFailure(t, "off raft.majority-wins", 4)
+	if h.Best != nil || h.UnknownRuns != 1 || len(h.UnknownScript.Actions) == 0 {
+		t.Fatalf("got the finding %+v and %d unknown runs, want only an unknown run", h.Best, h.UnknownRuns)
+	}
+	for h.Best == nil && h.eventOrder != nil {
+		h.shortenEventOrder()
+	}
+	if h.eventOrder == nil {
+		t.Error("a shorter order that does replay was not kept at once")
+	}
+}
+
 // IsShortening reports whether a run was found and is being shortened.
 func (h *Campaign) IsShortening() bool { return h.eventOrder != nil || h.shrinker != nil }

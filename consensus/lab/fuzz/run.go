@@ -85,6 +85,7 @@ type runResult struct {
 	eventCount    int
 	unknownReason string            // why a run without a finding has no verdict
 	played        scenario.Script   // the run as far as it went, if it has reached its end
+	stoppedAt     consensus.Time    // when a broken invariant ended the run early; 0: none did
 	excessRemoval int               // the number of the action, from 1, that spareQuorum forbids; 0: none
 	firstLoss     verdict.Violation // when a confirmed write was first lost
 	firedPairs    pairLog           // only pairs of rules that fired
@@ -184,7 +185,7 @@ func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *
 			if e.Kind != trace.Violation {
 				r.observeRule(e)
 			} else if found := newFinding(script, world.Protocol(), e.Invariant(), e.T, first+i); found != nil && seeks&seekViolations != 0 {
-				r.eventCount = first + i + 1
+				r.eventCount, r.stoppedAt = first+i+1, world.Now()
 				return found
 			}
 			if seeks&seekViolations != 0 {
@@ -205,6 +206,7 @@ func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *
 		}
 		for _, b := range checks.Verdict().Broken { // A wrong response has no Violation event.
 			if found := newFinding(script, world.Protocol(), b.Invariant, b.At, b.Event); found != nil {
+				r.stoppedAt = world.Now() // not b.At: it can take a later response to prove this one wrong
 				return found
 			}
 		}

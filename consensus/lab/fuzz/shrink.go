@@ -161,8 +161,7 @@ func (s *Shrinker) planFewerActions() {
 // dropEnd drops the part of the run after the broken guarantee.
 func (s *Shrinker) dropEnd(run *scenario.Script) bool {
 	oldDuration, oldActionCount := run.Duration, len(run.Actions)
-	run.Duration = min(run.Duration, s.Best.At+1)
-	run.Actions = slices.DeleteFunc(run.Actions, func(a scenario.Action) bool { return a.At > s.Best.At })
+	endAfter(run, s.Best.At)
 	return run.Duration != oldDuration || len(run.Actions) != oldActionCount
 }
 
@@ -247,4 +246,10 @@ func roundDown(n *int64) bool {
 		}
 	}
 	return false
+}
+
+// endAfter drops the part of a run that follows a moment. It does not affect other runs that share its actions.
+func endAfter(run *scenario.Script, last consensus.Time) {
+	run.Duration = min(run.Duration, last+1)
+	run.Actions = slices.DeleteFunc(slices.Clone(run.Actions), func(a scenario.Action) bool { return a.At > last })
 }

@@ -115,7 +115,10 @@ func beginFuzzing(script *scenario.Script) (jobStep, error) {
 	return func(suite.Examine) (frame.Progress, error) {
 		for limit := c.EventCount + eventsPerAnswer; !c.Done && c.EventCount < limit; {
 			if err := c.Next(); err != nil {
-				return frame.Progress{}, err
+				if c.Best == nil {
+					return frame.Progress{}, err
+				}
+				c.Done = true // A refusal would hide the finding.
 			}
 		}
 		progress := frame.Progress{

@@ -59,3 +59,10 @@ func TestAJobContinuesUntilAnotherIsRequested(t *testing.T) {
 	newViewer(t).refused(frame.Job{Kind: frame.WhatIf + 1}, "no such job")
 	newViewer(t).refused(frame.Open{}, "no such job")
 }
+
+func TestAFindingIsInTheFirstAnswer(t *testing.T) {
+	job := frame.Job{Kind: frame.RandomFaults, Script: "off raft.commit-only-current-term\n", Seed: 7}
+	if answer := newViewer(t).send(job).(frame.Progress); answer.Done || !answer.Found.ViolatesInvariant {
+		t.Errorf("got %+v, want a finding that is still being shortened", answer)
+	}
+}
