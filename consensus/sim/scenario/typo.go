@@ -51,8 +51,12 @@ func CheckCommandName(p *consensus.Protocol, m *consensus.MachineInfo, command s
 func (p *parser) checkCommand(command string) error {
 	if arguments, ok := p.protocol.CutSlotCommand(command); ok {
 		slot, _, hasValue := strings.Cut(trimBlanks(arguments), " ")
-		if _, err := strconv.ParseUint(slot, 10, 64); err != nil || !hasValue {
+		number, err := strconv.ParseUint(slot, 10, 64)
+		if err != nil || !hasValue {
 			return phrase.Errorf("write this command as {1}", p.protocol.SlotCommand+" SLOT VALUE")
+		}
+		if number == 0 {
+			return phrase.Errorf("slots are numbered from 1")
 		}
 		return nil
 	}

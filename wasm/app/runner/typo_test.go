@@ -48,6 +48,7 @@ func TestCommandsMustParse(t *testing.T) {
 		{"machine cache", "set x 1 px 10", ""},
 		{"engine raft", "propose 1 red", "no such command"},
 		{"engine synod", "red", ", propose SLOT VALUE"},
+		{"engine synod", "propose 0 red", "numbered from 1"},
 		{"engine synod", "propose 1", "as propose SLOT VALUE"},
 		{"engine synod", "propose dark red", "as propose SLOT VALUE"},
 		{"engine synod", "propose 1 put x=1", ""},
