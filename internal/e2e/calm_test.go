@@ -104,7 +104,7 @@ func TestExtendedAccessibility(t *testing.T) {
 	}
 }
 
-// A line of the story opens its messages, by mouse and by keyboard, and the flow takes the focus.
+// A line of the story opens its messages, by mouse and by keyboard, and stays in place until Escape.
 func TestExtendedStoryOpensTheFlow(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
@@ -121,7 +121,10 @@ func TestExtendedStoryOpensTheFlow(t *testing.T) {
 	for _, open := range []func(string){p.Click, byKeyboard, p.Click, byKeyboard} {
 		p.WaitFor(line)
 		open(line)
-		p.Wait(`document.activeElement.dataset.testid === "flow-steps" && !document.querySelector("#story").checkVisibility()`)
+		p.WaitFor(ByTest("flow-steps"))
+		p.WaitFor(line + `[aria-pressed="true"]`)
+		p.Press(kb.Escape)
+		p.WaitFor(line + `[aria-pressed="false"]`)
 		p.Click(`[data-picture="ring"]`)
 	}
 }

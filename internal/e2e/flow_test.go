@@ -68,7 +68,7 @@ func TestExtendedKeyboardOpensARound(t *testing.T) {
 	t.Parallel()
 	p := New(t, Serve(t))
 	p.Size(390, 664)
-	p.keep("nodes 3\nat 1ms timeout n1\nat 100ms request c1: set x 1\nat 200ms crash n1\n", "1000000000", "1000000000", "no")
+	p.keep("nodes 3\nat 1ms timeout n1\nat 100ms request c1: set x 1\nat 200ms crash n1\nat 900ms manual\n", "1000000000", "1000000000", "no")
 	p.Go("/")
 	p.Wait(drawn)
 	p.Click(`[data-picture="flow"]`)

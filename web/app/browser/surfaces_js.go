@@ -78,9 +78,13 @@ func (b *browser) showsStory() bool {
 	return b.screen.ShowsStory && b.page.IsPanelVisible(workspace.TabLogs)
 }
 
-// openLine shows the messages of a line of the story. The line disappears, so the flow takes over the keyboard.
+// openLine shows the messages of a line of the story. On a phone, the story makes way for them, so the flow takes over
+// the keyboard.
 func (b *browser) openLine(pick view.Pick) {
 	b.inputHandlers(0).Pick(pick)
+	if b.showsStory() {
+		return
+	}
 	b.render()
 	b.painters.sides[0].ring.Resize()
 	b.paint(true)

@@ -1,8 +1,6 @@
 package components
 
 import (
-	"slices"
-
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/web/app/components/panels"
@@ -27,26 +25,12 @@ func (c *Screen) arrangeColumn(p *page.Page) {
 	if c.listsMoves(p) {
 		c.Moves = panels.NewMoves(p.Workspace, p.Narrow && p.Scene(p.Side()).Stage == scenario.StageFlow)
 	}
-	c.ShowsStory = !c.Moves.IsShown && c.RoomPart == "" && !c.HasQuizLayout && hasRoomForStory(p)
+	c.ShowsStory = p.HasStory() && p.VisibleTab() == workspace.TabLogs && !c.Moves.IsShown
 	if c.ShowsStory && p.Side().HasRun() {
 		c.StoryKey = rounds.Key(&p.Side().Run)
 	}
 	isFree := !c.Moves.IsShown && !c.Card.Open && len(c.Notices) == 0
 	c.InvitesToLesson = isFree && p.Traits().HasSidePanel && p.VisibleTab() == workspace.TabLogs && p.Course.IsOffered()
-}
-
-// hasRoomForStory reports whether the lines of the message flow belong below the logs: the stage could show the flow of
-// one run, but does not.
-func hasRoomForStory(p *page.Page) bool {
-	s := p.Side()
-	if !p.Traits().HasSidePanel || p.VisibleTab() != workspace.TabLogs || p.Player.IsComparing() {
-		return false
-	}
-	if !s.HasRun() { // its place is kept, so that nothing moves when the run arrives
-		return true
-	}
-	scene := p.Scene(s)
-	return p.OffersViewpoints() && !scene.HidesAnswers && scene.Stage != scenario.StageFlow && slices.Contains(p.Stages(s), scenario.StageFlow)
 }
 
 // listsMoves reports whether the screen lists the messages and timers that wait during manual delivery.

@@ -60,17 +60,49 @@ func TestALineOfTheStoryOpensItsMessages(t *testing.T) {
 			}
 			p.Selection.ChooseOnSide(0, lines.Pick(at), at.X, at.Y)
 			pagetest.Expect(t, "the stage", p.Stage(p.Side()), scenario.StageFlow)
-			pagetest.Expect(t, "the story is repeated", p.Screen().ShowsStory, false)
+			pagetest.Expect(t, "the story stays", p.Screen().ShowsStory, true)
 			pagetest.Expect(t, "the moment", p.Moment(), moment)
-			step := func() string { return attributesOf(drawScene(p, new(flow.Picture), 900, 300), "aria-valuetext")[0] }
+			scene := p.Scene(p.Side())
+			pagetest.Expect(t, "the story needs no new drawing", lines.Shows(&scene), false)
+			marked := drawScene(p, &lines, 400, 500)
+			pagetest.Expect(t, "the marked line", slices.Index(attributesOf(marked, "aria-pressed"), "true"), n)
+			pagetest.Expect(t, "its place", attributesOf(marked, "data-at")[n], attributesOf(shapes, "data-at")[n])
+
+			var stage flow.Picture
+			step := func() string { return attributesOf(drawScene(p, &stage, 900, 300), "aria-valuetext")[0] }
 			opened := step()
 			pagetest.Contains(t, nodes+"the step of "+c.line, opened, c.step)
-			p.ChooseStage(scenario.StageRing)
-			p.ChooseStage(scenario.StageFlow)
-			pagetest.Expect(t, "the switch opens that step again", step() == opened, false)
-			p.ChooseStage(scenario.StageRing)
+			returns := []func(){
+				func() { p.Keys("Escape") },
+				func() { p.Selection.ChooseOnSide(0, lines.Pick(at), at.X, at.Y) },
+				func() { p.ChooseStage(scenario.StageRing); p.ChooseStage(scenario.StageFlow) },
+				func() { p.Acted(func() { p.Actions.CrashOrRestart(3) }) },
+			}
+			returns[i]()
+			pagetest.Expect(t, "the stage stays in the past", step() == opened, false)
 		}
 	}
+}
+
+func TestOnlyAFlowWithoutTheStoryFolds(t *testing.T) {
+	p := pagetest.PausedAt(t, crashAndWrites, second)
+	p.ChooseStage(scenario.StageFlow)
+	draw := func() []display.Shape { return drawScene(p, new(flow.Picture), 900, 380) }
+	folds := func() bool { return slices.Contains(attributesOf(draw(), "data-testid"), "flow-round") }
+	hints := func() bool {
+		return slices.ContainsFunc(draw(), func(s display.Shape) bool { return strings.HasPrefix(s.Text, "Select a line") })
+	}
+	for _, tab := range []workspace.Tab{workspace.TabLogs, workspace.TabRules} {
+		p.ShowTab(tab)
+		pagetest.Expect(t, "it folds beside "+string(tab), folds() || hints(), false)
+	}
+	p.Acted(p.Delivery.Toggle)
+	p.Until("manual delivery", p.Delivery.IsManual)
+	pagetest.Expect(t, "it folds during manual delivery", folds(), true)
+
+	p = pagetest.ComparedAt(t, crashAndWrites, crashAndWrites, second)
+	pagetest.Expect(t, "it folds in a comparison", folds(), true)
+	pagetest.Expect(t, "it says where the messages are", hints(), true)
 }
 
 func TestAShortStoryKeepsTheLatestFaultAndItsResult(t *testing.T) {

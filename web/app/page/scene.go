@@ -25,10 +25,24 @@ func (p *Page) Scene(s *player.Side) view.Scene {
 		HidesOverrides: inScriptedStep || p.Classroom.IsLessonRunning(),
 		Movers:         p.Delivery.Movers(s),
 		HidesAnswers:   p.awaitsPrediction(),
+		IsInteractive:  true,
+		IsBesideStory:  p.HasStory() && !p.Delivery.IsManual(),
 		Run:            &s.Run, Cursor: s.Cursor, Selected: s.Selected, Hover: s.Hover,
 		Dark: p.Dark, Motionless: p.Player.ReducedMotion || !p.Player.IsPlaying(), Frontier: p.Player.End(),
 		DiagramSpan: window.Span, DiagramStart: window.Start, DiagramScale: &p.Diagram.Scale,
 	}
+}
+
+// HasStory reports whether the side panel has the story below the logs, whichever of its tabs is open. The moves of
+// manual delivery may still take its place.
+func (p *Page) HasStory() bool {
+	if !p.Side().HasRun() { // its place is kept, so that nothing moves when the run arrives
+		return p.Traits().HasSidePanel && !p.Player.IsComparing()
+	}
+	if r := p.Classroom.Room(); r != nil && r.Role() != live.RoleNone { // the card of a class is there instead
+		return false
+	}
+	return p.OffersViewpoints() && !p.awaitsPrediction() && slices.Contains(p.Stages(p.Side()), scenario.StageFlow)
 }
 
 // OffersViewpoints reports whether the visitor may look at the run as one of its nodes. The texts of lessons

@@ -95,7 +95,7 @@ func (sel *Selection) selectOnOtherSide() {
 }
 
 // Choose handles a click at x and y of the window. The click completes a network link, if the popover asks for one,
-// makes a move, opens a line of the story, moves the cursor to a time or an event, or selects an object.
+// makes a move, opens or closes a line of the story, moves the cursor to a time or an event, or selects an object.
 func (sel *Selection) Choose(pick view.Pick, x, y float64) {
 	switch {
 	case sel.ws.Player.Phase() != player.Running:
@@ -103,6 +103,8 @@ func (sel *Selection) Choose(pick view.Pick, x, y float64) {
 		sel.ws.Delivery.move(pick)
 	case sel.ws.Popover.Kind == PopoverPeerChoice && pick.Node.IsNode() && pick.Node != sel.ws.Popover.Node:
 		sel.chooseNetworkLink(sel.ws.Popover.Node, pick.Node, x, y)
+	case pick.Line > 0 && pick.Line == sel.ws.Side().Selected.Line:
+		sel.Deselect()
 	case pick.Line > 0:
 		sel.ws.ChooseStage(scenario.StageFlow)
 		sel.ws.Side().Selected = pick

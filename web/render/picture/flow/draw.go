@@ -91,7 +91,11 @@ func (p *Picture) draw(l *display.List, w, h float64, s *view.Scene) *drawing {
 	if isBehind {
 		text := s.Run.Lang.Get("flow.latest")
 		b := display.Box{X: w - 96, Y: d.bottom() - 36, W: 88, H: 30}
-		d.drawButton(&move{target: target{Box: b, action: p.Follow}, testID: "flow-latest", text: text, description: text})
+		latest := target{Box: b}
+		if s.Selected.Line == 0 { // otherwise it picks nothing, which also unmarks the line
+			latest.action = p.Follow
+		}
+		d.drawButton(&move{target: latest, testID: "flow-latest", text: text, description: text})
 	}
 	return d
 }
@@ -106,7 +110,7 @@ func (d *drawing) frame(area display.Box) (notice cell, isBehind bool) {
 		d.height = max(1, area.H-notice.bottom)
 		lag := d.lag(func(row int) float64 { return d.row(row).height })
 		d.latest = d.moved(position{row: d.rowCount}, edgeHeight+rowGap-d.height-lag)
-		d.openLine(d.Scene.Selected.Line)
+		d.openLine(d.Scene.Selected)
 		following := d.following()
 		if !d.isScrolled && !d.isFrozen {
 			d.framing = following
@@ -128,6 +132,9 @@ func (d *drawing) drawWindow() {
 	d.drawEnds(arrows)
 	d.drawEdge()
 	d.drawRoutine()
+	if isAllFolded := len(arrows) == 0 && d.summaryHeight > 0; isAllFolded && d.Scene.IsInteractive {
+		d.drawFoldHint()
+	}
 	d.Unclip()
 }
 
@@ -373,6 +380,18 @@ func (d *drawing) drawEdge() {
 	} else if d.stepCount == 0 {
 		d.drawNotice(d.Run.Lang.Get("flow.empty"), d.end)
 	}
+}
+
+// drawFoldHint says where the messages are. It stands below the band of drawEdge, or covers it if there is no room.
+func (d *drawing) drawFoldHint() {
+	c := cell{caption: caption{title: d.Run.Lang.Get("sofar.hint")}}
+	c.placeBand(&d.grid)
+	y := d.end + edgeHeight
+	if y+c.box.H > d.bottom() {
+		y = d.end
+	}
+	d.Rect(display.Style{Fill: d.Paper}, c.box.X, y+c.box.Y, c.box.W, c.box.H, 0)
+	d.drawLines(c.lines, display.Pt(0, y), d.Accent)
 }
 
 // drawWalker adds the element with which the keyboard and screen readers walk the steps; see Picture.Walk. The steps

@@ -8,7 +8,7 @@
 //	layout.go   columns, and the texts within a row
 //	draw.go     lifelines and steps; heads.go: nodes; arrows.go: messages; route.go: their way around labels
 //	fold.go     which rows are folded; summary.go: the lines that replace them; still.go: pictures that stand alone
-//	lines.go    the lines alone, beside another picture; lines_js.go: their painter on the page
+//	lines.go    the lines alone, beside the stage; lines_js.go: their painter on the page
 //	moves.go    the messages and timers that wait for manual delivery
 package flow
 
@@ -57,6 +57,7 @@ type Picture struct {
 	isFrozen   bool             // the framing stays as it was when selected was picked
 	selected   view.Pick        // only a step or a message: a node stays selected for as long as a visitor runs it
 	openedLine int              // see view.Pick.Line
+	isAtLine   bool             // a line has moved the window, and the visitor has had something selected ever since
 	left       float64
 	walkedStep int // the step that the keyboard is at, from 1; 0: the last one, without a mark
 	movePages  [consensus.NodesMax + 1]int
@@ -154,7 +155,10 @@ func (p *Picture) update(s *view.Scene, w float64) {
 	}
 	p.index(s)
 	g := newGrid(w, s.Run.NodesAfter(s.Cursor.Events))
-	p.setGrid(g.withAside(labelPitchMin))
+	if !s.IsBesideStory {
+		g = g.withAside(labelPitchMin)
+	}
+	p.setGrid(g)
 	if selected := (view.Pick{Step: s.Selected.Step, Message: s.Selected.Message}); selected != p.selected {
 		p.selected, p.isFrozen = selected, selected != view.Pick{}
 	}
@@ -162,10 +166,17 @@ func (p *Picture) update(s *view.Scene, w float64) {
 	p.targets = p.targets[:0]
 }
 
-// openLine shows the messages of a line that has just been selected in Lines.
-func (p *Picture) openLine(line int) {
-	if line != p.openedLine && line > 0 && p.stepCount > 0 {
+// openLine shows the messages of a line that has just been selected in Lines. The visitor can go on to select one of
+// them. Once nothing is selected, the picture returns to the present.
+func (p *Picture) openLine(selected view.Pick) {
+	line := selected.Line
+	switch {
+	case line > 0 && line != p.openedLine && p.stepCount > 0:
 		p.walkTo(max(0, min(p.diagram.CountAt(line), p.stepCount)-1))
+		p.isAtLine = true
+	case p.isAtLine && line == 0 && selected.Kind() == view.PickNothing:
+		p.Follow()
+		p.isAtLine = false
 	}
 	p.openedLine = line
 }

@@ -242,7 +242,8 @@ func (p *Picture) foldAt(fold, end int, h float64) framing {
 // following returns the framing that follows the cursor. It depends only on the scene and the size.
 func (d *drawing) following() framing {
 	// A line may say that a value is chosen before any node knows, which would give an answer away.
-	if d.Scene.HidesAnswers && len(d.evidence) == 0 {
+	hidesLines := d.Scene.HidesAnswers && len(d.evidence) == 0
+	if hidesLines || d.Scene.IsBesideStory {
 		return framing{top: d.latest}
 	}
 	f := d.folded(d.rowCount)

@@ -2,6 +2,7 @@ package flow
 
 import (
 	"slices"
+	"strconv"
 
 	"parley/consensus"
 	"parley/web/render/model/sequence"
@@ -10,8 +11,8 @@ import (
 	"parley/web/render/picture/display"
 )
 
-// Lines draws only the lines and bands of the message flow, as they read at the cursor. It stands beside another picture
-// of the cluster. The zero value is ready to use. It indexes the run, so reuse it for every frame.
+// Lines draws only the lines and bands of the message flow, as they read at the cursor. It stands beside the
+// stage. The zero value is ready to use. It indexes the run, so reuse it for every frame.
 type Lines struct {
 	flow  Picture
 	drawn linesKey
@@ -23,12 +24,14 @@ type linesKey struct {
 	forkCount, nodeCount, version    int
 	bandCount, bandEnd, anomalyCount int
 	up                               consensus.NodeSet // nodes start without a band
+	selectedLine                     int               // see view.Pick.Line
 	isDark                           bool
 }
 
 // update brings the lines up to a scene.
 func (ls *Lines) update(s view.Scene, w float64) linesKey {
 	p := &ls.flow
+	selectedLine := s.Selected.Line
 	s.Selected = view.Pick{} // the lines cover all nodes, so no focus is worth indexing the run again
 	p.index(&s)
 	g := grid{surfaceWidth: w, width: w, nodeCount: s.Run.NodesAfter(s.Cursor.Events), fontSize: 13}
@@ -39,7 +42,7 @@ func (ls *Lines) update(s view.Scene, w float64) linesKey {
 	bands := p.bandsAbove(p.rowCount)
 	key := linesKey{
 		textKey: p.key, forkCount: s.Run.Forks(), nodeCount: g.nodeCount, version: p.story.Version(),
-		bandCount: len(bands), anomalyCount: len(s.Run.Anomalies(s.Cursor)), isDark: s.Dark,
+		bandCount: len(bands), anomalyCount: len(s.Run.Anomalies(s.Cursor)), selectedLine: selectedLine, isDark: s.Dark,
 	}
 	nodes := s.Run.State(s.Cursor.Events).Nodes
 	for i := range nodes {
@@ -68,7 +71,7 @@ func (ls *Lines) Draw(l *display.List, w, h float64, s *view.Scene) {
 		Picture: p, window: display.Box{Y: headsHeight, W: w, H: h - headsHeight}, end: headsHeight,
 	}
 	all := p.summarize(p.bandsAbove(p.rowCount))
-	shown := p.abridge(all, d.window.H)
+	shown := p.abridge(all, d.window.H, s.Selected.Line)
 	for _, st := range shown {
 		d.placed = append(d.placed, placedRow{&st.row, d.end})
 		d.end += st.height
@@ -90,27 +93,35 @@ func (ls *Lines) Draw(l *display.List, w, h float64, s *view.Scene) {
 			d.drawFold(d.placed[i].y)
 		}
 		d.drawStrip(st, d.placed[i].y)
+		if p.lineOf(st) == s.Selected.Line {
+			d.Rect(display.Style{Fill: d.Accent.WithAlpha(.08), Stroke: d.Accent, Width: 1.5}, 3, d.placed[i].y, w-6, st.height, 5)
+		}
 	}
 
 	d.Layer(1)
 	for i, st := range shown {
-		tabIndex, event := "-1", 0 // the lines are one stop of the Tab key
+		tabIndex := "-1" // the lines are one stop of the Tab key
 		if i == len(shown)-1 {
 			tabIndex = "0"
 		}
-		if st.round != nil {
-			event = st.round.First
-		} else {
-			event = p.diagram.Steps[st.opens].ShownAt
-		}
-		b := d.drawOpener(st, d.placed[i].y, "data-testid", "story-line", "tabindex", tabIndex)
-		p.targets = append(p.targets, target{Box: b, pick: view.Pick{Line: event + 1}})
+		line := p.lineOf(st)
+		b := d.drawOpener(st, d.placed[i].y,
+			"data-testid", "story-line", "tabindex", tabIndex, "aria-pressed", strconv.FormatBool(line == s.Selected.Line))
+		p.targets = append(p.targets, target{Box: b, pick: view.Pick{Line: line}})
 	}
 }
 
-// abridge leaves out the oldest strips, as far as height h requires. The latest fault and its result go last, except for
-// the newest strip.
-func (p *Picture) abridge(all summary, h float64) summary {
+// lineOf returns the view.Pick.Line of a strip.
+func (p *Picture) lineOf(st *strip) int {
+	if st.round != nil {
+		return st.round.First + 1
+	}
+	return p.diagram.Steps[st.opens].ShownAt + 1
+}
+
+// abridge leaves out the oldest strips, as far as height h requires. The latest fault, its result and the selected
+// line go last, except for the newest strip.
+func (p *Picture) abridge(all summary, h float64, selectedLine int) summary {
 	var fault, result *strip
 	for _, st := range all {
 		switch {
@@ -122,7 +133,8 @@ func (p *Picture) abridge(all summary, h float64) summary {
 	}
 	excess := all.height() - h
 	return slices.DeleteFunc(slices.Clone(all), func(st *strip) bool {
-		if excess <= 0 || st == fault || st == result || st == all[len(all)-1] {
+		isEssential := st == fault || st == result || st == all[len(all)-1]
+		if excess <= 0 || isEssential || p.lineOf(st) == selectedLine {
 			return false
 		}
 		excess -= st.height
