@@ -12,7 +12,7 @@ type Split uint8
 
 // The splits that the page offers.
 const (
-	SplitMinority Split = iota // the leader and other nodes that together form the largest minority
+	SplitMinority Split = iota // the leader and as many of its neighbors as the majority can spare
 	SplitHalves
 	SplitThirds
 	SplitLeader // the leader alone
@@ -31,13 +31,16 @@ func (s *Side) Groups(split Split) []consensus.NodeSet {
 	if voterCount < 2 {
 		return nil
 	}
-	leaderIndex := max(slices.Index(voters, s.Leader()), 0)
-	voters = slices.Concat(voters[leaderIndex:], voters[:leaderIndex]) // in the order of the ring, so that a group's nodes are neighbors
-	groupCount, firstGroupSize := 2, 0                                 // a size of 0 means that all groups have the same size
+	first := max(slices.Index(voters, s.Leader()), 0)
+	hasElectedLeader := s.ElectsLeader() && s.Leader() != consensus.None
+	if down := slices.IndexFunc(voters, s.isDown); split == SplitMinority && !hasElectedLeader && down >= 0 {
+		first = down // the majority won't miss it
+	}
+	voters = slices.Concat(voters[first:], voters[:first]) // in the order of the ring, so that one wall surrounds a group
+	groupCount, firstGroupSize := 2, 0                     // a size of 0 means that all groups have the same size
 	switch split {
 	case SplitMinority:
-		firstGroupSize = max(1, (voterCount-1)/2)
-		voters = s.downNodesFirst(voters)
+		firstGroupSize = s.minoritySize(voters)
 	case SplitLeader:
 		firstGroupSize = 1
 	case SplitThirds:
@@ -65,18 +68,25 @@ func (s *Side) Groups(split Split) []consensus.NodeSet {
 	return groups
 }
 
-// downNodesFirst moves the nodes that are down to the front, behind an elected leader. A minority that is filled in this
-// order leaves as many running nodes as possible on the other side.
-func (s *Side) downNodesFirst(nodes []consensus.NodeID) []consensus.NodeID {
-	var front, back []consensus.NodeID
-	for _, id := range nodes {
-		if n := s.Node(id); n == nil || !n.Up || id == s.Leader() && s.ElectsLeader() {
-			front = append(front, id)
-		} else {
-			back = append(back, id)
+// minoritySize returns how many of the first voters can be cut off, so that a majority still runs on the other side.
+// It is at least 1.
+func (s *Side) minoritySize(voters []consensus.NodeID) int {
+	running := 0
+	for size := len(voters) - 1; size > 1; size-- {
+		if !s.isDown(voters[size]) {
+			running++
+		}
+		if running > len(voters)/2 {
+			return size
 		}
 	}
-	return append(front, back...)
+	return 1
+}
+
+// isDown reports whether a node has stopped. One that has yet to start does not count.
+func (s *Side) isDown(id consensus.NodeID) bool {
+	n := s.Node(id)
+	return n != nil && !n.Up && n.BootCount > 0
 }
 
 // CutPeers returns the nodes from which the main button cuts the leader. If there are none, it makes a partition instead.

@@ -67,7 +67,7 @@ Replication without consensus: [Redis] [GFS] [Primary-backup] [Quorum replicatio
 	if p.Player.Phase() != player.Running || p.Title() != "Multi-Paxos" {
 		t.Fatalf("in phase %d %s is shown", p.Player.Phase(), p.Title())
 	}
-	if s := p.Side().Run.Setup; s.Nodes != 3 || s.Seed == 12 {
+	if s := p.Side().Run.Setup; s.Nodes != 5 || s.Seed == 12 {
 		t.Errorf("it has %d nodes and the seed %d, want a clean cluster with a new seed", s.Nodes, s.Seed)
 	}
 	p.Until("the first write", func() bool { return p.Metrics(0).Answered == 1 })

@@ -39,9 +39,6 @@ func TestANewRunIsACleanClusterWithANewSeed(t *testing.T) {
 			if strings.HasPrefix(name, "New run") { // in the same network
 				want.Parameters = old.Parameters
 			}
-			if name == "another algorithm" {
-				want.Nodes = 3
-			}
 			if now.Seed == old.Seed || now.Parameters != want.Parameters || now.RulesOff != nil || now.Options != nil || now.Nodes != want.Nodes || p.Side().Run.Setup.Nodes != want.Nodes {
 				t.Errorf("%s: %+v after %+v", name, now, old)
 			}

@@ -20,7 +20,7 @@ func shownStage(p *pagetest.Visitor) scenario.Stage { return p.Scene(p.Side()).S
 
 func TestEachAlgorithmOpensOnItsBestPicture(t *testing.T) {
 	want := map[string]string{
-		"raft": "5 ring [ring flow]", "multipaxos": "3 ring [ring flow]", "synod": "3 flow [ring flow]",
+		"raft": "5 ring [ring flow]", "multipaxos": "5 ring [ring flow]", "synod": "3 flow [ring flow]",
 		"caspaxos": "3 ring [ring flow]", "zab": "3 rows [rows flow]", "tendermint": "4 chain [ring flow chain]",
 		"primary-backup": "3 rows [rows flow]", "quorum": "3 rows [rows flow]", "kafka": "4 rows [rows flow]",
 		"redis": "6 rows [rows flow]", "hdfs": "6 rows [rows flow]", "gfs": "4 rows [rows flow]",

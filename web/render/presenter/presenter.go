@@ -37,7 +37,7 @@ var systems = map[string]struct {
 	newPresenter func() Presenter // nil for the standard one
 }{
 	"raft":           {playback.Introduction{Stage: scenario.StageRing, Nodes: 5, Lesson: "leader-election"}, newRaft},
-	"multipaxos":     {playback.Introduction{Stage: scenario.StageRing, Nodes: 3, Lesson: "paxos-log"}, newMultiPaxos},
+	"multipaxos":     {playback.Introduction{Stage: scenario.StageRing, Nodes: 5, Lesson: "paxos-log"}, newMultiPaxos},
 	"synod":          {playback.Introduction{Stage: scenario.StageFlow, Nodes: 3, Lesson: "paxos-one-value", SkipsElection: true}, newSynod},
 	"caspaxos":       {introduction: playback.Introduction{Stage: scenario.StageRing, Nodes: 3, Lesson: "no-leader", SkipsElection: true}},
 	"tendermint":     {introduction: playback.Introduction{Stage: scenario.StageChain, Nodes: 4, Lesson: "tendermint-lock", SkipsElection: true}},
