@@ -222,10 +222,10 @@ func (p *Player) showConsequences(s *Side) {
 	}
 }
 
-// IsActing reports whether the effect of an action is yet to be shown: its answer, or what showConsequences adds to it.
+// IsActing reports whether the effect of an action is yet to be shown: its answer, or the events that follow it.
 func (p *Player) IsActing() bool {
 	return !p.allSides(func(s *Side) bool {
-		awaitsConsequences := s.advancePending && s.lastActionTime == s.Cursor.T && !p.playing
+		awaitsConsequences := s.advancePending && s.lastActionTime == s.Cursor.T
 		return !s.HasPendingAction() && !awaitsConsequences
 	})
 }

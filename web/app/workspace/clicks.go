@@ -50,6 +50,9 @@ func (w *Workspace) Seek(t consensus.Time) {
 	w.submit(click{handle: func() { w.JumpTo(t) }, isSeek: true})
 }
 
+// Step moves by n steps, back if n is negative. Like Seek, it waits for its turn.
+func (w *Workspace) Step(n int) { w.WhenSettled(func() { w.Playback.Step(n) }) }
+
 // inTurnOfAlgorithm is like InTurn, for a handler that names an option, a rule or an operation by its number. It is dropped
 // if another algorithm is shown by then.
 func (w *Workspace) inTurnOfAlgorithm(handle func()) {

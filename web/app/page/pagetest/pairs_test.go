@@ -32,27 +32,37 @@ func button(names ...string) gesture {
 	}
 }
 
+// inOrder joins two gestures. A step shows in a recording only through the action that follows it.
+func inOrder(first, second gesture) gesture {
+	return func(p *Visitor) func() {
+		useFirst, useSecond := first(p), second(p)
+		return func() { useFirst(); useSecond() }
+	}
+}
+
 // gestures are the journey's ways to change a recording, and their close relatives.
 var gestures = map[string]gesture{
-	"request":         key("r"),
-	"crash leader":    button("crash-leader"),
-	"crash key":       key("c"),
-	"timeout":         key("t"),
-	"restart all":     button("restart-all"),
-	"split or heal":   button("minority", "heal"),
-	"heal":            key("h"),
-	"manual":          button("manual"),
-	"deliver next":    key("g"),
-	"deliver all":     key("a"),
-	"undo":            key("z"),
-	"redo":            key("y"),
-	"compare":         button("compare"),
-	"act in the past": func(p *Visitor) func() { return func() { p.Seek(95 * ms); p.Actions.Split() } },
-	"toggle n5":       func(p *Visitor) func() { return func() { p.Actions.CrashOrRestart(5) } },
-	"toggle link":     func(p *Visitor) func() { return func() { p.Actions.ToggleNetworkLink(1, 2) } },
-	"offline n2":      func(p *Visitor) func() { return func() { p.Actions.ToggleOffline(2) } },
-	"isolate n2":      func(p *Visitor) func() { return func() { p.Actions.Isolate(2) } },
-	"isolate n3":      func(p *Visitor) func() { return func() { p.Actions.Isolate(3) } },
+	"request":          key("r"),
+	"crash leader":     button("crash-leader"),
+	"crash key":        key("c"),
+	"timeout":          key("t"),
+	"restart all":      button("restart-all"),
+	"split or heal":    button("minority", "heal"),
+	"heal":             key("h"),
+	"manual":           button("manual"),
+	"deliver next":     key("g"),
+	"deliver all":      key("a"),
+	"undo":             key("z"),
+	"redo":             key("y"),
+	"step back, crash": inOrder(key("ArrowLeft"), key("c")),
+	"step on, crash":   inOrder(key("ArrowRight"), key("c")),
+	"compare":          button("compare"),
+	"act in the past":  func(p *Visitor) func() { return func() { p.Seek(95 * ms); p.Actions.Split() } },
+	"toggle n5":        func(p *Visitor) func() { return func() { p.Actions.CrashOrRestart(5) } },
+	"toggle link":      func(p *Visitor) func() { return func() { p.Actions.ToggleNetworkLink(1, 2) } },
+	"offline n2":       func(p *Visitor) func() { return func() { p.Actions.ToggleOffline(2) } },
+	"isolate n2":       func(p *Visitor) func() { return func() { p.Actions.Isolate(2) } },
+	"isolate n3":       func(p *Visitor) func() { return func() { p.Actions.Isolate(3) } },
 }
 
 // pausedWithHistory returns a page on which N4 leads and N5 is down, with two actions to undo and one to redo.
