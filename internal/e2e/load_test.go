@@ -137,6 +137,16 @@ func TestExtendedFirstPaint(t *testing.T) {
 	if n := Eval[int](p, `performance.getEntriesByType("resource").filter(r => r.name.includes("/app.") && r.name.endsWith(".wasm")).length`); n != 0 {
 		t.Error("app.wasm was not held back: this test tests nothing")
 	}
+	p.Wait("!!" + steered)
+	if !Eval[bool](p, `(() => {
+		const picture = document.querySelector("#ring svg"), position = parley.previewPosition;
+		return [0.9, 1.2, 1.9, 2.2].every(loops => {
+			picture.setCurrentTime(loops * picture.querySelector(".live").dataset.lasts);
+			return position.seen <= position.at;
+		});
+	})()`) {
+		t.Error("the preview shows the past after it has looped, so the first click would fork the run")
+	}
 	release := func(id fetch.RequestID) {
 		p.do("let WebAssembly come", chromedp.Func(func(ctx context.Context, tab *chromedp.Target) error {
 			_, err := cdp.Call(ctx, tab, fetch.ContinueRequest, fetch.ContinueRequestParams{RequestID: id})

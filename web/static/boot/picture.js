@@ -69,7 +69,9 @@ function steer(picture) {
             return (Math.round(picture.getCurrentTime() * 1e4) / 1e4) % lasts;
         }, // whole microseconds of the run
         get seen() {
-            seen = Math.max(seen, this.at);
+            // A picture that has looped starts afresh. Otherwise the first click would change the past.
+            const hasLooped = picture.getCurrentTime() >= lasts;
+            seen = hasLooped ? this.at : Math.max(seen, this.at);
             return seen;
         },
         get playing() {
@@ -101,6 +103,7 @@ function steer(picture) {
         live.setAttribute("aria-pressed", watched.at >= watched.seen);
     }
     function go(to, playing) {
+        seen = watched.seen; // seeking hides that the picture has looped
         picture.setCurrentTime(Math.max(0, Math.min(to, lasts - 0.001)));
         picture[playing ? "unpauseAnimations" : "pauseAnimations"]();
         show();
