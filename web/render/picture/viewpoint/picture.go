@@ -212,7 +212,7 @@ func (d *drawing) drawTimer() {
 	timer, isMain := d.Run.ArcTimer(d.self)
 	style := display.Style{Stroke: d.Faint, Width: float32(d.radius / 10), RoundEnds: true}
 	if !isMain {
-		if d.Run.HidesSlots() && d.self.Commit > 0 { // there is nothing left to learn
+		if d.Run.HidesSlots() { // the learn timer expires too rarely to wait for
 			return
 		}
 		style.Width /= 2

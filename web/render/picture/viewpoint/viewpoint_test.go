@@ -127,6 +127,16 @@ func TestASmallPictureShowsThePromises(t *testing.T) {
 	}
 }
 
+func TestASingleDecisionCountsDownOnlyRetries(t *testing.T) {
+	run := scenetest.Simulate(t, "engine synod\nlatency 10ms jitter 0s\nat 1ms request c1 via n1: propose 1 red\n", 100*ms)
+	for id, want := range map[consensus.NodeID]bool{1: true, 2: false} {
+		printed := scenetest.Printed(new(Picture), sceneOf(run, scenario.NodeStage(id), 25*ms))
+		if got := strings.Contains(printed, " left<"); got != want {
+			t.Errorf("%v shows a countdown: %t, want %t", id, got, want)
+		}
+	}
+}
+
 func TestOnlyItsHolderSeesAHint(t *testing.T) {
 	run := simulate(t, "quorum\npreset cassandra", "at 105ms crash n3\n")
 	for id, want := range map[consensus.NodeID]bool{1: true, 2: false} {
