@@ -107,7 +107,7 @@ func TestExtendedRoomAcrossTabs(t *testing.T) {
 		ben.Click("#room-close")
 	}
 	ben.Click(`[data-act="crash-leader"]`)
-	anna.WaitText("#room-news", ": crash n")
+	anna.WaitText("#room-news", " crashed N")
 	anna.WaitFor(`[data-role="down"]`)
 	anna.WaitFor(leads)
 

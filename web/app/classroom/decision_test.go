@@ -86,7 +86,7 @@ func (d decision) expectActions(want ...string) {
 
 func TestPaxosRecordsTheSameActionsWithAndWithoutTabs(t *testing.T) {
 	const (
-		startOver = "Start over"
+		startOver = "New decision"
 		red       = "at 0s request c1 via n1: propose 1 red"
 		blue      = "at 5ms request c2 via n2: propose 1 blue"
 	)
@@ -133,7 +133,7 @@ func TestPaxosRecordsTheSameActionsWithAndWithoutTabs(t *testing.T) {
 func TestAnActionAfterUndoResumesTabsUnlessTheyWerePaused(t *testing.T) {
 	d := newDecision(t, 1, 2)
 	first := d.Tabs[0]
-	d.press(1, "Start over")
+	d.press(1, "New decision")
 	d.press(2, "Propose blue")
 	d.awaitChoice("blue")
 	d.press(2, "Propose blue")
@@ -163,7 +163,7 @@ func TestAnActionInThePastOfTabsIsNotDelayed(t *testing.T) {
 
 func TestATabSuggestsAValueThatNobodyHasProposed(t *testing.T) {
 	d := newDecision(t, 1, 2)
-	d.press(2, "Start over")
+	d.press(2, "New decision")
 	d.press(2, "Propose blue")
 	d.awaitChoice("blue")
 	d.press(1, "Other value…")

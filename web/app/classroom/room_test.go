@@ -150,7 +150,7 @@ func TestLookingBackIsOnesOwn(t *testing.T) {
 	}
 	// At the head an act is the room's.
 	p.Acted(p.Actions.CrashLeader)
-	if got := p.Screen().Bar.LatestAction; !strings.HasPrefix(got, "You: crash n") {
+	if got := p.Screen().Bar.LatestAction; !strings.HasPrefix(got, "You crashed N") {
 		t.Errorf("one's own act is told as %q", got)
 	}
 	p.Play(second)
@@ -363,7 +363,7 @@ func TestTheConnectionIsToldInSentences(t *testing.T) {
 		t.Errorf("a tab that was closed is told as %q", got)
 	}
 	r.Did(1, frame.MemberRequest, "crash n3")
-	if got := p.Screen().Bar.LatestAction; got != "Anna: crash n3" || p.Player.Announcement != got {
+	if got := p.Screen().Bar.LatestAction; got != "Anna crashed N3." || p.Player.Announcement != got {
 		t.Errorf("what Anna did is told as %q, and spoken as %q", got, p.Player.Announcement)
 	}
 	r.Did(0, frame.TabBack, "restart n2")

@@ -71,16 +71,27 @@ func (c *Acts) HasRead() bool {
 	return command != "" && c.TaskButtons == ""
 }
 
-// overflowButtons returns the buttons that come and go. A phone has them in a menu, so that its row never changes.
+// UndoHint returns the tooltip of Undo. That button stays after the last step, or Redo would slide under the pointer.
+func (c *Acts) UndoHint() string {
+	if !c.History.CanUndo() {
+		return texts.Get("acts.undo.none")
+	}
+	return texts.Get("acts.undo.says")
+}
+
+// overflowButtons returns the buttons at the top of the Tools menu. On a phone, those are all that come and go, so that
+// its row never changes.
 func (c *Acts) overflowButtons() (buttons []widget.Button) {
 	add := func(isOffered bool, name, label string, do func()) {
 		if isOffered {
 			buttons = append(buttons, widget.Button{Name: name, Label: label, Do: func() { c.Selection.Dismiss(); do() }})
 		}
 	}
-	add(c.CanRestart && !c.HidesClusterFaults, "restart-all", c.RestartLabel, c.Actions.RestartAll)
-	add(c.History.CanUndo(), "undo", texts.Get("acts.undo"), c.History.Undo)
-	add(c.History.CanRedo(), "redo", texts.Get("acts.redo"), c.History.Redo)
+	if c.Narrow {
+		add(c.CanRestart && !c.HidesClusterFaults, "restart-all", c.RestartLabel, c.Actions.RestartAll)
+		add(c.History.CanUndo(), "undo", texts.Get("acts.undo"), c.History.Undo)
+		add(c.History.CanRedo(), "redo", texts.Get("acts.redo"), c.History.Redo)
+	}
 	add(c.History.HasBranches(), "branches", texts.Get("acts.branches"), func() { c.Selection.TogglePopover(popoverBranches) })
 	return buttons
 }

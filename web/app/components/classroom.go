@@ -70,6 +70,9 @@ func (c *Screen) adaptToRole(p *page.Page, r *live.Room) {
 		card.Title = c.Top.Headline
 		card.CanGoBack, card.BackLabel = true, texts.Get("play.wall-end")
 	case live.RoleNode:
+		if isNodeTab(r) && p.Viewpoint() != consensus.None {
+			c.Top.TabHint = parseSpans(nodeTabHint(r))
+		}
 		if p.Classroom.IsLessonRunning() { // its texts refer to the picture of the cluster
 			return
 		}
@@ -91,8 +94,10 @@ func (c *Card) fillClass(p *page.Page, r *live.Room) {
 		c.fillRoomQuestion(p, r, q)
 	} else if status := p.Classroom.LessonStatus(); status != "" {
 		c.addParagraph(status)
-	} else if r.Purpose == live.ForNode && role == live.RoleNode {
-		c.addParagraph(texts.Get("play.node-tab", "node", r.MyNode().String()))
+	} else if isNodeTab(r) {
+		if p.Viewpoint() == consensus.None { // otherwise it is below the headline
+			c.addParagraph(nodeTabHint(r))
+		}
 	} else if r.Purpose != live.ForProjector {
 		c.addParagraph(texts.Get("play.nothing." + string(role)))
 	}
@@ -102,6 +107,11 @@ func (c *Card) fillClass(p *page.Page, r *live.Room) {
 		c.addMemberActions(p, r)
 	}
 }
+
+// isNodeTab reports whether this tab was opened to run a node, and does so.
+func isNodeTab(r *live.Room) bool { return r.Purpose == live.ForNode && r.Role() == live.RoleNode }
+
+func nodeTabHint(r *live.Room) string { return texts.Get("play.node-tab", "node", r.MyNode().String()) }
 
 // owesAnswer reports whether q is open and this member has not answered it. q may be nil.
 func owesAnswer(r *live.Room, q *frame.Question) bool {

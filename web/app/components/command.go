@@ -93,6 +93,6 @@ func (c *Popover) fillProposal(p *page.Page) {
 		c.Command.Note = texts.Get("propose.decided", "node", p.Side().Run.Name(n.ID))
 	}
 	if p.Requests.CanStartOver() && p.Side().RequestCount() > 0 {
-		c.addButton("start-over", "", p.Requests.StartOver)
+		c.addButton("start-over", "", func() { p.Requests.StartOverAndAsk(p.Viewpoint()) })
 	}
 }

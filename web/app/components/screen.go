@@ -121,7 +121,7 @@ func Show(p *page.Page) Screen {
 	if id := p.Viewpoint(); id != consensus.None {
 		c.adaptToViewpoint(p, id)
 	}
-	if p.Narrow && c.Popover.Kind == "tools" {
+	if c.Popover.Kind == "tools" {
 		c.Popover.Buttons = c.Acts.overflowButtons()
 	}
 	c.arrangeColumn(p)

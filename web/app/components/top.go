@@ -25,6 +25,7 @@ type Top struct {
 	IsAlgorithmFixed     bool
 	LessonSwitchLabel    string // of the button that switches between lesson and playground; "" without a lesson
 	Headline             string
+	TabHint              []Span // what closing this tab does to its node
 	Warning, WarningHint string // names the rules that are off, or a guarantee that is lost; "" for none
 	lostGuaranteesReason string // why guarantees are lost, other than by rules that are off
 	Origin               Origin

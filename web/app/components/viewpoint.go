@@ -2,6 +2,7 @@ package components
 
 import (
 	"cmp"
+	"slices"
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
@@ -21,10 +22,7 @@ func (c *Screen) adaptToViewpoint(p *page.Page, id consensus.NodeID) {
 		c.Top.Headline = situation + "\n" + conclusion
 	}
 	c.ViewpointName, c.Popover.Details, c.Announcement = id.String(), nil, ""
-	mainButton, isDecision := "timeout", p.Requests.IsSingleDecision()
-	if isDecision {
-		mainButton = "request"
-	}
+	isDecision := p.Requests.IsSingleDecision()
 	value := view.ExampleValue(int(id)) // the first two tabs propose red and blue, as in "Start a duel"
 	add := func(name, key string, kind scenario.ActionKind, applies bool, do func(consensus.NodeID)) {
 		b := widget.Button{Name: name, Label: texts.Get(key, "node", id.String(), "value", value), Do: func() { do(id) }}
@@ -36,9 +34,6 @@ func (c *Screen) adaptToViewpoint(p *page.Page, id consensus.NodeID) {
 				return
 			}
 			b.Description = cmp.Or(room.WhyCannotAct(), b.Description)
-		}
-		if name == mainButton {
-			b.Class = "main"
 		}
 		b.Disabled = b.Description != ""
 		c.Acts.NodeButtons = append(c.Acts.NodeButtons, b)
@@ -56,13 +51,13 @@ func (c *Screen) adaptToViewpoint(p *page.Page, id consensus.NodeID) {
 			canPropose := n.Up && s.Run.Quorums(s.State()).Eligible.Has(id)
 			add("request", "viewpoint.propose", scenario.Request, canPropose, func(consensus.NodeID) { p.Requests.Propose(id, value) })
 			add("propose", "viewpoint.other-value", scenario.Request, canPropose, p.Requests.Begin)
-		}
-		if n.Commit > 0 && p.Requests.CanStartOver() { // no timer matters any more
-			add("start-over", "viewpoint.start-over", scenario.Request, true, func(consensus.NodeID) { p.Requests.StartOver() })
-		} else if !p.Delivery.IsManual() { // otherwise the list of moves has each timer
-			add("timeout", "pop.timeout", scenario.Timeout, hasTimer, p.Actions.ExpireTimer)
-		}
-		if !isDecision {
+			if workspace.KnowsDecision(n) && p.Requests.CanStartOver() {
+				add("start-over", "acts.new-decision", scenario.Request, true, func(consensus.NodeID) { p.Requests.StartOver() })
+			}
+		} else {
+			if !p.Delivery.IsManual() { // otherwise the list of moves has each timer
+				add("timeout", "pop.timeout", scenario.Timeout, hasTimer, p.Actions.ExpireTimer)
+			}
 			add("request", "pop.request", scenario.Request, n.Up, p.Requests.SendWrite)
 		}
 		add("offline", network, scenario.Cut, len(s.State().Nodes) > 1, p.Actions.ToggleOffline)
@@ -70,6 +65,11 @@ func (c *Screen) adaptToViewpoint(p *page.Page, id consensus.NodeID) {
 		for _, a := range signalsFor(p, id) {
 			name := signalNames[a.Kind]
 			add(name, "pop."+name, a.Kind, workspace.CanSignal(s, a), func(consensus.NodeID) { p.Actions.Act(a) })
+		}
+		if s.IsLeaderless() || s.Run.Role(n.Role).IsLeader {
+			highlightFirst(c.Acts.NodeButtons, "start-over", "request")
+		} else {
+			highlightFirst(c.Acts.NodeButtons, "timeout")
 		}
 	}
 	if p.History.CanUndo() && !p.Narrow {
@@ -80,4 +80,14 @@ func (c *Screen) adaptToViewpoint(p *page.Page, id consensus.NodeID) {
 	c.Acts.NodeButtons = append(c.Acts.NodeButtons, widget.Button{
 		Name: "cluster", Label: texts.Get("play.cluster"), Do: func() { p.SetViewpoint(consensus.None) },
 	})
+}
+
+// highlightFirst makes a main button of the first of these names that is offered.
+func highlightFirst(buttons []widget.Button, names ...string) {
+	for _, name := range names {
+		if i := slices.IndexFunc(buttons, func(b widget.Button) bool { return b.Name == name }); i >= 0 {
+			buttons[i].Class = "main"
+			return
+		}
+	}
 }

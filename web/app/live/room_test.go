@@ -304,10 +304,11 @@ func TestWhatTheRoomSaysAboutItself(t *testing.T) {
 }
 
 func TestOnlyTheActionsOfOthersAreSpoken(t *testing.T) {
-	for member, want := range map[uint32]string{ben: "Ben: heal", cleo: ""} {
+	for member, want := range map[uint32]string{ben: "Ben healed the network.", cleo: ""} {
 		r, _ := joined(cleo, storage{})
+		open(t, r)
 		r.player.Announcement = ""
-		r.Receive(frame.Did{Member: member, Line: "at 1s heal"})
+		r.Receive(frame.Did{Member: member, Line: "at 1s heal all"})
 		if r.player.Announcement != want {
 			t.Errorf("%q is spoken, want %q", r.player.Announcement, want)
 		}

@@ -1,14 +1,17 @@
 package live
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/sim/scenario"
 	"parley/live/frame"
 	"parley/web/app/player"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
+	"parley/web/render/text/wording"
 	"parley/web/texts"
 )
 
@@ -57,14 +60,11 @@ func CheckName(name string) string {
 // person did in their own tabs.
 func (r *Room) describeAction(action frame.Did) string {
 	words := strings.Fields(action.Line)
-	if len(words) > 2 && words[0] == "at" { // drop the time: "at 2s crash n3"
-		words = words[2:]
-	}
 	if len(words) == 0 || action.Why == frame.MemberRequest && r.IsPersonal() {
 		return ""
 	}
 	if action.Why == frame.MemberRequest {
-		return texts.Get("room.did", "who", r.NameOrYou(action.Member), "line", strings.Join(words, " "))
+		return describeMemberAction(&r.Side().Run, r.NameOrYou(action.Member), action.Line)
 	}
 	if action.Why == frame.RuleOverridden {
 		return texts.Get("room.did-against", "who", r.NameOrYou(action.Member))
@@ -76,6 +76,62 @@ func (r *Room) describeAction(action frame.Did) string {
 		frame.WrongTabEffects: "room.did-wrong",
 	}[action.Why]
 	return texts.Get(key, "node", strings.ToUpper(words[len(words)-1]))
+}
+
+// memberActionKeys has the text for each kind of action. The rarest kinds share a general one.
+var memberActionKeys = map[scenario.ActionKind]string{
+	scenario.Crash:        "room.did.crash",
+	scenario.Restart:      "room.did.restart",
+	scenario.Stop:         "room.did.stop",
+	scenario.Kill:         "room.did.kill",
+	scenario.Wipe:         "room.did.wipe",
+	scenario.Add:          "room.did.add",
+	scenario.Remove:       "room.did.remove",
+	scenario.Pause:        "room.did.pause",
+	scenario.Wake:         "room.did.wake",
+	scenario.Timeout:      "room.did.timeout",
+	scenario.Retry:        "room.did.timeout",
+	scenario.Request:      "room.did.request",
+	scenario.Cut:          "room.did.cut",
+	scenario.Heal:         "room.did.heal",
+	scenario.Partition:    "room.did.partition",
+	scenario.Drop:         "room.did.drop",
+	scenario.Copy:         "room.did.copy",
+	scenario.Hold:         "room.did.hold",
+	scenario.Deliver:      "room.did.deliver",
+	scenario.DeliverAll:   "room.did.deliver-all",
+	scenario.Manual:       "room.did.manual",
+	scenario.Automatic:    "room.did.automatic",
+	scenario.SwitchOff:    "room.did.switch-off",
+	scenario.SwitchOn:     "room.did.switch-on",
+	scenario.SetParameter: "room.did.setting",
+	scenario.SetOption:    "room.did.setting",
+	scenario.SetClock:     "room.did.setting",
+}
+
+// describeMemberAction puts a line of a script into words.
+func describeMemberAction(run *view.Run, who, line string) string {
+	const generalKey = "room.did.other"
+	if run.Head() == nil {
+		return ""
+	}
+	setup := run.Setup
+	setup.Nodes = max(setup.Nodes, len(run.Head().Nodes))
+	a, err := scenario.ParseAction(line, &setup)
+	if err != nil {
+		return texts.Get(generalKey, "who", who)
+	}
+	key, command := cmp.Or(memberActionKeys[a.Kind], generalKey), ""
+	switch {
+	case a.Kind == scenario.Heal && a.Node == consensus.None:
+		key = "room.did.heal-all"
+	case a.Kind == scenario.Request:
+		command = wording.CommandText(run, a.Text)
+		if value, isProposal := strings.CutPrefix(a.Text, run.Proposal("")); isProposal {
+			key, command = "room.did.propose", value
+		}
+	}
+	return texts.Get(key, "who", who, "node", run.Name(a.Node), "peer", run.Name(a.Peer), "command", command)
 }
 
 // KnocksText tells an owner who waits at the door, and is "" if nobody does.

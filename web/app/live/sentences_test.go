@@ -8,10 +8,11 @@ import (
 
 func TestEveryReasonOfAnActionHasItsSentence(t *testing.T) {
 	r, _ := joined(cleo, storage{})
+	open(t, r)
 	for did, want := range map[frame.Did]string{
-		{Member: ben, Line: "at 1s crash n2"}:                   "Ben: crash n2",
-		{Member: cleo, Line: "cut n1 > n2"}:                     "You: cut n1 > n2",
-		{Member: ben}:                                           "",
+		{Member: ben, Line: "at 1s crash n2"}:     "Ben crashed N2.",
+		{Member: cleo, Line: "at 1s cut n1 > n2"}: "You cut the link from N1 to N2.",
+		{Member: ben}: "",
 		{Member: ben, Line: "lie 7", Why: frame.RuleOverridden}: "Ben answered against the rules, so the node is now Byzantine.",
 	} {
 		r.Receive(did)

@@ -17,7 +17,7 @@ import (
 
 func TestANoticeLeavesWhenItIsNoLongerTrue(t *testing.T) {
 	p := pagetest.PausedAt(t, "nodes 3\nclients 1\nat 1ms timeout n1\n", 100*ms)
-	fork := texts.Get("notice.fork", "time", wording.FormatTime(80*ms))
+	fork := texts.Get("notice.fork", "time", wording.FormatTime(80*ms), "menu", "Tools → Branches")
 	own := texts.Get("compare.own", "side", "Multi-Paxos")
 	for _, c := range []struct {
 		after string

@@ -131,7 +131,7 @@ func (r *Requests) Begin(node consensus.NodeID) {
 		return
 	}
 	if node == consensus.None && r.OffersNewDecision() {
-		r.StartOver()
+		r.StartOverAndAsk(consensus.None)
 		return
 	}
 	w.Forms.Value = forms.Field{Text: r.unusedValue()}
@@ -328,15 +328,32 @@ func (r *Requests) CanStartOver() bool {
 	return r.IsSingleDecision() && (r.ws.CanExperiment() || r.ws.Traits().LeadsClass)
 }
 
-// StartOver opens a new decision with the same settings.
+// StartOver opens a new decision with the same settings and partition.
 func (r *Requests) StartOver() { r.ws.WhenSettled(func() { r.startOverWith(nil) }) }
 
-// startOverWith opens a new decision with the same settings, and plays it. The requests are part of its script, so it is
-// the same run wherever the nodes are, and one Undo leads back.
+// StartOverAndAsk is like StartOver, and then opens the form for the first value. If node is None, the form suggests one.
+// A class gets no form, because its members propose.
+func (r *Requests) StartOverAndAsk(node consensus.NodeID) {
+	w := r.ws
+	r.StartOver()
+	w.WhenSettled(func() {
+		hasStartedOver := r.IsSingleDecision() && w.Side().RequestCount() == 0 // a room may refuse
+		if hasStartedOver && !w.Traits().LeadsClass {
+			w.Popover = Popover{X: noPosition, Y: noPosition}
+			r.Begin(cmp.Or(node, r.SuggestedProposer()))
+		}
+	})
+}
+
+// startOverWith opens a new decision with the same settings and partition, and plays it. The requests are part of its
+// script, so it is the same run wherever the nodes are, and one Undo leads back.
 func (r *Requests) startOverWith(requests []scenario.Action) {
 	w, s := r.ws, r.ws.Side()
 	script := scenario.Script{Setup: s.Setup()}
 	w.NewRuns.keepModes(&script)
+	if groups := s.State().Groups; len(groups) > 0 {
+		script.Actions = append(script.Actions, scenario.Action{Kind: scenario.Partition, Groups: groups})
+	}
 	script.Actions = append(script.Actions, requests...)
 	w.HasPlayed = true
 	openHere := func() { w.ReplaceRuns([]string{script.String()}, nil) }

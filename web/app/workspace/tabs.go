@@ -99,8 +99,12 @@ func (h *History) NoteRevision(script string) (treatAsFork func()) {
 func (h *History) NoteFork(at consensus.Time) bool {
 	isFork := h.forkIfPastChanged(at)
 	if isFork {
+		menu := texts.Get("acts.branches")
+		if h.ws.Traits().HasSidePanel {
+			menu = texts.Get("top.tools") + " → " + menu
+		}
 		h.ws.Player.Notify(player.Notice{
-			Kind: player.NoticeFork, Text: texts.Get("notice.fork", "time", wording.FormatTime(at)),
+			Kind: player.NoticeFork, Text: texts.Get("notice.fork", "time", wording.FormatTime(at), "menu", menu),
 			Label: texts.Get("notice.undo"), OnClick: h.Undo,
 		})
 	}

@@ -153,6 +153,7 @@ func (j *journey) startNewDecision() {
 	j.press("request")
 	j.await("an empty run", func(s *player.Side) bool { return s.Node(1).Up && len(chosenValues(s)) == 0 })
 	Expect(j.T, "the main button", j.Screen().Acts.RequestLabel, "Propose a value…")
+	Expect(j.T, "the page asks for a value", j.Screen().Popover.Kind == "propose", !j.Traits().LeadsClass)
 }
 
 func TestJourneyThroughASingleDecision(t *testing.T) {
@@ -205,7 +206,9 @@ func TestJourneyThroughASingleDecision(t *testing.T) {
 			j.Acted(func() { j.Classroom.Room().SetPlaying(true) })
 			j.browser.Wait(second)
 			for range 2 {
+				Expect(t, "a student can fire the learn timer", withNode.HasButton("own-timeout"), false)
 				j.race(withNode, withoutNode)
+				Expect(t, "a student's main button", highlighted(withNode), "request")
 				j.startNewDecision()
 			}
 			j.press("duel")
@@ -234,6 +237,9 @@ func (j *journey) race(tabs ...*Visitor) {
 		ops := operations(s)
 		return len(ops) == 2 && !slices.ContainsFunc(ops, isAnswered) && ops[0].Command != ops[1].Command
 	})
+	if j.Traits().LeadsClass {
+		Contains(j.T, "the teacher's bar", j.Screen().Bar.LatestAction, " proposed ")
+	}
 	j.await("two proposers", func(s *player.Side) bool {
 		return s.State().NodesWhere(func(n *trace.Node) bool { return n.Role != 0 }).Len() == 2
 	})
@@ -248,22 +254,25 @@ func (j *journey) race(tabs ...*Visitor) {
 
 // With a node down, the other buttons must still lead to an answer.
 func TestMainButtonsAfterACrash(t *testing.T) {
-	t.Run("split", func(t *testing.T) {
-		j := beginJourney(t, "raft")
-		for range 6 { // the crashed node is at various distances from its successor
-			j.await("a leader", hasLeader)
-			j.press("crash-leader")
-			j.await("another leader", func(s *player.Side) bool {
-				Expect(t, "a crash is taken for a cut link", strings.Contains(j.Cure().Text, "cannot hear"), false)
-				return downNode(s) != consensus.None && hasLeader(s)
-			})
-			cutOff := j.Side().Leader()
-			j.split()
-			j.await("a leader of the majority", func(s *player.Side) bool { return hasLeader(s) && s.Leader() != cutOff })
-			j.heal()
-			j.press("restart-all")
-		}
-	})
+	for _, algorithm := range []string{"raft", "multipaxos"} {
+		t.Run("split/"+algorithm, func(t *testing.T) {
+			j := beginJourney(t, algorithm)
+			for range 6 { // the crashed node is at various distances from its successor
+				j.await("a leader", hasLeader)
+				j.press("crash-leader")
+				j.await("another leader", func(s *player.Side) bool {
+					Expect(t, "a crash is taken for a cut link", strings.Contains(j.Cure().Text, "cannot hear"), false)
+					return downNode(s) != consensus.None && hasLeader(s)
+				})
+				cutOff := j.Side().Leader()
+				j.split()
+				Expect(t, "the walls", wallCount(j.Side().State()), 1)
+				j.await("a leader of the majority", func(s *player.Side) bool { return hasLeader(s) && s.Leader() != cutOff })
+				j.heal()
+				j.press("restart-all")
+			}
+		})
+	}
 	for _, algorithm := range []string{"quorum", "caspaxos", "tendermint"} {
 		t.Run("send/"+algorithm, func(t *testing.T) {
 			j := beginJourney(t, algorithm)
