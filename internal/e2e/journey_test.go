@@ -80,6 +80,9 @@ func journey(t *testing.T, start func(*testing.T) driver, s *Server) {
 		p.wait(`innerWidth !== ` + before + ` && ` + picturesFit(firstTab))
 	}
 
+	undoInPlace(p)
+	see(leads)
+
 	// The node gets a window, because a tab would hide the first one, which would stop drawing.
 	p.do(`const open = window.open; window.open = address => ` + nodeTab + ` = open(address, "", "width=800,height=600")`)
 	number := leader()
@@ -89,7 +92,8 @@ func journey(t *testing.T, start func(*testing.T) driver, s *Server) {
 	p.wait(nodeTab + `?.document.title.startsWith("` + name + ` leader")`)
 	see(`.roombar[data-state="live"]`)
 	sendTwice(firstTab, `[data-act="request"]`)
-	sendTwice(nodeTab, "#own-request")
+	p.wait(find(nodeTab, "#tab-hint") + `?.checkVisibility()`)
+	sendTwice(nodeTab, "#own-request.main")
 	p.wait(picturesFit(firstTab) + ` && ` + picturesFit(nodeTab)) // the room's bar has taken space from them
 
 	// Closing the tab crashes the node, and the next tab restarts it.
@@ -100,6 +104,36 @@ func journey(t *testing.T, start func(*testing.T) driver, s *Server) {
 	p.click(`.roombar [data-act="node-tab"]`)
 	p.wait(nodeTab + `?.document.title.startsWith("` + name + ` follower")`)
 	see(node + `[data-role="follower"]`)
+
+	decideAcrossPartition(p)
+}
+
+// undoInPlace splits the network and undoes that, twice. Undo must not move when Redo appears.
+func undoInPlace(p *tab) {
+	const undo = `.acts [data-act="undo"]`
+	place := `JSON.stringify(` + find("window", undo) + `.getBoundingClientRect())`
+	p.click("#play.i-pause") // so that the partition has no time to change the leader
+	for range 2 {
+		p.click(`[data-act="minority"]`)
+		p.wait(find("window", `[data-act="heal"]`))
+		before := p.wait(place)
+		p.click(undo)
+		p.wait(find("window", `[data-act="redo"]:not([hidden])`) + ` && ` + find("window", `[data-act="minority"]:enabled`))
+		p.wait(place + ` === ` + quote(before))
+	}
+	p.click("#play.i-play")
+}
+
+// decideAcrossPartition splits a decided Paxos cluster. The next decision must ask for a value, and keep the partition.
+func decideAcrossPartition(p *tab) {
+	p.click("#choose-synod")
+	p.wait(find("window", `[data-act="request"]`) + `.textContent.includes("New decision")`)
+	p.click(`[data-act="minority"]`)
+	p.wait(find("window", `[data-act="heal"]`))
+	p.click(`[data-act="request"]`)
+	p.click(`.pop[data-kind="propose"] #send`)
+	p.click(`[data-act="heal"]`)
+	p.wait(find("window", "#headline") + `.textContent.includes("is chosen")`)
 }
 
 // writeAnswered returns an expression that is true if the Clients panel's latest request is the nth write, and has its answer.
