@@ -78,7 +78,7 @@ func TestRestingDuelShowsBothValues(t *testing.T) {
 		p := pagetest.PausedAt(t, fmt.Sprintf("engine synod\nclients 2\nseed %d\n", seed+1), second)
 		p.TogglePlay()
 		p.Acted(p.Requests.StartDuel)
-		watch(p, func(s *player.Side) bool { return isSettled(s) && s.Cursor.T >= 2*second })
+		watch(p, func(s *player.Side) bool { return isSettled(s) && !p.Player.IsPlaying() })
 		for _, got := range restingFlow(p) {
 			if !want.MatchString(got) {
 				t.Errorf("seed %d: %s", seed+1, got)

@@ -39,10 +39,15 @@ func (p *Player) Tick(elapsed consensus.Duration) {
 	if !p.playing {
 		return
 	}
+	finish, isFinishing := p.finishTime()
 	if p.ReducedMotion {
 		p.playInSteps(elapsed)
 	} else {
 		p.playSmoothly(elapsed)
+	}
+	if isFinishing && !p.playsPastFinish && p.T() >= finish {
+		p.ShowAsLatest(finish)
+		p.PauseUntilAction()
 	}
 }
 
@@ -319,6 +324,7 @@ func (p *Player) SetPlaying(playing bool) { p.playing, p.isHeld = playing, false
 // Toggle plays or pauses at the visitor's request. With reduced motion, the first step follows at once.
 func (p *Player) Toggle() {
 	p.playing, p.isHeld = !p.playing, p.playing
+	p.playsPastFinish = p.playing && p.IsFinished()
 	p.timeSinceStep = stepInterval
 }
 
@@ -339,6 +345,7 @@ type Stops struct {
 	FigureEnd consensus.Time // the end of a figure
 	Replay    consensus.Time // what a replay is meant to show
 	AtMarkers bool           // playing also stops at each marker
+	AtFinish  bool           // playing also stops when a single decision is finished; see Player.IsFinished
 }
 
 // All returns the moments as a list.

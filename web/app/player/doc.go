@@ -9,6 +9,7 @@
 //
 //	player.go        the runs, how they are opened, and the answers to actions
 //	clock.go         playing: pace, how far the World is computed ahead, where playing stops
+//	finish.go        when a single decision has nothing more to show
 //	playback.go      jumps and steps
 //	side.go          one run at the moment that is shown
 //	worker.go        commands to the worker and their answers, and which algorithms it has

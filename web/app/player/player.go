@@ -41,6 +41,8 @@ type Player struct {
 	playing  bool
 	isHeld   bool // the run was paused on purpose, so an action does not resume it; never set while it plays
 
+	playsPastFinish bool // the visitor pressed Play in a finished run, and has not acted since
+
 	Speed            playback.Speed
 	SkipsQuietTime   bool              // stretches in which nothing happens pass quickly
 	ReducedMotion    bool              // the visitor prefers reduced motion
@@ -208,6 +210,7 @@ func (p *Player) showAction(s *Side) {
 		p.Announcement = narrate.Announcement(&s.Run, min(from, s.Cursor.Events), s.Cursor.Events)
 	}
 	s.lastActionTime = p.T()
+	p.playsPastFinish = false
 	p.ComputeAhead()
 }
 
@@ -270,6 +273,7 @@ func (p *Player) finishOpening(s *Side, goal Goal) {
 	}
 	p.ShowRun()
 	p.playing, p.isHeld = goal.Playing, !goal.Playing && (goal.Held || p.isHeld)
+	p.playsPastFinish = false
 	p.frontier = min(goal.Frontier, end)
 	p.Show(at)
 	p.FollowsCursor = true

@@ -173,6 +173,9 @@ func (w *Workspace) openSecondRun(algorithm string) {
 		w.ReplaceRuns([]string{script, scenario.Edit(script, func(other *scenario.Script) { other.ConvertTo(algorithm) })}, nil)
 		return
 	}
+	if w.Player.IsFinished() && !w.Player.IsHeld() { // the load gives it more to show
+		goal.Playing = true
+	}
 	addLoad := func(script *scenario.Script) { script.Insert(w.Player.End(), load...) } // what the visitor has seen stays as it was
 	w.ReplaceRuns([]string{scenario.Edit(s.Script, addLoad), scenario.Edit(w.ScriptForComparison(s, algorithm), addLoad)}, goal)
 }

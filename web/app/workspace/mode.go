@@ -104,7 +104,9 @@ func (a *Act) Fail(w *Workspace, why string) {
 func (w *Workspace) EnterMode(mode Mode, playback player.Playback) {
 	w.Player.RestartIfLost()
 	w.Mode, w.Playback = mode, playback
-	w.Player.Stops.AtMarkers = mode.Traits().HasCaptionLine
+	traits := mode.Traits()
+	w.Player.Stops.AtMarkers = traits.HasCaptionLine
+	w.Player.Stops.AtFinish = traits.CanSimulate && traits.HasSidePanel // rooms, lessons and figures have their own stops
 	w.Publish(ModeChanged{})
 }
 

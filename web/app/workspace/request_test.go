@@ -28,7 +28,7 @@ func TestSingleDecreePaxosOpensAsItIsTaught(t *testing.T) {
 	p.Keys("2 r")
 	pagetest.Expect(t, "the actions", strings.ReplaceAll(p.ActionsOf(0), `"`, ""),
 		"request c1 via n1: propose 1 red; request c2 via n3: propose 1 tea #2; request c3 via n2: propose 1 green")
-	p.Pass(consensus.Second)
+	p.Until("the end of the run", p.Player.IsFinished)
 	for _, n := range p.Side().State().Nodes {
 		pagetest.Expect(t, "the decisions of "+n.ID.String(), n.Commit, 1)
 	}
