@@ -106,6 +106,7 @@ func journey(t *testing.T, start func(*testing.T) driver, s *Server) {
 	see(node + `[data-role="follower"]`)
 
 	decideAcrossPartition(p)
+	restAfterDecision(p)
 }
 
 // undoInPlace splits the network and undoes that, twice. Undo must not move when Redo appears.
@@ -134,6 +135,20 @@ func decideAcrossPartition(p *tab) {
 	p.click(`.pop[data-kind="propose"] #send`)
 	p.click(`[data-act="heal"]`)
 	p.wait(find("window", "#headline") + `.textContent.includes("is chosen")`)
+}
+
+// restAfterDecision returns to one tab, where a finished Paxos run pauses by itself. Each action plays until it is finished again.
+func restAfterDecision(p *tab) {
+	const firstTab = "window"
+	p.click(`.roombar [data-act="bring-back"]`)
+	p.wait(`!document.querySelector(".roombar")?.checkVisibility()`)
+	isPaused, clock := find(firstTab, "#play.i-play"), find(firstTab, "#now")+".textContent"
+	p.wait(find(firstTab, "#headline") + `.textContent.includes("is chosen") && ` + isPaused)
+	for _, act := range []string{"minority", "heal"} {
+		before := p.wait(clock)
+		p.click(`[data-act="` + act + `"]`)
+		p.wait(clock + ` !== ` + quote(before) + ` && ` + isPaused)
+	}
 }
 
 // writeAnswered returns an expression that is true if the Clients panel's latest request is the nth write, and has its answer.
