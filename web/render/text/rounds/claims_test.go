@@ -134,17 +134,11 @@ var claims = map[*regexp.Regexp]func(w witness, m []string) bool{
 	},
 	regexp.MustCompile(`(N\d) can’t reach a quorum`): func(w witness, m []string) bool {
 		r := w.r
-		for _, earlier := range slices.Backward(w.rounds[:r.number]) { // A line may add late news to a round that is over.
-			if earlier.next == r && earlier.isCutOff && !w.r.isOpen {
-				r = earlier
-			}
-		}
 		last := end(w.Story, r)
-		if r.kind == Replication && last < w.present { // What follows the repair is on the next line.
-			for i := r.first + 1; i < end(w.Story, r); i++ {
-				if slices.Contains([]trace.Kind{trace.Boot, trace.Wake, trace.Heal, trace.Partition, trace.Parameter}, w.run.Event(i).Kind) {
-					last = i
-				}
+		repairs := []trace.Kind{trace.Boot, trace.Wake, trace.Heal, trace.Partition, trace.Parameter, trace.Byzantine}
+		for i := r.first + 1; i < last; i++ {
+			if e := w.run.Event(i); e.T > 0 && slices.Contains(repairs, e.Kind) { // The line tells of the time before it.
+				last = i
 			}
 		}
 		// The round lasted at least as long as its owner heard of it.
@@ -206,6 +200,15 @@ var claims = map[*regexp.Regexp]func(w witness, m []string) bool{
 			c := st.Node(e.Node).At(e.Index())
 			return c.Client == w.r.cell.Client && c.Seq == w.r.cell.Seq
 		})
+	},
+	regexp.MustCompile(`(C\d) retries at (N\d), gets`): func(w witness, m []string) bool {
+		has := func(kind trace.Kind) bool {
+			return w.ever(0, w.present, func(e *trace.Event, _ *trace.State) bool {
+				isOfRequest := e.Kind == kind && w.run.Name(e.Node) == m[1] && e.Seq() == w.r.cell.Seq
+				return isOfRequest && e.Peer == w.node(m[2])
+			})
+		}
+		return has(trace.Retry) && has(trace.Response)
 	},
 	regexp.MustCompile(`(C\d) (waits|gives up|gets)`): func(w witness, m []string) bool {
 		outcome := "waits"

@@ -18,35 +18,39 @@ func (d *reader) isCutOff(r *round) bool {
 	return !d.grammar.HasInSyncSet && d.state.Node(r.owner).Up && !r.isQuorum(d.run.Cluster().Reachable(d.state, r.owner))
 }
 
-// watchReach finds the rounds that are no longer cut off. It waits for the end of a moment, because one change of the
-// network can take several events.
+// watchReach finds the rounds that get a quorum within reach without a repair: the nodes start, or the members change.
+// It waits for the end of a moment, because that can take several events. A line above a band tells of the time before
+// it, so a repair leaves the line alone.
 func (d *reader) watchReach(e *trace.Event) {
 	if d.mayReconnect && e.T > d.state.T {
 		d.mayReconnect = false
 		for _, r := range d.open {
-			// A repair changes nothing for a round that the others have left behind in the meantime.
-			if r.isOpen && r.isCutOff && r.isQuorum(d.run.Cluster().Reachable(d.state, r.owner).Minus(d.nodesPast(r))) {
-				d.edit(r).isCutOff = false
-				if d.run.Event(d.lastFault).T == d.state.T {
-					r.repairedAt = d.lastFault
-				}
+			if r.isOpen && r.first > d.lastFault {
+				d.reconnect(r)
 			}
 		}
 	}
-	switch e.Kind {
-	case trace.Partition, trace.Heal, trace.Boot, trace.Wake, trace.Parameter, trace.Byzantine, trace.Members:
+	if e.Kind == trace.Boot || e.Kind == trace.Members {
 		d.mayReconnect = true
 	}
 }
 
-// nodesPast returns the nodes that have moved on to a higher term or ballot than a round's.
-func (d *reader) nodesPast(r *round) consensus.NodeSet {
-	return d.state.NodesWhere(func(n *trace.Node) bool {
-		if d.grammar.PreparesEachSlot {
-			return n.At(r.slot).PromisedBallot > r.term
-		}
-		return n.Term > r.term
-	})
+// watchReplies notices if a repair has come in time for the replies to a round, so that the fault has cost it nothing.
+func (d *reader) watchReplies(r *round, n *trace.Node) {
+	isWaiting := r != nil && r.isCutOff && r.isOpen
+	if !isWaiting || r.owner != n.ID || d.followsFault(r, n) {
+		return
+	}
+	if r.isQuorum(r.nodes.Union(r.supporters).Union(r.refusers)) {
+		d.reconnect(r)
+	}
+}
+
+// reconnect ends a round's lack of a quorum, if its owner can reach one now.
+func (d *reader) reconnect(r *round) {
+	if r.isCutOff && r.isQuorum(d.run.Cluster().Reachable(d.state, r.owner)) {
+		d.edit(r).isCutOff = false
+	}
 }
 
 // apartFrom returns the nodes that a partition separates from a node.

@@ -15,20 +15,19 @@ import (
 type round struct {
 	facts
 
-	kind       Kind
-	number     int // its index in reader.rounds
-	first      int // event
-	bands      int // reader.bands at that event
-	slot       consensus.Index
-	topic      topic
-	apart      consensus.NodeSet // of a Replication: the nodes behind a partition when the line began
-	down       consensus.NodeSet // those of nodes that were down when the line began
-	leader     consensus.NodeID  // of a rejoin
-	isPreVote  bool
-	isRuleOff  bool   // of a Note
-	phase1     *round // of a phase 2, if each slot has its own
-	next       *round // its continuation
-	repairedAt int    // the event that has ended isCutOff, or 0
+	kind      Kind
+	number    int // its index in reader.rounds
+	first     int // event
+	bands     int // reader.bands at that event
+	slot      consensus.Index
+	topic     topic
+	apart     consensus.NodeSet // of a Replication: the nodes behind a partition when the line began
+	down      consensus.NodeSet // those of nodes that were down when the line began
+	leader    consensus.NodeID  // of a rejoin
+	isPreVote bool
+	isRuleOff bool   // of a Note
+	phase1    *round // of a phase 2, if each slot has its own
+	next      *round // its continuation
 
 	repliesLate bool // the last reply to its client was sent after a later fault
 }
@@ -63,7 +62,8 @@ type facts struct {
 
 	isSolid, isOpen, isHidden, isContinued bool
 
-	isCutOff     bool // the owner has not been able to reach a quorum since the line began
+	isCutOff     bool // the owner could not reach a quorum when the line began; see watchReach
+	isRetried    bool // the response answers a retry that has given the request a new start
 	isFromRecord bool // of a request: the answer repeats what an earlier line has decided
 
 	reported report
@@ -125,7 +125,8 @@ type reader struct {
 	changes []change
 
 	latest   map[key]*round
-	open     []*round // may still have rounds that have ended
+	work     map[key]*work // by readKey, until the request ends
+	open     []*round      // may still have rounds that have ended
 	steps    [consensus.NodesMax + 1]step
 	messages []message          // by send number
 	voters   *consensus.Quorums // the last result of quorums, which rounds share
@@ -143,6 +144,7 @@ func (d *reader) readUntil(end int) {
 	if d.state == nil {
 		d.grammar, d.state = grammarOf(d.run), d.run.Cluster().NewState()
 		d.latest, d.lastElection = map[key]*round{}, map[consensus.Index]int{}
+		d.work = map[key]*work{}
 	}
 	for ; d.now < end; d.now++ {
 		e := d.run.Event(d.now)
@@ -257,6 +259,7 @@ func (d *reader) deliver(n *trace.Node, e *trace.Event) {
 	if e.Peer.IsNode() {
 		s.lastFault = max(m.lastFault, d.awokeAt[n.ID])
 	}
+	d.watchReplies(s.subject, n)
 	if m.reason != nil {
 		d.blame(s.subject, m.reason)
 	}
@@ -396,6 +399,7 @@ func (d *reader) add(r *round) *round {
 	r.down = r.nodes.Intersect(d.state.NodesWhere(func(n *trace.Node) bool { return !n.Up }))
 	d.rounds = append(d.rounds, r)
 	if r.isOpen && r.kind != Read && d.grammar != outline {
+		d.beginWork(r)
 		r.isCutOff = d.isCutOff(r)
 		d.open = append(slices.DeleteFunc(d.open, func(r *round) bool { return !r.isOpen }), r)
 	}
@@ -414,17 +418,15 @@ func (d *reader) edit(r *round) *round {
 // resume continues a round on a new line, and returns that.
 func (d *reader) resume(r *round) *round {
 	next := *r
-	next.response = nil
+	next.response, next.isRetried = nil, false
 	next.refusers = r.refusers.Intersect(d.state.NodesWhere(func(n *trace.Node) bool { return n.Up }))
 	if r.kind != Read && r.reason != nil && !next.refusers.Has(r.reason.Node) {
 		next.reason = nil
 	}
 	d.edit(r)
-	if r.kind == Replication && r.isOpen && r.first < r.repairedAt && r.repairedAt == d.lastFault {
-		r.isCutOff = true // The old line now tells only of the time before the repair.
-	}
 	r.isOpen, r.isContinued = false, r.isOpen || r.kind != Election
 	r.next = d.add(&next)
+	d.reconnect(r.next) // Late news of a round that is over may follow the repair.
 	return r.next
 }
 

@@ -41,6 +41,15 @@ func expectLines(t *testing.T, script string, wanted ...string) {
 	}
 }
 
+func readScript(t *testing.T, name string) string {
+	t.Helper()
+	script, err := os.ReadFile("testdata/" + name + ".txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(script)
+}
+
 func TestLinesGiveTheTrueReason(t *testing.T) {
 	for name, wanted := range map[string][]string{
 		"minority-looks-like-a-duel": {"set y 7: C1 waits [nobody]", "| prepare 2.N5 fails: N5 can’t reach a quorum", "more ballots fail: N4 can’t reach"},
@@ -55,11 +64,7 @@ func TestLinesGiveTheTrueReason(t *testing.T) {
 		"a-deleted-copy-is-counted":     {"on 2 of 3, not committed", "deleted", "on 1 of 3, committed without a quorum"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			script, err := os.ReadFile("testdata/" + name + ".txt")
-			if err != nil {
-				t.Fatal(err)
-			}
-			expectLines(t, string(script), wanted...)
+			expectLines(t, readScript(t, name), wanted...)
 		})
 	}
 }
@@ -69,7 +74,7 @@ func TestTheOpeningDuelAgreesWithItsArrows(t *testing.T) {
 	script.Duration = consensus.Second
 	expectLines(t, script.StringFor(catalog.Known()),
 		"prepare 1.N1 fails (wants red): 2 of 3 promise, but N1 hears only 1 in time. N1 yields to 1.N3 [N1, N2] no [N3]"+
-			" | prepare 1.N1 fails: The replies don’t arrive in time")
+			" | prepare 1.N1 fails (wants red): N1 yields to 1.N3")
 }
 
 func TestARestartHasAResult(t *testing.T) {
@@ -89,10 +94,57 @@ func TestAStalledWriteKeepsItsReasonAfterTheRepair(t *testing.T) {
 		"k=9: on 1 of 3, not committed. N2 can’t reach a quorum", "k=9: on 2 of 3, committed")
 }
 
-func TestARepairEndsTheLackOfAQuorum(t *testing.T) {
+func TestAnAbandonedBallotKeepsItsReasonAfterTheRepair(t *testing.T) {
 	const script = "engine synod\nnodes 3\nclients 1\nfor 50ms\nat 1ms partition n1\nat 10ms request c1 via n1: propose 1 red\n"
 	expectLines(t, script+"at 30ms crash n1\n", "1 of 3 promise. N1 can’t reach a quorum")
-	expectLines(t, script+"at 29ms heal all\nat 30ms crash n1\n", "1 of 3 promise. N1 goes down")
+	expectLines(t, script+"at 29ms heal all\nat 30ms crash n1\n", "1 of 3 promise. N1 can’t reach a quorum")
+}
+
+func TestARepairInTimeForTheRepliesEndsTheLackOfAQuorum(t *testing.T) {
+	expectLines(t, "nodes 2\nlog n2: 1 set y 7\nlatency 10ms jitter 0s\nfor 60ms\nat 1ms cut n2 > n1\nat 10ms timeout n1\nat 15ms heal all\n",
+		"1 of 2 votes so far. N2: “")
+}
+
+func TestARedirectIsNoRetry(t *testing.T) {
+	expectLines(t, "nodes 3\nclients 1\nfor 500ms\nat 0s timeout n1\nat 200ms request c1 via n2: set x 1\n", "committed. C1 gets “ok”")
+}
+
+func TestAShortLineKeepsTheRetryOfALongWrite(t *testing.T) {
+	script := strings.Replace(readScript(t, "deleted-write-comes-back"), "set y 2", "set destination Copenhagen", 1)
+	expectLines(t, script, ": committed. C1 retries at N5")
+}
+
+func TestBothFormsOfALineKeepTheCause(t *testing.T) {
+	for _, c := range []struct {
+		script string
+		line   int
+		en, zh string
+	}{
+		{"deleted-write-comes-back", 5, "committed. C1 retries at N5, gets “ok”", "已提交。C1 向 N5 重试，收到"},
+		{"short-line-hides-the-rival", 0, "N1 yields to 1.N3", "N1 让位于 1.N3"},
+		{"repair-erases-the-stall", 1, "N2 can’t reach a quorum", "N2 联系不上法定人数"},
+		{"repair-changes-the-reason", 1, "N5 can’t reach a quorum", "N5 联系不上法定人数"},
+		{"repair-changes-the-reason", 2, "N5 can’t reach a quorum", "N5 联系不上法定人数"},
+		{"repair-changes-the-reason", 3, "N4 can’t reach a quorum", "N4 联系不上法定人数"},
+	} {
+		run, _ := viewtest.Play(t, readScript(t, c.script))
+		for lang, want := range map[string]string{"en": c.en, "zh": c.zh} {
+			run.SetLanguage(texts.For(lang))
+			var s rounds.Story
+			isTold := false
+			for fold := range run.Len() + 1 {
+				var l rounds.Line
+				if s.Update(run, fold); c.line < s.Len() {
+					l = s.Line(c.line)
+				}
+				isDue := isTold || fold == run.Len() // Once told, it stays.
+				isTold = strings.Contains(l.Sentence.String(), want) && strings.Contains(l.Brief.String(), want)
+				if isDue && !isTold {
+					t.Errorf("%s at %d: got %q and %q, want %q", c.script, fold, l.Sentence, l.Brief, want)
+				}
+			}
+		}
+	}
 }
 
 // Whenever a partition comes, what succeeds across it was sent before it, and so has its line above it.

@@ -9,6 +9,33 @@ import (
 
 func readKey(client consensus.NodeID, seq uint32) key { return key{kind: Read, node: client, seq: seq} }
 
+// work is what has happened to a request since a node first took it up. A redirect comes before that.
+type work struct {
+	first     *round
+	retriedAt consensus.NodeSet
+}
+
+// beginWork records an election or a replication, if it is the first for a request.
+func (d *reader) beginWork(r *round) {
+	hasRequest := r.cell.Client.IsClient() && (r.kind == Replication || d.grammar.PreparesEachSlot)
+	if k := readKey(r.cell.Client, r.cell.Seq); hasRequest && d.work[k] == nil {
+		d.work[k] = &work{first: r}
+	}
+}
+
+// respond puts a Response or GiveUp on a line. A retry is worth telling if it has led to another node or a new entry.
+// Otherwise a deleted write would seem to come back by itself, or a value to cross a partition.
+func (d *reader) respond(r *round, e *trace.Event) {
+	d.edit(r).response = e
+	k := readKey(e.Node, e.Seq())
+	if w := d.work[k]; w != nil && e.Kind == trace.Response && w.retriedAt.Has(e.Peer) {
+		areEntries := w.first.kind == Replication && r.kind == Replication
+		isNewEntry := areEntries && (r.slot != w.first.slot || r.cell.Term != w.first.cell.Term)
+		r.isRetried = e.Peer != w.first.owner || isNewEntry
+	}
+	delete(d.work, k)
+}
+
 // beginRead gives a request a new line, in place of any earlier attempt's.
 func (d *reader) beginRead(client consensus.NodeID, seq uint32, node consensus.NodeID) *round {
 	d.dropRead(client, seq)
@@ -30,6 +57,9 @@ func (d *reader) dropRead(client consensus.NodeID, seq uint32) {
 
 // retry gives a line to a request that still waits, unless another line tells of it.
 func (d *reader) retry(e *trace.Event) {
+	if w := d.work[readKey(e.Node, e.Seq())]; w != nil && e.Peer.IsNode() {
+		w.retriedAt.Add(e.Peer)
+	}
 	own, carrier := d.find(readKey(e.Node, e.Seq())), d.find(carrierKey(e.Node, e.Seq()))
 	isWanted := d.grammar.PreparesEachSlot && slices.ContainsFunc(d.open, func(r *round) bool {
 		return r.isOpen && r.cell.Client == e.Node && r.cell.Seq == e.Seq()
@@ -83,15 +113,15 @@ func (d *reader) endRequest(e *trace.Event) {
 	carrier := d.find(carrierKey(e.Node, e.Seq()))
 	if r := carrier; r != nil && (r.isSolid == isAnswered || mayAnswerEarly) && r.hadIt.Len() == 0 && !r.repliesLate {
 		d.dropRead(e.Node, e.Seq())
-		d.edit(r).response = e
+		d.respond(r, e)
 		return
 	}
 	r := d.find(readKey(e.Node, e.Seq()))
 	if r == nil || !r.isOpen || isAnswered && r.owner != e.Peer {
 		r = d.beginRead(e.Node, e.Seq(), e.Peer)
 	}
-	d.edit(r)
-	r.response, r.isSolid, r.isOpen = e, isAnswered, false
+	d.respond(r, e)
+	r.isSolid, r.isOpen = isAnswered, false
 	// One mark would suggest that the node has decided alone. Where slots are prepared, a rival's value may be the answer.
 	isWrite := !d.run.Machine.IsRead(d.run.Command(e.Node, e.Seq()))
 	if isAnswered && (carrier != nil && carrier.isSolid || isWrite && d.grammar.PreparesEachSlot) {

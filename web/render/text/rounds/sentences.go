@@ -18,6 +18,8 @@ type description struct {
 	client                      string // what has become of the request
 	briefHead                   string // replaces the head where space is short
 	briefDetail                 string // replaces the detail where the count is dropped
+	briefResult                 string // replaces the result, to make room for the detail
+	essential                   string // follows the result even where no detail fits
 }
 
 // sentences returns the whole sentence, and one that fits a phone. That drops the count first, because the marks show it.
@@ -43,14 +45,14 @@ func (p description) sentences(lang *texts.Language) (whole, brief Sentence) {
 	}
 	brief = whole
 	if len(brief.String()) > briefBytes && p.result+details != "" {
-		brief = join(p.result, cmp.Or(p.briefDetail, p.detail, p.client))
+		brief = join(cmp.Or(p.briefResult, p.result), cmp.Or(p.briefDetail, p.detail, p.client))
 	}
 	if len(brief.String()) > briefBytes && p.briefHead != "" {
 		p.head = p.briefHead
 		brief.Head = p.head
 	}
 	if len(brief.String()) > briefBytes && p.result != "" {
-		brief = join(p.result, "")
+		brief = join(p.result, p.essential)
 	}
 	return whole, brief
 }
@@ -81,7 +83,7 @@ func (s *Story) describe(g *group) description {
 		command := wording.CommandText(s.run, s.run.Command(r.cell.Client, r.cell.Seq))
 		p := description{head: command, result: cmp.Or(s.response(r), waits), detail: s.explain(r, r.reason)}
 		if r.isFromRecord {
-			p.detail = lang.Get("round.decided-earlier")
+			p.briefResult, p.detail = s.quoteResponse("round.gets", r.response), lang.Get("round.decided-earlier")
 		}
 		return p
 	}
@@ -130,7 +132,7 @@ func (d *reader) describeElection(r *round) description {
 		p.briefHead = run.Lang.Get("round.runs", "term", run.TermText(r.term))
 	}
 	if r.hasFailed() && r.isQuorum(r.marks()) && !r.isCutOff { // The marks alone would suggest that it has won.
-		p.briefHead, p.briefDetail = p.head, run.Lang.Get("round.too-late")
+		p.briefHead, p.briefDetail = p.head, d.whyNot(r)
 	}
 	if d.grammar.PreparesEachSlot {
 		if r.cell.Client.IsClient() && (!r.isSolid || r.reporters.Len() > 0) { // no phase 2 may ever name this value
@@ -168,6 +170,9 @@ func (d *reader) describeStepDown(r *round) description {
 func (d *reader) describeReplication(r *round, value string, slotCount int) description {
 	run, result := d.run, "round.undecided"
 	p := description{head: value, count: d.count(r, "round.copies"), client: d.response(r)}
+	if r.isRetried {
+		p.essential = p.client
+	}
 	if d.grammar.HasPhases {
 		p.briefHead = value
 		if r.topic != learnedEntry {
@@ -313,6 +318,15 @@ func (d *reader) response(r *round) string {
 		return ""
 	case e.Kind == trace.GiveUp:
 		return run.Lang.Get("round.gives-up", "client", run.Name(e.Node))
+	case r.isRetried:
+		return d.quoteResponse("round.retries", e)
 	}
-	return run.Lang.Get("round.gets", "client", run.Name(e.Node), "text", wording.QuoteText(run.TranslateResponse(run.Text(e.TextID()))))
+	return d.quoteResponse("round.gets", e)
+}
+
+// quoteResponse fills the text of a key with a Response.
+func (d *reader) quoteResponse(key string, e *trace.Event) string {
+	run := d.run
+	text := wording.QuoteText(run.TranslateResponse(run.Text(e.TextID())))
+	return run.Lang.Get(key, "client", run.Name(e.Node), "node", run.Name(e.Peer), "text", text)
 }
