@@ -49,6 +49,56 @@ func ChangeAt(run *view.Run, i int) Change {
 	return NoChange
 }
 
+// RepairsOf returns those of some later steps that end a step's fault, or a part of it.
+func (d *Diagram) RepairsOf(step int, later []int) (repairs []int) {
+	s := &d.Steps[step]
+	if s.Change != Fault {
+		return nil
+	}
+	for i, end := s.Event, d.BandEnd(s); i < end; i++ {
+		fault := d.run.Event(i)
+		for _, k := range later {
+			if d.hasRepair(&d.Steps[k], fault) {
+				repairs = append(repairs, k)
+				if fault.Kind != trace.Parameter && fault.Kind != trace.Byzantine { // These can end link by link.
+					break
+				}
+			}
+		}
+	}
+	return repairs
+}
+
+func (d *Diagram) hasRepair(s *Step, fault *trace.Event) bool {
+	if s.Change != Benign {
+		return false
+	}
+	for i, end := s.Event, d.BandEnd(s); i < end; i++ {
+		if undoes(d.run.Event(i), fault) {
+			return true
+		}
+	}
+	return false
+}
+
+// undoes reports whether a benign event is the opposite of a fault.
+func undoes(e, fault *trace.Event) bool {
+	isSameKind, isSameNode := e.Kind == fault.Kind, e.Node == fault.Node
+	switch fault.Kind {
+	case trace.Crash, trace.Signal, trace.Wipe:
+		return e.Kind == trace.Boot && isSameNode
+	case trace.Pause:
+		return (e.Kind == trace.Wake || e.Kind == trace.Boot) && isSameNode
+	case trace.Cut:
+		return e.Kind == trace.Heal && isSameNode && e.Peer == fault.Peer
+	case trace.Switch:
+		return isSameKind && e.RuleNumber() == fault.RuleNumber()
+	case trace.Parameter: // on any node, because nodes share their links
+		return isSameKind && e.Setting() == fault.Setting()
+	}
+	return isSameKind && isSameNode
+}
+
 func faultIf(isFault bool) Change {
 	if isFault {
 		return Fault

@@ -120,10 +120,13 @@ func (p *Picture) lineOf(st *strip) int {
 }
 
 // abridge leaves out the oldest strips, as far as height h requires. The latest fault, its result and the selected
-// line go last, except for the newest strip.
+// line go last, except for the newest strip. If they don't all fit, the selected line has priority.
 func (p *Picture) abridge(all summary, h float64, selectedLine int) summary {
-	var fault, result *strip
+	var fault, result, selected *strip
 	for _, st := range all {
+		if p.lineOf(st) == selectedLine {
+			selected = st
+		}
 		switch {
 		case st.round == nil && p.diagram.Steps[st.firstStep].Change == sequence.Fault:
 			fault, result = st, nil
@@ -131,15 +134,37 @@ func (p *Picture) abridge(all summary, h float64, selectedLine int) summary {
 			result = st
 		}
 	}
-	excess := all.height() - h
-	return slices.DeleteFunc(slices.Clone(all), func(st *strip) bool {
-		isEssential := st == fault || st == result || st == all[len(all)-1]
-		if excess <= 0 || isEssential || p.lineOf(st) == selectedLine {
-			return false
+	shown := p.shorten(all, h, fault, result, selected)
+	if selected != nil && !slices.Contains(shown, selected) {
+		if other := p.shorten(all, h, selected); slices.Contains(other, selected) {
+			return other
 		}
-		excess -= st.height
-		return true
-	}).last(h)
+	}
+	return shown
+}
+
+// shorten fits strips into height h, and drops the pinned ones last. A fault that stays keeps its repairs, or it would
+// seem to last. The final cut cannot part them, because it takes the fault first.
+func (p *Picture) shorten(all summary, h float64, pinned ...*strip) (kept summary) {
+	var later, repairs []int
+	for _, st := range all {
+		later = append(later, st.steps...)
+	}
+	excess := all.height() - h
+	for i, st := range all {
+		later = later[len(st.steps):]
+		isRepair := slices.ContainsFunc(st.steps, func(step int) bool { return slices.Contains(repairs, step) })
+		isEssential := isRepair || slices.Contains(pinned, st) || i == len(all)-1
+		if excess > 0 && !isEssential {
+			excess -= st.height
+			continue
+		}
+		kept = append(kept, st)
+		for _, step := range st.steps {
+			repairs = append(repairs, p.diagram.RepairsOf(step, later)...)
+		}
+	}
+	return kept.last(h)
 }
 
 // isOutcome reports whether a strip tells of a round that has succeeded, or of harm that was done.

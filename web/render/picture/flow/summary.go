@@ -19,6 +19,7 @@ type summary []*strip
 type strip struct {
 	row
 	round  *rounds.Line // nil for a band
+	steps  []int        // of a band
 	marksY float64
 	opens  int  // the step that a tap leads to
 	isHarm bool // the band reports what faults have led to
@@ -216,6 +217,7 @@ func (p *Picture) bandStrip(steps []int) *strip {
 	c.addSentence(&p.grid, text, 0, s)
 	c.bottom += padding
 	st := p.newStrip(&c, last)
+	st.steps = steps
 	st.opens, st.isHarm = steps[0], !isChange(&p.diagram.Steps[last]) && p.isAlarming(&p.diagram.Steps[last])
 	return st
 }
