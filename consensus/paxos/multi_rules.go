@@ -65,7 +65,7 @@ const ( // of ruleCatchUp
 var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleNumber][]string{
 	rulePrepare: {"{node} starts phase 1 with ballot {term} for all slots from {a} on. It needs {b} promises."},
 	rulePromise: {
-		promiseGiven:     "{node} promises ballot {term} to {peer}, for all slots. It has accepted nothing from slot {a} on.",
+		promiseGiven:     "{node} promises ballot {term} to {peer}, for all slots. It currently stores no proposals from slot {a} on.",
 		promiseWithVotes: "{node} promises ballot {term} to {peer}, for all slots, and reports what it has accepted from slot {a} on.",
 		promiseAgain:     "{node} repeats its promise of ballot {term} to {peer}.",
 	},
@@ -76,6 +76,8 @@ var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleNumber]
 		"{node} stops leading with ballot {b:term}: {peer} knows that a different value is chosen in slot {a}.",
 	},
 	ruleLearn: {"{node} learns from {peer} that all slots up to {a} are chosen."},
+	// Not "ignores": a node that no longer follows an old leader may still accept its proposal.
+	ruleStale: {"{node} gets a late message from {peer} about ballot {term}: it is no longer waiting for one."},
 	ruleRedirect: {
 		"{node} rejects {peer}'s request {a}: it is not the leader and does not know who is.",
 		"{node} is no longer the leader and rejects {peer}'s request {a}. It cannot know whether the request will be chosen.",
@@ -117,14 +119,14 @@ var leaderRules = []consensus.Rule{
 		Description: "A leader runs phase 1 once for all slots. After that, each slot takes one round trip.",
 		Sentences: []string{
 			onePhase1FoundValues: "{node} leads with ballot {term}: one phase 1 covers all slots from {a} on. The promises report that all slots up to {b} are chosen, and accepted values in {c} later slots.",
-			onePhase1NoValues:    "{node} leads with ballot {term}: one phase 1 covers all slots from {a} on. The promises report no values there.",
+			onePhase1NoValues:    "{node} leads with ballot {term}: one phase 1 covers all slots from {a} on. It has nothing to re-propose there.",
 		},
 	},
 	{
 		ID: "window", Title: "Limit open slots",
 		Source:      paperSimple + "section 3, α; " + paperModerate + "section 2.1, WINDOW",
 		Description: "A leader proposes only within a limited window of slots beyond the chosen prefix of the log.",
-		Sentences:   []string{"{node} queues {peer}'s request {a}: all {b} slots in its window are in use."},
+		Sentences:   []string{"{node} queues {peer}'s request {a}: its window of {b} slots is full."},
 		Labels:      []string{"waits for a free slot"},
 	},
 	{

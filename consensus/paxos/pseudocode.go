@@ -29,7 +29,7 @@ var synodCode = []consensus.CodeLine{
 	{Block: "Proposer, preempted", Text: "wait a random time, longer each time, then phase 1 (a) again", Rules: []string{"synod.back-off"}},
 
 	{Block: "Learning", Text: "a phase-2 quorum accepted the same ballot: chosen", Rules: []string{"synod.chosen-by-quorum", "synod.count-one-ballot"}},
-	{Block: "Learning", Text: "the proposer tells all others", Indent: 1, Rules: []string{"synod.pass-on"}},
+	{Block: "Learning", Text: "the proposer announces the decision", Indent: 1, Rules: []string{"synod.pass-on"}},
 	{Block: "Learning", Text: "on receiving a decision: store it", Rules: []string{"synod.learn"}},
 	{Block: "Learning", Text: "periodically: ask another node for decisions", Rules: []string{"synod.ask"}},
 	{Block: "Learning", Text: "no node knows: find out by running a ballot with no value of my own", Rules: []string{"synod.find-out"}},
@@ -100,5 +100,5 @@ var multiCode = []consensus.CodeLine{
 	{Block: "Fencing", Text: "new leader, all earlier slots are chosen: propose a fence", Rules: []string{"multipaxos.fence"}},
 	{Block: "Fencing", Text: "phase 1: ignore proposals after a fence with a higher ballot", Rules: []string{"multipaxos.fence"}},
 
-	{Block: "All nodes", Text: "a message is late, invalid or too far ahead: ignore it", Rules: []string{"multipaxos.stale-answer-ignored", "multipaxos.bounded-slots", "multipaxos.malformed-ignored"}},
+	{Block: "All nodes", Text: "a late reply or heartbeat, an invalid message, a slot too far ahead: ignore", Rules: []string{"multipaxos.stale-answer-ignored", "multipaxos.bounded-slots", "multipaxos.malformed-ignored"}},
 }

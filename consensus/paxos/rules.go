@@ -200,10 +200,10 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		ID: "quorums-meet", Title: "Quorums overlap", Source: paperFlexible + "sections 3 and 4, simple quorums",
 		Description: "Every phase-1 quorum shares an acceptor with every phase-2 quorum. Two quorums of the same phase don't have to overlap.",
 		Protects:    agreement, Switchable: true,
-		WhenOff: "The quorum sizes are used exactly as configured. A proposer can miss a chosen value and get a second value chosen.",
+		WhenOff: "The quorum sizes are used as configured, if there are enough acceptors. A proposer can miss a chosen value and get a second value chosen.",
 		Sentences: []string{
-			overlapRefused:      "{node} rejects quorums of {a} for phase 1 and {b} for phase 2: with {c} acceptors, they may not overlap. It uses majorities instead, {d} for both.",
-			overlapKeepsInitial: "{node} keeps its quorums of {c} for phase 1 and {d} for phase 2, because values may have been chosen with them. To use {a} and {b}, start a new cluster.",
+			overlapRefused:      "{node} rejects quorums of {a} for phase 1 and {b} for phase 2: with {c} acceptors, each can be at most {c}, and only a sum above {c} guarantees an overlap. It uses majorities instead, {d} for both.",
+			overlapKeepsInitial: "{node} ignores the changed options and uses quorums of {c} for phase 1 and {d} for phase 2. Quorums are fixed when the cluster starts, because new ones could miss a chosen value.",
 			overlapOff:          "{node} uses quorums of {a} for phase 1 and {b} for phase 2, although with {c} acceptors they may not overlap: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << overlapOff,
@@ -270,7 +270,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		WhenOff: "The proposer adopts whichever proposal is reported last. An old proposal that was never chosen can replace a chosen one.",
 		Sentences: []string{
 			highestTaken: "{node} learns that {peer} accepted a proposal with ballot {term} in slot {a}: the highest so far.",
-			highestKept:  "{node} learns that {peer} accepted a proposal with ballot {b:term} in slot {a}, but prefers the one with the higher ballot {term}.",
+			highestKept:  "{node} learns that {peer} accepted a proposal with ballot {b:term} in slot {a}. The highest so far is still {term}.",
 			highestOff:   "{node} learns that {peer} accepted a proposal with ballot {term} in slot {a}, and prefers it to the one with ballot {b:term}: the highest-ballot rule is off.",
 			highestOwn:   "{node} itself accepted a proposal with ballot {term} in slot {a}: the highest so far.",
 		},
@@ -286,7 +286,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		Description: "An acceptor accepts a proposal unless it has promised a higher ballot.",
 		Sentences: []string{
 			acceptedNew:   "{node} accepts {peer}'s proposal with ballot {term} in slot {a}.",
-			acceptedAgain: "{node} has already accepted {peer}'s proposal in slot {a} and acknowledges it again.",
+			acceptedAgain: "{node} already has the value that {peer} proposes in slot {a}, and acknowledges it.",
 		},
 	},
 	ruleAcceptRaises - 1: {
@@ -340,7 +340,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 	ruleLearn - 1: {
 		ID: "learn", Title: "Learn chosen values", Source: paperSimple + "section 2.3",
 		Description: "A node that learns a chosen value stores it. No other value can be chosen in that slot.",
-		Sentences:   []string{learnNew: "{node} learns from {peer} which value is chosen in slot {a}, with ballot {term}."},
+		Sentences:   []string{learnNew: "{node} learns from {peer} which value is chosen in slot {a}."},
 	},
 	ruleAsk - 1: {
 		ID: "ask", Title: "Ask for missed decisions", Source: paperSimple + "section 2.3; " + paperModerate + "section 4.2",
@@ -372,7 +372,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		Sentences: []string{
 			onceSkipped:    "{node} skips slot {a}: it has already executed {peer}'s request {b}.",
 			onceRemembered: "{node} has already executed {peer}'s request {a} and resends the response.",
-			onceWaits:      "{node} already has {peer}'s request {a} in slot {b} and waits for it to be chosen.",
+			onceWaits:      "{node} already has {peer}'s request {a}, which is still waiting for its result.",
 			onceLate:       "{node} ignores {peer}'s request {a}: {peer} has already sent a newer one.",
 			onceOff:        "{node} executes {peer}'s request {b} again, in slot {a}: deduplication is off.",
 		},
@@ -424,8 +424,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 	},
 	ruleStale - 1: {
 		ID: "stale-answer-ignored", Title: "Ignore late messages", Source: paperSimple + "section 2.1, messages may be late or duplicated",
-		Description: "A node ignores messages that arrive too late to matter.",
-		Sentences:   []string{"{node} ignores a late message from {peer} about ballot {term}."},
+		Description: "A node ignores messages that arrive too late to matter. It can still accept a late proposal, unless it has promised a higher ballot.",
 		Labels:      []string{consensus.LabelLate},
 	},
 	ruleTooFarAhead - 1: {

@@ -62,6 +62,7 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleNumber][]string{
 	},
 	ruleAdopt:    {"The promises report no value in slot {a}, so {node} proposes {peer}'s request {c} with ballot {term}."},
 	ruleAccepted: {"{node} accepts its own proposal with ballot {term} in slot {a}."},
+	ruleStale:    {"{node} ignores a late message from {peer} about ballot {term}."},
 	ruleOneBallot: {
 		oneBallotStale:   "{node} does not count {peer}'s acceptance of ballot {term} in slot {a}: it counts only ballot {b:term}.",
 		oneBallotOff:     "{node} counts {peer}'s acceptance of ballot {term} in slot {a} toward ballot {b:term}: the one-ballot rule is off.",
@@ -98,7 +99,7 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleNumber][]string{
 		Switchable:  true,
 		WhenOff:     "Only the proposer knows the decision. The others learn it only when they ask.",
 		Sentences: []string{
-			passOnDecided: "{node} tells all others which value is chosen in slot {a}.",
+			passOnDecided: "{node} announces which value is chosen in slot {a}, so that others don't have to ask.",
 			passOnLearned: "{node} was proposing in slot {a}, learns which value is chosen there, and tells the others.",
 			passOnOff:     "{node} does not tell the others which value is chosen in slot {a}: the rule is off.",
 		},

@@ -57,7 +57,7 @@ var synodWords = []consensus.Word{
 	word(consensus.ConceptPropose, "accept (2a)", "Carries one value for one slot."),
 	word(consensus.ConceptAccept, "accepted (2b)", "Sent to the proposer, or to all learners too."),
 	word(consensus.ConceptHeartbeat, "", "Single-decree Paxos has no leader."),
-	word(consensus.ConceptAnnounce, "learn (decision)", "The proposer that detects a decision tells all others."),
+	word(consensus.ConceptAnnounce, "learn (decision)", "The proposer that detects a decision announces it to other nodes."),
 	word(consensus.ConceptLog, "slots", "Each slot is decided independently. Together, the slots form the log."),
 	word(consensus.ConceptIndex, "slot (instance)", "The sequence number of a decision."),
 	word(consensus.ConceptValue, "value", "A client's command or a no-op, with the ballot of its proposal."),

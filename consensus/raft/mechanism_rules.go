@@ -242,7 +242,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 	},
 	ruleVotersOnly - basicRulesEnd: {
 		ID: "raft.only-voters-lead", Title: "Only voters lead", Source: thesis + "section 4.2.1", Operation: "add-learner",
-		Description: "Learners, and nodes that are not in their own configuration, never start an election.",
+		Description: "Learners, and nodes that are not in their own configuration, do not start elections. A former voter still may until it knows that the change is committed, because it could be the only node with the latest entries.",
 		Sentences: []string{
 			votersOnlyNonMember: "{node} does not start an election: as far as it knows, it is not a member.",
 			votersOnlyLearner:   "{node} does not start an election: it is a learner.",
@@ -358,7 +358,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		Description: "A leader sends entries before they are on its own disk. It counts its own copy only once the write is durable.",
 		Protects:    leaderCompleteness,
 		Sentences: []string{
-			parallelSent:    "{node} keeps working while it writes its log up to index {a} to disk. It does not count its own copy yet.",
+			parallelSent:    "{node} keeps working while it writes its state up to index {a} to disk. It counts its own copy of an entry only once that copy is durable.",
 			parallelDurable: "{node} now has its log on disk up to index {a}, and counts its own copy.",
 		},
 		QuietOutcomes: 1 << parallelDurable,

@@ -16,7 +16,7 @@ func TestALeaderCountsItsCopiesWriteByWrite(t *testing.T) {
 	c := led(t, 2, nil)
 	c.change(values{optParallelWrite: 1})
 	c.request(1, 1, 1, "set x 1")
-	c.wantSaid(1, "N1 keeps working while it writes its log up to index 2 to disk.")
+	c.wantSaid(1, "N1 keeps working while it writes its state up to index 2 to disk.")
 	if c.fired(1, rulePersist, persistDone) {
 		t.Error("the leader also reports that it waits for its disk")
 	}

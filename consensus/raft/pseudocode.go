@@ -18,7 +18,7 @@ var pseudocode = []consensus.CodeLine{
 	{Block: "AppendEntries, receiver", Text: "log[prevLogIndex].term ≠ prevLogTerm: reject", Rules: []string{"raft.consistency-check"}},
 	{Block: "AppendEntries, receiver", Text: "my entry conflicts with a new one: delete it and all that follow", Rules: []string{"raft.truncate-conflict"}},
 	{Block: "AppendEntries, receiver", Text: "append any entries not already in my log", Rules: []string{"raft.append-new"}},
-	{Block: "AppendEntries, receiver", Text: "commitIndex ← min(leaderCommit, last new index)", Rules: []string{"raft.follower-commit"}},
+	{Block: "AppendEntries, receiver", Text: "commitIndex ← min(leaderCommit, last new index), if that is higher", Rules: []string{"raft.follower-commit"}},
 
 	{Block: "All nodes", Text: "while commitIndex > lastApplied: apply log[++lastApplied]", Rules: []string{"raft.apply-in-order"}},
 	{Block: "All nodes", Text: "request already applied: just resend the response", Indent: 1, Rules: []string{"raft.apply-once"}},
@@ -55,7 +55,7 @@ var pseudocode = []consensus.CodeLine{
 	{Block: "Stable leaders", Text: "leadership transfer: stop appending, send missing entries, then TimeoutNow", Rules: []string{"raft.transfer"}},
 
 	{Block: "Membership", Text: "use the latest configuration in my log, committed or not", Rules: []string{"raft.latest-configuration"}},
-	{Block: "Membership", Text: "I am not a voter: never start an election", Rules: []string{"raft.only-voters-lead"}},
+	{Block: "Membership", Text: "I am not a voter: start no election, unless losing my vote may be uncommitted", Rules: []string{"raft.only-voters-lead"}},
 	{Block: "Membership", Text: "leader, before a change: commit an entry from my term", Rules: []string{"raft.change-after-commit"}},
 	{Block: "Membership", Text: "joint configuration: decide with an old and a new majority", Rules: []string{"raft.joint-consensus"}},
 	{Block: "Membership", Text: "when it is committed: append the new configuration", Indent: 1, Rules: []string{"raft.leave-joint-after-commit"}},

@@ -175,7 +175,7 @@ func (r *Raft) respondToRead(read *pendingRead, rule consensus.RuleNumber, outco
 	out.Respond(consensus.Reply{Client: read.client, Seq: read.seq, Status: consensus.StatusDone, Leader: r.leader}, result)
 }
 
-// rejectReads rejects the pending reads, because the leader that had to confirm them is gone.
+// rejectReads rejects the pending reads, because the server has stepped down or entered a new term.
 func (r *Raft) rejectReads(out *consensus.Effects) {
 	for _, read := range r.pendingReads {
 		if read.follower == consensus.None {

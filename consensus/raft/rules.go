@@ -217,8 +217,8 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		WhenOff: "A follower accepts entries from a deposed leader, and they overwrite committed entries.",
 		Sentences: []string{
 			staleVote:     "{node} does not vote for {peer}: the request is from term {a}, and the current term is {term}.",
-			staleAppend:   "{node} rejects {peer}'s entries: they are from term {a}, and the current term is {term}.",
-			staleAccepted: "{node} accepts {peer}'s entries from the stale term {a}, although the current term is {term}: the rule is off.",
+			staleAppend:   "{node} rejects {peer}'s message: it is from term {a}, and the current term is {term}.",
+			staleAccepted: "{node} accepts {peer}'s message from the stale term {a}, although the current term is {term}: the rule is off.",
 			staleSnapshot: "{node} rejects {peer}'s snapshot: it is from term {a}, and the current term is {term}.",
 		},
 		Labels: []string{
@@ -232,7 +232,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		Description: "A node ignores replies that arrive too late to matter.",
 		Sentences: []string{
 			staleTerm:         "{node} ignores a reply from {peer}: it is from term {a}, and the current term is {term}.",
-			staleElection:     "{node} ignores {peer}'s reply to its vote request: its election in term {term} is over.",
+			staleElection:     "{node} ignores {peer}'s reply to its vote request: it is no longer a candidate.",
 			staleRejection:    "{node} ignores a late rejection from {peer} about index {a}: a newer reply has arrived since.",
 			staleDeposed:      "{node} ignores a reply from {peer}: {node} is no longer the leader.",
 			staleNonMember:    "{node} ignores a reply from {peer}, which is no longer a member.",
@@ -255,7 +255,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		Description: "A node that neither hears from a leader nor grants a vote within its election timeout becomes a candidate. It starts a new term, votes for itself and requests votes from all other nodes.",
 		Sentences: []string{
 			electionFirst:    "{node} timed out waiting for a leader: it starts an election in term {term} and votes for itself.",
-			electionAgain:    "{node}'s election timed out without a winner: it starts another one in term {term}.",
+			electionAgain:    "{node} timed out without winning its election: it starts another one in term {term}.",
 			electionPreVoted: "{node} has pre-votes from a majority: it starts an election in term {term} and votes for itself.",
 			electionTransfer: "{node} starts an election in term {term} immediately, because the leader is transferring leadership to it.",
 		},
@@ -315,7 +315,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 	ruleCandidateStepDown - 1: {
 		ID: "raft.candidate-step-down", Title: "Follow an elected leader", Source: paper + "section 5.2; Figure 2, Candidates",
 		Description: "A candidate becomes a follower when it hears from a leader of its own term.",
-		Sentences:   []string{"{node} abandons its election and becomes a follower: {peer} already leads term {term}."},
+		Sentences:   []string{"{node} becomes a follower again: {peer} already leads term {term}."},
 		Labels:      []string{"{peer} has won"},
 	},
 	ruleHeartbeat - 1: {
@@ -346,7 +346,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		Protects:    leaderAppendOnly,
 		Sentences: []string{
 			appendOnlyAdded: "{node} appends {peer}'s request {b} to its log at index {a}.",
-			appendOnlyRival: "{node} ignores {peer}'s entries: it is the leader of term {term} itself.",
+			appendOnlyRival: "{node} ignores {peer}'s message: it is the leader of term {term} itself.",
 		},
 	},
 	ruleReplicate - 1: {
@@ -361,9 +361,9 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		Protects:    logMatching, Switchable: true,
 		WhenOff: "A follower that missed a message puts the next entries in the wrong place.",
 		Sentences: []string{
-			consistencyShortLog:  "{node} rejects {peer}'s entries: they follow index {a}, but its own log ends at index {b}.",
-			consistencyWrongTerm: "{node} rejects {peer}'s entries: they follow index {a} from term {c}, but its own entry there is from term {b}.",
-			consistencyOff:       "{node} accepts {peer}'s entries although it is missing the preceding entry, index {a} from term {b}: the consistency check is off.",
+			consistencyShortLog:  "{node} rejects {peer}'s AppendEntries: it needs an entry at index {a}, but its own log ends at index {b}.",
+			consistencyWrongTerm: "{node} rejects {peer}'s AppendEntries: it needs an entry from term {c} at index {a}, but its own entry there is from term {b}.",
+			consistencyOff:       "{node} accepts {peer}'s AppendEntries although it is missing the preceding entry, index {a} from term {b}: the consistency check is off.",
 		},
 		DecisiveOutcomes: 1 << consistencyOff,
 		Labels: []string{
@@ -395,7 +395,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		Sentences: []string{
 			appendNewOne:       "{node} appends entry {a} from {peer} to its log.",
 			appendNewMany:      "{node} appends entries {a} to {b} from {peer} to its log.",
-			appendNewDuplicate: "{node} already has all the entries that {peer} sent, up to index {b}.",
+			appendNewDuplicate: "{node} appends nothing: it already has an entry at every index that {peer} sent, up to {b}.",
 			appendNewOff:       "{node} deletes its entries from index {a} on, only because {peer}'s message ends before them: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << appendNewOff,
@@ -501,7 +501,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			redirectLeader:   "{node} redirects {peer}'s request {a} to the leader, {b:node}.",
 			redirectNoLeader: "{node} rejects {peer}'s request {a}: it is not the leader and does not know who is.",
 			redirectDeposed:  "{node} is no longer the leader and rejects {peer}'s request {a}. It cannot know whether the request will be committed.",
-			redirectRead:     "{node} rejects {peer}'s read request {a}: the leader that was supposed to confirm it is gone.",
+			redirectRead:     "{node} rejects {peer}'s read request {a}: it stepped down or entered a new term while the read was waiting.",
 		},
 		Labels: []string{redirectNoLeader: "knows no leader"},
 	},

@@ -30,7 +30,7 @@ var stories = map[string]struct {
 		"N3 commits everything up to index 2", "N4 becomes the leader of term 2", "N4 commits everything up to index 4",
 		"N3 sees a newer term from N4"}},
 	"raft-split-vote": {shows: []string{
-		"N4 does not vote for N1 in term 1", "N1's election timed out without a winner", "N2 sees the newer term 2 from N1 and abandons its election",
+		"N4 does not vote for N1 in term 1", "N1 timed out without winning its election", "N2 sees the newer term 2 from N1 and abandons its election",
 		"N1 becomes the leader of term 2"}},
 	"raft-minority": {shows: []string{
 		"N1 becomes the leader of term 1", "N3 becomes the leader of term 2", "N3 commits everything up to index 3", "N1 sees the newer term 2 from N3 and steps down",
@@ -63,9 +63,9 @@ var stories = map[string]struct {
 	"tendermint-forgotten-lock": {shows: []string{"N3 decides the block with C1's request 1", "N4 decides the block with red"},
 		breaks: []string{"tendermint.agreement", "tendermint.lock-respected"}},
 	"raft-pre-vote": {shows: []string{
-		"N3's election timed out without a winner: it starts another one in term 3", "N1 sees the newer term 3 from N3 and steps down",
+		"N3 timed out without winning its election: it starts another one in term 3", "N1 sees the newer term 3 from N3 and steps down",
 		"N3 becomes the leader of term 4", "N2 timed out waiting for a leader. It stays in term 4", "N1 denies N2 a pre-vote",
-		"N2 abandons its election and becomes a follower: N3 already leads term 4"}},
+		"N2 becomes a follower again: N3 already leads term 4"}},
 	"raft-check-quorum": {shows: []string{
 		"N3 appends entry 2 from N1", "N1 steps down: it has not heard from a majority", "N2 becomes the leader of term 2", "N2 commits everything up to index 3"}},
 	"raft-why-both": {shows: []string{

@@ -50,7 +50,7 @@ func TestCases(t *testing.T) {
 		{
 			name:      "02-delayed-short-append",
 			headlines: map[consensus.Time]string{250 * ms: "N1 committed “set x 2”: 3 of 3 nodes have it."},
-			happens:   []string{"N2 appends entry 3", "N2 already has all the entries that N1 sent, up to index 2.", "N2 applies index 3"},
+			happens:   []string{"N2 appends entry 3", "N2 appends nothing: it already has an entry at every index that N1 sent, up to 2.", "N2 applies index 3"},
 		},
 		{
 			name:      "05-stale-promise",

@@ -220,7 +220,7 @@ func TestWhyAClientAsksAgain(t *testing.T) {
 		t.Errorf("a client that is sent on is not told in\n%s", synopsis)
 	}
 	gone := viewtest.Open(t, "nodes 3\nseed 3\nat 900ms crash n1\nat 1000ms request c1 via n1: set x 1\n").Until(2000 * ms)
-	if synopsis := told(narrate.Feed(gone.Run, gone.End(), narrate.FeedQuery{LinesBefore: 500})); !strings.Contains(synopsis, "C1 times out and retries “set x 1” at N2.") {
+	if synopsis := told(narrate.Feed(gone.Run, gone.End(), narrate.FeedQuery{LinesBefore: 500})); !strings.Contains(synopsis, "C1 retries “set x 1” at N2.") {
 		t.Errorf("a client that waited in vain is not told in\n%s", synopsis)
 	}
 }
