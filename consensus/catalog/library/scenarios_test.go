@@ -129,11 +129,11 @@ var stories = map[string]struct {
 	"caspaxos-registers": {shows: []string{
 		"N1 applies C1's request 1 to an empty register", "N3 promises ballot 1.N3. It has accepted nothing", "reports the value that it accepted with ballot 1.N1",
 		"but first writes the value back"}, responses: []string{"C1 set x blue: ok", "C2 get x: blue"}},
-	"quorum-stale-read": {shows: []string{"N1 has 2 acks, and confirms C1's request 2", "N3 answers C2's request 1 with the only value"},
+	"quorum-stale-read": {shows: []string{"N1 has 2 acks, and confirms C1's request 2", "N3 answers C2's request 1 with the value from"},
 		responses: []string{"C1 set x red: ok", "C1 set x blue: ok", "C2 get x: red"}},
-	"gfs-duplicate": {shows: []string{"failed, because N4 has not confirmed it", "leaves a gap", "every replica has it at offset 2"}},
+	"gfs-duplicate": {shows: []string{"failed, because N4 has not confirmed it", "leaves a gap", "every replica of the lease has it at offset 2"}},
 	"gfs-stale-replica": {shows: []string{
-		"N1 has waited out the old lease", "every replica has it at offset 1", "own replica, which has version 1", "N2 replaces its replica"}},
+		"N1 has waited out the old lease", "every replica of the lease has it at offset 1", "own replica, which has version 1", "N2 replaces its replica"}},
 	"kafka-acks-one": {shows: []string{"N2 acknowledges C1's request 2 without waiting", "N1 appoints N3, an in-sync replica"},
 		breaks:    []string{"kafka.no-loss"},
 		responses: []string{"C1 produce lamp: 0", "C1 produce book: 1", "C2 fetch 1: no record at offset 1"}},
@@ -141,7 +141,7 @@ var stories = map[string]struct {
 	"kafka-minimum-one": {shows: []string{"N1 fences N4", "which every in-sync replica has", "N1 falls back on N2"},
 		breaks:    []string{"kafka.no-loss"},
 		responses: []string{"C1 produce book: 0", "C2 fetch 0: no record at offset 0"}},
-	"kafka-unclean-election": {shows: []string{"N1 fences N4", "the partition is offline", "in an unclean election"},
+	"kafka-unclean-election": {shows: []string{"N1 fences N4", "the partition is offline", "in an unclean election", "has no records of epoch 1 from offset 0 on"},
 		breaks:    []string{"kafka.no-loss"},
 		responses: []string{"C1 produce book: 0", "C2 fetch 0: no record at offset 0"}},
 	"redis-every-safeguard": {shows: []string{"WAIT returns 1", "announces N6", "N5 replaces its data with N6's"},
@@ -162,7 +162,7 @@ var stories = map[string]struct {
 		breaks:    []string{"zab.primary-integrity"},
 		responses: []string{"C1 set x tea: ok", "C2 get x: no such key"}},
 	"zab-early-ack": {shows: []string{
-		"N3 sends N2 a DIFF", "N2 acknowledges N3's history before it is on disk", "N3 becomes the leader of epoch 2", "N2 becomes the leader of epoch 3"},
+		"N3 sends N2 a DIFF", "N2 acknowledges N3 before it has both the history and currentEpoch on disk", "N3 becomes the leader of epoch 2", "N2 becomes the leader of epoch 3"},
 		breaks:    []string{"zab.primary-integrity"},
 		responses: []string{"C2 get x: tea", "C2 get x: no such key"}},
 	"zab-epoch-reused": {shows: []string{
@@ -176,7 +176,8 @@ var stories = map[string]struct {
 		"N2 timed out waiting for N1", "N2 responds to C2's request 1", "N1 responds to C1's request 1", "N1 yields to N2", "N1 deletes entry 1"},
 		breaks: []string{"primary-backup.durability", "primary-backup.one-primary"}},
 	"primary-backup-all-repairs": {shows: []string{
-		"N1 responds to C1's request 1: 2 nodes have the write", "N2 has not heard from a primary either, and agrees to let N3 take over", "N3 takes over: 2 nodes agree", "N2 deletes entry 1"},
+		"N1 ignores a late reply from N3: its own role or view has changed",
+		"N1 responds to C1's request 1: 2 nodes have the write", "N2 has not heard from a primary lately either, and agrees to let N3 take over", "N3 takes over: 2 nodes agree", "N2 deletes entry 1"},
 		breaks: []string{"primary-backup.durability"}},
 
 	"primary-backup-bank-lost-transfer": {shows: []string{

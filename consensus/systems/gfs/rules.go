@@ -102,7 +102,7 @@ var ruleTable = [...]consensus.Rule{
 		Protects:    "gfs.at-offset", Switchable: true, DecisiveOutcomes: 1 << raiseOff, QuietOutcomes: 1 << raiseStored,
 		WhenOff: "A replica that has missed records looks current. As the primary, it overwrites them on the others.",
 		Sentences: []string{
-			raiseAsked:  "{node} asks the current replicas to store version {term}.",
+			raiseAsked:  "{node} asks the current replicas that it considers up to store version {term}.",
 			raiseStored: "{node} stores version {term}.",
 			raiseOff:    "{node} keeps version {term} for the next lease, so an absent replica will still look current.",
 		},
@@ -143,7 +143,7 @@ var ruleTable = [...]consensus.Rule{
 		Description: "An append fails unless every replica of the lease has written it. Nothing is undone, and the client tries again.",
 		Protects:    "gfs.at-offset",
 		Sentences: []string{
-			allSucceeded: "{node} confirms {entry}: every replica has it at offset {c}.",
+			allSucceeded: "{node} confirms {entry}: every replica of the lease has it at offset {c}.",
 			allFailed:    "{node} reports that {entry} failed, because {d:node} has not confirmed it. The record stays at offset {c}.",
 		},
 		Labels: []string{allFailed: "no ack from {d:node}"},
@@ -204,7 +204,7 @@ var ruleTable = [...]consensus.Rule{
 		ID: "gfs.raise-again", Title: "Skip an unconfirmed version", Source: ownRule,
 		Description: "If a replica does not confirm a version, the master raises it again without that replica. Otherwise a lost reply would leave it looking current.",
 		Protects:    "gfs.at-offset",
-		Sentences:   []string{"{node} abandons version {term}, because {peer} has not confirmed it."},
+		Sentences:   []string{"{node} abandons this attempt to grant a lease, because {peer} has not confirmed version {term}."},
 		Labels:      []string{"{peer} is silent"},
 	},
 	ruleCloneBetweenLeases: {
@@ -212,7 +212,7 @@ var ruleTable = [...]consensus.Rule{
 		Description: "A copy comes from a replica that already rejects the old version, so it misses no confirmed record. The next lease gets yet another version.",
 		Protects:    "gfs.at-offset", QuietOutcomes: 1 << cloneServed,
 		Sentences: []string{
-			cloneServed:    "{node} sends {peer} its records while appends are suspended.",
+			cloneServed:    "{node} sends {peer} its records for the copy that the master ordered between leases.",
 			cloneAbandoned: "{node} stops waiting for {peer}'s copy, so that appends can resume.",
 		},
 	},

@@ -130,7 +130,7 @@ var ruleTable = [...]consensus.Rule{
 		Labels: []string{
 			fencingRefusesEpoch: "promised {term}",
 			fencingRefusesCall:  "promised {term}",
-			fencingOff:          "rule off: accepts epoch {a} < {term}",
+			fencingOff:          "rule off: accepts epoch {a} ≤ {term}",
 		},
 	},
 	ruleBestCopy: {
@@ -194,7 +194,7 @@ var ruleTable = [...]consensus.Rule{
 		ID: "hdfs.out-of-sync", Title: "Skip a journal until the next roll", Source: sourceChannel,
 		Description: "After a JournalNode fails a write, the writer sends it no edits until the next segment. It counts as failed even if it is up again.",
 		Sentences: []string{
-			syncLost:     "{peer} has failed to write txid {a}, so {node} skips it until the next roll.",
+			syncLost:     "{node} has no confirmation of txid {a} from {peer}, and skips that JournalNode until the next roll.",
 			syncRejoins:  "{node} writes to {peer} again, from segment {a} on.",
 			syncDisabled: "{node} skips {peer}: “Journal disabled until next roll”.",
 		},

@@ -124,7 +124,7 @@ var ruleTable = [...]consensus.Rule{
 		ID: "kafka.restart", Title: "What survives a restart", Source: kip966,
 		Description: "After a power failure, a broker has only what it had flushed. A killed one keeps its whole log, but the controller cannot tell the two apart: both shutdowns are unclean.",
 		Sentences: []string{
-			restartBroker:          "{node} restarts with what is on its disk: its log end offset is {a}, and its high watermark {b}.",
+			restartBroker:          "{node} restarts with what is left in its log files: its log end offset is {a}, and its high watermark {b}.",
 			restartWithoutMetadata: "{node} has lost the cluster's metadata, and can no longer manage the partition.",
 			restartKilled:          "{node}'s log survives in the page cache, but its shutdown is unclean.",
 		},
@@ -161,7 +161,7 @@ var ruleTable = [...]consensus.Rule{
 		WhenOff: "A broker that restarts quickly stays in the ISR, and can become the leader without the records that it has lost.",
 		Sentences: []string{
 			leavesDuplicate: "{node} rejects {peer} with DUPLICATE_BROKER_REGISTRATION until its old session expires.",
-			leavesELR:       "{node} no longer considers {peer} eligible, because its shutdown was unclean.",
+			leavesELR:       "{node} no longer considers {peer} eligible, because that broker has no record of a clean shutdown.",
 			leavesOff:       "{node} still trusts {peer} to have every committed record, although it has restarted.",
 		},
 		Labels: []string{leavesDuplicate: "old session still open", leavesELR: "{peer} may have lost records"},
@@ -209,7 +209,7 @@ var ruleTable = [...]consensus.Rule{
 			alterAdded:      "{node} adds {peer} to the ISR.",
 			alterRemoved:    "{node} removes {peer} from the ISR.",
 			alterOldLeader:  "{node} rejects {peer}'s change with FENCED_LEADER_EPOCH: that leadership has ended.",
-			alterOldVersion: "{node} rejects {peer}'s change with INVALID_UPDATE_VERSION: the partition has changed since.",
+			alterOldVersion: "{node} rejects {peer}'s change with INVALID_UPDATE_VERSION: it is based on an old partition epoch.",
 			alterIneligible: "{node} refuses to add {peer} with INELIGIBLE_REPLICA: it is fenced, is stopping or has restarted.",
 		},
 		Labels: []string{
@@ -290,7 +290,7 @@ var ruleTable = [...]consensus.Rule{
 		Protects:    "kafka.completeness", Switchable: true, DecisiveOutcomes: 1<<truncateToWatermark | 1<<truncateUnnoticed,
 		WhenOff: "A new follower truncates to its own high watermark, as before Kafka 0.11. That can delete committed records.",
 		Sentences: []string{
-			truncateDiverges:    "{node} tells {peer} that their logs diverge: its own epoch {a} ends before offset {b}.",
+			truncateDiverges:    "{node} tells {peer} that their logs diverge: its own has no records of epoch {a} from offset {b} on.",
 			truncateDone:        "{node} deletes its records from offset {a} on, because {peer} does not have them.",
 			truncateToWatermark: "{node} truncates its log to its high watermark, {a}, without asking the leader.",
 			truncateUnnoticed:   "{node} does not notice that {peer}'s log diverges from its own.",
@@ -310,14 +310,14 @@ var ruleTable = [...]consensus.Rule{
 	ruleShrinkISR: {
 		ID: "kafka.shrink-isr", Title: "Drop a lagging follower", Source: partitionCode,
 		Description: "The leader regularly looks for followers that have not caught up within replica.lag.time.max.ms, and asks the controller to remove them all in one change.",
-		Sentences:   []string{"{node} asks the controller to remove {peer} from the ISR, because it has been behind for too long."},
+		Sentences:   []string{"{node} asks the controller to remove {peer} from the ISR, because no recent fetch shows that it is keeping up."},
 		Labels:      []string{"{peer} lags"},
 	},
 	ruleExpandISR: {
 		ID: "kafka.expand-isr", Title: "Readmit a follower that has caught up", Source: partitionCode,
 		Description: "The leader asks the controller to add an unfenced follower that has reached both the high watermark and the start of the current epoch.",
 		Protects:    "kafka.completeness",
-		Sentences:   []string{"{node} asks the controller to add {peer} to the ISR, because it has caught up."},
+		Sentences:   []string{"{node} asks the controller to add {peer} to the ISR, because it has reached the high watermark."},
 		Labels:      []string{"{peer} has caught up"},
 	},
 	ruleIgnore: {

@@ -101,7 +101,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Description: "The primary responds as soon as its own write is done. The “copies” option makes it wait for backups. If it waits for all of them, no crash loses a write, but a single dead backup blocks all writes.",
 		Protects:    durability,
 		Sentences: []string{
-			respondUnreplicated: "{node} responds to {peer}'s request {b}. It does not know whether any backup has the write.",
+			respondUnreplicated: "{node} responds to {peer}'s request {b}. It does not check whether any backup has the write.",
 			respondReplicated:   "{node} responds to {peer}'s request {b}: {c} nodes have the write.",
 		},
 		Labels: []string{respondUnreplicated: "waits for no copy"},
@@ -115,14 +115,14 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			replicateMany: "{node} copies entries {a} to {b} from {peer}.",
 			replicateGap:  "{node} asks {peer} for everything from index {a} on.",
 		}, QuietOutcomes: 1 << replicateSent,
-		Labels: []string{replicateGap: "has no entry {a}"},
+		Labels: []string{replicateGap: "unsure of entry {a}"},
 	},
 	ruleViewChange - 1: {
 		ID: "primary-backup.takeover", Title: "Replace a silent primary", Source: "automatic failover, as in MySQL with an orchestrator",
 		Description: "A backup that hears nothing from the primary for a while becomes the primary. It cannot know whether the old one has crashed or is just unreachable.",
 		Protects:    onePrimary,
 		Sentences: []string{
-			viewChangeFirst:    "{node} has not heard from a primary since it started, and becomes the primary of view {term}.",
+			viewChangeFirst:    "{node} knows of no primary when its timer expires, and becomes the primary of view {term}.",
 			viewChangeReplaces: "{node} timed out waiting for {peer}, and replaces it as the primary of view {term}.",
 		},
 		Labels: []string{viewChangeReplaces: "{peer} is silent"},
@@ -133,7 +133,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Protects:    onePrimary,
 		Sentences: []string{
 			electionStarted:     "{node} timed out waiting for a primary. It needs {a} nodes to agree before it takes over.",
-			electionVoteGranted: "{node} has not heard from a primary either, and agrees to let {peer} take over.",
+			electionVoteGranted: "{node} has not heard from a primary lately either, and agrees to let {peer} take over.",
 			electionVoteDenied:  "{node} refuses to let {peer} take over: it is the primary, has heard from one, or supports another node.",
 			electionWon:         "{node} takes over: {a} nodes agree. Nobody checked whether its log is complete.",
 			electionQuorumLost:  "{node} steps down as primary: fewer than {a} nodes still follow it.",
@@ -153,7 +153,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			laterYields:  "{node} yields to {peer}: view {a:term} is later than its own, {term}.",
 			laterIgnored: "{node} ignores {peer}: view {a:term} is earlier than its current view, {term}.",
 		}, QuietOutcomes: 1 << laterIgnored,
-		Labels: []string{laterYields: "sees view {a:term}", laterIgnored: "view {a:term} is over"},
+		Labels: []string{laterYields: "sees view {a:term}", laterIgnored: "view {a:term} < {term}"},
 	},
 	ruleDiscard - 1: {
 		ID: "primary-backup.discard", Title: "Delete what the primary doesn't have", Source: "Redis documentation, Replication: a full resynchronization deletes the replica's data",
@@ -204,7 +204,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Description: "A node ignores invalid messages and late replies.",
 		Sentences: []string{
 			ignoredInvalid: "{node} ignores an invalid message from {peer}.",
-			ignoredLate:    "{node} ignores a reply from {peer} that belongs to another view.",
+			ignoredLate:    "{node} ignores a late reply from {peer}: its own role or view has changed, or its clock was set back.",
 		}, QuietOutcomes: 1 << ignoredLate,
 		Labels: []string{ignoredInvalid: "invalid message", ignoredLate: consensus.LabelLate},
 	},

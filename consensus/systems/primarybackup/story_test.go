@@ -138,7 +138,7 @@ func TestTheStoryOfALostWrite(t *testing.T) {
 	c := newCluster(t, map[string]int64{"copies": 2})
 	c.write(1, 1, 1)
 	c.timeOut(1)
-	c.tells("N1 starts as a backup", "N1 cannot serve C1", "N1 has not heard from a primary since it started")
+	c.tells("N1 starts as a backup", "N1 cannot serve C1", "N1 knows of no primary")
 	c.write(1, 1, 1)
 	c.write(1, 1, 1)
 	c.deliver(1, 2)
@@ -160,7 +160,7 @@ func TestTheStoryOfALostWrite(t *testing.T) {
 
 func TestTheStoryOfAPrimaryThatLosesItsFollowers(t *testing.T) {
 	c := ledByN1(t, map[string]int64{"votes": 2})
-	c.tells("N1 timed out waiting for a primary. It needs 2 nodes", "N2 has not heard from a primary either", "N1 takes over: 2 nodes agree")
+	c.tells("N1 timed out waiting for a primary. It needs 2 nodes", "N2 has not heard from a primary lately either", "N1 takes over: 2 nodes agree")
 	c.now += 150*consensus.Millisecond - 1 // The view-change timeout is 200 ms, and the next heartbeat is 50 ms away.
 	c.heartbeat(1)
 	c.expectPrimaries(1)
@@ -172,7 +172,7 @@ func TestTheStoryOfAPrimaryThatLosesItsFollowers(t *testing.T) {
 	c.now += 50 * consensus.Millisecond
 	c.expire(2, primarybackup.ViewChangeTimer)
 	c.deliver(1, 2, 3)
-	c.tells("N1 refuses to let N2 take over", "N3 has not heard from a primary either", "N2 takes over")
+	c.tells("N1 refuses to let N2 take over", "N3 has not heard from a primary lately either", "N2 takes over")
 }
 
 func TestANewPrimaryAnswersReadsAtOnceAndWritesInTheirTurn(t *testing.T) {
@@ -278,7 +278,7 @@ func TestConfirmationsOfAnEarlierViewDoNotCount(t *testing.T) {
 	expectFields(t, primarybackup.Describe(confirmation), "view = 10.N1", "has the primary's log up to = 1")
 	c.restart(1)
 	c.deliver(1, 2)
-	c.tells("N1 ignores a reply from N2")
+	c.tells("N1 ignores a late reply from N2")
 	c.timeOut(1)
 	c.step(1, consensus.Input{Kind: consensus.InputMessage, Message: confirmation})
 	c.write(1, 1, 1)

@@ -83,7 +83,7 @@ func TestSentencesMatchWhatHappens(t *testing.T) {
 		{"at 0s crash n3; at 3s crash n2; at 3s request c1 via n1: get x", "but not to the replicas", "have not replied"},
 		{"option request-timeout 3s; at 3s partition n1; " + write, "does not resend", "but not to"},
 		{"at 0s latency n1 150ms; " + write, "late acks can still confirm it", "outcome is unknown"},
-		{deleted, "found only a tombstone", "only value"},
+		{deleted, "found only a tombstone", "with the value from"},
 		{cut + deleted, "writes back the tombstone", "The value is now"},
 		{"option read-repair off; " + cut + deleted, "and the tombstone from", "with the value"},
 	} {

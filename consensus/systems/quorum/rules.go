@@ -83,7 +83,7 @@ var ruleTable = [...]consensus.Rule{
 		ID: "quorum.clock-timestamp", Title: "Take the timestamp from the clock", Source: cassandra,
 		Description: "The coordinator stamps a write with its own clock, and sends it to the replicas. Its timestamps always increase, but another node's may be ahead.",
 		Sentences: []string{
-			writeBegins:    "{node} sends {entry} to all replicas with timestamp {term}, from its own clock. It needs {a} acks.",
+			writeBegins:    "{node} sends {entry} to all replicas with timestamp {term}, from its own clock but above any it has issued. It needs {a} acks.",
 			writeQueued:    "{node} queues {entry}: it issues only one timestamp per millisecond.",
 			writeSkipsDown: "{node} sends {entry} to the replicas that it considers up, with timestamp {term} from its clock. It needs {a} acks.",
 		},
@@ -134,7 +134,7 @@ var ruleTable = [...]consensus.Rule{
 		ID: "quorum.newest", Title: "Return the newest value", Source: cassandra,
 		Description: "A read returns the reported value with the highest timestamp, even if only one replica has it.",
 		Sentences: []string{
-			newestAgreed:        "{node} answers {entry} with the only value that it found, from timestamp {term}.",
+			newestAgreed:        "{node} answers {entry} with the value from timestamp {term}: it found no newer one.",
 			newestUnrepaired:    "The replies differ. {node} answers {entry} with the value from timestamp {term}, and repairs nothing.",
 			newestNone:          "{node} answers {entry}: it found no value.",
 			tombstoneAgreed:     "{node} answers {entry}: it found only a tombstone, from timestamp {term}.",
@@ -147,9 +147,9 @@ var ruleTable = [...]consensus.Rule{
 		Description: "If the replies differ, the coordinator writes the newest value back until R replicas have it. If R is a majority, no later read can return an older one.",
 		Sentences: []string{
 			repairBegins:      "The replies differ. Before {node} answers {entry}, it writes back the value from timestamp {term}.",
-			repairDone:        "The value is now on {a} of the replicas, so {node} answers {entry}.",
+			repairDone:        "The value has now reached {a} of the replicas, so {node} answers {entry}.",
 			tombstoneRepair:   "The replies differ. Before {node} answers {entry}, it writes back the tombstone from timestamp {term}.",
-			tombstoneRepaired: "The tombstone is now on {a} of the replicas, so {node} answers {entry}.",
+			tombstoneRepaired: "The tombstone has now reached {a} of the replicas, so {node} answers {entry}.",
 		},
 		Labels: []string{repairBegins: "replies differ", tombstoneRepair: "replies differ"},
 	},
@@ -176,7 +176,7 @@ var ruleTable = [...]consensus.Rule{
 		ID: "quorum.ignore", Title: "Ignore late replies", Source: ownChoice,
 		Description: "A reply counts once, and only for the message that it answers.",
 		Sentences: []string{
-			ignoredLate:    "{node} no longer needs {peer}'s reply.",
+			ignoredLate:    "{node} no longer needs {peer}'s reply for a quorum.",
 			ignoredInvalid: "{node} ignores an invalid message from {peer}.",
 		},
 		QuietOutcomes: 1 << ignoredLate,

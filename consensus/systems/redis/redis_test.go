@@ -107,7 +107,7 @@ func TestStories(t *testing.T) {
 		{"restart with appendonly", "option appendonly on; at 1s crash n4; at 1s restart n4", "N4 a", "from disk: 1", "keeps its data"},
 		{"appendonly switched on", "at 500ms option appendonly on; at 1s crash n4; at 1s restart n4", "N4 a", "from disk: 1", "last copy"},
 		{"appendonly switched off", "option appendonly on; at 1s crash n4; at 1s option appendonly off; at 1s restart n4", "N4", "last copy", "from disk: 1"},
-		{"split brain outlasts the partition", preferN5 + "at 1s partition n1 n4; at 2s heal all; at 2700ms request c1 via n4: set b 1", "N5 a", "demotes N4", "READONLY"},
+		{"split brain outlasts the partition", preferN5 + "at 1s partition n1 n4; at 2s heal all; at 2700ms request c1 via n4: set b 1", "N5 a", "tells N4, which acts as a primary", "READONLY"},
 		{"an old primary diverges even without writes", preferN5 + "at 1s pause n4 1s", "N5 a", "N4 loads all", "N4 keeps its data"},
 		{"a demotion is stored", preferN5 + "at 1s pause n4 1s; at 5s crash n4; at 5s restart n4", "N5 a", "N4 starts as a replica of N5", "last copy"},
 		{"erased writes leave the disk", "option appendonly on; " + preferN5 + onlyN6HasB + "at 3s crash n6; at 3s restart n6", "N5 a", "from disk: 1", "from disk: 2"},
@@ -143,7 +143,7 @@ func TestStories(t *testing.T) {
 		{"a killed replica is not chosen", preferN5 + "at 1s kill n4; at 1300ms kill n5", "N6 a", "", "chooses N5"},
 		{"the Sentinels return too late", "option down-after-milliseconds 100ms; option failover-timeout 200ms; at 500ms crash n1; at 500ms crash n2; at 500ms crash n3; " +
 			"at 600ms kill n4; at 3s restart n1; at 3s restart n2; at 3s restart n3", "", "no replica qualifies", "chooses"},
-		{"Hello travels through a server", preferN5 + cut("500ms", 1, 2, 3) + "at 500ms crash n4; at 2s restart n4", "N5 a", "N1 learns", "demotes N5"},
+		{"Hello travels through a server", preferN5 + cut("500ms", 1, 2, 3) + "at 500ms crash n4; at 2s restart n4", "N5 a", "N1 learns", "tells N5, which acts as a primary"},
 		{"Hello travels down the stream", preferN5 + "at 500ms crash n1; at 500ms crash n4; " +
 			cut("4s", 1, 2, 3, 5) + cut("4s", 6, 2, 3) + "at 5s restart n1", "N5 a", "N1 learns from N6", "last copy"},
 		{"an unsent PING does not count", "option down-after-milliseconds 100ms; at 590ms pause n1 140ms", "N4 a", "", "suspects"},
@@ -261,7 +261,7 @@ func TestDemotionWaitsForANewerConfiguration(t *testing.T) {
 	r := play(t, parse(t, "for 7s; latency 5ms jitter 0s; at 1s partition n4; at 2s crash n2; at 2s crash n3; "+
 		"at 3s heal all; at 3s latency n4 > n1 1500ms"))
 	const firstReply = 4500 * consensus.Millisecond // or up to 100 ms later
-	times := r.times("N1 demotes N4")
+	times := r.times("N1 tells N4, which acts as a primary")
 	if len(times) == 0 || times[0] < firstReply+850*consensus.Millisecond || times[0] > firstReply+consensus.Second {
 		t.Errorf("demoted at %v", times)
 	}

@@ -97,7 +97,7 @@ var ruleTable = [...]consensus.Rule{
 		ID: "redis.write", Title: "Apply first, replicate later", Source: replicationCode,
 		Description: "A primary applies a write and responds without asking anyone.",
 		Sentences:   []string{"{node} applies {entry} at offset {a}, before any replica has it."},
-		Labels:      []string{"answers before copying"},
+		Labels:      []string{"applies before copying"},
 	},
 	ruleWait: {
 		ID: "redis.wait", Title: "WAIT counts copies", Source: replicationCode, Option: "wait",
@@ -181,8 +181,8 @@ var ruleTable = [...]consensus.Rule{
 		ID: "redis.reconfigure", Title: "Correct stray servers", Source: sentinelCode,
 		Description: "While its primary looks healthy, a Sentinel makes all other servers follow it. It waits first, in case its own configuration is outdated.",
 		Sentences: []string{
-			reconfigureDemotes:  "{node} demotes {peer}, which still acts as a primary, to a replica of {a:node}.",
-			reconfigureRepoints: "{node} tells {peer}, which follows the wrong server, to follow {a:node}.",
+			reconfigureDemotes:  "{node} tells {peer}, which acts as a primary, to become a replica of {a:node}.",
+			reconfigureRepoints: "{node} tells {peer}, which follows another server, to follow {a:node}.",
 		},
 	},
 	ruleSelect: {

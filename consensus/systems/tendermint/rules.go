@@ -146,7 +146,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 	ruleAwaitPrevotes - 1: {
 		ID: "tendermint.await-prevotes", Title: "Wait for remaining prevotes", Source: linesSource + "34 and 35",
 		Description:   "When a quorum has prevoted, but not for the same block, a node waits a limited time for more prevotes.",
-		Sentences:     []string{"{node} has a quorum of prevotes in round {term}, but cannot precommit yet. It waits for more."},
+		Sentences:     []string{"{node} has a quorum of prevotes in round {term}, but cannot precommit yet. It waits a little longer."},
 		QuietOutcomes: 1,
 	},
 	rulePrecommit - 1: {
@@ -165,7 +165,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 	ruleAwaitPrecommits - 1: {
 		ID: "tendermint.await-precommits", Title: "Wait for remaining precommits", Source: linesSource + "47 and 48",
 		Description:   "When a quorum has precommitted, but not the same block, a node waits a limited time for more precommits.",
-		Sentences:     []string{"{node} has a quorum of precommits in round {term}, but cannot decide yet. It waits for more."},
+		Sentences:     []string{"{node} has a quorum of precommits in round {term}, but cannot decide yet. It waits a little longer."},
 		QuietOutcomes: 1,
 	},
 	ruleDecide - 1: {
@@ -185,26 +185,26 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 	ruleSkipRounds - 1: {
 		ID: "tendermint.skip-rounds", Title: "Skip to a later round", Source: linesSource + "55 and 56",
 		Description: "A node skips to a later round once more nodes are in it than can be Byzantine, so Byzantine nodes alone cannot lure it there.",
-		Sentences:   []string{"{node} skips to round {term}, because {a} nodes are already there."},
-		Labels:      []string{"{a} nodes are ahead"},
+		Sentences:   []string{"{node} skips to round {term}, because it has heard from {a} nodes in that round."},
+		Labels:      []string{"sees {a} nodes ahead"},
 	},
 	ruleTimeoutPropose - 1: {
 		ID: "tendermint.timeout-propose", Title: "No proposal: prevote for nil", Source: linesSource + "57 to 60",
 		Description: "A node that gets no usable proposal in time prevotes for nil, which means no block.",
 		Sentences:   []string{"{node} prevotes for nil: it has no usable proposal from {a:node} in round {term}."},
-		Labels:      []string{"no proposal in time"},
+		Labels:      []string{"no usable proposal"},
 	},
 	ruleTimeoutPrevote - 1: {
 		ID: "tendermint.timeout-prevote", Title: "No quorum: precommit nil", Source: linesSource + "61 to 64",
 		Description: "A node that sees no quorum of prevotes for a proposed block in time precommits nil.",
 		Sentences:   []string{"{node} precommits nil: it has no block with a quorum of prevotes in round {term}."},
-		Labels:      []string{"no quorum for a block"},
+		Labels:      []string{"has no block with a quorum"},
 	},
 	ruleTimeoutPrecommit - 1: {
 		ID: "tendermint.timeout-precommit", Title: "No decision: start the next round", Source: linesSource + "65 to 67",
 		Description: "A node that cannot decide in time starts the next round, which has a different proposer.",
 		Sentences:   []string{"{node} gives up on round {term} and starts round {a:term}."},
-		Labels:      []string{"round fails"},
+		Labels:      []string{"round times out"},
 	},
 	ruleGrowingTimeouts - 1: {
 		ID: "tendermint.growing-timeouts", Title: "Timeouts grow with the round", Source: paperSource + "section III",

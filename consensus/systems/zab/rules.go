@@ -243,7 +243,7 @@ var ruleTable = [...]consensus.Rule{
 		WhenOff:     "The leader commits a history that its followers have only in memory. If they crash, committed entries can be lost.",
 		Sentences: []string{
 			durableAcked: "{node} has the history and currentEpoch {term} on disk, and acknowledges {peer} as its leader.",
-			durableOff:   "{node} acknowledges {peer}'s history before it is on disk, because the rule is off.",
+			durableOff:   "{node} acknowledges {peer} before it has both the history and currentEpoch on disk, because the rule is off.",
 		},
 		DecisiveOutcomes: 1 << durableOff,
 	},
@@ -316,8 +316,8 @@ var ruleTable = [...]consensus.Rule{
 	ruleNotServing: {
 		ID: "zab.not-serving", Title: "No service without a leader", Source: peerCode,
 		Description: "A node serves neither reads nor writes until it has synchronized with an established leader.",
-		Sentences:   []string{"{node} turns {peer} away, because it has no established leader."},
-		Labels:      []string{"knows no leader"},
+		Sentences:   []string{"{node} turns {peer} away, because it is neither an established leader nor synchronized with one."},
+		Labels:      []string{"not synchronized"},
 	},
 	rulePing: {
 		ID: "zab.ping", Title: "Detect failures", Source: "ZooKeeper, Leader.java",

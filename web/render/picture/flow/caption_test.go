@@ -17,12 +17,12 @@ func TestScenariosShowTheirCause(t *testing.T) {
 		"raft-read-index":        {"read waits for a quorum"},
 		"raft-snapshot":          {"entry 2 is compacted", "installs the snapshot ack snapshot up to 4"},
 		"multipaxos-new-leader":  {"timed out prepare", "adopts the value of 1.N1 in slot 1", "slot 2: x=2 chosen"},
-		"tendermint-first-block": {"no proposal in time prevote nil", "3 of 4 for nil", "its turn ends"},
+		"tendermint-first-block": {"no usable proposal prevote nil", "3 of 4 for nil", "its turn ends"},
 		"synod-duelling":         {"tries again prepare"},
 		"quorum-stale-read":      {"W = 2 reached", "reads with R = 1"},
 		"kafka-unclean-election": {"unclean election: N4"},
 		"kafka-minimum-one":      {"ISR: N2 and N4", "loses book", "falls back on N2"},
-		"hdfs-without-fencing":   {"accepts epoch 1 < 2 overwrites"},
+		"hdfs-without-fencing":   {"accepts epoch 1 ≤ 2 overwrites"},
 	} {
 		script, ok := library.Script(name, catalog.Known())
 		if !ok {

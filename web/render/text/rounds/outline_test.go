@@ -93,7 +93,7 @@ func checkRequest(t *testing.T, run *view.Run, l rounds.Line) {
 func TestOutlineSentences(t *testing.T) {
 	for script, want := range map[string][]string{
 		"engine redis\nfor 5s\nclients 1\nat 350ms partition n4 n6\nat 450ms request c1 via n4: set cart 3\nat 1800ms heal all": {
-			"N4 becomes the primary", "set cart 3: C1 gets “ok”. N4: “answers before copying”", "N5 becomes the primary", "N4 is no longer the primary",
+			"N4 becomes the primary", "set cart 3: C1 gets “ok”. N4: “applies before copying”", "N5 becomes the primary", "N4 is no longer the primary",
 		},
 		"engine hdfs\nfor 12s\nclients 1\nat 2s pause n2 8s\nat 2100ms request c1 via n2: mkdir /b": {
 			"N2 becomes the writer", "mkdir /b: C1 waits", "N3 becomes the writer", "mkdir /b: C1 gets “ok”", "N2: fenced",
