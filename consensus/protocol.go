@@ -72,7 +72,7 @@ type MessageInfo struct {
 	// reveal is left out.
 	LabelWithValue string
 	Payload        PayloadKind
-	// Rules are the rules that send the message, without the algorithm's prefix; see PayloadKind.
+	// Rules are the rules that send the message, without the algorithm's prefix; see PayloadKind. They also explain a reply.
 	Rules     []string
 	Statement Statement // for PayloadStatement
 	// HeadBytes is the size of the data without entries or a chunk. Each entry adds EntryBytes and its command.

@@ -98,7 +98,7 @@ var messageTable = []consensus.MessageInfo{
 		Description: "A leader sends entries and its commitIndex. With no entries, this is a heartbeat.",
 	},
 	{
-		Kind: KindAppendEntriesReply, Name: "AppendEntries reply",
+		Kind: KindAppendEntriesReply, Name: "AppendEntries reply", Rules: []string{"append-new"},
 		Label: "ack", Refusal: "no",
 		Description: "A follower accepts the entries, or rejects them and says where its log differs.",
 	},

@@ -1,6 +1,8 @@
 package lesson
 
 import (
+	"cmp"
+
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
@@ -91,13 +93,31 @@ func (r *Request) RightKey() string {
 // JustBeforeArrival returns the last moment at which the request is still on its way.
 func (r *Request) JustBeforeArrival() consensus.Time { return max(0, r.ArrivesAt-1) }
 
-// Explanation returns the reasons for the answer: what the node did, and the last rule that it used.
+// Explanation returns the reasons for the answer: what the node did, and the rule that decided it.
 func (r *Request) Explanation(run *view.Run) string {
-	first, end := run.StepEvents(r.replyEvent)
-	for i := end - 1; i >= first; i-- {
-		if e := run.Event(i); e.Kind == trace.Rule && run.InSynopsis(i) {
-			return run.Lang.Join(narrate.Sentence(run, i), wording.RuleDescription(run, e.RuleNumber()))
+	i, ok := r.decidingRuleEvent(run)
+	if !ok {
+		return ""
+	}
+	return run.Lang.Join(narrate.Sentence(run, i), wording.RuleDescription(run, run.Event(i).RuleNumber()))
+}
+
+// decidingRuleEvent finds the rule that sent the answer. The step may go on with others, such as backing off or applying
+// entries. If the protocol names no such rule, it takes the last notable one, preferably about the node that asked.
+func (r *Request) decidingRuleEvent(run *view.Run) (event int, ok bool) {
+	reply := run.MessageInfo(run.Event(r.replyEvent).MessageKind())
+	var sending, aboutPeer, notable int
+	for i, end := run.StepEvents(r.replyEvent); i < end; i++ {
+		switch e := run.Event(i); {
+		case run.IsSendingRule(e, reply):
+			sending = i
+		case e.Kind != trace.Rule || !run.InSynopsis(i):
+		case e.Peer == r.Peer:
+			aboutPeer = i
+		default:
+			notable = i
 		}
 	}
-	return ""
+	event = cmp.Or(sending, aboutPeer, notable)
+	return event, event > 0
 }

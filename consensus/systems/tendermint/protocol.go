@@ -86,7 +86,7 @@ var messageTable = []consensus.MessageInfo{
 		Description: "A node's first vote in a round: for the proposed block, or for nil.",
 	},
 	{
-		Kind: KindPrecommit, Name: "precommit",
+		Kind: KindPrecommit, Name: "precommit", Rules: []string{"precommit"},
 		Label: "precommit", Refusal: "precommit nil", LabelWithValue: "precommit {value}", Payload: consensus.PayloadStatement,
 		Statement:   consensus.Precommit,
 		Description: "A node's second vote in a round: for a block that a quorum has prevoted for, or for nil.",

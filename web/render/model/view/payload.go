@@ -143,7 +143,7 @@ func (c *payloadIndex) entries(run *Run, e *trace.Event, info *consensus.Message
 func (c *payloadIndex) nextRuleOf(run *Run, i int, info *consensus.MessageInfo) *trace.Event {
 	for k := c.nextRule; k < i; k++ {
 		e := run.Event(k)
-		if r := run.Rule(e.RuleNumber()); e.Kind == trace.Rule && r != nil && slices.Contains(info.Rules, r.ID[strings.IndexByte(r.ID, '.')+1:]) {
+		if run.IsSendingRule(e, info) {
 			c.nextRule = k + 1
 			return e
 		}
@@ -252,4 +252,13 @@ func (run *Run) InFlightAtSend(message uint32) int {
 func (run *Run) IsVote(kind consensus.MessageKind) bool {
 	info := run.MessageInfo(kind)
 	return info != nil && info.Payload == consensus.PayloadVote
+}
+
+// IsSendingRule reports whether an event is about one of the rules that send a kind of message. info may be nil.
+func (run *Run) IsSendingRule(e *trace.Event, info *consensus.MessageInfo) bool {
+	rule := run.Rule(e.RuleNumber())
+	if e.Kind != trace.Rule || rule == nil || info == nil {
+		return false
+	}
+	return slices.Contains(info.Rules, rule.ID[strings.IndexByte(rule.ID, '.')+1:])
 }
