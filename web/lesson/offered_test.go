@@ -227,3 +227,23 @@ func replacesDecidedCommand(run *view.Run, at view.Cursor, index consensus.Index
 	}
 	return false
 }
+
+func TestARestartShowsWhatTheNodeForgot(t *testing.T) {
+	_, text, _ := library.Find("synod-without-persist-before-reply")
+	const partition, restart = "at 90ms partition n1 | n2 n3\n", "at 90ms restart n2\n"
+	for _, script := range []string{text, strings.Replace(text, partition+restart, restart+partition, 1)} {
+		for code, want := range map[string]string{"en": "It has forgotten “red”", "zh": "它忘了“red”"} {
+			run, end := play(t, script)
+			run.SetLanguage(texts.For(code))
+			outcome, _ := ViolationOutcome(run, script, end.T)
+			steps := middleSteps(run, &outcome)
+			i := slices.IndexFunc(steps, func(s storyStep) bool { return strings.Contains(strings.Join(s.sentences, ""), want) })
+			if i < 0 {
+				t.Fatalf("no step says %q: %v", want, steps)
+			}
+			if n := run.State(steps[i].end.Events).Node(2); !n.Up || n.At(1).HasEntry || n.Term == 0 {
+				t.Errorf("%s: want N2 with its promise and no value, got %+v", steps[i].title, n)
+			}
+		}
+	}
+}

@@ -43,6 +43,9 @@ func collectSteps(run *view.Run, outcome *Outcome, withAttempts bool) (steps []s
 			mentioned[topicOf(e)] = true
 		}
 		lineEnd := cursorAfterLine(run, outcome, line.Line)
+		if n := len(steps); n > 0 { // a restart ends after the other actions of its moment
+			lineEnd.Events = max(lineEnd.Events, steps[n-1].end.Events)
+		}
 		if n := len(steps); n == 0 || role.IsLeader || steps[n-1].endsBefore(run, lineEnd, line.weight) {
 			steps = append(steps, storyStep{})
 		}
@@ -60,6 +63,9 @@ func collectSteps(run *view.Run, outcome *Outcome, withAttempts bool) (steps []s
 // unless the story has told of that event.
 func cursorAfterLine(run *view.Run, outcome *Outcome, line narrate.Line) view.Cursor {
 	first, end := run.StepEvents(line.Event)
+	if run.Event(line.Event).Kind == trace.Boot {
+		end = endOfRestart(run, line.Event)
+	}
 	if precursor := outcome.Precursor.Event; outcome.hasPrecursor() && first <= precursor && line.Event != precursor {
 		end = min(end, precursor)
 	}
@@ -67,6 +73,37 @@ func cursorAfterLine(run *view.Run, outcome *Outcome, line narrate.Line) view.Cu
 		end = min(end, outcome.Violation.Event)
 	}
 	return view.Cursor{T: line.T, Events: end}
+}
+
+// endOfRestart returns the end of the step in which a node loads its disk after a Boot event. If that step is delayed, it
+// returns the end of the Boot event.
+func endOfRestart(run *view.Run, boot int) int {
+	e := run.Event(boot)
+	for i := boot + 1; i < run.Len() && run.Event(i).T == e.T; i++ {
+		if next := run.Event(i); next.Node == e.Node && view.IsEffect(next.Kind) {
+			_, end := run.StepEvents(i)
+			return end
+		}
+	}
+	return boot + 1
+}
+
+// describeForgotten returns a sentence about the last command that a node's crash has lost, if the node restarts at an
+// event. Otherwise it returns "".
+func describeForgotten(run *view.Run, event int) string {
+	e := run.Event(event)
+	if e.Kind != trace.Boot || !run.HasLostWrite(event, e.Node) {
+		return ""
+	}
+	before := slices.Clone(run.State(event).Node(e.Node).Log)
+	after := run.State(endOfRestart(run, event)).Node(e.Node)
+	for i, cell := range slices.Backward(before) {
+		index := consensus.Index(i + 1)
+		if index > after.SnapshotIndex && cell.Client.IsClient() && !view.EqualCommand(cell, after.At(index)) {
+			return run.Lang.Get("story.forgot", "value", wording.EntryLabel(run, cell))
+		}
+	}
+	return ""
 }
 
 // retitleRepeatedSkips gives each step about a skipped check, except the first, a title that marks it as a repetition.
@@ -112,6 +149,9 @@ func selectLines(run *view.Run, outcome *Outcome, withAttempts bool) (selected [
 			continue
 		}
 		title, weight := titleOf(run, line, withAttempts, decisive[line.Event])
+		if forgotten := describeForgotten(run, line.Event); forgotten != "" {
+			line.Text, weight = run.Lang.Join(line.Text, forgotten), weightForgotten
+		}
 		mixedQuorum := describeMixedQuorum(run, line.Event)
 		switch c, isVote := voteOf(run, line.Event); {
 		case weight > 0: // the line has a title already

@@ -14,6 +14,7 @@ import (
 const (
 	weightMinor        = iota + 1 // entries, requests, answers
 	weightFault                   // a node or a link fails, or works again
+	weightForgotten               // a node restarts without a command that it had
 	weightLostResponse            // a client misses the response to a request that was applied
 	weightVote                    // a node votes for the last leader
 	weightCandidacy               // a node wants to lead

@@ -45,7 +45,8 @@ type State struct {
 
 // Node is one node at one moment. A crash clears what the node had in memory: role, leader, tally,
 // timers, peers, commit and applied index. Term, vote and log stay, because the trace shows them
-// only when they are on the disk. The exception is a volatile log, which is cut back when the node restarts.
+// only when they are on the disk. The exceptions are a volatile log and a write in the background:
+// what the crash has lost of those stays until the node restarts.
 type Node struct {
 	ID            consensus.NodeID
 	Up            bool

@@ -73,7 +73,7 @@ func newDataIndex(run *Run) (x dataIndex) {
 	return x
 }
 
-// add indexes event i. A crash changes nothing: the node's disk has all that is needed to rebuild its data.
+// add indexes event i. A crash changes nothing: a node that is down shows its last data. See Run.MayShowLostData.
 func (x *dataIndex) add(run *Run, i int, e *trace.Event) {
 	changesData := e.Kind == trace.Apply || e.Kind == trace.Compact || e.Kind == trace.Boot || e.Kind == trace.Wipe
 	n := run.headState.Node(e.Node)

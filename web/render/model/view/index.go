@@ -51,6 +51,7 @@ type Index struct {
 	highestCommit consensus.Index // the highest index that any node has committed
 
 	data      dataIndex
+	disks     [consensus.NodesMax + 1]diskHistory
 	registers registerIndex
 	accesses  accessIndex
 	metricsIndex
@@ -138,6 +139,9 @@ func (x *Index) add(run *Run, i int, e *trace.Event) {
 	x.trackConflict(run, i, e)
 	x.trackProposal(run, i, e)
 	x.data.add(run, i, e)
+	if n := run.headState.Node(e.Node); n != nil {
+		x.disks[n.ID].add(run, n, i, e)
+	}
 	x.registers.add(run, i, e)
 	x.accesses.add(run, i, e)
 	x.metricsIndex.add(run, i, e)

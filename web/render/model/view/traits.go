@@ -17,6 +17,7 @@ type traits struct {
 	hasBallots             bool // a term is a round and its proposer
 	leaderHasAllEntries    bool // a leader never catches up, so a committed entry that it lacks is lost
 	decidesSlotsSeparately bool
+	hasVolatileProposals   bool // a node shows a proposed block before it stores it
 	hasRegisters           bool
 	hasTimestamps          bool // a register keeps the value with the highest timestamp
 }
@@ -29,6 +30,7 @@ func traitsOf(p *consensus.Protocol) traits {
 		hasBallots:             p.TermFormat == consensus.TermBallot,
 		leaderHasAllEntries:    p.Store == consensus.StoreLog,
 		decidesSlotsSeparately: p.Store == consensus.StoreSlots,
+		hasVolatileProposals:   p.Store == consensus.StoreBlocks,
 		hasRegisters:           p.Store == consensus.StoreRegisters,
 		hasTimestamps:          p.Store == consensus.StoreRegisters && p.TermFormat == consensus.TermTimestamp,
 	}

@@ -147,7 +147,19 @@ func (d *Drawing) DrawNetwork() {
 
 // Notes returns the notes of a node.
 func (d *Drawing) Notes(id consensus.NodeID) []string {
-	return d.overrides.Labels[view.NetworkLink{id}]
+	notes := d.overrides.Labels[view.NetworkLink{id}]
+	if d.Run.HasLostWrite(d.Scene.Cursor.Events, id) {
+		return append([]string{d.Run.Lang.Get("scene.write-lost")}, notes...)
+	}
+	return notes
+}
+
+// DownDataLabel returns the label above the data of a node that is down.
+func (d *Drawing) DownDataLabel(id consensus.NodeID) string {
+	if d.Run.MayShowLostData(d.Scene.Cursor.Events, id) {
+		return d.Run.Lang.Get("scene.had")
+	}
+	return d.Run.Lang.Get("scene.on-disk")
 }
 
 // NoteHeight is the height of a note, in pixels. A note is a red label, such as a setting that differs for one node.

@@ -137,7 +137,7 @@ func (l *layout) roleLabel(n *trace.Node, hasContents bool) string {
 	case l.Scene.Cursor.Events == 0:
 		label = l.Run.Lang.Get("scene.idle")
 	case hasContents:
-		label = l.Run.Lang.Get("scene.on-disk")
+		label = l.DownDataLabel(n.ID)
 	}
 	fits := func(text string) bool { return display.TextWidth(text, size.fontSize, display.Sans) <= size.width }
 	if seat.PersonName != "" {

@@ -85,7 +85,7 @@ func (l *trays) DrawCard(n *trace.Node) {
 	table, leads := l.Run.Table(l.Scene.Cursor.Events, l.Columns), n.Up && role.IsLeader
 	frame, activity := display.Style{Fill: l.SurfaceColor(), Stroke: l.Dim.WithAlpha(.35), Width: 1.25}, l.ActivityText(n, role)
 	if !n.Up {
-		frame.Fill, frame.DashOn, frame.DashOff, activity = l.Paper, 4, 4, l.Run.Lang.Get("scene.on-disk")
+		frame.Fill, frame.DashOn, frame.DashOff, activity = l.Paper, 4, 4, l.DownDataLabel(n.ID)
 	}
 	l.Rect(frame, tray.X, tray.Y, tray.W, tray.H, 7*scale)
 	if size, y, tray := l.LabelSize(), tray.Y-4*scale, tray; l.RoleHeight > 0 || l.hasBands {

@@ -78,6 +78,8 @@ func Headline(s *view.Scene) (situation, conclusion string) {
 	switch {
 	case n.BootCount == 0:
 		return k.say("idle"), k.say("alone")
+	case !n.Up && run.HasLostWrite(s.Cursor.Events, n.ID):
+		return k.say("down"), k.say("write-lost")
 	case !n.Up:
 		return k.say("down"), k.say("down.says")
 	case n.Pause.IsSet():
@@ -122,7 +124,7 @@ func (k *knowledge) describe(turns []turn) []string {
 	for _, c := range k.lastCells(cellsMax) {
 		stored = append(stored, c.Text)
 	}
-	lines := []string{k.moment.Run.Name(k.self.ID) + ", " + k.role(), k.say("disk") + ": " + strings.Join(stored, ", ")}
+	lines := []string{k.moment.Run.Name(k.self.ID) + ", " + k.role(), k.diskTitle() + ": " + strings.Join(stored, ", ")}
 	for _, t := range turns {
 		if t.event != nil {
 			lines = append(lines, k.address(t)+": "+t.label.Text)
@@ -139,6 +141,14 @@ func (k *knowledge) role() string {
 		return k.moment.Run.Lang.Get("scene.idle")
 	}
 	return k.moment.Run.Lang.Get("scene.down")
+}
+
+// diskTitle returns the heading of the node's promises and cells.
+func (k *knowledge) diskTitle() string {
+	if k.moment.Run.MayShowLostData(k.moment.Cursor.Events, k.self.ID) {
+		return k.moment.Run.Lang.Get("group.before-crash")
+	}
+	return k.say("disk")
 }
 
 // promises describes what the node stores besides its entries.

@@ -301,7 +301,7 @@ func (d *drawing) drawTally(b display.Box) {
 // drawDisk draws what survives a crash. An entry is dashed until the node knows that it is decided.
 func (d *drawing) drawDisk(b display.Box, size float64) {
 	d.drawPanel(b)
-	x, width, title := b.X+size, b.W-2*size, d.say("disk")
+	x, width, title := b.X+size, b.W-2*size, d.diskTitle()
 	indent, baseline := display.TextWidth(title, size, display.Sans)*display.BoldWidthFactor+8, b.Y+b.H*.26
 	d.Label(bold(d.Text, size, display.Start), x, baseline, title)
 	if !d.Scene.Simplified {

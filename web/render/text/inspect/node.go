@@ -110,7 +110,7 @@ func fillNodeHeading(run *view.Run, inspection *Inspection, at view.Cursor, node
 
 // nodeGroups returns all rows about a node. detail may be nil.
 func nodeGroups(run *view.Run, at view.Cursor, node *trace.Node, detail *frame.Detail) []RowGroup {
-	groups := nodeVariables(run, node)
+	groups := nodeVariables(run, at, node)
 	if shape.Of(run).Traits().IsKeyed { // each key has its own ballot, and there is no log
 		groups = []RowGroup{candidateRows(run, node)}
 	}
@@ -155,11 +155,15 @@ func mergeGroups(fromTrace, fromEngine []RowGroup) []RowGroup {
 }
 
 // nodeVariables returns a node's variables, as far as the trace has them.
-func nodeVariables(run *view.Run, node *trace.Node) []RowGroup {
-	if !node.Up {
-		return []RowGroup{persistentRows(run, node), memberRows(run, node)}
+func nodeVariables(run *view.Run, at view.Cursor, node *trace.Node) []RowGroup {
+	stored := persistentRows(run, node)
+	if run.MayShowLostData(at.Events, node.ID) {
+		stored.Title = run.Lang.Get("group.before-crash")
 	}
-	return []RowGroup{persistentRows(run, node), memberRows(run, node), volatileRows(run, node), candidateRows(run, node), leaderRows(run, node)}
+	if !node.Up {
+		return []RowGroup{stored, memberRows(run, node)}
+	}
+	return []RowGroup{stored, memberRows(run, node), volatileRows(run, node), candidateRows(run, node), leaderRows(run, node)}
 }
 
 func persistentRows(run *view.Run, node *trace.Node) RowGroup {
@@ -257,6 +261,8 @@ func hostRows(run *view.Run, n *trace.Node, at view.Cursor) RowGroup {
 		g.add(run.Lang.Get("field.disk"), run.Lang.Get("disk.writing", "size", wording.FormatSize(int64(n.WriteBytes)), "left", timeLeft))
 	case n.Up:
 		g.add(run.Lang.Get("field.disk"), run.Lang.Get("disk.idle"))
+	case run.HasLostWrite(at.Events, n.ID):
+		g.add(run.Lang.Get("field.disk"), run.Lang.Get("disk.write-lost"))
 	default:
 		g.add(run.Lang.Get("field.disk"), run.Lang.Get("disk.kept"))
 	}
