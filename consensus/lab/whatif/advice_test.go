@@ -65,7 +65,7 @@ func TestExtendedAdvice(t *testing.T) {
 		"a stall":             {"nodes 3\n" + splitVotes, stall, "Nothing goes wrong"},
 		"a stall of five":     {"nodes 5\n" + splitVotes, stall, "Nothing goes wrong"},
 		"an allowed stall": {"engine quorum\nnodes 3\noption write-level all\nat 1s crash n1",
-			[]string{"Your run | New requests stall", "(W): QUORUM | Prevents it", "(R): ALL | New requests stall"}, "luck"},
+			[]string{"Your run | New requests stall", "(W): QUORUM | Helps here, but writes are less safe", "(R): ALL | New requests stall"}, "luck"},
 		"a hint arrives in time": {strings.NewReplacer("for 1s", "for 4s", "800ms", "3s").Replace(oneAndOne),
 			[]string{"Hinted handoff: on | Helps here, but R + W ≤ N"}, "Tombstones"},
 		"another rule is off": {"nodes 3\noff raft.apply-once\n" + splitVotes, []string{"Helps here, but a rule is still off"}, "Prevents"},

@@ -54,7 +54,8 @@ func isSatisfiable(p *consensus.Protocol, setup *scenario.Setup) bool {
 	return q.DecisionSize <= q.Acceptors.Len()
 }
 
-// warning returns a clause on why the settings at the end of a replay are unsafe whatever the timing, or "".
+// warning returns a clause on why the settings at the end of a replay are unsafe whatever the timing, or less safe
+// than the original ones, or "".
 func (r *replay) warning() string {
 	p, setup := r.world.Protocol(), r.world.CurrentSetup()
 	values, rulesOff := setup.Settings(p).Options, slices.Clone(setup.RulesOff)
@@ -73,6 +74,9 @@ func (r *replay) warning() string {
 	if warnings.DisjointQuorums {
 		return "R + W ≤ N"
 	}
+	if warning := r.change.safeguardWarning(r.script, p); warning != "" {
+		return warning
+	}
 	for _, o := range warnings.On {
 		if !o.AssumesBoundedClockDrift {
 			return phrase.Format("“{1}” is still on", o.Label)
@@ -84,6 +88,32 @@ func (r *replay) warning() string {
 	// An option that only mitigates the harm to clients may well restore an invariant, or end a stall.
 	if slices.ContainsFunc(r.original.harm, harm.isSeenByClients) {
 		return r.change.mitigationWarning(p, values)
+	}
+	return ""
+}
+
+// safeguardWarning returns a clause if the change waits for fewer nodes than the script does, or else "". Only defining
+// options are tried in both directions; see [consensus.Protocol.Remedies].
+func (c Change) safeguardWarning(s *scenario.Script, p *consensus.Protocol) string {
+	hasLevels := slices.ContainsFunc(p.Relaxations, func(r consensus.Relaxation) bool { return r.When == consensus.DisjointQuorums })
+	strength := func(value int64) int64 {
+		if hasLevels { // their numbers are not in order
+			return int64(consensus.LevelSize(value, s.Setup.Nodes))
+		}
+		return value
+	}
+	for _, a := range c {
+		isDefining := slices.ContainsFunc(p.DefiningOptions, func(d consensus.DefiningOption) bool { return d.Option == a.Text })
+		isStronger := func(value int64) bool { return strength(value) > strength(a.Value) }
+		switch {
+		case !isDefining || !slices.ContainsFunc(valuesAfterOpening(s, p, a.Text), isStronger):
+		case a.Text != p.Quorum.ElectionOption:
+			return phrase.Format("writes are less safe")
+		case hasLevels:
+			return phrase.Format("reads are less safe")
+		default:
+			return phrase.Format("failovers are less safe")
+		}
 	}
 	return ""
 }
@@ -135,16 +165,22 @@ func openingLength(s *scenario.Script) int {
 
 // holdsThroughout reports whether an option has a value from the end of the script's opening on.
 func holdsThroughout(s *scenario.Script, p *consensus.Protocol, option string, value int64) bool {
-	opening := openingLength(s)
-	initial, rest := s.Setup.OptionValue(p, option), s.Actions[opening:]
-	for _, a := range s.Actions[:opening] {
-		if a.Kind == scenario.SetOption && a.Text == option {
-			initial = a.Value
+	return !slices.ContainsFunc(valuesAfterOpening(s, p, option), func(v int64) bool { return v != value })
+}
+
+// valuesAfterOpening returns the values that an option has from the end of the script's opening on.
+func valuesAfterOpening(s *scenario.Script, p *consensus.Protocol, option string) []int64 {
+	opening, values := openingLength(s), []int64{s.Setup.OptionValue(p, option)}
+	for i, a := range s.Actions {
+		switch {
+		case a.Kind != scenario.SetOption || a.Text != option:
+		case i < opening:
+			values[0] = a.Value
+		default:
+			values = append(values, a.Value)
 		}
 	}
-	return initial == value && !slices.ContainsFunc(rest, func(a scenario.Action) bool {
-		return a.Kind == scenario.SetOption && a.Text == option && a.Value != value
-	})
+	return values
 }
 
 // replaces reports whether an action sets something that the change holds fixed.

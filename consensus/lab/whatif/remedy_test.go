@@ -7,7 +7,9 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/catalog/library"
 	"parley/consensus/lab/whatif/result"
+	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
+	"parley/web/texts"
 )
 
 const (
@@ -87,6 +89,50 @@ func TestMitigationsNameOptions(t *testing.T) {
 		for _, m := range p.Mitigations {
 			if p.OptionIndex(m.Option) < 0 || m.While != "" && p.OptionIndex(m.While) < 0 {
 				t.Errorf("%s: %+v", p.Name, m)
+			}
+		}
+	}
+}
+
+func TestAWeakerSafeguardIsNoFreeCure(t *testing.T) {
+	const (
+		brokersDown = "engine kafka\nclients 1\nfor 4s\nat 500ms request c1: produce a\nat 1s crash n3\nat 1s crash n4\nat 2s request c1: produce b\n"
+		replicaDown = "engine redis\nclients 1\nfor 4s\nat 500ms crash n6\nat 3s request c1 via n4: set a 1\n"
+		oneDown     = "nodes 3\nclients 1\nfor 2s\nat 500ms crash n1\nat 1s request c1 via n2: get x\n"
+	)
+	for _, c := range []struct{ script, change, en, zh string }{
+		{brokersDown, "min.insync.replicas 1", "writes", "写入"},
+		{"option min.insync.replicas 1\n" + brokersDown + "at 2s option min.insync.replicas 2", "min.insync.replicas 1", "writes", "写入"},
+		{"option min-replicas-to-write 2\n" + replicaDown, "min-replicas-to-write 1", "writes", "写入"},
+		{"engine quorum\noption write-level all\n" + oneDown, "write-level quorum", "writes", "写入"},
+		{"engine quorum\noption read-level all\noption ask-first on\n" + oneDown, "read-level quorum", "reads", "读取"},
+		{"engine primary-backup\noption votes 3\n" + strings.Replace(oneDown, "at 500ms", "at 1ms timeout n1\nat 500ms", 1), "votes 2", "failovers", "故障转移"},
+	} {
+		s := parse(c.script)
+		row := rowsOf(s, changeOf(s, "option "+c.change))[1]
+		en, zh := phrase.English(row.Warning), texts.For("zh").Sentence(row.Warning)
+		if en != c.en+" are less safe" || zh != c.zh+"不如原来安全" {
+			t.Errorf("%s: got %s, with the warnings %q and %q", c.change, cells(row), en, zh)
+		}
+	}
+	checkAdvice(t, brokersDown, []string{"min.insync.replicas: 1 | Helps here, but writes are less safe"}, "Prevents")
+}
+
+// An option's remedies are listed from the weakest to the strongest.
+func TestEveryWeakerRemedyWarns(t *testing.T) {
+	for _, p := range catalog.Known().Protocols {
+		s := parse("engine " + p.Name)
+		remedies := p.Remedies(s.Setup.Nodes)
+		for i, from := range remedies {
+			for k, to := range remedies {
+				if from.Option != to.Option {
+					continue
+				}
+				name := p.Options[from.Option].Name
+				s.Setup.Options = []scenario.Option{{Name: name, Value: from.Value}}
+				if got := setOption(name, to.Value).safeguardWarning(&s, p); (got != "") != (k < i) {
+					t.Errorf("%s: %s from %d to %d: the warning is %q", p.Name, name, from.Value, to.Value, got)
+				}
 			}
 		}
 	}
