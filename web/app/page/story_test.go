@@ -14,10 +14,11 @@ import (
 )
 
 // restingFlow returns the texts of the message flow, without the heads, at the sizes that it has in windows of
-// 390 × 664 and 1366 × 650.
+// 390 × 664 and 1366 × 650. It folds, as it does wherever no story stands beside it.
 func restingFlow(p *pagetest.Visitor) (screens []string) {
 	s := p.Scene(p.Side())
 	s.Motionless = true
+	s.IsBesideStory = false
 	for _, size := range []display.Point{{X: 390, Y: 377}, {X: 941, Y: 431}} {
 		var labels []string
 		for _, shape := range scene.Draw("flow", s, size.X, size.Y).Shapes {
