@@ -77,7 +77,7 @@ var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleNumber]
 	},
 	ruleLearn: {"{node} learns from {peer} that all slots up to {a} are chosen."},
 	// Not "ignores": a node that no longer follows an old leader may still accept its proposal.
-	ruleStale: {"{node} gets a late message from {peer} about ballot {term}: it is no longer waiting for one."},
+	ruleStale: {"{node} gets a late message from {peer} about ballot {term}: it has moved on in the meantime."},
 	ruleRedirect: {
 		"{node} rejects {peer}'s request {a}: it is not the leader and does not know who is.",
 		"{node} is no longer the leader and rejects {peer}'s request {a}. It cannot know whether the request will be chosen.",

@@ -202,8 +202,8 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		Protects:    agreement, Switchable: true,
 		WhenOff: "The quorum sizes are used as configured, if there are enough acceptors. A proposer can miss a chosen value and get a second value chosen.",
 		Sentences: []string{
-			overlapRefused:      "{node} rejects quorums of {a} for phase 1 and {b} for phase 2: with {c} acceptors, each can be at most {c}, and only a sum above {c} guarantees an overlap. It uses majorities instead, {d} for both.",
-			overlapKeepsInitial: "{node} ignores the changed options and uses quorums of {c} for phase 1 and {d} for phase 2. Quorums are fixed when the cluster starts, because new ones could miss a chosen value.",
+			overlapRefused:      "{node} rejects quorums of {a} for phase 1 and {b} for phase 2: with {c} acceptors, neither quorum can exceed {c}, and only a sum above {c} guarantees an overlap. It uses majorities instead, {d} for both.",
+			overlapKeepsInitial: "{node} ignores the changed quorum options and uses quorums of {c} for phase 1 and {d} for phase 2. Quorums are fixed when the cluster starts, because new ones could miss a chosen value.",
 			overlapOff:          "{node} uses quorums of {a} for phase 1 and {b} for phase 2, although with {c} acceptors they may not overlap: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << overlapOff,

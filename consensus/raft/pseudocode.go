@@ -55,7 +55,7 @@ var pseudocode = []consensus.CodeLine{
 	{Block: "Stable leaders", Text: "leadership transfer: stop appending, send missing entries, then TimeoutNow", Rules: []string{"raft.transfer"}},
 
 	{Block: "Membership", Text: "use the latest configuration in my log, committed or not", Rules: []string{"raft.latest-configuration"}},
-	{Block: "Membership", Text: "I am not a voter: start no election, unless losing my vote may be uncommitted", Rules: []string{"raft.only-voters-lead"}},
+	{Block: "Membership", Text: "I am not a voter: start no election, unless my removal as a voter may be uncommitted", Rules: []string{"raft.only-voters-lead"}},
 	{Block: "Membership", Text: "leader, before a change: commit an entry from my term", Rules: []string{"raft.change-after-commit"}},
 	{Block: "Membership", Text: "joint configuration: decide with an old and a new majority", Rules: []string{"raft.joint-consensus"}},
 	{Block: "Membership", Text: "when it is committed: append the new configuration", Indent: 1, Rules: []string{"raft.leave-joint-after-commit"}},

@@ -102,7 +102,7 @@ var ruleTable = [...]consensus.Rule{
 		Protects:    "gfs.at-offset", Switchable: true, DecisiveOutcomes: 1 << raiseOff, QuietOutcomes: 1 << raiseStored,
 		WhenOff: "A replica that has missed records looks current. As the primary, it overwrites them on the others.",
 		Sentences: []string{
-			raiseAsked:  "{node} asks the current replicas that it considers up to store version {term}.",
+			raiseAsked:  "{node} asks the current replicas that it believes are alive to store version {term}.",
 			raiseStored: "{node} stores version {term}.",
 			raiseOff:    "{node} keeps version {term} for the next lease, so an absent replica will still look current.",
 		},

@@ -290,7 +290,7 @@ var ruleTable = [...]consensus.Rule{
 		Protects:    "kafka.completeness", Switchable: true, DecisiveOutcomes: 1<<truncateToWatermark | 1<<truncateUnnoticed,
 		WhenOff: "A new follower truncates to its own high watermark, as before Kafka 0.11. That can delete committed records.",
 		Sentences: []string{
-			truncateDiverges:    "{node} tells {peer} that their logs diverge: its own has no records of epoch {a} from offset {b} on.",
+			truncateDiverges:    "{node} tells {peer} that their logs diverge: its own log has no records of epoch {a} from offset {b} on.",
 			truncateDone:        "{node} deletes its records from offset {a} on, because {peer} does not have them.",
 			truncateToWatermark: "{node} truncates its log to its high watermark, {a}, without asking the leader.",
 			truncateUnnoticed:   "{node} does not notice that {peer}'s log diverges from its own.",
@@ -317,7 +317,7 @@ var ruleTable = [...]consensus.Rule{
 		ID: "kafka.expand-isr", Title: "Readmit a follower that has caught up", Source: partitionCode,
 		Description: "The leader asks the controller to add an unfenced follower that has reached both the high watermark and the start of the current epoch.",
 		Protects:    "kafka.completeness",
-		Sentences:   []string{"{node} asks the controller to add {peer} to the ISR, because it has reached the high watermark."},
+		Sentences:   []string{"{node} asks the controller to add {peer} to the ISR, because that follower has reached the high watermark."},
 		Labels:      []string{"{peer} has caught up"},
 	},
 	ruleIgnore: {

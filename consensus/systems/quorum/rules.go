@@ -83,7 +83,7 @@ var ruleTable = [...]consensus.Rule{
 		ID: "quorum.clock-timestamp", Title: "Take the timestamp from the clock", Source: cassandra,
 		Description: "The coordinator stamps a write with its own clock, and sends it to the replicas. Its timestamps always increase, but another node's may be ahead.",
 		Sentences: []string{
-			writeBegins:    "{node} sends {entry} to all replicas with timestamp {term}, from its own clock but above any it has issued. It needs {a} acks.",
+			writeBegins:    "{node} sends {entry} to all replicas with timestamp {term}, based on its own clock and higher than its earlier timestamps. It needs {a} acks.",
 			writeQueued:    "{node} queues {entry}: it issues only one timestamp per millisecond.",
 			writeSkipsDown: "{node} sends {entry} to the replicas that it considers up, with timestamp {term} from its clock. It needs {a} acks.",
 		},

@@ -18,13 +18,13 @@ func TestSentencesClaimOnlyWhatIsTrue(t *testing.T) {
 	for _, c := range []struct{ script, en, zh string }{
 		{"equal-ballots", "The highest so far is still 1.N1.", "目前最高的编号仍是 1.N1。"},
 		{"retry-after-refusal", "C1 retries “set x 1”", "C1 再次向"},
-		{"promise-after-compaction", "1.N3 to N3, for all slots. It currently stores no proposals from slot 1 on.", "1.N3 作出承诺。从槽位 1 起，它目前没有存着任何提案。"},
+		{"promise-after-compaction", "1.N3 to N3, for all slots. It currently stores no proposals from slot 1 on.", "1.N3 作出承诺。从槽位 1 起，它目前没有保存任何提案。"},
 		{"full-window", "N1 already has C2's request 1, which is still waiting", "N1 已经收到过 C2 的请求 1，该请求仍在等待"},
 		{"full-window", "its window of 1 slot is full.", "1 个槽位的窗口已满。"},
 		{"chosen-in-later-ballot", "N1 learns from N2 which value is chosen.", "N1 从 N2 得知选定了哪个值。"},
 		{"late-but-accepted", "N5 gets a late message from N1 about ballot 1.N1:", "N5 收到 N1 关于编号 1.N1 的迟到消息"},
 		{"same-value-new-ballot", "N1 already has the value that N2 proposes in slot 1,", "N1 已经有 N2 在槽位 1 提议的值"},
-		{"oversized-quorum", "with 5 acceptors, each can be at most 5,", "每个阶段最多 5 个"},
+		{"oversized-quorum", "with 5 acceptors, neither quorum can exceed 5,", "每个阶段最多 5 个"},
 		{"changed-quorum", "uses quorums of 4 for phase 1 and 2 for phase 2. Quorums are fixed", "第一阶段 4 个、第二阶段 2 个的法定人数。法定集合在集群启动时就已固定"},
 		{"refused-from-later-term", "N1 ignores N3's reply to its vote request: it is no longer a candidate.", "N1 忽略 N3 对投票请求的答复：它已不再是候选人。"},
 		{"another-node-won", "N3 timed out without winning its election", "N3 超时仍未当选"},
@@ -48,7 +48,7 @@ func TestRulesStateTheirExceptions(t *testing.T) {
 		{
 			script: "former-voter", rule: "raft.only-voters-lead",
 			happensOnce: "N3 timed out waiting for a leader: it starts an election in term 2",
-			en:          []string{"A former voter still may", "unless losing my vote may be uncommitted"},
+			en:          []string{"A former voter still may", "unless my removal as a voter may be uncommitted"},
 			zh:          []string{"得知变更已提交之前仍可以发起", "除非取消我投票权的变更可能尚未提交"},
 		},
 		{
