@@ -162,6 +162,7 @@ func TestExtendedLowScreen(t *testing.T) {
 	t.Parallel()
 	p := New(t, Serve(t))
 	p.Size(664, 360)
+	p.fingers()
 	p.Go("/")
 	p.Wait(drawn)
 	for range 12 {
