@@ -233,7 +233,8 @@ func (b *browser) onFrame(now float64) {
 		b.paintIfDue(current, now)
 	}
 	b.reportToArticle(now)
-	needsNextFrame := current.NeedsPaint(b.painted) || current.NeedsRender(b.rendered) || b.page.IsAnimating() || b.page.HasFadingNotices()
+	needsTicks := b.page.IsAnimating() || b.page.HasFadingNotices() || b.page.IsReporting()
+	needsNextFrame := current.NeedsPaint(b.painted) || current.NeedsRender(b.rendered) || needsTicks
 	if needsNextFrame {
 		b.requestFrame()
 	} else {

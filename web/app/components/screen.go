@@ -94,7 +94,7 @@ func Show(p *page.Page) Screen {
 		Testing:  dialogs.NewTesting(p),
 		Replays:  dialogs.NewReplays(p),
 	}
-	c.Acts.OpenMenu, c.Announcement = c.Popover.Kind, p.Player.Announcement
+	c.Acts.OpenMenu, c.Announcement = c.Popover.Kind, p.Announcement()
 	if p.Traits().HasSidePanel {
 		c.fillTabs(p, panel)
 		if p.Course.SuggestedLesson() != "" {

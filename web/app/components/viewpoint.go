@@ -21,7 +21,7 @@ func (c *Screen) adaptToViewpoint(p *page.Page, id consensus.NodeID) {
 		situation, conclusion := viewpoint.Headline(&scene)
 		c.Top.Headline = situation + "\n" + conclusion
 	}
-	c.ViewpointName, c.Popover.Details, c.Announcement = id.String(), nil, ""
+	c.ViewpointName, c.Popover.Details = id.String(), nil
 	isDecision := p.Requests.IsSingleDecision()
 	value := view.ExampleValue(int(id)) // the first two tabs propose red and blue, as in "Start a duel"
 	add := func(name, key string, kind scenario.ActionKind, applies bool, do func(consensus.NodeID)) {

@@ -100,12 +100,14 @@ func (r *Room) handleHead() {
 	}
 }
 
-// showNewEvents moves the cursor to the relay's time, and announces the events that it passes.
+// showNewEvents moves the cursor to the relay's time. It announces the events that it passes, unless that would be a
+// running narration.
 func (r *Room) showNewEvents() {
 	s := r.Side()
 	eventsBefore := s.Cursor.Events
 	r.player.Show(r.relayTime())
-	if s.Cursor.Events > eventsBefore {
+	runsByItself := r.player.IsPlaying() && !s.State().Manual
+	if s.Cursor.Events > eventsBefore && !runsByItself {
 		r.player.Announcement = narrate.Announcement(&s.Run, eventsBefore, s.Cursor.Events)
 	}
 }

@@ -71,6 +71,7 @@ func TestAViewerLooksBackAloneAndReturns(t *testing.T) {
 func TestAnActionInAPausedRoomIsShownAndSpoken(t *testing.T) {
 	r, _ := joined(cleo, storage{})
 	open(t, r)
+	r.player.SetPlaying(false)
 	r.player.Announcement = ""
 	r.Receive(frame.Head{Time: 30, EventCount: 2})
 	expect(t, "spoken without an action", r.player.Announcement, "")

@@ -194,7 +194,7 @@ func (r *Room) Receive(f frame.Frame) bool {
 		r.settleAnswer()
 	case frame.Did:
 		r.LastActionText, r.lastActionAge = r.describeAction(f), 0
-		if f.Member != r.MyNumber {
+		if f.Member != r.MyNumber && r.LastActionText != "" {
 			r.player.Announcement = r.LastActionText
 		}
 	case frame.Head:

@@ -134,6 +134,11 @@ func describeMemberAction(run *view.Run, who, line string) string {
 	return texts.Get(key, "who", who, "node", run.Name(a.Node), "peer", run.Name(a.Peer), "command", command)
 }
 
+// DescribeOwnAction describes a line of a script as something that the visitor has done: "You crashed N3."
+func DescribeOwnAction(run *view.Run, line string) string {
+	return describeMemberAction(run, texts.Get("room.you"), line)
+}
+
 // KnocksText tells an owner who waits at the door, and is "" if nobody does.
 func (r *Room) KnocksText() string {
 	switch knocks := r.Status.Knocks; len(knocks) {

@@ -38,6 +38,7 @@ type Page struct {
 	viewpoint    consensus.NodeID // chosen in a node's menu; see Viewpoint
 	alarms       [2]alarm         // by side
 	dismissed    [2]dismissal     // by side
+	report       report           // for screen readers
 	historyEntry int              // the number of the current entry of the browser's history; 0 if there is none
 	jobUpdates   uint64           // the number of frames and failures from the workers for jobs
 }
@@ -50,6 +51,7 @@ func New(ports []player.Port, storage player.Storage) *Page {
 	p.Tests, p.EngineDialog, p.ScriptEditor, p.LogEditor = tools.New(w, ports)
 	p.WhatIf = tools.NewWhatIf(w, p.Tests.Jobs)
 	w.Delivery.Viewpoint = p.Viewpoint
+	w.Subscribe(p.reportEvent)
 	return p
 }
 
@@ -64,6 +66,7 @@ func (p *Page) Tick(elapsed consensus.Duration) {
 	p.fadeNotices(min(elapsed, workspace.TickMax))
 	p.Course.PollFoundRun()
 	p.Advance(elapsed)
+	p.advanceReport(min(elapsed, workspace.TickMax))
 }
 
 // Receive handles a frame from the worker of a side, or from that of a job. requestNumber identifies the request
@@ -75,7 +78,11 @@ func (p *Page) Receive(worker int, f frame.Frame, requestNumber uint32) {
 		return
 	}
 	if worker < len(p.Player.Sides) {
-		p.ReceiveOnSide(p.Player.Sides[worker], f, requestNumber)
+		s := p.Player.Sides[worker]
+		p.ReceiveOnSide(s, f, requestNumber)
+		if acted, ok := f.(frame.Acted); ok {
+			p.reportAction(s, acted)
+		}
 		p.ScriptEditor.FollowRun()
 	}
 }

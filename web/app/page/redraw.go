@@ -59,7 +59,7 @@ type pointerState struct {
 func (p *Page) Snapshot() Snapshot {
 	s := Snapshot{
 		controls: controlState{
-			situation: p.Situation(), phase: p.Player.Phase(), playing: p.Player.IsPlaying(), announcement: p.Player.Announcement,
+			situation: p.Situation(), phase: p.Player.Phase(), playing: p.Player.IsPlaying(), announcement: p.Announcement(),
 		},
 		panels: panelState{jobUpdates: p.jobUpdates, notices: len(p.Player.List), popoverProblem: p.Popover.Problem},
 		runs:   runState{frames: p.FrameCount},

@@ -22,6 +22,8 @@ type (
 	LinkShown struct{}
 	// Acted reports that a worker has applied an action. Everything after At may have changed.
 	Acted struct{ At consensus.Time }
+	// Rewound reports an action that reopens the run instead of adding to it, such as Undo. Text describes it.
+	Rewound struct{ Text string }
 	// DialogsClosed asks every dialog to close.
 	DialogsClosed struct{}
 	// PluginLoaded reports that a plugin has been compiled, and is about to run.

@@ -362,6 +362,7 @@ func (r *Requests) startOverWith(requests []scenario.Action) {
 	} else if w.Traits().LeadsClass {
 		w.Mode.(SharedMode).Start() // the members are there already, so they need no lobby
 	}
+	w.Publish(Rewound{texts.Get("spoken.new-decision")})
 }
 
 // duelAt returns the two requests of a duel that begins at a moment.

@@ -163,6 +163,7 @@ func (h *History) Undo() {
 func (h *History) undoNow() {
 	if h.CanUndo() {
 		h.popAndOpen(&h.undoStack, &h.redoStack)
+		h.ws.Publish(Rewound{texts.Get("spoken.undone")})
 	}
 }
 
@@ -177,6 +178,7 @@ func (h *History) Redo() {
 	h.ws.WhenSettled(func() {
 		if h.CanRedo() {
 			h.popAndOpen(&h.redoStack, &h.undoStack)
+			h.ws.Publish(Rewound{texts.Get("spoken.redone")})
 		}
 	})
 }
