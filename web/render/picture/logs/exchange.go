@@ -43,13 +43,24 @@ func (d *drawing) drawExchange() {
 		return
 	}
 	d.drawProgressMarks(leader, follower, d.y(int(follower.ID)-1))
-	progress := leader.Peers[follower.ID-1]
-	d.drawExchangeCaption("scene.progress", "next", strconv.Itoa(int(progress.Next)), "match", strconv.Itoa(int(progress.Match)))
+	d.drawExchangeCaption(d.progressCaption(leader))
 }
 
-func (d *drawing) drawExchangeCaption(key string, args ...string) {
-	args = append(args, "leader", d.Run.Name(d.exchange.leader), "node", d.Run.Name(d.exchange.follower))
-	text, size := display.Fit(d.Run.Lang.Get(key, args...), d.visibleWidth()-4, 13)
+func (d *drawing) progressCaption(leader *trace.Node) string {
+	progress := leader.Peers[d.exchange.follower-1]
+	return d.exchangeCaption("scene.progress", "next", strconv.Itoa(int(progress.Next)), "match", strconv.Itoa(int(progress.Match)))
+}
+
+func (d *drawing) requestCaption(leader *trace.Node, previous consensus.Index) string {
+	return d.exchangeCaption("scene.request", "index", strconv.Itoa(int(previous)), "term", d.Run.TermText(leader.At(previous).Term))
+}
+
+func (d *drawing) exchangeCaption(key string, args ...string) string {
+	return d.Run.Lang.Get(key, append(args, "leader", d.Run.Name(d.exchange.leader), "node", d.Run.Name(d.exchange.follower))...)
+}
+
+func (d *drawing) drawExchangeCaption(caption string) {
+	text, size := display.Fit(caption, d.visibleWidth()-4, 13)
 	d.Label(display.Style{Fill: d.Text, FontSize: uint8(size)}, d.gutter, d.y(d.rowCount)+exchangeCaptionHeight-4, text)
 }
 
@@ -61,7 +72,7 @@ func (d *drawing) drawRequest(leader *trace.Node) {
 		return
 	}
 	previous := m.Payload.First - 1
-	d.drawExchangeCaption("scene.request", "index", strconv.Itoa(int(previous)), "term", d.Run.TermText(leader.At(previous).Term))
+	d.drawExchangeCaption(d.requestCaption(leader, previous))
 	first, last := d.visibleIndexes()
 	box := display.Box{Y: d.y(d.rowCount) + exchangeCaptionHeight + d.cellMargin(), W: d.cellWidth - 4, H: d.rowHeight - 2*d.cellMargin()}
 	for i := max(first, previous); i <= min(last, previous+consensus.Index(m.Payload.Count)); i++ {

@@ -186,22 +186,26 @@ func (d *drawing) drawHiddenRange() {
 // drawName writes the name of a row. If there is space, it adds the role, unless that is the ordinary one: the logs may be
 // all that a reader sees of the cluster.
 func (d *drawing) drawName(n *trace.Node, top float64) {
-	y, role, caption := top+d.rowHeight/2, d.Run.Role(n.Role), ""
-	switch {
-	case !d.showsRoles:
-	case !n.Up:
-		caption = d.Run.Lang.Get("scene.down")
-	case role.IsLeader || role.CollectsVotes:
-		caption = d.Run.Lang.Say(role.Name)
-	case n.Vote != consensus.None && n.Vote != n.ID && n.Leader == consensus.None && !d.traits.HidesTerms:
-		caption = d.Run.Lang.Get("scene.voted") + " " + d.Run.Name(n.Vote)
-	}
-	if caption != "" {
+	y := top + d.rowHeight/2
+	if caption := d.roleCaption(n); d.showsRoles && caption != "" {
 		y -= 6
 		caption = display.Shorten(caption, d.gutter-picture.RowNameX, roleFontSize, display.Sans)
 		d.Label(display.Style{Fill: d.Dim, FontSize: roleFontSize}, picture.RowNameX, y+18, caption)
 	}
 	d.DrawRowName(n, y, min(d.fontSize(), 14), d.w)
+}
+
+// roleCaption returns the role of a node, or "" for the ordinary one.
+func (d *drawing) roleCaption(n *trace.Node) string {
+	switch role := d.Run.Role(n.Role); {
+	case !n.Up:
+		return d.Run.Lang.Get("scene.down")
+	case role.IsLeader || role.CollectsVotes:
+		return d.Run.Lang.Say(role.Name)
+	case n.Vote != consensus.None && n.Vote != n.ID && n.Leader == consensus.None && !d.traits.HidesTerms:
+		return d.Run.Lang.Get("scene.voted") + " " + d.Run.Name(n.Vote)
+	}
+	return ""
 }
 
 // rowAlpha returns the opacity of a node's row. It is faded while the node is down.

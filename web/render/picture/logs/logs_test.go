@@ -35,6 +35,24 @@ func twoEntries() view.Scene {
 	return scenetest.SceneAt(r.View(), 5)
 }
 
+func TestWordsSayWhatThePictureShows(t *testing.T) {
+	s := twoEntries()
+	scenetest.Expect(t, "the rows", strings.Join(Describe(&s), "\n"), `N1, leader. index 1, term 2, x=7, solid. index 2, term 3, y?.
+N2, down. index 1, term 2, x=7. index 2, term 3, y?.
+N3, holds nothing.`)
+	s.Simplified = true
+	scenetest.Expect(t, "a plain row", Describe(&s)[0], "N1, leader. index 1, x=7, solid. index 2, y?.")
+
+	r := scenetest.NewSample(1, 1)
+	for i := range describedColumnsMax + 1 {
+		r.Entry(1, 1, i+1, 1, consensus.Client(1), uint32(i+1))
+	}
+	s = scenetest.SceneAt(r.View(), 5)
+	if row := Describe(&s)[0]; !strings.Contains(row, "omitted. index 2,") || !strings.Contains(row, "index 13,") {
+		t.Errorf("a long log is described as %q", row)
+	}
+}
+
 func TestCellsSayAsMuchAsFits(t *testing.T) {
 	for _, c := range []struct {
 		what  string
