@@ -74,7 +74,8 @@ func (c *Board) Cell(row, index int) *Cell {
 	return &c.Rows[row].Cells[index-1]
 }
 
-// Describe returns a row in words, for screen readers.
+// Describe returns a row in words, for screen readers. It is the label of the row's button, or else text in the row:
+// Orca skips the label of a group that has nothing else to read.
 func (c *Board) Describe(row Row) string {
 	var parts, cells []string
 	if c.TermHeading != "" && row.Term != "" {

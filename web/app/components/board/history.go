@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"parley/consensus"
 	"parley/consensus/lab/practice/problem"
@@ -68,7 +69,8 @@ func newHistory(q *Question, states map[int]string, lanes int) *History {
 			b.pointStyle = "left:" + percent(points[b.step-1]) + ";--step:" + itoa(b.step)
 			details = append(details, T("board.step", "step", itoa(b.step)))
 		}
-		b.description = texts.Clauses(b.label, details...)
+		spoken := strings.Replace(b.label, "?", T("board.question-mark"), 1) // screen readers skip punctuation
+		b.description = texts.Clauses(spoken, details...)
 		bars[op.Client] = append(bars[op.Client], b)
 	}
 	c := &History{initial: T("board.initially", "value", problem.InitialValue)}
