@@ -40,23 +40,27 @@ func (l *Lesson) showParts() {
 	}
 }
 
-// announceText announces the new events and the text of the step to a screen reader.
+// announceText announces the new events and the text of the step, or the lesson's summary, to a screen reader.
 func (l *Lesson) announceText() {
-	s := l.player.Sides[0]
-	speech := ""
-	if l.player.Phase() == player.Running && l.announcedEvents < s.Cursor.Events {
-		speech = narrate.Announcement(&s.Run, l.announcedEvents, s.Cursor.Events) + " "
-	}
+	s, from, stop := l.player.Sides[0], l.announcedEvents, texts.Get("list.stop")
 	l.announcedEvents = s.Cursor.Events
-	if l.StepIndex < len(l.Plan.Steps) {
-		text := &l.Plan.Steps[l.StepIndex].Text
-		sentences := slices.Concat(text.Paragraphs, []string{text.Question})
-		if text.Title != "" {
-			sentences = slices.Insert(sentences, 0, text.Title+".")
-		}
-		speech += l.Fill(strings.Join(sentences, " "))
+	if l.StepIndex == len(l.Plan.Steps) {
+		l.player.Announcement = texts.Plain(texts.Join(texts.Get("learn.end")+stop, l.Plan.Text.Summary))
+		return
 	}
-	l.player.Announcement = texts.Plain(speech)
+	speech := ""
+	hasNews := l.player.Phase() == player.Running && from < s.Cursor.Events
+	if hasNews && !l.AwaitsAnswer() { // the events may state what the picture hides until the answer
+		speech = narrate.Announcement(&s.Run, from, s.Cursor.Events)
+	}
+	text := &l.Plan.Steps[l.StepIndex].Text
+	if text.Title != "" {
+		speech = texts.Join(speech, l.Fill(text.Title)+stop)
+	}
+	for _, paragraph := range slices.Concat(text.Paragraphs, text.Hints[:l.HintsShown]) {
+		speech = texts.Join(speech, l.Fill(paragraph))
+	}
+	l.player.Announcement = texts.Plain(texts.Join(speech, l.Question().Text))
 }
 
 // Fill replaces the placeholders in a text of this step with the values from the beginning of the step.

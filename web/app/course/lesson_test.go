@@ -509,6 +509,7 @@ func TestWhatAScreenReaderHearsOfALesson(t *testing.T) {
 		{p.PressCardNext, "N3 has crashed. Nobody tells the others. The heartbeats just stop, and their timers run down. Which node will start an election?"},
 		{func() { p.Answer("n1") }, "The answer is: N4. Names don’t matter."},
 		{p.PressCardNext, "A vote for the new term."},
+		{func() {}, "You are N"},
 		{func() { p.Answer("yes") }, "Correct. "},
 		{func() { p.Course.Lesson().GoTo(0) }, "N3 is the leader. The other nodes are its followers."},
 		{func() { p.Course.Lesson().GoTo(6); p.PressCardNext() }, "The answer is: A follower. A node always restarts as a follower. N4 has sent"},
@@ -521,6 +522,14 @@ func TestWhatAScreenReaderHearsOfALesson(t *testing.T) {
 	pagetest.Expect(t, "a step back begins with its title", strings.HasPrefix(p.Player.Announcement, "N3 is the leader."), true)
 	p.PressCardNext()
 	pagetest.Expect(t, "a step on begins with what has happened", strings.Index(p.Player.Announcement, "A value is safe.") > 0, true)
+
+	p, _ = pagetest.Learn(t, "learn/leader-crash/2", pagetest.Storage{})
+	p.GoOn()
+	pagetest.Expect(t, "an open question comes without events", strings.HasPrefix(p.Player.Announcement, "N3 has crashed. Nobody"), true)
+
+	p, _ = pagetest.Learn(t, "learn/repair#step=delete", pagetest.Storage{})
+	p.Acted(p.Course.Lesson().ShowHint)
+	pagetest.Expect(t, "a hint", p.Player.Announcement, p.Screen().Card.Hints[0])
 }
 
 func TestAnAnsweredQuestionShowsTheMomentOfItsAnswer(t *testing.T) {

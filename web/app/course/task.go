@@ -232,10 +232,13 @@ func (l *Lesson) usedActions() int {
 // HasTask reports whether the reader can act on the cluster.
 func (l *Lesson) HasTask() bool { return l.task != nil }
 
-// ShowHint shows the next hint of the task. Hints describe the start of the task, so it returns there first.
+// ShowHint shows the next hint of the task. Hints describe the start of the task, so it also returns there.
 func (l *Lesson) ShowHint() {
+	if hints := l.Plan.Steps[l.StepIndex].Text.Hints; l.HintsShown < len(hints) {
+		l.player.Announcement = texts.Plain(l.Fill(hints[l.HintsShown]))
+		l.HintsShown++
+	}
 	if l.HasLeftStart() {
 		l.RestartTask()
 	}
-	l.HintsShown = min(l.HintsShown+1, len(l.Plan.Steps[l.StepIndex].Text.Hints))
 }
