@@ -125,14 +125,15 @@ func (b *browser) keepFocus() (restore func()) {
 	if !focused.Truthy() {
 		return func() {}
 	}
-	group := focused.Call("closest", "[role=toolbar], [role=dialog], .moves, .card, .panel, .time, #app")
+	b.hasHadFocus = true
+	group := focused.Call("closest", "[role=toolbar], [role=dialog], .moves, .stepper, .card, .panel, .time, #app")
 	hasFocus := func() bool {
 		e := b.document.Call("querySelector", ":focus:not(:disabled)")
 		return e.Truthy() && e.Call("getClientRects").Length() > 0
 	}
 	return func() {
 		for _, scope := range [...]js.Value{group, b.document.Call("getElementById", "app")} {
-			for _, selector := range [...]string{".main", "[data-move], [data-timer]", "button"} {
+			for _, selector := range [...]string{"#student", ".main", "[data-move], [data-timer]", "button"} {
 				if hasFocus() {
 					return
 				}

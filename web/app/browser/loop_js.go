@@ -73,6 +73,7 @@ type browser struct {
 	popoverOpener  js.Value // the element that had the focus when the popover was opened
 	handledKey     string   // the last key that the page handled
 	usesPointer    bool     // the pointer was used more recently than the Tab key
+	hasHadFocus    bool     // a control of the page has had the keyboard focus
 	shownAddress   string   // the address of the run that the address bar showed last
 	initialPath    string   // the path with which the page was loaded
 	openDialogID   string   // "sharing", "rooming", "loader" or ""

@@ -44,11 +44,13 @@ func (b *browser) updateCard() {
 	if key == b.renderedCardKey {
 		return
 	}
-	isFirstCard := b.renderedCardKey == ""
+	hasJustArrived := b.renderedCardKey == "" && !b.hasHadFocus
 	b.renderedCardKey = key
 	// A new problem disables the button that led to it, so the keyboard moves on to the picture.
-	if p := b.page.Course.Practice(); p != nil && p.Current != nil && p.Verdict == nil && !b.usesPointer &&
-		!isFirstCard && b.document.Call("hasFocus").Bool() {
+	p := b.page.Course.Practice()
+	isNewProblem := p != nil && p.Current != nil && p.Verdict == nil
+	usesKeyboard := !b.usesPointer && b.document.Call("hasFocus").Bool()
+	if isNewProblem && usesKeyboard && !hasJustArrived {
 		b.document.Call("querySelector", "#board [data-option]").Call("focus")
 	}
 	if b.screen.Card.Open {

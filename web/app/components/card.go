@@ -10,6 +10,7 @@ import (
 	"parley/web/app/page"
 	"parley/web/app/player"
 	"parley/web/lesson"
+	"parley/web/render/picture/logs"
 	"parley/web/render/text/narrate"
 	"parley/web/texts"
 )
@@ -100,12 +101,17 @@ func (c *Screen) adaptToLesson(p *page.Page, l *course.Lesson) {
 	c.Card = Card{
 		Page: p, Story: l, Open: true, Title: l.Failure, Heading: texts.Get("learn.title"), HeadingURL: lesson.CoursePath,
 		BackLabel: texts.Get("learn.back"), NextLabel: texts.Get("learn.on"),
+		CanGoNext: l.Plan != nil || l.Failure == "", // also while a lesson or a run loads: a disabled button would lose the focus
 	}
 	card := &c.Card
 	if l.Plan == nil {
 		return
 	}
 	c.Top.Headline = l.Plan.Text.Title
+	if !p.Fold.Logs && p.Side().HasRun() {
+		scene := p.Scene(p.Side())
+		c.LogsInWords = logs.Describe(&scene)
+	}
 	card.fillLesson(p, l)
 	if l.Failure == "" && l.StepIndex < len(l.Plan.Steps) {
 		c.Acts.TaskButtons = strings.Join(l.Plan.Steps[l.StepIndex].Buttons, " ")
@@ -157,8 +163,7 @@ func (c *Card) fillProgress(stepIndex, stepCount int) {
 
 // fillNavigation sets the buttons that lead to the previous and the next step.
 func (c *Card) fillNavigation(p *page.Page, l *course.Lesson) {
-	c.CanGoNext = p.Player.Phase() == player.Running
-	c.CanGoBack = c.CanGoNext && l.StepIndex > 0
+	c.CanGoBack = l.StepIndex > 0
 	c.IsAdvancing, c.AwaitsAnswer = l.IsMoving(), l.AwaitsAnswer()
 	if c.AwaitsAnswer {
 		c.NextLabel = texts.Get("learn.show")

@@ -69,7 +69,23 @@ func (c *Screen) adaptToPractice(p *page.Page, pr *course.Practice) {
 		card.fillSkills(problem.Kinds)
 		card.Practice.IsIndex = true
 	}
-	card.ContentKey, c.Announcement = card.ProgressText+card.Title, strings.TrimSpace(card.Title+" "+card.ProgressText)
+	card.ContentKey, c.Announcement = card.ProgressText+card.Title, ""
+	if pr.Move() == nil { // the stepper announces its own caption
+		c.Announcement = card.spokenText()
+	}
+}
+
+// spokenText returns the title, the paragraphs and the progress, for a screen reader.
+func (c *Card) spokenText() string {
+	parts := []string{c.Title}
+	for _, paragraph := range c.Paragraphs {
+		var text strings.Builder
+		for _, span := range paragraph {
+			text.WriteString(span.Text)
+		}
+		parts = append(parts, text.String())
+	}
+	return strings.TrimSpace(strings.Join(append(parts, c.ProgressText), " "))
 }
 
 // fillResults fills in the progress bar of homework, and its text.

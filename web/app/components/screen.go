@@ -30,6 +30,7 @@ type Screen struct {
 	RoomPart         string          // the live.Role of this tab in a room that asks questions
 	ViewpointName    string          // the node whose knowledge fills the page; "" for the cluster
 	Announcement     string          // for screen readers
+	LogsInWords      []string        // the logs of a lesson, also for screen readers
 	WallShowsLogs    bool            // the wall is a room's view for a projector
 	Panel            workspace.Tab   // the panel beside the scene; "" for none
 	TabButtons       []widget.Button // the tabs of the side panel

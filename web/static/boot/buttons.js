@@ -62,10 +62,12 @@ addEventListener("keydown", (event) => {
 });
 
 // replacePage is called when the program has rendered its page beside the first one, whose place it takes. Pictures
-// stay until their surface is drawn, and buttons that were pressed still wait.
+// stay until their surface is drawn, the focus stays on its control, and buttons that were pressed still wait.
 export function replacePage(before) {
+    const focused = before.querySelector("[id]:focus-visible");
     before.remove();
     document.querySelector(".site")?.after(document.getElementById("app")); // it was rendered as the body's first child
+    focused && document.getElementById(focused.id)?.focus({preventScroll: true});
     for (const still of before.querySelectorAll(".surface > .static")) {
         document.getElementById(still.parentElement.id).append(still);
     }
