@@ -185,9 +185,7 @@ func TestExtendedStillPreviewInChinese(t *testing.T) {
 	t.Parallel()
 	s, _, _ := without(t, "app.", Serve(t))
 	p := New(t, s)
-	p.do("prefer reduced motion", command(emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
-		Features: []*emulation.MediaFeature{{Name: "prefers-reduced-motion", Value: "reduce"}},
-	}))
+	p.reduceMotion()
 	p.Go("/embed?s=raft-leader-crash&lang=zh")
 	p.Wait(`["#name", ".caption", "#ring"].every(s => /\p{sc=Han}/u.test(document.querySelector(s).textContent))`)
 	if !Eval[bool](p, `document.querySelector("#ring svg").animationsPaused() && !`+steered) {
@@ -257,4 +255,10 @@ func TestExtendedFullLinkShowsNoOtherRun(t *testing.T) {
 			t.Errorf("%s shows %s, want only the progress", path, got)
 		}
 	}
+}
+
+func (p *Page) reduceMotion() {
+	p.do("prefer reduced motion", command(emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
+		Features: []*emulation.MediaFeature{{Name: "prefers-reduced-motion", Value: "reduce"}},
+	}))
 }
