@@ -134,7 +134,8 @@ func TestBothFormsOfALineKeepTheCause(t *testing.T) {
 			isTold := false
 			for fold := range run.Len() + 1 {
 				var l rounds.Line
-				if s.Update(run, fold); c.line < s.Len() {
+				s.Update(run, fold)
+				if c.line < s.Len() {
 					l = s.Line(c.line)
 				}
 				isDue := isTold || fold == run.Len() // Once told, it stays.
