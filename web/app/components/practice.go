@@ -77,7 +77,11 @@ func (c *Screen) adaptToPractice(p *page.Page, pr *course.Practice) {
 
 // spokenText returns the title, the paragraphs and the progress, for a screen reader.
 func (c *Card) spokenText() string {
-	parts := []string{c.Title}
+	title := c.Title
+	if title != "" && title == strings.TrimRight(title, ".?!。？！") { // or it would run into the first paragraph
+		title += texts.Get("list.stop")
+	}
+	parts := []string{title}
 	for _, paragraph := range c.Paragraphs {
 		var text strings.Builder
 		for _, span := range paragraph {

@@ -49,8 +49,8 @@ func (l *Lesson) announceText() {
 		return
 	}
 	speech := ""
-	hasNews := l.player.Phase() == player.Running && from < s.Cursor.Events
-	if hasNews && !l.AwaitsAnswer() { // the events may state what the picture hides until the answer
+	hasNews := l.player.Phase() == player.Running && 0 < from && from < s.Cursor.Events // what precedes the first step only sets the scene
+	if hasNews && !l.AwaitsAnswer() && !l.ShowsBoard() { // the events may state what the picture hides
 		speech = narrate.Announcement(&s.Run, from, s.Cursor.Events)
 	}
 	text := &l.Plan.Steps[l.StepIndex].Text
@@ -149,6 +149,9 @@ func (l *Lesson) SubmitAnswer(key string) {
 		verdict := texts.Get("learn.right")
 		if key != q.RightKey {
 			verdict = texts.Get("learn.answer", "answer", q.Option(q.RightKey).Text)
+			if hasAnswered := q.Option(key).Text != ""; hasAnswered {
+				verdict = texts.Join(texts.Get("practice.grade.wrong"), verdict)
+			}
 		}
 		l.player.Announcement = texts.Plain(texts.Join(verdict, cmp.Or(q.Option(key).Why, q.Option(q.RightKey).Why)))
 	})

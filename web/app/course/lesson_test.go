@@ -507,7 +507,7 @@ func TestWhatAScreenReaderHearsOfALesson(t *testing.T) {
 		want string
 	}{
 		{p.PressCardNext, "N3 has crashed. Nobody tells the others. The heartbeats just stop, and their timers run down. Which node will start an election?"},
-		{func() { p.Answer("n1") }, "The answer is: N4. Names don’t matter."},
+		{func() { p.Answer("n1") }, "Not quite. The answer is: N4. Names don’t matter."},
 		{p.PressCardNext, "A vote for the new term."},
 		{func() {}, "You are N"},
 		{func() { p.Answer("yes") }, "Correct. "},

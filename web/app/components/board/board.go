@@ -74,12 +74,15 @@ func (c *Board) Cell(row, index int) *Cell {
 	return &c.Rows[row].Cells[index-1]
 }
 
+// noBallot is the term of an acceptor that has promised nothing. Screen readers would skip it.
+const noBallot = "–"
+
 // Describe returns a row in words, for screen readers. It is the label of the row's button, or else text in the row:
 // Orca skips the label of a group that has nothing else to read.
 func (c *Board) Describe(row Row) string {
 	var parts, cells []string
 	if c.TermHeading != "" && row.Term != "" {
-		parts = append(parts, c.TermHeading+" "+row.Term)
+		parts = append(parts, c.TermHeading+" "+strings.ReplaceAll(row.Term, noBallot, T("board.nothing")))
 	}
 	for i, cell := range row.Cells {
 		if cell.Term != "" && cell.State != "previous" {

@@ -114,7 +114,7 @@ func (q *Question) termText(term consensus.Term) string {
 	case !q.Problem.Kind.IsPaxos():
 		return itoa(int(term))
 	case term == 0:
-		return "–"
+		return noBallot
 	}
 	return string(consensus.AppendTerm(nil, term, consensus.TermBallot))
 }
