@@ -24,7 +24,8 @@ func (d *reader) beginElection(n *trace.Node, term consensus.Term, slot consensu
 		kind: Election, slot: slot, isPreVote: d.run.Role(n.Role).IsPreVote,
 		facts: facts{owner: n.ID, term: term, cell: d.wantedBy(n), voters: d.quorums(n), isOpen: true},
 	})
-	d.latest[d.electionKey(n, slot)], d.steps[n.ID].subject = r, r
+	d.latest[d.electionKey(n, slot)] = r
+	d.steps[n.ID].subject = r
 	if d.grammar.PreparesEachSlot { // The line says what the node wants.
 		d.dropRead(r.cell.Client, r.cell.Seq)
 	}
@@ -36,8 +37,10 @@ func (d *reader) wantedBy(n *trace.Node) (request trace.Cell) {
 	for i := range d.state.Clients {
 		c := &d.state.Clients[i]
 		wasLostInCrash := c.EarlierAttempts == 0 && c.InvokedAt < n.UpOrDownSince
-		if c.HasRequest && c.AskedNode == n.ID && !wasLostInCrash && (oldest == nil || c.InvokedAt < oldest.InvokedAt) {
-			oldest, request = c, trace.Cell{Client: consensus.Client(i + 1), Seq: c.Seq}
+		waitsHere := c.HasRequest && c.AskedNode == n.ID && !wasLostInCrash
+		if waitsHere && (oldest == nil || c.InvokedAt < oldest.InvokedAt) {
+			oldest = c
+			request = trace.Cell{Client: consensus.Client(i + 1), Seq: c.Seq}
 		}
 	}
 	return request
@@ -66,7 +69,8 @@ func (d *reader) electionAt(r *round, n *trace.Node) *round {
 
 // hasFailed reports whether an election is over, and lost.
 func (r *round) hasFailed() bool {
-	return r.kind == Election && !r.isSolid && !r.isOpen && !r.isContinued
+	isOver := !r.isOpen && !r.isContinued
+	return r.kind == Election && isOver && !r.isSolid
 }
 
 // marks returns the nodes that have a mark on a round's line. A failed election shows all its votes, since they explain
@@ -85,7 +89,7 @@ func (d *reader) tally(n *trace.Node) {
 		d.beginElection(n, n.Term, 0)
 	}
 	var slot consensus.Index
-	if s.subject != nil && s.subject.kind == Election {
+	if s.subject.is(Election) {
 		slot = s.subject.slot
 	}
 	r := d.find(d.electionKey(n, slot))
@@ -93,9 +97,11 @@ func (d *reader) tally(n *trace.Node) {
 		return
 	}
 	r = d.electionAt(r, n)
-	voter, reported := s.input.Peer, d.message(s.input.ID).reported
+	voter := s.input.Peer
+	reported := d.message(s.input.ID).reported
 	if n.Tally.Minus(r.nodes).Has(n.ID) {
-		voter, reported = n.ID, d.reportOf(n, r, consensus.Honest)
+		voter = n.ID
+		reported = d.reportOf(n, r, consensus.Honest)
 	}
 	d.edit(r).nodes = n.Tally
 	if reported != nil {
@@ -144,7 +150,8 @@ func (d *reader) reportOf(n *trace.Node, r *round, lie consensus.Lie) *report {
 		return nil
 	}
 	if c := &p.highest; lie == consensus.Bluff && c.Client.IsClient() {
-		c.Term, c.Hash = r.term, uint32(consensus.Hash(consensus.Forge([]byte(d.run.Command(c.Client, c.Seq)))))
+		c.Term = r.term
+		c.Hash = uint32(consensus.Hash(consensus.Forge([]byte(d.run.Command(c.Client, c.Seq)))))
 	}
 	return &p
 }
@@ -155,7 +162,8 @@ func (d *reader) win(r *round) {
 		return
 	}
 	d.edit(r)
-	r.isSolid, r.isOpen, r.isHidden = true, false, r.isPreVote
+	r.isSolid, r.isOpen = true, false
+	r.isHidden = r.isPreVote
 	if scope := d.scope(r.slot); !r.isPreVote {
 		d.lastElection[scope] = max(d.lastElection[scope], r.first)
 	}
@@ -177,21 +185,28 @@ func (d *reader) noteStepDown(n *trace.Node, e *trace.Event) {
 		return
 	}
 	reason := d.steps[n.ID].reason
-	if last := len(d.rounds) - 1; last >= 0 && d.rounds[last].kind == Note && d.rounds[last].reason == reason && !d.rounds[last].isRuleOff {
-		d.edit(d.rounds[last]).isHidden = true // The new line says the same, and more.
+	if len(d.rounds) > 0 {
+		last := d.rounds[len(d.rounds)-1]
+		notesSameReason := last.kind == Note && last.reason == reason && !last.isRuleOff
+		if notesSameReason {
+			d.edit(last).isHidden = true // The new line says the same, and more.
+		}
 	}
 	d.add(&round{kind: Note, topic: stepDown, facts: facts{owner: n.ID, nodes: consensus.SetOf(n.ID), reason: reason}})
 }
 
 // noteRejoin adds a line if a restarted node finds a leader, and no election or missed command will show that it is back.
 func (d *reader) noteRejoin(n *trace.Node) {
-	leader, boot := d.state.Node(n.Leader), d.awokeAt[n.ID]
-	if leader == nil || leader.ID == n.ID || d.grammar.HasInSyncSet || d.run.Event(boot).Kind != trace.Boot {
+	leader := d.state.Node(n.Leader)
+	isFollower := leader != nil && leader.ID != n.ID
+	boot := d.awokeAt[n.ID]
+	if !isFollower || d.grammar.HasInSyncSet || d.run.Event(boot).Kind != trace.Boot {
 		return
 	}
 	k := key{kind: Note, topic: rejoin, node: n.ID}
-	election, earlier := d.find(d.electionKey(leader, 0)), d.find(k)
-	if election == nil || election.first > boot || earlier != nil && earlier.first > boot {
+	election := d.find(d.electionKey(leader, 0))
+	isAlreadyNoted := d.find(k).beginsAfter(boot)
+	if election == nil || election.beginsAfter(boot) || isAlreadyNoted {
 		return
 	}
 	for i := n.SnapshotIndex + 1; i <= leader.LastIndex(); i++ {
@@ -204,16 +219,20 @@ func (d *reader) noteRejoin(n *trace.Node) {
 
 // appoint adds a line if a node leads in a new term, or with other in-sync replicas. Those have the marks.
 func (d *reader) appoint(n *trace.Node) {
-	inSync, k := n.Replicas[consensus.InSyncReplicas], d.electionKey(n, 0)
+	inSync := n.Replicas[consensus.InSyncReplicas]
+	k := d.electionKey(n, 0)
 	r := d.find(k)
-	if !d.run.Role(n.Role).IsLeader || r != nil && r.term == n.Term && r.nodes == inSync {
+	isUnchanged := r != nil && r.term == n.Term && r.nodes == inSync
+	if !d.run.Role(n.Role).IsLeader || isUnchanged {
 		return
 	}
 	// The role and the set are separate events of one step.
 	if r == nil || d.run.Event(r.first).T != d.state.T {
 		r = d.add(&round{kind: Election, facts: facts{owner: n.ID, isSolid: true}})
-		d.latest[k], d.lastElection[0] = r, r.first
+		d.latest[k] = r
+		d.lastElection[0] = r.first
 	}
 	d.edit(r)
-	r.term, r.nodes = n.Term, inSync
+	r.term = n.Term
+	r.nodes = inSync
 }

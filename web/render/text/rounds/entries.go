@@ -54,7 +54,7 @@ func (d *reader) beginReplication(owner *trace.Node, slot consensus.Index, c tra
 
 // propose begins a phase 2. It cannot wait for an entry, because every acceptor may refuse.
 func (d *reader) propose(n *trace.Node, e *trace.Event) {
-	if r := d.steps[n.ID].subject; r != nil && r.kind == Replication && r.slot == e.Slot() && r.term == e.Term {
+	if r := d.steps[n.ID].subject; r.is(Replication) && r.slot == e.Slot() && r.term == e.Term {
 		return // The proposer has accepted the value first.
 	}
 	phase1 := d.find(d.electionKey(n, e.Slot()))
@@ -68,7 +68,8 @@ func (d *reader) propose(n *trace.Node, e *trace.Event) {
 
 // replication returns the round to which news about a node's entry belongs, ready for changes.
 func (d *reader) replication(n *trace.Node, slot consensus.Index) *round {
-	c, owner := n.At(slot), d.source(n)
+	c := n.At(slot)
+	owner := d.source(n)
 	k := entryKey(Replication, slot, c)
 	r := d.find(k)
 	if r == nil { // A proposal lacks the hash of its value until somebody accepts it.
@@ -77,8 +78,9 @@ func (d *reader) replication(n *trace.Node, slot consensus.Index) *round {
 			r = d.beginReplication(owner, slot, c)
 		}
 	}
-	deletion := d.find(entryKey(Deletion, slot, c))
-	if d.followsFault(r, n) || r.first < d.lastElection[d.scope(slot)] || deletion != nil && deletion.first > r.first {
+	followsElection := r.first < d.lastElection[d.scope(slot)]
+	followsDeletion := d.find(entryKey(Deletion, slot, c)).beginsAfter(r.first)
+	if d.followsFault(r, n) || followsElection || followsDeletion {
 		r = d.resume(r)
 		if r.isKnown {
 			r.hadIt = r.nodes.Minus(consensus.SetOf(n.ID))
@@ -100,12 +102,16 @@ func (d *reader) replication(n *trace.Node, slot consensus.Index) *round {
 
 // takeOver gives a new round to the leader that has sent its entry to n. The entry may be another leader's.
 func (d *reader) takeOver(r *round, leader, n *trace.Node) {
-	r.owner, r.term, r.voters, r.refusers, r.reason = leader.ID, n.Term, d.quorums(leader), consensus.NodeSet{}, nil
+	r.owner = leader.ID
+	r.term = n.Term
+	r.voters = d.quorums(leader)
+	r.refusers, r.reason = consensus.NodeSet{}, nil
 	isOpen := !r.isSolid && leader.Up && d.run.Role(leader.Role).IsLeader
 	if isOpen && !r.isOpen {
 		d.open = append(d.open, r)
 	}
-	r.isOpen, r.isCutOff = isOpen, isOpen && d.isCutOff(r)
+	r.isOpen = isOpen
+	r.isCutOff = isOpen && d.isCutOff(r)
 }
 
 // store records that a node has appended or accepted an entry.
@@ -143,8 +149,13 @@ func (d *reader) preload(n *trace.Node, slot consensus.Index) {
 // catchUp records that a node is told a chosen value. That deserves a line if the node has missed it across a fault.
 func (d *reader) catchUp(n *trace.Node, slot consensus.Index) {
 	c := n.At(slot)
+	if !c.HasEntry {
+		return
+	}
 	k := chosenKey(slot, c)
-	if chosen := d.find(k); !c.HasEntry || chosen != nil && (chosen.nodes.Has(n.ID) || !d.followsFault(chosen, n)) {
+	chosen := d.find(k)
+	hasMissedIt := chosen == nil || !chosen.nodes.Has(n.ID) && d.followsFault(chosen, n)
+	if !hasMissedIt {
 		return
 	}
 	k.topic = learnedEntry
@@ -188,7 +199,8 @@ func (d *reader) decide(n *trace.Node, slot consensus.Index) {
 	if chosen := d.find(chosenKey(slot, c)); chosen != nil && (r == nil || !r.isSolid) {
 		r = chosen
 	}
-	if !c.HasEntry || r != nil && r.isKnown || d.steps[n.ID].input.Kind == trace.Boot {
+	isAlreadyKnown := r != nil && r.isKnown
+	if !c.HasEntry || isAlreadyKnown || d.steps[n.ID].input.Kind == trace.Boot {
 		return
 	}
 	if r == nil || !r.isSolid {
@@ -207,15 +219,19 @@ func (d *reader) truncate(n *trace.Node, e *trace.Event) {
 	source := d.source(n)
 	for i := max(e.Index(), 1); i <= n.LastIndex(); i++ {
 		c := n.At(i)
-		isInSnapshot := source != n && i <= source.SnapshotIndex && (!source.At(i).HasEntry || source.At(i).Term == c.Term)
-		if !c.HasEntry || isInSnapshot {
+		if !c.HasEntry || source != n && isInSnapshot(source, i, c) {
 			continue
 		}
 		k := entryKey(Deletion, i, c)
-		r, copies := d.find(k), d.find(entryKey(Replication, i, c))
-		if r == nil || d.isPast(r) || r.owner != source.ID || copies != nil && copies.first > r.first {
+		r := d.find(k)
+		copies := d.find(entryKey(Replication, i, c))
+		isOutOfDate := r == nil || d.isPast(r) || copies.beginsAfter(r.first)
+		if isOutOfDate || r.owner != source.ID {
 			r = d.add(&round{kind: Deletion, slot: i, facts: facts{
-				owner: source.ID, cell: c, isHidden: isNoOp(c) && (copies == nil || copies.isHidden), isKnown: copies != nil && copies.isKnown,
+				owner:    source.ID,
+				cell:     c,
+				isHidden: isNoOp(c) && (copies == nil || copies.isHidden),
+				isKnown:  copies != nil && copies.isKnown,
 			}})
 			d.latest[k] = r
 		}
@@ -226,13 +242,18 @@ func (d *reader) truncate(n *trace.Node, e *trace.Event) {
 	}
 }
 
+// isInSnapshot reports whether a node's snapshot covers a slot, and is not known to have an entry other than c there.
+func isInSnapshot(n *trace.Node, slot consensus.Index, c trace.Cell) bool {
+	return slot <= n.SnapshotIndex && (!n.At(slot).HasEntry || n.At(slot).Term == c.Term)
+}
+
 // revealEntries gives lines to the no-ops that a violation is about.
 func (d *reader) revealEntries(violation *trace.Event) {
 	if !view.IsAboutLogIndex(d.run, violation) {
 		return
 	}
 	for _, r := range d.rounds {
-		if r.isHidden && (r.kind == Replication || r.kind == Deletion) && r.slot == violation.Index() {
+		if r.isHidden && r.isAboutEntry() && r.slot == violation.Index() {
 			d.edit(r).isHidden = false
 		}
 	}

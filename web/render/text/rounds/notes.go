@@ -33,14 +33,16 @@ func (d *reader) noteRule(e *trace.Event, isOff bool) {
 	switch r := d.latest[k]; {
 	case r == nil || !isOff && d.isPast(r):
 		r = d.addNote(e)
-		r.isRuleOff, d.latest[k] = isOff, r
+		r.isRuleOff = isOff
+		d.latest[k] = r
 	case !d.isPast(r) && !r.nodes.Has(e.Node):
 		d.edit(r).nodes.Add(e.Node)
 	}
 }
 
 func (d *reader) describeNote(r *round) description {
-	run, e := d.run, r.reason
+	run := d.run
+	e := r.reason
 	switch {
 	case e.Kind == trace.Served:
 		keys := [...]string{trace.ServedAccepted: "round.served", trace.ServedStale: "round.served-stale", trace.ServedRefused: "round.fenced"}

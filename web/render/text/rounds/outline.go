@@ -32,7 +32,7 @@ func (d *reader) readOutline(e *trace.Event) {
 		d.outlineNode(n, e, led)
 	case e.Kind == trace.Deliver:
 		d.reply = *d.message(e.ID)
-	case e.Kind == trace.Response && e.Peer != consensus.Service || e.Kind == trace.GiveUp:
+	case isEndOfRequest(e):
 		d.outlineResponse(e)
 	}
 }
@@ -75,7 +75,8 @@ func (d *reader) outlineNode(n *trace.Node, e *trace.Event, led bool) {
 	case trace.Send:
 		if r := d.requestOf(e); r != nil && e.Flags&consensus.FlagNo == 0 {
 			r = d.bringUpToDate(r)
-			d.edit(r).owner, d.lastReplied = n.ID, r.first
+			d.edit(r).owner = n.ID
+			d.lastReplied = r.first
 			*d.message(e.ID) = message{subject: r, reason: s.reason}
 		} else if r != nil {
 			d.message(e.ID).reason = s.reason
@@ -117,7 +118,8 @@ func (d *reader) bringUpToDate(r *round) *round {
 
 // outlineResponse reads a Response or GiveUp. A response stands where it was sent, because its node may be down by now.
 func (d *reader) outlineResponse(e *trace.Event) {
-	r, isAnswered := d.request(e.Node, e.Seq()), e.Kind == trace.Response
+	r := d.request(e.Node, e.Seq())
+	isAnswered := e.Kind == trace.Response
 	switch sent := d.reply.subject; {
 	case !isAnswered || sent == nil || sent.cell != r.cell:
 		r = d.bringUpToDate(r)
@@ -128,8 +130,10 @@ func (d *reader) outlineResponse(e *trace.Event) {
 		r = sent
 	}
 	d.edit(r)
-	r.response, r.isSolid, r.owner = e, isAnswered, consensus.None
-	r.isOpen, r.isHidden = false, false
+	r.response = e
+	r.isSolid, r.isOpen = isAnswered, false
+	r.isHidden = false
+	r.owner = consensus.None
 	if isAnswered {
 		r.owner = e.Peer
 	}
@@ -139,7 +143,8 @@ func (d *reader) outlineResponse(e *trace.Event) {
 }
 
 func (s *Story) describeOutline(g *group) description {
-	run, r := s.run, g.last
+	run := s.run
+	r := g.last
 	if r.kind == Office {
 		key := "round.leaves-office"
 		if r.isSolid {

@@ -32,6 +32,19 @@ type round struct {
 	repliesLate bool // the last reply to its client was sent after a later fault
 }
 
+// is reports whether a round exists, and is of a kind.
+func (r *round) is(kind Kind) bool { return r != nil && r.kind == kind }
+
+// isOpenAt reports whether a round exists, and a node is still working on it.
+func (r *round) isOpenAt(owner consensus.NodeID) bool {
+	return r != nil && r.isOpen && r.owner == owner
+}
+
+// beginsAfter reports whether a round exists, and begins after an event.
+func (r *round) beginsAfter(event int) bool { return r != nil && r.first > event }
+
+func (r *round) isAboutEntry() bool { return r.kind == Replication || r.kind == Deletion }
+
 // A topic sets a line apart from the attempts of its kind.
 type topic uint8
 
@@ -142,8 +155,10 @@ type reader struct {
 
 func (d *reader) readUntil(end int) {
 	if d.state == nil {
-		d.grammar, d.state = grammarOf(d.run), d.run.Cluster().NewState()
-		d.latest, d.lastElection = map[key]*round{}, map[consensus.Index]int{}
+		d.grammar = grammarOf(d.run)
+		d.state = d.run.Cluster().NewState()
+		d.latest = map[key]*round{}
+		d.lastElection = map[consensus.Index]int{}
 		d.work = map[key]*work{}
 	}
 	for ; d.now < end; d.now++ {
@@ -166,7 +181,7 @@ func (d *reader) readUntil(end int) {
 			if d.grammar.HasInSyncSet && (e.Kind == trace.Role || e.Kind == trace.Replicas) {
 				d.appoint(n)
 			}
-		case e.Kind == trace.Response && e.Peer != consensus.Service || e.Kind == trace.GiveUp:
+		case isEndOfRequest(e):
 			d.endRequest(e)
 		case e.Kind == trace.Retry && e.Peer != consensus.Service:
 			d.retry(e)
@@ -226,7 +241,7 @@ func (d *reader) readAfter(n *trace.Node, e *trace.Event) {
 			d.store(n, e.Index())
 		}
 	case trace.Members:
-		if r := d.steps[n.ID].subject; r != nil && r.kind == Replication && r.owner == n.ID && r.slot == n.MembersIndex {
+		if r := d.steps[n.ID].subject; r.is(Replication) && r.owner == n.ID && r.slot == n.MembersIndex {
 			d.edit(r).voters = d.quorums(n)
 		}
 	case trace.Chosen:
@@ -254,7 +269,8 @@ func (d *reader) readBand(e *trace.Event) {
 }
 
 func (d *reader) deliver(n *trace.Node, e *trace.Event) {
-	m, s := d.message(e.ID), &d.steps[n.ID]
+	m := d.message(e.ID)
+	s := &d.steps[n.ID]
 	*s = step{input: *e, subject: m.subject.newest(), lastFault: d.lastFault}
 	if e.Peer.IsNode() {
 		s.lastFault = max(m.lastFault, d.awokeAt[n.ID])
@@ -270,7 +286,8 @@ func (d *reader) send(n *trace.Node, e *trace.Event) {
 		d.answer(n, e)
 		return
 	}
-	s, m := &d.steps[n.ID], d.message(e.ID)
+	s := &d.steps[n.ID]
+	m := d.message(e.ID)
 	m.lastFault = d.lastFault
 	if e.Flags&consensus.FlagReply != 0 && s.input.Kind == trace.Deliver && s.input.Peer == e.Peer {
 		m.lastFault = s.lastFault
@@ -296,7 +313,8 @@ func (d *reader) send(n *trace.Node, e *trace.Event) {
 			m.reported = d.reportOf(n, r, e.Lie())
 		}
 		// A yes in another term is about something else, such as a decision that the node knows.
-		if e.Flags&consensus.FlagYes != 0 && e.Term == s.input.Term && (e.Term == r.term || r.isPreVote) {
+		isSameTerm := e.Term == s.input.Term && (e.Term == r.term || r.isPreVote)
+		if e.Flags&consensus.FlagYes != 0 && isSameTerm {
 			d.support(n)
 		}
 	}
@@ -328,19 +346,22 @@ func (d *reader) blame(r *round, refusal *trace.Event) {
 }
 
 func (d *reader) fire(n *trace.Node, e *trace.Event) {
-	rule, s := d.run.Rule(e.RuleNumber()), &d.steps[n.ID]
+	rule := d.run.Rule(e.RuleNumber())
 	if rule == nil {
 		return
 	}
+	s := &d.steps[n.ID]
+	handlesRequest := s.input.Peer.IsClient()
 	label, isOff := sequence.RuleLabel(d.run, e, d.state.RulesOff)
 	if label != "" {
 		s.reason = e
-		if r := s.subject; r != nil && r.kind == Read && s.input.Peer.IsClient() && rule.Option != "" {
+		if r := s.subject; r.is(Read) && handlesRequest && rule.Option != "" {
 			d.edit(r).reason = e // a mechanism for reads holds it back, or answers it
 		}
 	}
 	meaning := d.meaning(e)
-	if isOff || meaning == Explains && label != "" && !s.input.Peer.IsClient() {
+	explainsRun := meaning == Explains && label != "" && !handlesRequest
+	if isOff || explainsRun {
 		d.noteRule(e, isOff)
 	}
 	switch meaning {
@@ -350,7 +371,7 @@ func (d *reader) fire(n *trace.Node, e *trace.Event) {
 		d.propose(n, e)
 	case Resends:
 		for _, r := range d.open {
-			if r.isOpen && r.owner == n.ID && r.slot == e.Slot() {
+			if r.isOpenAt(n.ID) && r.slot == e.Slot() {
 				s.subject = r
 			}
 		}
@@ -361,7 +382,7 @@ func (d *reader) fire(n *trace.Node, e *trace.Event) {
 	case Yields:
 		d.abandon(n, d.scope(e.Slot()), e)
 	case Ignores:
-		if label != "" && s.subject != nil && s.subject.kind == Election {
+		if label != "" && s.subject.is(Election) {
 			d.refuse(n)
 			d.blame(s.subject, e)
 		}
@@ -395,7 +416,9 @@ func (d *reader) quorums(n *trace.Node) *consensus.Quorums {
 
 // add begins a round at the current event.
 func (d *reader) add(r *round) *round {
-	r.number, r.first, r.last, r.bands = len(d.rounds), d.now, d.now, d.bands
+	r.number = len(d.rounds)
+	r.first, r.last = d.now, d.now
+	r.bands = d.bands
 	r.down = r.nodes.Intersect(d.state.NodesWhere(func(n *trace.Node) bool { return !n.Up }))
 	d.rounds = append(d.rounds, r)
 	if r.isOpen && r.kind != Read && d.grammar != outline {
@@ -424,7 +447,8 @@ func (d *reader) resume(r *round) *round {
 		next.reason = nil
 	}
 	d.edit(r)
-	r.isOpen, r.isContinued = false, r.isOpen || r.kind != Election
+	r.isContinued = r.isOpen || r.kind != Election
+	r.isOpen = false
 	r.next = d.add(&next)
 	d.reconnect(r.next) // Late news of a round that is over may follow the repair.
 	return r.next
@@ -443,7 +467,8 @@ func (d *reader) find(k key) *round { return d.latest[k].newest() }
 // abandon ends a node's open rounds in a slot, or all of them for slot 0. The reason may be nil.
 func (d *reader) abandon(n *trace.Node, slot consensus.Index, reason *trace.Event) {
 	for _, r := range d.open {
-		if !r.isOpen || r.owner != n.ID || slot != 0 && r.slot != slot {
+		isInScope := slot == 0 || r.slot == slot
+		if !r.isOpenAt(n.ID) || !isInScope {
 			continue
 		}
 		d.edit(r).isOpen = false

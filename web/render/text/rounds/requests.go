@@ -51,7 +51,8 @@ func (d *reader) beginRead(client consensus.NodeID, seq uint32, node consensus.N
 func (d *reader) dropRead(client consensus.NodeID, seq uint32) {
 	if r := d.find(readKey(client, seq)); r != nil && r.isOpen {
 		d.edit(r)
-		r.isOpen, r.isHidden = false, r.reason == nil || r.isKnown
+		r.isOpen = false
+		r.isHidden = r.reason == nil || r.isKnown
 	}
 }
 
@@ -60,11 +61,14 @@ func (d *reader) retry(e *trace.Event) {
 	if w := d.work[readKey(e.Node, e.Seq())]; w != nil && e.Peer.IsNode() {
 		w.retriedAt.Add(e.Peer)
 	}
-	own, carrier := d.find(readKey(e.Node, e.Seq())), d.find(carrierKey(e.Node, e.Seq()))
-	isWanted := d.grammar.PreparesEachSlot && slices.ContainsFunc(d.open, func(r *round) bool {
+	own := d.find(readKey(e.Node, e.Seq()))
+	hasOwnLine := own != nil && own.isOpen
+	carrier := d.find(carrierKey(e.Node, e.Seq()))
+	hasLiveEntry := carrier != nil && (carrier.isOpen || carrier.isSolid)
+	hasOpenBallot := d.grammar.PreparesEachSlot && slices.ContainsFunc(d.open, func(r *round) bool {
 		return r.isOpen && r.cell.Client == e.Node && r.cell.Seq == e.Seq()
 	})
-	if !isWanted && (own == nil || !own.isOpen) && (carrier == nil || !carrier.isOpen && !carrier.isSolid) {
+	if !hasOwnLine && !hasLiveEntry && !hasOpenBallot {
 		d.beginRead(e.Node, e.Seq(), consensus.None)
 	}
 }
@@ -77,10 +81,14 @@ func (d *reader) trackRead(n *trace.Node, e *trace.Event) {
 			return
 		}
 		s.subject = d.find(readKey(e.Peer, client.Seq))
-		if r := s.subject; r == nil || !r.isOpen || r.owner != n.ID {
+		if !s.subject.isOpenAt(n.ID) {
 			s.subject = d.beginRead(e.Peer, client.Seq, n.ID)
 		}
-	} else if r := s.subject; r != nil && r.kind == Read && r.owner == n.ID && r.isOpen && !r.isKnown && e.Flags&consensus.FlagYes != 0 {
+		return
+	}
+	r := s.subject
+	awaitsConfirmation := r.is(Read) && r.isOpenAt(n.ID) && !r.isKnown
+	if awaitsConfirmation && e.Flags&consensus.FlagYes != 0 {
 		d.edit(r).nodes.Add(e.Peer)
 	}
 }
@@ -94,37 +102,53 @@ func (d *reader) answer(n *trace.Node, e *trace.Event) {
 	if r := d.find(carrierKey(e.Peer, client.Seq)); r != nil {
 		r.repliesLate = d.followsFault(r, n)
 	}
-	if r := d.find(readKey(e.Peer, client.Seq)); r != nil && r.isOpen && r.owner == n.ID {
+	if r := d.find(readKey(e.Peer, client.Seq)); r.isOpenAt(n.ID) {
 		if d.isPast(r) && !r.isKnown {
 			r = d.resume(r)
 		}
 		d.edit(r)
-		r.isKnown, r.reason = true, d.steps[n.ID].reason
+		r.isKnown = true
+		r.reason = d.steps[n.ID].reason
 		if e.Lie() != consensus.Honest {
 			r.reason = nil
 		}
 	}
 }
 
+// isEndOfRequest reports whether a client gets a response from the cluster, or gives up.
+func isEndOfRequest(e *trace.Event) bool {
+	return e.Kind == trace.Response && e.Peer != consensus.Service || e.Kind == trace.GiveUp
+}
+
+// canTellEnd reports whether the line of a request's entry can also tell how the request ends.
+func (d *reader) canTellEnd(carrier *round, isAnswered bool) bool {
+	mayAnswerEarly := isAnswered && d.grammar.HasInSyncSet
+	matchesOutcome := carrier.isSolid == isAnswered || mayAnswerEarly
+	return matchesOutcome && carrier.hadIt.Len() == 0 && !carrier.repliesLate
+}
+
 // endRequest adds a Response or GiveUp to the line of its entry. If that is out of date, the request gets its own.
 func (d *reader) endRequest(e *trace.Event) {
 	isAnswered := e.Kind == trace.Response
-	mayAnswerEarly := isAnswered && d.grammar.HasInSyncSet
 	carrier := d.find(carrierKey(e.Node, e.Seq()))
-	if r := carrier; r != nil && (r.isSolid == isAnswered || mayAnswerEarly) && r.hadIt.Len() == 0 && !r.repliesLate {
+	if carrier != nil && d.canTellEnd(carrier, isAnswered) {
 		d.dropRead(e.Node, e.Seq())
-		d.respond(r, e)
+		d.respond(carrier, e)
 		return
 	}
 	r := d.find(readKey(e.Node, e.Seq()))
-	if r == nil || !r.isOpen || isAnswered && r.owner != e.Peer {
+	hasOwnLine := r != nil && r.isOpen
+	if !hasOwnLine || isAnswered && r.owner != e.Peer {
 		r = d.beginRead(e.Node, e.Seq(), e.Peer)
 	}
 	d.respond(r, e)
 	r.isSolid, r.isOpen = isAnswered, false
 	// One mark would suggest that the node has decided alone. Where slots are prepared, a rival's value may be the answer.
 	isWrite := !d.run.Machine.IsRead(d.run.Command(e.Node, e.Seq()))
-	if isAnswered && (carrier != nil && carrier.isSolid || isWrite && d.grammar.PreparesEachSlot) {
-		r.isFromRecord, r.nodes = true, consensus.NodeSet{}
+	wasDecided := carrier != nil && carrier.isSolid
+	mayGetRivalValue := isWrite && d.grammar.PreparesEachSlot
+	if isAnswered && (wasDecided || mayGetRivalValue) {
+		r.isFromRecord = true
+		r.nodes = consensus.NodeSet{}
 	}
 }

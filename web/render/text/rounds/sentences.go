@@ -58,7 +58,8 @@ func (p description) sentences(lang *texts.Language) (whole, brief Sentence) {
 }
 
 func (s *Story) describe(g *group) description {
-	r, lang := g.last, s.run.Lang
+	r := g.last
+	lang := s.run.Lang
 	switch {
 	case r.kind == Office || r.kind == Request:
 		return s.describeOutline(g)
@@ -83,7 +84,8 @@ func (s *Story) describe(g *group) description {
 		command := wording.CommandText(s.run, s.run.Command(r.cell.Client, r.cell.Seq))
 		p := description{head: command, result: cmp.Or(s.response(r), waits), detail: s.explain(r, r.reason)}
 		if r.isFromRecord {
-			p.briefResult, p.detail = s.quoteResponse("round.gets", r.response), lang.Get("round.decided-earlier")
+			p.briefResult = s.quoteResponse("round.gets", r.response)
+			p.detail = lang.Get("round.decided-earlier")
 		}
 		return p
 	}
@@ -113,7 +115,8 @@ func (s *Story) values(g *group) string {
 }
 
 func (d *reader) describeElection(r *round) description {
-	run, head, count := d.run, "round.fails", "round.votes"
+	run := d.run
+	head, count := "round.fails", "round.votes"
 	switch {
 	case r.isPreVote:
 		head, count = "round.pre-vote", "round.pre-votes"
@@ -132,7 +135,8 @@ func (d *reader) describeElection(r *round) description {
 		p.briefHead = run.Lang.Get("round.runs", "term", run.TermText(r.term))
 	}
 	if r.hasFailed() && r.isQuorum(r.marks()) && !r.isCutOff { // The marks alone would suggest that it has won.
-		p.briefHead, p.briefDetail = p.head, d.whyNot(r)
+		p.briefHead = p.head
+		p.briefDetail = d.whyNot(r)
 	}
 	if d.grammar.PreparesEachSlot {
 		if r.cell.Client.IsClient() && (!r.isSolid || r.reporters.Len() > 0) { // no phase 2 may ever name this value
@@ -142,7 +146,8 @@ func (d *reader) describeElection(r *round) description {
 	}
 	switch value := wording.EntryLabel(run, r.reported.highest); {
 	case r.topic == lateSupport:
-		p.briefHead, p.detail = run.Lang.Get(head, "node", run.Name(r.owner), "term", run.TermText(r.term)), run.Lang.Get("round.over")
+		p.briefHead = run.Lang.Get(head, "node", run.Name(r.owner), "term", run.TermText(r.term))
+		p.detail = run.Lang.Get("round.over")
 	case !r.isSolid:
 		p.detail = d.whyNot(r)
 	case r.reported.first != r.reported.last:
@@ -168,7 +173,7 @@ func (d *reader) describeStepDown(r *round) description {
 }
 
 func (d *reader) describeReplication(r *round, value string, slotCount int) description {
-	run, result := d.run, "round.undecided"
+	run := d.run
 	p := description{head: value, count: d.count(r, "round.copies"), client: d.response(r)}
 	if r.isRetried {
 		p.essential = p.client
@@ -188,11 +193,13 @@ func (d *reader) describeReplication(r *round, value string, slotCount int) desc
 	if d.grammar.HasInSyncSet {
 		isQuorum = r.isKnown
 	}
+	result := "round.undecided"
 	switch late := r.nodes.Minus(r.hadIt); {
 	case r.topic == initialEntry:
 		result = "round.initial"
 	case r.topic == learnedEntry:
-		p.count, p.result = "", run.Lang.Count("round.learn", late.Len(), "nodes", run.Names(late))
+		p.count = ""
+		p.result = run.Lang.Count("round.learn", late.Len(), "nodes", run.Names(late))
 		return p
 	case r.hadIt.Len() > 0:
 		p.result = run.Lang.Count("round.catches-up", late.Len(), "nodes", run.Names(late))
@@ -215,7 +222,8 @@ func (d *reader) describeReplication(r *round, value string, slotCount int) desc
 }
 
 func (d *reader) describeDeletion(r *round, value string) description {
-	lang, result := d.run.Lang, "round.deleted"
+	lang := d.run.Lang
+	result := "round.deleted"
 	switch {
 	case r.nodes.Has(r.owner):
 		result = "round.not-on-disk"
@@ -259,7 +267,8 @@ func (d *reader) count(r *round, key string) string {
 	if r.kind == Election {
 		needed = r.voters.ElectionSize
 	}
-	if needed != r.voters.Acceptors.Len()/2+1 && !d.grammar.HasInSyncSet { // Readers assume a majority.
+	majority := r.voters.Acceptors.Len()/2 + 1
+	if needed != majority && !d.grammar.HasInSyncSet { // Readers assume a majority.
 		count = lang.Get("round.needed", "count", count, "n", strconv.Itoa(needed))
 	}
 	return count
@@ -267,7 +276,8 @@ func (d *reader) count(r *round, key string) string {
 
 // whyNot explains a round that has not succeeded.
 func (d *reader) whyNot(r *round) string {
-	lang, refusal, ending := d.run.Lang, d.explain(r, r.reason), d.explain(r, r.ending)
+	lang := d.run.Lang
+	refusal, ending := d.explain(r, r.reason), d.explain(r, r.ending)
 	switch {
 	case r.isCutOff:
 		return lang.Get("round.cut-off", "node", d.run.Name(r.owner))
@@ -312,7 +322,8 @@ func (d *reader) label(rule *trace.Event) string {
 }
 
 func (d *reader) response(r *round) string {
-	run, e := d.run, r.response
+	run := d.run
+	e := r.response
 	switch {
 	case e == nil:
 		return ""

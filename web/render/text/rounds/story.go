@@ -41,7 +41,8 @@ func (s *Story) Update(run *view.Run, eventCount int) {
 	if run != s.run || run.Forks() != s.forkCount {
 		*s = Story{reader: reader{run: run}, forkCount: run.Forks()}
 	}
-	s.present, s.continuing = eventCount, s.continuing[:0]
+	s.present = eventCount
+	s.continuing = s.continuing[:0]
 	unchanged := len(s.lastGroups)
 	for ; s.applied > 0 && s.changes[s.applied-1].event >= eventCount; s.applied-- {
 		unchanged = min(unchanged, s.changes[s.applied-1].toggle())
@@ -57,7 +58,8 @@ func (s *Story) Update(run *view.Run, eventCount int) {
 	}
 	// The verdict on a response arrives after the events, and may add a band.
 	if count := s.anomaliesBefore(run.Len()); count != s.anomalyCount {
-		s.anomalyCount, unchanged = count, 0
+		s.anomalyCount = count
+		unchanged = 0
 	}
 	begun := s.countBegun(eventCount)
 	s.regroup(min(unchanged, begun), begun)
@@ -85,18 +87,24 @@ func (s *Story) Cut(event int, hasTraffic bool) {
 // ContinuesAfter reports whether a round that began before an event has advanced since.
 func (s *Story) ContinuesAfter(event int) bool { return len(s.roundsAcross(event)) > 0 }
 
-// roundsAcross returns the rounds that began before an event, and have advanced since. It is no advance if a round is
-// only abandoned, or if its client hears of it.
+// roundsAcross returns the rounds that began before an event, and have advanced since.
 func (s *Story) roundsAcross(event int) (across []*round) {
 	for i := s.applied - 1; i >= 0 && s.changes[i].event >= event; i-- {
 		r, before := s.changes[i].round, &s.changes[i].other
-		hasAdvanced := r.nodes != before.nodes || r.supporters != before.supporters || r.refusers != before.refusers || r.isKnown != before.isKnown ||
-			r.isSolid != before.isSolid && r.kind != Read && r.kind != Request
-		if r.first < event && !r.isHidden && hasAdvanced {
+		if r.first < event && !r.isHidden && r.hasAdvancedFrom(before) {
 			across = append(across, r)
 		}
 	}
 	return across
+}
+
+// hasAdvancedFrom compares a round with its earlier facts. It is no advance if the round is only abandoned, or if its
+// client hears of it.
+func (r *round) hasAdvancedFrom(before *facts) bool {
+	hasNewReplies := r.nodes != before.nodes || r.supporters != before.supporters || r.refusers != before.refusers
+	isRequest := r.kind == Read || r.kind == Request
+	hasSucceeded := r.isSolid != before.isSolid && !isRequest
+	return hasNewReplies || hasSucceeded || r.isKnown != before.isKnown
 }
 
 // Len returns the number of lines. It can shrink as the run goes on, when a round turns out to be a repetition.
@@ -116,9 +124,11 @@ func (s *Story) Line(i int) Line {
 	}
 	switch r.kind {
 	case Election:
-		l.Hue, l.ReportedHue = s.run.BallotHue(r.term), s.run.EntryHue(r.reported.highest)
+		l.Hue = s.run.BallotHue(r.term)
+		l.ReportedHue = s.run.EntryHue(r.reported.highest)
 	case Replication, Deletion:
-		l.Hue, l.Apart = s.run.EntryHue(r.cell), r.nodes.Intersect(r.apart.Union(r.down))
+		l.Hue = s.run.EntryHue(r.cell)
+		l.Apart = r.nodes.Intersect(r.apart.Union(r.down))
 	case Office, Request:
 		l.Client = r.cell.Client
 		if r.owner.IsNode() {
@@ -129,8 +139,10 @@ func (s *Story) Line(i int) Line {
 	switch lang := s.run.Lang; {
 	case !g.isSummary && slices.Contains(s.continuing, r):
 		p = s.name(*g)
-		l.Nodes, l.Refusers, l.Reporters = r.nodes.Intersect(consensus.SetOf(r.owner)), consensus.NodeSet{}, consensus.NodeSet{}
-		l.IsSolid, l.IsUnfinished, l.IsFailure = false, true, false
+		l.Nodes = r.nodes.Intersect(consensus.SetOf(r.owner))
+		l.Refusers, l.Reporters = consensus.NodeSet{}, consensus.NodeSet{}
+		l.IsSolid, l.IsFailure = false, false
+		l.IsUnfinished = true
 	case g.givenUp > 1 && g.attempts == 0:
 		p = description{head: lang.Count("round.given-up", g.givenUp)}
 	case g.givenUp > 0 && g.attempts > 0:
@@ -159,7 +171,8 @@ func (s *Story) regroup(first, end int) {
 	if first > 0 {
 		g = s.lastGroups[first-1]
 	}
-	s.lastGroups, s.groups = s.lastGroups[:first], s.groups[:g.number]
+	s.lastGroups = s.lastGroups[:first]
+	s.groups = s.groups[:g.number]
 	if g.number > 0 {
 		s.groups[g.number-1] = g
 	}
@@ -178,15 +191,13 @@ func (s *Story) groupAfter(g group, r *round) group {
 	if s.grammar.PreparesEachSlot || s.grammar == outline {
 		examples = 4
 	}
-	isAttempt := (r.kind != Election || !r.isSolid) && !r.isGivenUp() // a successful phase 1 is counted with its phase 2
-	next, p := group{number: g.number + 1, first: r, streak: 1}, s.patternOf(r)
+	next := group{number: g.number + 1, first: r, streak: 1}
 	switch {
-	case g.last == nil || g.last.bands != r.bands || s.anomaliesBefore(g.last.first) != s.anomaliesBefore(r.first):
-	case !g.isSummary && isSameBatch(g.last, r) && (!s.grammar.HasPhases || r.slot == g.last.slot+1):
+	case g.last == nil || s.hasBandBetween(g.last, r):
+	case !g.isSummary && s.continuesBatch(g.last, r):
 		next = g
-	case p == unique || p != s.patternOf(g.last):
-	case p == failure && !r.isGivenUp() && !g.last.isGivenUp() && s.scope(r.slot) != s.scope(g.last.slot):
-	case g.streak > examples && (g.attempts > 0 || isAttempt || r.isGivenUp() && g.last.isGivenUp()):
+	case !s.repeatsPattern(g.last, r):
+	case g.streak > examples && g.canSummarize(r):
 		next = g
 		next.isSummary = true
 	default:
@@ -194,10 +205,10 @@ func (s *Story) groupAfter(g group, r *round) group {
 	}
 	next.lastEvent = max(next.lastEvent, r.last)
 	next.size++
-	if isAttempt || next.last == nil {
+	if r.isAttempt() || next.last == nil {
 		next.last = r
 	}
-	if isAttempt {
+	if r.isAttempt() {
 		next.attempts++
 	}
 	if r.isGivenUp() {
@@ -206,19 +217,52 @@ func (s *Story) groupAfter(g group, r *round) group {
 	return next
 }
 
+func (s *Story) hasBandBetween(a, b *round) bool {
+	return a.bands != b.bands || s.anomaliesBefore(a.first) != s.anomaliesBefore(b.first)
+}
+
+// repeatsPattern reports whether r has the pattern of the previous round. Failed ballots must also be for the same slot.
+func (s *Story) repeatsPattern(previous, r *round) bool {
+	p := s.patternOf(r)
+	if p == unique || p != s.patternOf(previous) {
+		return false
+	}
+	areFailedAttempts := p == failure && !r.isGivenUp() && !previous.isGivenUp()
+	return !areFailedAttempts || s.scope(r.slot) == s.scope(previous.slot)
+}
+
+// canSummarize reports whether a summary of the group and r would have something to count.
+func (g *group) canSummarize(r *round) bool {
+	areGivenUp := r.isGivenUp() && g.last.isGivenUp()
+	return g.attempts > 0 || r.isAttempt() || areGivenUp
+}
+
+// isAttempt reports whether a round counts in group.attempts. A successful phase 1 is counted with its phase 2.
+func (r *round) isAttempt() bool {
+	return (r.kind != Election || !r.isSolid) && !r.isGivenUp()
+}
+
 // isGivenUp reports whether a round is only a request that its client has given up.
 func (r *round) isGivenUp() bool {
 	return r.kind == Read && r.response != nil && r.response.Kind == trace.GiveUp
 }
 
-// isSameBatch reports whether two entries have met the same fate, so that one sentence describes both.
-func isSameBatch(a, b *round) bool {
-	if a.kind != b.kind || a.kind != Replication && a.kind != Deletion || a.response != nil || b.response != nil {
+// continuesBatch reports whether one sentence describes the entries of both the previous round and r.
+func (s *Story) continuesBatch(previous, r *round) bool {
+	areTwoEntries := r.isAboutEntry() && r.kind == previous.kind && r.slot != previous.slot
+	hasResponse := previous.response != nil || r.response != nil
+	leavesGap := s.grammar.HasPhases && r.slot != previous.slot+1 // The sentence names a range of slots.
+	if !areTwoEntries || hasResponse || leavesGap {
 		return false
 	}
-	return a.nodes == b.nodes && a.owner == b.owner && a.term == b.term && a.slot != b.slot && a.voters == b.voters &&
-		a.isSolid == b.isSolid && a.isKnown == b.isKnown && a.isOpen == b.isOpen && a.hadIt == b.hadIt &&
-		a.topic == b.topic && a.isCutOff == b.isCutOff
+	return r.topic == previous.topic && haveSameFate(previous, r)
+}
+
+func haveSameFate(a, b *round) bool {
+	isSameLeadership := a.owner == b.owner && a.term == b.term && a.voters == b.voters
+	isSameReach := a.nodes == b.nodes && a.hadIt == b.hadIt && a.isCutOff == b.isCutOff
+	isSameOutcome := a.isSolid == b.isSolid && a.isKnown == b.isKnown && a.isOpen == b.isOpen
+	return isSameLeadership && isSameReach && isSameOutcome
 }
 
 // A pattern is a way in which rounds repeat each other.
@@ -231,19 +275,22 @@ const (
 )
 
 func (s *Story) patternOf(r *round) pattern {
+	hasNoOutcome := r.kind == Note || r.kind == Deletion || r.kind == Office
+	isContest := r.kind == Election || r.kind == Replication && s.grammar.PreparesEachSlot
 	switch {
 	case r.kind == Request: // whatever its outcome, because under load the outcomes alternate
 		return success
-	case r.isOpen || r.kind == Note || r.kind == Deletion || r.kind == Office:
+	case r.isOpen || hasNoOutcome:
 	case r.isGivenUp():
 		return failure
 	case r.kind == Election && r.isSolid:
 		return r.sequel
 	case r.isSolid:
-		if r.kind == Read || r.isKnown && r.cell.Client.IsClient() && r.hadIt.Len() == 0 {
+		decidesRequest := r.isKnown && r.cell.Client.IsClient() && r.hadIt.Len() == 0
+		if r.kind == Read || decidesRequest {
 			return success
 		}
-	case !r.isContinued && (r.kind == Election || r.kind == Replication && s.grammar.PreparesEachSlot):
+	case isContest && !r.isContinued:
 		return failure
 	}
 	return unique
