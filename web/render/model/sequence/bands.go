@@ -22,7 +22,8 @@ func (d *Diagram) addBand(i int) {
 		d.add(Step{Kind: Account, Event: i, ShownAt: i})
 	case e.Kind == trace.Violation:
 		// If the design allows a violation, what matters is the harm to clients, which has its own band.
-		k, invariants := e.Invariant(), d.run.Protocol.Invariants
+		k := e.Invariant()
+		invariants := d.run.Protocol.Invariants
 		if k < len(invariants) && !invariants[k].NotGuaranteed && !slices.Contains(d.violated, k) {
 			d.violated = append(d.violated, k)
 			d.add(Step{Kind: Violation, Event: i, ShownAt: i})
@@ -49,7 +50,8 @@ func continuesBand(run *view.Run, i int) bool {
 		return e.Fate() == previous.Fate()
 	}
 	change := ChangeAt(run, i)
-	return change != NoChange && change == ChangeAt(run, i-1) && kindOfChange(e) == Condition && kindOfChange(previous) == Condition
+	isSameChange := change != NoChange && change == ChangeAt(run, i-1)
+	return isSameChange && kindOfChange(e) == Condition && kindOfChange(previous) == Condition
 }
 
 // BandEnd returns the end of the events that a band stands for.
@@ -90,7 +92,8 @@ func partitionOf(st *trace.State) (p Partition) {
 			p.Walls.Add(id)
 		}
 		side := st.NodesWhere(func(n *trace.Node) bool { return !st.Partitioned(id, n.ID) })
-		p.Sides, reached = append(p.Sides, side), reached.Union(side)
+		p.Sides = append(p.Sides, side)
+		reached = reached.Union(side)
 	}
 	if len(p.Sides) == p.Walls.Len()+1 {
 		p.Sides = nil

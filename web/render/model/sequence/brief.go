@@ -11,7 +11,8 @@ import (
 
 // IsSilent reports whether a step lacks a label of its own while the first stepCount steps are shown.
 func (s *Step) IsSilent(stepCount int) bool {
-	return s.IsMinor || s.IsRepeat || s.onlyCounts && s.IsReplaced(stepCount)
+	hasOnlyOldCount := s.onlyCounts && s.IsReplaced(stepCount)
+	return s.IsMinor || s.IsRepeat || hasOnlyOldCount
 }
 
 // IsReplaced reports whether one of the first stepCount steps has replaced the step's count.
@@ -40,10 +41,13 @@ func (d *Diagram) hasOnly(s *Step, kinds ...trace.Kind) bool {
 
 // dropEcho removes a commit from a step's outcome if the node only hears of it from the leader, and tells no client.
 func (d *Diagram) dropEcho(s *Step, in input) {
-	if in.message == 0 || d.state.Manual || d.focus != consensus.None || s.repliesTo != consensus.None || s.Count.IsQuorum {
+	showsEveryCommit := d.state.Manual || d.focus != consensus.None
+	mayBeEcho := in.message != 0 && s.repliesTo == consensus.None && !s.Count.IsQuorum
+	if showsEveryCommit || !mayBeEcho {
 		return
 	}
-	n, sender := d.state.Node(s.Column), d.state.Node(d.run.Event(in.event).Peer)
+	n := d.state.Node(s.Column)
+	sender := d.state.Node(d.run.Event(in.event).Peer)
 	if sender == nil || !IsLeading(d.run.Role(sender.Role)) || sender.Commit < n.Commit {
 		return
 	}
@@ -78,7 +82,8 @@ func (d *Diagram) abridge(s *Step) {
 		return
 	}
 	if i := d.counting[s.Column]; i != 0 && d.continuesCount(&d.Steps[i], s) {
-		d.Steps[i].ReplacedBy, d.counting[s.Column] = len(d.Steps), 0
+		d.Steps[i].ReplacedBy = len(d.Steps)
+		d.counting[s.Column] = 0
 	}
 	if s.Count.Of > 0 {
 		d.counting[s.Column] = 0
@@ -88,7 +93,8 @@ func (d *Diagram) abridge(s *Step) {
 	}
 	if cause.Node.IsNode() && !s.Count.IsQuorum && d.hasOnly(s, trace.Tally) {
 		if !isRepair && len(d.Words(d.run, d, s.WithoutCount())) == 0 {
-			s.IsMinor, s.onlyCounts = s.Count.Of == 0, s.Count.Of > 0
+			s.IsMinor = s.Count.Of == 0
+			s.onlyCounts = s.Count.Of > 0
 		}
 		return
 	}
@@ -102,13 +108,15 @@ func (d *Diagram) continuesCount(earlier, later *Step) bool {
 	a, b := earlier.Count, later.Count
 	first, next := d.causeOf(earlier), d.causeOf(later)
 	switch {
-	case first.Term != next.Term || d.run.Event(later.Event).T-d.run.Event(earlier.Event).T > latenciesMax*d.Latency():
+	case first.Term != next.Term || d.timeBetween(earlier, later) > latenciesMax*d.Latency():
 		return false
 	case b.Of > 0:
 		return a.Role == b.Role && a.Index == b.Index && a.Have+a.HaveOld < b.Have+b.HaveOld
 	}
+	isTally := a.Index == 0
+	isSameAnswer := next.Node.IsNode() && first.MessageKind() == next.MessageKind() && first.Flags == next.Flags
 	// A node that begins its next phase at once never reports the full tally.
-	return a.Index == 0 && later.changesState && next.Node.IsNode() && first.MessageKind() == next.MessageKind() && first.Flags == next.Flags
+	return isTally && isSameAnswer && later.changesState
 }
 
 // trackRepair reports whether a step handles a refusal, or the acknowledgment that ends the repair after a refusal or a loss.
@@ -150,7 +158,8 @@ func (d *Diagram) sharesPlace(earlier, s *Step) bool {
 	case earlier.Kind == Loss && s.Kind == Loss: // one cross ends a broadcast at a wall, or all arrows to a node that is down
 		a, b := d.Arrow(earlier.Cause).From, d.Arrow(s.Cause).From
 		isDown := d.run.Event(earlier.Event).Cause() == trace.CauseDown && d.run.Event(s.Event).Cause() == trace.CauseDown
-		return a != NoStep && b != NoStep && (a == b || isDown)
+		haveArrows := a != NoStep && b != NoStep
+		return haveArrows && (a == b || isDown)
 	case earlier.Kind != Work || s.Kind != Work:
 		return false
 	case s.IsMinor || s.IsRepeat:

@@ -83,7 +83,8 @@ func (d *Diagram) hasRepair(s *Step, fault *trace.Event) bool {
 
 // undoes reports whether a benign event is the opposite of a fault.
 func undoes(e, fault *trace.Event) bool {
-	isSameKind, isSameNode := e.Kind == fault.Kind, e.Node == fault.Node
+	isSameKind := e.Kind == fault.Kind
+	isSameNode := e.Node == fault.Node
 	switch fault.Kind {
 	case trace.Crash, trace.Signal, trace.Wipe:
 		return e.Kind == trace.Boot && isSameNode

@@ -8,7 +8,8 @@ import (
 // addEvent reads event i, which is not an effect of an engine.
 func (d *Diagram) addEvent(i int) {
 	e := d.run.Event(i)
-	if e.Node.IsNode() && (e.Kind == trace.Deliver || e.Kind == trace.TimerFire || e.Kind == trace.Crash) {
+	endsPreviousStep := e.Kind == trace.Deliver || e.Kind == trace.TimerFire || e.Kind == trace.Crash
+	if e.Node.IsNode() && endsPreviousStep {
 		d.closeInput(e.Node, i)
 	}
 	d.state.Apply(e)
@@ -40,7 +41,8 @@ func (d *Diagram) addEvent(i int) {
 			*d.arrow(e.ID) = copied
 		}
 	case trace.Loss:
-		if d.endsMessage(i) && (d.isShown(e) || e.Cause() == trace.CauseDropped && d.isInFocus(e)) {
+		isDroppedInFocus := e.Cause() == trace.CauseDropped && d.isInFocus(e)
+		if d.endsMessage(i) && (d.isShown(e) || isDroppedInFocus) {
 			d.add(Step{Kind: Loss, Column: d.lossColumn(e), Event: i, ShownAt: i, Cause: e.ID})
 			if e.Peer.IsNode() {
 				d.behind[e.Peer].Add(e.Node)
@@ -84,7 +86,8 @@ func (d *Diagram) closeInput(node consensus.NodeID, now int) {
 
 // isShown reports whether the message that ends with an event is shown even if it changes nothing.
 func (d *Diagram) isShown(end *trace.Event) bool {
-	return !d.Arrow(end.ID).IsRoutine || d.isInFocus(end) && (end.Peer.IsClient() || d.state.Manual)
+	alwaysMatters := end.Peer.IsClient() || d.state.Manual
+	return !d.Arrow(end.ID).IsRoutine || alwaysMatters && d.isInFocus(end)
 }
 
 func (d *Diagram) isInFocus(message *trace.Event) bool {
@@ -111,7 +114,9 @@ func (d *Diagram) addEffects(first int) (end int) {
 			cause = delivery
 		}
 	}
-	isShown := cause != nil || (s.changesState || s.hasReason) && (d.focus == consensus.None || d.focus == node)
+	matters := s.changesState || s.hasReason
+	isNodeInFocus := d.focus == consensus.None || d.focus == node
+	isShown := cause != nil || matters && isNodeInFocus
 	for i := first; i < end; i++ {
 		if e := d.run.Event(i); e.Kind == trace.Send && d.isInFocus(e) && d.isNews(e, &s, cause) {
 			isShown = true
@@ -143,7 +148,9 @@ func (d *Diagram) isNews(send *trace.Event, s *Step, cause *trace.Event) bool {
 	case d.state.Manual || !send.Peer.IsNode():
 		return true
 	case d.run.IsHeartbeat(send.ID): // it may announce a leader, or confirm one for a read
-		return s.Leads || cause != nil && (cause.Peer.IsClient() || isReply && cause.Peer == send.Peer)
+		servesClient := cause != nil && cause.Peer.IsClient()
+		answersCause := cause != nil && isReply && cause.Peer == send.Peer
+		return s.Leads || servesClient || answersCause
 	case s.changesState || cause != nil:
 		return true
 	}

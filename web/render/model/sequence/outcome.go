@@ -53,21 +53,21 @@ type Count struct {
 func (d *Diagram) applyEffects(first, end int, in input) Outcome {
 	n := d.state.Node(d.run.Event(first).Node)
 	o := Outcome{TimedOut: in.isTimeout, RulesOff: d.state.RulesOff}
-	cause, role := d.run.Event(in.event), n.Role
+	cause := d.run.Event(in.event)
+	role := n.Role // before the step
 	isFromPeer := in.message != 0 && cause.Peer.IsNode()
 	// A node that starts reports what is on its disk, which is not a change.
 	isStart := in == input{} && d.run.Event(first).T == n.UpOrDownSince
 	var acked consensus.Index // the last uncommitted entry that the cause acknowledges for the first time
 	for i := first; i < end; i++ {
 		e := d.run.Event(i)
-		if label, isOff := RuleLabel(d.run, e, o.RulesOff); isOff || label != "" && label != consensus.LabelLate {
-			o.hasReason = o.hasReason || e.T > 0 && d.run.Rule(e.RuleNumber()).QuietOutcomes>>e.Outcome()&1 == 0
+		if d.isReason(e, o.RulesOff) {
+			o.hasReason = true
 		}
-		if !isStart {
+		if isStart {
+			o.addLostEntries(n, e)
+		} else {
 			o.addChange(d, n, e)
-		} else if e.Kind == trace.Truncate && e.IsRecovery() {
-			o.Lost = entriesFrom(n, e.Index())
-			o.hasReason = o.hasReason || o.Lost.Len > 0
 		}
 		switch {
 		case e.Kind == trace.Send && e.Peer.IsClient():
@@ -80,7 +80,7 @@ func (d *Diagram) applyEffects(first, end int, in input) Outcome {
 			o.Count = d.countTally(n, role, cause.Peer, e.NodeSet())
 		case e.Kind == trace.Progress && e.Peer == cause.Peer && cause.Flags&consensus.FlagYes != 0:
 			o.IsLate = !o.changesState && e.MatchIndex() <= n.Commit && !d.run.IsHeartbeat(cause.ID)
-			if k := int(e.Peer) - 1; k < len(n.Peers) && e.MatchIndex() > max(n.Commit, n.Peers[k].Match) {
+			if acksNewEntry(n, e) {
 				acked = e.MatchIndex()
 			}
 		case d.run.Presenter.IsDecision(e) && o.Count.Of == 0:
@@ -100,6 +100,24 @@ func (d *Diagram) applyEffects(first, end int, in input) Outcome {
 	o.Term = n.Term
 	o.IsLate = o.IsLate && !o.changesState && !o.hasReason
 	return o
+}
+
+// isReason reports whether an event is an outcome of a rule that is worth showing even if its step changes nothing.
+func (d *Diagram) isReason(e *trace.Event, off consensus.RuleSet) bool {
+	label, isOff := RuleLabel(d.run, e, off)
+	explainsStep := isOff || label != "" && label != consensus.LabelLate
+	if !explainsStep {
+		return false
+	}
+	isQuiet := d.run.Rule(e.RuleNumber()).QuietOutcomes>>e.Outcome()&1 != 0
+	return e.T > 0 && !isQuiet
+}
+
+// acksNewEntry reports whether a Progress event, which has yet to be applied, is a peer's first acknowledgment of an
+// uncommitted entry.
+func acksNewEntry(leader *trace.Node, progress *trace.Event) bool {
+	peer := int(progress.Peer) - 1
+	return peer < len(leader.Peers) && progress.MatchIndex() > max(leader.Commit, leader.Peers[peer].Match)
 }
 
 // RuleLabel returns the label of the outcome that an event reports, if any, and whether the outcome is due to its rule
@@ -124,6 +142,14 @@ func (d *Diagram) trackNilVote(send *trace.Event) {
 		d.nilVoters.Add(send.Node)
 	default:
 		d.nilVoters.Remove(send.Node)
+	}
+}
+
+// addLostEntries records the entries that a starting node does not find on its disk, if an event reports any.
+func (o *Outcome) addLostEntries(n *trace.Node, e *trace.Event) {
+	if e.Kind == trace.Truncate && e.IsRecovery() {
+		o.Lost = entriesFrom(n, e.Index())
+		o.hasReason = o.hasReason || o.Lost.Len > 0
 	}
 }
 
@@ -157,9 +183,13 @@ func (o *Outcome) addChange(d *Diagram, n *trace.Node, e *trace.Event) {
 		}
 	}
 	o.changesState = true
-	if !d.run.Presenter.IsDecision(e) {
-		return
+	if d.run.Presenter.IsDecision(e) {
+		o.addDecision(n, e)
 	}
+}
+
+// addDecision records the entries that an event is about to decide at node n.
+func (o *Outcome) addDecision(n *trace.Node, e *trace.Event) {
 	from := n.Commit + 1
 	if e.Kind == trace.Chosen {
 		from = max(from, e.Index())
@@ -179,7 +209,6 @@ func entriesFrom(n *trace.Node, first consensus.Index) Entries {
 	return Entries{Len: int(n.LastIndex()-first) + 1, Last: n.At(n.LastIndex()), LastIndex: n.LastIndex()}
 }
 
-// IsLeading tells a leader from a proposer, which has to collect replies for each value anew.
 // IsLeading reports whether a role is that of a leader, rather than a proposer or coordinator of one request.
 func IsLeading(role consensus.RoleInfo) bool { return role.IsLeader && !role.CollectsVotes }
 
@@ -205,7 +234,8 @@ func (d *Diagram) countCopies(n *trace.Node, role uint8, sender consensus.NodeID
 	if !d.run.Role(role).IsLeader || n.Replicas[consensus.AwaitedReplicas].Len() > 0 {
 		return Count{}
 	}
-	q, acks := d.run.QuorumsFor(d.state, n), d.run.Acks(d.run.CursorAfter(end), n, index)
+	q := d.run.QuorumsFor(d.state, n)
+	acks := d.run.Acks(d.run.CursorAfter(end), n, index)
 	if !acks.Intersect(q.Voters()).Has(sender) {
 		return Count{}
 	}

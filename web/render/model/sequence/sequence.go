@@ -109,8 +109,9 @@ type input struct {
 // Update extends the diagram to the first eventCount events, at a cost that depends only on those that are new to it.
 // With a focus other than None, it has only the exchanges of that node. Update reports whether it had to start over.
 func (d *Diagram) Update(run *view.Run, eventCount int, focus consensus.NodeID) (isNew bool) {
+	isOutOfDate := run != d.run || !d.IsCurrent() || focus != d.focus
 	// Events arrive in batches, and the last one may have ended in the middle of a step.
-	isNew = run != d.run || !d.IsCurrent() || focus != d.focus || continuesInput(run, d.eventCount)
+	isNew = isOutOfDate || continuesInput(run, d.eventCount)
 	if isNew {
 		*d = Diagram{Words: d.Words, run: run, forkCount: run.Forks(), focus: focus, state: run.Cluster().NewState()}
 		d.partitions = []Partition{{}}
@@ -178,6 +179,10 @@ func (d *Diagram) Latency() consensus.Duration {
 	return max(consensus.Duration(p[scenario.Latency]+p[scenario.Jitter]), consensus.Millisecond)
 }
 
+func (d *Diagram) timeBetween(earlier, later *Step) consensus.Duration {
+	return d.run.Event(later.Event).T - d.run.Event(earlier.Event).T
+}
+
 // LullAfter returns the period from the last of stepCount steps to a cursor, and whether it is longer than a round trip.
 func (d *Diagram) LullAfter(stepCount int, at view.Cursor) (Lull, bool) {
 	const latenciesMin = 2
@@ -231,14 +236,17 @@ func (d *Diagram) fitsLatestRow(s *Step) bool {
 	}
 	first := d.rowStarts[len(d.rowStarts)-1]
 	// A row has one time, so whatever has a label must be close to it.
-	if !s.IsSilent(len(d.Steps)+1) && !d.state.Manual && d.run.Event(s.Event).T-d.run.Event(d.Steps[first].Event).T > d.Latency() {
+	if !s.IsSilent(len(d.Steps)+1) && !d.state.Manual && d.timeBetween(&d.Steps[first], s) > d.Latency() {
 		return false
 	}
 	isRequest := d.causeOf(s).Node.IsClient()
 	for i := first; i < len(d.Steps); i++ {
 		other := &d.Steps[i]
 		followsReply := isRequest && other.repliesTo != consensus.None // side by side, the two operations would look concurrent
-		if other.IsBand() || followsReply || other.Column == s.Column && !d.sharesPlace(other, s) {
+		if other.IsBand() || followsReply {
+			return false
+		}
+		if other.Column == s.Column && !d.sharesPlace(other, s) {
 			return false
 		}
 	}
@@ -249,7 +257,8 @@ func (d *Diagram) fitsLatestRow(s *Step) bool {
 // added now, unless that would put it below something that happened to its node later.
 func (d *Diagram) reveal(sent, now int) {
 	first, end := d.run.StepEvents(sent)
-	sender, from := d.run.Event(sent).Node, NoStep
+	sender := d.run.Event(sent).Node
+	from := NoStep
 	for i := len(d.Steps) - 1; i >= 0 && d.Steps[i].ShownAt > sent; i-- {
 		if s := &d.Steps[i]; s.Event > sent && (s.Column == sender || s.IsBand()) {
 			from = i
