@@ -77,7 +77,8 @@ func Animate(s view.Scene, w, h float64, m Animation) ([]byte, error) {
 	a.planPace()
 	var err error
 	picture := display.RenderSVG(w, a.fullHeight, m.Document, func(out *display.SVGPrinter, dark bool) {
-		a.SVGPrinter, a.scene.Dark = out, dark
+		a.SVGPrinter = out
+		a.scene.Dark = dark
 		if !m.Transparent {
 			out.PrintBackground(-w, -h, 3*w, 3*a.fullHeight, display.PageTheme(dark).Paper)
 		}
@@ -145,7 +146,8 @@ func (a *animation) printMovingParts() error {
 	if err != nil {
 		return err
 	}
-	a.cluster.nodeCountMin, a.scene.Cursor = run.NodesAfter(end), run.CursorAt(a.options.Until)
+	a.cluster.nodeCountMin = run.NodesAfter(end)
+	a.scene.Cursor = run.CursorAt(a.options.Until)
 	d := a.cluster.Prepare(nil, a.w, a.h, &a.scene)
 	sprites := newSprites(d)
 	if err := a.recordAppearances(sprites, first, end); err != nil {
@@ -202,9 +204,10 @@ func (a *animation) printVisibleKeyTimes(from, until float64) {
 		return
 	}
 	if a.options.RoundsDown {
-		from = max(0, from-1e-5)
+		const lastDecimal = 1e-5 // of preciseNumber
+		from = max(0, from-lastDecimal)
 		if until < 1 {
-			until = max(0, until-1e-5)
+			until = max(0, until-lastDecimal)
 		}
 	}
 	a.text(`<animate attributeName="visibility" calcMode="discrete" values="`)
@@ -255,9 +258,10 @@ func (a *animation) printList(name string, values ...float64) *animation {
 
 // printProgressBar prints the bar that shows how much of a repetition has passed.
 func (a *animation) printProgressBar() {
+	const height = 3
 	accent := display.PageTheme(a.scene.Dark).Accent
-	a.text("<rect x=\"0\"").Attribute("y", a.fullHeight-3)
-	a.Attribute("height", 3)
+	a.text("<rect x=\"0\"").Attribute("y", a.fullHeight-height)
+	a.Attribute("height", height)
 	a.text(` width="0"`)
 	a.PrintColor("fill", accent)
 	a.text(`><animate attributeName="width" from="0" to="`).preciseNumber(a.w).text(`"`).printRepeatAndClose()

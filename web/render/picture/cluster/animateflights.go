@@ -27,9 +27,11 @@ func (f *flightTrack) addKeyFrame(t consensus.Time, traveled float64) {
 		stop = f.Start + trace.MoveTime
 	}
 	if n := len(f.keyTimes); n > 0 && t > stop && f.keyTimes[n-1] < stop {
-		f.keyTimes, f.keyProgress = append(f.keyTimes, stop), append(f.keyProgress, flightProgress(&f.Flight, stop))
+		f.keyTimes = append(f.keyTimes, stop)
+		f.keyProgress = append(f.keyProgress, flightProgress(&f.Flight, stop))
 	}
-	f.keyTimes, f.keyProgress = append(f.keyTimes, t), append(f.keyProgress, traveled)
+	f.keyTimes = append(f.keyTimes, t)
+	f.keyProgress = append(f.keyProgress, traveled)
 }
 
 // trackFlights returns a track for each message that is in flight at any moment from time from up to, but not
@@ -48,7 +50,9 @@ func trackFlights(run *view.Run, from consensus.Time, endEvent int) (tracks []*f
 	}
 	for i := first; i < endEvent && len(tracks) <= MovingMessagesMax; i++ {
 		e := run.Event(i)
-		track, updated := inFlightByID[e.ID], run.State(i+1).Flight(e.ID)
+		track := inFlightByID[e.ID]
+		updated := run.State(i + 1).Flight(e.ID)
+		altersMessage := e.Kind == trace.Delay || e.Kind == trace.Lie
 		switch {
 		case e.Kind == trace.Manual:
 			for _, f := range run.State(i + 1).Messages {
@@ -59,12 +63,13 @@ func trackFlights(run *view.Run, from consensus.Time, endEvent int) (tracks []*f
 			}
 		case (e.Kind == trace.Send || e.Kind == trace.Duplicate) && updated != nil:
 			beginTrack(*updated, e.T)
-		case (e.Kind == trace.Delay || e.Kind == trace.Lie) && track != nil && updated != nil:
+		case altersMessage && track != nil && updated != nil:
 			track.addKeyFrame(e.T, flightProgress(&track.Flight, e.T))
 			track.Flight = *updated
 		case (e.Kind == trace.Deliver || e.Kind == trace.Loss) && track != nil:
 			track.addKeyFrame(e.T, flightProgress(&track.Flight, e.T))
-			track.hasEnded, track.isLost = true, e.Kind == trace.Loss
+			track.hasEnded = true
+			track.isLost = e.Kind == trace.Loss
 			delete(inFlightByID, e.ID)
 		}
 	}
@@ -88,7 +93,8 @@ func (a *animation) printFlights(tracks []*flightTrack) {
 		// A partition that drops the message stops it at its wall, so the state at its end counts.
 		a.shapesAt(run.CursorAt(f.end()), func(d *Drawing) {
 			if m, ok := d.newFlight(&f.Flight); ok {
-				all, shown = append(all, m), append(shown, f)
+				all = append(all, m)
+				shown = append(shown, f)
 			}
 		})
 	}
@@ -116,7 +122,8 @@ func (a *animation) printFlights(tracks []*flightTrack) {
 				}
 				lost := *m
 				lost.loss = &trace.LostFlight{Flight: f.Flight, LostPosition: f.Position(f.end())}
-				if from, until := a.fractionAt(f.end()), a.fractionAt(f.end()+lossDuration(lost.loss)); f.isLost && !pills && from < until {
+				from, until := a.fractionAt(f.end()), a.fractionAt(f.end()+lossDuration(lost.loss))
+				if f.isLost && !pills && from < until {
 					a.text(`<g opacity="0"><animate attributeName="opacity"`)
 					a.printKeyFrames("values", []float64{0, from, from, (from + until) / 2, until, 1}, []float64{0, 0, 1, 1, 0, 0})
 					finish(func() {
@@ -137,9 +144,10 @@ func (f *flightTrack) periods(m *flight, pill bool) iter.Seq2[consensus.Time, co
 	return func(yield func(from, until consensus.Time) bool) {
 		from := f.keyTimes[0]
 		for step := 1; step <= flightSteps; step++ {
-			isPill, until := m.pillSteps>>(step-1)&1 != 0, f.end()
+			isPill := m.isPillIn(step - 1)
+			until := f.end()
 			if step < flightSteps {
-				if isPill == (m.pillSteps>>step&1 != 0) {
+				if isPill == m.isPillIn(step) {
 					continue
 				}
 				until = max(from, min(until, m.stepTime(step)))
@@ -160,17 +168,22 @@ func (a *animation) printMotion(f *flightTrack, m *flight, isPill bool) {
 	if isPill {
 		first, last = m.first, m.last
 	}
-	keyTimes, keyPoints := []float64{0}, []float64{display.Clamp(m.onLane(f.keyProgress[0]), first, last)}
+	keyTimes := []float64{0}
+	keyPoints := []float64{display.Clamp(m.onLane(f.keyProgress[0]), first, last)}
 	for i, t := range f.keyTimes {
-		at, position := a.fractionAt(t), m.onLane(f.keyProgress[i])
+		at := a.fractionAt(t)
+		position := m.onLane(f.keyProgress[i])
 		for _, limit := range [...]float64{first, last} { // a pill starts and stops there
 			if before := m.onLane(f.keyProgress[max(i-1, 0)]); before < limit && limit < position {
 				earlier := a.fractionAt(f.keyTimes[i-1])
-				keyTimes, keyPoints = append(keyTimes, earlier+(at-earlier)*(limit-before)/(position-before)), append(keyPoints, limit)
+				keyTimes = append(keyTimes, earlier+(at-earlier)*(limit-before)/(position-before))
+				keyPoints = append(keyPoints, limit)
 			}
 		}
-		keyTimes, keyPoints = append(keyTimes, at), append(keyPoints, display.Clamp(position, first, last))
+		keyTimes = append(keyTimes, at)
+		keyPoints = append(keyPoints, display.Clamp(position, first, last))
 	}
-	keyTimes, keyPoints = append(keyTimes, 1), append(keyPoints, keyPoints[len(keyPoints)-1])
+	keyTimes = append(keyTimes, 1)
+	keyPoints = append(keyPoints, keyPoints[len(keyPoints)-1])
 	a.printKeyFrames("keyPoints", keyTimes, keyPoints)
 }

@@ -48,7 +48,8 @@ func newSprites(arranged *Drawing) []sprite {
 
 // recordAppearances collects the appearances of the sprites between two events.
 func (a *animation) recordAppearances(sprites []sprite, firstEvent, endEvent int) error {
-	run, changeCount := a.scene.Run, 0
+	run := a.scene.Run
+	changeCount := 0
 	cursor := run.CursorAt(a.options.From)
 	for i := firstEvent; ; i++ {
 		if i == endEvent || run.Event(i).T > cursor.T { // all events at the cursor's time have been read

@@ -51,15 +51,19 @@ func (a *animation) keyTime(fraction float64) float64 {
 // printKeyFrames ends an animation element with values at fractions of the time range. It adds a key frame wherever the
 // pace changes while the value does.
 func (a *animation) printKeyFrames(attribute string, fractions, values []float64) {
-	times, paced := []float64{0}, []float64{values[0]}
+	times := []float64{0}
+	paced := []float64{values[0]}
 	for i, until := range fractions[1:] {
-		from, change := fractions[i], values[i+1]-values[i]
+		from := fractions[i]
+		change := values[i+1] - values[i]
 		for _, p := range a.pace {
 			if change != 0 && from < p.fraction && p.fraction < until {
-				times, paced = append(times, a.keyTime(p.fraction)), append(paced, values[i]+change*(p.fraction-from)/(until-from))
+				times = append(times, a.keyTime(p.fraction))
+				paced = append(paced, values[i]+change*(p.fraction-from)/(until-from))
 			}
 		}
-		times, paced = append(times, a.keyTime(until)), append(paced, values[i+1])
+		times = append(times, a.keyTime(until))
+		paced = append(paced, values[i+1])
 	}
 	a.printList("keyTimes", times...).printList(attribute, paced...).printRepeatAndClose()
 }

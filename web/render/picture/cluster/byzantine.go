@@ -28,7 +28,8 @@ func (d *Drawing) maskCenter(p display.Point) display.Point {
 
 // drawMask draws an eye mask, the symbol of a node that lies.
 func (d *Drawing) drawMask(p display.Point) {
-	center, w := d.maskCenter(p), display.Clamp(d.NodeRadius*.48, 9, 15)
+	center := d.maskCenter(p)
+	w := display.Clamp(d.NodeRadius*.48, 9, 15)
 	maskPoint := func(x, y float64) display.Point { return display.Pt(center.X+x*w, center.Y+y*w) }
 	outline := []display.Point{
 		maskPoint(-1.15, -.55), maskPoint(0, -.3), maskPoint(1.15, -.55), maskPoint(.95, .25),

@@ -15,7 +15,10 @@ import (
 
 // drawClient draws a client with its name, and with what it has asked and was told.
 func (d *Drawing) drawClient(i int) {
-	id, p, half, pause := consensus.Client(i+1), d.Clients[i], d.ClientHalfSide, d.State.Clients[i].Pause
+	id := consensus.Client(i + 1)
+	p := d.Clients[i]
+	half := d.ClientHalfSide
+	pause := d.State.Clients[i].Pause
 	exchange := inspect.LastExchange(d.Run, d.Scene.Cursor, id)
 	if pause.IsSet() {
 		exchange = inspect.Exchange{Request: d.Run.Lang.Get("scene.paused") + " " + wording.FormatDuration(pause.Span)}
@@ -45,10 +48,12 @@ func (d *Drawing) ShownExchange(x inspect.Exchange) inspect.Exchange {
 // DrawClientIcon draws a person's phone or a service's window, with a sign for its state.
 func (d *Drawing) DrawClientIcon(i int, exchange inspect.Exchange, p display.Point, half float64) (body display.Box) {
 	line := display.Style{Fill: d.Paper, Stroke: d.Text, Width: float32(display.Clamp(half/5.5, 1, 2)), RoundEnds: true}
-	body, screen := display.BoxAround(p, display.Pt(2.3*half, 2.5*half)), display.Pt(p.X, p.Y+half*.3)
+	body = display.BoxAround(p, display.Pt(2.3*half, 2.5*half))
+	screen := display.Pt(p.X, p.Y+half*.3)
 	switch d.Run.ClientKind() {
 	case view.People:
-		body, screen.Y = display.BoxAround(p, display.Pt(1.8*half, 3*half)), p.Y-half*.2
+		body = display.BoxAround(p, display.Pt(1.8*half, 3*half))
+		screen.Y = p.Y - half*.2
 		d.Rect(line, body.X, body.Y, body.W, body.H, half*.42)
 		d.Line(line, p.X-half*.22, p.Y+half*1.08, p.X+half*.22, p.Y+half*1.08)
 	case view.Services:
@@ -88,10 +93,13 @@ type ExchangeSpace struct {
 // If they do not fit in one line, the response goes below the request.
 func (d *Drawing) DrawExchange(i int, x inspect.Exchange, space ExchangeSpace) {
 	const padding = 5
-	ink, frame := d.Text, display.Style{Fill: d.Paper, Stroke: d.Dim.WithAlpha(.45), Width: 1.25}
+	const overhang = 2 // how far the frame may reach beyond each side of the space
+	ink := d.Text
+	frame := display.Style{Fill: d.Paper, Stroke: d.Dim.WithAlpha(.45), Width: 1.25}
 	line := x.Request
 	if x.IsWaiting {
-		line, frame.DashOn, frame.DashOff = line+" …", 3, 3
+		line += " …"
+		frame.DashOn, frame.DashOff = 3, 3
 	} else if x.Response != "" {
 		line += ": " + x.Response
 	}
@@ -101,22 +109,26 @@ func (d *Drawing) DrawExchange(i int, x inspect.Exchange, space ExchangeSpace) {
 		}
 		frame.Stroke, frame.Width = ink, 1.5
 	}
-	room, noteSize := min(space.W-2*padding, space.TextWidthMax), math.Floor(space.H*.46)
-	lines, size := []string{line}, min(math.Floor(space.H*.55), math.Floor(room/display.TextWidth(line, 1, display.Sans)))
+	room := min(space.W-2*padding, space.TextWidthMax)
+	noteSize := math.Floor(space.H * .46)
+	lines := []string{line}
+	size := min(math.Floor(space.H*.55), math.Floor(room/display.TextWidth(line, 1, display.Sans)))
 	if size < noteSize {
-		lines, size = []string{x.Request}, noteSize
+		lines = []string{x.Request}
+		size = noteSize
 		if display.TextWidth(x.Request, size, display.Sans) > room {
 			lines[0] = cmp.Or(x.Brief, x.Request)
 		}
 		if x.Response != "" {
-			lines, space.Y, space.H = append(lines, x.Response), space.Y-3, space.H+4
+			lines = append(lines, x.Response)
+			space.Y, space.H = space.Y-3, space.H+4
 		}
 	}
 	w := 0.
 	for _, line := range lines {
-		w = max(w, min(display.BoldWidthFactor*display.TextWidth(line, size, display.Sans)+2*padding, space.W+4))
+		w = max(w, min(display.BoldWidthFactor*display.TextWidth(line, size, display.Sans)+2*padding, space.W+2*overhang))
 	}
-	left := max(space.X-2, min(d.Clients[i].X-w/2, space.X+space.W-w))
+	left := max(space.X-overhang, min(d.Clients[i].X-w/2, space.X+space.W-w))
 	d.Rect(frame, left, space.Y, w, space.H, 7)
 	for i, line := range lines {
 		style := display.Style{Fill: ink, FontSize: uint8(size), Bold: i == len(lines)-1, Align: display.Middle}

@@ -59,7 +59,8 @@ func (d *Drawing) flights() []flight {
 		if m, ok := d.newFlight(&d.State.Messages[i]); ok {
 			m.isWaiting = d.Now > m.Due
 			if d.State.Manual && m.From.IsNode() && m.To.IsNode() {
-				m.isParked, m.isHeartbeat = true, false // a heartbeat is a move like any other
+				m.isParked = true
+				m.isHeartbeat = false // a heartbeat is a move like any other
 			}
 			all = append(all, m)
 		}
@@ -71,7 +72,8 @@ func (d *Drawing) flights() []flight {
 			until = f.LostAt + trace.MoveTime
 		}
 		if m, ok := d.newFlight(&f.Flight); ok && d.Now >= f.LostAt && d.Now < until {
-			m.loss, m.from, m.until = f, f.LostAt, until
+			m.loss = f
+			m.from, m.until = f.LostAt, until
 			all = append(all, m)
 		}
 	}
@@ -79,18 +81,28 @@ func (d *Drawing) flights() []flight {
 	if d.State.Manual {
 		d.parkMessages(all)
 	}
-	if d.Scene.Motionless && !d.IsAnimated { // a fast pill can cross a slow one between two steps of the plan
-		var pills []display.Box
-		for i := range all {
-			if m := &all[i]; m.isPillAt(d.Now) && slices.ContainsFunc(pills, m.pillAt(d.Now).Overlaps) {
-				m.pillSteps = 0
-			} else if m.isPillAt(d.Now) {
-				pills = append(pills, m.pillAt(d.Now))
-			}
-		}
+	if d.Scene.Motionless && !d.IsAnimated {
+		d.dropOverlappingPills(all)
 	}
 	d.flightBuffer = all
 	return all
+}
+
+// dropOverlappingPills turns a pill into a mark if it covers an earlier one right now. A fast pill can cross a slow one
+// between two steps of the plan.
+func (d *Drawing) dropOverlappingPills(all []flight) {
+	var pills []display.Box
+	for i := range all {
+		m := &all[i]
+		if !m.isPillAt(d.Now) {
+			continue
+		}
+		if pill := m.pillAt(d.Now); slices.ContainsFunc(pills, pill.Overlaps) {
+			m.pillSteps = 0
+		} else {
+			pills = append(pills, pill)
+		}
+	}
 }
 
 // lossDuration returns how long a lost message stays: three quarters of the time that its whole flight would have
@@ -114,6 +126,11 @@ func (m *flight) onLane(traveled float64) float64 {
 	return 2*min(traveled, .5)*m.wallStop + 2*max(traveled-.5, 0)*(1-m.wallStop)
 }
 
+// isBeyondWall reports whether a wall stops the message before a position on its lane.
+func (m *flight) isBeyondWall(position float64) bool {
+	return m.wallStop != .5 && position > m.wallStop
+}
+
 func (m *flight) pillPosition(t consensus.Time) float64 {
 	return display.Clamp(m.position(t), m.first, m.last)
 }
@@ -130,8 +147,11 @@ func (m *flight) stepTime(step int) consensus.Time {
 // isPillAt reports whether the plan has a pill at a moment.
 func (m *flight) isPillAt(t consensus.Time) bool {
 	step := min(max(t-m.from, 0)*flightSteps/max(m.until-m.from, 1), flightSteps-1)
-	return m.pillSteps>>step&1 != 0
+	return m.isPillIn(int(step))
 }
+
+// isPillIn reports whether the plan has a pill in a step.
+func (m *flight) isPillIn(step int) bool { return m.pillSteps>>step&1 != 0 }
 
 // pillFontSize returns the size of the labels of messages.
 func (d *Drawing) pillFontSize() float64 { return display.Clamp(math.Round(d.NodeRadius*.36), 11, 16) }
@@ -152,46 +172,68 @@ func (d *Drawing) planPills(all []flight) {
 	var obstacles []display.Box
 	var rivals []*flight
 	labeledMax := d.Layout.Traffic().LabeledMax
-	for turn := range 2 * len(all) {
-		i, isTurnOfLies := turn%len(all), turn < len(all)
-		m := &all[i]
-		isCrowded := d.Run.InFlightAtSend(m.ID) > labeledMax
-		if (m.Lie != consensus.Honest) != isTurnOfLies || m.isHeartbeat || m.isParked || isCrowded {
-			continue
-		}
-		if info := d.Run.MessageInfo(m.Kind); info != nil && info.Payload == consensus.PayloadRequest &&
-			slices.ContainsFunc(all[i+1:], func(o flight) bool { return o.From == m.From && o.To == m.To && o.SentAt == m.SentAt }) {
-			continue // a forwarded request would hide the proposal that travels with it
-		}
-		if obstacles == nil {
-			obstacles = d.pillObstacles()
-		}
-		m.label = wording.FlightLabel(d.Run, m.Flight)
-		texts := []string{m.label.Text, m.label.Brief}
-		if m.label.Tag != "" {
-			texts = append(texts, m.label.Tag)
-		}
-		if isTurnOfLies && d.W < picture.NarrowWidth { // the truth needs space beside it
-			texts = texts[1:]
-		}
-		for _, text := range texts {
-			d.fitPill(m, text, obstacles)
-			for step := 0; step <= flightSteps && m.pillSteps != 0; step++ {
-				t := m.stepTime(step)
-				if m.isWaiting {
-					t = d.Now
-				}
-				pill := m.pillAt(t).Grown(3)
-				if slices.ContainsFunc(rivals, func(r *flight) bool { return r.mayBePillAt(t, m) && r.pillAt(t).Overlaps(pill) }) {
-					m.pillSteps &^= stepsAround(step)
-				}
+	for _, isTurnOfLies := range [...]bool{true, false} {
+		for i := range all {
+			m := &all[i]
+			if isLie := m.Lie != consensus.Honest; isLie != isTurnOfLies {
+				continue
 			}
-			if bits.OnesCount32(m.pillSteps) >= flightSteps/3 || texts[len(texts)-1] == text {
-				break
+			isCrowded := d.Run.InFlightAtSend(m.ID) > labeledMax
+			wantsPill := !m.isHeartbeat && !m.isParked && !isCrowded
+			if !wantsPill || d.wouldHideProposal(m, all[i+1:]) {
+				continue
+			}
+			if obstacles == nil {
+				obstacles = d.pillObstacles()
+			}
+			d.planPill(m, obstacles, rivals)
+			if m.pillSteps != 0 {
+				rivals = append(rivals, m)
 			}
 		}
-		if m.pillSteps = longRuns(m.pillSteps); m.pillSteps != 0 {
-			rivals = append(rivals, m)
+	}
+}
+
+// wouldHideProposal reports whether m is a forwarded request that travels together with a later message, its proposal.
+func (d *Drawing) wouldHideProposal(m *flight, later []flight) bool {
+	if info := d.Run.MessageInfo(m.Kind); info == nil || info.Payload != consensus.PayloadRequest {
+		return false
+	}
+	return slices.ContainsFunc(later, func(o flight) bool { return o.From == m.From && o.To == m.To && o.SentAt == m.SentAt })
+}
+
+// planPill gives a message the longest text that can be shown for a third of its flight, or else the shortest.
+// rivals are the messages that already have pills.
+func (d *Drawing) planPill(m *flight, obstacles []display.Box, rivals []*flight) {
+	m.label = wording.FlightLabel(d.Run, m.Flight)
+	texts := []string{m.label.Text, m.label.Brief}
+	if m.label.Tag != "" {
+		texts = append(texts, m.label.Tag)
+	}
+	if m.Lie != consensus.Honest && d.W < picture.NarrowWidth { // the truth needs space beside it
+		texts = texts[1:]
+	}
+	shortest := texts[len(texts)-1]
+	for _, text := range texts {
+		d.fitPill(m, text, obstacles)
+		d.yieldToRivals(m, rivals)
+		if bits.OnesCount32(m.pillSteps) >= flightSteps/3 || text == shortest {
+			break
+		}
+	}
+	m.pillSteps = longRuns(m.pillSteps)
+}
+
+// yieldToRivals makes a message a mark in the steps in which its pill would meet a rival's.
+func (d *Drawing) yieldToRivals(m *flight, rivals []*flight) {
+	for step := 0; step <= flightSteps && m.pillSteps != 0; step++ {
+		t := m.stepTime(step)
+		if m.isWaiting {
+			t = d.Now
+		}
+		pill := m.pillAt(t).Grown(3)
+		if slices.ContainsFunc(rivals, func(r *flight) bool { return r.mayBePillAt(t, m) && r.pillAt(t).Overlaps(pill) }) {
+			m.pillSteps &^= stepsAround(step)
 		}
 	}
 }
@@ -199,7 +241,8 @@ func (d *Drawing) planPills(all []flight) {
 // mayBePillAt reports whether a message is a pill within one step of another message from a moment.
 func (m *flight) mayBePillAt(t consensus.Time, other *flight) bool {
 	step := other.stepTime(1) - other.from
-	return t+step >= m.from && (t-step <= m.until || m.isWaiting) && (m.isPillAt(t-step) || m.isPillAt(t+step))
+	isUnderway := t+step >= m.from && (t-step <= m.until || m.isWaiting)
+	return isUnderway && (m.isPillAt(t-step) || m.isPillAt(t+step))
 }
 
 // stepsAround returns the bits of the two steps that meet where a step begins.
@@ -226,13 +269,14 @@ func (d *Drawing) pillObstacles() []display.Box {
 		}
 	}
 	for _, p := range d.Clients {
-		obstacles = append(obstacles, display.Box{X: p.X - 20, Y: p.Y - 1.5*d.ClientHalfSide, W: 40, H: 3*d.ClientHalfSide + 16})
+		const nameWidth, nameHeight = 40, 16
+		obstacles = append(obstacles, display.Box{X: p.X - nameWidth/2, Y: p.Y - 1.5*d.ClientHalfSide, W: nameWidth, H: 3*d.ClientHalfSide + nameHeight})
 	}
 	for link, notes := range d.overrides.Labels {
 		if lane, ok := d.Lane(link[0], link[1]); ok {
 			for i, note := range notes {
 				center := lane.PointAt(linkNotePosition).Add(display.Pt(0, float64(i)*NoteHeight-4))
-				obstacles = append(obstacles, display.BoxAround(center, display.Pt(display.TextWidth(note, 10, display.Sans), NoteHeight)))
+				obstacles = append(obstacles, display.BoxAround(center, display.Pt(display.TextWidth(note, noteFontSize, display.Sans), NoteHeight)))
 			}
 		}
 	}
@@ -244,17 +288,19 @@ func (d *Drawing) fitPill(m *flight, text string, obstacles []display.Box) {
 	d.setLabel(m, text)
 	isFree := func(position float64) bool {
 		pill := display.BoxAround(m.lane.PointAt(position), m.pillSize)
-		return pill.X >= 0 && pill.X+pill.W <= d.W && !slices.ContainsFunc(obstacles, pill.Overlaps) &&
-			!slices.ContainsFunc(d.Nodes, func(p display.Point) bool { return pill.DistanceTo(p) < d.NodeRadius+ArcGap+1 })
+		isOnSurface := pill.X >= 0 && pill.X+pill.W <= d.W
+		touchesNode := func(p display.Point) bool { return pill.DistanceTo(p) < d.NodeRadius+ArcGap+1 }
+		return isOnSurface && !slices.ContainsFunc(obstacles, pill.Overlaps) && !slices.ContainsFunc(d.Nodes, touchesNode)
 	}
-	m.first, m.last, m.pillSteps = 0, 1, 0
+	m.first, m.last = 0, 1
+	m.pillSteps = 0
 	for m.first < .9 && !isFree(m.first) {
 		m.first += 1. / flightSteps
 	}
 	for m.last > m.first && !isFree(m.last) {
 		m.last -= 1. / flightSteps
 	}
-	if isBeyondWall := m.wallStop != .5 && m.first > m.wallStop; text == "" || isBeyondWall { // it must not pass the wall
+	if text == "" || m.isBeyondWall(m.first) {
 		return
 	}
 	m.pillSteps = math.MaxUint32
@@ -271,13 +317,18 @@ func (d *Drawing) messageBox(m *flight) (b display.Box, position float64, isPill
 		return m.pillAt(d.Now), m.pillPosition(d.Now), true
 	}
 	position = m.position(d.Now)
-	if m.ID == d.Scene.Selected.Message || m.ID == d.Scene.Hover.Message {
+	if d.isMessageHighlighted(m) {
 		m.label = wording.FlightLabel(d.Run, m.Flight)
 		d.setLabel(m, m.label.Text)
 		return display.BoxAround(m.lane.PointAt(position), m.pillSize), position, true
 	}
+	return display.BoxAround(m.lane.PointAt(position), d.markSize(m)), position, false
+}
+
+// markSize returns the size of a message without its label.
+func (d *Drawing) markSize(m *flight) display.Point {
 	diameter := 2 * m.markRadius(messageScale(len(d.State.Messages), d.NodeRadius))
-	return display.BoxAround(m.lane.PointAt(position), display.Pt(diameter, diameter)), position, false
+	return display.Pt(diameter, diameter)
 }
 
 // parkedPillsMax is the number of messages above which those that wait for manual delivery are only marks.
@@ -287,67 +338,102 @@ const parkedPillsMax = 20
 // that fits, and otherwise as a mark. A released message keeps its place until it arrives, because it starts from there.
 // If the pills of one lane do not all fit, they share a mark with their count.
 func (d *Drawing) parkMessages(all []flight) {
-	obstacles := d.pillObstacles()
-	var taken []display.Box
-	park := func(m *flight, size display.Point, avoid []display.Box) bool {
-		for step := range flightSteps - 2 {
-			position := .5 + float64((step+1)/2*(1-step%2*2))/flightSteps // alternately before and after the middle
-			b := display.BoxAround(m.lane.PointAt(position), size)
-			isBeyondWall := m.wallStop != .5 && position > m.wallStop
-			if position >= m.first && position <= m.last && !isBeyondWall &&
-				!slices.ContainsFunc(avoid, b.Overlaps) && !slices.ContainsFunc(taken, b.Overlaps) {
-				m.wallStop, taken = position, append(taken, b.Grown(1))
-				return true
-			}
-		}
-		return false
-	}
-	lacksPill := func(m *flight) bool {
-		for _, text := range d.Layout.ParkedTexts(m.Flight, &m.label, len(all)) {
-			d.fitPill(m, text, obstacles)
-			if text != "" && m.first < m.last && park(m, m.pillSize, obstacles) {
-				m.pillSteps = math.MaxUint32
-				return false
-			}
-		}
-		return true
-	}
+	lot := parkingLot{obstacles: d.pillObstacles()}
 	var links []view.NetworkLink
 	queues := map[view.NetworkLink][]*flight{}
 	for i := range all {
-		if m, link := &all[i], (view.NetworkLink{all[i].From, all[i].To}); m.isParked {
-			if queues[link] == nil {
-				links = append(links, link)
-			}
-			m.label, queues[link] = wording.FlightLabel(d.Run, m.Flight), append(queues[link], m)
+		m := &all[i]
+		if !m.isParked {
+			continue
 		}
+		m.label = wording.FlightLabel(d.Run, m.Flight)
+		link := view.NetworkLink{m.From, m.To}
+		if queues[link] == nil {
+			links = append(links, link)
+		}
+		queues[link] = append(queues[link], m)
 	}
 	for _, link := range links {
-		queue := queues[link]
-		oldest, wallStop, takenBefore := queue[0], queue[0].wallStop, len(taken)
-		if len(all) <= parkedPillsMax && !slices.ContainsFunc(queue, lacksPill) {
-			continue
+		if queue := queues[link]; !d.parkAsPills(&lot, queue, len(all)) && !lot.parkAsCrowd(queue) {
+			d.parkAsMarks(&lot, queue)
 		}
-		taken = taken[:takenBefore]
-		for _, m := range queue {
-			m.first, m.last, m.pillSteps, m.wallStop = 0, 1, 0, wallStop
+	}
+}
+
+// A parkingLot keeps track of the space for messages that wait for manual delivery.
+type parkingLot struct {
+	obstacles []display.Box
+	taken     []display.Box // by the messages parked so far
+}
+
+// park stops a message at the free place nearest to the middle of its lane, and reports whether there is one.
+func (lot *parkingLot) park(m *flight, size display.Point, avoid []display.Box) bool {
+	for step := range flightSteps - 2 {
+		position := .5 + float64((step+1)/2*(1-step%2*2))/flightSteps // alternately before and after the middle
+		b := display.BoxAround(m.lane.PointAt(position), size)
+		isReachable := position >= m.first && position <= m.last && !m.isBeyondWall(position)
+		if isReachable && !slices.ContainsFunc(avoid, b.Overlaps) && !slices.ContainsFunc(lot.taken, b.Overlaps) {
+			m.wallStop = position
+			lot.taken = append(lot.taken, b.Grown(1))
+			return true
 		}
-		if len(queue) == 1 || !park(oldest, display.Pt(2*crowdRadius, 2*crowdRadius), obstacles) {
-			for _, m := range queue {
-				diameter := 2 * m.markRadius(messageScale(len(d.State.Messages), d.NodeRadius))
-				if size := display.Pt(diameter, diameter); !park(m, size, obstacles) {
-					park(m, size, nil)
-				}
-			}
-			continue
+	}
+	return false
+}
+
+// parkAsPills parks either all messages of a lane as pills or none, and reports whether it parked them.
+// messageCount is the number of messages in the picture.
+func (d *Drawing) parkAsPills(lot *parkingLot, queue []*flight, messageCount int) bool {
+	wallStopBefore := queue[0].wallStop
+	takenBefore := len(lot.taken)
+	failsToPark := func(m *flight) bool { return !d.parkAsPill(lot, m, messageCount) }
+	if messageCount <= parkedPillsMax && !slices.ContainsFunc(queue, failsToPark) {
+		return true
+	}
+	lot.taken = lot.taken[:takenBefore]
+	for _, m := range queue {
+		m.first, m.last = 0, 1
+		m.pillSteps = 0
+		m.wallStop = wallStopBefore
+	}
+	return false
+}
+
+// parkAsPill parks a message with the first of its texts that fits, and reports whether one does.
+func (d *Drawing) parkAsPill(lot *parkingLot, m *flight, messageCount int) bool {
+	for _, text := range d.Layout.ParkedTexts(m.Flight, &m.label, messageCount) {
+		d.fitPill(m, text, lot.obstacles)
+		if text != "" && m.first < m.last && lot.park(m, m.pillSize, lot.obstacles) {
+			m.pillSteps = math.MaxUint32
+			return true
 		}
-		var counter *flight
-		for _, m := range queue {
-			if m.wallStop = oldest.wallStop; m.Held {
-				counter = cmp.Or(counter, m)
-				counter.crowd++
-				m.isHidden = m != counter
-			}
+	}
+	return false
+}
+
+// parkAsCrowd parks several messages of a lane as one mark with their count, and reports whether it could.
+func (lot *parkingLot) parkAsCrowd(queue []*flight) bool {
+	oldest := queue[0]
+	if len(queue) == 1 || !lot.park(oldest, display.Pt(2*crowdRadius, 2*crowdRadius), lot.obstacles) {
+		return false
+	}
+	var counter *flight
+	for _, m := range queue {
+		m.wallStop = oldest.wallStop
+		if m.Held {
+			counter = cmp.Or(counter, m)
+			counter.crowd++
+			m.isHidden = m != counter
+		}
+	}
+	return true
+}
+
+// parkAsMarks parks each message of a lane as a mark, on top of an obstacle if necessary.
+func (d *Drawing) parkAsMarks(lot *parkingLot, queue []*flight) {
+	for _, m := range queue {
+		if size := d.markSize(m); !lot.park(m, size, lot.obstacles) {
+			lot.park(m, size, nil)
 		}
 	}
 }

@@ -53,7 +53,8 @@ func (d *Drawing) MoveDown(height float64) {
 // CrownBox returns where the node at p has its crown while it leads.
 func (d *Drawing) CrownBox(p display.Point) display.Box {
 	w := display.Clamp(d.NodeRadius*.72, 13, 28)
-	return display.Box{X: p.X - w/2, Y: p.Y - d.NodeRadius - 3 - w*.65, W: w, H: w * .65}
+	h := w * .65
+	return display.Box{X: p.X - w/2, Y: p.Y - d.NodeRadius - 3 - h, W: w, H: h}
 }
 
 // Locate returns the position and the radius of a node, a client or the service. ok is false for one that
@@ -77,7 +78,9 @@ func (d *Drawing) Lane(from, to consensus.NodeID) (Lane, bool) {
 	if !hasFrom || !hasTo || from == to {
 		return Lane{}, false
 	}
-	if from == consensus.Service || to == consensus.Service || from.IsClient() && to.IsClient() {
+	involvesService := from == consensus.Service || to == consensus.Service
+	isBetweenClients := from.IsClient() && to.IsClient()
+	if involvesService || isBetweenClients {
 		return d.DirectLane(from, to), true
 	}
 	return d.Layout.Route(from, to), true

@@ -48,7 +48,8 @@ func (d *Drawing) describeNode(n *trace.Node, role consensus.RoleInfo) string {
 		}
 		return description
 	}
-	roleName, activity := wording.NodeRole(d.Run, d.State, n), d.ActivityText(n, role)
+	roleName := wording.NodeRole(d.Run, d.State, n)
+	activity := d.ActivityText(n, role)
 	switch {
 	case strings.HasPrefix(activity, roleName), role.CollectsVotes && !role.ChangesVote && !n.Pause.IsSet():
 		description = d.Run.Lang.Clauses(description, activity)

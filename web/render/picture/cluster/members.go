@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/web/render/model/sequence"
 	"parley/web/render/picture/display"
 	"parley/web/render/text/wording"
 )
@@ -46,7 +47,8 @@ func (d *Drawing) drawJointHalfLabel(id consensus.NodeID, p display.Point) {
 	size := display.Clamp(math.Round(d.NodeRadius*.4), 10, 12)
 	width := display.TextWidth(text, size, display.Sans) + 8
 	y := p.Y + d.NodeRadius + 4
-	border, ink := display.Style{Fill: d.Paper, Stroke: d.Text, Width: 1}, d.Text
+	border := display.Style{Fill: d.Paper, Stroke: d.Text, Width: 1}
+	ink := d.Text
 	switch word {
 	case "new":
 		border.Fill, ink = d.Text, d.Paper
@@ -62,8 +64,7 @@ func (d *Drawing) drawJointHalfLabel(id consensus.NodeID, p display.Point) {
 func (d *Drawing) HasLease(n *trace.Node) bool {
 	i := slices.IndexFunc(d.Run.Protocol.Timers, func(t consensus.TimerInfo) bool { return t.Name == "lease" })
 	hasTimer := i >= 0 && i < len(n.Timers) && n.Timers[i].IsSet()
-	role := d.Run.Role(n.Role)
-	return hasTimer && role.IsLeader && !role.CollectsVotes && d.Shape().Traits().HasLeases
+	return hasTimer && sequence.IsLeading(d.Run.Role(n.Role)) && d.Shape().Traits().HasLeases
 }
 
 // drawLease draws the remaining time of a leader's lease: as an arc, and as a time on the inner side of the node.

@@ -47,20 +47,22 @@ func (m *flight) markRadius(scale float64) float64 {
 // drawMessages draws the messages in flight and those that were just lost. Trails come first and pills last, so that
 // nothing covers a label.
 func (d *Drawing) drawMessages() {
-	all, traffic := d.flights(), d.Layout.Traffic()
+	all := d.flights()
+	traffic := d.Layout.Traffic()
 	const trails, marks, pills, chosen = 0, 1, 2, 3
 	for pass := range chosen + 1 {
 		for i := range all {
 			m := &all[i]
 			own := marks
-			if m.ID == d.Scene.Selected.Message || m.ID == d.Scene.Hover.Message {
+			if d.isMessageHighlighted(m) {
 				own = chosen
 			} else if m.isHidden {
 				continue
 			} else if m.crowd > 1 || m.pillSteps != 0 && m.isPillAt(d.Now) {
 				own = pills
 			}
-			if pass != own && (pass != trails || len(d.State.Messages) > mediumMessagesMax) {
+			drawsTrail := pass == trails && len(d.State.Messages) <= mediumMessagesMax
+			if pass != own && !drawsTrail {
 				continue
 			}
 			alpha := 1.
@@ -84,6 +86,11 @@ func (d *Drawing) drawMessages() {
 	}
 }
 
+// isMessageHighlighted reports whether a message is selected or under the pointer.
+func (d *Drawing) isMessageHighlighted(m *flight) bool {
+	return m.ID == d.Scene.Selected.Message || m.ID == d.Scene.Hover.Message
+}
+
 // messageColors returns the color of a message, and that of the text on it.
 func (d *Drawing) messageColors(m *flight) (fill, ink display.RGBA) {
 	switch {
@@ -103,14 +110,18 @@ func (d *Drawing) messageColors(m *flight) (fill, ink display.RGBA) {
 // because no link is drawn there.
 func (d *Drawing) drawTrail(m *flight, head float64) {
 	fill, _ := d.messageColors(m)
-	style, tail := display.Style{Stroke: fill.WithAlpha(.3), Width: float32(display.Clamp(d.NodeRadius/9, 2, 4)), RoundEnds: true}, max(0, head-.22)
+	style := display.Style{Stroke: fill.WithAlpha(.3), Width: float32(display.Clamp(d.NodeRadius/9, 2, 4)), RoundEnds: true}
+	tail := max(0, head-.22)
 	switch {
 	case m.loss != nil:
-		style, tail = display.Style{Stroke: fill.WithAlpha(.6), Width: 1.25, DashOn: 3, DashOff: 4}, 0
+		style = display.Style{Stroke: fill.WithAlpha(.6), Width: 1.25, DashOn: 3, DashOff: 4}
+		tail = 0
 	case m.isParked: // it is tied to its sender
-		style.Width, tail = 2, 0
+		style.Width = 2
+		tail = 0
 	case m.isHeartbeat:
-		style.Stroke, style.Width, tail = fill.WithAlpha(.16), 1.5, max(0, head-.1)
+		style.Stroke, style.Width = fill.WithAlpha(.16), 1.5
+		tail = max(0, head-.1)
 	case m.From.IsClient() || m.To.IsClient():
 		d.Curve(display.Style{Stroke: d.Dim.WithAlpha(.45), Width: 1, DashOn: 2, DashOff: 4}, m.lane.From, m.lane.Control, m.lane.To)
 		style.Stroke = fill.WithAlpha(.18)
@@ -126,9 +137,11 @@ func (d *Drawing) drawPill(m *flight, b display.Box) {
 	style := display.Style{Fill: fill, Stroke: d.Paper, Width: 1}
 	switch {
 	case m.loss != nil:
-		style, ink = display.Style{Fill: d.Paper, Stroke: fill, Width: 1.25, DashOn: 3, DashOff: 3}, fill
+		style = display.Style{Fill: d.Paper, Stroke: fill, Width: 1.25, DashOn: 3, DashOff: 3}
+		ink = fill
 	case m.Flags&consensus.FlagReply != 0:
-		style, ink = display.Style{Fill: d.Paper, Stroke: fill, Width: 1.5}, d.Text
+		style = display.Style{Fill: d.Paper, Stroke: fill, Width: 1.5}
+		ink = d.Text
 		if m.label.Value.HasEntry && d.Run.IsColoredByValue() {
 			ink = fill
 		}
@@ -138,11 +151,14 @@ func (d *Drawing) drawPill(m *flight, b display.Box) {
 	} else if m.ID == d.Scene.Hover.Message {
 		d.Rect(display.Style{Stroke: d.Accent.WithAlpha(.5), Width: 2}, halo.X, halo.Y, halo.W, halo.H, halo.H/2)
 	}
-	size, p := d.pillFontSize(), b.Center()
+	size := d.pillFontSize()
+	p := b.Center()
 	d.Rect(style, b.X, b.Y, b.W, b.H, b.H/2)
 	if m.isParked {
-		at, half := display.Pt(b.X+b.W-size*.9, p.Y), m.lane.To.Sub(m.lane.From).Unit().Times(size*.4)
-		line, tip := display.Style{Stroke: ink, Width: 1.5, RoundEnds: true}, at.Add(half)
+		at := display.Pt(b.X+b.W-size*.9, p.Y)
+		half := m.lane.To.Sub(m.lane.From).Unit().Times(size * .4)
+		line := display.Style{Stroke: ink, Width: 1.5, RoundEnds: true}
+		tip := at.Add(half)
 		d.Line(line, at.X-half.X, at.Y-half.Y, tip.X, tip.Y)
 		d.Poly(line, display.Open, at.Add(half.TurnRight().Times(.75)), tip, at.Sub(half.TurnRight().Times(.75)))
 		p.X -= size * arrowWidth * .45
@@ -163,11 +179,13 @@ func (d *Drawing) drawMark(m *flight, p display.Point, radius float64) {
 	}
 	style := display.Style{Fill: fill}
 	if m.Flags&consensus.FlagReply != 0 || m.loss != nil {
-		style, ink = display.Style{Fill: d.Paper, Stroke: fill, Width: float32(display.Clamp(radius*.28, 1.2, 2))}, fill
+		style = display.Style{Fill: d.Paper, Stroke: fill, Width: float32(display.Clamp(radius*.28, 1.2, 2))}
+		ink = fill
 	}
 	if m.isParked {
 		ahead := m.lane.DirectionAt(m.position(d.Now))
-		base, side := p.Add(ahead.Times(radius*.55)), ahead.TurnRight().Times(radius*.85)
+		base := p.Add(ahead.Times(radius * .55))
+		side := ahead.TurnRight().Times(radius * .85)
 		d.Poly(display.Style{Fill: fill}, display.Closed, p.Add(ahead.Times(radius+6)), base.Add(side), base.Sub(side))
 	}
 	if m.crowd > 1 {
@@ -180,7 +198,8 @@ func (d *Drawing) drawMark(m *flight, p display.Point, radius float64) {
 		return
 	}
 	d.Circle(style, p, radius)
-	sign, w := display.Style{Stroke: ink, Width: float32(radius * .28)}, radius*.48
+	sign := display.Style{Stroke: ink, Width: float32(radius * .28)}
+	w := radius * .48
 	switch {
 	case m.loss != nil:
 		d.Line(display.Style{Stroke: fill, Width: style.Width}, p.X-radius, p.Y+radius, p.X+radius, p.Y-radius)

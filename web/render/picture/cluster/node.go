@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/web/render/model/sequence"
 	"parley/web/render/picture/display"
 	"parley/web/render/text/wording"
 )
@@ -48,9 +49,14 @@ func (d *Drawing) drawHalo(id consensus.NodeID, p display.Point) {
 	}
 }
 
+// diskCenter returns the center of the disk symbol on the node at p.
+func (d *Drawing) diskCenter(p display.Point) display.Point {
+	return display.Polar(p, d.NodeRadius+ArcGap, math.Pi/4)
+}
+
 // drawDisk draws the symbol of a node that waits for its disk.
 func (d *Drawing) drawDisk(p display.Point) {
-	at := display.Polar(p, d.NodeRadius+ArcGap, math.Pi/4)
+	at := d.diskCenter(p)
 	w, h := display.Clamp(d.NodeRadius*.24, 4, 7), display.Clamp(d.NodeRadius*.2, 3.5, 6)
 	body := display.Style{Fill: d.Paper, Stroke: d.Text, Width: 1.5}
 	d.Rect(body, at.X-w, at.Y-h, 2*w, 2*h, h*.7)
@@ -69,7 +75,7 @@ func (d *Drawing) drawHaloAndTimer(n *trace.Node, p display.Point) {
 		return
 	}
 	timer, hasTimer := d.Run.ArcTimer(n)
-	hasArc := hasTimer && !d.HasLease(n) && d.Layout.HasTimerArc(n.ID) && n.Members.Kind(n.ID) == consensus.Voter // only voters start elections
+	hasArc := hasTimer && !d.HasLease(n) && d.showsTimer(n)
 	if hasArc {
 		d.Circle(display.Style{Stroke: d.Faint, Width: arcWidth}, p, d.NodeRadius+ArcGap)
 	}
@@ -85,6 +91,11 @@ func (d *Drawing) drawHaloAndTimer(n *trace.Node, p display.Point) {
 			d.DrawCountdown(display.Style{Stroke: fill, Width: arcWidth, RoundEnds: true}, p, d.NodeRadius+ArcGap, remaining)
 		}
 	}
+}
+
+// showsTimer reports whether a node's timer belongs around its disc. Only voters start elections.
+func (d *Drawing) showsTimer(n *trace.Node) bool {
+	return d.Layout.HasTimerArc(n.ID) && n.Members.Kind(n.ID) == consensus.Voter
 }
 
 // outerArcRadius returns the radius of the arc that shows a pause or a lease.
@@ -139,7 +150,8 @@ func (d *Drawing) beginNodeGroup(n *trace.Node, seat *SeatStatus) {
 // drawDisc draws the disc of a node, and returns the colors for its name and its term. Only a leader is filled, and a
 // node that collects votes is tinted.
 func (d *Drawing) drawDisc(n *trace.Node, p display.Point, color, ink display.RGBA) (nameInk, detailInk display.RGBA) {
-	role, kind := d.Run.Role(n.Role), d.Members.Kind(n.ID)
+	role := d.Run.Role(n.Role)
+	kind := d.Members.Kind(n.ID)
 	disc := display.Style{Fill: d.SurfaceColor(), Stroke: color, Width: 2.25}
 	switch {
 	case d.State.Removed.Has(n.ID):
@@ -147,7 +159,7 @@ func (d *Drawing) drawDisc(n *trace.Node, p display.Point, color, ink display.RG
 	case !n.Up:
 		d.Circle(display.Style{Fill: d.Paper, Stroke: d.Dim, Width: 1.5, DashOn: 4, DashOff: 4}, p, d.NodeRadius)
 		return d.Dim, d.Dim
-	case role.IsLeader && !role.CollectsVotes:
+	case sequence.IsLeading(role):
 		d.Circle(display.Style{Fill: color}, p, d.NodeRadius+1)
 		d.DrawCrown(d.CrownBox(p), color)
 		return ink, ink
@@ -184,7 +196,8 @@ func (d *Drawing) drawDiscText(n *trace.Node, p display.Point, nameInk, detailIn
 			}
 		}
 		if main != "" && !hasSpace {
-			main, hasSpace = d.Run.TermText(term), r >= bareTermRadiusMin
+			main = d.Run.TermText(term)
+			hasSpace = r >= bareTermRadiusMin
 		}
 	}
 	detailSize := math.Floor(min(display.Clamp(r*.36, 10, 15), 1.78*r/display.TextWidth(main, 1, display.Sans)))
@@ -192,19 +205,21 @@ func (d *Drawing) drawDiscText(n *trace.Node, p display.Point, nameInk, detailIn
 	if main != "" && detailSize >= detailSizeMin && hasSpace {
 		details = append(details, main)
 		if detail != "" && r >= twoDetailsRadiusMin {
-			details, detailSize = append(details, detail), min(detailSize, math.Floor(r*.3))
+			details = append(details, detail)
+			detailSize = min(detailSize, math.Floor(r*.3))
 		}
 	}
 	name := d.Run.Name(n.ID)
 	nameSize := math.Round(display.Clamp(min(r*.56, 1.7*r/display.TextWidth(name, 1, display.Sans)), 9, 24))
-	if r < 22 && len(name) <= 2 {
+	isSmall := r < 22
+	if isSmall && len(name) <= 2 {
 		nameSize = min(math.Round(r*.9), 12)
 	}
 	if r < TermRadiusMin && len(details) > 0 {
 		nameSize, detailSize = min(nameSize, 10), detailSizeMin
 	}
 	y := p.Y + nameSize*.36 - float64(len(details))*detailSize*.62
-	if r < 22 { // a small disc is too narrow further down
+	if isSmall { // a small disc is too narrow further down
 		y -= float64(len(details)) * 1.5
 	}
 	d.Label(display.Style{Fill: nameInk, FontSize: uint8(nameSize), Bold: true, Align: display.Middle}, p.X, y, name)

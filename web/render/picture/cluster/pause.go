@@ -32,9 +32,12 @@ func (d *Drawing) drawClientTimer(i int) {
 	if !ok || next.At <= d.Now {
 		return
 	}
-	e, asked := d.Run.Event(lastEvent), d.State.Node(c.AskedNode)
+	e := d.Run.Event(lastEvent)
+	asked := d.State.Node(c.AskedNode)
 	remaining := float64(next.At-d.Now) / float64(next.At-e.T)
-	if remaining < .8 || e.Kind == trace.Refuse || asked != nil && !asked.Up {
+	isOverdue := remaining < .8
+	isAskedNodeDown := asked != nil && !asked.Up
+	if isOverdue || e.Kind == trace.Refuse || isAskedNodeDown {
 		style := display.Style{Stroke: d.Accent, Width: 2.5, RoundEnds: true}
 		d.Layout.DrawClientTimer(i, style, remaining)
 	}

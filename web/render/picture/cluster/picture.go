@@ -73,17 +73,24 @@ func (c *Picture) Prepare(l *display.List, w, h float64, s *view.Scene) *Drawing
 		st = st.Clone()
 		st.Apply(&trace.Event{T: st.T, Kind: trace.Added, Node: consensus.NodeID(len(st.Nodes) + 1)})
 	}
-	plan, space := s.Run.Presenter.(Presenter).Plan(s, st), Space{Nodes: len(st.Nodes), Clients: c.shownClientCount(st), HasSeats: c.Seats != nil}
+	plan := s.Run.Presenter.(Presenter).Plan(s, st)
+	space := Space{Nodes: len(st.Nodes), Clients: c.shownClientCount(st), HasSeats: c.Seats != nil}
 	if hasService, _ := s.Run.HasService(st); hasService && h >= 260 && c.nodeCountMin == 0 { // an animation cannot move its nodes
 		space.Top = 38
 	}
 	if wanted := (arrangement{plan, w, h, space}); wanted != c.arrangedFor {
-		c.last, c.arrangedFor = Arrange(plan, w, h, space), wanted
+		c.last = Arrange(plan, w, h, space)
+		c.arrangedFor = wanted
 	}
 	d := c.last
 	d.Context = picture.Context{List: l, Theme: display.PageTheme(s.Dark), Scene: s, Run: s.Run}
-	d.State, d.Members, d.Now = st, s.Run.Members(st), s.Cursor.T
-	d.seats, d.focusedNode, d.ShowsPeople, d.IsAnimated = c.Seats, c.Focus, c.ForProjector, false
+	d.State = st
+	d.Members = s.Run.Members(st)
+	d.Now = s.Cursor.T
+	d.seats = c.Seats
+	d.focusedNode = c.Focus
+	d.ShowsPeople = c.ForProjector
+	d.IsAnimated = false
 	d.overrides = inspect.FindOverrides(s.Run, st, s.HidesOverrides)
 	d.addByzantineNodeNotes()
 	d.Layout.Update()
@@ -165,13 +172,16 @@ func (d *Drawing) DownDataLabel(id consensus.NodeID) string {
 // NoteHeight is the height of a note, in pixels. A note is a red label, such as a setting that differs for one node.
 const NoteHeight = 12
 
+const noteFontSize = 10
+
 // DrawNotes writes the notes of a node or link, and keeps them inside the surface.
 func (d *Drawing) DrawNotes(notes []string, at display.Point, align display.Align, lineHeight float64) {
+	const margin = 2
 	for i, note := range notes {
-		width := display.TextWidth(note, 10, display.Sans)
+		width := display.TextWidth(note, noteFontSize, display.Sans)
 		leftOfAnchor := width * [...]float64{display.Start: 0, display.Middle: .5, display.End: 1}[align]
-		x := display.Clamp(at.X, leftOfAnchor+2, d.W-2-width+leftOfAnchor)
-		d.Label(display.Style{Fill: d.Danger, Stroke: d.Paper, Width: 4, FontSize: 10, Align: align}, x, at.Y+float64(i)*lineHeight, note)
+		x := display.Clamp(at.X, leftOfAnchor+margin, d.W-margin-width+leftOfAnchor)
+		d.Label(display.Style{Fill: d.Danger, Stroke: d.Paper, Width: 4, FontSize: noteFontSize, Align: align}, x, at.Y+float64(i)*lineHeight, note)
 	}
 }
 

@@ -44,26 +44,29 @@ func (d *Drawing) serviceContents() (contents string, hasStaleWrite bool) {
 func (d *Drawing) drawServiceBox(ink display.RGBA, fenced bool) {
 	center := d.Service
 	if d.IsHighlighted(consensus.Service) {
-		const side = 2*serviceHalfSide + 8
-		d.Rect(display.Style{Stroke: d.Accent, Width: 1.5}, center.X-serviceHalfSide-4, center.Y-serviceHalfSide-4, side, side, 5)
+		const gap = 4
+		const side = 2 * (serviceHalfSide + gap)
+		d.Rect(display.Style{Stroke: d.Accent, Width: 1.5}, center.X-serviceHalfSide-gap, center.Y-serviceHalfSide-gap, side, side, 5)
 	}
 	body := display.Style{Fill: d.Paper, Stroke: ink, Width: 1.75}
 	d.Rect(body, center.X-serviceHalfSide, center.Y-serviceHalfSide, 2*serviceHalfSide, 2*serviceHalfSide, 5)
-	d.Line(body, center.X-serviceHalfSide, center.Y-serviceHalfSide*.3, center.X+serviceHalfSide, center.Y-serviceHalfSide*.3)
+	lidY := center.Y - serviceHalfSide*.3
+	d.Line(body, center.X-serviceHalfSide, lidY, center.X+serviceHalfSide, lidY)
 	if fenced { // vertical bars show that the service checks fencing tokens
 		for _, x := range [...]float64{-.5, 0, .5} {
 			barX := center.X + x*serviceHalfSide
-			d.Line(body, barX, center.Y-serviceHalfSide*.3, barX, center.Y+serviceHalfSide)
+			d.Line(body, barX, lidY, barX, center.Y+serviceHalfSide)
 		}
 	}
 }
 
 // drawServiceLabels writes two lines between the service and the top node.
 func (d *Drawing) drawServiceLabels(name, contents string, contentsInk display.RGBA) {
+	const fontSize = 11
 	left := d.Service.X + serviceHalfSide + 8
 	labelWidthMax := d.Center.X - d.NodeRadius - OutlineGap - left
-	style := display.Style{Fill: d.Text, Stroke: d.Paper, Width: 3, FontSize: 11}
-	d.Label(style, left, d.Service.Y-2, display.Shorten(name, labelWidthMax, 11, display.Sans))
+	style := display.Style{Fill: d.Text, Stroke: d.Paper, Width: 3, FontSize: fontSize}
+	d.Label(style, left, d.Service.Y-2, display.Shorten(name, labelWidthMax, fontSize, display.Sans))
 	style.Fill, style.Bold = contentsInk, true
-	d.Label(style, left, d.Service.Y+11, display.Shorten(contents, labelWidthMax, 11, display.Sans))
+	d.Label(style, left, d.Service.Y+fontSize, display.Shorten(contents, labelWidthMax, fontSize, display.Sans))
 }

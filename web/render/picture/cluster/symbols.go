@@ -1,11 +1,11 @@
 package cluster
 
 import (
-	"math"
 	"slices"
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
 	"parley/web/render/picture/display"
@@ -135,7 +135,7 @@ func (d *Drawing) NodeSymbols(node *trace.Node, roleBox display.Box, card []pict
 func (d *Drawing) upNodeSymbols(node *trace.Node, center display.Point, roleBox display.Box) (all []picture.Symbol) {
 	add := func(s picture.Symbol) { all = append(all, s) }
 	role := d.Run.Role(node.Role)
-	if role.IsLeader && !role.CollectsVotes {
+	if sequence.IsLeading(role) {
 		add(BoxSymbol("leads", d.CrownBox(center)))
 	}
 	if node.Lies != nil {
@@ -146,7 +146,7 @@ func (d *Drawing) upNodeSymbols(node *trace.Node, center display.Point, roleBox 
 		if d.Run.WritesInBackground(d.State, node) {
 			name = "disk-background"
 		}
-		add(squareSymbol(name, display.Polar(center, d.NodeRadius+ArcGap, math.Pi/4), diskHalfSide))
+		add(squareSymbol(name, d.diskCenter(center), diskHalfSide))
 	}
 	if node.Pause.IsSet() {
 		add(squareSymbol("paused", center, d.NodeRadius+OutlineGap))
@@ -158,7 +158,7 @@ func (d *Drawing) upNodeSymbols(node *trace.Node, center display.Point, roleBox 
 	if membership := wording.MembershipSymbol(d.Run, d.State, node); membership != "" {
 		add(squareSymbol(membership, center, d.NodeRadius))
 	}
-	if timer, ok := d.Run.ArcTimer(node); ok && d.Layout.HasTimerArc(node.ID) && node.Members.Kind(node.ID) == consensus.Voter {
+	if timer, ok := d.Run.ArcTimer(node); ok && d.showsTimer(node) {
 		add(d.timerSymbol(node, center, timer))
 	}
 	if role.CollectsVotes {
