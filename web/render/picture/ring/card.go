@@ -32,13 +32,17 @@ type card struct {
 // hiddenLinesMax is the largest number of omitted lines that a data box counts.
 const hiddenLinesMax = 20
 
+// boxGap is the space below each box of a card, in pixels.
+const boxGap = 2
+
 // nodeCard fills the card of a node. The card has a fixed number of lines, so the data yields to notes and chips.
 func (l *layout) nodeCard(n *trace.Node) (c card) {
-	size, space := l.card, l.Cards[n.ID-1]
+	size := l.card
 	if size.lines == 0 {
 		return c
 	}
-	c.notes, c.chips = l.Notes(n.ID), l.Shape().Chips(l.Moment(), n)
+	c.notes = l.Notes(n.ID)
+	c.chips = l.Shape().Chips(l.Moment(), n)
 	if away := l.SeatStatus(n.ID).AwayLabel; away != "" {
 		c.notes = append([]string{away}, c.notes...)
 	}
@@ -50,32 +54,44 @@ func (l *layout) nodeCard(n *trace.Node) (c card) {
 		c.data = l.nodeData(n, max(lines-len(c.notes), 1))
 		c.hiddenLines = len(l.Moment().Data(n, cardLinesMax+hiddenLinesMax+1).Lines) - len(c.data)
 	}
-	width, height := 0., float64(len(c.notes))*l.noteLineHeight()+float64(len(c.chips))*(size.lineHeight()+2)
 	if size.hasRole {
 		c.role = l.roleLabel(n, len(c.data)+len(c.chips) > 0)
-		height += size.roleHeight()
 	}
+	width, height := l.measureContents(&c)
+	l.placeContents(n, &c, width, height)
+	return c
+}
+
+// measureContents sets the sizes of a card's boxes, and returns the size of all its contents.
+func (l *layout) measureContents(c *card) (width, height float64) {
+	size := l.card
+	padding := size.fontSize * 1.3 // on both sides together
+	height = float64(len(c.notes))*l.noteLineHeight() + float64(len(c.chips))*(size.lineHeight()+boxGap) + size.roleHeight()
 	for _, line := range c.data {
-		width = max(width, l.cardTextWidth(line.Name+line.Value)+size.fontSize*1.3, size.fontSize*4)
+		width = max(width, l.cardTextWidth(line.Name+line.Value)+padding, size.fontSize*4)
 		if line.Name != "" { // a table keeps its width while its numbers change
 			width = max(width, min(size.width, size.fontSize*7.5))
 		}
 	}
 	if len(c.data) > 0 {
-		c.dataBox = display.Box{W: min(width, size.width), H: size.lineHeight() + float64(len(c.data)-1)*(size.fontSize+4)}
-		height += c.dataBox.H + 2
+		c.dataBox = display.Box{W: min(width, size.width), H: size.lineHeight() + float64(len(c.data)-1)*size.lineSpacing()}
+		height += c.dataBox.H + boxGap
 	}
 	c.roleBox = display.Box{W: min(display.TextWidth(c.role, size.fontSize, display.Sans), size.width), H: size.roleHeight()}
 	width = max(c.dataBox.W, c.roleBox.W)
 	for i := range c.chips {
-		c.chipBoxes[i] = display.Box{W: min(l.cardTextWidth(c.chips[i].Text)+size.fontSize*1.3+l.chipIconWidth(&c.chips[i]), size.width), H: size.lineHeight()}
+		c.chipBoxes[i] = display.Box{W: min(l.cardTextWidth(c.chips[i].Text)+padding+l.chipIconWidth(&c.chips[i]), size.width), H: size.lineHeight()}
 		width = max(width, c.chipBoxes[i].W)
 	}
 	for _, note := range c.notes {
-		width = max(width, min(display.TextWidth(note, size.fontSize-1, display.Sans), size.width))
+		width = max(width, min(display.TextWidth(note, l.noteFontSize(), display.Sans), size.width))
 	}
+	return width, height
+}
 
-	// The contents are smaller than the card, and move as close to the node as they can.
+// placeContents positions a card's boxes. They are smaller than the card, and move as close to the node as they can.
+func (l *layout) placeContents(n *trace.Node, c *card, width, height float64) {
+	space := l.Cards[n.ID-1]
 	p := l.Nodes[n.ID-1]
 	x := display.Clamp(p.X, space.X+width/2, space.X+space.W-width/2)
 	y := display.Clamp(p.Y-height/2, space.Y, space.Y+space.H-height)
@@ -88,16 +104,17 @@ func (l *layout) nodeCard(n *trace.Node) (c card) {
 	// An acceptor's "accepted" is about its chip, and must not stand above older data.
 	hasChipsFirst := l.Shape().Activity(l.Moment(), n) != ""
 	if len(c.data) > 0 && !hasChipsFirst {
-		place(&c.dataBox, 2)
+		place(&c.dataBox, boxGap)
 	}
 	for i := range c.chips {
-		place(&c.chipBoxes[i], 2)
+		place(&c.chipBoxes[i], boxGap)
 	}
 	if len(c.data) > 0 && hasChipsFirst {
-		place(&c.dataBox, 2)
+		place(&c.dataBox, boxGap)
 	}
-	return c
 }
+
+func (l *layout) noteFontSize() float64 { return l.card.fontSize - 1 }
 
 func (l *layout) noteLineHeight() float64 { return l.card.fontSize + 2 }
 
@@ -110,14 +127,17 @@ func (l *layout) cardTextWidth(text string) float64 {
 func (l *layout) drawFitted(style display.Style, x, y, width float64, value string) {
 	boldWidth := width / display.BoldWidthFactor
 	size := display.FittedSize(value, boldWidth, l.card.fontSize)
-	style.FontSize, style.Bold = uint8(size), style.Bold && display.TextWidth(value, size, display.Sans) <= boldWidth
+	style.FontSize = uint8(size)
+	style.Bold = style.Bold && display.TextWidth(value, size, display.Sans) <= boldWidth
 	l.Label(style, x, y, display.ShortenCommand(value, width, size))
 }
 
 // nodeData returns the lines of a node's data box. An empty machine has a box only if somebody could write to it.
 func (l *layout) nodeData(n *trace.Node, lineCount int) []view.DataLine {
 	c := l.Moment().Data(n, lineCount)
-	if c.IsKnown && len(c.Lines) == 0 && len(l.Clients) > 0 && l.Shape().Traits().ShowsEmptyData && len(l.Shape().Chips(l.Moment(), n)) == 0 {
+	isEmpty := c.IsKnown && len(c.Lines) == 0
+	awaitsWrite := isEmpty && len(l.Clients) > 0
+	if awaitsWrite && l.Shape().Traits().ShowsEmptyData && len(l.Shape().Chips(l.Moment(), n)) == 0 {
 		return []view.DataLine{{Value: l.Run.Lang.Get("scene.empty")}}
 	}
 	return c.Lines
@@ -128,7 +148,8 @@ const roleOverhang = 4
 
 // roleLabel returns the first line of a node's card, as much of it as fits.
 func (l *layout) roleLabel(n *trace.Node, hasContents bool) string {
-	seat, size := l.SeatStatus(n.ID), l.card
+	seat := l.SeatStatus(n.ID)
+	size := l.card
 	label := seat.GoneLabel
 	switch {
 	case label != "":
@@ -157,23 +178,25 @@ func (l *layout) roleLabel(n *trace.Node, hasContents bool) string {
 
 // DrawCard draws the card of a node.
 func (l *layout) DrawCard(n *trace.Node) {
-	c, size := l.nodeCard(n), l.card.fontSize
+	c := l.nodeCard(n)
+	size := l.card.fontSize
 	role := l.Run.Role(n.Role)
 	style := display.Style{Fill: l.Dim, Stroke: l.Paper, Width: 3, FontSize: uint8(display.FittedSize(c.role, l.card.width+roleOverhang, size)), Align: display.Middle}
-	if n.Up && (role.IsLeader || role.CollectsVotes) || l.ShowsPeople {
+	leadsOrCampaigns := n.Up && (role.IsLeader || role.CollectsVotes)
+	if leadsOrCampaigns || l.ShowsPeople {
 		style.Fill = l.Text
 	}
 	x := c.roleBox.Center().X
 	if c.role != "" {
 		l.Label(style, x, c.roleBox.Y+size-1, c.role)
 	}
-	style.FontSize = uint8(size - 1)
+	style.FontSize = uint8(l.noteFontSize())
 	for i, note := range c.notes {
 		style.Fill = l.Danger
 		if note == l.SeatStatus(n.ID).AwayLabel { // not a fault: the node keeps running
 			style.Fill = l.Dim
 		}
-		half := display.TextWidth(note, size-1, display.Sans) / 2
+		half := display.TextWidth(note, l.noteFontSize(), display.Sans) / 2
 		l.Label(style, display.Clamp(x, half+2, l.W-half-2), c.roleBox.Y+float64(i-len(c.notes))*l.noteLineHeight()+size-2, note)
 	}
 	if len(c.data) > 0 {
@@ -192,7 +215,8 @@ func (l *layout) DrawCard(n *trace.Node) {
 
 // drawData draws the box with a node's data. Values that disagree with another node's are red, and the box has a ≠.
 func (l *layout) drawData(n *trace.Node, c *card, border display.Style) {
-	b, size := c.dataBox, l.card.fontSize
+	b := c.dataBox
+	size := l.card.fontSize
 	disagrees := false
 	for _, line := range c.data {
 		disagrees = disagrees || line.Disagrees
@@ -200,10 +224,10 @@ func (l *layout) drawData(n *trace.Node, c *card, border display.Style) {
 	if disagrees {
 		border.Stroke = l.Danger
 	}
-	l.Rect(border, b.X, b.Y, b.W, b.H, size*.4)
+	l.Rect(border, b.X, b.Y, b.W, b.H, l.card.cornerRadius())
 	padding := size * .55
 	for i, line := range c.data {
-		y := b.Y + l.card.lineHeight()/2 + size*.35 + float64(i)*(size+4)
+		y := b.Y + l.card.lineHeight()/2 + size*.35 + float64(i)*l.card.lineSpacing()
 		style := display.Style{Fill: l.Text, Bold: true, Align: display.Middle}
 		switch hue := view.NamedHue(line.Value); {
 		case !n.Up:
@@ -216,11 +240,14 @@ func (l *layout) drawData(n *trace.Node, c *card, border display.Style) {
 			style.Fill = l.Danger
 		}
 		value := display.ShortenCommand(line.Value, b.W-padding, size)
-		room, valueEms := b.W-2*padding, display.BoldWidthFactor*display.TextWidth(value, 1, display.Sans)
+		room := b.W - 2*padding
+		valueEms := display.BoldWidthFactor * display.TextWidth(value, 1, display.Sans)
 		size := display.Clamp(math.Floor(room/(display.TextWidth(line.Name, 1, display.Sans)+valueEms)), 10, size)
+		name := display.Shorten(line.Name, room-valueEms*size, size, display.Sans)
 		// A lone value is clearer without the stump of its name.
-		if name := display.Shorten(line.Name, room-valueEms*size, size, display.Sans); name != "" && (name == line.Name || len(c.data) > 1) {
-			style.Align, style.FontSize = display.End, uint8(size)
+		if name != "" && (name == line.Name || len(c.data) > 1) {
+			style.Align = display.End
+			style.FontSize = uint8(size)
 			l.Label(display.Style{Fill: l.Dim, FontSize: uint8(size)}, b.X+padding, y, name)
 			l.Label(style, b.X+b.W-padding, y, value)
 		} else {
@@ -228,31 +255,39 @@ func (l *layout) drawData(n *trace.Node, c *card, border display.Style) {
 		}
 	}
 	if c.hiddenLines > 0 && !l.Scene.Simplified {
-		text, size := "+"+strconv.Itoa(c.hiddenLines), max(9, size-4)
-		if c.hiddenLines > hiddenLinesMax {
-			text = "+…"
-		}
-		w := display.TextWidth(text, size, display.Sans) + 7
-		x, y := b.X+b.W-padding, b.Y+b.H-size*.8
-		if b.Center().X < l.Nodes[n.ID-1].X { // on the side that faces away from the node
-			x = b.X + padding - w
-		}
-		inside := display.Clamp(x, 1, l.W-w-1)
-		for i, other := range l.Cards {
-			if i != int(n.ID)-1 && other.Overlaps(display.Box{X: x, Y: y, W: w, H: size + 3}) {
-				inside = display.Clamp(x, b.X, b.X+b.W-w)
-			}
-		}
-		if inside != x { // it would cover the last line
-			x, y = inside, b.Y+b.H-3
-		}
-		y = min(y, l.H-size-4)
-		l.Rect(display.Style{Fill: l.Paper, Stroke: l.Dim.WithAlpha(.6), Width: 1}, x, y, w, size+3, size/2)
-		l.Label(display.Style{Fill: l.Text, FontSize: uint8(size), Align: display.Middle}, x+w/2, y+size*.86+1.5, text)
+		l.drawHiddenCount(n, c, padding)
 	}
 	if disagrees {
 		l.drawUnequal(n.ID, b)
 	}
+}
+
+// drawHiddenCount draws a badge with the number of omitted lines. It reaches into a corner of the data box by overlap.
+func (l *layout) drawHiddenCount(n *trace.Node, c *card, overlap float64) {
+	b := c.dataBox
+	size := max(9, l.card.fontSize-4)
+	text := "+" + strconv.Itoa(c.hiddenLines)
+	if c.hiddenLines > hiddenLinesMax {
+		text = "+…"
+	}
+	w := display.TextWidth(text, size, display.Sans) + 7
+	h := size + 3
+	x, y := b.X+b.W-overlap, b.Y+b.H-size*.8
+	if b.Center().X < l.Nodes[n.ID-1].X { // on the side that faces away from the node
+		x = b.X + overlap - w
+	}
+	inside := display.Clamp(x, 1, l.W-w-1)
+	for i, other := range l.Cards {
+		if i != int(n.ID)-1 && other.Overlaps(display.Box{X: x, Y: y, W: w, H: h}) {
+			inside = display.Clamp(x, b.X, b.X+b.W-w)
+		}
+	}
+	if inside != x { // it would cover the last line
+		x, y = inside, b.Y+b.H-3
+	}
+	y = min(y, l.H-size-4)
+	l.Rect(display.Style{Fill: l.Paper, Stroke: l.Dim.WithAlpha(.6), Width: 1}, x, y, w, h, size/2)
+	l.Label(display.Style{Fill: l.Text, FontSize: uint8(size), Align: display.Middle}, x+w/2, y+size*.86+1.5, text)
 }
 
 // drawUnequal draws a ≠ on the outer edge of a data box. Two nodes share one between them.
@@ -260,7 +295,8 @@ func (l *layout) drawUnequal(id consensus.NodeID, b display.Box) {
 	r := l.card.fontSize * .6
 	at := display.Pt(b.X+b.W, b.Y)
 	if len(l.Nodes) == 2 {
-		at, r = display.Pt(l.Center.X, b.Center().Y), r*1.5
+		at = display.Pt(l.Center.X, b.Center().Y)
+		r *= 1.5
 	} else if b.Center().X < l.Nodes[id-1].X {
 		at.X = b.X
 	}

@@ -17,17 +17,19 @@ func (l *layout) chipIconWidth(c *shape.Chip) float64 {
 // tinted. A value that is only wanted has no tint.
 func (l *layout) drawChip(c *shape.Chip, b display.Box, isUp bool) {
 	color, ink := l.EntryColors(c.Cell)
-	size, iconWidth := l.card.fontSize, l.chipIconWidth(c)
+	size := l.card.fontSize
+	iconWidth := l.chipIconWidth(c)
 	style := display.Style{Fill: color}
 	if c.Kind != shape.Chosen {
-		style, ink = display.Style{Fill: l.SurfaceColor(), Stroke: color, Width: 1.25, DashOn: 3, DashOff: 2.5}, l.TextOfHue(l.Run.EntryHue(c.Cell))
+		style = display.Style{Fill: l.SurfaceColor(), Stroke: color, Width: 1.25, DashOn: 3, DashOff: 2.5}
+		ink = l.TextOfHue(l.Run.EntryHue(c.Cell))
 	}
 	if !isUp {
 		l.Alpha(.7)
 	}
-	l.Rect(style, b.X, b.Y, b.W, b.H, size*.4)
+	l.Rect(style, b.X, b.Y, b.W, b.H, l.card.cornerRadius())
 	if c.Kind == shape.Held || c.Kind == shape.Locked {
-		l.Rect(display.Style{Fill: color.WithAlpha(.14)}, b.X, b.Y, b.W, b.H, size*.4)
+		l.Rect(display.Style{Fill: color.WithAlpha(.14)}, b.X, b.Y, b.W, b.H, l.card.cornerRadius())
 	}
 	icon := display.Pt(b.X+size*.85, b.Center().Y)
 	switch c.Kind {

@@ -11,12 +11,17 @@ import (
 const clientNameHalfSideMin = 7
 
 func (l *layout) DrawClient(i int, exchange inspect.Exchange) {
-	id, p, half := consensus.Client(i+1), l.Clients[i], l.ClientHalfSide
+	id := consensus.Client(i + 1)
+	p := l.Clients[i]
+	half := l.ClientHalfSide
 	body := l.DrawClientIcon(i, exchange, p, half)
-	if halo := body.Grown(4); l.IsHighlighted(id) {
-		l.Rect(display.Style{Stroke: l.Accent, Width: 1.5}, halo.X, halo.Y, halo.W, halo.H, half*.42+4)
+	const haloGap = 4
+	if halo := body.Grown(haloGap); l.IsHighlighted(id) {
+		l.Rect(display.Style{Stroke: l.Accent, Width: 1.5}, halo.X, halo.Y, halo.W, halo.H, half*.42+haloGap)
 	}
-	if size, width := display.Clamp(half*1.25, 11, 16), max(40, 4.5*half); half >= clientNameHalfSideMin {
+	if half >= clientNameHalfSideMin {
+		size := display.Clamp(half*1.25, 11, 16)
+		width := max(clientNameWidth, 4.5*half)
 		if l.clientRowHeight == 0 {
 			width = clientBoxWidth
 		}

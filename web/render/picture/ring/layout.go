@@ -61,8 +61,13 @@ func (c cardSize) roleHeight() float64 {
 // lineHeight returns the height of a box with one line of data.
 func (c cardSize) lineHeight() float64 { return math.Round(c.fontSize * 1.65) }
 
+// lineSpacing returns the distance between two lines of data in one box.
+func (c cardSize) lineSpacing() float64 { return c.fontSize + 4 }
+
+func (c cardSize) cornerRadius() float64 { return c.fontSize * .4 }
+
 // height leaves space for each line to have a box of its own.
-func (c cardSize) height() float64 { return c.roleHeight() + float64(c.lines)*(c.lineHeight()+2) }
+func (c cardSize) height() float64 { return c.roleHeight() + float64(c.lines)*(c.lineHeight()+boxGap) }
 
 // Space for clients, in pixels.
 const (
@@ -70,6 +75,8 @@ const (
 	clientColumnWidth               = clientBoxWidth + 12
 	clientColumnStep                = 88. // the height of a client with its box and its name
 	clientRowHeight                 = 44.
+	clientNameWidth                 = 40.
+	clientColumnMargin              = 20. // above and below the column
 )
 
 // Arrange places nodes and clients. N1 is at the top and the others follow clockwise.
@@ -79,21 +86,12 @@ func (Plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 		d.H, space.Top = d.H+space.Top, 0
 	}
 	l := &layout{Drawing: d}
-	w, h, nodeCount, clientCount := d.W, d.H, space.Nodes, space.Clients
-	radius := min(w, h) * .085
-	if nodeCount > 5 { // the discs shrink, so that their total area stays the same
-		radius *= math.Sqrt(5 / float64(nodeCount))
-	} else if nodeCount <= 3 {
-		radius = max(radius, min(radius*1.4, 34))
-	}
-	if nodeCount <= 5 && h >= 190 {
-		radius = max(radius, cluster.TermRadiusMin+1)
-	}
-	radius = display.Clamp(radius, 11, 46)
-	if nodeCount <= 2 {
-		radius = display.Clamp(min(w, h)*.12, 11, 54)
-	}
-	isBeside := w >= 640 && w >= 1.5*h && nodeCount > 2 && float64(clientCount)*clientColumnStep <= h-40
+	w, h := d.W, d.H
+	nodeCount, clientCount := space.Nodes, space.Clients
+	radius := preferredNodeRadius(w, h, nodeCount)
+	isWide := w >= 640 && w >= 1.5*h
+	fitsColumn := float64(clientCount)*clientColumnStep <= h-2*clientColumnMargin
+	isBeside := isWide && fitsColumn && nodeCount > 2
 	left := 0.
 	switch {
 	case clientCount == 0:
@@ -106,8 +104,9 @@ func (Plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 	default:
 		l.clientRowHeight = clientRowHeight
 	}
+	allowsLargestCard := h >= 640 || nodeCount <= 2
 	for _, l.card = range cardSizes {
-		isInProportion := l.card.fontSize <= max(11, radius*.46) && (l.card.fontSize < 18 || h >= 640 || nodeCount <= 2)
+		isInProportion := l.card.fontSize <= max(11, radius*.46) && (l.card.fontSize < cardSizes[0].fontSize || allowsLargestCard)
 		if isInProportion && l.fitRing(nodeCount, radius, left) {
 			break
 		}
@@ -121,27 +120,49 @@ func (Plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 	return l
 }
 
+// preferredNodeRadius returns the radius of the discs on a surface of w by h pixels. placeNodes may shrink them.
+func preferredNodeRadius(w, h float64, nodeCount int) float64 {
+	const radiusMin = 11
+	if nodeCount <= 2 {
+		return display.Clamp(min(w, h)*.12, radiusMin, 54)
+	}
+	radius := min(w, h) * .085
+	if nodeCount > 5 { // the discs shrink, so that their total area stays the same
+		radius *= math.Sqrt(5 / float64(nodeCount))
+	} else if nodeCount <= 3 {
+		radius = max(radius, min(radius*1.4, 34))
+	}
+	if nodeCount <= 5 && h >= 190 {
+		radius = max(radius, cluster.TermRadiusMin+1)
+	}
+	return display.Clamp(radius, radiusMin, 46)
+}
+
 // fitRing makes the ring as large as the cards allow, to the right of x = left. It reports whether the cards fit.
 func (l *layout) fitRing(nodeCount int, nodeRadius, left float64) bool {
 	const aspectMin, aspectMax = .85, 1.5 // the ring stays nearly round
 	reach, depth := 1., 1.                // how far the nodes are to the side of the center and below it, as shares of the radii
 	if nodeCount >= 3 {
 		step := 2 * math.Pi / float64(nodeCount)
-		reach, depth = math.Sin(step*math.Round(float64(nodeCount)/4)), -math.Cos(step*float64(nodeCount/2))
+		reach = math.Sin(step * math.Round(float64(nodeCount)/4))
+		depth = -math.Cos(step * float64(nodeCount/2))
 	}
 	side := nodeRadius + cluster.HaloGap + 1
 	if l.W >= picture.NarrowWidth && nodeCount > 2 { // on a phone, the outer cards go above or below their nodes
 		side += l.card.width + 2
 	}
-	top, bottom := nodeRadius+cluster.CrownGap, l.H-l.clientRowHeight-nodeRadius-cluster.HaloGap-2
+	top := nodeRadius + cluster.CrownGap
+	bottom := l.H - l.clientRowHeight - nodeRadius - cluster.HaloGap - 2
 	if nodeCount <= 2 {
 		bottom -= l.card.height()
 	}
 	// Each attempt gives the cards more space: first at the sides, then above and below too.
-	for attempt := range 12 {
-		inset := float64(attempt/4) * l.card.height() / 3
-		rx := max((l.W-left)/2-side, 12) / reach * (1 - .08*float64(attempt%4))
-		ry := max((bottom-top-2*inset)/(1+depth), 12)
+	const widthSteps, heightSteps = 4, 3
+	const ringRadiusMin = 12
+	for attempt := range widthSteps * heightSteps {
+		inset := float64(attempt/widthSteps) * l.card.height() / 3
+		rx := max((l.W-left)/2-side, ringRadiusMin) / reach * (1 - .08*float64(attempt%widthSteps))
+		ry := max((bottom-top-2*inset)/(1+depth), ringRadiusMin)
 		l.RadiusX, l.RadiusY = min(rx, ry*aspectMax), min(ry, rx/aspectMin)
 		if nodeCount <= 2 {
 			l.RadiusX = min(rx, l.W/4, 170)
@@ -157,7 +178,8 @@ func (l *layout) fitRing(nodeCount int, nodeRadius, left float64) bool {
 
 // placeNodes places the nodes on the ring. It shrinks their discs if they are too close.
 func (l *layout) placeNodes(nodeCount int, nodeRadius float64) {
-	l.Nodes, l.NodeRadius = l.Nodes[:0], nodeRadius
+	l.Nodes = l.Nodes[:0]
+	l.NodeRadius = nodeRadius
 	for i := range nodeCount {
 		l.Nodes = append(l.Nodes, l.pointOnRing(l.nodeAngle(i, nodeCount), 1))
 	}
@@ -165,7 +187,8 @@ func (l *layout) placeNodes(nodeCount int, nodeRadius float64) {
 		l.Nodes[0] = l.Center
 	}
 	if nodeCount >= 3 { // leave space between neighbors, for messages or the line of a partition
-		radius, halfStepAngle := min(l.RadiusX, l.RadiusY), math.Pi/float64(nodeCount)
+		radius := min(l.RadiusX, l.RadiusY)
+		halfStepAngle := math.Pi / float64(nodeCount)
 		l.NodeRadius = min(nodeRadius, radius*math.Sin(halfStepAngle)*.6, max(12, radius*(1-math.Cos(2*halfStepAngle))-12))
 	}
 }
@@ -196,7 +219,8 @@ func (l *layout) placeCards(left float64) bool {
 
 // placeCard moves the card of node i out of its disc in a direction, and reports whether that place is free.
 func (l *layout) placeCard(i int, direction display.Point, left float64) bool {
-	p, w, h := l.Nodes[i], l.card.width, l.card.height()
+	p := l.Nodes[i]
+	w, h := l.card.width, l.card.height()
 	gap := l.NodeRadius + display.Clamp(l.NodeRadius*.35, cluster.ArcGap+2, cluster.HaloGap)
 	for distance := gap; distance < gap+w+h; distance++ {
 		at := p.Add(direction.Times(distance))
@@ -209,7 +233,12 @@ func (l *layout) placeCard(i int, direction display.Point, left float64) bool {
 			return false // the inside of the ring is for messages
 		}
 		for k, q := range l.Nodes {
-			if k != i && (card.DistanceTo(q) < gap+2 || card.Overlaps(l.CrownBox(q)) || k < i && card.Grown(2).Overlaps(l.Cards[k])) {
+			if k == i {
+				continue
+			}
+			touchesNode := card.DistanceTo(q) < gap+2 || card.Overlaps(l.CrownBox(q))
+			touchesPlacedCard := k < i && card.Grown(2).Overlaps(l.Cards[k])
+			if touchesNode || touchesPlacedCard {
 				return false
 			}
 		}
@@ -227,7 +256,7 @@ func (l *layout) placeClientColumn(clientCount int) {
 		}
 	}
 	x = max(x-clientColumnWidth/2-20, clientColumnWidth/2)
-	step := min((l.H-40)/float64(max(clientCount, 2)), 2.5*clientColumnStep)
+	step := min((l.H-2*clientColumnMargin)/float64(max(clientCount, 2)), 2.5*clientColumnStep)
 	l.ClientHalfSide = 11
 	for i := range clientCount {
 		y := l.H/2 + 26 + (float64(i)-float64(max(clientCount, 2)-1)/2)*step
@@ -239,7 +268,8 @@ func (l *layout) placeClientColumn(clientCount int) {
 // placeClientRow places the clients in a row at the bottom. Their boxes are on the side that faces the middle.
 func (l *layout) placeClientRow(clientCount int) {
 	scale := max(1, l.clientRowHeight/clientRowHeight)
-	clientWidth, boxWidth, boxHeight := 40*scale, clientBoxWidth*scale, clientBoxHeight*scale // a client is as wide as its name
+	clientWidth := clientNameWidth * scale
+	boxWidth, boxHeight := clientBoxWidth*scale, clientBoxHeight*scale
 	step := min(clientWidth+boxWidth+16, (l.W-12)/max(float64(clientCount), 1))
 	l.ClientHalfSide = display.Clamp(step/2-2, 2, l.clientRowHeight/5)
 	l.ClientBoxes = make([]display.Box, clientCount)

@@ -44,7 +44,8 @@ func (l *layout) Symbols() (all []picture.Symbol) {
 		all = append(all, l.NodeSymbols(n, card.roleBox, l.cardSymbols(&card))...)
 	}
 	for i, label := range l.quorumLabels() {
-		name, halfSize := "quorum", display.Pt(label.W/2, label.H/2)
+		name := "quorum"
+		halfSize := display.Pt(label.W/2, label.H/2)
 		if l.Members.IsJoint() {
 			name = "joint"
 		}

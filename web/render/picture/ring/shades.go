@@ -48,11 +48,14 @@ func (l *layout) hull(nodes consensus.NodeSet, r float64) (outline []display.Poi
 		for k, steps := 0., math.Ceil(turn/arcStep+.01); k <= steps; k++ {
 			outline = append(outline, display.Polar(a, r, start+turn*k/steps))
 		}
-		outward, depth := along.TurnRight().Times(-1), 0.
+		outward := along.TurnRight().Times(-1)
+		depth := 0.
 		bend := func(f float64) float64 { return (1 - math.Cos(2*math.Pi*f)) / 2 }
 		for k, p := range l.Nodes {
-			f, height := p.Sub(a).Dot(along)/b.DistanceTo(a), p.Sub(a).Dot(outward)
-			if !nodes.Has(consensus.NodeID(k+1)) && height > 0 && f > 0 && f < 1 {
+			f := p.Sub(a).Dot(along) / b.DistanceTo(a)
+			height := p.Sub(a).Dot(outward)
+			facesSide := height > 0 && f > 0 && f < 1
+			if facesSide && !nodes.Has(consensus.NodeID(k+1)) {
 				depth = max(depth, min((r+l.HullRadius()-height)/bend(f), 1.7*r))
 			}
 		}
@@ -104,20 +107,28 @@ func (l *layout) drawQuorumLabels() {
 // thresholdGap is the space for the line that marks the threshold of a tally, in pixels.
 const thresholdGap = 6
 
+// tallyPadding is the space above and below the boxes of a tally together, in pixels.
+const tallyPadding = 8
+
 // tallySize returns the size of the row of boxes of a tally. The boxes of a large cluster, or on a phone, are narrower.
 func (l *layout) tallySize(q *shape.Tally) display.Point {
-	size, ems := l.quorumFontSize(), 1.75
+	size := l.quorumFontSize()
+	ems := 1.75
 	if l.W < picture.NarrowWidth {
 		ems = 1.2
 	}
-	return display.Pt(size*min(ems*float64(q.Voters), 10)+thresholdGap, size*1.2+8)
+	return display.Pt(size*min(ems*float64(q.Voters), 10)+thresholdGap, size*1.2+tallyPadding)
 }
 
 // drawTallyBoxes draws a box for each voter at the bottom of a label, fills one for each reply, and marks the threshold.
 func (l *layout) drawTallyBoxes(q *shape.Tally, label display.Box) {
-	row, replies := l.tallySize(q), q.Replies.Members()
-	x, y, step := label.Center().X-row.X/2, label.Y+label.H-row.Y+5, (row.X-thresholdGap)/float64(q.Voters)
-	height, size := row.Y-8, max(9, math.Round(l.quorumFontSize()*.68))
+	row := l.tallySize(q)
+	replies := q.Replies.Members()
+	x := label.Center().X - row.X/2
+	y := label.Y + label.H - row.Y + 5
+	step := (row.X - thresholdGap) / float64(q.Voters)
+	height := row.Y - tallyPadding
+	size := max(9, math.Round(l.quorumFontSize()*.68))
 	fill, ink := l.ColorsOfHue(q.Hue)
 	for k := range q.Voters {
 		if k < len(replies) && q.IsVoid {
@@ -131,7 +142,8 @@ func (l *layout) drawTallyBoxes(q *shape.Tally, label display.Box) {
 		} else {
 			l.Rect(display.Style{Fill: l.SurfaceColor(), Stroke: l.Dim.WithAlpha(.6), Width: 1}, x+1.5, y+.5, max(step-3, 1), height-1, 3)
 		}
-		if x += step; k+1 == q.Needed {
+		x += step
+		if k+1 == q.Needed {
 			l.Line(display.Style{Stroke: l.Text, Width: 2}, x+thresholdGap/2, y-3, x+thresholdGap/2, y+height+3)
 			x += thresholdGap
 		}
@@ -167,6 +179,31 @@ func (l *layout) quorumLabels() []quorumLabel {
 	if slices.Equal(quorums, l.labeledQuorums) && slices.Equal(l.State.Groups, l.labeledPartition) && hasService == l.labeledService {
 		return l.placedQuorumLabels
 	}
+	taken := l.labelObstacles(hasService)
+	labels := make([]quorumLabel, len(quorums))
+	for _, isTurnOfSubjects := range [...]bool{true, false} {
+		for i, q := range quorums {
+			if q.IsSubject != isTurnOfSubjects || q.IsFaded {
+				continue
+			}
+			near := l.labelAnchors(i)
+			labels[i] = l.placeQuorumLabel(&q, near, taken)
+			if labels[i].W == 0 && q.Needed > 0 { // the text may fit without the boxes
+				q.Needed = 0
+				labels[i] = l.placeQuorumLabel(&q, near, taken)
+			}
+			taken = append(taken, labels[i].Grown(3))
+		}
+	}
+	l.labeledQuorums = quorums
+	l.labeledPartition = slices.Clone(l.State.Groups)
+	l.labeledService = hasService
+	l.placedQuorumLabels = labels
+	return labels
+}
+
+// labelObstacles returns what the text of a quorum must not cover, besides the discs of the nodes.
+func (l *layout) labelObstacles(hasService bool) []display.Box {
 	taken := slices.Concat(l.Cards, l.exchangeBoxes())
 	if hasService {
 		taken = append(taken, display.Box{X: 0, Y: 0, W: l.Center.X - l.NodeRadius, H: l.Service.Y + 18})
@@ -183,85 +220,66 @@ func (l *layout) quorumLabels() []quorumLabel {
 		}
 	}
 	for _, p := range l.Clients {
-		taken = append(taken, display.Box{X: p.X - 20, Y: p.Y - 2*l.ClientHalfSide, W: 40, H: 4*l.ClientHalfSide + 14})
+		taken = append(taken, display.Box{X: p.X - clientNameWidth/2, Y: p.Y - 2*l.ClientHalfSide, W: clientNameWidth, H: 4*l.ClientHalfSide + 14})
 	}
-	labels := make([]quorumLabel, len(quorums))
-	for turn := range 2 * len(quorums) {
-		i, isTurnOfSubjects := turn%len(quorums), turn < len(quorums)
-		q := quorums[i]
-		if q.IsSubject != isTurnOfSubjects || q.IsFaded {
-			continue
-		}
-		// A text stays with the owner while the quorum grows. Otherwise it goes to the nodes that are in no other quorum.
-		near := q.Nodes
-		for k := range quorums {
-			if own := near.Minus(quorums[k].Nodes); k != i && !quorums[k].IsRemark && !q.IsRemark && own.Len() > 0 {
-				near = own
-			}
-		}
-		if q.Nodes.Has(q.Owner) {
-			near = consensus.SetOf(q.Owner)
-		}
-		labels[i] = l.placeQuorumLabel(&q, near, taken)
-		if labels[i].W == 0 && q.Needed > 0 { // the text may fit without the boxes
-			q.Needed = 0
-			labels[i] = l.placeQuorumLabel(&q, near, taken)
-		}
-		taken = append(taken, labels[i].Grown(3))
-	}
-	l.labeledQuorums, l.labeledPartition, l.labeledService = quorums, slices.Clone(l.State.Groups), hasService
-	l.placedQuorumLabels = labels
-	return labels
+	return taken
 }
+
+// labelAnchors returns the nodes near which the text of quorum i belongs. It stays with the owner while the quorum grows.
+// Otherwise it goes to the nodes that are in no other quorum.
+func (l *layout) labelAnchors(i int) consensus.NodeSet {
+	q := &l.quorums[i]
+	if q.Nodes.Has(q.Owner) {
+		return consensus.SetOf(q.Owner)
+	}
+	if q.IsRemark {
+		return q.Nodes
+	}
+	near := q.Nodes
+	for k := range l.quorums {
+		isRival := k != i && !l.quorums[k].IsRemark
+		if own := near.Minus(l.quorums[k].Nodes); isRival && own.Len() > 0 {
+			near = own
+		}
+	}
+	return near
+}
+
+// What counts against a place for a quorum's text, in pixels of distance from its nodes.
+const (
+	lineCost     = 25               // for each line of text
+	laneCost     = 90               // for standing where messages fly
+	wordlessCost = 2*lineCost + 145 // for showing only the boxes
+	middleWeight = .3               // for each pixel from the middle of its nodes
+)
 
 // placeQuorumLabel finds the free place for a quorum's text that is closest to some nodes, and out of the way of messages if possible.
 func (l *layout) placeQuorumLabel(q *shape.Tally, near consensus.NodeSet, taken []display.Box) (best quorumLabel) {
-	const gridStep, lineCost, laneCost, wordlessCost = 6, 25, 90, 145 // the costs are in pixels of distance
-	const middleWeight = .3
-	size, bestCost, members := l.quorumFontSize(), math.Inf(1), near.Members()
+	const gridStep, margin = 6, 2
+	members := near.Members()
 	middle := l.Center
 	for i, id := range members {
 		middle = display.Lerp(middle, l.Nodes[id-1], 1/float64(i+1))
 	}
-	widthFactor := 1.14 // for bold letters
-	if q.IsRemark && !isEvidence(q) {
-		widthFactor = 1
-	}
+	bestCost := math.Inf(1)
 	for _, lines := range quorumLayouts(q) {
-		box, baseCost := display.Box{H: float64(len(lines)) * quorumLineHeight(q, size)}, lineCost*float64(len(lines))
+		textCost := lineCost * float64(len(lines))
 		if len(lines) == 0 {
-			baseCost += 2*lineCost + wordlessCost
+			textCost = wordlessCost
 		}
-		if q.Needed > 0 {
-			box.W, box.H = l.tallySize(q).X, box.H+l.tallySize(q).Y
-		}
-		for _, line := range lines {
-			box.W = max(box.W, display.TextWidth(line, size, display.Sans)*widthFactor+6)
-		}
-		for box.Y = 2; box.Y+box.H < l.H; box.Y += gridStep {
-			for box.X = 2; box.X+box.W < l.W; box.X += gridStep {
-				toNode := l.W
-				for _, id := range members {
-					toNode = min(toNode, box.DistanceTo(l.Nodes[id-1]))
-				}
-				cost := toNode + middleWeight*middle.DistanceTo(display.Pt(box.X+box.W/2, box.Y+box.H/2)) + baseCost
+		box := l.measureQuorumLabel(q, lines)
+		for box.Y = margin; box.Y+box.H < l.H; box.Y += gridStep {
+			for box.X = margin; box.X+box.W < l.W; box.X += gridStep {
+				toNode := l.distanceToNearest(box, members)
+				cost := toNode + middleWeight*middle.DistanceTo(box.Center()) + textCost
 				if cost >= bestCost { // it falls by at most 1+middleWeight per pixel, so the next positions cannot win either
 					box.X += gridStep * math.Floor((cost-bestCost)/((1+middleWeight)*gridStep))
 					continue
 				}
-				if slices.ContainsFunc(taken, box.Overlaps) ||
-					slices.ContainsFunc(l.Nodes, func(p display.Point) bool { return box.DistanceTo(p) < l.HullRadius()+5 }) {
+				if slices.ContainsFunc(taken, box.Overlaps) || l.touchesNode(box) {
 					continue
 				}
-				if q.IsSubject {
-					cost += 2 * toNode
-				}
-				if l.isAmongLanes(box) {
-					cost += laneCost
-					if q.IsRemark && !q.IsSubject { // it can stand anywhere, and would displace the labels of messages
-						cost += 3 * laneCost
-					}
-				}
+				cost = l.withPenalties(cost, q, box, toNode)
 				if cost < bestCost {
 					best, bestCost = quorumLabel{box, lines, q.Needed > 0}, cost
 				}
@@ -269,6 +287,54 @@ func (l *layout) placeQuorumLabel(q *shape.Tally, near consensus.NodeSet, taken 
 		}
 	}
 	return best
+}
+
+// measureQuorumLabel returns a box at the origin that holds some lines of a quorum's text, and its tally.
+func (l *layout) measureQuorumLabel(q *shape.Tally, lines []string) display.Box {
+	size := l.quorumFontSize()
+	box := display.Box{H: float64(len(lines)) * quorumLineHeight(q, size)}
+	if q.Needed > 0 {
+		tally := l.tallySize(q)
+		box.W = tally.X
+		box.H += tally.Y
+	}
+	widthFactor := 1.14 // for bold letters
+	if q.IsRemark && !isEvidence(q) {
+		widthFactor = 1
+	}
+	for _, line := range lines {
+		box.W = max(box.W, display.TextWidth(line, size, display.Sans)*widthFactor+6)
+	}
+	return box
+}
+
+// distanceToNearest returns the distance from a box to the nearest of some nodes, but at most the width of the picture.
+func (l *layout) distanceToNearest(b display.Box, nodes []consensus.NodeID) float64 {
+	distance := l.W
+	for _, id := range nodes {
+		distance = min(distance, b.DistanceTo(l.Nodes[id-1]))
+	}
+	return distance
+}
+
+// touchesNode reports whether a box is too close to the outline around any node.
+func (l *layout) touchesNode(b display.Box) bool {
+	clearance := l.HullRadius() + 5
+	return slices.ContainsFunc(l.Nodes, func(p display.Point) bool { return b.DistanceTo(p) < clearance })
+}
+
+// withPenalties raises the cost of a place if it parts a subject from its nearest node, or is in the way of messages.
+func (l *layout) withPenalties(cost float64, q *shape.Tally, place display.Box, toNode float64) float64 {
+	if q.IsSubject {
+		cost += 2 * toNode
+	}
+	if l.isAmongLanes(place) {
+		cost += laneCost
+		if q.IsRemark && !q.IsSubject { // it can stand anywhere, and would displace the labels of messages
+			cost += 3 * laneCost
+		}
+	}
+	return cost
 }
 
 // isAmongLanes reports whether a box reaches into the polygon of the nodes, where messages fly and quorums are shaded.
