@@ -36,7 +36,9 @@ func (d *drawing) boxOf(index int) display.Box {
 	if !s.IsBand() {
 		b.X -= d.left
 	}
-	if e := d.Run.Event(s.Event); s.Kind == sequence.Loss && e.Peer.IsNode() && e.Cause() != trace.CauseDown { // it was lost on the way
+	e := d.Run.Event(s.Event)
+	isLostOnTheWay := s.Kind == sequence.Loss && e.Peer.IsNode() && e.Cause() != trace.CauseDown
+	if isLostOnTheWay {
 		b.X += math.Copysign(d.grid.pitch/2-dotRadius, d.x(e.Peer)-d.x(s.Column))
 	}
 	return b
@@ -44,7 +46,7 @@ func (d *drawing) boxOf(index int) display.Box {
 
 // port returns the point on a step's frame that faces x: at the bottom if side is 1, and at the top if it is -1.
 func port(b display.Box, x, side float64) display.Point {
-	inset := min(b.H/2, 10) * .3 // the corners are round
+	inset := cornerRadius(b) * .3
 	center := b.Center()
 	return display.Pt(center.X+math.Copysign(b.W/2-inset, x-center.X), center.Y+side*(b.H/2-inset))
 }
@@ -120,7 +122,8 @@ func (d *drawing) drawRoutine() {
 	for i := range d.state.Messages {
 		if f := &d.state.Messages[i]; d.isBetweenNodes(f) && d.diagram.Arrow(f.ID).IsRoutine {
 			color, _ := d.ColorsOfHue(d.Run.HueIndex(f.Term))
-			style, y := display.Style{Fill: color, Stroke: color, Width: 1.5}, d.end+dotRadius
+			style := display.Style{Fill: color, Stroke: color, Width: 1.5}
+			y := d.end + dotRadius
 			if f.Flags&consensus.FlagReply != 0 { // hollow, as on the ring
 				style.Fill = d.Paper
 			}

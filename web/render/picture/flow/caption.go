@@ -46,7 +46,7 @@ var lifecycleKeys = map[trace.Kind]string{
 func lifecycleKey(run *view.Run, i int) string {
 	e := run.Event(i)
 	switch {
-	case e.Kind == trace.Crash && i+1 < run.Len() && run.Event(i+1).Kind == trace.Removed && run.Event(i+1).Node == e.Node:
+	case e.Kind == trace.Crash && isRemovalOf(run, i+1, e.Node):
 		return "flow.removed"
 	case e.Kind == trace.Signal && e.Exit() == trace.ExitKilled:
 		return "flow.killed"
@@ -56,6 +56,11 @@ func lifecycleKey(run *view.Run, i int) string {
 		return "flow.exits"
 	}
 	return lifecycleKeys[e.Kind]
+}
+
+// isRemovalOf reports whether event i exists and removes a node.
+func isRemovalOf(run *view.Run, i int, node consensus.NodeID) bool {
+	return i < run.Len() && run.Event(i).Kind == trace.Removed && run.Event(i).Node == node
 }
 
 func captionOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) caption {
@@ -94,12 +99,14 @@ func captionOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) caption {
 func conditionText(run *view.Run, first, end int) string {
 	const sentencesMax = 3
 	kind := run.Event(first).Kind
-	if kind == trace.Partition || kind == trace.Heal || kind == trace.Cut && end-first > sentencesMax {
+	isTooLong := end-first > sentencesMax
+	changesGroups := kind == trace.Partition || kind == trace.Heal
+	if changesGroups || kind == trace.Cut && isTooLong {
 		return narrate.LastSentence(run, run.CursorAfter(end)) // the feed has one sentence for all groups or links
 	}
 	text := changeText(run, first)
 	for i := first + 1; i < end; i++ {
-		if i-first == sentencesMax-1 && end-first > sentencesMax {
+		if i-first == sentencesMax-1 && isTooLong {
 			return run.Lang.Join(text, run.Lang.Count("flow.more-changes", end-i))
 		}
 		text = run.Lang.Join(text, changeText(run, i))
@@ -130,7 +137,8 @@ func lullText(run *view.Run, l sequence.Lull) string {
 }
 
 func (c *caption) addDetail(text string) {
-	if text != "" && text != c.title && len(c.details) < detailsMax && !slices.Contains(c.details, text) {
+	isRepeated := text == c.title || slices.Contains(c.details, text)
+	if text != "" && !isRepeated && len(c.details) < detailsMax {
 		c.details = append(c.details, text)
 	}
 }
@@ -176,7 +184,8 @@ func (c *caption) addMessages(run *view.Run, d *sequence.Diagram, s *sequence.St
 		case e.Kind != trace.Send && e.Kind != trace.Duplicate:
 		case e.Peer.IsClient():
 			_, ended := run.MessageEvents(e.ID)
-			c.reply, c.awaitsReply = clientNote(run, "flow.reply", e.Peer, e.ID), ended < 0
+			c.reply = clientNote(run, "flow.reply", e.Peer, e.ID)
+			c.awaitsReply = ended < 0
 		case !d.Arrow(e.ID).IsRoutine || e.ID == s.Revealed && e.ID != 0:
 			if c.title == "" {
 				c.hue = messageHue(run, e.ID)
@@ -261,7 +270,9 @@ func (c *caption) addRemoval(run *view.Run, key string, entries sequence.Entries
 func (c *caption) addDecision(run *view.Run, s *sequence.Step) {
 	value := entriesText(run, s.Decided)
 	decision := run.Lang.Get("flow.decided", "value", value)
-	if traits := shape.Of(run).Traits(); traits.HasChoices && traits.HasPromises && !run.HidesSlots() && s.Decided.Len == 1 {
+	traits := shape.Of(run).Traits()
+	showsSlots := traits.HasChoices && traits.HasPromises && !run.HidesSlots()
+	if showsSlots && s.Decided.Len == 1 {
 		decision = run.Lang.Get("flow.in-slot", "slot", strconv.Itoa(int(s.Decided.LastIndex)), "text", decision)
 	}
 	if strings.HasSuffix(c.title, value) { // the message only passes the decision on
@@ -272,7 +283,9 @@ func (c *caption) addDecision(run *view.Run, s *sequence.Step) {
 		return
 	}
 	sent := c.title
-	c.title, c.hue, c.isDecision = decision, run.EntryHue(s.Decided.Last), true
+	c.title = decision
+	c.hue = run.EntryHue(s.Decided.Last)
+	c.isDecision = true
 	c.addDetail(sent)
 }
 
@@ -281,8 +294,10 @@ func (c *caption) finish(run *view.Run, s *sequence.Step, isLate bool) {
 	if last := len(c.causes) - 1; c.title == "" && last >= 0 {
 		c.title, c.causes = c.causes[last], c.causes[:last]
 	}
+	fallsShort := s.Count.Of > 0 && !s.Count.IsQuorum
 	// Below a message that carries the next entry, a count of copies would seem to be about that one.
-	if s.Count.Of > 0 && !s.Count.IsQuorum && (s.Count.Index == 0 || len(c.messages) == 0) {
+	wouldMislead := s.Count.Index != 0 && len(c.messages) > 0
+	if fallsShort && !wouldMislead {
 		c.details = slices.Concat(c.details, countTexts(run, s.Count), []string{run.Lang.Get("flow.too-few")})
 	}
 	c.isLate = isLate && c.title == ""

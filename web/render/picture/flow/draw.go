@@ -20,7 +20,14 @@ const (
 	seatHeight   = 15. // below the header in a live room
 	nodeRadius   = 15.
 	edgeHeight   = 30. // below the last row, where messages in flight grow
+	bandRadius   = 5.  // of the corners of a band
 )
+
+// baselineShift is how far the baseline of a text is below its middle, as a share of the font size.
+const baselineShift = .35
+
+// hitAreaAlpha makes a shape nearly invisible. It only gives an element its extent.
+const hitAreaAlpha = .004
 
 // drawing is one frame of a Picture.
 type drawing struct {
@@ -90,7 +97,8 @@ func (p *Picture) draw(l *display.List, w, h float64, s *view.Scene) *drawing {
 	}
 	if isBehind {
 		text := s.Run.Lang.Get("flow.latest")
-		b := display.Box{X: w - 96, Y: d.bottom() - 36, W: 88, H: 30}
+		const width, height = 88, 30
+		b := display.Box{X: w - (width + 8), Y: d.bottom() - (height + 6), W: width, H: height}
 		latest := target{Box: b}
 		if s.Selected.Line == 0 { // otherwise it picks nothing, which also unmarks the line
 			latest.action = p.Follow
@@ -234,7 +242,8 @@ func (d *drawing) drawLifelines() {
 
 // drawVertical draws a line down the window. It has the style on in the rows for which isOn holds, and below them if isOnNow.
 func (d *drawing) drawVertical(x float64, off, on display.Style, isOnNow bool, isOn func(*sequence.Step) bool) {
-	from, wasOn := d.window.Y, false
+	from := d.window.Y
+	wasOn := false
 	change := func(y float64, turnsOn bool) {
 		if turnsOn == wasOn {
 			return
@@ -268,7 +277,8 @@ func (d *drawing) drawSteps() {
 			d.drawStep(r.firstStep+i, &r.cells[i], r.y)
 		}
 		labeled := slices.IndexFunc(r.cells, func(c cell) bool { return c.title != "" })
-		if labeled < 0 || d.grid.gutter == 0 && d.grid.aside == 0 {
+		hasRoomForTime := d.grid.gutter != 0 || d.grid.aside != 0
+		if labeled < 0 || !hasRoomForTime {
 			continue
 		}
 		if s := &d.diagram.Steps[r.firstStep+labeled]; !s.IsBand() && s.Revealed == 0 {
@@ -278,7 +288,8 @@ func (d *drawing) drawSteps() {
 }
 
 func (d *drawing) drawStep(index int, c *cell, y float64) {
-	s, b := &d.diagram.Steps[index], d.boxOf(index)
+	s := &d.diagram.Steps[index]
+	b := d.boxOf(index)
 	origin := display.Pt(-d.left, y)
 	switch {
 	case c.isGuest:
@@ -297,8 +308,7 @@ func (d *drawing) drawStep(index int, c *cell, y float64) {
 	}
 	isMarked := d.walkedStep == index+1
 	if s.Kind != sequence.Quiet && b.Overlaps(d.window) {
-		// Of the steps that share a label, a tap picks the one that the keyboard is at, or else the label's own.
-		if isMarked || !c.isGuest && (d.walkedStep == 0 || d.boxOf(d.walkedStep-1) != b) {
+		if isMarked || d.ownsLabel(c, b) {
 			d.targets = append(d.targets, target{Box: b, pick: view.Pick{Step: s.Event + 1}})
 		}
 		isMarked = isMarked || d.Scene.Selected.Step == s.Event+1 || d.Scene.Hover.Step == s.Event+1
@@ -308,15 +318,25 @@ func (d *drawing) drawStep(index int, c *cell, y float64) {
 	}
 }
 
+// ownsLabel reports whether a tap on label b picks the step of c although the keyboard is not at it. Of the steps that
+// share a label, a tap picks the one that the keyboard is at, or else the label's own.
+func (d *drawing) ownsLabel(c *cell, b display.Box) bool {
+	return !c.isGuest && (d.walkedStep == 0 || d.boxOf(d.walkedStep-1) != b)
+}
+
+// cornerRadius returns the radius of the corners of a step's frame.
+func cornerRadius(b display.Box) float64 { return min(b.H/2, 10) }
+
 func (d *drawing) drawBox(style display.Style, b display.Box) {
-	d.Rect(style, b.X, b.Y, b.W, b.H, min(b.H/2, 10))
+	d.Rect(style, b.X, b.Y, b.W, b.H, cornerRadius(b))
 }
 
 // drawLabel draws the frame of a step, and returns the color for its text. Only a decision is solid. An arrow that
 // cannot bend around a label fades before it reaches the frame, and shows through faintly.
 func (d *drawing) drawLabel(c *cell, b display.Box, isFault bool) (ink display.RGBA) {
 	color, inkOnColor := d.ColorsOfHue(c.hue)
-	style, ink := display.Style{Fill: d.Paper.WithAlpha(.5), Stroke: color, Width: 1.5}, d.TextOfHue(c.hue)
+	style := display.Style{Fill: d.Paper.WithAlpha(.5), Stroke: color, Width: 1.5}
+	ink = d.TextOfHue(c.hue)
 	if isFault {
 		style.Stroke, ink = d.Danger, d.Danger
 	} else if c.isDecision {
@@ -332,13 +352,14 @@ func (d *drawing) drawLines(lines []line, origin display.Point, ink display.RGBA
 		l := &lines[i]
 		style := display.Style{Fill: ink, FontSize: uint8(l.size), Bold: l.isBold, Align: display.Middle}
 		if l.isNote {
-			style.Fill, style.Stroke, style.Width = d.TextOfHue(l.hue), d.Paper, 4
+			style.Fill = d.TextOfHue(l.hue)
+			style.Stroke, style.Width = d.Paper, 4
 		}
 		if at := origin.Add(l.box.Center()); at.X+l.box.W/2 > 0 && at.X-l.box.W/2 < d.grid.surfaceWidth {
 			if l.isNote { // an arrow would show between the words like hyphens
 				d.Rect(display.Style{Fill: d.Paper.WithAlpha(.8)}, at.X-l.box.W/2, at.Y-l.size/2, l.box.W, l.size, 0)
 			}
-			d.Label(style, at.X, at.Y+l.size*.35, l.text)
+			d.Label(style, at.X, at.Y+l.size*baselineShift, l.text)
 		}
 	}
 }
@@ -361,8 +382,8 @@ func (d *drawing) drawBandBox(b display.Box, y float64, isAlarming bool) display
 	if isAlarming {
 		ink = d.Danger
 	}
-	d.Rect(display.Style{Fill: d.Paper.WithAlpha(.85)}, b.X, y+b.Y, b.W, b.H, 5)
-	d.Rect(display.Style{Fill: ink.WithAlpha(.1)}, b.X, y+b.Y, b.W, b.H, 5)
+	d.Rect(display.Style{Fill: d.Paper.WithAlpha(.85)}, b.X, y+b.Y, b.W, b.H, bandRadius)
+	d.Rect(display.Style{Fill: ink.WithAlpha(.1)}, b.X, y+b.Y, b.W, b.H, bandRadius)
 	return ink
 }
 
@@ -417,7 +438,7 @@ func (d *drawing) drawWalker() {
 		"aria-label", d.Run.Lang.Get("flow.steps"), "aria-valuetext", c.description,
 		"aria-valuemin", "1", "aria-valuemax", strconv.Itoa(d.stepCount), "aria-valuenow", strconv.Itoa(number),
 		"data-at", pointAttribute(at), "style", "pointer-events:none;outline-offset:-3px")
-	d.Rect(display.Style{Fill: d.Paper.WithAlpha(.004)}, d.window.X, d.window.Y, d.window.W, d.window.H, 0)
+	d.Rect(display.Style{Fill: d.Paper.WithAlpha(hitAreaAlpha)}, d.window.X, d.window.Y, d.window.W, d.window.H, 0)
 	d.Ungroup()
 }
 

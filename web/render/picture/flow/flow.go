@@ -121,7 +121,10 @@ func (p *Picture) notice(text string, focus consensus.NodeID) (c cell) {
 // setGrid drops the layouts that were made for another grid.
 func (p *Picture) setGrid(g grid) {
 	if g != p.grid {
-		p.grid, p.rows, p.summaries, p.framings = g, map[int]*row{}, map[summaryKey]summary{}, map[framingKey]framing{}
+		p.grid = g
+		p.rows = map[int]*row{}
+		p.summaries = map[summaryKey]summary{}
+		p.framings = map[framingKey]framing{}
 	}
 }
 
@@ -135,9 +138,13 @@ func (p *Picture) index(s *view.Scene) {
 		p.bands, p.indexedCount = nil, 0
 	}
 	if isNew || key != p.key {
-		p.grid, p.key = grid{}, key
+		p.grid = grid{}
+		p.key = key
 	}
-	p.fromEvent, p.eventCount, p.now, p.isStill = 0, s.Cursor.Events, s.Cursor.T, false
+	p.fromEvent = 0
+	p.eventCount = s.Cursor.Events
+	p.now = s.Cursor.T
+	p.isStill = false
 	count := p.diagram.CountAt(s.Cursor.Events)
 	if isNew || count < p.stepCount {
 		p.Follow()
@@ -160,7 +167,8 @@ func (p *Picture) update(s *view.Scene, w float64) {
 	}
 	p.setGrid(g)
 	if selected := (view.Pick{Step: s.Selected.Step, Message: s.Selected.Message}); selected != p.selected {
-		p.selected, p.isFrozen = selected, selected != view.Pick{}
+		p.selected = selected
+		p.isFrozen = selected != view.Pick{}
 	}
 	p.left = min(p.left, g.width-w)
 	p.targets = p.targets[:0]
@@ -206,7 +214,8 @@ func (p *Picture) openAt(top position) {
 	if p.latest.isAbove(top) {
 		top = p.latest
 	}
-	p.framing, p.isScrolled = framing{top: top}, true
+	p.framing = framing{top: top}
+	p.isScrolled = true
 }
 
 // Scroll moves the window by some pixels, and reports whether it could move. Scrolling up opens the fold. At the end of
@@ -215,8 +224,13 @@ func (p *Picture) Scroll(dx, dy float64) bool {
 	if !p.diagram.IsCurrent() {
 		return false
 	}
-	before, left, wasScrolled := p.framing, p.left, p.isScrolled
-	if math.Abs(dy) > math.Abs(dx) && (dy < 0 || p.isFrozen) || p.summaryHeight == 0 && dy != 0 {
+	before := p.framing
+	left := p.left
+	wasScrolled := p.isScrolled
+	isVertical := math.Abs(dy) > math.Abs(dx)
+	opensFold := isVertical && (dy < 0 || p.isFrozen)
+	movesOpenRows := p.summaryHeight == 0 && dy != 0
+	if opensFold || movesOpenRows {
 		p.openAt(p.moved(p.top, rowGap-p.gap()-p.summaryHeight)) // the open rows stay where they are
 		p.openAt(p.moved(p.top, dy))
 		if !p.isScrolledBack() {

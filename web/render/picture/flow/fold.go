@@ -194,7 +194,8 @@ func (p *Picture) findFold(end int) int {
 	if p.firstFitting(0, end, b.total+foldGap) == 0 {
 		return 0
 	}
-	fold, rest := min(p.fit(0, end, b, p.nextBeginning), end-1), end
+	fold := min(p.fit(0, end, b, p.nextBeginning), end-1)
+	rest := end
 	for rest > fold && !p.restsAfter(rest-1) {
 		rest--
 	}

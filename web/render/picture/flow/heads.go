@@ -13,6 +13,9 @@ import (
 	"parley/web/render/text/wording"
 )
 
+// headFontSize is the size of a node's name.
+const headFontSize = 12
+
 // A head is a node at the top of its column, as it is at some moment.
 type head struct {
 	id           consensus.NodeID
@@ -25,7 +28,8 @@ type head struct {
 func (d *drawing) headsAt(at view.Cursor) []head {
 	heads := make([]head, d.grid.nodeCount)
 	for i := range heads {
-		h, st := &heads[i], d.Run.State(at.Events)
+		h := &heads[i]
+		st := d.Run.State(at.Events)
 		h.id = consensus.NodeID(i + 1)
 		n := st.Node(h.id)
 		if n == nil {
@@ -34,8 +38,11 @@ func (d *drawing) headsAt(at view.Cursor) []head {
 		h.role, h.status = "down", d.Run.Lang.Get("scene.down")
 		if n.Up {
 			role := d.Run.Role(n.Role)
-			h.isUp, h.leads = true, sequence.IsLeading(role)
-			h.role, h.status, h.hue = role.Name, wording.NodeRole(d.Run, st, n), d.Run.NodeHue(at, n)
+			h.isUp = true
+			h.leads = sequence.IsLeading(role)
+			h.role = role.Name
+			h.status = wording.NodeRole(d.Run, st, n)
+			h.hue = d.Run.NodeHue(at, n)
 		}
 	}
 	return heads
@@ -73,7 +80,8 @@ func (d *drawing) headsAtTop() []head {
 
 // isStartup reports whether an event can be part of the nodes' start at time 0, before which they have no roles.
 func isStartup(e *trace.Event) bool {
-	return e.T == 0 && e.Kind != trace.Deliver && e.Kind != trace.TimerFire && e.Kind != trace.Crash
+	needsRunningNode := e.Kind == trace.Deliver || e.Kind == trace.TimerFire || e.Kind == trace.Crash
+	return e.T == 0 && !needsRunningNode
 }
 
 // drawPresent sets the heads apart from the rows, which are in their past. The heads end at bottom.
@@ -87,7 +95,7 @@ func (d *drawing) drawPresent(bottom float64) {
 }
 
 func (d *drawing) headWidth(id consensus.NodeID) float64 {
-	return max(2*nodeRadius, textWidth(d.Run.Name(id), 12, true)+8)
+	return max(2*nodeRadius, textWidth(d.Run.Name(id), headFontSize, true)+8)
 }
 
 func (d *drawing) drawHead(h *head) {
@@ -97,11 +105,14 @@ func (d *drawing) drawHead(h *head) {
 	}
 	b := display.BoxAround(at, display.Pt(d.headWidth(h.id), 2*nodeRadius))
 	color, inkOnColor := d.ColorsOfHue(h.hue)
-	style, ink := display.Style{Fill: d.Paper, Stroke: color, Width: 2}, d.Text
+	style := display.Style{Fill: d.Paper, Stroke: color, Width: 2}
+	ink := d.Text
 	if h.leads {
 		style.Fill, ink = color, inkOnColor
 	} else if !h.isUp {
-		style.Stroke, style.DashOn, style.DashOff, ink = d.Dim, 4, 3, d.Dim
+		style.Stroke = d.Dim
+		style.DashOn, style.DashOff = 4, 3
+		ink = d.Dim
 	}
 	var seat cluster.SeatStatus
 	if int(h.id) <= len(d.seats) {
@@ -109,11 +120,14 @@ func (d *drawing) drawHead(h *head) {
 	}
 	status := cmp.Or(seat.GoneLabel, seat.AwayLabel, h.status)
 	d.BeginTarget(h.id, d.Run.Lang.Clauses(status, seat.PersonName), "data-role", h.role)
-	if halo := b.Grown(3); d.IsMarked(h.id) || d.focus == h.id && (!d.Scene.IsStill || !d.isAllFolded()) {
+	showsAllNodes := d.Scene.IsStill && d.isAllFolded() // lines ignore the focus
+	isFocus := d.focus == h.id && !showsAllNodes
+	if d.IsMarked(h.id) || isFocus {
+		halo := b.Grown(3)
 		d.Rect(display.Style{Stroke: d.Accent, Width: 2}, halo.X, halo.Y, halo.W, halo.H, halo.H/2)
 	}
 	d.Rect(style, b.X, b.Y, b.W, b.H, nodeRadius)
-	d.Label(display.Style{Fill: ink, FontSize: 12, Bold: true, Align: display.Middle}, at.X, at.Y+4, d.Run.Name(h.id))
+	d.Label(display.Style{Fill: ink, FontSize: headFontSize, Bold: true, Align: display.Middle}, at.X, at.Y+4, d.Run.Name(h.id))
 	if h.leads {
 		d.DrawCrown(display.Box{X: at.X - 8, Y: b.Y - 13, W: 16, H: 10}, color)
 	} else if textWidth(status, fontSizeMin, false) < d.grid.pitch {

@@ -19,6 +19,7 @@ const (
 	labelPitchMin, markPitchMin    = 104., 48. // of columns beside sentences: with labels, and with marks only
 	dotRadius                      = 3.5
 	rowGap                         = 5.
+	bandMargin                     = 4.
 )
 
 // grid holds the measures that depend only on the width and the number of nodes.
@@ -40,7 +41,9 @@ func newGrid(w float64, nodeCount int) grid {
 		g.width = max(w, columns*columnWidthMin)
 	}
 	if w >= 640 && w >= gutterWidth+columns*110 {
-		g.gutter, g.fontSize, g.arrowGap = gutterWidth, 13, 30
+		g.gutter = gutterWidth
+		g.fontSize = 13
+		g.arrowGap = 30
 	}
 	g.pitch = min((g.width-g.gutter)/columns, columnWidthMax)
 	g.first = (g.gutter+g.width)/2 - g.pitch*(columns-1)/2
@@ -51,10 +54,13 @@ func newGrid(w float64, nodeCount int) grid {
 // The times move there too.
 func (g *grid) withAside(pitchMin float64) grid {
 	const asideMin, asideWanted, margin = 280, 400, 16
-	narrowed, columns := *g, float64(max(g.nodeCount, 1))
+	narrowed := *g
+	columns := float64(max(g.nodeCount, 1))
 	if room := g.surfaceWidth - 2*margin; room >= columns*pitchMin+asideMin {
 		narrowed.pitch = display.Clamp((room-asideWanted)/columns, pitchMin, 1.75*pitchMin)
-		narrowed.gutter, narrowed.first, narrowed.aside = 0, margin+narrowed.pitch/2, 2*margin+columns*narrowed.pitch
+		narrowed.gutter = 0
+		narrowed.first = margin + narrowed.pitch/2
+		narrowed.aside = 2*margin + columns*narrowed.pitch
 	}
 	return narrowed
 }
@@ -72,6 +78,13 @@ type row struct {
 	traceLen      int     // if not 0, the row must be laid out again when the trace has another length
 	replacedCount int     // of its steps whose counts later ones have replaced
 	heads         []head  // the nodes before its first step; computed on demand
+}
+
+// isCurrent reports whether a cached row still applies.
+func (r *row) isCurrent(stepCount, replacedCount, traceLen int) bool {
+	hasSameSteps := len(r.cells) == stepCount && r.replacedCount == replacedCount
+	mayLackReply := r.traceLen != 0 && r.traceLen != traceLen
+	return hasSameSteps && !mayLackReply
 }
 
 // A cell is the layout of a step.
@@ -182,7 +195,7 @@ func (p *Picture) row(number int) *row {
 		}
 	}
 	r := p.rows[number]
-	if r != nil && len(r.cells) == len(steps) && r.replacedCount == replacedCount && (r.traceLen == 0 || r.traceLen == run.Len()) {
+	if r != nil && r.isCurrent(len(steps), replacedCount, run.Len()) {
 		return r
 	}
 	r = &row{firstStep: first, replacedCount: replacedCount}
@@ -197,7 +210,8 @@ func (p *Picture) row(number int) *row {
 		}
 		if p.diagram.Arrow(s.Cause).From != sequence.NoStep {
 			sent, _ := run.MessageEvents(s.Cause)
-			c.causeHue, c.sender = messageHue(run, s.Cause), run.Event(sent).Node
+			c.causeHue = messageHue(run, s.Cause)
+			c.sender = run.Event(sent).Node
 		}
 		if s.IsBand() {
 			c.placeBand(&p.grid)
@@ -229,16 +243,19 @@ func (p *Picture) shareLabels(r *row, steps []sequence.Step) {
 		}
 		host := slices.IndexFunc(steps, func(s sequence.Step) bool { return s.Column == steps[i].Column && !s.IsSilent(p.stepCount) })
 		if c := &r.cells[i]; host >= 0 {
-			c.box, c.isGuest = r.cells[host].box, true
+			c.box = r.cells[host].box
+			c.isGuest = true
 			// A later message must not look like a cause of the label, or a part of its quorum.
-			c.isLate = c.isLate || host < i && (steps[i].IsMinor || steps[host].Count.Of > 0)
+			wouldMislead := host < i && (steps[i].IsMinor || steps[host].Count.Of > 0)
+			c.isLate = c.isLate || wouldMislead
 		}
 	}
 }
 
 // wordsOf implements [sequence.Diagram.Words]. A faded arrow is enough to say that a message is late.
 func wordsOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) []string {
-	c, late := captionOf(run, d, s), run.Lang.Say(consensus.LabelLate)
+	c := captionOf(run, d, s)
+	late := run.Lang.Say(consensus.LabelLate)
 	return slices.DeleteFunc(slices.Concat(c.causes, []string{c.title}, c.details), func(text string) bool { return text == "" || text == late })
 }
 
@@ -252,18 +269,18 @@ func (c *cell) stack(lines []line, x float64) {
 }
 
 func (c *cell) placeBand(g *grid) {
-	const margin = 4
-	c.bottom = 2 * margin
-	c.stack(g.wrap(line{text: c.title, size: g.detailSize()}, g.surfaceWidth-6*margin), g.surfaceWidth/2)
-	c.box = display.Box{X: margin, Y: margin, W: max(0, g.surfaceWidth-2*margin), H: c.bottom}
-	c.bottom += 2 * margin
+	c.bottom = 2 * bandMargin
+	c.stack(g.wrap(line{text: c.title, size: g.detailSize()}, g.surfaceWidth-6*bandMargin), g.surfaceWidth/2)
+	c.box = display.Box{X: bandMargin, Y: bandMargin, W: max(0, g.surfaceWidth-2*bandMargin), H: c.bottom}
+	c.bottom += 2 * bandMargin
 }
 
 // place lays out a step in its column. Notes and details go beside the label if they fit there. Otherwise the
 // request is above the label, the details are in it, and the reply is below.
 func (c *cell) place(g *grid, column consensus.NodeID, s span) {
 	const paddingMin, paddingY, margin = 2, 3, 7
-	x, room := g.x(column), s.width()-2*paddingMin
+	x := g.x(column)
+	room := s.width() - 2*paddingMin
 	var inside []line
 	for _, text := range c.causes {
 		inside = append(inside, g.wrap(line{text: text, size: g.detailSize()}, room)...)
@@ -314,7 +331,8 @@ func (c *cell) place(g *grid, column consensus.NodeID, s span) {
 	if len(request) > 0 {
 		c.bottom += paddingMin // the outline of a note would cut into the frame
 	}
-	top, center := c.bottom, s.center(x, labelWidth())
+	top := c.bottom
+	center := s.center(x, labelWidth())
 	if len(inside) > 0 {
 		c.bottom += paddingY
 		c.stack(inside, center)

@@ -63,9 +63,13 @@ func (ls *Lines) Shows(s *view.Scene) bool {
 
 // Draw appends the picture to an open display list.
 func (ls *Lines) Draw(l *display.List, w, h float64, s *view.Scene) {
-	const headsHeight, reach = 28, 4 // the latest fault is looked for within reach times the height
+	const headsHeight = 28
+	const namePadding = 8
+	const reach = 4 // the latest fault is looked for within reach times the height
 	p := &ls.flow
-	ls.drawn, p.targets, p.height = ls.update(*s, w), p.targets[:0], reach*h
+	ls.drawn = ls.update(*s, w)
+	p.targets = p.targets[:0]
+	p.height = reach * h
 	d := &drawing{
 		Context: picture.Context{List: l, Theme: display.PanelTheme(s.Dark), Scene: s, Run: s.Run},
 		Picture: p, window: display.Box{Y: headsHeight, W: w, H: h - headsHeight}, end: headsHeight,
@@ -83,8 +87,8 @@ func (ls *Lines) Draw(l *display.List, w, h float64, s *view.Scene) {
 	d.drawLifelines()
 	for i := range d.state.Nodes {
 		id := d.state.Nodes[i].ID
-		name := display.Shorten(s.Run.Name(id), (p.grid.pitch-8)/display.BoldWidthFactor, fontSizeMin, display.Sans)
-		b := display.BoxAround(display.Pt(d.x(id), headsHeight/2-1), display.Pt(max(28, textWidth(name, fontSizeMin, true)+8), headsHeight-6))
+		name := display.Shorten(s.Run.Name(id), (p.grid.pitch-namePadding)/display.BoldWidthFactor, fontSizeMin, display.Sans)
+		b := display.BoxAround(display.Pt(d.x(id), headsHeight/2-1), display.Pt(max(28, textWidth(name, fontSizeMin, true)+namePadding), headsHeight-6))
 		d.Rect(display.Style{Fill: d.Paper, Stroke: d.Dim, Width: 1}, b.X, b.Y, b.W, b.H, b.H/2)
 		d.Label(display.Style{Fill: d.Text, FontSize: fontSizeMin, Bold: true, Align: display.Middle}, d.x(id), b.Center().Y+4, name)
 	}
@@ -94,7 +98,7 @@ func (ls *Lines) Draw(l *display.List, w, h float64, s *view.Scene) {
 		}
 		d.drawStrip(st, d.placed[i].y)
 		if p.lineOf(st) == s.Selected.Line {
-			d.Rect(display.Style{Fill: d.Accent.WithAlpha(.08), Stroke: d.Accent, Width: 1.5}, 3, d.placed[i].y, w-6, st.height, 5)
+			d.Rect(display.Style{Fill: d.Accent.WithAlpha(.08), Stroke: d.Accent, Width: 1.5}, 3, d.placed[i].y, w-6, st.height, bandRadius)
 		}
 	}
 
@@ -130,7 +134,7 @@ func (p *Picture) abridge(all summary, h float64, selectedLine int) summary {
 		switch {
 		case st.round == nil && p.diagram.Steps[st.firstStep].Change == sequence.Fault:
 			fault, result = st, nil
-		case fault != nil && (result == nil || !result.isOutcome() && st.isOutcome()):
+		case fault != nil && st.isBetterResultThan(result):
 			result = st
 		}
 	}
@@ -165,6 +169,11 @@ func (p *Picture) shorten(all summary, h float64, pinned ...*strip) (kept summar
 		}
 	}
 	return kept.last(h)
+}
+
+// isBetterResultThan reports whether a strip shows what a fault led to better than an earlier one, which may be nil.
+func (st *strip) isBetterResultThan(earlier *strip) bool {
+	return earlier == nil || !earlier.isOutcome() && st.isOutcome()
 }
 
 // isOutcome reports whether a strip tells of a round that has succeeded, or of harm that was done.

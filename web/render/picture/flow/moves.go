@@ -57,7 +57,8 @@ func (d *drawing) placeMoves(h float64) (top float64) {
 			return display.Box{X: d.x(n.ID) - width/2, Y: top + float64(k)*moveHeight + 1, W: width, H: moveHeight - 4}
 		}
 		picks := d.waiting(n)
-		total, pageSize := len(picks), slots-1
+		total := len(picks)
+		pageSize := slots - 1
 		if total <= slots || d.movePages[n.ID]*pageSize >= total {
 			d.movePages[n.ID] = 0
 		}
@@ -99,7 +100,8 @@ func (d *drawing) addMessage(pick view.Pick, b display.Box) {
 		target: target{Box: b, pick: pick}, testID: "flow-deliver", label: label.Text, hue: label.Hue(d.Run, f.Term),
 		text: d.Run.Lang.Get("list.value", "name", d.Run.Name(f.From), "value", label.Text), description: d.Run.Lang.Get("flow.deliver", args...),
 	})
-	b.X, b.W, pick.Move = b.X+b.W+1, dropWidth, view.MoveDrop
+	b.X, b.W = b.X+b.W+1, dropWidth
+	pick.Move = view.MoveDrop
 	d.moves = append(d.moves, move{target: target{Box: b, pick: pick}, testID: "flow-drop", description: d.Run.Lang.Get("flow.drop", args...)})
 }
 
@@ -131,7 +133,7 @@ func (d *drawing) drawButton(m *move) {
 			lines = []string{lines[0], lines[1] + "…"}
 		}
 		for i, text := range lines {
-			y := m.Center().Y + (float64(i)-float64(len(lines)-1)/2)*lineHeight + fontSizeMin*.35
+			y := m.Center().Y + (float64(i)-float64(len(lines)-1)/2)*lineHeight + fontSizeMin*baselineShift
 			text = display.Shorten(text, m.W, fontSizeMin, display.Sans)
 			d.Label(display.Style{Fill: d.Text, FontSize: fontSizeMin, Align: display.Middle}, m.Center().X, y, text)
 		}

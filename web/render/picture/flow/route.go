@@ -32,7 +32,8 @@ func (r route) points() []display.Point {
 
 // touches reports whether the route crosses a label, or comes so close that it could be taken for the label's own.
 func (r route) touches(label display.Box) bool {
-	b, width := label.Grown(5), r.to.X-r.from.X
+	b := label.Grown(5)
+	width := r.to.X - r.from.X
 	left, right := (b.X-r.from.X)/width, (b.X+b.W-r.from.X)/width
 	enters, leaves := max(0, min(left, right)), min(1, max(left, right))
 	return enters < leaves && r.at(enters).Y < b.Y+b.H && r.at(leaves).Y > b.Y

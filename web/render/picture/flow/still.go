@@ -47,7 +47,8 @@ func (p *Picture) isAllFolded() bool { return p.isStill && p.summaryHeight > 0 &
 
 // frameStill chooses the grid and the framing of a still, with h pixels below the heads. It returns the band at its top.
 func (p *Picture) frameStill(s *view.Scene, w, h float64) (notice cell, isWhole bool) {
-	p.isStill, p.fromEvent = true, s.Run.CountEventsUntil(p.still.From-1)
+	p.isStill = true
+	p.fromEvent = s.Run.CountEventsUntil(p.still.From - 1)
 	if p.focus != consensus.None && p.fitStill(w, h) && p.isAllFolded() {
 		return cell{}, true
 	}
@@ -80,15 +81,18 @@ func (p *Picture) fitStill(w, h float64) bool {
 	if step := p.diagram.CountAt(p.fromEvent); step < p.stepCount {
 		first = p.diagram.Steps[step].Row
 	}
-	plain, room := newGrid(w, p.grid.nodeCount), h-rowGap-edgeHeight
+	plain := newGrid(w, p.grid.nodeCount)
+	room := h - rowGap - edgeHeight
 	p.height = h
 	p.setGrid(plain)
 	top := p.firstFitting(first, p.rowCount, room)
-	if first < p.rowCount && (p.still.Detail == Rounds || p.still.Detail == Auto && top > first) {
+	wantsFold := p.still.Detail == Rounds || p.still.Detail == Auto && top > first
+	if wantsFold && first < p.rowCount {
 		if p.still.Detail == Auto {
 			p.setGrid(plain.withAside(labelPitchMin))
 			b := budget{total: room - foldGap, lines: h}
-			if p.framing = p.foldAt(p.fit(first, p.rowCount, b, p.nextBreak), p.rowCount, h); p.fold < p.rowCount && p.summaryHeight > 0 {
+			p.framing = p.foldAt(p.fit(first, p.rowCount, b, p.nextBreak), p.rowCount, h)
+			if p.fold < p.rowCount && p.summaryHeight > 0 {
 				return true
 			}
 		}

@@ -42,7 +42,8 @@ func (s summary) height() (h float64) {
 
 // withoutRepeats leaves out failures that follow another one, oldest first, as far as height h requires.
 func (s summary) withoutRepeats(h float64) (kept summary) {
-	excess, followsFailure := s.height()-h, false
+	excess := s.height() - h
+	followsFailure := false
 	for _, st := range s {
 		isFailure := st.round != nil && st.round.IsFailure
 		if isFailure && followsFailure && excess > 0 {
@@ -50,7 +51,8 @@ func (s summary) withoutRepeats(h float64) (kept summary) {
 		} else {
 			kept = append(kept, st)
 		}
-		followsFailure = isFailure || followsFailure && st.round != nil && !st.round.IsSolid
+		isInconclusive := st.round != nil && !st.round.IsSolid
+		followsFailure = isFailure || followsFailure && isInconclusive
 	}
 	return kept
 }
@@ -121,13 +123,18 @@ func (p *Picture) summarize(bands []int) (s summary) {
 	if p.isStill { // it may leave out most of its lines
 		reach *= 16
 	}
-	for i, h, skipped := p.story.Len()-1, 0., 0; h <= reach && skipped < skippedMax && (i >= 0 || len(bands) > 0); {
+	i := p.story.Len() - 1
+	hasOlder := func() bool { return i >= 0 || len(bands) > 0 }
+	h := 0.
+	skipped := 0
+	for hasOlder() && h <= reach && skipped < skippedMax {
 		begins := -1
 		if i >= 0 {
 			begins = p.story.First(i)
 		}
 		if n := p.countSharingBand(bands, begins); n > 0 {
-			s, bands = append(s, p.bandStrip(bands[len(bands)-n:])), bands[:len(bands)-n]
+			s = append(s, p.bandStrip(bands[len(bands)-n:]))
+			bands = bands[:len(bands)-n]
 		} else {
 			round := p.story.Line(i)
 			i--
@@ -148,7 +155,8 @@ func (p *Picture) countSharingBand(steps []int, event int) (n int) {
 	const changesMax = 3
 	for _, i := range slices.Backward(steps) {
 		s := &p.diagram.Steps[i]
-		if s.Event <= event || n == changesMax || n > 0 && s.Change != p.diagram.Steps[steps[len(steps)-1]].Change {
+		hasOtherColor := n > 0 && s.Change != p.diagram.Steps[steps[len(steps)-1]].Change
+		if s.Event <= event || n == changesMax || hasOtherColor {
 			break
 		}
 		if !isChange(s) {
@@ -161,7 +169,8 @@ func (p *Picture) countSharingBand(steps []int, event int) (n int) {
 
 // addSentence lays out a strip's text in a span. Its first boldLen bytes are emphasized.
 func (c *cell) addSentence(g *grid, text string, boldLen int, s span) {
-	size, head := g.detailSize(), text[:boldLen]
+	size := g.detailSize()
+	head := text[:boldLen]
 	c.description = text
 	extra := min(textWidth(head, size, true)-textWidth(head, size, false), s.width()*(1-1/display.BoldWidthFactor))
 	for _, l := range g.wrap(line{text: text, size: size}, s.width()-extra) {
@@ -172,7 +181,8 @@ func (c *cell) addSentence(g *grid, text string, boldLen int, s span) {
 		head = strings.TrimLeft(head[n:], " ·")
 		x := s.left
 		for i, part := range []string{l.text[:n], l.text[n:]} {
-			l.text, l.isBold = part, i == 0
+			l.text = part
+			l.isBold = i == 0
 			l.box.W = textWidth(l.text, size, l.isBold)
 			l.box.X, l.box.Y = x, c.bottom
 			x += l.box.W
@@ -191,14 +201,15 @@ func (g *grid) sentenceSpan() span {
 }
 
 func (p *Picture) newStrip(c *cell, step int) *strip {
-	const margin = 4
-	c.box = display.Box{X: margin, Y: 2, W: max(0, p.grid.surfaceWidth-2*margin), H: c.bottom - 4}
+	const marginY = 2
+	c.box = display.Box{X: bandMargin, Y: marginY, W: max(0, p.grid.surfaceWidth-2*bandMargin), H: c.bottom - 2*marginY}
 	return &strip{row: row{firstStep: step, cells: []cell{*c}, height: c.bottom}, opens: step}
 }
 
 func (p *Picture) bandStrip(steps []int) *strip {
 	const padding = 5
-	run, last := p.key.run, steps[len(steps)-1]
+	run := p.key.run
+	last := steps[len(steps)-1]
 	var texts []string
 	for _, i := range steps {
 		s := &p.diagram.Steps[i]
@@ -211,20 +222,24 @@ func (p *Picture) bandStrip(steps []int) *strip {
 		}
 		texts = append(texts, strings.TrimSuffix(text, run.Lang.Get("list.stop")))
 	}
-	c, text, s := cell{bottom: padding}, strings.Join(slices.Compact(texts), " · "), p.grid.sentenceSpan()
+	c := cell{bottom: padding}
+	text := strings.Join(slices.Compact(texts), " · ")
+	s := p.grid.sentenceSpan()
 	// A band has no marks, so a long text can reach across the columns.
 	s.left = max(s.left-p.grid.aside, min(s.left, s.right-textWidth(text, p.grid.detailSize(), false)-1))
 	c.addSentence(&p.grid, text, 0, s)
 	c.bottom += padding
 	st := p.newStrip(&c, last)
 	st.steps = steps
-	st.opens, st.isHarm = steps[0], !isChange(&p.diagram.Steps[last]) && p.isAlarming(&p.diagram.Steps[last])
+	st.opens = steps[0]
+	st.isHarm = !isChange(&p.diagram.Steps[last]) && p.isAlarming(&p.diagram.Steps[last])
 	return st
 }
 
 func (p *Picture) roundStrip(round *rounds.Line) *strip {
 	const marksHeight = 19
-	sentence, above, below := round.Sentence, 5., 5.
+	sentence := round.Sentence
+	above, below := 5., 5.
 	if p.grid.aside == 0 {
 		above, below = 1, marksHeight
 		if textWidth(sentence.String(), p.grid.detailSize(), true) > p.grid.sentenceSpan().width() {
@@ -238,7 +253,9 @@ func (p *Picture) roundStrip(round *rounds.Line) *strip {
 	c.bottom += below
 	c.description = p.key.run.Lang.Clauses(round.Sentence.String(), p.key.run.Names(round.Nodes))
 	st := p.newStrip(&c, max(0, p.diagram.CountAt(round.First+1)-1))
-	st.round, st.marksY, st.isPrologue = round, c.bottom/2, p.diagram.CountAt(round.First+1) == 0
+	st.round = round
+	st.marksY = c.bottom / 2
+	st.isPrologue = p.diagram.CountAt(round.First+1) == 0
 	if p.grid.aside == 0 {
 		st.marksY = c.bottom - marksHeight/2 - 1
 	}
@@ -252,7 +269,8 @@ func (d *drawing) drawSummary(s summary) {
 	}
 	above := *d
 	above.window.Y, above.window.H = d.window.Y-s.height(), s.height()
-	above.placed, above.end = make([]placedRow, len(s)), above.window.Y
+	above.placed = make([]placedRow, len(s))
+	above.end = above.window.Y
 	for i, st := range s {
 		above.placed[i] = placedRow{&st.row, above.end}
 		above.end += st.height
@@ -273,12 +291,13 @@ func (d *drawing) drawFold(y float64) {
 }
 
 func (d *drawing) drawStrip(st *strip, y float64) {
-	c, ink := &st.cells[0], d.Dim
+	c := &st.cells[0]
+	ink := d.Dim
 	switch {
 	case st.round != nil:
 		d.drawMarks(st.round, y+st.marksY)
 	case st.isHarm:
-		d.Rect(display.Style{Fill: d.Danger}, c.box.X, y+c.box.Y, c.box.W, c.box.H, 5)
+		d.Rect(display.Style{Fill: d.Danger}, c.box.X, y+c.box.Y, c.box.W, c.box.H, bandRadius)
 		ink = d.Paper
 	default:
 		ink = d.drawBandBox(c.box, y, d.isAlarming(&d.diagram.Steps[st.firstStep]))
@@ -291,12 +310,13 @@ func (d *drawing) drawStrip(st *strip, y float64) {
 	}
 	for i := range c.lines {
 		l := &c.lines[i]
-		style, x := display.Style{Fill: ink, FontSize: uint8(l.size)}, l.box.X
+		style := display.Style{Fill: ink, FontSize: uint8(l.size)}
+		x := l.box.X
 		if l.isBold {
 			style.Fill, style.Bold = d.TextOfHue(st.round.Hue), true
 		}
 		style.Continues = i > 0 && c.lines[i-1].box.Y == l.box.Y
-		d.Label(style, x, y+l.box.Center().Y+l.size*.35, l.text)
+		d.Label(style, x, y+l.box.Center().Y+l.size*baselineShift, l.text)
 	}
 }
 
@@ -321,12 +341,13 @@ func (d *drawing) drawMarks(round *rounds.Line, y float64) {
 // drawWord draws a word on a lifeline, in place of a mark.
 func (d *drawing) drawWord(at display.Point, text string) {
 	d.drawBox(display.Style{Fill: d.Paper}, display.BoxAround(at, display.Pt(textWidth(text, fontSizeMin, true)+6, 14)))
-	d.Label(display.Style{Fill: d.Dim, FontSize: fontSizeMin, Bold: true, Align: display.Middle}, at.X, at.Y+fontSizeMin*.35, text)
+	d.Label(display.Style{Fill: d.Dim, FontSize: fontSizeMin, Bold: true, Align: display.Middle}, at.X, at.Y+fontSizeMin*baselineShift, text)
 }
 
 // drawOffice draws a crown, which is struck out if the node no longer leads.
 func (d *drawing) drawOffice(at display.Point, leads bool) {
-	b, color := display.BoxAround(at, display.Pt(18, 12)), d.Text
+	b := display.BoxAround(at, display.Pt(18, 12))
+	color := d.Text
 	if !leads {
 		color = d.Dim.WithAlpha(.45)
 	}
@@ -347,7 +368,8 @@ func (d *drawing) drawMark(round *rounds.Line, id consensus.NodeID, at display.P
 		d.drawWord(at, display.Shorten(d.Run.Name(round.Client), d.grid.pitch, fontSizeMin, display.Sans))
 		return
 	}
-	style, r := display.Style{Fill: d.Paper, Stroke: color, Width: 1.5}, 5.
+	style := display.Style{Fill: d.Paper, Stroke: color, Width: 1.5}
+	r := 5.
 	if round.IsSolid && round.Kind != rounds.Deletion {
 		style.Fill = color
 	}
@@ -383,7 +405,7 @@ func (d *drawing) drawOpener(st *strip, y float64, attributes ...string) display
 	b := display.Box{Y: y, W: d.window.W, H: st.height}
 	d.Group(append(attributes, "role", "button", "aria-label", st.cells[0].description,
 		"data-at", pointAttribute(b.Center()), "style", "cursor:pointer;outline-offset:-2px")...)
-	d.Rect(display.Style{Fill: d.Paper.WithAlpha(.004)}, b.X, b.Y, b.W, b.H, 0)
+	d.Rect(display.Style{Fill: d.Paper.WithAlpha(hitAreaAlpha)}, b.X, b.Y, b.W, b.H, 0)
 	d.Ungroup()
 	return b
 }

@@ -22,7 +22,8 @@ type Statement struct {
 // Transcript returns the steps of a time range for formats that have their own layout. Their arrows take no time, so
 // a message appears where it ends. If there are more than limit statements, it returns the last ones, and isWhole is false.
 func Transcript(run *view.Run, from, until consensus.Time, limit int) (statements []Statement, isWhole bool) {
-	d, eventCount := sequence.Diagram{Words: wordsOf}, run.CountEventsUntil(until)
+	d := sequence.Diagram{Words: wordsOf}
+	eventCount := run.CountEventsUntil(until)
 	d.Update(run, eventCount, consensus.None)
 	first, end := d.CountAt(run.CountEventsUntil(from-1)), d.CountAt(eventCount)
 	for i := end - 1; i >= first && len(statements) <= limit; i-- {
@@ -47,7 +48,8 @@ func statementsOf(run *view.Run, d *sequence.Diagram, s *sequence.Step, stepCoun
 	if s.IsReplaced(stepCount) {
 		s = s.WithoutCount()
 	}
-	c, words := captionOf(run, d, s), wordsOf(run, d, s)
+	c := captionOf(run, d, s)
+	words := wordsOf(run, d, s)
 	for _, message := range c.messages {
 		if to := d.Arrow(message).To; to != sequence.NoStep && to < stepCount { // its arrow has the label
 			words = slices.DeleteFunc(words, func(text string) bool { return text == wording.SentLabel(run, message).Text })
