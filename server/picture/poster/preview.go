@@ -96,18 +96,9 @@ func Preview(ctx context.Context, script *scenario.Script, options Options, size
 	if err != nil {
 		return nil, err
 	}
-	end := cmp.Or(script.Duration, scenario.RunMax)
-	if options.Until != "" {
-		moment, err := playback.ParseNamedMoment(options.Until, script.Markers)
-		if err != nil {
-			return nil, &OptionsError{err}
-		}
-		if end = moment.T; moment.Event >= 0 {
-			if err := r.AdvanceTo(ctx, moment); err != nil {
-				return nil, err
-			}
-			end = playback.Cursor(&r.View, moment).T
-		}
+	end, err := r.previewEnd(ctx, script, options.Until)
+	if err != nil {
+		return nil, err
 	}
 	if options.Moment == "" && (!size.IsFigure || end <= at.T) {
 		at = playback.Opening(&r.View)
@@ -120,87 +111,165 @@ func Preview(ctx context.Context, script *scenario.Script, options Options, size
 		return nil, err
 	}
 	isStory := slices.ContainsFunc(script.Markers, func(m scenario.Marker) bool { return m.At == at.T })
-	linked, opening := s, playback.Opening(&r.View)
-	replays := !size.IsFigure && !isStory && options.RunEnd > 0 && at.T >= options.RunEnd && opening.T < at.T
+	linked := s
+	opening := playback.Opening(&r.View)
+	linksToEnd := options.RunEnd > 0 && at.T >= options.RunEnd && opening.T < at.T
+	replays := linksToEnd && !size.IsFigure && !isStory
 	if replays {
 		at, end = opening, at.T
 		s.Cursor = at
 	}
-	meta := previewMetadata{
-		Title: lang.Say(script.Title), Algorithm: lang.Say(r.World.Protocol().Title),
-		Pace: [][2]float64{{0, milliseconds(at.T)}}, Captions: [][3]any{}, Stills: map[string][][2]any{},
+
+	title := lang.Say(script.Title)
+	p := preview{
+		run: r, markers: script.Markers, size: size, from: at.T, until: at.T, moments: []view.Cursor{at},
+		document: display.Document{Title: title, Scheme: display.Schemes[options.Theme], Transparent: true},
+		meta: previewMetadata{
+			Title: title, Algorithm: lang.Say(r.World.Protocol().Title),
+			Pace: [][2]float64{{0, milliseconds(at.T)}}, Captions: [][3]any{}, Stills: map[string][][2]any{},
+		},
 	}
-	until, elapsed := at.T, consensus.Duration(0)
-	moments, lastStill := []view.Cursor{at}, elapsed
 	views := cmp.Or(options.View, "ring")
 	places, _ := scenario.SplitViews(views)
 	if cluster.CanAnimate(&s) && slices.Contains(places, "ring") {
-		legs := r.planPreview(ctx, script.Markers, at.T, min(end, at.T+previewSpanMax), cmp.Or(options.Speed, 1))
-		for i, leg := range legs {
-			until, elapsed = leg.To, elapsed+leg.RealTime
-			meta.Pace = append(meta.Pace, [2]float64{milliseconds(elapsed) / 1000, milliseconds(until)})
-			if elapsed-lastStill >= stillInterval || leg.From == leg.To || i == len(legs)-1 {
-				moments, lastStill = append(moments, r.View.CursorAt(until)), elapsed
-			}
-		}
+		p.addLegs(r.planPreview(ctx, script.Markers, at.T, min(end, at.T+previewSpanMax), cmp.Or(options.Speed, 1)))
 	}
-	for i, m := range script.Markers {
-		if m.At > until && i > 0 && script.Markers[i-1].At >= until { // a story also shows the caption that it is heading for
-			break
-		}
-		if at.T <= m.At && m.Caption != "" {
-			meta.Captions = append(meta.Captions, [3]any{milliseconds(m.At), texts.Plain(lang.Say(m.Caption)), i + 1})
-		}
-	}
-	document := display.Document{Title: meta.Title, Scheme: display.Schemes[options.Theme], Transparent: true}
+	p.addCaptions(lang)
 	layout := size.playground
 	if size.IsFigure {
-		figure := scene.FigureOf(&r.View, script.Markers, views, false /* canAct */)
-		meta.View, meta.Grids = views, []string{figure.Grid(false /* wide */), figure.Grid(true /* wide */)}
-		if len(places) > 1 && until > at.T {
-			meta.Stills["panels"] = r.drawStills(ctx, moments, slices.Contains(places, "diagram"), func(s view.Scene) []byte {
-				return scene.PanelsSVG(s, figure, int(size.W), document)
-			})
-		}
-		if len(places) > 1 && size.W >= scene.FigureWide {
-			size.W /= 2
-		} else if len(places) > 1 {
-			size.H = scene.StackedRingHeight
-		}
+		p.arrangeFigure(ctx, views)
 	} else if isStory {
-		_ = r.AdvanceToTime(ctx, script.Markers[len(script.Markers)-1].At) // over budget, the run so far decides
-		layout, meta.Fold = size.story[0], "panels logs diagram"
-		if shown, large := scene.StoryLogs(&r.View, script.Markers); large {
-			layout, meta.Fold = size.story[2], "panels diagram ring"
-		} else if shown {
-			layout, meta.Fold = size.story[1], "panels diagram"
+		layout = p.arrangeStory(ctx)
+	}
+	if replays && p.isAnimated() {
+		p.meta.Ending = []any{milliseconds(end), string(scene.SVG(part, linked, p.size.W, p.size.H, p.document))}
+		p.moments = append(p.moments, linked.Cursor)
+	}
+	p.addStills(ctx, layout)
+	encoded, _ := json.Marshal(p.meta) // strings and finite numbers always encode
+	p.document.Metadata = string(encoded)
+	if svg, ok := p.animate(ctx, s); ok {
+		return svg, nil
+	}
+	return scene.SVG(part, linked, p.size.W, p.size.H, p.document), nil
+}
+
+// previewEnd returns the time of the moment that until names, or the end of the script if until is empty.
+func (r *Run) previewEnd(ctx context.Context, script *scenario.Script, until string) (consensus.Time, error) {
+	if until == "" {
+		return cmp.Or(script.Duration, scenario.RunMax), nil
+	}
+	moment, err := playback.ParseNamedMoment(until, script.Markers)
+	if err != nil {
+		return 0, &OptionsError{err}
+	}
+	if moment.Event < 0 {
+		return moment.T, nil
+	}
+	if err := r.AdvanceTo(ctx, moment); err != nil {
+		return 0, err
+	}
+	return playback.Cursor(&r.View, moment).T, nil
+}
+
+// preview is a preview under construction.
+type preview struct {
+	run         *Run
+	markers     []scenario.Marker
+	size        PreviewSize
+	from, until consensus.Time // of the animation; equal if there is none
+	moments     []view.Cursor  // of the stills
+	document    display.Document
+	meta        previewMetadata
+}
+
+func (p *preview) isAnimated() bool { return p.until > p.from }
+
+// addLegs sets the length and the pace of the animation, and chooses the moments of the stills.
+func (p *preview) addLegs(legs []playback.Leg) {
+	var elapsed, lastStill consensus.Duration
+	for i, leg := range legs {
+		p.until = leg.To
+		elapsed += leg.RealTime
+		p.meta.Pace = append(p.meta.Pace, [2]float64{milliseconds(elapsed) / 1000, milliseconds(leg.To)})
+		if elapsed-lastStill >= stillInterval || leg.From == leg.To || i == len(legs)-1 {
+			p.moments = append(p.moments, p.run.View.CursorAt(leg.To))
+			lastStill = elapsed
 		}
-		size.W, size.H = layout.ring.w, layout.ring.h
 	}
-	if replays && until > at.T {
-		meta.Ending = []any{milliseconds(end), string(scene.SVG(part, linked, size.W, size.H, document))}
-		moments = append(moments, linked.Cursor)
+}
+
+// addCaptions lists the captions that appear during the preview.
+func (p *preview) addCaptions(lang *texts.Language) {
+	for i, m := range p.markers {
+		if m.At > p.until && i > 0 && p.markers[i-1].At >= p.until { // a story also shows the caption that it is heading for
+			break
+		}
+		if p.from <= m.At && m.Caption != "" {
+			p.meta.Captions = append(p.meta.Captions, [3]any{milliseconds(m.At), texts.Plain(lang.Say(m.Caption)), i + 1})
+		}
 	}
+}
+
+// arrangeFigure describes a figure's grid, draws the stills of its panels, and shrinks the cluster to make room for them.
+func (p *preview) arrangeFigure(ctx context.Context, views string) {
+	figure := scene.FigureOf(&p.run.View, p.markers, views, false /* canAct */)
+	p.meta.View = views
+	p.meta.Grids = []string{figure.Grid(false /* wide */), figure.Grid(true /* wide */)}
+	places, _ := scenario.SplitViews(views)
+	if len(places) <= 1 {
+		return
+	}
+	if p.isAnimated() {
+		p.meta.Stills["panels"] = p.run.drawStills(ctx, p.moments, slices.Contains(places, "diagram"), func(s view.Scene) []byte {
+			return scene.PanelsSVG(s, figure, int(p.size.W), p.document)
+		})
+	}
+	if p.size.W >= scene.FigureWide {
+		p.size.W /= 2
+	} else {
+		p.size.H = scene.StackedRingHeight
+	}
+}
+
+// arrangeStory chooses the layout that a story's logs need, and fits the cluster into it.
+func (p *preview) arrangeStory(ctx context.Context) (layout previewLayout) {
+	_ = p.run.AdvanceToTime(ctx, p.markers[len(p.markers)-1].At) // over budget, the run so far decides
+	switch shown, large := scene.StoryLogs(&p.run.View, p.markers); {
+	case large:
+		layout, p.meta.Fold = p.size.story[2], "panels diagram ring"
+	case shown:
+		layout, p.meta.Fold = p.size.story[1], "panels diagram"
+	default:
+		layout, p.meta.Fold = p.size.story[0], "panels logs diagram"
+	}
+	p.size.W, p.size.H = layout.ring.w, layout.ring.h
+	return layout
+}
+
+// addStills draws the stills of the views that the layout has beside the cluster.
+func (p *preview) addStills(ctx context.Context, layout previewLayout) {
 	for name, box := range map[string]extent{"logs": layout.logs, "diagram": layout.diagram} {
-		if box.w > 0 && until > at.T {
-			meta.Stills[name] = r.drawStills(ctx, moments, name == "diagram", func(s view.Scene) []byte {
-				return scene.SVG(name, s, box.w, box.h, document)
+		if box.w > 0 && p.isAnimated() {
+			p.meta.Stills[name] = p.run.drawStills(ctx, p.moments, name == "diagram", func(s view.Scene) []byte {
+				return scene.SVG(name, s, box.w, box.h, p.document)
 			})
 		}
 	}
-	encoded, _ := json.Marshal(meta) // strings and finite numbers always encode
-	document.Metadata = string(encoded)
-	if until > at.T && ctx.Err() == nil {
-		// The animation wraps around at its end, so it extends a little beyond the moment that the page holds.
-		svg, err := cluster.Animate(s, size.W, size.H, cluster.Animation{
-			Document: document, From: at.T, Until: until + (until-at.T)/5000,
-			Duration: playback.PosterLoopDuration, PageControlled: true, RoundsDown: true,
-		})
-		if _, animation, _ := bytes.Cut(svg, []byte("</metadata>")); err == nil && len(animation) <= previewBytesMax {
-			return svg, nil
-		}
+}
+
+// animate draws the animation. It returns false if there is none, or if it fails or exceeds a budget.
+func (p *preview) animate(ctx context.Context, s view.Scene) ([]byte, bool) {
+	if !p.isAnimated() || ctx.Err() != nil {
+		return nil, false
 	}
-	return scene.SVG(part, linked, size.W, size.H, document), nil
+	// The animation wraps around at its end, so it extends a little beyond the moment that the page holds.
+	svg, err := cluster.Animate(s, p.size.W, p.size.H, cluster.Animation{
+		Document: p.document, From: p.from, Until: p.until + (p.until-p.from)/5000,
+		Duration: playback.PosterLoopDuration, PageControlled: true, RoundsDown: true,
+	})
+	_, animation, _ := bytes.Cut(svg, []byte("</metadata>"))
+	return svg, err == nil && len(animation) <= previewBytesMax
 }
 
 // drawStills draws a view at each of the moments at which it has changed. If it exceeds a budget, the last still is
@@ -224,25 +293,14 @@ func milliseconds(t consensus.Time) float64 { return float64(t) / float64(consen
 // planPreview advances the run and returns the legs of a preview: paced like a figure up to the last marker, and like the
 // playground after it. A leg without length is a pause. The legs end early where the run exceeds a budget.
 func (r *Run) planPreview(ctx context.Context, markers []scenario.Marker, from, end consensus.Time, speed float64) (legs []playback.Leg) {
-	const pacerLookahead = 2 * consensus.Second // enough to see the end of a quiet stretch
 	next := r.View.CountEventsUntil(from)
-	eventLimit, messages := next+previewEventsMax, len(r.View.State(next).Messages)
+	eventLimit := next + previewEventsMax
+	messages := len(r.View.State(next).Messages)
 	var planned []playback.Leg
 	for t, left := from, playback.PosterLoopDuration; t < end && left > 0 && ctx.Err() == nil; {
 		if len(planned) == 0 {
-			stop := t
-			if i := slices.IndexFunc(markers, func(m scenario.Marker) bool { return m.At > t }); i >= 0 {
-				stop = min(markers[i].At, end)
-			}
-			if r.AdvanceToTime(ctx, stop+pacerLookahead) != nil || r.World.Now() <= stop {
+			if planned = r.planNextLegs(ctx, markers, t, end); len(planned) == 0 {
 				break
-			}
-			if stop > t {
-				planned, _ = playback.PlanLegs(&r.View, t, stop)
-				planned = append(planned, playback.Leg{From: stop, To: stop, RealTime: captionPause})
-			} else {
-				pacer := playback.Pacer{Runs: []*view.Run{&r.View}, Speed: playback.SpeedDefault, End: r.World.Now()}
-				planned = append(planned, pacer.LegAt(t))
 			}
 		}
 		leg := planned[0]
@@ -265,7 +323,28 @@ func (r *Run) planPreview(ctx context.Context, markers []scenario.Marker, from, 
 			leg.RealTime = consensus.Duration(float64(leg.To-t) * slowdown)
 		}
 		leg.RealTime = min(max(1, leg.RealTime), left)
-		legs, t, left = append(legs, leg), leg.To, left-leg.RealTime
+		legs = append(legs, leg)
+		t = leg.To
+		left -= leg.RealTime
 	}
 	return legs
+}
+
+// planNextLegs advances the run and returns the legs from t through the pause at the next marker, or a single leg after
+// the last marker. It returns nil if the run cannot advance that far.
+func (r *Run) planNextLegs(ctx context.Context, markers []scenario.Marker, t, end consensus.Time) []playback.Leg {
+	const pacerLookahead = 2 * consensus.Second // enough to see the end of a quiet stretch
+	stop := t
+	if i := slices.IndexFunc(markers, func(m scenario.Marker) bool { return m.At > t }); i >= 0 {
+		stop = min(markers[i].At, end)
+	}
+	if r.AdvanceToTime(ctx, stop+pacerLookahead) != nil || r.World.Now() <= stop {
+		return nil
+	}
+	if stop > t {
+		legs, _ := playback.PlanLegs(&r.View, t, stop)
+		return append(legs, playback.Leg{From: stop, To: stop, RealTime: captionPause})
+	}
+	pacer := playback.Pacer{Runs: []*view.Run{&r.View}, Speed: playback.SpeedDefault, End: r.World.Now()}
+	return []playback.Leg{pacer.LegAt(t)}
 }
