@@ -92,6 +92,8 @@ type runResult struct {
 	guidingPairs  pairLog           // also includes losses and lies; used to choose the next runs
 	nearMissTimes []consensus.Time  // when a rule that is off would have made a difference
 	rulesOff      consensus.RuleSet
+
+	faultEventCount int // the number of events until the faults end
 }
 
 // observeRule records the rule of an event, if it has one, in the pairs and in nearMissTimes. Event.Rule also holds the cause
@@ -165,7 +167,6 @@ func runScript(script scenario.Script, seeks goal) (result runResult, err error)
 func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *Finding {
 	checks := verdict.NewMonitor(world)
 	monitor := checks.Cluster
-	faultEventCount := 0
 	for isLast := false; !isLast; {
 		batchSize := eventsPerCheck
 		isCalm := seeks&seekStalls != 0 && world.ActionsDone() == len(world.Actions())
@@ -180,35 +181,8 @@ func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *
 		first, events := world.Drain()
 		r.eventCount = first + len(events)
 		isLast = world.Now() >= script.Duration || r.eventCount > runEventsMax || world.LimitReached()
-		for i := range events {
-			e := &events[i]
-			if e.Kind != trace.Violation {
-				r.observeRule(e)
-			} else if found := newFinding(script, world.Protocol(), e.Invariant(), e.T, first+i); found != nil && seeks&seekViolations != 0 {
-				r.eventCount, r.stoppedAt = first+i+1, world.Now()
-				return found
-			}
-			if seeks&seekViolations != 0 {
-				checks.Observe(e)
-			} else {
-				monitor.Observe(e)
-			}
-			if e.Kind == trace.Removed && seeks&spareQuorum != 0 && !monitor.QuorumRemains() {
-				r.excessRemoval = int(e.ID)
-				return nil
-			}
-			if e.Kind == trace.Account && e.Fate() == trace.FateLost && r.firstLoss.Event == 0 {
-				r.firstLoss = verdict.Violation{Event: first + i, At: e.T}
-			}
-			if e.T <= monitor.CalmAt {
-				faultEventCount = first + i
-			}
-		}
-		for _, b := range checks.Verdict().Broken { // A wrong response has no Violation event.
-			if found := newFinding(script, world.Protocol(), b.Invariant, b.At, b.Event); found != nil {
-				r.stoppedAt = world.Now() // not b.At: it can take a later response to prove this one wrong
-				return found
-			}
+		if found := r.checkEvents(world, checks, script, seeks, first, events); found != nil || r.excessRemoval > 0 {
+			return found
 		}
 		switch {
 		case !isCalm || isLast || world.Now() <= endOfActions(script.Actions):
@@ -221,6 +195,51 @@ func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *
 			isLast = monitor.IsServing() || world.Now() > monitor.CalmAt+calmTimeouts*monitor.Timeout()
 		}
 	}
+	return r.checkEnd(world, checks, script, seeks)
+}
+
+// checkEvents checks a batch of events, which begins at index first of the trace. It stops at a failure, which it returns,
+// or at an excess removal.
+func (r *runResult) checkEvents(
+	world *sim.World, checks *verdict.Monitor, script scenario.Script, seeks goal, first int, events []trace.Event,
+) *Finding {
+	monitor := checks.Cluster
+	for i := range events {
+		e := &events[i]
+		if e.Kind != trace.Violation {
+			r.observeRule(e)
+		} else if found := newFinding(script, world.Protocol(), e.Invariant(), e.T, first+i); found != nil && seeks&seekViolations != 0 {
+			r.eventCount, r.stoppedAt = first+i+1, world.Now()
+			return found
+		}
+		if seeks&seekViolations != 0 {
+			checks.Observe(e)
+		} else {
+			monitor.Observe(e)
+		}
+		if e.Kind == trace.Removed && seeks&spareQuorum != 0 && !monitor.QuorumRemains() {
+			r.excessRemoval = int(e.ID)
+			return nil
+		}
+		if e.Kind == trace.Account && e.Fate() == trace.FateLost && r.firstLoss.Event == 0 {
+			r.firstLoss = verdict.Violation{Event: first + i, At: e.T}
+		}
+		if e.T <= monitor.CalmAt {
+			r.faultEventCount = first + i
+		}
+	}
+	for _, b := range checks.Verdict().Broken { // A wrong response has no Violation event.
+		if found := newFinding(script, world.Protocol(), b.Invariant, b.At, b.Event); found != nil {
+			r.stoppedAt = world.Now() // not b.At: it can take a later response to prove this one wrong
+			return found
+		}
+	}
+	return nil
+}
+
+// checkEnd probes a finished run if it seeks stalls, and returns a failure that shows only then or in the verdict, or nil.
+func (r *runResult) checkEnd(world *sim.World, checks *verdict.Monitor, script scenario.Script, seeks goal) *Finding {
+	monitor := checks.Cluster
 	if seeks&seekStalls != 0 {
 		r.recovery = monitor.Probe()
 		r.eventCount += r.recovery.Events
@@ -236,7 +255,7 @@ func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *
 	r.played = script
 	r.played.Duration, r.played.Actions = world.Now(), world.Actions()[:world.ActionsDone()]
 	if r.recovery.Outcome == recovery.Stalled {
-		return &Finding{Script: r.played, Failure: r.recovery.Symptom, At: world.Now(), EventCount: faultEventCount, goal: seekStalls}
+		return &Finding{Script: r.played, Failure: r.recovery.Symptom, At: world.Now(), EventCount: r.faultEventCount, goal: seekStalls}
 	}
 	v := checks.VerdictWith(r.recovery)
 	if found := r.otherViolation(&v); found != nil && seeks&seekViolations != 0 {
