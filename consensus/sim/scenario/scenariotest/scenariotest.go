@@ -102,16 +102,17 @@ func actionKinds(s *scenario.Setup) []scenario.ActionKind {
 	if s.Nodes < scenario.GrownNodesMax {
 		kinds = append(kinds, scenario.Add)
 	}
-	if s.Clients > 0 || s.Nodes > 1 {
+	if hasLinks(s) {
 		kinds = append(kinds, scenario.Cut)
 	}
 	return kinds
 }
 
+func hasLinks(s *scenario.Setup) bool { return s.Clients > 0 || s.Nodes > 1 }
+
 // Action generates an action that is valid for the setup.
 func Action(setup *scenario.Setup) *rapid.Generator[scenario.Action] {
 	return rapid.Custom(func(t *rapid.T) scenario.Action {
-		hasLinks := setup.Clients > 0 || setup.Nodes > 1
 		action := scenario.Action{At: Moment().Draw(t, "at"), Kind: rapid.SampledFrom(actionKinds(setup)).Draw(t, "kind")}
 		switch action.Kind {
 		case scenario.Crash, scenario.Stop, scenario.Kill, scenario.Restart, scenario.Wipe, scenario.Remove:
@@ -142,21 +143,13 @@ func Action(setup *scenario.Setup) *rapid.Generator[scenario.Action] {
 		case scenario.Cut:
 			action.Node, action.Peer = drawLink(t, setup)
 		case scenario.Heal:
-			if hasLinks && rapid.Bool().Draw(t, "link") {
+			if hasLinks(setup) && rapid.Bool().Draw(t, "link") {
 				action.Node, action.Peer = drawLink(t, setup)
 			}
 		case scenario.Partition:
 			action.Groups = drawGroups(t, setup.Nodes)
 		case scenario.Drop, scenario.Copy, scenario.Hold, scenario.Lie, scenario.Deliver:
-			if hasLinks && rapid.Bool().Draw(t, "next") {
-				action.Text = Name().Draw(t, "message name")
-				action.Node, action.Peer = drawLink(t, setup)
-			} else {
-				action.Message = rapid.Uint32Min(1).Draw(t, "message")
-			}
-			if action.Kind == scenario.Hold {
-				action.Value = proptest.Near(1, int64(scenario.LatencyMax)).Draw(t, "longer")
-			}
+			drawMessageAction(t, setup, &action)
 		case scenario.Byzantine:
 			action.Node = drawNode(t, setup)
 			action.Value = rapid.Int64Range(0, int64(len(consensus.LieNames))-1).Draw(t, "lie")
@@ -164,14 +157,7 @@ func Action(setup *scenario.Setup) *rapid.Generator[scenario.Action] {
 				action.Groups = []consensus.NodeSet{consensus.SetOf(to)}
 			}
 		case scenario.SetParameter:
-			action.Parameter = scenario.Parameter(rapid.IntRange(1, len(scenario.ParameterTable)-1).Draw(t, "dial"))
-			action.Value = Parameter(action.Parameter).Draw(t, "value")
-			scope := action.Parameter.Info().Scope
-			if hasLinks && scope == scenario.PerLink && rapid.Bool().Draw(t, "on a link") {
-				action.Node, action.Peer = drawLink(t, setup)
-			} else if scope != scenario.PerRun && rapid.Bool().Draw(t, "of a node") {
-				action.Node = drawNode(t, setup)
-			}
+			drawParameterChange(t, setup, &action)
 		case scenario.SetClock:
 			action.Node = drawNode(t, setup)
 			action.Value = proptest.Near(-int64(scenario.OffsetMax), int64(scenario.OffsetMax)).Draw(t, "offset")
@@ -183,6 +169,31 @@ func Action(setup *scenario.Setup) *rapid.Generator[scenario.Action] {
 		}
 		return action
 	})
+}
+
+// drawMessageAction fills in an action on a message, which is either the next of its name on a link or given by number.
+func drawMessageAction(t *rapid.T, setup *scenario.Setup, action *scenario.Action) {
+	if hasLinks(setup) && rapid.Bool().Draw(t, "next") {
+		action.Text = Name().Draw(t, "message name")
+		action.Node, action.Peer = drawLink(t, setup)
+	} else {
+		action.Message = rapid.Uint32Min(1).Draw(t, "message")
+	}
+	if action.Kind == scenario.Hold {
+		action.Value = proptest.Near(1, int64(scenario.LatencyMax)).Draw(t, "longer")
+	}
+}
+
+// drawParameterChange fills in a parameter, its value, and where it applies.
+func drawParameterChange(t *rapid.T, setup *scenario.Setup, action *scenario.Action) {
+	action.Parameter = scenario.Parameter(rapid.IntRange(1, len(scenario.ParameterTable)-1).Draw(t, "dial"))
+	action.Value = Parameter(action.Parameter).Draw(t, "value")
+	scope := action.Parameter.Info().Scope
+	if hasLinks(setup) && scope == scenario.PerLink && rapid.Bool().Draw(t, "on a link") {
+		action.Node, action.Peer = drawLink(t, setup)
+	} else if scope != scenario.PerRun && rapid.Bool().Draw(t, "of a node") {
+		action.Node = drawNode(t, setup)
+	}
 }
 
 func drawNode(t *rapid.T, setup *scenario.Setup) consensus.NodeID {
