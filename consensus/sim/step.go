@@ -165,11 +165,10 @@ func (w *World) dispatchKey(k key) {
 func (w *World) nextKey() (key, bool) {
 	for len(w.queue.keys) > 0 {
 		k := w.queue.keys[0]
+		isValid := false
 		switch k.kind() {
 		case refMessage:
-			if w.flights[k.index()].keySeq == k.seq() {
-				return k, true
-			}
+			isValid = w.flights[k.index()].keySeq == k.seq()
 		case refTimer:
 			id, timerID := k.timer()
 			t := &w.node(id).timers[timerID]
@@ -178,16 +177,15 @@ func (w *World) nextKey() (key, bool) {
 			case t.expiresAt == never || t.inInbox || w.manual:
 				t.keyTime = never
 			case t.expiresAt == k.at:
-				return k, true
+				isValid = true
 			default:
 				w.queue.pop()
 				t.keySeq, t.keyTime = w.queue.push(t.expiresAt, k.ref()), t.expiresAt
 				continue
 			}
 		case refDisk:
-			if n := w.node(k.node()); len(n.writes) > 0 && n.writes[0].keySeq == k.seq() {
-				return k, true
-			}
+			n := w.node(k.node())
+			isValid = len(n.writes) > 0 && n.writes[0].keySeq == k.seq()
 		case refClient:
 			c := &w.clients[k.index()]
 			switch {
@@ -195,28 +193,23 @@ func (w *World) nextKey() (key, bool) {
 			case c.waitEnd == never || w.manual && !c.paused:
 				c.keyTime = never
 			case c.waitEnd == k.at:
-				return k, true
+				isValid = true
 			default:
 				w.queue.pop()
 				c.keySeq, c.keyTime = w.queue.push(c.waitEnd, k.ref()), c.waitEnd
 				continue
 			}
 		case refLoad:
-			if w.load.keySeq == k.seq() {
-				return k, true
-			}
+			isValid = w.load.keySeq == k.seq()
 		case refProcessor:
-			if w.node(k.node()).processorKeySeq == k.seq() {
-				return k, true
-			}
+			isValid = w.node(k.node()).processorKeySeq == k.seq()
 		case refStopLimit:
-			if w.node(k.node()).shutdown.keySeq == k.seq() && !w.manual {
-				return k, true
-			}
+			isValid = w.node(k.node()).shutdown.keySeq == k.seq() && !w.manual
 		case refWake:
-			if w.node(k.node()).wakeKeySeq == k.seq() {
-				return k, true
-			}
+			isValid = w.node(k.node()).wakeKeySeq == k.seq()
+		}
+		if isValid {
+			return k, true
 		}
 		w.queue.pop()
 	}
