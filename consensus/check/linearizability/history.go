@@ -113,15 +113,9 @@ func (f *Filter) Next(e *trace.Event, index uint32, p *consensus.Protocol, text 
 		}
 		return Event{Kind: Invoke, Client: e.Node, Seq: e.Seq(), Index: index, Text: command}, !asksForSlot
 	case trace.Rule:
-		if i := int(e.Rule) - 1; e.Peer.IsClient() && i >= 0 && i < len(p.Rules) && p.Rules[i].ID == p.LocalReadRule {
-			last := &f.localReadSeq[e.Peer-consensus.ClientFirst]
-			*last = max(*last, e.A) // A node may answer a delayed copy of an earlier request.
-		}
+		f.trackLocalRead(e, p)
 	case trace.Violation:
-		f.sawViolation = f.sawViolation || e.Invariant() >= len(p.Invariants) || !p.Invariants[e.Invariant()].NotGuaranteed
-		if !f.sawViolation && p.Invariants[e.Invariant()].Kind == consensus.UnprotectedWrites {
-			f.permitLoss(p)
-		}
+		f.trackViolation(e, p)
 	case trace.Account:
 		// Such a design breaks a guaranteed invariant as soon as a leader lacks a committed write without a cause.
 		if slices.ContainsFunc(p.Invariants, func(v consensus.Invariant) bool { return v.Kind == consensus.UnprotectedWrites }) {
@@ -168,6 +162,24 @@ func (f *Filter) Next(e *trace.Event, index uint32, p *consensus.Protocol, text 
 		return Event{Kind: Apply, Client: e.Peer, Seq: e.Seq(), Index: index}, isFirst || e.Peer == consensus.Clock
 	}
 	return Event{}, false
+}
+
+// trackLocalRead records the request of a Rule event in which a node serves a read locally.
+func (f *Filter) trackLocalRead(e *trace.Event, p *consensus.Protocol) {
+	i := int(e.Rule) - 1
+	isKnownRule := i >= 0 && i < len(p.Rules)
+	if e.Peer.IsClient() && isKnownRule && p.Rules[i].ID == p.LocalReadRule {
+		last := &f.localReadSeq[e.Peer-consensus.ClientFirst]
+		*last = max(*last, e.A) // A node may answer a delayed copy of an earlier request.
+	}
+}
+
+// trackViolation records whether a Violation event breaks a guarantee, or reports a loss that the design permits.
+func (f *Filter) trackViolation(e *trace.Event, p *consensus.Protocol) {
+	f.sawViolation = f.sawViolation || e.Invariant() >= len(p.Invariants) || !p.Invariants[e.Invariant()].NotGuaranteed
+	if !f.sawViolation && p.Invariants[e.Invariant()].Kind == consensus.UnprotectedWrites {
+		f.permitLoss(p)
+	}
 }
 
 func (f *Filter) response(e *trace.Event, index uint32, p *consensus.Protocol, result string) Event {
