@@ -85,23 +85,9 @@ func flagValues(c *cobra.Command, f *pflag.Flag) (names []string) {
 			}
 		}
 	case "off":
-		engine := c.Flag("engine").Value.String()
-		for _, p := range catalog.Known().Protocols {
-			for _, r := range p.Rules {
-				if r.Switchable && (engine == "" || engine == p.Name) {
-					names = append(names, r.ID)
-				}
-			}
-		}
+		return switchableRules(c.Flag("engine").Value.String())
 	case "options":
-		engine := c.Flag("engine").Value.String()
-		for _, p := range catalog.Known().Protocols {
-			for _, o := range p.Options {
-				if (engine == "" || engine == p.Name) && !slices.Contains(names, o.Name+"=") {
-					names = append(names, o.Name+"=")
-				}
-			}
-		}
+		return optionPrefixes(c.Flag("engine").Value.String())
 	case "machine":
 		for _, m := range catalog.Known().Machines {
 			names = append(names, m.Name)
@@ -122,6 +108,30 @@ func flagValues(c *cobra.Command, f *pflag.Flag) (names []string) {
 			return runFormats
 		}
 		return []string{"text", "json"}
+	}
+	return names
+}
+
+// switchableRules returns the rules that can be switched off in an engine, or in any engine if the name is empty.
+func switchableRules(engine string) (names []string) {
+	for _, p := range catalog.Known().Protocols {
+		for _, r := range p.Rules {
+			if r.Switchable && (engine == "" || engine == p.Name) {
+				names = append(names, r.ID)
+			}
+		}
+	}
+	return names
+}
+
+// optionPrefixes returns "NAME=" for each option of an engine, or of all engines if the name is empty.
+func optionPrefixes(engine string) (names []string) {
+	for _, p := range catalog.Known().Protocols {
+		for _, o := range p.Options {
+			if (engine == "" || engine == p.Name) && !slices.Contains(names, o.Name+"=") {
+				names = append(names, o.Name+"=")
+			}
+		}
 	}
 	return names
 }
