@@ -147,5 +147,7 @@ func expectsProgress(run *view.Run, t consensus.Time) bool {
 	}
 	_, _, hasNextBeat := run.BeatsAround(t)
 	clientWaits := slices.ContainsFunc(st.Clients, func(c trace.ClientState) bool { return c.HasRequest || c.Pause.IsSet() })
-	return (hasNextBeat || clientWaits) && (run.HasQuorum(st) || hasNextBeat && run.Protocol.HasFixedTiers())
+	isIdle := !hasNextBeat && !clientWaits
+	controllerMayAct := hasNextBeat && run.Protocol.HasFixedTiers()
+	return !isIdle && (run.HasQuorum(st) || controllerMayAct)
 }

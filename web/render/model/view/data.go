@@ -250,7 +250,9 @@ func (run *Run) Copies(eventCount, lineCount int) []Copy {
 	for i := range st.Nodes {
 		for k := range st.Nodes {
 			a, b := &st.Nodes[i], &st.Nodes[k]
-			if !a.Up || !b.Up || !copies[i].IsKnown || !copies[k].IsKnown || x.leadsTo(versions[i], versions[k]) {
+			bothUp := a.Up && b.Up
+			bothKnown := copies[i].IsKnown && copies[k].IsKnown
+			if !bothUp || !bothKnown || x.leadsTo(versions[i], versions[k]) {
 				continue
 			}
 			// A node that is behind will catch up, unless it leads and its log lacks the write.

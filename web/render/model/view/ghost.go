@@ -74,11 +74,12 @@ func (x *ghostIndex) trackRequest(run *Run, i int, e *trace.Event, client consen
 	requests := run.Index.RequestsOf(client)
 	request, key, command := requests[len(requests)-1], [2]uint32{uint32(client), last.Seq}, run.Command(client, last.Seq)
 	p, isProposed := x.proposals[key]
+	isFirstProposal := e.Kind == trace.Entry && !isProposed && e.Index() > run.Index.decidedUpTo
 	switch server := run.headState.Node(e.Peer); {
 	case e.Kind == trace.Retry && isProposed:
 		p.wasRetried = true
 		x.proposals[key] = p
-	case e.Kind == trace.Entry && !isProposed && last.EndEvent == 0 && e.Index() > run.Index.decidedUpTo && !run.Machine.IsRead(command):
+	case isFirstProposal && last.EndEvent == 0 && !run.Machine.IsRead(command):
 		x.proposals[key] = proposal{event: uint32(i), request: request}
 	case e.Kind == trace.Response && server != nil && run.Role(server.Role).IsLeader && run.Machine.IsRead(command):
 		x.lastReads[run.Machine.Part(command)] = servedRead{request, server.Term}

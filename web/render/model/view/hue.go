@@ -150,7 +150,8 @@ func (x *Index) rankBallot(run *Run, e *trace.Event) {
 	var oldest *RequestRecord
 	for k, client := range run.headState.Clients {
 		r := x.FindRequest(consensus.Client(k+1), client.Seq)
-		if r != nil && client.HasRequest && client.AskedNode == run.Protocol.Proposer(e.Term) && (oldest == nil || r.InvokeEvent < oldest.InvokeEvent) {
+		waitsForProposer := r != nil && client.HasRequest && client.AskedNode == run.Protocol.Proposer(e.Term)
+		if waitsForProposer && (oldest == nil || r.InvokeEvent < oldest.InvokeEvent) {
 			oldest, x.valueHues.ballots[e.Term] = r, r.hue
 		}
 	}

@@ -45,17 +45,7 @@ func (x *Index) trackPayload(run *Run, i int, e *trace.Event) {
 	if !ContinuesStep(run, i) {
 		c.stepStart, c.nextRule, c.batches = i, i, c.batches[:0]
 	}
-	if link := (NetworkLink{e.Node, e.Peer}); e.Kind == trace.Progress {
-		before, now := c.progress[link], batch{e.Peer, e.MatchIndex(), e.NextIndex()}
-		c.progress[link] = now
-		if before.end > 0 && now.first == before.first && now.end > before.end {
-			c.batches = append(c.batches, batch{e.Peer, before.end, now.end})
-		}
-	} else if e.Kind == trace.Role {
-		for to := range run.headState.Nodes {
-			delete(c.progress, NetworkLink{e.Node, consensus.NodeID(to + 1)})
-		}
-	}
+	c.trackProgress(run, e)
 	m := x.Message(e.ID)
 	if e.Kind != trace.Send || m == nil {
 		return
@@ -78,9 +68,8 @@ func (x *Index) trackPayload(run *Run, i int, e *trace.Event) {
 		IsHeartbeat: (info.IsHeartbeat || acknowledgesHeartbeat) && e.Flags&(consensus.FlagPayload|consensus.FlagNo) == 0 && !IsLyingSend(e),
 	})
 	m.isHeartbeat, x.block.hasChanges = s.IsHeartbeat, s.IsStepNews
-	if previous := run.Event(max(i-1, 0)); info.Payload == consensus.PayloadSlot && i > c.stepStart && previous.Kind == trace.Send &&
-		previous.Sub == e.Sub && (previous.D == e.D || previous.Lie() != e.Lie()) && x.Message(previous.ID) != nil {
-		m.Payload = x.Message(previous.ID).Payload // a broadcast has one rule for all its messages
+	if previous := c.previousInBroadcast(run, i, info); previous != nil {
+		m.Payload = previous.Payload // a broadcast has one rule for all its messages
 		return
 	}
 	if e.Flags&consensus.FlagNo != 0 && run.traits.hasRegisters { // the rule that refuses has the promise in A
@@ -112,6 +101,38 @@ func (x *Index) trackPayload(run *Run, i int, e *trace.Event) {
 			m.Payload = payload{Seq: cause.Payload.Seq, Count: 1, Client: request.Node}
 		}
 	}
+}
+
+// trackProgress follows what a leader has sent to each peer. A Progress event updates that, and a Role event resets it.
+func (c *payloadIndex) trackProgress(run *Run, e *trace.Event) {
+	switch e.Kind {
+	case trace.Progress:
+		link := NetworkLink{e.Node, e.Peer}
+		before, now := c.progress[link], batch{e.Peer, e.MatchIndex(), e.NextIndex()}
+		c.progress[link] = now
+		if before.end > 0 && now.first == before.first && now.end > before.end {
+			c.batches = append(c.batches, batch{e.Peer, before.end, now.end})
+		}
+	case trace.Role:
+		for to := range run.headState.Nodes {
+			delete(c.progress, NetworkLink{e.Node, consensus.NodeID(to + 1)})
+		}
+	}
+}
+
+// previousInBroadcast returns the message sent just before that of event i, if both are part of one broadcast about a
+// slot. Otherwise it returns nil.
+func (c *payloadIndex) previousInBroadcast(run *Run, i int, info *consensus.MessageInfo) *MessageRecord {
+	if info.Payload != consensus.PayloadSlot || i <= c.stepStart {
+		return nil
+	}
+	previous, e := run.Event(i-1), run.Event(i)
+	isSameKind := previous.Kind == trace.Send && previous.Sub == e.Sub
+	isSameExceptForLie := previous.D == e.D || previous.Lie() != e.Lie()
+	if !isSameKind || !isSameExceptForLie {
+		return nil
+	}
+	return run.Index.Message(previous.ID)
 }
 
 // entries returns the part of the sender's log that a message carries.
@@ -189,8 +210,12 @@ func (c *payloadIndex) statement(run *Run, i int, info *consensus.MessageInfo) p
 	}
 	for k := c.stepStart; k < i; k++ {
 		s := run.Event(k)
-		isOwn := s.Kind == trace.Rule && s.Signer() == e.Node && s.Outcome() == wanted && (s.Term == e.Term || IsLyingSend(e))
-		if r := run.Rule(s.RuleNumber()); isOwn && r != nil && r.ID == run.Protocol.Byzantine.StatementRule {
+		isOwn := s.Kind == trace.Rule && s.Signer() == e.Node
+		matchesMessage := s.Outcome() == wanted && (s.Term == e.Term || IsLyingSend(e))
+		if !isOwn || !matchesMessage {
+			continue
+		}
+		if r := run.Rule(s.RuleNumber()); r != nil && r.ID == run.Protocol.Byzantine.StatementRule {
 			return payload{Hash: s.ValueHash(), Seq: s.Seq(), Count: 1, Client: s.Peer}
 		}
 	}

@@ -33,7 +33,8 @@ func (x *Index) trackRequest(i int, e *trace.Event) {
 	}
 	if e.Kind == trace.Entry {
 		r := x.lastRequest(e.Peer)
-		if r != nil && r.Seq == e.Seq() && r.EndEvent == 0 && (r.LogIndex == 0 || e.Index() < r.LogIndex) {
+		isPending := r != nil && r.Seq == e.Seq() && r.EndEvent == 0
+		if isPending && (r.LogIndex == 0 || e.Index() < r.LogIndex) {
 			r.LogIndex = e.Index()
 		}
 	}
@@ -199,10 +200,13 @@ func (run *Run) HidesSlots() bool { return run.Head() != nil && run.IsSingleDeci
 // IsSingleDecision reports whether the run is about the first slot only: every request is a Proposal, and no load, later
 // slot or choice of state machine suggests otherwise.
 func (run *Run) IsSingleDecision(st *trace.State) bool {
-	return run.Protocol.SlotCommand != "" && run.Setup.Machine == scenario.Defaults().Machine &&
-		run.Parameter(st, scenario.Pace, consensus.None, consensus.None) == 0 &&
-		st.NodesWhere(func(n *trace.Node) bool { return n.LastIndex() > 1 }).Len() == 0 &&
-		!slices.ContainsFunc(run.Index.Requests, func(r RequestRecord) bool {
-			return !strings.HasPrefix(run.Command(r.Client, r.Seq), run.Proposal(""))
-		})
+	if run.Protocol.SlotCommand == "" || run.Setup.Machine != scenario.Defaults().Machine {
+		return false
+	}
+	hasLoad := run.Parameter(st, scenario.Pace, consensus.None, consensus.None) != 0
+	hasLaterSlot := func(n *trace.Node) bool { return n.LastIndex() > 1 }
+	isOtherCommand := func(r RequestRecord) bool {
+		return !strings.HasPrefix(run.Command(r.Client, r.Seq), run.Proposal(""))
+	}
+	return !hasLoad && st.NodesWhere(hasLaterSlot).Len() == 0 && !slices.ContainsFunc(run.Index.Requests, isOtherCommand)
 }

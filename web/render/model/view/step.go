@@ -18,7 +18,10 @@ func ContinuesStep(run *Run, i int) bool {
 	for k := i - 2; k >= max(0, i-reportsMax) && previous.Kind.IsReport(); k-- {
 		previous = run.Event(k)
 	}
-	return IsEffect(previous.Kind) && e.T == previous.T && (e.Kind.IsReport() || IsEffect(e.Kind) && e.Node == previous.Node)
+	if followsEffect := IsEffect(previous.Kind) && e.T == previous.T; !followsEffect {
+		return false
+	}
+	return e.Kind.IsReport() || IsEffect(e.Kind) && e.Node == previous.Node
 }
 
 // StepEvents returns the range of the events of the step that has event i; see [ContinuesStep]. An event outside any

@@ -330,7 +330,7 @@ func isRepetition(a, b *trace.Event) bool {
 	case trace.Rule:
 		sameOutcome := a.RuleNumber() == b.RuleNumber() && a.Outcome() == b.Outcome()
 		sameNodes := a.Node == b.Node && a.Peer == b.Peer
-		sameValues := a.Term == b.Term && a.A == b.A && a.B == b.B && a.C == b.C && a.D == b.D
+		sameValues := a.Term == b.Term && [...]uint32{a.A, a.B, a.C, a.D} == [...]uint32{b.A, b.B, b.C, b.D}
 		return sameOutcome && sameNodes && sameValues
 	case trace.Loss:
 		return a.Cause() == b.Cause() && a.Peer == b.Peer

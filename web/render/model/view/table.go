@@ -146,7 +146,13 @@ func (run *Run) storedItems(eventCount int, id consensus.NodeID, applied Copy, t
 	if !run.traits.leaderHasAllEntries { // only a log without holes can be replayed
 		return run.itemsOf(applied.machine, topics)
 	}
-	n, empty := run.State(eventCount).Node(id), run.Index.data.machine(0)
+	return run.replayedItems(eventCount, id, applied, topics)
+}
+
+// replayedItems returns the items that result from a node's whole log, and those of the acknowledged writes that it lacks.
+func (run *Run) replayedItems(eventCount int, id consensus.NodeID, applied Copy, topics []string) (items []Item) {
+	n := run.State(eventCount).Node(id)
+	empty := run.Index.data.machine(0)
 	if applied.Index > n.LastIndex() { // the log was truncated, and the machine is not rebuilt yet
 		applied = Copy{machine: empty}
 	}
@@ -179,15 +185,20 @@ func (run *Run) storedItems(eventCount int, id consensus.NodeID, applied Copy, t
 			stored.Apply(command)
 		}
 	}
-	acknowledgedItems, survivingItems := run.itemsOf(acknowledged, topics), run.itemsOf(surviving, topics)
-	for _, want := range run.itemsOf(stored, topics) {
-		if want.isIn(items) || !want.isIn(acknowledgedItems) {
+	return addMissedItems(items, run.itemsOf(stored, topics), run.itemsOf(acknowledged, topics), run.itemsOf(surviving, topics))
+}
+
+// addMissedItems marks or appends the wanted items that are acknowledged, but not among items. Those that are not among
+// the surviving ones are lost.
+func addMissedItems(items, wanted, acknowledged, surviving []Item) []Item {
+	for _, want := range wanted {
+		if want.isIn(items) || !want.isIn(acknowledged) {
 			continue
 		}
 		if i := slices.IndexFunc(items, func(o Item) bool { return o.key == want.key }); i >= 0 {
-			items[i].Expected, items[i].IsLost = want.Value, !want.isIn(survivingItems)
+			items[i].Expected, items[i].IsLost = want.Value, !want.isIn(surviving)
 		} else {
-			items = append(items, Item{Name: want.Name, Expected: want.Value, IsLost: !want.isIn(survivingItems), key: want.key})
+			items = append(items, Item{Name: want.Name, Expected: want.Value, IsLost: !want.isIn(surviving), key: want.key})
 		}
 	}
 	return items

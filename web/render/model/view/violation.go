@@ -24,7 +24,8 @@ func (x *Index) trackConflict(run *Run, i int, e *trace.Event) {
 		k := slices.IndexFunc(x.Decisions, func(d Decision) bool { return d.LogIndex >= e.Index() })
 		wasCommitted := b.HasEntry && k >= 0 && run.Event(int(x.Decisions[k].Event)).Node == e.Peer
 		isLaterLeader := run.Role(node.Role).IsLeader && node.Term > b.Term && run.traits.leaderHasAllEntries
-		if wasCommitted && isLaterLeader && e.Index() > node.SnapshotIndex && (!a.HasEntry || !EqualCommand(a, b)) {
+		lacksEntry := e.Index() > node.SnapshotIndex && (!a.HasEntry || !EqualCommand(a, b))
+		if wasCommitted && isLaterLeader && lacksEntry {
 			x.LackedEntries[i] = b
 		}
 		if a.HasEntry && b.HasEntry && a.Term == b.Term && !EqualCommand(a, b) {

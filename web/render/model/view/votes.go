@@ -84,8 +84,10 @@ func (run *Run) BestInformed(at Cursor, st *trace.State, b BlockVotes, kind cons
 	for _, i := range run.Index.recentReplies(at) {
 		e := run.Event(int(i))
 		isPrevote := e.Outcome() == consensus.Prevote || e.Outcome() == consensus.PrevoteNil
-		if n := st.Node(e.Node); n != nil && n.Up && n.Lies == nil && e.T >= n.UpOrDownSince &&
-			e.Term == b.round && e.ValueHash() == b.hash && isPrevote == (kind == consensus.Prevote) {
+		isWantedVote := e.Term == b.round && e.ValueHash() == b.hash && isPrevote == (kind == consensus.Prevote)
+		n := st.Node(e.Node)
+		remembersVote := n != nil && n.Up && e.T >= n.UpOrDownSince
+		if isWantedVote && remembersVote && n.Lies == nil {
 			received[n.ID].Add(e.Signer())
 			if received[n.ID].Len() > signers.Len() {
 				best, signers = n.ID, received[n.ID]
