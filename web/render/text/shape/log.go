@@ -73,8 +73,11 @@ func (m Moment) unapplied(n *trace.Node, first, last consensus.Index) (index con
 			return index, true
 		}
 		command := m.Run.CellCommand(cell)
+		if hasCommand := cell.HasEntry && (command != "" || cell.Client != consensus.None); !hasCommand {
+			continue
+		}
 		_, isForSlot := m.Run.Protocol.CutSlotCommand(command) // the state machine never gets it
-		if cell.HasEntry && (command != "" || cell.Client != consensus.None) && (isForSlot || index > applied && !m.Run.Machine.IsRead(command)) {
+		if isForSlot || index > applied && !m.Run.Machine.IsRead(command) {
 			return index, false
 		}
 	}

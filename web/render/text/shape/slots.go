@@ -52,7 +52,9 @@ func (s *slots) Chips(m Moment, n *trace.Node) []Chip {
 		client := &m.State.Clients[i]
 		wanted := trace.Cell{Client: consensus.Client(i + 1), Seq: client.Seq, Term: n.Term}
 		wasLostInCrash := client.EarlierAttempts == 0 && client.InvokedAt < n.UpOrDownSince
-		if client.HasRequest && client.AskedNode == n.ID && !wasLostInCrash && (held.Client != wanted.Client || held.Seq != wanted.Seq) {
+		isProposing := client.HasRequest && client.AskedNode == n.ID && !wasLostInCrash
+		isHeld := held.Client == wanted.Client && held.Seq == wanted.Seq
+		if isProposing && !isHeld {
 			value := wording.EntryLabel(m.Run, wanted)
 			if strings.Contains(value, " ") {
 				value = wording.QuoteText(value)

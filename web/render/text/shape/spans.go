@@ -182,8 +182,9 @@ func (t *Timeline) ongoing(kind SpanKind, lane consensus.NodeID, resource string
 // end ends an ongoing span, if there is one. A lease takes its conflicts with it.
 func (t *Timeline) end(kind SpanKind, lane consensus.NodeID, resource string, at consensus.Time) {
 	for _, s := range t.Spans {
+		isTarget := s.Kind == kind && s.Lane == lane
 		isItsConflict := s.Kind == Conflict && (s.Lane == lane || s.Peer == lane)
-		if s.To == Ongoing && s.right.Resource == resource && (s.Kind == kind && s.Lane == lane || isItsConflict) {
+		if (isTarget || isItsConflict) && s.To == Ongoing && s.right.Resource == resource {
 			s.To = at
 		}
 	}
@@ -290,42 +291,13 @@ func (t *Timeline) readGrant(e *trace.Event) {
 // readPromises follows the proposers' broadcasts, and the ballot below which no quorum will accept anything.
 func (t *Timeline) readPromises(m Moment, e *trace.Event, quorums consensus.Quorums) {
 	run, all := t.run, consensus.FirstNodes(len(m.State.Nodes))
-	for ; t.decisions < len(run.Index.Decisions) && int(run.Index.Decisions[t.decisions].Event) <= t.next; t.decisions++ {
-		if n := m.State.Node(e.Node); n != nil {
-			if c := n.At(run.Index.Decisions[t.decisions].LogIndex); c.Client.IsClient() {
-				t.decidedAt = e.T
-				t.begin(Span{From: e.T, Title: wording.EntryLabel(run, c), Detail: t.lang.Get("scene.chosen"), Hue: run.EntryHue(c)})
-			}
-		}
-	}
+	t.readDecisions(m, e)
 	switch {
 	case !e.Node.IsNode():
 	case e.Kind == trace.Term:
-		t.terms[e.Node] = e.Term
-		below := m.State.NodesWhere(func(n *trace.Node) bool { return t.terms[n.ID] < e.Term })
-		at := m.State.NodesWhere(func(n *trace.Node) bool { return t.terms[n.ID] == e.Term })
-		if e.Term == t.promised || e.Term == 0 || quorums.CanDecide(below) || e.Term < t.promised && !quorums.CanDecide(at) {
-			return
-		}
-		s := Span{From: e.T, Title: run.TermWord(), Detail: run.TermText(e.Term), IsPromise: true}
-		if t.shape.Traits().HasPromises {
-			s.Title = t.lang.Get("spans.promised")
-		}
-		for _, a := range t.Arrows {
-			if sent, _ := run.MessageEvents(a.first); sent >= 0 && run.Event(sent).Term == e.Term {
-				s.Hue, a.Due = a.Hue, max(a.Due, e.T) // the arrow points at the promise that it won
-			}
-		}
-		t.promised = e.Term
-		t.begin(s)
+		t.readTerm(m, e, quorums)
 	case e.Kind == trace.Role:
-		if s := t.ongoing(Idle, e.Node, ""); s != nil && e.T-s.From <= 2*consensus.Millisecond { // an immediate retry is no wait
-			s.Title = ""
-		}
-		t.end(Idle, e.Node, "", e.T)
-		if role := run.Role(e.Role()); t.active.Has(e.Node) && !role.IsLeader && !role.CollectsVotes && e.T != t.decidedAt {
-			t.begin(Span{Kind: Idle, Lane: e.Node, From: e.T, Title: wording.RoleName(run, e.Role())})
-		}
+		t.readBackoff(e)
 	case e.Kind == trace.Loss:
 		a := t.arrow(e.ID)
 		a.missed.Add(e.Node)
@@ -338,23 +310,86 @@ func (t *Timeline) readPromises(m Moment, e *trace.Event, quorums consensus.Quor
 			a.IsRefused, a.Label = true, t.lang.Get("spans.rejected", "request", a.Label)
 		}
 	default:
-		info := run.MessageInfo(e.MessageKind())
-		if info == nil || info.ReplyKind == 0 || e.Term == 0 || !t.active.Has(e.Node) || info.Payload == 0 && run.IsRoutine(e.ID) {
-			return
-		}
-		if a := t.arrow(e.ID - 1); a.From == e.Node && a.Sent == e.T {
-			a.last, a.Due = e.ID, min(a.Due, e.Arrival())
-			return
-		}
-		if !slices.Contains(t.proposers, e.Node) {
-			t.proposers = append(t.proposers, e.Node)
-		}
-		label := wording.SentLabel(run, e.ID)
-		verb, _, _ := strings.Cut(label.Brief, " ")
-		a := &Arrow{From: e.Node, Sent: e.T, Due: e.Arrival(), Label: verb + " " + run.TermText(e.Term), Hue: t.hue(e.Node), first: e.ID, last: e.ID}
-		if label.Value.HasEntry {
-			a.Label, a.ValueHue = a.Label+" "+wording.EntryLabel(run, label.Value), run.EntryHue(label.Value)
-		}
-		t.Arrows = append(t.Arrows, a)
+		t.readBroadcast(e)
 	}
+}
+
+// readDecisions begins a span for each client's value that has been chosen since the previous event.
+func (t *Timeline) readDecisions(m Moment, e *trace.Event) {
+	run := t.run
+	for ; t.decisions < len(run.Index.Decisions) && int(run.Index.Decisions[t.decisions].Event) <= t.next; t.decisions++ {
+		if n := m.State.Node(e.Node); n != nil {
+			if c := n.At(run.Index.Decisions[t.decisions].LogIndex); c.Client.IsClient() {
+				t.decidedAt = e.T
+				t.begin(Span{From: e.T, Title: wording.EntryLabel(run, c), Detail: t.lang.Get("scene.chosen"), Hue: run.EntryHue(c)})
+			}
+		}
+	}
+}
+
+// readTerm begins a promise once the nodes with lower terms are no longer a quorum.
+func (t *Timeline) readTerm(m Moment, e *trace.Event, quorums consensus.Quorums) {
+	run := t.run
+	t.terms[e.Node] = e.Term
+	if e.Term == t.promised || e.Term == 0 {
+		return
+	}
+	below := m.State.NodesWhere(func(n *trace.Node) bool { return t.terms[n.ID] < e.Term })
+	at := m.State.NodesWhere(func(n *trace.Node) bool { return t.terms[n.ID] == e.Term })
+	isSuperseded := e.Term < t.promised && !quorums.CanDecide(at)
+	if isSuperseded || quorums.CanDecide(below) {
+		return
+	}
+	s := Span{From: e.T, Title: run.TermWord(), Detail: run.TermText(e.Term), IsPromise: true}
+	if t.shape.Traits().HasPromises {
+		s.Title = t.lang.Get("spans.promised")
+	}
+	for _, a := range t.Arrows {
+		if sent, _ := run.MessageEvents(a.first); sent >= 0 && run.Event(sent).Term == e.Term {
+			s.Hue, a.Due = a.Hue, max(a.Due, e.T) // the arrow points at the promise that it won
+		}
+	}
+	t.promised = e.Term
+	t.begin(s)
+}
+
+// readBackoff ends a node's wait when its role changes, and begins one if it has stepped down without a decision.
+func (t *Timeline) readBackoff(e *trace.Event) {
+	if s := t.ongoing(Idle, e.Node, ""); s != nil && e.T-s.From <= 2*consensus.Millisecond { // an immediate retry is no wait
+		s.Title = ""
+	}
+	t.end(Idle, e.Node, "", e.T)
+	role := t.run.Role(e.Role())
+	stepsDown := t.active.Has(e.Node) && !role.IsLeader && !role.CollectsVotes
+	if stepsDown && e.T != t.decidedAt {
+		t.begin(Span{Kind: Idle, Lane: e.Node, From: e.T, Title: wording.RoleName(t.run, e.Role())})
+	}
+}
+
+// readBroadcast begins an arrow for a proposer's request, or adds the request to the arrow of its broadcast.
+func (t *Timeline) readBroadcast(e *trace.Event) {
+	run := t.run
+	info := run.MessageInfo(e.MessageKind())
+	isRequest := info != nil && info.ReplyKind != 0
+	isFromProposer := e.Term != 0 && t.active.Has(e.Node)
+	if !isRequest || !isFromProposer {
+		return
+	}
+	if info.Payload == 0 && run.IsRoutine(e.ID) {
+		return
+	}
+	if a := t.arrow(e.ID - 1); a.From == e.Node && a.Sent == e.T {
+		a.last, a.Due = e.ID, min(a.Due, e.Arrival())
+		return
+	}
+	if !slices.Contains(t.proposers, e.Node) {
+		t.proposers = append(t.proposers, e.Node)
+	}
+	label := wording.SentLabel(run, e.ID)
+	verb, _, _ := strings.Cut(label.Brief, " ")
+	a := &Arrow{From: e.Node, Sent: e.T, Due: e.Arrival(), Label: verb + " " + run.TermText(e.Term), Hue: t.hue(e.Node), first: e.ID, last: e.ID}
+	if label.Value.HasEntry {
+		a.Label, a.ValueHue = a.Label+" "+wording.EntryLabel(run, label.Value), run.EntryHue(label.Value)
+	}
+	t.Arrows = append(t.Arrows, a)
 }

@@ -22,7 +22,9 @@ func Evidence(run *view.Run, at view.Cursor, holder consensus.NodeID) (signer co
 		}
 		for k, missing := end-1, len(statements); k >= 0; k-- {
 			e := run.Event(k)
-			if e.Kind != trace.Rule || e.RuleNumber() != run.Index.StatementRule || e.Node != holder || e.Signer() != proof.Peer || e.Term != proof.Term {
+			holderSeesStatement := e.Kind == trace.Rule && e.RuleNumber() == run.Index.StatementRule && e.Node == holder
+			matchesProof := e.Signer() == proof.Peer && e.Term == proof.Term
+			if !holderSeesStatement || !matchesProof {
 				continue
 			}
 			if kind, label := statementLabel(run, e); kind == proof.Outcome() && label.Text != statements[1].Text {

@@ -81,34 +81,44 @@ func FlightLabel(run *view.Run, f *trace.Flight) (label MessageLabel) {
 		if label.Text = label.Brief; m.Payload.Count == 0 || !isUnchanged || hasForgotten {
 			return label
 		}
-		value := run.Lang.Get("label.entries", "n", strconv.Itoa(int(m.Payload.Count)))
-		if info.Payload == consensus.PayloadSnapshot {
-			value = strconv.Itoa(int(m.Payload.Seq)) + "/" + strconv.Itoa(int(m.Payload.Count))
-		} else if info.Payload == consensus.PayloadRegister || info.Payload == consensus.PayloadProposal {
-			r := run.RegisterValue(int32(m.Payload.Seq), 0)
-			label.Value, value = r.Cell, r.Value
-		} else if m.Payload.Count == 1 {
-			label.Value = trace.Cell{Term: f.Term, Hash: m.Payload.Hash, Seq: m.Payload.Seq, Client: m.Payload.Client, HasEntry: true}
-			if c := &label.Value; (lie == consensus.TwoFaced || lie == consensus.Bluff) && c.Client.IsClient() {
-				c.Hash = uint32(consensus.Hash(consensus.Forge([]byte(run.Command(c.Client, c.Seq)))))
-			}
-			if info.IsHeartbeat && run.Setup.Clients == 0 && m.Payload.Client == consensus.None && m.Payload.Seq == consensus.SeqNoOp {
-				// A run without clients is about elections, where the no-op only announces the winner.
-				return MessageLabel{Text: run.Lang.Get("label.leads"), Brief: run.Lang.Get("label.leads-brief")}
-			}
-			value = EntryLabel(run, label.Value)
-			if lie != consensus.Honest || info.Payload == consensus.PayloadStatement && info.Statement == consensus.Proposal {
-				label.Brief = value
-			}
-		}
-		label.Text = run.Lang.Say(info.LabelWithValue, "ballot", ballot, "value", value)
-		return label
+		return label.withValue(run, f, m, lie, ballot)
 	}
 	label.Brief = label.Text
 	if colon := strings.IndexAny(label.Text, ":："); colon > 0 && f.Kind != consensus.KindReply {
 		label.Brief = label.Text[:colon]
 	}
 	return label
+}
+
+// withValue completes the label of a message that has a payload.
+func (l MessageLabel) withValue(run *view.Run, f *trace.Flight, m *view.MessageRecord, lie consensus.Lie, ballot string) MessageLabel {
+	info := run.MessageInfo(f.Kind)
+	var value string
+	switch {
+	case info.Payload == consensus.PayloadSnapshot:
+		value = strconv.Itoa(int(m.Payload.Seq)) + "/" + strconv.Itoa(int(m.Payload.Count))
+	case info.Payload == consensus.PayloadRegister || info.Payload == consensus.PayloadProposal:
+		r := run.RegisterValue(int32(m.Payload.Seq), 0)
+		l.Value, value = r.Cell, r.Value
+	case m.Payload.Count == 1:
+		l.Value = trace.Cell{Term: f.Term, Hash: m.Payload.Hash, Seq: m.Payload.Seq, Client: m.Payload.Client, HasEntry: true}
+		if c := &l.Value; (lie == consensus.TwoFaced || lie == consensus.Bluff) && c.Client.IsClient() {
+			c.Hash = uint32(consensus.Hash(consensus.Forge([]byte(run.Command(c.Client, c.Seq)))))
+		}
+		isNoOp := m.Payload.Client == consensus.None && m.Payload.Seq == consensus.SeqNoOp
+		if isNoOp && info.IsHeartbeat && run.Setup.Clients == 0 {
+			// A run without clients is about elections, where the no-op only announces the winner.
+			return MessageLabel{Text: run.Lang.Get("label.leads"), Brief: run.Lang.Get("label.leads-brief")}
+		}
+		value = EntryLabel(run, l.Value)
+		if lie != consensus.Honest || info.Payload == consensus.PayloadStatement && info.Statement == consensus.Proposal {
+			l.Brief = value
+		}
+	default:
+		value = run.Lang.Get("label.entries", "n", strconv.Itoa(int(m.Payload.Count)))
+	}
+	l.Text = run.Lang.Say(info.LabelWithValue, "ballot", ballot, "value", value)
+	return l
 }
 
 // replyLabel returns the text of a reply to a client. The trace has that text only once the client has received it. A
@@ -136,8 +146,9 @@ func replyLabel(run *view.Run, f *trace.Flight, m *view.MessageRecord, sent *tra
 	}
 	if request := run.Index.FindRequest(f.To, m.Payload.Seq); request != nil && request.EndEvent >= 2 {
 		delivery, response := run.Event(int(request.EndEvent)-2), run.Event(int(request.EndEvent)-1)
-		if answer := run.Index.Message(delivery.ID); response.Kind == trace.Response && delivery.Kind == trace.Deliver && answer != nil &&
-			(answer == m || run.Event(int(answer.SendEvent)-1).MessageSize() == sent.MessageSize()) {
+		answer := run.Index.Message(delivery.ID)
+		wasAnswered := response.Kind == trace.Response && delivery.Kind == trace.Deliver && answer != nil
+		if wasAnswered && (answer == m || run.Event(int(answer.SendEvent)-1).MessageSize() == sent.MessageSize()) {
 			return cmp.Or(run.TranslateResponse(run.Text(response.TextID())), run.Lang.Get("label.reply"))
 		}
 	}
