@@ -88,8 +88,10 @@ func (p *Chain) Draw(l *display.List, w, h float64, s *view.Scene) {
 
 // drawBackers draws a block's nodes along a row. Below each are the votes that it has received, and where it stands.
 func (d *drawing) drawBackers(b *shape.Block, nilVotes consensus.NodeSet, row display.Box) {
-	lang, em, count, quorums := d.Run.Lang, d.Em, len(d.State.Nodes), d.Run.Quorums(d.State)
-	step, hue := row.W/float64(max(4, b.Backers.Len())), d.Run.ValueHue(b.Entry)
+	lang, em := d.Run.Lang, d.Em
+	quorums := d.Run.Quorums(d.State)
+	step := row.W / float64(max(4, b.Backers.Len()))
+	hue := d.Run.ValueHue(b.Entry)
 	r := min(1.5*em, .27*step)
 	fill, ink := d.ColorsOfHue(hue)
 	if b.Received != nil && b.Backers.Minus(b.Decided).Len() > 0 {
@@ -118,37 +120,50 @@ func (d *drawing) drawBackers(b *shape.Block, nilVotes consensus.NodeSet, row di
 		if b.Decided.Has(id) {
 			say(lang.Get("chain.decided"), d.TextOfHue(hue))
 		} else if b.Received != nil {
-			gap := min(.8*em, step/float64(count+1))
-			for k := range count {
-				dot, at := display.Style{Fill: d.Faint}, display.Pt(p.X+(float64(k)-float64(count-1)/2)*gap, y-.1*em)
-				if k < b.Received[id].Len() {
-					dot.Fill = fill
-				}
-				d.Circle(dot, at, gap/3)
-				if quorums.CanDecide(consensus.FirstNodes(k+1)) && !quorums.CanDecide(consensus.FirstNodes(k)) {
-					d.Line(display.Style{Stroke: d.Text, Width: 1}, at.X+gap/2, at.Y-gap/2, at.X+gap/2, at.Y+gap/2)
-				}
-			}
-			if y += em; b.Locked.Has(id) && n.Vote != consensus.None {
+			d.drawTally(b.Received[id].Len(), quorums, display.Pt(p.X, y-.1*em), step, fill)
+			y += em
+			if b.Locked.Has(id) && n.Vote != consensus.None {
 				badge := p.Add(display.Pt(r+.4*em, -.6*r))
 				d.Circle(display.Style{Fill: fill}, badge, .62*em)
 				d.DrawPadlock(badge, .9*em, ink)
 				say(lang.Get("chain.locked"), d.TextOfHue(hue))
 			}
 		}
-		reached := 0
-		for _, peer := range consensus.FirstNodes(count).Members() {
-			if peer != id && !d.State.Cuts[id].Has(peer) && !d.State.Partitioned(id, peer) {
-				reached++
-			}
-		}
 		switch {
 		case n.Lies != nil:
 			say(lang.Get("scene.lies"), d.Danger)
-		case reached == 0 && count > 1:
+		case d.isCutOff(id):
 			say(lang.Get("chain.cut-off"), d.Dim)
 		case nilVotes.Has(id):
 			say(lang.Get("chain.nil"), d.Text)
 		}
 	}
+}
+
+// drawTally draws a row with a dot for each node, fills one for each vote, and marks where a quorum is reached.
+func (d *drawing) drawTally(votes int, quorums consensus.Quorums, center display.Point, width float64, fill display.RGBA) {
+	count := len(d.State.Nodes)
+	gap := min(.8*d.Em, width/float64(count+1))
+	for k := range count {
+		at := display.Pt(center.X+(float64(k)-float64(count-1)/2)*gap, center.Y)
+		dot := display.Style{Fill: d.Faint}
+		if k < votes {
+			dot.Fill = fill
+		}
+		d.Circle(dot, at, gap/3)
+		if quorums.CanDecide(consensus.FirstNodes(k+1)) && !quorums.CanDecide(consensus.FirstNodes(k)) {
+			d.Line(display.Style{Stroke: d.Text, Width: 1}, at.X+gap/2, at.Y-gap/2, at.X+gap/2, at.Y+gap/2)
+		}
+	}
+}
+
+// isCutOff reports whether a node has peers, but can reach none of them.
+func (d *drawing) isCutOff(id consensus.NodeID) bool {
+	count := len(d.State.Nodes)
+	for _, peer := range consensus.FirstNodes(count).Members() {
+		if peer != id && !d.State.Cuts[id].Has(peer) && !d.State.Partitioned(id, peer) {
+			return false
+		}
+	}
+	return count > 1
 }

@@ -81,43 +81,67 @@ func (l *trays) DrawBackdrop() {
 // DrawCard draws a node's data, with its role and notes above. An item has the same place in all trays, and a pipeline
 // flows from left to right.
 func (l *trays) DrawCard(n *trace.Node) {
-	tray, scale, role := l.Cards[n.ID-1], l.Scale, l.Run.Role(n.Role)
-	table, leads := l.Run.Table(l.Scene.Cursor.Events, l.Columns), n.Up && role.IsLeader
-	frame, activity := display.Style{Fill: l.SurfaceColor(), Stroke: l.Dim.WithAlpha(.35), Width: 1.25}, l.ActivityText(n, role)
+	tray := l.Cards[n.ID-1]
+	frame := display.Style{Fill: l.SurfaceColor(), Stroke: l.Dim.WithAlpha(.35), Width: 1.25}
 	if !n.Up {
-		frame.Fill, frame.DashOn, frame.DashOff, activity = l.Paper, 4, 4, l.DownDataLabel(n.ID)
+		frame.Fill, frame.DashOn, frame.DashOff = l.Paper, 4, 4
 	}
-	l.Rect(frame, tray.X, tray.Y, tray.W, tray.H, 7*scale)
-	if size, y, tray := l.LabelSize(), tray.Y-4*scale, tray; l.RoleHeight > 0 || l.hasBands {
-		if l.hasBands {
-			y = tray.Y + tray.H + size + 1
-			if set := l.sets[0].Nodes; set.Has(n.ID) && !set.Has(n.ID+1) { // below the set's edge
-				y = tray.Center().Y + l.step/2 - 3*scale
-			}
-			if n.Up && !n.Pause.IsSet() {
-				activity = "" // the sets show what the node is doing
-			}
-			if label := l.SetLabelBox(1); label.Overlaps(display.Box{X: tray.X, Y: tray.Y, W: tray.W, H: (tray.H + l.step) / 2}) {
-				tray.X -= 2*l.NodeRadius + cluster.OutlineGap
-				tray.W = label.X - tray.X
-			}
+	l.Rect(frame, tray.X, tray.Y, tray.W, tray.H, 7*l.Scale)
+	table := l.Run.Table(l.Scene.Cursor.Events, l.Columns)
+	leads := n.Up && l.Run.Role(n.Role).IsLeader
+	if l.RoleHeight > 0 || l.hasBands {
+		l.drawCaption(n, tray, table, leads)
+	}
+	l.drawContents(n, tray, table, leads)
+}
+
+// activity returns what the caption of a tray says about its node.
+func (l *trays) activity(n *trace.Node) string {
+	switch {
+	case !n.Up:
+		return l.DownDataLabel(n.ID)
+	case l.hasBands && !n.Pause.IsSet():
+		return "" // the sets show what the node is doing
+	}
+	return l.ActivityText(n, l.Run.Role(n.Role))
+}
+
+// drawCaption writes a node's activity and notes above its tray, or below it if the sets have bands.
+func (l *trays) drawCaption(n *trace.Node, tray display.Box, table *view.Table, leads bool) {
+	size := l.LabelSize()
+	y := tray.Y - 4*l.Scale
+	if l.hasBands {
+		y = tray.Y + tray.H + size + 1
+		if set := l.sets[0].Nodes; set.Has(n.ID) && !set.Has(n.ID+1) { // below the set's edge
+			y = tray.Center().Y + l.step/2 - 3*l.Scale
 		}
-		l.Label(display.Style{Fill: l.Dim, FontSize: uint8(size), Bold: leads}, tray.X+2, y, display.Shorten(activity, tray.W, size, display.Sans))
-		note, style := strings.Join(l.Notes(n.ID), " · "), display.Style{Fill: l.Danger, FontSize: uint8(size), Bold: true, Align: display.End}
-		room := tray.W - display.TextWidth(activity, size, display.Sans) - 2*size
-		if rule := table.Deletions[n.ID]; rule != 0 && l.Columns > 2 {
-			if note = l.Run.Lang.Say(l.Run.Rule(rule).Title); display.TextWidth(note, size, display.Sans) > room {
-				note = l.Run.Lang.Get("rows.deleted")
-			}
-		}
-		if note == "" && table.Omitted > 0 {
-			note, style.Fill, style.Bold = "+"+strconv.Itoa(table.Omitted), l.Dim, false
-		}
-		if note != "" && room > size {
-			l.Label(style, tray.X+tray.W-2, y, display.Shorten(note, room, size, display.Sans))
+		if label := l.SetLabelBox(1); label.Overlaps(display.Box{X: tray.X, Y: tray.Y, W: tray.W, H: (tray.H + l.step) / 2}) {
+			tray.X -= 2*l.NodeRadius + cluster.OutlineGap
+			tray.W = label.X - tray.X
 		}
 	}
-	gap, isEmpty := min(4*scale, tray.H/10), true
+	activity := l.activity(n)
+	l.Label(display.Style{Fill: l.Dim, FontSize: uint8(size), Bold: leads}, tray.X+2, y, display.Shorten(activity, tray.W, size, display.Sans))
+	note := strings.Join(l.Notes(n.ID), " · ")
+	style := display.Style{Fill: l.Danger, FontSize: uint8(size), Bold: true, Align: display.End}
+	room := tray.W - display.TextWidth(activity, size, display.Sans) - 2*size
+	if rule := table.Deletions[n.ID]; rule != 0 && l.Columns > 2 {
+		if note = l.Run.Lang.Say(l.Run.Rule(rule).Title); display.TextWidth(note, size, display.Sans) > room {
+			note = l.Run.Lang.Get("rows.deleted")
+		}
+	}
+	if note == "" && table.Omitted > 0 {
+		note = "+" + strconv.Itoa(table.Omitted)
+		style.Fill, style.Bold = l.Dim, false
+	}
+	if note != "" && room > size {
+		l.Label(style, tray.X+tray.W-2, y, display.Shorten(note, room, size, display.Sans))
+	}
+}
+
+// drawContents draws a node's hints and items in its tray.
+func (l *trays) drawContents(n *trace.Node, tray display.Box, table *view.Table, leads bool) {
+	gap := min(4*l.Scale, tray.H/10)
 	if hints := l.Run.Hints(l.Scene.Cursor.Events, n.ID); len(hints) > 0 {
 		width := tray.W / 3
 		tray.W -= width
@@ -127,6 +151,7 @@ func (l *trays) DrawCard(n *trace.Node) {
 	if table.HasTimestamps { // they need the width
 		step = (tray.W - gap) / float64(max(len(table.Columns), 1))
 	}
+	isEmpty := true
 	for i, column := range table.Columns {
 		if l.Run.IsPipeline() {
 			i = l.Columns - 1 - i
@@ -137,7 +162,7 @@ func (l *trays) DrawCard(n *trace.Node) {
 		}
 	}
 	if isEmpty && table.Omitted == 0 && l.Moment().Data(n, 1).IsKnown {
-		l.WriteCentered(l.Run.Lang.Get("scene.empty"), tray, display.Style{Fill: l.Dim}, 11*scale)
+		l.WriteCentered(l.Run.Lang.Get("scene.empty"), tray, display.Style{Fill: l.Dim}, 11*l.Scale)
 	}
 }
 

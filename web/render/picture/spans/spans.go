@@ -163,7 +163,9 @@ func (d *drawing) drawAxis(y float64) {
 		const precision = 10 * consensus.Millisecond
 		x, text := d.x[s.From], wording.FormatDecimal(int64(s.From/precision), int64(consensus.Second/precision))+wording.ThinSpace+"s"
 		b := display.BoxAround(display.Pt(x, y+.8*d.Em), display.Pt(display.TextWidth(text, size, display.Sans)+2, size))
-		if s.Kind != shape.Asking && !s.Lane.IsNode() && x >= d.left && b.X+b.W <= d.W && d.Claim(b) {
+		deservesTick := s.Kind != shape.Asking && !s.Lane.IsNode()
+		fits := x >= d.left && b.X+b.W <= d.W
+		if deservesTick && fits && d.Claim(b) {
 			d.Line(line, x, y-3, x, y+3)
 			d.Write(text, b.Center(), b.W, size, display.Style{Fill: d.Dim})
 		}

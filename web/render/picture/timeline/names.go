@@ -31,7 +31,9 @@ func (x *EventIndex) addExchange(e *trace.Event, i int) {
 	}
 	switch e.Kind {
 	case trace.Crash, trace.Boot, trace.Partition:
-		if (e.Kind != trace.Partition || e.Group() == 0) && (e.Kind != trace.Boot || e.Node.IsNode() && len(x.nodeChanges[e.Node-1]) > 0) {
+		isRestart := e.Kind == trace.Boot && e.Node.IsNode() && len(x.nodeChanges[e.Node-1]) > 0
+		beginsPartition := e.Kind == trace.Partition && e.Group() == 0
+		if e.Kind == trace.Crash || isRestart || beginsPartition {
 			x.faults = append(x.faults, i)
 		}
 	case trace.Role:

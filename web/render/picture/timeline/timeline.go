@@ -207,7 +207,9 @@ func (d *drawing) drawChangeMarks(changes []nodeChange, i int, p display.Point, 
 	if d.Run.Role(change.role).IsLeader && !ledBefore {
 		d.Circle(display.Style{Fill: fill}, p, 4)
 		text := d.Run.TermWord() + " " + d.Run.TermText(change.term)
-		if d.laneHeight >= 22 && p.X > labelEnd && change.term > 0 && !d.Scene.Simplified && !d.Shape().Traits().HidesTerms {
+		hasRoom := d.laneHeight >= 22 && p.X > labelEnd
+		showsTerm := change.term > 0 && !d.Scene.Simplified && !d.Shape().Traits().HidesTerms
+		if hasRoom && showsTerm {
 			d.Label(display.Style{Fill: fill, Stroke: d.Paper, Width: 3, FontSize: 10, Bold: true}, p.X+3, p.Y-6, text)
 			labelEnd = p.X + 4 + display.BoldWidthFactor*display.TextWidth(text, 10, display.Sans)
 		}

@@ -67,7 +67,11 @@ func (log *editLog) bestAt(txid consensus.Index) (best trace.Cell) {
 // startsSegment reports whether a txid has a start marker, or follows a finalized segment.
 func (log *editLog) startsSegment(txid consensus.Index) bool {
 	c := log.bestAt(txid)
-	return txid == 1 || c.Client == consensus.None && c.Seq == consensus.SeqSegmentStart || !c.Chosen && log.bestAt(txid-1).Chosen
+	isStartMarker := c.Client == consensus.None && c.Seq == consensus.SeqSegmentStart
+	if txid == 1 || isStartMarker {
+		return true
+	}
+	return !c.Chosen && log.bestAt(txid-1).Chosen
 }
 
 // segments returns the segments in view. What recovery has cut off belongs to none.

@@ -24,6 +24,8 @@ func suspects(n *trace.Node) bool {
 // opinion returns a monitor's part in the current or last failover, and its view of the primary. Either may be empty.
 func opinion(m shape.Moment, n *trace.Node) (vote, primary string) {
 	run, role, last := m.Run, m.Run.Role(n.Role), lastAppointment(m)
+	votedForOther := n.Vote != consensus.None && n.Vote != n.ID
+	isVoteOutdated := n.Term <= last.Term && n.Leader == last.Primary && suspects(n) // the next failover is due
 	switch {
 	case !n.Up || n.Leader == consensus.None:
 		return "", ""
@@ -31,7 +33,7 @@ func opinion(m shape.Moment, n *trace.Node) (vote, primary string) {
 		vote = votesText(m, n.Tally)
 	case last.By == n.ID && last.Term == n.Term && !suspects(n):
 		vote = votesText(m, last.Votes)
-	case n.Vote != consensus.None && n.Vote != n.ID && (n.Term > last.Term || n.Leader != last.Primary || !suspects(n)):
+	case votedForOther && !isVoteOutdated:
 		vote = run.Lang.Get("scene.voted") + " " + run.Name(n.Vote)
 	}
 	switch {
@@ -92,7 +94,8 @@ func allowanceText(m shape.Moment, allowance trace.Timer) string {
 func holdersOf(m shape.Moment, write trace.Cell, i consensus.Index) consensus.NodeSet {
 	return m.State.NodesWhere(func(n *trace.Node) bool {
 		c := n.At(i)
-		return c.HasEntry && c.Client == write.Client && c.Seq == write.Seq && (n.Up || i <= n.Flushed)
+		hasWrite := c.HasEntry && c.Client == write.Client && c.Seq == write.Seq
+		return hasWrite && (n.Up || i <= n.Flushed)
 	})
 }
 

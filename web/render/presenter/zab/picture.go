@@ -52,7 +52,9 @@ func (l *layout) phases() (occupied uint, current int) {
 		}
 		phase := standingOf(l.Moment(), n.ID).Phase
 		occupied |= 1 << phase
-		if n.Leader == n.ID && (leader == nil || n.Term > leader.Term || n.Term == leader.Term && phase < current) {
+		isLatest := leader == nil || n.Term > leader.Term
+		winsTie := leader != nil && n.Term == leader.Term && phase < current
+		if n.Leader == n.ID && (isLatest || winsTie) {
 			leader, current = n, phase
 		} else if leader == nil {
 			current = min(current, phase)
