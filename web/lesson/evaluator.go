@@ -180,8 +180,8 @@ func (ev *Evaluator) matchesEvent(c *clause, e *trace.Event) bool {
 	case "voted":
 		return e.Kind == trace.Vote && e.Peer != consensus.None && !ev.isReadingBootEvent()
 	case "proposed": // the proposer is the first to accept its own ballot
-		return e.Kind == trace.Entry && !e.WasLearned() && ev.run.Protocol.Proposer(e.Term) == e.Node &&
-			(c.object == "" || ev.run.Command(e.Peer, e.Seq()) == c.object)
+		acceptsOwnBallot := e.Kind == trace.Entry && !e.WasLearned() && ev.run.Protocol.Proposer(e.Term) == e.Node
+		return acceptsOwnBallot && (c.object == "" || ev.run.Command(e.Peer, e.Seq()) == c.object)
 	case "accepted":
 		return e.Kind == trace.Send && e.Flags&consensus.FlagYes != 0
 	case "refused":

@@ -50,7 +50,7 @@ func (b *browser) onKeyDown(event js.Value) {
 	if b.targetUsesKey(target, key) {
 		return
 	}
-	if e := b.embedded; e != nil && (key == "PageDown" && e.IsAtEnd(1) || key == "PageUp" && e.IsAtEnd(-1)) {
+	if b.pagesPastFigure(key) {
 		return // embedded.js passes the key to the surrounding page
 	}
 	if key == "Escape" && b.document.Call("querySelector", "#site-menu:popover-open").Truthy() {
@@ -69,6 +69,19 @@ func (b *browser) onKeyDown(event js.Value) {
 		b.handledKey = key
 		b.afterInput()
 	}
+}
+
+// pagesPastFigure reports whether a key would page beyond either end of an embedded figure.
+func (b *browser) pagesPastFigure(key string) bool {
+	switch {
+	case b.embedded == nil:
+		return false
+	case key == "PageDown":
+		return b.embedded.IsAtEnd(1)
+	case key == "PageUp":
+		return b.embedded.IsAtEnd(-1)
+	}
+	return false
 }
 
 // keyTarget returns the element that a key is meant for. If the input before it has not been rendered yet, keyTarget renders

@@ -26,7 +26,11 @@ const shownOperationsMax = 500
 // because that would change its run.
 func (c *Classroom) actsAsClient() bool {
 	r, s := c.Room(), c.ws.Side()
-	return s.HasRun() && len(s.State().Clients) > 0 && r.MyNumber != 0 && r.MyNode() == consensus.None && !c.IsLessonRunning()
+	if !s.HasRun() || len(s.State().Clients) == 0 {
+		return false
+	}
+	isMemberWithoutNode := r.MyNumber != 0 && r.MyNode() == consensus.None
+	return isMemberWithoutNode && !c.IsLessonRunning()
 }
 
 // MemberProposal returns the value that this tab's member proposes in a single decision, or "" if they have none.

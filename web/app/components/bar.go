@@ -42,7 +42,9 @@ func (c *Screen) adaptToRoom(p *page.Page, r *live.Room) {
 	}
 	for i, seat := range r.Status.Seats {
 		n := p.Side().Node(consensus.NodeID(i + 1))
-		if seat.State == frame.SeatAway && r.IsLive() && n != nil && n.Up && !c.Acts.IsAuthorCaption && !p.Delivery.IsManual() {
+		isUp := n != nil && n.Up
+		hasStandIn := isUp && seat.State == frame.SeatAway && r.IsLive()
+		if hasStandIn && !c.Acts.IsAuthorCaption && !p.Delivery.IsManual() {
 			c.Acts.Caption = texts.Get("room.stands-in", "node", n.ID.String())
 		}
 	}

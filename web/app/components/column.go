@@ -41,6 +41,7 @@ func (c *Screen) listsMoves(p *page.Page) bool {
 	case traits.HidesClusterFaults && traits.OwnNode == consensus.None: // a student without a node
 		return false
 	default:
-		return !p.Narrow || !p.IsSheetUp || !traits.HasSidePanel || c.HasQuizLayout || c.ViewpointName != ""
+		sheetTakesSpace := p.Narrow && p.IsSheetUp && traits.HasSidePanel
+		return !sheetTakesSpace || c.HasQuizLayout || c.ViewpointName != ""
 	}
 }

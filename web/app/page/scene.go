@@ -48,8 +48,9 @@ func (p *Page) HasStory() bool {
 // OffersViewpoints reports whether the visitor may look at the run as one of its nodes. The texts of lessons
 // refer to the cluster.
 func (p *Page) OffersViewpoints() bool {
-	return p.Traits().HasSidePanel && p.Side().HasRun() && !p.Player.IsComparing() &&
-		p.Course.Lesson() == nil && !p.Classroom.IsLessonRunning()
+	showsOneRun := p.Side().HasRun() && !p.Player.IsComparing()
+	isInLesson := p.Course.Lesson() != nil || p.Classroom.IsLessonRunning()
+	return p.Traits().HasSidePanel && showsOneRun && !isInLesson
 }
 
 // Viewpoint returns the node whose knowledge fills the page, or None if the page shows the cluster. A member who runs a
@@ -116,8 +117,10 @@ func (p *Page) awaitsPrediction() bool {
 		return slices.ContainsFunc(r.Questions.List, func(q frame.Question) bool { return q.Open })
 	}
 	l := p.Course.Lesson()
-	return l != nil && l.Plan != nil && l.StepIndex < len(l.Plan.Steps) && l.Plan.Steps[l.StepIndex].Kind == lesson.Predict &&
-		!l.AnswerRevealed && l.AnswerByStep[l.StepIndex] == ""
+	if isAtStep := l != nil && l.Plan != nil && l.StepIndex < len(l.Plan.Steps); !isAtStep {
+		return false
+	}
+	return l.Plan.Steps[l.StepIndex].Kind == lesson.Predict && !l.AnswerRevealed && l.AnswerByStep[l.StepIndex] == ""
 }
 
 // HasPlainLabels reports whether the current step of a lesson asks for labels without technical terms.

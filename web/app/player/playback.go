@@ -146,7 +146,9 @@ func (p *Player) stepOnce(dir int) bool {
 			c, ok = s.prevStepEnd(p.Level)
 		}
 		isComputed := dir < 0 || c.T <= end
-		isNearer := nearestSide == nil || (dir > 0 && c.T < nearestCursor.T) || (dir < 0 && c.T > nearestCursor.T)
+		isNearerAhead := dir > 0 && c.T < nearestCursor.T
+		isNearerBehind := dir < 0 && c.T > nearestCursor.T
+		isNearer := nearestSide == nil || isNearerAhead || isNearerBehind
 		if ok && isComputed && isNearer {
 			nearestSide, nearestCursor = s, c
 		}

@@ -108,8 +108,12 @@ func (w *Workspace) applyWaitingClicks() {
 // keepsClicks reports whether clicks wait for the run to settle. In a class they go to the relay at once, and in a lesson
 // they belong to the step that was shown.
 func (w *Workspace) keepsClicks() bool {
+	if w.Opening.IsHandover {
+		return true
+	}
 	t := w.Traits()
-	return w.Opening.IsHandover || t.CanEdit && !t.IsNarrated && w.Side().HasRun() && w.Player.Phase() != player.Lost
+	isFreePlay := t.CanEdit && !t.IsNarrated
+	return isFreePlay && w.Side().HasRun() && w.Player.Phase() != player.Lost
 }
 
 // ApplyAct passes an act to the mode that the page is in once the run has settled.

@@ -121,7 +121,9 @@ func (sel *Selection) Choose(pick view.Pick, x, y float64) {
 
 // isSameObject reports whether two picks name the same node, message, network link, entry or step, at whatever moment.
 func isSameObject(a, b view.Pick) bool {
-	return a.Node == b.Node && a.Message == b.Message && a.NetworkLink == b.NetworkLink && a.Entry == b.Entry && a.Step == b.Step
+	samePlace := a.Node == b.Node && a.NetworkLink == b.NetworkLink
+	sameItem := a.Message == b.Message && a.Entry == b.Entry && a.Step == b.Step
+	return samePlace && sameItem
 }
 
 // chooseObject selects an object and opens its popover. If the object is selected already and a popover is open, it

@@ -32,9 +32,11 @@ func NewSource(w *workspace.Workspace) Source {
 			seen, c.Fired = seen.With(e.RuleNumber()), append(c.Fired, inspect.Rule(&s.Run, s.Cursor, e.RuleNumber()))
 		}
 		isQuiet := s.Run.Rule(e.RuleNumber()).QuietOutcomes>>e.Sub&1 == 1
+		matchesChoice := chosen == 0 || chosen == e.RuleNumber()
+		isBetter := shown < 0 || isShownQuiet && !isQuiet
 		if chosen == e.RuleNumber() && i == clicked {
 			shown, isShownQuiet = i, false
-		} else if (chosen == 0 || chosen == e.RuleNumber()) && (shown < 0 || isShownQuiet && !isQuiet) {
+		} else if matchesChoice && isBetter {
 			shown, isShownQuiet = i, isQuiet
 		}
 	}

@@ -70,7 +70,8 @@ func NewWhy(w *workspace.Workspace, isBrief bool) Why {
 	for _, l := range slices.Backward(lines) {
 		row := newFeedRow(w, &l)
 		// Selecting a line makes it current. Between two steps, the latest line is.
-		if !l.AfterCursor && (l.InCurrentStep || !hasCurrent[row.Side] && (isBrief || w.Feed.PagesBack == 0)) {
+		isLatest := !hasCurrent[row.Side] && (isBrief || w.Feed.PagesBack == 0)
+		if !l.AfterCursor && (l.InCurrentStep || isLatest) {
 			hasCurrent[row.Side] = true
 			if w.OffersSource(l.side) {
 				row.SourceRule = l.Rule
