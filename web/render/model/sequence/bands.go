@@ -50,8 +50,9 @@ func continuesBand(run *view.Run, i int) bool {
 		return e.Fate() == previous.Fate()
 	}
 	change := ChangeAt(run, i)
-	isSameChange := change != NoChange && change == ChangeAt(run, i-1)
-	return isSameChange && kindOfChange(e) == Condition && kindOfChange(previous) == Condition
+	haveSameSeverity := change != NoChange && change == ChangeAt(run, i-1)
+	areBands := kindOfChange(e) == Condition && kindOfChange(previous) == Condition // other changes stand in a node's column
+	return haveSameSeverity && areBands
 }
 
 // BandEnd returns the end of the events that a band stands for.

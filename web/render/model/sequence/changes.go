@@ -25,7 +25,7 @@ func ChangeAt(run *view.Run, i int) Change {
 	case trace.Wake, trace.Heal, trace.Operate:
 		return Benign
 	case trace.Partition:
-		return faultIf(e.NodeSet().Len() > 0)
+		return faultIf(e.NodeSet().Len() > 0) // an empty group cuts nobody off
 	case trace.Byzantine:
 		return faultIf(e.Lie() != consensus.Honest)
 	case trace.Clock:
@@ -34,7 +34,7 @@ func ChangeAt(run *view.Run, i int) Change {
 		return faultIf(isWorseThanSetup(run, e))
 	case trace.Boot, trace.Option, trace.Switch:
 		if isSetup := e.T == 0 && e.ID == 0; !isSetup {
-			return faultIf(e.Kind == trace.Switch && e.IsOff())
+			return faultIf(e.Kind == trace.Switch && e.IsOff()) // a rule is turned off
 		}
 	case trace.Loss:
 		if e.Cause() == trace.CauseDropped {

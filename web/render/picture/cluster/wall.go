@@ -76,7 +76,8 @@ func (d *Drawing) wallStop(st *trace.State, from, to consensus.NodeID) float64 {
 	return stop
 }
 
-// wallContactFraction returns the fraction of a lane at which a message first touches a wall, or 0.5 if it touches none.
+// wallContactFraction returns the fraction of a lane at which a message first touches a wall.
+// If it touches none, it stops halfway, as in the simulation.
 func wallContactFraction(lane Lane, walls []Wall) float64 {
 	const steps, touchDistance = 128, WallHalfWidth + 4
 	for i := range steps {

@@ -161,6 +161,7 @@ func (s span) center(x, width float64) float64 {
 }
 
 // spanOf returns the span of a column. It reaches almost to the next lifeline, unless that has a step in the row too.
+// taken holds the columns that do. The outer columns reach to the edges.
 func (g *grid) spanOf(column consensus.NodeID, taken consensus.NodeSet) span {
 	reach := func(neighbor consensus.NodeID) float64 {
 		if taken.Has(neighbor) {
@@ -168,7 +169,8 @@ func (g *grid) spanOf(column consensus.NodeID, taken consensus.NodeSet) span {
 		}
 		return g.pitch * .9
 	}
-	s := span{g.gutter + 1, cmp.Or(g.aside, g.width) - 1}
+	columnsEnd := cmp.Or(g.aside, g.width)
+	s := span{left: g.gutter + 1, right: columnsEnd - 1}
 	if column > 1 {
 		s.left = g.x(column) - reach(column-1)
 	}

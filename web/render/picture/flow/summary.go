@@ -170,17 +170,18 @@ func (p *Picture) countSharingBand(steps []int, event int) (n int) {
 // addSentence lays out a strip's text in a span. Its first boldLen bytes are emphasized.
 func (c *cell) addSentence(g *grid, text string, boldLen int, s span) {
 	size := g.detailSize()
-	head := text[:boldLen]
+	boldRest := text[:boldLen] // what has yet to be placed
 	c.description = text
-	extra := min(textWidth(head, size, true)-textWidth(head, size, false), s.width()*(1-1/display.BoldWidthFactor))
-	for _, l := range g.wrap(line{text: text, size: size}, s.width()-extra) {
-		n := 0
-		if strings.HasPrefix(l.text, head) || strings.HasPrefix(head, l.text) {
-			n = min(len(head), len(l.text))
+	// The text is wrapped as if it were regular, so reserve what bold adds: at most as much as for a full line.
+	boldExtra := min(textWidth(boldRest, size, true)-textWidth(boldRest, size, false), s.width()*(1-1/display.BoldWidthFactor))
+	for _, l := range g.wrap(line{text: text, size: size}, s.width()-boldExtra) {
+		boldEnd := 0
+		if strings.HasPrefix(l.text, boldRest) || strings.HasPrefix(boldRest, l.text) {
+			boldEnd = min(len(boldRest), len(l.text))
 		}
-		head = strings.TrimLeft(head[n:], " ·")
+		boldRest = strings.TrimLeft(boldRest[boldEnd:], " ·") // wrapping drops the separator at a break
 		x := s.left
-		for i, part := range []string{l.text[:n], l.text[n:]} {
+		for i, part := range []string{l.text[:boldEnd], l.text[boldEnd:]} {
 			l.text = part
 			l.isBold = i == 0
 			l.box.W = textWidth(l.text, size, l.isBold)

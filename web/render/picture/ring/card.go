@@ -308,6 +308,7 @@ func (l *layout) drawUnequal(id consensus.NodeID, b display.Box) {
 	l.Line(stroke, at.X+r*.24, at.Y-r*.55, at.X-r*.24, at.Y+r*.55)
 }
 
+// DescribeCard returns a node's data and chips as clauses for screen readers.
 func (l *layout) DescribeCard(n *trace.Node) (clauses []string) {
 	disagreement := ""
 	for _, line := range l.Moment().Data(n, cardLinesMax).Lines {
@@ -316,7 +317,7 @@ func (l *layout) DescribeCard(n *trace.Node) (clauses []string) {
 			disagreement = l.Run.Lang.Get("scene.disagrees")
 		}
 	}
-	clauses = append(clauses, disagreement)
+	clauses = append(clauses, disagreement) // an empty clause is left out when they are joined
 	for _, c := range l.Shape().Chips(l.Moment(), n) {
 		label, _ := wording.Symbol(l.Run, string(c.Kind), "command", c.Text)
 		clauses = append(clauses, label)

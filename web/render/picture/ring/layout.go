@@ -122,20 +122,25 @@ func (Plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 
 // preferredNodeRadius returns the radius of the discs on a surface of w by h pixels. placeNodes may shrink them.
 func preferredNodeRadius(w, h float64, nodeCount int) float64 {
-	const radiusMin = 11
+	const (
+		radiusMin, radiusMax = 11, 46
+		pairRadiusMax        = 54  // one or two nodes need no ring
+		trioRadiusWanted     = 34  // three nodes leave room for small discs to grow toward this
+		termHeightMin        = 190 // of a surface on which the discs are kept large enough to show their terms
+	)
 	if nodeCount <= 2 {
-		return display.Clamp(min(w, h)*.12, radiusMin, 54)
+		return display.Clamp(min(w, h)*.12, radiusMin, pairRadiusMax)
 	}
 	radius := min(w, h) * .085
 	if nodeCount > 5 { // the discs shrink, so that their total area stays the same
 		radius *= math.Sqrt(5 / float64(nodeCount))
-	} else if nodeCount <= 3 {
-		radius = max(radius, min(radius*1.4, 34))
+	} else if nodeCount == 3 {
+		radius = max(radius, min(radius*1.4, trioRadiusWanted))
 	}
-	if nodeCount <= 5 && h >= 190 {
+	if nodeCount <= 5 && h >= termHeightMin {
 		radius = max(radius, cluster.TermRadiusMin+1)
 	}
-	return display.Clamp(radius, radiusMin, 46)
+	return display.Clamp(radius, radiusMin, radiusMax)
 }
 
 // fitRing makes the ring as large as the cards allow, to the right of x = left. It reports whether the cards fit.

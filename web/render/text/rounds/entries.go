@@ -23,7 +23,7 @@ func carrierKey(client consensus.NodeID, seq uint32) key {
 
 func isNoOp(c trace.Cell) bool { return c.Client == consensus.None && c.Seq == consensus.SeqNoOp }
 
-// isPast reports whether a fault or a successful election has a place below a round.
+// isPast reports whether a fault or a successful election has come since a round began.
 func (d *reader) isPast(r *round) bool {
 	return r.first < max(d.lastFault, d.lastElection[d.scope(r.slot)])
 }
@@ -219,25 +219,25 @@ func (d *reader) truncate(n *trace.Node, e *trace.Event) {
 	source := d.source(n)
 	for i := max(e.Index(), 1); i <= n.LastIndex(); i++ {
 		c := n.At(i)
-		if !c.HasEntry || source != n && isInSnapshot(source, i, c) {
+		if !c.HasEntry || source != n && isInSnapshot(source, i, c) { // an entry that a snapshot replaces is not lost
 			continue
 		}
 		k := entryKey(Deletion, i, c)
 		r := d.find(k)
-		copies := d.find(entryKey(Replication, i, c))
-		isOutOfDate := r == nil || d.isPast(r) || copies.beginsAfter(r.first)
+		replication := d.find(entryKey(Replication, i, c))
+		isOutOfDate := r == nil || d.isPast(r) || replication.beginsAfter(r.first)
 		if isOutOfDate || r.owner != source.ID {
 			r = d.add(&round{kind: Deletion, slot: i, facts: facts{
 				owner:    source.ID,
 				cell:     c,
-				isHidden: isNoOp(c) && (copies == nil || copies.isHidden),
-				isKnown:  copies != nil && copies.isKnown,
+				isHidden: isNoOp(c) && (replication == nil || replication.isHidden),
+				isKnown:  replication != nil && replication.isKnown,
 			}})
 			d.latest[k] = r
 		}
 		d.edit(r).nodes.Add(n.ID)
-		if copies != nil && copies.isOpen {
-			d.edit(copies).isOpen = false
+		if replication != nil && replication.isOpen {
+			d.edit(replication).isOpen = false
 		}
 	}
 }

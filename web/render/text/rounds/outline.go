@@ -142,6 +142,7 @@ func (d *reader) outlineResponse(e *trace.Event) {
 	}
 }
 
+// describeOutline describes a change of office or a request. Several requests are counted, and only the last is told.
 func (s *Story) describeOutline(g *group) description {
 	run := s.run
 	r := g.last

@@ -73,7 +73,9 @@ type facts struct {
 	ending   *trace.Event // what has made the owner abandon the round
 	response *trace.Event // a Response or GiveUp
 
-	isSolid, isOpen, isHidden, isContinued bool
+	isSolid bool // it has succeeded; of an Office: its owner begins to lead
+
+	isOpen, isHidden, isContinued bool
 
 	isCutOff     bool // the owner could not reach a quorum when the line began; see watchReach
 	isRetried    bool // the response answers a retry that has given the request a new start
