@@ -35,9 +35,9 @@ func (d *Drawing) drawClientTimer(i int) {
 	e := d.Run.Event(lastEvent)
 	asked := d.State.Node(c.AskedNode)
 	remaining := float64(next.At-d.Now) / float64(next.At-e.T)
-	isOverdue := remaining < .8
+	isSlow := remaining < .8
 	isAskedNodeDown := asked != nil && !asked.Up
-	if isOverdue || e.Kind == trace.Refuse || isAskedNodeDown {
+	if isSlow || e.Kind == trace.Refuse || isAskedNodeDown {
 		style := display.Style{Stroke: d.Accent, Width: 2.5, RoundEnds: true}
 		d.Layout.DrawClientTimer(i, style, remaining)
 	}

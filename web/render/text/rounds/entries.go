@@ -225,8 +225,8 @@ func (d *reader) truncate(n *trace.Node, e *trace.Event) {
 		k := entryKey(Deletion, i, c)
 		r := d.find(k)
 		replication := d.find(entryKey(Replication, i, c))
-		isOutOfDate := r == nil || d.isPast(r) || replication.beginsAfter(r.first)
-		if isOutOfDate || r.owner != source.ID {
+		isCurrent := r != nil && !d.isPast(r) && !replication.beginsAfter(r.first)
+		if !isCurrent || r.owner != source.ID {
 			r = d.add(&round{kind: Deletion, slot: i, facts: facts{
 				owner:    source.ID,
 				cell:     c,

@@ -101,10 +101,10 @@ func (s *Story) roundsAcross(event int) (across []*round) {
 // hasAdvancedFrom compares a round with its earlier facts. It is no advance if the round is only abandoned, or if its
 // client hears of it.
 func (r *round) hasAdvancedFrom(before *facts) bool {
-	hasNewReplies := r.nodes != before.nodes || r.supporters != before.supporters || r.refusers != before.refusers
+	hasNewParticipants := r.nodes != before.nodes || r.supporters != before.supporters || r.refusers != before.refusers
 	isRequest := r.kind == Read || r.kind == Request
 	hasSucceeded := r.isSolid != before.isSolid && !isRequest
-	return hasNewReplies || hasSucceeded || r.isKnown != before.isKnown
+	return hasNewParticipants || hasSucceeded || r.isKnown != before.isKnown
 }
 
 // Len returns the number of lines. It can shrink as the run goes on, when a round turns out to be a repetition.
