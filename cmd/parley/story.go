@@ -17,7 +17,7 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/internal/phrase"
 	"parley/server/picture/poster"
-	"parley/web/lesson"
+	"parley/web/lesson/walkthrough"
 	"parley/web/render/model/view"
 	"parley/web/render/text/narrate"
 )
@@ -47,7 +47,7 @@ func printStory(w io.Writer, story []storyLine) {
 
 // tell returns the story of a run up to end in the page's sentences, and markers for the lines that matter.
 func tell(run *view.Run, end view.Cursor) (story []storyLine, markers []scenario.Marker) {
-	lines, omitted := lesson.Summary(run, end, storyLinesMax)
+	lines, omitted := walkthrough.Summary(run, end, storyLinesMax)
 	for _, l := range lines {
 		if marker := (scenario.Marker{At: l.T, Caption: l.Text}); l.Matters && marker.Validate() == nil {
 			markers = append(markers, marker)

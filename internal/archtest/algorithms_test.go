@@ -59,7 +59,7 @@ func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 			"consensus/check/account.go", "consensus/check/availability", "consensus/check/hidden.go", "consensus/check/holders.go",
 			"consensus/lab/modelcheck/walk.go", "consensus/lab/recovery/monitor.go", "consensus/lab/recovery/probe.go",
 			"consensus/lab/sweep/run.go", "live/room/question.go",
-			"web/app/player/side.go", "web/lesson/storytitles.go", "web/render/text/inspect/node.go",
+			"web/app/player/side.go", "web/lesson/walkthrough/titles.go", "web/render/text/inspect/node.go",
 			"web/render/text/metrics/metrics.go", "web/render/text/narrate/leadership.go", "web/render/text/narrate/presenter.go", "web/render/text/shape",
 			"web/render/model/view/traits.go",
 		}},

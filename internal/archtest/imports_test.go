@@ -60,7 +60,7 @@ var groups = []group{
 	{name: "presenters", pkgs: []string{"web/render/presenter/..."}, mayImport: "contract trace check display pictures render standard",
 		independent: true, because: "a presenter reads only the trace, and can be deleted with its system"},
 	{name: "render", pkgs: []string{"web/render/model/...", "web/render/text/...", "web/render/picture/...", "web/render/export/...",
-		"web/lesson", "web/texts", "web/internal/callback"},
+		"web/lesson/...", "web/texts", "web/internal/callback"},
 		mayImport: "contract machines trace check results frame lab display pictures",
 		because:   "a picture is a function of the trace, whose commands it may replay, and the server draws it too"},
 	{name: "app", pkgs: []string{"web/..."}, mayImport: "contract trace check results frame lab display pictures render table",
@@ -193,7 +193,7 @@ var restrictions = []restriction{
 		because: "every visitor downloads every package (with Brotli, encoding/json adds 267 kB and net/http 1551 kB)",
 	},
 	{
-		pkgs:    []string{"web/texts", "web/lesson", "web/app/...", "web/render/model/...", "web/render/text/..."},
+		pkgs:    []string{"web/texts", "web/lesson/...", "web/app/...", "web/render/model/...", "web/render/text/..."},
 		except:  []string{"web/app/browser", "web/app/page/pagetest"},
 		never:   []string{"syscall/js", "os", "time", "math/rand/..."},
 		because: "the page is a function of the trace and a moment, and is tested without a browser",

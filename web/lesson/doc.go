@@ -13,9 +13,4 @@
 //	practice.go      the topics of practice, and the lessons that teach their rules
 //	placeholders.go  numbers and names from the run in a text
 //	script.go        reading and changing the script of a run
-//	story.go         a lesson that explains a run that a search has found
-//	storysteps.go    which events form the steps of a story; storytitles.go: their titles
-//	storycauses.go   which votes and skipped checks led to the end of a story
-//	storypaxos.go    what a story adds about ballots and adopted values
-//	summary.go       a run in a screenful, for the command line
 package lesson

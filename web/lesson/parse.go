@@ -25,14 +25,14 @@ func (m Diagnostic) Error() string {
 	return m.File + ":" + strconv.Itoa(m.Line) + ": " + m.Why
 }
 
-// stepsFile is the name of the file with the steps of a lesson.
-const stepsFile = "lesson.txt"
+// StepsFile is the name of the file with the steps of a lesson.
+const StepsFile = "lesson.txt"
 
 // Parse reads a lesson in a language, or in English if that translation is missing or lacks a step or an answer.
 // It returns as much of the lesson as it could read, and all mistakes.
 func Parse(name string, files Files, lang string) (*Lesson, []Diagnostic) {
-	p := parser{lesson: &Lesson{Name: name}, files: files, runName: "run", fileName: stepsFile}
-	for line := range strings.Lines(files[stepsFile]) {
+	p := parser{lesson: &Lesson{Name: name}, files: files, runName: "run", fileName: StepsFile}
+	for line := range strings.Lines(files[StepsFile]) {
 		p.lineNumber++
 		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
 			p.readLine(line)

@@ -10,7 +10,7 @@ import (
 
 // sample returns a lesson without mistakes. It has each kind of line.
 func sample() Files {
-	return Files{stepsFile: `lesson 99 raft
+	return Files{StepsFile: `lesson 99 raft
 read https://raft.example/paper
 tell start
 show store
@@ -80,20 +80,20 @@ func TestEachLineOfALessonReachesItsStep(t *testing.T) {
 
 func TestAMistakeIsReportedWithItsFileAndLine(t *testing.T) {
 	for _, c := range []struct{ file, right, wrong, want string }{
-		{stepsFile, "lesson 99", "lesson 100", "lesson.txt:1: write a number from 1 to 99"},
-		{stepsFile, "99 raft", "99 rafts", "lesson.txt:1: write the part"},
-		{stepsFile, "do mend", "do who", "lesson.txt:12: there is already a step who"},
-		{stepsFile, "logs rules", "logs roles", "lesson.txt:13: a step can show"},
-		{stepsFile, "n1 crashed", "n1 fell", "lesson.txt:6: the verb must be"},
-		{stepsFile, "a: n2 is leader", "a", "lesson.txt:8: the run judges the right answer"},
-		{stepsFile, "wrong b", "right b", "lesson.txt:5: a question has two to four answers"},
-		{stepsFile, "right a", "wrong a", "lesson.txt:5: a question has two to four answers"},
-		{stepsFile, "wrong d", "wrong d\nwrong e", "lesson.txt:5: a question has two to four answers"},
-		{stepsFile, "until", "#", `lesson.txt:5: add a line "until"`},
-		{stepsFile, "solution", "#", "lesson.txt:12: a task needs a solution"},
-		{stepsFile, "wrong d", "", "en.txt:18: the step who has no answer d"},
-		{stepsFile, "tell start\nshow store", "", "en.txt:5: lesson.txt has no step start"},
-		{stepsFile, "goal n1 is up", "goal n1 is up\nfail n2 is down", `en.txt:20: a line "fail"`},
+		{StepsFile, "lesson 99", "lesson 100", "lesson.txt:1: write a number from 1 to 99"},
+		{StepsFile, "99 raft", "99 rafts", "lesson.txt:1: write the part"},
+		{StepsFile, "do mend", "do who", "lesson.txt:12: there is already a step who"},
+		{StepsFile, "logs rules", "logs roles", "lesson.txt:13: a step can show"},
+		{StepsFile, "n1 crashed", "n1 fell", "lesson.txt:6: the verb must be"},
+		{StepsFile, "a: n2 is leader", "a", "lesson.txt:8: the run judges the right answer"},
+		{StepsFile, "wrong b", "right b", "lesson.txt:5: a question has two to four answers"},
+		{StepsFile, "right a", "wrong a", "lesson.txt:5: a question has two to four answers"},
+		{StepsFile, "wrong d", "wrong d\nwrong e", "lesson.txt:5: a question has two to four answers"},
+		{StepsFile, "until", "#", `lesson.txt:5: add a line "until"`},
+		{StepsFile, "solution", "#", "lesson.txt:12: a task needs a solution"},
+		{StepsFile, "wrong d", "", "en.txt:18: the step who has no answer d"},
+		{StepsFile, "tell start\nshow store", "", "en.txt:5: lesson.txt has no step start"},
+		{StepsFile, "goal n1 is up", "goal n1 is up\nfail n2 is down", `en.txt:20: a line "fail"`},
 		{"en.txt", "read: 5.2", "", `en.txt: the line "read:" is missing`},
 		{"en.txt", "learned: They return.", "", `en.txt: the line "learned:" is missing`},
 		{"en.txt", "== mend", "== who", "en.txt:20: there are two sections who"},

@@ -28,7 +28,7 @@ func describe(q Question) string { return fmt.Sprint(q.Text, " ", q.Table[1:], "
 func TestADecideStepAsksAboutTheNextRequest(t *testing.T) {
 	run, end := play(t, election)
 	l, _ := Parse("", Files{
-		stepsFile: "lesson 1 raft\ndecide first\n# a comment\ndecide second\nwhen n1 crashed\n",
+		StepsFile: "lesson 1 raft\ndecide first\n# a comment\ndecide second\nwhen n1 crashed\n",
 		"en.txt":  "== first\n> {node} is free.\n== second\n",
 	}, "zh")
 	places, unreached := Locate(l.Steps, run, end.T)

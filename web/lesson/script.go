@@ -86,3 +86,6 @@ func Unescape(text string) string {
 	}
 	return b.String()
 }
+
+// ScenarioWithout returns the name of the run in which the invariant that a rule protects is violated.
+func ScenarioWithout(ruleID string) string { return strings.Replace(ruleID, ".", "-without-", 1) }

@@ -46,7 +46,7 @@ func TestEachRunGetsItsOwnMoments(t *testing.T) {
 }
 
 func TestARunEndsWhatPlainBegan(t *testing.T) {
-	l, _ := Parse("a", Files{stepsFile: "challenge 3\ntell a\nplain\ntell b\nrun other.txt\ntell c\n"}, "en")
+	l, _ := Parse("a", Files{StepsFile: "challenge 3\ntell a\nplain\ntell b\nrun other.txt\ntell c\n"}, "en")
 	got := fmt.Sprint(l.Number, " ", l.Part)
 	for _, s := range l.Steps {
 		got += fmt.Sprint(", ", s.Run, " ", s.Simplified)
@@ -93,7 +93,7 @@ func TestMistakesInTheFilesOfALesson(t *testing.T) {
 		{"predict a\nwrong b", "== a\n- b: B", "the answer b needs its text"},
 		{"predict a\nwrong b", "== a\n- b:\n> No.", "the answer b needs its text"},
 	} {
-		if _, mistakes := Parse("a", Files{stepsFile: c.steps, "en.txt": c.texts}, "en"); !strings.Contains(fmt.Sprint(mistakes), c.want) {
+		if _, mistakes := Parse("a", Files{StepsFile: c.steps, "en.txt": c.texts}, "en"); !strings.Contains(fmt.Sprint(mistakes), c.want) {
 			t.Errorf("%q with %q: %v, want %s", c.steps, c.texts, mistakes, c.want)
 		}
 	}

@@ -136,7 +136,7 @@ func TestDeepPhrasesStayEnglish(t *testing.T) {
 // On the server, a call in the language of the page would put English words into a Chinese picture.
 func TestSharedCodeTakesItsLanguageAsAValue(t *testing.T) {
 	pageCall := regexp.MustCompile(`\btexts\.(Page|Get|Or|Count|Join|Clauses|Say|Sentence|Error)\b`)
-	for _, dir := range strings.Fields("../render/model/view ../render/text/wording ../render/text/narrate ../render/text/inspect ../render/text/metrics ../render/model/playback ../render/text/forms ../render/picture/scene ../render/picture ../render/text/shape ../render/picture/ring ../render/picture/cluster ../render/picture/rows ../render/picture/logs ../render/picture/timeline ../render/picture/scrubber ../render/presenter/* ../render/export ../render/picture/plot ../lesson ../../server/*/*") {
+	for _, dir := range strings.Fields("../render/model/view ../render/text/wording ../render/text/narrate ../render/text/inspect ../render/text/metrics ../render/model/playback ../render/text/forms ../render/picture/scene ../render/picture ../render/text/shape ../render/picture/ring ../render/picture/cluster ../render/picture/rows ../render/picture/logs ../render/picture/timeline ../render/picture/scrubber ../render/presenter/* ../render/export ../render/picture/plot ../lesson ../lesson/walkthrough ../../server/*/*") {
 		files, _ := filepath.Glob(dir + "/*.go")
 		if len(files) == 0 {
 			t.Errorf("%s has no Go files", dir)

@@ -243,7 +243,7 @@ func (r *run) usualCauseAdvice() string {
 	return phrase.Format("Usually an index is off by one, or a node that has stepped down still acts as the leader. Compare the logs just before the end of the run (section 5.3).")
 }
 
-// narrator turns events into the sentences of a story. It cannot use the page's feed, as lesson.Story does: the judge runs
+// narrator turns events into the sentences of a story. It cannot use the page's feed, as a walkthrough does: the judge runs
 // in a worker that has no translations, and the page never gets the trace of a run that it has not opened.
 type narrator struct {
 	*run

@@ -9,6 +9,7 @@ import (
 	"parley/web/app/player"
 	"parley/web/app/workspace"
 	"parley/web/lesson"
+	"parley/web/lesson/walkthrough"
 	"parley/web/render/text/narrate"
 	"parley/web/texts"
 )
@@ -21,11 +22,11 @@ func (c *Course) PollFoundRun() {
 	}
 	side := c.ws.Player.Sides[found.Side]
 	run := &side.Run
-	switch outcome, isViolated := lesson.ViolationOutcome(run, side.Script, found.End); {
+	switch outcome, isViolated := walkthrough.ViolationOutcome(run, side.Script, found.End); {
 	case run.Setup.File != 0 && (isViolated || !found.ViolatesInvariant), !found.ViolatesInvariant && found.StallReason == "":
 		c.showMistake(found)
 	case !found.ViolatesInvariant: // the search was not for a violation, so a later one is ignored
-		c.openStory(found, lesson.Outcome{Script: side.Script, End: run.CursorAt(found.End), StallReason: found.StallReason})
+		c.openStory(found, walkthrough.Outcome{Script: side.Script, End: run.CursorAt(found.End), StallReason: found.StallReason})
 	case !run.AllResponsesChecked(): // a wrong answer may still turn out to be the harm
 		side.RequestVerdict()
 	case isViolated:
@@ -38,12 +39,12 @@ func (c *Course) PollFoundRun() {
 }
 
 // openStory opens a story, which explains step by step how a run reached its end or broke a guarantee.
-func (c *Course) openStory(f *workspace.FoundRun, outcome lesson.Outcome) {
+func (c *Course) openStory(f *workspace.FoundRun, outcome walkthrough.Outcome) {
 	s := c.ws.Player.Sides[f.Side]
 	c.ws.Opening.Found = nil
 	l := c.newStory(false /* keepsOrigin */)
 	l.violationTime = outcome.Violation.T
-	files, cursors := lesson.Story(&s.Run, outcome)
+	files, cursors := walkthrough.Generate(&s.Run, outcome)
 	l.stepCursors = cursors
 	l.handleFiles(lesson.Bundle(files), "", "1")
 }

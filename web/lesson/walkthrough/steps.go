@@ -1,4 +1,4 @@
-package lesson
+package walkthrough
 
 import (
 	"slices"
@@ -11,17 +11,17 @@ import (
 	"parley/web/texts"
 )
 
-// storyStep is a step of a story.
-type storyStep struct {
+// step is a step of a walkthrough.
+type step struct {
 	end         view.Cursor // just after its last event
 	title       string
-	titleWeight int              // the importance of the title: see storytitles.go
+	titleWeight int              // the importance of the title: see titles.go
 	leader      consensus.NodeID // the leader that the title names; None: no node
 	sentences   []string
 }
 
 // addSentence adds a sentence to the step. The step keeps the title with the highest weight.
-func (s *storyStep) addSentence(end view.Cursor, text, title string, weight int) {
+func (s *step) addSentence(end view.Cursor, text, title string, weight int) {
 	s.end = end
 	s.sentences = append(s.sentences, text)
 	if weight > s.titleWeight {
@@ -30,13 +30,13 @@ func (s *storyStep) addSentence(end view.Cursor, text, title string, weight int)
 }
 
 // collectSteps returns the steps that lead to the outcome. If withAttempts is set, it includes attempts to become leader.
-func collectSteps(run *view.Run, outcome *Outcome, withAttempts bool) (steps []storyStep) {
+func collectSteps(run *view.Run, outcome *Outcome, withAttempts bool) (steps []step) {
 	mentioned := map[topic]bool{}
 	for _, line := range selectLines(run, outcome, withAttempts) {
 		e := run.Event(line.Event)
 		role, _ := roleAfter(run, line.Event)
 		isMinorRule := e.Kind == trace.Rule && !role.IsLeader && !changesLog(run, line.Event)
-		if e.Kind == trace.Send || e.Kind == trace.Retry || isMinorRule { // a story mentions these once for each topic
+		if e.Kind == trace.Send || e.Kind == trace.Retry || isMinorRule { // a walkthrough mentions these once for each topic
 			if mentioned[topicOf(e)] {
 				continue
 			}
@@ -47,12 +47,12 @@ func collectSteps(run *view.Run, outcome *Outcome, withAttempts bool) (steps []s
 			lineEnd.Events = max(lineEnd.Events, steps[n-1].end.Events)
 		}
 		if n := len(steps); n == 0 || role.IsLeader || steps[n-1].endsBefore(run, lineEnd, line.weight) {
-			steps = append(steps, storyStep{})
+			steps = append(steps, step{})
 		}
-		step := &steps[len(steps)-1]
-		step.addSentence(lineEnd, line.Text, line.title, line.weight)
+		last := &steps[len(steps)-1]
+		last.addSentence(lineEnd, line.Text, line.title, line.weight)
 		if role.IsLeader {
-			step.leader = e.Node
+			last.leader = e.Node
 		}
 	}
 	retitleRepeatedSkips(run.Lang, steps)
@@ -60,7 +60,7 @@ func collectSteps(run *view.Run, outcome *Outcome, withAttempts bool) (steps []s
 }
 
 // cursorAfterLine returns the cursor after the events of a line. It is never past an event that breaks a guarantee,
-// unless the story has told of that event.
+// unless the walkthrough has told of that event.
 func cursorAfterLine(run *view.Run, outcome *Outcome, line narrate.Line) view.Cursor {
 	first, end := run.StepEvents(line.Event)
 	if run.Event(line.Event).Kind == trace.Boot {
@@ -107,7 +107,7 @@ func describeForgotten(run *view.Run, event int) string {
 }
 
 // retitleRepeatedSkips gives each step about a skipped check, except the first, a title that marks it as a repetition.
-func retitleRepeatedSkips(lang *texts.Language, steps []storyStep) {
+func retitleRepeatedSkips(lang *texts.Language, steps []step) {
 	isRepeat := false
 	for i := range steps {
 		if steps[i].titleWeight != weightSkippedCheck {
@@ -121,8 +121,8 @@ func retitleRepeatedSkips(lang *texts.Language, steps []storyStep) {
 }
 
 // endsBefore reports whether a sentence at a cursor, with a title of that weight, must begin a new step.
-func (s *storyStep) endsBefore(run *view.Run, at view.Cursor, weight int) bool {
-	if at.T-s.end.T > storyStepGap || len(s.sentences) == stepSentencesMax {
+func (s *step) endsBefore(run *view.Run, at view.Cursor, weight int) bool {
+	if at.T-s.end.T > stepGap || len(s.sentences) == stepSentencesMax {
 		return true
 	}
 	isFirstCrash := weight == weightCrash && s.titleWeight != weightCrash
@@ -139,7 +139,7 @@ type titledLine struct {
 
 // selectLines returns the lines of the feed that help to explain the outcome.
 func selectLines(run *view.Run, outcome *Outcome, withAttempts bool) (selected []titledLine) {
-	from, end := storyRange(run, outcome)
+	from, end := coveredRange(run, outcome)
 	lines := narrate.Feed(run, end, narrate.FeedQuery{LinesBefore: feedLinesMax, SeparatesNodes: true})
 	relevantAnswers := selectAnswers(run, outcome, lines)
 	decisive, elected := decisiveSkippedChecks(run, outcome), electedCandidates(run, outcome)
@@ -256,7 +256,7 @@ func sendsWronglyAnswered(run *view.Run, outcome *Outcome, event int) bool {
 	return isRequest && answer != nil && e.Node == answer.Node && e.Seq() == answer.Seq()
 }
 
-// isAboutLogs reports whether a story describes how the logs change. It does not if the outcome is a stall or a wrong
+// isAboutLogs reports whether a walkthrough describes how the logs change. It does not if the outcome is a stall or a wrong
 // answer without a precursor, because then the logs are correct.
 func isAboutLogs(run *view.Run, outcome *Outcome) bool {
 	if outcome.StallReason != "" {
@@ -265,7 +265,7 @@ func isAboutLogs(run *view.Run, outcome *Outcome) bool {
 	return !outcome.violatesInvariant() || outcome.hasPrecursor() || run.Event(outcome.Violation.Event).Kind == trace.Violation
 }
 
-// selectAnswers returns the indexes of the Answer events that a story includes: none for a stall, all if the run ends
+// selectAnswers returns the indexes of the Answer events that a walkthrough includes: none for a stall, all if the run ends
 // with a wrong answer, and otherwise the last one.
 func selectAnswers(run *view.Run, outcome *Outcome, lines []narrate.Line) map[int]bool {
 	if outcome.StallReason != "" {
@@ -284,9 +284,9 @@ func selectAnswers(run *view.Run, outcome *Outcome, lines []narrate.Line) map[in
 	return answers
 }
 
-// storyRange returns the part of the run that a story covers. That part begins after from, which is -1 for the
-// whole run. The story of a stall covers one second from the last answer to a client.
-func storyRange(run *view.Run, outcome *Outcome) (from consensus.Time, end view.Cursor) {
+// coveredRange returns the part of the run that a walkthrough covers. That part begins after from, which is -1 for the
+// whole run. The walkthrough of a stall covers one second from the last answer to a client.
+func coveredRange(run *view.Run, outcome *Outcome) (from consensus.Time, end view.Cursor) {
 	from = -1
 	if outcome.StallReason == "" {
 		return from, outcome.End

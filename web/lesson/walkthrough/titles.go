@@ -1,4 +1,4 @@
-package lesson
+package walkthrough
 
 import (
 	"cmp"
@@ -25,7 +25,7 @@ const (
 	weightViolation               // the guarantee breaks
 )
 
-// titleOf returns a title for a line of the feed, and its weight: 0 if a story may leave the line
+// titleOf returns a title for a line of the feed, and its weight: 0 if a walkthrough may leave the line
 // out. If withAttempts is set, attempts to lead have a weight too. isDecisiveSkip is true if the line is about a
 // skipped check that led to the outcome.
 func titleOf(run *view.Run, line narrate.Line, withAttempts, isDecisiveSkip bool) (title string, weight int) {

@@ -1,4 +1,4 @@
-package lesson
+package walkthrough
 
 import (
 	"slices"
@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/web/lesson"
 	"parley/web/render/model/view"
 	"parley/web/render/text/inspect"
 	"parley/web/render/text/narrate"
@@ -16,25 +17,25 @@ import (
 	"parley/web/texts"
 )
 
-// Bounds of a story.
+// Bounds of a walkthrough.
 const (
-	storyStepsMax    = 9                          // steps between the introduction and the ending
+	middleStepsMax   = 9                          // steps between the introduction and the ending
 	stallStepsMax    = 5                          // steps of a run that gets stuck; later steps would only repeat them
 	feedLinesMax     = 500                        // lines of the feed from which the steps are chosen
 	stepSentencesMax = 4                          // sentences in a step
-	storyStepGap     = 15 * consensus.Millisecond // a longer pause between events begins a new step
+	stepGap          = 15 * consensus.Millisecond // a longer pause between events begins a new step
 )
 
-// unusualFactor is how many times its default a parameter may be before a story names it.
+// unusualFactor is how many times its default a parameter may be before a walkthrough names it.
 const unusualFactor = 10
 
-// Whether a story includes the attempts of nodes to become leader.
+// Whether a walkthrough includes the attempts of nodes to become leader.
 const (
 	includeAttempts = true
 	omitAttempts    = false
 )
 
-// Outcome is what a story explains: a run that fails, and how it ends.
+// Outcome is what a walkthrough explains: a run that fails, and how it ends.
 type Outcome struct {
 	Script      string
 	End         view.Cursor
@@ -64,7 +65,7 @@ func (o *Outcome) hasPrecursor() bool { return o.Precursor.Name != "" }
 // violatesInvariant reports whether a guarantee breaks at the end of the run.
 func (o *Outcome) violatesInvariant() bool { return o.Violation.Name != "" }
 
-// topic identifies what a sentence is about, so that a story does not repeat it.
+// topic identifies what a sentence is about, so that a walkthrough does not repeat it.
 type topic struct {
 	node, peer  consensus.NodeID
 	rule        consensus.RuleNumber
@@ -74,10 +75,10 @@ type topic struct {
 // topicOf returns the topic of an event.
 func topicOf(e *trace.Event) topic { return topic{e.Node, e.Peer, e.RuleNumber(), e.Outcome()} }
 
-// Story returns the files of a lesson that explains the end of a run: which nodes led, what failed, and where a rule
+// Generate returns the files of a lesson that explains the end of a run: which nodes led, what failed, and where a rule
 // that is off would have made a difference. It also returns the cursor of each step, because many events can have
 // the same time.
-func Story(run *view.Run, outcome Outcome) (Files, []view.Cursor) {
+func Generate(run *view.Run, outcome Outcome) (lesson.Files, []view.Cursor) {
 	steps := middleSteps(run, &outcome)
 	header, first := firstStep(run, &outcome)
 	if settings := unusualSettings(run); len(settings) > 0 {
@@ -89,27 +90,27 @@ func Story(run *view.Run, outcome Outcome) (Files, []view.Cursor) {
 	steps = slices.Insert(steps, 0, first)
 	steps = appendEnding(steps, run, &outcome)
 	stepsText, sections, cursors := formatSteps(run, steps)
-	return Files{stepsFile: stepsText, "run.txt": outcome.Script, run.Lang.Code() + ".txt": header + sections}, cursors
+	return lesson.Files{lesson.StepsFile: stepsText, "run.txt": outcome.Script, run.Lang.Code() + ".txt": header + sections}, cursors
 }
 
-// middleSteps returns the steps between the introduction and the ending, within the bounds of a story.
-func middleSteps(run *view.Run, outcome *Outcome) []storyStep {
+// middleSteps returns the steps between the introduction and the ending, within the bounds of a walkthrough.
+func middleSteps(run *view.Run, outcome *Outcome) []step {
 	steps := collectSteps(run, outcome, includeAttempts)
 	switch {
 	case outcome.StallReason != "":
 		return steps[:min(len(steps), stallStepsMax)]
-	case len(steps) > storyStepsMax:
+	case len(steps) > middleStepsMax:
 		steps = collectSteps(run, outcome, omitAttempts)
-		return steps[max(0, len(steps)-storyStepsMax):]
+		return steps[max(0, len(steps)-middleStepsMax):]
 	}
 	return steps
 }
 
-// appendEnding describes the stall or the broken guarantee at the end of a story. steps begins with the introduction.
-func appendEnding(steps []storyStep, run *view.Run, outcome *Outcome) []storyStep {
+// appendEnding describes the stall or the broken guarantee at the end of a walkthrough. steps begins with the introduction.
+func appendEnding(steps []step, run *view.Run, outcome *Outcome) []step {
 	if outcome.StallReason != "" {
 		sentences := []string{run.Lang.Get("stall." + outcome.StallReason), run.Lang.Get("story.warning")}
-		return append(steps, storyStep{end: outcome.End, title: run.Lang.Get("story.stall"), sentences: sentences})
+		return append(steps, step{end: outcome.End, title: run.Lang.Get("story.stall"), sentences: sentences})
 	}
 	title := run.Lang.Get("story.broken", "name", outcome.Violation.Name)
 	text := outcome.Violation.Text
@@ -124,11 +125,11 @@ func appendEnding(steps []storyStep, run *view.Run, outcome *Outcome) []storySte
 		last.addSentence(outcome.End, text, title, weightViolation)
 		return steps
 	}
-	return append(steps, storyStep{end: outcome.End, title: title, sentences: []string{text}})
+	return append(steps, step{end: outcome.End, title: title, sentences: []string{text}})
 }
 
 // formatSteps returns the contents of lesson.txt, the sections of the texts, and the cursor of each step.
-func formatSteps(run *view.Run, steps []storyStep) (stepsText, sectionsText string, cursors []view.Cursor) {
+func formatSteps(run *view.Run, steps []step) (stepsText, sectionsText string, cursors []view.Cursor) {
 	var stepLines, sections strings.Builder
 	stepLines.WriteString("lesson 1 raft\n")
 	cursors = make([]view.Cursor, len(steps))
@@ -147,7 +148,7 @@ func formatSteps(run *view.Run, steps []storyStep) (stepsText, sectionsText stri
 
 // firstStep returns the header of the lesson's texts, and the first step. That step names the rules that are off
 // and affect the outcome. If no rule is off, it describes the first lie, if there is one.
-func firstStep(run *view.Run, outcome *Outcome) (header string, first storyStep) {
+func firstStep(run *view.Run, outcome *Outcome) (header string, first step) {
 	if rule, otherRules := mainDisabledRule(run, outcome); rule.Name != "" {
 		return disabledRuleHeader(run.Lang, &rule), disabledRuleStep(run.Lang, &rule, otherRules, outcome)
 	}
@@ -156,15 +157,15 @@ func firstStep(run *view.Run, outcome *Outcome) (header string, first storyStep)
 			"about: " + lie + "\n" +
 			"learned: " + run.Lang.Get("story.liar.learned") + "\n"
 		sentences := []string{lie, run.Lang.Get("story.liar.watch", "name", outcome.Violation.Name)}
-		return header, storyStep{title: title, sentences: sentences}
+		return header, step{title: title, sentences: sentences}
 	}
 	header = "title: " + run.Lang.Get("story.way") + "\n" +
 		"about: " + run.Lang.Get("story.way") + "\n" +
 		"learned: " + run.Lang.Get("story.other") + "\n"
-	return header, storyStep{title: run.Lang.Get("story.start"), sentences: []string{run.Lang.Get("story.shortest")}}
+	return header, step{title: run.Lang.Get("story.start"), sentences: []string{run.Lang.Get("story.shortest")}}
 }
 
-// disabledRuleHeader returns the header of the texts for a story about a rule that is off.
+// disabledRuleHeader returns the header of the texts for a walkthrough about a rule that is off.
 func disabledRuleHeader(lang *texts.Language, rule *inspect.RuleView) string {
 	consequence := lang.Get("wait.without", "without", rule.EffectWhenOff)
 	return "title: " + lang.Get("story.title", "rule", rule.Name) + "\n" +
@@ -173,8 +174,8 @@ func disabledRuleHeader(lang *texts.Language, rule *inspect.RuleView) string {
 		"learned: " + consequence + "\n"
 }
 
-// disabledRuleStep returns the first step of a story about a rule that is off.
-func disabledRuleStep(lang *texts.Language, rule *inspect.RuleView, otherRules []string, outcome *Outcome) storyStep {
+// disabledRuleStep returns the first step of a walkthrough about a rule that is off.
+func disabledRuleStep(lang *texts.Language, rule *inspect.RuleView, otherRules []string, outcome *Outcome) step {
 	sentences := []string{lang.Get("story.rule", "name", rule.Name, "says", rule.Description)}
 	if rule.Source != "" {
 		sentences = append(sentences, lang.Get("story.source", "source", rule.Source))
@@ -188,7 +189,7 @@ func disabledRuleStep(lang *texts.Language, rule *inspect.RuleView, otherRules [
 	if len(otherRules) > 0 {
 		sentences = append(sentences, lang.Get("story.others", "names", view.List(lang, otherRules)))
 	}
-	return storyStep{title: lang.Get("story.off"), sentences: sentences}
+	return step{title: lang.Get("story.off"), sentences: sentences}
 }
 
 // unusualSettings describes the settings with which a run starts, and which a reader would not assume: each option
@@ -228,6 +229,3 @@ func firstLie(run *view.Run, outcome *Outcome) (title, sentence string) {
 	}
 	return "", ""
 }
-
-// ScenarioWithout returns the name of the run in which the invariant that a rule protects is violated.
-func ScenarioWithout(ruleID string) string { return strings.Replace(ruleID, ".", "-without-", 1) }

@@ -1,11 +1,11 @@
-package lesson_test
+package walkthrough_test
 
 import (
 	"strings"
 	"testing"
 
 	"parley/consensus"
-	"parley/web/lesson"
+	"parley/web/lesson/walkthrough"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/text/narrate"
 )
@@ -32,7 +32,7 @@ func TestOnlyCausesInTheTraceAreNamed(t *testing.T) {
 	} {
 		run := viewtest.Open(t, strings.ReplaceAll("clients 1; "+c.script, "; ", "\n")).Until(6 * consensus.Second).Run
 		var said []string
-		lines, _ := lesson.Summary(run, run.CursorAfter(run.Len()), 22)
+		lines, _ := walkthrough.Summary(run, run.CursorAfter(run.Len()), 22)
 		for _, l := range lines {
 			said = append(said, l.Text)
 		}

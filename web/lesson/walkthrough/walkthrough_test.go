@@ -1,16 +1,15 @@
-package lesson
+package walkthrough
 
 import (
 	"os"
 	"strings"
 	"testing"
 
-	"parley/consensus/catalog"
 	"parley/consensus/catalog/library"
-	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
+	"parley/web/lesson"
 	"parley/web/render/model/view"
-	"parley/web/render/presenter"
+	"parley/web/render/model/view/viewtest"
 	"parley/web/render/text/narrate"
 )
 
@@ -24,39 +23,23 @@ func must(t *testing.T, err error) {
 // play plays a script to its end, and checks the answers of its clients.
 func play(t *testing.T, text string) (run *view.Run, end view.Cursor) {
 	t.Helper()
-	script, err := scenario.ParseFor(text, catalog.Known())
-	must(t, err)
-	config, err := catalog.Config(script.Setup)
-	must(t, err)
-	w, err := sim.New(config)
-	must(t, err)
-	must(t, w.Schedule(script.Actions))
-	w.RunUntil(script.End(), 0)
-	_, events := w.Drain()
-	texts := make([]string, w.TextCount())
-	for i := range texts {
-		texts[i] = w.Text(uint32(i))
-	}
-	run = new(view.Run)
-	run.Open(w.Protocol(), w.Machine(), script.Setup, presenter.For)
-	must(t, run.AddEvents(0, events, 0, texts))
-	run.CheckResponses(w.MachineType())
-	return run, run.CursorAt(script.End())
+	run, until := viewtest.Play(t, text)
+	return run, run.CursorAt(until)
 }
 
-// outline returns the title of the story of a script, and the time and the title of each step. A dot stands for each
-// sentence of a step. If no guarantee breaks, the story is about a stall.
+// outline returns the title of the walkthrough of a script, and the time and the title of each step. A dot stands for each
+// sentence of a step. If no guarantee breaks, the walkthrough is about a stall.
 func outline(t *testing.T, script string) string {
 	run, end := play(t, script)
 	outcome, ok := ViolationOutcome(run, script, end.T)
 	if !ok {
 		outcome = Outcome{Script: script, End: end, StallReason: "no-leader"}
 	}
-	files, cursors := Story(run, outcome)
-	l, _ := Parse("", files, "en")
-	places, unreached := Locate(l.Steps, run, end.T)
+	files, cursors := Generate(run, outcome)
+	l, _ := lesson.Parse("", files, "en")
+	places, unreached := lesson.Locate(l.Steps, run, end.T)
 	if unreached != "" || cursors[len(cursors)-1] != outcome.End {
-		t.Fatalf("the story does not reach its end: %s", files[stepsFile])
+		t.Fatalf("the walkthrough does not reach its end: %s", files[lesson.StepsFile])
 	}
 	text := l.Text.Title
 	for i, step := range l.Steps {
@@ -69,9 +52,9 @@ func outline(t *testing.T, script string) string {
 	return text
 }
 
-// Each paragraph of testdata/stories.txt names a scenario of the library, and has the outline of its story.
-func TestOutlinesOfStories(t *testing.T) {
-	text, err := os.ReadFile("testdata/stories.txt")
+// Each paragraph of testdata/outlines.txt names a scenario of the library, and has the outline of its walkthrough.
+func TestOutlinesOfWalkthroughs(t *testing.T) {
+	text, err := os.ReadFile("testdata/outlines.txt")
 	must(t, err)
 	for paragraph := range strings.SplitSeq(strings.TrimSpace(string(text)), "\n\n") {
 		name, want, _ := strings.Cut(paragraph, "\n")
@@ -82,7 +65,7 @@ func TestOutlinesOfStories(t *testing.T) {
 	}
 }
 
-func TestTheStoryOfAStallBeginsAfterTheLastAnswer(t *testing.T) {
+func TestTheWalkthroughOfAStallBeginsAfterTheLastAnswer(t *testing.T) {
 	got := outline(t, "nodes 3\nlatency 10ms jitter 0s disk 0s\nfor 3s\nat 1ms timeout n1\nat 50ms request c1 via n1: set x 1\n"+
 		"at 100ms crash n1\nat 120ms partition n2 | n3\n")
 	const want = `
@@ -92,15 +75,15 @@ func TestTheStoryOfAStallBeginsAfterTheLastAnswer(t *testing.T) {
 334.186631ms N3 tries to become leader .
 3s Nobody makes progress ..`
 	if !strings.HasSuffix(got, "start ."+want) {
-		t.Errorf("the story is\n%s\nwant\n%s", got, want)
+		t.Errorf("the walkthrough is\n%s\nwant\n%s", got, want)
 	}
 }
 
-func TestTheStoryOfASingleDecisionNamesTheAcceptedValues(t *testing.T) {
+func TestTheWalkthroughOfASingleDecisionNamesTheAcceptedValues(t *testing.T) {
 	_, script, _ := library.Find("synod-without-accept-raises-promise")
 	run, end := play(t, script)
 	outcome, _ := ViolationOutcome(run, script, end.T)
-	files, _ := Story(run, outcome)
+	files, _ := Generate(run, outcome)
 	for _, want := range []string{
 		"the rule is off.\nN2 accepts Bob's “propose blue” in ballot 2.N5.",
 		"# N2 accepts a proposal\nN2 accepts Alice's “propose red” in ballot 1.N1.",
@@ -111,7 +94,7 @@ func TestTheStoryOfASingleDecisionNamesTheAcceptedValues(t *testing.T) {
 	}
 }
 
-func TestPaxosStoriesTellTheirCauses(t *testing.T) {
+func TestPaxosWalkthroughsTellTheirCauses(t *testing.T) {
 	for name, sentences := range map[string][]string{
 		"synod-without-count-one-ballot": {
 			"N1 starts phase 1 with ballot 3.N1.",
@@ -125,7 +108,7 @@ func TestPaxosStoriesTellTheirCauses(t *testing.T) {
 		_, script, _ := library.Find(name)
 		run, end := play(t, script)
 		outcome, _ := ViolationOutcome(run, script, end.T)
-		files, _ := Story(run, outcome)
+		files, _ := Generate(run, outcome)
 		for _, want := range sentences {
 			if !strings.Contains(files["en.txt"], want) {
 				t.Errorf("%s: %q is missing in\n%s", name, want, files["en.txt"])

@@ -1,4 +1,4 @@
-package lesson
+package walkthrough
 
 import (
 	"io/fs"
@@ -13,6 +13,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/content"
+	"parley/web/lesson"
 	"parley/web/render/model/view"
 	"parley/web/render/text/narrate"
 	"parley/web/render/text/wording"
@@ -27,7 +28,7 @@ var (
 
 // offeredRules returns the rules for which a built-in lesson offers a run.
 func offeredRules(t *testing.T) (rules []string) {
-	files, err := fs.Glob(content.Files, "lessons/*/"+stepsFile)
+	files, err := fs.Glob(content.Files, "lessons/*/"+lesson.StepsFile)
 	must(t, err)
 	for _, file := range files {
 		text, err := content.Files.ReadFile(file)
@@ -45,11 +46,11 @@ func offeredRules(t *testing.T) (rules []string) {
 	return slices.Compact(rules)
 }
 
-// A run that a lesson offers must support that lesson. With -v, the test prints the stories.
+// A run that a lesson offers must support that lesson. With -v, the test prints the walkthroughs.
 func TestOfferedRuns(t *testing.T) {
 	for _, rule := range offeredRules(t) {
 		t.Run(rule, func(t *testing.T) {
-			_, text, _ := library.Find(ScenarioWithout(rule))
+			_, text, _ := library.Find(lesson.ScenarioWithout(rule))
 			script, err := scenario.ParseFor(text, catalog.Known())
 			must(t, err)
 			run, end := play(t, text)
@@ -60,20 +61,20 @@ func TestOfferedRuns(t *testing.T) {
 			if !ok {
 				t.Fatal("the run breaks no guarantee")
 			}
-			files, cursors := Story(run, outcome)
+			files, cursors := Generate(run, outcome)
 			t.Log(files["en.txt"])
 			if !strings.Contains(files["en.txt"], texts.Get("story.missing")) {
 				t.Error("no step shows where the rule was missing")
 			}
 			if run.Setup.Engine == "synod" && strings.Contains(strings.ToLower(files["en.txt"]), "slot") {
-				t.Error("the story of a single decision speaks of slots")
+				t.Error("the walkthrough of a single decision speaks of slots")
 			}
-			if n := len(collectSteps(run, &outcome, omitAttempts)); n > storyStepsMax {
-				t.Errorf("the story needs %d steps, so it loses its beginning", n)
+			if n := len(collectSteps(run, &outcome, omitAttempts)); n > middleStepsMax {
+				t.Errorf("the walkthrough needs %d steps, so it loses its beginning", n)
 			}
 			checkSettingsAreNamed(t, run, files)
 			if harmBefore(run, cursors[len(cursors)-1], outcome.Violation.Index) == "" {
-				t.Error("the story ends without harm")
+				t.Error("the walkthrough ends without harm")
 			}
 
 			script.SetRulesOff(nil)
@@ -87,7 +88,7 @@ func TestOfferedRuns(t *testing.T) {
 }
 
 // checkOneChange checks that only this rule is off, that quorums are majorities unless the rule is about them, and that
-// the run has no setting or fault that its story would not introduce.
+// the run has no setting or fault that its walkthrough would not introduce.
 func checkOneChange(t *testing.T, run *view.Run, script *scenario.Script, rule string) {
 	if !slices.Equal(script.Setup.RulesOff, []string{rule}) {
 		t.Errorf("the rules that are off are %v", script.Setup.RulesOff)
@@ -128,8 +129,8 @@ func checkVocabulary(t *testing.T, run *view.Run, end view.Cursor) {
 	}
 }
 
-// checkSettingsAreNamed checks that the first step of a story names each option, random fault and slow disk of its run.
-func checkSettingsAreNamed(t *testing.T, run *view.Run, files Files) {
+// checkSettingsAreNamed checks that the first step of a walkthrough names each option, random fault and slow disk of its run.
+func checkSettingsAreNamed(t *testing.T, run *view.Run, files lesson.Files) {
 	var labels []string
 	for _, option := range run.Setup.Options {
 		label, _ := wording.OptionLabel(run, run.Protocol.OptionIndex(option.Name))
@@ -147,11 +148,11 @@ func checkSettingsAreNamed(t *testing.T, run *view.Run, files Files) {
 			labels = append(labels, label)
 		}
 	}
-	story, _ := Parse("", files, "en")
-	introduction := strings.Join(story.Steps[0].Text.Paragraphs, " ")
+	plan, _ := lesson.Parse("", files, "en")
+	introduction := strings.Join(plan.Steps[0].Text.Paragraphs, " ")
 	for _, label := range labels {
 		if !strings.Contains(introduction, label) {
-			t.Errorf("the story does not name the setting %q: %s", label, introduction)
+			t.Errorf("the walkthrough does not name the setting %q: %s", label, introduction)
 		}
 	}
 }
@@ -159,7 +160,7 @@ func checkSettingsAreNamed(t *testing.T, run *view.Run, files Files) {
 const anyIndex = 0
 
 // harmBefore returns the harm that a student can see before the cursor, or "". It looks at the states of the nodes, and
-// ignores the invariants that the story relies on. A replaced command counts only at the given index.
+// ignores the invariants that the walkthrough relies on. A replaced command counts only at the given index.
 func harmBefore(run *view.Run, at view.Cursor, index consensus.Index) string {
 	switch {
 	case len(run.WrongResponses(at)) > 0:
@@ -237,7 +238,7 @@ func TestARestartShowsWhatTheNodeForgot(t *testing.T) {
 			run.SetLanguage(texts.For(code))
 			outcome, _ := ViolationOutcome(run, script, end.T)
 			steps := middleSteps(run, &outcome)
-			i := slices.IndexFunc(steps, func(s storyStep) bool { return strings.Contains(strings.Join(s.sentences, ""), want) })
+			i := slices.IndexFunc(steps, func(s step) bool { return strings.Contains(strings.Join(s.sentences, ""), want) })
 			if i < 0 {
 				t.Fatalf("no step says %q: %v", want, steps)
 			}
