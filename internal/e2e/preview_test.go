@@ -94,7 +94,7 @@ func TestExtendedReplayWithoutTheProgram(t *testing.T) {
 	p.Wait(`!!document.querySelector("#play.i-replay") && !document.querySelector("#ending")`)
 }
 
-func TestExtendedStoryWithoutTheProgram(t *testing.T) {
+func TestExtendedWalkthroughWithoutTheProgram(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
 	s, _, release := without(t, "app.", Serve(t))

@@ -37,8 +37,8 @@ type PreviewSize struct {
 	W, H     float64
 	IsFigure bool // for a figure, not for the playground
 
-	playground previewLayout
-	story      [3]previewLayout // without logs, with logs and with large logs
+	playground  previewLayout
+	walkthrough [3]previewLayout // without logs, with logs and with large logs
 }
 
 // previewLayout holds the sizes of a page's views in pixels. A view that the page does not have is zero.
@@ -49,13 +49,13 @@ type extent struct{ w, h float64 }
 // PreviewSizes returns the sizes in which pages request previews, by name.
 func PreviewSizes() map[string]PreviewSize {
 	sizes := map[string]PreviewSize{ // as in page.css and lesson.css, for windows of 1440×900, 1366×650 and 390×664
-		"wide": {playground: previewLayout{logs: extent{422, 198}, diagram: extent{1440, 152}}, story: [3]previewLayout{
+		"wide": {playground: previewLayout{logs: extent{422, 198}, diagram: extent{1440, 152}}, walkthrough: [3]previewLayout{
 			{ring: extent{1008, 796}}, {ring: extent{625, 796}, logs: extent{382, 783}}, {ring: extent{403, 796}, logs: extent{604, 783}},
 		}},
-		"low": {playground: previewLayout{logs: extent{399, 143}, diagram: extent{1366, 123}}, story: [3]previewLayout{
+		"low": {playground: previewLayout{logs: extent{399, 143}, diagram: extent{1366, 123}}, walkthrough: [3]previewLayout{
 			{ring: extent{956, 546}}, {ring: extent{593, 546}, logs: extent{362, 533}}, {ring: extent{382, 546}, logs: extent{573, 533}},
 		}},
-		"narrow": {story: [3]previewLayout{
+		"narrow": {walkthrough: [3]previewLayout{
 			{ring: extent{390, 278}}, {ring: extent{390, 184}, logs: extent{390, 113}},
 			{ring: extent{390, 184}, logs: extent{390, 226}}, // the ring appears only if the window grows
 		}},
@@ -76,7 +76,7 @@ type previewMetadata struct {
 	Algorithm string       `json:"algorithm"`
 	Pace      [][2]float64 `json:"pace"`            // a polyline of real seconds and virtual milliseconds
 	Captions  [][3]any     `json:"captions"`        // virtual milliseconds, plain text and the marker's number
-	Fold      string       `json:"fold,omitempty"`  // the folded parts of the page, if it shows the run as a story
+	Fold      string       `json:"fold,omitempty"`  // the folded parts of the page, if it shows the run as a walkthrough
 	View      string       `json:"view,omitempty"`  // the views of a figure
 	Grids     []string     `json:"grids,omitempty"` // its [scene.Figure.Grid], narrow and wide
 
@@ -110,11 +110,11 @@ func Preview(ctx context.Context, script *scenario.Script, options Options, size
 	if err != nil {
 		return nil, err
 	}
-	isStory := slices.ContainsFunc(script.Markers, func(m scenario.Marker) bool { return m.At == at.T })
+	isWalkthrough := slices.ContainsFunc(script.Markers, func(m scenario.Marker) bool { return m.At == at.T })
 	linked := s
 	opening := playback.Opening(&r.View)
 	linksToEnd := options.RunEnd > 0 && at.T >= options.RunEnd && opening.T < at.T
-	replays := linksToEnd && !size.IsFigure && !isStory
+	replays := linksToEnd && !size.IsFigure && !isWalkthrough
 	if replays {
 		at, end = opening, at.T
 		s.Cursor = at
@@ -138,8 +138,8 @@ func Preview(ctx context.Context, script *scenario.Script, options Options, size
 	layout := size.playground
 	if size.IsFigure {
 		p.arrangeFigure(ctx, views)
-	} else if isStory {
-		layout = p.arrangeStory(ctx)
+	} else if isWalkthrough {
+		layout = p.arrangeWalkthrough(ctx)
 	}
 	if replays && p.isAnimated() {
 		p.meta.Ending = []any{milliseconds(end), string(scene.SVG(part, linked, p.size.W, p.size.H, p.document))}
@@ -202,7 +202,7 @@ func (p *preview) addLegs(legs []playback.Leg) {
 // addCaptions lists the captions that appear during the preview.
 func (p *preview) addCaptions(lang *texts.Language) {
 	for i, m := range p.markers {
-		if m.At > p.until && i > 0 && p.markers[i-1].At >= p.until { // a story also shows the caption that it is heading for
+		if m.At > p.until && i > 0 && p.markers[i-1].At >= p.until { // a walkthrough also shows the caption that it is heading for
 			break
 		}
 		if p.from <= m.At && m.Caption != "" {
@@ -232,16 +232,16 @@ func (p *preview) arrangeFigure(ctx context.Context, views string) {
 	}
 }
 
-// arrangeStory chooses the layout that a story's logs need, and fits the cluster into it.
-func (p *preview) arrangeStory(ctx context.Context) (layout previewLayout) {
+// arrangeWalkthrough chooses the layout that a walkthrough's logs need, and fits the cluster into it.
+func (p *preview) arrangeWalkthrough(ctx context.Context) (layout previewLayout) {
 	_ = p.run.AdvanceToTime(ctx, p.markers[len(p.markers)-1].At) // over budget, the run so far decides
-	switch shown, large := scene.StoryLogs(&p.run.View, p.markers); {
+	switch shown, large := scene.WalkthroughLogs(&p.run.View, p.markers); {
 	case large:
-		layout, p.meta.Fold = p.size.story[2], "panels diagram ring"
+		layout, p.meta.Fold = p.size.walkthrough[2], "panels diagram ring"
 	case shown:
-		layout, p.meta.Fold = p.size.story[1], "panels diagram"
+		layout, p.meta.Fold = p.size.walkthrough[1], "panels diagram"
 	default:
-		layout, p.meta.Fold = p.size.story[0], "panels logs diagram"
+		layout, p.meta.Fold = p.size.walkthrough[0], "panels logs diagram"
 	}
 	p.size.W, p.size.H = layout.ring.w, layout.ring.h
 	return layout

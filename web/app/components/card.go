@@ -15,10 +15,10 @@ import (
 	"parley/web/texts"
 )
 
-// Card shows a step of a lesson or a story, a practice problem, or a question of a live room.
+// Card shows a step of a lesson or a walkthrough, a practice problem, or a question of a live room.
 type Card struct {
 	*page.Page
-	Story       *course.Lesson // the lesson or story that the card shows; may be nil
+	Lesson      *course.Lesson // the lesson or walkthrough that the card shows; may be nil
 	Open        bool
 	IsAdvancing bool   // the run is playing to the next step or to an answer
 	ContentKey  string // identifies the content, so that a change of it can be detected
@@ -26,7 +26,7 @@ type Card struct {
 	// The header.
 	Heading      string   // names the lesson and its part
 	HeadingURL   string   // the page that lists the lesson; "" if the heading is not a link
-	LeaveLabel   string   // the label of the button that returns from a story to the visitor's own run, or ""
+	LeaveLabel   string   // the label of the button that returns from a walkthrough to the visitor's own run, or ""
 	ProgressText string   // the current step and the number of steps, as a sentence
 	StepStates   []string // for each step: "done", "now" or ""; in practice also "right" or "wrong"
 
@@ -55,7 +55,7 @@ type Card struct {
 	Verdict               string // compares the solution of a challenge with the shortest known one
 	CopyLabel             string // the label of the button that copies a link to the solution
 
-	// The end of a lesson or a story.
+	// The end of a lesson or a walkthrough.
 	Simplification        []Span // how the lesson differs from the real system
 	ReadMore, ReadMoreURL string // a suggestion for further reading, and its address if it has one
 	CompareLabel          string // the label of the button that compares with all rules on; "" hides it
@@ -99,7 +99,7 @@ func (c *Screen) adaptToLesson(p *page.Page, l *course.Lesson) {
 		c.Mode = "task"
 	}
 	c.Card = Card{
-		Page: p, Story: l, Open: true, Title: l.Failure, Heading: texts.Get("learn.title"), HeadingURL: lesson.CoursePath,
+		Page: p, Lesson: l, Open: true, Title: l.Failure, Heading: texts.Get("learn.title"), HeadingURL: lesson.CoursePath,
 		BackLabel: texts.Get("learn.back"), NextLabel: texts.Get("learn.on"),
 		CanGoNext: l.Plan != nil || l.Failure == "", // also while a lesson or a run loads: a disabled button would lose the focus
 	}
@@ -134,9 +134,9 @@ func (c *Card) fillLesson(p *page.Page, l *course.Lesson) {
 	c.fillProgress(l.StepIndex, stepCount)
 	c.fillNavigation(p, l)
 	if l.StepIndex >= stepCount-1 && !c.IsAdvancing {
-		c.CompareLabel = storyCompareLabel(l)
+		c.CompareLabel = walkthroughCompareLabel(l)
 		_, hasIncident := narrate.LastIncident(&p.Side().Run, p.Side().Cursor)
-		c.AsksWhatIf = hasIncident && l.IsStory() && c.CompareLabel == "" // that comparison already shows the cure
+		c.AsksWhatIf = hasIncident && l.IsWalkthrough() && c.CompareLabel == "" // that comparison already shows the cure
 	}
 	if l.IsAtLastCaption() {
 		c.NextLabel = texts.Get("learn.explore")
@@ -181,8 +181,8 @@ func (c *Card) fillNavigation(p *page.Page, l *course.Lesson) {
 	c.PlayLabel = texts.Get("learn.motion." + c.PlayAction)
 }
 
-// storyCompareLabel returns the label of the button that compares the run of a story with a safe run, or "" if there is none.
-func storyCompareLabel(l *course.Lesson) string {
+// walkthroughCompareLabel returns the label of the button that compares the run of a walkthrough with a safe run, or "" if there is none.
+func walkthroughCompareLabel(l *course.Lesson) string {
 	switch rulesOff, tolerant := l.DisabledRuleCount(), l.TolerantAlgorithm(); {
 	case rulesOff > 1:
 		return texts.Get("story.compare.all")

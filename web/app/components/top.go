@@ -161,7 +161,7 @@ func headline(p *page.Page) string {
 	switch {
 	case p.IsLoading():
 		return texts.Get("status.loading")
-	case p.Traits().IsNarrated: // until the title of the story is known
+	case p.Traits().IsNarrated: // until the title of the walkthrough is known
 		return texts.Get("learn.title")
 	case !s.HasRun():
 		return texts.Get("status.starting")

@@ -20,7 +20,7 @@ func (l *Lesson) showParts() {
 	w.Fold = lessonFolds
 	var parts []string
 	if l.markers != nil {
-		shown, large := scene.StoryLogs(&l.player.Sides[0].Run, l.markers)
+		shown, large := scene.WalkthroughLogs(&l.player.Sides[0].Run, l.markers)
 		w.Fold.Logs, w.Fold.Ring = !shown, large
 	} else {
 		parts = l.Plan.Steps[min(l.StepIndex, len(l.Plan.Steps)-1)].VisiblePanels
@@ -50,7 +50,7 @@ func (l *Lesson) announceText() {
 	}
 	speech := ""
 	hasNews := l.player.Phase() == player.Running && 0 < from && from < s.Cursor.Events // what precedes the first step only sets the scene
-	if hasNews && !l.AwaitsAnswer() && !l.ShowsBoard() { // the events may state what the picture hides
+	if hasNews && !l.AwaitsAnswer() && !l.ShowsBoard() {                                // the events may state what the picture hides
 		speech = narrate.Announcement(&s.Run, from, s.Cursor.Events)
 	}
 	text := &l.Plan.Steps[l.StepIndex].Text

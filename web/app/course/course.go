@@ -16,7 +16,7 @@ type Platform interface {
 	FetchLesson(name string, done func(files, why string))
 }
 
-// Course opens lessons, stories and practice in a workspace.
+// Course opens lessons, walkthroughs and practice in a workspace.
 type Course struct {
 	Platform Platform       // nil in figures
 	Seed     uint64         // the source of practice problems; random in a browser

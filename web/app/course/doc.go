@@ -1,4 +1,4 @@
-// Package course plays lessons, stories and practice in a workspace. [Lesson] and [Practice] are its modes. A story is a
+// Package course plays lessons, walkthroughs and practice in a workspace. [Lesson] and [Practice] are its modes. A walkthrough is a
 // lesson without files, generated from the captions of a scenario or from a run that a test has found.
 //
 //	course.go        the entry point
@@ -7,8 +7,8 @@
 //	motion.go        playing, pausing and replaying a step
 //	card.go          the text and question of a step
 //	task.go          tasks, and their solutions as links
-//	scenario.go      stories from captions
-//	story.go         stories from found runs
+//	scenario.go      walkthroughs from captions
+//	walkthrough.go   walkthroughs from found runs
 //	homework.go      a student's first answers to a set from a link, and their result link
 //	framed.go        a lesson embedded in an article
 //	practice.go      a series of problems

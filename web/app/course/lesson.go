@@ -25,13 +25,13 @@ const (
 )
 
 // Lesson is the page as a lesson. The run goes from step to step, and a card explains each step.
-// In a task the reader acts on a run of their own, which begins at the step. A story is a lesson without a folder: its
-// steps explain a run that a search has found (story.go), or are the captions of a scenario or a link (scenario.go).
+// In a task the reader acts on a run of their own, which begins at the step. A walkthrough is a lesson without a folder: its
+// steps explain a run that a search has found (walkthrough.go), or are the captions of a scenario or a link (scenario.go).
 type Lesson struct {
 	workspace.Playground
 	player.Playback // the player's, except for Tick and Toggle
 
-	Name           string         // the name of the lesson's folder; "" for a story
+	Name           string         // the name of the lesson's folder; "" for a walkthrough
 	Plan           *lesson.Lesson // nil while it is loading
 	Failure        string         // why the lesson cannot be shown; "" if it can
 	StepIndex      int            // the step that the card shows, from 0; len(Plan.Steps) is the end
@@ -41,7 +41,7 @@ type Lesson struct {
 	AnswerByStep   map[int]string // the key of the reader's answer, "yes" or "no"
 	Solution       string         // a solution from the address: "for" and a time, then one line for each action
 	SolutionCopied bool           // the reader has copied the solution's link
-	HasOwnRun      bool           // in a story: the visitor has a run of their own to return to
+	HasOwnRun      bool           // in a walkthrough: the visitor has a run of their own to return to
 
 	ws                *workspace.Workspace
 	player            *player.Player // moves the run of a task; Lesson itself moves the run between two steps
@@ -59,15 +59,15 @@ type Lesson struct {
 	task              *task                  // the task that the reader works on; may be nil
 	solvedTasks       []int                  // the steps solved on this visit, since a figure has no storage
 	playgroundFolds   workspace.Folds        // restored when the lesson is left
-	playgroundHistory workspace.SavedHistory // in a story: the undo history of the visitor's own run
-	violationTime     consensus.Time         // in a story: when an invariant is broken; 0 if none is
-	stepCursors       []view.Cursor          // in a story about a found run: the moment of each step
-	markers           []scenario.Marker      // in a story of captions: one for each step
-	origin            *share.Origin          // in a story of captions: the link of its run; may be nil
+	playgroundHistory workspace.SavedHistory // in a walkthrough: the undo history of the visitor's own run
+	violationTime     consensus.Time         // in a walkthrough: when an invariant is broken; 0 if none is
+	stepCursors       []view.Cursor          // in a walkthrough about a found run: the moment of each step
+	markers           []scenario.Marker      // in a walkthrough of captions: one for each step
+	origin            *share.Origin          // in a walkthrough of captions: the link of its run; may be nil
 }
 
-// IsStory reports whether the lesson was generated from a run.
-func (l *Lesson) IsStory() bool { return l.Name == "" }
+// IsWalkthrough reports whether the lesson was generated from a run.
+func (l *Lesson) IsWalkthrough() bool { return l.Name == "" }
 
 // lessonFolds hides the parts of the page that a lesson shows only when a step asks for them.
 var lessonFolds = workspace.Folds{Panels: true, Logs: true, Diagram: true}
@@ -117,7 +117,7 @@ func (c *Course) EnterLesson(address string) {
 	})
 }
 
-// newLesson enters a lesson that has no steps yet. name is "" for a story. keepsOrigin is set for a story about the link
+// newLesson enters a lesson that has no steps yet. name is "" for a walkthrough. keepsOrigin is set for a walkthrough about the link
 // that is open.
 func (c *Course) newLesson(name string, keepsOrigin bool) *Lesson {
 	c.ws.LeaveRun()
@@ -304,9 +304,9 @@ func (l *Lesson) locateSteps(s *player.Side) {
 	l.stepPlaces, _ = lesson.Locate(l.Plan.Steps[l.firstStep:end], &s.Run, lesson.ScriptLength(l.files[l.locatedRun+".txt"]))
 }
 
-// Stage returns the picture of the current step. A story keeps the picture that was chosen for its run.
+// Stage returns the picture of the current step. A walkthrough keeps the picture that was chosen for its run.
 func (l *Lesson) Stage() scenario.Stage {
-	if l.Plan == nil || l.IsStory() {
+	if l.Plan == nil || l.IsWalkthrough() {
 		return l.ws.Stage(l.ws.Side())
 	}
 	return cmp.Or(l.Plan.Steps[min(l.StepIndex, len(l.Plan.Steps)-1)].Stage, scenario.StageRing)
@@ -342,7 +342,7 @@ func (l *Lesson) OpenPlayground() {
 	l.ws.Requests.EnsureClients()
 }
 
-// Exit switches to the playground if a lesson is open. It keeps the run. After a story, Undo leads to the
+// Exit switches to the playground if a lesson is open. It keeps the run. After a walkthrough, Undo leads to the
 // visitor's own run.
 func (l *Lesson) Exit() {
 	w := l.ws
@@ -354,7 +354,7 @@ func (l *Lesson) Exit() {
 	l.player.SetPlaying(false)
 	w.EnterMode(workspace.NewPlayground(w), w.Player)
 	w.Fold = l.playgroundFolds
-	if l.IsStory() {
+	if l.IsWalkthrough() {
 		w.History.Restore(l.playgroundHistory)
 	} else if l.Plan != nil {
 		l.course.pausedLesson = l

@@ -25,7 +25,7 @@ func (c *Course) playLinkedCaptions() {
 	c.playCaptions(step)
 }
 
-// OffersCaptions reports whether the run in the playground has captions that can be played as a story.
+// OffersCaptions reports whether the run in the playground has captions that can be played as a walkthrough.
 func (c *Course) OffersCaptions() bool {
 	isScenario := len(c.ws.Player.Markers) > 0 && !c.ws.Share.IsRunChanged()
 	return isScenario && c.ws.Player.Phase() == player.Running && c.ws.CanExperiment() && c.ws.Traits().CanSimulate
@@ -39,7 +39,7 @@ func (c *Course) ResumeCaptions() {
 	}
 }
 
-// playCaptions turns the open run into a story with one step for each marker, and shows a step. It does nothing if there
+// playCaptions turns the open run into a walkthrough with one step for each marker, and shows a step. It does nothing if there
 // is no such step.
 func (c *Course) playCaptions(step int) {
 	s, origin, markers := c.ws.Player.Sides[0], c.ws.Share.Origin(), c.ws.Player.Markers
@@ -55,7 +55,7 @@ func (c *Course) playCaptions(step int) {
 		origin.LinkInfo.Until = 0 // a visitor who takes over plays on beyond the end of the scenario
 	}
 
-	l := c.newStory(true /* keepsOrigin */)
+	l := c.newWalkthrough(true /* keepsOrigin */)
 	l.Plan, l.files, l.markers, l.StepIndex = plan, lesson.Files{"run.txt": s.Script}, markers, step
 	if s.Head.Time >= markers[len(markers)-1].At { // otherwise GoTo opens the run again, and computes more of it
 		l.locateSteps(s)
@@ -63,7 +63,7 @@ func (c *Course) playCaptions(step int) {
 	l.GoTo(step)
 }
 
-// ContinueFrom takes a story of captions to a moment. Between two markers, it is then on its way to the later one.
+// ContinueFrom takes a walkthrough of captions to a moment. Between two markers, it is then on its way to the later one.
 func (l *Lesson) ContinueFrom(t consensus.Time, playing bool) {
 	step := slices.IndexFunc(l.markers, func(m scenario.Marker) bool { return m.At >= t })
 	if step < 0 || step >= len(l.stepPlaces) || t == l.player.T() {
@@ -98,5 +98,5 @@ func (l *Lesson) showScenarioAddress() {
 	l.course.Platform.ShowAddress(address, true /* replace */)
 }
 
-// IsAtLastCaption reports whether a story of captions has ended. Such a story has no summary.
+// IsAtLastCaption reports whether a walkthrough of captions has ended. Such a walkthrough has no summary.
 func (l *Lesson) IsAtLastCaption() bool { return l.markers != nil && l.StepIndex == len(l.markers)-1 }

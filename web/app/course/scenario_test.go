@@ -52,11 +52,11 @@ func TestTakingOverAScenario(t *testing.T) {
 	p.Acted(p.Course.Lesson().OpenPlayground)
 	p.Acted(func() { p.Requests.SendWrite(0) })
 	pagetest.Expect(t, "the requests", p.Side().RequestCount(), 1)
-	pagetest.Expect(t, "the story of a changed run is offered", p.Course.OffersCaptions(), false)
+	pagetest.Expect(t, "the walkthrough of a changed run is offered", p.Course.OffersCaptions(), false)
 }
 
 func TestScenariosLeadBackToTheOwnRun(t *testing.T) {
-	p, _ := inStory(t, preVote)
+	p, _ := inWalkthrough(t, preVote)
 	p.Course.Lesson().GoTo(5)
 	p.Acted(func() { p.PlayScenario("raft-check-quorum") })
 	pagetest.Expect(t, "the second scenario", p.Share.ScenarioName()+", "+p.Screen().Card.LeaveLabel, "raft-check-quorum, Back to my run")
@@ -64,7 +64,7 @@ func TestScenariosLeadBackToTheOwnRun(t *testing.T) {
 	pagetest.Expect(t, "the run", p.ActionsOf(0)+" at "+p.Moment(), "timeout n4; crash n1 at 100 of 100, paused")
 }
 
-func TestWhichLinksOpenAsStories(t *testing.T) {
+func TestWhichLinksOpenAsWalkthroughs(t *testing.T) {
 	r := pagetest.Recorded(t)
 	r.Script.Markers = []scenario.Marker{{At: 100 * ms, Caption: "One"}, {At: 200 * ms, Caption: "== {two}"}}
 	code, _ := r.Link()
@@ -110,7 +110,7 @@ func TestNobodyWaitsLongForTheNextStep(t *testing.T) {
 	}
 }
 
-func TestLogsGetTheSpaceThatTheStoryNeeds(t *testing.T) {
+func TestLogsGetTheSpaceThatTheWalkthroughNeeds(t *testing.T) {
 	for address, want := range map[string]string{
 		"s=raft-figure-8": "panels diagram ring", "s=raft-figure-7": "panels diagram ring",
 		"s=raft-snapshot": "panels diagram", "s=synod-duelling": "panels diagram", "s=raft-split-vote": "panels logs diagram",

@@ -88,7 +88,7 @@ func (l *Lesson) showStep() {
 
 // arriveAtStep is called when the run has reached the current step.
 func (l *Lesson) arriveAtStep() {
-	if l.stepCursors != nil { // a story stops at one event, even if others have the same time
+	if l.stepCursors != nil { // a walkthrough stops at one event, even if others have the same time
 		l.player.ShowAt(l.player.Sides[0], l.stepCursors[l.StepIndex])
 	}
 	if l.Plan.Steps[l.StepIndex].Kind == lesson.Do && l.task == nil {
@@ -110,7 +110,7 @@ func (l *Lesson) Address() string { return lessonPath + l.Name + "/" + strconv.I
 func (l *Lesson) announceStep() {
 	l.ws.Share.IsOpen = false
 	l.ws.Popover = workspace.Popover{}
-	if l.IsStory() {
+	if l.IsWalkthrough() {
 		l.showScenarioAddress()
 	} else {
 		l.saveProgress()
@@ -153,9 +153,9 @@ func (l *Lesson) Advance() {
 		}
 	}
 	switch {
-	case l.IsAtLastCaption(), l.IsStory() && l.StepIndex == len(l.Plan.Steps) && !l.HasOwnRun:
+	case l.IsAtLastCaption(), l.IsWalkthrough() && l.StepIndex == len(l.Plan.Steps) && !l.HasOwnRun:
 		l.OpenPlayground()
-	case l.IsStory() && l.StepIndex == len(l.Plan.Steps):
+	case l.IsWalkthrough() && l.StepIndex == len(l.Plan.Steps):
 		l.Leave()
 	case l.StepIndex == len(l.Plan.Steps):
 		if name, _ := l.NextLesson(); name != "" && l.files[lesson.ExitFile] == "" {

@@ -73,11 +73,11 @@ func TestAnAllowedWrongResponseHasNoAlarm(t *testing.T) {
 	pagetest.Expect(t, "the notices", p.NoticeKinds(), "incident")
 }
 
-func TestAStoryHasNoAlarmForAWrongResponse(t *testing.T) {
+func TestAWalkthroughHasNoAlarmForAWrongResponse(t *testing.T) {
 	p := pagetest.Open(t, nil)
 	p.SetPlatform(&pagetest.Platform{})
 	p.Acted(func() { p.OpenAddress("s=raft-lease-drift") })
-	p.Until("the story", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
+	p.Until("the walkthrough", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
 	for range len(p.Course.Lesson().Plan.Steps) - 1 {
 		p.GoOn()
 	}

@@ -90,10 +90,10 @@ func (p *Page) Receive(worker int, f frame.Frame, requestNumber uint32) {
 // ContinueFrom continues the run from the animated picture that was shown while the page was loading. current is the
 // picture's moment, and latestSeen is the latest one that the visitor has seen.
 func (p *Page) ContinueFrom(latestSeen, current consensus.Time, playing bool) {
-	switch story, f := p.Course.Lesson(), p.Figure(); {
+	switch l, f := p.Course.Lesson(), p.Figure(); {
 	case p.Player.Phase() != player.Running:
-	case story != nil:
-		story.ContinueFrom(current, playing)
+	case l != nil:
+		l.ContinueFrom(current, playing)
 	case f != nil:
 		f.ContinueFrom(current, playing)
 	default:

@@ -24,7 +24,7 @@ func TestTheRunGoesOnWhereItsPictureIs(t *testing.T) {
 	}
 }
 
-func TestAStoryContinuesFromItsPreview(t *testing.T) {
+func TestAWalkthroughContinuesFromItsPreview(t *testing.T) {
 	for _, c := range []struct {
 		at, stop consensus.Time
 		playing  bool

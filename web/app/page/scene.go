@@ -17,7 +17,7 @@ import (
 // Scene returns the input for drawing a side.
 func (p *Page) Scene(s *player.Side) view.Scene {
 	window, l := p.Diagram.Window(), p.Course.Lesson()
-	inScriptedStep := l != nil && !l.IsStory() && !l.HasTask()
+	inScriptedStep := l != nil && !l.IsWalkthrough() && !l.HasTask()
 	quorums, pointer := p.highlights()
 	return view.Scene{
 		Stage: view.ResolveStage(&s.Run, p.requestedStage(s)), IsPlayable: !p.Traits().IsWatchOnly && (l == nil || l.HasTask()),

@@ -35,7 +35,7 @@ func (p *Page) Reminder(s *player.Side) (incident narrate.Incident, ok bool) {
 // AskWhatIf replays the focused run with the settings that were just changed, or else with each single change.
 func (p *Page) AskWhatIf() {
 	switch l := p.Course.Lesson(); {
-	case !p.Traits().HasSidePanel && (l == nil || !l.IsStory()):
+	case !p.Traits().HasSidePanel && (l == nil || !l.IsWalkthrough()):
 	case p.Replay.Offer() != nil:
 		p.WhatIf.TryOffer()
 	default:
@@ -43,7 +43,7 @@ func (p *Page) AskWhatIf() {
 	}
 }
 
-// PlayRow closes the table of replays, and plays one of them. A story continues in the playground.
+// PlayRow closes the table of replays, and plays one of them. A walkthrough continues in the playground.
 func (p *Page) PlayRow(row result.Row) {
 	if !p.WhatIf.Open || !p.Traits().CanEdit {
 		return

@@ -253,7 +253,7 @@ func TestWhatIfInEachMode(t *testing.T) {
 		pagetest.Contains(t, "the replay", p.ActionsOf(0), "deliver")
 		pagetest.Expect(t, "what breaks", p.Broken(0), "")
 	})
-	t.Run("story", func(t *testing.T) {
+	t.Run("walkthrough", func(t *testing.T) {
 		p, _ := pagetest.Learn(t, "s=kafka-minimum-one", pagetest.Storage{})
 		for !p.Course.Lesson().IsAtLastCaption() {
 			pagetest.Expect(t, "the button before the end", p.Screen().Card.AsksWhatIf, false)

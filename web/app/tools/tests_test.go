@@ -73,13 +73,13 @@ func TestModelChecking(t *testing.T) {
 	pagetest.Contains(t, "the result", result.Text, "timeouts 2, requests 1, crashes 1")
 	pagetest.Expect(t, "the worker keeps its memory", p.Engines[2].Tester != nil, false)
 	p.Acted(result.Open)
-	p.Until("the story", p.TellsStory)
+	p.Until("the walkthrough", p.ShowsWalkthrough)
 	pagetest.Expect(t, "the violation", p.Broken(0), "Election Safety")
 	p.PressCardNext()
 	p.Play(consensus.Second / 10) // on the way to the next step
 	p.Acted(p.Course.Lesson().Leave)
 	if p.Course.Lesson() != nil || p.Side().Run.Setup.Nodes != 5 {
-		t.Error("the story does not lead back to the run before")
+		t.Error("the walkthrough does not lead back to the run before")
 	}
 }
 
@@ -117,14 +117,14 @@ func TestShowWhatBreaksWithoutARuleThatLivenessNeeds(t *testing.T) {
 		pagetest.Expect(t, "the row has the button", row.OffersBreak, true)
 		p.Tests.ShowWhatBreaks(row.ID)
 		pagetest.Contains(t, "the dialog", p.Screen().Testing.Subject, row.Name)
-		p.Until("the story", p.TellsStory)
-		said := p.Story()
+		p.Until("the walkthrough", p.ShowsWalkthrough)
+		said := p.Walkthrough()
 		if !strings.Contains(said, why) || !strings.Contains(said, "gets stuck") || !strings.Contains(said, row.Name) || strings.Count(said, "\n") > 60 {
-			t.Errorf("%s: the story is\n%s", rule, said)
+			t.Errorf("%s: the walkthrough is\n%s", rule, said)
 		}
 		p.Acted(p.PressCardNext)
 		if p.Course.Lesson() != nil {
-			t.Errorf("%s: the story does not lead back", rule)
+			t.Errorf("%s: the walkthrough does not lead back", rule)
 		}
 	}
 }
@@ -145,9 +145,9 @@ func TestRandomFaultsWipeDisksOnlyIfNothingElseIsWrong(t *testing.T) {
 	result := pagetest.RunTest(p, "faults")
 	pagetest.Contains(t, "the dialog", p.Screen().Testing.Subject, "wiped disks")
 	p.Acted(result.Open)
-	p.Until("the story", p.TellsStory)
-	if said := p.Story(); p.Broken(0) == "" || !strings.Contains(said, "is wiped") {
-		t.Errorf("the run breaks %q, and its story is\n%s", p.Broken(0), said)
+	p.Until("the walkthrough", p.ShowsWalkthrough)
+	if said := p.Walkthrough(); p.Broken(0) == "" || !strings.Contains(said, "is wiped") {
+		t.Errorf("the run breaks %q, and its walkthrough is\n%s", p.Broken(0), said)
 	}
 }
 
@@ -158,7 +158,7 @@ func TestRandomFaultsFindWhatPrimaryBackupLoses(t *testing.T) {
 	pagetest.Expect(t, "model checking is disabled", model.Disabled, true)
 	pagetest.Contains(t, "the reason", model.Description, "compare clocks")
 	pagetest.FindRun(p)
-	p.Until("the story", p.TellsStory)
+	p.Until("the walkthrough", p.ShowsWalkthrough)
 	pagetest.Expect(t, "an invariant is violated", p.Broken(0) != "", true)
 }
 
@@ -212,7 +212,7 @@ func TestThePageOffersExactlyTheTestsThatTheToolsAccept(t *testing.T) {
 	pagetest.Expect(t, "the model checker", names(frame.ModelChecking), "caspaxos multipaxos raft synod")
 }
 
-// A story needs a broken invariant or a stall to end with. Other runs open without one.
+// A walkthrough needs a broken invariant or a stall to end with. Other runs open without one.
 func TestOpeningARunThatBreaksNoInvariant(t *testing.T) {
 	found := frame.Found{Script: "nodes 1\nclients 1\nfor 2s\nat 400ms request c1 via n1: set x 1\nat 1s remove n1\n", End: 1000 * ms}
 	p, _ := pagetest.PausedAt(t, pagetest.LedByN1, 100*ms).Connect()
@@ -221,6 +221,6 @@ func TestOpeningARunThatBreaksNoInvariant(t *testing.T) {
 		p.Acted(func() { open(found) })
 		p.Until("the run", func() bool { return p.Opening.Found == nil })
 		pagetest.Expect(t, "the nodes", p.Side().Run.Setup.Nodes, 1)
-		pagetest.Expect(t, "there is a story", p.TellsStory(), false)
+		pagetest.Expect(t, "there is a walkthrough", p.ShowsWalkthrough(), false)
 	}
 }

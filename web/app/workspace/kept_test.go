@@ -12,9 +12,9 @@ import (
 	"parley/web/render/model/view"
 )
 
-// The visitor's own run survives a story: the page may be loaded again while the story is told, and the way back
+// The visitor's own run survives a walkthrough: the page may be loaded again while the walkthrough is told, and the way back
 // still leads to the own run.
-func TestAStoryKeepsTheOwnRun(t *testing.T) {
+func TestAWalkthroughKeepsTheOwnRun(t *testing.T) {
 	own := func(t *testing.T, p *pagetest.Visitor) {
 		t.Helper()
 		if n := p.Side().Run.Setup.Nodes; p.Course.Lesson() != nil || n != 5 || p.Broken(0) != "" || !p.Side().State().RulesOff.Has(p.Current()) {
@@ -32,8 +32,8 @@ func TestAStoryKeepsTheOwnRun(t *testing.T) {
 		p.ShowTab(workspace.TabRules)
 		p.Acted(func() { look(p) })
 		told := func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil }
-		p.Until("the story", told)
-		p.Story()
+		p.Until("the walkthrough", told)
+		p.Walkthrough()
 		p.Store.SaveRun()
 
 		again := pagetest.NewVisitor(t, p.Stored)
@@ -43,18 +43,18 @@ func TestAStoryKeepsTheOwnRun(t *testing.T) {
 		again.Pump()
 		p.Acted(p.Course.Lesson().Leave)
 		if p.Notices() != "" {
-			t.Errorf("after the story the page still says %q", p.Notices())
+			t.Errorf("after the walkthrough the page still says %q", p.Notices())
 		}
 		own(t, p)
 		if p = again; name != "" {
-			p.Until("the story again", told)
+			p.Until("the walkthrough again", told)
 			p.Acted(p.Course.Lesson().Leave)
 		}
 		own(t, p)
 	}
 }
 
-// A visitor who continues the run of a story can still return to their own run after a reload.
+// A visitor who continues the run of a walkthrough can still return to their own run after a reload.
 func TestTheRunBeforeThisOneIsKept(t *testing.T) {
 	p := pagetest.Open(t, nil)
 	p.SetPlatform(&pagetest.Platform{})
@@ -62,7 +62,7 @@ func TestTheRunBeforeThisOneIsKept(t *testing.T) {
 	p.Acted(func() { p.Actions.SwitchRule(p.Current(), true) })
 	left := p.Side().Script
 	p.Acted(func() { p.PlayScenario(p.Tests.KnownScenario()) })
-	p.Until("the story", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
+	p.Until("the walkthrough", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
 	p.Acted(p.Course.Lesson().OpenPlayground)
 	p.Acted(func() { p.Actions.CrashOrRestart(1) })
 	p = pagetest.Open(t, p)

@@ -94,7 +94,7 @@ func (w *Workspace) handleLinked(linked frame.Linked) {
 		w.ShowFigureParts(views)
 	}
 	switch {
-	case w.Traits().IsFigure: // a figure shows what its author has chosen, and no story
+	case w.Traits().IsFigure: // a figure shows what its author has chosen, and no walkthrough
 	case namesFoundRun(origin.Address):
 		w.Opening.Found = &FoundRun{Found: frame.Found{ViolatesInvariant: true, End: linked.End}}
 	case !origin.IsFile && !strings.Contains(origin.Address, showParameter):

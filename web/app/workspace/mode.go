@@ -167,7 +167,7 @@ func (mode Playground) ApplyAct(a Act) {
 		f := command(s)
 		if f != nil { // an act that applies to no side must leave Undo and Redo alone
 			w.History.SaveUndoPoint()
-			w.cancelStoryAndReplay()
+			w.cancelWalkthroughAndReplay()
 		}
 		return f
 	}

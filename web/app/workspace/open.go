@@ -12,7 +12,7 @@ import (
 // Opening holds everything that waits for a run to open. Each field is zero if nothing of its kind is waiting.
 type Opening struct {
 	Origin *share.Origin // the link or file that is being opened
-	Found  *FoundRun     // the search result that is being opened, until its story begins
+	Found  *FoundRun     // the search result that is being opened, until its walkthrough begins
 
 	IsHandover bool // the open run is moving into a room, or back; see HandOver
 
@@ -62,8 +62,8 @@ func (w *Workspace) ForgetOrigin() {
 	w.Share.ForgetOrigin()
 }
 
-// cancelStoryAndReplay is called when the open run is changed or replaced.
-func (w *Workspace) cancelStoryAndReplay() {
+// cancelWalkthroughAndReplay is called when the open run is changed or replaced.
+func (w *Workspace) cancelWalkthroughAndReplay() {
 	w.Opening.Found, w.Opening.Then = nil, nil
 	w.Replay.cancel()
 }
@@ -73,7 +73,7 @@ func (w *Workspace) cancelStoryAndReplay() {
 func (w *Workspace) LeaveRun() {
 	w.Mode.Exit()
 	w.endComparison()
-	w.cancelStoryAndReplay()
+	w.cancelWalkthroughAndReplay()
 	w.clicks.waiting, w.Opening.IsHandover = nil, false
 	w.Publish(RunLeft{})
 	w.Popover = Popover{}
@@ -83,7 +83,7 @@ func (w *Workspace) LeaveRun() {
 
 // openScripts opens scripts, one for each side, as OpenScript does.
 func (w *Workspace) openScripts(scripts []string, goal *player.Goal, origin *share.Origin) {
-	w.cancelStoryAndReplay()
+	w.cancelWalkthroughAndReplay()
 	w.Publish(RunReplaced{})
 	if len(scripts) < len(w.Player.Sides) {
 		w.endComparison()
@@ -183,7 +183,7 @@ func (w *Workspace) ReopenFunc(script string) func() {
 	}
 }
 
-// FoundRun is a run that a search has found and the page has opened. Once it is computed to its end, it becomes a story:
+// FoundRun is a run that a search has found and the page has opened. Once it is computed to its end, it becomes a walkthrough:
 // a generated lesson that explains the run step by step.
 type FoundRun struct {
 	frame.Found

@@ -66,10 +66,10 @@ func TestTheNextRunKeepsNothingOfTheLastOne(t *testing.T) {
 			switchRule(p, "raft.majority-wins", true)
 			p.Wait(second / 60)
 		},
-		"a run that waits for its story": func(p *pagetest.Visitor) { p.OpenAddress(pagetest.ShortStory) },
-		"practice":                       func(p *pagetest.Visitor) { p.Course.OpenPractice("proposals") },
-		"a story":                        func(p *pagetest.Visitor) { p.Acted(func() { p.OpenAddress(pagetest.ShortStory) }); p.Tick(0) },
-		"a lesson":                       func(p *pagetest.Visitor) { p.Course.EnterLesson("learn/leader-crash/3") },
+		"a run that waits for its walkthrough": func(p *pagetest.Visitor) { p.OpenAddress(pagetest.ShortWalkthrough) },
+		"practice":                             func(p *pagetest.Visitor) { p.Course.OpenPractice("proposals") },
+		"a walkthrough":                        func(p *pagetest.Visitor) { p.Acted(func() { p.OpenAddress(pagetest.ShortWalkthrough) }); p.Tick(0) },
+		"a lesson":                             func(p *pagetest.Visitor) { p.Course.EnterLesson("learn/leader-crash/3") },
 	}
 	after := func(busy, way func(p *pagetest.Visitor)) map[string]string {
 		p, _ := pagetest.PausedAt(t, pagetest.LedByN4, 100*ms).Connect()
@@ -200,10 +200,10 @@ func TestANewRunEndsWhatWasGoingOn(t *testing.T) {
 	pagetest.Expect(t, "the dialog is open", p.EngineDialog.Open, false)
 	pagetest.Expect(t, "the notices", p.Notices(), "")
 
-	p = pagetest.LoadAt(t, pagetest.ShortStory, pagetest.Storage{})
+	p = pagetest.LoadAt(t, pagetest.ShortWalkthrough, pagetest.Storage{})
 	p.Acted(p.NewRuns.RestartWithSameSeed)
 	p.Play(second / 10)
-	pagetest.Expect(t, "the story of the run before begins, or is given up aloud", p.Course.Lesson() != nil || len(p.Player.List) != 0, false)
+	pagetest.Expect(t, "the walkthrough of the run before begins, or is given up aloud", p.Course.Lesson() != nil || len(p.Player.List) != 0, false)
 }
 
 func TestOnlyRecordingsAndScriptsOpenFromAFile(t *testing.T) {

@@ -196,7 +196,7 @@ func TestTheAddressStaysWhereTheRunIsNotTheVisitors(t *testing.T) {
 	opening.OpenAddress(figure8)
 	for name, p := range map[string]*pagetest.Visitor{
 		"a lesson": inLesson, "a room": member, "a link that is being opened": opening,
-		"a run that waits for its story": pagetest.LoadAt(t, pagetest.ShortStory, pagetest.Storage{}), "a page that loads": pagetest.NewVisitor(t, pagetest.Storage{}),
+		"a run that waits for its walkthrough": pagetest.LoadAt(t, pagetest.ShortWalkthrough, pagetest.Storage{}), "a page that loads": pagetest.NewVisitor(t, pagetest.Storage{}),
 	} {
 		pagetest.Expect(t, name+" has no address", p.HasNoAddress(), false)
 	}
@@ -204,8 +204,8 @@ func TestTheAddressStaysWhereTheRunIsNotTheVisitors(t *testing.T) {
 
 func TestOnlyTheOwnRunIsStored(t *testing.T) {
 	for name, leave := range map[string]func(p *pagetest.Visitor){
-		"a lesson": func(p *pagetest.Visitor) { p.Course.EnterLesson("learn/leader-crash/3") },
-		"a story":  func(p *pagetest.Visitor) { p.OpenAddress(pagetest.ShortStory) },
+		"a lesson":      func(p *pagetest.Visitor) { p.Course.EnterLesson("learn/leader-crash/3") },
+		"a walkthrough": func(p *pagetest.Visitor) { p.OpenAddress(pagetest.ShortWalkthrough) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			p, _ := pagetest.PausedAt(t, pagetest.LedByN4, 100*ms).Connect()

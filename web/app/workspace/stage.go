@@ -38,7 +38,7 @@ func (w *Workspace) PlaygroundStage() scenario.Stage {
 }
 
 // PickerStages returns those of Stages that get a button, beginning with the picture of the cluster. An algorithm that
-// opens on rows needs only one such picture: the rows, or the ring while a link or a story asks for it.
+// opens on rows needs only one such picture: the rows, or the ring while a link or a walkthrough asks for it.
 func (w *Workspace) PickerStages(s *player.Side) []scenario.Stage {
 	stages := slices.Clone(w.Stages(s))
 	rows := slices.Index(stages, scenario.StageRows)

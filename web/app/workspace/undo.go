@@ -263,7 +263,7 @@ func (h *History) Discard() {
 	h.redoStack = nil
 }
 
-// SavedHistory is an undo stack that was set aside while a story is shown.
+// SavedHistory is an undo stack that was set aside while a walkthrough is shown.
 type SavedHistory []Version
 
 // Save returns the undo stack or, if it is empty, one that leads to the stored run or the default run. hasOwnRun is false

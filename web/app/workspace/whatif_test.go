@@ -145,7 +145,7 @@ func TestTheListOfRulesStandsStill(t *testing.T) {
 	}
 }
 
-// trackReplay plays a script as a story's comparison does, after switching its rules on.
+// trackReplay plays a script as a walkthrough's comparison does, after switching its rules on.
 func trackReplay(t *testing.T, script string) *pagetest.Visitor {
 	p := pagetest.PausedAt(t, script, 0)
 	p.Replay.TrackRulesOn(0)

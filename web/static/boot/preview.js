@@ -12,7 +12,7 @@ import {inSite} from "../shared/site.js";
 const root = document.documentElement;
 const find = (selector) => document.querySelector(selector);
 const dataURL = (svg) => `data:image/svg+xml,${encodeURIComponent(svg)}`;
-const isFoundRun = /-(without|lie)-/.test(linked?.path); // only the program knows the steps of its story
+const isFoundRun = /-(without|lie)-/.test(linked?.path); // only the program knows the steps of its walkthrough
 
 // showPreview puts the title and the picture of the linked run into the page.
 export async function showPreview() {
@@ -38,7 +38,7 @@ export async function showPreview() {
         query.has("t") &&
         (start === undefined || (!figure && !about.captions.some(([at]) => at === start)))
     ) {
-        return; // the file shows another part of the run, or a story instead of the playground
+        return; // the file shows another part of the run, or a walkthrough instead of the playground
     }
     const ring = find("#ring"),
         still = inSite(`/${path}.svg?${query}`);
@@ -134,18 +134,18 @@ function findMoment(name, {pace, captions}) {
 }
 
 // steer plays the picture and connects the buttons. pace is a polyline of [real seconds, moment], and captions is a
-// list of [moment, text, marker]. Moments are milliseconds of the run. Only a story has a fold.
+// list of [moment, text, marker]. Moments are milliseconds of the run. Only a walkthrough has a fold.
 function steer(picture, start, about) {
     const {pace, captions, fold, ending} = about;
     const [from, until, lasts] = ["from", "until", "lasts"].map((name) =>
         Number(picture.querySelector(".live").dataset[name]),
     );
     const namesMoment = linked.query.has("t");
-    const isStory = Boolean(fold);
+    const isWalkthrough = Boolean(fold);
     const stops = figure?.options.loop ? [] : captions.map(([at]) => at);
     const end = figure && !figure.options.loop ? findMoment(figure.options.until, about) : undefined;
     const awaitsSteps = isFoundRun && !figure;
-    if (isStory || awaitsSteps) {
+    if (isWalkthrough || awaitsSteps) {
         showCard(fold);
     }
     const position = {at: start, seen: start, playing: false};
@@ -161,15 +161,15 @@ function steer(picture, start, about) {
         }
         Object.assign(position, {at, playing, seen: Math.max(at, position.seen)});
         picture.setCurrentTime(Math.min(((at - from) / (until - from)) * lasts || 0, lasts - 0.001));
-        // A story shows the caption that the run is heading for, and a figure the one that it has passed.
+        // A walkthrough shows the caption that the run is heading for, and a figure the one that it has passed.
         const [markedAt, text = "", marker] =
-            (isStory ? captions.find(([t]) => t >= at) : captions.findLast(([t]) => t <= at)) ?? [];
+            (isWalkthrough ? captions.find(([t]) => t >= at) : captions.findLast(([t]) => t <= at)) ?? [];
         if (caption.textContent !== text) {
             caption.textContent = text;
             marker && figure?.tell({type: "marker", marker, caption: text, t: Math.round(markedAt * 1e6)});
         }
         showTransport(at, playing ? "pause" : find("#ending") ? "replay" : "play");
-        if (isStory) {
+        if (isWalkthrough) {
             find("#card-back").disabled = at <= stops[0];
             Object.assign(find("#card-play"), {disabled: stops.includes(at), ariaLabel: find("#play").ariaLabel});
             find("#card-play").dataset.does = playing ? "pause" : "play";
@@ -238,7 +238,7 @@ function steer(picture, start, about) {
             return seeks || type === "play" || type === "pause";
         };
     }
-    if (figure || (!isStory && !namesMoment)) {
+    if (figure || (!isWalkthrough && !namesMoment)) {
         play();
     }
     performance.mark("steered");
@@ -254,7 +254,7 @@ function interpolate(points, x) {
     return x1 > x0 ? y0 + ((y1 - y0) * (x - x0)) / (x1 - x0) : y0;
 }
 
-// showCard lays the page out as the program does for a story.
+// showCard lays the page out as the program does for a walkthrough.
 function showCard(fold = "panels logs diagram") {
     const page = find("#app").dataset;
     Object.assign(page, {lesson: "", mode: "lesson"});

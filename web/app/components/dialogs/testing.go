@@ -223,7 +223,7 @@ func (c *Testing) addReport(j *jobs.Job, r TestResult) {
 	}
 }
 
-func bugResult(stories *course.Course, bug *suite.Bug, number int) TestResult {
+func bugResult(lessons *course.Course, bug *suite.Bug, number int) TestResult {
 	r := TestResult{
 		Verdict: report.Fails, Title: texts.Get("test.bug.title", "n", strconv.Itoa(number), "title", texts.Sentence(bug.Title)),
 		Output: texts.Sentence(bug.Output), Advice: texts.Sentence(bug.Advice),
@@ -231,7 +231,7 @@ func bugResult(stories *course.Course, bug *suite.Bug, number int) TestResult {
 	for _, line := range bug.Story {
 		b := widget.Button{
 			Label: line.Sentence(texts.Sentence), SecondaryText: strconv.Itoa(int(line.At/consensus.Millisecond)) + " ms",
-			Pressed: line.Important, Do: func() { stories.OpenBug(bug, line.At) },
+			Pressed: line.Important, Do: func() { lessons.OpenBug(bug, line.At) },
 		}
 		r.Story = append(r.Story, b)
 		if line.Important {

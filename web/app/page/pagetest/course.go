@@ -61,11 +61,11 @@ func Said(words []components.Span) (text string) {
 	return text
 }
 
-// InPlayground ends the address of a run with captions that opens in the playground, and not as a story.
+// InPlayground ends the address of a run with captions that opens in the playground, and not as a walkthrough.
 const InPlayground = "&show=playground"
 
-// Story goes through the steps of a story and returns what they say.
-func (p *Visitor) Story() string {
+// Walkthrough goes through the steps of a walkthrough and returns what they say.
+func (p *Visitor) Walkthrough() string {
 	var said strings.Builder
 	for range p.Course.Lesson().Plan.Steps {
 		card := p.Screen().Card
@@ -81,5 +81,5 @@ func (p *Visitor) Story() string {
 	return said.String()
 }
 
-// ShortStory is the address of a run in which two nodes win the same term.
-const ShortStory = "s=raft-without-vote-once"
+// ShortWalkthrough is the address of a run in which two nodes win the same term.
+const ShortWalkthrough = "s=raft-without-vote-once"

@@ -46,6 +46,6 @@ func (p *Visitor) SwitchOff(ids ...string) (row panels.RuleRow) {
 	return row
 }
 
-func (p *Visitor) TellsStory() bool {
+func (p *Visitor) ShowsWalkthrough() bool {
 	return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil
 }

@@ -9,7 +9,7 @@ import (
 	"parley/web/render/picture/cluster"
 )
 
-// A story can stop after any event, so no event may show a lease in a run without leases.
+// A walkthrough can stop after any event, so no event may show a lease in a run without leases.
 func TestOnlyALeaseIsDrawnAsALease(t *testing.T) {
 	for option, want := range map[string]bool{"": false, "option lease-reads on\n": true} {
 		run := viewtest.Open(t, "engine raft\nnodes 3\n"+option+"at 1ms timeout n1\n").Until(200 * consensus.Millisecond).Run

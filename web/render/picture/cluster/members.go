@@ -60,7 +60,7 @@ func (d *Drawing) drawJointHalfLabel(id consensus.NodeID, p display.Point) {
 }
 
 // HasLease reports whether a node is an elected leader with a running lease timer. Not just any timer will do: a
-// story can stop in the middle of a step, when a new leader has not yet canceled its election timer.
+// walkthrough can stop in the middle of a step, when a new leader has not yet canceled its election timer.
 func (d *Drawing) HasLease(n *trace.Node) bool {
 	i := slices.IndexFunc(d.Run.Protocol.Timers, func(t consensus.TimerInfo) bool { return t.Name == "lease" })
 	hasTimer := i >= 0 && i < len(n.Timers) && n.Timers[i].IsSet()

@@ -37,10 +37,10 @@ func FigureOf(run *view.Run, markers []scenario.Marker, parts string, canAct boo
 	return f
 }
 
-// StoryLogs reports whether a story of captions shows the logs, and whether they get most of the stage. A run that begins
+// WalkthroughLogs reports whether a walkthrough of captions shows the logs, and whether they get most of the stage. A run that begins
 // with given logs is about them. Otherwise the logs get space only if they differ at several captions; one no-op on its
 // way is not enough.
-func StoryLogs(run *view.Run, markers []scenario.Marker) (shown, large bool) {
+func WalkthroughLogs(run *view.Run, markers []scenario.Marker) (shown, large bool) {
 	if shape.Of(run).Traits().StageShowsLogs {
 		return false, false
 	}

@@ -71,7 +71,7 @@ type Traits struct {
 	HidesTerms      bool // every entry has its own term and vote, as in Tendermint, or none, as in Redis
 	ShowsEmptyData  bool // a card says so when its node has no data
 	CardsShareSlot  bool // all cards follow the current slot, so one node's entry can change them all
-	StageShowsLogs  bool // the picture of the cluster has the logs, so a story needs no table
+	StageShowsLogs  bool // the picture of the cluster has the logs, so a walkthrough needs no table
 }
 
 // Of returns the shape of a run. It is chosen on first use and kept until the run is opened again.

@@ -14,7 +14,7 @@ import (
 
 // What the search finds is told in steps: who led, what failed, where the rule that is off would have
 // made a difference, and which guarantee broke.
-func TestAStoryTellsWhatBreaks(t *testing.T) {
+func TestAWalkthroughTellsWhatBreaks(t *testing.T) {
 	for _, c := range []struct{ rule, off, breaks string }{
 		{"raft.vote-once", "the one-vote rule is off", "“Election Safety” is violated"},
 		{"raft.commit-only-current-term", "the rule is off", "“Leader Completeness” is violated"},
@@ -29,15 +29,15 @@ func TestAStoryTellsWhatBreaks(t *testing.T) {
 		r, _ := p.Rule(c.rule)
 		p.Acted(func() { p.Actions.SwitchRule(r.ID, true) })
 		pagetest.FindRun(p)
-		p.Until("the story", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
+		p.Until("the walkthrough", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
 		l := p.Course.Lesson()
 		if l.Failure != "" || l.StepIndex != 0 {
 			t.Fatalf("%s: step %d, %s", c.rule, l.StepIndex, l.Failure)
 		}
-		said := p.Story()
+		said := p.Walkthrough()
 		for _, want := range []string{c.off, c.breaks} {
 			if !strings.Contains(said, want) {
-				t.Errorf("%s: the story does not say %q:\n%s", c.rule, want, said)
+				t.Errorf("%s: the walkthrough does not say %q:\n%s", c.rule, want, said)
 			}
 		}
 		p.Acted(l.OpenPlayground)
@@ -54,9 +54,9 @@ func TestAStoryTellsWhatBreaks(t *testing.T) {
 	}
 }
 
-// A story marks the step at which the missing rule mattered, and shows there what was true at that step, not what
+// A walkthrough marks the step at which the missing rule mattered, and shows there what was true at that step, not what
 // came later at the same moment.
-func TestAStoryShowsTheDecisiveStep(t *testing.T) {
+func TestAWalkthroughShowsTheDecisiveStep(t *testing.T) {
 	for _, c := range []struct{ example, says, ends string }{
 		{"raft-without-commit-only-current-term", "N1 counts the replicas of index 2", "N3 has “set x 3” there, and N1 has “set x 2”."},
 		{"raft-without-persist-before-reply", "N2 votes for N1 in term 1.", "N3 and N1 were both elected leader of term 1."},
@@ -67,7 +67,7 @@ func TestAStoryShowsTheDecisiveStep(t *testing.T) {
 		p.Until("a leader", p.Leads)
 		p.OpenAddress("s=" + c.example)
 		p.Pump()
-		p.Until("the story", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
+		p.Until("the walkthrough", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
 		marked, isBroken := 0, false
 		for i, s := range p.Course.Lesson().Plan.Steps {
 			last := i == len(p.Course.Lesson().Plan.Steps)-1
@@ -83,7 +83,7 @@ func TestAStoryShowsTheDecisiveStep(t *testing.T) {
 				}
 			}
 			if last && !strings.HasSuffix(said, c.ends) {
-				t.Errorf("%s: the story does not end with %q:\n%s", c.example, c.ends, said)
+				t.Errorf("%s: the walkthrough does not end with %q:\n%s", c.example, c.ends, said)
 			}
 			p.GoOn()
 		}
@@ -93,8 +93,8 @@ func TestAStoryShowsTheDecisiveStep(t *testing.T) {
 	}
 }
 
-// With several rules off, a story explains the one whose absence breaks the guarantee.
-func TestAStoryExplainsTheRuleThatIsMissed(t *testing.T) {
+// With several rules off, a walkthrough explains the one whose absence breaks the guarantee.
+func TestAWalkthroughExplainsTheRuleThatIsMissed(t *testing.T) {
 	p := pagetest.Open(t, nil)
 	p.SetPlatform(&pagetest.Platform{})
 	p.Until("a leader", p.Leads)
@@ -103,18 +103,18 @@ func TestAStoryExplainsTheRuleThatIsMissed(t *testing.T) {
 		p.Acted(func() { p.Actions.SwitchRule(r.ID, true) })
 	}
 	pagetest.RunTest(p, "model").Open()
-	p.Until("the story", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
+	p.Until("the walkthrough", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
 	if title := p.Course.Lesson().Plan.Text.Title; title != "Without “One vote per term”" {
-		t.Errorf("the story is called %q:\n%s", title, p.Story())
+		t.Errorf("the walkthrough is called %q:\n%s", title, p.Walkthrough())
 	}
 }
 
 // A link and a button lead to the run that shows the purpose of a rule.
-func TestTheStoryOfARule(t *testing.T) {
+func TestTheWalkthroughOfARule(t *testing.T) {
 	tells := func(p *pagetest.Visitor) {
 		t.Helper()
-		p.Until("the story", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
-		said := p.Story()
+		p.Until("the walkthrough", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
+		said := p.Walkthrough()
 		for _, want := range []string{ // as in Figure 8 of the paper
 			"A leader commits by counting replicas only for entries from its own term.",
 			"Unusual settings in this run: “Entries per message” is 1.",
@@ -125,7 +125,7 @@ func TestTheStoryOfARule(t *testing.T) {
 			"“State Machine Safety” is violated",
 		} {
 			if !strings.Contains(said, want) {
-				t.Errorf("the story does not say %q:\n%s", want, said)
+				t.Errorf("the walkthrough does not say %q:\n%s", want, said)
 			}
 		}
 	}
@@ -158,9 +158,9 @@ func TestWithoutConsensusARuleIsNeeded(t *testing.T) {
 	p.Acted(func() { p.Actions.SwitchRule(r.ID, true) })
 	for _, look := range []func(){func() { pagetest.FindRun(p) }, func() { p.Tests.ShowWhatBreaks(r.ID) }} {
 		p.Acted(look)
-		p.Until("the story", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
-		if said := p.Story(); !strings.Contains(said, "This rule is off") || !strings.Contains(said, "“At most once” is violated") {
-			t.Errorf("the story is\n%s", said)
+		p.Until("the walkthrough", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
+		if said := p.Walkthrough(); !strings.Contains(said, "This rule is off") || !strings.Contains(said, "“At most once” is violated") {
+			t.Errorf("the walkthrough is\n%s", said)
 		} else {
 			t.Log(said)
 		}
@@ -168,8 +168,8 @@ func TestWithoutConsensusARuleIsNeeded(t *testing.T) {
 	}
 }
 
-// A story ends with an offer: the same faults with the rule on, beside the run that was found. No guarantee breaks there.
-func TestAStoryComparesWithTheRuleOn(t *testing.T) {
+// A walkthrough ends with an offer: the same faults with the rule on, beside the run that was found. No guarantee breaks there.
+func TestAWalkthroughComparesWithTheRuleOn(t *testing.T) {
 	for _, rule := range []string{"raft.commit-only-current-term", "raft.vote-once", "raft.vote-up-to-date"} {
 		p := pagetest.Open(t, nil)
 		p.SetPlatform(&pagetest.Platform{})
@@ -177,11 +177,11 @@ func TestAStoryComparesWithTheRuleOn(t *testing.T) {
 		r, _ := p.Rule(rule)
 		p.Acted(func() { p.Actions.SwitchRule(r.ID, true) })
 		p.Acted(func() { p.Tests.ShowWhatBreaks(r.ID) })
-		p.Until("the story", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
+		p.Until("the walkthrough", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
 		if p.Screen().Card.CompareLabel != "" {
-			t.Errorf("%s: the story is compared before it is told", rule)
+			t.Errorf("%s: the walkthrough is compared before it is told", rule)
 		}
-		p.Story()
+		p.Walkthrough()
 		if p.Screen().Card.CompareLabel == "" {
 			t.Fatalf("%s: the end does not offer the run with the rule on", rule)
 		}
@@ -198,22 +198,22 @@ func TestAStoryComparesWithTheRuleOn(t *testing.T) {
 	}
 }
 
-// inStory opens the story of an address from a run of the visitor's own.
-func inStory(t *testing.T, address string) (*pagetest.Visitor, *pagetest.Platform) {
+// inWalkthrough opens the walkthrough of an address from a run of the visitor's own.
+func inWalkthrough(t *testing.T, address string) (*pagetest.Visitor, *pagetest.Platform) {
 	t.Helper()
 	p, out := pagetest.PausedAt(t, pagetest.LedByN4, 100*ms).Connect()
 	p.Keys("1 c")
 	p.ToggleFold("logs")
 	p.Acted(func() { p.PlayScenario(strings.TrimPrefix(address, "s=")) })
-	p.Until("the story", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
+	p.Until("the walkthrough", func() bool { return p.Course.Lesson() != nil && p.Course.Lesson().Place() != nil })
 	return p, out
 }
 
-func TestEachWayOutOfAStoryLeadsBackToTheOwnRun(t *testing.T) {
+func TestEachWayOutOfAWalkthroughLeadsBackToTheOwnRun(t *testing.T) {
 	for name, leave := range map[string]func(p *pagetest.Visitor){
 		"Leave": func(p *pagetest.Visitor) {
 			p.Acted(p.Course.Lesson().Leave)
-			pagetest.Expect(t, "Redo leads to the story", p.History.CanRedo(), false)
+			pagetest.Expect(t, "Redo leads to the walkthrough", p.History.CanRedo(), false)
 		},
 		"Explore": func(p *pagetest.Visitor) {
 			p.Acted(p.Course.Lesson().OpenPlayground)
@@ -224,8 +224,8 @@ func TestEachWayOutOfAStoryLeadsBackToTheOwnRun(t *testing.T) {
 			p.PressNotice("Back to the previous run")
 		},
 	} {
-		p, out := inStory(t, pagetest.ShortStory)
-		pagetest.Expect(t, "a story has an address and a progress of its own", out.Address+p.Stored["lesson."], "#"+pagetest.ShortStory)
+		p, out := inWalkthrough(t, pagetest.ShortWalkthrough)
+		pagetest.Expect(t, "a walkthrough has an address and a progress of its own", out.Address+p.Stored["lesson."], "#"+pagetest.ShortWalkthrough)
 		p.PressCardNext() // it is left on the way to the next step
 		leave(p)
 		p.Play(second / 10)
@@ -237,9 +237,9 @@ func TestEachWayOutOfAStoryLeadsBackToTheOwnRun(t *testing.T) {
 	}
 }
 
-func TestWhatAStoryIsComparedWith(t *testing.T) {
-	for address, want := range map[string]string{pagetest.ShortStory: "Rule off | Rule on, 3 nodes", "s=raft-lie-two-faced": "Raft | Tendermint, 4 nodes"} {
-		p, _ := inStory(t, address)
+func TestWhatAWalkthroughIsComparedWith(t *testing.T) {
+	for address, want := range map[string]string{pagetest.ShortWalkthrough: "Rule off | Rule on, 3 nodes", "s=raft-lie-two-faced": "Raft | Tendermint, 4 nodes"} {
+		p, _ := inWalkthrough(t, address)
 		p.Course.Lesson().GoTo(len(p.Course.Lesson().Plan.Steps) - 1)
 		p.Acted(p.Course.Lesson().Compare)
 		sides := p.Player.Sides
@@ -247,7 +247,7 @@ func TestWhatAStoryIsComparedWith(t *testing.T) {
 		pagetest.Expect(t, "it plays", p.Player.IsPlaying(), true)
 		p.Until("the verdict", func() bool { p.Screen(); return sides[1].Run.AllResponsesChecked() })
 		p.Tick(0)
-		pagetest.Expect(t, "the page talks about a rule", strings.Contains(p.Notices(), "With this rule"), address == pagetest.ShortStory)
+		pagetest.Expect(t, "the page talks about a rule", strings.Contains(p.Notices(), "With this rule"), address == pagetest.ShortWalkthrough)
 	}
 	p, _ := pagetest.Learn(t, "learn/three-of-five/8", pagetest.Storage{}) // a rule is off in its run
 	l := p.Course.Lesson()

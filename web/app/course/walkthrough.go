@@ -14,7 +14,7 @@ import (
 	"parley/web/texts"
 )
 
-// PollFoundRun is called on each tick. It opens the story of the found run once the outcome of that run is known.
+// PollFoundRun is called on each tick. It opens the walkthrough of the found run once the outcome of that run is known.
 func (c *Course) PollFoundRun() {
 	found := c.ws.Opening.Found
 	if found == nil || c.ws.Player.Phase() != player.Running {
@@ -26,11 +26,11 @@ func (c *Course) PollFoundRun() {
 	case run.Setup.File != 0 && (isViolated || !found.ViolatesInvariant), !found.ViolatesInvariant && found.StallReason == "":
 		c.showMistake(found)
 	case !found.ViolatesInvariant: // the search was not for a violation, so a later one is ignored
-		c.openStory(found, walkthrough.Outcome{Script: side.Script, End: run.CursorAt(found.End), StallReason: found.StallReason})
+		c.openWalkthrough(found, walkthrough.Outcome{Script: side.Script, End: run.CursorAt(found.End), StallReason: found.StallReason})
 	case !run.AllResponsesChecked(): // a wrong answer may still turn out to be the harm
 		side.RequestVerdict()
 	case isViolated:
-		c.openStory(found, outcome)
+		c.openWalkthrough(found, outcome)
 	default:
 		c.ws.Opening.Found = nil
 		c.ws.FocusSide(found.Side)
@@ -38,27 +38,27 @@ func (c *Course) PollFoundRun() {
 	}
 }
 
-// openStory opens a story, which explains step by step how a run reached its end or broke a guarantee.
-func (c *Course) openStory(f *workspace.FoundRun, outcome walkthrough.Outcome) {
+// openWalkthrough opens a walkthrough, which explains step by step how a run reached its end or broke a guarantee.
+func (c *Course) openWalkthrough(f *workspace.FoundRun, outcome walkthrough.Outcome) {
 	s := c.ws.Player.Sides[f.Side]
 	c.ws.Opening.Found = nil
-	l := c.newStory(false /* keepsOrigin */)
+	l := c.newWalkthrough(false /* keepsOrigin */)
 	l.violationTime = outcome.Violation.T
 	files, cursors := walkthrough.Generate(&s.Run, outcome)
 	l.stepCursors = cursors
 	l.handleFiles(lesson.Bundle(files), "", "1")
 }
 
-// newStory enters a story that has no steps yet, and keeps the undo history that leads back to the visitor's own run. If
-// the page was opened with the story, that history is made of the runs that are stored for this tab.
-func (c *Course) newStory(keepsOrigin bool) *Lesson {
+// newWalkthrough enters a walkthrough that has no steps yet, and keeps the undo history that leads back to the visitor's own run. If
+// the page was opened with the walkthrough, that history is made of the runs that are stored for this tab.
+func (c *Course) newWalkthrough(keepsOrigin bool) *Lesson {
 	ownHistory, hasOwnRun := c.ws.History.Save()
 	l := c.newLesson("", keepsOrigin)
 	l.playgroundHistory, l.HasOwnRun = ownHistory, hasOwnRun
 	return l
 }
 
-// DisabledRuleCount returns how many rules are off in the run of a story that breaks a guarantee; 0 in other lessons.
+// DisabledRuleCount returns how many rules are off in the run of a walkthrough that breaks a guarantee; 0 in other lessons.
 func (l *Lesson) DisabledRuleCount() int {
 	if !l.showsViolation() {
 		return 0
@@ -66,7 +66,7 @@ func (l *Lesson) DisabledRuleCount() int {
 	return len(l.player.Sides[0].Run.Setup.RulesOff)
 }
 
-// TolerantAlgorithm returns the algorithm that tolerates the Byzantine nodes of a story, if they break a guarantee with
+// TolerantAlgorithm returns the algorithm that tolerates the Byzantine nodes of a walkthrough, if they break a guarantee with
 // all rules on; "" in other lessons.
 func (l *Lesson) TolerantAlgorithm() string {
 	if !l.showsViolation() || l.DisabledRuleCount() > 0 || !workspace.HasUntoleratedFaults(l.player.Sides[0]) {
@@ -75,7 +75,7 @@ func (l *Lesson) TolerantAlgorithm() string {
 	return l.player.ByzantineAlgorithm
 }
 
-// Compare ends a story, and compares its run with one that has the same faults. The second run has all rules on,
+// Compare ends a walkthrough, and compares its run with one that has the same faults. The second run has all rules on,
 // or an algorithm that tolerates the Byzantine nodes.
 func (l *Lesson) Compare() {
 	tolerant := l.TolerantAlgorithm()
@@ -100,18 +100,18 @@ func (l *Lesson) Compare() {
 	w.History.OfferUndo(texts.Get("story.explore"))
 }
 
-// Leave ends a story, and returns to the visitor's own run.
+// Leave ends a walkthrough, and returns to the visitor's own run.
 func (l *Lesson) Leave() {
 	w := l.ws
 	if l.player.Phase() != player.Running {
 		return
 	}
 	l.Exit()
-	w.History.Discard() // the story is not a branch of the run
+	w.History.Discard() // the walkthrough is not a branch of the run
 	l.course.Platform.ShowAddress("", false)
 }
 
-// showsViolation reports whether the lesson is a story that breaks a guarantee, and its run is ready.
+// showsViolation reports whether the lesson is a walkthrough that breaks a guarantee, and its run is ready.
 func (l *Lesson) showsViolation() bool {
 	return l.violationTime != 0 && len(l.stepPlaces) > 0 && l.player.Phase() == player.Running
 }
@@ -131,8 +131,8 @@ func (c *Course) OpenBug(f *suite.Bug, at consensus.Time) {
 	}
 }
 
-// showMistake shows the end of a run of a plugin that a search has found. Such a run gets no story, because a story
-// explains rules. The engine's author needs the inspector instead. Nor is there a story for a failure that is neither a
+// showMistake shows the end of a run of a plugin that a search has found. Such a run gets no walkthrough, because a walkthrough
+// explains rules. The engine's author needs the inspector instead. Nor is there a walkthrough for a failure that is neither a
 // broken invariant nor a stall, such as a lost write.
 func (c *Course) showMistake(found *workspace.FoundRun) {
 	c.ws.Opening.Found = nil

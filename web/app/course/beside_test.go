@@ -13,7 +13,7 @@ import (
 
 // The page counts what a system loses without consensus. The Raft that a visitor opens beside it loses
 // nothing.
-func TestRaftBesideAStoryLosesNothing(t *testing.T) {
+func TestRaftBesideAScenarioLosesNothing(t *testing.T) {
 	for name, counts := range map[string]struct{ requests, lost int }{
 		"primary-backup-bank-lost-transfer": {2, 1}, "primary-backup-lock-two-holders": {4, 1},
 	} {
