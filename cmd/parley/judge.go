@@ -84,9 +84,9 @@ type judgedTest struct {
 // judgedBug is a bug of the engine, with a short run that shows it.
 type judgedBug struct {
 	Title        string
-	Broke        string // the kind of bug, such as the ID of the broken invariant
-	Story        []storyLine
-	Output       string `json:",omitempty"` // the output of the engine's panic
+	Broke        string        // the kind of bug, such as the ID of the broken invariant
+	Summary      []summaryLine `json:"Story"`
+	Output       string        `json:",omitempty"` // the output of the engine's panic
 	Advice       string
 	Script, Link string
 
@@ -286,8 +286,8 @@ func (o *judgeOptions) describeBug(f suite.Bug) (judgedBug, error) {
 	if strings.HasPrefix(bug.Output, "fatal error: ") { // such as a deadlock; the usual advice is about indexes
 		bug.Advice = "The message above says what went wrong."
 	}
-	for _, line := range f.Story {
-		bug.Story = append(bug.Story, newStoryLine(line.At, line.Sentence(phrase.English), line.Important))
+	for _, line := range f.Summary {
+		bug.Summary = append(bug.Summary, newSummaryLine(line.At, line.Sentence(phrase.English), line.Important))
 	}
 	return bug, nil
 }
@@ -347,7 +347,7 @@ func printTest(w io.Writer, t *report.Test) {
 }
 
 func (f judgedBug) print(w io.Writer) {
-	printStory(w, f.Story)
+	printSummaryLines(w, f.Summary)
 	if f.Output != "" {
 		fmt.Fprintf(w, "\n    %s\n", strings.ReplaceAll(f.Output, "\n", "\n    "))
 	}

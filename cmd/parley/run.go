@@ -107,7 +107,7 @@ func (o *runOptions) run(ctx context.Context, c *invocation) error {
 	return cmp.Or(o.openRun(ctx, c, link), err)
 }
 
-// printRun runs and prints a script. A story ends with how to see more.
+// printRun runs and prints a script. A summary ends with how to see more.
 func (o *runOptions) printRun(ctx context.Context, c *invocation, script scenario.Script) error {
 	incomplete, err := runAndPrint(ctx, script, o.format, c.stdout, c.stderr)
 	exit, ok := errors.AsType[*exitError](err)
@@ -116,7 +116,7 @@ func (o *runOptions) printRun(ctx context.Context, c *invocation, script scenari
 		return errors.Join(err, incomplete) // the first exit status counts
 	}
 	if ok {
-		exit.err = nil // The story has reported it.
+		exit.err = nil // The summary has reported it.
 	}
 	if script.Setup.Nodes > scenario.ShownNodesMax {
 		fmt.Fprintf(c.stdout, "\nThe page shows at most %d nodes. For all events, use -format text.\n", scenario.ShownNodesMax)
@@ -219,7 +219,7 @@ func checkScript(s *scenario.Script) error {
 	return s.ValidateFor(config.Algorithm.Protocol)
 }
 
-// runAndPrint runs a script until s.Duration. It prints the trace as a story, text or json, and then the runNotes. The verdict
+// runAndPrint runs a script until s.Duration. It prints the trace as a summary, text or json, and then the runNotes. The verdict
 // becomes err; see exitErrorOf. incomplete is the result of lab.CheckComplete.
 func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, stderr io.Writer) (incomplete, err error) {
 	world, err := catalog.Start(s)
@@ -272,7 +272,7 @@ type printer interface {
 func newPrinter(w *sim.World, format string) printer {
 	switch format {
 	case "story":
-		return &storyPrinter{world: w}
+		return &summaryPrinter{world: w}
 	case "json":
 		return jsonPrinter{journal.NewWriter(w.Protocol(), w.Text), w}
 	}

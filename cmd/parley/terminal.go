@@ -54,12 +54,12 @@ func (w *wrappingWriter) Write(b []byte) (int, error) {
 	}
 }
 
-// storyMargin matches what printStory puts before a sentence.
-var storyMargin = regexp.MustCompile(`^>? +([\d.]+ s +)?`)
+// summaryMargin matches what printSummaryLines puts before a sentence.
+var summaryMargin = regexp.MustCompile(`^>? +([\d.]+ s +)?`)
 
-// wrapLine breaks a line at spaces, and keeps a story's margin free. A word longer than width, such as a link, stays whole.
+// wrapLine breaks a line at spaces, and keeps a summary's margin free. A word longer than width, such as a link, stays whole.
 func wrapLine(line string, width int) string {
-	margin := storyMargin.FindString(line)
+	margin := summaryMargin.FindString(line)
 	var b strings.Builder
 	b.WriteString(margin)
 	column := len(margin)

@@ -1,5 +1,5 @@
 // Package judge puts an engine through tests: elections, replication, persistence and so on. For each bug it returns a
-// short run, and a story of what happened in that run.
+// short run, and a summary of what happened in that run.
 //
 // It knows nothing about the disk or the messages of an engine. A driver watches the events of a run and acts on them: it
 // cuts links, crashes nodes, sends requests and lets timers expire. Its actions are an ordinary script, so a link repeats
@@ -17,7 +17,7 @@
 //	testcases.go  how the driver reaches each situation; randomfaults.go: random disturbances
 //	driver.go     the steps that a test case is made of
 //	run.go        one run, until something is wrong
-//	story.go      a bug in words
+//	summary.go    a bug in words
 //	clues.go      mistakes that can be seen in the notes of an engine
 package judge
 
@@ -184,7 +184,7 @@ func (j *Judge) Do(task suite.Examine) (suite.Examined, error) {
 	result, v := suite.Examined{MissReason: d.missReason}, d.checks.VerdictWith(d.probe)
 	switch {
 	case d.bug != nil:
-		result.Bug = d.bugWithStory() // The user may interrupt the judge before the run is shortened.
+		result.Bug = d.bugWithSummary() // The user may interrupt the judge before the run is shortened.
 	case d.isOver():
 		result.UnknownReason = phrase.Format("the run had too many events")
 	case v.Recovery.Status == verdict.Unknown:
@@ -207,7 +207,7 @@ const (
 	shortenEventsMax = 400_000
 )
 
-// shortenRun makes the run of a bug short, and returns the bug with its story.
+// shortenRun makes the run of a bug short, and returns the bug with its summary.
 func (j *Judge) shortenRun(text string, effort int) (suite.Examined, error) {
 	script, err := scenario.ParseFor(text, catalog.Known())
 	if err != nil {
@@ -226,7 +226,7 @@ func (j *Judge) shortenRun(text string, effort int) (suite.Examined, error) {
 		return suite.Examined{}, err
 	}
 	r.checkEnd()
-	return suite.Examined{Bug: r.bugWithStory()}, nil
+	return suite.Examined{Bug: r.bugWithSummary()}, nil
 }
 
 // shrinkScript searches, within its budget, for the shortest script that has the same bug as a run. The script keeps all

@@ -70,7 +70,7 @@ func TestNoFalseAlarm(t *testing.T) {
 				for number := 0; number < int(info.RunCount); number += step {
 					d := j.performRun(&tests[i], number)
 					if d.bug != nil {
-						t.Fatalf("%s, run %d: %s\n%s", info.ID, number, d.bug.id, d.bugWithStory().Script)
+						t.Fatalf("%s, run %d: %s\n%s", info.ID, number, d.bug.id, d.bugWithSummary().Script)
 					}
 					if d.missReason == "" {
 						reached += step
@@ -196,9 +196,9 @@ func TestAFrequentMistakeHidesNoOther(t *testing.T) {
 	} {
 		want.check(t, studentWith(t, frequent+trait))
 	}
-	story := told(firstBug(t, studentWith(t, frequent+"clears-vote"), "elections"))
-	if !strings.Contains(story, "N2 clears its vote for N1") || !strings.Contains(story, "N2 votes for N3 in term 1") {
-		t.Errorf("the marked node is not the one that votes twice:\n%s", story)
+	summary := told(firstBug(t, studentWith(t, frequent+"clears-vote"), "elections"))
+	if !strings.Contains(summary, "N2 clears its vote for N1") || !strings.Contains(summary, "N2 votes for N3 in term 1") {
+		t.Errorf("the marked node is not the one that votes twice:\n%s", summary)
 	}
 }
 
@@ -213,7 +213,7 @@ func TestUnimplemented(t *testing.T) {
 // told returns a bug as text.
 func told(f suite.Bug) string {
 	text := phrase.English(f.Title) + "\n"
-	for _, line := range f.Story {
+	for _, line := range f.Summary {
 		text += line.At.String() + " " + line.Sentence(phrase.English) + "\n"
 	}
 	return text + strings.TrimPrefix(f.Output+"\n", "\n") + phrase.English(f.Advice) + "\n\n"
@@ -261,12 +261,12 @@ func TestReport(t *testing.T) {
 			t.Errorf("the last marker is not at the fault:\n%s", script.String())
 		}
 	}
-	const name = "testdata/stories.txt"
+	const name = "testdata/summaries.txt"
 	if *update {
 		must(0, os.WriteFile(name, []byte(text), 0o644))
 	}
 	if text != string(must(os.ReadFile(name))) {
-		t.Errorf("the stories are not those of %s; read them, and use -update:\n%s", name, text)
+		t.Errorf("the summaries are not those of %s; read them, and use -update:\n%s", name, text)
 	}
 }
 

@@ -53,11 +53,11 @@ func TestResponsesAndFaultsExcuseElections(t *testing.T) {
 	}
 }
 
-func TestStoryListsActions(t *testing.T) {
+func TestSummaryListsActions(t *testing.T) {
 	r := after(must(New(ours(""))), "crash n1; restart n1; cut n2 > n3; partition n1 n4; heal all; pause n2 1s; pace 1/s; loss 5%")
 	r.recordBug(bugFlood, r.world.Now())
 	var lines []string
-	for _, line := range r.bugWithStory().Story {
+	for _, line := range r.bugWithSummary().Summary {
 		lines = append(lines, line.Sentence(phrase.English))
 	}
 	want := []string{
@@ -70,14 +70,14 @@ func TestStoryListsActions(t *testing.T) {
 	}
 }
 
-func TestALongStoryKeepsWhatLeadsUpToEachImportantLine(t *testing.T) {
-	var story []suite.StoryLine
+func TestALongSummaryKeepsWhatLeadsUpToEachImportantLine(t *testing.T) {
+	var summary []suite.SummaryLine
 	leading := strings.Repeat("b", contextLines-1)
 	for _, letter := range "aaa" + leading + "!a" + leading + "!b!" {
-		story = append(story, suite.StoryLine{Text: string(letter), Important: letter == '!'})
+		summary = append(summary, suite.SummaryLine{Text: string(letter), Important: letter == '!'})
 	}
 	got := ""
-	for _, line := range abridge(story) {
+	for _, line := range abridge(summary) {
 		got += line.Text
 	}
 	if want := gapLine + leading + "!" + gapLine + leading + "!b!"; got != want {

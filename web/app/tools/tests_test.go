@@ -175,7 +175,7 @@ func TestTheTestSuiteExplainsABugAndOpensItsRun(t *testing.T) {
 	pagetest.Contains(t, "the mistake", result.Text, "less up to date")
 
 	p.Acted(result.Open)
-	at := bug.Story[slices.IndexFunc(bug.Story, func(l suite.StoryLine) bool { return l.Important })].At
+	at := bug.Summary[slices.IndexFunc(bug.Summary, func(l suite.SummaryLine) bool { return l.Important })].At
 	if broken, ok := narrate.FirstViolation(&p.Side().Run); !ok || broken.T < at || p.Player.T() != at || p.Player.IsPlaying() || p.Tests.Open {
 		t.Errorf("the page shows %s instead of %s, and the violation is %+v", p.Player.T(), at, broken)
 	}

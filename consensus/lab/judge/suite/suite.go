@@ -49,13 +49,13 @@ type Bug struct {
 	Script string
 	Size   uint32 // grows with the events and actions of the run; a smaller run is easier to understand
 
-	Story  []StoryLine // the last line describes the violation
-	Output string      // what the engine printed when it panicked, and where that was
-	Advice string      // the usual cause of such a bug
+	Summary []SummaryLine // the last line describes the violation
+	Output  string        // what the engine printed when it panicked, and where that was
+	Advice  string        // the usual cause of such a bug
 }
 
-// StoryLine is a sentence about a moment of a run.
-type StoryLine struct {
+// SummaryLine is a sentence about a moment of a run.
+type SummaryLine struct {
 	At        consensus.Time
 	Text      string
 	Important bool // the line shows the mistake or the violation
@@ -67,17 +67,17 @@ type StoryLine struct {
 }
 
 // Sentence returns the translated line, with its placeholders filled in.
-func (l *StoryLine) Sentence(translate func(string) string) string {
+func (l *SummaryLine) Sentence(translate func(string) string) string {
 	values := consensus.SentenceValues{Node: l.Node, Peer: l.Peer, Term: l.Term, A: l.A, B: l.B}
 	return consensus.FillSentence(translate(l.Text), values)
 }
 
-// MarkedScript returns the script of the run, with a marker for each important line of the story. The first marker is
+// MarkedScript returns the script of the run, with a marker for each important line of the summary. The first marker is
 // the moment to show. The error is that of scenario.Parse.
 func (f *Bug) MarkedScript(translate func(string) string) (scenario.Script, error) {
 	script, err := scenario.ParseCanonical(f.Script)
 	script.Title = translate(f.Title)
-	for _, line := range f.Story {
+	for _, line := range f.Summary {
 		marker := scenario.Marker{At: line.At, Caption: line.Sentence(translate)}
 		if line.Important && marker.Validate() == nil {
 			script.Markers = append(script.Markers, marker)

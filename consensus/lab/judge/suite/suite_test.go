@@ -9,7 +9,7 @@ import (
 )
 
 func TestOnlyTheLinesThatMatterBecomeMarkers(t *testing.T) {
-	f := Bug{Title: "lost", Script: "nodes 3", Story: []StoryLine{
+	f := Bug{Title: "lost", Script: "nodes 3", Summary: []SummaryLine{
 		{At: 1000, Text: "calm"}, {At: 2000, Text: "cause", Important: true}, {At: 3000, Text: "effect", Important: true},
 	}}
 	script, err := f.MarkedScript(strings.ToUpper)

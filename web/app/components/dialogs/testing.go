@@ -44,7 +44,7 @@ type TestResult struct {
 
 	// For a bug that the test suite has found:
 	Output, Advice string
-	Story          []widget.Button // each opens the run at its moment; the important ones are Pressed
+	Summary        []widget.Button // each opens the run at its moment; the important ones are Pressed
 }
 
 // TestCase is a test of the test suite, with its verdict.
@@ -228,17 +228,17 @@ func bugResult(lessons *course.Course, bug *suite.Bug, number int) TestResult {
 		Verdict: report.Fails, Title: texts.Get("test.bug.title", "n", strconv.Itoa(number), "title", texts.Sentence(bug.Title)),
 		Output: texts.Sentence(bug.Output), Advice: texts.Sentence(bug.Advice),
 	}
-	for _, line := range bug.Story {
+	for _, line := range bug.Summary {
 		b := widget.Button{
 			Label: line.Sentence(texts.Sentence), SecondaryText: strconv.Itoa(int(line.At/consensus.Millisecond)) + " ms",
 			Pressed: line.Important, Do: func() { lessons.OpenBug(bug, line.At) },
 		}
-		r.Story = append(r.Story, b)
+		r.Summary = append(r.Summary, b)
 		if line.Important {
 			r.Text = texts.Join(r.Text, b.Label)
 		}
 	}
-	r.Open = r.Story[slices.IndexFunc(r.Story, func(b widget.Button) bool { return b.Pressed })].Do // the last line is always important
+	r.Open = r.Summary[slices.IndexFunc(r.Summary, func(b widget.Button) bool { return b.Pressed })].Do // the last line is always important
 	return r
 }
 

@@ -205,7 +205,7 @@ func (c *Testing) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 								}
 								vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                    "}
 								vgparent.AppendChild(vgn)
-								if r.Story != nil {
+								if r.Summary != nil {
 									vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "details", Attr: []vugu.VGAttribute(nil)}
 									vgparent.AppendChild(vgn)
 									{
@@ -225,7 +225,7 @@ func (c *Testing) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 											_ = vgparent
 											vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                            "}
 											vgparent.AppendChild(vgn)
-											for vgiterkeyt, line := range r.Story {
+											for vgiterkeyt, line := range r.Summary {
 												var vgiterkey interface{} = vgiterkeyt
 												_ = vgiterkey
 												line := line

@@ -10,7 +10,7 @@ import (
 	"parley/internal/tier"
 )
 
-func TestStoryTranscripts(t *testing.T) {
+func TestSummaryTranscripts(t *testing.T) {
 	var all strings.Builder
 	for _, line := range []string{
 		"run -format story", "run -format story raft-leader-crash", "run -format story raft-without-commit-only-current-term",
@@ -22,11 +22,11 @@ func TestStoryTranscripts(t *testing.T) {
 		}
 		all.WriteString("$ parley " + line + "\n" + r.stdout + r.stderr + "\n")
 	}
-	golden(t, "stories.txt", all.String())
+	golden(t, "summaries.txt", all.String())
 }
 
-// However busy a run is, its story fits on a screen, includes the fault, and has the exit status of the full trace.
-func TestStoryOfEveryAlgorithm(t *testing.T) {
+// However busy a run is, its summary fits on a screen, includes the fault, and has the exit status of the full trace.
+func TestSummaryOfEveryAlgorithm(t *testing.T) {
 	script := "nodes 4\nfor 2s\n" + strings.Repeat("at 500ms request c1: set x 1\n", 12) + "at 1500ms crash n2\n"
 	for _, p := range catalog.Known().Protocols {
 		r := parley(script, "run", "-", "-engine", p.Name, "-format", "story")
@@ -49,7 +49,7 @@ func TestVerdictsNameTheChecksThatReplaceLinearizability(t *testing.T) {
 }
 
 // A wrong response is not an event of its own, and this one comes after many routine steps.
-func TestStoryMarksAWrongResponse(t *testing.T) {
+func TestSummaryMarksAWrongResponse(t *testing.T) {
 	script := "nodes 3\nclients 2\nfor 3s\nat 0s timeout n1\n" + strings.Repeat("at 100ms request c1 via n1: set y 1\n", 8) +
 		"at 1s partition n1 n2 | n3\nat 1100ms request c1 via n1: set x 1\nat 2s request c2 via n3: get x\n"
 	parley(script, "run", "-", "-options", "local-reads=on", "-format", "story").mustMatch(t, statusViolated, `\n> .* C2 got .*stale`, "Verdict: the responses are not")

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// contextLines is the number of lines that a story keeps up to and including an important line.
+	// contextLines is the number of lines that a summary keeps up to and including an important line.
 	contextLines = 24
 	// gapLine is the line that replaces the lines that are left out.
 	gapLine = "…"
@@ -83,12 +83,12 @@ func (r *run) panicKey() string {
 	return strings.Join(strings.FieldsFunc(line, func(c rune) bool { return c >= '0' && c <= '9' }), "") + place
 }
 
-// bugWithStory returns the bug with its story. Its key consists of the clue, if there is one, and the kind of failure.
-func (r *run) bugWithStory() suite.Bug {
+// bugWithSummary returns the bug with its summary. Its key consists of the clue, if there is one, and the kind of failure.
+func (r *run) bugWithSummary() suite.Bug {
 	found, cause := r.bugForShrinker(), r.findClue()
 	f := suite.Bug{
 		Key: found.Failure, Kind: r.bug.id, Script: found.Script.String(), Size: uint32(found.Size()),
-		Story: abridge(append(r.narrate(cause), r.bugLine())), Output: r.panicText(),
+		Summary: abridge(append(r.narrate(cause), r.bugLine())), Output: r.panicText(),
 	}
 	f.Title, _, f.Advice = r.describeBug()
 	if cause != nil {
@@ -101,30 +101,30 @@ func (r *run) bugWithStory() suite.Bug {
 }
 
 // narrate returns the lines for the events up to the bug, with an important line for its cause. cause may be nil.
-func (r *run) narrate(cause *clue) (story []suite.StoryLine) {
+func (r *run) narrate(cause *clue) (summary []suite.SummaryLine) {
 	lastIndex := r.bug.eventIndex
 	if cause != nil {
 		lastIndex = max(lastIndex, cause.eventIndex)
 	}
-	storyNarrator := narrator{run: r, stateBefore: trace.NewState(len(r.state.Nodes), len(r.state.Clients))}
+	n := narrator{run: r, stateBefore: trace.NewState(len(r.state.Nodes), len(r.state.Clients))}
 	for i := range r.events[:lastIndex+1] {
 		e := &r.events[i]
-		text := storyNarrator.sentence(e)
-		storyNarrator.observe(e)
-		isRepeated := len(story) > 0 && story[len(story)-1].Text == text
+		text := n.sentence(e)
+		n.observe(e)
+		isRepeated := len(summary) > 0 && summary[len(summary)-1].Text == text
 		if text != "" && !isRepeated {
-			story = append(story, suite.StoryLine{At: e.T, Text: text})
+			summary = append(summary, suite.SummaryLine{At: e.T, Text: text})
 		}
 		if cause != nil && cause.eventIndex == i {
-			story = append(story, suite.StoryLine{At: e.T, Text: cause.text, Important: true})
+			summary = append(summary, suite.SummaryLine{At: e.T, Text: cause.text, Important: true})
 		}
 	}
-	return story
+	return summary
 }
 
-// bugLine returns the last line of the story, which describes the bug.
-func (r *run) bugLine() suite.StoryLine {
-	line := suite.StoryLine{At: r.bug.time, Important: true}
+// bugLine returns the last line of the summary, which describes the bug.
+func (r *run) bugLine() suite.SummaryLine {
+	line := suite.SummaryLine{At: r.bug.time, Important: true}
 	_, line.Text, _ = r.describeBug()
 	if r.brokenInvariant() != nil {
 		e := &r.events[r.bug.eventIndex]
@@ -155,19 +155,19 @@ func (r *run) missedWrite() string {
 
 // abridge keeps the important lines and those shortly before them. It replaces each sequence of other lines
 // by gapLine.
-func abridge(story []suite.StoryLine) (short []suite.StoryLine) {
-	for i, line := range story {
-		window := story[i:min(i+contextLines, len(story))]
-		if slices.ContainsFunc(window, func(l suite.StoryLine) bool { return l.Important }) {
+func abridge(summary []suite.SummaryLine) (short []suite.SummaryLine) {
+	for i, line := range summary {
+		window := summary[i:min(i+contextLines, len(summary))]
+		if slices.ContainsFunc(window, func(l suite.SummaryLine) bool { return l.Important }) {
 			short = append(short, line)
 		} else if len(short) == 0 || short[len(short)-1].Text != gapLine {
-			short = append(short, suite.StoryLine{At: line.At, Text: gapLine})
+			short = append(short, suite.SummaryLine{At: line.At, Text: gapLine})
 		}
 	}
 	return short
 }
 
-// describeBug returns the name of the bug, the last sentence of its story, and advice about its usual cause.
+// describeBug returns the name of the bug, the last sentence of its summary, and advice about its usual cause.
 func (r *run) describeBug() (title, sentence, advice string) {
 	stall := phrase.Format("The cluster has stalled: {1}.", r.probe.Why)
 	switch r.bug.id {
@@ -243,7 +243,7 @@ func (r *run) usualCauseAdvice() string {
 	return phrase.Format("Usually an index is off by one, or a node that has stepped down still acts as the leader. Compare the logs just before the end of the run (section 5.3).")
 }
 
-// narrator turns events into the sentences of a story. It cannot use the page's feed, as a walkthrough does: the judge runs
+// narrator turns events into the sentences of a summary. It cannot use the page's feed, as a walkthrough does: the judge runs
 // in a worker that has no translations, and the page never gets the trace of a run that it has not opened.
 type narrator struct {
 	*run
@@ -274,7 +274,7 @@ func (nr *narrator) isIsolated(id node) bool {
 	return !slices.ContainsFunc(nr.stateBefore.Nodes, func(n trace.Node) bool { return n.ID != id && !nr.stateBefore.Partitioned(id, n.ID) })
 }
 
-// sentence returns the line for an event, or "" if the story leaves the event out.
+// sentence returns the line for an event, or "" if the summary leaves the event out.
 func (nr *narrator) sentence(e *trace.Event) string {
 	name, peer := e.Node.String(), e.Peer.String()
 	switch e.Kind {
@@ -340,7 +340,7 @@ func (nr *narrator) sentence(e *trace.Event) string {
 	return ""
 }
 
-// voteSentence describes a new vote. It returns "" if the story leaves the vote out.
+// voteSentence describes a new vote. It returns "" if the summary leaves the vote out.
 func (nr *narrator) voteSentence(e *trace.Event) string {
 	name, peer := e.Node.String(), e.Peer.String()
 	switch n := nr.stateBefore.Node(e.Node); {

@@ -22,21 +22,21 @@ import (
 	"parley/web/render/text/narrate"
 )
 
-// storyLinesMax keeps a story, with its heading and verdict, to about a screenful.
-const storyLinesMax = 22
+// summaryLinesMax keeps a summary, with its heading and verdict, to about a screenful.
+const summaryLinesMax = 22
 
-// storyLine is a sentence about one moment of a run.
-type storyLine struct {
+// summaryLine is a sentence about one moment of a run.
+type summaryLine struct {
 	At, Text string
 	Matters  bool `json:",omitempty"` // the line is marked as a bug or its cause
 }
 
-func newStoryLine(at consensus.Time, text string, matters bool) storyLine {
-	return storyLine{fmt.Sprintf("%.3f s", float64(at)/float64(consensus.Second)), text, matters}
+func newSummaryLine(at consensus.Time, text string, matters bool) summaryLine {
+	return summaryLine{fmt.Sprintf("%.3f s", float64(at)/float64(consensus.Second)), text, matters}
 }
 
-func printStory(w io.Writer, story []storyLine) {
-	for _, line := range story {
+func printSummaryLines(w io.Writer, summary []summaryLine) {
+	for _, line := range summary {
 		mark := " "
 		if line.Matters {
 			mark = ">"
@@ -45,9 +45,9 @@ func printStory(w io.Writer, story []storyLine) {
 	}
 }
 
-// tell returns the story of a run up to end in the page's sentences, and markers for the lines that matter.
-func tell(run *view.Run, end view.Cursor) (story []storyLine, markers []scenario.Marker) {
-	lines, omitted := walkthrough.Summary(run, end, storyLinesMax)
+// tell returns the summary of a run up to end in the page's sentences, and markers for the lines that matter.
+func tell(run *view.Run, end view.Cursor) (summary []summaryLine, markers []scenario.Marker) {
+	lines, omitted := walkthrough.Summary(run, end, summaryLinesMax)
 	for _, l := range lines {
 		if marker := (scenario.Marker{At: l.T, Caption: l.Text}); l.Matters && marker.Validate() == nil {
 			markers = append(markers, marker)
@@ -55,12 +55,12 @@ func tell(run *view.Run, end view.Cursor) (story []storyLine, markers []scenario
 		if l.MergedLines > 1 {
 			l.Text += fmt.Sprintf(" (%d times)", l.MergedLines)
 		}
-		story = append(story, newStoryLine(l.T, l.Text, l.Matters))
+		summary = append(summary, newSummaryLine(l.T, l.Text, l.Matters))
 	}
 	if omitted > 0 {
-		story = slices.Insert(story, 0, storyLine{Text: fmt.Sprintf("(%d of %d steps)", len(lines), len(lines)+omitted)})
+		summary = slices.Insert(summary, 0, summaryLine{Text: fmt.Sprintf("(%d of %d steps)", len(lines), len(lines)+omitted)})
 	}
-	return story, markers
+	return summary, markers
 }
 
 // checkedView returns the page's model of the first events of a world, with the responses checked.
@@ -76,13 +76,13 @@ func checkedView(w *sim.World, events []trace.Event) (*view.Run, error) {
 	return run, err
 }
 
-// storyPrinter prints a summary when the run is over.
-type storyPrinter struct {
+// summaryPrinter prints a summary when the run is over (-format story).
+type summaryPrinter struct {
 	world  *sim.World
 	events []trace.Event // the first ones, within poster.LocalBudget
 }
 
-func (p *storyPrinter) header(s scenario.Script) (text []byte) {
+func (p *summaryPrinter) header(s scenario.Script) (text []byte) {
 	if s.Title != "" {
 		text = fmt.Appendln(text, s.Title)
 	}
@@ -93,26 +93,26 @@ func (p *storyPrinter) header(s scenario.Script) (text []byte) {
 	return append(text, "\n\n"...)
 }
 
-func (p *storyPrinter) Event(line []byte, e *trace.Event) []byte {
+func (p *summaryPrinter) Event(line []byte, e *trace.Event) []byte {
 	if len(p.events) < poster.LocalBudget.Events {
 		p.events = append(p.events, *e)
 	}
 	return line
 }
 
-func (p *storyPrinter) footer(v *verdict.Verdict, writes *trace.Writes) []byte {
+func (p *summaryPrinter) footer(v *verdict.Verdict, writes *trace.Writes) []byte {
 	var text bytes.Buffer
 	out := terminalWriter{&text} // Commands and responses can contain any bytes.
 	if run, err := checkedView(p.world, p.events); err != nil {
 		fmt.Fprintf(out, "The run cannot be summarized: %v.\n", err)
 	} else {
 		end := run.CursorAt(p.world.Now())
-		last := newStoryLine(p.world.Now(), "The run ends. "+narrate.Headline(run, end), false)
+		last := newSummaryLine(p.world.Now(), "The run ends. "+narrate.Headline(run, end), false)
 		if run.Len() < p.world.EventCount() {
-			last = newStoryLine(run.Event(run.Len()-1).T, "The rest is too long to summarize. The verdict covers the whole run.", false)
+			last = newSummaryLine(run.Event(run.Len()-1).T, "The rest is too long to summarize. The verdict covers the whole run.", false)
 		}
-		story, _ := tell(run, end)
-		printStory(out, append(story, last))
+		summary, _ := tell(run, end)
+		printSummaryLines(out, append(summary, last))
 	}
 	fmt.Fprintln(out)
 	if fates := describeFates(writes, v.Confirmed); fates != "" {
@@ -132,10 +132,10 @@ func (p *storyPrinter) footer(v *verdict.Verdict, writes *trace.Writes) []byte {
 
 // finding describes the run that parley fuzz or modelcheck has found. It is empty if there is none.
 type finding struct {
-	Broke        string      `json:",omitempty"` // ID of the broken invariant, or else what the violation is
-	Actions      int         `json:",omitempty"`
-	Story        []storyLine `json:",omitempty"`
-	Script, Link string      `json:",omitempty"`
+	Broke        string        `json:",omitempty"` // ID of the broken invariant, or else what the violation is
+	Actions      int           `json:",omitempty"`
+	Summary      []summaryLine `json:"Story,omitempty"`
+	Script, Link string        `json:",omitempty"`
 }
 
 // describeFinding returns a failing run for the formats json and text, the latter as the judge reports a bug. failure is
@@ -168,14 +168,14 @@ func (o *clusterOptions) describeFinding(script scenario.Script, failure string,
 		bug.Output = trap.Report
 	}
 	script.Title = bug.Title
-	bug.Story, script.Markers = tell(run, end)
+	bug.Summary, script.Markers = tell(run, end)
 	if isStall {
-		bug.Story = append(bug.Story, newStoryLine(world.Now(), "The cluster has stalled: "+phrase.English(recovery.Describe(failure))+".", true))
+		bug.Summary = append(bug.Summary, newSummaryLine(world.Now(), "The cluster has stalled: "+phrase.English(recovery.Describe(failure))+".", true))
 	}
 	if bug.Link, err = o.urlOf(script); err != nil {
 		return f, "", err
 	}
-	f.Actions, f.Story, f.Script, f.Link = len(script.Actions), bug.Story, script.StringFor(catalog.Known()), bug.Link
+	f.Actions, f.Summary, f.Script, f.Link = len(script.Actions), bug.Summary, script.StringFor(catalog.Known()), bug.Link
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\nFound by: %s\n\n", bug.Title, foundBy)
 	bug.print(&b)
