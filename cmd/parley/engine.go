@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"parley/cmd/parley/course"
+	"parley/cmd/parley/mitlab"
 	"parley/cmd/parley/templates"
 	"parley/cmd/parley/wasmhost"
 	"parley/consensus/catalog"
@@ -36,19 +36,19 @@ func isEngineFile(name string) bool {
 }
 
 // partFlag adds the flag -part. Without it, *part stays 0.
-func partFlag(f *pflag.FlagSet, part *course.Part) {
+func partFlag(f *pflag.FlagSet, part *mitlab.Part) {
 	f.Func("part", "for a 6.5840 directory, the last `PART` of the lab that it implements: A, B, C or D (default D)", func(value string) error {
 		letter := strings.TrimLeft(strings.ToUpper(value), "23") // The lab has been number 2 and number 3.
 		if len(letter) != 1 || letter < "A" || letter > "D" {
 			return errors.New("must be A, B, C or D")
 		}
-		*part = course.Part(letter[0])
+		*part = mitlab.Part(letter[0])
 		return nil
 	})
 }
 
 // readEngine returns the WebAssembly of a user's engine: a file, or the build of a skeleton or a 6.5840 Raft.
-func readEngine(name string, part course.Part) ([]byte, error) {
+func readEngine(name string, part mitlab.Part) ([]byte, error) {
 	if templates.Language(name) != "" {
 		if part != 0 {
 			return nil, errPartWithoutDirectory
@@ -65,7 +65,7 @@ func readEngine(name string, part course.Part) ([]byte, error) {
 	}
 	defer f.Close()
 	if info, err := f.Stat(); err == nil && info.IsDir() {
-		content, err := course.Build(name, cmp.Or(part, course.Snapshots))
+		content, err := mitlab.Build(name, cmp.Or(part, mitlab.Snapshots))
 		if err != nil {
 			return nil, wrongInput(err)
 		}
@@ -84,7 +84,7 @@ func readEngine(name string, part course.Part) ([]byte, error) {
 var errPartWithoutDirectory = errors.New("-part needs the directory of a 6.5840 Raft")
 
 // loadEngine compiles a user's engine, and adds it to the catalog. It also returns its WebAssembly.
-func loadEngine(name string, part course.Part) (*plugin.Module, []byte, error) {
+func loadEngine(name string, part mitlab.Part) (*plugin.Module, []byte, error) {
 	content, err := readEngine(name, part)
 	if err != nil {
 		return nil, nil, err
@@ -98,7 +98,7 @@ func loadEngine(name string, part course.Part) (*plugin.Module, []byte, error) {
 
 // chooseEngine sets the engine of a setup. name is the value of -engine: an algorithm, a file, a directory, or "" for no
 // change. For a user's engine, it returns the WebAssembly.
-func chooseEngine(s *scenario.Setup, name string, part course.Part) ([]byte, error) {
+func chooseEngine(s *scenario.Setup, name string, part mitlab.Part) ([]byte, error) {
 	switch {
 	case isEngineFile(name):
 		m, content, err := loadEngine(name, part)

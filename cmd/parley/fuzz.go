@@ -16,7 +16,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"parley/cmd/parley/course"
+	"parley/cmd/parley/mitlab"
 	"parley/consensus/catalog"
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/lab/recovery"
@@ -52,7 +52,7 @@ and 0 otherwise. A stall that the run's settings allow, for example without a qu
 type clusterOptions struct {
 	engine, machine, disabledRules, engineOptions, format string
 	nodes                                                 int
-	part                                                  course.Part
+	part                                                  mitlab.Part
 	siteURL                                               string
 	open                                                  bool
 	viewer                                                viewer

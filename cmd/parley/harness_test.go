@@ -9,8 +9,8 @@ import (
 )
 
 // newVariant returns a lab with the small Raft for parts A and B, after replacing pairs of old and new texts in it.
-func newVariant(t *testing.T, replacements ...string) courseLab {
-	content, err := os.ReadFile("testdata/course/small.go.txt")
+func newVariant(t *testing.T, replacements ...string) studentLab {
+	content, err := os.ReadFile("testdata/mitlab/small.go.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -21,7 +21,7 @@ func newVariant(t *testing.T, replacements ...string) courseLab {
 		}
 		code = strings.ReplaceAll(code, replacements[i], replacements[i+1])
 	}
-	return courseLab{
+	return studentLab{
 		"go.mod":            "module 6.5840\n\ngo 1.22\n",
 		"raft/raft.go":      code,
 		"raft/persister.go": "package raft\n\ntype Persister struct{ raftstate, snapshot []byte }\n",
@@ -31,7 +31,7 @@ func newVariant(t *testing.T, replacements ...string) courseLab {
 const smallEntry = "type Entry struct {\n\tTerm    int\n\tCommand interface{}\n}"
 
 // One solution has many unusual habits at once, because each build takes seconds.
-func TestExtendedCourseHarnessToleratesHabits(t *testing.T) {
+func TestExtendedMITLabHarnessToleratesHabits(t *testing.T) {
 	tier.Extended.Require(t)
 	l := newVariant(t,
 		`"6.5840/labrpc"`, `"../labrpc"`,
@@ -81,7 +81,7 @@ func TestExtendedBusyLockIsNoDeadlock(t *testing.T) {
 }
 
 // What works under the lab's tester passes the judge.
-func TestExtendedCourseVariantsPass(t *testing.T) {
+func TestExtendedMITLabVariantsPass(t *testing.T) {
 	tier.Extended.Require(t)
 	const labrpc = `"6.5840/labrpc"`
 	for _, c := range []struct {

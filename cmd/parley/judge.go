@@ -13,7 +13,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"parley/cmd/parley/course"
+	"parley/cmd/parley/mitlab"
 	"parley/cmd/parley/templates"
 	"parley/consensus/catalog"
 	"parley/consensus/lab/judge"
@@ -108,7 +108,7 @@ func (o *judgeOptions) run(ctx context.Context, c *invocation) error {
 	if err != nil {
 		return err
 	}
-	j.PausesOnly = o.part != 0 && o.part < course.Persistence
+	j.PausesOnly = o.part != 0 && o.part < mitlab.Persistence
 	r := report.New(uint32(o.effort))
 	testLines := io.Discard
 	if o.format == "text" {
@@ -122,7 +122,7 @@ func (o *judgeOptions) run(ctx context.Context, c *invocation) error {
 		return err
 	}
 	if info, err := os.Stat(o.engine); err == nil && info.IsDir() && templates.Language(o.engine) == "" && j.Unimplemented != "" {
-		if missing := partOfTest(j.Unimplemented); missing <= cmp.Or(o.part, course.Snapshots) {
+		if missing := partOfTest(j.Unimplemented); missing <= cmp.Or(o.part, mitlab.Snapshots) {
 			result.Hint = fmt.Sprintf("Part %c (%s) seems to be missing. If you haven't written it yet, run the judge with -part %c.",
 				missing, j.Unimplemented, missing-1)
 		}
@@ -139,11 +139,11 @@ func (o *judgeOptions) run(ctx context.Context, c *invocation) error {
 }
 
 // partOfTest returns the part of the 6.5840 lab that a test needs.
-func partOfTest(id string) course.Part {
-	parts := map[string]course.Part{
-		"elections": course.Elections, "persistence": course.Persistence, "figure-8": course.Persistence, "snapshots": course.Snapshots,
+func partOfTest(id string) mitlab.Part {
+	parts := map[string]mitlab.Part{
+		"elections": mitlab.Elections, "persistence": mitlab.Persistence, "figure-8": mitlab.Persistence, "snapshots": mitlab.Snapshots,
 	}
-	return cmp.Or(parts[id], course.Replication)
+	return cmp.Or(parts[id], mitlab.Replication)
 }
 
 // skipLaterParts skips the tests that need a part of the 6.5840 lab after o.part.

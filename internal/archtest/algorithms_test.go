@@ -87,7 +87,7 @@ func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 			"web/render/text/narrate/wait.go", "consensus/lab/scope",
 		}},
 		{"names", `^"(` + strings.Join(names, "|") + `)"$`, []string{
-			"cmd/parley/course/course.go",          // a directory name
+			"cmd/parley/mitlab/mitlab.go",          // a directory name
 			"consensus/lab/initial/rehearsal.go",   // runs that show Raft's elections and lost entries
 			"consensus/lab/practice",               // problems are about Raft and Paxos
 			"consensus/sim/scenario/text.go",       // the default algorithm

@@ -20,11 +20,11 @@ import (
 	"parley/internal/tier"
 )
 
-// courseLab is a student's directory src for MIT 6.5840: the contents of its files by their paths.
-type courseLab map[string]string
+// studentLab is a student's directory src for MIT 6.5840: the contents of its files by their paths.
+type studentLab map[string]string
 
-// newLab returns a lab with our own Raft in the package dir, and with the files of some layouts in testdata/course.
-func newLab(t *testing.T, dir string, layouts ...string) courseLab {
+// newLab returns a lab with our own Raft in the package dir, and with the files of some layouts in testdata/mitlab.
+func newLab(t *testing.T, dir string, layouts ...string) studentLab {
 	read := func(name string) string {
 		content, err := os.ReadFile(name)
 		if err != nil {
@@ -32,9 +32,9 @@ func newLab(t *testing.T, dir string, layouts ...string) courseLab {
 		}
 		return string(content)
 	}
-	l := courseLab{dir + "/raft.go": read("testdata/course/raft.go.txt")}
+	l := studentLab{dir + "/raft.go": read("testdata/mitlab/raft.go.txt")}
 	for _, layout := range layouts {
-		for _, section := range strings.Split(read("testdata/course/layout-"+layout+".txt"), "\n-- ")[1:] {
+		for _, section := range strings.Split(read("testdata/mitlab/layout-"+layout+".txt"), "\n-- ")[1:] {
 			name, content, _ := strings.Cut(section, " --\n")
 			l[name] = content + "\n"
 		}
@@ -53,7 +53,7 @@ func newLab(t *testing.T, dir string, layouts ...string) courseLab {
 }
 
 // write stores the lab as src in a new directory, and returns that. The test fails if anything in it changes.
-func (l courseLab) write(t *testing.T) string {
+func (l studentLab) write(t *testing.T) string {
 	root := t.TempDir()
 	src := filepath.Join(root, "src")
 	for name, content := range l {
@@ -92,7 +92,7 @@ func contentsOf(t *testing.T, root string) map[string]string {
 }
 
 // place returns a pattern for the file and the line at which a text is.
-func (l courseLab) place(name, text string) string {
+func (l studentLab) place(name, text string) string {
 	before, _, _ := strings.Cut(l[name], text)
 	return fmt.Sprintf(`%s:%d\b`, regexp.QuoteMeta(name), 1+strings.Count(before, "\n"))
 }
@@ -106,7 +106,7 @@ func (r result) mustMatch(t *testing.T, status int, patterns ...string) {
 	}
 }
 
-func TestExtendedCourseRaftRuns(t *testing.T) {
+func TestExtendedMITLabRaftRuns(t *testing.T) {
 	tier.Extended.Require(t)
 	l := newLab(t, "raft1", "raft1", "harness")
 	// Commands would build it for each run.
@@ -138,7 +138,7 @@ func TestExtendedCourseRaftRuns(t *testing.T) {
 	}
 }
 
-func TestExtendedCourseMistakeIsNamed(t *testing.T) {
+func TestExtendedMITLabMistakeIsNamed(t *testing.T) {
 	tier.Extended.Require(t)
 	l := newLab(t, "raft", "raft")
 	l["raft/raft.go"] = strings.Replace(l["raft/raft.go"], `"raft.apply-once"`, `"raft.apply-once", "raft.keep-vote"`, 1)
@@ -147,7 +147,7 @@ func TestExtendedCourseMistakeIsNamed(t *testing.T) {
 		`> .* clears its vote for N\d`, `A node votes once per term`)
 }
 
-func TestCourseCompileErrors(t *testing.T) {
+func TestMITLabCompileErrors(t *testing.T) {
 	const line = "rf.hasNews.Signal()"
 	for wrong, says := range map[string]string{"rf.hasNews.Ring()": "Ring undefined", "rf.hasNews.Signal(]": "expected"} {
 		l := newLab(t, "raft1", "raft1")
@@ -158,7 +158,7 @@ func TestCourseCompileErrors(t *testing.T) {
 }
 
 // All four parts pass, and each test reaches its situation.
-func TestExtendedCourseRaftPasses(t *testing.T) {
+func TestExtendedMITLabRaftPasses(t *testing.T) {
 	tier.Extended.Require(t)
 	r := parley("", "judge", "-format", "json", filepath.Join(newLab(t, "raft1", "raft1").write(t), "src", "raft1"))
 	var result judgement
@@ -173,9 +173,9 @@ func TestExtendedCourseRaftPasses(t *testing.T) {
 }
 
 // These mistakes show only if messages are reordered around a snapshot.
-func TestExtendedCourseSnapshotMistakes(t *testing.T) {
+func TestExtendedMITLabSnapshotMistakes(t *testing.T) {
 	tier.Extended.Require(t)
-	source, err := os.ReadFile("testdata/course/small-raft.go.txt")
+	source, err := os.ReadFile("testdata/mitlab/small-raft.go.txt")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,15 +1,15 @@
-// Package course builds a Raft that was written for MIT 6.5840 into an engine for package plugin. docs/your-raft.md is
+// Package mitlab builds a Raft that was written for MIT 6.5840 into an engine for package plugin. docs/your-raft.md is
 // the guide for students.
 //
 // Go's WebAssembly port has one thread and a cooperative scheduler, and gets its clock and randomness from Parley. So
 // goroutines, mutexes and sleeps behave the same in every run. The build changes no file of the student: an overlay
 // (see "go help build") hides the course's test harness, and replaces its network with package labrpc.
 //
-//	course.go   runs the go command
+//	mitlab.go   runs the go command
 //	overlay.go  what the go command sees in place of the student's files
 //	source.go   the edits to one of those files
 //	labrpc/     the code that runs inside the engine, next to the student's
-package course
+package mitlab
 
 import (
 	"bytes"
@@ -87,7 +87,7 @@ func Build(dir string, lastPart Part) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	temp, err := os.MkdirTemp("", "parley-course-")
+	temp, err := os.MkdirTemp("", "parley-mitlab-")
 	if err != nil {
 		return nil, err
 	}
