@@ -116,7 +116,7 @@ func (b *browser) newRing(side int, surface js.Value) *cluster.Painter {
 		at := display.Point{X: x - box.left, Y: y - box.top}
 		pick.Move, pick.Timer = 0, 0 // the menu offers the move, among others
 		p.Selection.ChooseOnSide(side, pick, x, y)
-		p.Popover.SymbolExplanation = b.painters.sides[side].ring.Tooltip(at)
+		p.Popover.ExplainSymbol(b.painters.sides[side].ring.Tooltip(at))
 		b.afterInput()
 	}
 	return cluster.NewPainter(surface, events)

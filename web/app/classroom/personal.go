@@ -82,7 +82,7 @@ func (mode *roomMode) applyOwnAct(a workspace.Act) {
 		at = r.End()
 	}
 	if !a.KeepsPopover {
-		w.Popover = workspace.Popover{}
+		w.Popover.Close()
 	}
 	hasFuture := at < r.End() || slices.ContainsFunc(scenario.ActionsOf(s.Script), func(a scenario.Action) bool { return a.At > at })
 	if line, ok := request.Command.(frame.ActLine); ok {

@@ -191,7 +191,7 @@ func (mode *roomMode) ApplyAct(a workspace.Act) {
 		mode.ws.Player.RoundCursor()
 		mode.ws.Actions.SendAct(a)
 	}
-	mode.ws.Popover = workspace.Popover{}
+	mode.ws.Popover.Close()
 }
 
 // whyForbidden returns why this member may not do an act, or "" if they may. An act that is given as a line of a script is

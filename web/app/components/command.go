@@ -31,7 +31,7 @@ func (c *Command) IsShown() bool { return c.Workspace != nil }
 // ChooseTarget chooses the node that gets the command.
 func (c *Command) ChooseTarget(name string) {
 	id, _ := strconv.Atoi(name)
-	c.Popover.Node = consensus.NodeID(id)
+	c.Popover.SetNode(consensus.NodeID(id))
 }
 
 // addNodes adds the nodes to Targets.

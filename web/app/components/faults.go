@@ -245,7 +245,7 @@ func (c *Popover) fillPartition(p *page.Page) {
 	c.Description = texts.Get("pop.partition.says", "one", view.ListNodes(texts.Page(), one), "other", view.ListNodes(texts.Page(), other))
 	for i := range s.State().Nodes {
 		id := consensus.NodeID(i + 1)
-		button := c.addButton("side", "", func() { p.Selection.ToggleChosenNode(id) }, "node", id.String())
+		button := c.addButton("side", "", func() { p.Popover.ToggleChosenNode(id) }, "node", id.String())
 		button.Label, button.Pressed, button.Class = id.String(), one.Has(id), "toggle"
 	}
 	button := c.addButton("partition-now", "", p.Selection.PartitionGroups)
@@ -285,7 +285,7 @@ func (c *Popover) fillLie(p *page.Page) {
 	}
 	for i := range s.State().Nodes {
 		if to := consensus.NodeID(i + 1); to != id {
-			button := c.addButton("audience", "", func() { p.Selection.ToggleChosenNode(to) }, "node", to.String())
+			button := c.addButton("audience", "", func() { p.Popover.ToggleChosenNode(to) }, "node", to.String())
 			button.Pressed, button.Class = p.Popover.ChosenNodes.Has(to), "toggle"
 		}
 	}

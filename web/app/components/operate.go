@@ -155,7 +155,7 @@ func (c *Popover) addVoterToggles(p *page.Page) {
 	for _, id := range consensus.FirstNodes(min(offered, scenario.GrownNodesMax)).Members() {
 		b := widget.Button{
 			Name: "voter", Label: id.String(), Class: "toggle", Pressed: p.Popover.ChosenNodes.Has(id),
-			Do: func() { p.Selection.ToggleChosenNode(id) },
+			Do: func() { p.Popover.ToggleChosenNode(id) },
 		}
 		b.Disabled = s.State().Removed.Has(id) && !b.Pressed
 		if s.Node(id) == nil {

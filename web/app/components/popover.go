@@ -113,7 +113,7 @@ func (c *Popover) ShownButtons() []widget.Button {
 	menu := &c.Page.Popover
 	var common []widget.Button
 	more := []widget.Button{{
-		Name: "more", Label: texts.Get("list.show-more"), Pressed: menu.ShowsMore, Do: func() { menu.ShowsMore = !menu.ShowsMore },
+		Name: "more", Label: texts.Get("list.show-more"), Pressed: menu.ShowsMore, Do: menu.ToggleMore,
 	}}
 	for _, b := range c.Buttons {
 		if !slices.Contains(c.RareButtons, b.Name) {

@@ -181,7 +181,7 @@ func (l *Lesson) findStep(text string) int {
 func (l *Lesson) resetPage() {
 	w := l.ws
 	w.History.Clear()
-	w.Popover = workspace.Popover{}
+	w.Popover.Close()
 	l.course.pausedLesson, l.course.pausedPractice = nil, nil
 	w.Fold = lessonFolds
 	l.player.SetSpeed(playback.SpeedDefault)

@@ -4,7 +4,6 @@ import (
 	"strconv"
 
 	"parley/web/app/player"
-	"parley/web/app/workspace"
 	"parley/web/lesson"
 	"parley/web/render/model/playback"
 )
@@ -109,7 +108,7 @@ func (l *Lesson) Address() string { return lessonPath + l.Name + "/" + strconv.I
 // announceStep updates the address bar, the stored progress, the visible parts and the screen reader for a new step.
 func (l *Lesson) announceStep() {
 	l.ws.Share.IsOpen = false
-	l.ws.Popover = workspace.Popover{}
+	l.ws.Popover.Close()
 	if l.IsWalkthrough() {
 		l.showScenarioAddress()
 	} else {

@@ -58,7 +58,8 @@ func (p *Page) RunCommand(name string) bool {
 		algorithm, preset, _ := strings.Cut(system, "/")
 		command, ok = inPlayground(func(p *Page) { p.NewRuns.OpenSystem(algorithm, preset) }), true
 	}
-	p.Popover, p.Opening.Command = workspace.Popover{}, nil
+	p.Popover.Close()
+	p.Opening.Command = nil
 	if ok && p.Player.Phase() == player.Running {
 		command(p)
 	} else if ok {

@@ -9,7 +9,6 @@ import (
 	"parley/live/frame"
 	"parley/web/app/live"
 	"parley/web/app/player"
-	"parley/web/app/workspace"
 	"parley/web/lesson"
 	"parley/web/render/model/view"
 )
@@ -69,7 +68,8 @@ func (p *Page) Viewpoint() consensus.NodeID {
 
 // SetViewpoint shows only what a node knows, or the cluster if id is None.
 func (p *Page) SetViewpoint(id consensus.NodeID) {
-	p.viewpoint, p.Popover = id, workspace.Popover{}
+	p.viewpoint = id
+	p.Popover.Close()
 	if p.ChosenStage.Viewpoint() != consensus.None {
 		p.ChooseStage(scenario.StageRing)
 	}

@@ -64,7 +64,7 @@ func TestThePanelOfAPartition(t *testing.T) {
 
 	p = pagetest.PausedAt(t, "nodes 2\n", 0)
 	p.Selection.TogglePopover(workspace.PopoverPartition)
-	p.Selection.ToggleChosenNode(1)
+	p.Popover.ToggleChosenNode(1)
 	pagetest.Expect(t, "two nodes in one group, without a leader", pagetest.Enabled(p.Screen().Popover.Buttons), "side side halves")
 }
 

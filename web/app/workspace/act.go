@@ -118,7 +118,7 @@ func (ac *Actions) SendAct(a Act) {
 		}
 	}
 	if !a.KeepsPopover {
-		ac.ws.Popover = Popover{}
+		ac.ws.Popover.Close()
 	}
 }
 

@@ -42,14 +42,14 @@ func TestWhatEachControlAddsToTheRecording(t *testing.T) {
 		{"partition n4 | n1 n2 n3 n5", func(p *pagetest.Visitor) { p.Actions.PartitionBy(player.SplitLeader) }},
 		{"partition n1 n4 | n2 n3 n5", func(p *pagetest.Visitor) {
 			p.Keys("p")
-			p.Selection.ToggleChosenNode(5)
-			p.Selection.ToggleChosenNode(1)
+			p.Popover.ToggleChosenNode(5)
+			p.Popover.ToggleChosenNode(1)
 			p.Selection.PartitionGroups()
 		}},
 		{"", func(p *pagetest.Visitor) {
 			p.Keys("p")
-			p.Selection.ToggleChosenNode(4)
-			p.Selection.ToggleChosenNode(5)
+			p.Popover.ToggleChosenNode(4)
+			p.Popover.ToggleChosenNode(5)
 			p.Selection.PartitionGroups()
 		}},
 		{"pause c2 1s; wake c2", func(p *pagetest.Visitor) {

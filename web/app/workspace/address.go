@@ -38,7 +38,7 @@ func (w *Workspace) OpenAddress(address string) { w.OpenOrigin(&share.Origin{Add
 
 // ChooseFile lets the visitor choose a file to open.
 func (w *Workspace) ChooseFile() {
-	w.Popover = Popover{}
+	w.Popover.Close()
 	if w.Platform != nil {
 		w.Platform.ChooseFile()
 	}

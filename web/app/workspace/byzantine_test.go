@@ -22,7 +22,7 @@ func headlineHas(p *pagetest.Visitor, words string) {
 func TestTheSameByzantineNodeInTendermint(t *testing.T) {
 	p := pagetest.PausedAt(t, "engine raft\nnodes 4\nclients 1\n", 0)
 	p.Selection.OpenLiePopover(1)
-	p.Selection.ToggleChosenNode(4)
+	p.Popover.ToggleChosenNode(4)
 	lies := p.Screen().Popover.Sections[0].Buttons
 	p.Acted(lies[slices.IndexFunc(lies, func(b widget.Button) bool { return b.Name == "two-faced" })].Do)
 	p.Acted(func() { p.NewRuns.ChooseAlgorithm("tendermint") })

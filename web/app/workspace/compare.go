@@ -72,7 +72,7 @@ func (w *Workspace) FocusSide(side int) {
 		return
 	}
 	w.Player.FocusedIndex = side
-	w.Popover = Popover{}
+	w.Popover.Close()
 	w.Rules.OpenRule = 0
 	if s := w.Side(); s.HasRun() {
 		w.Forms.reset(s.Run.Setup, s.Run.Protocol)

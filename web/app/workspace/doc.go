@@ -32,7 +32,8 @@
 //	byzantine.go     nodes that lie
 //	form.go          typed settings
 //
-//	selection.go     the selection and its popover
+//	selection.go     the selection, and which popover it opens
+//	popover.go       the state of the popover
 //	diagram.go       the time range of the diagram
 //	feed.go          the position in the list of events
 //	rulelist.go      the list of rules

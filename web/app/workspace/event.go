@@ -48,6 +48,7 @@ func (w *Workspace) Publish(e Event) {
 
 // CloseDialogs closes the popover and all dialogs.
 func (w *Workspace) CloseDialogs() {
-	w.Share.IsOpen, w.Popover = false, Popover{}
+	w.Share.IsOpen = false
+	w.Popover.Close()
 	w.Publish(DialogsClosed{})
 }

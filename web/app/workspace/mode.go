@@ -222,6 +222,6 @@ func (w *Workspace) loadShared(script string, retry func()) bool {
 	default:
 		shared.Load(script)
 	}
-	w.Popover = Popover{}
+	w.Popover.Close()
 	return true
 }

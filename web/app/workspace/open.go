@@ -76,7 +76,7 @@ func (w *Workspace) LeaveRun() {
 	w.cancelWalkthroughAndReplay()
 	w.clicks.waiting, w.Opening.IsHandover = nil, false
 	w.Publish(RunLeft{})
-	w.Popover = Popover{}
+	w.Popover.Close()
 	w.Share.IsOpen = false
 	w.Player.ClearNotices()
 }
@@ -128,7 +128,7 @@ func (w *Workspace) resetRunState() {
 	w.Player.LimitFrontier(0)
 	w.Player.Level = 0
 	w.Actions.declinedCures = nil
-	w.Popover = Popover{}
+	w.Popover.Close()
 	if !w.Opening.IsHandover {
 		w.Requests.Clear()
 	}

@@ -21,15 +21,16 @@ func (ac *Actions) Operate(operations ...consensus.Operation) {
 // operateFrom sends operations that were chosen in a menu.
 func (ac *Actions) operateFrom(menu Popover, operations []consensus.Operation) {
 	s := ac.ws.Side()
-	menu.Problem = ""
+	menu.clearRefusal()
 	nodesBefore, scripts := len(s.State().Nodes), ac.ws.Scripts()
 	act := Act{OnRefusal: func(why string) {
 		if menu.Problem != "" { // later refusals follow from the first
 			return
 		}
-		menu.Problem, menu.problemAt = why, ac.ws.Player.T()
+		menu.showRefusal(why, ac.ws.Player.T())
 		show := func() {
-			if ac.ws.Popover = menu; menu.Kind == PopoverNone {
+			ac.ws.Popover.restore(menu)
+			if !menu.IsOpen() {
 				ac.ws.Player.Fail(why)
 			}
 		}
@@ -58,7 +59,7 @@ func (ac *Actions) operateFrom(menu Popover, operations []consensus.Operation) {
 // it may no longer be true then.
 func (ac *Actions) dropOldRefusal() {
 	if s := ac.ws.Side(); ac.ws.Popover.problemAt > 0 && metrics.HasProgressed(&s.Run, ac.ws.Popover.problemAt, s.Cursor) {
-		ac.ws.Popover.Problem, ac.ws.Popover.problemAt = "", 0
+		ac.ws.Popover.clearRefusal()
 	}
 }
 

@@ -136,12 +136,13 @@ func (r *Requests) Begin(node consensus.NodeID) {
 	}
 	w.Forms.Value = forms.Field{Text: r.unusedValue()}
 	if node != consensus.None {
-		w.Popover = Popover{Kind: PopoverProposal, X: w.Popover.X, Y: w.Popover.Y, Node: node}
+		w.Popover.turnTo(PopoverProposal)
+		w.Popover.SetNode(node)
 		return
 	}
 	w.Selection.TogglePopover(PopoverProposal)
-	if w.Popover.Kind != PopoverNone {
-		w.Popover.Node = r.SuggestedProposer()
+	if w.Popover.IsOpen() {
+		w.Popover.SetNode(r.SuggestedProposer())
 	}
 }
 
@@ -194,7 +195,7 @@ func (r *Requests) Submit() {
 	}
 	switch menu.Kind {
 	case PopoverProposal:
-		r.ws.Popover = Popover{}
+		r.ws.Popover.Close()
 		r.ws.InTurn(func() { r.sendWhenIdle(func(consensus.NodeID) string { return command }, menu.Node) })
 	case PopoverClient:
 		r.ws.Actions.Act(scenario.Action{Kind: scenario.Request, Node: s.Selected.Node, Peer: menu.Node, Text: command})
@@ -252,7 +253,7 @@ func (r *Requests) sendQueued() {
 		send, popover := r.pendingSends[0], w.Popover
 		r.pendingSends = r.pendingSends[1:]
 		send()
-		w.Popover = popover // send closes it, but the visitor may be using a menu
+		w.Popover.restore(popover) // send closes it, but the visitor may be using a menu
 		r.notBefore = w.Player.T()
 	}
 }
@@ -339,7 +340,7 @@ func (r *Requests) StartOverAndAsk(node consensus.NodeID) {
 	w.WhenSettled(func() {
 		hasStartedOver := r.IsSingleDecision() && w.Side().RequestCount() == 0 // a room may refuse
 		if hasStartedOver && !w.Traits().LeadsClass {
-			w.Popover = Popover{X: noPosition, Y: noPosition}
+			w.Popover.open(PopoverNone) // Begin keeps the position, and the new run has no clicked object
 			r.Begin(cmp.Or(node, r.SuggestedProposer()))
 		}
 	})

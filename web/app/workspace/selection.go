@@ -20,51 +20,6 @@ type Selection struct {
 	VariantsFault   scenario.PartialFault // the fault that is explained above the variants
 }
 
-// Popover is the small panel beside the object that was clicked. It offers actions on that object.
-type Popover struct {
-	Kind        PopoverKind
-	X, Y        float64           // the point of the window that was clicked, in CSS pixels, or noPosition
-	Node        consensus.NodeID  // PopoverPeerChoice: where the network link begins; PopoverLie: the node that lies; otherwise the target of a command
-	ChosenNodes consensus.NodeSet // PopoverPartition: the first group; PopoverVoters: the new voters; PopoverLie: the audience
-
-	ShowsMore         bool           // the rarer actions are unfolded
-	SymbolExplanation string         // explains the symbol that was long-pressed
-	Problem           string         // why the last action in the panel was refused
-	problemAt         consensus.Time // when the cluster refused an operation; 0 for any other Problem
-}
-
-// noPosition is the X and Y of a popover that is not placed beside an object.
-const noPosition = -1
-
-// PopoverKind identifies what a Popover offers.
-type PopoverKind uint8
-
-// The kinds of popovers. PopoverNone means that the popover is closed.
-const (
-	PopoverNone PopoverKind = iota
-	PopoverNode
-	PopoverOperations // the second page of a node's menu: what an operator can do
-	PopoverAddNode    // asks what a new node should be
-	PopoverVoters     // asks who the voters should be
-	PopoverClient
-	PopoverProposal // asks for a value that Node proposes
-	PopoverService  // the service outside the cluster
-	PopoverEntry    // a log entry
-	PopoverStep     // a step in the message flow
-	PopoverMessage
-	PopoverNetworkLink // both ends are known: Side.Selected.NetworkLink
-	PopoverPeerChoice  // asks for the other end of a network link that begins at From
-	PopoverPartition   // which node is in which group
-	PopoverLie         // how the node From lies, and to which Group
-	PopoverVariants    // variants of the algorithms under partial connectivity
-	PopoverNewRun      // the form for a new run
-	PopoverBranches    // the branches of the run
-	PopoverTools       // the menu of commands
-	PopoverOpenFile    // which files the page opens
-	PopoverHelp
-	PopoverLegend // what the symbols on the scene mean
-)
-
 // HoverOnSide records the object under the pointer on a side.
 func (sel *Selection) HoverOnSide(side int, pick view.Pick) {
 	if side < len(sel.ws.Player.Sides) {
@@ -130,33 +85,37 @@ func isSameObject(a, b view.Pick) bool {
 // only closes the popover.
 func (sel *Selection) chooseObject(pick view.Pick, x, y float64) {
 	s := sel.ws.Side()
-	if sel.ws.Popover.Kind != PopoverNone && isSameObject(pick, s.Selected) {
-		sel.ws.Popover = Popover{}
+	if sel.ws.Popover.IsOpen() && isSameObject(pick, s.Selected) {
+		sel.ws.Popover.Close()
 		return
 	}
 	s.Selected = pick
-	sel.ws.Popover = popoverFor(pick, x, y)
+	if kind := popoverFor(pick); kind != PopoverNone {
+		sel.ws.Popover.openAt(kind, x, y)
+	} else {
+		sel.ws.Popover.Close()
+	}
 }
 
-// popoverFor returns the popover for an object that was clicked at x and y.
-func popoverFor(pick view.Pick, x, y float64) Popover {
+// popoverFor returns the kind of popover that a click on an object opens.
+func popoverFor(pick view.Pick) PopoverKind {
 	switch {
 	case pick.Step > 0:
-		return Popover{Kind: PopoverStep, X: x, Y: y}
+		return PopoverStep
 	case pick.Entry != 0:
-		return Popover{Kind: PopoverEntry, X: x, Y: y}
+		return PopoverEntry
 	case pick.Node == consensus.Service:
-		return Popover{Kind: PopoverService, X: x, Y: y}
+		return PopoverService
 	case pick.Node.IsClient():
-		return Popover{Kind: PopoverClient, X: x, Y: y}
+		return PopoverClient
 	case pick.Node.IsNode():
-		return Popover{Kind: PopoverNode, X: x, Y: y}
+		return PopoverNode
 	case pick.Message != 0:
-		return Popover{Kind: PopoverMessage, X: x, Y: y}
+		return PopoverMessage
 	case pick.NetworkLink != [2]consensus.NodeID{}:
-		return Popover{Kind: PopoverNetworkLink, X: x, Y: y}
+		return PopoverNetworkLink
 	}
-	return Popover{}
+	return PopoverNone
 }
 
 // ChooseNode chooses a node from a list or by its key.
@@ -164,7 +123,7 @@ func (sel *Selection) ChooseNode(id consensus.NodeID) {
 	if sel.ws.Side().Node(id) != nil {
 		sel.ws.Side().Selected = view.Pick{Node: id, T: -1}
 		sel.selectOnOtherSide()
-		sel.ws.Popover = Popover{}
+		sel.ws.Popover.Close()
 		sel.announceSelection()
 	}
 }
@@ -172,7 +131,7 @@ func (sel *Selection) ChooseNode(id consensus.NodeID) {
 // ChooseMessage chooses a message from a list.
 func (sel *Selection) ChooseMessage(id uint32) {
 	sel.ws.Side().Selected = view.Pick{Message: id, T: -1}
-	sel.ws.Popover = Popover{}
+	sel.ws.Popover.Close()
 }
 
 // announceSelection announces the selected node or message to a screen reader.
@@ -216,13 +175,14 @@ func MessageTitle(s *player.Side, id uint32) string {
 
 // AskForPeer asks for the other end of a network link that begins at a node.
 func (sel *Selection) AskForPeer(from consensus.NodeID) {
-	sel.ws.Popover = Popover{Kind: PopoverPeerChoice, X: sel.ws.Popover.X, Y: sel.ws.Popover.Y, Node: from}
+	sel.ws.Popover.turnTo(PopoverPeerChoice)
+	sel.ws.Popover.SetNode(from)
 }
 
 // chooseNetworkLink chooses the network link between two nodes.
 func (sel *Selection) chooseNetworkLink(from, to consensus.NodeID, x, y float64) {
 	sel.ws.Side().Selected = view.Pick{NetworkLink: [2]consensus.NodeID{from, to}, T: -1}
-	sel.ws.Popover = Popover{Kind: PopoverNetworkLink, X: x, Y: y}
+	sel.ws.Popover.openAt(PopoverNetworkLink, x, y)
 }
 
 // ChoosePeer selects the network link that AskForPeer has asked about, given its other end.
@@ -233,23 +193,14 @@ func (sel *Selection) ChoosePeer(to consensus.NodeID) {
 // TogglePopover opens or closes a popover that belongs to no object on the ring.
 func (sel *Selection) TogglePopover(kind PopoverKind) {
 	if sel.ws.Popover.Kind == kind {
-		sel.ws.Popover = Popover{}
+		sel.ws.Popover.Close()
 		return
 	}
-	sel.ws.Popover = Popover{Kind: kind, X: noPosition, Y: noPosition}
+	sel.ws.Popover.open(kind)
 	if kind == PopoverPartition {
 		if g := sel.ws.Side().Groups(player.SplitMinority); g != nil {
-			sel.ws.Popover.ChosenNodes = g[0]
+			sel.ws.Popover.setChosenNodes(g[0])
 		}
-	}
-}
-
-// ToggleChosenNode adds a node to those that are chosen for a partition or as the audience of a lie, or takes it out.
-func (sel *Selection) ToggleChosenNode(id consensus.NodeID) {
-	if sel.ws.Popover.ChosenNodes.Has(id) {
-		sel.ws.Popover.ChosenNodes.Remove(id)
-	} else {
-		sel.ws.Popover.ChosenNodes.Add(id)
 	}
 }
 
@@ -269,8 +220,8 @@ func (sel *Selection) PartitionGroups() {
 
 // Dismiss closes the popover. If none is open, it clears the selection.
 func (sel *Selection) Dismiss() {
-	if sel.ws.Popover.Kind != PopoverNone {
-		sel.ws.Popover = Popover{}
+	if sel.ws.Popover.IsOpen() {
+		sel.ws.Popover.Close()
 	} else {
 		sel.ws.Side().Selected = player.NoSelection
 	}
@@ -278,12 +229,13 @@ func (sel *Selection) Dismiss() {
 
 // Deselect clears the selection, and closes the popover.
 func (sel *Selection) Deselect() {
-	sel.ws.Side().Selected, sel.ws.Popover = player.NoSelection, Popover{}
+	sel.ws.Side().Selected = player.NoSelection
+	sel.ws.Popover.Close()
 }
 
 // Inspect shows the inspector, and closes the popover.
 func (sel *Selection) Inspect() {
-	sel.ws.Popover = Popover{}
+	sel.ws.Popover.Close()
 	sel.ws.ShowTab(TabInspect)
 }
 
@@ -297,13 +249,14 @@ func (sel *Selection) ToggleExplanation(key string) {
 
 // OpenLiePopover opens the popover in which the visitor chooses how a node lies.
 func (sel *Selection) OpenLiePopover(id consensus.NodeID) {
-	sel.ws.Popover = Popover{Kind: PopoverLie, X: noPosition, Y: noPosition, Node: id}
+	sel.ws.Popover.open(PopoverLie)
+	sel.ws.Popover.SetNode(id)
 }
 
 // AskForNetworkLink asks for the other end of a network link that begins at the selected node, the leader or N1.
 func (sel *Selection) AskForNetworkLink() {
-	sel.ws.Popover.X, sel.ws.Popover.Y = noPosition, noPosition
-	sel.AskForPeer(max(sel.SelectedNodeOrLeader(), 1))
+	sel.ws.Popover.open(PopoverPeerChoice)
+	sel.ws.Popover.SetNode(max(sel.SelectedNodeOrLeader(), 1))
 }
 
 // SelectedNodeOrLeader returns the node that is selected, or else the leader.
@@ -346,11 +299,12 @@ func (sel *Selection) CycleMessage(forward bool) {
 // ShowPopoverPage shows another page of a node's menu, in the same place.
 func (sel *Selection) ShowPopoverPage(kind PopoverKind) {
 	s := sel.ws.Side()
-	sel.ws.Popover = Popover{Kind: kind, X: sel.ws.Popover.X, Y: sel.ws.Popover.Y, ChosenNodes: s.Run.Members(s.State()).Voters}
+	sel.ws.Popover.turnTo(kind)
+	sel.ws.Popover.setChosenNodes(s.Run.Members(s.State()).Voters)
 }
 
 // ShowVariants opens the sweep that compares variants of the algorithms, and explains its results for one fault.
 func (sel *Selection) ShowVariants(fault scenario.PartialFault) {
-	sel.ws.Popover = Popover{Kind: PopoverVariants, X: noPosition, Y: noPosition}
+	sel.ws.Popover.open(PopoverVariants)
 	sel.VariantsFault = fault
 }

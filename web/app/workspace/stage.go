@@ -65,7 +65,8 @@ func (w *Workspace) openingStage(s *player.Side) scenario.Stage {
 
 // ChooseStage shows one of Stages.
 func (w *Workspace) ChooseStage(stage scenario.Stage) {
-	w.ChosenStage, w.Popover = stage, Popover{}
+	w.ChosenStage = stage
+	w.Popover.Close()
 	w.Side().Selected.Line = 0 // or the flow would open there again
 	w.Store.SaveRun()
 }

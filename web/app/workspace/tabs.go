@@ -28,7 +28,7 @@ type Revision struct {
 // called once they are back.
 func (w *Workspace) OfferPlayground(why string, then func()) {
 	shared := w.Mode.(SharedMode)
-	w.Popover = Popover{}
+	w.Popover.Close()
 	w.Player.Notify(player.Notice{Kind: player.NoticeError, Text: why, Label: texts.Get("room.bring-back"), OnClick: func() {
 		shared.Leave()
 		w.Opening.Then = then
