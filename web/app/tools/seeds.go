@@ -22,10 +22,9 @@ type SeedsSweep struct {
 	text, code string
 }
 
-// SetProgress records the progress that the figure reports, such as "17 / 200".
-func (s *SeedsSweep) SetProgress(progress string) {
-	count, _, _ := strings.Cut(progress, " ")
-	s.Count, _ = strconv.ParseUint(count, 10, 64)
+// SetProgress records how many runs the figure has computed.
+func (s *SeedsSweep) SetProgress(count uint64) {
+	s.Count = count
 	s.IsRunning = s.IsRunning && !s.IsDone()
 }
 

@@ -46,11 +46,11 @@ func TestTheDialogControlsTheSweepOfOneRun(t *testing.T) {
 	if s, err := sweep.Parse(text); err != nil || s.RunCount() != tools.SeedCount {
 		t.Fatalf("%v in\n%s", err, text)
 	}
-	p.Tests.Seeds.SetProgress("25 / 100")
+	p.Tests.Seeds.SetProgress(25)
 	pagetest.Expect(t, "the progress", p.Screen().Testing.Fraction, "0.250")
 	pagetest.TestButton(p, "seeds").Do()
 	pagetest.Expect(t, "the button after Stop", pagetest.TestButton(p, "seeds").Label, "Continue")
 	pagetest.TestButton(p, "seeds").Do()
-	p.Tests.Seeds.SetProgress("100 / 100")
+	p.Tests.Seeds.SetProgress(100)
 	pagetest.Expect(t, "the test that runs at the end", p.Screen().Testing.RunningName, "")
 }

@@ -10,7 +10,7 @@ const fileWidth = 720; // of pictures that leave the page, in pixels
 // Experiment brings a finished picture to life (server/site/sitegen/templates/experiments.html). The text of its script is all that it
 // is about: an input changes that text, and a link holds it.
 //
-// It sends the events "opened" with the code of a new text, and "drawn".
+// It sends the events "opened" with the code of a new text, and "drawn" with the number of finished runs.
 export class Experiment {
     #job; // of the last text that was right
     #starts = 0;
@@ -130,7 +130,7 @@ export class Experiment {
                 }
                 this.part("progress").value = done / runs;
                 this.part("count").textContent = `${done} / ${runs}`;
-                this.root.dispatchEvent(new Event("drawn"));
+                this.root.dispatchEvent(new CustomEvent("drawn", {detail: done}));
                 await new Promise((resolve) => setTimeout(resolve, 50 + performance.now() - begun));
             }
         } finally {

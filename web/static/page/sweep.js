@@ -2,14 +2,14 @@
 // and has the theme of the page.
 //
 // With running="true" or "false", the page takes the place of the figure's own buttons and progress bar. The element
-// then sends "change" whenever its value, such as "17 / 200", has changed.
+// then sends "change" whenever its value, the number of finished runs, has changed.
 customElements.define(
     "parley-sweep",
     class extends HTMLElement {
         static observedAttributes = ["src", "running"];
         #root = this.attachShadow({mode: "open"});
         #experiment;
-        value = "";
+        value = 0;
 
         attributeChangedCallback(name, before, value) {
             if (value !== before) {
@@ -28,8 +28,8 @@ customElements.define(
                 if (this.hasAttribute("running")) {
                     this.#experiment = body.querySelector(".experiment");
                     body.querySelector("[data-part=controls]").style.display = "none";
-                    this.#experiment.addEventListener("drawn", () => {
-                        this.value = body.querySelector("[data-part=count]").textContent;
+                    this.#experiment.addEventListener("drawn", (event) => {
+                        this.value = event.detail;
                         this.#obey(); // Stop may have come while the figure was loading
                         this.dispatchEvent(new Event("change", {bubbles: true}));
                     });

@@ -351,7 +351,7 @@ func (c *Testing) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 						vgn.AddAttrInterface("src", c.SeedsAddress)
 						vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 							EventType: "change",
-							Func:      func(event vugu.DOMEvent) { c.Tests.Seeds.SetProgress(event.PropString("target", "value")) },
+							Func:      func(event vugu.DOMEvent) { c.Tests.Seeds.SetProgress(uint64(event.PropFloat64("target", "value"))) },
 							// TODO: implement capture, etc. mostly need to decide syntax
 						})
 					}
