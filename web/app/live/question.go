@@ -58,7 +58,7 @@ func (r *Room) awaitedQuestion() (best *frame.Question) {
 			q := &r.Questions.List[i]
 			isForNode := q.Kind == frame.QuestionWillAccept
 			isAwaited := slices.ContainsFunc(r.Status.Members, func(m frame.Member) bool {
-				takesPart := m.Connected && m.Name != texts.Get("room.wall") && (!m.Owner || isForNode)
+				takesPart := m.Connected && !r.isProjector[m.Number] && (!m.Owner || isForNode)
 				return takesPart && m.Excused == excused && r.awaitsAnswer(q, m.Number)
 			})
 			switch {

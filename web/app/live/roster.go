@@ -11,6 +11,8 @@ type Roster struct {
 	Status     frame.Room // the latest state that the relay has sent
 	MyNumber   uint32     // the member number of this tab
 	membership Membership
+
+	isProjector map[uint32]bool // by member number
 }
 
 // Membership is how far a tab has come in joining a room. It is independent of the state of the connection.
@@ -62,7 +64,7 @@ func (r *Roster) OwnerNumber() (number uint32) {
 // PresentCount returns how many members are connected, without owners and projectors.
 func (r *Roster) PresentCount() (n int) {
 	for _, m := range r.Status.Members {
-		if m.Connected && !m.Owner && m.Name != texts.Get("room.wall") {
+		if m.Connected && !m.Owner && !r.isProjector[m.Number] {
 			n++
 		}
 	}
@@ -93,15 +95,17 @@ func (r *Roster) NodesCrashWithTab() bool {
 	return r.Status.State != frame.Lobby && r.Status.Lesson == ""
 }
 
-// cleanNames makes the names of members safe to show, and translates ProjectorName.
+// cleanNames makes the names of members safe to show. It notes who has ProjectorName, and translates that name.
 func (r *Roster) cleanNames() {
 	for i := range r.Status.Knocks {
 		r.Status.Knocks[i].Name = cleanName(r.Status.Knocks[i].Name)
 	}
+	r.isProjector = map[uint32]bool{}
 	for i := range r.Status.Members {
 		member := &r.Status.Members[i]
 		member.Name = cleanName(member.Name)
 		if member.Name == ProjectorName {
+			r.isProjector[member.Number] = true
 			member.Name = texts.Get("room.wall")
 		}
 	}
