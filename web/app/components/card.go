@@ -181,7 +181,8 @@ func (c *Card) fillNavigation(p *page.Page, l *course.Lesson) {
 	c.PlayLabel = texts.Get("learn.motion." + c.PlayAction)
 }
 
-// walkthroughCompareLabel returns the label of the button that compares the run of a walkthrough with a safe run, or "" if there is none.
+// walkthroughCompareLabel returns the label of the button that compares the run of a walkthrough with a safe run, or ""
+// if there is none.
 func walkthroughCompareLabel(l *course.Lesson) string {
 	switch rulesOff, tolerant := l.DisabledRuleCount(), l.TolerantAlgorithm(); {
 	case rulesOff > 1:

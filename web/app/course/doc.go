@@ -1,5 +1,5 @@
-// Package course plays lessons, walkthroughs and practice in a workspace. [Lesson] and [Practice] are its modes. A walkthrough is a
-// lesson without files, generated from the captions of a scenario or from a run that a test has found.
+// Package course plays lessons, walkthroughs and practice in a workspace. [Lesson] and [Practice] are its modes. A
+// walkthrough is a lesson without files, generated from the captions of a scenario or from a run that a test has found.
 //
 //	course.go        the entry point
 //	lesson.go        entering and leaving a lesson

@@ -117,8 +117,8 @@ func (c *Course) EnterLesson(address string) {
 	})
 }
 
-// newLesson enters a lesson that has no steps yet. name is "" for a walkthrough. keepsOrigin is set for a walkthrough about the link
-// that is open.
+// newLesson enters a lesson that has no steps yet. name is "" for a walkthrough. keepsOrigin is set for a walkthrough
+// about the link that is open.
 func (c *Course) newLesson(name string, keepsOrigin bool) *Lesson {
 	c.ws.LeaveRun()
 	if !keepsOrigin {

@@ -49,8 +49,9 @@ func (c *Course) openWalkthrough(f *workspace.FoundRun, outcome walkthrough.Outc
 	l.handleFiles(lesson.Bundle(files), "", "1")
 }
 
-// newWalkthrough enters a walkthrough that has no steps yet, and keeps the undo history that leads back to the visitor's own run. If
-// the page was opened with the walkthrough, that history is made of the runs that are stored for this tab.
+// newWalkthrough enters a walkthrough that has no steps yet, and keeps the undo history that leads back to the
+// visitor's own run. If the page was opened with the walkthrough, that history is made of the runs that are stored for
+// this tab.
 func (c *Course) newWalkthrough(keepsOrigin bool) *Lesson {
 	ownHistory, hasOwnRun := c.ws.History.Save()
 	l := c.newLesson("", keepsOrigin)
@@ -131,9 +132,9 @@ func (c *Course) OpenBug(f *suite.Bug, at consensus.Time) {
 	}
 }
 
-// showMistake shows the end of a run of a plugin that a search has found. Such a run gets no walkthrough, because a walkthrough
-// explains rules. The engine's author needs the inspector instead. Nor is there a walkthrough for a failure that is neither a
-// broken invariant nor a stall, such as a lost write.
+// showMistake shows the end of a run of a plugin that a search has found. Such a run gets no walkthrough, because a
+// walkthrough explains rules. The engine's author needs the inspector instead. Nor is there a walkthrough for a failure
+// that is neither a broken invariant nor a stall, such as a lost write.
 func (c *Course) showMistake(found *workspace.FoundRun) {
 	c.ws.Opening.Found = nil
 	c.ws.FocusSide(found.Side)

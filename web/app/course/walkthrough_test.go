@@ -168,7 +168,8 @@ func TestWithoutConsensusARuleIsNeeded(t *testing.T) {
 	}
 }
 
-// A walkthrough ends with an offer: the same faults with the rule on, beside the run that was found. No guarantee breaks there.
+// A walkthrough ends with an offer: the same faults with the rule on, beside the run that was found. No guarantee
+// breaks there.
 func TestAWalkthroughComparesWithTheRuleOn(t *testing.T) {
 	for _, rule := range []string{"raft.commit-only-current-term", "raft.vote-once", "raft.vote-up-to-date"} {
 		p := pagetest.Open(t, nil)

@@ -37,9 +37,9 @@ func FigureOf(run *view.Run, markers []scenario.Marker, parts string, canAct boo
 	return f
 }
 
-// WalkthroughLogs reports whether a walkthrough of captions shows the logs, and whether they get most of the stage. A run that begins
-// with given logs is about them. Otherwise the logs get space only if they differ at several captions; one no-op on its
-// way is not enough.
+// WalkthroughLogs reports whether a walkthrough of captions shows the logs, and whether they get most of the stage. A
+// run that begins with given logs is about them. Otherwise the logs get space only if they differ at several captions;
+// one no-op on its way is not enough.
 func WalkthroughLogs(run *view.Run, markers []scenario.Marker) (shown, large bool) {
 	if shape.Of(run).Traits().StageShowsLogs {
 		return false, false
