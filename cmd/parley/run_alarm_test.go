@@ -47,8 +47,8 @@ func TestSampledEverythingAgreesOnWhetherAScenarioFails(t *testing.T) {
 			if isReported != fails {
 				t.Errorf("run counts %d violations, and the playground shows %q", end.Violations, kinds)
 			}
-			marks := p.Side().Run.Timeline(1000, view.Scale{}, end.Time).Marks
-			if slices.ContainsFunc(marks, func(m view.TimelineMark) bool { return m.Kind == view.MarkViolation }) != fails {
+			marks := p.Side().Run.Scrubber(1000, view.Scale{}, end.Time).Marks
+			if slices.ContainsFunc(marks, func(m view.ScrubberMark) bool { return m.Kind == view.MarkViolation }) != fails {
 				t.Errorf("run counts %d violations, and the scrubber disagrees", end.Violations)
 			}
 

@@ -61,7 +61,7 @@ func TestExtendedPageWithoutItsProgram(t *testing.T) {
 	p := New(t, s)
 	p.Go("/")
 	awaitRequest(t, asked)
-	const now, at = `document.querySelector(".now").textContent`, `Number(document.querySelector("#timeline input").value)`
+	const now, at = `document.querySelector(".now").textContent`, `Number(document.querySelector("#scrubber input").value)`
 	p.WaitFor("#ring .live")
 	begun := Eval[float64](p, at)
 	p.Wait(fmt.Sprint(at, " > 5 + ", begun)) // the run moves
@@ -70,7 +70,7 @@ func TestExtendedPageWithoutItsProgram(t *testing.T) {
 	paused := Eval[float64](p, at)
 	p.Click("#step-back")
 	p.Wait(fmt.Sprint(at, " < ", paused))
-	p.Click("#timeline input") // its middle is before the picture begins
+	p.Click("#scrubber input") // its middle is before the picture begins
 	p.Wait(fmt.Sprint(at, " <= ", begun))
 	first := Eval[float64](p, at)
 	p.Click("#step-on")

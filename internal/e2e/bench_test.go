@@ -127,7 +127,7 @@ func (p *Page) arrive() map[string]float64 {
 func BenchmarkSeek(b *testing.B) {
 	for b.Loop() {
 		p := openKept(b, "nodes 5\nseed 1\n", "0", "600000000000", "no")
-		p.Wait(`document.documentElement.dataset.ready === "yes" && Number(document.querySelector('[data-testid="timeline"]')?.getAttribute("aria-valuemax")) >= 599000`)
+		p.Wait(`document.documentElement.dataset.ready === "yes" && Number(document.querySelector('[data-testid="scrubber"]')?.getAttribute("aria-valuemax")) >= 599000`)
 		all := p.seek(60)
 		b.ReportMetric(quantile(all, .5), "ms/seek-p50")
 		b.ReportMetric(quantile(all, .95), "ms/seek-p95")
@@ -141,7 +141,7 @@ func BenchmarkSeek(b *testing.B) {
 func (p *Page) seek(n int) []float64 {
 	p.t.Helper()
 	return Eval[[]float64](p, `(async () => {
-		const line = document.querySelector('[data-testid="timeline"]');
+		const line = document.querySelector('[data-testid="scrubber"]');
 		const all = [];
 		for (let i = 0; i < `+strconv.Itoa(n)+`; i++) {
 			const key = i % 20 === 0 ? "End" : i % 20 === 10 ? "Home" : i % 20 < 10 ? "PageUp" : "PageDown";

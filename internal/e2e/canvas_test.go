@@ -70,7 +70,7 @@ func TestExtendedCanvasBackground(t *testing.T) {
 	p.Go("/")
 	p.Wait(drawn)
 	for range 2 {
-		p.Wait(`[["#ring", ".ringbox"], ["#timeline", ".time"]].every(([surface, box]) => {
+		p.Wait(`[["#ring", ".ringbox"], ["#scrubber", ".time"]].every(([surface, box]) => {
 			const canvas = document.querySelector(surface + " canvas"), g = new OffscreenCanvas(1, 1).getContext("2d");
 			if (!canvas) return false;
 			g.drawImage(canvas, 1 - canvas.width, 1 - canvas.height);

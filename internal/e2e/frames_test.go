@@ -106,9 +106,9 @@ func BenchmarkFrames(b *testing.B) {
 		p.Click(".diagrambox .bar button:nth-of-type(1)") // from 720 ms to 1.4 s across the diagram
 		p.setSpeed(4)
 		// To the end of what was seen: three quarters of the diagram are full.
-		p.do("go to the end", chromedp.Evaluate[chromedp.Void](`document.querySelector('[data-testid="timeline"]')
+		p.do("go to the end", chromedp.Evaluate[chromedp.Void](`document.querySelector('[data-testid="scrubber"]')
 			.dispatchEvent(new KeyboardEvent("keydown", {key: "End", bubbles: true}))`))
-		p.Wait(`document.querySelector('[data-testid="timeline"]')?.getAttribute("aria-valuenow") >= 8000`)
+		p.Wait(`document.querySelector('[data-testid="scrubber"]')?.getAttribute("aria-valuenow") >= 8000`)
 		messages, events := crowded(b, 1280*consensus.Millisecond*3/4)
 		b.ReportMetric(float64(messages), "messages")
 		b.ReportMetric(float64(events), "events")

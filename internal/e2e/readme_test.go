@@ -74,7 +74,7 @@ const holdFrames = `{
 	window.advance = (ms) => {
 		now += ms;
 		waiting.splice(0).forEach((callback) => callback(now));
-		return Number(document.querySelector('[data-testid="timeline"]').getAttribute("aria-valuenow"));
+		return Number(document.querySelector('[data-testid="scrubber"]').getAttribute("aria-valuenow"));
 	};
 	true
 }`
@@ -115,7 +115,7 @@ func filmLeaderCrash(t *testing.T, lang string) *gif.GIF {
 	p.Go("/s/raft-leader-crash?t=562ms")
 	p.Wait(`document.documentElement.lang === ` + quote(lang))
 	p.Wait(drawn)
-	p.Wait(`document.querySelector('[data-testid="timeline"]')?.getAttribute("aria-valuenow") === "562"`)
+	p.Wait(`document.querySelector('[data-testid="scrubber"]')?.getAttribute("aria-valuenow") === "562"`)
 	p.WaitFor(ByTest("story-line"))
 	Eval[bool](p, `document.fonts.ready.then(() => new Promise(requestAnimationFrame)).then(() => true)`)
 	Eval[bool](p, holdFrames)

@@ -262,7 +262,7 @@ func (c *class) share(front *Page, v bot.View, w *sim.World) {
 	c.t.Helper()
 	s := c.tabs[0]
 	s.front()
-	s.Wait(`Number(document.querySelector('[data-testid="timeline"]')?.getAttribute("aria-valuenow")) >= ` + strconv.Itoa(int(v.Head.Time/consensus.Millisecond)))
+	s.Wait(`Number(document.querySelector('[data-testid="scrubber"]')?.getAttribute("aria-valuenow")) >= ` + strconv.Itoa(int(v.Head.Time/consensus.Millisecond)))
 	if Eval[bool](s.Page, `document.querySelector("#rooming") !== null`) {
 		s.Click("#room-close")
 	}
@@ -334,7 +334,7 @@ func TestExtendedRoomInOneTab(t *testing.T) {
 	n = c.done(n)
 
 	v, w := c.rest()
-	s.Wait(`Number(document.querySelector('[data-testid="timeline"]')?.getAttribute("aria-valuenow")) >= ` + strconv.Itoa(int(v.Head.Time/consensus.Millisecond)))
+	s.Wait(`Number(document.querySelector('[data-testid="scrubber"]')?.getAttribute("aria-valuenow")) >= ` + strconv.Itoa(int(v.Head.Time/consensus.Millisecond)))
 	for _, button := range []string{"#room", `#rooming [data-act="leave"]`, `#rooming [data-act="leave"].danger`} {
 		// Not Click: to what drives the browser this page is not there any more.
 		s.WaitFor(button)

@@ -16,8 +16,8 @@ const leads = `[data-testid^="node-"][data-role="leader"]`
 // now is the moment that is shown, in whole milliseconds.
 func (p *Page) now() int {
 	p.t.Helper()
-	p.WaitFor(ByTest("timeline"))
-	return Eval[int](p, `Number(document.querySelector('[data-testid="timeline"]').getAttribute("aria-valuenow"))`)
+	p.WaitFor(ByTest("scrubber"))
+	return Eval[int](p, `Number(document.querySelector('[data-testid="scrubber"]').getAttribute("aria-valuenow"))`)
 }
 
 // cluster is each node's role and term at the moment that is shown.
@@ -102,13 +102,13 @@ func TestExtendedVisit(t *testing.T) {
 		t.Error("a value became markup")
 	}
 
-	// The timeline leads into the past, by mouse and by keyboard. It shows at most as much room again after the end.
+	// The scrubber leads into the past, by mouse and by keyboard. It shows at most as much room again after the end.
 	end := p.pause()
-	box := Eval[[]float64](p, `(r => [r.x + r.width / 4, r.y + r.height / 2])(document.querySelector('[data-testid="timeline"]').getBoundingClientRect())`)
+	box := Eval[[]float64](p, `(r => [r.x + r.width / 4, r.y + r.height / 2])(document.querySelector('[data-testid="scrubber"]').getBoundingClientRect())`)
 	p.ClickAt(box[0], box[1])
-	p.Wait(`document.querySelector('[data-testid="timeline"]').getAttribute("aria-valuenow") < ` + strconv.Itoa(end))
+	p.Wait(`document.querySelector('[data-testid="scrubber"]').getAttribute("aria-valuenow") < ` + strconv.Itoa(end))
 	p.Press(kb.Home)
-	p.Wait(`document.querySelector('[data-testid="timeline"]').getAttribute("aria-valuenow") === "0"`)
+	p.Wait(`document.querySelector('[data-testid="scrubber"]').getAttribute("aria-valuenow") === "0"`)
 	p.Wait(`document.querySelector('[data-role="leader"]') === null`)
 
 	// A screen reader hears each step.

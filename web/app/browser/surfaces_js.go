@@ -64,7 +64,7 @@ func (b *browser) createNextPainter() bool {
 		return true
 	}
 	if b.painters.scrubber == nil {
-		b.painters.scrubber = scrubber.NewPainter(b.clearSurface("timeline"), surface.Events{Seek: b.inputHandlers(0).Seek})
+		b.painters.scrubber = scrubber.NewPainter(b.clearSurface("scrubber"), surface.Events{Seek: b.inputHandlers(0).Seek})
 		return true
 	}
 	if b.painters.story == nil && b.showsStory() {

@@ -153,7 +153,7 @@ func (f *Figure) handleOpened(s *player.Side) {
 	f.lastMarker = NoMarker
 	origin := f.ws.Share.Origin()
 	if origin != nil && !f.isEdited() && f.player.Goal() == nil {
-		// The author's whole run is computed at once, so that the reader can drag the timeline.
+		// The author's whole run is computed at once, so that the reader can drag the scrubber.
 		f.player.Retarget(&player.Goal{Frontier: origin.LinkInfo.End, Playing: true, AtOpening: true})
 	}
 	if f.authorScript != "" {

@@ -290,7 +290,7 @@ func TestALostEngineLosesNoRecording(t *testing.T) {
 	}
 }
 
-// A drag beyond the ends of the timeline stops at the beginning, and at the latest moment that was seen.
+// A drag beyond the ends of the scrubber stops at the beginning, and at the latest moment that was seen.
 func TestAJumpStaysWithinWhatWasSeen(t *testing.T) {
 	p := pagetest.Open(t, nil)
 	p.Until("a leader", p.Leads)

@@ -27,7 +27,7 @@ var ringPicture string
 // staticHTMLByID holds the contents of the elements that package scene draws. They are shown until the program draws.
 var staticHTMLByID = map[string]string{
 	"ring":     ringPicture,
-	"timeline": `<input type="range" class="static" min="0" max="200" step="any" value="0" disabled aria-label="Time">`,
+	"scrubber": `<input type="range" class="static" min="0" max="200" step="any" value="0" disabled aria-label="Time">`,
 }
 
 // appPlaceholder is the element of index.html that Render replaces.

@@ -180,7 +180,7 @@ func TestRequestsWait(t *testing.T) {
 	}
 }
 
-// While a minute without events passes, the page says so. That minute takes little room on the timeline.
+// While a minute without events passes, the page says so. That minute takes little room on the scrubber.
 func TestQuietTime(t *testing.T) {
 	p := pagetest.Open(t, nil)
 	p.Acted(func() {

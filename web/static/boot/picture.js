@@ -62,7 +62,7 @@ function steer(picture) {
     const changes = [...picture.querySelectorAll("[keyTimes]")]
         .flatMap((e) => e.getAttribute("keyTimes").split(";"))
         .map((part) => part * lasts);
-    const [line, live] = ["#timeline input", "#live"].map((selector) => document.querySelector(selector));
+    const [line, live] = ["#scrubber input", "#live"].map((selector) => document.querySelector(selector));
     let seen = 0;
     const watched = {
         get at() {
@@ -98,7 +98,7 @@ function steer(picture) {
             return;
         }
         showTransport(position.at, position.playing ? "pause" : "play");
-        line.max = [200, 250, 300, 400].find((end) => end > from + (position.seen - from) * 1.02); // as the timeline
+        line.max = [200, 250, 300, 400].find((end) => end > from + (position.seen - from) * 1.02); // as the scrubber
         line.value = position.at;
         live.setAttribute("aria-pressed", watched.at >= watched.seen);
     }

@@ -31,9 +31,9 @@ func (d *Draft) notableMoments() (markers []scenario.Marker) {
 			markers = slices.Insert(markers, i, scenario.Marker{At: at, Caption: caption})
 		}
 	}
-	timeline := d.run.Timeline(momentsMax, view.Scale{}, d.original.End)
-	slices.SortFunc(timeline.Marks, func(a, b view.TimelineMark) int { return cmp.Compare(a.FirstEvent, b.FirstEvent) })
-	for _, mark := range timeline.Marks {
+	scrubber := d.run.Scrubber(momentsMax, view.Scale{}, d.original.End)
+	slices.SortFunc(scrubber.Marks, func(a, b view.ScrubberMark) int { return cmp.Compare(a.FirstEvent, b.FirstEvent) })
+	for _, mark := range scrubber.Marks {
 		at := roundUp(d.run.Event(mark.FirstEvent).T)
 		isTooClose := len(markers) > 0 && at-markers[len(markers)-1].At < commitGap
 		if mark.Kind == view.MarkCommit && (isTooClose || d.isBeforeAnyRequest(mark.FirstEvent)) {

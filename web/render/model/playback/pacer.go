@@ -84,7 +84,7 @@ func (p Pacer) LegAt(t consensus.Time) Leg {
 		if n < run.Len() {
 			leg.To = min(leg.To, run.Event(n).T)
 		} else if run.IsSingleDecision(run.State(n)) {
-			leg.IsQuiet = false // it has no heartbeats, and idle minutes would shrink the decision to a dot on the timeline
+			leg.IsQuiet = false // it has no heartbeats, and idle minutes would shrink the decision to a dot on the scrubber
 		}
 		leg.IsQuiet = leg.IsQuiet && len(run.State(n).Messages) == 0
 	}

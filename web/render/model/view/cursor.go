@@ -20,7 +20,7 @@ type Pick struct {
 	NetworkLink [2]consensus.NodeID
 	Entry       consensus.Index   // in Node's log
 	Event       int               // event number + 1; 0: none
-	T           consensus.Time    // the time under the pointer on the diagram or the timeline; -1: none
+	T           consensus.Time    // the time under the pointer on the diagram or the scrubber; -1: none
 	Step        int               // the number of a step's first event + 1; 0: none. Unlike Event, it does not move the cursor.
 	Line        int               // the number of the event with which a line of the story begins + 1; 0: none
 	Move        Move              // what picking does, instead of selecting

@@ -30,7 +30,7 @@
 //	violation.go      the entries involved in a violation
 //	mechanisms.go     the options and operations in use
 //	metricsindex.go   traffic, decisions and latencies
-//	timeline.go       leaders and marks over time; quiet.go: idle periods
+//	scrubber.go       leaders and marks over time; quiet.go: idle periods
 //	beats.go          the moments at which the story advances
 //	hue.go            the colors of terms and values
 package view

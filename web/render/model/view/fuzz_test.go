@@ -84,9 +84,9 @@ func tellAll(t *testing.T, s *view.Run) {
 	for _, width := range []int{1, 90} {
 		for _, until := range []consensus.Time{1, s.CursorAfter(s.Len()).T, scenario.RunMax} {
 			x := 0
-			for _, v := range s.Timeline(width, view.Scale{}, until).Spans {
+			for _, v := range s.Scrubber(width, view.Scale{}, until).Spans {
 				if v.X0 != x || v.X1 <= x {
-					t.Fatalf("the timeline has the span %+v at %d", v, x)
+					t.Fatalf("the scrubber has the span %+v at %d", v, x)
 				}
 				x = v.X1
 			}

@@ -15,7 +15,7 @@ const (
 	// A time without events and messages is quiet if it is longer than quietThreshold. The usual election timeouts
 	// are not longer, so visitors still see a node wait for its timeout.
 	quietThreshold = 300 * consensus.Millisecond
-	// quietWidth is the width of a quiet period on the timeline. It is drawn as wide as a busy period of this length.
+	// quietWidth is the width of a quiet period on the scrubber. It is drawn as wide as a busy period of this length.
 	quietWidth = 30 * consensus.Millisecond
 )
 
@@ -47,7 +47,7 @@ func (x *quietIndex) periodsUntil(computedUntil consensus.Time) []period {
 type CompressedTime = consensus.Time
 
 // Scale maps the moments of a run to compressed times, so that an idle minute does not squeeze the events before it on
-// the timeline. The zero value maps each moment to itself.
+// the scrubber. The zero value maps each moment to itself.
 type Scale struct {
 	quietPeriods     []period
 	compressedStarts []CompressedTime // where each quiet period begins

@@ -123,7 +123,7 @@ func factsOf(s *Run) []any {
 	spans := slices.Clone(s.Index.LeaderSpans)
 	return []any{
 		append([]SynopsisLine{}, s.Index.Synopsis...), messages, spans, append([]uint32{}, s.Index.EventsByMark[MarkCommit]...),
-		append([]RequestRecord{}, s.Index.Requests...), append([]Decision{}, s.Index.Decisions...), s.Timeline(40, Scale{}, end.T), dump(s.Head()),
+		append([]RequestRecord{}, s.Index.Requests...), append([]Decision{}, s.Index.Decisions...), s.Scrubber(40, Scale{}, end.T), dump(s.Head()),
 	}
 }
 

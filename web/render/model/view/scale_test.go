@@ -16,7 +16,7 @@ func TestOnlyTimeThatIsQuietInBothRunsIsShortened(t *testing.T) {
 	}
 }
 
-func TestPlacesOnAShortenedTimeline(t *testing.T) {
+func TestPlacesOnAShortenedScrubber(t *testing.T) {
 	const s = consensus.Second
 	run := new(Run)
 	run.Index.quiet = quietIndex{periods: []period{{s, 3 * s}}, lastEventAt: 4 * s, isNetworkEmpty: true}

@@ -135,7 +135,7 @@ var parts = map[string]func(s *view.Run, at view.Cursor, p view.Pick) string{
 		}))
 	},
 	"marks": func(s *view.Run, at view.Cursor, _ view.Pick) string { // a pixel is a millisecond
-		return list(s.Timeline(int(at.T/ms), view.Scale{}, at.T).Marks, ", ", func(m view.TimelineMark) string {
+		return list(s.Scrubber(int(at.T/ms), view.Scale{}, at.T).Marks, ", ", func(m view.ScrubberMark) string {
 			return fmt.Sprint([]string{"election", "fault", "repair", "commit", "violation"}[m.Kind], strings.Repeat("+", m.Count-1), " ", m.X)
 		})
 	},

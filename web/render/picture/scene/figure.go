@@ -74,7 +74,7 @@ const (
 var FigureSpeeds = [...]string{"0.5", "1", "2", "5"}
 
 // Sizes of the parts of a figure. The style sheet embed.css repeats titleBarHeight, captionLineHeight
-// and the heights of the timeline.
+// and the heights of the scrubber.
 const (
 	titleBarHeight       = 28
 	partNameHeight       = 28 // parts have names only if there are several
@@ -83,8 +83,8 @@ const (
 	captionPaddingX      = 32 // left and right of a caption, together
 	unusedLineWidth      = 30 // the average unused width of a caption's line
 	buttonRowHeight      = 36 // the buttons with which the reader acts
-	wideTimelineHeight   = 45 // the timeline with its buttons
-	narrowTimelineHeight = 85 // the buttons have a row of their own, so that a finger can hit the markers
+	wideScrubberHeight   = 45 // the scrubber with its buttons
+	narrowScrubberHeight = 85 // the buttons have a row of their own, so that a finger can hit the markers
 	ringHeight           = 300
 	ringExtraPerNode     = 12 // for each node after the fifth
 	diagramAxisAndMargin = 28
@@ -158,11 +158,11 @@ func (f *Figure) Height(width int) int {
 			otherParts += r.height
 		}
 	}
-	timeline := narrowTimelineHeight
+	scrubberHeight := narrowScrubberHeight
 	if wide {
-		timeline = wideTimelineHeight
+		scrubberHeight = wideScrubberHeight
 	}
-	return titleBarHeight + max(ringColumn, otherParts) + f.captionHeight(wide) + timeline
+	return titleBarHeight + max(ringColumn, otherParts) + f.captionHeight(wide) + scrubberHeight
 }
 
 // Heights returns the heights of a narrow and a wide figure, as in the attribute height of

@@ -71,7 +71,7 @@ func sectionsSVG(s view.Scene, sections []section, w, h float64, markers []scena
 func DrawSlide(s view.Scene, parts, title, caption string, markers []scenario.Marker, w, h float64) (d display.Drawing, scale float64) {
 	const wide, canAct = true, false
 	f := FigureOf(s.Run, markers, parts, canAct)
-	scale = min(w/FigureWide, h/float64(f.Height(FigureWide)-wideTimelineHeight))
+	scale = min(w/FigureWide, h/float64(f.Height(FigureWide)-wideScrubberHeight))
 	w, h = w/scale, h/scale
 	captionTop := h - float64(f.captionHeight(wide))
 	sections := append(f.partSections(w, captionTop, wide),
@@ -100,16 +100,16 @@ const startButtonWidth = 56
 func (f *Figure) sections(width int) []section {
 	wide := width >= FigureWide
 	w, bottom := float64(width), float64(f.Height(width))
-	timelineHeight := float64(narrowTimelineHeight)
+	scrubberHeight := float64(narrowScrubberHeight)
 	if wide {
-		timelineHeight = wideTimelineHeight
+		scrubberHeight = wideScrubberHeight
 	}
-	captionTop := bottom - timelineHeight - float64(f.captionHeight(wide))
+	captionTop := bottom - scrubberHeight - float64(f.captionHeight(wide))
 	fixedSections := []section{
 		{part: "head", w: w, h: titleBarHeight},
 		{part: "caption", y: captionTop, w: w, h: float64(f.captionHeight(wide))},
-		{part: "time", y: bottom - timelineHeight, w: w, h: timelineHeight},
-		{part: "bar", x: startButtonWidth, y: bottom - wideTimelineHeight/2 - 20, w: w - startButtonWidth, h: 40},
+		{part: "time", y: bottom - scrubberHeight, w: w, h: scrubberHeight},
+		{part: "bar", x: startButtonWidth, y: bottom - wideScrubberHeight/2 - 20, w: w - startButtonWidth, h: 40},
 	}
 	return append(fixedSections, f.partSections(w, captionTop, wide)...)
 }

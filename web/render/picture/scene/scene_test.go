@@ -12,7 +12,7 @@ import (
 )
 
 func painters() map[string]picture.Picture {
-	all := map[string]picture.Picture{"timeline": &scrubber.Scrubber{}}
+	all := map[string]picture.Picture{"scrubber": &scrubber.Scrubber{}}
 	for _, name := range Pictures() {
 		all[name] = partNamed(name).picture()
 	}
@@ -62,7 +62,7 @@ func TestNothingBeyondTheFrontierIsShown(t *testing.T) {
 
 	known := whole
 	known.Run = beginning(t, run, run.CountEventsUntil(at))
-	for _, kind := range []string{"diagram", "timeline"} {
+	for _, kind := range []string{"diagram", "scrubber"} {
 		if scenetest.Printed(painters()[kind], whole) != scenetest.Printed(painters()[kind], known) {
 			t.Errorf("%s: what happens after the frontier changes what is drawn before it", kind)
 		}

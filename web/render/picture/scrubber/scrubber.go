@@ -17,7 +17,7 @@ type Scrubber struct {
 
 	Markers []scenario.Marker // drawn as circles on the strip
 
-	model      view.Timeline // what the strip of the scene's run shows
+	model      view.Scrubber // what the strip of the scene's run shows
 	stripLeft  float64       // in pixels
 	stripWidth float64       // in pixels
 }
@@ -45,7 +45,7 @@ func (sc *Scrubber) Draw(l *display.List, w, h float64, s *view.Scene) {
 	l.Layer(0)
 	scale := view.NewScale(seenUntil, s.Run, sc.OtherRuns...)
 	for i, run := range append([]*view.Run{s.Run}, sc.OtherRuns...) {
-		model := run.Timeline(int(sc.stripWidth), scale, stripEnd(scale.Compress(seenUntil)))
+		model := run.Scrubber(int(sc.stripWidth), scale, stripEnd(scale.Compress(seenUntil)))
 		sc.drawStrip(l, theme, run, &model, sc.layOutStrip(i, h), float64(model.X(seenUntil)))
 		if i == 0 {
 			sc.model = model
@@ -135,7 +135,7 @@ func (sc *Scrubber) drawTimes(l *display.List, theme *display.Theme, run *view.R
 }
 
 // drawStrip draws one run as a bar with its marks. seenWidth is the width of the part that the visitor has seen.
-func (sc *Scrubber) drawStrip(l *display.List, theme *display.Theme, run *view.Run, model *view.Timeline, box stripBox, seenWidth float64) {
+func (sc *Scrubber) drawStrip(l *display.List, theme *display.Theme, run *view.Run, model *view.Scrubber, box stripBox, seenWidth float64) {
 	y, barHeight := box.barTop, box.barHeight
 	surfaceX := func(offset int) float64 { return sc.stripLeft + float64(offset) }
 	l.Rect(display.Style{Fill: theme.Faint.WithAlpha(.55)}, sc.stripLeft, y, sc.stripWidth, barHeight, 3)
@@ -157,7 +157,7 @@ func (sc *Scrubber) drawStrip(l *display.List, theme *display.Theme, run *view.R
 }
 
 // drawEventMarks draws the marks of commits, elections, faults, repairs and violations around the bar of a run.
-func (sc *Scrubber) drawEventMarks(l *display.List, theme *display.Theme, model *view.Timeline, box stripBox, seenWidth float64) {
+func (sc *Scrubber) drawEventMarks(l *display.List, theme *display.Theme, model *view.Scrubber, box stripBox, seenWidth float64) {
 	y := box.barTop
 	for _, mark := range model.Marks {
 		if float64(mark.X) > seenWidth {

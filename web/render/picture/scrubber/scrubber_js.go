@@ -34,7 +34,7 @@ func NewPainter(element js.Value, events surface.Events) *Painter {
 	t.Drag = func(_, to display.Point) { t.Events.Seek(t.MomentAt(to.X, &t.Scene)) }
 	for _, attribute := range [...][2]string{
 		{"tabindex", "0"}, {"role", "slider"}, {"aria-label", texts.Get("time.slider")},
-		{"aria-valuemin", "0"}, {"data-testid", "timeline"},
+		{"aria-valuemin", "0"}, {"data-testid", "scrubber"},
 	} {
 		t.Root.Call("setAttribute", attribute[0], attribute[1])
 	}

@@ -16,7 +16,7 @@ import (
 
 const ms = consensus.Millisecond
 
-func TestTheTimelineMarksWhatHappened(t *testing.T) {
+func TestTheScrubberMarksWhatHappened(t *testing.T) {
 	s, theme := scenetest.Reign(), display.PanelTheme(false)
 	s.Cursor = s.Run.CursorAt(25 * ms)
 	list := scenetest.Shapes(t, &Scrubber{}, 1024, 56, s) // ten pixels for a millisecond
@@ -40,7 +40,7 @@ func TestTheTimelineMarksWhatHappened(t *testing.T) {
 		"0, 10, 20, 30, 40, 50, 60, 70, 80, 90, 100")
 }
 
-func TestTheTimelineSnapsToMarkersFirstAndNeverToCommitsOrTheFuture(t *testing.T) {
+func TestTheScrubberSnapsToMarkersFirstAndNeverToCommitsOrTheFuture(t *testing.T) {
 	s := scenetest.Reign()
 	g := Scrubber{Markers: []scenario.Marker{{At: 51 * ms}}}
 	scenetest.Shapes(t, &g, 1024, 56, s)

@@ -13,13 +13,13 @@ import (
 	"parley/web/render/picture/display"
 )
 
-// Events holds the callbacks for a visitor's actions on a surface. Menu may be nil. A timeline needs only Seek.
+// Events holds the callbacks for a visitor's actions on a surface. Menu may be nil. A scrubber needs only Seek.
 type Events struct {
 	Pick   func(p view.Pick)               // something was selected: click, tap, Enter
 	Hover  func(p view.Pick)               // the pointer is over something; the Pick is empty when it leaves
 	Menu   func(p view.Pick, x, y float64) // right click or long press, at clientX and clientY
 	Window func(left, span consensus.Time) // the diagram was moved or zoomed
-	Seek   func(t consensus.Time)          // the timeline was dragged to a time
+	Seek   func(t consensus.Time)          // the scrubber was dragged to a time
 }
 
 // Surface is the element of the page on which a painter draws. It contains layers, each a canvas or an SVG element,

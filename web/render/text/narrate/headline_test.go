@@ -265,11 +265,11 @@ func TestViolationsAreReported(t *testing.T) {
 		t.Errorf("it is told as %+v", lines)
 	}
 	marked := false
-	for _, m := range s.Timeline(100, view.Scale{}, s.CursorAfter(s.Len()).T).Marks {
+	for _, m := range s.Scrubber(100, view.Scale{}, s.CursorAfter(s.Len()).T).Marks {
 		marked = marked || m.Kind == view.MarkViolation && m.FirstEvent == i
 	}
 	if !marked {
-		t.Error("the timeline does not mark it")
+		t.Error("the scrubber does not mark it")
 	}
 	once, _ := s.Protocol.Rule("raft.vote-once")
 	if !inspect.Rule(s, s.CursorAfter(0), once).Off {

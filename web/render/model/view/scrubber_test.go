@@ -16,25 +16,25 @@ func TestAQuietPeriodHasNoEventsAndNoMessages(t *testing.T) {
 	for start, want := range map[string]bool{"301ms": true, "300ms": false} {
 		s := viewtest.Open(t, strings.Replace(script, "301ms", start, 1)).Until(1200 * ms).Run
 		scale := view.NewScale(1200*ms, s)
-		if shortened := s.Timeline(100, scale, 1200*ms).QuietXs; scale.IsQuiet(100*ms) != want || scale.IsQuiet(1000*ms) || (len(shortened) == 1) != want {
-			t.Errorf("with a request at %s the timeline is shortened at %v", start, shortened)
+		if shortened := s.Scrubber(100, scale, 1200*ms).QuietXs; scale.IsQuiet(100*ms) != want || scale.IsQuiet(1000*ms) || (len(shortened) == 1) != want {
+			t.Errorf("with a request at %s the scrubber is shortened at %v", start, shortened)
 		}
 	}
 }
 
-func TestTimelineIsTheSameAsTheSlowOne(t *testing.T) {
+func TestScrubberIsTheSameAsTheSlowOne(t *testing.T) {
 	r := viewtest.Open(t, viewtest.Eventful).Until(1500 * ms)
 	s := r.Run
 	for _, until := range []consensus.Time{0, 1, 100 * ms, 333 * ms, 1500 * ms, 9000 * ms} {
 		for _, width := range []int{0, 1, 7, 300, 1000, 100_000} {
-			v := s.Timeline(width, view.Scale{}, until)
+			v := s.Scrubber(width, view.Scale{}, until)
 			if until == 0 || width == 0 {
 				if len(v.Spans)+len(v.Marks) != 0 {
-					t.Errorf("a timeline of nothing has %v", v)
+					t.Errorf("a scrubber of nothing has %v", v)
 				}
 				continue
 			}
-			// The spans cover the timeline without gaps, and neighbors differ. The state at the
+			// The spans cover the scrubber without gaps, and neighbors differ. The state at the
 			// beginning of each pixel has the same leader and term.
 			x := 0
 			for i, span := range v.Spans {
@@ -55,7 +55,7 @@ func TestTimelineIsTheSameAsTheSlowOne(t *testing.T) {
 				}
 				mid := v.CompressedEnd / consensus.Time(v.Width) * consensus.Time(span.X0+(span.X1-span.X0)/2)
 				if term, leader := s.Leader(s.State(s.CountEventsUntil(mid))); leader != span.Leader || term != span.Term {
-					t.Errorf("at %v the timeline says %v leads term %d, the state %v and %d", mid, span.Leader, span.Term, leader, term)
+					t.Errorf("at %v the scrubber says %v leads term %d, the state %v and %d", mid, span.Leader, span.Term, leader, term)
 				}
 			}
 			// Each marked event is counted in its pixel, and no other event is.
@@ -83,12 +83,12 @@ func TestTimelineIsTheSameAsTheSlowOne(t *testing.T) {
 	}
 }
 
-func TestTimelineOfALongRunStaysSmall(t *testing.T) {
+func TestScrubberOfALongRunStaysSmall(t *testing.T) {
 	r := viewtest.Open(t, "nodes 3\nseed 5\nclients 3\npace 400/s\n").Until(20_000 * ms)
 	if r.Run.Len() < 50_000 {
 		t.Fatalf("only %d events: the run is not long", r.Run.Len())
 	}
-	v := r.Run.Timeline(500, view.Scale{}, r.Run.CursorAfter(r.Run.Len()).T)
+	v := r.Run.Scrubber(500, view.Scale{}, r.Run.CursorAfter(r.Run.Len()).T)
 	if len(v.Marks) > 520 || len(v.Spans) > 20 {
 		t.Errorf("%d marks and %d spans on 500 pixels", len(v.Marks), len(v.Spans))
 	}

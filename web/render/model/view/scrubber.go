@@ -16,7 +16,7 @@ type leaderSpan struct {
 	Leader consensus.NodeID
 }
 
-// MarkKind classifies the marks on the timeline.
+// MarkKind classifies the marks on the scrubber.
 type MarkKind uint8
 
 // The kinds of marks.
@@ -25,11 +25,11 @@ const (
 	MarkFault                     // something broke, or was lost in a crash
 	MarkRepair                    // something was repaired: restarted, healed
 	MarkCommit                    // the highest committed index grew
-	MarkViolation                 // an invariant was broken; a Timeline also marks the Harms
+	MarkViolation                 // an invariant was broken; a Scrubber also marks the Harms
 	markKindCount
 )
 
-// recordMark records the mark that event i causes on the timeline, if any.
+// recordMark records the mark that event i causes on the scrubber, if any.
 func (x *Index) recordMark(run *Run, i int, e *trace.Event) {
 	add := func(kind MarkKind) { x.EventsByMark[kind] = append(x.EventsByMark[kind], uint32(i)) }
 	if availability.IsFault(e) || e.Kind == trace.Option || e.Kind == trace.Switch {
@@ -86,61 +86,61 @@ func (x *Index) trackLeader(run *Run, e *trace.Event) {
 	x.LeaderSpans = append(x.LeaderSpans, leaderSpan{Start: e.T, Term: term, Leader: leader})
 }
 
-// TimelineSpan is a part of the timeline in pixels, from X0 up to but not including X1.
-type TimelineSpan struct {
+// ScrubberSpan is a part of the scrubber in pixels, from X0 up to but not including X1.
+type ScrubberSpan struct {
 	X0, X1 int
 	Term   consensus.Term
 	Leader consensus.NodeID // None: nobody led
 }
 
-// TimelineMark represents all marks of one kind within one pixel.
-type TimelineMark struct {
+// ScrubberMark represents all marks of one kind within one pixel.
+type ScrubberMark struct {
 	X          int
 	Kind       MarkKind
 	Count      int
 	FirstEvent int
 }
 
-// Timeline holds what the timeline shows. Its size depends on the width, not on the number of
+// Scrubber holds what the scrubber shows. Its size depends on the width, not on the number of
 // events.
-type Timeline struct {
+type Scrubber struct {
 	Width         int
 	Scale         Scale
 	CompressedEnd CompressedTime // the time at the right edge, with quiet periods shortened
 	QuietXs       []int          // the pixels at which quiet periods are shortened
-	Spans         []TimelineSpan // from left to right, without gaps
-	Marks         []TimelineMark // kind by kind, from left to right
+	Spans         []ScrubberSpan // from left to right, without gaps
+	Marks         []ScrubberMark // kind by kind, from left to right
 }
 
 // X returns the pixel of a moment.
-func (t *Timeline) X(at consensus.Time) int {
-	if t.CompressedEnd <= 0 {
+func (s *Scrubber) X(at consensus.Time) int {
+	if s.CompressedEnd <= 0 {
 		return 0
 	}
-	return int(max(0, min(int64(t.Scale.Compress(at))*int64(t.Width)/int64(t.CompressedEnd), int64(t.Width))))
+	return int(max(0, min(int64(s.Scale.Compress(at))*int64(s.Width)/int64(s.CompressedEnd), int64(s.Width))))
 }
 
-// timelineWidthMax is in pixels.
-const timelineWidthMax = 8192
+// scrubberWidthMax is in pixels.
+const scrubberWidthMax = 8192
 
-// Timeline returns a timeline that is width pixels wide. It shows the compressed time from 0 to compressedEnd.
-func (run *Run) Timeline(width int, scale Scale, compressedEnd CompressedTime) Timeline {
-	t := Timeline{Width: max(0, min(width, timelineWidthMax)), Scale: scale, CompressedEnd: max(0, compressedEnd)}
-	if run.headState == nil || t.Width == 0 || t.CompressedEnd == 0 {
-		return t
+// Scrubber returns a scrubber that is width pixels wide. It shows the compressed time from 0 to compressedEnd.
+func (run *Run) Scrubber(width int, scale Scale, compressedEnd CompressedTime) Scrubber {
+	s := Scrubber{Width: max(0, min(width, scrubberWidthMax)), Scale: scale, CompressedEnd: max(0, compressedEnd)}
+	if run.headState == nil || s.Width == 0 || s.CompressedEnd == 0 {
+		return s
 	}
 	for _, period := range scale.quietPeriods {
-		t.QuietXs = append(t.QuietXs, t.X(period.from+(period.to-period.from)/2))
+		s.QuietXs = append(s.QuietXs, s.X(period.from+(period.to-period.from)/2))
 	}
-	t.QuietXs = slices.Compact(t.QuietXs)
-	t.addSpans(run.Index.LeaderSpans)
+	s.QuietXs = slices.Compact(s.QuietXs)
+	s.addSpans(run.Index.LeaderSpans)
 	for kind, events := range run.Index.EventsByMark {
 		if MarkKind(kind) == MarkViolation {
 			events = run.withHarms(events)
 		}
-		t.addMarks(run, MarkKind(kind), events)
+		s.addMarks(run, MarkKind(kind), events)
 	}
-	return t
+	return s
 }
 
 // withHarms merges the events of the Harms into a sorted list. The index cannot hold them, because the verdict on a
@@ -155,41 +155,41 @@ func (run *Run) withHarms(events []uint32) (merged []uint32) {
 }
 
 // addSpans converts the spans of a run to pixels. Each pixel shows the span that contains its first moment.
-func (t *Timeline) addSpans(spans []leaderSpan) {
-	endTime := t.Scale.Expand(t.CompressedEnd)
-	for x, spanIndex := 0, 0; x < t.Width; {
-		pixelTime := t.firstMoment(x)
+func (s *Scrubber) addSpans(spans []leaderSpan) {
+	endTime := s.Scale.Expand(s.CompressedEnd)
+	for x, spanIndex := 0, 0; x < s.Width; {
+		pixelTime := s.firstMoment(x)
 		spanIndex += sort.Search(len(spans)-spanIndex, func(i int) bool { return spans[spanIndex+i].Start > pixelTime }) - 1
-		endX := t.Width
+		endX := s.Width
 		if spanIndex+1 < len(spans) && spans[spanIndex+1].Start < endTime {
-			endX = max(t.X(spans[spanIndex+1].Start), x+1)
+			endX = max(s.X(spans[spanIndex+1].Start), x+1)
 		}
-		span := TimelineSpan{X0: x, X1: endX, Term: spans[spanIndex].Term, Leader: spans[spanIndex].Leader}
-		if n := len(t.Spans); n > 0 && t.Spans[n-1].Term == span.Term && t.Spans[n-1].Leader == span.Leader {
-			t.Spans[n-1].X1 = endX
+		span := ScrubberSpan{X0: x, X1: endX, Term: spans[spanIndex].Term, Leader: spans[spanIndex].Leader}
+		if n := len(s.Spans); n > 0 && s.Spans[n-1].Term == span.Term && s.Spans[n-1].Leader == span.Leader {
+			s.Spans[n-1].X1 = endX
 		} else {
-			t.Spans = append(t.Spans, span)
+			s.Spans = append(s.Spans, span)
 		}
 		x = endX
 	}
 }
 
 // addMarks adds the marks of one kind, at most one for each pixel.
-func (t *Timeline) addMarks(run *Run, kind MarkKind, events []uint32) {
-	endTime := t.Scale.Expand(t.CompressedEnd)
+func (s *Scrubber) addMarks(run *Run, kind MarkKind, events []uint32) {
+	endTime := s.Scale.Expand(s.CompressedEnd)
 	timeOf := func(i int) consensus.Time { return run.Event(int(events[i])).T }
 	for i := 0; i < len(events) && timeOf(i) <= endTime; {
-		x := min(t.X(timeOf(i)), t.Width-1)
+		x := min(s.X(timeOf(i)), s.Width-1)
 		next := i + sort.Search(len(events)-i, func(k int) bool {
-			return timeOf(i+k) > endTime || min(t.X(timeOf(i+k)), t.Width-1) > x
+			return timeOf(i+k) > endTime || min(s.X(timeOf(i+k)), s.Width-1) > x
 		})
-		t.Marks = append(t.Marks, TimelineMark{X: x, Kind: kind, Count: next - i, FirstEvent: int(events[i])})
+		s.Marks = append(s.Marks, ScrubberMark{X: x, Kind: kind, Count: next - i, FirstEvent: int(events[i])})
 		i = next
 	}
 }
 
 // firstMoment returns the first moment whose pixel is x.
-func (t *Timeline) firstMoment(x int) consensus.Time {
-	width, end := int64(t.Width), int64(t.CompressedEnd)
-	return t.Scale.Expand(CompressedTime((int64(x)*end + width - 1) / width))
+func (s *Scrubber) firstMoment(x int) consensus.Time {
+	width, end := int64(s.Width), int64(s.CompressedEnd)
+	return s.Scale.Expand(CompressedTime((int64(x)*end + width - 1) / width))
 }
