@@ -287,7 +287,7 @@ experiments: need-go ## run the sweeps in content/experiments, and store their r
 pictures: need-chromium build ## regenerate the playground's film and the exported images in README.md and docs/embed.md
 	@PARLEY_PROGRAM="$(CURDIR)/bin/parley" PARLEY_PICTURES=docs/pictures $(TEST) -count=1 -run '^TestFilmPlayground$$' ./internal/e2e
 	@cd docs/pictures && export="../../bin/parley export" && \
-		$$export -view diagram -t 560ms -until 800ms /s/raft-leader-crash >diagram.svg && \
+		$$export -view timeline -t 560ms -until 800ms /s/raft-leader-crash >timeline.svg && \
 		$$export -t 744ms -until 790ms /s/raft-leader-crash >moving.svg && \
 		$$export -view flow -t 98ms -width 616 duel.txt >duel.svg && \
 		$$export -format png -t m4 /s/raft-leader-crash >chat.png

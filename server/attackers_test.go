@@ -253,7 +253,7 @@ var attackers = [...]struct {
 		if err := json.Unmarshal(s.fetch(ctx, "POST", "/s", script), &link); err != nil || link.ID == "" {
 			link.ID = "raft-leader-crash"
 		}
-		for _, path := range []string{"", ".json", ".svg", ".svg?view=diagram&t=" + strconv.Itoa(s.random.IntN(3600)) + "s"} {
+		for _, path := range []string{"", ".json", ".svg", ".svg?view=timeline&t=" + strconv.Itoa(s.random.IntN(3600)) + "s"} {
 			s.fetch(ctx, "GET", "/s/"+link.ID+path, "")
 		}
 	}},

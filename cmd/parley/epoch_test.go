@@ -25,8 +25,8 @@ func TestALinkOfAnEarlierEpoch(t *testing.T) {
 	if says := output("", "replay", earlier); !strings.Contains(says, "the same as the recorded one") || strings.Contains(says, "this binary has") {
 		t.Errorf("parley replay says: %s", says)
 	}
-	want := output(catalogtest.EarlierEngine+script, "export", "-view", "diagram", "-")
-	if output("", "export", "-view", "diagram", earlier) != want || output("", "export", "-view", "diagram", present) == want {
+	want := output(catalogtest.EarlierEngine+script, "export", "-view", "timeline", "-")
+	if output("", "export", "-view", "timeline", earlier) != want || output("", "export", "-view", "timeline", present) == want {
 		t.Error("parley export does not draw the run of the link's own epoch")
 	}
 }
@@ -37,7 +37,7 @@ func TestALinkOfAChangedModel(t *testing.T) {
 		if r := parley("", "replay", "#"+code); r.status != statusDiffers || !strings.Contains(r.stdout, "the run differs") {
 			t.Errorf("%s: parley replay: %+v", change, r)
 		}
-		if r := parley("", "export", "-view", "diagram", "#"+code); !strings.Contains(r.stderr, "the run differs") {
+		if r := parley("", "export", "-view", "timeline", "#"+code); !strings.Contains(r.stderr, "the run differs") {
 			t.Errorf("%s: parley export: %s", change, r.stderr)
 		}
 	}

@@ -31,7 +31,7 @@ A lesson can be exported as a standalone page too, with all its languages. Pass 
 or /learn/leader-crash/3 to start at step 3, or the directory of a lesson of your own.
 
 By default, an image is the one that a server returns for /s/ID.svg. With -until, the cluster is animated,
-and flow and diagram cover the time from -t to -until. Otherwise, flow shows the run up to -t, or all of it.
+and flow and timeline cover the time from -t to -until. Otherwise, flow shows the run up to -t, or all of it.
 For the other formats, -t and -until select part of the run.
 A journal always starts at the beginning, because its digest covers all events.
 
@@ -117,7 +117,7 @@ func (o *exportOptions) applyLinkDefaults(look links.Look) {
 	}
 	isPicture := o.Format == "svg" || o.Format == "png"
 	canMove := o.Format == "svg" && o.From != ""
-	if !isPicture || canMove || o.View == "diagram" || scene.HasFlow(o.View) { // other pictures show only one moment
+	if !isPicture || canMove || o.View == "timeline" || scene.HasFlow(o.View) { // other pictures show only one moment
 		o.Until = cmp.Or(o.Until, look.Until)
 	}
 }

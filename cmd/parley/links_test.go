@@ -104,7 +104,7 @@ func TestWholePage(t *testing.T) {
 func TestOnePoster(t *testing.T) {
 	origin := serve(t)
 	for _, name := range []string{"raft-leader-crash", "synod-duelling"} {
-		for _, query := range []string{"", "t=m2&view=ring", "t=e40&view=logs&theme=dark", "t=0.31s&view=diagram"} {
+		for _, query := range []string{"", "t=m2&view=ring", "t=e40&view=logs&theme=dark", "t=0.31s&view=timeline"} {
 			args := []string{"export"}
 			for pair := range strings.FieldsFuncSeq(query, func(r rune) bool { return r == '&' }) {
 				args = append(args, "-"+pair)

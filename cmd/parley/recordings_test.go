@@ -194,7 +194,7 @@ func TestUnreadable(t *testing.T) {
 		{[]string{"run", "-script", link[:40]}, "", 2, "the link is truncated"},
 
 		{[]string{"export", "-format", "bmp", link}, "", 2, "-format must be one of svg, png, gif, mermaid, json, html"},
-		{[]string{"export", "-view", "feed", link}, "", 2, "-view must be one of ring, logs, diagram"},
+		{[]string{"export", "-view", "feed", link}, "", 2, "-view must be one of ring, logs, timeline"},
 		{[]string{"export", "-theme", "pink", link}, "", 2, "-theme must be one of auto, light, dark"},
 		{[]string{"export", "-width", "9999", link}, "", 2, "must be 200 to 4000 pixels"},
 		{[]string{"export", "-t", "soon", link}, "", 2, "a moment is written as"},
@@ -284,8 +284,8 @@ func TestExport(t *testing.T) {
 		return r.stdout
 	}
 	for _, args := range [][]string{
-		{}, {"-t", "150ms"}, {"-t", "m3", "-theme", "dark"}, {"-t", "e40", "-view", "logs"}, {"-view", "diagram"},
-		{"-view", "diagram", "-t", "80ms", "-until", "200ms", "-width", "1000"}, {"-t", "80ms", "-until", "200ms"},
+		{}, {"-t", "150ms"}, {"-t", "m3", "-theme", "dark"}, {"-t", "e40", "-view", "logs"}, {"-view", "timeline"},
+		{"-view", "timeline", "-t", "80ms", "-until", "200ms", "-width", "1000"}, {"-t", "80ms", "-until", "200ms"},
 	} {
 		svg := out(append([]string{"-format", "svg"}, args...)...)
 		d := xml.NewDecoder(strings.NewReader(svg))
@@ -322,9 +322,9 @@ func TestExport(t *testing.T) {
 			t.Errorf("%s as png is %v, %v", view, size, err)
 		}
 	}
-	// A diagram from the very beginning shows all of the stretch, and not only its first moment.
-	if d := out("-view", "diagram", "-t", "0s", "-until", "200ms", "-theme", "light"); !strings.Contains(d, ">election<") {
-		t.Error("the diagram of a stretch from the beginning has no messages")
+	// A timeline from the very beginning shows all of the stretch, and not only its first moment.
+	if d := out("-view", "timeline", "-t", "0s", "-until", "200ms", "-theme", "light"); !strings.Contains(d, ">election<") {
+		t.Error("the timeline of a stretch from the beginning has no messages")
 	}
 	// The journal of all of it is what parley run prints.
 	if got, want := out("-format", "json"), parley("", "run", "-script", link, "-format", "json").stdout; got != want {

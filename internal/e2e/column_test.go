@@ -47,7 +47,7 @@ func (p *Page) settle() {
 // checkColumn looks for obstructions at three sizes and with each panel, without and with a notice.
 func (p *Page) checkColumn(state string) {
 	p.t.Helper()
-	p.activate(`#fold-diagram[aria-expanded="false"]`)
+	p.activate(`#fold-timeline[aria-expanded="false"]`)
 	for _, hasNotice := range []bool{false, true} {
 		if hasNotice {
 			p.Press("r")

@@ -144,7 +144,7 @@ func TestExtendedExampleArticle(t *testing.T) {
 	if Eval[string](p, `location.hash`) != "" {
 		t.Error("the link that moves a figure was followed too")
 	}
-	p.Wait(inFigure("crash", `root.querySelector(".logbox").offsetHeight > 0 && root.querySelector(".diagrambox").offsetHeight === 0`))
+	p.Wait(inFigure("crash", `root.querySelector(".logbox").offsetHeight > 0 && root.querySelector(".timelinebox").offsetHeight === 0`))
 
 	// Who watches cannot act.
 	p.send("crash", `{type: "act", line: "crash n1"}`)

@@ -19,7 +19,7 @@ import (
 
 // surfaces are where the parts of a figure are shown.
 var surfaces = map[string]string{
-	"ring": "#ring", "logs": "#logs", "diagram": "#diagram", "feed": "#feed", "inspector": "#panel", "pseudocode": "#panel .code",
+	"ring": "#ring", "logs": "#logs", "timeline": "#timeline", "feed": "#feed", "inspector": "#panel", "pseudocode": "#panel .code",
 }
 
 // TestExtendedFiguresAreComplete shows figures in the height that an article reserves for them: at every width, all
@@ -37,7 +37,7 @@ func TestExtendedFiguresAreComplete(t *testing.T) {
 	}
 	s := Serve(t)
 	p := New(t, s)
-	for _, view := range []string{"ring", "ring,logs,diagram,feed,inspector,pseudocode"} {
+	for _, view := range []string{"ring", "ring,logs,timeline,feed,inspector,pseudocode"} {
 		p.Go(fmt.Sprintf("/embed?s=%s&view=%s&t=m1", name, view))
 		p.Wait(ready)
 		for range longest {

@@ -92,7 +92,7 @@ func crowded(b *testing.B, before consensus.Time) (messages, events int) {
 	return messages, events
 }
 
-// BenchmarkFrames plays nine nodes with more than 500 messages in flight and a diagram of more than 5,000 events. It
+// BenchmarkFrames plays nine nodes with more than 500 messages in flight and a timeline of more than 5,000 events. It
 // measures 300 frames twice. The first pass, without tracing, reports the time between frames and how much of it the
 // main thread was busy. The second pass uses a trace, which slows the page a little. It reports the processor time of
 // each thread by purpose, the late frames and their cause, and the time between pictures on the screen. For comparison,
@@ -101,11 +101,11 @@ func BenchmarkFrames(b *testing.B) {
 	for b.Loop() {
 		p := openKept(b, crowd, "7000000000", "8000000000", "yes")
 		p.Wait(ready)
-		p.Click("#fold-diagram")
-		p.WaitFor("#diagram .scene")
-		p.Click(".diagrambox .bar button:nth-of-type(1)") // from 720 ms to 1.4 s across the diagram
+		p.Click("#fold-timeline")
+		p.WaitFor("#timeline .scene")
+		p.Click(".timelinebox .bar button:nth-of-type(1)") // from 720 ms to 1.4 s across the timeline
 		p.setSpeed(4)
-		// To the end of what was seen: three quarters of the diagram are full.
+		// To the end of what was seen: three quarters of the timeline are full.
 		p.do("go to the end", chromedp.Evaluate[chromedp.Void](`document.querySelector('[data-testid="scrubber"]')
 			.dispatchEvent(new KeyboardEvent("keydown", {key: "End", bubbles: true}))`))
 		p.Wait(`document.querySelector('[data-testid="scrubber"]')?.getAttribute("aria-valuenow") >= 8000`)

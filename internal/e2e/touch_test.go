@@ -128,7 +128,7 @@ func TestExtendedDuelOnPhone(t *testing.T) {
 	p.WaitFor("#moves")
 }
 
-// The wheel scrolls the page when the logs or the diagram cannot scroll or zoom any further.
+// The wheel scrolls the page when the logs or the timeline cannot scroll or zoom any further.
 func TestExtendedWheelIsLeftToThePage(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
@@ -140,20 +140,20 @@ func TestExtendedWheelIsLeftToThePage(t *testing.T) {
 		return Eval[bool](p, `!document.querySelector("#`+host+` .scene").dispatchEvent(new WheelEvent("wheel", {deltaY: `+strconv.Itoa(dy)+`, bubbles: true, cancelable: true}))`)
 	}
 	p.WaitFor("#logs .scene")
-	p.Click("#fold-diagram")
-	p.WaitFor("#diagram .scene")
+	p.Click("#fold-timeline")
+	p.WaitFor("#timeline .scene")
 	if wheel("logs", 100) {
 		t.Error("logs that fit take the wheel")
 	}
-	if !wheel("diagram", 100) {
-		t.Error("the diagram does not zoom")
+	if !wheel("timeline", 100) {
+		t.Error("the timeline does not zoom")
 	}
 	for range 400 {
-		if !wheel("diagram", 240) {
+		if !wheel("timeline", 240) {
 			return
 		}
 	}
-	t.Error("the diagram takes the wheel though it cannot zoom out any more")
+	t.Error("the timeline takes the wheel though it cannot zoom out any more")
 }
 
 // TestExtendedLowScreen: on a phone that is held sideways, the whole cluster is in sight, and stays there while the feed moves.

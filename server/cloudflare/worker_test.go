@@ -154,7 +154,7 @@ func TestExtendedSameAnswers(t *testing.T) {
 		{"GET", "/s/raft-leader-crash.json", "", ""}, {"GET", "/s/raft-leader-crash.svg", "", ""},
 		{"GET", "/s/raft-figure-8.narrow-light-en.svg", "", ""}, {"GET", "/s/raft-leader-crash.huge-dark-en.svg", "", ""},
 		{"GET", "/s/raft-leader-crash.figure-dark-zh.svg?t=m2&view=ring,logs", "", ""},
-		{"GET", "/s/raft-leader-crash.svg?t=e40&view=diagram&theme=dark", "", ""},
+		{"GET", "/s/raft-leader-crash.svg?t=e40&view=timeline&theme=dark", "", ""},
 		{"GET", "/s/raft-leader-crash.svg?view=cinema", "", ""}, {"GET", "/s/raft-leader-crash.png", "", ""}, {"GET", "/s/synod-duelling.html?t=1s", "", ""}, {"GET", "/s/raft-leader-crash.gif", "", ""},
 		{"GET", "/s/AAAAAAAAAAA", "", ""}, {"GET", "/s/AAAAAAAAAAA", "", "application/json, text/html;q=0.9"}, {"GET", "/s/short", "", ""},
 		{"GET", "/s", "", ""}, {"POST", "/s", "", ""}, {"POST", "/s", "walk", ""}, {"POST", "/s", recording, ""}, {"POST", "/s", "run \xff", ""},

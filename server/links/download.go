@@ -150,7 +150,7 @@ func drawFigurePictures(ctx context.Context, figure *offline.Figure, run *Run, l
 		options.Width = width
 		picture.Height = poster.FigureHeight(&run.Script, look.View, options.Interactive, width)
 		picture.SVG, err = poster.Draw(ctx, &run.Script, options, budget)
-		if errors.Is(err, poster.ErrBudget) { // its diagram is too full; the figure itself can show it
+		if errors.Is(err, poster.ErrBudget) { // its timeline is too full; the figure itself can show it
 			picture.SVG = figure.Placeholder
 		} else if err != nil {
 			return err

@@ -27,7 +27,7 @@ func TestKeepAndShow(t *testing.T) {
 		{"/s/" + id, "text/html; charset=utf-8", "no-cache", "<title>one – Parley</title>"},
 		{"/s/" + id + ".json", "application/json", "public, max-age=86400", `{"title":"one"}`},
 		{"/s/" + id + ".svg", "image/svg+xml", "public, max-age=86400", "<svg></svg>"},
-		{"/s/" + id + ".svg?t=1.5s&view=diagram&x=y", "image/svg+xml", "public, max-age=86400", "<svg>1.5sdiagram</svg>"},
+		{"/s/" + id + ".svg?t=1.5s&view=timeline&x=y", "image/svg+xml", "public, max-age=86400", "<svg>1.5stimeline</svg>"},
 		{"/embed?s=" + id, "text/html; charset=utf-8", "no-cache", `<meta name="parley-recording" content="xone">`},
 		{"/s/a-story", "text/html; charset=utf-8", "no-cache", `<meta name="parley-recording" content="s=a-story">`},
 		{"/s/a-story.svg?t=e4", "image/svg+xml", "public, max-age=86400", "<svg>e4</svg>"},

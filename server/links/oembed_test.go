@@ -20,18 +20,18 @@ func TestOEmbed(t *testing.T) {
 		}
 		return o
 	}
-	o := embed("https://parley.example/s/"+id+"?t=1.5s&view=diagram", "&format=json&maxwidth=300")
-	const frame = `<iframe src="https://parley.example/embed?s=%s&amp;t=1.5s&amp;view=diagram" title="one &amp; two" width="300" height="%d" loading="lazy" style="border:0;max-width:100%%"></iframe>`
+	o := embed("https://parley.example/s/"+id+"?t=1.5s&view=timeline", "&format=json&maxwidth=300")
+	const frame = `<iframe src="https://parley.example/embed?s=%s&amp;t=1.5s&amp;view=timeline" title="one &amp; two" width="300" height="%d" loading="lazy" style="border:0;max-width:100%%"></iframe>`
 	if want := fmt.Sprintf(frame, id, o.Height); o.HTML != want || o.Width != 300 || o.Height < 100 {
 		t.Errorf("the frame is %d x %d, %s, want %s", o.Width, o.Height, o.HTML, want)
 	}
-	if want := "https://parley.example/s/" + id + ".svg?t=1.5s&view=diagram"; o.ThumbnailURL != want {
+	if want := "https://parley.example/s/" + id + ".svg?t=1.5s&view=timeline"; o.ThumbnailURL != want {
 		t.Errorf("the thumbnail is %s, want %s", o.ThumbnailURL, want)
 	}
-	if low := embed("https://parley.example/s/"+id+"?view=diagram", "&maxwidth=300&maxheight=130"); low.Height != 130 {
+	if low := embed("https://parley.example/s/"+id+"?view=timeline", "&maxwidth=300&maxheight=130"); low.Height != 130 {
 		t.Errorf("a frame of at most 130 pixels has %d", low.Height)
 	}
-	if wide := embed("https://parley.example/s/"+id+"?view=diagram,feed", ""); wide.Height <= o.Height {
+	if wide := embed("https://parley.example/s/"+id+"?view=timeline,feed", ""); wide.Height <= o.Height {
 		t.Errorf("with another part the frame has %d pixels, without it %d", wide.Height, o.Height)
 	}
 	o = embed("https://parley.example/?view=logs#xone+%26+two", "")

@@ -65,7 +65,7 @@ func TestAPreviewFollowsItsAddress(t *testing.T) {
 	if fast := get("figure-dark-en.svg?t=m2&until=m3&speed=2"); math.Abs(2*fast.Pace[last][0]-p.Pace[last][0]) > .001 {
 		t.Errorf("at twice the speed: %v, usually %v", fast.Pace, p.Pace)
 	}
-	for query, want := range map[string]string{"": "panels diagram", "until=m2": "panels diagram", "t=m2": "panels diagram", "t=400ms": ""} {
+	for query, want := range map[string]string{"": "panels timeline", "until=m2": "panels timeline", "t=m2": "panels timeline", "t=400ms": ""} {
 		if got := get("wide-dark-en.svg?" + query).Fold; got != want {
 			t.Errorf("?%s folds %q, want %q", query, got, want)
 		}
@@ -95,7 +95,7 @@ func TestAPreviewHasStillsOfTheOtherViews(t *testing.T) {
 	h := mounted(t, c)
 	for address, want := range map[string]string{
 		"raft-figure-8.narrow-dark-en.svg?until=m2":                          "logs",
-		"raft-leader-crash.wide-dark-en.svg?t=400ms&until=m2":                "diagram logs",
+		"raft-leader-crash.wide-dark-en.svg?t=400ms&until=m2":                "timeline logs",
 		"raft-leader-crash.figure-dark-en.svg?until=m2":                      "",
 		"raft-leader-crash.figure-dark-en.svg?until=m2&view=ring,logs":       "panels",
 		"raft-leader-crash.figurenarrow-dark-en.svg?until=m2&view=feed,ring": "panels",

@@ -179,11 +179,11 @@ type Answer struct {
 }
 
 // ShowablePanels are the panels of the page that a step can show.
-var ShowablePanels = []string{"logs", LargeLogs, Board, "diagram", "clients", "rules", "code", "store", Options}
+var ShowablePanels = []string{"logs", LargeLogs, Board, "timeline", "clients", "rules", "code", "store", Options}
 
 // sharePictures shows each picture that a step names in all steps, so that the lesson keeps one layout.
 func (l *Lesson) sharePictures() {
-	for _, picture := range []string{"logs", LargeLogs, Board, "diagram", Options} {
+	for _, picture := range []string{"logs", LargeLogs, Board, "timeline", Options} {
 		shows := func(s Step) bool { return slices.Contains(s.VisiblePanels, picture) }
 		for i := range l.Steps {
 			if s := &l.Steps[i]; !shows(*s) && slices.ContainsFunc(l.Steps, shows) {

@@ -56,7 +56,7 @@ const root = document.documentElement;
 if (figure) {
     useTheme(figure.options.theme);
 }
-const fold = stored("parley.fold") || "diagram"; // in the playground
+const fold = stored("parley.fold") || "timeline"; // in the playground
 root.dataset.fold = document.querySelector("meta[name=parley-lesson]")?.dataset.fold ?? fold;
 if (!isFirstRun && !figure && !lesson) {
     // the static page shows the first run, which is not the one that is loading

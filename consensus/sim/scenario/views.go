@@ -14,7 +14,7 @@ import (
 const ShownNodesMax = 10
 
 // Views are the parts of the page that a URL or an embedded figure can select, in their order on the page.
-var Views = []string{"ring", "logs", "diagram", "flow", "rows", "spans", "chain", "cache", "node", "feed", "inspector", "pseudocode"}
+var Views = []string{"ring", "logs", "timeline", "flow", "rows", "spans", "chain", "cache", "node", "feed", "inspector", "pseudocode"}
 
 // A Stage is one of the Views that show the cluster. They share the ring's place on the page. The zero value means that
 // none has been chosen.

@@ -240,12 +240,12 @@ func (o *Options) drawPicture(
 	case viewName == "flow" && o.Format == "png":
 		return slide.FlowPNG(picture, size.W, size.H, raster.Image)
 	case !hasUntil || viewName == "logs" || viewName == "flow": // the still as it is
-	case viewName == "diagram":
+	case viewName == "timeline":
 		if !hasFrom {
-			timeRange.From = max(0, timeRange.Until-picture.DiagramSpan)
+			timeRange.From = max(0, timeRange.Until-picture.TimelineSpan)
 		}
-		picture.DiagramStart = timeRange.From
-		picture.DiagramSpan = max(timeRange.Until-timeRange.From, consensus.Millisecond)
+		picture.TimelineStart = timeRange.From
+		picture.TimelineSpan = max(timeRange.Until-timeRange.From, consensus.Millisecond)
 		// With the cursor at its end, the whole range is drawn as past.
 		picture.Cursor, picture.Frontier = run.CursorAt(timeRange.Until), timeRange.Until
 	case o.Format == "png":
@@ -263,8 +263,8 @@ func (o *Options) drawPicture(
 	return file.Encode()
 }
 
-// The default size of the diagram, in pixels.
-const diagramWidth, diagramHeight = 800, 400
+// The default size of the timeline, in pixels.
+const timelineWidth, timelineHeight = 800, 400
 
 // pictureSize returns the size that the options give. A missing width or height gets the default of the view.
 func (o *Options) pictureSize(viewName string, run *view.Run) web.Size {
@@ -274,8 +274,8 @@ func (o *Options) pictureSize(viewName string, run *view.Run) web.Size {
 		h = int(logs.Height(run))
 	case "flow":
 		w, h = 0, 0 // its contents decide
-	case "diagram":
-		w, h = diagramWidth, diagramHeight
+	case "timeline":
+		w, h = timelineWidth, timelineHeight
 	}
 	return web.Size{W: float64(cmp.Or(o.Width, w)), H: float64(cmp.Or(o.Height, h))}
 }

@@ -26,7 +26,7 @@ func TestWhatTheOptionsSelect(t *testing.T) {
 		{Options{Format: "json", Until: "150ms"}, `"kind":"end","time":150000000`, `"time":200000000`},
 		{Options{Format: "svg", Width: 500}, `width="500" height="480"`, "<animate"},
 		{Options{Format: "svg", From: "2s", Width: 500}, `width="500"`, "is before"}, // a moment after the end
-		{Options{Format: "svg", View: "diagram", Height: 300, Theme: "dark"}, `width="800" height="300"`, "prefers-color-scheme"},
+		{Options{Format: "svg", View: "timeline", Height: 300, Theme: "dark"}, `width="800" height="300"`, "prefers-color-scheme"},
 		{Options{Format: "svg", From: "2s", Until: "1s"}, "-until is before -t", "<svg"},
 		{Options{Format: "svg", View: "spans", From: "0s", Until: "1s"}, "export a GIF", "<svg"},
 		{Options{Format: "svg", Until: "1s"}, "needs both -t and -until", "<svg"},
@@ -57,7 +57,7 @@ func TestWhatTheOptionsSelect(t *testing.T) {
 	}
 }
 
-// Without -t, the diagram shows the time just before -until. The moment and the theme reach a picture of any size.
+// Without -t, the timeline shows the time just before -until. The moment and the theme reach a picture of any size.
 func TestDifferentOptionsGiveDifferentPictures(t *testing.T) {
 	script, err := scenario.Parse("nodes 3\nat 100ms crash n1\n")
 	if err != nil {
@@ -65,8 +65,8 @@ func TestDifferentOptionsGiveDifferentPictures(t *testing.T) {
 	}
 	seen := map[string]Options{}
 	for _, o := range []Options{
-		{Format: "svg", View: "diagram", Until: "900ms"}, {Format: "svg", View: "diagram", Until: "800ms"},
-		{Format: "svg", View: "diagram", From: "0s", Until: "900ms"}, {Format: "svg", View: "diagram", From: "100ms", Until: "900ms"},
+		{Format: "svg", View: "timeline", Until: "900ms"}, {Format: "svg", View: "timeline", Until: "800ms"},
+		{Format: "svg", View: "timeline", From: "0s", Until: "900ms"}, {Format: "svg", View: "timeline", From: "100ms", Until: "900ms"},
 		{Format: "svg", Width: 300, From: "50ms"}, {Format: "svg", Width: 300, From: "150ms"}, {Format: "svg", Width: 300, From: "150ms", View: "logs"},
 		{Format: "png", Width: 300, Height: 300, Theme: "light"}, {Format: "png", Width: 300, Height: 300, Theme: "dark"},
 	} {
@@ -97,13 +97,13 @@ func TestTiersAreDrawnAsRowsByDefault(t *testing.T) {
 	}
 }
 
-func TestSlideDiagramShowsThePast(t *testing.T) {
+func TestSlideTimelineShowsThePast(t *testing.T) {
 	draw := func(actions string) string {
 		script, err := scenario.Parse(actions + "at 50ms mark Now\n")
 		if err != nil {
 			t.Fatal(err)
 		}
-		o := Options{Format: "png", Captions: true, View: "diagram", From: "m1", Width: 320, Height: 240}
+		o := Options{Format: "png", Captions: true, View: "timeline", From: "m1", Width: 320, Height: 240}
 		file, err := Make(t.Context(), &script, 100*consensus.Millisecond, o)
 		if err != nil {
 			t.Fatal(err)
@@ -111,7 +111,7 @@ func TestSlideDiagramShowsThePast(t *testing.T) {
 		return string(file)
 	}
 	if draw("at 5ms crash n1\nat 10ms restart n1\n") == draw("at 1ms crash n1\nat 10ms restart n1\n") {
-		t.Error("the diagram does not show when N1 crashed")
+		t.Error("the timeline does not show when N1 crashed")
 	}
 }
 

@@ -25,7 +25,7 @@ func TestExtremeScripts(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			look := Options{Moment: "2s", View: []string{"ring", "logs", "diagram"}[seed%3]}
+			look := Options{Moment: "2s", View: []string{"ring", "logs", "timeline"}[seed%3]}
 			if seed%4 == 0 { // a whole figure
 				look.Width, look.View = Width, look.View+",inspector"
 			}

@@ -188,7 +188,7 @@ func FigureHeight(script *scenario.Script, parts string, interactive bool, width
 
 // choosePart sets the stage of s, and returns the first part in options.View that posters support, or else "ring".
 // The error wraps ErrBudget if
-// a diagram with too many events would be drawn. A figure draws all its parts.
+// a timeline with too many events would be drawn. A figure draws all its parts.
 func (r *Run) choosePart(options Options, s *view.Scene) (string, error) {
 	parts, stage := scenario.SplitViews(options.View)
 	s.Stage = stage
@@ -196,18 +196,18 @@ func (r *Run) choosePart(options Options, s *view.Scene) (string, error) {
 	if i := slices.IndexFunc(parts, func(part string) bool { return slices.Contains(scene.Pictures(), part) }); i >= 0 {
 		first = parts[i]
 	}
-	if first == "diagram" || options.Width > 0 && slices.Contains(parts, "diagram") {
-		return first, r.checkDiagramBudget(s.DiagramStart)
+	if first == "timeline" || options.Width > 0 && slices.Contains(parts, "timeline") {
+		return first, r.checkTimelineBudget(s.TimelineStart)
 	}
 	return first, nil
 }
 
-// checkDiagramBudget returns an error if a diagram that begins at start has more events than the budget allows.
-func (r *Run) checkDiagramBudget(start consensus.Time) error {
-	eventCount := r.View.CountEventsUntil(start+scene.StillDiagramSpan) - r.View.CountEventsUntil(start-1)
-	if eventCount > r.budget.DiagramEvents {
-		return fmt.Errorf("%w: %d events happen within %s, and a diagram has room for %d",
-			ErrBudget, eventCount, scenario.FormatSpan(scene.StillDiagramSpan), r.budget.DiagramEvents)
+// checkTimelineBudget returns an error if a timeline that begins at start has more events than the budget allows.
+func (r *Run) checkTimelineBudget(start consensus.Time) error {
+	eventCount := r.View.CountEventsUntil(start+scene.StillTimelineSpan) - r.View.CountEventsUntil(start-1)
+	if eventCount > r.budget.TimelineEvents {
+		return fmt.Errorf("%w: %d events happen within %s, and a timeline has room for %d",
+			ErrBudget, eventCount, scenario.FormatSpan(scene.StillTimelineSpan), r.budget.TimelineEvents)
 	}
 	return nil
 }
@@ -217,7 +217,7 @@ type Moment struct {
 	Title       string // of the run; "" if it has none
 	Description string // the caption at this moment, or else a sentence about the state of the cluster
 	Scene       view.Scene
-	Part        string // "ring", "logs" or "diagram"
+	Part        string // "ring", "logs" or "timeline"
 }
 
 // Draw draws the moment on w by h pixels.

@@ -66,7 +66,7 @@ func TestDraw(t *testing.T) {
 	seen := map[string]Options{}
 	for _, look := range []Options{
 		{}, {Moment: "0"}, {Moment: "0.7s"}, {Moment: "e40"}, {Moment: "1.5s"}, {Moment: "1.5s", Theme: "light"}, {Moment: "1.5s", Theme: "dark"},
-		{Moment: "1.5s", View: "logs"}, {Moment: "1.5s", View: "diagram"}, {Moment: "1.5s", View: "diagram", Theme: "dark"},
+		{Moment: "1.5s", View: "logs"}, {Moment: "1.5s", View: "timeline"}, {Moment: "1.5s", View: "timeline", Theme: "dark"},
 	} {
 		svg, err := Draw(context.Background(), script, look, ServerBudget)
 		if err != nil {
@@ -153,7 +153,7 @@ func TestHostile(t *testing.T) {
 		"a long disk read often":  restarts,
 	} {
 		s := parse(t, script)
-		for _, look := range []Options{{}, {View: "logs"}, {View: "diagram"}, {View: "diagram", Moment: "1.9s"}, {View: "ring", Moment: "3600s"}} {
+		for _, look := range []Options{{}, {View: "logs"}, {View: "timeline"}, {View: "timeline", Moment: "1.9s"}, {View: "ring", Moment: "3600s"}} {
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
 			svg, err := Draw(context.Background(), s, look, ServerBudget)
@@ -203,7 +203,7 @@ func TestConcurrentLanguages(t *testing.T) {
 // article reserves for it, and says what the author says.
 func TestPostersOfFigures(t *testing.T) {
 	script := parse(t, "nodes 5\ntitle The beginning\nat 300ms mark \"The author explains it.\"")
-	all := []string{"ring", "logs", "diagram", "feed", "inspector", "pseudocode"}
+	all := []string{"ring", "logs", "timeline", "feed", "inspector", "pseudocode"}
 	for set := range 1 << len(all) {
 		var view []string
 		for i, part := range all {
@@ -237,7 +237,7 @@ func TestWhichMomentAndCaptionACardShows(t *testing.T) {
 	}{
 		{Options{}, "Two: First, ring at 300ms, dark: false"},
 		{Options{Moment: "m2", View: "feed,logs,ring", Theme: "dark"}, "Two: Second, logs at 2.5s, dark: true"},
-		{Options{Moment: "301ms", View: "diagram"}, "Two: headline, diagram at 301ms, dark: false"},
+		{Options{Moment: "301ms", View: "timeline"}, "Two: headline, timeline at 301ms, dark: false"},
 	} {
 		m, err := FindMoment(t.Context(), script, c.look, ServerBudget)
 		if err != nil {
@@ -252,24 +252,24 @@ func TestWhichMomentAndCaptionACardShows(t *testing.T) {
 
 func TestEachLimitOfABudgetCounts(t *testing.T) {
 	for want, change := range map[string]func(*Budget){
-		"more than 100 events":   func(b *Budget) { b.Events = 100 },
-		"MiB":                    func(b *Budget) { b.Bytes = 100 },
-		"more than 1 messages":   func(b *Budget) { b.InFlight = 1 },
-		"diagram has room for 1": func(b *Budget) { b.DiagramEvents = 1 },
+		"more than 100 events":    func(b *Budget) { b.Events = 100 },
+		"MiB":                     func(b *Budget) { b.Bytes = 100 },
+		"more than 1 messages":    func(b *Budget) { b.InFlight = 1 },
+		"timeline has room for 1": func(b *Budget) { b.TimelineEvents = 1 },
 	} {
 		budget := ServerBudget
 		change(&budget)
-		_, err := Draw(t.Context(), parse(t, "nodes 16\nlatency 60ms"), Options{Moment: "1s", View: "diagram"}, budget)
+		_, err := Draw(t.Context(), parse(t, "nodes 16\nlatency 60ms"), Options{Moment: "1s", View: "timeline"}, budget)
 		if !errors.Is(err, ErrBudget) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want %q", err, want)
 		}
 	}
 }
 
-func TestTheDiagramOfAFigureHasABudget(t *testing.T) {
+func TestTheTimelineOfAFigureHasABudget(t *testing.T) {
 	budget := ServerBudget
-	budget.DiagramEvents = 1
-	_, err := Draw(t.Context(), parse(t, "nodes 5"), Options{Moment: "1s", View: "ring,diagram", Width: 600}, budget)
+	budget.TimelineEvents = 1
+	_, err := Draw(t.Context(), parse(t, "nodes 5"), Options{Moment: "1s", View: "ring,timeline", Width: 600}, budget)
 	if !errors.Is(err, ErrBudget) {
 		t.Errorf("the error is %v", err)
 	}

@@ -42,17 +42,17 @@ type PreviewSize struct {
 }
 
 // previewLayout holds the sizes of a page's views in pixels. A view that the page does not have is zero.
-type previewLayout struct{ ring, logs, diagram extent }
+type previewLayout struct{ ring, logs, timeline extent }
 
 type extent struct{ w, h float64 }
 
 // PreviewSizes returns the sizes in which pages request previews, by name.
 func PreviewSizes() map[string]PreviewSize {
 	sizes := map[string]PreviewSize{ // as in page.css and lesson.css, for windows of 1440×900, 1366×650 and 390×664
-		"wide": {playground: previewLayout{logs: extent{422, 198}, diagram: extent{1440, 152}}, walkthrough: [3]previewLayout{
+		"wide": {playground: previewLayout{logs: extent{422, 198}, timeline: extent{1440, 152}}, walkthrough: [3]previewLayout{
 			{ring: extent{1008, 796}}, {ring: extent{625, 796}, logs: extent{382, 783}}, {ring: extent{403, 796}, logs: extent{604, 783}},
 		}},
-		"low": {playground: previewLayout{logs: extent{399, 143}, diagram: extent{1366, 123}}, walkthrough: [3]previewLayout{
+		"low": {playground: previewLayout{logs: extent{399, 143}, timeline: extent{1366, 123}}, walkthrough: [3]previewLayout{
 			{ring: extent{956, 546}}, {ring: extent{593, 546}, logs: extent{362, 533}}, {ring: extent{382, 546}, logs: extent{573, 533}},
 		}},
 		"narrow": {walkthrough: [3]previewLayout{
@@ -221,7 +221,7 @@ func (p *preview) arrangeFigure(ctx context.Context, views string) {
 		return
 	}
 	if p.isAnimated() {
-		p.meta.Stills["panels"] = p.run.drawStills(ctx, p.moments, slices.Contains(places, "diagram"), func(s view.Scene) []byte {
+		p.meta.Stills["panels"] = p.run.drawStills(ctx, p.moments, slices.Contains(places, "timeline"), func(s view.Scene) []byte {
 			return scene.PanelsSVG(s, figure, int(p.size.W), p.document)
 		})
 	}
@@ -237,11 +237,11 @@ func (p *preview) arrangeWalkthrough(ctx context.Context) (layout previewLayout)
 	_ = p.run.AdvanceToTime(ctx, p.markers[len(p.markers)-1].At) // over budget, the run so far decides
 	switch shown, large := scene.WalkthroughLogs(&p.run.View, p.markers); {
 	case large:
-		layout, p.meta.Fold = p.size.walkthrough[2], "panels diagram ring"
+		layout, p.meta.Fold = p.size.walkthrough[2], "panels timeline ring"
 	case shown:
-		layout, p.meta.Fold = p.size.walkthrough[1], "panels diagram"
+		layout, p.meta.Fold = p.size.walkthrough[1], "panels timeline"
 	default:
-		layout, p.meta.Fold = p.size.walkthrough[0], "panels logs diagram"
+		layout, p.meta.Fold = p.size.walkthrough[0], "panels logs timeline"
 	}
 	p.size.W, p.size.H = layout.ring.w, layout.ring.h
 	return layout
@@ -249,9 +249,9 @@ func (p *preview) arrangeWalkthrough(ctx context.Context) (layout previewLayout)
 
 // addStills draws the stills of the views that the layout has beside the cluster.
 func (p *preview) addStills(ctx context.Context, layout previewLayout) {
-	for name, box := range map[string]extent{"logs": layout.logs, "diagram": layout.diagram} {
+	for name, box := range map[string]extent{"logs": layout.logs, "timeline": layout.timeline} {
 		if box.w > 0 && p.isAnimated() {
-			p.meta.Stills[name] = p.run.drawStills(ctx, p.moments, name == "diagram", func(s view.Scene) []byte {
+			p.meta.Stills[name] = p.run.drawStills(ctx, p.moments, name == "timeline", func(s view.Scene) []byte {
 				return scene.SVG(name, s, box.w, box.h, p.document)
 			})
 		}
@@ -274,11 +274,11 @@ func (p *preview) animate(ctx context.Context, s view.Scene) ([]byte, bool) {
 
 // drawStills draws a view at each of the moments at which it has changed. If it exceeds a budget, the last still is
 // empty, because an outdated one would contradict the captions.
-func (r *Run) drawStills(ctx context.Context, moments []view.Cursor, hasDiagram bool, draw func(view.Scene) []byte) (stills [][2]any) {
+func (r *Run) drawStills(ctx context.Context, moments []view.Cursor, hasTimeline bool, draw func(view.Scene) []byte) (stills [][2]any) {
 	previous, total := "", 0
 	for _, at := range slices.Compact(slices.Clone(moments)) {
 		s := scene.Still(&r.View, at)
-		if ctx.Err() != nil || total > stillsBytesMax || hasDiagram && r.checkDiagramBudget(s.DiagramStart) != nil {
+		if ctx.Err() != nil || total > stillsBytesMax || hasTimeline && r.checkTimelineBudget(s.TimelineStart) != nil {
 			return append(stills, [2]any{milliseconds(at.T), ""})
 		}
 		if svg := string(draw(s)); svg != previous {

@@ -18,17 +18,17 @@ import (
 // Budget bounds what it may cost to run a script. Even a link of a hundred characters can describe an
 // endless run.
 type Budget struct {
-	Events        int // events of the run
-	Bytes         int // bytes that the nodes read and write in all; also the most that the World may hold
-	InFlight      int // messages that are under way at the same time
-	DiagramEvents int // events in the window of a diagram
+	Events         int // events of the run
+	Bytes          int // bytes that the nodes read and write in all; also the most that the World may hold
+	InFlight       int // messages that are under way at the same time
+	TimelineEvents int // events in the window of a timeline
 }
 
 var (
 	// ServerBudget is for requests to a server. It allows a fraction of a second of work.
-	ServerBudget = Budget{Events: 100_000, Bytes: 32 << 20, InFlight: 500, DiagramEvents: 1500}
+	ServerBudget = Budget{Events: 100_000, Bytes: 32 << 20, InFlight: 500, TimelineEvents: 1500}
 	// LocalBudget is for commands on one's own machine.
-	LocalBudget = Budget{Events: 1_000_000, Bytes: 4 << 30, InFlight: 10_000, DiagramEvents: 100_000}
+	LocalBudget = Budget{Events: 1_000_000, Bytes: 4 << 30, InFlight: 10_000, TimelineEvents: 100_000}
 )
 
 // ErrBudget means that a run costs more than its budget. The error that wraps it names the limit.

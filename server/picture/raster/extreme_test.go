@@ -17,13 +17,13 @@ import (
 func TestExtremeScripts(t *testing.T) {
 	t.Run("a message that is under way for an hour", func(t *testing.T) {
 		script := "nodes 2\nclients 0\nat 1ms timeout n1\n" + strings.Repeat("at 10ms hold 1 60s\n", 59) + "at 20ms crash n1\nat 20ms pause n2 3600s\n"
-		if err := checkCard(t, script, poster.Options{Moment: "3400s", View: "diagram"}); err != nil {
+		if err := checkCard(t, script, poster.Options{Moment: "3400s", View: "timeline"}); err != nil {
 			t.Error(err)
 		}
 	})
 	for seed := range uint64(15) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			script, look := scripttest.Extreme(seed), poster.Options{Moment: "2s", View: []string{"ring", "logs", "diagram"}[seed%3]}
+			script, look := scripttest.Extreme(seed), poster.Options{Moment: "2s", View: []string{"ring", "logs", "timeline"}[seed%3]}
 			if err := checkCard(t, script, look); err != nil && !errors.Is(err, poster.ErrBudget) {
 				t.Errorf("%v\n%s", err, script)
 			}

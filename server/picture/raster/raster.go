@@ -128,7 +128,7 @@ func (c *canvas) drawShapes(shapes []display.Shape, x, y, scale float64) {
 	c.Pop()
 }
 
-// lineMargin is how far lines are drawn beyond the left and the right edge. In a diagram, a message that was sent an hour ago
+// lineMargin is how far lines are drawn beyond the left and the right edge. In a timeline, a message that was sent an hour ago
 // begins millions of pixels to the left. Each of its dashes would cost time and memory, also outside of the picture.
 const lineMargin = 16
 

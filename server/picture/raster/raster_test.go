@@ -42,7 +42,7 @@ func decoded(t *testing.T, b []byte, err error) image.Image {
 
 // TestEveryShapeIsWhereItBelongs compares pixels with the shapes of each view.
 func TestEveryShapeIsWhereItBelongs(t *testing.T) {
-	for _, part := range []string{"ring", "logs", "diagram"} {
+	for _, part := range []string{"ring", "logs", "timeline"} {
 		m := moment(t, "raft-leader-crash", poster.Options{Moment: "m3", View: part})
 		d := m.Draw(640, 480)
 		b, err := PNG(d, 640, 480, 2)

@@ -191,7 +191,7 @@ func lessonLayout(step *lesson.Step) (surfaces []lessonSurface, folds string) {
 	stage := lessonSurface{"ring", "ring", sizes{{960, 600}, {390, 254}}}
 	switch {
 	case slices.Contains(step.VisiblePanels, lesson.Board): // only the program draws it
-		return nil, "panels logs diagram"
+		return nil, "panels logs timeline"
 	case slices.Contains(step.VisiblePanels, lesson.LargeLogs):
 		stage.sizes[0], folds = [2]float64{392, 600}, "panels ring"
 		surfaces = []lessonSurface{{"logs", "logs", sizes{{588, 533}, {390, 226}}}}
@@ -201,11 +201,11 @@ func lessonLayout(step *lesson.Step) (surfaces []lessonSurface, folds string) {
 	default:
 		folds = "panels logs"
 	}
-	if !slices.Contains(step.VisiblePanels, "diagram") {
-		return append(surfaces, stage), folds + " diagram"
+	if !slices.Contains(step.VisiblePanels, "timeline") {
+		return append(surfaces, stage), folds + " timeline"
 	}
 	stage.sizes[0][1], stage.sizes[1][1] = 400, 184
-	return append(surfaces, stage, lessonSurface{"diagram", "diagram", sizes{{960, 200}, {390, 113}}}), folds
+	return append(surfaces, stage, lessonSurface{"timeline", "timeline", sizes{{960, 200}, {390, 113}}}), folds
 }
 
 // lessonPage returns index.html with the title and the first step of the lesson. The page has these

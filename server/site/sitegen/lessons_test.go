@@ -41,7 +41,7 @@ func TestLessonPages(t *testing.T) {
 		"learn/d.en.txt":                   {"=== breaks\nraft-without-vote-once One vote per term\n"},
 		"learn/b.en.txt":                   {"=== exit\npractice/raft\n"},
 		"learn/a.html":                     {"<title>&lt;T&gt; · Parley</title>", `data-lesson data-mode="lesson"`, "<p>Says.</p>", "<p>有 3 个。</p>", `"/learn/a.png"`, `data-task="false"`, `href="/learn" aria-current`},
-		"learn/c.html":                     {`data-fold="panels ring diagram"`, "/learn/c.first.en.svg", "/learn/c.first-logs-narrow.zh.svg"},
+		"learn/c.html":                     {`data-fold="panels ring timeline"`, "/learn/c.first.en.svg", "/learn/c.first-logs-narrow.zh.svg"},
 		"learn/c.first-logs-narrow.zh.svg": {"<svg"},
 		"learn/a.start.en.svg":             {"<svg"},
 		"learn/a.svg":                      {"<svg"},

@@ -26,7 +26,7 @@ func (b *builder) addPractice(indexHTML string) (err error) {
 			})
 		}
 		if b.code == texts.English {
-			meta := `content="` + lesson.PracticePath + `" data-fold="panels logs diagram"`
+			meta := `content="` + lesson.PracticePath + `" data-fold="panels logs timeline"`
 			b.files[address+".html"], err = playerPage(translateElements(indexHTML), title, about, meta, [][2]string{{`data-lesson `, `data-lesson data-practice `}})
 			if err != nil {
 				return err

@@ -40,7 +40,7 @@ type browser struct {
 	html     js.Value
 	painters painters
 
-	// What the components, the main picture, and the strips (logs, diagram and scrubber) show; zero if unknown.
+	// What the components, the main picture, and the strips (logs, timeline and scrubber) show; zero if unknown.
 	rendered, painted, paintedStrips page.Snapshot
 
 	icon                    js.Value // the link element of the tab's icon; null if there is none

@@ -56,8 +56,8 @@ func (b *browser) createNextPainter() bool {
 			sidePainter.ring = b.newRing(side, b.clearSurface("ring"+suffix))
 		case sidePainter.logs == nil && b.page.IsPanelVisible(workspace.TabLogs):
 			sidePainter.logs = logs.NewPainter(b.clearSurface("logs"+suffix), b.inputHandlers(side))
-		case sidePainter.timeline == nil && b.page.IsPanelVisible(workspace.TabDiagram):
-			sidePainter.timeline = timeline.NewPainter(b.clearSurface("diagram"+suffix), b.inputHandlers(side))
+		case sidePainter.timeline == nil && b.page.IsPanelVisible(workspace.TabTimeline):
+			sidePainter.timeline = timeline.NewPainter(b.clearSurface("timeline"+suffix), b.inputHandlers(side))
 		default:
 			continue
 		}
@@ -102,7 +102,7 @@ func (b *browser) inputHandlers(side int) surface.Events {
 			b.afterInput()
 		},
 		Hover:  func(pick view.Pick) { p.Selection.HoverOnSide(side, pick); b.requestPaint() },
-		Window: func(left, span consensus.Time) { p.Diagram.ShowWindow(left, span); b.requestPaint() },
+		Window: func(left, span consensus.Time) { p.Timeline.ShowWindow(left, span); b.requestPaint() },
 		Seek:   func(t consensus.Time) { p.Seek(t); b.afterInput() },
 	}
 }
@@ -147,7 +147,7 @@ func (b *browser) paint(withStrips bool) bool {
 			logs.Title = title
 			logs.Paint(s)
 		}
-		if timeline := sidePainter.timeline; timeline != nil && p.IsPanelVisible(workspace.TabDiagram) {
+		if timeline := sidePainter.timeline; timeline != nil && p.IsPanelVisible(workspace.TabTimeline) {
 			isLastSide := i == len(p.Player.Sides)-1
 			timeline.Title = title
 			timeline.HideTimeAxis = !isLastSide
@@ -170,7 +170,7 @@ func (b *browser) paint(withStrips bool) bool {
 // scrolls fast, or if a figure or a lesson hides the ring.
 func (p *sidePainters) canTimelineWait(s *view.Scene) bool {
 	const stepsPerWidth = 200
-	return p.ring.H > 0 && s.Cursor.T-p.timeline.Scene.Cursor.T < s.DiagramSpan/stepsPerWidth
+	return p.ring.H > 0 && s.Cursor.T-p.timeline.Scene.Cursor.T < s.TimelineSpan/stepsPerWidth
 }
 
 func (b *browser) paintScrubber() {

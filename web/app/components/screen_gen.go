@@ -410,9 +410,9 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			}
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 			vgparent.AppendChild(vgn)
-			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "section", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "strip diagrambox"}}}
+			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "section", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "strip timelinebox"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("aria-label", T("diagram.title"))
+			vgn.AddAttrInterface("aria-label", T("timeline.title"))
 			{
 				vgparent := vgn
 				_ = vgparent
@@ -427,16 +427,16 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "h2", Attr: []vugu.VGAttribute(nil)}
 					vgparent.AppendChild(vgn)
-					vgn.SetInnerHTML(T("diagram.title"))
+					vgn.SetInnerHTML(T("timeline.title"))
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n                "}
 					vgparent.AppendChild(vgn)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "wide-only"}}}
 					vgparent.AppendChild(vgn)
-					vgn.AddAttrInterface("aria-label", T("diagram.out"))
-					vgn.AddAttrInterface("title", T("diagram.out"))
+					vgn.AddAttrInterface("aria-label", T("timeline.out"))
+					vgn.AddAttrInterface("title", T("timeline.out"))
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
-						Func:      func(event vugu.DOMEvent) { c.Diagram.Zoom(0.5) },
+						Func:      func(event vugu.DOMEvent) { c.Timeline.Zoom(0.5) },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					{
@@ -449,11 +449,11 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 					vgparent.AppendChild(vgn)
 					vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "wide-only"}}}
 					vgparent.AppendChild(vgn)
-					vgn.AddAttrInterface("aria-label", T("diagram.in"))
-					vgn.AddAttrInterface("title", T("diagram.in"))
+					vgn.AddAttrInterface("aria-label", T("timeline.in"))
+					vgn.AddAttrInterface("title", T("timeline.in"))
 					vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 						EventType: "click",
-						Func:      func(event vugu.DOMEvent) { c.Diagram.Zoom(2) },
+						Func:      func(event vugu.DOMEvent) { c.Timeline.Zoom(2) },
 						// TODO: implement capture, etc. mostly need to decide syntax
 					})
 					{
@@ -469,7 +469,7 @@ func (c *Screen) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "div", Attr: []vugu.VGAttribute{{Namespace: "", Key: "class", Val: "surfaces"}}}
 				vgparent.AppendChild(vgn)
-				vgn.SetInnerHTML(vugu.HTML("\n                \x3Cdiv id=\"diagram\" class=\"surface\"\x3E\x3C/div\x3E\n                \x3Cdiv id=\"diagram-beside\" class=\"surface\"\x3E\x3C/div\x3E\n            "))
+				vgn.SetInnerHTML(vugu.HTML("\n                \x3Cdiv id=\"timeline\" class=\"surface\"\x3E\x3C/div\x3E\n                \x3Cdiv id=\"timeline-beside\" class=\"surface\"\x3E\x3C/div\x3E\n            "))
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 				vgparent.AppendChild(vgn)
 			}

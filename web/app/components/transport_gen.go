@@ -166,10 +166,10 @@ func (c *Transport) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			}
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 			vgparent.AppendChild(vgn)
-			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain opens wide-only"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "fold-diagram"}}}
+			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "plain opens wide-only"}, vugu.VGAttribute{Namespace: "", Key: "id", Val: "fold-timeline"}}}
 			vgparent.AppendChild(vgn)
-			vgn.AddAttrInterface("aria-expanded", ariaBool(!c.VisibleFolds().Diagram))
-			vgn.SetInnerHTML(T("diagram.title"))
+			vgn.AddAttrInterface("aria-expanded", ariaBool(!c.VisibleFolds().Timeline))
+			vgn.SetInnerHTML(T("timeline.title"))
 			vgn.DOMEventHandlerSpecList = append(vgn.DOMEventHandlerSpecList, vugu.DOMEventHandlerSpec{
 				EventType: "click",
 				Func:      func(event vugu.DOMEvent) { c.ToggleTimeline() },

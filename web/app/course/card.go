@@ -29,8 +29,8 @@ func (l *Lesson) showParts() {
 		switch part {
 		case "logs":
 			w.Fold.Logs = false
-		case "diagram":
-			w.Fold.Diagram = false
+		case "timeline":
+			w.Fold.Timeline = false
 		case lesson.LargeLogs:
 			w.Fold.Logs, w.Fold.Ring = false, true
 		case lesson.Options, lesson.Board: // see ShowsOptions and ShowsBoard

@@ -70,7 +70,7 @@ type Lesson struct {
 func (l *Lesson) IsWalkthrough() bool { return l.Name == "" }
 
 // lessonFolds hides the parts of the page that a lesson shows only when a step asks for them.
-var lessonFolds = workspace.Folds{Panels: true, Logs: true, Diagram: true}
+var lessonFolds = workspace.Folds{Panels: true, Logs: true, Timeline: true}
 
 // lessonPath begins the address of a lesson.
 const lessonPath = "learn/"

@@ -29,8 +29,8 @@ func TestALessonFromBeginningToEnd(t *testing.T) {
 	p.GoOn()
 	p.GoOn()
 	p.Says("N3 has crashed")
-	if v := p.Screen(); v.Mode != "lesson" || v.Fold.Logs || !v.Fold.Diagram {
-		t.Errorf("the page is %q, with logs: %t, with the diagram: %t", v.Mode, !v.Fold.Logs, !v.Fold.Diagram)
+	if v := p.Screen(); v.Mode != "lesson" || v.Fold.Logs || !v.Fold.Timeline {
+		t.Errorf("the page is %q, with logs: %t, with the timeline: %t", v.Mode, !v.Fold.Logs, !v.Fold.Timeline)
 	}
 
 	// A wrong answer is explained, and the right one is marked.
@@ -551,12 +551,12 @@ func TestAnAnsweredQuestionShowsTheMomentOfItsAnswer(t *testing.T) {
 
 func TestWhichPartsAStepShows(t *testing.T) {
 	for step, folded := range map[string]string{
-		"leader-crash/1": "panels diagram",
-		"leader-crash/2": "panels diagram",
-		"leader-crash/3": "panels diagram",
-		"repair/1":       "panels diagram ring",
-		"lost-write/1":   "logs diagram",
-		"lost-write/2":   "logs diagram", // its end
+		"leader-crash/1": "panels timeline",
+		"leader-crash/2": "panels timeline",
+		"leader-crash/3": "panels timeline",
+		"repair/1":       "panels timeline ring",
+		"lost-write/1":   "logs timeline",
+		"lost-write/2":   "logs timeline", // its end
 	} {
 		p, _ := pagetest.Learn(t, "learn/"+step, pagetest.Storage{})
 		pagetest.Expect(t, step, p.Fold.String(), folded)
@@ -574,7 +574,7 @@ func TestHowTheSceneOfALessonIsDrawn(t *testing.T) {
 			}
 		}
 		pagetest.Expect(t, step, got, want)
-		pagetest.Expect(t, "the diagram has the moment", s.DiagramStart <= p.Player.T() && p.Player.T() <= s.DiagramStart+s.DiagramSpan, true)
+		pagetest.Expect(t, "the timeline has the moment", s.TimelineStart <= p.Player.T() && p.Player.T() <= s.TimelineStart+s.TimelineSpan, true)
 	}
 }
 

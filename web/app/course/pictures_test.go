@@ -53,11 +53,11 @@ func lessonStage(fold workspace.Folds, kind lesson.Kind, isPhone bool) []stagePa
 		return []stagePart{{"ring", 0, 0, 382, 546}, {"logs", 382, 13, 573, 533}}
 	case !fold.Logs && !isPhone:
 		return []stagePart{{"ring", 0, 0, 592, 546}, {"logs", 592, 13, 363, 533}}
-	case isPhone && (!fold.Logs || !fold.Diagram || !fold.Panels):
+	case isPhone && (!fold.Logs || !fold.Timeline || !fold.Panels):
 		w, ring, strip = 390, 184, 113
 	case isPhone:
 		w, ring = 390, 278
-	case !fold.Logs || !fold.Diagram || !fold.Panels:
+	case !fold.Logs || !fold.Timeline || !fold.Panels:
 		ring -= strip
 	}
 	if kind == lesson.Do && !isPhone {
@@ -66,8 +66,8 @@ func lessonStage(fold workspace.Folds, kind lesson.Kind, isPhone bool) []stagePa
 	parts := []stagePart{{"ring", 0, 0, w, ring}}
 	if !fold.Logs {
 		parts = append(parts, stagePart{"logs", 0, ring, w, strip})
-	} else if !fold.Diagram {
-		parts = append(parts, stagePart{"diagram", 0, ring, w, strip})
+	} else if !fold.Timeline {
+		parts = append(parts, stagePart{"timeline", 0, ring, w, strip})
 	}
 	return parts
 }

@@ -112,8 +112,8 @@ func TestNobodyWaitsLongForTheNextStep(t *testing.T) {
 
 func TestLogsGetTheSpaceThatTheWalkthroughNeeds(t *testing.T) {
 	for address, want := range map[string]string{
-		"s=raft-figure-8": "panels diagram ring", "s=raft-figure-7": "panels diagram ring",
-		"s=raft-snapshot": "panels diagram", "s=synod-duelling": "panels diagram", "s=raft-split-vote": "panels logs diagram",
+		"s=raft-figure-8": "panels timeline ring", "s=raft-figure-7": "panels timeline ring",
+		"s=raft-snapshot": "panels timeline", "s=synod-duelling": "panels timeline", "s=raft-split-vote": "panels logs timeline",
 	} {
 		p := pagetest.Open(t, nil)
 		p.Acted(func() { p.OpenAddress(address) })

@@ -74,7 +74,7 @@ func (l *Lesson) showStep() {
 	l.AnswerRevealed = l.AnswerByStep[l.StepIndex] != ""
 	_, stop := l.motionSpan()
 	l.player.Show(stop) // a screen reader hears the events of the whole step at once
-	l.ws.Diagram.ResetWindow()
+	l.ws.Timeline.ResetWindow()
 	l.announceStep()
 	if !l.playsIntoStep {
 		l.arriveAtStep()

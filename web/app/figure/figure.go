@@ -219,7 +219,7 @@ func (f *Figure) showStart() {
 		if end == 0 || start.T < end {
 			f.player.ShowAt(s, start)
 		}
-		f.ws.Diagram.ResetWindow()
+		f.ws.Timeline.ResetWindow()
 	}
 	f.startCursor = f.player.Sides[0].Cursor
 }

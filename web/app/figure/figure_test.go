@@ -329,7 +329,7 @@ func TestAFigureOfNothing(t *testing.T) {
 }
 
 func TestAFigureOfAnotherAlgorithm(t *testing.T) {
-	f := pagetest.FrameOf(t, "s=synod-duelling", snippet.Look{View: "diagram"})
+	f := pagetest.FrameOf(t, "s=synod-duelling", snippet.Look{View: "timeline"})
 	if f.Last("ready", "engine") != "synod" {
 		t.Errorf("it is ready as %+v", f.Told)
 	}
@@ -338,8 +338,8 @@ func TestAFigureOfAnotherAlgorithm(t *testing.T) {
 func TestAFigureTakesFromItsLinkWhatItsAddressLeavesOut(t *testing.T) {
 	const link = pagetest.LeaderCrash + "&t=550ms&until=580ms&view=logs"
 	for want, look := range map[string]snippet.Look{
-		"logs 550 580":    {},
-		"diagram 560 570": {View: "diagram", T: "560ms", Until: "570ms"},
+		"logs 550 580":     {},
+		"timeline 560 570": {View: "timeline", T: "560ms", Until: "570ms"},
 	} {
 		f := pagetest.FrameOf(t, link, look)
 		from := f.Player.T()
@@ -446,10 +446,10 @@ func TestWhatAFigureTellsAfterEachCommand(t *testing.T) {
 
 func TestAFigureFollowsItsLook(t *testing.T) {
 	for _, c := range []struct{ link, view, want string }{
-		{"", "", "panels logs diagram, logs false"},
-		{"", "pseudocode", "logs diagram, code true"},
-		{"", "inspector,logs", "diagram, inspect false"},
-		{"&view=logs", "diagram", "panels logs, logs false"},
+		{"", "", "panels logs timeline, logs false"},
+		{"", "pseudocode", "logs timeline, code true"},
+		{"", "inspector,logs", "timeline, inspect false"},
+		{"&view=logs", "timeline", "panels logs, logs false"},
 	} {
 		f := pagetest.FrameOf(t, pagetest.LeaderCrash+c.link, snippet.Look{View: c.view, Theme: "dark"})
 		pagetest.Expect(t, "the parts", fmt.Sprint(f.Fold, ", ", f.VisibleTab(), " ", f.ShowsCode()), c.want)

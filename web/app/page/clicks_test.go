@@ -126,7 +126,7 @@ func (v *crowd) openFigure() {
 	v.windows = append(v.windows, w)
 	w.newPage()
 	look := snippet.Look{
-		View: v.anyWord("ring ring,logs,diagram,feed,inspector,pseudocode"), Mode: v.anyWord("watch play play"),
+		View: v.anyWord("ring ring,logs,timeline,feed,inspector,pseudocode"), Mode: v.anyWord("watch play play"),
 		T: anyOf(v.internet, []string{"", "", "e20", "m1", "300ms"}), Loop: anyOf(v.internet, []string{"", "1"}),
 	}
 	address := v.anyScenario()

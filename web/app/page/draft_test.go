@@ -109,17 +109,17 @@ func TestEachEditOfADraftShowsInItsAddress(t *testing.T) {
 	d.HandleCommand("part logs", "")
 	base := d.PreviewAddress()
 	for _, c := range []struct{ what, value, want string }{
-		{"part diagram", "yes", "&view=ring,diagram"},
-		{"part ring", "", "&view=diagram"},
-		{"from", "300000001", "&view=diagram&t=300.01ms"},
-		{"to", "300010000", "&view=diagram&t=300.01ms"}, // refused: the figure would be empty
-		{"to", "700000000", "&view=diagram&t=300.01ms&until=700ms"},
-		{"loop", "1", "&view=diagram&t=300.01ms&until=700ms&loop=1"},
-		{"phone", "yes", "&view=diagram&t=300.01ms&until=700ms&loop=1"},
-		{"undo", "", "&view=diagram&t=300.01ms&until=700ms"},
-		{"undo", "", "&view=diagram&t=300.01ms"},
-		{"undo", "", "&view=diagram"},
-		{"part diagram", "", strings.TrimPrefix(base, "/embed?s=raft-leader-crash")},
+		{"part timeline", "yes", "&view=ring,timeline"},
+		{"part ring", "", "&view=timeline"},
+		{"from", "300000001", "&view=timeline&t=300.01ms"},
+		{"to", "300010000", "&view=timeline&t=300.01ms"}, // refused: the figure would be empty
+		{"to", "700000000", "&view=timeline&t=300.01ms&until=700ms"},
+		{"loop", "1", "&view=timeline&t=300.01ms&until=700ms&loop=1"},
+		{"phone", "yes", "&view=timeline&t=300.01ms&until=700ms&loop=1"},
+		{"undo", "", "&view=timeline&t=300.01ms&until=700ms"},
+		{"undo", "", "&view=timeline&t=300.01ms"},
+		{"undo", "", "&view=timeline"},
+		{"part timeline", "", strings.TrimPrefix(base, "/embed?s=raft-leader-crash")},
 	} {
 		d.HandleCommand(c.what, c.value)
 		pagetest.Expect(t, c.what+" "+c.value, d.PreviewAddress(), "/embed?s=raft-leader-crash"+c.want)

@@ -123,7 +123,7 @@ func TestARequestToACrashedLeaderEndsWithinFifteenSeconds(t *testing.T) {
 		t.Error("the request takes too long")
 	}
 	p.Play(30 * second)
-	if w := p.Diagram.Window(); w.Start > crashedAt || w.Start+w.Span < p.Player.T() {
+	if w := p.Timeline.Window(); w.Start > crashedAt || w.Start+w.Span < p.Player.T() {
 		t.Errorf("at %v the timeline shows %v, without the crash at %v", p.Player.T(), w, crashedAt)
 	}
 }

@@ -545,22 +545,22 @@ func TestABrokenInvariantIsNamedWithItsNodes(t *testing.T) {
 	}
 }
 
-// The diagram covers some seconds of real time at every speed, until the visitor zooms.
-func TestTheDiagramCoversAUsefulSpan(t *testing.T) {
+// The timeline covers some seconds of real time at every speed, until the visitor zooms.
+func TestTheTimelineCoversAUsefulSpan(t *testing.T) {
 	p := pagetest.Open(t, nil)
-	span := p.Diagram.Window().Map(p.Diagram.Scale.Compress).Span
+	span := p.Timeline.Window().Map(p.Timeline.Scale.Compress).Span
 	p.SetSpeed(playback.SpeedMax)
-	if fast := p.Diagram.Window(); fast.Span < playback.SpeedMax.VirtualDuration(2*second) {
+	if fast := p.Timeline.Window(); fast.Span < playback.SpeedMax.VirtualDuration(2*second) {
 		t.Errorf("at 100× it covers %v", fast.Span)
 	}
-	p.Diagram.Zoom(4)
-	zoomed := p.Diagram.Window().Map(p.Diagram.Scale.Compress).Span
+	p.Timeline.Zoom(4)
+	zoomed := p.Timeline.Window().Map(p.Timeline.Scale.Compress).Span
 	p.Play(second / 10)
-	if now := p.Diagram.Window().Map(p.Diagram.Scale.Compress).Span; now != zoomed {
+	if now := p.Timeline.Window().Map(p.Timeline.Scale.Compress).Span; now != zoomed {
 		t.Errorf("the visitor's zoom to %v became %v", zoomed, now)
 	}
 	p.SetSpeed(playback.SpeedDefault)
-	if now := p.Diagram.Window().Map(p.Diagram.Scale.Compress).Span; max(now-span, span-now) > 2 { // the scale rounds to nanoseconds
+	if now := p.Timeline.Window().Map(p.Timeline.Scale.Compress).Span; max(now-span, span-now) > 2 { // the scale rounds to nanoseconds
 		t.Errorf("at the usual speed it covers %v, want %v", now, span)
 	}
 }

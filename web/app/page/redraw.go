@@ -73,7 +73,7 @@ func (p *Page) Snapshot() Snapshot {
 		c.pausedAt = s.runs.cursors
 	}
 	if c.phase == player.Running {
-		window := p.Diagram.Window()
+		window := p.Timeline.Window()
 		s.pointer.windowStart, s.pointer.windowSpan = window.Start, window.Span
 		c.caption = p.CaptionMarker()
 	}

@@ -15,7 +15,7 @@ import (
 
 // Scene returns the input for drawing a side.
 func (p *Page) Scene(s *player.Side) view.Scene {
-	window, l := p.Diagram.Window(), p.Course.Lesson()
+	window, l := p.Timeline.Window(), p.Course.Lesson()
 	inScriptedStep := l != nil && !l.IsWalkthrough() && !l.HasTask()
 	quorums, pointer := p.highlights()
 	return view.Scene{
@@ -28,7 +28,7 @@ func (p *Page) Scene(s *player.Side) view.Scene {
 		IsBesideStory:  p.HasStory() && !p.Delivery.IsManual(),
 		Run:            &s.Run, Cursor: s.Cursor, Selected: s.Selected, Hover: s.Hover,
 		Dark: p.Dark, Motionless: p.Player.ReducedMotion || !p.Player.IsPlaying(), Frontier: p.Player.End(),
-		DiagramSpan: window.Span, DiagramStart: window.Start, DiagramScale: &p.Diagram.Scale,
+		TimelineSpan: window.Span, TimelineStart: window.Start, TimelineScale: &p.Timeline.Scale,
 	}
 }
 

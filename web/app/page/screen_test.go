@@ -152,7 +152,7 @@ func TestTheDataPanelShowsTheSelectedNodeOnly(t *testing.T) {
 	pagetest.Expect(t, "the event to which a request leads", p.Side().Run.Event(op.LastEvent).Kind.String(), "answer")
 }
 
-func TestEachDiagramMarksTheMomentsOfBothRuns(t *testing.T) {
+func TestEachTimelineMarksTheMomentsOfBothRuns(t *testing.T) {
 	p := pagetest.PausedAt(t, "nodes 3\nat 1ms timeout n1\nat 100ms crash n1\n", second)
 	p.Acted(p.ToggleCompare)
 	all := panels.Milestones(p.Workspace)

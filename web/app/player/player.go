@@ -51,7 +51,7 @@ type Player struct {
 	Stops            Stops             // playing stops here too
 	OpeningEventsMax uint32            // opening computes ahead only until the run has this many events; 0: no limit
 
-	FollowsCursor bool // the time range of the diagram moves with the cursor
+	FollowsCursor bool // the time range of the timeline moves with the cursor
 
 	ports         []Port             // the ports of the workers of the sides
 	timeSinceStep consensus.Duration // real time since the last step, when motion is reduced

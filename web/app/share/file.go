@@ -21,11 +21,11 @@ var ExportFormats = [...]struct{ Name, File, Type string }{
 type ExportRequest struct {
 	Format, FileName, MediaType string // from an element of ExportFormats
 	Scene                       view.Scene
-	From, Until                 int64 // the time range of the diagram, in ns
+	From, Until                 int64 // the time range of the timeline, in ns
 }
 
 // Export offers the run as a file in the format with this name. Depending on the format, the file has the current moment,
-// the time range of the diagram, or the run as far as the visitor has seen it.
+// the time range of the timeline, or the run as far as the visitor has seen it.
 func (s *Share) Export(name string, scene view.Scene) {
 	if s.Platform == nil || scene.Run.Protocol == nil {
 		return
@@ -34,8 +34,8 @@ func (s *Share) Export(name string, scene view.Scene) {
 		if format.Name != name {
 			continue
 		}
-		from, until := max(0, scene.DiagramStart), min(scene.DiagramStart+scene.DiagramSpan, scene.Frontier)
-		if scale := scene.DiagramScale; scale != nil && name == "moving" { // the folded heartbeats would exceed its limits
+		from, until := max(0, scene.TimelineStart), min(scene.TimelineStart+scene.TimelineSpan, scene.Frontier)
+		if scale := scene.TimelineScale; scale != nil && name == "moving" { // the folded heartbeats would exceed its limits
 			from = until - (scale.Compress(until) - scale.Compress(from))
 		}
 		s.ExportStatus = texts.Get("export.making")

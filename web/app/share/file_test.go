@@ -45,7 +45,7 @@ func TestAnExportCoversWhatWasSeenAndSaysHowItWent(t *testing.T) {
 		from, until int64
 		why, status string
 	}{{-10, 0, 90, "too long", texts.Get("export.wrong", "why", "too long")}, {50, 50, 120, "", ""}} {
-		s.Export("moving", view.Scene{Run: &s.player.Sides[0].Run, DiagramStart: c.left, DiagramSpan: 100, Frontier: 120})
+		s.Export("moving", view.Scene{Run: &s.player.Sides[0].Run, TimelineStart: c.left, TimelineSpan: 100, Frontier: 120})
 		if o := d.order; o.FileName != "parley-moving.svg" || o.From != c.from || o.Until != c.until || s.ExportStatus != texts.Get("export.making") {
 			t.Errorf("%s from %d until %d is ordered, and the dialog says %q", o.FileName, o.From, o.Until, s.ExportStatus)
 		}

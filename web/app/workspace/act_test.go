@@ -167,7 +167,7 @@ func TestWhatAClickOpens(t *testing.T) {
 	p.Selection.Choose(view.Pick{Node: 1, T: -1}, 1, 1)
 	pagetest.Expect(t, "the link", p.Side().Selected.NetworkLink, [2]consensus.NodeID{3, 1})
 	p.Selection.Choose(view.Pick{T: 40 * ms}, 1, 1)
-	pagetest.Expect(t, "a click on the diagram's background", p.Player.T(), 40*ms)
+	pagetest.Expect(t, "a click on the timeline's background", p.Player.T(), 40*ms)
 	p.Feed.ShowRoutineEvents(true)
 	p.Selection.Choose(view.Pick{Event: 20, T: -1}, 1, 1)
 	pagetest.Expect(t, "a click on an event", p.Side().Cursor.Events, 20)
@@ -358,8 +358,8 @@ func TestWhatKeysOpen(t *testing.T) {
 	}
 }
 
-// On the diagram, each object is under the pointer together with a time.
-func TestAClickOnAnObjectOfTheDiagramKeepsTheMoment(t *testing.T) {
+// On the timeline, each object is under the pointer together with a time.
+func TestAClickOnAnObjectOfTheTimelineKeepsTheMoment(t *testing.T) {
 	p := pagetest.ComparedAt(t, pagetest.LedByN4, pagetest.LedByN1, 100*ms)
 	for _, pick := range []view.Pick{{Node: 1}, {Message: 1}, {Node: 2, Entry: 1}, {NetworkLink: view.NetworkLink{1, 2}}, {Node: consensus.Client(1)}} {
 		pick.T = 40 * ms

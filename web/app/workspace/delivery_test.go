@@ -35,7 +35,7 @@ func TestManualElection(t *testing.T) {
 	press := func(row, button int) { playMove(p, p.Screen().Moves.Messages[row].Buttons[button].Do) }
 	playMove(p, p.Delivery.Toggle)
 	p.Player.SkipsQuietTime = true
-	pagetest.Expect(t, "the range of the diagram", p.Diagram.Window().Span, 160*ms)
+	pagetest.Expect(t, "the range of the timeline", p.Timeline.Window().Span, 160*ms)
 	playMove(p, p.Screen().Moves.Timers[0].Do)
 	press(1, drop)
 	press(0, duplicate)

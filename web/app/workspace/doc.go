@@ -34,7 +34,7 @@
 //
 //	selection.go     the selection, and which popover it opens
 //	popover.go       the state of the popover
-//	diagram.go       the time range of the diagram
+//	timeline.go      the time range of the timeline
 //	feed.go          the position in the list of events
 //	rulelist.go      the list of rules
 //	source.go        the rule whose Go is shown

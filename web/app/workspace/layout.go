@@ -15,8 +15,8 @@ type Tab string
 const (
 	TabLogs       Tab = "logs" // the logs, and the story so far
 	TabEvents     Tab = "events"
-	TabDiagram    Tab = "diagram" // only on a narrow screen; a wide one has the diagram below the cluster
-	TabCompare    Tab = "compare" // the metrics of two runs
+	TabTimeline   Tab = "timeline" // only on a narrow screen; a wide one has the timeline below the cluster
+	TabCompare    Tab = "compare"  // the metrics of two runs
 	TabStore      Tab = "store"
 	TabInspect    Tab = "inspect"
 	TabClients    Tab = "clients"
@@ -35,7 +35,7 @@ type TabGroup struct {
 
 // Folds records which parts of the page are folded away (true) or open (false). Panels and Logs apply only in modes
 // that have no side panel. Ring is set while the logs are the subject: the cluster is then small, or hidden on a phone.
-type Folds struct{ Panels, Logs, Diagram, Room, Ring bool }
+type Folds struct{ Panels, Logs, Timeline, Room, Ring bool }
 
 // foldablePart links the name of a part of the page to its field in Folds.
 type foldablePart struct {
@@ -45,7 +45,7 @@ type foldablePart struct {
 
 func (f *Folds) foldableParts() [5]foldablePart {
 	return [5]foldablePart{
-		{"panels", &f.Panels}, {"logs", &f.Logs}, {"diagram", &f.Diagram}, {"room", &f.Room}, {"ring", &f.Ring},
+		{"panels", &f.Panels}, {"logs", &f.Logs}, {"timeline", &f.Timeline}, {"room", &f.Room}, {"ring", &f.Ring},
 	}
 }
 
@@ -100,7 +100,7 @@ func (l *Layout) ShowTab(t Tab) {
 	l.storage.Store(storageKeyTab, string(t))
 }
 
-// ToggleFold folds a part of the page away or back: "diagram" or "room".
+// ToggleFold folds a part of the page away or back: "timeline" or "room".
 func (l *Layout) ToggleFold(name string) {
 	for _, part := range l.Fold.foldableParts() {
 		if part.name == name {
@@ -115,7 +115,7 @@ func (l *Layout) ToggleFold(name string) {
 func (w *Workspace) VisibleFolds() Folds {
 	folds := w.Fold
 	if w.PlaygroundStage() == scenario.StageFlow {
-		folds.Diagram = !w.opensTimelineUnderFlow
+		folds.Timeline = !w.opensTimelineUnderFlow
 	}
 	return folds
 }
@@ -125,7 +125,7 @@ func (w *Workspace) ToggleTimeline() {
 	if w.PlaygroundStage() == scenario.StageFlow {
 		w.opensTimelineUnderFlow = !w.opensTimelineUnderFlow
 	} else {
-		w.ToggleFold("diagram")
+		w.ToggleFold("timeline")
 	}
 }
 
@@ -147,7 +147,7 @@ func (l *Layout) SetTheme(theme string) {
 // ShowFigureParts shows the parts in a comma-separated list, and folds the others away.
 func (l *Layout) ShowFigureParts(list string) {
 	shows := func(part string) bool { return slices.Contains(strings.Split(list, ","), part) }
-	l.Fold.Logs, l.Fold.Diagram = !shows("logs"), !shows("diagram")
+	l.Fold.Logs, l.Fold.Timeline = !shows("logs"), !shows("timeline")
 	l.Fold.Panels = !shows("feed") && !shows("inspector") && !shows("pseudocode")
 	switch {
 	case shows("inspector"):
@@ -168,7 +168,7 @@ func (w *Workspace) Tabs() []TabGroup {
 	state, rules := []Tab{TabStore, TabInspect, TabClients}, []Tab{TabRules, TabCode}
 	settings := []Tab{TabParameters}
 	if w.Narrow {
-		events = append(events, TabDiagram)
+		events = append(events, TabTimeline)
 	}
 	if s.HasPlugin() {
 		rules = []Tab{TabEngine}
@@ -198,7 +198,7 @@ func (w *Workspace) VisibleTab() Tab {
 	switch w.Tab {
 	case TabRules, TabCode, TabSource, TabEngine:
 		candidates = append(candidates, TabEngine, TabRules, TabCode)
-	case TabDiagram:
+	case TabTimeline:
 		candidates = append(candidates, TabEvents)
 	}
 	tabs := w.Tabs()
@@ -210,7 +210,7 @@ func (w *Workspace) VisibleTab() Tab {
 	return TabLogs
 }
 
-// IsPanelVisible reports whether the picture t is visible. t must be TabLogs or TabDiagram.
+// IsPanelVisible reports whether the picture t is visible. t must be TabLogs or TabTimeline.
 func (w *Workspace) IsPanelVisible(t Tab) bool {
 	switch {
 	case w.Traits().HasSidePanel && (t == TabLogs || w.Narrow):
@@ -218,5 +218,5 @@ func (w *Workspace) IsPanelVisible(t Tab) bool {
 	case t == TabLogs:
 		return !w.Fold.Logs
 	}
-	return !w.VisibleFolds().Diagram
+	return !w.VisibleFolds().Timeline
 }

@@ -30,7 +30,7 @@ func TestTheThemeFollowsTheSystemUnlessAnotherIsChosen(t *testing.T) {
 
 func TestFoldsAndTheTabAreKept(t *testing.T) {
 	p := pagetest.NewVisitor(t, pagetest.Storage{})
-	for _, c := range [][2]string{{"room", "room"}, {"diagram", "diagram room"}, {"room", "diagram"}, {"diagram", "none"}} {
+	for _, c := range [][2]string{{"room", "room"}, {"timeline", "timeline room"}, {"room", "timeline"}, {"timeline", "none"}} {
 		p.ToggleFold(c[0])
 		pagetest.Expect(t, "the folds", p.Stored["fold"], c[1])
 		pagetest.Expect(t, "the folds that are read", workspace.ParseFolds(c[1]), p.Fold)
@@ -41,16 +41,16 @@ func TestFoldsAndTheTabAreKept(t *testing.T) {
 }
 
 func TestWhichPanelIsShown(t *testing.T) {
-	for chosen, want := range map[workspace.Tab]string{ // the page, and whether the logs and the diagram are visible
-		"":                   "logs true true; logs true false",
-		workspace.TabDiagram: "events false true; diagram false true",
-		workspace.TabCode:    "code false true; code false false",
-		workspace.TabCompare: "logs true true; logs true false", // nothing is compared
+	for chosen, want := range map[workspace.Tab]string{ // the page, and whether the logs and the timeline are visible
+		"":                    "logs true true; logs true false",
+		workspace.TabTimeline: "events false true; timeline false true",
+		workspace.TabCode:     "code false true; code false false",
+		workspace.TabCompare:  "logs true true; logs true false", // nothing is compared
 	} {
 		p := pagetest.NewVisitor(t, pagetest.Storage{})
 		p.Tab = chosen
 		shown := func() string {
-			return fmt.Sprintf("%s %t %t", p.VisibleTab(), p.IsPanelVisible(workspace.TabLogs), p.IsPanelVisible(workspace.TabDiagram))
+			return fmt.Sprintf("%s %t %t", p.VisibleTab(), p.IsPanelVisible(workspace.TabLogs), p.IsPanelVisible(workspace.TabTimeline))
 		}
 		wide := shown()
 		p.Narrow, p.IsSheetUp = true, true
@@ -102,9 +102,9 @@ func TestALinkShowsNoOtherRunWhileItLoads(t *testing.T) {
 func TestAnAddressChoosesTheParts(t *testing.T) {
 	r := pagetest.Recorded(t)
 	code, _ := r.Link()
-	for view, want := range map[string]string{"ring": "logs false", "feed": "events false", "diagram,pseudocode,inspector": "inspect true"} {
+	for view, want := range map[string]string{"ring": "logs false", "feed": "events false", "timeline,pseudocode,inspector": "inspect true"} {
 		p := pagetest.LoadAt(t, code+"&view="+view, pagetest.Storage{})
-		pagetest.Expect(t, "the panel and the diagram of "+view, fmt.Sprintf("%s %t", p.VisibleTab(), p.IsPanelVisible(workspace.TabDiagram)), want)
+		pagetest.Expect(t, "the panel and the timeline of "+view, fmt.Sprintf("%s %t", p.VisibleTab(), p.IsPanelVisible(workspace.TabTimeline)), want)
 	}
 	pagetest.Expect(t, "the order of parts", fmt.Sprint((&figure.Figure{Look: snippet.Look{View: "feed,log,ring"}}).Parts()), "[ring feed]")
 }
@@ -132,10 +132,10 @@ func TestTheFeedTurnsWithinItsPages(t *testing.T) {
 	pagetest.Expect(t, "the page of a feed with other lines", p.Feed.PagesBack, 0)
 }
 
-func TestTheDiagramFollowsOnlyACursorInItsWindow(t *testing.T) {
+func TestTheTimelineFollowsOnlyACursorInItsWindow(t *testing.T) {
 	p := pagetest.PausedAt(t, pagetest.LedByN4, 100*ms)
 	for left, follows := range map[consensus.Time]bool{79 * ms: false, 80 * ms: true, 100 * ms: true, 101 * ms: false} {
-		p.Diagram.ShowWindow(left, 20*ms)
+		p.Timeline.ShowWindow(left, 20*ms)
 		pagetest.Expect(t, fmt.Sprint("the window from ", left, " follows"), p.Player.FollowsCursor, follows)
 	}
 }
@@ -169,22 +169,22 @@ func TestALongFrameDoesNotMakeTheRunJump(t *testing.T) {
 	pagetest.Expect(t, "the moment", p.Player.T(), p.Player.Speed.VirtualDuration(second/10))
 }
 
-func TestTheDiagramKeepsItsZoomAndFollowsTheRun(t *testing.T) {
+func TestTheTimelineKeepsItsZoomAndFollowsTheRun(t *testing.T) {
 	p := pagetest.PausedAt(t, pagetest.LedByN4, 500*ms)
 	p.SetSkipQuietTime(false) // for a linear axis
-	p.Diagram.Window()
-	p.Diagram.ResetWindow()
+	p.Timeline.Window()
+	p.Timeline.ResetWindow()
 	shows := func() string {
-		w := p.Diagram.Window()
+		w := p.Timeline.Window()
 		return fmt.Sprint(w.Start/ms*ms, " to ", (w.Start+w.Span)/ms*ms)
 	}
 	pagetest.Expect(t, "the window at first", shows(), "460ms to 620ms")
-	p.Diagram.Zoom(2)
+	p.Timeline.Zoom(2)
 	pagetest.Expect(t, "the window after a zoom around the cursor", shows(), "480ms to 560ms")
-	p.Diagram.ShowWindow(0, 80*ms)
+	p.Timeline.ShowWindow(0, 80*ms)
 	pagetest.Expect(t, "the window after it was moved away", shows(), "0s to 80ms")
 	p.JumpTo(300 * ms)
-	if w := p.Diagram.Window(); w.Start > 300*ms || w.Start+w.Span < 300*ms || w.Span != 80*ms {
+	if w := p.Timeline.Window(); w.Start > 300*ms || w.Start+w.Span < 300*ms || w.Span != 80*ms {
 		t.Errorf("after a jump to 300ms the window is %s", shows())
 	}
 }

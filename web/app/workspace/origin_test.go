@@ -149,7 +149,7 @@ func TestADamagedMomentInTheStorageIsTheBeginning(t *testing.T) {
 func TestAnExportEndsWithWhatWasSeen(t *testing.T) {
 	p, out := pagetest.PausedAt(t, pagetest.LedByN4, 100*ms), &pagetest.Platform{}
 	p.SetPlatform(out)
-	p.Diagram.ShowWindow(-20*ms, second)
+	p.Timeline.ShowWindow(-20*ms, second)
 	p.Share.Export("mermaid", p.Scene(p.Side()))
 	pagetest.Expect(t, "the order", fmt.Sprint(out.Order.FileName, " ", out.Order.From, out.Order.Until), fmt.Sprint("parley.mmd ", 0, int64(100*ms)))
 	pagetest.Expect(t, "the status", p.Share.ExportStatus, "")

@@ -64,7 +64,7 @@ func TestTheChosenPictureTravels(t *testing.T) {
 	_, address, _ := strings.Cut(link, "#")
 	other := pagetest.LoadAt(t, address, pagetest.Storage{})
 	pagetest.Expect(t, "in a link", shownStage(other), scenario.StageRows)
-	pagetest.Expect(t, "the link leaves the diagram", other.IsPanelVisible(workspace.TabDiagram), true)
+	pagetest.Expect(t, "the link leaves the timeline", other.IsPanelVisible(workspace.TabTimeline), true)
 	pagetest.Expect(t, "a picture that does not fit", shownStage(pagetest.LoadAt(t, address+"&view=chain", pagetest.Storage{})), scenario.StageRing)
 
 	p.Acted(func() { p.NewRuns.ChooseAlgorithm("multipaxos") })
@@ -159,7 +159,7 @@ func TestThePageDoesNotRepeatThePicture(t *testing.T) {
 	expect := func(stage scenario.Stage, want string) { // the picker, the panel, and whether the Timeline is open
 		t.Helper()
 		p.ChooseStage(stage)
-		got := fmt.Sprintf("%v %s %t", p.PickerStages(p.Side()), p.VisibleTab(), p.IsPanelVisible(workspace.TabDiagram))
+		got := fmt.Sprintf("%v %s %t", p.PickerStages(p.Side()), p.VisibleTab(), p.IsPanelVisible(workspace.TabTimeline))
 		pagetest.Expect(t, string(stage), got, want)
 	}
 	expect(scenario.StageRows, "[rows flow] logs true") // rows repeat a part of the logs, but the story is in that panel

@@ -38,7 +38,7 @@ type Workspace struct {
 	NewRuns   NewRuns
 	Replay    Replay
 	Store     Store
-	Diagram   Diagram
+	Timeline  Timeline
 	Feed      Feed
 
 	Popover      Popover
@@ -64,7 +64,7 @@ func New(ports []player.Port, storage player.Storage) *Workspace {
 	w.Actions.ws, w.Requests.ws, w.Selection.ws, w.History.ws = w, w, w, w
 	w.NewRuns.ws, w.Replay.ws, w.Delivery.ws, w.Feed.ws = w, w, w, w
 	w.Store = Store{ws: w, storedValues: map[string]string{}}
-	w.Diagram = Diagram{ws: w, window: timeline.Window{Span: spanDefault}}
+	w.Timeline = Timeline{ws: w, window: timeline.Window{Span: spanDefault}}
 	w.EnterMode(Playground{w}, w.Player)
 	w.Store.restorePreferences()
 	w.Forms.reset(scenario.Defaults(), nil)
@@ -174,7 +174,7 @@ func (w *Workspace) ShowOpenedRun() {
 		w.Opening.Then = nil
 		do()
 	}
-	w.Diagram.ResetWindow()
+	w.Timeline.ResetWindow()
 	w.showNamedByLink()
 	w.Share.Verify()
 	if w.Library == nil && w.Traits().HasLibrary {

@@ -60,7 +60,7 @@ func TestFilesOfEachKind(t *testing.T) {
 		t.Fatalf("did not decode all %d events: %v", events, err)
 	}
 	for kind, has := range map[string]string{
-		"ring": "</svg>", "diagram": "</svg>", "moving": "<animate", "mermaid": "sequenceDiagram", "json": `"kind":"end"`,
+		"ring": "</svg>", "timeline": "</svg>", "moving": "<animate", "mermaid": "sequenceDiagram", "json": `"kind":"end"`,
 	} {
 		file := export.File{Kind: kind, Scene: scene.Still(run, run.CursorAt(300*ms)), Range: export.Range{From: 100 * ms, Until: 500 * ms}, Script: opened.Script}
 		b, err := file.Encode()

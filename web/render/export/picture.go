@@ -31,7 +31,7 @@ func describePicture(s *view.Scene, scheme display.Scheme, timeLabel string) dis
 	return display.Document{Title: s.Run.Protocol.Title + ", " + timeLabel, Scheme: scheme}
 }
 
-// Picture returns one of scene.Pictures as a standalone SVG file. The diagram and the message flow show the scene's time
+// Picture returns one of scene.Pictures as a standalone SVG file. The timeline and the message flow show the scene's time
 // range, and the others its moment. For the message flow, size is as in scene.FlowForPrint.
 func Picture(part string, s view.Scene, size Size, scheme display.Scheme) []byte {
 	if part == "flow" {
@@ -40,8 +40,8 @@ func Picture(part string, s view.Scene, size Size, scheme display.Scheme) []byte
 	}
 	size = size.clamped()
 	timeLabel := wording.FormatTime(s.Cursor.T)
-	if part == "diagram" {
-		timeLabel = Range{s.DiagramStart, s.DiagramStart + s.DiagramSpan}.String()
+	if part == "timeline" {
+		timeLabel = Range{s.TimelineStart, s.TimelineStart + s.TimelineSpan}.String()
 	}
 	return scene.SVG(part, s, size.W, size.H, describePicture(&s, scheme, timeLabel))
 }

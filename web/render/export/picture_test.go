@@ -47,10 +47,10 @@ func TestPicturesStandAlone(t *testing.T) {
 		run, _, _, _ := run(t, "engine "+engine+"\nnodes 5\nclients 1\nat 5ms request c1: set <script>alert(1)</script> \"]]>&\"\nat 400ms crash n2\n", 600*ms)
 		for _, moment := range []consensus.Time{0, 30, 300, 450, 600} {
 			at := run.CursorAt(moment * ms)
-			s := view.Scene{Run: run, Cursor: at, Frontier: at.T, DiagramSpan: at.T + ms, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
+			s := view.Scene{Run: run, Cursor: at, Frontier: at.T, TimelineSpan: at.T + ms, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
 			pictures := map[string][]byte{
 				"ring": export.Picture("ring", s, export.Size{640, 480}, display.Both), "logs": export.Picture("logs", s, export.Size{W: 640}, display.Dark),
-				"diagram": export.Picture("diagram", s, export.Size{1, 1e9}, display.Light),
+				"timeline": export.Picture("timeline", s, export.Size{1, 1e9}, display.Light),
 			}
 			if at.T > 0 {
 				b, err := export.MovingPicture(s, export.Range{From: max(0, at.T-100*ms), Until: at.T}, annotations.Markers, export.Size{640, 480}, display.Both)

@@ -255,7 +255,7 @@ function interpolate(points, x) {
 }
 
 // showCard lays the page out as the program does for a walkthrough.
-function showCard(fold = "panels logs diagram") {
+function showCard(fold = "panels logs timeline") {
     const page = find("#app").dataset;
     Object.assign(page, {lesson: "", mode: "lesson"});
     delete page.sidePanel;

@@ -94,24 +94,24 @@ func describeRulesOff(p *player.Player) (text string) {
 	return cmp.Or(text, texts.Get("compare.all-on"))
 }
 
-// Milestones returns the moments that the diagrams of a comparison mark: the first leader and the first answer since the
-// last fault, or since the beginning. Each diagram shows the moments of both sides.
-func Milestones(w *workspace.Workspace) (byDiagram [2][]timeline.Milestone) {
+// Milestones returns the moments that the timelines of a comparison mark: the first leader and the first answer since the
+// last fault, or since the beginning. Each timeline shows the moments of both sides.
+func Milestones(w *workspace.Workspace) (byTimeline [2][]timeline.Milestone) {
 	if !w.Player.IsComparing() {
-		return byDiagram
+		return byTimeline
 	}
 	var bySide [2][]timeline.Milestone
 	for i, s := range w.Player.Sides {
 		bySide[i] = sideMilestones(s)
 	}
 	for i := range bySide {
-		byDiagram[i] = bySide[i]
+		byTimeline[i] = bySide[i]
 		for _, milestone := range bySide[1-i] {
 			milestone.InOtherRun = true
-			byDiagram[i] = append(byDiagram[i], milestone)
+			byTimeline[i] = append(byTimeline[i], milestone)
 		}
 	}
-	return byDiagram
+	return byTimeline
 }
 
 // sideMilestones returns the milestones that one side has reached.

@@ -120,10 +120,10 @@ func (d *Draft) svg(still view.Scene) []byte {
 	case slices.Contains(places, "ring"):
 	case slices.Contains(places, "logs"):
 		part, size.H = "logs", logs.Height(d.run)
-	case slices.Contains(places, "diagram"):
+	case slices.Contains(places, "timeline"):
 		from, until := d.timeRange()
-		still.DiagramStart, still.DiagramSpan = from, max(until-from, consensus.Millisecond)
-		part, size = "diagram", export.Size{W: 1200, H: 480}
+		still.TimelineStart, still.TimelineSpan = from, max(until-from, consensus.Millisecond)
+		part, size = "timeline", export.Size{W: 1200, H: 480}
 	}
 	return export.Picture(part, still, size, display.Schemes[cmp.Or(d.look.Theme, "light")])
 }

@@ -179,7 +179,7 @@ func (d *Draft) PosterName() string { return d.elementID() + ".svg" }
 // hasPosterFile reports whether the author has saved the poster of the figure as it is now.
 func (d *Draft) hasPosterFile() bool { return d.posterOf != nil && d.figureEquals(d.posterOf) }
 
-// posterBytesMax limits the SVG that a snippet contains. A busy diagram can be far larger than an article.
+// posterBytesMax limits the SVG that a snippet contains. A busy timeline can be far larger than an article.
 const posterBytesMax = 250_000
 
 // poster returns the figure before it plays, as SVG. width is in pixels. A picture that exceeds

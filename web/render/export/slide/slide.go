@@ -28,7 +28,7 @@ type Slide struct {
 	Title         string
 	Markers       []scenario.Marker // in the order of time
 	View          string            // as in scene.Figure
-	From, Until   consensus.Time    // what a GIF plays, and what the diagram covers
+	From, Until   consensus.Time    // what a GIF plays, and what the timeline covers
 	Dark          bool
 	Width, Height int // in pixels
 	Rasterize     Rasterizer
@@ -39,7 +39,7 @@ const pngScale = 2
 
 // PNG returns a still of the slide's run at twice the slide's size.
 func (s *Slide) PNG(still view.Scene) ([]byte, error) {
-	if still.Cursor.T > s.From { // otherwise the diagram would be empty, because it draws only the past
+	if still.Cursor.T > s.From { // otherwise the timeline would be empty, because it draws only the past
 		s.coverRange(&still)
 	}
 	return encodePNG(s.render(still, scene.StillCaption(s.Run, still.Cursor, s.Markers), pngScale))
@@ -61,14 +61,14 @@ func encodePNG(picture image.Image) ([]byte, error) {
 func (s *Slide) renderFrame(at view.Cursor, caption string, isPause bool) *image.RGBA {
 	moment := scene.Still(s.Run, at)
 	moment.Motionless, moment.IsStill = isPause, false
-	s.coverRange(&moment) // a scrolling diagram would change most pixels in every frame
+	s.coverRange(&moment) // a scrolling timeline would change most pixels in every frame
 	return s.render(moment, caption, 1)
 }
 
-// coverRange makes a scene's diagram cover the slide's time range, and the cursor.
+// coverRange makes a scene's timeline cover the slide's time range, and the cursor.
 func (s *Slide) coverRange(moment *view.Scene) {
-	moment.DiagramStart = min(s.From, moment.Cursor.T)
-	moment.DiagramSpan = max(max(s.Until, moment.Cursor.T)-moment.DiagramStart, consensus.Millisecond)
+	moment.TimelineStart = min(s.From, moment.Cursor.T)
+	moment.TimelineSpan = max(max(s.Until, moment.Cursor.T)-moment.TimelineStart, consensus.Millisecond)
 }
 
 func (s *Slide) render(moment view.Scene, caption string, zoom int) *image.RGBA {

@@ -20,7 +20,7 @@ type Pick struct {
 	NetworkLink [2]consensus.NodeID
 	Entry       consensus.Index   // in Node's log
 	Event       int               // event number + 1; 0: none
-	T           consensus.Time    // the time under the pointer on the diagram or the scrubber; -1: none
+	T           consensus.Time    // the time under the pointer on the timeline or the scrubber; -1: none
 	Step        int               // the number of a step's first event + 1; 0: none. Unlike Event, it does not move the cursor.
 	Line        int               // the number of the event with which a line of the story begins + 1; 0: none
 	Move        Move              // what picking does, instead of selecting
@@ -58,9 +58,9 @@ type Scene struct {
 	Frontier       consensus.Time    // the latest moment that the visitor has seen; painters must not show later events
 	Quorums        [2]NamedQuorum    // drawn instead of the quorums of the moment, unless they are empty
 	Pointer        Pointer
-	DiagramSpan    consensus.Time
-	DiagramScale   *Scale // shortens quiet periods within the diagram's time range; nil for a linear axis
-	DiagramStart   consensus.Time
+	TimelineSpan   consensus.Time
+	TimelineScale  *Scale // shortens quiet periods within the timeline's time range; nil for a linear axis
+	TimelineStart  consensus.Time
 	FlowStart      consensus.Time // where a still of the message flow begins
 	FlowDetail     string         // how far that still is folded; see scene.Excerpt
 }

@@ -360,7 +360,7 @@ func TestRealRunsCanBeDrawnAtEveryMoment(t *testing.T) {
 	roles := map[string]bool{}
 	for at := consensus.Time(0); at <= 3500*consensus.Millisecond; at += 7 * consensus.Millisecond {
 		s := view.Scene{
-			Run: run, Cursor: run.CursorAt(at), Frontier: at, DiagramStart: at - 100*consensus.Millisecond, DiagramSpan: 130 * consensus.Millisecond,
+			Run: run, Cursor: run.CursorAt(at), Frontier: at, TimelineStart: at - 100*consensus.Millisecond, TimelineSpan: 130 * consensus.Millisecond,
 			Selected: view.Pick{Message: uint32(at / consensus.Millisecond), T: -1}, Hover: view.Pick{Node: 2, T: -1},
 		}
 		for i, p := range painters {
@@ -425,7 +425,7 @@ func TestPlaceOfAMessageNeverGoesBack(t *testing.T) {
 	}
 }
 
-// What a repaint may cost: a ring of 9 nodes with 500 messages, a diagram of 5,000 events.
+// What a repaint may cost: a ring of 9 nodes with 500 messages, a timeline of 5,000 events.
 func BenchmarkRing(b *testing.B) {
 	run, at := scenetest.SampleBusy(9, 500)
 	scenetest.Benchmark(b, &cluster.Picture{}, view.Scene{Run: run, Cursor: run.CursorAt(at), Frontier: at})

@@ -37,7 +37,7 @@ func hasSameLogs(drawn, current view.Scene) bool {
 	drawn.Cursor.T = current.Cursor.T
 	drawn.Motionless = current.Motionless
 	drawn.Frontier = current.Frontier
-	drawn.DiagramStart, drawn.DiagramSpan = current.DiagramStart, current.DiagramSpan
+	drawn.TimelineStart, drawn.TimelineSpan = current.TimelineStart, current.TimelineSpan
 	return drawn == current
 }
 

@@ -14,9 +14,9 @@ import (
 func TestStandalonePictures(t *testing.T) {
 	run := scenetest.Simulate(t, scenetest.Troubled, 1250*consensus.Millisecond)
 	moment := 1230 * consensus.Millisecond
-	s := view.Scene{Run: run, Cursor: run.CursorAt(moment), Frontier: moment, DiagramStart: moment - 100*consensus.Millisecond, DiagramSpan: 130 * consensus.Millisecond,
+	s := view.Scene{Run: run, Cursor: run.CursorAt(moment), Frontier: moment, TimelineStart: moment - 100*consensus.Millisecond, TimelineSpan: 130 * consensus.Millisecond,
 		Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
-	for _, name := range []string{"ring", "logs", "diagram"} {
+	for _, name := range []string{"ring", "logs", "timeline"} {
 		for _, scheme := range []display.Scheme{display.Both, display.Light, display.Dark} {
 			b := SVG(name, s, 800, 400, display.Document{Title: "x < y", Description: "z & z", Scheme: scheme})
 			var picture scenetest.Element

@@ -12,7 +12,7 @@ import (
 	"parley/web/render/picture/timeline"
 )
 
-// Nine nodes under load, on a small laptop: all rows of the logs are seen, and a diagram of some seconds
+// Nine nodes under load, on a small laptop: all rows of the logs are seen, and a timeline of some seconds
 // has a bar for each node instead of thousands of lines.
 func TestNineNodesUnderLoadStayLegible(t *testing.T) {
 	const end = 5 * consensus.Second
@@ -20,7 +20,7 @@ func TestNineNodesUnderLoadStayLegible(t *testing.T) {
 	draw := func(p interface {
 		Draw(*display.List, float64, float64, *view.Scene)
 	}, w, h float64, span consensus.Time) []display.Shape {
-		s := view.Scene{Run: run, Cursor: run.CursorAt(end), Frontier: end, DiagramStart: end - span, DiagramSpan: span, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
+		s := view.Scene{Run: run, Cursor: run.CursorAt(end), Frontier: end, TimelineStart: end - span, TimelineSpan: span, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
 		var list display.List
 		list.Begin()
 		p.Draw(&list, w, h, &s)

@@ -76,21 +76,21 @@ var FigureSpeeds = [...]string{"0.5", "1", "2", "5"}
 // Sizes of the parts of a figure. The style sheet embed.css repeats titleBarHeight, captionLineHeight
 // and the heights of the scrubber.
 const (
-	titleBarHeight       = 28
-	partNameHeight       = 28 // parts have names only if there are several
-	captionLineHeight    = 20
-	captionPaddingY      = 8  // above and below a caption, together
-	captionPaddingX      = 32 // left and right of a caption, together
-	unusedLineWidth      = 30 // the average unused width of a caption's line
-	buttonRowHeight      = 36 // the buttons with which the reader acts
-	wideScrubberHeight   = 45 // the scrubber with its buttons
-	narrowScrubberHeight = 85 // the buttons have a row of their own, so that a finger can hit the markers
-	ringHeight           = 300
-	ringExtraPerNode     = 12 // for each node after the fifth
-	diagramAxisAndMargin = 28
-	figureLaneHeight     = 25 // one lane of the diagram
-	feedHeight           = 150
-	panelHeight          = 250 // the inspector or the pseudocode
+	titleBarHeight        = 28
+	partNameHeight        = 28 // parts have names only if there are several
+	captionLineHeight     = 20
+	captionPaddingY       = 8  // above and below a caption, together
+	captionPaddingX       = 32 // left and right of a caption, together
+	unusedLineWidth       = 30 // the average unused width of a caption's line
+	buttonRowHeight       = 36 // the buttons with which the reader acts
+	wideScrubberHeight    = 45 // the scrubber with its buttons
+	narrowScrubberHeight  = 85 // the buttons have a row of their own, so that a finger can hit the markers
+	ringHeight            = 300
+	ringExtraPerNode      = 12 // for each node after the fifth
+	timelineAxisAndMargin = 28
+	figureLaneHeight      = 25 // one lane of the timeline
+	feedHeight            = 150
+	panelHeight           = 250 // the inspector or the pseudocode
 )
 
 // StackedRingHeight is the height of the ring above other parts in a narrow figure, which must fit on a phone.

@@ -26,7 +26,7 @@ func TestFigureHeights(t *testing.T) {
 		{"more nodes", height(Figure{View: "logs", NodeCount: 3}, 640), height(Figure{View: "logs", NodeCount: 9}, 640)},
 		{"more nodes in a ring", height(Figure{}, 640), height(Figure{NodeCount: 9}, 640)},
 		{"slots", height(Figure{View: "logs"}, 640), height(Figure{View: "logs", HasChoices: true}, 640)},
-		{"clients", height(Figure{View: "diagram"}, 640), height(Figure{View: "diagram", ClientCount: 2}, 640)},
+		{"clients", height(Figure{View: "timeline"}, 640), height(Figure{View: "timeline", ClientCount: 2}, 640)},
 		{"buttons", height(Figure{}, 640), height(Figure{CanAct: true}, 640)},
 	} {
 		if c.large <= c.small {
@@ -50,8 +50,8 @@ func TestFigureGrid(t *testing.T) {
 		view         string
 		narrow, wide int
 	}{
-		{"", 2, 2}, {"ring", 2, 2}, {"logs", 2, 2}, {"ring,logs", 3, 2}, {"diagram,feed", 3, 3},
-		{"ring,logs,diagram,feed,inspector,pseudocode", 7, 6}, {"cinema", 2, 2},
+		{"", 2, 2}, {"ring", 2, 2}, {"logs", 2, 2}, {"ring,logs", 3, 2}, {"timeline,feed", 3, 3},
+		{"ring,logs,timeline,feed,inspector,pseudocode", 7, 6}, {"cinema", 2, 2},
 	} {
 		f := Figure{View: c.view, NodeCount: 5}
 		for wide, want := range map[bool]int{false: c.narrow, true: c.wide} {

@@ -15,16 +15,16 @@ import (
 	"parley/web/render/text/narrate"
 )
 
-// StillDiagramSpan is the length of time that the diagram of a still picture shows.
-const StillDiagramSpan = 160 * consensus.Millisecond
+// StillTimelineSpan is the length of time that the timeline of a still picture shows.
+const StillTimelineSpan = 160 * consensus.Millisecond
 
-// Still returns the scene for a still picture of a moment. In a diagram, the moment is at three quarters of the width.
+// Still returns the scene for a still picture of a moment. In a timeline, the moment is at three quarters of the width.
 func Still(run *view.Run, at view.Cursor) view.Scene {
 	nothing := view.Pick{T: -1} // -1 means no time
 	return view.Scene{
 		Run: run, Cursor: at, Frontier: at.T, Motionless: true, IsStill: true,
 		Selected: nothing, Hover: nothing,
-		DiagramSpan: StillDiagramSpan, DiagramStart: max(0, at.T-StillDiagramSpan*3/4),
+		TimelineSpan: StillTimelineSpan, TimelineStart: max(0, at.T-StillTimelineSpan*3/4),
 	}
 }
 

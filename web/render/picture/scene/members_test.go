@@ -36,11 +36,11 @@ func TestMembersAndMechanismsAreDrawn(t *testing.T) {
 	var seen []string
 	var pictures strings.Builder
 	for at := consensus.Time(0); at <= end; at += 10 * consensus.Millisecond {
-		s := view.Scene{Run: run, Cursor: run.CursorAt(at), Frontier: end, DiagramSpan: end}
+		s := view.Scene{Run: run, Cursor: run.CursorAt(at), Frontier: end, TimelineSpan: end}
 		for _, row := range Legend(&s, true) {
 			seen = append(seen, row.Name)
 		}
-		for _, part := range []string{"ring", "logs", "diagram"} {
+		for _, part := range []string{"ring", "logs", "timeline"} {
 			pictures.Write(SVG(part, s, 900, 500, display.Document{}))
 		}
 	}

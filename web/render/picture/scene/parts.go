@@ -41,9 +41,9 @@ var parts = []part{
 		height: func(f *Figure) int { return int(logs.HeightOf(f.NodeCount, f.HasChoices)) },
 	},
 	{
-		name: "diagram", picture: func() picture.Picture { return &timeline.Timeline{EventIndex: new(timeline.EventIndex)} },
-		title:  func(run *view.Run) string { return run.Lang.Get("diagram.title") },
-		height: func(f *Figure) int { return diagramAxisAndMargin + figureLaneHeight*(f.NodeCount+f.ClientCount) },
+		name: "timeline", picture: func() picture.Picture { return &timeline.Timeline{EventIndex: new(timeline.EventIndex)} },
+		title:  func(run *view.Run) string { return run.Lang.Get("timeline.title") },
+		height: func(f *Figure) int { return timelineAxisAndMargin + figureLaneHeight*(f.NodeCount+f.ClientCount) },
 	},
 	{name: "flow", picture: func() picture.Picture { return new(flow.Picture) }, onPage: true},
 	{name: "rows", picture: func() picture.Picture { return new(cluster.Picture) }, onPage: true, describe: cluster.Describe},

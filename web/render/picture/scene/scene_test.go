@@ -57,12 +57,12 @@ func TestDrawingsArePureFunctionsOfTheScene(t *testing.T) {
 func TestNothingBeyondTheFrontierIsShown(t *testing.T) {
 	run, at := scenetest.Samples["work"]()
 	whole := scenetest.SceneAt(run, at)
-	whole.DiagramStart = 0
-	whole.DiagramSpan = run.CursorAfter(run.Len()).T
+	whole.TimelineStart = 0
+	whole.TimelineSpan = run.CursorAfter(run.Len()).T
 
 	known := whole
 	known.Run = beginning(t, run, run.CountEventsUntil(at))
-	for _, kind := range []string{"diagram", "scrubber"} {
+	for _, kind := range []string{"timeline", "scrubber"} {
 		if scenetest.Printed(painters()[kind], whole) != scenetest.Printed(painters()[kind], known) {
 			t.Errorf("%s: what happens after the frontier changes what is drawn before it", kind)
 		}

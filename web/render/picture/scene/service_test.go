@@ -15,12 +15,12 @@ import (
 
 const ms = consensus.Millisecond
 
-// The ring and the diagram say how long a client is paused, what the storage holds, and that
+// The ring and the timeline say how long a client is paused, what the storage holds, and that
 // exclusion was lost.
 func TestAPausedClientAndTheStorageAreDrawn(t *testing.T) {
 	_, script, _ := library.Find("raft-lock-paused")
 	run := scenetest.Simulate(t, script, 800*ms)
-	ring, diagram := &cluster.Picture{}, &timeline.Timeline{EventIndex: new(timeline.EventIndex)}
+	ring, lanes := &cluster.Picture{}, &timeline.Timeline{EventIndex: new(timeline.EventIndex)}
 	for _, c := range []struct {
 		at       consensus.Time
 		ring     []string
@@ -31,7 +31,7 @@ func TestAPausedClientAndTheStorageAreDrawn(t *testing.T) {
 		{500 * ms, []string{"paused 400\u202fms", "report: c2"}, "", "paused 400\u202fms"},
 		{700 * ms, []string{"report: c1"}, "yes", "storage"},
 	} {
-		s := view.Scene{Run: run, Cursor: run.CursorAt(c.at), Frontier: c.at, DiagramStart: 150 * ms, DiagramSpan: 600 * ms}
+		s := view.Scene{Run: run, Cursor: run.CursorAt(c.at), Frontier: c.at, TimelineStart: 150 * ms, TimelineSpan: 600 * ms}
 		var list display.List
 		draw := func(p interface {
 			Draw(*display.List, float64, float64, *view.Scene)
@@ -55,8 +55,8 @@ func TestAPausedClientAndTheStorageAreDrawn(t *testing.T) {
 		if lost != c.lost {
 			t.Errorf("at %v the storage has lost exclusion: %q, want %q", c.at, lost, c.lost)
 		}
-		if said, _ := draw(diagram); !slices.Contains(said, c.timeline) {
-			t.Errorf("at %v the diagram does not say %q: %q", c.at, c.timeline, said)
+		if said, _ := draw(lanes); !slices.Contains(said, c.timeline) {
+			t.Errorf("at %v the timeline does not say %q: %q", c.at, c.timeline, said)
 		}
 		at := ring.Prepare(nil, 900, 420, &s).Service
 		if pick := ring.Pick(at, 20, 900, 420, &s); pick.Node != consensus.Service {

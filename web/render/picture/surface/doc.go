@@ -11,7 +11,7 @@
 //     and in browsers without canvases for workers, the same script draws on the page.
 //   - Everything that changes with every repaint is on a canvas, even the arcs of timers. SVG elements
 //     change only when something happens, so the browser rarely has to compute a layout.
-//   - A list that equals the last one is not sent at all. The diagram is drawn when it has
+//   - A list that equals the last one is not sent at all. The timeline is drawn when it has
 //     moved by a pixel of the screen, and at least ten times a second; the logs are drawn
 //     when an event has happened. During playback, package browser may ask for both less often.
 //

@@ -18,7 +18,7 @@ type Events struct {
 	Pick   func(p view.Pick)               // something was selected: click, tap, Enter
 	Hover  func(p view.Pick)               // the pointer is over something; the Pick is empty when it leaves
 	Menu   func(p view.Pick, x, y float64) // right click or long press, at clientX and clientY
-	Window func(left, span consensus.Time) // the diagram was moved or zoomed
+	Window func(left, span consensus.Time) // the timeline was moved or zoomed
 	Seek   func(t consensus.Time)          // the scrubber was dragged to a time
 }
 

@@ -27,22 +27,22 @@ type axes struct {
 
 // Heights in pixels.
 const (
-	diagramHeaderHeight = 16. // one line of text above the lanes
-	hiddenAxisHeight    = 4.  // the space below the lanes of a diagram without a time axis
+	timelineHeaderHeight = 16. // one line of text above the lanes
+	hiddenAxisHeight     = 4.  // the space below the lanes of a timeline without a time axis
 )
 
 // clientLanesMax is the largest number of clients that get lanes.
 const clientLanesMax = 4
 
-// newAxes returns the axes of the diagram for a surface of w by h pixels. st is the state at the cursor.
+// newAxes returns the axes of the timeline for a surface of w by h pixels. st is the state at the cursor.
 func (d *Timeline) newAxes(w, h float64, s *view.Scene, st *trace.State) axes {
 	a := axes{
-		Window: Window{s.DiagramStart, max(s.DiagramSpan, SpanMin)}, w: w, h: h,
+		Window: Window{s.TimelineStart, max(s.TimelineSpan, SpanMin)}, w: w, h: h,
 		timeAxisHeight: 18,
 		nodeLaneCount:  len(st.Nodes), clientLaneCount: len(st.Clients),
 	}
-	if s.DiagramScale != nil {
-		a.scale = *s.DiagramScale
+	if s.TimelineScale != nil {
+		a.scale = *s.TimelineScale
 	}
 	a.compressed = a.Map(a.scale.Compress)
 	a.gutter = 40
@@ -55,7 +55,7 @@ func (d *Timeline) newAxes(w, h float64, s *view.Scene, st *trace.State) axes {
 		a.timeAxisHeight = hiddenAxisHeight
 	}
 	if d.Title != "" || len(d.Milestones) > 0 {
-		a.headerHeight = diagramHeaderHeight
+		a.headerHeight = timelineHeaderHeight
 	}
 	laneHeightMin := 18.
 	if exists, _ := s.Run.HasService(st); exists {

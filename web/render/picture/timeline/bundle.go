@@ -9,12 +9,12 @@ import (
 	"parley/web/render/picture/display"
 )
 
-// When a diagram has so many messages that one cannot see single lines, it bundles them: a bar on the lane of each
+// When a timeline has so many messages that one cannot see single lines, it bundles them: a bar on the lane of each
 // node shows how many messages the node received in that time.
 
 // Sizes of bundles.
 const (
-	messagesPerPixelMax = .6 // of the diagram's width; more messages are bundled
+	messagesPerPixelMax = .6 // of the timeline's width; more messages are bundled
 	barWidthMin         = 7. // in pixels
 )
 

@@ -8,7 +8,7 @@ import (
 	"parley/web/render/model/view"
 )
 
-// EventIndex holds what the diagram needs beyond a Run: when each node changed its role or term, and which messages were in
+// EventIndex holds what the timeline needs beyond a Run: when each node changed its role or term, and which messages were in
 // flight at a time. CatchUp reads each event once, and starts again after a fork.
 type EventIndex struct {
 	run            *view.Run

@@ -57,28 +57,28 @@ func (x *EventIndex) addExchange(e *trace.Event, i int) {
 	}
 }
 
-var exitKeys = [...]string{trace.ExitCrashed: "diagram.crash", trace.ExitStopped: "diagram.stop", trace.ExitKilled: "diagram.kill"}
+var exitKeys = [...]string{trace.ExitCrashed: "timeline.crash", trace.ExitStopped: "timeline.stop", trace.ExitKilled: "timeline.kill"}
 
 // exchangeName returns the name of what begins with an event that addExchange has listed.
 func (d *drawing) exchangeName(e *trace.Event) string {
-	key := "diagram.election"
+	key := "timeline.election"
 	switch {
 	case e.Kind == trace.Entry:
 		return wording.EntryLabel(d.Run, trace.Cell{HasEntry: true, Term: e.Term, Client: e.Peer, Seq: e.Seq(), Hash: e.ValueHash()})
 	case e.Kind == trace.Crash:
 		key = exitKeys[e.Exit()]
 	case e.Kind == trace.Boot:
-		key = "diagram.restart"
+		key = "timeline.restart"
 	case e.Kind == trace.Partition && e.NodeSet().Len() == 0:
-		key = "diagram.heal"
+		key = "timeline.heal"
 	case e.Kind == trace.Partition:
-		key = "diagram.partition"
+		key = "timeline.partition"
 	case d.Run.Role(e.Role()).IsPreVote:
-		key = "diagram.pre-vote"
+		key = "timeline.pre-vote"
 	case d.Shape().Traits().HasCoordinators:
 		return wording.RoleName(d.Run, e.Role())
 	case d.Shape().Traits().HasPromises:
-		return d.Run.Lang.Get("diagram.attempt", "termword", d.Run.TermWord())
+		return d.Run.Lang.Get("timeline.attempt", "termword", d.Run.TermWord())
 	}
 	return d.Run.Lang.Get(key)
 }

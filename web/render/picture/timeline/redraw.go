@@ -6,7 +6,7 @@ import (
 )
 
 // looksSame reports whether two scenes look the same: their times have advanced by less than a pixel, and all else
-// but the event count is equal. At a slow speed the diagram moves by only a few pixels a second, so most redraws can
+// but the event count is equal. At a slow speed the timeline moves by only a few pixels a second, so most redraws can
 // be skipped. A paused run is always redrawn.
 func looksSame(drawn, current *view.Scene, timePerPixel consensus.Time) bool {
 	if current.Motionless {
@@ -15,13 +15,13 @@ func looksSame(drawn, current *view.Scene, timePerPixel consensus.Time) bool {
 	isWithinPixel := func(before, after consensus.Time) bool { return after-before >= 0 && after-before < timePerPixel }
 	if !isWithinPixel(drawn.Cursor.T, current.Cursor.T) ||
 		!isWithinPixel(drawn.Frontier, current.Frontier) ||
-		!isWithinPixel(drawn.DiagramStart, current.DiagramStart) ||
-		!isWithinPixel(drawn.DiagramStart+drawn.DiagramSpan, current.DiagramStart+current.DiagramSpan) {
+		!isWithinPixel(drawn.TimelineStart, current.TimelineStart) ||
+		!isWithinPixel(drawn.TimelineStart+drawn.TimelineSpan, current.TimelineStart+current.TimelineSpan) {
 		return false
 	}
 	adjusted := *drawn
-	adjusted.Cursor, adjusted.Frontier, adjusted.DiagramStart = current.Cursor, current.Frontier, current.DiagramStart
-	adjusted.DiagramSpan = current.DiagramSpan
+	adjusted.Cursor, adjusted.Frontier, adjusted.TimelineStart = current.Cursor, current.Frontier, current.TimelineStart
+	adjusted.TimelineSpan = current.TimelineSpan
 	return adjusted == *current
 }
 

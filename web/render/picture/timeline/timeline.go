@@ -17,9 +17,9 @@ import (
 // (Lamport, "Time, clocks, and the ordering of events in a distributed system", 1978).
 type Timeline struct {
 	Title        string // in the corner; "" for none
-	HideTimeAxis bool   // for a diagram that is above another one with the same time range
+	HideTimeAxis bool   // for a timeline that is above another one with the same time range
 	Milestones   []Milestone
-	EventIndex   *EventIndex // must not be nil; diagrams of the same run may share it
+	EventIndex   *EventIndex // must not be nil; timelines of the same run may share it
 
 	axes        axes
 	lines       []messageLine // messages that can be pointed at
@@ -52,7 +52,7 @@ type drawing struct {
 	isBundled   bool           // bars show the number of messages, in place of their lines
 }
 
-// Draw appends the diagram to an open display list.
+// Draw appends the timeline to an open display list.
 func (d *Timeline) Draw(l *display.List, w, h float64, s *view.Scene) {
 	d.EventIndex.CatchUp(s.Run)
 	st := s.Run.State(s.Cursor.Events)

@@ -16,17 +16,17 @@ import (
 // redrawIntervalMs is the longest time between two drawings while a run plays.
 const redrawIntervalMs = 100
 
-// Painter draws the space-time diagram on a surface of the page.
+// Painter draws the timeline on a surface of the page.
 type Painter struct {
 	*surface.Surface
 	Timeline
-	drawnInputs     diagramInputs
+	drawnInputs     timelineInputs
 	drawnMilestones []Milestone
 	drawnAtMs       float64
 }
 
-// diagramInputs holds the inputs of a drawing besides its scene and its milestones.
-type diagramInputs struct {
+// timelineInputs holds the inputs of a drawing besides its scene and its milestones.
+type timelineInputs struct {
 	title        string
 	hideTimeAxis bool
 }
@@ -34,7 +34,7 @@ type diagramInputs struct {
 // Paint draws a scene. It keeps the last drawing when the difference would not be seen.
 func (d *Painter) Paint(s view.Scene) {
 	now := js.Global().Get("performance").Call("now").Float()
-	inputs := diagramInputs{d.Title, d.HideTimeAxis}
+	inputs := timelineInputs{d.Title, d.HideTimeAxis}
 	unchanged := d.IsCurrent() && inputs == d.drawnInputs && slices.Equal(d.Milestones, d.drawnMilestones)
 	if unchanged && now-d.drawnAtMs < redrawIntervalMs && looksSame(&d.Scene, &s, d.axes.timePerPixel(d.PixelRatio)) {
 		return
@@ -45,8 +45,8 @@ func (d *Painter) Paint(s view.Scene) {
 	d.Surface.Paint(s)
 }
 
-// NewPainter creates a space-time diagram on a surface of the page. It calls Events.Window when a
-// visitor moves or zooms it; the page sets Scene.DiagramStart and Scene.DiagramSpan accordingly.
+// NewPainter creates a timeline on a surface of the page. It calls Events.Window when a
+// visitor moves or zooms it; the page sets Scene.TimelineStart and Scene.TimelineSpan accordingly.
 func NewPainter(element js.Value, events surface.Events) *Painter {
 	d := &Painter{Surface: surface.Attach(element, "pan-y", events, "canvas"), Timeline: Timeline{EventIndex: new(EventIndex)}}
 	d.DrawScene = func() { d.Timeline.Draw(&d.List, d.W, d.H, &d.Scene) }
@@ -60,7 +60,7 @@ func NewPainter(element js.Value, events surface.Events) *Painter {
 	d.Drag = func(from, to display.Point) { d.setWindow(d.window().Pan((from.X - to.X) / d.lanesWidth())) }
 	d.Pinch = func(middle display.Point, factor float64) { d.setWindow(d.window().Zoom(d.fractionAt(middle), factor)) }
 	d.Listen("wheel", d.handleWheel)
-	d.MakeFocusable("img", texts.Get("diagram.says"), d.keyActions())
+	d.MakeFocusable("img", texts.Get("timeline.says"), d.keyActions())
 	return d
 }
 
@@ -98,7 +98,7 @@ func (d *Painter) zoomAroundCursor(factor float64) {
 
 // window returns the time range that is shown, in compressed time, which is proportional to pixels.
 func (d *Painter) window() Window {
-	return Window{d.Scene.DiagramStart, max(d.Scene.DiagramSpan, SpanMin)}.Map(d.axes.scale.Compress)
+	return Window{d.Scene.TimelineStart, max(d.Scene.TimelineSpan, SpanMin)}.Map(d.axes.scale.Compress)
 }
 
 // lanesWidth returns the width of the lanes in pixels.
@@ -112,7 +112,7 @@ func (d *Painter) fractionAt(p display.Point) float64 {
 // setWindow shows another range of compressed time, and reports it to the page.
 func (d *Painter) setWindow(window Window) {
 	window = window.Map(d.axes.scale.Expand)
-	d.Scene.DiagramStart, d.Scene.DiagramSpan = window.Start, window.Span
+	d.Scene.TimelineStart, d.Scene.TimelineSpan = window.Start, window.Span
 	d.Events.Window(window.Start, window.Span)
 	d.Repaint()
 }

@@ -17,17 +17,17 @@ import (
 
 const ms = consensus.Millisecond
 
-// drawnDiagram is a diagram of 100 ms, with ten pixels for a millisecond.
-type drawnDiagram struct {
+// drawnTimeline is a timeline of 100 ms, with ten pixels for a millisecond.
+type drawnTimeline struct {
 	Timeline
 	scene view.Scene
 	list  []display.Shape
 }
 
-// drawDiagram draws a run that was seen up to a moment. adjust may change the scene first.
-func drawDiagram(t *testing.T, run *view.Run, seen consensus.Time, adjust func(*view.Scene)) *drawnDiagram {
-	d := &drawnDiagram{Timeline: Timeline{EventIndex: new(EventIndex)}, scene: scenetest.SceneAt(run, seen)}
-	d.scene.DiagramStart, d.scene.DiagramSpan = 0, 100*ms
+// drawTimeline draws a run that was seen up to a moment. adjust may change the scene first.
+func drawTimeline(t *testing.T, run *view.Run, seen consensus.Time, adjust func(*view.Scene)) *drawnTimeline {
+	d := &drawnTimeline{Timeline: Timeline{EventIndex: new(EventIndex)}, scene: scenetest.SceneAt(run, seen)}
+	d.scene.TimelineStart, d.scene.TimelineSpan = 0, 100*ms
 	if adjust != nil {
 		adjust(&d.scene)
 	}
@@ -36,7 +36,7 @@ func drawDiagram(t *testing.T, run *view.Run, seen consensus.Time, adjust func(*
 }
 
 // place names the nearest lane and the millisecond of a point: "N2@40". The time axis counts as one more lane.
-func (d *drawnDiagram) place(x, y float64) string {
+func (d *drawnTimeline) place(x, y float64) string {
 	a := &d.axes
 	lane := int((y - a.topMargin()) / a.laneHeight)
 	name := fmt.Sprint("N", lane+1)
@@ -47,13 +47,13 @@ func (d *drawnDiagram) place(x, y float64) string {
 }
 
 // point is the opposite of place.
-func (d *drawnDiagram) point(id consensus.NodeID, at consensus.Time) display.Point {
+func (d *drawnTimeline) point(id consensus.NodeID, at consensus.Time) display.Point {
 	y, _ := d.axes.y(id)
 	return display.Pt(d.axes.x(at), y)
 }
 
 // where lists the places of the matching shapes right of the names. A line has two places, and a label has its text.
-func (d *drawnDiagram) where(op display.Op, matches func(display.Style) bool) string {
+func (d *drawnTimeline) where(op display.Op, matches func(display.Style) bool) string {
 	return scenetest.DescribeShapes(d.list, func(s display.Shape) string {
 		if s.Op != op || !matches(s.Style) || s.Operands[0] < d.axes.gutter-4 {
 			return ""
@@ -70,7 +70,7 @@ func (d *drawnDiagram) where(op display.Op, matches func(display.Style) bool) st
 
 // windowFrom moves the left end of the window.
 func windowFrom(left consensus.Time) func(*view.Scene) {
-	return func(s *view.Scene) { s.DiagramStart = left }
+	return func(s *view.Scene) { s.TimelineStart = left }
 }
 
 func TestALaneMarksEachChangeOnceAndOnlyInsideTheWindow(t *testing.T) {
@@ -91,7 +91,7 @@ func TestALaneMarksEachChangeOnceAndOnlyInsideTheWindow(t *testing.T) {
 		55 * ms: {"", "", "", ""},
 		65 * ms: {},
 	} {
-		d := drawDiagram(t, run, 80*ms, windowFrom(left))
+		d := drawTimeline(t, run, 80*ms, windowFrom(left))
 		got := [4]string{
 			d.where(display.OpLabel, func(s display.Style) bool { return s.Bold }),
 			d.where(display.OpCircle, func(s display.Style) bool { return s.Stroke == 0 }),
@@ -126,7 +126,7 @@ func eventful() *view.Run {
 }
 
 func TestEventsAreMarkedOnTheLaneOfTheirOwner(t *testing.T) {
-	d, theme := drawDiagram(t, eventful(), 80*ms, nil), display.PanelTheme(false)
+	d, theme := drawTimeline(t, eventful(), 80*ms, nil), display.PanelTheme(false)
 	scenetest.Expect(t, "requests", d.where(display.OpRect, func(s display.Style) bool { return s.Fill == theme.Text }), "C1@10, C1@30")
 	scenetest.Expect(t, "answers", d.where(display.OpRect, func(s display.Style) bool { return s.Stroke == theme.Text }), "C1@20")
 	scenetest.Expect(t, "waiting", d.where(display.OpLine, func(s display.Style) bool { return s.Width == 6 && s.Stroke == theme.Faint }),
@@ -141,7 +141,7 @@ func TestEventsAreMarkedOnTheLaneOfTheirOwner(t *testing.T) {
 
 func TestAClickOnAMarkSelectsItsEventAndCirclesIt(t *testing.T) {
 	run, theme := eventful(), display.PanelTheme(false)
-	d := drawDiagram(t, run, 80*ms, nil)
+	d := drawTimeline(t, run, 80*ms, nil)
 	for _, want := range []trace.Event{
 		{T: 20 * ms, Kind: trace.Response, Node: consensus.Client(1)},
 		{T: 15 * ms, Kind: trace.TimerFire, Node: 1},
@@ -152,7 +152,7 @@ func TestAClickOnAMarkSelectsItsEventAndCirclesIt(t *testing.T) {
 		if pick.Event == 0 || run.Event(pick.Event-1).Kind != want.Kind || pick.T != want.T || pick.Node != want.Node {
 			t.Fatalf("beside %+v one picks %+v", want, pick)
 		}
-		selected := drawDiagram(t, run, 80*ms, func(s *view.Scene) { s.Selected = pick })
+		selected := drawTimeline(t, run, 80*ms, func(s *view.Scene) { s.Selected = pick })
 		scenetest.Expect(t, "circle", selected.where(display.OpCircle, func(s display.Style) bool { return s.Stroke == theme.Accent }), d.place(p.X, p.Y))
 	}
 	if pick := d.Pick(d.point(1, 25*ms), surface.ReachMouse, &d.scene); pick != (view.Pick{T: 25 * ms}) {
@@ -165,7 +165,7 @@ func TestAMarkIsEasierToHitThanTheMessageBesideIt(t *testing.T) {
 	r.Add(trace.Event{T: 20 * ms, Kind: trace.TimerFire, Node: 2})
 	r.Send(20*ms, 2, 3, scenetest.RequestVote, 0, 1, 1, 0) // straight down
 	r.Send(70*ms, 1, 3, scenetest.RequestVote, 0, 1, 20*ms, 0)
-	d := drawDiagram(t, r.View(), 80*ms, nil)
+	d := drawTimeline(t, r.View(), 80*ms, nil)
 	mark := d.point(2, 20*ms)
 	for below, message := range map[float64]uint32{-12: 0, 6: 0, 12: 1, 40: 1} {
 		if pick := d.Pick(display.Pt(mark.X, mark.Y+below), surface.ReachTouch, &d.scene); pick.Message != message || pick.T != 20*ms || pick.Event == 0 {
@@ -185,7 +185,7 @@ func TestMessagesShowTheirKindAndWhatIsSelected(t *testing.T) {
 	r.Send(30*ms, 2, 3, scenetest.AppendEntries, consensus.FlagPayload, 1, 10*ms, 0)
 	r.Send(40*ms, consensus.Client(1), 3, consensus.KindRequest, 0, 1, 10*ms, 0)
 	r.Send(50*ms, 3, consensus.Client(1), consensus.KindReply, 0, 1, 10*ms, 0)
-	d := drawDiagram(t, r.View(), 60*ms, func(s *view.Scene) { s.Selected.Message, s.Hover.Message = 3, 4 })
+	d := drawTimeline(t, r.View(), 60*ms, func(s *view.Scene) { s.Selected.Message, s.Hover.Message = 3, 4 })
 	theme := display.PanelTheme(false)
 	term, _ := theme.ColorsOfHue(d.scene.Run.HueIndex(1))
 	in := func(c display.RGBA) func(display.Style) bool {
@@ -211,7 +211,7 @@ func TestExchangesAreNamedOnceBelowTheLanes(t *testing.T) {
 	r.Add(trace.Event{T: 60 * ms, Kind: trace.Crash, Node: 1})
 	r.Add(trace.Event{T: 70 * ms, Kind: trace.Boot, Node: 1})
 	r.Add(trace.Event{T: 90 * ms, Kind: trace.Crash, Node: 2}) // not seen yet
-	d := drawDiagram(t, r.View(), 80*ms, nil)
+	d := drawTimeline(t, r.View(), 80*ms, nil)
 	scenetest.Expect(t, "names", d.where(display.OpLabel, func(s display.Style) bool { return s.Fill == display.PanelTheme(false).Text }),
 		"C2@60 crash, C2@70 restart, C2@12 election, C2@32 x=2")
 }
@@ -222,7 +222,7 @@ func TestTheLineOfAnOverdueMessageReachesThePresent(t *testing.T) {
 	r.Events[len(r.Events)-1].T = 50 * ms // it waits at a busy node
 	run := r.View()
 	for seen, want := range map[consensus.Time]string{40 * ms: "N2@40", 80 * ms: "N2@50"} {
-		d := drawDiagram(t, run, seen, nil)
+		d := drawTimeline(t, run, seen, nil)
 		scenetest.Expect(t, fmt.Sprint("its end at ", seen), d.place(d.lines[0].to.X, d.lines[0].to.Y), want)
 	}
 }
@@ -253,18 +253,18 @@ func TestTheAxisAndTheCursorTellTheTime(t *testing.T) {
 		at           consensus.Time
 		cursor, veil string // the veil is given by its middle
 	}{{20 * ms, "", "N2@85"}, {55 * ms, "N1@55-C1@55", "N2@95"}, {140 * ms, "", ""}} {
-		d := drawDiagram(t, run, 200*ms, func(s *view.Scene) { s.DiagramStart, s.Cursor = 35*ms, run.CursorAt(c.at) })
+		d := drawTimeline(t, run, 200*ms, func(s *view.Scene) { s.TimelineStart, s.Cursor = 35*ms, run.CursorAt(c.at) })
 		scenetest.Expect(t, "cursor", d.where(display.OpLine, cursor), c.cursor)
 		scenetest.Expect(t, "veil over the future", d.where(display.OpRect, veil), c.veil)
 	}
-	d := drawDiagram(t, run, 80*ms, windowFrom(30*ms))
+	d := drawTimeline(t, run, 80*ms, windowFrom(30*ms))
 	scenetest.Expect(t, "veil at the frontier", d.where(display.OpRect, veil), "")
 	times := func(s display.Style) bool { return s.Align == display.Middle }
 	scenetest.Expect(t, "times", d.where(display.OpLabel, times),
 		"C1@40 40\u202fms, C1@60 60\u202fms, C1@80 80\u202fms, C1@100 100\u202fms, C1@120 120\u202fms")
 	d.HideTimeAxis = true
 	d.list = scenetest.Shapes(t, d, 1040, 300, d.scene)
-	scenetest.Expect(t, "times of a bare diagram", d.where(display.OpLabel, times), "")
+	scenetest.Expect(t, "times of a bare timeline", d.where(display.OpLabel, times), "")
 }
 
 func TestAPauseEndsWhenItsOwnerWakesOrCrashes(t *testing.T) {
@@ -275,13 +275,13 @@ func TestAPauseEndsWhenItsOwnerWakesOrCrashes(t *testing.T) {
 	r.Add(trace.Event{T: 20 * ms, Kind: trace.Wake, Node: 1})
 	r.Add(trace.Event{T: 30 * ms, Kind: trace.Crash, Node: 2})
 	r.Add(trace.Event{T: 50 * ms, Kind: trace.Crash, Node: 1})
-	d := drawDiagram(t, r.View(), 80*ms, nil)
+	d := drawTimeline(t, r.View(), 80*ms, nil)
 	scenetest.Expect(t, "pauses", d.where(display.OpLine, func(s display.Style) bool { return s.DashOff == 5 }), "N1@0-N1@20, N2@0-N2@30, N3@0-N3@80")
-	d = drawDiagram(t, d.scene.Run, 80*ms, windowFrom(25*ms))
+	d = drawTimeline(t, d.scene.Run, 80*ms, windowFrom(25*ms))
 	scenetest.Expect(t, "pauses in a later window", d.where(display.OpLine, func(s display.Style) bool { return s.DashOff == 5 }), "N2@25-N2@30, N3@25-N3@80")
 }
 
-func TestADiagramOfAnotherRunKeepsNothingOfTheFirst(t *testing.T) {
+func TestATimelineOfAnotherRunKeepsNothingOfTheFirst(t *testing.T) {
 	for _, first := range []string{"work", "faults"} {
 		used, s := &Timeline{EventIndex: new(EventIndex)}, scenetest.SceneOf(t, "partition")
 		scenetest.Printed(used, scenetest.SceneOf(t, first))
@@ -289,7 +289,7 @@ func TestADiagramOfAnotherRunKeepsNothingOfTheFirst(t *testing.T) {
 		slices.Sort(got) // the order of the styles may differ
 		slices.Sort(want)
 		if !slices.Equal(got, want) {
-			t.Errorf("after the run %q, the diagram differs from a new one", first)
+			t.Errorf("after the run %q, the timeline differs from a new one", first)
 		}
 	}
 }
@@ -300,7 +300,7 @@ func TestTheCopyOfAMessageHasALineOfItsOwn(t *testing.T) {
 	copied := trace.Event{T: 15 * ms, Kind: trace.Duplicate, Node: 1, Peer: 2, ID: 2, A: 1, Sub: uint8(scenetest.AppendEntries)}
 	copied.B, copied.C = trace.Halves(int64(95 * ms))
 	r.Add(copied)
-	d := drawDiagram(t, r.View(), 75*ms, nil)
+	d := drawTimeline(t, r.View(), 75*ms, nil)
 	scenetest.Expect(t, "in flight", d.where(display.OpLine, func(s display.Style) bool { return s.Width == 1.25 && s.Stroke&0xff < 0xff }), "N1@10-N2@20, N1@15-N2@75")
 }
 
@@ -310,12 +310,12 @@ func TestAViolationIsMarkedEvenAmongTooManyMessages(t *testing.T) {
 		r.Send(i*ms/100, 1, 2, scenetest.AppendEntries, 0, 1, ms, 0)
 	}
 	r.Add(trace.Event{T: 30 * ms, Kind: trace.Violation, Node: 1})
-	d := drawDiagram(t, r.View(), 80*ms, nil)
+	d := drawTimeline(t, r.View(), 80*ms, nil)
 	scenetest.Expect(t, "violation", d.where(display.OpLine, func(s display.Style) bool { return s.Stroke == display.PanelTheme(false).Danger }), "N1@30-C1@30")
 }
 
-func TestEachNameOfTheDiagramPicksItsNode(t *testing.T) {
-	d := drawDiagram(t, eventful(), 80*ms, nil)
+func TestEachNameOfTheTimelinePicksItsNode(t *testing.T) {
+	d := drawTimeline(t, eventful(), 80*ms, nil)
 	for id, want := range map[consensus.NodeID]consensus.NodeID{1: 1, 2: 2, 3: 3, consensus.Client(1): consensus.None} {
 		if got := d.Pick(display.Pt(10, d.point(id, 0).Y), surface.ReachTouch, &d.scene); got != (view.Pick{T: -1, Node: want}) {
 			t.Errorf("the name of %v picks %+v", id, got)
@@ -323,12 +323,12 @@ func TestEachNameOfTheDiagramPicksItsNode(t *testing.T) {
 	}
 }
 
-// Two diagrams with the same window, one above the other. Only the lower one has a time axis.
-// Each milestone is a line through both, and its text is in the diagram of the run in which it
+// Two timelines with the same window, one above the other. Only the lower one has a time axis.
+// Each milestone is a line through both, and its text is in the timeline of the run in which it
 // happened.
-func TestMilestonesStandInBothDiagrams(t *testing.T) {
+func TestMilestonesStandInBothTimelines(t *testing.T) {
 	s := scenetest.SceneOf(t, "work")
-	at := s.DiagramStart + s.DiagramSpan/2
+	at := s.TimelineStart + s.TimelineSpan/2
 	late := s.Frontier + 1
 	ours := Timeline{EventIndex: new(EventIndex), Title: "Raft", HideTimeAxis: true, Milestones: []Milestone{{T: at, Text: "leader"}, {T: late, Text: "later"}}}
 	theirs := Timeline{EventIndex: new(EventIndex), Title: "Multi-Paxos", Milestones: []Milestone{{T: at, Text: "leader", InOtherRun: true}}}
@@ -336,17 +336,17 @@ func TestMilestonesStandInBothDiagrams(t *testing.T) {
 	up, low := scenetest.LabelsOf(upper), scenetest.LabelsOf(lower)
 	for text := range up {
 		if strings.HasSuffix(text, "ms") {
-			t.Errorf("a bare diagram has the time %s", text)
+			t.Errorf("a bare timeline has the time %s", text)
 		}
 	}
 	if !slices.ContainsFunc(lower, func(s display.Shape) bool { return strings.HasSuffix(s.Text, "ms") }) {
-		t.Error("the lower diagram has no axis")
+		t.Error("the lower timeline has no axis")
 	}
 	if up["Raft"].Text == "" || low["Multi-Paxos"].Text == "" {
-		t.Error("a diagram does not say what it shows")
+		t.Error("a timeline does not say what it shows")
 	}
 	if up["leader"].Text == "" || low["leader"].Text != "" {
-		t.Error("the text of a milestone stands in its own diagram only")
+		t.Error("the text of a milestone stands in its own timeline only")
 	}
 	if up["later"].Text != "" {
 		t.Error("a milestone that was not seen yet is shown")
@@ -362,8 +362,8 @@ func TestMilestonesStandInBothDiagrams(t *testing.T) {
 	if x := line(upper); x == 0 || x != line(lower) {
 		t.Errorf("the milestone stands at %v above and %v below", x, line(lower))
 	}
-	scenetest.Check(t, "bare/diagram", upper, 900, 200)
-	scenetest.Check(t, "diagram", lower, 900, 200)
+	scenetest.Check(t, "bare/timeline", upper, 900, 200)
+	scenetest.Check(t, "timeline", lower, 900, 200)
 }
 
 func TestMovingTheWindow(t *testing.T) {
@@ -387,7 +387,7 @@ func TestMovingTheWindow(t *testing.T) {
 	}
 }
 
-func TestLinesAndMarksOfTheDiagram(t *testing.T) {
+func TestLinesAndMarksOfTheTimeline(t *testing.T) {
 	r := scenetest.NewSample(3, 0)
 	r.Send(10*ms, 1, 2, scenetest.AppendEntries, 0, 1, 10*ms, 0)
 	r.Send(30*ms, 3, 1, scenetest.AppendEntries, 0, 1, 20*ms, trace.CauseLoss)
@@ -398,7 +398,7 @@ func TestLinesAndMarksOfTheDiagram(t *testing.T) {
 	r.Commit(50*ms, 2, 1)
 	r.Add(trace.Event{T: 60 * ms, Kind: trace.Crash, Node: 2})
 	s := scenetest.SceneAt(r.View(), 80*ms)
-	s.DiagramStart, s.DiagramSpan = 0, 100*ms
+	s.TimelineStart, s.TimelineSpan = 0, 100*ms
 	g := Timeline{EventIndex: new(EventIndex)}
 	list := scenetest.Shapes(t, &g, 1040, 300, s) // ten pixels for a millisecond
 	place := func(p display.Point) string {
@@ -433,21 +433,21 @@ func TestLinesAndMarksOfTheDiagram(t *testing.T) {
 	}
 }
 
-func BenchmarkDiagram(b *testing.B) {
+func BenchmarkTimeline(b *testing.B) {
 	run := scenetest.Simulate(b, "engine raft\nnodes 9\nclients 2\npace 100/s", 4*consensus.Second)
 	end := run.CursorAfter(run.Len()).T
 	left := run.Event(max(0, run.Len()-5000)).T
 	scenetest.Benchmark(b, &Timeline{EventIndex: new(EventIndex)},
-		view.Scene{Run: run, Cursor: run.CursorAt(end), Frontier: end, DiagramStart: left, DiagramSpan: end - left})
+		view.Scene{Run: run, Cursor: run.CursorAt(end), Frontier: end, TimelineStart: left, TimelineSpan: end - left})
 	b.ReportMetric(float64(run.Len()-run.CountEventsUntil(left)), "events")
 }
 
-func TestDiagramIsBounded(t *testing.T) {
+func TestTimelineIsBounded(t *testing.T) {
 	run, at := scenetest.SampleLong(5, 60_000)
 	s := scenetest.SceneAt(run, at)
 	g := Timeline{EventIndex: new(EventIndex)}
 	for _, span := range []consensus.Time{SpanMin, consensus.Millisecond, 100 * consensus.Millisecond, 10 * consensus.Second, at, SpanMax} {
-		s.DiagramSpan, s.DiagramStart = span, max(0, at-span)
+		s.TimelineSpan, s.TimelineStart = span, max(0, at-span)
 		n := len(scenetest.Shapes(t, &g, 1200, 240, s))
 		if n > 3*drawnLinesMax+drawnEventsMax/8 {
 			t.Errorf("%d shapes in a window of %v", n, span)
@@ -460,13 +460,13 @@ func TestDiagramIsBounded(t *testing.T) {
 
 // Every message that is in flight within a window is drawn, also one that is in flight all the
 // time.
-func TestDiagramShowsEveryMessageOfItsWindow(t *testing.T) {
+func TestTimelineShowsEveryMessageOfItsWindow(t *testing.T) {
 	run, at := scenetest.SampleLong(5, 3000)
 	s := scenetest.SceneAt(run, at)
 	g := Timeline{EventIndex: new(EventIndex)}
 	for _, span := range []consensus.Time{consensus.Millisecond, 30 * consensus.Millisecond, 500 * consensus.Millisecond} {
 		for left := consensus.Time(0); left < at; left += at / 13 {
-			s.DiagramStart, s.DiagramSpan = left, span
+			s.TimelineStart, s.TimelineSpan = left, span
 			scenetest.Shapes(t, &g, 1200, 400, s)
 			var got, want []uint32
 			for _, l := range g.lines {
@@ -492,7 +492,7 @@ func TestDiagramShowsEveryMessageOfItsWindow(t *testing.T) {
 	}
 }
 
-func TestPickOnTheDiagram(t *testing.T) {
+func TestPickOnTheTimeline(t *testing.T) {
 	s := scenetest.SceneOf(t, "work")
 	g := Timeline{EventIndex: new(EventIndex)}
 	scenetest.Shapes(t, &g, 1200, 400, s)
@@ -637,7 +637,7 @@ func TestAFoldHidesOnlyRoutineMessages(t *testing.T) {
 	const end = 3000 * ms
 	run := scenetest.Simulate(t, "at 0s timeout n1\nat 1s crash n1\nat 2s request c1 via n1: set x 1\n", end)
 	scale := view.NewStoryScale(end, run)
-	d := drawDiagram(t, run, end, func(s *view.Scene) { s.DiagramSpan, s.DiagramScale = end, &scale })
+	d := drawTimeline(t, run, end, func(s *view.Scene) { s.TimelineSpan, s.TimelineScale = end, &scale })
 	isDrawn, hidden := map[uint32]bool{}, 0
 	for _, line := range d.lines {
 		isDrawn[line.id] = true

@@ -6,13 +6,13 @@ import (
 	"parley/web/render/picture/display"
 )
 
-// Bounds of the time range of a diagram.
+// Bounds of the time range of a timeline.
 const (
 	SpanMin = 50 * consensus.Microsecond
 	SpanMax = scenario.RunMax
 )
 
-// Window is the time range that a diagram shows.
+// Window is the time range that a timeline shows.
 type Window struct{ Start, Span consensus.Time }
 
 // Map converts both ends of the window, for example with the Compress or Expand method of a view.Scale.

@@ -166,7 +166,7 @@ func SceneOf(t testing.TB, name string) view.Scene {
 func SceneAt(run *view.Run, at consensus.Time) view.Scene {
 	span := 120 * consensus.Millisecond
 	return view.Scene{
-		Run: run, Cursor: run.CursorAt(at), Frontier: at, DiagramSpan: span, DiagramStart: at - span*3/4,
+		Run: run, Cursor: run.CursorAt(at), Frontier: at, TimelineSpan: span, TimelineStart: at - span*3/4,
 		Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1},
 	}
 }
@@ -261,7 +261,7 @@ func SlotsScene(t interface{ Fatal(...any) }, events ...trace.Event) view.Scene 
 		t.Fatal(err)
 	}
 	end := s.CursorAfter(s.Len()).T
-	return view.Scene{Run: s, Cursor: s.CursorAt(end), Frontier: end, DiagramSpan: 100 * consensus.Millisecond, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
+	return view.Scene{Run: s, Cursor: s.CursorAt(end), Frontier: end, TimelineSpan: 100 * consensus.Millisecond, Selected: view.Pick{T: -1}, Hover: view.Pick{T: -1}}
 }
 
 // Accepts returns the event in which a node accepts a value.
