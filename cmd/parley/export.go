@@ -111,7 +111,7 @@ func (o *exportOptions) applyLinkDefaults(look links.Look) {
 		o.View = cmp.Or(o.View, look.View)
 	}
 	for v := range strings.SplitSeq(look.View, ",") {
-		if o.View == "" && slices.Contains(export.Views, v) {
+		if o.View == "" && scene.IsPicture(v) {
 			o.View = v
 		}
 	}

@@ -116,3 +116,23 @@ func TestOnePoster(t *testing.T) {
 		}
 	}
 }
+
+func TestExportDrawsWhatAnyNodeKnows(t *testing.T) {
+	const link = "#s=raft-leader-crash"
+	for _, flag := range []string{"-format=svg", "-width=500", "-format=png"} {
+		draw := func(args ...string) string {
+			r := parley("", append([]string{"export", "-t=150ms", flag}, args...)...)
+			if r.status != 0 {
+				t.Fatalf("%s %q: %s", flag, args, r.stderr)
+			}
+			return r.stdout
+		}
+		third := draw("-view=node3", link)
+		if third == draw("-view=node2", link) {
+			t.Errorf("%s: N2 and N3 have the same picture", flag)
+		}
+		if third != draw(link+"&view=node3") {
+			t.Errorf("%s: the link and the flag select different pictures", flag)
+		}
+	}
+}

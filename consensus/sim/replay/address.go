@@ -25,7 +25,7 @@ type Address struct {
 	HasAt    bool           // At is given; 0 is a valid time
 	Marker   int            // the marker that is shown first, from 1; 0: none
 	Until    consensus.Time // 0: not given
-	View     []string       // some of scenario.Views, each at most once; nil: not given
+	View     []string       // some of scenario.Views, each at most once; "node" may have a number; nil: not given
 }
 
 // ParseAddress reads an address, or a whole link. An error is an *Error.
@@ -116,8 +116,8 @@ func parseMarker(s string) (n int, ok bool) {
 func parseView(s string) (views []string) {
 	named := strings.Split(s, ",")
 	for _, value := range scenario.Views {
-		if slices.Contains(named, value) {
-			views = append(views, value)
+		if i := slices.IndexFunc(named, func(name string) bool { return scenario.BaseView(name) == value }); i >= 0 {
+			views = append(views, named[i])
 		}
 	}
 	return views

@@ -124,6 +124,7 @@ func TestAddresses(t *testing.T) {
 		{"#1abc&t=1.84s&until=3s&view=ring,logs", replay.Address{Code: "1abc", At: 1_840_000_000, HasAt: true, Until: 3 * consensus.Second, View: []string{"ring", "logs"}}, ""},
 		{"#s=x&t=0s", replay.Address{Scenario: "x", HasAt: true}, ""},
 		{"#s=x&t=0", replay.Address{Scenario: "x", HasAt: true}, "#s=x&t=0s"},
+		{"#1abc&view=feed,node999,node3,node2,logs", replay.Address{Code: "1abc", View: []string{"logs", "node3", "feed"}}, "#1abc&view=logs,node3,feed"},
 		{"#1abc&view=logs,ring,logs,moon&more=1&t=soon&until=-1s&&", replay.Address{Code: "1abc", View: []string{"ring", "logs"}}, "#1abc&view=ring,logs"},
 		{"#s=x&t=m3", replay.Address{Scenario: "x", Marker: 3}, ""},
 		{"#s=x&t=m0", replay.Address{Scenario: "x"}, "#s=x"},

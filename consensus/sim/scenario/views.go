@@ -42,6 +42,14 @@ func IsStage(name string) bool {
 	return slices.Contains(Stages, Stage(name)) || Stage(name).Viewpoint() != consensus.None
 }
 
+// BaseView returns the name under which Views lists a view: "node" for a [NodeStage], and otherwise name itself.
+func BaseView(name string) string {
+	if Stage(name).Viewpoint() != consensus.None {
+		return string(StageNode)
+	}
+	return name
+}
+
 // Viewpoint returns the node whose knowledge a stage shows: N3 for "node3", N1 for "node", and None for other stages.
 func (s Stage) Viewpoint() consensus.NodeID {
 	if number, ok := strings.CutPrefix(string(s), string(StageNode)); ok {

@@ -39,7 +39,7 @@ type Options struct {
 	Format string // one of Formats
 	From   string // the moment, or the beginning of the time range: see playback.ParseNamedMoment
 	Until  string // the end of the time range
-	View   string // one of Views; "": the cluster
+	View   string // one of Views, or a scenario.NodeStage; "": the cluster
 	Detail string // of a still of the message flow; see scene.Excerpt
 	Theme  string // one of Themes; "": auto
 	Lang   string // of a picture, such as "zh"; "": English
@@ -66,7 +66,7 @@ func (o *Options) Check() error {
 				return fmt.Errorf("-view must list some of %s, not %q", strings.Join(scenario.Views[:], ", "), name)
 			}
 		}
-	} else if o.View != "" && !slices.Contains(Views, o.View) {
+	} else if o.View != "" && !scene.IsPicture(o.View) {
 		return fmt.Errorf("-view must be one of %s, not %q", strings.Join(Views, ", "), o.View)
 	}
 	if _, ok := display.Schemes[o.Theme]; !ok {

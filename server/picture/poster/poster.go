@@ -193,7 +193,7 @@ func (r *Run) choosePart(options Options, s *view.Scene) (string, error) {
 	parts, stage := scenario.SplitViews(options.View)
 	s.Stage = stage
 	first := "ring"
-	if i := slices.IndexFunc(parts, func(part string) bool { return slices.Contains(scene.Pictures(), part) }); i >= 0 {
+	if i := slices.IndexFunc(parts, scene.IsPicture); i >= 0 {
 		first = parts[i]
 	}
 	if first == "timeline" || options.Width > 0 && slices.Contains(parts, "timeline") {

@@ -5,7 +5,6 @@ package export
 
 import (
 	"errors"
-	"slices"
 	"strings"
 
 	"parley/consensus"
@@ -47,7 +46,7 @@ func (f *File) Encode() ([]byte, error) {
 		return Mermaid(f.Scene.Run, f.Range, f.Annotations), nil
 	case f.Kind == "moving":
 		return MovingPicture(f.Scene, f.Range, f.Annotations.Markers, f.Size, f.Scheme)
-	case slices.Contains(scene.Pictures(), f.Kind):
+	case scene.IsPicture(f.Kind):
 		return Picture(f.Kind, f.Scene, f.Size, f.Scheme), nil
 	}
 	return nil, errors.New("unknown file type")

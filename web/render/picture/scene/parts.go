@@ -1,7 +1,6 @@
 package scene
 
 import (
-	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
@@ -62,9 +61,7 @@ var parts = []part{
 
 // partNamed returns the part with the given name, or the zero part.
 func partNamed(name string) part {
-	if scenario.Stage(name).Viewpoint() != consensus.None {
-		name = "node"
-	}
+	name = scenario.BaseView(name)
 	for _, p := range parts {
 		if p.name == name {
 			return p
@@ -82,6 +79,9 @@ func Pictures() (names []string) {
 	}
 	return names
 }
+
+// IsPicture reports whether name is one of [Pictures], or a [scenario.NodeStage].
+func IsPicture(name string) bool { return partNamed(name).picture != nil }
 
 // NewStage returns a new picture for one of scenario.Stages, and nil for any other name. The rows need none:
 // the ring draws them.
