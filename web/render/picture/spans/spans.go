@@ -1,4 +1,4 @@
-// Package spans draws a timeline of leases, pauses and promises.
+// Package spans draws a tenures of leases, pauses and promises.
 package spans
 
 import (
@@ -13,28 +13,28 @@ import (
 	"parley/web/render/text/wording"
 )
 
-// Spans draws a shape.Timeline. Time runs from left to right, in order but not to scale: long waits shrink, and short
+// Spans draws shape.Tenures. Time runs from left to right, in order but not to scale: long waits shrink, and short
 // spans grow until their labels fit. The past scrolls out on the left.
 type Spans struct {
 	picture.Targets
-	timeline shape.Timeline
+	tenures shape.Tenures
 }
 
 // drawing is one drawing of Spans.
 type drawing struct {
 	*sketch.Drawing
-	*shape.Timeline
+	*shape.Tenures
 	x                 map[consensus.Time]float64
 	y                 map[consensus.NodeID]float64
 	left, right       float64
 	unit, barH, pitch float64 // the width of a label, the height of a span, and the distance between lanes
 }
 
-// Draw appends the timeline to an open display list.
+// Draw appends the tenures to an open display list.
 func (p *Spans) Draw(l *display.List, w, h float64, s *view.Scene) {
 	base, m := sketch.New(l, w, h, s)
-	p.timeline.Seek(m)
-	d := drawing{Drawing: base, Timeline: &p.timeline, y: map[consensus.NodeID]float64{}}
+	p.tenures.Seek(m)
+	d := drawing{Drawing: base, Tenures: &p.tenures, y: map[consensus.NodeID]float64{}}
 	if !d.Lanes[0].ID.IsClient() {
 		d.DrawClients()
 		h = d.H

@@ -5,5 +5,5 @@
 // timestamps.go for registers without consensus. A shape yields the cells of the table, the values on a node's card,
 // and the tallies of votes and acknowledgments. A system's [Presenter] can wrap one and override what differs.
 //
-// [Timeline], [Chain] and [Cache] summarize the past for packages spans, chain and cache.
+// [Tenures], [Chain] and [Cache] summarize the past for packages spans, chain and cache.
 package shape

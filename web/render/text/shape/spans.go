@@ -17,9 +17,9 @@ import (
 // Ongoing is the end of a span that has not ended.
 const Ongoing consensus.Time = math.MaxInt64
 
-// A Timeline records who held what, and when: the leases of clients if the run has an outside service, and otherwise
+// Tenures records who held what, and when: the leases of clients if the run has an outside service, and otherwise
 // the promises that proposers compete for. The zero value is ready for Seek.
-type Timeline struct {
+type Tenures struct {
 	Lanes   []Lane
 	Spans   []*Span            // the ongoing and the recent ones, by From
 	Arrows  []*Arrow           // the recent ones, by Sent
@@ -38,7 +38,7 @@ type Timeline struct {
 	decidedAt  consensus.Time
 }
 
-// A Lane is a row of a timeline. Its ID is None if it stands for all acceptors.
+// A Lane is a row of a tenures. Its ID is None if it stands for all acceptors.
 type Lane struct {
 	ID           consensus.NodeID
 	Name, Detail string
@@ -101,13 +101,13 @@ func (p position) leadsTo(m Moment) bool {
 	return p == same
 }
 
-// Seek brings the timeline to a moment. Moving forward reads only the new events.
-func (t *Timeline) Seek(m Moment) {
+// Seek brings the tenures to a moment. Moving forward reads only the new events.
+func (t *Tenures) Seek(m Moment) {
 	const recentMax = 48
 	run, quorums := m.Run, m.Run.Quorums(m.State)
 	hasService, isFenced := run.HasService(m.State)
 	if !t.leadsTo(m) || hasService != t.hasService {
-		*t = Timeline{position: startOf(run), hasService: hasService, lastWriter: map[string]consensus.NodeID{}}
+		*t = Tenures{position: startOf(run), hasService: hasService, lastWriter: map[string]consensus.NodeID{}}
 	}
 	for ; t.next < m.Cursor.Events; t.next++ {
 		e := run.Event(t.next)
@@ -162,7 +162,7 @@ func (t *Timeline) Seek(m Moment) {
 }
 
 // hue returns the color of a client or a proposer. Proposers skip blue, which often names a value.
-func (t *Timeline) hue(id consensus.NodeID) int {
+func (t *Tenures) hue(id consensus.NodeID) int {
 	if id.IsClient() {
 		return int(id-consensus.ClientFirst)%view.HueCount + 1
 	}
@@ -170,7 +170,7 @@ func (t *Timeline) hue(id consensus.NodeID) int {
 }
 
 // ongoing returns the span of a kind that has not ended in a lane, or nil. Only leases and conflicts have a resource.
-func (t *Timeline) ongoing(kind SpanKind, lane consensus.NodeID, resource string) *Span {
+func (t *Tenures) ongoing(kind SpanKind, lane consensus.NodeID, resource string) *Span {
 	for _, s := range t.Spans {
 		if s.To == Ongoing && s.Kind == kind && s.Lane == lane && s.right.Resource == resource {
 			return s
@@ -180,7 +180,7 @@ func (t *Timeline) ongoing(kind SpanKind, lane consensus.NodeID, resource string
 }
 
 // end ends an ongoing span, if there is one. A lease takes its conflicts with it.
-func (t *Timeline) end(kind SpanKind, lane consensus.NodeID, resource string, at consensus.Time) {
+func (t *Tenures) end(kind SpanKind, lane consensus.NodeID, resource string, at consensus.Time) {
 	for _, s := range t.Spans {
 		isTarget := s.Kind == kind && s.Lane == lane
 		isItsConflict := s.Kind == Conflict && (s.Lane == lane || s.Peer == lane)
@@ -191,14 +191,14 @@ func (t *Timeline) end(kind SpanKind, lane consensus.NodeID, resource string, at
 }
 
 // begin starts a span, and ends the one that it replaces.
-func (t *Timeline) begin(s Span) {
+func (t *Tenures) begin(s Span) {
 	t.end(s.Kind, s.Lane, s.right.Resource, s.From)
 	s.To = cmp.Or(s.To, Ongoing)
 	t.Spans = append(t.Spans, &s)
 }
 
 // arrow returns the arrow of a message, or a throwaway one.
-func (t *Timeline) arrow(message uint32) *Arrow {
+func (t *Tenures) arrow(message uint32) *Arrow {
 	for _, a := range t.Arrows {
 		if a.first <= message && message <= a.last {
 			return a
@@ -208,7 +208,7 @@ func (t *Timeline) arrow(message uint32) *Arrow {
 }
 
 // readLeases follows the rights that the state machine grants, and the writes that use them; see consensus.ServiceInfo.
-func (t *Timeline) readLeases(e *trace.Event) {
+func (t *Tenures) readLeases(e *trace.Event) {
 	run := t.run
 	switch {
 	case e.Kind == trace.Invoke && e.Node == consensus.Clock:
@@ -262,7 +262,7 @@ func (t *Timeline) readLeases(e *trace.Event) {
 }
 
 // readGrant reads a response that may grant, renew, refuse or release a lease.
-func (t *Timeline) readGrant(e *trace.Event) {
+func (t *Tenures) readGrant(e *trace.Event) {
 	run := t.run
 	prefix, token := run.Machine.ServiceWriteParts(run.Command(e.Node, e.Seq()), run.Text(e.TextID()))
 	right, request := consensus.ParseServiceWrite(prefix+" "+token), cmp.Or(t.ongoing(Asking, e.Node, ""), new(Span))
@@ -289,7 +289,7 @@ func (t *Timeline) readGrant(e *trace.Event) {
 }
 
 // readPromises follows the proposers' broadcasts, and the ballot below which no quorum will accept anything.
-func (t *Timeline) readPromises(m Moment, e *trace.Event, quorums consensus.Quorums) {
+func (t *Tenures) readPromises(m Moment, e *trace.Event, quorums consensus.Quorums) {
 	run, all := t.run, consensus.FirstNodes(len(m.State.Nodes))
 	t.readDecisions(m, e)
 	switch {
@@ -315,7 +315,7 @@ func (t *Timeline) readPromises(m Moment, e *trace.Event, quorums consensus.Quor
 }
 
 // readDecisions begins a span for each client's value that has been chosen since the previous event.
-func (t *Timeline) readDecisions(m Moment, e *trace.Event) {
+func (t *Tenures) readDecisions(m Moment, e *trace.Event) {
 	run := t.run
 	for ; t.decisions < len(run.Index.Decisions) && int(run.Index.Decisions[t.decisions].Event) <= t.next; t.decisions++ {
 		if n := m.State.Node(e.Node); n != nil {
@@ -328,7 +328,7 @@ func (t *Timeline) readDecisions(m Moment, e *trace.Event) {
 }
 
 // readTerm begins a promise once the nodes with lower terms are no longer a quorum.
-func (t *Timeline) readTerm(m Moment, e *trace.Event, quorums consensus.Quorums) {
+func (t *Tenures) readTerm(m Moment, e *trace.Event, quorums consensus.Quorums) {
 	run := t.run
 	t.terms[e.Node] = e.Term
 	if e.Term == t.promised || e.Term == 0 {
@@ -354,7 +354,7 @@ func (t *Timeline) readTerm(m Moment, e *trace.Event, quorums consensus.Quorums)
 }
 
 // readBackoff ends a node's wait when its role changes, and begins one if it has stepped down without a decision.
-func (t *Timeline) readBackoff(e *trace.Event) {
+func (t *Tenures) readBackoff(e *trace.Event) {
 	if s := t.ongoing(Idle, e.Node, ""); s != nil && e.T-s.From <= 2*consensus.Millisecond { // an immediate retry is no wait
 		s.Title = ""
 	}
@@ -367,7 +367,7 @@ func (t *Timeline) readBackoff(e *trace.Event) {
 }
 
 // readBroadcast begins an arrow for a proposer's request, or adds the request to the arrow of its broadcast.
-func (t *Timeline) readBroadcast(e *trace.Event) {
+func (t *Tenures) readBroadcast(e *trace.Event) {
 	run := t.run
 	info := run.MessageInfo(e.MessageKind())
 	isRequest := info != nil && info.ReplyKind != 0
