@@ -1,4 +1,4 @@
-// Package spans draws a tenures of leases, pauses and promises.
+// Package spans draws leases, pauses and promises over time.
 package spans
 
 import (
@@ -30,7 +30,7 @@ type drawing struct {
 	unit, barH, pitch float64 // the width of a label, the height of a span, and the distance between lanes
 }
 
-// Draw appends the tenures to an open display list.
+// Draw appends the picture to an open display list.
 func (p *Spans) Draw(l *display.List, w, h float64, s *view.Scene) {
 	base, m := sketch.New(l, w, h, s)
 	p.tenures.Seek(m)

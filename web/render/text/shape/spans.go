@@ -38,7 +38,7 @@ type Tenures struct {
 	decidedAt  consensus.Time
 }
 
-// A Lane is a row of a tenures. Its ID is None if it stands for all acceptors.
+// A Lane is a row of Tenures. Its ID is None if it stands for all acceptors.
 type Lane struct {
 	ID           consensus.NodeID
 	Name, Detail string
