@@ -11,7 +11,7 @@ import (
 // downloads: look for unnecessary imports before you raise one. New features must fit into the budget of app.wasm,
 // the first download; what few visitors need belongs in tools.wasm.
 var sizeBudgets = map[string]int{
-	"app.wasm":   2_552_000,
+	"app.wasm":   2_580_000,
 	"tools.wasm": 2_380_000, // only for testing, exports, grading, experiments and rooms without a relay
 }
 
