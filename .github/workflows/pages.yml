@@ -22,7 +22,7 @@ jobs:
           go-version: '1.26'
       - id: pages
         uses: actions/configure-pages@v5
-      - run: make need-font site RELEASE=1 SITE_FLAGS="-url $SITE_URL ${RELAY:+-relay $RELAY}"
+      - run: make need-font site SITE_FLAGS="-url $SITE_URL ${RELAY:+-relay $RELAY}"
         env:
           PARLEY_SUDO: 1
           SITE_URL: ${{ steps.pages.outputs.base_url }}
