@@ -290,6 +290,8 @@ pictures: need-chromium build ## regenerate the playground's film and the export
 		$$export -view timeline -t 560ms -until 800ms /s/raft-leader-crash >timeline.svg && \
 		$$export -t 744ms -until 790ms /s/raft-leader-crash >moving.svg && \
 		$$export -view flow -t 98ms -width 616 duel.txt >duel.svg && \
+		link=$$(sed 's/^title .*/title Paxos：Alice 提议 red，Bob 提议 blue/' duel.txt | ../../bin/parley run -format link -) && \
+		$$export -view flow -t 98ms -width 616 "/embed?lang=zh$$link" >duel.zh.svg && \
 		$$export -format png -t m4 /s/raft-leader-crash >chat.png
 
 # The built file is committed, so that the site and the examples need no Rust.
