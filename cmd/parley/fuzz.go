@@ -91,9 +91,8 @@ func (o *clusterOptions) setup() (scenario.Setup, error) {
 	if o.format != "text" && o.format != "json" {
 		return s, fmt.Errorf("-format must be text or json, not %q", o.format)
 	}
-	engineOfRules, _, _ := strings.Cut(o.disabledRules, ".")
 	var err error
-	if o.engineFile, err = chooseEngine(&s, cmp.Or(o.engine, engineOfRules), o.part); err != nil {
+	if o.engineFile, err = chooseEngine(&s, cmp.Or(o.engine, o.engineOfRules()), o.part); err != nil {
 		return s, err
 	}
 	s.Machine, s.Nodes = cmp.Or(o.machine, usualMachine(&s)), o.nodes
@@ -101,6 +100,16 @@ func (o *clusterOptions) setup() (scenario.Setup, error) {
 		return s, err
 	}
 	return s, checkScript(&scenario.Script{Setup: s})
+}
+
+// engineOfRules returns the prefix of the first rule in -off that has one, or "".
+func (o *clusterOptions) engineOfRules() string {
+	for rule := range strings.SplitSeq(o.disabledRules, ",") {
+		if engine, _, ok := strings.Cut(rule, "."); ok {
+			return engine
+		}
+	}
+	return ""
 }
 
 // applyRulesAndOptions adds -off and -options to a setup. An option replaces an earlier value.

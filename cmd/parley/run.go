@@ -138,7 +138,7 @@ func (o *runOptions) buildScript(ctx context.Context, c *invocation) (scenario.S
 		return scenario.Script{}, wrongUsage(fmt.Errorf("expected a script; to run your implementation, use -engine %s", o.scriptFile))
 	}
 	if o.scriptFile == "" && o.engine == "" {
-		o.engine, _, _ = strings.Cut(o.disabledRules, ".")
+		o.engine = o.engineOfRules()
 	}
 	s := &source{}
 	s.recording.Script.Setup = scenario.Defaults()

@@ -67,6 +67,20 @@ func TestRunTakesRulesAndOptions(t *testing.T) {
 	parley(script, "run", "-", "-script", "-").mustMatch(t, statusUsage, "expected one")
 }
 
+func TestARuleWithoutItsPrefixIsNotTakenForAnEngine(t *testing.T) {
+	for _, command := range []string{"run", "fuzz", "modelcheck", "judge"} {
+		for rules, want := range map[string]string{
+			"vote-once":                "raft.vote-once",
+			"vote-once,raft.keep-vote": "raft.vote-once",
+			"back-off,synod.back-off":  "synod.back-off",
+		} {
+			if r := parley("", command, "-off", rules); r.status != statusUsage || !strings.Contains(r.stderr, want) {
+				t.Errorf("%s -off %s does not offer %s: %+v", command, rules, want, r)
+			}
+		}
+	}
+}
+
 func TestTiersSizeTheCluster(t *testing.T) {
 	parley("", "run", "-engine", "kafka", "-for", "1ms").mustMatch(t, statusOK, "nodes 4")
 	parley("", "run", "-engine", "kafka", "-for", "1ms", "-nodes", "5").mustMatch(t, statusOK, "nodes 5")
