@@ -43,8 +43,9 @@ func (s *siteSource) addScripts(folder string) error {
 		MinifyWhitespace: true, MinifyIdentifiers: true, MinifySyntax: true,
 		LegalComments: api.LegalCommentsNone, Charset: api.CharsetUTF8,
 	})
-	if len(result.Errors) > 0 {
-		return errors.New(strings.Join(api.FormatMessages(result.Errors, api.FormatMessagesOptions{}), ""))
+	// esbuild only warns of syntax errors in CSS.
+	if mistakes := slices.Concat(result.Errors, result.Warnings); len(mistakes) > 0 {
+		return errors.New(strings.Join(api.FormatMessages(mistakes, api.FormatMessagesOptions{}), ""))
 	}
 	for _, file := range result.OutputFiles {
 		name, err := filepath.Rel(outDir, file.Path)

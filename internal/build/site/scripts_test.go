@@ -1,6 +1,8 @@
 package main
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -39,6 +41,18 @@ func TestModulesAreBundled(t *testing.T) {
 	}
 	if !strings.Contains(string(s.Assets["rehearse.js"]), "getReader") {
 		t.Error("rehearse.js does not contain the module download.js")
+	}
+}
+
+func TestMistakesInCSSAreReported(t *testing.T) {
+	for _, mistake := range []string{".a { color red; }", ".a { color: red;", `@import "none.css";`} {
+		folder := t.TempDir()
+		if err := os.WriteFile(filepath.Join(folder, "base.css"), []byte("\n"+mistake), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		if err := newSiteSource().addScripts(folder); err == nil || !strings.Contains(err.Error(), "base.css:2:") {
+			t.Errorf("%s: got %v, want the file and line", mistake, err)
+		}
 	}
 }
 
