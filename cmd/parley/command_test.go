@@ -400,7 +400,7 @@ func TestModelcheck(t *testing.T) {
 func TestModelcheckRaisesItsBounds(t *testing.T) {
 	const want = `All 12353 states are safe.
 Bounds: nodes 3, timeouts 1, requests 1, crashes 1, operations 0.
-Not completed: timeouts 2, requests 1, crashes 0 (no violation in the first 15000 states).
+Not completed: timeouts 2, requests 0, crashes 0 (no violation in the first 15000 states).
 `
 	if r := parley("", "modelcheck", "-states", "15000"); r.status != statusOK || r.stdout != want {
 		t.Errorf("%+v", r)

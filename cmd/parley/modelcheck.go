@@ -26,13 +26,18 @@ The flags bound how much may happen. Each additional timeout, command or crash m
 states. Only invariants about nodes are checked. To check the responses that clients get, use parley fuzz.
 
 The default bounds depend on the algorithm. Unless you set a bound or disable a rule, the check raises the
-bounds step by step toward the defaults, and reports the largest that it completed within -states. The model
-has no clocks, so options that read one, such as leases, are refused.
+bounds step by step toward the defaults, and reports the largest that it completed within -states. For Raft
+with three nodes and no options, it stops at one timeout, and then checks contested elections separately:
+two timeouts, no command and no crash. The model has no clocks, so options that read one, such as leases,
+are refused.
 
 The exit status is 0 if all states are safe, 3 if an invariant is violated, and 5 if the verdict is unknown:
 there are more states than -states allows, nothing is ever decided, or the check cannot show what a disabled
 rule is for.
 `
+
+// modelcheckNodes is the default size of the cluster.
+const modelcheckNodes = 3
 
 // modelcheckOptions are the flags of parley modelcheck.
 type modelcheckOptions struct {
@@ -45,7 +50,7 @@ func newModelcheckFlags(o *modelcheckOptions) *pflag.FlagSet {
 	f := newFlags("modelcheck")
 	o.addFlags(f)
 	o.addReportFlags(f)
-	f.IntVar(&o.nodes, "nodes", 3, "number of nodes")
+	f.IntVar(&o.nodes, "nodes", modelcheckNodes, "number of nodes")
 	o.givenBounds = map[string]int{}
 	addBound := func(name, usage string) {
 		f.Func(name, usage, func(value string) error {
@@ -73,8 +78,16 @@ type modelcheckResult struct {
 	UnknownReason        string `json:",omitempty"`
 	Bounds               modelcheck.Bounds
 	Incomplete           []modelcheck.Bounds `json:",omitempty"` // other bounds that were tried, but not completed
+	Elections            *modelcheckResult   `json:",omitempty"` // the separate check of contested elections, if it was completed
 	finding
 	text string // the output in the format text
+}
+
+// addIncomplete notes another check, which stopped early without a violation.
+func (r *modelcheckResult) addIncomplete(other modelcheckResult) {
+	r.Incomplete = append(r.Incomplete, other.Bounds)
+	r.text += fmt.Sprintf("\nNot completed: timeouts %d, requests %d, crashes %d (no violation in the first %d states).",
+		other.Bounds.Timeouts, other.Bounds.Requests, other.Bounds.Crashes, other.States)
 }
 
 func (o *modelcheckOptions) run(ctx context.Context, c *invocation) error {
@@ -94,9 +107,12 @@ func (o *modelcheckOptions) run(ctx context.Context, c *invocation) error {
 	for name, n := range o.givenBounds {
 		*boundByFlag[name] = n
 	}
-	check := o.checkBounds
-	if len(o.givenBounds) == 0 && len(setup.RulesOff) == 0 {
-		check = o.checkRisingBounds
+	isDefaultCluster := setup.Engine == scenario.Defaults().Engine && setup.Nodes == modelcheckNodes && len(setup.Options) == 0
+	check := o.checkRisingBounds
+	if len(o.givenBounds) > 0 || len(setup.RulesOff) > 0 {
+		check = o.checkBounds
+	} else if isDefaultCluster {
+		check = o.checkElectionsSeparately
 	}
 	showProgress := newProgressBar(c.stderr)
 	result, err := check(ctx, setup, b, showProgress)
@@ -111,6 +127,30 @@ func (o *modelcheckOptions) run(ctx context.Context, c *invocation) error {
 		return errors.New("interrupted")
 	}
 	return nil
+}
+
+// checkElectionsSeparately checks requests and crashes with one timeout, and then all timeouts alone. In the default
+// cluster, a second timeout fits within the default of -states only if nothing else happens.
+func (o *modelcheckOptions) checkElectionsSeparately(
+	ctx context.Context, setup scenario.Setup, limits modelcheck.Bounds, showProgress progressFunc,
+) (modelcheckResult, error) {
+	uncontested := limits
+	uncontested.Timeouts = 1
+	result, err := o.checkRisingBounds(ctx, setup, uncontested, showProgress)
+	if err != nil || result.Broke != "" || !result.All {
+		return result, err
+	}
+	elections, err := o.checkBounds(ctx, setup, modelcheck.Bounds{Timeouts: limits.Timeouts, States: limits.States}, showProgress)
+	if err != nil || elections.Broke != "" {
+		return elections, err
+	}
+	if elections.All {
+		result.Elections = &elections
+		result.text += "\n\nContested elections, checked separately:\n" + elections.text
+	} else {
+		result.addIncomplete(elections)
+	}
+	return result, nil
 }
 
 // checkRisingBounds raises one bound after another from 0, until it reaches its limit or has too many states. It returns
@@ -151,9 +191,7 @@ func (o *modelcheckOptions) checkRisingBounds(
 		return incomplete[0], nil
 	}
 	for _, r := range incomplete {
-		largest.Incomplete = append(largest.Incomplete, r.Bounds)
-		largest.text += fmt.Sprintf("\nNot completed: timeouts %d, requests %d, crashes %d (no violation in the first %d states).",
-			r.Bounds.Timeouts, r.Bounds.Requests, r.Bounds.Crashes, r.States)
+		largest.addIncomplete(r)
 	}
 	return largest, nil
 }
