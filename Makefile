@@ -368,9 +368,8 @@ need-firewall:
 		{ .ci/need /usr/sbin/nft nftables "$$why" && .ci/need ip iproute2 "$$why"; }
 
 need-chromium:
-	@[ -n "$$PARLEY_CHROMIUM" ] || command -v chromium-browser >/dev/null || command -v google-chrome >/dev/null || \
-		[ -x "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome" ] || \
-		.ci/need chromium chromium "to test the page in a real browser (or name another in PARLEY_CHROMIUM)"
+	@.ci/chromium >/dev/null 2>&1 || { \
+		[ -n "$$PARLEY_CHROMIUM" ] || .ci/need chromium chromium "to test the page in a real browser"; .ci/chromium >/dev/null; }
 
 # Without Firefox or WebKit, their tests are skipped.
 need-browsers: need-chromium

@@ -7,29 +7,39 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"strings"
 	"sync"
 	"testing"
 
 	"github.com/chromedp/chromedp"
 )
 
-// chromium returns the browser's program.
-func chromium() (string, error) {
-	names := []string{"chromium", "chromium-browser", "google-chrome", "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome"}
-	if own := os.Getenv("PARLEY_CHROMIUM"); own != "" {
-		names = []string{own}
+// chromium returns the program of the full browser.
+var chromium = sync.OnceValues(func() (string, error) { return findChromium() })
+
+// findChromium returns a browser that starts, if possible one of the preferred ones. The Makefile asks the same script.
+func findChromium(preferred ...string) (string, error) {
+	var messages strings.Builder
+	cmd := exec.Command(filepath.Join(Top(), ".ci", "chromium"), preferred...)
+	cmd.Stderr = &messages
+	path, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("find a browser: %w\n%s", err, &messages)
 	}
-	for _, name := range names {
-		if path, err := exec.LookPath(name); err == nil {
-			return path, nil
-		}
-	}
-	return "", fmt.Errorf("no browser found (looked for %q): install Chromium, or name one in PARLEY_CHROMIUM", names)
+	return strings.TrimSpace(string(path)), nil
 }
+
+// Pages follow the desktop's settings, so every browser gets English, UTC and a light theme. A test can override them for its page.
+var (
+	neutralEnv           = []string{"LC_ALL=C.UTF-8", "LANGUAGE=en_US", "TZ=UTC", "GTK_THEME=Adwaita"}
+	neutralChromiumFlags = map[string]string{"lang": "en-US", "accept-lang": "en-US", "blink-settings": "preferredColorScheme=1"}
+	neutralFirefoxPrefs  = `user_pref("intl.accept_languages", "en-US"); user_pref("ui.systemUsesDarkTheme", 0);`
+)
 
 // A sharedBrowser is a Chromium that starts on first use; each page has a profile of its own in it.
 type sharedBrowser struct {
-	options []chromedp.ExecAllocatorOption
+	isLight bool // see lightOptions
 
 	mu     sync.Mutex
 	ctx    context.Context
@@ -40,14 +50,15 @@ type sharedBrowser struct {
 
 var (
 	fullBrowser  = &sharedBrowser{} // as visitors have it
-	lightBrowser = &sharedBrowser{options: lightOptions()}
+	lightBrowser = &sharedBrowser{isLight: true}
 )
 
 // lightOptions select V8's baseline compiler, because each new profile would optimize a large program only to discard it.
-// They also select the headless shell, if it is installed and PARLEY_CHROMIUM names no other browser.
+// They also select the headless shell, if it starts and PARLEY_CHROMIUM names no other browser.
 func lightOptions() []chromedp.ExecAllocatorOption {
 	options := []chromedp.ExecAllocatorOption{chromedp.Flag("js-flags", "--liftoff-only --wasm-lazy-validation")}
-	if shell, err := exec.LookPath("chromium-headless-shell"); err == nil && os.Getenv("PARLEY_CHROMIUM") == "" {
+	const shellName = "chromium-headless-shell"
+	if shell, err := findChromium(shellName); err == nil && filepath.Base(shell) == shellName {
 		// The shell has no toolbars. A lower window gives the page the same size as in the full browser.
 		options = append(options, chromedp.ExecPath(shell), chromedp.WindowSize(1280, 657))
 	}
@@ -69,7 +80,11 @@ func (b *sharedBrowser) start(t testing.TB) context.Context {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.ctx == nil {
-		b.ctx, b.cancel, b.stop = launch(t, &b.output, b.options...)
+		var options []chromedp.ExecAllocatorOption
+		if b.isLight {
+			options = lightOptions()
+		}
+		b.ctx, b.cancel, b.stop = launch(t, &b.output, options...)
 	}
 	return b.ctx
 }
@@ -93,6 +108,7 @@ func launch(t testing.TB, output *logBuffer, more ...chromedp.ExecAllocatorOptio
 	}
 	options := append(chromedp.DefaultExecAllocatorOptions[:],
 		chromedp.ExecPath(path),
+		chromedp.Env(neutralEnv...),
 		chromedp.CombinedOutput(output),
 		chromedp.WindowSize(1280, 800),
 		chromedp.Flag("disable-gpu", true),
@@ -104,6 +120,9 @@ func launch(t testing.TB, output *logBuffer, more ...chromedp.ExecAllocatorOptio
 		// Nothing but the loopback is reachable: a page that asks for more fails.
 		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"),
 	)
+	for name, value := range neutralChromiumFlags {
+		options = append(options, chromedp.Flag(name, value))
+	}
 	if os.Geteuid() == 0 {
 		options = append(options, chromedp.NoSandbox) // its sandbox refuses to run as root
 	}

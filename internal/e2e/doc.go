@@ -14,7 +14,8 @@
 //	p := Open(t, "/")
 //
 // Such a page runs with V8's baseline compiler, and in chromium-headless-shell if that is installed. Benchmarks, the
-// journey and other callers of NewInFullBrowser get Chromium as visitors have it.
+// journey and other callers of NewInFullBrowser get Chromium as visitors have it. Whatever the desktop's settings,
+// every browser starts with English, UTC and a light theme.
 //
 // Tests that assert which nodes of a room have crashed are not parallel, because the relay drops a tab that stalls.
 //
@@ -24,5 +25,5 @@
 // Two environment variables choose the programs:
 //
 //	PARLEY_PROGRAM   the parley binary; by default it is built first, provided that PARLEY_TESTS is set
-//	PARLEY_CHROMIUM  the browser of all tests; by default chromium, chromium-browser, google-chrome, or Chrome in /Applications
+//	PARLEY_CHROMIUM  the browser of all tests; by default the first Chromium or Chrome that starts (see .ci/chromium)
 package e2e

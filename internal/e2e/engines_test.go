@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -146,7 +147,7 @@ func program(t *testing.T, env []string, name string, args ...string) *bufio.Rea
 		t.Skipf("%v: `make test-all` installs it", err)
 	}
 	cmd := exec.Command(name, args...)
-	cmd.Env = append(os.Environ(), env...)
+	cmd.Env = slices.Concat(os.Environ(), neutralEnv, env)
 	r, w, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)
@@ -199,7 +200,11 @@ type firefox struct {
 }
 
 func startFirefox(t *testing.T) driver {
-	says := program(t, []string{"HOME=" + t.TempDir()}, "firefox-esr", "--headless", "--no-remote", "--remote-debugging-port", "0", "--profile", t.TempDir())
+	profile := t.TempDir()
+	if err := os.WriteFile(filepath.Join(profile, "user.js"), []byte(neutralFirefoxPrefs), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	says := program(t, []string{"HOME=" + t.TempDir()}, "firefox-esr", "--headless", "--no-remote", "--remote-debugging-port", "0", "--profile", profile)
 	var address string
 	for address == "" {
 		line, err := says.ReadString('\n')

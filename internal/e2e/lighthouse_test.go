@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"testing"
 )
 
@@ -80,12 +81,15 @@ func lighthouse(t *testing.T, program, address string) judgement {
 		t.Fatal(err)
 	}
 	flags := "--headless=new --disable-gpu --disable-component-update"
+	for name, value := range neutralChromiumFlags {
+		flags += " --" + name + "=" + value
+	}
 	if os.Geteuid() == 0 {
 		flags += " --no-sandbox"
 	}
 	for attempt := 1; ; attempt++ {
 		cmd := exec.Command("node", program, address, "--quiet", "--output=json", "--only-categories=performance,accessibility", "--chrome-flags="+flags)
-		cmd.Env = append(os.Environ(), "CHROME_PATH="+browser)
+		cmd.Env = slices.Concat(os.Environ(), neutralEnv, []string{"CHROME_PATH=" + browser})
 		cmd.Dir = t.TempDir()
 		out, failed := cmd.Output()
 		var j judgement
