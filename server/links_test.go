@@ -14,6 +14,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"parley/consensus"
 	"parley/consensus/catalog"
@@ -65,6 +66,20 @@ func fetch(t *testing.T, method, url, body string) (*http.Response, string) {
 		t.Fatal(err)
 	}
 	return r, string(b)
+}
+
+// fetchPatiently is like fetch, but retries when a busy server says to. On a loaded machine, a few pictures use up
+// a client's share of the server's time.
+func fetchPatiently(t *testing.T, method, url, body string) (*http.Response, string) {
+	t.Helper()
+	for deadline := time.Now().Add(3 * time.Minute); ; {
+		r, got := fetch(t, method, url, body)
+		wait, err := time.ParseDuration(r.Header.Get("Retry-After") + "s")
+		if r.StatusCode != http.StatusServiceUnavailable || err != nil || time.Now().After(deadline) {
+			return r, got
+		}
+		time.Sleep(wait)
+	}
 }
 
 // crashLink returns the link of a short run.
@@ -159,7 +174,7 @@ func TestAnOperatorControlsLinks(t *testing.T) {
 	p.signals = []os.Signal{syscall.SIGTERM}
 	expect := func(method, path, body string, status int, text string) string {
 		t.Helper()
-		r, got := fetch(t, method, "http://"+p.address+path, body)
+		r, got := fetchPatiently(t, method, "http://"+p.address+path, body)
 		if r.StatusCode != status || !strings.Contains(got, text) {
 			t.Fatalf("%s %s: %d %.200q, want %d and %q", method, path, r.StatusCode, got, status, text)
 		}
