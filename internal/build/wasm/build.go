@@ -31,9 +31,10 @@ func (p Program) Build(cacheFolder string) ([]byte, error) {
 	// The name contains a checksum, because a package may be built with several sets of flags.
 	file := filepath.Join(cacheFolder, fmt.Sprintf("%s-%08x.wasm", path.Base(p.Package), crc32.ChecksumIEEE(fmt.Append(nil, p))))
 	// Without -buildvcs=false, each commit would change the program, and so the name of its asset.
-	args := append([]string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", file}, p.Flags...)
+	// The module's build ID depends on the compiler's flags, so those of the Makefile are repeated for builds without make.
+	args := append([]string{"build", "-trimpath", "-gcflags=all=-dwarf=false", "-buildvcs=false", "-ldflags=-s -w", "-o", file}, p.Flags...)
 	build := exec.Command("go", append(args, p.Package)...)
-	build.Env = append(os.Environ(), "GOOS="+p.GOOS, "GOARCH=wasm")
+	build.Env = append(os.Environ(), "GOOS="+p.GOOS, "GOARCH=wasm", "CGO_ENABLED=0")
 	build.Stdout, build.Stderr = os.Stderr, os.Stderr
 	if err := build.Run(); err != nil {
 		return nil, fmt.Errorf("compile %s for %s/wasm: %w", p.Package, p.GOOS, err)
