@@ -16,5 +16,6 @@ import "embed"
 //
 // Each of the last three describes its format in a comment.
 //
-//go:embed lessons questions experiments article course.txt topics.txt systems.txt
+//go:embed lessons/*/[^.]*.txt questions/[^.]*.txt experiments/[^.]*.txt experiments/*/[^.]*.txt
+//go:embed article/[^.]*.md course.txt topics.txt systems.txt
 var Files embed.FS

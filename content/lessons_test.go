@@ -4,13 +4,13 @@ import (
 	"io/fs"
 	"os"
 	"path"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"parley/content"
+	"parley/internal/stray"
 	"parley/internal/tier"
 	"parley/web/lesson"
 )
@@ -127,7 +127,7 @@ func TestLessonReferences(t *testing.T) {
 	for _, pattern := range []string{
 		"lessons/*/??.txt", "questions/*.txt", "../README.md", "../docs/*.md", "../web/texts/*.txt", "../server/site/sitegen/texts/*.txt",
 	} {
-		names, _ := filepath.Glob(pattern)
+		names, _ := stray.Glob(pattern)
 		if len(names) == 0 {
 			t.Errorf("no file matches %s", pattern)
 		}

@@ -7,7 +7,7 @@ import "embed"
 // as many headings, and otherwise introduces it.
 // Links are relative paths of files in the repository, and the site publishes those files too. Raw HTML is not rendered.
 //
-//go:embed *.md
+//go:embed [^.]*.md
 var Files embed.FS
 
 // Scripts describes the language of scripts.

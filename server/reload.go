@@ -9,11 +9,13 @@ import (
 	"io/fs"
 	"net/http"
 	"net/netip"
+	"os"
 	"path/filepath"
 	"strings"
 	"sync"
 	"time"
 
+	"parley/internal/stray"
 	"parley/server/internal/respond"
 	"parley/server/site"
 )
@@ -83,10 +85,10 @@ func DigestFolders(folders ...string) string {
 	h := sha256.New()
 	for _, folder := range folders {
 		// A file that cannot be read counts as removed. Editors remove their temporary files at any moment.
-		_ = filepath.WalkDir(folder, func(file string, d fs.DirEntry, err error) error {
-			if err == nil && !d.IsDir() && !site.IsEditorFile(file) {
+		_ = fs.WalkDir(stray.Hide(os.DirFS(folder)), ".", func(file string, d fs.DirEntry, err error) error {
+			if err == nil && !d.IsDir() {
 				if info, err := d.Info(); err == nil {
-					fmt.Fprintln(h, file, info.Size(), info.ModTime())
+					fmt.Fprintln(h, folder, file, info.Size(), info.ModTime())
 				}
 			}
 			return nil

@@ -16,6 +16,7 @@ import (
 
 	"parley/cmd/parley/article"
 	"parley/content"
+	"parley/internal/stray"
 	"parley/server/picture/poster"
 	"parley/server/picture/raster"
 	"parley/server/site/dist"
@@ -186,9 +187,9 @@ func pagesIn(dir string) (names []string, err error) {
 		switch {
 		case err != nil:
 			return err
-		case d.IsDir() && name != dir && (strings.HasPrefix(d.Name(), ".") || d.Name() == "node_modules"):
+		case d.IsDir() && name != dir && (stray.Is(name) || d.Name() == "node_modules"):
 			return fs.SkipDir
-		case !d.IsDir() && article.IsPage(name):
+		case !d.IsDir() && article.IsPage(name) && !stray.Is(name):
 			names = append(names, name)
 		}
 		return nil

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"io"
 	"io/fs"
 	"net/http"
@@ -14,6 +15,7 @@ import (
 	"unicode"
 
 	"parley/content"
+	"parley/server"
 )
 
 // TestCheckArticles checks the example that every site has, pages that parley export has made, and a page
@@ -123,6 +125,33 @@ func TestCheckReadsTheLessonsAndThePagesOfAFolder(t *testing.T) {
 	}
 	if r := parley("", "check", dir); r.status != statusUsage || !strings.Contains(r.stdout, "1 lesson") || !strings.Contains(r.stdout, "a.html:1: ") {
 		t.Errorf("a lesson and a page: %+v", r)
+	}
+}
+
+func TestStrayFilesAreNoContent(t *testing.T) {
+	dir := ownLesson(t, "mine")
+	version := server.DigestFolders(dir)
+	for _, names := range [][]string{
+		{".DS_Store", "._a.html", "mine/._en.txt", "__MACOSX/mine/lesson.txt", "__MACOSX/a.md", ".Trash/old/lesson.txt"},
+		{"Thumbs.db", "~$a.html", "mine/~$en.txt", "mine/en.txt~", "mine/#en.txt#", "mine.bak/lesson.txt"},
+	} {
+		files := fstest.MapFS{}
+		for _, name := range names {
+			files[name] = &fstest.MapFile{Data: []byte(`<parley-play src="#s=telepathy">`)}
+		}
+		out := t.TempDir()
+		if err := errors.Join(os.CopyFS(dir, files), os.WriteFile(filepath.Join(out, names[0]), nil, 0o644)); err != nil {
+			t.Fatal(err)
+		}
+		if r := parley("", "check", dir); r.status != statusOK || r.stdout != "1 lesson, no errors\n" {
+			t.Errorf("with %q: %+v", names, r)
+		}
+		if server.DigestFolders(dir) != version {
+			t.Errorf("%q make the author's pages reload", names)
+		}
+		if _, err := replaceableFiles(out); err != nil {
+			t.Errorf("parley site refuses a folder with only %s: %v", names[0], err)
+		}
 	}
 }
 

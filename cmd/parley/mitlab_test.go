@@ -17,6 +17,7 @@ import (
 	"parley/consensus/lab/judge"
 	"parley/consensus/lab/judge/report"
 	"parley/consensus/lab/judge/suite"
+	"parley/internal/stray"
 	"parley/internal/tier"
 )
 
@@ -42,7 +43,7 @@ func newLab(t *testing.T, dir string, layouts ...string) studentLab {
 	// Requiring our module would raise the Go version of the lab's. So the packages are copied into it.
 	header := "//go:build " + version.Lang(runtime.Version()) + "\n\n"
 	for _, pkg := range []string{"consensus", "consensus/raft", "internal/phrase", "consensus/record", "internal/threshold"} {
-		names, _ := fs.Glob(os.DirFS("../.."), pkg+"/*.go")
+		names, _ := fs.Glob(stray.Hide(os.DirFS("../..")), pkg+"/*.go")
 		for _, name := range names {
 			if !strings.HasSuffix(name, "_test.go") {
 				l["parley/"+name] = header + strings.ReplaceAll(read("../../"+name), `"parley/`, `"6.5840/parley/`)

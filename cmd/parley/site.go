@@ -14,6 +14,7 @@ import (
 
 	"parley/consensus/catalog/library"
 	"parley/content"
+	"parley/internal/stray"
 	"parley/server/links"
 	"parley/server/site"
 	"parley/server/site/dist"
@@ -116,7 +117,7 @@ func replaceableFiles(dir string) (files []string, err error) {
 		return nil, err
 	}
 	for _, e := range entries {
-		if name := e.Name(); !strings.HasPrefix(name, ".") && name != "CNAME" {
+		if name := e.Name(); !stray.Is(name) && name != "CNAME" { // hidden files such as .git stay too
 			files = append(files, filepath.Join(dir, name))
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/internal/stray"
 )
 
 var update = flag.Bool("update", false, "rewrite the transcripts in testdata")
@@ -27,7 +28,7 @@ const rule = "\n----\n"
 // behind a line of dashes the full trace of its run. `go test -update` rewrites the
 // traces; the difference is read in review like code.
 func TestTranscripts(t *testing.T) {
-	files, err := filepath.Glob("testdata/*.txt")
+	files, err := stray.Glob("testdata/*.txt")
 	if err != nil || len(files) < 8 {
 		t.Fatalf("%d transcripts: %v", len(files), err)
 	}

@@ -6,7 +6,7 @@ import "embed"
 
 // Files holds the scripts, as NAME.txt.
 //
-//go:embed *.txt
+//go:embed [^.]*.txt
 var Files embed.FS
 
 // Index lists the scenarios in order, with their default views.

@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"parley/internal/stray"
 )
 
 // relativeLink matches a Markdown link to a file of the repository. If its text is code, group 1 is its last identifier.
@@ -13,8 +15,8 @@ var relativeLink = regexp.MustCompile("(?:(\\w+)`)?\\]\\(([\\w./-]+)(?:#[\\w-]*)
 
 // TestDocumentLinks checks that links lead to files, and that a Go file has the name that its link shows.
 func TestDocumentLinks(t *testing.T) {
-	documents, _ := filepath.Glob(filepath.Join(top, "*.md"))
-	manuals, _ := filepath.Glob(filepath.Join(top, "docs/*.md"))
+	documents, _ := stray.Glob(filepath.Join(top, "*.md"))
+	manuals, _ := stray.Glob(filepath.Join(top, "docs/*.md"))
 	for _, document := range append(documents, manuals...) {
 		text, err := os.ReadFile(document)
 		if err != nil {

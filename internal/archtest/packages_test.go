@@ -16,6 +16,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"parley/internal/stray"
 )
 
 const (
@@ -112,7 +114,8 @@ var sources = sync.OnceValues(func() ([]sourceFile, error) {
 			}
 			return nil
 		}
-		if !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") || seen[file] {
+		isSource := strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") && !stray.Is(name)
+		if !isSource || seen[file] {
 			return nil
 		}
 		seen[file] = true
@@ -151,11 +154,11 @@ func sourceFiles(t *testing.T) []sourceFile {
 // inspectFiles calls ast.Inspect for each file of the repository whose name ends in suffix, except test data.
 func inspectFiles(t *testing.T, fset *token.FileSet, suffix string, visit func(ast.Node) bool) {
 	t.Helper()
-	err := fs.WalkDir(os.DirFS(top), ".", func(name string, d fs.DirEntry, err error) error {
+	err := fs.WalkDir(stray.Hide(os.DirFS(top)), ".", func(name string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
-		case d.IsDir() && (name == "build" || name == "server/site/dist" || name == ".git" || d.Name() == "testdata"):
+		case d.IsDir() && (name == "build" || name == "server/site/dist" || d.Name() == "testdata"):
 			return fs.SkipDir
 		case d.IsDir() || !strings.HasSuffix(name, suffix):
 			return nil

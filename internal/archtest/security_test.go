@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"parley/internal/stray"
 )
 
 // SECURITY.md names tests for each guarantee. They must exist, in the packages that it names.
@@ -24,7 +26,7 @@ func TestGuaranteesHaveTests(t *testing.T) {
 			t.Errorf("no test is named in %q", guarantee)
 		}
 		for _, m := range mentions {
-			files, _ := filepath.Glob(filepath.Join("../..", cmp.Or(m[2], "server/relay/conformance"), "*.go"))
+			files, _ := stray.Glob(filepath.Join("../..", cmp.Or(m[2], "server/relay/conformance"), "*.go"))
 			source := ""
 			for _, file := range files {
 				b, _ := os.ReadFile(file)

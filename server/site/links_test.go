@@ -6,7 +6,6 @@ import (
 	"net/url"
 	"os"
 	"path"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -14,6 +13,7 @@ import (
 	"golang.org/x/net/html"
 
 	"parley/consensus/catalog/library"
+	"parley/internal/stray"
 	"parley/internal/tier"
 )
 
@@ -55,7 +55,7 @@ func linksOfPlayground(t *testing.T, s *Site) (links []string) {
 		}
 	}
 	for _, pattern := range []string{"*.vugu", "*/*.vugu"} {
-		components, _ := filepath.Glob("../../web/app/components/" + pattern)
+		components, _ := stray.Glob("../../web/app/components/" + pattern)
 		if len(components) == 0 {
 			t.Fatalf("no component matches %s", pattern)
 		}

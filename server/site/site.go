@@ -15,7 +15,6 @@ import (
 	"io/fs"
 	"maps"
 	"path"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -23,6 +22,8 @@ import (
 
 	"github.com/andybalholm/brotli"
 	"github.com/klauspost/compress/gzip"
+
+	"parley/internal/stray"
 )
 
 // ErrNotBuilt means that there is no index.html among the files.
@@ -46,7 +47,7 @@ type file struct {
 // no index.html.
 func New(files fs.FS) (*Site, error) {
 	s := &Site{files: map[string]*file{}}
-	err := fs.WalkDir(files, ".", func(name string, d fs.DirEntry, err error) error {
+	err := fs.WalkDir(stray.Hide(files), ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || name == "dist.go" {
 			return err
 		}
@@ -237,6 +238,3 @@ func relocate(page []byte, root, previewRoot string) []byte {
 
 // hashedAssetPattern captures the parts of an asset's path before and after its hash.
 var hashedAssetPattern = regexp.MustCompile(`^(/assets/.*)\.[0-9a-f]{12}(\.[a-z]+)$`)
-
-// IsEditorFile reports whether a file among the site's sources is a lock or a swap file, which editors hide with a dot.
-func IsEditorFile(name string) bool { return strings.HasPrefix(filepath.Base(name), ".") }

@@ -2,10 +2,11 @@ package texts
 
 import (
 	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+
+	"parley/internal/stray"
 )
 
 // rejected are wordings that the Chinese texts do not use, each with what they say instead.
@@ -21,8 +22,8 @@ var rejected = map[string]string{
 
 // TestOneChineseWordForOneThing reads the texts of the page, the lessons, the example article and the README.
 func TestOneChineseWordForOneThing(t *testing.T) {
-	files, _ := filepath.Glob("../../content/lessons/*/zh.txt")
-	questions, _ := filepath.Glob("../../content/questions/*.txt")
+	files, _ := stray.Glob("../../content/lessons/*/zh.txt")
+	questions, _ := stray.Glob("../../content/questions/*.txt")
 	for _, file := range append(append(files, questions...), "../../server/site/sitegen/texts/zh.txt", "../../content/experiments/texts/zh.txt", "zh.txt", "../static/root/example.zh.html", "../../README.zh.md") {
 		b, err := os.ReadFile(file)
 		if err != nil {

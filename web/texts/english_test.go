@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"parley/consensus/catalog"
+	"parley/internal/stray"
 )
 
 // rejectedEnglish has wordings that users do not read, under the field's word for them. Words that also have a proper
@@ -47,8 +48,9 @@ var wordPattern = regexp.MustCompile(`\{?[a-z0-9]+([-._/][a-z0-9]+)*`)
 
 // TestOneEnglishWordForOneThing reads the texts, lessons, manuals and pages, and the sentences in the Go source.
 func TestOneEnglishWordForOneThing(t *testing.T) {
-	skipped := []string{".git", ".ci", "bin", "build", "dist", "node_modules", "target", "testdata", "results"}
-	err := filepath.WalkDir("../..", func(path string, entry fs.DirEntry, err error) error {
+	skipped := []string{"bin", "build", "dist", "node_modules", "target", "testdata", "results"}
+	top := stray.Hide(os.DirFS("../.."))
+	err := fs.WalkDir(top, ".", func(path string, entry fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
@@ -59,7 +61,7 @@ func TestOneEnglishWordForOneThing(t *testing.T) {
 		if !slices.Contains([]string{".txt", ".md", ".html", ".go"}, ext) || strings.HasSuffix(path, "_test.go") {
 			return nil
 		}
-		source, err := os.ReadFile(path)
+		source, err := fs.ReadFile(top, path)
 		text := string(source)
 		if ext == ".go" {
 			text = sentencesIn(source)

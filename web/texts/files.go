@@ -11,7 +11,7 @@ import (
 	"parley/internal/phrase"
 )
 
-//go:embed *.txt
+//go:embed [^.]*.txt
 var files embed.FS
 
 // Codes returns the codes of all languages, sorted.

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"parley/internal/phrase"
+	"parley/internal/stray"
 )
 
 func TestFill(t *testing.T) {
@@ -137,7 +138,7 @@ func TestDeepPhrasesStayEnglish(t *testing.T) {
 func TestSharedCodeTakesItsLanguageAsAValue(t *testing.T) {
 	pageCall := regexp.MustCompile(`\btexts\.(Page|Get|Or|Count|Join|Clauses|Say|Sentence|Error)\b`)
 	for _, dir := range strings.Fields("../render/model/view ../render/text/wording ../render/text/narrate ../render/text/inspect ../render/text/metrics ../render/model/playback ../render/text/forms ../render/picture/scene ../render/picture ../render/text/shape ../render/picture/ring ../render/picture/cluster ../render/picture/rows ../render/picture/logs ../render/picture/timeline ../render/picture/scrubber ../render/presenter/* ../render/export ../render/picture/plot ../lesson ../lesson/walkthrough ../../server/*/*") {
-		files, _ := filepath.Glob(dir + "/*.go")
+		files, _ := stray.Glob(dir + "/*.go")
 		if len(files) == 0 {
 			t.Errorf("%s has no Go files", dir)
 		}
@@ -275,7 +276,7 @@ func TestEveryKeyIsThereAndUsed(t *testing.T) {
 	variants := map[string]bool{}
 	var prefixes []string
 	look := func(path string, d fs.DirEntry, err error) error {
-		if err != nil {
+		if err != nil || stray.Is(path) {
 			return err
 		}
 		ext := filepath.Ext(path)

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"net/http"
 	"os"
-	"path/filepath"
 	"reflect"
 	"regexp"
 	"slices"
@@ -20,6 +19,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
+	"parley/internal/stray"
 	"parley/internal/tier"
 )
 
@@ -114,11 +114,11 @@ func said(t *testing.T) (all []string) {
 	for _, dir := range speakers {
 		spoken(t, "../../"+dir, add)
 	}
-	systems, _ := filepath.Glob("../../consensus/systems/*")
+	systems, _ := stray.Glob("../../consensus/systems/*")
 	for _, dir := range systems {
 		spoken(t, dir, add)
 	}
-	scripts, _ := filepath.Glob("../../server/cloudflare/*.mjs")
+	scripts, _ := stray.Glob("../../server/cloudflare/*.mjs")
 	for _, name := range scripts {
 		src, err := os.ReadFile(name)
 		if err != nil {
@@ -191,7 +191,7 @@ var (
 
 // spoken adds the sentences in the Go files of a folder.
 func spoken(t *testing.T, dir string, add func(string)) {
-	names, err := filepath.Glob(dir + "/*.go")
+	names, err := stray.Glob(dir + "/*.go")
 	if err != nil || len(names) == 0 {
 		t.Fatalf("%s has no Go files: %v", dir, err)
 	}

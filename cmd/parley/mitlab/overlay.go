@@ -16,7 +16,7 @@ import (
 	"strings"
 )
 
-//go:embed labrpc/*.go
+//go:embed labrpc/[^.]*.go
 var labrpcFiles embed.FS
 
 const mainPackage = "parleymain"

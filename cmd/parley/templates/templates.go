@@ -14,7 +14,7 @@ import (
 	"strings"
 )
 
-//go:embed steps.md go/README.md go/*.go rust/README.md rust/*.toml rust/src
+//go:embed steps.md go/README.md go/[^.]*.go rust/README.md rust/[^.]*.toml rust/src/[^.]*.rs
 var sources embed.FS
 
 // extraFiles has the contents of more files, by language and file name. These files cannot be in the folders, because Go

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/internal/stray"
 )
 
 func TestEdit(t *testing.T) {
@@ -57,7 +58,7 @@ func TestEditKeepsWhatItCannotResolve(t *testing.T) {
 
 // The page edits the runs of lessons, and has no catalog.
 func TestLessonsCanBeEdited(t *testing.T) {
-	files, _ := filepath.Glob("../../../content/lessons/*/*.txt")
+	files, _ := stray.Glob("../../../content/lessons/*/*.txt")
 	scripts := 0
 	for _, file := range files {
 		if name := filepath.Base(file); name == "lesson.txt" || name == "en.txt" || name == "zh.txt" {

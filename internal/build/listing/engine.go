@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/internal/stray"
 )
 
 // engine is the type-checked source of an engine.
@@ -62,7 +63,7 @@ func (e *engine) Import(importPath string) (*types.Package, error) {
 	if p := e.packages[importPath]; p != nil {
 		return p, nil
 	}
-	names, err := fs.Glob(e.module, dir+"/*.go")
+	names, err := fs.Glob(stray.Hide(e.module), dir+"/*.go")
 	if err != nil {
 		return nil, err
 	}

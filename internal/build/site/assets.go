@@ -20,7 +20,7 @@ import (
 
 	"parley/consensus/catalog"
 	"parley/internal/build/listing"
-	"parley/server/site"
+	"parley/internal/stray"
 	"parley/server/site/sitegen"
 	"parley/web/app/shell"
 )
@@ -68,8 +68,8 @@ func (s *siteSource) assemble(parts ...*siteSource) (map[string][]byte, error) {
 
 // addStaticFiles adds the files of the folder web/static, except for those that addScripts adds.
 func (s *siteSource) addStaticFiles(root fs.FS) error {
-	return fs.WalkDir(root, staticFolder, func(file string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || site.IsEditorFile(file) {
+	return fs.WalkDir(stray.Hide(root), staticFolder, func(file string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
 			return err
 		}
 		name := strings.TrimPrefix(file, staticFolder+"/")

@@ -27,6 +27,12 @@ func TestCollect(t *testing.T) {
 		"web/static/fonts/mono.woff2":        "",
 		"web/static/root/robots.txt":         "",
 		"web/static/boot.js":                 "",
+		"web/static/.DS_Store":               "",
+		"web/static/._favicon.svg":           "",
+		"web/static/root/Thumbs.db":          "",
+		"web/static/page.css~":               "",
+		"web/static/#page.css#":              "",
+		"web/static/__MACOSX/favicon.svg":    "",
 		"web/static/page.css":                "",
 		"web/render/picture/scene/scene.svg": "",
 	}))

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/stray"
 	"parley/internal/tier"
 	"parley/server"
 	"parley/server/site/dist"
@@ -32,11 +33,16 @@ func startDraft(t *testing.T) (get func(path string) (string, *http.Response)) {
 		switch from := filepath.Join(top, e.Name()); {
 		case slices.Contains([]string{".git", "bin", "build"}, e.Name()):
 		case slices.Contains([]string{"consensus", "content", "internal", "live", "wasm", "web"}, e.Name()):
-			err = os.CopyFS(e.Name(), os.DirFS(from))
+			err = os.CopyFS(e.Name(), stray.Hide(os.DirFS(from)))
 		default:
 			err = os.Symlink(from, e.Name())
 		}
 		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, file := range []string{"consensus/raft/._raft.go", "web/static/._learn.js", "content/lessons/leader-crash/._en.txt"} {
+		if err := os.WriteFile(file, []byte("\x00\x05\x16\x07"), 0o644); err != nil { // as macOS stores attributes on a foreign disk
 			t.Fatal(err)
 		}
 	}

@@ -7,14 +7,13 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/evanw/esbuild/pkg/api"
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
-	"parley/server/site"
+	"parley/internal/stray"
 	"parley/web/texts"
 )
 
@@ -23,11 +22,11 @@ import (
 func (s *siteSource) addScripts(folder string) error {
 	var entries []string
 	for _, pattern := range []string{"*.js", "*.css", "root/*.js"} {
-		files, err := filepath.Glob(filepath.Join(folder, pattern))
+		files, err := stray.Glob(filepath.Join(folder, pattern))
 		if err != nil {
 			return err
 		}
-		entries = append(entries, slices.DeleteFunc(files, site.IsEditorFile)...)
+		entries = append(entries, files...)
 	}
 	facts, err := s.siteFacts()
 	if err != nil {

@@ -11,14 +11,16 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"parley/internal/stray"
 )
 
 // siteVariables are the environment variables that the generator reads.
 var siteVariables = []string{"PLAIN", "SOURCE_URL"}
 
-// ignoredPaths hold what Git, builds and servers write into the source tree. Every other file, except in node_modules,
+// ignoredPaths hold what builds and servers write into the source tree. Every other file that digestTree sees
 // counts as an input: pages can quote any of them, and a stale site is worse than a slow build.
-var ignoredPaths = []string{".git", "bin", "build", "parley-data", "examples/raft-rust/target", defaultOutDir}
+var ignoredPaths = []string{"bin", "build", "parley-data", "examples/raft-rust/target", defaultOutDir}
 
 // A stamp records the digests of the inputs and the output of the last build.
 type stamp struct {
@@ -100,11 +102,11 @@ func queryGo(args ...string) ([]string, error) {
 	return strings.Split(strings.TrimSpace(string(out)), "\n"), nil
 }
 
-// digestTree returns a digest of the names and contents of the files below dir. It skips node_modules and the
+// digestTree returns a digest of the names and contents of the files below dir. It skips stray files, node_modules and the
 // ignored folders, which are relative to dir.
 func digestTree(dir string, ignored []string) (string, error) {
 	h := sha256.New()
-	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
+	err := fs.WalkDir(stray.Hide(os.DirFS(dir)), ".", func(name string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err

@@ -70,7 +70,9 @@ func TestExtendedOnlyAStaleSiteIsBuilt(t *testing.T) {
 	s.effort = bestForAll
 	expectBuild("asking for a release", true)
 
-	for _, file := range []string{".git/index", "bin/parley", "build/data/room", "npm/node_modules/index.js"} {
+	for _, file := range []string{
+		".git/index", "bin/parley", "build/data/room", "npm/node_modules/index.js", "web/.DS_Store", "index.html~", defaultOutDir + "/.DS_Store",
+	} {
 		write(file, "one")
 	}
 	expectBuild("writing files that are not inputs", false)

@@ -17,6 +17,8 @@ import (
 	"strings"
 
 	"github.com/gofrs/flock"
+
+	"parley/internal/stray"
 )
 
 // Lock creates the data folder if it is missing, and makes sure that no other server uses it until unlock is called.
@@ -66,7 +68,9 @@ func Open(path string, log *slog.Logger) (*Folder, error) {
 func (f *Folder) Names() (names []string, err error) {
 	files, err := os.ReadDir(f.path)
 	for _, file := range files {
-		if ext := filepath.Ext(file.Name()); file.Type().IsRegular() && ext != unfinishedSuffix && ext != damagedSuffix {
+		ext := filepath.Ext(file.Name())
+		isIntact := ext != unfinishedSuffix && ext != damagedSuffix
+		if file.Type().IsRegular() && isIntact && !stray.Is(file.Name()) {
 			names = append(names, file.Name())
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"parley/server/site"
 )
 
-//go:embed all:*
+//go:embed [^.]*
 var files embed.FS
 
 // Site returns the site that was built into this binary, or [site.ErrNotBuilt].

@@ -14,7 +14,7 @@ import (
 	"strings"
 
 	"parley/consensus/sim/scenario"
-	"parley/server/site"
+	"parley/internal/stray"
 	"parley/web/lesson"
 )
 
@@ -118,8 +118,8 @@ func (c *Content) read(dir fs.FS, rootName string) error {
 	if c.Lessons == nil {
 		c.Lessons = map[string]lesson.Files{}
 	}
-	err := fs.WalkDir(dir, ".", func(file string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || path.Ext(file) != ".txt" || site.IsEditorFile(file) {
+	err := fs.WalkDir(stray.Hide(dir), ".", func(file string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() || path.Ext(file) != ".txt" {
 			return err
 		}
 		data, err := fs.ReadFile(dir, file)

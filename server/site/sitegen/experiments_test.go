@@ -4,7 +4,6 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -13,6 +12,7 @@ import (
 
 	"parley/consensus/lab/sweep"
 	"parley/content"
+	"parley/internal/stray"
 	"parley/internal/tier"
 	"parley/web/texts"
 )
@@ -117,7 +117,7 @@ var speaker = regexp.MustCompile(`^(Say|Errorf|Format|New|addColumn|addStatistic
 
 // sentencesIn returns the texts for readers in a package: arguments of speakers, and all whole sentences.
 func sentencesIn(t *testing.T, dir string) (all []string) {
-	names, _ := filepath.Glob(dir + "/*.go")
+	names, _ := stray.Glob(dir + "/*.go")
 	for _, name := range slices.DeleteFunc(names, func(name string) bool { return strings.HasSuffix(name, "_test.go") }) {
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
 		if err != nil {

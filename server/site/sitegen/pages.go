@@ -41,7 +41,7 @@ import (
 
 // These texts are not in package texts, because every visitor of the playground would then download them.
 //
-//go:embed templates texts
+//go:embed templates/[^.]*.html texts/[^.]*.txt
 var embedded embed.FS
 
 // languageNames are the names of the languages, each in its own language.

@@ -2,11 +2,12 @@ package components
 
 import (
 	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 	"unicode/utf8"
+
+	"parley/internal/stray"
 )
 
 // tag is the beginning of an element in a template: its name, its attributes, and a slash if it closes itself.
@@ -49,11 +50,11 @@ func faults(template string) (found []string) {
 }
 
 func TestTemplates(t *testing.T) {
-	files, err := filepath.Glob("*.vugu")
+	files, err := stray.Glob("*.vugu")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no templates: %v", err)
 	}
-	nested, _ := filepath.Glob("*/*.vugu")
+	nested, _ := stray.Glob("*/*.vugu")
 	for _, file := range append(files, nested...) {
 		text, err := os.ReadFile(file)
 		if err != nil {

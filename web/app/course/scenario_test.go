@@ -1,12 +1,12 @@
 package course_test
 
 import (
-	"os"
 	"strings"
 	"testing"
 
 	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
+	"parley/content"
 	"parley/web/app/page/pagetest"
 	"parley/web/app/player"
 )
@@ -85,7 +85,7 @@ func TestNobodyWaitsLongForTheNextStep(t *testing.T) {
 	for _, e := range library.All() {
 		addresses = append(addresses, "s="+e.Name)
 	}
-	folders, err := os.ReadDir("../../../content/lessons")
+	folders, err := content.Files.ReadDir("lessons")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,6 +14,7 @@ import (
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
+	"parley/internal/stray"
 )
 
 var update = flag.Bool("update", false, "write the golden recordings of the present epochs that are missing; it never changes one")
@@ -153,7 +154,7 @@ func playsAsRecorded(t *testing.T, name string, r replay.Recording) {
 
 // Every golden recording of every epoch plays as it did. Its link has the same recording.
 func TestGoldenRecordings(t *testing.T) {
-	files, err := filepath.Glob("testdata/golden/*.txt")
+	files, err := stray.Glob("testdata/golden/*.txt")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("there are no golden recordings: %v", err)
 	}

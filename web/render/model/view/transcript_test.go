@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -12,6 +11,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
+	"parley/internal/stray"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/presenter"
@@ -29,7 +29,7 @@ import (
 // Its response has a line for each moment. Without moments, it has a line for each change of the part.
 // Unless the script says otherwise, it has three nodes, messages take 10 ms and disks take no time.
 func TestTranscripts(t *testing.T) {
-	files, _ := filepath.Glob("testdata/transcripts/*.txt")
+	files, _ := stray.Glob("testdata/transcripts/*.txt")
 	if len(files) == 0 {
 		t.Fatal("there are no transcripts")
 	}

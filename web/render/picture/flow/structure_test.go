@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"parley/internal/stray"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/picture/display"
@@ -26,7 +27,7 @@ func readScenario(t *testing.T, name string) string {
 }
 
 func TestScenariosAreLegibleAndShowTheHarm(t *testing.T) {
-	files, err := fs.Glob(os.DirFS(scenarioDir), "*.txt")
+	files, err := fs.Glob(stray.Hide(os.DirFS(scenarioDir)), "*.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
