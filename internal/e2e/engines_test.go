@@ -298,7 +298,12 @@ func startWebKit(t *testing.T) driver {
 	}
 	_, port, _ := net.SplitHostPort(free.Addr().String())
 	_ = free.Close()
-	program(t, []string{"DISPLAY=:" + strings.TrimSpace(screen), "WEBKIT_DISABLE_COMPOSITING_MODE=1", "HOME=" + t.TempDir()}, "WebKitWebDriver", "--port="+port)
+	env := []string{
+		"DISPLAY=:" + strings.TrimSpace(screen), "WEBKIT_DISABLE_COMPOSITING_MODE=1", "HOME=" + t.TempDir(),
+		"LC_ALL=C",                           // WebKit reports this as en-US, but C.UTF-8 as a language named C
+		"DBUS_SESSION_BUS_ADDRESS=disabled:", // the desktop's portals would supply a theme, and mount a folder in HOME
+	}
+	program(t, env, "WebKitWebDriver", "--port="+port)
 	w := &webkit{"http://127.0.0.1:" + port + "/session"}
 	for end := time.Now().Add(patience); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
 		if c, err := net.Dial("tcp", "127.0.0.1:"+port); err == nil {
