@@ -135,6 +135,8 @@ func TestSenselessRecordsAreReported(t *testing.T) {
 // Any bytes can be on a disk. Reading them ends, the result can be written and read again,
 // and both engines start with it.
 func FuzzDisk(f *testing.F) {
+	// What the fuzzer has found is not kept in testdata/fuzz, where a stray file such as .DS_Store fails the test.
+	f.Add([]byte("\a\b\x00U\xbc\x02\x00\x00\x01\x00\x01\x00\xce\xfb\xb1\x97"))
 	for _, d := range someDisks() {
 		f.Add(d.Encode())
 	}
