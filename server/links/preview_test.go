@@ -95,7 +95,7 @@ func TestAPreviewHasStillsOfTheOtherViews(t *testing.T) {
 	h := mounted(t, c)
 	for address, want := range map[string]string{
 		"raft-figure-8.narrow-dark-en.svg?until=m2":                          "logs",
-		"raft-leader-crash.wide-dark-en.svg?t=400ms&until=m2":                "timeline logs",
+		"raft-leader-crash.wide-dark-en.svg?t=400ms&until=m2":                "logs timeline",
 		"raft-leader-crash.figure-dark-en.svg?until=m2":                      "",
 		"raft-leader-crash.figure-dark-en.svg?until=m2&view=ring,logs":       "panels",
 		"raft-leader-crash.figurenarrow-dark-en.svg?until=m2&view=feed,ring": "panels",
