@@ -132,6 +132,20 @@ func (p *page) start() {
 	p.tab.Join(frame.Join{Address: "ws://relay", Room: roomID, Token: p.token, Name: "P"})
 }
 
+// openTabs opens n tabs, each of which claims the next node. The first is the owner's.
+func (a *pages) openTabs(n int) {
+	for i := range n {
+		p := &page{all: a}
+		if i == 0 {
+			p.token = a.owner
+		}
+		a.list = append(a.list, p)
+		p.start()
+		a.until(10 * Millisecond)
+		p.tab.SendCommand(1, frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)})
+	}
+}
+
 // pump delivers all frames, in random order.
 func (a *pages) pump() {
 	for {
@@ -222,16 +236,7 @@ func (a *pages) restart(b []byte) {
 func TestRealTabs(t *testing.T) {
 	proptest.Check(t, lessonCount(t), func(t *rapid.T) {
 		a := &pages{lab: newLab(t, classScript, rapid.Uint64().Draw(t, "draws"))}
-		for i := range 5 {
-			p := &page{all: a}
-			if i == 0 {
-				p.token = a.owner
-			}
-			a.list = append(a.list, p)
-			p.start()
-			a.until(10 * Millisecond)
-			p.tab.SendCommand(1, frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)})
-		}
+		a.openTabs(5)
 		ada := a.list[0]
 		ada.tab.SendCommand(2, frame.Conduct{Verb: frame.SetPace, Value: uint64(40 * consensus.Millisecond)})
 		ada.tab.SendCommand(3, frame.Conduct{Verb: frame.Play})
@@ -279,16 +284,7 @@ func TestAPageStartsAnewWhileAPhoneSleeps(t *testing.T) {
 	seeds := tier.Scaled(t, uint64(10), 40)
 	for seed := range seeds {
 		a := &pages{lab: newLab(t, classScript, seed)}
-		for i := range 5 {
-			p := &page{all: a}
-			if i == 0 {
-				p.token = a.owner
-			}
-			a.list = append(a.list, p)
-			p.start()
-			a.until(10 * Millisecond)
-			p.tab.SendCommand(1, frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)})
-		}
+		a.openTabs(5)
 		a.list[0].tab.SendCommand(2, frame.Conduct{Verb: frame.SetPace, Value: uint64(consensus.Second)})
 		a.list[0].tab.SendCommand(3, frame.Conduct{Verb: frame.Play})
 		a.until(2*Second + RealTime(seed)*7*Millisecond)
@@ -380,27 +376,39 @@ func TestEveryScenarioAsARoom(t *testing.T) {
 	}
 }
 
-// N1 is cut off, and must turn away the client. The zxid has to travel from N2's tab to N1's.
-func TestTabsPassOnWhatAClientHasSeen(t *testing.T) {
-	a := &pages{lab: newLab(t, "engine zab\nnodes 3\nclients 1\nlatency 10ms jitter 0s\n"+
-		"at 500ms cut n3 > n1\nat 500ms request c1 via n2: set x 1\nat 600ms request c1 via n1: get x\n", 1)}
-	for i := range 3 {
-		p := &page{all: a}
-		if i == 0 {
-			p.token = a.owner
-		}
-		a.list = append(a.list, p)
-		p.start()
-		a.until(10 * Millisecond)
-		p.tab.SendCommand(1, frame.Conduct{Verb: frame.Claim, Node: consensus.NodeID(i + 1)})
-	}
-	a.list[0].tab.SendCommand(2, frame.Conduct{Verb: frame.SetPace, Value: uint64(consensus.Second)})
-	a.list[0].tab.SendCommand(3, frame.Conduct{Verb: frame.Play})
-	a.until(2 * Second)
-	a.list[0].tab.SendCommand(4, frame.Conduct{Verb: frame.Pause})
-	a.until(Second)
-	a.same()
-	if s := a.census(); s.Here != 3 || s.TabSteps == 0 {
-		t.Errorf("the tabs did not keep their nodes: %+v", s)
+// A tab's engine that misses part of its input disagrees with the room's copy, and the tab loses its node.
+func TestTabsGetTheWholeInput(t *testing.T) {
+	for name, script := range map[string]string{
+		// N1 is cut off, and must turn away the client. The zxid has to travel from N2's tab to N1's.
+		"what a client has seen": `
+			engine zab
+			nodes 3
+			clients 1
+			latency 10ms jitter 0s
+			at 500ms cut n3 > n1
+			at 500ms request c1 via n2: set x 1
+			at 600ms request c1 via n1: get x`,
+		// N3 restarts with an empty disk, and must keep the quorums with which the cluster started.
+		"the initial options": `
+			engine multipaxos
+			nodes 3
+			at 5ms crash n3
+			at 200ms option phase2-quorum 1
+			at 300ms restart n3`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := &pages{lab: newLab(t, script, 1)}
+			a.openTabs(3)
+			owner := a.list[0].tab
+			owner.SendCommand(2, frame.Conduct{Verb: frame.SetPace, Value: uint64(consensus.Second)})
+			owner.SendCommand(3, frame.Conduct{Verb: frame.Play})
+			a.until(2 * Second)
+			owner.SendCommand(4, frame.Conduct{Verb: frame.Pause})
+			a.until(Second)
+			a.same()
+			if s := a.census(); s.Here != 3 || s.TabSteps == 0 {
+				t.Errorf("the tabs did not keep their nodes: %+v", s)
+			}
+		})
 	}
 }
