@@ -168,6 +168,7 @@ func TestAFindingIsKeptBeforeItIsShortened(t *testing.T) {
 	}
 }
 
+// This walk sends a request to a follower. Only in the replay does the client go on to the leader.
 func TestAWalkThatDoesNotReplayIsUnknown(t *testing.T) {
 	h := firstFailure(t, "off raft.majority-wins", 4)
 	if h.Best != nil || h.UnknownRuns != 1 || len(h.UnknownScript.Actions) == 0 {

@@ -22,7 +22,8 @@ type Schedule struct {
 // Len returns the number of moves.
 func (w *Schedule) Len() int { return len(w.moves) }
 
-// Script returns a script that makes a World take this way.
+// Script returns a script that makes a World take this way. The World can stray from it if a node redirects a request,
+// because its clients follow redirects. Shorten leaves out such a request unless the violation needs it.
 func (w *Schedule) Script() (scenario.Script, error) {
 	return scriptOf(w.config, w.moves, w.hasAsyncWrites)
 }
