@@ -10,11 +10,13 @@ import (
 	"parley/internal/tier"
 )
 
-// still waits until the run of a lesson has arrived at a step that says something.
+// still waits until the run of a lesson has arrived at a step that says something. The conditions must hold together:
+// the previous card is at rest until the next render, and a new card shows its text while its run is still opening.
 func (p *Page) still(says string) {
 	p.t.Helper()
-	p.Wait(`document.querySelector("#app")?.dataset.phase === "running" && document.querySelector("#card-text")?.dataset.moving === "false"`)
-	p.WaitText("#card", says)
+	p.Wait(`document.querySelector("#app")?.dataset.phase === "running" &&
+		document.querySelector("#card-text")?.dataset.moving === "false" &&
+		document.querySelector("#card").textContent.includes(` + quote(says) + `)`)
 }
 
 // begin touches the page of a lesson, which starts its program.
