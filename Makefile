@@ -149,7 +149,7 @@ SEED := $(shell date +%s)
 SOAK = PARLEY_SCALE=$(SCALE) RAPID_SEED=$(SEED) $(GO) -C $(1) test -vet=off -count=1 -timeout $$(awk 'BEGIN { print 1 + $(SCALE) }')h
 
 # The servers and the browser get the machine to themselves, because a room drops tabs that stall.
-soak: $(E2E_NPM) worker need-browsers need-rust ## run all tests with many more random runs, visitors and rooms, and an attack: about 90 minutes on two cores (SCALE=10 for more)
+soak: $(E2E_NPM) worker need-browsers need-rust ## run all tests with many more random runs, visitors and rooms, and an attack: about 100 minutes on two cores (SCALE=10 for more)
 	@echo "Property tests and visitors in the browser use seed $(SEED). All other seeds count up from a fixed one, and a failure names its own."
 	@echo "To repeat this soak: make soak SEED=$(SEED) SCALE=$(SCALE)"
 	@echo "[1/4] Testing the page in browsers"
