@@ -225,10 +225,8 @@ func (p *preview) arrangeFigure(ctx context.Context, views string) {
 			return scene.PanelsSVG(s, figure, int(p.size.W), p.document)
 		})
 	}
-	if p.size.W >= scene.FigureWide {
-		p.size.W /= 2
-	} else {
-		p.size.H = scene.StackedRingHeight
+	if slices.Contains(places, "ring") {
+		p.size.W, p.size.H = figure.RingSize(int(p.size.W))
 	}
 }
 

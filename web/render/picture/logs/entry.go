@@ -114,7 +114,7 @@ func (d *drawing) drawEntryText(cell shape.Cell, ink display.RGBA, box display.B
 	termWidth := display.TextWidth(term, termSize, display.Sans)
 	switch {
 	case d.Scene.Simplified, d.traits.HidesTerms: // only the command
-	case d.cellWidth < commandCellWidthMin || command == "", d.isTextbook && cell.Client == consensus.None && cell.Seq == consensus.SeqNoOp:
+	case d.cellWidth < d.commandCellWidthMin() || command == "", d.isTextbook && cell.Client == consensus.None && cell.Seq == consensus.SeqNoOp:
 		if command = term; cell.ID != "" && display.TextWidth(term, 10, display.Sans) > right-left {
 			command = d.Run.TermText(cell.Term)
 		}

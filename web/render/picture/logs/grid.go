@@ -29,12 +29,14 @@ type grid struct {
 const (
 	rowHeightMin, rowHeightMax = 11., 60.  // nine nodes fit below the ring on a phone
 	cellWidthMin               = 25.       // for a term alone
-	commandCellWidthMin        = 58.       // for a term and a short command
 	keyWidthMin, keyWidthMax   = 90., 260. // for a value and two ballots
 	tallRowHeight              = 44.       // from here on, a cell has its term above its command
 	logsMarginRight            = 12.
 	logsHeaderHeight           = 20.
 	quorumRowHeight            = 18. // below the header
+	nameWidth                  = 38.
+	roleWidthMin, roleWidthMax = 24., 48. // what a role below the name adds to nameWidth
+	roleRowHeightMin           = 32.      // from here on, a row has space for the role
 )
 
 // Height returns a comfortable height for the logs of a run.
@@ -44,7 +46,12 @@ func Height(run *view.Run) float64 {
 
 // HeightOf is Height for a number of nodes.
 func HeightOf(nodeCount int, hasChoices bool) float64 {
-	h := logsHeaderHeight + 36*float64(nodeCount) + 4
+	return CompactHeightOf(nodeCount, hasChoices) + 4*float64(nodeCount) + 2
+}
+
+// CompactHeightOf returns the least height at which the logs show all that they show at [HeightOf].
+func CompactHeightOf(nodeCount int, hasChoices bool) float64 {
+	h := logsHeaderHeight + roleRowHeightMin*float64(nodeCount) + 2
 	if hasChoices {
 		h += quorumRowHeight
 	}
@@ -89,7 +96,7 @@ const roleFontSize = 10
 func (l *Logs) computeGrid(w, h float64, s *view.Scene, st *trace.State) *grid {
 	run, store := s.Run, shape.Of(s.Run)
 	hasChoices := store.Traits().HasChoices
-	g := grid{w: w, h: h, gutter: 38, headerBottom: logsHeaderHeight, cellsTop: logsHeaderHeight, rowCount: len(st.Nodes)}
+	g := grid{w: w, h: h, gutter: nameWidth, headerBottom: logsHeaderHeight, cellsTop: logsHeaderHeight, rowCount: len(st.Nodes)}
 	if hasChoices {
 		g.cellsTop += quorumRowHeight
 	}
@@ -106,7 +113,6 @@ func (l *Logs) computeGrid(w, h float64, s *view.Scene, st *trace.State) *grid {
 		g.lastIndex = max(g.lastIndex, store.Len(shape.Moment{Run: run, Cursor: s.Cursor, State: st}, &st.Nodes[i]))
 	}
 	narrowest, widest := g.cellWidthRange(run, st)
-	const roleRowHeightMin, roleWidthMin, roleWidthMax = 32, 24.0, 48.0
 	roleWidth := roleWidthMin
 	for _, role := range run.Protocol.Roles {
 		if g.rowHeight >= roleRowHeightMin && (role.IsLeader || role.CollectsVotes) {
@@ -117,6 +123,9 @@ func (l *Logs) computeGrid(w, h float64, s *view.Scene, st *trace.State) *grid {
 	hasSpareWidth := float64(g.lastIndex)*narrowest+logsMarginRight+roleWidth <= g.visibleWidth()
 	if hasChoices || hasSpareWidth && g.rowHeight >= roleRowHeightMin || g.rowHeight >= tallRowHeight {
 		g.gutter, g.showsRoles = g.gutter+roleWidth, g.rowHeight >= roleRowHeightMin
+	}
+	if narrowest == commandCellWidth {
+		narrowest = g.commandCellWidthMin()
 	}
 	if width := (g.visibleWidth() - fateWidth) / max(1, float64(g.lastIndex)); width >= 90 && widest <= 2.8*g.rowHeight && store.Traits().LeaderOverrules {
 		widest = min(widest, width)
@@ -132,6 +141,16 @@ func (l *Logs) computeGrid(w, h float64, s *view.Scene, st *trace.State) *grid {
 	return &l.grid
 }
 
+// commandCellWidth is the width of a cell with a term and a short command.
+const commandCellWidth = 58.
+
+// commandCellWidthMin returns the width of the narrowest cell that shows its command. On a narrow surface, cells shrink
+// a little so that five entries fit.
+func (g *grid) commandCellWidthMin() float64 {
+	const entryCount, widthMin = 5, 48
+	return display.Clamp(math.Floor((g.visibleWidth()-logsMarginRight)/entryCount), widthMin, commandCellWidth)
+}
+
 // cellWidthRange returns how narrow and how wide cells may be. Cells keep their commands, and long logs scroll. The
 // exception is a short log of many terms, as in Figure 7 of the Raft paper: it is about the terms, and must be seen whole.
 func (g *grid) cellWidthRange(run *view.Run, st *trace.State) (narrowest, widest float64) {
@@ -140,7 +159,7 @@ func (g *grid) cellWidthRange(run *view.Run, st *trace.State) (narrowest, widest
 	if traits.IsKeyed {
 		return keyWidthMin, keyWidthMax
 	}
-	narrowest, widest = commandCellWidthMin, max(80, 2.8*g.rowHeight)
+	narrowest, widest = commandCellWidth, max(80, 2.8*g.rowHeight)
 	hasSlotPromises := st.NodesWhere(func(n *trace.Node) bool { return n.PromisedSlot > 0 }).Len() > 0
 	if hasSlotPromises {
 		narrowest, widest = 96, max(widest, 110)

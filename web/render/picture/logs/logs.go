@@ -178,9 +178,17 @@ func (d *drawing) drawIndexLabels() {
 // drawHiddenRange writes which entries are scrolled out of view on the left, if any.
 func (d *drawing) drawHiddenRange() {
 	if hidden := consensus.Index(d.scrollX / d.cellWidth); hidden > 0 && !d.traits.IsKeyed {
-		text := "\u2190 " + d.Shape().Heading(d.moment(), 1) + "\u2013" + d.Shape().Heading(d.moment(), hidden)
-		d.Label(display.Style{Fill: d.Dim, FontSize: 10}, d.gutter, d.headerBottom-5, text)
+		d.Label(display.Style{Fill: d.Dim, FontSize: 10}, d.gutter, d.headerBottom-5, d.hiddenRange(hidden))
 	}
+}
+
+// hiddenRange returns the label of the columns up to last, which are scrolled out of view on the left.
+func (d *drawing) hiddenRange(last consensus.Index) string {
+	text := "\u2190 " + d.Shape().Heading(d.moment(), 1)
+	if last > 1 {
+		text += "\u2013" + d.Shape().Heading(d.moment(), last)
+	}
+	return text
 }
 
 // drawName writes the name of a row. If there is space, it adds the role, unless that is the ordinary one: the logs may be
@@ -223,13 +231,22 @@ func (d *drawing) drawEntries(n *trace.Node, y float64) {
 	height := d.rowHeight - 2*margin
 	top := y + margin
 	d.Alpha(rowAlpha(n))
+	defer d.Alpha(1)
+
+	// A log that has scrolled out of view, or all but a sliver of it, would look empty.
+	length := d.Shape().Len(d.moment(), n)
+	if length > 0 && d.x(length)+d.cellWidth/2 < d.gutter {
+		d.drawHiddenLog(length, top, height)
+		return
+	}
+
 	if d.lastIndex == 0 { // otherwise empty logs would be a list of names
 		d.drawEmptySlot(1, trace.Cell{}, top, height)
 	}
 	if n.SnapshotIndex >= first {
 		d.drawSnapshot(n.SnapshotIndex, top, height)
 	}
-	for i := max(first, n.SnapshotIndex+1); i <= min(last, d.Shape().Len(d.moment(), n)); i++ {
+	for i := max(first, n.SnapshotIndex+1); i <= min(last, length); i++ {
 		switch c := d.Shape().Cell(d.moment(), n, i); {
 		case c.HasEntry:
 			d.drawEntry(n, i, c, top, height)
@@ -237,7 +254,17 @@ func (d *drawing) drawEntries(n *trace.Node, y float64) {
 			d.drawEmptySlot(i, c.Cell, top, height)
 		}
 	}
-	d.Alpha(1)
+}
+
+// drawHiddenLog draws a tab at the left edge of a row, in place of a log of some length that is out of view.
+func (d *drawing) drawHiddenLog(length consensus.Index, top, height float64) {
+	const padding = 5
+	text, size := d.hiddenRange(length), d.legibleFontSize()
+	width := display.TextWidth(text, size, display.Sans) + 2*padding
+
+	radius := d.cellRadius() // the left corners are clipped
+	d.Rect(display.Style{Fill: d.Faint}, d.gutter-2-radius, top, width+radius, height, radius)
+	d.Label(display.Style{Fill: d.Text, FontSize: uint8(size)}, d.gutter-2+padding, top+height/2+size*.35, text)
 }
 
 // drawSnapshot draws one block in place of the entries up to an index. The remaining entries follow it.

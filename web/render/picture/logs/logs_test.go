@@ -295,8 +295,8 @@ func TestMarksOfTheLogs(t *testing.T) {
 
 func TestScrolledLogsCountTheHiddenEntries(t *testing.T) {
 	s := longLogs(t, 60)
-	const cell = commandCellWidthMin + 8
-	for scrolled, want := range map[float64]string{0: "", cell - 1: "", cell: "← 1–1", 7.5 * cell: "← 1–7"} {
+	const cell = commandCellWidth + 8
+	for scrolled, want := range map[float64]string{0: "", cell - 1: "", cell: "← 1", 7.5 * cell: "← 1–7"} {
 		l := Logs{IsScrolledBack: true, ScrollX: scrolled}
 		got := scenetest.DescribeShapes(scenetest.Shapes(t, &l, 800, 240, s), func(s display.Shape) string { return scenetest.When(strings.HasPrefix(s.Text, "←"), s.Text) })
 		scenetest.Expect(t, fmt.Sprint("scrolled by ", scrolled), got, want)

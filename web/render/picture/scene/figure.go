@@ -11,6 +11,7 @@ import (
 	"parley/consensus/sim/trace"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/display"
+	"parley/web/render/picture/logs"
 	"parley/web/render/text/shape"
 )
 
@@ -93,8 +94,11 @@ const (
 	panelHeight           = 250 // the inspector or the pseudocode
 )
 
-// StackedRingHeight is the height of the ring above other parts in a narrow figure, which must fit on a phone.
-const StackedRingHeight = 200
+// A narrow figure must fit on a phone, so a ring above other parts is lower. Logs give some of their room back to it.
+const (
+	stackedRingHeight = 200
+	logsGiveMax       = 50
+)
 
 const captionFontSize = 13
 
@@ -122,9 +126,18 @@ func (f *Figure) rows(wide bool) (rows []figureRow) {
 				rows[i].height += partNameHeight
 				rows[i].showsName = partNamed(rows[i].part).title != nil
 			} else if !wide {
-				rows[i].height -= ringHeight - StackedRingHeight
+				rows[i].height -= ringHeight - stackedRingHeight
 			}
 		}
+	}
+
+	// Below the ring, the logs do without their name, and have lower rows.
+	if !wide && len(rows) > 1 && rows[0].part == "ring" && rows[1].part == "logs" {
+		spare := rows[1].height - int(logs.CompactHeightOf(f.NodeCount, f.HasChoices))
+		given := min(spare, logsGiveMax)
+		rows[0].height += given
+		rows[1].height -= given
+		rows[1].showsName = false
 	}
 	return rows
 }

@@ -34,6 +34,13 @@ func FigureSVG(s view.Scene, f Figure, width int, markers []scenario.Marker, p d
 	return sectionsSVG(s, f.sections(width), float64(width), float64(f.Height(width)), markers, p)
 }
 
+// RingSize returns the size of the ring in [FigureSVG], in pixels. f must have a ring.
+func (f *Figure) RingSize(width int) (w, h float64) {
+	sections := f.sections(width)
+	ring := sections[slices.IndexFunc(sections, func(sec section) bool { return sec.part == "ring" })]
+	return ring.w, ring.h
+}
+
 // PanelsSVG returns what lies beside or below the ring in [FigureSVG], or nil if the ring is alone. f must have a ring.
 func PanelsSVG(s view.Scene, f Figure, width int, p display.Document) []byte {
 	sections := f.sections(width)
