@@ -181,7 +181,7 @@ func (o *Options) encode(
 	}
 	switch {
 	case o.IsSlide():
-		return o.drawSlide(ctx, still, script, timeRange)
+		return o.drawSlide(ctx, still, script, timeRange, end)
 	case o.Format == "svg", o.Format == "png":
 		return o.drawPicture(still, script.Markers, timeRange, from != nil, until != nil)
 	}
@@ -194,7 +194,7 @@ func (o *Options) encode(
 
 // drawSlide returns a PNG of the still, or a GIF of the time range.
 func (o *Options) drawSlide(
-	ctx context.Context, still view.Scene, script *scenario.Script, timeRange web.Range,
+	ctx context.Context, still view.Scene, script *scenario.Script, timeRange web.Range, end consensus.Time,
 ) (file []byte, err error) {
 	run, cursor := still.Run, still.Cursor
 	run.SetLanguage(texts.For(o.Lang))
@@ -206,7 +206,8 @@ func (o *Options) drawSlide(
 		return nil, errors.New("no font has all characters of the captions: install Noto Sans CJK, or use Share in the playground")
 	}
 	s := slide.Slide{
-		Run: run, Title: script.Title, Markers: script.Markers, View: o.View, From: timeRange.From, Until: timeRange.Until,
+		Run: run, Title: script.Title, Markers: script.Markers, View: o.View,
+		From: timeRange.From, Until: timeRange.Until, RunEnd: end,
 		Dark: o.Theme == "dark", Width: cmp.Or(o.Width, slide.Width), Height: cmp.Or(o.Height, slide.Height), Rasterize: raster.Image,
 	}
 	if o.Format == "png" {

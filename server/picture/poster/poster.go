@@ -70,7 +70,7 @@ func Draw(ctx context.Context, script *scenario.Script, options Options, budget 
 	if err != nil {
 		return nil, err
 	}
-	return r.draw(script, options, s)
+	return r.draw(ctx, script, options, s)
 }
 
 // runToStill runs a script as far as its picture needs, and returns the scene: a moment, or an excerpt of the message flow.
@@ -137,7 +137,7 @@ func runToFigureStart(ctx context.Context, script *scenario.Script, budget Budge
 }
 
 // draw returns the SVG of a moment: a whole figure if options.Width is set, and otherwise one part.
-func (r *Run) draw(script *scenario.Script, options Options, s view.Scene) ([]byte, error) {
+func (r *Run) draw(ctx context.Context, script *scenario.Script, options Options, s view.Scene) ([]byte, error) {
 	at := s.Cursor
 	part, err := r.choosePart(options, &s)
 	if err != nil {
@@ -149,13 +149,26 @@ func (r *Run) draw(script *scenario.Script, options Options, s view.Scene) ([]by
 	}
 	if options.Width > 0 {
 		picture.Title = r.View.Lang.Say(script.Title)
-		f := scene.FigureOf(&r.View, script.Markers, options.View, options.Interactive)
+		f := r.figure(ctx, script, options)
 		return scene.FigureSVG(s, f, options.Width, script.Markers, picture), nil
 	}
 	if part == "ring" && s.Stage == scenario.StageFlow {
 		return export.Picture("flow", s, export.Size{}, picture.Scheme), nil
 	}
 	return scene.SVG(part, s, Width, Height, picture), nil
+}
+
+// figure returns the description of the run's figure. It advances the run if the layout depends on what happens later.
+func (r *Run) figure(ctx context.Context, script *scenario.Script, options Options) scene.Figure {
+	end := cmp.Or(options.RunEnd, script.Duration)
+	if f := (scene.Figure{View: options.View}); f.CanFitLogs() {
+		isDone := func() bool { return r.World.Now() >= end || r.View.Len() > scene.FitEventsMax }
+		_ = r.AdvanceUntil(ctx, isDone) // over budget, the run so far decides
+	}
+
+	f := scene.FigureOf(&r.View, script.Markers, options.View, options.Interactive)
+	f.FitLogs(&r.View, script.Markers, end)
+	return f
 }
 
 // AnimateBeginning returns an animated SVG of how a run begins on the page, at the default speed. The animation lasts for

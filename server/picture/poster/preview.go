@@ -78,7 +78,7 @@ type previewMetadata struct {
 	Captions  [][3]any     `json:"captions"`        // virtual milliseconds, plain text and the marker's number
 	Fold      string       `json:"fold,omitempty"`  // the folded parts of the page, if it shows the run as a walkthrough
 	View      string       `json:"view,omitempty"`  // the views of a figure
-	Grids     []string     `json:"grids,omitempty"` // its [scene.Figure.Grid], narrow and wide
+	Style     [][2]string  `json:"style,omitempty"` // its [scene.Figure.Style]
 
 	Ending []any               `json:"ending,omitempty"` // what a link shows until it is replayed: virtual milliseconds and SVG
 	Stills map[string][][2]any `json:"stills"`           // of the other views, by the ID of their element: virtual milliseconds and SVG
@@ -137,7 +137,7 @@ func Preview(ctx context.Context, script *scenario.Script, options Options, size
 	p.addCaptions(lang)
 	layout := size.playground
 	if size.IsFigure {
-		p.arrangeFigure(ctx, views)
+		p.arrangeFigure(ctx, r.figure(ctx, script, Options{View: views, RunEnd: options.RunEnd}))
 	} else if isWalkthrough {
 		layout = p.arrangeWalkthrough(ctx)
 	}
@@ -212,11 +212,10 @@ func (p *preview) addCaptions(lang *texts.Language) {
 }
 
 // arrangeFigure describes a figure's grid, draws the stills of its panels, and shrinks the cluster to make room for them.
-func (p *preview) arrangeFigure(ctx context.Context, views string) {
-	figure := scene.FigureOf(&p.run.View, p.markers, views, false /* canAct */)
-	p.meta.View = views
-	p.meta.Grids = []string{figure.Grid(false /* wide */), figure.Grid(true /* wide */)}
-	places, _ := scenario.SplitViews(views)
+func (p *preview) arrangeFigure(ctx context.Context, figure scene.Figure) {
+	p.meta.View = figure.View
+	p.meta.Style = figure.Style()
+	places, _ := scenario.SplitViews(figure.View)
 	if len(places) <= 1 {
 		return
 	}

@@ -9,7 +9,6 @@ import (
 	"parley/web/app/player"
 	"parley/web/internal/callback"
 	"parley/web/render/export/snippet"
-	"parley/web/render/picture/scene"
 )
 
 // isEmbedded reports whether the page is in an iframe of an article. In that case embedded.js has defined parleyFrame.
@@ -102,9 +101,9 @@ func (b *browser) updateFigureStyle() {
 	}
 	style := b.html.Get("style")
 	if b.page.Player.Phase() == player.Running && style.Call("getPropertyValue", "--wide").String() == "" {
-		parts := scene.FigureOf(&b.page.Side().Run, b.page.Player.Markers, f.Look.View, f.Mode() == "play")
-		style.Call("setProperty", "--narrow", parts.Grid(false /* wide */))
-		style.Call("setProperty", "--wide", parts.Grid(true /* wide */))
+		for _, property := range f.Layout().Style() {
+			style.Call("setProperty", property[0], property[1])
+		}
 	}
 }
 

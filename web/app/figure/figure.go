@@ -14,6 +14,7 @@ import (
 	"parley/web/render/export/snippet"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
+	"parley/web/render/picture/scene"
 	"parley/web/render/text/wording"
 	"parley/web/texts"
 )
@@ -33,6 +34,7 @@ type Figure struct {
 	sendToArticle  func(Message)
 	authorScript   string        // the author's run as a script, once it is open
 	authorOrigin   *share.Origin // what it was opened from
+	layout         scene.Figure  // zero until the author's run has opened
 	pacer          *pacer
 	startMoment    *playback.NamedMoment // nil: the figure begins at playback.FigureStart
 	startCursor    view.Cursor           // where the figure begins, once that is known
@@ -55,6 +57,17 @@ const NoMarker = -1
 
 // Parts returns the parts that the figure shows.
 func (f *Figure) Parts() []string { return parseFigureParts(f.Look.View) }
+
+// Layout returns the sizes of the figure's parts, once the author's run has opened. They never change afterward.
+func (f *Figure) Layout() *scene.Figure { return &f.layout }
+
+// arrange computes the layout from the author's run, which has just opened.
+func (f *Figure) arrange(run *view.Run) {
+	f.layout = scene.FigureOf(run, f.player.Markers, f.Look.View, f.readerMayAct())
+	if f.authorOrigin != nil {
+		f.layout.FitLogs(run, f.player.Markers, f.authorOrigin.LinkInfo.End)
+	}
+}
 
 // Enter turns the page into a figure. code is the link of the run, without the #. send sends messages to the article.
 func Enter(w *workspace.Workspace, code string, look snippet.Look, send func(Message)) *Figure {
@@ -129,6 +142,9 @@ func (f *Figure) HandleFrame(s *player.Side, received frame.Frame, requestNumber
 		f.updateStop(s)
 		if phase != player.Running && f.player.Phase() == player.Running {
 			f.showStart()
+		}
+		if f.layout.NodeCount == 0 && f.player.Phase() == player.Running {
+			f.arrange(&s.Run)
 		}
 		f.continueSeek()
 		f.continueRestore(s)

@@ -585,3 +585,29 @@ func TestTheReadersRunPlaysBeyondTheAuthorsStop(t *testing.T) {
 		f.PressNotice("Back to the author’s run")
 	}
 }
+
+// TestAFigureIsDividedLikeItsPictures compares the live figure with its poster and its preview, which show only the beginning.
+func TestAFigureIsDividedLikeItsPictures(t *testing.T) {
+	widths := map[string]bool{}
+	for _, e := range library.All()[:8] {
+		f := pagetest.FrameOf(t, "s="+e.Name, snippet.Look{View: "ring,logs"})
+		w, h := f.Figure().Layout().RingSize(640)
+		widths[fmt.Sprint(w)] = true
+
+		run, _ := links.FindScenario(e.Name)
+		options := poster.Options{View: "ring,logs", Moment: "10ms", Width: 640}
+		still, err := poster.Draw(t.Context(), &run.Script, options, poster.LocalBudget)
+		if want := fmt.Sprintf(`<svg x="0" y="28" width="%v" height="%v"`, w, h); err != nil || !strings.Contains(string(still), want) {
+			t.Errorf("the poster of %s has no %s: %v", e.Name, want, err)
+		}
+
+		options.Until = "20ms"
+		preview, err := poster.Preview(t.Context(), &run.Script, options, poster.PreviewSizes()["figure"], poster.LocalBudget)
+		if want := fmt.Sprintf(`viewBox="0 0 %v %v"`, w, h); err != nil || !strings.Contains(string(preview), want) {
+			t.Errorf("the preview of %s has no %s: %v", e.Name, want, err)
+		}
+	}
+	if len(widths) < 2 {
+		t.Errorf("all rings have the same width: %v", widths)
+	}
+}

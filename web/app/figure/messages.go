@@ -7,7 +7,6 @@ import (
 
 	"parley/live/frame"
 	"parley/web/app/player"
-	"parley/web/render/picture/scene"
 	"parley/web/render/text/narrate"
 	"parley/web/texts"
 )
@@ -104,11 +103,10 @@ func (f *Figure) reportReady(s *player.Side) {
 		return
 	}
 	f.readySent = true
-	parts := scene.FigureOf(&s.Run, f.player.Markers, f.Look.View, f.readerMayAct())
 	f.sendToArticle(Message{
 		"type": "ready", "title": f.Title(), "engine": s.Run.Protocol.Name, "nodes": len(s.State().Nodes),
 		"markers": len(f.player.Markers), "end": int64(f.player.End()), "view": strings.Join(f.Parts(), ","),
-		"mode": f.Mode(), "height": parts.Heights(),
+		"mode": f.Mode(), "height": f.Layout().Heights(),
 	})
 }
 

@@ -67,8 +67,11 @@ export async function showPreview() {
         if (views === about.view) {
             // a file server has only the scenario's own views
             const buttons = figure.options.mode === "play" ? 36 : 0;
-            find("main").style.cssText =
-                `--narrow: ${about.grids[0]}; --wide: ${about.grids[1]}; padding-bottom: ${buttons}px`;
+            const {style} = find("main");
+            style.paddingBottom = `${buttons}px`;
+            for (const [name, value] of about.style) {
+                style.setProperty(name, value);
+            }
             if (about.stills?.panels) {
                 find(".rings").insertAdjacentHTML("afterend", '<div id="panels" class="strip"></div>');
             }

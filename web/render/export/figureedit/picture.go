@@ -40,7 +40,7 @@ func (d *Draft) setPictureFormat(format string) {
 func (d *Draft) slide() slide.Slide {
 	s := slide.Slide{
 		Run: d.run, Title: d.title, Markers: d.captions, View: d.look.View, Dark: d.look.Theme == "dark",
-		Width: slide.Width, Height: slide.Height, Rasterize: d.Rasterize,
+		RunEnd: d.original.End, Width: slide.Width, Height: slide.Height, Rasterize: d.Rasterize,
 	}
 	s.From, s.Until = d.timeRange()
 	return s

@@ -191,6 +191,7 @@ func (d *Draft) poster(width int) []byte {
 	}
 	s := d.still(at)
 	f := scene.FigureOf(d.run, d.captions, d.look.View, d.look.Mode == "play")
+	f.FitLogs(d.run, d.captions, d.original.End)
 	doc := display.Document{Title: d.displayTitle(), Description: narrate.Headline(d.run, s.Cursor), Scheme: display.Schemes[d.look.Theme]}
 	svg := scene.FigureSVG(s, f, width, d.captions, doc)
 	if len(svg) > posterBytesMax {

@@ -29,6 +29,7 @@ type Slide struct {
 	Markers       []scenario.Marker // in the order of time
 	View          string            // as in scene.Figure
 	From, Until   consensus.Time    // what a GIF plays, and what the timeline covers
+	RunEnd        consensus.Time    // see scene.Figure.FitLogs
 	Dark          bool
 	Width, Height int // in pixels
 	Rasterize     Rasterizer
@@ -75,6 +76,9 @@ func (s *Slide) render(moment view.Scene, caption string, zoom int) *image.RGBA 
 	w, h := zoom*s.Width, zoom*s.Height
 	moment.Dark = s.Dark
 	_, moment.Stage = scenario.SplitViews(s.View)
-	drawing, scale := scene.DrawSlide(moment, s.View, s.Run.Lang.Say(s.Title), caption, s.Markers, float64(w), float64(h))
+
+	figure := scene.FigureOf(s.Run, s.Markers, s.View, false /* canAct */)
+	figure.FitLogs(s.Run, s.Markers, s.RunEnd)
+	drawing, scale := scene.DrawSlide(moment, figure, s.Run.Lang.Say(s.Title), caption, s.Markers, float64(w), float64(h))
 	return s.Rasterize(drawing, w, h, scale)
 }

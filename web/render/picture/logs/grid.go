@@ -8,6 +8,7 @@ import (
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
 	"parley/web/render/picture/display"
+	"parley/web/render/text/narrate"
 	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
 )
@@ -56,6 +57,40 @@ func CompactHeightOf(nodeCount int, hasChoices bool) float64 {
 		h += quorumRowHeight
 	}
 	return h
+}
+
+// Width returns a comfortable width for the logs at a moment, in pixels. It has space for all entries with their
+// commands, and for what drawFate says about them.
+func Width(run *view.Run, at view.Cursor) float64 {
+	const fontSize, cellPadding = 14, 16
+	const entryWidth, slotWidth = 64., 128. // a slot also holds a promise
+	store := shape.Of(run)
+	cellWidth := entryWidth
+	if store.Traits().IsKeyed {
+		cellWidth = keyWidthMax
+	} else if store.Traits().HasChoices {
+		cellWidth = slotWidth
+	}
+
+	hasFate := len(narrate.Violations(run, at, 1)) > 0
+	moment := shape.Moment{Run: run, Cursor: at, State: run.State(at.Events)}
+	columnCount := consensus.Index(1)
+	for i := range moment.State.Nodes {
+		n := &moment.State.Nodes[i]
+		length := store.Len(moment, n)
+		columnCount = max(columnCount, length)
+		hasFate = hasFate || run.Overwritten(at, n).HasEntry || moment.IsTooOld(n, n.LastIndex())
+		for k := n.SnapshotIndex + 1; k <= length; k++ {
+			textWidth := display.TextWidth(store.Cell(moment, n, k).Text, fontSize, display.Sans)
+			cellWidth = max(cellWidth, display.BoldWidthFactor*textWidth+cellPadding)
+		}
+	}
+
+	width := nameWidth + roleWidthMin + float64(columnCount)*cellWidth + logsMarginRight
+	if hasFate {
+		width += fateWidth
+	}
+	return width
 }
 
 // visibleWidth and visibleHeight return the size of the area in which cells are shown.

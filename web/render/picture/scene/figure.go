@@ -24,6 +24,8 @@ type Figure struct {
 	HasChoices  bool     // see shape.Traits
 	Captions    []string // the captions of the markers, in the language of the reader
 	CanAct      bool     // the reader may act, so there is a row of buttons
+
+	ringExtraPercent int // what the ring gets beyond half of a wide figure; see FitLogs
 }
 
 // FigureOf returns the description of a figure of a run. parts is a list with commas, as in Figure.View.
@@ -37,6 +39,38 @@ func FigureOf(run *view.Run, markers []scenario.Marker, parts string, canAct boo
 	}
 	return f
 }
+
+// FitEventsMax is the number of events beyond which [Figure.FitLogs] assumes that a run has long logs.
+const FitEventsMax = 10_000
+
+// CanFitLogs reports whether [Figure.FitLogs] has any effect: the figure shows the ring, the logs and nothing else.
+func (f *Figure) CanFitLogs() bool {
+	rows := f.rows(true /* wide */)
+	return len(rows) == 2 && rows[0].part == "ring" && rows[1].part == "logs"
+}
+
+// FitLogs gives the ring of a wide figure the width that the logs need neither at a marker nor at the end. They keep
+// between a third and half of the figure. end is where the author's run ends, or 0 if it has no end. The run must be
+// computed up to end, or beyond FitEventsMax events. Anything after that has no effect, so every picture of a figure is
+// divided in the same way.
+func (f *Figure) FitLogs(run *view.Run, markers []scenario.Marker, end consensus.Time) {
+	const usualWidth, logsPercentMin = 640, 33
+	last := run.CursorAt(end)
+	if !f.CanFitLogs() || end == 0 || last.Events > FitEventsMax {
+		return
+	}
+
+	width := logs.Width(run, last)
+	for _, m := range markers {
+		width = max(width, logs.Width(run, run.CursorAt(min(m.At, end))))
+	}
+
+	logsPercent := math.Ceil(100 * width / usualWidth)
+	f.ringExtraPercent = 50 - int(display.Clamp(logsPercent, logsPercentMin, 50))
+}
+
+// ringPercent returns the ring's share of the width of a wide figure that has other parts.
+func (f *Figure) ringPercent() int { return 50 + f.ringExtraPercent }
 
 // WalkthroughLogs reports whether a walkthrough of captions shows the logs, and whether they get most of the stage. A
 // run that begins with given logs is about them. Otherwise the logs get space only if they differ at several captions;
@@ -188,9 +222,18 @@ func (f *Figure) Heights() string {
 // and its answers.
 const LessonHeights = "640 480"
 
-// Grid returns the rows of a figure for CSS: those of the parts, and that of the caption. In a wide
+// Style returns the custom properties by which embed.css arranges the figure, as names and values.
+func (f *Figure) Style() [][2]string {
+	return [][2]string{
+		{"--narrow", f.grid(false /* wide */)},
+		{"--wide", f.grid(true /* wide */)},
+		{"--ring-width", strconv.Itoa(f.ringPercent()) + "%"},
+	}
+}
+
+// grid returns the rows of a figure for CSS: those of the parts, and that of the caption. In a wide
 // figure the ring is beside all other rows.
-func (f *Figure) Grid(wide bool) string {
+func (f *Figure) grid(wide bool) string {
 	var b strings.Builder
 	for _, r := range f.rows(wide) {
 		if !wide || r.part != "ring" {

@@ -55,8 +55,8 @@ func TestFigureGrid(t *testing.T) {
 	} {
 		f := Figure{View: c.view, NodeCount: 5}
 		for wide, want := range map[bool]int{false: c.narrow, true: c.wide} {
-			if rows := len(strings.Fields(f.Grid(wide))); rows != want {
-				t.Errorf("%q has %d rows, want %d: %s", c.view, rows, want, f.Grid(wide))
+			if rows := len(strings.Fields(f.grid(wide))); rows != want {
+				t.Errorf("%q has %d rows, want %d: %s", c.view, rows, want, f.grid(wide))
 			}
 		}
 	}

@@ -2,6 +2,7 @@ package scene
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"parley/consensus"
@@ -73,11 +74,9 @@ func sectionsSVG(s view.Scene, sections []section, w, h float64, markers []scena
 	})
 }
 
-// DrawSlide draws a wide figure without its scrubber. Enlarged by scale, the drawing fills w by h pixels. parts is a
-// list as in Figure.View. It leaves room for the longest caption of the markers.
-func DrawSlide(s view.Scene, parts, title, caption string, markers []scenario.Marker, w, h float64) (d display.Drawing, scale float64) {
-	const wide, canAct = true, false
-	f := FigureOf(s.Run, markers, parts, canAct)
+// DrawSlide draws a wide figure without its scrubber. Enlarged by scale, the drawing fills w by h pixels.
+func DrawSlide(s view.Scene, f Figure, title, caption string, markers []scenario.Marker, w, h float64) (d display.Drawing, scale float64) {
+	const wide = true
 	scale = min(w/FigureWide, h/float64(f.Height(FigureWide)-wideScrubberHeight))
 	w, h = w/scale, h/scale
 	captionTop := h - float64(f.captionHeight(wide))
@@ -126,10 +125,11 @@ func (f *Figure) partSections(w, captionTop float64, wide bool) (sections []sect
 	rows := f.rows(wide)
 	left, top := 0., float64(titleBarHeight)
 	if wide && rows[0].part == "ring" {
+		left = w
 		if len(rows) > 1 {
-			left = w / 2
+			left = math.Round(w * float64(f.ringPercent()) / 100)
 		}
-		sections = append(sections, section{part: "ring", y: top, w: w - left, h: captionTop - top})
+		sections = append(sections, section{part: "ring", y: top, w: left, h: captionTop - top})
 		rows = rows[1:]
 	}
 	totalHeight := 0
