@@ -156,7 +156,7 @@ func NodeTitle(s *player.Side, id consensus.NodeID) string {
 		return texts.Get("pop.node-down", "node", s.Run.Name(id))
 	}
 	role := wording.NodeRole(&s.Run, s.State(), n)
-	if standing := wording.MembershipSymbol(&s.Run, s.State(), n); standing != "" && !s.Run.Role(n.Role).IsLeader {
+	if standing := wording.MembershipSymbol(&s.Run, s.Cursor, s.State(), n); standing != "" && !s.Run.Role(n.Role).IsLeader {
 		role = texts.Get("symbol." + standing)
 	}
 	return s.Run.Lang.Get("pop.node", "node", s.Run.Name(id), "role", role,

@@ -59,6 +59,8 @@ type Index struct {
 	ghosts  ghostIndex
 	account accountIndex
 
+	memberships membershipIndex
+
 	valueHues valueHueIndex
 	voteIndex
 	Conflicts     map[int][2]trace.Cell             // by Violation event: two entries with the same index and term, but different commands
@@ -88,6 +90,7 @@ func newIndex(run *Run) Index {
 	x.accesses.byMessage, x.accesses.lastReads = map[accessMessage]int{}, map[NetworkLink][2]uint32{}
 	x.valueHues.ballots = map[consensus.Term]uint8{}
 	x.account.byWrite = map[requestID][]uint32{}
+	x.memberships.changes = map[consensus.Index][]MembershipChange{}
 	x.beats = []Beat{{}}
 	x.Meter = availability.NewMeter(run.Cluster())
 	x.proposalEvents = map[consensus.NodeID][]uint32{}
@@ -145,6 +148,7 @@ func (x *Index) add(run *Run, i int, e *trace.Event) {
 	x.registers.add(run, i, e)
 	x.accesses.add(run, i, e)
 	x.metricsIndex.add(run, i, e)
+	x.memberships.add(run, i, e)
 	x.account.add(i, e)
 	x.ghosts.add(run, i, e)
 	x.Meter.Observe(e)

@@ -155,7 +155,7 @@ var parts = map[string]func(s *view.Run, at view.Cursor, p view.Pick) string{
 	"standing": func(s *view.Run, at view.Cursor, p view.Pick) string {
 		st := s.State(at.Events)
 		if n := st.Node(p.Node); n != nil {
-			return wording.MembershipSymbol(s, st, n)
+			return wording.MembershipSymbol(s, at, st, n)
 		}
 		return ""
 	},

@@ -13,7 +13,7 @@ import (
 // ActivityText returns the label of a node that is up: its role or its current activity.
 func (d *Drawing) ActivityText(n *trace.Node, role consensus.RoleInfo) string {
 	activity := d.Shape().Activity(d.Moment(), n)
-	switch membership := wording.MembershipSymbol(d.Run, d.State, n); {
+	switch membership := wording.MembershipSymbol(d.Run, d.Scene.Cursor, d.State, n); {
 	case n.Pause.IsSet():
 		return d.Run.Lang.Get("scene.paused")
 	case n.IsShuttingDown():

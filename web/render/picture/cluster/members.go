@@ -11,9 +11,17 @@ import (
 	"parley/web/render/text/wording"
 )
 
-// isMember reports whether a node is in the current configuration and has not been removed.
+// memberKind returns the kind of member as which a node is drawn.
+func (d *Drawing) memberKind(id consensus.NodeID) consensus.MemberKind {
+	if d.leaving.Has(id) {
+		return consensus.Voter
+	}
+	return d.Members.Kind(id)
+}
+
+// isMember reports whether a node is drawn as a member and has not been removed.
 func (d *Drawing) isMember(id consensus.NodeID) bool {
-	return d.Members.Kind(id) != consensus.NonMember && !d.State.Removed.Has(id)
+	return d.memberKind(id) != consensus.NonMember && !d.State.Removed.Has(id)
 }
 
 // DownSymbolName returns the name of the symbol for a node that is down.

@@ -151,7 +151,7 @@ func (d *Drawing) beginNodeGroup(n *trace.Node, seat *SeatStatus) {
 // node that collects votes is tinted.
 func (d *Drawing) drawDisc(n *trace.Node, p display.Point, color, ink display.RGBA) (nameInk, detailInk display.RGBA) {
 	role := d.Run.Role(n.Role)
-	kind := d.Members.Kind(n.ID)
+	kind := d.memberKind(n.ID)
 	disc := display.Style{Fill: d.SurfaceColor(), Stroke: color, Width: 2.25}
 	switch {
 	case d.State.Removed.Has(n.ID):

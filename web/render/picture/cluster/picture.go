@@ -46,6 +46,7 @@ type Drawing struct {
 
 	State       *trace.State
 	Members     consensus.Membership // the current configuration
+	leaving     consensus.NodeSet    // not in it, but still drawn as voters
 	Now         consensus.Time
 	ShowsPeople bool // see Picture.ForProjector
 	IsAnimated  bool // timer arcs are left out: an animation prints them separately
@@ -86,6 +87,7 @@ func (c *Picture) Prepare(l *display.List, w, h float64, s *view.Scene) *Drawing
 	d.Context = picture.Context{List: l, Theme: display.PageTheme(s.Dark), Scene: s, Run: s.Run}
 	d.State = st
 	d.Members = s.Run.Members(st)
+	d.leaving = s.Run.LeavingVoters(s.Cursor, st)
 	d.Now = s.Cursor.T
 	d.seats = c.Seats
 	d.focusedNode = c.Focus

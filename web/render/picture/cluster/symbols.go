@@ -155,7 +155,7 @@ func (d *Drawing) upNodeSymbols(node *trace.Node, center display.Point, roleBox 
 		labelCenter := display.Pt(center.X, center.Y+d.NodeRadius)
 		add(picture.Symbol{Name: "half", Center: labelCenter, HalfSize: display.Pt(jointLabelHalfWidth, jointLabelHalfHeight)})
 	}
-	if membership := wording.MembershipSymbol(d.Run, d.State, node); membership != "" {
+	if membership := wording.MembershipSymbol(d.Run, d.Scene.Cursor, d.State, node); membership != "" {
 		add(squareSymbol(membership, center, d.NodeRadius))
 	}
 	if timer, ok := d.Run.ArcTimer(node); ok && d.showsTimer(node) {

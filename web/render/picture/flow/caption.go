@@ -321,7 +321,7 @@ func countTexts(run *view.Run, n sequence.Count) []string {
 }
 
 func entriesText(run *view.Run, entries sequence.Entries) string {
-	if label := wording.EntryLabel(run, entries.Last); entries.Len == 1 && label != "" {
+	if label := wording.EntryLabelAt(run, entries.Last, entries.LastIndex); entries.Len == 1 && label != "" {
 		return label
 	}
 	return run.Lang.Count("flow.entries", entries.Len)

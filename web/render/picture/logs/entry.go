@@ -71,7 +71,7 @@ func (d *drawing) drawFate(n *trace.Node, cell display.Box, isLacked bool) {
 	case !d.Scene.HidesAnswers && d.moment().IsTooOld(n, n.LastIndex()):
 		text = d.Run.Lang.Get("scene.entry-too-old")
 	case old.HasEntry:
-		text = d.Run.Lang.Get("scene.entry-overwrote", "value", wording.EntryLabel(d.Run, old))
+		text = d.Run.Lang.Get("scene.entry-overwrote", "value", wording.EntryLabelAt(d.Run, old, n.LastIndex()))
 	default:
 		return
 	}
@@ -130,9 +130,17 @@ func (d *drawing) drawEntryText(cell shape.Cell, ink display.RGBA, box display.B
 		d.Label(display.Style{Fill: ink.WithAlpha(.85), FontSize: uint8(termSize)}, box.X+padding, box.Center().Y+termSize*.36, term)
 		left = box.X + padding + termWidth + 1
 	}
+
+	// Half of a membership change would mislead, so one that does not fit keeps its word.
+	const sizeMin = 10
+	isChange := cell.Client == consensus.None && cell.Seq == consensus.SeqMembership && command == cell.Text
+	if isChange && display.TextWidth(command, min(size, sizeMin), display.Sans) > right-left {
+		command = wording.EntryLabel(d.Run, cell.Cell)
+	}
+
 	// A smaller text is better than a cut one.
-	size = math.Floor(display.Clamp((right-left)/max(1, display.BoldWidthFactor*display.TextWidth(command, 1, display.Sans)), min(size, 10), size))
-	style := display.Style{Fill: ink, FontSize: uint8(size), Bold: size > 10, Align: display.Middle}
+	size = math.Floor(display.Clamp((right-left)/max(1, display.BoldWidthFactor*display.TextWidth(command, 1, display.Sans)), min(size, sizeMin), size))
+	style := display.Style{Fill: ink, FontSize: uint8(size), Bold: size > sizeMin, Align: display.Middle}
 	d.Label(style, (left+right)/2, box.Center().Y+size*.35, display.ShortenCommand(command, right-left, size))
 }
 
@@ -157,7 +165,7 @@ func (d *drawing) drawHoveredCommand() {
 		return
 	}
 	c := n.At(pick.Entry)
-	text := wording.EntryLabel(d.Run, c)
+	text := wording.EntryLabelAt(d.Run, c, pick.Entry)
 	if d.Run.Presenter.HasTerm(c) {
 		text = d.Run.TermWord() + " " + d.Run.TermText(c.Term) + "  " + text
 	}

@@ -212,7 +212,7 @@ func (g *grid) cellWidthRange(run *view.Run, st *trace.State) (narrowest, widest
 			if c.Term != n.At(k-1).Term {
 				termCount++
 			}
-			width := display.BoldWidthFactor*display.TextWidth(wording.EntryLabel(run, c), g.fontSize(), display.Sans) + 24
+			width := display.BoldWidthFactor*display.TextWidth(wording.EntryLabelAt(run, c, k), g.fontSize(), display.Sans) + 24
 			if !traits.HidesTerms { // such cells show only the command
 				width += display.TextWidth(run.TermText(c.Term), g.termFontSize(), display.Sans)
 			}

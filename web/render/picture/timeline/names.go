@@ -64,7 +64,8 @@ func (d *drawing) exchangeName(e *trace.Event) string {
 	key := "timeline.election"
 	switch {
 	case e.Kind == trace.Entry:
-		return wording.EntryLabel(d.Run, trace.Cell{HasEntry: true, Term: e.Term, Client: e.Peer, Seq: e.Seq(), Hash: e.ValueHash()})
+		entry := trace.Cell{HasEntry: true, Term: e.Term, Client: e.Peer, Seq: e.Seq(), Hash: e.ValueHash()}
+		return wording.EntryLabelAt(d.Run, entry, e.Index())
 	case e.Kind == trace.Crash:
 		key = exitKeys[e.Exit()]
 	case e.Kind == trace.Boot:

@@ -21,7 +21,7 @@ func WaitsFor(run *view.Run, at view.Cursor, p view.Pick) []string {
 	if p.Node.IsClient() {
 		return clientWaits(run, at, p.Node)
 	}
-	w := waitReasons{run, run.State(at.Events), at.T, nil}
+	w := waitReasons{run, run.State(at.Events), at, nil}
 	if n := w.state.Node(p.Node); n != nil && p.Entry != 0 {
 		w.addEntryWaits(n, p.Entry)
 	} else if n != nil {
@@ -34,7 +34,7 @@ func WaitsFor(run *view.Run, at view.Cursor, p view.Pick) []string {
 type waitReasons struct {
 	*view.Run
 	state     *trace.State
-	now       consensus.Time
+	cursor    view.Cursor
 	sentences []string
 }
 
@@ -53,14 +53,14 @@ func (w *waitReasons) addNodeWaits(node *trace.Node) {
 		w.add("down", "node", node.ID.String())
 		return
 	case node.Pause.IsSet():
-		w.add("paused", "client", node.ID.String(), "left", formatTimeLeft(node.Pause.Due-w.now))
+		w.add("paused", "client", node.ID.String(), "left", formatTimeLeft(node.Pause.Due-w.cursor.T))
 		return
 	case node.Writing && w.WritesInBackground(w.state, node):
-		w.add("disk-background", "node", node.ID.String(), "left", formatTimeLeft(node.DurableAt-w.now))
-	case node.Writing && node.DurableAt > w.now:
-		w.add("disk", "node", node.ID.String(), "left", formatTimeLeft(node.DurableAt-w.now))
+		w.add("disk-background", "node", node.ID.String(), "left", formatTimeLeft(node.DurableAt-w.cursor.T))
+	case node.Writing && node.DurableAt > w.cursor.T:
+		w.add("disk", "node", node.ID.String(), "left", formatTimeLeft(node.DurableAt-w.cursor.T))
 	}
-	membershipSymbol := wording.MembershipSymbol(w.Run, w.state, node)
+	membershipSymbol := wording.MembershipSymbol(w.Run, w.cursor, w.state, node)
 	if membershipSymbol != "" {
 		_, description := wording.Symbol(w.Run, membershipSymbol, "node", node.ID.String())
 		w.sentences = append(w.sentences, description)
@@ -82,7 +82,7 @@ func (w *waitReasons) addRoleWaits(node *trace.Node) {
 			w.addQuorumProgress(node, node.LastIndex(), node.Tally, need)
 			w.addMissingNodes(node, node.Tally, !shape.Of(w.Run).Traits().HasCoordinators) // a replica never refuses
 		} else if t, ok := w.ArcTimer(node); ok && role.ChangesVote {
-			w.add("better-vote", "node", node.ID.String(), "peer", node.Vote.String(), "left", formatTimeLeft(t.Left(w.now)))
+			w.add("better-vote", "node", node.ID.String(), "peer", node.Vote.String(), "left", formatTimeLeft(t.Left(w.cursor.T)))
 		}
 	case role.IsLeader:
 		if i := w.nextToCommit(node, quorums); i != 0 {
@@ -92,7 +92,7 @@ func (w *waitReasons) addRoleWaits(node *trace.Node) {
 	case node.Members.Kind(node.ID) == consensus.Voter:
 		if t, ok := w.ArcTimer(node); ok {
 			const noIndex, noCount = 0, 0 // the sentence of a follower names no entry and no quorum
-			w.addRoleSentence(node, noIndex, noCount, noCount, "left", formatTimeLeft(t.Left(w.now)))
+			w.addRoleSentence(node, noIndex, noCount, noCount, "left", formatTimeLeft(t.Left(w.cursor.T)))
 		}
 	}
 }

@@ -124,7 +124,7 @@ func DescribeStrandedClient(run *view.Run, st *trace.State) string {
 
 // clientWaits is WaitsFor for a client.
 func clientWaits(run *view.Run, at view.Cursor, id consensus.NodeID) []string {
-	w := waitReasons{run, run.State(at.Events), at.T, nil}
+	w := waitReasons{run, run.State(at.Events), at, nil}
 	if c := w.state.Client(id); c != nil && c.Pause.IsSet() {
 		w.add("paused", "client", run.Name(id), "left", formatTimeLeft(c.Pause.Due-at.T))
 		return w.sentences

@@ -242,7 +242,7 @@ func (d *reader) inSlot(r *round, text string) string {
 }
 
 func (d *reader) value(r *round) string {
-	label := wording.EntryLabel(d.run, r.cell)
+	label := wording.EntryLabelAt(d.run, r.cell, r.slot)
 	if isNoOp(r.cell) && !d.grammar.HasPhases { // Only their terms tell no-ops apart.
 		return d.run.Lang.Get("round.of-term", "value", label, "term", d.run.TermText(r.cell.Term))
 	}

@@ -32,7 +32,7 @@ func (*log) Cell(m Moment, n *trace.Node, column consensus.Index) Cell {
 	c := Cell{Cell: n.At(column)}
 	c.IsDecided = column <= n.Commit || c.Chosen
 	if c.HasEntry {
-		c.Text = wording.EntryLabel(m.Run, c.Cell)
+		c.Text = wording.EntryLabelAt(m.Run, c.Cell, column)
 	}
 	return c
 }
@@ -120,7 +120,7 @@ func (*log) DescribeDecision(m Moment, d *view.Decision) string {
 	return m.DescribeCopies(d, "status.committed")
 }
 
-// DescribeCopies fills in the text with the given key with a decided command and the number of nodes that have it.
+// DescribeCopies fills in the text with the given key with a decided command and the number of its voters that have it.
 func (m Moment) DescribeCopies(d *view.Decision, key string) string {
 	run, st := m.Run, m.State
 	decider := st.Node(run.Event(int(d.Event)).Node)
@@ -132,6 +132,9 @@ func (m Moment) DescribeCopies(d *view.Decision, key string) string {
 		cell := n.At(d.LogIndex)
 		return view.IsOnlyInSnapshot(n, d.LogIndex) || cell.HasEntry && cell.Client == decided.Client && cell.Seq == decided.Seq
 	})
-	return run.Lang.Count(key, holders.Minus(st.Removed).Len(), "node", run.Name(decider.ID),
-		"command", wording.HeadlineCommand(run, decided), "nodes", strconv.Itoa(run.Cluster().NodesWith(st, consensus.Stores).Minus(st.Removed).Len()))
+
+	voters := run.DecidingVoters(st, d)
+	copies := holders.Intersect(voters).Minus(st.Removed).Len()
+	return run.Lang.Count(key, copies, "node", run.Name(decider.ID),
+		"command", wording.HeadlineCommand(run, decided), "nodes", strconv.Itoa(voters.Len()))
 }

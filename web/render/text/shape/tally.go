@@ -1,6 +1,7 @@
 package shape
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -253,7 +254,7 @@ func (f *tallyFinder) addHolders(q Tally, i consensus.Index, replies, text strin
 	q.Nodes, q.Hue = view.NodesWithEntry(f.State, entry, i), f.Run.EntryHue(entry)
 	value := wording.EntryLabel(f.Run, entry)
 	if entry.Client == consensus.None && !f.Run.IsForged(entry) {
-		value = f.Run.Lang.Get("scene.quorum.change")
+		value = cmp.Or(wording.ChangeLabel(f.Run, entry, i), f.Run.Lang.Get("scene.quorum.change"))
 	}
 	// A plugin need not report its followers' progress.
 	if len(leader.Peers) > 0 || !f.Run.HasPlugin() {
@@ -341,7 +342,7 @@ func (*log) OwnTally(m Moment, n *trace.Node) Tally {
 	case role.CollectsVotes: // a proposer in its second phase
 	case role.IsLeader && (len(n.Peers) > 0 || !run.HasPlugin()):
 		i := min(n.Commit+1, n.LastIndex())
-		q.Replies, q.Hue, subject = run.Acks(m.Cursor, n, i), run.EntryHue(n.At(i)), wording.EntryLabel(run, n.At(i))
+		q.Replies, q.Hue, subject = run.Acks(m.Cursor, n, i), run.EntryHue(n.At(i)), wording.EntryLabelAt(run, n.At(i), i)
 		if !n.At(i).HasEntry || i <= n.Commit && !sizes.CanDecide(q.Replies) { // an earlier leader decided it
 			return Tally{}
 		}

@@ -59,6 +59,48 @@ func EntryLabel(run *view.Run, c trace.Cell) string {
 	return cmp.Or(command, run.Name(c.Client)+"."+strconv.Itoa(int(c.Seq)))
 }
 
+// EntryLabelAt is EntryLabel for the entry at log index i. A configuration entry says what it changes, if it has a
+// ChangeLabel.
+func EntryLabelAt(run *view.Run, c trace.Cell, i consensus.Index) string {
+	return cmp.Or(ChangeLabel(run, c, i), EntryLabel(run, c))
+}
+
+// ChangeLabel says what the configuration entry c at log index i changes: "+N4" adds a member, "−N4" removes one, "↑N4"
+// promotes a learner, and "↓N4" demotes a voter. It returns "" for any other entry, for a joint configuration, and for a
+// change of more than two nodes.
+func ChangeLabel(run *view.Run, c trace.Cell, i consensus.Index) string {
+	const nodesMax = 2
+	change, ok := run.ChangeAt(c, i)
+	if !ok {
+		return ""
+	}
+
+	// The entry that ends a joint configuration completes the whole change, which began with the old voters.
+	before, after := change.Before, change.After
+	if before.IsJoint() {
+		before.Voters = before.Outgoing
+	}
+
+	var parts []string
+	for _, id := range before.All().Union(after.All()).Members() {
+		switch was, is := before.Kind(id), after.Kind(id); {
+		case was == is:
+		case was == consensus.NonMember:
+			parts = append(parts, "+"+run.Name(id))
+		case is == consensus.NonMember:
+			parts = append(parts, minusSign+run.Name(id))
+		case is == consensus.Voter:
+			parts = append(parts, "↑"+run.Name(id))
+		default:
+			parts = append(parts, "↓"+run.Name(id))
+		}
+	}
+	if len(parts) > nodesMax {
+		return ""
+	}
+	return strings.Join(parts, " ")
+}
+
 // EntryText describes the command of an entry, or the kind of an entry that has no command.
 func EntryText(run *view.Run, client consensus.NodeID, seq uint32) string {
 	if client == consensus.None && seq == consensus.SeqRed { // a Byzantine node has invented the entry

@@ -38,7 +38,7 @@ func SentLabel(run *view.Run, message uint32) MessageLabel {
 		return MessageLabel{}
 	}
 	e := run.Event(int(m.SendEvent) - 1)
-	return FlightLabel(run, &trace.Flight{ID: message, From: e.Node, To: e.Peer, Kind: e.MessageKind(), Flags: e.Flags})
+	return FlightLabel(run, &trace.Flight{ID: message, From: e.Node, To: e.Peer, Kind: e.MessageKind(), Flags: e.Flags, Term: e.Term})
 }
 
 // FlightLabel returns the label of a message in flight, which the user may have inverted.
@@ -110,7 +110,7 @@ func (l MessageLabel) withValue(run *view.Run, f *trace.Flight, m *view.MessageR
 			// A run without clients is about elections, where the no-op only announces the winner.
 			return MessageLabel{Text: run.Lang.Get("label.leads"), Brief: run.Lang.Get("label.leads-brief")}
 		}
-		value = EntryLabel(run, l.Value)
+		value = EntryLabelAt(run, l.Value, m.Payload.First)
 		if lie != consensus.Honest || info.Payload == consensus.PayloadStatement && info.Statement == consensus.Proposal {
 			l.Brief = value
 		}

@@ -132,11 +132,15 @@ func CauseTextForMany(run *view.Run, c trace.Cause) string {
 }
 
 // MembershipSymbol returns the name of the symbol for a node, or "" for a plain voter of the configuration in force.
-// An "unaware" node was removed, but is still a voter in its own configuration.
-func MembershipSymbol(run *view.Run, st *trace.State, n *trace.Node) string {
+// An "unaware" node was removed, but is still a voter in its own configuration. Until its removal is committed, such a
+// node is a plain voter. st is the state at the cursor.
+func MembershipSymbol(run *view.Run, at view.Cursor, st *trace.State, n *trace.Node) string {
 	m := run.Members(st)
 	kind := m.Kind(n.ID)
 	if kind == consensus.NonMember && n.Members.HasVote(n.ID) {
+		if run.LeavingVoters(at, st).Has(n.ID) {
+			return ""
+		}
 		return "unaware"
 	}
 	return [...]string{
