@@ -59,8 +59,8 @@ func (d *drawing) isLacked(id consensus.NodeID, i consensus.Index, cell trace.Ce
 	return false
 }
 
-// fateWidth is the space that short logs leave for drawFate, in pixels.
-const fateWidth = 112
+// Short logs leave fateWidth pixels for drawFate, if their cells then still have fateCellWidthMin.
+const fateWidth, fateCellWidthMin = 112, 90
 
 // drawFate says what is unusual about a node's last entry, if that fits beside its cell.
 func (d *drawing) drawFate(n *trace.Node, cell display.Box, isLacked bool) {

@@ -86,11 +86,12 @@ func Width(run *view.Run, at view.Cursor) float64 {
 		}
 	}
 
-	width := nameWidth + roleWidthMin + float64(columnCount)*cellWidth + logsMarginRight
+	margins := nameWidth + roleWidthMin + logsMarginRight
 	if hasFate {
-		width += fateWidth
+		margins += fateWidth
+		cellWidth = max(cellWidth, fateCellWidthMin)
 	}
-	return width
+	return margins + float64(columnCount)*cellWidth
 }
 
 // visibleWidth and visibleHeight return the size of the area in which cells are shown.
@@ -155,6 +156,8 @@ func (l *Logs) computeGrid(w, h float64, s *view.Scene, st *trace.State) *grid {
 			roleWidth = display.Clamp(math.Ceil(right-g.gutter), roleWidth, roleWidthMax)
 		}
 	}
+	widthBesideEntries := g.visibleWidth() - visibleEntriesMin*squeezedCellWidth - logsMarginRight
+	roleWidth = display.Clamp(widthBesideEntries, roleWidthMin, roleWidth) // entries matter more than a long role
 	hasSpareWidth := float64(g.lastIndex)*narrowest+logsMarginRight+roleWidth <= g.visibleWidth()
 	if hasChoices || hasSpareWidth && g.rowHeight >= roleRowHeightMin || g.rowHeight >= tallRowHeight {
 		g.gutter, g.showsRoles = g.gutter+roleWidth, g.rowHeight >= roleRowHeightMin
@@ -162,8 +165,9 @@ func (l *Logs) computeGrid(w, h float64, s *view.Scene, st *trace.State) *grid {
 	if narrowest == commandCellWidth {
 		narrowest = g.commandCellWidthMin()
 	}
-	if width := (g.visibleWidth() - fateWidth) / max(1, float64(g.lastIndex)); width >= 90 && widest <= 2.8*g.rowHeight && store.Traits().LeaderOverrules {
-		widest = min(widest, width)
+	besideFate := (g.visibleWidth() - fateWidth) / max(1, float64(g.lastIndex))
+	if besideFate >= fateCellWidthMin && widest <= 2.8*g.rowHeight && store.Traits().LeaderOverrules {
+		widest = min(widest, besideFate)
 	}
 	g.cellWidth = math.Floor(display.Clamp((g.visibleWidth()-logsMarginRight)/max(1, float64(g.lastIndex)), narrowest, widest))
 	scrollMax := max(0, g.fullWidth()-g.visibleWidth())
@@ -176,14 +180,17 @@ func (l *Logs) computeGrid(w, h float64, s *view.Scene, st *trace.State) *grid {
 	return &l.grid
 }
 
-// commandCellWidth is the width of a cell with a term and a short command.
-const commandCellWidth = 58.
+// A cell with a term and a short command has commandCellWidth. On a narrow surface it shrinks, down to
+// squeezedCellWidth, so that visibleEntriesMin entries fit.
+const (
+	commandCellWidth, squeezedCellWidth = 58., 48.
+	visibleEntriesMin                   = 5
+)
 
-// commandCellWidthMin returns the width of the narrowest cell that shows its command. On a narrow surface, cells shrink
-// a little so that five entries fit.
+// commandCellWidthMin returns the width of the narrowest cell that shows its command.
 func (g *grid) commandCellWidthMin() float64 {
-	const entryCount, widthMin = 5, 48
-	return display.Clamp(math.Floor((g.visibleWidth()-logsMarginRight)/entryCount), widthMin, commandCellWidth)
+	width := math.Floor((g.visibleWidth() - logsMarginRight) / visibleEntriesMin)
+	return display.Clamp(width, squeezedCellWidth, commandCellWidth)
 }
 
 // cellWidthRange returns how narrow and how wide cells may be. Cells keep their commands, and long logs scroll. The

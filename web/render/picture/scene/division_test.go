@@ -9,6 +9,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/web/render/model/view"
+	"parley/web/render/picture/logs"
 	"parley/web/render/picture/scene/scenetest"
 )
 
@@ -21,17 +22,19 @@ func writes(nodeCount, writeCount int) string {
 	return script
 }
 
-// logsTexts returns the texts in the logs of a figure, at the end of the run.
-func logsTexts(t *testing.T, run *view.Run, f *Figure, width int) (labels []string) {
+// drawLogs returns the texts in the logs of a figure at the end of the run, and whether some of the logs are out of view.
+func drawLogs(t *testing.T, run *view.Run, f *Figure, width int) (labels []string, isScrolled bool) {
 	t.Helper()
 	sections := f.sections(width)
-	logs := sections[slices.IndexFunc(sections, func(sec section) bool { return sec.part == "logs" })]
-	for _, shape := range scenetest.Shapes(t, partNamed("logs").picture(), logs.w, logs.h, Still(run, run.CursorAfter(run.Len()))) {
+	box := sections[slices.IndexFunc(sections, func(sec section) bool { return sec.part == "logs" })]
+
+	var table logs.Logs
+	for _, shape := range scenetest.Shapes(t, &table, box.w, box.h, Still(run, run.CursorAfter(run.Len()))) {
 		if shape.Text != "" {
 			labels = append(labels, shape.Text)
 		}
 	}
-	return labels
+	return labels, table.Scroll(-1, 0)
 }
 
 func TestOnAPhoneTheLogsGiveRoomToTheRing(t *testing.T) {
@@ -42,7 +45,7 @@ func TestOnAPhoneTheLogsGiveRoomToTheRing(t *testing.T) {
 		}
 
 		run := scenetest.Simulate(t, writes(c.nodeCount, 1), consensus.Second)
-		if labels := logsTexts(t, run, &f, 358); !slices.Contains(labels, "leader") {
+		if labels, _ := drawLogs(t, run, &f, 358); !slices.Contains(labels, "leader") {
 			t.Errorf("%d nodes: the rows are too low for a role: %q", c.nodeCount, labels)
 		}
 	}
@@ -56,8 +59,8 @@ func TestLogsOfUpToFiveEntriesAreSeenWhole(t *testing.T) {
 			f.FitLogs(run, nil, consensus.Second)
 
 			for _, width := range []int{358, 640} {
-				labels := logsTexts(t, run, &f, width)
-				if !slices.Contains(labels, "no-op") || strings.Contains(strings.Join(labels, ""), "←") {
+				labels, isScrolled := drawLogs(t, run, &f, width)
+				if isScrolled || !slices.Contains(labels, "no-op") {
 					t.Errorf("%d nodes, %d writes, %d pixels: the logs read %q", nodeCount, writeCount, width, labels)
 				}
 			}
@@ -84,7 +87,7 @@ func TestTheRingGetsTheWidthThatTheLogsDoNotNeed(t *testing.T) {
 		{"a remark on an entry", overwrite, "ring,logs", 900 * ms, 320},
 	} {
 		run := scenetest.Simulate(t, c.script, consensus.Second)
-		markers := []scenario.Marker{{At: 50 * ms}}
+		markers := []scenario.Marker{{At: 300 * ms}}
 		f := FigureOf(run, markers, c.view, false /* canAct */)
 		f.FitLogs(run, markers, c.end)
 		if got, _ := f.RingSize(640); got != c.want {
@@ -98,7 +101,7 @@ func TestALogThatHasScrolledAwayDoesNotLookEmpty(t *testing.T) {
 	run := scenetest.Simulate(t, script, consensus.Second)
 	f := FigureOf(run, nil, "ring,logs", false /* canAct */)
 	for _, width := range []int{358, 640} {
-		if labels := logsTexts(t, run, &f, width); !slices.Contains(labels, "← 1–2") {
+		if labels, _ := drawLogs(t, run, &f, width); !slices.Contains(labels, "← 1–2") {
 			t.Errorf("%d pixels: nothing stands for the two entries of N3: %q", width, labels)
 		}
 	}
