@@ -153,6 +153,7 @@ func TestPicturesNameAChange(t *testing.T) {
 
 func TestANodeLooksRemovedOnlyOnceThatIsCommitted(t *testing.T) {
 	const twoRemovals = "nodes 5\n" + calm + `
+at 80ms request c1 via n1: set x 1
 at 100ms operator: remove n5
 at 200ms operator: remove n4
 at 210ms crash n1
@@ -166,7 +167,7 @@ at 210ms crash n3`
 		{rivalChanges, 170, 0},
 		{rivalChanges, 440, 0},
 		{rivalChanges, 520, 1},
-		{twoRemovals, 110, 0},
+		{twoRemovals, 115, 0}, // only the write before it is committed
 		{twoRemovals, 130, 1},
 		{twoRemovals, 205, 1}, // the next change does not bring N5 back
 		{twoRemovals, 215, 1}, // nor does the crash of all who knew
