@@ -138,6 +138,8 @@ func Preview(ctx context.Context, script *scenario.Script, options Options, size
 	layout := size.playground
 	if size.IsFigure {
 		p.arrangeFigure(ctx, r.figure(ctx, script, Options{View: views, RunEnd: options.RunEnd}))
+		s.IsBesideLogs = scene.HasRingAndLogs(views)
+		linked.IsBesideLogs = s.IsBesideLogs
 	} else if isWalkthrough {
 		layout = p.arrangeWalkthrough(ctx)
 	}

@@ -11,6 +11,7 @@ import (
 	"parley/web/app/player"
 	"parley/web/lesson"
 	"parley/web/render/model/view"
+	"parley/web/render/picture/scene"
 )
 
 // Scene returns the input for drawing a side.
@@ -26,6 +27,7 @@ func (p *Page) Scene(s *player.Side) view.Scene {
 		HidesAnswers:   p.awaitsPrediction(),
 		IsInteractive:  true,
 		IsBesideStory:  p.HasStory() && !p.Delivery.IsManual(),
+		IsBesideLogs:   l == nil && p.Figure() != nil && scene.HasRingAndLogs(p.Figure().Look.View),
 		Run:            &s.Run, Cursor: s.Cursor, Selected: s.Selected, Hover: s.Hover,
 		Dark: p.Dark, Motionless: p.Player.ReducedMotion || !p.Player.IsPlaying(), Frontier: p.Player.End(),
 		TimelineSpan: window.Span, TimelineStart: window.Start, TimelineScale: &p.Timeline.Scale,

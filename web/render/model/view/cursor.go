@@ -54,6 +54,7 @@ type Scene struct {
 	IsStill        bool              // the picture stands alone, as in a file, so its reader knows no present moment
 	IsInteractive  bool              // the picture reacts to the pointer and the keyboard, unlike a file or a preview
 	IsBesideStory  bool              // the side panel has the story, so the message flow folds nothing
+	IsBesideLogs   bool              // a figure shows the logs too, so a small ring leaves pending values to them
 	IsForPrint     bool              // the message flow is a file of its own, whose light background is white
 	Frontier       consensus.Time    // the latest moment that the visitor has seen; painters must not show later events
 	Quorums        [2]NamedQuorum    // drawn instead of the quorums of the moment, unless they are empty

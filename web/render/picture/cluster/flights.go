@@ -267,20 +267,15 @@ func (d *Drawing) pillObstacles() []display.Box {
 		if d.Run.Role(d.State.Nodes[i].Role).IsLeader {
 			obstacles = append(obstacles, d.CrownBox(p))
 		}
+		if d.HasLease(&d.State.Nodes[i]) {
+			obstacles = append(obstacles, d.LeaseBox(p))
+		}
 	}
 	for _, p := range d.Clients {
 		const nameWidth, nameHeight = 40, 16
 		obstacles = append(obstacles, display.Box{X: p.X - nameWidth/2, Y: p.Y - 1.5*d.ClientHalfSide, W: nameWidth, H: 3*d.ClientHalfSide + nameHeight})
 	}
-	for link, notes := range d.overrides.Labels {
-		if lane, ok := d.Lane(link[0], link[1]); ok {
-			for i, note := range notes {
-				center := lane.PointAt(linkNotePosition).Add(display.Pt(0, float64(i)*NoteHeight-4))
-				obstacles = append(obstacles, display.BoxAround(center, display.Pt(display.TextWidth(note, noteFontSize, display.Sans), NoteHeight)))
-			}
-		}
-	}
-	return obstacles
+	return append(obstacles, d.LinkNoteBoxes()...)
 }
 
 // fitPill plans a pill with a text as if there were no other messages.

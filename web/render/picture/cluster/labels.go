@@ -71,15 +71,6 @@ func (d *Drawing) describeNode(n *trace.Node, role consensus.RoleInfo) string {
 	return d.Run.Lang.Clauses(description, d.Notes(n.ID)...)
 }
 
-// outwardDirection returns the direction from the center of the picture to a node.
-func (d *Drawing) outwardDirection(p display.Point) display.Point {
-	u := p.Sub(d.Center)
-	if u.Length() < 1 {
-		return display.Pt(0, 1)
-	}
-	return display.Pt(u.X/d.RadiusX, u.Y/d.RadiusY).Unit()
-}
-
 // Describe describes each node in words, for screen readers.
 func Describe(s *view.Scene) (descriptions []string) {
 	if s.Run.Protocol == nil {

@@ -27,6 +27,7 @@ type Plan interface {
 type Space struct {
 	Nodes, Clients int
 	HasSeats       bool    // people run the nodes; see Drawing.SeatStatus
+	IsBesideLogs   bool    // see view.Scene
 	Top            float64 // the height of the strip whose left end the service occupies, in pixels; may be 0
 }
 

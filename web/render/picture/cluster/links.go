@@ -1,6 +1,8 @@
 package cluster
 
 import (
+	"slices"
+
 	"parley/consensus"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/display"
@@ -8,11 +10,25 @@ import (
 
 // drawLinks draws the links between all nodes, and highlights those that are selected or under the pointer.
 func (d *Drawing) drawLinks() {
+	hasManyCuts := d.hasManyCuts()
+
+	// Where the faults alone don't show who can talk, the open links do.
+	open := display.Style{Stroke: d.Faint, Width: 1}
+	if hasManyCuts || d.hasDoors() {
+		open = display.Style{Stroke: d.Dim.WithAlpha(.8), Width: 2}
+	}
+
 	for i := range d.Nodes {
 		for j := i + 1; j < len(d.Nodes); j++ {
-			d.drawLink(consensus.NodeID(i+1), consensus.NodeID(j+1))
+			a, b := consensus.NodeID(i+1), consensus.NodeID(j+1)
+			if hasManyCuts && d.State.Cuts[a].Has(b) && d.State.Cuts[b].Has(a) {
+				d.Layout.DrawLink(display.Style{Stroke: d.Danger.WithAlpha(.55), Width: 1, DashOn: 2, DashOff: 5}, a, b)
+			} else {
+				d.drawLink(a, b, open)
+			}
 		}
 	}
+
 	for _, pick := range [...]view.Pick{d.Scene.Hover, d.Scene.Selected} {
 		if lane, ok := d.Lane(pick.NetworkLink[0], pick.NetworkLink[1]); ok {
 			highlight := display.Style{Stroke: d.Accent.WithAlpha(.7), Width: 2, RoundEnds: true}
@@ -21,30 +37,45 @@ func (d *Drawing) drawLinks() {
 	}
 }
 
+// hasManyCuts reports whether more than a third of the links are cut. The bars of so many would hide the others.
+func (d *Drawing) hasManyCuts() bool {
+	cutCount := 0
+	for i := range d.Nodes {
+		cutCount += d.State.Cuts[i+1].Len()
+	}
+	laneCount := len(d.Nodes) * (len(d.Nodes) - 1)
+	return 3*cutCount > laneCount
+}
+
+// hasDoors reports whether an open link passes through a wall. Two sides then look like three or more.
+func (d *Drawing) hasDoors() bool {
+	return slices.ContainsFunc(d.Walls(d.State), func(w Wall) bool { return len(w.Pieces) > 1 })
+}
+
 // drawLink draws one line between two nodes if both directions are open and look the same. Otherwise it draws the
 // lane of each direction. Links of non-members are drawn only if they are cut or have settings of their own.
-func (d *Drawing) drawLink(a, b consensus.NodeID) {
+func (d *Drawing) drawLink(a, b consensus.NodeID, open display.Style) {
 	hasSettings := d.HasLinkOverrides(a, b)
 	isCut := d.State.Cuts[a].Has(b) || d.State.Cuts[b].Has(a)
 	if isCut || hasSettings != d.HasLinkOverrides(b, a) {
-		d.drawLinkLane(a, b)
-		d.drawLinkLane(b, a)
+		d.drawLinkLane(a, b, open)
+		d.drawLinkLane(b, a, open)
 		return
 	}
 	joinsMembers := d.isMember(a) && d.isMember(b)
 	if !d.State.Partitioned(a, b) && (hasSettings || joinsMembers) {
-		d.Layout.DrawLink(d.linkStyle(a, b), a, b)
+		d.Layout.DrawLink(d.linkStyle(a, b, open), a, b)
 	}
 }
 
 // drawLinkLane draws one direction of a link.
-func (d *Drawing) drawLinkLane(from, to consensus.NodeID) {
+func (d *Drawing) drawLinkLane(from, to consensus.NodeID, open display.Style) {
 	lane, _ := d.Lane(from, to)
 	switch {
 	case d.State.Cuts[from].Has(to):
 		d.drawCutLane(lane)
 	case !d.State.Partitioned(from, to):
-		d.Curve(d.linkStyle(from, to), lane.From, lane.Control, lane.To)
+		d.Curve(d.linkStyle(from, to, open), lane.From, lane.Control, lane.To)
 	}
 }
 
@@ -53,28 +84,45 @@ func (d *Drawing) HasLinkOverrides(from, to consensus.NodeID) bool {
 	return d.overrides.DifferingParameters[view.NetworkLink{from, to}] != 0
 }
 
-// linkStyle returns the style of an open link: thin, or dashed if it has settings of its own.
-func (d *Drawing) linkStyle(from, to consensus.NodeID) display.Style {
+// linkStyle returns the style of an open link: the usual one, or dashed if it has settings of its own.
+func (d *Drawing) linkStyle(from, to consensus.NodeID, usual display.Style) display.Style {
 	if d.HasLinkOverrides(from, to) {
 		return display.Style{Stroke: d.Dim.WithAlpha(.7), Width: 1.25, DashOn: 7, DashOff: 4}
 	}
-	return display.Style{Stroke: d.Faint, Width: 1}
+	return usual
 }
 
 // linkNotePosition is where on its lane a link has its notes.
 const linkNotePosition = .35
 
-// drawLinkNotes writes the special settings of each link on its first half.
-func (d *Drawing) drawLinkNotes() {
+// eachLinkWithNotes visits the links that have special settings, in order. at is where their notes begin.
+func (d *Drawing) eachLinkWithNotes(visit func(notes []string, at display.Point)) {
 	for i := range d.Nodes {
 		for j := range d.Nodes {
 			from, to := consensus.NodeID(i+1), consensus.NodeID(j+1)
 			if notes := d.overrides.Labels[view.NetworkLink{from, to}]; len(notes) > 0 {
 				lane, _ := d.Lane(from, to)
-				d.DrawNotes(notes, lane.PointAt(linkNotePosition), display.Middle, NoteHeight)
+				visit(notes, lane.PointAt(linkNotePosition))
 			}
 		}
 	}
+}
+
+// drawLinkNotes writes the special settings of each link on its first half.
+func (d *Drawing) drawLinkNotes() {
+	d.eachLinkWithNotes(func(notes []string, at display.Point) { d.DrawNotes(notes, at, display.Middle, NoteHeight) })
+}
+
+// LinkNoteBoxes returns what the notes of the links cover.
+func (d *Drawing) LinkNoteBoxes() (boxes []display.Box) {
+	d.eachLinkWithNotes(func(notes []string, at display.Point) {
+		for i, note := range notes {
+			center := at.Add(display.Pt(0, float64(i)*NoteHeight-4))
+			size := display.Pt(display.TextWidth(note, noteFontSize, display.Sans), NoteHeight)
+			boxes = append(boxes, display.BoxAround(center, size))
+		}
+	})
+	return boxes
 }
 
 // drawCutLane draws a lane that is cut: dotted, with a gap between two bars in the middle.

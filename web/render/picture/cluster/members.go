@@ -52,7 +52,7 @@ func (d *Drawing) drawJointHalfLabel(id consensus.NodeID, p display.Point) {
 		return
 	}
 	text := d.Run.Lang.Get("scene." + word)
-	size := display.Clamp(math.Round(d.NodeRadius*.4), 10, 12)
+	size := d.tagFontSize()
 	width := display.TextWidth(text, size, display.Sans) + 8
 	y := p.Y + d.NodeRadius + 4
 	border := display.Style{Fill: d.Paper, Stroke: d.Text, Width: 1}
@@ -75,18 +75,23 @@ func (d *Drawing) HasLease(n *trace.Node) bool {
 	return hasTimer && sequence.IsLeading(d.Run.Role(n.Role)) && d.Shape().Traits().HasLeases
 }
 
-// drawLease draws the remaining time of a leader's lease: as an arc, and as a time on the inner side of the node.
+// drawLease draws the remaining time of a leader's lease: as an arc, and as a time at the bottom of that arc.
 func (d *Drawing) drawLease(timer trace.Timer, p display.Point) {
 	d.DrawCountdown(display.Style{Stroke: d.Text, Width: 2.5, RoundEnds: true}, p, d.outerArcRadius(), RemainingFraction(timer, d.Now))
+
 	text := d.Run.Lang.Get("scene.lease", "left", wording.FormatDurationTruncated(timer.Left(d.Now)))
 	box := d.LeaseBox(p)
-	d.Label(display.Style{Fill: d.Text, Stroke: d.Paper, Width: 4, FontSize: 12, Align: display.Middle}, box.X+box.W/2, box.Y+12, text)
+	size := display.FittedSize(text, box.W, d.tagFontSize())
+	d.Rect(display.Style{Fill: d.Paper, Stroke: d.Text, Width: 1}, box.X, box.Y, box.W, box.H, box.H/2)
+	d.Label(display.Style{Fill: d.Text, FontSize: uint8(size), Align: display.Middle}, p.X, box.Center().Y+size*.33, text)
 }
 
-// LeaseBox returns where the node at p has the remaining time of its lease.
+// LeaseBox returns where the node at p has the remaining time of its lease. So close to the node, no wall reaches it.
 func (d *Drawing) LeaseBox(p display.Point) display.Box {
-	const width, height = 84, 16
-	outward := d.outwardDirection(p)
-	at := p.Sub(outward.Times(d.NodeRadius + HaloGap + 10))
-	return display.Box{X: at.X - (1+outward.X)*width/2, Y: at.Y - height/2, W: width, H: height}
+	const ems = 7.4 // "lease 999 ms", with padding
+	size := d.tagFontSize()
+	return display.BoxAround(display.Pt(p.X, p.Y+d.outerArcRadius()), display.Pt(ems*size, size+3))
 }
+
+// tagFontSize returns the size of a text that is attached to the bottom of a node.
+func (d *Drawing) tagFontSize() float64 { return display.Clamp(math.Round(d.NodeRadius*.4), 10, 12) }

@@ -221,6 +221,7 @@ func (d *Drawing) drawDiscText(n *trace.Node, p display.Point, nameInk, detailIn
 	y := p.Y + nameSize*.36 - float64(len(details))*detailSize*.62
 	if isSmall { // a small disc is too narrow further down
 		y -= float64(len(details)) * 1.5
+		detailSize = detailSizeMin
 	}
 	d.Label(display.Style{Fill: nameInk, FontSize: uint8(nameSize), Bold: true, Align: display.Middle}, p.X, y, name)
 	for _, text := range details {

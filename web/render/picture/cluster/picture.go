@@ -75,7 +75,7 @@ func (c *Picture) Prepare(l *display.List, w, h float64, s *view.Scene) *Drawing
 		st.Apply(&trace.Event{T: st.T, Kind: trace.Added, Node: consensus.NodeID(len(st.Nodes) + 1)})
 	}
 	plan := s.Run.Presenter.(Presenter).Plan(s, st)
-	space := Space{Nodes: len(st.Nodes), Clients: c.shownClientCount(st), HasSeats: c.Seats != nil}
+	space := Space{Nodes: len(st.Nodes), Clients: c.shownClientCount(st), HasSeats: c.Seats != nil, IsBesideLogs: s.IsBesideLogs}
 	if hasService, _ := s.Run.HasService(st); hasService && h >= 260 && c.nodeCountMin == 0 { // an animation cannot move its nodes
 		space.Top = 38
 	}

@@ -25,8 +25,9 @@ func (l *layout) DrawClient(i int, exchange inspect.Exchange) {
 		if l.clientRowHeight == 0 {
 			width = clientBoxWidth
 		}
-		label := display.Style{Fill: l.Text, Stroke: l.Paper, Width: 3, FontSize: uint8(size), Bold: true, Align: display.Middle}
-		l.Label(label, p.X, body.Y+body.H+size+1, display.Shorten(l.Run.Name(id), width, size, display.Sans))
+		name, fittedSize := display.Fit(l.Run.Name(id), width, size)
+		label := display.Style{Fill: l.Text, Stroke: l.Paper, Width: 3, FontSize: uint8(fittedSize), Bold: true, Align: display.Middle}
+		l.Label(label, p.X, body.Y+body.H+size+1, name)
 	}
 }
 

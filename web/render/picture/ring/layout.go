@@ -4,7 +4,6 @@ import (
 	"math"
 	"slices"
 
-	"parley/consensus"
 	"parley/web/render/picture"
 	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
@@ -20,11 +19,7 @@ type layout struct {
 	card            cardSize
 	clientRowHeight float64 // 0 if the clients stand beside the ring
 	quorums         []shape.Tally
-
-	placedQuorumLabels []quorumLabel // a cache, valid for the following
-	labeledQuorums     []shape.Tally
-	labeledPartition   []consensus.NodeSet
-	labeledService     bool
+	labelCache      labelCache
 }
 
 // FirstPictures are the sizes of the pictures of the ring that are shown before the page's program runs: for a large
@@ -89,6 +84,7 @@ func (Plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 	w, h := d.W, d.H
 	nodeCount, clientCount := space.Nodes, space.Clients
 	radius := preferredNodeRadius(w, h, nodeCount)
+
 	isWide := w >= 640 && w >= 1.5*h
 	fitsColumn := float64(clientCount)*clientColumnStep <= h-2*clientColumnMargin
 	isBeside := isWide && fitsColumn && nodeCount > 2
@@ -104,13 +100,20 @@ func (Plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 	default:
 		l.clientRowHeight = clientRowHeight
 	}
+
+	// In a narrow figure, a second line of data would take the place of the walls and the tallies.
+	linesMax := cardLinesMax
+	if space.IsBesideLogs && w < picture.NarrowWidth && nodeCount > 2 {
+		linesMax = 1
+	}
 	allowsLargestCard := h >= 640 || nodeCount <= 2
 	for _, l.card = range cardSizes {
 		isInProportion := l.card.fontSize <= max(11, radius*.46) && (l.card.fontSize < cardSizes[0].fontSize || allowsLargestCard)
-		if isInProportion && l.fitRing(nodeCount, radius, left) {
+		if isInProportion && l.card.lines <= linesMax && l.fitRing(nodeCount, radius, left) {
 			break
 		}
 	}
+
 	if isBeside {
 		l.placeClientColumn(clientCount)
 	} else {

@@ -2,12 +2,9 @@ package ring
 
 import (
 	"math"
-	"slices"
-	"strings"
 
 	"parley/consensus"
 	"parley/web/render/picture"
-	"parley/web/render/picture/cluster"
 	"parley/web/render/picture/display"
 	"parley/web/render/text/shape"
 )
@@ -84,7 +81,7 @@ func (l *layout) drawQuorumLabels() {
 		if q.IsFaded {
 			continue
 		}
-		style := display.Style{Fill: l.TextOfHue(q.Hue), Stroke: l.Paper.WithAlpha(.7), Width: 3, FontSize: uint8(size), Bold: true, Align: display.Middle}
+		style := display.Style{Fill: l.TextOfHue(q.Hue), Stroke: l.Paper.WithAlpha(.85), Width: 3, FontSize: uint8(size), Bold: true, Align: display.Middle}
 		if q.IsRemark {
 			style.Fill, style.Bold = l.Text, false
 		}
@@ -170,199 +167,4 @@ func (l *layout) describeQuorum(q *shape.Tally) string {
 		counted = l.Run.Lang.Get("scene.quorum.heard", "names", l.Run.Names(q.Replies))
 	}
 	return l.Run.Lang.Clauses(q.Text, l.Run.Names(q.Nodes), counted)
-}
-
-// quorumLabels places the texts of quorums. The search is too slow for every frame, so its result is kept.
-func (l *layout) quorumLabels() []quorumLabel {
-	quorums := l.quorums
-	hasService, _ := l.Run.HasService(l.State)
-	if slices.Equal(quorums, l.labeledQuorums) && slices.Equal(l.State.Groups, l.labeledPartition) && hasService == l.labeledService {
-		return l.placedQuorumLabels
-	}
-	taken := l.labelObstacles(hasService)
-	labels := make([]quorumLabel, len(quorums))
-	for _, isTurnOfSubjects := range [...]bool{true, false} {
-		for i, q := range quorums {
-			if q.IsSubject != isTurnOfSubjects || q.IsFaded {
-				continue
-			}
-			near := l.labelAnchors(i)
-			labels[i] = l.placeQuorumLabel(&q, near, taken)
-			if labels[i].W == 0 && q.Needed > 0 { // the text may fit without the boxes
-				q.Needed = 0
-				labels[i] = l.placeQuorumLabel(&q, near, taken)
-			}
-			taken = append(taken, labels[i].Grown(3))
-		}
-	}
-	l.labeledQuorums = quorums
-	l.labeledPartition = slices.Clone(l.State.Groups)
-	l.labeledService = hasService
-	l.placedQuorumLabels = labels
-	return labels
-}
-
-// labelObstacles returns what the text of a quorum must not cover, besides the discs of the nodes.
-func (l *layout) labelObstacles(hasService bool) []display.Box {
-	taken := slices.Concat(l.Cards, l.exchangeBoxes())
-	if hasService {
-		taken = append(taken, display.Box{X: 0, Y: 0, W: l.Center.X - l.NodeRadius, H: l.Service.Y + 18})
-	}
-	for _, wall := range l.Walls(l.State) {
-		for i, line := 0, slices.Concat(wall.Pieces...); i < len(line); i += 3 {
-			taken = append(taken, display.BoxAround(line[i], display.Pt(2*cluster.WallHalfWidth, 2*cluster.WallHalfWidth)))
-		}
-	}
-	for i, p := range l.Nodes {
-		taken = append(taken, l.CrownBox(p))
-		if l.HasLease(&l.State.Nodes[i]) {
-			taken = append(taken, l.LeaseBox(p))
-		}
-	}
-	for _, p := range l.Clients {
-		taken = append(taken, display.Box{X: p.X - clientNameWidth/2, Y: p.Y - 2*l.ClientHalfSide, W: clientNameWidth, H: 4*l.ClientHalfSide + 14})
-	}
-	return taken
-}
-
-// labelAnchors returns the nodes near which the text of quorum i belongs. It stays with the owner while the quorum grows.
-// Otherwise it goes to the nodes that are in no other quorum.
-func (l *layout) labelAnchors(i int) consensus.NodeSet {
-	q := &l.quorums[i]
-	if q.Nodes.Has(q.Owner) {
-		return consensus.SetOf(q.Owner)
-	}
-	if q.IsRemark {
-		return q.Nodes
-	}
-	near := q.Nodes
-	for k := range l.quorums {
-		isRival := k != i && !l.quorums[k].IsRemark
-		if own := near.Minus(l.quorums[k].Nodes); isRival && own.Len() > 0 {
-			near = own
-		}
-	}
-	return near
-}
-
-// What counts against a place for a quorum's text, in pixels of distance from its nodes.
-const (
-	lineCost     = 25               // for each line of text
-	laneCost     = 90               // for standing where messages fly
-	wordlessCost = 2*lineCost + 145 // for showing only the boxes
-	middleWeight = .3               // for each pixel from the middle of its nodes
-)
-
-// placeQuorumLabel finds the free place for a quorum's text that is closest to some nodes, and out of the way of messages if possible.
-func (l *layout) placeQuorumLabel(q *shape.Tally, near consensus.NodeSet, taken []display.Box) (best quorumLabel) {
-	const gridStep, margin = 6, 2
-	members := near.Members()
-	middle := l.Center
-	for i, id := range members {
-		middle = display.Lerp(middle, l.Nodes[id-1], 1/float64(i+1))
-	}
-	bestCost := math.Inf(1)
-	for _, lines := range quorumLayouts(q) {
-		textCost := lineCost * float64(len(lines))
-		if len(lines) == 0 {
-			textCost = wordlessCost
-		}
-		box := l.measureQuorumLabel(q, lines)
-		for box.Y = margin; box.Y+box.H < l.H; box.Y += gridStep {
-			for box.X = margin; box.X+box.W < l.W; box.X += gridStep {
-				toNode := l.distanceToNearest(box, members)
-				cost := toNode + middleWeight*middle.DistanceTo(box.Center()) + textCost
-				if cost >= bestCost { // it falls by at most 1+middleWeight per pixel, so the next positions cannot win either
-					box.X += gridStep * math.Floor((cost-bestCost)/((1+middleWeight)*gridStep))
-					continue
-				}
-				if slices.ContainsFunc(taken, box.Overlaps) || l.touchesNode(box) {
-					continue
-				}
-				cost = l.withPenalties(cost, q, box, toNode)
-				if cost < bestCost {
-					best, bestCost = quorumLabel{box, lines, q.Needed > 0}, cost
-				}
-			}
-		}
-	}
-	return best
-}
-
-// measureQuorumLabel returns a box at the origin that holds some lines of a quorum's text, and its tally.
-func (l *layout) measureQuorumLabel(q *shape.Tally, lines []string) display.Box {
-	size := l.quorumFontSize()
-	box := display.Box{H: float64(len(lines)) * quorumLineHeight(q, size)}
-	if q.Needed > 0 {
-		tally := l.tallySize(q)
-		box.W = tally.X
-		box.H += tally.Y
-	}
-	widthFactor := 1.14 // for bold letters
-	if q.IsRemark && !isEvidence(q) {
-		widthFactor = 1
-	}
-	for _, line := range lines {
-		box.W = max(box.W, display.TextWidth(line, size, display.Sans)*widthFactor+6)
-	}
-	return box
-}
-
-// distanceToNearest returns the distance from a box to the nearest of some nodes, but at most the width of the picture.
-func (l *layout) distanceToNearest(b display.Box, nodes []consensus.NodeID) float64 {
-	distance := l.W
-	for _, id := range nodes {
-		distance = min(distance, b.DistanceTo(l.Nodes[id-1]))
-	}
-	return distance
-}
-
-// touchesNode reports whether a box is too close to the outline around any node.
-func (l *layout) touchesNode(b display.Box) bool {
-	clearance := l.HullRadius() + 5
-	return slices.ContainsFunc(l.Nodes, func(p display.Point) bool { return b.DistanceTo(p) < clearance })
-}
-
-// withPenalties raises the cost of a place if it parts a subject from its nearest node, or is in the way of messages.
-func (l *layout) withPenalties(cost float64, q *shape.Tally, place display.Box, toNode float64) float64 {
-	if q.IsSubject {
-		cost += 2 * toNode
-	}
-	if l.isAmongLanes(place) {
-		cost += laneCost
-		if q.IsRemark && !q.IsSubject { // it can stand anywhere, and would displace the labels of messages
-			cost += 3 * laneCost
-		}
-	}
-	return cost
-}
-
-// isAmongLanes reports whether a box reaches into the polygon of the nodes, where messages fly and quorums are shaded.
-func (l *layout) isAmongLanes(b display.Box) bool {
-	corners := [...]display.Point{{X: b.X, Y: b.Y}, {X: b.X + b.W, Y: b.Y}, {X: b.X, Y: b.Y + b.H}, {X: b.X + b.W, Y: b.Y + b.H}}
-	for i, p := range l.Nodes {
-		inward := l.Nodes[(i+1)%len(l.Nodes)].Sub(p).Unit().TurnRight()
-		if !slices.ContainsFunc(corners[:], func(c display.Point) bool { return c.Sub(p).Dot(inward) > -l.HullRadius()-2 }) {
-			return false
-		}
-	}
-	return true
-}
-
-// quorumLayouts returns the ways to write the text of a quorum: in one, two or three lines, or not at all above its boxes.
-func quorumLayouts(q *shape.Tally) [][]string {
-	two := display.SplitInTwo(q.Text)
-	if a, b := q.Statements[0].Text, q.Statements[1].Text; isEvidence(q) {
-		return [][]string{{q.Text, a, b}, append(two, a, b)}
-	}
-	all := [][]string{{q.Text}, two}
-	if len(two) == 2 && !q.IsRemark {
-		all = append(all, append(two[:1:1], display.SplitInTwo(two[1])...))
-	} else if len(two) == 2 {
-		all = append(all, append(display.SplitInTwo(strings.TrimSuffix(two[0], "：")), two[1]))
-	}
-	if q.Needed > 0 {
-		all = append(all, nil)
-	}
-	return all
 }

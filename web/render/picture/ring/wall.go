@@ -85,7 +85,8 @@ func (l *layout) PlaceWalls(st *trace.State) []cluster.Wall {
 	var walls []cluster.Wall
 	for _, seg := range ringSegments {
 		if seg.group != middle {
-			walls = append(walls, cluster.Wall{Pieces: cluster.SplitAtDoors(l.wallAround(seg), doors)})
+			line := l.trimAtCards(l.wallAround(seg))
+			walls = append(walls, cluster.Wall{Pieces: cluster.SplitAtDoors(line, doors)})
 		}
 	}
 	return walls
@@ -112,6 +113,28 @@ func (l *layout) wallAround(seg segment) []display.Point {
 		}
 	}
 	return line
+}
+
+// trimAtCards ends a wall at the first card on either side of its middle. It still crosses every link.
+func (l *layout) trimAtCards(line []display.Point) []display.Point {
+	isFree := func(p display.Point) bool {
+		touches := func(card display.Box) bool { return card.W > 0 && card.DistanceTo(p) < 2*cluster.WallHalfWidth }
+		return l.isAmongLinks(p) || !slices.ContainsFunc(l.Cards, touches)
+	}
+
+	from, to := len(line)/2, len(line)/2
+	for from > 0 && isFree(line[from-1]) {
+		from--
+	}
+	for to < len(line) && isFree(line[to]) {
+		to++
+	}
+	return line[from:to]
+}
+
+// isAmongLinks reports whether a point is within the polygon of the nodes, or on the lanes just outside it.
+func (l *layout) isAmongLinks(p display.Point) bool {
+	return l.reachesIntoRing(display.Box{X: p.X, Y: p.Y}, l.NodeRadius*.6)
 }
 
 // wallDepth returns the distance from the center to a wall, as a share of the radius: half-way between the outermost

@@ -40,6 +40,12 @@ func FigureOf(run *view.Run, markers []scenario.Marker, parts string, canAct boo
 	return f
 }
 
+// HasRingAndLogs reports whether a list of views, as in Figure.View, has both. See view.Scene.IsBesideLogs.
+func HasRingAndLogs(views string) bool {
+	places, _ := scenario.SplitViews(views)
+	return slices.Contains(places, "ring") && slices.Contains(places, "logs")
+}
+
 // FitEventsMax is the number of events beyond which [Figure.FitLogs] assumes that a run has long logs.
 const FitEventsMax = 10_000
 

@@ -32,6 +32,7 @@ func Still(run *view.Run, at view.Cursor) view.Scene {
 // FigureSVG returns a figure at one moment as a picture, as it looks in an article before it runs. The
 // picture has the height of the figure. markers are those of the run, and p.Title is that of the figure.
 func FigureSVG(s view.Scene, f Figure, width int, markers []scenario.Marker, p display.Document) []byte {
+	s.IsBesideLogs = HasRingAndLogs(f.View)
 	return sectionsSVG(s, f.sections(width), float64(width), float64(f.Height(width)), markers, p)
 }
 
@@ -77,6 +78,7 @@ func sectionsSVG(s view.Scene, sections []section, w, h float64, markers []scena
 // DrawSlide draws a wide figure without its scrubber. Enlarged by scale, the drawing fills w by h pixels.
 func DrawSlide(s view.Scene, f Figure, title, caption string, markers []scenario.Marker, w, h float64) (d display.Drawing, scale float64) {
 	const wide = true
+	s.IsBesideLogs = HasRingAndLogs(f.View)
 	scale = min(w/FigureWide, h/float64(f.Height(FigureWide)-wideScrubberHeight))
 	w, h = w/scale, h/scale
 	captionTop := h - float64(f.captionHeight(wide))
