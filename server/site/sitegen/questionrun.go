@@ -58,6 +58,8 @@ type figure struct {
 	PictureTime                              string // the time of the run that these pictures show
 	Narrow, Wide                             int    // its heights in pixels, at narrowFigureWidth and wideFigureWidth
 	OffersPlayground                         bool
+
+	runEnd consensus.Time // where the run of Code ends
 }
 
 // Style reserves the space of the figure, so nothing jumps when it starts.
@@ -116,7 +118,7 @@ func (q *Question) playRun(ctx context.Context, parsed *lesson.Lesson, steps []l
 func (r *questionRun) newFigure(lang, view string, places []lesson.Place, end consensus.Time) (f figure, err error) {
 	const interactive = false
 	f = figure{
-		ID: "run-" + r.Name, Lang: lang, Title: r.markedScript.Markers[0].Caption, View: view,
+		ID: "run-" + r.Name, Lang: lang, Title: r.markedScript.Markers[0].Caption, View: view, runEnd: end,
 		From: scenario.FormatSpan(places[0].Start), Until: scenario.FormatSpan(places[len(places)-1].End),
 	}
 	f.Narrow = poster.FigureHeight(&r.markedScript, view, interactive, narrowFigureWidth)
@@ -176,7 +178,7 @@ func (r *questionRun) drawPictures(ctx context.Context, b *builder, basePath, pi
 	f := &r.Figure
 	f.Picture, f.PictureTime = "/"+basePath, pictureTime
 	for _, width := range []int{narrowFigureWidth, wideFigureWidth} {
-		options := poster.Options{Moment: pictureTime, View: f.View, Lang: f.Lang, Width: width}
+		options := poster.Options{Moment: pictureTime, RunEnd: f.runEnd, View: f.View, Lang: f.Lang, Width: width}
 		file := fmt.Sprintf("%s.%d.svg", basePath, width)
 		draw := func() ([]byte, error) { return poster.Draw(ctx, &r.markedScript, options, poster.LocalBudget) }
 		if err := b.addPicture(file, draw); err != nil {

@@ -64,6 +64,7 @@ func TestAStaticSiteSuppliesThePosterThatAServerWouldDraw(t *testing.T) {
 		script := d.recording().Script
 		for i, width := range []int{320, 640} {
 			options := poster.Options{Moment: d.look.T, View: d.look.View, Theme: d.look.Theme, Width: width, Interactive: d.look.Mode == "play"}
+			options.RunEnd = d.original.End
 			want, err := poster.Draw(t.Context(), &script, options, poster.LocalBudget)
 			if got, _ := base64.StdEncoding.DecodeString(pictures[i][1]); err != nil || string(got) != string(want) {
 				t.Fatalf("after %q, the poster is\n%s\nwant (error %v)\n%s", edit, got, err, want)
