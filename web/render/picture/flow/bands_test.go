@@ -8,9 +8,11 @@ import (
 
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
+	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/flow"
+	"parley/web/render/text/narrate"
 )
 
 // actions has scripts whose last action must be drawn with a text, in red or not.
@@ -109,6 +111,59 @@ func TestFoldedHeadsKeepTheirDuties(t *testing.T) {
 		shapes, _ := drawStill(flow.Still{Detail: flow.Rounds}, width, 600, sceneAt(t, "engine redis", 200*ms))
 		if got := textOf(shapes); strings.Count(got, "Sentinel") != 3 {
 			t.Errorf("at a width of %v: %s", width, got)
+		}
+	}
+}
+
+func TestStillsNameSeparateRoles(t *testing.T) {
+	const setup, request = "engine synod\nnodes 6\n", "at 1ms request c1 via n1: propose 1 red\n"
+	const roles = "option proposers 3\noption acceptors 28\noption learners 32\n"
+	for _, width := range []float64{358, 640, 900} {
+		for _, detail := range []flow.Detail{flow.Auto, flow.Rounds} {
+			for script, want := range map[string]string{setup: "", setup + roles: "proposer proposer acceptor acceptor acceptor learner"} {
+				shapes, _ := drawStill(flow.Still{Detail: detail}, width, 400, sceneAt(t, script+request, 200*ms))
+				var got []string
+				for _, s := range shapes {
+					if s.Op == display.OpLabel && slices.Contains([]string{"proposer", "acceptor", "learner"}, s.Text) {
+						got = append(got, s.Text)
+					}
+				}
+				if strings.Join(got, " ") != want {
+					t.Errorf("width %v, detail %d: the roles are %q, want %q", width, detail, got, want)
+				}
+			}
+		}
+	}
+}
+
+func TestBandsNameFewLinksAndCountMany(t *testing.T) {
+	const halfConnected = "4>1 1>4 4>3 3>4 4>5 5>4 5>1 1>5 5>2 2>5"
+	for cuts, want := range map[string]string{
+		"2>1":                  "The link from N2 to N1 is",
+		"2>1 1>2":              "The link between N1 and N2 is",
+		"1>2 1>3 2>1":          "The links N1–N2 and N1→N3 are",
+		halfConnected:          "The links N1–N4, N3–N4, N4–N5, N1–N5 and N2–N5 are",
+		halfConnected + " 1>2": "6 links are",
+	} {
+		script := "nodes 5\nat 10ms timeout n3\n"
+		for _, action := range []string{"at 120ms cut", "at 130ms heal"} {
+			for cut := range strings.FieldsSeq(cuts) {
+				script += action + " n" + strings.Replace(cut, ">", " > n", 1) + "\n"
+			}
+		}
+
+		scene := sceneAt(t, script, 140*ms)
+		shapes, _ := drawStill(flow.Still{Detail: flow.Rounds}, 1200, 4000, scene)
+		shown := map[string]string{"the flow": textOf(shapes)}
+		for name, at := range map[string]view.Cursor{"the past feed": scene.Cursor, "the coming feed": {}} {
+			for _, line := range narrate.Feed(scene.Run, at, narrate.FeedQuery{LinesBefore: 100, LinesAfter: 100}) {
+				shown[name] += line.Text
+			}
+		}
+		for name, text := range shown {
+			if !strings.Contains(text, want+" cut") || !strings.Contains(text, want+" healed") {
+				t.Errorf("%s: %s lacks %q: %s", cuts, name, want, text)
+			}
 		}
 	}
 }

@@ -97,13 +97,15 @@ func captionOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) caption {
 
 // conditionText describes the events of a band, from first to end, which are all of one kind.
 func conditionText(run *view.Run, first, end int) string {
-	const sentencesMax = 3
-	kind := run.Event(first).Kind
-	isTooLong := end-first > sentencesMax
-	changesGroups := kind == trace.Partition || kind == trace.Heal
-	if changesGroups || kind == trace.Cut && isTooLong {
-		return narrate.LastSentence(run, run.CursorAfter(end)) // the feed has one sentence for all groups or links
+	switch run.Event(first).Kind {
+	case trace.Cut, trace.Heal:
+		return narrate.LinksSentence(run, first, end)
+	case trace.Partition:
+		return narrate.LastSentence(run, run.CursorAfter(end)) // the feed has one sentence for all groups
 	}
+
+	const sentencesMax = 3
+	isTooLong := end-first > sentencesMax
 	text := changeText(run, first)
 	for i := first + 1; i < end; i++ {
 		if i-first == sentencesMax-1 && isTooLong {

@@ -55,11 +55,11 @@ func (d *drawing) headsAtTop() []head {
 	}
 	if d.summaryHeight > 0 { // no role lasts through a whole story, but a duty does
 		heads := make([]head, d.grid.nodeCount)
+		st := d.Run.State(d.Scene.Cursor.Events)
 		for i := range heads {
-			heads[i] = head{id: consensus.NodeID(i + 1), isUp: true}
-			if tier := d.Run.Protocol.TierOf(heads[i].id); tier != nil {
-				heads[i].status = display.Shorten(d.Run.Lang.Say(tier.Name), d.grid.pitch-1, fontSizeMin, display.Sans)
-			}
+			id := consensus.NodeID(i + 1)
+			tier := display.Shorten(wording.NodeTier(d.Run, st, id), d.grid.pitch-1, fontSizeMin, display.Sans)
+			heads[i] = head{id: id, status: tier, isUp: true}
 		}
 		return heads
 	}

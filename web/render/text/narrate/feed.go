@@ -134,7 +134,9 @@ func synopsisLinesBefore(run *view.Run, at view.Cursor, limit int) (lines []Line
 	for i := run.Index.SynopsisCountBefore(at.Events) - 1; i >= 0 && len(lines) < limit; {
 		last := run.Index.Synopsis[i]
 		equalLines := int(last.RepeatCount) + 1
-		lines = append(lines, feedLine(run, int(last.Event), last.Class, equalLines, currentStep))
+		line := feedLine(run, int(last.Event), last.Class, currentStep)
+		line.merge(run, run.Index.Synopsis[i+1-equalLines:i+1])
+		lines = append(lines, line)
 		i -= equalLines
 	}
 	slices.Reverse(lines)
@@ -150,7 +152,9 @@ func synopsisLinesAfter(run *view.Run, at view.Cursor, q FeedQuery) (lines []Lin
 		for isInRange(last+1) && synopsis[last+1].RepeatCount > 0 {
 			last++
 		}
-		lines = append(lines, feedLine(run, int(synopsis[i].Event), synopsis[i].Class, last-i+1, currentStep))
+		line := feedLine(run, int(synopsis[i].Event), synopsis[i].Class, currentStep)
+		line.merge(run, synopsis[i:last+1])
+		lines = append(lines, line)
 		i = last + 1
 	}
 	return lines
@@ -163,8 +167,7 @@ func feedAll(run *view.Run, at view.Cursor, q FeedQuery) []Line {
 	var lines []Line
 	end := min(run.Len(), cursor+q.LinesAfter)
 	for i := max(0, cursor-q.LinesBefore); i < end && (i < cursor || happensBy(run, i, q.Until)); i++ {
-		const mergedLines = 1 // this level merges no lines
-		lines = append(lines, feedLine(run, i, run.Index.EventClass(i), mergedLines, currentStep))
+		lines = append(lines, feedLine(run, i, run.Index.EventClass(i), currentStep))
 	}
 	return lines
 }
@@ -189,18 +192,13 @@ func stepAt(run *view.Run, at view.Cursor) shownStep {
 	return step
 }
 
-// feedLine returns the line of event i, into which mergedLines equal lines are merged.
-func feedLine(run *view.Run, i int, class view.Class, mergedLines int, currentStep shownStep) Line {
+// feedLine returns the line of event i.
+func feedLine(run *view.Run, i int, class view.Class, currentStep shownStep) Line {
 	e := run.Event(i)
 	l := Line{
 		Event: i, T: e.T, TimeText: wording.Clock(run, e.T), Text: Sentence(run, i), Class: class,
-		MergedLines: mergedLines, AfterCursor: i >= currentStep.eventsBeforeCursor,
+		MergedLines: 1, AfterCursor: i >= currentStep.eventsBeforeCursor,
 		InCurrentStep: i >= currentStep.firstEvent && i < currentStep.endEvent,
-	}
-	if mergedLines > 1 {
-		if text := repeatedSentence(run, e, mergedLines); text != "" {
-			l.Text, l.MergedLines = text, 1
-		}
 	}
 	if r := run.Rule(e.RuleNumber()); r != nil && (e.Kind == trace.Rule || e.Kind == trace.Switch) {
 		l.Rule, l.RuleName, l.Source = e.RuleNumber(), wording.RuleName(run, e.RuleNumber()), run.Lang.Say(r.Source)
@@ -211,20 +209,24 @@ func feedLine(run *view.Run, i int, class view.Class, mergedLines int, currentSt
 	return l
 }
 
-// repeatedSentence returns one sentence for several merged lines that differ in more than their time. It returns ""
-// if the sentence of e fits them all.
-func repeatedSentence(run *view.Run, e *trace.Event, count int) string {
-	switch e.Kind {
-	case trace.Cut:
-		return run.Lang.Count("feed.cut", count)
-	case trace.Heal:
-		return run.Lang.Count("feed.heal", count)
-	case trace.Loss:
-		return run.Lang.Count("feed.loss", count, "from", run.Name(e.Peer), "cause", wording.CauseTextForMany(run, e.Cause()))
-	case trace.Account:
-		return run.Lang.Count("feed.fate", count-1, "fate", FateSentence(run, e))
+// merge makes a line stand for some equal lines of the synopsis, including its own. If they differ in more than their
+// time, they get one sentence. Otherwise they are counted.
+func (l *Line) merge(run *view.Run, equal []view.SynopsisLine) {
+	count := len(equal)
+	if count == 1 {
+		return
 	}
-	return ""
+
+	switch e := run.Event(l.Event); e.Kind {
+	case trace.Cut, trace.Heal:
+		l.Text = LinksSentence(run, int(equal[0].Event), int(equal[count-1].Event)+1)
+	case trace.Loss:
+		l.Text = run.Lang.Count("feed.loss", count, "from", run.Name(e.Peer), "cause", wording.CauseTextForMany(run, e.Cause()))
+	case trace.Account:
+		l.Text = run.Lang.Count("feed.fate", count-1, "fate", FateSentence(run, e))
+	default:
+		l.MergedLines = count
+	}
 }
 
 // DescribeLastAction describes the last fault, setting change or request at or before until, including its time.

@@ -20,8 +20,7 @@ func LastRefusal(run *view.Run, at view.Cursor, nodes consensus.NodeSet) (Line, 
 		refusesClient := e.Kind == trace.Refuse && nodes.Has(e.Peer)
 		rejectsMessage := e.Kind == trace.Rule && nodes.Has(e.Node) && sendsNegativeReply(run, i)
 		if refusesClient || rejectsMessage {
-			const lineCount = 1 // equal lines are not merged into this one
-			return feedLine(run, i, synopsis[k].Class, lineCount, stepAt(run, at)), true
+			return feedLine(run, i, synopsis[k].Class, stepAt(run, at)), true
 		}
 	}
 	return Line{}, false

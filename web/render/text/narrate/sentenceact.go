@@ -1,6 +1,7 @@
 package narrate
 
 import (
+	"slices"
 	"strings"
 
 	"parley/consensus"
@@ -46,10 +47,8 @@ func actionSentence(run *view.Run, i int, e *trace.Event) string {
 		return run.Lang.Get("event.removed", args...)
 	case trace.Operate:
 		return run.Lang.Get("event.operate", append(args, "operations", describeOperations(run, run.Text(e.TextID())))...)
-	case trace.Cut:
-		return run.Lang.Get("event.cut", args...)
-	case trace.Heal:
-		return run.Lang.Get("event.heal", args...)
+	case trace.Cut, trace.Heal:
+		return LinksSentence(run, i, i+1)
 	case trace.Partition:
 		return partitionSentence(run, i, e)
 	case trace.Clock:
@@ -129,6 +128,66 @@ func crashLosesDisk(run *view.Run, i int) bool {
 		}
 	}
 	return false
+}
+
+// A link is the connection between two nodes or clients, in one direction or in both.
+type link struct {
+	from, to consensus.NodeID
+	isTwoWay bool
+}
+
+// changedLinks returns the links of the events from first to end that have the kind of the first. The trace has an event
+// for each direction.
+func changedLinks(run *view.Run, first, end int) (links []link) {
+	for i := first; i < end; i++ {
+		e := run.Event(i)
+		if e.Kind != run.Event(first).Kind {
+			continue
+		}
+
+		k := slices.IndexFunc(links, func(l link) bool {
+			return l.from == e.Node && l.to == e.Peer || l.from == e.Peer && l.to == e.Node
+		})
+		if k < 0 {
+			links = append(links, link{from: e.Node, to: e.Peer})
+		} else if links[k].from == e.Peer {
+			links[k] = link{from: min(e.Node, e.Peer), to: max(e.Node, e.Peer), isTwoWay: true}
+		}
+	}
+	return links
+}
+
+// LinksSentence describes the links that the events from first to end (exclusive) cut, if the first is a [trace.Cut], or
+// else heal. It names a few links, and counts many. The two directions of a link count as one.
+func LinksSentence(run *view.Run, first, end int) string {
+	const namedMax = 5
+
+	oneWayKey, twoWayKey, namedKey, countedKey := "event.cut", "event.cut-both", "feed.cut-named", "feed.cut"
+	if run.Event(first).Kind == trace.Heal {
+		oneWayKey, twoWayKey, namedKey, countedKey = "event.heal", "event.heal-both", "feed.heal-named", "feed.heal"
+	}
+
+	links := changedLinks(run, first, end)
+	if len(links) > namedMax {
+		return run.Lang.Count(countedKey, len(links))
+	}
+	if len(links) == 1 {
+		key := oneWayKey
+		if links[0].isTwoWay {
+			key = twoWayKey
+		}
+		return run.Lang.Get(key, "node", run.Name(links[0].from), "peer", run.Name(links[0].to))
+	}
+
+	var names []string
+	for _, l := range links {
+		sign := "→"
+		if l.isTwoWay {
+			sign = "–"
+		}
+		names = append(names, run.Name(l.from)+sign+run.Name(l.to))
+	}
+	return run.Lang.Get(namedKey, "links", view.List(run.Lang, names))
 }
 
 // partitionSentence describes a partition. The trace has one event for each group, and the sentence of each lists all

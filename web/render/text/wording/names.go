@@ -23,18 +23,34 @@ func RoleName(run *view.Run, role uint8) string {
 // NodeRole is RoleName for a node. If options divide the nodes into tiers, one in the initial role is named after the
 // smallest tier that it is in: "proposer".
 func NodeRole(run *view.Run, st *trace.State, n *trace.Node) string {
-	name, smallest, isDivided := run.Lang.Get("role.none"), len(st.Nodes)+1, false
+	if n.Role == 0 && !run.Protocol.HasFixedTiers() {
+		if tier := NodeTier(run, st, n.ID); tier != "" {
+			return tier
+		}
+	}
+	return RoleName(run, n.Role)
+}
+
+// NodeTier returns the name of the smallest tier that a node is in, such as "acceptor". It returns "" if all nodes are alike.
+func NodeTier(run *view.Run, st *trace.State, id consensus.NodeID) string {
+	if tier := run.Protocol.TierOf(id); tier != nil {
+		return run.Lang.Say(tier.Name)
+	}
+
+	name := run.Lang.Get("role.none")
+	smallest := len(st.Nodes) + 1
+	isDivided := false
 	for i := range run.Protocol.Tiers {
 		nodes := run.Cluster().TierNodes(st, i)
-		if nodes.Has(n.ID) && nodes.Len() < smallest {
+		if nodes.Has(id) && nodes.Len() < smallest {
 			name, smallest = run.Lang.Say(run.Protocol.Tiers[i].Name), nodes.Len()
 		}
 		isDivided = isDivided || nodes.Len() < len(st.Nodes)
 	}
-	if n.Role == 0 && isDivided && !run.Protocol.HasFixedTiers() {
-		return name
+	if !isDivided {
+		return ""
 	}
-	return RoleName(run, n.Role)
+	return name
 }
 
 var exitKeys = [...]string{trace.ExitCrashed: "scene.lost-power", trace.ExitStopped: "scene.stopped", trace.ExitKilled: "scene.killed"}
