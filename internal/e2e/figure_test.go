@@ -244,6 +244,45 @@ func TestExtendedFigureAttributes(t *testing.T) {
 	p.Wait(inFigure("d", `root.body.textContent.includes("The mode must be one of")`))
 }
 
+// An alarm takes no room from the picture, and its buttons are whole.
+func TestExtendedAlarmInAFigure(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	p := Open(t, "/example.html")
+	p.Wait(`customElements.get("parley-play") !== undefined`)
+	Eval[bool](p, `(() => {`+hearFigures+`; return true })()`)
+
+	for _, width := range []string{"358", "640"} {
+		id := "w" + width
+		figure := `<parley-play id="` + id + `" src="/s/raft-figure-8-broken" view="ring,logs" mode="play" t="4s" load="now"></parley-play>`
+		html := `<div style="width:` + width + `px">` + figure + `</div>`
+		Eval[bool](p, `(document.querySelector("main").innerHTML = `+quote(html)+`, true)`)
+		p.Wait(heard(id, "violation") + `.length > 0`)
+		p.Wait(heard(id, "ready") + `[0].height.split(" ").includes(String(` + inFigure(id, `root.defaultView.innerHeight`) + `))`)
+		ringHeight := inFigure(id, `root.querySelector(".rings").offsetHeight`)
+		before := Eval[int](p, ringHeight)
+
+		p.send(id, `{type: "act", line: "crash n2"}`)
+		p.Wait(inFigure(id, `root.querySelector("[data-do=violation]") !== null`))
+		if after := Eval[int](p, ringHeight); after != before {
+			t.Errorf("at %s pixels, the ring's height changes from %d to %d", width, before, after)
+		}
+
+		faults := Eval[[]string](p, inFigure(id, `{
+			const alarm = root.querySelector(".notice[data-kind=violation]"), box = alarm.getBoundingClientRect();
+			const covered = [...root.querySelectorAll(".rings, .logbox")].filter(e => e.getBoundingClientRect().bottom > box.top + 1);
+			const clipped = [...alarm.querySelectorAll("button")].filter(e => {
+				const b = e.getBoundingClientRect();
+				return b.top < box.top || b.bottom > box.bottom || b.right > box.right || e.scrollWidth > e.clientWidth;
+			});
+			return [...covered, ...clipped].map(e => e.outerHTML.slice(0, 80));
+		}`))
+		if len(faults) > 0 {
+			t.Errorf("at %s pixels, the alarm covers or clips %q", width, faults)
+		}
+	}
+}
+
 // elsewhere serves an article of another origin, with a policy that allows no more than
 // docs/embed.md asks for, and returns its address.
 func elsewhere(t testing.TB, s *Server, body string) string {

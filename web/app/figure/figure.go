@@ -292,6 +292,9 @@ func (f *Figure) reportMissingEvent(s *player.Side) {
 // isEdited reports whether the reader has changed the author's run.
 func (f *Figure) isEdited() bool { return f.authorScript != "" && !f.ws.Share.ShowsOriginal() }
 
+// IsNarratedByAuthor reports whether the figure has captions, and still shows the run that they describe.
+func (f *Figure) IsNarratedByAuthor() bool { return len(f.player.Markers) > 0 && !f.isEdited() }
+
 // announceEdit announces that the reader has changed the run, and offers to return to the author's run.
 func (f *Figure) announceEdit() {
 	if f.OnEdit != nil {

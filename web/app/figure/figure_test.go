@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/catalog"
 	"parley/consensus/catalog/library"
 	"parley/server/links"
 	"parley/server/picture/poster"
@@ -310,6 +311,29 @@ func TestAFigureTellsWhatBreaks(t *testing.T) {
 	if name, _ := f.Last("violation", "name").(string); name == "" {
 		t.Errorf("nothing is told to be broken: %+v", f.Told)
 	}
+}
+
+func TestCaptionsReplaceTheAlarmUntilTheReaderActs(t *testing.T) {
+	f := pagetest.FrameOf(t, "s=raft-figure-8-broken", snippet.Look{T: "4s", Mode: "play"})
+	hasAlarm := func() bool { return strings.Contains(f.NoticeKinds(), "violation") }
+	for range 2 {
+		f.Do("seek", "4s")
+		pagetest.Expect(t, "the alarm in the author's run", hasAlarm(), false)
+
+		f.Do("act", "crash n2")
+		pagetest.Expect(t, "the alarm in the reader's run", hasAlarm(), true)
+
+		f.CloseAlarm(f.Side())
+		f.Acted(f.MetricOf.RestoreAuthorRun)
+	}
+}
+
+func TestAFigureWithoutCaptionsHasAnAlarm(t *testing.T) {
+	script, _ := library.Script("raft-figure-8-broken", catalog.Known())
+	script.Markers = nil
+	link := pagetest.Drafted(pagetest.PausedAt(t, script.String(), 4*second)).LinkCode()
+	f := pagetest.FrameOf(t, link, snippet.Look{T: "4s"})
+	pagetest.Expect(t, "the notices", f.NoticeKinds(), "violation")
 }
 
 func TestAFigureOfNothing(t *testing.T) {

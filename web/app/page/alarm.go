@@ -24,11 +24,13 @@ func (p *Page) hasNarratingCard() bool {
 
 // Alarm returns the violation that the notice reports, if there is one.
 func (p *Page) Alarm(s *player.Side) (violation narrate.Violation, ok bool) {
-	if p.hasNarratingCard() {
+	a := &p.alarms[s.Number]
+	if f := p.Figure(); p.hasNarratingCard() || f != nil && f.IsNarratedByAuthor() {
+		*a = alarm{}
 		return violation, false
 	}
+
 	violation, ok = narrate.Failure(&s.Run, s.Cursor)
-	a := &p.alarms[s.Number]
 	if !ok || violation.IsCalm {
 		// After a fork, the responses are checked anew. An alarm that was closed must not return with their verdict.
 		if s.Run.AllResponsesChecked() || s.Cursor.Events < a.eventPlusOne {
