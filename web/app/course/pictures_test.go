@@ -74,15 +74,20 @@ func lessonStage(fold workspace.Folds, kind lesson.Kind, isPhone bool) []stagePa
 
 // figureStage returns the surfaces of a question's figure as embed.css lays them out. panels are those beside the ring.
 func figureStage(run *view.Run, panels []string, isPhone bool) []stagePart {
-	switch {
-	case len(panels) == 0 && isPhone:
-		return []stagePart{{"ring", 0, 0, 358, 300}}
-	case len(panels) == 0:
-		return []stagePart{{"ring", 0, 0, 640, 300}}
-	case isPhone:
-		return []stagePart{{"ring", 0, 0, 358, 200}, {panels[0], 0, 200, 358, logs.Height(run)}}
+	f := scene.FigureOf(run, nil, strings.Join(append([]string{"ring"}, panels...), ","), false /* canAct */)
+	width := 640
+	if isPhone {
+		width = 358
 	}
-	return []stagePart{{"ring", 0, 0, 320, 300}, {panels[0], 320, 0, 320, 272}}
+	w, h := f.RingSize(width)
+
+	switch {
+	case len(panels) == 0:
+		return []stagePart{{"ring", 0, 0, w, h}}
+	case isPhone:
+		return []stagePart{{"ring", 0, 0, w, h}, {panels[0], 0, h, w, logs.Height(run)}}
+	}
+	return []stagePart{{"ring", 0, 0, w, h}, {panels[0], w, 0, 640 - w, 272}}
 }
 
 // labelBox is the area that the letters of a label cover.
@@ -122,11 +127,14 @@ func (a labelBox) within(b labelBox) labelBox {
 // isEmpty allows a pixel, because the width of a label depends on the reader's fonts.
 func (a labelBox) isEmpty() bool { return a.right-a.left <= 1 || a.bottom-a.top <= 1 }
 
-// labelFaults lists the labels that overlap each other, are cut short, or leave a surface of w by h pixels.
+// labelFaults lists the labels that overlap each other, are cut short, or leave a surface of w by h pixels, and the
+// tallies that are left out.
 func labelFaults(shapes []display.Shape, w, h float64) (faults []string) {
 	var boxes, clips []labelBox
-	for _, s := range shapes {
+	for i, s := range shapes {
 		switch o := s.Operands; {
+		case slices.Contains(s.Attributes, "quorum") && shapes[i+1].Op == display.OpUngroup:
+			faults = append(faults, fmt.Sprintf("%q has no place", s.Attributes[slices.Index(s.Attributes, "aria-label")+1]))
 		case s.Op == display.OpClip:
 			clips = append(clips, labelBox{"", o[0], o[1], o[0] + o[2], o[1] + o[3]})
 		case s.Op == display.OpUnclip:
@@ -275,6 +283,7 @@ func checkStage(p *pagetest.Visitor, name string) {
 				panels = steps[0].VisiblePanels
 			}
 			stage = figureStage(s.Run, panels, screen == "phone")
+			s.IsBesideLogs = slices.Contains(panels, "logs")
 		}
 		checkLabels(p.T, name, caption, screen, stage, s)
 	}

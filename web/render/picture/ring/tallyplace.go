@@ -96,7 +96,7 @@ const (
 	boxlessCost   = 200  // for showing only the words
 	countOnlyCost = 400  // for leaving out the value too
 	wordlessCost  = 1000 // for showing only the boxes, which a reader can't interpret
-	wallCost      = 1200 // for standing behind a wall, which misleads
+	doubtCost     = 1200 // for leaving in doubt whose it is
 	middleWeight  = .3   // for each pixel from the middle of its nodes
 )
 
@@ -148,7 +148,7 @@ type labelForm struct {
 	cost float64
 }
 
-// labelForms returns the ways to show a quorum. The later ones show less.
+// labelForms returns the ways to show a quorum.
 func (l *layout) labelForms(q *shape.Tally) (forms []labelForm) {
 	const withBoxes, withoutBoxes = true, false
 	add := func(layouts [][]string, hasBoxes bool, cost float64) {
@@ -158,20 +158,20 @@ func (l *layout) labelForms(q *shape.Tally) (forms []labelForm) {
 	}
 
 	layouts := quorumLayouts(q)
-	if q.Needed == 0 {
+	if q.Needed > 0 {
+		add(layouts, withBoxes, 0)
+		add(layouts, withoutBoxes, boxlessCost)
+		add([][]string{nil}, withBoxes, wordlessCost)
+	} else {
 		add(layouts, withoutBoxes, 0)
-		return forms
 	}
-	add(layouts, withBoxes, 0)
-	add(layouts, withoutBoxes, boxlessCost)
 
 	// While a node is counting, the text is a value and then the count. The cards show that value too.
 	parts := display.SplitInTwo(q.Text)
-	if isCounting := !q.IsComplete || q.IsVoid; isCounting && len(parts) == 2 && strings.ContainsAny(parts[0], ":：") {
+	isCounting := !q.IsRemark && (!q.IsComplete || q.IsVoid)
+	if isCounting && len(parts) == 2 && strings.ContainsAny(parts[0], ":：") {
 		add([][]string{parts[1:], display.SplitInTwo(parts[1])}, withoutBoxes, countOnlyCost)
 	}
-
-	add([][]string{nil}, withBoxes, wordlessCost)
 	return forms
 }
 
@@ -230,13 +230,7 @@ func (s *labelSearch) isFree(b display.Box) bool {
 
 // isStray reports whether a tally in a box would seem to belong to an outsider, because that node is nearer than its own.
 func (s *labelSearch) isStray(q *shape.Tally, b display.Box) bool {
-	if q.IsRemark {
-		return false
-	}
-
-	// Short lines leave the sides of the box empty, so its axis counts too.
-	axis := display.Box{X: b.Center().X, Y: b.Y, H: b.H}
-	return !q.Nodes.Has(s.nearestNode(b)) || !q.Nodes.Has(s.nearestNode(axis))
+	return !q.IsRemark && !q.Nodes.Has(s.nearestNode(b))
 }
 
 // penalty returns what counts against a free place, besides its distance. toNode is that from the nearest anchor.
@@ -255,12 +249,15 @@ func (s *labelSearch) penalty(q *shape.Tally, place display.Box, toNode float64)
 		}
 	}
 
+	// Short lines leave the sides of a box empty, so a reader may judge it by its axis.
+	axis := display.Box{X: place.Center().X, Y: place.Y, H: place.H}
 	node := s.Nodes[s.nearestNode(place)-1]
 	isBetween := func(p display.Point) bool {
 		return display.DistanceToSegment(p, place.Center(), node) < cluster.WallHalfWidth
 	}
-	if !q.IsRemark && slices.ContainsFunc(s.walls, isBetween) {
-		cost += wallCost
+	isBehindWall := !q.IsRemark && slices.ContainsFunc(s.walls, isBetween)
+	if isBehindWall || s.isStray(q, axis) {
+		cost += doubtCost
 	}
 	return cost
 }
