@@ -178,8 +178,16 @@ func TestATallyThatACaptionIsAboutKeepsItsCount(t *testing.T) {
 		{"raft-figure-8", " m3 ", "3 acks"},
 	} {
 		for _, s := range builtInStills(t, test.scenario) {
-			if strings.Contains(s.name, test.marker) && !read(s.scene, s.w, s.h).says(test.want) {
+			if !strings.Contains(s.name, test.marker) {
+				continue
+			}
+			if !read(s.scene, s.w, s.h).says(test.want) {
 				t.Errorf("%s does not say %q", s.name, test.want)
+			}
+
+			// Longer logs would leave the ring only half of the figure.
+			if s.scene.IsBesideLogs && !read(s.scene, 320, 300).says(test.want) {
+				t.Errorf("%s does not say %q at 320 × 300", s.name, test.want)
 			}
 		}
 	}
