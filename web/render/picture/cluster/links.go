@@ -13,10 +13,7 @@ func (d *Drawing) drawLinks() {
 	hasManyCuts := d.hasManyCuts()
 
 	// Where the faults alone don't show who can talk, the open links do.
-	open := display.Style{Stroke: d.Faint, Width: 1}
-	if hasManyCuts || d.hasDoors() {
-		open = display.Style{Stroke: d.Dim.WithAlpha(.8), Width: 2}
-	}
+	isDark := hasManyCuts || d.hasDoors()
 
 	for i := range d.Nodes {
 		for j := i + 1; j < len(d.Nodes); j++ {
@@ -24,7 +21,7 @@ func (d *Drawing) drawLinks() {
 			if hasManyCuts && d.State.Cuts[a].Has(b) && d.State.Cuts[b].Has(a) {
 				d.Layout.DrawLink(display.Style{Stroke: d.Danger.WithAlpha(.55), Width: 1, DashOn: 2, DashOff: 5}, a, b)
 			} else {
-				d.drawLink(a, b, open)
+				d.drawLink(a, b, isDark)
 			}
 		}
 	}
@@ -53,29 +50,29 @@ func (d *Drawing) hasDoors() bool {
 }
 
 // drawLink draws one line between two nodes if both directions are open and look the same. Otherwise it draws the
-// lane of each direction. Links of non-members are drawn only if they are cut or have settings of their own.
-func (d *Drawing) drawLink(a, b consensus.NodeID, open display.Style) {
+// lane of each direction. Links of non-members are drawn only if they are cut, dark, or have settings of their own.
+func (d *Drawing) drawLink(a, b consensus.NodeID, isDark bool) {
 	hasSettings := d.HasLinkOverrides(a, b)
 	isCut := d.State.Cuts[a].Has(b) || d.State.Cuts[b].Has(a)
 	if isCut || hasSettings != d.HasLinkOverrides(b, a) {
-		d.drawLinkLane(a, b, open)
-		d.drawLinkLane(b, a, open)
+		d.drawLinkLane(a, b, isDark)
+		d.drawLinkLane(b, a, isDark)
 		return
 	}
 	joinsMembers := d.isMember(a) && d.isMember(b)
-	if !d.State.Partitioned(a, b) && (hasSettings || joinsMembers) {
-		d.Layout.DrawLink(d.linkStyle(a, b, open), a, b)
+	if !d.State.Partitioned(a, b) && (hasSettings || joinsMembers || isDark) {
+		d.Layout.DrawLink(d.linkStyle(a, b, isDark), a, b)
 	}
 }
 
 // drawLinkLane draws one direction of a link.
-func (d *Drawing) drawLinkLane(from, to consensus.NodeID, open display.Style) {
+func (d *Drawing) drawLinkLane(from, to consensus.NodeID, isDark bool) {
 	lane, _ := d.Lane(from, to)
 	switch {
 	case d.State.Cuts[from].Has(to):
 		d.drawCutLane(lane)
 	case !d.State.Partitioned(from, to):
-		d.Curve(d.linkStyle(from, to, open), lane.From, lane.Control, lane.To)
+		d.Curve(d.linkStyle(from, to, isDark), lane.From, lane.Control, lane.To)
 	}
 }
 
@@ -84,12 +81,15 @@ func (d *Drawing) HasLinkOverrides(from, to consensus.NodeID) bool {
 	return d.overrides.DifferingParameters[view.NetworkLink{from, to}] != 0
 }
 
-// linkStyle returns the style of an open link: the usual one, or dashed if it has settings of its own.
-func (d *Drawing) linkStyle(from, to consensus.NodeID, usual display.Style) display.Style {
+// linkStyle returns the style of an open link: dark or faint, or dashed if it has settings of its own.
+func (d *Drawing) linkStyle(from, to consensus.NodeID, isDark bool) display.Style {
 	if d.HasLinkOverrides(from, to) {
 		return display.Style{Stroke: d.Dim.WithAlpha(.7), Width: 1.25, DashOn: 7, DashOff: 4}
 	}
-	return usual
+	if isDark {
+		return display.Style{Stroke: d.Dim.WithAlpha(.8), Width: 2}
+	}
+	return display.Style{Stroke: d.Faint, Width: 1}
 }
 
 // linkNotePosition is where on its lane a link has its notes.

@@ -128,7 +128,7 @@ func (d *drawing) drawEntryText(cell shape.Cell, ink display.RGBA, box display.B
 	case termWidth < box.W/3, cell.ID != "" && termWidth < box.W*.55: // a ballot can be too long, and the command matters more
 		padding := min(d.cellRadius(), box.W/14)
 		d.Label(display.Style{Fill: ink.WithAlpha(.85), FontSize: uint8(termSize)}, box.X+padding, box.Center().Y+termSize*.36, term)
-		left = box.X + padding + termWidth + 1
+		left = box.X + padding + termWidth + 3
 	}
 
 	// Half of a membership change would mislead, so one that does not fit keeps its word.

@@ -197,8 +197,8 @@ func (d *drawing) drawName(n *trace.Node, top float64) {
 	y := top + d.rowHeight/2
 	if caption := d.roleCaption(n); d.showsRoles && caption != "" {
 		y -= 6
-		caption = display.Shorten(caption, d.gutter-picture.RowNameX, roleFontSize, display.Sans)
-		d.Label(display.Style{Fill: d.Dim, FontSize: roleFontSize}, picture.RowNameX, y+18, caption)
+		fitted, size := display.Fit(caption, d.gutter-picture.RowNameX, roleFontSize)
+		d.Label(display.Style{Fill: d.Dim, FontSize: uint8(size)}, picture.RowNameX, y+18, fitted)
 	}
 	d.DrawRowName(n, y, min(d.fontSize(), 14), d.w)
 }
