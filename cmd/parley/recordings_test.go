@@ -179,7 +179,7 @@ func TestUnreadable(t *testing.T) {
 		{[]string{"replay", "nonsense"}, "", 1, "cannot read nonsense: no such file"},
 		{[]string{"run", "figure-8"}, "", 1, "no such scenario (see `parley scenarios`)"},
 		{[]string{"replay", linkOf(func(r *replay.Recording) { r.Script.Setup.Engine = "abacus" })}, "", 2, `unknown engine "abacus"`},
-		{[]string{"replay", linkOf(func(r *replay.Recording) { r.Script.Setup.Machine = "abacus" })}, "", 2, `unknown state machine "abacus"`},
+		{[]string{"replay", linkOf(func(r *replay.Recording) { r.Script.Setup.Machine = "abacus" })}, "", 2, `later version of Parley: unknown state machine "abacus"`},
 		{[]string{"replay", linkOf(func(r *replay.Recording) { r.Script.Setup.RulesOff = []string{"raft.gravity"} })}, "", 2, "has no rule"},
 
 		{[]string{"export", "-"}, handWritten, 2, "standard input: the journal is incomplete: it ends after 1 events"},

@@ -98,8 +98,15 @@ func (inv *invocation) readSource(ctx context.Context, arg string, override over
 	if err := s.parse(ctx, scenario.TrimByteOrderMark(string(content)), override); err != nil {
 		return nil, wrongInput(&scriptError{s.displayName, err})
 	}
-	if override.engine == "" {
-		catalog.Adapt(&s.recording)
+	if override.engine != "" {
+		return s, nil
+	}
+
+	catalog.Adapt(&s.recording)
+	if s.isLink && s.isRecorded {
+		if err := catalog.CheckNames(&s.recording); err != nil {
+			return nil, wrongInput(&scriptError{s.displayName, err})
+		}
 	}
 	return s, nil
 }

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"errors"
 	"slices"
 
 	"parley/consensus/sim"
@@ -70,4 +71,23 @@ func Adapt(r *replay.Recording) bool {
 		}
 	}
 	return hasEpochs
+}
+
+// CheckNames reports whether this program knows the engine, state machine, options and rules that an adapted recording
+// names. An error is a *replay.Error. A plugin has names of its own, which are checked when its file is loaded.
+func CheckNames(r *replay.Recording) error {
+	if r.Script.Setup.Engine == scenario.PluginEngine {
+		return nil
+	}
+
+	_, err := scenario.ParseFor(r.Script.String(), Known())
+	if err == nil {
+		return nil
+	}
+
+	why := phrase.Of(err)
+	if e, ok := errors.AsType[*scenario.Error](err); ok {
+		why = e.Why // a link has no lines
+	}
+	return &replay.Error{Problem: replay.Malformed, Detail: why}
 }

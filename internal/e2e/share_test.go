@@ -142,6 +142,11 @@ func TestExtendedAddresses(t *testing.T) {
 		p.Forward()
 		shows("#s=raft-bank-same-faults", "raft")
 	}
+	// Mail and chat programs escape a link, or add the punctuation that follows it.
+	for _, link := range [][2]string{{"#s%3Dsynod-duelling", "synod"}, {"#s=raft-minority.", "raft"}, {"#s=synod-duelling)", "synod"}} {
+		Eval[bool](p, `(location.hash = `+quote(link[0])+`, true)`)
+		p.Wait(`document.querySelector("#app").dataset.phase === "running" && document.querySelector("#algorithm").value === ` + quote(link[1]))
+	}
 	// A place on the page is no run.
 	Eval[bool](p, `(location.hash = "#ring", true)`)
 	if text := p.Text("#notices"); strings.Contains(text, "opened") {

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"parley/consensus/sim/replay"
 	"parley/internal/limit"
 	"parley/internal/phrase"
 	"parley/server/internal/client"
@@ -185,7 +186,7 @@ func (h *Handler) createLink(w http.ResponseWriter, r *http.Request) (id string,
 
 // serveLink answers GET /s/ID, and the same with .svg, .png, .json or .html.
 func (h *Handler) serveLink(w http.ResponseWriter, r *http.Request) error {
-	id, extension, _ := strings.Cut(r.PathValue("name"), ".")
+	id, extension, _ := strings.Cut(replay.Clean(r.PathValue("name")), ".")
 	switch _, isPreview := previews[extension]; {
 	case extension == "svg", extension == "png", isPreview:
 		return h.serveRunPicture(w, r, id, extension)

@@ -25,6 +25,8 @@ func TestKeepAndShow(t *testing.T) {
 	}
 	for _, c := range []struct{ path, mime, caching, body string }{
 		{"/s/" + id, "text/html; charset=utf-8", "no-cache", "<title>one – Parley</title>"},
+		{"/s/" + id + ".", "text/html; charset=utf-8", "no-cache", "<title>one – Parley</title>"},
+		{"/s/" + id + ").", "text/html; charset=utf-8", "no-cache", "<title>one – Parley</title>"},
 		{"/s/" + id + ".json", "application/json", "public, max-age=86400", `{"title":"one"}`},
 		{"/s/" + id + ".svg", "image/svg+xml", "public, max-age=86400", "<svg></svg>"},
 		{"/s/" + id + ".svg?t=1.5s&view=timeline&x=y", "image/svg+xml", "public, max-age=86400", "<svg>1.5stimeline</svg>"},

@@ -156,9 +156,7 @@ func readRecordingLink(text string) (rec replay.Recording, link string, err erro
 		return rec, "", err
 	}
 	catalog.Adapt(&rec)
-	// The names in a link (engine, rules, options) may not be known here.
-	_, err = scenario.ParseFor(rec.Script.String(), catalog.Known())
-	return rec, a.Code, err
+	return rec, a.Code, catalog.CheckNames(&rec)
 }
 
 // defaultTitle returns the title of a run whose author gave none.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
@@ -28,17 +29,18 @@ type Address struct {
 	View     []string       // some of scenario.Views, each at most once; "node" may have a number; nil: not given
 }
 
-// ParseAddress reads an address, or a whole link. An error is an *Error.
+// ParseAddress reads an address, or a whole link, after applying [Clean] to it. An error is an *Error.
 func ParseAddress(link string) (Address, error) {
 	if _, fragment, ok := strings.Cut(link, "#"); ok {
 		link = fragment
 	}
 	var address Address
-	link = strings.TrimSpace(link)
+	link = Clean(link)
 	if len(link) > CodeMax {
 		// Keep the whole text as the code, so that ReadLink reports that it is too long.
 		return Address{Code: link}, nil
 	}
+
 	run, params, _ := strings.Cut(link, "&")
 	if name, isScenario := strings.CutPrefix(run, "s="); !isScenario {
 		address.Code = run
@@ -48,12 +50,36 @@ func ParseAddress(link string) (Address, error) {
 	if address.Code == "" && address.Scenario == "" {
 		return Address{}, &Error{Empty, ""}
 	}
+
 	const paramBytesMax = 1024 // the rest is ignored; each wrong parameter costs time
 	for param := range strings.SplitSeq(params[:min(len(params), paramBytesMax)], "&") {
 		key, value, _ := strings.Cut(param, "=")
 		address.setParameter(key, value)
 	}
 	return address, nil
+}
+
+// Clean undoes what mail and chat programs do to the end of a link: they escape its characters, as in s%3Dname, and
+// take the punctuation of the surrounding sentence for a part of it. A valid address is returned unchanged.
+func Clean(text string) string {
+	text = strings.TrimSpace(text)
+	var b strings.Builder
+	for i := 0; i < len(text); i++ {
+		c := text[i]
+		if c == '%' && i+2 < len(text) {
+			if escaped, err := strconv.ParseUint(text[i+1:i+3], 16, 8); err == nil {
+				c = byte(escaped)
+				i += 2
+			}
+		}
+
+		// An address is ASCII, and Chinese goes on without a space.
+		if c >= utf8.RuneSelf {
+			break
+		}
+		b.WriteByte(c)
+	}
+	return strings.TrimRight(b.String(), ` .,;:!?)]>'"`)
 }
 
 // setParameter applies one parameter of a link. It ignores an unknown key and an invalid time.

@@ -12,7 +12,7 @@ const (
 	TooLong
 	UnknownEncoding // the first character, the version of the encoding, is unknown
 	TooNew          // a later version of Parley made the recording
-	Malformed       // the checksum is right, but the content is invalid
+	Malformed       // the checksum is right, but the content is invalid, at least for this version
 	Empty
 )
 
@@ -41,5 +41,7 @@ func (e *Error) Phrase() string {
 	case Empty:
 		return "the link has no recording"
 	}
-	return phrase.Format("the recording is malformed: {1}", e.Detail)
+
+	// The link arrived intact, so it most likely uses something that was added after this version.
+	return phrase.Format("this link may need a later version of Parley: {1}", e.Detail)
 }

@@ -69,6 +69,12 @@ func (r *Runner) openLink(request uint32, f frame.OpenLink) (frame.Frame, error)
 		return nil, err
 	}
 	linked.OtherEpoch = !catalog.Adapt(&rec)
+	if linked.IsRecording {
+		if err := catalog.CheckNames(&rec); err != nil {
+			return nil, err
+		}
+	}
+
 	opened, err := newRun(rec.Script.String())
 	var check *rerun.Check
 	if err == nil && linked.IsRecording {

@@ -328,3 +328,15 @@ func TestAScriptDoesNotEndBeforeItsLastLine(t *testing.T) {
 		}
 	}
 }
+
+// A later version made these links. They have a new parameter, a new action and a new option.
+func TestALinkOfALaterVersionSaysSo(t *testing.T) {
+	v := newViewer(t)
+	for _, link := range []string{
+		"#1GwAAKN8ikgRyYWZ0AQFraGhgYmASZmBgAgAAAAAAAAAAAA",
+		"#1GwAAyTjdbwRyYWZ0AQFjEGb85crAyMAEAAAAAAAAAAAAAA",
+		"#1IQAAiEV2egRyYWZ0AQFzYGQvzyzJSy0uZmASZmBgAgAAAAAAAAAAAA",
+	} {
+		v.refused(frame.OpenLink{Link: link}, "may need a later version of Parley")
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"syscall/js"
 
 	"parley/consensus"
+	"parley/consensus/sim/replay"
 	"parley/web/app/classroom"
 	"parley/web/app/course"
 	"parley/web/app/page"
@@ -94,8 +95,9 @@ func (b *browser) currentAddress() string {
 	case course.IsAddress(path):
 		return path + location.Get("hash").String() // the fragment may hold the solution of a task, or homework
 	}
-	if hash := location.Get("hash").String(); len(hash) > 1 && isRunAddress(hash[1:]) {
-		return hash[1:]
+	fragment := replay.Clean(strings.TrimPrefix(location.Get("hash").String(), "#"))
+	if isRunAddress(fragment) {
+		return fragment
 	}
 	meta := b.document.Call("querySelector", "meta[name=parley-recording]")
 	if !meta.Truthy() || path != b.initialPath {
@@ -151,5 +153,6 @@ func (b *browser) updateHistoryEntry() {
 // isRunAddress reports whether a fragment, without its #, may be the address of a run. Others are anchors on the page.
 func isRunAddress(fragment string) bool {
 	startsWithDigit := fragment != "" && fragment[0] >= '0' && fragment[0] <= '9' // as the code of a recording does
-	return strings.HasPrefix(fragment, "s=") || startsWithDigit
+	isScenario := strings.HasPrefix(fragment, "s=") || strings.HasPrefix(fragment, "s%") // if escaped twice, it is refused
+	return isScenario || startsWithDigit
 }
