@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -257,11 +258,25 @@ func TestExtendedUpdateUnderAnOpenTab(t *testing.T) {
 		t.Fatal(err)
 	}
 	proxy := httputil.NewSingleHostReverseProxy(backend)
-	for _, removed := range []string{"draft", "tools", "files"} { // a script, a program and a worker
-		t.Run(removed, func(t *testing.T) {
+	homePage := func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "text/html")
+		fmt.Fprint(w, "<!doctype html><title>Parley</title>")
+	}
+	for _, test := range []struct {
+		removed, answer string
+		serve           http.HandlerFunc
+	}{ // a script, a program and a worker
+		{"draft", "404", http.NotFound},
+		{"tools", "404", http.NotFound},
+		{"files", "404", http.NotFound},
+		{"draft", "home page", homePage},
+		{"tools", "home page", homePage},
+		{"files", "home page", homePage},
+	} {
+		t.Run(test.removed+" "+test.answer, func(t *testing.T) {
 			front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-				if strings.HasPrefix(r.URL.Path, "/assets/"+removed+".") {
-					http.NotFound(w, r)
+				if strings.HasPrefix(r.URL.Path, "/assets/"+test.removed+".") {
+					test.serve(w, r)
 					return
 				}
 				proxy.ServeHTTP(w, r)
@@ -271,6 +286,8 @@ func TestExtendedUpdateUnderAnOpenTab(t *testing.T) {
 			p.Expect("404")
 			p.Expect("was not loaded")
 			p.Expect("Refused to execute script")
+			p.Expect("Unexpected token '<'")
+			p.Expect("WebAssembly")
 			p.Go("/")
 			p.elect()
 			p.Click(`[data-act="crash-leader"]`)

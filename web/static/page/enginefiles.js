@@ -1,7 +1,7 @@
 // The files of plugins that the visitor has given to the page. Every worker of the page gets them, and the browser
 // keeps them for the next visit. They are never sent anywhere.
 import {inSite} from "../shared/site.js";
-import {checkForUpdate} from "../shared/update.js";
+import {checkForUpdate, isMissing} from "../shared/update.js";
 
 const fileMax = 32 << 20; // as plugin.FileMax
 const filesMax = 8;
@@ -57,7 +57,7 @@ export const isExample = (digest) => digest === site.exampleDigest;
 export async function exampleEngine(done) {
     const url = inSite("/assets/example.wasm");
     const bytes = await fetch(url)
-        .then((response) => (response.ok ? response.arrayBuffer() : 0))
+        .then((response) => (response.ok && !isMissing(response) ? response.arrayBuffer() : 0))
         .catch(() => 0);
     bytes || checkForUpdate(url);
     done("example.wasm", new Uint8Array(bytes));

@@ -6,7 +6,7 @@ import {loadTools} from "../shared/tools.js";
 import {exampleEngine, findEngine, giveEngine, isEngine, isExample, keepEngine, readEngine} from "./enginefiles.js";
 import {reserveTab} from "./newtab.js";
 import {inSite, serverURL} from "../shared/site.js";
-import {startWorker} from "../shared/update.js";
+import {isMissing, startWorker} from "../shared/update.js";
 
 const textMax = 3 << 20; // bytes; more than frame.RecordingMax, so that the program can tell that a file is too large
 
@@ -130,7 +130,8 @@ export const outside = {
     async lesson(name, language, otherwise, done) {
         try {
             const response = await fetch(inSite(`/learn/${name}.${language}.txt`));
-            done(response.ok ? await response.text() : "", response.ok ? "" : otherwise);
+            const isFound = response.ok && !isMissing(response);
+            done(isFound ? await response.text() : "", isFound ? "" : otherwise);
         } catch {
             done("", otherwise);
         }

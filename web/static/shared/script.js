@@ -7,8 +7,20 @@ export function loadScript(address) {
         const element = document.createElement("script");
         element.src = inSite(address);
         element.async = false;
-        element.onload = resolve;
-        element.onerror = () => {
+
+        // A page that is served in place of the script loads well, and then fails to parse.
+        let hasFailed = false;
+        const noteFailure = ({filename}) => {
+            hasFailed ||= filename === element.src;
+        };
+        addEventListener("error", noteFailure);
+
+        element.onload = element.onerror = ({type}) => {
+            removeEventListener("error", noteFailure);
+            if (type === "load" && !hasFailed) {
+                resolve();
+                return;
+            }
             checkForUpdate(element.src);
             reject(new Error(`${address} was not loaded`));
         };

@@ -1,7 +1,7 @@
 // The workers of a page of experiments or homework: one for each core. They start when they are first needed.
 import {fetchAsset} from "./download.js";
 import {loadTools} from "./tools.js";
-import {checkForUpdate, startWorker} from "./update.js";
+import {checkForUpdate, isMissing, startWorker} from "./update.js";
 
 export const cores = navigator.hardwareConcurrency || 2;
 
@@ -16,7 +16,7 @@ let loading; // the program and its texts
 async function load() {
     const address = document.documentElement.dataset.texts; // relative to the page in a static copy
     const response = await fetchAsset(address.slice(address.lastIndexOf("/assets/")));
-    if (!response.ok) {
+    if (!response.ok || isMissing(response)) {
         checkForUpdate(response.url);
         throw new Error(response.url);
     }
