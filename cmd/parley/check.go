@@ -64,6 +64,9 @@ func (o *checkOptions) run(ctx context.Context, c *invocation) error {
 	o.usedPosterNames = map[string]bool{}
 	for _, arg := range c.flags.Args() {
 		err := o.checkArgument(ctx, arg, terminalWriter{c.stdout})
+		if ctx.Err() != nil {
+			return errInterrupted
+		}
 		worstStatus = max(worstStatus, reportError(c.stderr, "parley check", err))
 	}
 	return &exitError{status: worstStatus}
@@ -102,7 +105,11 @@ func (o *checkOptions) checkArgument(ctx context.Context, arg string, stdout io.
 func checkPages(ctx context.Context, checker *article.Checker, pages []*article.Page, stdout io.Writer) (status int) {
 	var mentionCount, mistakeCount int
 	for _, p := range pages {
-		for _, m := range checker.Check(ctx, p) {
+		mistakes := checker.Check(ctx, p)
+		if ctx.Err() != nil { // runs that were cut short look like mistakes
+			return statusFailed
+		}
+		for _, m := range mistakes {
 			mistakeCount++
 			fmt.Fprintln(stdout, m.Error())
 			status = max(status, statusUsage)
@@ -128,6 +135,9 @@ func readLessons(dir string) (*sitegen.Content, error) {
 // that readers see.
 func checkLessons(ctx context.Context, folder *sitegen.Content, stdout, transcript io.Writer) (status int) {
 	mistakes := folder.Check(ctx, transcript)
+	if ctx.Err() != nil { // runs that were cut short look like mistakes
+		return statusFailed
+	}
 	for _, m := range mistakes {
 		fmt.Fprintln(stdout, m)
 		if status = max(status, statusUsage); sitegen.IsUndecided(m) {

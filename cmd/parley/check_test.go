@@ -149,7 +149,7 @@ func TestStrayFilesAreNoContent(t *testing.T) {
 		if server.DigestFolders(dir) != version {
 			t.Errorf("%q make the author's pages reload", names)
 		}
-		if _, err := replaceableFiles(out); err != nil {
+		if _, err := new(siteOptions).readFolder(out); err != nil {
 			t.Errorf("parley site refuses a folder with only %s: %v", names[0], err)
 		}
 	}

@@ -108,25 +108,42 @@ func commandWithFlags[T any, P options[T]](synopsis, summary, usage string, flag
 	return c
 }
 
-// runCommandLine runs one command line and returns the exit status.
+// runCommandLine runs one command line and returns the exit status. Any command fails if a write to stdout did, so
+// commands need not check their writes.
 func runCommandLine(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+	output := &checkedWriter{out: stdout}
+	stderr = terminalWriter{stderr}
+	name, err := execute(ctx, args, stdin, output, stderr)
+	status := reportError(stderr, name, err)
+
+	writeErr := output.firstError()
+	if writeErr == nil {
+		return status
+	}
+	if !errors.Is(err, writeErr) {
+		reportError(stderr, name, writeErr)
+	}
+	return statusFailed
+}
+
+// execute runs one command line. It returns the name of the command, such as "parley run", and its error.
+func execute(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) (string, error) {
 	root := newRootCommand()
 	root.SetIn(stdin)
 	root.SetOut(stdout)
-	stderr = terminalWriter{stderr}
 	root.SetErr(stderr)
 	if len(args) > 1 && strings.HasPrefix(args[0], cobra.ShellCompRequestCmd) {
-		return reportError(stderr, root.Name(), complete(root, args))
+		return root.Name(), complete(root, args)
 	}
 	root.InitDefaultCompletionCmd()
 	args = normalizeArgs(root, args)
 	// Cobra would answer an unknown shell in "parley completion SHELL" with the help, and status 0.
 	if c, rest, _ := root.Find(args); c.HasSubCommands() && len(rest) > 0 && !strings.HasPrefix(rest[0], "-") {
-		return reportError(stderr, c.CommandPath(), unknownCommand(c, rest[0]))
+		return c.CommandPath(), unknownCommand(c, rest[0])
 	}
 	root.SetArgs(args)
 	c, err := root.ExecuteContextC(ctx)
-	return reportError(stderr, c.CommandPath(), err)
+	return c.CommandPath(), err
 }
 
 // normalizeArgs returns a command line as Cobra expects it. It begins with a command, and long flags have two dashes:

@@ -27,6 +27,9 @@ requests. The parameters of LINK control how it looks: /embed?s=NAME&mode=play. 
 share one copy of the WebAssembly program. Without -dir, a comment at the top of the page contains the HTML
 for your article.
 
+With -dir, export all figures in one command, so that those with the same name get different files. The
+command says which files of an earlier export it replaced, and refuses to replace any others.
+
 A lesson can be exported as a standalone page too, with all its languages. Pass its link, /learn/leader-crash
 or /learn/leader-crash/3 to start at step 3, or the directory of a lesson of your own.
 

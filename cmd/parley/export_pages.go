@@ -28,6 +28,9 @@ import (
 // formatPage is the -format of pages that run without a server.
 const formatPage = "html"
 
+// exportMarker is the file in which parley export -dir lists the files that it wrote.
+const exportMarker = ".parley-export"
+
 // exportPages writes runs and lessons as pages: one to standard output, or all to a folder.
 func (o *exportOptions) exportPages(ctx context.Context, c *invocation) error {
 	if o.Width != 0 || o.Height != 0 {
@@ -47,13 +50,34 @@ func (o *exportOptions) exportPages(ctx context.Context, c *invocation) error {
 	if o.dir == "" {
 		return printPage(c.stdout, &figures[0], names[0])
 	}
+	return o.savePages(ctx, c, figures, names)
+}
+
+// savePages writes figures to the folder of -dir, and prints the HTML for each.
+func (o *exportOptions) savePages(ctx context.Context, c *invocation, figures []offline.Figure, names []string) error {
+	folder, err := readOutputFolder(o.dir, exportMarker)
+	if err != nil {
+		return err
+	}
+
+	files := map[string][]byte{}
 	usedNames := map[string]bool{}
 	for i := range figures {
-		name := claimFileName(usedNames, names[i])
-		if err := savePage(&figures[i], o.dir, name); err != nil {
+		names[i] = claimFileName(usedNames, names[i])
+		if err := addPageFiles(files, &figures[i], names[i]); err != nil {
 			return err
 		}
-		fmt.Fprintln(c.stdout, embeddingHTML(&figures[i], filepath.Base(o.dir), name))
+	}
+
+	replaced, err := folder.write(ctx, files)
+	if err != nil {
+		return err
+	}
+	for _, file := range replaced {
+		fmt.Fprintln(c.stderr, "Replaced", file)
+	}
+	for i := range figures {
+		fmt.Fprintln(c.stdout, embeddingHTML(&figures[i], filepath.Base(o.dir), names[i]))
 	}
 	return nil
 }
@@ -150,23 +174,18 @@ func embeddingHTML(figure *offline.Figure, folder, name string) string {
 	return embedding.Snippet("html")
 }
 
-// savePage writes a page, the files that it needs, and its picture into a folder.
-func savePage(figure *offline.Figure, dir, name string) error {
+// addPageFiles adds a page, the files that it needs, and its picture to files.
+func addPageFiles(files map[string][]byte, figure *offline.Figure, name string) error {
 	page, scriptName, script, err := figure.WithSharedScript()
 	if err != nil {
 		return err
 	}
-	files := map[string][]byte{scriptName: script, name + ".html": page, name + ".svg": figure.Wide.SVG}
+	files[scriptName] = script
+	files[name+".html"] = page
+	files[name+".svg"] = figure.Wide.SVG
+
 	for _, name := range []string{"embed.js", "licenses.txt"} {
 		if files[name], err = figure.ReadSiteFile(name); err != nil {
-			return err
-		}
-	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return err
-	}
-	for name, content := range files {
-		if err := os.WriteFile(filepath.Join(dir, name), content, 0o644); err != nil {
 			return err
 		}
 	}

@@ -44,7 +44,7 @@ func TestPages(t *testing.T) {
 	for _, f := range files {
 		names = append(names, regexp.MustCompile(`\.[0-9a-f]{12}`).ReplaceAllString(f.Name(), ""))
 	}
-	if got, want := strings.Join(names, " "), "a-short-run-2.html a-short-run-2.svg a-short-run.html a-short-run.svg "+
+	if got, want := strings.Join(names, " "), ".parley-export a-short-run-2.html a-short-run-2.svg a-short-run.html a-short-run.svg "+
 		"embed.js licenses.txt parley.js "+
 		"raft-leader-crash-2.html raft-leader-crash-2.svg raft-leader-crash.html raft-leader-crash.svg synod-duelling.html synod-duelling.svg"; got != want {
 		t.Errorf("the folder has\n%s\nwant\n%s", got, want)

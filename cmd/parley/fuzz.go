@@ -234,7 +234,7 @@ func (o *fuzzOptions) run(ctx context.Context, c *invocation) error {
 	if err := o.printResult(c.stdout, result, text, result.Broke+result.Stalled, result.UnknownRuns > 0); err != nil || ctx.Err() == nil {
 		return cmp.Or(o.openRun(ctx, c, result.Link), err)
 	}
-	return errors.New("interrupted")
+	return errInterrupted
 }
 
 // summarizeCampaigns returns the totals of all campaigns and the shortest run that they have found, for the formats

@@ -130,7 +130,7 @@ func (o *judgeOptions) run(ctx context.Context, c *invocation) error {
 	verdict := o.printJudgement(c.stdout, result)
 	switch {
 	case result.Interrupted && verdict == nil:
-		return errors.New("interrupted")
+		return errInterrupted
 	case len(result.Bugs) > 0:
 		shortest := slices.MinFunc(result.Bugs, func(a, b judgedBug) int { return cmp.Compare(a.size, b.size) })
 		return cmp.Or(o.openRun(ctx, c, shortest.Link), verdict)

@@ -34,6 +34,9 @@ func main() {
 	os.Exit(runCommandLine(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }
 
+// errInterrupted ends a command that was stopped before it had a result.
+var errInterrupted = errors.New("interrupted")
+
 // exitError is an error with an exit status.
 type exitError struct {
 	status      int

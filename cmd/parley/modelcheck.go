@@ -124,7 +124,7 @@ func (o *modelcheckOptions) run(ctx context.Context, c *invocation) error {
 		return cmp.Or(o.openRun(ctx, c, result.Link), err)
 	}
 	if ctx.Err() != nil {
-		return errors.New("interrupted")
+		return errInterrupted
 	}
 	return nil
 }

@@ -3,13 +3,11 @@ package main
 import (
 	"fmt"
 	"io"
-	"os"
 	"sync"
 	"time"
 	"unicode/utf8"
 
 	"github.com/schollz/progressbar/v3"
-	"golang.org/x/term"
 )
 
 // progressFunc shows how much of the work is done, from 0 to 1, next to a formatted text. An empty format erases the
@@ -18,9 +16,8 @@ type progressFunc func(done float64, format string, args ...any)
 
 // newProgressBar returns a function that draws a bar on stderr, or does nothing if stderr is not a terminal.
 func newProgressBar(stderr io.Writer) progressFunc {
-	escaping, _ := stderr.(terminalWriter) // It would escape the bar's carriage returns.
-	file, ok := escaping.Writer.(*os.File)
-	if !ok || !term.IsTerminal(int(file.Fd())) {
+	file := terminalOf(stderr) // stderr itself would escape the bar's carriage returns
+	if file == nil {
 		return func(float64, string, ...any) {}
 	}
 	bar := progressbar.NewOptions(100, progressbar.OptionSetWriter(file), progressbar.OptionSetWidth(20),

@@ -222,7 +222,9 @@ func TestBillionEvents(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	var stdout, stderr bytes.Buffer
-	if status := runCommandLine(ctx, []string{"replay", "-"}, strings.NewReader(s), &stdout, &stderr); status != 1 || !strings.Contains(stderr.String(), "stopped at ") {
+	dir := t.TempDir()
+	writeFiles(t, dir, map[string]string{"large": s})
+	if status := runCommandLine(ctx, []string{"replay", filepath.Join(dir, "large")}, nil, &stdout, &stderr); status != 1 || !strings.Contains(stderr.String(), "stopped at ") {
 		t.Errorf("told to stop: %d, %q", status, stderr.String())
 	}
 	for _, format := range []string{"json", "svg"} {

@@ -74,10 +74,10 @@ func newRunFlags(o *runOptions) *pflag.FlagSet {
 var runFormats = []string{"story", "text", "json", "link", "what-if"}
 
 func (o *runOptions) run(ctx context.Context, c *invocation) error {
-	if file, ok := c.stdout.(*os.File); ok && term.IsTerminal(int(file.Fd())) {
+	if file := terminalOf(c.stdout); file != nil {
 		o.format = cmp.Or(o.format, "story")
 		if width, _, err := term.GetSize(int(file.Fd())); err == nil && width > 0 && o.format == "story" {
-			c.stdout = &wrappingWriter{out: file, width: width}
+			c.stdout = &wrappingWriter{out: c.stdout, width: width}
 		}
 	}
 	if o.format = cmp.Or(o.format, "text"); !slices.Contains(runFormats, o.format) {
@@ -133,6 +133,9 @@ func (o *runOptions) buildScript(ctx context.Context, c *invocation) (scenario.S
 			return scenario.Script{}, wrongUsage(fmt.Errorf("expected one script, but also got %q", arg))
 		}
 		o.scriptFile = arg
+	}
+	if o.scriptFile == "" && (c.flags.NArg() > 0 || c.flags.Changed("script")) {
+		return scenario.Script{}, wrongUsage(errors.New("the name of the script is empty"))
 	}
 	if info, err := os.Stat(o.scriptFile); err == nil && info.IsDir() && c.flags.NArg() > 0 || strings.HasSuffix(o.scriptFile, ".wasm") {
 		return scenario.Script{}, wrongUsage(fmt.Errorf("expected a script; to run your implementation, use -engine %s", o.scriptFile))

@@ -23,11 +23,12 @@ import (
 
 const siteUsage = `Writes the whole site to DIR as static files. The folder works at any path on any file server, such as
 GitHub Pages. Only live rooms and short links need a server; -relay names one.
-DIR must be new, empty, or written by this command, which then replaces its content. Hidden files
-such as .git, and a CNAME file, are kept. See docs/hosting.md.
+DIR must be new, empty, or written by this command; hidden files such as .git, and a CNAME file, don't count.
+The file .parley-site in DIR lists what the command wrote. A later run replaces or deletes only those
+files, and writes nothing if one of yours is in the way. See docs/hosting.md.
 `
 
-// siteMarker is the file by which parley site recognizes a folder that it has written.
+// siteMarker is the file in which parley site lists the files that it wrote.
 const siteMarker = ".parley-site"
 
 // siteOptions are the flags of parley site.
@@ -42,14 +43,14 @@ func newSiteFlags(o *siteOptions) *pflag.FlagSet {
 }
 
 func (o *siteOptions) run(ctx context.Context, c *invocation) error {
-	if c.flags.NArg() != 1 {
+	if c.flags.NArg() != 1 || c.flags.Arg(0) == "" {
 		return wrongUsage(errors.New("expected one DIR"))
 	}
-	dir := c.flags.Arg(0)
-	old, err := replaceableFiles(dir)
+	folder, err := o.readFolder(c.flags.Arg(0))
 	if err != nil {
-		return wrongInput(err)
+		return err
 	}
+
 	pages, err := dist.Site()
 	if err != nil {
 		return err
@@ -73,10 +74,14 @@ func (o *siteOptions) run(ctx context.Context, c *invocation) error {
 	fmt.Fprintln(c.stderr, "Writing the files")
 	maps.Copy(files, pages.WithFiles(scenarios).Static(o.siteURL, o.relayURL))
 	files[".nojekyll"] = nil // GitHub Pages then publishes the files as they are
-	if err := writeSite(dir, old, files); err != nil {
+	if _, err := folder.write(ctx, files); err != nil {
 		return err
 	}
-	fmt.Fprintf(c.stdout, "Wrote %d files to %s.\n", len(files), dir)
+	if err := folder.deleteAllBut(files); err != nil {
+		return err
+	}
+
+	fmt.Fprintf(c.stdout, "Wrote %d files to %s.\n", len(files), folder.dir)
 	if o.relayURL != "" {
 		origin := cmp.Or(strings.TrimSuffix(o.siteURL, site.PathOf(o.siteURL)), "https://HOST")
 		fmt.Fprintf(c.stdout, "The relay must allow the origin of this site, which has no path:\n"+
@@ -110,41 +115,49 @@ func (o *siteOptions) withContent(ctx context.Context, pages *site.Site, c *invo
 	return pages.WithFiles(files), err
 }
 
-// replaceableFiles returns what writing the site removes from a folder. It is an error if the folder belongs to somebody else.
-func replaceableFiles(dir string) (files []string, err error) {
-	entries, err := os.ReadDir(dir)
+// readFolder returns the folder for the site. It is an error if the folder has another purpose.
+func (o *siteOptions) readFolder(dir string) (*outputFolder, error) {
+	if o.contentDir != "" && isWithin(o.contentDir, filepath.Clean(dir)) {
+		return nil, wrongInput(fmt.Errorf("%s is inside the site's folder %s; keep your lessons elsewhere", o.contentDir, dir))
+	}
+	if o.contentDir != "" && isWithin(dir, o.contentDir) { // the next run would take the site's files for lessons
+		return nil, wrongInput(fmt.Errorf("%s is inside the lessons' folder %s; choose a folder elsewhere", dir, o.contentDir))
+	}
+
+	folder, err := readOutputFolder(dir, siteMarker)
+	if err != nil || folder.hasMarker {
+		return folder, err
+	}
+
+	entries, err := os.ReadDir(folder.dir)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return nil, err
+		return nil, wrongInput(err)
 	}
 	for _, e := range entries {
-		if name := e.Name(); !stray.Is(name) && name != "CNAME" { // hidden files such as .git stay too
-			files = append(files, filepath.Join(dir, name))
+		if name := e.Name(); !stray.Is(name) && name != "CNAME" {
+			return nil, wrongInput(fmt.Errorf("%s is not empty, and parley site did not write it; choose a new folder", folder.dir))
 		}
 	}
-	if _, err := os.Stat(filepath.Join(dir, siteMarker)); err != nil && files != nil {
-		return nil, fmt.Errorf("%s is not empty, and parley site did not write it; choose a new folder", dir)
-	}
-	return files, nil
+	return folder, nil
 }
 
-// writeSite replaces the old files of a folder. It writes the marker first, so that an interrupted run can be repeated.
-func writeSite(dir string, old []string, files map[string][]byte) error {
-	write := func(name string, content []byte) error {
-		file := filepath.Join(dir, name)
-		return cmp.Or(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, content, 0o644))
+// isWithin reports whether a file is a folder or lies below it, with symbolic links resolved. The file need not exist.
+func isWithin(file, folder string) bool {
+	outer, err := os.Stat(folder)
+	if err == nil {
+		file, err = filepath.Abs(file)
 	}
-	if err := write(siteMarker, []byte("parley site wrote this folder, and replaces its content when it runs again.\n")); err != nil {
-		return err
+	if err != nil {
+		return false
 	}
-	for _, file := range old {
-		if err := os.RemoveAll(file); err != nil {
-			return err
+
+	for previous := ""; file != previous; previous, file = file, filepath.Dir(file) {
+		if resolved, err := filepath.EvalSymlinks(file); err == nil {
+			file = resolved
+		}
+		if info, err := os.Stat(file); err == nil && os.SameFile(info, outer) {
+			return true
 		}
 	}
-	for name, content := range files {
-		if err := write(name, content); err != nil {
-			return err
-		}
-	}
-	return nil
+	return false
 }

@@ -37,11 +37,24 @@ func TestSiteRefuses(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(broken, "mine", "lesson.txt"), []byte("\ndance\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
+	published := ownLesson(t, "mine")
+	writeFiles(t, published, map[string]string{siteMarker: "[]"})
+	alias := filepath.Join(t.TempDir(), "alias")
+	symlink(t, filepath.Join(published, "mine"), alias)
+	taken := ownLesson(t, "majority")
+	t.Chdir(broken)
+
 	for want, args := range map[string][]string{
-		"did not write it":         {broken},
-		"mine/lesson.txt:2":        {"-content", broken, out},
-		"or question of that name": {"-content", ownLesson(t, "majority"), out},
-		"is not the URL of a site": {"-relay", `https://a.example/"`, out},
+		"expected one DIR":           {""},
+		". is not empty":             {"typo/.."},
+		"mine is inside":             {"-content", filepath.Join(published, "mine"), published},
+		"inside the lessons' folder": {"-content", published, filepath.Join(alias, "new", "public")},
+		"alias is inside":            {"-content", alias, published + "/typo/.."},
+		published + " is inside":     {"-content", published, published},
+		"did not write it":           {broken},
+		"mine/lesson.txt:2":          {"-content", broken, out},
+		"or question of that name":   {"-content", taken, out},
+		"is not the URL of a site":   {"-relay", `https://a.example/"`, out},
 	} {
 		if status, said := runSite(t, args...); status != statusUsage || !strings.Contains(said, want) {
 			t.Errorf("%q: status %d and %q, want %q", args, status, said, want)
@@ -55,16 +68,13 @@ func TestSiteRefuses(t *testing.T) {
 func TestExtendedSiteWithOwnContent(t *testing.T) {
 	tier.Extended.Require(t)
 	out := t.TempDir()
-	for _, name := range []string{siteMarker, "CNAME", "stale.html"} {
-		if err := os.WriteFile(filepath.Join(out, name), []byte("old"), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
+	writeFiles(t, out, map[string]string{siteMarker: `["stale.html"]`, "CNAME": "old", "stale.html": "old", "learn/notes.md": "mine"})
 	if status, said := runSite(t, "-content", ownLesson(t, "mine"), "-url", "https://a.example/b/", out); status != statusOK {
 		t.Fatalf("status %d: %s", status, said)
 	}
 	for name, want := range map[string]string{
 		"CNAME":                     "old",
+		"learn/notes.md":            "mine",
 		"learn/index.html":          `href="../learn/mine"`,
 		"learn/search.zh.json":      "/learn/mine",
 		"learn/mine/3/index.html":   `content="https://a.example/b/learn/mine.png"`,

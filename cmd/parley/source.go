@@ -88,7 +88,7 @@ func (inv *invocation) readSource(ctx context.Context, arg string, override over
 	if _, err := os.Stat(arg); err != nil && isScenario {
 		s.displayName, content = arg, []byte("#s="+arg)
 	} else if err == nil || !looksLikeLink(arg) { // a path such as /home/s/run.txt looks like a link
-		if s.displayName, content, err = inv.readFile(arg); err != nil {
+		if s.displayName, content, err = inv.readFile(ctx, arg); err != nil {
 			if err = withoutPath(err); errors.Is(err, os.ErrNotExist) && !strings.ContainsAny(arg, `./\`) {
 				err = fmt.Errorf("%w, and no such scenario (see `parley scenarios`)", err)
 			}
@@ -114,6 +114,8 @@ func (inv *invocation) readSource(ctx context.Context, arg string, override over
 // parse fills in s from a journal, a link, a recording or a script.
 func (s *source) parse(ctx context.Context, text string, override overrides) (err error) {
 	switch trimmed := strings.TrimSpace(text); {
+	case trimmed == "":
+		err = errors.New("it is empty; expected a script, a link or a recording")
 	case strings.HasPrefix(trimmed, "{"):
 		err = s.readJournal([]byte(text))
 	case looksLikeLink(trimmed):
@@ -152,8 +154,9 @@ func catalogWithOverride(named, override string) scenario.Catalog {
 
 // readFile returns the name of a file for messages, and its content; - is standard input. If the file is too long, it
 // reads just enough for the parser to refuse it.
-func (inv *invocation) readFile(name string) (displayName string, content []byte, err error) {
-	displayName, input := "standard input", inv.stdin
+func (inv *invocation) readFile(ctx context.Context, name string) (displayName string, content []byte, err error) {
+	var input io.Reader = interruptibleReader{ctx, inv.stdin}
+	displayName = "standard input"
 	if name != "-" {
 		f, err := os.Open(name)
 		if err != nil {
@@ -167,6 +170,32 @@ func (inv *invocation) readFile(name string) (displayName string, content []byte
 		content, err = io.ReadAll(io.LimitReader(io.MultiReader(bytes.NewReader(content), input), journal.SizeMax+1))
 	}
 	return displayName, content, err
+}
+
+// interruptibleReader stops waiting for a terminal or a pipe when its context ends.
+type interruptibleReader struct {
+	ctx context.Context
+	in  io.Reader
+}
+
+func (r interruptibleReader) Read(b []byte) (int, error) {
+	var (
+		n   int
+		err error
+	)
+	own := make([]byte, len(b)) // an abandoned read must not write to b
+	done := make(chan struct{})
+	go func() {
+		n, err = r.in.Read(own)
+		close(done)
+	}()
+
+	select {
+	case <-done:
+		return copy(b, own[:n]), err
+	case <-r.ctx.Done():
+		return 0, errInterrupted
+	}
 }
 
 // looksLikeJournal reports whether a file begins with a JSON object.

@@ -46,7 +46,10 @@ func (o *sweepOptions) run(ctx context.Context, inv *invocation) error {
 	if inv.flags.NArg() != 1 {
 		return wrongUsage(errors.New("expected one LINK or FILE"))
 	}
-	name, text, err := inv.readSweep(inv.flags.Arg(0))
+	name, text, err := inv.readSweep(ctx, inv.flags.Arg(0))
+	if errors.Is(err, errInterrupted) {
+		return err
+	}
 	if err != nil {
 		return wrongInput(err)
 	}
@@ -59,7 +62,7 @@ func (o *sweepOptions) run(ctx context.Context, inv *invocation) error {
 	}
 	results, err := runSweep(ctx, s, newProgressBar(inv.stderr))
 	if ctx.Err() != nil {
-		return errors.New("interrupted")
+		return errInterrupted
 	}
 	if err != nil {
 		return wrongInput(&scriptError{name, err})
@@ -84,13 +87,13 @@ func (o *sweepOptions) writeFiles(results sweep.Results) (err error) {
 }
 
 // readSweep returns the text of a sweep, and its name for messages.
-func (inv *invocation) readSweep(arg string) (name, text string, err error) {
+func (inv *invocation) readSweep(ctx context.Context, arg string) (name, text string, err error) {
 	if _, fragment, isLink := strings.Cut(arg, "#"); isLink {
 		code, _, _ := strings.Cut(fragment, "&")
 		text, err = replay.ReadTextCode(code)
 		return "the link", text, err
 	}
-	name, content, err := inv.readFile(arg)
+	name, content, err := inv.readFile(ctx, arg)
 	return name, string(content), err
 }
 

@@ -2,12 +2,55 @@ package main
 
 import (
 	"io"
+	"os"
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 	"unicode"
 	"unicode/utf8"
+
+	"golang.org/x/term"
 )
+
+// checkedWriter remembers the first error of a writer. It is safe for concurrent use.
+type checkedWriter struct {
+	mu  sync.Mutex
+	out io.Writer
+	err error
+}
+
+func (w *checkedWriter) Write(b []byte) (int, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	n, err := w.out.Write(b)
+	if w.err == nil {
+		w.err = err
+	}
+	return n, err
+}
+
+func (w *checkedWriter) firstError() error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.err
+}
+
+// terminalOf returns the terminal behind a command's stdout or stderr, or nil if there is none.
+func terminalOf(w io.Writer) *os.File {
+	switch w := w.(type) {
+	case *checkedWriter:
+		return terminalOf(w.out)
+	case terminalWriter:
+		return terminalOf(w.Writer)
+	case *os.File:
+		if term.IsTerminal(int(w.Fd())) {
+			return w
+		}
+	}
+	return nil
+}
 
 // terminalWriter escapes control characters, which a terminal would obey. Messages need that because they quote
 // untrusted pages, links and sites. Each Write must contain whole characters.
