@@ -29,7 +29,7 @@ PAGE is an HTML or Markdown file, or a URL. DIR stands for all such files in tha
 
 Every run that a page shows or links to is replayed: figures, links, images, and pages written by parley
 export. It must match its recording and contain the moments that the page refers to. Short links are
-fetched from their site.
+fetched from their site. An action that could not happen is a warning, which changes no exit status.
 
 Lessons in DIR are played through. It is an error if the run never reaches a step or contradicts an
 answer, if a solution does not solve its task, or if a text is missing. See docs/lessons.md for how to
@@ -103,6 +103,7 @@ func (o *checkOptions) checkArgument(ctx context.Context, arg string, stdout io.
 
 // checkPages prints the mistakes of the pages, and returns the exit status.
 func checkPages(ctx context.Context, checker *article.Checker, pages []*article.Page, stdout io.Writer) (status int) {
+	checker.Warnings = stdout
 	var mentionCount, mistakeCount int
 	for _, p := range pages {
 		mistakes := checker.Check(ctx, p)

@@ -134,7 +134,7 @@ func TestRun(t *testing.T) {
 func TestRunNotes(t *testing.T) {
 	const leases = "option lease-reads on\n"
 	for actions, want := range map[string]string{
-		"at 1s operator: add-learner n2": `"at 1s operator: add-learner n2" was refused: N2 is already a member.`,
+		"at 1s operator: add-learner n2": `"at 1s operator: add-learner n2": skipped because N2 is already a member`,
 		"at 1s wipe n2":                  "Safety is not guaranteed. A disk was wiped: N2.",
 		"at 1s operator: force-new-cluster n2\nat 1s remove n1\nat 1s remove n3": "Safety is not guaranteed. The operator has overridden",
 		"option local-reads on":                            "Not guaranteed: Linearizability.",

@@ -51,7 +51,7 @@ func replayCommand(ctx context.Context, c *invocation) error {
 	s.recording.Script.Duration = s.recording.End
 	// verifyRecording does not check the invariants, so run the script once more. It may be incomplete, as it was when
 	// it was recorded.
-	_, err = runAndPrint(ctx, s.recording.Script, "text", io.Discard, c.stderr)
+	_, err = runAndPrint(ctx, s, s.recording.Script, "text", io.Discard, c.stderr)
 	return err
 }
 

@@ -21,6 +21,7 @@ import (
 	"parley/consensus/lab/recovery"
 	"parley/consensus/lab/verdict"
 	"parley/consensus/sim"
+	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/sim/trace/journal"
@@ -42,7 +43,7 @@ The run lasts at least until its last action. The text format ends with how many
 response, and how long nothing has been committed. A patient client then tries every node of a copy of the
 cluster. The outcome is "works", "stalled" or "stalled under this load" (exit status 3), either of them "as
 these settings allow" (0, with the reason) or "unknown" (5). An invariant that breaks in the copy counts as
-a violation too. After the run, standard error lists the operator requests that were refused and
+a violation too. After the run, standard error lists the actions that could not happen and
 the guarantees that no longer apply, for example after a disk was wiped. A plugin that was sent no requests
 is only checked for a leader.
 
@@ -56,6 +57,8 @@ type runOptions struct {
 	seed       uint64
 	duration   string
 	scriptFile string
+
+	source *source // what buildScript has read
 }
 
 func newRunFlags(o *runOptions) *pflag.FlagSet {
@@ -96,6 +99,11 @@ func (o *runOptions) run(ctx context.Context, c *invocation) error {
 			return err
 		}
 	}
+	if o.format == "link" || o.format == "what-if" { // the other formats warn after their own run
+		if err := o.warnOfSkipped(&script, c.stderr); err != nil {
+			return wrongInput(err)
+		}
+	}
 	switch o.format {
 	case "link":
 		_, err = fmt.Fprintln(c.stdout, link)
@@ -107,9 +115,21 @@ func (o *runOptions) run(ctx context.Context, c *invocation) error {
 	return cmp.Or(o.openRun(ctx, c, link), err)
 }
 
+// warnOfSkipped runs a script to list its actions that cannot happen.
+func (o *runOptions) warnOfSkipped(script *scenario.Script, stderr io.Writer) error {
+	config, err := catalog.Config(script.Setup)
+	if err != nil {
+		return err
+	}
+
+	skipped, err := rerun.FindSkipped(script, config, o.source.actionLines, rerun.EventsMax)
+	o.source.printWarnings(stderr, skipped)
+	return err
+}
+
 // printRun runs and prints a script. A summary ends with how to see more.
 func (o *runOptions) printRun(ctx context.Context, c *invocation, script scenario.Script) error {
-	incomplete, err := runAndPrint(ctx, script, o.format, c.stdout, c.stderr)
+	incomplete, err := runAndPrint(ctx, o.source, script, o.format, c.stdout, c.stderr)
 	exit, ok := errors.AsType[*exitError](err)
 	hasVerdict := err == nil || ok && exit.status != statusUsage
 	if o.format != "story" || incomplete != nil || !hasVerdict {
@@ -151,6 +171,7 @@ func (o *runOptions) buildScript(ctx context.Context, c *invocation) (scenario.S
 			return scenario.Script{}, err
 		}
 	}
+	o.source = s
 	script := s.recording.Script
 	script.Duration = cmp.Or(s.endTime(), script.End())
 	if err := o.overrideScript(&script, givenFlags(c.flags)); err != nil {
@@ -222,9 +243,11 @@ func checkScript(s *scenario.Script) error {
 	return s.ValidateFor(config.Algorithm.Protocol)
 }
 
-// runAndPrint runs a script until s.Duration. It prints the trace as a summary, text or json, and then the runNotes. The verdict
-// becomes err; see exitErrorOf. incomplete is the result of lab.CheckComplete.
-func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, stderr io.Writer) (incomplete, err error) {
+// runAndPrint runs a script until s.Duration. It prints the trace as a summary, text or json, and then the skipped
+// actions and the runNotes. The verdict becomes err; see exitErrorOf. incomplete is the result of lab.CheckComplete.
+func runAndPrint(
+	ctx context.Context, src *source, s scenario.Script, format string, stdout, stderr io.Writer,
+) (incomplete, err error) {
 	world, err := catalog.Start(s)
 	if err != nil {
 		return nil, wrongInput(err)
@@ -250,12 +273,17 @@ func runAndPrint(ctx context.Context, s scenario.Script, format string, stdout, 
 			return nil, err
 		}
 	}
+	skipped := rerun.ListSkipped(world, notes.events, s.Duration, src.actionLines)
 	v := monitor.Probe()
 	if format == "text" {
 		out.WriteString(ending.summary())
 	}
 	out.Write(p.footer(&v, &monitor.Writes))
-	if err := errors.Join(out.Flush(), notes.print(world, stderr)); err != nil {
+	if err := out.Flush(); err != nil {
+		return nil, err
+	}
+	src.printWarnings(stderr, skipped)
+	if err := notes.print(world, stderr); err != nil {
 		return nil, err
 	}
 	incomplete = lab.CheckComplete(world, s.Duration)

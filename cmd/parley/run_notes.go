@@ -5,13 +5,11 @@ import (
 	"io"
 
 	"parley/consensus/sim"
-	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
-	"parley/internal/phrase"
 	"parley/server/picture/poster"
 )
 
-// runNotes collects what is easy to miss among the many events of a run: operations that were refused, and guarantees
+// runNotes collects what is easy to miss among the many events of a run: actions that were refused, and guarantees
 // that no longer apply, for example after a wiped disk.
 type runNotes struct {
 	events []trace.Event // only those that these notes depend on
@@ -30,17 +28,8 @@ func (n *runNotes) observe(e *trace.Event) {
 	}
 }
 
-// print prints a line for each note.
+// print prints a line for each guarantee that no longer applies.
 func (n *runNotes) print(world *sim.World, out io.Writer) error {
-	for _, e := range n.events {
-		if e.Kind != trace.Refused {
-			continue
-		}
-		if action := world.Actions()[e.ID-1]; action.Kind == scenario.Operate { // e.ID counts the actions from 1
-			reason := phrase.English(world.Text(e.TextID()))
-			fmt.Fprintf(out, "%q was refused: %s.\n", action, reason)
-		}
-	}
 	lost, err := poster.LostGuarantees(world, n.events)
 	for _, sentences := range lost {
 		fmt.Fprintln(out, sentences)

@@ -30,6 +30,7 @@ type source struct {
 	isLink      bool
 	address     replay.Address // only if isLink
 	look        links.Look     // the view, theme and moment that a link selects
+	actionLines []int          // see scenario.ActionLines; nil unless the source is the text of a script
 }
 
 // endTime returns the time until which the source runs.
@@ -53,6 +54,13 @@ func (e *scriptError) Error() string {
 		return fmt.Sprintf("%s:%d: %v", e.file, lineErr.Line, &scenario.Error{Text: lineErr.Text, Why: lineErr.Why})
 	}
 	return e.file + ": " + e.err.Error()
+}
+
+// printWarnings prints warnings about the source's script, each with its file and line.
+func (s *source) printWarnings(out io.Writer, warnings []*scenario.Error) {
+	for _, warning := range warnings {
+		fmt.Fprintln(out, "warning:", &scriptError{s.displayName, warning})
+	}
 }
 
 // sourceArgs returns each LINK|FILE argument.
@@ -127,8 +135,9 @@ func (s *source) parse(ctx context.Context, text string, override overrides) (er
 		}
 		s.recording, s.isRecorded, err = replay.ReadTextFor(text, known)
 		if err == nil && !s.isRecorded && !isEngineFile(override.engine) { // A plugin may have commands of its own.
-			err = scenario.CheckCommandNamesOn(text, known, override.machine)
+			err = scenario.CheckHandwrittenOn(text, known, override.machine)
 		}
+		s.actionLines = scenario.ActionLines(text, known)
 	}
 	return err
 }

@@ -25,7 +25,7 @@ func Run(script string) (verdict.Verdict, error) {
 	if err != nil {
 		return verdict.Verdict{}, err
 	}
-	if err := scenario.CheckCommandNames(script, catalog.Known()); err != nil {
+	if err := scenario.CheckHandwritten(script, catalog.Known()); err != nil {
 		return verdict.Verdict{}, err
 	}
 	w, err := catalog.Start(s)

@@ -154,7 +154,10 @@ type (
 		ClientEvents []linearizability.Event
 	}
 	// CheckScript asks whether OpenLink would accept the text of a script or recording. The open run stays open.
-	CheckScript struct{ Text string }
+	CheckScript struct {
+		Text         string
+		ListsSkipped bool // also run it, to fill in ScriptChecked.Warnings
+	}
 	// CheckLogs asks what could happen in a cluster that starts from the given logs. The open run stays open.
 	CheckLogs struct {
 		Setup       string         // a script, whose size and disks are replaced
@@ -257,10 +260,11 @@ type (
 	}
 	// ScriptChecked answers CheckScript.
 	ScriptChecked struct {
-		Canonical string // the script as in Opened
-		Readable  string // the same with log lines in place of bytes
-		Why       string // a phrase, set if the text cannot be run
-		Line      uint32 // the line that Why is about, from 1; 0: none
+		Canonical string   // the script as in Opened
+		Readable  string   // the same with log lines in place of bytes
+		Why       string   // a phrase, set if the text cannot be run
+		Line      uint32   // the line that Why is about, from 1; 0: none
+		Warnings  []string // a phrase for each of the first actions that cannot happen
 	}
 	// Library lists the scenarios. The address of a scenario is #s=Name.
 	Library struct{ Entries []LibraryEntry }

@@ -29,6 +29,7 @@ import (
 type Checker struct {
 	DefaultSite string                                // used for pages that name no site
 	Captions    io.Writer                             // receives the caption of the moment that each Goto names; may be nil
+	Warnings    io.Writer                             // receives a line for each action of a run that could not happen; may be nil
 	HasLesson   func(name string) bool                // may be nil: then lessons are not checked
 	OnFigure    func(page, id string, run *Run) error // called for each figure of a page; may be nil
 
@@ -40,9 +41,10 @@ type Run struct {
 	links.Run
 	Look links.Look
 
-	end        consensus.Time // where the recording or the scenario ends; 0: it has no end
-	err        error          // why the run cannot be shown
-	simulation *poster.Run    // is advanced only as far as the checks need
+	end        consensus.Time    // where the recording or the scenario ends; 0: it has no end
+	err        error             // why the run cannot be shown
+	skipped    []*scenario.Error // its actions that could not happen
+	simulation *poster.Run       // is advanced only as far as the checks need
 }
 
 // Diagnostic is something in a page that is wrong.
@@ -85,11 +87,20 @@ func (c *Checker) Check(ctx context.Context, p *Page) (mistakes []Diagnostic) {
 		addDiagnostic(1, fmt.Errorf("the page references %d runs; at most %d are checked", n, mentionsMax))
 		return mistakes
 	}
-	figures := map[string]*Run{} // by ID; nil for a figure whose run cannot be checked
+	figures := map[string]*Run{}            // by ID; nil for a figure whose run cannot be checked
+	hasWarned := map[*scenario.Error]bool{} // a page may mention a run many times
 	for i := range p.Mentions {
 		m := &p.Mentions[i]
 		run, err := c.checkMention(ctx, p, m)
 		addDiagnostic(m.Line, err)
+		if run != nil && c.Warnings != nil {
+			for _, warning := range run.skipped {
+				if !hasWarned[warning] {
+					hasWarned[warning] = true
+					fmt.Fprintln(c.Warnings, "warning:", formatAtLine(p.Name, m.Line, warning.Error()))
+				}
+			}
+		}
 		if m.Element == "parley-play" {
 			if _, isDuplicate := figures[m.ID]; isDuplicate && m.ID != "" {
 				addDiagnostic(m.Line, fmt.Errorf("duplicate figure id %q", m.ID))
@@ -282,8 +293,22 @@ func (r *Run) open(ctx context.Context, a *replay.Address) (err error) {
 			return err
 		}
 	}
-	r.simulation, err = poster.Open(&r.Script, poster.LocalBudget)
+	if r.simulation, err = poster.Open(&r.Script, poster.LocalBudget); err != nil {
+		return err
+	}
+	r.skipped, err = findSkipped(r.Script, r.end)
 	return err
+}
+
+// findSkipped returns the actions of a script that cannot happen by a time. If end is 0, it is the script's own.
+func findSkipped(script scenario.Script, end consensus.Time) ([]*scenario.Error, error) {
+	config, err := catalog.Config(script.Setup)
+	if err != nil {
+		return nil, err
+	}
+
+	script.Duration = cmp.Or(end, script.Duration)
+	return rerun.FindSkipped(&script, config, nil, poster.LocalBudget.Events)
 }
 
 // checkUnchanged returns an error unless a recording gives the run that was recorded.

@@ -260,13 +260,14 @@ func (t *table) compareLogs() {
 	for row, disk := range t.disks {
 		for i, e := range disk.Log {
 			for other := range row {
-				name, column := consensus.NodeID(other+1).String(), logtable.FirstEntryColumn+i
-				switch twin := t.entry(other, i); {
-				case twin.Term != e.Term:
-				case !bytes.Equal(twin.Command, e.Command):
-					t.report(row, column, phrase.Errorf("same {1} and {2} as on {3}, but different commands", p.IndexWord, p.TermWord, name))
-				case t.HasVotes && t.entry(other, i-1).Term != t.entry(row, i-1).Term:
-					t.report(row, column, phrase.Errorf("same index and term as on {1}, but the entries before it differ", name))
+				node := consensus.NodeID(other + 1)
+				column := logtable.FirstEntryColumn + i
+				twin := t.entry(other, i)
+				switch err := scenario.CheckSameCommand(p, e, twin, node); {
+				case err != nil:
+					t.report(row, column, err)
+				case twin.Term == e.Term && t.HasVotes && t.entry(other, i-1).Term != t.entry(row, i-1).Term:
+					t.report(row, column, phrase.Errorf("same index and term as on {1}, but the entries before it differ", node.String()))
 				}
 			}
 		}

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"slices"
@@ -17,6 +18,12 @@ import (
 type logLine struct {
 	node          consensus.NodeID
 	head, entries string // before and after the colon
+}
+
+// initialLog holds the entries of a log line.
+type initialLog struct {
+	node    consensus.NodeID
+	entries []consensus.Entry
 }
 
 const (
@@ -65,12 +72,42 @@ func (p *parser) buildDisk(line logLine) error {
 	if err := p.parseTermAndVote(line.head, &contents); err != nil {
 		return err
 	}
+	if p.isHandwritten {
+		if err := p.compareWithEarlierLogs(contents.Log); err != nil {
+			return err
+		}
+		p.logs = append(p.logs, initialLog{line.node, contents.Log})
+	}
 	disk, err := p.catalog.EncodeDisk(setup.Engine, contents)
 	if err != nil {
 		return err
 	}
 	setup.setDisk(line.node, disk)
 	return setup.checkDisks()
+}
+
+// compareWithEarlierLogs returns an error for the first entry of a log that contradicts a log line above it.
+func (p *parser) compareWithEarlierLogs(log []consensus.Entry) error {
+	for i, e := range log {
+		for _, other := range p.logs {
+			if i >= len(other.entries) {
+				continue
+			}
+			if err := CheckSameCommand(p.protocol, e, other.entries[i], other.node); err != nil {
+				return phrase.Errorf("entry {1}: {2}", i+1, phrase.Of(err))
+			}
+		}
+	}
+	return nil
+}
+
+// CheckSameCommand returns an error if an entry has the same term as twin, but a different command. twin is the entry
+// that another node has at the same index.
+func CheckSameCommand(p *consensus.Protocol, e, twin consensus.Entry, other consensus.NodeID) error {
+	if e.Term != twin.Term || bytes.Equal(e.Command, twin.Command) {
+		return nil
+	}
+	return phrase.Errorf("same {1} and {2} as on {3}, but different commands", p.IndexWord, p.TermWord, other.String())
 }
 
 // parseEntries reads the part of a log line after the colon. It returns a disk with these entries and their highest

@@ -88,7 +88,7 @@ type Catalog struct {
 	// inverse, for StringFor.
 	EncodeDisk func(engine string, d consensus.Disk) ([]byte, error)
 	DecodeDisk func(engine string, disk []byte) consensus.Disk
-	// CheckArguments returns an error if a state machine cannot parse a command's arguments. Only CheckCommandNames needs it.
+	// CheckArguments returns an error if a state machine cannot parse a command's arguments. Only CheckHandwritten needs it.
 	CheckArguments func(info *consensus.CommandInfo, command string) error
 }
 
@@ -117,6 +117,15 @@ func parse(text string, catalog *Catalog) (Script, error) {
 			"the script is too long: {1} bytes in canonical form; the limit is {2}", n, TextMax)}
 	}
 	return p.script, nil
+}
+
+// ActionLines returns the line of each action of a script, from 1. It returns nil if the text is not a valid script.
+func ActionLines(text string, catalog Catalog) []int {
+	p := parser{catalog: &catalog}
+	if p.parseLines(text) != nil {
+		return nil
+	}
+	return p.actionLines
 }
 
 // parseLines reads a whole script into p.script.
@@ -177,6 +186,8 @@ type parser struct {
 	lastTime      consensus.Time        // the time of the last action or marker
 	settingLines  map[string]sourceLine // by setting: "nodes", "option heartbeat"
 	logLines      []logLine
+	logs          []initialLog        // of the log lines that have been parsed
+	actionLines   []int               // the line number of each action
 	preset        string              // the name in the preset line, if there is one
 	lastAddedNode int                 // the highest node that an Add has created; 0: none
 	catalog       *Catalog            // nil: any names are allowed
@@ -185,8 +196,8 @@ type parser struct {
 	defersLines   bool                // lines that need a catalog are collected instead of refused
 	deferredLines string
 
-	checksCommands  bool   // see CheckCommandNames
-	machineOverride string // see CheckCommandNamesOn
+	isHandwritten   bool   // see CheckHandwritten
+	machineOverride string // see CheckHandwrittenOn
 }
 
 // sourceLine is a line of the script. The parser keeps it so that an error that is found later can point to it.
@@ -264,7 +275,7 @@ func (p *parser) parseAndAddAction(line string) error {
 		if err := a.ValidateFor(p.protocol); err != nil {
 			return err
 		}
-		if p.checksCommands && a.Kind == Request {
+		if p.isHandwritten && a.Kind == Request {
 			if err := p.checkCommand(a.Text); err != nil {
 				return err
 			}
@@ -285,6 +296,7 @@ func (p *parser) addAction(a Action) error {
 		return phrase.Errorf("a script can have at most {1} actions", ActionsMax)
 	}
 	p.script.Actions = append(p.script.Actions, a)
+	p.actionLines = append(p.actionLines, p.lineNumber)
 	return p.advanceTime(a.At)
 }
 

@@ -98,14 +98,14 @@ func (p *parser) unknownCommandError(current *consensus.MachineInfo, command str
 	return phrase.Errorf("the state machine {1} has no such command; use one of these: {2}", current.Name, strings.Join(usages, ", "))
 }
 
-// CheckCommandNames checks that the state machine can parse the name and arguments of each request in a script that ParseFor
-// accepts. An error is an *Error. ParseFor itself allows any command, so that a recorded typo still replays.
-func CheckCommandNames(text string, catalog Catalog) error {
-	return CheckCommandNamesOn(text, catalog, "")
+// CheckHandwritten finds the mistakes that ParseFor allows so that links with them still open: a request that the state
+// machine cannot parse, and log lines that break CheckSameCommand. An error is an *Error.
+func CheckHandwritten(text string, catalog Catalog) error {
+	return CheckHandwrittenOn(text, catalog, "")
 }
 
-// CheckCommandNamesOn is CheckCommandNames for a script that will run on the named machine, or on its own if the name is empty.
-func CheckCommandNamesOn(text string, catalog Catalog, machine string) error {
-	p := parser{catalog: &catalog, checksCommands: true, machineOverride: machine}
+// CheckHandwrittenOn is CheckHandwritten for a script that will run on the named machine, or on its own if the name is empty.
+func CheckHandwrittenOn(text string, catalog Catalog, machine string) error {
+	p := parser{catalog: &catalog, isHandwritten: true, machineOverride: machine}
 	return p.parseLines(text)
 }

@@ -88,13 +88,14 @@ func (r *Runner) openLink(request uint32, f frame.OpenLink) (frame.Frame, error)
 }
 
 // checkScript finds out whether a text can be run. A missing plugin is no obstacle, because the page asks for its file.
-func checkScript(text string) (checked frame.ScriptChecked) {
+func checkScript(f frame.CheckScript) (checked frame.ScriptChecked) {
+	text := f.Text
 	rec, linked, err := readRunText(text)
 	if err == nil {
 		catalog.Adapt(&rec)
 		checked.Canonical, checked.Readable = rec.Script.String(), rec.Script.StringFor(catalog.Known())
 		if !linked.IsRecording {
-			err = scenario.CheckCommandNames(text, catalog.Known())
+			err = scenario.CheckHandwritten(text, catalog.Known())
 		}
 	}
 	if e, ok := errors.AsType[*scenario.Error](err); ok {
@@ -103,10 +104,30 @@ func checkScript(text string) (checked frame.ScriptChecked) {
 	if err == nil {
 		_, err = newRun(checked.Canonical)
 	}
+	if err == nil && f.ListsSkipped {
+		checked.Warnings, err = warnOfSkipped(&rec.Script, text)
+	}
 	if _, lacksFile := errors.AsType[*catalog.MissingFileError](err); err != nil && !lacksFile {
 		checked.Why = phrase.Of(err)
 	}
 	return checked
+}
+
+// warningsMax is the largest number of warnings about one script.
+const warningsMax = 20
+
+// warnOfSkipped returns a phrase for each of the first actions of a script that cannot happen. text is its source.
+func warnOfSkipped(script *scenario.Script, text string) (warnings []string, err error) {
+	config, err := catalog.Config(script.Setup)
+	if err != nil {
+		return nil, err
+	}
+
+	skipped, err := rerun.FindSkipped(script, config, scenario.ActionLines(text, catalog.Known()), VerifyEventsMax)
+	for _, s := range skipped[:min(len(skipped), warningsMax)] {
+		warnings = append(warnings, s.Phrase())
+	}
+	return warnings, err
 }
 
 // verify continues the check of the recording.

@@ -92,7 +92,7 @@ func (r *Runner) dispatch(request uint32, command frame.Frame) (frame.Frame, err
 	case frame.OpenLink:
 		return r.openLink(request, f)
 	case frame.CheckScript:
-		return checkScript(f.Text), nil
+		return checkScript(f), nil
 	case frame.GetLibrary:
 		return listLibrary(), nil
 	case frame.Generate:

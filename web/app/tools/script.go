@@ -14,10 +14,11 @@ const storageKeyTyped = "run.typed"
 type ScriptEditor struct {
 	Open        bool
 	Text        string
-	EarlierText string // what the visitor had typed before the script of a run replaced it; "" for nothing
-	IsEdited    bool   // Text has changes that have not been run
-	Problem     string // why Text cannot be run
-	ProblemLine int    // from 1; 0 if the problem belongs to no line
+	EarlierText string   // what the visitor had typed before the script of a run replaced it; "" for nothing
+	IsEdited    bool     // Text has changes that have not been run
+	Problem     string   // why Text cannot be run
+	ProblemLine int      // from 1; 0 if the problem belongs to no line
+	Warnings    []string // the actions that were skipped when Text was last run
 
 	ws      *workspace.Workspace
 	script  string // the run that Text belongs to. While that run is open, Text keeps its comments and layout.
@@ -47,7 +48,7 @@ func (e *ScriptEditor) FollowRun() {
 // ShowRun replaces the text with the script of the run. Only the worker can turn disks into readable log lines.
 func (e *ScriptEditor) ShowRun() {
 	script := e.ws.Player.Sides[0].Script
-	e.request = e.check(script, func(checked frame.ScriptChecked) {
+	e.request = e.check(frame.CheckScript{Text: script}, func(checked frame.ScriptChecked) {
 		e.EarlierText = e.ws.Storage.Load(storageKeyTyped)
 		e.Text, e.script, e.IsEdited = checked.Readable, script, false
 	})
@@ -63,6 +64,7 @@ func (e *ScriptEditor) Edit(text string) {
 func (e *ScriptEditor) Restore() {
 	earlier := e.EarlierText
 	e.EarlierText, e.Problem = e.ws.Storage.Load(storageKeyTyped), ""
+	e.Warnings = nil
 	e.Edit(earlier)
 }
 
@@ -72,29 +74,34 @@ func (e *ScriptEditor) Run() {
 		e.Problem = texts.Get("link.file.large")
 		return
 	}
-	e.check(e.Text, func(checked frame.ScriptChecked) {
+	e.check(frame.CheckScript{Text: e.Text, ListsSkipped: true}, func(checked frame.ScriptChecked) {
 		if checked.Why == "" {
 			e.script, e.IsEdited = checked.Canonical, false
 			e.ws.OpenText(e.Text)
-			e.Open = !e.ws.Narrow // on a phone, the dialog would hide the run
+			e.Open = !e.ws.Narrow || len(e.Warnings) > 0 // on a phone, the dialog would hide the run
 		}
 	})
 }
 
-// check has the worker read a text, and shows its problem. It ignores the answer if the visitor has typed something or
-// closed the dialog in the meantime.
-func (e *ScriptEditor) check(text string, then func(frame.ScriptChecked)) (request uint32) {
+// check has the worker read a text, and shows its problem or warnings. It ignores the answer if the visitor has typed
+// something or closed the dialog in the meantime.
+func (e *ScriptEditor) check(question frame.CheckScript, then func(frame.ScriptChecked)) (request uint32) {
 	if e.ws.Player.Phase() != player.Running {
 		return 0
 	}
 	shown := e.Text
-	return player.Ask(e.ws.Player.Sides[0], frame.CheckScript{Text: text}, func(checked frame.ScriptChecked) {
+	return player.Ask(e.ws.Player.Sides[0], question, func(checked frame.ScriptChecked) {
 		if !e.Open || e.Text != shown {
 			return
 		}
 		e.Problem, e.ProblemLine = "", int(checked.Line)
 		if checked.Why != "" {
 			e.Problem = texts.Sentence(checked.Why)
+		}
+
+		e.Warnings = nil
+		for _, warning := range checked.Warnings {
+			e.Warnings = append(e.Warnings, texts.Sentence(warning))
 		}
 		then(checked)
 	}, nil)

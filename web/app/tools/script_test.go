@@ -62,3 +62,27 @@ func TestTypedScriptIsNeverLost(t *testing.T) {
 		pagetest.Expect(t, "restored", e.Text, want)
 	}
 }
+
+func TestEditorListsSkippedActions(t *testing.T) {
+	p := pagetest.PausedAt(t, "nodes 5\n", 0)
+	e := p.ScriptEditor
+	editScript(p)
+
+	const script = "# mine\nnodes 3\nfor 300ms\nat 1ms timeout n1\n"
+	e.Edit(script + "at 100ms timeout n1\n")
+	p.Acted(e.Run)
+	pagetest.Expect(t, "nodes", p.Side().Run.Setup.Nodes, 3)
+	pagetest.Expect(t, "warnings", len(e.Warnings), 1)
+	pagetest.Contains(t, "the warning", strings.Join(e.Warnings, ""), "skipped because the election timer of N1")
+	pagetest.Contains(t, "its line", strings.Join(e.Warnings, ""), "ine 5: ")
+
+	e.Edit(script)
+	p.Acted(e.Run)
+	pagetest.Expect(t, "warnings after the correction", len(e.Warnings), 0)
+
+	e.Edit("nodes 4\nlog n1: 1 set k A | 1 set k B\nlog n2: 1 set k A | 1 set k X\n")
+	p.Acted(e.Run)
+	pagetest.Contains(t, "the problem", e.Problem, "same index and term as on N1, but different commands")
+	pagetest.Expect(t, "its line", e.ProblemLine, 3)
+	pagetest.Expect(t, "nodes after the refusal", p.Side().Run.Setup.Nodes, 3)
+}
