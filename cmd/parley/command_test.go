@@ -111,6 +111,9 @@ func TestHelp(t *testing.T) {
 	}
 }
 
+// shortRunWarning is what parley run says about the impossible action of testdata/short.txt.
+const shortRunWarning = `warning: testdata/short.txt:22: "at 400ms restart n1": skipped because N1 is already up` + "\n"
+
 // TestRun prints a short run as text and as JSON: an election of three nodes in which
 // one crashes, a request, and an action that cannot be done.
 func TestRun(t *testing.T) {
@@ -120,11 +123,11 @@ func TestRun(t *testing.T) {
 	}
 	for _, format := range []string{"text", "json"} {
 		r := parley("", "run", "-script", "testdata/short.txt", "-format", format)
-		if r.status != 0 || r.stderr != "" {
+		if r.status != 0 || r.stderr != shortRunWarning {
 			t.Fatalf("parley run: %d, %q", r.status, r.stderr)
 		}
 		golden(t, "short."+format, r.stdout)
-		if again := parley(string(script), "run", "-script", "-", "-format", format); again != r {
+		if again := parley(string(script), "run", "-script", "-", "-format", format); again.status != 0 || again.stdout != r.stdout {
 			t.Errorf("the same script through standard input prints something else")
 		}
 	}

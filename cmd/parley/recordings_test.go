@@ -22,7 +22,7 @@ import (
 func shortRunLink(t *testing.T) string {
 	t.Helper()
 	r := parley("", "run", "-script", "testdata/short.txt", "-format", "link")
-	if r.status != 0 || r.stderr != "" || !strings.HasPrefix(r.stdout, "#1") || strings.Count(r.stdout, "\n") != 1 {
+	if r.status != 0 || r.stderr != shortRunWarning || !strings.HasPrefix(r.stdout, "#1") || strings.Count(r.stdout, "\n") != 1 {
 		t.Fatalf("parley run -format link: %+v", r)
 	}
 	return strings.TrimSpace(r.stdout)
@@ -56,9 +56,12 @@ func TestLinkAndText(t *testing.T) {
 	if r := parley("", "link", linkFile); r != text {
 		t.Errorf("parley link of a file with a link: %+v", r)
 	}
+	warnsOnce := func(stderr string) bool {
+		return strings.Count(stderr, "\n") == 1 && strings.HasSuffix(stderr, "skipped because N1 is already up\n")
+	}
 	const equal = "the run is the same as the recorded one: "
 	for _, arg := range []string{link, link[1:], "https://parley.example/embed?mode=watch" + link + "&view=ring", textFile, linkFile, journalFile, write("marked.json", "\ufeff"+journal), "-"} {
-		if r := parley(text.stdout, "replay", arg); r.status != 0 || r.stderr != "" || !strings.HasPrefix(r.stdout, equal) {
+		if r := parley(text.stdout, "replay", arg); r.status != 0 || !warnsOnce(r.stderr) || !strings.HasPrefix(r.stdout, equal) {
 			t.Errorf("parley replay %s: %+v", arg, r)
 		}
 	}
@@ -72,7 +75,7 @@ func TestLinkAndText(t *testing.T) {
 	// A recording is a script, too, and a link is as good as a file.
 	want := parley("", "run", "-script", "testdata/short.txt")
 	for _, script := range []string{textFile, linkFile, link, journalFile, write("marked", "\ufeff"+link)} {
-		if r := parley("", "run", "-script", script); r != want {
+		if r := parley("", "run", "-script", script); r.status != 0 || r.stdout != want.stdout || !warnsOnce(r.stderr) {
 			t.Errorf("parley run -script %s prints something else: %d, %s", script, r.status, r.stderr)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 const skippedTimeout = "# A comment.\nnodes 3\ndisk n3 1ms\nfor 300ms\nat 1ms timeout n1\nat 50ms mark N1 leads.\nat 100ms timeout n1\n"
 
 func TestSkippedActionIsAWarningInEveryFormat(t *testing.T) {
-	const want = `warning: standard input:7: "at 100ms timeout n1": skipped because the election timer of N1 is not running at 0.100 s` + "\n"
+	const want = `warning: standard input:7: "at 100ms timeout n1": skipped because the election timeout of N1 is not running at 0.100 s` + "\n"
 	for _, format := range runFormats {
 		if got := parley(skippedTimeout, "run", "-format", format, "-"); got.status != statusOK || got.stderr != want {
 			t.Errorf("%s: status %d, standard error %q", format, got.status, got.stderr)
@@ -42,7 +42,7 @@ func TestCheckWarnsOnceOfASkippedAction(t *testing.T) {
 	}
 
 	got := parley("", "check", page)
-	got.mustMatch(t, statusOK, `warning: .*post.html:2: "at 100ms timeout n1": skipped because the election timer`, "no errors")
+	got.mustMatch(t, statusOK, `warning: .*post.html:2: "at 100ms timeout n1": skipped because the election timeout`, "no errors")
 	if n := strings.Count(got.stdout, "warning:"); n != 1 {
 		t.Errorf("%d warnings:\n%s", n, got.stdout)
 	}

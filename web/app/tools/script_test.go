@@ -73,7 +73,7 @@ func TestEditorListsSkippedActions(t *testing.T) {
 	p.Acted(e.Run)
 	pagetest.Expect(t, "nodes", p.Side().Run.Setup.Nodes, 3)
 	pagetest.Expect(t, "warnings", len(e.Warnings), 1)
-	pagetest.Contains(t, "the warning", strings.Join(e.Warnings, ""), "skipped because the election timer of N1")
+	pagetest.Contains(t, "the warning", strings.Join(e.Warnings, ""), "skipped because the election timeout of N1")
 	pagetest.Contains(t, "its line", strings.Join(e.Warnings, ""), "ine 5: ")
 
 	e.Edit(script)
