@@ -235,12 +235,14 @@ func (o *checkOptions) writePosters(ctx context.Context, page, id string, run *a
 	if err != nil {
 		return err
 	}
-	file := filepath.Join(o.posterDir, claimFileName(o.usedPosterNames, posterName(page, id, run.Title)))
-	return errors.Join(
-		os.MkdirAll(o.posterDir, 0o755),
-		os.WriteFile(file+".svg", svg, 0o644),
-		os.WriteFile(file+".png", png, 0o644),
-	)
+
+	folder, err := readOutputFolder(o.posterDir, exportMarker)
+	if err != nil {
+		return err
+	}
+	name := claimFileName(o.usedPosterNames, posterName(page, id, run.Title))
+	_, err = folder.write(ctx, map[string][]byte{name + ".svg": svg, name + ".png": png})
+	return err
 }
 
 // posterName joins the name of a page and the id of a figure in it. A figure without an id is named by its title.

@@ -194,6 +194,23 @@ func TestTheNamesOfPosters(t *testing.T) {
 	}
 }
 
+func TestNoPosterReplacesAPictureOfTheAuthor(t *testing.T) {
+	dir := t.TempDir()
+	files := fstest.MapFS{
+		"post.html":     {Data: []byte(`<parley-play id="ring" src="/s/raft-leader-crash"></parley-play>`)},
+		"post-ring.png": {Data: []byte("drawn by hand")},
+	}
+	if err := os.CopyFS(dir, files); err != nil {
+		t.Fatal(err)
+	}
+
+	r := parley("", "check", "-posters", dir, filepath.Join(dir, "post.html"))
+	picture, _ := os.ReadFile(filepath.Join(dir, "post-ring.png"))
+	if r.status == 0 || !strings.Contains(r.stdout+r.stderr, "post-ring.png is in the way") || string(picture) != "drawn by hand" {
+		t.Errorf("the picture has %d bytes: %+v", len(picture), r)
+	}
+}
+
 // Figures that would have the same name get a number, also if they are in different pages.
 func TestNoPosterReplacesAnother(t *testing.T) {
 	dir, posters := t.TempDir(), t.TempDir()

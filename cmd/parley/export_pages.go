@@ -28,7 +28,7 @@ import (
 // formatPage is the -format of pages that run without a server.
 const formatPage = "html"
 
-// exportMarker is the file in which parley export -dir lists the files that it wrote.
+// exportMarker is the file in which parley export -dir and parley check -posters list the files that they wrote.
 const exportMarker = ".parley-export"
 
 // exportPages writes runs and lessons as pages: one to standard output, or all to a folder.
