@@ -154,6 +154,43 @@ func TestExtendedAddresses(t *testing.T) {
 	}
 }
 
+// TestExtendedBackFromALink opens a link as a new page in the tab of the visitor's own run.
+func TestExtendedBackFromALink(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	for name, prepare := range map[string]string{
+		"cached":     `true`,
+		"not cached": `(addEventListener("unload", () => {}), navigator.locks.request("page", () => new Promise(() => {})), true)`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := Open(t, "/")
+			p.elect()
+			p.Click(`[data-act="crash-leader"]`)
+			p.WaitFor(`[data-role="down"]`)
+			p.pause()
+			moment, state := p.now(), p.cluster()
+			expectOwnRun := func(when string) {
+				t.Helper()
+				p.Wait(`location.pathname === "/" && document.querySelector("#app")?.dataset.phase === "running"`)
+				p.WaitFor(`[data-role="down"]`)
+				if at, again := p.now(), p.cluster(); at != moment || again != state {
+					t.Fatalf("%s: %d ms and %s, want %d ms and %s", when, at, again, moment, state)
+				}
+			}
+
+			for range 2 {
+				Eval[bool](p, prepare)
+				p.Go("/s/raft-leader-crash?t=301ms")
+				p.Wait(ready)
+				Eval[bool](p, `(setTimeout(() => history.back()), true)`) // a cached page has no load event to wait for
+				expectOwnRun("after Back")
+				p.Reload()
+				expectOwnRun("after a reload")
+			}
+		})
+	}
+}
+
 // TestExtendedShareDialog copies what the dialog offers, by keys and the mouse.
 func TestExtendedShareDialog(t *testing.T) {
 	tier.Extended.Require(t)

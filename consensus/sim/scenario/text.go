@@ -25,6 +25,14 @@ type Script struct {
 // End returns the time until which the script runs: Duration, or its last action or marker if that is later.
 // Without a Duration, it runs for DurationDefault, and at least until a second after its last line.
 func (s *Script) End() consensus.Time {
+	if s.Duration == 0 {
+		return min(max(DurationDefault, s.LastLineTime()+consensus.Second), RunMax)
+	}
+	return max(s.Duration, s.LastLineTime())
+}
+
+// LastLineTime returns the time of the last action or marker, or 0 if there is none.
+func (s *Script) LastLineTime() consensus.Time {
 	var lastTime consensus.Time
 	if n := len(s.Actions); n > 0 {
 		lastTime = s.Actions[n-1].At
@@ -32,10 +40,7 @@ func (s *Script) End() consensus.Time {
 	if n := len(s.Markers); n > 0 {
 		lastTime = max(lastTime, s.Markers[n-1].At)
 	}
-	if s.Duration == 0 {
-		return min(max(DurationDefault, lastTime+consensus.Second), RunMax)
-	}
-	return max(s.Duration, lastTime)
+	return lastTime
 }
 
 // DurationDefault is how long a script runs if it has no "for" line.

@@ -32,7 +32,7 @@ func readRunText(text string) (rec replay.Recording, linked frame.Linked, err er
 	if !linked.IsRecording && rec.Script.Duration > 0 {
 		rec.Script.Duration = rec.Script.End() // A script does not end before its last line.
 	}
-	linked.End = cmp.Or(rec.End, rec.Script.Duration)
+	linked.End = cmp.Or(rec.End, rec.Script.Duration, rec.Script.LastLineTime())
 	return rec, linked, err
 }
 

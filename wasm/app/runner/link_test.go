@@ -322,7 +322,7 @@ func TestALinkCanNameEachCaption(t *testing.T) {
 }
 
 func TestAScriptDoesNotEndBeforeItsLastLine(t *testing.T) {
-	for length, want := range map[string]consensus.Time{"": 0, "for 1s\n": 2 * consensus.Second, "for 3s\n": 3 * consensus.Second} {
+	for length, want := range map[string]consensus.Time{"": 2 * consensus.Second, "for 1s\n": 2 * consensus.Second, "for 3s\n": 3 * consensus.Second} {
 		if _, linked, err := ReadLink("nodes 3\n" + length + "at 2s crash n1\n"); err != nil || linked.End != want {
 			t.Errorf("%q: the end is %v, want %v; %v", length, linked.End, want, err)
 		}

@@ -9,6 +9,7 @@ import (
 	"parley/consensus/lab/initial"
 	"parley/consensus/sim"
 	"parley/consensus/sim/replay"
+	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
 	"parley/internal/phrase"
 	"parley/live/frame"
@@ -117,16 +118,29 @@ func (r *run) inspect(f frame.Inspect) (frame.Frame, error) {
 
 // makeLink returns a recording of the run up to a moment that the run has reached.
 func (r *run) makeLink(f frame.GetLink) (frame.Frame, error) {
+	script := r.script
+	script.Actions = r.history.Actions()
+	script.Title, script.Markers = f.Title, f.Markers
+	quietEnd := min(f.Until, r.quietUntil)
+
+	// The history must not run ahead of a room, so lines that are still to come need a run of their own.
+	if lastLine := min(f.Until, script.LastLineTime()); lastLine > max(r.history.Head().Now(), quietEnd) {
+		rec, err := rerun.Record(script, r.config, lastLine, 0 /* default event limit */)
+		if err != nil {
+			return nil, err
+		}
+		return LinkOf(&rec), nil
+	}
+
 	until := min(max(f.Until, 0), r.history.Head().Now())
 	r.history.RunUntil(until, noEventLimit) // run the remaining events of that time
 	w := r.history.SeekTime(until)
 	actionsDone := w.ActionsDone()
 	rec := replay.Recording{
-		Epochs: r.config.Epochs(), Script: r.script, End: max(until, min(f.Until, r.quietUntil)),
+		Epochs: r.config.Epochs(), Script: script, End: max(until, quietEnd),
 		Digest: w.Digest(), Checks: r.history.ActionDigests()[:actionsDone], KnownDigits: replay.DigestDigits,
 	}
 	rec.Script.Actions = r.history.Actions()[:actionsDone]
-	rec.Script.Title, rec.Script.Markers = f.Title, f.Markers
 	rec.Script.CutAfter(until)
 	if err := rec.Validate(); err != nil {
 		return nil, err

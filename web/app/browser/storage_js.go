@@ -38,11 +38,7 @@ func (s storage) Load(key string) (value string) {
 
 // listenPageHide stores the state of the page when it is closed or hidden, and tells its room when it is closed.
 func (b *browser) listenPageHide() {
-	savePage := callback.Func(func([]js.Value) {
-		b.page.Store.SaveRun()
-		b.page.Classroom.SaveLocalRun()
-		b.page.Classroom.SaveHistory()
-	})
+	savePage := callback.Func(func([]js.Value) { b.page.Save() })
 	js.Global().Call("addEventListener", "pagehide", savePage)
 	js.Global().Call("addEventListener", "pagehide", callback.Func(func([]js.Value) { b.page.Classroom.SayGoodbye() }))
 	b.document.Call("addEventListener", "visibilitychange", savePage)

@@ -139,6 +139,9 @@ func (mode *roomMode) trackRecording(f frame.Frame) {
 		}
 		mode.unrecorded = nil
 	case frame.Did:
+		if isOwnAction := r.IsPersonal() || f.Member == r.MyNumber; isOwnAction {
+			w.Share.IsOpen = false // its link lacks the action
+		}
 		if f.SameClick && mode.treatAsFork != nil {
 			mode.treatAsFork()
 		}

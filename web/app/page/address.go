@@ -10,6 +10,11 @@ import (
 // StartWith records the address with which the page was opened: the part of a link after #, or "". It is called before
 // there is a worker. Without an address, the page continues the run that was kept for this tab (see HasNoAddress).
 func (p *Page) StartWith(address string) {
+	if address == "" {
+		p.recoverStoredRun()
+	}
+	p.claimStoredRun()
+
 	if id := classroom.RoomIDOf(address); id != "" {
 		p.Classroom.EnterRoom(id)
 		return

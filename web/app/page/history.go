@@ -15,6 +15,7 @@ import (
 const (
 	storageKeyLastEntry = "run.entries" // the highest number that an entry has
 	storageKeyEntry     = "run.entry."  // followed by a slot: the entry's number, a space, and an encoded version
+	storageKeyRunOwner  = "run.shown"   // the number of the entry to which the tab's stored run belongs
 
 	// A browser stores about 5 MB for a tab.
 	entrySlots    = 32
@@ -26,15 +27,9 @@ func entryKey(number int) string { return storageKeyEntry + strconv.Itoa(number%
 // SwitchHistoryEntry stores the open run for the history entry that the browser is leaving, and makes another entry the
 // current one. number is 0 for an entry that is new to the page. The browser must keep the result in that entry.
 func (p *Page) SwitchHistoryEntry(number int) int {
-	if p.historyEntry != 0 {
-		var saved string
-		if v, ok := p.UnaddressedVersion(); ok {
-			saved = v.Encode()
-		}
-		if len(saved) > entryBytesMax {
-			saved = "" // Undo still leads back to it
-		}
-		p.Storage.Store(entryKey(p.historyEntry), strconv.Itoa(p.historyEntry)+" "+saved)
+	isStarting := p.historyEntry == 0
+	if !isStarting {
+		p.saveHistoryEntry()
 	}
 	if number == 0 {
 		last, _ := strconv.Atoi(p.Storage.Load(storageKeyLastEntry))
@@ -42,14 +37,55 @@ func (p *Page) SwitchHistoryEntry(number int) int {
 		p.Storage.Store(storageKeyLastEntry, strconv.Itoa(number))
 	}
 	p.historyEntry = number
+	if !isStarting { // StartWith still needs the previous owner
+		p.claimStoredRun()
+	}
 	return number
+}
+
+// saveHistoryEntry stores the open run for the current history entry, unless its address holds it.
+func (p *Page) saveHistoryEntry() {
+	var saved string
+	if v, ok := p.UnaddressedVersion(); ok {
+		saved = v.Encode()
+	}
+	if len(saved) > entryBytesMax {
+		saved = "" // Undo still leads back to it
+	}
+	p.Storage.Store(entryKey(p.historyEntry), strconv.Itoa(p.historyEntry)+" "+saved)
+}
+
+// loadHistoryEntry returns the run that was saved for the current history entry, and whether there is one.
+func (p *Page) loadHistoryEntry() (workspace.Version, bool) {
+	line := strings.TrimPrefix(p.Storage.Load(entryKey(p.historyEntry)), strconv.Itoa(p.historyEntry)+" ")
+	return workspace.DecodeVersion(line) // fails if a later entry has taken the slot
+}
+
+// claimStoredRun records that the tab's stored run belongs to the current history entry from now on.
+func (p *Page) claimStoredRun() { p.Storage.Store(storageKeyRunOwner, strconv.Itoa(p.historyEntry)) }
+
+// recoverStoredRun stores the run of the current history entry again, if another page has been shown in this tab since.
+// After a mere reload, the stored run is at least as recent as that of the entry.
+func (p *Page) recoverStoredRun() {
+	isReload := p.Storage.Load(storageKeyRunOwner) == strconv.Itoa(p.historyEntry)
+	if saved, ok := p.loadHistoryEntry(); ok && !isReload {
+		p.Store.ReplaceRun(saved)
+	}
+}
+
+// Save stores all that a reload or Back needs. It is called when the page is hidden, shown again or left.
+func (p *Page) Save() {
+	p.Store.RewriteRun()
+	p.claimStoredRun()
+	p.saveHistoryEntry()
+	p.Classroom.SaveLocalRun()
+	p.Classroom.SaveHistory()
 }
 
 // ShowHistoryEntry shows the current history entry after the visitor has pressed Back or Forward, or edited the address
 // bar. from and to are the addresses before and after that.
 func (p *Page) ShowHistoryEntry(from, to string) {
-	line := strings.TrimPrefix(p.Storage.Load(entryKey(p.historyEntry)), strconv.Itoa(p.historyEntry)+" ")
-	saved, ok := workspace.DecodeVersion(line) // fails if a later entry has taken the slot
+	saved, ok := p.loadHistoryEntry()
 	switch {
 	case from == to && (!ok || slices.Equal(saved.Scripts, p.Scripts())): // only an anchor has changed
 	case ok:

@@ -99,11 +99,15 @@ func TestRandomVisitors(t *testing.T) {
 					d = changes[below(len(changes))]
 				}
 				isChange = isChange && p.Requests.WaitingCount() == 0 // a request that waits is another act
+				if below(3) == 0 {
+					pressShare(p)
+				}
 				t.Log(d.name)
 				p.Acted(func() { d.do(p, below(1000)) })
 				p.Pause()
 				p.Acted(func() { p.Tick(0) }) // may send a request that has waited
 				checkRuns(p)
+				checkOfferedLink(p)
 				if after := p.Version(); isChange && after.Scripts != before.Scripts && below(4) == 0 {
 					p.Acted(p.History.Undo)
 					pagetest.Expect(t, "the runs after Undo", p.Version().Scripts, before.Scripts)
@@ -118,6 +122,7 @@ func TestRandomVisitors(t *testing.T) {
 					t.Fatalf("at %v of\n%s", p.Player.T(), p.Version().Scripts)
 				}
 			}
+			p.CloseDialogs()
 			checkLink(p)
 		})
 	}
@@ -170,6 +175,29 @@ func checkReload(p *pagetest.Visitor) {
 			}
 		}
 	}
+}
+
+// pressShare opens the Share dialog, and leaves it open.
+func pressShare(p *pagetest.Visitor) {
+	if !p.Share.IsOpen {
+		p.T.Log("share")
+		p.Acted(p.ToggleShare)
+	}
+}
+
+// checkOfferedLink checks that the link in the Share dialog, if that is open, has the setup and the actions of the run
+// on the screen. The script may have more actions, which lie beyond all that was shown.
+func checkOfferedLink(p *pagetest.Visitor) {
+	p.T.Helper()
+	if !p.Share.IsOpen || !p.Share.HasLink {
+		return
+	}
+
+	linesOf := func(script string) string {
+		return scenario.Edit(script, func(s *scenario.Script) { s.CutAfter(p.Player.End()) })
+	}
+	receiver := pagetest.LoadAt(p.T, p.Share.Link.Code+pagetest.InPlayground, pagetest.Storage{})
+	pagetest.Expect(p.T, "the run of the link on offer", linesOf(receiver.Side().Script), linesOf(p.Share.Side().Script))
 }
 
 // checkLink checks that the link of the focused run opens it for somebody else, and that their page finds it the same.

@@ -82,6 +82,9 @@ func (s *Share) StoreOrigin() {
 	}
 }
 
+// ForgetStoredOrigin makes the next StoreOrigin write its values, even if they are not new.
+func (s *Share) ForgetStoredOrigin() { s.storedOrigin = nil }
+
 // BeginRun records the origin of a script, which may be nil, and returns the command that opens the script as the player's
 // first run. An unchanged recording is opened by its link, so that the worker verifies it again.
 func (s *Share) BeginRun(script string, origin *Origin) frame.Frame {

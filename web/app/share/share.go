@@ -101,7 +101,11 @@ func (s *Share) OpenForRun(until consensus.Time, isOwnRun bool) {
 	if s.Platform != nil && s.HasServer() {
 		s.Platform.AskShortLinks(func(refused bool) { s.linksRefused = refused })
 	}
-	s.FindSites(func() { s.makeLink(until, isOwnRun, firstLink) })
+	s.FindSites(func() {
+		if s.IsOpen { // otherwise the run may have changed, and the address bar would get a link that ends too early
+			s.makeLink(until, isOwnRun, firstLink)
+		}
+	})
 }
 
 // The values for the parameter isRenewal of makeLink.

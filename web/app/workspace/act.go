@@ -125,6 +125,7 @@ func (ac *Actions) SendAct(a Act) {
 // handleActed adds a confirmed action to the script. If the action has changed the past, a notice offers to undo it.
 func (ac *Actions) handleActed(s *player.Side, at consensus.Time, acted frame.Acted) {
 	ac.ws.Player.DropNotices(player.NoticeError, player.NoticeInfo)
+	ac.ws.Share.IsOpen = false // its link lacks the action
 	ac.ws.Player.DropMarkersAfter(at)
 	ac.ws.Player.ResumeUnlessHeld()
 	if s.Selected.Step > s.Cursor.Events { // the action replaces that step

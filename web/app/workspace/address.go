@@ -3,6 +3,7 @@ package workspace
 import (
 	"strings"
 
+	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/live/frame"
 	"parley/web/app/player"
@@ -111,12 +112,24 @@ func (w *Workspace) ToggleShareRun() {
 // ShareSide fills the dialog with the run of a side. A link holds one run, so in a comparison the visitor chooses.
 func (w *Workspace) ShareSide(s *player.Side) {
 	w.Share.SideIndex, w.Share.Stage = s.Number, w.Stage(s)
-	w.Share.OpenForRun(w.ShownVersion().Goal.Frontier, w.Store.showsOwnRun())
+	w.Share.OpenForRun(w.linkEnd(), w.Store.showsOwnRun())
+}
+
+// linkEnd returns the moment up to which a link holds the run. The playground computes a script to its last line when it
+// opens it. In tabs, the run only gets there by playing.
+func (w *Workspace) linkEnd() consensus.Time {
+	frontier := w.ShownVersion().Goal.Frontier
+	if inTabs := w.Traits().CanEdit && !w.Traits().CanSimulate; !inTabs {
+		return frontier
+	}
+
+	script := scenario.Script{Actions: scenario.ActionsOf(w.Side().Script), Markers: w.Player.Markers}
+	return max(frontier, script.LastLineTime())
 }
 
 // SetRunTitle sets the title that was typed, and makes the link again.
 func (w *Workspace) SetRunTitle(text string) {
-	w.Share.SetTitle(text, w.ShownVersion().Goal.Frontier, w.Store.showsOwnRun())
+	w.Share.SetTitle(text, w.linkEnd(), w.Store.showsOwnRun())
 }
 
 // Pause pauses the run until the next action, if the visitor owns it.

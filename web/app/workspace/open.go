@@ -129,6 +129,7 @@ func (w *Workspace) resetRunState() {
 	w.Player.Level = 0
 	w.Actions.declinedCures = nil
 	w.Popover.Close()
+	w.Share.IsOpen = false // its link holds the previous run
 	if !w.Opening.IsHandover {
 		w.Requests.Clear()
 	}

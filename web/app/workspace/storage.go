@@ -124,6 +124,25 @@ func (st *Store) SaveRun() {
 	st.storeIfChanged(storageKeySpeed, strconv.Itoa(int(st.ws.Player.Speed)))
 }
 
+// RewriteRun is like SaveRun, but also writes the values that have not changed. Another page of this tab may have replaced
+// them while the browser kept this one for its Back button.
+func (st *Store) RewriteRun() {
+	clear(st.storedValues)
+	st.ws.Share.ForgetStoredOrigin()
+	st.SaveRun()
+}
+
+// ReplaceRun makes a decoded version the stored run of this tab. It must be called before the first run is opened.
+func (st *Store) ReplaceRun(v Version) {
+	fields := v.fields()
+	if v.Origin != nil {
+		fields[share.AddressKey], fields[share.ChangedKey] = v.Origin.Address, "yes"
+	}
+	for _, key := range append(versionKeys[:], share.AddressKey, share.ChangedKey, storageKeyPreviousRun) {
+		st.ws.Storage.Store(key, fields[key])
+	}
+}
+
 // restoreRun opens the run that is stored for this tab, with its undo history and its comparison. It reports whether there
 // is one.
 func (st *Store) restoreRun() bool {

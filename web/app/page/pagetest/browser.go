@@ -66,9 +66,19 @@ func (b *Browser) Close(p *Visitor) {
 }
 
 // Reload reloads a tab, and returns its new page.
-func (b *Browser) Reload(p *Visitor) *Visitor {
-	p.Store.SaveRun()
-	p.Classroom.SaveHistory()
+func (b *Browser) Reload(p *Visitor) *Visitor { return b.LoadEntry(p, 0) }
+
+// Follow opens an address as a new page in the same tab, and returns that page.
+func (b *Browser) Follow(p *Visitor, address string) *Visitor {
+	h := p.history
+	h.entries = append(h.entries[:h.index+1], historyEntry{address: address})
+	return b.LoadEntry(p, 1)
+}
+
+// LoadEntry is like [Visitor.Go] for a history entry of another page, which it loads and returns.
+func (b *Browser) LoadEntry(p *Visitor, by int) *Visitor {
+	p.Save()
+	p.history.index += by
 	b.Close(p)
 	b.load(NewVisitor(p.T, p.Stored), p.history)
 	b.Pump()
