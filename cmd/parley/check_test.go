@@ -170,14 +170,6 @@ func TestOwnQuestionMayReferToBuiltInOnes(t *testing.T) {
 	}
 }
 
-func TestFileNames(t *testing.T) {
-	for title, want := range map[string]string{"Two leaders, ../one term?": "two-leaders-one-term", "a" + strings.Repeat("选", 20): "a" + strings.Repeat("选", 19)} {
-		if got := fileNameOf(title); got != want {
-			t.Errorf("the file of %q is %q", title, got)
-		}
-	}
-}
-
 // The pictures of figures are named after their page and their id or title. No id leads out of the folder.
 func TestTheNamesOfPosters(t *testing.T) {
 	dir := t.TempDir()

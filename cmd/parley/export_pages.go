@@ -12,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"unicode"
 
 	"parley/cmd/parley/article"
 	"parley/consensus/catalog"
@@ -106,7 +105,7 @@ func (o *exportOptions) figureOf(ctx context.Context, c *invocation, arg string)
 	if figure, err = s.offlineFigure(ctx, *o); err != nil {
 		return figure, "", wrongInput(err)
 	}
-	return figure, cmp.Or(s.address.Scenario, fileNameOf(figure.Title), "figure"), nil
+	return figure, cmp.Or(s.address.Scenario, offline.FileName(figure.Title), "figure"), nil
 }
 
 // withOwnLesson checks the lesson in a folder. It returns the site with that lesson added, and the lesson's name.
@@ -232,13 +231,4 @@ func (s *source) runForCurrentEngine() (links.Run, error) {
 		recording.Epochs = current
 	}
 	return links.Read(recording.Text())
-}
-
-const fileNameBytesMax = 60
-
-// fileNameOf turns the title of a run into the name of a file, without an extension.
-func fileNameOf(title string) string {
-	words := strings.FieldsFunc(strings.ToLower(title), func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) })
-	name := strings.Join(words, "-")
-	return strings.ToValidUTF8(name[:min(len(name), fileNameBytesMax)], "")
 }

@@ -2,9 +2,11 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"io"
+	"mime"
 	"net/http"
 	"regexp"
 	"strings"
@@ -82,19 +84,41 @@ func TestReplayOfAShortLink(t *testing.T) {
 	}
 }
 
-// TestWholePage asks for a page that needs no server.
+// TestWholePage asks for a page that needs no server. Like an exported one, it has no link to this computer.
 func TestWholePage(t *testing.T) {
 	origin := serve(t)
 	r, page := fetch(t, "GET", origin+"/s/raft-leader-crash.html?t=m3&mode=play", "")
-	if r.StatusCode != 200 || r.Header.Get("Content-Disposition") != `attachment; filename="raft-leader-crash.html"` {
+	if r.StatusCode != 200 || r.Header.Get("Content-Disposition") != `attachment; filename=raft-leader-crash.html` {
 		t.Errorf("%d, %v", r.StatusCode, r.Header)
 	}
-	if want := parley("", "export", "-format", "html", "-site", origin, "/s/raft-leader-crash?t=m3&mode=play").stdout; page != want {
+	if want := parley("", "export", "-format", "html", "/s/raft-leader-crash?t=m3&mode=play").stdout; page != want {
 		t.Errorf("the page has %d bytes, and parley export makes %d", len(page), len(want))
 	}
 	for path, says := range map[string]string{"?t=m99": "markers m1 to m8", "?view=cinema": "The view must be one or more of"} {
 		if r, body := fetch(t, "GET", origin+"/s/raft-leader-crash.html"+path, ""); r.StatusCode/100 != 4 || !strings.Contains(body, says) {
 			t.Errorf("%s: %d, %.200s", path, r.StatusCode, body)
+		}
+	}
+}
+
+func TestASavedPageIsNamedAfterItsTitle(t *testing.T) {
+	origin := serve(t, "-data", t.TempDir())
+	for titleLine, name := range map[string]string{"title Two leaders?\n": "two-leaders", "title 两个领导者\n": "两个领导者", "": ""} {
+		link := parley(titleLine+"nodes 3\nfor 10ms\n", "run", "-format", "link", "-").stdout
+		_, body := fetch(t, "POST", origin+"/s", link)
+		var made struct{ ID string }
+		if err := json.Unmarshal([]byte(body), &made); err != nil || made.ID == "" {
+			t.Fatalf("%v: %s", err, body)
+		}
+
+		want := cmp.Or(name, made.ID) + ".html"
+		r, page := fetch(t, "GET", origin+"/s/"+made.ID+".html", "")
+		_, params, _ := mime.ParseMediaType(r.Header.Get("Content-Disposition"))
+		if params["filename"] != want || !strings.Contains(page, "href='"+want+"'") {
+			t.Errorf("the file is named %q, and it or its HTML for an article differs from %q", params["filename"], want)
+		}
+		if strings.Contains(page, origin) {
+			t.Errorf("%s refers to %s", want, origin)
 		}
 	}
 }

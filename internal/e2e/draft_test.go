@@ -65,7 +65,7 @@ func TestExtendedAuthor(t *testing.T) {
 	// The figure is also a file that needs no server.
 	Eval[bool](p, `(parley.outside.save = async (name, type, file) => { window.saved = [name, type, file]; }, true)`)
 	p.Click(`[data-page="save"]`)
-	p.Wait(`window.saved?.[0].endsWith(".html") && saved[1] === "text/html" && saved[2].startsWith("<!doctype html>") && saved[2].includes("<title>Twice")`)
+	p.Wait(`window.saved?.[0] === "twice.html" && saved[1] === "text/html" && saved[2].startsWith("<!doctype html>") && saved[2].includes("<title>Twice")`)
 	p.Wait(`document.querySelector("#draft-saved")?.value.includes("href='" + saved[0] + "'")`)
 
 	// The preview shows the figure as readers get it.

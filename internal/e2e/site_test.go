@@ -134,7 +134,7 @@ func TestExtendedEmbeddingGuideUsesItsOwnSite(t *testing.T) {
 	tier.Extended.Require(t)
 	t.Parallel()
 	p := Open(t, "/docs/embed")
-	p.Wait(`document.querySelector("article pre")?.textContent.includes(location.origin + "/embed.js") === true`)
+	p.Wait(`[...document.querySelectorAll("article pre")].some(pre => pre.textContent.includes(location.origin + "/embed.js"))`)
 	p.Wait(`document.querySelector("article parley-play")?.shadowRoot?.querySelector("img").naturalWidth > 0`)
 }
 

@@ -1,15 +1,18 @@
 package links
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"html"
+	"mime"
 	"net/http"
 	"strconv"
 	"strings"
 
 	"parley/internal/phrase"
+	"parley/server/internal/client"
 	"parley/server/internal/respond"
 	"parley/server/picture/offline"
 	"parley/server/picture/poster"
@@ -30,9 +33,18 @@ func (h *Handler) serveDownload(w http.ResponseWriter, r *http.Request, id strin
 	if err != nil {
 		return err
 	}
+
+	// The page is made to be published, so it must not link to its author's computer.
+	homeURL := h.config.Address.OriginOf(r)
+	if client.IsLocalOrigin(homeURL) {
+		homeURL = ""
+	}
+
+	var fileName string
 	var before, programs, after []byte
 	refusal := h.workOnRun(h.config.LongWork, r, id, func(ctx context.Context, run Run) {
-		before, after, err = h.offlinePage(ctx, id, run, look, h.config.Address.OriginOf(r))
+		fileName = downloadName(id, &run)
+		before, after, err = h.offlinePage(ctx, fileName, run, look, homeURL)
 		if err == nil {
 			programs, err = h.offlinePrograms()
 		}
@@ -45,16 +57,24 @@ func (h *Handler) serveDownload(w http.ResponseWriter, r *http.Request, id strin
 	}
 	return h.whileSending(r, len(before)+len(after), func() error {
 		// It is sent as a file, because this site's Content-Security-Policy would block its scripts.
-		w.Header().Set("Content-Disposition", `attachment; filename="`+id+`.html"`)
+		w.Header().Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": fileName}))
 		w.Header().Set("Content-Type", "application/octet-stream")
 		respond.Send(w, r, http.StatusOK, before, programs, after)
 		return nil
 	})
 }
 
+// downloadName returns the name of the file for a run: that of its scenario, or its title, or else its ID.
+func downloadName(id string, run *Run) string {
+	if _, isScenario := FindScenario(id); isScenario {
+		return id + ".html"
+	}
+	return cmp.Or(offline.FileName(run.Script.Title), id) + ".html"
+}
+
 // offlinePage returns the figure of a run as one HTML file, without the script that all downloads share
 // (Handler.offlinePrograms). That script belongs between the two results.
-func (h *Handler) offlinePage(ctx context.Context, id string, run Run, look Look, homeURL string) (before, after []byte, err error) {
+func (h *Handler) offlinePage(ctx context.Context, fileName string, run Run, look Look, homeURL string) (before, after []byte, err error) {
 	if run.HasOtherEpoch {
 		return nil, nil, errors.New("it was recorded with a different version of the algorithm than the page would include")
 	}
@@ -62,7 +82,7 @@ func (h *Handler) offlinePage(ctx context.Context, id string, run Run, look Look
 	if err != nil {
 		return nil, nil, err
 	}
-	return f.SplitAtPrograms(id + ".html")
+	return f.SplitAtPrograms(fileName)
 }
 
 // Figure returns a figure that shows a run and needs no server. homeURL is the site that the figure links to, or ""

@@ -68,7 +68,7 @@ func TestDownloadsShareTheirPrograms(t *testing.T) {
 			t.Fatalf("download %d gets the status %d", i+1, status)
 		}
 	}
-	if r, _ := ask(h, "HEAD", "/s/raft-leader-crash.html", ""); r.Header.Get("Content-Disposition") != `attachment; filename="raft-leader-crash.html"` {
+	if r, _ := ask(h, "HEAD", "/s/raft-leader-crash.html", ""); r.Header.Get("Content-Disposition") != `attachment; filename=raft-leader-crash.html` {
 		t.Errorf("a download has the header %v", r.Header)
 	}
 }

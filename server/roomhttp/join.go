@@ -3,8 +3,6 @@ package roomhttp
 import (
 	"errors"
 	"net/http"
-	"net/netip"
-	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -75,7 +73,7 @@ func (h *Handler) serveJoin(w http.ResponseWriter, r *http.Request) error {
 		w.Header().Set("Cache-Control", "no-store")
 		w.Header().Set("Location", "r/"+id) // relative, because the site may have a path
 		// The operator may have changed the origins since. A site on the teacher's localhost is out of a phone's reach.
-		if h.isAllowedSite(site) && (!isLocal(site) || isLocal(h.config.Address.OriginOf(r))) {
+		if h.isAllowedSite(site) && (!client.IsLocalOrigin(site) || client.IsLocalOrigin(h.config.Address.OriginOf(r))) {
 			w.Header().Set("Location", site+"?room="+id)
 		}
 		w.WriteHeader(http.StatusSeeOther)
@@ -96,7 +94,7 @@ func (h *Handler) serveCodeForm(w http.ResponseWriter, r *http.Request, status i
 // if only this machine can reach the server.
 func (h *Handler) listSites(w http.ResponseWriter, r *http.Request) error {
 	origins := []string{h.config.Address.OriginOf(r)}
-	if h.config.Sites != nil && isLocal(origins[0]) {
+	if h.config.Sites != nil && client.IsLocalOrigin(origins[0]) {
 		origins = []string{}
 		// Only a client on this machine may learn the machine's addresses.
 		if client := h.config.Client(r); strings.HasPrefix(client, "127.") || client == ipv6LoopbackClient {
@@ -107,16 +105,4 @@ func (h *Handler) listSites(w http.ResponseWriter, r *http.Request) error {
 		Sites []string `json:"sites"`
 	}{origins}))
 	return nil
-}
-
-// isLocal reports whether an origin can be reached only from this machine.
-func isLocal(origin string) bool {
-	u, err := url.Parse(origin)
-	if err != nil {
-		return false
-	}
-	if ip, err := netip.ParseAddr(u.Hostname()); err == nil {
-		return ip.IsLoopback() || ip.IsUnspecified()
-	}
-	return u.Hostname() == "localhost"
 }

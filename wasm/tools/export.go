@@ -21,9 +21,9 @@ import (
 
 // web/static/files.js calls these functions:
 //
-//	parleyMake(frames, order)                                 makes a file; see makeFile
-//	parleyDraft(frames, site, code, example, static, format)  opens the editor of figures, see figureedit.New
-//	parleyEdit(what, value)                                   changes the figure in the editor, see Draft.HandleCommand
+//	parleyMake(frames, order)                                        makes a file; see makeFile
+//	parleyDraft(frames, site, code, example, static, local, format)  opens the editor of figures, see figureedit.New
+//	parleyEdit(what, value)                                          changes the figure in the editor, see Draft.HandleCommand
 //
 // Frames and files are Uint8Arrays. parleyDraft and parleyEdit return an object that draft.js shows. After an error, a
 // function returns the message as a string.
@@ -80,7 +80,8 @@ func openEditor(args []js.Value) any {
 	editedFigure.Rasterize = rasterize
 	editedFigure.Resume(previous)
 	editedFigure.IsStatic = args[4].Bool()
-	editedFigure.HandleCommand("format", args[5].String())
+	editedFigure.IsLocal = args[5].Bool()
+	editedFigure.HandleCommand("format", args[6].String())
 	return editorState(editedFigure)
 }
 

@@ -146,7 +146,7 @@ async function keep() {
     await (id ? edit(`short ${code}`, id) : edit("refused", why));
 }
 
-// copy puts the text of a field on the clipboard. Articles get the short link of the run.
+// copy puts the text of a field on the clipboard. Articles get the short link of the run, if readers can reach it.
 async function copy(id) {
     const text = async () => {
         await last;
@@ -181,8 +181,10 @@ async function save() {
         return;
     }
     const file = await answer.text();
-    outside.save(/[\w-]+\.html/.exec(address)[0], "text/html", file);
-    edit(`saved ${address}`, /<!--.*\n(.*)\n-->/.exec(file)[1]);
+    const html = /<!--.*\n(.*)\n-->/.exec(file)[1];
+    const name = /href='(.*?)'/.exec(html)[1];
+    outside.save(name, "text/html", file);
+    edit(`saved ${address}`, html);
 }
 
 // picture saves the still that the preview shows, or a GIF. That is encoded a few frames at a time, so Cancel gets through.
@@ -279,7 +281,7 @@ function type(event) {
 
 // parleyDraft opens the editor with a run, see share.Outside. says has the texts "loading", "failed" and
 // "close".
-window.parleyDraft = (frames, site, code, example, own, format, says) => {
+window.parleyDraft = (frames, site, code, example, own, isLocal, format, says) => {
     dialog = document.createElement("dialog");
     dialog.className = "draft";
     dialog.toggleAttribute("data-own", own);
@@ -296,5 +298,5 @@ window.parleyDraft = (frames, site, code, example, own, format, says) => {
     say(words.loading);
     // A server that stores no new runs is of no more use to a figure than a static copy.
     const isStatic = outside.refusesShortLinks || Boolean(document.querySelector("meta[name=parley-relay]"));
-    ask({draft: [frames, site, code, example, isStatic, format]});
+    ask({draft: [frames, site, code, example, isStatic, isLocal, format]});
 };

@@ -2,6 +2,8 @@ package client
 
 import (
 	"net/http"
+	"net/netip"
+	"net/url"
 	"strings"
 )
 
@@ -33,4 +35,16 @@ func (a Address) WithHSTS(next http.Handler) http.Handler {
 		}
 		next.ServeHTTP(w, r)
 	})
+}
+
+// IsLocalOrigin reports whether an origin can be reached only from this machine.
+func IsLocalOrigin(origin string) bool {
+	u, err := url.Parse(origin)
+	if err != nil {
+		return false
+	}
+	if ip, err := netip.ParseAddr(u.Hostname()); err == nil {
+		return ip.IsLoopback() || ip.IsUnspecified()
+	}
+	return u.Hostname() == "localhost"
 }

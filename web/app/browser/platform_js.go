@@ -114,8 +114,8 @@ func (o *outside) ExportFile(frames [][]byte, request share.ExportRequest, done 
 	}, request.FileName, request.MediaType, texts.Get("export.no-tools"))
 }
 
-func (o *outside) OpenFigureEditor(frames [][]byte, site, linkCode, scenarioName string, isOwnRun bool, pictureFormat string) {
-	o.Call("draft", arraysOf(frames), site, linkCode, scenarioName, isOwnRun, pictureFormat, map[string]any{
+func (o *outside) OpenFigureEditor(frames [][]byte, site, linkCode, scenarioName string, isOwnRun, isLocal bool, pictureFormat string) {
+	o.Call("draft", arraysOf(frames), site, linkCode, scenarioName, isOwnRun, isLocal, pictureFormat, map[string]any{
 		"loading": texts.Get("figure.not-yet"), "failed": texts.Get("boot.load"), "close": texts.Get("pop.close"),
 	})
 }

@@ -22,7 +22,7 @@ type downloads struct {
 
 func (d *downloads) SaveFile(_, _, text string) { d.given = append(d.given, text) }
 
-func (d *downloads) OpenFigureEditor(_ [][]byte, _, code, _ string, _ bool, _ string) {
+func (d *downloads) OpenFigureEditor(_ [][]byte, _, code, _ string, _, _ bool, _ string) {
 	d.given = append(d.given, code)
 }
 

@@ -39,9 +39,10 @@ type Platform interface {
 	ExportFile(frames [][]byte, request ExportRequest, done func(why string))
 	// OpenFigureEditor opens the editor of figures (package figureedit) with a run. scenarioName is "" unless the run is in
 	// the library of scenarios. If isOwnRun is true, the page opens the run with its new captions when the editor is
-	// closed. The figure's addresses begin with siteURL. linkCode may be followed by a view parameter.
+	// closed. The figure's addresses begin with siteURL, which others cannot reach if isLocal is true.
+	// linkCode may be followed by a view parameter.
 	// pictureFormat is that of the picture to show first, or "" to make a figure for an article.
-	OpenFigureEditor(frames [][]byte, siteURL, linkCode, scenarioName string, isOwnRun bool, pictureFormat string)
+	OpenFigureEditor(frames [][]byte, siteURL, linkCode, scenarioName string, isOwnRun, isLocal bool, pictureFormat string)
 }
 
 // Share is the dialog that offers the run to others. It also holds the origin of the run.
@@ -234,7 +235,8 @@ func (s *Share) openEditor(isOwnRun bool, pictureFormat string) {
 		s.IsOpen = false
 		reopensRun := isOwnRun && !s.player.IsComparing() // that would end the comparison
 		code := s.Link.Code + s.Stage.LinkParameter()
-		s.Platform.OpenFigureEditor(s.encodeRun(s.Side()), s.Site(), code, s.ScenarioName(), reopensRun, pictureFormat)
+		isLocal := s.WhyUnreachable() != ""
+		s.Platform.OpenFigureEditor(s.encodeRun(s.Side()), s.Site(), code, s.ScenarioName(), reopensRun, isLocal, pictureFormat)
 	})
 }
 

@@ -46,7 +46,7 @@ func (o *Platform) HostRoom(script string, done func(classroom.CreatedRoom)) {
 	o.Script, o.Hosted = script, done
 }
 
-func (o *Platform) OpenFigureEditor(frames [][]byte, site, code, example string, _ bool, _ string) {
+func (o *Platform) OpenFigureEditor(frames [][]byte, site, code, example string, _, _ bool, _ string) {
 	o.Draft.frames, o.Draft.Site, o.Draft.code, o.Draft.example = frames, site, code, example
 }
 

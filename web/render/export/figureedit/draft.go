@@ -22,6 +22,8 @@ import (
 type Draft struct {
 	// IsStatic is set if the site is a static copy, which stores no runs and draws no pictures.
 	IsStatic bool
+	// IsLocal is set if only the author's computer can reach the site, so an article must not depend on it.
+	IsLocal bool
 	// Rasterize renders PNGs and the frames of GIFs.
 	Rasterize slide.Rasterizer
 	// File is the still in the preview, or the GIF or poster that the last command finished, or nil.
@@ -146,6 +148,7 @@ func (d *Draft) HandleCommand(command, value string) {
 		d.shortID, d.shortenedCode = value, argument
 	case "saved":
 		d.savedHTML, d.savedAddress = value, argument
+		d.focusFieldID = "draft-saved" // the button may be a screen away from it
 	case "copied":
 		d.copiedFieldID = value
 	case "refused":

@@ -183,6 +183,57 @@ func TestAShortLinkBelongsToTheFigureThatWasSent(t *testing.T) {
 	}
 }
 
+func TestAFigureFromALocalServerDoesNotDependOnIt(t *testing.T) {
+	for _, format := range []string{"html", "mdx", "markdown", "iframe"} {
+		local, static := newDraft(t), newDraft(t)
+		local.IsLocal, static.IsStatic = true, true
+		local.HandleCommand("form", format)
+		static.HandleCommand("form", format)
+		if !local.HasCompleteSnippet() {
+			t.Errorf("%s waits for a short link", format)
+		}
+
+		local.HandleCommand("short "+local.LinkCode(), "abc") // saving the page stores the run
+		if got := local.Snippet(); got != static.Snippet() || !strings.Contains(got, "#"+local.LinkCode()) {
+			t.Errorf("%s differs from that of a static site: %.300s", format, got)
+		}
+		if got := local.OfflineAddress(); got != "/s/abc.html" {
+			t.Errorf("the single page is at %q", got)
+		}
+	}
+}
+
+func TestTheMainButtonGivesWhatReadersCanLoad(t *testing.T) {
+	mainButton := regexp.MustCompile(`class="main" data-page="(\w+)`)
+	for _, c := range []struct {
+		isLocal, isStatic bool
+		want              string
+	}{{false, false, "copy"}, {false, true, "copy"}, {true, false, "save"}, {true, true, "copy"}} {
+		d := newDraft(t)
+		d.IsLocal, d.IsStatic = c.isLocal, c.isStatic
+		form := d.Form()
+		for _, button := range mainButton.FindAllStringSubmatch(form, -1) {
+			if button[1] != c.want {
+				t.Errorf("%+v: a main button does %q", c, button[1])
+			}
+		}
+		if warns := strings.Contains(form, "cannot reach this server"); warns != c.isLocal {
+			t.Errorf("%+v: the form warns: %t", c, warns)
+		}
+	}
+}
+
+func TestCaptionLinksComeOnlyWithASnippetThatObeysThem(t *testing.T) {
+	d := newDraft(t)
+	d.HandleCommand("suggest", "")
+	for format, want := range map[string]bool{"html": true, "mdx": true, "markdown": false, "iframe": false, "script": false} {
+		d.HandleCommand("form", format)
+		if got := strings.Contains(d.Form(), "data-parley-goto"); got != want {
+			t.Errorf("%s has links to captions: %t, want %t", format, got, want)
+		}
+	}
+}
+
 func TestAFigureEndsWithinItsRun(t *testing.T) {
 	d := newDraft(t)
 	d.original.End = 99_999_000

@@ -67,10 +67,29 @@ func (d *Draft) Form() string {
 	if d.pictureFormat != "" {
 		return d.pictureForm()
 	}
-	copyButton := fillHTML(`<button type="button" class="main" data-page="copy draft-snippet">{copy}</button>`,
+
+	mainButton := fillHTML(`<button type="button" class="main" data-page="copy draft-snippet">{copy}</button>`,
 		"copy", d.copyLabel("draft-snippet", "draft.copy.figure"))
-	return d.header("draft.title", copyButton) + d.partsSection() + d.previewSection() + d.rangeSection() +
-		d.captionsSection() + d.lookSection() + d.exportSection()
+	exports := d.snippetSection("draft.copy") + d.pageSection("draft.whole")
+	if d.prefersPage() {
+		mainButton = fillHTML(`<button type="button" class="main" data-page="save">{draft.save.figure}</button>`)
+		exports = d.pageSection("draft.copy") + d.snippetSection("draft.copy.site")
+	}
+
+	return d.header("draft.title", mainButton) + d.localSection() + d.partsSection() + d.previewSection() + d.rangeSection() +
+		d.captionsSection() + d.lookSection() + exports
+}
+
+// prefersPage reports whether the form's main result is the single page, rather than a snippet that needs a Parley site.
+func (d *Draft) prefersPage() bool { return d.IsLocal && !d.IsStatic }
+
+// localSection returns the notice that readers cannot reach this site, or "" if they can.
+func (d *Draft) localSection() string {
+	if !d.IsLocal {
+		return ""
+	}
+	return fillHTML(`<section><p id="draft-local">{draft.local} ` +
+		`<a class="question" href="docs/embed" target="_blank">{share.guide}</a></p></section>`)
 }
 
 // header returns the heading with the buttons that stay in view, and the problem with the last command.
@@ -205,9 +224,14 @@ func (d *Draft) lookDropDown(name string) string {
 	return dropDown(name, texts.Get("draft."+name), *chosen, choices)
 }
 
-// exportSection returns the snippets that the author can copy, and the button that saves the figure.
-func (d *Draft) exportSection() string {
-	html := fillHTML(`<section><h3>{draft.copy}</h3><div class="forms" role="group" aria-label="{draft.form}">`)
+// snippetSection returns the snippets that the author can copy, which load the figure from a Parley site.
+func (d *Draft) snippetSection(titleKey string) string {
+	html := fillHTML(`<section><h3>{title}</h3>`, "title", texts.Get(titleKey))
+	if d.IsLocal {
+		html += fillHTML(`<p class="aside">{note}</p>`, "note", texts.Get("draft.copy.local", "url", d.siteURL))
+	}
+
+	html += fillHTML(`<div class="forms" role="group" aria-label="{draft.form}">`)
 	for _, f := range append(snippet.Forms[:], scriptFormat) {
 		html += fillHTML(`<button type="button" data-do="form" value="{form}" aria-pressed="{on}">{title}</button>`,
 			"form", f, "on", strconv.FormatBool(f == d.snippetFormat), "title", texts.Get("share."+f))
@@ -215,17 +239,18 @@ func (d *Draft) exportSection() string {
 	note := texts.Get("draft.copy.says")
 	if d.hasPosterFile() {
 		note = texts.Get("draft.poster.saved", "file", d.PosterName())
-	} else if d.IsStatic {
+	} else if !d.usesServer() {
 		note = texts.Get("draft.copy.static")
 	}
 	html += fillHTML(`</div>`+
-		`<textarea id="draft-snippet" readonly rows="6" spellcheck="false" aria-label="{draft.copy}">{snippet}</textarea>
-<button type="button" class="main" data-page="copy draft-snippet">{copy}</button><p class="aside">{note}</p>`,
+		`<textarea id="draft-snippet" readonly rows="6" spellcheck="false" aria-label="{title}">{snippet}</textarea>
+<button type="button" class="{class}" data-page="copy draft-snippet">{copy}</button><p class="aside">{note}</p>`,
+		"title", texts.Get(titleKey), "class", buttonClass(!d.prefersPage()),
 		"note", note, "snippet", d.Snippet(), "copy", d.copyLabel("draft-snippet", "share.copy"))
 	if d.snippetFormat == "mdx" {
 		html += fillHTML(`<p class="aside">{note}</p>`, "note", texts.Get("draft.copy.mdx", "url", d.siteURL+"/embed.js"))
 	}
-	if d.IsStatic && d.snippetFormat != "iframe" && d.snippetFormat != scriptFormat {
+	if !d.usesServer() && d.snippetFormat != "iframe" && d.snippetFormat != scriptFormat {
 		html += fillHTML(`<button type="button" data-page="poster">{draft.poster}</button>`)
 	}
 	if links := d.CaptionLinks(); links != "" {
@@ -234,18 +259,33 @@ func (d *Draft) exportSection() string {
 <button type="button" data-page="copy draft-links">{copy}</button>`,
 			"links", links, "copy", d.copyLabel("draft-links", "share.copy"))
 	}
+	return html + `</section>`
+}
+
+// pageSection returns the button that saves the figure as a single page, and the HTML that embeds the saved page.
+func (d *Draft) pageSection(titleKey string) string {
+	html := fillHTML(`<section><h3>{title}</h3>`, "title", texts.Get(titleKey))
 	if d.IsStatic {
-		return html + fillHTML(`<h3 class="links">{draft.whole}</h3><p class="aside">{draft.whole.static}</p></section>`)
+		return html + fillHTML(`<p class="aside">{draft.whole.static}</p></section>`)
 	}
-	html += fillHTML(`<h3 class="links">{draft.whole}</h3><p class="aside">{draft.whole.says}</p>
-<button type="button" data-page="save">{draft.whole.save}</button>`)
-	if d.savedHTML != "" && d.savedAddress == d.OfflineAddress() {
+
+	isSaved := d.savedHTML != "" && d.savedAddress == d.OfflineAddress()
+	html += fillHTML(`<p class="aside">{draft.whole.says}</p>
+<button type="button" class="{class}" data-page="save">{draft.whole.save}</button>`, "class", buttonClass(d.prefersPage() && !isSaved))
+	if isSaved {
 		html += fillHTML(`<p class="aside">{draft.whole.saved}</p>
 <textarea id="draft-saved" readonly rows="4" spellcheck="false" aria-label="{draft.whole.saved}">{saved}</textarea>
-<button type="button" data-page="copy draft-saved">{copy}</button>`,
-			"saved", d.savedHTML, "copy", d.copyLabel("draft-saved", "share.copy"))
+<button type="button" class="{class}" data-page="copy draft-saved">{copy}</button>`,
+			"saved", d.savedHTML, "class", buttonClass(d.prefersPage()), "copy", d.copyLabel("draft-saved", "share.copy"))
 	}
 	return html + `</section>`
+}
+
+func buttonClass(isMain bool) string {
+	if isMain {
+		return "main"
+	}
+	return ""
 }
 
 // copyLabel returns the label of the button that copies a field: "Copied" if the field was just copied, or else

@@ -34,28 +34,42 @@ func (d *Draft) LinkCode() string {
 	return code
 }
 
-// address returns the address of the run, and its ID if the server has the run.
-func (d *Draft) address() (address, id string) {
-	code := d.LinkCode()
+// usesServer reports whether a snippet may rely on the server to store the run and to draw its pictures.
+func (d *Draft) usesServer() bool { return !d.IsStatic && !d.IsLocal }
+
+// isScenario reports whether the figure's run is an unedited scenario, which every site has.
+func (d *Draft) isScenario() bool {
+	return d.scenarioName != "" && d.figureEquals(&figure{d.original.Script.Title, d.original.Script.Markers, d.look, d.detail})
+}
+
+// storedID returns the ID under which this site has the run, or "".
+func (d *Draft) storedID() string {
 	switch {
-	case d.scenarioName != "" && d.figureEquals(&figure{d.original.Script.Title, d.original.Script.Markers, d.look, d.detail}):
-		return d.siteURL + "/s/" + d.scenarioName, d.scenarioName
-	case d.shortID != "" && d.shortenedCode == code:
-		return d.siteURL + "/s/" + d.shortID, d.shortID
+	case d.isScenario():
+		return d.scenarioName
+	case d.shortID != "" && d.shortenedCode == d.LinkCode():
+		return d.shortID
 	}
-	return d.siteURL + "/#" + code, ""
+	return ""
+}
+
+// address returns the address of the run for readers, and its ID unless that is a full link.
+func (d *Draft) address() (address, id string) {
+	if id = d.storedID(); id != "" && (d.usesServer() || d.isScenario()) {
+		return d.siteURL + "/s/" + id, id
+	}
+	return d.siteURL + "/#" + d.LinkCode(), ""
 }
 
 // HasCompleteSnippet reports whether the snippet is complete. The HTML formats use a short link if the site can
-// store the run.
+// store the run for readers.
 func (d *Draft) HasCompleteSnippet() bool {
-	_, id := d.address()
-	return id != "" || d.snippetFormat == scriptFormat || d.IsStatic
+	return d.storedID() != "" || d.snippetFormat == scriptFormat || !d.usesServer()
 }
 
 // OfflineAddress returns the address of the figure as a page that needs no server, "" if this server does not have the run.
 func (d *Draft) OfflineAddress() string {
-	_, id := d.address()
+	id := d.storedID()
 	if id == "" {
 		return ""
 	}
@@ -154,13 +168,13 @@ func (d *Draft) Snippet() string {
 		Attributes: append(d.look.Attributes(), snippet.Attribute{Name: "height", Value: d.heightAttribute()}),
 	}
 	switch {
-	case id != "" && !d.IsStatic && d.snippetFormat == "markdown" && d.look.View == "flow":
+	case id != "" && d.usesServer() && d.snippetFormat == "markdown" && d.look.View == "flow":
 		f.Picture = page + ".svg" + d.pictureQuery("") // no figure takes its place, so it can be as high as the story
-	case id != "" && !d.IsStatic:
+	case id != "" && d.usesServer():
 		f.Picture, f.PhonePicture = page+".svg"+d.pictureQuery("width=640"), page+".svg"+d.pictureQuery("width=320")
 	case d.hasPosterFile():
 		f.Picture = "./" + d.PosterName()
-	case d.snippetFormat == "html", d.snippetFormat == "mdx": // Markdown renderers commonly reject SVG in data URLs
+	case d.isElement(): // Markdown renderers commonly reject SVG in data URLs
 		const prefix = "data:image/svg+xml;base64,"
 		f.Picture = prefix + base64.StdEncoding.EncodeToString(d.poster(640))
 		f.PhonePicture = prefix + base64.StdEncoding.EncodeToString(d.poster(320))
@@ -172,6 +186,9 @@ func (d *Draft) Snippet() string {
 	}
 	return f.Snippet(d.snippetFormat)
 }
+
+// isElement reports whether the snippet is a <parley-play> element.
+func (d *Draft) isElement() bool { return d.snippetFormat == "html" || d.snippetFormat == "mdx" }
 
 // PosterName returns the file name under which the snippet expects a saved poster.
 func (d *Draft) PosterName() string { return d.elementID() + ".svg" }
@@ -201,7 +218,12 @@ func (d *Draft) poster(width int) []byte {
 }
 
 // CaptionLinks returns links for the text around the figure: one for each caption within its time range.
+// It returns "" if links cannot control the snippet.
 func (d *Draft) CaptionLinks() string {
+	if !d.isElement() {
+		return ""
+	}
+
 	links := ""
 	for i, caption := range d.captions {
 		if d.isInTimeRange(caption.At) {
