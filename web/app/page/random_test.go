@@ -141,9 +141,16 @@ func checkRuns(p *pagetest.Visitor) {
 		if err != nil {
 			p.T.Fatal(err)
 		}
-		w.RunUntil(p.Player.T(), 0)
+
+		// A room can stop at a moment whose step still waits for a tab.
+		until := p.Player.T()
+		if p.Classroom.Room() != nil && until == p.Player.End() {
+			until--
+		}
+
+		w.RunUntil(until, 0)
 		var digest trace.Digest
-		for i := range s.Run.CountEventsUntil(p.Player.T()) {
+		for i := range s.Run.CountEventsUntil(until) {
 			digest = digest.Add(s.Run.Event(i))
 		}
 		pagetest.Expect(p.T, "the digest of the events so far", digest, w.Digest())

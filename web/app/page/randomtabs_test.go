@@ -75,7 +75,7 @@ func TestRandomVisitorsWithTabs(t *testing.T) {
 			random := consensus.Rand(consensus.Mix(uint64(seed)))
 			below := func(n int) int { return int(random.Below(int64(n))) }
 			b := pagetest.NewBrowser(pagetest.PausedAt(t, "engine "+engine+"\nmachine kv\nnodes 4\nclients 2\nat 60ms request c1: set x 1\n", 200*ms))
-			for step := range 25 {
+			for range 25 {
 				p := b.Tabs[below(len(b.Tabs))]
 				c := tabTools[below(len(tabTools))]
 				switch choice := below(10); {
@@ -89,8 +89,8 @@ func TestRandomVisitorsWithTabs(t *testing.T) {
 					t.Log("go back")
 					p.JumpTo(p.Player.End() / 100 * consensus.Time(below(100)))
 				}
-				sharer := b.Tabs[step%len(b.Tabs)]
-				if step%3 == 0 {
+				sharer := b.Tabs[below(len(b.Tabs))]
+				if below(2) == 0 {
 					pressShare(sharer)
 				}
 				useTool(b, p, c, below(1000))
