@@ -45,6 +45,11 @@ func (p *Page) SwitchHistoryEntry(number int) int {
 
 // saveHistoryEntry stores the open run for the current history entry, unless its address holds it.
 func (p *Page) saveHistoryEntry() {
+	// A link is known a moment before its run arrives. Until then, the previous run would pass for a change to it.
+	if p.IsLoading() && p.Share.Origin() != nil {
+		return
+	}
+
 	var saved string
 	if v, ok := p.UnaddressedVersion(); ok {
 		saved = v.Encode()

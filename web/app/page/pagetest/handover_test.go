@@ -115,6 +115,30 @@ func TestBackAndForwardShowWhatWasOnTheScreen(t *testing.T) {
 	}
 }
 
+// The visitor presses Back after each possible number of frames of a link that is opening.
+func TestBackWhileALinkOpens(t *testing.T) {
+	for frameCount := range 4 {
+		j := beginJourney(t, "raft")
+		j.request()
+		own := j.Version().Scripts
+
+		j.history.Type(j.Page, "s=synod-duelling")
+		e := j.Engines[0]
+		e.Turn()
+		later := e.From[min(frameCount, len(e.From)):]
+		e.From = e.From[:len(e.From)-len(later)]
+		e.Turn()
+		e.From = append(later, e.From...)
+
+		for range 2 {
+			j.Go(-1)
+			Expect(t, "the run after Back", j.Version().Scripts, own)
+			j.Go(1)
+			Expect(t, "the algorithm after Forward", j.Side().Algorithm(), "synod")
+		}
+	}
+}
+
 func TestASharedComparisonSurvivesAReload(t *testing.T) {
 	j := beginJourney(t, "raft")
 	j.toggleCompare()
