@@ -147,7 +147,7 @@ func TestInTheWorldClientsSeeOneMachine(t *testing.T) {
 // A run repeats itself, natively and under js/wasm, and a clone of its World goes on in
 // the same way.
 func TestInTheWorldRunsRepeatThemselves(t *testing.T) {
-	golden := map[string]string{"synod": "598224c731c7bfa1", "multipaxos": "e7143b773f8406d1"}
+	golden := map[string]string{"synod": "d4484728d013bc59", "multipaxos": "7cb93b508f8ed05d"}
 	for _, alg := range both {
 		w := world(t, alg, 77)
 		w.RunUntil(3*consensus.Second, 0)
