@@ -31,7 +31,7 @@ func durableOf(r *Room) durable {
 		pace: r.pace, hurry: r.skipsIdle, key: r.ownerKeyHash, actions: len(r.actions), earlier: len(r.earlierRuns), code: r.code, locked: r.locked,
 	}
 	for i, m := range r.members[:min(len(r.members), len(d.members))] {
-		d.members[i] = memberRecord{Number: m.number, Name: m.name, Secret: m.tokenHash, Held: m.everHeldNodes, Owner: m.isOwner,
+		d.members[i] = memberRecord{Number: m.number, Name: m.name, TokenHash: m.tokenHash, Held: m.everHeldNodes, Owner: m.isOwner,
 			Excused: m.isExcused, HungUpWorker: m.hungUpWorker, SkipsQuestions: m.skipsQuestions}
 	}
 	for i := range r.seats[:min(len(r.seats), len(d.holders))] {

@@ -25,23 +25,23 @@ type roomRecord struct {
 	Digest                  trace.Digest   // the digest of these events
 	Earlier                 []earlierRun
 
-	State  frame.RoomState
-	Rights frame.Rights
-	Pace   uint64
-	Hurry  bool // the room skips periods in which nothing happens
+	State     frame.RoomState
+	Rights    frame.Rights
+	Pace      uint64
+	SkipsIdle bool // the room skips periods in which nothing happens
 
-	Key        tokenHash // the hash of the key that makes a member an owner
-	Code       string
-	Locked     bool
-	NextMember uint32
-	Creator    uint32 // the number of a member; 0 until an owner has joined
-	Members    []memberRecord
-	Seats      []seatRecord
-	Spare      []uint32 // the members who get the additional nodes if a later run has more; 0 for nobody
+	OwnerKeyHash tokenHash // of the key that makes a member an owner
+	Code         string
+	Locked       bool
+	NextMember   uint32
+	Creator      uint32 // the number of a member; 0 until an owner has joined
+	Members      []memberRecord
+	Seats        []seatRecord
+	Spare        []uint32 // the members who get the additional nodes if a later run has more; 0 for nobody
 
 	NeverShared bool
 
-	Asking       frame.QuestionMode
+	QuestionMode frame.QuestionMode
 	Questions    []question
 	LastQuestion uint32
 	QuestionDue  consensus.Time // the virtual time at which the lesson stops next; 0: there is none
@@ -53,11 +53,11 @@ type roomRecord struct {
 
 // memberRecord is the stored part of a member.
 type memberRecord struct {
-	Number uint32
-	Name   string
-	Secret tokenHash         // the hash of the token with which the member comes back
-	Held   consensus.NodeSet // the nodes that the member has ever held
-	Owner  bool
+	Number    uint32
+	Name      string
+	TokenHash tokenHash         // of the token with which the member comes back
+	Held      consensus.NodeSet // the nodes that the member has ever held
+	Owner     bool
 
 	Excused, SkipsQuestions bool
 	HungUpWorker            uint64
@@ -65,11 +65,11 @@ type memberRecord struct {
 
 // seatRecord is the stored part of a seat.
 type seatRecord struct {
-	Member   uint32 // the number of the holder, 0 for nobody
-	Gone     bool   // the holder has closed their tab
-	Lost     bool   // the holder's tab does not have the node's engine
-	Fallen   bool   // the node has crashed because its engine was lost with the tab
-	Instance uint64 // identifies the Web Worker that runs the node
+	Member         uint32 // the number of the holder, 0 for nobody
+	TabClosed      bool   // the holder has closed their tab
+	Lost           bool   // the holder's tab does not have the node's engine
+	CrashedWithTab bool   // the node has crashed because its engine was lost with the tab
+	Instance       uint64 // identifies the Web Worker that runs the node
 }
 
 func (rec *roomRecord) encode() []byte {
@@ -150,10 +150,10 @@ func (r *Room) makeRecord() *roomRecord {
 		Script: r.script.String(), Lesson: r.lesson, ActionStream: r.storedActions.encoded.Bytes(),
 		Earlier: r.earlierRuns, HandsOver: r.handsOver, AwaitsAction: r.awaitsAction,
 		Horizon: r.horizon, Events: r.world.EventCount(), Digest: r.world.Digest(),
-		State: r.state, Rights: r.rights, Pace: r.pace, Hurry: r.skipsIdle,
-		Key: r.ownerKeyHash, Code: r.code, Locked: r.locked, NextMember: r.nextMemberNumber, Creator: r.creatorNumber,
-		NeverShared: r.neverShared,
-		Asking:      r.questionMode, Questions: q.list, LastQuestion: q.lastNumber,
+		State: r.state, Rights: r.rights, Pace: r.pace, SkipsIdle: r.skipsIdle,
+		OwnerKeyHash: r.ownerKeyHash, Code: r.code, Locked: r.locked, NextMember: r.nextMemberNumber, Creator: r.creatorNumber,
+		NeverShared:  r.neverShared,
+		QuestionMode: r.questionMode, Questions: q.list, LastQuestion: q.lastNumber,
 		QuestionDue: q.lessonStopTime, AnswerTime: max(q.deadline-r.now, 0), LessonStep: q.lessonStep,
 	}
 	if q.deadline != 0 && q.excusedDeadline != 0 {
@@ -164,7 +164,7 @@ func (r *Room) makeRecord() *roomRecord {
 	}
 	for _, m := range r.members {
 		rec.Members = append(rec.Members, memberRecord{
-			Number: m.number, Name: m.name, Secret: m.tokenHash, Held: m.everHeldNodes,
+			Number: m.number, Name: m.name, TokenHash: m.tokenHash, Held: m.everHeldNodes,
 			Owner:          m.isOwner,
 			SkipsQuestions: m.skipsQuestions, Excused: m.isExcused, HungUpWorker: m.hungUpWorker,
 		})
@@ -173,7 +173,7 @@ func (r *Room) makeRecord() *roomRecord {
 		s := &r.seats[i]
 		rec.Seats = append(rec.Seats, seatRecord{
 			Member: memberNumberOf(s.holder), Instance: s.workerInstance,
-			Gone: s.tabClosed, Lost: s.engineLost || s.runningMember != s.holder, Fallen: s.crashedWithTab,
+			TabClosed: s.tabClosed, Lost: s.engineLost || s.runningMember != s.holder, CrashedWithTab: s.crashedWithTab,
 		})
 	}
 	for _, m := range r.spareHolders {

@@ -353,7 +353,7 @@ func TestNothingIsLeftOfARunOfAnotherVersion(t *testing.T) {
 	}
 	again, _ := decodeRecord(r.encodeRecord())
 	if again.State != frame.Lobby || len(again.Questions)+len(again.Actions) > 0 || again.AnswerTime != 0 ||
-		again.Lesson != rec.Lesson || again.Asking != rec.Asking || again.Boots < l.room.seat(2).boot {
+		again.Lesson != rec.Lesson || again.QuestionMode != rec.QuestionMode || again.Boots < l.room.seat(2).boot {
 		t.Errorf("the room is %+v", again)
 	}
 }

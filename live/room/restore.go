@@ -64,7 +64,7 @@ func (r *Room) restore(rec *roomRecord) (err error) {
 	r.state, r.awaitsAction = rec.State, rec.AwaitsAction
 	r.endedEarly = rec.State == frame.Over
 	r.rights = rec.Rights
-	r.pace, r.skipsIdle = rec.Pace, rec.Hurry
+	r.pace, r.skipsIdle = rec.Pace, rec.SkipsIdle
 	r.restoreMembers(rec)
 	if err := r.replayRun(rec); err != nil {
 		return err
@@ -76,12 +76,12 @@ func (r *Room) restore(rec *roomRecord) (err error) {
 
 // restoreMembers makes the members of a record. None of them is connected.
 func (r *Room) restoreMembers(rec *roomRecord) {
-	r.ownerKeyHash, r.neverShared = rec.Key, rec.NeverShared
+	r.ownerKeyHash, r.neverShared = rec.OwnerKeyHash, rec.NeverShared
 	r.nextMemberNumber, r.creatorNumber = rec.NextMember, rec.Creator
 	r.code, r.locked = cmp.Or(rec.Code, r.code), rec.Locked
 	for _, m := range rec.Members {
 		r.members = append(r.members, &member{
-			number: m.Number, name: m.Name, tokenHash: m.Secret, everHeldNodes: m.Held,
+			number: m.Number, name: m.Name, tokenHash: m.TokenHash, everHeldNodes: m.Held,
 			disconnectedAt: r.now, isOwner: m.Owner,
 			skipsQuestions: m.SkipsQuestions, isExcused: m.Excused, hungUpWorker: m.HungUpWorker,
 		})
@@ -189,7 +189,7 @@ func (r *Room) isTooLargeToRestore() bool {
 // restoreQuestions makes the questions as they were when the record was made. Later events may answer them.
 func (r *Room) restoreQuestions(rec *roomRecord) {
 	q := &r.questions
-	r.questionMode = rec.Asking
+	r.questionMode = rec.QuestionMode
 	q.list, q.lastNumber = rec.Questions, rec.LastQuestion
 	q.lessonStopTime, q.lessonStep = rec.QuestionDue, rec.LessonStep
 	if rec.ReadingTime > 0 {
@@ -223,8 +223,8 @@ func (r *Room) restoreSeat(s *seat, stored seatRecord) {
 	if s.holder == nil {
 		return
 	}
-	s.tabClosed = stored.Gone
-	s.crashedWithTab = stored.Fallen && !isUp
+	s.tabClosed = stored.TabClosed
+	s.crashedWithTab = stored.CrashedWithTab && !isUp
 	if !isUp {
 		return
 	}
