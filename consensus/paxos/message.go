@@ -35,8 +35,10 @@ const (
 	// memory of an acceptor and the size of a promise.
 	AheadMax = 512
 	// learnValuesMax and learnBytesMax limit the values, and the bytes of their commands, in one
-	// message with chosen values.
-	learnValuesMax = 64
+	// message with chosen values. A node that is behind gets one such message per round trip. So without
+	// snapshots, it never catches up while more than that is chosen in a round trip: 320 commands a
+	// second, if a message takes 400 ms each way.
+	learnValuesMax = 256
 	learnBytesMax  = 64 << 10
 	// chosenMaskBits is the number of slots that messageBody.chosenMask covers.
 	chosenMaskBits = 64

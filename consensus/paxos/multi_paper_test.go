@@ -313,7 +313,7 @@ func TestComplex3_AMistakenSuspicionIsHarmless(t *testing.T) {
 func TestComplex4_2_PromiseOfADecidedSlotNeedsNoVote(t *testing.T) {
 	h := newHand(t, MultiPaxos(), 3)
 	h.lead(1)
-	for i := uint32(1); i <= 200; i++ {
+	for i := uint32(1); i <= 300; i++ {
 		h.request(1, 1, i, "c"+strconv.Itoa(int(i)))
 		h.runAmong(1, 2)
 	}
@@ -325,7 +325,7 @@ func TestComplex4_2_PromiseOfADecidedSlotNeedsNoVote(t *testing.T) {
 	h.deliver(3, 2, KindPrepare)
 	m, _ := h.find(2, 3, KindPromise)
 	q, _ := decode(m.Kind, m.Data)
-	if q.commit != 200 || q.voteCount != learnValuesMax {
+	if q.commit != 300 || q.voteCount != learnValuesMax {
 		t.Fatalf("told that all are chosen up to %d, and %d values", q.commit, q.voteCount)
 	}
 	h.crash(1)
@@ -337,10 +337,10 @@ func TestComplex4_2_PromiseOfADecidedSlotNeedsNoVote(t *testing.T) {
 	}
 	h.run()
 	h.wantFired(3, ruleCatchUp, catchUpAsks)
-	h.wantReply(2, consensus.StatusDone, "201")
-	h.wantChosen(200, "c200", 3)
-	h.wantChosen(201, "new", 2, 3)
-	if h.state(3).Entries[199].Term != b(1, 1) {
+	h.wantReply(2, consensus.StatusDone, "301")
+	h.wantChosen(300, "c300", 3)
+	h.wantChosen(301, "new", 2, 3)
+	if h.state(3).Entries[299].Term != b(1, 1) {
 		t.Error("the new leader proposed again in slots that were decided")
 	}
 }
@@ -348,7 +348,7 @@ func TestComplex4_2_PromiseOfADecidedSlotNeedsNoVote(t *testing.T) {
 func TestComplex4_2_LeaderThatCannotCatchUpRunsPhase1Again(t *testing.T) {
 	h := newHand(t, MultiPaxos(), 5)
 	h.lead(1)
-	for i := uint32(1); i <= 100; i++ {
+	for i := uint32(1); i <= 300; i++ {
 		h.request(1, 1, i, "c"+strconv.Itoa(int(i)))
 		h.runAmong(1, 2, 3)
 	}
@@ -367,7 +367,7 @@ func TestComplex4_2_LeaderThatCannotCatchUpRunsPhase1Again(t *testing.T) {
 		h.expire(5, HeartbeatTimer)
 	}
 	h.run()
-	h.wantChosen(100, "c100", 3, 4, 5)
+	h.wantChosen(300, "c300", 3, 4, 5)
 }
 
 func TestComplex4_3_StateIsWrittenBeforeAResponse(t *testing.T) {
