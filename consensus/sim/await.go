@@ -25,17 +25,26 @@ type waitingAction struct {
 	actionNumber uint32 // from 1
 }
 
-// firstInFlight returns the slot of the wanted message that is due first, and whether one is in flight. During
+// firstInFlight returns the slot of the wanted message that is next in line, and whether one is in flight. During
 // manual delivery, that is the oldest one that is held.
 func (w *World) firstInFlight(wanted messageOnLink) (slot uint32, ok bool) {
 	for i := range w.flights {
-		f, first := &w.flights[i], &w.flights[slot]
+		f := &w.flights[i]
 		isReleased := w.manual && !f.held && f.from.IsNode() && f.to.IsNode()
-		if f.isUnderWay() && wanted.matches(f) && !isReleased && (!ok || f.dueAt < first.dueAt || f.held && f.id < first.id) {
+		if f.isUnderWay() && wanted.matches(f) && !isReleased && (!ok || f.isAheadOf(&w.flights[slot])) {
 			slot, ok = uint32(i), true
 		}
 	}
 	return slot, ok
+}
+
+// isAheadOf reports whether f is ahead of another message on its link. That is the order of sending, unless one of them
+// was delayed or reordered. Messages that keep their order often arrive at the same time.
+func (f *flight) isAheadOf(other *flight) bool {
+	if f.held || f.dueAt == other.dueAt {
+		return f.id < other.id
+	}
+	return f.dueAt < other.dueAt
 }
 
 // InFlight returns the send numbers of the messages of a kind on a link, in ascending order: either those that wait to be
