@@ -155,8 +155,8 @@ func TestSettingsReachTheNodes(t *testing.T) {
 	h.until(10 * ms)
 	h.act(scenario.Action{Kind: scenario.SwitchOn, Text: "echo.answer"})
 	h.until(20 * ms)
-	// N1 heard of the size first; N2 was busy until 1 ms and then heard of both at once, twice
-	for id, times := range map[consensus.NodeID][]consensus.Time{1: {0}, 2: {ms, ms}, 3: {5 * ms}} {
+	// N1 heard of the size first. So did N2, which was busy until 1 ms.
+	for id, times := range map[consensus.NodeID][]consensus.Time{1: {0}, 2: {ms}, 3: {5 * ms}} {
 		if got := heard[id]; len(got) != len(times) || got[0] != times[0] {
 			t.Errorf("%v heard at %v, want %v", id, got, times)
 		}

@@ -83,6 +83,7 @@ type tab struct {
 	why      string
 
 	engines map[consensus.NodeID]*engine
+	options [][]int64 // of each change of settings that it has got
 	works   int
 	quiet   int
 	mute    bool                     // sleeps: does not answer work
@@ -301,6 +302,9 @@ func (x *tab) work(w *frame.Work) {
 	}
 	if e == nil || e.boot != w.Boot || e.seq+1 != w.Seq {
 		x.l.t.Fatalf("%s has %+v and gets work %+v", x.name, e, w.Place)
+	}
+	if w.Input.Kind == consensus.InputConfigure {
+		x.options = append(x.options, slices.Clone(w.Input.Settings.Options))
 	}
 	var fx consensus.Effects
 	e.engine.Step(&w.Input, &fx)

@@ -1,6 +1,7 @@
 package room
 
 import (
+	"slices"
 	"testing"
 
 	"parley/consensus"
@@ -33,6 +34,25 @@ func TestWhichStartsAreSentAhead(t *testing.T) {
 		}
 		if ahead := l.room.Stats().SentAhead; got != c.want || (ahead > 0) != (got != "") || len(tabs[0].missed) != 1 {
 			t.Errorf("%s: %q have started after %d pieces of work were sent ahead; N1 got %d", name, got, ahead, len(tabs[0].missed))
+		}
+	}
+}
+
+func TestTheTabOfAPausedNodeGetsEachChangeOfSettings(t *testing.T) {
+	l, tabs := class(t, "nodes 5\nat 1ms pause n2 5ms\nat 2ms option pre-vote on\nat 3ms option pre-vote off\n", 90)
+	tabs[0].conduct(frame.Play, 0, 0)
+	l.until(10 * Second)
+	l.rest(tabs[0])
+	l.same()
+
+	preVote := l.room.protocol.OptionIndex("pre-vote")
+	for _, x := range tabs {
+		var got []int64
+		for _, options := range x.options {
+			got = append(got, options[preVote])
+		}
+		if !slices.Equal(got, []int64{1, 0}) {
+			t.Errorf("%s has got the values %v, want on and then off", x.name, got)
 		}
 	}
 }
