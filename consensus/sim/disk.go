@@ -83,6 +83,31 @@ func (w *World) unblockNode(n *node) {
 	w.makeReady(n)
 }
 
+// showSurvivingStep is called just before a crash. The step that waits for the disk can survive it, and the checks must
+// know what the node may find on its disk. The step's messages, replies and timers are lost in any case.
+func (w *World) showSurvivingStep(n *node) {
+	if !n.awaitsDisk {
+		return
+	}
+
+	switch fx := &n.effects; {
+	case len(n.writes) == 0: // The write has become durable during a pause.
+		fx.Notes = slices.DeleteFunc(fx.Notes, w.isExplanation) // They would say that the node sends or responds.
+		w.showStep(n, fx)
+		w.endStep(n)
+	case w.drawTornTail(n) > 0: // The next start shows which entries have survived.
+		w.showSelfProposed(n, fx.SelfProposed)
+	}
+}
+
+// isExplanation reports whether a note only explains a step. The other notes record a variable, a signed statement or a
+// decision.
+func (w *World) isExplanation(note consensus.Note) bool {
+	statement, _ := w.protocol.Rule(w.protocol.Byzantine.StatementRule)
+	decision, _ := w.protocol.Rule(w.protocol.Byzantine.DecisionRule)
+	return note.Kind == consensus.NoteRule && note.Rule != statement && note.Rule != decision
+}
+
 // loseWrites ends all unfinished writes when the node crashes. A part of the appended bytes may
 // survive. A write that replaces the disk is atomic.
 func (w *World) loseWrites(n *node) {

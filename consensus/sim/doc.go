@@ -23,12 +23,16 @@
 //
 // A node that writes to its disk is blocked. Messages that arrive wait in its inbox. What the node
 // sends leaves it when the write is durable. So everything that the trace shows about a node is
-// also on its disk, a crash during the write undoes the whole step, and no check has to consider
-// unwritten state. The exception is an engine that sets Effects.AsyncWrite: then the World does not wait.
+// also on its disk, and no check has to consider unwritten state.
+// The exception is an engine that sets Effects.AsyncWrite: then the World does not wait.
 // A leader can do that safely if it lets the World confirm the write. Any other engine sets it only
 // when its rule to persist first is switched off, and a crash then shows why that rule is needed.
 //
-// A paused node is blocked too. Its clock keeps running, and expired timers wait in its inbox.
+// A paused node is blocked too. Its clock keeps running. Expired timers and each change of settings wait in its inbox.
+//
+// A crash loses the messages and replies of a step that waits, and usually undoes the whole step. But the write may be
+// torn, or may have become durable during a pause. Just before the crash, the trace then shows what may survive: the
+// commands that the node has proposed itself, and after a durable write also the changes of its variables.
 //
 // # Randomness
 //
