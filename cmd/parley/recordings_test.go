@@ -357,3 +357,23 @@ func TestExport(t *testing.T) {
 		t.Error("the view of the link was not shown")
 	}
 }
+
+// The link of a plugin's run depends on how the host calls the file, and on how it reads the effects.
+func TestGoldenPluginRun(t *testing.T) {
+	const (
+		script = "nodes 3\nclients 2\nloss 2% copies 2% torn 100% disk 4ms pace 40/s\nfor 1500ms\nat 0s timeout n1\n" +
+			"at 300ms partition n3\nat 500ms heal all\nat 700ms crash n1\nat 1100ms restart n1\n"
+		want = "2872e22fb02665df"
+	)
+	link := parley(script, "run", "-engine", "../../examples/raft-rust/raft.wasm", "-format", "link", "-script", "-")
+	recording := parley(link.stdout, "link", "-")
+	if link.status != statusOK || recording.status != statusOK {
+		t.Fatalf("parley run: %+v\nparley link: %+v", link, recording)
+	}
+
+	_, got, _ := strings.Cut(strings.TrimSpace(recording.stdout), "\nend 1.5s digest ")
+	if got != want {
+		t.Errorf("the digest is %q, want %q. Old links of plugins now replay differently. "+
+			"Replace the digest only if you changed raft.wasm, fixed a bug, or raised the World's epoch.", got, want)
+	}
+}

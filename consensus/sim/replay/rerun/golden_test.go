@@ -4,6 +4,7 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"testing"
 
@@ -36,10 +37,14 @@ const howToFollow = `
 This model may follow its system without an epoch; its old links then say that they differ. If you meant to change it,
 delete the recording and run this test with -update. Leave links.txt as it is.`
 
-// scripts returns the runs with golden recordings: every scenario of the library, and random runs
-// of each algorithm.
-func scripts() map[string]scenario.Script {
+// scripts returns the runs with golden recordings: every scenario of the library, the runs that exercise each
+// feature, and random runs of each algorithm.
+func scripts(t *testing.T) map[string]scenario.Script {
+	t.Helper()
 	all := map[string]scenario.Script{}
+	for name, text := range featureScripts() {
+		all[name] = parse(t, text)
+	}
 	for _, e := range library.All() {
 		all[e.Name], _ = library.Script(e.Name, catalog.Known())
 	}
@@ -51,7 +56,7 @@ func scripts() map[string]scenario.Script {
 	return all
 }
 
-// random returns a run with all kinds of actions.
+// random returns a run with random faults, requests and changes of settings.
 func random(p *consensus.Protocol, seed uint64) scenario.Script {
 	r := consensus.Rand(seed)
 	below := func(n int) int { return int(r.Below(int64(n))) }
@@ -117,9 +122,9 @@ func goldenFile(name string, e replay.Epochs) string {
 	return filepath.Join("testdata", "golden", name+"."+strconv.FormatUint(uint64(e.Engine), 10)+"."+strconv.FormatUint(uint64(e.World), 10)+".txt")
 }
 
-// Each algorithm and each scenario of the library has recordings of its present epochs.
+// Each of the scripts has a recording of its present epochs.
 func TestCurrentEpochsAreRecorded(t *testing.T) {
-	for name, s := range scripts() {
+	for name, s := range scripts(t) {
 		c := config(t, &s)
 		file := goldenFile(name, c.Epochs())
 		switch _, err := os.Stat(file); {
@@ -135,6 +140,42 @@ func TestCurrentEpochsAreRecorded(t *testing.T) {
 		default:
 			t.Errorf("%v; run this test with -update to record it", err)
 		}
+	}
+}
+
+// Each feature takes effect in a golden recording of the present epochs: without it, the nodes do something else.
+// It comes after the test that writes new recordings.
+func TestEveryFeatureIsRecorded(t *testing.T) {
+	missing := features()
+	for name, text := range featureScripts() {
+		s := parse(t, text)
+		c := config(t, &s)
+		recorded, err := os.ReadFile(goldenFile(name, c.Epochs()))
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, _, err := replay.ReadText(string(recorded))
+		if err != nil {
+			t.Fatal(err)
+		}
+		with, err := behavior(r.Script, r.End)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		missing = slices.DeleteFunc(missing, func(f feature) bool {
+			script, wasUsed := f.removeFrom(r.Script)
+			if !wasUsed {
+				return false
+			}
+			// A run that cannot start without the feature says nothing about its effect.
+			without, err := behavior(script, r.End)
+			return err == nil && without != with
+		})
+	}
+
+	for _, f := range missing {
+		t.Errorf("no golden recording depends on %s; add a run with a new name to features_test.go, and record it with -update", f.name)
 	}
 }
 

@@ -1,9 +1,10 @@
 // Package rerun records runs, and runs recordings again to compare their digests. It knows no
 // engine: the caller gives it the Config of the World.
 //
-// Its tests have golden recordings of each scenario of the library. They fail when the same
-// recording gives a different run although no epoch was raised. After a bug fix, or a change to a model of another
-// system than Raft or Paxos, the affected ones are recorded again, under the same epoch.
+// Its tests have golden recordings of each scenario of the library, each kind of action, each state machine, and each
+// option and lie of Raft and Paxos. They fail when the same recording gives a different run although no epoch was raised.
+// After a bug fix, or a change to a model of another system than Raft or Paxos, the affected ones are recorded again,
+// under the same epoch.
 package rerun
 
 import (
