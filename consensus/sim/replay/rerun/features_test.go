@@ -122,11 +122,43 @@ at 900ms restart n2
 at 1200ms kill n3
 at 1500ms restart n3
 `,
+	"raft-parallel-interruptions": "option parallel-write on\n" + interruptions,
+	"raft-paused-settings": `nodes 3
+clients 1
+pace 40/s
+option lease-reads on
+for 600ms
+at 0s timeout n1
+at 200ms pause n1 50ms
+at 210ms option lease-reads off
+at 220ms option lease-reads on
+`,
 	"raft-operations":             operations,
 	"raft-operations-with-leases": "option lease-reads on\noption pre-vote on\noption snapshot-every 8\n" + operations,
 	"raft-manual":                 "engine raft\n" + manualDelivery("RequestVote"),
 	"multipaxos-manual":           "engine multipaxos\n" + manualDelivery("prepare"),
 }
+
+// interruptions is a script in which crashes interrupt slow writes.
+const interruptions = `nodes 3
+clients 3
+latency 5ms jitter 0s disk 20ms torn 100% pace 60/s
+for 2s
+at 0s timeout n1
+at 10ms crash n1
+at 20ms restart n1
+at 30ms timeout n1
+at 300ms crash n2
+at 320ms restart n2
+at 450ms pause n3 100ms
+at 500ms crash n3
+at 560ms restart n3
+at 700ms crash n1
+at 720ms restart n1
+at 1s torn 0%
+at 1200ms crash n2
+at 1220ms restart n2
+`
 
 // operations is a script with each operation of Raft.
 const operations = `engine raft
@@ -179,6 +211,8 @@ func featureScripts() map[string]string {
 	all := maps.Clone(actionRuns)
 
 	for _, p := range exactProtocols() {
+		all[p.Name+"-interruptions"] = "engine " + p.Name + "\n" + interruptions
+
 		setup := "engine " + p.Name + "\n" + stormSetup
 		for name, settings := range optionRuns[p.Name] {
 			all[p.Name+"-options-"+name] = setup + "option " + strings.ReplaceAll(settings, ", ", "\noption ") + stormFaults
