@@ -7,7 +7,7 @@ type AnomalyKind uint8
 
 // The kinds of anomalies. A response has the first kind that fits.
 const (
-	InventedValue   AnomalyKind = 1 << iota // no order of the submitted commands gives it
+	InventedValue   AnomalyKind = 1 << iota // no order of the submitted commands gives it, or it was not chosen in its slot
 	LostWrite                               // it misses an acknowledged write that was not overwritten and is on no node, up or down
 	SessionOrder                            // it misses the client's own write, or is older than what the client has read
 	StaleRead                               // it is older than another client's finished operation

@@ -123,6 +123,7 @@ type RoleInfo struct {
 type TimerInfo struct {
 	Name        string // "election timeout"
 	DrawnAsArc  bool   // the page draws an arc around the node
+	IsChore     bool   // no request or failover waits for it, so a recovery probe does not either
 	Description string
 	Effects     []TimerEffect // the first that applies labels the button that fires the timer; if none does, Name is used
 }
@@ -320,6 +321,9 @@ type Protocol struct {
 	// SlotCommand is the first word of a command that asks for one slot, such as "propose 1 red". The state machine
 	// never gets such a command. SlotCommand is empty if the algorithm has none.
 	SlotCommand string
+	// SlotResponse is the format in Responses that answers a SlotCommand. Its last argument is the value chosen in the
+	// slot: that of a SlotCommand, the whole text of any other command, or NoopValue.
+	SlotResponse string
 
 	// LogRetentionRule is the ID of the rule that keeps a follower out of a snapshot loop, or empty. While it is off, it
 	// fires when a leader discards entries that {peer} still needs, up to index {b}.
@@ -393,6 +397,24 @@ func (p *Protocol) Rule(id string) (RuleNumber, bool) {
 func (p *Protocol) CutSlotCommand(command string) (arguments string, ok bool) {
 	name, arguments, _ := strings.Cut(command, " ")
 	return arguments, p.SlotCommand != "" && name == p.SlotCommand
+}
+
+// NoopValue stands for a no-op in a Protocol.SlotResponse.
+const NoopValue = "no-op"
+
+// SlotValue returns the value that a response to a SlotCommand claims was chosen. It returns false if the engine has
+// rejected the command instead. A response in none of the engine's formats is all value.
+func (p *Protocol) SlotValue(response string) (value string, ok bool) {
+	if args, isDecision := decodeFormat(p.SlotResponse, response); isDecision && len(args) > 0 {
+		return args[len(args)-1], true
+	}
+
+	for _, format := range p.Responses {
+		if _, isRejection := decodeFormat(format, response); isRejection {
+			return "", false
+		}
+	}
+	return response, true
 }
 
 // LacksResult reports whether a response confirms a command without its result, so that it cannot be checked.

@@ -32,7 +32,7 @@ var synodProtocol = consensus.Protocol{
 		{Name: "learner", Plural: "learners", MaskOption: "learners", Duties: consensus.Learns},
 	},
 	Quorum:    consensus.QuorumInfo{ElectionOption: "phase1-quorum", DecisionOption: "phase2-quorum", OverlapRule: "synod.quorums-meet"},
-	Responses: synodResponses, NoResultResponse: chosenInSlot, SlotCommand: slotCommandName,
+	Responses: synodResponses, NoResultResponse: chosenInSlot, SlotCommand: slotCommandName, SlotResponse: slotDecision,
 	Liveness: consensus.LivenessInfo{
 		Retry: "retry", BackoffMin: "back-off-min", BackoffMax: "back-off-max", CatchUp: "learn-interval",
 	},

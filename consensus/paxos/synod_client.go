@@ -251,7 +251,7 @@ func (s *synod) replyWithDecision(client consensus.NodeID, seq uint32, slot cons
 // valueText returns the text of a value in a response. For "propose SLOT VALUE", that is VALUE.
 func valueText(e consensus.Entry) string {
 	if isNoop(e) {
-		return "no-op"
+		return consensus.NoopValue
 	}
 	if isSlotCommand(e.Command) {
 		if _, v, err := parseSlotCommand(e.Command); err == nil {

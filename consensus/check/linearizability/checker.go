@@ -10,7 +10,8 @@
 // calls this just-in-time linearization). When a response fits none of them, the Checker looks for an explanation: which
 // acknowledged commands must have been lost, or whether a response was stale.
 //
-// Local reads, such as ZooKeeper's, are instead compared with the states that the machine once had.
+// Local reads, such as ZooKeeper's, are instead compared with the states that the machine once had. The response to a
+// request for one slot, such as "propose 1 red", is compared with the value chosen there, in slots.go.
 //
 // Each wrong response is then classified (see [consensus.AnomalyKind]) from the history and from what the nodes store. It is
 // allowed only if a [consensus.Relaxation] permits its kind. Like everything else, session order is checked part by part.
@@ -67,6 +68,8 @@ type Checker struct {
 	formerDisks    []disk // as they were before the latest truncations that removed the last copy of a write
 	snapshotWrites map[consensus.Index]*op
 	lastLogIndex   consensus.Index // the highest on any node so far
+
+	slots slots
 }
 
 type requestID struct {
@@ -169,7 +172,7 @@ func New(m consensus.MachineType) *Checker {
 	c := &Checker{
 		machineType: m, parts: map[string]*part{}, clockOpsBySeq: map[uint32]*op{},
 		openByClient: map[consensus.NodeID]*op{}, unappliedOps: map[requestID]*op{},
-		writes: map[requestID]*op{}, snapshotWrites: map[consensus.Index]*op{},
+		writes: map[requestID]*op{}, snapshotWrites: map[consensus.Index]*op{}, slots: newSlots(),
 	}
 	for i := range m.Info.Commands {
 		c.hasSinglePart = c.hasSinglePart || m.Info.Commands[i].Part == ""
@@ -181,7 +184,11 @@ func New(m consensus.MachineType) *Checker {
 func (c *Checker) Add(events ...Event) {
 	for _, e := range events {
 		c.now++
+		c.slots.observe(e)
 		switch e.Kind {
+		case Propose, Learn, LearnUpTo:
+		case Decision:
+			c.checkDecision(e)
 		case Invoke:
 			c.invoke(e.Client, e.Seq, e.Text)
 		case Apply:

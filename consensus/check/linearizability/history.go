@@ -15,11 +15,12 @@ type Event struct {
 	Client consensus.NodeID // consensus.Clock for a command that a leader proposes at a deadline
 	Seq    uint32           // the number of the client's request
 	Index  uint32           // identifies the event in an Anomaly; usually its position in the trace
-	Text   string           // the command of an Invoke, or the result of a Response
+	Text   string           // the command of an Invoke or Propose, the result of a Response, or the value of a Decision
 
 	Permitted consensus.AnomalyKind // the kinds that the algorithm permits for this Response or LocalResponse
 	Node      consensus.NodeID      // the node whose disk changes; None in the events of requests
 	LogIndex  consensus.Index
+	ValueHash uint32 // of the command in a StoreEntry, if clients can ask for slots; otherwise 0
 }
 
 // Kind says what happened to a request.
@@ -43,12 +44,19 @@ const (
 	StoreHint   // the node keeps the request for one more replica
 	RemoveHint  // it keeps the request for one fewer
 	ResetHints  // the node restarts, and a StoreHint follows for each hint that it still has
+
+	// Requests for one slot, which the state machine never gets; see consensus.Protocol.SlotCommand.
+	Propose   // the client sent such a command
+	Decision  // the client was told the value of its slot
+	Learn     // the node knows that its entry at LogIndex is chosen
+	LearnUpTo // it knows that of all entries up to LogIndex
 )
 
 // Filter extracts the history from a trace. A copy is independent of the original. The zero value permits no anomalies.
 type Filter struct {
 	lastAppliedSeq [consensus.ClientsMax]uint32 // by client; every node applies a request, but only the first counts
 	localReadSeq   [consensus.ClientsMax]uint32 // by client
+	proposalSeq    [consensus.ClientsMax]uint32 // by client: its latest request for a slot
 	// Once a guaranteed invariant has broken, the design explains nothing, and nodes may apply commands in different orders.
 	sawViolation bool
 	sawWipe      bool // no setting is to blame for a write that was erased
@@ -105,13 +113,11 @@ func (f *Filter) Next(e *trace.Event, index uint32, p *consensus.Protocol, text 
 	}
 	switch e.Kind {
 	case trace.Invoke:
-		// The response to "propose 1 red" is the value chosen in that slot, which the state machine cannot predict.
-		command := text(e.TextID())
-		_, asksForSlot := p.CutSlotCommand(command)
-		if e.Node.IsClient() {
-			f.permittedByClient[e.Node-consensus.ClientFirst] = f.permitted
-		}
-		return Event{Kind: Invoke, Client: e.Node, Seq: e.Seq(), Index: index, Text: command}, !asksForSlot
+		return f.request(e, index, p, text(e.TextID())), true
+	case trace.Chosen:
+		return Event{Kind: Learn, Node: e.Node, LogIndex: e.Slot()}, p.SlotCommand != ""
+	case trace.Commit:
+		return Event{Kind: LearnUpTo, Node: e.Node, LogIndex: e.Slot()}, p.SlotCommand != ""
 	case trace.Rule:
 		f.trackLocalRead(e, p)
 	case trace.Violation:
@@ -129,7 +135,7 @@ func (f *Filter) Next(e *trace.Event, index uint32, p *consensus.Protocol, text 
 		}
 	case trace.Entry, trace.Register, trace.Truncate, trace.Compact, trace.Wipe, trace.Removed:
 		f.sawWipe = f.sawWipe || e.Kind == trace.Wipe && !f.isNeverDurable
-		return diskChange(e)
+		return diskChange(e, p)
 	case trace.Hint:
 		f.sawHint = true
 		event := Event{Kind: StoreHint, Node: e.Node, Client: e.Peer, Seq: e.Seq()}
@@ -182,7 +188,26 @@ func (f *Filter) trackViolation(e *trace.Event, p *consensus.Protocol) {
 	}
 }
 
+func (f *Filter) request(e *trace.Event, index uint32, p *consensus.Protocol, command string) Event {
+	event := Event{Kind: Invoke, Client: e.Node, Seq: e.Seq(), Index: index, Text: command}
+	if !e.Node.IsClient() {
+		return event
+	}
+
+	f.permittedByClient[e.Node-consensus.ClientFirst] = f.permitted
+	if _, asksForSlot := p.CutSlotCommand(command); asksForSlot {
+		event.Kind = Propose
+		f.proposalSeq[e.Node-consensus.ClientFirst] = e.Seq()
+	}
+	return event
+}
+
 func (f *Filter) response(e *trace.Event, index uint32, p *consensus.Protocol, result string) Event {
+	if p.SlotCommand != "" && e.Node.IsClient() && f.proposalSeq[e.Node-consensus.ClientFirst] == e.Seq() {
+		if value, ok := p.SlotValue(result); ok {
+			return Event{Kind: Decision, Client: e.Node, Seq: e.Seq(), Index: index, Text: value}
+		}
+	}
 	if p.LacksResult(result) {
 		return Event{Kind: Abandon, Client: e.Node, Seq: e.Seq(), Index: index}
 	}
@@ -199,10 +224,14 @@ func (f *Filter) response(e *trace.Event, index uint32, p *consensus.Protocol, r
 	return event
 }
 
-func diskChange(e *trace.Event) (Event, bool) {
+func diskChange(e *trace.Event, p *consensus.Protocol) (Event, bool) {
 	switch e.Kind {
 	case trace.Entry:
-		return Event{Kind: StoreEntry, Node: e.Node, LogIndex: e.Index(), Client: e.Peer, Seq: e.Seq()}, true
+		event := Event{Kind: StoreEntry, Node: e.Node, LogIndex: e.Index(), Client: e.Peer, Seq: e.Seq()}
+		if p.SlotCommand != "" {
+			event.ValueHash = e.ValueHash()
+		}
+		return event, true
 	case trace.Register:
 		if e.IsIgnoredValue() {
 			return Event{Kind: IgnoreValue, Node: e.Node, Client: e.Peer, Seq: e.Seq()}, true

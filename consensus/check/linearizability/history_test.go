@@ -37,6 +37,7 @@ func TestFilter(t *testing.T) {
 		{Index: 0, Kind: linearizability.Invoke, Client: client, Seq: 1, Text: "set x 1"},
 		{Index: 2, Kind: linearizability.Apply, Client: client, Seq: 1},
 		{Index: 5, Kind: linearizability.Response, Client: client, Seq: 1, Text: "ok"},
+		{Index: 7, Kind: linearizability.Propose, Client: client, Seq: 3, Text: "propose 1 red"},
 		{Index: 8, Kind: linearizability.Abandon, Client: client, Seq: 4},
 		{Index: 9, Kind: linearizability.Abandon, Client: client, Seq: 5},
 		{Index: 10, Kind: linearizability.Refuse, Client: client, Seq: 6},

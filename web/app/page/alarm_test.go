@@ -85,3 +85,9 @@ func TestAWalkthroughHasNoAlarmForAWrongResponse(t *testing.T) {
 	pagetest.Expect(t, "the wrong responses", len(p.Side().Run.WrongResponses(p.Side().Cursor)), 1)
 	pagetest.Expect(t, "the notices", p.NoticeKinds(), "")
 }
+
+func TestTheAlarmOfAValueThatWasNotChosen(t *testing.T) {
+	p := pagetest.PausedAt(t, "engine synod\nnodes 3\nat 0s lie n1 invent\nat 10ms request c1 via n1: propose 1 blue", 400*ms)
+	p.AwaitVerdict()
+	pagetest.Contains(t, "the alarm", p.Notices(), "that value had not been chosen in this slot")
+}

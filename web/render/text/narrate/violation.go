@@ -207,7 +207,10 @@ func DescribeWrongResponse(run *view.Run, anomaly linearizability.Anomaly) strin
 		other := run.Event(int(event))
 		return append(args, "other", run.Name(other.Node), "othercommand", run.Command(other.Node, other.Seq()))
 	}
+	_, isForSlot := run.Protocol.CutSlotCommand(run.Command(response.Node, response.Seq()))
 	switch {
+	case isForSlot:
+		return run.Lang.Get("seen.not-chosen", args...)
 	case anomaly.Kind == consensus.InventedValue:
 		return run.Lang.Get("seen.invented", args...)
 	case anomaly.Kind == consensus.LostWrite:
