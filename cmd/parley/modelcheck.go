@@ -76,6 +76,7 @@ type modelcheckResult struct {
 	All                  bool   // every state within the bounds was seen
 	Safe                 bool   // within the bounds
 	UnknownReason        string `json:",omitempty"`
+	Omission             string `json:",omitempty"` // what the model leaves out under these options
 	Bounds               modelcheck.Bounds
 	Incomplete           []modelcheck.Bounds `json:",omitempty"` // other bounds that were tried, but not completed
 	Elections            *modelcheckResult   `json:",omitempty"` // the separate check of contested elections, if it was completed
@@ -212,6 +213,7 @@ func (o *modelcheckOptions) checkBounds(
 	result = modelcheckResult{
 		States: modelChecker.StateCount, Moves: modelChecker.MoveCount, Depth: modelChecker.Depth, All: modelChecker.VisitedAll(),
 		Bounds: modelChecker.Bounds, UnknownReason: phrase.English(modelChecker.UnknownReason()),
+		Omission: phrase.English(modelChecker.Omission()),
 	}
 	bounds := "\n" + phrase.English(modelChecker.DescribeBounds())
 	found, err := modelChecker.Counterexample()

@@ -208,8 +208,12 @@ func (x *Checker) VisitedAll() bool {
 
 // DescribeBounds returns a phrase with the limits that the verdict is subject to.
 func (x *Checker) DescribeBounds() string {
-	return phrase.Format("Bounds: nodes {1}, timeouts {2}, requests {3}, crashes {4}, operations {5}.",
+	bounds := phrase.Format("Bounds: nodes {1}, timeouts {2}, requests {3}, crashes {4}, operations {5}.",
 		x.model.config.Setup.Nodes, x.Bounds.Timeouts, x.Bounds.Requests, x.Bounds.Crashes, x.Bounds.Operations)
+	if omission := x.Omission(); omission != "" {
+		return phrase.Format("{1} Note: {2}.", bounds, omission)
+	}
+	return bounds
 }
 
 // expand tries all moves that are possible in a state.

@@ -43,6 +43,16 @@ func (x *Checker) UnknownReason() string {
 	return reason
 }
 
+// Omission returns a phrase that says what the options make possible but the model leaves out whatever its bounds, or "".
+func (x *Checker) Omission() string {
+	// stepEngine confirms a write in the move that sends the messages, so no crash can come between the two.
+	i := x.model.config.Algorithm.Protocol.OptionIndexByPurpose(consensus.PurposeTolerateSlowDisk)
+	if i < 0 || x.model.settings.Options[i] == 0 {
+		return ""
+	}
+	return phrase.Format("the model never crashes a node during a parallel write; only fuzzing checks that")
+}
+
 // coverage reports whether any step so far has decided a value, and which rules have had a decisive outcome.
 func (m *model) coverage() (hasDecided bool, decisiveRules consensus.RuleSet) {
 	rules := m.config.Algorithm.Protocol.Rules

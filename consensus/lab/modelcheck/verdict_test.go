@@ -8,6 +8,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/lab/modelcheck"
 	"parley/consensus/sim/scenario"
+	"parley/internal/phrase"
 )
 
 // The bounds are so small that most searches visit every state, which is when a vacuous "safe" can happen.
@@ -81,6 +82,23 @@ func TestWhyThereIsNoVerdict(t *testing.T) {
 		}
 		if !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%q: got %q, want %q", c.setup, got, c.want)
+		}
+	}
+}
+
+func TestBoundsSayThatParallelWritesNeverCrash(t *testing.T) {
+	for setup, want := range map[string]bool{"option parallel-write on": true, "option parallel-write off": false, "engine synod": false} {
+		script, err := scenario.ParseFor(setup+"\nnodes 3\n", catalog.Known())
+		if err != nil {
+			t.Fatal(err)
+		}
+		x, err := modelcheck.New(script.Setup, modelcheck.Bounds{States: 10})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if got := phrase.English(x.DescribeBounds()); strings.Contains(got, "never crashes a node during a parallel write") != want {
+			t.Errorf("%s: got %q", setup, got)
 		}
 	}
 }
