@@ -69,7 +69,7 @@ func TimeRule(id string) Rule {
 
 // DeadlineTimer describes the timer of a Lessor.
 var DeadlineTimer = TimerInfo{
-	Name: "deadline", Effects: []TimerEffect{{Label: "propose expiry"}},
+	Name: "deadline", IsChore: true, Effects: []TimerEffect{{Label: "propose expiry"}},
 	Description: "When it fires, the node proposes to expire a key, session or lease in the state machine.",
 }
 

@@ -81,7 +81,7 @@ func LevelSize(level int64, n int) int {
 
 // Quorums returns the quorums of a cluster with the given number of nodes. The function option returns the value of
 // option i at the start of the cluster, and off is the set of rules that are off. Like the engines, Quorums falls back to
-// majorities if the sizes are impossible or the rule QuorumInfo.OverlapRule rejects them. If the rule
+// majorities if the rule QuorumInfo.OverlapRule exists and the sizes are impossible, or if it rejects them. If the rule
 // p.Byzantine.QuorumRule is on, both sizes are TwoThirds of the acceptors. An appointment takes at least a majority of the
 // electors.
 func (p *Protocol) Quorums(nodeCount int, option func(i int) int64, off RuleSet) Quorums {
@@ -105,6 +105,9 @@ func (p *Protocol) Quorums(nodeCount int, option func(i int) int64, off RuleSet)
 	if p.TermFormat == TermTimestamp {
 		q.ElectionSize, q.DecisionSize = LevelSize(election, n), LevelSize(decision, n)
 		return q
+	}
+	if p.Quorum.OverlapRule == "" { // Such an engine takes a size above the cluster's to mean all nodes.
+		election, decision = min(election, int64(n)), min(decision, int64(n))
 	}
 	q.ElectionSize, q.DecisionSize = QuorumSizes(n, int(election), int(decision))
 	possible := min(q.ElectionSize, q.DecisionSize) >= 1 && max(q.ElectionSize, q.DecisionSize) <= n

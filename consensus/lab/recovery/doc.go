@@ -7,10 +7,10 @@
 // If that client is served while the script's load is not, a second copy continues with the load. The cause of a stall is
 // either certain, such as a missing quorum, or shown by a changed copy that recovers.
 //
-// A timeout is the longest timer that a node has set, but at least 300 ms and four round trips. A round trip includes the
-// network, the disks and the CPUs of the nodes that are up. A log or snapshot transfer that gets further than before
-// restarts the wait; one that starts over does not. For a plugin, only the progress that it reports counts, and a leader is
-// enough if the run has sent it no request.
+// A timeout is the longest timer that a node has set, but at least 300 ms and four round trips. Chores, such as a periodic
+// flush, do not count. A round trip includes the network, the disks and the CPUs of the nodes that are up. A log or
+// snapshot transfer that gets further than before restarts the wait; one that starts over does not. For a plugin, only the
+// progress that it reports counts, and a leader is enough if the run has sent it no request.
 //
 // A reason is given only for a stall that the probe has observed:
 //
@@ -37,7 +37,8 @@
 // The first two reasons are certain. The others must be shown by experiment. The probe switches all rules back on in a new
 // copy, and then removes one suspect after another until a copy recovers. It names only the changes that this cure needs,
 // and only if the unchanged copy stays stalled for as long. If a rule is among them, or if nothing helps, the stall is not
-// allowed.
+// allowed. A wipe or a lie in the past is named only if no experiment finds another cause. If the budget runs out after a
+// whole timeout without progress, only a certain reason in the present makes that a stall.
 //
 // Invariants are checked in the unchanged copies too, but their responses are not checked for linearizability. parley run
 // reports such a violation with exit status 3. The fuzzer and the judge continue the run to reproduce it; if that fails,

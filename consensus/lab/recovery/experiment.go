@@ -20,8 +20,15 @@ func (m *Monitor) examine(underLoad bool) (v Verdict, latency consensus.Duration
 	p := m.newProbe(underLoad)
 	x := experiment{run: m, control: p}
 	var causes []cause
-	if v.Outcome = p.await(StallTimeouts); v.Outcome == Stalled {
+	switch v.Outcome = p.await(StallTimeouts); {
+	case v.Outcome == Stalled:
 		v.Outcome, causes = x.diagnose()
+	case v.Outcome == Unknown && p.fork.Now()-p.progressAt >= p.Timeout():
+		// Long timeouts use up the budget early, but more waiting would not bring back a missing quorum.
+		p.forgetDamage()
+		if c := p.suspect(); c.isCertain() {
+			v.Outcome, causes = Allowed, []cause{c}
+		}
 	}
 	v.UnderLoad, v.Waited, v.Events = underLoad, p.fork.Now()-m.world.Now(), x.events+p.fork.EventCount()
 	if e := p.violation; e != m.violation {
@@ -66,9 +73,27 @@ func describeAll(causes []cause) string {
 // diagnose returns the outcome and the causes of a stall that has lasted StallTimeouts.
 func (x *experiment) diagnose() (Outcome, []cause) {
 	p := x.control
-	if c := p.suspect(); c.isCertain() {
-		return Allowed, []cause{c}
+	excuse := p.suspect()
+	if !excuse.isCertain() {
+		return x.testSuspects()
 	}
+
+	// The cluster may have recovered from an old wipe or lie, so a suspect in the present comes first.
+	run := *x.run
+	x.run = &run
+	x.run.forgetDamage()
+	p.forgetDamage()
+	if p.suspect().cure != nil {
+		if outcome, causes := x.testSuspects(); outcome == Allowed || outcome == Works {
+			return outcome, causes
+		}
+	}
+	return Allowed, []cause{excuse}
+}
+
+// testSuspects is diagnose for causes that must be shown by experiment.
+func (x *experiment) testSuspects() (Outcome, []cause) {
+	p := x.control
 	causes, changed, outcome := x.findCure()
 	if outcome == Works {
 		// Keep only the changes that the cure needs.

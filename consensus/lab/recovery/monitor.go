@@ -81,7 +81,7 @@ func (m *Monitor) Observe(e *trace.Event) {
 			m.members, m.membersIndex = n.Members, n.MembersIndex
 		}
 	case trace.TimerSet:
-		if e.Timeout() > m.longestTimer && int(e.Timer()) < len(p.Timers) && p.Timers[e.Timer()].Name != consensus.DeadlineTimer.Name {
+		if e.Timeout() > m.longestTimer && int(e.Timer()) < len(p.Timers) && !p.Timers[e.Timer()].IsChore {
 			m.longestTimer = e.Timeout()
 		}
 	case trace.Role:
@@ -155,8 +155,15 @@ func (m *Monitor) disturb(e *trace.Event) {
 	}
 }
 
-// Timeout returns the unit in which a probe waits: the longest timer that a node has set, but at least 300 ms, any
-// failover timeout, and four round trips between the nodes that are up. See also idleTimeoutMax.
+// forgetDamage makes the Monitor take the nodes that were wiped, or that lied earlier, for sound.
+func (m *Monitor) forgetDamage() {
+	m.state = m.state.Clone()
+	m.state.Wiped = consensus.NodeSet{}
+	m.liars = m.liars.Intersect(m.state.NodesWhere(func(n *trace.Node) bool { return n.Lies != nil }))
+}
+
+// Timeout returns the unit in which a probe waits: the longest timer that a node has set, chores aside, but at least 300 ms,
+// any failover timeout, and four round trips between the nodes that are up. See also idleTimeoutMax.
 func (m *Monitor) Timeout() consensus.Duration {
 	if m.roundTrip == 0 {
 		up := m.state.NodesWhere(func(n *trace.Node) bool { return n.Up })

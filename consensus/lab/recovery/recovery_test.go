@@ -11,6 +11,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/internal/tier"
 )
 
 // play runs a script, whose lines may be separated by semicolons, or a file in testdata.
@@ -64,6 +65,7 @@ func slowSnapshot(engine string) string {
 
 func TestVerdicts(t *testing.T) {
 	const removal = "nodes 3; at 400ms operator: remove n3"
+	const oldWipe = "nodes 3; at 1s wipe n2; at 3s crash n3; at 4s request c1: set x 1"
 	for _, c := range []struct {
 		name, script string
 		want         Outcome
@@ -85,6 +87,7 @@ func TestVerdicts(t *testing.T) {
 		{"lagging leader and a crashed disk", "excused-by-a-crashed-node.txt", Works, ""},
 		{"slow Raft snapshot", slowSnapshot("raft"), Works, ""},
 		{"slow Paxos snapshot", slowSnapshot("multipaxos"), Works, ""},
+		{"rare flush", "engine kafka; option log.flush.interval.ms 3600s; for 2s; at 1s request c1: produce a", Works, ""},
 
 		{"split votes", splitVotes, Stalled, "no node won"},
 		{"client gave up", "dead-after-client-gave-up.txt", Stalled, "no node completed"},
@@ -116,6 +119,10 @@ func TestVerdicts(t *testing.T) {
 		{"lease holder gives up", "lease-holder-gives-up.txt", Allowed, "phase-1 quorum"},
 		{"silent node", "engine tendermint; nodes 4; at 0s lie n1 silent; at 1ms crash n2", Allowed, "quorum"},
 		{"deaf leader", "nodes 3; at 1ms timeout n1; at 1s cut n2 > n1; at 1s cut n3 > n1", Allowed, "only some of its links"},
+		{"latency, not an old wipe", oldWipe + "; at 5s latency 300ms", Allowed, "a network round trip"},
+		{"loss, not an old lie", "nodes 3; at 1ms lie n1 silent; at 500ms lie n1 honest; at 1s loss 95%", Allowed, "loses up to 95%"},
+		{"a liar, not latency", "nodes 3; latency 400ms; at 0s lie n1 two-faced; at 1ms crash n2", Allowed, "a node that lies"},
+		{"more copies than nodes", "engine primary-backup; nodes 3; option copies 5; at 1s crash n3", Allowed, "no quorum"},
 		{"no learner", "engine synod; option learners 1; at 1ms crash n1", Allowed, "no learner"},
 		{"no proposer", "engine synod; option proposers 1; at 1ms crash n1", Allowed, "no proposer"},
 	} {
@@ -161,6 +168,15 @@ func TestSpentBudgetIsUnknownOnlyWhileProgressing(t *testing.T) {
 		if v := play(t, script).Probe(); v.Outcome != want || v.Events < eventBudget {
 			t.Errorf("got %q after %d events, want %q", v, v.Events, want)
 		}
+	}
+}
+
+func TestExtendedLongTimeoutsDoNotHideAMissingQuorum(t *testing.T) {
+	tier.Extended.Require(t)
+	const script = "engine redis; option down-after-milliseconds 30000; option failover-timeout 180000; " +
+		"at 2s crash n4; at 2s crash n1; at 2s crash n2"
+	if v := play(t, script).Probe(); v.Outcome != Allowed || !strings.Contains(v.String(), "a failover needs 2 votes") {
+		t.Errorf("got %q", v)
 	}
 }
 
@@ -257,6 +273,22 @@ func TestSettingsOfACrashedNodeChangeNoVerdict(t *testing.T) {
 		for _, change := range []string{"disk n1 1s", "latency n1 5s", "loss n1 50%", "cpu n1 1s", "lie n1 silent", "clock n1 offset 0s drift 100000ppm"} {
 			if got := play(t, script+"; at 950ms "+change).Probe(); got.String() != want.String() {
 				t.Errorf("%s: %q turns %q into %q", script, change, want, got)
+			}
+		}
+	}
+}
+
+// A failure here may mean that a timer should be a chore; see consensus.TimerInfo.
+func TestExtendedNoLongTimerMakesTheVerdictUnknown(t *testing.T) {
+	tier.Extended.Require(t)
+	for _, a := range catalog.Algorithms() {
+		for _, o := range a.Protocol.Options {
+			if o.Unit != "ms" {
+				continue
+			}
+			script := fmt.Sprintf("engine %s; option %s %s", a.Protocol.Name, o.Name, consensus.Duration(o.Max))
+			if v := play(t, script).Probe(); v.Outcome == Unknown {
+				t.Errorf("%s: %s", script, v)
 			}
 		}
 	}

@@ -137,3 +137,9 @@ func TestEveryWeakerRemedyWarns(t *testing.T) {
 		}
 	}
 }
+
+func TestARareFlushDoesNotHideTheCure(t *testing.T) {
+	const script = "engine kafka\noption acks 1\noption log.flush.interval.ms 300s\n" +
+		"at 1s partition n2\nat 1.01s request c1 via n2: produce a\nat 3s heal all\n"
+	checkAdvice(t, script, []string{"acks: all | Prevents"}, "Inconclusive")
+}

@@ -271,11 +271,11 @@ var timerTable = [...]consensus.TimerInfo{
 		Description: "When it expires, the oldest unanswered call fails.",
 	},
 	rollTimer: {
-		Name: "log roll", Effects: []consensus.TimerEffect{{Label: "request a roll"}},
+		Name: "log roll", IsChore: true, Effects: []consensus.TimerEffect{{Label: "request a roll"}},
 		Description: "When it expires, the standby asks the other NameNode to start a new segment.",
 	},
 	tailTimer: {
-		Name: "tail edits", Effects: []consensus.TimerEffect{{Label: "read new segments"}},
+		Name: "tail edits", IsChore: true, Effects: []consensus.TimerEffect{{Label: "read new segments"}},
 		Description: "When it expires, the standby reads the finalized segments that it lacks.",
 	},
 	deadlineTimer: consensus.DeadlineTimer,

@@ -212,7 +212,7 @@ var timerTable = [...]consensus.TimerInfo{
 		Description: "When it expires, the leader asks to remove all followers that have been behind for too long from the ISR.",
 	},
 	flushTimer: {
-		Name: "flush", Effects: []consensus.TimerEffect{{Label: "flush to disk"}},
+		Name: "flush", IsChore: true, Effects: []consensus.TimerEffect{{Label: "flush to disk"}},
 		Description: "When it expires, the broker writes its log and high watermark to disk.",
 	},
 	deadlineTimer: consensus.DeadlineTimer,

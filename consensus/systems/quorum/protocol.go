@@ -233,11 +233,11 @@ var timerTable = []consensus.TimerInfo{
 		Description: "When it expires, a node sends heartbeats, and checks who has been silent for too long.",
 	},
 	ackTimer: {
-		Name: "missing acks", Effects: []consensus.TimerEffect{{Label: "store hints"}},
+		Name: "missing acks", IsChore: true, Effects: []consensus.TimerEffect{{Label: "store hints"}},
 		Description: "When it expires, a coordinator stores hints for the replicas that have not acknowledged a write.",
 	},
 	hintTimer: {
-		Name: "hint delivery", Effects: []consensus.TimerEffect{{Label: "send hints"}},
+		Name: "hint delivery", IsChore: true, Effects: []consensus.TimerEffect{{Label: "send hints"}},
 		Description: "When it expires, a node sends its hints to the replicas that it considers up.",
 	},
 }
