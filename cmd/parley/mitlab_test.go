@@ -173,18 +173,21 @@ func TestExtendedMITLabRaftPasses(t *testing.T) {
 	}
 }
 
-// These mistakes show only if messages are reordered around a snapshot.
-func TestExtendedMITLabSnapshotMistakes(t *testing.T) {
+// Each of these mistakes shows only in one rare situation, such as messages that are reordered around a snapshot.
+func TestExtendedMITLabSubtleMistakes(t *testing.T) {
 	tier.Extended.Require(t)
 	source, err := os.ReadFile("testdata/mitlab/small-raft.go.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, c := range map[string]struct{ right, wrong, bug string }{
-		"none": {},
-		"acknowledges entries below its snapshot": {"a.Index < r.base {", "a.Index < r.base { reply.Success = true", "raft.leader-completeness"},
-		"discards entries after a snapshot":       {"r.commit = a.Index\n", "r.commit, r.log = a.Index, r.log[:1]\n", "raft.leader-completeness"},
-		"installs an old snapshot":                {"a.Index > r.commit {", "a.Index != r.base {", "own.no-panic"},
+	for name, c := range map[string]struct{ tests, right, wrong, bug string }{
+		"none": {tests: "elections figure-8 snapshots"},
+		"acknowledges entries below its snapshot": {"snapshots", "a.Index < r.base {", "a.Index < r.base { reply.Success = true", "raft.leader-completeness"},
+		"discards entries after a snapshot":       {"snapshots", "r.commit = a.Index\n", "r.commit, r.log = a.Index, r.log[:1]\n", "raft.leader-completeness"},
+		"installs an old snapshot":                {"snapshots", "a.Index > r.commit {", "a.Index != r.base {", "own.no-panic"},
+		"wins with half of the votes":             {"elections", "len(r.peers)/2+1", "(len(r.peers)+1)/2", "raft.election-safety"},
+		"checks the term of its last entry":       {"figure-8", "r.at(last).Term == r.term", "r.at(r.last()).Term == r.term", "raft.leader-completeness"},
+		"votes as if an empty log had term 0":     {"snapshots", "isCurrent := ", "isCurrent := len(r.log) == 1 && a.LogTerm > 0 || ", "raft.leader-completeness"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLab(t, "raft", "raft")
@@ -204,12 +207,14 @@ func TestExtendedMITLabSnapshotMistakes(t *testing.T) {
 				t.Fatal(err)
 			}
 			list, _ := j.Do(suite.Examine{Task: suite.ListTests})
-			i := slices.IndexFunc(list.Tests, func(test suite.Test) bool { return test.ID == "snapshots" })
 			found := ""
-			for run := uint32(0); run < list.Tests[i].RunCount && found == ""; run++ {
-				r, err := j.Do(suite.Examine{Task: suite.TryRun, TestIndex: uint32(i), RunIndex: run})
-				if found = r.Bug.Kind; err != nil || c.bug == "" && r.MissReason != "" {
-					t.Errorf("run %d: error %v, missed because %q", run, err, r.MissReason)
+			for _, id := range strings.Fields(c.tests) {
+				i := slices.IndexFunc(list.Tests, func(test suite.Test) bool { return test.ID == id })
+				for run := uint32(0); run < list.Tests[i].RunCount && found == ""; run++ {
+					r, err := j.Do(suite.Examine{Task: suite.TryRun, TestIndex: uint32(i), RunIndex: run})
+					if found = r.Bug.Kind; err != nil || c.bug == "" && r.MissReason != "" {
+						t.Errorf("%s, run %d: error %v, missed because %q", id, run, err, r.MissReason)
+					}
 				}
 			}
 			if found != c.bug {

@@ -18,17 +18,13 @@ import (
 // student is the Raft of Figure 2 as people write it in a course, with their mistakes and their ways as traits. It is a
 // plugin whose code runs natively: it is its own plugin.Instance. That saves compiling each variant.
 type student struct {
-	traits []string
-	host   plugin.Host
-	memory []byte
-	rand   consensus.Rand
-
+	guest
 	stored
-	id, nodes, role, leader, commit, applied, ticks uint32
-	votes                                           []uint32
-	next, match                                     map[uint32]uint32
-	waiting                                         map[uint32]entry // by index
-	written                                         stored
+	role, leader, commit, applied, ticks uint32
+	votes                                []uint32
+	next, match                          map[uint32]uint32
+	waiting                              map[uint32]entry // by index
+	written                              stored
 }
 
 type stored struct {
@@ -60,8 +56,7 @@ const (
 	appendReply
 )
 
-func (s *student) is(trait string) bool { return slices.Contains(s.traits, trait) }
-func (s *student) last() uint32         { return uint32(len(s.Log) - 1) }
+func (s *student) last() uint32 { return uint32(len(s.Log) - 1) }
 
 func (s *student) start(id, nodes, seed uint32, disk []byte) {
 	s.id, s.nodes, s.rand, s.Log = id, nodes, consensus.Rand(seed), []entry{{}}
@@ -114,14 +109,6 @@ func (s *student) timer(timer uint32) {
 		s.Term, s.Vote, s.role, s.leader, s.votes = s.Term+1, s.id, plugin.Candidate, 0, []uint32{s.id}
 		s.restartTimer()
 		s.toOthers(func(to uint32) { s.send(to, requestVote, false, body{Index: s.last(), Term: s.Log[s.last()].Term}) })
-	}
-}
-
-func (s *student) toOthers(do func(to uint32)) {
-	for to := uint32(1); to <= s.nodes; to++ {
-		if to != s.id {
-			do(to)
-		}
 	}
 }
 
@@ -319,6 +306,25 @@ func (s *student) send(to, kind uint32, yes bool, m body) {
 
 // The rest stands in for a runtime of WebAssembly.
 
+// guest is what each plugin that runs natively needs.
+type guest struct {
+	traits    []string
+	host      plugin.Host
+	memory    []byte
+	rand      consensus.Rand
+	id, nodes uint32
+}
+
+func (g *guest) is(trait string) bool { return slices.Contains(g.traits, trait) }
+
+func (g *guest) toOthers(do func(to uint32)) {
+	for to := uint32(1); to <= g.nodes; to++ {
+		if to != g.id {
+			do(to)
+		}
+	}
+}
+
 // imported are the functions that a student imports, with the numbers of their parameters and results.
 var imported = []struct {
 	name            string
@@ -326,25 +332,26 @@ var imported = []struct {
 }{
 	{"read", 1, 0}, {"send", 6, 0}, {"set_timer", 2, 0}, {"append", 2, 0}, {"replace", 2, 0},
 	{"answer", 4, 0}, {"refuse", 3, 0}, {"apply", 5, 1}, {"note", 5, 0}, {"note_log", 3, 0},
+	{"save", 0, 1}, {"load", 2, 0},
 }
 
 // call calls an import. Data that is not nil becomes the last two arguments.
-func (s *student) call(name string, data []byte, args ...uint32) uint32 {
+func (g *guest) call(name string, data []byte, args ...uint32) uint32 {
 	if data != nil {
-		s.memory, args = data, append(args, 0, uint32(len(data)))
+		g.memory, args = data, append(args, 0, uint32(len(data)))
 	}
 	for i := range imported {
 		if imported[i].name == name {
-			return s.host(i, args)
+			return g.host(i, args)
 		}
 	}
 	panic(name)
 }
 
-func (s *student) read(size uint32) []byte {
-	s.memory = make([]byte, size)
-	s.call("read", nil, 0)
-	return s.memory
+func (g *guest) read(size uint32) []byte {
+	g.memory = make([]byte, size)
+	g.call("read", nil, 0)
+	return g.memory
 }
 
 func (s *student) Call(name string, a ...uint32) (err error) {
@@ -369,11 +376,11 @@ func (s *student) Call(name string, a ...uint32) (err error) {
 	return nil
 }
 
-func (s *student) Read(_ uint32, b []byte) bool  { return copy(b, s.memory) == len(b) }
-func (s *student) Write(_ uint32, b []byte) bool { return copy(s.memory, b) == len(b) }
-func (s *student) Fuel() int32                   { return 0 }
-func (s *student) SetFuel(int32)                 {}
-func (s *student) Close()                        {}
+func (g *guest) Read(_ uint32, b []byte) bool  { return copy(b, g.memory) == len(b) }
+func (g *guest) Write(_ uint32, b []byte) bool { return copy(g.memory, b) == len(b) }
+func (g *guest) Fuel() int32                   { return 0 }
+func (g *guest) SetFuel(int32)                 {}
+func (g *guest) Close()                        {}
 
 // course is the runtime and the program of students with the same traits.
 type course []string
@@ -381,7 +388,11 @@ type course []string
 func (c course) Compile([]byte, []plugin.Import) (plugin.Program, error) { return c, nil }
 
 func (c course) Instantiate(h plugin.Host) (plugin.Instance, error) {
-	return &student{traits: c, host: h, waiting: map[uint32]entry{}}, nil
+	g := guest{traits: c, host: h}
+	if g.is("graduate") {
+		return &graduate{guest: g}, nil
+	}
+	return &student{guest: g, waiting: map[uint32]entry{}}, nil
 }
 
 // studentWith returns the setup of a student with some traits. Its file has empty functions, and the traits as a comment.
