@@ -153,6 +153,8 @@ func (b *browser) updateHistoryEntry() {
 // isRunAddress reports whether a fragment, without its #, may be the address of a run. Others are anchors on the page.
 func isRunAddress(fragment string) bool {
 	startsWithDigit := fragment != "" && fragment[0] >= '0' && fragment[0] <= '9' // as the code of a recording does
-	isScenario := strings.HasPrefix(fragment, "s=") || strings.HasPrefix(fragment, "s%") // if escaped twice, it is refused
+
+	// A name that was escaped twice is refused with a message, rather than taken for an anchor.
+	isScenario := strings.HasPrefix(fragment, "s=") || strings.HasPrefix(fragment, "s%")
 	return isScenario || startsWithDigit
 }
