@@ -83,8 +83,9 @@ func (x *experiment) diagnose() (Outcome, []cause) {
 	x.run = &run
 	x.run.forgetDamage()
 	p.forgetDamage()
-	if p.suspect().cure != nil {
-		if outcome, causes := x.testSuspects(); outcome == Allowed || outcome == Works {
+	hasRuleOff := len(scenario.SwitchRulesOn(p.cluster.Protocol, p.state.RulesOff)) > 0
+	if hasRuleOff || p.suspect().cure != nil {
+		if outcome, causes := x.testSuspects(); outcome == Works || len(causes) > 0 {
 			return outcome, causes
 		}
 	}

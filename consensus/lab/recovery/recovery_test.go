@@ -65,6 +65,7 @@ func slowSnapshot(engine string) string {
 
 func TestVerdicts(t *testing.T) {
 	const removal = "nodes 3; at 400ms operator: remove n3"
+	const wipeThenCrashLeader = "nodes 3; for 6s; at 10ms timeout n1; at 1s wipe n2; at 2s request c1: set x 0; at 3s crash n1; at 4s request c1: set x 1"
 	const oldWipe = "nodes 3; at 1s wipe n2; at 3s crash n3; at 4s request c1: set x 1"
 	for _, c := range []struct {
 		name, script string
@@ -90,6 +91,7 @@ func TestVerdicts(t *testing.T) {
 		{"rare flush", "engine kafka; option log.flush.interval.ms 3600s; for 2s; at 1s request c1: produce a", Works, ""},
 
 		{"split votes", splitVotes, Stalled, "no node won"},
+		{"a rule, not an old wipe", "off raft.randomized-timeout; jitter 0s; " + wipeThenCrashLeader, Stalled, "raft.randomized-timeout is off"},
 		{"client gave up", "dead-after-client-gave-up.txt", Stalled, "no node completed"},
 		{"light loss is no excuse", lostVotes + "; at 1s loss 9%", Stalled, "no node completed"},
 		{"stall outlasts heavy loss", lostVotes + "; at 1s loss n4 20%", Stalled, "no node completed"},
