@@ -17,7 +17,8 @@ import (
 // (wait.go). Later events of the run determine the right answer.
 //
 // Most requests are granted, and asking about those teaches little. So the room asks about a request that the rules
-// refuse whenever it sees one, and about others only if the member has had no question for a while.
+// refuse whenever it sees one, and about others only if the member has had no question for a while, or none since a
+// leader crashed.
 //
 // A node always replies as its engine does. In the mode frame.AsksAndAppliesAnswers, if the node's holder has given
 // another answer, an action inverts the reply while it is in flight. So the lie is in the recording.
@@ -158,8 +159,15 @@ func (r *Room) onDeliver(e *trace.Event) {
 	}
 }
 
-// onLossOrCrash ends the questions about requests that will get no reply.
+// onLossOrCrash ends the questions about requests that will get no reply. After the crash of a leader, every member is
+// asked again, because the election that follows is what a class crashes it for.
 func (r *Room) onLossOrCrash(e *trace.Event) {
+	if e.Kind == trace.Crash && r.roleOf(e.Node).IsLeader {
+		for _, m := range r.members {
+			m.nextRoutineQuestion = 0
+		}
+	}
+
 	for i := range r.questions.list {
 		q := &r.questions.list[i]
 		requestLost := e.Kind == trace.Loss && q.Message == e.ID

@@ -454,6 +454,29 @@ func TestANodeIsAskedWhatIsWorthAsking(t *testing.T) {
 	}
 }
 
+// All members have just voted for N1. They vote again if it crashes, but not in an election that has another cause.
+func TestTheClassIsAskedAgainAfterTheLeaderCrashes(t *testing.T) {
+	const setup = "nodes 5\nlatency 10ms jitter 0s disk 0s\nat 1ms timeout n1\n"
+	for fault, want := range map[string]int{"crash n1": 2, "crash n5": 1, "pause n1 1s": 1} {
+		l, tabs := class(t, setup+"at 40ms "+fault+"\nat 60ms timeout n2\n", 66)
+		tabs[0].conduct(frame.SetQuestionMode, 0, uint64(frame.AsksWithoutWaiting))
+		tabs[0].conduct(frame.Play, 0, 0)
+
+		asked := map[uint32]bool{}
+		for l.room.world.Now() < 90*consensus.Millisecond {
+			l.until(50 * Millisecond)
+			for _, q := range tabs[2].asked.List {
+				if q.Kind == frame.QuestionWillAccept && q.Node == 3 {
+					asked[q.Number] = true
+				}
+			}
+		}
+		if len(asked) != want {
+			t.Errorf("%s: N3 was asked %d times, want %d", fault, len(asked), want)
+		}
+	}
+}
+
 // The World closes all questions before the first request arrives. Replies until then belong to earlier requests.
 func TestAnEarlierReplyDecidesNoQuestion(t *testing.T) {
 	l, _ := class(t, "nodes 5\n", 63)
