@@ -32,7 +32,7 @@ func expectStep(at consensus.Time) frame.Conduct {
 func (mode *roomMode) leadLesson() {
 	progress, room := &mode.lesson, mode.room
 	now, wait := room.Side().Head.Time, room.Questions.LessonWait
-	step := max(int(room.Questions.LessonStep)+1, progress.passedSteps(now))
+	step := progress.skipTasks(max(int(room.Questions.LessonStep)+1, progress.passedSteps(now)))
 	asksFirst := mode.owesQuestion(step)
 	switch {
 	case room.Status.State == frame.Lobby || wait == frame.WaitsForReaders || room.Questions.MillisLeft > 0:
@@ -42,7 +42,7 @@ func (mode *roomMode) leadLesson() {
 	case step <= len(progress.places):
 		millis := min(lookMillis+millisPerByte*len(progress.textToRead(room, step)), frame.ReadingMillisMax)
 		mode.sendOnce(&progress.leading.lastStepRequest, frame.Conduct{Verb: frame.ShowStep, Value: uint64(step), Millis: uint32(millis)})
-		step++
+		step = progress.skipTasks(step + 1)
 		asksFirst = mode.owesQuestion(step)
 	case wait == frame.WaitsForPage:
 		progress.leading.missedTime = now

@@ -146,6 +146,9 @@ func (l *roomLesson) findSteps(r *live.Room) {
 		l.places, _ = lesson.Locate(l.steps, &side.Run, side.Head.Time)
 	}
 	step := min(max(1, int(r.Questions.LessonStep), l.passedSteps(side.Head.Time)), len(l.places))
+	for l.isTask(step) {
+		step--
+	}
 	if step <= l.shownStep {
 		return
 	}
@@ -176,8 +179,9 @@ func (c *Classroom) fetchLessonRun(name string, done func(found lessonRun, scrip
 			done(lessonRun{name: name}, "", cmp.Or(why, texts.Get("room.no-lesson")))
 			return
 		}
-		// A class cannot do a task together, so the lesson's summary replaces it.
+		// A room skips tasks. The summary replaces a final one, so that the lesson has a conclusion.
 		if last := &plan.Steps[len(plan.Steps)-1]; last.Kind == lesson.Do {
+			last.Kind = lesson.Tell
 			last.Text.Title, last.Text.Paragraphs = "", []string{plan.Text.Summary}
 		}
 		found := selectLessonRun(plan, run)
@@ -191,9 +195,10 @@ func (c *Classroom) fetchLessonRun(name string, done func(found lessonRun, scrip
 }
 
 // selectLessonRun lists the runs of a lesson, and collects the steps of one. An unknown name selects the first run.
+// Runs that have only tasks are left out.
 func selectLessonRun(plan *lesson.Lesson, runName string) (found lessonRun) {
 	for i := range plan.Steps {
-		if s := &plan.Steps[i]; !slices.Contains(found.runNames, s.Run) {
+		if s := &plan.Steps[i]; s.Kind != lesson.Do && !slices.Contains(found.runNames, s.Run) {
 			found.runNames = append(found.runNames, s.Run)
 		}
 	}
@@ -206,9 +211,23 @@ func selectLessonRun(plan *lesson.Lesson, runName string) (found lessonRun) {
 	return found
 }
 
+// isTask reports whether a step, counted from 1, is a task. A room skips those, because a class shares one cluster. They
+// stay among the steps, since the time and the text of a later step may depend on them.
+func (l *lessonRun) isTask(step int) bool {
+	return step >= 1 && step <= len(l.steps) && l.steps[step-1].Kind == lesson.Do
+}
+
+// skipTasks returns the first step from this one on that is not a task. It may be past the last step.
+func (l *lessonRun) skipTasks(step int) int {
+	for l.isTask(step) {
+		step++
+	}
+	return step
+}
+
 // hasMoreSteps reports whether the lesson has steps that were not shown yet.
 func (l *roomLesson) hasMoreSteps() bool {
-	return l.name != "" && (len(l.steps) == 0 || l.shownStep < len(l.steps))
+	return l.name != "" && (len(l.steps) == 0 || l.skipTasks(l.shownStep+1) <= len(l.steps))
 }
 
 // NextInCourse returns the run that follows in the course, and the label of the button that starts it. That is the lesson's

@@ -14,7 +14,8 @@ import (
 	"parley/web/lesson"
 )
 
-// In each run of each lesson, the World stops at the moment of each text and each question, in their order.
+// In each run of each lesson, the World stops at the moment of each text and each question, in their order. It skips
+// the tasks, except that the summary replaces a final one, and reaches the end.
 func TestARoomStopsAtEachStepOfEachLesson(t *testing.T) {
 	all, _ := pagetest.AllLessons()
 	for name, files := range all {
@@ -25,6 +26,10 @@ func TestARoomStopsAtEachStepOfEachLesson(t *testing.T) {
 				end++
 			}
 			steps := plan.Steps[first:end]
+			isSkipped := func(i int) bool { return steps[i].Kind == lesson.Do && first+i < len(plan.Steps)-1 }
+			if len(steps) == 1 && isSkipped(0) { // see TestARoomSkipsARunThatIsOnlyATask
+				continue
+			}
 			for _, mode := range []frame.QuestionMode{frame.AsksNever, frame.AsksAndWaits} {
 				r := pagetest.NewRelay()
 				r.Script, r.Room.Lesson, r.Room.Members[r.Me-1].Owner = files[run+".txt"], name+"/"+run, true
@@ -39,10 +44,16 @@ func TestARoomStopsAtEachStepOfEachLesson(t *testing.T) {
 					if c.Verb == frame.ShowStep && (text == "" || slices.Contains(texts, text) || int(c.Millis) < min(60*len(text), frame.ReadingMillisMax)) {
 						t.Errorf("%s shows step %d for %d ms: %q", r.Room.Lesson, c.Value, c.Millis, text)
 					}
+					if step, isShown := p.Classroom.LessonStep(); isShown && step.Kind == lesson.Do {
+						t.Errorf("%s shows the task %s", r.Room.Lesson, step.ID)
+					}
 					texts = append(texts, text)
 				})
 				places, _ := lesson.Locate(steps, &p.Side().Run, r.Now)
 				for i, place := range places {
+					if isSkipped(i) {
+						continue
+					}
 					if steps[i].Kind == lesson.Predict && mode != frame.AsksNever {
 						want = append(want, fmt.Sprint(true, i+1, max(place.Start, 1)))
 					}
@@ -53,6 +64,32 @@ func TestARoomStopsAtEachStepOfEachLesson(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+// Without an owner, each page follows the run by itself.
+func TestAPageThatNobodyLeadsSkipsTasks(t *testing.T) {
+	all, _ := pagetest.AllLessons()
+	r := pagetest.LessonRelay(t, 0)
+	r.Script, r.Room.Lesson = all["gfs"]["run.txt"], "gfs"
+	p, _ := pagetest.InRoom(t, r)
+	for r.Now < lesson.ScriptLength(r.Script) {
+		r.Run(lesson.ScriptLength(r.Script) / 400)
+		if step, _ := p.Classroom.LessonStep(); step.Kind == lesson.Do {
+			t.Fatalf("the page shows the task %s at %v", step.ID, r.Now)
+		}
+	}
+}
+
+func TestARoomSkipsARunThatIsOnlyATask(t *testing.T) {
+	all, _ := pagetest.AllLessons()
+	for _, c := range []struct{ lesson, run, want string }{{"generals", "four", "generals/third"}, {"lock", "run", "lock/job"}} {
+		r := pagetest.NewRelay()
+		r.Script, r.Room.Lesson, r.Room.Members[r.Me-1].Owner = all[c.lesson][c.run+".txt"], c.lesson+"/"+c.run, true
+		p, _ := pagetest.InRoom(t, r)
+		r.FollowLesson(frame.AsksNever, func(frame.Conduct) {})
+		next, _ := p.Classroom.NextInCourse()
+		pagetest.Expect(t, "the next run", next, c.want)
 	}
 }
 
