@@ -261,11 +261,7 @@ func (c *Card) addNodeAnswers(run *view.Run, r *live.Room, cardQuestion *frame.Q
 	if cardQuestion != nil && cardQuestion.Open && (cardQuestion.Kind == frame.QuestionFromLesson || len(c.Table) > 0) {
 		return // an open question of the lesson needs the space, and one for a node needs the table
 	}
-	for i := range r.Questions.List {
-		q := &r.Questions.List[i]
-		if q.Kind != frame.QuestionWillAccept || q.Right == frame.Undecidable || q.Open {
-			continue
-		}
+	for _, q := range nodeAnswersUnder(run, r, cardQuestion) {
 		given := frame.Choice(0)
 		if len(q.Given) > 0 {
 			given = q.Given[0].Choice
@@ -280,6 +276,52 @@ func (c *Card) addNodeAnswers(run *view.Run, r *live.Room, cardQuestion *frame.Q
 		row := [3]string{r.NodeWithMemberName(q.Node), choiceLabel(given), choiceLabel(q.Right)}
 		c.Table = slices.Insert(c.Table, position, row)
 	}
+}
+
+// requestRound identifies the requests that several nodes get for the same purpose, such as the votes of one term.
+type requestRound struct {
+	kind consensus.MessageKind
+	term consensus.Term // 0 without leaders, where competing proposers share one question
+}
+
+// nodeAnswersUnder returns the closed questions for nodes that belong under the card's question, which may be nil.
+// They are about one round: that of the card's question if it is for a node, and otherwise the latest one since.
+func nodeAnswersUnder(run *view.Run, r *live.Room, cardQuestion *frame.Question) []*frame.Question {
+	hasLeaders := !r.Side().IsLeaderless()
+	roundOf := func(q *frame.Question) (round requestRound) {
+		if sent, _ := run.MessageEvents(q.Message); sent >= 0 {
+			round.kind = run.Event(sent).MessageKind()
+			if hasLeaders {
+				round.term = run.Event(sent).Term
+			}
+		}
+		return round
+	}
+	belongs := func(q *frame.Question) bool {
+		switch {
+		case cardQuestion == nil:
+			return true
+		case cardQuestion.Kind == frame.QuestionWillAccept:
+			return roundOf(q) == roundOf(cardQuestion)
+		case cardQuestion.Kind == frame.QuestionWhoLeads && hasLeaders:
+			return roundOf(q).term == cardQuestion.Term
+		}
+		return q.Number > cardQuestion.Number
+	}
+
+	var closed []*frame.Question
+	for i := range r.Questions.List {
+		q := &r.Questions.List[i]
+		if q.Kind == frame.QuestionWillAccept && !q.Open && q.Right != frame.Undecidable && belongs(q) {
+			closed = append(closed, q)
+		}
+	}
+	if len(closed) == 0 {
+		return nil
+	}
+
+	latest := roundOf(closed[len(closed)-1])
+	return slices.DeleteFunc(closed, func(q *frame.Question) bool { return roundOf(q) != latest })
 }
 
 // nodeAnswersHeading returns the first row of the table of answers. It names the message that q is about.

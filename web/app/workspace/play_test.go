@@ -134,6 +134,45 @@ func TestTheWall(t *testing.T) {
 	}
 }
 
+// N1 is elected in term 1 and crashes. The relay still lists the vote of N2, which is the candidate of term 2.
+func TestVotesAppearOnlyUnderTheirOwnElection(t *testing.T) {
+	r := pagetest.NewRelay()
+	r.Script = "nodes 3\nlatency 10ms jitter 0s disk 0s\nat 1ms timeout n1\nat 40ms crash n1\nat 60ms timeout n2\n"
+	r.Now, r.Room.Members[r.Me-1].Owner = 100*ms, true
+	p, _ := pagetest.InRoom(t, r)
+	vote := func(number uint32, node consensus.NodeID, term consensus.Term) frame.Question {
+		for i := range p.Side().Run.Len() {
+			if e := p.Side().Run.Event(i); e.Kind == trace.Send && e.Peer == node && e.Term == term {
+				return frame.Question{Number: number, Kind: frame.QuestionWillAccept, Node: node, Message: e.ID, Right: frame.Yes}
+			}
+		}
+		t.Fatalf("%v gets no request in term %d", node, term)
+		return frame.Question{}
+	}
+	first := frame.Question{Number: 1, Kind: frame.QuestionWhoLeads, Term: 1, Right: 1}
+	second := frame.Question{Number: 4, Kind: frame.QuestionWhoLeads, Term: 2, Right: 2}
+
+	for name, c := range map[string]struct {
+		list []frame.Question
+		want string
+	}{
+		"the first election":   {[]frame.Question{first, vote(2, 2, 1), vote(3, 3, 1)}, "N2 N3 "},
+		"nobody has voted yet": {[]frame.Question{vote(2, 2, 1), vote(3, 3, 1), second}, ""},
+		"the second election":  {[]frame.Question{vote(2, 2, 1), second, vote(5, 3, 2)}, "N3 "},
+		"a late request":       {[]frame.Question{second, vote(5, 3, 2), vote(6, 2, 1)}, "N3 "},
+		"only nodes are asked": {[]frame.Question{vote(2, 2, 1), vote(5, 3, 2)}, "N3 "},
+	} {
+		r.Say(frame.Questions{Mode: frame.AsksAndWaits, List: c.list})
+		got := ""
+		for i, row := range p.Screen().Card.Table {
+			if i > 0 {
+				got += row[0][:2] + " "
+			}
+		}
+		pagetest.Expect(t, name, got, c.want)
+	}
+}
+
 // A member who runs a node sees it with its messages, answers for it, and reads the explanation.
 func TestAPhoneThatIsANode(t *testing.T) {
 	r := pagetest.NewRelay()
