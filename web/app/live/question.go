@@ -11,21 +11,22 @@ import (
 )
 
 // AwaitedNames returns the members whose answers the run waits for: first those with a node ("N3 Ada"), then the
-// others. Owners without a node need not answer, nor do members who are excused from all questions.
+// others, each once. Owners without a node need not answer, nor do members who are excused from all questions.
 func (r *Room) AwaitedNames() []string {
 	var nodeNames, otherNames []string
 	for i := range r.Status.Members {
 		m := &r.Status.Members[i]
-		for j := range r.Questions.List {
-			q := &r.Questions.List[j]
-			if !m.Connected || m.Excused || !r.awaitsAnswer(q, m.Number) {
-				continue
-			}
-			if q.Kind == frame.QuestionWillAccept {
-				nodeNames = append(nodeNames, r.NodeWithMemberName(q.Node))
-			} else if !m.Owner && !slices.Contains(otherNames, m.Name) {
-				otherNames = append(otherNames, m.Name)
-			}
+		if !m.Connected || m.Excused {
+			continue
+		}
+
+		owed := slices.DeleteFunc(slices.Clone(r.Questions.List), func(q frame.Question) bool { return !r.awaitsAnswer(&q, m.Number) })
+		forNode := slices.IndexFunc(owed, func(q frame.Question) bool { return q.Kind == frame.QuestionWillAccept })
+		switch {
+		case forNode >= 0:
+			nodeNames = append(nodeNames, r.NodeWithMemberName(owed[forNode].Node))
+		case len(owed) > 0 && !m.Owner:
+			otherNames = append(otherNames, m.Name)
 		}
 	}
 	return append(nodeNames, otherNames...)

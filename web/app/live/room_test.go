@@ -177,11 +177,11 @@ func TestTheTeacherSeesTheQuestionThatTheRoomWaitsFor(t *testing.T) {
 
 func TestWhoHasYetToAnswer(t *testing.T) {
 	for want, change := range map[string]func(r *Room){
-		"[N2 Ben Ben Cleo]": func(*Room) {},
-		"[N2 Ben Ben]":      func(r *Room) { r.Status.Members[2].Connected = false },
-		"[Cleo]":            func(r *Room) { r.Status.Members[1].Excused = true },
-		"[Ben Cleo]":        func(r *Room) { r.Questions.List[2].Open = false },
-		"[N2 Ben Cleo]":     func(r *Room) { r.Questions.List[1].Given = []frame.MemberAnswer{{Member: ben, Choice: 1}} },
+		"[N2 Ben Cleo]": func(*Room) {},
+		"[N2 Ben]":      func(r *Room) { r.Status.Members[2].Connected = false },
+		"[Cleo]":        func(r *Room) { r.Status.Members[1].Excused = true },
+		"[Ben Cleo]":    func(r *Room) { r.Questions.List[2].Open = false },
+		"[N2 Ben Ben]":  func(r *Room) { r.Status.Members[2].Name = "Ben" }, // a namesake
 	} {
 		r, _ := joined(anna, storage{})
 		r.Questions.List = []frame.Question{{Kind: frame.QuestionWhoLeads, Open: true}, {Kind: frame.QuestionFromLesson, Open: true}, {Kind: frame.QuestionWillAccept, Node: 2, Open: true}}
