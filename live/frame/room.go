@@ -116,6 +116,7 @@ type (
 		Code        string  // the short code that people type to join
 		Locked      bool    // newcomers have to knock
 		Continues   bool    // the room has continued a run from the playground, see Load
+		Restarted   bool    // the run has begun again, because the relay could not replay the stored one
 		Knocks      []Knock // the earliest first; only owners get them
 		Members     []Member
 		Seats       []Seat    // one for each node, N1 first

@@ -76,3 +76,6 @@ func (r *Room) keepInput(s *seat, w *sim.Work) {
 		s.catchUpInputs = s.catchUpInputs[1:]
 	}
 }
+
+// catchUpMemory estimates how many bytes the inputs take that a seat keeps.
+func (s *seat) catchUpMemory() int { return s.catchUpBytes + catchUpInputOverhead*len(s.catchUpInputs) }

@@ -50,7 +50,7 @@ func (r *Room) admit(now RealTime, c *conn, hello *frame.Hello, isOwner bool) bo
 	if isOwner {
 		places += ownerPlaces
 	}
-	if len(r.members) >= min(places, frame.MembersMax) && !r.forgetAbsentMember() {
+	if len(r.members) >= min(places, frame.MembersMax) && !r.forgetAbsentMember(isOwner) {
 		r.closeConn(c, closeTryAgainLater, "this room is full")
 		return false
 	}
@@ -179,10 +179,20 @@ func (r *Room) freeSeatsOf(m, initiator *member) {
 	}
 }
 
-// forgetAbsentMember frees a place in a full room by forgetting the guest without a seat who has been away longest.
-// It reports whether there was one.
-func (r *Room) forgetAbsentMember() bool {
-	absent := slices.DeleteFunc(slices.Clone(r.members), func(m *member) bool { return m.conn != nil || m.isOwner || r.hasSeat(m) })
+// forgetAbsentMember frees a place in a full room by forgetting the member without a seat who has been away longest.
+// That may be an owner, since each tab that an owner opens is one, but never the creator. It reports whether there was one.
+func (r *Room) forgetAbsentMember(forOwner bool) bool {
+	guests := 0
+	for _, m := range r.members {
+		if !m.isOwner {
+			guests++
+		}
+	}
+	mayReplaceOwner := forOwner || guests < r.config.Limits.Members // guests never get the ownerPlaces
+
+	absent := slices.DeleteFunc(slices.Clone(r.members), func(m *member) bool {
+		return m.conn != nil || r.hasSeat(m) || m.number == r.creatorNumber || m.isOwner && !mayReplaceOwner
+	})
 	if len(absent) == 0 {
 		return false
 	}

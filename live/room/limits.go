@@ -29,6 +29,8 @@ type Config struct {
 	// OnRestoreProgress is called after each slice of work while a room is restored, with its Effort and its estimated
 	// memory so far. It returns false to give up for lack of memory. It may be nil.
 	OnRestoreProgress func(effort, memory int) bool
+	// OnReplayFailed is called with the cause if Restore has to begin a run again. It may be nil.
+	OnReplayFailed func(error)
 	// Clock returns the real time while the room works. It decides only where slices of work end, never what happens in
 	// a run. It is nil on Cloudflare, where the clock does not advance during a call.
 	Clock func() RealTime

@@ -150,7 +150,7 @@ func (r *Room) resendRun() {
 	}
 }
 
-// archiveRun adds the recording of the present run to the earlier runs, if the run has begun.
+// archiveRun adds the recording of the present run to the earlier runs, if the run has begun and its recording fits.
 func (r *Room) archiveRun() {
 	if !r.hasBegun() {
 		return
@@ -158,9 +158,14 @@ func (r *Room) archiveRun() {
 	if finished := r.finishMoment(); !finished {
 		return
 	}
+
+	recording := r.recording()
+	if len(recording) > earlierRunsBytesMax { // it would push out all others, and then itself
+		return
+	}
 	r.earlierRuns = append(r.earlierRuns, earlierRun{
 		frame.Earlier{Number: r.number, Title: r.title()},
-		frame.Past{Script: r.recording(), End: r.world.Now(), Digest: uint64(r.world.Digest())},
+		frame.Past{Script: recording, End: r.world.Now(), Digest: uint64(r.world.Digest())},
 	})
 	r.trimEarlierRuns()
 }

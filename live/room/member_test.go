@@ -230,18 +230,20 @@ func TestARunThatTheRelayEndsCanBeFollowedByAnother(t *testing.T) {
 	}
 }
 
-// A full room forgets the guest without a node who left first.
+// A full room forgets the member without a node who left first, but never the creator.
 func TestEvictionOrder(t *testing.T) {
 	r := newLab(t, "nodes 3\n", 1).room
 	r.members = []*member{
 		{name: "stranger", disconnectedAt: 1}, {name: "late", disconnectedAt: 9}, {name: "early", disconnectedAt: 5},
-		{name: "owner", isOwner: true}, {name: "here", conn: new(conn)},
+		{name: "creator", number: 1, isOwner: true}, {name: "here", conn: new(conn)},
 		{name: "holder"}, {name: "runner"}, {name: "spare"}, {name: "next"},
+		{name: "owner", isOwner: true, disconnectedAt: 7},
 	}
+	r.creatorNumber = 1
 	r.seats[0].holder, r.seats[1].runningMember, r.spareHolders, r.pendingOps = r.members[5], r.members[6], []*member{r.members[7]}, []operation{{kind: opMove, newHolder: r.members[8]}}
-	for _, want := range []string{"stranger", "early", "late", ""} {
+	for _, want := range []string{"stranger", "early", "owner", "late", ""} {
 		before := slices.Clone(r.members)
-		admitted, gone := r.forgetAbsentMember(), ""
+		admitted, gone := r.forgetAbsentMember(false), ""
 		if m := find(before, func(m *member) bool { return !slices.Contains(r.members, m) }); m != nil {
 			gone = m.name
 		}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"parley/consensus"
-	"parley/consensus/sim"
 	"parley/consensus/sim/trace"
 	"parley/live/frame"
 )
@@ -14,10 +13,10 @@ import (
 // roomRecord is a room as it is stored, encoded with package gob. It holds no trace: the run is computed again from
 // Script and Actions, up to Horizon. Fields may be added, but a renamed field loses its value in rooms that are stored.
 type roomRecord struct {
-	EngineEpoch, WorldEpoch uint32
 	Run, Boots              uint32 // the number of the run; the highest boot number of earlier runs
 	Script, Lesson          string
 	HandsOver, AwaitsAction bool
+	Restarted               bool
 	Actions                 []doneAction
 	ActionStream            []byte         // further actions, see actionStream; decodeRecord moves them to Actions
 	Horizon                 consensus.Time // up to where members may have seen the run
@@ -146,7 +145,7 @@ func (r *Room) encodeRecord() []byte {
 func (r *Room) makeRecord() *roomRecord {
 	q := &r.questions
 	rec := &roomRecord{
-		EngineEpoch: r.protocol.Epoch, WorldEpoch: sim.Epoch, Run: r.number, Boots: r.earlierBoots,
+		Run: r.number, Boots: r.earlierBoots, Restarted: r.restarted,
 		Script: r.script.String(), Lesson: r.lesson, ActionStream: r.storedActions.encoded.Bytes(),
 		Earlier: r.earlierRuns, HandsOver: r.handsOver, AwaitsAction: r.awaitsAction,
 		Horizon: r.horizon, Events: r.world.EventCount(), Digest: r.world.Digest(),

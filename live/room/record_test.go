@@ -50,7 +50,7 @@ func TestRecords(t *testing.T) {
 	}
 }
 
-// A record that does not give the stored run is refused. Members never get another run than they have seen.
+// If a record does not give the stored run, the run begins again. Members never get another run than they have seen.
 func TestDamagedRecords(t *testing.T) {
 	l, tabs := class(t, classScript, 33)
 	tabs[0].conduct(frame.Play, 0, 0)
@@ -58,20 +58,16 @@ func TestDamagedRecords(t *testing.T) {
 	tabs[0].act("crash n2")
 	l.until(Second)
 	stored := l.room.Stop(l.now)
-	for why, damage := range map[string]func(*roomRecord){
-		"read the room's script": func(rec *roomRecord) { rec.Script = "engine none\n" },
-		"read an action":         func(rec *roomRecord) { rec.Actions[0].Line = "at 1s fly" },
-	} {
-		rec, _ := decodeRecord(stored)
-		damage(rec)
-		if _, err := Restore(l.c, roomID, rec.encode(), l.now); err == nil || !strings.Contains(err.Error(), why) {
-			t.Errorf("got %v, want %q", err, why)
-		}
+	unreadable, _ := decodeRecord(stored)
+	unreadable.Script = "engine none\n"
+	if _, err := Restore(l.c, roomID, unreadable.encode(), l.now); err == nil || !strings.Contains(err.Error(), "read the room's script") {
+		t.Errorf("an unreadable script: got %v", err)
 	}
 	for name, damage := range map[string]func(*roomRecord){
-		"another digest":   func(rec *roomRecord) { rec.Digest++ },
-		"more events":      func(rec *roomRecord) { rec.Events++ },
-		"a missing action": func(rec *roomRecord) { rec.Actions = nil },
+		"an unreadable action": func(rec *roomRecord) { rec.Actions[0].Line = "at 1s fly" },
+		"another digest":       func(rec *roomRecord) { rec.Digest++ },
+		"more events":          func(rec *roomRecord) { rec.Events++ },
+		"a missing action":     func(rec *roomRecord) { rec.Actions = nil },
 		"an action too many": func(rec *roomRecord) {
 			rec.Actions = append(rec.Actions, doneAction{Did: frame.Did{Line: "at 100s heal all"}})
 		},
@@ -79,8 +75,8 @@ func TestDamagedRecords(t *testing.T) {
 	} {
 		rec, _ := decodeRecord(stored)
 		damage(rec)
-		if _, err := Restore(l.c, roomID, rec.encode(), l.now); !errors.Is(err, errDiverged) {
-			t.Errorf("%s: got %v", name, err)
+		if r, err := Restore(l.c, roomID, rec.encode(), l.now); err != nil || r.hasBegun() || !r.restarted {
+			t.Errorf("%s: the run has not begun again: %v", name, err)
 		}
 	}
 }
@@ -137,10 +133,6 @@ func TestARunOfAnotherVersionBeginsAnew(t *testing.T) {
 		t.Fatal(err)
 	}
 	x.Digest++
-	if _, err := Restore(l.c, roomID, x.encode(), l.now); err != errDiverged {
-		t.Errorf("a damaged record of this version: %v", err)
-	}
-	x.EngineEpoch--
 	if l.room, err = Restore(l.c, roomID, x.encode(), l.now); err != nil {
 		t.Fatal(err)
 	}
@@ -346,7 +338,7 @@ func TestNothingIsLeftOfARunOfAnotherVersion(t *testing.T) {
 	l, ada, _, _ := lessonRoom(t)
 	l.pose(ada, 1)
 	rec, _ := decodeRecord(l.room.Stop(l.now))
-	rec.Digest, rec.WorldEpoch = rec.Digest+1, rec.WorldEpoch-1
+	rec.Digest++
 	r, err := Restore(l.c, roomID, rec.encode(), l.now)
 	if err != nil {
 		t.Fatal(err)

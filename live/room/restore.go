@@ -16,51 +16,66 @@ import (
 var ErrTooLarge = errors.New("the room's run needs more memory than the server has")
 
 // errDiverged means that replaying a record gives a different run from the one that was stored.
-var errDiverged = errors.New(
-	"the room's run no longer matches its record: it was made with another version of the engine")
+var errDiverged = errors.New("the room's run no longer matches its record")
 
-// Restore makes the room of a record, and replays its run as far as members may have seen it. If the run was made by another
-// version of the engine and cannot be replayed, the run begins again in the lobby.
+// Restore makes the room of a record, and replays its run as far as members may have seen it. If the replay differs from
+// the record or panics, the room keeps everything else, and the run begins again in the lobby.
 func Restore(c Config, id string, encoded []byte, now RealTime) (*Room, error) {
 	rec, err := decodeRecord(encoded)
 	if err != nil {
 		return nil, err
 	}
+
 	r := newEmptyRoom(c, id, now)
 	err = r.restore(rec)
-	replayFailed := err != nil && r.run != nil && r.hasBegun()
-	if replayFailed && (rec.EngineEpoch != r.protocol.Epoch || rec.WorldEpoch != sim.Epoch) {
-		rec.resetRun(len(r.script.Actions))
-		r = newEmptyRoom(c, id, now)
-		err = r.restore(rec)
+	if err == nil {
+		return r, nil
 	}
-	if err != nil {
+	if r.run == nil || errors.Is(err, ErrTooLarge) {
 		return nil, err
 	}
-	return r, nil
+
+	if c.OnReplayFailed != nil {
+		c.OnReplayFailed(err)
+	}
+	rec.resetRun(len(r.script.Actions))
+	again := newEmptyRoom(c, id, now)
+	if err := again.restore(rec); err != nil {
+		return nil, err
+	}
+	again.pastEffort += r.Effort()
+	again.dirty = true
+	return again, nil
 }
 
 // resetRun changes a record so that its script begins again in the lobby, as the next run.
 func (rec *roomRecord) resetRun(scriptActions int) {
 	rec.Boots += uint32(1 + len(rec.Actions) + scriptActions) // no node can have started more often
 	rec.Run++
-	rec.State = frame.Lobby
+	rec.State, rec.Restarted = frame.Lobby, true
+	rec.AwaitsAction = false
 	rec.Horizon = 0
 	rec.Actions = nil
 	rec.Questions, rec.LastQuestion = nil, 0
-	rec.QuestionDue, rec.AnswerTime = 0, 0
+	rec.QuestionDue, rec.AnswerTime, rec.ExcusedTime = 0, 0, 0
 	rec.LessonStep, rec.ReadingTime = 0, 0
 }
 
-// restore fills an empty room from a record.
+// restore fills an empty room from a record. A panic becomes an error, since every later attempt would repeat it.
 func (r *Room) restore(rec *roomRecord) (err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("replay the room's run: panic: %v", cause)
+		}
+	}()
+
 	if r.run, err = r.newRun(rec.Run, rec.Script); err != nil {
 		return fmt.Errorf("read the room's script: %w", err)
 	}
 	r.drainEvents()
 	r.earlierBoots, r.earlierRuns = rec.Boots, rec.Earlier
 	r.lesson, r.handsOver = rec.Lesson, rec.HandsOver
-	r.horizon = rec.Horizon
+	r.horizon, r.restarted = rec.Horizon, rec.Restarted
 	r.state, r.awaitsAction = rec.State, rec.AwaitsAction
 	r.endedEarly = rec.State == frame.Over
 	r.rights = rec.Rights
@@ -128,7 +143,8 @@ func (r *Room) replayRun(rec *roomRecord) error {
 	return r.replayToHorizon(rec, actionIndexes)
 }
 
-// replayToHorizon runs the World up to the horizon of a record. The error is errDiverged if the run does not
+// replayToHorizon runs the World up to the horizon of a record, or to the end of the run if that comes first: the horizon
+// leads at the requested pace, which a room may be far from reaching. The error is errDiverged if the run does not
 // pass through the state at which the record was made.
 func (r *Room) replayToHorizon(rec *roomRecord, actionIndexes []int) error {
 	reachedRecord := false // the run has reached the event at which the record was made
@@ -144,12 +160,22 @@ func (r *Room) replayToHorizon(rec *roomRecord, actionIndexes []int) error {
 		r.keepInput(s, w)           // the tab may have missed it
 		restoreQuestionsIfReached() // the record may have been made while a tab was at work
 	}
+	defer func() { r.host.onStep = nil }()
+
 	restoreQuestionsIfReached()
 	slice := r.beginSlice()
 	for r.world.StepUntil(rec.Horizon) {
 		r.appendReplayedAction(rec, actionIndexes)
 		r.drainEvents()
 		restoreQuestionsIfReached()
+		if !reachedRecord && r.world.EventCount() > rec.Events {
+			return errDiverged
+		}
+		if reachedRecord && r.isPastEndOfRun() {
+			r.endedEarly = true
+			return nil
+		}
+
 		if !r.isSliceOver(slice) {
 			continue
 		}
@@ -161,7 +187,6 @@ func (r *Room) replayToHorizon(rec *roomRecord, actionIndexes []int) error {
 	const noEventLimit = 0
 	r.world.RunUntil(rec.Horizon, noEventLimit)
 	r.drainEvents()
-	r.host.onStep = nil
 	if !reachedRecord || len(r.actions) < len(rec.Actions) {
 		return errDiverged
 	}
@@ -176,11 +201,27 @@ func (r *Room) appendReplayedAction(rec *roomRecord, actionIndexes []int) {
 	}
 }
 
+// isPastEndOfRun reports whether a replay has come to a limit of the run, so that nobody can have seen more.
+func (r *Room) isPastEndOfRun() bool {
+	limits := &r.config.Limits
+	return r.world.EventCount() >= limits.Events || r.replayedBytes() >= limits.MemoryBytes
+}
+
+// replayedBytes returns how much memory the stored room took at least, at this point of its run. A replay keeps the
+// inputs of all nodes, which that room may have dropped.
+func (r *Room) replayedBytes() int {
+	size := r.memoryBytes()
+	for i := range r.seats {
+		size -= r.seats[i].catchUpMemory()
+	}
+	return size
+}
+
 // isTooLargeToRestore reports whether restoring has to be given up. It allows a quarter more than the limits, since a run
 // ends a little beyond them. It also calls Config.OnRestoreProgress, which may wait, or ask to give up.
 func (r *Room) isTooLargeToRestore() bool {
 	c := &r.config
-	if r.memoryBytes() > c.Limits.MemoryBytes/4*5 || r.world.EventCount() > c.Limits.Events/4*5 {
+	if r.replayedBytes() > c.Limits.MemoryBytes/4*5 || r.world.EventCount() > c.Limits.Events/4*5 {
 		return true
 	}
 	return c.OnRestoreProgress != nil && !c.OnRestoreProgress(r.Effort(), r.memoryBytes())

@@ -242,7 +242,7 @@ func (r *Room) memoryBytes() int {
 	size += r.storedActions.encoded.Cap()
 	for i := range r.seats {
 		s := &r.seats[i]
-		size += s.catchUpBytes + catchUpInputOverhead*len(s.catchUpInputs)
+		size += s.catchUpMemory()
 		if t := cmp.Or(s.currentTask, s.overdueTask); t != nil && t.isStart {
 			size += len(t.frame) // it has a copy of the disk
 		}

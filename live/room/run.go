@@ -29,6 +29,7 @@ type run struct {
 	recordingBytes int
 	sourceBytes    int  // the size of the loaded text, which stays in memory because script holds substrings of it
 	endedEarly     bool // the room or the relay has ended the run
+	restarted      bool // it replaces a run that could not be replayed, see Restore
 	awaitsAction   bool // only a replay has paused the run, so an owner's action resumes it
 	state          frame.RoomState
 	seats          []seat // by NodeID-1

@@ -166,6 +166,9 @@ func (r *runner) restore() *room.Closure {
 		r.reportMemory(max(memory, recordMemory))
 		return r.beginSlice()
 	}
+	config.OnReplayFailed = func(err error) {
+		r.log(slog.LevelWarn, "cannot replay the room's run: it begins again", "error", err)
+	}
 	r.unchargedEffort = r.entry.recordBytes / storedBytesPerEffort
 	if !config.OnRestoreProgress(0, 0) { // counts the record before it is read
 		return r.handleRestoreError(nil)

@@ -58,6 +58,9 @@ func (c *Screen) adaptToRoom(p *page.Page, r *live.Room) {
 	if text := p.Classroom.LessonStatus(); text != "" && r.Role() == live.RoleNone { // otherwise the card shows it
 		c.Acts.Caption, c.Acts.HasCaptions, c.Acts.IsAuthorCaption = text, true, true
 	}
+	if r.Status.Restarted && r.Status.State == frame.Lobby && !r.Role().AnswersQuestions() { // otherwise the card shows it
+		c.Acts.Caption, c.Acts.HasCaptions, c.Acts.IsAuthorCaption = texts.Get("play.lobby.restarted"), true, true
+	}
 	c.Transport.adaptToRoom(p.Player, r)
 	if r.HasStatus() {
 		c.Bar = newBar(p, r)

@@ -121,6 +121,9 @@ func owesAnswer(r *live.Room, q *frame.Question) bool {
 // fillLobby explains to a member what the room waits for, and what their role will be.
 func (c *Card) fillLobby(p *page.Page, r *live.Room) {
 	c.Title = r.StatusText()
+	if r.Status.Restarted {
+		c.addParagraph(texts.Get("play.lobby.restarted"))
+	}
 	if id := r.MyNode(); id != consensus.None {
 		c.addParagraph(texts.Get("play.lobby.node", "node", id.String()))
 		if r.Status.Lesson == "" {
