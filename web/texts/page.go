@@ -26,6 +26,9 @@ func Join(before, next string) string { return page.Join(before, next) }
 // Clauses is [Language.Clauses] in the language of the page.
 func Clauses(first string, others ...string) string { return page.Clauses(first, others...) }
 
+// Enumerate is [Language.Enumerate] in the language of the page.
+func Enumerate(items []string) string { return page.Enumerate(items) }
+
 // Say is [Language.Say] in the language of the page.
 func Say(english string) string { return page.Say(english) }
 

@@ -121,6 +121,11 @@ func (l *Language) Clauses(first string, others ...string) string {
 	return first
 }
 
+// Enumerate joins the items of a list without a conjunction: "a, b, c". Chinese has a comma of its own for that.
+func (l *Language) Enumerate(items []string) string {
+	return strings.Join(items, l.Get("list.comma", "before", "", "next", ""))
+}
+
 // Fill replaces the placeholders of a text: {node} becomes the value that follows "node" in args.
 // A placeholder without a value stays, and placeholders inside values are not replaced.
 func Fill(text string, args ...string) string {

@@ -2,6 +2,7 @@ package texts
 
 import (
 	"strconv"
+	"strings"
 
 	"parley/internal/phrase"
 )
@@ -27,6 +28,10 @@ func (l *Language) translateNested(encodedPhrase string, depth int) string {
 	if depth > nestingMax {
 		return phrase.English(encodedPhrase)
 	}
+	if isNodeList(encodedPhrase) {
+		return l.Enumerate(strings.Split(encodedPhrase, ", "))
+	}
+
 	format, values := phrase.Split(encodedPhrase)
 	for i := range values {
 		values[i] = l.translateNested(values[i], depth+1)
@@ -35,6 +40,11 @@ func (l *Language) translateNested(encodedPhrase string, depth int) string {
 		return filled
 	}
 	return phrase.English(encodedPhrase)
+}
+
+// isNodeList reports whether a value names several nodes, as consensus.NodeSet does: "N1, N3".
+func isNodeList(value string) bool {
+	return strings.Contains(value, ", N") && strings.Trim(value, "N0123456789, ") == ""
 }
 
 // growthFactorMax bounds the length of a translation, relative to its phrase. A translation may repeat a value, and

@@ -19,6 +19,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
+	"parley/internal/phrase"
 	"parley/internal/stray"
 	"parley/internal/tier"
 )
@@ -349,4 +350,14 @@ func sentence(parts ...ast.Expr) string {
 		return ""
 	}
 	return b.String()
+}
+
+func TestListsHaveTheCommaOfTheirLanguage(t *testing.T) {
+	voters := phrase.Format("{1} or {2}", consensus.SetOf(1, 3, 14).String(), "No, N2")
+	for code, want := range map[string]string{English: "N1, N3, N14 or No, N2; 0, 10", "zh": "N1、N3、N14 或 No, N2; 0、10"} {
+		l := For(code)
+		if got := l.Sentence(voters) + "; " + l.Enumerate([]string{"0", "10"}); got != want {
+			t.Errorf("%s: got %q, want %q", code, got, want)
+		}
+	}
 }

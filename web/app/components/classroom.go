@@ -349,11 +349,7 @@ func (c *Card) addAwaitedNames(names []string) {
 	if more := len(names) - maxAwaitedNames; more > 1 {
 		names = append(names[:maxAwaitedNames:maxAwaitedNames], texts.Get("play.more", "n", strconv.Itoa(more)))
 	}
-	list := names[0]
-	for _, name := range names[1:] {
-		list = texts.Get("list.comma", "before", list, "next", name)
-	}
-	sentence := texts.Get("list.sentences", "before", "", "next", texts.Get("play.missing", "who", list))
+	sentence := texts.Get("list.sentences", "before", "", "next", texts.Get("play.missing", "who", texts.Enumerate(names)))
 	c.ResultText = append(c.ResultText, parseSpans(sentence)...)
 }
 

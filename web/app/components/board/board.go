@@ -95,7 +95,7 @@ func (c *Board) Describe(row Row) string {
 	}
 	entries := T("board.no-entries")
 	if cells != nil {
-		entries = T("board.entries", "entries", strings.Join(cells, ", "))
+		entries = T("board.entries", "entries", texts.Enumerate(cells))
 	}
 	return texts.Clauses(row.Name, append(parts, entries)...)
 }

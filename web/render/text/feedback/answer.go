@@ -33,11 +33,11 @@ func Answer(p *problem.Problem, s *problem.Solution) string {
 		for i, value := range values {
 			values[i] = SlotText(value)
 		}
-		return texts.Get("feedback.slots", "values", clauses(values))
+		return texts.Get("feedback.slots", "values", texts.Enumerate(values))
 	case p.Kind == problem.Read && last == 0:
 		return texts.Get("feedback.value", "value", values[0])
 	case p.Kind == problem.Read:
-		return texts.Get("feedback.values", "values", clauses(values[:last]), "last", values[last])
+		return texts.Get("feedback.values", "values", texts.Enumerate(values[:last]), "last", values[last])
 	}
 	return clauses(titles)
 }
@@ -89,7 +89,7 @@ func describeLog(log []problem.Entry) string {
 	for _, e := range log {
 		terms = append(terms, strconv.Itoa(int(e.Term)))
 	}
-	return texts.Get("feedback.log", "terms", clauses(terms))
+	return texts.Get("feedback.log", "terms", texts.Enumerate(terms))
 }
 
 func list(items []string) string { return view.List(texts.Page(), items) }

@@ -30,5 +30,5 @@ func Selection(p *problem.Problem, a problem.Answer) string {
 			parts = append(parts, cmp.Or(o.Value, texts.Get("board.any-value")))
 		}
 	}
-	return clauses(parts)
+	return texts.Enumerate(parts)
 }
