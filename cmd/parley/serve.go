@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"parley/live/frame"
+	"parley/live/room"
 	"parley/server"
 	"parley/server/site"
 	"parley/server/site/dist"
@@ -82,7 +83,7 @@ func newServeFlags(o *serveOptions) *pflag.FlagSet {
 
 // setOrigins reads the value of -origins.
 func (o *serveOptions) setOrigins(list string) (err error) {
-	o.Origins = strings.Fields(strings.ReplaceAll(list, ",", " "))
+	o.Origins = room.SplitOrigins(list)
 	for _, origin := range o.Origins {
 		err = cmp.Or(err, checkOrigin(origin))
 	}

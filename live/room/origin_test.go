@@ -1,6 +1,23 @@
 package room
 
-import "testing"
+import (
+	"slices"
+	"testing"
+)
+
+func TestSplitOrigins(t *testing.T) {
+	want := []string{"https://a.example", "http://b.example:81"}
+	for _, list := range []string{
+		"https://a.example,http://b.example:81", "https://a.example, http://b.example:81", " https://a.example\thttp://b.example:81 ,\n",
+	} {
+		if got := SplitOrigins(list); !slices.Equal(got, want) {
+			t.Errorf("%q is read as %q", list, got)
+		}
+	}
+	if got := SplitOrigins(""); len(got) > 0 {
+		t.Errorf("an empty list is read as %q", got)
+	}
+}
 
 // TestAdmits checks which pages may open a connection.
 func TestAdmits(t *testing.T) {

@@ -48,7 +48,7 @@ func TestExtendedConformance(t *testing.T) {
 // The test sets the key as a variable. The Worker cannot tell that from a secret.
 func TestExtendedCreateKey(t *testing.T) {
 	tier.Extended.Require(t)
-	variables := fmt.Sprintf(`"ORIGINS": %q, "CREATE_KEY": %q`, conformance.TrustedOrigin, conformance.CreateKey)
+	variables := fmt.Sprintf(`"ORIGINS": %q, "CREATE_KEY": %q`, "https://first.example, "+conformance.TrustedOrigin, conformance.CreateKey)
 	l := own(t, editedBuild(t, "wrangler.jsonc", `"ORIGINS": ""`, variables))
 	t.Parallel()
 	conformance.RunJoinTests(t, conformance.Relay{URL: l.URL, Client: &http.Client{Transport: newcomer()}})

@@ -16,6 +16,7 @@ import (
 	"github.com/syumai/workers"
 	"github.com/syumai/workers/cloudflare"
 
+	"parley/live/room"
 	"parley/server/internal/client"
 	"parley/server/links"
 	"parley/server/links/kvstore"
@@ -57,7 +58,7 @@ func newHandler() (http.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	origins := strings.Fields(strings.ReplaceAll(cloudflare.Getenv(variableOrigins), ",", " "))
+	origins := room.SplitOrigins(cloudflare.Getenv(variableOrigins))
 	shortLinks, err := links.New(links.Config{
 		Store: kvstore.Store{Namespace: namespace}, ReadSiteFile: readSiteFile,
 		PlaygroundHTML: []byte(cloudflare.Getenv(variableIndexPage)), EmbedHTML: []byte(cloudflare.Getenv(variableEmbedPage)),

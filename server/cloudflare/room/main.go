@@ -20,7 +20,6 @@ import (
 	"errors"
 	"runtime/debug"
 	"strconv"
-	"strings"
 	"unsafe"
 
 	"parley/consensus"
@@ -202,14 +201,14 @@ const (
 )
 
 // checkSocket decides whether a socket may be opened. The input is the ID of the room, the page's origin, the site's host,
-// and the other allowed origins, separated by commas.
+// and the list of other allowed origins.
 //
 //go:wasmexport checkSocket
 func checkSocket(idSize, originSize, hostSize, othersSize int32) int32 {
 	in := inputStrings(idSize, originSize, hostSize, othersSize)
 	id, origin, host, otherOrigins := in[0], in[1], in[2], in[3]
 	switch {
-	case !room.AllowsOrigin(origin, host, strings.Split(otherOrigins, ",")):
+	case !room.AllowsOrigin(origin, host, room.SplitOrigins(otherOrigins)):
 		return socketWrongOrigin
 	case !room.ValidID(id):
 		return socketNoRoom

@@ -7,6 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/coder/websocket"
+
+	"parley/live/frame"
 	"parley/server/roomhttp"
 )
 
@@ -33,6 +36,9 @@ func RunCreateKeyTests(t *testing.T, r Relay) {
 	if status, answer := r.fetch(t, "OPTIONS", "/rooms", "", "Origin", TrustedOrigin); status != http.StatusNoContent {
 		t.Errorf("the preflight of a trusted site: %d %.200s", status, answer)
 	}
+	fromTrustedSite := &websocket.DialOptions{HTTPClient: r.Client, HTTPHeader: http.Header{"Origin": {TrustedOrigin}}}
+	r.dial(t, "nonsense", fromTrustedSite).expectClose(frame.CloseNoRoom) // another site gets no socket at all
+
 	status, answer := create(CreateKey)
 	_, path, _ := strings.Cut(answer, `"url":"`+r.URL)
 	path, _, _ = strings.Cut(path, `"`)

@@ -76,7 +76,7 @@ func TestNative(t *testing.T) {
 }
 
 func TestNativeCreateKey(t *testing.T) {
-	_, url := startWith(t, relay.Config{Limits: relay.DefaultLimits()}, roomhttp.Config{
+	_, url := startWith(t, relay.Config{Limits: relay.DefaultLimits(), Origins: []string{conformance.TrustedOrigin}}, roomhttp.Config{
 		CreateKey: conformance.CreateKey, Origins: []string{conformance.TrustedOrigin},
 		CreateLimit: &client.Limit{Burst: 10, Every: time.Hour},
 	})
