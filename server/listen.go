@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"syscall"
 	"time"
+
+	"parley/server/site"
 )
 
 // listenAt listens at an address. If the port is taken, the error names the flag that chooses another one.
@@ -58,11 +60,10 @@ func urlsForOtherDevices(l net.Listener) []string {
 	return slices.Concat(private, public4, public6)
 }
 
-// Bounds of a connection. A client has to download the largest file, about 2 MB, within writeTimeout.
+// Bounds of a connection.
 const (
 	headerTimeout  = 5 * time.Second
 	readTimeout    = 15 * time.Second
-	writeTimeout   = 2 * time.Minute
 	idleTimeout    = 2 * time.Minute
 	headerBytesMax = 8 << 10 // parsed, a head of tiny headers takes thirty times its size
 )
@@ -73,7 +74,7 @@ func newServer(h http.Handler, log *slog.Logger) *http.Server {
 		Handler:           h,
 		ReadHeaderTimeout: headerTimeout,
 		ReadTimeout:       readTimeout,
-		WriteTimeout:      writeTimeout,
+		WriteTimeout:      site.WriteTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    headerBytesMax,
 		ErrorLog:          slog.NewLogLogger(log.Handler(), slog.LevelWarn),

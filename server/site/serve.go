@@ -103,8 +103,17 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("ETag", `"`+f.etag+h.Get("Content-Encoding")+`"`)
 	h.Set("Content-Type", cmp.Or(mediaTypes[path.Ext(f.name)], "application/octet-stream"))
 	h.Set("Content-Length", strconv.FormatInt(content.Size(), 10))
+
+	timeout := WriteTimeout + time.Duration(content.Size()/bytesPerSecondMin)*time.Second
+	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(timeout))
 	http.ServeContent(w, r, "", time.Time{}, content)
 }
+
+// WriteTimeout is how long a client may take to receive a response. A file gets a second more for each 8 KiB.
+const WriteTimeout = 2 * time.Minute
+
+// bytesPerSecondMin is the slowest download that completes at any size. A lecture hall may share one access point.
+const bytesPerSecondMin = 8 << 10
 
 type sizedReader interface {
 	io.ReadSeeker
