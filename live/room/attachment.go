@@ -135,7 +135,8 @@ func (a *attachment) differsLittleFrom(old *attachment) bool {
 }
 
 // Reattach takes back a connection that was open before the room was restored. If it returns false, the relay closes
-// the connection with CloseRestart, and the tab connects again.
+// the connection with CloseRestart, and the tab connects again. The relay restores the room at the time at which it stored
+// the record, reattaches all connections, and then calls Tick.
 func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
 	r.emptySince = now // the room was not empty until now, even if this connection cannot continue
 	a := attachment{}
@@ -146,7 +147,8 @@ func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
 		return false
 	}
 	if a.state == attachedBeforeHello {
-		r.Connect(now, p, ClientAddress(a.clientAddress))
+		// Connect would advance the clock, before the room knows whether members are connected.
+		r.addConn(&conn{peer: p, clientAddress: ClientAddress(a.clientAddress), lastReceivedAt: now, deadline: now + r.config.Limits.HelloTimeout})
 		return true
 	}
 	if a.state == attachedKnocking {
@@ -168,7 +170,9 @@ func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
 		eventsSent: events, textsSent: texts, actionsSent: actions,
 	}
 	r.addConn(c)
-	r.resumeIfUnattended(now, m)
+	if r.unattended {
+		r.resumeAfterHibernation(now)
+	}
 	m.conn = c
 	r.stateChanged = true
 	r.resumeSeats(now, c, &frame.Hello{Instance: a.workerInstance, LastPlaces: a.places})
@@ -176,16 +180,15 @@ func (r *Room) Reattach(now RealTime, p Peer, encoded []byte) bool {
 	return true
 }
 
-// resumeIfUnattended lets the room's time pass again if m is the only connected member.
-func (r *Room) resumeIfUnattended(now RealTime, m *member) {
-	if !r.unattended {
-		return
+// resumeAfterHibernation accounts for the time since the record, when the first member is reattached. That member was
+// connected all along, so the time counts as it would have in memory: only a pause stops the countdown.
+func (r *Room) resumeAfterHibernation(now RealTime) {
+	if r.state == frame.Paused {
+		r.questions.extendCountdown(now - r.targetUpdatedAt)
 	}
-	r.unattended = false
-	r.targetUpdatedAt = now
-	for _, other := range r.members {
-		if other != m && other.conn == nil {
-			other.disconnectedAt = max(other.disconnectedAt, now) // nobody could take their nodes meanwhile
-		}
+	r.unattended, r.targetUpdatedAt = false, now
+
+	for _, m := range r.members {
+		m.disconnectedAt = min(m.disconnectedAt, now) // see connectedInRecord
 	}
 }

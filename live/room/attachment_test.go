@@ -9,10 +9,11 @@ import (
 	"parley/live/frame"
 )
 
-// forget drops the room and restores it from a record, while connections stay open and frames are in flight.
-func (l *lab) forget(record []byte) {
+// forget drops the room and restores it as the Worker does: from the store, and at the time of that record. Connections
+// stay open, and frames stay in flight.
+func (l *lab) forget() {
 	l.t.Helper()
-	r, err := Restore(l.c, roomID, record, l.now)
+	r, err := Restore(l.c, roomID, l.store, l.storedAt)
 	if err != nil {
 		l.t.Fatalf("the room cannot be restored: %v", err)
 	}
@@ -27,6 +28,145 @@ func (l *lab) forget(record []byte) {
 		}
 	}
 	r.Tick(l.now)
+}
+
+// hibernate lets a span pass as on the Worker. The room is out of memory, and is restored for each alarm and at the end.
+func (l *lab) hibernate(span RealTime) {
+	l.t.Helper()
+	const evictedAfter = 10 * Second
+	l.hibernates = true
+	l.pump()
+
+	for end := l.now + span; l.now < end; {
+		wakeAt := end
+		if alarm, isSet := l.room.NextTickTime(); isSet {
+			wakeAt = min(wakeAt, alarm)
+		}
+		if wakeAt < l.now+evictedAfter {
+			l.until(max(wakeAt-l.now, Millisecond))
+			continue
+		}
+
+		l.saveFinal()
+		l.now = wakeAt
+		for _, x := range l.tabs {
+			x.ping()
+		}
+		l.forget()
+		l.pump()
+	}
+}
+
+// onBothRelays runs a test with each way in which time passes in a quiet room.
+func onBothRelays(t *testing.T, test func(t *testing.T, wait func(*lab, RealTime))) {
+	t.Helper()
+	t.Run("in memory", func(t *testing.T) { test(t, (*lab).until) })
+	t.Run("hibernating", func(t *testing.T) { test(t, (*lab).hibernate) })
+}
+
+func TestAPauseStopsTheCountdownOnBothRelays(t *testing.T) {
+	onBothRelays(t, func(t *testing.T, wait func(*lab, RealTime)) {
+		for _, pauses := range [][]RealTime{{Minute}, {12 * Second, Hour, 15 * Second}} {
+			l, ada, fay, _ := lessonRoom(t)
+			question := l.pose(ada, 1)
+			l.rest(ada)
+			left := ada.asked.MillisLeft
+			for _, pause := range pauses {
+				wait(l, pause)
+			}
+
+			fay.ask(frame.Choose{QuestionNumber: question, Choice: 1})
+			l.until(Second)
+			if q := ada.asked.List[0]; !q.Open || len(q.Given) != 1 || ada.asked.MillisLeft != left {
+				t.Errorf("%d ms were left, now %d; the question is %+v, and Fay is told %q", left, ada.asked.MillisLeft, q, fay.refused)
+			}
+		}
+	})
+}
+
+// If hibernation gave its time back to a playing room too, one silent member could hold up the class forever.
+func TestTheCountdownOfAPlayingRoomRunsOutOnBothRelays(t *testing.T) {
+	onBothRelays(t, func(t *testing.T, wait func(*lab, RealTime)) {
+		l, ada, _, _ := lessonRoom(t)
+		l.pose(ada, 1)
+
+		// The first connection to be reattached belongs to no member.
+		stranger := &tab{l: l, name: "Sil", peer: 99, open: true}
+		l.tabs = append([]*tab{stranger}, l.tabs...)
+		l.c.Limits.HelloTimeout = Minute
+		l.room.config = l.c
+		l.room.Connect(l.now, stranger.peer, 0)
+
+		wait(l, 17*Second)
+		if !ada.asked.List[0].Open {
+			t.Error("the question is closed after 18 s")
+		}
+		wait(l, 4*Second)
+		if ada.asked.List[0].Open {
+			t.Errorf("the question is open after 22 s, with %d ms left", ada.asked.MillisLeft)
+		}
+	})
+}
+
+func TestAnEmptyRoomKeepsItsCountdownOnBothRelays(t *testing.T) {
+	onBothRelays(t, func(t *testing.T, wait func(*lab, RealTime)) {
+		l, ada, fay, _ := lessonRoom(t)
+		l.pose(ada, 1)
+		l.until(9 * Second)
+		for _, x := range l.tabs {
+			x.lose()
+		}
+		wait(l, Minute)
+		wait(l, Minute)
+
+		fay.connect()
+		l.pump()
+		if left := fay.asked.MillisLeft; left < 9_000 || left > 11_000 {
+			t.Errorf("%d ms are left, want about 10 s", left)
+		}
+	})
+}
+
+func TestAnAbandonedNodeBecomesFreeOnBothRelays(t *testing.T) {
+	onBothRelays(t, func(t *testing.T, wait func(*lab, RealTime)) {
+		for _, leave := range []func(*tab){(*tab).shut, (*tab).lose, func(x *tab) { x.end(HungUp) }} {
+			l := newLab(t, "nodes 3\n", 6)
+			l.guest("Ada")
+			ben, cleo := l.guest("Ben"), l.guest("Cleo")
+			ben.conduct(frame.Claim, 1, 0)
+			wait(l, Hour)
+			leave(ben)
+
+			for _, step := range []struct {
+				after  RealTime
+				holder *tab
+			}{{25 * Second, ben}, {25 * Second, ben}, {23 * Second, cleo}} {
+				wait(l, step.after)
+				cleo.conduct(frame.Claim, 1, 0)
+				l.until(Second)
+				if got := l.room.seats[0].holder.name; got != step.holder.name {
+					t.Fatalf("N1 is %s's, want %s's; Cleo is told %q", got, step.holder.name, cleo.refused)
+				}
+			}
+		}
+	})
+}
+
+// A socket may be gone when the room wakes up. Its member has not been away since the record, but from now on.
+func TestANodeIsReservedFromTheEndOfHibernation(t *testing.T) {
+	l, tabs := class(t, classScript, 5)
+	ben, vic := tabs[1], l.guest("Vic")
+	ben.open = false
+	l.hibernate(Hour)
+
+	for _, want := range []string{"Ben", "Vic"} {
+		vic.conduct(frame.Claim, 2, 0)
+		l.until(Second)
+		if got := l.room.seats[1].holder.name; got != want {
+			t.Errorf("N2 is %s's, want %s's", got, want)
+		}
+		l.hibernate(Minute)
+	}
 }
 
 // A room that its host drops and restores again and again keeps its connections. No action is reported twice, no node
@@ -54,11 +194,10 @@ func TestConnectionsOutliveTheRoom(t *testing.T) {
 			if i == 8 {
 				ada.conduct(frame.Play, 0, 0)
 			}
-			record := l.store
 			if exact {
-				record = l.room.Stop(l.now)
+				l.saveFinal()
 			}
-			l.forget(record)
+			l.forget()
 			if i == 9 {
 				late := l.newTab("Zoe", "")
 				late.connect()

@@ -78,7 +78,7 @@ func (r *Room) disconnectMember(now RealTime, m *member, ending Ending) {
 	}
 	r.unattended = !slices.ContainsFunc(r.members, func(m *member) bool { return m.conn != nil })
 	if r.unattended {
-		r.unattendedSince, r.dirty = now, true
+		r.dirty = true
 		r.resetTarget()
 	}
 }

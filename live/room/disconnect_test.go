@@ -49,7 +49,7 @@ func TestATabThatSaysNothing(t *testing.T) {
 			l.rest(ada)
 			ben.end(HungUp)
 			l.pump()
-			l.forget(l.store)
+			l.forget()
 		}, "crash n2", frame.SeatGone},
 		"reloaded":                              {func(_ *lab, _, ben *tab) { ben.end(HungUp); ben.load(); ben.connect() }, "crash n2, restart n2", frame.SeatInTab},
 		"back in time":                          {func(l *lab, _, ben *tab) { ben.end(HungUp); l.until(timeout - Second); ben.connect() }, "", frame.SeatInTab},

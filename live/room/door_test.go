@@ -108,7 +108,7 @@ func TestALockedRoomKeepsItsMembers(t *testing.T) {
 func TestAKnockOutlivesHibernation(t *testing.T) {
 	l, ada, _ := lockedRoom(t)
 	cy := l.guest("Cy")
-	l.forget(l.store)
+	l.forget()
 	l.answerKnock(ada, frame.Admit)
 	if !cy.isInside() || ada.room.Members[2].Name != "Cy" {
 		t.Errorf("not admitted: %d %s %q", cy.code, cy.why, ada.refused)
@@ -178,7 +178,7 @@ func TestAnAppointedOwnerCannotRemoveTheCreator(t *testing.T) {
 	ben, ada := l.guest("Ben"), l.enter("Ada", l.owner, "")
 	ada.ask(frame.Conduct{Verb: frame.MakeOwner, Member: ben.joined.Member})
 	l.until(Second)
-	l.forget(l.store)
+	l.forget()
 	l.refuses(ben, frame.Conduct{Verb: frame.Remove, Member: ada.joined.Member}, "the creator of a room cannot be removed")
 	if m := ben.room.Members; m[0].Creator || !m[1].Creator {
 		t.Errorf("the members are %+v", m)
@@ -199,7 +199,7 @@ func TestOnlyOnePersonsRoomIsDisposable(t *testing.T) {
 		l := newLab(t, classScript, 1)
 		check := func(after string, want bool) {
 			l.until(Second)
-			l.forget(l.store)
+			l.forget()
 			if l.room.Stats().Disposable != want {
 				t.Errorf("after %s, Disposable is %t", after, !want)
 			}

@@ -190,7 +190,7 @@ func TestACostlyStepEndsTheRun(t *testing.T) {
 		owner.conduct(frame.SetPace, 0, uint64(consensus.Second))
 		owner.conduct(frame.Play, 0, 0)
 		l.until(8 * Second)
-		l.forget(l.store)
+		l.forget()
 		if !owner.open || owner.room.State != want || l.room.state != want {
 			t.Errorf("after %d renames the room is in state %d, and its tab was closed with %q", renames, owner.room.State, owner.why)
 		}

@@ -79,13 +79,7 @@ func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *frame.Hell
 	c.deadline, c.frameBucket = 0, 0
 	c.noteAlive(now)
 	m.conn = c
-	if r.unattended {
-		r.questions.extendCountdown(now - r.unattendedSince) // nobody could answer meanwhile
-	}
-	if r.unattended && r.isReading() {
-		r.questions.readingUntil += now - r.unattendedSince
-	}
-	r.resumeIfUnattended(now, m)
+	r.resumeIfUnattended(now)
 	r.stateChanged, r.dirty = true, true
 	r.requestFlush(m)
 	r.sendWelcome(c, hello.Token)
@@ -93,6 +87,17 @@ func (r *Room) connectMember(now RealTime, c *conn, m *member, hello *frame.Hell
 		r.sendSetup(c)
 	}
 	r.resumeSeats(now, c, hello)
+}
+
+// resumeIfUnattended lets the room's time pass again when the first member has connected.
+func (r *Room) resumeIfUnattended(now RealTime) {
+	if !r.unattended {
+		return
+	}
+	r.unattended = false
+	for _, m := range r.members {
+		m.disconnectedAt = now // nobody could take their nodes meanwhile
+	}
 }
 
 // sendWelcome sends the first frames to a tab that has joined: its token, the state of the room, and the questions.

@@ -101,7 +101,8 @@ func TestARoomAtRestIsLeftAlone(t *testing.T) {
 			t.Errorf("in an hour the room was woken %d times; the silent one was closed with %d", l.ticks, ada.code)
 		}
 		if forgotten {
-			l.forget(l.room.Stop(l.now))
+			l.saveFinal()
+			l.forget()
 			l.pump()
 		}
 		ben.conduct(frame.Rename, 0, 0)

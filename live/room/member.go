@@ -37,6 +37,10 @@ type member struct {
 	crashBucket   limit.Bucket // crashes of their nodes, because the tab closed or came back
 }
 
+// connectedInRecord is the disconnectedAt of a restored member who was connected when the room was stored. It is later
+// than any real time, and is replaced by the present time as soon as any member is back.
+const connectedInRecord RealTime = 1 << 62
+
 // These rates limit what one member can do. Somebody who evades them by joining again is kept out by the lock.
 var (
 	guestRequestRate = limit.PerSecond(2, 100)

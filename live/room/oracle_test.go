@@ -47,7 +47,7 @@ func durableOf(r *Room) durable {
 func (l *lab) save() {
 	now := durableOf(l.room)
 	if b := l.room.TakeUnsavedRecord(); b != nil {
-		l.store, l.stored = b, now
+		l.store, l.stored, l.storedAt = b, now, l.now
 	} else if now != l.stored {
 		l.t.Fatalf("the room has changed from\n%+v to\n%+v, and is not stored", l.stored, now)
 	}

@@ -82,9 +82,15 @@ func (r *Room) realTimeUntil(t consensus.Time) RealTime {
 func (r *Room) advanceClock(now RealTime) {
 	elapsed := now - r.targetUpdatedAt
 	r.now, r.targetUpdatedAt = now, now
-	if r.state == frame.Paused && !r.unattended { // connectMember makes up for the time without members
+
+	// Without members, nobody can answer or read.
+	if r.state == frame.Paused || r.unattended {
 		r.questions.extendCountdown(elapsed)
 	}
+	if r.unattended && r.isReading() {
+		r.questions.readingUntil += elapsed
+	}
+
 	if !r.isRunning() || elapsed <= 0 || r.skipsIdle && r.world.Idle() || r.waitsForMove() {
 		return
 	}

@@ -60,6 +60,7 @@ type memberRecord struct {
 
 	Excused, SkipsQuestions bool
 	HungUpWorker            uint64
+	DisconnectedAt          RealTime // or connectedInRecord
 }
 
 // seatRecord is the stored part of a seat.
@@ -162,11 +163,15 @@ func (r *Room) makeRecord() *roomRecord {
 		rec.ReadingTime = max(q.readingUntil-r.now, 1) // 0 would mean that nobody reads
 	}
 	for _, m := range r.members {
-		rec.Members = append(rec.Members, memberRecord{
+		stored := memberRecord{
 			Number: m.number, Name: m.name, TokenHash: m.tokenHash, Held: m.everHeldNodes,
-			Owner:          m.isOwner,
+			Owner: m.isOwner, DisconnectedAt: m.disconnectedAt,
 			SkipsQuestions: m.skipsQuestions, Excused: m.isExcused, HungUpWorker: m.hungUpWorker,
-		})
+		}
+		if m.conn != nil {
+			stored.DisconnectedAt = connectedInRecord
+		}
+		rec.Members = append(rec.Members, stored)
 	}
 	for i := range r.seats {
 		s := &r.seats[i]

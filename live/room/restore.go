@@ -97,7 +97,7 @@ func (r *Room) restoreMembers(rec *roomRecord) {
 	for _, m := range rec.Members {
 		r.members = append(r.members, &member{
 			number: m.Number, name: m.Name, tokenHash: m.TokenHash, everHeldNodes: m.Held,
-			disconnectedAt: r.now, isOwner: m.Owner,
+			disconnectedAt: m.DisconnectedAt, isOwner: m.Owner,
 			skipsQuestions: m.SkipsQuestions, isExcused: m.Excused, hungUpWorker: m.HungUpWorker,
 		})
 	}

@@ -79,11 +79,10 @@ type Room struct {
 	conns            []*conn
 	connByPeer       map[Peer]*conn
 
-	unattended      bool     // no member is connected
-	unattendedSince RealTime // when the last member left, or the room was restored
-	emptySince      RealTime // when the last connection ended
-	now             RealTime // the time of the present call
-	endedByOwner    bool
+	unattended   bool     // no member is connected
+	emptySince   RealTime // when the last connection ended
+	now          RealTime // the time of the present call
+	endedByOwner bool
 
 	// Pending output.
 	outs             []Out
@@ -126,7 +125,7 @@ func newEmptyRoom(c Config, id string, now RealTime) *Room {
 	return &Room{
 		config: c, id: id, code: frame.Code(id), pace: PaceDefault, skipsIdle: true,
 		rights: frame.MayRequest, nextMemberNumber: 1, connByPeer: map[Peer]*conn{},
-		unattended: true, now: now, unattendedSince: now, emptySince: now, targetUpdatedAt: now,
+		unattended: true, now: now, emptySince: now, targetUpdatedAt: now,
 	}
 }
 

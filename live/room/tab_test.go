@@ -39,7 +39,8 @@ type lab struct {
 	hibernates bool     // the host tells of pings when it is asked, and wakes the room for what is due alone
 	ticks      int      // how often it was woken
 
-	stored durable // what store holds
+	stored   durable // what store holds
+	storedAt RealTime
 }
 
 const roomID = "abcdefghijklmnopqrstuvwxyz"
@@ -444,8 +445,13 @@ func (l *lab) kill() {
 
 // stop shuts the relay down gracefully and starts it again.
 func (l *lab) stop() {
-	l.store, l.stored = l.room.Stop(l.now), durableOf(l.room)
+	l.saveFinal()
 	l.restart(l.store)
+}
+
+// saveFinal stores the record that a relay takes before it drops a room.
+func (l *lab) saveFinal() {
+	l.store, l.stored, l.storedAt = l.room.Stop(l.now), durableOf(l.room), l.now
 }
 
 func (l *lab) restart(b []byte) {

@@ -189,6 +189,41 @@ func TestHibernation(t *testing.T) {
 	c.undisturbed()
 }
 
+// The time that a room spends in hibernation counts as it does in memory: a pause stops the countdown of a question, and
+// the reservation of a node runs out.
+func TestAMinuteOfHibernation(t *testing.T) {
+	tier.Soak.Require(t)
+	l := start(t)
+	t.Parallel()
+	c := open(t, l.URL, 3)
+	c.do(0, frame.Conduct{Verb: frame.SetQuestionMode, Value: uint64(frame.AsksAndWaits)})
+	c.do(0, frame.Load{Script: "nodes 3\n", Lesson: "stop"})
+	c.do(0, frame.Conduct{Verb: frame.Play})
+	c.do(0, frame.Conduct{Verb: frame.AskQuestion, Value: 1})
+	question := c.until(1, func(v *bot.View) bool { return v.Questions.MillisLeft > 0 }).Questions.List[0]
+	c.do(0, frame.Conduct{Verb: frame.Pause})
+
+	lobby := open(t, l.URL, 1)
+	lobby.bots = append(lobby.bots, bot.Join(bot.Config{URL: l.URL, Room: lobby.room, Name: "Ben"}))
+	lobby.until(1, func(v *bot.View) bool { return v.Connection.State == frame.Connected && len(v.Room.Seats) > 0 })
+	lobby.do(1, frame.Conduct{Verb: frame.Claim, Node: 2})
+	lobby.bots[1].Leave()
+
+	time.Sleep(time.Duration(room.DefaultLimits().SeatReservation) + 2*time.Second)
+	c.do(1, frame.Choose{QuestionNumber: question.Number, Choice: 1})
+	v := c.until(0, func(v *bot.View) bool { return len(v.Questions.List[0].Given) == 1 })
+	if !v.Questions.List[0].Open || v.Questions.MillisLeft < frame.AnswerMillisMax/2 {
+		t.Errorf("after the pause, the questions are %+v", v.Questions)
+	}
+	lobby.do(0, frame.Conduct{Verb: frame.Claim, Node: 2})
+
+	for _, id := range []string{c.room, lobby.room} {
+		if !strings.Contains(l.Log(), "room "+id[:6]+" restored") {
+			t.Errorf("room %s has not hibernated", id[:6])
+		}
+	}
+}
+
 // TestExtendedTrap makes Go fail in one room. Its connections are closed with code 1011, and reconnect to the same run. The
 // other rooms of the isolate lose their program too, but their members do not notice.
 func TestExtendedTrap(t *testing.T) {
