@@ -84,28 +84,27 @@ func TestAPauseStopsTheCountdownOnBothRelays(t *testing.T) {
 	})
 }
 
-// If hibernation gave its time back to a playing room too, one silent member could hold up the class forever.
-func TestTheCountdownOfAPlayingRoomRunsOutOnBothRelays(t *testing.T) {
-	onBothRelays(t, func(t *testing.T, wait func(*lab, RealTime)) {
-		l, ada, _, _ := lessonRoom(t)
-		l.pose(ada, 1)
+// A room that counts down does not hibernate, but the Worker may lose its instance of WebAssembly.
+func TestTheCountdownRunsOnWhenAPlayingRoomIsRestored(t *testing.T) {
+	l, ada, _, _ := lessonRoom(t)
+	l.pose(ada, 1)
 
-		// The first connection to be reattached belongs to no member.
-		stranger := &tab{l: l, name: "Sil", peer: 99, open: true}
-		l.tabs = append([]*tab{stranger}, l.tabs...)
-		l.c.Limits.HelloTimeout = Minute
-		l.room.config = l.c
-		l.room.Connect(l.now, stranger.peer, 0)
+	// The first connection to be reattached belongs to no member.
+	stranger := &tab{l: l, name: "Sil", peer: 99, open: true}
+	l.tabs = append([]*tab{stranger}, l.tabs...)
+	l.room.Connect(l.now, stranger.peer, 0)
+	l.pump()
+	l.now += 12 * Second
+	l.forget()
 
-		wait(l, 17*Second)
-		if !ada.asked.List[0].Open {
-			t.Error("the question is closed after 18 s")
-		}
-		wait(l, 4*Second)
-		if ada.asked.List[0].Open {
-			t.Errorf("the question is open after 22 s, with %d ms left", ada.asked.MillisLeft)
-		}
-	})
+	l.until(5 * Second)
+	if !ada.asked.List[0].Open {
+		t.Error("the question is closed after 18 s")
+	}
+	l.until(4 * Second)
+	if ada.asked.List[0].Open {
+		t.Errorf("the question is open after 22 s, with %d ms left", ada.asked.MillisLeft)
+	}
 }
 
 func TestAnEmptyRoomKeepsItsCountdownOnBothRelays(t *testing.T) {
