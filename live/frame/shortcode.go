@@ -24,9 +24,17 @@ func Code(roomID string) string {
 }
 
 // ParseCode returns the short code in a typed text, in capitals and without spaces or hyphens. It returns "" if the text
-// is not a code.
+// is not a code. It accepts the full-width characters that Chinese and Japanese input methods produce.
 func ParseCode(typed string) string {
-	code := strings.ToUpper(strings.ReplaceAll(strings.ReplaceAll(typed, " ", ""), "-", ""))
+	code := strings.ToUpper(strings.Map(func(r rune) rune {
+		if '！' <= r && r <= '～' { // the full-width forms of ASCII, in the same order
+			r -= '！' - '!'
+		}
+		if r == ' ' || r == '\u3000' || r == '-' {
+			return -1
+		}
+		return r
+	}, typed))
 	if len(code) != codeLength || strings.Trim(code, codeLetters) != "" {
 		return ""
 	}

@@ -11,7 +11,10 @@ func TestCode(t *testing.T) {
 		}
 		seen[code] = true
 	}
-	for typed, want := range map[string]string{"bcd fgh": "BCDFGH", "BCD-FGH": "BCDFGH", "BCDFG": "", "BCDFGHJ": "", "BCDFG1": "", "BCDFGA": "", "": "", "ſſſ": ""} {
+	for typed, want := range map[string]string{
+		"bcd fgh": "BCDFGH", "BCD-FGH": "BCDFGH", "BCDFG": "", "BCDFGHJ": "", "BCDFG1": "", "BCDFGA": "", "": "", "ſſſ": "",
+		"ＢＣＤ\u3000ＸＹＺ": "BCDXYZ", "ｂｃd－ｘYｚ": "BCDXYZ", "ＢＣＤＦＧＡ": "", "ＢＣ": "",
+	} {
 		if got := ParseCode(typed); got != want {
 			t.Errorf("%q is read as %q, want %q", typed, got, want)
 		}

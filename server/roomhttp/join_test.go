@@ -22,6 +22,8 @@ func TestJoin(t *testing.T) {
 		{code, 303, ""},
 		{strings.ToLower(code[:3]) + "+" + code[3:], 303, ""},
 		{"BBBBBB", 404, "No room has this code"},
+		{"BBBBBA", 404, `value="BBBBBA"`},
+		{"%22%3E%3Cb%3E", 404, `value="&#34;&gt;&lt;b&gt;"`},
 		{"%3Cb%3E", 404, "has six letters"},
 	} {
 		w := ask(h, "GET", "/join?code="+c.typed, "", "Accept", "text/html")

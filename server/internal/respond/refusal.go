@@ -106,8 +106,9 @@ func Form(w http.ResponseWriter, r *http.Request, status int, title, description
 	label, _ = texts.Translate(acceptLanguage, label)
 	button, _ = texts.Translate(acceptLanguage, button)
 	const controlStyle = `font: inherit; box-sizing: border-box; width: 100%; padding: 12px; margin: 0 0 12px; `
-	input := `<input name="code" aria-label="` + html.EscapeString(label) + `" required autofocus autocomplete="off" ` +
-		`autocapitalize="characters" spellcheck="false" maxlength="16" style="` + controlStyle +
+	typed := r.URL.Query().Get("code") // a refused code stays in the field, to be corrected
+	input := `<input name="code" value="` + html.EscapeString(typed) + `" aria-label="` + html.EscapeString(label) + `" ` +
+		`required autofocus autocomplete="off" autocapitalize="characters" spellcheck="false" maxlength="16" style="` + controlStyle +
 		`font: 600 32px ui-monospace, monospace; letter-spacing: 0.2em; text-transform: uppercase; text-align: center">`
 	submit := `<button style="` + controlStyle +
 		`border: 0; border-radius: 8px; font-weight: 600; background: CanvasText; color: Canvas">` +
