@@ -1,6 +1,7 @@
 // The editor of figures in the page. outside.js loads it when an author opens it. The package figureedit, which
 // runs in files.js, knows the figure: this script shows its form, tells it what the author does, and shows
 // the figure itself in an iframe, as readers get it.
+import {copy} from "./shared/copy.js";
 import {inSite} from "./shared/site.js";
 
 const outside = window.parley.outside;
@@ -146,8 +147,8 @@ async function keep() {
     await (id ? edit(`short ${code}`, id) : edit("refused", why));
 }
 
-// copy puts the text of a field on the clipboard. Articles get the short link of the run, if readers can reach it.
-async function copy(id) {
+// copyField puts the text of a field on the clipboard. Articles get the short link of the run, if readers can reach it.
+async function copyField(id) {
     const text = async () => {
         await last;
         if (!now.known && id === "draft-snippet") {
@@ -156,7 +157,7 @@ async function copy(id) {
         return new Blob([document.getElementById(id).value], {type: "text/plain"});
     };
     try {
-        await navigator.clipboard.write([new ClipboardItem({"text/plain": text()})]);
+        await copy(text());
         edit("copied", id);
     } catch {
         document.getElementById(id).select();
@@ -232,7 +233,7 @@ async function closed({target}) {
     }
 }
 
-const page = {close, copy, picture, poster, save, script: () => dialog.close("script")};
+const page = {close, copy: copyField, picture, poster, save, script: () => dialog.close("script")};
 
 function act(event) {
     if (event.type === "change") {

@@ -1,6 +1,7 @@
 // /homework. A worker creates and grades the sets (wasm/tools/lab.go), and this script shows its answers.
 import "./learn.js";
 import {save} from "./experiments/files.js";
+import {copy} from "./shared/copy.js";
 import {inSite} from "./shared/site.js";
 import {store, stored} from "./shared/storage.js";
 import {ask, Refusal} from "./shared/workers.js";
@@ -151,8 +152,8 @@ addEventListener("DOMContentLoaded", () => {
         const field = byID(button.dataset.copy),
             label = button.textContent;
         button.onclick = () => {
-            field.select(); // for copying by hand, where the clipboard is unavailable
-            navigator.clipboard?.writeText(field.value).then(
+            field.select(); // for copying by hand, if the browser refuses
+            copy(field.value).then(
                 () => {
                     button.textContent = button.closest("main").dataset.copied;
                     setTimeout(() => (button.textContent = label), 2000);

@@ -1,5 +1,6 @@
 // What the page's program (web/app/browser) needs from the browser and the server: the clipboard,
 // short links, live rooms, files. The page sends and fetches nothing else.
+import {copy} from "../shared/copy.js";
 import {createLocalRoom} from "../shared/localroom.js";
 import {loadScript} from "../shared/script.js";
 import {loadTools} from "../shared/tools.js";
@@ -20,7 +21,7 @@ export const outside = {
 
     // copy puts a text on the clipboard and calls done(whether it worked).
     copy(text, done) {
-        Promise.resolve(navigator.clipboard?.writeText(text) ?? Promise.reject()).then(
+        copy(text).then(
             () => done(true),
             () => done(false),
         );
@@ -43,8 +44,7 @@ export const outside = {
             pen.fill(new Path2D(path));
             return new Promise((resolve, reject) => canvas.toBlob((blob) => (blob ? resolve(blob) : reject())));
         };
-        const put = async () => navigator.clipboard.write([new ClipboardItem({"image/png": draw()})]);
-        put().then(
+        copy(draw(), "image/png").then(
             () => done(true),
             () => done(false),
         );
