@@ -37,6 +37,9 @@ var (
 	neutralFirefoxPrefs  = `user_pref("intl.accept_languages", "en-US"); user_pref("ui.systemUsesDarkTheme", 0);`
 )
 
+// insecureHost is another name for the loopback address. A page that is loaded from it is not in a secure context.
+const insecureHost = "class.test"
+
 // A sharedBrowser is a Chromium that starts on first use; each page has a profile of its own in it.
 type sharedBrowser struct {
 	isLight bool // see lightOptions
@@ -118,7 +121,7 @@ func launch(t testing.TB, output *logBuffer, more ...chromedp.ExecAllocatorOptio
 		// more than loading Parley.
 		chromedp.Flag("disable-features", "Translate,WebUIOmniboxPopup,WebUIOmniboxAimPopup"),
 		// Nothing but the loopback is reachable: a page that asks for more fails.
-		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"),
+		chromedp.Flag("host-resolver-rules", "MAP "+insecureHost+" 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"),
 	)
 	for name, value := range neutralChromiumFlags {
 		options = append(options, chromedp.Flag(name, value))

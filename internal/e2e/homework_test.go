@@ -57,12 +57,12 @@ func testHomework(t *testing.T, host *Server) {
 			p.tap("#card-on:enabled")
 		}
 	}
-	p.Type("#student", "Ada")
-	link.Name, link.Answers = "Ada", answers
+	p.Type("#student", "李四")
+	link.Name, link.Answers = "李四", answers
 	result := page + "#" + link.String()
 	p.Wait(`document.querySelector("#result-link").value === ` + quote(result))
 	p.visit(result)
-	p.WaitText("#hand-in", "Ada")
+	p.WaitText("#hand-in", "李四")
 
 	p.Go("/homework")
 	Eval[string](p, `document.querySelector("[name=links]").value = `+quote("Here it is: "+result+".\n"+result+"\n"+result[:len(result)-1]))
@@ -70,7 +70,8 @@ func testHomework(t *testing.T, host *Server) {
 	p.WaitText("#report-title", "Week 5")
 	p.WaitText("#attention", "Duplicate of line 1")
 	p.WaitText("#attention", "damaged")
-	p.Wait(`document.querySelector("#students tbody").textContent === "Ada6 of 7✗✓✓✓✓✓✓"`)
+	p.Wait(`document.querySelector("#students tbody").textContent === "李四6 of 7✗✓✓✓✓✓✓"`)
+	p.expectGradeFile("#save", "李四")
 	p.Wait(`document.querySelectorAll("#results .board").length === ` + strconv.Itoa(len(answers)))
 	p.Click("#results label:nth-child(2)")
 	p.WaitFor(`#results :is([data-grade="wrong"], [data-grade="missed"])`)
