@@ -64,6 +64,7 @@ func Run(t *testing.T, r Relay) {
 		{"pings", testPings},
 		{"many runs", testManyRuns},
 		{"owners and sleepers", testOwnersAndSleep},
+		{"closed tabs", testClosedOwnerTabs},
 		{"fairness", testFairness},
 		{"a run that outgrows its room", testOversizedRun},
 		{"sent away", testRemovedMember},

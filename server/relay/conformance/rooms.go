@@ -9,6 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/live/frame"
+	"parley/live/room"
 	"parley/server/relay/bot"
 )
 
@@ -121,6 +122,17 @@ func testPings(t *testing.T, r Relay) {
 	}
 	s.send(frame.Conduct{Verb: frame.Claim, Node: 2}) // the client must still be in the room
 	c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.Seats[1].State == frame.SeatInTab })
+}
+
+// testClosedOwnerTabs opens and closes more of the owner's tabs than a room has places.
+func testClosedOwnerTabs(t *testing.T, r Relay) {
+	skipIfQuick(t, r)
+	c := r.openClassroom(t, 1, defaultScript)
+	for range room.DefaultLimits().Members + 10 {
+		c.addBot(c.room.Token)
+		c.leaveRoom(len(c.bots) - 1)
+	}
+	c.addBot("")
 }
 
 // testManyRuns checks that an owner can load other runs. The members keep their nodes, and the recordings of the earlier
@@ -307,6 +319,22 @@ func RunRestartTests(t *testing.T, r Relay) {
 	c.restartInSecondRun()
 	c.restartInLesson()
 	c.restartAfterAMissedQuestion()
+	r.openClassroom(t, 1, "nodes 9\nclients 3\npace 100/s\n").restartWhileFast()
+}
+
+// restartWhileFast kills the relay while a busy room plays at the highest pace. The stored horizon then lies beyond the
+// limits of a run. The run may be over afterwards, but it must not have lost an event.
+func (c *classroom) restartWhileFast() {
+	c.mustDo(ownerBot, frame.Conduct{Verb: frame.Release, Node: 1})
+	c.playAtPace(consensus.Duration(room.PaceMax))
+	c.awaitMoreEvents(ownerBot, 5000)
+	before := c.bots[ownerBot].View()
+
+	c.restartRelay(reconnectAtOnce)
+	after := c.waitUntil(ownerBot, func(v *bot.View) bool { return v.Room.State == frame.Over })
+	if after.Joined.Member != before.Joined.Member || after.Room.RunNumber != 1 || after.Head.EventCount < before.Head.EventCount {
+		c.Errorf("%d events of %d are left, in the room %+v", after.Head.EventCount, before.Head.EventCount, after.Room)
+	}
 }
 
 // restartDuringRun kills the relay three times while the room plays. That must add no action to the run.
