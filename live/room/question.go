@@ -159,8 +159,8 @@ func (r *Room) onDeliver(e *trace.Event) {
 	}
 }
 
-// onLossOrCrash ends the questions about requests that will get no reply. After the crash of a leader, every member is
-// asked again, because the election that follows is what a class crashes it for.
+// onLossOrCrash ends the questions about requests that will get no reply. After the crash of a leader, no member has to
+// wait for the next question, because the election that follows is what a class crashes it for.
 func (r *Room) onLossOrCrash(e *trace.Event) {
 	if e.Kind == trace.Crash && r.roleOf(e.Node).IsLeader {
 		for _, m := range r.members {
