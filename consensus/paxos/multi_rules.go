@@ -73,7 +73,7 @@ var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleNumber]
 	ruleOneBallot:   {"{node} also counts {b} acceptances from earlier ballots for slot {a}: the one-ballot rule is off."},
 	rulePreempted: {
 		"{node} stops leading with ballot {b:term}: {peer} has started ballot {term}.",
-		"{node} stops leading with ballot {b:term}: {peer} knows that a different value is chosen in slot {a}.",
+		"{node} stops leading with ballot {b:term}: {peer} reports that a different value is chosen in slot {a}.",
 	},
 	ruleLearn: {"{node} learns from {peer} that all slots up to {a} are chosen."},
 	// Not "ignores": a node that no longer follows an old leader may still accept its proposal.

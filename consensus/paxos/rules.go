@@ -312,8 +312,8 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		Protects:    agreement, Switchable: true,
 		WhenOff: "One acceptor is enough. The value counts as chosen, but a proposer that misses it gets a different value chosen.",
 		Sentences: []string{
-			chosenQuorum:  "Slot {a} is chosen: {node} knows that {b} acceptors accepted ballot {term}, and a quorum is {c}.",
-			chosenCounted: "{node} learns that {peer} accepted its ballot {term} in slot {a}: {b} acceptances, {c} needed.",
+			chosenQuorum:  "{node} counts {b} acceptances for ballot {term} and needs {c}: it considers slot {a} chosen.",
+			chosenCounted: "{node} counts {peer}'s reply toward ballot {term} in slot {a}: {b} acceptances, {c} needed.",
 			chosenOff:     "{node} treats slot {a} as chosen with {b} acceptances instead of {c}: waiting for a quorum is off.",
 		},
 		DecisiveOutcomes: 1 << chosenOff,
@@ -347,7 +347,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		Description: "A node that may have missed a decision asks the others for it.",
 		Sentences: []string{
 			askSent:     "{node} asks {peer} which values are chosen from slot {a} on.",
-			askAnswered: "{node} sends {peer} {b} chosen values that {peer} is missing, starting at slot {a}.",
+			askAnswered: "{node} sends {peer} {b} chosen values, starting at slot {a}.",
 		},
 		QuietOutcomes: 1 << askSent,
 	},
@@ -359,7 +359,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 		Sentences: []string{
 			orderOne:  "{node} executes slot {a}.",
 			orderMany: "{node} executes slots {a} to {b}.",
-			orderOff:  "{node} executes slot {a} although slot {b} is undecided: in-order execution is off.",
+			orderOff:  "{node} executes slot {a} without waiting for slot {b}: in-order execution is off.",
 		},
 		QuietOutcomes:    1<<orderOne | 1<<orderMany,
 		DecisiveOutcomes: 1 << orderOff,

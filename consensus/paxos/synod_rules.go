@@ -70,7 +70,7 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleNumber][]string{
 	},
 	rulePreempted: {"{node} abandons phase 2 of ballot {b:term}: {peer} has started ballot {term}."},
 	ruleRespond:   {"{node} responds to {peer}'s request {b}: it is chosen in slot {a}. {node} is not a learner and does not execute it."},
-	ruleRequest:   {"{node} picks slot {a} for {peer}'s request {b}, which has lost {c} slots to other values: this time it skips ahead."},
+	ruleRequest:   {"{node} picks slot {a} for {peer}'s request {b}, which has lost at least {c} slots to other values: this time it skips ahead."},
 	ruleFillGaps: {
 		"The promises report no value in slot {a}, so {node} proposes a no-op there.",
 		"{node} leaves slot {a} open, although a later command is waiting for it: filling gaps is off.",
@@ -87,7 +87,7 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleNumber][]string{
 		NeededForLiveness: true, Switchable: true,
 		WhenOff: "Proposers retry immediately and can preempt one another forever. Nothing is chosen, although no node has failed.",
 		Sentences: []string{
-			backOffWaits: "{node} was preempted in slot {a} ({c} times so far), and waits {b} ms before retrying.",
+			backOffWaits: "{node} was preempted in slot {a}, and waits {b} ms before retrying.",
 			backOffOff:   "{node} retries slot {a} immediately: backoff is off.",
 		},
 		DecisiveOutcomes: 1 << backOffOff,
@@ -117,7 +117,7 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleNumber][]string{
 		WhenOff:     "If its proposer fails, a slot stays open until a client asks for it.",
 		Sentences: []string{
 			findOutStarts:  "{node} starts a ballot to find out whether a value is chosen in slot {a}.",
-			findOutNothing: "{node} finds no accepted value in slot {a}: nothing is chosen there so far.",
+			findOutNothing: "{node} finds no accepted value in slot {a}, so it proposes nothing.",
 			findOutOff:     "{node} does not find out whether a value is chosen in slot {a}: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << findOutOff,

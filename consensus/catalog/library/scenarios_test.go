@@ -109,11 +109,11 @@ var stories = map[string]struct {
 		"taken: write report c1 token 1", "N1 sees time limit #1", "taken: write report c2 token 2", "refused: write report c1 token 1"}},
 	"synod-duelling": {shows: []string{
 		"N5 abandons phase 2 of ballot 1.N5", "N1 abandons phase 2 of ballot 20.N1", "N5 was preempted in slot 1",
-		"Slot 1 is chosen: N1 knows"}},
+		".N1 and needs 3: it considers slot 1 chosen"}},
 	"multipaxos-new-leader": {shows: []string{
-		"N3 accepts N1's proposal with ballot 1.N1 in slot 1", "N5 leads with ballot 2.N5", "N5 must re-propose the value from ballot 1.N1 in slot 1", "Slot 2 is chosen: N5 knows"}},
+		"N3 accepts N1's proposal with ballot 1.N1 in slot 1", "N5 leads with ballot 2.N5", "N5 must re-propose the value from ballot 1.N1 in slot 1", "2.N5 and needs 3: it considers slot 2 chosen"}},
 	"multipaxos-gap": {shows: []string{
-		"N2 accepts N1's proposal with ballot 1.N1 in slot 2", "N3 proposes a no-op in slot 1", "N3 must re-propose the value from ballot 1.N1 in slot 2", "Slot 2 is chosen: N3 knows"}},
+		"N2 accepts N1's proposal with ballot 1.N1 in slot 2", "N3 proposes a no-op in slot 1", "N3 must re-propose the value from ballot 1.N1 in slot 2", ".N3 and needs 2: it considers slot 2 chosen"}},
 	"multipaxos-lease": {shows: []string{
 		"N3 leads with ballot 2.N3", "N1 leads with ballot 3.N1", "N2 ignores N3's prepare request", "runs phase 1 again instead of yielding", "N1 leads with ballot 5.N1"}},
 	"multipaxos-read-index": {shows: []string{"N1 serves C2's read 1", "N2 leads", "N1 holds C2's read 2", "rejects C2's read 2"},

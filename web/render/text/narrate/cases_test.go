@@ -94,7 +94,7 @@ func TestCases(t *testing.T) {
 		},
 		{
 			name: "05-stale-promise", with: "off synod.count-current-promises", broken: true,
-			happens: []string{"N1 counts N2's late promise for ballot 1.N1", "N1 knows that 2 acceptors accepted ballot 2.N1"},
+			happens: []string{"N1 counts N2's late promise for ballot 1.N1", "N1 counts 2 acceptances for ballot 2.N1"},
 		},
 		{
 			name: "07-deaf-follower", with: "option pre-vote on", never: "starts an election in term 2",

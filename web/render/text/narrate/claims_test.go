@@ -39,6 +39,25 @@ func TestSentencesClaimOnlyWhatIsTrue(t *testing.T) {
 	}
 }
 
+// Only N1 and N3 accept ballot 3.N1. The third acceptance that N1 counts is from an earlier ballot.
+func TestAMiscountIsToldAsTheProposersCount(t *testing.T) {
+	script, err := os.ReadFile("../../../../content/scenarios/synod-without-count-one-ballot.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	run, _ := viewtest.Play(t, string(script))
+
+	for code, want := range map[string]string{
+		"en": "N1 counts 3 acceptances for ballot 3.N1 and needs 3: it considers",
+		"zh": "N1 为编号 3.N1 计入了 3 个接受者，需要 3 个：它认定",
+	} {
+		run.SetLanguage(texts.For(code))
+		if !strings.Contains(allSentences(run), want) {
+			t.Errorf("no sentence says %q", want)
+		}
+	}
+}
+
 func TestRulesStateTheirExceptions(t *testing.T) {
 	for _, c := range []struct {
 		script, rule string
