@@ -28,11 +28,16 @@ func (r *Raft) advanceCommit(out *consensus.Effects) {
 // fireCommitted fires the rule by which the leader has committed index i, with the number of its copies.
 func (r *Raft) fireCommitted(i consensus.Index, out *consensus.Effects) {
 	c := r.config()
-	switch copies := r.countCopies(c.voterList, i); {
+	copies := r.countCopies(c.voterList, i)
+	oldCopies := r.countCopies(c.outgoingList, i)
+
+	switch {
 	case copies < majority(c.voterList):
 		r.fire(out, ruleCommitMajority, commitMajorityOff, consensus.None, uint32(i), uint32(copies), uint32(len(c.voterList)))
+	case c.IsJoint() && oldCopies < majority(c.outgoingList):
+		r.fire(out, ruleCommitMajority, commitMajorityOff, consensus.None, uint32(i), uint32(oldCopies), uint32(len(c.outgoingList)))
 	case c.IsJoint():
-		r.fire(out, ruleJoint, jointCommitted, consensus.None, uint32(i), uint32(r.countCopies(c.outgoingList, i)), uint32(copies))
+		r.fire(out, ruleJoint, jointCommitted, consensus.None, uint32(i), uint32(oldCopies), uint32(copies))
 	default:
 		r.fire(out, ruleCommitMajority, commitMajority, consensus.None, uint32(i), uint32(copies), uint32(len(c.voterList)))
 	}
@@ -87,6 +92,8 @@ func (r *Raft) mayCountCopies(i consensus.Index, out *consensus.Effects) bool {
 	outcome := currentTermWaits
 	if r.rulesOff.Has(ruleCommitCurrent) {
 		outcome = currentTermOff
+	} else if r.rulesOff.Has(ruleCommitMajority) {
+		outcome = currentTermNoMajority
 	}
 	r.fire(out, ruleCommitCurrent, outcome, consensus.None, uint32(i), uint32(term))
 	return outcome == currentTermOff

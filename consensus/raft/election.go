@@ -272,14 +272,14 @@ func (r *Raft) becomeLeader(out *consensus.Effects) {
 // candidate becomes a follower, and a follower learns its leader (§5.2).
 func (r *Raft) followLeader(m *consensus.Message, out *consensus.Effects) {
 	if r.role != Follower {
-		r.fire(out, ruleCandidateStepDown, onlyOutcome, m.From)
+		r.fire(out, ruleCandidateStepDown, onlyOutcome, m.From, uint32(m.Term))
 		r.stepDown(out)
 	}
 	r.forgetVoteIfRuleOff(out)
 	r.recordLeaderContact()
 	if r.leader != m.From {
 		out.SetLeader(&r.leader, m.From)
-		r.fire(out, ruleHeartbeat, heartbeatNewLeader, m.From)
+		r.fire(out, ruleHeartbeat, heartbeatNewLeader, m.From, uint32(m.Term))
 	}
 	r.resetElectionTimer(out)
 }

@@ -152,7 +152,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		NeededForLiveness: true, Switchable: true,
 		WhenOff: "A node with the most up-to-date log but an old term never learns the current term. If the others need its vote, no leader is elected.",
 		Sentences: []string{
-			stalePreVoteAnswered: "{node} denies {peer} a pre-vote: {peer} is in term {a}, and the current term is {term}.",
+			stalePreVoteAnswered: "{node} denies {peer} a pre-vote: the request is from term {a}, and the current term is {term}.",
 			stalePreVoteOff:      "{node} drops {peer}'s PreVote from the stale term {a}, so {peer} does not learn about term {term}: the rule is off.",
 		},
 		DecisiveOutcomes: 1 << stalePreVoteOff,
@@ -186,14 +186,14 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		ID: "raft.transfer", Title: "Transfer leadership", Source: thesis + "section 3.10", Operation: "transfer",
 		Description: "During a leadership transfer, the leader stops appending entries. Once the target has the whole log, the leader tells it to start an election immediately. The transfer is aborted after an election timeout.",
 		Sentences: []string{
-			transferWaits:   "{node} is transferring leadership to {peer}, which must catch up first: it has {a} of {b} entries.",
+			transferWaits:   "{node} waits to transfer leadership to {peer}, which has acknowledged {a} of {b} entries.",
 			transferSent:    "{node} sends TimeoutNow to transfer leadership to {peer}, which has the whole log.",
 			transferBusy:    "{node} rejects {peer}'s request {a}: it is transferring leadership to {b:node}.",
 			transferAborted: "{node} aborts the transfer to {peer} and accepts commands again.",
 			transferLate:    "{node} ignores {peer}'s late TimeoutNow from term {a}.",
 		},
 		Labels: []string{
-			transferWaits:   "{peer} must catch up",
+			transferWaits:   "waits for {peer}'s ack",
 			transferBusy:    "handing over to {b:node}",
 			transferAborted: "aborts the transfer",
 		},
@@ -290,7 +290,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		ID: "raft.install-snapshot", Title: "Send a snapshot for compacted entries", Source: paper + "section 7 and Figure 13", Option: "snapshot-every",
 		Description: "If the leader has already discarded the next entry that a follower needs, it sends its snapshot in chunks. The snapshot replaces the follower's log and state.",
 		Sentences: []string{
-			installBegins:      "{node} no longer has entry {a}, which {peer} needs. It sends its snapshot up to index {b} instead: {c} bytes.",
+			installBegins:      "{node} no longer has entry {a}, the next one for {peer}. It sends its snapshot up to index {b} instead: {c} bytes.",
 			installNextChunk:   "{node} sends {peer} the next snapshot chunk, starting at byte {a}.",
 			installChunk:       "{node} has received {a} of the {b} bytes of {peer}'s snapshot.",
 			installDone:        "{node} replaces its log and state with {peer}'s snapshot, up to index {a}.",
@@ -329,7 +329,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 			leaseExtended:  "{node} extends its lease: {a} ms remain.",
 			leaseResponds:  "{node} serves {peer}'s read request {a} locally, from its state at index {b}: by its own clock, its lease has {c} ms left.",
 			leaseOver:      "{node}'s lease has expired: it did not hear from a majority in time.",
-			leaseForfeited: "{node} gives up its lease for this term: the others will vote for {peer} without waiting.",
+			leaseForfeited: "{node} gives up its lease for this term: the others may vote for {peer} without waiting.",
 		},
 		QuietOutcomes: 1 << leaseExtended,
 		Labels:        []string{leaseGained: "holds the lease", leaseResponds: "holds the lease", leaseOver: "lease expired"},
@@ -339,7 +339,7 @@ var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
 		Description: "A follower asks the leader for a confirmed commit index, and serves the read once it has applied its log that far.",
 		Protects:    linearizability,
 		Sentences: []string{
-			followerAsks:     "{node} asks the leader {b:node} how far it must apply its log before serving {peer}'s read request {a}.",
+			followerAsks:     "{node} asks its leader {b:node} how far it must apply its log before serving {peer}'s read request {a}.",
 			followerIndexed:  "{node} tells {peer} to serve its read at index {a} or later.",
 			followerWaits:    "{node} holds {peer}'s read request {a}: it needs index {b}, but has applied only up to {c}.",
 			followerResponds: "{node} serves {peer}'s read request {a} itself, from its state at index {b}.",

@@ -49,7 +49,7 @@ var mechanisms = []struct{ claim, setup, actions, want string }{
 		at 90ms request c1 via n1: set x 1
 		at 101ms operator: transfer n2
 		at 101ms request c2 via n1: set y 1`, `
-		N1 is transferring leadership to N2, which must catch up first: it has 1 of 2 entries.
+		N1 waits to transfer leadership to N2, which has acknowledged 1 of 2 entries.
 		N1 rejects C2's request 1: it is transferring leadership to N2.
 		N1 sends TimeoutNow to transfer leadership to N2, which has the whole log
 		N2 starts an election in term 2 immediately
@@ -163,7 +163,7 @@ var mechanisms = []struct{ claim, setup, actions, want string }{
 		at 800ms request c2 via n3: get x`, `
 		N1 takes a snapshot of
 		N3 restarts as a follower and recovers from disk: term 1, log up to index 1.
-		N1 no longer has entry 2, which N3 needs. It sends its snapshot up to index 3
+		N1 no longer has entry 2, the next one for N3. It sends its snapshot up to index 3
 		N3 has received 16 of the
 		N3 replaces its log and state with N1's snapshot, up to index 3.
 		N3 appends entry 4
@@ -195,7 +195,7 @@ var mechanisms = []struct{ claim, setup, actions, want string }{
 		N1 serves C1's read request 1`},
 	{"6.4: a follower answers when it has applied the readIndex", "nodes 3\noption follower-reads on\noption heartbeat 1s",
 		"at 100ms latency n1 > n3 30ms\nat 100ms request c1 via n1: set x 1\nat 145ms request c2 via n3: get x", `
-		N3 asks the leader N1
+		N3 asks its leader N1
 		N1 tells N3 to serve its read at index 2 or later.
 		N3 serves C2's read request 1 itself, from its state at index 2.`},
 	{"6.4.1: a lease counts from the heartbeat, less the drift, and ends", "nodes 3\noption lease-reads on",

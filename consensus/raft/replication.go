@@ -203,7 +203,7 @@ func (r *Raft) advanceMatch(peer consensus.NodeID, match consensus.Index, out *c
 // backtrack moves nextIndex back after a rejection, past all entries of the conflicting term
 // at once (§5.3, the optimization). If the leader has entries of that term, nextIndex moves
 // just after its last one; otherwise to the follower's first. If the rule is off, nextIndex
-// moves back by one.
+// moves to the rejected index.
 func (r *Raft) backtrack(peer consensus.NodeID, reply *appendReply, out *consensus.Effects) {
 	p := &r.progress[peer]
 	next, outcome := reply.conflictIndex, backtrackShortLog

@@ -596,3 +596,27 @@ func TestALeaderStartsAgainWhereTheLogOfAWipedFollowerEnds(t *testing.T) {
 	c.exchange(1, 3)
 	c.wantSaid(1, "N1 moves nextIndex for N3 back to 4", "not lost its disk")
 }
+
+func TestSlowBacktrackingNamesTheRejectedIndex(t *testing.T) {
+	c := running(t, 3, "raft.backtrack-fast")
+	c.elect(1)
+	c.request(1, 1, 1, "set x 1")
+	c.drop(nil)
+	c.request(1, 2, 1, "set y 2")
+	c.request(1, 3, 1, "set z 3") // nextIndex is now 5
+
+	c.deliver(1, 2)
+	c.deliver(2, 1)
+	c.wantSaid(1, "back to 2, the index that N2 rejected")
+}
+
+func TestAFollowerOfADeposedLeaderNamesThatLeadersTerm(t *testing.T) {
+	c := running(t, 3, "raft.term-stale-reject")
+	c.elect(1)
+	c.timeout(2)
+	c.drop(nil)
+
+	c.heartbeat(1)
+	c.deliver(1, 2)
+	c.wantSaid(2, "N1 already leads term 1", "learns that N1 leads term 1")
+}

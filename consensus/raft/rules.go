@@ -146,6 +146,7 @@ const ( // of ruleCommitMajority
 const ( // of ruleCommitCurrent
 	currentTermWaits uint8 = iota
 	currentTermOff
+	currentTermNoMajority
 )
 const ( // of ruleApplyInOrder
 	appliedOne uint8 = iota
@@ -233,7 +234,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		Sentences: []string{
 			staleTerm:         "{node} ignores a reply from {peer}: it is from term {a}, and the current term is {term}.",
 			staleElection:     "{node} ignores {peer}'s reply to its vote request: it is no longer a candidate.",
-			staleRejection:    "{node} ignores a late rejection from {peer} about index {a}: a newer reply has arrived since.",
+			staleRejection:    "{node} ignores a late rejection from {peer} about index {a}.",
 			staleDeposed:      "{node} ignores a reply from {peer}: {node} is no longer the leader.",
 			staleNonMember:    "{node} ignores a reply from {peer}, which is no longer a member.",
 			stalePreVoteReply: "{node} ignores a late reply from {peer} to its PreVote.",
@@ -315,7 +316,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 	ruleCandidateStepDown - 1: {
 		ID: "raft.candidate-step-down", Title: "Follow an elected leader", Source: paper + "section 5.2; Figure 2, Candidates",
 		Description: "A candidate becomes a follower when it hears from a leader of its own term.",
-		Sentences:   []string{"{node} becomes a follower again: {peer} already leads term {term}."},
+		Sentences:   []string{"{node} becomes a follower again: {peer} already leads term {a}."},
 		Labels:      []string{"{peer} has won"},
 	},
 	ruleHeartbeat - 1: {
@@ -325,7 +326,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			heartbeatSent:      "{node} sends heartbeats as the leader of term {term}.",
 			heartbeatReceived:  "{node} hears from its leader {peer} and resets its election timer.",
 			heartbeatAnswered:  "{node} gets a reply from its follower {peer}: nothing has changed.",
-			heartbeatNewLeader: "{node} learns that {peer} leads term {term}.",
+			heartbeatNewLeader: "{node} learns that {peer} leads term {a}.",
 		},
 		QuietOutcomes: 1<<heartbeatSent | 1<<heartbeatReceived | 1<<heartbeatAnswered,
 	},
@@ -421,7 +422,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			backtrackShortLog:   "{node} moves nextIndex for {peer} back to {a}, toward the end of {peer}'s log.",
 			backtrackSharedTerm: "{node} moves nextIndex for {peer} back to {a}, just after its own last entry of term {c}.",
 			backtrackSkipTerm:   "{node} moves nextIndex for {peer} back to {a}: it has no entry of term {c} and skips that term.",
-			backtrackOff:        "{node} moves nextIndex for {peer} back by one, to {a}.",
+			backtrackOff:        "{node} moves nextIndex for {peer} back to {a}, the index that {peer} rejected.",
 		},
 		DecisiveOutcomes: 1 << backtrackOff,
 	},
@@ -448,11 +449,15 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		Protects:    leaderCompleteness, Switchable: true,
 		WhenOff: "The leader commits an entry from an earlier term because a majority has it, but a later leader can still overwrite it.",
 		Sentences: []string{
-			currentTermWaits: "{node} does not commit index {a} yet: a majority has it, but it is from term {b}, and {node} counts replicas only for entries from term {term}.",
-			currentTermOff:   "{node} counts the replicas of index {a}, although it is from term {b} and the current term is {term}: the rule is off.",
+			currentTermWaits:      "{node} does not commit index {a} yet: a majority has it, but it is from term {b}, and {node} counts replicas only for entries from term {term}.",
+			currentTermOff:        "{node} counts the replicas of index {a}, although it is from term {b} and the current term is {term}: the rule is off.",
+			currentTermNoMajority: "{node} does not commit index {a} yet: it is from term {b}, and {node} counts replicas only for entries from term {term}.",
 		},
 		DecisiveOutcomes: 1 << currentTermOff,
-		Labels:           []string{currentTermWaits: "can't commit index {a}: from old term {b}"},
+		Labels: []string{
+			currentTermWaits:      "can't commit index {a}: from old term {b}",
+			currentTermNoMajority: "can't commit index {a}: from old term {b}",
+		},
 	},
 	ruleFollowerCommit - 1: {
 		ID: "raft.follower-commit", Title: "Followers learn what is committed", Source: paper + "section 5.3; Figure 2, AppendEntries 5",
@@ -498,7 +503,7 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		ID: "raft.redirect", Title: "Redirect clients to the leader", Source: paper + "sections 5.1 and 8",
 		Description: "Only the leader serves clients. Other nodes redirect them to the leader, if they know who it is.",
 		Sentences: []string{
-			redirectLeader:   "{node} redirects {peer}'s request {a} to the leader, {b:node}.",
+			redirectLeader:   "{node} redirects {peer}'s request {a} to the last leader it heard from, {b:node}.",
 			redirectNoLeader: "{node} rejects {peer}'s request {a}: it is not the leader and does not know who is.",
 			redirectDeposed:  "{node} is no longer the leader and rejects {peer}'s request {a}. It cannot know whether the request will be committed.",
 			redirectRead:     "{node} rejects {peer}'s read request {a}: it stepped down or entered a new term while the read was waiting.",

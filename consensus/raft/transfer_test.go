@@ -10,7 +10,7 @@ func TestALeaderTakesNoCommandsWhileItHandsOver(t *testing.T) {
 	c := leased(t, 3)
 	c.request(1, 1, 1, "set x 1")
 	c.operate(1, opTransfer, 2)
-	c.wantSaid(1, "it has 1 of 2 entries", "not TimeoutNow")
+	c.wantSaid(1, "has acknowledged 1 of 2 entries", "not TimeoutNow")
 	if got := c.node(1).timers[TransferTimer]; got != 300*millisecond {
 		t.Errorf("the leader gives up after %v, want the longest election timeout", got)
 	}
@@ -28,7 +28,7 @@ func TestALeaderTakesNoCommandsWhileItHandsOver(t *testing.T) {
 	c.wantRole(2, Leader, 2)
 
 	c.operate(2, opTransfer, 1)
-	c.wantSaid(2, "sends TimeoutNow", "not must catch up")
+	c.wantSaid(2, "sends TimeoutNow", "not waits to transfer")
 	c.flush()
 	c.request(1, 2, 1, "set y 1")
 	c.flush()
@@ -50,4 +50,14 @@ func TestWhoStartsAnElectionAfterTimeoutNow(t *testing.T) {
 	timeoutNow(4, 2, "it is a learner", Follower, 2)
 	timeoutNow(3, 7, "N3 starts an election in term 8 immediately", Candidate, 8)
 	timeoutNow(3, TermMax, "N3 ignores N1's late TimeoutNow", Follower, TermMax)
+}
+
+func TestAWaitingTransferReportsAcknowledgmentsNotEntries(t *testing.T) {
+	c := led(t, 3, nil)
+	c.request(1, 1, 1, "set x 1")
+	c.deliver(1, 2)
+	c.wantTerms(2, 1, 1)
+
+	c.operate(1, opTransfer, 2)
+	c.wantSaid(1, "N2, which has acknowledged 1 of 2 entries", "not catch up")
 }

@@ -75,7 +75,7 @@ var stories = map[string]struct {
 		"N1 appends C1's request 1", "N3 has pre-votes from a majority", "N1 restarts as a follower and recovers from disk: term 1",
 		"N3 drops N1's PreVote", "N1 denies N3 a pre-vote: its own log is more up-to-date"}},
 	"raft-transfer": {shows: []string{
-		"N1 is transferring leadership to N2, which must catch up first", "sends TimeoutNow", "N2 starts an election in term 2 immediately", "N2 becomes the leader of term 2"}},
+		"N1 waits to transfer leadership to N2", "sends TimeoutNow", "N2 starts an election in term 2 immediately", "N2 becomes the leader of term 2"}},
 	"raft-learner": {shows: []string{
 		"a majority is now 2 of 3 voters", "N1 commits everything up to index 3", "N4 appends entries 1 to 3", "a majority is now 3 of 4 voters",
 		"N1 commits everything up to index 5: it has acks from 3 of 4 nodes, a majority"}},
@@ -88,7 +88,7 @@ var stories = map[string]struct {
 		"N1 sees the newer term 2 from N4 and steps down", "N1 becomes the leader of term 3", "N1 ignores N4's vote request",
 		"N2 ignores N4's vote request", "N3 ignores N4's vote request"}},
 	"raft-snapshot": {shows: []string{
-		"N1 takes a snapshot of 35 bytes, which replaces its log up to index 4", "N1 no longer has entry 2, which N3 needs", "N3 has received 16 of", "N3 has received 32 of",
+		"N1 takes a snapshot of 35 bytes, which replaces its log up to index 4", "N1 no longer has entry 2, the next one for N3", "N3 has received 16 of", "N3 has received 32 of",
 		"N3 replaces its log and state", "N3 appends entry 5"}},
 	"raft-read-index": {shows: []string{
 		"N1 holds C2's read request 1", "N1 serves C2's read request 1", "N2 responds to C1's request 2", "N1 holds C2's read request 2", "N1 rejects C2's read request 2"},
