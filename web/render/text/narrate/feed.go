@@ -56,7 +56,7 @@ func Feed(run *view.Run, at view.Cursor, q FeedQuery) []Line {
 // Nodes share a line only if they act in one burst: within so many lines, and so much time, after the first of them.
 const (
 	burstLinesMax    = 48
-	burstDurationMax = 100 * consensus.Millisecond
+	burstDurationMax = 40 * consensus.Millisecond
 )
 
 // mergedLinesBefore returns the last lines before the cursor, at most limit, after mergeNodes.
@@ -76,8 +76,8 @@ func mergedLinesBefore(run *view.Run, at view.Cursor, limit int) []Line {
 }
 
 // mergeNodes merges the lines that say the same thing about different nodes: "N1, N2 and N4 vote for N3." It compares
-// sentences, so it works for every algorithm. A merged line takes the place of the first, which keeps causes before their
-// effects. Nothing is merged across a fault, a changed setting or a violation.
+// sentences, so it works for every algorithm. A merged line takes the place of the first, and keeps each node's lines in
+// order. Nothing is merged across a fault, a changed setting or a violation.
 func mergeNodes(run *view.Run, lines []Line) (merged []Line) {
 	isMerged := make([]bool, len(lines))
 	for i, line := range lines {
@@ -86,11 +86,12 @@ func mergeNodes(run *view.Run, lines []Line) (merged []Line) {
 		}
 		node, predicate := splitSubject(run, &line)
 		nodes := consensus.SetOf(node)
+		var haveActed consensus.NodeSet // they have a line of their own in between, which they must not overtake
 		for k := i + 1; predicate != "" && k < min(len(lines), i+burstLinesMax) && lines[k].T-line.T <= burstDurationMax; k++ {
 			next := &lines[k]
 			isLaterFault := next.Class == view.ClassFault && next.T != line.T // the order of faults can decide a run
 			if strings.HasSuffix(next.Text, predicate) && !isMerged[k] && !isLaterFault {
-				if other, says := splitSubject(run, next); says == predicate && !nodes.Has(other) {
+				if other, says := splitSubject(run, next); says == predicate && !nodes.Has(other) && !haveActed.Has(other) {
 					nodes.Add(other)
 					isMerged[k], line.InCurrentStep = true, line.InCurrentStep || next.InCurrentStep
 					continue
@@ -98,6 +99,9 @@ func mergeNodes(run *view.Run, lines []Line) (merged []Line) {
 			}
 			if next.Class >= view.ClassFault {
 				break
+			}
+			if actor := run.Event(next.Event).Node; actor.IsNode() && !isMerged[k] {
+				haveActed.Add(actor)
 			}
 		}
 		if nodes.Len() > 1 {
