@@ -151,7 +151,7 @@ var ruleTable = [...]consensus.Rule{
 			tombstoneRepair:   "The replies differ. Before {node} answers {entry}, it writes back the tombstone from timestamp {term}.",
 			tombstoneRepaired: "The tombstone has now reached {a} of the replicas, so {node} answers {entry}.",
 		},
-		Labels: []string{repairBegins: "replies differ", tombstoneRepair: "replies differ"},
+		Labels: []string{repairBegins: "replies differ", repairDone: "read repair", tombstoneRepair: "replies differ", tombstoneRepaired: "read repair"},
 	},
 	ruleRetransmit - 1: {
 		ID: "quorum.retransmit", Title: "Resend until enough replicas reply", Source: ownChoice,

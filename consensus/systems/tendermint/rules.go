@@ -107,7 +107,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Sentences: []string{
 			validValueNoted:    "{node} remembers {entry} as its valid value.",
 			validValueProposed: "{node} proposes {entry} again in round {term}: a quorum has prevoted for it in round {a:term}.",
-			validValueIgnored:  "{node} proposes a new block with {entry} instead of its valid value from round {a:term}: the rule is off.",
+			validValueIgnored:  "{node} ignores its valid value from round {a:term}, and proposes a block with {entry}: the rule is off.",
 		},
 		QuietOutcomes: 1 << validValueNoted, DecisiveOutcomes: 1 << validValueIgnored,
 		Labels: []string{validValueProposed: "keeps its valid value"},

@@ -27,6 +27,7 @@ func TestSentencesClaimOnlyWhatIsTrue(t *testing.T) {
 		{"oversized-quorum", "with 5 acceptors, neither quorum can exceed 5,", "每个阶段最多 5 个"},
 		{"changed-quorum", "uses quorums of 4 for phase 1 and 2 for phase 2. Quorums are fixed", "第一阶段 4 个、第二阶段 2 个的法定人数。法定集合在集群启动时就已固定"},
 		{"refused-from-later-term", "N1 ignores N3's reply to its vote request: it is no longer a candidate.", "N1 忽略 N3 对投票请求的答复：它已不再是候选人。"},
+		{"same-block-as-valid-value", "N3 ignores its valid value from round", "N3 不理会轮次"},
 		{"another-node-won", "N3 timed out without winning its election", "N3 超时仍未当选"},
 	} {
 		run := playScript(t, c.script)

@@ -184,3 +184,23 @@ func TestACopyOnANodeThatIsDownIsNotJoined(t *testing.T) {
 		t.Errorf("got %v, want %v", apart, want)
 	}
 }
+
+func TestLinesGiveNoUnrelatedReason(t *testing.T) {
+	for _, c := range []struct{ script, language, want, never string }{
+		{"lone-voter", "en", "on 1 of 1, not committed", "N5 lacks the acks"},
+		{"lone-voter", "zh", "未提交", "N5 未收到足够确认"},
+		{"hint-during-read-repair", "en", "N1: “read repair”", "hint delivered"},
+		{"hint-during-read-repair", "zh", "读修复", "hint 已送达"},
+	} {
+		run, _ := viewtest.Play(t, readScript(t, c.script))
+		run.SetLanguage(texts.For(c.language))
+
+		var story strings.Builder
+		for _, l := range linesAt(new(rounds.Story), run, run.Len()) {
+			story.WriteString(viewtest.Plain(l.Sentence.String()) + "\n")
+		}
+		if got := story.String(); !strings.Contains(got, c.want) || strings.Contains(got, c.never) {
+			t.Errorf("%s: want %q and no %q in\n%s", c.script, c.want, c.never, got)
+		}
+	}
+}

@@ -213,7 +213,9 @@ func (d *reader) describeReplication(r *round, value string, slotCount int) desc
 	case isQuorum && r.cell.Term < r.term:
 		result = "round.old-term"
 	case isQuorum && !r.isOpen && r.response == nil:
-		p.detail = run.Lang.Get("round.no-acks", "node", run.Name(r.owner))
+		if needsAcks := !r.voters.CanDecide(consensus.SetOf(r.owner)); needsAcks {
+			p.detail = run.Lang.Get("round.no-acks", "node", run.Name(r.owner))
+		}
 	default:
 		p.detail = d.whyNot(r)
 	}

@@ -139,9 +139,9 @@ func CauseText(run *view.Run, c trace.Cause, to consensus.NodeID) string {
 	return run.Lang.Get("cause."+causeKeys[c], "to", run.Name(to))
 }
 
-// CauseTextForMany returns the reason why messages to several nodes were lost.
+// CauseTextForMany returns the reason why several messages were lost.
 func CauseTextForMany(run *view.Run, c trace.Cause) string {
-	if c == trace.CauseDown || c == trace.CauseFull {
+	if c == trace.CauseLoss || c == trace.CauseDropped || c == trace.CauseDown || c == trace.CauseFull {
 		return run.Lang.Get("cause." + causeKeys[c] + "-many")
 	}
 	return CauseText(run, c, consensus.None)
