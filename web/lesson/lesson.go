@@ -129,7 +129,7 @@ type Step struct {
 	Kind          Kind
 	Run           string         // the file of its run, without .txt
 	Stage         scenario.Stage // the picture that the lesson names, if any
-	Simplified    bool           // nodes show no terms, for lessons that do not explain terms
+	Simplified    bool           // no terms, and only the tallies in Quorums, for lessons that explain neither
 	Options       []string       // the options that "show options" names; nil: the algorithm's defining options
 	When          *Fact          // the step begins when this becomes true; nil: as soon as the step before ends
 	Until         *Fact          // Predict: the run plays until this is true; then the answer can be seen

@@ -104,6 +104,20 @@ func (c *Acts) RequestExpanded() any {
 	return ariaBool(c.OpenMenu == "propose")
 }
 
+// ButtonClass returns "main" for the one button that is highlighted, and nil for the others. That button sends a
+// request, unless the hint suggests a crash.
+func (c *Acts) ButtonClass(act string) any {
+	highlighted := "request"
+	if c.Caption == welcomeHint(c.Page) {
+		highlighted = "crash-leader"
+	}
+
+	if act != highlighted {
+		return nil
+	}
+	return "main"
+}
+
 // CrashOwnNode crashes or restarts the node that this member of a live room runs.
 func (c *Acts) CrashOwnNode() { c.Actions.CrashOrRestart(c.Traits().OwnNode) }
 
@@ -260,6 +274,11 @@ func faultAwaitsRequest(p *page.Page) bool {
 	})
 }
 
+// welcomeHint says what the nodes are for, and invites the visitor to crash the leader.
+func welcomeHint(p *page.Page) string {
+	return texts.Get("acts.welcome", "leaderword", p.Side().Run.LeaderWord())
+}
+
 // visitorHint suggests what a new visitor can do first.
 func visitorHint(p *page.Page) string {
 	s := p.Side()
@@ -273,11 +292,7 @@ func visitorHint(p *page.Page) string {
 	case s.HasRun() && s.Run.Protocol.Name == p.Player.ByzantineAlgorithm:
 		return texts.Get("acts.hint-liars")
 	case p.Traits().HasSidePanel && p.Course.IsOffered():
-		welcome := texts.Get("acts.welcome", "leaderword", s.Run.LeaderWord())
-		if p.Narrow || !s.HasRun() {
-			return welcome
-		}
-		return texts.Join(welcome, texts.Get("acts.hint-or"))
+		return welcomeHint(p)
 	case p.Narrow:
 		return texts.Get("acts.hint-tap")
 	case p.Traits().HasSidePanel && len(s.State().Clients) > 0:

@@ -115,10 +115,11 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			}
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(1), Data: "\n        "}
 			vgparent.AppendChild(vgn)
-			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "class", Val: "main"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "request"}}}
+			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "request"}}}
 			vgparent.AppendChild(vgn)
 			vgn.AddAttrInterface("aria-expanded", c.RequestExpanded())
 			vgn.AddAttrInterface("aria-haspopup", omitEmpty(c.RequestPopup))
+			vgn.AddAttrInterface("class", c.ButtonClass("request"))
 			vgn.AddAttrInterface("disabled", !c.CanRequest)
 			vgn.AddAttrInterface("hidden", c.Traits().HidesRequests)
 			vgn.AddAttrInterface("title", c.RequestHint)
@@ -207,6 +208,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 			vgparent.AppendChild(vgn)
 			vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "crash-leader"}}}
 			vgparent.AppendChild(vgn)
+			vgn.AddAttrInterface("class", c.ButtonClass("crash-leader"))
 			vgn.AddAttrInterface("disabled", !c.CanCrash)
 			vgn.AddAttrInterface("hidden", c.HidesClusterFaults || c.HasRead())
 			vgn.AddAttrInterface("title", c.CrashHint)

@@ -89,7 +89,7 @@ func (c *Popover) fillProposal(p *page.Page) {
 	} else {
 		c.Command.addNodes(p)
 	}
-	if n := p.Side().Node(p.Popover.Node); n != nil && workspace.KnowsDecision(n) {
+	if n := p.Side().Node(p.Popover.Node); n != nil && view.KnowsDecision(n) {
 		c.Command.Note = texts.Get("propose.decided", "node", p.Side().Run.Name(n.ID))
 	}
 	if p.Requests.CanStartOver() && p.Side().RequestCount() > 0 {

@@ -68,7 +68,7 @@ func (c *Screen) addViewpointActions(p *page.Page, n *trace.Node) {
 		canPropose := n.Up && s.Run.Quorums(s.State()).Eligible.Has(id)
 		add("request", "viewpoint.propose", scenario.Request, canPropose, func(consensus.NodeID) { p.Requests.Propose(id, value) })
 		add("propose", "viewpoint.other-value", scenario.Request, canPropose, p.Requests.Begin)
-		if workspace.KnowsDecision(n) && p.Requests.CanStartOver() {
+		if view.KnowsDecision(n) && p.Requests.CanStartOver() {
 			add("start-over", "acts.new-decision", scenario.Request, true, func(consensus.NodeID) { p.Requests.StartOver() })
 		}
 	} else {

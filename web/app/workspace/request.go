@@ -82,16 +82,15 @@ func (r *Requests) IsSingleDecision() bool {
 	return s.HasRun() && !r.ws.Player.IsComparing() && s.Run.IsSingleDecision(s.State())
 }
 
-// KnowsDecision reports whether a node knows which value is chosen in a single decision.
-func KnowsDecision(n *trace.Node) bool { return n.Commit > 0 || n.At(1).Chosen }
-
 // IsDecided reports whether any node knows the outcome of the single decision.
-func (r *Requests) IsDecided() bool { return r.ws.Side().State().NodesWhere(KnowsDecision).Len() > 0 }
+func (r *Requests) IsDecided() bool {
+	return r.ws.Side().State().NodesWhere(view.KnowsDecision).Len() > 0
+}
 
 // UninformedProposers returns the running proposers that know of no chosen value. Only they answer a proposal by running
 // the algorithm.
 func (r *Requests) UninformedProposers() consensus.NodeSet {
-	return r.runningProposers().Minus(r.ws.Side().State().NodesWhere(KnowsDecision))
+	return r.runningProposers().Minus(r.ws.Side().State().NodesWhere(view.KnowsDecision))
 }
 
 func (r *Requests) runningProposers() consensus.NodeSet {

@@ -144,7 +144,9 @@ func TestKafkaBringsItsTopicAndRefusesCompare(t *testing.T) {
 func TestRedisOpensWithWritesAndRefusesCompare(t *testing.T) {
 	p := pagetest.Open(t, nil)
 	p.Acted(func() { p.NewRuns.ChooseAlgorithm("redis") })
-	pagetest.Contains(t, "the hint", p.Screen().Acts.Caption, "crashing the primary")
+	pagetest.Contains(t, "the hint", p.Screen().Acts.Caption, "Crash the primary")
+	acts := p.Screen().Acts
+	pagetest.Expect(t, "the highlighted button", [2]any{acts.ButtonClass("request"), acts.ButtonClass("crash-leader")}, [2]any{nil, "main"})
 	p.Play(15 * consensus.Second)
 	pagetest.Contains(t, "the headline", p.Screen().Top.Headline, "3 of 3 servers")
 	pagetest.Expect(t, "the minority", p.Side().Groups(player.SplitMinority)[0], consensus.SetOf(1, 4))

@@ -8,7 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
 	"parley/web/app/player"
-	"parley/web/app/workspace"
+	"parley/web/render/model/view"
 )
 
 // highlighted returns the names of a node's main buttons.
@@ -72,7 +72,7 @@ func TestANewDecisionKeepsThePartition(t *testing.T) {
 				j.press("duel")
 				j.await("an open decision", func(*player.Side) bool { return !j.Requests.IsDecided() })
 				j.await("the majority's decision", func(s *player.Side) bool {
-					return j.Requests.CanDuel() && s.State().NodesWhere(workspace.KnowsDecision).Len() == 2
+					return j.Requests.CanDuel() && s.State().NodesWhere(view.KnowsDecision).Len() == 2
 				})
 				Expect(t, "the partition", fmt.Sprint(j.Side().State().Groups), groups)
 			}

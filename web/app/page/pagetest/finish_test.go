@@ -5,9 +5,9 @@ import (
 
 	"parley/consensus"
 	"parley/web/app/player"
-	"parley/web/app/workspace"
 	"parley/web/render/export/snippet"
 	"parley/web/render/model/playback"
+	"parley/web/render/model/view"
 )
 
 // awaitRest waits until the run has paused by itself, and checks that it stays there.
@@ -48,7 +48,7 @@ func TestAFinishedDecisionRestsUntilTheNextAction(t *testing.T) {
 			for range 2 {
 				j.awaitRest()
 				Contains(t, "the headline", j.Screen().Top.Headline, "is chosen")
-				Expect(t, "the nodes that know", j.Side().State().NodesWhere(workspace.KnowsDecision).Len(), 3)
+				Expect(t, "the nodes that know", j.Side().State().NodesWhere(view.KnowsDecision).Len(), 3)
 				Expect(t, "the button", j.Screen().Transport.PlayLabel, "Play")
 				for _, act := range []func(){
 					func() { j.Actions.CrashOrRestart(3) }, j.Actions.RestartAll, j.Actions.Split, j.Actions.Heal,
@@ -130,7 +130,7 @@ func TestADecisionDoesNotRestEarly(t *testing.T) {
 			if at := j.Player.T(); at < c.notBefore || at > c.notBefore+second {
 				t.Errorf("rests at %v, want soon after %v", at, c.notBefore)
 			}
-			Expect(t, "the nodes that know", j.Side().State().NodesWhere(workspace.KnowsDecision).Len(), c.informed)
+			Expect(t, "the nodes that know", j.Side().State().NodesWhere(view.KnowsDecision).Len(), c.informed)
 		})
 	}
 }

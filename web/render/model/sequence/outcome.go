@@ -29,7 +29,14 @@ type Outcome struct {
 
 	changesState bool
 	hasReason    bool             // it has a label that matters even if it changes nothing
+	reason       reason           // the last one, if hasReason
 	repliesTo    consensus.NodeID // the last client that it answers
+}
+
+// A reason is an outcome of a rule.
+type reason struct {
+	rule    consensus.RuleNumber
+	outcome int
 }
 
 // Entries describes some entries of a log.
@@ -63,6 +70,7 @@ func (d *Diagram) applyEffects(first, end int, in input) Outcome {
 		e := d.run.Event(i)
 		if d.isReason(e, o.RulesOff) {
 			o.hasReason = true
+			o.reason = reason{e.RuleNumber(), int(e.Outcome())}
 		}
 		if isStart {
 			o.addLostEntries(n, e)

@@ -47,7 +47,7 @@ type Scene struct {
 	IsPlayable     bool              // the visitor can act, so a stage also shows the clients that play no part in it
 	Movers         consensus.NodeSet // the nodes whose waiting messages and timers the visitor may move now
 	Stage          scenario.Stage    // the requested picture of the cluster; see ResolveStage
-	Simplified     bool              // for early lessons: nodes show no terms
+	Simplified     bool              // for early lessons: no terms, and only the tallies in Quorums
 	HidesOverrides bool              // hides the settings of single nodes and links, which a lesson uses only to order events
 	HidesAnswers   bool              // a question is open, so tallies don't say what it takes to decide
 	Motionless     bool              // the run is paused, or the visitor prefers reduced motion

@@ -197,6 +197,9 @@ func (run *Run) Proposal(value string) string { return run.Protocol.SlotCommand 
 // HidesSlots reports whether texts leave out slots, because the whole run so far is a single decision.
 func (run *Run) HidesSlots() bool { return run.Head() != nil && run.IsSingleDecision(run.Head()) }
 
+// KnowsDecision reports whether a node knows which value is chosen in a single decision.
+func KnowsDecision(n *trace.Node) bool { return n.Commit > 0 || n.At(1).Chosen }
+
 // IsSingleDecision reports whether the run is about the first slot only: every request is a Proposal, and no load, later
 // slot or choice of state machine suggests otherwise.
 func (run *Run) IsSingleDecision(st *trace.State) bool {

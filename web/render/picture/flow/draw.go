@@ -117,7 +117,7 @@ func (d *drawing) frame(area display.Box) (notice cell, isBehind bool) {
 		notice = d.notice("", d.focus)
 		d.height = max(1, area.H-notice.bottom)
 		lag := d.lag(func(row int) float64 { return d.row(row).height })
-		d.latest = d.moved(position{row: d.rowCount}, edgeHeight+rowGap-d.height-lag)
+		d.latest = d.moved(position{row: d.rowCount}, d.edgeRoom()+rowGap-d.height-lag)
 		d.openLine(d.Scene.Selected)
 		following := d.following()
 		if !d.isScrolled && !d.isFrozen {
@@ -394,8 +394,31 @@ func (d *drawing) drawNotice(text string, y float64) {
 	d.drawBand(&c, y, false)
 }
 
-// drawEdge says below the last row why no new one appears.
+// isSettled reports whether the run is about a single decision, a node knows the chosen value, and no request waits.
+func (d *drawing) isSettled() bool {
+	if d.state.Manual || !d.Run.IsSingleDecision(d.state) {
+		return false
+	}
+
+	eventCount := d.Scene.Cursor.Events
+	isWaiting := func(r view.RequestRecord) bool { return int(r.InvokeEvent) < eventCount && !r.EndsBefore(eventCount) }
+	return d.state.NodesWhere(view.KnowsDecision).Len() > 0 && !slices.ContainsFunc(d.Run.Index.Requests, isWaiting)
+}
+
+// edgeRoom returns the height to keep free below the last row. A settled run leaves it to the first rows.
+func (d *drawing) edgeRoom() float64 {
+	if d.isSettled() {
+		return 0
+	}
+	return edgeHeight
+}
+
+// drawEdge says below the last row why no new one appears, unless none is expected.
 func (d *drawing) drawEdge() {
+	if d.isSettled() {
+		return
+	}
+
 	if lull, isLong := d.diagram.LullAfter(d.stepCount, d.Scene.Cursor); isLong && !d.state.Manual && d.end < d.bottom() {
 		d.drawNotice(lullText(d.Run, lull), d.end)
 	} else if d.stepCount == 0 {

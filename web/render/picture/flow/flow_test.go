@@ -79,6 +79,28 @@ func pointsOf(t *testing.T, shapes []display.Shape, testID string) (points []dis
 	return points
 }
 
+func TestSplitDuelRestsWithItsArrows(t *testing.T) {
+	const script = `engine synod
+nodes 3
+clients 3
+option back-off-min 100ms
+option learn-interval 60s
+at 0s partition n1 | n2 n3
+at 0s request c1 via n1: propose 1 red
+at 5ms request c2 via n2: propose 1 blue`
+	for _, at := range []consensus.Time{400 * consensus.Millisecond, 1500 * consensus.Millisecond} {
+		text := textOf(draw(new(flow.Picture), 940, 900, sceneAt(t, script, at)))
+		if strings.Count(text, "no quorum yet") != 1 || !strings.Contains(text, "blue chosen") {
+			t.Errorf("at %v, want one retry and the choice of blue: %s", at, text)
+		}
+
+		bands := strings.Count(text, "of routine messages") + strings.Count(text, "without a new message")
+		if bands != 1 { // at first it closes the picture; later it leads to Alice's second attempt
+			t.Errorf("at %v, %d bands of silence, want 1: %s", at, bands, text)
+		}
+	}
+}
+
 func TestLabelsSayWhy(t *testing.T) {
 	for _, c := range []struct {
 		script string

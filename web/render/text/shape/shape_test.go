@@ -28,6 +28,30 @@ func TestShapeIsChosenOncePerOpen(t *testing.T) {
 	}
 }
 
+func TestSimplifiedScenesHaveOnlyNamedTallies(t *testing.T) {
+	s := scenetest.SceneOf(t, "work")
+	count := func() (n int) {
+		for i := range s.Run.Len() {
+			s.Cursor = s.Run.CursorAfter(i + 1)
+			n += len(shape.Tallies(&s, s.Run.State(i+1), strings.Clone))
+		}
+		return n
+	}
+	if count() == 0 {
+		t.Fatal("the run has no tally to hide")
+	}
+
+	s.Simplified = true
+	if n := count(); n > 0 {
+		t.Errorf("%d tallies are shown, though none is named", n)
+	}
+
+	s.Quorums[0].Nodes, s.Quorums[0].Kind = consensus.SetOf(1, 2), "votes"
+	if count() == 0 {
+		t.Error("the named tally is hidden")
+	}
+}
+
 // Nobody collects the holders of a value that a lesson points at, so they have no threshold.
 func TestNamedHoldersAreCountedAsNodes(t *testing.T) {
 	s := scenetest.SceneOf(t, "work")

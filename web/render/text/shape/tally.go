@@ -36,7 +36,8 @@ type Tally struct {
 const talliesMax = 3
 
 // Tallies returns the tallies of a scene, most important first: those that a lesson names, or else the quorums that are
-// forming or have just formed. st is the state at the scene's cursor. shorten cuts a value to fit in a tally's text.
+// forming or have just formed, unless the scene is simplified. st is the state at the scene's cursor.
+// shorten cuts a value to fit in a tally's text.
 func Tallies(s *view.Scene, st *trace.State, shorten func(string) string) []Tally {
 	f := tallyFinder{Moment: Moment{s.Run, s.Cursor, st}, sizes: s.Run.QuorumsOf(st, s.Run.Members(st)), shorten: shorten}
 	latency := consensus.Duration(f.Run.Parameter(f.State, scenario.Latency, consensus.None, consensus.None))
@@ -45,7 +46,7 @@ func Tallies(s *view.Scene, st *trace.State, shorten func(string) string) []Tall
 	switch {
 	case s.Quorums[0].Nodes.Len() > 0:
 		f.addNamed(s)
-	case len(st.Nodes) < 2:
+	case len(st.Nodes) < 2, s.Simplified:
 	default:
 		f.hidesAnswers = s.HidesAnswers
 		f.found = Of(s.Run).tallies(f)
