@@ -120,7 +120,7 @@ func TestBothFormsOfALineKeepTheCause(t *testing.T) {
 		line   int
 		en, zh string
 	}{
-		{"deleted-write-comes-back", 5, "committed. C1 retries at N5, gets “ok”", "已提交。C1 向 N5 重试，收到"},
+		{"deleted-write-comes-back", 5, "committed. C1 retries at N5, gets “ok”", "已提交。C1 向 N5 重发请求，收到"},
 		{"short-line-hides-the-rival", 0, "N1 yields to 1.N3", "N1 让位于 1.N3"},
 		{"repair-erases-the-stall", 1, "N2 can’t reach a quorum", "N2 联系不上法定人数"},
 		{"repair-changes-the-reason", 1, "N5 can’t reach a quorum", "N5 联系不上法定人数"},
