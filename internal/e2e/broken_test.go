@@ -132,3 +132,71 @@ func TestExtendedNoWebAssembly(t *testing.T) {
 	p.Go("/")
 	p.Wait(`document.body.innerText.includes("cannot run WebAssembly")`)
 }
+
+// forbidStorage makes the getters of storage throw, as they do if the visitor blocks site data.
+const forbidStorage = `for (const name of ["localStorage", "sessionStorage", "indexedDB"]) {
+	Object.defineProperty(window, name, {get() { throw new DOMException("Access is denied.", "SecurityError") }});
+}`
+
+func TestExtendedStorageForbidden(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	p := New(t, Serve(t))
+	p.before(forbidStorage)
+	const running = `document.querySelector("#app")?.dataset.phase === "running"`
+	const crashed = `[data-testid^="node-"][data-role="down"]`
+
+	p.Go("/")
+	p.elect()
+	p.Click(`[data-act="crash-leader"]`)
+	p.WaitFor(crashed)
+	p.pause()
+
+	// Back leads from a lesson to the visitor's own run.
+	for range 2 {
+		p.Click("#invite")
+		p.Wait(running + ` && document.querySelector("#card-progress")?.textContent`)
+		p.Back()
+		p.Wait(running + ` && !document.querySelector("#card")?.checkVisibility()`)
+		p.WaitFor(crashed)
+	}
+
+	// The language lasts from page to page.
+	p.Click(`.site [data-language="zh"]`)
+	p.Wait(`document.documentElement?.lang === "zh" && ` + running)
+	p.Go("/learn")
+	p.Wait(`location.pathname === "/learn/zh" && document.readyState === "complete"`)
+	p.Click(`.site [data-language="en"]`)
+	p.Wait(`location.pathname === "/learn" && document.readyState === "complete"`)
+
+	p.Go("/learn/practice/vote")
+	p.WaitFor("#board [data-option]")
+
+	p.Go("/embed?s=raft-leader-crash")
+	p.Wait(running)
+}
+
+func TestExtendedLessonOffline(t *testing.T) {
+	tier.Extended.Require(t)
+	t.Parallel()
+	p := Open(t, "/")
+	p.elect()
+	p.pause()
+	p.Expect("ERR_CONNECTION_FAILED")
+	p.refuse("*/learn/*.txt")
+	Eval[bool](p, `(globalThis.tries = 0, globalThis.fetch = new Proxy(fetch, {
+		apply: (call, _, [url, ...more]) => call(url, ...more).finally(() => tries += String(url).includes("/learn/")),
+	}), true)`)
+
+	p.Click("#invite")
+	for _, tries := range []string{"1", "2"} {
+		p.Wait(`tries === ` + tries)
+		p.WaitText("#card-title", "could not be loaded")
+		p.WaitText("#card-on", "Try again")
+		if tries == "2" {
+			p.allow()
+		}
+		p.Click("#card-on:enabled")
+	}
+	p.Wait(`document.querySelector("#card-progress").textContent && !document.querySelector("#card").textContent.includes("Try again")`)
+}

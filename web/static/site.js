@@ -24,7 +24,10 @@ addEventListener("DOMContentLoaded", () => {
     header.querySelector("#theme").addEventListener("click", toggleTheme);
     // A page that exists in each language has a link to the other one. The others choose their language when they load.
     for (const button of header.querySelectorAll("button[data-language]")) {
-        button.addEventListener("click", () => store("parley.language", button.dataset.language) && location.reload());
+        button.addEventListener("click", () => {
+            store("parley.language", button.dataset.language);
+            location.reload();
+        });
     }
     connectSearch(header);
 });

@@ -87,7 +87,7 @@ func (o *outside) FetchLesson(name string, done func(files, why string)) {
 		return
 	}
 	onResult := func(args []js.Value) { done(args[0].String(), args[1].String()) }
-	o.callAsync("lesson", onResult, name, texts.Page().Code(), texts.Get("learn.none"))
+	o.callAsync("lesson", onResult, name, texts.Page().Code(), texts.Get("learn.not-loaded"))
 }
 
 func (o *outside) OpenTab(address string) bool           { return o.Call("open", address).Bool() }

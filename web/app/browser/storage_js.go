@@ -7,30 +7,49 @@ import (
 	"parley/web/internal/callback"
 )
 
-// storage keeps keys that begin with "run." in sessionStorage, and all others in localStorage. It keeps nothing if
-// the page is embedded in an article, or if the browser forbids storage.
-type storage struct{}
+// storage keeps keys that begin with "run." in sessionStorage, and all others in localStorage. If the browser forbids
+// those, the map holds the values until the page is closed, because Back and Forward need them. A page that is embedded
+// in an article keeps nothing.
+type storage map[string]string
 
-func (storage) area(key string) js.Value {
+// area returns the browser's storage for a key, and whether the page may use it.
+func (storage) area(key string) (area js.Value, ok bool) {
+	name := "localStorage"
 	if strings.HasPrefix(key, "run.") {
-		return js.Global().Get("sessionStorage")
+		name = "sessionStorage"
 	}
-	return js.Global().Get("localStorage")
+
+	// The getter may throw. With Value.Get, that would end the program: only calls turn exceptions into panics.
+	defer func() { _ = recover() }()
+	area = js.Global().Get("Reflect").Call("get", js.Global(), name)
+	return area, area.Truthy()
 }
 
 func (s storage) Store(key, value string) {
-	defer func() { _ = recover() }() // the storage may be full or forbidden
-	if !isEmbedded() {
-		s.area(key).Call("setItem", "parley."+key, value)
+	if isEmbedded() {
+		return
 	}
+	area, ok := s.area(key)
+	if !ok {
+		s[key] = value
+		return
+	}
+
+	defer func() { _ = recover() }() // the storage may be full
+	area.Call("setItem", "parley."+key, value)
 }
 
 func (s storage) Load(key string) (value string) {
-	defer func() { _ = recover() }() // the storage may be forbidden
 	if isEmbedded() {
 		return ""
 	}
-	if v := s.area(key).Call("getItem", "parley."+key); v.Type() == js.TypeString {
+	area, ok := s.area(key)
+	if !ok {
+		return s[key]
+	}
+
+	defer func() { _ = recover() }() // the storage may be corrupt
+	if v := area.Call("getItem", "parley."+key); v.Type() == js.TypeString {
 		value = v.String()
 	}
 	return value

@@ -175,7 +175,7 @@ func (c *Classroom) fetchLessonRun(name string, done func(found lessonRun, scrip
 	lessonName, run, _ := strings.Cut(name, "/")
 	c.Platform.FetchLesson(lessonName, func(text, why string) {
 		plan, files := lesson.ParseBundle(lessonName, text)
-		if plan == nil || len(plan.Steps) == 0 { // some hosts answer with a page if a file is missing
+		if plan == nil || len(plan.Steps) == 0 {
 			done(lessonRun{name: name}, "", cmp.Or(why, texts.Get("room.no-lesson")))
 			return
 		}

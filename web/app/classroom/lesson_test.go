@@ -217,7 +217,7 @@ func TestALessonThatArrivesLateInARoom(t *testing.T) {
 	pagetest.Expect(t, "the lessons to choose from", fmt.Sprint(p.Classroom.Lessons), "[{leader-crash raft The leader crashes} {stop challenges Stop it}]")
 	out.Slow, r.Asked = false, nil
 	p.Acted(func() { p.Classroom.LoadNextRun(classroom.NextLessonPrefix + "nothing") })
-	pagetest.Expect(t, "a lesson that does not exist", p.Notices(), "there is no such lesson")
+	pagetest.Expect(t, "a lesson that does not exist", p.Notices(), "This lesson's text could not be loaded.")
 	p.Acted(func() { p.Classroom.LoadNextRun(classroom.NextLessonPrefix + "two-copies") })
 	pagetest.Expect(t, "the next lesson waits for the start", fmt.Sprint(r.Lesson, slices.Contains(r.Verbs(), frame.Play)), "two-copiesfalse")
 }

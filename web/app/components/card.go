@@ -104,6 +104,9 @@ func (c *Screen) adaptToLesson(p *page.Page, l *course.Lesson) {
 		CanGoNext: l.Plan != nil || l.Failure == "", // also while a lesson or a run loads: a disabled button would lose the focus
 	}
 	card := &c.Card
+	if l.CanRetry() {
+		card.NextLabel, card.CanGoNext = texts.Get("learn.retry"), true
+	}
 	if l.Plan == nil {
 		return
 	}

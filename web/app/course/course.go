@@ -12,7 +12,8 @@ import (
 // Platform is what lessons need from the browser and the server.
 type Platform interface {
 	share.Platform
-	// FetchLesson fetches the files of a lesson, or a sentence that says why there are none.
+	// FetchLesson fetches the files of a lesson, or a sentence that says why they could not be loaded.
+	// Both are "" if there is no such lesson.
 	FetchLesson(name string, done func(files, why string))
 }
 

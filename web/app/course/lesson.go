@@ -47,6 +47,7 @@ type Lesson struct {
 	player            *player.Player // moves the run of a task; Lesson itself moves the run between two steps
 	course            *Course
 	files             lesson.Files
+	retry             func()                 // fetches the files again; nil unless that has failed
 	locatedRun        string                 // the name of the open run once its steps are located; otherwise ""
 	firstStep         int                    // the index of the first step of that run
 	stepPlaces        []lesson.Place         // where the steps of that run begin, from firstStep on
@@ -110,12 +111,26 @@ func (c *Course) EnterLesson(address string) {
 	}
 	l := c.newLesson(name, false /* keepsOrigin */)
 	l.Solution = solution
-	c.Platform.FetchLesson(name, func(text, why string) {
-		if c.ws.Mode == l {
-			l.handleFiles(text, why, step)
+	l.fetch(step)
+}
+
+// fetch fetches the files of the lesson, and then goes to a step.
+func (l *Lesson) fetch(step string) {
+	l.Failure, l.retry = "", nil
+	l.course.Platform.FetchLesson(l.Name, func(bundle, why string) {
+		switch {
+		case l.ws.Mode != l: // the visitor has left
+		case why != "":
+			l.Failure = why
+			l.retry = func() { l.fetch(step) }
+		default:
+			l.handleFiles(bundle, step)
 		}
 	})
 }
+
+// CanRetry reports whether the files of the lesson could not be loaded. Advance then fetches them again.
+func (l *Lesson) CanRetry() bool { return l.retry != nil }
 
 // newLesson enters a lesson that has no steps yet. name is "" for a walkthrough. keepsOrigin is set for a walkthrough
 // about the link that is open.
@@ -188,15 +203,12 @@ func (l *Lesson) resetPage() {
 	l.player.SetSkipQuietTime(true)
 }
 
-// handleFiles handles the fetched files of the lesson, or the reason why they are missing, and goes to a step.
+// handleFiles handles the fetched files of the lesson, and goes to a step.
 // If step is "", it resumes at the saved one.
-func (l *Lesson) handleFiles(bundle, why, step string) {
+func (l *Lesson) handleFiles(bundle, step string) {
 	l.files = lesson.Unbundle(bundle)
-	if why == "" && l.files["lesson.txt"] == "" {
-		why = texts.Get("learn.none")
-	}
-	l.Failure = why
-	if why != "" {
+	if l.files["lesson.txt"] == "" {
+		l.Failure = texts.Get("learn.none")
 		return
 	}
 	l.Plan, _ = lesson.ParseBundle(l.Name, bundle)

@@ -611,7 +611,9 @@ func TestOnlyTheLessonThatWasOpenedLastIsShown(t *testing.T) {
 	pagetest.Expect(t, "the actions of its run have a crash", strings.Contains(p.ActionsOf(0), "crash n3"), false)
 	p.Course.EnterLesson("learn/nothing")
 	p.Acted(out.Fetches[2])
-	pagetest.Expect(t, "the reason for a missing lesson", p.Course.Lesson().Failure, "there is no such lesson")
+	pagetest.Expect(t, "the reason for a missing lesson", p.Course.Lesson().Failure,
+		"There is no lesson at this address. See /learn for the full list.")
+	pagetest.Expect(t, "a missing lesson offers to go on", p.Screen().Card.CanGoNext, false)
 }
 
 func TestKeysOfALessonThatLeaveItsRunAlone(t *testing.T) {
@@ -681,4 +683,23 @@ func TestALessonInAnArticleWaitsForTheNextOne(t *testing.T) {
 	framed.Command("seek", "2")
 	p.Acted(out.Fetches[0])
 	pagetest.Expect(t, "the lesson", p.Course.Lesson().Name, "paxos-duel")
+}
+
+func TestALessonThatCouldNotBeLoadedIsTriedAgain(t *testing.T) {
+	p, out := pagetest.PausedAt(t, pagetest.LedByN4, 100*ms).Connect()
+	out.Offline = true
+	p.Acted(func() { p.Course.EnterLesson("learn/leader-crash/3") })
+	for range 2 {
+		card := p.Screen().Card
+		pagetest.Expect(t, "the reason", card.Title, "the network is down")
+		pagetest.Expect(t, "the main button", card.NextLabel, "Try again")
+		pagetest.Expect(t, "the main button is enabled", card.CanGoNext, true)
+		p.Acted(p.PressCardNext)
+	}
+
+	out.Offline = false
+	p.Acted(p.PressCardNext)
+	pagetest.Expect(t, "the failure", p.Course.Lesson().Failure, "")
+	pagetest.Expect(t, "the address", out.Address, "learn/leader-crash/3")
+	pagetest.Expect(t, "the button still tries again", p.Screen().Card.NextLabel == "Try again", false)
 }

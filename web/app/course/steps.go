@@ -142,6 +142,11 @@ func (l *Lesson) saveProgress() {
 // the answer. While the run plays to a question, an answer or a task, it only skips there, so that pressing twice gives
 // nothing away.
 func (l *Lesson) Advance() {
+	if l.CanRetry() {
+		l.retry()
+		return
+	}
+
 	if l.Plan == nil || l.player.Phase() != player.Running {
 		return
 	}

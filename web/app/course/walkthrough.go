@@ -46,7 +46,7 @@ func (c *Course) openWalkthrough(f *workspace.FoundRun, outcome walkthrough.Outc
 	l.violationTime = outcome.Violation.T
 	files, cursors := walkthrough.Generate(&s.Run, outcome)
 	l.stepCursors = cursors
-	l.handleFiles(lesson.Bundle(files), "", "1")
+	l.handleFiles(lesson.Bundle(files), "1")
 }
 
 // newWalkthrough enters a walkthrough that has no steps yet, and keeps the undo history that leads back to the

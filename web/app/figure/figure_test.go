@@ -443,7 +443,7 @@ func TestAMissingLessonInAnArticleIsReportedOnce(t *testing.T) {
 	lesson.Report()
 	lesson.Report()
 	pagetest.Expect(t, "the messages", errors, 1)
-	pagetest.Expect(t, "what the reader sees", shown, "there is no such lesson")
+	pagetest.Expect(t, "what the reader sees", shown, "There is no lesson at this address. See /learn for the full list.")
 }
 
 func TestWhatAFigureTellsAfterEachCommand(t *testing.T) {

@@ -126,12 +126,18 @@ export const outside = {
         }
     },
 
-    // lesson fetches the files of a lesson in a language and calls done(files, why it failed).
+    // lesson fetches the files of a lesson in a language and calls done(files, why it failed). Both are "" if there is
+    // no such lesson.
     async lesson(name, language, otherwise, done) {
         try {
             const response = await fetch(inSite(`/learn/${name}.${language}.txt`));
-            const isFound = response.ok && !isMissing(response);
-            done(isFound ? await response.text() : "", isFound ? "" : otherwise);
+            if (isMissing(response)) {
+                done("", "");
+            } else if (response.ok) {
+                done(await response.text(), "");
+            } else {
+                done("", otherwise);
+            }
         } catch {
             done("", otherwise);
         }

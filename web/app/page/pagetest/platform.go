@@ -35,6 +35,7 @@ type Platform struct {
 	Sites   []string // at which other devices reach the server; nil: that of the page
 	Slow    bool     // a lesson arrives only when the test calls its entry in fetches
 	Fetches []func()
+	Offline bool // no lesson can be loaded
 }
 
 func (o *Platform) ChooseFile() {}
@@ -62,13 +63,17 @@ func (o *Platform) FetchLesson(name string, done func(files, why string)) {
 		o.Fetches = append(o.Fetches, func() { new(Platform).FetchLesson(name, done) })
 		return
 	}
+	if o.Offline {
+		done("", "the network is down")
+		return
+	}
 	if name == "list" {
 		done("leader-crash raft The leader crashes\n\nstop challenges Stop it\n", "")
 		return
 	}
 	all, err := AllLessons()
 	if err != nil || all[name] == nil {
-		done("", "there is no such lesson")
+		done("", "")
 		return
 	}
 	files := maps.Clone(all[name])
