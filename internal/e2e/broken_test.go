@@ -153,8 +153,8 @@ func TestExtendedStorageForbidden(t *testing.T) {
 	p.pause()
 
 	// Back leads from a lesson to the visitor's own run.
-	for range 2 {
-		p.Click("#invite")
+	for _, openLesson := range []func(){func() { p.Click("#invite") }, p.Forward} {
+		openLesson()
 		p.Wait(running + ` && document.querySelector("#card-progress")?.textContent`)
 		p.Back()
 		p.Wait(running + ` && !document.querySelector("#card")?.checkVisibility()`)
@@ -169,8 +169,8 @@ func TestExtendedStorageForbidden(t *testing.T) {
 	p.Click(`.site [data-language="en"]`)
 	p.Wait(`location.pathname === "/learn" && document.readyState === "complete"`)
 
-	p.Go("/learn/practice/vote")
-	p.WaitFor("#board [data-option]")
+	p.Go("/practice")
+	p.WaitFor("#board")
 
 	p.Go("/embed?s=raft-leader-crash")
 	p.Wait(running)

@@ -105,11 +105,14 @@ func (c *Acts) RequestExpanded() any {
 }
 
 // ButtonClass returns "main" for the one button that is highlighted, and nil for the others. That button sends a
-// request, unless the hint suggests a crash.
+// request, unless the hint suggests a crash or a restart.
 func (c *Acts) ButtonClass(act string) any {
 	highlighted := "request"
-	if c.Caption == welcomeHint(c.Page) {
+	switch {
+	case c.Caption == welcomeHint(c.Page):
 		highlighted = "crash-leader"
+	case c.Caption != "" && c.Caption == restartHint(c.Page):
+		highlighted = "restart-all"
 	}
 
 	if act != highlighted {
@@ -250,6 +253,11 @@ func nextMoveHint(p *page.Page) string {
 	if faultAwaitsRequest(p) {
 		return texts.Get("acts.hint-send")
 	}
+	return restartHint(p)
+}
+
+// restartHint suggests the move after a new visitor's first crash. It returns "" at any other time.
+func restartHint(p *page.Page) string {
 	if s := p.Side(); p.HasActedOnce && p.Course.IsOffered() {
 		for id := consensus.NodeID(1); s.Node(id) != nil; id++ {
 			if !s.Node(id).Up {

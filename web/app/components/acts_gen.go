@@ -314,6 +314,7 @@ func (c *Acts) Build(vgin *vugu.BuildIn) (vgout *vugu.BuildOut) {
 				vgparent.AppendChild(vgn)
 				vgn = &vugu.VGNode{Type: vugu.VGNodeType(3), Namespace: "", Data: "button", Attr: []vugu.VGAttribute{{Namespace: "", Key: "type", Val: "button"}, vugu.VGAttribute{Namespace: "", Key: "data-act", Val: "restart-all"}}}
 				vgparent.AppendChild(vgn)
+				vgn.AddAttrInterface("class", c.ButtonClass("restart-all"))
 				vgn.AddAttrInterface("hidden", c.HidesClusterFaults || !c.CanRestart)
 				vgn.AddAttrInterface("title", T("acts.restart.says"))
 				vgn.SetInnerHTML(c.RestartLabel)

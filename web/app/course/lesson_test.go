@@ -211,6 +211,8 @@ func TestNewVisitorsAreInvitedToTheFirstLesson(t *testing.T) {
 	}
 	p.Until("N1 is down", func() bool { return !p.Side().Node(1).Up })
 	pagetest.Expect(t, "the next move", p.Screen().Acts.Caption, "Next, select N1 and restart it. Will it catch up?")
+	acts := p.Screen().Acts
+	pagetest.Expect(t, "the highlighted button", [2]any{acts.ButtonClass("request"), acts.ButtonClass("restart-all")}, [2]any{nil, "main"})
 	p.Acted(func() { p.Actions.CrashOrRestart(2) })
 	pagetest.Expect(t, "the hint after another fault", p.Screen().Acts.Caption, "")
 }
