@@ -170,6 +170,7 @@ func TestExtendedStorageForbidden(t *testing.T) {
 	p.Wait(`location.pathname === "/learn" && document.readyState === "complete"`)
 
 	p.Go("/practice")
+	p.Click("[data-ready] .skills button")
 	p.WaitFor("#board")
 
 	p.Go("/embed?s=raft-leader-crash")
