@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 
 	"pgregory.net/rapid"
 )
@@ -405,7 +406,7 @@ func TestRuleSet(t *testing.T) {
 			t.Fatal("another rule changed")
 		}
 	})
-	p := consensus.Protocol{Rules: []consensus.Rule{{ID: "a"}, {ID: "b"}}, Options: []consensus.OptionInfo{{Default: 3}, {Default: 4}}}
+	p := spec.Protocol{Rules: []spec.Rule{{ID: "a"}, {ID: "b"}}, Options: []spec.OptionInfo{{Default: 3}, {Default: 4}}}
 	if r, ok := p.Rule("b"); !ok || r != 2 {
 		t.Errorf("rule b is %d, %t", r, ok)
 	}

@@ -20,37 +20,25 @@
 // must increase, even across restarts. A request that times out or gets StatusNotLeader may still take effect, so a retry
 // must keep its number.
 //
-// An algorithm describes itself as data: a [Protocol] has its rules, invariants, messages, roles, timers, options and
-// pseudocode. The page uses this data and never imports an engine. In the same way, a [MachineInfo] describes a state
-// machine ([Machine]).
+// Engines replicate a state machine, a [Machine], which a [MachineInfo] describes. What describes an algorithm is in
+// package spec.
 //
 // The files:
 //
 //	engine.go      Engine, and its inputs
 //	effects.go     the results of a step
 //	meter.go       the limit on a state machine's work per step
-//	protocol.go    the description of an algorithm
-//	properties.go  how algorithms differ: store, leadership, term format and fault model
-//	invariant.go   safety properties and their kinds
-//	guarantee.go   the kinds of anomalies, and which of them an algorithm permits
-//	remedy.go      the settings that may prevent a failure
 //	machine.go     state machines, and their descriptions
 //	service.go     writes to a service outside the cluster, with fencing tokens
 //	session.go     each request is applied once, even if a client repeats it
 //	snapshot.go    when a snapshot is due, and how it is loaded
 //	lease.go       a leader's lease
 //	lessor.go      deadlines in the state of a machine
-//	tier.go        kinds of nodes and their duties
-//	quorum.go      the sizes of quorums
-//	membership.go  configurations: voters and learners
+//	membership.go  configurations: voters and learners; sets of replicas
 //	operation.go   an operator's requests, such as adding a member
-//	lie.go         the ways in which a node can lie, and algorithms that tolerate that
-//	ids.go         names of nodes and clients, and sets of nodes
+//	ids.go         names of nodes, clients and rules, and sets of them
 //	time.go        virtual time
-//	term.go        formatting of terms and ballots
 //	fields.go      the state of an engine or a machine, as names and values
-//	sentence.go    sentences with placeholders
 //	formats.go     templates for formatting and parsing responses
-//	words.go       concepts that algorithms have different names for
 //	rand.go        seeded random numbers
 package consensus

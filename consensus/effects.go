@@ -260,7 +260,7 @@ const (
 	NoteVote
 	// NoteTally: A-D are the NodeSet (low word first) of the nodes that granted this node a vote or a promise.
 	NoteTally
-	// NoteLeader: Peer is now the leader as far as this node knows, or None. With Protocol.ElectsAppointer, an elector sets Term
+	// NoteLeader: Peer is now the leader as far as this node knows, or None. With spec.Protocol.ElectsAppointer, an elector sets Term
 	// to the term in which Peer was appointed.
 	NoteLeader
 	// NoteEntry: index A holds an entry of Term, with request B of client Peer. C is the low half of the command's
@@ -268,13 +268,13 @@ const (
 	NoteEntry
 	// NoteTruncate: the entries from index A on were removed. Sub is 0 or TruncateRecovery.
 	NoteTruncate
-	// NoteCommit: all entries up to index A are committed. With Protocol.CommitsLocally, they are merely in effect at this
+	// NoteCommit: all entries up to index A are committed. With spec.Protocol.CommitsLocally, they are merely in effect at this
 	// node, and B identifies the history that they belong to, or is 0.
 	NoteCommit
 	// NoteChosen: index A is chosen. Earlier indexes may not be.
 	NoteChosen
 	// NoteApply: index A was applied. Term, Peer, B and C are as in NoteEntry. Sub is 0, ApplyRepeated or ApplyRebuilt.
-	// With StoreRegisters, A is 0, and only the proposer notes it, when it has the result.
+	// With spec.StoreRegisters, A is 0, and only the proposer notes it, when it has the result.
 	NoteApply
 	// NoteProgress: this leader's next index for Peer is A, and its match index is B.
 	NoteProgress
@@ -291,11 +291,11 @@ const (
 	NoteRegister
 	// NoteReplicas: A-D are the node's ReplicaSet number Sub. A node repeats its sets when it restarts.
 	NoteReplicas
-	// NoteFlush: the entries up to index A would survive a crash. Only for Protocol.VolatileLog.
+	// NoteFlush: the entries up to index A would survive a crash. Only for spec.Protocol.VolatileLog.
 	NoteFlush
 	// NoteHint: outside its registers, the node keeps write B of client Peer, with timestamp Term, on disk for replica A. If A
 	// is None, the write is in memory until the node knows who has missed it. Sub is 0, or HintRemoved when that ends. A node
-	// repeats the hints on its disk when it restarts. Only for TermTimestamp.
+	// repeats the hints on its disk when it restarts. Only for spec.TermTimestamp.
 	NoteHint
 	noteKindEnd
 )
@@ -316,7 +316,7 @@ const (
 const (
 	RegisterPromised = iota
 	RegisterAccepted
-	RegisterIgnored // with TermTimestamp: the register keeps a newer value than the one in the note
+	RegisterIgnored // with spec.TermTimestamp: the register keeps a newer value than the one in the note
 )
 
 // KeyHash returns the hash of a key in a NoteRegister. Keys can collide.
@@ -405,7 +405,7 @@ func (e *Effects) SetReplicas(variable *NodeSet, which ReplicaSet, nodes NodeSet
 // NoteFlush notes that the log is durable up to an index.
 func (e *Effects) NoteFlush(last Index) { e.Note(Note{Kind: NoteFlush, A: uint32(last)}) }
 
-// NoteRecovered notes where the log on the disk ends. With Protocol.VolatileLog, a node calls it at every start, before
+// NoteRecovered notes where the log on the disk ends. With spec.Protocol.VolatileLog, a node calls it at every start, before
 // it notes any entry. The node cannot know whether it had more entries, so the truncation may remove nothing.
 func (e *Effects) NoteRecovered(last Index) {
 	e.Note(Note{Kind: NoteTruncate, Sub: TruncateRecovery, A: uint32(last) + 1})

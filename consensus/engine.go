@@ -42,7 +42,7 @@ const (
 	// InputOperations delivers an operator's Input.Operations, which are applied as one change. See Operable.
 	InputOperations
 	// InputStop asks the node to shut down cleanly, like SIGTERM. The engine calls Effects.Halt in this step or a later one.
-	// Only an algorithm with a Protocol.StopLimit gets this input and the next.
+	// Only an algorithm with a spec.Protocol.StopLimit gets this input and the next.
 	InputStop
 	// InputKill ends the process, like SIGKILL, even during a stop. In this last step, the engine does only what the operating
 	// system would: it writes what is in the page cache, and closes connections. Effects.Halt is implied.
@@ -99,7 +99,7 @@ type Message struct {
 // MessageMax is the maximum length of Message.Data in bytes.
 const MessageMax = 1 << 20
 
-// TimerID identifies one of an engine's timers. It is an index into Protocol.Timers.
+// TimerID identifies one of an engine's timers. It is an index into spec.Protocol.Timers.
 type TimerID uint8
 
 // TimersMax is the maximum number of timers per engine.
@@ -131,7 +131,7 @@ const (
 	StatusNotLeader Status = 2 // ask Reply.Leader, or any other node if that is None
 	StatusBusy      Status = 3 // too many requests are waiting; try again later
 	StatusUnknown   Status = 4 // the command may have taken effect, or may still do so; do not retry it
-	// StatusUnsupported refuses a write that the algorithm cannot perform. It requires Protocol.LacksSessions.
+	// StatusUnsupported refuses a write that the algorithm cannot perform. It requires spec.Protocol.LacksSessions.
 	StatusUnsupported Status = 5
 	// StatusBehind means that the node's state is older than Request.Seen; ask another node.
 	StatusBehind Status = 6
@@ -141,10 +141,10 @@ const (
 	// so it requires sessions; ask another node.
 	StatusDisconnected Status = 8
 	// StatusFailed means that a write has reached only some replicas, and stays there; try again. It requires
-	// Protocol.AllowsDuplicates.
+	// spec.Protocol.AllowsDuplicates.
 	StatusFailed Status = 9
 	// StatusUnavailable ends a request that the node has not begun, because it considers too many replicas to be down. It
-	// requires Protocol.LacksSessions.
+	// requires spec.Protocol.LacksSessions.
 	StatusUnavailable Status = 10
 )
 
@@ -175,22 +175,6 @@ func (s Status) String() string {
 	return "unknown"
 }
 
-// ErrorName is a real system's name for a Status. It is never translated.
-type ErrorName struct {
-	Status Status
-	Name   string // "NOT_ENOUGH_REPLICAS"
-}
-
-// StatusText returns the algorithm's own name for a status, or else s.String().
-func (p *Protocol) StatusText(s Status) string {
-	for _, e := range p.ErrorNames {
-		if e.Status == s {
-			return e.Name
-		}
-	}
-	return s.String()
-}
-
 // Reply answers a request.
 type Reply struct {
 	Client NodeID
@@ -211,7 +195,7 @@ type TimerChange struct {
 // Settings can change while a node runs.
 type Settings struct {
 	Off     RuleSet // the rules that are switched off
-	Options []int64 // the values of Protocol.Options, in the same order
+	Options []int64 // the values of spec.Protocol.Options, in the same order
 }
 
 // Config holds the parameters for creating an engine. All nodes of a cluster get the same Nodes
@@ -226,7 +210,7 @@ type Config struct {
 	// reads from them what must be the same at all nodes forever, because it may restart before its disk has that.
 	InitialOptions []int64
 	Machine        Machine // empty; the engine owns it and applies committed commands to it
-	// Info describes Machine; it may be nil, except with StoreRegisters. An engine can use it to answer reads without
+	// Info describes Machine; it may be nil, except with spec.StoreRegisters. An engine can use it to answer reads without
 	// its log.
 	Info *MachineInfo
 }
@@ -239,7 +223,7 @@ type Field struct {
 
 // State is the visible state of an engine.
 type State struct {
-	Role       uint8 // index into Protocol.Roles
+	Role       uint8 // index into spec.Protocol.Roles
 	Term       Term
 	Vote       NodeID
 	SyncLag    Term   // see Disk.SyncLag

@@ -21,7 +21,7 @@ func (f *TextFormats) Declare(format string) string {
 // appends any text unchanged.
 func AppendFormat(b []byte, format string, values ...string) []byte {
 	for _, value := range values {
-		before, rest, _ := strings.Cut(format, "{") // faster than cutPlaceholder
+		before, rest, _ := strings.Cut(format, "{") // faster than CutPlaceholder
 		b = append(append(b, before...), value...)
 		_, format, _ = strings.Cut(rest, "}")
 	}
@@ -38,23 +38,23 @@ func FillFormat(format string, values ...string) string {
 // of each placeholder, in turn. ok is false for any other text, such as a value that a client has stored.
 func (f TextFormats) Decode(text string) (format string, args []string, ok bool) {
 	for _, format := range f {
-		if args, ok := decodeFormat(format, text); ok {
+		if args, ok := DecodeFormat(format, text); ok {
 			return format, args, true
 		}
 	}
 	return "", nil, false
 }
 
-// decodeFormat is TextFormats.Decode for one format.
-func decodeFormat(format, text string) (args []string, ok bool) {
-	literal, name, format, hasValue := cutPlaceholder(format)
+// DecodeFormat is like [TextFormats.Decode] for one format.
+func DecodeFormat(format, text string) (args []string, ok bool) {
+	literal, name, format, hasValue := CutPlaceholder(format)
 	if !hasValue {
 		return nil, text == literal
 	}
 	text, ok = strings.CutPrefix(text, literal)
 	for ok && hasValue {
 		var value, nextName string
-		if literal, nextName, format, hasValue = cutPlaceholder(format); hasValue {
+		if literal, nextName, format, hasValue = CutPlaceholder(format); hasValue {
 			value, text, ok = strings.Cut(text, literal)
 		} else {
 			value, ok = strings.CutSuffix(text, literal)
@@ -63,4 +63,18 @@ func decodeFormat(format, text string) (args []string, ok bool) {
 		args, name = append(args, name, value), nextName
 	}
 	return args, ok
+}
+
+// CutPlaceholder cuts s around its first {name}, like strings.Cut.
+func CutPlaceholder(s string) (before, name, after string, found bool) {
+	open := -1
+	for i := range len(s) {
+		switch {
+		case s[i] == '{':
+			open = i
+		case s[i] == '}' && open >= 0:
+			return s[:open], s[open+1 : i], s[i+1:], true
+		}
+	}
+	return s, "", "", false
 }

@@ -140,3 +140,18 @@ type Term uint32
 
 // Index is a position in a log (Raft) or a slot (Paxos), counted from 1.
 type Index uint32
+
+// RuleNumber is the position of a rule in spec.Protocol.Rules, starting at 1. Zero means no rule.
+type RuleNumber uint16
+
+// RuleSet is a set of rules. Bit i-1 stands for rule i, so an engine has at most 64 rules.
+type RuleSet uint64
+
+// Has reports whether the rule is in the set.
+func (s RuleSet) Has(r RuleNumber) bool { return r != 0 && s>>(r-1)&1 == 1 }
+
+// With returns the set with the rule added.
+func (s RuleSet) With(r RuleNumber) RuleSet { return s | 1<<(r-1) }
+
+// Without returns the set with the rule removed.
+func (s RuleSet) Without(r RuleNumber) RuleSet { return s &^ (1 << (r - 1)) }

@@ -49,29 +49,11 @@ type deadlineWait struct {
 // timer expires again at once.
 const expireBatchMax = 32
 
-// The outcomes of a TimeRule.
+// The outcomes of Lessor.Rule, which spec.TimeRule describes.
 const (
-	outcomeExpired   uint8 = iota // a deadline has passed
-	outcomeTakenOver              // a new leader starts to wait for the existing deadlines
+	OutcomeExpired   uint8 = iota // a deadline has passed
+	OutcomeTakenOver              // a new leader starts to wait for the existing deadlines
 )
-
-// TimeRule returns the rule of an engine that has a Lessor.
-func TimeRule(id string) Rule {
-	return Rule{
-		ID: id, Title: "Expire through the log", Source: "Gray and Cheriton, Leases, SOSP 1989; etcd's lessor",
-		Description: "Time enters the state machine only through the log. The leader waits for a deadline on its own clock, then proposes a command that expires it. A new leader restarts every countdown.",
-		Sentences: []string{
-			outcomeExpired:   "{node} sees time limit #{a} run out on its clock, and proposes a log entry that says so.",
-			outcomeTakenOver: "{node} takes over the state machine's deadlines ({a} in total) and restarts each countdown.",
-		},
-	}
-}
-
-// DeadlineTimer describes the timer of a Lessor.
-var DeadlineTimer = TimerInfo{
-	Name: "deadline", IsChore: true, Effects: []TimerEffect{{Label: "propose expiry"}},
-	Description: "When it fires, the node proposes to expire a key, session or lease in the state machine.",
-}
 
 // Update starts to wait for the new deadlines of the machine, and sets the timer. It waits only if isLeader is set,
 // and forgets all waits otherwise. It adds delay to each wait.
@@ -86,7 +68,7 @@ func (l *Lessor) Update(m Machine, isLeader bool, term Term, now Time, delay Dur
 	}
 	added := timed.Deadlines(l.newestDeadlineID)
 	if len(added) > 0 && !l.isLeader {
-		out.Fire(l.Rule, outcomeTakenOver, None, term, uint32(len(added)))
+		out.Fire(l.Rule, OutcomeTakenOver, None, term, uint32(len(added)))
 	}
 	l.isLeader = true
 	for i := range added {
@@ -145,7 +127,7 @@ func (l *Lessor) HandleTimer(m Machine, term Term, now Time, out *Effects) []Req
 	l.timerRunning = false
 	requests := l.removeWaits(timed, now, expireBatchMax)
 	for _, request := range requests {
-		out.Fire(l.Rule, outcomeExpired, None, term, request.Seq)
+		out.Fire(l.Rule, OutcomeExpired, None, term, request.Seq)
 	}
 	out.SelfProposed = append(out.SelfProposed, requests...)
 	return requests

@@ -67,16 +67,8 @@ type MachineType struct {
 	WithBlindDeletes func() MachineType
 }
 
-// For returns the machine as the nodes of a protocol run it.
-func (m MachineType) For(p *Protocol) MachineType {
-	if p.CommitsLocally && m.WithPureReads != nil {
-		return m.WithPureReads()
-	}
-	if p.TermFormat == TermTimestamp && m.WithBlindDeletes != nil {
-		return m.WithBlindDeletes()
-	}
-	return m
-}
+// Red is the false value that Byzantine nodes put into commands and responses.
+const Red = "red"
 
 // Change is the effect of a command that clients rely on, and that a cluster must not lose until it is replaced or expires.
 // It is zero for a read and for an invalid command.
@@ -210,7 +202,7 @@ func (m *MachineInfo) Part(command string) string {
 }
 
 // FitsRegisters reports whether each command uses a single part of the state and none depends on time, so that each part
-// can be a register of its own; see StoreRegisters.
+// can be a register of its own; see spec.StoreRegisters.
 func (m *MachineInfo) FitsRegisters() bool {
 	return !slices.ContainsFunc(m.Commands, func(c CommandInfo) bool { return c.Part == "" || c.FromClock })
 }
@@ -276,7 +268,7 @@ func (c *CommandInfo) Example() string {
 func (c *CommandInfo) fillTemplate(template, command string) (string, bool) {
 	filled, complete := "", true
 	for {
-		before, name, after, found := cutPlaceholder(template)
+		before, name, after, found := CutPlaceholder(template)
 		filled += before
 		if !found {
 			return filled, complete
@@ -332,7 +324,7 @@ func (m *MachineInfo) AppendLoadCommand(b []byte, n uint32, client NodeID, rando
 	// The first {a|b|c} is chosen by the lowest bits of random. The shift keeps that choice independent of the template.
 	template := m.Load[(random>>2)%uint64(len(m.Load))]
 	for {
-		before, word, after, found := cutPlaceholder(template)
+		before, word, after, found := CutPlaceholder(template)
 		b = append(b, before...)
 		if !found {
 			return b

@@ -110,3 +110,19 @@ func (m Membership) String() string {
 	}
 	return strings.Join(parts, "; ")
 }
+
+// ReplicaSet identifies a set of replicas that a node keeps track of, with spec.LeaderAppointed.
+type ReplicaSet uint8
+
+// The sets of replicas. Only a controller, which is a node with the duty Elects, reports the last three. With
+// spec.Protocol.ElectsAppointer, each elector reports whom it suspects as fenced, and whom it would accept as the leader as eligible.
+const (
+	InSyncReplicas   ReplicaSet = iota // the controller's set is authoritative; a replica's may be stale
+	AwaitedReplicas                    // a leader commits an entry once all of these have it, itself included
+	EligibleReplicas                   // no longer in sync, but known to have every committed entry
+	FencedReplicas                     // presumed to be down
+	FallbackReplicas                   // may be appointed if no replica is in sync or eligible
+)
+
+// ReplicaSetNames has the name of each ReplicaSet in traces.
+var ReplicaSetNames = [...]string{"in-sync", "awaited", "eligible", "fenced", "fallback"}

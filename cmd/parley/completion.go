@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/catalog/library"
+	"parley/consensus/spec"
 	"parley/server/picture/export"
 )
 
@@ -95,7 +95,7 @@ func flagValues(c *cobra.Command, f *pflag.Flag) (names []string) {
 	case "script":
 		return scenarioNames()
 	case "lie":
-		return consensus.LieNames[:]
+		return spec.LieNames[:]
 	case "view":
 		return export.Views
 	case "theme":

@@ -11,12 +11,13 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 	"parley/live/frame"
 )
 
 // readEverywhere gives an option's text to everything that reads options. It returns each reader's value or error.
-func readEverywhere(p *consensus.Protocol, o *consensus.OptionInfo, text string) map[string]string {
+func readEverywhere(p *spec.Protocol, o *spec.OptionInfo, text string) map[string]string {
 	results := map[string]string{}
 	record := func(reader string, v int64, err error) {
 		if e, ok := errors.AsType[*scenario.Error](err); ok {

@@ -9,6 +9,7 @@ import (
 	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/trace"
 	"parley/consensus/sim/trace/journal"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 )
 
@@ -61,7 +62,7 @@ func describeFates(writes *trace.Writes, confirmed int) string {
 }
 
 // describeChecks names the invariants that were checked in place of linearizability. It returns "" for most algorithms.
-func describeChecks(p *consensus.Protocol) string {
+func describeChecks(p *spec.Protocol) string {
 	if !p.AllowsDuplicates() {
 		return ""
 	}

@@ -17,6 +17,7 @@ import (
 	replayed "parley/consensus/lab/whatif/result"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace/journal"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 	"parley/internal/tier"
 	"parley/web/render/model/view"
@@ -100,7 +101,7 @@ func TestOnlyChangesCountAsConfirmedWrites(t *testing.T) {
 }
 
 // harshRun returns a second of the fuzzer's faults. With an odd seed, most nodes also lose their disks.
-func harshRun(t *testing.T, p *consensus.Protocol, setup scenario.Setup, seed uint64) scenario.Script {
+func harshRun(t *testing.T, p *spec.Protocol, setup scenario.Setup, seed uint64) scenario.Script {
 	s, err := fuzz.RandomFaults(setup, seed)
 	if err != nil {
 		t.Fatal(err)
@@ -109,7 +110,7 @@ func harshRun(t *testing.T, p *consensus.Protocol, setup scenario.Setup, seed ui
 	s.Actions = slices.DeleteFunc(s.Actions, func(a scenario.Action) bool { return a.At >= s.Duration })
 	r := consensus.Rand(seed)
 	for _, id := range consensus.FirstNodes(s.Setup.Nodes).Members() {
-		if seed%2 == 1 && p.HasDuty(id, consensus.Stores) && r.Below(8) > 0 {
+		if seed%2 == 1 && p.HasDuty(id, spec.Stores) && r.Below(8) > 0 {
 			for _, kind := range []scenario.ActionKind{scenario.Crash, scenario.Wipe, scenario.Restart} {
 				s.Actions = append(s.Actions, scenario.Action{At: 700 * consensus.Millisecond, Kind: kind, Node: id})
 			}

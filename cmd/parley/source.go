@@ -19,6 +19,7 @@ import (
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace/journal"
+	"parley/consensus/spec"
 	"parley/server/links"
 )
 
@@ -157,7 +158,7 @@ func catalogWithOverride(named, override string) scenario.Catalog {
 	merged := *p
 	merged.Name, merged.Machine, merged.Tiers = named, own.Machine, own.Tiers
 	return scenario.Catalog{
-		Protocols: []*consensus.Protocol{&merged}, PluginProtocol: &merged, Machines: known.Machines, CheckArguments: known.CheckArguments,
+		Protocols: []*spec.Protocol{&merged}, PluginProtocol: &merged, Machines: known.Machines, CheckArguments: known.CheckArguments,
 	}
 }
 
@@ -260,7 +261,7 @@ func (s *source) readLink(ctx context.Context, link string) (err error) {
 // readJournal makes a recording of the JSON that parley run prints. A journal has no digests of single actions, so
 // readJournal computes them. The epoch and the digest of the whole run come from the journal, for verifyRecording.
 func (s *source) readJournal(content []byte) error {
-	j, err := journal.Read(content, func(engine string) *consensus.Protocol {
+	j, err := journal.Read(content, func(engine string) *spec.Protocol {
 		a, _ := catalog.Algorithm(engine) // Read reports an engine that is missing
 		return a.Protocol
 	})

@@ -15,6 +15,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 	"parley/server/picture/poster"
 	"parley/web/lesson/walkthrough"
@@ -153,7 +154,7 @@ func (o *clusterOptions) describeFinding(script scenario.Script, failure string,
 	}
 	end, invariants := run.CursorAt(world.Now()), world.Protocol().Invariants
 	bug := judgedBug{Title: "The cluster stalls", Advice: "Liveness: once the faults end, the cluster must serve requests again."}
-	if i := slices.IndexFunc(invariants, func(inv consensus.Invariant) bool { return inv.ID == failure }); i >= 0 {
+	if i := slices.IndexFunc(invariants, func(inv spec.Invariant) bool { return inv.ID == failure }); i >= 0 {
 		f.Broke, bug.Title, bug.Advice = failure, "“"+invariants[i].Name+"” is violated", invariants[i].Name+": "+invariants[i].Description
 		for _, b := range run.Verdict(end).Broken {
 			if b.Invariant == i {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // node is an acceptor and a proposer. Only Step changes its state.
@@ -52,7 +53,7 @@ type value struct {
 }
 
 // A ballot is round*ballotsPerRound + the ID of its proposer (section 2.1). After roundMax, a proposer starts no new one.
-const ballotsPerRound, roundMax = consensus.BallotsPerRound, 1 << 24
+const ballotsPerRound, roundMax = spec.BallotsPerRound, 1 << 24
 
 // The roles, as positions in Protocol.Roles. They are also the phases of a proposal.
 const (
@@ -171,7 +172,7 @@ func (n *node) majority() int { return n.nodes.Len()/2 + 1 }
 func (n *node) isOff(r consensus.RuleNumber) bool { return n.settings.Off.Has(r) }
 
 func (n *node) duration(option int) consensus.Duration {
-	return consensus.Duration(consensus.OptionValue(optionTable[:], n.settings.Options, option))
+	return consensus.Duration(spec.OptionValue(optionTable[:], n.settings.Options, option))
 }
 
 // Clone returns an independent copy.

@@ -2,7 +2,7 @@
 // register with no leader and no log. It extends single-decree Paxos by one step. After phase 1, the proposer does not
 // propose the value with the highest ballot itself, but the result of applying the client's command to it.
 //
-// Each key has a register of its own (see consensus.StoreRegisters), whose value is a saved state machine that has
+// Each key has a register of its own (see spec.StoreRegisters), whose value is a saved state machine that has
 // only that key. Every node is an acceptor, and a proposer for the clients that ask it. Quorums are majorities.
 //
 // A register does not record which requests led to its value. A proposer that is preempted in phase 2 therefore cannot

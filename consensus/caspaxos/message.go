@@ -47,7 +47,7 @@ func decodeBody(data []byte) (b body, ok bool) {
 	return b, c.Problem == ""
 }
 
-// invertReply returns the opposite of a reply; see consensus.Algorithm. A conflict becomes a promise that reports no value.
+// invertReply returns the opposite of a reply; see spec.Algorithm. A conflict becomes a promise that reports no value.
 func invertReply(m consensus.Message) (consensus.Message, bool) {
 	b, ok := decodeBody(m.Data)
 	if !ok || m.Kind != kindPromise && m.Kind != kindAccepted {

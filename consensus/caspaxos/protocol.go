@@ -4,34 +4,35 @@ import (
 	"errors"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // Algorithm returns CASPaxos, for the catalog.
-func Algorithm() consensus.Algorithm {
-	return consensus.Algorithm{
+func Algorithm() spec.Algorithm {
+	return spec.Algorithm{
 		Protocol: &protocol, New: newNode, Describe: describe, InvertReply: invertReply,
-		ApplyLie: func(consensus.Lie, consensus.Message) []consensus.Message { return nil },
-		EncodeDisk: func(consensus.Disk) ([]byte, error) {
+		ApplyLie: func(spec.Lie, consensus.Message) []consensus.Message { return nil },
+		EncodeDisk: func(spec.Disk) ([]byte, error) {
 			return nil, errors.New("CASPaxos has no log, and starts with empty disks: send requests to fill its registers")
 		},
 	}
 }
 
-var protocol = consensus.Protocol{
+var protocol = spec.Protocol{
 	Name: "caspaxos", Title: "CASPaxos", Epoch: 1,
-	TermWord: "ballot", IndexWord: "key", LeaderWord: "proposer", TermFormat: consensus.TermBallot,
-	Leadership: consensus.LeaderNone, Store: consensus.StoreRegisters, LacksSessions: true, ColoredByValue: true,
-	Liveness: consensus.LivenessInfo{
+	TermWord: "ballot", IndexWord: "key", LeaderWord: "proposer", TermFormat: spec.TermBallot,
+	Leadership: spec.LeaderNone, Store: spec.StoreRegisters, LacksSessions: true, ColoredByValue: true,
+	Liveness: spec.LivenessInfo{
 		Retry: "retry", BackoffMin: "back-off-min", BackoffMax: "back-off-max",
 	},
-	Search:     consensus.SearchBounds{Timeouts: 1, Requests: 2}, // a request starts a ballot without a timeout
+	Search:     spec.SearchBounds{Timeouts: 1, Requests: 2}, // a request starts a ballot without a timeout
 	Rules:      ruleTable[:],
 	Invariants: invariantTable,
 	Messages:   messageTable,
 	Roles:      roleTable[:],
 	Timers:     timerTable,
 	Options:    optionTable[:],
-	Lies:       []consensus.LieInfo{consensus.SilentInfo, consensus.InventInfo},
+	Lies:       []spec.LieInfo{spec.SilentInfo, spec.InventInfo},
 	Pseudocode: pseudocode,
 	Glossary:   conceptWords,
 	Headlines:  headlines,
@@ -48,7 +49,7 @@ const (
 // ms is a millisecond as the value of an option.
 const ms = int64(consensus.Millisecond)
 
-var optionTable = [...]consensus.OptionInfo{
+var optionTable = [...]spec.OptionInfo{
 	optRetry: {
 		Name: "retry", Label: "Retry after", Unit: "ms", Default: 100 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "A proposer that has no quorum after this long resends its request to the acceptors that have not replied.",
@@ -73,44 +74,44 @@ const (
 	linearizability = "caspaxos.linearizability"
 )
 
-var invariantTable = []consensus.Invariant{
+var invariantTable = []spec.Invariant{
 	{
-		ID: oneHistory, Kind: consensus.OneHistory,
+		ID: oneHistory, Kind: spec.OneHistory,
 		Name: "One History", Source: paper,
 		Description: "The chosen values of a key form one chain: each is derived from the one before. A value is chosen once a majority has accepted it in one ballot, even if no node knows.",
 		Violation:   "The values of ballots {b:term} and {term} are both chosen for one key, but the later one is not derived from the earlier one. {node} has just completed a majority.",
 	},
 	{
-		ID: linearizability, Kind: consensus.Linearizability,
+		ID: linearizability, Kind: spec.Linearizability,
 		Name: "Linearizability", Source: paper,
 		Description: "To its clients, each key behaves like a single register. A write whose outcome is unknown takes effect once, at any later time, or never.",
 		Violation:   "No ordering of the clients' requests explains their responses. {node} got the first response that does not fit.",
 	},
 }
 
-var messageTable = []consensus.MessageInfo{
+var messageTable = []spec.MessageInfo{
 	{
 		Kind: kindPrepare, Name: "prepare (1a)", ReplyKind: kindPromise, Label: "prepare {ballot}",
 		Description: "A proposer asks for a promise to reject lower ballots for a key, and for its current value.",
 	},
 	{
 		Kind: kindPromise, Name: "promise (1b)",
-		Label: "promise", Refusal: "no: promised {ballot}", LabelWithValue: "promise {ballot} · {value}", Payload: consensus.PayloadRegister,
+		Label: "promise", Refusal: "no: promised {ballot}", LabelWithValue: "promise {ballot} · {value}", Payload: spec.PayloadRegister,
 		Description: "An acceptor promises and reports its value, or reports a conflict with a higher ballot.",
 	},
 	{
 		Kind: kindAccept, Name: "accept (2a)", ReplyKind: kindAccepted,
-		Label: "accept", LabelWithValue: "accept {ballot} · {value}", Payload: consensus.PayloadProposal,
+		Label: "accept", LabelWithValue: "accept {ballot} · {value}", Payload: spec.PayloadProposal,
 		Description: "A proposer asks the acceptors to replace the key's value. It sends the new value, not the command.",
 	},
 	{
 		Kind: kindAccepted, Name: "accepted (2b)",
-		Label: "accepted", Refusal: "no: promised {ballot}", LabelWithValue: "accepted {ballot} · {value}", Payload: consensus.PayloadProposal,
+		Label: "accepted", Refusal: "no: promised {ballot}", LabelWithValue: "accepted {ballot} · {value}", Payload: spec.PayloadProposal,
 		Description: "An acceptor has accepted the value, or reports a conflict with a higher ballot.",
 	},
 }
 
-var roleTable = [...]consensus.RoleInfo{
+var roleTable = [...]spec.RoleInfo{
 	waiting: {
 		Name: "waiting", Description: "Not proposing at the moment. As an acceptor, it promises and accepts.",
 		WaitSentence: "{node} waits another {left} before retrying with a higher ballot.",
@@ -127,9 +128,9 @@ var roleTable = [...]consensus.RoleInfo{
 	},
 }
 
-var timerTable = []consensus.TimerInfo{
+var timerTable = []spec.TimerInfo{
 	retryTimer: {
-		Name: "retry", DrawnAsArc: true, Effects: []consensus.TimerEffect{{Label: "try a higher ballot", Role: "waiting"}, {Label: "resend"}},
+		Name: "retry", DrawnAsArc: true, Effects: []spec.TimerEffect{{Label: "try a higher ballot", Role: "waiting"}, {Label: "resend"}},
 		Description: "When it expires, a proposer resends its request to the acceptors that have not replied, or tries a higher ballot after backing off.",
 	},
 }

@@ -1,6 +1,9 @@
 package caspaxos
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // The rules, as positions in Protocol.Rules, counted from 1. Traces name rules by this number: add new ones at the end.
 const (
@@ -45,7 +48,7 @@ const (
 	notInPaper = "not in the paper"
 )
 
-var ruleTable = [...]consensus.Rule{
+var ruleTable = [...]spec.Rule{
 	ruleRestart - 1: {
 		ID: "caspaxos.restart", Title: "Registers survive a crash", Source: paper,
 		Description: "An acceptor writes its promise and its value to disk before it replies. A proposer's pending requests are lost in a crash.",
@@ -193,6 +196,6 @@ var ruleTable = [...]consensus.Rule{
 			ignoredInvalid: "{node} ignores an invalid message from {peer}.",
 		},
 		QuietOutcomes: 1 << ignoredLate,
-		Labels:        []string{ignoredLate: consensus.LabelLate, ignoredInvalid: "invalid message"},
+		Labels:        []string{ignoredLate: spec.LabelLate, ignoredInvalid: "invalid message"},
 	},
 }

@@ -14,6 +14,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Clients give up while the nodes still work on their requests, so old requests and replies arrive during new ones. The test
@@ -23,7 +24,7 @@ func TestAnAbandonedRequestAffectsNoOther(t *testing.T) {
 	for _, a := range catalog.Algorithms() {
 		runs, abandoned, answered, late := 0, 0, 0, 0
 		seeds := 12
-		if a.Protocol.Store == consensus.StoreRegisters {
+		if a.Protocol.Store == spec.StoreRegisters {
 			seeds = 60 // They cannot append, and few swaps succeed.
 		}
 		forRandomRuns(t, a.Protocol, uint64(seeds), func(t *testing.T, _ sim.Config, s scenario.Script) {
@@ -44,7 +45,7 @@ func TestAnAbandonedRequestAffectsNoOther(t *testing.T) {
 				t.Fatal(err)
 			}
 			// These designs are linearizable only until their first leader is replaced.
-			l.endsAtFailover = a.Protocol.Leadership != consensus.LeaderNone &&
+			l.endsAtFailover = a.Protocol.Leadership != spec.LeaderNone &&
 				(!a.Protocol.IsSafe() || a.Protocol.HasFixedTiers() || s.Setup.OptionValue(a.Protocol, "local-reads") != 0)
 			w.RunUntil(s.Duration, 0)
 			_, events := w.Drain()
@@ -85,11 +86,11 @@ func TestAnAbandonedRequestAffectsNoOther(t *testing.T) {
 }
 
 // withImpatientClients replaces the load and the network of a run. Every write has its own value.
-func withImpatientClients(t *testing.T, p *consensus.Protocol, s scenario.Script) scenario.Script {
+func withImpatientClients(t *testing.T, p *spec.Protocol, s scenario.Script) scenario.Script {
 	r := consensus.Rand(s.Setup.Seed)
 	var b strings.Builder
 	machine := "kv"
-	if r.Below(3) == 0 && p.Store != consensus.StoreRegisters {
+	if r.Below(3) == 0 && p.Store != spec.StoreRegisters {
 		machine = "topic"
 	}
 	if p.AllowsDuplicates() {
@@ -99,10 +100,10 @@ func withImpatientClients(t *testing.T, p *consensus.Protocol, s scenario.Script
 	fmt.Fprintf(&b, "engine %s\nmachine %s\nnodes %d\nclients 3\nlatency 6ms jitter 5ms disk 0s\nloss 3%%\ncopies 15%%\nreorder 25%%\n",
 		p.Name, machine, s.Setup.Nodes)
 	// A client stays with one node, which therefore sees both the abandoned request and the next.
-	servers := p.NodesWith(consensus.Serves, s.Setup.Nodes, nil).Members()
+	servers := p.NodesWith(spec.Serves, s.Setup.Nodes, nil).Members()
 	const durationMs = 1600
 	stretch := 1
-	if p.Leadership == consensus.LeaderNone && r.Below(2) == 0 {
+	if p.Leadership == spec.LeaderNone && r.Below(2) == 0 {
 		stretch = 6 // so that a proposer can back off and try again before its client moves on
 	}
 	node := func() int64 { return 1 + r.Below(int64(s.Setup.Nodes)) }
@@ -159,7 +160,7 @@ func withImpatientClients(t *testing.T, p *consensus.Protocol, s scenario.Script
 // ledger records what all nodes do with requests.
 type ledger struct {
 	t              *testing.T
-	protocol       *consensus.Protocol
+	protocol       *spec.Protocol
 	machine        *consensus.MachineInfo
 	endsAtFailover bool
 
@@ -278,7 +279,7 @@ func (l *ledger) checkRecords(w *sim.World) {
 // checkOffsets checks that every result, even a late one, names an offset at which the current replicas have that record.
 func (l *ledger) checkOffsets(w *sim.World) {
 	master, isUp := w.Inspect(1)
-	for _, id := range l.protocol.NodesWith(consensus.Stores, w.Setup().Nodes, nil).Members() {
+	for _, id := range l.protocol.NodesWith(spec.Stores, w.Setup().Nodes, nil).Members() {
 		replica, _ := w.Inspect(id)
 		if !isUp || replica.Term < master.Term {
 			continue

@@ -15,6 +15,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/threshold"
 	"parley/internal/tier"
 )
@@ -111,7 +112,7 @@ func reportsOf(t *testing.T, lines string) string {
 		writes.Observe(&e, w.Machine(), w.Text)
 		if e.Kind == trace.Account {
 			reports = append(reports, e.Fate().String())
-		} else if e.Kind == trace.Violation && w.Protocol().Invariants[e.Invariant()].Kind != consensus.OnePrimary {
+		} else if e.Kind == trace.Violation && w.Protocol().Invariants[e.Invariant()].Kind != spec.OnePrimary {
 			reports = append(reports, w.Protocol().Invariants[e.Invariant()].ID)
 		}
 	}
@@ -132,7 +133,7 @@ func TestTheAccountAgreesWithANaiveOne(t *testing.T) {
 				isHarsh := seed%4 != 0
 				s := lossyRun(t, p, seed, isHarsh)
 				n, err := auditAccount(s)
-				if err == nil && n.reportCount > 0 && !isHarsh && p.IsSafe() && p.TermFormat != consensus.TermTimestamp {
+				if err == nil && n.reportCount > 0 && !isHarsh && p.IsSafe() && p.TermFormat != spec.TermTimestamp {
 					err = fmt.Errorf("%d reports in a correct run", n.reportCount)
 				}
 				if err != nil {
@@ -235,7 +236,7 @@ func TestAHintForARemovedNodeIsNoCopy(t *testing.T) {
 
 // lossyRun returns the fuzzer's faults, and a calm period after all nodes have restarted. Each write has its own value.
 // A harsh run also has weak options, and an outage that may wipe disks.
-func lossyRun(t *testing.T, p *consensus.Protocol, seed uint64, isHarsh bool) scenario.Script {
+func lossyRun(t *testing.T, p *spec.Protocol, seed uint64, isHarsh bool) scenario.Script {
 	const ms, calm = consensus.Millisecond, 2 * consensus.Second
 	setup, r := catalogtest.Setup(p), consensus.Rand(seed)
 	s, err := fuzz.RandomFaults(setup, seed)
@@ -258,7 +259,7 @@ func lossyRun(t *testing.T, p *consensus.Protocol, seed uint64, isHarsh bool) sc
 		s.Actions = append(s.Actions, scenario.Action{At: at, Kind: scenario.Request, Node: consensus.Client(1 + int(r.Below(3))), Text: command})
 	}
 	for _, o := range p.Options {
-		isDefining := slices.ContainsFunc(p.DefiningOptions, func(d consensus.DefiningOption) bool { return d.Option == o.Name })
+		isDefining := slices.ContainsFunc(p.DefiningOptions, func(d spec.DefiningOption) bool { return d.Option == o.Name })
 		if (isHarsh && isDefining || slices.Contains([]string{"snapshot-every", "appendonly", "parallel-write"}, o.Name)) && r.Below(2) == 0 {
 			value := min(o.Min+r.Below(3), o.Max)
 			if len(o.Choices) > 0 {
@@ -269,7 +270,7 @@ func lossyRun(t *testing.T, p *consensus.Protocol, seed uint64, isHarsh bool) sc
 	}
 	outage, wipes := calm/3+consensus.Time(r.Below(int64(calm/2))), !p.VolatileLog || r.Below(3) == 0
 	for _, id := range consensus.FirstNodes(s.Setup.Nodes).Members() {
-		if at := outage + consensus.Time(r.Below(int64(20*ms))); isHarsh && p.HasDuty(id, consensus.Stores) && r.Below(4) > 0 {
+		if at := outage + consensus.Time(r.Below(int64(20*ms))); isHarsh && p.HasDuty(id, spec.Stores) && r.Below(4) > 0 {
 			add(at, scenario.Crash, id)
 			if wipes {
 				add(at, scenario.Wipe, id)
@@ -373,7 +374,7 @@ func (n *naiveAccount) observe(e *trace.Event) error {
 		n.reportCount++
 	case trace.Violation:
 		n.hasForked = true
-		if v := n.Protocol().Invariants[e.Invariant()]; v.Kind == consensus.Durability && !v.NotGuaranteed {
+		if v := n.Protocol().Invariants[e.Invariant()]; v.Kind == spec.Durability && !v.NotGuaranteed {
 			return fmt.Errorf("a loss has no cause: %s", trace.Print(e, n.Protocol(), nil))
 		}
 	case trace.Entry, trace.Register:
@@ -420,7 +421,7 @@ func (n *naiveAccount) update(node *naiveNode, e *trace.Event) {
 		}
 	case trace.Crash:
 		clear(node.applied)
-		if node.isLeader, node.wasUp = false, false; n.Protocol().VolatileLog || !n.Protocol().HasDuty(e.Node, consensus.Stores) {
+		if node.isLeader, node.wasUp = false, false; n.Protocol().VolatileLog || !n.Protocol().HasDuty(e.Node, spec.Stores) {
 			node.data = node.data.upTo(node.flushed)
 		}
 	case trace.Compact:
@@ -429,7 +430,7 @@ func (n *naiveAccount) update(node *naiveNode, e *trace.Event) {
 		}
 		maps.Copy(node.data, n.snapshots[e.A])
 	case trace.Leader:
-		if p := n.Protocol(); p.ElectsAppointer() && p.HasDuty(e.Node, consensus.Elects) {
+		if p := n.Protocol(); p.ElectsAppointer() && p.HasDuty(e.Node, spec.Elects) {
 			node.appointed = e.Peer
 		}
 	case trace.Term:
@@ -530,8 +531,8 @@ func (n *naiveAccount) possibleFates(w *naiveWrite) (fates []trace.Fate) {
 	case !isHeld && n.winsByHint(w):
 	case !isHeld && !slices.ContainsFunc(n.nodes, func(node naiveNode) bool { return node.data.replaces(w) }):
 		return append(fates, trace.FateUncertain, trace.FateLost)
-	case !isHeld || p.Leadership == consensus.LeaderNone || p.Leadership == consensus.LeaderRotating:
-	case isDisputed || !leader.isLeader || leader.term < n.highestLeaderTerm || p.Store == consensus.StoreSlots:
+	case !isHeld || p.Leadership == spec.LeaderNone || p.Leadership == spec.LeaderRotating:
+	case isDisputed || !leader.isLeader || leader.term < n.highestLeaderTerm || p.Store == spec.StoreSlots:
 		fates = append(fates, trace.FateMissing)
 	case !leader.has(w) && !leader.data.replaces(w):
 		return append(fates, trace.FateMissing)
@@ -573,7 +574,7 @@ func TestAnAllowedLossBehindAConcurrentWriteIsReported(t *testing.T) {
 	}
 	c := startCluster(t, a, "nodes 4\nclients 2\n")
 	c.run(consensus.Second)
-	leader, brokers := c.leaderAmong(c.nodes()), a.Protocol.NodesWith(consensus.Stores, 4, nil)
+	leader, brokers := c.leaderAmong(c.nodes()), a.Protocol.NodesWith(spec.Stores, 4, nil)
 	c.act("request c1 via n%d: set x 1", leader)
 	c.act("pause c1 60s")
 	c.run(2200 * consensus.Millisecond) // until it is flushed

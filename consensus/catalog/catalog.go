@@ -20,6 +20,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/consensus/systems/gfs"
 	"parley/consensus/systems/hdfs"
 	"parley/consensus/systems/kafka"
@@ -33,12 +34,12 @@ import (
 
 // Row is an algorithm, with the function that creates the checker of its invariants.
 type Row struct {
-	Algorithm func() consensus.Algorithm
-	Watch     func(p *consensus.Protocol, s *scenario.Setup) trace.Watcher
+	Algorithm func() spec.Algorithm
+	Watch     func(p *spec.Protocol, s *scenario.Setup) trace.Watcher
 }
 
 // checks returns the row's checker together with the account of writes, which every algorithm has.
-func (r Row) checks(p *consensus.Protocol, m consensus.MachineType, s *scenario.Setup) trace.Watcher {
+func (r Row) checks(p *spec.Protocol, m consensus.MachineType, s *scenario.Setup) trace.Watcher {
 	return check.NewAccount(p, m, s.Nodes, r.Watch(p, s))
 }
 
@@ -59,40 +60,40 @@ var rows = []Row{
 }
 
 // WatchLogs returns the checker for an algorithm whose logs are copies of the leader's.
-func WatchLogs(p *consensus.Protocol, s *scenario.Setup) trace.Watcher { return check.New(p, s.Nodes) }
+func WatchLogs(p *spec.Protocol, s *scenario.Setup) trace.Watcher { return check.New(p, s.Nodes) }
 
 // WatchSegments returns the checker for an algorithm whose leaders store their log on other nodes, in segments.
-func WatchSegments(p *consensus.Protocol, s *scenario.Setup) trace.Watcher {
+func WatchSegments(p *spec.Protocol, s *scenario.Setup) trace.Watcher {
 	return check.NewSegments(p, s.Nodes)
 }
 
-// WatchSlots returns the checker for an algorithm that decides each slot independently (consensus.StoreSlots).
-func WatchSlots(p *consensus.Protocol, s *scenario.Setup) trace.Watcher {
+// WatchSlots returns the checker for an algorithm that decides each slot independently (spec.StoreSlots).
+func WatchSlots(p *spec.Protocol, s *scenario.Setup) trace.Watcher {
 	return check.NewSlots(p, s.Nodes, s.Settings(p))
 }
 
-// WatchRegisters returns the checker for an algorithm with a register for each key (consensus.StoreRegisters).
-func WatchRegisters(p *consensus.Protocol, s *scenario.Setup) trace.Watcher {
+// WatchRegisters returns the checker for an algorithm with a register for each key (spec.StoreRegisters).
+func WatchRegisters(p *spec.Protocol, s *scenario.Setup) trace.Watcher {
 	return check.NewRegisters(p, s.Nodes)
 }
 
-// WatchBlocks returns the checker for an algorithm that decides blocks by signed votes (consensus.StoreBlocks).
-func WatchBlocks(p *consensus.Protocol, s *scenario.Setup) trace.Watcher {
+// WatchBlocks returns the checker for an algorithm that decides blocks by signed votes (spec.StoreBlocks).
+func WatchBlocks(p *spec.Protocol, s *scenario.Setup) trace.Watcher {
 	return check.NewBlocks(p, s.Nodes)
 }
 
 // WatchInSync returns the checker for an algorithm whose controller appoints a leader from the in-sync replicas.
-func WatchInSync(p *consensus.Protocol, s *scenario.Setup) trace.Watcher {
+func WatchInSync(p *spec.Protocol, s *scenario.Setup) trace.Watcher {
 	return check.NewInSync(p, s.Nodes, s.Settings(p))
 }
 
 // WatchMonitored returns the checker for an algorithm whose electors watch the replicas from outside.
-func WatchMonitored(p *consensus.Protocol, s *scenario.Setup) trace.Watcher {
+func WatchMonitored(p *spec.Protocol, s *scenario.Setup) trace.Watcher {
 	return check.NewMonitored(p, s.Nodes)
 }
 
 // WatchAppends returns the checker for an algorithm that appends records at least once.
-func WatchAppends(p *consensus.Protocol, s *scenario.Setup) trace.Watcher {
+func WatchAppends(p *spec.Protocol, s *scenario.Setup) trace.Watcher {
 	if s.Machine != chunk.Type().Info.Name {
 		return check.NewAppends(p, s.Nodes, nil)
 	}
@@ -100,12 +101,12 @@ func WatchAppends(p *consensus.Protocol, s *scenario.Setup) trace.Watcher {
 }
 
 // WatchCopies returns the checker for an algorithm without consensus.
-func WatchCopies(p *consensus.Protocol, s *scenario.Setup) trace.Watcher {
+func WatchCopies(p *spec.Protocol, s *scenario.Setup) trace.Watcher {
 	return check.NewCopies(p, s.Nodes)
 }
 
 // WatchNothing returns an idle checker, for an algorithm whose only invariant is linearizability.
-func WatchNothing(*consensus.Protocol, *scenario.Setup) trace.Watcher { return idleWatcher{} }
+func WatchNothing(*spec.Protocol, *scenario.Setup) trace.Watcher { return idleWatcher{} }
 
 type idleWatcher struct{}
 
@@ -113,8 +114,8 @@ func (idleWatcher) Observe(*trace.Event, func(trace.Event)) {}
 func (w idleWatcher) Clone() trace.Watcher                  { return w }
 
 // Algorithms returns all algorithms, the default first.
-func Algorithms() []consensus.Algorithm {
-	var list []consensus.Algorithm
+func Algorithms() []spec.Algorithm {
+	var list []spec.Algorithm
 	for _, r := range rows {
 		list = append(list, r.Algorithm())
 	}
@@ -123,10 +124,10 @@ func Algorithms() []consensus.Algorithm {
 
 // Algorithm returns the algorithm with the given name. For an unknown name, the error lists
 // the known ones. For scenario.PluginEngine it returns PluginAlgorithm, which cannot run; Config finds the file.
-func Algorithm(name string) (consensus.Algorithm, error) {
+func Algorithm(name string) (spec.Algorithm, error) {
 	r, err := findRow(name)
 	if err != nil {
-		return consensus.Algorithm{}, err
+		return spec.Algorithm{}, err
 	}
 	return r.Algorithm(), nil
 }
@@ -164,7 +165,7 @@ func Known() scenario.Catalog {
 	return catalog
 }
 
-func encodeDisk(engine string, d consensus.Disk) ([]byte, error) {
+func encodeDisk(engine string, d spec.Disk) ([]byte, error) {
 	a, err := Algorithm(engine)
 	if err != nil {
 		return nil, err
@@ -174,19 +175,19 @@ func encodeDisk(engine string, d consensus.Disk) ([]byte, error) {
 
 // inspectDisk starts a node from a disk and returns what the node has read. It returns the zero Disk for a disk that
 // Config refuses.
-func inspectDisk(engine string, disk []byte) consensus.Disk {
+func inspectDisk(engine string, disk []byte) spec.Disk {
 	a, err := Algorithm(engine)
 	m := builtin.Types[0]()
 	if err != nil || checkDisk(a, m, disk) != nil {
-		return consensus.Disk{}
+		return spec.Disk{}
 	}
 	state := startAlone(a, &initialStateOnly{Saver: m.New().(consensus.Saver)}, m.Info, disk, new(consensus.Effects)).Inspect()
-	return consensus.Disk{Term: state.Term, Vote: state.Vote, Log: state.Entries, SyncLag: state.SyncLag}
+	return spec.Disk{Term: state.Term, Vote: state.Vote, Log: state.Entries, SyncLag: state.SyncLag}
 }
 
 // startAlone starts a node from a disk, without a cluster.
 func startAlone(
-	a consensus.Algorithm, m consensus.Machine, info *consensus.MachineInfo, disk []byte, out *consensus.Effects,
+	a spec.Algorithm, m consensus.Machine, info *consensus.MachineInfo, disk []byte, out *consensus.Effects,
 ) consensus.Engine {
 	e := a.New(consensus.Config{ID: 1, Nodes: consensus.SetOf(1), Machine: m, Info: info})
 	e.Step(&consensus.Input{Kind: consensus.InputStart, Disk: disk}, out)
@@ -198,14 +199,14 @@ const storedIndexMax = 4096
 
 // checkDisksSupported returns an error if the algorithm accepts no initial disks, because its engine does not validate
 // what it reads. The EncodeDisk of such an algorithm refuses every disk, even an empty one.
-func checkDisksSupported(a consensus.Algorithm) error {
-	_, err := a.EncodeDisk(consensus.Disk{})
+func checkDisksSupported(a spec.Algorithm) error {
+	_, err := a.EncodeDisk(spec.Disk{})
 	return err
 }
 
 // checkDisk returns an error if this disk is not allowed in a setup. A snapshot on it may hold only the machine's initial
 // state. Its indexes must be small, because showing a run costs memory for each index, even in a snapshot or in a gap.
-func checkDisk(a consensus.Algorithm, m consensus.MachineType, disk []byte) error {
+func checkDisk(a spec.Algorithm, m consensus.MachineType, disk []byte) error {
 	if err := checkDisksSupported(a); err != nil {
 		return err
 	}
@@ -262,7 +263,7 @@ func Config(setup scenario.Setup) (sim.Config, error) {
 	if err != nil {
 		return sim.Config{}, err
 	}
-	machine = machine.For(algorithm.Protocol)
+	machine = algorithm.Protocol.MachineFor(machine)
 	if err := scenario.CheckMachine(algorithm.Protocol, machine.Info); err != nil {
 		return sim.Config{}, err
 	}
@@ -300,7 +301,7 @@ func FullName(name string) string {
 // IsModel reports whether an engine models a system other than Raft or Paxos. A model may follow its system without a
 // new epoch. Its old links still open, and say that they differ.
 func IsModel(engine string) bool {
-	exact := []consensus.Algorithm{raft.Algorithm(), paxos.Synod(), paxos.MultiPaxos(), caspaxos.Algorithm()}
-	isExact := slices.ContainsFunc(exact, func(a consensus.Algorithm) bool { return a.Protocol.Name == engine })
+	exact := []spec.Algorithm{raft.Algorithm(), paxos.Synod(), paxos.MultiPaxos(), caspaxos.Algorithm()}
+	isExact := slices.ContainsFunc(exact, func(a spec.Algorithm) bool { return a.Protocol.Name == engine })
 	return !isExact && engine != scenario.PluginEngine
 }

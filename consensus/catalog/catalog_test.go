@@ -11,6 +11,7 @@ import (
 	"parley/consensus/lab/scope"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 // A misspelled option or a missing kind would silently disable a check.
@@ -18,7 +19,7 @@ func TestProtocolsAreComplete(t *testing.T) {
 	known := catalog.Known()
 	for _, p := range append(known.Protocols, known.PluginProtocol) {
 		t.Run(p.Name, func(t *testing.T) {
-			seen := map[consensus.InvariantKind]bool{"": true}
+			seen := map[spec.InvariantKind]bool{"": true}
 			for _, invariant := range p.Invariants {
 				if seen[invariant.Kind] {
 					t.Errorf("%s has the empty or duplicate kind %q", invariant.ID, invariant.Kind)
@@ -39,7 +40,7 @@ func TestProtocolsAreComplete(t *testing.T) {
 			if err := scope.Model(p); (err == nil) != (p.Search.Requests > 0) {
 				t.Errorf("scope.Model() = %v, but Search = %+v", err, p.Search)
 			}
-			if p.IsByzantine() != (p.Byzantine != consensus.ByzantineInfo{}) {
+			if p.IsByzantine() != (p.Byzantine != spec.ByzantineInfo{}) {
 				t.Errorf("IsByzantine() = %t, but Byzantine = %+v", p.IsByzantine(), p.Byzantine)
 			}
 		})
@@ -62,7 +63,7 @@ func TestEveryAlgorithmRuns(t *testing.T) {
 			s.Engine, s.Machine = p.Name, m.Name
 			s.Parameters[scenario.Pace] = 10_000 // a cluster without a leader may be silent while it is idle
 			c, err := catalog.Config(s)
-			if p.Store == consensus.StoreRegisters && m.Name != "kv" {
+			if p.Store == spec.StoreRegisters && m.Name != "kv" {
 				if err == nil {
 					t.Errorf("%s runs %s, whose keys are not independent", p.Name, m.Name)
 				}
@@ -71,7 +72,7 @@ func TestEveryAlgorithmRuns(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if _, slots := c.Watch.(*check.Account).Invariants.(*check.Slots); slots != (p.Store == consensus.StoreSlots) {
+			if _, slots := c.Watch.(*check.Account).Invariants.(*check.Slots); slots != (p.Store == spec.StoreSlots) {
 				t.Errorf("%s is watched by a %T, but its Store is %d", p.Name, c.Watch, p.Store)
 			}
 			w, err := sim.New(c)

@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/catalog/catalogtest"
+	"parley/consensus/spec"
 	"parley/internal/tier"
 )
 
@@ -30,7 +31,7 @@ func TestSampledANodeCatchesUpUnderLoad(t *testing.T) {
 	}
 }
 
-func testCatchUp(t *testing.T, a consensus.Algorithm, seed uint64) {
+func testCatchUp(t *testing.T, a spec.Algorithm, seed uint64) {
 	r, p := rand.New(rand.NewPCG(seed, 0)), a.Protocol
 	nodeCount := catalogtest.Setup(p).Nodes
 	c := startCluster(t, a, fmt.Sprintf("seed %d\nnodes %d\nclients 4\npace %d/s\n", seed, nodeCount, 50+r.IntN(50))+

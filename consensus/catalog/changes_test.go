@@ -11,6 +11,7 @@ import (
 	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/tier"
 )
 
@@ -142,7 +143,7 @@ type reader struct {
 }
 
 // startReader starts a lossyRun whose nodes stay down. In every third run, the only fault is a leader that is cut off and then crashes.
-func startReader(t *testing.T, p *consensus.Protocol, machine string, seed uint64) *reader {
+func startReader(t *testing.T, p *spec.Protocol, machine string, seed uint64) *reader {
 	s, losesLeader := lossyRun(t, p, seed, true), seed%3 == 0
 	s.Setup.Machine, s.Setup.Clients = machine, 4
 	s.Actions = slices.DeleteFunc(s.Actions, func(a scenario.Action) bool {

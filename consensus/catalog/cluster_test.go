@@ -11,6 +11,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // cluster is a World whose actions depend on what has happened so far. Violating a guaranteed invariant fails the test.
@@ -20,7 +21,7 @@ type cluster struct {
 }
 
 // startCluster starts a key-value store on a fast network. setup has further lines of a script.
-func startCluster(t *testing.T, a consensus.Algorithm, setup string) cluster {
+func startCluster(t *testing.T, a spec.Algorithm, setup string) cluster {
 	t.Helper()
 	s, err := scenario.ParseFor("engine "+a.Protocol.Name+"\nmachine kv\nlatency 2ms jitter 2ms disk 0s\n"+setup, catalog.Known())
 	if err != nil {
@@ -131,20 +132,20 @@ func (c cluster) awaitElection(nodes consensus.NodeSet) (leader consensus.NodeID
 	return leader
 }
 
-func hasStableLeader(p *consensus.Protocol) bool {
-	return p.Leadership == consensus.LeaderElected || p.Leadership == consensus.LeaderAppointed
+func hasStableLeader(p *spec.Protocol) bool {
+	return p.Leadership == spec.LeaderElected || p.Leadership == spec.LeaderAppointed
 }
 
 // variant is an algorithm's default options, with at most one switch flipped.
 type variant struct {
-	consensus.OptionInfo
+	spec.OptionInfo
 	lines string // of a script
 }
 
 // variants returns the defaults, and a variant for each switch. It leaves out those that break an invariant even with
 // correct clocks, or that need an operator.
-func variants(p *consensus.Protocol) []variant {
-	list := []variant{{OptionInfo: consensus.OptionInfo{Name: "defaults"}}}
+func variants(p *spec.Protocol) []variant {
+	list := []variant{{OptionInfo: spec.OptionInfo{Name: "defaults"}}}
 	for _, o := range p.Options {
 		if o.Unit == "on" && o.Name != p.Liveness.AutomaticFailover && (o.BreaksInvariant == "" || o.AssumesBoundedClockDrift || o.Default == 1) {
 			list = append(list, variant{o, optionLines(p, 1-o.Default, o.Name) + optionLines(p, 1, o.Requires)})
@@ -154,7 +155,7 @@ func variants(p *consensus.Protocol) []variant {
 }
 
 // optionLines returns the lines of a script that set those of the options that the algorithm has.
-func optionLines(p *consensus.Protocol, value int64, names ...string) string {
+func optionLines(p *spec.Protocol, value int64, names ...string) string {
 	var b strings.Builder
 	for _, name := range names {
 		if p.OptionIndex(name) >= 0 {

@@ -15,6 +15,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/tier"
 )
 
@@ -99,7 +100,7 @@ func TestSampledARestartKeepsPromises(t *testing.T) {
 type auditedNode struct {
 	consensus.Engine
 	id        consensus.NodeID
-	protocol  *consensus.Protocol
+	protocol  *spec.Protocol
 	afterStep func(in *consensus.Input, out *consensus.Effects, oldDisk []byte)
 
 	disk       []byte
@@ -116,7 +117,7 @@ type auditedRegister struct {
 	accepted consensus.Note
 }
 
-func newAuditedNode(a consensus.Algorithm, c consensus.Config) *auditedNode {
+func newAuditedNode(a spec.Algorithm, c consensus.Config) *auditedNode {
 	return &auditedNode{
 		Engine: a.New(c), id: c.ID, protocol: a.Protocol, terms: map[consensus.Index]consensus.Term{},
 		accepted: map[consensus.Index]consensus.Note{}, registers: map[uint32]auditedRegister{},
@@ -177,15 +178,15 @@ func (n *auditedNode) compare(restarted *auditedNode) error {
 		return fmt.Errorf("the vote or lock is for %v, want %v", after.Vote, before.Vote)
 	}
 	switch {
-	case n.protocol.Store == consensus.StoreRegisters: // Promises are per key, and the node's term is only for display.
+	case n.protocol.Store == spec.StoreRegisters: // Promises are per key, and the node's term is only for display.
 		if !maps.Equal(n.registers, restarted.registers) {
 			return fmt.Errorf("the registers are %+v, want %+v", restarted.registers, n.registers)
 		}
 		return nil
-	case !n.protocol.HasDuty(n.id, consensus.Stores) && n.protocol.HasDuty(n.id, consensus.Leads): // Others keep its log and its term.
+	case !n.protocol.HasDuty(n.id, spec.Stores) && n.protocol.HasDuty(n.id, spec.Leads): // Others keep its log and its term.
 		return nil
 	case n.protocol.AllowsDuplicates(): // The master stores only its term, and asks the replicas for the rest.
-	case !n.protocol.HasDuty(n.id, consensus.Stores):
+	case !n.protocol.HasDuty(n.id, spec.Stores):
 		if before.Leader != after.Leader || n.replicas != restarted.replicas && !n.protocol.ElectsAppointer() { // Suspicions are not stored.
 			return fmt.Errorf("the metadata is %v, want %v", after.Fields, before.Fields)
 		}
@@ -211,7 +212,7 @@ func (n *auditedNode) compare(restarted *auditedNode) error {
 		}
 	}
 	for i, want := range n.accepted {
-		if got := restarted.accepted[i]; got != want && i >= after.FirstIndex && !(n.protocol.Store == consensus.StoreSlots && isDecided(i)) {
+		if got := restarted.accepted[i]; got != want && i >= after.FirstIndex && !(n.protocol.Store == spec.StoreSlots && isDecided(i)) {
 			return fmt.Errorf("entry %d is %+v, want %+v", i, got, want)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/threshold"
 	"parley/internal/tier"
 )
@@ -100,7 +101,7 @@ const (
 	roundTrip = 8 * consensus.Millisecond
 )
 
-func startInterruptedCluster(t *testing.T, a consensus.Algorithm, seed uint64, counts *interruptionCounts) *interruptedCluster {
+func startInterruptedCluster(t *testing.T, a spec.Algorithm, seed uint64, counts *interruptionCounts) *interruptedCluster {
 	c := &interruptedCluster{
 		rand: consensus.Rand(seed), counts: counts,
 		released: map[uint32]bool{}, busy: map[consensus.NodeID]bool{}, clocks: map[consensus.NodeID]scenario.Action{},
@@ -293,7 +294,7 @@ func (c *interruptedCluster) changeDrift(id consensus.NodeID) {
 	if last, ok := c.clocks[id]; ok {
 		a.Value = last.Value + int64(a.At-last.At)*int64(last.Drift)/scenario.Million
 	}
-	if i := p.OptionIndexByPurpose(consensus.PurposeMaxClockDrift); i >= 0 {
+	if i := p.OptionIndexByPurpose(spec.PurposeMaxClockDrift); i >= 0 {
 		a.Drift = pick[int32](&c.rand, -1, 1) * int32(p.Options[i].Default*scenario.Million/100)
 	}
 	if err := c.Act(a); err != nil {
@@ -396,7 +397,7 @@ func (c *interruptedCluster) request() {
 	c.busy[client] = true
 	key := pick(&c.rand, "x", "y")
 	command := pick(&c.rand, "get "+key, fmt.Sprintf("set %s %d", key, c.ActionsDone()))
-	via := pick(&c.rand, c.Protocol().NodesWith(consensus.Serves, c.Setup().Nodes, nil).Members()...)
+	via := pick(&c.rand, c.Protocol().NodesWith(spec.Serves, c.Setup().Nodes, nil).Members()...)
 	if err := c.Act(scenario.Action{Kind: scenario.Request, Node: client, Peer: via, Text: command}); err != nil {
 		c.fatalf("%v", err)
 	}
@@ -419,8 +420,8 @@ func (c *interruptedCluster) checkRecovery() {
 
 // checkResponses checks that clients saw only the anomalies that the algorithm permits, and reports whether it could tell.
 func (c *interruptedCluster) checkResponses() (isDecided bool) {
-	if slices.ContainsFunc(c.Protocol().Relaxations, func(r consensus.Relaxation) bool {
-		return r.When == consensus.Always && r.Permits&consensus.NotLinearizable != 0
+	if slices.ContainsFunc(c.Protocol().Relaxations, func(r spec.Relaxation) bool {
+		return r.When == spec.Always && r.Permits&spec.NotLinearizable != 0
 	}) {
 		return true // It promises no order, and explaining its many anomalies would take most of the test's time.
 	}

@@ -9,6 +9,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/internal/tier"
 )
 
@@ -46,7 +47,7 @@ type echoingCluster struct {
 // echoingClients is enough for a deposed leader to have a longer log than its successors.
 const echoingClients = 12
 
-func startEchoingCluster(t *testing.T, a consensus.Algorithm, v variant, seed uint64) *echoingCluster {
+func startEchoingCluster(t *testing.T, a spec.Algorithm, v variant, seed uint64) *echoingCluster {
 	c := &echoingCluster{
 		rand: consensus.Rand(seed), engines: map[consensus.NodeID]consensus.Engine{}, received: map[consensus.NodeID][]consensus.Message{},
 	}
@@ -112,7 +113,7 @@ func (c *echoingCluster) rotateLeaders() (comebacks int) {
 		c.act("heal all")
 		c.run(200 * ms)
 		c.probe(leader)
-		if turn%2 == 0 && c.Protocol().Leadership == consensus.LeaderElected {
+		if turn%2 == 0 && c.Protocol().Leadership == spec.LeaderElected {
 			previous = c.leaderAmong(c.nodes())
 			_ = c.Act(scenario.Action{Kind: scenario.Timeout, Node: leader}) // Its timer may not be running.
 		} else {
@@ -150,7 +151,7 @@ func (c *echoingCluster) depose(leader consensus.NodeID, leavesTail bool) {
 
 // follower returns a node other than the leader that serves clients.
 func (c *echoingCluster) follower(leader consensus.NodeID) consensus.NodeID {
-	return c.Protocol().NodesWith(consensus.Serves, c.Setup().Nodes, nil).Minus(consensus.SetOf(leader)).Members()[0]
+	return c.Protocol().NodesWith(spec.Serves, c.Setup().Nodes, nil).Minus(consensus.SetOf(leader)).Members()[0]
 }
 
 // minorityOf returns a node, together with a peer unless the two might decide on their own.
@@ -197,7 +198,7 @@ func (c *echoingCluster) decides(group consensus.NodeSet, id consensus.NodeID, i
 	for _, member := range group.Members() {
 		clones[member] = c.engines[member].Clone()
 	}
-	isElection := in.Kind == consensus.InputTimer && p.Leadership == consensus.LeaderElected
+	isElection := in.Kind == consensus.InputTimer && p.Leadership == spec.LeaderElected
 	var out consensus.Effects
 	var queue []consensus.Message
 	for to := id; ; queue = queue[1:] {

@@ -12,6 +12,7 @@ import (
 	"parley/consensus/plugin"
 	"parley/consensus/raft"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -110,15 +111,15 @@ var errPluginDisk = errors.New("only your implementation knows its disk format, 
 var pluginRow = Row{PluginAlgorithm, WatchLogs}
 
 // PluginAlgorithm returns what all plugins have in common. Its New is nil.
-func PluginAlgorithm() consensus.Algorithm {
-	return consensus.Algorithm{
+func PluginAlgorithm() spec.Algorithm {
+	return spec.Algorithm{
 		Protocol: pluginProtocol(), Describe: plugin.Describe,
-		EncodeDisk: func(consensus.Disk) ([]byte, error) { return nil, errPluginDisk },
+		EncodeDisk: func(spec.Disk) ([]byte, error) { return nil, errPluginDisk },
 	}
 }
 
 // withModule sets a.New to the plugin that the setup names. For other setups it returns a unchanged.
-func withModule(a consensus.Algorithm, setup *scenario.Setup) (consensus.Algorithm, error) {
+func withModule(a spec.Algorithm, setup *scenario.Setup) (spec.Algorithm, error) {
 	if setup.Engine != scenario.PluginEngine {
 		return a, nil
 	}
@@ -137,9 +138,9 @@ const FirstPaxosKind = 12
 
 // pluginProtocol describes plugins. They use the terms, roles and invariants of Raft. The invariants of logs are not
 // checked for an engine that reports no log entries, such as a Paxos engine.
-var pluginProtocol = sync.OnceValue(func() *consensus.Protocol {
+var pluginProtocol = sync.OnceValue(func() *spec.Protocol {
 	raftProtocol := raft.Algorithm().Protocol
-	protocol := &consensus.Protocol{
+	protocol := &spec.Protocol{
 		Name: scenario.PluginEngine, Title: "Your implementation", Epoch: 1,
 		TermWord: raftProtocol.TermWord, IndexWord: raftProtocol.IndexWord,
 		ComparesClocks: true, Roles: slices.Clone(raftProtocol.Roles), Headlines: raftProtocol.Headlines,
@@ -149,13 +150,13 @@ var pluginProtocol = sync.OnceValue(func() *consensus.Protocol {
 	return protocol
 })
 
-func pluginTimers() []consensus.TimerInfo {
-	timers := []consensus.TimerInfo{
+func pluginTimers() []spec.TimerInfo {
+	timers := []spec.TimerInfo{
 		{Name: "election timeout", DrawnAsArc: true, Description: "The implementation's timer 0."},
 		{Name: "heartbeat", Description: "The implementation's timer 1."},
 	}
 	for i := len(timers); i < consensus.TimersMax; i++ {
-		timers = append(timers, consensus.TimerInfo{
+		timers = append(timers, spec.TimerInfo{
 			Name: "timer " + strconv.Itoa(i), Description: "The implementation decides what it is for.",
 		})
 	}
@@ -163,24 +164,24 @@ func pluginTimers() []consensus.TimerInfo {
 }
 
 // pluginInvariants adapts the invariants of Raft to plugins, and adds that an engine must not panic.
-func pluginInvariants(raftInvariants []consensus.Invariant) (invariants []consensus.Invariant) {
+func pluginInvariants(raftInvariants []spec.Invariant) (invariants []spec.Invariant) {
 	for _, invariant := range raftInvariants {
-		if invariant.Kind == consensus.StateMachineSafety {
+		if invariant.Kind == spec.StateMachineSafety {
 			invariant.Violation = "{node} applied an entry at index {a}, but {peer} had applied a different one there."
 		}
-		if invariant.Kind != consensus.QuorumInForce {
+		if invariant.Kind != spec.QuorumInForce {
 			invariants = append(invariants, invariant)
 		}
 	}
-	return append(invariants, consensus.Invariant{
-		ID: scenario.PluginEngine + ".no-panic", Kind: consensus.NoTrap, Name: "No panic", Source: "docs/plugins.md",
+	return append(invariants, spec.Invariant{
+		ID: scenario.PluginEngine + ".no-panic", Kind: spec.NoTrap, Name: "No panic", Source: "docs/plugins.md",
 		Description: "An implementation handles every input without panicking, and calls Parley correctly.",
 		Violation:   "{node}'s implementation crashed with an error.",
 	})
 }
 
 // pluginMessages describes the kinds of messages of plugins; see FirstPaxosKind.
-func pluginMessages() []consensus.MessageInfo {
+func pluginMessages() []spec.MessageInfo {
 	messages := slices.Clone(raft.Algorithm().Protocol.Messages[:FirstPaxosKind-1])
 	for _, m := range paxos.MultiPaxos().Protocol.Messages[:paxos.KindHeartbeat-paxos.KindPrepare+1] {
 		m.Kind += FirstPaxosKind - 1
@@ -197,7 +198,7 @@ func pluginMessages() []consensus.MessageInfo {
 	}
 	for i := len(messages); i < plugin.KindsMax; i++ {
 		number := strconv.Itoa(i + 1)
-		messages = append(messages, consensus.MessageInfo{
+		messages = append(messages, spec.MessageInfo{
 			Kind: consensus.KindEngine + consensus.MessageKind(i), Name: "message " + number,
 			Description: "The implementation decides what it is for.",
 		})

@@ -12,6 +12,7 @@ import (
 	"parley/consensus/machine/kv"
 	"parley/consensus/plugin"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 // countingRuntime counts the files that it is asked to compile.
@@ -120,7 +121,7 @@ func TestAllThatAnOwnEngineCanUseIsDescribed(t *testing.T) {
 			t.Errorf("%s is at place %d, and has the kind %d", m.Name, i, m.Kind)
 		}
 	}
-	replyName := func(p *consensus.Protocol, m consensus.MessageInfo) string {
+	replyName := func(p *spec.Protocol, m spec.MessageInfo) string {
 		if m.ReplyKind == 0 {
 			return ""
 		}
@@ -131,8 +132,8 @@ func TestAllThatAnOwnEngineCanUseIsDescribed(t *testing.T) {
 			t.Errorf("%s with the reply %q stands for %s", m.Name, replyName(p, m), want.Name)
 		}
 	}
-	for id, want := range map[consensus.InvariantKind]bool{consensus.ElectionSafety: true, consensus.StateMachineSafety: true, consensus.NoTrap: true, consensus.QuorumInForce: false} {
-		if got := slices.ContainsFunc(p.Invariants, func(i consensus.Invariant) bool { return i.Kind == id }); got != want {
+	for id, want := range map[spec.InvariantKind]bool{spec.ElectionSafety: true, spec.StateMachineSafety: true, spec.NoTrap: true, spec.QuorumInForce: false} {
+		if got := slices.ContainsFunc(p.Invariants, func(i spec.Invariant) bool { return i.Kind == id }); got != want {
 			t.Errorf("%s is checked: %t", id, got)
 		}
 	}

@@ -13,19 +13,20 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/threshold"
 	"parley/internal/tier"
 )
 
 // forRandomRuns calls test for some runs of an algorithm with random faults, random safe options and small thresholds.
-func forRandomRuns(t *testing.T, p *consensus.Protocol, seeds uint64, test func(*testing.T, sim.Config, scenario.Script)) {
+func forRandomRuns(t *testing.T, p *spec.Protocol, seeds uint64, test func(*testing.T, sim.Config, scenario.Script)) {
 	threshold.Shrink(t)
 	seeds = tier.Scaled(t, seeds, 20*seeds)
 	for seed := range seeds {
 		t.Run(fmt.Sprint(p.Name, "/", seed), func(t *testing.T) {
 			setup, r := catalogtest.Setup(p), consensus.Rand(seed)
 			for _, o := range p.Options {
-				isQuorum := o.Name == p.Quorum.ElectionOption || o.Name == p.Quorum.DecisionOption || p.MaskedDuties(o.Name)&consensus.Acknowledges != 0
+				isQuorum := o.Name == p.Quorum.ElectionOption || o.Name == p.Quorum.DecisionOption || p.MaskedDuties(o.Name)&spec.Acknowledges != 0
 				if !isQuorum && o.BreaksInvariant == "" && !o.OnlyChoices && o.Unit != "ms" && o.Requires == "" && r.Below(2) == 0 {
 					setup.Options = append(setup.Options, scenario.Option{Name: o.Name, Value: min(o.Min+1+r.Below(4), o.Max)})
 				}
@@ -107,7 +108,7 @@ func TestAWriteNeedsExactlyAQuorum(t *testing.T) {
 				setup += fmt.Sprintf("option %s %d\n", a.Protocol.Quorum.WaitOption, replicas)
 			} else if a.Protocol.AllowsDuplicates() {
 				quorum = 2 // the master and one replica
-			} else if a.Protocol.Leadership == consensus.LeaderAppointed { // N1 appoints, and the rest of the quorum stores.
+			} else if a.Protocol.Leadership == spec.LeaderAppointed { // N1 appoints, and the rest of the quorum stores.
 				setup += fmt.Sprintf("option %s %d\n", a.Protocol.Quorum.DecisionOption, quorum-1)
 			} else if a.Protocol.HasFixedTiers() { // Only the last tier counts.
 				quorum = a.Protocol.NodesMin() + (nodeCount-a.Protocol.NodesMin()+1)/2

@@ -7,6 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/spec"
 	"parley/internal/threshold"
 	"parley/internal/tier"
 )
@@ -19,7 +20,7 @@ type configuration struct {
 	elects, confirms func(up consensus.NodeSet) bool
 }
 
-func configurations(p *consensus.Protocol) []configuration {
+func configurations(p *spec.Protocol) []configuration {
 	atLeast := func(n int, ids ...consensus.NodeID) func(consensus.NodeSet) bool {
 		return func(up consensus.NodeSet) bool { return up.Intersect(consensus.SetOf(ids...)).Len() >= n }
 	}
@@ -35,14 +36,14 @@ func configurations(p *consensus.Protocol) []configuration {
 		}
 	}
 	firstThree := atLeast(2, 1, 2, 3)
-	if acceptors := p.TierWith(consensus.Acknowledges); acceptors != nil {
+	if acceptors := p.TierWith(spec.Acknowledges); acceptors != nil {
 		list = append(list, configuration{"learners", optionLines(p, 0b111, acceptors.MaskOption), nil, firstThree, firstThree})
 	}
 	if p.ChangesMembers() {
 		demotions := []string{"demote n4", "demote n5"}
 		joint := func(name, change string, incoming func(consensus.NodeSet) bool) configuration {
 			both := func(up consensus.NodeSet) bool { return firstThree(up) && incoming(up) }
-			staysJoint := optionLines(p, 0, p.Options[p.OptionIndexByPurpose(consensus.PurposeAutoLeaveJoint)].Name)
+			staysJoint := optionLines(p, 0, p.Options[p.OptionIndexByPurpose(spec.PurposeAutoLeaveJoint)].Name)
 			return configuration{name, staysJoint, append(demotions, change), both, both}
 		}
 		list = append(list,
@@ -59,8 +60,8 @@ func configurations(p *consensus.Protocol) []configuration {
 // pre-vote or an election. The test tries each with every set of survivors. TestAWriteNeedsExactlyAQuorum covers the
 // algorithms in which nodes differ or quorums need not overlap.
 func TestEachDecisionNeedsExactlyAQuorum(t *testing.T) {
-	const countsNodes = consensus.PurposeReadMode | consensus.PurposeCheckQuorum | consensus.PurposePreventDisruption |
-		consensus.PurposeTolerateSlowDisk
+	const countsNodes = spec.PurposeReadMode | spec.PurposeCheckQuorum | spec.PurposePreventDisruption |
+		spec.PurposeTolerateSlowDisk
 	for _, a := range catalog.Algorithms() {
 		p := a.Protocol
 		if !p.IsSafe() || p.HasFixedTiers() {
@@ -79,7 +80,7 @@ func TestEachDecisionNeedsExactlyAQuorum(t *testing.T) {
 						if up.Has(leader) {
 							config.checkService(c.clone(), v, leader, up)
 						}
-						if hasStableLeader(p) && v.Purpose&consensus.PurposeReadMode == 0 {
+						if hasStableLeader(p) && v.Purpose&spec.PurposeReadMode == 0 {
 							config.checkElection(c.clone(), v, up)
 						}
 					}
@@ -117,7 +118,7 @@ func (config configuration) checkService(c cluster, v variant, leader consensus.
 		c.fatalf("with %v up, a write is served: %t", up, served)
 	}
 	c.run(consensus.Second) // Any lease has expired, unless it was renewed.
-	if v.Purpose&consensus.PurposeCheckQuorum != 0 || p.Roles[before.Role].ChecksQuorum {
+	if v.Purpose&spec.PurposeCheckQuorum != 0 || p.Roles[before.Role].ChecksQuorum {
 		after, _ := c.Inspect(leader)
 		if stays := after.Role == before.Role && after.Term == before.Term; stays != want {
 			c.fatalf("with %v up, the leader stays in office: %t", up, stays)
@@ -137,8 +138,8 @@ func (config configuration) checkElection(c cluster, v variant, up consensus.Nod
 	if elected != config.elects(up) {
 		c.fatalf("with %v up, a leader is elected: %t", up, elected)
 	}
-	hasPreVote := slices.ContainsFunc(c.Protocol().Roles, func(r consensus.RoleInfo) bool { return r.IsPreVote })
-	if elected || !hasPreVote || v.Purpose&consensus.PurposePreventDisruption == 0 {
+	hasPreVote := slices.ContainsFunc(c.Protocol().Roles, func(r spec.RoleInfo) bool { return r.IsPreVote })
+	if elected || !hasPreVote || v.Purpose&spec.PurposePreventDisruption == 0 {
 		return
 	}
 	for _, id := range up.Members() {
@@ -155,14 +156,14 @@ func TestEachLeaderFencesItsPredecessors(t *testing.T) {
 	seeds := tier.Scaled(t, uint64(40), 2000)
 	for _, a := range catalog.Algorithms() {
 		p := a.Protocol
-		losesWrites := func(r consensus.Relaxation) bool { return r.Permits&consensus.LostWrite != 0 }
+		losesWrites := func(r spec.Relaxation) bool { return r.Permits&spec.LostWrite != 0 }
 		nodeCount := max(3, p.UsualNodes())
 		if !hasStableLeader(p) || slices.ContainsFunc(p.RelaxationsInForce(nodeCount, func(i int) int64 { return p.Options[i].Default }), losesWrites) {
 			continue
 		}
 		t.Run(p.Name, func(t *testing.T) {
 			fence := ""
-			if i := p.OptionIndexByPurpose(consensus.PurposeFence); i >= 0 {
+			if i := p.OptionIndexByPurpose(spec.PurposeFence); i >= 0 {
 				fence = optionLines(p, 1, p.Options[i].Name)
 			}
 			fenced, needsFence := 0, false

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 func TestOptionLinesOverrideAPreset(t *testing.T) {
@@ -58,8 +58,8 @@ func TestARunningClusterKeepsTheOptionsThatOthersRequire(t *testing.T) {
 
 func TestChoicesAreReadAndPrintedByName(t *testing.T) {
 	known := catalog.Known()
-	known.Protocols = append([]*consensus.Protocol{{Name: "broker", Options: []consensus.OptionInfo{
-		{Name: "acks", Min: -1, Max: 1, Choices: []consensus.Choice{{Name: "LEADER", Value: 1}, {Name: "ALL", Value: -1}}},
+	known.Protocols = append([]*spec.Protocol{{Name: "broker", Options: []spec.OptionInfo{
+		{Name: "acks", Min: -1, Max: 1, Choices: []spec.Choice{{Name: "LEADER", Value: 1}, {Name: "ALL", Value: -1}}},
 	}}}, known.Protocols...)
 	for _, p := range known.Protocols {
 		for _, o := range p.Options {

@@ -11,6 +11,7 @@ import (
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 	"parley/internal/tier"
 )
@@ -43,7 +44,7 @@ type tuned struct {
 	state *trace.State
 }
 
-func startTuned(t *testing.T, a consensus.Algorithm, seed uint64) tuned {
+func startTuned(t *testing.T, a spec.Algorithm, seed uint64) tuned {
 	r, p := rand.New(rand.NewPCG(seed, 0)), a.Protocol
 	setup := fmt.Sprintf("seed %d\nnodes %d\nclients 4\n", seed, 3+r.IntN(3))
 	if p.Quorum.OverlapRule != "" {

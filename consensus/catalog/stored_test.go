@@ -16,6 +16,7 @@ import (
 	"parley/consensus/record"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // A few bytes on a disk of the setup must not stand for a million entries, or for statements that nobody has made.
@@ -113,9 +114,9 @@ func allocated(f func()) uint64 {
 // The log editor and printed scripts decode disks, and must be able to encode the result again.
 func TestDecodedDisksCanBeEncoded(t *testing.T) {
 	for _, a := range catalog.Algorithms() {
-		entry := consensus.Entry{Term: consensus.BallotsPerRound + 1, Client: consensus.ClientFirst, Seq: 1, Command: []byte("set x 1")}
-		disk, err := a.EncodeDisk(consensus.Disk{Term: entry.Term, Log: []consensus.Entry{entry}})
-		if err != nil || a.Protocol.Store != consensus.StoreLog {
+		entry := consensus.Entry{Term: spec.BallotsPerRound + 1, Client: consensus.ClientFirst, Seq: 1, Command: []byte("set x 1")}
+		disk, err := a.EncodeDisk(spec.Disk{Term: entry.Term, Log: []consensus.Entry{entry}})
+		if err != nil || a.Protocol.Store != spec.StoreLog {
 			continue
 		}
 		if again, err := a.EncodeDisk(catalog.Known().DecodeDisk(a.Protocol.Name, disk)); string(again) != string(disk) {

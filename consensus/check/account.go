@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Account follows the confirmed writes of any algorithm, and reports each change of a [trace.Fate] as a trace.Account event.
@@ -14,7 +15,7 @@ import (
 // on its disk. An entry that the state machine has skipped does not count, nor does a hint that its replica would ignore.
 // A write is
 //
-//   - missing if the latest leader is in office without it, but another node has it. With consensus.StoreSlots, that leader
+//   - missing if the latest leader is in office without it, but another node has it. With spec.StoreSlots, that leader
 //     must also have executed its slot. It stays missing while there is no leader.
 //   - uncertain if no node has it, but there may be a copy that the trace does not show; see mayBeHidden.
 //   - lost if there is no copy at all.
@@ -32,7 +33,7 @@ type Account struct {
 	Invariants trace.Watcher
 
 	reporter
-	protocol *consensus.Protocol
+	protocol *spec.Protocol
 	machine  consensus.MachineType
 	now      moment
 	time     consensus.Time
@@ -84,7 +85,7 @@ type clientWrite struct {
 	part, expiresWith      partID
 	previous               writeID         // the last write to the same part that began before it
 	index                  consensus.Index // where it was first applied or, until then, last stored
-	timestamp              consensus.Term  // with consensus.TermTimestamp
+	timestamp              consensus.Term  // with spec.TermTimestamp
 	lastHolder             consensus.NodeID
 	failures               uint8 // how many copies crashes and wipes have destroyed
 	fate                   trace.Fate
@@ -127,7 +128,7 @@ type lossExplainer interface {
 }
 
 // NewAccount returns an Account for a run of the protocol and the machine with the given number of nodes.
-func NewAccount(p *consensus.Protocol, m consensus.MachineType, nodeCount int, invariants trace.Watcher) *Account {
+func NewAccount(p *spec.Protocol, m consensus.MachineType, nodeCount int, invariants trace.Watcher) *Account {
 	return &Account{
 		Invariants: invariants, reporter: reporter{invariants: p.Invariants}, protocol: p, machine: m,
 		nodes: make([]holder, max(0, min(nodeCount, consensus.NodesMax))), parts: map[uint64]partID{}, vectorOwner: new(owner),
@@ -176,9 +177,9 @@ func (a *Account) ObserveResponse(response trace.Event, result []byte) {
 }
 
 // ConfirmsChange reports whether the response to a write confirms something that the cluster could lose.
-func ConfirmsChange(p *consensus.Protocol, change consensus.Change, response string) bool {
+func ConfirmsChange(p *spec.Protocol, change consensus.Change, response string) bool {
 	// A register that names a request holds the value of its key, whatever the response says.
-	return p.Store == consensus.StoreRegisters || change.IsConfirmedBy != nil && change.IsConfirmedBy(response)
+	return p.Store == spec.StoreRegisters || change.IsConfirmedBy != nil && change.IsConfirmedBy(response)
 }
 
 // ObserveDiskLoss notes that a node is about to lose its disk. A running node crashes first, but flushing would not have
@@ -191,7 +192,7 @@ func (a *Account) ObserveDiskLoss(id consensus.NodeID) {
 	}
 }
 
-func (a *Account) hasRegisters() bool { return a.protocol.Store == consensus.StoreRegisters }
+func (a *Account) hasRegisters() bool { return a.protocol.Store == spec.StoreRegisters }
 
 // partNamed returns the ID of a part, which may be new.
 func (a *Account) partNamed(name string) partID {
@@ -338,7 +339,7 @@ func (a *Account) appointee() consensus.NodeID {
 // not order leaders, the last to be promoted. A deposed leader that restarts in its old role has not been promoted.
 func (a *Account) followRole(id consensus.NodeID, n *holder) bool {
 	p := a.protocol
-	if p.Leadership == consensus.LeaderNone || p.Leadership == consensus.LeaderRotating || !p.HasDuty(id, consensus.Leads) {
+	if p.Leadership == spec.LeaderNone || p.Leadership == spec.LeaderRotating || !p.HasDuty(id, spec.Leads) {
 		return false
 	}
 	mayBeLatest := !n.isStarting || a.leader == id || a.leader == consensus.None
@@ -468,7 +469,7 @@ func (a *Account) fateOfLasting(w *clientWrite) (trace.Fate, changeSet) {
 // fateOfHeld is fateOf for a write that some node has, but not the latest leader.
 func (a *Account) fateOfHeld(w *clientWrite) (trace.Fate, changeSet) {
 	leader := a.node(a.leader)
-	isServing := leader != nil && leader.isLeader && (a.protocol.Store != consensus.StoreSlots || leader.applied >= w.index)
+	isServing := leader != nil && leader.isLeader && (a.protocol.Store != spec.StoreSlots || leader.applied >= w.index)
 	switch {
 	case !isServing && w.fate != trace.FateMissing:
 		return trace.FateConfirmed, 0

@@ -5,9 +5,10 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
-// Appends checks replicas that may differ; see consensus.Protocol.AllowsDuplicates. A replica is current if its term is at
+// Appends checks replicas that may differ; see spec.Protocol.AllowsDuplicates. A replica is current if its term is at
 // least that of the node that appoints leaders. Node, Peer, Term and A to D are fields of the reported event:
 //
 //   - At Least Once: Node is up and current, but lacks request B of Peer, which was chosen at index A, or offset C. If D is 1,
@@ -19,7 +20,7 @@ import (
 // A node that starts, or replaces its replica, must note its entries before its term.
 type Appends struct {
 	reporter
-	protocol *consensus.Protocol
+	protocol *spec.Protocol
 	syntax   RecordSyntax
 
 	nodes   []appendReplica // by NodeID-1
@@ -30,7 +31,7 @@ type Appends struct {
 	commands     [consensus.ClientsMax]vector[uint32, uint32] // their hashes, by client and request number
 	lastCommands [consensus.ClientsMax]string
 	records      vector[uint32, *submittedRecord] // a hash table
-	wrongReply   consensus.InvariantKind          // what the next Response violates, or ""
+	wrongReply   spec.InvariantKind               // what the next Response violates, or ""
 
 	entryNoteCount uint32
 	vectorOwner    *owner
@@ -63,7 +64,7 @@ const responseVariant = 1
 
 // NewAppends returns an Appends for a run of the protocol with the given number of nodes. If syntax is nil, it checks
 // only the replicas, and not the responses.
-func NewAppends(p *consensus.Protocol, nodeCount int, syntax RecordSyntax) *Appends {
+func NewAppends(p *spec.Protocol, nodeCount int, syntax RecordSyntax) *Appends {
 	return &Appends{
 		reporter: reporter{invariants: p.Invariants}, protocol: p, syntax: syntax,
 		nodes: make([]appendReplica, max(0, min(nodeCount, consensus.NodesMax))), vectorOwner: new(owner),
@@ -93,10 +94,10 @@ func (c *Appends) observeText(e trace.Event, text string) {
 	case record != "":
 		offset, ok := c.syntax.Offset(text)
 		if chosen := c.chosen.get(consensus.Index(offset + 1)); !ok || chosen.client != e.Node || chosen.seq != e.Seq() {
-			c.wrongReply = consensus.AtLeastOnce
+			c.wrongReply = spec.AtLeastOnce
 		}
 	case slices.ContainsFunc(c.syntax.Records(text), c.isInvented):
-		c.wrongReply = consensus.Validity
+		c.wrongReply = spec.Validity
 	}
 }
 
@@ -146,7 +147,7 @@ func (c *Appends) Observe(e *trace.Event, out func(trace.Event)) {
 		if roleLeads(c.protocol.Roles, e.Role()) && n.term <= IndexMax {
 			leader := c.leaders.writable(c.vectorOwner, n.term)
 			if *leader != consensus.None && *leader != e.Node {
-				c.reportOnce(consensus.ElectionSafety, violationKey{term: n.term}, trace.Event{Node: e.Node, Peer: *leader, Term: n.term}, out)
+				c.reportOnce(spec.ElectionSafety, violationKey{term: n.term}, trace.Event{Node: e.Node, Peer: *leader, Term: n.term}, out)
 			}
 			*leader = e.Node
 		}
@@ -156,7 +157,7 @@ func (c *Appends) Observe(e *trace.Event, out func(trace.Event)) {
 func (c *Appends) isCurrent(n *appendReplica) bool { return n.term >= max(c.term, 1) }
 
 func (c *Appends) setTerm(n *appendReplica, e *trace.Event, out func(trace.Event)) {
-	if !c.protocol.HasDuty(e.Node, consensus.Stores) {
+	if !c.protocol.HasDuty(e.Node, spec.Stores) {
 		c.term = max(c.term, e.Term) // Wiping its disk makes no replica current.
 		return
 	}
@@ -175,7 +176,7 @@ func (c *Appends) setEntry(n *appendReplica, e *trace.Event, out func(trace.Even
 	*n.log.writable(c.vectorOwner, i), n.lastIndex = entryOf(e), max(n.lastIndex, i)
 	isSubmitted := e.Peer.IsClient() && c.commands[e.Peer-consensus.ClientFirst].get(e.Seq()) == e.ValueHash()
 	if e.Peer != consensus.None && !isSubmitted {
-		c.reportOnce(consensus.Validity, violationKey{index: i}, trace.Event{Node: e.Node, A: uint32(i), C: uint32(i - 1)}, out)
+		c.reportOnce(spec.Validity, violationKey{index: i}, trace.Event{Node: e.Node, A: uint32(i), C: uint32(i - 1)}, out)
 	}
 	c.checkPlace(e.Node, i, out)
 }
@@ -184,7 +185,7 @@ func (c *Appends) setEntry(n *appendReplica, e *trace.Event, out func(trace.Even
 func (c *Appends) checkPlace(id consensus.NodeID, i consensus.Index, out func(trace.Event)) {
 	if n, want := &c.nodes[id-1], c.chosen.get(i); c.isCurrent(n) && want != (entry{}) && n.log.get(i) != want {
 		v := trace.Event{Node: id, Peer: want.client, A: uint32(i), B: want.seq, C: uint32(i - 1)}
-		c.reportOnce(consensus.AtLeastOnce, violationKey{node: id, term: n.term}, v, out)
+		c.reportOnce(spec.AtLeastOnce, violationKey{node: id, term: n.term}, v, out)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"parley/consensus/check"
 	"parley/consensus/machine/chunk"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/consensus/systems/gfs"
 )
 
@@ -27,23 +28,23 @@ func TestAppends(t *testing.T) {
 	for name, c := range map[string]struct {
 		events []trace.Event
 		result string
-		want   consensus.InvariantKind
+		want   spec.InvariantKind
 	}{
 		"the right offset":              {[]trace.Event{response}, "offset 1", ""},
-		"the offset of a failed append": {[]trace.Event{response}, "offset 0", consensus.AtLeastOnce},
-		"confirmed too early":           {[]trace.Event{{Kind: trace.Chosen, Node: 2, A: 1}}, "", consensus.AtLeastOnce},
+		"the offset of a failed append": {[]trace.Event{response}, "offset 0", spec.AtLeastOnce},
+		"confirmed too early":           {[]trace.Event{{Kind: trace.Chosen, Node: 2, A: 1}}, "", spec.AtLeastOnce},
 		"a complete copy":               {[]trace.Event{x(4, 2), version(4, 3)}, "", ""},
-		"a copy at another offset":      {[]trace.Event{x(4, 1), version(4, 3)}, "", consensus.AtLeastOnce},
-		"a gap over the record":         {[]trace.Event{{Kind: trace.Entry, Node: 3, Term: 2, A: 2}}, "", consensus.AtLeastOnce},
-		"a current replica is cut":      {[]trace.Event{truncation}, "", consensus.AtLeastOnce},
+		"a copy at another offset":      {[]trace.Event{x(4, 1), version(4, 3)}, "", spec.AtLeastOnce},
+		"a gap over the record":         {[]trace.Event{{Kind: trace.Entry, Node: 3, Term: 2, A: 2}}, "", spec.AtLeastOnce},
+		"a current replica is cut":      {[]trace.Event{truncation}, "", spec.AtLeastOnce},
 		"a stale replica is cut":        {[]trace.Event{version(1, 3), truncation}, "", ""},
-		"a forged record":               {[]trace.Event{{Kind: trace.Entry, Node: 3, Peer: c1, A: 3, B: 1, C: 7}}, "", consensus.Validity},
-		"a second primary":              {[]trace.Event{role(3, gfs.Primary)}, "", consensus.ElectionSafety},
+		"a forged record":               {[]trace.Event{{Kind: trace.Entry, Node: 3, Peer: c1, A: 3, B: 1, C: 7}}, "", spec.Validity},
+		"a second primary":              {[]trace.Event{role(3, gfs.Primary)}, "", spec.ElectionSafety},
 	} {
 		p := gfs.Algorithm().Protocol
 		a := check.NewAccount(p, chunk.Type(), 4, check.NewAppends(p, 4, chunk.Syntax{}))
 		a.ObserveCommand(invoke(1), command)
-		var got consensus.InvariantKind
+		var got spec.InvariantKind
 		for _, e := range append(start, c.events...) {
 			if e.Kind == trace.Response {
 				a.ObserveResponse(e, []byte(c.result))

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Appointments tells who the latest leader is under Protocol.ElectsAppointer. Roles cannot tell: a deposed primary keeps
@@ -21,8 +22,8 @@ type appointment struct {
 }
 
 // Observe takes the next event of a run of the protocol.
-func (a *Appointments) Observe(e *trace.Event, p *consensus.Protocol) {
-	if e.Kind == trace.Leader && p.ElectsAppointer() && p.HasDuty(e.Node, consensus.Elects) {
+func (a *Appointments) Observe(e *trace.Event, p *spec.Protocol) {
+	if e.Kind == trace.Leader && p.ElectsAppointer() && p.HasDuty(e.Node, spec.Elects) {
 		a.byElector = slices.DeleteFunc(slices.Clone(a.byElector), func(old appointment) bool { return old.elector == e.Node })
 		a.byElector = append(a.byElector, appointment{e.Node, e.Peer, e.Term})
 	}

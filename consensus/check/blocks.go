@@ -7,9 +7,10 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
-// Blocks checks an algorithm that tolerates Byzantine nodes (consensus.ByzantineInfo) after every event. It does not
+// Blocks checks an algorithm that tolerates Byzantine nodes (spec.ByzantineInfo) after every event. It does not
 // check the decisions of a node that has lied or has lost its disk. Node, Peer, Term, A and B are fields of the
 // reported event.
 //
@@ -26,7 +27,7 @@ import (
 type Blocks struct {
 	reporter
 	nodeCount                   int
-	statementRule, decisionRule consensus.RuleNumber // see consensus.ByzantineInfo
+	statementRule, decisionRule consensus.RuleNumber // see spec.ByzantineInfo
 
 	faultyNodes     consensus.NodeSet // the nodes that have lied or have lost their disk
 	rulesEverOff    consensus.RuleSet
@@ -54,7 +55,7 @@ type vote struct {
 }
 
 // NewBlocks returns a Blocks for a run of the protocol with the given number of nodes.
-func NewBlocks(p *consensus.Protocol, nodeCount int) *Blocks {
+func NewBlocks(p *spec.Protocol, nodeCount int) *Blocks {
 	b := &Blocks{reporter: reporter{invariants: p.Invariants}, nodeCount: nodeCount, vectorOwner: new(owner)}
 	b.statementRule, _ = p.Rule(p.Byzantine.StatementRule)
 	b.decisionRule, _ = p.Rule(p.Byzantine.DecisionRule)
@@ -83,7 +84,7 @@ func (b *Blocks) Observe(e *trace.Event, out func(trace.Event)) {
 
 // makesFaulty reports whether the event shows that its node lies or has lost its disk.
 func makesFaulty(e *trace.Event) bool {
-	startsLying := e.Kind == trace.Byzantine && e.Lie() != consensus.Honest
+	startsLying := e.Kind == trace.Byzantine && e.Lie() != spec.Honest
 	return startsLying || e.Kind == trace.Lie || e.Kind == trace.Wipe
 }
 
@@ -91,7 +92,7 @@ func makesFaulty(e *trace.Event) bool {
 func (b *Blocks) checkValidity(e *trace.Event, out func(trace.Event)) {
 	if client, seq := e.Peer, e.Seq(); !client.SendsCommands() || seq > b.lastSeqByClient[client-consensus.ClientFirst] {
 		b.reportedValidity = true
-		b.report(consensus.Validity, trace.Event{Node: e.Node, A: uint32(e.Index())}, out)
+		b.report(spec.Validity, trace.Event{Node: e.Node, A: uint32(e.Index())}, out)
 	}
 }
 
@@ -99,23 +100,23 @@ func (b *Blocks) checkValidity(e *trace.Event, out func(trace.Event)) {
 // because the Byzantine node may have sent another vote.
 func (b *Blocks) recordVote(e *trace.Event) {
 	statement, signer := e.Outcome(), e.Signer()
-	if statement == consensus.Proposal || signer == e.Node && b.faultyNodes.Has(signer) {
+	if statement == spec.Proposal || signer == e.Node && b.faultyNodes.Has(signer) {
 		return
 	}
-	isPrecommit := statement == consensus.Precommit || statement == consensus.PrecommitNil
+	isPrecommit := statement == spec.Precommit || statement == spec.PrecommitNil
 	*b.votes.writable(b.vectorOwner, b.voteCount) = vote{e.Term, e.ValueHash(), signer, isPrecommit}
 	b.voteCount++
 }
 
 // checkAgreement compares a decision with the first one at its height.
 func (b *Blocks) checkAgreement(e *trace.Event, out func(trace.Event)) {
-	height, value := uint32(e.Term/consensus.RoundsPerHeight), e.ValueHash()
+	height, value := uint32(e.Term/spec.RoundsPerHeight), e.ValueHash()
 	switch first := b.decisions.get(height); {
 	case first.node == consensus.None:
 		*b.decisions.writable(b.vectorOwner, height) = decision{value, e.Node}
 	case first.value != value && !b.reportedAgreement:
 		b.reportedAgreement = true
-		b.report(consensus.Agreement, trace.Event{Node: e.Node, Peer: first.node, Term: e.Term, A: uint32(e.Index()), B: height}, out)
+		b.report(spec.Agreement, trace.Event{Node: e.Node, Peer: first.node, Term: e.Term, A: uint32(e.Index()), B: height}, out)
 		b.reportGuilty(height, out)
 	}
 }
@@ -124,7 +125,7 @@ func (b *Blocks) checkAgreement(e *trace.Event, out func(trace.Event)) {
 func (b *Blocks) reportGuilty(height uint32, out func(trace.Event)) {
 	distinct := map[vote]bool{}
 	b.votes.each(func(_ uint32, v vote) {
-		if uint32(v.term/consensus.RoundsPerHeight) == height {
+		if uint32(v.term/spec.RoundsPerHeight) == height {
 			distinct[v] = true
 		}
 	})
@@ -133,10 +134,10 @@ func (b *Blocks) reportGuilty(height uint32, out func(trace.Event)) {
 	for id := consensus.NodeID(1); int(id) <= b.nodeCount; id++ {
 		nodeVotes := slices.DeleteFunc(slices.Clone(votes), func(v vote) bool { return v.signer != id })
 		if term, found := findDoubleVote(nodeVotes); found {
-			b.report(consensus.OneVote, trace.Event{Node: id, Term: term}, out)
+			b.report(spec.OneVote, trace.Event{Node: id, Term: term}, out)
 		} else if lock, term, found := findBrokenLock(nodeVotes, quorumRounds); found && b.rulesEverOff == 0 {
 			// Only with all rules on does a broken lock prove guilt. Otherwise honest nodes can break a lock too.
-			b.report(consensus.LockRespected, trace.Event{Node: id, Term: term, A: uint32(lock)}, out)
+			b.report(spec.LockRespected, trace.Event{Node: id, Term: term, A: uint32(lock)}, out)
 		}
 	}
 }
@@ -187,7 +188,7 @@ func (b *Blocks) prevoteQuorumRounds(votes []vote) map[uint32][]consensus.Term {
 	for _, v := range votes {
 		v.signer = consensus.None // Count the equal votes of all signers together.
 		counts[v]++
-		if !v.isPrecommit && counts[v] == consensus.TwoThirds(b.nodeCount) {
+		if !v.isPrecommit && counts[v] == spec.TwoThirds(b.nodeCount) {
 			rounds[v.value] = append(rounds[v.value], v.term)
 		}
 	}

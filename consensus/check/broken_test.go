@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/check"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // The words of these stories: what a node notes.
@@ -66,9 +67,9 @@ func withSet(kind trace.Kind, id consensus.NodeID, sub uint8, set ...consensus.N
 // Each invariant is reported when it breaks, with the nodes, the term and the index.
 // Similar correct stories are not reported.
 func TestEachInvariantBreaks(t *testing.T) {
-	violation := func(id consensus.InvariantKind, v trace.Event) trace.Event {
+	violation := func(id spec.InvariantKind, v trace.Event) trace.Event {
 		v.Kind = trace.Violation
-		v.Sub = uint8(slices.IndexFunc(protocol.Invariants, func(i consensus.Invariant) bool { return i.Kind == id }))
+		v.Sub = uint8(slices.IndexFunc(protocol.Invariants, func(i spec.Invariant) bool { return i.Kind == id }))
 		return v
 	}
 	committed := story(elected(1, 2), entry(1, 1, 2, 7), entry(2, 1, 2, 7), note(trace.Commit, 1, 1))
@@ -78,52 +79,52 @@ func TestEachInvariantBreaks(t *testing.T) {
 		want  []trace.Event // T is the last event's
 	}{
 		{"two leaders of a term", story(elected(1, 2), elected(2, 2)),
-			[]trace.Event{violation(consensus.ElectionSafety, trace.Event{Node: 2, Peer: 1, Term: 2})}},
+			[]trace.Event{violation(spec.ElectionSafety, trace.Event{Node: 2, Peer: 1, Term: 2})}},
 		{"two leaders of a term, long after", story(elected(1, 2), elected(3, 5), elected(2, 2)),
-			[]trace.Event{violation(consensus.ElectionSafety, trace.Event{Node: 2, Peer: 1, Term: 2})}},
+			[]trace.Event{violation(spec.ElectionSafety, trace.Event{Node: 2, Peer: 1, Term: 2})}},
 		{"a leader that takes another's term without stepping down", story(elected(1, 2), elected(2, 3), term(1, 3)),
-			[]trace.Event{violation(consensus.ElectionSafety, trace.Event{Node: 1, Peer: 2, Term: 3})}},
+			[]trace.Event{violation(spec.ElectionSafety, trace.Event{Node: 1, Peer: 2, Term: 3})}},
 		{"leaders of two terms", story(elected(1, 2), elected(2, 3)), nil},
 		{"a leader of an older term elected late", story(elected(1, 3), elected(2, 2)), nil},
 		{"a leader elected again", story(elected(1, 2), note(trace.Crash, 1, 0), note(trace.Boot, 1, 0), term(1, 2), role(1, leader)), nil},
 		{"a leader that steps down and takes another's term", story(elected(1, 2), elected(2, 3), role(1, follower), term(1, 3)), nil},
 
 		{"a leader removes its entry", story(elected(1, 2), entry(1, 1, 2, 7), entry(1, 2, 2, 8), note(trace.Truncate, 1, 2)),
-			[]trace.Event{violation(consensus.LeaderAppendOnly, trace.Event{Node: 1, Term: 2, A: 2})}},
+			[]trace.Event{violation(spec.LeaderAppendOnly, trace.Event{Node: 1, Term: 2, A: 2})}},
 		{"a leader overwrites its entry", story(elected(1, 2), entry(1, 1, 2, 7), entry(1, 2, 2, 8), entry(1, 1, 2, 9)),
-			[]trace.Event{violation(consensus.LeaderAppendOnly, trace.Event{Node: 1, Term: 2, A: 1})}},
+			[]trace.Event{violation(spec.LeaderAppendOnly, trace.Event{Node: 1, Term: 2, A: 1})}},
 		{"a leader notes an entry again", story(elected(1, 2), entry(1, 1, 2, 7), entry(1, 1, 2, 7), note(trace.Truncate, 1, 2)), nil},
 		{"a follower removes its entry", story(elected(1, 2), entry(1, 1, 2, 7), role(1, follower), note(trace.Truncate, 1, 1)), nil},
 
 		{"one place, two commands", story(entry(1, 1, 2, 7), entry(2, 1, 2, 8)),
-			[]trace.Event{violation(consensus.LogMatching, trace.Event{Node: 2, Peer: 1, Term: 2, A: 1})}},
+			[]trace.Event{violation(spec.LogMatching, trace.Event{Node: 2, Peer: 1, Term: 2, A: 1})}},
 		{"equal entries after different ones", story(entry(1, 1, 1, 7), entry(2, 1, 2, 7), entry(1, 2, 3, 7), entry(2, 2, 3, 7)),
-			[]trace.Event{violation(consensus.LogMatching, trace.Event{Node: 2, Peer: 1, Term: 3, A: 2})}},
+			[]trace.Event{violation(spec.LogMatching, trace.Event{Node: 2, Peer: 1, Term: 3, A: 2})}},
 		{"an earlier entry changes, and what followed it is gone", story(entry(1, 1, 1, 7), entry(2, 1, 1, 7), entry(1, 2, 3, 7), entry(2, 2, 3, 7), entry(2, 1, 2, 7)), nil},
 		{"different terms at one place", story(entry(1, 1, 1, 7), entry(2, 1, 2, 8), entry(3, 1, 1, 7), entry(4, 1, 2, 8)), nil},
 		{"another command after the first is gone", story(entry(1, 1, 2, 7), note(trace.Truncate, 1, 1), entry(2, 1, 2, 8)), nil},
 		{"another command after a restart without it", story(entry(1, 1, 2, 7), note(trace.Boot, 1, 0), entry(2, 1, 2, 8)), nil},
 		{"one place, two commands, after a restart with it", story(entry(1, 1, 2, 7), note(trace.Boot, 1, 0), entry(1, 1, 2, 7), entry(2, 1, 2, 8)),
-			[]trace.Event{violation(consensus.LogMatching, trace.Event{Node: 2, Peer: 1, Term: 2, A: 1})}},
+			[]trace.Event{violation(spec.LogMatching, trace.Event{Node: 2, Peer: 1, Term: 2, A: 1})}},
 
 		{"a leader without what was committed", story(committed, elected(3, 4)),
-			[]trace.Event{violation(consensus.LeaderCompleteness, trace.Event{Node: 3, Peer: 1, Term: 4, A: 1, B: 2})}},
+			[]trace.Event{violation(spec.LeaderCompleteness, trace.Event{Node: 3, Peer: 1, Term: 4, A: 1, B: 2})}},
 		{"a leader with something else there", story(committed, entry(3, 1, 3, 9), elected(3, 4)),
-			[]trace.Event{violation(consensus.LeaderCompleteness, trace.Event{Node: 3, Peer: 1, Term: 4, A: 1, B: 2})}},
+			[]trace.Event{violation(spec.LeaderCompleteness, trace.Event{Node: 3, Peer: 1, Term: 4, A: 1, B: 2})}},
 		{"committed late, under a later leader without it", story(entry(1, 1, 2, 7), elected(1, 2), elected(3, 4), note(trace.Commit, 1, 1)),
-			[]trace.Event{violation(consensus.LeaderCompleteness, trace.Event{Node: 3, Peer: 1, Term: 4, A: 1, B: 2})}},
+			[]trace.Event{violation(spec.LeaderCompleteness, trace.Event{Node: 3, Peer: 1, Term: 4, A: 1, B: 2})}},
 		{"a leader with what was committed", story(committed, elected(2, 4)), nil},
 		{"a leader of an older term without it", story(committed, elected(3, 1)), nil},
 		{"known in a later term, committed in an earlier one", story(entry(1, 1, 2, 7), entry(2, 1, 2, 7), term(1, 2), term(2, 9), note(trace.Commit, 2, 1), elected(3, 8)), nil},
 		{"and then known to have been", story(entry(1, 1, 2, 7), entry(2, 1, 2, 7), term(1, 2), term(2, 9), note(trace.Commit, 2, 1), elected(3, 8), note(trace.Commit, 1, 1)),
-			[]trace.Event{violation(consensus.LeaderCompleteness, trace.Event{Node: 3, Peer: 1, Term: 8, A: 1, B: 2})}},
+			[]trace.Event{violation(spec.LeaderCompleteness, trace.Event{Node: 3, Peer: 1, Term: 8, A: 1, B: 2})}},
 
 		{"two entries applied at one place", story(nodeEntry(1, 1, 2, 7), nodeEntry(2, 1, 3, 8)),
-			[]trace.Event{violation(consensus.StateMachineSafety, trace.Event{Node: 2, Peer: 1, Term: 3, A: 1, B: 2})}},
+			[]trace.Event{violation(spec.StateMachineSafety, trace.Event{Node: 2, Peer: 1, Term: 3, A: 1, B: 2})}},
 		{"one command of two terms applied at one place", story(nodeEntry(1, 1, 2, 7), nodeEntry(2, 1, 3, 7)),
-			[]trace.Event{violation(consensus.StateMachineSafety, trace.Event{Node: 2, Peer: 1, Term: 3, A: 1, B: 2})}},
+			[]trace.Event{violation(spec.StateMachineSafety, trace.Event{Node: 2, Peer: 1, Term: 3, A: 1, B: 2})}},
 		{"another entry applied after a restart", story(nodeEntry(1, 1, 2, 7), note(trace.Boot, 1, 0), nodeEntry(1, 1, 3, 8)),
-			[]trace.Event{violation(consensus.StateMachineSafety, trace.Event{Node: 1, Peer: 1, Term: 3, A: 1, B: 2})}},
+			[]trace.Event{violation(spec.StateMachineSafety, trace.Event{Node: 1, Peer: 1, Term: 3, A: 1, B: 2})}},
 		{"one entry applied everywhere, and again", story(nodeEntry(1, 1, 2, 7), nodeEntry(2, 1, 2, 7), note(trace.Boot, 1, 0), nodeEntry(1, 1, 2, 7)), nil},
 	} {
 		for i := range c.want {
@@ -144,7 +145,7 @@ func TestEachInvariantBreaks(t *testing.T) {
 
 // A node that has noted a configuration needs a quorum of it to be elected and to commit.
 func TestQuorumsOfAConfiguration(t *testing.T) {
-	p := guaranteeing(consensus.QuorumInForce)
+	p := guaranteeing(spec.QuorumInForce)
 	voters, joint := withSet(trace.Members, 1, 0, 1, 2, 3), withSet(trace.Members, 1, 1, 4)
 	votes := func(set ...consensus.NodeID) trace.Event { return withSet(trace.Tally, 1, 0, set...) }
 	leads, commits := story(voters, votes(1, 2), elected(1, 2), entry(1, 1, 2, 7)), note(trace.Commit, 1, 1)
@@ -169,7 +170,7 @@ func TestQuorumsOfAConfiguration(t *testing.T) {
 
 // The checks also cover new nodes and plugins. Equal faults of different nodes, terms or indexes are each told.
 func TestWhoIsReported(t *testing.T) {
-	p := guaranteeing(consensus.NoTrap, consensus.ElectionSafety, consensus.StateMachineSafety, consensus.LeaderCompleteness)
+	p := guaranteeing(spec.NoTrap, spec.ElectionSafety, spec.StateMachineSafety, spec.LeaderCompleteness)
 	trap := func(id consensus.NodeID) trace.Event {
 		return trace.Event{Kind: trace.Crash, Node: id, Sub: trace.CrashTrapped}
 	}
@@ -210,7 +211,7 @@ func TestViolationsAreReportedOnce(t *testing.T) {
 		nodeEntry(1, 1, 2, 7), nodeEntry(2, 1, 3, 8), nodeEntry(3, 1, 4, 9),
 	)
 	c := check.New(&protocol, nodes)
-	count := map[consensus.InvariantKind]int{}
+	count := map[spec.InvariantKind]int{}
 	for i := range again {
 		c.Observe(&again[i], func(v trace.Event) { count[invariantOf(&v)]++ })
 	}
@@ -218,7 +219,7 @@ func TestViolationsAreReportedOnce(t *testing.T) {
 	for i := range again[6:] {
 		d.Observe(&again[6+i], func(v trace.Event) { t.Errorf("again: %s", trace.Print(&v, &protocol, nil)) })
 	}
-	for _, id := range []consensus.InvariantKind{consensus.ElectionSafety, consensus.LeaderAppendOnly, consensus.LogMatching, consensus.StateMachineSafety} {
+	for _, id := range []spec.InvariantKind{spec.ElectionSafety, spec.LeaderAppendOnly, spec.LogMatching, spec.StateMachineSafety} {
 		if count[id] != 1 {
 			t.Errorf("%s was reported %d times", id, count[id])
 		}
@@ -242,11 +243,11 @@ func TestReportsAreBounded(t *testing.T) {
 // Only the invariants that a protocol lists are checked.
 func TestOnlyWhatAProtocolGuaranteesIsChecked(t *testing.T) {
 	broken := story(elected(1, 2), elected(2, 2), nodeEntry(1, 1, 2, 7), nodeEntry(2, 1, 3, 8))
-	for _, kinds := range [][]consensus.InvariantKind{
-		nil, {consensus.ElectionSafety}, {consensus.StateMachineSafety}, {consensus.ElectionSafety, consensus.StateMachineSafety},
+	for _, kinds := range [][]spec.InvariantKind{
+		nil, {spec.ElectionSafety}, {spec.StateMachineSafety}, {spec.ElectionSafety, spec.StateMachineSafety},
 	} {
 		p := *guaranteeing(kinds...)
-		var found []consensus.InvariantKind
+		var found []spec.InvariantKind
 		w := check.New(&p, nodes)
 		for i := range broken {
 			w.Observe(&broken[i], func(v trace.Event) { found = append(found, p.Invariants[v.Sub].Kind) })

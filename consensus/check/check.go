@@ -27,6 +27,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 const (
@@ -69,7 +70,7 @@ const (
 // each of them once.
 type Checker struct {
 	reporter
-	roles []consensus.RoleInfo
+	roles []spec.RoleInfo
 
 	nodes            []node // by NodeID-1
 	leaders          consensus.NodeSet
@@ -142,7 +143,7 @@ type nodeEntry struct {
 }
 
 // New returns a Checker for a run of the protocol with the given number of nodes.
-func New(p *consensus.Protocol, nodeCount int) *Checker {
+func New(p *spec.Protocol, nodeCount int) *Checker {
 	return &Checker{
 		reporter:        reporter{invariants: p.Invariants},
 		roles:           p.Roles,
@@ -200,7 +201,7 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 	case trace.Crash:
 		c.clearLeader(n, e.Node)
 		if e.IsTrap() {
-			c.reportOnce(consensus.NoTrap, violationKey{node: e.Node}, trace.Event{T: e.T, Node: e.Node}, out)
+			c.reportOnce(spec.NoTrap, violationKey{node: e.Node}, trace.Event{T: e.T, Node: e.Node}, out)
 		}
 	case trace.Compact:
 		if e.Index() > n.lastIndex && e.Index() <= IndexMax {
@@ -230,7 +231,7 @@ func (c *Checker) unshare() {
 }
 
 // roleLeads reports whether a node with that role is a leader.
-func roleLeads(roles []consensus.RoleInfo, role uint8) bool {
+func roleLeads(roles []spec.RoleInfo, role uint8) bool {
 	return int(role) < len(roles) && roles[role].IsLeader
 }
 

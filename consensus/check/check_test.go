@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/check"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
@@ -122,14 +123,14 @@ func anyStory(t *rapid.T) []trace.Event {
 // The Checker finds each broken invariant at the same event as the oracle, which looks at
 // all logs after every event. A copy from any moment finds the same.
 func TestCheckerAgreesWithTheOracle(t *testing.T) {
-	found := map[consensus.InvariantKind]int{}
+	found := map[spec.InvariantKind]int{}
 	none := 0
 	const stories = 4000 // they are short, and many prove nothing
 	proptest.Check(t, stories, func(t *rapid.T) {
 		story := anyStory(t)
 		o := newOracle(nodes)
 		c := check.New(&protocol, nodes)
-		broken := map[consensus.InvariantKind]int{}
+		broken := map[spec.InvariantKind]int{}
 		cut := rapid.IntRange(0, len(story)).Draw(t, "copy after")
 		for i := range story {
 			if i == cut {
@@ -184,7 +185,7 @@ func TestCheckerAgreesWithTheOracleInCorners(t *testing.T) {
 	for seed := range 6000 {
 		r := consensus.Rand(seed)
 		size, someKinds := 2+seed%2, kinds[:5+seed/2%7]
-		c, o, broken := check.New(&protocol, size), newOracle(size), map[consensus.InvariantKind]int{}
+		c, o, broken := check.New(&protocol, size), newOracle(size), map[spec.InvariantKind]int{}
 		var told []trace.Event
 		for id := consensus.NodeID(1); len(told) < 30 && len(broken) == 0; {
 			if r.Below(2) == 0 {

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Copies checks a primary that copies its log to backups without consensus. Node, Peer, A and B are fields of the
@@ -15,7 +16,7 @@ import (
 //   - At Most Once: Node carried out request B of Peer at index A, and had done so before.
 type Copies struct {
 	reporter
-	roles        []consensus.RoleInfo
+	roles        []spec.RoleInfo
 	nodes        []copyNode
 	replicas     consensus.NodeSet            // the nodes that have a log
 	requests     vector[uint32, requestState] // in the order in which they first appeared
@@ -49,9 +50,9 @@ type requestState struct {
 }
 
 // NewCopies returns a Copies for a run of the protocol with the given number of nodes.
-func NewCopies(p *consensus.Protocol, nodeCount int) *Copies {
+func NewCopies(p *spec.Protocol, nodeCount int) *Copies {
 	return &Copies{
-		reporter: reporter{invariants: p.Invariants}, roles: p.Roles, replicas: p.NodesWith(consensus.Stores, nodeCount, nil),
+		reporter: reporter{invariants: p.Invariants}, roles: p.Roles, replicas: p.NodesWith(spec.Stores, nodeCount, nil),
 		nodes: make([]copyNode, max(0, min(nodeCount, consensus.NodesMax))), vectorOwner: new(owner),
 	}
 }
@@ -112,7 +113,7 @@ func (c *Copies) handleApply(e *trace.Event, out func(trace.Event)) {
 		return
 	}
 	if state.appliedBy.Has(e.Node) {
-		c.report(consensus.AtMostOnce, trace.Event{Node: e.Node, Peer: e.Peer, A: uint32(e.Index()), B: e.Seq()}, out)
+		c.report(spec.AtMostOnce, trace.Event{Node: e.Node, Peer: e.Peer, A: uint32(e.Index()), B: e.Seq()}, out)
 	}
 	state.appliedBy.Add(e.Node)
 }
@@ -133,7 +134,7 @@ func (c *Copies) followPrimary(n *copyNode, e *trace.Event, out func(trace.Event
 	}
 	promotions := c.nodes[e.Peer-1].promotionCount
 	if n.isPrimary && n.lastPrimary == e.Peer && n.primaryPromotionCount == promotions {
-		c.report(consensus.NewestWins, trace.Event{Node: e.Node, Peer: e.Peer}, out)
+		c.report(spec.NewestWins, trace.Event{Node: e.Node, Peer: e.Peer}, out)
 	}
 	n.lastPrimary, n.primaryPromotionCount = e.Peer, promotions
 }
@@ -147,7 +148,7 @@ func (c *Copies) setRole(n *copyNode, e *trace.Event, out func(trace.Event)) {
 	if isPrimary {
 		n.promotionCount++
 		if other := slices.IndexFunc(c.nodes, func(m copyNode) bool { return m.isPrimary }); other >= 0 {
-			c.report(consensus.OnePrimary, trace.Event{Node: e.Node, Peer: consensus.NodeID(other + 1)}, out)
+			c.report(spec.OnePrimary, trace.Event{Node: e.Node, Peer: consensus.NodeID(other + 1)}, out)
 		}
 	}
 	n.isPrimary = isPrimary

@@ -7,11 +7,12 @@ import (
 	"parley/consensus"
 	"parley/consensus/check"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Three nodes copy the writes of C1, whose number as a node is 128. Request i is at index i.
 func TestCopiesFindsWhatIsBroken(t *testing.T) {
-	p := guaranteeing(consensus.AtMostOnce, consensus.NewestWins, consensus.OnePrimary)
+	p := guaranteeing(spec.AtMostOnce, spec.NewestWins, spec.OnePrimary)
 	has := func(i uint32, nodes ...consensus.NodeID) (events []trace.Event) {
 		for _, id := range nodes {
 			events = append(events, accepted(id, i, 1, i))
@@ -51,7 +52,7 @@ func TestCopiesFindsWhatIsBroken(t *testing.T) {
 // The disk of a script may have request numbers that are far apart.
 func TestSparseRequestNumbersCostLittle(t *testing.T) {
 	const entries = 1300
-	c := check.NewCopies(guaranteeing(consensus.AtMostOnce), 1)
+	c := check.NewCopies(guaranteeing(spec.AtMostOnce), 1)
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	for i := range uint32(entries) {

@@ -8,6 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // course is a course of events with the violations that it causes, see describe.
@@ -17,17 +18,17 @@ type course struct {
 }
 
 // guaranteeing returns the protocol of the tests with other invariants.
-func guaranteeing(invariants ...consensus.InvariantKind) *consensus.Protocol {
+func guaranteeing(invariants ...spec.InvariantKind) *spec.Protocol {
 	p := protocol
 	p.Invariants = nil
 	for _, kind := range invariants {
-		p.Invariants = append(p.Invariants, consensus.Invariant{ID: "test." + string(kind), Kind: kind})
+		p.Invariants = append(p.Invariants, spec.Invariant{ID: "test." + string(kind), Kind: kind})
 	}
 	return &p
 }
 
 // playCourses compares what a new watcher reports about each course with what it should report.
-func playCourses(t *testing.T, p *consensus.Protocol, newWatcher func() trace.Watcher, courses map[string]course) {
+func playCourses(t *testing.T, p *spec.Protocol, newWatcher func() trace.Watcher, courses map[string]course) {
 	t.Helper()
 	for name, c := range courses {
 		var got []string
@@ -41,7 +42,7 @@ func playCourses(t *testing.T, p *consensus.Protocol, newWatcher func() trace.Wa
 }
 
 // describe returns the invariant of a violation, its nodes, and its numbers that are not 0: "agreement N2 N1 A=5".
-func describe(p *consensus.Protocol, v trace.Event) string {
+func describe(p *spec.Protocol, v trace.Event) string {
 	_, text, _ := strings.Cut(p.Invariants[v.Sub].ID, ".")
 	text += " " + v.Node.String()
 	if v.Peer != consensus.None {

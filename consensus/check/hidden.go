@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // hidingPlaces are where a node can have a write without having noted it.
@@ -36,7 +37,7 @@ type flight struct {
 	term       consensus.Term
 	request    attempt // if it is from a client
 	from       consensus.NodeID
-	payload    consensus.PayloadKind
+	payload    spec.PayloadKind
 	hasPayload bool
 }
 
@@ -90,7 +91,7 @@ func (a *Account) observeMessage(e *trace.Event) {
 		if n.input = a.flights.take(e.ID); n.input.hasPayload {
 			n.gotPayloadAt = a.now
 		}
-		if a.protocol.Leadership == consensus.LeaderNone && n.input.from.IsClient() {
+		if a.protocol.Leadership == spec.LeaderNone && n.input.from.IsClient() {
 			a.takeRequest(e.Node, n)
 		}
 	}
@@ -130,11 +131,11 @@ func (a *Account) send(e *trace.Event) {
 	for i := range a.protocol.Messages {
 		if m := &a.protocol.Messages[i]; m.Kind == e.MessageKind() {
 			f.payload = m.Payload
-			f.hasPayload = f.hasPayload || m.Payload != 0 && m.Payload != consensus.PayloadEntries && m.Payload != consensus.PayloadVote
+			f.hasPayload = f.hasPayload || m.Payload != 0 && m.Payload != spec.PayloadEntries && m.Payload != spec.PayloadVote
 			break
 		}
 	}
-	f.hasPayload = f.hasPayload || a.protocol.Store == consensus.StoreBlocks // Gossip carries blocks without saying so.
+	f.hasPayload = f.hasPayload || a.protocol.Store == spec.StoreBlocks // Gossip carries blocks without saying so.
 	switch n := a.node(e.Node); {
 	case a.node(e.Peer) == nil:
 		return
@@ -143,7 +144,7 @@ func (a *Account) send(e *trace.Event) {
 	case n == nil:
 	case f.hasPayload:
 		n.sentPayloadAt = a.now
-	case e.Flags&consensus.FlagReply != 0 || e.Peer == n.follows || !a.protocol.HasDuty(e.Peer, consensus.Stores):
+	case e.Flags&consensus.FlagReply != 0 || e.Peer == n.follows || !a.protocol.HasDuty(e.Peer, spec.Stores):
 		return // It is not part of a stream of entries.
 	}
 	a.flights.list = append(a.flights.list, f)
@@ -151,7 +152,7 @@ func (a *Account) send(e *trace.Event) {
 
 // forget records that a message can have no further effect.
 func (a *Account) forget(f flight) {
-	if f.sentAt != 0 && (f.sentAt <= a.hiddenUntil || a.protocol.Store != consensus.StoreLog) {
+	if f.sentAt != 0 && (f.sentAt <= a.hiddenUntil || a.protocol.Store != spec.StoreLog) {
 		a.changes |= hidingPlaceGone
 	}
 }
@@ -195,7 +196,7 @@ func (a *Account) revealStep(n *holder) {
 // setCollecting records whether a node gathers replies. Votes for the leader of a log carry no values.
 func (a *Account) setCollecting(n *holder, isCollecting bool) {
 	switch {
-	case a.protocol.Store == consensus.StoreLog:
+	case a.protocol.Store == spec.StoreLog:
 	case isCollecting && n.collectingSince == 0:
 		n.collectingSince = a.now
 	case !isCollecting && n.collectingSince != 0:
@@ -210,7 +211,7 @@ func (a *Account) mayBeHidden(w *clientWrite) bool {
 	for i := range a.nodes {
 		n, hadIt := &a.nodes[i], w.formerHolders.Has(consensus.NodeID(i+1))
 		// A node keeps every proposed block, but notes only the one that it supports.
-		remembers := a.protocol.Store == consensus.StoreBlocks || n.collectingSince != 0 && n.collectingSince <= w.droppedAt || n.mayWriteBack(w)
+		remembers := a.protocol.Store == spec.StoreBlocks || n.collectingSince != 0 && n.collectingSince <= w.droppedAt || n.mayWriteBack(w)
 		mayHaveHeard := n.gotPayloadAt > w.beganAt
 		mayPropose := w.proposers.Has(consensus.NodeID(i+1)) && n.crashedAt < w.requestedAt
 		if remembers && mayHaveHeard || mayPropose || hadIt && (n.wasCutShort || n.diskLags) || a.mayBring(n.input, w) {
@@ -228,11 +229,11 @@ func (a *Account) mayBring(f flight, w *clientWrite) bool {
 		return false
 	case f.from.IsClient():
 		return f.from == w.client && f.request.seq == w.seq
-	case a.protocol.Store == consensus.StoreBlocks:
+	case a.protocol.Store == spec.StoreBlocks:
 		return f.hasPayload && w.beganAt <= f.sentAt
-	case a.protocol.TermFormat == consensus.TermTimestamp:
+	case a.protocol.TermFormat == spec.TermTimestamp:
 		return f.hasPayload && f.term == w.timestamp
-	case f.payload == consensus.PayloadRequest:
+	case f.payload == spec.PayloadRequest:
 		return w.beganAt <= f.sentAt && f.sentAt <= w.droppedAt
 	}
 	return f.sentAt <= w.droppedAt && w.formerHolders.Has(f.from) && a.node(f.from).sentPayloadAt > w.beganAt

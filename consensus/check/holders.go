@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // holder is what an Account knows about one node.
@@ -70,7 +71,7 @@ func (a *Account) observeNode(n *holder, e *trace.Event) {
 	case trace.Flush:
 		n.flushed = e.Index()
 	case trace.Apply:
-		if a.protocol.Leadership == consensus.LeaderNone {
+		if a.protocol.Leadership == spec.LeaderNone {
 			a.finishRequest(n, e)
 		}
 		a.apply(n, e)
@@ -93,7 +94,7 @@ func (a *Account) observeNode(n *holder, e *trace.Event) {
 		a.releaseOrphans(e.Node)
 		a.removeHints(e.Node, hint.isInMemory)
 		a.observeDisk(n, e)
-		if a.protocol.VolatileLog || !a.protocol.HasDuty(e.Node, consensus.Stores) {
+		if a.protocol.VolatileLog || !a.protocol.HasDuty(e.Node, spec.Stores) {
 			a.truncate(e.Node, n.flushed, true)
 		}
 	case trace.Wipe, trace.Removed:

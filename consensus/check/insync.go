@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // InSync checks a volatile log whose leader a controller appoints from the in-sync replicas. Node, Peer, Term, A and B
@@ -22,7 +23,7 @@ import (
 // after the last note of a step, so the order of notes within a step does not matter. A log must hold each request at most once.
 type InSync struct {
 	reporter
-	protocol *consensus.Protocol
+	protocol *spec.Protocol
 	options  []int64          // never changed in place
 	nodes    []replica        // by NodeID-1
 	stepping consensus.NodeID // the node whose latest notes have not been checked yet
@@ -56,14 +57,14 @@ type InSync struct {
 	vectorOwner    *owner
 }
 
-// LossCause says why the design allows a loss. It selects one of the consensus.Invariant.Variants.
+// LossCause says why the design allows a loss. It selects one of the spec.Invariant.Variants.
 type LossCause uint32
 
 // The causes of an allowed loss.
 const (
-	// LeaderOnlyAck means that the write was acknowledged under consensus.QuorumInfo.AcksOption, and was never committed.
+	// LeaderOnlyAck means that the write was acknowledged under spec.QuorumInfo.AcksOption, and was never committed.
 	LeaderOnlyAck LossCause = iota + 1
-	// UncleanElection means that consensus.QuorumInfo.UncleanOption let a replica lead that was not a candidate.
+	// UncleanElection means that spec.QuorumInfo.UncleanOption let a replica lead that was not a candidate.
 	UncleanElection
 	// PowerFailures means that a candidate has lost entries in a crash, and that at least as many candidates have shut down
 	// uncleanly as must be in sync. The others need not have lost anything: the controller cannot tell, so it trusts none.
@@ -73,11 +74,11 @@ const (
 )
 
 // invariant returns what a loss with this cause violates.
-func (c LossCause) invariant() consensus.InvariantKind {
+func (c LossCause) invariant() spec.InvariantKind {
 	if c == 0 {
-		return consensus.Durability
+		return spec.Durability
 	}
-	return consensus.UnprotectedWrites
+	return spec.UnprotectedWrites
 }
 
 // replica is the state of one node.
@@ -107,7 +108,7 @@ type write struct {
 }
 
 // NewInSync returns an InSync for a run of the protocol with the given number of nodes and initial settings.
-func NewInSync(p *consensus.Protocol, nodeCount int, settings consensus.Settings) *InSync {
+func NewInSync(p *spec.Protocol, nodeCount int, settings consensus.Settings) *InSync {
 	c := &InSync{
 		reporter: reporter{invariants: p.Invariants}, protocol: p, options: slices.Clone(settings.Options),
 		nodes: make([]replica, max(0, min(nodeCount, consensus.NodesMax))), vectorOwner: new(owner),
@@ -228,7 +229,7 @@ func (c *InSync) endStep(out func(trace.Event)) {
 // finishStep checks the cluster after a step of a node.
 func (c *InSync) finishStep(id consensus.NodeID, out func(trace.Event)) {
 	n := &c.nodes[id-1]
-	if !c.protocol.HasDuty(id, consensus.Stores) {
+	if !c.protocol.HasDuty(id, spec.Stores) {
 		isAppointment := c.epoch > 0 && n.term > c.epoch && n.leader != consensus.None
 		// A restarted replica can lose its eligibility and be appointed in the same step.
 		isClean := c.inSync.Has(n.leader) || c.candidates.Minus(c.restarted).Has(n.leader)
@@ -253,7 +254,7 @@ func (c *InSync) finishStep(id consensus.NodeID, out func(trace.Event)) {
 		c.commitUpTo(id, commit, out)
 	case n.isLeader && (commit > c.nodes[c.leader-1].lastIndex || n.log.get(commit) != c.nodes[c.leader-1].log.get(commit)):
 		loss := trace.Event{Node: c.leader, Term: c.leaderEpoch, A: uint32(commit - n.checkedCommit)}
-		c.reportOnce(consensus.UnprotectedWrites, violationKey{term: n.term}, loss, out)
+		c.reportOnce(spec.UnprotectedWrites, violationKey{term: n.term}, loss, out)
 	}
 	n.checkedCommit = commit
 	c.checkCandidates(out)
@@ -271,7 +272,7 @@ func (c *InSync) isComplete(n *replica) bool {
 func (c *InSync) commitUpTo(id consensus.NodeID, last consensus.Index, out func(trace.Event)) {
 	n := &c.nodes[id-1]
 	if !c.isComplete(n) && n.completeUpTo < last {
-		c.reportGap(consensus.WatermarkMatching, id, out)
+		c.reportGap(spec.WatermarkMatching, id, out)
 		return
 	}
 	for c.committedUpTo < last {
@@ -285,7 +286,7 @@ func (c *InSync) commitUpTo(id consensus.NodeID, last consensus.Index, out func(
 }
 
 // reportGap reports the first committed entry that a node lacks.
-func (c *InSync) reportGap(invariant consensus.InvariantKind, id consensus.NodeID, out func(trace.Event)) {
+func (c *InSync) reportGap(invariant spec.InvariantKind, id consensus.NodeID, out func(trace.Event)) {
 	offset := c.nodes[id-1].completeUpTo
 	c.reportOnce(invariant, violationKey{node: id, index: offset}, trace.Event{Node: id, B: uint32(offset)}, out)
 }
@@ -296,7 +297,7 @@ func (c *InSync) checkCandidates(out func(trace.Event)) {
 	for i := range c.nodes {
 		n, id := &c.nodes[i], consensus.NodeID(i+1)
 		if ignored := c.inSync.Minus(n.sets[consensus.AwaitedReplicas]); n.isLeader && n.term == c.epoch && ignored.Len() > 0 {
-			c.reportOnce(consensus.InSyncSuperset, violationKey{term: n.term}, trace.Event{Node: id, Peer: ignored.Members()[0], Term: n.term}, out)
+			c.reportOnce(spec.InSyncSuperset, violationKey{term: n.term}, trace.Event{Node: id, Peer: ignored.Members()[0], Term: n.term}, out)
 		}
 		switch {
 		case !c.candidates.Has(id), n.isRecovering && n.stoppedCleanly:
@@ -304,7 +305,7 @@ func (c *InSync) checkCandidates(out func(trace.Event)) {
 			c.restarted.Add(id)
 		case c.leaderEpoch < c.lossEpoch: // What is lost shows when the leader takes office.
 		case !c.isComplete(n):
-			c.reportGap(consensus.EligibleCompleteness, id, out)
+			c.reportGap(spec.EligibleCompleteness, id, out)
 		case c.inSync.Has(id):
 			n.hasLostEntries = false
 			trusted++
@@ -348,9 +349,9 @@ func (c *InSync) takeOffice(id consensus.NodeID, out func(trace.Event)) {
 	switch cause := c.causeOfLoss(write{term: previousEpoch}); {
 	case isComplete:
 	case cause == 0:
-		c.reportGap(consensus.EligibleCompleteness, id, out)
+		c.reportGap(spec.EligibleCompleteness, id, out)
 	case !lacksAcknowledged[cause]:
-		c.report(consensus.UnprotectedWrites, gap, out)
+		c.report(spec.UnprotectedWrites, gap, out)
 	default:
 		c.deferredGap = gap
 	}
@@ -363,7 +364,7 @@ func (c *InSync) takeOffice(id consensus.NodeID, out func(trace.Event)) {
 // reportDeferredGap reports the loss that takeOffice has left to the Account, if there is one.
 func (c *InSync) reportDeferredGap(out func(trace.Event)) {
 	if c.deferredGap.A > 0 {
-		c.report(consensus.UnprotectedWrites, c.deferredGap, out)
+		c.report(spec.UnprotectedWrites, c.deferredGap, out)
 		c.deferredGap = trace.Event{}
 	}
 }

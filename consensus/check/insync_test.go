@@ -6,16 +6,17 @@ import (
 	"parley/consensus"
 	"parley/consensus/check"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // N1 is the controller, and N2 leads at first. Request i of C1, whose number as a node is 128, is at index i.
 func TestInSyncAllowsOnlyExplainedLosses(t *testing.T) {
 	type ids = []consensus.NodeID
 	const acks, minimum, unclean = 0, 1, 2
-	p := guaranteeing(consensus.Durability, consensus.UnprotectedWrites, consensus.EligibleCompleteness, consensus.InSyncSuperset, consensus.WatermarkMatching)
-	p.Leadership, p.Quorum = consensus.LeaderAppointed, consensus.QuorumInfo{AcksOption: "a", DecisionOption: "m", UncleanOption: "u"}
-	p.Options = []consensus.OptionInfo{{Name: "a", Max: 2}, {Name: "m", Max: 9}, {Name: "u", Max: 1}}
-	p.Tiers = []consensus.Tier{{Size: 1, Duties: consensus.Elects}, {Size: 3, Duties: consensus.Stores | consensus.Acknowledges}}
+	p := guaranteeing(spec.Durability, spec.UnprotectedWrites, spec.EligibleCompleteness, spec.InSyncSuperset, spec.WatermarkMatching)
+	p.Leadership, p.Quorum = spec.LeaderAppointed, spec.QuorumInfo{AcksOption: "a", DecisionOption: "m", UncleanOption: "u"}
+	p.Options = []spec.OptionInfo{{Name: "a", Max: 2}, {Name: "m", Max: 9}, {Name: "u", Max: 1}}
+	p.Tiers = []spec.Tier{{Size: 1, Duties: spec.Elects}, {Size: 3, Duties: spec.Stores | spec.Acknowledges}}
 
 	endOfStep := trace.Event{Kind: trace.Send}
 	set := func(id consensus.NodeID, which consensus.ReplicaSet, members ids) trace.Event {

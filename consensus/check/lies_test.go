@@ -9,6 +9,7 @@ import (
 	"parley/consensus/paxos"
 	"parley/consensus/raft"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // lies are what the node of a hostile tab can note: each is well-formed and goes on for as
@@ -53,10 +54,10 @@ const told = 10_000
 // tabs note.
 func TestALyingNodeCostsNoMoreThanItsNotes(t *testing.T) {
 	const notes = 30_000
-	for _, alg := range []consensus.Algorithm{raft.Algorithm(), paxos.MultiPaxos(), paxos.Synod()} {
+	for _, alg := range []spec.Algorithm{raft.Algorithm(), paxos.MultiPaxos(), paxos.Synod()} {
 		for name, lie := range lies {
 			var w trace.Watcher = check.New(alg.Protocol, 5)
-			if alg.Protocol.Store == consensus.StoreSlots {
+			if alg.Protocol.Store == spec.StoreSlots {
 				w = newSlots(alg.Protocol, 5)
 			}
 			reports := 0
@@ -80,7 +81,7 @@ func TestALyingNodeCostsNoMoreThanItsNotes(t *testing.T) {
 
 // A log is checked at any length, but an index far beyond all entries so far is ignored.
 func TestHowFarTheChecksReach(t *testing.T) {
-	p := guaranteeing(consensus.StateMachineSafety, consensus.Agreement)
+	p := guaranteeing(spec.StateMachineSafety, spec.Agreement)
 	for _, w := range []trace.Watcher{check.New(p, 2), newSlots(p, 2)} {
 		var found []uint32
 		disagree := func(i uint32) []trace.Event { return story(nodeEntry(1, i, 1, 7), nodeEntry(2, i, 1, 8)) }

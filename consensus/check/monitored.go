@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Monitored checks replicas whose primary is appointed by electors that watch from outside; see Protocol.ElectsAppointer. It
@@ -32,7 +33,7 @@ type monitoredNode struct {
 type election struct{ winner, appointed consensus.NodeID }
 
 // NewMonitored returns a Monitored for a run of the protocol with the given number of nodes.
-func NewMonitored(p *consensus.Protocol, nodeCount int) *Monitored {
+func NewMonitored(p *spec.Protocol, nodeCount int) *Monitored {
 	c := NewCopies(p, nodeCount)
 	return &Monitored{Copies: c, members: make([]monitoredNode, len(c.nodes))}
 }
@@ -46,11 +47,11 @@ func (c *Monitored) Observe(e *trace.Event, out func(trace.Event)) {
 	n := &c.members[e.Node-1]
 	raise := func(term *consensus.Term) {
 		if e.Term < *term {
-			c.report(consensus.TermMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: uint32(*term)}, out)
+			c.report(spec.TermMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: uint32(*term)}, out)
 		}
 		*term = e.Term
 	}
-	claim := func(kind consensus.InvariantKind, term consensus.Term, holder *consensus.NodeID, id consensus.NodeID) {
+	claim := func(kind spec.InvariantKind, term consensus.Term, holder *consensus.NodeID, id consensus.NodeID) {
 		if *holder == consensus.None {
 			*holder = id
 		} else if *holder != id {
@@ -64,9 +65,9 @@ func (c *Monitored) Observe(e *trace.Event, out func(trace.Event)) {
 		raise(&n.term)
 	case e.Kind == trace.Leader && !c.replicas.Has(e.Node):
 		raise(&n.appointment)
-		claim(consensus.OneAppointment, e.Term, &c.terms.writable(c.vectorOwner, uint32(e.Term)).appointed, e.Peer)
+		claim(spec.OneAppointment, e.Term, &c.terms.writable(c.vectorOwner, uint32(e.Term)).appointed, e.Peer)
 	case e.Kind == trace.Role && int(e.Role()) < len(c.roles) && c.roles[e.Role()].Appoints:
-		claim(consensus.ElectionSafety, n.term, &c.terms.writable(c.vectorOwner, uint32(n.term)).winner, e.Node)
+		claim(spec.ElectionSafety, n.term, &c.terms.writable(c.vectorOwner, uint32(n.term)).winner, e.Node)
 	case e.Kind == trace.Entry && e.Index() > 0 && e.Index() <= indexLimit(c.entryNoteCount):
 		*n.prefixHashes.writable(c.vectorOwner, e.Index()) = consensus.Mix(n.prefixHashes.get(e.Index()-1) + uint64(e.ValueHash()))
 	case e.Kind == trace.Commit:
@@ -75,7 +76,7 @@ func (c *Monitored) Observe(e *trace.Event, out func(trace.Event)) {
 			other := &c.members[i]
 			if end := min(n.length, other.length); n.history != 0 && other.history == n.history && other.prefixHashes.get(end) != n.prefixHashes.get(end) {
 				v := trace.Event{Node: e.Node, Peer: consensus.NodeID(i + 1), A: uint32(end)}
-				c.reportOnce(consensus.LogMatching, violationKey{term: consensus.Term(n.history)}, v, out)
+				c.reportOnce(spec.LogMatching, violationKey{term: consensus.Term(n.history)}, v, out)
 			}
 		}
 	}

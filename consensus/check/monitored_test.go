@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/check"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/consensus/systems/redis"
 )
 
@@ -30,17 +31,17 @@ func TestMonitored(t *testing.T) {
 	}
 	p := redis.Algorithm().Protocol
 	for _, c := range []struct {
-		want           consensus.InvariantKind
+		want           spec.InvariantKind
 		before         events
 		legal, illegal trace.Event
 	}{
-		{consensus.ElectionSafety, events{term(1, 1), term(2, 1), term(3, 2), wins(1)}, wins(3), wins(2)},
-		{consensus.OneAppointment, events{names(1, 5, 1)}, names(2, 6, 2), names(2, 6, 1)},
-		{consensus.TermMonotonicity, events{term(1, 2), term(2, 2), {Kind: trace.Wipe, Node: 1}, {Kind: trace.Boot, Node: 2}}, term(1, 0), term(2, 1)},
-		{consensus.TermMonotonicity, events{names(1, 5, 2)}, names(1, 5, 2), names(1, 5, 1)},
-		{consensus.LogMatching, events{write(4, 1, 1), write(4, 2, 3), claims(4, 7), write(5, 1, 2), write(5, 2, 3)}, claims(5, 9), claims(5, 7)},
+		{spec.ElectionSafety, events{term(1, 1), term(2, 1), term(3, 2), wins(1)}, wins(3), wins(2)},
+		{spec.OneAppointment, events{names(1, 5, 1)}, names(2, 6, 2), names(2, 6, 1)},
+		{spec.TermMonotonicity, events{term(1, 2), term(2, 2), {Kind: trace.Wipe, Node: 1}, {Kind: trace.Boot, Node: 2}}, term(1, 0), term(2, 1)},
+		{spec.TermMonotonicity, events{names(1, 5, 2)}, names(1, 5, 2), names(1, 5, 1)},
+		{spec.LogMatching, events{write(4, 1, 1), write(4, 2, 3), claims(4, 7), write(5, 1, 2), write(5, 2, 3)}, claims(5, 9), claims(5, 7)},
 	} {
-		var got []consensus.InvariantKind
+		var got []spec.InvariantKind
 		report := func(v trace.Event) { got = append(got, p.Invariants[v.Invariant()].Kind) }
 		m := check.NewMonitored(p, p.UsualNodes())
 		for i := range c.before {
@@ -51,7 +52,7 @@ func TestMonitored(t *testing.T) {
 			t.Errorf("%s: a legal run breaks %v", c.want, got)
 		}
 		m.Clone().Observe(&c.illegal, report)
-		if !slices.Equal(got, []consensus.InvariantKind{c.want}) {
+		if !slices.Equal(got, []spec.InvariantKind{c.want}) {
 			t.Errorf("got %v, want %s", got, c.want)
 		}
 	}

@@ -6,22 +6,23 @@ import (
 	"parley/consensus"
 	"parley/consensus/check"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // protocol is as much of Raft's as a Checker reads. The invariants stand in an order of
 // their own.
-var protocol = consensus.Protocol{
-	Roles: []consensus.RoleInfo{{Name: "follower"}, {Name: "candidate"}, {Name: "leader", IsLeader: true}},
-	Invariants: []consensus.Invariant{
-		{ID: "x.something-else"}, {Kind: consensus.StateMachineSafety}, {Kind: consensus.LogMatching}, {Kind: consensus.ElectionSafety},
-		{Kind: consensus.LeaderCompleteness}, {Kind: consensus.LeaderAppendOnly},
+var protocol = spec.Protocol{
+	Roles: []spec.RoleInfo{{Name: "follower"}, {Name: "candidate"}, {Name: "leader", IsLeader: true}},
+	Invariants: []spec.Invariant{
+		{ID: "x.something-else"}, {Kind: spec.StateMachineSafety}, {Kind: spec.LogMatching}, {Kind: spec.ElectionSafety},
+		{Kind: spec.LeaderCompleteness}, {Kind: spec.LeaderAppendOnly},
 	},
 }
 
 // ids names the invariants, in the order of Figure 3.
-var ids = []consensus.InvariantKind{consensus.ElectionSafety, consensus.LeaderAppendOnly, consensus.LogMatching, consensus.LeaderCompleteness, consensus.StateMachineSafety}
+var ids = []spec.InvariantKind{spec.ElectionSafety, spec.LeaderAppendOnly, spec.LogMatching, spec.LeaderCompleteness, spec.StateMachineSafety}
 
-func invariantOf(v *trace.Event) consensus.InvariantKind { return protocol.Invariants[v.Sub].Kind }
+func invariantOf(v *trace.Event) spec.InvariantKind { return protocol.Invariants[v.Sub].Kind }
 
 // oracle is a Checker as the paper describes the properties: it keeps whole logs and
 // compares all pairs after every event. It stores the event at which each invariant broke.
@@ -31,7 +32,7 @@ type oracle struct {
 	reports   []commitReport
 	committed map[int]item
 	applied   map[int]map[item]bool
-	broken    map[consensus.InvariantKind]int // number of the event with which it broke
+	broken    map[spec.InvariantKind]int // number of the event with which it broke
 	events    int
 	told      int // Entry notes
 }
@@ -72,7 +73,7 @@ type commitReport struct {
 func newOracle(nodes int) *oracle {
 	return &oracle{
 		nodes: make([]server, nodes), led: map[consensus.Term]map[consensus.NodeID]bool{}, committed: map[int]item{},
-		applied: map[int]map[item]bool{}, broken: map[consensus.InvariantKind]int{},
+		applied: map[int]map[item]bool{}, broken: map[spec.InvariantKind]int{},
 	}
 }
 
@@ -146,7 +147,7 @@ func (o *oracle) observe(e *trace.Event) {
 		switch {
 		case e.Kind == trace.Compact, e.Kind == trace.Entry && s.base > baseBefore: // nothing is known of what was
 		case s.base+len(s.log) < baseBefore+len(logBefore), !extends(s.log, logBefore):
-			o.breaks(consensus.LeaderAppendOnly)
+			o.breaks(spec.LeaderAppendOnly)
 		}
 	}
 	o.checkAll()
@@ -154,7 +155,7 @@ func (o *oracle) observe(e *trace.Event) {
 
 func extends(log, old []item) bool { return len(log) >= len(old) && slices.Equal(log[:len(old)], old) }
 
-func (o *oracle) breaks(id consensus.InvariantKind) {
+func (o *oracle) breaks(id spec.InvariantKind) {
 	if _, before := o.broken[id]; !before {
 		o.broken[id] = o.events
 	}
@@ -163,19 +164,19 @@ func (o *oracle) breaks(id consensus.InvariantKind) {
 func (o *oracle) checkAll() {
 	for _, nodes := range o.led {
 		if len(nodes) > 1 {
-			o.breaks(consensus.ElectionSafety)
+			o.breaks(spec.ElectionSafety)
 		}
 	}
 	for a := range o.nodes {
 		for b := range o.nodes[:a] {
 			if !matching(&o.nodes[a], &o.nodes[b]) {
-				o.breaks(consensus.LogMatching)
+				o.breaks(spec.LogMatching)
 			}
 		}
 	}
 	for a := range o.nodes {
 		if s := &o.nodes[a]; s.lead && !o.complete(s) {
-			o.breaks(consensus.LeaderCompleteness)
+			o.breaks(spec.LeaderCompleteness)
 		}
 	}
 	for _, entries := range o.applied {
@@ -185,7 +186,7 @@ func (o *oracle) checkAll() {
 					b.term = a.term
 				}
 				if a != b {
-					o.breaks(consensus.StateMachineSafety)
+					o.breaks(spec.StateMachineSafety)
 				}
 			}
 		}

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // setRole handles a new role of a node, and checks the election if the node becomes a leader.
@@ -55,7 +56,7 @@ func (c *Checker) checkElection(n *node, e *trace.Event, out func(trace.Event)) 
 		c.unshare()
 		c.leaderByTerm[n.term] = e.Node
 	case firstLeader != e.Node:
-		c.reportOnce(consensus.ElectionSafety, violationKey{node: e.Node, term: n.term},
+		c.reportOnce(spec.ElectionSafety, violationKey{node: e.Node, term: n.term},
 			trace.Event{T: e.T, Node: e.Node, Peer: firstLeader, Term: n.term}, out)
 	}
 	c.checkCompleteness(n, e.Node, e.T, out)
@@ -70,7 +71,7 @@ func (n *node) isReconfigured() bool { return n.members.Voters != consensus.Node
 // checkQuorum checks that the nodes that support a leader's decision are a quorum of its configuration.
 func (c *Checker) checkQuorum(n *node, supporters consensus.NodeSet, e *trace.Event, out func(trace.Event)) {
 	if !n.members.IsQuorum(supporters) {
-		c.reportOnce(consensus.QuorumInForce, violationKey{node: e.Node, term: n.term},
+		c.reportOnce(spec.QuorumInForce, violationKey{node: e.Node, term: n.term},
 			trace.Event{T: e.T, Node: e.Node, Term: n.term}, out)
 	}
 }
@@ -97,7 +98,7 @@ func (c *Checker) checkCompleteness(n *node, id consensus.NodeID, now consensus.
 		i := n.completeUpTo + 1
 		want := c.committedEntries.get(i)
 		if i > n.lastIndex || n.knowsIndex(i) && knownToDiffer(n.log.get(i), want) {
-			c.reportOnce(consensus.LeaderCompleteness, violationKey{node: id, term: n.term},
+			c.reportOnce(spec.LeaderCompleteness, violationKey{node: id, term: n.term},
 				trace.Event{T: now, Node: id, Peer: c.committerOf(i), Term: n.term, A: uint32(i), B: uint32(want.term)}, out)
 			return
 		}
@@ -193,7 +194,7 @@ func (c *Checker) checkApplied(e *trace.Event, out func(trace.Event)) {
 	case first.node == consensus.None:
 		*c.appliedEntries.writable(c.vectorOwner, i) = nodeEntry{current, e.Node}
 	case !sameRequest(first.entry, current) || knownToDiffer(first.entry, current):
-		c.reportOnce(consensus.StateMachineSafety, violationKey{index: i},
+		c.reportOnce(spec.StateMachineSafety, violationKey{index: i},
 			trace.Event{T: e.T, Node: e.Node, Peer: first.node, Term: current.term, A: uint32(i), B: uint32(first.term)}, out)
 	case first.term == 0 && current.term != 0: // The first node did not report the term, because it notes no log.
 		*c.appliedEntries.writable(c.vectorOwner, i) = nodeEntry{current, e.Node}
@@ -253,7 +254,7 @@ func (c *Checker) truncate(n *node, e *trace.Event, out func(trace.Event)) {
 // committed entries now, so it also checks Leader Completeness.
 func (c *Checker) checkAppendOnly(n *node, i consensus.Index, e *trace.Event, out func(trace.Event)) {
 	if n.isLeader {
-		c.reportOnce(consensus.LeaderAppendOnly, violationKey{node: e.Node, term: n.term},
+		c.reportOnce(spec.LeaderAppendOnly, violationKey{node: e.Node, term: n.term},
 			trace.Event{T: e.T, Node: e.Node, Term: n.term, A: uint32(i)}, out)
 		c.checkCompleteness(n, e.Node, e.T, out)
 	}
@@ -407,7 +408,7 @@ func (c *Checker) reportMismatch(n *node, i consensus.Index, e *trace.Event, out
 		}
 		theirs, theirPrevTerm := other.log.get(i), other.termBefore(i)
 		if theirs.term == ours.term && (theirs != ours || !termsMatch(theirPrevTerm, ourPrevTerm)) {
-			c.reportOnce(consensus.LogMatching, violationKey{term: ours.term, index: i},
+			c.reportOnce(spec.LogMatching, violationKey{term: ours.term, index: i},
 				trace.Event{T: e.T, Node: e.Node, Peer: consensus.NodeID(j + 1), Term: ours.term, A: uint32(i)}, out)
 			return
 		}

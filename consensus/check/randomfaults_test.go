@@ -13,6 +13,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // faultyRun makes a run of a small Raft cluster with many faults: nodes crash, restart, time
@@ -195,7 +196,7 @@ func TestCheckerAgreesWithTheOracleUnderRandomFaults(t *testing.T) {
 		run.RunUntil(s.Duration, 1<<30)
 		_, events := run.Drain()
 		c, o := check.New(p, s.Setup.Nodes), newOracle(s.Setup.Nodes)
-		broken := map[consensus.InvariantKind]int{}
+		broken := map[spec.InvariantKind]int{}
 		for i := range events {
 			c.Observe(&events[i], func(v trace.Event) {
 				if id := p.Invariants[v.Sub].Kind; broken[id] == 0 {

@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Registers checks that the chosen values of each key form one chain, in which each is derived from the one before. In a
@@ -17,7 +18,7 @@ type Registers struct {
 	reporter
 	trace.Keys // an Account tells it the key of each request
 
-	protocol    *consensus.Protocol
+	protocol    *spec.Protocol
 	values      []vector[uint32, registerValue] // by the NodeID-1 of the proposer, and the round
 	newestByKey map[trace.KeyID]consensus.Term  // the highest chosen ballot
 	vectorOwner *owner
@@ -30,7 +31,7 @@ type registerValue struct {
 }
 
 // NewRegisters returns a Registers for a run of the protocol with the given number of nodes.
-func NewRegisters(p *consensus.Protocol, nodeCount int) *Registers {
+func NewRegisters(p *spec.Protocol, nodeCount int) *Registers {
 	return &Registers{
 		reporter: reporter{invariants: p.Invariants}, protocol: p, values: make([]vector[uint32, registerValue], nodeCount),
 		newestByKey: map[trace.KeyID]consensus.Term{}, vectorOwner: new(owner),
@@ -66,14 +67,14 @@ func (r *Registers) Observe(e *trace.Event, out func(trace.Event)) {
 		ancestor = values.get(round).base
 	}
 	if ancestor != earlier {
-		r.reportOnce(consensus.OneHistory, violationKey{term: later}, trace.Event{Node: e.Node, Term: later, B: uint32(earlier)}, out)
+		r.reportOnce(spec.OneHistory, violationKey{term: later}, trace.Event{Node: e.Node, Term: later, B: uint32(earlier)}, out)
 	}
 }
 
 // locate returns where the value of a ballot is stored. The vector is nil if no node of the run owns the ballot.
 func (r *Registers) locate(ballot consensus.Term) (values *vector[uint32, registerValue], round uint32) {
 	if i := int(r.protocol.Proposer(ballot)) - 1; i >= 0 && i < len(r.values) {
-		return &r.values[i], uint32(ballot) / consensus.BallotsPerRound
+		return &r.values[i], uint32(ballot) / spec.BallotsPerRound
 	}
 	return nil, 0
 }

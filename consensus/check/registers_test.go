@@ -7,6 +7,7 @@ import (
 	"parley/consensus/caspaxos"
 	"parley/consensus/check"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 func TestChosenValuesFormOneChain(t *testing.T) {
@@ -30,7 +31,7 @@ func TestChosenValuesFormOneChain(t *testing.T) {
 	} {
 		var w trace.Watcher = check.NewRegisters(p, 3)
 		isBroken := false
-		ballot := func(round uint32) uint32 { return round*consensus.BallotsPerRound + min(round, 1) }
+		ballot := func(round uint32) uint32 { return round*spec.BallotsPerRound + min(round, 1) }
 		for _, v := range c.values {
 			for _, id := range v.acceptors {
 				w = w.Clone()
@@ -49,9 +50,9 @@ func TestChosenValuesFormOneChain(t *testing.T) {
 func TestRegistersIgnoresImpossibleAcceptances(t *testing.T) {
 	p := caspaxos.Algorithm().Protocol
 	for name, c := range map[string]struct{ ballot, base uint32 }{
-		"a value that is its own base": {consensus.BallotsPerRound + 1, consensus.BallotsPerRound + 1},
-		"a ballot without a proposer":  {consensus.BallotsPerRound, 0},
-		"a ballot of an unknown node":  {consensus.BallotsPerRound + 4, 0},
+		"a value that is its own base": {spec.BallotsPerRound + 1, spec.BallotsPerRound + 1},
+		"a ballot without a proposer":  {spec.BallotsPerRound, 0},
+		"a ballot of an unknown node":  {spec.BallotsPerRound + 4, 0},
 	} {
 		w := check.NewRegisters(p, 3)
 		before := w.Sum()
@@ -80,7 +81,7 @@ func TestRegistersAgreesWithTheOracle(t *testing.T) {
 		for step := int64(1); step <= 5*nodeCount && !isForked; step++ {
 			round, id := step, consensus.NodeID(1+r.Below(nodeCount))
 			if step <= rounds { // Each value is accepted once before another builds on it.
-				values[round].ballot, values[round].baseRound = uint32(round)*consensus.BallotsPerRound+uint32(id), r.Below(round)
+				values[round].ballot, values[round].baseRound = uint32(round)*spec.BallotsPerRound+uint32(id), r.Below(round)
 			} else {
 				round = 1 + r.Below(rounds)
 			}

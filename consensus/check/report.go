@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // ReportsMax is the largest number of violations that a Checker or a Slots reports. One mistake can cause many.
@@ -14,7 +15,7 @@ const ReportsMax = 1000
 // reporter reports violations of the invariants that a protocol lists, and ignores all others. Assigning it makes
 // an independent clone.
 type reporter struct {
-	invariants   []consensus.Invariant
+	invariants   []spec.Invariant
 	reportedKeys map[violationKey]bool // clones share it, so it is never changed in place
 }
 
@@ -23,12 +24,12 @@ type violationKey struct {
 	node      consensus.NodeID
 	term      consensus.Term
 	index     consensus.Index
-	invariant consensus.InvariantKind
+	invariant spec.InvariantKind
 }
 
 // report reports v as a violation of the invariant of this kind.
-func (r *reporter) report(invariant consensus.InvariantKind, v trace.Event, out func(trace.Event)) {
-	if i := slices.IndexFunc(r.invariants, func(listed consensus.Invariant) bool { return listed.Kind == invariant }); i >= 0 {
+func (r *reporter) report(invariant spec.InvariantKind, v trace.Event, out func(trace.Event)) {
+	if i := slices.IndexFunc(r.invariants, func(listed spec.Invariant) bool { return listed.Kind == invariant }); i >= 0 {
 		v.Kind, v.Sub = trace.Violation, uint8(i)
 		out(v)
 	}
@@ -36,7 +37,7 @@ func (r *reporter) report(invariant consensus.InvariantKind, v trace.Event, out 
 
 // reportOnce is like report, unless a violation of that invariant with the same key was reported before, or
 // ReportsMax is reached.
-func (r *reporter) reportOnce(invariant consensus.InvariantKind, key violationKey, v trace.Event, out func(trace.Event)) {
+func (r *reporter) reportOnce(invariant spec.InvariantKind, key violationKey, v trace.Event, out func(trace.Event)) {
 	key.invariant = invariant
 	if len(r.reportedKeys) < ReportsMax && !r.reportedKeys[key] {
 		r.report(invariant, v, func(violation trace.Event) {

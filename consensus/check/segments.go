@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Segments checks a log that its leaders keep on other nodes, in segments. The leaders' own logs must satisfy a [Checker].
@@ -26,10 +27,10 @@ type finalizedEntry struct {
 }
 
 // NewSegments returns a Segments for a run of the protocol with the given number of nodes.
-func NewSegments(p *consensus.Protocol, nodeCount int) *Segments {
+func NewSegments(p *spec.Protocol, nodeCount int) *Segments {
 	c := New(p, nodeCount)
 	return &Segments{
-		Checker: c, storers: p.NodesWith(consensus.Stores, nodeCount, nil),
+		Checker: c, storers: p.NodesWith(spec.Stores, nodeCount, nil),
 		copies: make([]vector[consensus.Index, entry], len(c.nodes)),
 	}
 }
@@ -58,7 +59,7 @@ func (c *Segments) checkFinalized(e *trace.Event, endsSegment bool, out func(tra
 	case first.node == consensus.None:
 		*c.finalized.writable(c.vectorOwner, i) = finalizedEntry{nodeEntry{own, e.Node}, endsSegment}
 	case first.entry != own || first.endsSegment != endsSegment:
-		c.reportOnce(consensus.SegmentMatching, violationKey{index: i}, trace.Event{T: e.T, Node: e.Node, Peer: first.node, A: uint32(i)}, out)
+		c.reportOnce(spec.SegmentMatching, violationKey{index: i}, trace.Event{T: e.T, Node: e.Node, Peer: first.node, A: uint32(i)}, out)
 	}
 }
 

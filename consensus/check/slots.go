@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Slots checks the invariants of Paxos after every event and reports each distinct
@@ -35,11 +36,11 @@ import (
 // than AheadMax is ignored.
 type Slots struct {
 	reporter
-	protocol    *consensus.Protocol
+	protocol    *spec.Protocol
 	restartRule consensus.RuleNumber // the rule that a node notes at the end of its start
 
 	settings                consensus.Settings // clones share Options, so it is never changed in place
-	quorums, initialQuorums consensus.Quorums
+	quorums, initialQuorums spec.Quorums
 
 	nodes           []slotNode                                       // by NodeID-1
 	decidedValues   vector[consensus.Index, decidedValue]            // by slot: the value that was decided first
@@ -72,7 +73,7 @@ type decidedValue struct {
 	isChosen bool // a quorum has accepted it
 }
 
-// The bits of the number that selects the sentence of a violation; see consensus.Invariant.Variants.
+// The bits of the number that selects the sentence of a violation; see spec.Invariant.Variants.
 const (
 	newValueLearned   = 1 << iota // a node has just learned the value; otherwise a quorum has just accepted it
 	firstValueLearned             // no quorum has accepted the value that was decided first
@@ -91,7 +92,7 @@ type slotNode struct {
 }
 
 // NewSlots returns a Slots for a run of the protocol that starts with the given number of nodes and these settings.
-func NewSlots(p *consensus.Protocol, nodeCount int, settings consensus.Settings) *Slots {
+func NewSlots(p *spec.Protocol, nodeCount int, settings consensus.Settings) *Slots {
 	s := &Slots{
 		reporter: reporter{invariants: p.Invariants}, protocol: p, settings: settings,
 		nodes:          make([]slotNode, max(0, min(nodeCount, consensus.NodesMax))),
@@ -105,7 +106,7 @@ func NewSlots(p *consensus.Protocol, nodeCount int, settings consensus.Settings)
 }
 
 // configuredQuorums returns the quorums of a cluster that starts with the current options, and with some rules off.
-func (s *Slots) configuredQuorums(off consensus.RuleSet) consensus.Quorums {
+func (s *Slots) configuredQuorums(off consensus.RuleSet) spec.Quorums {
 	return s.protocol.Quorums(len(s.nodes), func(i int) int64 { return s.settings.Options[i] }, off)
 }
 
@@ -211,7 +212,7 @@ func (s *Slots) handlePromise(n *slotNode, e *trace.Event, out func(trace.Event)
 		if n.isRestoring {
 			return // The node only notes what its disk has. It is still bound by the promise that it has forgotten.
 		}
-		s.reportViolation(consensus.PromiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: uint32(e.Slot()), B: uint32(*promised)}, out)
+		s.reportViolation(spec.PromiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: uint32(e.Slot()), B: uint32(*promised)}, out)
 	}
 	*promised = e.Term
 }
@@ -221,7 +222,7 @@ func (s *Slots) setEntry(n *slotNode, e *trace.Event, out func(trace.Event)) {
 	v := entryOf(e)
 	*n.log.writable(s.vectorOwner, e.Slot()) = v
 	if promised := max(n.globalPromise, n.slotPromises.get(e.Slot())); !e.WasLearned() && e.Term < promised {
-		s.reportViolation(consensus.PromiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: uint32(e.Slot()), B: uint32(promised)}, out)
+		s.reportViolation(spec.PromiseMonotonicity, trace.Event{Node: e.Node, Term: e.Term, A: uint32(e.Slot()), B: uint32(promised)}, out)
 	}
 	if n.isRestoring && n.startCount == 1 { // The value was on a disk when the run began.
 		s.recordRequest(v.client, v.seq)
@@ -256,7 +257,7 @@ func (s *Slots) findProposal(e *trace.Event, out func(trace.Event)) (proposalKey
 		p = s.otherProposals[key]
 	}
 	if p.node != consensus.None && p.entry != v {
-		s.reportViolation(consensus.OneValuePerBallot, trace.Event{Node: e.Node, Peer: p.node, Term: e.Term, A: uint32(e.Slot())}, out)
+		s.reportViolation(spec.OneValuePerBallot, trace.Event{Node: e.Node, Peer: p.node, Term: e.Term, A: uint32(e.Slot())}, out)
 		key.rival = v
 		p = s.otherProposals[key]
 	}
@@ -286,7 +287,7 @@ func (s *Slots) checkLearned(n *slotNode, id consensus.NodeID, slot consensus.In
 // checkDecided checks Validity and Agreement for a value that was just chosen or learned.
 func (s *Slots) checkDecided(v decidedValue, slot consensus.Index, out func(trace.Event)) {
 	if !s.wasRequested(v.entry) {
-		s.reportViolation(consensus.Validity, v.violation(slot), out)
+		s.reportViolation(spec.Validity, v.violation(slot), out)
 	}
 	s.checkAgreement(v, slot, out)
 }
@@ -340,7 +341,7 @@ func (s *Slots) checkAgreement(v decidedValue, slot consensus.Index, out func(tr
 		} else {
 			e.D |= firstValueLearned
 		}
-		s.reportViolation(consensus.Agreement, e, out)
+		s.reportViolation(spec.Agreement, e, out)
 	case first.node == consensus.None || v.isChosen && !first.isChosen:
 		*s.decidedValues.writable(s.vectorOwner, slot) = v
 	}
@@ -361,7 +362,7 @@ func (s *Slots) handleExecution(n *slotNode, e *trace.Event, out func(trace.Even
 	s.checkAgreement(decidedValue{nodeEntry: nodeEntry{entryOf(e), e.Node}}, e.Slot(), out)
 	next := n.executedUpTo + 1
 	if e.Slot() > next {
-		s.reportViolation(consensus.NoGapExecuted, trace.Event{Node: e.Node, Term: e.Term, A: uint32(e.Slot()), B: uint32(next)}, out)
+		s.reportViolation(spec.NoGapExecuted, trace.Event{Node: e.Node, Term: e.Term, A: uint32(e.Slot()), B: uint32(next)}, out)
 		*n.executedEarly.writable(s.vectorOwner, e.Slot()) = true
 	}
 	if e.Slot() != next {
@@ -385,9 +386,9 @@ func (s *Slots) Clone() trace.Watcher {
 }
 
 // reportViolation reports a violation, unless it was reported before.
-func (s *Slots) reportViolation(invariant consensus.InvariantKind, v trace.Event, out func(trace.Event)) {
+func (s *Slots) reportViolation(invariant spec.InvariantKind, v trace.Event, out func(trace.Event)) {
 	key := violationKey{node: v.Node, term: v.Term, index: v.Slot()}
-	if invariant == consensus.OneValuePerBallot || invariant == consensus.Agreement || invariant == consensus.Validity {
+	if invariant == spec.OneValuePerBallot || invariant == spec.Agreement || invariant == spec.Validity {
 		key.term = 0 // Report these once for each node and slot, whatever the ballot.
 	}
 	s.reportOnce(invariant, key, v, out)

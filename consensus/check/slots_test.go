@@ -15,6 +15,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // c1 is a client; ballot is a ballot of a round and a node.
@@ -63,7 +64,7 @@ func executed(node consensus.NodeID, slot uint32, b consensus.Term, seq uint32) 
 	return e
 }
 
-func newSlots(p *consensus.Protocol, nodes int) *check.Slots {
+func newSlots(p *spec.Protocol, nodes int) *check.Slots {
 	return check.NewSlots(p, nodes, consensus.Settings{Options: p.Defaults()})
 }
 
@@ -219,7 +220,7 @@ func TestSlotsKnowsWhatIsChosen(t *testing.T) {
 		setup := scenario.Setup{Options: c.options}
 		events := story(invoke(2), c.events, accepted(1, 1, last, 2), accepted(2, 1, last, 2), accepted(3, 1, last, 2), accepted(4, 1, last, 2))
 		found := reports(t, name, func() trace.Watcher { return check.NewSlots(p, 4, setup.Settings(p)) }, events)
-		if c.isChosen != (len(found) > 0) || c.isChosen && (len(found) > 1 || p.Invariants[found[0].Invariant()].Kind != consensus.Agreement) {
+		if c.isChosen != (len(found) > 0) || c.isChosen && (len(found) > 1 || p.Invariants[found[0].Invariant()].Kind != spec.Agreement) {
 			t.Errorf("%s: found %v", name, found)
 		}
 	}
@@ -238,7 +239,7 @@ func TestSlotsBelievesDisks(t *testing.T) {
 }
 
 // slotFaultyRun is faultyRun for an algorithm of Paxos; some runs have quorums of other sizes.
-func slotFaultyRun(alg consensus.Algorithm, seed uint64, off ...string) scenario.Script {
+func slotFaultyRun(alg spec.Algorithm, seed uint64, off ...string) scenario.Script {
 	s := faultyRun(seed, off...)
 	s.Setup.Engine = alg.Protocol.Name
 	for i := range s.Actions {
@@ -253,7 +254,7 @@ func slotFaultyRun(alg consensus.Algorithm, seed uint64, off ...string) scenario
 }
 
 // slotRun runs a script and shows each event to see.
-func slotRun(t *testing.T, alg consensus.Algorithm, s scenario.Script, w trace.Watcher, see func(*trace.Event)) *sim.World {
+func slotRun(t *testing.T, alg spec.Algorithm, s scenario.Script, w trace.Watcher, see func(*trace.Event)) *sim.World {
 	t.Helper()
 	run, err := sim.New(sim.Config{
 		Setup: s.Setup, Algorithm: alg, Watch: w, Machine: kv.Type(),
@@ -274,7 +275,7 @@ func slotRun(t *testing.T, alg consensus.Algorithm, s scenario.Script, w trace.W
 	return run
 }
 
-var paxi = []consensus.Algorithm{paxos.Synod(), paxos.MultiPaxos()}
+var paxi = []spec.Algorithm{paxos.Synod(), paxos.MultiPaxos()}
 
 // A Paxos cluster keeps its invariants under random faults.
 func TestPaxosHoldsUnderRandomFaults(t *testing.T) {
@@ -350,7 +351,7 @@ type slotOracle struct {
 	commit   map[consensus.NodeID]uint32
 	chosen   map[uint32]trace.Event
 	entries  []trace.Event
-	quorums  consensus.Quorums
+	quorums  spec.Quorums
 	started  map[consensus.NodeID]bool // it has had an input since its Boot
 }
 
@@ -359,7 +360,7 @@ func (o *slotOracle) observe(e *trace.Event) (broken []string) {
 	learn := func(slot uint32) {
 		v := o.nodes[e.Node][slot]
 		if first, ok := o.chosen[slot]; ok && !same(first, v) {
-			broken = append(broken, fmt.Sprint(consensus.Agreement, e.Node, slot))
+			broken = append(broken, fmt.Sprint(spec.Agreement, e.Node, slot))
 		} else if !ok {
 			o.chosen[slot] = v
 		}
@@ -374,7 +375,7 @@ func (o *slotOracle) observe(e *trace.Event) (broken []string) {
 		o.started[e.Node] = true
 	case trace.Term:
 		if o.started[e.Node] && e.Term < o.promises[e.Node][e.A] {
-			broken = append(broken, fmt.Sprint(consensus.PromiseMonotonicity, e.Node, e.A))
+			broken = append(broken, fmt.Sprint(spec.PromiseMonotonicity, e.Node, e.A))
 		}
 		if o.started[e.Node] || e.Term > o.promises[e.Node][e.A] {
 			o.promises[e.Node][e.A] = e.Term
@@ -383,13 +384,13 @@ func (o *slotOracle) observe(e *trace.Event) (broken []string) {
 		for _, x := range o.entries {
 			if x.A == e.A && x.Term == e.Term { // the first of this ballot
 				if !same(x, *e) {
-					broken = append(broken, fmt.Sprint(consensus.OneValuePerBallot, e.Node, e.A))
+					broken = append(broken, fmt.Sprint(spec.OneValuePerBallot, e.Node, e.A))
 				}
 				break
 			}
 		}
 		if e.Sub == 0 && e.Term < max(o.promises[e.Node][0], o.promises[e.Node][e.A]) {
-			broken = append(broken, fmt.Sprint(consensus.PromiseMonotonicity, e.Node, e.A))
+			broken = append(broken, fmt.Sprint(spec.PromiseMonotonicity, e.Node, e.A))
 		}
 		o.entries = append(o.entries, *e)
 		o.nodes[e.Node][e.A] = *e
@@ -443,7 +444,7 @@ func TestSlotsAgreesWithTheOracle(t *testing.T) {
 			into := func(set map[string]bool) func(trace.Event) {
 				return func(v trace.Event) {
 					switch id := p.Invariants[v.Sub].Kind; id {
-					case consensus.Agreement, consensus.OneValuePerBallot, consensus.PromiseMonotonicity:
+					case spec.Agreement, spec.OneValuePerBallot, spec.PromiseMonotonicity:
 						set[fmt.Sprint(id, v.Node, v.A)] = true
 					}
 				}

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"parley/consensus"
 	"parley/consensus/catalog/library"
 	"parley/consensus/lab"
 	"parley/consensus/lab/verdict"
+	"parley/consensus/spec"
 )
 
 func TestRunFindsStaleReads(t *testing.T) {
@@ -17,7 +17,7 @@ func TestRunFindsStaleReads(t *testing.T) {
 	local := strings.Replace(drift, "option lease-reads on", "option local-reads on", 1)
 	for _, script := range []string{drift, local} {
 		v, err := lab.Run(script)
-		if wrong := v.FirstWrongResponse(); err != nil || v.Status() != verdict.Failed || wrong == nil || wrong.Kind != consensus.StaleRead {
+		if wrong := v.FirstWrongResponse(); err != nil || v.Status() != verdict.Failed || wrong == nil || wrong.Kind != spec.StaleRead {
 			t.Errorf("got %+v and %v, want a stale read in\n%s", v.Checks(), err, script)
 		}
 	}

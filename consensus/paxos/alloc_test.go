@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // bench is a cluster without the checks of the tests, to measure the cost of a step.
@@ -20,7 +21,7 @@ func (mute) Apply([]byte) []byte        { return nil }
 func (mute) Clone() consensus.Machine   { return mute{} }
 func (mute) Inspect() []consensus.Field { return nil }
 
-func newBench(t testing.TB, alg consensus.Algorithm) *bench {
+func newBench(t testing.TB, alg spec.Algorithm) *bench {
 	h := prepareHand(t, alg, 3)
 	h.machine = mute{}
 	for id := consensus.NodeID(1); id <= 3; id++ {

@@ -1,6 +1,9 @@
 package paxos
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // A ballot number (a proposal number in "Paxos Made Simple") is a consensus.Term:
 //
@@ -13,7 +16,7 @@ import "parley/consensus"
 // 2.2 and 2.5).
 
 // ballotsPerRound is the 128 of the formula above.
-const ballotsPerRound = consensus.BallotsPerRound
+const ballotsPerRound = spec.BallotsPerRound
 
 // RoundMax is the last round. After it a proposer starts no new ballot.
 const RoundMax = 1 << 24

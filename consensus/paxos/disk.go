@@ -7,6 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/record"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 	"parley/internal/threshold"
 )
@@ -126,7 +127,7 @@ func (d Disk) Encode() []byte {
 
 // encodeDisk implements Algorithm.EncodeDisk. It returns the disk of an acceptor that has accepted source.Log and has promised
 // the ballot source.Term: in each slot of the log if promisePerSlot is true (Synod), otherwise once for all slots.
-func encodeDisk(source consensus.Disk, promisePerSlot bool) ([]byte, error) {
+func encodeDisk(source spec.Disk, promisePerSlot bool) ([]byte, error) {
 	if source.Vote != consensus.None {
 		return nil, errors.New("a Paxos node stores promises, not votes: the ballot identifies who got the promise")
 	}

@@ -7,13 +7,14 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // hand is a cluster that a test controls step by step: the test delivers or drops each
 // message and lets timers expire. A referee checks all notes of the nodes.
 type hand struct {
 	t    testing.TB
-	alg  consensus.Algorithm
+	alg  spec.Algorithm
 	set  consensus.Settings
 	n    int
 	all  consensus.NodeSet
@@ -50,7 +51,7 @@ type firing struct {
 }
 
 // newHand starts a cluster of n nodes. "name=value" sets an option, and "-name" switches a rule off.
-func newHand(t testing.TB, alg consensus.Algorithm, n int, changes ...string) *hand {
+func newHand(t testing.TB, alg spec.Algorithm, n int, changes ...string) *hand {
 	h := prepareHand(t, alg, n, changes...)
 	for id := consensus.NodeID(1); int(id) <= n; id++ {
 		h.start(id)
@@ -59,7 +60,7 @@ func newHand(t testing.TB, alg consensus.Algorithm, n int, changes ...string) *h
 }
 
 // prepareHand makes a cluster whose nodes are all down.
-func prepareHand(t testing.TB, alg consensus.Algorithm, n int, changes ...string) *hand {
+func prepareHand(t testing.TB, alg spec.Algorithm, n int, changes ...string) *hand {
 	t.Helper()
 	h := &hand{
 		t: t, alg: alg, n: n,

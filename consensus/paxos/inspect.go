@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -282,7 +283,7 @@ func ballotText(b consensus.Term) string {
 	if b == 0 {
 		return "none"
 	}
-	return string(consensus.AppendTerm(nil, b, consensus.TermBallot))
+	return string(spec.AppendTerm(nil, b, spec.TermBallot))
 }
 
 // proposalText returns the value and the ballot of a proposal.

@@ -1,6 +1,9 @@
 package paxos
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // invertReply implements Algorithm.InvertReply. A promise or an acceptance becomes a nack with a ballot of the
 // next round. A nack becomes an acceptance, or a promise that reports no accepted proposal.
@@ -49,54 +52,54 @@ func invertFlags(flags consensus.MessageFlags) consensus.MessageFlags {
 	return (flags &^ consensus.FlagPayload) ^ (consensus.FlagYes | consensus.FlagNo)
 }
 
-var lieTable = []consensus.LieInfo{
+var lieTable = []spec.LieInfo{
 	{
-		Lie: consensus.TwoFaced, Title: "Equivocate",
+		Lie: spec.TwoFaced, Title: "Equivocate",
 		Description: "As the leader, it sends conflicting commands: some nodes get the value “red” instead of the real one.",
 	},
 	{
-		Lie: consensus.VoteTwice, Title: "Vote twice",
+		Lie: spec.VoteTwice, Title: "Vote twice",
 		Description: "It claims to have accepted a proposal, although it has promised a higher ballot.",
 	},
-	{Lie: consensus.VoteAll, Title: "Say yes to everything", Description: "It promises and accepts every ballot, however old."},
-	consensus.SilentInfo,
+	{Lie: spec.VoteAll, Title: "Say yes to everything", Description: "It promises and accepts every ballot, however old."},
+	spec.SilentInfo,
 	{
-		Lie: consensus.ClaimTerm, Title: "Claim a higher ballot",
+		Lie: spec.ClaimTerm, Title: "Claim a higher ballot",
 		Description: "Its proposals claim a ballot that nobody has promised.",
 	},
 	{
-		Lie: consensus.Bluff, Title: "Claim a different value",
+		Lie: spec.Bluff, Title: "Claim a different value",
 		Description: "Its promises report “red” with the highest ballot, instead of what it really accepted.",
 	},
 	{
-		Lie: consensus.Forget, Title: "Hide what it has accepted",
+		Lie: spec.Forget, Title: "Hide what it has accepted",
 		Description: "Its promises leave out everything that it has accepted.",
 	},
-	consensus.InventInfo,
+	spec.InventInfo,
 }
 
 // claimedExtraRounds is the number of rounds that the lie ClaimTerm adds.
 const claimedExtraRounds = 10
 
 // applyLie implements Algorithm.ApplyLie. It returns what a lying node sends instead of m, or nil if the lie does not change m.
-func applyLie(lie consensus.Lie, m consensus.Message) []consensus.Message {
+func applyLie(lie spec.Lie, m consensus.Message) []consensus.Message {
 	body, ok := decode(m.Kind, m.Data)
 	switch {
 	case !ok:
 		return nil
-	case lie == consensus.TwoFaced && m.Kind == KindAccept && body.value.Client.IsClient():
+	case lie == spec.TwoFaced && m.Kind == KindAccept && body.value.Client.IsClient():
 		m.Data = appendAccept(nil, body.slot, body.commit, forgeEntry(body.value))
-	case lie == consensus.TwoFaced && m.Kind == KindLearn && body.voteCount > 0:
+	case lie == spec.TwoFaced && m.Kind == KindLearn && body.voteCount > 0:
 		m.Data = appendForgedVotes(appendLearn(nil, body.commit), &m, body)
-	case m.Kind == KindNack && (lie == consensus.VoteAll || lie == consensus.VoteTwice && body.phase == phaseTwo):
+	case m.Kind == KindNack && (lie == spec.VoteAll || lie == spec.VoteTwice && body.phase == phaseTwo):
 		m, _ = invertReply(m)
-	case lie == consensus.ClaimTerm && m.Kind == KindAccept:
+	case lie == spec.ClaimTerm && m.Kind == KindAccept:
 		for range claimedExtraRounds {
 			m.Term = max(m.Term, nextBallot(m.Term, ProposerOf(m.Term), uniqueBallot))
 		}
-	case lie == consensus.Bluff && m.Kind == KindPromise && body.voteCount > 0:
+	case lie == spec.Bluff && m.Kind == KindPromise && body.voteCount > 0:
 		m.Data = appendForgedVotes(appendPromise(nil, body.slot, body.commit), &m, body)
-	case lie == consensus.Forget && m.Kind == KindPromise && body.voteCount > 0:
+	case lie == spec.Forget && m.Kind == KindPromise && body.voteCount > 0:
 		m.Data = appendPromise(nil, body.slot, noCommit)
 		m.Flags &^= consensus.FlagPayload
 	default:
@@ -108,7 +111,7 @@ func applyLie(lie consensus.Lie, m consensus.Message) []consensus.Message {
 // forgeEntry returns an entry with another command. A no-op stays as it is.
 func forgeEntry(e consensus.Entry) consensus.Entry {
 	if e.Client.IsClient() {
-		e.Command = consensus.Forge(e.Command)
+		e.Command = spec.Forge(e.Command)
 	}
 	return e
 }

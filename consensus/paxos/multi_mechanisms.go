@@ -1,6 +1,9 @@
 package paxos
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // The rules of the options that production systems add to Multi-Paxos.
 const (
@@ -45,7 +48,7 @@ const ( // of ruleCompact
 	compactDone uint8 = iota
 	compactAcknowledges
 )
-const ( // of ruleInstall; see consensus.PayloadSnapshot for the first two
+const ( // of ruleInstall; see spec.PayloadSnapshot for the first two
 	installBegins uint8 = iota
 	installNextChunk
 	installChunk
@@ -69,7 +72,7 @@ const (
 	fenceSource = "Parley, after Kongfy's post on ghost entries (2018)"
 )
 
-var mechanismRules = []consensus.Rule{
+var mechanismRules = []spec.Rule{
 	{
 		ID: "lease", Title: "Refuse other proposers during a lease", Source: paperLive + "section 5.2", Option: "leader-lease",
 		Description: "An acceptor that acknowledges a heartbeat refuses all other proposers for the minimum election timeout. Once a quorum has done so, the leader holds a lease: nobody else can finish phase 1.",

@@ -1,6 +1,9 @@
 package paxos
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // The options of Multi-Paxos, as positions in Protocol.Options. Add new ones at the end. An
 // option that also exists in Raft has the same name in both.
@@ -35,7 +38,7 @@ const (
 // millisecond is consensus.Millisecond with the type of option values.
 const millisecond = int64(consensus.Millisecond)
 
-var multiOptionTable = [optMultiCount]consensus.OptionInfo{
+var multiOptionTable = [optMultiCount]spec.OptionInfo{
 	optElectionMin: {
 		Name: "election-timeout-min", Label: "Minimum election timeout", Unit: "ms", Group: groupLeader,
 		Default: 150 * millisecond, Min: millisecond, Max: 60_000 * millisecond,
@@ -79,17 +82,17 @@ var multiOptionTable = [optMultiCount]consensus.OptionInfo{
 		Scenario:    "multipaxos-lease",
 		Description: "After each heartbeat, an acceptor refuses other proposers for the minimum election timeout. A leader that cannot renew its lease steps down.",
 		Tradeoff:    "Stops a node that cannot hear the leader from deposing it. Costs a reply to each heartbeat.",
-		Purpose:     consensus.PurposePreventDisruption | consensus.PurposeCheckQuorum,
+		Purpose:     spec.PurposePreventDisruption | spec.PurposeCheckQuorum,
 	},
 	optFencing: {
 		Name: "fencing", Label: "Fence old proposals", Unit: "on", Max: 1, Group: groupLeader, Source: fenceSource,
 		Scenario:    "multipaxos-fence",
 		Description: "A new leader first gets a no-op chosen that cancels every older proposal it has not heard of.",
 		Tradeoff:    "Stops a failed write from coming back after a read has missed it. Costs one slot and up to one round trip per new leader.",
-		Purpose:     consensus.PurposeFence,
+		Purpose:     spec.PurposeFence,
 	},
 	optSnapshotEvery: {
-		Name: "snapshot-every", Label: "Slots between snapshots", Max: consensus.OptionNumberMax, Group: groupSnapshots, Source: paperLive + "section 5.5",
+		Name: "snapshot-every", Label: "Slots between snapshots", Max: spec.OptionNumberMax, Group: groupSnapshots, Source: paperLive + "section 5.5",
 		Scenario:    "multipaxos-snapshot",
 		Description: "A node takes a snapshot and compacts its log after executing this many slots. 0 means never.",
 		Tradeoff:    "Stops the log from growing forever, but a node that falls behind needs the whole state.",
@@ -105,7 +108,7 @@ var multiOptionTable = [optMultiCount]consensus.OptionInfo{
 		Scenario:    "multipaxos-read-index",
 		Description: "Reads bypass the log. The leader serves a read once a quorum has confirmed that it is still the leader. Raft calls this ReadIndex.",
 		Tradeoff:    "Avoids writing every read to disk. Each read still takes one round trip.",
-		Purpose:     consensus.PurposeReadMode,
+		Purpose:     spec.PurposeReadMode,
 	},
 	optLeaseReads: {
 		Name: "lease-reads", Label: "Lease reads", Unit: "on", Max: 1, Group: groupReads, Source: paperLive + "section 5.2",
@@ -115,14 +118,14 @@ var multiOptionTable = [optMultiCount]consensus.OptionInfo{
 		Tradeoff:        "Saves the round trip of a confirmed read, but a read can be stale if a clock is wrong.",
 		BreaksInvariant: linearizability, AssumesBoundedClockDrift: true,
 		Requires: "leader-lease", RequiresBecause: "another node could become the leader at any moment",
-		Purpose: consensus.PurposeReadMode,
+		Purpose: spec.PurposeReadMode,
 	},
 	optLeaseDrift: {
 		Name: "lease-drift", Label: "Maximum clock drift for leases (%)", Default: 1, Max: 50, Group: groupReads, Source: paperLive + "section 5.2",
 		Scenario:    "multipaxos-lease-drift",
 		Description: "Leases are shortened so that they stay safe if every clock runs fast or slow by up to this percentage.",
 		Tradeoff:    "A higher value tolerates worse clocks, but makes leases shorter.",
-		Purpose:     consensus.PurposeMaxClockDrift,
+		Purpose:     spec.PurposeMaxClockDrift,
 	},
 	optLocalReads: {
 		Name: "local-reads", Label: "Local reads (unsafe)", Unit: "on", Max: 1, Group: groupReads, Source: paperLive + "section 5.2",
@@ -130,7 +133,7 @@ var multiOptionTable = [optMultiCount]consensus.OptionInfo{
 		Description:     "Each node serves reads from its own state, without checking with anyone.",
 		Tradeoff:        "Reads never wait, even without a majority, but they can be stale.",
 		BreaksInvariant: linearizability,
-		Purpose:         consensus.PurposeReadMode,
+		Purpose:         spec.PurposeReadMode,
 	},
 }
 
@@ -148,7 +151,7 @@ type multiOptions struct {
 }
 
 func readMultiOptions(values []int64, nodes consensus.NodeSet) multiOptions {
-	value := func(i int) int64 { return consensus.OptionValue(multiOptionTable[:], values, i) }
+	value := func(i int) int64 { return spec.OptionValue(multiOptionTable[:], values, i) }
 	o := multiOptions{
 		electionTimeoutMin: consensus.Duration(value(optElectionMin)),
 		electionTimeoutMax: consensus.Duration(value(optElectionMax)),

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // The rules of Multi-Paxos only.
@@ -92,7 +93,7 @@ var multiRules = ruleTable("multipaxos", ruleFillGaps, map[consensus.RuleNumber]
 	ruleFillGaps: {"fills the gap in slot {a}"},
 }, slices.Concat(leaderRules, mechanismRules)...)
 
-var leaderRules = []consensus.Rule{
+var leaderRules = []spec.Rule{
 	{
 		ID: "failure-detector", Title: "Replace a silent leader",
 		Source:      paperModerate + "section 3; " + paperSimple + "section 2.4",
@@ -166,5 +167,5 @@ var leaderRules = []consensus.Rule{
 		Sentences:     []string{"{node} announces that all slots up to {a} are chosen."},
 		QuietOutcomes: 1 << onlyOutcome,
 	},
-	consensus.TimeRule("time-through-log"),
+	spec.TimeRule("time-through-log"),
 }

@@ -1,42 +1,42 @@
 package paxos
 
-import "parley/consensus"
+import "parley/consensus/spec"
 
 // Synod returns the Synod protocol, for the catalog.
-func Synod() consensus.Algorithm {
+func Synod() spec.Algorithm {
 	const promisePerSlot = true
-	return consensus.Algorithm{
+	return spec.Algorithm{
 		Protocol: &synodProtocol, New: newSynod, Describe: DescribeSynod,
 		InvertReply: invertReply, ApplyLie: applyLie, ValidateDisk: validateDisk,
-		EncodeDisk: func(d consensus.Disk) ([]byte, error) { return encodeDisk(d, promisePerSlot) },
+		EncodeDisk: func(d spec.Disk) ([]byte, error) { return encodeDisk(d, promisePerSlot) },
 	}
 }
 
 // MultiPaxos returns Multi-Paxos, for the catalog.
-func MultiPaxos() consensus.Algorithm {
+func MultiPaxos() spec.Algorithm {
 	const promisePerSlot = false
-	return consensus.Algorithm{
+	return spec.Algorithm{
 		Protocol: &multiProtocol, New: newMulti, Describe: DescribeMulti,
 		InvertReply: invertReply, ApplyLie: applyLie, ValidateDisk: validateDisk,
-		EncodeDisk: func(d consensus.Disk) ([]byte, error) { return encodeDisk(d, promisePerSlot) },
+		EncodeDisk: func(d spec.Disk) ([]byte, error) { return encodeDisk(d, promisePerSlot) },
 	}
 }
 
-var synodProtocol = consensus.Protocol{
+var synodProtocol = spec.Protocol{
 	Name: "synod", Title: "Paxos (single-decree)", Epoch: 1,
-	TermWord: "ballot", IndexWord: "slot", LeaderWord: "proposer", TermFormat: consensus.TermBallot,
-	Leadership: consensus.LeaderNone, Store: consensus.StoreSlots, ColoredByValue: true,
-	Tiers: []consensus.Tier{
-		{Name: "proposer", Plural: "proposers", MaskOption: "proposers", Duties: consensus.Leads},
-		{Name: "acceptor", Plural: "acceptors", MaskOption: "acceptors", Duties: consensus.Elects | consensus.Acknowledges},
-		{Name: "learner", Plural: "learners", MaskOption: "learners", Duties: consensus.Learns},
+	TermWord: "ballot", IndexWord: "slot", LeaderWord: "proposer", TermFormat: spec.TermBallot,
+	Leadership: spec.LeaderNone, Store: spec.StoreSlots, ColoredByValue: true,
+	Tiers: []spec.Tier{
+		{Name: "proposer", Plural: "proposers", MaskOption: "proposers", Duties: spec.Leads},
+		{Name: "acceptor", Plural: "acceptors", MaskOption: "acceptors", Duties: spec.Elects | spec.Acknowledges},
+		{Name: "learner", Plural: "learners", MaskOption: "learners", Duties: spec.Learns},
 	},
-	Quorum:    consensus.QuorumInfo{ElectionOption: "phase1-quorum", DecisionOption: "phase2-quorum", OverlapRule: "synod.quorums-meet"},
+	Quorum:    spec.QuorumInfo{ElectionOption: "phase1-quorum", DecisionOption: "phase2-quorum", OverlapRule: "synod.quorums-meet"},
 	Responses: synodResponses, NoResultResponse: chosenInSlot, SlotCommand: slotCommandName, SlotResponse: slotDecision,
-	Liveness: consensus.LivenessInfo{
+	Liveness: spec.LivenessInfo{
 		Retry: "retry", BackoffMin: "back-off-min", BackoffMax: "back-off-max", CatchUp: "learn-interval",
 	},
-	Search:     consensus.SearchBounds{Timeouts: 1, Requests: 2}, // a request starts a ballot without a timeout
+	Search:     spec.SearchBounds{Timeouts: 1, Requests: 2}, // a request starts a ballot without a timeout
 	Rules:      synodRules,
 	Invariants: invariantTable,
 	Messages:   synodMessages,
@@ -49,17 +49,17 @@ var synodProtocol = consensus.Protocol{
 	Headlines:  synodHeadlines,
 }
 
-var multiProtocol = consensus.Protocol{
+var multiProtocol = spec.Protocol{
 	Name: "multipaxos", Title: "Multi-Paxos", Epoch: 1,
-	TermWord: "ballot", IndexWord: "slot", TermFormat: consensus.TermBallot,
-	Store: consensus.StoreSlots,
-	Quorum: consensus.QuorumInfo{
+	TermWord: "ballot", IndexWord: "slot", TermFormat: spec.TermBallot,
+	Store: spec.StoreSlots,
+	Quorum: spec.QuorumInfo{
 		ElectionOption: "phase1-quorum", DecisionOption: "phase2-quorum", OverlapRule: "multipaxos.quorums-meet",
 	},
-	Liveness: consensus.LivenessInfo{
+	Liveness: spec.LivenessInfo{
 		ElectionTimeoutMin: "election-timeout-min", ElectionTimeoutMax: "election-timeout-max", Heartbeat: "heartbeat",
 	},
-	Search:     consensus.SearchBounds{Timeouts: 2, Requests: 1},
+	Search:     spec.SearchBounds{Timeouts: 2, Requests: 1},
 	Rules:      multiRules,
 	Invariants: invariantTable,
 	Messages:   multiMessages,
@@ -74,9 +74,9 @@ var multiProtocol = consensus.Protocol{
 
 // invariantTable has the safety properties of Paxos, and linearizability for its clients. check.Slots explains
 // the placeholders of each violation, and the order of its variants.
-var invariantTable = []consensus.Invariant{
+var invariantTable = []spec.Invariant{
 	{
-		ID: agreement, Kind: consensus.Agreement,
+		ID: agreement, Kind: spec.Agreement,
 		Name: "Agreement", Source: paperSimple + "section 2.1; " + paperModerate + "section 2.1, R1",
 		Description: "At most one value is chosen in a slot, and no node learns a different one. A value is chosen once a quorum has accepted it in one ballot, even if no node knows.",
 		Violation:   "Two different values are chosen in slot {a}: one in ballot {b:term}, and another in ballot {term}, whose quorum {node} has just completed.",
@@ -87,7 +87,7 @@ var invariantTable = []consensus.Invariant{
 		},
 	},
 	{
-		ID: validity, Kind: consensus.Validity,
+		ID: validity, Kind: spec.Validity,
 		Name: "Validity", Source: paperSimple + "section 2.1",
 		Description: "Only a client's command or a no-op can be chosen or learned.",
 		Violation:   "A value that no client sent is chosen for slot {a} in ballot {term}, whose quorum {node} has just completed.",
@@ -96,28 +96,28 @@ var invariantTable = []consensus.Invariant{
 		},
 	},
 	{
-		ID: monotonicity, Kind: consensus.PromiseMonotonicity,
+		ID: monotonicity, Kind: spec.PromiseMonotonicity,
 		Name:        "Promise Monotonicity",
 		Source:      paperSimple + "section 2.2, P1a; " + paperModerate + "section 2.2, A1 and A2",
 		Description: "An acceptor never lowers its promise, and never accepts a proposal with a ballot below it.",
 		Violation:   "{node} used ballot {term} after it had promised the higher ballot {b:term} (slot {a}; 0 means all slots).",
 	},
 	{
-		ID: oneValuePerBallot, Kind: consensus.OneValuePerBallot,
+		ID: oneValuePerBallot, Kind: spec.OneValuePerBallot,
 		Name:        "One Value per Ballot",
 		Source:      paperSimple + "section 2.2; " + paperModerate + "section 2.2, A4",
 		Description: "In each slot, all nodes that store a value with the same ballot store the same value.",
 		Violation:   "Ballot {term} has two values in slot {a}: {peer} stored one, and later {node} stored another.",
 	},
 	{
-		ID: noGapExecuted, Kind: consensus.NoGapExecuted,
+		ID: noGapExecuted, Kind: spec.NoGapExecuted,
 		Name:        "In-Order Execution",
 		Source:      paperSimple + "section 3; " + paperModerate + "section 2.1, R2 and R3",
 		Description: "A node executes a slot only after it has executed all earlier slots.",
 		Violation:   "{node} executed slot {a} before slot {b}.",
 	},
 	{
-		ID: linearizability, Kind: consensus.Linearizability,
+		ID: linearizability, Kind: spec.Linearizability,
 		Name: "Linearizability", Source: paperSimple + "section 3",
 		Description: "To its clients, the cluster behaves like a single node that executes each request exactly once, at some point between the request and its response.",
 		Violation:   "No ordering of the clients' requests explains their responses. {node} got the first response that does not fit.",
@@ -125,25 +125,25 @@ var invariantTable = []consensus.Invariant{
 }
 
 // messageTable has the messages of both algorithms, by kind.
-var messageTable = [...]consensus.MessageInfo{
+var messageTable = [...]spec.MessageInfo{
 	{
 		Kind: KindPrepare, Name: "prepare (1a)", ReplyKind: KindPromise,
-		Label: "prepare {ballot}", Payload: consensus.PayloadSlot, Rules: []string{"prepare", "retransmit"},
+		Label: "prepare {ballot}", Payload: spec.PayloadSlot, Rules: []string{"prepare", "retransmit"},
 		Description: "A proposer asks for a promise to ignore lower ballots, and for any proposals accepted so far.",
 	},
 	{
 		Kind: KindPromise, Name: "promise (1b)",
-		Label: "promise", LabelWithValue: "promise {ballot} · {value}", Payload: consensus.PayloadSlots, Rules: []string{"promise"},
+		Label: "promise", LabelWithValue: "promise {ballot} · {value}", Payload: spec.PayloadSlots, Rules: []string{"promise"},
 		Description: "An acceptor promises, and reports the proposals that it has accepted.",
 	},
 	{
 		Kind: KindAccept, Name: "accept (2a)", ReplyKind: KindAccepted,
-		Label: "accept", LabelWithValue: "accept {ballot} · {value}", Payload: consensus.PayloadSlot, Rules: []string{"accept", "retransmit"},
+		Label: "accept", LabelWithValue: "accept {ballot} · {value}", Payload: spec.PayloadSlot, Rules: []string{"accept", "retransmit"},
 		Description: "A proposer asks the acceptors to accept a value with its ballot.",
 	},
 	{
 		Kind: KindAccepted, Name: "accepted (2b)",
-		Label: "accepted", LabelWithValue: "accepted {ballot} · {value}", Payload: consensus.PayloadSlot, Rules: []string{"accepted"},
+		Label: "accepted", LabelWithValue: "accepted {ballot} · {value}", Payload: spec.PayloadSlot, Rules: []string{"accepted"},
 		Description: "An acceptor has accepted the value.",
 	},
 	{
@@ -153,7 +153,7 @@ var messageTable = [...]consensus.MessageInfo{
 	},
 	{
 		Kind: KindLearn, Name: "learn (decision)",
-		Label: "chosen", LabelWithValue: "chosen · {value}", Payload: consensus.PayloadSlot, Rules: []string{"pass-on", "answer-with-decision"},
+		Label: "chosen", LabelWithValue: "chosen · {value}", Payload: spec.PayloadSlot, Rules: []string{"pass-on", "answer-with-decision"},
 		Description: "A node announces which values are chosen.",
 	},
 	{
@@ -174,7 +174,7 @@ var messageTable = [...]consensus.MessageInfo{
 	{
 		Kind: KindSnapshot, Name: "snapshot",
 		Label: "snapshot", LabelWithValue: "snapshot {value}",
-		Payload: consensus.PayloadSnapshot, Rules: []string{"install-snapshot"}, HeadBytes: chunkHeadSize,
+		Payload: spec.PayloadSnapshot, Rules: []string{"install-snapshot"}, HeadBytes: chunkHeadSize,
 		Description: "A node sends a chunk of its snapshot, because it no longer has the slots that it was asked for.",
 	},
 }
@@ -184,7 +184,7 @@ var (
 	multiMessages = messageTable[:]
 )
 
-var synodRoles = [...]consensus.RoleInfo{
+var synodRoles = [...]spec.RoleInfo{
 	SynodIdle: {
 		Name:         "waiting",
 		Description:  "Not proposing at the moment. As an acceptor it promises and accepts; as a learner it executes chosen values.",
@@ -202,7 +202,7 @@ var synodRoles = [...]consensus.RoleInfo{
 	},
 }
 
-var multiRoles = [...]consensus.RoleInfo{
+var multiRoles = [...]spec.RoleInfo{
 	Acceptor: {
 		Name: "acceptor", Description: "Promises, accepts, and executes chosen values. It does not propose.",
 		WaitSentence: "{node} will not try to become the leader for another {left}.",
@@ -219,30 +219,30 @@ var multiRoles = [...]consensus.RoleInfo{
 	},
 }
 
-var synodTimers = [...]consensus.TimerInfo{
+var synodTimers = [...]spec.TimerInfo{
 	RetryTimer: {
-		Name: "retry", DrawnAsArc: true, Effects: []consensus.TimerEffect{{Label: "try a higher ballot", Role: "waiting"}, {Label: "resend"}},
+		Name: "retry", DrawnAsArc: true, Effects: []spec.TimerEffect{{Label: "try a higher ballot", Role: "waiting"}, {Label: "resend"}},
 		Description: "When it expires, a proposer resends its request to the acceptors that have not replied, or tries a higher ballot after backing off.",
 	},
 	LearnTimer: {
-		Name: "learn", Effects: []consensus.TimerEffect{{Label: "ask what was chosen"}},
+		Name: "learn", Effects: []spec.TimerEffect{{Label: "ask what was chosen"}},
 		Description: "When it expires, the node asks a peer for chosen values, and checks slots that are still open.",
 	},
-	SynodDeadlineTimer: consensus.DeadlineTimer,
+	SynodDeadlineTimer: spec.DeadlineTimer,
 }
 
-var multiTimers = [...]consensus.TimerInfo{
+var multiTimers = [...]spec.TimerInfo{
 	ElectionTimer: {
-		Name: "election timeout", DrawnAsArc: true, Effects: []consensus.TimerEffect{{Label: "try to lead"}},
+		Name: "election timeout", DrawnAsArc: true, Effects: []spec.TimerEffect{{Label: "try to lead"}},
 		Description: "When it expires, the node tries to become the leader. Hearing from a leader or making a promise resets it.",
 	},
 	HeartbeatTimer: {
-		Name: "heartbeat", Effects: []consensus.TimerEffect{{Label: "send heartbeats"}},
+		Name: "heartbeat", Effects: []spec.TimerEffect{{Label: "send heartbeats"}},
 		Description: "When it expires, the leader sends heartbeats and resends unanswered requests.",
 	},
-	DeadlineTimer: consensus.DeadlineTimer,
+	DeadlineTimer: spec.DeadlineTimer,
 	LeaseTimer: {
-		Name: "lease", DrawnAsArc: true, Effects: []consensus.TimerEffect{{Label: "let the lease expire"}},
+		Name: "lease", DrawnAsArc: true, Effects: []spec.TimerEffect{{Label: "let the lease expire"}},
 		Description: "Until it expires, no other node can become the leader. Each round of heartbeats that a quorum acknowledges extends it.",
 	},
 }

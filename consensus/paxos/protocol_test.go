@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // TestMain runs the tests, and checks after a full run that each outcome of each rule has occurred. An outcome that
@@ -55,7 +56,7 @@ func TestTablesOfRulesAreComplete(t *testing.T) {
 			if r.Switchable != (r.WhenOff != "") {
 				t.Errorf("%s: what happens without it belongs to rules that can be switched off", r.ID)
 			}
-			if r.Protects != "" && !slices.ContainsFunc(p.Invariants, func(v consensus.Invariant) bool { return v.ID == r.Protects }) {
+			if r.Protects != "" && !slices.ContainsFunc(p.Invariants, func(v spec.Invariant) bool { return v.ID == r.Protects }) {
 				t.Errorf("%s protects %q, which is no invariant", r.ID, r.Protects)
 			}
 			for _, s := range r.Sentences {
@@ -82,7 +83,7 @@ func checkSentence(t *testing.T, id, s string) {
 	if !strings.HasSuffix(s, ".") || !strings.Contains(s, "{node}") {
 		t.Errorf("%s tells %q, which is no sentence about a node", id, s)
 	}
-	if bad := consensus.FillSentence(s, consensus.SentenceValues{}); strings.ContainsAny(bad, "{}") {
+	if bad := spec.FillSentence(s, spec.SentenceValues{}); strings.ContainsAny(bad, "{}") {
 		t.Errorf("%s tells %q: %s is no placeholder", id, s, bad)
 	}
 }
@@ -155,13 +156,13 @@ func TestTheRestOfTheProtocolIsComplete(t *testing.T) {
 // The legend has a word, or a reason for none, for each concept of the basic algorithms, once. Its last word says what
 // is missing.
 func TestTheLegendIsComplete(t *testing.T) {
-	basic := consensus.Concepts[:slices.Index(consensus.Concepts[:], consensus.ConceptRoundTrips)+1]
+	basic := spec.Concepts[:slices.Index(spec.Concepts[:], spec.ConceptRoundTrips)+1]
 	for _, alg := range algorithms {
 		p, want := alg.Protocol, slices.Clone(basic)
-		if p.Leadership != consensus.LeaderNone {
-			want = append(want, consensus.ConceptStickiness, consensus.ConceptSnapshot, consensus.ConceptReadIndex, consensus.ConceptLease)
+		if p.Leadership != spec.LeaderNone {
+			want = append(want, spec.ConceptStickiness, spec.ConceptSnapshot, spec.ConceptReadIndex, spec.ConceptLease)
 		}
-		want = append(want, consensus.ConceptMissing)
+		want = append(want, spec.ConceptMissing)
 		if len(p.Glossary) != len(want) {
 			t.Fatalf("%s: %d words for %d concepts", p.Name, len(p.Glossary), len(want))
 		}
@@ -176,8 +177,8 @@ func TestTheLegendIsComplete(t *testing.T) {
 				t.Errorf("%s: the headline %q is no sentence", p.Name, s)
 			}
 		}
-		if p.TermText(b(2, 3)) != "2.N3" || p.Store != consensus.StoreSlots || (p.Leadership == consensus.LeaderNone) != (p.Name == "synod") {
-			t.Errorf("%s: ballot %s, slots %v, leaderless %v", p.Name, p.TermText(b(2, 3)), p.Store == consensus.StoreSlots, p.Leadership == consensus.LeaderNone)
+		if p.TermText(b(2, 3)) != "2.N3" || p.Store != spec.StoreSlots || (p.Leadership == spec.LeaderNone) != (p.Name == "synod") {
+			t.Errorf("%s: ballot %s, slots %v, leaderless %v", p.Name, p.TermText(b(2, 3)), p.Store == spec.StoreSlots, p.Leadership == spec.LeaderNone)
 		}
 		// What the page takes for the quorums is what the engine uses.
 		for _, sizes := range [][2]int64{{0, 0}, {4, 2}, {0, 1}, {1, 1}, {9, 9}} {
@@ -370,7 +371,7 @@ func TestConfigureWhileRunning(t *testing.T) {
 // propose lets N1 begin phase 1, and asks it for x as soon as it takes requests. It returns after the promises of some others.
 func (h *hand) propose(promisers ...consensus.NodeID) {
 	h.t.Helper()
-	if h.alg.Protocol.Leadership == consensus.LeaderNone {
+	if h.alg.Protocol.Leadership == spec.LeaderNone {
 		h.request(1, 1, 1, "x")
 		h.phase1(1, promisers...)
 		return

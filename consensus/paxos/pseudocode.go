@@ -1,10 +1,10 @@
 package paxos
 
-import "parley/consensus"
+import "parley/consensus/spec"
 
 // synodCode is the pseudocode of a Synod node, in the phases of "Paxos Made Simple", section
 // 2.2. The page highlights a line when one of its rules fires.
-var synodCode = []consensus.CodeLine{
+var synodCode = []spec.CodeLine{
 	{Block: "Acceptor, on disk, for each slot", Text: "promised: the highest ballot it promised", Rules: []string{"synod.persist-before-reply", "synod.restart"}},
 	{Block: "Acceptor, on disk, for each slot", Text: "accepted: the proposal (ballot, value) it accepted last", Rules: []string{"synod.persist-before-reply"}},
 
@@ -48,7 +48,7 @@ var synodCode = []consensus.CodeLine{
 
 // multiCode is the pseudocode of a Multi-Paxos node, in the roles of "Paxos Made Moderately
 // Complex".
-var multiCode = []consensus.CodeLine{
+var multiCode = []spec.CodeLine{
 	{Block: "Acceptor, on disk", Text: "promised: the highest ballot it promised, for all slots", Rules: []string{"multipaxos.persist-before-reply", "multipaxos.restart"}},
 	{Block: "Acceptor, on disk", Text: "accepted[slot]: the proposal (ballot, value) it accepted last", Rules: []string{"multipaxos.persist-before-reply"}},
 	{Block: "Acceptor", Text: "prepare(b, from), b < promised: send nack(promised)", Rules: []string{"multipaxos.keep-promise", "multipaxos.nack"}},

@@ -1,6 +1,9 @@
 package paxos
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // quorums holds the acceptors and the sizes of the quorums of both phases. A proposer needs
 // promises from a phase 1 quorum before it proposes. A value is chosen once a phase 2 quorum
@@ -25,7 +28,7 @@ func majorities(acceptors consensus.NodeSet) quorums {
 // quorumsOfSizes returns quorums of the given sizes. A size of 0 becomes the smallest size that
 // overlaps the other; if both are 0 they become majorities.
 func quorumsOfSizes(acceptors consensus.NodeSet, phase1, phase2 int) quorums {
-	phase1, phase2 = consensus.QuorumSizes(acceptors.Len(), phase1, phase2)
+	phase1, phase2 = spec.QuorumSizes(acceptors.Len(), phase1, phase2)
 	return quorums{acceptors, phase1, phase2}
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/tier"
 )
 
@@ -83,7 +84,7 @@ func (q *eventQueue) Pop() any {
 const ms = consensus.Millisecond
 
 // newFaultyRun makes a cluster on a network of 10 to 20 ms, with disks of 0.2 ms.
-func newFaultyRun(t testing.TB, alg consensus.Algorithm, n, clients int, seed uint64, changes ...string) *faultyRun {
+func newFaultyRun(t testing.TB, alg spec.Algorithm, n, clients int, seed uint64, changes ...string) *faultyRun {
 	t.Helper()
 	s := &faultyRun{
 		hand: prepareHand(t, alg, n, changes...), rand: consensus.Rand(seed),
@@ -337,7 +338,7 @@ func machineOf(e consensus.Engine) *journal {
 }
 
 // algorithms lists both algorithms, for tests that apply to each.
-var algorithms = []consensus.Algorithm{Synod(), MultiPaxos()}
+var algorithms = []spec.Algorithm{Synod(), MultiPaxos()}
 
 // settleWithin is the time after the last fault within which all clients must be answered and all nodes must agree.
 const settleWithin = 10 * consensus.Second
@@ -354,7 +355,7 @@ func TestFaultyRunsKeepAgreementAndEnd(t *testing.T) {
 }
 
 // someOptions draws random options for a faulty run. Every third seed gets none.
-func someOptions(alg consensus.Algorithm, seed uint64) []string {
+func someOptions(alg spec.Algorithm, seed uint64) []string {
 	if seed%3 == 0 {
 		return nil
 	}
@@ -371,7 +372,7 @@ func someOptions(alg consensus.Algorithm, seed uint64) []string {
 	return options
 }
 
-func runFaultyRun(t *testing.T, alg consensus.Algorithm, seed uint64, changes ...string) *faultyRun {
+func runFaultyRun(t *testing.T, alg spec.Algorithm, seed uint64, changes ...string) *faultyRun {
 	draw := consensus.Rand(seed * 7919)
 	n := int(1 + draw.Below(7))
 	s := newFaultyRun(t, alg, n, int(1+draw.Below(4)), seed, changes...)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // The rules of both algorithms, as positions in their tables, counted from 1. The rules that
@@ -160,8 +161,8 @@ const (
 // this algorithm can get stuck.
 func ruleTable(
 	name string, livenessRule consensus.RuleNumber, moreSentences, moreLabels map[consensus.RuleNumber][]string,
-	ownRules ...consensus.Rule,
-) []consensus.Rule {
+	ownRules ...spec.Rule,
+) []spec.Rule {
 	rules := slices.Concat(sharedRules[:], ownRules)
 	for i := range rules {
 		r := &rules[i]
@@ -173,7 +174,7 @@ func ruleTable(
 	return rules
 }
 
-var sharedRules = [lastSharedRule]consensus.Rule{
+var sharedRules = [lastSharedRule]spec.Rule{
 	ruleRestart - 1: {
 		ID: "restart", Title: "Restart from disk", Source: paperSimple + "section 2.5",
 		Description: "A restarted node recovers its state from disk: its promises, the values it has accepted, and the values it knows to be chosen.",
@@ -425,7 +426,7 @@ var sharedRules = [lastSharedRule]consensus.Rule{
 	ruleStale - 1: {
 		ID: "stale-answer-ignored", Title: "Ignore late messages", Source: paperSimple + "section 2.1, messages may be late or duplicated",
 		Description: "A node ignores messages that arrive too late to matter. It can still accept a late proposal, unless it has promised a higher ballot.",
-		Labels:      []string{consensus.LabelLate},
+		Labels:      []string{spec.LabelLate},
 	},
 	ruleTooFarAhead - 1: {
 		ID: "bounded-slots", Title: "Ignore slots too far ahead", Source: "Parley: every log is bounded; " + paperSimple + "section 3, the window α",

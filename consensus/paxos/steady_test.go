@@ -6,11 +6,12 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // still is a cluster without faults on a network where each message takes exactly
 // 10 ms, with disks that take no time.
-func still(t testing.TB, alg consensus.Algorithm, n, clients int, changes ...string) *faultyRun {
+func still(t testing.TB, alg spec.Algorithm, n, clients int, changes ...string) *faultyRun {
 	t.Helper()
 	s := newFaultyRun(t, alg, n, 0, 1, changes...)
 	s.jitter, s.disk = 0, 0
@@ -136,7 +137,7 @@ func TestSteadyState_LeaderChangeTakesOneRoundTrip(t *testing.T) {
 func TestCommandsInMemoryCountAsCached(t *testing.T) {
 	command := strings.Repeat("x", 1000)
 	cachedBytes := func(h *hand) int { return h.engines[1].(consensus.MemoryReporter).CachedBytes() }
-	for _, alg := range []consensus.Algorithm{MultiPaxos(), Synod()} {
+	for _, alg := range []spec.Algorithm{MultiPaxos(), Synod()} {
 		h := newHand(t, alg, 3)
 		if alg.Protocol == MultiPaxos().Protocol {
 			h.lead(1)

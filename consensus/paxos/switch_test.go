@@ -5,12 +5,13 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // course is a course of events that is harmless while a rule is on, and breaks the
 // invariant that the rule protects while it is off.
 type course struct {
-	alg     consensus.Algorithm
+	alg     spec.Algorithm
 	rule    string
 	nodes   int
 	options []string

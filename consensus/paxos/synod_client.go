@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // A client of Synod asks any proposer. The proposer proposes the command in the first slot
@@ -251,7 +252,7 @@ func (s *synod) replyWithDecision(client consensus.NodeID, seq uint32, slot cons
 // valueText returns the text of a value in a response. For "propose SLOT VALUE", that is VALUE.
 func valueText(e consensus.Entry) string {
 	if isNoop(e) {
-		return consensus.NoopValue
+		return spec.NoopValue
 	}
 	if isSlotCommand(e.Command) {
 		if _, v, err := parseSlotCommand(e.Command); err == nil {

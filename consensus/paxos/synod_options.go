@@ -1,6 +1,9 @@
 package paxos
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // The options of Synod, as positions in Protocol.Options. Add new ones at the end.
 const (
@@ -19,10 +22,10 @@ const (
 	optSynodCount
 )
 
-// nodeMaskMax is the largest set of nodes that an option can hold: one bit each, within consensus.OptionNumberMax.
+// nodeMaskMax is the largest set of nodes that an option can hold: one bit each, within spec.OptionNumberMax.
 const nodeMaskMax = 1<<19 - 1
 
-var synodOptionTable = [optSynodCount]consensus.OptionInfo{
+var synodOptionTable = [optSynodCount]spec.OptionInfo{
 	optSynodPhase1: {
 		Name: "phase1-quorum", Label: "Phase-1 quorum", Max: consensus.NodesMax,
 		Description: "A proposer needs promises from this many acceptors before it proposes. 0 means the smallest size that always overlaps a phase-2 quorum, or a majority if both are 0. Fixed when the cluster starts.",
@@ -90,7 +93,7 @@ type synodOptions struct {
 }
 
 func readSynodOptions(given []int64, nodes consensus.NodeSet) synodOptions {
-	value := func(i int) int64 { return consensus.OptionValue(synodOptionTable[:], given, i) }
+	value := func(i int) int64 { return spec.OptionValue(synodOptionTable[:], given, i) }
 	acceptors := nodes.Masked(value(optSynodAcceptors))
 	o := synodOptions{
 		quorums:          quorumsOfSizes(acceptors, int(value(optSynodPhase1)), int(value(optSynodPhase2))),

@@ -1,6 +1,9 @@
 package paxos
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // The rules of Synod only.
 const (
@@ -79,9 +82,9 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleNumber][]string{
 }, map[consensus.RuleNumber][]string{
 	rulePromise:   {promiseWithVotes: "has a value from {b:term}"},
 	ruleFillGaps:  {"fills the gap in slot {a}"},
-	ruleOneBallot: {oneBallotStale: consensus.LabelLate},
+	ruleOneBallot: {oneBallotStale: spec.LabelLate},
 },
-	consensus.Rule{
+	spec.Rule{
 		ID: "back-off", Title: "Back off before a new ballot", Source: paperSimple + "section 2.4; " + paperModerate + "section 3",
 		Description:       "A proposer that is preempted by a higher ballot waits a random time before retrying. The wait gets longer each time.",
 		NeededForLiveness: true, Switchable: true,
@@ -93,7 +96,7 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleNumber][]string{
 		DecisiveOutcomes: 1 << backOffOff,
 		Labels:           []string{backOffWaits: "backs off {b} ms"},
 	},
-	consensus.Rule{
+	spec.Rule{
 		ID: "pass-on", Title: "Broadcast decisions", Source: paperSimple + "section 2.3",
 		Description: "A proposer that learns a decision tells the nodes that may not know it.",
 		Switchable:  true,
@@ -105,12 +108,12 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleNumber][]string{
 		},
 		DecisiveOutcomes: 1 << passOnOff,
 	},
-	consensus.Rule{
+	spec.Rule{
 		ID: "answer-with-decision", Title: "Reply with the chosen value", Source: paperSimple + "section 2.3",
 		Description: "A node replies to any request about a decided slot with the chosen value.",
 		Sentences:   []string{"{node} tells {peer} which value is chosen in slot {a}."},
 	},
-	consensus.Rule{
+	spec.Rule{
 		ID: "find-out", Title: "Find out what is chosen", Source: paperSimple + "section 2.3, last paragraph",
 		Description: "If a value may be chosen but no node knows, a proposer finds out by running a ballot of its own, in which it must adopt that value.",
 		Switchable:  true,
@@ -123,13 +126,13 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleNumber][]string{
 		DecisiveOutcomes: 1 << findOutOff,
 		Labels:           []string{findOutNothing: "nothing is chosen"},
 	},
-	consensus.Rule{
+	spec.Rule{
 		ID: "forget", Title: "Delete what is no longer needed", Source: paperModerate + "section 4.2",
 		Description:   "A node deletes its promise and its accepted proposal in a slot when that slot and all earlier ones are decided.",
 		Sentences:     []string{"{node} deletes its promises for slots {a} to {b}: these slots are decided."},
 		QuietOutcomes: 1 << onlyOutcome,
 	},
-	consensus.Rule{
+	spec.Rule{
 		ID: "one-decision-a-slot", Title: "One decision per slot", Source: paperSimple + "sections 2.1 and 3",
 		Description: "Each slot is an independent decision. A client that asks for a slot gets the value that is chosen there.",
 		Sentences: []string{
@@ -138,8 +141,8 @@ var synodRules = ruleTable("synod", ruleNack, map[consensus.RuleNumber][]string{
 			slotRequestRefused: "{node} rejects {peer}'s request {a}: its slot is invalid.",
 		},
 	},
-	consensus.TimeRule("time-through-log"),
-	consensus.Rule{
+	spec.TimeRule("time-through-log"),
+	spec.Rule{
 		ID: "count-current-promises", Title: "Count only promises for this ballot", Source: paperSimple + "section 2.2, phase 2 (a)",
 		Description: "A proposer counts only the promises for its current ballot. A late promise for an earlier ballot says nothing about what was accepted since.",
 		Protects:    agreement, Switchable: true,

@@ -5,13 +5,14 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/machine/cache"
+	"parley/consensus/spec"
 )
 
 // A deadline ends by a command in a slot, so it ends everywhere. A node that takes over waits the
 // whole time again.
 func TestTimeEntersThroughTheLog(t *testing.T) {
 	for _, c := range []struct {
-		alg   consensus.Algorithm
+		alg   spec.Algorithm
 		timer consensus.TimerID
 		rule  consensus.RuleNumber
 	}{{MultiPaxos(), DeadlineTimer, ruleMultiDeadline}, {Synod(), SynodDeadlineTimer, ruleSynodDeadline}} {
@@ -20,7 +21,7 @@ func TestTimeEntersThroughTheLog(t *testing.T) {
 		for id := consensus.NodeID(1); id <= 3; id++ {
 			h.start(id)
 		}
-		leads := c.alg.Protocol.Leadership != consensus.LeaderNone
+		leads := c.alg.Protocol.Leadership != spec.LeaderNone
 		keys := func(want int) {
 			t.Helper()
 			for id := consensus.NodeID(1); id <= 3; id++ {

@@ -12,12 +12,13 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 const ms = consensus.Millisecond
 
 // world runs a faulty run in the World, with every action that a visitor can do.
-func world(t testing.TB, alg consensus.Algorithm, seed uint64, options ...scenario.Option) *sim.World {
+func world(t testing.TB, alg spec.Algorithm, seed uint64, options ...scenario.Option) *sim.World {
 	t.Helper()
 	r := consensus.Rand(seed)
 	s := scenario.Defaults()
@@ -77,7 +78,7 @@ var mechanisms = []scenario.Option{
 	{Name: "snapshot-every", Value: 4}, {Name: "snapshot-piece", Value: 32},
 }
 
-var both = []consensus.Algorithm{paxos.Synod(), paxos.MultiPaxos()}
+var both = []spec.Algorithm{paxos.Synod(), paxos.MultiPaxos()}
 
 // In the World too, the responses are linearizable, all nodes agree in the end, and the state from the trace equals that
 // of the nodes.
@@ -86,7 +87,7 @@ func TestInTheWorldClientsSeeOneMachine(t *testing.T) {
 		answered := 0
 		for seed := uint64(1); seed <= 12; seed++ {
 			var options []scenario.Option
-			if seed%2 == 0 && alg.Protocol.Leadership != consensus.LeaderNone {
+			if seed%2 == 0 && alg.Protocol.Leadership != spec.LeaderNone {
 				options = mechanisms
 			}
 			w := world(t, alg, seed, options...)

@@ -9,7 +9,7 @@ import (
 )
 
 // New returns an engine for one node, which runs the plugin: the module's WebAssembly code.
-// It is the function for consensus.Algorithm.New.
+// It is the function for spec.Algorithm.New.
 func (m *Module) New(c consensus.Config) consensus.Engine {
 	t := &tape{module: m, config: c}
 	return &engine{tape: t, nodeState: t.newNodeState()}

@@ -60,7 +60,7 @@ func (n *nodeState) inspectorFields() []consensus.Field {
 	return fields.Fields
 }
 
-// Describe returns the fields of a message of a plugin. It is the function for consensus.Algorithm.Describe. A JSON
+// Describe returns the fields of a message of a plugin. It is the function for spec.Algorithm.Describe. A JSON
 // object has one field for each of its members. Other data is one field, as text or in hexadecimal.
 func Describe(m consensus.Message) []consensus.Field {
 	var fields consensus.FieldList

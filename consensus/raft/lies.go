@@ -4,6 +4,7 @@ import (
 	"bytes"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // invertReply turns a grant into a refusal, and the reverse. It returns false for other messages. A forged success
@@ -33,38 +34,38 @@ func invertReply(m consensus.Message) (consensus.Message, bool) {
 	return m, true
 }
 
-var lieTable = []consensus.LieInfo{
-	{Lie: consensus.TwoFaced, Title: "Equivocate", Description: "As the leader, it sends conflicting commands: some nodes get the value “red” instead of the real one."},
-	{Lie: consensus.VoteTwice, Title: "Vote twice", Description: "It grants its vote to every candidate, even after it has already voted."},
-	{Lie: consensus.VoteAll, Title: "Say yes to everything", Description: "It grants every vote, and acknowledges entries that it has rejected."},
-	consensus.SilentInfo,
-	{Lie: consensus.ClaimTerm, Title: "Claim a later term", Description: "As the leader, it claims a later term for its entries, so they overwrite the real leader's."},
-	{Lie: consensus.Bluff, Title: "Claim a longer log", Description: "As a candidate, it claims the most up-to-date log possible, so it can win without the committed entries."},
-	consensus.InventInfo,
+var lieTable = []spec.LieInfo{
+	{Lie: spec.TwoFaced, Title: "Equivocate", Description: "As the leader, it sends conflicting commands: some nodes get the value “red” instead of the real one."},
+	{Lie: spec.VoteTwice, Title: "Vote twice", Description: "It grants its vote to every candidate, even after it has already voted."},
+	{Lie: spec.VoteAll, Title: "Say yes to everything", Description: "It grants every vote, and acknowledges entries that it has rejected."},
+	spec.SilentInfo,
+	{Lie: spec.ClaimTerm, Title: "Claim a later term", Description: "As the leader, it claims a later term for its entries, so they overwrite the real leader's."},
+	{Lie: spec.Bluff, Title: "Claim a longer log", Description: "As a candidate, it claims the most up-to-date log possible, so it can win without the committed entries."},
+	spec.InventInfo,
 }
 
 // claimedTermJump is the number of terms that the lie ClaimTerm adds.
 const claimedTermJump = 10
 
 // applyLie returns the messages that a Byzantine node sends instead of m, or nil if the lie does not change m.
-func applyLie(kind consensus.Lie, m consensus.Message) []consensus.Message {
+func applyLie(kind spec.Lie, m consensus.Message) []consensus.Message {
 	honestData := m.Data
 	refuses := m.Flags&consensus.FlagNo != 0
 	hasEntries := m.Kind == KindAppendEntries && m.Flags&consensus.FlagPayload != 0
 	refusesVote := refuses && m.Kind == KindRequestVoteReply
 	switch {
-	case kind == consensus.TwoFaced && hasEntries:
+	case kind == spec.TwoFaced && hasEntries:
 		m.Data = rewriteEntries(&m, func(e *consensus.Entry) {
 			if e.Client.IsClient() {
-				e.Command = consensus.Forge(e.Command)
+				e.Command = spec.Forge(e.Command)
 			}
 		})
-	case kind == consensus.VoteTwice && refusesVote, kind == consensus.VoteAll && refuses:
+	case kind == spec.VoteTwice && refusesVote, kind == spec.VoteAll && refuses:
 		m, _ = invertReply(m)
-	case kind == consensus.ClaimTerm && hasEntries:
+	case kind == spec.ClaimTerm && hasEntries:
 		m.Term = min(m.Term+claimedTermJump, TermMax)
 		m.Data = rewriteEntries(&m, func(e *consensus.Entry) { e.Term = m.Term })
-	case kind == consensus.Bluff && m.Kind == KindRequestVote:
+	case kind == spec.Bluff && m.Kind == KindRequestVote:
 		m.Data = voteRequest{lastIndex: LogMax, lastTerm: m.Term}.append(nil)
 	}
 	if bytes.Equal(m.Data, honestData) {

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // Each lie changes the messages that its description names, and no others.
@@ -23,12 +24,12 @@ func TestWhatEachLieChanges(t *testing.T) {
 		"piece":     {Kind: KindInstallSnapshot, Flags: consensus.FlagPayload, Data: (&installRequest{lastIncluded: position{1, 1}, totalSize: 1, data: []byte{0}}).append(nil)},
 	}
 	const granted, head = "term=2; voteGranted=true; ", "leaderId=N1; prevLogIndex=0; prevLogTerm=0; leaderCommit=0; entries[]=2; "
-	for how, want := range map[consensus.Lie]map[string]string{
-		consensus.TwoFaced:  {"entries": "term=2; " + head + "entries[0]=index 1, term 1: no-op; entries[1]=index 2, term 1: set k1 red (C1, request 101); "},
-		consensus.ClaimTerm: {"entries": "term=12; " + head + "entries[0]=index 1, term 12: no-op; entries[1]=index 2, term 12: set k1 t1 (C1, request 101); "},
-		consensus.VoteTwice: {"no vote": granted},
-		consensus.VoteAll:   {"no vote": granted, "rejection": "term=2; success=true; prevLogIndex=3; matchIndex=3; "},
-		consensus.Bluff:     {"request": "term=2; candidateId=N1; lastLogIndex=1048576; lastLogTerm=2; "},
+	for how, want := range map[spec.Lie]map[string]string{
+		spec.TwoFaced:  {"entries": "term=2; " + head + "entries[0]=index 1, term 1: no-op; entries[1]=index 2, term 1: set k1 red (C1, request 101); "},
+		spec.ClaimTerm: {"entries": "term=12; " + head + "entries[0]=index 1, term 12: no-op; entries[1]=index 2, term 12: set k1 t1 (C1, request 101); "},
+		spec.VoteTwice: {"no vote": granted},
+		spec.VoteAll:   {"no vote": granted, "rejection": "term=2; success=true; prevLogIndex=3; matchIndex=3; "},
+		spec.Bluff:     {"request": "term=2; candidateId=N1; lastLogIndex=1048576; lastLogTerm=2; "},
 	} {
 		got := map[string]string{}
 		for name, m := range truths {

@@ -1,6 +1,6 @@
 package raft
 
-import "parley/consensus"
+import "parley/consensus/spec"
 
 // The rules of the mechanisms that production systems add. They follow those of rules.go in ruleTable. Add new
 // rules at the end.
@@ -117,7 +117,7 @@ const ( // of ruleRetain
 	retainOff
 )
 
-var mechanismRules = [ruleEnd - basicRulesEnd]consensus.Rule{
+var mechanismRules = [ruleEnd - basicRulesEnd]spec.Rule{
 	ruleKeepVote - basicRulesEnd: {
 		ID: "raft.keep-vote", Title: "Keep the vote until the term ends", Source: paper + "section 5.2; Figure 2, State",
 		Description: "A node keeps its vote until the term ends, even if it steps down or hears from that term's leader.",

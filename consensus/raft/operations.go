@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -25,7 +26,7 @@ const (
 // kinds keeps the rows of operationTable short.
 type kinds = []consensus.MemberKind
 
-var operationTable = [...]consensus.OperationInfo{
+var operationTable = [...]spec.OperationInfo{
 	opAddLearner: {
 		Name: "add-learner", Label: "Add as a learner", Source: thesis + "section 4.2.1", AppliesTo: kinds{consensus.NonMember},
 		ChangesMembers: true, NewKind: consensus.Learner,

@@ -1,6 +1,9 @@
 package raft
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // The options, as positions in Protocol.Options. The page shows them in this order, by groups. Add new ones
 // at the end, because a trace contains the index of an option that changes. The default of a new
@@ -42,7 +45,7 @@ const (
 // inflightMax is the largest value of the option inflight, in messages.
 const inflightMax = 16
 
-var optionTable = [optCount]consensus.OptionInfo{
+var optionTable = [optCount]spec.OptionInfo{
 	optElectionMin: {
 		Name: "election-timeout-min", Label: "Minimum election timeout", Unit: "ms",
 		Scenario: "raft-first-election",
@@ -100,7 +103,7 @@ var optionTable = [optCount]consensus.OptionInfo{
 		Scenario:    "raft-pre-vote",
 		Description: "A node starts a new term only after checking that it could win the election.",
 		Tradeoff:    "Stops a rejoining node from deposing a healthy leader. Costs an extra round trip per election.",
-		Purpose:     consensus.PurposePreventDisruption,
+		Purpose:     spec.PurposePreventDisruption,
 	},
 	optStickiness: {
 		Name: "leader-stickiness", Label: "Leader stickiness", Unit: "on", Max: 1, Group: groupElections, Source: thesis + "section 4.2.3",
@@ -114,7 +117,7 @@ var optionTable = [optCount]consensus.OptionInfo{
 		Scenario:    "raft-check-quorum",
 		Description: "A leader steps down if it has not heard from a majority within an election timeout.",
 		Tradeoff:    "Stops a leader that cannot commit from blocking elections. A leader also steps down when replies are merely slow.",
-		Purpose:     consensus.PurposeCheckQuorum,
+		Purpose:     spec.PurposeCheckQuorum,
 	},
 	optJoint: {
 		Name: "joint-consensus", Label: "Always use joint consensus", Unit: "on", Max: 1, Group: groupMembership, Source: paper + "section 6",
@@ -127,16 +130,16 @@ var optionTable = [optCount]consensus.OptionInfo{
 		Scenario:    "raft-joint-consensus",
 		Description: "The leader leaves a joint configuration as soon as it is committed. Otherwise it waits for the operator.",
 		Tradeoff:    "Keeps the period that needs two majorities short, but the operator cannot check the new nodes in between.",
-		Purpose:     consensus.PurposeAutoLeaveJoint,
+		Purpose:     spec.PurposeAutoLeaveJoint,
 	},
 	optSnapshotEvery: {
-		Name: "snapshot-every", Label: "Entries between snapshots", Max: consensus.OptionNumberMax, Group: groupSnapshots, Source: paper + "section 7",
+		Name: "snapshot-every", Label: "Entries between snapshots", Max: spec.OptionNumberMax, Group: groupSnapshots, Source: paper + "section 7",
 		Scenario:    "raft-snapshot",
 		Description: "A node takes a snapshot and compacts its log after applying this many entries. 0 means never.",
 		Tradeoff:    "Stops the log from growing forever, but a follower that falls too far behind needs the whole state.",
 	},
 	optTrailingEntries: {
-		Name: "snapshot-keeps", Label: "Entries kept after a snapshot", Max: consensus.OptionNumberMax, Group: groupSnapshots, Source: thesis + "section 5.1",
+		Name: "snapshot-keeps", Label: "Entries kept after a snapshot", Max: spec.OptionNumberMax, Group: groupSnapshots, Source: thesis + "section 5.1",
 		Description: "A node keeps this many entries in memory even though its snapshot covers them.",
 		Tradeoff:    "Lets a follower that is slightly behind catch up without a snapshot. Costs memory.",
 	},
@@ -152,7 +155,7 @@ var optionTable = [optCount]consensus.OptionInfo{
 		Scenario:    "raft-read-index",
 		Description: "Reads bypass the log. The leader serves a read once a majority has confirmed that it is still the leader.",
 		Tradeoff:    "Avoids writing every read to disk. Each read still takes one round trip.",
-		Purpose:     consensus.PurposeReadMode,
+		Purpose:     spec.PurposeReadMode,
 	},
 	optLeaseReads: {
 		Name: "lease-reads", Label: "Lease reads", Unit: "on", Max: 1, Group: groupReads, Source: thesis + "section 6.4.1",
@@ -161,33 +164,33 @@ var optionTable = [optCount]consensus.OptionInfo{
 		Description:     "Once a majority has acknowledged its heartbeats, the leader serves reads locally for almost an election timeout. Implies ReadIndex and leader stickiness.",
 		Tradeoff:        "Saves the round trip of ReadIndex, but a read can be stale if a clock is wrong.",
 		BreaksInvariant: linearizability, AssumesBoundedClockDrift: true,
-		Purpose: consensus.PurposeReadMode,
+		Purpose: spec.PurposeReadMode,
 	},
 	optLeaseDrift: {
 		Name: "lease-drift", Label: "Maximum clock drift for leases (%)", Default: 1, Max: 50, Group: groupReads, Source: thesis + "section 6.4.1",
 		Scenario:    "raft-lease-drift",
 		Description: "Leases are shortened so that they stay safe if every clock runs fast or slow by up to this percentage.",
 		Tradeoff:    "A higher value tolerates worse clocks, but makes leases shorter.",
-		Purpose:     consensus.PurposeMaxClockDrift,
+		Purpose:     spec.PurposeMaxClockDrift,
 	},
 	optFollowerReads: {
 		Name: "follower-reads", Label: "Follower reads", Unit: "on", Max: 1, Group: groupReads, Source: thesis + "section 6.4",
 		Description: "A follower asks the leader for its commit index, applies its log that far, and serves the read itself. Implies ReadIndex.",
 		Tradeoff:    "Takes read load off the leader. Costs an extra round trip per read.",
-		Purpose:     consensus.PurposeReadMode,
+		Purpose:     spec.PurposeReadMode,
 	},
 	optLocalReads: {
 		Name: "local-reads", Label: "Local reads (unsafe)", Unit: "on", Max: 1, Group: groupReads, Source: thesis + "section 6.4",
 		Description:     "Each node serves reads from its own state, without checking with anyone.",
 		Tradeoff:        "Reads never wait, even without a majority, but they can be stale.",
 		BreaksInvariant: linearizability,
-		Purpose:         consensus.PurposeReadMode,
+		Purpose:         spec.PurposeReadMode,
 	},
 	optParallelWrite: {
 		Name: "parallel-write", Label: "Leader writes in parallel", Unit: "on", Max: 1, Group: groupReplication, Source: thesis + "section 10.2.1",
 		Description: "The leader sends entries immediately and writes them to disk in the background. It counts its own copy only once the write is durable.",
 		Tradeoff:    "Stops a slow disk on the leader from holding up the cluster, but a leader with a dead disk stays the leader.",
-		Purpose:     consensus.PurposeTolerateSlowDisk,
+		Purpose:     spec.PurposeTolerateSlowDisk,
 	},
 }
 
@@ -208,7 +211,7 @@ type options struct {
 
 // readOptions returns the options with the given values. It also turns on implied options, such as ReadIndex for leases.
 func readOptions(given []int64) options {
-	value := func(i int) int64 { return consensus.OptionValue(optionTable[:], given, i) }
+	value := func(i int) int64 { return spec.OptionValue(optionTable[:], given, i) }
 	on := func(i int) bool { return value(i) != 0 }
 	o := options{
 		electionMin:   consensus.Duration(value(optElectionMin)),

@@ -7,6 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/record"
+	"parley/consensus/spec"
 	"parley/internal/threshold"
 )
 
@@ -16,7 +17,7 @@ import (
 //
 // Term, Vote and Log are the paper's currentTerm, votedFor and log[]. Term is at most TermMax,
 // and no entry of Log has a later term.
-type Disk consensus.Disk
+type Disk spec.Disk
 
 // diskMark identifies the records that Raft wrote; see package record. The kinds of records have these payloads:
 //

@@ -1,16 +1,19 @@
 package raft
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // ms is a millisecond as the value of an option.
 const ms = int64(consensus.Millisecond)
 
 // presets have the defaults of real systems. Each Source names the setting in that system. A value of 1 turns a switch on.
-var presets = []consensus.Preset{
+var presets = []spec.Preset{
 	{Name: "paper", Title: "Paper", Description: "Raft as described in the paper, with election timeouts of 150 to 300 ms."},
 	{
 		Name: "etcd", Title: "etcd defaults", Description: "The defaults of etcd 3.6, capped at Parley's limits.",
-		Values: []consensus.PresetValue{
+		Values: []spec.PresetValue{
 			{Option: "election-timeout-min", Value: 1000 * ms, Source: "--election-timeout=1000"},
 			{Option: "election-timeout-max", Value: 2000 * ms, Source: "2 × --election-timeout"},
 			{Option: "heartbeat", Value: 100 * ms, Source: "--heartbeat-interval=100"},
@@ -30,7 +33,7 @@ var presets = []consensus.Preset{
 	{
 		Name: "hashicorp", Title: "hashicorp/raft defaults",
 		Description: "The defaults of hashicorp/raft 1.7. Its leaders check their quorum twice as often, and the application chooses how to read.",
-		Values: []consensus.PresetValue{
+		Values: []spec.PresetValue{
 			{Option: "election-timeout-min", Value: 1000 * ms, Source: "Config.HeartbeatTimeout: 1 s"},
 			{Option: "election-timeout-max", Value: 2000 * ms, Source: "2 × Config.HeartbeatTimeout"},
 			{Option: "heartbeat", Value: 100 * ms, Source: "Config.HeartbeatTimeout / 10"},

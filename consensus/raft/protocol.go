@@ -1,21 +1,21 @@
 package raft
 
-import "parley/consensus"
+import "parley/consensus/spec"
 
 // Algorithm returns the description of Raft and the functions that a host needs to run it.
-func Algorithm() consensus.Algorithm {
-	return consensus.Algorithm{Protocol: &protocol, New: New, Describe: Describe, InvertReply: invertReply, ApplyLie: applyLie,
-		EncodeDisk: func(d consensus.Disk) ([]byte, error) { return Disk(d).Encode(), nil }}
+func Algorithm() spec.Algorithm {
+	return spec.Algorithm{Protocol: &protocol, New: New, Describe: Describe, InvertReply: invertReply, ApplyLie: applyLie,
+		EncodeDisk: func(d spec.Disk) ([]byte, error) { return Disk(d).Encode(), nil }}
 }
 
-var protocol = consensus.Protocol{
+var protocol = spec.Protocol{
 	Name: "raft", Title: "Raft", Epoch: 1,
 	TermWord: "term", IndexWord: "index",
-	Liveness: consensus.LivenessInfo{
+	Liveness: spec.LivenessInfo{
 		ElectionTimeoutMin: "election-timeout-min", ElectionTimeoutMax: "election-timeout-max", Heartbeat: "heartbeat",
 		StickyLeader: []string{"pre-vote", "leader-stickiness", "lease-reads"},
 	},
-	Search:     consensus.SearchBounds{Timeouts: 2, Requests: 1},
+	Search:     spec.SearchBounds{Timeouts: 2, Requests: 1},
 	Rules:      ruleTable,
 	Invariants: invariantTable,
 	Messages:   messageTable,
@@ -35,52 +35,52 @@ var protocol = consensus.Protocol{
 // invariantTable has the properties of Figure 3, linearizability, and the quorum rule for membership changes. In the
 // sentence of a violation, {node} and {peer} are the two servers, {term} is the term, {a} is the index, and {b} is the
 // term of the other entry.
-var invariantTable = []consensus.Invariant{
+var invariantTable = []spec.Invariant{
 	{
-		ID: electionSafety, Kind: consensus.ElectionSafety,
+		ID: electionSafety, Kind: spec.ElectionSafety,
 		Name: "Election Safety", Source: paper + "section 5.2 and Figure 3",
 		Description: "At most one leader can be elected in a given term.",
 		Violation:   "{node} and {peer} were both elected leader of term {term}.",
 	},
 	{
-		ID: leaderAppendOnly, Kind: consensus.LeaderAppendOnly,
+		ID: leaderAppendOnly, Kind: spec.LeaderAppendOnly,
 		Name: "Leader Append-Only", Source: paper + "section 5.3 and Figure 3",
 		Description: "A leader never overwrites or deletes entries in its log. It only appends new ones.",
 		Violation:   "{node}, the leader of term {term}, overwrote or deleted its entry at index {a}.",
 	},
 	{
-		ID: logMatching, Kind: consensus.LogMatching,
+		ID: logMatching, Kind: spec.LogMatching,
 		Name: "Log Matching", Source: paper + "section 5.3 and Figure 3",
 		Description: "If two logs contain an entry with the same index and term, the logs are identical up to that index.",
 		Violation:   "The logs of {node} and {peer} both have an entry from term {term} at index {a}, but are not identical up to that index.",
 	},
 	{
-		ID: leaderCompleteness, Kind: consensus.LeaderCompleteness,
+		ID: leaderCompleteness, Kind: spec.LeaderCompleteness,
 		Name: "Leader Completeness", Source: paper + "section 5.4 and Figure 3",
 		Description: "If an entry is committed in a given term, the leaders of all later terms have it in their logs.",
 		Violation:   "{node} leads term {term} but is missing the entry from term {b} at index {a}, which {peer} has committed.",
 	},
 	{
-		ID: stateMachineSafety, Kind: consensus.StateMachineSafety,
+		ID: stateMachineSafety, Kind: spec.StateMachineSafety,
 		Name: "State Machine Safety", Source: paper + "section 5.4.3 and Figure 3",
 		Description: "Once a node has applied an entry at an index, no node ever applies a different entry there.",
 		Violation:   "{node} applied an entry from term {term} at index {a}, but {peer} applied a different one there, from term {b}.",
 	},
 	{
-		ID: linearizability, Kind: consensus.Linearizability,
+		ID: linearizability, Kind: spec.Linearizability,
 		Name: "Linearizability", Source: paper + "section 8",
 		Description: "To its clients, the cluster behaves like a single node that executes each request exactly once, at some point between the request and its response.",
 		Violation:   "No ordering of the clients' requests explains their responses. {node} got the first response that does not fit.",
 	},
 	{
-		ID: quorumInForce, Kind: consensus.QuorumInForce,
+		ID: quorumInForce, Kind: spec.QuorumInForce,
 		Name: "Quorum in force", Source: paper + "section 6",
 		Description: "After a membership change, every election and commit has a quorum of the leader's configuration. In a joint configuration, that is a majority of each half.",
 		Violation:   "{node} made a decision in term {term} without a quorum of its configuration.",
 	},
 }
 
-var messageTable = []consensus.MessageInfo{
+var messageTable = []spec.MessageInfo{
 	{
 		Kind: KindRequestVote, Name: "RequestVote", ReplyKind: KindRequestVoteReply,
 		Label:       "vote?",
@@ -94,7 +94,7 @@ var messageTable = []consensus.MessageInfo{
 	{
 		Kind: KindAppendEntries, Name: "AppendEntries", ReplyKind: KindAppendEntriesReply,
 		IsHeartbeat: true, Label: "heartbeat", LabelWithValue: "append {value}",
-		Payload: consensus.PayloadEntries, HeadBytes: appendRequestSize, EntryBytes: entrySize,
+		Payload: spec.PayloadEntries, HeadBytes: appendRequestSize, EntryBytes: entrySize,
 		Description: "A leader sends entries and its commitIndex. With no entries, this is a heartbeat.",
 	},
 	{
@@ -115,7 +115,7 @@ var messageTable = []consensus.MessageInfo{
 	{
 		Kind: KindInstallSnapshot, Name: "InstallSnapshot", ReplyKind: KindInstallSnapshotReply,
 		Label: "snapshot", LabelWithValue: "snapshot {value}",
-		Payload: consensus.PayloadSnapshot, Rules: []string{"install-snapshot"}, HeadBytes: installRequestSize,
+		Payload: spec.PayloadSnapshot, Rules: []string{"install-snapshot"}, HeadBytes: installRequestSize,
 		Description: "A leader sends a chunk of its snapshot, because it no longer has the entries that the follower needs.",
 	},
 	{
@@ -140,7 +140,7 @@ var messageTable = []consensus.MessageInfo{
 	},
 }
 
-var roleTable = [...]consensus.RoleInfo{
+var roleTable = [...]spec.RoleInfo{
 	Follower: {
 		Name: "follower", Description: "Responds to requests from leaders and candidates, but sends none of its own.",
 		WaitSentence: "{node} will not start an election for another {left}.",
@@ -159,26 +159,26 @@ var roleTable = [...]consensus.RoleInfo{
 	},
 }
 
-var timerTable = [...]consensus.TimerInfo{
+var timerTable = [...]spec.TimerInfo{
 	ElectionTimer: {
-		Name: "election timeout", DrawnAsArc: true, Effects: []consensus.TimerEffect{{Label: "start election"}},
+		Name: "election timeout", DrawnAsArc: true, Effects: []spec.TimerEffect{{Label: "start election"}},
 		Description: "When it expires, the node starts an election. Hearing from the leader or granting a vote resets it.",
 	},
 	HeartbeatTimer: {
-		Name: "heartbeat", Effects: []consensus.TimerEffect{{Label: "send heartbeats"}},
+		Name: "heartbeat", Effects: []spec.TimerEffect{{Label: "send heartbeats"}},
 		Description: "When it expires, the leader sends heartbeats to all followers.",
 	},
-	DeadlineTimer: consensus.DeadlineTimer,
+	DeadlineTimer: spec.DeadlineTimer,
 	QuorumTimer: {
-		Name: "quorum check", Effects: []consensus.TimerEffect{{Label: "check quorum"}},
+		Name: "quorum check", Effects: []spec.TimerEffect{{Label: "check quorum"}},
 		Description: "When it expires, the leader steps down unless it has heard from a majority.",
 	},
 	TransferTimer: {
-		Name: "handover", Effects: []consensus.TimerEffect{{Label: "abort handover"}},
+		Name: "handover", Effects: []spec.TimerEffect{{Label: "abort handover"}},
 		Description: "When it expires, the leader aborts the leadership transfer and accepts commands again.",
 	},
 	LeaseTimer: {
-		Name: "lease", DrawnAsArc: true, Effects: []consensus.TimerEffect{{Label: "let the lease expire"}},
+		Name: "lease", DrawnAsArc: true, Effects: []spec.TimerEffect{{Label: "let the lease expire"}},
 		Description: "Until it expires, the leader serves reads locally. Each round of heartbeats that a majority acknowledges extends it.",
 	},
 }

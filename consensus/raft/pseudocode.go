@@ -1,10 +1,10 @@
 package raft
 
-import "parley/consensus"
+import "parley/consensus/spec"
 
 // code is the pseudocode of a server, in the boxes of the paper's Figure 2. The page
 // highlights a line when one of its rules fires.
-var pseudocode = []consensus.CodeLine{
+var pseudocode = []spec.CodeLine{
 	{Block: "State", Text: "on disk before any reply: currentTerm, votedFor, log[]", Rules: []string{"raft.persist-before-reply", "raft.restart"}},
 	{Block: "State", Text: "in memory: commitIndex, lastApplied"},
 	{Block: "State", Text: "leader, for each follower: nextIndex ← last index + 1, matchIndex ← 0"},

@@ -11,6 +11,7 @@ import (
 	"parley/consensus/raft"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/tier"
 )
 
@@ -51,7 +52,7 @@ func (s *faultyRun) node() consensus.NodeID {
 }
 
 // drawOption returns a value for an option that keeps all guarantees, and false for an option that stays as it is.
-func (s *faultyRun) drawOption(o *consensus.OptionInfo) (scenario.Option, bool) {
+func (s *faultyRun) drawOption(o *spec.OptionInfo) (scenario.Option, bool) {
 	value := o.Min + s.rand.Below(min(o.Max-o.Min, 5)+1)
 	return scenario.Option{Name: o.Name, Value: value}, o.Unit != "ms" && o.Name != "lease-drift" && (o.BreaksInvariant == "" || o.AssumesBoundedClockDrift && s.exactClocks)
 }
@@ -102,7 +103,7 @@ func (s *faultyRun) addFaults(changesOptions bool) {
 }
 
 // drawOperations returns one or two operations. Many of them make no sense, and are refused.
-func (s *faultyRun) drawOperations(p *consensus.Protocol) scenario.Action {
+func (s *faultyRun) drawOperations(p *spec.Protocol) scenario.Action {
 	var operations []consensus.Operation
 	for n := 1 + int(s.rand.Below(3)/2); len(operations) < n; {
 		o := consensus.Operation{Kind: uint8(s.rand.Below(int64(len(p.Operations))))}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // The rules of the basic algorithm, as positions in ruleTable, counted from 1. Traces refer to a rule by this number, so
@@ -186,7 +187,7 @@ const (
 // ruleTable has all rules of Raft.
 var ruleTable = slices.Concat(basicRules[:], mechanismRules[:])
 
-var basicRules = [basicRulesEnd - 1]consensus.Rule{
+var basicRules = [basicRulesEnd - 1]spec.Rule{
 	ruleRestart - 1: {
 		ID: "raft.restart", Title: "Restart from disk", Source: paper + "Figure 2, State; section 5.5",
 		Description: "A restarted node recovers its term, vote and log from disk. All other state is reset.",
@@ -242,12 +243,12 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 			staleAcknowledged: "{node} ignores {peer}'s rejection at index {a}: {peer} has already acknowledged that entry, and matchIndex never decreases.",
 		},
 		Labels: []string{
-			staleTerm:         consensus.LabelLate,
-			staleElection:     consensus.LabelLate,
-			staleRejection:    consensus.LabelLate,
-			staleDeposed:      consensus.LabelLate,
+			staleTerm:         spec.LabelLate,
+			staleElection:     spec.LabelLate,
+			staleRejection:    spec.LabelLate,
+			staleDeposed:      spec.LabelLate,
 			staleNonMember:    "{peer} is not a member",
-			stalePreVoteReply: consensus.LabelLate,
+			stalePreVoteReply: spec.LabelLate,
 			staleAcknowledged: "already acknowledged",
 		},
 	},
@@ -522,5 +523,5 @@ var basicRules = [basicRulesEnd - 1]consensus.Rule{
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
 		Labels:      []string{"invalid message"},
 	},
-	ruleTimeThroughLog - 1: consensus.TimeRule("raft.time-through-log"),
+	ruleTimeThroughLog - 1: spec.TimeRule("raft.time-through-log"),
 }

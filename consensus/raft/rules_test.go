@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 func TestTableOfRulesIsComplete(t *testing.T) {
@@ -24,11 +25,11 @@ func TestTableOfRulesIsComplete(t *testing.T) {
 		if r.Switchable != (r.WhenOff != "") {
 			t.Errorf("%s: set both Switchable and WhenOff, or neither", r.ID)
 		}
-		if r.Protects != "" && !slices.ContainsFunc(invariantTable, func(v consensus.Invariant) bool { return v.ID == r.Protects }) {
+		if r.Protects != "" && !slices.ContainsFunc(invariantTable, func(v spec.Invariant) bool { return v.ID == r.Protects }) {
 			t.Errorf("%s protects %q, which is no invariant", r.ID, r.Protects)
 		}
-		if r.Option != "" && !slices.ContainsFunc(optionTable[:], func(o consensus.OptionInfo) bool { return o.Name == r.Option }) ||
-			r.Operation != "" && r.Operation != "wipe" && !slices.ContainsFunc(operationTable[:], func(o consensus.OperationInfo) bool { return o.Name == r.Operation }) {
+		if r.Option != "" && !slices.ContainsFunc(optionTable[:], func(o spec.OptionInfo) bool { return o.Name == r.Option }) ||
+			r.Operation != "" && r.Operation != "wipe" && !slices.ContainsFunc(operationTable[:], func(o spec.OperationInfo) bool { return o.Name == r.Operation }) {
 			t.Errorf("%s needs an option or an operation that does not exist", r.ID)
 		}
 		for _, s := range r.Sentences {
@@ -45,7 +46,7 @@ func checkSentence(t *testing.T, id, s string) {
 	if !strings.HasSuffix(s, ".") || !strings.Contains(s, "{node}") {
 		t.Errorf("%s: %q must contain {node} and end in a period", id, s)
 	}
-	if bad := consensus.FillSentence(s, consensus.SentenceValues{}); strings.ContainsAny(bad, "{}") {
+	if bad := spec.FillSentence(s, spec.SentenceValues{}); strings.ContainsAny(bad, "{}") {
 		t.Errorf("%s tells %q: %s is no placeholder", id, s, bad)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // Larger steps for tests of the mechanisms, and checks of what people see: sentences and replies.
@@ -115,7 +116,7 @@ func (c *cluster) wantSaid(id consensus.NodeID, texts ...string) {
 		possible += strings.Join(r.Sentences, "\n")
 	}
 	for _, n := range c.node(id).fired {
-		said += "\n" + consensus.FillSentence(ruleTable[n.Rule-1].Sentences[n.Sub], consensus.SentenceValues{Node: id, Peer: n.Peer, Term: n.Term, A: n.A, B: n.B, C: n.C, D: n.D})
+		said += "\n" + spec.FillSentence(ruleTable[n.Rule-1].Sentences[n.Sub], spec.SentenceValues{Node: id, Peer: n.Peer, Term: n.Term, A: n.A, B: n.B, C: n.C, D: n.D})
 	}
 	for _, want := range texts {
 		text, absent := strings.CutPrefix(want, "not ")

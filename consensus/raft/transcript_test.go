@@ -15,6 +15,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/stray"
 )
 
@@ -70,8 +71,8 @@ func firstDifference(got, want string) string {
 func play(t *testing.T, text string) string {
 	a := raft.Algorithm()
 	s, err := scenario.ParseFor(text, scenario.Catalog{
-		Protocols: []*consensus.Protocol{a.Protocol}, Machines: []*consensus.MachineInfo{kv.Type().Info},
-		EncodeDisk: func(_ string, d consensus.Disk) ([]byte, error) { return a.EncodeDisk(d) },
+		Protocols: []*spec.Protocol{a.Protocol}, Machines: []*consensus.MachineInfo{kv.Type().Info},
+		EncodeDisk: func(_ string, d spec.Disk) ([]byte, error) { return a.EncodeDisk(d) },
 	})
 	if err != nil {
 		t.Fatal(err)

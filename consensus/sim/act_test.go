@@ -10,6 +10,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -181,7 +182,7 @@ func TestBadSetups(t *testing.T) {
 		change func(*sim.Config)
 		why    string
 	}{
-		{func(c *sim.Config) { c.Algorithm = consensus.Algorithm{} }, "a World needs an algorithm"},
+		{func(c *sim.Config) { c.Algorithm = spec.Algorithm{} }, "a World needs an algorithm"},
 		{func(c *sim.Config) { c.Setup.Engine = "raft" }, `the setup is for the engine "raft", not for echo`},
 		{func(c *sim.Config) { c.Setup.Nodes = 0 }, "a run can have 1 to 100 nodes, not 0"},
 		{func(c *sim.Config) { c.Setup.Nodes = 101 }, "a run can have 1 to 100 nodes, not 101"},

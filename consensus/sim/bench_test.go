@@ -13,6 +13,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // loaded is a cluster of five nodes whose clients are always busy.
@@ -27,7 +28,7 @@ func raftConfig(s scenario.Setup, watch trace.Watcher) sim.Config {
 	return configOf(raft.Algorithm(), s, watch)
 }
 
-func configOf(alg consensus.Algorithm, s scenario.Setup, watch trace.Watcher) sim.Config {
+func configOf(alg spec.Algorithm, s scenario.Setup, watch trace.Watcher) sim.Config {
 	return sim.Config{
 		Setup: s, Algorithm: alg, Watch: watch,
 		Machine: kv.Type(),
@@ -40,7 +41,7 @@ func configOf(alg consensus.Algorithm, s scenario.Setup, watch trace.Watcher) si
 // as in the benchmark of etcd's raft (examples/bench), which has no clients. The checks are
 // the invariants of the algorithm, after every event.
 func BenchmarkDelivered(b *testing.B) {
-	for _, alg := range []consensus.Algorithm{raft.Algorithm(), paxos.MultiPaxos(), paxos.Synod()} {
+	for _, alg := range []spec.Algorithm{raft.Algorithm(), paxos.MultiPaxos(), paxos.Synod()} {
 		b.Run(alg.Protocol.Name, func(b *testing.B) {
 			for _, clients := range []int{1, 2, 4, 32} {
 				b.Run("clients="+strconv.Itoa(clients)+"/checks=off", func(b *testing.B) { benchDelivered(b, alg, clients, false) })
@@ -50,7 +51,7 @@ func BenchmarkDelivered(b *testing.B) {
 	}
 }
 
-func benchDelivered(b *testing.B, alg consensus.Algorithm, clients int, checks bool) {
+func benchDelivered(b *testing.B, alg spec.Algorithm, clients int, checks bool) {
 	delivered, events, responses := 0, 0, 0
 	var virtual consensus.Time
 	var before, after runtime.MemStats

@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // PendingMax is the largest number of commands that wait at a busy client.
@@ -224,9 +225,9 @@ func (w *World) sendReply(from consensus.NodeID, r *consensus.Reply) {
 	if !w.isClient(r.Client) {
 		return // A disk of the setup can hold a request of a client that this run does not have.
 	}
-	lie := consensus.Honest
-	if from.IsNode() && w.node(from).lies.To(r.Client) == consensus.Invent {
-		lie = consensus.Invent
+	lie := spec.Honest
+	if from.IsNode() && w.node(from).lies.To(r.Client) == spec.Invent {
+		lie = spec.Invent
 		r = &consensus.Reply{Client: r.Client, Seq: r.Seq, Status: consensus.StatusDone, Result: []byte(consensus.Red)}
 	}
 	flags := consensus.FlagReply | consensus.FlagYes
@@ -267,7 +268,7 @@ func decodeReply(b []byte) (seq uint32, status consensus.Status, leader consensu
 
 // DescribeClient returns the fields of a message of the kind KindRequest or KindReply. For the
 // messages of an engine there is Algorithm.Describe.
-func DescribeClient(p *consensus.Protocol, m consensus.Message) []consensus.Field {
+func DescribeClient(p *spec.Protocol, m consensus.Message) []consensus.Field {
 	number := func(seq uint32) string { return strconv.FormatUint(uint64(seq), 10) }
 	switch {
 	case m.Kind == consensus.KindRequest && len(m.Data) >= requestHeaderSize:

@@ -10,6 +10,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 var c1 = consensus.Client(1)
@@ -60,7 +61,7 @@ func wantStory(t *testing.T, got []string, lines ...string) {
 func TestClientWithTiersAndNoSessions(t *testing.T) {
 	a, p := echoes, *echoes.Protocol
 	a.Protocol, p.LacksSessions = &p, true
-	p.Tiers = []consensus.Tier{{Size: 3, Duties: consensus.Elects}, {Size: 3, Duties: consensus.Serves}}
+	p.Tiers = []spec.Tier{{Size: 3, Duties: spec.Elects}, {Size: 3, Duties: spec.Serves}}
 	h := handPlayedWith(t, sim.Config{Setup: quietSetup(6, 1), Algorithm: a, Machine: asked})
 	var targets []consensus.NodeID
 	h.play = func(k *sim.Work, out *consensus.Effects) {

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // echo is a small engine that uses all features of a World. At every beat it sends a ping to all
@@ -36,16 +37,16 @@ const (
 	optResets          // a ping starts the watchdog again
 )
 
-var echoProtocol = consensus.Protocol{
+var echoProtocol = spec.Protocol{
 	Name: "echo", Title: "Echo", Epoch: 1, TermWord: "beat", IndexWord: "record",
-	Rules: []consensus.Rule{
+	Rules: []spec.Rule{
 		{ID: "echo.answer", Description: "A ping is answered.", Switchable: true, WhenOff: "Nobody answers.", Sentences: []string{"{node} answers {peer}"}},
 		{ID: "echo.fixed", Description: "Always.", Sentences: []string{"x"}},
 	},
-	Messages: []consensus.MessageInfo{{Kind: echoPing, Name: "Ping", ReplyKind: echoPong}, {Kind: echoPong, Name: "Pong"}},
-	Roles:    []consensus.RoleInfo{{Name: "echo"}},
-	Timers:   []consensus.TimerInfo{{Name: "beat"}, {Name: "watchdog", DrawnAsArc: true}},
-	Options: []consensus.OptionInfo{
+	Messages: []spec.MessageInfo{{Kind: echoPing, Name: "Ping", ReplyKind: echoPong}, {Kind: echoPong, Name: "Pong"}},
+	Roles:    []spec.RoleInfo{{Name: "echo"}},
+	Timers:   []spec.TimerInfo{{Name: "beat"}, {Name: "watchdog", DrawnAsArc: true}},
+	Options: []spec.OptionInfo{
 		{Name: "period", Unit: "ms", Default: int64(20 * consensus.Millisecond), Min: 1, Max: int64(consensus.Second)},
 		{Name: "spread", Unit: "ms", Max: int64(consensus.Second)},
 		{Name: "write", Unit: "on", Default: 1, Max: 1},
@@ -59,7 +60,7 @@ var echoProtocol = consensus.Protocol{
 // asked is the load for the echoes, which apply nothing.
 var asked = consensus.MachineType{Info: &consensus.MachineInfo{Load: []string{"get {a|b|c|d}", "set {a|b|c|d} {n}", "set {a|b|c|d} {n}"}}}
 
-var echoes = consensus.Algorithm{
+var echoes = spec.Algorithm{
 	Protocol: &echoProtocol,
 	New: func(c consensus.Config) consensus.Engine {
 		return &echo{id: c.ID, nodes: c.Nodes, rand: consensus.Rand(c.Seed), set: c.Settings}

@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -15,14 +16,14 @@ import (
 
 // prepareByzantineNode prepares to change how a node lies.
 func (w *World) prepareByzantineNode(a *scenario.Action) (performer, error) {
-	n, lie := w.node(a.Node), consensus.Lie(a.Value)
-	if lie != consensus.Honest && w.protocol.LieInfo(lie) == nil {
+	n, lie := w.node(a.Node), spec.Lie(a.Value)
+	if lie != spec.Honest && w.protocol.LieInfo(lie) == nil {
 		return nil, phrase.Errorf("the lie {1} does not apply to {2}", lie.String(), w.protocol.Title)
 	}
 	var audience consensus.NodeSet
 	if len(a.Groups) > 0 {
 		audience = a.Groups[0]
-	} else if lie == consensus.TwoFaced {
+	} else if lie == spec.TwoFaced {
 		audience = w.honestHalf(n.id)
 	}
 	return func(cause uint32) {
@@ -52,7 +53,7 @@ func (w *World) honestHalf(byzantineNode consensus.NodeID) consensus.NodeSet {
 // Then the caller sends the true message.
 func (w *World) sendLie(n *node, truth consensus.Message) bool {
 	lie := n.lies.To(truth.To)
-	if lie == consensus.Honest || lie == consensus.Silent || !w.isNode(truth.To) {
+	if lie == spec.Honest || lie == spec.Silent || !w.isNode(truth.To) {
 		return false
 	}
 	truth.From = n.id
@@ -92,7 +93,7 @@ func (w *World) countResponse(c *client, from consensus.NodeID, result []byte) b
 			equalResponses++
 		}
 	}
-	return equalResponses > consensus.ByzantineMax(len(w.nodes))
+	return equalResponses > spec.ByzantineMax(len(w.nodes))
 }
 
 // prepareInvertedReply prepares to turn the yes or no of a reply in flight into its opposite. The sender does not notice.

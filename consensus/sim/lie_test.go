@@ -8,28 +8,29 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // lyingEchoes are echoes with lies, each of which changes one field of a message.
 func lyingEchoes(s scenario.Setup) sim.Config {
 	p := echoProtocol
-	for _, lie := range []consensus.Lie{
-		consensus.TwoFaced, consensus.VoteTwice, consensus.VoteAll, consensus.Silent, consensus.ClaimTerm, consensus.Forget, consensus.Invent,
+	for _, lie := range []spec.Lie{
+		spec.TwoFaced, spec.VoteTwice, spec.VoteAll, spec.Silent, spec.ClaimTerm, spec.Forget, spec.Invent,
 	} {
-		p.Lies = append(p.Lies, consensus.LieInfo{Lie: lie})
+		p.Lies = append(p.Lies, spec.LieInfo{Lie: lie})
 	}
-	a := consensus.Algorithm{Protocol: &p}
-	a.ApplyLie = func(lie consensus.Lie, m consensus.Message) []consensus.Message {
+	a := spec.Algorithm{Protocol: &p}
+	a.ApplyLie = func(lie spec.Lie, m consensus.Message) []consensus.Message {
 		truth := m
 		switch lie {
-		case consensus.Forget:
+		case spec.Forget:
 			return nil
-		case consensus.VoteTwice:
+		case spec.VoteTwice:
 			m.Kind = echoPong
 			return []consensus.Message{truth, m}
-		case consensus.VoteAll:
+		case spec.VoteAll:
 			m.Flags = consensus.FlagYes
-		case consensus.ClaimTerm:
+		case spec.ClaimTerm:
 			m.Term++
 		default:
 			m.Data = []byte(m.From.String())
@@ -77,7 +78,7 @@ func TestWhatAByzantineNodeSends(t *testing.T) {
 				if m.To == c1 {
 					text = sim.DescribeClient(echoes.Protocol, m)[3].Value
 				}
-				sent = append(sent, fmt.Sprint(e.Peer, " ", text, " ", consensus.Lie(e.Rule)))
+				sent = append(sent, fmt.Sprint(e.Peer, " ", text, " ", spec.Lie(e.Rule)))
 			}
 			for _, e := range only(h.until(20*ms), trace.Loss) {
 				sent = append(sent, e.Node.String()+" lost")
@@ -101,7 +102,7 @@ func TestMessagesAfterALieAreHonest(t *testing.T) {
 	sends = append(sends, only(h.until(250*ms), trace.Send)...)
 	var lies []string
 	for _, e := range sends[len(sends)-2:] {
-		lies = append(lies, consensus.Lie(e.Rule).String())
+		lies = append(lies, spec.Lie(e.Rule).String())
 	}
 	wantStory(t, lies, "vote-all", "honest")
 }
@@ -110,7 +111,7 @@ func TestMessagesAfterALieAreHonest(t *testing.T) {
 func TestTheAudienceOfALie(t *testing.T) {
 	h := handPlayedWith(t, lyingEchoes(quietSetup(6, 0)))
 	h.until(0)
-	if e := h.act(h.parse("at 0s lie n5 two-faced"))[0]; e.NodeSet() != consensus.SetOf(4, 6) || consensus.Lie(e.Sub) != consensus.TwoFaced {
+	if e := h.act(h.parse("at 0s lie n5 two-faced"))[0]; e.NodeSet() != consensus.SetOf(4, 6) || spec.Lie(e.Sub) != spec.TwoFaced {
 		t.Errorf("told as %+v", e)
 	}
 	h.refuse(h.parse("at 0s lie n1 bluff"), "the lie bluff does not apply to Echo")
@@ -146,7 +147,7 @@ func TestAResponseIsTurnedOnItsWay(t *testing.T) {
 // Among four nodes one can lie. So a client needs the same response to the same command from two nodes.
 func TestAClientCountsEqualResponses(t *testing.T) {
 	c := lyingEchoes(quietSetup(4, 1))
-	c.Algorithm.Protocol.FaultModel = consensus.ByzantineFaults
+	c.Algorithm.Protocol.FaultModel = spec.ByzantineFaults
 	h := handPlayedWith(t, c)
 	type reply struct {
 		seq    uint32

@@ -13,6 +13,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/consensus/systems/primarybackup"
 	"parley/internal/tier"
 )
@@ -28,7 +29,7 @@ type glutton struct {
 
 func gluttonous(t *testing.T, seed uint64) *glutton {
 	g := &glutton{r: consensus.Rand(seed)}
-	algorithms := []consensus.Algorithm{raft.Algorithm(), paxos.MultiPaxos(), paxos.Synod(), primarybackup.Algorithm()}
+	algorithms := []spec.Algorithm{raft.Algorithm(), paxos.MultiPaxos(), paxos.Synod(), primarybackup.Algorithm()}
 	alg := algorithms[seed%uint64(len(algorithms))]
 	s := scenario.Defaults()
 	s.Engine, s.Seed = alg.Protocol.Name, seed

@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // link is one direction between two endpoints.
@@ -41,11 +42,11 @@ type flight struct {
 	from, to  consensus.NodeID
 	kind      consensus.MessageKind
 	flags     consensus.MessageFlags
-	lie       consensus.Lie // the lie that produced the message, or Honest
-	lossCause trace.Cause   // why it will be lost halfway; 0: it will arrive
-	held      bool          // it waits for manual delivery
-	arrived   bool          // it has arrived and is in the inbox
-	data      []byte        // see setData
+	lie       spec.Lie    // the lie that produced the message, or Honest
+	lossCause trace.Cause // why it will be lost halfway; 0: it will arrive
+	held      bool        // it waits for manual delivery
+	arrived   bool        // it has arrived and is in the inbox
+	data      []byte      // see setData
 }
 
 // copiedDataMax is the largest size of data that is copied into the memory of a slot, in bytes. Larger data
@@ -180,7 +181,7 @@ func (w *World) newFlight(
 	f.sentAt, f.dueAt = w.now, 0
 	f.data, f.version = f.data[:0], 0
 	f.from, f.to, f.kind, f.flags, f.term = from, to, kind, flags, term
-	f.lie, f.lossCause, f.arrived = consensus.Honest, 0, false
+	f.lie, f.lossCause, f.arrived = spec.Honest, 0, false
 	return slot
 }
 
@@ -290,7 +291,7 @@ func (w *World) blockingCause(l *link, from, to consensus.NodeID) trace.Cause {
 		return trace.CauseCut
 	case w.partitioned && betweenNodes && w.partitionGroups[from-1] != w.partitionGroups[to-1]:
 		return trace.CausePartition
-	case from.IsNode() && w.node(from).lies.To(to) == consensus.Silent:
+	case from.IsNode() && w.node(from).lies.To(to) == spec.Silent:
 		return trace.CauseSilent
 	}
 	return 0

@@ -8,6 +8,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // A message reaches N1 at 10 ms and its timer expires at 15 ms, while N1 is paused until 50 ms.
@@ -115,7 +116,7 @@ func TestWipedAndRemovedNodes(t *testing.T) {
 func TestANewNodeChangesNoOtherLink(t *testing.T) {
 	p := echoProtocol
 	p.Operations = raft.Algorithm().Protocol.Operations // Only an algorithm with operations gets new nodes.
-	h := handPlayedWith(t, sim.Config{Setup: quietSetup(2, 2), Algorithm: consensus.Algorithm{Protocol: &p}})
+	h := handPlayedWith(t, sim.Config{Setup: quietSetup(2, 2), Algorithm: spec.Algorithm{Protocol: &p}})
 	h.play = func(k *sim.Work, out *consensus.Effects) {
 		if k.Node != 2 || k.At != 10*ms {
 			return

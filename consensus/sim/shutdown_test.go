@@ -8,6 +8,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // N1 needs 30 ms to stop, and may take 100 ms. Its last step writes for 10 ms, and says goodbye.
@@ -36,7 +37,7 @@ func TestStopsAndKills(t *testing.T) {
 	} {
 		protocol, setup := echoProtocol, quietSetup(2, 0)
 		protocol.StopLimit, setup.Parameters[scenario.DiskTime] = 100*ms, int64(10*ms)
-		h := handPlayedWith(t, sim.Config{Setup: setup, Algorithm: consensus.Algorithm{Protocol: &protocol}})
+		h := handPlayedWith(t, sim.Config{Setup: setup, Algorithm: spec.Algorithm{Protocol: &protocol}})
 		h.until(0)
 		h.play = func(k *sim.Work, out *consensus.Effects) {
 			switch k.Input.Kind {
@@ -80,7 +81,7 @@ func TestAnEngineHaltsWithoutASignal(t *testing.T) {
 func stoppingForever(t *testing.T) *hand {
 	protocol, setup := echoProtocol, quietSetup(2, 0)
 	protocol.StopLimit, setup.Parameters[scenario.DiskTime] = 100*ms, int64(10*ms)
-	h := handPlayedWith(t, sim.Config{Setup: setup, Algorithm: consensus.Algorithm{Protocol: &protocol}})
+	h := handPlayedWith(t, sim.Config{Setup: setup, Algorithm: spec.Algorithm{Protocol: &protocol}})
 	h.until(0)
 	h.play = func(_ *sim.Work, out *consensus.Effects) {
 		out.Write = []byte{1}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // A host gives an engine a clock, a disk and a network. Only the goroutine
@@ -14,7 +15,7 @@ import (
 type host struct {
 	id      consensus.NodeID
 	engine  consensus.Engine
-	roles   []consensus.RoleInfo
+	roles   []spec.RoleInfo
 	disk    *disk
 	network *network
 	started time.Time

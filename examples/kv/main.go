@@ -20,9 +20,10 @@ import (
 	"parley/consensus/paxos"
 	"parley/consensus/raft"
 	"parley/consensus/record"
+	"parley/consensus/spec"
 )
 
-var algorithms = map[string]consensus.Algorithm{"raft": raft.Algorithm(), "paxos": paxos.MultiPaxos()}
+var algorithms = map[string]spec.Algorithm{"raft": raft.Algorithm(), "paxos": paxos.MultiPaxos()}
 
 // marks identify each engine's records. They are part of its disk format.
 var marks = map[string]record.Mark{"raft": 0xa5, "paxos": 0x5a}

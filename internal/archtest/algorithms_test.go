@@ -49,13 +49,13 @@ func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 		name, pattern string
 		allowed       []string // files or packages
 	}{
-		{"Store", `^consensus\.Store($|[A-Z])|[pP]rotocol(\(\))?\.Store$`, []string{
+		{"Store", `^spec\.Store($|[A-Z])|[pP]rotocol(\(\))?\.Store$`, []string{
 			"consensus/check/account.go", "consensus/check/hidden.go",
 			"consensus/lab/fuzz/draw.go", "consensus/lab/initial/initial.go", "consensus/lab/modelcheck/node.go", "consensus/sim/scenario/log.go",
 			"consensus/lab/scope", "consensus/sim/scenario/validate.go", "consensus/sim/trace/text.go", "wasm/app/runner/runner.go",
 			"web/app/workspace/request.go", "web/render/text/shape", "web/render/model/view/traits.go",
 		}},
-		{"Leadership", `^consensus\.Leader(Elected|Rotating|None|Appointed)$|\.Leadership$`, []string{
+		{"Leadership", `^spec\.Leader(Elected|Rotating|None|Appointed)$|\.Leadership$`, []string{
 			"consensus/check/account.go", "consensus/check/availability", "consensus/check/hidden.go", "consensus/check/holders.go",
 			"consensus/lab/modelcheck/walk.go", "consensus/lab/recovery/monitor.go", "consensus/lab/recovery/probe.go",
 			"consensus/lab/sweep/run.go", "live/room/question.go",
@@ -63,7 +63,7 @@ func TestAlgorithmKnowledgeIsConfined(t *testing.T) {
 			"web/render/text/metrics/metrics.go", "web/render/text/narrate/leadership.go", "web/render/text/narrate/presenter.go", "web/render/text/shape",
 			"web/render/model/view/traits.go",
 		}},
-		{"TermFormat", `^consensus\.(BallotsPerRound|RoundsPerHeight)$|\.TermFormat$`, []string{
+		{"TermFormat", `^spec\.(BallotsPerRound|RoundsPerHeight)$|\.TermFormat$`, []string{
 			"consensus/check/hidden.go",
 			"consensus/check/blocks.go", "consensus/check/registers.go", "consensus/lab/recovery/reasons.go", "consensus/sim/scenario/log.go",
 			"consensus/lab/practice", "consensus/lab/practice/problem/takeover.go", "consensus/sim/trace/event.go", "consensus/sim/trace/journal/write.go",
@@ -128,7 +128,7 @@ func expressionsOutsideAlgorithms(t *testing.T) map[string][]string {
 	for _, f := range sourceFiles(t) {
 		group := groups[groupOf(f.pkg)].name
 		isTestSupport := strings.Contains(f.name, "test/") || f.pkg == "server/relay/conformance"
-		if isTestSupport || f.pkg == "consensus" || group == "algorithms" || group == "presenters" {
+		if isTestSupport || f.pkg == "consensus" || f.pkg == "consensus/spec" || group == "algorithms" || group == "presenters" {
 			continue
 		}
 		tree, err := parser.ParseFile(token.NewFileSet(), filepath.Join(top, f.name), nil, parser.SkipObjectResolution)

@@ -15,7 +15,7 @@ import (
 	"testing"
 )
 
-// readable lists the fields and methods that shared code in web may use, for consensus.Protocol and those of its parts that
+// readable lists the fields and methods that shared code in web may use, for spec.Protocol and those of its parts that
 // could give a system away. A system's presenter may use all of them. Before adding one, consider asking the presenter.
 var readable = map[string][]string{
 	"Protocol": {
@@ -76,7 +76,7 @@ func protocolUses(t *testing.T) map[string]string {
 	}
 	uses := map[string]string{}
 	for expr, selection := range info.Selections {
-		typeName := strings.TrimPrefix(strings.TrimPrefix(selection.Recv().String(), "*"), module+"/consensus.")
+		typeName := strings.TrimPrefix(strings.TrimPrefix(selection.Recv().String(), "*"), module+"/consensus/spec.")
 		if _, ok := readable[typeName]; ok {
 			uses[typeName+"."+expr.Sel.Name] = strings.TrimPrefix(fset.Position(expr.Pos()).String(), top+"/")
 		}

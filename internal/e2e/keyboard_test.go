@@ -13,6 +13,7 @@ import (
 	"parley/consensus/lab/practice"
 	"parley/consensus/lab/practice/homework"
 	"parley/consensus/lab/practice/problem"
+	"parley/consensus/spec"
 	"parley/internal/tier"
 )
 
@@ -111,7 +112,7 @@ func (p *Page) wantFacts(asked problem.Problem) {
 	p.t.Helper()
 	termText := func(term consensus.Term) string {
 		if asked.Kind.IsPaxos() {
-			return string(consensus.AppendTerm(nil, term, consensus.TermBallot))
+			return string(spec.AppendTerm(nil, term, spec.TermBallot))
 		}
 		return strconv.Itoa(int(term))
 	}

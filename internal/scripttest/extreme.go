@@ -15,6 +15,7 @@ import (
 	"parley/consensus/raft"
 	"parley/consensus/record"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 // The bounds of a generated script.
@@ -103,7 +104,7 @@ func (b *builder) addActions() {
 // generator makes random parts of a script. Some of the parts are invalid.
 type generator struct {
 	*rand.Rand
-	protocol *consensus.Protocol
+	protocol *spec.Protocol
 	machine  string
 	nodes    int
 }
@@ -142,7 +143,7 @@ func (g generator) action() string {
 	link := g.node() + " > " + g.node()
 	message, _, _ := strings.Cut(pick(g, g.protocol.Messages...).Name, " (")
 	nextMessage := " next " + strings.ReplaceAll(message, " ", "-") + " " + link
-	lie := "lie " + g.node() + " " + pick(g, consensus.LieNames[:]...)
+	lie := "lie " + g.node() + " " + pick(g, spec.LieNames[:]...)
 	return pick(g,
 		pick(g, "crash ", "wipe ", "wipe ", "remove ")+g.node(),
 		"restart "+g.node(), "restart "+g.node(),

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -26,7 +27,7 @@ func NewActLine(a scenario.Action) ActLine {
 }
 
 // Action parses and validates the action for a run with this setup and algorithm. The error is a sentence for the user.
-func (f ActLine) Action(setup *scenario.Setup, p *consensus.Protocol) (scenario.Action, error) {
+func (f ActLine) Action(setup *scenario.Setup, p *spec.Protocol) (scenario.Action, error) {
 	a, err := scenario.ParseActionFor(timePrefix(f.At)+f.Text, setup, p)
 	if e, ok := err.(*scenario.Error); ok {
 		err = phrase.Error(e.Why) // Do not quote the line: the user never wrote it in this form.

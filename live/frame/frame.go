@@ -197,7 +197,7 @@ type (
 		Build              string
 		ByzantineAlgorithm string
 		DiskAlgorithms     []string // those that accept initial disks
-		RegisterAlgorithms []string // those with consensus.StoreRegisters
+		RegisterAlgorithms []string // those with spec.StoreRegisters
 		Machines           []consensus.MachineInfo
 	}
 	// Acted reports that an action is now part of the recording. Line is the action as a line of a script.

@@ -11,6 +11,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/sim"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/live/frame"
 )
 
@@ -158,7 +159,7 @@ func costlyScript(engine string, renames int) string {
 // No engine lets one step take seconds. The run ends before that step, also for a tab and after a restart of the relay.
 func TestACostlyStepEndsTheRun(t *testing.T) {
 	for _, p := range catalog.Known().Protocols {
-		if p.Store == consensus.StoreRegisters { // a restart has no log to replay
+		if p.Store == spec.StoreRegisters { // a restart has no log to replay
 			continue
 		}
 		size := strconv.Itoa(p.NodesMin())

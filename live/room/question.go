@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/limit"
 	"parley/live/frame"
 )
@@ -73,11 +74,11 @@ const (
 // entryPreviewRate limits how often the room looks at the reply to a log entry in advance, which copies an engine.
 var entryPreviewRate = limit.PerSecond(4, 2*NodesMax)
 
-func (r *Room) roleOf(id consensus.NodeID) consensus.RoleInfo {
+func (r *Room) roleOf(id consensus.NodeID) spec.RoleInfo {
 	if i := int(r.questions.roles[id-1]); i < len(r.protocol.Roles) {
 		return r.protocol.Roles[i]
 	}
-	return consensus.RoleInfo{}
+	return spec.RoleInfo{}
 }
 
 // isCandidate reports whether a node asks to be elected. A Paxos proposer in phase 2 collects votes, but is already elected.
@@ -201,7 +202,7 @@ func (r *Room) setQuestionMode(mode frame.QuestionMode) {
 // onRequest is called when a node has sent a request. It asks who wins the election, and what the receiver replies.
 func (r *Room) onRequest(e *trace.Event) {
 	isCandidate := r.isCandidate(e.Node)
-	hasReply := slices.ContainsFunc(r.protocol.Messages, func(m consensus.MessageInfo) bool {
+	hasReply := slices.ContainsFunc(r.protocol.Messages, func(m spec.MessageInfo) bool {
 		return m.Kind == e.MessageKind() && m.ReplyKind != 0 && (!r.protocol.ElectsAppointer() || !m.IsHeartbeat && e.Term > 0)
 	})
 	mayAskAboutEntries := e.Flags&consensus.FlagPayload != 0 && r.now >= r.questions.quietUntil && !r.protocol.CommitsLocally
@@ -274,12 +275,12 @@ func (r *Room) askAboutRival(id consensus.NodeID) {
 
 // askWhoWins asks who wins the election of the request e, unless that was asked or decided already.
 func (r *Room) askWhoWins(e *trace.Event, stopTime consensus.Time) {
-	if e.Term <= r.questions.lastWonTerm && r.protocol.Leadership != consensus.LeaderNone { // the candidate is behind
+	if e.Term <= r.questions.lastWonTerm && r.protocol.Leadership != spec.LeaderNone { // the candidate is behind
 		return
 	}
 	for i := range r.questions.list {
 		if q := &r.questions.list[i]; q.Kind == frame.QuestionWhoLeads && q.Right == frame.NotKnownYet {
-			if e.Term <= q.Term || r.protocol.Leadership == consensus.LeaderNone { // without leaders, competing proposers share one question
+			if e.Term <= q.Term || r.protocol.Leadership == spec.LeaderNone { // without leaders, competing proposers share one question
 				q.Before = min(q.Before, stopTime) // the World stops before the first request arrives
 				return
 			}
@@ -300,7 +301,7 @@ func (r *Room) onElected(id consensus.NodeID) {
 		switch q := &r.questions.list[i]; {
 		case q.Right != frame.NotKnownYet: // hasEntry copies the whole log, which is too slow for each election
 		case q.Kind == frame.QuestionWhoLeads && r.hasWon(id):
-			if isEarlierTerm := term != 0 && term < q.Term && r.protocol.Leadership != consensus.LeaderNone; !isEarlierTerm {
+			if isEarlierTerm := term != 0 && term < q.Term && r.protocol.Leadership != spec.LeaderNone; !isEarlierTerm {
 				r.revealAnswer(q, frame.Choice(id))
 			}
 		case q.Kind == frame.QuestionWillSurvive && r.roleOf(id).IsLeader:
@@ -350,7 +351,7 @@ func (r *Room) onReply(e *trace.Event) {
 // survivalQuestion returns the question that the crash of a leader raises: whether its last write survives. It is nil
 // if there is no such write.
 func (r *Room) survivalQuestion(a *scenario.Action) *question {
-	hasTrustedLeader := r.protocol.Leadership == consensus.LeaderElected || r.protocol.Leadership == consensus.LeaderAppointed
+	hasTrustedLeader := r.protocol.Leadership == spec.LeaderElected || r.protocol.Leadership == spec.LeaderAppointed
 	if !r.asksAboutRun() || r.lesson != "" || !hasTrustedLeader {
 		return nil
 	}

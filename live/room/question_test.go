@@ -9,6 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/live/frame"
 )
 
@@ -349,10 +350,10 @@ func TestWhichEventsRaiseAndAnswerQuestions(t *testing.T) {
 	r := l.room
 	r.questionMode = frame.AsksAndAppliesAnswers
 	becomes := func(id consensus.NodeID, leads bool) trace.Event {
-		role := slices.IndexFunc(r.protocol.Roles, func(o consensus.RoleInfo) bool { return o.IsLeader == leads && (leads || o.CollectsVotes) })
+		role := slices.IndexFunc(r.protocol.Roles, func(o spec.RoleInfo) bool { return o.IsLeader == leads && (leads || o.CollectsVotes) })
 		return trace.Event{Kind: trace.Role, Node: id, Sub: uint8(role)}
 	}
-	withReply := r.protocol.Messages[slices.IndexFunc(r.protocol.Messages, func(m consensus.MessageInfo) bool { return m.ReplyKind != 0 })]
+	withReply := r.protocol.Messages[slices.IndexFunc(r.protocol.Messages, func(m spec.MessageInfo) bool { return m.ReplyKind != 0 })]
 	asks := func(id uint32, from, to consensus.NodeID, term consensus.Term) trace.Event {
 		return trace.Event{Kind: trace.Send, ID: id, Node: from, Peer: to, Term: term, Sub: uint8(withReply.Kind)}
 	}

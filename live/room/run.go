@@ -9,6 +9,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 	"parley/live/frame"
 )
@@ -19,7 +20,7 @@ type run struct {
 	number         uint32 // from 1
 	script         scenario.Script
 	lesson         string // the name of the lesson that explains it, "" if there is none
-	protocol       *consensus.Protocol
+	protocol       *spec.Protocol
 	machine        *consensus.MachineInfo
 	world          *sim.World
 	host           *host

@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // A class skips only the time in which no message is in flight. A room for one person also fast-forwards through
@@ -114,7 +115,7 @@ func (r *Room) isBeat(e *trace.Event) bool {
 	case trace.Send, trace.Loss, trace.Duplicate, trace.Delay, trace.TimerFire, trace.Rule, trace.Flush:
 		return false
 	case trace.Deliver:
-		isHeartbeat := func(m consensus.MessageInfo) bool { return m.Kind == e.MessageKind() && m.IsHeartbeat }
+		isHeartbeat := func(m spec.MessageInfo) bool { return m.Kind == e.MessageKind() && m.IsHeartbeat }
 		return e.IsClientMessage() || e.Flags&(consensus.FlagPayload|consensus.FlagNo) != 0 ||
 			e.Flags&consensus.FlagReply == 0 && !slices.ContainsFunc(r.protocol.Messages, isHeartbeat)
 	}

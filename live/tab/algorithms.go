@@ -4,6 +4,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 	"parley/live/frame"
 )
@@ -24,7 +25,7 @@ func AllAlgorithms() []Algorithm {
 }
 
 // newEngine returns the engine of one node.
-func newEngine(algorithm consensus.Algorithm, id consensus.NodeID, config frame.Config) (consensus.Engine, error) {
+func newEngine(algorithm spec.Algorithm, id consensus.NodeID, config frame.Config) (consensus.Engine, error) {
 	mayRun := config.Nodes.Has(id) || algorithm.Protocol.ChangesMembers() // An operator can add a node later.
 	if !mayRun || len(config.Settings.Options) != len(algorithm.Protocol.Options) {
 		return nil, phrase.Errorf("the settings do not belong to {1}", algorithm.Protocol.Name)
@@ -33,7 +34,7 @@ func newEngine(algorithm consensus.Algorithm, id consensus.NodeID, config frame.
 	if err != nil {
 		return nil, err
 	}
-	machine = machine.For(algorithm.Protocol)
+	machine = algorithm.Protocol.MachineFor(machine)
 	return algorithm.New(consensus.Config{
 		ID: id, Nodes: config.Nodes, Wiped: config.Wiped, Seed: config.Seed,
 		Settings: config.Settings, InitialOptions: config.InitialOptions,

@@ -13,6 +13,7 @@ import (
 	"parley/consensus/catalog/library"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 	"parley/server/internal/respond"
 	"parley/server/picture/poster"
@@ -160,12 +161,12 @@ func readRecordingLink(text string) (rec replay.Recording, link string, err erro
 }
 
 // defaultTitle returns the title of a run whose author gave none.
-func defaultTitle(s *scenario.Setup, p *consensus.Protocol) string {
+func defaultTitle(s *scenario.Setup, p *spec.Protocol) string {
 	return phrase.Format("{1}, seed {2}", p.Title, strconv.FormatUint(s.Seed, 10))
 }
 
 // describeRun returns the description of a run, as a phrase.
-func describeRun(rec *replay.Recording, p *consensus.Protocol) string {
+func describeRun(rec *replay.Recording, p *spec.Protocol) string {
 	if rec.Script.Setup.File != 0 {
 		return phrase.Format("A run of a custom implementation, {1} long. To open it, you need its WebAssembly file.",
 			wording.FormatDurationTruncated(rec.End))

@@ -8,11 +8,12 @@ import (
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Setup returns the default setup for an algorithm, with enough nodes to fill its tiers. Five nodes would leave HDFS only two
 // JournalNodes, so that every majority would include both.
-func Setup(p *consensus.Protocol) scenario.Setup {
+func Setup(p *spec.Protocol) scenario.Setup {
 	s := scenario.Defaults()
 	s.Engine, s.Nodes = p.Name, max(s.Nodes, p.UsualNodes())
 	return s
@@ -24,7 +25,7 @@ const EarlierEngine = "engine raft epoch 77 world 1\n"
 // KeepEarlierRaft adds a Raft of another epoch to the catalog. That Raft uses another seed for its timeouts, so its
 // runs differ from the start. Call it from init.
 func KeepEarlierRaft() {
-	catalog.Earlier = append(catalog.Earlier, catalog.Row{Watch: catalog.WatchLogs, Algorithm: func() consensus.Algorithm {
+	catalog.Earlier = append(catalog.Earlier, catalog.Row{Watch: catalog.WatchLogs, Algorithm: func() spec.Algorithm {
 		a := raft.Algorithm()
 		protocol := *a.Protocol
 		protocol.Epoch = 77 // as in EarlierEngine

@@ -12,6 +12,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/content/scenarios"
 )
 
@@ -226,7 +227,7 @@ func run(t *testing.T, s scenario.Script) (told, broken, responses []string) {
 			case trace.Response:
 				responses = append(responses, e.Node.String()+" "+asked[e.Node]+": "+w.Text(e.D))
 			case trace.Rule:
-				told = append(told, consensus.FillSentence(p.Rules[e.Rule-1].Sentences[e.Sub], e.SentenceValues(p)))
+				told = append(told, spec.FillSentence(p.Rules[e.Rule-1].Sentences[e.Sub], e.SentenceValues(p)))
 			case trace.Served:
 				told = append(told, [...]string{"taken", "lost", "refused"}[e.Sub]+": "+w.Text(e.D))
 			case trace.Violation:

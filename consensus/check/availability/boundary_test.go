@@ -6,6 +6,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // observeAfterElection returns a Meter that has seen all nodes start and N1 lead at time 0, and then the events. The window
@@ -13,7 +14,7 @@ import (
 func observeAfterElection(nodeCount int, lossRate int64, events ...trace.Event) (*Meter, Window) {
 	setup := scenario.Setup{Nodes: nodeCount, Clients: 2}
 	setup.Parameters[scenario.LossRate] = lossRate
-	m := NewMeter(Cluster{&consensus.Protocol{Roles: []consensus.RoleInfo{{}, {IsLeader: true}}}, &setup})
+	m := NewMeter(Cluster{&spec.Protocol{Roles: []spec.RoleInfo{{}, {IsLeader: true}}}, &setup})
 	for _, id := range consensus.FirstNodes(nodeCount).Members() {
 		m.Observe(&trace.Event{Kind: trace.Boot, Node: id})
 	}

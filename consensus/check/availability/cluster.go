@@ -16,11 +16,12 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Cluster is what a run starts from. A trace.State holds only the changes since then, so its methods need both.
 type Cluster struct {
-	Protocol *consensus.Protocol
+	Protocol *spec.Protocol
 	Setup    *scenario.Setup
 }
 
@@ -67,10 +68,10 @@ func (c Cluster) Option(st *trace.State, i int) int64 {
 // An algorithm with membership changes needs majorities of the voters. Other algorithms keep the
 // quorum sizes with which the cluster started. Changed sizes take effect at once only if no rule demands overlapping
 // quorums, or while that rule is off. If a controller tracks in-sync replicas, its sets determine who is eligible.
-func (c Cluster) Quorums(st *trace.State, m consensus.Membership) consensus.Quorums {
+func (c Cluster) Quorums(st *trace.State, m consensus.Membership) spec.Quorums {
 	if c.Protocol.ChangesMembers() {
 		majority := m.Voters.Len()/2 + 1
-		return consensus.Quorums{Acceptors: m.Voters, ElectionSize: majority, DecisionSize: majority, Outgoing: m.Outgoing, Eligible: m.Voters.Union(m.Outgoing)}
+		return spec.Quorums{Acceptors: m.Voters, ElectionSize: majority, DecisionSize: majority, Outgoing: m.Outgoing, Eligible: m.Voters.Union(m.Outgoing)}
 	}
 	q := c.Protocol.Quorums(len(st.Nodes), c.optionsInForce(st), st.RulesOff)
 	if n := c.Controller(st); n != nil && c.Protocol.AllowsDuplicates() {
@@ -87,7 +88,7 @@ func (c Cluster) optionsInForce(st *trace.State) func(i int) int64 {
 	p := c.Protocol
 	return func(i int) int64 {
 		name := p.Options[i].Name
-		setsQuorums := name == p.Quorum.ElectionOption || name == p.Quorum.DecisionOption || p.MaskedDuties(name)&consensus.Acknowledges != 0
+		setsQuorums := name == p.Quorum.ElectionOption || name == p.Quorum.DecisionOption || p.MaskedDuties(name)&spec.Acknowledges != 0
 		if rule, ok := p.Rule(p.Quorum.OverlapRule); setsQuorums && ok && !st.RulesOff.Has(rule) {
 			return c.Setup.OptionValue(p, name)
 		}
@@ -96,7 +97,7 @@ func (c Cluster) optionsInForce(st *trace.State) func(i int) int64 {
 }
 
 // NodesWith returns the nodes that have a duty, whether they are up or not.
-func (c Cluster) NodesWith(st *trace.State, duty consensus.Duty) consensus.NodeSet {
+func (c Cluster) NodesWith(st *trace.State, duty spec.Duty) consensus.NodeSet {
 	return c.Protocol.NodesWith(duty, len(st.Nodes), c.optionsInForce(st))
 }
 
@@ -108,11 +109,11 @@ func (c Cluster) TierNodes(st *trace.State, tier int) consensus.NodeSet {
 // Controller returns the first of the nodes that know the latest appointment of a leader and have a say in the next. It
 // may be down. The result is nil if leaders are not appointed.
 func (c Cluster) Controller(st *trace.State) (latest *trace.Node) {
-	if c.Protocol.Leadership != consensus.LeaderAppointed {
+	if c.Protocol.Leadership != spec.LeaderAppointed {
 		return nil
 	}
 	for i := range st.Nodes {
-		if n := &st.Nodes[i]; c.Protocol.HasDuty(n.ID, consensus.Elects) && (latest == nil || n.Term > latest.Term) {
+		if n := &st.Nodes[i]; c.Protocol.HasDuty(n.ID, spec.Elects) && (latest == nil || n.Term > latest.Term) {
 			latest = n
 		}
 	}
@@ -129,7 +130,7 @@ func (c Cluster) CanSend(st *trace.State, from, to consensus.NodeID) bool {
 	if from == to {
 		return true
 	}
-	blocked := st.Partitioned(from, to) || st.Cuts[from].Has(to) || st.Node(from).Lies.To(to) == consensus.Silent
+	blocked := st.Partitioned(from, to) || st.Cuts[from].Has(to) || st.Node(from).Lies.To(to) == spec.Silent
 	return !blocked && IsRunning(st.Node(to)) && c.Parameter(st, scenario.LossRate, from, to) < scenario.Million
 }
 
@@ -173,9 +174,9 @@ func (c Cluster) UsableLeaders(st *trace.State) consensus.NodeSet {
 }
 
 // RoleInfo describes a role. It tolerates unknown roles, which a plugin can report.
-func (c Cluster) RoleInfo(role uint8) consensus.RoleInfo {
+func (c Cluster) RoleInfo(role uint8) spec.RoleInfo {
 	if int(role) >= len(c.Protocol.Roles) {
-		return consensus.RoleInfo{}
+		return spec.RoleInfo{}
 	}
 	return c.Protocol.Roles[role]
 }

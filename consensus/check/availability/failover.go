@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // IsFault reports whether an event begins a fault.
@@ -17,7 +18,7 @@ func IsFault(e *trace.Event) bool {
 	case trace.Loss:
 		return e.Cause() == trace.CauseDropped
 	case trace.Byzantine:
-		return e.Lie() != consensus.Honest
+		return e.Lie() != spec.Honest
 	case trace.Served:
 		return e.Outcome() == trace.ServedStale
 	}
@@ -87,8 +88,8 @@ func (m *Meter) observeFailover(e *trace.Event) {
 	f, now := &m.failovers[len(m.failovers)-1], mark{m.eventCount + 1, e.T}
 	f.hasApplied = f.hasApplied || isNewCommand || e.Kind == trace.Chosen && m.cluster.Protocol.AllowsDuplicates()
 	hasLeader := !m.leaderless.isOpen()
-	isCandidacy := e.Kind == trace.Role && m.cluster.RoleInfo(e.Role()).CollectsVotes && m.cluster.Protocol.Leadership != consensus.LeaderNone
-	isAppointment := e.Kind == trace.Leader && !m.cluster.Protocol.HasDuty(e.Node, consensus.Leads)
+	isCandidacy := e.Kind == trace.Role && m.cluster.RoleInfo(e.Role()).CollectsVotes && m.cluster.Protocol.Leadership != spec.LeaderNone
+	isAppointment := e.Kind == trace.Leader && !m.cluster.Protocol.HasDuty(e.Node, spec.Leads)
 	if f.noticed.events == 0 && (hasLeader || isCandidacy || isAppointment) {
 		f.noticed = now
 	}

@@ -3,6 +3,7 @@ package availability
 import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Meter follows the events of a run, and can then report the outages and the failover time up to any of them.
@@ -54,7 +55,7 @@ func (m *Meter) Observe(e *trace.Event) {
 }
 
 func (m *Meter) observeLeaders(e *trace.Event) {
-	if m.cluster.Protocol.Leadership == consensus.LeaderNone {
+	if m.cluster.Protocol.Leadership == spec.LeaderNone {
 		return
 	}
 	m.saveOrRollBack(e)

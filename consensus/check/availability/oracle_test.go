@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 const modelNodes = 5
@@ -99,7 +100,7 @@ func (m *model) reconfigure(id consensus.NodeID, r *rand.Rand) (events []trace.E
 // The model changes at even times, and is sampled at every time. Windows begin and end at odd times.
 func TestLeaderlessPeriodsMatchSampling(t *testing.T) {
 	const changes = 200
-	protocol := &consensus.Protocol{Roles: []consensus.RoleInfo{{}, {IsLeader: true}}, Operations: []consensus.OperationInfo{{ChangesMembers: true}}}
+	protocol := &spec.Protocol{Roles: []spec.RoleInfo{{}, {IsLeader: true}}, Operations: []spec.OperationInfo{{ChangesMembers: true}}}
 	for seed := range uint64(100) {
 		r, cluster, meter := rand.New(rand.NewPCG(seed, 0)), new(model), NewMeter(Cluster{protocol, &scenario.Setup{Nodes: modelNodes}})
 		var isLed [changes]bool
@@ -171,7 +172,7 @@ func longestUnanswered(events []trace.Event, w Window) (longest consensus.Durati
 // Many events share their time. Each window is measured after the whole run, as when the page seeks backward.
 func TestUnansweredPeriodsMatchBruteForce(t *testing.T) {
 	for seed := range uint64(300) {
-		r, meter := rand.New(rand.NewPCG(seed, 0)), NewMeter(Cluster{&consensus.Protocol{}, &scenario.Setup{Nodes: 1}})
+		r, meter := rand.New(rand.NewPCG(seed, 0)), NewMeter(Cluster{&spec.Protocol{}, &scenario.Setup{Nodes: 1}})
 		events, isWaiting, now := make([]trace.Event, 40), map[int]bool{}, consensus.Time(0)
 		for i := range events {
 			client, kind := 1+r.IntN(1+int(seed%3)), trace.Invoke

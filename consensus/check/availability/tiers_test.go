@@ -6,17 +6,18 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // N1 is the controller, and N2 leads N3 and N4.
 func TestAppointedLeader(t *testing.T) {
 	set := consensus.SetOf
-	p := &consensus.Protocol{
-		Leadership: consensus.LeaderAppointed,
-		Tiers:      []consensus.Tier{{Size: 1, Duties: consensus.Elects}, {Size: 3, Duties: consensus.Leads | consensus.Acknowledges}},
-		Quorum:     consensus.QuorumInfo{DecisionOption: "minimum", UncleanOption: "unclean"},
-		Options:    []consensus.OptionInfo{{Name: "minimum", Max: 9}, {Name: "unclean", Max: 1}},
-		Operations: []consensus.OperationInfo{{MakesLeader: true}},
+	p := &spec.Protocol{
+		Leadership: spec.LeaderAppointed,
+		Tiers:      []spec.Tier{{Size: 1, Duties: spec.Elects}, {Size: 3, Duties: spec.Leads | spec.Acknowledges}},
+		Quorum:     spec.QuorumInfo{DecisionOption: "minimum", UncleanOption: "unclean"},
+		Options:    []spec.OptionInfo{{Name: "minimum", Max: 9}, {Name: "unclean", Max: 1}},
+		Operations: []spec.OperationInfo{{MakesLeader: true}},
 	}
 	for name, c := range map[string]struct {
 		minimum, unclean                 int64

@@ -13,8 +13,8 @@
 // Local reads, such as ZooKeeper's, are instead compared with the states that the machine once had. The response to a
 // request for one slot, such as "propose 1 red", is compared with the value chosen there, in slots.go.
 //
-// Each wrong response is then classified (see [consensus.AnomalyKind]) from the history and from what the nodes store. It is
-// allowed only if a [consensus.Relaxation] permits its kind. Like everything else, session order is checked part by part.
+// Each wrong response is then classified (see [spec.AnomalyKind]) from the history and from what the nodes store. It is
+// allowed only if a [spec.Relaxation] permits its kind. Like everything else, session order is checked part by part.
 //
 // search.go keeps the states, localread.go checks local reads, classify.go finds the kinds, storage.go tracks the nodes'
 // copies, and this file has the explanations. Package oracle gives tests a second opinion.
@@ -24,6 +24,7 @@ import (
 	"cmp"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -80,7 +81,7 @@ type requestID struct {
 // Anomaly is a response that no single machine gives. It refers to events by their Event.Index.
 type Anomaly struct {
 	ResponseEvent uint32 // the wrong response
-	Kind          consensus.AnomalyKind
+	Kind          spec.AnomalyKind
 	Missed        uint32 // for LostWrite, SessionOrder and StaleRead: the response to the command that it misses
 	IsAllowed     bool   // the algorithm permits this kind under its options
 	IsLocal       bool   // it is a LocalResponse
@@ -90,7 +91,7 @@ type Anomaly struct {
 
 // IsViolation reports whether the anomaly fails a run. All do, allowed or not, except an allowed stale local read.
 func (a Anomaly) IsViolation() bool {
-	return !a.IsAllowed || !a.IsLocal || a.Kind != consensus.StaleRead
+	return !a.IsAllowed || !a.IsLocal || a.Kind != spec.StaleRead
 }
 
 // op is a command of a client.
@@ -118,7 +119,7 @@ type op struct {
 	version int  // the newest version that clients knew when it began; once it is applied, the version that it creates
 
 	beganAt, endedAt int // see Checker.now
-	permitted        consensus.AnomalyKind
+	permitted        spec.AnomalyKind
 	copies           int   // how often nodes store this write
 	storedSpans      []int // the moments at which copies left 0 and returned to it, alternately
 	isForRegister    bool  // a register has stored or ignored it

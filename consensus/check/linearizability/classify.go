@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // orderingStepsMax bounds the commands that isPossible tries, not counting those that overwrite.
@@ -21,15 +22,15 @@ func (c *Checker) report(a Anomaly, o *op, missed []*op) {
 	earlier := slices.IndexFunc(missed, func(m *op) bool { return m.endedAt < o.beganAt })
 	switch lost := findLostWrite(o, missed); {
 	case isDecided && !isPossible:
-		a.Kind = consensus.InventedValue
+		a.Kind = spec.InventedValue
 	case lost != nil:
-		a.Kind, a.Missed = consensus.LostWrite, lost.endEvent
+		a.Kind, a.Missed = spec.LostWrite, lost.endEvent
 	case own >= 0:
-		a.Kind, a.Missed = consensus.SessionOrder, missed[own].endEvent
+		a.Kind, a.Missed = spec.SessionOrder, missed[own].endEvent
 	case earlier >= 0 && o.isRead:
-		a.Kind, a.Missed = consensus.StaleRead, missed[earlier].endEvent
+		a.Kind, a.Missed = spec.StaleRead, missed[earlier].endEvent
 	default:
-		a.Kind = consensus.NotLinearizable
+		a.Kind = spec.NotLinearizable
 	}
 	// A response that may be invented is not allowed either.
 	a.ResponseEvent, a.IsLocal, a.IsAllowed = o.endEvent, o.isLocal, isPossible && o.permitted&a.Kind != 0

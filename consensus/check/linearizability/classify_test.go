@@ -9,6 +9,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/check/linearizability"
 	"parley/consensus/machine/kv"
+	"parley/consensus/spec"
 )
 
 // counter plays a random history in which write number i sets x to i. Writes overlap reads but not each other, so a higher
@@ -77,8 +78,8 @@ func (c *counter) step() *access {
 	return nil
 }
 
-// classify applies the definitions of consensus.AnomalyKind to a read that has just ended. It returns 0 for a right one.
-func (c *counter) classify(read *access) consensus.AnomalyKind {
+// classify applies the definitions of spec.AnomalyKind to a read that has just ended. It returns 0 for a right one.
+func (c *counter) classify(read *access) spec.AnomalyKind {
 	missesAny, missesOwn, lastMissedWrite := false, false, 0
 	for _, a := range c.finished {
 		if a.ended < read.began && a.value > read.value {
@@ -90,13 +91,13 @@ func (c *counter) classify(read *access) consensus.AnomalyKind {
 	}
 	switch {
 	case read.value > len(c.writes):
-		return consensus.InventedValue
+		return spec.InventedValue
 	case lastMissedWrite > 0 && !slices.Contains(slices.Concat(c.logs[:]...), lastMissedWrite):
-		return consensus.LostWrite
+		return spec.LostWrite
 	case missesOwn:
-		return consensus.SessionOrder
+		return spec.SessionOrder
 	case missesAny:
-		return consensus.StaleRead
+		return spec.StaleRead
 	}
 	return 0
 }
@@ -104,10 +105,10 @@ func (c *counter) classify(read *access) consensus.AnomalyKind {
 // A history ends at its first anomaly, because later ones depend on how that one is explained.
 func TestKindsMatchTheirDefinitions(t *testing.T) {
 	for name, response := range map[string]linearizability.Kind{"ordinary": linearizability.Response, "local": linearizability.LocalResponse} {
-		counts := map[consensus.AnomalyKind]int{}
+		counts := map[spec.AnomalyKind]int{}
 		for seed := range uint64(3000) {
 			c := counter{rand: rand.New(rand.NewPCG(seed, 0)), readResponse: response}
-			var want consensus.AnomalyKind
+			var want spec.AnomalyKind
 			for want == 0 {
 				if read := c.step(); read != nil {
 					want = c.classify(read)
@@ -123,7 +124,7 @@ func TestKindsMatchTheirDefinitions(t *testing.T) {
 				t.Fatalf("%s reads, seed %d: got %+v, want %s at the end of %v", name, seed, got, want, c.history)
 			}
 		}
-		if min(counts[consensus.InventedValue], counts[consensus.LostWrite], counts[consensus.SessionOrder], counts[consensus.StaleRead]) < 100 {
+		if min(counts[spec.InventedValue], counts[spec.LostWrite], counts[spec.SessionOrder], counts[spec.StaleRead]) < 100 {
 			t.Errorf("%s reads: some kind is too rare: %v", name, counts)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Event is one step of a history. A client has at most one open request at a time, and an event that refers to any
@@ -17,8 +18,8 @@ type Event struct {
 	Index  uint32           // identifies the event in an Anomaly; usually its position in the trace
 	Text   string           // the command of an Invoke or Propose, the result of a Response, or the value of a Decision
 
-	Permitted consensus.AnomalyKind // the kinds that the algorithm permits for this Response or LocalResponse
-	Node      consensus.NodeID      // the node whose disk changes; None in the events of requests
+	Permitted spec.AnomalyKind // the kinds that the algorithm permits for this Response or LocalResponse
+	Node      consensus.NodeID // the node whose disk changes; None in the events of requests
 	LogIndex  consensus.Index
 	ValueHash uint32 // of the command in a StoreEntry, if clients can ask for slots; otherwise 0
 }
@@ -33,7 +34,7 @@ const (
 	Response                  // the client got the result
 	Abandon                   // the client stopped waiting; the command may take effect at any later time, or never
 	Refuse                    // the client was told that the command will never take effect
-	LocalResponse             // the client got the result of a read that may be stale; see consensus.Protocol.LocalReadRule
+	LocalResponse             // the client got the result of a read that may be stale; see spec.Protocol.LocalReadRule
 
 	// The changes of a node's disk. In a history without them, no anomaly is classified as a lost write.
 	StoreEntry  // the request is now at LogIndex
@@ -45,7 +46,7 @@ const (
 	RemoveHint  // it keeps the request for one fewer
 	ResetHints  // the node restarts, and a StoreHint follows for each hint that it still has
 
-	// Requests for one slot, which the state machine never gets; see consensus.Protocol.SlotCommand.
+	// Requests for one slot, which the state machine never gets; see spec.Protocol.SlotCommand.
 	Propose   // the client sent such a command
 	Decision  // the client was told the value of its slot
 	Learn     // the node knows that its entry at LogIndex is chosen
@@ -67,22 +68,22 @@ type Filter struct {
 
 	isOff              bool // the algorithm has no single order of commands, so its history is empty
 	nodeCount          int
-	options            []int64                                     // never changed in place
-	permitted, lasting consensus.AnomalyKind                       // by the current options, and by earlier ones
-	permittedByClient  [consensus.ClientsMax]consensus.AnomalyKind // at any time during its request
+	options            []int64                                // never changed in place
+	permitted, lasting spec.AnomalyKind                       // by the current options, and by earlier ones
+	permittedByClient  [consensus.ClientsMax]spec.AnomalyKind // at any time during its request
 }
 
 // NewFilter returns a Filter for the first event of a run.
-func NewFilter(p *consensus.Protocol, s *scenario.Setup) Filter {
+func NewFilter(p *spec.Protocol, s *scenario.Setup) Filter {
 	f := Filter{nodeCount: s.Nodes, options: s.Settings(p).Options, isOff: p.AllowsDuplicates()}
-	f.isNeverDurable = slices.ContainsFunc(p.Relaxations, func(r consensus.Relaxation) bool {
-		return r.When == consensus.Always && r.Permits&consensus.LostWrite != 0
+	f.isNeverDurable = slices.ContainsFunc(p.Relaxations, func(r spec.Relaxation) bool {
+		return r.When == spec.Always && r.Permits&spec.LostWrite != 0
 	})
 	f.readOptions(p)
 	return f
 }
 
-func (f *Filter) readOptions(p *consensus.Protocol) {
+func (f *Filter) readOptions(p *spec.Protocol) {
 	f.permitted = f.lasting
 	for _, r := range p.RelaxationsInForce(f.nodeCount, func(i int) int64 { return f.options[i] }) {
 		if f.permitted |= r.Permits; r.Lasting {
@@ -95,16 +96,16 @@ func (f *Filter) readOptions(p *consensus.Protocol) {
 }
 
 // permitLoss permits what clients see of a loss that the design allows, even from a wiped disk.
-func (f *Filter) permitLoss(p *consensus.Protocol) {
+func (f *Filter) permitLoss(p *spec.Protocol) {
 	if f.nodeCount > 0 {
-		f.lasting, f.sawWipe, f.isNeverDurable = ^consensus.InventedValue, false, true
+		f.lasting, f.sawWipe, f.isNeverDurable = ^spec.InventedValue, false, true
 		f.readOptions(p)
 	}
 }
 
 // Next converts the next event of a trace, which is at the given index. It returns false if the event is not part of
 // the history. text looks up the texts of the trace.
-func (f *Filter) Next(e *trace.Event, index uint32, p *consensus.Protocol, text func(uint32) string) (Event, bool) {
+func (f *Filter) Next(e *trace.Event, index uint32, p *spec.Protocol, text func(uint32) string) (Event, bool) {
 	if f.isOff {
 		return Event{}, false
 	}
@@ -124,7 +125,7 @@ func (f *Filter) Next(e *trace.Event, index uint32, p *consensus.Protocol, text 
 		f.trackViolation(e, p)
 	case trace.Account:
 		// Such a design breaks a guaranteed invariant as soon as a leader lacks a committed write without a cause.
-		if slices.ContainsFunc(p.Invariants, func(v consensus.Invariant) bool { return v.Kind == consensus.UnprotectedWrites }) {
+		if slices.ContainsFunc(p.Invariants, func(v spec.Invariant) bool { return v.Kind == spec.UnprotectedWrites }) {
 			f.permitLoss(p)
 		}
 	case trace.Option:
@@ -171,7 +172,7 @@ func (f *Filter) Next(e *trace.Event, index uint32, p *consensus.Protocol, text 
 }
 
 // trackLocalRead records the request of a Rule event in which a node serves a read locally.
-func (f *Filter) trackLocalRead(e *trace.Event, p *consensus.Protocol) {
+func (f *Filter) trackLocalRead(e *trace.Event, p *spec.Protocol) {
 	i := int(e.Rule) - 1
 	isKnownRule := i >= 0 && i < len(p.Rules)
 	if e.Peer.IsClient() && isKnownRule && p.Rules[i].ID == p.LocalReadRule {
@@ -181,14 +182,14 @@ func (f *Filter) trackLocalRead(e *trace.Event, p *consensus.Protocol) {
 }
 
 // trackViolation records whether a Violation event breaks a guarantee, or reports a loss that the design permits.
-func (f *Filter) trackViolation(e *trace.Event, p *consensus.Protocol) {
+func (f *Filter) trackViolation(e *trace.Event, p *spec.Protocol) {
 	f.sawViolation = f.sawViolation || e.Invariant() >= len(p.Invariants) || !p.Invariants[e.Invariant()].NotGuaranteed
-	if !f.sawViolation && p.Invariants[e.Invariant()].Kind == consensus.UnprotectedWrites {
+	if !f.sawViolation && p.Invariants[e.Invariant()].Kind == spec.UnprotectedWrites {
 		f.permitLoss(p)
 	}
 }
 
-func (f *Filter) request(e *trace.Event, index uint32, p *consensus.Protocol, command string) Event {
+func (f *Filter) request(e *trace.Event, index uint32, p *spec.Protocol, command string) Event {
 	event := Event{Kind: Invoke, Client: e.Node, Seq: e.Seq(), Index: index, Text: command}
 	if !e.Node.IsClient() {
 		return event
@@ -202,7 +203,7 @@ func (f *Filter) request(e *trace.Event, index uint32, p *consensus.Protocol, co
 	return event
 }
 
-func (f *Filter) response(e *trace.Event, index uint32, p *consensus.Protocol, result string) Event {
+func (f *Filter) response(e *trace.Event, index uint32, p *spec.Protocol, result string) Event {
 	if p.SlotCommand != "" && e.Node.IsClient() && f.proposalSeq[e.Node-consensus.ClientFirst] == e.Seq() {
 		if value, ok := p.SlotValue(result); ok {
 			return Event{Kind: Decision, Client: e.Node, Seq: e.Seq(), Index: index, Text: value}
@@ -219,12 +220,12 @@ func (f *Filter) response(e *trace.Event, index uint32, p *consensus.Protocol, r
 		event.Kind = LocalResponse
 	}
 	if event.Permitted = f.permittedByClient[e.Node-consensus.ClientFirst]; f.sawWipe {
-		event.Permitted &^= consensus.LostWrite
+		event.Permitted &^= spec.LostWrite
 	}
 	return event
 }
 
-func diskChange(e *trace.Event, p *consensus.Protocol) (Event, bool) {
+func diskChange(e *trace.Event, p *spec.Protocol) (Event, bool) {
 	switch e.Kind {
 	case trace.Entry:
 		event := Event{Kind: StoreEntry, Node: e.Node, LogIndex: e.Index(), Client: e.Peer, Seq: e.Seq()}
@@ -259,7 +260,7 @@ func InitialHistory(s *scenario.Setup) (history []Event) {
 }
 
 // CheckTrace checks the whole trace of a run with the setup s. text looks up its texts.
-func CheckTrace(events []trace.Event, p *consensus.Protocol, m consensus.MachineType, text func(uint32) string, s *scenario.Setup) Verdict {
+func CheckTrace(events []trace.Event, p *spec.Protocol, m consensus.MachineType, text func(uint32) string, s *scenario.Setup) Verdict {
 	filter := NewFilter(p, s)
 	c := New(m)
 	c.Add(InitialHistory(s)...)

@@ -7,11 +7,12 @@ import (
 	"parley/consensus"
 	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 func TestFilter(t *testing.T) {
 	const client, clock = consensus.ClientFirst, consensus.Clock
-	protocol := &consensus.Protocol{SlotCommand: "propose", NoResultResponse: "chosen"}
+	protocol := &spec.Protocol{SlotCommand: "propose", NoResultResponse: "chosen"}
 	texts := []string{"set x 1", "ok", "propose 1 red", "chosen"}
 	var filter linearizability.Filter
 	var got []event

@@ -10,6 +10,7 @@ import (
 	"parley/consensus/machine/kv"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/consensus/systems/zab"
 )
 
@@ -43,7 +44,7 @@ func traceOf(steps []string) (events []trace.Event, text func(uint32) string) {
 }
 
 func TestLocalReads(t *testing.T) {
-	protocol := &consensus.Protocol{LocalReadRule: "local", Rules: []consensus.Rule{{ID: "local"}}}
+	protocol := &spec.Protocol{LocalReadRule: "local", Rules: []spec.Rule{{ID: "local"}}}
 	protocol.Relaxations = zab.Algorithm().Protocol.Relaxations
 	protocol.Options = zab.Algorithm().Protocol.Options
 	writes := func(n int) (steps string) { // the response to "set x i" is event 3i-1

@@ -4,11 +4,12 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // World is the part of a sim.World that a Monitor needs.
 type World interface {
-	Protocol() *consensus.Protocol
+	Protocol() *spec.Protocol
 	MachineType() consensus.MachineType
 	Setup() *scenario.Setup
 	Text(uint32) string
@@ -18,7 +19,7 @@ type World interface {
 type Monitor struct {
 	*Checker
 	filter        Filter
-	protocol      *consensus.Protocol
+	protocol      *spec.Protocol
 	text          func(uint32) string
 	responseTimes map[uint32]consensus.Time // by Event.Index
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // slots knows which values the nodes have learned. A slot has several only if Agreement is violated. That invariant
@@ -72,7 +73,7 @@ func (s *slots) isChosen(proposal, value string) bool {
 		if name, _, proposed := splitProposal(chosen); name == slotCommand && proposed != "" {
 			chosen = proposed
 		} else if chosen == "" {
-			chosen = consensus.NoopValue
+			chosen = spec.NoopValue
 		}
 		if chosen == value {
 			return true
@@ -97,7 +98,7 @@ func splitProposal(command string) (name string, slot consensus.Index, value str
 func (c *Checker) checkDecision(e Event) {
 	proposal := c.slots.commands[requestID{e.Client, e.Seq}]
 	if c.violationCount < anomaliesMax && !c.slots.isChosen(proposal, e.Text) {
-		c.Anomalies = append(c.Anomalies, Anomaly{ResponseEvent: e.Index, Kind: consensus.InventedValue})
+		c.Anomalies = append(c.Anomalies, Anomaly{ResponseEvent: e.Index, Kind: spec.InventedValue})
 		c.violationCount++
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -13,14 +14,14 @@ import (
 // nodes lie only if the algorithm tolerates Byzantine nodes, and never more of them than it tolerates.
 type ByzantineNodes struct {
 	Count int
-	Lies  []consensus.Lie // none: all lies of the algorithm
+	Lies  []spec.Lie // none: all lies of the algorithm
 }
 
 // ByzantineNodesOf returns the Byzantine nodes of a script, and the lies that they tell.
 func ByzantineNodesOf(run *scenario.Script) (l ByzantineNodes) {
 	var nodes consensus.NodeSet
 	for _, a := range run.Actions {
-		if lie := consensus.Lie(a.Value); a.Kind == scenario.Byzantine && lie != consensus.Honest {
+		if lie := spec.Lie(a.Value); a.Kind == scenario.Byzantine && lie != spec.Honest {
 			nodes.Add(a.Node)
 			if !slices.Contains(l.Lies, lie) {
 				l.Lies = append(l.Lies, lie)
@@ -83,7 +84,7 @@ func (s *Fuzzer) addByzantineNodes(run *scenario.Script) {
 			}
 			a := scenario.NewByzantine(id, lie, audience)
 			a.At = at
-			if lie == consensus.Invent {
+			if lie == spec.Invent {
 				a.Groups = nil
 			}
 			run.Actions = append(run.Actions, a)
@@ -95,7 +96,7 @@ func (s *Fuzzer) addByzantineNodes(run *scenario.Script) {
 func (s *Fuzzer) drawByzantineNodes(run *scenario.Script) (byzantineNodes consensus.NodeSet) {
 	count := s.byzantineNodes.Count
 	if count == 0 && !s.forbidsByzantineNodes && s.protocol.IsByzantine() && !s.oneIn(4) {
-		count = consensus.ByzantineMax(run.Setup.Nodes)
+		count = spec.ByzantineMax(run.Setup.Nodes)
 	}
 	for byzantineNodes.Len() < count {
 		byzantineNodes.Add(s.drawNode(run))
@@ -104,7 +105,7 @@ func (s *Fuzzer) drawByzantineNodes(run *scenario.Script) (byzantineNodes consen
 }
 
 // allowedLies returns the lies that SetByzantineNodes has chosen, or else all lies of the algorithm.
-func (s *Fuzzer) allowedLies() (lies []consensus.Lie) {
+func (s *Fuzzer) allowedLies() (lies []spec.Lie) {
 	if len(s.byzantineNodes.Lies) > 0 {
 		return s.byzantineNodes.Lies
 	}

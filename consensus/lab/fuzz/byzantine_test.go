@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 func parse(t *testing.T, text string) scenario.Script {
@@ -27,9 +28,9 @@ func TestByzantineShrinkLimit(t *testing.T) {
 	}{{"raft", 7, 0, 2}, {"raft", 7, 1, 3}, {"raft", 7, 2, 5}, {"tendermint", 7, 0, 4}, {"tendermint", 9, 2, 7}, {"tendermint", 5, 2, 5}} {
 		x := parse(t, fmt.Sprintf("engine %s\nnodes %d\n", c.engine, c.nodes))
 		for id := range consensus.NodeID(c.byzantineNodes) {
-			x.Actions = append(x.Actions, scenario.NewByzantine(id+1, consensus.TwoFaced, consensus.SetOf(4)), scenario.NewByzantine(id+1, consensus.TwoFaced, consensus.SetOf(5)))
+			x.Actions = append(x.Actions, scenario.NewByzantine(id+1, spec.TwoFaced, consensus.SetOf(4)), scenario.NewByzantine(id+1, spec.TwoFaced, consensus.SetOf(5)))
 		}
-		x.Actions = append(x.Actions, scenario.NewByzantine(3, consensus.Honest, consensus.NodeSet{}))
+		x.Actions = append(x.Actions, scenario.NewByzantine(3, spec.Honest, consensus.NodeSet{}))
 		if l := ByzantineNodesOf(&x); l.Count != c.byzantineNodes || len(l.Lies) != min(c.byzantineNodes, 1) || nodeCountMin(&x) != c.least {
 			t.Errorf("%+v: the liars are %+v, and %d nodes remain", c, l, nodeCountMin(&x))
 		}
@@ -42,7 +43,7 @@ func TestEachRunHasTheByzantineNodesThatWereAskedFor(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		want := ByzantineNodes{count, []consensus.Lie{consensus.TwoFaced}}
+		want := ByzantineNodes{count, []spec.Lie{spec.TwoFaced}}
 		if err := s.SetByzantineNodes(want); (err == nil) != allowed {
 			t.Errorf("%d liars among 5 nodes: %v", count, err)
 		}
@@ -75,7 +76,7 @@ func TestImpossibleByzantineNodes(t *testing.T) {
 		{ByzantineNodes{Count: 4}, ""},
 		{ByzantineNodes{Count: 5}, "with 5 nodes, 1 to 4 can be Byzantine"},
 		{ByzantineNodes{Count: -1}, "with 5 nodes, 1 to 4 can be Byzantine"},
-		{ByzantineNodes{1, []consensus.Lie{consensus.Silent, consensus.Honest}}, "the lie honest does not apply to Raft"},
+		{ByzantineNodes{1, []spec.Lie{spec.Silent, spec.Honest}}, "the lie honest does not apply to Raft"},
 	} {
 		s, err := New(scenario.Defaults(), 1)
 		if err == nil {

@@ -6,6 +6,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 const ms = consensus.Millisecond
@@ -136,7 +137,7 @@ func (s *Fuzzer) drawSetup(setup *scenario.Setup) {
 		// A request that is given up stays open forever. With too many of them, linearizability cannot be decided.
 		setup.Parameters[scenario.Patience] += int64(30 * ms)
 	}
-	if s.protocol.Store == consensus.StoreRegisters && s.oneIn(2) { // proposers interfere only on the same key
+	if s.protocol.Store == spec.StoreRegisters && s.oneIn(2) { // proposers interfere only on the same key
 		setup.Parameters[scenario.Contention] = scenario.Million
 	}
 	for i := range variedParameters {
@@ -191,7 +192,7 @@ func (s *Fuzzer) addScatteredFaults(run *scenario.Script) {
 
 // superviseLeaders keeps restarting the nodes that may have exited. Otherwise a run would end with its second failover.
 func (s *Fuzzer) superviseLeaders(run *scenario.Script) {
-	for _, id := range s.protocol.NodesWith(consensus.Leads, run.Setup.Nodes, nil).Members() {
+	for _, id := range s.protocol.NodesWith(spec.Leads, run.Setup.Nodes, nil).Members() {
 		for at := 300 * ms; at < run.Duration; at += 50*ms + s.drawTime(400*ms) {
 			run.Actions = append(run.Actions, scenario.Action{At: at, Kind: scenario.Restart, Node: id})
 		}
@@ -439,14 +440,14 @@ func (s *Fuzzer) drawOptions(setup *scenario.Setup) {
 }
 
 // isOptionFixed reports whether drawOptions must leave an option as it is.
-func (s *Fuzzer) isOptionFixed(setup *scenario.Setup, o *consensus.OptionInfo) bool {
+func (s *Fuzzer) isOptionFixed(setup *scenario.Setup, o *spec.OptionInfo) bool {
 	// Times vary only if nodes gossip, because gossip repairs most faults before they matter, unless it is much
 	// slower than the timeouts.
 	timesVary := s.protocol.Gossips && !s.seeksStalls
 	if o.Unit == "ms" && !timesVary {
 		return true
 	}
-	return hasOption(setup, o.Name) || s.protocol.MaskedDuties(o.Name)&consensus.Acknowledges != 0 || !s.mayDrawOption(o)
+	return hasOption(setup, o.Name) || s.protocol.MaskedDuties(o.Name)&spec.Acknowledges != 0 || !s.mayDrawOption(o)
 }
 
 // variedParameters are the parameters that some runs change, each with its largest value.

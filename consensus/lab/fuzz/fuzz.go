@@ -29,6 +29,7 @@ import (
 	"parley/consensus/lab/recovery"
 	"parley/consensus/lab/scope"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 // Fuzzer looks for a run that breaks a guarantee.
@@ -46,7 +47,7 @@ type Fuzzer struct {
 	AllowedReason              string
 
 	setup                 scenario.Setup
-	protocol              *consensus.Protocol
+	protocol              *spec.Protocol
 	rand                  consensus.Rand
 	faults                []fault
 	durationMin           consensus.Duration // the faults of a run last one to four times as long
@@ -94,7 +95,7 @@ func New(setup scenario.Setup, seed uint64) (*Fuzzer, error) {
 			r := &s.protocol.Rules[i-1]
 			canViolateInvariant = canViolateInvariant || r.Protects != ""
 			canStall = canStall || r.NeededForLiveness
-			s.needsClients = s.needsClients || s.protocol.InvariantKind(r.Protects) == consensus.Linearizability
+			s.needsClients = s.needsClients || s.protocol.InvariantKind(r.Protects) == spec.Linearizability
 		}
 	}
 	switch {
@@ -176,7 +177,7 @@ func (s *Fuzzer) Next() (*Finding, *modelcheck.Schedule, error) {
 	if result.stoppedAt != 0 { // Otherwise every replay would continue through the minutes allowed for recovery.
 		endAfter(&found.Script, result.stoppedAt)
 	}
-	if !s.usesWalker || s.protocol.InvariantKind(found.Failure) == consensus.Linearizability { // A schedule has no responses.
+	if !s.usesWalker || s.protocol.InvariantKind(found.Failure) == spec.Linearizability { // A schedule has no responses.
 		return found, nil, nil
 	}
 	schedule, err := modelcheck.Follow(found.Script)

@@ -8,6 +8,7 @@ import (
 	"parley/consensus/catalog/catalogtest"
 	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/internal/tier"
 )
 
@@ -17,9 +18,9 @@ func TestOnlyDeclaredAnomaliesOccur(t *testing.T) {
 	for _, p := range catalog.Known().Protocols {
 		t.Run(p.Name, func(t *testing.T) {
 			t.Parallel()
-			allowed, unknown := map[consensus.AnomalyKind]int{}, uint64(0)
+			allowed, unknown := map[spec.AnomalyKind]int{}, uint64(0)
 			runs := runs
-			if p.Leadership == consensus.LeaderAppointed { // Few faults last long enough for a failover.
+			if p.Leadership == spec.LeaderAppointed { // Few faults last long enough for a failover.
 				runs = max(runs, 150)
 			}
 			for seed := range runs {
@@ -60,7 +61,7 @@ func TestOnlyDeclaredAnomaliesOccur(t *testing.T) {
 }
 
 // drawRelaxedOptions returns random values for the options on which an algorithm's guarantees depend.
-func drawRelaxedOptions(p *consensus.Protocol, nodes int, rand *consensus.Rand) (options []scenario.Option) {
+func drawRelaxedOptions(p *spec.Protocol, nodes int, rand *consensus.Rand) (options []scenario.Option) {
 	for _, o := range p.Options {
 		matters := o.Name == p.Quorum.ElectionOption || o.Name == p.Quorum.DecisionOption
 		for _, r := range p.Relaxations {

@@ -13,6 +13,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/catalog/catalogtest"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 var find = flag.Int("find", 0, "try so many runs for each rule that has no run in the library, and add the shortest")
@@ -68,7 +69,7 @@ func TestKnownLies(t *testing.T) {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
 				setup := catalogtest.Setup(p)
-				x := knownRun(t, name, setup, ByzantineNodes{1, []consensus.Lie{info.Lie}})
+				x := knownRun(t, name, setup, ByzantineNodes{1, []spec.Lie{info.Lie}})
 				honest, tolerant := x, x
 				honest.Actions = slices.DeleteFunc(slices.Clone(x.Actions), func(a scenario.Action) bool { return a.Kind == scenario.Byzantine })
 				tolerant.Setup.Engine, tolerant.Setup.Options, tolerant.Setup.Nodes = "tendermint", nil, max(4, x.Setup.Nodes)

@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/lab/modelcheck"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 // addOperatorRequests is a fault: an operator requests up to four random operations, such as adding a member.
@@ -31,13 +32,13 @@ func switchMechanism(s *Fuzzer, at consensus.Time, run *scenario.Script) {
 }
 
 // isMechanism reports whether an option is a mechanism, such as PreVote: some rules fire only if it is on.
-func isMechanism(p *consensus.Protocol, o *consensus.OptionInfo) bool {
-	return slices.ContainsFunc(p.Rules, func(r consensus.Rule) bool { return r.Option == o.Name })
+func isMechanism(p *spec.Protocol, o *spec.OptionInfo) bool {
+	return slices.ContainsFunc(p.Rules, func(r spec.Rule) bool { return r.Option == o.Name })
 }
 
 // mayDrawOption reports whether the fuzzer may choose the value of an option. It never changes an option that can break an
 // invariant. If rules are off or nodes lie, it does not change mechanisms either, so that a finding shows only that defect.
-func (s *Fuzzer) mayDrawOption(o *consensus.OptionInfo) bool {
+func (s *Fuzzer) mayDrawOption(o *spec.OptionInfo) bool {
 	hasKnownDefect := len(s.setup.RulesOff) > 0 || s.byzantineNodes.Count != 0
 	q := &s.protocol.Quorum
 	// Sizes are drawn so that quorums overlap. That means nothing for a consistency level, or across tiers.
@@ -96,7 +97,7 @@ func normalizeActions(run *scenario.Script) {
 }
 
 // dropNode removes a node from a script, with the actions that name it. The nodes after it get the next lower number.
-func dropNode(run *scenario.Script, p *consensus.Protocol, dropped consensus.NodeID) {
+func dropNode(run *scenario.Script, p *spec.Protocol, dropped consensus.NodeID) {
 	rename := func(id consensus.NodeID) consensus.NodeID {
 		switch {
 		case id == dropped:

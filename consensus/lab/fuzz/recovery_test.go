@@ -9,6 +9,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/lab/recovery"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/internal/tier"
 )
 
@@ -59,7 +60,7 @@ func TestExtendedRecoveryWithAppointedLeader(t *testing.T) {
 	tier.Extended.Require(t)
 	runs := tier.Scaled(t, 200, 10_000)
 	for _, p := range catalog.Known().Protocols {
-		if p.Leadership != consensus.LeaderAppointed {
+		if p.Leadership != spec.LeaderAppointed {
 			continue
 		}
 		t.Run(p.Name, func(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Finding is a run that has a violation, or that stalls.
@@ -42,13 +43,13 @@ func (f *Finding) Size() int {
 
 // newFinding describes a broken invariant of a script. It returns nil if the invariant is unlisted, or if the violation
 // does not count: rules are off, none of them protects the invariant, and the algorithm does not guarantee it.
-func newFinding(script scenario.Script, p *consensus.Protocol, invariant int, at consensus.Time, events int) *Finding {
+func newFinding(script scenario.Script, p *spec.Protocol, invariant int, at consensus.Time, events int) *Finding {
 	if invariant == verdict.Unlisted {
 		return nil
 	}
 	i := &p.Invariants[invariant]
 	f := &Finding{Script: script, Failure: i.ID, InvariantNumber: uint8(invariant + 1), At: at, EventCount: events}
-	f.UnrelatedInvariant = len(script.Setup.RulesOff) > 0 && !slices.ContainsFunc(p.Rules, func(r consensus.Rule) bool {
+	f.UnrelatedInvariant = len(script.Setup.RulesOff) > 0 && !slices.ContainsFunc(p.Rules, func(r spec.Rule) bool {
 		return r.Protects == f.Failure && slices.Contains(script.Setup.RulesOff, r.ID)
 	})
 	if f.UnrelatedInvariant && i.NotGuaranteed {

@@ -11,6 +11,7 @@ import (
 	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -71,7 +72,7 @@ func wantFoundAt(t *testing.T, f *Finding) {
 	e := events[f.EventCount]
 	shown := e.Kind == trace.Violation && e.Sub == f.InvariantNumber-1
 	j.CheckPending()
-	if w.Protocol().InvariantKind(f.Failure) == consensus.Linearizability {
+	if w.Protocol().InvariantKind(f.Failure) == spec.Linearizability {
 		shown = len(j.Violations()) > 0 && int(j.Violations()[0].ResponseEvent) == f.EventCount
 	}
 	if !shown || e.T != f.At || w.Protocol().Invariants[f.InvariantNumber-1].ID != f.Failure {

@@ -6,6 +6,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 // Shrinker makes a run shorter and simpler, as long as the same guarantee breaks. Make one with NewShrinker.
@@ -13,7 +14,7 @@ type Shrinker struct {
 	Best       Finding // the shortest run so far
 	EventCount int     // of all runs that it has tried
 
-	protocol      *consensus.Protocol
+	protocol      *spec.Protocol
 	tryScript     RunFunc
 	steps         []shrinkStep
 	nextStep      int  // an index in steps
@@ -191,7 +192,7 @@ func halveGap(run *scenario.Script, i int) bool {
 
 // dropOption removes option i from the setup, so that it has its default value. It keeps an option that an invariant
 // needs, because the run could then fail for a different reason.
-func dropOption(run *scenario.Script, p *consensus.Protocol, i int) bool {
+func dropOption(run *scenario.Script, p *spec.Protocol, i int) bool {
 	if i >= len(run.Setup.Options) {
 		return false
 	}
@@ -224,7 +225,7 @@ func dropActions(run *scenario.Script, from, to int) bool {
 }
 
 // dropOperation removes operation i from an action that has several.
-func dropOperation(a *scenario.Action, p *consensus.Protocol, i int) bool {
+func dropOperation(a *scenario.Action, p *spec.Protocol, i int) bool {
 	if a.Kind != scenario.Operate {
 		return false
 	}

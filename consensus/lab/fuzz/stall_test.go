@@ -3,10 +3,10 @@ package fuzz
 import (
 	"testing"
 
-	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/lab/recovery"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/internal/tier"
 )
 
@@ -38,7 +38,7 @@ func TestExtendedStalls(t *testing.T) {
 }
 
 // stalls looks for a run that gets stuck for a reason without a rule. It expects none if there is no reason.
-func stalls(t *testing.T, engine string, r *consensus.Rule, why string) {
+func stalls(t *testing.T, engine string, r *spec.Rule, why string) {
 	setup := scenario.Defaults()
 	setup.Engine, setup.RulesOff = engine, []string{r.ID}
 	h, err := newStallCampaign(setup, 1)

@@ -20,6 +20,7 @@ import (
 	"parley/consensus/lab/practice/problem"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -28,11 +29,11 @@ type table struct {
 	logtable.Analysis
 	config   sim.Config
 	setup    scenario.Setup // with the disks
-	protocol *consensus.Protocol
+	protocol *spec.Protocol
 	settings consensus.Settings
-	quorums  consensus.Quorums
-	disks    []consensus.Disk // by row
-	lastTerm consensus.Term   // the highest on any disk
+	quorums  spec.Quorums
+	disks    []spec.Disk    // by row
+	lastTerm consensus.Term // the highest on any disk
 }
 
 func newTable(config sim.Config, rows []logtable.Row) *table {
@@ -40,8 +41,8 @@ func newTable(config sim.Config, rows []logtable.Row) *table {
 	config.Setup.Nodes, config.Setup.Disks = len(rows), nil
 	t := table{config: config, protocol: p, settings: config.Setup.Settings(p)}
 	t.quorums = p.Quorums(len(rows), func(i int) int64 { return t.settings.Options[i] }, t.settings.Off)
-	t.Rows, t.HasSlots = rows, p.Store == consensus.StoreSlots
-	_, err := config.Algorithm.EncodeDisk(consensus.Disk{Term: 1, Vote: 1})
+	t.Rows, t.HasSlots = rows, p.Store == spec.StoreSlots
+	_, err := config.Algorithm.EncodeDisk(spec.Disk{Term: 1, Vote: 1})
 	t.HasVotes = err == nil
 
 	if t.HasSlots {
@@ -80,7 +81,7 @@ func Rows(w *sim.World) (rows []logtable.Row, caveat string) {
 		if disk.Term > 0 {
 			cells[logtable.TermColumn] = scenario.FormatEntry(p, consensus.Entry{Term: disk.Term})
 		}
-		if nodes.Has(disk.Vote) && p.Store != consensus.StoreSlots {
+		if nodes.Has(disk.Vote) && p.Store != spec.StoreSlots {
 			cells[logtable.VoteColumn] = disk.Vote.String()
 		}
 		if p.SyncedTermWord != "" && disk.Term > 0 {
@@ -88,7 +89,7 @@ func Rows(w *sim.World) (rows []logtable.Row, caveat string) {
 		}
 		rows = append(rows, logtable.Row{Cells: cells})
 	}
-	if p.Store != consensus.StoreSlots && slices.ContainsFunc(rows, func(r logtable.Row) bool { return len(r.Cells) > logtable.FirstEntryColumn }) {
+	if p.Store != spec.StoreSlots && slices.ContainsFunc(rows, func(r logtable.Row) bool { return len(r.Cells) > logtable.FirstEntryColumn }) {
 		for _, row := range rows { // Check would infer an empty term from the entries of the others
 			row.Cells[logtable.TermColumn] = cmp.Or(row.Cells[logtable.TermColumn], "0")
 		}
@@ -111,12 +112,12 @@ func Rows(w *sim.World) (rows []logtable.Row, caveat string) {
 }
 
 // slotPrefix returns the start of a command that proposes a value for position i of the log, from 0.
-func slotPrefix(p *consensus.Protocol, i int) string {
+func slotPrefix(p *spec.Protocol, i int) string {
 	return p.SlotCommand + " " + strconv.Itoa(i+1) + " "
 }
 
 // shortValue returns an entry's command as a cell has it: the single word "red" stands for "propose 1 red".
-func shortValue(p *consensus.Protocol, e consensus.Entry, i int) string {
+func shortValue(p *spec.Protocol, e consensus.Entry, i int) string {
 	if value, ok := strings.CutPrefix(string(e.Command), slotPrefix(p, i)); ok && !strings.Contains(value, " ") {
 		return value
 	}
@@ -195,7 +196,7 @@ func (t *table) problemRows() (rows []problem.Row) {
 
 // CheckSlot is Check for the first slot of Paxos acceptors, given as well-formed disks from N1 on. Proposers hear only
 // from the reachable nodes. It reports false if a ballot has two values, or contradicts a chosen value.
-func CheckSlot(config sim.Config, disks []consensus.Disk, reachable consensus.NodeSet) (logtable.SlotOutlook, bool) {
+func CheckSlot(config sim.Config, disks []spec.Disk, reachable consensus.NodeSet) (logtable.SlotOutlook, bool) {
 	t := newTable(config, make([]logtable.Row, len(disks)))
 	t.disks = disks
 	for _, disk := range disks {
@@ -216,7 +217,7 @@ func (t *table) report(row, column int, err error) {
 }
 
 // readRow parses the cells of a node. An empty term stands for the highest term of its entries.
-func (t *table) readRow(row int) (disk consensus.Disk) {
+func (t *table) readRow(row int) (disk spec.Disk) {
 	p, cells := t.protocol, t.Rows[row].Cells
 	for i, text := range cells[logtable.FirstEntryColumn:] {
 		if words := strings.Fields(text); len(words) == 2 && p.SlotCommand != "" {
@@ -226,7 +227,7 @@ func (t *table) readRow(row int) (disk consensus.Disk) {
 		}
 		e, err := scenario.ParseEntry(p, disk.Log, text)
 		if err == nil {
-			_, err = t.config.Algorithm.EncodeDisk(consensus.Disk{Term: e.Term, Log: []consensus.Entry{e}})
+			_, err = t.config.Algorithm.EncodeDisk(spec.Disk{Term: e.Term, Log: []consensus.Entry{e}})
 		}
 		t.report(row, logtable.FirstEntryColumn+i, err)
 		disk.Log, disk.Term = append(disk.Log, e), max(disk.Term, e.Term)

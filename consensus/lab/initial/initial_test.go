@@ -15,6 +15,7 @@ import (
 	"parley/consensus/lab/initial/logtable"
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 func must[T any](v T, err error) T {
@@ -221,7 +222,7 @@ func TestUnchangedRowsGiveTheSameRun(t *testing.T) {
 		return lines
 	}
 	for _, a := range catalog.Algorithms() {
-		if _, err := a.EncodeDisk(consensus.Disk{}); err != nil {
+		if _, err := a.EncodeDisk(spec.Disk{}); err != nil {
 			continue
 		}
 		exact := 0
@@ -257,7 +258,7 @@ func TestARetryInALogComesWithACaveat(t *testing.T) {
 		first := consensus.Entry{Term: 1, Client: consensus.Client(1), Seq: 1, Command: []byte("set x 1")}
 		second := first
 		second.Seq = seq
-		disk := must(catalog.Known().EncodeDisk("raft", consensus.Disk{Term: 1, Log: []consensus.Entry{first, second}}))
+		disk := must(catalog.Known().EncodeDisk("raft", spec.Disk{Term: 1, Log: []consensus.Entry{first, second}}))
 		if _, caveat := initial.Rows(run(fmt.Sprintf("stored n1 %x", disk), 0)); (caveat != "") != want {
 			t.Errorf("requests 1 and %d: the caveat is %q", seq, caveat)
 		}

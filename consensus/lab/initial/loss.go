@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/lab/initial/logtable"
 	"parley/consensus/lab/practice/problem"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -69,7 +70,7 @@ func (t *table) judgeEntries() error {
 		}
 	}
 	anchors := slices.DeleteFunc(slices.Clone(entries), func(p position) bool { return !t.isAnchor(l, p) })
-	isUnprotected := slices.ContainsFunc(t.protocol.Rules, func(r consensus.Rule) bool {
+	isUnprotected := slices.ContainsFunc(t.protocol.Rules, func(r spec.Rule) bool {
 		return r.Protects != "" && r.ID != noOpRule && slices.Contains(t.setup.RulesOff, r.ID)
 	})
 	for _, p := range entries {

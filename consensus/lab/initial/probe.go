@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/lab/initial/logtable"
+	"parley/consensus/spec"
 )
 
 // cluster is a set of engines on a perfect network, in which no timer fires by itself.
@@ -16,14 +17,14 @@ func (t *table) start(nodes consensus.NodeSet) cluster {
 	settings, liveness := t.settings, &t.protocol.Liveness
 	settings.Options = slices.Clone(settings.Options)
 	for i, o := range t.protocol.Options {
-		if o.ReadsClock || t.protocol.MaskedDuties(o.Name)&consensus.Leads != 0 || slices.Contains(liveness.StickyLeader, o.Name) {
+		if o.ReadsClock || t.protocol.MaskedDuties(o.Name)&spec.Leads != 0 || slices.Contains(liveness.StickyLeader, o.Name) {
 			settings.Options[i] = 0
 		}
 	}
 	c := cluster{}
 	for _, id := range nodes.Members() {
 		log := t.disks[id-1].Log
-		disk, _ := t.config.Algorithm.EncodeDisk(consensus.Disk{Term: t.lastTerm, Log: log}) // Check has encoded these entries
+		disk, _ := t.config.Algorithm.EncodeDisk(spec.Disk{Term: t.lastTerm, Log: log}) // Check has encoded these entries
 		c[id], _ = t.boot(id, settings, disk)
 	}
 	return c
@@ -92,7 +93,7 @@ func (c cluster) exchange(id consensus.NodeID, first consensus.Input, done func(
 
 // electionTimeout returns the input that makes a node try to lead.
 func (t *table) electionTimeout() consensus.Input {
-	timer := slices.IndexFunc(t.protocol.Timers, func(info consensus.TimerInfo) bool { return info.DrawnAsArc })
+	timer := slices.IndexFunc(t.protocol.Timers, func(info spec.TimerInfo) bool { return info.DrawnAsArc })
 	return consensus.Input{Kind: consensus.InputTimer, Timer: consensus.TimerID(timer)}
 }
 

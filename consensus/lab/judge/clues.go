@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -36,7 +37,7 @@ type nodeStep struct {
 // findClue returns the likely cause of a broken invariant, or nil: the first of the clues that are most relevant to the
 // violation. Simply taking the first clue would let a mistake that occurs in every run hide all others.
 func (r *run) findClue() *clue {
-	if r.brokenInvariant() == nil || r.violates(consensus.NoTrap) {
+	if r.brokenInvariant() == nil || r.violates(spec.NoTrap) {
 		return nil
 	}
 	cause, best := r.responseClue(), unrelated
@@ -61,7 +62,7 @@ const (
 )
 
 func (r *run) relevanceOf(c *clue) relevance {
-	violation, hasTwoLeaders := &r.events[r.bug.eventIndex], r.violates(consensus.ElectionSafety)
+	violation, hasTwoLeaders := &r.events[r.bug.eventIndex], r.violates(spec.ElectionSafety)
 	votedFor := func(candidate node) bool {
 		return slices.ContainsFunc(r.events, func(e trace.Event) bool {
 			return e.Kind == trace.Vote && e.Node == c.after.ID && e.Term == violation.Term && e.Peer == candidate
@@ -135,7 +136,7 @@ func notesOfStep(events []trace.Event) []trace.Event {
 
 // stepTracker follows the events of a run, and describes each step of a node.
 type stepTracker struct {
-	roles       []consensus.RoleInfo
+	roles       []spec.RoleInfo
 	cluster     *trace.State
 	lastInputs  [consensus.NodesMax + 1]trace.Event   // by node
 	yesReplies  [consensus.NodesMax + 1][]trace.Event // by node

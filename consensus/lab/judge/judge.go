@@ -33,6 +33,7 @@ import (
 	"parley/consensus/lab/verdict"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -50,7 +51,7 @@ type Judge struct {
 	Unimplemented string
 
 	setup               scenario.Setup // the engine, with its options and the rules that are off
-	protocol            *consensus.Protocol
+	protocol            *spec.Protocol
 	isLikeRaft          bool // the engine has the invariants of Raft
 	allowsEarlyTimeouts bool // its invariants hold even if timers expire early
 
@@ -79,8 +80,8 @@ func New(s scenario.Setup) (*Judge, error) {
 	if err := scope.TestSuite(j.protocol); err != nil {
 		return nil, err
 	}
-	j.isLikeRaft = slices.ContainsFunc(j.protocol.Invariants, func(i consensus.Invariant) bool {
-		return i.Kind == consensus.ElectionSafety
+	j.isLikeRaft = slices.ContainsFunc(j.protocol.Invariants, func(i spec.Invariant) bool {
+		return i.Kind == spec.ElectionSafety
 	})
 	j.allowsEarlyTimeouts = !s.NeedsAccurateClocks(j.protocol)
 	return j, j.measureEngine()

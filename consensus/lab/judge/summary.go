@@ -8,6 +8,7 @@ import (
 	"parley/consensus/lab/judge/suite"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -19,23 +20,23 @@ const (
 )
 
 // brokenInvariant returns the invariant that the bug breaks, or nil.
-func (r *run) brokenInvariant() *consensus.Invariant {
+func (r *run) brokenInvariant() *spec.Invariant {
 	invariants := r.judge.protocol.Invariants
-	if i := slices.IndexFunc(invariants, func(inv consensus.Invariant) bool { return inv.ID == r.bug.id }); i >= 0 {
+	if i := slices.IndexFunc(invariants, func(inv spec.Invariant) bool { return inv.ID == r.bug.id }); i >= 0 {
 		return &invariants[i]
 	}
 	return nil
 }
 
 // violates reports whether the bug is a violation of this kind of invariant.
-func (r *run) violates(kind consensus.InvariantKind) bool {
+func (r *run) violates(kind spec.InvariantKind) bool {
 	return r.judge.protocol.InvariantKind(r.bug.id) == kind
 }
 
 // panicText returns the message of the panic, or "" if the bug is not a panic.
 func (r *run) panicText() string {
 	for _, e := range slices.Backward(r.events[:r.bug.eventIndex+1]) {
-		if e.IsTrap() && r.violates(consensus.NoTrap) {
+		if e.IsTrap() && r.violates(spec.NoTrap) {
 			return trimStack(r.world.Text(e.TextID()))
 		}
 	}
@@ -197,7 +198,7 @@ func (r *run) describeBug() (title, sentence, advice string) {
 			phrase.Format("That node's last message or timer shows which input caused it.")
 	}
 	invariant := r.brokenInvariant()
-	if r.violates(consensus.NoTrap) {
+	if r.violates(spec.NoTrap) {
 		advice = phrase.Format("A message or a reply can arrive late, so an index in it may be outside the log by then.")
 		if slices.ContainsFunc(r.events, func(e trace.Event) bool { return isTornWrite(&e) }) {
 			advice = phrase.Format("Messages can be delayed or duplicated, so an index in them may be outside the log. After a " +
@@ -230,7 +231,7 @@ func (r *run) usualCauseAdvice() string {
 	switch {
 	case !r.judge.isLikeRaft:
 		return r.brokenInvariant().Description
-	case r.violates(consensus.ElectionSafety):
+	case r.violates(spec.ElectionSafety):
 		return phrase.Format("Usually a node voted twice in one term, perhaps after a restart, or a candidate counted a " +
 			"duplicate vote or one from an older term (section 5.2).")
 	case !r.judge.reportsLog:

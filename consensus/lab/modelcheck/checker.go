@@ -24,6 +24,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/lab/scope"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -38,7 +39,7 @@ type Bounds struct {
 
 // DefaultBounds returns the bounds of the page and the command line. They allow two nodes to compete for a decision, and
 // one crash. statesMax depends on the caller's memory: a million states take about 100 MB.
-func DefaultBounds(p *consensus.Protocol, statesMax int) Bounds {
+func DefaultBounds(p *spec.Protocol, statesMax int) Bounds {
 	return Bounds{Timeouts: p.Search.Timeouts, Requests: p.Search.Requests, Crashes: 1, States: statesMax}
 }
 

@@ -9,6 +9,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // node is a node of the explored cluster. It has no clock: a running timer can expire at any moment.
@@ -127,7 +128,7 @@ func eventOf(id consensus.NodeID, note *consensus.Note) trace.Event {
 // none has to wait for a response.
 func nthRequest(config *sim.Config, n int) consensus.Request {
 	info := config.Machine.Info
-	if config.Algorithm.Protocol.Store == consensus.StoreRegisters { // requests for different keys would never meet
+	if config.Algorithm.Protocol.Store == spec.StoreRegisters { // requests for different keys would never meet
 		info = info.Contended()
 	}
 	req := consensus.Request{Client: consensus.Client(n%consensus.ClientsMax + 1), Seq: uint32(n/consensus.ClientsMax + 1)}

@@ -7,6 +7,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Schedule is a sequence of moves that breaks an invariant.
@@ -118,7 +119,7 @@ func Follow(script scenario.Script) (*Schedule, error) {
 type runRepeater struct {
 	cluster  *cluster
 	actions  []scenario.Action
-	protocol *consensus.Protocol
+	protocol *spec.Protocol
 
 	lastSeqByClient [consensus.ClientsMax]uint32
 	// unsentByNode has the messages that a node has sent in the cluster, but not yet in the World.

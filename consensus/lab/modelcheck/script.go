@@ -9,6 +9,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // The times in the script of a schedule (a sequence of moves). To lose a message, its link is cut one tick before it is
@@ -21,7 +22,7 @@ const (
 
 // TimelessSetup returns a setup in which nothing happens by itself: timers are long, and clients wait. So the
 // actions of a script decide everything.
-func TimelessSetup(s scenario.Setup, p *consensus.Protocol) scenario.Setup {
+func TimelessSetup(s scenario.Setup, p *spec.Protocol) scenario.Setup {
 	s.Parameters = scenario.Defaults().Parameters
 	d := &s.Parameters
 	d[scenario.Latency] = int64(messageLatency)
@@ -37,8 +38,8 @@ func TimelessSetup(s scenario.Setup, p *consensus.Protocol) scenario.Setup {
 }
 
 // isTimeSpan reports whether an option is a span of time.
-func isTimeSpan(p *consensus.Protocol, name string) bool {
-	return slices.ContainsFunc(p.Options, func(o consensus.OptionInfo) bool { return o.Name == name && o.Unit == "ms" })
+func isTimeSpan(p *spec.Protocol, name string) bool {
+	return slices.ContainsFunc(p.Options, func(o spec.OptionInfo) bool { return o.Name == name && o.Unit == "ms" })
 }
 
 // Move is something that happens to a node.
@@ -128,7 +129,7 @@ func addMoveActions(script *scenario.Script, config sim.Config, moves []Move) (m
 }
 
 // nodeAction returns the action for a move that is neither a Deliver nor a Request, without its time.
-func (move *Move) nodeAction(p *consensus.Protocol) scenario.Action {
+func (move *Move) nodeAction(p *spec.Protocol) scenario.Action {
 	action := scenario.Action{Node: move.Node}
 	switch move.Kind {
 	case Timeout:

@@ -3,6 +3,7 @@ package modelcheck
 import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -15,7 +16,7 @@ func (x *Checker) UnknownReason() string {
 	}
 	p, settings := x.model.config.Algorithm.Protocol, x.model.settings
 	for i, o := range p.Options {
-		if settings.Options[i] != 0 && p.InvariantKind(o.BreaksInvariant) == consensus.Linearizability {
+		if settings.Options[i] != 0 && p.InvariantKind(o.BreaksInvariant) == spec.Linearizability {
 			return phrase.Format("{1} affects the responses to clients, which only fuzzing checks", o.Name)
 		}
 	}
@@ -24,7 +25,7 @@ func (x *Checker) UnknownReason() string {
 	for i, r := range p.Rules {
 		switch number := consensus.RuleNumber(i + 1); {
 		case !settings.Off.Has(number):
-		case p.InvariantKind(r.Protects) == consensus.Linearizability:
+		case p.InvariantKind(r.Protects) == spec.Linearizability:
 			return phrase.Format("{1} affects the responses to clients, which only fuzzing checks", r.ID)
 		case r.Protects == "" && r.NeededForLiveness:
 			return phrase.Format("{1} is needed for liveness, which only fuzzing checks", r.ID)
@@ -46,7 +47,7 @@ func (x *Checker) UnknownReason() string {
 // Omission returns a phrase that says what the options make possible but the model leaves out whatever its bounds, or "".
 func (x *Checker) Omission() string {
 	// stepEngine confirms a write in the move that sends the messages, so no crash can come between the two.
-	i := x.model.config.Algorithm.Protocol.OptionIndexByPurpose(consensus.PurposeTolerateSlowDisk)
+	i := x.model.config.Algorithm.Protocol.OptionIndexByPurpose(spec.PurposeTolerateSlowDisk)
 	if i < 0 || x.model.settings.Options[i] == 0 {
 		return ""
 	}

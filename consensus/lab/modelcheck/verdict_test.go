@@ -4,10 +4,10 @@ import (
 	"strings"
 	"testing"
 
-	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/lab/modelcheck"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -21,7 +21,7 @@ func TestNoClusterIsSafeWithoutASafetyRule(t *testing.T) {
 				continue
 			}
 			bounds := modelcheck.Bounds{Timeouts: 1, Requests: 1, States: 3000}
-			if p.Leadership == consensus.LeaderNone {
+			if p.Leadership == spec.LeaderNone {
 				bounds.Timeouts = 0
 			}
 			s := setup(p.Name, r.ID)

@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 // A Walker tries random schedules (sequences of moves) through the states of a cluster. It gets much deeper than a
@@ -155,7 +156,7 @@ func (w *Walker) drawRestrictions(c *cluster, ep *episode) {
 // firstMove returns the move with which the leader of an episode tries to lead. If that move is a request, the
 // leader gets no second request after its election.
 func (w *Walker) firstMove(c *cluster, ep *episode) Move {
-	if c.config.Algorithm.Protocol.Leadership == consensus.LeaderNone && c.requestCount < requestsMax && !w.oneIn(4) {
+	if c.config.Algorithm.Protocol.Leadership == spec.LeaderNone && c.requestCount < requestsMax && !w.oneIn(4) {
 		ep.skipsCommand = true
 		return Move{Kind: Request, Node: ep.leader, RequestIndex: c.requestCount}
 	}

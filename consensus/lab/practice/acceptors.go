@@ -11,6 +11,7 @@ import (
 	"parley/consensus/lab/initial/logtable"
 	"parley/consensus/lab/practice/problem"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 // Both are built in, so the lookups cannot fail.
@@ -87,8 +88,8 @@ func (a acceptors) isValid() bool {
 	})
 }
 
-func (a acceptors) disk(id consensus.NodeID) consensus.Disk {
-	disk := consensus.Disk{Term: a[id-1].Term}
+func (a acceptors) disk(id consensus.NodeID) spec.Disk {
+	disk := spec.Disk{Term: a[id-1].Term}
 	if e := a.accepted(id); e.Term > 0 {
 		command := []byte(proposeCommand + e.Value)
 		disk.Log = []consensus.Entry{{Term: e.Term, Client: consensus.Client(2), Seq: uint32(consensus.Hash(command)) | 1, Command: command}}
@@ -104,7 +105,7 @@ func (a acceptors) analyze(reachable consensus.NodeSet) (logtable.SlotOutlook, b
 	if err != nil || !a.isValid() {
 		return logtable.SlotOutlook{}, false
 	}
-	var disks []consensus.Disk
+	var disks []spec.Disk
 	for _, id := range a.all().Members() {
 		disks = append(disks, a.disk(id))
 	}

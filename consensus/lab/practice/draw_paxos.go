@@ -5,12 +5,13 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/lab/practice/problem"
+	"parley/consensus/spec"
 )
 
-func roundOf(ballot consensus.Term) int { return int(ballot / consensus.BallotsPerRound) }
+func roundOf(ballot consensus.Term) int { return int(ballot / spec.BallotsPerRound) }
 
 func newBallot(round int, proposer consensus.NodeID) consensus.Term {
-	return consensus.Term(round*consensus.BallotsPerRound + int(proposer))
+	return consensus.Term(round*spec.BallotsPerRound + int(proposer))
 }
 
 // inRoundOf returns the ballot that the proposer of e has in the round of another proposal.

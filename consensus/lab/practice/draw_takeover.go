@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/lab/practice/problem"
+	"parley/consensus/spec"
 )
 
 // An oldLeader proposed a different color in each slot.
@@ -14,7 +15,7 @@ type oldLeader struct {
 
 // reach makes a row accept the leader's proposal for a slot. Both count from 0.
 func (l oldLeader) reach(p *problem.Problem, row, slot int) {
-	ballot := consensus.Term(l.round*consensus.BallotsPerRound + l.node)
+	ballot := consensus.Term(l.round*spec.BallotsPerRound + l.node)
 	p.Rows[row].Entries[slot] = problem.Entry{Term: ballot, Value: colors[(l.firstColor+slot)%len(colors)]}
 }
 
@@ -26,7 +27,7 @@ func drawEmptyPromises(r *consensus.Rand) (problem.Problem, oldLeader) {
 		firstColor: between(r, 0, len(colors)-1),
 	}
 	round := old.round + 4 // leaves room for the ballots of drawBallotPerSlot
-	p := problem.Problem{Kind: problem.Takeover, Ballot: consensus.Term(round*consensus.BallotsPerRound + between(r, 1, problem.Promises))}
+	p := problem.Problem{Kind: problem.Takeover, Ballot: consensus.Term(round*spec.BallotsPerRound + between(r, 1, problem.Promises))}
 	for range problem.Promises {
 		p.Rows = append(p.Rows, problem.Row{Term: p.Ballot, Entries: make([]problem.Entry, problem.SlotsMax)})
 	}

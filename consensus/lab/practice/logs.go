@@ -8,6 +8,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/lab/practice/problem"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 const noOpRule = "raft.noop-at-start"
@@ -18,14 +19,14 @@ var (
 )
 
 func isAppendEntries(m consensus.Message) bool {
-	return slices.ContainsFunc(raft.Protocol.Messages, func(info consensus.MessageInfo) bool { return info.Kind == m.Kind && info.IsHeartbeat })
+	return slices.ContainsFunc(raft.Protocol.Messages, func(info spec.MessageInfo) bool { return info.Kind == m.Kind && info.IsHeartbeat })
 }
 
 // servers is a cluster whose timers fire only on demand.
 type servers []consensus.Engine
 
-func raftDisk(row problem.Row) consensus.Disk {
-	disk := consensus.Disk{Term: row.Term}
+func raftDisk(row problem.Row) spec.Disk {
+	disk := spec.Disk{Term: row.Term}
 	for _, e := range row.Entries {
 		disk.Log = append(disk.Log, consensus.Entry{Term: e.Term})
 	}

@@ -13,6 +13,7 @@ import (
 	"parley/consensus/paxos"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // acceptorsShape ignores the names of nodes, ballots and values. Of a promise, it keeps whether it is above the acceptance.
@@ -89,7 +90,7 @@ func verifyVotes(t *testing.T, rows []problem.Row) {
 				}
 			}
 			for quorum := range promised + 1 {
-				if quorum&^promised == 0 && 2*bits.OnesCount64(quorum) > len(rows) && quorum>>(e.Term%consensus.BallotsPerRound-1)&1 == 1 {
+				if quorum&^promised == 0 && 2*bits.OnesCount64(quorum) > len(rows) && quorum>>(e.Term%spec.BallotsPerRound-1)&1 == 1 {
 					value := adoptedBy(earlier, quorum)
 					isAllowed = isAllowed || value == "" || value == e.Value
 				}

@@ -9,6 +9,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/lab/practice/problem"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 var multiPaxos, _ = catalog.Algorithm("multipaxos") // built in
@@ -26,9 +27,9 @@ func reports(p *problem.Problem, slot consensus.Index) acceptors {
 }
 
 // diskBeforePromise returns what a node had on disk before the new leader's Prepare.
-func diskBeforePromise(p *problem.Problem, id consensus.NodeID) (disk consensus.Disk) {
+func diskBeforePromise(p *problem.Problem, id consensus.NodeID) (disk spec.Disk) {
 	if id == p.Proposer() {
-		disk.Term = p.Ballot - consensus.BallotsPerRound // so that its next ballot is the one in the picture
+		disk.Term = p.Ballot - spec.BallotsPerRound // so that its next ballot is the one in the picture
 	}
 	for i, e := range p.Rows[id-1].Entries {
 		if e.Term > 0 {

@@ -9,6 +9,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/lab/practice/problem"
 	"parley/consensus/lab/practice/skill"
+	"parley/consensus/spec"
 )
 
 // A student answers problem i of a try.
@@ -256,7 +257,7 @@ func adoptsBy(rank func(ballot consensus.Term, reports int) int) func(problem.Pr
 var proposalShortcuts = shortcuts{
 	"rarest value among the replies": adoptsBy(func(_ consensus.Term, reports int) int { return -reports }),
 	"highest round, then most votes": adoptsBy(func(b consensus.Term, reports int) int { return 10*roundOf(b) + reports }),
-	"highest proposer":               adoptsBy(func(b consensus.Term, _ int) int { return int(b % consensus.BallotsPerRound) }),
+	"highest proposer":               adoptsBy(func(b consensus.Term, _ int) int { return int(b % spec.BallotsPerRound) }),
 	"lowest ballot":                  adoptsBy(func(b consensus.Term, _ int) int { return -int(b) }),
 }
 
@@ -289,7 +290,7 @@ var chosenShortcuts = shortcuts{
 	"always none":                  func(_ problem.Problem, o problem.Option) bool { return o.Value == "" },
 	"a majority in one round":      choosesBy(func(row problem.Row) int { return roundOf(row.Entries[0].Term) }),
 	"a majority with one promise":  choosesBy(func(row problem.Row) int { return int(row.Term) }),
-	"a majority from one proposer": choosesBy(func(row problem.Row) int { return int(row.Entries[0].Term % consensus.BallotsPerRound) }),
+	"a majority from one proposer": choosesBy(func(row problem.Row) int { return int(row.Entries[0].Term % spec.BallotsPerRound) }),
 }
 
 // recoversBy returns the shortcut that fills gaps correctly, but has its own way to compare two reports.
@@ -301,7 +302,7 @@ var takeoverShortcuts = shortcuts{
 	"first report":  recoversBy(func(_, _ problem.Entry) bool { return false }),
 	"lowest ballot": recoversBy(func(e, best problem.Entry) bool { return e.Term < best.Term }),
 	"highest proposer, whose value is also the rarest": recoversBy(func(e, best problem.Entry) bool {
-		return e.Term%consensus.BallotsPerRound > best.Term%consensus.BallotsPerRound
+		return e.Term%spec.BallotsPerRound > best.Term%spec.BallotsPerRound
 	}),
 	"only the last column can be free": func(p problem.Problem, o problem.Option) bool {
 		value := recoverSlots(p, hasHigherBallot)[o.Index-1]

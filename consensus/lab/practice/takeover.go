@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/lab/practice/problem"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -54,7 +55,7 @@ func isValidTakeover(p *problem.Problem) bool {
 			return false
 		}
 	}
-	hasEarlierRound := p.Ballot > 2*consensus.BallotsPerRound
+	hasEarlierRound := p.Ballot > 2*spec.BallotsPerRound
 	return hasEarlierRound && consensus.FirstNodes(len(p.Rows)).Has(p.Proposer())
 }
 

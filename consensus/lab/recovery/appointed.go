@@ -4,6 +4,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -16,10 +17,10 @@ func (m *Monitor) findReplicas() (group consensus.NodeSet, why string) {
 	q := m.cluster.Quorums(m.state, m.members)
 	running := m.state.NodesWhere(availability.IsRunning)
 	sound := running.Minus(m.state.Wiped.Intersect(q.Electors)) // A replica can copy its data again.
-	canAppoint := func(q consensus.Quorums, s consensus.NodeSet) bool {
+	canAppoint := func(q spec.Quorums, s consensus.NodeSet) bool {
 		return q.CanElect(s) && s.Intersect(q.Eligible).Len() > 0
 	}
-	group = m.findGroup(sound, func(q consensus.Quorums, s consensus.NodeSet) bool {
+	group = m.findGroup(sound, func(q spec.Quorums, s consensus.NodeSet) bool {
 		return canAppoint(q, s) && q.CanDecide(s)
 	})
 	if group.Len() > 0 {
@@ -76,14 +77,14 @@ func (m *Monitor) isDeposed(id consensus.NodeID) bool {
 // that follow it. One elector can send replicas to the primary that it knows, but only a quorum can promote another.
 func (m *Monitor) findMonitored() (group consensus.NodeSet, why string) {
 	q, running := m.cluster.Quorums(m.state, m.members), m.state.NodesWhere(availability.IsRunning)
-	hasPrimary := func(q consensus.Quorums, s consensus.NodeSet) bool {
+	hasPrimary := func(q spec.Quorums, s consensus.NodeSet) bool {
 		return m.anyNode(func(n *trace.Node) bool {
 			keeps := s.Intersect(m.leaders).Has(n.Leader) && !m.isDeposed(n.Leader)
 			promotes := q.CanElect(s) && s.Intersect(n.Replicas[consensus.EligibleReplicas]).Len() > 0
 			return s.Intersect(q.Electors).Has(n.ID) && (keeps || promotes)
 		})
 	}
-	group = m.findGroup(running, func(q consensus.Quorums, s consensus.NodeSet) bool { return q.CanDecide(s) && hasPrimary(q, s) })
+	group = m.findGroup(running, func(q spec.Quorums, s consensus.NodeSet) bool { return q.CanDecide(s) && hasPrimary(q, s) })
 	if group.Len() > 0 {
 		return group, ""
 	}
@@ -95,9 +96,9 @@ func (m *Monitor) findMonitored() (group consensus.NodeSet, why string) {
 		}
 	}
 	switch {
-	case q.DecisionSize > 1 && (m.findGroup(running, consensus.Quorums.CanDecide).Len() == 0 || m.findGroup(running, hasPrimary).Len() > 0):
+	case q.DecisionSize > 1 && (m.findGroup(running, spec.Quorums.CanDecide).Len() == 0 || m.findGroup(running, hasPrimary).Len() > 0):
 		why = phrase.Format("a write needs the primary and {1} of its replicas, but fewer are up and connected", q.DecisionSize-1)
-	case m.findGroup(running, consensus.Quorums.CanElect).Len() == 0:
+	case m.findGroup(running, spec.Quorums.CanElect).Len() == 0:
 		why = phrase.Format("a failover needs {1} votes from {2}, but fewer are up and connected", q.ElectionSize, q.Electors.String())
 	default:
 		why = phrase.Format("no replica can be promoted: each is unreachable, has priority 0, or lost its primary too long ago")

@@ -8,6 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/spec"
 	"parley/internal/tier"
 )
 
@@ -93,7 +94,7 @@ func TestAStallThatARuleWouldCureIsNeverAllowed(t *testing.T) {
 	}
 }
 
-func testStallsWithout(t *testing.T, p *consensus.Protocol, rule string) {
+func testStallsWithout(t *testing.T, p *spec.Protocol, rule string) {
 	script := fmt.Sprintf("engine %s; off %s; %s", p.Name, rule, stallsWithout[rule])
 	end, stalls := play(t, script).world.Now(), 0
 	for _, change := range []string{"latency 10ms", "latency 40ms", "latency 70ms", "latency 300ms", "latency n3 200ms", "disk n3 400ms"} {

@@ -12,6 +12,7 @@ import (
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/tier"
 )
 
@@ -121,7 +122,7 @@ func playRandomMoves(t *testing.T, m *Monitor) (responses int) {
 	if st.Manual && !w.Idle() {
 		t.Error("the cluster does not wait for the next move")
 	}
-	allowsStaleReads := slices.ContainsFunc(w.Protocol().Relaxations, func(r consensus.Relaxation) bool { return r.When == consensus.Always })
+	allowsStaleReads := slices.ContainsFunc(w.Protocol().Relaxations, func(r spec.Relaxation) bool { return r.When == spec.Always })
 	isLinearizable := w.Protocol().IsSafe() && !allowsStaleReads && !w.Protocol().AllowsDuplicates()
 	if isLinearizable && oracle.Check(history.Ops(), oracle.ModelOf(w.MachineType())).Outcome != oracle.Linearizable {
 		t.Error("the responses are not linearizable, or that is undecided")

@@ -7,6 +7,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 const (
@@ -239,11 +240,11 @@ func (m *Monitor) QuorumRemains() bool {
 
 // needsLeader reports whether the algorithm keeps a leader even while it is idle.
 func (m *Monitor) needsLeader() bool {
-	return m.cluster.Protocol.Leadership == consensus.LeaderElected || m.isAppointed()
+	return m.cluster.Protocol.Leadership == spec.LeaderElected || m.isAppointed()
 }
 
 func (m *Monitor) isAppointed() bool {
-	return m.cluster.Protocol.Leadership == consensus.LeaderAppointed
+	return m.cluster.Protocol.Leadership == spec.LeaderAppointed
 }
 
 // delays are the parts of the slowest round trip within a group of nodes.

@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // A run is judged by what happens to the data, whatever roles the nodes claim and whatever they acknowledge.
@@ -19,10 +19,10 @@ func TestOutcomesCountNotAcknowledgments(t *testing.T) {
 		redis = "engine redis; clients 2; "
 		stuck = "for 4s; at 200ms crash n3; at 200ms crash n4; at 1s request c1 via n2: produce a; "
 	)
-	stale := []consensus.AnomalyKind{consensus.StaleRead}
+	stale := []spec.AnomalyKind{spec.StaleRead}
 	for _, c := range []struct {
 		name, script string
-		anomalies    []consensus.AnomalyKind
+		anomalies    []spec.AnomalyKind
 		want         Outcome
 		why          string
 	}{
@@ -58,7 +58,7 @@ func TestOutcomesCountNotAcknowledgments(t *testing.T) {
 					t.Errorf("%s is violated", w.Protocol().Invariants[e.Invariant()].ID)
 				}
 			}
-			var anomalies []consensus.AnomalyKind
+			var anomalies []spec.AnomalyKind
 			for _, a := range linearizability.CheckTrace(events, w.Protocol(), w.MachineType(), w.Text, w.Setup()).Anomalies {
 				anomalies = append(anomalies, a.Kind)
 			}

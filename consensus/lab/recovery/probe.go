@@ -9,6 +9,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -131,7 +132,7 @@ func (m *Monitor) newProbe(underLoad bool, removed ...cause) *probe {
 		p.commands = append(p.commands, machine.Commands[i].Example())
 	}
 	for _, message := range protocol.Messages {
-		if message.Payload == consensus.PayloadSnapshot {
+		if message.Payload == spec.PayloadSnapshot {
 			p.snapshotRule, _ = protocol.Rule(protocol.Name + "." + message.Rules[0])
 		}
 	}
@@ -170,7 +171,7 @@ func (p *probe) advance() {
 	}
 	for range p.state.Nodes {
 		p.target = p.target%consensus.NodeID(len(p.state.Nodes)) + 1
-		if availability.IsRunning(p.state.Node(p.target)) && p.cluster.Protocol.HasDuty(p.target, consensus.Serves) {
+		if availability.IsRunning(p.state.Node(p.target)) && p.cluster.Protocol.HasDuty(p.target, spec.Serves) {
 			break
 		}
 	}
@@ -273,7 +274,7 @@ func (p *probe) isProgress(e *trace.Event) bool {
 			delete(p.furthest, transfer{trace.Rule, p.state.Nodes[i].ID, e.Node})
 		}
 		return true
-	case trace.Rule: // see consensus.PayloadSnapshot
+	case trace.Rule: // see spec.PayloadSnapshot
 		return e.Rule == p.snapshotRule && e.Outcome() == 1 && getsFurther(e.Node, e.Peer, e.A)
 	case trace.Progress: // A leader searches backward for the last entry that it shares with a follower.
 		return getsFurther(e.Node, e.Peer, uint32(p.backlogEnd-min(e.NextIndex(), p.backlogEnd)))
@@ -285,12 +286,12 @@ func (p *probe) isProgress(e *trace.Event) bool {
 
 func (p *probe) symptom() string {
 	rounds := p.victories
-	if p.cluster.Protocol.Leadership == consensus.LeaderNone {
+	if p.cluster.Protocol.Leadership == spec.LeaderNone {
 		rounds = p.attempts
 	}
 	switch {
 	case p.isAppointed() && p.victories+p.leaders.Len() > 0: // Appointees do not compete.
-	case rounds >= duelAttemptsMin && p.contenders.Len() > 1 && p.cluster.Protocol.Leadership != consensus.LeaderRotating:
+	case rounds >= duelAttemptsMin && p.contenders.Len() > 1 && p.cluster.Protocol.Leadership != spec.LeaderRotating:
 		return Duel
 	case p.needsLeader() && p.reportsRoles && p.victories == 0 && !p.hasUsableLeader():
 		return NoLeader

@@ -7,6 +7,7 @@ import (
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -82,7 +83,7 @@ func (p *probe) suspect() cause {
 	return c
 }
 
-func canElectAndDecide(q consensus.Quorums, s consensus.NodeSet) bool {
+func canElectAndDecide(q spec.Quorums, s consensus.NodeSet) bool {
 	return q.CanElect(s) && q.CanDecide(s)
 }
 
@@ -94,40 +95,40 @@ func (m *Monitor) findQuorum() (quorum consensus.NodeSet, why string) {
 	protocol := m.cluster.Protocol
 	running := m.state.NodesWhere(availability.IsRunning)
 	sound := m.state.NodesWhere(func(n *trace.Node) bool {
-		return running.Has(n.ID) && n.Lies == nil && !(m.state.Wiped.Has(n.ID) && protocol.HasDuty(n.ID, consensus.Stores))
+		return running.Has(n.ID) && n.Lies == nil && !(m.state.Wiped.Has(n.ID) && protocol.HasDuty(n.ID, spec.Stores))
 	})
 	quorum = m.findGroup(sound, canElectAndDecide)
 	all, tolerated := consensus.FirstNodes(len(m.state.Nodes)), 0
 	if protocol.IsByzantine() {
-		tolerated = consensus.ByzantineMax(all.Len())
+		tolerated = spec.ByzantineMax(all.Len())
 	}
 	sizes := m.cluster.Quorums(m.state, m.members)
-	hasLevels := protocol.TermFormat == consensus.TermTimestamp && running.Len() > 0
-	lacks := func(duty consensus.Duty) bool { return quorum.Intersect(m.cluster.NodesWith(m.state, duty)).Len() == 0 }
+	hasLevels := protocol.TermFormat == spec.TermTimestamp && running.Len() > 0
+	lacks := func(duty spec.Duty) bool { return quorum.Intersect(m.cluster.NodesWith(m.state, duty)).Len() == 0 }
 	needsFailover, automatic := quorum.Intersect(m.leaders).Len() == 0, protocol.Liveness.AutomaticFailover
 	switch {
 	case m.wasForced:
 		why = phrase.Format("an operator has forced a new cluster, which voids every guarantee")
 	case quorum.Len() == 0 && m.findGroup(running, canElectAndDecide).Len() > 0:
 		why = phrase.Format("every quorum includes a node that lies or has lost its disk")
-	case quorum.Len() == 0 && hasLevels && m.findGroup(running, consensus.Quorums.CanDecide).Len() > 0:
+	case quorum.Len() == 0 && hasLevels && m.findGroup(running, spec.Quorums.CanDecide).Len() > 0:
 		why = phrase.Format("a read needs {1} replicas, but fewer are up and connected", sizes.ElectionSize)
 	case quorum.Len() == 0 && hasLevels:
 		why = phrase.Format("a write needs {1} replicas, but fewer are up and connected", sizes.DecisionSize)
-	case quorum.Len() == 0 && m.findGroup(running, consensus.Quorums.CanDecide).Len() > 0:
+	case quorum.Len() == 0 && m.findGroup(running, spec.Quorums.CanDecide).Len() > 0:
 		why = phrase.Format("no phase-1 quorum is up and connected: it takes {1} nodes", sizes.ElectionSize)
 	case quorum.Len() == 0:
 		why = phrase.Format("no quorum is up and connected")
-	case lacks(consensus.Leads) && protocol.HasFixedTiers():
+	case lacks(spec.Leads) && protocol.HasFixedTiers():
 		why = phrase.Format("none of the nodes that can lead ({1}) is up and connected to a quorum", sizes.Eligible.String())
-	case lacks(consensus.Leads):
+	case lacks(spec.Leads):
 		why = phrase.Format("no proposer is up and connected to a quorum")
-	case lacks(consensus.Learns):
+	case lacks(spec.Learns):
 		why = phrase.Format("no learner is up and connected to a quorum")
 	case needsFailover && automatic != "" && m.option(automatic) == 0:
 		why = phrase.Format("a failover needs an operator, because {1} is off", automatic)
-	case needsFailover && lacks(consensus.Arbitrates):
-		why = phrase.Format("a failover needs the lock on {1}, which is down or unreachable", m.cluster.NodesWith(m.state, consensus.Arbitrates).String())
+	case needsFailover && lacks(spec.Arbitrates):
+		why = phrase.Format("a failover needs the lock on {1}, which is down or unreachable", m.cluster.NodesWith(m.state, spec.Arbitrates).String())
 	case m.liars.Len() > tolerated:
 		why = phrase.Format("more nodes have lied than the algorithm tolerates")
 	}
@@ -150,10 +151,10 @@ func (m *Monitor) reason(lacksStableLeader bool) cause {
 	if c := m.timingReason(quorum); c.why != "" && (lacksStableLeader || !m.needsLeader() || writesTimeOut) {
 		return c
 	}
-	isOn := func(purpose consensus.Purpose) bool {
+	isOn := func(purpose spec.Purpose) bool {
 		return m.cluster.Option(m.state, protocol.OptionIndexByPurpose(purpose)) != 0
 	}
-	keepsLeader := isOn(consensus.PurposePreventDisruption) && isOn(consensus.PurposeCheckQuorum)
+	keepsLeader := isOn(spec.PurposePreventDisruption) && isOn(spec.PurposeCheckQuorum)
 	isSticky := slices.ContainsFunc(liveness.StickyLeader, func(name string) bool { return m.option(name) != 0 })
 	isRemoved := func(n *trace.Node) bool {
 		wasMember := n.Members.HasVote(n.ID) || n.MembersIndex > 0
@@ -232,7 +233,7 @@ func (m *Monitor) timingReason(quorum consensus.NodeSet) cause {
 
 // findGroup returns candidates that all reach each other, and are enough in the committed configuration and in any newer
 // one. The set is empty if there are none. The search is greedy, so in a tangle of cut links it can miss a group.
-func (m *Monitor) findGroup(candidates consensus.NodeSet, isEnough func(consensus.Quorums, consensus.NodeSet) bool) consensus.NodeSet {
+func (m *Monitor) findGroup(candidates consensus.NodeSet, isEnough func(spec.Quorums, consensus.NodeSet) bool) consensus.NodeSet {
 	var reachable [consensus.NodesMax + 1]consensus.NodeSet
 	for _, id := range candidates.Members() {
 		reachable[id] = m.cluster.Reachable(m.state, id)

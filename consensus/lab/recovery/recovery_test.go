@@ -280,7 +280,7 @@ func TestSettingsOfACrashedNodeChangeNoVerdict(t *testing.T) {
 	}
 }
 
-// A failure here may mean that a timer should be a chore; see consensus.TimerInfo.
+// A failure here may mean that a timer should be a chore; see spec.TimerInfo.
 func TestExtendedNoLongTimerMakesTheVerdictUnknown(t *testing.T) {
 	tier.Extended.Require(t)
 	for _, a := range catalog.Algorithms() {

@@ -8,13 +8,13 @@ import (
 	"errors"
 	"slices"
 
-	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
 // Model reports why package modelcheck has no model of an algorithm. The fuzzer takes random walks through that model.
-func Model(p *consensus.Protocol) error {
+func Model(p *spec.Protocol) error {
 	switch {
 	case p.ComparesClocks:
 		return errors.New("this algorithm's nodes compare clocks, so the state space is infinite: use fuzzing instead")
@@ -29,7 +29,7 @@ func Model(p *consensus.Protocol) error {
 }
 
 // ModelChecker reports why package modelcheck cannot visit every state of an algorithm with the options of a setup.
-func ModelChecker(p *consensus.Protocol, setup *scenario.Setup) error {
+func ModelChecker(p *spec.Protocol, setup *scenario.Setup) error {
 	if err := Model(p); err != nil {
 		return err
 	}
@@ -43,13 +43,13 @@ func ModelChecker(p *consensus.Protocol, setup *scenario.Setup) error {
 }
 
 // TestSuite reports why package judge cannot set up its test cases for an algorithm.
-func TestSuite(p *consensus.Protocol) error {
+func TestSuite(p *spec.Protocol) error {
 	switch {
 	case p.HasFixedTiers():
 		return errors.New("the test suite needs nodes that are all alike, and this algorithm has several kinds: use fuzzing instead")
-	case p.Store == consensus.StoreRegisters:
+	case p.Store == spec.StoreRegisters:
 		return errors.New("the test suite tests a replicated log, and this algorithm has none: use fuzzing instead")
-	case slices.ContainsFunc(p.Roles, func(r consensus.RoleInfo) bool { return r.ChangesVote }):
+	case slices.ContainsFunc(p.Roles, func(r spec.RoleInfo) bool { return r.ChangesVote }):
 		return errors.New("the test suite must pick the winner of each election, but these nodes switch their votes to the best candidate: use fuzzing instead")
 	}
 	return nil

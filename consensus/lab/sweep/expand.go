@@ -9,6 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -29,8 +30,8 @@ type plan struct {
 
 	variables   map[string]string // by name: the values of the axes, inputs and let lines
 	random      consensus.Rand
-	protocol    *consensus.Protocol // nil until a line names a known engine
-	nodeCount   int                 // 0 until a line sets it; see nodes
+	protocol    *spec.Protocol // nil until a line names a known engine
+	nodeCount   int            // 0 until a line sets it; see nodes
 	regionCount int
 }
 
@@ -273,7 +274,7 @@ func (p *plan) parseScript(lineCount int, leader consensus.NodeID) (scenario.Scr
 	var followers []consensus.NodeID
 	if p.protocol != nil && p.protocol.HasFixedTiers() { // Nodes without data, such as a controller, come last.
 		others := consensus.FirstNodes(p.nodes()).Minus(consensus.SetOf(leader))
-		replicas := others.Intersect(p.protocol.NodesWith(consensus.Stores, p.nodes(), nil))
+		replicas := others.Intersect(p.protocol.NodesWith(spec.Stores, p.nodes(), nil))
 		followers = append(replicas.Members(), others.Minus(replicas).Members()...)
 	}
 	var text strings.Builder

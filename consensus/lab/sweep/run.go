@@ -13,6 +13,7 @@ import (
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -208,7 +209,7 @@ func (r *run) runBatch(t consensus.Time) bool {
 // returns the node that answered a client last.
 func (r *run) lastLeader() consensus.NodeID {
 	for i := len(r.events) - 1; i >= 0; i-- {
-		switch e, isLeaderless := &r.events[i], r.world.Protocol().Leadership == consensus.LeaderNone; {
+		switch e, isLeaderless := &r.events[i], r.world.Protocol().Leadership == spec.LeaderNone; {
 		case isLeaderless && isResponse(e) && e.Peer.IsNode():
 			return e.Peer
 		case !isLeaderless && r.isElection(e):

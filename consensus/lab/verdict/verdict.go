@@ -12,6 +12,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/recovery"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -55,7 +56,7 @@ const Unlisted = -1
 
 // Evidence is what the checks have found in a run.
 type Evidence struct {
-	Protocol   *consensus.Protocol
+	Protocol   *spec.Protocol
 	Violations []Violation // the trace.Violation events, in order
 
 	History      linearizability.Verdict
@@ -123,7 +124,7 @@ func (v *Verdict) checkResponses() {
 		return
 	}
 	v.Responses.Why = phrase.Format("the responses are not linearizable")
-	invariant := slices.IndexFunc(v.Protocol.Invariants, func(i consensus.Invariant) bool { return i.Kind == consensus.Linearizability })
+	invariant := slices.IndexFunc(v.Protocol.Invariants, func(i spec.Invariant) bool { return i.Kind == spec.Linearizability })
 	v.Broken = append(v.Broken, Violation{invariant, int(wrong.ResponseEvent), v.ResponseTime(wrong.ResponseEvent)})
 	for i := len(v.Broken) - 1; i > 0 && v.Broken[i].Event < v.Broken[i-1].Event; i-- {
 		v.Broken[i], v.Broken[i-1] = v.Broken[i-1], v.Broken[i]
@@ -205,9 +206,9 @@ func (v *Verdict) UnknownReason() string {
 }
 
 // Invariant returns the invariant that a violation breaks. It is zero if the algorithm does not list it.
-func (v *Verdict) Invariant(b Violation) consensus.Invariant {
+func (v *Verdict) Invariant(b Violation) spec.Invariant {
 	if b.Invariant == Unlisted || b.Invariant >= len(v.Protocol.Invariants) {
-		return consensus.Invariant{}
+		return spec.Invariant{}
 	}
 	return v.Protocol.Invariants[b.Invariant]
 }

@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/recovery"
+	"parley/consensus/spec"
 )
 
 // The invariants of protocol.
@@ -17,10 +18,10 @@ const (
 	expected
 )
 
-var protocol = &consensus.Protocol{Invariants: []consensus.Invariant{
-	guaranteed:   {Name: "Agreement", Kind: consensus.Agreement},
-	linearizable: {Name: "Linearizability", Kind: consensus.Linearizability},
-	expected:     {Name: "Durability", Kind: consensus.Durability, NotGuaranteed: true},
+var protocol = &spec.Protocol{Invariants: []spec.Invariant{
+	guaranteed:   {Name: "Agreement", Kind: spec.Agreement},
+	linearizable: {Name: "Linearizability", Kind: spec.Linearizability},
+	expected:     {Name: "Durability", Kind: spec.Durability, NotGuaranteed: true},
 }}
 
 func verdictOn(e Evidence) Verdict {
@@ -36,11 +37,11 @@ func history(unknownReason string, anomalies ...linearizability.Anomaly) lineari
 }
 
 func TestOf(t *testing.T) {
-	local := linearizability.Anomaly{Kind: consensus.StaleRead, IsAllowed: true, IsLocal: true}
-	stale := linearizability.Anomaly{Kind: consensus.StaleRead, IsAllowed: true}
-	invented := linearizability.Anomaly{Kind: consensus.InventedValue}
-	safe := &consensus.Protocol{}
-	appends := &consensus.Protocol{Invariants: []consensus.Invariant{{Kind: consensus.AtLeastOnce}}}
+	local := linearizability.Anomaly{Kind: spec.StaleRead, IsAllowed: true, IsLocal: true}
+	stale := linearizability.Anomaly{Kind: spec.StaleRead, IsAllowed: true}
+	invented := linearizability.Anomaly{Kind: spec.InventedValue}
+	safe := &spec.Protocol{}
+	appends := &spec.Protocol{Invariants: []spec.Invariant{{Kind: spec.AtLeastOnce}}}
 	probe := func(o recovery.Outcome) recovery.Verdict { return recovery.Verdict{Outcome: o, Why: "why"} }
 	for _, c := range []struct {
 		name     string

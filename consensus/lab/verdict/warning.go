@@ -1,25 +1,25 @@
 package verdict
 
-import "parley/consensus"
+import "parley/consensus/spec"
 
 // Warnings are the settings that give up a guarantee, whether or not a run has violated it.
 type Warnings struct {
 	DisjointQuorums bool // R + W ≤ N
 	DisjointReads   bool // 2R ≤ N
 
-	Off []*consensus.OptionInfo // the options that linearizability needs, but are off
-	On  []*consensus.OptionInfo // the options that are on, and can break an invariant
+	Off []*spec.OptionInfo // the options that linearizability needs, but are off
+	On  []*spec.OptionInfo // the options that are on, and can break an invariant
 }
 
 // WarningsFor returns the warnings about a cluster. The function option returns the value of option i.
-func WarningsFor(p *consensus.Protocol, nodeCount int, option func(i int) int64) (w Warnings) {
+func WarningsFor(p *spec.Protocol, nodeCount int, option func(i int) int64) (w Warnings) {
 	for _, r := range p.RelaxationsInForce(nodeCount, option) {
 		switch r.When {
-		case consensus.DisjointQuorums:
+		case spec.DisjointQuorums:
 			w.DisjointQuorums = true
-		case consensus.DisjointReads:
+		case spec.DisjointReads:
 			w.DisjointReads = true
-		case consensus.OptionOff:
+		case spec.OptionOff:
 			w.Off = append(w.Off, &p.Options[p.OptionIndex(r.Option)])
 		}
 	}

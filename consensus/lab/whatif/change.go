@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/lab/verdict"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -15,7 +16,7 @@ import (
 type Change []scenario.Action
 
 // ruleChanges returns a change for each rule that is off at some time.
-func ruleChanges(s *scenario.Script, p *consensus.Protocol) (changes []Change) {
+func ruleChanges(s *scenario.Script, p *spec.Protocol) (changes []Change) {
 	for _, a := range scenario.SwitchRulesOn(p, rulesEverOff(s, p)) {
 		changes = append(changes, Change{a})
 	}
@@ -23,7 +24,7 @@ func ruleChanges(s *scenario.Script, p *consensus.Protocol) (changes []Change) {
 }
 
 // optionChanges returns a change for each remedy against some trouble that the script lacks, and can run with.
-func optionChanges(s *scenario.Script, p *consensus.Protocol, against consensus.Trouble) (changes []Change) {
+func optionChanges(s *scenario.Script, p *spec.Protocol, against spec.Trouble) (changes []Change) {
 	var persistence Change
 	for _, remedy := range p.Remedies(s.Setup.Nodes) {
 		o := &p.Options[remedy.Option]
@@ -31,7 +32,7 @@ func optionChanges(s *scenario.Script, p *consensus.Protocol, against consensus.
 			continue
 		}
 		c := setOption(o.Name, remedy.Value)
-		if o.Purpose&consensus.PurposePersistence != 0 {
+		if o.Purpose&spec.PurposePersistence != 0 {
 			persistence = slices.Concat(persistence, c)
 			c = persistence
 		}
@@ -48,7 +49,7 @@ func setOption(name string, value int64) Change {
 }
 
 // isSatisfiable reports whether the healthy cluster has enough nodes to confirm a write.
-func isSatisfiable(p *consensus.Protocol, setup *scenario.Setup) bool {
+func isSatisfiable(p *spec.Protocol, setup *scenario.Setup) bool {
 	settings := setup.Settings(p)
 	q := p.Quorums(setup.Nodes, func(i int) int64 { return settings.Options[i] }, settings.Off)
 	return q.DecisionSize <= q.Acceptors.Len()
@@ -93,17 +94,17 @@ func (r *replay) warning() string {
 }
 
 // safeguardWarning returns a clause if the change waits for fewer nodes than the script does, or else "". Only defining
-// options are tried in both directions; see [consensus.Protocol.Remedies].
-func (c Change) safeguardWarning(s *scenario.Script, p *consensus.Protocol) string {
-	hasLevels := slices.ContainsFunc(p.Relaxations, func(r consensus.Relaxation) bool { return r.When == consensus.DisjointQuorums })
+// options are tried in both directions; see [spec.Protocol.Remedies].
+func (c Change) safeguardWarning(s *scenario.Script, p *spec.Protocol) string {
+	hasLevels := slices.ContainsFunc(p.Relaxations, func(r spec.Relaxation) bool { return r.When == spec.DisjointQuorums })
 	strength := func(value int64) int64 {
 		if hasLevels { // their numbers are not in order
-			return int64(consensus.LevelSize(value, s.Setup.Nodes))
+			return int64(spec.LevelSize(value, s.Setup.Nodes))
 		}
 		return value
 	}
 	for _, a := range c {
-		isDefining := slices.ContainsFunc(p.DefiningOptions, func(d consensus.DefiningOption) bool { return d.Option == a.Text })
+		isDefining := slices.ContainsFunc(p.DefiningOptions, func(d spec.DefiningOption) bool { return d.Option == a.Text })
 		isStronger := func(value int64) bool { return strength(value) > strength(a.Value) }
 		switch {
 		case !isDefining || !slices.ContainsFunc(valuesAfterOpening(s, p, a.Text), isStronger):
@@ -119,7 +120,7 @@ func (c Change) safeguardWarning(s *scenario.Script, p *consensus.Protocol) stri
 }
 
 // mitigationWarning returns a clause if the change only narrows a window, given the values of all options, or else "".
-func (c Change) mitigationWarning(p *consensus.Protocol, values []int64) string {
+func (c Change) mitigationWarning(p *spec.Protocol, values []int64) string {
 	for _, m := range p.Mitigations {
 		isEnabled := slices.ContainsFunc(c, func(a scenario.Action) bool {
 			return a.Kind == scenario.SetOption && a.Text == m.Option && a.Value != 0
@@ -135,7 +136,7 @@ func (c Change) mitigationWarning(p *consensus.Protocol, values []int64) string 
 	return ""
 }
 
-func rulesEverOff(s *scenario.Script, p *consensus.Protocol) consensus.RuleSet {
+func rulesEverOff(s *scenario.Script, p *spec.Protocol) consensus.RuleSet {
 	off := s.Setup.Settings(p).Off
 	for _, a := range s.Actions {
 		if r, ok := p.Rule(a.Text); ok && a.Kind == scenario.SwitchOff {
@@ -164,12 +165,12 @@ func openingLength(s *scenario.Script) int {
 }
 
 // holdsThroughout reports whether an option has a value from the end of the script's opening on.
-func holdsThroughout(s *scenario.Script, p *consensus.Protocol, option string, value int64) bool {
+func holdsThroughout(s *scenario.Script, p *spec.Protocol, option string, value int64) bool {
 	return !slices.ContainsFunc(valuesAfterOpening(s, p, option), func(v int64) bool { return v != value })
 }
 
 // valuesAfterOpening returns the values that an option has from the end of the script's opening on.
-func valuesAfterOpening(s *scenario.Script, p *consensus.Protocol, option string) []int64 {
+func valuesAfterOpening(s *scenario.Script, p *spec.Protocol, option string) []int64 {
 	opening, values := openingLength(s), []int64{s.Setup.OptionValue(p, option)}
 	for i, a := range s.Actions {
 		switch {
@@ -192,7 +193,7 @@ func (c Change) replaces(a scenario.Action) bool {
 }
 
 // apply returns the changed setup of a script, or an error if the script is invalid with it.
-func (c Change) apply(s scenario.Script, p *consensus.Protocol) (scenario.Setup, error) {
+func (c Change) apply(s scenario.Script, p *spec.Protocol) (scenario.Setup, error) {
 	setup := &s.Setup
 	setup.Options, setup.RulesOff = slices.Clone(setup.Options), slices.Clone(setup.RulesOff)
 	for _, a := range c {
@@ -230,7 +231,7 @@ func (c Change) apply(s scenario.Script, p *consensus.Protocol) (scenario.Setup,
 }
 
 // label returns a phrase that names a valid change.
-func (c Change) label(p *consensus.Protocol) string {
+func (c Change) label(p *spec.Protocol) string {
 	if len(c) == 0 {
 		return phrase.Format("Your run")
 	}

@@ -9,6 +9,7 @@ import (
 	"parley/consensus/lab/verdict"
 	"parley/consensus/sim"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -169,7 +170,7 @@ func (o *outcome) firstHarm(v *verdict.Verdict) consensus.Time {
 func describeAnomalies(anomalies []linearizability.Anomaly) (lines []string) {
 	stale := 0
 	for _, a := range anomalies {
-		if a.Kind&(consensus.LostWrite|consensus.SessionOrder|consensus.StaleRead) != 0 {
+		if a.Kind&(spec.LostWrite|spec.SessionOrder|spec.StaleRead) != 0 {
 			stale++
 		}
 	}

@@ -22,10 +22,10 @@ package whatif
 import (
 	"slices"
 
-	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/lab/whatif/result"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 // Table computes its rows in small steps, so that the caller can show each at once, and can stop at any time.
@@ -34,7 +34,7 @@ type Table struct {
 	Rows []result.Row
 
 	script    scenario.Script
-	protocol  *consensus.Protocol
+	protocol  *spec.Protocol
 	changes   []Change         // by row
 	setups    []scenario.Setup // by row
 	ifStalled []Change         // further changes, which get rows only if the unchanged run stalls
@@ -58,14 +58,14 @@ func New(s scenario.Script, changes []Change) (*Table, error) {
 }
 
 // Advise is like New, but chooses the changes: each disabled rule, the algorithm's remedies for safety, and, if the run
-// turns out to stall, those for liveness. See [consensus.Protocol.Remedies].
+// turns out to stall, those for liveness. See [spec.Protocol.Remedies].
 func Advise(s scenario.Script) (*Table, error) {
 	t, err := New(s, nil)
 	if err != nil {
 		return nil, err
 	}
-	t.ifStalled = optionChanges(&s, t.protocol, consensus.TroubleLiveness)
-	return t, t.add(slices.Concat(ruleChanges(&s, t.protocol), optionChanges(&s, t.protocol, consensus.TroubleSafety)))
+	t.ifStalled = optionChanges(&s, t.protocol, spec.TroubleLiveness)
+	return t, t.add(slices.Concat(ruleChanges(&s, t.protocol), optionChanges(&s, t.protocol, spec.TroubleSafety)))
 }
 
 func (t *Table) add(changes []Change) error {

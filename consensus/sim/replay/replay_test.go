@@ -10,6 +10,7 @@ import (
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
@@ -187,7 +188,7 @@ func TestTextRefusals(t *testing.T) {
 			t.Errorf("%.300q:\n got %v\nwant %s", c.text, err, c.want)
 		}
 	}
-	_, _, err := replay.ReadTextFor(change("off raft.vote-once", "off raft.gravity"), scenario.Catalog{Machines: []*consensus.MachineInfo{{Name: "kv"}}, Protocols: []*consensus.Protocol{{Name: "raft", Options: []consensus.OptionInfo{{Name: "heartbeat", Unit: "ms", Max: 1 << 50}}}}})
+	_, _, err := replay.ReadTextFor(change("off raft.vote-once", "off raft.gravity"), scenario.Catalog{Machines: []*consensus.MachineInfo{{Name: "kv"}}, Protocols: []*spec.Protocol{{Name: "raft", Options: []spec.OptionInfo{{Name: "heartbeat", Unit: "ms", Max: 1 << 50}}}}})
 	if err == nil || !strings.Contains(err.Error(), `line 12: "off raft.gravity": `) {
 		t.Errorf("%v", err)
 	}

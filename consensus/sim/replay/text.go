@@ -6,9 +6,9 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -32,7 +32,7 @@ func (r *Recording) TextFor(catalog scenario.Catalog) string {
 }
 
 // formatText returns the text form. formatScript returns the lines of a script without actions and markers.
-func (r *Recording) formatText(p *consensus.Protocol, formatScript func(scenario.Script) string) string {
+func (r *Recording) formatText(p *spec.Protocol, formatScript func(scenario.Script) string) string {
 	s := r.Script
 	s.Actions, s.Markers = nil, nil
 	s.Setup.EarlierEpochs = Epochs{} // The first line has the epochs.

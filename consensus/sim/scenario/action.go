@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -74,7 +75,7 @@ const (
 	FieldDrift                       // Drift
 	FieldEndpoint                    // Node, which is a node or a client
 	FieldNewNode                     // Node, which does not exist yet
-	FieldLie                         // Value, a consensus.Lie
+	FieldLie                         // Value, a spec.Lie
 	FieldAudience                    // Groups, at most one
 )
 
@@ -106,8 +107,8 @@ func (a *Action) NamesNextMessage() bool { return a.Message == 0 && a.Kind.Has(F
 
 // MessageKind returns the kind of message that an action names; see NamesNextMessage. If the algorithm
 // has no such message, the error lists those that it has.
-func (a *Action) MessageKind(p *consensus.Protocol) (consensus.MessageKind, error) {
-	clientMessages := []consensus.MessageInfo{
+func (a *Action) MessageKind(p *spec.Protocol) (consensus.MessageKind, error) {
+	clientMessages := []spec.MessageInfo{
 		{Kind: consensus.KindRequest, Name: "Request"},
 		{Kind: consensus.KindReply, Name: "Reply"},
 	}
@@ -137,7 +138,7 @@ func actionNamed(word string) ActionKind {
 func ParseAction(line string, setup *Setup) (Action, error) { return ParseActionFor(line, setup, nil) }
 
 // ParseActionFor is like ParseAction, but reads the values of p's options with ParseOption.
-func ParseActionFor(line string, setup *Setup, p *consensus.Protocol) (Action, error) {
+func ParseActionFor(line string, setup *Setup, p *spec.Protocol) (Action, error) {
 	if len(line) > TextMax {
 		return Action{}, &Error{Why: "the line is too long"}
 	}
@@ -377,7 +378,7 @@ func (a *Action) parseGroups(s *scanner) error {
 func (a Action) String() string { return a.StringFor(nil) }
 
 // StringFor is like String, but writes the values of p's options with FormatOption. p may be nil.
-func (a Action) StringFor(p *consensus.Protocol) string {
+func (a Action) StringFor(p *spec.Protocol) string {
 	line := "at " + FormatSpan(a.At) + " "
 	if a.Kind.fields() == nil {
 		return line + "nothing"
@@ -390,7 +391,7 @@ func (a Action) StringFor(p *consensus.Protocol) string {
 }
 
 // formatField returns the text of a field, with the space or colon before it.
-func (a *Action) formatField(field Field, p *consensus.Protocol) string {
+func (a *Action) formatField(field Field, p *spec.Protocol) string {
 	switch field {
 	case FieldNode, FieldClient, FieldEndpoint, FieldNewNode:
 		return " " + endpointName(a.Node)
@@ -426,7 +427,7 @@ func (a *Action) formatField(field Field, p *consensus.Protocol) string {
 		}
 		return strings.TrimPrefix(groups, " |")
 	case FieldLie:
-		return " " + consensus.Lie(a.Value).String()
+		return " " + spec.Lie(a.Value).String()
 	case FieldAudience:
 		if len(a.Groups) > 0 {
 			return " to" + a.formatField(FieldGroups, nil)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // Edit parses a script, applies change to it, and prints the result. It needs no catalog: log and preset lines are
@@ -46,7 +47,7 @@ func (k ActionKind) IsAlgorithmSpecific() bool {
 func (a Action) SwitchesRule() bool { return a.Kind.Has(FieldRule) }
 
 // SwitchRulesOn returns an action for each rule in a set that switches it on.
-func SwitchRulesOn(p *consensus.Protocol, rules consensus.RuleSet) (actions []Action) {
+func SwitchRulesOn(p *spec.Protocol, rules consensus.RuleSet) (actions []Action) {
 	for i := range p.Rules {
 		if rules.Has(consensus.RuleNumber(i + 1)) {
 			actions = append(actions, Action{Kind: SwitchOn, Text: p.Rules[i].ID})

@@ -8,7 +8,7 @@ import (
 // Epochs are the version numbers of the behavior of a run. An epoch is raised when a deliberate change makes
 // the same script give a different run of Raft or Paxos. A bug fix does not raise it.
 type Epochs struct {
-	Engine uint32 // consensus.Protocol.Epoch
+	Engine uint32 // spec.Protocol.Epoch
 	World  uint32 // sim.Epoch
 }
 

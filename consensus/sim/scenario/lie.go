@@ -6,12 +6,13 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
 // NewByzantine returns the action that makes a node lie to the nodes in audience. An empty audience means everybody, or for
-// consensus.TwoFaced half of the honest nodes.
-func NewByzantine(node consensus.NodeID, lie consensus.Lie, audience consensus.NodeSet) Action {
+// spec.TwoFaced half of the honest nodes.
+func NewByzantine(node consensus.NodeID, lie spec.Lie, audience consensus.NodeSet) Action {
 	a := Action{Kind: Byzantine, Node: node, Value: int64(lie)}
 	if audience.Len() > 0 {
 		a.Groups = []consensus.NodeSet{audience}
@@ -20,12 +21,12 @@ func NewByzantine(node consensus.NodeID, lie consensus.Lie, audience consensus.N
 }
 
 // ParseLie returns the lie with the given name. The error lists all names.
-func ParseLie(name string) (consensus.Lie, error) {
-	i := slices.Index(consensus.LieNames[:], name)
+func ParseLie(name string) (spec.Lie, error) {
+	i := slices.Index(spec.LieNames[:], name)
 	if i < 0 {
-		return 0, phrase.Errorf("unknown lie {1}; the lies are {2}", quote(name), strings.Join(consensus.LieNames[:], ", "))
+		return 0, phrase.Errorf("unknown lie {1}; the lies are {2}", quote(name), strings.Join(spec.LieNames[:], ", "))
 	}
-	return consensus.Lie(i), nil
+	return spec.Lie(i), nil
 }
 
 func (a *Action) parseLie(name string) error {
@@ -52,7 +53,7 @@ func (a *Action) checkAudience(setup *Setup) error {
 	switch {
 	case len(a.Groups) == 0:
 		return nil
-	case consensus.Lie(a.Value) == consensus.Invent:
+	case spec.Lie(a.Value) == spec.Invent:
 		return errors.New("fabricated responses go to clients; leave out the nodes")
 	case len(a.Groups) > 1 || a.Groups[0].Has(a.Node):
 		return errAudienceSyntax

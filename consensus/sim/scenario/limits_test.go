@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 func TestEachFieldOfAnActionIsValidExactlyWithinItsLimits(t *testing.T) {
@@ -21,7 +22,7 @@ func TestEachFieldOfAnActionIsValidExactlyWithinItsLimits(t *testing.T) {
 		"delay":    {FieldDelay, value, 1, int64(LatencyMax)},
 		"pause":    {FieldPause, value, 1, int64(RunMax)},
 		"offset":   {FieldOffset, value, -int64(OffsetMax), int64(OffsetMax)},
-		"lie":      {FieldLie, value, 0, int64(len(consensus.LieNames)) - 1},
+		"lie":      {FieldLie, value, 0, int64(len(spec.LieNames)) - 1},
 		"value":    {FieldOptionValue, value, -OptionValueMax, OptionValueMax},
 		"name":     {FieldRule, text, 1, NameMax},
 		"drift":    {FieldDrift, func(v int64) Action { return Action{Drift: int32(v)} }, -DriftMax, DriftMax},
@@ -106,10 +107,10 @@ func TestALineWithOneWrongWordIsRefused(t *testing.T) {
 
 func TestAByzantineNodeKeepsItsAudience(t *testing.T) {
 	audience := consensus.SetOf(2, 3)
-	if a := NewByzantine(1, consensus.TwoFaced, audience); len(a.Groups) != 1 || a.Groups[0] != audience {
+	if a := NewByzantine(1, spec.TwoFaced, audience); len(a.Groups) != 1 || a.Groups[0] != audience {
 		t.Errorf("the audience is %v", a.Groups)
 	}
-	if a := NewByzantine(1, consensus.TwoFaced, consensus.NodeSet{}); a.Groups != nil {
+	if a := NewByzantine(1, spec.TwoFaced, consensus.NodeSet{}); a.Groups != nil {
 		t.Errorf("a liar without an audience has %v", a.Groups)
 	}
 }
@@ -139,7 +140,7 @@ func TestEachListOfAScriptMayHaveItsLargestLengthButNoMore(t *testing.T) {
 }
 
 func TestWhatAnOperatorCanAskFor(t *testing.T) {
-	operable := &consensus.Protocol{Title: "Loom", Operations: []consensus.OperationInfo{{Name: "rest"}, {Name: "weave"}}}
+	operable := &spec.Protocol{Title: "Loom", Operations: []spec.OperationInfo{{Name: "rest"}, {Name: "weave"}}}
 	most := slices.Repeat([]consensus.Operation{{Kind: 1}}, operationsMax)
 	a := NewOperate(operable, most...)
 	if got, err := a.Operations(operable); err != nil || !slices.Equal(got, most) {
@@ -154,24 +155,24 @@ func TestWhatAnOperatorCanAskFor(t *testing.T) {
 			t.Errorf("%s: %v, want %s", text, err, want)
 		}
 	}
-	if (&Action{Kind: Add, Node: 6}).ValidateFor(&consensus.Protocol{}) == nil {
+	if (&Action{Kind: Add, Node: 6}).ValidateFor(&spec.Protocol{}) == nil {
 		t.Error("a machine is added to an algorithm whose members never change")
 	}
 }
 
 func TestARefusedStopPointsToAHandover(t *testing.T) {
-	handover := consensus.OperationInfo{Name: "yield", MakesLeader: true}
+	handover := spec.OperationInfo{Name: "yield", MakesLeader: true}
 	for _, c := range []struct {
 		action    Action
-		operation consensus.OperationInfo
+		operation spec.OperationInfo
 		ending    string
 	}{
 		{Action{Kind: Stop, Node: 2}, handover, "write crash n2, and if it leads, hand over first with operator: yield NODE"},
 		{Action{Kind: Kill, Node: 2}, handover, "write crash n2"},
-		{Action{Kind: Stop, Node: 2}, consensus.OperationInfo{Name: "seize", MakesLeader: true, RunsOnNode: true}, "write crash n2"},
-		{Action{Kind: Stop, Node: 2}, consensus.OperationInfo{Name: "rest"}, "write crash n2"},
+		{Action{Kind: Stop, Node: 2}, spec.OperationInfo{Name: "seize", MakesLeader: true, RunsOnNode: true}, "write crash n2"},
+		{Action{Kind: Stop, Node: 2}, spec.OperationInfo{Name: "rest"}, "write crash n2"},
 	} {
-		err := c.action.ValidateFor(&consensus.Protocol{Title: "Loom", Operations: []consensus.OperationInfo{c.operation}})
+		err := c.action.ValidateFor(&spec.Protocol{Title: "Loom", Operations: []spec.OperationInfo{c.operation}})
 		if err == nil || !strings.HasSuffix(err.Error(), c.ending) {
 			t.Errorf("with %s: %v, want the ending %q", c.operation.Name, err, c.ending)
 		}
@@ -179,7 +180,7 @@ func TestARefusedStopPointsToAHandover(t *testing.T) {
 }
 
 func TestAnOptionHasItsDefaultUnlessTheSetupNamesIt(t *testing.T) {
-	p := &consensus.Protocol{Options: []consensus.OptionInfo{{Name: "a", Default: 1}, {Name: "b", Default: 2}}}
+	p := &spec.Protocol{Options: []spec.OptionInfo{{Name: "a", Default: 1}, {Name: "b", Default: 2}}}
 	s := Setup{Options: []Option{{Name: "a", Value: 7}}}
 	for name, want := range map[string]int64{"a": 7, "b": 2, "c": 0} {
 		if got := s.OptionValue(p, name); got != want {

@@ -10,6 +10,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/record"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -103,7 +104,7 @@ func (p *parser) compareWithEarlierLogs(log []consensus.Entry) error {
 
 // CheckSameCommand returns an error if an entry has the same term as twin, but a different command. twin is the entry
 // that another node has at the same index.
-func CheckSameCommand(p *consensus.Protocol, e, twin consensus.Entry, other consensus.NodeID) error {
+func CheckSameCommand(p *spec.Protocol, e, twin consensus.Entry, other consensus.NodeID) error {
 	if e.Term != twin.Term || bytes.Equal(e.Command, twin.Command) {
 		return nil
 	}
@@ -112,7 +113,7 @@ func CheckSameCommand(p *consensus.Protocol, e, twin consensus.Entry, other cons
 
 // parseEntries reads the part of a log line after the colon. It returns a disk with these entries and their highest
 // term. All commands get the given client as their sender.
-func (p *parser) parseEntries(rest string, sender consensus.NodeID) (disk consensus.Disk, err error) {
+func (p *parser) parseEntries(rest string, sender consensus.NodeID) (disk spec.Disk, err error) {
 	for more := rest != ""; more; {
 		var text string
 		text, rest, more = cutAndTrim(rest, "|")
@@ -133,16 +134,16 @@ func (p *parser) parseEntries(rest string, sender consensus.NodeID) (disk consen
 const EmptySlot = "-"
 
 // ParseEntry reads one entry of a log line, such as "2 set x 1", and checks that it can follow the log.
-func ParseEntry(protocol *consensus.Protocol, log []consensus.Entry, text string) (e consensus.Entry, err error) {
+func ParseEntry(protocol *spec.Protocol, log []consensus.Entry, text string) (e consensus.Entry, err error) {
 	p := parser{protocol: protocol}
-	if text = strings.TrimSpace(text); text != EmptySlot || protocol.Store != consensus.StoreSlots {
+	if text = strings.TrimSpace(text); text != EmptySlot || protocol.Store != spec.StoreSlots {
 		e, err = p.parseEntry(&scanner{rest: text}, consensus.Index(len(log)+1))
 	}
 	return e, cmp.Or(err, p.checkNextEntry(log, e))
 }
 
 // ParseLogHead reads any of "term 3", "current 2" and "vote n2" into a disk, whose Term must be the highest of its entries.
-func (s *Setup) ParseLogHead(protocol *consensus.Protocol, text string, disk *consensus.Disk) error {
+func (s *Setup) ParseLogHead(protocol *spec.Protocol, text string, disk *spec.Disk) error {
 	p := parser{protocol: protocol, script: Script{Setup: *s}}
 	return p.parseTermAndVote(text, disk)
 }
@@ -153,7 +154,7 @@ func (p *parser) checkNextEntry(log []consensus.Entry, entry consensus.Entry) er
 	if n == logEntriesMax {
 		return phrase.Errorf("a log line can have at most {1} entries", logEntriesMax)
 	}
-	if n > 0 && entry.Term < log[n-1].Term && p.protocol.Store != consensus.StoreSlots {
+	if n > 0 && entry.Term < log[n-1].Term && p.protocol.Store != spec.StoreSlots {
 		return phrase.Errorf("{1}s in a log never decrease, but entry {2} has a lower one than the entry before it",
 			p.protocol.TermWord, n+1)
 	}
@@ -175,7 +176,7 @@ func (p *parser) parseEntry(s *scanner, index consensus.Index) (e consensus.Entr
 // request, so the number is computed from the index and the term. In an algorithm with slots, a later ballot can
 // propose a value again, so there the hash of the command replaces the term.
 func (p *parser) sequenceNumber(e consensus.Entry, index consensus.Index) uint32 {
-	if p.protocol.Store == consensus.StoreSlots {
+	if p.protocol.Store == spec.StoreSlots {
 		const hashBits = 20
 		return uint32(index)<<hashBits | uint32(consensus.Hash(e.Command))&(1<<hashBits-1)
 	}
@@ -183,7 +184,7 @@ func (p *parser) sequenceNumber(e consensus.Entry, index consensus.Index) uint32
 }
 
 // parseTermAndVote reads the part of a log line before the colon.
-func (p *parser) parseTermAndVote(text string, disk *consensus.Disk) (err error) {
+func (p *parser) parseTermAndVote(text string, disk *spec.Disk) (err error) {
 	s := scanner{rest: text}
 	if s.peek() == p.protocol.TermWord {
 		s.next()
@@ -225,7 +226,7 @@ func (p *parser) parseTermAndVote(text string, disk *consensus.Disk) (err error)
 	return nil
 }
 
-// parseTerm reads a term: 3, or 3.n1 in an algorithm whose terms name their proposer (consensus.TermBallot).
+// parseTerm reads a term: 3, or 3.n1 in an algorithm whose terms name their proposer (spec.TermBallot).
 func (p *parser) parseTerm(word string) (consensus.Term, error) {
 	if word == "" {
 		return 0, phrase.Errorf("expected a {1}, for example {2}", p.protocol.TermWord, p.exampleTerm())
@@ -233,21 +234,21 @@ func (p *parser) parseTerm(word string) (consensus.Term, error) {
 	round, proposerName, _ := cutAndTrim(word, ".")
 	proposer, isEndpoint := endpointNamed(proposerName)
 	valid := round == word
-	if p.protocol.TermFormat != consensus.TermNumber {
+	if p.protocol.TermFormat != spec.TermNumber {
 		valid = isEndpoint && proposer.IsNode()
 	}
 	if !valid {
 		return 0, phrase.Errorf("{1} is not a {2}; write for example {3}", quote(word), p.protocol.TermWord, p.exampleTerm())
 	}
 	n, err := parseCount(round, "the "+p.protocol.TermWord, 1, roundMax)
-	if p.protocol.TermFormat != consensus.TermNumber {
+	if p.protocol.TermFormat != spec.TermNumber {
 		n = n*uint64(p.protocol.TermFormat.Base()) + uint64(proposer)
 	}
 	return consensus.Term(n), err
 }
 
 func (p *parser) exampleTerm() string {
-	if p.protocol.TermFormat != consensus.TermNumber {
+	if p.protocol.TermFormat != spec.TermNumber {
 		return "3.n1"
 	}
 	return "3"
@@ -255,7 +256,7 @@ func (p *parser) exampleTerm() string {
 
 // logLineFor returns the log line for a node's disk, or "" if parsing that line would not give the same bytes.
 func (s *Setup) logLineFor(id consensus.NodeID, catalog *Catalog) string {
-	i := slices.IndexFunc(catalog.Protocols, func(p *consensus.Protocol) bool { return p.Name == s.Engine })
+	i := slices.IndexFunc(catalog.Protocols, func(p *spec.Protocol) bool { return p.Name == s.Engine })
 	if catalog.DecodeDisk == nil || i < 0 {
 		return ""
 	}
@@ -279,7 +280,7 @@ func (s *Setup) logLineFor(id consensus.NodeID, catalog *Catalog) string {
 }
 
 // FormatLog returns a log line without its first word.
-func FormatLog(protocol *consensus.Protocol, id consensus.NodeID, d *consensus.Disk) string {
+func FormatLog(protocol *spec.Protocol, id consensus.NodeID, d *spec.Disk) string {
 	line := endpointName(id) + " " + protocol.TermWord + " " + formatTerm(protocol, d.Term)
 	if d.SyncLag > 0 {
 		line += " current " + formatTerm(protocol, d.Term-d.SyncLag)
@@ -296,7 +297,7 @@ func FormatLog(protocol *consensus.Protocol, id consensus.NodeID, d *consensus.D
 }
 
 // FormatEntry returns an entry as ParseEntry reads it.
-func FormatEntry(protocol *consensus.Protocol, e consensus.Entry) string {
+func FormatEntry(protocol *spec.Protocol, e consensus.Entry) string {
 	switch {
 	case e.Term == 0:
 		return EmptySlot
@@ -307,8 +308,8 @@ func FormatEntry(protocol *consensus.Protocol, e consensus.Entry) string {
 }
 
 // formatTerm returns a term as parseTerm reads it.
-func formatTerm(protocol *consensus.Protocol, t consensus.Term) string {
-	if protocol.TermFormat == consensus.TermNumber {
+func formatTerm(protocol *spec.Protocol, t consensus.Term) string {
+	if protocol.TermFormat == spec.TermNumber {
 		return strconv.Itoa(int(t))
 	}
 	round, proposer := int(t)/int(protocol.TermFormat.Base()), int(t)%int(protocol.TermFormat.Base())

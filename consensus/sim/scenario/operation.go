@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -12,7 +13,7 @@ import (
 const operationsMax = 16
 
 // NewOperate returns the action in which an operator asks the leader for one or more operations in one request.
-func NewOperate(p *consensus.Protocol, operations ...consensus.Operation) Action {
+func NewOperate(p *spec.Protocol, operations ...consensus.Operation) Action {
 	var parts []string
 	for _, o := range operations {
 		text := p.Operations[o.Kind].Name
@@ -26,7 +27,7 @@ func NewOperate(p *consensus.Protocol, operations ...consensus.Operation) Action
 
 // Operations returns the operations in the text of an Operate action, such as "add-voter n4, remove n1". If the
 // algorithm has no such operation, the error lists those that it has. It does not check that the nodes exist.
-func (a *Action) Operations(p *consensus.Protocol) ([]consensus.Operation, error) {
+func (a *Action) Operations(p *spec.Protocol) ([]consensus.Operation, error) {
 	if len(p.Operations) == 0 {
 		return nil, checkMembersCanChange(p)
 	}
@@ -44,9 +45,9 @@ func (a *Action) Operations(p *consensus.Protocol) ([]consensus.Operation, error
 	return operations, nil
 }
 
-func parseOperation(p *consensus.Protocol, s scanner) (o consensus.Operation, err error) {
+func parseOperation(p *spec.Protocol, s scanner) (o consensus.Operation, err error) {
 	word := s.next()
-	kind := slices.IndexFunc(p.Operations, func(info consensus.OperationInfo) bool { return info.Name == word })
+	kind := slices.IndexFunc(p.Operations, func(info spec.OperationInfo) bool { return info.Name == word })
 	if kind < 0 {
 		var names []string
 		for i := range p.Operations {
@@ -63,7 +64,7 @@ func parseOperation(p *consensus.Protocol, s scanner) (o consensus.Operation, er
 	return o, s.expectEnd()
 }
 
-func checkMembersCanChange(p *consensus.Protocol) error {
+func checkMembersCanChange(p *spec.Protocol) error {
 	if !p.ChangesMembers() {
 		return phrase.Errorf("Parley does not support membership changes with {1}; try Raft", p.Title)
 	}

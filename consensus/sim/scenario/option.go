@@ -7,18 +7,19 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
 // switchNames are the spellings that every switch accepts. The first two are the ones that are printed.
-var switchNames = []consensus.Choice{
+var switchNames = []spec.Choice{
 	{Name: "on", Value: 1}, {Name: "off"},
 	{Name: "true", Value: 1}, {Name: "false"},
 	{Name: "yes", Value: 1}, {Name: "no"},
 }
 
 // namedValues returns every name that an option accepts, with the preferred ones first.
-func namedValues(o *consensus.OptionInfo) []consensus.Choice {
+func namedValues(o *spec.OptionInfo) []spec.Choice {
 	if o.Unit == "on" {
 		return slices.Concat(switchNames, o.Aliases)
 	}
@@ -28,7 +29,7 @@ func namedValues(o *consensus.OptionInfo) []consensus.Choice {
 // ParseOption reads an option's value from a script, a flag or a form, and checks its range. The value is one of the
 // option's names, in any case, or else a duration or a whole number. A duration needs a unit unless the option has an
 // ImpliedUnit. Errors are written for the user.
-func ParseOption(o *consensus.OptionInfo, text string) (int64, error) {
+func ParseOption(o *spec.OptionInfo, text string) (int64, error) {
 	text = trimBlanks(text)
 	for _, c := range namedValues(o) {
 		if strings.EqualFold(text, c.Name) {
@@ -50,7 +51,7 @@ func ParseOption(o *consensus.OptionInfo, text string) (int64, error) {
 }
 
 // FormatOption returns an option's value as people write it: "50ms", "on", "QUORUM" or "3". ParseOption reads it.
-func FormatOption(o *consensus.OptionInfo, v int64) string {
+func FormatOption(o *spec.OptionInfo, v int64) string {
 	names := o.Choices
 	switch o.Unit {
 	case "ms":
@@ -66,7 +67,7 @@ func FormatOption(o *consensus.OptionInfo, v int64) string {
 	return strconv.FormatInt(v, 10)
 }
 
-func checkOptionRange(o *consensus.OptionInfo, v int64) error {
+func checkOptionRange(o *spec.OptionInfo, v int64) error {
 	if o.Accepts(v) {
 		return nil
 	}
@@ -74,7 +75,7 @@ func checkOptionRange(o *consensus.OptionInfo, v int64) error {
 }
 
 // optionValueError returns an error that says what the option accepts instead of the given value.
-func optionValueError(o *consensus.OptionInfo, given string) error {
+func optionValueError(o *spec.OptionInfo, given string) error {
 	choices := strings.Join(o.ChoiceNames(), ", ")
 	switch {
 	case o.Unit == "on":
@@ -88,7 +89,7 @@ func optionValueError(o *consensus.OptionInfo, given string) error {
 }
 
 // ParseOptionOf is like ParseOption, but looks up the option by name. If p has no such option, the error lists those it has.
-func ParseOptionOf(p *consensus.Protocol, name, text string) (int64, error) {
+func ParseOptionOf(p *spec.Protocol, name, text string) (int64, error) {
 	i := p.OptionIndex(name)
 	if i < 0 {
 		return 0, unknownOptionError(p, name)
@@ -111,7 +112,7 @@ func (s *scanner) nextOptionValue(name string) (v int64, verbatim string, err er
 }
 
 // valueText returns the value as it is written in a script. If p is nil, it uses the canonical form.
-func (o Option) valueText(p *consensus.Protocol) string {
+func (o Option) valueText(p *spec.Protocol) string {
 	if p != nil {
 		if i := p.OptionIndex(o.Name); i >= 0 {
 			return FormatOption(&p.Options[i], o.Value)
@@ -123,7 +124,7 @@ func (o Option) valueText(p *consensus.Protocol) string {
 // formatCanonical formats a value without knowing its option. ParseOption still reads it back, because a value's size
 // shows whether it is a duration.
 func formatCanonical(v int64) string {
-	if consensus.Magnitude(v) > uint64(consensus.OptionNumberMax) {
+	if consensus.Magnitude(v) > uint64(spec.OptionNumberMax) {
 		return FormatSpan(consensus.Duration(v))
 	}
 	return strconv.FormatInt(v, 10)

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // String returns the script in its canonical form. Parse reads a valid script back unchanged.
@@ -19,7 +20,7 @@ func (s Script) StringFor(catalog Catalog) string {
 
 // format returns the text of the script. logLineFor returns the log line for a disk, or "" if there is none. It may be
 // nil. It is a parameter so that the linker can leave out the parser in programs that use only String.
-func (s *Script) format(p *consensus.Protocol, logLineFor func(consensus.NodeID) string) string {
+func (s *Script) format(p *spec.Protocol, logLineFor func(consensus.NodeID) string) string {
 	var out []byte
 	writeLine := func(text string) { out = append(append(out, text...), '\n') }
 	if s.Title != "" {
@@ -49,7 +50,7 @@ func (s *Setup) Text() string { return Script{Setup: *s}.String() }
 const bytesPerStoredLine = 32
 
 // writeLines calls writeLine with each line of the setup. See Script.format for logLineFor.
-func (s *Setup) writeLines(p *consensus.Protocol, writeLine func(string), logLineFor func(consensus.NodeID) string) {
+func (s *Setup) writeLines(p *spec.Protocol, writeLine func(string), logLineFor func(consensus.NodeID) string) {
 	writeLine(s.engineLine())
 	writeLine("machine " + s.Machine)
 	writeLine("nodes " + strconv.Itoa(s.Nodes))

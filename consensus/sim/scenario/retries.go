@@ -1,6 +1,9 @@
 package scenario
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 const (
 	// AttemptsMax is how often a client sends one command before it gives up.
@@ -18,7 +21,7 @@ type Retries struct {
 	Attempts uint32           // how often the client has sent the command
 	Target   consensus.NodeID // the receiver of the last attempt
 	BacksOff bool             // the last attempt was refused, and the client waits a little
-	Once     bool             // the client may repeat the command only after a refusal; see consensus.Protocol.SendsOnce
+	Once     bool             // the client may repeat the command only after a refusal; see spec.Protocol.SendsOnce
 
 	namedLeader    consensus.NodeID // the last attempt was refused, and the client asks this node at once; None if not
 	wasRedirected  bool             // the last attempt went to the leader that a refusal named
@@ -66,7 +69,7 @@ func (r *Retries) Wait(patience consensus.Duration) consensus.Duration {
 
 // NextTarget returns the receiver of the next attempt, or None if the client gives up. The round robin skips the nodes
 // that were removed or lack the ContactDuty. A write to the service stays with the service.
-func (r *Retries) NextTarget(p *consensus.Protocol, nodeCount int, removed consensus.NodeSet) consensus.NodeID {
+func (r *Retries) NextTarget(p *spec.Protocol, nodeCount int, removed consensus.NodeSet) consensus.NodeID {
 	switch {
 	case r.Attempts >= AttemptsMax || r.Once && !r.BacksOff && !r.IsRedirected():
 		return consensus.None

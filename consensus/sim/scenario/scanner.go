@@ -7,14 +7,15 @@ import (
 	"unicode/utf8"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
 // scanner splits a line into words.
 type scanner struct {
 	rest          string
-	protocol      *consensus.Protocol // describes the options; may be nil
-	keepsVerbatim bool                // without a protocol, the values of options are kept as text
+	protocol      *spec.Protocol // describes the options; may be nil
+	keepsVerbatim bool           // without a protocol, the values of options are kept as text
 }
 
 // next consumes and returns the next word. It returns "" at the end of the line.

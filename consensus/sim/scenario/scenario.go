@@ -32,6 +32,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // Setup is what a run starts from. Defaults gives a Setup that works.
@@ -60,14 +61,14 @@ type Option struct {
 
 // NeedsAccurateClocks reports whether the setup has an option, such as a lease, that is safe only while clocks and
 // timers are accurate.
-func (s *Setup) NeedsAccurateClocks(p *consensus.Protocol) bool {
-	return slices.ContainsFunc(p.Options, func(o consensus.OptionInfo) bool {
+func (s *Setup) NeedsAccurateClocks(p *spec.Protocol) bool {
+	return slices.ContainsFunc(p.Options, func(o spec.OptionInfo) bool {
 		return o.AssumesBoundedClockDrift && s.OptionValue(p, o.Name) != 0
 	})
 }
 
 // ClockOption returns the first option that is on and has ReadsClock set, or nil.
-func (s *Setup) ClockOption(p *consensus.Protocol) *consensus.OptionInfo {
+func (s *Setup) ClockOption(p *spec.Protocol) *spec.OptionInfo {
 	for i := range p.Options {
 		if o := &p.Options[i]; o.ReadsClock && s.OptionValue(p, o.Name) != 0 {
 			return o
@@ -85,7 +86,7 @@ func (s *Setup) ClientName(id consensus.NodeID) string {
 }
 
 // Settings returns the settings that the engines start with. It skips options and rules that p does not have.
-func (s *Setup) Settings(p *consensus.Protocol) consensus.Settings {
+func (s *Setup) Settings(p *spec.Protocol) consensus.Settings {
 	settings := consensus.Settings{Options: p.Defaults()}
 	for _, o := range s.Options {
 		if i := p.OptionIndex(o.Name); i >= 0 {
@@ -101,7 +102,7 @@ func (s *Setup) Settings(p *consensus.Protocol) consensus.Settings {
 }
 
 // OptionValue returns the value that the setup gives an option, or else its default. It returns 0 for an unknown option.
-func (s *Setup) OptionValue(p *consensus.Protocol, name string) int64 {
+func (s *Setup) OptionValue(p *spec.Protocol, name string) int64 {
 	i := p.OptionIndex(name)
 	if i < 0 {
 		return 0
@@ -172,7 +173,7 @@ func Defaults() Setup {
 }
 
 // DefaultMachine returns the name of the state machine that an algorithm starts with.
-func DefaultMachine(p *consensus.Protocol) string { return cmp.Or(p.Machine, Defaults().Machine) }
+func DefaultMachine(p *spec.Protocol) string { return cmp.Or(p.Machine, Defaults().Machine) }
 
 // ActionKind says what an Action does. The comment of each kind names the fields that it uses.
 type ActionKind uint8
@@ -201,7 +202,7 @@ const (
 	Add                                // Node, the next unused number, is created; it is not a member until an operator adds it
 	Remove                             // Node is shut down permanently; it stays a member until an operator removes it
 	Operate                            // an operator asks node Peer (None: the leader) for the operations in Text
-	Byzantine                          // from now on Node lies to Groups[0]; Value is the consensus.Lie
+	Byzantine                          // from now on Node lies to Groups[0]; Value is the spec.Lie
 	Deliver                            // Message, which is held, goes on to its receiver
 	DeliverAll                         // all held messages go on
 	Manual                             // from now on, messages between nodes are held, and timers are suspended
@@ -218,7 +219,7 @@ func (k ActionKind) TakesDown() bool { return k == Crash || k == Stop || k == Ki
 // Action is one thing that a person does to a run at a moment of virtual time. It happens
 // after all other events of that moment.
 //
-// A Byzantine without Groups lies to everybody. The exception is consensus.TwoFaced, which deceives half of the honest
+// A Byzantine without Groups lies to everybody. The exception is spec.TwoFaced, which deceives half of the honest
 // nodes.
 //
 // An action on a message names it by its send number, Message. If that is 0, it means the next message

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -85,21 +86,21 @@ func Parse(text string) (Script, error) {
 
 // Catalog lists the algorithms and state machines that a program has.
 type Catalog struct {
-	Protocols        []*consensus.Protocol
-	EarlierProtocols []*consensus.Protocol // the algorithms as they were in earlier epochs
-	PluginProtocol   *consensus.Protocol   // the description that all plugins share; may be nil
+	Protocols        []*spec.Protocol
+	EarlierProtocols []*spec.Protocol // the algorithms as they were in earlier epochs
+	PluginProtocol   *spec.Protocol   // the description that all plugins share; may be nil
 	Machines         []*consensus.MachineInfo
 	// EncodeDisk encodes the disk that a log line describes. If it is nil, log lines are refused. DecodeDisk is its
 	// inverse, for StringFor.
-	EncodeDisk func(engine string, d consensus.Disk) ([]byte, error)
-	DecodeDisk func(engine string, disk []byte) consensus.Disk
+	EncodeDisk func(engine string, d spec.Disk) ([]byte, error)
+	DecodeDisk func(engine string, disk []byte) spec.Disk
 	// CheckArguments returns an error if a state machine cannot parse a command's arguments. Only CheckHandwritten needs it.
 	CheckArguments func(info *consensus.CommandInfo, command string) error
 }
 
 // Protocol returns the current epoch of the algorithm with this name, or nil.
-func (c *Catalog) Protocol(name string) *consensus.Protocol {
-	if i := slices.IndexFunc(c.Protocols, func(p *consensus.Protocol) bool { return p.Name == name }); i >= 0 {
+func (c *Catalog) Protocol(name string) *spec.Protocol {
+	if i := slices.IndexFunc(c.Protocols, func(p *spec.Protocol) bool { return p.Name == name }); i >= 0 {
 		return c.Protocols[i]
 	}
 	return nil
@@ -191,14 +192,14 @@ type parser struct {
 	lastTime      consensus.Time        // the time of the last action or marker
 	settingLines  map[string]sourceLine // by setting: "nodes", "option heartbeat"
 	logLines      []logLine
-	logs          []initialLog        // of the log lines that have been parsed
-	actionLines   []int               // the line number of each action
-	preset        string              // the name in the preset line, if there is one
-	lastAddedNode int                 // the highest node that an Add has created; 0: none
-	catalog       *Catalog            // nil: any names are allowed
-	protocol      *consensus.Protocol // the algorithm of the setup; provisional until the setup is complete; nil without a catalog
-	options       []int64             // the values of its options after the last action
-	defersLines   bool                // lines that need a catalog are collected instead of refused
+	logs          []initialLog   // of the log lines that have been parsed
+	actionLines   []int          // the line number of each action
+	preset        string         // the name in the preset line, if there is one
+	lastAddedNode int            // the highest node that an Add has created; 0: none
+	catalog       *Catalog       // nil: any names are allowed
+	protocol      *spec.Protocol // the algorithm of the setup; provisional until the setup is complete; nil without a catalog
+	options       []int64        // the values of its options after the last action
+	defersLines   bool           // lines that need a catalog are collected instead of refused
 	deferredLines string
 
 	isHandwritten   bool   // see CheckHandwritten

@@ -13,6 +13,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/scenario/scenariotest"
+	"parley/consensus/spec"
 	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
@@ -390,15 +391,15 @@ func TestParseActionIsOneLine(t *testing.T) {
 }
 
 // protocol is a small algorithm to check scripts against.
-var protocol = consensus.Protocol{
+var protocol = spec.Protocol{
 	Name: "raft", Title: "Raft",
-	Rules:   []consensus.Rule{{ID: "raft.vote-once", Switchable: true}, {ID: "raft.fixed"}},
-	Options: []consensus.OptionInfo{{Name: "heartbeat", Unit: "ms", Min: 1e6, Max: 1e9}, {Name: "prevote", Unit: "on", Max: 1}, {Name: "batch", Min: 1, Max: 64}},
-	Timers:  []consensus.TimerInfo{{Name: "election timeout"}, {Name: "heartbeat"}},
+	Rules:   []spec.Rule{{ID: "raft.vote-once", Switchable: true}, {ID: "raft.fixed"}},
+	Options: []spec.OptionInfo{{Name: "heartbeat", Unit: "ms", Min: 1e6, Max: 1e9}, {Name: "prevote", Unit: "on", Max: 1}, {Name: "batch", Min: 1, Max: 64}},
+	Timers:  []spec.TimerInfo{{Name: "election timeout"}, {Name: "heartbeat"}},
 }
 
 func TestParseForKnowsTheEngine(t *testing.T) {
-	known := scenario.Catalog{Protocols: []*consensus.Protocol{&protocol}, Machines: []*consensus.MachineInfo{{Name: "kv"}, {Name: "lock"}}}
+	known := scenario.Catalog{Protocols: []*spec.Protocol{&protocol}, Machines: []*consensus.MachineInfo{{Name: "kv"}, {Name: "lock"}}}
 	for _, c := range []struct{ text, want string }{
 		{"engine raft\nmachine lock\noption heartbeat 20ms\noption prevote on\noff raft.vote-once\nat 1s timeout n1 2\nat 1s option batch 7\nat 2s on raft.vote-once", ""},
 		{"\nengine paxos", `line 2: "engine paxos": unknown engine "paxos"; the engines are raft`},

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -34,7 +35,7 @@ func checkTypo(word string, names []string) error {
 
 // CheckCommandName returns an error with a suggestion if a client's command starts with a misspelled name. It returns
 // nil for a name that resembles no command, because the machine's response to that lists them all.
-func CheckCommandName(p *consensus.Protocol, m *consensus.MachineInfo, command string) error {
+func CheckCommandName(p *spec.Protocol, m *consensus.MachineInfo, command string) error {
 	names := strings.Fields(p.SlotCommand)
 	for i := range m.Commands {
 		names = append(names, m.Commands[i].Name)

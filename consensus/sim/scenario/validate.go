@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -107,7 +108,7 @@ func (s *Setup) checkDisks() error {
 
 // ValidateFor returns an error if the algorithm does not have an option or a rule of the setup. The
 // error lists the valid names.
-func (s *Setup) ValidateFor(p *consensus.Protocol) error {
+func (s *Setup) ValidateFor(p *spec.Protocol) error {
 	if s.Engine != p.Name {
 		return phrase.Errorf("the setup is for the engine {1}, not for {2}", quote(s.Engine), p.Name)
 	}
@@ -129,7 +130,7 @@ func (s *Setup) ValidateFor(p *consensus.Protocol) error {
 
 // CheckRequirements returns an error if an option is on while an option that it requires is off. values is indexed like
 // p.Options.
-func CheckRequirements(p *consensus.Protocol, values []int64) error {
+func CheckRequirements(p *spec.Protocol, values []int64) error {
 	option, required := p.UnmetRequirement(values)
 	if option == nil {
 		return nil
@@ -138,8 +139,8 @@ func CheckRequirements(p *consensus.Protocol, values []int64) error {
 }
 
 // CheckMachine returns an error for the user if an algorithm cannot run a state machine.
-func CheckMachine(p *consensus.Protocol, m *consensus.MachineInfo) error {
-	if p.Store == consensus.StoreRegisters && !m.FitsRegisters() {
+func CheckMachine(p *spec.Protocol, m *consensus.MachineInfo) error {
+	if p.Store == spec.StoreRegisters && !m.FitsRegisters() {
 		return phrase.Errorf("{1} replicates each key separately, so it cannot run the state machine {2}, whose commands are not limited to one key; use kv",
 			p.Title, m.Name)
 	}
@@ -197,7 +198,7 @@ func (a *Action) checkField(field Field, setup *Setup) error {
 	case FieldGroups:
 		return a.checkGroups(setup)
 	case FieldLie:
-		if a.Value < 0 || a.Value >= int64(len(consensus.LieNames)) {
+		if a.Value < 0 || a.Value >= int64(len(spec.LieNames)) {
 			return errors.New("unknown lie")
 		}
 	case FieldAudience:
@@ -274,7 +275,7 @@ func (a *Action) checkGroups(setup *Setup) error {
 }
 
 // checkSignal returns an error if the algorithm cannot be stopped or killed. The error says what to write instead.
-func (a *Action) checkSignal(p *consensus.Protocol) error {
+func (a *Action) checkSignal(p *spec.Protocol) error {
 	if p.HandlesSignals() {
 		return nil
 	}
@@ -290,7 +291,7 @@ func (a *Action) checkSignal(p *consensus.Protocol) error {
 
 // ValidateFor returns an error if the algorithm does not have the option, rule, timer or message of the action.
 // The error lists the valid names.
-func (a *Action) ValidateFor(p *consensus.Protocol) error {
+func (a *Action) ValidateFor(p *spec.Protocol) error {
 	if a.NamesNextMessage() {
 		_, err := a.MessageKind(p)
 		return err
@@ -356,7 +357,7 @@ func (s *Script) checkActions() error {
 }
 
 // ValidateFor returns an error if the script uses something that the algorithm does not have.
-func (s *Script) ValidateFor(p *consensus.Protocol) error {
+func (s *Script) ValidateFor(p *spec.Protocol) error {
 	if err := s.Setup.ValidateFor(p); err != nil {
 		return err
 	}
@@ -369,14 +370,14 @@ func (s *Script) ValidateFor(p *consensus.Protocol) error {
 }
 
 // checkProtocolOption returns an error if the algorithm has no such option, or if the value is out of its range.
-func checkProtocolOption(p *consensus.Protocol, option string, v int64) error {
+func checkProtocolOption(p *spec.Protocol, option string, v int64) error {
 	if i := p.OptionIndex(option); i >= 0 {
 		return checkOptionRange(&p.Options[i], v)
 	}
 	return unknownOptionError(p, option)
 }
 
-func unknownOptionError(p *consensus.Protocol, option string) error {
+func unknownOptionError(p *spec.Protocol, option string) error {
 	var names []string
 	for _, o := range p.Options {
 		names = append(names, o.Name)
@@ -388,7 +389,7 @@ func unknownOptionError(p *consensus.Protocol, option string) error {
 }
 
 // checkSwitchableRule returns an error unless the algorithm has the rule and can switch it off.
-func checkSwitchableRule(p *consensus.Protocol, rule string) error {
+func checkSwitchableRule(p *spec.Protocol, rule string) error {
 	if r, ok := p.Rule(rule); ok {
 		if p.Rules[r-1].Switchable {
 			return nil

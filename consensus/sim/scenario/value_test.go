@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/scenario/scenariotest"
+	"parley/consensus/spec"
 	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
@@ -120,7 +121,7 @@ func TestParametersReadBack(t *testing.T) {
 func TestOptionsInForms(t *testing.T) {
 	ms, on, count := &protocol.Options[0], &protocol.Options[1], &protocol.Options[2]
 	for _, c := range []struct {
-		option *consensus.OptionInfo
+		option *spec.OptionInfo
 		text   string
 		want   int64
 		shown  string
@@ -134,7 +135,7 @@ func TestOptionsInForms(t *testing.T) {
 		}
 	}
 	for _, c := range []struct {
-		option *consensus.OptionInfo
+		option *spec.OptionInfo
 		text   string
 		want   string
 	}{

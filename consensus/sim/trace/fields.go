@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // The methods in this file name the values that each kind of event packs into A, B, C, D, Sub and Rule. Each comment
@@ -36,11 +37,11 @@ func (e *Event) OriginalID() uint32 { return e.A }
 func (e *Event) Cause() Cause { return Cause(e.Rule) }
 
 // Lie returns the lie that produced the message of a Send, or that the node of a Byzantine event tells from now on.
-func (e *Event) Lie() consensus.Lie {
+func (e *Event) Lie() spec.Lie {
 	if e.Kind == Byzantine {
-		return consensus.Lie(e.Sub)
+		return spec.Lie(e.Sub)
 	}
-	return consensus.Lie(e.Rule)
+	return spec.Lie(e.Rule)
 }
 
 // Timers.
@@ -82,7 +83,7 @@ func (e *Event) Slot() consensus.Index { return e.Index() }
 func (e *Event) Seq() uint32 { return e.B }
 
 // ValueHash identifies the command of an Entry or Apply, or the value in a statement or decision Rule (see
-// consensus.ByzantineInfo).
+// spec.ByzantineInfo).
 func (e *Event) ValueHash() uint32 { return e.C }
 
 // WasLearned reports whether the node learned the value of an Entry or read it from disk, instead of accepting it.
@@ -153,13 +154,13 @@ func (e *Event) RuleNumber() consensus.RuleNumber {
 // Outcome returns the outcome of a Rule, as an index into its Sentences, or the ServedOutcome of a Served event.
 func (e *Event) Outcome() uint8 { return e.Sub }
 
-// Signer returns the node that signed the statement of a Rule; see consensus.ByzantineInfo.
+// Signer returns the node that signed the statement of a Rule; see spec.ByzantineInfo.
 func (e *Event) Signer() consensus.NodeID { return consensus.NodeID(e.A) }
 
 // Invariant returns the invariant that a Violation breaks, as an index into Protocol.Invariants.
 func (e *Event) Invariant() int { return int(e.Sub) }
 
-// Variant returns which sentence describes a Violation; see consensus.Invariant.Sentence.
+// Variant returns which sentence describes a Violation; see spec.Invariant.Sentence.
 func (e *Event) Variant() uint32 { return e.D }
 
 // Fate returns the new fate of the write of an Account event, which also has a Seq, a TextID and an Index.

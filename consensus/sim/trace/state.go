@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // Bounds of a State. A malformed trace cannot make it grow without limit.
@@ -79,8 +80,8 @@ type Node struct {
 
 	Replicas [len(consensus.ReplicaSetNames)]consensus.NodeSet // by consensus.ReplicaSet
 
-	Lies         *consensus.Lies // nil while the node is honest
-	WasByzantine bool            // stays set after the node becomes honest again
+	Lies         *spec.Lies // nil while the node is honest
+	WasByzantine bool       // stays set after the node becomes honest again
 
 	sharedCells int // another State may use Log[:sharedCells] too
 }
@@ -162,7 +163,7 @@ type Flight struct {
 	From, To      consensus.NodeID
 	Kind          consensus.MessageKind
 	Flags         consensus.MessageFlags
-	Lie           consensus.Lie // the lie that produced the message, or Honest
+	Lie           spec.Lie // the lie that produced the message, or Honest
 	Term          consensus.Term
 	SentAt        consensus.Time
 	Start, Due    consensus.Time

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
@@ -108,7 +109,7 @@ func (o slow) messages() map[uint32]Flight {
 				}
 			}
 		case Send:
-			m[e.ID] = Flight{ID: e.ID, From: e.Node, To: e.Peer, Kind: e.MessageKind(), Flags: e.Flags, Lie: consensus.Lie(e.Rule), Term: e.Term,
+			m[e.ID] = Flight{ID: e.ID, From: e.Node, To: e.Peer, Kind: e.MessageKind(), Flags: e.Flags, Lie: spec.Lie(e.Rule), Term: e.Term,
 				SentAt: e.T, Start: e.T, Due: consensus.Time(Wide(e.A, e.B)), Size: e.C, Held: held}
 		case Duplicate:
 			f, ok := m[e.A]
@@ -407,7 +408,7 @@ func TestWhatEventsChange(t *testing.T) {
 	timer, write := Event{Kind: TimerSet, Node: 2, Sub: 1, A: 50, C: 40}, Event{Kind: Write, Node: 2, A: 9, B: 7}
 	progress, tally := Event{Kind: Progress, Node: 2, Peer: 2, A: 4, B: 3}, Event{Kind: Tally, Node: 2, A: uint32(set(1, 2)[0])}
 	members := Event{Kind: Members, Node: 2, Term: 6, Sub: 2, A: uint32(set(1)[0])}
-	snapshot, silent := Event{Kind: Compact, Node: 2, A: 2}, Event{Kind: Byzantine, Node: 2, Sub: uint8(consensus.Silent)}
+	snapshot, silent := Event{Kind: Compact, Node: 2, A: 2}, Event{Kind: Byzantine, Node: 2, Sub: uint8(spec.Silent)}
 	used, changes := NewState(3, 1), events{
 		{Kind: Progress, Node: 2, Peer: 2, A: 9}, {Kind: Entry, Node: 2, A: 2, Term: 9}, {Kind: Served, ID: 1, D: 9}, {Kind: Invoke, Node: c2},
 		{Kind: Option, Sub: 2}, {Kind: Parameter}, {Kind: Partition, A: 2}, {Kind: Send, ID: 8}, {Kind: Send, ID: 9}, {Kind: Loss, ID: 9},
@@ -463,7 +464,7 @@ func TestWhatEventsChange(t *testing.T) {
 			func(s *State, _ *Node) {
 				s.Nodes = append(s.Nodes, Node{ID: 3, Members: consensus.Membership{Voters: set(1, 2)}})
 			}},
-		"a liar":        {events{silent}, func(_ *State, n *Node) { n.Lies, n.WasByzantine = n.Lies.With(consensus.Silent, set()), true }},
+		"a liar":        {events{silent}, func(_ *State, n *Node) { n.Lies, n.WasByzantine = n.Lies.With(spec.Silent, set()), true }},
 		"a former liar": {events{silent, {Kind: Byzantine, Node: 2}, {Kind: Byzantine, Node: 1}}, func(_ *State, n *Node) { n.WasByzantine = true }},
 
 		"cuts": {events{{Kind: Cut, Node: 1, Peer: 2}, {Kind: Cut, Node: 2, Peer: 1}, {Kind: Heal, Node: 1, Peer: 2}},

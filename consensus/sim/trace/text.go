@@ -8,13 +8,14 @@ import (
 	"unicode/utf8"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
 // Printer writes events as lines of text, for terminals, transcripts and tests. The zero value
 // writes numbers instead of names.
 type Printer struct {
-	Protocol *consensus.Protocol
+	Protocol *spec.Protocol
 	Texts    []string
 	// Command returns the command of a client's request, or "" if it is not known. Without a command, a line has the
 	// number of the request. The function may be nil.
@@ -28,7 +29,7 @@ type Printer struct {
 }
 
 // Print returns one event as a line without a newline. p may be nil.
-func Print(e *Event, p *consensus.Protocol, texts []string) string {
+func Print(e *Event, p *spec.Protocol, texts []string) string {
 	return string((&Printer{Protocol: p, Texts: texts}).Append(nil, e))
 }
 
@@ -44,7 +45,7 @@ func (p *Printer) Append(b []byte, e *Event) []byte {
 		p.restoring.Remove(e.Node)
 	}
 	if p.Protocol == nil {
-		p.Protocol = new(consensus.Protocol)
+		p.Protocol = new(spec.Protocol)
 	}
 	nodeName := "-"
 	if e.Node != consensus.None {
@@ -111,7 +112,7 @@ func describeDelivery(e *Event) string {
 	switch e.Kind {
 	case Send:
 		return to + ", " + itoa(e.MessageSize()) + " bytes, arrives " + formatSeconds(e.Arrival()) +
-			textIf(e.Lie() != consensus.Honest, ", a lie: "+e.Lie().String())
+			textIf(e.Lie() != spec.Honest, ", a lie: "+e.Lie().String())
 	case Loss:
 		return from + ": " + e.Cause().Description()
 	case Duplicate:
@@ -147,7 +148,7 @@ func (p *Printer) describeNote(e *Event) string {
 	case Leader:
 		return e.Peer.String()
 	case Entry, Apply:
-		if p.Protocol.Store == consensus.StoreRegisters {
+		if p.Protocol.Store == spec.StoreRegisters {
 			return p.termText(e.Term) + ", " + p.describeEntry(e)
 		}
 		origin := ", learned"
@@ -288,7 +289,7 @@ func (p *Printer) describeMessage(e *Event) string {
 
 func (p *Printer) messageName(kind consensus.MessageKind) string {
 	name := "kind " + itoa(kind)
-	clientMessages := []consensus.MessageInfo{
+	clientMessages := []spec.MessageInfo{
 		{Kind: consensus.KindRequest, Name: "Request"},
 		{Kind: consensus.KindReply, Name: "Reply"},
 	}

@@ -9,6 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
@@ -16,14 +17,14 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the files in testdata")
 
-var told = consensus.Protocol{
+var told = spec.Protocol{
 	TermWord: "ballot", IndexWord: "slot",
-	Rules:      []consensus.Rule{{ID: "x.first", Sentences: []string{"{node} heard {peer} in {term}", "{a:node} beat {b}"}}},
-	Invariants: []consensus.Invariant{{ID: "x.safety", Violation: "{node} and {peer} both lead {term}"}},
-	Messages:   []consensus.MessageInfo{{Kind: consensus.KindEngine, Name: "Prepare"}},
-	Roles:      []consensus.RoleInfo{{Name: "acceptor"}, {Name: "proposer"}},
-	Timers:     []consensus.TimerInfo{{Name: "patience timeout"}},
-	Options:    []consensus.OptionInfo{{Name: "back-off", Unit: "ms"}, {Name: "window"}},
+	Rules:      []spec.Rule{{ID: "x.first", Sentences: []string{"{node} heard {peer} in {term}", "{a:node} beat {b}"}}},
+	Invariants: []spec.Invariant{{ID: "x.safety", Violation: "{node} and {peer} both lead {term}"}},
+	Messages:   []spec.MessageInfo{{Kind: consensus.KindEngine, Name: "Prepare"}},
+	Roles:      []spec.RoleInfo{{Name: "acceptor"}, {Name: "proposer"}},
+	Timers:     []spec.TimerInfo{{Name: "patience timeout"}},
+	Options:    []spec.OptionInfo{{Name: "back-off", Unit: "ms"}, {Name: "window"}},
 }
 
 // oneOfEach has an event of each kind, and some special cases.
@@ -111,7 +112,7 @@ func oneOfEach() []trace.Event {
 	add(trace.Event{Kind: trace.Wipe, Node: 2, ID: 12})
 	add(trace.Event{Kind: trace.Manual, ID: 12})
 	add(trace.Event{Kind: trace.Automatic, ID: 12})
-	add(trace.Event{Kind: trace.Byzantine, Node: 2, ID: 12, Sub: uint8(consensus.TwoFaced), A: 1<<1 | 1<<3})
+	add(trace.Event{Kind: trace.Byzantine, Node: 2, ID: 12, Sub: uint8(spec.TwoFaced), A: 1<<1 | 1<<3})
 	add(trace.Event{Kind: trace.Added, Node: 4, ID: 13})
 	add(trace.Event{Kind: trace.Removed, Node: 2, ID: 14})
 	add(trace.Event{Kind: trace.Operate, Node: 1, ID: 15})

@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/wire"
 )
 
@@ -20,7 +21,7 @@ type (
 	// Opened begins a run. It has the descriptions of the algorithm and the machine, and the script
 	// in its canonical form. The other fields repeat the contents of the script, except for its actions.
 	Opened struct {
-		Protocol consensus.Protocol
+		Protocol spec.Protocol
 		Machine  consensus.MachineInfo
 		Script   string
 		Title    string

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/record"
+	"parley/consensus/spec"
 )
 
 // masterID is the master. All other nodes are chunkservers.
@@ -61,7 +62,7 @@ func (n *node) configure(s consensus.Settings) {
 }
 
 func (n *node) duration(option int) consensus.Duration {
-	return consensus.Duration(consensus.OptionValue(optionTable[:], n.settings.Options, option))
+	return consensus.Duration(spec.OptionValue(optionTable[:], n.settings.Options, option))
 }
 
 func (n *node) setVersion(version consensus.Term, out *consensus.Effects) {

@@ -4,55 +4,56 @@ import (
 	"errors"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // Algorithm returns the description of GFS's record append and the functions that a host needs to run it.
-func Algorithm() consensus.Algorithm {
-	return consensus.Algorithm{
+func Algorithm() spec.Algorithm {
+	return spec.Algorithm{
 		Protocol: &protocol, New: newNode, Describe: describe,
-		ApplyLie: func(consensus.Lie, consensus.Message) []consensus.Message { return nil },
-		EncodeDisk: func(consensus.Disk) ([]byte, error) {
+		ApplyLie: func(spec.Lie, consensus.Message) []consensus.Message { return nil },
+		EncodeDisk: func(spec.Disk) ([]byte, error) {
 			return nil, errors.New("a GFS cluster starts with empty disks: append records to fill its chunk")
 		},
 	}
 }
 
-var protocol = consensus.Protocol{
+var protocol = spec.Protocol{
 	Name: "gfs", Title: "GFS", Epoch: 1,
 	TermWord: "version", IndexWord: "offset", LeaderWord: "primary", CountsFromZero: true,
-	Leadership: consensus.LeaderAppointed, Machine: "chunk",
-	Tiers: []consensus.Tier{
-		{Name: "master", Plural: "masters", Size: 1, Duties: consensus.Elects | consensus.Locates},
-		{Name: "chunkserver", Plural: "chunkservers", Size: 3, Duties: consensus.Stores | consensus.Serves | consensus.Leads | consensus.Acknowledges},
+	Leadership: spec.LeaderAppointed, Machine: "chunk",
+	Tiers: []spec.Tier{
+		{Name: "master", Plural: "masters", Size: 1, Duties: spec.Elects | spec.Locates},
+		{Name: "chunkserver", Plural: "chunkservers", Size: 3, Duties: spec.Stores | spec.Serves | spec.Leads | spec.Acknowledges},
 	},
-	Liveness:   consensus.LivenessInfo{ElectionTimeoutMin: "timeout", Heartbeat: "heartbeat", FailoverTimeout: "lease"},
+	Liveness:   spec.LivenessInfo{ElectionTimeoutMin: "timeout", Heartbeat: "heartbeat", FailoverTimeout: "lease"},
 	Rules:      ruleTable[1:],
 	Invariants: invariants,
 	Messages:   messageTable,
 	Roles:      roleTable[:],
 	Timers:     timerTable[:],
 	Options:    optionTable[:],
-	Lies:       []consensus.LieInfo{consensus.SilentInfo, consensus.InventInfo},
+	Lies:       []spec.LieInfo{spec.SilentInfo, spec.InventInfo},
 	Pseudocode: pseudocode,
 	Glossary:   words,
 	Headlines:  headlines,
 }
 
-var invariants = []consensus.Invariant{
+var invariants = []spec.Invariant{
 	{
-		ID: "gfs.at-offset", Kind: consensus.AtLeastOnce, Name: "Record at Its Offset", Source: appendSection,
+		ID: "gfs.at-offset", Kind: spec.AtLeastOnce, Name: "Record at Its Offset", Source: appendSection,
 		Description: "A confirmed record is at its offset on every current replica. Elsewhere, replicas may differ.",
 		Violation:   "{node} counts as current, but lacks {peer}'s confirmed record at offset {c}.",
 		Variants:    []string{"{node} has confirmed {entry} without naming an offset at which every replica wrote it."},
 	},
 	{
-		ID: "gfs.submitted", Kind: consensus.Validity, Name: "Only Submitted Records", Source: modelSection,
+		ID: "gfs.submitted", Kind: spec.Validity, Name: "Only Submitted Records", Source: modelSection,
 		Description: "Replicas store, and reads return, only records that clients have submitted. These include duplicates and failed appends.",
 		Violation:   "{node} stores a record at offset {c} that no client has submitted.",
 		Variants:    []string{"{node} has given {peer} a record that no client has submitted."},
 	},
 	{
-		ID: "gfs.one-primary", Kind: consensus.ElectionSafety, Name: "One Primary per Version", Source: versionSection,
+		ID: "gfs.one-primary", Kind: spec.ElectionSafety, Name: "One Primary per Version", Source: versionSection,
 		Description: "At most one chunkserver ever holds a lease for a given version.",
 		Violation:   "{node} and {peer} have both been the primary of version {term}.",
 	},
@@ -67,7 +68,7 @@ const (
 
 const ms = int64(consensus.Millisecond) // as the value of an option
 
-var optionTable = [...]consensus.OptionInfo{
+var optionTable = [...]spec.OptionInfo{
 	optLease: {
 		Name: "lease", Label: "Lease duration", Unit: "ms", Default: 1000 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "If the primary fails, appends stop for up to this long. The paper's leases last 60 seconds.",
@@ -93,7 +94,7 @@ const (
 	aboutChunkserver = "Writes records where the primary says, and serves reads."
 )
 
-var messageTable = []consensus.MessageInfo{
+var messageTable = []spec.MessageInfo{
 	{Kind: kindHeartbeat, Name: "HeartBeat", IsHeartbeat: true, Label: "heartbeat", Description: aboutHeartbeat},
 	{Kind: kindHeartbeatReply, Name: "HeartBeat reply", IsHeartbeat: true, Label: "extend", Description: "The master extends the primary's lease."},
 	{
@@ -104,7 +105,7 @@ var messageTable = []consensus.MessageInfo{
 	{Kind: kindGrant, Name: "Grant", Label: "lease", Description: aboutGrant},
 	{
 		Kind: kindApply, Name: "Apply", ReplyKind: kindApplyReply, Label: "write", LabelWithValue: "write {value}",
-		Payload: consensus.PayloadSlot, Rules: []string{"append"}, Description: aboutApply,
+		Payload: spec.PayloadSlot, Rules: []string{"append"}, Description: aboutApply,
 	},
 	{Kind: kindApplyReply, Name: "Apply reply", Label: "ack", Refusal: "no", Description: aboutApplyReply},
 	{Kind: kindClone, Name: "Clone", Label: "clone", Description: aboutClone},
@@ -112,7 +113,7 @@ var messageTable = []consensus.MessageInfo{
 	{Kind: kindCopyReply, Name: "Copy reply", Label: "records", Description: "A replica returns its records, with any duplicates and gaps."},
 }
 
-var roleTable = [...]consensus.RoleInfo{
+var roleTable = [...]spec.RoleInfo{
 	Chunkserver: {Name: "chunkserver", Description: aboutChunkserver, WaitSentence: "{node} cannot take over unless the master grants it a lease."},
 	Primary: {
 		Name: "primary", IsLeader: true, Description: aboutPrimary,
@@ -124,21 +125,21 @@ var roleTable = [...]consensus.RoleInfo{
 	},
 }
 
-var timerTable = [...]consensus.TimerInfo{
+var timerTable = [...]spec.TimerInfo{
 	leaseTimer: {
-		Name: "lease", DrawnAsArc: true, Effects: []consensus.TimerEffect{{Label: "end the lease"}},
+		Name: "lease", DrawnAsArc: true, Effects: []spec.TimerEffect{{Label: "end the lease"}},
 		Description: "When it expires, the primary stops appending, and the master may grant a new lease.",
 	},
 	heartbeatTimer: {
-		Name: "heartbeat", Effects: []consensus.TimerEffect{{Label: "send a heartbeat"}},
+		Name: "heartbeat", Effects: []spec.TimerEffect{{Label: "send a heartbeat"}},
 		Description: "When it expires, the chunkserver reports to the master.",
 	},
 	replyTimer: {
-		Name: "reply timeout", Effects: []consensus.TimerEffect{{Label: "fail the append", Role: "primary"}, {Label: "stop waiting"}},
+		Name: "reply timeout", Effects: []spec.TimerEffect{{Label: "fail the append", Role: "primary"}, {Label: "stop waiting"}},
 		Description: "When it expires, the primary fails its oldest append, and the master goes on without those that have not replied.",
 	},
 	scanTimer: {
-		Name: "scan", Effects: []consensus.TimerEffect{{Label: "drop silent servers"}},
+		Name: "scan", Effects: []spec.TimerEffect{{Label: "drop silent servers"}},
 		Description: "When it expires, the master drops the chunkservers that have been silent since the last scan.",
 	},
 }

@@ -1,6 +1,9 @@
 package gfs
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // The rules, as positions in ruleTable. Add new ones at the end.
 const (
@@ -86,7 +89,7 @@ const (
 	ownRule         = "Parley's own rule: the paper leaves this open"
 )
 
-var ruleTable = [...]consensus.Rule{
+var ruleTable = [...]spec.Rule{
 	ruleLocate: {
 		ID: "gfs.locate", Title: "Ask the master where to go", Source: leaseSection,
 		Description: "A client asks the master for the primary, and caches the answer until a request fails.",

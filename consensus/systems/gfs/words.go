@@ -1,8 +1,8 @@
 package gfs
 
-import "parley/consensus"
+import "parley/consensus/spec"
 
-var pseudocode = []consensus.CodeLine{
+var pseudocode = []spec.CodeLine{
 	{Block: "Master", Text: "on disk: version, reserved version", Rules: []string{"gfs.restart"}},
 	{Block: "Master", Text: "client: name the primary, or for a read any current replica", Rules: []string{"gfs.locate"}},
 	{Block: "Master", Text: "HeartBeat: the replica is current unless its version is lower", Rules: []string{"gfs.heartbeat", "gfs.stale"}},
@@ -23,36 +23,36 @@ const (
 	onlyClientKnows = "Replicas do not record which appends succeeded."
 )
 
-var words = []consensus.Word{
-	{Concept: consensus.ConceptTerm, Name: "version", Description: "Rises with every new lease."},
-	{Concept: consensus.ConceptOwner, Name: "master", Description: "It grants at most one lease per version."},
-	{Concept: consensus.ConceptLeader, Name: "primary", Description: aboutPrimary},
-	{Concept: consensus.ConceptCandidate, Description: noElections},
-	{Concept: consensus.ConceptFollower, Name: "secondary", Description: aboutChunkserver},
-	{Concept: consensus.ConceptDetector, Name: "lease", Description: "It expires unless heartbeats extend it."},
-	{Concept: consensus.ConceptDuel, Description: noElections},
-	{Concept: consensus.ConceptAsk, Description: noElections},
-	{Concept: consensus.ConceptGrant, Name: "Grant", Description: aboutGrant},
-	{Concept: consensus.ConceptRefusal, Description: noElections},
-	{Concept: consensus.ConceptPropose, Name: "Apply", Description: aboutApply},
-	{Concept: consensus.ConceptAccept, Name: "Apply reply", Description: aboutApplyReply},
-	{Concept: consensus.ConceptHeartbeat, Name: "HeartBeat", Description: aboutHeartbeat},
-	{Concept: consensus.ConceptAnnounce, Description: onlyClientKnows},
-	{Concept: consensus.ConceptLog, Name: "chunk", Description: "A part of a file. Its replicas need not be identical."},
-	{Concept: consensus.ConceptIndex, Name: "offset", Description: "A record's position, counted from 0."},
-	{Concept: consensus.ConceptValue, Name: "record", Description: "A client's write."},
-	{Concept: consensus.ConceptDecided, Name: "confirmed", Description: "Written at the same offset on every current replica."},
-	{Concept: consensus.ConceptDecidedUpTo, Description: onlyClientKnows},
-	{Concept: consensus.ConceptBound, Name: "current replicas", Description: "Each has every confirmed record, so any of them can be the primary."},
-	{Concept: consensus.ConceptRepair, Name: "Clone", Description: aboutClone},
-	{Concept: consensus.ConceptNoOp, Name: "gap", Description: "Where a replica has missed a record. The paper calls such a region inconsistent."},
-	{Concept: consensus.ConceptExecute, Name: "read", Description: "Readers skip gaps, and must cope with duplicates."},
-	{Concept: consensus.ConceptQuorum, Name: "current replicas", Description: "All of them must have a record, but the set can shrink."},
-	{Concept: consensus.ConceptPersist, Name: "version and records", Description: "A chunkserver stores both before it replies."},
-	{Concept: consensus.ConceptRoundTrips, Name: "one round trip", Description: "From the primary to all secondaries and back."},
+var words = []spec.Word{
+	{Concept: spec.ConceptTerm, Name: "version", Description: "Rises with every new lease."},
+	{Concept: spec.ConceptOwner, Name: "master", Description: "It grants at most one lease per version."},
+	{Concept: spec.ConceptLeader, Name: "primary", Description: aboutPrimary},
+	{Concept: spec.ConceptCandidate, Description: noElections},
+	{Concept: spec.ConceptFollower, Name: "secondary", Description: aboutChunkserver},
+	{Concept: spec.ConceptDetector, Name: "lease", Description: "It expires unless heartbeats extend it."},
+	{Concept: spec.ConceptDuel, Description: noElections},
+	{Concept: spec.ConceptAsk, Description: noElections},
+	{Concept: spec.ConceptGrant, Name: "Grant", Description: aboutGrant},
+	{Concept: spec.ConceptRefusal, Description: noElections},
+	{Concept: spec.ConceptPropose, Name: "Apply", Description: aboutApply},
+	{Concept: spec.ConceptAccept, Name: "Apply reply", Description: aboutApplyReply},
+	{Concept: spec.ConceptHeartbeat, Name: "HeartBeat", Description: aboutHeartbeat},
+	{Concept: spec.ConceptAnnounce, Description: onlyClientKnows},
+	{Concept: spec.ConceptLog, Name: "chunk", Description: "A part of a file. Its replicas need not be identical."},
+	{Concept: spec.ConceptIndex, Name: "offset", Description: "A record's position, counted from 0."},
+	{Concept: spec.ConceptValue, Name: "record", Description: "A client's write."},
+	{Concept: spec.ConceptDecided, Name: "confirmed", Description: "Written at the same offset on every current replica."},
+	{Concept: spec.ConceptDecidedUpTo, Description: onlyClientKnows},
+	{Concept: spec.ConceptBound, Name: "current replicas", Description: "Each has every confirmed record, so any of them can be the primary."},
+	{Concept: spec.ConceptRepair, Name: "Clone", Description: aboutClone},
+	{Concept: spec.ConceptNoOp, Name: "gap", Description: "Where a replica has missed a record. The paper calls such a region inconsistent."},
+	{Concept: spec.ConceptExecute, Name: "read", Description: "Readers skip gaps, and must cope with duplicates."},
+	{Concept: spec.ConceptQuorum, Name: "current replicas", Description: "All of them must have a record, but the set can shrink."},
+	{Concept: spec.ConceptPersist, Name: "version and records", Description: "A chunkserver stores both before it replies."},
+	{Concept: spec.ConceptRoundTrips, Name: "one round trip", Description: "From the primary to all secondaries and back."},
 }
 
-var headlines = consensus.Headlines{
+var headlines = spec.Headlines{
 	Beginning: "No primary yet: the chunkservers are reporting to the master.",
 	Leader:    "{node} is the primary of version {term}.",
 	Idle:      "No primary: appends must wait until the master grants a lease.",

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -13,7 +14,7 @@ const (
 	opRoll
 )
 
-var operationTable = [...]consensus.OperationInfo{
+var operationTable = [...]spec.OperationInfo{
 	opActivate: {
 		Name: "activate", Label: "Make active", Source: "hdfs haadmin -transitionToActive",
 		AppliesTo: []consensus.MemberKind{consensus.Voter}, MakesLeader: true, RunsOnNode: true,

@@ -4,32 +4,33 @@ import (
 	"errors"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // Algorithm returns the description of HDFS's quorum journal and the functions that a host needs to run it.
-func Algorithm() consensus.Algorithm {
-	return consensus.Algorithm{
+func Algorithm() spec.Algorithm {
+	return spec.Algorithm{
 		Protocol: &protocol, New: newNode, Describe: describe,
-		ApplyLie: func(consensus.Lie, consensus.Message) []consensus.Message { return nil },
-		EncodeDisk: func(consensus.Disk) ([]byte, error) {
+		ApplyLie: func(spec.Lie, consensus.Message) []consensus.Message { return nil },
+		EncodeDisk: func(spec.Disk) ([]byte, error) {
 			return nil, errors.New("an HDFS cluster starts with empty journals: send requests to fill them")
 		},
 	}
 }
 
-var protocol = consensus.Protocol{
+var protocol = spec.Protocol{
 	Name: "hdfs", Title: "HDFS", Epoch: 1,
 	TermWord: "epoch", IndexWord: "txid", LeaderWord: "writer", Machine: "files",
-	Tiers: []consensus.Tier{
-		{Name: "ZooKeeper", Plural: "ZooKeeper", Size: 1, Duties: consensus.Arbitrates},
-		{Name: "NameNode", Plural: "NameNodes", Size: nameNodeCount, Duties: consensus.Serves | consensus.Leads | consensus.Learns},
-		{Name: "JournalNode", Plural: "JournalNodes", Size: 3, Duties: consensus.Stores | consensus.Elects | consensus.Acknowledges},
+	Tiers: []spec.Tier{
+		{Name: "ZooKeeper", Plural: "ZooKeeper", Size: 1, Duties: spec.Arbitrates},
+		{Name: "NameNode", Plural: "NameNodes", Size: nameNodeCount, Duties: spec.Serves | spec.Leads | spec.Learns},
+		{Name: "JournalNode", Plural: "JournalNodes", Size: 3, Duties: spec.Stores | spec.Elects | spec.Acknowledges},
 	},
-	Liveness: consensus.LivenessInfo{
+	Liveness: spec.LivenessInfo{
 		ElectionTimeoutMin: "ha.zookeeper.session-timeout.ms", ExitTimeout: "dfs.qjournal.write-txns.timeout.ms",
 		AutomaticFailover: "dfs.ha.automatic-failover.enabled",
 	},
-	ErrorNames: []consensus.ErrorName{{Status: consensus.StatusNotLeader, Name: "StandbyException"}},
+	ErrorNames: []spec.ErrorName{{Status: consensus.StatusNotLeader, Name: "StandbyException"}},
 	Rules:      ruleTable[1:],
 	Invariants: invariants,
 	Messages:   messageTable,
@@ -37,7 +38,7 @@ var protocol = consensus.Protocol{
 	Timers:     timerTable[:],
 	Options:    optionTable[:],
 	Operations: operationTable[:],
-	Lies:       []consensus.LieInfo{consensus.SilentInfo, consensus.InventInfo},
+	Lies:       []spec.LieInfo{spec.SilentInfo, spec.InventInfo},
 	Pseudocode: pseudocode,
 	Glossary:   words,
 	Headlines:  headlines,
@@ -45,7 +46,7 @@ var protocol = consensus.Protocol{
 	NotServingSentence: "{node} is not active, so it turns {client} away.",
 	LocalReadRule:      "hdfs.read",
 	// A NameNode that has been replaced serves reads until it tries to write.
-	Relaxations: []consensus.Relaxation{{Permits: consensus.SessionOrder | consensus.StaleRead}},
+	Relaxations: []spec.Relaxation{{Permits: spec.SessionOrder | spec.StaleRead}},
 }
 
 // The options, as positions in Protocol.Options. Add new ones at the end.
@@ -67,7 +68,7 @@ const (
 	resendInterval  = 100 * consensus.Millisecond
 )
 
-var optionTable = [...]consensus.OptionInfo{
+var optionTable = [...]spec.OptionInfo{
 	optAutomaticFailover: {
 		Name: "dfs.ha.automatic-failover.enabled", Label: "dfs.ha.automatic-failover.enabled", Unit: "on", Default: 1, Max: 1,
 		Description: "On: the NameNode that gets ZooKeeper's lock takes over. Off, which is Hadoop's default: an operator has to make one active.",
@@ -113,7 +114,7 @@ type options struct {
 }
 
 func readOptions(values []int64) options {
-	value := func(i int) int64 { return consensus.OptionValue(optionTable[:], values, i) }
+	value := func(i int) int64 { return spec.OptionValue(optionTable[:], values, i) }
 	return options{
 		automaticFailover: value(optAutomaticFailover) == 1,
 		sessionTimeout:    consensus.Duration(value(optSessionTimeout)),
@@ -126,7 +127,7 @@ func readOptions(values []int64) options {
 }
 
 // messageTable is in the order of the kinds.
-var messageTable = []consensus.MessageInfo{
+var messageTable = []spec.MessageInfo{
 	{
 		Kind: kindGetState, Name: "getJournalState", ReplyKind: kindGetStateResponse, Label: "epoch?",
 		Description: "A NameNode asks which epoch a JournalNode has promised.",
@@ -177,7 +178,7 @@ var messageTable = []consensus.MessageInfo{
 	},
 	{
 		Kind: kindJournal, Name: "journal", ReplyKind: kindJournalResponse, Label: "write",
-		LabelWithValue: "write {value}", Payload: consensus.PayloadEntries,
+		LabelWithValue: "write {value}", Payload: spec.PayloadEntries,
 		Description: "The writer sends a batch of edits.",
 	},
 	{
@@ -230,7 +231,7 @@ var messageTable = []consensus.MessageInfo{
 	},
 }
 
-var roleTable = [...]consensus.RoleInfo{
+var roleTable = [...]spec.RoleInfo{
 	Standby: {
 		Name: "standby", Description: "Reads finalized segments, and serves no clients.",
 		WaitSentence: "{node} stays a standby until it gets the lock or an operator makes it active.",
@@ -253,56 +254,56 @@ var roleTable = [...]consensus.RoleInfo{
 	},
 }
 
-var timerTable = [...]consensus.TimerInfo{
+var timerTable = [...]spec.TimerInfo{
 	sessionTimer: {
-		Name: "session timeout", DrawnAsArc: true, Effects: []consensus.TimerEffect{{Label: "release the lock"}},
+		Name: "session timeout", DrawnAsArc: true, Effects: []spec.TimerEffect{{Label: "release the lock"}},
 		Description: "When it expires, ZooKeeper releases the lock and notifies the other NameNode.",
 	},
 	pingTimer: {
-		Name: "ping", Effects: []consensus.TimerEffect{{Label: "ask for the lock", Role: "standby"}, {Label: "renew the lock"}},
+		Name: "ping", Effects: []spec.TimerEffect{{Label: "ask for the lock", Role: "standby"}, {Label: "renew the lock"}},
 		Description: "When it expires, the NameNode contacts ZooKeeper.",
 	},
 	resendTimer: {
-		Name: "retransmission", Effects: []consensus.TimerEffect{{Label: "resend calls"}},
+		Name: "retransmission", Effects: []spec.TimerEffect{{Label: "resend calls"}},
 		Description: "When it expires, the NameNode repeats its unanswered calls.",
 	},
 	callTimer: {
-		Name: "call timeout", Effects: []consensus.TimerEffect{{Label: "give up on a call"}},
+		Name: "call timeout", Effects: []spec.TimerEffect{{Label: "give up on a call"}},
 		Description: "When it expires, the oldest unanswered call fails.",
 	},
 	rollTimer: {
-		Name: "log roll", IsChore: true, Effects: []consensus.TimerEffect{{Label: "request a roll"}},
+		Name: "log roll", IsChore: true, Effects: []spec.TimerEffect{{Label: "request a roll"}},
 		Description: "When it expires, the standby asks the other NameNode to start a new segment.",
 	},
 	tailTimer: {
-		Name: "tail edits", IsChore: true, Effects: []consensus.TimerEffect{{Label: "read new segments"}},
+		Name: "tail edits", IsChore: true, Effects: []spec.TimerEffect{{Label: "read new segments"}},
 		Description: "When it expires, the standby reads the finalized segments that it lacks.",
 	},
-	deadlineTimer: consensus.DeadlineTimer,
+	deadlineTimer: spec.DeadlineTimer,
 	majorityTimer: {
-		Name: "majority timeout", DrawnAsArc: true, Effects: []consensus.TimerEffect{{Label: "give up on a majority"}},
+		Name: "majority timeout", DrawnAsArc: true, Effects: []spec.TimerEffect{{Label: "give up on a majority"}},
 		Description: "When it expires, the NameNode exits, unless it is a standby.",
 	},
 }
 
-var invariants = []consensus.Invariant{
+var invariants = []spec.Invariant{
 	{
-		ID: "hdfs.one-writer", Kind: consensus.ElectionSafety, Name: "One writer per epoch", Source: sourceJournal,
+		ID: "hdfs.one-writer", Kind: spec.ElectionSafety, Name: "One writer per epoch", Source: sourceJournal,
 		Description: "Two NameNodes may be active at once, but never in the same epoch.",
 		Violation:   "{node} and {peer} have both become active in epoch {term}.",
 	},
 	{
-		ID: "hdfs.completeness", Kind: consensus.LeaderCompleteness, Name: "Committed edits survive", Source: sourceManager,
+		ID: "hdfs.completeness", Kind: spec.LeaderCompleteness, Name: "Committed edits survive", Source: sourceManager,
 		Description: "An active NameNode has every edit that was committed in an earlier epoch.",
 		Violation:   "{node} is active in epoch {term} without the edit that {peer} committed at txid {a}.",
 	},
 	{
-		ID: "hdfs.same-edits", Kind: consensus.StateMachineSafety, Name: "One namespace", Source: sourceManager,
+		ID: "hdfs.same-edits", Kind: spec.StateMachineSafety, Name: "One namespace", Source: sourceManager,
 		Description: "Both NameNodes apply the same edit at each txid.",
 		Violation:   "{node} has applied a different edit at txid {a} than {peer} did earlier.",
 	},
 	{
-		ID: "hdfs.finalized-segments", Kind: consensus.SegmentMatching, Name: "Finalized segments are identical", Source: sourceJournal,
+		ID: "hdfs.finalized-segments", Kind: spec.SegmentMatching, Name: "Finalized segments are identical", Source: sourceJournal,
 		Description: "All finalized copies of a segment have the same length and the same edits. Unfinished copies may differ.",
 		Violation:   "{node}'s finalized segment differs at txid {a} from the one that {peer} finalized.",
 	},

@@ -1,6 +1,9 @@
 package hdfs
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // The rules, as positions in ruleTable. Add new ones at the end.
 const (
@@ -96,7 +99,7 @@ const (
 	sourceNamesystem = "Hadoop, FSNamesystem.java"
 )
 
-var ruleTable = [...]consensus.Rule{
+var ruleTable = [...]spec.Rule{
 	ruleLock: {
 		ID: "hdfs.lock", Title: "The lock chooses the active NameNode", Source: sourceElector,
 		Description: "The NameNode that gets ZooKeeper's lock takes over. The lock expires with its session, but that does not stop the old holder.",
@@ -258,5 +261,5 @@ var ruleTable = [...]consensus.Rule{
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
 		Labels:      []string{"invalid message"},
 	},
-	ruleTimeThroughLog: consensus.TimeRule("hdfs.time-through-log"),
+	ruleTimeThroughLog: spec.TimeRule("hdfs.time-through-log"),
 }

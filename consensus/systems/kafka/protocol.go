@@ -4,35 +4,36 @@ import (
 	"errors"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // Algorithm returns the description of Kafka's replication and the functions that a host needs to run it.
-func Algorithm() consensus.Algorithm {
-	return consensus.Algorithm{
+func Algorithm() spec.Algorithm {
+	return spec.Algorithm{
 		Protocol: &protocol, New: newNode, Describe: describe,
-		ApplyLie: func(consensus.Lie, consensus.Message) []consensus.Message { return nil },
-		EncodeDisk: func(consensus.Disk) ([]byte, error) {
+		ApplyLie: func(spec.Lie, consensus.Message) []consensus.Message { return nil },
+		EncodeDisk: func(spec.Disk) ([]byte, error) {
 			return nil, errors.New("a Kafka cluster starts with empty disks: produce records to fill its logs")
 		},
 	}
 }
 
-var protocol = consensus.Protocol{
+var protocol = spec.Protocol{
 	Name: "kafka", Title: "Kafka", Epoch: 1,
-	TermWord: "epoch", IndexWord: "offset", CountsFromZero: true, Leadership: consensus.LeaderAppointed, VolatileLog: true,
+	TermWord: "epoch", IndexWord: "offset", CountsFromZero: true, Leadership: spec.LeaderAppointed, VolatileLog: true,
 	Machine: "topic", StopLimit: 2 * shutdownTimeout,
-	Tiers: []consensus.Tier{
-		{Name: "controller", Plural: "controllers", Size: 1, Duties: consensus.Elects},
-		{Name: "broker", Plural: "brokers", Size: 3, Duties: consensus.Stores | consensus.Serves | consensus.Leads | consensus.Acknowledges},
+	Tiers: []spec.Tier{
+		{Name: "controller", Plural: "controllers", Size: 1, Duties: spec.Elects},
+		{Name: "broker", Plural: "brokers", Size: 3, Duties: spec.Stores | spec.Serves | spec.Leads | spec.Acknowledges},
 	},
-	Quorum:      consensus.QuorumInfo{DecisionOption: "min.insync.replicas", AcksOption: "acks", UncleanOption: "unclean.leader.election.enable"},
-	Mitigations: []consensus.Mitigation{{Option: "log.flush.interval.ms"}}, // An acknowledgment does not wait for the flush.
+	Quorum:      spec.QuorumInfo{DecisionOption: "min.insync.replicas", AcksOption: "acks", UncleanOption: "unclean.leader.election.enable"},
+	Mitigations: []spec.Mitigation{{Option: "log.flush.interval.ms"}}, // An acknowledgment does not wait for the flush.
 
-	Liveness: consensus.LivenessInfo{
+	Liveness: spec.LivenessInfo{
 		ElectionTimeoutMin: "broker.session.timeout.ms", Heartbeat: "broker.heartbeat.interval.ms", ReplicaLag: "replica.lag.time.max.ms",
 	},
-	DefiningOptions: []consensus.DefiningOption{{Option: "acks", Label: "acks"}, {Option: "min.insync.replicas", Label: "min.insync.replicas"}},
-	ErrorNames: []consensus.ErrorName{
+	DefiningOptions: []spec.DefiningOption{{Option: "acks", Label: "acks"}, {Option: "min.insync.replicas", Label: "min.insync.replicas"}},
+	ErrorNames: []spec.ErrorName{
 		{Status: consensus.StatusNotLeader, Name: errorNames[errNotLeader]},
 		{Status: consensus.StatusTooFewReplicas, Name: "NOT_ENOUGH_REPLICAS"},
 	},
@@ -42,7 +43,7 @@ var protocol = consensus.Protocol{
 	Roles:      roleTable[:],
 	Timers:     timerTable[:],
 	Options:    optionTable[:],
-	Lies:       []consensus.LieInfo{consensus.SilentInfo, consensus.InventInfo},
+	Lies:       []spec.LieInfo{spec.SilentInfo, spec.InventInfo},
 	Pseudocode: pseudocode,
 	Glossary:   words,
 	Headlines:  headlines,
@@ -72,11 +73,11 @@ const (
 	shutdownTimeout = 300 * consensus.Second / speedup       // how long a stopping broker waits for the controller
 )
 
-var optionTable = [...]consensus.OptionInfo{
+var optionTable = [...]spec.OptionInfo{
 	optAcks: {
 		Name: "acks", Label: "acks", Default: consensus.NodesMax, Min: 1, Max: consensus.NodesMax, OnlyChoices: true,
-		Choices:     []consensus.Choice{{Name: "1", Value: 1}, {Name: "all", Value: consensus.NodesMax}},
-		Aliases:     []consensus.Choice{{Name: "-1", Value: consensus.NodesMax}},
+		Choices:     []spec.Choice{{Name: "1", Value: 1}, {Name: "all", Value: consensus.NodesMax}},
+		Aliases:     []spec.Choice{{Name: "-1", Value: consensus.NodesMax}},
 		Description: "With 1, the leader acknowledges a record as soon as it has appended it. With all, it waits for every in-sync replica.",
 	},
 	optMinISR: {
@@ -111,7 +112,7 @@ var optionTable = [...]consensus.OptionInfo{
 		Name: "log.flush.interval.ms", Label: "log.flush.interval.ms", Unit: "ms", ImpliedUnit: "ms",
 		Default: 30_000 * ms / speedup, Min: ms, Max: 3_600_000 * ms,
 		Description: "A record stays in memory for up to this long. In Kafka, that also takes log.flush.scheduler.interval.ms. By default it leaves flushing to the operating system, and Linux waits about 30 seconds.",
-		Purpose:     consensus.PurposePersistence,
+		Purpose:     spec.PurposePersistence,
 	},
 	optRegistrationTimeout: {
 		Name: "initial.broker.registration.timeout.ms", Label: "initial.broker.registration.timeout.ms", Unit: "ms", ImpliedUnit: "ms",
@@ -129,7 +130,7 @@ type options struct {
 }
 
 func readOptions(values []int64, replicaCount int) options {
-	value := func(i int) int64 { return consensus.OptionValue(optionTable[:], values, i) }
+	value := func(i int) int64 { return spec.OptionValue(optionTable[:], values, i) }
 	return options{
 		acksAll:             value(optAcks) > 1,
 		uncleanElections:    value(optUncleanElections) == 1,
@@ -143,14 +144,14 @@ func readOptions(values []int64, replicaCount int) options {
 	}
 }
 
-var messageTable = []consensus.MessageInfo{
+var messageTable = []spec.MessageInfo{
 	{
 		Kind: kindFetch, Name: "Fetch", ReplyKind: kindFetchResponse, IsHeartbeat: true, Label: "fetch",
 		Description: "A follower asks for the records from an offset on, which confirms that it has all earlier ones.",
 	},
 	{
 		Kind: kindFetchResponse, Name: "Fetch response", IsHeartbeat: true,
-		Label: "nothing new", Refusal: "no", LabelWithValue: "copy {value}", Payload: consensus.PayloadEntries,
+		Label: "nothing new", Refusal: "no", LabelWithValue: "copy {value}", Payload: spec.PayloadEntries,
 		Description: "The leader returns records and its high watermark, or says where the logs diverge.",
 	},
 	{
@@ -175,7 +176,7 @@ var messageTable = []consensus.MessageInfo{
 	},
 }
 
-var roleTable = [...]consensus.RoleInfo{
+var roleTable = [...]spec.RoleInfo{
 	Starting: {
 		Name: "starting", Description: "Has not registered with the controller yet, so it neither leads nor fetches.",
 		WaitSentence: "{node} is waiting for the controller to register it.",
@@ -194,26 +195,26 @@ var roleTable = [...]consensus.RoleInfo{
 	},
 }
 
-var timerTable = [...]consensus.TimerInfo{
+var timerTable = [...]spec.TimerInfo{
 	sessionTimer: {
-		Name: "session timeout", DrawnAsArc: true, Effects: []consensus.TimerEffect{{Label: "fence a silent broker"}},
+		Name: "session timeout", DrawnAsArc: true, Effects: []spec.TimerEffect{{Label: "fence a silent broker"}},
 		Description: "When it expires, the controller fences the broker that has been silent the longest.",
 	},
 	heartbeatTimer: {
-		Name: "heartbeat", Effects: []consensus.TimerEffect{{Label: "register", Role: "starting"}, {Label: "send a heartbeat"}},
+		Name: "heartbeat", Effects: []spec.TimerEffect{{Label: "register", Role: "starting"}, {Label: "send a heartbeat"}},
 		Description: "When it expires, the broker sends the controller a heartbeat, and repeats any unanswered request.",
 	},
 	fetchTimer: {
-		Name: "fetch", Effects: []consensus.TimerEffect{{Label: "answer fetches", Role: "leader"}, {Label: "fetch again"}},
+		Name: "fetch", Effects: []spec.TimerEffect{{Label: "answer fetches", Role: "leader"}, {Label: "fetch again"}},
 		Description: "When it expires, the leader answers the fetches that it holds, and a follower repeats its fetch.",
 	},
 	lagTimer: {
-		Name: "replica lag", DrawnAsArc: true, Effects: []consensus.TimerEffect{{Label: "drop a slow follower"}},
+		Name: "replica lag", DrawnAsArc: true, Effects: []spec.TimerEffect{{Label: "drop a slow follower"}},
 		Description: "When it expires, the leader asks to remove all followers that have been behind for too long from the ISR.",
 	},
 	flushTimer: {
-		Name: "flush", IsChore: true, Effects: []consensus.TimerEffect{{Label: "flush to disk"}},
+		Name: "flush", IsChore: true, Effects: []spec.TimerEffect{{Label: "flush to disk"}},
 		Description: "When it expires, the broker writes its log and high watermark to disk.",
 	},
-	deadlineTimer: consensus.DeadlineTimer,
+	deadlineTimer: spec.DeadlineTimer,
 }

@@ -17,6 +17,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/tier"
 )
 
@@ -213,7 +214,7 @@ func TestAnAllowedLossExplainsLaterResponses(t *testing.T) {
 	for _, fault := range []string{"at 1s wipe n2", "at 1s crash n2; at 1s restart n2"} {
 		w, events := playScript(t, topicScript(t, "nodes 2; clients 1; pace 30/s; for 3s; "+fault))
 		anomalies := linearizability.CheckTrace(events, w.Protocol(), w.MachineType(), w.Text, w.Setup()).Anomalies
-		if !slices.ContainsFunc(anomalies, func(a linearizability.Anomaly) bool { return a.Kind == consensus.LostWrite }) ||
+		if !slices.ContainsFunc(anomalies, func(a linearizability.Anomaly) bool { return a.Kind == spec.LostWrite }) ||
 			slices.ContainsFunc(anomalies, func(a linearizability.Anomaly) bool { return !a.IsAllowed }) {
 			t.Errorf("%s: %+v", fault, anomalies)
 		}

@@ -1,6 +1,9 @@
 package kafka
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // The rules, as positions in ruleTable. Add new ones at the end.
 const (
@@ -119,7 +122,7 @@ const (
 	kip966         = "Apache Kafka, KIP-966"
 )
 
-var ruleTable = [...]consensus.Rule{
+var ruleTable = [...]spec.Rule{
 	ruleRestart: {
 		ID: "kafka.restart", Title: "What survives a restart", Source: kip966,
 		Description: "After a power failure, a broker has only what it had flushed. A killed one keeps its whole log, but the controller cannot tell the two apart: both shutdowns are unclean.",
@@ -326,7 +329,7 @@ var ruleTable = [...]consensus.Rule{
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
 		Labels:      []string{"invalid message"},
 	},
-	ruleTimeThroughLog: consensus.TimeRule("kafka.time-through-log"),
+	ruleTimeThroughLog: spec.TimeRule("kafka.time-through-log"),
 	ruleShutdown: {
 		ID: "kafka.shutdown", Title: "Controlled shutdown", Source: kip631,
 		Description: "A stopping broker first has the controller replace it as leader and remove it from the ISR. Then it flushes its log and records a clean shutdown.",

@@ -7,6 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/record"
+	"parley/consensus/spec"
 )
 
 // The records of a disk; see package record.
@@ -19,7 +20,7 @@ const (
 )
 
 // encodeDisk implements Algorithm.EncodeDisk. It fails for a vote or a no-op, because this design has neither.
-func encodeDisk(d consensus.Disk) ([]byte, error) {
+func encodeDisk(d spec.Disk) ([]byte, error) {
 	if d.Vote != consensus.None {
 		return nil, errors.New("this design stores no votes")
 	}
@@ -89,6 +90,6 @@ func (n *Node) noteRestoredState(out *consensus.Effects) {
 // rewriteDisk replaces the contents of the disk with the node's current state.
 func (n *Node) rewriteDisk(out *consensus.Effects) {
 	out.Replace = true
-	rewritten, _ := encodeDisk(consensus.Disk{Term: n.term, Log: n.log}) // replayRecord has checked the entries
+	rewritten, _ := encodeDisk(spec.Disk{Term: n.term, Log: n.log}) // replayRecord has checked the entries
 	out.Write = append(out.Write, rewritten...)
 }

@@ -8,6 +8,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/consensus/systems/primarybackup"
 	"parley/internal/tier"
 )
@@ -24,7 +25,7 @@ const (
 )
 
 // run returns the invariants that break in a random run of three nodes.
-func run(t *testing.T, seed uint64, faults fault, options map[string]int64, off ...string) (broken []consensus.InvariantKind) {
+func run(t *testing.T, seed uint64, faults fault, options map[string]int64, off ...string) (broken []spec.InvariantKind) {
 	t.Helper()
 	r, p := consensus.Rand(seed), primarybackup.Algorithm().Protocol
 	s := scenario.Defaults()
@@ -82,17 +83,17 @@ func run(t *testing.T, seed uint64, faults fault, options map[string]int64, off 
 // losses are what the design does not guarantee, with the options that prevent it.
 var losses = []struct {
 	name            string
-	invariant       consensus.InvariantKind
+	invariant       spec.InvariantKind
 	faults          fault
 	options, repair map[string]int64
 }{
-	{"a crash of the primary loses an acknowledged write", consensus.Durability, crashes,
+	{"a crash of the primary loses an acknowledged write", spec.Durability, crashes,
 		nil, map[string]int64{"copies": 3}},
-	{"a partition makes two primaries", consensus.OnePrimary, crashes | partitions,
+	{"a partition makes two primaries", spec.OnePrimary, crashes | partitions,
 		nil, map[string]int64{"votes": 2}},
-	{"a clock that is ahead deletes newer writes", consensus.NewestWins, partitions | clocks,
+	{"a clock that is ahead deletes newer writes", spec.NewestWins, partitions | clocks,
 		nil, map[string]int64{"count": 1}},
-	{"with majorities and numbers, a node without the write still takes over", consensus.Durability, crashes,
+	{"with majorities and numbers, a node without the write still takes over", spec.Durability, crashes,
 		map[string]int64{"copies": 2, "votes": 2, "count": 1}, map[string]int64{"copies": 3, "votes": 2, "count": 1}},
 }
 
@@ -124,10 +125,10 @@ func TestEachRequestIsCarriedOutAtMostOnce(t *testing.T) {
 	slow := map[string]int64{"copies": 2} // clients that wait for copies lose patience
 	without := 0
 	for seed := uint64(1); seed <= 40; seed++ {
-		if slices.Contains(run(t, seed, crashes|partitions|clocks, slow), consensus.AtMostOnce) {
+		if slices.Contains(run(t, seed, crashes|partitions|clocks, slow), spec.AtMostOnce) {
 			t.Errorf("seed %d: a request is carried out twice", seed)
 		}
-		if slices.Contains(run(t, seed, crashes|partitions|clocks, slow, "primary-backup.once"), consensus.AtMostOnce) {
+		if slices.Contains(run(t, seed, crashes|partitions|clocks, slow, "primary-backup.once"), spec.AtMostOnce) {
 			without++
 		}
 	}
@@ -165,7 +166,7 @@ func TestAPrimaryCountsADeletedCopy(t *testing.T) {
 		c.deliver(1, 2, 3)
 		isLost := wasAcknowledged && !slices.ContainsFunc(c.nodes[1:], func(n consensus.Engine) bool { return len(n.Inspect().Entries) > 0 })
 		inForce := primarybackup.Algorithm().Protocol.RelaxationsInForce(3, func(i int) int64 { return c.settings.Options[i] })
-		isPermitted := slices.ContainsFunc(inForce, func(r consensus.Relaxation) bool { return r.Permits&consensus.LostWrite != 0 })
+		isPermitted := slices.ContainsFunc(inForce, func(r spec.Relaxation) bool { return r.Permits&spec.LostWrite != 0 })
 		if isLost != isPermitted {
 			t.Errorf("%v: lost = %v, permitted = %v", options, isLost, isPermitted)
 		}

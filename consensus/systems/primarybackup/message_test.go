@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/machine/kv"
 	"parley/consensus/record"
+	"parley/consensus/spec"
 )
 
 const viewOfN2 consensus.Term = termBase + 2
@@ -135,12 +136,12 @@ func TestCloneHasIndependentLog(t *testing.T) {
 func TestAByzantineNodeTurnsOnlyItsRefusalsIntoVotes(t *testing.T) {
 	no := consensus.Message{Kind: KindAskReply, Flags: consensus.FlagReply | consensus.FlagNo, Data: new(messageBody).appendTo(nil)}
 	yes, ok := invertReply(no)
-	if !ok || yes.Flags != consensus.FlagReply|consensus.FlagYes || !reflect.DeepEqual(falsifyMessage(consensus.VoteAll, no), []consensus.Message{yes}) {
-		t.Errorf("the opposite is %+v, and the lie is %+v", yes, falsifyMessage(consensus.VoteAll, no))
+	if !ok || yes.Flags != consensus.FlagReply|consensus.FlagYes || !reflect.DeepEqual(falsifyMessage(spec.VoteAll, no), []consensus.Message{yes}) {
+		t.Errorf("the opposite is %+v, and the lie is %+v", yes, falsifyMessage(spec.VoteAll, no))
 	}
 	gap := no
 	gap.Kind = KindReplicateReply
-	if told := slices.Concat(falsifyMessage(consensus.VoteAll, yes), falsifyMessage(consensus.VoteAll, gap), falsifyMessage(consensus.ClaimTerm, no), falsifyMessage(consensus.TwoFaced, copyOf().Message)); len(told) > 0 {
+	if told := slices.Concat(falsifyMessage(spec.VoteAll, yes), falsifyMessage(spec.VoteAll, gap), falsifyMessage(spec.ClaimTerm, no), falsifyMessage(spec.TwoFaced, copyOf().Message)); len(told) > 0 {
 		t.Errorf("needless lies: %+v", told)
 	}
 }

@@ -1,25 +1,28 @@
 package primarybackup
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // Algorithm returns the algorithm of this package, for the catalog.
-func Algorithm() consensus.Algorithm {
-	return consensus.Algorithm{
+func Algorithm() spec.Algorithm {
+	return spec.Algorithm{
 		Protocol: &protocol, New: New, Describe: Describe,
 		InvertReply: invertReply, ApplyLie: falsifyMessage, EncodeDisk: encodeDisk,
 	}
 }
 
-var protocol = consensus.Protocol{
+var protocol = spec.Protocol{
 	Name: "primary-backup", Title: "Primary-backup", Epoch: 1,
-	TermWord: "view", IndexWord: "index", LeaderWord: "primary", TermFormat: consensus.TermBallot, ComparesClocks: true,
-	Quorum: consensus.QuorumInfo{ElectionOption: "votes", DecisionOption: "copies"},
+	TermWord: "view", IndexWord: "index", LeaderWord: "primary", TermFormat: spec.TermBallot, ComparesClocks: true,
+	Quorum: spec.QuorumInfo{ElectionOption: "votes", DecisionOption: "copies"},
 
-	DefiningOptions: []consensus.DefiningOption{{Option: "copies", Label: "Copies"}, {Option: "votes", Label: "Votes"}},
+	DefiningOptions: []spec.DefiningOption{{Option: "copies", Label: "Copies"}, {Option: "votes", Label: "Votes"}},
 	// Whoever votes, a write with a single copy is lost if its primary is replaced before passing it on.
-	Mitigations: []consensus.Mitigation{{Option: "votes", While: "copies", Value: 1}},
+	Mitigations: []spec.Mitigation{{Option: "votes", While: "copies", Value: 1}},
 
-	Liveness: consensus.LivenessInfo{
+	Liveness: spec.LivenessInfo{
 		ElectionTimeoutMin: "failover-timeout", Heartbeat: "heartbeat",
 	},
 	Rules:      ruleTable[:],
@@ -33,13 +36,13 @@ var protocol = consensus.Protocol{
 	Glossary:   conceptWords,
 	Headlines:  headlines,
 
-	Relaxations: []consensus.Relaxation{
-		{Permits: consensus.SessionOrder | consensus.StaleRead | consensus.NotLinearizable}, // a replaced primary still serves clients
-		{Permits: consensus.LostWrite, When: consensus.PartialWrites, Lasting: true},
+	Relaxations: []spec.Relaxation{
+		{Permits: spec.SessionOrder | spec.StaleRead | spec.NotLinearizable}, // a replaced primary still serves clients
+		{Permits: spec.LostWrite, When: spec.PartialWrites, Lasting: true},
 		// If a node can return to an earlier view, a primary may count a copy that another primary has since deleted.
 		// Views from a clock can go backward, and a candidate follows a primary of any view.
-		{Permits: consensus.LostWrite, When: consensus.OptionOff, Option: "count", Lasting: true},
-		{Permits: consensus.LostWrite, When: consensus.Elections, Lasting: true},
+		{Permits: spec.LostWrite, When: spec.OptionOff, Option: "count", Lasting: true},
+		{Permits: spec.LostWrite, When: spec.Elections, Lasting: true},
 	},
 }
 
@@ -56,7 +59,7 @@ const (
 // ms is a millisecond as the value of an option.
 const ms = int64(consensus.Millisecond)
 
-var optionTable = [optEnd]consensus.OptionInfo{
+var optionTable = [optEnd]spec.OptionInfo{
 	optCopies: {
 		Name: "copies", Label: "Copies before responding", Default: 1, Min: 1, Max: consensus.NodesMax,
 		Description: "This many nodes must have a write before it is acknowledged. 1: only the primary. 2: one backup too, so a crash loses nothing if that backup takes over. All nodes: a crash loses nothing, but one dead node blocks all writes.",
@@ -89,7 +92,7 @@ type options struct {
 }
 
 func readOptions(values []int64, nodeCount int) options {
-	value := func(i int) int64 { return consensus.OptionValue(optionTable[:], values, i) }
+	value := func(i int) int64 { return spec.OptionValue(optionTable[:], values, i) }
 	return options{
 		writeQuorum:       min(int(value(optCopies)), nodeCount),
 		votesNeeded:       min(int(value(optVotes)), nodeCount),
@@ -101,40 +104,40 @@ func readOptions(values []int64, nodeCount int) options {
 
 // invariantTable lists the properties that users expect of such a system. The design guarantees only the last one.
 // A violation of the others is not a bug, and their Violation text explains what would prevent it.
-var invariantTable = []consensus.Invariant{
+var invariantTable = []spec.Invariant{
 	{
-		ID: durability, Kind: consensus.Durability,
+		ID: durability, Kind: spec.Durability,
 		Name: "Durability", Source: "what a client expects of “done”",
 		Description:   "An acknowledged write is never lost. This design does not guarantee it.",
 		Violation:     "{node} has lost the last copy of {b:node}'s acknowledged request {c} (writes lost: {a}). The design allows this loss. It cannot happen if every node must have a write before it is acknowledged, keeps it across restarts, and never returns to an earlier view.",
 		NotGuaranteed: true,
 	},
 	{
-		ID: onePrimary, Kind: consensus.OnePrimary,
+		ID: onePrimary, Kind: spec.OnePrimary,
 		Name: "One primary", Source: "Fischer, Lynch and Paterson, 1985: silence does not prove a crash",
 		Description:   "At most one node is the primary at any time. This design does not guarantee it.",
 		Violation:     "{node} took over while {peer} was still the primary. If two primaries serve clients, the writes of one are deleted later. The design allows this. It cannot happen if a majority must agree to each new view.",
 		NotGuaranteed: true,
 	},
 	{
-		ID: newestWins, Kind: consensus.NewestWins,
+		ID: newestWins, Kind: spec.NewestWins,
 		Name: "Newest wins", Source: "what people expect of “last write wins”",
 		Description:   "A new primary never yields to the one that it replaced. This design does not guarantee it.",
 		Violation:     "{node} had replaced {peer} but yielded to it, because {peer}'s view looked more recent, for example because its clock was ahead. That deletes the newer writes. The design allows this. Numbering the views prevents it, unless a node loses its view number.",
 		NotGuaranteed: true,
 	},
 	{
-		ID: atMostOnce, Kind: consensus.AtMostOnce,
+		ID: atMostOnce, Kind: spec.AtMostOnce,
 		Name: "At most once", Source: "Birrell and Nelson, Implementing Remote Procedure Calls, 1984",
 		Description: "No node executes the same request twice, even if a client retries it.",
 		Violation:   "{node} executes {peer}'s request {b} at index {a}, although it has already done so.",
 	},
 }
 
-var messageTable = []consensus.MessageInfo{
+var messageTable = []spec.MessageInfo{
 	{
 		Kind: KindReplicate, Name: "copy", ReplyKind: KindReplicateReply,
-		IsHeartbeat: true, Label: "heartbeat", LabelWithValue: "copy {value}", Payload: consensus.PayloadEntries,
+		IsHeartbeat: true, Label: "heartbeat", LabelWithValue: "copy {value}", Payload: spec.PayloadEntries,
 		Description: "A primary sends log entries. With no entries, this is a heartbeat.",
 	},
 	{
@@ -154,7 +157,7 @@ var messageTable = []consensus.MessageInfo{
 	},
 }
 
-var roleTable = [...]consensus.RoleInfo{
+var roleTable = [...]spec.RoleInfo{
 	Backup: {
 		Name: "backup", Description: "Replicates the primary's log, and takes over if the primary goes silent.",
 		WaitSentence: "{node} will not take over for another {left}.",
@@ -169,14 +172,14 @@ var roleTable = [...]consensus.RoleInfo{
 	},
 }
 
-var timerTable = [...]consensus.TimerInfo{
+var timerTable = [...]spec.TimerInfo{
 	ViewChangeTimer: {
-		Name: "failover timeout", DrawnAsArc: true, Effects: []consensus.TimerEffect{{Label: "try to take over"}},
+		Name: "failover timeout", DrawnAsArc: true, Effects: []spec.TimerEffect{{Label: "try to take over"}},
 		Description: "When it expires, the backup takes over, or asks whether it may. Each message from the primary resets it.",
 	},
 	HeartbeatTimer: {
-		Name: "heartbeat", Effects: []consensus.TimerEffect{{Label: "send heartbeats"}},
+		Name: "heartbeat", Effects: []spec.TimerEffect{{Label: "send heartbeats"}},
 		Description: "When it expires, the primary sends heartbeats to all backups.",
 	},
-	DeadlineTimer: consensus.DeadlineTimer,
+	DeadlineTimer: spec.DeadlineTimer,
 }

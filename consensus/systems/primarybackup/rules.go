@@ -1,6 +1,9 @@
 package primarybackup
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // The rules, as positions in ruleTable, counted from 1. Add new rules at the end.
 const (
@@ -82,7 +85,7 @@ const (
 	atMostOnce = "primary-backup.at-most-once"
 )
 
-var ruleTable = [ruleEnd - 1]consensus.Rule{
+var ruleTable = [ruleEnd - 1]spec.Rule{
 	ruleRestart - 1: {
 		ID: "primary-backup.restart", Title: "Restart as a backup", Source: "common practice",
 		Description: "A node restarts as a backup with the log from its disk. It remembers which view it was in.",
@@ -198,7 +201,7 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Sentences:   []string{"{node} is busy and rejects {peer}'s request {a}."},
 		Labels:      []string{"too many requests"},
 	},
-	ruleTimeThroughLog - 1: consensus.TimeRule("primary-backup.time-through-log"),
+	ruleTimeThroughLog - 1: spec.TimeRule("primary-backup.time-through-log"),
 	ruleIgnore - 1: {
 		ID: "primary-backup.ignore", Title: "Ignore invalid and late messages", Source: "common practice",
 		Description: "A node ignores invalid messages and late replies.",
@@ -206,6 +209,6 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 			ignoredInvalid: "{node} ignores an invalid message from {peer}.",
 			ignoredLate:    "{node} ignores a late reply from {peer}: its own role or view has changed, or its clock was set back.",
 		}, QuietOutcomes: 1 << ignoredLate,
-		Labels: []string{ignoredInvalid: "invalid message", ignoredLate: consensus.LabelLate},
+		Labels: []string{ignoredInvalid: "invalid message", ignoredLate: spec.LabelLate},
 	},
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/consensus/systems/primarybackup"
 	"parley/internal/phrase"
 )
@@ -121,13 +122,13 @@ func TestEachLieChangesOnlyItsOwnPartOfACopy(t *testing.T) {
 	c := ledByN1(t, nil)
 	c.write(1, 1, 1)
 	honest, lie := c.inFlight[0], primarybackup.Algorithm().ApplyLie
-	if got := lie(consensus.VoteAll, honest); got != nil {
+	if got := lie(spec.VoteAll, honest); got != nil {
 		t.Errorf("a node that says yes to everybody sends %v", got)
 	}
-	if got := lie(consensus.ClaimTerm, honest)[0]; got.Term <= honest.Term || !slices.Equal(got.Data, honest.Data) {
+	if got := lie(spec.ClaimTerm, honest)[0]; got.Term <= honest.Term || !slices.Equal(got.Data, honest.Data) {
 		t.Errorf("a node that claims a later takeover sends %v instead of %v", got, honest)
 	}
-	c.inFlight = lie(consensus.TwoFaced, honest)
+	c.inFlight = lie(spec.TwoFaced, honest)
 	c.deliver(1, 2)
 	if got := string(c.nodes[2].Inspect().Entries[0].Command); got != "transfer alice bob red" {
 		t.Errorf("the backup of a two-faced primary has %q", got)

@@ -1,11 +1,14 @@
 package primarybackup
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // A Term is the name of a view: number*termBase + the ID of the node. The number is a time or a counter.
 
 const (
-	termBase      = consensus.BallotsPerRound
+	termBase      = spec.BallotsPerRound
 	viewNumberMax = 1<<25 - 1 // the highest number that fits into a Term
 	// viewClockUnit is the unit of the wall clock in the name of a view.
 	viewClockUnit = 100 * consensus.Millisecond

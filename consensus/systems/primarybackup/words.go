@@ -1,8 +1,8 @@
 package primarybackup
 
-import "parley/consensus"
+import "parley/consensus/spec"
 
-var pseudocode = []consensus.CodeLine{
+var pseudocode = []spec.CodeLine{
 	{Block: "State", Text: "on disk: log[], since (the view that I am in)", Rules: []string{"primary-backup.restart"}},
 
 	{Block: "Primary", Text: "write from a client: append it to my log, send it to all backups", Rules: []string{"primary-backup.write", "primary-backup.once", "primary-backup.busy"}},
@@ -24,30 +24,30 @@ var pseudocode = []consensus.CodeLine{
 
 // conceptWords are this design's names for the concepts of consensus. An empty Name means that the design lacks the
 // concept, and the Description then explains the consequence.
-var conceptWords = []consensus.Word{
-	{Concept: consensus.ConceptTerm, Name: "view (a timestamp)", Description: "The wall-clock time at which a primary took over. If the clock is wrong, the older primary can win."},
-	{Concept: consensus.ConceptOwner, Description: "Nothing prevents two primaries at the same time."},
-	{Concept: consensus.ConceptLeader, Name: "primary", Description: "Any node that believes it is the primary."},
-	{Concept: consensus.ConceptCandidate, Name: "candidate", Description: "Only if other nodes have to agree to a new view."},
-	{Concept: consensus.ConceptFollower, Name: "backup", Description: "Replicates the log of whichever primary it hears from."},
-	{Concept: consensus.ConceptDetector, Name: "failover timeout", Description: "A false suspicion creates a second primary."},
-	{Concept: consensus.ConceptDuel, Name: "split brain", Description: "Two primaries serve clients. It ends when they meet, and the writes of one are deleted."},
-	{Concept: consensus.ConceptPropose, Name: "copy", Description: "Carries entries of the primary's log."},
-	{Concept: consensus.ConceptAccept, Name: "copy reply", Description: "Acknowledges the log up to an index. By default, nobody waits for it."},
-	{Concept: consensus.ConceptHeartbeat, Name: "copy without entries", Description: "Shows that the primary is alive."},
-	{Concept: consensus.ConceptLog, Name: "log", Description: "The writes in the primary's order."},
-	{Concept: consensus.ConceptIndex, Name: "index", Description: "A position in the log."},
-	{Concept: consensus.ConceptValue, Name: "entry", Description: "A client's write."},
-	{Concept: consensus.ConceptDecided, Description: "No entry is ever safe from deletion."},
-	{Concept: consensus.ConceptBound, Description: "A new primary may be missing acknowledged writes, whichever options are on. Raft's voters reject a candidate whose log is behind, which requires terms in the log."},
-	{Concept: consensus.ConceptRepair, Name: "full copy", Description: "A backup deletes whatever its primary does not have."},
-	{Concept: consensus.ConceptExecute, Name: "apply", Description: "As soon as an entry arrives. If it is deleted later, the state is rebuilt without it."},
-	{Concept: consensus.ConceptQuorum, Description: "By default, a node asks nobody. Two options add quorums."},
-	{Concept: consensus.ConceptPersist, Name: "log", Description: "Written to disk before the node replies."},
-	{Concept: consensus.ConceptRoundTrips, Name: "none", Description: "The primary responds immediately. That speed is why people build systems this way."},
+var conceptWords = []spec.Word{
+	{Concept: spec.ConceptTerm, Name: "view (a timestamp)", Description: "The wall-clock time at which a primary took over. If the clock is wrong, the older primary can win."},
+	{Concept: spec.ConceptOwner, Description: "Nothing prevents two primaries at the same time."},
+	{Concept: spec.ConceptLeader, Name: "primary", Description: "Any node that believes it is the primary."},
+	{Concept: spec.ConceptCandidate, Name: "candidate", Description: "Only if other nodes have to agree to a new view."},
+	{Concept: spec.ConceptFollower, Name: "backup", Description: "Replicates the log of whichever primary it hears from."},
+	{Concept: spec.ConceptDetector, Name: "failover timeout", Description: "A false suspicion creates a second primary."},
+	{Concept: spec.ConceptDuel, Name: "split brain", Description: "Two primaries serve clients. It ends when they meet, and the writes of one are deleted."},
+	{Concept: spec.ConceptPropose, Name: "copy", Description: "Carries entries of the primary's log."},
+	{Concept: spec.ConceptAccept, Name: "copy reply", Description: "Acknowledges the log up to an index. By default, nobody waits for it."},
+	{Concept: spec.ConceptHeartbeat, Name: "copy without entries", Description: "Shows that the primary is alive."},
+	{Concept: spec.ConceptLog, Name: "log", Description: "The writes in the primary's order."},
+	{Concept: spec.ConceptIndex, Name: "index", Description: "A position in the log."},
+	{Concept: spec.ConceptValue, Name: "entry", Description: "A client's write."},
+	{Concept: spec.ConceptDecided, Description: "No entry is ever safe from deletion."},
+	{Concept: spec.ConceptBound, Description: "A new primary may be missing acknowledged writes, whichever options are on. Raft's voters reject a candidate whose log is behind, which requires terms in the log."},
+	{Concept: spec.ConceptRepair, Name: "full copy", Description: "A backup deletes whatever its primary does not have."},
+	{Concept: spec.ConceptExecute, Name: "apply", Description: "As soon as an entry arrives. If it is deleted later, the state is rebuilt without it."},
+	{Concept: spec.ConceptQuorum, Description: "By default, a node asks nobody. Two options add quorums."},
+	{Concept: spec.ConceptPersist, Name: "log", Description: "Written to disk before the node replies."},
+	{Concept: spec.ConceptRoundTrips, Name: "none", Description: "The primary responds immediately. That speed is why people build systems this way."},
 }
 
-var headlines = consensus.Headlines{
+var headlines = spec.Headlines{
 	Beginning:      "No primary yet: the first node to time out takes over.",
 	Leader:         "{node} is the primary.",
 	OneCandidate:   "No primary: {names} asks whether it may take over.",

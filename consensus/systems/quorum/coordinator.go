@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // operation is a coordinator's work on one request. Operations do not wait for each other, even on the same key.
@@ -22,7 +23,7 @@ type operation struct {
 }
 
 // timeMax is the largest time or counter that fits into a timestamp. As milliseconds, it is over nine hours.
-const timeMax = math.MaxUint32 / consensus.BallotsPerRound
+const timeMax = math.MaxUint32 / spec.BallotsPerRound
 
 func (n *node) handleRequest(q consensus.Request, now consensus.Time, out *consensus.Effects) {
 	if !q.Valid() || n.reject(q, out) {
@@ -59,7 +60,7 @@ func (n *node) handleRequest(q consensus.Request, now consensus.Time, out *conse
 	}
 	// A timestamp ahead of the clock would beat later writes through other nodes. A clock that was set back is not worth
 	// waiting for, because that could take hours.
-	isTaken := int64(now/consensus.Millisecond) == int64(n.lastIssued/consensus.BallotsPerRound)
+	isTaken := int64(now/consensus.Millisecond) == int64(n.lastIssued/spec.BallotsPerRound)
 	if isRead || n.option(optAskFirst) == 1 || !isTaken && len(n.queue) == 0 {
 		n.beginOperation(q, now, out)
 		return
@@ -83,7 +84,7 @@ func (n *node) dequeue(now consensus.Time, out *consensus.Effects) {
 
 // setQueueTimer waits for the next unused millisecond, but no longer than a millisecond.
 func (n *node) setQueueTimer(now consensus.Time, out *consensus.Effects) {
-	next := consensus.Time(n.lastIssued/consensus.BallotsPerRound+1) * consensus.Millisecond
+	next := consensus.Time(n.lastIssued/spec.BallotsPerRound+1) * consensus.Millisecond
 	out.SetTimer(queueTimer, min(max(next-now, 0), consensus.Millisecond))
 }
 
@@ -151,16 +152,16 @@ func (n *node) needed(phase uint8) int {
 	if phase == writing {
 		level = optWriteLevel
 	}
-	return consensus.LevelSize(n.option(level), n.nodes.Len())
+	return spec.LevelSize(n.option(level), n.nodes.Len())
 }
 
 // beginWrite gives a write an unused timestamp of at least the given time, and sends it to the replicas that are up.
 func (n *node) beginWrite(op *operation, time int64, rule consensus.RuleNumber, out *consensus.Effects) {
-	if time = max(time, int64(n.lastIssued/consensus.BallotsPerRound)+1); time > timeMax {
+	if time = max(time, int64(n.lastIssued/spec.BallotsPerRound)+1); time > timeMax {
 		op.phase = idle
 		return
 	}
-	n.lastIssued = consensus.Term(time)*consensus.BallotsPerRound + consensus.Term(n.id)
+	n.lastIssued = consensus.Term(time)*spec.BallotsPerRound + consensus.Term(n.id)
 	n.writeRecord(recordIssued, body{value: write{timestamp: n.lastIssued}}, out)
 	op.value = write{op.value.key, n.lastIssued, op.Request}
 	outcome := writeBegins
@@ -227,7 +228,7 @@ func (n *node) advance(op *operation, out *consensus.Effects) {
 	switch needed := n.needed(op.phase); {
 	case op.replied.Len() < needed:
 	case op.phase == asking:
-		n.beginWrite(op, int64(op.value.timestamp/consensus.BallotsPerRound)+1, ruleAskFirst, out)
+		n.beginWrite(op, int64(op.value.timestamp/spec.BallotsPerRound)+1, ruleAskFirst, out)
 	case op.phase == writing:
 		n.respond(op, ruleAcknowledge, 0, out)
 	case op.phase == repairing:

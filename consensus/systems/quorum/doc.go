@@ -1,7 +1,7 @@
 // Package quorum is leaderless replication with read and write quorums, as in Cassandra. It is not consensus: replicas
 // promise nothing and reject nothing, so a command cannot depend on the value that it replaces.
 //
-// Each key has a register of its own (see consensus.StoreRegisters), which keeps the write with the highest timestamp.
+// Each key has a register of its own (see spec.StoreRegisters), which keeps the write with the highest timestamp.
 // Every node is a replica of every key, and the coordinator of the requests that it receives. A write goes to all N
 // replicas and waits for W. A read returns the newest of R replies. A write that times out is not undone, so its outcome is
 // unknown, and clients send each write only once.

@@ -12,6 +12,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/tier"
 )
 
@@ -144,7 +145,7 @@ func TestABurstDoesNotOutrunTheClock(t *testing.T) {
 			if e.Kind == trace.Response {
 				responses = append(responses, w.Text(e.TextID()))
 			}
-			if e.Kind == trace.Send && consensus.Time(e.Term/consensus.BallotsPerRound)*consensus.Millisecond > e.T {
+			if e.Kind == trace.Send && consensus.Time(e.Term/spec.BallotsPerRound)*consensus.Millisecond > e.T {
 				t.Errorf("%v: a timestamp from the future: %s", c, trace.Print(&e, w.Protocol(), nil))
 			}
 		}

@@ -4,29 +4,30 @@ import (
 	"errors"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // Algorithm returns quorum replication, for the catalog.
-func Algorithm() consensus.Algorithm {
-	return consensus.Algorithm{
+func Algorithm() spec.Algorithm {
+	return spec.Algorithm{
 		Protocol: &protocol, New: newNode, Describe: describe,
-		ApplyLie: func(consensus.Lie, consensus.Message) []consensus.Message { return nil },
-		EncodeDisk: func(consensus.Disk) ([]byte, error) {
+		ApplyLie: func(spec.Lie, consensus.Message) []consensus.Message { return nil },
+		EncodeDisk: func(spec.Disk) ([]byte, error) {
 			return nil, errors.New("quorum replication has no log, and starts with empty disks: send requests to fill its registers")
 		},
 	}
 }
 
-var protocol = consensus.Protocol{
+var protocol = spec.Protocol{
 	Name: "quorum", Title: "Quorum replication", Epoch: 1,
-	TermWord: "timestamp", IndexWord: "key", LeaderWord: "coordinator", TermFormat: consensus.TermTimestamp, ComparesClocks: true,
-	Leadership: consensus.LeaderNone, Store: consensus.StoreRegisters, LacksSessions: true, ColoredByValue: true,
-	Quorum: consensus.QuorumInfo{ElectionOption: "read-level", DecisionOption: "write-level"},
+	TermWord: "timestamp", IndexWord: "key", LeaderWord: "coordinator", TermFormat: spec.TermTimestamp, ComparesClocks: true,
+	Leadership: spec.LeaderNone, Store: spec.StoreRegisters, LacksSessions: true, ColoredByValue: true,
+	Quorum: spec.QuorumInfo{ElectionOption: "read-level", DecisionOption: "write-level"},
 
-	DefiningOptions: []consensus.DefiningOption{{Option: "write-level", Label: "Write"}, {Option: "read-level", Label: "Read"}},
+	DefiningOptions: []spec.DefiningOption{{Option: "write-level", Label: "Write"}, {Option: "read-level", Label: "Read"}},
 
-	Liveness:   consensus.LivenessInfo{Retry: "retry"},
-	ErrorNames: []consensus.ErrorName{{Status: consensus.StatusUnavailable, Name: "Unavailable"}},
+	Liveness:   spec.LivenessInfo{Retry: "retry"},
+	ErrorNames: []spec.ErrorName{{Status: consensus.StatusUnavailable, Name: "Unavailable"}},
 	Rules:      ruleTable[:],
 	Invariants: invariantTable,
 	Messages:   messageTable,
@@ -34,22 +35,22 @@ var protocol = consensus.Protocol{
 	Timers:     timerTable,
 	Options:    optionTable[:],
 	Presets:    presets,
-	Lies:       []consensus.LieInfo{consensus.SilentInfo, consensus.InventInfo},
+	Lies:       []spec.LieInfo{spec.SilentInfo, spec.InventInfo},
 	Pseudocode: pseudocode,
 	Glossary:   conceptWords,
 	Headlines:  headlines,
 
-	Relaxations: []consensus.Relaxation{
+	Relaxations: []spec.Relaxation{
 		// In these two cases, a write can get a lower timestamp than one that finished before it.
-		{Permits: misordered | consensus.LostWrite, When: consensus.DisjointQuorums, Lasting: true},
-		{Permits: misordered | consensus.LostWrite, When: consensus.OptionOff, Option: "ask-first", Lasting: true},
+		{Permits: misordered | spec.LostWrite, When: spec.DisjointQuorums, Lasting: true},
+		{Permits: misordered | spec.LostWrite, When: spec.OptionOff, Option: "ask-first", Lasting: true},
 		// In these, a read can return a value that a later request does not find.
-		{Permits: misordered, When: consensus.DisjointReads, Lasting: true},
-		{Permits: misordered, When: consensus.OptionOff, Option: "read-repair", Lasting: true},
+		{Permits: misordered, When: spec.DisjointReads, Lasting: true},
+		{Permits: misordered, When: spec.OptionOff, Option: "read-repair", Lasting: true},
 	},
 }
 
-const misordered = consensus.SessionOrder | consensus.StaleRead | consensus.NotLinearizable
+const misordered = spec.SessionOrder | spec.StaleRead | spec.NotLinearizable
 
 // The options, as positions in Protocol.Options. Add new ones at the end.
 const (
@@ -69,32 +70,32 @@ const (
 // ms is a millisecond as the value of an option.
 const ms = int64(consensus.Millisecond)
 
-// levels are named as in Cassandra; see consensus.LevelSize.
-var levels = []consensus.Choice{{Name: "ONE", Value: 1}, {Name: "QUORUM", Value: consensus.LevelQuorum}, {Name: "ALL", Value: consensus.NodesMax}}
+// levels are named as in Cassandra; see spec.LevelSize.
+var levels = []spec.Choice{{Name: "ONE", Value: 1}, {Name: "QUORUM", Value: spec.LevelQuorum}, {Name: "ALL", Value: consensus.NodesMax}}
 
 // levelAliases are Cassandra's other levels, as they behave in a single datacenter.
-var levelAliases = []consensus.Choice{
+var levelAliases = []spec.Choice{
 	{Name: "TWO", Value: 2},
 	{Name: "THREE", Value: 3},
 	{Name: "LOCAL_ONE", Value: 1},
-	{Name: "LOCAL_QUORUM", Value: consensus.LevelQuorum},
-	{Name: "EACH_QUORUM", Value: consensus.LevelQuorum},
+	{Name: "LOCAL_QUORUM", Value: spec.LevelQuorum},
+	{Name: "EACH_QUORUM", Value: spec.LevelQuorum},
 }
 
-var optionTable = [...]consensus.OptionInfo{
+var optionTable = [...]spec.OptionInfo{
 	optReadLevel: {
 		Name: "read-level", Label: "Read level (R)", Choices: levels, Aliases: levelAliases,
-		Default: consensus.LevelQuorum, Max: consensus.NodesMax,
+		Default: spec.LevelQuorum, Max: consensus.NodesMax,
 		Description: "How many replicas a read waits for, including the coordinator. QUORUM is a majority.",
 	},
 	optWriteLevel: {
 		Name: "write-level", Label: "Write level (W)", Choices: levels, Aliases: levelAliases,
-		Default: consensus.LevelQuorum, Max: consensus.NodesMax,
+		Default: spec.LevelQuorum, Max: consensus.NodesMax,
 		Description: "How many replicas must acknowledge a write, including the coordinator. It is sent to all of them at every level.",
 	},
 	optReadRepair: {
 		Name: "read-repair", Label: "Blocking read repair", Unit: "on", Default: 1, Max: 1,
-		Aliases:     []consensus.Choice{{Name: "BLOCKING", Value: 1}, {Name: "NONE"}},
+		Aliases:     []spec.Choice{{Name: "BLOCKING", Value: 1}, {Name: "NONE"}},
 		Description: "If the replies differ, a read writes the newest value back before it responds. Without this, one read can see an unfinished write that a later read misses.",
 	},
 	optAskFirst: {
@@ -122,7 +123,7 @@ var optionTable = [...]consensus.OptionInfo{
 		Description: "The failure detector considers a node down after 18 intervals without news. Cassandra's interval is 1 second.",
 	},
 	optHintedHandoff: {
-		Name: "hinted-handoff", Label: "Hinted handoff", Unit: "on", Max: 1, Purpose: consensus.PurposePersistence,
+		Name: "hinted-handoff", Label: "Hinted handoff", Unit: "on", Max: 1, Purpose: spec.PurposePersistence,
 		Description: "A coordinator keeps the writes that a replica has missed, and delivers them later. Without this, only requests update a stale replica.",
 	},
 	optHintInterval: {
@@ -131,11 +132,11 @@ var optionTable = [...]consensus.OptionInfo{
 	},
 }
 
-var presets = []consensus.Preset{
+var presets = []spec.Preset{
 	{
 		Name: "cassandra", Title: "Cassandra at QUORUM",
 		Description: "Timestamps from clocks, read repair, tombstones, a failure detector and hints, ten times as fast as in Cassandra. There, the client picks a level for each request.",
-		Values: []consensus.PresetValue{
+		Values: []spec.PresetValue{
 			{Option: "read-repair", Value: 1, Source: "read_repair = 'BLOCKING'"},
 			{Option: "request-timeout", Value: 200 * ms, Source: "write_request_timeout: 2000ms"},
 			{Option: "tombstones", Value: 1, Source: tombstoneDocs},
@@ -146,27 +147,27 @@ var presets = []consensus.Preset{
 	{
 		Name: "abd", Title: "ABD",
 		Description: "Majorities, read repair, and timestamps from a quorum. Reads and writes are linearizable, whatever the clocks show. Unlike in the paper, a read skips the write-back if all its replies agree.",
-		Values:      []consensus.PresetValue{{Option: "ask-first", Value: 1, Source: manyWriters}},
+		Values:      []spec.PresetValue{{Option: "ask-first", Value: 1, Source: manyWriters}},
 	},
 }
 
 const linearizability = "quorum.linearizability"
 
-var invariantTable = []consensus.Invariant{{
-	ID: linearizability, Kind: consensus.Linearizability,
+var invariantTable = []spec.Invariant{{
+	ID: linearizability, Kind: spec.Linearizability,
 	Name: "Linearizability", Source: abd,
 	Description:   "To its clients, each key behaves like a single register. This holds only if R + W > N, R is at least a majority, reads repair, and writes ask for timestamps first.",
 	Violation:     "No ordering of the clients' requests explains their responses. {node} got the first response that does not fit.",
 	NotGuaranteed: true,
 }}
 
-var messageTable = []consensus.MessageInfo{
+var messageTable = []spec.MessageInfo{
 	{
 		Kind: kindRead, Name: "read", ReplyKind: kindValue, Label: "value?",
 		Description: "A coordinator asks a replica for a key's value.",
 	},
 	{
-		Kind: kindValue, Name: "read reply", Label: "no value", LabelWithValue: "has {value}", Payload: consensus.PayloadProposal,
+		Kind: kindValue, Name: "read reply", Label: "no value", LabelWithValue: "has {value}", Payload: spec.PayloadProposal,
 		Description: "A replica reports its value, with the timestamp.",
 	},
 	{
@@ -178,11 +179,11 @@ var messageTable = []consensus.MessageInfo{
 		Description: "A replica reports the timestamp of its value. Unlike an acceptor in Paxos, it promises nothing.",
 	},
 	{
-		Kind: kindWrite, Name: "write", ReplyKind: kindAck, Label: "write", LabelWithValue: "write {ballot} · {value}", Payload: consensus.PayloadProposal,
+		Kind: kindWrite, Name: "write", ReplyKind: kindAck, Label: "write", LabelWithValue: "write {ballot} · {value}", Payload: spec.PayloadProposal,
 		Description: "A coordinator sends a client's write, with a new timestamp.",
 	},
 	{
-		Kind: kindRepair, Name: "repair", ReplyKind: kindAck, Label: "repair", LabelWithValue: "repair {value}", Payload: consensus.PayloadProposal,
+		Kind: kindRepair, Name: "repair", ReplyKind: kindAck, Label: "repair", LabelWithValue: "repair {value}", Payload: spec.PayloadProposal,
 		Description: "A coordinator sends the newest value that a read has found, with its original timestamp.",
 	},
 	{
@@ -190,7 +191,7 @@ var messageTable = []consensus.MessageInfo{
 		Description: "A replica has this value, or one with a higher timestamp. It does not say which.",
 	},
 	{
-		Kind: kindHint, Name: "hint", ReplyKind: kindAck, Label: "hint", LabelWithValue: "hint {value}", Payload: consensus.PayloadProposal,
+		Kind: kindHint, Name: "hint", ReplyKind: kindAck, Label: "hint", LabelWithValue: "hint {value}", Payload: spec.PayloadProposal,
 		Description: "A coordinator delivers a write that the replica has missed, with its original timestamp.",
 	},
 	{
@@ -199,7 +200,7 @@ var messageTable = []consensus.MessageInfo{
 	},
 }
 
-var roleTable = [...]consensus.RoleInfo{
+var roleTable = [...]spec.RoleInfo{
 	idle: {Name: "replica", Description: "Not coordinating a request at the moment. It stores writes and answers reads."},
 	reading: {
 		Name: "reading", CollectsVotes: true, Description: "A coordinator that collects the replicas' values for a read.",
@@ -219,25 +220,25 @@ var roleTable = [...]consensus.RoleInfo{
 	},
 }
 
-var timerTable = []consensus.TimerInfo{
+var timerTable = []spec.TimerInfo{
 	retryTimer: {
-		Name: "retry", DrawnAsArc: true, Effects: []consensus.TimerEffect{{Label: "resend or give up"}},
+		Name: "retry", DrawnAsArc: true, Effects: []spec.TimerEffect{{Label: "resend or give up"}},
 		Description: "When it expires, a coordinator resends its requests to the replicas that have not replied.",
 	},
 	queueTimer: {
-		Name: "next millisecond", Effects: []consensus.TimerEffect{{Label: "start the next write"}},
+		Name: "next millisecond", Effects: []spec.TimerEffect{{Label: "start the next write"}},
 		Description: "When it expires, the oldest queued write gets its timestamp.",
 	},
 	gossipTimer: {
-		Name: "gossip", Effects: []consensus.TimerEffect{{Label: "send heartbeats"}},
+		Name: "gossip", Effects: []spec.TimerEffect{{Label: "send heartbeats"}},
 		Description: "When it expires, a node sends heartbeats, and checks who has been silent for too long.",
 	},
 	ackTimer: {
-		Name: "missing acks", IsChore: true, Effects: []consensus.TimerEffect{{Label: "store hints"}},
+		Name: "missing acks", IsChore: true, Effects: []spec.TimerEffect{{Label: "store hints"}},
 		Description: "When it expires, a coordinator stores hints for the replicas that have not acknowledged a write.",
 	},
 	hintTimer: {
-		Name: "hint delivery", IsChore: true, Effects: []consensus.TimerEffect{{Label: "send hints"}},
+		Name: "hint delivery", IsChore: true, Effects: []spec.TimerEffect{{Label: "send hints"}},
 		Description: "When it expires, a node sends its hints to the replicas that it considers up.",
 	},
 }

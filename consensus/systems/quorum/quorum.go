@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // node is a replica and a coordinator. Only Step changes its state.
@@ -47,7 +48,7 @@ type node struct {
 // timestamp is 0 if the key was never written.
 type write struct {
 	key               string
-	timestamp         consensus.Term // see consensus.TermTimestamp
+	timestamp         consensus.Term // see spec.TermTimestamp
 	consensus.Request                // its Command is never changed in place
 }
 
@@ -185,7 +186,7 @@ func (n *node) machineOf(w *write) consensus.Machine {
 	return m
 }
 
-func (n *node) option(i int) int64 { return consensus.OptionValue(optionTable[:], n.options, i) }
+func (n *node) option(i int) int64 { return spec.OptionValue(optionTable[:], n.options, i) }
 
 // Inspect returns the state that the page and the tests see.
 func (n *node) Inspect() consensus.State {

@@ -23,7 +23,7 @@ func newHost(askFirst int64) *host {
 }
 
 func (h *host) restart() {
-	machine := kv.Type().For(&protocol)
+	machine := protocol.MachineFor(kv.Type())
 	h.engine = newNode(consensus.Config{
 		ID: 1, Nodes: consensus.FirstNodes(3), Settings: consensus.Settings{Options: h.options}, Machine: machine.New(), Info: machine.Info,
 	})

@@ -1,6 +1,9 @@
 package quorum
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // The rules, as positions in Protocol.Rules, counted from 1. Traces name rules by this number: add new ones at the end.
 const (
@@ -56,7 +59,7 @@ const (
 	ownChoice     = "specific to Parley"
 )
 
-var ruleTable = [...]consensus.Rule{
+var ruleTable = [...]spec.Rule{
 	rulePersist - 1: {
 		ID: "quorum.persist", Title: "Registers survive a crash", Source: ownChoice,
 		Description: "A replica writes a value to disk before it acknowledges it. A coordinator stores its last timestamp, so that it never uses one twice.",

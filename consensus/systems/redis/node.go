@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/record"
+	"parley/consensus/spec"
 )
 
 const (
@@ -97,7 +98,7 @@ func newNode(c consensus.Config) consensus.Engine {
 
 func (n *node) configure(s consensus.Settings) {
 	for i := range n.options {
-		n.options[i] = consensus.OptionValue(optionTable[:], s.Options, i)
+		n.options[i] = spec.OptionValue(optionTable[:], s.Options, i)
 	}
 }
 

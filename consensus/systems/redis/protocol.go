@@ -4,38 +4,39 @@ import (
 	"errors"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // Algorithm returns the description of Redis with Sentinel and the functions that a host needs to run it.
-func Algorithm() consensus.Algorithm {
-	return consensus.Algorithm{
+func Algorithm() spec.Algorithm {
+	return spec.Algorithm{
 		Protocol: &protocol, New: newNode, Describe: describe,
-		ApplyLie: func(consensus.Lie, consensus.Message) []consensus.Message { return nil },
-		EncodeDisk: func(consensus.Disk) ([]byte, error) {
+		ApplyLie: func(spec.Lie, consensus.Message) []consensus.Message { return nil },
+		EncodeDisk: func(spec.Disk) ([]byte, error) {
 			return nil, errors.New("a Redis server starts with an empty disk: send it writes instead")
 		},
 	}
 }
 
-var protocol = consensus.Protocol{
+var protocol = spec.Protocol{
 	Name: "redis", Title: "Redis", Epoch: 1,
 	TermWord: "epoch", IndexWord: "offset", LeaderWord: "primary",
-	Leadership: consensus.LeaderAppointed, VolatileLog: true, CommitsLocally: true, LacksSessions: true,
+	Leadership: spec.LeaderAppointed, VolatileLog: true, CommitsLocally: true, LacksSessions: true,
 	StopLimit: 2 * shutdownTimeout,
-	Tiers: []consensus.Tier{
-		{Name: "Sentinel", Plural: "Sentinels", Size: sentinelCount, Duties: consensus.Elects},
-		{Name: "server", Plural: "servers", Size: 3, Duties: consensus.Stores | consensus.Serves | consensus.Leads | consensus.Acknowledges},
+	Tiers: []spec.Tier{
+		{Name: "Sentinel", Plural: "Sentinels", Size: sentinelCount, Duties: spec.Elects},
+		{Name: "server", Plural: "servers", Size: 3, Duties: spec.Stores | spec.Serves | spec.Leads | spec.Acknowledges},
 	},
-	Quorum: consensus.QuorumInfo{ElectionOption: "quorum", MinReplicasOption: "min-replicas-to-write", WaitOption: "wait"},
-	Liveness: consensus.LivenessInfo{
+	Quorum: spec.QuorumInfo{ElectionOption: "quorum", MinReplicasOption: "min-replicas-to-write", WaitOption: "wait"},
+	Liveness: spec.LivenessInfo{
 		ElectionTimeoutMin: "down-after-milliseconds", FailoverTimeout: "failover-timeout", WaitTimeout: "wait-timeout", ReplicaLag: "min-replicas-max-lag",
 	},
-	DefiningOptions: []consensus.DefiningOption{{Option: "wait", Label: "WAIT"}, {Option: "min-replicas-to-write", Label: "min-replicas"}},
-	Mitigations: []consensus.Mitigation{
+	DefiningOptions: []spec.DefiningOption{{Option: "wait", Label: "WAIT"}, {Option: "min-replicas-to-write", Label: "min-replicas"}},
+	Mitigations: []spec.Mitigation{
 		{Option: "min-replicas-to-write"}, // A primary that is cut off accepts writes until min-replicas-max-lag has passed.
 		{Option: "appendonly", While: "appendfsync", Value: fsyncEverySecond},
 	},
-	ErrorNames: []consensus.ErrorName{
+	ErrorNames: []spec.ErrorName{
 		{Status: consensus.StatusNotLeader, Name: "READONLY"}, {Status: consensus.StatusTooFewReplicas, Name: "NOREPLICAS"},
 	},
 	Rules:      ruleTable[1:],
@@ -44,44 +45,44 @@ var protocol = consensus.Protocol{
 	Roles:      roleTable[:],
 	Timers:     timerTable[:],
 	Options:    optionTable[:],
-	Lies:       []consensus.LieInfo{consensus.SilentInfo, consensus.InventInfo},
+	Lies:       []spec.LieInfo{spec.SilentInfo, spec.InventInfo},
 	Pseudocode: pseudocode,
 	Glossary:   words,
 	Headlines:  headlines,
 
 	LocalReadRule: "redis.read",
 	// Whatever the settings, Redis guarantees only that it invents no values.
-	Relaxations: []consensus.Relaxation{{Permits: consensus.LostWrite | consensus.SessionOrder | consensus.StaleRead | consensus.NotLinearizable}},
+	Relaxations: []spec.Relaxation{{Permits: spec.LostWrite | spec.SessionOrder | spec.StaleRead | spec.NotLinearizable}},
 }
 
-var invariants = []consensus.Invariant{
+var invariants = []spec.Invariant{
 	{
-		ID: "redis.no-loss", Kind: consensus.Durability, Name: "Durability", Source: "what a client expects of “done”", NotGuaranteed: true,
+		ID: "redis.no-loss", Kind: spec.Durability, Name: "Durability", Source: "what a client expects of “done”", NotGuaranteed: true,
 		Description: "An acknowledged write is never lost. No setting of Redis guarantees this.",
 		Violation:   "{node} has lost the last copy of {b:node}'s acknowledged request {c} (writes lost: {a}). The design allows this: Sentinels vote on who leads, but nobody votes on the data.",
 	},
 	{
-		ID: "redis.election-safety", Kind: consensus.ElectionSafety, Name: "Election Safety", Source: sentinelCode,
+		ID: "redis.election-safety", Kind: spec.ElectionSafety, Name: "Election Safety", Source: sentinelCode,
 		Description: "At most one Sentinel wins each epoch, as long as none loses its disk.",
 		Violation:   "{node} and {peer} have both won epoch {term}.",
 	},
 	{
-		ID: "redis.one-configuration", Kind: consensus.OneAppointment, Name: "One primary per config epoch", Source: sentinelCode,
+		ID: "redis.one-configuration", Kind: spec.OneAppointment, Name: "One primary per config epoch", Source: sentinelCode,
 		Description: "Sentinels with the same config epoch name the same primary.",
 		Violation:   "{node} names {a:node} as the primary of config epoch {term}, which belongs to {peer}.",
 	},
 	{
-		ID: "redis.epochs", Kind: consensus.TermMonotonicity, Name: "Epochs never decrease", Source: sentinelCode,
+		ID: "redis.epochs", Kind: spec.TermMonotonicity, Name: "Epochs never decrease", Source: sentinelCode,
 		Description: "A Sentinel's current epoch and config epoch never decrease, even across a restart.",
 		Violation:   "{node} has gone back from epoch {a} to {term}.",
 	},
 	{
-		ID: "redis.same-history", Kind: consensus.LogMatching, Name: "Same ID, same data", Source: replicationCode,
+		ID: "redis.same-history", Kind: spec.LogMatching, Name: "Same ID, same data", Source: replicationCode,
 		Description: "A replication ID and an offset identify exactly one dataset.",
 		Violation:   "{node} and {peer} have the same replication ID, but different data at offset {a}.",
 	},
 	{
-		ID: "redis.at-most-once", Kind: consensus.AtMostOnce, Name: "At most once", Source: "Parley",
+		ID: "redis.at-most-once", Kind: spec.AtMostOnce, Name: "At most once", Source: "Parley",
 		Description: "No dataset contains a write twice, because clients repeat only writes that were refused.",
 		Violation:   "{node} executes {peer}'s request {b} at index {a}, although it has already done so.",
 	},
@@ -113,9 +114,9 @@ const (
 
 const defaultPriority = 100
 
-var replicaCounts = []consensus.Choice{{Name: "0"}, {Name: "1", Value: 1}, {Name: "2", Value: 2}}
+var replicaCounts = []spec.Choice{{Name: "0"}, {Name: "1", Value: 1}, {Name: "2", Value: 2}}
 
-var optionTable = [...]consensus.OptionInfo{
+var optionTable = [...]spec.OptionInfo{
 	optWait: {
 		Name: "wait", Label: "WAIT", Max: consensus.NodesMax, Choices: replicaCounts,
 		Description: "Clients follow each write with WAIT for this many replicas. That shows where the write is, but a replica without it can still be promoted.",
@@ -127,7 +128,7 @@ var optionTable = [...]consensus.OptionInfo{
 	optAppendOnly: {
 		Name: "appendonly", Label: "appendonly", Unit: "on", Max: 1,
 		Description: "On: servers append every write to a file. Off: a server restarts with its last snapshot, or empty.",
-		Purpose:     consensus.PurposePersistence,
+		Purpose:     spec.PurposePersistence,
 	},
 	optQuorum: {
 		Name: "quorum", Label: "quorum", Default: 2, Min: 1, Max: sentinelCount,
@@ -152,22 +153,22 @@ var optionTable = [...]consensus.OptionInfo{
 	},
 	optAppendFsync: {
 		Name: "appendfsync", Label: "appendfsync", Max: fsyncAlways, OnlyChoices: true,
-		Choices:     []consensus.Choice{{Name: "everysec", Value: fsyncEverySecond}, {Name: "always", Value: fsyncAlways}},
+		Choices:     []spec.Choice{{Name: "everysec", Value: fsyncEverySecond}, {Name: "always", Value: fsyncAlways}},
 		Description: "When the append-only file reaches the disk: every second (100 ms here), or before each reply. A crash loses the rest, but a kill does not.",
-		Purpose:     consensus.PurposePersistence,
+		Purpose:     spec.PurposePersistence,
 	},
 }
 
-func timeOption(name, impliedUnit string, usual, least consensus.Duration, description string) consensus.OptionInfo {
-	return consensus.OptionInfo{
+func timeOption(name, impliedUnit string, usual, least consensus.Duration, description string) spec.OptionInfo {
+	return spec.OptionInfo{
 		Name: name, Label: name, Unit: "ms", ImpliedUnit: impliedUnit,
 		Default: int64(usual), Min: int64(least), Max: int64(180 * consensus.Second),
 		Description: description,
 	}
 }
 
-func priorityOption(name string) consensus.OptionInfo {
-	return consensus.OptionInfo{
+func priorityOption(name string) spec.OptionInfo {
+	return spec.OptionInfo{
 		Name: name, Label: name, Default: defaultPriority, Max: 1000,
 		Description: "Sentinels promote the replica with the lowest number, even if another has more data. 0 means never.",
 	}
@@ -189,13 +190,13 @@ const (
 	aboutWinning = "A failover needs the votes of both the quorum and a majority of all Sentinels."
 )
 
-var messageTable = []consensus.MessageInfo{
+var messageTable = []spec.MessageInfo{
 	{Kind: kindPsync, Name: "PSYNC", Label: "sync?", Description: "A replica asks to continue from its replication ID and offset."},
 	{Kind: kindContinue, Name: "CONTINUE", Label: "continue", Description: "The primary sends only the writes that the replica is missing."},
 	{Kind: kindFullResync, Name: "FULLRESYNC", Label: "replace all", Description: aboutFull},
 	{
 		Kind: kindStream, Name: "replication stream", IsHeartbeat: true, Description: aboutStream,
-		Label: "heartbeat", LabelWithValue: "copy {value}", Payload: consensus.PayloadEntries,
+		Label: "heartbeat", LabelWithValue: "copy {value}", Payload: spec.PayloadEntries,
 	},
 	{Kind: kindAck, Name: "REPLCONF ACK", IsHeartbeat: true, Label: "ack", Description: aboutAck},
 	{Kind: kindWaitAck, Name: "REPLCONF ACK (WAIT)", Label: "ack", Description: aboutAck},
@@ -215,7 +216,7 @@ var messageTable = []consensus.MessageInfo{
 	{Kind: kindVote, Name: "vote", Label: "yes", Refusal: "no", Description: aboutVote},
 }
 
-var roleTable = [...]consensus.RoleInfo{
+var roleTable = [...]spec.RoleInfo{
 	Replica: {Name: "replica", Description: aboutReplica, WaitSentence: "{node} cannot take over unless a Sentinel promotes it."},
 	Primary: {
 		Name: "primary", IsLeader: true, Description: aboutPrimary,
@@ -240,22 +241,22 @@ var roleTable = [...]consensus.RoleInfo{
 	},
 }
 
-var timerTable = [...]consensus.TimerInfo{
+var timerTable = [...]spec.TimerInfo{
 	cronTimer: {
 		Name: "cron", Description: "When it expires, the node sends its periodic messages, and repeats unanswered ones.",
-		Effects: []consensus.TimerEffect{{Label: "report to the primary", Role: "replica"}, {Label: "check the replicas", Role: "primary"}, {Label: "ping the servers"}},
+		Effects: []spec.TimerEffect{{Label: "report to the primary", Role: "replica"}, {Label: "check the replicas", Role: "primary"}, {Label: "ping the servers"}},
 	},
 	downTimer: {
-		Name: "down-after", DrawnAsArc: true, Effects: []consensus.TimerEffect{{Label: "suspect the primary"}},
+		Name: "down-after", DrawnAsArc: true, Effects: []spec.TimerEffect{{Label: "suspect the primary"}},
 		Description: "When it expires, the Sentinel suspects the primary. Each PONG resets it.",
 	},
 	failoverTimer: {
-		Name: "failover-timeout", Effects: []consensus.TimerEffect{{Label: "start a failover", Role: "ODOWN"}, {Label: "stop waiting"}},
+		Name: "failover-timeout", Effects: []spec.TimerEffect{{Label: "start a failover", Role: "ODOWN"}, {Label: "stop waiting"}},
 		Description: "When it expires, the Sentinel stops waiting for replies, or starts another failover.",
 	},
 	waitTimer: {
-		Name: "WAIT timeout", Effects: []consensus.TimerEffect{{Label: "stop waiting"}},
+		Name: "WAIT timeout", Effects: []spec.TimerEffect{{Label: "stop waiting"}},
 		Description: "When it expires, the primary tells a client that too few replicas have its write.",
 	},
-	deadlineTimer: consensus.DeadlineTimer,
+	deadlineTimer: spec.DeadlineTimer,
 }

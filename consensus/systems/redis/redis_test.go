@@ -12,6 +12,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 const (
@@ -285,7 +286,7 @@ func TestAResyncOfSeveralMessages(t *testing.T) {
 
 // A write counts as lost once it is on no disk and in no memory.
 func TestAWriteOnACrashedPrimary(t *testing.T) {
-	for appendOnly, want := range map[string]consensus.AnomalyKind{"off": consensus.LostWrite, "on": consensus.StaleRead} {
+	for appendOnly, want := range map[string]spec.AnomalyKind{"off": spec.LostWrite, "on": spec.StaleRead} {
 		r := play(t, parse(t, "clients 2; for 3s; option appendonly "+appendOnly+"; "+preferN5+onlyN6HasB+"at 2s request c2 via n5: get b"))
 		got := linearizability.CheckTrace(r.events, r.Protocol(), r.MachineType(), r.Text, r.Setup()).Anomalies
 		if len(got) != 1 || got[0].Kind != want || !got[0].IsAllowed {

@@ -1,6 +1,9 @@
 package redis
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // The rules, as positions in ruleTable. Add new ones at the end.
 const (
@@ -54,7 +57,7 @@ const (
 	sentinelCode    = "Redis 7.0, sentinel.c"
 )
 
-var ruleTable = [...]consensus.Rule{
+var ruleTable = [...]spec.Rule{
 	ruleRestart: {
 		ID: "redis.restart", Title: "Restart in the same role", Source: replicationCode,
 		Description: "A primary restarts as a primary, with a new replication ID. Without persistence, it is empty.",
@@ -209,7 +212,7 @@ var ruleTable = [...]consensus.Rule{
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
 		Labels:      []string{"invalid message"},
 	},
-	ruleTimeThroughLog: consensus.TimeRule("redis.time-through-log"),
+	ruleTimeThroughLog: spec.TimeRule("redis.time-through-log"),
 	ruleShutdown: {
 		ID: "redis.shutdown", Title: "Exit without a handover", Source: "Redis 7.0, server.c",
 		Description: "A stopped server waits a while for its replicas, and saves if persistence is on. A killed one does neither. The Sentinels wait for their timeout in both cases.",

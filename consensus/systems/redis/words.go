@@ -1,8 +1,8 @@
 package redis
 
-import "parley/consensus"
+import "parley/consensus/spec"
 
-var pseudocode = []consensus.CodeLine{
+var pseudocode = []spec.CodeLine{
 	{Block: "Every server", Text: "start: keep the stored role; load the append-only file or the snapshot", Rules: []string{"redis.restart"}},
 	{Block: "Every server", Text: "stop: pause writes, wait for my replicas, save, exit", Rules: []string{"redis.shutdown"}},
 	{Block: "Every server", Text: "read: answer from my own data", Rules: []string{"redis.read"}},
@@ -30,36 +30,36 @@ var pseudocode = []consensus.CodeLine{
 
 const neverCommitted = "Nothing is ever committed: a full resync can erase any write."
 
-var words = []consensus.Word{
-	{Concept: consensus.ConceptTerm, Name: "epoch", Description: "Numbers the Sentinels' elections. Servers know nothing of it."},
-	{Concept: consensus.ConceptOwner, Name: "vote", Description: aboutVote},
-	{Concept: consensus.ConceptLeader, Name: "primary", Description: aboutPrimary},
-	{Concept: consensus.ConceptCandidate, Name: "candidate", Description: aboutAsk},
-	{Concept: consensus.ConceptFollower, Name: "replica", Description: aboutReplica},
-	{Concept: consensus.ConceptDetector, Name: "SDOWN", Description: aboutSDown},
-	{Concept: consensus.ConceptDuel, Name: "split vote", Description: "Nobody wins, and the Sentinels try again after twice the failover-timeout."},
-	{Concept: consensus.ConceptAsk, Name: "vote request", Description: aboutAsk},
-	{Concept: consensus.ConceptGrant, Name: "vote", Description: aboutVote},
-	{Concept: consensus.ConceptRefusal, Name: "vote", Description: "The reply names another candidate, or none."},
-	{Concept: consensus.ConceptPropose, Name: "replication stream", Description: aboutStream},
-	{Concept: consensus.ConceptAccept, Name: "REPLCONF ACK", Description: aboutAck},
-	{Concept: consensus.ConceptHeartbeat, Name: "PING", Description: aboutPing},
-	{Concept: consensus.ConceptAnnounce, Description: neverCommitted},
-	{Concept: consensus.ConceptLog, Name: "replication stream", Description: "The writes of one history, named by a replication ID."},
-	{Concept: consensus.ConceptIndex, Name: "offset", Description: "Counts writes here, and bytes in Redis."},
-	{Concept: consensus.ConceptValue, Name: "command", Description: "A client's write."},
-	{Concept: consensus.ConceptDecided, Description: neverCommitted},
-	{Concept: consensus.ConceptDecidedUpTo, Description: neverCommitted},
-	{Concept: consensus.ConceptBound, Description: "Nothing requires a new primary to have the acknowledged writes."},
-	{Concept: consensus.ConceptRepair, Name: "FULLRESYNC", Description: aboutFull},
-	{Concept: consensus.ConceptNoOp, Description: neverCommitted},
-	{Concept: consensus.ConceptExecute, Name: "apply", Description: "Each server applies a write as soon as it has it."},
-	{Concept: consensus.ConceptQuorum, Name: "quorum", Description: aboutWinning},
-	{Concept: consensus.ConceptPersist, Name: "configuration", Description: "Roles, epochs and votes are stored at once. Data is stored in occasional snapshots, or with appendonly."},
-	{Concept: consensus.ConceptRoundTrips, Name: "no round trip", Description: "The primary responds at once. WAIT adds one round trip."},
+var words = []spec.Word{
+	{Concept: spec.ConceptTerm, Name: "epoch", Description: "Numbers the Sentinels' elections. Servers know nothing of it."},
+	{Concept: spec.ConceptOwner, Name: "vote", Description: aboutVote},
+	{Concept: spec.ConceptLeader, Name: "primary", Description: aboutPrimary},
+	{Concept: spec.ConceptCandidate, Name: "candidate", Description: aboutAsk},
+	{Concept: spec.ConceptFollower, Name: "replica", Description: aboutReplica},
+	{Concept: spec.ConceptDetector, Name: "SDOWN", Description: aboutSDown},
+	{Concept: spec.ConceptDuel, Name: "split vote", Description: "Nobody wins, and the Sentinels try again after twice the failover-timeout."},
+	{Concept: spec.ConceptAsk, Name: "vote request", Description: aboutAsk},
+	{Concept: spec.ConceptGrant, Name: "vote", Description: aboutVote},
+	{Concept: spec.ConceptRefusal, Name: "vote", Description: "The reply names another candidate, or none."},
+	{Concept: spec.ConceptPropose, Name: "replication stream", Description: aboutStream},
+	{Concept: spec.ConceptAccept, Name: "REPLCONF ACK", Description: aboutAck},
+	{Concept: spec.ConceptHeartbeat, Name: "PING", Description: aboutPing},
+	{Concept: spec.ConceptAnnounce, Description: neverCommitted},
+	{Concept: spec.ConceptLog, Name: "replication stream", Description: "The writes of one history, named by a replication ID."},
+	{Concept: spec.ConceptIndex, Name: "offset", Description: "Counts writes here, and bytes in Redis."},
+	{Concept: spec.ConceptValue, Name: "command", Description: "A client's write."},
+	{Concept: spec.ConceptDecided, Description: neverCommitted},
+	{Concept: spec.ConceptDecidedUpTo, Description: neverCommitted},
+	{Concept: spec.ConceptBound, Description: "Nothing requires a new primary to have the acknowledged writes."},
+	{Concept: spec.ConceptRepair, Name: "FULLRESYNC", Description: aboutFull},
+	{Concept: spec.ConceptNoOp, Description: neverCommitted},
+	{Concept: spec.ConceptExecute, Name: "apply", Description: "Each server applies a write as soon as it has it."},
+	{Concept: spec.ConceptQuorum, Name: "quorum", Description: aboutWinning},
+	{Concept: spec.ConceptPersist, Name: "configuration", Description: "Roles, epochs and votes are stored at once. Data is stored in occasional snapshots, or with appendonly."},
+	{Concept: spec.ConceptRoundTrips, Name: "no round trip", Description: "The primary responds at once. WAIT adds one round trip."},
 }
 
-var headlines = consensus.Headlines{
+var headlines = spec.Headlines{
 	Beginning:      "The servers and Sentinels are starting.",
 	Leader:         "{node} is the primary.",
 	OneCandidate:   "{names} asks the other Sentinels for the right to run a failover.",

@@ -1,6 +1,9 @@
 package tendermint
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // applyRules applies the "upon" rules of Algorithm 1 until none is enabled. Each upon function reports whether its rule
 // was applied. The paper allows any order. Here a node first checks whether it can decide or skip to a later round, so
@@ -218,7 +221,7 @@ func (t *Tendermint) decide(certificate []statement, respondToClients bool, out 
 // round (lines 55 and 56).
 func (t *Tendermint) uponLaterRound(out *consensus.Effects) (skipped bool) {
 	for _, r := range t.uncheckedRounds() {
-		if r.term > t.term() && r.signers().Len() > consensus.ByzantineMax(len(t.nodes)) {
+		if r.term > t.term() && r.signers().Len() > spec.ByzantineMax(len(t.nodes)) {
 			t.startRound(roundOf(r.term), out)
 			t.fireRule(out, ruleSkipRounds, 0, nilValue, uint32(r.signers().Len()))
 			skipped = true // a return here would make applyRules read all rounds again for each of them
@@ -246,7 +249,7 @@ func (t *Tendermint) onTimeoutPrevote(out *consensus.Effects) {
 
 // onTimeoutPrecommit: the round has decided nothing, so the next one begins (lines 65 to 67).
 func (t *Tendermint) onTimeoutPrecommit(out *consensus.Effects) {
-	if t.round+1 < consensus.RoundsPerHeight {
+	if t.round+1 < spec.RoundsPerHeight {
 		t.fireRule(out, ruleTimeoutPrecommit, 0, nilValue, t.termOfRound(t.round+1))
 		t.startRound(t.round+1, out)
 	}
@@ -286,12 +289,12 @@ func (t *Tendermint) isQuorum(set consensus.NodeSet) bool {
 	if t.rulesOff.Has(ruleTwoThirds) {
 		return set.Len() > len(t.nodes)/2
 	}
-	return set.Len() >= consensus.TwoThirds(len(t.nodes))
+	return set.Len() >= spec.TwoThirds(len(t.nodes))
 }
 
 // noteWeakQuorum fires ruleTwoThirds if the node acts on a quorum that is only a majority.
 func (t *Tendermint) noteWeakQuorum(quorum consensus.NodeSet, out *consensus.Effects) (quorumSize uint32) {
-	if quorum.Len() < consensus.TwoThirds(len(t.nodes)) {
+	if quorum.Len() < spec.TwoThirds(len(t.nodes)) {
 		t.fireRule(out, ruleTwoThirds, 0, nilValue, uint32(quorum.Len()))
 	}
 	return uint32(quorum.Len())

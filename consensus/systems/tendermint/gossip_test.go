@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // asks sends the node's status to a peer, and returns the statements that come back.
@@ -94,7 +95,7 @@ func TestStatementsAreKeptOnlyForNearbyHeights(t *testing.T) {
 	for distance, want := range map[int]bool{-pastHeightsKept - 1: false, -pastHeightsKept: true, futureHeightsKept: true, futureHeightsKept + 1: false} {
 		term := termOf(n.height+distance, 0)
 		n.gets(statement{kind: KindPrevote, signer: 1, term: term})
-		if kept := len(n.messageLog.ofTerm(term).statements) > 0; kept != want || n.fired(ruleSignatures, uint8(consensus.PrevoteNil)) != want {
+		if kept := len(n.messageLog.ofTerm(term).statements) > 0; kept != want || n.fired(ruleSignatures, uint8(spec.PrevoteNil)) != want {
 			t.Errorf("%d heights away, a vote is kept: %v", distance, kept)
 		}
 		n.gets(statement{kind: KindPrevote, signer: 1, term: term})

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // observer knows a node only from its notes, as the page does.
@@ -66,7 +67,7 @@ func TestThePageCountsTheVotesThatEqualTheNodesOwn(t *testing.T) {
 	n := newNode(t, 3)
 	n.votes(KindPrevote, 0, "nil", 1)
 	n.looks(Validator, 0)
-	n.check(n.fired(ruleSignatures, uint8(consensus.PrevoteNil)) && n.fired(ruleStartRound, 0), "a prevote for nil begins the round")
+	n.check(n.fired(ruleSignatures, uint8(spec.PrevoteNil)) && n.fired(ruleStartRound, 0), "a prevote for nil begins the round")
 	n.proposal(0, "blue", noRound)
 	n.looks(Prevoted, 1, 3)
 	n.votes(KindPrevote, 0, "blue", 2)
@@ -75,7 +76,7 @@ func TestThePageCountsTheVotesThatEqualTheNodesOwn(t *testing.T) {
 	n.looks(Precommitted, 0, 3)
 	n.votes(KindPrecommit, 0, "nil", 4)
 	n.looks(Precommitted, 0, 3, 4)
-	n.check(n.fired(ruleSignatures, uint8(consensus.PrecommitNil)), "it tells of a precommit for nil")
+	n.check(n.fired(ruleSignatures, uint8(spec.PrecommitNil)), "it tells of a precommit for nil")
 	n.endRound()
 	n.looks(Validator, 0)
 

@@ -4,25 +4,26 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
-var lieTable = []consensus.LieInfo{
-	{Lie: consensus.TwoFaced, Title: "Equivocate", Description: "It proposes a conflicting block, “red”, to some nodes, and votes for it. It cannot alter a client's command, because clients sign their commands."},
-	{Lie: consensus.VoteTwice, Title: "Vote twice", Description: "It sends a second, conflicting vote with each vote."},
-	{Lie: consensus.VoteAll, Title: "Say yes to everything", Description: "It immediately prevotes and precommits for both the proposed block and “red”."},
-	consensus.SilentInfo,
-	{Lie: consensus.ClaimTerm, Title: "Claim a later round", Description: "Its votes claim a later round, to make the others abandon theirs."},
-	{Lie: consensus.Bluff, Title: "Claim a lock", Description: "It proposes “red”, and claims that a quorum has already prevoted for it."},
-	{Lie: consensus.Forget, Title: "Forget its lock", Description: "After round 0, it proposes and votes for “red”, whatever it has precommitted. If it does this to everyone, it never casts two conflicting votes in one round."},
-	consensus.InventInfo,
+var lieTable = []spec.LieInfo{
+	{Lie: spec.TwoFaced, Title: "Equivocate", Description: "It proposes a conflicting block, “red”, to some nodes, and votes for it. It cannot alter a client's command, because clients sign their commands."},
+	{Lie: spec.VoteTwice, Title: "Vote twice", Description: "It sends a second, conflicting vote with each vote."},
+	{Lie: spec.VoteAll, Title: "Say yes to everything", Description: "It immediately prevotes and precommits for both the proposed block and “red”."},
+	spec.SilentInfo,
+	{Lie: spec.ClaimTerm, Title: "Claim a later round", Description: "Its votes claim a later round, to make the others abandon theirs."},
+	{Lie: spec.Bluff, Title: "Claim a lock", Description: "It proposes “red”, and claims that a quorum has already prevoted for it."},
+	{Lie: spec.Forget, Title: "Forget its lock", Description: "After round 0, it proposes and votes for “red”, whatever it has precommitted. If it does this to everyone, it never casts two conflicting votes in one round."},
+	spec.InventInfo,
 }
 
 // claimedRoundsAhead is the number of rounds that the lie ClaimTerm adds.
 const claimedRoundsAhead = 3
 
 // applyLie returns the messages that a Byzantine node sends instead of m, or nil if it sends m unchanged; see
-// consensus.Algorithm. It changes only statements that the Byzantine node has signed itself.
-func applyLie(lieKind consensus.Lie, m consensus.Message) (replacements []consensus.Message) {
+// spec.Algorithm. It changes only statements that the Byzantine node has signed itself.
+func applyLie(lieKind spec.Lie, m consensus.Message) (replacements []consensus.Message) {
 	body, ok := decodeMessage(&m)
 	if !ok || len(body.statements) == 0 {
 		return nil
@@ -38,7 +39,7 @@ func applyLie(lieKind consensus.Lie, m consensus.Message) (replacements []consen
 
 // censorGossip removes from a gossip message the Byzantine node's true statements that would contradict its lie. It
 // returns the changed message, or nil if there is nothing to remove.
-func censorGossip(lieKind consensus.Lie, m consensus.Message, body messageBody) []consensus.Message {
+func censorGossip(lieKind spec.Lie, m consensus.Message, body messageBody) []consensus.Message {
 	countBefore := len(body.statements)
 	wasFalsified := func(s statement) bool { return s.signer == m.From && falsify(lieKind, s) != nil }
 	body.statements = slices.DeleteFunc(body.statements, wasFalsified)
@@ -50,25 +51,25 @@ func censorGossip(lieKind consensus.Lie, m consensus.Message, body messageBody) 
 }
 
 // falsify returns the statements that a Byzantine node makes instead of s, or nil if it tells the truth.
-func falsify(lieKind consensus.Lie, s statement) []statement {
+func falsify(lieKind spec.Lie, s statement) []statement {
 	red := s.withRedBlock()
 	isVote, isRed := s.kind != KindProposal, s.value == red.value
 	switch {
-	case lieKind == consensus.TwoFaced && !isRed,
-		lieKind == consensus.Forget && !isRed && roundOf(s.term) > 0:
+	case lieKind == spec.TwoFaced && !isRed,
+		lieKind == spec.Forget && !isRed && roundOf(s.term) > 0:
 		return []statement{red}
-	case lieKind == consensus.VoteTwice && isVote:
+	case lieKind == spec.VoteTwice && isVote:
 		return []statement{s, s.oppositeVote()}
-	case lieKind == consensus.VoteAll && s.kind == KindPrevote:
+	case lieKind == spec.VoteAll && s.kind == KindPrevote:
 		votes := []statement{red, red.withKind(KindPrecommit)}
 		if s.value != nilValue && !isRed {
 			votes = append(votes, s, s.withKind(KindPrecommit))
 		}
 		return votes
-	case lieKind == consensus.ClaimTerm && isVote && roundOf(s.term)+claimedRoundsAhead < consensus.RoundsPerHeight:
+	case lieKind == spec.ClaimTerm && isVote && roundOf(s.term)+claimedRoundsAhead < spec.RoundsPerHeight:
 		s.term += claimedRoundsAhead
 		return []statement{s}
-	case lieKind == consensus.Bluff && !isVote:
+	case lieKind == spec.Bluff && !isVote:
 		red.validRound = max(roundOf(s.term)-1, 0)
 		return []statement{red}
 	}
@@ -98,7 +99,7 @@ func (s statement) withKind(kind consensus.MessageKind) statement {
 	return s
 }
 
-// invertVote returns the opposite of a vote; see consensus.Algorithm.
+// invertVote returns the opposite of a vote; see spec.Algorithm.
 func invertVote(m consensus.Message) (consensus.Message, bool) {
 	body, ok := decodeMessage(&m)
 	if !ok || m.Kind != KindPrevote && m.Kind != KindPrecommit {

@@ -2,6 +2,7 @@ package tendermint
 
 import (
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/wire"
 )
 
@@ -20,7 +21,7 @@ const (
 	// BlockMax is the largest number of commands of a valid block.
 	BlockMax = 32
 	// heightMax is the last height. It leaves room for futureHeightsKept, so that no term overflows.
-	heightMax = 1<<32/consensus.RoundsPerHeight - 2*futureHeightsKept
+	heightMax = 1<<32/spec.RoundsPerHeight - 2*futureHeightsKept
 	// listLengthMax bounds each list of a message.
 	listLengthMax = 1 << 15
 )
@@ -60,7 +61,7 @@ func codeStatement(c *wire.Coder, s *statement) {
 	validRound := int64(s.validRound)
 	c.Int64(&validRound)
 	wire.List(c, &s.block, listLengthMax, codeEntry)
-	if len(s.block) == 0 || validRound < noRound || validRound >= consensus.RoundsPerHeight {
+	if len(s.block) == 0 || validRound < noRound || validRound >= spec.RoundsPerHeight {
 		c.Fail("it holds an invalid proposal")
 	} else if c.Reading {
 		s.validRound = int(validRound)

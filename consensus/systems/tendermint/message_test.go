@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -20,24 +21,24 @@ func signed(kind consensus.MessageKind, round int, block string) statement {
 
 func TestForgedMessages(t *testing.T) {
 	for _, c := range []struct {
-		how    consensus.Lie
+		how    spec.Lie
 		honest statement
 		want   string // "": the truth
 	}{
-		{consensus.TwoFaced, signed(KindPrevote, 0, "blue"), "prevote 1.0 red"},
-		{consensus.Forget, signed(KindPrevote, 0, "blue"), ""},
-		{consensus.Forget, signed(KindPrevote, 1, "blue"), "prevote 1.1 red"},
-		{consensus.VoteTwice, signed(KindPrevote, 1, "blue"), "prevote 1.1 blue, prevote 1.1 nil"},
-		{consensus.VoteTwice, signed(KindPrecommit, 0, "nil"), "precommit 1.0 nil, precommit 1.0 red"},
-		{consensus.VoteTwice, signed(KindProposal, 0, "blue"), ""},
-		{consensus.VoteAll, signed(KindPrevote, 0, "blue"), "prevote 1.0 red, precommit 1.0 red, prevote 1.0 blue, precommit 1.0 blue"},
-		{consensus.VoteAll, signed(KindPrevote, 0, "nil"), "prevote 1.0 red, precommit 1.0 red"},
-		{consensus.VoteAll, signed(KindPrecommit, 0, "blue"), ""},
-		{consensus.ClaimTerm, signed(KindPrevote, 1, "blue"), "prevote 1.4 blue"},
-		{consensus.ClaimTerm, signed(KindPrevote, consensus.RoundsPerHeight-claimedRoundsAhead, "blue"), ""},
-		{consensus.ClaimTerm, signed(KindProposal, 0, "blue"), ""},
-		{consensus.Bluff, signed(KindProposal, 4, "blue"), "proposal 1.4 red 3"},
-		{consensus.Bluff, signed(KindPrevote, 4, "blue"), ""},
+		{spec.TwoFaced, signed(KindPrevote, 0, "blue"), "prevote 1.0 red"},
+		{spec.Forget, signed(KindPrevote, 0, "blue"), ""},
+		{spec.Forget, signed(KindPrevote, 1, "blue"), "prevote 1.1 red"},
+		{spec.VoteTwice, signed(KindPrevote, 1, "blue"), "prevote 1.1 blue, prevote 1.1 nil"},
+		{spec.VoteTwice, signed(KindPrecommit, 0, "nil"), "precommit 1.0 nil, precommit 1.0 red"},
+		{spec.VoteTwice, signed(KindProposal, 0, "blue"), ""},
+		{spec.VoteAll, signed(KindPrevote, 0, "blue"), "prevote 1.0 red, precommit 1.0 red, prevote 1.0 blue, precommit 1.0 blue"},
+		{spec.VoteAll, signed(KindPrevote, 0, "nil"), "prevote 1.0 red, precommit 1.0 red"},
+		{spec.VoteAll, signed(KindPrecommit, 0, "blue"), ""},
+		{spec.ClaimTerm, signed(KindPrevote, 1, "blue"), "prevote 1.4 blue"},
+		{spec.ClaimTerm, signed(KindPrevote, spec.RoundsPerHeight-claimedRoundsAhead, "blue"), ""},
+		{spec.ClaimTerm, signed(KindProposal, 0, "blue"), ""},
+		{spec.Bluff, signed(KindProposal, 4, "blue"), "proposal 1.4 red 3"},
+		{spec.Bluff, signed(KindPrevote, 4, "blue"), ""},
 	} {
 		var said []string
 		for _, m := range applyLie(c.how, c.honest.message()) {
@@ -45,7 +46,7 @@ func TestForgedMessages(t *testing.T) {
 			said = append(said, describe(body.statements[0]))
 		}
 		if got := strings.Join(said, ", "); got != c.want {
-			t.Errorf("%s: instead of %q it says %q, want %q", consensus.LieNames[c.how], describe(c.honest), got, c.want)
+			t.Errorf("%s: instead of %q it says %q, want %q", spec.LieNames[c.how], describe(c.honest), got, c.want)
 		}
 	}
 }
@@ -75,7 +76,7 @@ func TestAMessageMustFitItsContent(t *testing.T) {
 		"a height too large":     gossip(statement{kind: KindPrevote, term: termOf(heightMax+1, 0)}),
 		"an empty block":         gossip(proposal(noRound, "nil")),
 		"a validRound too small": gossip(proposal(noRound-1, "blue")),
-		"a validRound too large": gossip(proposal(consensus.RoundsPerHeight, "blue")),
+		"a validRound too large": gossip(proposal(spec.RoundsPerHeight, "blue")),
 	} {
 		m := vote.message()
 		spoil(&m)

@@ -1,6 +1,9 @@
 package tendermint
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // The options, as positions in Protocol.Options. Add new ones at the end.
 const (
@@ -15,7 +18,7 @@ const (
 // ms is a millisecond as the value of an option.
 const ms = int64(consensus.Millisecond)
 
-var optionTable = [optCount]consensus.OptionInfo{
+var optionTable = [optCount]spec.OptionInfo{
 	optProposeTimeout: {
 		Name: "timeout-propose", Label: "Propose timeout", Unit: "ms", Default: 150 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "In round 0, a node waits this long for the proposal. Then it prevotes for nil.",
@@ -47,7 +50,7 @@ type options struct {
 }
 
 func readOptions(values []int64) options {
-	value := func(i int) int64 { return consensus.OptionValue(optionTable[:], values, i) }
+	value := func(i int) int64 { return spec.OptionValue(optionTable[:], values, i) }
 	return options{
 		proposeTimeout: consensus.Duration(value(optProposeTimeout)), voteTimeout: consensus.Duration(value(optVoteTimeout)),
 		timeoutDelta: consensus.Duration(value(optTimeoutDelta)), gossipInterval: consensus.Duration(value(optGossipInterval)),

@@ -9,6 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/machine/kv"
+	"parley/consensus/spec"
 )
 
 // node is one of four nodes, driven by hand. The proposers of height 1 are N1, N2, N3 and N4, in that order.
@@ -429,7 +430,7 @@ func TestLiesLeaveTheStatementsOfOthersAlone(t *testing.T) {
 
 func TestThePseudocodeHasEveryRule(t *testing.T) {
 	for _, r := range ruleTable {
-		if !strings.HasPrefix(r.ID, "tendermint.") || !slices.ContainsFunc(pseudocode, func(l consensus.CodeLine) bool { return slices.Contains(l.Rules, r.ID) }) {
+		if !strings.HasPrefix(r.ID, "tendermint.") || !slices.ContainsFunc(pseudocode, func(l spec.CodeLine) bool { return slices.Contains(l.Rules, r.ID) }) {
 			t.Errorf("%q lights up no line", r.ID)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/record"
+	"parley/consensus/spec"
 )
 
 // The paper has no restarts. A node that forgot its votes or its lock in a crash would act like a Byzantine node. So it
@@ -107,6 +108,6 @@ func (t *Tendermint) replayRecord(kind byte, statements []statement, out *consen
 }
 
 // encodeDisk is Algorithm.EncodeDisk. It always fails, because a script cannot describe the votes that a log needs.
-func encodeDisk(consensus.Disk) ([]byte, error) {
+func encodeDisk(spec.Disk) ([]byte, error) {
 	return nil, errors.New("a Tendermint log needs the votes that decided it; have clients send the commands instead")
 }

@@ -1,9 +1,12 @@
 package tendermint
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // pseudocode is the algorithm as the page shows it. The numbers at the beginning of a line refer to Algorithm 1.
-var pseudocode = []consensus.CodeLine{
+var pseudocode = []spec.CodeLine{
 	line("State", "2–5 height, round, step, decision[]", 0, ruleRestart),
 	line("State", "6–9 lockedValue, lockedRound, validValue, validRound", 0, ruleRestart),
 	line("State", "quorum: more than two thirds of the nodes", 0, ruleTwoThirds),
@@ -40,8 +43,8 @@ var pseudocode = []consensus.CodeLine{
 
 // line returns a line of the pseudocode. indent is its level of indentation, from 0. The page highlights the line when one
 // of the rules fires.
-func line(block, text string, indent uint8, rules ...consensus.RuleNumber) consensus.CodeLine {
-	l := consensus.CodeLine{Block: block, Text: text, Indent: indent}
+func line(block, text string, indent uint8, rules ...consensus.RuleNumber) spec.CodeLine {
+	l := spec.CodeLine{Block: block, Text: text, Indent: indent}
 	for _, r := range rules {
 		l.Rules = append(l.Rules, ruleTable[r-1].ID)
 	}

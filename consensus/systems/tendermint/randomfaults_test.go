@@ -10,6 +10,7 @@ import (
 	"parley/consensus/check/linearizability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/tier"
 )
 
@@ -72,10 +73,10 @@ func faultyRun(seed uint64, nodes, byzantineNodes int) (scenario.Script, consens
 				add(at, scenario.Action{Kind: scenario.Wipe, Node: id})
 			}
 		default: // the Byzantine nodes agree on their next lie
-			lie := consensus.Lie(r.Below(int64(len(consensus.LieNames))))
+			lie := spec.Lie(r.Below(int64(len(spec.LieNames))))
 			audience = consensus.NodeSet{}
 			for range r.Below(int64(nodes)) {
-				if to := node(); !lying.Has(to) && lie != consensus.Invent {
+				if to := node(); !lying.Has(to) && lie != spec.Invent {
 					audience.Add(to)
 				}
 			}
@@ -90,7 +91,7 @@ func faultyRun(seed uint64, nodes, byzantineNodes int) (scenario.Script, consens
 }
 
 // play runs a script, and passes each event to observe until that returns false. It returns the checker of the responses.
-func play(t *testing.T, s scenario.Script, observe func(*trace.Event, *consensus.Protocol) bool) *linearizability.Monitor {
+func play(t *testing.T, s scenario.Script, observe func(*trace.Event, *spec.Protocol) bool) *linearizability.Monitor {
 	t.Helper()
 	w, err := catalog.Start(s)
 	if err != nil {
@@ -118,11 +119,11 @@ func TestRandomFaults(t *testing.T) {
 	var longest consensus.Duration
 	for seed := uint64(1); events < wanted; seed++ {
 		nodes := []int{4, 4, 4, 5, 4, 7, 4, 6, 4, 7, 4, 10}[seed%12]
-		s, byzantineNodes := faultyRun(seed, nodes, consensus.ByzantineMax(nodes)-int(seed%7/6))
+		s, byzantineNodes := faultyRun(seed, nodes, spec.ByzantineMax(nodes)-int(seed%7/6))
 		fail := func(why string) { t.Fatalf("seed %d: %s\n%s", seed, why, s.String()) }
 		decided := make([]consensus.Time, nodes+1) // by node: its last decision, or when a client began to wait
 		waiting, enough := 0, s.Duration
-		checker := play(t, s, func(e *trace.Event, p *consensus.Protocol) bool {
+		checker := play(t, s, func(e *trace.Event, p *spec.Protocol) bool {
 			events++
 			switch {
 			case e.Kind == trace.Violation:
@@ -178,11 +179,11 @@ func TestMoreByzantineNodesAreFoundOut(t *testing.T) {
 			if seed > 300*uint64(wanted) {
 				t.Fatalf("%d nodes: agreement broke only %d times", nodes, broken)
 			}
-			s, byzantineNodes := faultyRun(seed, nodes, consensus.ByzantineMax(nodes)+1)
+			s, byzantineNodes := faultyRun(seed, nodes, spec.ByzantineMax(nodes)+1)
 			s.Duration = calm
 			var guilty consensus.NodeSet
 			disagree := false
-			play(t, s, func(e *trace.Event, p *consensus.Protocol) bool {
+			play(t, s, func(e *trace.Event, p *spec.Protocol) bool {
 				if e.Kind == trace.Violation && p.Invariants[e.Sub].IdentifiesByzantineNode {
 					guilty.Add(e.Node)
 				}
@@ -213,7 +214,7 @@ func TestProgressNeedsItsRules(t *testing.T) {
 				t.Fatal(err)
 			}
 			responses := 0
-			play(t, s, func(e *trace.Event, _ *consensus.Protocol) bool {
+			play(t, s, func(e *trace.Event, _ *spec.Protocol) bool {
 				if e.Kind == trace.Response {
 					responses++
 				}
@@ -240,7 +241,7 @@ at 2s restart n7`, catalog.Known())
 		t.Fatal(err)
 	}
 	var got, want consensus.Index
-	play(t, s, func(e *trace.Event, _ *consensus.Protocol) bool {
+	play(t, s, func(e *trace.Event, _ *spec.Protocol) bool {
 		if e.Kind == trace.Commit && e.Node == 7 {
 			got = e.Index()
 		} else if e.Kind == trace.Commit && e.T < s.Duration-consensus.Second {

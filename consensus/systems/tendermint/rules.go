@@ -1,6 +1,9 @@
 package tendermint
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // The rules, as positions in ruleTable, counted from 1. Add new rules at the end.
 const (
@@ -34,7 +37,7 @@ const (
 )
 
 // The outcomes of the rules, as positions in Rule.Sentences. The outcomes of ruleSignatures are the values of
-// consensus.Statement, and those of ruleEvidence are the values of step.
+// spec.Statement, and those of ruleEvidence are the values of step.
 const ( // of ruleRestart
 	restartEmpty uint8 = iota
 	restartFromDisk
@@ -73,7 +76,7 @@ const (
 )
 
 // ruleTable describes each rule. The sets of outcomes have bit i for Sentences[i], so 1 means the first or only sentence.
-var ruleTable = [ruleEnd - 1]consensus.Rule{
+var ruleTable = [ruleEnd - 1]spec.Rule{
 	ruleRestart - 1: {
 		ID: "tendermint.restart", Title: "Recover from disk", Source: linesSource + "1 to 10",
 		Description: "A node writes its votes, lock and decisions to disk before sending anything. After a crash it resumes from there, so it never contradicts itself.",
@@ -221,11 +224,11 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		ID: "tendermint.signatures", Title: "Proposals and votes are signed", Source: paperSource + "section II-A",
 		Description: "No node can impersonate another, or alter a vote that it forwards. Real systems use signatures for this. Parley computes none: its simulated network gives the same guarantee.",
 		Sentences: []string{
-			consensus.Proposal:     "{node} has {a:node}'s proposal for {entry} in round {term}.",
-			consensus.Prevote:      "{node} has {a:node}'s prevote for {entry} in round {term}.",
-			consensus.Precommit:    "{node} has {a:node}'s precommit for {entry} in round {term}.",
-			consensus.PrevoteNil:   "{node} has {a:node}'s prevote for nil in round {term}.",
-			consensus.PrecommitNil: "{node} has {a:node}'s precommit for nil in round {term}.",
+			spec.Proposal:     "{node} has {a:node}'s proposal for {entry} in round {term}.",
+			spec.Prevote:      "{node} has {a:node}'s prevote for {entry} in round {term}.",
+			spec.Precommit:    "{node} has {a:node}'s precommit for {entry} in round {term}.",
+			spec.PrevoteNil:   "{node} has {a:node}'s prevote for nil in round {term}.",
+			spec.PrecommitNil: "{node} has {a:node}'s precommit for nil in round {term}.",
 		},
 		QuietOutcomes: 1<<5 - 1, // all five outcomes
 	},
@@ -265,5 +268,5 @@ var ruleTable = [ruleEnd - 1]consensus.Rule{
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
 		Labels:      []string{"invalid message"},
 	},
-	ruleTimeThroughLog - 1: consensus.TimeRule("tendermint.time-through-log"),
+	ruleTimeThroughLog - 1: spec.TimeRule("tendermint.time-through-log"),
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // statement is a proposal, a prevote or a precommit, signed by a node. It never changes.
@@ -43,18 +44,18 @@ func (s *statement) equal(other *statement) bool {
 }
 
 // signatureOutcome returns the outcome of ruleSignatures that describes the statement.
-func (s *statement) signatureOutcome() consensus.Statement {
+func (s *statement) signatureOutcome() spec.Statement {
 	switch {
 	case s.kind == KindProposal:
-		return consensus.Proposal
+		return spec.Proposal
 	case s.kind == KindPrevote && s.value == nilValue:
-		return consensus.PrevoteNil
+		return spec.PrevoteNil
 	case s.kind == KindPrevote:
-		return consensus.Prevote
+		return spec.Prevote
 	case s.value == nilValue:
-		return consensus.PrecommitNil
+		return spec.PrecommitNil
 	}
-	return consensus.Precommit
+	return spec.Precommit
 }
 
 // round contains the statements of one round that a node holds. A Byzantine node may have signed several of the same

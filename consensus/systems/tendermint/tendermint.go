@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // Tendermint is one node. Only Step changes its state.
@@ -194,12 +195,12 @@ func (t *Tendermint) Clone() consensus.Engine {
 
 // termOf returns a height and a round as one number. heightOf and roundOf take it apart.
 func termOf(height, round int) consensus.Term {
-	return consensus.Term(height*consensus.RoundsPerHeight + round)
+	return consensus.Term(height*spec.RoundsPerHeight + round)
 }
 
-func heightOf(t consensus.Term) int { return int(t / consensus.RoundsPerHeight) }
+func heightOf(t consensus.Term) int { return int(t / spec.RoundsPerHeight) }
 
-func roundOf(t consensus.Term) int { return int(t % consensus.RoundsPerHeight) }
+func roundOf(t consensus.Term) int { return int(t % spec.RoundsPerHeight) }
 
 // term returns the present height and round.
 func (t *Tendermint) term() consensus.Term { return termOf(t.height, t.round) }

@@ -9,6 +9,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/record"
+	"parley/consensus/spec"
 )
 
 // logMax is the largest number of entries in a log.
@@ -121,7 +122,7 @@ func appendDisk(b []byte, accepted, current consensus.Term, log []consensus.Entr
 }
 
 // encodeDisk implements Algorithm.EncodeDisk.
-func encodeDisk(d consensus.Disk) ([]byte, error) {
+func encodeDisk(d spec.Disk) ([]byte, error) {
 	if d.Vote != consensus.None {
 		return nil, errors.New("this design stores no votes")
 	}

@@ -1,27 +1,30 @@
 package zab
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // Algorithm returns the description of Zab and the functions that a host needs to run it.
-func Algorithm() consensus.Algorithm {
-	return consensus.Algorithm{
+func Algorithm() spec.Algorithm {
+	return spec.Algorithm{
 		Protocol: &protocol, New: newNode, Describe: describe, EncodeDisk: encodeDisk,
-		ApplyLie: func(consensus.Lie, consensus.Message) []consensus.Message { return nil },
+		ApplyLie: func(spec.Lie, consensus.Message) []consensus.Message { return nil },
 	}
 }
 
-var protocol = consensus.Protocol{
+var protocol = spec.Protocol{
 	Name: "zab", Title: "Zab", Epoch: 1,
 	TermWord: "epoch", IndexWord: "index", SyncedTermWord: "currentEpoch",
 	Gossips:    true,
-	Liveness:   consensus.LivenessInfo{ElectionTimeoutMin: "sync-limit", Heartbeat: "heartbeat"},
+	Liveness:   spec.LivenessInfo{ElectionTimeoutMin: "sync-limit", Heartbeat: "heartbeat"},
 	Rules:      ruleTable[1:],
 	Invariants: invariantTable,
 	Messages:   messageTable,
 	Roles:      roleTable[:],
 	Timers:     timerTable[:],
 	Options:    optionTable[:],
-	Lies:       []consensus.LieInfo{consensus.SilentInfo, consensus.InventInfo},
+	Lies:       []spec.LieInfo{spec.SilentInfo, spec.InventInfo},
 	Pseudocode: pseudocode,
 	Glossary:   words,
 	Headlines:  headlines,
@@ -29,7 +32,7 @@ var protocol = consensus.Protocol{
 	NotServingSentence: "{node} cannot serve {client} until it has synchronized with an established leader, or become one.",
 
 	LocalReadRule: "zab.local-read",
-	Relaxations:   []consensus.Relaxation{{Permits: consensus.StaleRead, When: consensus.OptionOn, Option: "local-reads"}},
+	Relaxations:   []spec.Relaxation{{Permits: spec.StaleRead, When: spec.OptionOn, Option: "local-reads"}},
 }
 
 // The options, as positions in Protocol.Options. Add new ones at the end.
@@ -45,7 +48,7 @@ const (
 // ms is a millisecond as the value of an option.
 const ms = int64(consensus.Millisecond)
 
-var optionTable = [...]consensus.OptionInfo{
+var optionTable = [...]spec.OptionInfo{
 	optHeartbeat: {
 		Name: "heartbeat", Label: "Heartbeat interval", Unit: "ms", Default: 50 * ms, Min: ms, Max: 60_000 * ms,
 		Description: "The leader sends PING at this interval. ZooKeeper sends two per tickTime.",
@@ -79,7 +82,7 @@ type options struct {
 }
 
 func readOptions(values []int64) options {
-	value := func(i int) int64 { return consensus.OptionValue(optionTable[:], values, i) }
+	value := func(i int) int64 { return spec.OptionValue(optionTable[:], values, i) }
 	return options{
 		heartbeat:      consensus.Duration(value(optHeartbeat)),
 		syncLimit:      consensus.Duration(value(optSyncLimit)),
@@ -107,37 +110,37 @@ const (
 	linearizability  = "zab.linearizability"
 )
 
-var invariantTable = []consensus.Invariant{
+var invariantTable = []spec.Invariant{
 	{
-		ID: oneLeader, Kind: consensus.ElectionSafety, Name: "One leader per epoch", Source: paperAlgorithm,
+		ID: oneLeader, Kind: spec.ElectionSafety, Name: "One leader per epoch", Source: paperAlgorithm,
 		Description: "At most one node becomes the established leader of an epoch.",
 		Violation:   "{node} and {peer} both became the leader of epoch {term}.",
 	},
 	{
-		ID: uniqueZxid, Kind: consensus.LogMatching, Name: "Unique zxids", Source: paperProperties,
+		ID: uniqueZxid, Kind: spec.LogMatching, Name: "Unique zxids", Source: paperProperties,
 		Description: "Two logs that contain the same zxid are identical up to that entry.",
 		Violation:   "The logs of {node} and {peer} both have an entry from epoch {term} at index {a}, but are not identical up to that index.",
 	},
 	{
-		ID: primaryIntegrity, Kind: consensus.LeaderCompleteness, Name: "Primary integrity", Source: paperProperties,
+		ID: primaryIntegrity, Kind: spec.LeaderCompleteness, Name: "Primary integrity", Source: paperProperties,
 		Description: "A leader starts with every entry that is ever committed in an earlier epoch.",
 		Violation:   "{node} leads epoch {term} but is missing the entry from epoch {b} at index {a}, which {peer} has committed.",
 	},
 	{
-		ID: totalOrder, Kind: consensus.StateMachineSafety, Name: "Total order", Source: paperProperties,
+		ID: totalOrder, Kind: spec.StateMachineSafety, Name: "Total order", Source: paperProperties,
 		Description: "All nodes apply the same entries in the same order.",
 		Violation:   "{node} applied an entry from epoch {term} at index {a}, but {peer} applied a different one there, from epoch {b}.",
 	},
 	{
-		ID: linearizability, Kind: consensus.Linearizability, Name: "Linearizable writes", Source: servicePaper,
+		ID: linearizability, Kind: spec.Linearizability, Name: "Linearizable writes", Source: servicePaper,
 		Description: "Each write takes effect once, at some point between its request and its response. Local reads may be stale.",
 		Violation:   "No ordering of the clients' requests explains their responses. {node} got the first response that does not fit.",
 	},
 }
 
-var messageTable = []consensus.MessageInfo{
+var messageTable = []spec.MessageInfo{
 	{
-		Kind: kindNotification, Name: "notification", Label: "vote", LabelWithValue: "vote {value}", Payload: consensus.PayloadVote,
+		Kind: kindNotification, Name: "notification", Label: "vote", LabelWithValue: "vote {value}", Payload: spec.PayloadVote,
 		Description: "A node announces its vote, with the candidate's currentEpoch and last zxid.",
 	},
 	{
@@ -168,12 +171,12 @@ var messageTable = []consensus.MessageInfo{
 		Description: "A leader tells a follower to apply the history and start serving clients.",
 	},
 	{
-		Kind: kindRequest, Name: "forwarded REQUEST", Label: "forward", LabelWithValue: "forward {value}", Payload: consensus.PayloadRequest,
+		Kind: kindRequest, Name: "forwarded REQUEST", Label: "forward", LabelWithValue: "forward {value}", Payload: spec.PayloadRequest,
 		Description: "A follower forwards a client's write to the leader.",
 	},
 	{
 		Kind: kindProposal, Name: "PROPOSAL", ReplyKind: kindAck,
-		Label: "propose", LabelWithValue: "propose {value}", Payload: consensus.PayloadEntries,
+		Label: "propose", LabelWithValue: "propose {value}", Payload: spec.PayloadEntries,
 		Description: "A leader sends a write with its zxid.",
 	},
 	{Kind: kindAck, Name: "ACK", Label: "ack", Description: "A follower has logged a proposal."},
@@ -194,7 +197,7 @@ var messageTable = []consensus.MessageInfo{
 	{Kind: kindReset, Name: "reset", Label: "disconnect", Description: "A node closes or refuses a connection, like a TCP reset."},
 }
 
-var roleTable = [...]consensus.RoleInfo{
+var roleTable = [...]spec.RoleInfo{
 	Looking: {
 		Name: "looking", CollectsVotes: true, ChangesVote: true,
 		Description:  "Has no leader, and votes for the best candidate that it has heard of.",
@@ -220,10 +223,10 @@ var roleTable = [...]consensus.RoleInfo{
 	},
 }
 
-var timerTable = [...]consensus.TimerInfo{
+var timerTable = [...]spec.TimerInfo{
 	timeoutTimer: {
 		Name: "timeout", DrawnAsArc: true, Description: "When it expires, a looking node ends the election or repeats its vote. Any other node starts a new election.",
-		Effects: []consensus.TimerEffect{
+		Effects: []spec.TimerEffect{
 			{Label: "finish election", Role: "looking", NeedsQuorum: true},
 			{Label: "repeat vote", Role: "looking"},
 			{Label: "give up leading", Role: "leader-elect"},
@@ -232,9 +235,9 @@ var timerTable = [...]consensus.TimerInfo{
 	},
 	tickTimer: {
 		Name: "tick", Description: "When it expires, a leader pings its followers, and a joining follower retries its connection.",
-		Effects: []consensus.TimerEffect{
+		Effects: []spec.TimerEffect{
 			{Label: "ping followers", Role: "leader"}, {Label: "ping followers", Role: "leader-elect"}, {Label: "retry if not connected"},
 		},
 	},
-	deadlineTimer: consensus.DeadlineTimer,
+	deadlineTimer: spec.DeadlineTimer,
 }

@@ -1,6 +1,9 @@
 package zab
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // The rules, as positions in ruleTable. Add new ones at the end.
 const (
@@ -128,7 +131,7 @@ const (
 	peerCode        = "ZooKeeper, QuorumPeer.java"
 )
 
-var ruleTable = [...]consensus.Rule{
+var ruleTable = [...]spec.Rule{
 	ruleRestart: {
 		ID: "zab.restart", Title: "Restart from disk", Source: peerCode,
 		Description: "A node keeps its log, acceptedEpoch and currentEpoch on disk. It forgets its vote and what was committed.",
@@ -353,7 +356,7 @@ var ruleTable = [...]consensus.Rule{
 		Sentences:   []string{"{node} ignores an invalid message from {peer}."},
 		Labels:      []string{"invalid message"},
 	},
-	ruleTimeThroughLog: consensus.TimeRule("zab.time-through-log"),
+	ruleTimeThroughLog: spec.TimeRule("zab.time-through-log"),
 	ruleSessionOrder: {
 		ID: "zab.session-order", Title: "Turn away a client that is ahead", Source: "ZooKeeper, ZooKeeperServer.java",
 		Description: "A response carries the node's last applied zxid. A node turns away a client that has seen a later one, so the client reads its own writes and never goes back in time.",

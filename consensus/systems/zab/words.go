@@ -1,8 +1,8 @@
 package zab
 
-import "parley/consensus"
+import "parley/consensus/spec"
 
-var pseudocode = []consensus.CodeLine{
+var pseudocode = []spec.CodeLine{
 	{Block: "State", Text: "on disk: log[], acceptedEpoch, currentEpoch", Rules: []string{"zab.restart", "zab.store-epoch"}},
 	{Block: "State", Text: "one ordered connection between the leader and each follower", Rules: []string{"zab.connection", "zab.ignore"}},
 	{Block: "Election", Text: "leader or majority lost: round ← round + 1, vote for myself", Rules: []string{"zab.ping", "zab.vote"}},
@@ -26,36 +26,36 @@ var pseudocode = []consensus.CodeLine{
 	{Block: "Clients", Text: "with sync: first apply all that the leader has proposed", Indent: 1, Rules: []string{"zab.sync"}},
 }
 
-var words = []consensus.Word{
-	{Concept: consensus.ConceptTerm, Name: "epoch", Description: "Chosen after the election. It is the first half of every zxid."},
-	{Concept: consensus.ConceptOwner, Name: "acceptedEpoch", Description: "A node promises each epoch once, and a leader needs a majority of promises."},
-	{Concept: consensus.ConceptLeader, Name: "leader", Description: "Established once a majority has stored its history."},
-	{Concept: consensus.ConceptCandidate, Name: "looking node", Description: "Votes for itself, until it hears of a better candidate."},
-	{Concept: consensus.ConceptFollower, Name: "follower", Description: "Logs the leader's proposals, forwards writes and serves reads."},
-	{Concept: consensus.ConceptDetector, Name: "sync limit", Description: "Both the leader and its followers give up on a silent connection."},
-	{Concept: consensus.ConceptDuel, Description: "Votes do not stay split, because nodes change them and IDs break ties."},
-	{Concept: consensus.ConceptAsk, Name: "LEADERINFO", Description: "A leader asks a follower to accept its epoch."},
-	{Concept: consensus.ConceptGrant, Name: "ACKEPOCH", Description: "A follower accepts the epoch, and reports its currentEpoch and last zxid."},
-	{Concept: consensus.ConceptRefusal, Description: "A node that disagrees closes the connection."},
-	{Concept: consensus.ConceptPropose, Name: "PROPOSAL", Description: "A leader sends a write with its zxid."},
-	{Concept: consensus.ConceptAccept, Name: "ACK", Description: "A follower has logged a proposal."},
-	{Concept: consensus.ConceptHeartbeat, Name: "PING", Description: "A leader shows that it is alive."},
-	{Concept: consensus.ConceptAnnounce, Name: "COMMIT", Description: "A leader announces that a majority has logged a proposal."},
-	{Concept: consensus.ConceptLog, Name: "history", Description: "The proposals that a node has logged, in zxid order."},
-	{Concept: consensus.ConceptIndex, Name: "zxid", Description: "An epoch, and a counter that restarts in each epoch."},
-	{Concept: consensus.ConceptValue, Name: "transaction", Description: "A client's write."},
-	{Concept: consensus.ConceptDecided, Name: "committed", Description: "Logged by a majority in its own epoch, or part of an established leader's history."},
-	{Concept: consensus.ConceptDecidedUpTo, Name: "committed zxid", Description: "Proposals are committed in order, without gaps."},
-	{Concept: consensus.ConceptBound, Name: "latest history", Description: "No follower whose promise counts is ahead of the leader."},
-	{Concept: consensus.ConceptRepair, Name: "synchronization", Description: "DIFF, TRUNC or SNAP repairs a follower's log once, when it connects."},
-	{Concept: consensus.ConceptNoOp, Description: "NEWLEADER commits the inherited entries, and currentEpoch records that a node has them."},
-	{Concept: consensus.ConceptExecute, Name: "deliver", Description: "Every node applies committed entries in zxid order."},
-	{Concept: consensus.ConceptQuorum, Name: "majority", Description: "Needed in each of the four phases."},
-	{Concept: consensus.ConceptPersist, Name: "log, acceptedEpoch, currentEpoch", Description: "Written to disk before the node replies."},
-	{Concept: consensus.ConceptRoundTrips, Name: "one round trip", Description: "A write through a follower takes one more. A read takes none."},
+var words = []spec.Word{
+	{Concept: spec.ConceptTerm, Name: "epoch", Description: "Chosen after the election. It is the first half of every zxid."},
+	{Concept: spec.ConceptOwner, Name: "acceptedEpoch", Description: "A node promises each epoch once, and a leader needs a majority of promises."},
+	{Concept: spec.ConceptLeader, Name: "leader", Description: "Established once a majority has stored its history."},
+	{Concept: spec.ConceptCandidate, Name: "looking node", Description: "Votes for itself, until it hears of a better candidate."},
+	{Concept: spec.ConceptFollower, Name: "follower", Description: "Logs the leader's proposals, forwards writes and serves reads."},
+	{Concept: spec.ConceptDetector, Name: "sync limit", Description: "Both the leader and its followers give up on a silent connection."},
+	{Concept: spec.ConceptDuel, Description: "Votes do not stay split, because nodes change them and IDs break ties."},
+	{Concept: spec.ConceptAsk, Name: "LEADERINFO", Description: "A leader asks a follower to accept its epoch."},
+	{Concept: spec.ConceptGrant, Name: "ACKEPOCH", Description: "A follower accepts the epoch, and reports its currentEpoch and last zxid."},
+	{Concept: spec.ConceptRefusal, Description: "A node that disagrees closes the connection."},
+	{Concept: spec.ConceptPropose, Name: "PROPOSAL", Description: "A leader sends a write with its zxid."},
+	{Concept: spec.ConceptAccept, Name: "ACK", Description: "A follower has logged a proposal."},
+	{Concept: spec.ConceptHeartbeat, Name: "PING", Description: "A leader shows that it is alive."},
+	{Concept: spec.ConceptAnnounce, Name: "COMMIT", Description: "A leader announces that a majority has logged a proposal."},
+	{Concept: spec.ConceptLog, Name: "history", Description: "The proposals that a node has logged, in zxid order."},
+	{Concept: spec.ConceptIndex, Name: "zxid", Description: "An epoch, and a counter that restarts in each epoch."},
+	{Concept: spec.ConceptValue, Name: "transaction", Description: "A client's write."},
+	{Concept: spec.ConceptDecided, Name: "committed", Description: "Logged by a majority in its own epoch, or part of an established leader's history."},
+	{Concept: spec.ConceptDecidedUpTo, Name: "committed zxid", Description: "Proposals are committed in order, without gaps."},
+	{Concept: spec.ConceptBound, Name: "latest history", Description: "No follower whose promise counts is ahead of the leader."},
+	{Concept: spec.ConceptRepair, Name: "synchronization", Description: "DIFF, TRUNC or SNAP repairs a follower's log once, when it connects."},
+	{Concept: spec.ConceptNoOp, Description: "NEWLEADER commits the inherited entries, and currentEpoch records that a node has them."},
+	{Concept: spec.ConceptExecute, Name: "deliver", Description: "Every node applies committed entries in zxid order."},
+	{Concept: spec.ConceptQuorum, Name: "majority", Description: "Needed in each of the four phases."},
+	{Concept: spec.ConceptPersist, Name: "log, acceptedEpoch, currentEpoch", Description: "Written to disk before the node replies."},
+	{Concept: spec.ConceptRoundTrips, Name: "one round trip", Description: "A write through a follower takes one more. A read takes none."},
 }
 
-var headlines = consensus.Headlines{
+var headlines = spec.Headlines{
 	Beginning:      "No leader yet: every node starts by voting for itself.",
 	Leader:         "{node} leads epoch {term}.",
 	OneCandidate:   "No leader: {names} is waiting for a majority.",

@@ -15,7 +15,7 @@ import (
 	"slices"
 	"strings"
 
-	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/stray"
 )
 
@@ -31,7 +31,7 @@ type engine struct {
 	funcs    []*ast.FuncDecl           // those that it has reached, in source order
 }
 
-func loadEngine(module fs.FS, a consensus.Algorithm) (*engine, error) {
+func loadEngine(module fs.FS, a spec.Algorithm) (*engine, error) {
 	constructor := runtime.FuncForPC(reflect.ValueOf(a.New).Pointer())
 	file, line := constructor.FileLine(constructor.Entry())
 	file = file[strings.LastIndex(file, "/consensus/")+1:]
@@ -119,7 +119,7 @@ func (e *engine) visit(name token.Pos) {
 		id, _ := n.(*ast.Ident)
 		switch object := e.info.Uses[id].(type) {
 		case *types.Func, *types.Var:
-			if object.Type().String() != "parley/consensus.Protocol" { // its tables mention rules without applying them
+			if object.Type().String() != "parley/consensus/spec.Protocol" { // its tables mention rules without applying them
 				e.visit(object.Pos())
 			}
 		case *types.TypeName: // the host calls exported methods through interfaces

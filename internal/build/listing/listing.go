@@ -18,7 +18,7 @@ import (
 	"github.com/alecthomas/chroma/v2"
 	"github.com/alecthomas/chroma/v2/lexers"
 
-	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // Listing is the source of an engine. web/static/page/source.js reads it as JSON.
@@ -44,7 +44,7 @@ type Use struct {
 }
 
 // Extract returns the listing of an algorithm, given the root of the module. Rules that no function mentions are absent.
-func Extract(module fs.FS, a consensus.Algorithm) (*Listing, error) {
+func Extract(module fs.FS, a spec.Algorithm) (*Listing, error) {
 	e, err := loadEngine(module, a)
 	if err != nil {
 		return nil, err

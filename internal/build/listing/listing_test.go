@@ -10,15 +10,15 @@ import (
 	"strings"
 	"testing"
 
-	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/paxos"
 	"parley/consensus/raft"
+	"parley/consensus/spec"
 )
 
 var module = os.DirFS("../../..")
 
-func extract(t *testing.T, a consensus.Algorithm) *Listing {
+func extract(t *testing.T, a spec.Algorithm) *Listing {
 	t.Helper()
 	l, err := Extract(module, a)
 	if err != nil {
@@ -76,7 +76,7 @@ func TestARefusedVoteLeadsToItsLine(t *testing.T) {
 }
 
 func TestEnginesOfOnePackageStayApart(t *testing.T) {
-	for other, a := range map[string]consensus.Algorithm{"/multi": paxos.Synod(), "/synod": paxos.MultiPaxos()} {
+	for other, a := range map[string]spec.Algorithm{"/multi": paxos.Synod(), "/synod": paxos.MultiPaxos()} {
 		l := extract(t, a)
 		for rule, uses := range l.Rules {
 			for _, u := range uses {

@@ -12,6 +12,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/web/render/export"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
@@ -186,7 +187,7 @@ func (r *Run) AnimateBeginning(theme, lang string, width, height float64) ([]byt
 
 // FigureHeight returns the height of a figure of a run in an article, in pixels.
 func FigureHeight(script *scenario.Script, parts string, interactive bool, width int) int {
-	run := view.Run{Protocol: new(consensus.Protocol), Setup: script.Setup}
+	run := view.Run{Protocol: new(spec.Protocol), Setup: script.Setup}
 	if a, err := catalog.Algorithm(script.Setup.Engine); err == nil {
 		run.Protocol = a.Protocol
 	}

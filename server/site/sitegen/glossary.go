@@ -12,11 +12,11 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/spec"
 )
 
-// basicTerms are the terms that are not in consensus.Concepts. Their texts are site.term.NAME, NAME.about and NAME.words.
+// basicTerms are the terms that are not in spec.Concepts. Their texts are site.term.NAME, NAME.about and NAME.words.
 var basicTerms = []string{
 	"consensus", "node", "state-machine", "safety", "liveness", "partition", "split-brain", "linearizable", "stale-read",
 	"primary", "fencing-token", "byzantine", "commit-index", "log-matching", "paxos-roles", "paxos-phases", "two-phase-commit",
@@ -58,7 +58,7 @@ func (b *builder) addGlossary() error {
 		basics = append(basics, t)
 		add(t, []string{t.Title, b.lang.Or(key+".words", "")})
 	}
-	for _, concept := range consensus.Concepts {
+	for _, concept := range spec.Concepts {
 		t := b.conceptTerm(concept)
 		concepts = append(concepts, t)
 		names := []string{b.lang.Or("site.term."+concept+".words", "")}
@@ -82,7 +82,7 @@ func (b *builder) addGlossary() error {
 	})
 }
 
-// conceptTerm returns the entry for one of consensus.Concepts. The first algorithm that has a name for it gives the title.
+// conceptTerm returns the entry for one of spec.Concepts. The first algorithm that has a name for it gives the title.
 func (b *builder) conceptTerm(concept string) term {
 	t := term{ID: concept}
 	for _, a := range catalog.Algorithms() {

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"parley/consensus"
 	"parley/consensus/catalog"
+	"parley/consensus/spec"
 	"parley/web/texts"
 )
 
@@ -81,15 +81,15 @@ func glossaryIn(t *testing.T, code string) *builder {
 func TestGlossaryJoinsTheWordsOfThePapers(t *testing.T) {
 	b := glossaryIn(t, texts.English)
 	for concept, want := range map[string][2]string{
-		consensus.ConceptTerm:    {"term", "ballot"},
-		consensus.ConceptAsk:     {"RequestVote", "prepare (1a)"},
-		consensus.ConceptPropose: {"AppendEntries", "accept (2a)"},
+		spec.ConceptTerm:    {"term", "ballot"},
+		spec.ConceptAsk:     {"RequestVote", "prepare (1a)"},
+		spec.ConceptPropose: {"AppendEntries", "accept (2a)"},
 	} {
 		if words := b.conceptTerm(concept).Words; words[0].Name != want[0] || words[1].Name != want[1] {
 			t.Errorf("%s: got %+v, want %q first", concept, words, want)
 		}
 	}
-	for _, concept := range consensus.Concepts {
+	for _, concept := range spec.Concepts {
 		if b.conceptTerm(concept).Title == "" {
 			t.Errorf("no algorithm has a word for %s", concept)
 		}
@@ -97,7 +97,7 @@ func TestGlossaryJoinsTheWordsOfThePapers(t *testing.T) {
 	for _, a := range catalog.Algorithms() { // otherwise a word would be missing silently
 		seen := map[string]bool{}
 		for _, w := range a.Protocol.Glossary {
-			if !slices.Contains(consensus.Concepts[:], w.Concept) || seen[w.Concept] {
+			if !slices.Contains(spec.Concepts[:], w.Concept) || seen[w.Concept] {
 				t.Errorf("%s: the concept %q is unknown, or has two words", a.Protocol.Name, w.Concept)
 			}
 			seen[w.Concept] = true

@@ -6,9 +6,9 @@ import (
 	"path"
 	"slices"
 
-	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/web/lesson"
 	"parley/web/texts"
 )
@@ -142,32 +142,32 @@ func (c *Content) checkExplainedControls() (mistakes []lesson.Diagnostic) {
 }
 
 // protocol returns the algorithm of the first run.
-func (q *Question) protocol() *consensus.Protocol { return protocolOf(q.Parts[firstScriptPart]) }
+func (q *Question) protocol() *spec.Protocol { return protocolOf(q.Parts[firstScriptPart]) }
 
 // lessonProtocol returns the algorithm of a lesson's first run.
-func (c *Content) lessonProtocol(l *lesson.Lesson) *consensus.Protocol {
+func (c *Content) lessonProtocol(l *lesson.Lesson) *spec.Protocol {
 	return protocolOf(c.Lessons[l.Name][l.Steps[0].Run+".txt"])
 }
 
 // protocolOf returns the algorithm of a script. If the script names no known algorithm, the result is empty.
-func protocolOf(text string) *consensus.Protocol {
+func protocolOf(text string) *spec.Protocol {
 	script, _ := scenario.ParseFor(text, catalog.Known())
 	if algorithm, err := catalog.Algorithm(script.Setup.Engine); err == nil {
 		return algorithm.Protocol
 	}
-	return new(consensus.Protocol)
+	return new(spec.Protocol)
 }
 
 // controlLabel returns the English label of a rule, an option or an operation in the playground. It returns "" if the
 // algorithm has none with this ID.
-func controlLabel(p *consensus.Protocol, id string) string {
-	if i := slices.IndexFunc(p.Rules, func(r consensus.Rule) bool { return r.ID == id }); i >= 0 {
+func controlLabel(p *spec.Protocol, id string) string {
+	if i := slices.IndexFunc(p.Rules, func(r spec.Rule) bool { return r.ID == id }); i >= 0 {
 		return p.Rules[i].Title
 	}
-	if i := slices.IndexFunc(p.Options, func(o consensus.OptionInfo) bool { return o.Name == id }); i >= 0 {
+	if i := slices.IndexFunc(p.Options, func(o spec.OptionInfo) bool { return o.Name == id }); i >= 0 {
 		return p.Options[i].Label
 	}
-	if i := slices.IndexFunc(p.Operations, func(o consensus.OperationInfo) bool { return o.Name == id }); i >= 0 {
+	if i := slices.IndexFunc(p.Operations, func(o spec.OperationInfo) bool { return o.Name == id }); i >= 0 {
 		return p.Operations[i].Label
 	}
 	return ""

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/server/picture/poster"
 	"parley/server/picture/raster"
 	"parley/web/lesson"
@@ -136,7 +136,7 @@ func parseSymptoms(lines []string) (symptoms []timelineItem) {
 func (q *Question) playgroundLinks(lang *texts.Language, f figure) (links []link) {
 	for _, id := range q.Explains {
 		label := lang.Say(controlLabel(q.protocol(), id))
-		if slices.ContainsFunc(q.protocol().Options, func(o consensus.OptionInfo) bool { return o.Name == id }) {
+		if slices.ContainsFunc(q.protocol().Options, func(o spec.OptionInfo) bool { return o.Name == id }) {
 			label = lang.Get("q.option", "name", label) // an option and its rule can have the same label
 		}
 		links = append(links, link{label, f.Playground() + "&show=" + id})
@@ -196,7 +196,7 @@ func (v *questionView) addToComparison(ctx context.Context, b *builder, basePath
 }
 
 // family returns the name under which readers look for questions about an algorithm: "Paxos" for all its variants.
-func (b *builder) family(p *consensus.Protocol) string {
+func (b *builder) family(p *spec.Protocol) string {
 	return b.lang.Or("q.family."+p.Name, b.lang.Get("algorithm."+p.Name))
 }
 
@@ -209,7 +209,7 @@ func (b *builder) familyOf(q *Question) string {
 // playgroundIDs returns what follows /why# in the playground's links to a page, such as "raft/pre-vote". They name the
 // algorithm, because Raft and Paxos have options of the same name. A page also explains the rules and options of the
 // same name in the rest of its family.
-func (b *builder) playgroundIDs(own *consensus.Protocol, explains []string) (ids []string) {
+func (b *builder) playgroundIDs(own *spec.Protocol, explains []string) (ids []string) {
 	for _, a := range catalog.Algorithms() {
 		for _, id := range explains {
 			id = strings.Replace(id, own.Name+".", a.Protocol.Name+".", 1)

@@ -22,7 +22,7 @@ func (a *responseChecker) check(f frame.CheckResponses) (frame.Frame, error) {
 		if err != nil {
 			return nil, err
 		}
-		a.checker = linearizability.New(machine.For(algorithm.Protocol))
+		a.checker = linearizability.New(algorithm.Protocol.MachineFor(machine))
 	}
 	if a.checker == nil {
 		return nil, errors.New("the start of the run is missing")

@@ -19,6 +19,7 @@ import (
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/tracestream"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 	"parley/live/frame"
 )
@@ -49,13 +50,13 @@ func (r *Runner) Ready() {
 	ready, known := frame.Ready{Build: "parley"}, catalog.Known()
 	for _, p := range known.Protocols {
 		ready.Build += " " + p.Name + "/" + strconv.FormatUint(uint64(p.Epoch), 10)
-		if _, err := known.EncodeDisk(p.Name, consensus.Disk{}); err == nil {
+		if _, err := known.EncodeDisk(p.Name, spec.Disk{}); err == nil {
 			ready.DiskAlgorithms = append(ready.DiskAlgorithms, p.Name)
 		}
 		if p.IsByzantine() {
 			ready.ByzantineAlgorithm = p.Name
 		}
-		if p.Store == consensus.StoreRegisters {
+		if p.Store == spec.StoreRegisters {
 			ready.RegisterAlgorithms = append(ready.RegisterAlgorithms, p.Name)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/live/frame"
 	"parley/web/app/classroom"
 	"parley/web/app/components/dialogs"
@@ -167,7 +168,7 @@ func TestARoomOfEveryScenario(t *testing.T) {
 		got, err := scenario.ParseFor(out.Script, catalog.Known())
 		protocol := p.Side().Run.Protocol
 		of.Setup.Options = slices.DeleteFunc(of.Setup.Options, func(o scenario.Option) bool {
-			return slices.ContainsFunc(protocol.Options, func(d consensus.OptionInfo) bool { return d.Name == o.Name && d.Default == o.Value })
+			return slices.ContainsFunc(protocol.Options, func(d spec.OptionInfo) bool { return d.Name == o.Name && d.Default == o.Value })
 		})
 		if got.Setup.Options = append([]scenario.Option{}, got.Setup.Options...); len(of.Setup.Options) == 0 {
 			of.Setup.Options = got.Setup.Options[:0]

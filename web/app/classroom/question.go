@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/live/frame"
 	"parley/web/lesson"
 	"parley/web/texts"
@@ -63,7 +64,7 @@ func (mode *roomMode) leaderQuestion(term consensus.Term) lesson.Question {
 	q := lesson.Question{Text: run.Lang.Get(key, "termword", run.TermWord(), "term", run.TermText(term))}
 	proposer := run.Protocol.Proposer(term) // a ballot has one proposer
 	for i := range mode.room.Status.Seats {
-		if id := consensus.NodeID(i + 1); proposer == consensus.None && run.Protocol.HasDuty(id, consensus.Elects) || id == proposer || mode.room.Side().IsLeaderless() {
+		if id := consensus.NodeID(i + 1); proposer == consensus.None && run.Protocol.HasDuty(id, spec.Elects) || id == proposer || mode.room.Side().IsLeaderless() {
 			q.Options = append(q.Options, mode.nodeOption(id))
 		}
 	}

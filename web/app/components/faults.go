@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/live/frame"
 	"parley/web/app/components/widget"
 	"parley/web/app/page"
@@ -297,15 +298,15 @@ func lieSection(p *page.Page, id consensus.NodeID) Section {
 	s := p.Side()
 	n := s.Node(id)
 	lies := Section{Heading: texts.Get("pop.lie.which")}
-	addLieButton := func(lie consensus.Lie) {
+	addLieButton := func(lie spec.Lie) {
 		title, description := wording.DescribeLie(&s.Run, lie)
-		isActive := lie != consensus.Honest && (view.LieAudience(s.State(), n, lie).Len() > 0 || n.Lies.To(consensus.None) == lie)
+		isActive := lie != spec.Honest && (view.LieAudience(s.State(), n, lie).Len() > 0 || n.Lies.To(consensus.None) == lie)
 		lies.Buttons = append(lies.Buttons, widget.Button{
 			Name: lie.String(), Label: title, SecondaryText: description, Pressed: isActive, Do: func() { p.Actions.StartLying(lie) },
 		})
 	}
 	if n.Lies != nil {
-		addLieButton(consensus.Honest)
+		addLieButton(spec.Honest)
 	}
 	for _, info := range s.Run.Protocol.Lies {
 		addLieButton(info.Lie)

@@ -6,6 +6,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/web/app/components/widget"
 	"parley/web/app/page"
 	"parley/web/app/workspace"
@@ -16,7 +17,7 @@ import (
 // addNodeTabs divides a node's menu into faults and operations, if the algorithm has operations and the node can lead.
 func (c *Popover) addNodeTabs(p *page.Page) {
 	run := &p.Side().Run
-	if len(run.Protocol.Operations) == 0 || !run.Protocol.HasDuty(p.Side().Selected.Node, consensus.Leads) || p.Traits().HasBasicFaultsOnly {
+	if len(run.Protocol.Operations) == 0 || !run.Protocol.HasDuty(p.Side().Selected.Node, spec.Leads) || p.Traits().HasBasicFaultsOnly {
 		return
 	}
 	onFaultsPage := p.Popover.Kind == workspace.PopoverNode
@@ -71,7 +72,7 @@ func (c *Popover) fillOperations(p *page.Page) {
 		c.addLeaderOperations(id)
 		return
 	}
-	addMatching := func(matches func(*consensus.OperationInfo) bool) {
+	addMatching := func(matches func(*spec.OperationInfo) bool) {
 		for i := range operations {
 			if matches(&operations[i]) && slices.Contains(operations[i].AppliesTo, members.Kind(id)) {
 				c.addOperation(i, id)
@@ -89,8 +90,8 @@ func (c *Popover) fillOperations(p *page.Page) {
 		}
 	}
 	c.addButton("voters", "", func() { p.Selection.ShowPopoverPage(workspace.PopoverVoters) }).SecondaryText = texts.Get("pop.voters.says")
-	addMatching(func(o *consensus.OperationInfo) bool { return o.ChangesMembers })
-	addMatching(func(o *consensus.OperationInfo) bool { return !o.ChangesMembers && !o.MakesLeader })
+	addMatching(func(o *spec.OperationInfo) bool { return o.ChangesMembers })
+	addMatching(func(o *spec.OperationInfo) bool { return !o.ChangesMembers && !o.MakesLeader })
 }
 
 // addLeaderOperations lists the operations of a cluster whose members are fixed.
@@ -168,7 +169,7 @@ func (c *Popover) addVoterToggles(p *page.Page) {
 // addLeaveJointSetting adds the option that decides how a joint configuration ends, if the algorithm has it.
 func (c *Popover) addLeaveJointSetting(p *page.Page) {
 	s := p.Side()
-	if i := s.Run.Protocol.OptionIndexByPurpose(consensus.PurposeAutoLeaveJoint); i >= 0 {
+	if i := s.Run.Protocol.OptionIndexByPurpose(spec.PurposeAutoLeaveJoint); i >= 0 {
 		label, description := wording.OptionLabel(&s.Run, i)
 		const on, off = 1, 0
 		addSetting(c, "option", []int64{on, off}, s.Option(i), func(v int64) (string, scenario.Action) {

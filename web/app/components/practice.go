@@ -4,8 +4,8 @@ import (
 	"strconv"
 	"strings"
 
-	"parley/consensus"
 	"parley/consensus/lab/practice/problem"
+	"parley/consensus/spec"
 	"parley/web/app/components/board"
 	"parley/web/app/course"
 	"parley/web/app/page"
@@ -118,7 +118,7 @@ func (c *Card) fillProblem(pr *course.Practice) {
 	asked := &pr.Current.Problem
 	kind := lesson.ProblemKinds[asked.Kind].Name
 	c.Title, c.NextLabel, c.CanGoNext = texts.Get("practice.ask."+kind), texts.Get("practice.check"), pr.CanAdvance()
-	c.addParagraph(texts.Get("practice.given."+kind, "ballot", string(consensus.AppendTerm(nil, asked.Ballot, consensus.TermBallot))))
+	c.addParagraph(texts.Get("practice.given."+kind, "ballot", string(spec.AppendTerm(nil, asked.Ballot, spec.TermBallot))))
 	c.addParagraph(texts.Get("practice.how." + kind))
 }
 

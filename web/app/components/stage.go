@@ -7,6 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/web/app/components/widget"
 	"parley/web/app/page"
 	"parley/web/app/player"
@@ -126,7 +127,7 @@ func (c *Stage) addOptions(s *player.Side) {
 
 // optionValues returns the menu of option i. A quorum's menu has each size once, by its name if it has one.
 func optionValues(s *player.Side, i int, label string) (menu []widget.Choice) {
-	info, n := &s.Run.Protocol.Options[i], s.Run.Cluster().NodesWith(s.State(), consensus.Stores).Len()
+	info, n := &s.Run.Protocol.Options[i], s.Run.Cluster().NodesWith(s.State(), spec.Stores).Len()
 	_, isQuorum := forms.QuorumOption(&s.Run, s.State(), i)
 	values := []int64{s.Option(i)}
 	for _, choice := range info.Choices {
@@ -139,7 +140,7 @@ func optionValues(s *player.Side, i int, label string) (menu []widget.Choice) {
 	}
 	size := func(v int64) int {
 		if isQuorum {
-			return consensus.LevelSize(v, n)
+			return spec.LevelSize(v, n)
 		}
 		return int(v)
 	}
@@ -154,8 +155,8 @@ func optionValues(s *player.Side, i int, label string) (menu []widget.Choice) {
 func optionValue(s *player.Side, i int, label string, v int64) widget.Choice {
 	text := wording.FormatOption(&s.Run, i, v)
 	if _, isQuorum := forms.QuorumOption(&s.Run, s.State(), i); isQuorum {
-		n := s.Run.Cluster().NodesWith(s.State(), consensus.Stores).Len()
-		text = texts.Get("stage.size", "size", strconv.Itoa(consensus.LevelSize(v, n)), "n", strconv.Itoa(n))
+		n := s.Run.Cluster().NodesWith(s.State(), spec.Stores).Len()
+		text = texts.Get("stage.size", "size", strconv.Itoa(spec.LevelSize(v, n)), "n", strconv.Itoa(n))
 	}
 	return widget.Choice{
 		Name: scenario.FormatOption(&s.Run.Protocol.Options[i], v), Title: texts.Get("list.value", "name", label, "value", text), Chosen: v == s.Option(i),

@@ -9,6 +9,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/sim/tracestream"
+	"parley/consensus/spec"
 	"parley/live/frame"
 	"parley/web/render/text/narrate"
 )
@@ -75,7 +76,7 @@ func TestAnotherRunKeepsNothingOfTheOneBefore(t *testing.T) {
 	s := p.Side()
 	p.Show(10)
 	s.Selected.Node, s.Hover.Node, s.Detail.Node, s.TitleKey, s.VariantOptions, s.FileName = 1, 1, 1, "left", []string{"PreVote"}, "raft.wasm"
-	s.HandleOpened(frame.Opened{Protocol: consensus.Protocol{Name: "toy"}})
+	s.HandleOpened(frame.Opened{Protocol: spec.Protocol{Name: "toy"}})
 	expect(t, "the side", []any{s.Cursor.T, s.Selected, s.Hover, s.Detail, s.Title()}, []any{consensus.Time(0), NoSelection, NoSelection, frame.Detail{}, "toy"})
 }
 
@@ -117,11 +118,11 @@ func TestAVerdictAboutADroppedBranchIsIgnored(t *testing.T) {
 func TestTheSetupOfAMomentHasItsSettingsAndByzantineNodes(t *testing.T) {
 	p, _ := playerOf(t, nil)
 	s := p.Side()
-	protocol := consensus.Protocol{Options: []consensus.OptionInfo{{Name: "a"}, {Name: "b"}}, Rules: []consensus.Rule{{ID: "one"}, {ID: "two"}}}
+	protocol := spec.Protocol{Options: []spec.OptionInfo{{Name: "a"}, {Name: "b"}}, Rules: []spec.Rule{{ID: "one"}, {ID: "two"}}}
 	s.HandleOpened(frame.Opened{Protocol: protocol, Setup: scenario.Setup{Nodes: 3, Options: []scenario.Option{{Name: "a", Value: 1}}, RulesOff: []string{"one"}}})
 	_ = s.Run.AddEvents(0, []trace.Event{
 		{Kind: trace.Parameter, Sub: uint8(scenario.Latency), A: 7}, {Kind: trace.Option}, {Kind: trace.Option, Sub: 1, A: 2},
-		{Kind: trace.Switch, Rule: 1}, {Kind: trace.Switch, Rule: 2, Sub: 1}, {Kind: trace.Byzantine, Node: 2, Sub: uint8(consensus.Invent)},
+		{Kind: trace.Switch, Rule: 1}, {Kind: trace.Switch, Rule: 2, Sub: 1}, {Kind: trace.Byzantine, Node: 2, Sub: uint8(spec.Invent)},
 	}, 0, nil)
 	p.Show(0)
 	setup := s.Setup()

@@ -4,6 +4,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/live/frame"
 	"parley/web/render/model/view"
 	"parley/web/render/presenter"
@@ -115,12 +116,12 @@ func (s *Side) Leader() consensus.NodeID {
 // that is up. It returns None if all are down.
 func (s *Side) ShownNode() consensus.NodeID {
 	for _, id := range []consensus.NodeID{s.Selected.Node, s.Leader()} {
-		if n := s.Node(id); n != nil && n.Up && s.Run.Protocol.HasDuty(id, consensus.Stores) {
+		if n := s.Node(id); n != nil && n.Up && s.Run.Protocol.HasDuty(id, spec.Stores) {
 			return id
 		}
 	}
 	for i := range s.State().Nodes {
-		if n := &s.State().Nodes[i]; n.Up && s.Run.Protocol.HasDuty(n.ID, consensus.Stores) {
+		if n := &s.State().Nodes[i]; n.Up && s.Run.Protocol.HasDuty(n.ID, spec.Stores) {
 			return n.ID
 		}
 	}
@@ -129,12 +130,12 @@ func (s *Side) ShownNode() consensus.NodeID {
 
 // IsLeaderless reports whether the algorithm has no stable leader.
 func (s *Side) IsLeaderless() bool {
-	return s.HasRun() && s.Run.Protocol.Leadership == consensus.LeaderNone
+	return s.HasRun() && s.Run.Protocol.Leadership == spec.LeaderNone
 }
 
 // ElectsLeader reports whether the side has a run in which one node leads until it fails or is deposed.
 func (s *Side) ElectsLeader() bool {
-	return s.HasRun() && (s.Run.Protocol.Leadership == consensus.LeaderElected || s.Run.Protocol.Leadership == consensus.LeaderAppointed)
+	return s.HasRun() && (s.Run.Protocol.Leadership == spec.LeaderElected || s.Run.Protocol.Leadership == spec.LeaderAppointed)
 }
 
 // IsClientIdle reports whether client i, counted from 0, can send a request: it is neither busy nor paused.
@@ -219,9 +220,9 @@ func (s *Side) ByzantineLines() (lines string) {
 	st := s.State()
 	for _, id := range view.ByzantineNodes(st).Members() {
 		n := st.Node(id)
-		for lie := consensus.Honest + 1; int(lie) < len(consensus.LieNames); lie++ {
+		for lie := spec.Honest + 1; int(lie) < len(spec.LieNames); lie++ {
 			audience := view.LieAudience(st, n, lie)
-			inventsForClients := lie == consensus.Invent && n.Lies.To(consensus.None) == lie
+			inventsForClients := lie == spec.Invent && n.Lies.To(consensus.None) == lie
 			if audience.Len() > 0 || inventsForClients {
 				lines += scenario.NewByzantine(id, lie, audience).String() + "\n"
 			}

@@ -10,6 +10,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/sim/tracestream"
+	"parley/consensus/spec"
 	"parley/live/frame"
 	"parley/web/render/model/playback"
 	"parley/web/texts"
@@ -23,7 +24,7 @@ func playerOf(t *testing.T, runs ...[]trace.Event) (*Player, *recordingLink) {
 	p := &Player{phase: Running}
 	for i, events := range runs {
 		s := newSide(port, i)
-		s.HandleOpened(frame.Opened{Protocol: consensus.Protocol{Name: "toy"}, Setup: scenario.Setup{Nodes: 5, Clients: 2}})
+		s.HandleOpened(frame.Opened{Protocol: spec.Protocol{Name: "toy"}, Setup: scenario.Setup{Nodes: 5, Clients: 2}})
 		if err := s.Run.AddEvents(0, events, 0, nil); err != nil {
 			t.Fatal(err)
 		}
@@ -145,7 +146,7 @@ func TestAHeldNoticeStaysWhileOthersFade(t *testing.T) {
 func TestTheShownNodeIsTheSelectedOneOrTheLeaderOrTheFirstThatIsUp(t *testing.T) {
 	p, _ := playerOf(t, nil)
 	s := p.Side()
-	s.Run.Protocol.Roles = []consensus.RoleInfo{{}, {IsLeader: true}}
+	s.Run.Protocol.Roles = []spec.RoleInfo{{}, {IsLeader: true}}
 	s.Selected.Node = 4
 	for i, c := range []struct {
 		event trace.Event
@@ -179,7 +180,7 @@ func TestABusyOrPausedClientIsNotIdle(t *testing.T) {
 
 func TestTheTimerWithAnArcIsPreferred(t *testing.T) {
 	p, _ := playerOf(t, nil)
-	p.Side().Run.Protocol.Timers = []consensus.TimerInfo{{}, {DrawnAsArc: true}}
+	p.Side().Run.Protocol.Timers = []spec.TimerInfo{{}, {DrawnAsArc: true}}
 	for want, running := range map[string][]int{"0 false": nil, "1 true": {0, 1, 2}, "0 true": {0, 2}, "2 true": {2}} {
 		var n trace.Node
 		for _, i := range running {

@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/live/frame"
 	"parley/web/render/model/view"
 	"parley/web/render/presenter"
@@ -34,7 +35,7 @@ func newDownloads() (*Share, *downloads) {
 	s, b := newShare()
 	d := &downloads{browser: b}
 	s.Platform = d
-	s.player.Sides[0].Run.Open(&consensus.Protocol{}, &consensus.MachineInfo{}, scenario.Defaults(), presenter.For)
+	s.player.Sides[0].Run.Open(&spec.Protocol{}, &consensus.MachineInfo{}, scenario.Defaults(), presenter.For)
 	return s, d
 }
 

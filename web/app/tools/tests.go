@@ -6,6 +6,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/lab/scope"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/live/frame"
 	"parley/web/app/jobs"
 	"parley/web/app/player"
@@ -25,7 +26,7 @@ type Tests struct {
 	ws *workspace.Workspace
 	// rule is set if the dialog was opened to show what breaks without it. The other rules then count as on, and the
 	// run that is found opens by itself.
-	rule *consensus.Rule
+	rule *spec.Rule
 }
 
 // testedNodesMin is the size of the smallest cluster that survives a crash. A model check could not handle more.
@@ -112,12 +113,12 @@ func (t *Tests) WhyNot(kind frame.JobKind) string {
 }
 
 // CanBreak reports whether safety or liveness depends on a rule. The other rules are optimizations.
-func CanBreak(r *consensus.Rule) bool { return r.Protects != "" || r.NeededForLiveness }
+func CanBreak(r *spec.Rule) bool { return r.Protects != "" || r.NeededForLiveness }
 
 // RulesOff returns the rules that are off in the tests.
-func (t *Tests) RulesOff() (rules []*consensus.Rule) {
+func (t *Tests) RulesOff() (rules []*spec.Rule) {
 	if t.rule != nil {
-		return []*consensus.Rule{t.rule}
+		return []*spec.Rule{t.rule}
 	}
 	s := t.ws.Side()
 	for _, r := range s.DisabledRules() {

@@ -3,17 +3,18 @@ package workspace
 import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/web/app/player"
 	"parley/web/render/model/view"
 )
 
 // StartLying makes the popover's node lie to the nodes that are chosen in the popover.
-func (ac *Actions) StartLying(lie consensus.Lie) {
+func (ac *Actions) StartLying(lie spec.Lie) {
 	if ac.ws.Popover.Kind != PopoverLie { // a second click, before the popover has left the screen
 		return
 	}
 	audience := ac.ws.Popover.ChosenNodes
-	if lie == consensus.Invent {
+	if lie == spec.Invent {
 		audience = consensus.NodeSet{}
 	}
 	ac.Act(scenario.NewByzantine(ac.ws.Popover.Node, lie, audience))

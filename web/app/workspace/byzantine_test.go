@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/web/app/components/panels"
 	"parley/web/app/components/widget"
 	"parley/web/app/page/pagetest"
@@ -30,7 +31,7 @@ func TestTheSameByzantineNodeInTendermint(t *testing.T) {
 		t.Errorf("the notice says %q", said)
 	}
 	p.Player.Play()
-	p.Until("the lie", func() bool { return p.Side().Node(1).Lies.To(4) == consensus.TwoFaced })
+	p.Until("the lie", func() bool { return p.Side().Node(1).Lies.To(4) == spec.TwoFaced })
 	p.Acted(func() { p.Requests.SendWrite(consensus.None) })
 	p.Until("the lie in the feed", func() bool {
 		return slices.ContainsFunc(p.Screen().Why.Lines, func(l panels.FeedRow) bool { return strings.Contains(l.Text, "N1 lies to N4") })

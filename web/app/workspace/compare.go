@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/web/app/player"
 	"parley/web/render/presenter"
 	"parley/web/texts"
@@ -233,7 +234,7 @@ func (w *Workspace) ScriptForComparison(s *player.Side, algorithm string) string
 		faults := (nodes - 1) / 2
 		nodes = 3*faults + 1
 	default:
-		nodes = max(nodesToTolerateCrash, 2*consensus.ByzantineMax(nodes)+1)
+		nodes = max(nodesToTolerateCrash, 2*spec.ByzantineMax(nodes)+1)
 	}
 	return scenario.Edit(s.Script, func(script *scenario.Script) {
 		script.ConvertTo(algorithm)
@@ -267,8 +268,8 @@ func Contrast(p *player.Player) string {
 	a, b := p.Sides[0], p.Sides[1]
 	either := func(name string) bool { return a.Algorithm() == name || b.Algorithm() == name }
 	losesWrites := func(s *player.Side) bool { // in a failover
-		return s.HasRun() && slices.ContainsFunc(s.Run.Protocol.Invariants, func(v consensus.Invariant) bool {
-			return v.Kind == consensus.Durability && v.NotGuaranteed
+		return s.HasRun() && slices.ContainsFunc(s.Run.Protocol.Invariants, func(v spec.Invariant) bool {
+			return v.Kind == spec.Durability && v.NotGuaranteed
 		})
 	}
 	readsLocally := func(s *player.Side) bool { return s.HasRun() && s.Run.Protocol.LocalReadRule != "" }

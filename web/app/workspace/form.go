@@ -3,8 +3,8 @@ package workspace
 import (
 	"strconv"
 
-	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/web/render/text/forms"
 	"parley/web/texts"
 )
@@ -21,7 +21,7 @@ type Forms struct {
 }
 
 // reset fills the forms for a run.
-func (f *Forms) reset(setup scenario.Setup, protocol *consensus.Protocol) {
+func (f *Forms) reset(setup scenario.Setup, protocol *spec.Protocol) {
 	*f = Forms{Command: forms.Field{Text: f.Command.Text}}
 	f.Nodes.Text = strconv.Itoa(min(setup.Nodes, scenario.ShownNodesMax))
 	if protocol != nil {

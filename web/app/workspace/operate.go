@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/web/app/player"
 	"parley/web/render/text/forms"
 	"parley/web/render/text/metrics"
@@ -86,7 +87,7 @@ func (ac *Actions) VoterChanges() (operations []consensus.Operation) {
 		if chosen.Has(id) {
 			newKind = consensus.Voter
 		}
-		operationIndex := slices.IndexFunc(run.Protocol.Operations, func(o consensus.OperationInfo) bool {
+		operationIndex := slices.IndexFunc(run.Protocol.Operations, func(o spec.OperationInfo) bool {
 			return o.ChangesMembers && o.NewKind == newKind && slices.Contains(o.AppliesTo, members.Kind(id))
 		})
 		if operationIndex >= 0 {
@@ -144,7 +145,7 @@ func (ac *Actions) ApplyCure(cure narrate.Cure) {
 // CanAddNode reports whether the run's algorithm can add a member.
 func (ac *Actions) CanAddNode() bool {
 	s := ac.ws.Side()
-	return s.HasRun() && slices.ContainsFunc(s.Run.Protocol.Operations, func(o consensus.OperationInfo) bool {
+	return s.HasRun() && slices.ContainsFunc(s.Run.Protocol.Operations, func(o spec.OperationInfo) bool {
 		return slices.Contains(o.AppliesTo, consensus.NonMember)
 	})
 }

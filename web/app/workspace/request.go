@@ -9,6 +9,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/app/player"
 	"parley/web/render/model/view"
 	"parley/web/render/text/forms"
@@ -313,7 +314,7 @@ func (r *Requests) StartDuel() {
 			return
 		}
 		commands := [2]string{r.exampleWrite(1, clients[0]), r.exampleWrite(2, clients[1])}
-		if s.Run.Protocol.Store == consensus.StoreRegisters { // only requests for the same key duel
+		if s.Run.Protocol.Store == spec.StoreRegisters { // only requests for the same key duel
 			commands = [2]string{r.contendedWrite(1, clients[0]), r.contendedWrite(2, clients[1])}
 		}
 		r.ws.Player.RoundCursor() // round first, so that both requests count from the same moment

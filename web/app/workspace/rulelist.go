@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // RuleList is the list of rules on the page. Rules that are off come first.
@@ -26,7 +27,7 @@ func (l *RuleList) ToggleText(id consensus.RuleNumber) {
 func (l *RuleList) ToggleUnused() { l.ShowsUnused = !l.ShowsUnused }
 
 // Order returns the rules of an algorithm in the order of the list.
-func (l *RuleList) Order(protocol *consensus.Protocol) []consensus.RuleNumber {
+func (l *RuleList) Order(protocol *spec.Protocol) []consensus.RuleNumber {
 	var top, others []consensus.RuleNumber
 	for i := range protocol.Rules {
 		if id := consensus.RuleNumber(i + 1); l.TopRules.Has(id) {

@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/narrate"
 )
@@ -122,7 +123,7 @@ func minorTitle(run *view.Run, event int) string {
 
 // roleAfter returns the role that a node takes right after an event, and its term. It returns zero values if the
 // node keeps its role.
-func roleAfter(run *view.Run, event int) (role consensus.RoleInfo, term consensus.Term) {
+func roleAfter(run *view.Run, event int) (role spec.RoleInfo, term consensus.Term) {
 	e := run.Event(event)
 	for i := event + 1; i < run.Len() && run.Event(i).T == e.T; i++ {
 		switch next := run.Event(i); next.Kind {
@@ -183,9 +184,9 @@ func findBeforeRule(run *view.Run, event int, kind trace.Kind) int {
 // candidacyKey returns the key of the title for a node that asks for votes, or "" if leaders take turns without elections.
 func candidacyKey(run *view.Run) string {
 	switch run.Protocol.Leadership {
-	case consensus.LeaderRotating:
+	case spec.LeaderRotating:
 		return ""
-	case consensus.LeaderNone:
+	case spec.LeaderNone:
 		return "story.prepares"
 	}
 	return "story.seeks"

@@ -12,6 +12,7 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/sim/trace/journal"
+	"parley/consensus/spec"
 	"parley/web/render/export"
 	"parley/web/render/model/view"
 	"parley/web/render/presenter"
@@ -143,7 +144,7 @@ func TestEntriesHaveNames(t *testing.T) {
 // A journal can be read back completely, and a page can show it.
 func TestJournalOfAPageIsReadBack(t *testing.T) {
 	run, _, w, s := run(t, faultyRun, 500*ms)
-	known := func(string) *consensus.Protocol { return w.Protocol() }
+	known := func(string) *spec.Protocol { return w.Protocol() }
 	for _, until := range []consensus.Time{0, 123 * ms, 500 * ms} {
 		j, err := journal.Read(export.Journal(run, s.String(), until), known)
 		if err != nil {
@@ -180,7 +181,7 @@ func TestNothingBreaksALine(t *testing.T) {
 }
 
 // load returns a run that holds a trace.
-func load(p *consensus.Protocol, m *consensus.MachineInfo, setup scenario.Setup, log *trace.Log) (*view.Run, error) {
+func load(p *spec.Protocol, m *consensus.MachineInfo, setup scenario.Setup, log *trace.Log) (*view.Run, error) {
 	s := new(view.Run)
 	s.Open(p, m, setup, presenter.For)
 	if err := s.AddEvents(0, log.Events(0, log.Len()), 0, log.Texts()); err != nil {

@@ -11,6 +11,7 @@ import (
 	"parley/consensus/catalog/library"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/picture/scene"
@@ -28,7 +29,7 @@ func TestLostDataIsNeverLabeledOnDisk(t *testing.T) {
 		setups["engine "+name+"\noff "+name+".persist-before-reply"] = true
 	}
 	for _, a := range catalog.Algorithms() {
-		setups["engine "+a.Protocol.Name] = a.Protocol.Store == consensus.StoreBlocks
+		setups["engine "+a.Protocol.Name] = a.Protocol.Store == spec.StoreBlocks
 	}
 	for setup, mustLose := range setups {
 		t.Run(setup, func(t *testing.T) {

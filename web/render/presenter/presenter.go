@@ -6,8 +6,8 @@
 package presenter
 
 import (
-	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/web/render/model/playback"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/cluster"
@@ -51,7 +51,7 @@ var systems = map[string]struct {
 }
 
 // For returns a new presenter for one run. Pass this function to view.Run.Open.
-func For(p *consensus.Protocol) view.Presenter {
+func For(p *spec.Protocol) view.Presenter {
 	// A protocol arrives in a frame, so it could have a system's name without the tiers that its presenter relies on.
 	if s := systems[p.Name]; s.newPresenter != nil && s.introduction.HasTiers == p.HasFixedTiers() {
 		return s.newPresenter()

@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/presenter"
 	"parley/web/render/presenter/standard"
@@ -27,7 +28,7 @@ func TestLookalikesGetTheStandardPresenter(t *testing.T) {
 		if p := presenter.For(&renamed); p != (standard.Presenter{}) {
 			t.Errorf("an algorithm with the properties of %s gets a %T", a.Protocol.Name, p)
 		}
-		if p := presenter.For(&consensus.Protocol{Name: a.Protocol.Name}); a.Protocol.HasFixedTiers() && p != (standard.Presenter{}) {
+		if p := presenter.For(&spec.Protocol{Name: a.Protocol.Name}); a.Protocol.HasFixedTiers() && p != (standard.Presenter{}) {
 			t.Errorf("%s without its tiers gets a %T", a.Protocol.Name, p)
 		}
 	}

@@ -4,6 +4,7 @@ package suite
 import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 type (
@@ -60,7 +61,7 @@ type SummaryLine struct {
 	Text      string
 	Important bool // the line shows the mistake or the violation
 
-	// The values for the placeholders in Text, if it describes an invariant; see consensus.SentenceValues.
+	// The values for the placeholders in Text, if it describes an invariant; see spec.SentenceValues.
 	Node, Peer consensus.NodeID
 	Term       consensus.Term
 	A, B       uint32
@@ -68,8 +69,8 @@ type SummaryLine struct {
 
 // Sentence returns the translated line, with its placeholders filled in.
 func (l *SummaryLine) Sentence(translate func(string) string) string {
-	values := consensus.SentenceValues{Node: l.Node, Peer: l.Peer, Term: l.Term, A: l.A, B: l.B}
-	return consensus.FillSentence(translate(l.Text), values)
+	values := spec.SentenceValues{Node: l.Node, Peer: l.Peer, Term: l.Term, A: l.A, B: l.B}
+	return spec.FillSentence(translate(l.Text), values)
 }
 
 // MarkedScript returns the script of the run, with a marker for each important line of the summary. The first marker is

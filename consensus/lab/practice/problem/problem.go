@@ -44,7 +44,7 @@ type (
 		Term    consensus.Term // its current term, or the ballot that it has promised
 		Entries []Entry        // its log, or the last proposal that it has accepted; for Takeover, one per slot, zero if none
 	}
-	// Entry is a log entry, which has no Value, or a proposal, whose Term is a consensus.TermBallot.
+	// Entry is a log entry, which has no Value, or a proposal, whose Term is a spec.TermBallot.
 	Entry struct {
 		Term  consensus.Term
 		Value string

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/internal/wire"
 )
 
@@ -30,7 +31,7 @@ func (p *Problem) Slots() int {
 
 // Proposer returns the owner of Ballot: for Takeover, the new leader.
 func (p *Problem) Proposer() consensus.NodeID {
-	return consensus.NodeID(p.Ballot % consensus.BallotsPerRound)
+	return consensus.NodeID(p.Ballot % spec.BallotsPerRound)
 }
 
 // codePromises codes the fields of a Takeover problem. Every row has promised its ballot.

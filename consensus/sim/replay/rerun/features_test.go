@@ -9,6 +9,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // stormSetup and stormFaults surround the lines of a run under load. In it, a follower falls behind, the first leader
@@ -259,8 +260,8 @@ at 1800ms operator: transfer n3
 }
 
 // exactProtocols returns Raft and the Paxos family, whose links must replay exactly.
-func exactProtocols() []*consensus.Protocol {
-	return slices.DeleteFunc(catalog.Known().Protocols, func(p *consensus.Protocol) bool { return catalog.IsModel(p.Name) })
+func exactProtocols() []*spec.Protocol {
+	return slices.DeleteFunc(catalog.Known().Protocols, func(p *spec.Protocol) bool { return catalog.IsModel(p.Name) })
 }
 
 // feature is something that a link can use.

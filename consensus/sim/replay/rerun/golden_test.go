@@ -15,6 +15,7 @@ import (
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/replay/rerun"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/internal/stray"
 )
 
@@ -57,7 +58,7 @@ func scripts(t *testing.T) map[string]scenario.Script {
 }
 
 // random returns a run with random faults, requests and changes of settings.
-func random(p *consensus.Protocol, seed uint64) scenario.Script {
+func random(p *spec.Protocol, seed uint64) scenario.Script {
 	r := consensus.Rand(seed)
 	below := func(n int) int { return int(r.Below(int64(n))) }
 	s := scenario.Script{Title: "Random run " + strconv.FormatUint(seed, 10), Setup: scenario.Defaults(), Duration: 4 * consensus.Second}

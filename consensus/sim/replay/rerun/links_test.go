@@ -10,10 +10,10 @@ import (
 	"strings"
 	"testing"
 
-	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/replay"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 // storedLinks reads links.txt, in which each line has a link and a hash of its text. A round trip cannot notice a change
@@ -98,7 +98,7 @@ func TestGoldenLinksCoverTheFormat(t *testing.T) {
 	for d := 1; d < len(setup.Parameters); d++ {
 		need("parameter", d, func(a scenario.Action) bool { return int(a.Parameter) == d })
 	}
-	for lie := range consensus.LieNames {
+	for lie := range spec.LieNames {
 		need("lie", lie, func(a scenario.Action) bool { return a.Kind == scenario.Byzantine && int(a.Value) == lie })
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/internal/proptest"
 
 	"pgregory.net/rapid"
@@ -152,8 +153,8 @@ func Action(setup *scenario.Setup) *rapid.Generator[scenario.Action] {
 			drawMessageAction(t, setup, &action)
 		case scenario.Byzantine:
 			action.Node = drawNode(t, setup)
-			action.Value = rapid.Int64Range(0, int64(len(consensus.LieNames))-1).Draw(t, "lie")
-			if to := drawNode(t, setup); to != action.Node && consensus.Lie(action.Value) != consensus.Invent {
+			action.Value = rapid.Int64Range(0, int64(len(spec.LieNames))-1).Draw(t, "lie")
+			if to := drawNode(t, setup); to != action.Node && spec.Lie(action.Value) != spec.Invent {
 				action.Groups = []consensus.NodeSet{consensus.SetOf(to)}
 			}
 		case scenario.SetParameter:

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // The accessors of trace.Event and the journal's table describe the same layout independently. An accessor must read
@@ -64,7 +64,7 @@ func TestAccessorsAgreeWithTheJournal(t *testing.T) {
 		{"IsOff", "to", kinds{trace.Switch}},
 		{"Operation", "operation", kinds{trace.Operate}},
 	}
-	formats := lineFormats(new(consensus.Protocol), nil)
+	formats := lineFormats(new(spec.Protocol), nil)
 	for _, c := range cases {
 		for _, kind := range c.kinds {
 			fields := formats[kind].fields

@@ -10,7 +10,7 @@
 //	{"kind":"end","time":450000000,"events":1024,"violations":0,"digest":"0123456789abcdef"}
 //
 // In the first line, version is the version of this format, engine is the name of the
-// algorithm, epoch its consensus.Protocol.Epoch, and script is what was run (see scenario.Script). If the
+// algorithm, epoch its spec.Protocol.Epoch, and script is what was run (see scenario.Script). If the
 // algorithm has ballots instead of terms, the line also has the field ballots: a ballot is round*ballots + the number
 // of the proposer. In the last line, time is the end of the run, events the number of events,
 // violations the number of violations among them, and digest their trace.Digest. A journal without a
@@ -37,6 +37,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -83,7 +84,7 @@ type End struct {
 
 // AnomalyCount counts the responses of one kind that are not linearizable. Allowed ones are counted separately.
 type AnomalyCount struct {
-	Kind    string `json:"kind"` // the name of a consensus.AnomalyKind
+	Kind    string `json:"kind"` // the name of a spec.AnomalyKind
 	Allowed bool   `json:"allowed"`
 	Count   int    `json:"count"`
 	First   uint32 `json:"first"` // the index of the first such event
@@ -92,7 +93,7 @@ type AnomalyCount struct {
 // Journal is a journal that was read.
 type Journal struct {
 	Begin
-	Protocol *consensus.Protocol
+	Protocol *spec.Protocol
 	Setup    scenario.Setup // of the script
 	Log      trace.Log
 	Digest   trace.Digest // of the events that were read

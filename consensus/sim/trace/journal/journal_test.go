@@ -15,12 +15,13 @@ import (
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
 	"parley/consensus/sim/trace/journal"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
-var algorithms = map[string]consensus.Algorithm{"raft": raft.Algorithm(), "synod": paxos.Synod(), "multipaxos": paxos.MultiPaxos()}
+var algorithms = map[string]spec.Algorithm{"raft": raft.Algorithm(), "synod": paxos.Synod(), "multipaxos": paxos.MultiPaxos()}
 
-func known(engine string) *consensus.Protocol { return algorithms[engine].Protocol }
+func known(engine string) *spec.Protocol { return algorithms[engine].Protocol }
 
 // faultyRun has events of all kinds.
 const faultyRun = `nodes 5
@@ -278,7 +279,7 @@ func TestEveryKindIsDescribed(t *testing.T) {
 
 // Unknown numbers can be written too, and each line stays valid JSON.
 func TestAnyEventIsALineOfJSON(t *testing.T) {
-	for _, p := range []*consensus.Protocol{new(consensus.Protocol), known("raft"), known("synod")} {
+	for _, p := range []*spec.Protocol{new(spec.Protocol), known("raft"), known("synod")} {
 		w := journal.NewWriter(p, func(uint32) string { return "\x00\xff\"" })
 		for k := range trace.KindCount {
 			for _, e := range []trace.Event{{}, {Sub: 255, Rule: 999, Node: 255, Peer: 99, A: 1 << 31, B: 1 << 31, C: 1 << 31, D: 1 << 31, ID: 1 << 31, Flags: 255}} {

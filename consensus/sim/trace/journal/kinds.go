@@ -4,6 +4,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
@@ -20,7 +21,7 @@ type FieldInfo struct{ Name, Description string }
 // Kinds describes the lines of all kinds of events, in the order of package trace.
 func Kinds() []KindInfo {
 	var all []KindInfo
-	formats := lineFormats(new(consensus.Protocol), nil)
+	formats := lineFormats(new(spec.Protocol), nil)
 	for k := trace.None + 1; int(k) < trace.KindCount; k++ {
 		info := KindInfo{Kind: k, Description: formats[k].description}
 		for _, f := range formats[k].fields {
@@ -58,7 +59,7 @@ var (
 
 // lineFormats describes the line of each kind of event, with the names of an algorithm. Only the writer needs
 // textByNumber. The reader passes nil, because it finds the texts in the lines (see reader.readText).
-func lineFormats(p *consensus.Protocol, textByNumber func(n uint32) string) *[trace.KindCount]lineFormat {
+func lineFormats(p *spec.Protocol, textByNumber func(n uint32) string) *[trace.KindCount]lineFormat {
 	roles := newNameTable(len(p.Roles), func(n int) string { return p.Roles[n].Name })
 	options := newNameTable(len(p.Options), func(n int) string { return p.Options[n].Name })
 	invariants := newNameTable(len(p.Invariants), func(n int) string { return p.Invariants[n].ID })

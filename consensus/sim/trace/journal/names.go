@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // nameTable has the names that a journal writes instead of numbers. A number without a unique name is written
@@ -44,14 +45,14 @@ func (table nameTable) numberOf(name string) (int64, bool) {
 // The names that are the same for all algorithms.
 var (
 	endpointNames  = newNameTable(int(consensus.Service)+1, func(n int) string { return consensus.NodeID(n).String() })
-	lieNames       = nameTable(consensus.LieNames[:])
+	lieNames       = nameTable(spec.LieNames[:])
 	causeNames     = newNameTable(int(trace.CauseSilent)+1, func(n int) string { return trace.Cause(n).String() })
 	parameterNames = newNameTable(len(scenario.Parameters{}), func(n int) string { return scenario.Parameter(n).String() })
 	statusNames    = newNameTable(int(consensus.StatusUnavailable)+1, func(n int) string { return consensus.Status(n).String() })
 )
 
 // messageNames returns the names of the kinds of messages of an algorithm.
-func messageNames(p *consensus.Protocol) nameTable {
+func messageNames(p *spec.Protocol) nameTable {
 	all := make(nameTable, math.MaxUint8+1)
 	all[consensus.KindRequest], all[consensus.KindReply] = "request", "reply"
 	for _, m := range p.Messages {
@@ -61,6 +62,6 @@ func messageNames(p *consensus.Protocol) nameTable {
 }
 
 // ruleNames returns the IDs of the rules of an algorithm, which count from 1.
-func ruleNames(p *consensus.Protocol) nameTable {
+func ruleNames(p *spec.Protocol) nameTable {
 	return append(nameTable{""}, newNameTable(len(p.Rules), func(n int) string { return p.Rules[n].ID })...)
 }

@@ -10,12 +10,13 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 )
 
 // Read reads a journal. findProtocol returns the description of an algorithm, or nil if there is none with
 // that name. Read accepts an incomplete journal; see Journal.Check. An error is an *Error.
-func Read(b []byte, findProtocol func(engine string) *consensus.Protocol) (*Journal, error) {
+func Read(b []byte, findProtocol func(engine string) *spec.Protocol) (*Journal, error) {
 	if len(b) > SizeMax {
 		return nil, &Error{0, "a journal has at most " + strconv.Itoa(SizeMax>>20) + " MiB"}
 	}
@@ -47,7 +48,7 @@ func Read(b []byte, findProtocol func(engine string) *consensus.Protocol) (*Jour
 type reader struct {
 	nodeCount     int // including the nodes that were added so far
 	journal       *Journal
-	findProtocol  func(engine string) *consensus.Protocol
+	findProtocol  func(engine string) *spec.Protocol
 	formats       *[trace.KindCount]lineFormat
 	textsByNumber map[uint32]string
 }

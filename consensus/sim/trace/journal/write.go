@@ -4,19 +4,19 @@ import (
 	"encoding/json"
 	"slices"
 
-	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Writer writes a journal line by line.
 type Writer struct {
-	protocol   *consensus.Protocol
+	protocol   *spec.Protocol
 	formats    *[trace.KindCount]lineFormat
 	eventCount int
 }
 
 // NewWriter returns a Writer for a run of the algorithm. textByNumber returns the texts of its trace.
-func NewWriter(p *consensus.Protocol, textByNumber func(n uint32) string) *Writer {
+func NewWriter(p *spec.Protocol, textByNumber func(n uint32) string) *Writer {
 	return &Writer{protocol: p, formats: lineFormats(p, textByNumber)}
 }
 

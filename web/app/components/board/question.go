@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/lab/practice/problem"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/feedback"
 	"parley/web/texts"
@@ -116,7 +117,7 @@ func (q *Question) termText(term consensus.Term) string {
 	case term == 0:
 		return noBallot
 	}
-	return string(consensus.AppendTerm(nil, term, consensus.TermBallot))
+	return string(spec.AppendTerm(nil, term, spec.TermBallot))
 }
 
 func (q *Question) valueText(value string) string {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/web/app/components/widget"
 	"parley/web/app/player"
 	"parley/web/app/workspace"
@@ -39,14 +39,14 @@ func newMachine(w *workspace.Workspace) Machine {
 // addReadModes lists the read modes. The name of each choice is the index of its option. Reads through the log need no
 // option, and have the name "".
 func (c *Machine) addReadModes(s *player.Side) {
-	if s.Run.Protocol.OptionIndexByPurpose(consensus.PurposeReadMode) < 0 {
+	if s.Run.Protocol.OptionIndexByPurpose(spec.PurposeReadMode) < 0 {
 		return
 	}
 	chosenMode := forms.ReadOption(&s.Run, s.State())
 	c.ReadModes = []widget.Choice{{Name: "", Title: texts.Get("store.reads.log"), Chosen: chosenMode < 0}}
 	c.ReadModeTradeoff = texts.Get("store.reads.log.says")
 	for i, o := range s.Run.Protocol.Options {
-		if o.Purpose == consensus.PurposeReadMode {
+		if o.Purpose == spec.PurposeReadMode {
 			c.ReadModes = append(c.ReadModes, widget.Choice{Name: strconv.Itoa(i), Title: texts.Say(o.Label), Chosen: i == chosenMode})
 		}
 		if i == chosenMode {
@@ -60,7 +60,7 @@ func (c *Machine) ChooseReadMode(name string) {
 	s := c.Side()
 	option, value := widget.ParseIndex(s.Run.Protocol.Options, name), int64(1)
 	if name == "" {
-		option, value = s.Run.Protocol.OptionIndexByPurpose(consensus.PurposeReadMode), 0
+		option, value = s.Run.Protocol.OptionIndexByPurpose(spec.PurposeReadMode), 0
 	}
 	c.Actions.SetOptions(forms.OptionsWith(&s.Run, s.State(), option, value))
 }

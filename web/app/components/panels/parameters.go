@@ -7,6 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/web/app/components/widget"
 	"parley/web/app/player"
 	"parley/web/app/workspace"
@@ -134,7 +135,7 @@ func optionGroups(w *workspace.Workspace) []ParameterGroup {
 }
 
 // presetButtons returns a button for each preset of the algorithm. active is the preset whose values the run has, or nil.
-func presetButtons(w *workspace.Workspace) (buttons []widget.Button, active *consensus.Preset) {
+func presetButtons(w *workspace.Workspace) (buttons []widget.Button, active *spec.Preset) {
 	s := w.Side()
 	for _, preset := range s.Run.Protocol.Presets {
 		values := s.Run.Protocol.Defaults()
@@ -154,7 +155,7 @@ func presetButtons(w *workspace.Workspace) (buttons []widget.Button, active *con
 }
 
 // citePreset names the preset as the source of the option's value, if the preset sets that option.
-func citePreset(d *Parameter, preset *consensus.Preset, option string) {
+func citePreset(d *Parameter, preset *spec.Preset, option string) {
 	for _, v := range preset.Values {
 		if v.Option == option {
 			d.Source = texts.Get("list.value", "name", texts.Say(preset.Title), "value", texts.Say(v.Source))

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/web/app/components/widget"
 	"parley/web/app/player"
 	"parley/web/render/model/view"
@@ -89,7 +89,7 @@ func describeOutcome(s *player.Side, op inspect.Operation) (clause string, isAno
 	for _, a := range s.Run.Anomalies(s.Cursor) {
 		if op.State == inspect.OpDone && int(a.ResponseEvent) == op.LastEvent {
 			outcome, isAnomaly = "wrong", true
-			if !a.IsViolation() || a.Kind&consensus.StaleRead != 0 && s.Run.Machine.IsRead(op.Command) {
+			if !a.IsViolation() || a.Kind&spec.StaleRead != 0 && s.Run.Machine.IsRead(op.Command) {
 				outcome = "stale"
 			}
 		}

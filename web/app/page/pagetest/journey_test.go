@@ -12,6 +12,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/tier"
 	"parley/live/frame"
 	"parley/web/app/player"
@@ -653,7 +654,7 @@ func (j *journey) crashAndRestart() {
 	}
 	j.await("a log that has caught up", func(s *player.Side) bool {
 		n := s.Node(crashed[s.Number])
-		return n.Up && (n.Commit >= committed[s.Number] || !s.Run.Protocol.HasDuty(n.ID, consensus.Stores))
+		return n.Up && (n.Commit >= committed[s.Number] || !s.Run.Protocol.HasDuty(n.ID, spec.Stores))
 	})
 }
 

@@ -80,7 +80,7 @@ type Introduction struct {
 
 	Machine  string // the state machine that replaces the default one; may be empty
 	Requests string // script lines that demonstrate Machine
-	HasTiers bool   // see consensus.Protocol.HasFixedTiers; the page needs this before it has the protocol
+	HasTiers bool   // see spec.Protocol.HasFixedTiers; the page needs this before it has the protocol
 	HasCut   bool   // the main button cuts some of the leader's links instead of making a partition; see view.Presenter
 
 	ClientNames []string           // nil for those of FirstRun

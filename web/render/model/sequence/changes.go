@@ -1,9 +1,9 @@
 package sequence
 
 import (
-	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 )
 
@@ -27,7 +27,7 @@ func ChangeAt(run *view.Run, i int) Change {
 	case trace.Partition:
 		return faultIf(e.NodeSet().Len() > 0) // an empty group cuts nobody off
 	case trace.Byzantine:
-		return faultIf(e.Lie() != consensus.Honest)
+		return faultIf(e.Lie() != spec.Honest)
 	case trace.Clock:
 		return faultIf(e.ClockOffset() != 0 || e.DriftPPM() != 0)
 	case trace.Parameter:

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 )
 
@@ -113,7 +114,7 @@ func (d *Diagram) applyEffects(first, end int, in input) Outcome {
 // isReason reports whether an event is an outcome of a rule that is worth showing even if its step changes nothing.
 func (d *Diagram) isReason(e *trace.Event, off consensus.RuleSet) bool {
 	label, isOff := RuleLabel(d.run, e, off)
-	explainsStep := isOff || label != "" && label != consensus.LabelLate
+	explainsStep := isOff || label != "" && label != spec.LabelLate
 	if !explainsStep {
 		return false
 	}
@@ -129,7 +130,7 @@ func acksNewEntry(leader *trace.Node, progress *trace.Event) bool {
 }
 
 // RuleLabel returns the label of the outcome that an event reports, if any, and whether the outcome is due to its rule
-// being off. See consensus.Rule.Labels.
+// being off. See spec.Rule.Labels.
 func RuleLabel(run *view.Run, e *trace.Event, off consensus.RuleSet) (label string, isOff bool) {
 	rule := run.Rule(e.RuleNumber())
 	if rule == nil || e.Kind != trace.Rule {
@@ -145,7 +146,7 @@ func RuleLabel(run *view.Run, e *trace.Event, off consensus.RuleSet) (label stri
 func (d *Diagram) trackNilVote(send *trace.Event) {
 	info := d.run.MessageInfo(send.MessageKind())
 	switch {
-	case info == nil || info.Payload != consensus.PayloadStatement || send.Lie() != consensus.Honest:
+	case info == nil || info.Payload != spec.PayloadStatement || send.Lie() != spec.Honest:
 	case send.Flags&consensus.FlagNo != 0:
 		d.nilVoters.Add(send.Node)
 	default:
@@ -218,7 +219,7 @@ func entriesFrom(n *trace.Node, first consensus.Index) Entries {
 }
 
 // IsLeading reports whether a role is that of a leader, rather than a proposer or coordinator of one request.
-func IsLeading(role consensus.RoleInfo) bool { return role.IsLeader && !role.CollectsVotes }
+func IsLeading(role spec.RoleInfo) bool { return role.IsLeader && !role.CollectsVotes }
 
 // HasLeader reports whether the run's algorithm has a leader, rather than only proposers.
 func HasLeader(run *view.Run) bool { return slices.ContainsFunc(run.Protocol.Roles, IsLeading) }
@@ -252,7 +253,7 @@ func (d *Diagram) countCopies(n *trace.Node, role uint8, sender consensus.NodeID
 	return count
 }
 
-func newCount(q consensus.Quorums, nodes consensus.NodeSet, role uint8, isQuorum bool) Count {
+func newCount(q spec.Quorums, nodes consensus.NodeSet, role uint8, isQuorum bool) Count {
 	return Count{
 		Have: nodes.Intersect(q.Acceptors).Len(), Of: q.Acceptors.Len(),
 		HaveOld: nodes.Intersect(q.Outgoing).Len(), OfOld: q.Outgoing.Len(),

@@ -12,6 +12,7 @@ import (
 	"parley/consensus/catalog/catalogtest"
 	"parley/consensus/lab/fuzz"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
@@ -105,7 +106,7 @@ func checkCounts(t *testing.T, run *view.Run) (counted []sequence.Step) {
 		counted = append(counted, s)
 		nodes, state := supporters(run, &s), run.State(s.Event)
 		members := state.Node(s.Column).Members
-		if run.Protocol.HasFixedTiers() || members.Voters.Len() == 0 || run.Protocol.Store != consensus.StoreLog {
+		if run.Protocol.HasFixedTiers() || members.Voters.Len() == 0 || run.Protocol.Store != spec.StoreLog {
 			members.Voters = run.QuorumsFor(state, state.Node(s.Column)).Acceptors
 		}
 		count := func(voters consensus.NodeSet) (have, of int) {
@@ -146,7 +147,7 @@ func supporters(run *view.Run, s *sequence.Step) consensus.NodeSet {
 			}
 		case e.Kind == trace.Role && i < s.Event && !run.Role(e.Role()).IsLeader:
 			nodes = consensus.SetOf(s.Column)
-		case run.Protocol.Store == consensus.StoreSlots:
+		case run.Protocol.Store == spec.StoreSlots:
 			isAcceptance := e.Kind == trace.Rule && strings.HasSuffix(run.Rule(e.RuleNumber()).ID, ".chosen-by-quorum")
 			if isAcceptance && e.Slot() == s.Count.Index && e.Term == reply.Term {
 				nodes.Add(e.Peer)

@@ -3,6 +3,7 @@ package view
 import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // byzantineNodeIndex is the part of Index that holds the events about Byzantine nodes.
@@ -29,7 +30,7 @@ func ByzantineNodes(st *trace.State) consensus.NodeSet {
 }
 
 // LieAudience returns the other nodes to which a node tells a lie.
-func LieAudience(st *trace.State, byzantineNode *trace.Node, lie consensus.Lie) consensus.NodeSet {
+func LieAudience(st *trace.State, byzantineNode *trace.Node, lie spec.Lie) consensus.NodeSet {
 	return st.NodesWhere(func(n *trace.Node) bool { return n.ID != byzantineNode.ID && byzantineNode.Lies.To(n.ID) == lie })
 }
 
@@ -65,7 +66,7 @@ func (run *Run) IsForged(c trace.Cell) bool {
 	if len(run.Index.ByzantineNodeEvents) == 0 {
 		return false
 	}
-	forged := consensus.Forge([]byte(run.Command(c.Client, c.Seq)))
+	forged := spec.Forge([]byte(run.Command(c.Client, c.Seq)))
 	return c.Hash == uint32(consensus.Hash(forged))
 }
 
@@ -74,10 +75,10 @@ func (run *Run) IsForged(c trace.Cell) bool {
 func (run *Run) CellCommand(c trace.Cell) string {
 	command := run.Command(c.Client, c.Seq)
 	if run.IsForged(c) {
-		return string(consensus.Forge([]byte(command)))
+		return string(spec.Forge([]byte(command)))
 	}
 	return command
 }
 
 // IsLyingSend reports whether e sends a message that a Byzantine node forged or altered.
-func IsLyingSend(e *trace.Event) bool { return e.Kind == trace.Send && e.Lie() != consensus.Honest }
+func IsLyingSend(e *trace.Event) bool { return e.Kind == trace.Send && e.Lie() != spec.Honest }

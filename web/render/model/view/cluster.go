@@ -8,6 +8,7 @@ import (
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Members returns the configuration that is in force, which is the leader's. Without a leader, it returns the
@@ -59,15 +60,15 @@ func IsOnlyInSnapshot(n *trace.Node, i consensus.Index) bool {
 }
 
 // Quorums returns the quorums that are in effect at a state.
-func (run *Run) Quorums(st *trace.State) consensus.Quorums { return run.QuorumsOf(st, run.Members(st)) }
+func (run *Run) Quorums(st *trace.State) spec.Quorums { return run.QuorumsOf(st, run.Members(st)) }
 
 // QuorumsOf returns the quorums of a configuration, for example of a node's own configuration.
-func (run *Run) QuorumsOf(st *trace.State, m consensus.Membership) consensus.Quorums {
+func (run *Run) QuorumsOf(st *trace.State, m consensus.Membership) spec.Quorums {
 	return run.Cluster().Quorums(st, m)
 }
 
 // QuorumsFor returns the quorums by which a node counts replies.
-func (run *Run) QuorumsFor(st *trace.State, n *trace.Node) consensus.Quorums {
+func (run *Run) QuorumsFor(st *trace.State, n *trace.Node) spec.Quorums {
 	return run.presenter().QuorumsFor(run, st, n)
 }
 
@@ -93,7 +94,7 @@ func (run *Run) ArcTimer(n *trace.Node) (trace.Timer, bool) {
 }
 
 // IsOptionOn reports whether the algorithm has an option for the given purpose, and that option is on.
-func (run *Run) IsOptionOn(st *trace.State, purpose consensus.Purpose) bool {
+func (run *Run) IsOptionOn(st *trace.State, purpose spec.Purpose) bool {
 	return run.Option(st, run.Protocol.OptionIndexByPurpose(purpose)) != 0
 }
 

@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/machine/builtin"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/threshold"
 )
 
@@ -238,7 +239,7 @@ func (run *Run) Copies(eventCount, lineCount int) []Copy {
 		change := x.histories[i+1].at(eventCount)
 		versions[i] = change.version
 		// A plugin need not report what it applies, and then its machine only seems to be untouched.
-		if change.version == unknownVersion || change.version == 0 && run.HasPlugin() || !run.Protocol.HasDuty(st.Nodes[i].ID, consensus.Serves) {
+		if change.version == unknownVersion || change.version == 0 && run.HasPlugin() || !run.Protocol.HasDuty(st.Nodes[i].ID, spec.Serves) {
 			continue
 		}
 		c := Copy{IsKnown: true, Index: change.index, machine: x.machine(change.version)}

@@ -10,6 +10,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/presenter"
@@ -34,7 +35,7 @@ at 2.1s restart n2
 `
 	engines := []string{"raft\noption snapshot-every 10"}
 	for _, p := range catalog.Known().Protocols {
-		if p.Store != consensus.StoreRegisters && !p.AllowsDuplicates() { // the others apply no log
+		if p.Store != spec.StoreRegisters && !p.AllowsDuplicates() { // the others apply no log
 			engines = append(engines, p.Name)
 		}
 	}
@@ -48,7 +49,7 @@ at 2.1s restart n2
 				shown[r.Run.Len()] = copies
 				for i, c := range copies {
 					// During a disk write, the engine is ahead of the trace.
-					if n := r.Run.State(r.Run.Len()).Nodes[i]; !n.Up || n.Writing || !r.Run.Protocol.HasDuty(n.ID, consensus.Serves) {
+					if n := r.Run.State(r.Run.Len()).Nodes[i]; !n.Up || n.Writing || !r.Run.Protocol.HasDuty(n.ID, spec.Serves) {
 						continue
 					}
 					state, _ := r.World.Inspect(consensus.NodeID(i + 1))

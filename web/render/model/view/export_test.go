@@ -1,6 +1,9 @@
 package view
 
-import "parley/consensus"
+import (
+	"parley/consensus"
+	"parley/consensus/spec"
+)
 
 // MachineFields returns all contents of a copy.
 func MachineFields(c Copy) []consensus.Field { return c.machine.Inspect() }
@@ -13,7 +16,7 @@ func RecentMachineCount(run *Run) int { return len(run.Index.data.recentMachines
 var LongTrace = longTrace
 
 // NewTestRun opens a run of testProtocol.
-func NewTestRun(checkpointSpacing int, presenterFor func(*consensus.Protocol) Presenter) *Run {
+func NewTestRun(checkpointSpacing int, presenterFor func(*spec.Protocol) Presenter) *Run {
 	run := new(Run)
 	run.Open(&testProtocol, nil, testSetup(), presenterFor)
 	run.checkpointSpacing = checkpointSpacing

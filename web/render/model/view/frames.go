@@ -3,8 +3,8 @@ package view
 import (
 	"errors"
 
-	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/live/frame"
 )
 
@@ -41,7 +41,7 @@ func EncodeFrames(log *trace.Log) (frames [][]byte) {
 }
 
 // DecodeFrames returns the run in an Opened frame and in the events and the verdict that follow it.
-func DecodeFrames(frames [][]byte, presenterFor func(*consensus.Protocol) Presenter) (run *Run, opened frame.Opened, err error) {
+func DecodeFrames(frames [][]byte, presenterFor func(*spec.Protocol) Presenter) (run *Run, opened frame.Opened, err error) {
 	run = new(Run)
 	for _, b := range frames {
 		_, f, err := frame.Decode(b)

@@ -9,7 +9,7 @@ import (
 
 // A ghost is a write that seemed to have failed, and then takes effect after all: one leader proposed it, a later leader
 // served a read that did not see it, and then a leader found it in phase 1. That is linearizable, because its client got
-// no response, but it surprises people. Only algorithms that offer a fence (consensus.PurposeFence) can have ghosts.
+// no response, but it surprises people. Only algorithms that offer a fence (spec.PurposeFence) can have ghosts.
 
 // Ghost identifies such a write and the read that missed it, as indexes into Index.Requests.
 type Ghost struct{ DecisionEvent, Write, Read uint32 }

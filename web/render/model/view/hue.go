@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Hues are numbered. Hue 0 is neutral, and terms cycle through the hues 1 to HueCount.
@@ -113,7 +114,7 @@ type valueHueIndex struct {
 // assignValueHue gives a new request the hue that it is named after, or else the next one that no name has taken.
 func (x *Index) assignValueHue(run *Run, i int, e *trace.Event) {
 	hues := &x.valueHues
-	hues.hasEquivocation = hues.hasEquivocation || e.Kind == trace.Byzantine && e.Lie() == consensus.TwoFaced
+	hues.hasEquivocation = hues.hasEquivocation || e.Kind == trace.Byzantine && e.Lie() == spec.TwoFaced
 	if len(x.Requests) == 0 || int(x.Requests[len(x.Requests)-1].InvokeEvent) != i {
 		return
 	}

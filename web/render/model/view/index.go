@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // Index holds facts that are computed once per event, so that readers never have to scan the whole trace. A fork
@@ -96,7 +97,7 @@ func newIndex(run *Run) Index {
 	x.proposalEvents = map[consensus.NodeID][]uint32{}
 	x.payload.progress, x.payload.transfers = map[NetworkLink]batch{}, map[NetworkLink]transfer{}
 	x.decidedAhead = map[consensus.Index]bool{}
-	if run.Protocol.OptionIndexByPurpose(consensus.PurposeFence) >= 0 {
+	if run.Protocol.OptionIndexByPurpose(spec.PurposeFence) >= 0 {
 		x.ghosts.proposals, x.ghosts.lastReads = map[[2]uint32]proposal{}, map[string]servedRead{}
 	}
 	x.restartRule, _ = run.Protocol.Rule(run.Protocol.Name + ".restart")

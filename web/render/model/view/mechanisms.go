@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // A mechanism is an optional part of an algorithm: an option such as PreVote, or an operation such as adding a member.
@@ -87,7 +88,7 @@ func (x *Index) recordAttempts(run *Run) {
 
 // WritesInBackground reports whether a node handles input while its disk writes.
 func (run *Run) WritesInBackground(st *trace.State, n *trace.Node) bool {
-	return run.Role(n.Role).IsLeader && run.IsOptionOn(st, consensus.PurposeTolerateSlowDisk)
+	return run.Role(n.Role).IsLeader && run.IsOptionOn(st, spec.PurposeTolerateSlowDisk)
 }
 
 // IsRuleInUse reports whether a rule matters in this run: it belongs to the basic algorithm, it is switched off, its
@@ -100,7 +101,7 @@ func (run *Run) IsRuleInUse(st *trace.State, id consensus.RuleNumber) bool {
 	if isOptionOn := run.Option(st, run.OptionIndex(r.Option)) != 0; isOptionOn || run.Index.firedRules.Has(id) {
 		return true
 	}
-	firstOfMechanism := slices.IndexFunc(run.Protocol.Rules, func(o consensus.Rule) bool {
+	firstOfMechanism := slices.IndexFunc(run.Protocol.Rules, func(o spec.Rule) bool {
 		return o.Option == r.Option && (r.Option != "" || o.Operation == r.Operation)
 	})
 	return run.Index.firedRules.Has(consensus.RuleNumber(firstOfMechanism + 1))

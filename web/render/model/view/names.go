@@ -4,11 +4,12 @@ import (
 	"cmp"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/web/texts"
 )
 
 // MessageInfo returns the protocol's description of a kind of message; nil for an unknown one.
-func (run *Run) MessageInfo(kind consensus.MessageKind) *consensus.MessageInfo {
+func (run *Run) MessageInfo(kind consensus.MessageKind) *spec.MessageInfo {
 	for i := range run.Protocol.Messages {
 		if m := &run.Protocol.Messages[i]; m.Kind == kind {
 			return m
@@ -29,7 +30,7 @@ func (run *Run) LeaderWord() string {
 func (run *Run) IndexWord() string { return run.Lang.Say(cmp.Or(run.Protocol.IndexWord, "index")) }
 
 // Rule returns a rule of the protocol; nil for an unknown number.
-func (run *Run) Rule(r consensus.RuleNumber) *consensus.Rule {
+func (run *Run) Rule(r consensus.RuleNumber) *spec.Rule {
 	if r == 0 || int(r) > len(run.Protocol.Rules) {
 		return nil
 	}
@@ -37,7 +38,7 @@ func (run *Run) Rule(r consensus.RuleNumber) *consensus.Rule {
 }
 
 // Invariant returns the invariant with an ID; nil for an unknown one.
-func (run *Run) Invariant(id string) *consensus.Invariant {
+func (run *Run) Invariant(id string) *spec.Invariant {
 	for i := range run.Protocol.Invariants {
 		if run.Protocol.Invariants[i].ID == id {
 			return &run.Protocol.Invariants[i]
@@ -76,11 +77,11 @@ func List(lang *texts.Language, names []string) string {
 }
 
 // Role returns the protocol's description of a role; the zero value for an unknown one.
-func (run *Run) Role(role uint8) consensus.RoleInfo {
+func (run *Run) Role(role uint8) spec.RoleInfo {
 	if p := run.protocol(); int(role) < len(p.Roles) {
 		return p.Roles[role]
 	}
-	return consensus.RoleInfo{}
+	return spec.RoleInfo{}
 }
 
 // Name returns the name of a node, of a client, or of the service: "N1", "the storage".

@@ -7,10 +7,11 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // payload is what a message carries. The trace has only the size and hash of its data, so the index works this out from
-// the step that sent it; see consensus.PayloadKind.
+// the step that sent it; see spec.PayloadKind.
 type payload struct {
 	Hash, Seq uint32          // of the first entry. For a snapshot, seq is the number of the chunk, from 1; for a refusal, the promise.
 	First     consensus.Index // the index of the first of consecutive entries; 0: unknown
@@ -81,21 +82,21 @@ func (x *Index) trackPayload(run *Run, i int, e *trace.Event) {
 		return
 	}
 	switch info.Payload {
-	case consensus.PayloadEntries:
+	case spec.PayloadEntries:
 		if e.Flags&consensus.FlagPayload != 0 {
 			m.Payload = c.entries(run, e, info, sender)
 		}
-	case consensus.PayloadSlot, consensus.PayloadSlots:
+	case spec.PayloadSlot, spec.PayloadSlots:
 		m.Payload = c.slots(run, i, info, sender)
-	case consensus.PayloadRegister, consensus.PayloadProposal:
+	case spec.PayloadRegister, spec.PayloadProposal:
 		m.Payload = registerPayload(run, i, info.Payload)
-	case consensus.PayloadStatement:
+	case spec.PayloadStatement:
 		m.Payload = c.statement(run, i, info)
-	case consensus.PayloadSnapshot:
+	case spec.PayloadSnapshot:
 		m.Payload = c.chunk(run, i, info)
 	}
 	// A leader that writes in parallel sends a command before its log shows it.
-	mayPassOnRequest := info.Payload == consensus.PayloadRequest || info.Payload == consensus.PayloadEntries && e.Flags&consensus.FlagPayload != 0
+	mayPassOnRequest := info.Payload == spec.PayloadRequest || info.Payload == spec.PayloadEntries && e.Flags&consensus.FlagPayload != 0
 	if mayPassOnRequest && m.Payload.Count == 0 && cause != nil {
 		if request := run.Event(int(cause.SendEvent) - 1); request.Node.IsClient() {
 			m.Payload = payload{Seq: cause.Payload.Seq, Count: 1, Client: request.Node}
@@ -122,8 +123,8 @@ func (c *payloadIndex) trackProgress(run *Run, e *trace.Event) {
 
 // previousInBroadcast returns the message sent just before that of event i, if both are part of one broadcast about a
 // slot. Otherwise it returns nil.
-func (c *payloadIndex) previousInBroadcast(run *Run, i int, info *consensus.MessageInfo) *MessageRecord {
-	if info.Payload != consensus.PayloadSlot || i <= c.stepStart {
+func (c *payloadIndex) previousInBroadcast(run *Run, i int, info *spec.MessageInfo) *MessageRecord {
+	if info.Payload != spec.PayloadSlot || i <= c.stepStart {
 		return nil
 	}
 	previous, e := run.Event(i-1), run.Event(i)
@@ -136,7 +137,7 @@ func (c *payloadIndex) previousInBroadcast(run *Run, i int, info *consensus.Mess
 }
 
 // entries returns the part of the sender's log that a message carries.
-func (c *payloadIndex) entries(run *Run, e *trace.Event, info *consensus.MessageInfo, sender *trace.Node) payload {
+func (c *payloadIndex) entries(run *Run, e *trace.Event, info *spec.MessageInfo, sender *trace.Node) payload {
 	b := batch{first: c.progress[NetworkLink{e.Node, e.Peer}].end}
 	if k := slices.IndexFunc(c.batches, func(b batch) bool { return b.peer == e.Peer }); k >= 0 {
 		b = c.batches[k]
@@ -161,7 +162,7 @@ func (c *payloadIndex) entries(run *Run, e *trace.Event, info *consensus.Message
 }
 
 // nextRuleOf returns the next event before the Send event i in which one of the message's rules fired; nil for none.
-func (c *payloadIndex) nextRuleOf(run *Run, i int, info *consensus.MessageInfo) *trace.Event {
+func (c *payloadIndex) nextRuleOf(run *Run, i int, info *spec.MessageInfo) *trace.Event {
 	for k := c.nextRule; k < i; k++ {
 		e := run.Event(k)
 		if run.IsSendingRule(e, info) {
@@ -173,7 +174,7 @@ func (c *payloadIndex) nextRuleOf(run *Run, i int, info *consensus.MessageInfo) 
 }
 
 // slots returns the values of the slots that the message of event i is about.
-func (c *payloadIndex) slots(run *Run, i int, info *consensus.MessageInfo, sender *trace.Node) (found payload) {
+func (c *payloadIndex) slots(run *Run, i int, info *spec.MessageInfo, sender *trace.Node) (found payload) {
 	rule := c.nextRuleOf(run, i, info)
 	if rule == nil || rule.Slot() == 0 {
 		return found
@@ -182,7 +183,7 @@ func (c *payloadIndex) slots(run *Run, i int, info *consensus.MessageInfo, sende
 		found = payload{Seq: rule.Seq(), Count: 1, Client: rule.Peer}
 	}
 	cells := sender.Log[min(int(rule.Slot())-1, len(sender.Log)):]
-	if info.Payload == consensus.PayloadSlot || run.traits.anyNodeProposes {
+	if info.Payload == spec.PayloadSlot || run.traits.anyNodeProposes {
 		cells = cells[:min(1, len(cells))]
 	}
 	count := 0
@@ -196,17 +197,17 @@ func (c *payloadIndex) slots(run *Run, i int, info *consensus.MessageInfo, sende
 }
 
 // statement returns the block that the proposal or vote of event i is for.
-func (c *payloadIndex) statement(run *Run, i int, info *consensus.MessageInfo) payload {
+func (c *payloadIndex) statement(run *Run, i int, info *spec.MessageInfo) payload {
 	e, wanted := run.Event(i), info.Statement
 	red := payload{Seq: consensus.SeqRed, Count: 1}
 	switch e.Lie() {
-	case consensus.TwoFaced, consensus.Bluff, consensus.Forget:
+	case spec.TwoFaced, spec.Bluff, spec.Forget:
 		return red
-	case consensus.VoteAll: // a prevote and a precommit for red, then both for the block of its honest prevote
+	case spec.VoteAll: // a prevote and a precommit for red, then both for the block of its honest prevote
 		if twin := run.Event(max(i-2, 0)); twin.Kind != trace.Send || twin.Sub != e.Sub || twin.Peer != e.Peer {
 			return red
 		}
-		wanted = consensus.Prevote
+		wanted = spec.Prevote
 	}
 	for k := c.stepStart; k < i; k++ {
 		s := run.Event(k)
@@ -226,7 +227,7 @@ func (c *payloadIndex) statement(run *Run, i int, info *consensus.MessageInfo) p
 }
 
 // chunk returns which chunk of a snapshot the message of event i is.
-func (c *payloadIndex) chunk(run *Run, i int, info *consensus.MessageInfo) payload {
+func (c *payloadIndex) chunk(run *Run, i int, info *spec.MessageInfo) payload {
 	e := run.Event(i)
 	link := NetworkLink{e.Node, e.Peer}
 	t := c.transfers[link]
@@ -276,11 +277,11 @@ func (run *Run) InFlightAtSend(message uint32) int {
 // IsVote reports whether messages of a kind name a candidate.
 func (run *Run) IsVote(kind consensus.MessageKind) bool {
 	info := run.MessageInfo(kind)
-	return info != nil && info.Payload == consensus.PayloadVote
+	return info != nil && info.Payload == spec.PayloadVote
 }
 
 // IsSendingRule reports whether an event is about one of the rules that send a kind of message. info may be nil.
-func (run *Run) IsSendingRule(e *trace.Event, info *consensus.MessageInfo) bool {
+func (run *Run) IsSendingRule(e *trace.Event, info *spec.MessageInfo) bool {
 	rule := run.Rule(e.RuleNumber())
 	if e.Kind != trace.Rule || rule == nil || info == nil {
 		return false

@@ -5,6 +5,7 @@ import (
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/texts"
 )
 
@@ -23,7 +24,7 @@ type Presenter interface {
 	// Leader, NodeHue and QuorumsFor implement the methods of Run with those names.
 	Leader(run *Run, st *trace.State) (consensus.Term, consensus.NodeID)
 	NodeHue(run *Run, at Cursor, n *trace.Node) int
-	QuorumsFor(run *Run, st *trace.State, n *trace.Node) consensus.Quorums
+	QuorumsFor(run *Run, st *trace.State, n *trace.Node) spec.Quorums
 	// Site returns a node that votes or leads, and the nodes that stay with it when the page splits the network.
 	Site(run *Run, voter consensus.NodeID) consensus.NodeSet
 	// CutPeers returns the nodes from which the page cuts the leader, if that shows more than a partition would. Otherwise
@@ -41,7 +42,7 @@ type Presenter interface {
 
 	// Classify may correct the IsHeartbeat and IsStepNews of a message between nodes.
 	Classify(run *Run, s Sending) Sending
-	// Vote returns the candidate that a message with a consensus.PayloadVote names, and the ID of that node's last entry.
+	// Vote returns the candidate that a message with a spec.PayloadVote names, and the ID of that node's last entry.
 	Vote(run *Run, message uint32) (candidate consensus.NodeID, lastEntry string)
 	// Polls reports whether nodes repeat their requests until they succeed. The synopsis then has only the first attempt.
 	Polls() bool
@@ -96,7 +97,7 @@ func (DefaultModel) NodeHue(run *Run, at Cursor, n *trace.Node) int {
 	return run.HueIndex(run.ShownTerm(at, n))
 }
 
-func (DefaultModel) QuorumsFor(run *Run, st *trace.State, n *trace.Node) consensus.Quorums {
+func (DefaultModel) QuorumsFor(run *Run, st *trace.State, n *trace.Node) spec.Quorums {
 	return run.QuorumsOf(st, n.Members)
 }
 

@@ -5,9 +5,10 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
-// registerIndex is the part of Index that knows the registers of a run with consensus.StoreRegisters. The trace has neither keys
+// registerIndex is the part of Index that knows the registers of a run with spec.StoreRegisters. The trace has neither keys
 // nor values. The keys come from the clients' commands, and each value is a version in dataIndex.
 type registerIndex struct {
 	keyIDs      trace.Keys
@@ -244,10 +245,10 @@ func registerCopy(run *Run, eventCount int, node consensus.NodeID, topics []stri
 }
 
 // registerPayload returns the value that the message of event i carries. Its seq is the number of the value.
-func registerPayload(run *Run, i int, kind consensus.PayloadKind) payload {
+func registerPayload(run *Run, i int, kind spec.PayloadKind) payload {
 	x, e := &run.Index.registers, run.Event(i)
 	number := x.byBallot[e.Term]
-	if last := run.LastRegisterEvent(i, e.Node); kind == consensus.PayloadRegister && last != nil {
+	if last := run.LastRegisterEvent(i, e.Node); kind == spec.PayloadRegister && last != nil {
 		number = x.stateAt(registerID{e.Node, x.keyIDs.Of(last)}, i).value
 	}
 	return payload{Seq: uint32(number), Count: uint16(min(number, 1))}

@@ -191,7 +191,7 @@ var ExampleValues = [...]string{"red", "blue", "green", "orange"}
 // ExampleValue returns the value of the n-th proposal, from 1.
 func ExampleValue(n int) string { return ExampleValues[(n-1)%len(ExampleValues)] }
 
-// Proposal returns the command that proposes a value for the first slot; see consensus.Protocol.SlotCommand.
+// Proposal returns the command that proposes a value for the first slot; see spec.Protocol.SlotCommand.
 func (run *Run) Proposal(value string) string { return run.Protocol.SlotCommand + " 1 " + value }
 
 // HidesSlots reports whether texts leave out slots, because the whole run so far is a single decision.

@@ -66,7 +66,7 @@ func (run *Run) CheckResponses(machine consensus.MachineType) {
 
 // CheckResponsesWhile is like CheckResponses, but asks hasTime before each batch of responses, and stops if it is false.
 func (run *Run) CheckResponsesWhile(machine consensus.MachineType, hasTime func() bool) {
-	checker := linearizability.New(machine.For(run.Protocol))
+	checker := linearizability.New(run.Protocol.MachineFor(machine))
 	run.responseCheck = responseCheck{}
 	for command, progress, ok := run.NextResponseCheck(); ok && hasTime(); command, progress, ok = run.NextResponseCheck() {
 		checker.Add(command.ClientEvents...)

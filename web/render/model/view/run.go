@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/internal/phrase"
 	"parley/internal/threshold"
 	"parley/web/texts"
@@ -24,7 +25,7 @@ const (
 
 // Run holds the trace of a run, and computes its state at any moment. The zero value is empty; Open prepares it for a run.
 type Run struct {
-	Protocol *consensus.Protocol
+	Protocol *spec.Protocol
 	Machine  *consensus.MachineInfo
 	Setup    scenario.Setup
 	Lang     *texts.Language // of all texts about the run, in the algorithm's own wording; see SetLanguage
@@ -52,9 +53,9 @@ type Run struct {
 
 // Open discards the current run and begins a new one. protocol and machine may be nil. presenterFor is presenter.For,
 // which this package cannot import.
-func (run *Run) Open(protocol *consensus.Protocol, machine *consensus.MachineInfo, setup scenario.Setup, presenterFor func(*consensus.Protocol) Presenter) {
+func (run *Run) Open(protocol *spec.Protocol, machine *consensus.MachineInfo, setup scenario.Setup, presenterFor func(*spec.Protocol) Presenter) {
 	if protocol == nil {
-		protocol = &consensus.Protocol{}
+		protocol = &spec.Protocol{}
 	}
 	if machine == nil {
 		machine = &consensus.MachineInfo{}
@@ -277,10 +278,10 @@ func (run *Run) CursorAt(t consensus.Time) Cursor {
 	return Cursor{Events: run.CountEventsUntil(t), T: max(0, t)}
 }
 
-var noProtocol consensus.Protocol
+var noProtocol spec.Protocol
 
 // protocol returns the protocol of the run, and an empty one before Open.
-func (run *Run) protocol() *consensus.Protocol {
+func (run *Run) protocol() *spec.Protocol {
 	if run.Protocol == nil {
 		return &noProtocol
 	}

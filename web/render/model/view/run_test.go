@@ -12,22 +12,23 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // testProtocol is an algorithm without an engine. It has just enough leaders, rules and
 // invariants.
-var testProtocol = consensus.Protocol{
+var testProtocol = spec.Protocol{
 	Name: "test", Title: "Test", TermWord: "term", IndexWord: "index",
-	Rules: []consensus.Rule{
+	Rules: []spec.Rule{
 		{ID: "test.one", Source: "Paper, section 1", Description: "One.", Switchable: true, WhenOff: "None.", Protects: "test.safe", Sentences: []string{"{node} did {a}.", "{node} did not."}},
 		{ID: "test.two", Source: "Paper, section 2", Description: "Two.", Sentences: []string{"{node} and {peer}."}, QuietOutcomes: 1},
 	},
-	Invariants: []consensus.Invariant{{ID: "test.safe", Name: "Safety", Description: "All is well.", Violation: "{node} broke it at {a}."}},
-	Messages:   []consensus.MessageInfo{{Kind: 16, Name: "Ask", ReplyKind: 17}, {Kind: 17, Name: "Ask reply"}},
-	Roles:      []consensus.RoleInfo{{Name: "follower"}, {Name: "candidate", CollectsVotes: true}, {Name: "leader", IsLeader: true}},
-	Timers:     []consensus.TimerInfo{{Name: "election timeout", DrawnAsArc: true}, {Name: "heartbeat"}},
-	Options:    []consensus.OptionInfo{{Name: "beat", Label: "Heartbeat", Unit: "ms", Default: 50_000_000, Min: 0, Max: 1 << 40}},
-	Pseudocode: []consensus.CodeLine{{Block: "All", Text: "do one", Rules: []string{"test.one"}}, {Block: "All", Text: "then two", Indent: 1, Rules: []string{"test.two"}}, {Block: "Leaders", Text: "rest"}},
+	Invariants: []spec.Invariant{{ID: "test.safe", Name: "Safety", Description: "All is well.", Violation: "{node} broke it at {a}."}},
+	Messages:   []spec.MessageInfo{{Kind: 16, Name: "Ask", ReplyKind: 17}, {Kind: 17, Name: "Ask reply"}},
+	Roles:      []spec.RoleInfo{{Name: "follower"}, {Name: "candidate", CollectsVotes: true}, {Name: "leader", IsLeader: true}},
+	Timers:     []spec.TimerInfo{{Name: "election timeout", DrawnAsArc: true}, {Name: "heartbeat"}},
+	Options:    []spec.OptionInfo{{Name: "beat", Label: "Heartbeat", Unit: "ms", Default: 50_000_000, Min: 0, Max: 1 << 40}},
+	Pseudocode: []spec.CodeLine{{Block: "All", Text: "do one", Rules: []string{"test.one"}}, {Block: "All", Text: "then two", Indent: 1, Rules: []string{"test.two"}}, {Block: "Leaders", Text: "rest"}},
 }
 
 const testNodes, testClients = 3, 2
@@ -443,4 +444,4 @@ func BenchmarkSeekInAMillionEvents(b *testing.B) {
 	}
 }
 
-func defaultModel(*consensus.Protocol) Presenter { return DefaultModel{} }
+func defaultModel(*spec.Protocol) Presenter { return DefaultModel{} }

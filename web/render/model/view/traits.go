@@ -6,6 +6,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/machine/lookaside"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/web/texts"
 )
 
@@ -22,17 +23,17 @@ type traits struct {
 	hasTimestamps          bool // a register keeps the value with the highest timestamp
 }
 
-func traitsOf(p *consensus.Protocol) traits {
+func traitsOf(p *spec.Protocol) traits {
 	return traits{
-		holdsElections:         p.Leadership != consensus.LeaderRotating,
-		anyNodeProposes:        p.Leadership == consensus.LeaderNone,
-		hasSparseTerms:         p.TermFormat != consensus.TermNumber,
-		hasBallots:             p.TermFormat == consensus.TermBallot,
-		leaderHasAllEntries:    p.Store == consensus.StoreLog,
-		decidesSlotsSeparately: p.Store == consensus.StoreSlots,
-		hasVolatileProposals:   p.Store == consensus.StoreBlocks,
-		hasRegisters:           p.Store == consensus.StoreRegisters,
-		hasTimestamps:          p.Store == consensus.StoreRegisters && p.TermFormat == consensus.TermTimestamp,
+		holdsElections:         p.Leadership != spec.LeaderRotating,
+		anyNodeProposes:        p.Leadership == spec.LeaderNone,
+		hasSparseTerms:         p.TermFormat != spec.TermNumber,
+		hasBallots:             p.TermFormat == spec.TermBallot,
+		leaderHasAllEntries:    p.Store == spec.StoreLog,
+		decidesSlotsSeparately: p.Store == spec.StoreSlots,
+		hasVolatileProposals:   p.Store == spec.StoreBlocks,
+		hasRegisters:           p.Store == spec.StoreRegisters,
+		hasTimestamps:          p.Store == spec.StoreRegisters && p.TermFormat == spec.TermTimestamp,
 	}
 }
 
@@ -41,32 +42,32 @@ func (run *Run) LeadersTakeTurns() bool { return !run.traits.holdsElections }
 
 // TermText formats a term for display after TermWord: "7", the ballot "2.N3", or the round "0 of height 3".
 func (run *Run) TermText(term consensus.Term) string {
-	if run.protocol().TermFormat != consensus.TermHeightRound || term == 0 {
+	if run.protocol().TermFormat != spec.TermHeightRound || term == 0 {
 		return run.protocol().TermText(term)
 	}
 	height, round := HeightAndRound(term)
 	return run.Lang.Get("term.round", "round", strconv.Itoa(round), "height", strconv.Itoa(height))
 }
 
-// HeightAndRound splits a term of the format consensus.TermHeightRound.
+// HeightAndRound splits a term of the format spec.TermHeightRound.
 func HeightAndRound(term consensus.Term) (height, round int) {
-	return int(term / consensus.RoundsPerHeight), int(term % consensus.RoundsPerHeight)
+	return int(term / spec.RoundsPerHeight), int(term % spec.RoundsPerHeight)
 }
 
-// TimeOf returns the time or counter in a term of the format consensus.TermTimestamp.
-func TimeOf(timestamp consensus.Term) int { return int(timestamp / consensus.BallotsPerRound) }
+// TimeOf returns the time or counter in a term of the format spec.TermTimestamp.
+func TimeOf(timestamp consensus.Term) int { return int(timestamp / spec.BallotsPerRound) }
 
 // TextVariants returns the wording for what the algorithm stores.
 func (DefaultModel) TextVariants(run *Run) []texts.Variant {
 	switch run.Protocol.Store {
-	case consensus.StoreSlots:
+	case spec.StoreSlots:
 		return []texts.Variant{{Prefix: "single.", Applies: run.HidesSlots}, {Prefix: "slots."}}
-	case consensus.StoreRegisters:
-		if run.Protocol.TermFormat == consensus.TermTimestamp {
+	case spec.StoreRegisters:
+		if run.Protocol.TermFormat == spec.TermTimestamp {
 			return []texts.Variant{{Prefix: "timestamps."}, {Prefix: "registers."}}
 		}
 		return []texts.Variant{{Prefix: "registers."}, {Prefix: "slots."}}
-	case consensus.StoreBlocks:
+	case spec.StoreBlocks:
 		return []texts.Variant{{Prefix: "blocks."}}
 	}
 	return nil
@@ -85,7 +86,7 @@ func (DefaultModel) Stages(run *Run) []scenario.Stage {
 	if hasService, _ := run.HasService(run.Head()); hasService {
 		stages = append(stages, scenario.StageSpans)
 	}
-	if run.Protocol.Store == consensus.StoreBlocks {
+	if run.Protocol.Store == spec.StoreBlocks {
 		stages = append(stages, scenario.StageChain)
 	}
 	if run.Machine.Name == lookaside.Type().Info.Name {

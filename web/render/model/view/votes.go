@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 // voteIndex is the part of Index that remembers votes, which the state forgets as soon as they have decided something.
@@ -41,7 +42,7 @@ func (x *voteIndex) add(run *Run, i int, e *trace.Event) {
 		x.replyEvents = append(x.replyEvents, uint32(i))
 	case e.RuleNumber() == x.decisionRule:
 		x.signedEvents = append(x.signedEvents, uint32(i))
-	case e.RuleNumber() == x.StatementRule && e.Outcome() != consensus.Proposal:
+	case e.RuleNumber() == x.StatementRule && e.Outcome() != spec.Proposal:
 		x.replyEvents = append(x.replyEvents, uint32(i))
 		// An honest vote counts when it is signed. How a Byzantine node has voted is known only to those that it told.
 		if signer := run.headState.Node(consensus.NodeID(e.A)); signer != nil && signer.WasByzantine != (signer.ID == e.Node) {
@@ -79,12 +80,12 @@ func (run *Run) Acks(at Cursor, leader *trace.Node, i consensus.Index) consensus
 
 // BestInformed returns the running honest node that has received the most votes of a kind (Prevote or Precommit) for a
 // block, and their signers. It returns None if no such node has any.
-func (run *Run) BestInformed(at Cursor, st *trace.State, b BlockVotes, kind consensus.Statement) (best consensus.NodeID, signers consensus.NodeSet) {
+func (run *Run) BestInformed(at Cursor, st *trace.State, b BlockVotes, kind spec.Statement) (best consensus.NodeID, signers consensus.NodeSet) {
 	var received [consensus.NodesMax + 1]consensus.NodeSet
 	for _, i := range run.Index.recentReplies(at) {
 		e := run.Event(int(i))
-		isPrevote := e.Outcome() == consensus.Prevote || e.Outcome() == consensus.PrevoteNil
-		isWantedVote := e.Term == b.round && e.ValueHash() == b.hash && isPrevote == (kind == consensus.Prevote)
+		isPrevote := e.Outcome() == spec.Prevote || e.Outcome() == spec.PrevoteNil
+		isWantedVote := e.Term == b.round && e.ValueHash() == b.hash && isPrevote == (kind == spec.Prevote)
 		n := st.Node(e.Node)
 		remembersVote := n != nil && n.Up && e.T >= n.UpOrDownSince
 		if isWantedVote && remembersVote && n.Lies == nil {
@@ -106,8 +107,8 @@ func (run *Run) ReceivedVotes(at Cursor, n *trace.Node) (best BlockVotes) {
 			continue
 		}
 		b, kind := blocks[e.ValueHash()], e.Outcome()
-		b.Block, b.IsNil = trace.Cell{Client: e.Peer, Seq: e.Seq()}, kind == consensus.PrevoteNil || kind == consensus.PrecommitNil
-		if kind == consensus.Prevote || kind == consensus.PrevoteNil {
+		b.Block, b.IsNil = trace.Cell{Client: e.Peer, Seq: e.Seq()}, kind == spec.PrevoteNil || kind == spec.PrecommitNil
+		if kind == spec.Prevote || kind == spec.PrevoteNil {
 			b.Prevotes.Add(e.Signer())
 		} else {
 			b.Precommits.Add(e.Signer())
@@ -163,9 +164,9 @@ func (run *Run) RoundVotes(at Cursor, st *trace.State) (blocks []BlockVotes, las
 			continue
 		}
 		// One node that has decided alone and gone ahead must not hide the round that the others are in.
-		height := e.Term / consensus.RoundsPerHeight
-		arrived := st.NodesWhere(func(n *trace.Node) bool { return n.Term/consensus.RoundsPerHeight >= height })
-		if arrived.Len() > consensus.ByzantineMax(len(st.Nodes)) {
+		height := e.Term / spec.RoundsPerHeight
+		arrived := st.NodesWhere(func(n *trace.Node) bool { return n.Term/spec.RoundsPerHeight >= height })
+		if arrived.Len() > spec.ByzantineMax(len(st.Nodes)) {
 			round = e.Term
 		}
 	}
@@ -179,12 +180,12 @@ func (run *Run) RoundVotes(at Cursor, st *trace.State) (blocks []BlockVotes, las
 			k, blocks = len(blocks), append(blocks, BlockVotes{Block: trace.Cell{Client: e.Peer, Seq: e.Seq()}, round: round, hash: e.C})
 		}
 		b, kind := &blocks[k], e.Outcome()
-		b.IsNil, last = kind == consensus.PrevoteNil || kind == consensus.PrecommitNil, e.T
+		b.IsNil, last = kind == spec.PrevoteNil || kind == spec.PrecommitNil, e.T
 		switch {
 		case e.RuleNumber() == x.decisionRule:
 			b.IsDecided = true
 			b.Deciders.Add(e.Node)
-		case kind == consensus.Prevote || kind == consensus.PrevoteNil:
+		case kind == spec.Prevote || kind == spec.PrevoteNil:
 			b.Prevotes.Add(consensus.NodeID(e.A))
 		default:
 			b.Precommits.Add(consensus.NodeID(e.A))

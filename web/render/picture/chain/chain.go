@@ -8,6 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
 	"parley/web/render/picture/display"
@@ -141,7 +142,7 @@ func (d *drawing) drawBackers(b *shape.Block, nilVotes consensus.NodeSet, row di
 }
 
 // drawTally draws a row with a dot for each node, fills one for each vote, and marks where a quorum is reached.
-func (d *drawing) drawTally(votes int, quorums consensus.Quorums, center display.Point, width float64, fill display.RGBA) {
+func (d *drawing) drawTally(votes int, quorums spec.Quorums, center display.Point, width float64, fill display.RGBA) {
 	count := len(d.State.Nodes)
 	gap := min(.8*d.Em, width/float64(count+1))
 	for k := range count {

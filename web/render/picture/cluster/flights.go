@@ -8,6 +8,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
 	"parley/web/render/picture/display"
@@ -42,7 +43,7 @@ type flight struct {
 
 // newFlight returns a message on its lane, as a mark. ok is false if one of its ends is not in the picture.
 func (d *Drawing) newFlight(f *trace.Flight) (m flight, ok bool) {
-	m = flight{Flight: f, from: f.Start, until: f.Due, isHeartbeat: d.Run.IsHeartbeat(f.ID) && f.Lie == consensus.Honest, last: 1}
+	m = flight{Flight: f, from: f.Start, until: f.Due, isHeartbeat: d.Run.IsHeartbeat(f.ID) && f.Lie == spec.Honest, last: 1}
 	if m.lane, ok = d.Lane(f.From, f.To); ok {
 		m.wallStop = d.laneFraction(d.State, f, .5)
 	}
@@ -175,7 +176,7 @@ func (d *Drawing) planPills(all []flight) {
 	for _, isTurnOfLies := range [...]bool{true, false} {
 		for i := range all {
 			m := &all[i]
-			if isLie := m.Lie != consensus.Honest; isLie != isTurnOfLies {
+			if isLie := m.Lie != spec.Honest; isLie != isTurnOfLies {
 				continue
 			}
 			isCrowded := d.Run.InFlightAtSend(m.ID) > labeledMax
@@ -196,7 +197,7 @@ func (d *Drawing) planPills(all []flight) {
 
 // wouldHideProposal reports whether m is a forwarded request that travels together with a later message, its proposal.
 func (d *Drawing) wouldHideProposal(m *flight, later []flight) bool {
-	if info := d.Run.MessageInfo(m.Kind); info == nil || info.Payload != consensus.PayloadRequest {
+	if info := d.Run.MessageInfo(m.Kind); info == nil || info.Payload != spec.PayloadRequest {
 		return false
 	}
 	return slices.ContainsFunc(later, func(o flight) bool { return o.From == m.From && o.To == m.To && o.SentAt == m.SentAt })
@@ -210,7 +211,7 @@ func (d *Drawing) planPill(m *flight, obstacles []display.Box, rivals []*flight)
 	if m.label.Tag != "" {
 		texts = append(texts, m.label.Tag)
 	}
-	if m.Lie != consensus.Honest && d.W < picture.NarrowWidth { // the truth needs space beside it
+	if m.Lie != spec.Honest && d.W < picture.NarrowWidth { // the truth needs space beside it
 		texts = texts[1:]
 	}
 	shortest := texts[len(texts)-1]

@@ -5,13 +5,14 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/display"
 	"parley/web/render/text/wording"
 )
 
 // ActivityText returns the label of a node that is up: its role or its current activity.
-func (d *Drawing) ActivityText(n *trace.Node, role consensus.RoleInfo) string {
+func (d *Drawing) ActivityText(n *trace.Node, role spec.RoleInfo) string {
 	activity := d.Shape().Activity(d.Moment(), n)
 	switch membership := wording.MembershipSymbol(d.Run, d.Scene.Cursor, d.State, n); {
 	case n.Pause.IsSet():
@@ -35,7 +36,7 @@ func (d *Drawing) ActivityText(n *trace.Node, role consensus.RoleInfo) string {
 
 // describeNode describes a node in words, for screen readers. It begins with the name in its disc, so that
 // users of voice control can say what they see.
-func (d *Drawing) describeNode(n *trace.Node, role consensus.RoleInfo) string {
+func (d *Drawing) describeNode(n *trace.Node, role spec.RoleInfo) string {
 	seat := d.SeatStatus(n.ID)
 	description := d.Run.Lang.Clauses(d.Run.Name(n.ID), seat.PersonName, seat.AwayLabel, seat.GoneLabel)
 	if !n.Up {

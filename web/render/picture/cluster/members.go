@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/sequence"
 	"parley/web/render/picture/display"
 	"parley/web/render/text/wording"
@@ -70,7 +71,7 @@ func (d *Drawing) drawJointHalfLabel(id consensus.NodeID, p display.Point) {
 // HasLease reports whether a node is an elected leader with a running lease timer. Not just any timer will do: a
 // walkthrough can stop in the middle of a step, when a new leader has not yet canceled its election timer.
 func (d *Drawing) HasLease(n *trace.Node) bool {
-	i := slices.IndexFunc(d.Run.Protocol.Timers, func(t consensus.TimerInfo) bool { return t.Name == "lease" })
+	i := slices.IndexFunc(d.Run.Protocol.Timers, func(t spec.TimerInfo) bool { return t.Name == "lease" })
 	hasTimer := i >= 0 && i < len(n.Timers) && n.Timers[i].IsSet()
 	return hasTimer && sequence.IsLeading(d.Run.Role(n.Role)) && d.Shape().Traits().HasLeases
 }

@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/picture/display"
 	"parley/web/render/text/wording"
 )
@@ -98,7 +99,7 @@ func (d *Drawing) messageColors(m *flight) (fill, ink display.RGBA) {
 		return d.Dim, d.Paper
 	case m.label.Value.HasEntry && d.Run.IsColoredByValue():
 		return d.EntryColors(m.label.Value)
-	case m.Lie != consensus.Honest:
+	case m.Lie != spec.Honest:
 		return d.Danger, d.Paper
 	case m.From.IsClient() || m.To.IsClient():
 		return d.Text, d.Paper
@@ -166,7 +167,7 @@ func (d *Drawing) drawPill(m *flight, b display.Box) {
 	d.Label(display.Style{Fill: ink, FontSize: uint8(size), Bold: m.loss == nil, Align: display.Middle}, p.X, p.Y+size*.34, m.label.Text)
 	if m.loss != nil {
 		d.Line(display.Style{Stroke: ink, Width: 1}, b.X+size*.5, p.Y, b.X+b.W-size*.5, p.Y)
-	} else if m.Lie != consensus.Honest {
+	} else if m.Lie != spec.Honest {
 		d.drawLie(display.Pt(b.X+b.W-2, b.Y+1), 5)
 	}
 }
@@ -193,7 +194,7 @@ func (d *Drawing) drawMark(m *flight, p display.Point, radius float64) {
 		d.Label(display.Style{Fill: ink, FontSize: 10, Bold: true, Align: display.Middle}, p.X, p.Y+3.5, strconv.Itoa(m.crowd))
 		return
 	}
-	if m.Lie != consensus.Honest && m.loss == nil {
+	if m.Lie != spec.Honest && m.loss == nil {
 		d.drawLie(p, radius)
 		return
 	}

@@ -6,13 +6,14 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/sequence"
 	"parley/web/render/picture/display"
 	"parley/web/render/text/wording"
 )
 
 // roleAttribute returns the role for tests and style sheets.
-func roleAttribute(n *trace.Node, role consensus.RoleInfo) string {
+func roleAttribute(n *trace.Node, role spec.RoleInfo) string {
 	if !n.Up {
 		return "down"
 	}

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
@@ -96,7 +97,7 @@ func (d *Drawing) messageSymbol(m *flight) (name string, placeholders []string) 
 	switch {
 	case m.loss != nil:
 		return "lost", []string{"cause", wording.CauseText(d.Run, m.loss.Cause, m.To)}
-	case m.Lie != consensus.Honest:
+	case m.Lie != spec.Honest:
 		_, description := wording.DescribeLie(d.Run, m.Lie)
 		return "lie", []string{"node", d.Run.Name(m.From), "says", description}
 	case m.From.IsClient():

@@ -7,6 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/display"
@@ -119,7 +120,7 @@ func conditionText(run *view.Run, first, end int) string {
 // changeText describes event i as the feed does, but names a lie or a rule without explaining it.
 func changeText(run *view.Run, i int) string {
 	switch e := run.Event(i); {
-	case e.Kind == trace.Byzantine && e.Lie() != consensus.Honest:
+	case e.Kind == trace.Byzantine && e.Lie() != spec.Honest:
 		title, _ := wording.DescribeLie(run, e.Lie())
 		return run.Lang.Get("flow.lies", "node", run.Name(e.Node), "names", narrate.LieAudience(run, e), "lie", wording.QuoteText(title))
 	case e.Kind == trace.Switch && e.IsOff():
@@ -215,7 +216,7 @@ func (c *caption) addCauses(run *view.Run, s *sequence.Step) (isLate bool) {
 	for i, end := run.StepEvents(s.Event); i < end; i++ {
 		e := run.Event(i)
 		switch label, isOff := sequence.RuleLabel(run, e, s.RulesOff); {
-		case label == consensus.LabelLate:
+		case label == spec.LabelLate:
 			isLate = true
 		case label != "":
 			c.addCause(wording.ProtocolSentence(run, label, e.SentenceValues(run.Protocol)))
@@ -304,7 +305,7 @@ func (c *caption) finish(run *view.Run, s *sequence.Step, isLate bool) {
 	}
 	c.isLate = isLate && c.title == ""
 	if c.isLate {
-		c.addDetail(run.Lang.Say(consensus.LabelLate))
+		c.addDetail(run.Lang.Say(spec.LabelLate))
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/display"
@@ -257,7 +258,7 @@ func (p *Picture) shareLabels(r *row, steps []sequence.Step) {
 // wordsOf implements [sequence.Diagram.Words]. A faded arrow is enough to say that a message is late.
 func wordsOf(run *view.Run, d *sequence.Diagram, s *sequence.Step) []string {
 	c := captionOf(run, d, s)
-	late := run.Lang.Say(consensus.LabelLate)
+	late := run.Lang.Say(spec.LabelLate)
 	return slices.DeleteFunc(slices.Concat(c.causes, []string{c.title}, c.details), func(text string) bool { return text == "" || text == late })
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
 	"parley/web/render/picture/display"
@@ -124,7 +125,7 @@ func (d *drawing) drawRows() {
 		if !d.isRowVisible(y) {
 			continue
 		}
-		if !d.Run.Protocol.HasDuty(node.ID, consensus.Stores) {
+		if !d.Run.Protocol.HasDuty(node.ID, spec.Stores) {
 			text := d.Run.Lang.Get("scene.stores-nothing", "tier", d.Run.Lang.Say(d.Run.Protocol.TierOf(node.ID).Name))
 			d.Label(display.Style{Fill: d.Dim, FontSize: 11}, d.gutter+2, y+d.rowHeight/2+4, text)
 			continue

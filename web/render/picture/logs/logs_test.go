@@ -10,6 +10,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/picture/cluster"
@@ -251,7 +252,7 @@ func TestMarksOfTheLogs(t *testing.T) {
 	r.Add(trace.Event{T: 10, Kind: trace.Violation, Node: 1, Peer: 3, A: 2})
 	run := r.View()
 	protocol := scenetest.SampleProtocol
-	protocol.Invariants = []consensus.Invariant{{Name: "Log Matching", Violation: "they differ at index {a}"}}
+	protocol.Invariants = []spec.Invariant{{Name: "Log Matching", Violation: "they differ at index {a}"}}
 	run.Protocol = &protocol
 
 	var l Logs

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
 	"parley/web/render/text/shape"
@@ -22,7 +23,7 @@ func Describe(s *view.Scene) (paragraphs []string) {
 		state: st, traits: shape.Of(s.Run).Traits(),
 	}
 	for i := range st.Nodes {
-		if n := &st.Nodes[i]; s.Run.Protocol.HasDuty(n.ID, consensus.Stores) {
+		if n := &st.Nodes[i]; s.Run.Protocol.HasDuty(n.ID, spec.Stores) {
 			paragraphs = append(paragraphs, d.describeRow(n))
 		}
 	}

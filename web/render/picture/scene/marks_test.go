@@ -9,6 +9,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/display"
 	"parley/web/render/picture/scene/scenetest"
@@ -20,7 +21,7 @@ var phoneAndLaptop = [][2]float64{{390, 278}, {390, 365}, {941, 546}}
 // drawStill draws a stage, or the logs.
 func drawStill(name string, run *view.Run, at consensus.Time, size [2]float64) []display.Shape {
 	s := Still(run, run.CursorAt(at))
-	if run.Protocol.Store == consensus.StoreBlocks { // An outline has no values, and would hide the messages that do.
+	if run.Protocol.Store == spec.StoreBlocks { // An outline has no values, and would hide the messages that do.
 		s.FlowDetail = "messages"
 	}
 	if scenario.IsStage(name) {
@@ -33,7 +34,7 @@ func TestABallotShowsItsProposer(t *testing.T) {
 	const duel = "\nnodes 3\nclients 2\nat 1ms request c1 via n1: set x 1\nat 1ms request c2 via n3: set x 2\nat 11ms timeout n1\nat 11ms timeout n3\n"
 	const at = 16 * consensus.Millisecond
 	for _, a := range catalog.Algorithms() {
-		if a.Protocol.TermFormat != consensus.TermBallot {
+		if a.Protocol.TermFormat != spec.TermBallot {
 			continue
 		}
 		run := scenetest.Simulate(t, scenetest.SteadyNetwork+"engine "+a.Protocol.Name+duel, at)

@@ -6,6 +6,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 )
 
@@ -15,7 +16,7 @@ const ms = consensus.Millisecond
 func TestASceneIsCurrentUntilItsRunLosesEvents(t *testing.T) {
 	var last lastScene
 	s, boot := view.Scene{Run: new(view.Run)}, []trace.Event{{T: 90 * ms, Kind: trace.Boot, Node: 2}}
-	presenterFor := func(*consensus.Protocol) view.Presenter { return view.DefaultModel{} }
+	presenterFor := func(*spec.Protocol) view.Presenter { return view.DefaultModel{} }
 	s.Run.Open(nil, nil, scenario.Defaults(), presenterFor)
 	check := func(name string, err error, want bool) {
 		if err != nil || last.IsCurrent() != want {

@@ -12,6 +12,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
@@ -99,7 +100,7 @@ func Headline(s *view.Scene) (situation, conclusion string) {
 		return situation, run.Lang.Count("viewpoint.missing", missing)
 	case run.Role(n.Role).IsLeader:
 		return situation, k.say("leads")
-	case !run.Protocol.HasDuty(n.ID, consensus.Leads):
+	case !run.Protocol.HasDuty(n.ID, spec.Leads):
 		return situation, k.say("appoints")
 	case !k.peers.Has(n.Leader):
 		return situation, k.say("alone")

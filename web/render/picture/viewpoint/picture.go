@@ -9,6 +9,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
 	"parley/web/render/picture/display"
@@ -164,7 +165,7 @@ func (d *drawing) drawPeers() {
 		if d.tally.Replies.Has(id) {
 			belief, hue = []string{d.say("agrees"), ""}, d.tally.Hue
 		} else if id == d.self.Leader {
-			role := wording.RoleName(d.Run, uint8(slices.IndexFunc(d.Run.Protocol.Roles, func(r consensus.RoleInfo) bool { return r.IsLeader })))
+			role := wording.RoleName(d.Run, uint8(slices.IndexFunc(d.Run.Protocol.Roles, func(r spec.RoleInfo) bool { return r.IsLeader })))
 			belief = []string{d.say("leader", "role", role), role + "?"}
 		}
 		if belief[0] != "" {

@@ -8,6 +8,7 @@ import (
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
 )
@@ -53,7 +54,7 @@ func (*Presenter) Headline(m shape.Moment) string {
 	case isFailing:
 		return say("silent", suspicious)
 	}
-	servers := run.Cluster().NodesWith(st, consensus.Stores)
+	servers := run.Cluster().NodesWith(st, spec.Stores)
 	ahead := st.NodesWhere(func(n *trace.Node) bool {
 		return n.Up && n.LastIndex() > 0 && !holdersOf(m, n.At(n.LastIndex()), n.LastIndex()).Has(primary.ID)
 	})

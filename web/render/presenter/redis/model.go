@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/shape"
 )
@@ -82,7 +83,7 @@ func (*Presenter) NodeHue(run *view.Run, _ view.Cursor, n *trace.Node) int {
 }
 
 // QuorumsFor makes a monitor count the replies of the other monitors.
-func (*Presenter) QuorumsFor(run *view.Run, st *trace.State, n *trace.Node) consensus.Quorums {
+func (*Presenter) QuorumsFor(run *view.Run, st *trace.State, n *trace.Node) spec.Quorums {
 	q := run.QuorumsOf(st, n.Members)
 	if isMonitor(run, n.ID) {
 		q.Acceptors = q.Electors

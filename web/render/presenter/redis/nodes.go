@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/rows"
 	"parley/web/render/text/shape"
@@ -66,7 +67,7 @@ func lagAllowance(m shape.Moment, n *trace.Node) trace.Timer {
 	}
 	var lastAcks []consensus.Time // of the replicas that have fallen silent
 	reached := run.Cluster().Reachable(st, n.ID)
-	for _, id := range run.Cluster().NodesWith(st, consensus.Stores).Minus(consensus.SetOf(n.ID)).Members() {
+	for _, id := range run.Cluster().NodesWith(st, spec.Stores).Minus(consensus.SetOf(n.ID)).Members() {
 		acks := presenterOf(run).acks[view.NetworkLink{id, n.ID}]
 		if reached.Has(id) && st.Node(id).Leader == n.ID {
 			needed--

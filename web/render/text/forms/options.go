@@ -3,9 +3,9 @@ package forms
 import (
 	"slices"
 
-	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 )
@@ -13,7 +13,7 @@ import (
 // ReadOption returns the option that decides how reads are answered, or -1 if they go through the log.
 func ReadOption(run *view.Run, st *trace.State) int {
 	for i, o := range slices.Backward(run.Protocol.Options) {
-		if o.Purpose == consensus.PurposeReadMode && run.Option(st, i) != 0 {
+		if o.Purpose == spec.PurposeReadMode && run.Option(st, i) != 0 {
 			return i
 		}
 	}
@@ -34,7 +34,7 @@ func Options(run *view.Run, st *trace.State) []int64 {
 func OptionsWith(run *view.Run, st *trace.State, option int, value int64) []int64 {
 	values, table := Options(run, st), run.Protocol.Options
 	for i := range values {
-		if table[i].Purpose == consensus.PurposeReadMode && table[option].Purpose == consensus.PurposeReadMode {
+		if table[i].Purpose == spec.PurposeReadMode && table[option].Purpose == spec.PurposeReadMode {
 			values[i] = 0
 		}
 	}
@@ -63,7 +63,7 @@ func OptionChanges(run *view.Run, st *trace.State, values []int64) (actions []sc
 }
 
 // NewRunQuorums returns the quorums that a new run would have with the current settings.
-func NewRunQuorums(run *view.Run, st *trace.State) consensus.Quorums {
+func NewRunQuorums(run *view.Run, st *trace.State) spec.Quorums {
 	return run.Protocol.Quorums(len(st.Nodes), func(i int) int64 { return run.Option(st, i) }, st.RulesOff)
 }
 

@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/lab/verdict"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/metrics"
 	"parley/web/render/text/narrate"
@@ -268,7 +269,7 @@ func describeExchange(run *view.Run, at view.Cursor, op Operation) (x Exchange) 
 	}
 	for _, a := range run.WrongResponses(at) {
 		switch isOwn := int(a.ResponseEvent) == op.LastEvent; {
-		case isOwn && a.Kind&(consensus.StaleRead|consensus.SessionOrder) != 0 && run.Machine.IsRead(op.Command):
+		case isOwn && a.Kind&(spec.StaleRead|spec.SessionOrder) != 0 && run.Machine.IsRead(op.Command):
 			x.Problem = run.Lang.Get("label.stale")
 		case isOwn:
 			x.Problem = run.Lang.Get("label.wrong")

@@ -7,6 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/live/frame"
 	"parley/web/render/model/view"
 	"parley/web/render/text/narrate"
@@ -169,7 +170,7 @@ func nodeVariables(run *view.Run, at view.Cursor, node *trace.Node) []RowGroup {
 func persistentRows(run *view.Run, node *trace.Node) RowGroup {
 	disk := RowGroup{Title: groupTitle(run, "persistent")}
 	disk.add(fieldName(run, "term"), run.TermText(node.Term))
-	if run.Protocol.TermFormat == consensus.TermNumber && !shape.Of(run).Traits().VotesChange { // no other algorithm stores a vote
+	if run.Protocol.TermFormat == spec.TermNumber && !shape.Of(run).Traits().VotesChange { // no other algorithm stores a vote
 		disk.add(fieldName(run, "vote"), run.Name(node.Vote))
 	}
 	disk.add(fieldName(run, "log"), logSummary(run, node))
@@ -189,7 +190,7 @@ func memberRows(run *view.Run, node *trace.Node) RowGroup {
 func volatileRows(run *view.Run, node *trace.Node) RowGroup {
 	memory := RowGroup{Title: groupTitle(run, "volatile")}
 	memory.add(fieldName(run, "role"), wording.RoleName(run, node.Role))
-	if run.Protocol.Leadership != consensus.LeaderNone {
+	if run.Protocol.Leadership != spec.LeaderNone {
 		memory.add(fieldName(run, "leader"), run.Name(node.Leader))
 	}
 	memory.add(fieldName(run, "commit"), strconv.FormatInt(run.OriginalIndex(node.Commit), 10))

@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 )
 
@@ -16,7 +17,7 @@ import (
 type Metrics struct {
 	T consensus.Time // the moment
 
-	LeaderWord string // see consensus.Protocol.LeaderWord
+	LeaderWord string // see spec.Protocol.LeaderWord
 
 	// Nodes is the size of the cluster. It keeps working with ToleratedCrashes nodes down, or ToleratedByzantineNodes
 	// lying.
@@ -91,7 +92,7 @@ func fillTolerance(run *view.Run, metrics *Metrics, eventCount int) {
 	metrics.ToleratedCrashes = metrics.Nodes - max(quorums.ElectionSize, quorums.DecisionSize)
 	if run.Protocol.IsByzantine() {
 		overlap := 2*quorums.DecisionSize - metrics.Nodes // two quorums share this many nodes, and one must be honest
-		metrics.ToleratedByzantineNodes = max(0, min(consensus.ByzantineMax(metrics.Nodes), overlap-1))
+		metrics.ToleratedByzantineNodes = max(0, min(spec.ByzantineMax(metrics.Nodes), overlap-1))
 	}
 }
 
@@ -109,8 +110,8 @@ func fillDecisions(run *view.Run, metrics *Metrics, eventCount int) {
 
 // fillLeadership fills in the numbers about leaders, if the algorithm has lasting leaders.
 func fillLeadership(run *view.Run, metrics *Metrics, at view.Cursor) {
-	hasLeaderRole := slices.ContainsFunc(run.Protocol.Roles, func(r consensus.RoleInfo) bool { return r.IsLeader })
-	if run.Protocol.Leadership == consensus.LeaderNone || !hasLeaderRole {
+	hasLeaderRole := slices.ContainsFunc(run.Protocol.Roles, func(r spec.RoleInfo) bool { return r.IsLeader })
+	if run.Protocol.Leadership == spec.LeaderNone || !hasLeaderRole {
 		return
 	}
 	metrics.LeaderlessTime, _, _ = run.Index.Meter.Leaderless(availability.Window{To: at.T, Events: at.Events})

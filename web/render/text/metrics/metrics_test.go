@@ -9,6 +9,7 @@ import (
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/text/metrics"
@@ -248,7 +249,7 @@ func (o slow) hasLeader(n int) (led bool) {
 }
 
 func (o slow) leaders(v *metrics.Metrics) {
-	if o.run.Protocol.Leadership == consensus.LeaderNone {
+	if o.run.Protocol.Leadership == spec.LeaderNone {
 		return
 	}
 	v.LeaderlessTime = 0
@@ -291,14 +292,14 @@ func (o slow) fault(v *metrics.Metrics, all []made) {
 		return
 	}
 	v.FaultAt = o.run.Event(last).T
-	for n := last + 1; n <= o.n && o.run.Protocol.Leadership != consensus.LeaderNone; n++ {
+	for n := last + 1; n <= o.n && o.run.Protocol.Leadership != spec.LeaderNone; n++ {
 		if o.hasLeader(n) {
 			v.LeaderAfter = o.run.Event(n-1).T - v.FaultAt
 			break
 		}
 	}
 	v.NoticedAfter = v.LeaderAfter
-	for i := last + 1; i < o.n && o.run.Protocol.Leadership != consensus.LeaderNone; i++ {
+	for i := last + 1; i < o.n && o.run.Protocol.Leadership != spec.LeaderNone; i++ {
 		if e := o.run.Event(i); e.Kind == trace.Role && o.run.Protocol.Roles[e.Sub].CollectsVotes {
 			if t := e.T - v.FaultAt; v.LeaderAfter < 0 || t < v.LeaderAfter {
 				v.NoticedAfter = t

@@ -9,6 +9,7 @@ import (
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 )
@@ -16,7 +17,7 @@ import (
 // byzantineNodeChangeSentence describes an event with which a node starts or stops lying.
 func byzantineNodeChangeSentence(run *view.Run, e *trace.Event) string {
 	lie, audience := e.Lie(), LieAudience(run, e)
-	if lie == consensus.Honest {
+	if lie == spec.Honest {
 		return run.Lang.Get("event.honest", "node", run.Name(e.Node), "names", audience)
 	}
 	_, description := wording.DescribeLie(run, lie)
@@ -26,7 +27,7 @@ func byzantineNodeChangeSentence(run *view.Run, e *trace.Event) string {
 // LieAudience names those whom a Byzantine event concerns.
 func LieAudience(run *view.Run, e *trace.Event) string {
 	switch {
-	case e.Lie() == consensus.Invent:
+	case e.Lie() == spec.Invent:
 		return run.Lang.Get("lie.clients")
 	case e.NodeSet().Len() == 0:
 		return run.Lang.Get("lie.everybody")
@@ -45,7 +46,7 @@ func lyingMessageSentence(run *view.Run, i int, e *trace.Event) string {
 	switch {
 	case run.Index.StatementRule == 0: // without signed statements, receivers cannot check anything
 		return run.Lang.Join(text, run.Lang.Get("lie.believed", args...))
-	case lie == consensus.TwoFaced && e.Flags&consensus.FlagPayload != 0:
+	case lie == spec.TwoFaced && e.Flags&consensus.FlagPayload != 0:
 		return run.Lang.Join(text, describeMissingVotes(run, i, e.Node))
 	}
 	return text
@@ -56,13 +57,13 @@ func lyingMessageSentence(run *view.Run, i int, e *trace.Event) string {
 func describeMissingVotes(run *view.Run, i int, byzantineNode consensus.NodeID) string {
 	st := byzantineNodeStateBefore(run, i)
 	honest := consensus.FirstNodes(len(st.Nodes)).Minus(view.ByzantineNodes(st))
-	undeceived := honest.Intersect(st.NodesWhere(func(n *trace.Node) bool { return st.Node(byzantineNode).Lies.To(n.ID) == consensus.Honest }))
+	undeceived := honest.Intersect(st.NodesWhere(func(n *trace.Node) bool { return st.Node(byzantineNode).Lies.To(n.ID) == spec.Honest }))
 	deceived := honest.Minus(undeceived)
 	key, smaller, larger := "lie.needs-red", deceived, undeceived
 	if smaller.Len() > larger.Len() {
 		key, smaller, larger = "lie.needs-true", larger, smaller
 	}
-	missing := consensus.TwoThirds(len(st.Nodes)) - view.ByzantineNodes(st).Len() - smaller.Len()
+	missing := spec.TwoThirds(len(st.Nodes)) - view.ByzantineNodes(st).Len() - smaller.Len()
 	if missing <= 0 {
 		return run.Lang.Get("lie.enough")
 	}
@@ -95,7 +96,7 @@ func byzantineHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 	}
 	byzantineNodes := view.ByzantineNodes(st)
 	isTolerated := byzantineNodes.Len() > 0 && st.RulesOff == 0 // unless they are too many, which is checked first
-	switch proven, tolerated := run.ProvenByzantineNodes(at), consensus.ByzantineMax(len(st.Nodes)); {
+	switch proven, tolerated := run.ProvenByzantineNodes(at), spec.ByzantineMax(len(st.Nodes)); {
 	case byzantineNodes.Len() > tolerated:
 		return run.Lang.Count("status.too-many-liars", byzantineNodes.Len(), append(args, "tolerated", strconv.Itoa(tolerated))...)
 	case isTolerated && proven.Len() > 0:
@@ -115,7 +116,7 @@ func byzantineHeadline(run *view.Run, at view.Cursor, st *trace.State) string {
 // isSilentToAll reports whether a node has peers, and sends nothing to any of them.
 func isSilentToAll(st *trace.State, n *trace.Node) bool {
 	peerCount := len(st.Nodes) - 1
-	return peerCount > 0 && view.LieAudience(st, n, consensus.Silent).Len() >= peerCount
+	return peerCount > 0 && view.LieAudience(st, n, spec.Silent).Len() >= peerCount
 }
 
 // describeHighestRound returns a sentence about the proposer of the highest round. At least one node must be up.

@@ -6,6 +6,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 )
@@ -24,54 +25,54 @@ type Cure struct {
 // SuggestCure returns a fix for the problem at the cursor. ok is false if there is no problem, or no fix left to try.
 func SuggestCure(run *view.Run, at view.Cursor) (c Cure, ok bool) {
 	st := run.State(at.Events)
-	lacks := func(purpose consensus.Purpose) bool { return lacksRemedy(run, st, purpose) }
+	lacks := func(purpose spec.Purpose) bool { return lacksRemedy(run, st, purpose) }
 	now := func() consensus.Time { return at.T }
 
 	// The remedy is to leave an unsafe kind of read, which switching on the first kind does.
-	if wrong := run.WrongResponses(at); len(wrong) > 0 && lacks(consensus.PurposeReadMode) {
+	if wrong := run.WrongResponses(at); len(wrong) > 0 && lacks(spec.PurposeReadMode) {
 		responseEvent := int(wrong[0].ResponseEvent)
 		response := run.Event(responseEvent)
 		beforeRequest := lazyTimeBefore(run, responseEvent, trace.Invoke, response.Node)
-		return optionCure(run, "stale-read", consensus.PurposeReadMode, response.Peer, beforeRequest), true
+		return optionCure(run, "stale-read", spec.PurposeReadMode, response.Peer, beforeRequest), true
 	}
 	if isQuorumLostForever(run, st) {
 		return lastResortCure(run, st)
 	}
-	if id := diskBoundLeader(run, st, at.T); id != consensus.None && lacks(consensus.PurposeTolerateSlowDisk) {
-		return optionCure(run, "slow-disk", consensus.PurposeTolerateSlowDisk, id, lazyTimeBefore(run, at.Events, trace.Write, id)), true
+	if id := diskBoundLeader(run, st, at.T); id != consensus.None && lacks(spec.PurposeTolerateSlowDisk) {
+		return optionCure(run, "slow-disk", spec.PurposeTolerateSlowDisk, id, lazyTimeBefore(run, at.Events, trace.Write, id)), true
 	}
-	if id := disruptor(run, st); id != consensus.None && lacks(consensus.PurposePreventDisruption) {
-		return optionCure(run, "disruption", consensus.PurposePreventDisruption, id, now), true
+	if id := disruptor(run, st); id != consensus.None && lacks(spec.PurposePreventDisruption) {
+		return optionCure(run, "disruption", spec.PurposePreventDisruption, id, now), true
 	}
-	if id := stuckLeader(run, st); id != consensus.None && lacks(consensus.PurposeCheckQuorum) {
-		return optionCure(run, "stuck-leader", consensus.PurposeCheckQuorum, id, now), true
+	if id := stuckLeader(run, st); id != consensus.None && lacks(spec.PurposeCheckQuorum) {
+		return optionCure(run, "stuck-leader", spec.PurposeCheckQuorum, id, now), true
 	}
-	if d, ok := lastDeposal(run, at); ok && lacks(consensus.PurposePreventDisruption) {
+	if d, ok := lastDeposal(run, at); ok && lacks(spec.PurposePreventDisruption) {
 		_, wasCutOff := slices.BinarySearch(run.Index.CutOffEvents, uint32(d.candidacyEvent))
 		faults := run.Index.EventsByMark[view.MarkFault]
 		if wasCutOff && view.CountBefore(faults, at.Events) == view.CountBefore(faults, d.electionEvent) {
 			beforeTimeout := lazyTimeBefore(run, d.candidacyEvent, trace.TimerFire, d.challenger)
-			return optionCure(run, "rejoin", consensus.PurposePreventDisruption, d.challenger, beforeTimeout), true
+			return optionCure(run, "rejoin", spec.PurposePreventDisruption, d.challenger, beforeTimeout), true
 		}
 		isBridged := !run.Cluster().CanSend(st, d.oldLeader, d.challenger) && run.Cluster().Electable(st).Has(d.oldLeader)
 		// After a later fault, such as the challenger's crash, the present network is not the one that caused the election.
 		if n := view.CountBefore(faults, d.candidacyEvent); isBridged && n > 0 && n == view.CountBefore(faults, at.Events) {
 			fault := run.Event(int(faults[n-1]))
 			beforeFault := lazyTimeBefore(run, int(faults[n-1])+1, fault.Kind, fault.Node)
-			return optionCure(run, "bridge", consensus.PurposePreventDisruption, d.challenger, beforeFault, "old", run.Name(d.oldLeader)), true
+			return optionCure(run, "bridge", spec.PurposePreventDisruption, d.challenger, beforeFault, "old", run.Name(d.oldLeader)), true
 		}
 	}
-	if ghosts := run.Index.GhostsBefore(at.Events); len(ghosts) > 0 && lacks(consensus.PurposeFence) {
+	if ghosts := run.Index.GhostsBefore(at.Events); len(ghosts) > 0 && lacks(spec.PurposeFence) {
 		write := &run.Index.Requests[ghosts[0].Write]
 		beforeWrite := lazyTimeBefore(run, int(write.InvokeEvent)+1, trace.Invoke, write.Client)
-		return optionCure(run, "ghost", consensus.PurposeFence, write.Client, beforeWrite, ghostTextArgs(run, ghosts[0])...), true
+		return optionCure(run, "ghost", spec.PurposeFence, write.Client, beforeWrite, ghostTextArgs(run, ghosts[0])...), true
 	}
 	return promotionCure(run, st)
 }
 
 // promotionCure returns the operation that makes a voter of a learner, once the leader knows that it has caught up.
 func promotionCure(run *view.Run, st *trace.State) (c Cure, ok bool) {
-	kind := slices.IndexFunc(run.Protocol.Operations, func(o consensus.OperationInfo) bool {
+	kind := slices.IndexFunc(run.Protocol.Operations, func(o spec.OperationInfo) bool {
 		return o.ChangesMembers && o.NewKind == consensus.Voter && slices.Contains(o.AppliesTo, consensus.Learner)
 	})
 	_, leaderID := run.Leader(st)
@@ -95,7 +96,7 @@ func promotionCure(run *view.Run, st *trace.State) (c Cure, ok bool) {
 // optionCure returns the cure that switches on the option with a purpose. node is the node that has the problem.
 // textArgs are further placeholders of its text.
 func optionCure(run *view.Run,
-	problem string, purpose consensus.Purpose, node consensus.NodeID, wouldHelpFrom func() consensus.Time, textArgs ...string,
+	problem string, purpose spec.Purpose, node consensus.NodeID, wouldHelpFrom func() consensus.Time, textArgs ...string,
 ) Cure {
 	option := run.Protocol.OptionIndexByPurpose(purpose)
 	label, _ := wording.OptionLabel(run, option)
@@ -120,15 +121,15 @@ func lazyTimeBefore(run *view.Run, eventCount int, kind trace.Kind, node consens
 }
 
 // lacksRemedy reports whether the algorithm has a remedy with a purpose that is not in force.
-func lacksRemedy(run *view.Run, st *trace.State, purpose consensus.Purpose) bool {
-	return slices.ContainsFunc(run.Protocol.Remedies(len(st.Nodes)), func(r consensus.Remedy) bool {
+func lacksRemedy(run *view.Run, st *trace.State, purpose spec.Purpose) bool {
+	return slices.ContainsFunc(run.Protocol.Remedies(len(st.Nodes)), func(r spec.Remedy) bool {
 		return run.Protocol.Options[r.Option].Purpose&purpose != 0 && run.Option(st, r.Option) != r.Value
 	})
 }
 
 // lastResortCure returns the unsafe operation that makes a new cluster of the survivor with the best log.
 func lastResortCure(run *view.Run, st *trace.State) (c Cure, ok bool) {
-	kind := slices.IndexFunc(run.Protocol.Operations, func(o consensus.OperationInfo) bool { return o.Unsafe })
+	kind := slices.IndexFunc(run.Protocol.Operations, func(o spec.OperationInfo) bool { return o.Unsafe })
 	if kind < 0 {
 		return c, false
 	}

@@ -7,6 +7,7 @@ import (
 	"parley/consensus/lab/verdict"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 )
 
@@ -31,7 +32,7 @@ func LostGuarantees(run *view.Run, at view.Cursor) (lost []LostGuarantee) {
 // unmetConditions returns linearizability if it needs certain options and consistency levels, and lacks some of them.
 func unmetConditions(run *view.Run, warnings verdict.Warnings) (lost []LostGuarantee) {
 	for _, invariant := range run.Protocol.Invariants {
-		if invariant.Kind != consensus.Linearizability {
+		if invariant.Kind != spec.Linearizability {
 			continue
 		}
 		name, why := run.Lang.Say(invariant.Name), ""
@@ -64,7 +65,7 @@ func findUnsafeOperation(run *view.Run, events []uint32) *trace.Event {
 
 // guaranteesLostByOptions returns a lost guarantee for each option that is on and can break an invariant. An option that
 // relies on clocks counts only if a fault of a clock is among the events in risks.
-func guaranteesLostByOptions(run *view.Run, st *trace.State, on []*consensus.OptionInfo, risks []uint32) (lost []LostGuarantee) {
+func guaranteesLostByOptions(run *view.Run, st *trace.State, on []*spec.OptionInfo, risks []uint32) (lost []LostGuarantee) {
 	for _, o := range on {
 		invariant := run.Invariant(o.BreaksInvariant)
 		if invariant == nil {
@@ -86,7 +87,7 @@ func guaranteesLostByOptions(run *view.Run, st *trace.State, on []*consensus.Opt
 // findClockFault finds the first event at which a clock jumps or drifts too much, or a timer is tampered with. It returns
 // the key of the text that describes the fault, and the node. The key is "" if there is no such event.
 func findClockFault(run *view.Run, st *trace.State, events []uint32) (key string, node consensus.NodeID) {
-	driftOption := run.Protocol.OptionIndexByPurpose(consensus.PurposeMaxClockDrift)
+	driftOption := run.Protocol.OptionIndexByPurpose(spec.PurposeMaxClockDrift)
 	driftMax := run.Option(st, driftOption) * scenario.Million / 100 // from percent to ppm
 
 	var offsets [consensus.NodesMax + 1]int64 // by node: the offset to which its clock was last set

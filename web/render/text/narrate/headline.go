@@ -10,6 +10,7 @@ import (
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
@@ -78,9 +79,9 @@ func anomalyHeadline(run *view.Run, at view.Cursor) string {
 		return ""
 	case !a.IsViolation():
 		return run.Lang.Get("status.stale-read", "client", run.Name(e.Node), "node", run.Name(e.Peer))
-	case a.Kind == consensus.LostWrite:
+	case a.Kind == spec.LostWrite:
 		subject, key = run.Event(int(a.Missed)), "status.lost-earlier"
-	case a.IsAllowed && a.Kind != consensus.NotLinearizable:
+	case a.IsAllowed && a.Kind != spec.NotLinearizable:
 		key = "status.stale-answer"
 	}
 	text := run.Lang.Get(key, "client", run.Name(e.Node), "command", run.Command(subject.Node, subject.Seq()),
@@ -97,7 +98,7 @@ func isStillCurrent(run *view.Run, at view.Cursor, b Violation) bool {
 	switch {
 	case !isUnpromised(run, b):
 		return true
-	case run.Protocol.Invariants[run.Event(b.Event).Invariant()].Kind == consensus.OnePrimary:
+	case run.Protocol.Invariants[run.Event(b.Event).Invariant()].Kind == spec.OnePrimary:
 		return run.Leaders(run.State(at.Events)).Len() > 1
 	}
 	return isNews(run, at, b.T) && !IsAllowedLoss(run, at, b)
@@ -156,7 +157,7 @@ type clusterFacts struct {
 	*view.Run
 	cursor  view.Cursor
 	state   *trace.State
-	quorums consensus.Quorums
+	quorums spec.Quorums
 
 	leader     *trace.Node    // nil if no node leads
 	term       consensus.Term // the leader's term; without a leader, the highest term
@@ -241,7 +242,7 @@ func (c *clusterFacts) describeMissingQuorum() string {
 	if c.leader != nil {
 		isQuorum = q.CanDecide
 	}
-	switch voters, leaders := c.Protocol.TierWith(consensus.Acknowledges), c.Protocol.TierWith(consensus.Leads); {
+	switch voters, leaders := c.Protocol.TierWith(spec.Acknowledges), c.Protocol.TierWith(spec.Leads); {
 	case isQuorumLostForever(c.Run, c.state):
 		return c.Lang.Get("status.gone")
 	case !isQuorum(c.upNodes) && voters != nil && c.voters.Len() < len(c.state.Nodes):
@@ -315,7 +316,7 @@ func (c *clusterFacts) describeBlockedLeader() string {
 		return c.Lang.Clauses(c.Lang.Get("status.paused", c.textArgs...), successor)
 	case successor != "":
 		return c.Lang.Clauses(c.Lang.Get(c.quorumKey("status.cut-off"), c.textArgs...), successor)
-	case reachesAllVoters && !c.Role(c.leader.Role).ChecksQuorum && !c.IsOptionOn(c.state, consensus.PurposeCheckQuorum):
+	case reachesAllVoters && !c.Role(c.leader.Role).ChecksQuorum && !c.IsOptionOn(c.state, spec.PurposeCheckQuorum):
 		return c.Lang.Get("status.deaf-stays", c.textArgs...)
 	case c.quorums.CanDecide(reachedNodes):
 		return c.Lang.Get("status.deaf", c.textArgs...)
@@ -379,7 +380,7 @@ func (c *clusterFacts) describeSnapshotLoop() string {
 }
 
 // describeRivalLeaders explains which of several leaders can commit. It returns "" if there are fewer than two.
-func describeRivalLeaders(run *view.Run, st *trace.State, q consensus.Quorums) string {
+func describeRivalLeaders(run *view.Run, st *trace.State, q spec.Quorums) string {
 	leaderSet := run.Leaders(st)
 	var leaders []*trace.Node
 	for _, id := range leaderSet.Members() {
@@ -402,7 +403,7 @@ func describeRivalLeaders(run *view.Run, st *trace.State, q consensus.Quorums) s
 }
 
 // describeRivalLeader returns a clause about whether one of several leaders can commit.
-func describeRivalLeader(run *view.Run, st *trace.State, q consensus.Quorums, n *trace.Node, isNewest bool) string {
+func describeRivalLeader(run *view.Run, st *trace.State, q spec.Quorums, n *trace.Node, isNewest bool) string {
 	key := "status.outdated"
 	switch {
 	case !availability.IsRunning(n):

@@ -3,6 +3,7 @@ package narrate
 import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 )
@@ -36,7 +37,7 @@ func LastIncident(run *view.Run, at view.Cursor) (last Incident, ok bool) {
 	}
 	if all := run.Anomalies(at); len(all) > 0 {
 		a, key := all[len(all)-1], "incident.anomaly"
-		if a.Kind == consensus.StaleRead {
+		if a.Kind == spec.StaleRead {
 			key = "incident.stale-read"
 		}
 		consider(run.Event(int(a.ResponseEvent)).T, key)

@@ -8,6 +8,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
@@ -20,11 +21,11 @@ type leadership struct {
 	changesRoutinely bool   // a new leader is not news
 }
 
-var leaderships = map[consensus.Leadership]leadership{
-	consensus.LeaderElected:   {beginKey: "event.begin"},
-	consensus.LeaderAppointed: {beginKey: "event.begin"},
-	consensus.LeaderRotating:  {beginKey: "event.begin-leaderless", changesRoutinely: true},
-	consensus.LeaderNone:      {beginKey: "event.begin-leaderless", leadsKey: "status.proposes"},
+var leaderships = map[spec.Leadership]leadership{
+	spec.LeaderElected:   {beginKey: "event.begin"},
+	spec.LeaderAppointed: {beginKey: "event.begin"},
+	spec.LeaderRotating:  {beginKey: "event.begin-leaderless", changesRoutinely: true},
+	spec.LeaderNone:      {beginKey: "event.begin-leaderless", leadsKey: "status.proposes"},
 }
 
 func leadershipOf(run *view.Run) leadership {
@@ -37,7 +38,7 @@ func leadershipOf(run *view.Run) leadership {
 // candidatesShareTerms reports whether several candidates can compete for the votes of one term. A ballot, in contrast,
 // belongs to a single node, and so does a term that is chosen after the election.
 func candidatesShareTerms(run *view.Run) bool {
-	return run.Protocol.TermFormat == consensus.TermNumber && !shape.Of(run).Traits().VotesChange
+	return run.Protocol.TermFormat == spec.TermNumber && !shape.Of(run).Traits().VotesChange
 }
 
 // proposerHeadline returns the headline of a cluster in which any node may propose. A proposer in its second phase has

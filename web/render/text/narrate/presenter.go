@@ -3,6 +3,7 @@ package narrate
 import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/shape"
 )
@@ -30,7 +31,7 @@ func (DefaultNarrator) Headline(m shape.Moment) string {
 		return byzantineHeadline(run, at, st)
 	case shape.Of(run).Traits().HasCoordinators:
 		return coordinatorHeadline(run, at, st)
-	case run.Protocol.Leadership == consensus.LeaderNone:
+	case run.Protocol.Leadership == spec.LeaderNone:
 		return proposerHeadline(run, at, st)
 	}
 	return collectClusterFacts(run, at, st).headline()

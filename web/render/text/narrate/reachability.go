@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 )
 
@@ -17,7 +18,7 @@ func receiversOf(run *view.Run, st *trace.State, id consensus.NodeID) consensus.
 
 // isOvertaken reports whether so many nodes have a newer term than the leader that it can no longer commit. The leader
 // does not know that yet.
-func isOvertaken(st *trace.State, leader *trace.Node, q consensus.Quorums) bool {
+func isOvertaken(st *trace.State, leader *trace.Node, q spec.Quorums) bool {
 	return !q.CanDecide(st.NodesWhere(func(n *trace.Node) bool { return n.Up && n.Term <= leader.Term }))
 }
 

@@ -7,6 +7,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 )
@@ -35,7 +36,7 @@ func actionSentence(run *view.Run, i int, e *trace.Event) string {
 		if crashLosesDisk(run, i) {
 			return run.Lang.Get("event.stop", args...)
 		}
-		if run.Protocol.VolatileLog && run.Protocol.HasDuty(e.Node, consensus.Stores) {
+		if run.Protocol.VolatileLog && run.Protocol.HasDuty(e.Node, spec.Stores) {
 			return run.Lang.Get("event.power-failure", args...)
 		}
 		return run.Lang.Get("event.crash", args...)

@@ -8,6 +8,7 @@ import (
 	"parley/consensus/check/linearizability"
 	"parley/consensus/lab/verdict"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
@@ -78,7 +79,7 @@ func withConflictingValues(run *view.Run, i int, sentence string) string {
 	values := run.Lang.Get("violation.values", "node", run.Name(e.Node), "value", value,
 		"peer", run.Name(e.Peer), "other", other, "indexword", run.IndexWord(), "index", wording.FormatInt(run.OriginalIndex(e.Index())))
 	traits := shape.Of(run).Traits()
-	isAboutChoice := traits.HasChoices && run.Protocol.Invariants[e.Invariant()].Kind == consensus.Agreement
+	isAboutChoice := traits.HasChoices && run.Protocol.Invariants[e.Invariant()].Kind == spec.Agreement
 	if traits.HidesTerms || isAboutChoice { // the sentence names no terms, or is needed to say that both values are chosen
 		return run.Lang.Join(sentence, values)
 	}
@@ -148,8 +149,8 @@ func FirstViolation(run *view.Run) (b Violation, ok bool) {
 
 // harmfulKinds are the invariants whose violation is a harm in itself: two leaders, two decisions, or a lost write.
 // Most others are steps in the proof of these.
-var harmfulKinds = []consensus.InvariantKind{
-	consensus.ElectionSafety, consensus.Agreement, consensus.StateMachineSafety, consensus.Durability,
+var harmfulKinds = []spec.InvariantKind{
+	spec.ElectionSafety, spec.Agreement, spec.StateMachineSafety, spec.Durability,
 }
 
 // FirstHarm returns the first broken guarantee before the cursor that a user of the cluster would recognize: one of the
@@ -211,13 +212,13 @@ func DescribeWrongResponse(run *view.Run, anomaly linearizability.Anomaly) strin
 	switch {
 	case isForSlot:
 		return run.Lang.Get("seen.not-chosen", args...)
-	case anomaly.Kind == consensus.InventedValue:
+	case anomaly.Kind == spec.InventedValue:
 		return run.Lang.Get("seen.invented", args...)
-	case anomaly.Kind == consensus.LostWrite:
+	case anomaly.Kind == spec.LostWrite:
 		return run.Lang.Get("seen.lost-write", with(anomaly.Missed)...)
-	case anomaly.Kind == consensus.SessionOrder:
+	case anomaly.Kind == spec.SessionOrder:
 		return run.Lang.Get("seen.session-order", with(anomaly.Missed)...)
-	case anomaly.Kind == consensus.StaleRead:
+	case anomaly.Kind == spec.StaleRead:
 		return run.Lang.Get("seen.outdated", with(anomaly.Missed)...)
 	case len(anomaly.Contradicted) > 0:
 		return run.Lang.Count("seen.lost", len(anomaly.Contradicted), with(anomaly.Contradicted[0])...)

@@ -9,6 +9,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/catalog"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/text/metrics"
@@ -27,7 +28,7 @@ func TestVocabularyAgreesWithRoles(t *testing.T) {
 			t.Errorf("%s: LeaderWord = %q, but the roles are %q", p.Name, p.LeaderWord, roles)
 		}
 		for _, timer := range p.Timers {
-			if !slices.ContainsFunc(timer.Effects, func(e consensus.TimerEffect) bool { return e.Role == "" && !e.NeedsQuorum }) {
+			if !slices.ContainsFunc(timer.Effects, func(e spec.TimerEffect) bool { return e.Role == "" && !e.NeedsQuorum }) {
 				t.Errorf("%s: timer %q does not name its effect in every role", p.Name, timer.Name)
 			}
 			for _, e := range timer.Effects {

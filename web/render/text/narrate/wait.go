@@ -7,13 +7,14 @@ import (
 	"parley/consensus"
 	"parley/consensus/check/availability"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/shape"
 	"parley/web/render/text/wording"
 )
 
 // WaitsFor returns one sentence for each thing that a node, client or entry is waiting for, or nil. The sentences for
-// roles come from consensus.RoleInfo.WaitSentence.
+// roles come from spec.RoleInfo.WaitSentence.
 func WaitsFor(run *view.Run, at view.Cursor, p view.Pick) []string {
 	if at.Events == 0 {
 		return nil
@@ -125,7 +126,7 @@ func (w *waitReasons) addRoleSentence(n *trace.Node, i consensus.Index, have, ne
 
 // nextToCommit returns the index of the entry that a leader should commit next, or 0. That is the first uncommitted
 // entry. If entries of earlier terms follow that entry and already have enough copies, it returns the last of them.
-func (w *waitReasons) nextToCommit(leader *trace.Node, q consensus.Quorums) (next consensus.Index) {
+func (w *waitReasons) nextToCommit(leader *trace.Node, q spec.Quorums) (next consensus.Index) {
 	for i := leader.Commit + 1; i <= leader.LastIndex(); i++ {
 		entry := leader.At(i)
 		switch {

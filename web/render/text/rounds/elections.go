@@ -3,6 +3,7 @@ package rounds
 import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 )
 
@@ -101,7 +102,7 @@ func (d *reader) tally(n *trace.Node) {
 	reported := d.message(s.input.ID).reported
 	if n.Tally.Minus(r.nodes).Has(n.ID) {
 		voter = n.ID
-		reported = d.reportOf(n, r, consensus.Honest)
+		reported = d.reportOf(n, r, spec.Honest)
 	}
 	d.edit(r).nodes = n.Tally
 	if reported != nil {
@@ -132,7 +133,7 @@ func (p *report) add(other report) {
 }
 
 // reportOf returns what a node reports when it promises the ballot of r, or nil.
-func (d *reader) reportOf(n *trace.Node, r *round, lie consensus.Lie) *report {
+func (d *reader) reportOf(n *trace.Node, r *round, lie spec.Lie) *report {
 	if !d.grammar.HasPhases {
 		return nil
 	}
@@ -149,9 +150,9 @@ func (d *reader) reportOf(n *trace.Node, r *round, lie consensus.Lie) *report {
 	if !p.highest.HasEntry {
 		return nil
 	}
-	if c := &p.highest; lie == consensus.Bluff && c.Client.IsClient() {
+	if c := &p.highest; lie == spec.Bluff && c.Client.IsClient() {
 		c.Term = r.term
-		c.Hash = uint32(consensus.Hash(consensus.Forge([]byte(d.run.Command(c.Client, c.Seq)))))
+		c.Hash = uint32(consensus.Hash(spec.Forge([]byte(d.run.Command(c.Client, c.Seq)))))
 	}
 	return &p
 }

@@ -7,6 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/sequence"
 	"parley/web/render/model/view"
 )
@@ -67,7 +68,7 @@ type facts struct {
 	nodes, refusers, reporters consensus.NodeSet
 	hadIt                      consensus.NodeSet // if the entry was decided before the round, the nodes that had it then
 	supporters                 consensus.NodeSet // they have voted or promised, whether or not the owner has heard of it
-	voters                     *consensus.Quorums
+	voters                     *spec.Quorums
 
 	reason   *trace.Event // a Rule with a label, or the Send of a refusal; a Note's subject
 	ending   *trace.Event // what has made the owner abandon the round
@@ -143,8 +144,8 @@ type reader struct {
 	work     map[key]*work // by readKey, until the request ends
 	open     []*round      // may still have rounds that have ended
 	steps    [consensus.NodesMax + 1]step
-	messages []message          // by send number
-	voters   *consensus.Quorums // the last result of quorums, which rounds share
+	messages []message     // by send number
+	voters   *spec.Quorums // the last result of quorums, which rounds share
 
 	awokeAt      [consensus.NodesMax + 1]int // each node's latest Boot or Wake
 	mayReconnect bool                        // an event of this moment may have brought a quorum within reach
@@ -311,7 +312,7 @@ func (d *reader) send(n *trace.Node, e *trace.Event) {
 			d.blame(r, cmp.Or(s.reason, e))
 		}
 	case r.kind == Election:
-		if e.Lie() == consensus.Honest || e.Lie() != consensus.Forget && e.Flags&consensus.FlagPayload != 0 {
+		if e.Lie() == spec.Honest || e.Lie() != spec.Forget && e.Flags&consensus.FlagPayload != 0 {
 			m.reported = d.reportOf(n, r, e.Lie())
 		}
 		// A yes in another term is about something else, such as a decision that the node knows.
@@ -408,9 +409,9 @@ func (d *reader) message(id uint32) *message {
 	return &d.messages[id]
 }
 
-func (d *reader) quorums(n *trace.Node) *consensus.Quorums {
+func (d *reader) quorums(n *trace.Node) *spec.Quorums {
 	if q := d.run.QuorumsFor(d.state, n); d.voters == nil || q != *d.voters {
-		d.voters = new(consensus.Quorums)
+		d.voters = new(spec.Quorums)
 		*d.voters = q
 	}
 	return d.voters

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 )
 
 func readKey(client consensus.NodeID, seq uint32) key { return key{kind: Read, node: client, seq: seq} }
@@ -109,7 +110,7 @@ func (d *reader) answer(n *trace.Node, e *trace.Event) {
 		d.edit(r)
 		r.isKnown = true
 		r.reason = d.steps[n.ID].reason
-		if e.Lie() != consensus.Honest {
+		if e.Lie() != spec.Honest {
 			r.reason = nil
 		}
 	}

@@ -3,11 +3,12 @@ package shape
 import (
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 )
 
 // acceptanceIndex records which node has accepted which value in which ballot, in a run whose log consists of slots
-// (consensus.StoreSlots). A value is chosen as soon as a quorum of acceptors has accepted it in one ballot. It does not matter
+// (spec.StoreSlots). A value is chosen as soon as a quorum of acceptors has accepted it in one ballot. It does not matter
 // whether any node knows that, or what the acceptors accept later (Paxos Made Simple, section 2.2).
 type acceptanceIndex struct {
 	run         *view.Run
@@ -59,7 +60,7 @@ type Choice struct {
 }
 
 // choice returns the progress of a slot after the first eventCount events.
-func (x *acceptanceIndex) choice(slot consensus.Index, eventCount int, quorums consensus.Quorums) Choice {
+func (x *acceptanceIndex) choice(slot consensus.Index, eventCount int, quorums spec.Quorums) Choice {
 	first, second := x.leading(slot, eventCount, quorums)
 	return Choice{first.entry.Term, first.acceptors, first.entry.Term > 0 && quorums.CanDecide(first.acceptors), second.entry.Term > 0}
 }
@@ -72,7 +73,7 @@ type proposal struct {
 
 // leading returns the proposal of a slot that was chosen first, or else the one with the highest ballot. second is a
 // proposal with another value that is chosen too, which breaks agreement. Both may be empty.
-func (x *acceptanceIndex) leading(slot consensus.Index, eventCount int, quorums consensus.Quorums) (first, second proposal) {
+func (x *acceptanceIndex) leading(slot consensus.Index, eventCount int, quorums spec.Quorums) (first, second proposal) {
 	if slot == 0 || int(slot) > len(x.acceptances) {
 		return first, second
 	}

@@ -7,13 +7,14 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/picture/scene/scenetest"
 	"parley/web/render/text/shape"
 )
 
 // slowChoice searches the whole trace for the first value that a quorum accepted in one ballot.
-func slowChoice(s *view.Run, slot consensus.Index, n int, q consensus.Quorums) shape.Choice {
+func slowChoice(s *view.Run, slot consensus.Index, n int, q spec.Quorums) shape.Choice {
 	type commandID struct {
 		seq, hash uint32
 		client    consensus.NodeID
@@ -125,6 +126,6 @@ func TestSlotsFollowAFork(t *testing.T) {
 }
 
 // choice returns the progress of a slot after n events.
-func choice(run *view.Run, slot consensus.Index, n int, q consensus.Quorums) shape.Choice {
+func choice(run *view.Run, slot consensus.Index, n int, q spec.Quorums) shape.Choice {
 	return shape.Of(run).Choice(shape.Moment{Run: run, Cursor: view.Cursor{Events: n}}, slot, q)
 }

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 )
@@ -39,10 +40,10 @@ func (*blocks) tallies(f tallyFinder) []Tally {
 		})
 	}
 	for _, b := range votes {
-		q, kind, value := Tally{Nodes: b.Prevotes, Hue: f.Run.ValueHue(b.Block)}, consensus.Prevote, wording.EntryLabel(f.Run, b.Block)
+		q, kind, value := Tally{Nodes: b.Prevotes, Hue: f.Run.ValueHue(b.Block)}, spec.Prevote, wording.EntryLabel(f.Run, b.Block)
 		replies := "prevotes"
 		if b.IsDecided || b.Precommits.Minus(byzantineNodes).Len() > 0 || b.Prevotes.Len() == 0 {
-			q.Nodes, kind, replies = b.Precommits, consensus.Precommit, "precommits"
+			q.Nodes, kind, replies = b.Precommits, spec.Precommit, "precommits"
 		}
 		if b.IsNil {
 			value = "nil"

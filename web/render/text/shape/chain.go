@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 )
 
@@ -48,7 +49,7 @@ func (c *Chain) read(m Moment, e *trace.Event, isDecision bool) {
 	if isDecision || e.Signer() == e.Node {
 		self.Add(e.Node)
 	}
-	if !isDecision && (e.Outcome() == consensus.PrevoteNil || e.Outcome() == consensus.PrecommitNil) {
+	if !isDecision && (e.Outcome() == spec.PrevoteNil || e.Outcome() == spec.PrecommitNil) {
 		c.NilVotes[height] = c.NilVotes[height].Union(self)
 		return
 	}
@@ -58,13 +59,13 @@ func (c *Chain) read(m Moment, e *trace.Event, isDecision bool) {
 		i = len(c.Blocks[height])
 		c.Blocks[height] = append(c.Blocks[height], &Block{Entry: trace.Cell{Client: e.Peer, Seq: e.Seq()}, Round: -1, hash: e.ValueHash()})
 	}
-	b, isPrecommit := c.Blocks[height][i], !isDecision && e.Outcome() == consensus.Precommit
+	b, isPrecommit := c.Blocks[height][i], !isDecision && e.Outcome() == spec.Precommit
 	if round > b.Round || round == b.Round && isPrecommit && !b.HasPrecommits {
 		b.Round, b.HasPrecommits, b.Received = round, isPrecommit, map[consensus.NodeID]consensus.NodeSet{}
 	}
 	if signers := b.Received[e.Node]; isDecision {
 		b.Decided.Add(e.Node)
-	} else if round == b.Round && isPrecommit == b.HasPrecommits && e.Outcome() != consensus.Proposal {
+	} else if round == b.Round && isPrecommit == b.HasPrecommits && e.Outcome() != spec.Proposal {
 		signers.Add(e.Signer())
 		b.Received[e.Node] = signers
 	}
@@ -78,7 +79,7 @@ func (c *Chain) read(m Moment, e *trace.Event, isDecision bool) {
 	if b.Backers = b.Backers.Union(self); isPrecommit {
 		b.Locked = b.Locked.Union(self)
 	}
-	if !c.IsForked && (decided > 1 || height > c.Height && b.Backers.Len() > consensus.ByzantineMax(len(m.State.Nodes))) {
+	if !c.IsForked && (decided > 1 || height > c.Height && b.Backers.Len() > spec.ByzantineMax(len(m.State.Nodes))) {
 		c.Height, c.IsForked = height, decided > 1
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 )
@@ -37,7 +38,7 @@ func (*log) Cell(m Moment, n *trace.Node, column consensus.Index) Cell {
 	return c
 }
 
-func (*log) Choice(Moment, consensus.Index, consensus.Quorums) Choice { return Choice{} }
+func (*log) Choice(Moment, consensus.Index, spec.Quorums) Choice { return Choice{} }
 
 func (*log) Activity(Moment, *trace.Node) string { return "" }
 

@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 )
 
@@ -21,7 +22,7 @@ type Shape interface {
 	// Cell returns what a node stores in a column after its snapshot, up to Len.
 	Cell(m Moment, n *trace.Node, column consensus.Index) Cell
 	// Choice returns how close a column is to being chosen. It is zero without Traits.HasChoices.
-	Choice(m Moment, column consensus.Index, quorums consensus.Quorums) Choice
+	Choice(m Moment, column consensus.Index, quorums spec.Quorums) Choice
 
 	// Chips returns the values on a node's card that are not part of its data.
 	Chips(m Moment, n *trace.Node) []Chip
@@ -66,7 +67,7 @@ type Traits struct {
 	LeaderOverrules bool // an entry that the leader lacks will be overwritten
 	HasPromises     bool // a candidate collects promises rather than votes
 	HasCoordinators bool // nodes collect replies for reads and writes, and do not compete
-	VotesChange     bool // see consensus.RoleInfo.ChangesVote; the winner then collects replies before it leads
+	VotesChange     bool // see spec.RoleInfo.ChangesVote; the winner then collects replies before it leads
 	HasLeases       bool // a leader can hold a lease: its timer named "lease"
 	HidesTerms      bool // every entry has its own term and vote, as in Tendermint, or none, as in Redis
 	ShowsEmptyData  bool // a card says so when its node has no data
@@ -96,25 +97,25 @@ type Presenter interface {
 type DefaultShapes struct{}
 
 func (DefaultShapes) Shape(run *view.Run) Shape {
-	p := cmp.Or(run.Protocol, &consensus.Protocol{})
-	hasLeader := p.Leadership != consensus.LeaderNone
+	p := cmp.Or(run.Protocol, &spec.Protocol{})
+	hasLeader := p.Leadership != spec.LeaderNone
 	base := log{hasLeader: hasLeader, traits: Traits{
-		LeaderOverrules: p.Store == consensus.StoreLog,
+		LeaderOverrules: p.Store == spec.StoreLog,
 		HasNextIndex:    true,
-		VotesChange:     slices.ContainsFunc(p.Roles, func(r consensus.RoleInfo) bool { return r.ChangesVote }),
-		HasLeases:       hasLeader && p.OptionIndexByPurpose(consensus.PurposeMaxClockDrift) >= 0,
+		VotesChange:     slices.ContainsFunc(p.Roles, func(r spec.RoleInfo) bool { return r.ChangesVote }),
+		HasLeases:       hasLeader && p.OptionIndexByPurpose(spec.PurposeMaxClockDrift) >= 0,
 		HidesTerms:      hasLeader && p.ColoredByValue,
 		ShowsEmptyData:  hasLeader,
 	}}
 	switch p.Store {
-	case consensus.StoreSlots:
+	case spec.StoreSlots:
 		return newSlots(base)
-	case consensus.StoreRegisters:
-		if p.TermFormat == consensus.TermTimestamp {
+	case spec.StoreRegisters:
+		if p.TermFormat == spec.TermTimestamp {
 			return newTimestamps(base)
 		}
 		return newRegisters(base)
-	case consensus.StoreBlocks:
+	case spec.StoreBlocks:
 		return newBlocks(base)
 	}
 	return &base

@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/picture/scene/scenetest"
@@ -14,9 +15,9 @@ import (
 )
 
 func TestShapeIsChosenOncePerOpen(t *testing.T) {
-	run, seen := new(view.Run), map[shape.Traits]consensus.Store{}
-	for store := consensus.StoreLog; store <= consensus.StoreBlocks; store++ {
-		run.Open(&consensus.Protocol{Store: store}, nil, scenario.Defaults(), presenter.For)
+	run, seen := new(view.Run), map[shape.Traits]spec.Store{}
+	for store := spec.StoreLog; store <= spec.StoreBlocks; store++ {
+		run.Open(&spec.Protocol{Store: store}, nil, scenario.Defaults(), presenter.For)
 		s := shape.Of(run)
 		if other, ok := seen[s.Traits()]; ok {
 			t.Errorf("store %d has the shape of store %d", store, other)

@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 )
@@ -28,7 +29,7 @@ func (s *slots) Cell(m Moment, n *trace.Node, column consensus.Index) Cell {
 	return c
 }
 
-func (s *slots) Choice(m Moment, column consensus.Index, quorums consensus.Quorums) Choice {
+func (s *slots) Choice(m Moment, column consensus.Index, quorums spec.Quorums) Choice {
 	s.acceptances.catchUp(m.Run)
 	return s.acceptances.choice(column, m.Cursor.Events, quorums)
 }

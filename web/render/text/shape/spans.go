@@ -9,6 +9,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 	"parley/web/texts"
@@ -289,7 +290,7 @@ func (t *Tenures) readGrant(e *trace.Event) {
 }
 
 // readPromises follows the proposers' broadcasts, and the ballot below which no quorum will accept anything.
-func (t *Tenures) readPromises(m Moment, e *trace.Event, quorums consensus.Quorums) {
+func (t *Tenures) readPromises(m Moment, e *trace.Event, quorums spec.Quorums) {
 	run, all := t.run, consensus.FirstNodes(len(m.State.Nodes))
 	t.readDecisions(m, e)
 	switch {
@@ -328,7 +329,7 @@ func (t *Tenures) readDecisions(m Moment, e *trace.Event) {
 }
 
 // readTerm begins a promise once the nodes with lower terms are no longer a quorum.
-func (t *Tenures) readTerm(m Moment, e *trace.Event, quorums consensus.Quorums) {
+func (t *Tenures) readTerm(m Moment, e *trace.Event, quorums spec.Quorums) {
 	run := t.run
 	t.terms[e.Node] = e.Term
 	if e.Term == t.promised || e.Term == 0 {

@@ -9,6 +9,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/text/wording"
 )
@@ -78,7 +79,7 @@ const lingerLatencies = 7
 type tallyFinder struct {
 	Moment
 	shorten func(string) string
-	sizes   consensus.Quorums
+	sizes   spec.Quorums
 	linger  consensus.Duration
 	isBusy  bool // clients send all the time. Only a quorum that is stuck is shown, since the others would flicker.
 	found   []Tally
@@ -88,7 +89,7 @@ type tallyFinder struct {
 
 // add adds a tally of replies of the given kind, such as "votes". Its text is "scene.quorum." + text, filled with args,
 // or only the count if text is empty. In a joint configuration it adds one for each half, and the old half is neutral.
-func (f *tallyFinder) add(whole Tally, sizes consensus.Quorums, replies, text, value string, args ...string) {
+func (f *tallyFinder) add(whole Tally, sizes spec.Quorums, replies, text, value string, args ...string) {
 	if whole.endsAt != 0 && f.State.T >= whole.endsAt {
 		return
 	}
@@ -286,7 +287,7 @@ func (f *tallyFinder) addNamed(s *view.Scene) {
 		if named.Value == "" { // votes or promises
 			q.Replies, q.Needed, text = q.Nodes, f.sizes.ElectionSize, ""
 		}
-		f.add(q, consensus.Quorums{Acceptors: f.sizes.Voters()}, named.Kind, text, named.Value)
+		f.add(q, spec.Quorums{Acceptors: f.sizes.Voters()}, named.Kind, text, named.Value)
 	}
 	if len(f.found) < 2 {
 		return

@@ -11,6 +11,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/model/view/viewtest"
 	"parley/web/render/text/shape"
@@ -25,7 +26,7 @@ type count struct {
 // recount derives a node's tallies from its events since it last started, without the indexes of a Run and without Quorums.
 type recount struct {
 	*trace.Node
-	protocol *consensus.Protocol
+	protocol *spec.Protocol
 	events   []*trace.Event
 }
 
@@ -36,7 +37,7 @@ func (r recount) halves(replies consensus.NodeSet) (counts []count) {
 			voters = voters.Intersect(consensus.FirstNodes(r.protocol.Tiers[0].Size))
 		} else {
 			voters = consensus.SetOf(slices.DeleteFunc(voters.Members(), func(id consensus.NodeID) bool {
-				return !r.protocol.HasDuty(id, consensus.Acknowledges)
+				return !r.protocol.HasDuty(id, spec.Acknowledges)
 			})...)
 		}
 		c := count{replies: replies.Intersect(voters), voters: voters.Len()}
@@ -76,7 +77,7 @@ func (r recount) acks(i consensus.Index) consensus.NodeSet {
 	countsAcceptance, _ := r.protocol.Rule(r.protocol.Name + ".chosen-by-quorum")
 	for _, e := range r.events {
 		switch {
-		case r.protocol.Store == consensus.StoreSlots:
+		case r.protocol.Store == spec.StoreSlots:
 			if e.Kind == trace.Term && e.Term != ballot && r.protocol.Proposer(e.Term) == r.ID {
 				acks, ballot = consensus.SetOf(r.ID), e.Term
 			} else if e.Kind == trace.Rule && e.Rule == countsAcceptance && e.Peer.IsNode() && e.Slot() == i && e.Term == ballot {
@@ -98,7 +99,7 @@ func (r recount) signers(onlyThisRound bool) (sets []consensus.NodeSet) {
 	rule, _ := r.protocol.Rule(r.protocol.Byzantine.StatementRule)
 	groups := map[[3]uint32]consensus.NodeSet{}
 	for _, e := range r.events {
-		if e.Kind == trace.Rule && e.Rule == rule && e.Outcome() != consensus.Proposal && (e.Term == r.Term || !onlyThisRound) {
+		if e.Kind == trace.Rule && e.Rule == rule && e.Outcome() != spec.Proposal && (e.Term == r.Term || !onlyThisRound) {
 			key := [3]uint32{uint32(e.Term), uint32(e.Outcome()), e.ValueHash()}
 			groups[key] = groups[key].Union(consensus.SetOf(e.Signer()))
 		}
@@ -144,7 +145,7 @@ func (c count) isShort() bool { return c.replies.Len() < c.needed }
 func (r recount) explains(drawn []count, indexes ...consensus.Index) bool {
 	sets := []consensus.NodeSet{r.votes(!r.protocol.Roles[r.Role].CollectsVotes)}
 	for i := consensus.Index(1); i <= r.LastIndex()+1; i++ {
-		if slices.Contains(indexes, i) || r.protocol.Store == consensus.StoreSlots && r.protocol.Leadership == consensus.LeaderNone {
+		if slices.Contains(indexes, i) || r.protocol.Store == spec.StoreSlots && r.protocol.Leadership == spec.LeaderNone {
 			sets = append(sets, r.acks(i))
 		}
 	}
@@ -184,7 +185,7 @@ func TestTalliesMatchARecount(t *testing.T) {
 					words := strings.Fields(line)
 					if words[0] == "nodes" && p.ElectsAppointer() { // The default settings would ride out most faults.
 						line = "nodes 6\noption quorum 1\noption down-after-milliseconds 100ms\n"
-					} else if words[0] == "nodes" && p.TierWith(consensus.Arbitrates) != nil { // Three of them store nothing.
+					} else if words[0] == "nodes" && p.TierWith(spec.Arbitrates) != nil { // Three of them store nothing.
 						line = "nodes 6\n"
 					}
 					if words[0] != "pace" { // A steady load hides most tallies.

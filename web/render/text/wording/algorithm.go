@@ -6,6 +6,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/texts"
 )
@@ -14,12 +15,12 @@ import (
 // The second part may be left out where space is short. Both are empty for a ballot or round that does not exist yet.
 func TermLabel(run *view.Run, term consensus.Term) (main, detail string) {
 	switch {
-	case term == 0 && (run.Protocol.TermFormat != consensus.TermNumber || run.LacksRoles()), !run.Presenter.IsTerm(term):
+	case term == 0 && (run.Protocol.TermFormat != spec.TermNumber || run.LacksRoles()), !run.Presenter.IsTerm(term):
 		return "", ""
-	case run.Protocol.TermFormat == consensus.TermHeightRound:
-		height, round := int64(term/consensus.RoundsPerHeight), int64(term%consensus.RoundsPerHeight)
+	case run.Protocol.TermFormat == spec.TermHeightRound:
+		height, round := int64(term/spec.RoundsPerHeight), int64(term%spec.RoundsPerHeight)
 		return run.TermWord() + " " + strconv.FormatInt(round, 10), run.Lang.Get("scene.height", "n", strconv.FormatInt(height, 10))
-	case run.Protocol.TermFormat == consensus.TermTimestamp: // the word and a time would not fit into a node
+	case run.Protocol.TermFormat == spec.TermTimestamp: // the word and a time would not fit into a node
 		time, coordinator, hasCoordinator := strings.Cut(run.TermText(term), ".")
 		if hasCoordinator {
 			detail = run.Lang.Get("scene.via", "node", coordinator)
@@ -32,7 +33,7 @@ func TermLabel(run *view.Run, term consensus.Term) (main, detail string) {
 // ShortTermLabel returns the first part of [TermLabel] for a narrow place. A ballot loses its word, never its proposer: "2.N3".
 func ShortTermLabel(run *view.Run, term consensus.Term) string {
 	main, _ := TermLabel(run, term)
-	if main != "" && run.Protocol.TermFormat == consensus.TermBallot {
+	if main != "" && run.Protocol.TermFormat == spec.TermBallot {
 		return run.TermText(term)
 	}
 	return main
@@ -49,7 +50,7 @@ func TimerEffect(run *view.Run, st *trace.State, n *trace.Node, timer consensus.
 }
 
 // ProtocolSentence translates and fills a sentence of the protocol.
-func ProtocolSentence(run *view.Run, template string, values consensus.SentenceValues) string {
+func ProtocolSentence(run *view.Run, template string, values spec.SentenceValues) string {
 	values.ClientNames = run.Setup.ClientNames
 	sentence := run.Lang.Say(template)
 	if run.HidesSlots() {
@@ -57,10 +58,10 @@ func ProtocolSentence(run *view.Run, template string, values consensus.SentenceV
 			sentence = strings.ReplaceAll(sentence, words, "")
 		}
 	}
-	if values.TermFormat == consensus.TermHeightRound { // FillSentence would write the height in English
+	if values.TermFormat == spec.TermHeightRound { // FillSentence would write the height in English
 		sentence = texts.Fill(sentence, "term", run.TermText(values.Term), "a:term", run.TermText(consensus.Term(values.A)))
 	}
-	return consensus.FillSentence(sentence, values)
+	return spec.FillSentence(sentence, values)
 }
 
 // ByzantineShare compares the number of Byzantine nodes with the third that the algorithm's guarantees depend on. It
@@ -70,7 +71,7 @@ func ByzantineShare(run *view.Run, st *trace.State) string {
 	if count == 0 || !run.Protocol.IsByzantine() {
 		return ""
 	}
-	if count > consensus.ByzantineMax(len(st.Nodes)) {
+	if count > spec.ByzantineMax(len(st.Nodes)) {
 		key = "byzantine.many"
 	}
 	return run.Lang.Count(key, count, "nodes", strconv.Itoa(len(st.Nodes)))

@@ -5,6 +5,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 )
 
@@ -41,16 +42,16 @@ func Evidence(run *view.Run, at view.Cursor, holder consensus.NodeID) (signer co
 
 // statementLabel labels a signed statement like the message that carries it. A vote for nil is of the same kind as a
 // vote for a block.
-func statementLabel(run *view.Run, e *trace.Event) (kind consensus.Statement, label MessageLabel) {
+func statementLabel(run *view.Run, e *trace.Event) (kind spec.Statement, label MessageLabel) {
 	kind, value := e.Outcome(), "nil"
-	if kind >= consensus.PrevoteNil {
-		kind -= consensus.PrevoteNil - consensus.Prevote
+	if kind >= spec.PrevoteNil {
+		kind -= spec.PrevoteNil - spec.Prevote
 	} else {
 		label.Value = trace.Cell{Term: e.Term, Hash: e.ValueHash(), Seq: e.Seq(), Client: e.Peer, HasEntry: true}
 		value = EntryLabel(run, label.Value)
 	}
 	for i := range run.Protocol.Messages {
-		if info := &run.Protocol.Messages[i]; info.Payload == consensus.PayloadStatement && info.Statement == kind {
+		if info := &run.Protocol.Messages[i]; info.Payload == spec.PayloadStatement && info.Statement == kind {
 			label.Text = run.Lang.Say(info.LabelWithValue, "value", value)
 		}
 	}
@@ -58,7 +59,7 @@ func statementLabel(run *view.Run, e *trace.Event) (kind consensus.Statement, la
 }
 
 // DescribeLie returns the title of a lie and a description of its effect in this algorithm.
-func DescribeLie(run *view.Run, lie consensus.Lie) (title, description string) {
+func DescribeLie(run *view.Run, lie spec.Lie) (title, description string) {
 	if info := run.Protocol.LieInfo(lie); info != nil {
 		return run.Lang.Say(info.Title), run.Lang.Say(info.Description)
 	}

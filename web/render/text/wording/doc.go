@@ -1,6 +1,6 @@
 // Package wording provides the names, labels and number formats that pictures, narration and the inspector share.
 //
-// Words for roles, messages and rules come from the algorithm's consensus.Protocol, and all others from package texts.
+// Words for roles, messages and rules come from the algorithm's spec.Protocol, and all others from package texts.
 // Results are in the language of the run.
 //
 //	names.go      roles, messages, timers, rules and symbols

@@ -7,6 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 )
 
@@ -68,7 +69,7 @@ func TestClockDoesNotJump(t *testing.T) {
 }
 
 func TestSettingsAreWrittenWithTheirUnits(t *testing.T) {
-	run := &view.Run{Protocol: &consensus.Protocol{Options: []consensus.OptionInfo{{Unit: "on"}, {}, {Unit: "B"}}}}
+	run := &view.Run{Protocol: &spec.Protocol{Options: []spec.OptionInfo{{Unit: "on"}, {}, {Unit: "B"}}}}
 	for _, c := range [][2]string{
 		{FormatOption(run, 0, 1), "on"}, {FormatOption(run, 0, 0), "off"}, {FormatOption(run, 1, 1000), "1 000"}, {FormatOption(run, 2, 5), "5 B"},
 		{FormatParameter(nil, scenario.Pace, 0), "none"}, {FormatParameter(nil, scenario.Pace, 2500), "2.5 per second"},

@@ -7,6 +7,7 @@ import (
 
 	"parley/consensus"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 )
 
@@ -64,7 +65,7 @@ func FlightLabel(run *view.Run, f *trace.Flight) (label MessageLabel) {
 		label.Text = replyLabel(run, f, m, sent)
 	case info == nil || info.Label == "":
 		label.Text = MessageName(run, f.Kind)
-	case info.Payload == consensus.PayloadVote:
+	case info.Payload == spec.PayloadVote:
 		candidate, last := run.Presenter.Vote(run, f.ID)
 		label.Candidate, label.Tag = candidate, run.Name(candidate)
 		label.Text = run.Lang.Say(info.LabelWithValue, "value", label.Tag+" · "+last)
@@ -77,7 +78,7 @@ func FlightLabel(run *view.Run, f *trace.Flight) (label MessageLabel) {
 	default:
 		label.Brief = strings.Trim(run.Lang.Say(info.LabelWithValue, "ballot", ballot, "value", ""), " ·")
 		isUnchanged := f.Kind == sent.MessageKind() && f.Flags == sent.Flags
-		hasForgotten := lie == consensus.Forget && info.Payload == consensus.PayloadSlots
+		hasForgotten := lie == spec.Forget && info.Payload == spec.PayloadSlots
 		if label.Text = label.Brief; m.Payload.Count == 0 || !isUnchanged || hasForgotten {
 			return label
 		}
@@ -91,19 +92,19 @@ func FlightLabel(run *view.Run, f *trace.Flight) (label MessageLabel) {
 }
 
 // withValue completes the label of a message that has a payload.
-func (l MessageLabel) withValue(run *view.Run, f *trace.Flight, m *view.MessageRecord, lie consensus.Lie, ballot string) MessageLabel {
+func (l MessageLabel) withValue(run *view.Run, f *trace.Flight, m *view.MessageRecord, lie spec.Lie, ballot string) MessageLabel {
 	info := run.MessageInfo(f.Kind)
 	var value string
 	switch {
-	case info.Payload == consensus.PayloadSnapshot:
+	case info.Payload == spec.PayloadSnapshot:
 		value = strconv.Itoa(int(m.Payload.Seq)) + "/" + strconv.Itoa(int(m.Payload.Count))
-	case info.Payload == consensus.PayloadRegister || info.Payload == consensus.PayloadProposal:
+	case info.Payload == spec.PayloadRegister || info.Payload == spec.PayloadProposal:
 		r := run.RegisterValue(int32(m.Payload.Seq), 0)
 		l.Value, value = r.Cell, r.Value
 	case m.Payload.Count == 1:
 		l.Value = trace.Cell{Term: f.Term, Hash: m.Payload.Hash, Seq: m.Payload.Seq, Client: m.Payload.Client, HasEntry: true}
-		if c := &l.Value; (lie == consensus.TwoFaced || lie == consensus.Bluff) && c.Client.IsClient() {
-			c.Hash = uint32(consensus.Hash(consensus.Forge([]byte(run.Command(c.Client, c.Seq)))))
+		if c := &l.Value; (lie == spec.TwoFaced || lie == spec.Bluff) && c.Client.IsClient() {
+			c.Hash = uint32(consensus.Hash(spec.Forge([]byte(run.Command(c.Client, c.Seq)))))
 		}
 		isNoOp := m.Payload.Client == consensus.None && m.Payload.Seq == consensus.SeqNoOp
 		if isNoOp && info.IsHeartbeat && run.Setup.Clients == 0 {
@@ -111,7 +112,7 @@ func (l MessageLabel) withValue(run *view.Run, f *trace.Flight, m *view.MessageR
 			return MessageLabel{Text: run.Lang.Get("label.leads"), Brief: run.Lang.Get("label.leads-brief")}
 		}
 		value = EntryLabelAt(run, l.Value, m.Payload.First)
-		if lie != consensus.Honest || info.Payload == consensus.PayloadStatement && info.Statement == consensus.Proposal {
+		if lie != spec.Honest || info.Payload == spec.PayloadStatement && info.Statement == spec.Proposal {
 			l.Brief = value
 		}
 	default:
@@ -141,7 +142,7 @@ func replyLabel(run *view.Run, f *trace.Flight, m *view.MessageRecord, sent *tra
 		}
 		return run.Lang.Get("label.refusal")
 	}
-	if sent.Lie() == consensus.Invent {
+	if sent.Lie() == spec.Invent {
 		return consensus.Red
 	}
 	if request := run.Index.FindRequest(f.To, m.Payload.Seq); request != nil && request.EndEvent >= 2 {

@@ -16,6 +16,7 @@ import (
 	"parley/consensus/catalog"
 	"parley/consensus/plugin"
 	"parley/consensus/sim/scenario"
+	"parley/consensus/spec"
 )
 
 var (
@@ -29,7 +30,7 @@ func main() {}
 // The state of the node.
 var (
 	engine     consensus.Engine
-	protocol   *consensus.Protocol
+	protocol   *spec.Protocol
 	nodeID     consensus.NodeID
 	kindOffset uint32 // the number of the engine's first message kind in docs/plugins.md
 	effects    consensus.Effects
@@ -59,7 +60,7 @@ func onStart(self, nodeCount, seed, diskSize uint32) {
 	protocol = config.Algorithm.Protocol
 	const firstRaftKind = 1
 	kindOffset = firstRaftKind
-	if protocol.Store == consensus.StoreSlots {
+	if protocol.Store == spec.StoreSlots {
 		kindOffset = catalog.FirstPaxosKind
 	}
 	engine = config.Algorithm.New(consensus.Config{
@@ -157,7 +158,7 @@ func reportState(notes []consensus.Note) {
 			index, client, number, repeated := n.A, uint32(n.Peer), n.B, uint32(n.Sub)
 			noteApply(index, client, number, repeated)
 		case consensus.NoteEntry, consensus.NoteTruncate, consensus.NoteCompact:
-			if protocol.Store != consensus.StoreSlots {
+			if protocol.Store != spec.StoreSlots {
 				changeLog(n)
 				logChanged = true
 			}
@@ -169,7 +170,7 @@ func reportState(notes []consensus.Note) {
 	noteState(role, term, votedFor, leader, commitIndex)
 }
 
-func roleOf(r consensus.RoleInfo) uint32 {
+func roleOf(r spec.RoleInfo) uint32 {
 	switch {
 	case r.IsLeader:
 		return plugin.Leader

@@ -6,6 +6,7 @@ import (
 	"parley/consensus"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/presenter"
 )
@@ -37,9 +38,9 @@ var sampleMachine = consensus.MachineInfo{
 }
 
 // SampleProtocol describes the invented messages.
-var SampleProtocol = consensus.Protocol{
+var SampleProtocol = spec.Protocol{
 	Name: "sample", Title: "Sample", TermWord: "term", IndexWord: "index",
-	Messages: []consensus.MessageInfo{
+	Messages: []spec.MessageInfo{
 		{Kind: RequestVote, Name: "RequestVote", Label: "vote?", ReplyKind: RequestVoteReply},
 		{Kind: RequestVoteReply, Name: "RequestVoteReply", Label: "yes", Refusal: "no"},
 		{Kind: AppendEntries, Name: "AppendEntries", Label: "append", ReplyKind: AppendEntriesReply},
@@ -47,10 +48,10 @@ var SampleProtocol = consensus.Protocol{
 		{Kind: consensus.KindRequest, Name: "Request"},
 		{Kind: consensus.KindReply, Name: "Reply"},
 	},
-	Roles: []consensus.RoleInfo{
+	Roles: []spec.RoleInfo{
 		{Name: "follower"}, {Name: "candidate", CollectsVotes: true}, {Name: "leader", IsLeader: true},
 	},
-	Timers: []consensus.TimerInfo{{Name: "election timeout", DrawnAsArc: true}, {Name: "heartbeat"}},
+	Timers: []spec.TimerInfo{{Name: "election timeout", DrawnAsArc: true}, {Name: "heartbeat"}},
 }
 
 const ms = consensus.Millisecond

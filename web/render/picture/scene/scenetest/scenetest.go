@@ -11,6 +11,7 @@ import (
 	"parley/consensus/sim"
 	"parley/consensus/sim/scenario"
 	"parley/consensus/sim/trace"
+	"parley/consensus/spec"
 	"parley/web/render/model/view"
 	"parley/web/render/picture"
 	"parley/web/render/picture/display"
@@ -232,9 +233,9 @@ func Printed(p picture.Picture, s view.Scene) string {
 
 // slotsProtocol is an invented algorithm whose log consists of slots: a node asks for promises,
 // then proposes, or leads.
-var slotsProtocol = consensus.Protocol{
-	Name: "slots", TermWord: "ballot", IndexWord: "slot", TermFormat: consensus.TermBallot, Store: consensus.StoreSlots,
-	Roles: []consensus.RoleInfo{
+var slotsProtocol = spec.Protocol{
+	Name: "slots", TermWord: "ballot", IndexWord: "slot", TermFormat: spec.TermBallot, Store: spec.StoreSlots,
+	Roles: []spec.RoleInfo{
 		{Name: "acceptor"}, {Name: "preparing", CollectsVotes: true}, {Name: "proposing", IsLeader: true, CollectsVotes: true}, {Name: "leader", IsLeader: true},
 	},
 }

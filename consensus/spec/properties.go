@@ -1,4 +1,4 @@
-package consensus
+package spec
 
 // The types in this file classify an algorithm. They are independent of each other, so code should test the one that it
 // depends on: PBFT, for example, tolerates Byzantine faults, but its leader does not rotate. The zero values describe Raft.

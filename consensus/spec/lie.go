@@ -1,8 +1,10 @@
-package consensus
+package spec
 
 import (
 	"bytes"
 	"slices"
+
+	"parley/consensus"
 )
 
 // Lie is a way in which a node lies. The node still runs its engine, and the World changes the messages that it sends.
@@ -70,34 +72,34 @@ func (p *Protocol) IsBrokenBy(l Lie) bool {
 
 // Lies holds the Lie that a node uses for each receiver. The index is the NodeID of a node, or None for all clients.
 // A Lies value never changes. A nil pointer means that the node is honest.
-type Lies [NodesMax + 1]Lie
+type Lies [consensus.NodesMax + 1]Lie
 
 // To returns how the node lies to a node or a client.
-func (l *Lies) To(id NodeID) Lie {
+func (l *Lies) To(id consensus.NodeID) Lie {
 	switch {
 	case l == nil:
 		return Honest
 	case id.IsNode():
 		return l[id]
 	}
-	return l[None]
+	return l[consensus.None]
 }
 
 // With returns a copy in which the node tells a lie to the audience. An empty audience means all nodes and clients.
 // Invent affects only clients. Honest and Silent affect nodes and clients. All other lies affect only nodes.
-func (l *Lies) With(lie Lie, audience NodeSet) *Lies {
+func (l *Lies) With(lie Lie, audience consensus.NodeSet) *Lies {
 	var next Lies
 	if l != nil {
 		next = *l
 	}
 	toEverybody := audience.Len() == 0
-	for id := NodeID(1); id <= NodesMax; id++ {
+	for id := consensus.NodeID(1); id <= consensus.NodesMax; id++ {
 		if lie != Invent && (toEverybody || audience.Has(id)) {
 			next[id] = lie
 		}
 	}
 	if toEverybody && (lie == Honest || lie == Silent || lie == Invent) {
-		next[None] = lie
+		next[consensus.None] = lie
 	}
 	if next == (Lies{}) {
 		return nil
@@ -105,18 +107,15 @@ func (l *Lies) With(lie Lie, audience NodeSet) *Lies {
 	return &next
 }
 
-// Red is the false value that Byzantine nodes put into commands and answers.
-const Red = "red"
-
 // Forge returns the command that a two-faced node sends instead of a client's command. It replaces the last word by
 // Red, or by "blue" if that word is Red already.
 func Forge(command []byte) []byte {
 	start := bytes.LastIndexByte(command, ' ') + 1
-	word := Red
-	if string(command[start:]) == Red {
+	word := consensus.Red
+	if string(command[start:]) == consensus.Red {
 		word = "blue"
 	}
-	start = min(start, CommandMax-len(word))
+	start = min(start, consensus.CommandMax-len(word))
 	return append(command[:start:start], word...)
 }
 

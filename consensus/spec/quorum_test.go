@@ -1,9 +1,10 @@
-package consensus_test
+package spec_test
 
 import (
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 // sets returns every set of k of n nodes.
@@ -35,11 +36,11 @@ func meet(n, a, b int) bool {
 }
 
 func TestQuorumsMeetAndAreNoLargerThanAskedFor(t *testing.T) {
-	p := &consensus.Protocol{
-		Rules:   []consensus.Rule{{ID: "meet"}},
-		Options: []consensus.OptionInfo{{Name: "one", Max: 100}, {Name: "two", Max: 100}, {Name: "who", Max: 1 << 62}},
-		Quorum:  consensus.QuorumInfo{ElectionOption: "one", DecisionOption: "two", OverlapRule: "meet"},
-		Tiers:   []consensus.Tier{{MaskOption: "who", Duties: consensus.Elects | consensus.Acknowledges}},
+	p := &spec.Protocol{
+		Rules:   []spec.Rule{{ID: "meet"}},
+		Options: []spec.OptionInfo{{Name: "one", Max: 100}, {Name: "two", Max: 100}, {Name: "who", Max: 1 << 62}},
+		Quorum:  spec.QuorumInfo{ElectionOption: "one", DecisionOption: "two", OverlapRule: "meet"},
+		Tiers:   []spec.Tier{{MaskOption: "who", Duties: spec.Elects | spec.Acknowledges}},
 	}
 	for n := 1; n <= 6; n++ {
 		for one := 0; one <= n+1; one++ {
@@ -70,15 +71,25 @@ func TestQuorumsMeetAndAreNoLargerThanAskedFor(t *testing.T) {
 	if none := p.Quorums(3, func(i int) int64 { return [...]int64{0, 0, 0b1000}[i] }, 0); none.Acceptors != consensus.FirstNodes(3) {
 		t.Errorf("the option names no node of the cluster, and it is %+v", none)
 	}
-	if raft := new(consensus.Protocol).Quorums(4, nil, 0); raft.ElectionSize != 3 || raft.Acceptors.Len() != 4 {
+	if raft := new(spec.Protocol).Quorums(4, nil, 0); raft.ElectionSize != 3 || raft.Acceptors.Len() != 4 {
 		t.Errorf("without options: %+v", raft)
 	}
 }
 
 func TestTwoThirdsIsTheSmallestNumberAboveTwoThirds(t *testing.T) {
 	for n := 1; n <= consensus.NodesMax; n++ {
-		if q := consensus.TwoThirds(n); 3*q <= 2*n || 3*(q-1) > 2*n {
+		if q := spec.TwoThirds(n); 3*q <= 2*n || 3*(q-1) > 2*n {
 			t.Errorf("TwoThirds(%d) = %d", n, q)
+		}
+	}
+}
+
+func TestJointQuorumsNeedTheOutgoingMajorityToo(t *testing.T) {
+	set := consensus.SetOf
+	q := spec.Quorums{Acceptors: set(1, 2, 3, 4), Outgoing: set(4, 5), ElectionSize: 3, DecisionSize: 4}
+	for nodes, want := range map[consensus.NodeSet]bool{set(1, 2, 4, 5): true, set(1, 2, 3, 4): false, set(1, 4, 5, 6): false} {
+		if q.CanElect(nodes) != want || q.CanDecide(nodes) {
+			t.Errorf("%v can elect: %t, want %t; it can decide: %t", nodes, q.CanElect(nodes), want, q.CanDecide(nodes))
 		}
 	}
 }

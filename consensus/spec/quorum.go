@@ -1,4 +1,6 @@
-package consensus
+package spec
+
+import "parley/consensus"
 
 // QuorumInfo names the options that set the sizes of an algorithm's quorums. The page uses
 // it to show how many nodes are still missing. The zero value means majorities of all
@@ -22,21 +24,21 @@ type QuorumInfo struct {
 
 // Quorums are the acceptors and the sizes of the quorums among them.
 type Quorums struct {
-	Acceptors                  NodeSet
+	Acceptors                  consensus.NodeSet
 	ElectionSize, DecisionSize int
-	Outgoing                   NodeSet // in a joint configuration, a quorum also needs a majority of these
-	Electors                   NodeSet // if not empty, ElectionSize counts these nodes instead of the acceptors
-	Eligible                   NodeSet // the nodes that may become the leader, or propose
+	Outgoing                   consensus.NodeSet // in a joint configuration, a quorum also needs a majority of these
+	Electors                   consensus.NodeSet // if not empty, ElectionSize counts these nodes instead of the acceptors
+	Eligible                   consensus.NodeSet // the nodes that may become the leader, or propose
 }
 
 // IsJoint reports whether these are the quorums of a joint configuration.
-func (q Quorums) IsJoint() bool { return q.Outgoing != NodeSet{} }
+func (q Quorums) IsJoint() bool { return q.Outgoing != consensus.NodeSet{} }
 
 // Voters returns the nodes that count in a quorum.
-func (q Quorums) Voters() NodeSet { return q.Acceptors.Union(q.Outgoing) }
+func (q Quorums) Voters() consensus.NodeSet { return q.Acceptors.Union(q.Outgoing) }
 
 // CanElect reports whether the nodes are enough to elect a leader.
-func (q Quorums) CanElect(nodes NodeSet) bool {
+func (q Quorums) CanElect(nodes consensus.NodeSet) bool {
 	if q.Electors.Len() > 0 {
 		return nodes.Intersect(q.Electors).Len() >= q.ElectionSize
 	}
@@ -44,11 +46,11 @@ func (q Quorums) CanElect(nodes NodeSet) bool {
 }
 
 // CanDecide reports whether the nodes are enough for a decision.
-func (q Quorums) CanDecide(nodes NodeSet) bool { return q.isQuorum(nodes, q.DecisionSize) }
+func (q Quorums) CanDecide(nodes consensus.NodeSet) bool { return q.isQuorum(nodes, q.DecisionSize) }
 
 // isQuorum reports whether the nodes include size acceptors, and in a joint configuration also a majority of the
 // outgoing voters.
-func (q Quorums) isQuorum(nodes NodeSet, size int) bool {
+func (q Quorums) isQuorum(nodes consensus.NodeSet, size int) bool {
 	return nodes.Intersect(q.Acceptors).Len() >= size &&
 		(!q.IsJoint() || 2*nodes.Intersect(q.Outgoing).Len() > q.Outgoing.Len())
 }
@@ -84,7 +86,7 @@ func LevelSize(level int64, n int) int {
 // majorities if the rule QuorumInfo.OverlapRule exists and the sizes are impossible, or if it rejects them. If the rule
 // p.Byzantine.QuorumRule is on, both sizes are TwoThirds of the acceptors. An appointment takes at least a majority of the
 // electors.
-func (p *Protocol) Quorums(nodeCount int, option func(i int) int64, off RuleSet) Quorums {
+func (p *Protocol) Quorums(nodeCount int, option func(i int) int64, off consensus.RuleSet) Quorums {
 	isOn := func(id string) bool {
 		rule, exists := p.Rule(id)
 		return exists && !off.Has(rule)

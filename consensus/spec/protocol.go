@@ -1,24 +1,11 @@
-package consensus
+package spec
 
 import (
 	"slices"
 	"strings"
+
+	"parley/consensus"
 )
-
-// RuleNumber is the position of a rule in Protocol.Rules, starting at 1. Zero means no rule.
-type RuleNumber uint16
-
-// RuleSet is a set of rules. Bit i-1 stands for rule i, so an engine has at most 64 rules.
-type RuleSet uint64
-
-// Has reports whether the rule is in the set.
-func (s RuleSet) Has(r RuleNumber) bool { return r != 0 && s>>(r-1)&1 == 1 }
-
-// With returns the set with the rule added.
-func (s RuleSet) With(r RuleNumber) RuleSet { return s | 1<<(r-1) }
-
-// Without returns the set with the rule removed.
-func (s RuleSet) Without(r RuleNumber) RuleSet { return s &^ (1 << (r - 1)) }
 
 // Rule is one rule from an algorithm's paper. The rule table drives the feed, the
 // pseudocode, the explanations, the switches and the tests.
@@ -58,10 +45,10 @@ func (r *Rule) IsDecisive(outcome uint8) bool {
 
 // MessageInfo describes a kind of message.
 type MessageInfo struct {
-	Kind        MessageKind
+	Kind        consensus.MessageKind
 	Name        string // "AppendEntries"
 	Description string // its purpose
-	ReplyKind   MessageKind
+	ReplyKind   consensus.MessageKind
 	// IsHeartbeat is set if the message only shows that its sender is alive, unless it has FlagPayload.
 	IsHeartbeat bool
 
@@ -137,7 +124,7 @@ type TimerEffect struct {
 
 // OptionNumberMax is the largest value of an option that is not a duration. Durations must be larger, which lets a script
 // be printed without its protocol.
-const OptionNumberMax = int64(Millisecond) - 1
+const OptionNumberMax = int64(consensus.Millisecond) - 1
 
 // OptionInfo describes a user-configurable setting.
 type OptionInfo struct {
@@ -291,7 +278,7 @@ type Protocol struct {
 	VolatileLog bool
 	// StopLimit is how long a node may take to halt after it is told to stop; then the host kills it. It is 0 if the algorithm
 	// does not distinguish a stop or a kill from a crash.
-	StopLimit Duration
+	StopLimit consensus.Duration
 	// CommitsLocally is set if an entry takes effect at each node on arrival, without a quorum. A committed entry can then
 	// be lost, and its index used again.
 	CommitsLocally bool
@@ -311,7 +298,7 @@ type Protocol struct {
 	Search   SearchBounds
 
 	// Responses holds the formats of responses that come from the engine rather than the state machine.
-	Responses TextFormats
+	Responses consensus.TextFormats
 	// ErrorNames has the names under which the real system refuses requests. It may be empty.
 	ErrorNames []ErrorName
 	// NoResultResponse is the format in Responses that confirms a command without its result. It may be empty.
@@ -384,10 +371,10 @@ type LivenessInfo struct {
 type SearchBounds struct{ Timeouts, Requests int }
 
 // Rule returns the number of the rule with the given ID, and whether it exists.
-func (p *Protocol) Rule(id string) (RuleNumber, bool) {
+func (p *Protocol) Rule(id string) (consensus.RuleNumber, bool) {
 	for i := range p.Rules {
 		if p.Rules[i].ID == id {
-			return RuleNumber(i + 1), true
+			return consensus.RuleNumber(i + 1), true
 		}
 	}
 	return 0, false
@@ -405,12 +392,12 @@ const NoopValue = "no-op"
 // SlotValue returns the value that a response to a SlotCommand claims was chosen. It returns false if the engine has
 // rejected the command instead. A response in none of the engine's formats is all value.
 func (p *Protocol) SlotValue(response string) (value string, ok bool) {
-	if args, isDecision := decodeFormat(p.SlotResponse, response); isDecision && len(args) > 0 {
+	if args, isDecision := consensus.DecodeFormat(p.SlotResponse, response); isDecision && len(args) > 0 {
 		return args[len(args)-1], true
 	}
 
 	for _, format := range p.Responses {
-		if _, isRejection := decodeFormat(format, response); isRejection {
+		if _, isRejection := consensus.DecodeFormat(format, response); isRejection {
 			return "", false
 		}
 	}
@@ -419,13 +406,13 @@ func (p *Protocol) SlotValue(response string) (value string, ok bool) {
 
 // LacksResult reports whether a response confirms a command without its result, so that it cannot be checked.
 func (p *Protocol) LacksResult(response string) bool {
-	_, ok := decodeFormat(p.NoResultResponse, response)
+	_, ok := consensus.DecodeFormat(p.NoResultResponse, response)
 	return ok && p.NoResultResponse != ""
 }
 
 // SendsOnce reports whether a client must not repeat a command, because it could take effect twice. Without a response, the
 // outcome of such a command is unknown. A refusal then guarantees that the attempt had no effect.
-func (p *Protocol) SendsOnce(m *MachineInfo, command string) bool {
+func (p *Protocol) SendsOnce(m *consensus.MachineInfo, command string) bool {
 	return p.LacksSessions && !m.IsRead(command)
 }
 
@@ -444,16 +431,16 @@ func (p *Protocol) Defaults() []int64 {
 // Algorithm is what a host needs to run an engine. Hosts look it up in package catalog.
 type Algorithm struct {
 	Protocol *Protocol
-	New      func(Config) Engine
+	New      func(consensus.Config) consensus.Engine
 	// Describe returns the fields of a message in the paper's terms. For invalid data it
 	// returns one field that says so.
-	Describe func(Message) []Field
+	Describe func(consensus.Message) []consensus.Field
 	// InvertReply turns a positive reply into a negative one, and the reverse. It returns false if the message has no
 	// such opposite. It is nil if the algorithm has no negative replies.
-	InvertReply func(Message) (Message, bool)
+	InvertReply func(consensus.Message) (consensus.Message, bool)
 	// ApplyLie returns the messages that a Byzantine node sends instead of m, or nil if the lie does not change m. It
 	// does not change the data of m. It is not called for the lies Silent and Invent, which the World implements.
-	ApplyLie func(how Lie, m Message) []Message
+	ApplyLie func(how Lie, m consensus.Message) []consensus.Message
 	// EncodeDisk encodes d in the algorithm's disk format. It fails if the algorithm never stores such a state.
 	EncodeDisk func(d Disk) ([]byte, error)
 	// ValidateDisk rejects an untrusted initial disk that would be too expensive to load. It may be nil.
@@ -462,9 +449,36 @@ type Algorithm struct {
 
 // Disk is a node's persistent state in the algorithm-independent form that scripts use.
 type Disk struct {
-	Term Term    // the latest term that the node has seen
-	Vote NodeID  // the node that it voted for in that term, or None
-	Log  []Entry // Log[i] is the entry at index i+1; an entry whose Client is None is a no-op
+	Term consensus.Term    // the latest term that the node has seen
+	Vote consensus.NodeID  // the node that it voted for in that term, or None
+	Log  []consensus.Entry // Log[i] is the entry at index i+1; an entry whose Client is None is a no-op
 	// SyncLag is how far the term that Protocol.SyncedTermWord names is behind Term. It is at most Term.
-	SyncLag Term
+	SyncLag consensus.Term
+}
+
+// ErrorName is a real system's name for a Status. It is never translated.
+type ErrorName struct {
+	Status consensus.Status
+	Name   string // "NOT_ENOUGH_REPLICAS"
+}
+
+// StatusText returns the algorithm's own name for a status, or else s.String().
+func (p *Protocol) StatusText(s consensus.Status) string {
+	for _, e := range p.ErrorNames {
+		if e.Status == s {
+			return e.Name
+		}
+	}
+	return s.String()
+}
+
+// MachineFor returns a state machine as the protocol's nodes run it.
+func (p *Protocol) MachineFor(m consensus.MachineType) consensus.MachineType {
+	if p.CommitsLocally && m.WithPureReads != nil {
+		return m.WithPureReads()
+	}
+	if p.TermFormat == TermTimestamp && m.WithBlindDeletes != nil {
+		return m.WithBlindDeletes()
+	}
+	return m
 }

@@ -1,6 +1,10 @@
-package consensus
+package spec
 
-import "strconv"
+import (
+	"strconv"
+
+	"parley/consensus"
+)
 
 // The multipliers of the term formats that have two parts.
 const (
@@ -20,13 +24,13 @@ func (f TermFormat) Base() uint32 {
 }
 
 // AppendTerm appends t to b as it is displayed after Protocol.TermWord. Term 0 is "0" in every format.
-func AppendTerm(b []byte, t Term, format TermFormat) []byte {
+func AppendTerm(b []byte, t consensus.Term, format TermFormat) []byte {
 	if format == TermHeightRound && t != 0 {
 		b = append(strconv.AppendUint(b, uint64(t%RoundsPerHeight), 10), " of height "...)
 	}
 	major, proposer := splitTerm(t, format)
 	b = strconv.AppendUint(b, uint64(major), 10)
-	if proposer != None {
+	if proposer != consensus.None {
 		b = append(append(b, '.'), proposer.String()...)
 	}
 	return b
@@ -34,21 +38,21 @@ func AppendTerm(b []byte, t Term, format TermFormat) []byte {
 
 // splitTerm returns the major part of a term: a plain term, a height, or the round of a ballot. It also returns the
 // proposer of a ballot, or None.
-func splitTerm(t Term, format TermFormat) (major uint32, proposer NodeID) {
+func splitTerm(t consensus.Term, format TermFormat) (major uint32, proposer consensus.NodeID) {
 	switch format {
 	case TermBallot, TermTimestamp:
-		return uint32(t / BallotsPerRound), NodeID(t % BallotsPerRound)
+		return uint32(t / BallotsPerRound), consensus.NodeID(t % BallotsPerRound)
 	case TermHeightRound:
-		return uint32(t / RoundsPerHeight), None
+		return uint32(t / RoundsPerHeight), consensus.None
 	}
-	return uint32(t), None
+	return uint32(t), consensus.None
 }
 
 // Proposer returns the node that owns a ballot. It returns None if the algorithm's terms have no owner.
-func (p *Protocol) Proposer(t Term) NodeID {
+func (p *Protocol) Proposer(t consensus.Term) consensus.NodeID {
 	_, proposer := splitTerm(t, p.TermFormat)
 	return proposer
 }
 
 // TermText formats a term for display: "7" or "2.N3"; see AppendTerm.
-func (p *Protocol) TermText(t Term) string { return string(AppendTerm(nil, t, p.TermFormat)) }
+func (p *Protocol) TermText(t consensus.Term) string { return string(AppendTerm(nil, t, p.TermFormat)) }

@@ -1,14 +1,15 @@
-package consensus_test
+package spec_test
 
 import (
 	"strings"
 	"testing"
 
 	"parley/consensus"
+	"parley/consensus/spec"
 )
 
 func TestEveryPlaceholderIsFilledIn(t *testing.T) {
-	told := consensus.SentenceValues{Node: 3, Peer: consensus.Client(2), Term: 7, A: 1, B: 20, C: 0, D: 4294967295}
+	told := spec.SentenceValues{Node: 3, Peer: consensus.Client(2), Term: 7, A: 1, B: 20, C: 0, D: 4294967295}
 	for template, want := range map[string]string{
 		"":                              "",
 		"nothing":                       "nothing",
@@ -22,7 +23,7 @@ func TestEveryPlaceholderIsFilledIn(t *testing.T) {
 		"}{a":                           "}{a",
 		"{{a}}":                         "{1}",
 	} {
-		if got := consensus.FillSentence(template, told); got != want {
+		if got := spec.FillSentence(template, told); got != want {
 			t.Errorf("%q: got %q, want %q", template, got, want)
 		}
 	}
@@ -30,16 +31,16 @@ func TestEveryPlaceholderIsFilledIn(t *testing.T) {
 
 // Where terms are ballots, every term of a sentence is written as one.
 func TestTermsAreWrittenAsTheProtocolSays(t *testing.T) {
-	plain, ballots := &consensus.Protocol{}, &consensus.Protocol{TermFormat: consensus.TermBallot}
-	rounds := &consensus.Protocol{TermFormat: consensus.TermHeightRound}
+	plain, ballots := &spec.Protocol{}, &spec.Protocol{TermFormat: spec.TermBallot}
+	rounds := &spec.Protocol{TermFormat: spec.TermHeightRound}
 	for _, c := range []struct {
-		p    *consensus.Protocol
+		p    *spec.Protocol
 		term consensus.Term
 		text string
 	}{
 		{plain, 0, "0"}, {plain, 7, "7"}, {plain, 1<<32 - 1, "4294967295"},
 		{ballots, 0, "0"}, {ballots, 2*128 + 3, "2.N3"}, {ballots, 128 + 100, "1.N100"}, {ballots, 5 * 128, "5"}, {ballots, 7, "0.N7"},
-		{rounds, 0, "0"}, {rounds, 3*consensus.RoundsPerHeight + 1, "1 of height 3"},
+		{rounds, 0, "0"}, {rounds, 3*spec.RoundsPerHeight + 1, "1 of height 3"},
 	} {
 		if text := c.p.TermText(c.term); text != c.text {
 			t.Errorf("term %d, base %d: %q, want %q", c.term, c.p.TermFormat, text, c.text)
@@ -47,26 +48,26 @@ func TestTermsAreWrittenAsTheProtocolSays(t *testing.T) {
 		if _, owner, ballot := strings.Cut(c.text, "."); ballot != (c.p.Proposer(c.term) != consensus.None) || ballot && c.p.Proposer(c.term).String() != owner {
 			t.Errorf("%s is the ballot of %v", c.text, c.p.Proposer(c.term))
 		}
-		told := consensus.SentenceValues{Term: c.term, B: uint32(c.term), TermFormat: c.p.TermFormat}
-		if got, want := consensus.FillSentence("{term}, {b:term}", told), c.text+", "+c.text; got != want {
+		told := spec.SentenceValues{Term: c.term, B: uint32(c.term), TermFormat: c.p.TermFormat}
+		if got, want := spec.FillSentence("{term}, {b:term}", told), c.text+", "+c.text; got != want {
 			t.Errorf("term %d, %d nodes is told as %q, want %q", c.term, c.p.TermFormat, got, want)
 		}
 	}
 }
 
 func TestSentencesNameEachKindOfEntry(t *testing.T) {
-	for want, entry := range map[string]consensus.SentenceValues{
+	for want, entry := range map[string]spec.SentenceValues{
 		"a no-op": {}, "red": {B: consensus.SeqRed}, "C1's request 3": {Peer: consensus.Client(1), B: consensus.SeqRed},
 		"x=1": {Peer: consensus.Client(1), Entry: "x=1"},
 	} {
-		if got := consensus.FillSentence("{entry}", entry); got != want {
+		if got := spec.FillSentence("{entry}", entry); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
 
 func TestOneTakesTheSingular(t *testing.T) {
-	got := consensus.FillSentence("{a} times, {b} times, {a} chosen values, term {term} votes", consensus.SentenceValues{A: 1, B: 11, Term: 1})
+	got := spec.FillSentence("{a} times, {b} times, {a} chosen values, term {term} votes", spec.SentenceValues{A: 1, B: 11, Term: 1})
 	if want := "1 time, 11 times, 1 chosen value, term 1 votes"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

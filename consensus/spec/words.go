@@ -1,4 +1,4 @@
-package consensus
+package spec
 
 // Word is an algorithm's name for a concept that other algorithms have too. The legend of a
 // comparison shows the words of two algorithms side by side.

@@ -1,15 +1,17 @@
-package consensus
+package spec
 
 import (
 	"math"
 	"strconv"
 	"strings"
+
+	"parley/consensus"
 )
 
 // SentenceValues has the values for the placeholders of a sentence.
 type SentenceValues struct {
-	Node, Peer  NodeID
-	Term        Term
+	Node, Peer  consensus.NodeID
+	Term        consensus.Term
 	A, B, C, D  uint32
 	TermFormat  TermFormat
 	Entry       string   // describes request B of client Peer; empty if its command is not known
@@ -29,7 +31,7 @@ type SentenceValues struct {
 func FillSentence(template string, values SentenceValues) string {
 	var b []byte
 	for {
-		before, name, after, found := cutPlaceholder(template)
+		before, name, after, found := consensus.CutPlaceholder(template)
 		b = append(b, before...)
 		if !found {
 			return string(b)
@@ -57,20 +59,6 @@ var countedNouns = [...][2]string{
 	{"slot", "slots"}, {"time", "times"}, {"vote", "votes"}, {"voter", "voters"},
 }
 
-// cutPlaceholder cuts s around its first {name}, like strings.Cut.
-func cutPlaceholder(s string) (before, name, after string, found bool) {
-	open := -1
-	for i := range len(s) {
-		switch {
-		case s[i] == '{':
-			open = i
-		case s[i] == '}' && open >= 0:
-			return s[:open], s[open+1 : i], s[i+1:], true
-		}
-	}
-	return s, "", "", false
-}
-
 // appendValue appends the value of a placeholder. It returns false if the placeholder is unknown.
 func (v SentenceValues) appendValue(b []byte, name string) ([]byte, bool) {
 	switch name {
@@ -87,9 +75,9 @@ func (v SentenceValues) appendValue(b []byte, name string) ([]byte, bool) {
 }
 
 // name returns the name of a node or a client.
-func (v SentenceValues) name(id NodeID) string {
-	if id.IsClient() && int(id-ClientFirst) < len(v.ClientNames) {
-		return v.ClientNames[id-ClientFirst]
+func (v SentenceValues) name(id consensus.NodeID) string {
+	if id.IsClient() && int(id-consensus.ClientFirst) < len(v.ClientNames) {
+		return v.ClientNames[id-consensus.ClientFirst]
 	}
 	return id.String()
 }
@@ -99,10 +87,10 @@ func (v SentenceValues) entryText() string {
 	switch {
 	case v.Entry != "":
 		return v.Entry
-	case v.Peer != None:
+	case v.Peer != consensus.None:
 		return v.name(v.Peer) + "'s request " + strconv.FormatUint(uint64(v.B), 10)
-	case v.B == SeqRed: // A Byzantine node has invented the entry.
-		return Red
+	case v.B == consensus.SeqRed: // A Byzantine node has invented the entry.
+		return consensus.Red
 	}
 	return "a no-op"
 }
@@ -120,9 +108,9 @@ func (v SentenceValues) appendNumber(b []byte, name string) ([]byte, bool) {
 		if number > math.MaxUint8 { // not a NodeID
 			return strconv.AppendUint(b, uint64(number), 10), true
 		}
-		return append(b, v.name(NodeID(number))...), true
+		return append(b, v.name(consensus.NodeID(number))...), true
 	case ":term":
-		return AppendTerm(b, Term(number), v.TermFormat), true
+		return AppendTerm(b, consensus.Term(number), v.TermFormat), true
 	}
 	return b, false
 }

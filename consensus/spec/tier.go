@@ -1,6 +1,10 @@
-package consensus
+package spec
 
-import "slices"
+import (
+	"slices"
+
+	"parley/consensus"
+)
 
 // Duty is a job that a node has for the whole run, unlike a role. Each duty is one bit, so a value can also be a set.
 type Duty uint8
@@ -48,7 +52,7 @@ func (p *Protocol) NodesMin() int {
 }
 
 // TierOf returns the fixed tier of a node. It returns nil if there are no fixed tiers, or id is not a node.
-func (p *Protocol) TierOf(id NodeID) *Tier {
+func (p *Protocol) TierOf(id consensus.NodeID) *Tier {
 	if !p.HasFixedTiers() || !id.IsNode() {
 		return nil
 	}
@@ -70,7 +74,7 @@ func (p *Protocol) TierWith(duty Duty) *Tier {
 }
 
 // HasDuty reports whether a node's fixed tier, if any, gives it a duty. Unlike NodesWith, it ignores options.
-func (p *Protocol) HasDuty(id NodeID, duty Duty) bool {
+func (p *Protocol) HasDuty(id consensus.NodeID, duty Duty) bool {
 	t := p.TierOf(id)
 	return t == nil || t.Duties&duty != 0 || p.TierWith(duty) == nil
 }
@@ -85,10 +89,10 @@ func (p *Protocol) ContactDuty() Duty {
 
 // TierNodes returns the nodes of Tiers[tier] in a cluster. The function option returns the value of option i. If it is
 // nil, every mask selects all nodes.
-func (p *Protocol) TierNodes(tier, nodeCount int, option func(i int) int64) NodeSet {
+func (p *Protocol) TierNodes(tier, nodeCount int, option func(i int) int64) consensus.NodeSet {
 	t := &p.Tiers[tier]
 	if t.Size == 0 {
-		return FirstNodes(nodeCount).Masked(p.optionByName(t.MaskOption, option))
+		return consensus.FirstNodes(nodeCount).Masked(p.optionByName(t.MaskOption, option))
 	}
 	before := 0
 	for i := range tier {
@@ -97,13 +101,13 @@ func (p *Protocol) TierNodes(tier, nodeCount int, option func(i int) int64) Node
 	if tier < len(p.Tiers)-1 {
 		nodeCount = min(nodeCount, before+t.Size)
 	}
-	return FirstNodes(nodeCount).Minus(FirstNodes(before))
+	return consensus.FirstNodes(nodeCount).Minus(consensus.FirstNodes(before))
 }
 
 // NodesWith returns the nodes of a cluster that have a duty. See TierNodes for option.
-func (p *Protocol) NodesWith(duty Duty, nodeCount int, option func(i int) int64) (nodes NodeSet) {
+func (p *Protocol) NodesWith(duty Duty, nodeCount int, option func(i int) int64) (nodes consensus.NodeSet) {
 	if p.TierWith(duty) == nil {
-		return FirstNodes(nodeCount)
+		return consensus.FirstNodes(nodeCount)
 	}
 	for i := range p.Tiers {
 		if p.Tiers[i].Duties&duty != 0 {
@@ -128,19 +132,3 @@ func (p *Protocol) MaskedDuties(option string) Duty {
 func (p *Protocol) ElectsAppointer() bool {
 	return slices.ContainsFunc(p.Roles, func(r RoleInfo) bool { return r.Appoints })
 }
-
-// ReplicaSet identifies a set of replicas that a node keeps track of, with LeaderAppointed.
-type ReplicaSet uint8
-
-// The sets of replicas. Only a controller, which is a node with the duty Elects, reports the last three. With
-// Protocol.ElectsAppointer, each elector reports whom it suspects as fenced, and whom it would accept as the leader as eligible.
-const (
-	InSyncReplicas   ReplicaSet = iota // the controller's set is authoritative; a replica's may be stale
-	AwaitedReplicas                    // a leader commits an entry once all of these have it, itself included
-	EligibleReplicas                   // no longer in sync, but known to have every committed entry
-	FencedReplicas                     // presumed to be down
-	FallbackReplicas                   // may be appointed if no replica is in sync or eligible
-)
-
-// ReplicaSetNames has the name of each ReplicaSet in traces.
-var ReplicaSetNames = [...]string{"in-sync", "awaited", "eligible", "fenced", "fallback"}
