@@ -202,7 +202,7 @@ windows: need-go $(COMPONENTS) ## check that the program compiles for Windows
 
 newest: need-go need-node need-chromium $(COMPONENTS) ## build the site with the newest release of Go, and open it in a browser
 	@release=go$$($(GO) list -m -f '{{.Version}}' go@latest); \
-	if GOTOOLCHAIN=$$release $(GO) version; then GOTOOLCHAIN=$$release \
+	if GOTOOLCHAIN=$$release $(GO) version; then GOTOOLCHAIN=$$release TRIM=1 \
 		$(GO) test -count=1 -run '^Test(Builds|ExtendedRewrites)$$' ./internal/build/wasm ./internal/e2e; \
 	else echo "The newest release of Go could not be downloaded: it was not tried."; fi
 

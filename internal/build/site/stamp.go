@@ -16,7 +16,7 @@ import (
 )
 
 // siteVariables are the environment variables that the generator reads.
-var siteVariables = []string{"PLAIN", "SOURCE_URL"}
+var siteVariables = []string{"PLAIN", "SOURCE_URL", "TRIM"}
 
 // ignoredPaths hold what builds and servers write into the source tree. Every other file that digestTree sees
 // counts as an input: pages can quote any of them, and a stale site is worse than a slow build.

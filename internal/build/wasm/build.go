@@ -6,12 +6,15 @@ package wasm
 
 import (
 	"fmt"
+	"go/version"
 	"hash/crc32"
 	"log"
 	"os"
 	"os/exec"
 	"path"
 	"path/filepath"
+	"runtime"
+	"slices"
 )
 
 // Program is a program to compile.
@@ -25,11 +28,12 @@ type Program struct {
 // program is not linked again.
 //
 // Three steps then rewrite the module. If a step does not recognize the compiler's output, Build logs the error and skips
-// the step. So every release of Go gives a program that works. If the environment variable PLAIN is set, Build skips
-// all steps.
+// the step. It also skips the first step with a release of Go that is not in testedReleases, unless the environment
+// variable TRIM is set. If PLAIN is set, Build skips all steps.
 func (p Program) Build(cacheFolder string) ([]byte, error) {
 	// The name contains a checksum, because a package may be built with several sets of flags.
 	file := filepath.Join(cacheFolder, fmt.Sprintf("%s-%08x.wasm", path.Base(p.Package), crc32.ChecksumIEEE(fmt.Append(nil, p))))
+
 	// Without -buildvcs=false, each commit would change the program, and so the name of its asset.
 	// The module's build ID depends on the compiler's flags, so those of the Makefile are repeated for builds without make.
 	args := append([]string{"build", "-trimpath", "-gcflags=all=-dwarf=false", "-buildvcs=false", "-ldflags=-s -w", "-o", file}, p.Flags...)
@@ -39,11 +43,14 @@ func (p Program) Build(cacheFolder string) ([]byte, error) {
 	if err := build.Run(); err != nil {
 		return nil, fmt.Errorf("compile %s for %s/wasm: %w", p.Package, p.GOOS, err)
 	}
+
 	module, err := os.ReadFile(file)
 	if err != nil || os.Getenv("PLAIN") != "" {
 		return module, err
 	}
-	for _, step := range [...]func([]byte) ([]byte, error){withTrimmedTables, WithDirectJumps, WithUniformCalls} {
+
+	// This program was built by the same go command as the module.
+	for _, step := range [...]step{trimmingFor(runtime.Version()), WithDirectJumps, WithUniformCalls} {
 		if smaller, err := step(module); err != nil {
 			log.Printf("%s is larger than it could be: %v", p.Package, err)
 		} else {
@@ -51,4 +58,21 @@ func (p Program) Build(cacheFolder string) ([]byte, error) {
 		}
 	}
 	return module, nil
+}
+
+// A step rewrites a module.
+type step func(module []byte) ([]byte, error)
+
+// testedReleases lists the releases of Go whose runtime tables we trim. Add one after `make newest` has passed with it.
+var testedReleases = []string{"go1.26"}
+
+// trimmingFor returns the step that trims the tables of a version of Go, such as "go1.26.8". That step checks the shape
+// of the tables, but cannot notice an index that has changed its meaning. So it fails for an untested release.
+func trimmingFor(goVersion string) step {
+	if slices.Contains(testedReleases, version.Lang(goVersion)) || os.Getenv("TRIM") != "" {
+		return withTrimmedTables
+	}
+	return func([]byte) ([]byte, error) {
+		return nil, fmt.Errorf("its tables are not trimmed, because that is untested with %s (TRIM=1 tries it)", goVersion)
+	}
 }

@@ -319,3 +319,23 @@ func refusesOtherTables(t *testing.T, whole []byte) {
 		}
 	}
 }
+
+func TestOnlyTestedReleasesAreTrimmed(t *testing.T) {
+	for _, test := range []struct {
+		goVersion, trim string
+		isSkipped       bool
+	}{
+		{"go1.26.0", "", false},
+		{"go1.26.11", "", false},
+		{"go1.260.1", "", true},
+		{"go1.99rc1", "", true},
+		{"devel +abcdef", "", true},
+		{"go1.99.0", "1", false},
+	} {
+		t.Setenv("TRIM", test.trim)
+		_, err := trimmingFor(test.goVersion)(nil) // the real step refuses an empty module in other words
+		if isSkipped := err != nil && strings.Contains(err.Error(), "untested with "+test.goVersion); isSkipped != test.isSkipped {
+			t.Errorf("%s with TRIM=%s: %v", test.goVersion, test.trim, err)
+		}
+	}
+}

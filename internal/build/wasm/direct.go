@@ -5,8 +5,8 @@ import (
 	"encoding/binary"
 )
 
-// WithDirectJumps returns a module whose functions jump forward directly. It behaves the same, runs a
-// fifth faster, and is a twentieth smaller when it is compressed.
+// WithDirectJumps returns a module whose functions jump forward directly. It behaves the same, runs
+// faster, and compresses better.
 //
 // When a goroutine resumes, Go has to enter a function in its middle. So each function starts
 // with a jump table that leads to its pieces (basic blocks):
