@@ -230,7 +230,10 @@ func (e *Effects) Note(n Note) {
 func (e *Effects) NoteEntry(kind NoteKind, i Index, entry *Entry) *Note {
 	n := e.nextNote()
 	n.Kind, n.Peer, n.Sub, n.Rule, n.Term = kind, entry.Client, 0, 0, entry.Term
-	n.A, n.B, n.C, n.D = uint32(i), entry.Seq, uint32(Hash(entry.Command)), 0
+	n.A = uint32(i)
+	n.B = entry.Seq
+	n.C = uint32(Hash(entry.Command))
+	n.D = 0
 	return n
 }
 
@@ -414,6 +417,7 @@ func (e *Effects) NoteRecovered(last Index) {
 
 // noteSet adds a note with a set of nodes in A to D.
 func (e *Effects) noteSet(n Note, s NodeSet) {
-	n.A, n.B, n.C, n.D = uint32(s[0]), uint32(s[0]>>32), uint32(s[1]), uint32(s[1]>>32)
+	n.A, n.B = uint32(s[0]), uint32(s[0]>>32)
+	n.C, n.D = uint32(s[1]), uint32(s[1]>>32)
 	e.Note(n)
 }

@@ -66,7 +66,9 @@ func (n *node) accept(key string, v *value, out *consensus.Effects) {
 }
 
 func (n *node) raisePromise(r *register, ballot consensus.Term) {
-	r.promised, n.lastPromise, n.highestBallot = ballot, ballot, max(n.highestBallot, ballot)
+	r.promised = ballot
+	n.lastPromise = ballot
+	n.highestBallot = max(n.highestBallot, ballot)
 }
 
 func (r *register) notePromise(out *consensus.Effects) {

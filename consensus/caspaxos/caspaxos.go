@@ -76,6 +76,7 @@ func newNode(c consensus.Config) consensus.Engine {
 func (n *node) Step(in *consensus.Input, out *consensus.Effects) {
 	n.now = in.Now
 	dueBefore, wasRunning := n.firstDue()
+
 	switch in.Kind {
 	case consensus.InputStart:
 		n.start(in.Disk, out)
@@ -85,24 +86,30 @@ func (n *node) Step(in *consensus.Input, out *consensus.Effects) {
 		if wasRunning {
 			n.handleTimeout(&n.proposals[0], out)
 		}
+
+		// The timer has expired, so it must be set again below even if the first due time stays the same.
 		wasRunning = false
 	case consensus.InputRequest:
 		n.handleRequest(in.Request, out)
 	case consensus.InputConfigure:
 		n.settings = consensus.Settings{Off: in.Settings.Off, Options: slices.Clone(in.Settings.Options)}
 	}
+
+	// All proposals share one timer, which belongs to the one at the front. That must be the first that is due.
 	n.proposals = slices.DeleteFunc(n.proposals, func(p proposal) bool { return len(p.requests) == 0 })
 	for i := 1; i < len(n.proposals); i++ {
 		if n.proposals[i].due < n.proposals[0].due {
 			n.proposals[0], n.proposals[i] = n.proposals[i], n.proposals[0]
 		}
 	}
+
 	switch due, isNeeded := n.firstDue(); {
 	case isNeeded && (due != dueBefore || !wasRunning):
 		out.SetTimer(retryTimer, min(max(due-n.now, 0), n.proposals[0].wait)) // the clock may have jumped
 	case !isNeeded && wasRunning:
 		out.CancelTimer(retryTimer)
 	}
+
 	n.noteActivity(out)
 	n.compactDisk(out)
 }
@@ -178,7 +185,9 @@ func (n *node) duration(option int) consensus.Duration {
 // Clone returns an independent copy.
 func (n *node) Clone() consensus.Engine {
 	c := *n
-	c.emptyMachine, c.registers, c.proposals = n.emptyMachine.Clone(), slices.Clone(n.registers), slices.Clone(n.proposals)
+	c.emptyMachine = n.emptyMachine.Clone()
+	c.registers = slices.Clone(n.registers)
+	c.proposals = slices.Clone(n.proposals)
 	for i := range c.proposals {
 		c.proposals[i].requests = slices.Clone(c.proposals[i].requests)
 	}

@@ -47,11 +47,14 @@ func (n *node) handleRequest(q consensus.Request, out *consensus.Effects) {
 	if !q.Valid() {
 		return
 	}
-	key, isRead := n.machineInfo.Part(string(q.Command)), n.machineInfo.IsRead(string(q.Command))
+
+	key := n.machineInfo.Part(string(q.Command))
+	isRead := n.machineInfo.IsRead(string(q.Command))
 	if key == "" { // The command is invalid, and any state machine says why.
 		out.Respond(consensus.Reply{Client: q.Client, Seq: q.Seq, Status: consensus.StatusDone}, n.emptyMachine.Clone().Apply(q.Command))
 		return
 	}
+
 	if p := n.proposal(key); p != nil && p.due == never && isRead {
 		// The client still wants a read that has expired here. It joins the queue again.
 		if i := slices.IndexFunc(p.requests, func(r request) bool { return r.Client == q.Client && r.Seq == q.Seq }); i >= 0 {
@@ -61,6 +64,9 @@ func (n *node) handleRequest(q consensus.Request, out *consensus.Effects) {
 			return
 		}
 	}
+
+	// A copy of a write must not be proposed again, or it could take effect twice. The write's number goes
+	// to disk, because a copy may arrive after a restart.
 	lastWrite := &n.lastWrites[q.Client-consensus.ClientFirst]
 	isAsNew := func(other request) bool { return other.Client == q.Client && other.Seq >= q.Seq }
 	if q.Seq <= *lastWrite || slices.ContainsFunc(n.proposals, func(p proposal) bool { return slices.ContainsFunc(p.requests, isAsNew) }) {
@@ -71,6 +77,7 @@ func (n *node) handleRequest(q consensus.Request, out *consensus.Effects) {
 		*lastWrite = q.Seq
 		n.writeRecord(recordRequest, body{value: value{client: q.Client, seq: q.Seq}}, out)
 	}
+
 	n.dropRequestOf(q.Client, out)
 	q.Command = slices.Clone(q.Command)
 	taken := request{q, n.now + n.duration(optContentionTimeout)}
@@ -247,11 +254,15 @@ func (n *node) abandonBallot(p *proposal, out *consensus.Effects) {
 			return
 		}
 	}
-	p.phase, p.conflicts, p.wait = waiting, min(p.conflicts+1, conflictsMax), waitWithoutBackoff
+
+	p.phase = waiting
+	p.conflicts = min(p.conflicts+1, conflictsMax)
+	p.wait = waitWithoutBackoff
 	outcome := backoffOff
 	if !n.isOff(ruleBackoff) {
 		limit := min(n.duration(optBackoffMin)<<(p.conflicts-1), n.duration(optBackoffMax))
-		outcome, p.wait = backoffWaits, max(p.wait, consensus.Duration(n.rand.Below(int64(limit))))
+		outcome = backoffWaits
+		p.wait = max(p.wait, consensus.Duration(n.rand.Below(int64(limit))))
 	}
 	p.due = n.now + p.wait
 	p.fire(ruleBackoff, outcome, uint32(p.wait/consensus.Millisecond), out)

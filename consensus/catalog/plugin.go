@@ -190,12 +190,17 @@ func pluginMessages() []spec.MessageInfo {
 		}
 		messages = append(messages, m)
 	}
-	for i := range messages { // a plugin reports neither rules nor progress, so the trace does not show what it sends
+
+	// A plugin reports neither rules nor progress, so a label must do without the message's value.
+	for i := range messages {
 		if m := &messages[i]; m.LabelWithValue != "" {
-			m.Label, m.IsHeartbeat, m.Payload = m.LabelWithValue[:strings.IndexByte(m.LabelWithValue, ' ')], false, 0
+			m.Label = m.LabelWithValue[:strings.IndexByte(m.LabelWithValue, ' ')]
+			m.IsHeartbeat = false
+			m.Payload = 0
 			m.LabelWithValue = ""
 		}
 	}
+
 	for i := len(messages); i < plugin.KindsMax; i++ {
 		number := strconv.Itoa(i + 1)
 		messages = append(messages, spec.MessageInfo{

@@ -147,15 +147,20 @@ func (a *Account) ObserveCommand(invoke trace.Event, command string) {
 	if !invoke.Node.IsClient() || invoke.Seq() > IndexMax {
 		return
 	}
-	c, info, id := a.writer(invoke.Node), a.machine.Info.Command(command), a.partNamed(part)
+
+	c := a.writer(invoke.Node)
+	info := a.machine.Info.Command(command)
+	id := a.partNamed(part)
 	c.last = attempt{invoke.Seq(), id, a.now, info != nil && info.ReadOnly}
 	if info == nil || info.ReadOnly || invoke.Peer == consensus.Service || invoke.Seq() <= c.preloadedSeq {
 		return
 	}
+
 	c.change = a.machine.ChangeOf(command)
 	if id == 0 {
 		id = a.partNamed(c.change.Item)
 	}
+
 	a.lastWrite++
 	*c.writes.writable(a.vectorOwner, invoke.Seq()) = a.lastWrite
 	*a.write(a.lastWrite) = clientWrite{
@@ -203,7 +208,9 @@ func (a *Account) partNamed(name string) partID {
 	if a.isShared {
 		a.parts, a.isShared = maps.Clone(a.parts), false
 	}
-	id, short := partID(len(a.parts)+1), uint64(consensus.KeyHash(name))
+
+	id := partID(len(a.parts) + 1)
+	short := uint64(consensus.KeyHash(name))
 	if _, collides := a.parts[short]; collides {
 		a.parts[short] = 0
 	} else if a.hasRegisters() {
@@ -372,21 +379,26 @@ func (a *Account) judge(out func(trace.Event)) {
 	if len(a.touched) == 0 {
 		return
 	}
+
+	// The explainer may not have checked the latest step yet, and that step may hold the cause of a loss.
 	explainer, canExplain := a.Invariants.(lossExplainer)
 	if canExplain {
 		explainer.endStep(out)
 	}
+
 	var losses [DestroyedDisk + 1]trace.Event // by cause
 	slices.Sort(a.touched)
 	for _, id := range a.touched {
 		w := a.write(id)
 		fate, awaits := a.fateOf(w)
-		if w.isListed = awaits != 0; w.isListed {
+		w.isListed = awaits != 0
+		if w.isListed {
 			a.unsettled = append(a.unsettled, unsettled{id, awaits})
 		}
 		if fate == w.fate {
 			continue
 		}
+
 		a.setFate(w, fate, out)
 		if fate == trace.FateLost {
 			var cause LossCause
@@ -400,10 +412,12 @@ func (a *Account) judge(out func(trace.Event)) {
 		}
 	}
 	a.touched = a.touched[:0]
+
 	if canExplain && !a.hasReported {
 		// Every write that the leader lacks may count as replaced by a concurrent one. A reader can still notice the loss.
 		explainer.reportDeferredGap(out)
 	}
+
 	for cause, loss := range losses {
 		if loss.A > 0 {
 			a.report(LossCause(cause).invariant(), loss, out)
@@ -490,12 +504,16 @@ func (a *Account) isReplacedOn(n *holder, w *clientWrite) bool {
 func (a *Account) Clone() trace.Watcher {
 	clone := *a
 	clone.Invariants = a.Invariants.Clone()
-	clone.nodes, clone.clients, clone.flights.list = slices.Clone(a.nodes), slices.Clone(a.clients), slices.Clone(a.flights.list)
-	clone.touched, clone.unsettled = slices.Clone(a.touched), slices.Clone(a.unsettled)
+	clone.nodes = slices.Clone(a.nodes)
+	clone.clients = slices.Clone(a.clients)
+	clone.flights.list = slices.Clone(a.flights.list)
+	clone.touched = slices.Clone(a.touched)
+	clone.unsettled = slices.Clone(a.unsettled)
 	for i := range clone.nodes {
 		clone.nodes[i].orphans = slices.Clip(a.nodes[i].orphans)
 		clone.nodes[i].hints = slices.Clone(a.nodes[i].hints)
 	}
+
 	a.vectorOwner, clone.vectorOwner = new(owner), new(owner)
 	a.isShared, clone.isShared = true, true
 	return &clone

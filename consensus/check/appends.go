@@ -173,7 +173,10 @@ func (c *Appends) setEntry(n *appendReplica, e *trace.Event, out func(trace.Even
 	if i == 0 || i > indexLimit(c.entryNoteCount) {
 		return
 	}
-	*n.log.writable(c.vectorOwner, i), n.lastIndex = entryOf(e), max(n.lastIndex, i)
+
+	*n.log.writable(c.vectorOwner, i) = entryOf(e)
+	n.lastIndex = max(n.lastIndex, i)
+
 	isSubmitted := e.Peer.IsClient() && c.commands[e.Peer-consensus.ClientFirst].get(e.Seq()) == e.ValueHash()
 	if e.Peer != consensus.None && !isSubmitted {
 		c.reportOnce(spec.Validity, violationKey{index: i}, trace.Event{Node: e.Node, A: uint32(i), C: uint32(i - 1)}, out)
@@ -183,7 +186,9 @@ func (c *Appends) setEntry(n *appendReplica, e *trace.Event, out func(trace.Even
 
 // checkPlace checks At Least Once for one index of one node. It reports one gap per node and term.
 func (c *Appends) checkPlace(id consensus.NodeID, i consensus.Index, out func(trace.Event)) {
-	if n, want := &c.nodes[id-1], c.chosen.get(i); c.isCurrent(n) && want != (entry{}) && n.log.get(i) != want {
+	n := &c.nodes[id-1]
+	want := c.chosen.get(i)
+	if c.isCurrent(n) && want != (entry{}) && n.log.get(i) != want {
 		v := trace.Event{Node: id, Peer: want.client, A: uint32(i), B: want.seq, C: uint32(i - 1)}
 		c.reportOnce(spec.AtLeastOnce, violationKey{node: id, term: n.term}, v, out)
 	}

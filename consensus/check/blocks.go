@@ -90,7 +90,8 @@ func makesFaulty(e *trace.Event) bool {
 
 // checkValidity checks that a client has made the request that a node has applied.
 func (b *Blocks) checkValidity(e *trace.Event, out func(trace.Event)) {
-	if client, seq := e.Peer, e.Seq(); !client.SendsCommands() || seq > b.lastSeqByClient[client-consensus.ClientFirst] {
+	client := e.Peer
+	if !client.SendsCommands() || e.Seq() > b.lastSeqByClient[client-consensus.ClientFirst] {
 		b.reportedValidity = true
 		b.report(spec.Validity, trace.Event{Node: e.Node, A: uint32(e.Index())}, out)
 	}
@@ -110,7 +111,8 @@ func (b *Blocks) recordVote(e *trace.Event) {
 
 // checkAgreement compares a decision with the first one at its height.
 func (b *Blocks) checkAgreement(e *trace.Event, out func(trace.Event)) {
-	height, value := uint32(e.Term/spec.RoundsPerHeight), e.ValueHash()
+	height := uint32(e.Term / spec.RoundsPerHeight)
+	value := e.ValueHash()
 	switch first := b.decisions.get(height); {
 	case first.node == consensus.None:
 		*b.decisions.writable(b.vectorOwner, height) = decision{value, e.Node}

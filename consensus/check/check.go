@@ -162,11 +162,13 @@ func (c *Checker) Observe(e *trace.Event, out func(trace.Event)) {
 	if e.Kind == trace.Added && e.Node.IsNode() && int(e.Node) == len(c.nodes)+1 {
 		c.nodes = append(c.nodes, node{})
 	}
+
 	i := int(e.Node) - 1
 	if i < 0 || i >= len(c.nodes) {
 		return
 	}
 	n := &c.nodes[i]
+
 	switch e.Kind {
 	case trace.Entry:
 		c.entryNoteCount++

@@ -68,7 +68,8 @@ func (f *flights) take(id uint32) (taken flight) {
 	if found := f.find(id); found != nil {
 		taken, found.sentAt = *found, 0
 		if f.ended++; f.ended > 4+len(f.list)/2 {
-			f.list, f.ended = slices.DeleteFunc(f.list, func(m flight) bool { return m.sentAt == 0 }), 0
+			f.list = slices.DeleteFunc(f.list, func(m flight) bool { return m.sentAt == 0 })
+			f.ended = 0
 		}
 	}
 	return taken
@@ -169,7 +170,8 @@ func (a *Account) observeDisk(n *holder, e *trace.Event) {
 			a.changes |= hidingPlaceGone
 		}
 	case trace.Crash:
-		n.pendingWrites, n.wasCutShort = 0, n.wasCutShort || n.isWriting
+		n.pendingWrites = 0
+		n.wasCutShort = n.wasCutShort || n.isWriting
 		n.crashedAt, n.collectingSince, n.requests = a.now, 0, vector[uint32, attempt]{}
 		a.changes |= hidingPlaceGone
 	case trace.WriteLost:
@@ -209,7 +211,8 @@ func (a *Account) setCollecting(n *holder, isCollecting bool) {
 // writes and of a proposer's memory, so this errs toward true until those are gone.
 func (a *Account) mayBeHidden(w *clientWrite) bool {
 	for i := range a.nodes {
-		n, hadIt := &a.nodes[i], w.formerHolders.Has(consensus.NodeID(i+1))
+		n := &a.nodes[i]
+		hadIt := w.formerHolders.Has(consensus.NodeID(i + 1))
 		// A node keeps every proposed block, but notes only the one that it supports.
 		remembers := a.protocol.Store == spec.StoreBlocks || n.collectingSince != 0 && n.collectingSince <= w.droppedAt || n.mayWriteBack(w)
 		mayHaveHeard := n.gotPayloadAt > w.beganAt

@@ -53,12 +53,14 @@ func (h *appliedHistory) isAmbiguous(i consensus.Index) bool {
 
 // observeNode applies an event to its node.
 func (a *Account) observeNode(n *holder, e *trace.Event) {
+	// A node that starts notes the registers and hints that it has restored, so its first note drops the old ones.
 	if n.isStale && e.Kind.IsNote() {
 		n.isStale = false
 		a.truncate(e.Node, 0, false)
 		a.removeHints(e.Node, anyHint)
 		n.timestamps = vector[partID, consensus.Term]{}
 	}
+
 	switch e.Kind {
 	case trace.Entry:
 		a.setEntry(n, e)
@@ -78,7 +80,8 @@ func (a *Account) observeNode(n *holder, e *trace.Event) {
 	case trace.Compact:
 		a.compact(n, e)
 	case trace.Role:
-		n.isLeader, n.hasNewRole = roleLeads(a.protocol.Roles, e.Role()), true
+		n.isLeader = roleLeads(a.protocol.Roles, e.Role())
+		n.hasNewRole = true
 		a.setCollecting(n, int(e.Role()) < len(a.protocol.Roles) && a.protocol.Roles[e.Role()].CollectsVotes)
 	case trace.Term:
 		n.term, n.hasNewRole = e.Term, true
@@ -149,7 +152,9 @@ func (a *Account) setRegister(n *holder, e *trace.Event) {
 }
 
 func (a *Account) apply(n *holder, e *trace.Event) {
-	i, id, h := e.Index(), a.writeIn(e), &a.history
+	i := e.Index()
+	id := a.writeIn(e)
+	h := &a.history
 	if e.IsRebuilt() {
 		a.releaseOrphans(e.Node)
 		return
@@ -157,10 +162,12 @@ func (a *Account) apply(n *holder, e *trace.Event) {
 	if i == 0 || i > indexLimit(a.entryNoteCount) {
 		return
 	}
+
 	// A retry that the client's next request has overtaken is skipped, although this node never executed it.
 	if e.IsRepeated() && n.cells.get(i).write == id && !n.hasCopyBefore(i, id) {
 		a.drop(e.Node, i)
 	}
+
 	n.applied = i
 	switch first := h.writes.get(i); {
 	case i > h.upTo:
@@ -173,6 +180,7 @@ func (a *Account) apply(n *holder, e *trace.Event) {
 		}
 		a.touch(first, a.write(first)) // A leader may just have passed its slot.
 	}
+
 	if w := a.write(id); !w.isApplied {
 		w.index, w.isApplied = i, true
 	}
@@ -215,18 +223,22 @@ func (a *Account) store(node consensus.NodeID, i consensus.Index, id writeID) {
 	if id == 0 {
 		return
 	}
+
 	w, c := a.write(id), cell{write: id}
 	if w.overwrites {
 		link := a.linkTo(n, w.part, i)
 		c.previous, *link = *link, i
 	}
-	*n.cells.writable(a.vectorOwner, i), n.lastIndex = c, max(n.lastIndex, i)
+	*n.cells.writable(a.vectorOwner, i) = c
+	n.lastIndex = max(n.lastIndex, i)
+
 	if w.holders.Has(node) {
 		*n.duplicates.writable(a.vectorOwner, id)++
 	}
 	w.holders.Add(node)
 	w.destroyedDisks.Remove(node)
-	if w.lastHolder = node; !w.isApplied && !a.hasRegisters() {
+	w.lastHolder = node
+	if !w.isApplied && !a.hasRegisters() {
 		w.index = i
 	}
 	a.touch(id, w)
@@ -296,5 +308,7 @@ func (a *Account) truncate(node consensus.NodeID, last consensus.Index, isFailur
 			w.failures = min(w.failures+1, consensus.NodesMax)
 		}
 	}
-	n.flushed, n.applied, n.compacted = min(n.flushed, last), min(n.applied, last), min(n.compacted, last)
+	n.flushed = min(n.flushed, last)
+	n.applied = min(n.applied, last)
+	n.compacted = min(n.compacted, last)
 }

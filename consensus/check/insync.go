@@ -161,7 +161,8 @@ func (c *InSync) update(n *replica, e *trace.Event) {
 			return
 		}
 		c.truncate(e.Node, e.Index()-1)
-		*n.log.writable(c.vectorOwner, e.Index()), n.lastIndex = entryOf(e), e.Index()
+		*n.log.writable(c.vectorOwner, e.Index()) = entryOf(e)
+		n.lastIndex = e.Index()
 		if w := c.writeOf(e.Peer, e.Seq()); w != nil {
 			w.loggedBy.Add(e.Node)
 			if w.term == 0 || e.Term < w.term && !w.isAcknowledged {
@@ -173,7 +174,8 @@ func (c *InSync) update(n *replica, e *trace.Event) {
 		c.truncate(e.Node, e.Index()-1)
 	case trace.Wipe:
 		n.stoppedCleanly = false
-		n.hasLostEntries, n.isRecovering = n.hasLostEntries || n.lastIndex > 0, true
+		n.hasLostEntries = n.hasLostEntries || n.lastIndex > 0
+		n.isRecovering = true
 		c.truncate(e.Node, 0)
 	case trace.Boot:
 		n.isRecovering, n.hasBooted = n.hasBooted, true
@@ -207,7 +209,8 @@ func (c *InSync) truncate(id consensus.NodeID, last consensus.Index) {
 			w.loggedBy.Remove(id)
 		}
 	}
-	n.completeUpTo, n.checkedCommit = min(n.completeUpTo, last), min(n.checkedCommit, last)
+	n.completeUpTo = min(n.completeUpTo, last)
+	n.checkedCommit = min(n.checkedCommit, last)
 }
 
 // writeOf returns the state of a request, which the caller may change, or nil if no such request can exist.
@@ -243,10 +246,12 @@ func (c *InSync) finishStep(id consensus.NodeID, out func(trace.Event)) {
 		c.epoch, c.inSync, c.fallback = n.term, n.sets[consensus.InSyncReplicas], n.sets[consensus.FallbackReplicas]
 		c.candidates = c.inSync.Union(n.sets[consensus.EligibleReplicas])
 	}
+
 	if n.isLeader && n.term > c.leaderEpoch {
 		c.takeOffice(id, out)
 	}
 	n.isRecovering = n.isRecovering && n.leader == consensus.None
+
 	commit := min(n.commit, n.lastIndex)
 	switch {
 	case commit <= n.checkedCommit || n.isRecovering:
@@ -320,6 +325,7 @@ func (c *InSync) checkCandidates(out func(trace.Event)) {
 func (c *InSync) takeOffice(id consensus.NodeID, out func(trace.Event)) {
 	n, previousEpoch := &c.nodes[id-1], c.leaderEpoch
 	c.leader, c.leaderEpoch = id, n.term
+
 	switch {
 	case !n.hasLostEntries || c.lossEpoch > n.term || c.forcedEpoch == n.term:
 	case c.restarted.Has(id) && c.restarted.Len() >= c.lowestMinimum:
@@ -328,6 +334,7 @@ func (c *InSync) takeOffice(id consensus.NodeID, out func(trace.Event)) {
 		c.lossEpoch, c.lossCause = n.term, UncleanElection
 	}
 	c.forkEpoch = min(c.lossEpoch, n.term)
+
 	var lacksAcknowledged [PowerFailures + 1]bool // by cause
 	for i := range c.writes {
 		c.writes[i].each(func(seq uint32, w write) {
@@ -344,6 +351,7 @@ func (c *InSync) takeOffice(id consensus.NodeID, out func(trace.Event)) {
 			}
 		})
 	}
+
 	isComplete := c.isComplete(n)
 	gap := trace.Event{Node: id, Term: n.term, A: uint32(c.committedUpTo - n.completeUpTo)}
 	switch cause := c.causeOfLoss(write{term: previousEpoch}); {
@@ -355,6 +363,7 @@ func (c *InSync) takeOffice(id consensus.NodeID, out func(trace.Event)) {
 	default:
 		c.deferredGap = gap
 	}
+
 	c.committedUpTo = n.completeUpTo
 	for i := range c.nodes {
 		c.nodes[i].completeUpTo = min(c.nodes[i].completeUpTo, c.committedUpTo)
@@ -383,7 +392,10 @@ func (c *InSync) acknowledge(e *trace.Event) {
 }
 
 // abandon records why the leader lacks a write. Its last copy may be deleted many elections later.
-func (c *InSync) abandon(w *write) { w.isAbandoned, w.cause = true, c.causeOfLoss(*w) }
+func (c *InSync) abandon(w *write) {
+	w.cause = c.causeOfLoss(*w)
+	w.isAbandoned = true
+}
 
 // explainLoss returns why the design allows the loss of a write, or 0. Crashes and wipes have destroyed so many copies of it.
 func (c *InSync) explainLoss(r request, failures int) LossCause {

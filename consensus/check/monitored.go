@@ -44,6 +44,7 @@ func (c *Monitored) Observe(e *trace.Event, out func(trace.Event)) {
 	if e.Node == consensus.None || int(e.Node) > len(c.members) || e.Term > IndexMax {
 		return
 	}
+
 	n := &c.members[e.Node-1]
 	raise := func(term *consensus.Term) {
 		if e.Term < *term {
@@ -58,6 +59,7 @@ func (c *Monitored) Observe(e *trace.Event, out func(trace.Event)) {
 			c.reportOnce(kind, violationKey{term: term}, trace.Event{Node: e.Node, Peer: *holder, Term: term, A: uint32(id)}, out)
 		}
 	}
+
 	switch {
 	case e.Kind == trace.Wipe:
 		*n = monitoredNode{}
@@ -69,6 +71,7 @@ func (c *Monitored) Observe(e *trace.Event, out func(trace.Event)) {
 	case e.Kind == trace.Role && int(e.Role()) < len(c.roles) && c.roles[e.Role()].Appoints:
 		claim(spec.ElectionSafety, n.term, &c.terms.writable(c.vectorOwner, uint32(n.term)).winner, e.Node)
 	case e.Kind == trace.Entry && e.Index() > 0 && e.Index() <= indexLimit(c.entryNoteCount):
+		// Each hash also covers the entries before it, so that one comparison checks a whole prefix.
 		*n.prefixHashes.writable(c.vectorOwner, e.Index()) = consensus.Mix(n.prefixHashes.get(e.Index()-1) + uint64(e.ValueHash()))
 	case e.Kind == trace.Commit:
 		n.history, n.length = e.B, e.Index()

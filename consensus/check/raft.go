@@ -207,6 +207,7 @@ func (c *Checker) setEntry(n *node, e *trace.Event, out func(trace.Event)) {
 	if !c.isWithinLimit(i) || newEntry.term == 0 {
 		return
 	}
+
 	if c.restoringNode != consensus.None {
 		if i == n.restoredUpTo+1 && i <= n.lastIndex && n.log.get(i) == newEntry {
 			n.restoredUpTo = i
@@ -214,6 +215,7 @@ func (c *Checker) setEntry(n *node, e *trace.Event, out func(trace.Event)) {
 		}
 		c.finishRestore()
 	}
+
 	replaced := false
 	switch {
 	case i > n.lastIndex+1: // the entries before it are unknown
@@ -227,6 +229,7 @@ func (c *Checker) setEntry(n *node, e *trace.Event, out func(trace.Event)) {
 		c.removeEntriesFrom(n, i)
 		replaced = true
 	}
+
 	*n.log.writable(c.vectorOwner, i) = newEntry
 	n.lastIndex = i
 	c.addReplica(n, i, e, out)
@@ -406,7 +409,8 @@ func (c *Checker) reportMismatch(n *node, i consensus.Index, e *trace.Event, out
 		if other == n || !other.knowsIndex(i) {
 			continue
 		}
-		theirs, theirPrevTerm := other.log.get(i), other.termBefore(i)
+		theirs := other.log.get(i)
+		theirPrevTerm := other.termBefore(i)
 		if theirs.term == ours.term && (theirs != ours || !termsMatch(theirPrevTerm, ourPrevTerm)) {
 			c.reportOnce(spec.LogMatching, violationKey{term: ours.term, index: i},
 				trace.Event{T: e.T, Node: e.Node, Peer: consensus.NodeID(j + 1), Term: ours.term, A: uint32(i)}, out)

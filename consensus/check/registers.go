@@ -48,17 +48,23 @@ func (r *Registers) Observe(e *trace.Event, out func(trace.Event)) {
 	if values == nil || values.get(round).acceptedBy.Has(e.Node) {
 		return
 	}
+
 	v := values.writable(r.vectorOwner, round)
 	v.base = e.BaseBallot()
 	v.acceptedBy.Add(e.Node)
+
+	// A value is checked only once, at the acceptance that completes its majority.
 	if v.acceptedBy.Len() != len(r.values)/2+1 {
 		return
 	}
-	// The newest chosen value is derived from all other chosen ones, so it is enough to compare with that.
+
+	// Unless a violation was reported, the newest chosen value derives from all earlier ones, so comparing with it is enough.
 	key := r.Keys.Of(e)
 	newest := r.newestByKey[key]
 	earlier, later := min(newest, e.Term), max(newest, e.Term)
 	r.newestByKey[key] = later
+
+	// A value's base is always a lower ballot, so this walk either meets earlier or passes it for good.
 	ancestor := later
 	for ancestor > earlier {
 		if values, round = r.locate(ancestor); values == nil {
@@ -83,7 +89,8 @@ func (r *Registers) locate(ballot consensus.Term) (values *vector[uint32, regist
 func (r *Registers) Clone() trace.Watcher {
 	clone := *r
 	clone.Keys = r.Keys.Clone()
-	clone.values, clone.newestByKey = slices.Clone(r.values), maps.Clone(r.newestByKey)
+	clone.values = slices.Clone(r.values)
+	clone.newestByKey = maps.Clone(r.newestByKey)
 	r.vectorOwner, clone.vectorOwner = new(owner), new(owner)
 	return &clone
 }

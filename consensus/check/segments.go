@@ -55,7 +55,8 @@ func (c *Segments) Observe(e *trace.Event, out func(trace.Event)) {
 
 func (c *Segments) checkFinalized(e *trace.Event, endsSegment bool, out func(trace.Event)) {
 	i := e.Index()
-	switch own, first := c.copies[e.Node-1].get(i), c.finalized.get(i); {
+	own := c.copies[e.Node-1].get(i)
+	switch first := c.finalized.get(i); {
 	case first.node == consensus.None:
 		*c.finalized.writable(c.vectorOwner, i) = finalizedEntry{nodeEntry{own, e.Node}, endsSegment}
 	case first.entry != own || first.endsSegment != endsSegment:
@@ -66,6 +67,7 @@ func (c *Segments) checkFinalized(e *trace.Event, endsSegment bool, out func(tra
 // Clone returns an independent copy for the same events so far.
 func (c *Segments) Clone() trace.Watcher {
 	clone := *c
-	clone.Checker, clone.copies = c.Checker.Clone().(*Checker), slices.Clone(c.copies)
+	clone.Checker = c.Checker.Clone().(*Checker)
+	clone.copies = slices.Clone(c.copies)
 	return &clone
 }

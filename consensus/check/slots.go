@@ -184,7 +184,8 @@ func (s *Slots) observeSlot(n *slotNode, e *trace.Event, out func(trace.Event)) 
 	case trace.Apply:
 		s.handleExecution(n, e, out)
 	case trace.Compact:
-		n.commitIndex, n.executedUpTo = max(n.commitIndex, e.Slot()), max(n.executedUpTo, e.Slot())
+		n.commitIndex = max(n.commitIndex, e.Slot())
+		n.executedUpTo = max(n.executedUpTo, e.Slot())
 	}
 }
 
@@ -251,11 +252,13 @@ func (s *Slots) countAcceptance(n *slotNode, e *trace.Event, out func(trace.Even
 
 // findProposal returns the proposal of an Entry note, which may be new, and checks One Value a Ballot.
 func (s *Slots) findProposal(e *trace.Event, out func(trace.Event)) (proposalKey, proposal) {
-	v, key := entryOf(e), proposalKey{position: position{e.Slot(), e.Term}}
+	v := entryOf(e)
+	key := proposalKey{position: position{e.Slot(), e.Term}}
 	p := s.firstProposals.get(e.Slot())
 	if p.node != consensus.None && p.term != e.Term {
 		p = s.otherProposals[key]
 	}
+
 	if p.node != consensus.None && p.entry != v {
 		s.reportViolation(spec.OneValuePerBallot, trace.Event{Node: e.Node, Peer: p.node, Term: e.Term, A: uint32(e.Slot())}, out)
 		key.rival = v
@@ -274,7 +277,8 @@ func (s *Slots) storeProposal(key proposalKey, p proposal) {
 		return
 	}
 	if s.isShared {
-		s.otherProposals, s.isShared = maps.Clone(s.otherProposals), false
+		s.otherProposals = maps.Clone(s.otherProposals)
+		s.isShared = false
 	}
 	s.otherProposals[key] = p
 }

@@ -45,12 +45,16 @@ func CheckArguments(info *consensus.CommandInfo, command string) error {
 	if rest, ok := c.parseRequired(info.Params, arguments); !ok || !c.parseOptional(info.Params, rest) {
 		return phrase.Errorf("write this command as {1}", info.Usage())
 	}
+
 	for i := range info.Params {
 		p := &info.Params[i]
 		if c.parseValue(i, p) == "" {
 			continue
 		}
-		usage, name, limit := info.Usage(), strings.ToUpper(p.Name), FormatNumber(p.Max)
+
+		usage := info.Usage()
+		name := strings.ToUpper(p.Name)
+		limit := FormatNumber(p.Max)
 		if p.Kind == consensus.ParamNumber {
 			return phrase.Errorf("in {1}, {2} must be a whole number up to {3}", usage, name, limit)
 		}

@@ -102,11 +102,13 @@ func (d Disk) Encode() []byte {
 	if d.Fence.Ballot > 0 {
 		b = appendBallotRecord(b, recordFence, d.Fence.Slot, d.Fence.Ballot)
 	}
+
 	for data := range slices.Chunk(d.Snapshot.Data, threshold.Of(snapshotRecordBytesMax, 16)) {
 		start := len(b)
 		b = appendIndex(diskMark.Open(b, recordSnapshot, 4+len(data)), d.Snapshot.Slot)
 		b = record.Close(append(b, data...), start)
 	}
+
 	for i := range d.Slots {
 		s, slot := &d.Slots[i], d.Snapshot.Slot+consensus.Index(i+1)
 		if s.Promised > 0 {
@@ -185,7 +187,9 @@ func (d *Disk) applyRecord(kind byte, payload []byte, gapMax int) error {
 	if len(payload) < record.PairSize {
 		return errors.New("has an unknown kind")
 	}
-	slot, ballot := consensus.Index(le.Uint32(payload)), consensus.Term(le.Uint32(payload[4:]))
+
+	slot := consensus.Index(le.Uint32(payload))
+	ballot := consensus.Term(le.Uint32(payload[4:]))
 	if Round(ballot) == 0 || ballot >= BallotMax {
 		return errors.New("has an invalid ballot")
 	}
@@ -197,6 +201,7 @@ func (d *Disk) applyRecord(kind byte, payload []byte, gapMax int) error {
 		d.Fence = Fence{slot, ballot}
 		return nil
 	}
+
 	if slot <= d.Snapshot.Slot || slot > SlotMax || int(slot-d.Snapshot.Slot) > len(d.Slots)+gapMax+1 {
 		return errors.New("has an invalid slot")
 	}

@@ -46,7 +46,8 @@ func (s *synod) Inspect() consensus.State {
 func (f *fieldList) addOpenSlots(s *synod) {
 	f.Group = "Acceptor, open slots"
 	for i := range min(len(s.openSlots), listedSlotsMax) {
-		slot, open := s.baseSlot+consensus.Index(i+1), &s.openSlots[i]
+		slot := s.baseSlot + consensus.Index(i+1)
+		open := &s.openSlots[i]
 		if s.isChosen(slot) {
 			continue
 		}
@@ -179,6 +180,7 @@ func describeMessage(m consensus.Message, format messageFormat) []consensus.Fiel
 		fields.AddText("data", phrase.Format("{1} bytes, not a valid Paxos message", len(m.Data)))
 		return fields.Fields
 	}
+
 	switch m.Kind {
 	case KindPrepare:
 		fields.AddNumber(format.phase1Label, uint32(body.slot))
@@ -214,6 +216,7 @@ func describeMessage(m consensus.Message, format messageFormat) []consensus.Fiel
 	case KindSnapshot:
 		fields.AddNumber("size", body.chunk.size)
 	}
+
 	if body.round > 0 {
 		fields.AddNumber("heartbeat round", body.round)
 	}

@@ -26,9 +26,11 @@ func invertReply(m consensus.Message) (consensus.Message, bool) {
 // positiveReplyFor turns a nack into a promise or an acceptance of the refused ballot.
 func positiveReplyFor(m consensus.Message, body *messageBody) consensus.Message {
 	if body.phase == phaseOne {
-		m.Kind, m.Data = KindPromise, appendPromise(nil, body.slot, noCommit)
+		m.Kind = KindPromise
+		m.Data = appendPromise(nil, body.slot, noCommit)
 	} else {
-		m.Kind, m.Data = KindAccepted, appendAccepted(nil, body.slot)
+		m.Kind = KindAccepted
+		m.Data = appendAccepted(nil, body.slot)
 	}
 	m.Term = body.refusedBallot
 	m.Flags = invertFlags(m.Flags)
@@ -41,7 +43,9 @@ func nackFor(m consensus.Message, slot consensus.Index, phase byte) (consensus.M
 	if higherBallot == 0 {
 		return m, false
 	}
-	m.Kind, m.Data = KindNack, appendNack(nil, slot, m.Term, phase)
+
+	m.Kind = KindNack
+	m.Data = appendNack(nil, slot, m.Term, phase)
 	m.Term = higherBallot
 	m.Flags = invertFlags(m.Flags)
 	return m, true

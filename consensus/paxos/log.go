@@ -34,13 +34,16 @@ func (s *slotLog) set(i consensus.Index, e consensus.Entry) {
 		s.chunks = append(s.chunks, nil)
 		s.ownsChunk = append(s.ownsChunk, true)
 	}
+
 	if s.chunks[chunk] == nil {
-		s.chunks[chunk], s.ownsChunk[chunk] = new([chunkSize]consensus.Entry), true
+		s.chunks[chunk] = new([chunkSize]consensus.Entry)
+		s.ownsChunk[chunk] = true
 	}
 	if !s.ownsChunk[chunk] {
 		copied := *s.chunks[chunk]
 		s.chunks[chunk], s.ownsChunk[chunk] = &copied, true
 	}
+
 	s.chunks[chunk][(i-1)%chunkSize] = e
 	s.lastSlot = max(s.lastSlot, i)
 }

@@ -286,13 +286,15 @@ func decode(kind consensus.MessageKind, data []byte) (body messageBody, ok bool)
 	case KindPrepare:
 		body.slot = r.readSlot()
 	case KindPromise:
-		body.slot, body.commit = r.readSlot(), r.readIndex()
+		body.slot = r.readSlot()
+		body.commit = r.readIndex()
 		body.readVotes(&r)
 		if len(r.rest) > 0 {
 			body.fence = Fence{r.readSlot(), r.readBallot()}
 		}
 	case KindAccept:
-		body.slot, body.commit = r.readSlot(), r.readIndex()
+		body.slot = r.readSlot()
+		body.commit = r.readIndex()
 		body.value, body.hasValue = r.readValue(), true
 		if len(r.rest) > 0 {
 			body.fence = Fence{body.slot, r.readBallot()}
@@ -303,17 +305,20 @@ func decode(kind consensus.MessageKind, data []byte) (body messageBody, ok bool)
 			body.value, body.hasValue = r.readValue(), true
 		}
 	case KindNack:
-		body.slot, body.refusedBallot = r.readSlot(), r.readBallot()
+		body.slot = r.readSlot()
+		body.refusedBallot = r.readBallot()
 		body.phase = r.readBytes(1)[0]
 		r.invalid = r.invalid || body.phase != phaseOne && body.phase != phaseTwo
 	case KindLearn:
 		body.commit = r.readIndex()
 		body.readVotes(&r)
 	case KindAsk:
-		body.slot, body.highestSlot = r.readSlot(), r.readIndex()
+		body.slot = r.readSlot()
+		body.highestSlot = r.readIndex()
 		body.chosenMask = binary.LittleEndian.Uint64(r.readBytes(8))
 		if len(r.rest) > 0 {
-			body.chunk.slot, body.chunk.offset = r.readSlot(), r.readNumber()
+			body.chunk.slot = r.readSlot()
+			body.chunk.offset = r.readNumber()
 		}
 	case KindHeartbeat:
 		body.commit = r.readIndex()
@@ -325,7 +330,10 @@ func decode(kind consensus.MessageKind, data []byte) (body messageBody, ok bool)
 		body.round = r.readNumber()
 	case KindSnapshot:
 		c := &body.chunk
-		c.slot, body.commit, c.offset, c.size = r.readSlot(), r.readIndex(), r.readNumber(), r.readNumber()
+		c.slot = r.readSlot()
+		body.commit = r.readIndex()
+		c.offset = r.readNumber()
+		c.size = r.readNumber()
 		c.data = r.readBytes(len(r.rest))
 		r.invalid = r.invalid || len(c.data) == 0 || uint64(c.offset)+uint64(len(c.data)) > uint64(c.size)
 	default:

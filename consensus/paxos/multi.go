@@ -132,17 +132,22 @@ func (m *multi) Step(in *consensus.Input, out *consensus.Effects) {
 func (m *multi) start(disk []byte, out *consensus.Effects) {
 	d, validBytes, err := readDisk(disk, int(SlotMax)) // a new leader that is far behind leaves a gap of any size
 	if d.Snapshot.Slot > 0 && !m.loadSnapshot(d.Snapshot) {
-		d.Snapshot, d.Slots, validBytes, err = Snapshot{}, nil, 0, errors.New("invalid snapshot")
+		d.Snapshot, d.Slots = Snapshot{}, nil
+		validBytes = 0
+		err = errors.New("invalid snapshot")
 	}
+
 	m.promisedBallot, m.fence = d.Promised, d.Fence
 	out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: m.role})
 	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: m.promisedBallot})
 	out.Note(consensus.Note{Kind: consensus.NoteLeader, Peer: m.leader})
 	m.restore(&d, out)
+
 	m.highestBallot = m.promisedBallot
 	for i := m.firstUnchosen(); i <= m.log.lastSlot; i++ {
 		m.highestBallot = max(m.highestBallot, m.log.entryAt(i).Term)
 	}
+
 	m.setQuorums(m.opt.quorums, out)
 	m.finishRestart(&d, len(disk), validBytes, err, out)
 	m.assumeLeaseAfterRestart(out)

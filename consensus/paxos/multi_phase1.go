@@ -62,6 +62,7 @@ func (m *multi) resendPrepare(out *consensus.Effects) {
 // section 4.2).
 func (m *multi) handlePrepare(msg *consensus.Message, body *messageBody, out *consensus.Effects) {
 	m.highestBallot = max(m.highestBallot, msg.Term)
+
 	if msg.Term < m.promisedBallot {
 		out.Fire(ruleKeepPromise, keepRefusedPrepare, msg.From, msg.Term, uint32(body.slot), uint32(m.promisedBallot))
 		m.sendNack(msg, body.slot, m.promisedBallot, phaseOne, out)
@@ -70,6 +71,8 @@ func (m *multi) handlePrepare(msg *consensus.Message, body *messageBody, out *co
 	if msg.Term > m.promisedBallot && m.isBoundByLease(msg.From, out) {
 		return
 	}
+
+	// An equal ballot is answered too, because the first promise may have been lost.
 	outcome := promiseAgain
 	if msg.Term > m.promisedBallot {
 		outcome = promiseGiven
@@ -81,13 +84,18 @@ func (m *multi) handlePrepare(msg *consensus.Message, body *messageBody, out *co
 		out.SetLeader(&m.leader, consensus.None)
 		m.setPromisedBallot(msg.Term, out)
 	}
-	reply, voteCount := m.buildPromise(body.slot, m.reportedCommit(msg.From, body.slot, out), out)
+
+	commit := m.reportedCommit(msg.From, body.slot, out)
+	reply, voteCount := m.buildPromise(body.slot, commit, out)
 	if voteCount > 0 && outcome == promiseGiven {
 		outcome = promiseWithVotes
 	}
 	out.Fire(rulePromise, outcome, msg.From, msg.Term, uint32(body.slot), uint32(voteCount))
+
+	// A promise that is too long is dropped, never shortened. If it left out an accepted
+	// proposal, the proposer could replace a value that is already chosen.
 	reply.To, reply.Term = msg.From, msg.Term
-	if len(reply.Data) <= consensus.MessageMax { // a longer promise is lost; it must not leave out a proposal
+	if len(reply.Data) <= consensus.MessageMax {
 		out.Send(reply, reply.Data)
 	}
 }
@@ -205,30 +213,40 @@ func (m *multi) becomeLeader(out *consensus.Effects) {
 	out.SetRole(&m.role, Leader)
 	out.SetLeader(&m.leader, m.id)
 	m.leaderBallot = m.ballot
+
+	// The slots up to inheritedCommit are chosen, and the promises need not have reported
+	// their values. So the leader must not propose there.
 	m.nextSlot = m.inheritedCommit + 1
 	m.openSlots = m.openSlots[:0]
 	m.stalledHeartbeats = 0
+
 	m.matchSlots = append(m.matchSlots[:0], make([]consensus.Index, len(m.peers))...)
 	m.ackedRounds = make([]uint32, len(m.peers))
 	for i := range m.peers {
 		m.noteProgress(i, out)
 	}
+
 	m.dropRecoveredBefore(m.nextSlot)
 	m.dropFencedVotes(out)
+
+	// Earlier leaders may have had values chosen up to takeoverSlot, so reads wait until that slot is applied.
 	m.takeoverSlot = max(m.inheritedCommit, m.lastChosen())
 	if n := len(m.recoveredVotes); n > 0 {
 		m.takeoverSlot = max(m.takeoverSlot, m.recoveredVotes[n-1].slot)
 	}
+
 	outcome := onePhase1FoundValues
 	if len(m.recoveredVotes) == 0 && m.inheritedCommit < m.preparedFrom {
 		outcome = onePhase1NoValues
 	}
 	m.fire(out, ruleOnePhase1, outcome, consensus.None,
 		uint32(m.preparedFrom), uint32(m.inheritedCommit), uint32(len(m.recoveredVotes)))
+
 	out.CancelTimer(ElectionTimer)
 	out.SetTimer(HeartbeatTimer, m.opt.heartbeatInterval)
 	m.catchUp(out)
-	if proposed := m.fillWindow(out); proposed == 0 || m.opt.leaderLease {
+	proposed := m.fillWindow(out)
+	if proposed == 0 || m.opt.leaderLease {
 		m.sendHeartbeat(out)
 	}
 }

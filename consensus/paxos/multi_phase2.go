@@ -61,6 +61,7 @@ func (m *multi) pickValue(
 		}
 		m.fire(out, ruleAdopt, adoptOff, e.Client, uint32(slot), uint32(e.Term), e.Seq)
 	}
+
 	if len(m.recoveredVotes) == 0 && slot < m.takeoverSlot && (m.opt.readIndex || m.opt.fencing) && !m.disabledRules.Has(ruleFillGaps) {
 		// The gap lies before a slot that is known to be chosen. Reads and the fence cannot wait for a write to fill it.
 		m.fire(out, ruleFillGaps, fillNoop, consensus.None, uint32(slot), uint32(m.takeoverSlot))
@@ -69,6 +70,7 @@ func (m *multi) pickValue(
 	if len(m.recoveredVotes) == 0 && m.needsFence() {
 		return earlierAcks, noop, m.tryFence(slot, out)
 	}
+
 	if command, found := m.assignRequest(slot, out); found {
 		return earlierAcks, command, true
 	}

@@ -22,12 +22,14 @@ type incomingSnapshot struct {
 // compactIfDue: each node takes snapshots by itself, and forgets the slots that they cover. It does not wait for the
 // other nodes, because one that is down would stop compaction forever.
 func (m *multi) compactIfDue(out *consensus.Effects) {
-	removable, remaining := int(m.applied-m.snapshot.Slot), int(m.log.lastSlot-m.applied)
+	removable := int(m.applied - m.snapshot.Slot)
+	remaining := int(m.log.lastSlot - m.applied)
 	saver, canSave := m.machine.(consensus.Saver)
 	if !canSave || len(m.appliedAhead) > 0 || m.sessions.Bytes() > consensus.SnapshotResponseBytesMax ||
 		!consensus.IsSnapshotDue(m.opt.snapshotEvery, removable, remaining, len(m.snapshot.Data)) {
 		return
 	}
+
 	m.snapshot = Snapshot{m.applied, saver.Save(m.sessions.Save(nil))}
 	m.log.compact(m.applied)
 	m.rewriteDisk(out)
@@ -45,7 +47,9 @@ func (m *multi) rewriteDisk(out *consensus.Effects) {
 	for slot := m.snapshot.Slot + 1; slot <= m.log.lastSlot; slot++ {
 		d.Slots = append(d.Slots, Slot{Accepted: m.log.entryAt(slot), Chosen: m.isChosen(slot)})
 	}
-	out.Write, out.Replace, m.quorumsSaved = d.Encode(), true, true
+	out.Write = d.Encode()
+	out.Replace = true
+	m.quorumsSaved = true
 }
 
 // loadSnapshot replaces the state and the slots up to s.Slot. It keeps the later slots, because the acceptor must still
@@ -127,13 +131,16 @@ func (m *multi) handleChunk(msg *consensus.Message, body *messageBody, out *cons
 // installSnapshot loads the snapshot that has arrived, and reports whether it is valid. A snapshot replaces only what a
 // learner knows: the acceptor keeps its promise.
 func (m *multi) installSnapshot(msg *consensus.Message, out *consensus.Effects) bool {
-	s, firstReplaced := m.incomingSnapshot.Snapshot, m.firstUnchosen()
+	s := m.incomingSnapshot.Snapshot
+	firstReplaced := m.firstUnchosen()
 	m.incomingSnapshot = incomingSnapshot{}
 	if !m.loadSnapshot(s) {
 		return false
 	}
+
 	m.fire(out, ruleInstall, installDone, msg.From, uint32(s.Slot))
 	m.noteSlots(firstReplaced, out)
+
 	if m.role == Leader && s.Slot > m.inheritedCommit {
 		// Its next heartbeat would make the acceptors take its own proposals in those slots for the chosen values.
 		m.fire(out, ruleInstall, installDeposes, msg.From, uint32(s.Slot))
@@ -144,6 +151,7 @@ func (m *multi) installSnapshot(msg *consensus.Message, out *consensus.Effects) 
 		m.fire(out, ruleSnapshotKeepsPromise, onlyOutcome, msg.From, uint32(msg.Term))
 		m.setPromisedBallot(msg.Term, out)
 	}
+
 	m.rewriteDisk(out)
 	m.executeChosen(out)
 	m.fillWindow(out)

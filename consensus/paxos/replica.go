@@ -64,7 +64,8 @@ func newReplica(c *consensus.Config) replica {
 func (r *replica) clone() replica {
 	c := *r
 	c.log = r.log.clone()
-	c.chosenAhead, c.appliedAhead = slices.Clone(r.chosenAhead), slices.Clone(r.appliedAhead)
+	c.chosenAhead = slices.Clone(r.chosenAhead)
+	c.appliedAhead = slices.Clone(r.appliedAhead)
 	c.unsavedRecords = slices.Clone(r.unsavedRecords)
 	c.machine = r.machine.Clone()
 	c.sessions = r.sessions.Clone()
@@ -127,7 +128,8 @@ func (r *replica) setQuorums(wanted quorums, out *consensus.Effects) {
 
 // fireOverlapRule fires ruleQuorumsOverlap. The meaning of {c} and {d} in its sentence depends on the outcome.
 func (r *replica) fireOverlapRule(outcome uint8, wanted quorums, out *consensus.Effects) {
-	c, d := uint32(wanted.acceptors.Len()), uint32(r.quorums.phase1)
+	c := uint32(wanted.acceptors.Len())
+	d := uint32(r.quorums.phase1)
 	if outcome == overlapKeepsInitial {
 		c, d = uint32(r.quorums.phase1), uint32(r.quorums.phase2)
 	}

@@ -69,6 +69,7 @@ func (s *synod) propose(p proposerState, out *consensus.Effects) {
 func (s *synod) startPhase1(p *proposerState, out *consensus.Effects) {
 	inst := s.ensureInstance(p.slot)
 	inst.idleTicks = 0
+
 	unique := !s.disabledRules.Has(ruleUniqueBallots)
 	ballot := nextBallot(max(inst.highestBallot, inst.promisedBallot, p.ballot), s.id, unique)
 	if ballot == 0 {
@@ -76,6 +77,8 @@ func (s *synod) startPhase1(p *proposerState, out *consensus.Effects) {
 		s.dropProposal(p.slot)
 		return
 	}
+
+	// Promises and acceptances count only for the ballot that they answer, so a new ballot starts without any.
 	p.ballot = ballot
 	p.phase = phaseOne
 	p.promisedBy = consensus.NodeSet{}
@@ -85,11 +88,14 @@ func (s *synod) startPhase1(p *proposerState, out *consensus.Effects) {
 	}
 	inst.highestBallot = ballot
 	s.setWait(p, s.opt.retryInterval)
+
 	out.Fire(rulePrepare, onlyOutcome, consensus.None, ballot, uint32(p.slot), uint32(s.quorums.phase1))
 	if !unique {
 		out.Fire(ruleUniqueBallots, uniqueOff, consensus.None, ballot, uint32(p.slot))
 	}
 	s.broadcast(s.quorums.acceptors, consensus.Message{Kind: KindPrepare, Term: ballot}, appendPrepare(out.Buffer(), p.slot), out)
+
+	// An acceptor's own promise puts the ballot on its disk. Any other proposer needs a record for that.
 	if !s.isAcceptor() {
 		out.Write = appendBallotRecord(out.Write, recordTried, p.slot, ballot)
 		out.NoteTally(p.promisedBy)

@@ -172,10 +172,12 @@ func (p *preparer) rewriteModule(file []byte) ([]byte, error) {
 			return nil, errDamaged
 		}
 		allowedIDs = allowedIDs[position+1:]
+
 		if id == exportSection && !p.sawSection[globalSection] { // The module has no globals: add a section for the fuel.
 			globals, _ := p.rewriteSection(globalSection, appendNumber(nil, 0))
 			out = appendVector(append(out, globalSection), globals)
 		}
+
 		content, err := p.rewriteSection(id, content)
 		if err != nil {
 			return nil, err
@@ -184,6 +186,7 @@ func (p *preparer) rewriteModule(file []byte) ([]byte, error) {
 			out = appendVector(append(out, id), content)
 		}
 	}
+
 	if !p.sawSection[exportSection] {
 		return nil, missingExportError(exportStart)
 	}
@@ -194,6 +197,7 @@ func (p *preparer) rewriteModule(file []byte) ([]byte, error) {
 func (p *preparer) rewriteSection(id byte, content []byte) (_ []byte, err error) {
 	p.sawSection[id] = true
 	r := &reader{unread: content}
+
 	switch id {
 	case customSection:
 		return keepFunctionNames(r), nil
@@ -229,7 +233,9 @@ func (p *preparer) rewriteSection(id byte, content []byte) (_ []byte, err error)
 	case dataCountSection:
 		r.number()
 	}
-	if r.failed || err == nil && len(r.unread) > 0 { // A runtime would read leftover bytes as the entries that we add.
+
+	// Leftover bytes are refused, because a runtime would read them as the entries that we add.
+	if r.failed || err == nil && len(r.unread) > 0 {
 		return nil, errDamaged
 	}
 	return content, err
@@ -239,7 +245,8 @@ func (p *preparer) rewriteSection(id byte, content []byte) (_ []byte, err error)
 func (p *preparer) readTypes(r *reader) error {
 	const functionType, typedReferences, valuesMax = 0x60, "\x63\x64", 1000
 	for range r.listLength() {
-		form, s := r.byte(), signature{string(r.vector()), string(r.vector())}
+		form := r.byte()
+		s := signature{string(r.vector()), string(r.vector())}
 		values := s.params + s.results
 		if form != functionType || len(values) > valuesMax || strings.ContainsAny(values, typedReferences) {
 			return errUnsupported
@@ -289,7 +296,9 @@ func (p *preparer) readImport(r *reader) error {
 // limitMemory returns a section with one memory that cannot grow beyond MemoryMax.
 func limitMemory(r *reader) ([]byte, error) {
 	const hasMaximum = 1
-	count, flags, initial := r.listLength(), r.byte(), r.number()
+	count := r.listLength()
+	flags := r.byte()
+	initial := r.number()
 	maximum := uint32(MemoryMax / pageSize)
 	if count != 1 || flags > hasMaximum {
 		return nil, errUnsupported
@@ -318,8 +327,11 @@ func (p *preparer) rewriteExports(r *reader) ([]byte, error) {
 	count := r.listLength()
 	content := append(appendNumber(nil, count+1), r.unread...)
 	functions, hasMemory := map[string]signature{}, false
+
 	for range count {
-		name, kind, i := string(r.vector()), r.byte(), r.number()
+		name := string(r.vector())
+		kind := r.byte()
+		i := r.number()
 		if kind == functionKind && uint64(i) < uint64(len(p.signatures)) {
 			functions[name] = p.signatures[i]
 		}
@@ -328,6 +340,7 @@ func (p *preparer) rewriteExports(r *reader) ([]byte, error) {
 		}
 		hasMemory = hasMemory || kind == memoryKind && name == "memory"
 	}
+
 	_, p.hasInitialize = functions[exportInitialize]
 	if err := checkExportedFunctions(functions); err != nil {
 		return nil, err

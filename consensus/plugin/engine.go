@@ -84,9 +84,11 @@ func (e *engine) Step(in *consensus.Input, out *consensus.Effects) {
 	if !ok {
 		return
 	}
+
 	sharedTape := e.tape
 	sharedTape.mu.Lock()
 	defer sharedTape.mu.Unlock()
+
 	e.nodeState.beginStep(&call, out)
 	printedBefore := e.nodeState.outputBytes
 	switch {
@@ -98,15 +100,19 @@ func (e *engine) Step(in *consensus.Input, out *consensus.Effects) {
 		e.tape = sharedTape.fork(e.stepsDone)
 		e.tape.recordStep(call, &e.nodeState)
 	}
+
 	if failure := e.tape.steps[e.stepsDone].failure; failure.Kind != consensus.NoFailure {
 		out.Reset()
 		out.Failure = failure
 		return
 	}
 	e.stepsDone++
+
 	if e.nodeState.tracesOutput {
 		out.Output = sanitize(e.nodeState.outputSince(printedBefore))
 	}
+
+	// The vote is counted before flush, so that it is reported in the step that received it.
 	if in.Kind == consensus.InputMessage {
 		e.nodeState.notes.countVote(&in.Message)
 	}

@@ -39,9 +39,11 @@ func addFuelChecks(out, body []byte, fuelIndex int) ([]byte, error) {
 	if _, err := readLocals(&r); err != nil {
 		return nil, err
 	}
+
 	charge := appendCharge(nil, fuelIndex, iterationCost(len(body)))
 	copiedUpTo := len(body) - len(r.unread) // out has the body up to this offset
 	out = append(append(out, body[:copiedUpTo]...), charge...)
+
 	for len(r.unread) > 0 {
 		opStart := len(body) - len(r.unread)
 		op := r.byte()
@@ -52,6 +54,7 @@ func addFuelChecks(out, body []byte, fuelIndex int) ([]byte, error) {
 		case len(out)+len(body)-copiedUpTo > bodyMax:
 			return nil, errTooMuchCode
 		case op == opLoop:
+			// A branch to a loop jumps to the start of its body, so a charge there is paid in every iteration.
 			loopStart := len(body) - len(r.unread)
 			out = append(append(out, body[copiedUpTo:loopStart]...), charge...)
 			copiedUpTo = loopStart
@@ -60,6 +63,7 @@ func addFuelChecks(out, body []byte, fuelIndex int) ([]byte, error) {
 			copiedUpTo = opStart
 		}
 	}
+
 	if r.failed {
 		return nil, errDamaged
 	}

@@ -59,12 +59,13 @@ var parleyFunctions = []*hostFunction{
 	}},
 	// replace(address, size) replaces the contents of the disk, completely or not at all.
 	{name: "replace", paramCount: 2, elementSize: 1, runOnNode: func(n *nodeState, c *importCall) (uint32, error) {
-		n.out.Write, n.out.Replace = append(n.out.Write[:0], c.data...), true
+		n.out.Write = append(n.out.Write[:0], c.data...)
+		n.out.Replace = true
 		return 0, nil
 	}},
 	// answer(client, number, address, size) answers a request.
 	{name: "answer", paramCount: 4, elementSize: 1, runOnNode: (*nodeState).respond},
-	// answer(client, number, leader) tells a client to ask the leader, or any other node if that is 0.
+	// refuse(client, number, leader) tells a client to ask the leader, or any other node if that is 0.
 	{name: "refuse", paramCount: 3, runOnNode: (*nodeState).refuse},
 
 	// apply(index, client, number, address, size) gives a command to the state machine of the run, and returns the size
@@ -150,7 +151,9 @@ func (n *nodeState) beginStep(call *exportCall, out *consensus.Effects) {
 
 func (n *nodeState) clone() nodeState {
 	c := *n
-	c.machine, c.sessions, c.notes = n.machine.Clone(), n.sessions.Clone(), n.notes.clone()
+	c.machine = n.machine.Clone()
+	c.sessions = n.sessions.Clone()
+	c.notes = n.notes.clone()
 	c.readBuffer, c.out = "", nil // These belong to one step.
 	return c
 }
@@ -191,7 +194,9 @@ const allFlags = consensus.FlagReply | consensus.FlagYes | consensus.FlagNo | co
 
 func (n *nodeState) send(c *importCall) (uint32, error) {
 	to, err := n.toNodeID(c.args[0])
-	kind, term, flags := c.args[1], consensus.Term(c.args[2]), consensus.MessageFlags(c.args[3])&allFlags
+	kind := c.args[1]
+	term := consensus.Term(c.args[2])
+	flags := consensus.MessageFlags(c.args[3]) & allFlags
 	switch {
 	case err != nil:
 		return 0, err
@@ -202,13 +207,15 @@ func (n *nodeState) send(c *importCall) (uint32, error) {
 	case len(c.data) > consensus.MessageMax:
 		return 0, longMessageError()
 	}
+
 	messageKind := consensus.KindEngine + consensus.MessageKind(kind-1) // Engines count kinds from 1.
 	n.out.Send(consensus.Message{From: n.id, To: to, Kind: messageKind, Term: term, Flags: flags}, c.data)
 	return 0, nil
 }
 
 func (n *nodeState) setTimer(c *importCall) (uint32, error) {
-	timer, delay := c.args[0], consensus.Duration(int32(c.args[1]))*consensus.Microsecond
+	timer := c.args[0]
+	delay := consensus.Duration(int32(c.args[1])) * consensus.Microsecond
 	if timer >= consensus.TimersMax {
 		return 0, phrase.Errorf("the timers are 0 to {1}", consensus.TimersMax-1)
 	}

@@ -88,6 +88,7 @@ func splitJSONObject(text string) (members []string) {
 	if !strings.HasPrefix(text, "{") {
 		return nil
 	}
+
 	depth, memberStart, inString := 0, 1, false
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
@@ -103,7 +104,8 @@ func splitJSONObject(text string) (members []string) {
 		case c == '}' || c == ']':
 			depth--
 		case depth == 1 && c == ',':
-			members, memberStart = append(members, text[memberStart:i]), i+1
+			members = append(members, text[memberStart:i])
+			memberStart = i + 1
 		}
 	}
 	return nil

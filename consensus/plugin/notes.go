@@ -75,18 +75,23 @@ func (l *log) entriesAfter(index uint32) []logEntry {
 
 func (ns *noteBuilder) clone() noteBuilder {
 	c := *ns
-	c.log.entries, c.applyNotes = slices.Clip(c.log.entries), nil
+	c.log.entries = slices.Clip(c.log.entries)
+	c.applyNotes = nil
 	return c
 }
 
 func (n *nodeState) noteState(c *importCall) (uint32, error) {
-	role, term, commit := c.args[0], consensus.Term(c.args[1]), c.args[4]
+	role := c.args[0]
+	term := consensus.Term(c.args[1])
+	commit := c.args[4]
 	if role >= roleCount {
 		return 0, errors.New("the roles are 0 (follower), 1 (candidate), 2 (leader) and 3 (pre-candidate)")
 	}
+
 	vote, voteErr := n.toNodeID(c.args[2])
 	leader, leaderErr := n.toNodeID(c.args[3])
-	n.notes.current, n.notes.hasState = reportedVariables{uint8(role), term, vote, leader, commit}, true
+	n.notes.current = reportedVariables{uint8(role), term, vote, leader, commit}
+	n.notes.hasState = true
 	return 0, cmp.Or(voteErr, leaderErr)
 }
 
@@ -218,6 +223,7 @@ func (ns *noteBuilder) flushLog(out *consensus.Effects) {
 	sameUpTo := ns.lastUnchangedIndex() // up to this index, the trace has the entries
 	committed := max(ns.previous.commit, previous.snapshotIndex)
 	staysLeader := ns.previous.role == Leader && ns.current.role == Leader
+
 	switch {
 	case current.snapshotIndex > committed && previous.lastIndex() > committed && !staysLeader:
 		// A snapshot from the leader replaces entries that were not committed here. They may have been wrong.
@@ -228,16 +234,19 @@ func (ns *noteBuilder) flushLog(out *consensus.Effects) {
 	case sameUpTo < previous.lastIndex():
 		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: sameUpTo + 1})
 	}
+
 	if current.snapshotIndex > previous.snapshotIndex {
 		out.Note(consensus.Note{Kind: consensus.NoteCompact, A: current.snapshotIndex})
 	}
 	for i, entry := range current.entriesAfter(sameUpTo) {
 		note := consensus.Note{Kind: consensus.NoteEntry, A: sameUpTo + 1 + uint32(i), Term: consensus.Term(entry.term)}
 		if entry.client != 0 {
-			note.Peer, note.B = consensus.NodeID(entry.client), entry.seq
+			note.Peer = consensus.NodeID(entry.client)
+			note.B = entry.seq
 		}
 		out.Note(note)
 	}
+
 	ns.previousLog, ns.logFlushed = *current, true
 	ns.unchangedUpTo = current.lastIndex()
 }
@@ -245,7 +254,8 @@ func (ns *noteBuilder) flushLog(out *consensus.Effects) {
 // lastUnchangedIndex returns the index up to which the log is in the snapshot, or is the same as at the last flush.
 func (ns *noteBuilder) lastUnchangedIndex() uint32 {
 	index := max(ns.unchangedUpTo, ns.log.snapshotIndex)
-	current, previous := ns.log.entriesAfter(index), ns.previousLog.entriesAfter(index)
+	current := ns.log.entriesAfter(index)
+	previous := ns.previousLog.entriesAfter(index)
 	for i := range min(len(current), len(previous)) {
 		if current[i] != previous[i] {
 			break

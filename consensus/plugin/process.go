@@ -102,14 +102,17 @@ func (p *process) handleImport(importIndex int, args []uint32) uint32 {
 	if p.hasFailed() {
 		return 0
 	}
+
 	f := p.tape.module.layout.hostFunctions[importIndex]
 	if f.runOnProcess != nil {
 		return f.runOnProcess(p, args)
 	}
+
 	c := importCall{function: f}
 	copy(c.args[:], args)
 	if f.elementSize > 0 {
-		address, length := args[f.paramCount-2], args[f.paramCount-1]
+		address := args[f.paramCount-2]
+		length := args[f.paramCount-1]
 		c.data = p.readMemory(address, uint64(length)*uint64(f.elementSize))
 	}
 	if f.trimCall != nil {

@@ -76,6 +76,7 @@ func (r *Raft) fields() []consensus.Field {
 func Describe(m consensus.Message) []consensus.Field {
 	f := fieldList{}
 	f.AddNumber("term", uint32(m.Term))
+
 	valid := false
 	switch m.Kind {
 	case KindRequestVote, KindPreVote:
@@ -147,6 +148,7 @@ func Describe(m consensus.Message) []consensus.Field {
 	case KindTimeoutNow:
 		valid = len(m.Data) == 0
 	}
+
 	if !valid {
 		f.AddText("data", phrase.Format("{1} bytes, not a valid Raft message", len(m.Data)))
 	}

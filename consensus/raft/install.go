@@ -162,13 +162,17 @@ func (r *Raft) storeChunk(leader consensus.NodeID, request *installRequest, out 
 // installSnapshot: the follower discards its log, and takes state and configuration from the snapshot
 // (Figure 13, receiver steps 7 and 8). It returns false if the snapshot is invalid.
 func (r *Raft) installSnapshot(leader consensus.NodeID, out *consensus.Effects) bool {
-	s, index := snapshotOf(r.incomingSnapshot.data), r.incomingSnapshot.index
+	s := snapshotOf(r.incomingSnapshot.data)
+	index := r.incomingSnapshot.index
 	r.incomingSnapshot = incomingSnapshot{}
+
 	firstUncommitted := r.commit + 1
 	oldConfig := r.config()
 	if s.index != index || s.term > r.term || !r.restoreSnapshot(s) {
 		return false
 	}
+
+	// The snapshot has replaced the log, so the records on the disk are out of date.
 	r.rewriteDisk(out)
 	r.fire(out, ruleInstall, installDone, leader, uint32(s.index))
 	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(firstUncommitted)})

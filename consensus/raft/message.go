@@ -154,8 +154,10 @@ func decodeAppendRequest(b []byte, term consensus.Term) (body appendRequest, ok 
 func decodeEntry(b []byte, e *consensus.Entry) (rest []byte) {
 	le := binary.LittleEndian
 	n := entrySize + int(le.Uint16(b[commandSizeOffset:]))
-	e.Term, e.Client = consensus.Term(le.Uint32(b)), consensus.NodeID(b[4])
-	e.Seq, e.Command = le.Uint32(b[5:]), b[entrySize:n:n]
+	e.Term = consensus.Term(le.Uint32(b))
+	e.Client = consensus.NodeID(b[4])
+	e.Seq = le.Uint32(b[5:])
+	e.Command = b[entrySize:n:n]
 	return b[n:]
 }
 
@@ -215,14 +217,18 @@ func decodeAppendReply(b []byte) (reply appendReply, ok bool) {
 	if len(b) < appendReplySize || b[0] > replyWipedBit {
 		return reply, false
 	}
+
 	le := binary.LittleEndian
-	reply.success, reply.wiped = b[0] == replySuccessBit, b[0] == replyWipedBit
+	reply.success = b[0] == replySuccessBit
+	reply.wiped = b[0] == replyWipedBit
 	reply.prevIndex = consensus.Index(le.Uint32(b[1:]))
-	index, term := consensus.Index(le.Uint32(b[5:])), consensus.Term(le.Uint32(b[9:]))
+	index := consensus.Index(le.Uint32(b[5:]))
+	term := consensus.Term(le.Uint32(b[9:]))
 	reply.round, ok = decodeRound(b[appendReplySize:])
 	if !ok || reply.prevIndex > LogMax || index > LogMax+1 {
 		return reply, false
 	}
+
 	if reply.success {
 		reply.match = index
 		return reply, term == 0 && reply.match >= reply.prevIndex

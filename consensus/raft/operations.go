@@ -106,6 +106,7 @@ func (r *Raft) CheckOperations(operations []consensus.Operation) error {
 	if len(operations) == 0 || len(operations) > 1 && slices.ContainsFunc(operations, mustBeAlone) {
 		return errors.New("only membership changes can be combined")
 	}
+
 	first, name := operations[0], r.id.String()
 	isAtLimit := r.term >= TermMax || r.log.lastIndex() >= LogMax-1 // an operation can need a new term and two entries
 	switch {
@@ -124,6 +125,7 @@ func (r *Raft) CheckOperations(operations []consensus.Operation) error {
 	case first.Kind == opTransfer:
 		return r.checkTransfer(first.Node)
 	}
+
 	leavesJoint := first.Kind == opLeaveJoint
 	if err := r.checkChange(leavesJoint); err != nil || leavesJoint {
 		return err

@@ -90,7 +90,8 @@ func (d *diskContents) applyRecord(kind byte, payload []byte) error {
 	le := binary.LittleEndian
 	switch {
 	case kind == recordState && len(payload) == stateSize:
-		term, vote := consensus.Term(le.Uint32(payload)), consensus.NodeID(payload[4])
+		term := consensus.Term(le.Uint32(payload))
+		vote := consensus.NodeID(payload[4])
 		validTerm := term >= d.Term && term <= TermMax
 		validVote := vote == consensus.None || vote.IsNode()
 		if !validTerm || !validVote {

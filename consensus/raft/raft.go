@@ -91,6 +91,7 @@ func New(c consensus.Config) consensus.Engine {
 func (r *Raft) Step(in *consensus.Input, out *consensus.Effects) {
 	r.now = in.Now
 	termBefore := r.term
+
 	switch in.Kind {
 	case consensus.InputStart:
 		r.start(in.Disk, out)
@@ -107,6 +108,7 @@ func (r *Raft) Step(in *consensus.Input, out *consensus.Effects) {
 	case consensus.InputOperations:
 		r.handleOperations(in.Operations, out)
 	}
+
 	// Many kinds of inputs can complete a read or a change of members, or make a snapshot due.
 	if len(r.pendingReads) > 0 {
 		r.serveReads(out)
@@ -117,6 +119,7 @@ func (r *Raft) Step(in *consensus.Input, out *consensus.Effects) {
 	if r.opt.snapshotEvery > 0 {
 		r.compactIfDue(out)
 	}
+
 	r.persistBeforeReply(r.term != termBefore, out)
 	const noDelay = 0
 	r.lessor.Update(r.machine, r.role == Leader, r.term, r.now, noDelay, out)
@@ -162,12 +165,14 @@ func (r *Raft) dispatch(m *consensus.Message, out *consensus.Effects) bool {
 		}
 		return ok
 	case KindPreVote:
+		// The sender has not started the term that it asks about, so that term is not adopted.
 		body, ok := decodeVoteRequest(m.Data)
 		if ok {
 			r.handlePreVote(m, body, out)
 		}
 		return ok
 	case KindPreVoteReply:
+		// A grant repeats the term that was asked about, so countPreVote adopts only the term of a refusal.
 		body, ok := decodeVoteReply(m.Data)
 		if ok {
 			r.countPreVote(m, body, out)

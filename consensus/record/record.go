@@ -99,6 +99,7 @@ func (m Mark) Read(diskName string, b []byte, visit func(kind byte, payload []by
 	damaged := func(problem string) (int, error) {
 		return validBytes, errors.New(diskName + ": the record at byte " + strconv.Itoa(validBytes) + " " + problem)
 	}
+
 	b = append([]byte(nil), b...) // a copy, because visit may keep payloads
 	for validBytes < len(b) {
 		rest := b[validBytes:]
@@ -108,16 +109,19 @@ func (m Mark) Read(diskName string, b []byte, visit func(kind byte, payload []by
 		if markOf(rest) != m {
 			return damaged("is not a record")
 		}
+
 		payloadEnd := HeadSize + int(binary.LittleEndian.Uint16(rest[1:]))
 		if len(rest) < payloadEnd+ChecksumSize {
 			return validBytes, nil
 		}
+
 		if binary.LittleEndian.Uint32(rest[payloadEnd:]) != uint32(consensus.Hash(rest[:payloadEnd])) {
 			if len(rest) == payloadEnd+ChecksumSize { // the last write was torn
 				return validBytes, nil
 			}
 			return damaged("does not match its checksum")
 		}
+
 		if err := visit(rest[0], rest[HeadSize:payloadEnd:payloadEnd]); err != nil {
 			return damaged(err.Error())
 		}

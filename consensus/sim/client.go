@@ -93,11 +93,14 @@ func (w *World) sendCommand(c *client, to consensus.NodeID) {
 	if c.retries.Attempts > 0 {
 		w.emit(trace.Event{Kind: trace.Retry, Node: c.id, Peer: to, A: c.retries.Attempts, B: c.seq})
 	}
+
 	c.retries.RecordAttempt(to)
 	w.waitForNextAttempt(c)
+
 	slot := w.newFlight(c.id, to, consensus.KindRequest, consensus.FlagPayload, 0)
 	f := &w.flights[slot]
-	f.data, f.version = appendRequest(f.data, c.seq, w.texts.at(c.commandTextID)), c.seen
+	f.data = appendRequest(f.data, c.seq, w.texts.at(c.commandTextID))
+	f.version = c.seen
 	w.sendFlight(slot, uint32(consensus.Hash(f.data)))
 }
 
@@ -225,18 +228,23 @@ func (w *World) sendReply(from consensus.NodeID, r *consensus.Reply) {
 	if !w.isClient(r.Client) {
 		return // A disk of the setup can hold a request of a client that this run does not have.
 	}
+
 	lie := spec.Honest
 	if from.IsNode() && w.node(from).lies.To(r.Client) == spec.Invent {
 		lie = spec.Invent
 		r = &consensus.Reply{Client: r.Client, Seq: r.Seq, Status: consensus.StatusDone, Result: []byte(consensus.Red)}
 	}
+
 	flags := consensus.FlagReply | consensus.FlagYes
 	if r.Status != consensus.StatusDone {
 		flags = consensus.FlagReply | consensus.FlagNo
 	}
+
 	slot := w.newFlight(from, r.Client, consensus.KindReply, flags, 0)
 	f := &w.flights[slot]
-	f.data, f.version, f.lie = appendReply(f.data, r), r.Version, lie
+	f.data = appendReply(f.data, r)
+	f.version = r.Version
+	f.lie = lie
 	w.sendFlight(slot, uint32(consensus.Hash(f.data)))
 }
 

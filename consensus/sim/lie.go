@@ -105,12 +105,15 @@ func (w *World) prepareInvertedReply(f *flight) (performer, error) {
 	if !ok {
 		return nil, phrase.Errorf("message {1} does not say yes or no", strconv.FormatUint(uint64(f.id), 10))
 	}
+
 	return func(uint32) {
 		f.kind, f.flags, f.term = m.Kind, m.Flags, m.Term
 		w.heldBytes += len(m.Data) - len(f.data)
 		f.data = slices.Clone(m.Data)
+
 		e := w.events.add(w.now, trace.Lie)
-		e.Node, e.Peer, e.D = f.from, f.to, uint32(consensus.Hash(f.data))
+		e.Node, e.Peer = f.from, f.to
+		e.D = uint32(consensus.Hash(f.data))
 		w.observeMessage(f, e)
 	}, nil
 }

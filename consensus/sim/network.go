@@ -215,7 +215,8 @@ func (w *World) sendFlight(slot, hash uint32) {
 
 func (w *World) addSendEvent(f *flight, hash uint32) {
 	e := w.events.add(w.now, trace.Send)
-	e.Node, e.Peer, e.Rule = f.from, f.to, consensus.RuleNumber(f.lie)
+	e.Node, e.Peer = f.from, f.to
+	e.Rule = consensus.RuleNumber(f.lie)
 	e.A, e.B = trace.Halves(int64(f.dueAt))
 	e.C, e.D = uint32(len(f.data)), hash
 	w.observeMessage(f, e)
@@ -402,14 +403,18 @@ func (w *World) addDeliverEvent(slot uint32) {
 func (w *World) loseFlight(slot uint32, lossCause trace.Cause) {
 	f := &w.flights[slot]
 	e := w.events.add(w.now, trace.Loss)
-	e.Node, e.Peer, e.Rule = f.to, f.from, consensus.RuleNumber(lossCause)
+	e.Node, e.Peer = f.to, f.from
+	e.Rule = consensus.RuleNumber(lossCause)
 	w.observeMessage(f, e)
 	w.freeFlight(slot)
 }
 
 // observeMessage completes the event of a message and passes it to the watcher.
 func (w *World) observeMessage(f *flight, e *trace.Event) {
-	e.ID, e.Sub, e.Flags, e.Term = f.id, uint8(f.kind), f.flags, f.term
+	e.ID = f.id
+	e.Sub = uint8(f.kind)
+	e.Flags = f.flags
+	e.Term = f.term
 	w.observe(e)
 }
 

@@ -75,6 +75,7 @@ func (q *queue) pop() key {
 	last := q.keys[end]
 	keys := q.keys[:end]
 	q.keys = keys
+
 	gap, child := 0, 1
 	for child+3 < len(keys) {
 		children := keys[child : child+4 : child+4]
@@ -86,6 +87,8 @@ func (q *queue) pop() key {
 		gap = child + least
 		child = gap<<2 + 1
 	}
+
+	// The last node on the way down may have fewer than four children.
 	if child < len(keys) {
 		least := child
 		for c := child + 1; c < len(keys); c++ {
@@ -94,6 +97,7 @@ func (q *queue) pop() key {
 		keys[gap] = keys[least]
 		gap = least
 	}
+
 	if end > 0 {
 		q.siftUp(gap, last)
 	}

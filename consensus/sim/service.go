@@ -17,11 +17,13 @@ func (w *World) prepareClientPause(a *scenario.Action) (performer, error) {
 	if err := checkPause(a, c.paused); err != nil {
 		return nil, err
 	}
+
 	if a.Kind == scenario.Wake {
 		return func(cause uint32) { w.resumeClient(c, cause) }, nil
 	}
 	return func(cause uint32) {
-		c.paused, c.savedWaitEnd = true, w.resumedDeadline(c.waitStart, c.waitEnd)
+		c.savedWaitEnd = w.resumedDeadline(c.waitStart, c.waitEnd)
+		c.paused = true
 		w.setWaitEnd(c, w.beginPause(a, cause))
 	}, nil
 }
@@ -153,12 +155,16 @@ func (w *World) serveWrite(slot uint32) {
 	client := f.from
 	seq, write := decodeRequest(f.data)
 	parsed := consensus.ParseServiceWrite(string(write))
+
 	i := w.findOrAddResource(parsed.Resource)
 	target := &w.resources[i]
 	e := trace.Event{
 		Kind: trace.Served, Node: consensus.Service, Peer: client, ID: uint32(i + 1),
 		A: parsed.Token, B: seq, C: target.highestGrantedToken, D: w.addText(write),
 	}
+
+	// Fencing goes by the highest token that was written, not granted. So a former holder's write is still accepted until
+	// a write with a newer token has arrived.
 	isFenced := w.parameterSets[nodeParameterSet].parameters[scenario.Service] == scenario.ServiceFenced
 	holdsRight := parsed.Token > target.highestGrantedToken ||
 		parsed.Token == target.highestGrantedToken && parsed.Holder == target.holder
@@ -172,8 +178,10 @@ func (w *World) serveWrite(slot uint32) {
 		e.Sub = trace.ServedStale
 	}
 	target.highestWrittenToken = max(target.highestWrittenToken, parsed.Token)
+
 	w.freeFlight(slot)
 	w.emit(e)
+
 	reply := consensus.Reply{Client: client, Seq: seq, Status: consensus.StatusDone, Result: []byte(response)}
 	w.sendReply(consensus.Service, &reply)
 }

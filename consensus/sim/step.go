@@ -180,7 +180,8 @@ func (w *World) nextKey() (key, bool) {
 				isValid = true
 			default:
 				w.queue.pop()
-				t.keySeq, t.keyTime = w.queue.push(t.expiresAt, k.ref()), t.expiresAt
+				t.keySeq = w.queue.push(t.expiresAt, k.ref())
+				t.keyTime = t.expiresAt
 				continue
 			}
 		case refDisk:
@@ -196,7 +197,8 @@ func (w *World) nextKey() (key, bool) {
 				isValid = true
 			default:
 				w.queue.pop()
-				c.keySeq, c.keyTime = w.queue.push(c.waitEnd, k.ref()), c.waitEnd
+				c.keySeq = w.queue.push(c.waitEnd, k.ref())
+				c.keyTime = c.waitEnd
 				continue
 			}
 		case refLoad:
@@ -208,6 +210,7 @@ func (w *World) nextKey() (key, bool) {
 		case refWake:
 			isValid = w.node(k.node()).wakeKeySeq == k.seq()
 		}
+
 		if isValid {
 			return k, true
 		}

@@ -91,27 +91,35 @@ func (p *Protocol) Quorums(nodeCount int, option func(i int) int64, off consensu
 		rule, exists := p.Rule(id)
 		return exists && !off.Has(rule)
 	}
+
 	q := Quorums{Acceptors: p.NodesWith(Acknowledges, nodeCount, option), Eligible: p.NodesWith(Leads, nodeCount, option)}
 	n := q.Acceptors.Len()
 	if isOn(p.Byzantine.QuorumRule) {
 		q.ElectionSize, q.DecisionSize = TwoThirds(n), TwoThirds(n)
 		return q
 	}
-	election, decision := p.optionByName(p.Quorum.ElectionOption, option), p.optionByName(p.Quorum.DecisionOption, option)
+
+	election := p.optionByName(p.Quorum.ElectionOption, option)
+	decision := p.optionByName(p.Quorum.DecisionOption, option)
 	if p.Leadership == LeaderAppointed {
 		q.Electors = p.NodesWith(Elects, nodeCount, option)
-		q.ElectionSize, q.DecisionSize = max(int(election), q.Electors.Len()/2+1), max(min(int(decision), n), 1)
+		q.ElectionSize = max(int(election), q.Electors.Len()/2+1)
+		q.DecisionSize = max(min(int(decision), n), 1)
 		q.DecisionSize += int(max(p.optionByName(p.Quorum.MinReplicasOption, option), p.optionByName(p.Quorum.WaitOption, option)))
 		return q
 	}
+
 	if p.TermFormat == TermTimestamp {
-		q.ElectionSize, q.DecisionSize = LevelSize(election, n), LevelSize(decision, n)
+		q.ElectionSize = LevelSize(election, n)
+		q.DecisionSize = LevelSize(decision, n)
 		return q
 	}
+
 	if p.Quorum.OverlapRule == "" { // Such an engine takes a size above the cluster's to mean all nodes.
 		election, decision = min(election, int64(n)), min(decision, int64(n))
 	}
 	q.ElectionSize, q.DecisionSize = QuorumSizes(n, int(election), int(decision))
+
 	possible := min(q.ElectionSize, q.DecisionSize) >= 1 && max(q.ElectionSize, q.DecisionSize) <= n
 	canBeDisjoint := q.ElectionSize+q.DecisionSize <= n
 	if !possible || (canBeDisjoint && isOn(p.Quorum.OverlapRule)) {

@@ -105,7 +105,8 @@ func (c *Conn[P]) Owns(h Header) bool {
 func (c *Conn[P]) Observe(h Header) {
 	c.remotePort, c.highest = h.FromPort, max(c.highest, h.Seq)
 	if c.acked < h.Ack && h.Ack <= c.LastSent() {
-		c.unacked, c.acked = slices.Delete(c.unacked, 0, int(h.Ack-c.acked)), h.Ack
+		c.unacked = slices.Delete(c.unacked, 0, int(h.Ack-c.acked))
+		c.acked = h.Ack
 	}
 }
 
@@ -149,6 +150,7 @@ func (c *Conn[P]) find(seq uint32) (i int, found bool) {
 // Clone returns an independent copy. The packets are copied shallowly.
 func (c *Conn[P]) Clone() Conn[P] {
 	clone := *c
-	clone.unacked, clone.inbox = slices.Clone(c.unacked), slices.Clone(c.inbox)
+	clone.unacked = slices.Clone(c.unacked)
+	clone.inbox = slices.Clone(c.inbox)
 	return clone
 }

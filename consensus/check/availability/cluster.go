@@ -154,7 +154,10 @@ func (c Cluster) CanDecide(st *trace.State, n *trace.Node) bool {
 	if !IsRunning(n) {
 		return false
 	}
-	q, reachable, awaited := c.Quorums(st, n.Members), c.Reachable(st, n.ID), n.Replicas[consensus.AwaitedReplicas]
+
+	q := c.Quorums(st, n.Members)
+	reachable := c.Reachable(st, n.ID)
+	awaited := n.Replicas[consensus.AwaitedReplicas]
 	needsElectors := awaited.Len() > 0 && (!q.CanDecide(awaited) || awaited.Minus(reachable).Len() > 0)
 	return q.CanDecide(reachable) && (!needsElectors || q.CanElect(reachable))
 }

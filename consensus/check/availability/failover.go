@@ -85,11 +85,14 @@ func (m *Meter) observeFailover(e *trace.Event) {
 	if len(m.failovers) == 0 {
 		return
 	}
-	f, now := &m.failovers[len(m.failovers)-1], mark{m.eventCount + 1, e.T}
+
+	f := &m.failovers[len(m.failovers)-1]
+	now := mark{m.eventCount + 1, e.T}
 	f.hasApplied = f.hasApplied || isNewCommand || e.Kind == trace.Chosen && m.cluster.Protocol.AllowsDuplicates()
 	hasLeader := !m.leaderless.isOpen()
 	isCandidacy := e.Kind == trace.Role && m.cluster.RoleInfo(e.Role()).CollectsVotes && m.cluster.Protocol.Leadership != spec.LeaderNone
 	isAppointment := e.Kind == trace.Leader && !m.cluster.Protocol.HasDuty(e.Node, spec.Leads)
+
 	if f.noticed.events == 0 && (hasLeader || isCandidacy || isAppointment) {
 		f.noticed = now
 	}

@@ -82,10 +82,13 @@ func (m *Meter) saveOrRollBack(e *trace.Event) {
 	if n := len(m.failovers); n > 0 {
 		f = &m.failovers[n-1]
 	}
+
 	continues := e.Kind == trace.Partition && e.Group() > 0 || e.Kind == trace.Members && e.MemberSet() > 0
 	if continues && s.nextEvent == (mark{m.eventCount + 1, e.T}) {
-		m.leaderless, *f = append(m.leaderless[:s.lastIndex], s.lastPeriod), s.failover
+		m.leaderless = append(m.leaderless[:s.lastIndex], s.lastPeriod)
+		*f = s.failover
 	}
+
 	last := len(m.leaderless) - 1
 	*s = savepoint{mark{m.eventCount + 2, e.T}, last, m.leaderless[last], *f}
 }

@@ -262,12 +262,15 @@ func (c *Checker) end(e Event) {
 		return
 	}
 	delete(c.openByClient, e.Client)
+
 	// Even a local read that looks fresh must not constrain the order of writes: it may show an older state with the same value.
 	o.isLocal = e.Kind == LocalResponse && o.isRead
 	o.hasResult = e.Kind == Response || e.Kind == LocalResponse
-	o.unconstrained, o.wasRefused = e.Kind == Abandon || o.isLocal, e.Kind == Refuse
+	o.unconstrained = e.Kind == Abandon || o.isLocal
+	o.wasRefused = e.Kind == Refuse
 	o.result, o.endEvent, o.isPending = e.Text, e.Index, false
 	o.endedAt, o.permitted = c.now, e.Permitted
+
 	// Parts are checked separately, so nothing knows how many have contents at one moment. The machine may be full once
 	// clients have written enough other parts, even if they have deleted some since.
 	if m := c.machineType; m.PartsMax > 0 && c.writtenParts > m.PartsMax && o.overwrites && o.result == m.FullResponse {
@@ -327,10 +330,13 @@ func (p *part) followApplyOrder(next step) bool {
 	if o.wasRefused {
 		return !o.wasApplied && next.kind == stepEnd
 	}
+
 	mayHappenLater := next.kind != stepApply && o.unconstrained && !o.isRead // a write whose client has stopped waiting
 	if !o.wasApplied && !mayHappenLater {
-		o.wasApplied, o.appliedResult = true, o.applyTo(p.applyOrderMachine)
+		o.appliedResult = o.applyTo(p.applyOrderMachine)
+		o.wasApplied = true
 	}
+
 	resultMustMatch := next.kind != stepApply && !o.unconstrained && o.client != consensus.Clock
 	return !resultMustMatch || o.appliedResult == o.result
 }
@@ -340,7 +346,8 @@ func (p *part) followApplyOrder(next step) bool {
 func (c *Checker) explainAnomaly(o *op) {
 	p := o.part
 	if c.violationCount == anomaliesMax {
-		p.gaveUp, p.pruneReason = true, phrase.Format("too many responses are wrong")
+		p.gaveUp = true
+		p.pruneReason = phrase.Format("too many responses are wrong")
 		return
 	}
 	if c.explainAsStale(p) || c.explainAsLost(o) {

@@ -18,6 +18,7 @@ func (c *Checker) report(a Anomaly, o *op, missed []*op) {
 	if len(missed) == 0 {
 		isPossible, isDecided = c.isPossible(o)
 	}
+
 	own := slices.IndexFunc(missed, func(m *op) bool { return m.client == o.client })
 	earlier := slices.IndexFunc(missed, func(m *op) bool { return m.endedAt < o.beganAt })
 	switch lost := findLostWrite(o, missed); {
@@ -32,9 +33,14 @@ func (c *Checker) report(a Anomaly, o *op, missed []*op) {
 	default:
 		a.Kind = spec.NotLinearizable
 	}
+
+	a.ResponseEvent = o.endEvent
+	a.IsLocal = o.isLocal
 	// A response that may be invented is not allowed either.
-	a.ResponseEvent, a.IsLocal, a.IsAllowed = o.endEvent, o.isLocal, isPossible && o.permitted&a.Kind != 0
-	if c.Anomalies = append(c.Anomalies, a); a.IsViolation() {
+	a.IsAllowed = isPossible && o.permitted&a.Kind != 0
+
+	c.Anomalies = append(c.Anomalies, a)
+	if a.IsViolation() {
 		c.violationCount++
 	}
 }
@@ -84,6 +90,7 @@ func (c *Checker) missedByValue(read *op) (missed []*op) {
 	if !read.isRead || slices.ContainsFunc(rivals, func(o *op) bool { return !o.isRead && !o.overwrites }) {
 		return nil
 	}
+
 	type span struct{ from, to int }
 	m := c.machineType.New()
 	written := map[string]span{read.applyTo(m): {}} // when each value can have been written
@@ -98,6 +105,7 @@ func (c *Checker) missedByValue(read *op) (missed []*op) {
 			written[value] = span{s.from, max(s.to, w.latestEffect(read.endedAt))}
 		}
 	}
+
 	source, ok := written[read.result]
 	var reads []*op
 	for _, o := range rivals {
@@ -121,11 +129,14 @@ func (c *Checker) isPossible(o *op) (isPossible, isDecided bool) {
 	machines := map[key]consensus.Machine{}
 	add := func(m consensus.Machine, from key, bit uint64) {
 		k := key{consensus.Hash(consensus.AppendContents(nil, m)), from.used | bit}
+
+		// An update that changes nothing is skipped, because the same state with that update unused allows at least as much.
 		if (len(keys) == 0 || k.hash != from.hash) && machines[k] == nil {
 			keys, machines[k] = append(keys, k), m
 			isPossible = isPossible || o.applyTo(m.Clone()) == o.result
 		}
 	}
+
 	add(c.machineType.New(), key{}, 0)
 	for _, w := range o.rivals() {
 		switch {
@@ -138,6 +149,7 @@ func (c *Checker) isPossible(o *op) (isPossible, isDecided bool) {
 			updates = append(updates, w)
 		}
 	}
+
 	for i := 0; i < len(keys) && !isPossible; i++ {
 		if (i+1)*len(updates) > orderingStepsMax {
 			isPossible = c.fitsSomeLog(o)

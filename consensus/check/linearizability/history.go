@@ -112,6 +112,7 @@ func (f *Filter) Next(e *trace.Event, index uint32, p *spec.Protocol, text func(
 	if e.Peer == consensus.Service {
 		return Event{}, false // The service is outside the cluster, so its writes never reach the state machine.
 	}
+
 	switch e.Kind {
 	case trace.Invoke:
 		return f.request(e, index, p, text(e.TextID())), true

@@ -42,16 +42,19 @@ type session struct {
 func (c *Checker) checkLocalRead(read *op) {
 	v := &read.part.versions
 	if v.checkpoints == nil {
-		v.checkpoints, v.sessions = []consensus.Machine{c.machineType.New()}, map[consensus.NodeID]session{}
+		v.checkpoints = []consensus.Machine{c.machineType.New()}
+		v.sessions = map[consensus.NodeID]session{}
 		v.latestOps = map[consensus.NodeID]*op{}
 	}
 	v.scan(read.part.steps)
+
 	// A value can recur, so even a read that looks fresh proves only the oldest version that the session allows.
 	own := v.sessions[read.client]
 	for version := range v.fitting(read, own.version, len(v.applied)) {
 		v.sessions[read.client] = session{version, read}
 		break
 	}
+
 	var missed []*op
 	for version := range v.fitting(read, read.version, len(v.applied)) {
 		if missed = c.missedUnapplied(read, version); len(missed) == 0 {
@@ -63,6 +66,8 @@ func (c *Checker) checkLocalRead(read *op) {
 		c.report(Anomaly{}, read, missed)
 		return
 	}
+
+	// No version that is new enough fits. The newest older one that does shows which writes the read has missed.
 	newest := -1
 	for to := read.version - 1; to >= 0 && newest < 0; to -= to%checkpointInterval + 1 {
 		for version := range v.fitting(read, to-to%checkpointInterval, to) {
@@ -73,6 +78,7 @@ func (c *Checker) checkLocalRead(read *op) {
 		c.report(Anomaly{}, read, nil)
 		return
 	}
+
 	for _, w := range v.applied[newest:read.version] {
 		if w.hasResult && w.endedAt < read.beganAt {
 			missed = append(missed, w)
@@ -108,8 +114,11 @@ func (c *Checker) missedUnapplied(read *op, version int) []*op {
 		c.UnknownReason = cmp.Or(c.UnknownReason, phrase.Format("too many acknowledged writes have not taken effect"))
 		return nil
 	}
+
 	start := from / checkpointInterval
-	m, rest, firstMissed := v.checkpoints[start].Clone(), v.applied[start*checkpointInterval:version], 0
+	m := v.checkpoints[start].Clone()
+	rest := v.applied[start*checkpointInterval : version]
+	firstMissed := 0
 	c.workSpent += workPerCommand * (len(rest) + len(due))
 	for i, w := range due {
 		for ; len(rest) > 0 && rest[0].beganAt < w.endedAt; rest = rest[1:] {
@@ -120,6 +129,7 @@ func (c *Checker) missedUnapplied(read *op, version int) []*op {
 		}
 		w.applyTo(m)
 	}
+
 	for _, o := range rest {
 		o.applyTo(m)
 	}

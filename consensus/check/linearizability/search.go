@@ -200,6 +200,7 @@ func (s *search) statesExplaining(index int, candidates uint64) (fitting []state
 	for _, st := range s.possibleStates {
 		tried.add(s, st)
 	}
+
 	for i := 0; i < len(tried.states); i++ {
 		st := tried.states[i]
 		if st.machine == nil {
@@ -211,6 +212,7 @@ func (s *search) statesExplaining(index int, candidates uint64) (fitting []state
 		if st.hasApplied(index) || o.isRead && st.explains(index) {
 			continue
 		}
+
 		if i >= likelyStatesMax && (len(tried.states) > statesMax || s.workSpent > searchWorkMax+s.workEarned) {
 			s.pruneReason = cmp.Or(s.pruneReason, phrase.Format("the concurrent requests have too many possible orderings"))
 			continue

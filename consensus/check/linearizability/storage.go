@@ -23,10 +23,12 @@ func (c *Checker) store(e Event) {
 	if e.LogIndex > min(c.lastLogIndex+trace.GapMax, trace.LogMax) {
 		return
 	}
+
 	for len(c.disks) <= int(e.Node) {
 		c.disks = append(c.disks, disk{})
 	}
 	c.lastLogIndex = max(c.lastLogIndex, e.LogIndex)
+
 	d, w := &c.disks[e.Node], c.writes[requestID{e.Client, e.Seq}]
 	switch e.Kind {
 	case StoreEntry:
@@ -35,7 +37,8 @@ func (c *Checker) store(e Event) {
 		if w == nil {
 			return
 		}
-		if w.isForRegister = true; e.Kind == StoreValue {
+		w.isForRegister = true
+		if e.Kind == StoreValue {
 			d.put(w.part.number, w, c.now)
 		}
 	case StoreHint:
@@ -50,13 +53,16 @@ func (c *Checker) store(e Event) {
 		d.removeHints(c.now)
 	case Truncate:
 		d.removeHints(c.now) // A disk with hints has no log, so it is being erased.
+
+		// A response may depend on a write whose last copy is about to go, so fitsSomeLog needs the log as it was.
 		if slices.ContainsFunc(d.writes[min(at, len(d.writes)):], func(w *op) bool { return w != nil && w.copies == 1 }) {
 			c.formerDisks = append(c.formerDisks[max(len(c.formerDisks)+1-formerDisksMax, 0):], disk{writes: slices.Clone(d.writes)})
 		}
 		for i := at; i < len(d.writes); i++ {
 			d.put(i, nil, c.now)
 		}
-		d.writes, d.compacted = d.writes[:min(at, len(d.writes))], min(at, d.compacted)
+		d.writes = d.writes[:min(at, len(d.writes))]
+		d.compacted = min(at, d.compacted)
 	case Compact: // The trace does not list the entries of a received snapshot, but another node has compacted them before.
 		for ; d.compacted <= at; d.compacted++ {
 			if i := d.compacted; i < len(d.writes) && d.writes[i] != nil {

@@ -75,13 +75,17 @@ func (s *Fuzzer) addByzantineNodes(run *scenario.Script) {
 	if byzantineNodes.Len() == 0 {
 		return
 	}
+
 	lies := s.allowedLies()
-	lie, audience := drawElement(s, lies), s.drawAudience(run, byzantineNodes)
+	lie := drawElement(s, lies)
+	audience := s.drawAudience(run, byzantineNodes)
 	for _, id := range byzantineNodes.Members() {
 		for at := consensus.Time(0); at < run.Duration; at += 1 + s.drawTime(4*consensus.Second) {
 			if at > 0 || s.oneIn(4) {
-				lie, audience = drawElement(s, lies), s.drawAudience(run, byzantineNodes)
+				lie = drawElement(s, lies)
+				audience = s.drawAudience(run, byzantineNodes)
 			}
+
 			a := scenario.NewByzantine(id, lie, audience)
 			a.At = at
 			if lie == spec.Invent {

@@ -91,6 +91,7 @@ func (s *Fuzzer) drawNewScript() scenario.Script {
 	if s.variesScales() && s.oneIn(3) {
 		s.drawTiming(&run)
 	}
+
 	if s.oneIn(2) {
 		s.addStages(&run)
 	} else {
@@ -99,6 +100,7 @@ func (s *Fuzzer) drawNewScript() scenario.Script {
 	if s.variesScales() && s.oneIn(4) {
 		s.addStraggler(&run)
 	}
+
 	switch {
 	case s.seeksStalls:
 		s.drawFaultsThenCalm(&run)
@@ -115,6 +117,7 @@ func (s *Fuzzer) drawNewScript() scenario.Script {
 		}
 		s.addRequests(&run, 200*ms, consensus.None, consensus.None)
 	}
+
 	s.addByzantineNodes(&run)
 	if s.protocol.Liveness.ExitTimeout != "" && !s.seeksStalls {
 		s.superviseLeaders(&run)
@@ -288,17 +291,21 @@ func (s *Fuzzer) interruptCatchUp(run *scenario.Script) {
 	straggler := s.drawNode(run)
 	rejoin := 400*ms + s.drawTime(200*ms)
 	outage := rejoin + 2*diskTime + s.drawTime(2*diskTime)
+
 	run.Setup.Options = slices.Clone(s.setup.Options) // These times suit the default timeouts.
 	run.Duration = outage + consensus.Second
 	run.Actions = []scenario.Action{{Kind: scenario.SetParameter, Parameter: scenario.DiskTime, Node: straggler, Value: int64(diskTime)}}
+
 	down := func(id consensus.NodeID, from, until consensus.Time) {
 		run.Actions = append(run.Actions,
 			scenario.Action{At: from, Kind: scenario.Crash, Node: id}, scenario.Action{At: until, Kind: scenario.Restart, Node: id})
 	}
+
 	down(straggler, 0, rejoin)
 	down(straggler, outage, outage)
 	run.Actions = append(run.Actions,
 		scenario.Action{At: outage, Kind: scenario.SetParameter, Parameter: scenario.DiskTime, Value: run.Setup.Parameters[scenario.DiskTime]})
+
 	for i, id := 0, nodeAfter(run, straggler); id != straggler; i, id = i+1, nodeAfter(run, id) {
 		if i < run.Setup.Nodes/2 {
 			down(id, rejoin, rejoin)
@@ -316,10 +323,12 @@ func (s *Fuzzer) interruptCatchUp(run *scenario.Script) {
 func (s *Fuzzer) deposeLeaseholder(run *scenario.Script) {
 	timeout := consensus.Duration(run.Setup.OptionValue(s.protocol, s.protocol.Liveness.ElectionTimeoutMax))
 	timeout = min(timeout, 2*consensus.Second) // A much longer run would exceed scenario.ActionsMax.
+
 	leader, rival := s.drawLink(run)
 	elected := timeout / 2
 	silent := elected + timeout + s.drawTime(timeout)
 	takeover := silent + s.drawTime(timeout>>s.rand.Below(4))
+
 	run.Duration = takeover + timeout
 	run.Setup.Clients = 2
 	p := &run.Setup.Parameters
@@ -327,14 +336,18 @@ func (s *Fuzzer) deposeLeaseholder(run *scenario.Script) {
 	p[scenario.Latency] >>= s.rand.Below(4)
 	p[scenario.Jitter] = p[scenario.Latency]
 	p[scenario.Patience] = int64(75 * ms)
+
 	run.Actions = []scenario.Action{
 		{Kind: scenario.Timeout, Node: leader},
 		{At: elected, Kind: scenario.Cut, Node: leader, Peer: rival},
 		{At: elected, Kind: scenario.Cut, Node: rival, Peer: leader},
 		{At: elected + timeout/4, Kind: scenario.Pause, Node: rival, Value: int64(takeover - elected - timeout/4)},
 	}
+
 	// The nodes that have granted the lease may restart, and their last grants may arrive late.
-	restarts, repliesLate, delay := s.oneIn(2), s.oneIn(2), s.drawTime(timeout)
+	restarts := s.oneIn(2)
+	repliesLate := s.oneIn(2)
+	delay := s.drawTime(timeout)
 	for _, id := range consensus.FirstNodes(run.Setup.Nodes).Minus(consensus.SetOf(leader, rival)).Members() {
 		run.Actions = append(run.Actions, scenario.Action{At: silent, Kind: scenario.Cut, Node: leader, Peer: id})
 		if restarts {
@@ -346,6 +359,7 @@ func (s *Fuzzer) deposeLeaseholder(run *scenario.Script) {
 				scenario.Action{At: elected, Kind: scenario.SetParameter, Parameter: scenario.Latency, Node: id, Peer: leader, Value: int64(delay)})
 		}
 	}
+
 	s.addRequests(run, takeover, leader, rival)
 }
 
@@ -412,6 +426,7 @@ func (s *Fuzzer) drawOptions(setup *scenario.Setup) {
 	varyOthers, varyQuorums := s.oneIn(2), s.oneIn(2)
 	overlapRuleOff := slices.Contains(setup.RulesOff, p.Quorum.OverlapRule)
 	electionQuorum := 1 + s.rand.Below(1+s.rand.Below(int64(setup.Nodes)))
+
 	setup.Options = slices.Clone(setup.Options)
 	for _, option := range p.Options {
 		isQuorumSize := option.Name == p.Quorum.ElectionOption || option.Name == p.Quorum.DecisionOption
@@ -422,6 +437,7 @@ func (s *Fuzzer) drawOptions(setup *scenario.Setup) {
 		if !varies || s.isOptionFixed(setup, &option) {
 			continue
 		}
+
 		value := option.Min + s.rand.Below(min(option.Max-option.Min, 3)+1)
 		switch {
 		case option.Unit == "ms": // from a fifth of the default to about 25 times the default

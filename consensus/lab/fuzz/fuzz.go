@@ -143,33 +143,42 @@ func (s *Fuzzer) Next() (*Finding, *modelcheck.Schedule, error) {
 		schedule, err := s.tryWalk()
 		return nil, schedule, err
 	}
+
 	script := s.drawScript()
 	played, goal := script, seekViolations
 	if s.seeksStalls {
 		goal = seekStalls
 	} else if s.checksRecovery() {
-		played, goal = s.withCalm(script), seekViolations|seekStalls|repairIfNeeded
+		played = s.withCalm(script)
+		goal = seekViolations | seekStalls | repairIfNeeded
 	}
 	if !s.wipesDisks {
 		goal |= spareQuorum
 	}
+
 	result, err := runScript(played, goal)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	s.RunCount++
 	s.EventCount += result.eventCount
 	if result.unknownReason != "" {
-		s.UnknownRuns, s.UnknownScript, s.UnknownReason = s.UnknownRuns+1, result.played, result.unknownReason
+		s.UnknownRuns++
+		s.UnknownScript = result.played
+		s.UnknownReason = result.unknownReason
 	}
 	switch result.recovery.Outcome {
 	case recovery.Works:
 		s.WorkingRuns++
 	case recovery.Allowed:
-		s.AllowedStalls, s.AllowedReason = s.AllowedStalls+1, result.recovery.Why
+		s.AllowedStalls++
+		s.AllowedReason = result.recovery.Why
 	}
+
 	maps.Copy(s.coveredPairs, result.firedPairs.firstTimes)
 	s.keepForMutation(script, &result)
+
 	found := result.finding
 	if found == nil || found.InvariantNumber == 0 {
 		return found, nil, nil
@@ -177,6 +186,7 @@ func (s *Fuzzer) Next() (*Finding, *modelcheck.Schedule, error) {
 	if result.stoppedAt != 0 { // Otherwise every replay would continue through the minutes allowed for recovery.
 		endAfter(&found.Script, result.stoppedAt)
 	}
+
 	if !s.usesWalker || s.protocol.InvariantKind(found.Failure) == spec.Linearizability { // A schedule has no responses.
 		return found, nil, nil
 	}

@@ -173,18 +173,22 @@ func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *
 		isCalm := seeks&seekStalls != 0 && world.ActionsDone() == len(world.Actions())
 		end := script.Duration
 		if isCalm {
-			batchSize, end = calmEventsPerCheck, min(end, world.Now()+monitor.Timeout())
+			batchSize = calmEventsPerCheck
+			end = min(end, world.Now()+monitor.Timeout())
 		} else if seeks&seekStalls != 0 {
 			end = min(end, script.Actions[len(script.Actions)-1].At+1)
 		}
+
 		world.RunUntil(end, batchSize)
 		world.RunUntil(world.Now(), 0) // A script cannot end in the middle of a moment.
 		first, events := world.Drain()
 		r.eventCount = first + len(events)
+
 		isLast = world.Now() >= script.Duration || r.eventCount > runEventsMax || world.LimitReached()
 		if found := r.checkEvents(world, checks, script, seeks, first, events); found != nil || r.excessRemoval > 0 {
 			return found
 		}
+
 		switch {
 		case !isCalm || isLast || world.Now() <= endOfActions(script.Actions):
 		case seeks&repairIfNeeded != 0 && monitor.MayStall():
@@ -196,6 +200,7 @@ func (r *runResult) find(world *sim.World, script scenario.Script, seeks goal) *
 			isLast = monitor.IsServing() || world.Now() > monitor.CalmAt+calmTimeouts*monitor.Timeout()
 		}
 	}
+
 	return r.checkEnd(world, checks, script, seeks)
 }
 
@@ -213,15 +218,18 @@ func (r *runResult) checkEvents(
 			r.eventCount, r.stoppedAt = first+i+1, world.Now()
 			return found
 		}
+
 		if seeks&seekViolations != 0 {
 			checks.Observe(e)
 		} else {
 			monitor.Observe(e)
 		}
+
 		if e.Kind == trace.Removed && seeks&spareQuorum != 0 && !monitor.QuorumRemains() {
 			r.excessRemoval = int(e.ID)
 			return nil
 		}
+
 		if e.Kind == trace.Account && e.Fate() == trace.FateLost && r.firstLoss.Event == 0 {
 			r.firstLoss = verdict.Violation{Event: first + i, At: e.T}
 		}
@@ -229,6 +237,7 @@ func (r *runResult) checkEvents(
 			r.faultEventCount = first + i
 		}
 	}
+
 	for _, b := range checks.Verdict().Broken { // A wrong response has no Violation event.
 		if found := newFinding(script, world.Protocol(), b.Invariant, b.At, b.Event); found != nil {
 			r.stoppedAt = world.Now() // not b.At: it can take a later response to prove this one wrong
@@ -245,6 +254,7 @@ func (r *runResult) checkEnd(world *sim.World, checks *verdict.Monitor, script s
 		r.recovery = monitor.Probe()
 		r.eventCount += r.recovery.Events
 	}
+
 	if r.recovery.Violation != "" && seeks&seekViolations != 0 {
 		// A replay does not show the probe, so it is better if the run's own clients reproduce the violation.
 		longer := script
@@ -253,15 +263,19 @@ func (r *runResult) checkEnd(world *sim.World, checks *verdict.Monitor, script s
 			return again.finding
 		}
 	}
+
 	r.played = script
-	r.played.Duration, r.played.Actions = world.Now(), world.Actions()[:world.ActionsDone()]
+	r.played.Duration = world.Now()
+	r.played.Actions = world.Actions()[:world.ActionsDone()]
 	if r.recovery.Outcome == recovery.Stalled {
 		return &Finding{Script: r.played, Failure: r.recovery.Symptom, At: world.Now(), EventCount: r.faultEventCount, goal: seekStalls}
 	}
+
 	v := checks.VerdictWith(r.recovery)
 	if found := r.otherViolation(&v); found != nil && seeks&seekViolations != 0 {
 		return found
 	}
+
 	r.unknownReason = v.UnknownReason()
 	return nil
 }
@@ -271,14 +285,21 @@ func (r *runResult) checkEnd(world *sim.World, checks *verdict.Monitor, script s
 func (r *runResult) otherViolation(v *verdict.Verdict) *Finding {
 	f := &Finding{Script: r.played, UnrelatedInvariant: len(r.played.Setup.RulesOff) > 0, goal: seekViolations}
 	isForbidden := func(c verdict.Check) bool { return c.IsViolation && !c.IsAllowed }
+
 	switch {
 	case isForbidden(v.Responses):
 		event := v.FirstWrongResponse().ResponseEvent
-		f.Failure, f.At, f.EventCount = v.Responses.Why, v.ResponseTime(event), int(event)
+		f.Failure = v.Responses.Why
+		f.At = v.ResponseTime(event)
+		f.EventCount = int(event)
 	case isForbidden(v.Writes):
-		f.Failure, f.At, f.EventCount = v.Writes.Why, r.firstLoss.At, r.firstLoss.Event
+		f.Failure = v.Writes.Why
+		f.At = r.firstLoss.At
+		f.EventCount = r.firstLoss.Event
 	case isForbidden(v.Recovery):
-		f.Failure, f.At, f.EventCount = v.Recovery.Why, r.played.Duration, r.eventCount-r.recovery.Events
+		f.Failure = v.Recovery.Why
+		f.At = r.played.Duration
+		f.EventCount = r.eventCount - r.recovery.Events
 		f.goal |= seekStalls // Only the probe shows it.
 	default:
 		return nil

@@ -58,12 +58,15 @@ func NewShrinkerWith(f Finding, tryScript RunFunc) *Shrinker {
 func (s *Shrinker) Next() bool {
 	for s.nextStep < len(s.steps) {
 		run := s.Best.Script
-		run.Actions, run.Setup.Options = slices.Clone(run.Actions), slices.Clone(run.Setup.Options)
+		run.Actions = slices.Clone(run.Actions)
+		run.Setup.Options = slices.Clone(run.Setup.Options)
+
 		change := s.steps[s.nextStep]
 		s.nextStep++
 		if !change(&run) {
 			continue
 		}
+
 		normalizeActions(&run)
 		found, events, err := s.tryScript(run)
 		s.EventCount += events
@@ -77,6 +80,7 @@ func (s *Shrinker) Next() bool {
 		}
 		return true
 	}
+
 	if !s.roundImproved {
 		return false
 	}
@@ -161,7 +165,8 @@ func (s *Shrinker) planFewerActions() {
 
 // dropEnd drops the part of the run after the broken guarantee.
 func (s *Shrinker) dropEnd(run *scenario.Script) bool {
-	oldDuration, oldActionCount := run.Duration, len(run.Actions)
+	oldDuration := run.Duration
+	oldActionCount := len(run.Actions)
 	endAfter(run, s.Best.At)
 	return run.Duration != oldDuration || len(run.Actions) != oldActionCount
 }
@@ -216,7 +221,8 @@ func resetParameter(run *scenario.Script, d scenario.Parameter) bool {
 
 // dropActions removes run.Actions[from:to], as far as they exist. It reports whether there were any.
 func dropActions(run *scenario.Script, from, to int) bool {
-	from, to = min(max(from, 0), len(run.Actions)), min(to, len(run.Actions))
+	from = min(max(from, 0), len(run.Actions))
+	to = min(to, len(run.Actions))
 	if from >= to {
 		return false
 	}

@@ -21,12 +21,15 @@ func (s *Fuzzer) checksRecovery() bool {
 func (s *Fuzzer) withCalm(run scenario.Script) scenario.Script {
 	end := run.Duration
 	run.Actions = slices.DeleteFunc(slices.Clone(run.Actions), func(a scenario.Action) bool { return a.At > end })
+
+	// The repairs and the remaining damage must also cover the nodes that the run adds.
 	grown := run
 	grown.Setup.IncludeAddedNodes(run.Actions)
 	add := func(a scenario.Action) {
 		a.At = end
 		run.Actions = append(run.Actions, a)
 	}
+
 	run.Actions = append(run.Actions, repairs(grown.Setup.Nodes, end)...)
 	latency := min(run.Setup.Parameters[scenario.Latency], latencyMax)
 	jitter := min(latency, scenario.ParameterTable[scenario.Jitter].Default)
@@ -36,6 +39,7 @@ func (s *Fuzzer) withCalm(run scenario.Script) scenario.Script {
 		add(scenario.Action{Kind: scenario.SetParameter, Parameter: p, Value: scenario.ParameterTable[p].Default})
 	}
 	add(scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.Pace, Value: 20_000}) // 20 commands a second
+
 	var victims consensus.NodeSet
 	for range 1 + s.rand.Below(int64(grown.Setup.Nodes+1)/2) {
 		victims.Add(s.drawNode(&grown))
@@ -59,6 +63,7 @@ func (s *Fuzzer) withCalm(run scenario.Script) scenario.Script {
 			}
 		}
 	}
+
 	run.Duration = end + recoveryTimeMax
 	normalizeActions(&run)
 	return run

@@ -57,7 +57,10 @@ func (t *table) holdElections() error {
 
 // explainElection gives the reason for each vote that the engines have cast, and picks the most surprising one.
 func (t *table) explainElection(id consensus.NodeID, e *logtable.Election) (f problem.Finding) {
-	own, votes, nodes := end(t.disks[id-1].Log), e.Voters.Len(), len(t.disks)
+	own := end(t.disks[id-1].Log)
+	votes := e.Voters.Len()
+	nodes := len(t.disks)
+
 	var longer, shorter string // a longer log that votes for the candidate, and a shorter one that refuses
 	bendsRules := e.Wins != t.quorums.CanElect(e.Voters)
 	for row, disk := range t.disks {
@@ -85,13 +88,18 @@ func (t *table) explainElection(id consensus.NodeID, e *logtable.Election) (f pr
 		default:
 			note.Text = phrase.Format("yes: same last entry")
 		}
-		if f.Notes = append(f.Notes, note); last.index > 0 {
+
+		f.Notes = append(f.Notes, note)
+		if last.index > 0 {
 			f.Marks = append(f.Marks, last.mark(row))
 		}
 	}
-	if f.Title = phrase.Format("{1} cannot win", id.String()); e.Wins {
+
+	f.Title = phrase.Format("{1} cannot win", id.String())
+	if e.Wins {
 		f.Title = phrase.Format("{1} can win", id.String())
 	}
+
 	switch {
 	case bendsRules:
 		f.Why = phrase.Format("A rule that is switched off changes this election.")

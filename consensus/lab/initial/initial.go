@@ -59,11 +59,13 @@ func newTable(config sim.Config, rows []logtable.Row) *table {
 // empty, and configuration entries become no-ops. If the rows lose these or anything else that a node has stored, caveat
 // is a phrase that says so.
 func Rows(w *sim.World) (rows []logtable.Row, caveat string) {
-	p, nodes := w.Protocol(), consensus.FirstNodes(w.Setup().Nodes)
+	p := w.Protocol()
+	nodes := consensus.FirstNodes(w.Setup().Nodes)
 	for _, id := range nodes.Members() {
 		stored := w.Disk(id)
 		disk := catalog.Known().DecodeDisk(w.Setup().Engine, stored)
 		state, _ := w.Inspect(id)
+
 		// A node that is down has no state to inspect, but a disk with a snapshot decodes as empty.
 		compacted := state.FirstIndex > 1 || !w.Up(id) && len(stored) > 0 && disk.Term == 0 && len(disk.Log) == 0
 		if compacted || len(disk.Log) > logtable.EntriesMax || slices.ContainsFunc(disk.Log, func(e consensus.Entry) bool {
@@ -72,12 +74,14 @@ func Rows(w *sim.World) (rows []logtable.Row, caveat string) {
 			caveat = phrase.Format("these are not the run's exact logs: the editor leaves out snapshots, membership changes and entries beyond index {1}",
 				logtable.EntriesMax)
 		}
+
 		cells := make([]string, logtable.FirstEntryColumn)
 		for i, e := range disk.Log[:min(len(disk.Log), logtable.EntriesMax)] {
 			e.Command = []byte(shortValue(p, e, i))
 			cells = append(cells, scenario.FormatEntry(p, e))
 			disk.Term = max(disk.Term, e.Term)
 		}
+
 		if disk.Term > 0 {
 			cells[logtable.TermColumn] = scenario.FormatEntry(p, consensus.Entry{Term: disk.Term})
 		}
@@ -89,14 +93,18 @@ func Rows(w *sim.World) (rows []logtable.Row, caveat string) {
 		}
 		rows = append(rows, logtable.Row{Cells: cells})
 	}
+
+	// Check would infer an empty term from the entries of the other nodes.
 	if p.Store != spec.StoreSlots && slices.ContainsFunc(rows, func(r logtable.Row) bool { return len(r.Cells) > logtable.FirstEntryColumn }) {
-		for _, row := range rows { // Check would infer an empty term from the entries of the others
+		for _, row := range rows {
 			row.Cells[logtable.TermColumn] = cmp.Or(row.Cells[logtable.TermColumn], "0")
 		}
 	}
+
 	if caveat != "" {
 		return rows, caveat
 	}
+
 	config, err := catalog.Config(*w.Setup())
 	if err != nil {
 		return rows, phrase.Of(err)
@@ -132,14 +140,17 @@ func Check(config sim.Config, rows []logtable.Row) (logtable.Analysis, error) {
 	}) {
 		return logtable.Analysis{}, errors.New("the table of logs has the wrong size")
 	}
+
 	t := newTable(config, rows)
 	p, text := t.protocol, t.config.Setup.Text()
 	var lastLed consensus.Term // the highest term that has had a leader
 	for row := range rows {
 		disk := t.readRow(row)
-		t.disks, t.lastTerm = append(t.disks, disk), max(t.lastTerm, disk.Term)
+		t.disks = append(t.disks, disk)
+		t.lastTerm = max(t.lastTerm, disk.Term)
 		lastLed = max(lastLed, consensus.Term(end(disk.Log).term))
 	}
+
 	for row := range rows {
 		disk := &t.disks[row]
 		// Textbooks omit current terms. Nodes that knew only the terms of their own entries could elect a second leader
@@ -151,18 +162,22 @@ func Check(config sim.Config, rows []logtable.Row) (logtable.Analysis, error) {
 			t.LogLines += "log " + scenario.FormatLog(p, consensus.NodeID(row+1), disk) + "\n"
 		}
 	}
+
 	if len(t.Problems) > 0 {
 		t.Slots = nil
 		return t.Analysis, nil
 	}
+
 	script, err := scenario.ParseFor(text+t.LogLines, catalog.Known())
 	if err != nil {
 		t.Slots = nil
 		return t.Analysis, err
 	}
+
 	t.Script, t.setup = script.String(), script.Setup
 	t.Stored = t.problemRows()
 	t.compareLogs()
+
 	if t.HasSlots {
 		t.findChosen()
 		t.findProposals(consensus.FirstNodes(len(rows)))
@@ -225,16 +240,21 @@ func (t *table) readRow(row int) (disk spec.Disk) {
 		} else if len(words) == 0 && t.HasSlots {
 			text = scenario.EmptySlot
 		}
+
 		e, err := scenario.ParseEntry(p, disk.Log, text)
 		if err == nil {
 			_, err = t.config.Algorithm.EncodeDisk(spec.Disk{Term: e.Term, Log: []consensus.Entry{e}})
 		}
 		t.report(row, logtable.FirstEntryColumn+i, err)
-		disk.Log, disk.Term = append(disk.Log, e), max(disk.Term, e.Term)
+		disk.Log = append(disk.Log, e)
+		disk.Term = max(disk.Term, e.Term)
 	}
-	for len(disk.Log) < len(t.Slots) { // where each slot has its own promise, the empty ones need it too
+
+	// Where each slot has its own promise, the empty slots need it too.
+	for len(disk.Log) < len(t.Slots) {
 		disk.Log = append(disk.Log, consensus.Entry{})
 	}
+
 	keywords := []string{logtable.TermColumn: p.TermWord, logtable.VoteColumn: "vote"}
 	if p.SyncedTermWord != "" {
 		keywords[logtable.VoteColumn] = "current"

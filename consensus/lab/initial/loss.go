@@ -62,6 +62,7 @@ func (t *table) judgeEntries() error {
 	}
 	slices.SortFunc(entries, func(p, q position) int { return cmp.Or(p.index-q.index, p.term-q.term) })
 	entries = slices.Compact(entries)
+
 	losses := map[position]loss{}
 	for row, log := range l {
 		missing := slices.DeleteFunc(slices.Clone(entries), func(p position) bool { return p.isIn(log) })
@@ -69,13 +70,17 @@ func (t *table) judgeEntries() error {
 			return err
 		}
 	}
+
 	anchors := slices.DeleteFunc(slices.Clone(entries), func(p position) bool { return !t.isAnchor(l, p) })
 	isUnprotected := slices.ContainsFunc(t.protocol.Rules, func(r spec.Rule) bool {
 		return r.Protects != "" && r.ID != noOpRule && slices.Contains(t.setup.RulesOff, r.ID)
 	})
+
 	for _, p := range entries {
 		e := logtable.EntryOutlook{Index: consensus.Index(p.index), Term: consensus.Term(p.term)}
 		e.Finding.Title = phrase.Format("Index {1} (term {2}) is undecided", p.index, p.term)
+
+		// By Log Matching, all holders of an anchor agree up to its index, so it is enough to look at one of them.
 		anchor := slices.IndexFunc(anchors, func(a position) bool {
 			return a.index >= p.index && p.isIn(l[l.where(a.isIn).Members()[0]-1])
 		})
@@ -85,7 +90,8 @@ func (t *table) judgeEntries() error {
 		case isUnprotected:
 			e.Finding.Why = phrase.Format("Parley found no run that loses it, but with a safety rule switched off, there may be one.")
 		case anchor >= 0:
-			e.IsSafe, e.Finding = true, explainSafety(l, p, anchors[anchor])
+			e.IsSafe = true
+			e.Finding = explainSafety(l, p, anchors[anchor])
 		default:
 			e.Finding.Why = phrase.Format("Parley found neither a run that loses it nor a proof that it is safe.")
 		}
@@ -113,22 +119,30 @@ func (t *table) planSetbacks(l logs, candidate consensus.NodeID) (plan []setback
 			if !t.quorums.CanElect(l.voters(end(source))) {
 				continue
 			}
-			s, after := setback{leader: consensus.NodeID(row + 1)}, slices.Clone(l)
+
+			s := setback{leader: consensus.NodeID(row + 1)}
+			after := slices.Clone(l)
 			after[row] = append(slices.Clip(source), consensus.Entry{Term: t.lastTerm + consensus.Term(len(plan)+1)})
 			for follower, log := range l {
 				shared, common := 0, min(len(log), len(source))
 				for shared < common && log[shared].Term == source[shared].Term {
 					shared++
 				}
+
+				// The follower's log will end at the first conflicting entry of the leader. That helps only if it turns a refusal
+				// into a vote, and the candidate still needs one.
 				if shared < common && end(log).compare(goal) > 0 && end(source[:shared+1]).compare(goal) <= 0 &&
 					!t.quorums.CanElect(after.voters(goal)) {
-					after[follower], s.followers = source[:shared+1], append(s.followers, consensus.NodeID(follower+1))
+					after[follower] = source[:shared+1]
+					s.followers = append(s.followers, consensus.NodeID(follower+1))
 				}
 			}
+
 			if len(s.followers) > len(best.followers) {
 				best, bestLogs = s, after
 			}
 		}
+
 		if best.followers == nil {
 			return nil, false
 		}
@@ -144,27 +158,33 @@ func (t *table) tryToErase(l logs, winner consensus.NodeID, entries []position, 
 	if !ok || len(entries) == 0 {
 		return nil
 	}
+
 	settings := "option election-timeout-min 5s\noption election-timeout-max 6s\noption heartbeat 1s\n"
 	if len(plan) > 0 {
+		// With more entries in one message, a follower would get more than the first conflicting entry, and catch up.
 		settings += "option max-entries 1\n"
 	}
 	r, err := t.rehearse(settings)
 	if err != nil {
 		return err
 	}
+
 	for _, s := range plan {
 		r.campaign(s.leader, t.lastTerm)
 		r.setBack(s, l)
 	}
 	r.campaign(winner, t.lastTerm)
+
 	for hops := 0; hops < hopsMax && len(entries) > 0 && r.InFlightCount() > 0; hops++ {
 		r.advance(1)
 		now := make(logs, len(l))
 		for row := range now {
-			if now[row] = l[row]; r.Up(consensus.NodeID(row + 1)) {
+			now[row] = l[row]
+			if r.Up(consensus.NodeID(row + 1)) {
 				now[row] = r.state(consensus.NodeID(row + 1)).Entries
 			}
 		}
+
 		entries = slices.DeleteFunc(entries, func(p position) bool {
 			isGone := !slices.ContainsFunc(now, p.isIn)
 			if known, ok := losses[p]; isGone && (!ok || r.Now() < known.at) {

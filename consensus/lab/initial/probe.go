@@ -66,18 +66,21 @@ func (t *table) preserves(id consensus.NodeID, stored []byte) bool {
 // It returns the nodes that have said yes, including the node itself.
 func (c cluster) exchange(id consensus.NodeID, first consensus.Input, done func(*consensus.Effects) bool) consensus.NodeSet {
 	const stepsMax = 1000 // with rules off, an exchange may never end
-	supporters, inputs := consensus.SetOf(id), []consensus.Input{first}
+	supporters := consensus.SetOf(id)
+	inputs := []consensus.Input{first}
 	for i := 0; i < min(len(inputs), stepsMax); i++ {
 		var out, replies consensus.Effects
 		c[id].Step(&inputs[i], &out)
 		if done(&out) {
 			break
 		}
+
 		for _, m := range out.Messages {
 			if peer := c[m.To]; peer != nil {
 				peer.Step(&consensus.Input{Kind: consensus.InputMessage, Message: m}, &replies)
 			}
 		}
+
 		for _, m := range replies.Messages {
 			if m.To != id {
 				continue
@@ -117,7 +120,8 @@ func (t *table) findProposals(nodes consensus.NodeSet) {
 
 // propose records what a node proposes in each slot if it hears only from the quorum.
 func (t *table) propose(id consensus.NodeID, quorum consensus.NodeSet) {
-	c, proposed := t.start(quorum), map[int]uint32{} // the Seq of the value, by position in the log
+	c := t.start(quorum)
+	proposed := map[int]uint32{} // the Seq of the value, by position in the log
 	record := func(out *consensus.Effects) bool {
 		for _, n := range out.Notes {
 			if n.Kind == consensus.NoteEntry && n.Term > t.lastTerm { // a proposer accepts its own proposal
@@ -126,6 +130,7 @@ func (t *table) propose(id consensus.NodeID, quorum consensus.NodeSet) {
 		}
 		return false
 	}
+
 	if t.protocol.SlotCommand == "" {
 		c.exchange(id, t.electionTimeout(), record)
 	}
@@ -134,11 +139,13 @@ func (t *table) propose(id consensus.NodeID, quorum consensus.NodeSet) {
 			own := consensus.Request{Client: consensus.Client(1), Seq: uint32(i + 1), Command: []byte(slotPrefix(t.protocol, i) + "?")}
 			c.exchange(id, consensus.Input{Kind: consensus.InputRequest, Request: own}, record)
 		}
+
 		value := logtable.QuorumValue{IsFree: true, Quorum: quorum}
 		seq, hasProposed := proposed[i]
 		for _, acceptor := range quorum.Members() {
 			if e := t.entry(int(acceptor)-1, i); hasProposed && e.Term > 0 && e.Seq == seq {
-				value.Value, value.IsFree = shortValue(t.protocol, e, i), false
+				value.Value = shortValue(t.protocol, e, i)
+				value.IsFree = false
 			}
 		}
 		addValue(&t.Slots[i].Proposals, value)

@@ -62,7 +62,8 @@ const (
 )
 
 func (r *run) relevanceOf(c *clue) relevance {
-	violation, hasTwoLeaders := &r.events[r.bug.eventIndex], r.violates(spec.ElectionSafety)
+	violation := &r.events[r.bug.eventIndex]
+	hasTwoLeaders := r.violates(spec.ElectionSafety)
 	votedFor := func(candidate node) bool {
 		return slices.ContainsFunc(r.events, func(e trace.Event) bool {
 			return e.Kind == trace.Vote && e.Node == c.after.ID && e.Term == violation.Term && e.Peer == candidate
@@ -76,7 +77,8 @@ func (r *run) relevanceOf(c *clue) relevance {
 	case "vote-changed", "vote-not-stored": // A run ends at its first violation, which would be the second leader.
 		isPossible = electedBoth && c.before.Term == violation.Term
 	case "nothing-stored", "term-not-stored", "old-term":
-		isPossible, isLikely = isPossible || c.after.Term < c.before.Term, !hasTwoLeaders || electedBoth
+		isPossible = isPossible || c.after.Term < c.before.Term
+		isLikely = !hasTwoLeaders || electedBoth
 	case "old-vote", "too-few-votes":
 		isPossible, isLikely = true, c.after.Term == violation.Term
 	case "vote-for-old-log":
@@ -86,6 +88,7 @@ func (r *run) relevanceOf(c *clue) relevance {
 	case "too-few-copies", "old-entry-committed":
 		isLikely = c.before.Commit < index && index <= c.after.Commit
 	}
+
 	switch {
 	case !isPossible:
 		return unrelated
@@ -100,6 +103,7 @@ func (r *run) stepClues() (clues []*clue) {
 	if !r.judge.isLikeRaft {
 		return nil
 	}
+
 	tracker := stepTracker{roles: r.judge.protocol.Roles, cluster: trace.NewState(len(r.state.Nodes), len(r.state.Clients))}
 	usesDisk := r.usesDisk()
 	for i := 0; i <= r.bug.eventIndex; i++ {
@@ -107,17 +111,21 @@ func (r *run) stepClues() (clues []*clue) {
 			tracker.observe(e)
 			continue
 		}
+
 		notes := notesOfStep(r.events[i:])
 		i += len(notes) - 1
 		s := tracker.applyStep(notes)
 		s.usesDisk, s.setsFlagYes = usesDisk, r.judge.setsFlagYes
+
 		for _, c := range [...]*clue{
 			s.checkRestart(), s.checkStoredLog(), s.checkVote(), s.checkElection(), s.checkFollower(), s.checkCommit(),
 		} {
 			if c == nil {
 				continue
 			}
-			c.eventIndex, c.before, c.after, c.lostFrom = i, *s.before, *s.after, s.firstChangedIndex()
+			c.eventIndex = i
+			c.before, c.after = *s.before, *s.after
+			c.lostFrom = s.firstChangedIndex()
 			c.after.Log = nil // Later steps change it.
 			clues = append(clues, c)
 		}
@@ -271,13 +279,15 @@ func hasOlderLog(candidate, voter *trace.Node) bool {
 	if !haveLastEntries && candidate.LastIndex() != 0 {
 		return false
 	}
-	candidateTerm, voterTerm := lastTerm(candidate), lastTerm(voter)
+	candidateTerm := lastTerm(candidate)
+	voterTerm := lastTerm(voter)
 	return candidateTerm < voterTerm || candidateTerm == voterTerm && candidate.LastIndex() < voter.LastIndex()
 }
 
 // checkVote looks for a term that decreases, a second vote in a term, and a vote for a candidate with an older log.
 func (s *nodeStep) checkVote() *clue {
-	name, candidate := s.after.ID.String(), s.cluster.Node(s.after.Vote)
+	name := s.after.ID.String()
+	candidate := s.cluster.Node(s.after.Vote)
 	switch {
 	case s.input.Kind == trace.Boot:
 	case s.after.Term < s.before.Term:
@@ -335,12 +345,14 @@ func (s *nodeStep) checkElection() *clue {
 
 // checkFollower looks for a follower that obeys an old leader, removes correct entries, or skips the consistency check.
 func (s *nodeStep) checkFollower() *clue {
-	name, changedIndex := s.after.ID.String(), s.firstChangedIndex()
+	name := s.after.ID.String()
+	changedIndex := s.firstChangedIndex()
 	isFromNode := s.input.Kind == trace.Deliver && s.input.Peer.IsNode()
 	isOldMessage := isFromNode && s.input.Term != 0 && s.input.Term < s.before.Term
 	if isOldMessage && !s.isLeader && (changedIndex > 0 || s.after.LastIndex() > s.before.LastIndex()) {
 		return s.oldTermClue()
 	}
+
 	if s.leader == nil || s.after.SnapshotIndex > s.before.SnapshotIndex {
 		return nil
 	}
@@ -381,13 +393,17 @@ func (s *nodeStep) checkCommit() *clue {
 	if !s.isLeader || index <= s.before.Commit || !isInLog {
 		return nil
 	}
+
 	copyCount := 0
 	for i := range s.cluster.Nodes {
 		if hasEntryOf(&s.cluster.Nodes[i], s.after, index) {
 			copyCount++
 		}
 	}
-	switch name, term := s.after.ID.String(), s.after.At(index).Term; {
+
+	name := s.after.ID.String()
+	term := s.after.At(index).Term
+	switch {
 	case 2*copyCount <= len(s.cluster.Nodes):
 		return &clue{id: "too-few-copies",
 			text: phrase.Format("{1} commits index {2}, which only {3} of {4} nodes have.",
@@ -424,6 +440,7 @@ func (r *run) responseClue() *clue {
 	if len(r.checks.Responses.Anomalies) == 0 || !slices.ContainsFunc(r.events, isApply) {
 		return nil
 	}
+
 	histories := map[requestID]*requestHistory{}
 	historyOf := func(client node, number uint32) *requestHistory {
 		id := requestID{client, number}
@@ -432,6 +449,7 @@ func (r *run) responseClue() *clue {
 		}
 		return histories[id]
 	}
+
 	for i := range r.events[:r.bug.eventIndex+1] {
 		switch e := &r.events[i]; e.Kind {
 		case trace.Invoke:

@@ -47,7 +47,8 @@ type driver struct {
 func (j *Judge) newDriver(variant int, seed uint64) *driver {
 	d := &driver{run: &run{judge: j}, setup: j.setup, variant: variant, rand: consensus.Rand(consensus.Mix(seed))}
 	d.setup.Seed, d.setup.Clients = seed, clientCount
-	d.setup.Parameters[scenario.Jitter], d.setup.Parameters[scenario.Patience] = 0, int64(scenario.PatienceMax)
+	d.setup.Parameters[scenario.Jitter] = 0
+	d.setup.Parameters[scenario.Patience] = int64(scenario.PatienceMax)
 	return d
 }
 
@@ -443,7 +444,8 @@ func (d *driver) watchForSnapshot(n node) func() bool {
 // loadUntilSnapshot lets all clients send requests until a node has a new snapshot, and reports whether it has.
 func (d *driver) loadUntilSnapshot(n node) bool {
 	d.setGlobalParameter(scenario.Pace, fastPace)
-	hasSnapshot, responsesBefore := d.watchForSnapshot(n), d.responseCount
+	hasSnapshot := d.watchForSnapshot(n)
+	responsesBefore := d.responseCount
 	d.waitUntil(100*min(d.judge.electionTime, electionTimeMin), func() bool {
 		return hasSnapshot() || d.responseCount > responsesBefore+snapshotRequests
 	})

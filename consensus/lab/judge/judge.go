@@ -177,12 +177,15 @@ func (j *Judge) Do(task suite.Examine) (suite.Examined, error) {
 	case int(task.TestIndex) >= len(tests):
 		return suite.Examined{}, errors.New("there is no such test")
 	}
+
 	d := j.performRun(&tests[task.TestIndex], int(task.RunIndex))
 	if d.err != nil {
 		return suite.Examined{}, d.err
 	}
+
 	// The account of writes relies on the engine's notes, so the driver reads all keys instead.
-	result, v := suite.Examined{MissReason: d.missReason}, d.checks.VerdictWith(d.probe)
+	v := d.checks.VerdictWith(d.probe)
+	result := suite.Examined{MissReason: d.missReason}
 	switch {
 	case d.bug != nil:
 		result.Bug = d.bugWithSummary() // The user may interrupt the judge before the run is shortened.
@@ -195,6 +198,7 @@ func (j *Judge) Do(task suite.Examine) (suite.Examined, error) {
 	case v.Recovery.IsAllowed:
 		result.MissReason = phrase.Format("the cluster stalled, as these settings allow: {1}", v.Probe.Why)
 	}
+
 	if result.UnknownReason != "" {
 		script := scenario.Script{Setup: *d.world.Setup(), Actions: d.world.Actions(), Duration: d.world.Now()}
 		result.UnknownScript = script.String()

@@ -177,7 +177,8 @@ func (r *run) describeBug() (title, sentence, advice string) {
 			phrase.Format("Every node needs a running election timer, with a new random timeout each time it is set. " +
 				"Reset it only on a message from the leader or when granting a vote, and always adopt a newer term (section 5.2).")
 	case bugUnanswered:
-		title, sentence = phrase.Format("Stalled: no response"), stall
+		title = phrase.Format("Stalled: no response")
+		sentence = stall
 		if !r.judge.respondsToRequests {
 			return title, sentence, r.unfinishedEngineAdvice()
 		}
@@ -197,6 +198,7 @@ func (r *run) describeBug() (title, sentence, advice string) {
 		return phrase.Format("A step never returns"), r.world.HaltReason(),
 			phrase.Format("That node's last message or timer shows which input caused it.")
 	}
+
 	invariant := r.brokenInvariant()
 	if r.violates(spec.NoTrap) {
 		advice = phrase.Format("A message or a reply can arrive late, so an index in it may be outside the log by then.")

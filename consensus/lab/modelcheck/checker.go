@@ -229,12 +229,14 @@ func (x *Checker) expand(stateIndex uint32) {
 			x.tryMove(stateIndex, spentCrashes, noCost, compactMove{Restart, id, 0, m.inputStep(nodeStateIndex, input{kind: Restart})})
 			continue
 		}
+
 		timers := current.runningTimers
 		for _, msg := range m.messageSets.values[s.sentSetIndex] {
 			if m.messages.values[msg].To == id {
 				x.tryMove(stateIndex, noBound, noCost, compactMove{Deliver, id, msg, m.deliverStep(nodeStateIndex, msg)})
 			}
 		}
+
 		if int(s.spentByBound[spentTimeouts]) < x.Bounds.Timeouts {
 			for t := range uint8(consensus.TimersMax) {
 				if timers>>t&1 == 1 {
@@ -243,13 +245,16 @@ func (x *Checker) expand(stateIndex uint32) {
 				}
 			}
 		}
+
 		if request := s.spentByBound[spentRequests]; int(request) < x.Bounds.Requests {
 			arrival := compactMove{Request, id, uint32(request), m.inputStep(nodeStateIndex, input{Request, request})}
 			x.tryMove(stateIndex, spentRequests, unitCost, arrival)
 		}
+
 		if int(s.spentByBound[spentCrashes]) < x.Bounds.Crashes {
 			x.tryMove(stateIndex, spentCrashes, unitCost, compactMove{Crash, id, 0, m.inputStep(nodeStateIndex, input{kind: Crash})})
 		}
+
 		if int(s.spentByBound[spentOperations]) < x.Bounds.Operations {
 			for _, o := range m.acceptedOperations(nodeStateIndex) {
 				operate := compactMove{Operate, id, uint32(o), m.inputStep(nodeStateIndex, input{Operate, o})}

@@ -37,6 +37,7 @@ func (w *Schedule) Shorten() bool {
 			return false
 		}
 	}
+
 	from, to := w.chunkStart, min(w.chunkStart+w.chunkSize, len(w.moves))
 	c := w.beforeChunk.clone()
 	for i, move := range w.moves[from:] {
@@ -45,11 +46,13 @@ func (w *Schedule) Shorten() bool {
 			c.tryMove(move)
 		}
 	}
+
 	if c.brokenInvariant == w.brokenInvariant && len(c.moves) < len(w.moves) {
 		w.cluster, w.hasShrunk = c, true
 		w.chunkStart = len(w.beforeChunk.moves)
 		return true
 	}
+
 	for _, move := range w.moves[from:to] {
 		w.beforeChunk.tryMove(move)
 	}
@@ -86,6 +89,7 @@ func Follow(script scenario.Script) (*Schedule, error) {
 	if script.Setup.Nodes > NodesMax || slices.ContainsFunc(script.Actions, addsOrWipes) {
 		return nil, nil
 	}
+
 	c, err := newCluster(script.Setup)
 	if err != nil {
 		return nil, err
@@ -94,6 +98,7 @@ func Follow(script scenario.Script) (*Schedule, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	repeater := runRepeater{
 		cluster: c, actions: script.Actions, protocol: world.Protocol(),
 		messagesBySendID: map[uint32]inFlightMessage{},
@@ -104,6 +109,7 @@ func Follow(script scenario.Script) (*Schedule, error) {
 		if len(events) == 0 {
 			return nil, nil
 		}
+
 		for i := range events {
 			repeater.trackMessages(&events[i])
 			move := repeater.moveOf(&events[i])
@@ -258,13 +264,17 @@ func newCluster(setup scenario.Setup) (*cluster, error) {
 
 func (c *cluster) clone() *cluster {
 	copied := *c
-	copied.nodes, copied.inFlight = slices.Clone(c.nodes), slices.Clone(c.inFlight)
+	copied.nodes = slices.Clone(c.nodes)
+	copied.inFlight = slices.Clone(c.inFlight)
 	for i := range copied.nodes {
 		if n := &copied.nodes[i]; n.engine != nil {
 			n.engine = n.engine.Clone()
 		}
 	}
-	copied.watcher, copied.moves = c.watcher.Clone(), slices.Clip(c.moves)
+	copied.watcher = c.watcher.Clone()
+
+	// The two clusters share the moves so far, so neither may append in place.
+	copied.moves = slices.Clip(c.moves)
 	c.moves = slices.Clip(c.moves)
 	return &copied
 }
@@ -274,10 +284,12 @@ func (c *cluster) tryMove(move Move) bool {
 	n := &c.nodes[move.Node-1]
 	c.addedOutcome, c.disabledRuleFired, c.replacedByOlder = false, false, false
 	c.lastMoveNode, c.lastMessageTerm = move.Node, 0
+
 	isDown, isRestart := n.engine == nil, move.Kind == Restart
 	if isDown != isRestart { // A node that is down can only restart, and one that is up cannot.
 		return false
 	}
+
 	var message consensus.Message
 	switch move.Kind {
 	case Crash:
@@ -302,6 +314,7 @@ func (c *cluster) tryMove(move Move) bool {
 		c.lastMessageTerm = message.Term
 		c.inFlight = slices.Delete(c.inFlight, k, k+1)
 	}
+
 	var effects consensus.Effects
 	c.applyMove(n, move, message, &effects, c.observe)
 	move.Receivers = c.sendMessages(&effects)
@@ -394,7 +407,8 @@ func (c *cluster) observeRule(e *trace.Event) {
 
 // addOutcome adds the outcome of a rule to one of the two sets in c.outcomes.
 func (c *cluster) addOutcome(set int, e *trace.Event) {
-	seen, outcome := &c.outcomes[set][e.Rule%outcomeSetRules], uint16(1)<<(e.Outcome()%outcomesPerRule)
+	seen := &c.outcomes[set][e.Rule%outcomeSetRules]
+	outcome := uint16(1) << (e.Outcome() % outcomesPerRule)
 	c.addedOutcome = c.addedOutcome || *seen&outcome == 0
 	*seen |= outcome
 }

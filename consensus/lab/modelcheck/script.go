@@ -96,6 +96,8 @@ func addMoveActions(script *scenario.Script, config sim.Config, moves []Move) (m
 	var lastMoveAt [NodesMax + 1]consensus.Time
 	for i := range moves {
 		move := &moves[i]
+
+		// No move is earlier than messageLatency, because a client must have time to send a request that arrives then.
 		at := max(lastMoveAt[move.Node]+movePause, messageLatency)
 		switch move.Kind {
 		case Deliver:
@@ -119,6 +121,7 @@ func addMoveActions(script *scenario.Script, config sim.Config, moves []Move) (m
 				script.Actions = append(script.Actions, action)
 			}
 		}
+
 		lastMoveAt[move.Node] = at
 		script.Duration = max(script.Duration, at)
 		for _, to := range move.Receivers {
@@ -195,6 +198,7 @@ func addMessageActions(script *scenario.Script, config sim.Config, messages []*s
 	for _, m := range messages {
 		bySender[m.from] = append(bySender[m.from], m)
 	}
+
 	config.Setup = script.Setup
 	world, err := sim.New(config)
 	if err != nil {
@@ -203,10 +207,14 @@ func addMessageActions(script *scenario.Script, config sim.Config, messages []*s
 	if err := world.Schedule(script.Actions); err != nil {
 		return err
 	}
+
 	const noEventLimit = 0
+
+	// A message has an ID only once it is sent, and must be held or dropped before it arrives. So the World advances by ticks.
 	for at := consensus.Time(0); at <= script.Duration; at += tick {
 		world.RunUntil(at, noEventLimit)
 		_, events := world.Drain()
+
 		var actions []scenario.Action
 		for i := range events {
 			e := &events[i]
@@ -214,6 +222,7 @@ func addMessageActions(script *scenario.Script, config sim.Config, messages []*s
 			if !isSendBetweenNodes || len(bySender[e.Node]) == 0 {
 				continue
 			}
+
 			m := bySender[e.Node][0]
 			bySender[e.Node] = bySender[e.Node][1:]
 			switch normalArrival := m.sentAt + messageLatency; {
@@ -224,12 +233,14 @@ func addMessageActions(script *scenario.Script, config sim.Config, messages []*s
 				actions = append(actions, scenario.Action{Kind: scenario.Hold, Message: e.ID, Value: int64(delay)})
 			}
 		}
+
 		for _, a := range actions {
 			if err := world.Act(a); err != nil {
 				return err
 			}
 		}
 	}
+
 	script.Actions = world.Actions()
 	return nil
 }

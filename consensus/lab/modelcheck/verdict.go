@@ -14,12 +14,14 @@ func (x *Checker) UnknownReason() string {
 	if !x.Done || x.firstBrokenState != 0 {
 		return ""
 	}
+
 	p, settings := x.model.config.Algorithm.Protocol, x.model.settings
 	for i, o := range p.Options {
 		if settings.Options[i] != 0 && p.InvariantKind(o.BreaksInvariant) == spec.Linearizability {
 			return phrase.Format("{1} affects the responses to clients, which only fuzzing checks", o.Name)
 		}
 	}
+
 	hasDecided, decisiveRules := x.model.coverage()
 	reason := ""
 	for i, r := range p.Rules {
@@ -35,6 +37,7 @@ func (x *Checker) UnknownReason() string {
 			reason = phrase.Format("this model is too small to show why safety needs {1}", r.ID)
 		}
 	}
+
 	switch {
 	case !x.VisitedAll(): // the remaining states may still have what is missing
 		return ""

@@ -85,10 +85,14 @@ func (w *Walker) drawStart(setup scenario.Setup) (*cluster, error) {
 	if len(list) == 0 {
 		return newCluster(setup)
 	}
-	a, b := list[w.rand.Below(int64(len(list)))], list[w.rand.Below(int64(len(list)))]
-	if len(b.moves) < len(a.moves) { // Prefer the shorter schedule, because people will read the result.
+
+	// Prefer the shorter of two schedules, because people will read the result.
+	a := list[w.rand.Below(int64(len(list)))]
+	b := list[w.rand.Below(int64(len(list)))]
+	if len(b.moves) < len(a.moves) {
 		a = b
 	}
+
 	c := a.clone()
 	if w.oneIn(2) {
 		w.deliverOldMessages(c)

@@ -105,10 +105,13 @@ func appendScript(follower, sender problem.Row, request consensus.Message) strin
 	} else {
 		text += "off " + noOpRule + "\n"
 	}
+
+	// N2 starts one term earlier, because its election increments the term.
 	sender.Term--
 	if !isValidLog(sender) || termAt(follower, len(follower.Entries)) > sender.Term {
 		return ""
 	}
+
 	for i, row := range []problem.Row{follower, sender} {
 		text += "log " + scenario.FormatLog(raft.Protocol, consensus.NodeID(i+1), new(raftDisk(row))) + "\n"
 	}
@@ -116,6 +119,7 @@ func appendScript(follower, sender problem.Row, request consensus.Message) strin
 	if err != nil {
 		return ""
 	}
+
 	w, err := catalog.Start(script)
 	for at := 2 * hop; err == nil && at <= 8*hop; at += 2 * hop {
 		w.RunUntil(at+hop/2, 0)

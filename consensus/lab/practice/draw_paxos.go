@@ -51,6 +51,7 @@ func arrange(r *consensus.Rand, kind problem.Kind, tallies ...tally) (problems [
 				a[ids[i]-1].Entries = []problem.Entry{e}
 			}
 		}
+
 		for _, e := range t {
 			if e.Term > 0 && !a.justify(e, ids, promises) {
 				return nil
@@ -58,6 +59,7 @@ func arrange(r *consensus.Rand, kind problem.Kind, tallies ...tally) (problems [
 		}
 		problems = append(problems, problem.Problem{Kind: kind, Rows: a})
 	}
+
 	for i := range problems {
 		// The ballots of one problem have only finished phase 1 in the other.
 		p, solve := &problems[i], solveChosen
@@ -65,12 +67,14 @@ func arrange(r *consensus.Rand, kind problem.Kind, tallies ...tally) (problems [
 			p.Rows[row].Term = promises[row]
 		}
 		if kind == problem.Proposal {
-			p.Promised, solve = consensus.SetOf(ids[:clusterSize/2+1]...), solveProposal
+			p.Promised = consensus.SetOf(ids[:clusterSize/2+1]...)
+			solve = solveProposal
 			p.Ballot = newBallot(roundOf(slices.Max(promises))+1, p.Promised.Members()[0])
 			for _, id := range p.Promised.Members() {
 				p.Rows[id-1].Term = p.Ballot
 			}
 		}
+
 		if _, err := solve(p); err != nil {
 			return nil
 		}
@@ -102,7 +106,8 @@ func (a acceptors) justify(e problem.Entry, ids []consensus.NodeID, promises []c
 
 // drawMajority draws values with one ballot each, so that counting decides.
 func drawMajority(r *consensus.Rand) []problem.Problem {
-	e, none := drawProposals(r, drawValues(r)...), problem.Entry{}
+	e := drawProposals(r, drawValues(r)...)
+	none := problem.Entry{}
 	return arrange(r, problem.Chosen, tally{e[0], e[0], e[1], pick(r, e[0], e[0], e[1], none), pick(r, e[0], e[1], e[2], none)})
 }
 
@@ -110,7 +115,8 @@ func drawMajority(r *consensus.Rand) []problem.Problem {
 func drawOneBallot(r *consensus.Rand) []problem.Problem {
 	v := drawValues(r)
 	e := drawProposals(r, v[0], v[0], v[1], pick(r, v[:3]...))
-	e[1].Term, e[3] = inRoundOf(e[0], e[1]), pick(r, e[2], e[3], problem.Entry{})
+	e[1].Term = inRoundOf(e[0], e[1])
+	e[3] = pick(r, e[2], e[3], problem.Entry{})
 	return splitMajority(r, e)
 }
 
@@ -119,7 +125,8 @@ func drawOneBallot(r *consensus.Rand) []problem.Problem {
 func drawSharedRound(r *consensus.Rand) []problem.Problem {
 	v := drawValues(r)
 	e := drawProposals(r, v[0], v[0], v[1], v[0])
-	e[1].Term, e[2].Term = drawBallot(r, roundOf(e[0].Term)), drawBallot(r, roundOf(e[0].Term))
+	e[1].Term = drawBallot(r, roundOf(e[0].Term))
+	e[2].Term = drawBallot(r, roundOf(e[0].Term))
 	if e[3].Term < e[0].Term {
 		return nil
 	}
@@ -141,7 +148,8 @@ func splitMajority(r *consensus.Rand, e []problem.Entry) []problem.Problem {
 
 // drawFreeOrBound draws promises that report one proposal, or none.
 func drawFreeOrBound(r *consensus.Rand) []problem.Problem {
-	e, none := drawProposals(r, drawValues(r)...), problem.Entry{}
+	e := drawProposals(r, drawValues(r)...)
+	none := problem.Entry{}
 	reported := pick(r, e[0], e[0], none)
 	return arrange(r, problem.Proposal, tally{reported, pick(r, reported, none), none, e[1], pick(r, e[0], e[1], e[2], none)})
 }
@@ -161,8 +169,10 @@ func drawHighestBallot(r *consensus.Rand) []problem.Problem {
 // drawSameRound draws a pair in which the two highest reported ballots share a round, and swap their proposers.
 func drawSameRound(r *consensus.Rand) []problem.Problem {
 	v := drawValues(r)
-	e, none := drawProposals(r, v[0], v[1], pick(r, v...), pick(r, v...)), problem.Entry{}
+	e := drawProposals(r, v[0], v[1], pick(r, v...), pick(r, v...))
 	e[1].Term = drawBallot(r, roundOf(e[0].Term))
+
+	none := problem.Entry{}
 	a := tally{e[0], e[1], pick(r, e[0], e[2], e[2], e[2], none), pick(r, e[1], e[3], none), pick(r, e[0], e[2], none)}
 	return reorder(r, a, e[1].Term, e[0].Term)
 }

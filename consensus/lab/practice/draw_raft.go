@@ -55,13 +55,16 @@ func canWin(rows []problem.Row, candidate int) bool {
 
 // drawRun returns a run whose leaders reach only some of their followers, so that the logs diverge.
 func drawRun(r *consensus.Rand, terms int) raftRun {
-	run, rows := make(raftRun, terms), make([]problem.Row, clusterSize)
+	run := make(raftRun, terms)
+	rows := make([]problem.Row, clusterSize)
 	for i := range run {
 		t := &run[i]
-		t.leader, t.added = between(r, 0, clusterSize-1), between(r, 1, 2)
+		t.leader = between(r, 0, clusterSize-1)
+		t.added = between(r, 1, 2)
 		for !canWin(rows, t.leader) || i > 0 && t.leader == run[i-1].leader {
 			t.leader = between(r, 0, clusterSize-1)
 		}
+
 		for row := range rows {
 			if i == 0 || between(r, 0, terms+1) <= i {
 				t.sent[row] = between(r, 1, len(rows[t.leader].Entries)+t.added+1)
@@ -76,7 +79,8 @@ func drawRun(r *consensus.Rand, terms int) raftRun {
 // rival without that entry leads term 3. Some of its leaders may be unable to win.
 func drawForkedRun(r *consensus.Rand) raftRun {
 	order := shuffle(r, []int{0, 1, 2, 3, 4})
-	a, b, rival, base := order[0], order[1], order[2], between(r, 1, 2)
+	a, b, rival := order[0], order[1], order[2]
+	base := between(r, 1, 2)
 	last := shuffle(r, []int{a, b})
 	run := raftRun{
 		{leader: rival, added: base},
@@ -85,6 +89,7 @@ func drawForkedRun(r *consensus.Rand) raftRun {
 		{leader: last[0], added: between(r, 1, 2)},
 		{leader: last[1], added: between(r, 1, 2)},
 	}
+
 	for row := range clusterSize {
 		run[0].sent[row] = between(r, 1, base+1)
 	}
@@ -97,8 +102,10 @@ func drawForkedRun(r *consensus.Rand) raftRun {
 
 // twins returns the end of the run, and its end if the last leader had sent one follower more or fewer entries.
 func (run raftRun) twins(r *consensus.Rand, kind problem.Kind) (pair []problem.Problem, follower int) {
-	twin, follower := slices.Clone(run), between(r, 0, clusterSize-1)
+	twin := slices.Clone(run)
+	follower = between(r, 0, clusterSize-1)
 	twin[len(twin)-1].sent[follower] = between(r, 0, logMax)
+
 	a, b := run.rows(), twin.rows()
 	if a == nil || compareLogs(a[follower], b[follower]) == 0 {
 		return nil, 0

@@ -13,11 +13,14 @@ import (
 func drawHistory(r *consensus.Rand, writes, reads, openMax int) problem.Problem {
 	isWrite := shuffle(r, append(slices.Repeat([]bool{true}, writes), make([]bool, reads)...))
 	p := problem.Problem{Kind: problem.Read}
+
 	var clients [3]struct {
 		op                int // a position in p.Ops
 		isOpen, isApplied bool
 	}
 	value, now, open, written := problem.InitialValue, 0, 0, 0
+
+	// The clock ticks only when an operation starts or ends, so each takes two ticks, and no two times are equal.
 	for now < 2*len(isWrite) {
 		i := between(r, 0, len(clients)-1)
 		switch c := &clients[i]; {
@@ -41,6 +44,7 @@ func drawHistory(r *consensus.Rand, writes, reads, openMax int) problem.Problem 
 			p.Ops = append(p.Ops, op)
 		}
 	}
+
 	p.Ops[p.Asked].Value = ""
 	return p
 }
@@ -78,6 +82,7 @@ func contrastWithOverlap(p problem.Problem, other int) []problem.Problem {
 		return nil
 	}
 	earlier.End, later.Start = later.Start, earlier.End
+
 	allowed := func(p *problem.Problem) problem.Answer {
 		h := append(history(slices.Clone(p.Ops)), initialWrite)
 		return selectOptions(p, func(o problem.Option) bool {

@@ -78,14 +78,17 @@ func drawBallotPerSlot(r *consensus.Rand) []problem.Problem {
 	rows := shuffle(r, []int{0, 1, 2})
 	own, follower, other := rows[0], rows[1], rows[2]
 	rival := oldLeader{round: old.round + 1, node: own + 1, firstColor: old.firstColor + problem.SlotsMax}
+
 	length := between(r, 2, problem.SlotsMax-1)
-	contested, beyond := between(r, 0, length-1), between(r, length, problem.SlotsMax-1)
+	contested := between(r, 0, length-1)
+	beyond := between(r, length, problem.SlotsMax-1)
 	for slot := range length {
 		rival.reach(&p, own, slot)
 		if slot == contested || pick(r, true, false) {
 			rival.reach(&p, follower, slot)
 		}
 	}
+
 	reelected := old
 	reelected.round = rival.round + 2
 	pair := []problem.Problem{p, cloneSlots(p)}

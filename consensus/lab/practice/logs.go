@@ -36,7 +36,9 @@ func raftDisk(row problem.Row) spec.Disk {
 // startServers starts a Raft cluster whose leaders append no no-op.
 func startServers(rows []problem.Row, entriesPerMessage int64) (s servers) {
 	setup := scenario.Setup{RulesOff: []string{noOpRule}, Options: []scenario.Option{{Name: "max-entries", Value: entriesPerMessage}}}
-	settings, all := setup.Settings(raft.Protocol), consensus.FirstNodes(len(rows))
+	settings := setup.Settings(raft.Protocol)
+	all := consensus.FirstNodes(len(rows))
+
 	var out consensus.Effects
 	for i, id := range all.Members() {
 		disk, _ := raft.EncodeDisk(raftDisk(rows[i])) // Raft can store any disk

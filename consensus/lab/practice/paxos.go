@@ -44,11 +44,13 @@ func markProposals(nodes consensus.NodeSet) (marks []problem.Mark) {
 // solveProposal finds what the proposer must send. Its run takes back the promises, and collects them again. It needs
 // exactly a majority of promises: with more, the proposer could choose which ones to use.
 func solveProposal(p *problem.Problem) (s problem.Solution, err error) {
-	a, proposer := acceptors(slices.Clone(p.Rows)), synod.Protocol.Proposer(p.Ballot)
+	a := acceptors(slices.Clone(p.Rows))
+	proposer := synod.Protocol.Proposer(p.Ballot)
 	slot, ok := a.analyze(p.Promised)
 	if !ok || p.Promised.Len() != a.majority() || !p.Promised.Has(proposer) || a.highest().Term >= p.Ballot {
 		return s, errUnsolvable
 	}
+
 	for _, id := range p.Promised.Members() {
 		a[id-1].Term = a.accepted(id).Term
 	}
@@ -56,6 +58,7 @@ func solveProposal(p *problem.Problem) (s problem.Solution, err error) {
 	if a.runBallot(proposer, consensus.NodeSet{}, consensus.NodeSet{})[proposer-1].Term != p.Ballot {
 		return s, errUnsolvable
 	}
+
 	sent := slot.Proposals[0]
 	_, adopted := a.holders(sent.Value, p.Promised)
 	s.Right = valueAnswer(p, sent.Value)
@@ -67,6 +70,7 @@ func solveProposal(p *problem.Problem) (s problem.Solution, err error) {
 	if adopted == 0 {
 		f.Title = phrase.Format("{1} may propose any value", name)
 	}
+
 	for i, o := range p.Options() {
 		reporters, reported := a.holders(o.Value, p.Promised)
 		switch {
@@ -81,11 +85,13 @@ func solveProposal(p *problem.Problem) (s problem.Solution, err error) {
 		default:
 			f.Why = phrase.Format("The promises report {1} from ballot {2}, but {3} from the higher ballot {4}. The highest ballot wins, however few report it: a chosen value may appear in just one promise.", o.Value, ballotText(reported), sent.Value, ballot)
 		}
+
 		s.Findings = append(s.Findings, f)
 		if reporters.Len() > p.Promised.Len()/2 {
 			s.Mistakes = append(s.Mistakes, problem.Mistake{Name: mostCommonValue, Answer: 1 << i})
 		}
 	}
+
 	s.Mistakes = append(s.Mistakes, problem.Mistake{Name: unreportedValue, Answer: valueAnswer(p, a.highest().Value)})
 	return s, nil
 }
@@ -98,11 +104,13 @@ func solveChosen(p *problem.Problem) (s problem.Solution, err error) {
 	if !ok || a.highest().Term == 0 {
 		return s, errUnsolvable
 	}
+
 	var chosen problem.Entry
 	if len(slot.Chosen) > 0 {
 		chosen = a.accepted(slot.Chosen[0].Quorum.Members()[0])
 	}
 	s.Right = valueAnswer(p, chosen.Value)
+
 	options := p.Options()
 	var summary problem.Finding // for "none": about the value that most acceptors hold
 	most := 0
@@ -114,7 +122,8 @@ func solveChosen(p *problem.Problem) (s problem.Solution, err error) {
 			if rival < 0 {
 				return s, errUnsolvable
 			}
-			quorum, other := slot.Proposals[rival].Quorum, cmp.Or(slot.Proposals[rival].Value, a.unusedValue())
+			quorum := slot.Proposals[rival].Quorum
+			other := cmp.Or(slot.Proposals[rival].Value, a.unusedValue())
 			f.Script = a.script(a.proposer(quorum.Members()), quorum)
 			f.Why = phrase.Format("Only a minority holds {1}. A proposer that hears from {2} gets {3} chosen instead.", o.Value, quorum.String(), other)
 			if holders.Len() >= a.majority() {
@@ -122,12 +131,14 @@ func solveChosen(p *problem.Problem) (s problem.Solution, err error) {
 			}
 		} else {
 			voters := a.voters(chosen.Term)
-			f.Title, f.Marks = phrase.Format("The value {1} is chosen", chosen.Value), markProposals(voters)
+			f.Title = phrase.Format("The value {1} is chosen", chosen.Value)
+			f.Marks = markProposals(voters)
 			f.Why = phrase.Format("A majority ({1}) accepted it in the same ballot, {2}. Nobody has to know that yet: every later proposer hears from one of them, and must propose {3} again.", voters.String(), ballotText(chosen.Term), chosen.Value)
 			if slices.ContainsFunc(a, func(row problem.Row) bool { return row.Term > chosen.Term }) {
 				f.Why = phrase.Format("A majority ({1}) accepted it in the same ballot, {2}. A higher promise or ballot doesn’t undo that: every later proposer hears from one of them, and must propose {3} again.", voters.String(), ballotText(chosen.Term), chosen.Value)
 			}
 		}
+
 		s.Findings = append(s.Findings, f)
 		if holders.Len() > most {
 			summary, most = f, holders.Len()
@@ -136,6 +147,7 @@ func solveChosen(p *problem.Problem) (s problem.Solution, err error) {
 			s.Mistakes = append(s.Mistakes, problem.Mistake{Name: acrossBallots, Answer: 1 << i})
 		}
 	}
+
 	if chosen.Term == 0 {
 		summary.Title = phrase.Format("No value is chosen yet")
 	}

@@ -18,6 +18,8 @@ var (
 // solveRead gives the read each value in turn, and asks the checker.
 func solveRead(p *problem.Problem) (s problem.Solution, err error) {
 	h := append(history(slices.Clone(p.Ops)), initialWrite)
+
+	// The explanations need unique values, so that a read identifies its write, and distinct times.
 	times := map[int]bool{}
 	for i, op := range h {
 		times[op.Start], times[op.End] = true, true
@@ -28,6 +30,7 @@ func solveRead(p *problem.Problem) (s problem.Solution, err error) {
 	if len(p.Ops) == 0 || len(times) < 2*len(h) {
 		return s, errUnsolvable
 	}
+
 	read, last := &h[p.Asked], initialWrite
 	var byWrites problem.Answer
 	for i, o := range p.Options() {
@@ -44,6 +47,7 @@ func solveRead(p *problem.Problem) (s problem.Solution, err error) {
 			return s, errUnsolvable
 		}
 		s.Findings = append(s.Findings, f)
+
 		if write.Start < read.Start && write.Start > last.Start {
 			last = write
 		}
@@ -52,6 +56,7 @@ func solveRead(p *problem.Problem) (s problem.Solution, err error) {
 			byWrites |= 1 << i
 		}
 	}
+
 	if s.Right == 0 {
 		return s, errUnsolvable
 	}
@@ -160,19 +165,23 @@ func (h history) ruleOut(asked int) (f problem.Finding) {
 		f.Marks = []problem.Mark{{Row: uint32(asked)}, {Row: uint32(write)}}
 		return f
 	}
+
 	for _, rival := range h {
 		a, b, isOlder := h.precedence(value, rival.Value)
 		c, d, isNewer := h.precedence(rival.Value, value)
 		if rival.Value == value || !isOlder || !isNewer {
 			continue
 		}
+
 		var text string
 		ops := []int{a, b, c, d}
 		switch {
 		case h[c] == initialWrite:
-			text, ops = phrase.Format("{1} starts after this read ends, and still finds the initial value. So no write has taken effect yet.", h.name(b)), []int{asked, b}
+			text = phrase.Format("{1} starts after this read ends, and still finds the initial value. So no write has taken effect yet.", h.name(b))
+			ops = []int{asked, b}
 		case value == problem.InitialValue:
-			text, ops = phrase.Format("{1} ends before this read starts. So the initial value is already overwritten, and it can’t come back.", h.name(c)), []int{c, asked}
+			text = phrase.Format("{1} ends before this read starts. So the initial value is already overwritten, and it can’t come back.", h.name(c))
+			ops = []int{c, asked}
 		case a == asked && d == asked:
 			text = phrase.Format("{1} ends before this read, and {2} starts after it. That value is written only once, so x has it the whole time in between.", h.name(c), h.name(b))
 		case d == asked:
@@ -182,6 +191,7 @@ func (h history) ruleOut(asked int) (f problem.Finding) {
 			text = phrase.Format("{1} ends before {2} starts, so {3} is the older value. {4} starts after this read ends, so {5} has not taken effect yet.",
 				h.name(c), h.name(d), rival.Value, h.name(b), value)
 		}
+
 		var marks []problem.Mark
 		for i, op := range h {
 			if slices.Contains(ops, i) && op != initialWrite {

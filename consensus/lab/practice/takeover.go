@@ -28,7 +28,10 @@ func solveTakeover(p *problem.Problem) (s problem.Solution, err error) {
 	if ballot != p.Ballot {
 		return s, errUnsolvable
 	}
-	s.Right, s.Mistakes = slotsAnswer(p, values), takeoverMistakes(p, values)
+
+	s.Right = slotsAnswer(p, values)
+	s.Mistakes = takeoverMistakes(p, values)
+
 	script := takeoverScript(p)
 	for _, o := range p.Options() {
 		f := explainSlot(p, values, o)
@@ -105,6 +108,8 @@ func takeoverMistakes(p *problem.Problem, right []string) []problem.Mistake {
 	// adopting fills the gaps correctly, but adopts what choose returns.
 	adopting := func(choose func(acceptors) string) problem.Answer {
 		values, filler := make([]string, len(right)), problem.Free
+
+		// An empty slot is a gap only if a later slot has a value, so the slots are visited from the end.
 		for i := range slices.Backward(values) {
 			values[i] = cmp.Or(choose(reports(p, consensus.Index(i+1))), filler)
 			if values[i] != problem.Free {
@@ -113,6 +118,7 @@ func takeoverMistakes(p *problem.Problem, right []string) []problem.Mistake {
 		}
 		return slotsAnswer(p, values)
 	}
+
 	replacing := func(from, to string) problem.Answer {
 		values := slices.Clone(right)
 		for i, value := range values {
@@ -122,6 +128,7 @@ func takeoverMistakes(p *problem.Problem, right []string) []problem.Mistake {
 		}
 		return slotsAnswer(p, values)
 	}
+
 	repeated := func(a acceptors) string {
 		for _, value := range colors {
 			if holders, _ := a.holders(value, a.all()); holders.Len() > 1 {
@@ -130,10 +137,12 @@ func takeoverMistakes(p *problem.Problem, right []string) []problem.Mistake {
 		}
 		return ""
 	}
+
 	var latest consensus.Term
 	for i := range right {
 		latest = max(latest, reports(p, consensus.Index(i+1)).highest().Term)
 	}
+
 	return []problem.Mistake{
 		{Name: mostCommonValue, Answer: adopting(func(a acceptors) string { return cmp.Or(repeated(a), a.highest().Value) })},
 		{Name: onlyLastBallot, Answer: adopting(func(a acceptors) string {

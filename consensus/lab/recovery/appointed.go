@@ -14,26 +14,32 @@ func (m *Monitor) findReplicas() (group consensus.NodeSet, why string) {
 	if m.cluster.Protocol.ElectsAppointer() {
 		return m.findMonitored()
 	}
+
 	q := m.cluster.Quorums(m.state, m.members)
 	running := m.state.NodesWhere(availability.IsRunning)
 	sound := running.Minus(m.state.Wiped.Intersect(q.Electors)) // A replica can copy its data again.
 	canAppoint := func(q spec.Quorums, s consensus.NodeSet) bool {
 		return q.CanElect(s) && s.Intersect(q.Eligible).Len() > 0
 	}
+
 	group = m.findGroup(sound, func(q spec.Quorums, s consensus.NodeSet) bool {
 		return canAppoint(q, s) && q.CanDecide(s)
 	})
 	if group.Len() > 0 {
 		return group, ""
 	}
+
+	// A leader must ask the electors to stop waiting for a replica. Without them, every awaited replica has to follow it.
 	for _, id := range m.leaders.Intersect(running).Members() {
-		leader, reachable := m.state.Node(id), m.cluster.Reachable(m.state, id)
+		leader := m.state.Node(id)
+		reachable := m.cluster.Reachable(m.state, id)
 		following := m.state.NodesWhere(func(n *trace.Node) bool { return reachable.Has(n.ID) && n.Leader == id && n.Term == leader.Term })
 		awaited := leader.Replicas[consensus.AwaitedReplicas]
 		if q.CanDecide(leader.Replicas[consensus.InSyncReplicas]) && awaited.Minus(following).Len() == 0 {
 			return awaited, ""
 		}
 	}
+
 	switch {
 	case !q.CanElect(running):
 		why = phrase.Format("the leader and its replicas cannot change without {1}", q.Electors.Minus(running).String())
@@ -49,17 +55,21 @@ func (m *Monitor) findReplicas() (group consensus.NodeSet, why string) {
 
 // sessionReason is timingReason for an appointed leader, whose replicas drop out if they are silent or behind for too long.
 func (m *Monitor) sessionReason(group consensus.NodeSet) cause {
-	d, liveness := m.delaysAmong(group), &m.cluster.Protocol.Liveness
+	d := m.delaysAmong(group)
+	liveness := &m.cluster.Protocol.Liveness
 	limits := []string{liveness.ElectionTimeoutMin, liveness.FailoverTimeout, liveness.ReplicaLag}
 	if m.option(m.cluster.Protocol.Quorum.WaitOption) > 0 {
 		limits = append(limits, liveness.WaitTimeout)
 	}
+
 	for _, name := range limits {
 		if limit := consensus.Duration(m.option(name)); 0 < limit && limit < 2*d.roundTrip() {
 			return cause{phrase.Format("{1}, which is too slow for {2} = {3}", d.describe(), name, rounded(limit)), m.speedUp(group, limit/2)}
 		}
 	}
-	heartbeat, session := consensus.Duration(m.option(liveness.Heartbeat)), consensus.Duration(m.option(liveness.ElectionTimeoutMin))
+
+	heartbeat := consensus.Duration(m.option(liveness.Heartbeat))
+	session := consensus.Duration(m.option(liveness.ElectionTimeoutMin))
 	if heartbeat > 0 && heartbeat+d.roundTrip() > session {
 		why := phrase.Format("a heartbeat every {1} is too rare for {2} = {3}", rounded(heartbeat), liveness.ElectionTimeoutMin, rounded(session))
 		return suspicion(why, m.setOption(liveness.Heartbeat, session/3))
@@ -76,7 +86,8 @@ func (m *Monitor) isDeposed(id consensus.NodeID) bool {
 // findMonitored is findQuorum for a primary that electors watch from outside. A write takes a primary and enough replicas
 // that follow it. One elector can send replicas to the primary that it knows, but only a quorum can promote another.
 func (m *Monitor) findMonitored() (group consensus.NodeSet, why string) {
-	q, running := m.cluster.Quorums(m.state, m.members), m.state.NodesWhere(availability.IsRunning)
+	q := m.cluster.Quorums(m.state, m.members)
+	running := m.state.NodesWhere(availability.IsRunning)
 	hasPrimary := func(q spec.Quorums, s consensus.NodeSet) bool {
 		return m.anyNode(func(n *trace.Node) bool {
 			keeps := s.Intersect(m.leaders).Has(n.Leader) && !m.isDeposed(n.Leader)
@@ -84,10 +95,12 @@ func (m *Monitor) findMonitored() (group consensus.NodeSet, why string) {
 			return s.Intersect(q.Electors).Has(n.ID) && (keeps || promotes)
 		})
 	}
+
 	group = m.findGroup(running, func(q spec.Quorums, s consensus.NodeSet) bool { return q.CanDecide(s) && hasPrimary(q, s) })
 	if group.Len() > 0 {
 		return group, ""
 	}
+
 	for _, id := range m.leaders.Intersect(running).Members() {
 		reachable := m.cluster.Reachable(m.state, id).Intersect(q.Acceptors)
 		following := m.state.NodesWhere(func(n *trace.Node) bool { return reachable.Has(n.ID) && n.Leader == id })
@@ -95,6 +108,7 @@ func (m *Monitor) findMonitored() (group consensus.NodeSet, why string) {
 			return following, ""
 		}
 	}
+
 	switch {
 	case q.DecisionSize > 1 && (m.findGroup(running, spec.Quorums.CanDecide).Len() == 0 || m.findGroup(running, hasPrimary).Len() > 0):
 		why = phrase.Format("a write needs the primary and {1} of its replicas, but fewer are up and connected", q.DecisionSize-1)

@@ -20,7 +20,8 @@ func (m *Monitor) examine(underLoad bool) (v Verdict, latency consensus.Duration
 	p := m.newProbe(underLoad)
 	x := experiment{run: m, control: p}
 	var causes []cause
-	switch v.Outcome = p.await(StallTimeouts); {
+	v.Outcome = p.await(StallTimeouts)
+	switch {
 	case v.Outcome == Stalled:
 		v.Outcome, causes = x.diagnose()
 	case v.Outcome == Unknown && p.fork.Now()-p.progressAt >= p.Timeout():
@@ -30,11 +31,15 @@ func (m *Monitor) examine(underLoad bool) (v Verdict, latency consensus.Duration
 			v.Outcome, causes = Allowed, []cause{c}
 		}
 	}
-	v.UnderLoad, v.Waited, v.Events = underLoad, p.fork.Now()-m.world.Now(), x.events+p.fork.EventCount()
+
+	v.UnderLoad = underLoad
+	v.Waited = p.fork.Now() - m.world.Now()
+	v.Events = x.events + p.fork.EventCount()
 	if e := p.violation; e != m.violation {
 		v.Violation = phrase.Format("{1} was violated in a copy of the cluster, {2} after the run",
 			m.cluster.Protocol.Invariants[e.Invariant()].ID, rounded(e.T-m.world.Now()))
 	}
+
 	switch v.Outcome {
 	case Works:
 		v.LeaderOnly = p.served < len(p.commands)

@@ -188,7 +188,9 @@ func (m *Monitor) hasUndisputedLeader() bool {
 	if !m.cluster.Protocol.ElectsAppointer() {
 		return false
 	}
-	q, running := m.cluster.Quorums(m.state, m.members), m.state.NodesWhere(availability.IsRunning)
+
+	q := m.cluster.Quorums(m.state, m.members)
+	running := m.state.NodesWhere(availability.IsRunning)
 	for _, id := range m.leaders.Intersect(running).Members() {
 		reachable := m.cluster.Reachable(m.state, id).Intersect(running)
 		if q.CanElect(reachable) && !m.anyNode(func(n *trace.Node) bool { return reachable.Has(n.ID) && n.Leader != id }) {

@@ -77,13 +77,16 @@ func (m *Monitor) Probe() Verdict {
 	if v.Outcome != Works {
 		return v
 	}
+
 	v.Why = m.noteOnClients(latency)
 	isServed := !m.isWaiting || m.IsServing() && m.respondedAt >= m.world.Now()-m.Timeout()
 	if !m.HasLoad() || isServed && m.failures == 0 {
 		return v
 	}
+
 	loaded, _ := m.examine(true)
-	events, violation := v.Events+loaded.Events, cmp.Or(v.Violation, loaded.Violation)
+	events := v.Events + loaded.Events
+	violation := cmp.Or(v.Violation, loaded.Violation)
 	if loaded.Outcome != Works {
 		v = loaded
 	}
@@ -125,18 +128,22 @@ func (m *Monitor) newProbe(underLoad bool, removed ...cause) *probe {
 		p.fork = m.world.Fork()
 	}
 	p.state = m.state.Clone()
+
 	machine, protocol := m.world.Machine(), m.cluster.Protocol
 	p.commands = []string{machine.ExampleWrite(1, patientClient)}
 	// Reads can bypass the log, so a response to one says nothing about the other.
 	if i := slices.IndexFunc(machine.Commands, func(c consensus.CommandInfo) bool { return c.ReadOnly }); i >= 0 {
 		p.commands = append(p.commands, machine.Commands[i].Example())
 	}
+
 	for _, message := range protocol.Messages {
 		if message.Payload == spec.PayloadSnapshot {
 			p.snapshotRule, _ = protocol.Rule(protocol.Name + "." + message.Rules[0])
 		}
 	}
+
 	p.runUntil(p.fork.Now()) // to observe the fork's switch to automatic delivery
+
 	// All copies start asking at the same time, so that a change without effect cannot succeed by luck.
 	start := p.CalmAt + m.ReactionTime()
 	for _, c := range removed {
@@ -186,6 +193,7 @@ func (p *probe) runUntil(end consensus.Time) {
 	for served, isOver := p.served, false; !isOver && p.served == served && !p.isSpent(); {
 		isOver = p.fork.RunUntil(end, eventsPerBatch)
 		_, events := p.fork.Drain()
+
 		for i := range events {
 			e := &events[i]
 			p.Observe(e)
@@ -207,7 +215,9 @@ func (p *probe) runUntil(end consensus.Time) {
 					p.served = len(p.commands)
 				}
 			case !p.underLoad && p.followRequest(e), p.isProgress(e):
-				p.progressAt, p.attempts, p.victories, p.contenders = max(p.progressAt, e.T), 0, 0, consensus.NodeSet{}
+				p.progressAt = max(p.progressAt, e.T)
+				p.attempts, p.victories = 0, 0
+				p.contenders = consensus.NodeSet{}
 				p.failedRequests = 0
 			}
 		}
@@ -229,10 +239,12 @@ func (p *probe) followRequest(e *trace.Event) bool {
 	default:
 		return false
 	}
+
 	switch {
 	case node != consensus.None && p.showsWrite(node):
 		p.served++
-		p.confirmedBy, p.target = consensus.None, node-1 // so that this node is asked next
+		p.confirmedBy = consensus.None
+		p.target = node - 1 // so that this node is asked next
 		return true
 	case p.served == 0:
 		p.confirmedBy = node

@@ -51,10 +51,12 @@ func (p *probe) suspect() cause {
 	if c.isCertain() {
 		return c
 	}
+
 	running := p.state.NodesWhere(availability.IsRunning)
 	busyTime := int64(p.fork.Now()-p.world.Now()) / 4 // Bursts queue up long before the average load reaches 100%.
 	for _, id := range running.Members() {
-		t, bandwidth := p.traffic[id], p.cluster.Parameter(p.state, scenario.Bandwidth, id, consensus.None)
+		t := p.traffic[id]
+		bandwidth := p.cluster.Parameter(p.state, scenario.Bandwidth, id, consensus.None)
 		switch {
 		case t.messages*p.cluster.Parameter(p.state, scenario.Processor, id, consensus.None) > busyTime:
 			return suspicion(phrase.Format("the CPU of {1} cannot keep up with its messages", id.String()), setParameter(scenario.Processor, 0))
@@ -62,13 +64,17 @@ func (p *probe) suspect() cause {
 			return suspicion(phrase.Format("{1} lacks the bandwidth for its messages", id.String()), setParameter(scenario.Bandwidth, 0))
 		}
 	}
-	d, liveness := p.delaysAmong(running), &p.cluster.Protocol.Liveness
+
+	d := p.delaysAmong(running)
+	liveness := &p.cluster.Protocol.Liveness
 	backoff := consensus.Duration(max(p.option(liveness.BackoffMin), p.option(liveness.BackoffMax)))
 	patience := consensus.Duration(p.cluster.Parameter(p.state, scenario.Patience, consensus.None, consensus.None))
 	cutOff := p.state.NodesWhere(func(n *trace.Node) bool {
-		q, reachable := p.cluster.Quorums(p.state, p.members), p.cluster.Reachable(p.state, n.ID)
+		q := p.cluster.Quorums(p.state, p.members)
+		reachable := p.cluster.Reachable(p.state, n.ID)
 		return running.Has(n.ID) && (!q.CanElect(reachable) || !q.CanDecide(reachable))
 	})
+
 	switch {
 	case c.why != "":
 	case p.underLoad && patience < min(roundTripsPerTimeout*p.roundTrip, scenario.PatienceMax):
@@ -92,20 +98,25 @@ func (m *Monitor) findQuorum() (quorum consensus.NodeSet, why string) {
 	if m.isAppointed() && m.liars.Len() == 0 {
 		return m.findReplicas()
 	}
+
 	protocol := m.cluster.Protocol
 	running := m.state.NodesWhere(availability.IsRunning)
 	sound := m.state.NodesWhere(func(n *trace.Node) bool {
 		return running.Has(n.ID) && n.Lies == nil && !(m.state.Wiped.Has(n.ID) && protocol.HasDuty(n.ID, spec.Stores))
 	})
 	quorum = m.findGroup(sound, canElectAndDecide)
-	all, tolerated := consensus.FirstNodes(len(m.state.Nodes)), 0
+
+	all := consensus.FirstNodes(len(m.state.Nodes))
+	tolerated := 0
 	if protocol.IsByzantine() {
 		tolerated = spec.ByzantineMax(all.Len())
 	}
+
 	sizes := m.cluster.Quorums(m.state, m.members)
 	hasLevels := protocol.TermFormat == spec.TermTimestamp && running.Len() > 0
 	lacks := func(duty spec.Duty) bool { return quorum.Intersect(m.cluster.NodesWith(m.state, duty)).Len() == 0 }
-	needsFailover, automatic := quorum.Intersect(m.leaders).Len() == 0, protocol.Liveness.AutomaticFailover
+	needsFailover := quorum.Intersect(m.leaders).Len() == 0
+	automatic := protocol.Liveness.AutomaticFailover
 	switch {
 	case m.wasForced:
 		why = phrase.Format("an operator has forced a new cluster, which voids every guarantee")
@@ -143,14 +154,17 @@ func (m *Monitor) reason(lacksStableLeader bool) cause {
 	if why != "" {
 		return cause{why: why}
 	}
+
 	if rate := m.worst(scenario.LossRate, quorum); rate >= lossRateMin {
 		why = phrase.Format("the network still loses up to {1} of the messages", scenario.FormatParameter(scenario.LossRate, rate))
 		return suspicion(why, setParameter(scenario.LossRate, 0))
 	}
+
 	writesTimeOut := protocol.ElectsAppointer() || protocol.AllowsDuplicates()
 	if c := m.timingReason(quorum); c.why != "" && (lacksStableLeader || !m.needsLeader() || writesTimeOut) {
 		return c
 	}
+
 	isOn := func(purpose spec.Purpose) bool {
 		return m.cluster.Option(m.state, protocol.OptionIndexByPurpose(purpose)) != 0
 	}
@@ -160,6 +174,7 @@ func (m *Monitor) reason(lacksStableLeader bool) cause {
 		wasMember := n.Members.HasVote(n.ID) || n.MembersIndex > 0
 		return wasMember && quorum.Has(n.ID) && !m.members.All().Has(n.ID)
 	}
+
 	switch {
 	case m.needsLeader() && !keepsLeader && m.isPartlyConnected(quorum):
 		why = phrase.Format("a node has only some of its links to the quorum, so it can keep deposing the leader, or stay in office without committing")
@@ -204,14 +219,17 @@ func (m *Monitor) timingReason(quorum consensus.NodeSet) cause {
 	if m.isAppointed() {
 		return m.sessionReason(quorum)
 	}
+
 	d := m.delaysAmong(quorum)
 	roundTrip, slowest := d.roundTrip(), d.describe()
 	liveness := &m.cluster.Protocol.Liveness
 	duration := func(option string) consensus.Duration { return consensus.Duration(m.option(option)) }
-	shortest, longest := duration(liveness.ElectionTimeoutMin), duration(liveness.ElectionTimeoutMax)
+	shortest := duration(liveness.ElectionTimeoutMin)
+	longest := duration(liveness.ElectionTimeoutMax)
 	if shortest == 0 { // A plugin's timeouts are not options.
 		shortest = max(timeoutMin, m.longestTimer, m.FixedTimeout) / 2
 	}
+
 	majority := consensus.Duration(m.members.Voters.Len()/2 + 1)
 	const wastedRoundsMax = StallTimeouts / 2
 	switch delta := duration(liveness.RoundDelta); {

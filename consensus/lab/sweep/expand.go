@@ -86,10 +86,13 @@ func (p *plan) expandLine(line string, sourceLine int) (err error) {
 	case keyword == "when":
 		return p.expandWhen(rest, sourceLine)
 	}
+
+	// This comes after "when", so that the expressions of a line that doesn't apply are never evaluated.
 	if rest, err = p.substituteExpressions(rest); err != nil {
 		return err
 	}
 	line = strings.TrimSpace(keyword + " " + rest)
+
 	switch {
 	case keyword == "let":
 		return p.setVariable(rest)

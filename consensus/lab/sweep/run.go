@@ -73,11 +73,15 @@ func (s *Sweep) execute(runNumber int) (scenario.Script, []Point, error) {
 	if runNumber < 0 || runNumber >= s.RunCount() {
 		return scenario.Script{}, nil, errNoRun
 	}
-	cell, seed := runNumber%len(s.Cells), runNumber/len(s.Cells)+1 // the inverse of RunNumber
+
+	// This is the inverse of RunNumber.
+	cell := runNumber % len(s.Cells)
+	seed := runNumber/len(s.Cells) + 1
 	runPlan, err := s.expand(s.Cells[cell].Values, seed)
 	if err != nil || runPlan.skipped {
 		return scenario.Script{}, nil, err
 	}
+
 	current, err := runPlan.startRun()
 	if err != nil {
 		return scenario.Script{}, nil, err
@@ -86,6 +90,7 @@ func (s *Sweep) execute(runNumber int) (scenario.Script, []Point, error) {
 	if err != nil {
 		return current.script, nil, err
 	}
+
 	current.script.Duration = end
 	points, err := runPlan.measureAll(current)
 	return current.script, points, err
@@ -208,8 +213,9 @@ func (r *run) runBatch(t consensus.Time) bool {
 // lastLeader returns the node that was elected last, or N1 if none was. In an algorithm without lasting leaders, it
 // returns the node that answered a client last.
 func (r *run) lastLeader() consensus.NodeID {
+	isLeaderless := r.world.Protocol().Leadership == spec.LeaderNone
 	for i := len(r.events) - 1; i >= 0; i-- {
-		switch e, isLeaderless := &r.events[i], r.world.Protocol().Leadership == spec.LeaderNone; {
+		switch e := &r.events[i]; {
 		case isLeaderless && isResponse(e) && e.Peer.IsNode():
 			return e.Peer
 		case !isLeaderless && r.isElection(e):

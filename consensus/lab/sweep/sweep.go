@@ -87,6 +87,7 @@ func Parse(text string) (*Sweep, error) {
 		why := phrase.Format("the script is {1} bytes; the limit is {2}", len(text), textBytesMax)
 		return nil, &scenario.Error{Why: why}
 	}
+
 	s := &Sweep{Seeds: defaultSeeds, Plot: Plots[0], knownNames: catalog.Known()}
 	s.Axes[0].Values, s.Axes[1].Values = []string{""}, []string{""}
 	for line := range strings.Lines(scenario.TrimByteOrderMark(text)) {
@@ -99,6 +100,7 @@ func Parse(text string) (*Sweep, error) {
 		why := phrase.Format("a sweep needs a line such as measure leaderless; the metrics are {1}", measureNames())
 		return nil, &scenario.Error{Why: why}
 	}
+
 	for _, first := range s.Axes[0].Values {
 		for _, second := range s.Axes[1].Values {
 			cell, err := s.newCell([2]string{first, second})

@@ -59,7 +59,8 @@ func isSatisfiable(p *spec.Protocol, setup *scenario.Setup) bool {
 // than the original ones, or "".
 func (r *replay) warning() string {
 	p, setup := r.world.Protocol(), r.world.CurrentSetup()
-	values, rulesOff := setup.Settings(p).Options, slices.Clone(setup.RulesOff)
+	values := setup.Settings(p).Options
+	rulesOff := slices.Clone(setup.RulesOff)
 	for _, a := range r.world.Actions() {
 		switch a.Kind {
 		case scenario.SetOption:
@@ -70,6 +71,7 @@ func (r *replay) warning() string {
 			rulesOff = slices.DeleteFunc(rulesOff, func(id string) bool { return id == a.Text })
 		}
 	}
+
 	// The other warnings would be on nearly every row, so they would not tell the cures apart.
 	warnings := verdict.WarningsFor(p, setup.Nodes, func(i int) int64 { return values[i] })
 	if warnings.DisjointQuorums {
@@ -86,6 +88,7 @@ func (r *replay) warning() string {
 	if len(rulesOff) > 0 {
 		return phrase.Format("a rule is still off")
 	}
+
 	// An option that only mitigates the harm to clients may well restore an invariant, or end a stall.
 	if slices.ContainsFunc(r.original.harm, harm.isSeenByClients) {
 		return r.change.mitigationWarning(p, values)
@@ -171,7 +174,8 @@ func holdsThroughout(s *scenario.Script, p *spec.Protocol, option string, value 
 
 // valuesAfterOpening returns the values that an option has from the end of the script's opening on.
 func valuesAfterOpening(s *scenario.Script, p *spec.Protocol, option string) []int64 {
-	opening, values := openingLength(s), []int64{s.Setup.OptionValue(p, option)}
+	opening := openingLength(s)
+	values := []int64{s.Setup.OptionValue(p, option)}
 	for i, a := range s.Actions {
 		switch {
 		case a.Kind != scenario.SetOption || a.Text != option:
@@ -194,8 +198,11 @@ func (c Change) replaces(a scenario.Action) bool {
 
 // apply returns the changed setup of a script, or an error if the script is invalid with it.
 func (c Change) apply(s scenario.Script, p *spec.Protocol) (scenario.Setup, error) {
+	// The script is a copy, but its slices still belong to the caller.
 	setup := &s.Setup
-	setup.Options, setup.RulesOff = slices.Clone(setup.Options), slices.Clone(setup.RulesOff)
+	setup.Options = slices.Clone(setup.Options)
+	setup.RulesOff = slices.Clone(setup.RulesOff)
+
 	for _, a := range c {
 		if err := cmp.Or(a.Validate(setup), a.ValidateFor(p)); err != nil {
 			return *setup, err
@@ -215,9 +222,12 @@ func (c Change) apply(s scenario.Script, p *spec.Protocol) (scenario.Setup, erro
 			return *setup, phrase.Errorf("a replay can change only an option, a rule, or a parameter of the whole cluster")
 		}
 	}
+
 	if err := cmp.Or(s.Validate(), s.ValidateFor(p)); err != nil {
 		return *setup, err
 	}
+
+	// The script may set other options later, and each of those must still be compatible with the change.
 	values := setup.Settings(p).Options
 	for _, a := range s.Actions {
 		if a.Kind == scenario.SetOption && !c.replaces(a) {

@@ -74,13 +74,17 @@ func (o *outcome) observeClient(e *trace.Event) {
 		o.requests = append(o.requests, request{client: e.Node, seq: e.Seq(), sentAt: e.T, isRead: w.Machine().IsRead(w.Text(e.TextID()))})
 		return
 	}
+
 	i, isOpen := o.open[e.Node]
 	if !isOpen {
 		return
 	}
 	delete(o.open, e.Node)
+
 	r := &o.requests[i]
-	r.endedAt, r.isServed, r.isRefused = e.T, e.Kind == trace.Response, e.IsRefusal()
+	r.endedAt = e.T
+	r.isServed = e.Kind == trace.Response
+	r.isRefused = e.IsRefusal()
 	if r.isServed {
 		r.response = w.Text(e.TextID())
 	}

@@ -58,6 +58,7 @@ func (r *replay) advance() (isOver bool) {
 			r.observeEvents()
 			return true
 		}
+
 		switch {
 		case r.nextAction < len(r.script.Actions):
 			if a := r.script.Actions[r.nextAction]; r.runUntil(a.At) {
@@ -68,7 +69,8 @@ func (r *replay) advance() (isOver bool) {
 				r.nextAction++
 			}
 		case !r.hasEnded:
-			if r.hasEnded = r.runUntil(r.script.End()); r.hasEnded {
+			r.hasEnded = r.runUntil(r.script.End())
+			if r.hasEnded {
 				r.letSettle()
 			}
 		case w.Now() < r.quietUntil():
@@ -79,6 +81,7 @@ func (r *replay) advance() (isOver bool) {
 			r.hasSettled = true
 		}
 	}
+
 	r.checks.Responses.CheckPending() // so that the last call is no longer than the others
 	return false
 }
@@ -129,6 +132,7 @@ func (r *replay) row() (row result.Row, hasDiverged bool) {
 	row = r.judge()
 	differences := r.differences()
 	isManual := slices.ContainsFunc(r.script.Actions, func(a scenario.Action) bool { return a.Kind == scenario.Manual })
+
 	// Harm of another kind does not disprove a cure, but a cure needs something to prevent, and complete checks.
 	mayBeCure := len(r.original.harm) > 0 && !r.repeatsHarm() && len(row.Remarks) == 0
 	switch {
@@ -145,11 +149,16 @@ func (r *replay) row() (row result.Row, hasDiverged bool) {
 	default:
 		row.Effect = result.Unconfirmed
 	}
+
 	if row.Effect.Helps() {
 		row.Warning, row.OtherHarm = r.warning(), row.Harm
 		row.DiffersAt = cmp.Or(firstDifference(r.requests, r.original.requests), r.original.harmedAt)
 	}
-	row.Label, row.Remarks = r.change.label(w.Protocol()), append(row.Remarks, differences...)
+
+	row.Label = r.change.label(w.Protocol())
+	row.Remarks = append(row.Remarks, differences...)
+
+	// The script must run long enough to show where it differs from the original.
 	row.End = max(row.End, row.DiffersAt)
 	row.Script = scenario.Script{Setup: *w.Setup(), Actions: w.Actions(), Duration: row.End}.String()
 	return row, len(differences) > 0 || r.isUnvaried
@@ -172,8 +181,10 @@ func (r *replay) judge() (row result.Row) {
 	if why := v.UnknownReason(); why != "" {
 		row.Remarks = append(row.Remarks, phrase.Format("Not everything could be checked: {1}.", why))
 	}
+
 	r.harm, r.hiddenHarm = findHarm(&v)
-	r.harmedAt, r.stall = r.firstHarm(&v), r.describeStall(v.Probe)
+	r.harmedAt = r.firstHarm(&v)
+	r.stall = r.describeStall(v.Probe)
 	r.onlyStalls = r.stall != "" && len(r.harm) == 0
 	row.Price = describePrice(r.requests, r.original.requests)
 

@@ -85,18 +85,23 @@ func (r *replay) varyLatencies() {
 	if r.timing.number == 0 {
 		return
 	}
+
 	r.observeEvents()
-	cluster, random := r.checks.Cluster, consensus.Rand(r.timing.number)
+	cluster := r.checks.Cluster
+	random := consensus.Rand(r.timing.number)
 	shiftMax := max(shiftMin, cluster.Latency(consensus.None, consensus.None)*3/4)
 	nodes := consensus.FirstNodes(r.world.CurrentSetup().Nodes).Members()
+
 	for _, from := range nodes {
 		for _, to := range nodes {
 			if from == to || random.Below(int64(len(nodes)*len(nodes))) >= variedLinksMax {
 				continue
 			}
+
 			shift := consensus.Duration(random.Below(int64(2*shiftMax))) - shiftMax
 			latency := min(max(cluster.Latency(from, to)+shift-shift%consensus.Microsecond, 0), scenario.LatencyMax)
 			a := scenario.Action{Kind: scenario.SetParameter, Parameter: scenario.Latency, Node: from, Peer: to, Value: int64(latency)}
+
 			// The script's own actions must still fit. Without the room for all, this is not another timing.
 			if len(r.done)+len(r.script.Actions)-r.nextAction >= scenario.ActionsMax || r.world.Act(a) != nil {
 				r.isUnvaried = true

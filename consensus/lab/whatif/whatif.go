@@ -74,7 +74,8 @@ func (t *Table) add(changes []Change) error {
 		if err != nil {
 			return err
 		}
-		t.changes, t.setups = append(t.changes, c), append(t.setups, setup)
+		t.changes = append(t.changes, c)
+		t.setups = append(t.setups, setup)
 	}
 	return nil
 }
@@ -130,9 +131,11 @@ func (t *Table) start(row int, timing timing) (*replay, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	r := &replay{outcome: newOutcome(world), script: &t.script, change: t.changes[row], timing: timing, firstFault: firstFault(&t.script)}
 	if row == 0 {
-		t.original, r.targets = r, make([]target, len(t.script.Actions))
+		t.original = r
+		r.targets = make([]target, len(t.script.Actions))
 	}
 	r.original = t.original
 	if r.firstFault < 0 {

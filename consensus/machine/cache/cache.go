@@ -197,7 +197,8 @@ const paramEX, paramPX, paramNX = 2, 3, 4
 
 // timeToLive returns the time limit of a SET, 0 if it has none, or what is wrong with it.
 func timeToLive(c *machine.Command) (ttl consensus.Duration, problem string) {
-	hasEX, hasPX := c.Words[paramEX] != nil, c.Words[paramPX] != nil
+	hasEX := c.Words[paramEX] != nil
+	hasPX := c.Words[paramPX] != nil
 	ttl = consensus.Duration(c.Numbers[paramEX])*consensus.Second + consensus.Duration(c.Numbers[paramPX])*consensus.Millisecond
 	switch {
 	case hasEX && hasPX:

@@ -174,9 +174,11 @@ func changeOf(c machine.Command) consensus.Change {
 			ExpiresWith: sessionIn(0), TTL: sessionTimeout(&c),
 		}
 	case "lock":
-		change.IsConfirmedBy, change.ExpiresWith = machine.HasFormat(granted), sessionIn(1)
+		change.IsConfirmedBy = machine.HasFormat(granted)
+		change.ExpiresWith = sessionIn(1)
 	case "watch":
-		change.Item, change.ExpiresWith = "", sessionIn(1)
+		change.Item = ""
+		change.ExpiresWith = sessionIn(1)
 	case "create":
 		if c.Words[2] != nil {
 			change.ExpiresWith = sessionIn(2)
@@ -185,7 +187,8 @@ func changeOf(c machine.Command) consensus.Change {
 			change.Item = ""
 		}
 	case "unlock":
-		change.ReplacesIfConfirmed, change.ExpiresWith = true, sessionIn(1)
+		change.ReplacesIfConfirmed = true
+		change.ExpiresWith = sessionIn(1)
 	case "delete":
 		change.ReplacesIfConfirmed = true
 	}
@@ -383,11 +386,13 @@ func (l *Lock) Check() error {
 		}
 		seenTokens[n.Token] = true
 	}
+
 	for _, s := range l.Sessions.Rows {
 		if !l.HasDeadline(*s.Value, s.Key) {
 			return phrase.Errorf("session {1} has no deadline", s.Key)
 		}
 	}
+
 	for _, row := range l.Watches.Rows {
 		session, name, ok := strings.Cut(row.Key, " ")
 		isWellFormed := ok && name != ""
@@ -396,6 +401,7 @@ func (l *Lock) Check() error {
 			return phrase.Errorf("there is a watch without a session or without what it watches: {1}", row.Key)
 		}
 	}
+
 	if len(l.Sessions.Rows) != len(l.Pending) {
 		return errors.New("there are deadlines without a session")
 	}

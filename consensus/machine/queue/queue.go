@@ -139,17 +139,20 @@ func (q *Queue) Apply(command []byte) []byte {
 	if problem := c.Parse(&info, command); problem != "" {
 		return q.Reply(problem)
 	}
+
 	switch c.Name {
 	case "expire":
 		return q.expire(c.Words[0])
 	case "produce":
 		return q.produce(c.Words[0], string(c.Words[1]))
 	}
+
 	topicName, groupName := c.Words[0], string(c.Words[1])
 	t := q.Topics.Get(topicName)
 	if t == nil {
 		return q.Reply(noTopic, string(topicName))
 	}
+
 	groupIndex := slices.IndexFunc(t.Groups, func(g group) bool { return g.Name == groupName })
 	if c.Name == "fetch" {
 		if groupIndex < 0 && len(t.Groups) == GroupsMax {
@@ -157,6 +160,7 @@ func (q *Queue) Apply(command []byte) []byte {
 		}
 		return q.fetch(string(topicName), groupIndex, groupName)
 	}
+
 	// The command is ack. Without a number, it means the oldest delivery.
 	hasNumber, number := c.Words[2] != nil, uint32(c.Numbers[2])
 	if groupIndex >= 0 {
@@ -356,8 +360,10 @@ func (q *Queue) Summary(topics []string, limit int) (lines []consensus.Field) {
 			waiting = len(t.Messages)
 		}
 		for _, g := range t.Groups {
-			waiting, unacked = max(waiting, int(t.nextNumber()-g.NextToFetch)), unacked+len(g.Unacked)
+			waiting = max(waiting, int(t.nextNumber()-g.NextToFetch))
+			unacked += len(g.Unacked)
 		}
+
 		lines = append(lines, consensus.Field{Name: q.Topics.Rows[i].Key, Value: consensus.FillFormat(queuedField, machine.FormatNumber(int64(waiting)))})
 		if unacked > 0 && limit > 1 {
 			lines = append(lines, consensus.Field{Value: consensus.FillFormat(unackedField, machine.FormatNumber(int64(unacked)))})

@@ -212,15 +212,19 @@ func (r *Recording) codeDigests(c *coder) {
 		c.Fail("the number of digits of the checks is out of range")
 		return
 	}
+
 	if c.Reading {
-		r.Checks, r.KnownDigits = make([]trace.Digest, len(r.Script.Actions)), int(knownDigits)
+		r.Checks = make([]trace.Digest, len(r.Script.Actions))
+		r.KnownDigits = int(knownDigits)
 	}
+
 	knownBits := bitsPerDigit * uint(knownDigits)
 	for i := range r.Checks {
 		prefix := uint64(r.Checks[i]) >> (digestBits - knownBits)
 		c.codeLowBits(&prefix, knownBits)
 		r.Checks[i] = trace.Digest(prefix << (digestBits - knownBits))
 	}
+
 	c.codeLowBits((*uint64)(&r.Digest), digestBits)
 }
 
@@ -255,6 +259,7 @@ func (r *Recording) codeFields(c *wire.Coder, defaults *scenario.Setup) {
 	if fields&^fieldClientNames >= firstUnknownBit {
 		c.Fail("it has an unknown field")
 	}
+
 	if c.Reading {
 		setup.Machine = defaults.Machine
 		setup.Nodes = defaults.Nodes
@@ -262,6 +267,7 @@ func (r *Recording) codeFields(c *wire.Coder, defaults *scenario.Setup) {
 		setup.Seed = defaults.Seed
 		setup.Parameters = defaults.Parameters
 	}
+
 	has := func(bit uint64) bool { return fields&bit != 0 && c.Problem == "" }
 	if has(fieldTitle) {
 		c.Text(&r.Script.Title, scenario.TitleMax)
@@ -293,11 +299,13 @@ func (r *Recording) codeFields(c *wire.Coder, defaults *scenario.Setup) {
 	if has(fieldDisks) {
 		codeDisks(c, setup)
 	}
+
 	for d := 1; d < len(setup.Parameters); d++ {
 		if has(fieldParameters << (d - 1)) {
 			codeValue(c, &setup.Parameters[d])
 		}
 	}
+
 	if has(fieldClientNames) {
 		wire.List(c, &setup.ClientNames, consensus.ClientsMax, func(c *wire.Coder, v *string) { c.Text(v, scenario.NameMax) })
 	}
@@ -385,6 +393,7 @@ func codeActionFields(c *coder, actions []scenario.Action, nodes int) {
 			}
 		}
 	}
+
 	codeColumn(func(a *scenario.Action) { c.Byte((*byte)(&a.Node)) },
 		scenario.FieldNode, scenario.FieldClient, scenario.FieldEndpoint, scenario.FieldNewNode, scenario.FieldLink)
 	codeColumn(func(a *scenario.Action) { c.Byte((*byte)(&a.Peer)) }, scenario.FieldVia, scenario.FieldLink)
@@ -402,7 +411,9 @@ func codeActionFields(c *coder, actions []scenario.Action, nodes int) {
 		scenario.FieldOptionValue, scenario.FieldParameterValue, scenario.FieldDelay,
 		scenario.FieldPause, scenario.FieldOffset, scenario.FieldLie)
 	codeColumn(func(a *scenario.Action) { codeGroups(c, &a.Groups, nodes) }, scenario.FieldGroups, scenario.FieldAudience)
-	textBytes := 0 // a few bytes of the body can repeat a long text, so bodyBytesMax does not bound this
+
+	// A few bytes of the body can repeat a long text, so bodyBytesMax does not bound the total.
+	textBytes := 0
 	codeColumn(func(a *scenario.Action) {
 		codeAfterPrefix(c, &a.Text, lastTextByKind[a.Kind])
 		lastTextByKind[a.Kind] = a.Text
@@ -411,6 +422,7 @@ func codeActionFields(c *coder, actions []scenario.Action, nodes int) {
 			c.Fail("its texts are too long")
 		}
 	}, scenario.FieldCommand, scenario.FieldRule, scenario.FieldOption)
+
 	codeColumn(func(a *scenario.Action) {
 		if a.NamesNextMessage() {
 			c.Byte((*byte)(&a.Node))

@@ -80,9 +80,11 @@ func (r *Recording) Validate() error {
 	if _, err := defaultsOf(r.Epochs); err != nil {
 		return err
 	}
+
 	if err := r.Script.Validate(); err != nil {
 		return err
 	}
+
 	if r.End < 0 || r.End > scenario.RunMax {
 		return phrase.Errorf("the end must be 0s to {1}, not {2}",
 			scenario.FormatSpan(scenario.RunMax), scenario.FormatSpan(r.End))
@@ -90,6 +92,7 @@ func (r *Recording) Validate() error {
 	if n := len(r.Script.Actions); n > 0 && r.Script.Actions[n-1].At > r.End {
 		return phrase.Errorf("the recording ends at {1}, before its last action", scenario.FormatSpan(r.End))
 	}
+
 	if len(r.Checks) != len(r.Script.Actions) {
 		return phrase.Errorf("there are {1} actions, but {2} digests", len(r.Script.Actions), len(r.Checks))
 	}

@@ -61,11 +61,13 @@ func (p *parser) buildDisk(line logLine) error {
 	if len(setup.Disks[line.node]) > 0 {
 		return phrase.Errorf("the disk of {1} is already set by a stored line", endpointName(line.node))
 	}
+
 	client := max(logClientNumber, setup.Clients+1)
 	if client > consensus.ClientsMax {
 		return phrase.Errorf("with a log line, a run can have at most {1} clients: one more is reserved for the commands in the log",
 			consensus.ClientsMax-1)
 	}
+
 	contents, err := p.parseEntries(line.entries, consensus.Client(client))
 	if err != nil {
 		return err
@@ -73,12 +75,14 @@ func (p *parser) buildDisk(line logLine) error {
 	if err := p.parseTermAndVote(line.head, &contents); err != nil {
 		return err
 	}
+
 	if p.isHandwritten {
 		if err := p.compareWithEarlierLogs(contents.Log); err != nil {
 			return err
 		}
 		p.logs = append(p.logs, initialLog{line.node, contents.Log})
 	}
+
 	disk, err := p.catalog.EncodeDisk(setup.Engine, contents)
 	if err != nil {
 		return err
@@ -166,8 +170,10 @@ func (p *parser) parseEntry(s *scanner, index consensus.Index) (e consensus.Entr
 	if e.Term, err = p.parseTerm(s.next()); err != nil || s.rest == "" {
 		return e, err
 	}
+
 	command, err := parseText(s.takeRest(), "command")
-	e.Client, e.Command = consensus.Client(logClientNumber), []byte(command)
+	e.Client = consensus.Client(logClientNumber)
+	e.Command = []byte(command)
 	e.Seq = p.sequenceNumber(e, index)
 	return e, cmp.Or(err, checkCommand(command))
 }
@@ -197,6 +203,7 @@ func (p *parser) parseTermAndVote(text string, disk *spec.Disk) (err error) {
 				p.protocol.TermWord, p.protocol.TermText(highestEntryTerm))
 		}
 	}
+
 	if s.peek() == "current" && p.protocol.SyncedTermWord != "" {
 		s.next()
 		synced, err := parseCount(s.next(), p.protocol.SyncedTermWord, 0, uint64(disk.Term))
@@ -205,6 +212,7 @@ func (p *parser) parseTermAndVote(text string, disk *spec.Disk) (err error) {
 		}
 		disk.SyncLag = disk.Term - consensus.Term(synced)
 	}
+
 	if s.peek() == "vote" {
 		s.next()
 		if disk.Vote, err = parseEndpoint(s.next()); err != nil {
@@ -218,6 +226,7 @@ func (p *parser) parseTermAndVote(text string, disk *spec.Disk) (err error) {
 				p.protocol.TermWord, p.protocol.TermWord, p.exampleTerm(), endpointName(disk.Vote))
 		}
 	}
+
 	if s.rest != "" {
 		return phrase.Errorf(
 			"write the node's {1} and vote before the colon, not {2}; for example: log n1 {3} {4}: {5} set x 1",
@@ -312,7 +321,8 @@ func formatTerm(protocol *spec.Protocol, t consensus.Term) string {
 	if protocol.TermFormat == spec.TermNumber {
 		return strconv.Itoa(int(t))
 	}
-	round, proposer := int(t)/int(protocol.TermFormat.Base()), int(t)%int(protocol.TermFormat.Base())
+	round := int(t) / int(protocol.TermFormat.Base())
+	proposer := int(t) % int(protocol.TermFormat.Base())
 	return strconv.Itoa(round) + "." + endpointName(consensus.NodeID(proposer))
 }
 

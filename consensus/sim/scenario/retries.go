@@ -32,7 +32,8 @@ type Retries struct {
 func (r *Retries) RecordAttempt(target consensus.NodeID) {
 	r.Attempts++
 	r.Target, r.BacksOff = target, false
-	r.wasRedirected, r.namedLeader = r.IsRedirected(), consensus.None
+	r.wasRedirected = r.IsRedirected()
+	r.namedLeader = consensus.None
 	if !r.wasRedirected {
 		r.roundRobinNode = target
 	}

@@ -64,12 +64,15 @@ func (p *parser) parseSetting(word string, s *scanner) (err error) {
 		o := Option{Name: s.next()}
 		o.Value, o.Verbatim, err = s.nextOptionValue(o.Name)
 		setup.Options = append(setup.Options, o)
+
+		// Options and rules are recorded by name, because a script may have one such line for each of them.
 		return cmp.Or(checkName(o.Name, word), err, checkOptionMagnitude(o), s.expectEnd(), p.recordSetting("option "+o.Name))
 	case "off":
 		rule := s.next()
 		setup.RulesOff = append(setup.RulesOff, rule)
 		return cmp.Or(checkName(rule, "rule"), s.expectEnd(), p.recordSetting("off "+rule))
 	}
+
 	return cmp.Or(p.recordSetting(word), err, s.expectEnd())
 }
 

@@ -136,20 +136,25 @@ func ActionLines(text string, catalog Catalog) []int {
 
 // parseLines reads a whole script into p.script.
 func (p *parser) parseLines(text string) error {
-	p.script.Setup, p.settingLines = Defaults(), map[string]sourceLine{}
-	if p.catalog != nil { // Options may precede the engine line.
+	p.script.Setup = Defaults()
+	p.settingLines = map[string]sourceLine{}
+
+	// The protocol is looked up first, because options may precede the engine line.
+	if p.catalog != nil {
 		engine, _, _ := strings.Cut(AlgorithmOf(text), " ")
 		p.protocol = p.catalog.Protocol(engine)
 		if engine == PluginEngine {
 			p.protocol = p.catalog.PluginProtocol
 		}
 	}
+
 	for line := range strings.Lines(TrimByteOrderMark(text)) {
 		p.lineNumber++
 		line = trimLine(line)
 		if line == "" || line[0] == '#' {
 			continue
 		}
+
 		if err := p.parseLine(line); err != nil {
 			if e, ok := err.(*Error); ok { // the error already names its line
 				return e
@@ -157,6 +162,7 @@ func (p *parser) parseLines(text string) error {
 			return &Error{Line: p.lineNumber, Text: clip(line), Why: phrase.Of(err)}
 		}
 	}
+
 	return p.finishSetup()
 }
 
@@ -226,6 +232,7 @@ func (p *parser) parseLine(line string) error {
 	if word == "at" {
 		return p.parseTimedLine(line)
 	}
+
 	isSetting := slices.Contains(settingWords, word)
 	parameter, isParameter := ParameterNamed(word)
 	switch {
@@ -244,6 +251,7 @@ func (p *parser) parseLine(line string) error {
 	case actionNamed(word) != 0 || word == "mark":
 		return phrase.Errorf("an action needs a time: at 1s {1}", clip(line))
 	}
+
 	if err := checkTypo(word, slices.Concat([]string{"at"}, settingWords, parameterNames(), actionNames())); err != nil {
 		return err
 	}

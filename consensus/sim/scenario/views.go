@@ -71,7 +71,8 @@ func (s Stage) LinkParameter() string {
 // SplitViews splits a comma-separated list of Views into the places that they fill, with "ring" for any stage. It also
 // returns the first stage that replaces the ring, or else StageRing. An empty list means the ring alone.
 func SplitViews(list string) (places []string, stage Stage) {
-	places, stage = strings.Split(cmp.Or(list, "ring"), ","), StageRing
+	places = strings.Split(cmp.Or(list, "ring"), ",")
+	stage = StageRing
 	for i, name := range places {
 		if !IsStage(name) {
 			continue

@@ -142,11 +142,14 @@ func (s *State) applyNetwork(e *Event) {
 	case Delay:
 		if f := s.Flight(e.ID); f != nil {
 			f.StartPosition = f.Position(e.T)
-			f.Start, f.Due, f.Held = e.T, e.Arrival(), false
+			f.Start, f.Due = e.T, e.Arrival()
+			f.Held = false
 		}
 	case Lie:
 		if f := s.Flight(e.ID); f != nil {
-			f.Kind, f.Flags, f.Term = e.MessageKind(), e.Flags, e.Term
+			f.Kind = e.MessageKind()
+			f.Flags = e.Flags
+			f.Term = e.Term
 		}
 	case Deliver:
 		if i, ok := s.findFlight(e.ID); ok {
@@ -164,7 +167,10 @@ func (s *State) applyDuplicate(e *Event) {
 		f = *original
 		f.StartPosition = original.Position(e.T)
 	}
-	f.ID, f.From, f.To, f.CopyOf = e.ID, e.Node, e.Peer, e.OriginalID()
+
+	f.ID = e.ID
+	f.CopyOf = e.OriginalID()
+	f.From, f.To = e.Node, e.Peer
 	f.Start, f.Due = e.T, e.Arrival()
 	s.addFlight(f)
 }
@@ -280,22 +286,28 @@ func (n *Node) apply(e *Event, nodeCount int) {
 			n.Timers[e.Timer()] = Timer{}
 		}
 	case Write:
-		n.Writing, n.WriteBytes, n.DurableAt = true, e.DiskBytes(), e.DurableAt()
+		n.Writing = true
+		n.WriteBytes = e.DiskBytes()
+		n.DurableAt = e.DurableAt()
 	case Sync:
 		n.Writing = e.T < n.DurableAt // there may be a later write in the background
 	case WriteLost:
 		n.Writing = false
 	case Crash:
 		n.clearVolatile()
-		n.Up, n.UpOrDownSince, n.Exit = false, e.T, e.Exit()
+		n.Up = false
+		n.UpOrDownSince = e.T
+		n.Exit = e.Exit()
 	case Signal:
+		// A kill ends a pause without a Wake event.
 		if n.Exit = e.Exit(); n.Exit == ExitKilled {
 			n.Pause = Timer{}
 		}
 	case Role:
 		n.Role = e.Role()
 		if n.Role == 0 { // the initial role, such as follower; a Zab node still counts its own vote in it
-			n.Tally, n.Peers = n.Tally.Intersect(consensus.SetOf(n.ID)), n.Peers[:0]
+			n.Tally = n.Tally.Intersect(consensus.SetOf(n.ID))
+			n.Peers = n.Peers[:0]
 		}
 	case Term:
 		n.Term, n.PromisedSlot = e.Term, e.Slot()
@@ -308,7 +320,8 @@ func (n *Node) apply(e *Event, nodeCount int) {
 		n.Leader = e.Peer
 	case Members:
 		if sets := n.Members.Sets(); e.MemberSet() < len(sets) {
-			*sets[e.MemberSet()], n.MembersIndex = e.NodeSet(), e.MembersIndex()
+			*sets[e.MemberSet()] = e.NodeSet()
+			n.MembersIndex = e.MembersIndex()
 		}
 	case Replicas:
 		if int(e.ReplicaSet()) < len(n.Replicas) {
@@ -326,7 +339,8 @@ func (n *Node) apply(e *Event, nodeCount int) {
 		n.Lies = n.Lies.With(e.Lie(), e.NodeSet())
 		n.WasByzantine = n.WasByzantine || n.Lies != nil
 	case Clock:
-		n.ClockOffset, n.ClockDriftPPM = e.ClockOffset(), e.DriftPPM()
+		n.ClockOffset = e.ClockOffset()
+		n.ClockDriftPPM = e.DriftPPM()
 	default:
 		n.applyLog(e)
 	}
@@ -342,6 +356,7 @@ func (n *Node) applyLog(e *Event) {
 	if canExtendLog && i > n.LastIndex()+GapMax {
 		return
 	}
+
 	switch e.Kind {
 	case Entry:
 		if i == 0 {
@@ -361,7 +376,8 @@ func (n *Node) applyLog(e *Event) {
 		}
 	case Truncate:
 		if i > 0 && i <= n.LastIndex() {
-			n.Log, n.Flushed = n.Log[:i-1], min(n.Flushed, i-1)
+			n.Log = n.Log[:i-1]
+			n.Flushed = min(n.Flushed, i-1)
 		}
 	case Flush:
 		n.Flushed = i

@@ -138,7 +138,8 @@ func (e *Event) NodeSet() consensus.NodeSet {
 
 // SetNodeSet stores the set that NodeSet returns.
 func (e *Event) SetNodeSet(s consensus.NodeSet) {
-	e.A, e.B, e.C, e.D = uint32(s[0]), uint32(s[0]>>32), uint32(s[1]), uint32(s[1]>>32)
+	e.A, e.B = uint32(s[0]), uint32(s[0]>>32)
+	e.C, e.D = uint32(s[1]), uint32(s[1]>>32)
 }
 
 // Rules and invariants.

@@ -331,8 +331,15 @@ func (s *State) Restore(from *State) {
 	if s == from {
 		return
 	}
-	s.T, s.Cuts, s.RulesOff, s.ViolationCount = from.T, from.Cuts, from.RulesOff, from.ViolationCount
-	s.InitialNodes, s.Wiped, s.Removed, s.Manual = from.InitialNodes, from.Wiped, from.Removed, from.Manual
+
+	s.T = from.T
+	s.Cuts = from.Cuts
+	s.RulesOff = from.RulesOff
+	s.ViolationCount = from.ViolationCount
+	s.InitialNodes = from.InitialNodes
+	s.Wiped, s.Removed = from.Wiped, from.Removed
+	s.Manual = from.Manual
+
 	s.Clients = append(s.Clients[:0], from.Clients...)
 	s.Messages = append(s.Messages[:0], from.Messages...)
 	s.LostMessages = append(s.LostMessages[:0], from.LostMessages...)
@@ -340,14 +347,17 @@ func (s *State) Restore(from *State) {
 	s.Parameters = append(s.Parameters[:0], from.Parameters...)
 	s.Options = append(s.Options[:0], from.Options...)
 	s.ServedWrites = append(s.ServedWrites[:0], from.ServedWrites...)
+
 	s.Nodes = slices.Grow(s.Nodes[:0], len(from.Nodes))[:len(from.Nodes)]
 	for i := range from.Nodes {
 		source, target := &from.Nodes[i], &s.Nodes[i]
 		peers := target.Peers[:0]
 		*target = *source
 		target.Peers = append(peers, source.Peers...)
+
 		source.sharedCells = max(source.sharedCells, len(source.Log))
-		target.Log, target.sharedCells = slices.Clip(source.Log), len(source.Log)
+		target.Log = slices.Clip(source.Log)
+		target.sharedCells = len(source.Log)
 	}
 }
 

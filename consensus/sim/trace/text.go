@@ -133,6 +133,7 @@ func (p *Printer) describeNote(e *Event) string {
 	if p.Protocol.CountsFromZero {
 		index, prefix = word+itoa(e.Index()-1), "below "+index
 	}
+
 	switch e.Kind {
 	case Role:
 		if int(e.Role()) < len(p.Protocol.Roles) {
@@ -160,7 +161,8 @@ func (p *Printer) describeNote(e *Event) string {
 			textIf(e.Kind == Apply && e.IsRebuilt(), ", rebuilt") +
 			textIf(e.Kind == Entry && e.WasLearned(), origin)
 	case Hint:
-		negation, request := textIf(e.IsHintRemoved(), "no longer "), p.requestText(e.Peer, e.Seq())
+		negation := textIf(e.IsHintRemoved(), "no longer ")
+		request := p.requestText(e.Peer, e.Seq())
 		if e.HintedReplica() == consensus.None {
 			return negation + "awaits acks for " + request
 		}
@@ -264,7 +266,8 @@ func (p *Printer) describeAction(e *Event) string {
 	case Clock:
 		return "offset " + e.ClockOffset().String() + ", drift " + itoa(e.DriftPPM()) + "ppm"
 	case Parameter:
-		name, text := "parameter "+itoa(e.Setting()), itoa(e.Value())
+		name := "parameter " + itoa(e.Setting())
+		text := itoa(e.Value())
 		if p.Parameter != nil {
 			name, text = p.Parameter(e.Setting(), e.Value())
 		}
@@ -366,7 +369,8 @@ func nodeList(s consensus.NodeSet) string {
 
 // formatSeconds returns a time with nine decimals, so that times are aligned.
 func formatSeconds(t consensus.Time) string {
-	nanos, second := consensus.Magnitude(int64(t)), uint64(consensus.Second)
+	nanos := consensus.Magnitude(int64(t))
+	second := uint64(consensus.Second)
 	decimals := strconv.FormatUint(nanos%second, 10)
 	decimals = strings.Repeat("0", 9-len(decimals)) + decimals
 	return textIf(t < 0, "-") + strconv.FormatUint(nanos/second, 10) + "." + decimals + "s"

@@ -40,12 +40,14 @@ func (c *chunkserver) handleRequest(r consensus.Request, out *consensus.Effects)
 
 // beginAppend writes a record at the end of the primary's replica, whether or not it is a retry.
 func (c *chunkserver) beginAppend(r consensus.Request, reply consensus.Reply, out *consensus.Effects) {
-	at, secondaries := c.end(), c.replicas.Minus(consensus.SetOf(c.id))
+	at := c.end()
+	secondaries := c.replicas.Minus(consensus.SetOf(c.id))
 	c.write(at, consensus.Entry{Term: c.version, Client: r.Client, Seq: r.Seq, Command: slices.Clone(r.Command)}, out)
 	c.fireAt(at, ruleAppend, appendDone, out)
 	for _, id := range secondaries.Members() {
 		c.send(id, &message{kind: kindApply, version: c.version, offset: at, records: c.records[at:]}, out)
 	}
+
 	reply.Result = slices.Clone(c.reader.catchUp(c.records, out))
 	c.pending = append(c.pending, pendingAppend{reply, at, secondaries, c.now + c.duration(optTimeout)})
 	c.pendingBytes += cachedOverheadBytes + len(reply.Result)

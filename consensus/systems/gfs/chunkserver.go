@@ -199,7 +199,9 @@ func (c *chunkserver) CachedBytes() int { return c.incoming.bytes + c.pendingByt
 func (c *chunkserver) Clone() consensus.Engine {
 	c.isShared = true
 	clone := *c
-	clone.records, clone.incoming.records = slices.Clip(c.records), slices.Clip(c.incoming.records)
-	clone.pending, clone.reader.machine = slices.Clone(c.pending), c.reader.machine.Clone()
+	clone.records = slices.Clip(c.records)
+	clone.incoming.records = slices.Clip(c.incoming.records)
+	clone.pending = slices.Clone(c.pending)
+	clone.reader.machine = c.reader.machine.Clone()
 	return &clone
 }

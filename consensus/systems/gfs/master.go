@@ -165,7 +165,9 @@ func (m *master) handleTimer(timer consensus.TimerID, out *consensus.Effects) {
 			m.fire(out, ruleHeartbeat, onlyOutcome, id)
 			m.alive.Remove(id)
 		}
-		m.heard, m.hasSettled, m.cloneBackoff = consensus.NodeSet{}, true, max(m.cloneBackoff-1, 0)
+		m.heard = consensus.NodeSet{}
+		m.hasSettled = true
+		m.cloneBackoff = max(m.cloneBackoff-1, 0)
 		out.SetTimer(scanTimer, m.duration(optTimeout))
 	case timer == replyTimer && m.awaited.Len() > 0:
 		for _, id := range m.awaited.Members() {

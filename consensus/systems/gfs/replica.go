@@ -70,7 +70,8 @@ func (c *chunkserver) storeVersion(out *consensus.Effects) {
 func (c *chunkserver) replace(records []consensus.Entry, version consensus.Term, out *consensus.Effects) {
 	c.setVersion(0, out)
 	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: 1})
-	c.records, c.reader = records, reader{machine: c.emptyMachine.Clone()}
+	c.records = records
+	c.reader = reader{machine: c.emptyMachine.Clone()}
 	c.noteReplica(version, out)
 	c.rewriteDisk(out)
 }

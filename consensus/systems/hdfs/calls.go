@@ -104,6 +104,8 @@ func (n *nameNode) handleResponse(m *message, out *consensus.Effects) {
 	if len(c.queue) == 0 || !m.answers(&c.queue[0].message) {
 		return
 	}
+
+	// Each journal has its own queue, so a slow one may be answering a call that the NameNode no longer waits for.
 	isAwaited := m.callID == n.call.callID
 	if m.err != errNone {
 		if isAwaited && m.kind == kindStaleEpoch {
@@ -115,6 +117,7 @@ func (n *nameNode) handleResponse(m *message, out *consensus.Effects) {
 	if isAwaited {
 		n.call.responses = append(n.call.responses, *m)
 	}
+
 	switch call := &c.queue[0]; {
 	case call.kind == kindNewEpoch && n.role == Recovering:
 		out.SetTally(&n.promisers, n.promisers.Union(consensus.SetOf(c.journal)))
@@ -128,6 +131,7 @@ func (n *nameNode) handleResponse(m *message, out *consensus.Effects) {
 			out.SetReplicas(&n.outOfSync, consensus.FencedReplicas, n.outOfSync.Minus(consensus.SetOf(c.journal)))
 		}
 	}
+
 	c.queue = c.queue[1:]
 	n.sendNext(c, out)
 }
@@ -158,7 +162,8 @@ func (n *nameNode) resend(out *consensus.Effects) {
 
 // timeOutMajority counts every journal that has not answered the quorum call as a failure.
 func (n *nameNode) timeOutMajority() {
-	n.call.hasTimedOut, n.call.failures = true, len(n.channels)-len(n.call.responses)
+	n.call.hasTimedOut = true
+	n.call.failures = len(n.channels) - len(n.call.responses)
 }
 
 // timeOutCall fails the oldest call. It does not read the clock, so that the timer can be fired by hand.

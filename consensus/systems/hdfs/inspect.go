@@ -30,6 +30,7 @@ func describe(envelope consensus.Message) []consensus.Field {
 	default:
 		list.AddNumber("epoch", uint32(m.epoch))
 	}
+
 	if m.segment.first > 0 {
 		list.AddNumber("startTxId", uint32(m.segment.first))
 	}
@@ -44,6 +45,7 @@ func describe(envelope consensus.Message) []consensus.Field {
 		list.AddNumber("lastWriterEpoch", uint32(m.writerEpoch))
 		list.AddNumber("acceptedInEpoch", uint32(m.segment.acceptedIn))
 	}
+
 	for i := range min(len(m.edits), listedMax) {
 		list.AddText(phrase.Format("txid {1}", int(m.firstEdit())+i), m.edits[i].String())
 	}

@@ -151,7 +151,8 @@ func (j *journal) handleWriterCall(m *message, out *consensus.Effects) {
 func (j *journal) prepareRecovery(m *message) message {
 	j.openSegment = 0
 	reply := m.reply()
-	reply.segment, reply.writerEpoch = j.segmentAt(m.segment.first), j.writerEpoch
+	reply.segment = j.segmentAt(m.segment.first)
+	reply.writerEpoch = j.writerEpoch
 	return reply
 }
 
@@ -248,7 +249,9 @@ func (j *journal) startSegment(m *message, out *consensus.Effects) message {
 }
 
 func (j *journal) appendEdits(m *message, out *consensus.Effects) message {
-	s, from, reply := m.segment, m.firstEdit(), m.reply()
+	s := m.segment
+	from := m.firstEdit()
+	reply := m.reply()
 	switch next := s.first + txid(j.segmentAt(s.first).length()); {
 	case m.epoch != j.writerEpoch:
 		reply = m.refusal(errNotWriter, uint32(m.epoch), uint32(j.writerEpoch))
@@ -260,6 +263,7 @@ func (j *journal) appendEdits(m *message, out *consensus.Effects) message {
 	case from != next:
 		reply = m.refusal(errOtherTxid, uint32(from), uint32(next))
 	}
+
 	if reply.err != errNone {
 		// Without fencing, the log is like a shared file: anyone can write anywhere, except beyond its end.
 		if s = j.latestUpTo(from); !j.rulesOff.Has(ruleFencing) || s.length() == 0 || from > s.last+1 {
@@ -267,6 +271,7 @@ func (j *journal) appendEdits(m *message, out *consensus.Effects) message {
 		}
 		s.last = max(s.last, m.segment.last)
 	}
+
 	j.store(s, from, m.edits, out)
 	j.fire(out, ruleJournal, journalStores, m.from, uint32(from), uint32(m.segment.last))
 	return m.reply()
@@ -280,7 +285,8 @@ func (j *journal) readFinalized(m *message) message {
 		last = min(s.last, limit)
 	}
 	if last >= first {
-		reply.segment, reply.edits = segment{first: first, last: last}, j.log[first-1:last]
+		reply.segment = segment{first: first, last: last}
+		reply.edits = j.log[first-1 : last]
 	}
 	return reply
 }
@@ -288,6 +294,7 @@ func (j *journal) readFinalized(m *message) message {
 // Clone returns an independent copy.
 func (j *journal) Clone() consensus.Engine {
 	c := *j
-	c.segments, c.log = slices.Clone(j.segments), slices.Clip(j.log)
+	c.segments = slices.Clone(j.segments)
+	c.log = slices.Clip(j.log)
 	return &c
 }

@@ -243,8 +243,12 @@ func (n *nameNode) CachedBytes() int { return n.logBytes + n.retryCache.Bytes() 
 // Clone returns an independent copy.
 func (n *nameNode) Clone() consensus.Engine {
 	c := *n
-	c.channels, c.call.responses = cloneChannels(n.channels), slices.Clip(n.call.responses)
-	c.log, c.waiting = slices.Clip(n.log), slices.Clip(n.waiting)
-	c.machine, c.retryCache, c.lessor = n.machine.Clone(), n.retryCache.Clone(), n.lessor.Clone()
+	c.channels = cloneChannels(n.channels)
+	c.call.responses = slices.Clip(n.call.responses)
+	c.log = slices.Clip(n.log)
+	c.waiting = slices.Clip(n.waiting)
+	c.machine = n.machine.Clone()
+	c.retryCache = n.retryCache.Clone()
+	c.lessor = n.lessor.Clone()
 	return &c
 }

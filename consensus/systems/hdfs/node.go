@@ -75,7 +75,10 @@ func otherNameNode(id consensus.NodeID) consensus.NodeID {
 	return firstNameNode
 }
 
-func (n *node) configure(s consensus.Settings) { n.opt, n.rulesOff = readOptions(s.Options), s.Off }
+func (n *node) configure(s consensus.Settings) {
+	n.opt = readOptions(s.Options)
+	n.rulesOff = s.Off
+}
 
 func (n *node) fire(out *consensus.Effects, r consensus.RuleNumber, outcome uint8, peer consensus.NodeID, numbers ...uint32) {
 	out.Fire(r, outcome, peer, n.epoch, numbers...)

@@ -72,19 +72,23 @@ func (j *journal) segmentAt(first txid) segment {
 // put replaces whatever overlaps a segment, and stores some of its edits. An empty segment only clears the way. Hadoop
 // keeps the overlapping tail of an older, unfinished segment, but never reads it again.
 func (j *journal) put(s segment, from txid, edits []consensus.Entry) {
-	before, after := j.countUpTo(s.first-1), j.countUpTo(max(s.first, s.last))
+	before := j.countUpTo(s.first - 1)
+	after := j.countUpTo(max(s.first, s.last))
 	if after == len(j.segments) && int(s.last) < len(j.log) {
 		j.log = slices.Clip(j.log[:s.last])
 	}
 	if before > 0 {
 		j.segments[before-1].last = min(j.segments[before-1].last, s.first-1)
 	}
-	if j.segments = slices.Delete(j.segments, before, after); s.length() > 0 {
+	j.segments = slices.Delete(j.segments, before, after)
+	if s.length() > 0 {
 		j.segments = slices.Insert(j.segments, before, s)
 	}
 	if len(edits) == 0 {
 		return
 	}
+
+	// The log is shared with clones, so it is copied before any edit is overwritten.
 	if int(from) <= len(j.log) {
 		j.log = slices.Clone(j.log)
 	}
@@ -147,6 +151,8 @@ func (j *journal) restore(disk []byte, out *consensus.Effects) {
 			if s.first > 0 {
 				j.put(s, from, edits)
 			}
+
+			// Edits count only once their update follows. So validBytes advances only here, and any later edits are cut off.
 			edits, validBytes = edits[:0], readBytes
 		default:
 			return errors.New("has an unknown kind")
@@ -174,6 +180,7 @@ func (j *journal) restore(disk []byte, out *consensus.Effects) {
 // trimDisk removes a torn write, which would hide all later ones.
 func trimDisk(disk []byte, validBytes int, out *consensus.Effects) {
 	if validBytes < len(disk) {
-		out.Write, out.Replace = append(out.Write, disk[:validBytes]...), true
+		out.Write = append(out.Write, disk[:validBytes]...)
+		out.Replace = true
 	}
 }

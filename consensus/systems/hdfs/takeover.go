@@ -59,7 +59,8 @@ func (n *nameNode) chooseCopy(prepare *quorumCall, out *consensus.Effects) {
 // hasBetterCopy compares two responses to prepareRecovery. Length comes last: a longer copy may have edits that an earlier
 // recovery has already decided to drop.
 func hasBetterCopy(a, b *message) bool {
-	epochA, epochB := max(a.writerEpoch, a.segment.acceptedIn), max(b.writerEpoch, b.segment.acceptedIn)
+	epochA := max(a.writerEpoch, a.segment.acceptedIn)
+	epochB := max(b.writerEpoch, b.segment.acceptedIn)
 	switch {
 	case a.segment.length() == 0 || b.segment.isFinalized:
 		return false

@@ -51,7 +51,8 @@ func (z *zooKeeper) handlePing(m *message, out *consensus.Effects) {
 func (z *zooKeeper) setHolder(id consensus.NodeID, session uint32, out *consensus.Effects) {
 	z.session = session
 	out.SetLeader(&z.holder, id)
-	out.Write, out.Replace = diskMark.AppendPair(out.Write, recordLock, uint32(id), session), true
+	out.Write = diskMark.AppendPair(out.Write, recordLock, uint32(id), session)
+	out.Replace = true
 }
 
 func (z *zooKeeper) restore(disk []byte, out *consensus.Effects) {

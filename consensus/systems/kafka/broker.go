@@ -56,6 +56,7 @@ func (b *broker) Step(in *consensus.Input, out *consensus.Effects) {
 		b.exit(out)
 		return
 	}
+
 	if b.isStopping && b.finishShutdown(out) {
 		return
 	}
@@ -64,6 +65,7 @@ func (b *broker) Step(in *consensus.Input, out *consensus.Effects) {
 		b.acknowledge(out)
 		b.watchLag(out)
 	}
+
 	const noDelay = 0
 	b.lessor.Update(b.committed.machine, b.role == Leader, b.leaderEpoch, in.Now, noDelay, out)
 }
@@ -170,9 +172,13 @@ func (b *broker) CachedBytes() int {
 // Clone returns an independent copy.
 func (b *broker) Clone() consensus.Engine {
 	c := *b
-	c.log, c.committed, c.lessor = slices.Clip(b.log), b.committed.clone(), b.lessor.Clone()
+	c.log = slices.Clip(b.log)
+	c.committed = b.committed.clone()
+	c.lessor = b.lessor.Clone()
 	if b.role == Leader {
-		c.appended, c.followers, c.producers = b.appended.clone(), slices.Clone(b.followers), slices.Clone(b.producers)
+		c.appended = b.appended.clone()
+		c.followers = slices.Clone(b.followers)
+		c.producers = slices.Clone(b.producers)
 	}
 	return &c
 }

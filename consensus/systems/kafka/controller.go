@@ -37,6 +37,7 @@ func (c *controller) Step(in *consensus.Input, out *consensus.Effects) {
 	if c.isWiped {
 		return
 	}
+
 	switch in.Kind {
 	case consensus.InputStart:
 		c.applySettings(out)
@@ -56,6 +57,7 @@ func (c *controller) Step(in *consensus.Input, out *consensus.Effects) {
 	case consensus.InputRequest:
 		c.redirect(in.Request, out)
 	}
+
 	// After a pause, Kafka's overdue check fences a broker before the heartbeats that have queued up can prevent it.
 	isOverdue := c.nextExpiry.broker != consensus.None && c.nextExpiry.at < c.now
 	if !isOverdue || in.Kind == consensus.InputTimer {
@@ -93,14 +95,17 @@ func (c *controller) start(disk []byte, out *consensus.Effects) {
 	case c.isWiped:
 		c.fire(out, ruleRestart, restartWithoutMetadata, consensus.None)
 	case !c.load(disk):
-		c.isr, c.minISR = consensus.SetOf(c.replicas...), c.opt.minISR
+		c.isr = consensus.SetOf(c.replicas...)
+		c.minISR = c.opt.minISR
 		c.elect(&c.partition, out)
 	}
+
 	for _, id := range c.replicas {
 		if !c.brokers[id].isFenced {
 			c.extendSession(id, 0)
 		}
 	}
+
 	c.store(out)
 	c.noteMetadata(true, out)
 }
@@ -154,9 +159,11 @@ func (c *controller) handleRegistration(id consensus.NodeID, request *message, o
 		c.fire(out, ruleRestartLeavesISR, leavesELR, id)
 		p.elr.Remove(id)
 	}
+
 	c.brokers[id] = registration{incarnation: request.incarnation, epoch: c.version + 1}
 	c.extendSession(id, 0)
 	c.fire(out, ruleRegister, registerDone, id, c.brokers[id].epoch)
+
 	c.elect(&p, out)
 	c.publish(p, out)
 }
@@ -169,6 +176,7 @@ func (c *controller) handleHeartbeat(id consensus.NodeID, request *message, out 
 		return
 	}
 	c.extendSession(id, request.version)
+
 	switch isStopping := r.stoppingSince != 0; {
 	case request.wantsShutdown && !isStopping && id == c.leader:
 		c.fire(out, ruleShutdown, shutdownHandsOver, id)
@@ -176,7 +184,8 @@ func (c *controller) handleHeartbeat(id consensus.NodeID, request *message, out 
 		c.withdraw(id, out)
 	case request.wantsShutdown && !isStopping, isStopping && !r.isFenced && c.isKnownToAll(r.stoppingSince):
 		c.fire(out, ruleShutdown, shutdownApproved, id)
-		r.stoppingSince, r.isFenced = cmp.Or(r.stoppingSince, c.version+1), true
+		r.stoppingSince = cmp.Or(r.stoppingSince, c.version+1)
+		r.isFenced = true
 		c.withdraw(id, out)
 	case r.isFenced && !isStopping:
 		c.fire(out, ruleFence, fenceLifted, id)
@@ -286,6 +295,7 @@ func (c *controller) elect(p *partition, out *consensus.Effects) {
 		}
 		return i >= 0
 	}
+
 	noneIsSafe := p.isr.Union(p.elr).Len() == 0
 	switch {
 	case appoint(p.isr.Members(), ruleElect, electFromISR):
@@ -293,7 +303,8 @@ func (c *controller) elect(p *partition, out *consensus.Effects) {
 		c.setISR(p, consensus.SetOf(p.leader), out)
 	case noneIsSafe && appoint(consensus.SetOf(p.lastKnownLeader).Members(), ruleUncleanElection, uncleanLastLeader),
 		c.opt.uncleanElections && appoint(c.replicas, ruleUncleanElection, uncleanAnyReplica):
-		p.isr, p.elr = consensus.SetOf(p.leader), consensus.NodeSet{}
+		p.isr = consensus.SetOf(p.leader)
+		p.elr = consensus.NodeSet{}
 	case c.leader != consensus.None:
 		p.leaderEpoch++
 		out.Fire(ruleElect, electNobody, consensus.None, p.leaderEpoch)
@@ -319,6 +330,7 @@ func (c *controller) publish(p partition, out *consensus.Effects) {
 // Clone returns an independent copy.
 func (c *controller) Clone() consensus.Engine {
 	clone := *c
-	clone.brokers, clone.sessions = slices.Clone(c.brokers), slices.Clone(c.sessions)
+	clone.brokers = slices.Clone(c.brokers)
+	clone.sessions = slices.Clone(c.sessions)
 	return &clone
 }

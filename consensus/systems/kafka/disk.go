@@ -90,6 +90,7 @@ func (b *broker) restore(disk []byte, out *consensus.Effects) {
 		}
 		return nil
 	})
+
 	b.leaderEpoch, b.flushed = b.lastEpoch(), b.logEnd()
 	out.Note(consensus.Note{Kind: consensus.NoteRole, Sub: Starting})
 	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: b.leaderEpoch})
@@ -98,7 +99,9 @@ func (b *broker) restore(disk []byte, out *consensus.Effects) {
 		out.NoteEntry(consensus.NoteEntry, consensus.Index(i+1), &b.log[i])
 	}
 	b.applyUpTo(watermark, out)
-	if validBytes < len(disk) { // Nothing can be appended after a torn record.
+
+	// Nothing can be appended after a torn record.
+	if validBytes < len(disk) {
 		b.flushed, out.Replace = 0, true
 		b.checkpoint(out)
 		if b.cleanEpoch != 0 {
@@ -107,6 +110,7 @@ func (b *broker) restore(disk []byte, out *consensus.Effects) {
 	} else if cachedFor > 0 {
 		b.restorePageCache(cachedFrom, cachedFor, out)
 	}
+
 	if len(disk) > 0 {
 		b.fire(out, ruleRestart, restartBroker, consensus.None, uint32(b.logEnd()), uint32(watermark))
 	}
@@ -117,7 +121,8 @@ func (c *controller) store(out *consensus.Effects) {
 	var coder wire.Coder
 	c.code(&coder)
 	head := diskMark.Open(out.Write[:0], recordMetadata, len(coder.Out))
-	out.Write, out.Replace = record.Close(append(head, coder.Out...), 0), true
+	out.Write = record.Close(append(head, coder.Out...), 0)
+	out.Replace = true
 }
 
 // load reads the metadata, and reports whether the disk had any.

@@ -102,6 +102,7 @@ func (b *broker) handleFetch(from consensus.NodeID, fetch *message, out *consens
 		return
 	}
 
+	// The offset counts as an acknowledgment only now that the follower's log is known not to diverge.
 	b.recordFetch(f, fetch.offset, out)
 	b.expandISR(f, out)
 	b.advanceHighWatermark(out)
@@ -109,6 +110,8 @@ func (b *broker) handleFetch(from consensus.NodeID, fetch *message, out *consens
 		b.sendRecords(f, out)
 		return
 	}
+
+	// All held fetches share one timer. Setting it again would delay the answer to those that are already waiting.
 	if !slices.ContainsFunc(b.followers, func(f follower) bool { return f.isWaiting }) {
 		out.SetTimer(fetchTimer, b.opt.fetchWaitMax)
 	}
@@ -140,12 +143,16 @@ func (b *broker) recordFetch(f *follower, from offset, out *consensus.Effects) {
 	case f.hasMatched && from >= f.leaderEndAtFetch:
 		f.lagDeadline = max(f.lagDeadline, f.lastFetchAt+b.opt.lagTimeMax)
 	}
+
 	if from != f.logEnd || from < b.logEnd() {
 		b.fire(out, ruleFetch, fetchReceived, f.id, uint32(from))
 		f.logEnd = from
 		f.noteProgress(from, out)
 	}
-	f.hasMatched, f.lastFetchAt, f.leaderEndAtFetch = true, b.now, b.logEnd()
+
+	f.hasMatched = true
+	f.lastFetchAt = b.now
+	f.leaderEndAtFetch = b.logEnd()
 }
 
 // sendRecords answers a follower's fetch.

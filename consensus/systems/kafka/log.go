@@ -66,7 +66,8 @@ func (b *broker) truncate(end offset, out *consensus.Effects) {
 	b.log = slices.Clip(b.log[:end])
 	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(end) + 1})
 	if b.highWatermark > end { // Committed records are lost. A state machine cannot undo them, so start over.
-		b.highWatermark, b.committed = 0, state{machine: b.emptyMachine.Clone()}
+		b.highWatermark = 0
+		b.committed = state{machine: b.emptyMachine.Clone()}
 		out.Note(consensus.Note{Kind: consensus.NoteApply, Sub: consensus.ApplyRebuilt})
 		b.applyUpTo(end, out)
 	}

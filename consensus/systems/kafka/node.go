@@ -90,7 +90,8 @@ func newNode(c consensus.Config) consensus.Engine {
 }
 
 func (n *node) configure(s consensus.Settings) {
-	n.opt, n.rulesOff = readOptions(s.Options, len(n.replicas)), s.Off
+	n.opt = readOptions(s.Options, len(n.replicas))
+	n.rulesOff = s.Off
 }
 
 func (n *node) readClock(reading consensus.Time) {

@@ -31,10 +31,12 @@ func (n *Node) handleReplicate(m *consensus.Message, body *messageBody, out *con
 func (n *Node) acceptEntries(primary consensus.NodeID, body *messageBody, out *consensus.Effects) {
 	firstAppended := consensus.Index(0)
 	for offset := range body.entries {
-		index, e := body.index+consensus.Index(offset), &body.entries[offset]
+		index := body.index + consensus.Index(offset)
+		e := &body.entries[offset]
 		if index <= n.matchIndex {
 			continue
 		}
+
 		if index <= n.lastIndex() && !isSameEntry(&n.log[index-1], e) {
 			n.discardFrom(primary, index, out)
 		}
@@ -46,11 +48,13 @@ func (n *Node) acceptEntries(primary consensus.NodeID, body *messageBody, out *c
 		}
 		n.matchIndex = index
 	}
+
 	// An entry of this view beyond the primary's last index is newer than the message. A restart resets matchIndex, so
 	// that alone does not reveal a delayed message.
 	if n.matchIndex == body.primaryLastIndex && n.lastIndex() > n.matchIndex && n.log[n.matchIndex].Term != n.term {
 		n.discardFrom(primary, body.primaryLastIndex+1, out)
 	}
+
 	switch {
 	case firstAppended > 0 && firstAppended == n.matchIndex:
 		n.fireRule(out, ruleReplicate, replicateOne, primary, uint32(firstAppended))

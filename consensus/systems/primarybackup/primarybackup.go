@@ -136,7 +136,8 @@ func (n *Node) receive(m *consensus.Message, out *consensus.Effects) {
 func (n *Node) Clone() consensus.Engine {
 	c := *n
 	c.log = slices.Clip(n.log)
-	c.machine, c.sessions = n.machine.Clone(), n.sessions.Clone()
+	c.machine = n.machine.Clone()
+	c.sessions = n.sessions.Clone()
 	c.progress = slices.Clone(n.progress)
 	c.pendingRequests = slices.Clone(n.pendingRequests)
 	c.lessor = n.lessor.Clone()

@@ -42,11 +42,13 @@ func (n *Node) truncateLogFrom(out *consensus.Effects, i consensus.Index) {
 
 // rebuildMachine applies the whole log to an empty machine, because a machine cannot undo commands.
 func (n *Node) rebuildMachine(out *consensus.Effects) {
-	n.machine, n.sessions = n.emptyMachine.Clone(), consensus.Sessions{}
+	n.machine = n.emptyMachine.Clone()
+	n.sessions = consensus.Sessions{}
 	n.lastApplied = 0
 	for n.lastApplied < n.lastIndex() {
 		n.applyNextEntry(out)
 	}
+
 	note := consensus.Note{Kind: consensus.NoteApply}
 	if n.lastApplied > 0 {
 		note = n.log[n.lastApplied-1].Note(consensus.NoteApply, n.lastApplied)

@@ -82,12 +82,14 @@ func (n *Node) handleAsk(m *consensus.Message, body *messageBody, out *consensus
 	outcome := electionVoteDenied
 	isBetterCandidate := n.role == Candidate && n.term >= m.Term
 	if n.role != Primary && n.hasTimedOut() && !isBetterCandidate {
-		flags, outcome = consensus.FlagReply|consensus.FlagYes, electionVoteGranted
+		flags = consensus.FlagReply | consensus.FlagYes
+		outcome = electionVoteGranted
 		n.stepDown(consensus.None, out)
 		n.setTerm(out, m.Term)
 		n.lastContact = n.now
 		n.resetViewChangeTimer(out)
 	}
+
 	n.fireRule(out, ruleElection, outcome, m.From)
 	reply := consensus.Message{From: n.id, To: m.From, Kind: KindAskReply, Flags: flags, Term: m.Term}
 	out.Send(reply, body.appendTo(out.Buffer()))

@@ -29,7 +29,9 @@ func (n *node) handleRequest(q consensus.Request, now consensus.Time, out *conse
 	if !q.Valid() || n.reject(q, out) {
 		return
 	}
-	lastWrite, isRead := &n.lastWrites[q.Client-consensus.ClientFirst], n.machineInfo.IsRead(string(q.Command))
+
+	lastWrite := &n.lastWrites[q.Client-consensus.ClientFirst]
+	isRead := n.machineInfo.IsRead(string(q.Command))
 	switch earlier := n.operationOf(q.Client); {
 	case earlier != nil && earlier.Seq == q.Seq && earlier.hasTimedOut && isRead:
 		if n.refuseUnavailable(q, isRead, out) {
@@ -46,18 +48,23 @@ func (n *node) handleRequest(q consensus.Request, now consensus.Time, out *conse
 		earlier.fire(ruleRequest, requestDropped, 0, out)
 		earlier.phase = idle
 	}
+
 	if i := slices.IndexFunc(n.queue, func(w consensus.Request) bool { return w.Client == q.Client }); i >= 0 {
 		out.Fire(ruleRequest, requestDropped, q.Client, 0, 0, n.queue[i].Seq)
 		n.queue = slices.Delete(n.queue, i, i+1)
 	}
+
 	q.Command = slices.Clone(q.Command)
 	if !isRead {
 		*lastWrite = q.Seq
 		n.writeRecord(recordRequest, body{client: q.Client, seq: q.Seq}, out)
 	}
-	if n.refuseUnavailable(q, isRead, out) { // after lastWrites, so that no copy of a refused write can take effect
+
+	// The refusal comes after lastWrites is updated, so that no copy of a refused write can take effect.
+	if n.refuseUnavailable(q, isRead, out) {
 		return
 	}
+
 	// A timestamp ahead of the clock would beat later writes through other nodes. A clock that was set back is not worth
 	// waiting for, because that could take hours.
 	isTaken := int64(now/consensus.Millisecond) == int64(n.lastIssued/spec.BallotsPerRound)
@@ -65,8 +72,10 @@ func (n *node) handleRequest(q consensus.Request, now consensus.Time, out *conse
 		n.beginOperation(q, now, out)
 		return
 	}
+
 	out.Fire(ruleClockTimestamp, writeQueued, q.Client, 0, 0, q.Seq)
-	if n.queue = append(n.queue, q); len(n.queue) == 1 {
+	n.queue = append(n.queue, q)
+	if len(n.queue) == 1 {
 		n.setQueueTimer(now, out)
 	}
 }
@@ -107,16 +116,19 @@ func (n *node) beginOperation(q consensus.Request, now consensus.Time, out *cons
 
 // reject responds to a command that is invalid or unsupported, and reports whether it did.
 func (n *node) reject(q consensus.Request, out *consensus.Effects) bool {
-	command, client := n.machineInfo.Command(string(q.Command)), q.Client-consensus.ClientFirst
+	command := n.machineInfo.Command(string(q.Command))
 	result, isEmpty := n.tryCommand(q.Command)
-	isValid, isDelete := n.machineInfo.Part(string(q.Command)) != "", false
+	isValid := n.machineInfo.Part(string(q.Command)) != ""
+	isDelete := false
 	if isValid && command.Overwrites && isEmpty {
 		// Only the response tells a delete from an invalid write.
 		success, _ := n.tryCommand([]byte(command.Example()))
 		isDelete = bytes.Equal(result, success)
 		isValid = isDelete
 	}
+
 	// A copy of a request must get the same treatment, even if the option has changed.
+	client := q.Client - consensus.ClientFirst
 	mayDelete := q.Seq == n.lastWrites[client] || n.option(optTombstones) == 1 && q.Seq > n.lastRefusals[client]
 	switch {
 	case !isValid: // the result says what is wrong

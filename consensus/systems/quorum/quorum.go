@@ -209,8 +209,12 @@ func (n *node) Inspect() consensus.State {
 // Clone returns an independent copy.
 func (n *node) Clone() consensus.Engine {
 	c := *n
-	c.emptyMachine, c.registers, c.operations = n.emptyMachine.Clone(), slices.Clone(n.registers), slices.Clone(n.operations)
-	c.queue, c.silences = slices.Clone(n.queue), slices.Clone(n.silences)
-	c.hints, c.awaited = slices.Clone(n.hints), slices.Clone(n.awaited)
+	c.emptyMachine = n.emptyMachine.Clone()
+	c.registers = slices.Clone(n.registers)
+	c.operations = slices.Clone(n.operations)
+	c.queue = slices.Clone(n.queue)
+	c.silences = slices.Clone(n.silences)
+	c.hints = slices.Clone(n.hints)
+	c.awaited = slices.Clone(n.awaited)
 	return &c
 }

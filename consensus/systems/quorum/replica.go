@@ -102,9 +102,12 @@ func (n *node) start(disk []byte, out *consensus.Effects) {
 		n.recordCount++
 		return nil
 	})
-	if validBytes < len(disk) { // nothing can be appended after a broken record
+
+	// Nothing can be appended after a broken record.
+	if validBytes < len(disk) {
 		n.rewriteDisk(out)
 	}
+
 	outcome := restartEmpty
 	for i := range n.registers {
 		n.registers[i].note(consensus.RegisterAccepted, out)
@@ -116,6 +119,7 @@ func (n *node) start(disk []byte, out *consensus.Effects) {
 		}
 	}
 	out.Fire(rulePersist, outcome, consensus.None, 0, uint32(len(n.registers)))
+
 	if len(disk) > 0 {
 		n.configureDetector(settleRounds, out)
 	} else {

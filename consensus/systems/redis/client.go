@@ -56,7 +56,9 @@ func (s *server) write(r consensus.Request, out *consensus.Effects) (result []by
 func (s *server) releaseWaiters(out *consensus.Effects) {
 	var next consensus.Time
 	s.waiters = slices.DeleteFunc(s.waiters, func(w waiter) bool {
-		switch count, wanted := s.countReplicas(func(l *link) bool { return l.ackedOffset >= w.offset }), uint32(s.options[optWait]); {
+		count := s.countReplicas(func(l *link) bool { return l.ackedOffset >= w.offset })
+		wanted := uint32(s.options[optWait])
+		switch {
 		case count >= wanted:
 			s.fire(out, ruleWait, waitConfirmed, w.request.Client, count, w.request.Seq)
 			s.respond(w.request, w.result, out)

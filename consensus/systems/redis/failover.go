@@ -19,11 +19,15 @@ type failover struct {
 // advanceFailover takes every step that the Sentinel's knowledge allows.
 func (s *sentinel) advanceFailover(out *consensus.Effects) {
 	s.updateEligible(out)
+
+	// However low the quorum is set, a candidate needs a majority, so that no epoch has two winners.
 	needed := max(int(s.options[optQuorum]), sentinelCount/2+1)
 	switch {
 	case s.role == Candidate && s.votes.Len() >= needed && s.epoch == s.failoverEpoch:
 		out.SetRole(&s.role, FailoverLeader)
 		s.fire(out, ruleMajority, majorityWins, consensus.None, uint32(s.votes.Len()))
+
+		// Until this deadline, selectReplica waits for replicas that have sent no INFO since the primary went down.
 		s.deadline = s.now + second
 	case s.role == Candidate && (s.now >= s.deadline || s.epoch > s.failoverEpoch):
 		out.Fire(ruleMajority, majorityFails, consensus.None, s.failoverEpoch, uint32(s.votes.Len()), uint32(needed))
@@ -32,21 +36,25 @@ func (s *sentinel) advanceFailover(out *consensus.Effects) {
 		s.fire(out, rulePromote, promoteTimesOut, s.chosen)
 		s.abortFailover(out)
 	}
+
 	if s.role == FailoverLeader && s.chosen == consensus.None {
 		s.selectReplica(out)
 	}
 	if s.role < Candidate {
 		s.checkObjectivelyDown(out)
 	}
+
 	if s.role == ObjectivelyDown && s.now >= s.notBefore {
 		s.raiseEpoch(s.epoch+1, out)
 		s.castVote(s.id, out)
-		s.failoverEpoch, s.deadline = s.epoch, s.now+min(electionTimeout, s.duration(optFailoverTimeout))
+		s.failoverEpoch = s.epoch
+		s.deadline = s.now + min(electionTimeout, s.duration(optFailoverTimeout))
 		out.SetRole(&s.role, Candidate)
 		out.SetTally(&s.votes, consensus.SetOf(s.id))
 		s.fire(out, ruleMajority, majorityAsks, s.primary, uint32(needed))
 		s.broadcast(kindVoteRequest, out)
 	}
+
 	if s.role == ObjectivelyDown {
 		s.schedule(failoverTimer, s.notBefore, out)
 	} else {
@@ -84,7 +92,8 @@ func (s *sentinel) raiseEpoch(epoch consensus.Term, out *consensus.Effects) {
 
 // castVote also gives the candidate time to finish before this Sentinel starts another failover.
 func (s *sentinel) castVote(candidate consensus.NodeID, out *consensus.Effects) {
-	s.vote, s.notBefore = candidate, s.now+2*s.duration(optFailoverTimeout)+s.jitter()
+	s.vote = candidate
+	s.notBefore = s.now + 2*s.duration(optFailoverTimeout) + s.jitter()
 	s.store(out)
 	out.Note(consensus.Note{Kind: consensus.NoteVote, Term: s.epoch, Peer: candidate})
 }
@@ -143,6 +152,7 @@ func (s *sentinel) selectReplica(out *consensus.Effects) {
 	if s.suspected.Has(s.primary) {
 		infoValidity = replyValidity
 	}
+
 	var best *instance
 	for _, id := range s.eligible.Minus(s.suspected).Minus(consensus.SetOf(s.primary)).Members() {
 		switch r := s.instance(id); {
@@ -158,7 +168,9 @@ func (s *sentinel) selectReplica(out *consensus.Effects) {
 		s.abortFailover(out)
 		return
 	}
-	s.chosen, s.deadline = best.id, s.now+s.duration(optFailoverTimeout)
+
+	s.chosen = best.id
+	s.deadline = s.now + s.duration(optFailoverTimeout)
 	s.fire(out, ruleSelect, selectBest, best.id, best.priority, best.offset)
 	s.send(best.id, message{kind: kindPromote, primary: best.id}, out)
 }

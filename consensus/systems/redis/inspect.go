@@ -19,6 +19,7 @@ func describe(envelope consensus.Message) []consensus.Field {
 	if !ok {
 		return []consensus.Field{{Name: "data", Value: phrase.Format("{1} bytes, not a valid message", len(envelope.Data))}}
 	}
+
 	var list consensus.FieldList
 	switch m.kind {
 	case kindPsync, kindContinue, kindFullResync:
@@ -35,6 +36,7 @@ func describe(envelope consensus.Message) []consensus.Field {
 	default:
 		list.AddText("primary", m.primary.String())
 	}
+
 	switch m.kind {
 	case kindInfoReply, kindOK:
 		m.describeInfo(&list)
@@ -46,6 +48,7 @@ func describe(envelope consensus.Message) []consensus.Field {
 	case kindOpinion:
 		list.AddText("SDOWN", strconv.FormatBool(m.isDown))
 	}
+
 	if m.hello.configEpoch > 0 {
 		list.AddText("Hello", m.hello.primary.String())
 		list.AddNumber("config-epoch", uint32(m.hello.configEpoch))

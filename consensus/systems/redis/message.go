@@ -73,6 +73,7 @@ func (m *message) code(c *wire.Coder) {
 		c.Uint32((*uint32)(&m.hello.configEpoch))
 		c.Uint32((*uint32)(&m.hello.epoch))
 	}
+
 	switch {
 	case m.kind <= kindReset:
 		m.header.Code(c)

@@ -67,7 +67,10 @@ func (s *server) fsync(out *consensus.Effects) {
 // save takes a snapshot, if those are enabled.
 func (s *server) save(out *consensus.Effects) {
 	if s.isOn(optSave) {
-		s.snapshotID, s.snapshotEnd, s.snapshotBeats, s.lastSave = s.replID, s.offset(), s.beats, s.now
+		s.snapshotID = s.replID
+		s.snapshotEnd = s.offset()
+		s.snapshotBeats = s.beats
+		s.lastSave = s.now
 		s.writeSnapshot(out)
 	}
 }
@@ -89,7 +92,8 @@ func (s *server) flushTo(end uint32, out *consensus.Effects) {
 }
 
 func (s *server) rewriteDisk(out *consensus.Effects) {
-	out.Write, out.Replace = diskMark.AppendPair(out.Write[:0], recordPrimary, uint32(s.primary), 0), true
+	out.Write = diskMark.AppendPair(out.Write[:0], recordPrimary, uint32(s.primary), 0)
+	out.Replace = true
 	s.flushed = 0
 	out.NoteFlush(0)
 	s.writeSnapshot(out)

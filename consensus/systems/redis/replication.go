@@ -220,9 +220,11 @@ func (s *server) handleStream(m *message, out *consensus.Effects) {
 		s.reset(m, out)
 		return
 	}
+
 	l.Observe(m.header)
 	l.Receive(m.header.Seq, *m)
 	l.lastHeard = s.now
+
 	wasOnline, wantsAck := l.isOnline, false
 	for p, ok := l.Next(); ok; p, ok = l.Next() {
 		if p.kind == kindReset {
@@ -233,6 +235,7 @@ func (s *server) handleStream(m *message, out *consensus.Effects) {
 			l.quietUntil = s.now + 2*second
 			continue
 		}
+
 		s.publish(p.hello)
 		if p.kind != kindFullResync {
 			s.extendData(&p, out)
@@ -241,8 +244,11 @@ func (s *server) handleStream(m *message, out *consensus.Effects) {
 		} else {
 			s.replaceData(&p, out)
 		}
-		l.isOnline, s.linkDownSince, wantsAck = true, 0, wantsAck || p.wantsAck
+		l.isOnline = true
+		s.linkDownSince = 0
+		wantsAck = wantsAck || p.wantsAck
 	}
+
 	if wantsAck {
 		s.report(kindWaitAck, out)
 	} else if l.isOnline && !wasOnline {
@@ -279,29 +285,41 @@ func (s *server) replaceData(p *message, out *consensus.Effects) {
 	for same < min(len(data), len(s.log)) && data[same].Note(0, 0) == s.log[same].Note(0, 0) {
 		same++
 	}
+
 	s.replID, s.beats, s.previousID, s.loading = p.replID, p.beats, 0, nil
 	s.closeLinks(out)
+
 	if same == len(s.log) {
 		s.fire(out, ruleFullResync, fullLoads, s.primary, uint32(len(data)))
 	} else {
 		s.fire(out, ruleFullResync, fullDiscards, s.primary, uint32(len(data)), uint32(len(s.log)-same))
-		s.log, s.logBytes, s.machine = slices.Clip(s.log[:same]), 0, s.emptyMachine.Clone()
+		s.log = slices.Clip(s.log[:same])
+
+		// A state machine cannot undo writes, so it is rebuilt from those that remain.
+		s.logBytes = 0
+		s.machine = s.emptyMachine.Clone()
 		rebuilt := consensus.Note{Kind: consensus.NoteApply}
 		for i, e := range s.log {
 			out.Metered(s.machine).Apply(e.Command)
-			s.logBytes, rebuilt = s.logBytes+len(e.Command), e.Note(consensus.NoteApply, consensus.Index(i+1))
+			s.logBytes += len(e.Command)
+			rebuilt = e.Note(consensus.NoteApply, consensus.Index(i+1))
 		}
 		rebuilt.Sub = consensus.ApplyRebuilt
 		out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(same) + 1})
 		out.Note(rebuilt)
+
+		// The old snapshot may cover discarded writes, so it must not be written to the new disk.
 		s.snapshotID, s.snapshotEnd, s.snapshotBeats = 0, 0, 0
 		s.rewriteDisk(out)
 	}
+
 	s.noteOffset(out)
 	for _, e := range data[same:] {
 		s.apply(e, out)
 	}
-	s.save(out) // The data arrives as a snapshot, which the replica keeps.
+
+	// The data arrives as a snapshot, which the replica keeps.
+	s.save(out)
 	s.fsync(out)
 }
 

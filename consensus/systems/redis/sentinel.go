@@ -47,12 +47,14 @@ func (s *sentinel) Step(in *consensus.Input, out *consensus.Effects) {
 		in.Kind == consensus.InputTimer && in.Timer == cronTimer && isHeldUp && !in.WasSuspended
 	s.readClock(in)
 	s.checkTilt(hasJumped, out)
+
 	for i := range s.instances {
 		// It is not the server's fault if the PING has not been sent, or if its PONG may be queued behind this input.
 		if r := &s.instances[i]; !r.owesPong || isHeldUp && !s.suspected.Has(r.id) {
 			r.silentSince = max(r.silentSince, before)
 		}
 	}
+
 	switch in.Kind {
 	case consensus.InputStart:
 		s.start(in.Disk, out)
@@ -72,7 +74,8 @@ func (s *sentinel) Step(in *consensus.Input, out *consensus.Effects) {
 			if r := &s.instances[i]; in.Timer != downTimer || r.id != s.primary {
 				r.silentSince += s.now - before
 			} else if s.now > before || isHeldUp {
-				r.owesPong, r.silentSince = true, s.now-s.duration(optDownAfter)
+				r.owesPong = true
+				r.silentSince = s.now - s.duration(optDownAfter)
 			}
 		}
 		s.due[cronTimer] += s.now - before
@@ -82,6 +85,7 @@ func (s *sentinel) Step(in *consensus.Input, out *consensus.Effects) {
 		out.Halt()
 		return
 	}
+
 	if s.isTilted() {
 		s.updateEligible(out)
 		return
@@ -117,14 +121,17 @@ func (s *sentinel) isTilted() bool { return s.tiltUntil != 0 }
 func (s *sentinel) start(disk []byte, out *consensus.Effects) {
 	pairs, _, isTorn := s.load(disk)
 	s.configEpoch = consensus.Term(pairs[recordPrimary][1])
-	s.epoch, s.vote = consensus.Term(pairs[recordVote][1]), consensus.NodeID(pairs[recordVote][0])
+	s.epoch = consensus.Term(pairs[recordVote][1])
+	s.vote = consensus.NodeID(pairs[recordVote][0])
 	if isTorn {
 		s.store(out)
 	}
+
 	s.lastHello = longAgo
 	// Messages take far longer here than in Redis, relative to the periods. With random phases, votes would often split.
 	s.schedule(cronTimer, s.now+(consensus.Duration(s.id-1)*second+s.jitter()/4)/sentinelCount+1, out)
 	s.monitor(out)
+
 	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: s.epoch})
 	out.Note(consensus.Note{Kind: consensus.NoteVote, Term: s.epoch, Peer: s.vote})
 	out.Note(consensus.Note{Kind: consensus.NoteLeader, Term: s.configEpoch, Peer: s.primary})
@@ -147,7 +154,8 @@ func (s *sentinel) monitor(out *consensus.Effects) {
 // store rewrites the configuration file.
 func (s *sentinel) store(out *consensus.Effects) {
 	out.Write = diskMark.AppendPair(out.Write[:0], recordPrimary, uint32(s.primary), uint32(s.configEpoch))
-	out.Write, out.Replace = diskMark.AppendPair(out.Write, recordVote, uint32(s.vote), uint32(s.epoch)), true
+	out.Write = diskMark.AppendPair(out.Write, recordVote, uint32(s.vote), uint32(s.epoch))
+	out.Replace = true
 }
 
 // cron sends the periodic commands, and repeats those of a failover.
@@ -192,7 +200,9 @@ func (s *sentinel) receive(m *message, out *consensus.Effects) {
 	switch m.kind {
 	case kindPong:
 		r := s.instance(m.from)
-		r.lastPong, r.silentSince, r.owesPong = s.now, max(s.due[cronTimer], s.now), false
+		r.lastPong = s.now
+		r.silentSince = max(s.due[cronTimer], s.now)
+		r.owesPong = false
 		s.handleHello(m.hello, m.from, out)
 	case kindReset: // This rules out a promotion at once, but a suspicion takes as long as ever.
 		s.instance(m.from).lastPong = longAgo
@@ -224,11 +234,14 @@ func (s *sentinel) handleInfo(m *message, out *consensus.Effects) {
 		r.primary, r.primarySince = m.primary, s.now
 	}
 	r.lastInfo, r.runID, r.linkDowntime = s.now, m.runID, m.linkDowntime
+
 	outcome, delay := reconfigureDemotes, demotionDelay
 	if r.primary != r.id { // Only a replica reports its priority and offset.
 		r.priority, r.offset, r.beats = m.priority, m.offset, m.beats
-		outcome, delay = reconfigureRepoints, s.duration(optFailoverTimeout)
+		outcome = reconfigureRepoints
+		delay = s.duration(optFailoverTimeout)
 	}
+
 	looksHealthy := s.role == Sentinel && primary.primary == primary.id && s.now-primary.lastInfo < 2*infoPeriod
 	switch {
 	case s.isTilted():
@@ -276,6 +289,7 @@ func (s *sentinel) checkSubjectivelyDown(out *consensus.Effects) {
 // Clone implements consensus.Engine.
 func (s *sentinel) Clone() consensus.Engine {
 	c := *s
-	c.newest, c.instances = slices.Clone(s.newest), slices.Clone(s.instances)
+	c.newest = slices.Clone(s.newest)
+	c.instances = slices.Clone(s.instances)
 	return &c
 }

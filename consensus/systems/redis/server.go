@@ -81,6 +81,7 @@ func (s *server) Step(in *consensus.Input, out *consensus.Effects) {
 			s.rewriteDisk(out)
 		}
 	}
+
 	s.releaseWaiters(out)
 	s.lessor.Update(s.machine, s.role == Primary && !s.isStopping(), s.epoch, s.now, 0, out)
 	s.advanceShutdown(out)
@@ -145,7 +146,10 @@ func (s *server) assumeRole(out *consensus.Effects) {
 
 // shiftID continues the history under a new ID, which the replicas learn by reconnecting.
 func (s *server) shiftID(id uint32, out *consensus.Effects) {
-	s.previousID, s.previousEnd, s.previousBeats, s.replID = s.replID, s.offset(), s.beats, id
+	s.previousID = s.replID
+	s.previousEnd = s.offset()
+	s.previousBeats = s.beats
+	s.replID = id
 	s.closeLinks(out)
 }
 
@@ -172,11 +176,13 @@ func (s *server) noteOffset(out *consensus.Effects) {
 
 // apply adds a write to the dataset in memory, and returns its result.
 func (s *server) apply(e consensus.Entry, out *consensus.Effects) []byte {
-	s.log, s.logBytes = append(s.log, e), s.logBytes+len(e.Command)
+	s.log = append(s.log, e)
+	s.logBytes += len(e.Command)
 	if e.Client.IsClient() {
 		last := &s.lastSeq[e.Client-consensus.ClientFirst]
 		*last = max(*last, e.Seq)
 	}
+
 	out.NoteEntry(consensus.NoteEntry, consensus.Index(s.offset()), &e)
 	s.noteOffset(out)
 	out.NoteEntry(consensus.NoteApply, consensus.Index(s.offset()), &e)
@@ -186,9 +192,15 @@ func (s *server) apply(e consensus.Entry, out *consensus.Effects) []byte {
 // Clone implements consensus.Engine.
 func (s *server) Clone() consensus.Engine {
 	c := *s
-	c.machine, c.lessor, c.upstream.Conn = s.machine.Clone(), s.lessor.Clone(), s.upstream.Clone()
-	c.log, c.loading = slices.Clip(s.log), slices.Clip(s.loading)
-	c.newest, c.waiters, c.links = slices.Clone(s.newest), slices.Clone(s.waiters), slices.Clone(s.links)
+	c.machine = s.machine.Clone()
+	c.lessor = s.lessor.Clone()
+	c.upstream.Conn = s.upstream.Clone()
+	c.log = slices.Clip(s.log)
+	c.loading = slices.Clip(s.loading)
+	c.newest = slices.Clone(s.newest)
+	c.waiters = slices.Clone(s.waiters)
+
+	c.links = slices.Clone(s.links)
 	for i := range c.links {
 		c.links[i].Conn = s.links[i].Clone()
 	}

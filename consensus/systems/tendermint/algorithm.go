@@ -267,7 +267,8 @@ func (t *Tendermint) castVote(kind consensus.MessageKind, v value, out *consensu
 // scheduleTimeout starts a timer. initial is its duration in round 0. Timeouts grow with the round, so that some round
 // is long enough even for a very slow network (section III).
 func (t *Tendermint) scheduleTimeout(timer consensus.TimerID, initial consensus.Duration, out *consensus.Effects) {
-	timeout, outcome := initial+consensus.Duration(t.round)*t.options.timeoutDelta, timeoutsGrown
+	timeout := initial + consensus.Duration(t.round)*t.options.timeoutDelta
+	outcome := timeoutsGrown
 	if t.rulesOff.Has(ruleGrowingTimeouts) {
 		timeout, outcome = initial, timeoutsFixed
 	}

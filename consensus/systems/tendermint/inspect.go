@@ -168,7 +168,8 @@ const listedStatementsMax = 64
 // addStatementFields adds a field for each statement, up to listedStatementsMax.
 func addStatementFields(f *consensus.FieldList, statements []statement) {
 	for _, s := range statements[:min(len(statements), listedStatementsMax)] {
-		signer, height, round := s.signer.String(), heightOf(s.term), roundOf(s.term)
+		signer := s.signer.String()
+		height, round := heightOf(s.term), roundOf(s.term)
 		name := [...]string{
 			phrase.Format("proposal from {1} at height {2}, round {3}", signer, height, round),
 			phrase.Format("prevote from {1} at height {2}, round {3}", signer, height, round),

@@ -53,7 +53,8 @@ func censorGossip(lieKind spec.Lie, m consensus.Message, body messageBody) []con
 // falsify returns the statements that a Byzantine node makes instead of s, or nil if it tells the truth.
 func falsify(lieKind spec.Lie, s statement) []statement {
 	red := s.withRedBlock()
-	isVote, isRed := s.kind != KindProposal, s.value == red.value
+	isVote := s.kind != KindProposal
+	isRed := s.value == red.value
 	switch {
 	case lieKind == spec.TwoFaced && !isRed,
 		lieKind == spec.Forget && !isRed && roundOf(s.term) > 0:

@@ -38,7 +38,8 @@ func (t *Tendermint) roundProof() []statement {
 	if t.round == 0 {
 		return nil
 	}
-	previous, current := t.messageLog.ofTerm(t.term()-1), t.currentRound()
+	previous := t.messageLog.ofTerm(t.term() - 1)
+	current := t.currentRound()
 	if previous.voters(KindPrecommit).Has(t.id) || current.signers().Has(t.id) {
 		return nil
 	}
@@ -84,9 +85,11 @@ func (t *Tendermint) replayRecord(kind byte, statements []statement, out *consen
 	if heightOf(first.term) != t.height {
 		return false
 	}
+
 	for _, recorded := range statements {
 		t.addToMessageLog(recorded)
 	}
+
 	switch {
 	case kind == recordProof: // only for the message log
 	case kind == recordSigned:
@@ -97,7 +100,8 @@ func (t *Tendermint) replayRecord(kind byte, statements []statement, out *consen
 			t.lockedValue, t.lockedRound = first.value, t.round
 		}
 	case kind == recordValid && first.kind == KindProposal:
-		t.validValue, t.validRound = first.block, roundOf(first.term)
+		t.validValue = first.block
+		t.validRound = roundOf(first.term)
 	case kind == recordDecided && first.kind == KindProposal:
 		const respondToClients = false
 		t.decide(statements, respondToClients, out)

@@ -35,7 +35,8 @@ var nilValue value
 // setBlock sets the block of a proposal, which must not be empty, and its value.
 func (s *statement) setBlock(block []consensus.Entry) {
 	hash := consensus.Hash((&messageBody{commands: block}).encode())
-	s.block, s.value = block, value{max(uint32(hash), 1), block[0].Client, block[0].Seq}
+	s.block = block
+	s.value = value{max(uint32(hash), 1), block[0].Client, block[0].Seq}
 }
 
 // equal reports whether two statements of the same round are identical.

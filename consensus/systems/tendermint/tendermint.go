@@ -107,10 +107,12 @@ func (t *Tendermint) Step(in *consensus.Input, out *consensus.Effects) {
 	case consensus.InputRequest:
 		t.handleRequest(&in.Request, out)
 	case consensus.InputConfigure:
-		t.options, t.rulesOff = readOptions(in.Settings.Options), in.Settings.Off
+		t.options = readOptions(in.Settings.Options)
+		t.rulesOff = in.Settings.Off
 		t.uncheckedTerms = allTerms // a quorum may be smaller now
 		t.scheduleGossip(out)
 	}
+
 	t.applyRules(out)
 	t.noteChanges(out)
 	t.watchDeadlines(in.Now, out)
@@ -187,9 +189,15 @@ func (t *Tendermint) sendToAll(m consensus.Message, out *consensus.Effects) {
 // Clone returns an independent copy. Lists that only grow are shared.
 func (t *Tendermint) Clone() consensus.Engine {
 	c := *t
-	c.decision, c.commandLog, c.evidence = slices.Clip(t.decision), slices.Clip(t.commandLog), slices.Clip(t.evidence)
-	c.messageLog, c.pool = t.messageLog.clone(), slices.Clone(t.pool)
-	c.machine, c.sessions, c.lessor = t.machine.Clone(), t.sessions.Clone(), t.lessor.Clone()
+	c.decision = slices.Clip(t.decision)
+	c.commandLog = slices.Clip(t.commandLog)
+	c.evidence = slices.Clip(t.evidence)
+
+	c.messageLog = t.messageLog.clone()
+	c.pool = slices.Clone(t.pool)
+	c.machine = t.machine.Clone()
+	c.sessions = t.sessions.Clone()
+	c.lessor = t.lessor.Clone()
 	return &c
 }
 

@@ -20,7 +20,10 @@ func (n *node) findPending(client consensus.NodeID) int {
 }
 
 func (n *node) handleRequest(r consensus.Request, out *consensus.Effects) {
-	i, lastSeq, seen := n.findPending(r.Client), n.sessions.LastSeq(r.Client), zxid(r.Seen)
+	i := n.findPending(r.Client)
+	lastSeq := n.sessions.LastSeq(r.Client)
+	seen := zxid(r.Seen)
+
 	switch {
 	case !r.Valid():
 		n.fire(out, ruleIgnore, onlyOutcome, r.Client)

@@ -56,6 +56,7 @@ func (n *node) receive(from consensus.NodeID, p *packet, out *consensus.Effects)
 		// PING, and tries again.
 		return
 	default:
+		// A reset gets no answer, or two nodes could keep resetting each other.
 		if p.kind != kindReset {
 			n.fire(out, ruleConnection, connectionUnknown, from)
 			n.emit(from, &packet{kind: kindReset, header: stream.Header{FromPort: p.header.ToPort, ToPort: p.header.FromPort}}, out)

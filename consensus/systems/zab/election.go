@@ -117,7 +117,8 @@ func (n *node) handleVote(from consensus.NodeID, p *packet, out *consensus.Effec
 
 // adoptIfBetter changes the node's vote if v ranks higher, and reports whether it did.
 func (n *node) adoptIfBetter(v vote, out *consensus.Effects) bool {
-	byHistory, byID := v.compareHistory(n.vote), cmp.Compare(v.leader, n.vote.leader)
+	byHistory := v.compareHistory(n.vote)
+	byID := cmp.Compare(v.leader, n.vote.leader)
 	switch {
 	case n.rulesOff.Has(ruleLatestHistory) && byHistory*byID < 0: // The two orders disagree.
 		n.fire(out, ruleLatestHistory, latestOff, v.leader)

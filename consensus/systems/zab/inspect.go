@@ -19,6 +19,7 @@ func describe(m consensus.Message) []consensus.Field {
 		list.AddText("data", phrase.Format("{1} bytes, not a valid message", len(m.Data)))
 		return list.Fields
 	}
+
 	switch p.kind {
 	case kindNotification:
 		list.AddText("looking", strconv.FormatBool(p.isLooking))
@@ -46,6 +47,7 @@ func describe(m consensus.Message) []consensus.Field {
 	case kindPing, kindPingReply:
 		list.AddNumber("missing messages", uint32(len(p.missing)))
 	}
+
 	for i := range min(len(p.entries), listedEntriesMax) {
 		list.AddText(phrase.Format("index {1}", int(p.index)+i), p.entries[i].String())
 	}

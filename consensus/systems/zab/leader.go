@@ -46,6 +46,7 @@ func (n *node) handleFromFollower(from consensus.NodeID, p *packet, out *consens
 	isServed := n.role == Leader && c.stage == synchronized
 	switch {
 	case p.kind == kindFollowerInfo && c.stage == connected:
+		// Once the epoch is chosen, a follower that has accepted a later one would always reject it.
 		if n.stage >= introduced && p.epoch > n.acceptedEpoch {
 			n.fire(out, ruleNewEpoch, epochOutdated, from, uint32(p.epoch))
 			n.look(out)
@@ -63,6 +64,8 @@ func (n *node) handleFromFollower(from consensus.NodeID, p *packet, out *consens
 			n.fire(out, ruleLatestHistory, latestOff, from)
 		}
 		c.last, c.lastIndex = p.vote.last, p.index
+
+		// Two prospective leaders can choose the same epoch, so a repeated promise must not count toward the majority.
 		n.completeStage(from, p.isNewPromise, out)
 	case p.kind == kindNewLeaderAck && c.stage == promised:
 		c.match = p.index
@@ -139,7 +142,8 @@ func (n *node) answerStage(peer consensus.NodeID, out *consensus.Effects) {
 // sendHistory sends what makes a follower's log equal to the leader's, and then NEWLEADER.
 func (n *node) sendHistory(peer consensus.NodeID, out *consensus.Effects) {
 	c := &n.connections[peer]
-	kind, outcome, shared := kindSnap, synchronizeSnap, consensus.Index(0)
+	kind, outcome := kindSnap, synchronizeSnap
+	shared := consensus.Index(0)
 	switch last := n.lastIndex(); {
 	case c.lastIndex == last && c.last == n.zxidAt(last):
 		kind, outcome, shared = kindDiff, synchronizeNothing, last
@@ -149,8 +153,11 @@ func (n *node) sendHistory(peer consensus.NodeID, out *consensus.Effects) {
 		kind, outcome, shared = kindTrunc, synchronizeTrunc, last
 	}
 	n.fire(out, ruleSynchronize, outcome, peer, uint32(shared)+1)
+
+	// The first packet goes out even if it has no entries, because it says how much of its log the follower keeps.
 	for more := true; more; more = shared < n.lastIndex() {
-		p, end := n.packetAbout(kind, shared), min(shared+batchMax, n.lastIndex())
+		p := n.packetAbout(kind, shared)
+		end := min(shared+batchMax, n.lastIndex())
 		p.entries, shared = n.log[shared:end], end
 		n.send(peer, p, out)
 	}

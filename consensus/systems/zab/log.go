@@ -69,7 +69,9 @@ func (n *node) truncate(last consensus.Index, out *consensus.Effects) {
 	out.Write = diskMark.AppendPair(out.Write, recordTruncate, uint32(last), 0)
 	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(last) + 1})
 	if n.commit > last { // A rule is off, or a disk was wiped. Like ZooKeeper, rebuild the state from what is left.
-		n.commit, n.machine, n.sessions = 0, n.emptyMachine.Clone(), consensus.Sessions{}
+		n.commit = 0
+		n.machine = n.emptyMachine.Clone()
+		n.sessions = consensus.Sessions{}
 		out.Note(consensus.Note{Kind: consensus.NoteCommit})
 		out.Note(consensus.Note{Kind: consensus.NoteApply, Sub: consensus.ApplyRebuilt})
 	}
@@ -77,16 +79,20 @@ func (n *node) truncate(last consensus.Index, out *consensus.Effects) {
 
 // restore loads the node's disk.
 func (n *node) restore(disk []byte, out *consensus.Effects) {
-	if validBytes, _ := diskMark.Read("disk", disk, n.replayRecord); validBytes < len(disk) {
+	validBytes, _ := diskMark.Read("disk", disk, n.replayRecord)
+	if validBytes < len(disk) {
 		// Nothing can be appended after a torn record.
-		out.Write, out.Replace = appendDisk(out.Write, n.acceptedEpoch, n.currentEpoch, n.log), true
+		out.Write = appendDisk(out.Write, n.acceptedEpoch, n.currentEpoch, n.log)
+		out.Replace = true
 	}
+
 	out.Note(consensus.Note{Kind: consensus.NoteRole})
 	out.Note(consensus.Note{Kind: consensus.NoteTerm, Term: n.acceptedEpoch})
 	out.Note(consensus.Note{Kind: consensus.NoteTruncate, A: uint32(n.lastIndex()) + 1})
 	for i := range n.log {
 		out.NoteEntry(consensus.NoteEntry, consensus.Index(i+1), &n.log[i])
 	}
+
 	if len(disk) > 0 {
 		last := n.zxidAt(n.lastIndex())
 		n.fire(out, ruleRestart, onlyOutcome, consensus.None, uint32(n.currentEpoch), uint32(last.epoch()), last.counter())

@@ -209,8 +209,13 @@ func (n *node) CachedBytes() int {
 func (n *node) Clone() consensus.Engine {
 	c := *n
 	c.log = slices.Clip(n.log)
-	c.machine, c.sessions, c.lessor = n.machine.Clone(), n.sessions.Clone(), n.lessor.Clone()
-	c.pending, c.leaderOf, c.connections = slices.Clone(n.pending), slices.Clone(n.leaderOf), slices.Clone(n.connections)
+	c.machine = n.machine.Clone()
+	c.sessions = n.sessions.Clone()
+	c.lessor = n.lessor.Clone()
+	c.pending = slices.Clone(n.pending)
+	c.leaderOf = slices.Clone(n.leaderOf)
+
+	c.connections = slices.Clone(n.connections)
 	for i := range c.connections {
 		c.connections[i].Conn = n.connections[i].Clone()
 	}

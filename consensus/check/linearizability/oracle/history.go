@@ -47,9 +47,11 @@ func (h *History) Ops() (ops []Op) {
 		client consensus.NodeID
 		seq    uint32
 	}
+
 	open := map[request]int{} // indexes into ops
 	for position, e := range h.Events {
-		r, isClockOp := request{e.Client, e.Seq}, e.Client == consensus.Clock
+		r := request{e.Client, e.Seq}
+		isClockOp := e.Client == consensus.Clock
 		i, isOpen := open[r]
 		switch {
 		case e.Kind == linearizability.Invoke && !isOpen:
@@ -59,7 +61,9 @@ func (h *History) Ops() (ops []Op) {
 		case e.Kind == linearizability.Apply && isClockOp:
 			ops[i].ReturnPosition = position + 1
 		case e.Kind == linearizability.Response:
-			ops[i].HasResponse, ops[i].Result, ops[i].ReturnPosition = true, e.Text, position+1
+			ops[i].HasResponse = true
+			ops[i].Result = e.Text
+			ops[i].ReturnPosition = position + 1
 		case e.Kind == linearizability.Abandon, e.Kind == linearizability.LocalResponse:
 			delete(open, r)
 		case e.Kind == linearizability.Refuse:

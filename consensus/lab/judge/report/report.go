@@ -115,7 +115,8 @@ func (r *Report) Next() (task suite.Examine, ok bool) {
 	case i >= 0:
 		t := &r.Tests[i]
 		task.Task = suite.TryRun
-		task.TestIndex, task.RunIndex = uint32(i), uint32(len(t.results))
+		task.TestIndex = uint32(i)
+		task.RunIndex = uint32(len(t.results))
 		t.results = append(t.results, nil)
 	case r.nextBugToShorten < len(r.Bugs):
 		task.Task = suite.ShortenRun
@@ -125,6 +126,7 @@ func (r *Report) Next() (task suite.Examine, ok bool) {
 	default:
 		return task, false
 	}
+
 	r.runningTasks++
 	return task, true
 }

@@ -78,6 +78,7 @@ func (p *Problem) Options() (options []Option) {
 	if p.Kind == Takeover {
 		return p.slotOptions()
 	}
+
 	isPaxos := p.Kind.IsPaxos()
 	for i, row := range p.Rows {
 		if p.Kind == Election {
@@ -92,9 +93,11 @@ func (p *Problem) Options() (options []Option) {
 			}
 		}
 	}
+
 	for k, e := range p.Request.Entries {
 		options = append(options, Option{Index: p.Request.PrevIndex + consensus.Index(k+1), Term: e.Term})
 	}
+
 	if p.Kind == Read {
 		options = append(options, Option{Value: InitialValue})
 	}
@@ -103,6 +106,7 @@ func (p *Problem) Options() (options []Option) {
 			options = append(options, Option{Value: op.Value})
 		}
 	}
+
 	slices.SortFunc(options, func(a, b Option) int {
 		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(a.Index, b.Index), cmp.Compare(a.Term, b.Term), cmp.Compare(a.Value, b.Value))
 	})

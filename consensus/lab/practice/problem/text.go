@@ -66,10 +66,12 @@ func (p *Problem) code(c *wire.Coder) {
 		codeNumber(c, &p.Asked, 0, OpsMax)
 		return
 	}
+
 	if p.Kind == Takeover {
 		p.codePromises(c)
 		return
 	}
+
 	isPaxos, entriesMax := p.Kind.IsPaxos(), EntriesMax
 	if isPaxos {
 		entriesMax = 1
@@ -80,10 +82,12 @@ func (p *Problem) code(c *wire.Coder) {
 			c.Text(&e.Value, valueMax)
 		}
 	}
+
 	wire.List(c, &p.Rows, RowsMax, func(c *wire.Coder, row *Row) {
 		codeNumber(c, &row.Term, 0, termMax)
 		wire.List(c, &row.Entries, entriesMax, codeEntry)
 	})
+
 	if p.Kind == Append {
 		codeNumber(c, &p.Request.Term, 1, termMax)
 		codeNumber(c, &p.Request.PrevIndex, 0, EntriesMax)

@@ -164,7 +164,8 @@ func Action(setup *scenario.Setup) *rapid.Generator[scenario.Action] {
 			action.Value = proptest.Near(-int64(scenario.OffsetMax), int64(scenario.OffsetMax)).Draw(t, "offset")
 			action.Drift = proptest.Near[int32](-scenario.DriftMax, scenario.DriftMax).Draw(t, "drift")
 		case scenario.SetOption:
-			action.Text, action.Value = Name().Draw(t, "option"), OptionValue().Draw(t, "value")
+			action.Text = Name().Draw(t, "option")
+			action.Value = OptionValue().Draw(t, "value")
 		case scenario.SwitchOff, scenario.SwitchOn:
 			action.Text = Name().Draw(t, "rule")
 		}

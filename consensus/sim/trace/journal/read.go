@@ -140,6 +140,7 @@ func (r *reader) readEvent(k trace.Kind, values map[string]json.RawMessage) erro
 	if string(values["event"]) != strconv.Itoa(j.Log.Len()) {
 		return phrase.Errorf("its number is not {1}", j.Log.Len())
 	}
+
 	e := trace.Event{Kind: k, T: -1} // checkEvent refuses this time, so the line must have one.
 	fields := slices.Concat(commonFields, r.formats[k].fields)
 	for _, f := range fields {
@@ -151,6 +152,8 @@ func (r *reader) readEvent(k trace.Kind, values map[string]json.RawMessage) erro
 			return wrongFieldError(f.name)
 		}
 	}
+
+	// An Added event names the new node, so the count must grow before the event is checked.
 	if k == trace.Added && r.nodeCount < scenario.GrownNodesMax {
 		r.nodeCount++
 	}
@@ -160,6 +163,7 @@ func (r *reader) readEvent(k trace.Kind, values map[string]json.RawMessage) erro
 	if err := r.readText(&e, fields, values); err != nil {
 		return err
 	}
+
 	j.Log.Append(e)
 	j.Digest = j.Digest.Add(&e)
 	return nil
@@ -168,10 +172,12 @@ func (r *reader) readEvent(k trace.Kind, values map[string]json.RawMessage) erro
 // readText stores the text of an event, if it has one. The line of such an event ends with two fields: the text and its
 // number. A crash without an error text has neither.
 func (r *reader) readText(e *trace.Event, fields []field, values map[string]json.RawMessage) error {
-	textField, numberField := fields[len(fields)-2], fields[len(fields)-1]
+	textField := fields[len(fields)-2]
+	numberField := fields[len(fields)-1]
 	if numberField.name != textNumber.name || numberField.write(e) == nil {
 		return nil
 	}
+
 	var text string
 	if json.Unmarshal(values[textField.name], &text) != nil || values[numberField.name] == nil {
 		return errors.New("it has a text without a number, or a number without a text")
