@@ -29,7 +29,9 @@ func (c *chunk) say(key string, node consensus.NodeID, args ...string) string {
 // describeLease says why there is no primary, or why its lease is about to end. Otherwise it returns "".
 func (c *chunk) describeLease() string {
 	run, holder := c.Run, c.State.Node(c.master.Leader)
-	heard, hasMaster := run.Cluster().Reachable(c.State, masterID), availability.IsRunning(c.master)
+	heard := run.Cluster().Reachable(c.State, masterID)
+	hasMaster := availability.IsRunning(c.master)
+
 	switch {
 	case c.State.Wiped.Has(masterID):
 		return c.say("no-metadata", masterID)
@@ -59,7 +61,9 @@ func (c *chunk) describeLease() string {
 
 // describeAppends is the headline while there is a primary.
 func (c *chunk) describeAppends() string {
-	run, primary, last := c.Run, c.primary, c.primary.LastIndex()
+	run, primary := c.Run, c.primary
+	last := primary.LastIndex()
+
 	state := c.say("healthy", primary.ID)
 	unreachable := primary.Replicas[consensus.AwaitedReplicas].Minus(run.Cluster().Reachable(c.State, primary.ID))
 	if unreachable.Len() > 0 {
@@ -67,6 +71,7 @@ func (c *chunk) describeAppends() string {
 	} else if c.stale.Len() > 0 {
 		state = c.say("stale", primary.ID, "names", run.Names(c.stale))
 	}
+
 	switch {
 	case run.Parameter(c.State, scenario.Pace, consensus.None, consensus.None) > 0: // too fast to read about each record
 		return state

@@ -24,7 +24,9 @@ type result struct {
 func (p *Presenter) Reset(*view.Run) { p.results = map[consensus.Index][]result{} }
 
 func (p *Presenter) Observe(run *view.Run, i int, e *trace.Event) {
-	if n, r := run.Head().Node(e.Node), run.Rule(e.RuleNumber()); e.Kind == trace.Rule && n != nil && r != nil && r.ID == resultRule {
+	n := run.Head().Node(e.Node)
+	r := run.Rule(e.RuleNumber())
+	if e.Kind == trace.Rule && n != nil && r != nil && r.ID == resultRule {
 		p.results[e.Index()] = append(p.results[e.Index()], result{i, n.At(e.Index())})
 	}
 }

@@ -95,10 +95,12 @@ func (l *layout) drawMaster() {
 	if master.Term > 0 {
 		title += " · " + versionText(l.Run, master)
 	}
+
 	inks := [...]display.RGBA{l.Dim, l.Text}
 	if !master.Up && master.BootCount > 0 {
 		inks[1] = l.Danger
 	}
+
 	for i, line := range [...]string{title, l.chunk.lease()} {
 		text, size := display.Fit(line, l.W-card.X-4, l.LabelSize()+float64(i))
 		l.Label(display.Style{Fill: inks[i], FontSize: uint8(size)}, card.X+2, card.Center().Y-3+float64(i)*(size+2), text)
@@ -108,12 +110,14 @@ func (l *layout) drawMaster() {
 // DrawTimers shows how long the lease lasts, and how long the primary will wait for a secondary that is late.
 func (l *layout) DrawTimers() {
 	const patience = 2 // network latencies
-	c, card, size := l.chunk, l.Cards[0], l.LabelSize()+1
+	c, card := l.chunk, l.Cards[0]
+	size := l.LabelSize() + 1
 	indent := display.TextWidth(c.lease(), size, display.Sans) + size*.8
 	if lease := c.master.Timers[leaseTimer]; lease.IsSet() && card.W > indent {
 		color, _ := l.ColorsOfHue(l.Run.HueIndex(c.master.Term))
 		l.DrawTimerBar(lease, color, display.Box{X: card.X + indent, Y: card.Center().Y + size*.3, W: min(card.W-indent, 90*l.Scale), H: size * .6})
 	}
+
 	if c.open < l.first {
 		return
 	}
@@ -141,6 +145,7 @@ func (l *layout) Symbols() []picture.Symbol {
 			all = append(all, cluster.BoxSymbol(name, b))
 		}
 	}
+
 	for k := range l.State.Nodes {
 		n := &l.State.Nodes[k]
 		for column, c := range l.row(n).Cells {

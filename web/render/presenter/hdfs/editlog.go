@@ -81,7 +81,10 @@ func (log *editLog) segments() (sets []rows.ColumnSet) {
 		for !log.startsSegment(first) {
 			first--
 		}
-		if marker, key := log.bestAt(first), "journals.in-progress"; marker.HasEntry && marker.Client == consensus.None {
+
+		marker := log.bestAt(first)
+		if marker.HasEntry && marker.Client == consensus.None {
+			key := "journals.in-progress"
 			if marker.Chosen {
 				key = "journals.finalized"
 			}
@@ -92,6 +95,7 @@ func (log *editLog) segments() (sets []rows.ColumnSet) {
 		}
 		last = first - 1
 	}
+
 	slices.Reverse(sets)
 	return sets
 }
@@ -102,6 +106,7 @@ func (log *editLog) cells(n *trace.Node) (cells []rows.Cell) {
 	for txid := log.first; txid <= min(log.last, n.LastIndex()); txid++ {
 		commit := commitAt(log.Moment, txid)
 		edit, committed := n.At(txid), commit.edit
+
 		c := rows.Cell{Entry: edit, State: rows.Stored, Text: wording.EntryLabel(run, edit)}
 		switch {
 		case !edit.HasEntry:
@@ -110,7 +115,8 @@ func (log *editLog) cells(n *trace.Node) (cells []rows.Cell) {
 			c.State = rows.Decided
 		case commit.holders.Has(n.ID): // only if a rule is off
 			label := wording.EntryLabel(run, committed)
-			c.State, c.Note = rows.Missing, run.Lang.Get("journals.overwrote", "value", label[strings.LastIndexByte(label, ' ')+1:])
+			c.State = rows.Missing
+			c.Note = run.Lang.Get("journals.overwrote", "value", label[strings.LastIndexByte(label, ' ')+1:])
 		case edit.Chosen:
 			c.State = rows.Decided
 		case edit.Term < committed.Term:

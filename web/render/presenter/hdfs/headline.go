@@ -27,11 +27,18 @@ func (*Presenter) Headline(m shape.Moment) string {
 	if active == nil {
 		return describeVacancy(m)
 	}
-	other, skipped := nameNodes[0]+nameNodes[1]-id, skippedJournals(m)
+
+	other := nameNodes[0] + nameNodes[1] - id
+	skipped := skippedJournals(m)
 	reached := run.Cluster().Reachable(st, id)
 	writable := journalsOf(st).Intersect(reached).Minus(skipped).Minus(st.Wiped)
 	fencing, _ := run.Protocol.Rule("hdfs.fencing")
-	switch isFenced := !run.Quorums(st).CanDecide(st.NodesWhere(func(n *trace.Node) bool { return n.Term <= active.Term })); {
+
+	// A node that has seen a newer epoch refuses this writer, so the writer is fenced once the others are no quorum.
+	notAhead := st.NodesWhere(func(n *trace.Node) bool { return n.Term <= active.Term })
+	isFenced := !run.Quorums(st).CanDecide(notAhead)
+
+	switch {
 	case !availability.IsRunning(active):
 		return say(m, "frozen", active, writable)
 	case isFenced && !st.RulesOff.Has(fencing):
@@ -49,6 +56,7 @@ func (*Presenter) Headline(m shape.Moment) string {
 	case skipped.Len() > 0:
 		return say(m, "skips", active, skipped)
 	}
+
 	usual := say(m, "healthy", active, writable)
 	if exitOf(m, other).fencedBy > 0 {
 		usual = say(m, "replaced", active, consensus.SetOf(other))
@@ -66,7 +74,8 @@ func say(m shape.Moment, key string, n *trace.Node, nodes consensus.NodeSet) str
 }
 
 func describeTakeover(m shape.Moment, n *trace.Node) string {
-	quorums, reached := m.Run.Quorums(m.State), m.Run.Cluster().Reachable(m.State, n.ID).Intersect(journalsOf(m.State))
+	quorums := m.Run.Quorums(m.State)
+	reached := m.Run.Cluster().Reachable(m.State, n.ID).Intersect(journalsOf(m.State))
 	switch {
 	case !quorums.CanElect(reached):
 		return say(m, "stuck", n, reached)
@@ -78,7 +87,9 @@ func describeTakeover(m shape.Moment, n *trace.Node) string {
 
 // describeVacancy says why no NameNode is active or taking over.
 func describeVacancy(m shape.Moment) string {
-	running, lock := m.State.NodesWhere(availability.IsRunning), m.State.Node(zooKeeper)
+	running := m.State.NodesWhere(availability.IsRunning)
+	lock := m.State.Node(zooKeeper)
+
 	key, holder := "idle", m.State.Node(lock.Leader)
 	switch {
 	case !slices.ContainsFunc(nameNodes[:], running.Has):

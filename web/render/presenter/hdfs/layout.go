@@ -28,43 +28,77 @@ type layout struct {
 
 // Arrange leaves a channel between the JournalNodes and their cells, through which both NameNodes reach every row.
 func (plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
-	const headHeight, rowHeight = 166, 35 // at scale 1
+	// Lengths at scale 1.
+	const (
+		headHeight    = 166 // of all that is above the first row
+		zooKeeperY    = 22  // within the head
+		nameNodeY     = 90
+		headingHeight = 16 // of the segments' labels, which end the head
+		rowHeight     = 35
+	)
+	const (
+		fullRowsMax = 5   // more rows share the height of this many
+		rowsShare   = .3  // of the spare height; the head gets the rest
+		tableLeft   = .32 // as a part of the width
+	)
+
+	// Text keeps its size in a low picture, so scale is at least 1. Heights use unit, which shrinks until they fit.
 	journals := float64(max(space.Nodes-int(firstJournal)+1, 1))
-	needed := headHeight + min(journals, 5)*rowHeight + 6
+	rowsHeight := min(journals, fullRowsMax) * rowHeight
+	needed := headHeight + rowsHeight + 6
 	scale := display.Clamp(min(d.W/600, d.H/needed), 1, 1.8)
-	unit, width := min(scale, d.H/needed), min(d.W*.985, 680*scale)
+	unit := min(scale, d.H/needed)
+
+	width := min(d.W*.985, 680*scale)
 	spare := min(d.H-needed*unit, 80*unit)
 	left, top := (d.W-width)/2, (d.H-needed*unit-spare)/2
-	step := (min(journals, 5)*rowHeight*unit + spare*.3) / journals
-	rowsTop := top + headHeight*unit + spare*.7
+	step := (rowsHeight*unit + spare*rowsShare) / journals
+	rowsTop := top + headHeight*unit + spare*(1-rowsShare)
 
 	l := &layout{Base: rows.Base{Drawing: d, Scale: scale}, lineHeight: 14 * unit}
-	l.table = display.Box{X: left + width*.32, Y: rowsTop - 16*unit, W: width * .68, H: journals*step + 19*unit}
+	l.table = display.Box{
+		X: left + width*tableLeft,
+		Y: rowsTop - headingHeight*unit,
+		W: width * (1 - tableLeft),
+		H: journals*step + (headingHeight+3)*unit,
+	}
 	l.Columns = int(display.Clamp(l.table.W/(64*scale), 5, 7))
-	l.NodeRadius, l.RadiusX, l.RadiusY = min(15*unit, max(step*.4, 8*unit)), width/2, d.H/2
-	l.Center = display.Pt(d.W/2, top+90*unit+spare*.3)
-	journalX, reach := left+width*.235, l.NodeRadius+cluster.OutlineGap
+	l.NodeRadius = min(15*unit, max(step*.4, 8*unit))
+	l.RadiusX, l.RadiusY = width/2, d.H/2
+	l.Center = display.Pt(d.W/2, top+nameNodeY*unit+spare*.3)
+
+	journalX := left + width*.235
+	reach := l.NodeRadius + cluster.OutlineGap
 	l.left = max(left, journalX-reach-76*scale)
+
+	// A JournalNode's card is its row of the table. The other cards hold captions, of two or three lines.
 	for i := range space.Nodes {
-		var p, center, size display.Point
+		var p, cardCenter, cardSize display.Point
 		switch id := consensus.NodeID(i + 1); {
 		case id == zooKeeper:
-			p, size = display.Pt(d.W/2, top+22*unit), display.Pt(min(width*.18, 90*scale), 2*l.lineHeight)
-			center = display.Pt(p.X+reach+size.X/2, p.Y)
+			p = display.Pt(d.W/2, top+zooKeeperY*unit)
+			cardSize = display.Pt(min(width*.18, 90*scale), 2*l.lineHeight)
+			cardCenter = display.Pt(p.X+reach+cardSize.X/2, p.Y)
 		case id < firstJournal:
-			p, size = display.Pt(d.W/2+sideOf(id)*min(width*.125, 62*scale), l.Center.Y), display.Pt(min(width*.3, 104*scale), 3*l.lineHeight)
-			center = display.Pt(p.X+sideOf(id)*(reach+size.X/2), p.Y)
+			p = display.Pt(d.W/2+sideOf(id)*min(width*.125, 62*scale), l.Center.Y)
+			cardSize = display.Pt(min(width*.3, 104*scale), 3*l.lineHeight)
+			cardCenter = display.Pt(p.X+sideOf(id)*(reach+cardSize.X/2), p.Y)
 		default:
-			p, size = display.Pt(journalX, rowsTop+(float64(id-firstJournal)+.5)*step), display.Pt(l.table.W, step*.8)
-			center = display.Pt(l.table.Center().X, p.Y)
+			p = display.Pt(journalX, rowsTop+(float64(id-firstJournal)+.5)*step)
+			cardSize = display.Pt(l.table.W, step*.8)
+			cardCenter = display.Pt(l.table.Center().X, p.Y)
 		}
-		l.Nodes, l.Cards = append(l.Nodes, p), append(l.Cards, display.BoxAround(center, size))
+		l.Nodes = append(l.Nodes, p)
+		l.Cards = append(l.Cards, display.BoxAround(cardCenter, cardSize))
 	}
+
+	// The clients stay above the NameNodes' cards, unless the picture is wide enough to pass them.
 	corners := display.Box{X: left, Y: top + 2*unit, W: width, H: l.Center.Y - top - 22*unit}
-	if width >= 580*scale { // the clients can pass the NameNodes' cards
+	if width >= 580*scale {
 		corners.H = l.table.Y - corners.Y - 4*unit
 	}
 	l.placeClients(space.Clients, corners)
+
 	l.MoveDown(space.Top)
 	l.table.Y += space.Top
 	return l
@@ -80,23 +114,41 @@ func sideOf(nameNode consensus.NodeID) float64 {
 
 // placeClients puts the clients at the left and right edges of an area in turn.
 func (l *layout) placeClients(count int, area display.Box) {
-	width, step := min(100*l.Scale, area.W*.25), area.H/float64(max((count+1)/2, 1))
-	height := min(22*l.Scale, step*.9)
-	l.ClientHalfSide, l.HistoryHeight = height/2, step-height-7*l.Scale
+	const plateHeight, operationHeight = 22, 22 // at scale 1
+	const historyGap, historyHeightMin = 7, 34
+
+	rowCount := max((count+1)/2, 1)
+	step := area.H / float64(rowCount)
+	width := min(100*l.Scale, area.W*.25)
+	height := min(plateHeight*l.Scale, step*.9)
+	l.ClientHalfSide = height / 2
+
+	// A client's operations get what its plate leaves of the row. In a crowded column, they are left out.
+	gap := historyGap * l.Scale
+	l.HistoryHeight = step - height - gap
+	hasHistory := l.HistoryHeight >= historyHeightMin*l.Scale
+
 	for i := range count {
 		x, y := area.X+float64(i%2)*(area.W-width), area.Y+float64(i/2)*step
-		plate, history := display.Box{X: x + width*.1, Y: y, W: width * .8, H: height}, display.Box{}
-		if l.HistoryHeight >= 34*l.Scale {
-			history = display.Box{X: x, Y: y + height + 7*l.Scale, W: width, H: 22 * l.Scale}
+		plate := display.Box{X: x + width*.1, Y: y, W: width * .8, H: height}
+		var history display.Box
+		if hasHistory {
+			history = display.Box{X: x, Y: y + height + gap, W: width, H: operationHeight * l.Scale}
 		}
-		l.Clients, l.ClientBoxes, l.Plates = append(l.Clients, plate.Center()), append(l.ClientBoxes, history), append(l.Plates, plate)
+
+		l.Clients = append(l.Clients, plate.Center())
+		l.ClientBoxes = append(l.ClientBoxes, history)
+		l.Plates = append(l.Plates, plate)
 	}
 }
 
 // cellsBox returns the place of some adjacent cells of a JournalNode.
 func (l *layout) cellsBox(id consensus.NodeID, column, count int) display.Box {
-	b, step := l.Cards[id-1], l.table.W/float64(l.Columns)
-	b.X, b.W = b.X+(float64(column)+.08)*step, (float64(count)-.16)*step
+	const inset = .08 // on either side, in columns
+	step := l.table.W / float64(l.Columns)
+	b := l.Cards[id-1]
+	b.X += (float64(column) + inset) * step
+	b.W = (float64(count) - 2*inset) * step
 	return b
 }
 
@@ -104,7 +156,8 @@ func (l *layout) cellsBox(id consensus.NodeID, column, count int) display.Box {
 func (l *layout) captionBox(id consensus.NodeID) display.Box {
 	b := l.Cards[id-1]
 	if id >= firstJournal {
-		b.X, b.W = l.left, max(0, l.Nodes[id-1].X-l.NodeRadius-4*l.Scale-l.left)
+		b.X = l.left
+		b.W = max(0, l.Nodes[id-1].X-l.NodeRadius-4*l.Scale-l.left)
 	}
 	return b
 }
@@ -117,17 +170,21 @@ func (l *layout) Route(from, to consensus.NodeID) cluster.Lane {
 	case from > to:
 		return l.Route(to, from).Reversed()
 	}
+
+	const nodeGap = 2 // between a node and the end of a lane
 	p := l.Nodes[from-1]
 	edge := func(center, toward display.Point) display.Point {
-		return center.Add(toward.Sub(center).Unit().Times(l.NodeRadius + 2))
+		return center.Add(toward.Sub(center).Unit().Times(l.NodeRadius + nodeGap))
 	}
+
 	if to.IsClient() {
 		plate := l.Plates[to-consensus.ClientFirst]
 		end := display.Pt(plate.Center().X+math.Copysign(plate.W/2, l.Center.X-plate.X), plate.Center().Y)
 		control := display.Pt(p.X+(end.X-p.X)/4, p.Y-3*l.lineHeight) // between ZooKeeper and the captions
 		return cluster.Lane{From: edge(p, control), Control: control, To: end}
 	}
-	q := l.Nodes[to-1].Add(display.Pt(l.NodeRadius+2, 0))
+
+	q := l.Nodes[to-1].Add(display.Pt(l.NodeRadius+nodeGap, 0))
 	control := display.Pt(l.table.X, (p.Y+q.Y)/2)
 	if from < firstJournal {
 		control = display.Pt(q.X+(l.table.X-q.X)*.3, l.table.Y-1.5*l.lineHeight)
@@ -156,10 +213,12 @@ func (l *layout) PlaceWalls(st *trace.State) (walls []cluster.Wall) {
 	}
 	bar := func(from, to consensus.NodeID, position float64) {
 		if lane, ok := l.Lane(from, to); ok && st.Partitioned(from, to) {
-			center, half := lane.PointAt(position), lane.DirectionAt(position).TurnRight().Times(l.NodeRadius)
+			center := lane.PointAt(position)
+			half := lane.DirectionAt(position).TurnRight().Times(l.NodeRadius)
 			add(center.Sub(half), center.Add(half))
 		}
 	}
+
 	journals := journalsOf(st).Members()
 	bar(nameNodes[0], nameNodes[1], .5)
 	for _, from := range nameNodes {
@@ -168,6 +227,7 @@ func (l *layout) PlaceWalls(st *trace.State) (walls []cluster.Wall) {
 			bar(from, firstJournal, .12)
 		}
 	}
+
 	for _, id := range journals {
 		if id > firstJournal && st.Partitioned(id-1, id) {
 			between := display.Lerp(l.Nodes[id-2], l.Nodes[id-1], .5)

@@ -23,9 +23,11 @@ func (l *layout) DrawBackdrop() {
 	for _, segment := range l.log.segments() {
 		l.DrawColumnSet(segment, l.table)
 	}
+
 	name := l.Run.Lang.Say(l.Run.Protocol.TierOf(firstJournal).Plural)
 	l.Label(display.Style{Fill: l.Dim, FontSize: uint8(l.LabelSize())}, l.left, l.table.Y+l.LabelSize(), name)
 	l.Base.DrawBackdrop()
+
 	if holder := l.State.Node(zooKeeper).Leader; isNameNode(holder) && l.State.Node(holder) != nil {
 		p := l.Nodes[holder-1]
 		p.X -= sideOf(holder) * (l.NodeRadius + 14*l.Scale)
@@ -78,6 +80,7 @@ func (l *layout) DrawCard(n *trace.Node) {
 	if isAlarming {
 		state.ink = l.Danger
 	}
+
 	lines := []line{{text: l.Run.Lang.Say(l.Run.Protocol.TierOf(n.ID).Name), ink: l.Dim}, state}
 	switch notes := l.Notes(n.ID); {
 	case len(notes) > 0:
@@ -88,9 +91,11 @@ func (l *layout) DrawCard(n *trace.Node) {
 	case n.ID >= firstJournal:
 		lines = lines[1:]
 	}
+
 	if isNameNode(n.ID) {
 		lines = append(lines, line{text: namespace(l.Moment(), n), ink: l.Text})
 	}
+
 	l.writeCaption(lines, b, b.X < l.Nodes[n.ID-1].X)
 	if n.ID >= firstJournal {
 		l.drawEdits(n)
@@ -103,6 +108,7 @@ func (l *layout) writeCaption(lines []line, b display.Box, isLeftOfNode bool) {
 	if isLeftOfNode {
 		x, align = b.X+b.W, display.End
 	}
+
 	for i, line := range lines {
 		size := display.FittedSize(line.text, b.W/display.BoldWidthFactor, min(l.LabelSize()+1, max(l.lineHeight, 9)))
 		if text := display.Shorten(line.text, b.W, size, display.Sans); text != "" {
@@ -118,14 +124,19 @@ func (l *layout) drawEdits(n *trace.Node) {
 		b := l.cellsBox(n.ID, column, 1)
 		c := &cells[column]
 		if verb, path, ok := strings.Cut(c.Text, " "); ok && display.TextWidth(c.Text, l.LabelSize(), display.Sans)*display.BoldWidthFactor > b.W {
-			c.Text, c.Note = path, cmp.Or(c.Note, verb) // the path is what tells edits apart
+			// The path is what tells edits apart.
+			c.Text = path
+			c.Note = cmp.Or(c.Note, verb)
 		}
+
 		l.DrawCell(n, c, b)
 		l.DrawPointer(n.ID, l.log.first+consensus.Index(column), b)
 	}
+
 	switch {
 	case l.log.skipped.Has(n.ID):
-		b, lines := l.cellsBox(n.ID, len(cells), skipNoteColumns), display.SplitInTwo(l.Run.Lang.Get("journals.skipped"))
+		b := l.cellsBox(n.ID, len(cells), skipNoteColumns)
+		lines := display.SplitInTwo(l.Run.Lang.Get("journals.skipped"))
 		b.H /= float64(len(lines))
 		for _, text := range lines {
 			l.WriteCentered(text, b, display.Style{Fill: l.TextOfHue(view.NamedHue("orange")), Bold: true}, min(l.LabelSize(), b.H))
@@ -144,6 +155,7 @@ func (l *layout) DescribeCard(n *trace.Node) []string {
 	case isNameNode(n.ID): // its role and epoch are described already
 		return []string{cmp.Or(exitReason(l.Moment(), n.ID), namespace(l.Moment(), n))}
 	}
+
 	clauses := append([]string{text}, rows.DescribeCells(l.log.cells(n))...)
 	if l.log.skipped.Has(n.ID) {
 		clauses = append(clauses, l.Run.Lang.Get("journals.skipped"))

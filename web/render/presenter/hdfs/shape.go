@@ -32,10 +32,12 @@ func (s *segmented) Len(m shape.Moment, n *trace.Node) consensus.Index {
 
 // DescribeDecision counts only the JournalNodes' copies.
 func (*segmented) DescribeDecision(m shape.Moment, d *view.Decision) string {
-	edit, journals := commitAt(m, d.LogIndex).edit, journalsOf(m.State)
+	edit := commitAt(m, d.LogIndex).edit
 	if !edit.Client.IsClient() {
 		return ""
 	}
+
+	journals := journalsOf(m.State)
 	holders := view.NodesWithEntry(m.State, edit, d.LogIndex).Intersect(journals)
 	return m.Run.Lang.Get("journals.committed", "command", wording.HeadlineCommand(m.Run, edit),
 		"n", strconv.Itoa(holders.Len()), "nodes", strconv.Itoa(journals.Len()))

@@ -18,15 +18,19 @@ import (
 func (*Presenter) Headline(m shape.Moment) string {
 	run, at, st := m.Run, m.Cursor, m.State
 	r, cluster := partitionAt(m), run.Cluster()
-	heard, hasController := cluster.Reachable(st, r.Controller.ID), availability.IsRunning(r.Controller)
-	leader, quorums := r.Appointed, run.Quorums(st)
+	heard := cluster.Reachable(st, r.Controller.ID)
+	hasController := availability.IsRunning(r.Controller)
+	quorums := run.Quorums(st)
+	leader := r.Appointed
 	if r.Leader != nil {
 		leader = r.Leader.ID
 	}
+
 	args := []string{"node", run.Name(leader), "term", run.TermText(r.Controller.Term), "needed", strconv.Itoa(r.Minimum)}
 	say := func(key string, nodes consensus.NodeSet) string {
 		return run.Lang.Get("replicas.status."+key, append(args, "names", run.Names(nodes), "n", strconv.Itoa(nodes.Len()))...)
 	}
+
 	acksAtOnce := run.Option(st, run.OptionIndex(run.Protocol.Quorum.AcksOption)) == 1
 	var none consensus.NodeSet
 	switch n := st.Node(leader); {
@@ -54,7 +58,9 @@ func (*Presenter) Headline(m shape.Moment) string {
 		args = append(args, "error", run.Protocol.StatusText(consensus.StatusTooFewReplicas))
 		return say("too-few", r.InSync)
 	}
-	open, isBusy := r.Leader.At(r.Watermark+1), run.Parameter(st, scenario.Pace, consensus.None, consensus.None) > 0
+
+	open := r.Leader.At(r.Watermark + 1)
+	isBusy := run.Parameter(st, scenario.Pace, consensus.None, consensus.None) > 0
 	unreachable := r.InSync.Minus(cluster.Reachable(st, leader))
 	awaited := awaitedReplicas(m, r.Leader, r.Watermark+1)
 	switch {
@@ -85,10 +91,13 @@ func (*Presenter) WhyUncommitted(run *view.Run, st *trace.State, leader *trace.N
 	if n := leader.Replicas[consensus.InSyncReplicas].Len(); n < q.DecisionSize {
 		return []string{run.Lang.Get("replicas.status.frozen", "n", strconv.Itoa(n), "needed", strconv.Itoa(q.DecisionSize))}
 	}
-	awaited, entry := awaitedReplicas(shape.Moment{Run: run, State: st}, leader, i), leader.At(i)
+
+	awaited := awaitedReplicas(shape.Moment{Run: run, State: st}, leader, i)
+	entry := leader.At(i)
 	if awaited.Len() == 0 { // the last fetch has arrived, but the commit is a later event
 		return nil
 	}
+
 	command := narrate.ShortEntryText(run, entry.Client, entry.Seq)
 	waits := run.Lang.Get("wait.in-sync", "node", run.Name(leader.ID), "names", run.Names(awaited), "command", command)
 	return append([]string{waits}, narrate.WhyMissing(run, st, leader, q.Acceptors.Minus(awaited))...)

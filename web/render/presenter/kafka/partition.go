@@ -37,26 +37,33 @@ type partition struct {
 
 func partitionAt(m shape.Moment) *partition {
 	const patience = 3 // network latencies
-	run, st, cluster := m.Run, m.State, m.Run.Cluster()
+	run, st := m.Run, m.State
+	cluster := run.Cluster()
 	c := cluster.Controller(st)
 	r := &partition{
 		Moment: m, Controller: c, Appointed: c.Leader, InSync: c.Replicas[consensus.InSyncReplicas], Eligible: c.Replicas[consensus.EligibleReplicas],
 		Minimum: run.Quorums(st).DecisionSize, Watermark: presenterOf(run).watermarks.After(m.Cursor.Events),
 	}
+
 	for i := range st.Nodes {
 		n := &st.Nodes[i]
 		r.End = max(r.End, n.LastIndex()+consensus.Index(len(r.removedTail(n).Cells)))
 	}
+	r.Watermark = min(r.Watermark, r.End)
+
+	// A replica may still lead in an older epoch, but the controller has replaced it, so it is not the partition's leader.
 	term, leader := run.Leader(st)
-	if r.Watermark = min(r.Watermark, r.End); leader == consensus.None || term < c.Term {
+	if leader == consensus.None || term < c.Term {
 		return r
 	}
+
 	r.Leader = st.Node(leader)
 	r.Watermark = r.Leader.Commit
 	r.absent = run.AbsentWrites(m.Cursor.Events)
 	for _, e := range r.absent {
 		r.End = max(r.End, e.Index())
 	}
+
 	r.LagTimer, _ = run.ArcTimer(r.Leader)
 	latency := consensus.Duration(run.Parameter(st, scenario.Latency, consensus.None, consensus.None))
 	if r.LagTimer.IsSet() && r.LagTimer.Span-r.LagTimer.Left(m.Cursor.T) > patience*latency && availability.IsRunning(c) {
@@ -79,7 +86,8 @@ func (r *partition) Sets() [2]shape.Set {
 	lang := r.Run.Lang
 	synced := shape.Set{Nodes: r.InSync, Label: lang.Get("symbol.in-sync"), Hue: view.NamedHue("blue")}
 	if r.InSync.Len() < r.Minimum {
-		synced.Label, synced.Hue = lang.Get("replicas.too-few", "n", strconv.Itoa(r.InSync.Len()), "needed", strconv.Itoa(r.Minimum)), view.NamedHue("orange")
+		synced.Label = lang.Get("replicas.too-few", "n", strconv.Itoa(r.InSync.Len()), "needed", strconv.Itoa(r.Minimum))
+		synced.Hue = view.NamedHue("orange")
 	}
 	return [2]shape.Set{synced, {Nodes: r.Eligible, Label: lang.Get("symbol.eligible"), Hue: view.NamedHue("purple")}}
 }
@@ -96,6 +104,7 @@ func (r *partition) Record(n *trace.Node, i consensus.Index) rows.Cell {
 		}
 		return rows.Cell{Entry: c, State: state, Text: wording.EntryLabel(r.Run, c), Note: r.Run.Lang.Get(key)}
 	}
+
 	switch {
 	case i > n.LastIndex():
 	case n.Up || i <= n.Flushed:
@@ -105,18 +114,22 @@ func (r *partition) Record(n *trace.Node, i consensus.Index) rows.Cell {
 			c.State = rows.Decided
 		}
 		if i > n.Flushed {
-			c.IsUnflushed, c.Note = true, r.Run.Lang.Get("symbol.unflushed")
+			c.IsUnflushed = true
+			c.Note = r.Run.Lang.Get("symbol.unflushed")
 		}
 		return c
 	default:
 		return gone(n.At(i), "replicas.erased")
 	}
-	if tail, k := r.removedTail(n), int(i-n.LastIndex())-1; k < len(tail.Cells) {
+
+	tail := r.removedTail(n)
+	if k := int(i-n.LastIndex()) - 1; k < len(tail.Cells) {
 		if tail.WasUnflushed {
 			return gone(tail.Cells[k], "replicas.erased")
 		}
 		return gone(tail.Cells[k], "replicas.truncated")
 	}
+
 	for _, e := range r.absent {
 		if n == r.Leader && e.Index() == i {
 			hash := consensus.Hash([]byte(r.Run.Text(e.TextID())))

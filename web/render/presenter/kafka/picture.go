@@ -102,7 +102,7 @@ func (l *layout) DrawCard(n *trace.Node) {
 
 // drawController writes what a controller has decided.
 func (l *layout) drawController(n *trace.Node) {
-	card, ink := l.Cards[n.ID-1], l.Text
+	card := l.Cards[n.ID-1]
 	room := l.W - card.X - 4
 	lines := [2]string{l.Run.Lang.Get("replicas.controller"), l.replicas.Metadata(true)}
 	if fitted, _ := display.Fit(lines[0], room, l.LabelSize()); fitted != lines[0] {
@@ -111,14 +111,18 @@ func (l *layout) drawController(n *trace.Node) {
 	if display.TextWidth(lines[1], l.LabelSize()-1, display.Sans) > room {
 		lines[1] = l.replicas.Metadata(false)
 	}
+
+	ink := l.Text
 	switch {
 	case n.BootCount == 0:
 		lines[1] = ""
 	case !n.Up:
-		lines[1], ink = l.Run.Lang.Get("replicas.controller-down"), l.Danger
+		lines[1] = l.Run.Lang.Get("replicas.controller-down")
+		ink = l.Danger
 	case l.replicas.Appointed == consensus.None:
 		ink = l.Danger
 	}
+
 	for i, line := range lines {
 		text, size := display.Fit(line, room, l.LabelSize()+float64(i))
 		l.Label(display.Style{Fill: [...]display.RGBA{l.Dim, ink}[i], FontSize: uint8(size)}, card.X+2, card.Center().Y-3+float64(i)*(size+2), text)
@@ -127,15 +131,23 @@ func (l *layout) drawController(n *trace.Node) {
 
 // DrawTimers shows, after the end of each lagging follower's log, how long the leader will keep waiting for it.
 func (l *layout) DrawTimers() {
+	const inset = 2
+	const widthMax, fullTextWidthMin = 116, 84 // at scale 1
+
 	first, last := l.shownRecords()
 	for _, id := range l.replicas.Lagging.Members() {
 		next := max(l.State.Node(id).LastIndex()+1, first)
 		if next > last || l.replicas.Record(l.State.Node(id), next).State != rows.Vacant {
 			continue
 		}
-		b, text := l.CellBox(id, int(next-first)), l.Run.Lang.Get("replicas.lag")
-		b.X += 2
-		if b.W = max(0, min(l.Cards[id-1].X+l.Cards[id-1].W-b.X-2, 116*l.Scale)); b.W < 84*l.Scale {
+
+		card := l.Cards[id-1]
+		b := l.CellBox(id, int(next-first))
+		b.X += inset
+		b.W = max(0, min(card.X+card.W-b.X-inset, widthMax*l.Scale))
+
+		text := l.Run.Lang.Get("replicas.lag")
+		if b.W < fullTextWidthMin*l.Scale {
 			text = l.Run.Lang.Get("replicas.lag-brief")
 		}
 		l.DrawCountdown(text, l.replicas.LagTimer, b)
@@ -165,6 +177,7 @@ func (l *layout) Symbols() []picture.Symbol {
 			all = append(all, cluster.BoxSymbol(name, b))
 		}
 	}
+
 	for k := range l.State.Nodes {
 		n := &l.State.Nodes[k]
 		for column, c := range l.row(n).Cells {

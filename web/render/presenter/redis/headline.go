@@ -16,11 +16,13 @@ import (
 // Headline describes a failover, or else the fate of the data.
 func (*Presenter) Headline(m shape.Moment) string {
 	run, st := m.Run, m.State
-	q, running := run.Quorums(st), st.NodesWhere(availability.IsRunning)
+	q := run.Quorums(st)
+	running := st.NodesWhere(availability.IsRunning)
 	primary := st.Node(lastAppointment(m).Primary)
 	if primary == nil {
 		return run.Lang.Get("monitors.status.not-started")
 	}
+
 	say := func(key string, nodes consensus.NodeSet, args ...string) string {
 		return run.Lang.Get("monitors.status."+key, append(args, "node", run.Name(primary.ID), "names", run.Names(nodes), "n", strconv.Itoa(nodes.Len()),
 			"nodes", strconv.Itoa(q.Electors.Len()), "needed", strconv.Itoa(q.ElectionSize))...)
@@ -28,14 +30,19 @@ func (*Presenter) Headline(m shape.Moment) string {
 	watchers := func(is func(*trace.Node) bool) consensus.NodeSet {
 		return st.NodesWhere(func(n *trace.Node) bool { return running.Has(n.ID) && n.Leader == primary.ID && is(n) })
 	}
-	suspicious, rivals := watchers(suspects), run.Leaders(st).Minus(consensus.SetOf(primary.ID))
+
+	suspicious := watchers(suspects)
+	rivals := run.Leaders(st).Minus(consensus.SetOf(primary.ID))
 	winners := watchers(func(n *trace.Node) bool { return run.Role(n.Role).Appoints })
 	candidates := watchers(func(n *trace.Node) bool { return run.Role(n.Role).CollectsVotes })
-	reached, leads := run.Cluster().Reachable(st, primary.ID), run.Leaders(st).Intersect(running).Has(primary.ID)
+
+	reached := run.Cluster().Reachable(st, primary.ID)
+	leads := run.Leaders(st).Intersect(running).Has(primary.ID)
 	isFailing := !leads || q.Electors.Intersect(running).Minus(reached).Len() >= q.ElectionSize
 	canElect := slices.ContainsFunc(q.Electors.Intersect(running).Members(), func(id consensus.NodeID) bool {
 		return run.Cluster().Reachable(st, id).Intersect(q.Electors).Len() >= q.ElectionSize
 	})
+
 	switch quorum := run.Option(st, run.OptionIndex(run.Protocol.Quorum.ElectionOption)); {
 	case winners.Len() > 0:
 		return say("promoting", winners)
@@ -54,6 +61,7 @@ func (*Presenter) Headline(m shape.Moment) string {
 	case isFailing:
 		return say("silent", suspicious)
 	}
+
 	servers := run.Cluster().NodesWith(st, spec.Stores)
 	ahead := st.NodesWhere(func(n *trace.Node) bool {
 		return n.Up && n.LastIndex() > 0 && !holdersOf(m, n.At(n.LastIndex()), n.LastIndex()).Has(primary.ID)
@@ -62,7 +70,9 @@ func (*Presenter) Headline(m shape.Moment) string {
 	waiting := watchers(func(n *trace.Node) bool {
 		return replicas.Has(n.ID) && presenterOf(run).waitingSince[n.ID].After(m.Cursor.Events) > n.UpOrDownSince
 	})
-	last, minimum := primary.LastIndex(), run.Option(st, run.OptionIndex(run.Protocol.Quorum.MinReplicasOption))
+	last := primary.LastIndex()
+	minimum := run.Option(st, run.OptionIndex(run.Protocol.Quorum.MinReplicasOption))
+
 	switch {
 	case ahead.Len() > 0 && last == 0:
 		return say("empty", ahead)

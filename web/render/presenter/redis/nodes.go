@@ -24,9 +24,12 @@ func suspects(n *trace.Node) bool {
 
 // opinion returns a monitor's part in the current or last failover, and its view of the primary. Either may be empty.
 func opinion(m shape.Moment, n *trace.Node) (vote, primary string) {
-	run, role, last := m.Run, m.Run.Role(n.Role), lastAppointment(m)
+	run := m.Run
+	role := m.Run.Role(n.Role)
+	last := lastAppointment(m)
 	votedForOther := n.Vote != consensus.None && n.Vote != n.ID
 	isVoteOutdated := n.Term <= last.Term && n.Leader == last.Primary && suspects(n) // the next failover is due
+
 	switch {
 	case !n.Up || n.Leader == consensus.None:
 		return "", ""
@@ -37,6 +40,7 @@ func opinion(m shape.Moment, n *trace.Node) (vote, primary string) {
 	case votedForOther && !isVoteOutdated:
 		vote = run.Lang.Get("scene.voted") + " " + run.Name(n.Vote)
 	}
+
 	switch {
 	case !suspects(n):
 		return vote, run.Lang.Get("list.value", "name", run.LeaderWord(), "value", run.Name(n.Leader))
@@ -103,11 +107,15 @@ func holdersOf(m shape.Moment, write trace.Cell, i consensus.Index) consensus.No
 // lastWrites returns at most limit cells, which must be 2 or more: a server's last writes, and then those that it has
 // just discarded. A write counts as decided if the appointed primary and another server have it.
 func lastWrites(m shape.Moment, n *trace.Node, limit int) (cells []rows.Cell, omitted int) {
-	run, primary, end := m.Run, m.State.Node(lastAppointment(m).Primary), shape.Of(m.Run).Len(m, n)
+	run := m.Run
+	primary := m.State.Node(lastAppointment(m).Primary)
+	end := shape.Of(m.Run).Len(m, n)
 	tail := presenterOf(run).tails[n.ID].After(m.Cursor.Events)
 	if end < n.LastIndex() {
 		tail = view.Tail{First: end + 1, Cells: n.Log[end:]}
 	}
+
+	// The discarded writes get their cells first, but leave one for the last write that the server still has.
 	var gone []rows.Cell
 	for k := len(tail.Cells) - 1; k >= 0 && len(gone) < limit-min(int(end), 1); k-- {
 		c, state, key := tail.Cells[k], rows.Removed, "monitors.erased"
@@ -122,6 +130,7 @@ func lastWrites(m shape.Moment, n *trace.Node, limit int) (cells []rows.Cell, om
 		}
 	}
 	slices.Reverse(gone)
+
 	omitted = max(0, int(end)+len(gone)-limit)
 	for i := consensus.Index(omitted + 1); i <= end; i++ {
 		entry := shape.Of(run).Cell(m, n, i)

@@ -32,55 +32,107 @@ type layout struct {
 // Arrange places, from top to bottom: the monitors' opinions, the monitors, the servers, their data, and the
 // clients. The gap between the two tiers is left to the messages.
 func (p plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
-	w, h, monitorCount, serverCount, clientCount := d.W, d.H, p.monitors, space.Nodes-p.monitors, space.Clients
-	const clientsHeight = 90 // at scale 1, like the following
+	// Lengths at scale 1.
+	const (
+		tierDistance  = 76 // from the monitors to the servers
+		tierMargin    = 49 // above the monitors and below the servers, for their cards
+		cardHeight    = 28
+		clientsHeight = 90
+	)
+	w, h := d.W, d.H
+	monitorCount, serverCount := p.monitors, space.Nodes-p.monitors
+
 	seatHeight := 0.
 	if space.HasSeats {
 		seatHeight = 14
 	}
-	tiersHeight, monitorY := 174+2*seatHeight, 49+seatHeight
+	tiersHeight := tierDistance + 2*tierMargin + 2*seatHeight
+	monitorY := tierMargin + seatHeight
+
+	// Text keeps its size in a low picture, so scale is at least 1. Heights use unit, which shrinks until they fit.
 	scale := display.Clamp(min(w/480, h/(tiersHeight+clientsHeight+16)), 1, 1.8)
-	unit, width := min(scale, h/(tiersHeight+50)), min(w, 560*scale)
+	unit := min(scale, h/(tiersHeight+50))
+	width := min(w, 560*scale)
 	if w >= rows.WideWidth { // the tiers are named in the margin
 		width = min(width, w-120*scale)
 	}
+
 	spare := max(0, h-(tiersHeight+clientsHeight)*unit)
-	gap, top := min(spare*.6, 50*unit), max(0, spare-100*unit)/2
+	gap := min(spare*.6, 50*unit)
+	top := max(0, spare-100*unit) / 2
+	tierStep := tierDistance*unit + gap
+
 	column := width / float64(max(monitorCount, serverCount))
-	tierStep := 76*unit + gap
-	l := &layout{Base: rows.Base{Drawing: d, Scale: scale, Columns: int(display.Clamp(column/(42*scale), 2, 4))}, monitors: monitorCount}
-	l.NodeRadius, l.RadiusX, l.RadiusY = min(16*unit, column/4), width/2, h/2
+	l := &layout{Base: rows.Base{Drawing: d, Scale: scale}, monitors: monitorCount}
+	l.Columns = int(display.Clamp(column/(42*scale), 2, 4))
+	l.NodeRadius = min(16*unit, column/4)
+	l.RadiusX, l.RadiusY = width/2, h/2
 	l.Center = display.Pt(w/2, top+monitorY*unit+tierStep/2)
+
+	// By tier: how far the centers of a card and a seat are below that of their node.
+	cardOffsets := [...]float64{-34 - seatHeight, 36 + seatHeight}
+	seatOffsets := [...]float64{-29, 27}
 	for tier, count := range [...]int{monitorCount, serverCount} {
+		step := width / float64(count)
 		for i := range count {
 			p := display.Pt(w/2+width*((float64(i)+.5)/float64(count)-.5), top+monitorY*unit+float64(tier)*tierStep)
-			center := display.Pt(p.X, p.Y+[...]float64{-34 - seatHeight, 36 + seatHeight}[tier]*unit)
+			l.Nodes = append(l.Nodes, p)
+
+			center := display.Pt(p.X, p.Y+cardOffsets[tier]*unit)
+			l.Cards = append(l.Cards, display.BoxAround(center, display.Pt(step*.92, cardHeight*unit)))
+
 			if space.HasSeats {
-				seat := display.Pt(p.X, space.Top+p.Y+[...]float64{-29, 27}[tier]*unit)
-				l.seats = append(l.seats, display.BoxAround(seat, display.Pt(width/float64(count)*.8, seatHeight*unit)))
+				seat := display.Pt(p.X, space.Top+p.Y+seatOffsets[tier]*unit)
+				l.seats = append(l.seats, display.BoxAround(seat, display.Pt(step*.8, seatHeight*unit)))
 			}
-			l.Nodes, l.Cards = append(l.Nodes, p), append(l.Cards, display.BoxAround(center, display.Pt(width/float64(count)*.92, 28*unit)))
 		}
 	}
-	y, step := top+(tiersHeight+14)*unit+gap+min(spare*.4, 16*unit), width/float64(max(clientCount, 2))
-	l.ClientHalfSide = 11 * unit
-	for i := range clientCount {
-		left := (w-width)/2 + float64(i)*step
-		plate := display.Box{X: left + step*.04, Y: y, W: min(64*scale, step*.92), H: 22 * unit}
-		history := display.Box{X: plate.X + plate.W + 6*scale, Y: y, W: 110 * scale, H: 22 * scale}
-		if step < 188*scale { // too narrow for both side by side
-			history.X, history.Y, history.W = plate.X, y+plate.H+5, step*.92
-		}
-		if 2*i >= clientCount {
-			plate.X, history.X = 2*left+step-plate.X-plate.W, 2*left+step-history.X-history.W
-		}
-		if l.HistoryHeight = h - history.Y; history.W < cluster.ClientBoxWidthMin || l.HistoryHeight < 1.6*history.H {
-			history = display.Box{}
-		}
-		l.Clients, l.ClientBoxes, l.Plates = append(l.Clients, plate.Center()), append(l.ClientBoxes, history), append(l.Plates, plate)
-	}
+
+	clientsTop := top + (tiersHeight+14)*unit + gap + min(spare*.4, 16*unit)
+	l.placeClients(space.Clients, clientsTop, width, unit)
 	l.MoveDown(space.Top)
 	return l
+}
+
+// placeClients puts the clients into a centered row of the given width, whose top is at y.
+func (l *layout) placeClients(count int, y, width, unit float64) {
+	// Lengths at scale 1.
+	const (
+		plateWidth, plateHeight       = 64, 22.
+		historyWidth, operationHeight = 110, 22
+		historyGap                    = 6
+		sideBySideWidth               = plateWidth + historyGap + historyWidth + 8
+	)
+	const inset = .04 // on either side of a client, in steps
+
+	step := width / float64(max(count, 2))
+	room := step * (1 - 2*inset)
+	l.ClientHalfSide = plateHeight / 2 * unit
+
+	for i := range count {
+		left := (l.W-width)/2 + float64(i)*step
+		plate := display.Box{X: left + step*inset, Y: y, W: min(plateWidth*l.Scale, room), H: plateHeight * unit}
+		history := display.Box{X: plate.X + plate.W + historyGap*l.Scale, Y: y, W: historyWidth * l.Scale, H: operationHeight * l.Scale}
+		if step < sideBySideWidth*l.Scale {
+			history.X, history.Y = plate.X, y+plate.H+5
+			history.W = room
+		}
+
+		// The clients on the right mirror those on the left.
+		if 2*i >= count {
+			plate.X = 2*left + step - plate.X - plate.W
+			history.X = 2*left + step - history.X - history.W
+		}
+
+		l.HistoryHeight = l.H - history.Y
+		if history.W < cluster.ClientBoxWidthMin || l.HistoryHeight < 1.6*history.H {
+			history = display.Box{}
+		}
+
+		l.Clients = append(l.Clients, plate.Center())
+		l.ClientBoxes = append(l.ClientBoxes, history)
+		l.Plates = append(l.Plates, plate)
+	}
 }
 
 func (*layout) Update() {}
@@ -119,12 +171,16 @@ func (l *layout) Route(from, to consensus.NodeID) cluster.Lane {
 	if from.IsClient() {
 		return l.Route(to, from).Reversed()
 	}
+
 	p, radius := l.Nodes[from-1], l.NodeRadius+cluster.ArcGap
 	if to.IsClient() {
-		card, plate := l.Cards[from-1], l.Plates[to-consensus.ClientFirst]
-		start, end := display.Pt(p.X, max(card.Y+card.H*1.2, p.Y+radius)), display.Pt(plate.Center().X, plate.Y)
+		card := l.Cards[from-1]
+		plate := l.Plates[to-consensus.ClientFirst]
+		start := display.Pt(p.X, max(card.Y+card.H*1.2, p.Y+radius))
+		end := display.Pt(plate.Center().X, plate.Y)
 		return cluster.Lane{From: start, Control: display.Lerp(start, end, .5), To: end}
 	}
+
 	q := l.Nodes[to-1]
 	lane := l.DirectLane(from, to)
 	if p.Y == q.Y && max(from, to)-min(from, to) > 1 {
@@ -139,20 +195,27 @@ func (l *layout) PlaceWalls(st *trace.State) (walls []cluster.Wall) {
 	monitors, last := l.monitors, l.Cards[len(l.Cards)-1]
 	for i, p := range l.Nodes {
 		for k := i + 1; k < len(l.Nodes); k++ {
-			a, b, q := consensus.NodeID(i+1), consensus.NodeID(k+1), l.Nodes[k]
+			a, b := consensus.NodeID(i+1), consensus.NodeID(k+1)
+			q := l.Nodes[k]
 			switch x := (p.X + q.X) / 2; {
 			case !st.Partitioned(a, b):
-				for lane, f := l.Route(a, b), 0.; p.Y == q.Y && f < 1; f += .25 {
-					doors = append(doors, [2]display.Point{lane.PointAt(f), lane.PointAt(f + .25)})
+				const doorLength = .25 // as a part of the lane
+				lane := l.Route(a, b)
+				for f := 0.; p.Y == q.Y && f < 1; f += doorLength {
+					doors = append(doors, [2]display.Point{lane.PointAt(f), lane.PointAt(f + doorLength)})
 				}
 			case p.Y != q.Y:
-				above, below := l.RadiusX/float64(monitors), l.RadiusX/float64(len(l.Nodes)-monitors)
-				if left, right := max(p.X-above, q.X-below), min(p.X+above, q.X+below); right > left+1 {
+				above := l.RadiusX / float64(monitors)
+				below := l.RadiusX / float64(len(l.Nodes)-monitors)
+				left := max(p.X-above, q.X-below)
+				right := min(p.X+above, q.X+below)
+				if right > left+1 {
 					lines = append(lines, [2]display.Point{display.Pt(left, l.Center.Y), display.Pt(right, l.Center.Y)})
 				}
 			case k == i+1 && k < monitors:
 				lines = append(lines, [2]display.Point{display.Pt(x, l.Cards[0].Y), display.Pt(x, l.Center.Y)})
 			case k == i+1:
+				// A border between monitors that lies right above is extended, so that the two are one wall.
 				from, to := display.Pt(x, l.Center.Y), display.Pt(x, last.Y+last.H)
 				if above := slices.Index(lines, [2]display.Point{display.Pt(x, l.Cards[0].Y), from}); above >= 0 {
 					lines[above][1] = to
@@ -162,6 +225,8 @@ func (l *layout) PlaceWalls(st *trace.State) (walls []cluster.Wall) {
 			}
 		}
 	}
+
+	// SplitAtDoors opens a wall by leaving out points, so even a straight wall needs points all along it.
 	for _, ends := range lines {
 		line := make([]display.Point, int(ends[0].DistanceTo(ends[1])/cluster.WallHalfWidth)+2)
 		for i := range line {
@@ -186,18 +251,21 @@ func (l *layout) drawMonitoring() {
 			name := wording.Capitalize(l.Run.Lang.Say(l.Run.Protocol.TierOf(n.ID).Plural))
 			l.Label(display.Style{Fill: l.Dim, FontSize: uint8(size)}, l.Center.X-l.RadiusX-48*l.Scale, p.Y+size*.35, name)
 		}
+
 		lane, ok := l.Lane(n.Leader, n.ID)
 		if !ok || !n.Up {
 			continue
 		}
 		color, _ := l.NodeColors(n)
-		style, q := display.Style{Stroke: color, Width: 2}, l.Nodes[n.Leader-1]
+		style := display.Style{Stroke: color, Width: 2}
+		q := l.Nodes[n.Leader-1]
 		if !l.State.Node(n.Leader).Up || !l.Run.Cluster().CanSend(l.State, n.Leader, n.ID) {
 			style.Stroke = color.WithAlpha(.25)
 		}
 		if i < l.monitors {
 			style.Width, style.DashOn, style.DashOff = 1.5, 5, 4
 		}
+
 		if i < l.monitors || max(n.ID, n.Leader)-min(n.ID, n.Leader) == 1 {
 			l.Line(style, p.X, p.Y, q.X, q.Y)
 		} else {
@@ -211,37 +279,50 @@ func (l *layout) DrawCard(n *trace.Node) {
 	if l.seats != nil {
 		l.DrawSeat(n.ID, l.seats[n.ID-1])
 	}
-	card, p, size := l.Cards[n.ID-1], l.Nodes[n.ID-1], l.LabelSize()
+
+	card := l.Cards[n.ID-1]
+	p := l.Nodes[n.ID-1]
+	size := l.LabelSize()
 	l.DrawNotes(l.Notes(n.ID), display.Pt(p.X+l.NodeRadius+cluster.OutlineGap, p.Y-4), display.Start, cluster.NoteHeight)
-	if status := exitStatus(l.Run, n); status != "" { // between the tiers, where a node that is down has no traffic of its own
+
+	// The status goes between the tiers, where a node that is down has no traffic of its own.
+	if status := exitStatus(l.Run, n); status != "" {
 		center := display.Pt(p.X, p.Y+math.Copysign(l.NodeRadius+size, l.Center.Y-p.Y))
 		if n.Up && l.Run.Role(n.Role).IsLeader { // above the crown
 			center.Y -= size
 		}
 		l.WriteCentered(status, display.BoxAround(center, display.Pt(card.W, size)), display.Style{Fill: l.Danger, Stroke: l.Paper, Width: 3}, size)
 	}
+
 	if int(n.ID) <= l.monitors {
 		vote, primary := opinion(l.Moment(), n)
 		ink := l.TextOfHue(l.Run.NodeHue(l.Scene.Cursor, n))
 		if suspects(n) {
 			ink = l.Danger
 		}
+
 		if term, _ := wording.TermLabel(l.Run, n.Term); vote != "" && l.W >= rows.WideWidth && !l.Scene.Simplified {
 			vote += " · " + term
 		}
 		style := display.Style{Fill: l.Text, Bold: n.Vote == n.ID}
 		if vote == "" && l.W < rows.WideWidth { // there is no margin to name the tier in
-			vote, style = wording.Capitalize(l.Run.Lang.Say(l.Run.Protocol.TierOf(n.ID).Name)), display.Style{Fill: l.Dim}
+			vote = wording.Capitalize(l.Run.Lang.Say(l.Run.Protocol.TierOf(n.ID).Name))
+			style = display.Style{Fill: l.Dim}
 		}
+
 		card.H /= 2
 		l.WriteCentered(vote, card, style, size)
 		card.Y += card.H - 1
 		l.WriteCentered(primary, card, display.Style{Fill: ink, Bold: true}, size)
 		return
 	}
+
 	cells, omitted := lastWrites(l.Moment(), n, l.Columns)
-	step := min(card.W/float64(max(len(cells), 1)), 56*l.Scale)
-	b := display.Box{X: p.X - step*(float64(max(len(cells), 1))/2-.03), Y: card.Y, W: step * .94, H: card.H * .7}
+	const inset = .03 // on either side of a cell, in steps
+	columns := float64(max(len(cells), 1))
+	step := min(card.W/columns, 56*l.Scale)
+	b := display.Box{X: p.X - step*(columns/2-inset), Y: card.Y, W: step * (1 - 2*inset), H: card.H * .7}
+
 	if len(cells) == 0 {
 		l.DrawCell(n, &rows.Cell{State: rows.Empty}, b)
 	} else if omitted > 0 {
@@ -251,9 +332,11 @@ func (l *layout) DrawCard(n *trace.Node) {
 		}
 		l.Label(display.Style{Fill: l.Dim, FontSize: uint8(size - 1)}, b.X, top-3, "+"+strconv.Itoa(omitted))
 	}
+
 	left := b.X
 	for i, c := range cells {
-		if i == len(cells)-1 || cells[i+1].Note != c.Note { // neighbors share a note, which is wider than a phone's cell
+		// Neighbors share a note, which is wider than a phone's cell.
+		if i == len(cells)-1 || cells[i+1].Note != c.Note {
 			style := display.Style{Fill: l.TextOfHue(view.NamedHue("orange")), Stroke: l.Paper, Width: 3, Bold: true}
 			if c.State == rows.Lost {
 				style.Fill = l.Danger
@@ -263,6 +346,7 @@ func (l *layout) DrawCard(n *trace.Node) {
 			l.WriteCentered(c.Note, display.Box{X: x, Y: b.Y + b.H + 2, W: width, H: size}, style, size-1)
 			left = b.X + step
 		}
+
 		c.Note = ""
 		l.DrawCell(n, &c, b)
 		b.X += step

@@ -43,6 +43,7 @@ func (p *Presenter) Observe(run *view.Run, i int, e *trace.Event) {
 	if n == nil {
 		return
 	}
+
 	before := p.standings[n.ID].After(i)
 	s := before
 	switch e.Kind {
@@ -64,6 +65,7 @@ func (p *Presenter) Observe(run *view.Run, i int, e *trace.Event) {
 			_, s.LastZxid = p.Vote(run, cause)
 		}
 	}
+
 	if s != before {
 		p.standings[n.ID].Add(i, s)
 	}

@@ -28,7 +28,9 @@ type plan struct{}
 func (plan) Arrange(d *cluster.Drawing, space cluster.Space) cluster.Layout {
 	height := math.Round(display.Clamp(min(d.W/16, d.H/9), 24, 42))
 	strip := display.BoxAround(display.Pt(d.W/2, space.Top+height/2), display.Pt(min(d.W-8, 18*height), height*.78))
-	d.H, space.Top = max(d.H-height, 3), space.Top+height
+
+	d.H = max(d.H-height, 3)
+	space.Top += height
 	return &layout{Table: rows.NewTable(d, space), strip: strip}
 }
 
@@ -50,6 +52,7 @@ func (l *layout) phases() (occupied uint, current int) {
 		if !n.Up {
 			continue
 		}
+
 		phase := standingOf(l.Moment(), n.ID).Phase
 		occupied |= 1 << phase
 		isLatest := leader == nil || n.Term > leader.Term
@@ -65,23 +68,32 @@ func (l *layout) phases() (occupied uint, current int) {
 
 // DrawLabels draws the strip of phases. The cluster's is solid, and any other that a node is in is tinted.
 func (l *layout) DrawLabels() {
-	strip, names, total := l.strip, phaseNames, 0.
 	ems := func(name string) float64 { return display.TextWidth(l.Run.Lang.Say(name), 1.2, display.Sans) + 1.5 }
-	for _, name := range names {
+	total := 0.
+	for _, name := range phaseNames {
 		total += ems(name)
 	}
+
+	const gap = 4. // between two phases
+	strip := l.strip
 	occupied, current := l.phases()
-	for i, name := range names {
-		b := display.Box{X: strip.X + 2, Y: strip.Y, W: strip.W*ems(name)/total - 4, H: strip.H}
-		frame, ink := display.Style{Stroke: l.Dim.WithAlpha(.5), Width: 1}, l.Dim
+	for i, name := range phaseNames {
+		b := display.Box{X: strip.X + gap/2, Y: strip.Y, W: strip.W*ems(name)/total - gap, H: strip.H}
+
+		frame := display.Style{Stroke: l.Dim.WithAlpha(.5), Width: 1}
+		ink := l.Dim
 		if i == current {
-			frame, ink = display.Style{Fill: l.Text}, l.Paper
+			frame = display.Style{Fill: l.Text}
+			ink = l.Paper
 		} else if occupied>>i&1 != 0 {
-			frame.Fill, frame.Stroke, ink = l.Text.WithAlpha(.12), l.Text, l.Text
+			frame.Fill = l.Text.WithAlpha(.12)
+			frame.Stroke = l.Text
+			ink = l.Text
 		}
+
 		l.Rect(frame, b.X, b.Y, b.W, b.H, b.H/2)
 		l.WriteCentered(l.Run.Lang.Say(name), b, display.Style{Fill: ink, Bold: i == current}, min(strip.W/total, 6+strip.H*.28))
-		strip.X += b.W + 4
+		strip.X += b.W + gap
 	}
 }
 
@@ -91,14 +103,17 @@ func (l *layout) logTail(n *trace.Node) rows.Row {
 	if n.LastIndex() == 0 {
 		return rows.Row{Cells: []rows.Cell{{State: rows.Empty}}}
 	}
+
 	columns := consensus.Index(l.Columns)
 	end := columns
 	for i := range l.State.Nodes {
 		end = max(end, l.State.Nodes[i].LastIndex())
 	}
+
 	row := rows.Row{First: min(end-columns+1, n.LastIndex()), Cells: make([]rows.Cell, 0, columns)}
 	for i := row.First; i <= n.LastIndex(); i++ {
-		cell, state := l.Shape().Cell(l.Moment(), n, i), rows.Proposed
+		cell := l.Shape().Cell(l.Moment(), n, i)
+		state := rows.Proposed
 		if cell.IsDecided || !n.Up && i <= l.Moment().Data(n, 1).Index {
 			state = rows.Decided
 		}
@@ -124,7 +139,9 @@ func (l *layout) DescribeCard(n *trace.Node) (clauses []string) {
 // drawStanding writes the line above a log: the node's role, and its vote until it has accepted a new term. It omits
 // the parts that do not fit.
 func (l *layout) drawStanding(n *trace.Node) {
-	tray, size, lang := l.Cards[n.ID-1], l.LabelSize(), l.Run.Lang
+	tray := l.Cards[n.ID-1]
+	size := l.LabelSize()
+	lang := l.Run.Lang
 	x := tray.X + 2
 	write := func(text string, ink display.RGBA, bold bool) {
 		if width := display.BoldWidthFactor * display.TextWidth(text, size, display.Sans); text != "" && x+width <= tray.X+tray.W {
@@ -132,10 +149,12 @@ func (l *layout) drawStanding(n *trace.Node) {
 			x += width + size*.6
 		}
 	}
+
 	if !n.Up {
 		write(lang.Get("scene."+l.DownSymbolName(n)), l.Dim, false)
 		return
 	}
+
 	s, role := standingOf(l.Moment(), n.ID), l.Run.Role(n.Role)
 	vote := lang.Get("scene.votes-for", "node", l.Run.Name(s.Candidate))
 	isSettled := s.Candidate == consensus.None || s.VotedIn != n.Term || s.Phase == broadcast
@@ -143,6 +162,7 @@ func (l *layout) drawStanding(n *trace.Node) {
 	if activity := l.ActivityText(n, role); activity != vote && !voteFillsLine {
 		write(activity, l.Text, role.IsLeader)
 	}
+
 	if isSettled {
 		write(l.Run.TermWord()+" "+l.Run.TermText(n.Term), l.TextOfHue(l.Run.HueIndex(n.Term)), true)
 	} else {
@@ -151,6 +171,7 @@ func (l *layout) drawStanding(n *trace.Node) {
 			write(lang.Get("scene.vote-was", "node", l.Run.Name(s.Previous)), l.Dim, false)
 		}
 	}
+
 	notes := strings.Join(l.Notes(n.ID), " · ")
 	if room := (tray.X + tray.W - x) / display.BoldWidthFactor; room > size {
 		write(display.Shorten(notes, room, size, display.Sans), l.Danger, true)
